@@ -5,6 +5,7 @@ import { type AgentProcess, startAgentProcess } from '../support/agent-process.t
 import { cli, eventually } from '../support/cli.ts';
 import { until } from '../support/until.ts';
 import { describeReleases } from './release-build.ts';
+import { FIRST_RELEASE } from './releases.ts';
 
 const SUSPICION_MS = 5_000;
 
@@ -18,7 +19,7 @@ function deathOf(name: string, { log }: AgentProcess): number | undefined {
 	return undefined;
 }
 
-await describeReleases(({ binary }) => {
+await describeReleases(({ binary, commit }) => {
 	const agents: AgentProcess[] = [];
 	afterEach(() => Promise.all(agents.splice(0).map((agent) => agent.end())));
 
@@ -51,7 +52,10 @@ await describeReleases(({ binary }) => {
 		},
 	);
 
-	it('one new and three released agents: nobody can witness, so the suspicion timeout applies', async () => {
-		expect(await burial(1, 3, 'released-2')).toBeGreaterThan(SUSPICION_MS);
-	});
+	it.runIf(commit === FIRST_RELEASE.commit)(
+		'one new and three released agents: nobody can witness, so the suspicion timeout applies',
+		async () => {
+			expect(await burial(1, 3, 'released-2')).toBeGreaterThan(SUSPICION_MS);
+		},
+	);
 });

@@ -12,8 +12,8 @@ interface Door {
 /** By what follows the package's name in an import: `''`, `/ring`, … */
 export function doorsOf(folder: string): ReadonlyMap<string, Door> {
 	const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-	const doors = Object.entries<Door | string>(exports).flatMap(([path, door]) =>
-		typeof door === 'string' ? [] : [[path.slice(1), door] as const],
+	const doors = Object.entries<(Door & { import?: Door }) | string>(exports).flatMap(([path, door]) =>
+		typeof door === 'string' ? [] : [[path.slice(1), door.import ?? door] as const],
 	);
 	return new Map(doors);
 }

@@ -21,12 +21,12 @@ export interface BuiltRelease extends Release {
 }
 
 /** Declares the tests of every release. A clone without its commit skips them and names the cure; on CI it fails. */
-export async function describeReleases(tests: (release: BuiltRelease) => void): Promise<void> {
-	for (const release of RELEASES) {
+export async function describeReleases(tests: (release: BuiltRelease) => void, releases = RELEASES): Promise<void> {
+	for (const release of releases) {
 		const { version, commit } = release;
 		if (isInHistory(commit)) {
 			const folder = await build(commit);
-			describe(`release ${version}`, () =>
+			describe(`release ${version} (${commit.slice(0, 7)})`, () =>
 				tests({ ...release, folder, binary: join(folder, 'dist/agent/longbow-mesh.js') }));
 			continue;
 		}

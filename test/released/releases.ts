@@ -1,9 +1,17 @@
-// The releases whose promises are kept: a new release is one line here.
+// The releases that the current build must stay compatible with. Add one entry for each new release.
 
 export interface Release {
+	/** The version in its package.json. Not unique: the commit identifies a release. */
 	readonly version: string;
-	/** What was published is built from here. */
 	readonly commit: string;
 }
 
-export const RELEASES: readonly Release[] = [{ version: '0.1.0', commit: 'a5ab40d1d6299aa976f04a6bc0758a7b314446b8' }];
+/** Has no application messages, state directory, journal rotation or fast crash detection. */
+export const FIRST_RELEASE: Release = { version: '0.1.0', commit: 'a5ab40d1d6299aa976f04a6bc0758a7b314446b8' };
+
+export const LATER_RELEASES: readonly Release[] = [
+	{ version: '0.1.0', commit: '5dd105c3c698e75ff2a61f277345b552498b89fa' },
+];
+
+/** Oldest first. */
+export const RELEASES: readonly Release[] = [FIRST_RELEASE, ...LATER_RELEASES];

@@ -17,6 +17,7 @@ import { cli } from '../support/cli.ts';
 import { member, query, state } from '../support/serf-rig.ts';
 import { openDoor } from './package-doors.ts';
 import { describeReleases } from './release-build.ts';
+import { FIRST_RELEASE } from './releases.ts';
 
 const NAMES = ['us', 'other', 'third', 'stranger'];
 const ADDRESSES = [Uint8Array.of(10, 0, 0, 9), Uint8Array.of(10, 9, 9, 9), new Uint8Array(3)];
@@ -86,16 +87,19 @@ function answersOf(serf: Delegate, calls: readonly Call[]): readonly unknown[] {
 	return answers;
 }
 
-await describeReleases(({ binary, folder: release }) => {
-	it('the delegate for replays does what that of the release did, whatever comes', async () => {
-		const { createSerfDelegate } = await openDoor<{ createSerfDelegate: () => Delegate }>(release, '/serf');
-		fc.assert(
-			fc.property(fc.array(call, { maxLength: 20 }), (calls) => {
-				expect(answersOf(createReplayDelegate(1), calls)).toEqual(answersOf(createSerfDelegate(), calls));
-			}),
-			{ numRuns: 500 },
-		);
-	});
+await describeReleases(({ binary, commit, folder: release }) => {
+	it.runIf(commit === FIRST_RELEASE.commit)(
+		'the delegate for replays does what that of the release did, whatever comes',
+		async () => {
+			const { createSerfDelegate } = await openDoor<{ createSerfDelegate: () => Delegate }>(release, '/serf');
+			fc.assert(
+				fc.property(fc.array(call, { maxLength: 20 }), (calls) => {
+					expect(answersOf(createReplayDelegate(1), calls)).toEqual(answersOf(createSerfDelegate(), calls));
+				}),
+				{ numRuns: 500 },
+			);
+		},
+	);
 
 	describeWith('serf', 'a journal from a Serf cluster', () => {
 		it('replays to the same end, through joins, leaves, removals, events and queries', {
