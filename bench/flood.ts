@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { totalTraffic } from '../src/swim/index.ts';
+import { type Flood, flood } from '../test/support/flooder.ts';
 import { Cluster } from './support/cluster.ts';
-import { type Flood, flood } from './support/flooder.ts';
 import { forkRole, role, tell } from './support/fork.ts';
 import { Report, type Row, round } from './support/report.ts';
 

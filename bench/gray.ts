@@ -2,9 +2,9 @@
 
 import { parseArgs } from 'node:util';
 import { type Cluster, hostName, type LinkRule } from '../src/sim/index.ts';
+import { clusterWith } from '../test/support/without.ts';
+import { editsOf, VARIANTS } from '../test/support/without-list.ts';
 import { Report, type Row, round } from './support/report.ts';
-import { clusterWith } from './support/without.ts';
-import { editsOf, VARIANTS } from './support/without-list.ts';
 
 /** What is wrong with the faulty ones; `in`: packets to them, `out`: packets from them. */
 interface Gray {

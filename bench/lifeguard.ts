@@ -3,9 +3,9 @@
 import { parseArgs } from 'node:util';
 import { type Cluster, type HostOptions, hostName, type SimHost } from '../src/sim/index.ts';
 import { seededRandom, shuffle } from '../src/swim/index.ts';
+import { clusterWith } from '../test/support/without.ts';
+import { editsOf, VARIANTS, type Variant } from '../test/support/without-list.ts';
 import { Report, type Row, round, spread } from './support/report.ts';
-import { clusterWith } from './support/without.ts';
-import { editsOf, VARIANTS, type Variant } from './support/without-list.ts';
 
 type ClusterClass = typeof Cluster;
 

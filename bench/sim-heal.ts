@@ -3,7 +3,7 @@
 import { parseArgs } from 'node:util';
 import { quantile } from '../src/sim/index.ts';
 import { DEFAULTS } from '../src/swim/index.ts';
-import { type HealOutcome, type PartitionOptions, partitionAndHeal } from './support/partition.ts';
+import { type HealOutcome, type PartitionOptions, partitionAndHeal } from '../test/support/partition.ts';
 import { Report, type Row } from './support/report.ts';
 
 type Length = Pick<PartitionOptions, 'lastsMs' | 'timesScale'>;

@@ -1,7 +1,7 @@
 // Claim: a firewall that refuses connections between two groups for two seconds kills at most two members more than the cap, and all return.
 
 import { parseArgs } from 'node:util';
-import { refusingCut } from './support/refusing-cut.ts';
+import { refusingCut } from '../test/support/refusing-cut.ts';
 import { Report, spread } from './support/report.ts';
 
 const { values } = parseArgs({

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { agreeingRound, type Difference, differingRound } from './support/exchange.ts';
+import { agreeingRound, type Difference, differingRound } from '../test/support/exchange.ts';
 import { type Curve, plotSvg } from './support/plot.ts';
 import { Report } from './support/report.ts';
 

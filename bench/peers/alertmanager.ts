@@ -3,10 +3,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../test/interop/support/ports.ts';
-import { scratchFolder, start, stop } from './contender.ts';
-import { type Found, packageVersion } from './found.ts';
+import { scratchFolder, start, stop } from '../../test/support/peers/contender.ts';
+import { type Found, packageVersion } from '../../test/support/peers/found.ts';
+import { cpuSeconds, rssBytes } from '../../test/support/peers/usage.ts';
 import type { OneNode } from './one-node.ts';
-import { cpuSeconds, rssBytes } from './usage.ts';
 
 const PACKAGE = 'prometheus-alertmanager';
 const CONFIG = 'route: {receiver: none}\nreceivers: [{name: none}]\n';

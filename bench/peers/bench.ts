@@ -1,8 +1,8 @@
 // What every scenario is given, and how it takes turns with the sides.
 
 import { setTimeout } from 'node:timers/promises';
+import { Contender, type Side } from '../../test/support/peers/contender.ts';
 import type { Report } from '../support/report.ts';
-import { Contender, type Side } from './contender.ts';
 
 /** The report, the sides, and how long it may take. */
 export interface Bench {

@@ -1,10 +1,10 @@
 // What happens to one node in a cluster at rest, and when the others know: a crash, a goodbye, a new tag. Both sides run, and are asked in turns.
 
 import { setTimeout } from 'node:timers/promises';
+import type { Contender } from '../../test/support/peers/contender.ts';
+import { MOST_MS, type Took } from '../../test/support/peers/protocol.ts';
 import { askInTurns, type Bench, startAtRest, tellProgress, withAll } from './bench.ts';
 import { Comparison } from './comparison.ts';
-import type { Contender } from './contender.ts';
-import { MOST_MS, type Took } from './protocol.ts';
 
 /** A few news are repeated for so long, and a drawn part of a period more. */
 const SETTLE_MS = 3_000;

@@ -1,10 +1,10 @@
 // Nobody is ill, packets get lost, and there are no streams to help: who is accused, who dies of it, and what it costs.
 
 import { setTimeout } from 'node:timers/promises';
+import type { Contender } from '../../test/support/peers/contender.ts';
+import type { Traffic } from '../../test/support/peers/protocol.ts';
 import { type Bench, inTurns, startAtRest } from './bench.ts';
 import { Comparison } from './comparison.ts';
-import type { Contender } from './contender.ts';
-import type { Traffic } from './protocol.ts';
 
 const HEADER_BYTES = 28;
 

@@ -5,8 +5,8 @@ import { createMesh, type Mesh } from '../../src/mesh/index.ts';
 import { createNodeTransport } from '../../src/net/index.ts';
 import { EXTENSION_TAG, RULES_VERSION } from '../../src/swim/index.ts';
 import { encodeTags } from '../../src/wire/index.ts';
+import type { Commands, Took, Traffic } from '../../test/support/peers/protocol.ts';
 import { addressOf } from '../support/cluster.ts';
-import type { Commands, Took, Traffic } from './protocol.ts';
 import { Watch } from './watch.ts';
 import { Wire } from './wire.ts';
 

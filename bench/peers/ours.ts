@@ -1,13 +1,13 @@
 // Our processes: the bench itself once more, with the role that a contender has.
 
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
+import type { Program } from '../../test/support/peers/contender.ts';
+import type { Commands, Cost } from '../../test/support/peers/protocol.ts';
 import { addressOf } from '../support/cluster.ts';
 import { type Echo, startEcho } from '../support/echo.ts';
 import { roleEnvironment } from '../support/fork.ts';
 import { startHandling } from '../support/handling.ts';
-import type { Program } from './contender.ts';
 import { MeshNodes } from './mesh-nodes.ts';
-import type { Commands, Cost } from './protocol.ts';
 import { type Answers, serve } from './serve.ts';
 
 /** `nodes`: whatever the commands of the protocol make of it. `echo`: the floor, which only counts its packets. */

@@ -1,15 +1,15 @@
 // Claim: ours beside memberlist in Go and beside Alertmanagers, in one run, in turns, at the same work: `npm run bench:peers [-- SCENARIO…] [--quick] [--nodes N,…] [--runs N] [--json]`.
 
 import { parseArgs } from 'node:util';
+import type { Side } from '../../test/support/peers/contender.ts';
+import { buildMemberlist, findMemberlist } from '../../test/support/peers/memberlist.ts';
 import { role } from '../support/fork.ts';
 import { Report } from '../support/report.ts';
 import { findAlertmanager } from './alertmanager.ts';
 import { type Bench, tellProgress } from './bench.ts';
 import { crash, news } from './changes.ts';
-import type { Side } from './contender.ts';
 import { join } from './join.ts';
 import { loss } from './loss.ts';
-import { buildMemberlist, findMemberlist } from './memberlist.ts';
 import { micro } from './micro.ts';
 import { type OurRole, ourProgram, runRole } from './ours.ts';
 import { processes } from './processes.ts';

@@ -1,14 +1,14 @@
 // A process a node, as it is deployed: ours beside Alertmanagers. What is asked of both is how many members they hold alive.
 
 import { setTimeout } from 'node:timers/promises';
+import { Contender } from '../../test/support/peers/contender.ts';
+import type { Found } from '../../test/support/peers/found.ts';
+import { MOST_MS } from '../../test/support/peers/protocol.ts';
 import { startAlertmanager } from './alertmanager.ts';
 import { type Bench, tellProgress } from './bench.ts';
 import { Comparison, type Figures } from './comparison.ts';
-import { Contender } from './contender.ts';
-import type { Found } from './found.ts';
 import type { OneNode } from './one-node.ts';
 import { ourProgram } from './ours.ts';
-import { MOST_MS } from './protocol.ts';
 
 type Start = (name: string, seeds: readonly string[]) => Promise<OneNode>;
 

@@ -1,7 +1,7 @@
 // The other end of a contender's pipes, for those of ours that are written in TypeScript.
 
 import { createInterface } from 'node:readline';
-import type { Commands } from './protocol.ts';
+import type { Commands } from '../../test/support/peers/protocol.ts';
 
 export type Answers = {
 	readonly [K in keyof Commands]?: (

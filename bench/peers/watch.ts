@@ -1,7 +1,7 @@
 // What our nodes say of each other: how many members each knows, what was said without cause, and the answer to one question at a time.
 
+import { MOST_MS, type Took, type Traffic } from '../../test/support/peers/protocol.ts';
 import { comes } from '../support/wait.ts';
-import { MOST_MS, type Took, type Traffic } from './protocol.ts';
 
 /** What an observer says of a subject: it is here, is dead or has left, has new metadata, did not answer its own probe. */
 export type Change = 'joined' | 'gone' | 'retagged' | 'suspected';

@@ -1,6 +1,6 @@
 // A flood of garbage on real sockets, shorter and thinner than `npm run bench -- flood`: nobody dies of it, and everybody is still heard.
 import { expect, it } from 'vitest';
-import { flood } from '../../bench/support/flooder.ts';
+import { flood } from '../support/flooder.ts';
 import { agree, at, log, start, states } from '../support/mesh.ts';
 
 /** The default timing: a death takes five seconds of silence. */

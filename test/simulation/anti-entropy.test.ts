@@ -1,6 +1,6 @@
 // What a round of anti-entropy costs: next to nothing while views agree, and the difference otherwise (X2, X3).
 import { describe, expect, it } from 'vitest';
-import { agreeingRound, type Difference, differingRound } from '../../bench/support/exchange.ts';
+import { agreeingRound, type Difference, differingRound } from '../support/exchange.ts';
 import { sentMessages } from '../support/stranger.ts';
 import { World } from '../support/world.ts';
 

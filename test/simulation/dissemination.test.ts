@@ -1,10 +1,10 @@
 // How fast and at what price news spreads in a cluster at rest (SWIM §4.1, X10).
 
 import { describe, expect, it } from 'vitest';
-import { clusterWith } from '../../bench/support/without.ts';
 import { Cluster } from '../../src/sim/index.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
 import { retransmitLimit } from '../../src/swim/state/broadcast-queue.ts';
+import { clusterWith } from '../support/without.ts';
 
 const NODES = 100;
 const NAMES = Array.from({ length: NODES }, (_, i) => `n${i}`);

@@ -1,7 +1,7 @@
 // Partitions of any length heal by themselves within two reconnect intervals, and nothing is lost (X2 to X5, X11).
 import { describe, expect, it } from 'vitest';
-import { type HealOutcome, type PartitionOptions, partitionAndHeal } from '../../bench/support/partition.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
+import { type HealOutcome, type PartitionOptions, partitionAndHeal } from '../support/partition.ts';
 import { type Host, World } from '../support/world.ts';
 
 /** Both sides go on living: tags, a join, a goodbye and a crash on each. */

@@ -1,8 +1,8 @@
 // A simulator with a bug in it, and how many seeds it takes until the checker meant for it objects.
 
-import { importEdited } from '../../bench/support/without.ts';
 import { drawWeather, type SimulateOptions, type simulate } from '../../src/sim/index.ts';
 import { seededRandom } from '../../src/swim/index.ts';
+import { importEdited } from '../support/without.ts';
 import type { Mutant } from './mutant-list.ts';
 
 /** Small clusters and short runs: most bugs need no more. */

@@ -1,6 +1,6 @@
 // Firewalls that refuse everything between two groups look like many dead processes: few members die of them, and all return (X18).
 import { expect, it } from 'vitest';
-import { refusingCut } from '../../bench/support/refusing-cut.ts';
+import { refusingCut } from '../support/refusing-cut.ts';
 
 const TWO_SECONDS_MS = 2_000;
 /** Judges that have not heard of each other's verdicts yet may exceed the cap. */

@@ -1,10 +1,10 @@
 // Each part against false deaths can be taken out of the machine: the edits still apply, and what goes is that part and no other.
 import { describe, expect, it } from 'vitest';
-import { clusterWith } from '../../bench/support/without.ts';
-import { editsOf, PARTS, type PartName, VARIANTS } from '../../bench/support/without-list.ts';
 import { hostName, type LinkRule, type SimHost } from '../../src/sim/index.ts';
 import type { MeshEvent } from '../../src/swim/index.ts';
 import { messagesOf } from '../support/stranger.ts';
+import { clusterWith } from '../support/without.ts';
+import { editsOf, PARTS, type PartName, VARIANTS } from '../support/without-list.ts';
 
 type ClusterClass = Awaited<ReturnType<typeof clusterWith>>;
 type StateEvent = Extract<MeshEvent, { type: 'state' }>;

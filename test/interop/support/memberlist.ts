@@ -1,11 +1,11 @@
 // Plain memberlist nodes in one mesh with ours: the Go program of the benches, whose go.mod names the version.
 
 import { afterEach, beforeAll, expect, vi } from 'vitest';
-import { Contender, type Program } from '../../../bench/peers/contender.ts';
-import { buildMemberlist, findMemberlist } from '../../../bench/peers/memberlist.ts';
 import type { Member, Mesh } from '../../../src/mesh/index.ts';
 import { decodeTags } from '../../../src/wire/index.ts';
 import { at, start } from '../../support/mesh.ts';
+import { Contender, type Program } from '../../support/peers/contender.ts';
+import { buildMemberlist, findMemberlist } from '../../support/peers/memberlist.ts';
 import { describeUnless } from './programs.ts';
 
 /** Tags of the members that a node holds alive or suspect, by their names. */

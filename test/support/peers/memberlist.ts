@@ -10,7 +10,7 @@ const MODULE = 'github.com/hashicorp/memberlist';
 export function findMemberlist(): Found {
 	const version = go('list', '-m', '-f', '{{.Version}}', MODULE);
 	if (version.status !== 0)
-		return { missing: 'install the Go that bench/peers/memberlist/go.mod names, or a newer one' };
+		return { missing: 'install the Go that test/support/peers/memberlist/go.mod names, or a newer one' };
 	return { version: `${version.stdout.trim()}, ${go('env', 'GOVERSION').stdout.trim()}` };
 }
 
@@ -23,5 +23,5 @@ export function buildMemberlist(): Program {
 }
 
 function go(...args: readonly string[]): SpawnSyncReturns<string> {
-	return spawnSync('go', args, { cwd: join(process.cwd(), 'bench/peers/memberlist'), encoding: 'utf8' });
+	return spawnSync('go', args, { cwd: join(process.cwd(), 'test/support/peers/memberlist'), encoding: 'utf8' });
 }

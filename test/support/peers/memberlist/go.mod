@@ -1,4 +1,4 @@
-module longbow-mesh/bench/peers/memberlist
+module longbow-mesh/test/support/peers/memberlist
 
 go 1.25.0
 
