@@ -6,10 +6,10 @@ import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { DEFAULTS, totalTraffic } from '../src/swim/index.ts';
+import { until } from '../test/support/until.ts';
 import { Cluster } from './support/cluster.ts';
 import { forkRole, role, tell } from './support/fork.ts';
 import { Report, type Row, round, spread } from './support/report.ts';
-import { until } from './support/wait.ts';
 
 interface NodesRole {
 	readonly nodes: number;
@@ -48,7 +48,7 @@ async function runNodes({ nodes, changes, updatesPerPacket, seconds }: NodesRole
 	const before = { packets: sent('packetsSent'), bytes: sent('bytesSent'), cpu: process.cpuUsage() };
 	const startedAt = performance.now();
 	for (const mesh of cluster.nodes.slice(0, changes)) void mesh.setTags({ change: 'x'.repeat(16) });
-	await until('every view has every change', () => heard >= changes * (nodes - 1), seconds * 1_000);
+	await until('every view has every change', () => heard >= changes * (nodes - 1), seconds * 1_000, 2);
 	const tookMs = performance.now() - startedAt;
 	await setTimeout(seconds * 1_000 - tookMs);
 	const { user, system } = process.cpuUsage(before.cpu);

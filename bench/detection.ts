@@ -4,9 +4,9 @@ import type { ChildProcess } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createMesh, type MemberState } from '../src/mesh/index.ts';
+import { until } from '../test/support/until.ts';
 import { end, forkRole, machineMs, role, tell } from './support/fork.ts';
 import { Report, timing } from './support/report.ts';
-import { until } from './support/wait.ts';
 
 interface NodeRole {
 	readonly name: string;
@@ -60,10 +60,10 @@ const NODES = 5;
 
 async function startCluster(): Promise<NodeProcess[]> {
 	const seed = new NodeProcess('node-1', []);
-	await until('the seed listens', () => seed.address !== undefined);
+	await until('the seed listens', () => seed.address !== undefined, 60_000);
 	const nodes = [seed];
 	for (let i = 2; i <= NODES; i++) nodes.push(new NodeProcess(`node-${i}`, [seed.address as string]));
-	await until('all views are complete', () => nodes.every(({ alive }) => alive.size === NODES));
+	await until('all views are complete', () => nodes.every(({ alive }) => alive.size === NODES), 60_000);
 	return nodes;
 }
 
@@ -89,7 +89,7 @@ async function crash(run: number): Promise<Detection> {
 				const at = first.get(`${state} ${victim.name}`);
 				return at === undefined || at < crashedAt ? [] : [at - crashedAt];
 			});
-		await until(`${victim.name} is dead everywhere`, () => times('dead').length === survivors.length);
+		await until(`${victim.name} is dead everywhere`, () => times('dead').length === survivors.length, 60_000);
 		const accused = survivors.flatMap(({ first }) => [...first.keys()].filter((key) => key.startsWith('suspect ')));
 		return {
 			firstSuspicion: Math.min(...times('suspect')),

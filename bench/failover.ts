@@ -6,9 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createHashRing, createMesh } from '../src/mesh/index.ts';
+import { until } from '../test/support/until.ts';
 import { end, forkRole, machineMs, role, tell } from './support/fork.ts';
 import { Report, timing } from './support/report.ts';
-import { until } from './support/wait.ts';
 
 interface ServiceRole {
 	readonly name: string;

@@ -3,9 +3,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Mesh, MeshOptions } from '../src/mesh/index.ts';
+import { until } from '../test/support/until.ts';
 import { Cluster } from './support/cluster.ts';
 import { Report, timing } from './support/report.ts';
-import { until } from './support/wait.ts';
 
 /** A node's news are sent 12 times by each of 100 nodes, some 125 pieces of news a second. */
 const REST_MS = 120;
@@ -42,7 +42,7 @@ async function restart(cluster: Cluster, { port, afterDeath }: Restart): Promise
 	const others = cluster.nodes.filter((mesh) => mesh !== victim);
 	await cluster.crash(victim);
 	if (afterDeath)
-		await until('it is dead everywhere', () => others.every((mesh) => mesh.member(name)?.state === 'dead'));
+		await until('it is dead everywhere', () => others.every((mesh) => mesh.member(name)?.state === 'dead'), 60_000);
 	// An incarnation begins as a count of seconds, and no process starts in the second in which it began before.
 	else await setTimeout(1_100);
 	const startedAt = performance.now();
@@ -56,7 +56,7 @@ async function restart(cluster: Cluster, { port, afterDeath }: Restart): Promise
 			seen.incarnation > self.incarnation
 		);
 	};
-	await until(`${name} is back`, () => again.members.length === size && others.every(isBack));
+	await until(`${name} is back`, () => again.members.length === size && others.every(isBack), 60_000, 2);
 	return performance.now() - startedAt;
 }
 

@@ -6,12 +6,12 @@ import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { freePort } from '../test/support/agent-process.ts';
 import { start, stop } from '../test/support/peers/contender.ts';
 import { buildMemberlist, findMemberlist } from '../test/support/peers/memberlist.ts';
+import { freePort } from '../test/support/ports.ts';
+import { until } from '../test/support/until.ts';
 import { Cluster } from './support/cluster.ts';
 import { Report, type Row, round, spread } from './support/report.ts';
-import { until } from './support/wait.ts';
 
 /** Benches are run from the root of the repository. */
 const BINARY = 'dist/agent/longbow-mesh.js';
@@ -175,7 +175,7 @@ async function restTogether(
 		const guests = running.filter(({ program }) => program.isMember);
 		await cluster.start(members - guests.length);
 		await cluster.nodes[0]!.join(guests.map(({ gossip }) => gossip));
-		await until('all know each other', () => cluster.nodes.every((mesh) => mesh.members.length === members));
+		await until('all know each other', () => cluster.nodes.every((mesh) => mesh.members.length === members), 60_000);
 		const beganAt = performance.now();
 		const cpu = running.map((): number[] => []);
 		let bytes: number[] = [];

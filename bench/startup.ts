@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import { freePort } from '../test/support/agent-process.ts';
+import { freePort } from '../test/support/ports.ts';
 import { Report, round, spread, timing } from './support/report.ts';
 
 /** Benches are run from the root of the repository. */

@@ -7,9 +7,9 @@ import { createHashRing } from '../src/ring/index.ts';
 import { createHttpServer, type HttpServer } from '../src/serve/http/index.ts';
 import { createMetrics } from '../src/serve/metrics/index.ts';
 import { type TestSource, testFacts, testMember, testSource } from '../test/support/status-source.ts';
+import { until } from '../test/support/until.ts';
 import { end, forkRole, role, tell } from './support/fork.ts';
 import { Report, round } from './support/report.ts';
-import { until } from './support/wait.ts';
 
 const PROBE_MS = 200;
 const SETTLE_MS = 1_000;

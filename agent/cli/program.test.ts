@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { freePort } from '../../test/support/agent-process.ts';
 import { capturedStreams } from '../../test/support/captured-terminal.ts';
+import { freePort } from '../../test/support/ports.ts';
 import { COMMANDS } from './main.ts';
 import { runCli } from './program.ts';
 

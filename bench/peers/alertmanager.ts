@@ -2,10 +2,10 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort } from '../../test/interop/support/ports.ts';
 import { scratchFolder, start, stop } from '../../test/support/peers/contender.ts';
 import { type Found, packageVersion } from '../../test/support/peers/found.ts';
 import { cpuSeconds, rssBytes } from '../../test/support/peers/usage.ts';
+import { freePort } from '../../test/support/ports.ts';
 import type { OneNode } from './one-node.ts';
 
 const PACKAGE = 'prometheus-alertmanager';

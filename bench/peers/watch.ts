@@ -1,7 +1,7 @@
 // What our nodes say of each other: how many members each knows, what was said without cause, and the answer to one question at a time.
 
 import { MOST_MS, type Took, type Traffic } from '../../test/support/peers/protocol.ts';
-import { comes } from '../support/wait.ts';
+import { holdsWithin } from '../../test/support/until.ts';
 
 /** What an observer says of a subject: it is here, is dead or has left, has new metadata, did not answer its own probe. */
 export type Change = 'joined' | 'gone' | 'retagged' | 'suspected';
@@ -77,7 +77,7 @@ export class Watch {
 			suspectMs: 0,
 		};
 		this.#question = question;
-		const [isAnswered] = await Promise.all([comes(() => question.said.size === observers, MOST_MS), act()]);
+		const [isAnswered] = await Promise.all([holdsWithin(() => question.said.size === observers, MOST_MS), act()]);
 		this.#question = undefined;
 		const { firstMs, lastMs, suspectMs, said } = question;
 		return { ms: isAnswered ? lastMs : null, firstMs, suspectMs, views: said.size };
@@ -88,7 +88,7 @@ export class Watch {
 		this.#size = size;
 		this.#completeAt = 0;
 		this.#look();
-		const isComplete = await comes(() => this.#completeAt > 0, MOST_MS);
+		const isComplete = await holdsWithin(() => this.#completeAt > 0, MOST_MS);
 		const ms = isComplete ? this.#completeAt - began : null;
 		return { ms, firstMs: 0, suspectMs: 0, views: [...this.#known.values()].filter((known) => known === size).length };
 	}

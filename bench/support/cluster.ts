@@ -1,7 +1,7 @@
 // Nodes of one process on loopback, and the instant when all of them know each other.
 
 import { createMesh, type Mesh, type MeshOptions } from '../../src/mesh/index.ts';
-import { until } from './wait.ts';
+import { until } from '../../test/support/until.ts';
 
 export class Cluster {
 	readonly nodes: Mesh[] = [];
@@ -52,7 +52,7 @@ export class Cluster {
 		this.#complete.size = size;
 		this.#complete.at = 0;
 		this.#note();
-		await until(`${size} views of ${size} members`, () => this.#complete.at > 0);
+		await until(`${size} views of ${size} members`, () => this.#complete.at > 0, 60_000);
 		return this.#complete.at;
 	}
 

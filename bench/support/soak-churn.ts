@@ -1,8 +1,7 @@
 // The churn of the soak: a few nodes that stay, many that come and go, and the real agent among them.
 
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
+import { freePort } from '../../test/support/ports.ts';
 import { SoakAgent } from './soak-agent.ts';
 import type { SoakNodeRole } from './soak-node.ts';
 import { SoakProcess } from './soak-process.ts';
@@ -132,15 +131,6 @@ export class Churn {
 		const process = this.#running.get(name) ?? this.stayers.find((stayer) => stayer.name === name);
 		return process !== undefined && performance.now() - process.readyAt > FORMER_LIFE_MS;
 	}
-}
-
-async function freePort(): Promise<number> {
-	const server = createServer().listen(0, '127.0.0.1');
-	await once(server, 'listening');
-	const { port } = server.address() as AddressInfo;
-	server.close();
-	await once(server, 'close');
-	return port;
 }
 
 function pick<T>(items: readonly T[]): T | undefined {

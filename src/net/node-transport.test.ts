@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { until } from '../../test/support/until.ts';
 import type { Address, NetworkInput } from '../swim/index.ts';
 import { createNodeTransport, type NodeTransportOptions } from './node-transport.ts';
 import { type Transport, TransportError } from './transport.ts';
@@ -35,10 +36,6 @@ async function openingError(options: Partial<NodeTransportOptions>): Promise<Tra
 	await transport.close();
 	expect(error).toBeInstanceOf(TransportError);
 	return error as TransportError;
-}
-
-function until(condition: () => boolean): Promise<boolean> {
-	return vi.waitUntil(condition, { timeout: 5_000, interval: 5 });
 }
 
 /** Whether something listens there on TCP. */
@@ -74,7 +71,7 @@ describe('port', () => {
 		const { transport, address, inputs } = await open({ lingerMs: 100, maxAcceptedPerHost: 1 });
 		const silent = connect({ port: address.port, host: HOST, allowHalfOpen: true });
 		closers.push(async () => silent.destroy());
-		await until(() => inputs.some(({ type }) => type === 'accept'));
+		await until('the stream is accepted', () => inputs.some(({ type }) => type === 'accept'));
 		transport.perform({ type: 'end', stream: (inputs[0] as { stream: number }).stream });
 		// There is room for one of that host: another one is served once the first is gone.
 		const accepted = (): number => inputs.filter(({ type }) => type === 'accept').length;
@@ -95,7 +92,7 @@ describe('port', () => {
 		transport.perform({ type: 'open', stream: 3, to: address });
 		transport.perform({ type: 'reset', stream: 1 });
 		expect(inputs).toEqual([]);
-		await until(() => inputs.length > 0);
+		await until('the packets arrive', () => inputs.length > 0);
 		expect(inputs).toEqual([{ type: 'fail', stream: 3, reason: 'STREAMS_OFF' }]);
 	});
 });
@@ -152,7 +149,7 @@ describe('dual stack', () => {
 		const four = await open();
 		four.transport.perform({ type: 'packet', to: { host: HOST, port: dual.address.port }, bytes: new Uint8Array(3) });
 		four.transport.perform({ type: 'open', stream: 1, to: { host: HOST, port: dual.address.port } });
-		await until(() => dual.inputs.length === 2);
+		await until('the packets arrive', () => dual.inputs.length === 2);
 		expect(dual.inputs).toContainEqual({ type: 'packet', from: four.address, bytes: new Uint8Array(3) });
 		expect(dual.inputs).toContainEqual({ type: 'accept', stream: 2, from: { host: HOST, port: expect.any(Number) } });
 	});
@@ -162,7 +159,7 @@ describe('dual stack', () => {
 		const there = await open();
 		here.transport.perform({ type: 'packet', to: there.address, bytes: new Uint8Array(3) });
 		here.transport.perform({ type: 'open', stream: 1, to: there.address });
-		await until(() => there.inputs.length === 2);
+		await until('the packets arrive', () => there.inputs.length === 2);
 		expect(there.inputs.map((input) => 'from' in input && input.from.host)).toEqual(['127.0.0.2', '127.0.0.2']);
 	});
 
@@ -173,7 +170,7 @@ describe('dual stack', () => {
 		for (const to of [four.address, six.address]) {
 			dual.transport.perform({ type: 'packet', to, bytes: new Uint8Array(3) });
 		}
-		await until(() => four.inputs.length + six.inputs.length === 2);
+		await until('the packets arrive', () => four.inputs.length + six.inputs.length === 2);
 		const { port } = dual.address;
 		expect(four.inputs[0]).toMatchObject({ from: { host: HOST, port } });
 		expect(six.inputs[0]).toMatchObject({ from: { host: '::1', port } });
@@ -182,7 +179,7 @@ describe('dual stack', () => {
 	it('counts a packet of an IPv4 socket to IPv6', async () => {
 		const four = await open();
 		four.transport.perform({ type: 'packet', to: { host: '::1', port: 7_946 }, bytes: new Uint8Array(3) });
-		await until(() => four.transport.faults.EAFNOSUPPORT === 1);
+		await until('the error is counted', () => four.transport.faults.EAFNOSUPPORT === 1);
 	});
 });
 
@@ -195,7 +192,7 @@ describe('faults', () => {
 		for (let round = 1; round <= 20; round++) {
 			transport.perform({ type: 'packet', to: gone.address, bytes: new Uint8Array(10) });
 			sender.send(new Uint8Array(round), address.port, address.host);
-			await until(() => inputs.length === round);
+			await until('the packets arrive', () => inputs.length === round);
 		}
 		sender.close();
 	});
@@ -208,7 +205,7 @@ describe('faults', () => {
 		unsubscribe('udp.socket', collect);
 		sockets[0]?.emit('error', Object.assign(new Error(`recvmsg ${code}`), { code }));
 		transport.perform({ type: 'packet', to: address, bytes: new Uint8Array(2) });
-		await until(() => inputs.length === 1);
+		await until('the packet arrives', () => inputs.length === 1);
 		expect(transport.faults).toMatchObject({ [code]: 1 });
 	});
 
@@ -216,7 +213,7 @@ describe('faults', () => {
 		const { transport, address, inputs } = await open();
 		transport.perform({ type: 'packet', to: { host: LOOPBACK_BROADCAST, port: 7_946 }, bytes: new Uint8Array(1) });
 		transport.perform({ type: 'packet', to: address, bytes: new Uint8Array(2) });
-		await until(() => inputs.length === 1);
+		await until('the packet arrives', () => inputs.length === 1);
 		const { RECEIVE_BUFFER: _, ...refused } = transport.faults;
 		expect(Object.values(refused)).toEqual([1]);
 	});
@@ -227,16 +224,16 @@ describe('faults', () => {
 			transport.perform({ type: 'packet', to: { host, port: address.port }, bytes: new Uint8Array(1) });
 		for (let round = 1; round <= 200; round++) {
 			send(HOST);
-			await until(() => inputs.length === round);
+			await until('the packets arrive', () => inputs.length === round);
 		}
 		const refused = (): number => {
 			const { RECEIVE_BUFFER: _, ...counts } = transport.faults;
 			return Object.values(counts).reduce((sum, count) => sum + count, 0);
 		};
 		for (let i = 0; i < 64; i++) send(LOOPBACK_BROADCAST);
-		await until(() => refused() === 1);
+		await until('the errors are counted', () => refused() === 1);
 		for (let i = 0; i < 10; i++) send(LOOPBACK_BROADCAST);
-		await until(() => refused() === 11);
+		await until('the errors are counted', () => refused() === 11);
 	});
 
 	it('a stream to somebody who never answers fails in time', async () => {
@@ -254,7 +251,7 @@ describe('faults', () => {
 		for (let stream = 1; stream < 20; stream += 2) {
 			transport.perform({ type: 'open', stream, to: { host: HOST, port } });
 		}
-		await until(() => inputs.some((input) => input.type === 'fail'));
+		await until('the stream fails', () => inputs.some((input) => input.type === 'fail'));
 		expect(inputs).toContainEqual({ type: 'fail', stream: expect.any(Number), reason: 'ETIMEDOUT' });
 	});
 

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
-import { freePort } from '../support/agent-process.ts';
 import { at, names, start } from '../support/mesh.ts';
+import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
 const KEYS = Array.from({ length: 200 }, (_, i) => `user:${i}`);

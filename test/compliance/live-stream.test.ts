@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { afterEach, expect, it } from 'vitest';
 import { fold, type LiveSnapshot } from '../../src/status/index.ts';
-import { type AgentProcess, freePort, startAgentProcess } from '../support/agent-process.ts';
+import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
+import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
 const agents: AgentProcess[] = [];

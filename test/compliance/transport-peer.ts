@@ -1,6 +1,5 @@
 // One user of a transport in a test: it performs, and remembers what was delivered.
 
-import { vi } from 'vitest';
 import type { Transport } from '../../src/net/index.ts';
 import type { Address, NetworkInput, NetworkOutput, StreamId } from '../../src/swim/index.ts';
 
@@ -112,9 +111,4 @@ export class Peer {
 		}
 		this.react?.(input);
 	}
-}
-
-/** Waits for a condition, at most ten seconds. */
-export function until(condition: () => boolean): Promise<boolean> {
-	return vi.waitUntil(condition, { timeout: 10_000, interval: 5 });
 }

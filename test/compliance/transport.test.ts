@@ -1,9 +1,9 @@
 // What every transport promises, asked of the real one on both IP versions and of the one in memory.
-
 import { afterEach, describe, expect, it } from 'vitest';
 import { type StreamOptions, TransportError } from '../../src/net/index.ts';
 import type { Address, NetworkOutput } from '../../src/swim/index.ts';
-import { Peer, until } from './transport-peer.ts';
+import { until } from '../support/until.ts';
+import { Peer } from './transport-peer.ts';
 import { pattern, worlds } from './transport-worlds.ts';
 
 describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network }) => {
@@ -24,7 +24,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 	async function connect(a: Peer, b: Peer): Promise<[number, number]> {
 		const known = b.accepted.length;
 		const opened = a.openStream(b.address);
-		await until(() => b.accepted.length > known);
+		await until('the stream is accepted', () => b.accepted.length > known);
 		return [opened, b.accepted.at(-1) as number];
 	}
 
@@ -33,7 +33,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 		const [mine, theirs] = await connect(a, b);
 		b.end(theirs);
 		a.end(mine);
-		await until(() => a.ended(mine) && b.ended(theirs));
+		await until('the stream ends', () => a.ended(mine) && b.ended(theirs));
 	}
 
 	afterEach(async () => {
@@ -46,14 +46,14 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 		it.each([0, 1, 100, 1_400, 6_000, 65_507])('carries %i bytes', async (length) => {
 			const [a, b] = await pair();
 			a.send(b.address, pattern(length));
-			await until(() => b.packets.length === 1);
+			await until('the packet arrives', () => b.packets.length === 1);
 			expect(Buffer.compare(b.packets[0]?.bytes as Uint8Array, pattern(length))).toBe(0);
 		});
 
 		it('names the address on which the sender listens', async () => {
 			const [a, b] = await pair();
 			a.send(b.address, pattern(10));
-			await until(() => b.packets.length === 1);
+			await until('the packet arrives', () => b.packets.length === 1);
 			expect(b.packets[0]?.from).toEqual(a.address);
 		});
 
@@ -61,7 +61,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const [a, b] = await pair();
 			const lengths = Array.from({ length: 50 }, (_, index) => index + 1);
 			for (const length of lengths) a.send(b.address, pattern(length));
-			await until(() => b.packets.length === lengths.length);
+			await until('the packets arrive', () => b.packets.length === lengths.length);
 			const arrived = b.packets.map((packet) => packet.bytes.length).sort((x, y) => x - y);
 			expect(arrived).toEqual(lengths);
 		});
@@ -72,14 +72,14 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			b.react = (input) => void ('bytes' in input && input.bytes.fill(0));
 			a.send(b.address, bytes);
 			a.send(b.address, bytes);
-			await until(() => b.packets.length === 2);
+			await until('the packets arrive', () => b.packets.length === 2);
 			expect(bytes).toEqual(pattern(100));
 		});
 
 		it('sends to itself: most of a burst of 1,000 arrives', async () => {
 			const [a] = (await openPeers(1)) as [Peer];
 			for (let i = 0; i < 1_000; i++) a.send(a.address, pattern(100, i));
-			await until(() => a.packets.length >= 900);
+			await until('the packets arrive', () => a.packets.length >= 900);
 		});
 
 		it('a packet to nobody vanishes and does no harm', async () => {
@@ -87,14 +87,14 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			await b.close();
 			for (let i = 0; i < 10; i++) a.send(b.address, pattern(10));
 			a.send(a.address, pattern(20));
-			await until(() => a.packets.length === 1);
+			await until('the packet arrives', () => a.packets.length === 1);
 		});
 
 		it('sends from inside of deliver', async () => {
 			const [a, b] = await pair();
 			b.react = (input) => input.type === 'packet' && b.send(input.from, input.bytes);
 			a.send(b.address, pattern(50));
-			await until(() => a.packets.length === 1);
+			await until('the packet arrives', () => a.packets.length === 1);
 		});
 	});
 
@@ -110,7 +110,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			});
 			a.write(mine, pattern(1_000));
 			b.write(theirs, pattern(2_000, 1));
-			await until(() => a.received(mine).length >= 2_000 && b.received(theirs).length >= 1_000);
+			await until('the data arrives', () => a.received(mine).length >= 2_000 && b.received(theirs).length >= 1_000);
 			expect(b.received(theirs).equals(pattern(1_000))).toBe(true);
 			expect(a.received(mine).equals(pattern(2_000, 1))).toBe(true);
 		});
@@ -121,7 +121,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			a.write(mine, pattern(10));
 			a.write(mine, pattern(20, 1));
 			a.end(mine);
-			await until(() => b.accepted.length === 1 && b.ended(b.accepted[0] as number));
+			await until('the stream ends', () => b.accepted.length === 1 && b.ended(b.accepted[0] as number));
 			const whole = Buffer.concat([pattern(10), pattern(20, 1)]);
 			expect(b.received(b.accepted[0] as number).equals(whole)).toBe(true);
 		});
@@ -132,7 +132,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const [mine, theirs] = await connect(a, b);
 			a.write(mine, bytes);
 			a.end(mine);
-			await until(() => b.ended(theirs));
+			await until('the stream ends', () => b.ended(theirs));
 			expect(b.received(theirs).equals(bytes)).toBe(true);
 		});
 
@@ -141,10 +141,10 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const [mine, theirs] = await connect(a, b);
 			a.write(mine, pattern(5));
 			a.end(mine);
-			await until(() => b.ended(theirs));
+			await until('the stream ends', () => b.ended(theirs));
 			b.write(theirs, pattern(300_000, 7));
 			b.end(theirs);
-			await until(() => a.ended(mine));
+			await until('the stream ends', () => a.ended(mine));
 			expect(a.received(mine).equals(pattern(300_000, 7))).toBe(true);
 		});
 
@@ -157,7 +157,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const mine = a.openStream(b.address);
 			a.write(mine, pattern(100_000));
 			a.end(mine);
-			await until(() => a.ended(mine));
+			await until('the stream ends', () => a.ended(mine));
 			expect(a.received(mine).equals(pattern(100_000))).toBe(true);
 		});
 
@@ -166,7 +166,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const [mine, theirs] = await connect(a, b);
 			a.end(mine);
 			b.end(theirs);
-			await until(() => a.ended(mine) && b.ended(theirs));
+			await until('the stream ends', () => a.ended(mine) && b.ended(theirs));
 			await settle(a, b);
 			expect([a.failure(mine), b.failure(theirs)]).toEqual([undefined, undefined]);
 		});
@@ -175,7 +175,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const [a, b] = await pair();
 			const [mine, theirs] = await connect(a, b);
 			a.reset(mine);
-			await until(() => b.failure(theirs) !== undefined);
+			await until('the stream fails', () => b.failure(theirs) !== undefined);
 			expect(b.failure(theirs)).toBe('ECONNRESET');
 		});
 
@@ -183,7 +183,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const [a, b] = await pair();
 			b.react = (input) => input.type === 'accept' && b.reset(input.stream);
 			const mine = a.openStream(b.address);
-			await until(() => a.failure(mine) !== undefined);
+			await until('the stream fails', () => a.failure(mine) !== undefined);
 			expect(a.inputs.at(-1)).toEqual({ type: 'fail', stream: mine, reason: 'ECONNRESET' });
 		});
 
@@ -203,14 +203,14 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			await b.close();
 			const mine = a.openStream(b.address);
 			a.write(mine, pattern(10));
-			await until(() => a.failure(mine) !== undefined);
+			await until('the stream fails', () => a.failure(mine) !== undefined);
 			expect(a.inputs).toEqual([{ type: 'fail', stream: mine, reason: 'ECONNREFUSED', refused: true }]);
 		});
 
 		it('reports that the peer accepted a stream', async () => {
 			const [a, b] = await pair();
 			const [mine] = await connect(a, b);
-			await until(() => a.inputs.length > 0);
+			await until('the transport reports an input', () => a.inputs.length > 0);
 			expect(a.inputs).toEqual([{ type: 'connected', stream: mine }]);
 		});
 
@@ -219,7 +219,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const mine = a.openStream(b.address);
 			a.write(mine, pattern(600));
 			a.write(mine, pattern(600));
-			await until(() => a.failure(mine) !== undefined);
+			await until('the stream fails', () => a.failure(mine) !== undefined);
 			expect(a.failure(mine)).toBe('ENOBUFS');
 		});
 
@@ -228,14 +228,14 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const [first, theirs] = await connect(a, b);
 			await connect(a, b);
 			const third = a.openStream(b.address);
-			await until(() => a.failure(third) !== undefined);
+			await until('the stream fails', () => a.failure(third) !== undefined);
 			expect(b.faults('ACCEPT_LIMIT')).toBe(1);
 			expect(b.accepted).toHaveLength(2);
 			a.reset(first);
-			await until(() => b.failure(theirs) !== undefined);
+			await until('the stream fails', () => b.failure(theirs) !== undefined);
 			// The slot is free when the socket is closed, which may be a moment later.
 			let fourth = a.openStream(b.address);
-			await until(() => {
+			await until('a stream is accepted again', () => {
 				if (a.failure(fourth) !== undefined) fourth = a.openStream(b.address);
 				return b.accepted.length === 3;
 			});
@@ -252,7 +252,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			a.end(mine);
 			a.write(mine, pattern(10));
 			a.end(mine);
-			await until(() => b.ended(theirs));
+			await until('the stream ends', () => b.ended(theirs));
 			expect(b.received(theirs)).toHaveLength(0);
 		});
 
@@ -262,7 +262,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			a.perform({ type: 'open', stream: mine, to: b.address });
 			expect(a.faults('STREAM_IN_USE')).toBe(1);
 			a.write(mine, pattern(10));
-			await until(() => b.received(theirs).length === 10);
+			await until('the data arrives', () => b.received(theirs).length === 10);
 		});
 	});
 
@@ -279,7 +279,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 		it.each(nowhere)('counts a packet to %s', async (_, to) => {
 			const [a] = (await openPeers(1)) as [Peer];
 			a.send(to, pattern(10));
-			await until(() => a.faultsInAll() === 1);
+			await until('the error is counted', () => a.faultsInAll() === 1);
 		});
 
 		it.each(nowhere)('fails a stream to %s', async (_, to) => {
@@ -287,14 +287,14 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const mine = a.openStream(to);
 			a.write(mine, pattern(10));
 			a.end(mine);
-			await until(() => a.failure(mine) !== undefined);
+			await until('the stream fails', () => a.failure(mine) !== undefined);
 		});
 
 		it('counts a packet that is too large, and sends the next one', async () => {
 			const [a, b] = await pair();
 			a.send(b.address, pattern(70_000));
 			a.send(b.address, pattern(7));
-			await until(() => b.packets.length === 1 && a.faults('EMSGSIZE') === 1);
+			await until('the error is counted', () => b.packets.length === 1 && a.faults('EMSGSIZE') === 1);
 			expect(b.packets[0]?.bytes).toEqual(pattern(7));
 		});
 	});
@@ -355,7 +355,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 				early.perform(output);
 			}
 			b.send(b.address, pattern(20));
-			await until(() => b.packets.length === 1);
+			await until('the packet arrives', () => b.packets.length === 1);
 			expect(b.packets[0]?.bytes).toHaveLength(20);
 			expect(b.accepted).toEqual([]);
 			expect([a.faultsInAll(), early.faultsInAll()]).toEqual([0, 0]);
@@ -367,7 +367,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			a.write(mine, pattern(1_000_000));
 			a.send(b.address, pattern(30));
 			await a.close();
-			await until(() => b.ended(theirs) && b.packets.length === 1);
+			await until('the stream ends', () => b.ended(theirs) && b.packets.length === 1);
 			expect(b.received(theirs).equals(pattern(1_000_000))).toBe(true);
 		});
 
@@ -381,8 +381,8 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			await a.close();
 			await settle(b, c);
 			b.write(theirs, pattern(10));
-			await until(() => b.ended(theirs) || b.failure(theirs) !== undefined);
-			await until(() => b.ended(waiting) || b.failure(waiting) !== undefined);
+			await until('the stream ends or fails', () => b.ended(theirs) || b.failure(theirs) !== undefined);
+			await until('the stream ends or fails', () => b.ended(waiting) || b.failure(waiting) !== undefined);
 			expect(a.inputs).toHaveLength(seen);
 			expect(a.failure(mine)).toBeUndefined();
 		});
@@ -391,7 +391,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			const [a, b] = await pair();
 			const [mine] = await connect(a, b);
 			await b.close();
-			await until(() => {
+			await until('a write fails', () => {
 				a.write(mine, pattern(100));
 				return a.failure(mine) !== undefined;
 			});

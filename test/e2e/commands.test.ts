@@ -4,8 +4,9 @@ import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../src/status/index.ts';
-import { type AgentProcess, freePort, startAgentProcess } from '../support/agent-process.ts';
+import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { cli, eventually } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 
 let a: AgentProcess;
 let b: AgentProcess;

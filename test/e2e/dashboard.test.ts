@@ -3,9 +3,10 @@
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type AgentProcess, freePort, startAgentProcess } from '../support/agent-process.ts';
+import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { DESKTOP, hasChromium, openBrowser, PHONE, type Visit, visit } from '../support/dashboard/browser.ts';
 import { layoutProblems } from '../support/dashboard/layout-problems.mjs';
+import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
 /** Long enough to see a suspect, whose host refuses connections, and short enough to see its death. */

@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { COMMANDS } from '../../agent/cli/main.ts';
 import { runCli } from '../../agent/cli/program.ts';
-import { type AgentProcess, freePort, startAgentProcess } from '../support/agent-process.ts';
+import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { capturedStreams } from '../support/captured-terminal.ts';
 import { cli, eventually } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 
 let a: AgentProcess;
 let b: AgentProcess;

@@ -4,8 +4,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterEach, it } from 'vitest';
 import { expectGolden } from '../golden/cli/golden.ts';
-import { freePort } from '../support/agent-process.ts';
 import { BINARY, eventually } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 
 let child: ChildProcess | undefined;
 afterEach(() => {

@@ -7,8 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type AgentProcess, freePort, startAgentProcess } from '../support/agent-process.ts';
+import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, eventually } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 import { openScreen, type Screen, type ScreenOptions } from '../support/tmux.ts';
 import { hasTools } from '../support/tools.ts';
 

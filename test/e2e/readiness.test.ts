@@ -2,8 +2,9 @@
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
-import { type AgentProcess, freePort, startAgentProcess } from '../support/agent-process.ts';
+import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { eventually } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 
 const agents: AgentProcess[] = [];
 

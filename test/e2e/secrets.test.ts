@@ -8,8 +8,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ACTIONS } from '../../src/serve/actions/index.ts';
 import { FlightClient } from '../../src/serve/flight/index.ts';
-import { type AgentProcess, freePort, startAgentProcess } from '../support/agent-process.ts';
+import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli, eventually } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 
 /** In force, installed later, and one that was never any agent's. */
 const KEYS = [randomBytes(32), randomBytes(16), randomBytes(24)] as const;

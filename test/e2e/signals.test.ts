@@ -7,8 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
-import { type AgentProcess, type AgentProcessOptions, freePort, startAgentProcess } from '../support/agent-process.ts';
+import { type AgentProcess, type AgentProcessOptions, startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli, eventually, isRunning } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 
 let dir: string;
 const agents: AgentProcess[] = [];

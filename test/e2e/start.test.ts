@@ -8,8 +8,9 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { freePort, startAgentProcess } from '../support/agent-process.ts';
+import { startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli, eventually, isRunning } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 
 const LOOPBACK = {
 	LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1',

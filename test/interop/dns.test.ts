@@ -7,9 +7,9 @@ import type { DiscoveryObject, MemberObject } from '../../src/status/index.ts';
 import { formatAddress, State } from '../../src/swim/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { eventually } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 import { Bind, ZONE } from './support/bind.ts';
-import { freePort } from './support/ports.ts';
 import { describeWith } from './support/programs.ts';
 import { staysFor } from './support/quiet.ts';
 

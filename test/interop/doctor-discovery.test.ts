@@ -1,10 +1,11 @@
 // The doctor and discovery: names that do not resolve, records that are missing, an API server that refuses or matches nothing.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { freePort, startAgentProcess } from '../support/agent-process.ts';
+import { startAgentProcess } from '../support/agent-process.ts';
 import { eventually } from '../support/cli.ts';
 import { checkOf, examine, those } from '../support/doctor.ts';
 import { type NameServer, startNameServer } from '../support/name-server.ts';
+import { freePort } from '../support/ports.ts';
 import { KubeCluster, type ServiceAccount } from './support/kube-cluster.ts';
 
 const RECORD = '_gossip._udp.longbow.test';

@@ -2,9 +2,10 @@
 
 import { createSocket } from 'node:dgram';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type AgentProcess, freePort, startAgentProcess } from '../support/agent-process.ts';
+import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { cli, eventually } from '../support/cli.ts';
 import { checkOf, examine, those } from '../support/doctor.ts';
+import { freePort } from '../support/ports.ts';
 import { type DelayingProxy, startDelayingProxy } from './support/delaying-proxy.ts';
 
 /** Slow enough that a loaded machine is no fault. */

@@ -1,10 +1,10 @@
 // Five real agents as in five pods of a namespace: configured as the chart does it, with the service account of the pod.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { freePort } from '../support/ports.ts';
 import { aliveIn, type PodAgent, startPodAgent } from './support/kube-agent.ts';
 import { KubeCluster, type ServiceAccount } from './support/kube-cluster.ts';
 import { podsMissing } from './support/kube-pod.ts';
-import { freePort } from './support/ports.ts';
 
 /** Five processes start at once, and each of them loads the client. */
 const SOON = { timeout: 60_000, interval: 100 };

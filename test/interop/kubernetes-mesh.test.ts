@@ -4,8 +4,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createKubernetesDiscovery } from '../../src/discovery/index.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { agree, log, names, start, states } from '../support/mesh.ts';
+import { freePort } from '../support/ports.ts';
 import { KubeCluster, LABELS, type ServiceAccount } from './support/kube-cluster.ts';
-import { freePort } from './support/ports.ts';
 import { QUIET_MS, staysFor } from './support/quiet.ts';
 
 const SOON = { timeout: 30_000, interval: 50 };

@@ -10,9 +10,9 @@ import { afterEach, expect, it } from 'vitest';
 import { createHandler } from '../../agent/embedded/http.ts';
 import { hasChromium, openBrowser, visit } from '../support/dashboard/browser.ts';
 import { agree, at, start } from '../support/mesh.ts';
+import { freePort } from '../support/ports.ts';
 import { listen } from '../support/service-servers.ts';
 import { until } from '../support/until.ts';
-import { freePort } from './support/ports.ts';
 import { describeWith } from './support/programs.ts';
 
 const closers: (() => unknown)[] = [];

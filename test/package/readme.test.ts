@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createHashRing } from '../../src/ring/index.ts';
-import { freePort } from '../support/agent-process.ts';
+import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 import { Children } from './children.ts';
 import { type InstalledPackage, installPackage, repository } from './installed.ts';

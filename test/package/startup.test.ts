@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePort, startAgentProcess } from '../support/agent-process.ts';
+import { startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 import { repository } from './installed.ts';
 
 let folder: string;

@@ -2,9 +2,9 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { BINARY } from './cli.ts';
+import { freePort } from './ports.ts';
 
 const READY_TIMEOUT_MS = 20_000;
 const KEPT_LINES = 10_000;
@@ -67,16 +67,6 @@ export async function startAgentProcess(
 		await end();
 		throw error;
 	}
-}
-
-/** A TCP port of loopback that was free a moment ago. */
-export async function freePort(): Promise<number> {
-	const server = createServer().listen(0, '127.0.0.1');
-	await once(server, 'listening');
-	const { port } = server.address() as AddressInfo;
-	server.close();
-	await once(server, 'close');
-	return port;
 }
 
 interface Ready {

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort } from './agent-process.ts';
+import { freePort } from './ports.ts';
 
 export interface Prometheus {
 	/** Of its own HTTP API. */

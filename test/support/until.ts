@@ -1,10 +1,18 @@
-// Waiting for a condition in real time, with a bound: the only way in which tests wait.
+// Polls a condition in real time, with a timeout. Tests and benchmarks use this instead of sleeping.
 
-/** Resolves when `holds` returns true; rejects after `withinMs`, naming what was waited for. */
-export async function until(what: string, holds: () => boolean | Promise<boolean>, withinMs = 15_000): Promise<void> {
+type Condition = () => boolean | Promise<boolean>;
+
+/** Resolves to true as soon as the condition holds, or to false after `withinMs`. */
+export async function holdsWithin(holds: Condition, withinMs: number, pollMs = 10): Promise<boolean> {
 	const deadline = performance.now() + withinMs;
 	while (!(await holds())) {
-		if (performance.now() > deadline) throw new Error(`not within ${withinMs} ms: ${what}`);
-		await new Promise((resolve) => setTimeout(resolve, 10));
+		if (performance.now() > deadline) return false;
+		await new Promise((resolve) => setTimeout(resolve, pollMs));
 	}
+	return true;
+}
+
+/** Resolves as soon as the condition holds. Rejects after `withinMs` with an error that includes `what`. */
+export async function until(what: string, holds: Condition, withinMs = 15_000, pollMs?: number): Promise<void> {
+	if (!(await holdsWithin(holds, withinMs, pollMs))) throw new Error(`not within ${withinMs} ms: ${what}`);
 }

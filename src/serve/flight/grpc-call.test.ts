@@ -5,7 +5,7 @@ import { createServer as createHttp1Server } from 'node:http';
 import { createServer as createHttp2Server, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, connect, createServer as createTcpServer, type Server } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { freePort } from '../../../test/support/agent-process.ts';
+import { freePort } from '../../../test/support/ports.ts';
 import { until } from '../../../test/support/until.ts';
 import { type GrpcCallOptions, GrpcConnection } from './grpc-call.ts';
 

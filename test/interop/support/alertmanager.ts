@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
-import { freePort } from './ports.ts';
+import { freePort } from '../../support/ports.ts';
 import { Running } from './processes.ts';
 
 const CONFIG = 'route: {receiver: none}\nreceivers: [{name: none}]\n';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished, vi } from 'vitest';
-import { freePort } from './ports.ts';
+import { freePort } from '../../support/ports.ts';
 import { Running } from './processes.ts';
 
 const run = promisify(execFile);

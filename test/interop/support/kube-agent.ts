@@ -3,9 +3,9 @@
 import { callAction } from '../../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../../src/status/index.ts';
 import { BINARY, eventually } from '../../support/cli.ts';
+import { freePort } from '../../support/ports.ts';
 import type { KubeCluster, ServiceAccount } from './kube-cluster.ts';
 import { runInPod } from './kube-pod.ts';
-import { freePort } from './ports.ts';
 import type { Running } from './processes.ts';
 
 const READY_MS = 60_000;

@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, vi } from 'vitest';
-import { freePort } from './ports.ts';
+import { freePort } from '../../support/ports.ts';
 import { Running } from './processes.ts';
 import { NEWS_MS } from './quiet.ts';
 

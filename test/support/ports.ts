@@ -1,4 +1,4 @@
-// Ports of the loopback interface that are free for UDP and TCP alike.
+// Finds loopback ports that are free for both UDP and TCP.
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -7,7 +7,7 @@ import { createServer } from 'node:net';
 
 const given = new Set<number>();
 
-/** A port that was free a moment ago and is given to nobody else in this process. */
+/** Returns a port that was free a moment ago, and never the same one twice in a process. */
 export async function freePort(): Promise<number> {
 	for (;;) {
 		const server = createServer().listen(0, '127.0.0.1');
