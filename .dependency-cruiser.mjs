@@ -1,4 +1,4 @@
-// The layers of the code: which folder may import which, and which folder owns which npm package.
+// The layers of the code: which directory may import which, and which directory owns each npm package.
 
 const PROTOCOL = ['src/swim'];
 const PLATFORM = [...PROTOCOL, 'src/timers'];
@@ -7,7 +7,7 @@ const VIEWS = [...PARTS, 'src/status', 'src/journal', 'src/serf'];
 const SERVED = [...VIEWS, 'src/mesh'];
 const LIBRARY = [...SERVED, 'src/sim', 'src/serve/metrics', 'src/serve/actions', 'src/serve/http', 'src/serve/flight'];
 
-/** A folder imports only what stands beside its name, and only through that folder's index.ts. */
+/** The directories that each directory may import. */
 const mayImport = {
 	'src/swim': [],
 	'src/timers': [],
@@ -29,12 +29,14 @@ const mayImport = {
 	'src/serve/http': [...SERVED, 'src/serve/actions'],
 	'src/serve/flight': [...SERVED, 'src/serve/actions'],
 
-	dashboard: ['src/swim', 'src/ring', 'src/status'], // it runs in a browser: only what knows no platform
+	'src/exports': LIBRARY,
+
+	dashboard: ['src/swim', 'src/ring', 'src/status'], // runs in a browser, so only platform-independent code
 	'agent/config': ['src/swim', 'src/status', 'src/discovery'],
 	agent: ['agent/config', ...LIBRARY],
 };
 
-/** An npm package is imported by one folder, so replacing it touches one folder. What is not named here is not imported. */
+/** Only one directory imports each npm package, which keeps it easy to replace. Unlisted packages are forbidden. */
 const owner = {
 	commander: 'agent',
 	yaml: 'agent/config',
@@ -52,77 +54,78 @@ const CODE = '^(src|agent|dashboard)/';
 const TEST = '\\.test\\.ts$';
 const anyOf = (names) => `(${names.join('|')})`;
 const inPackage = (name) => `(^|/)node_modules/${name}/`;
-/** The files of a folder, without those of a folder inside it that has a row of its own. */
-const filesOf = (folder) => {
-	const inner = Object.keys(mayImport).filter((other) => other.startsWith(`${folder}/`));
-	return inner.length === 0 ? `^${folder}/` : `^(?!${anyOf(inner)}/)${folder}/`;
+/** Pattern for the files of a directory, excluding subdirectories that have their own entry in `mayImport`. */
+const filesOf = (directory) => {
+	const inner = Object.keys(mayImport).filter((other) => other.startsWith(`${directory}/`));
+	return inner.length === 0 ? `^${directory}/` : `^(?!${anyOf(inner)}/)${directory}/`;
 };
 
-const layers = Object.entries(mayImport).map(([folder, below]) => ({
-	name: `layer-${folder}`,
-	comment: `${folder} imports ${below.length === 0 ? 'no other folder' : `only from ${below.join(', ')}`}.`,
+const layers = Object.entries(mayImport).map(([directory, below]) => ({
+	name: `layer-${directory}`,
+	comment: `${directory} imports ${below.length === 0 ? 'no other directory' : `only from ${below.join(', ')}`}.`,
 	severity: 'error',
-	from: { path: filesOf(folder), pathNot: TEST },
-	to: { path: CODE, pathNot: [folder, ...below].map(filesOf) },
+	from: { path: filesOf(directory), pathNot: TEST },
+	to: { path: CODE, pathNot: [directory, ...below].map(filesOf) },
 }));
 
-const owners = Object.entries(owner).map(([name, folder]) => ({
+const owners = Object.entries(owner).map(([name, directory]) => ({
 	name: `owner-${name}`,
-	comment: `Only ${folder} imports ${name}.`,
+	comment: `Only ${directory} imports ${name}.`,
 	severity: 'error',
-	from: { path: CODE, pathNot: `^${folder}/` },
+	from: { path: CODE, pathNot: `^${directory}/` },
 	to: { path: inPackage(name) },
 }));
 
-/** Inside the protocol each folder builds on those before it; the files at its root are shared types and the machine itself. */
+/** Each directory of src/swim may import those listed before it. Its root holds shared types and the state machine. */
 const PROTOCOL_FOLDERS = ['state', 'members', 'gossip', 'probe', 'join'];
-const protocol = PROTOCOL_FOLDERS.map((folder, at) => ({
-	name: `protocol-${folder}`,
-	comment: `src/swim/${folder} imports no folder of src/swim that comes after it (${PROTOCOL_FOLDERS.join(', ')}).`,
+const protocol = PROTOCOL_FOLDERS.map((directory, at) => ({
+	name: `protocol-${directory}`,
+	comment: `src/swim/${directory} imports no directory of src/swim that comes after it (${PROTOCOL_FOLDERS.join(', ')}).`,
 	severity: 'error',
-	from: { path: `^src/swim/${folder}/`, pathNot: TEST },
+	from: { path: `^src/swim/${directory}/`, pathNot: TEST },
 	to: { path: `^src/swim/${anyOf([...PROTOCOL_FOLDERS.slice(at + 1), 'none'])}/` },
 }));
 
-const fences = [
+const general = [
 	{
-		name: 'only-listed-folders',
-		comment: 'Each folder of code stands in the table of layers.',
+		name: 'only-listed-directories',
+		comment: 'Every source directory must be listed in mayImport.',
 		severity: 'error',
 		from: { path: CODE, pathNot: `^${anyOf(Object.keys(mayImport))}/` },
 		to: {},
 	},
 	{
 		name: 'through-the-index',
-		comment: 'What another folder offers stands in its index.ts.',
+		comment:
+			'Import another directory through its index.ts. Entry points are exempt, so that their types stay minimal.',
 		severity: 'error',
-		from: { path: '^(src/serve/[^/]+|src/[^/]+|agent/config|agent|dashboard)/', pathNot: TEST },
+		from: { path: '^(src/serve/[^/]+|src/[^/]+|agent/config|agent|dashboard)/', pathNot: [TEST, '^src/exports/'] },
 		to: { path: CODE, pathNot: ['^$1/(?!config/)', '/index\\.ts$'] },
 	},
 	{
 		name: 'no-cycles',
-		comment: 'Files that import each other cannot be read one after the other.',
+		comment: 'Circular imports are forbidden.',
 		severity: 'error',
 		from: { path: CODE },
 		to: { circular: true },
 	},
 	{
 		name: 'only-owned-packages',
-		comment: 'Each npm package that the code imports has an owner in the table of owners.',
+		comment: 'Every imported npm package must be listed in the owner table.',
 		severity: 'error',
 		from: { path: CODE, pathNot: TEST },
 		to: { path: '(^|/)node_modules/', pathNot: inPackage(anyOf([...Object.keys(owner), '@types/node'])) },
 	},
 	{
 		name: 'pure',
-		comment: 'swim, ring and status know no platform.',
+		comment: 'swim, ring and status must not import Node.js modules.',
 		severity: 'error',
 		from: { path: '^src/(swim|ring|status)/', pathNot: TEST },
 		to: { dependencyTypes: ['core'] },
 	},
 	{
 		name: 'ring-without-events',
-		comment: 'The ring is a pure function of its members; only its follower knows of mesh events.',
+		comment: 'The ring is a pure function of its members; only ring-follower.ts handles mesh events.',
 		severity: 'error',
 		from: { path: '^src/ring/', pathNot: ['^src/ring/(index|ring-follower)\\.ts$', TEST] },
 		to: { path: '^src/ring/ring-follower\\.ts$' },
@@ -137,14 +140,14 @@ const fences = [
 	},
 	{
 		name: 'no-test-code',
-		comment: 'Nothing that is shipped imports a test.',
+		comment: 'Published code must not import test code.',
 		severity: 'error',
 		from: { path: CODE, pathNot: TEST },
 		to: { path: [TEST, '^test/'] },
 	},
 	{
 		name: 'resolvable',
-		comment: 'An import that leads nowhere is not checked by any other rule.',
+		comment: 'An unresolved import would bypass all other rules.',
 		severity: 'error',
 		from: { path: CODE },
 		to: { couldNotResolve: true },
@@ -153,10 +156,10 @@ const fences = [
 
 /** @type {import('dependency-cruiser').IConfiguration} */
 export default {
-	forbidden: [...layers, ...protocol, ...owners, ...fences],
+	forbidden: [...layers, ...protocol, ...owners, ...general],
 	options: {
 		doNotFollow: { path: 'node_modules' },
-		tsPreCompilationDeps: true, // `import type` counts: a type is knowledge too
+		tsPreCompilationDeps: true, // the rules also apply to `import type`
 		enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'types', 'default'] },
 	},
 };

@@ -1,34 +1,31 @@
-// Bundles the library into dist/doors: one file a door of package.json, and what several of them share.
+// Bundles the library into dist/esm: one file for each entry point in src/exports, plus shared chunks.
 
-import { readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { bundleForNode } from './bundle-node.mjs';
 
-/** Doors whose source only declares them: layers above it implement them. */
+/** Entry points that src only declares, and the files that implement them. */
 const IMPLEMENTED = { http: 'agent/embedded/http.ts' };
 
 /**
  * @param {string} root the repository
- * @returns {Promise<string[]>} folders of the packages that came along
+ * @returns {Promise<string[]>} directories of the bundled third-party packages
  */
 export function bundleLibrary(root) {
-	const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-	const doors = Object.values(exports)
-		.filter((door) => door.import)
-		.map(({ import: { default: file, types } }) => [basename(file, '.js'), sourceOf(types)]);
+	const entryPoints = readdirSync(join(root, 'src/exports')).map((file) => [
+		basename(file, '.ts'),
+		`src/exports/${file}`,
+	]);
 	return bundleForNode(root, {
-		input: { ...Object.fromEntries(doors), ...IMPLEMENTED },
-		outdir: 'dist/doors',
+		input: { ...Object.fromEntries(entryPoints), ...IMPLEMENTED },
+		outdir: 'dist/esm',
 		files: [
-			// These also run in browsers, so each is without what only Node.js has.
+			// swim, ring and status also run in browsers, so they must not share a chunk with code that needs Node.js.
 			['swim', /src\/swim\//],
 			['ring', /src\/ring\//],
+			['status', /src\/status\//],
 			['node', /src\/(timers|wire|net|discovery|serf|journal)\//],
+			['mesh', /src\/mesh\//],
 		],
 	});
-}
-
-/** `./dist/ring/index.d.ts` has the types of `src/ring/index.ts`. */
-function sourceOf(types) {
-	return types.replace('./dist/', 'src/').replace('.d.ts', '.ts');
 }

@@ -1,5 +1,5 @@
 // Writes dist/cjs: the library once more as CommonJS, for Jest, older bundlers and TypeScript in CommonJS packages.
-// Node.js itself loads dist/doors for `require` too (condition `module-sync`), so that a process has one instance.
+// Node.js itself loads dist/esm for `require` too (condition `module-sync`), so that a process has one instance.
 
 import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,9 +13,9 @@ export async function writeCommonJs(root) {
 	const dist = join(root, 'dist');
 	const target = join(dist, 'cjs');
 	rmSync(target, { recursive: true, force: true });
-	const doors = readdirSync(join(dist, 'doors')).filter((name) => name.endsWith('.js'));
+	const files = readdirSync(join(dist, 'esm')).filter((name) => name.endsWith('.js'));
 	await build({
-		entryPoints: doors.map((name) => join(dist, 'doors', name)),
+		entryPoints: files.map((name) => join(dist, 'esm', name)),
 		outdir: target,
 		format: 'cjs',
 		platform: 'node',

@@ -19,7 +19,7 @@ export const LAYERS = [
 	{ name: 'serve', folder: 'src/serve', realTime: true },
 	{ name: 'agent', folder: 'agent', realTime: true },
 	{ name: 'hunt', folder: 'test/hunt', realTime: true },
-	{ name: 'fences', folder: 'test/fences', realTime: true },
+	{ name: 'architecture', folder: 'test/architecture', realTime: true },
 	{ name: 'compliance', folder: 'test/compliance', realTime: true },
 	{ name: 'interop', folder: 'test/interop', realTime: true, lane: 'peers' },
 	{ name: 'netns', folder: 'test/netns', realTime: true, lane: 'agents' },

@@ -2,7 +2,7 @@
 
 import type { Meter } from '@opentelemetry/api';
 import { describe, expect, it } from 'vitest';
-import { registerMetrics } from '../../src/serve/metrics/door.ts';
+import { registerMetrics } from '../../src/exports/metrics.ts';
 import { METRICS } from '../../src/serve/metrics/index.ts';
 import { testSource } from '../support/status-source.ts';
 import { hasPackages, testPackage } from '../support/test-packages.ts';

@@ -51,7 +51,7 @@ describe('the tarball', () => {
 	});
 
 	it('has the code of the library in a few files, each of which some door loads', () => {
-		const files = installed.files.filter((path) => path.startsWith('dist/doors/'));
+		const files = installed.files.filter((path) => path.startsWith('dist/esm/'));
 		expect(files.length).toBeLessThanOrEqual(2 * doors.length);
 		const code = files.map((path) => readFileSync(join(installed.project, 'node_modules/longbow-mesh', path), 'utf8'));
 		const shared = files.map((path) => basename(path)).filter((name) => name.includes('-'));
@@ -118,7 +118,7 @@ describe('every door', () => {
 	});
 
 	it('has no URL that webpack takes for a module', () => {
-		const files = installed.files.filter((path) => path.startsWith('dist/doors/'));
+		const files = installed.files.filter((path) => path.startsWith('dist/esm/'));
 		const code = files.map((path) => readFileSync(join(installed.project, 'node_modules/longbow-mesh', path), 'utf8'));
 		expect(code.filter((text) => /new URL\([^)]*import\.meta/.test(text))).toEqual([]);
 	});

@@ -92,7 +92,7 @@ describe('the record', () => {
 
 describe('longbow-mesh, imported by a program', () => {
 	it('loads no third-party code, and nothing of the entry points for metrics and HTTP', async () => {
-		const { files, bytes, origins } = await loadedBy('', join(repository, 'dist/doors/mesh.js'));
+		const { files, bytes, origins } = await loadedBy('', join(repository, 'dist/esm/mesh.js'));
 		expect(origins).toContain('src/mesh');
 		expect(files.length).toBeLessThanOrEqual(6);
 		expect(bytes).toBeLessThanOrEqual(600_000);

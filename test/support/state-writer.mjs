@@ -1,6 +1,6 @@
 // A node that changes its keys without a pause, so that it always writes its state. Its only argument is the folder.
 
-import { createMesh } from '../../dist/doors/mesh.js';
+import { createMesh } from '../../dist/esm/mesh.js';
 
 const key = (fill) => new Uint8Array(32).fill(fill);
 const mesh = await createMesh({ bindHost: '127.0.0.1', port: 0, stateDir: process.argv[2], keys: [key(1)] });

@@ -3,7 +3,7 @@
 import { Counter, type OpenMetricsContentType, Registry } from 'prom-client';
 import { expect, it } from 'vitest';
 import { testSource } from '../../../test/support/status-source.ts';
-import { metricsText, registerMetrics } from './door.ts';
+import { metricsText, registerMetrics } from '../../exports/metrics.ts';
 
 function testMesh() {
 	const health = { provider: 'a "quoted" \\ name', addresses: [], answeredAtMs: 1, errors: 2, problem: undefined };

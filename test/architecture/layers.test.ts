@@ -36,7 +36,7 @@ const FORBIDDEN = [
 	['src/swim/state/upward.ts', "import '../gossip/news.ts';", 'protocol-state'],
 	['src/mesh/deep.ts', "import '../wire/inner.ts';", 'through-the-index'],
 	['agent/daemon/deep.ts', "import '../config/inner.ts';", 'through-the-index'],
-	['src/shared/anything.ts', "import '../swim/index.ts';", 'only-listed-folders'],
+	['src/shared/anything.ts', "import '../swim/index.ts';", 'only-listed-directories'],
 	['src/net/egg.ts', "import './hen.ts';", 'no-cycles'],
 	['src/mesh/logs.ts', "import 'commander';", 'owner-commander'],
 	['src/serve/http/calls.ts', "import '@grpc/grpc-js';", 'owner-@grpc/grpc-js'],

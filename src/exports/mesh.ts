@@ -1,0 +1,32 @@
+// Entry point `longbow-mesh`: the embeddable node.
+
+export type { Discovery, DiscoveryHealth, DiscoveryProblem, DiscoveryProblemCode } from '../discovery/index.ts';
+export type { FileJournalOptions } from '../journal/index.ts';
+export {
+	type CommandMessage,
+	createMesh,
+	type DiagnosticMessages,
+	type EventDelegate,
+	type ExplainedWhy,
+	type Mesh,
+	MeshError,
+	type MeshErrorCode,
+	type MeshListeners,
+	type MeshOptions,
+	type Message,
+	type Readiness,
+	type To,
+} from '../mesh/index.ts';
+export { createHashRing, type HashRing, type RingKey, type RingShare, type RingView } from '../ring/index.ts';
+export type { StatusSource } from '../status/index.ts';
+export type {
+	Address,
+	Delegate,
+	DelegateHost,
+	JoinAnswer,
+	Member,
+	MemberState,
+	MeshEvent,
+	Why,
+} from '../swim/index.ts';
+export type { KeyChange, KeyInfo, Keyring } from '../wire/index.ts';

@@ -1,0 +1,29 @@
+// Entry point `longbow-mesh/net`: UDP, TCP and in-memory transports.
+
+export {
+	createNodeTransport,
+	defaultAdvertiseHost,
+	defaultBindHost,
+	type FaultReason,
+	type Faults,
+	MemoryNetwork,
+	type MemoryNetworkOptions,
+	type MemoryPacket,
+	type NodeTransportOptions,
+	type StreamOptions,
+	type Transport,
+	TransportError,
+} from '../net/index.ts';
+
+// Internal helpers that earlier releases exported. They remain so that existing programs keep working.
+
+export {
+	/** @deprecated Internal helper, kept for compatibility. */
+	canReach,
+	/** @deprecated Internal helper, kept for compatibility. */
+	isLoopback,
+	/** @deprecated Internal helper, kept for compatibility. */
+	isOwnHost,
+	/** @deprecated Internal helper, kept for compatibility. */
+	isWildcard,
+} from '../net/index.ts';
