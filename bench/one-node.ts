@@ -15,7 +15,7 @@ import { Report, type Row, round, spread } from './support/report.ts';
 
 /** Benches are run from the root of the repository. */
 const BINARY = 'dist/agent/longbow-mesh.js';
-const LIBRARY = resolve('dist/doors/mesh.js');
+const LIBRARY = resolve('dist/esm/mesh.js');
 const MB = 1e6;
 const PERIOD_MS = 200;
 /** How long the processor time at rest is counted. */
