@@ -2,8 +2,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Codec, DEFAULTS, type Input, type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
+import { INJECTOR_ADDRESS } from '../support/injector.ts';
 import { RecordedPacket } from '../support/recorded-packet.ts';
-import { STRANGER } from '../support/stranger.ts';
 import { type Host, World } from '../support/world.ts';
 
 const PACKETS = 60_000;
@@ -93,7 +93,7 @@ function deliver(world: World, host: Host, bytes: Uint8Array): void {
 	const read = new RecordedPacket();
 	codec.readPacket(bytes, read);
 	const before = refused(host);
-	feed(world, host, { type: 'packet', from: STRANGER, bytes }, bytes);
+	feed(world, host, { type: 'packet', from: INJECTOR_ADDRESS, bytes }, bytes);
 	if (refused(host) - before < read.rejects.length) {
 		throw new Error(`not counted: ${Buffer.from(bytes).toString('hex')}`);
 	}
@@ -163,7 +163,7 @@ describe('invariant 8: any bytes', () => {
 		];
 		for (let stream = 1_000_000; stream < 1_008_000; stream += 2) {
 			const bytes = randomBelow(random, 2) ? garbage(random) : mutated(random, sources.slice(0, 3));
-			feed(world, target, { type: 'accept', stream, from: STRANGER }, bytes);
+			feed(world, target, { type: 'accept', stream, from: INJECTOR_ADDRESS }, bytes);
 			for (let at = 0; at < bytes.length; ) {
 				const end = at + 1 + randomBelow(random, bytes.length);
 				feed(world, target, { type: 'data', stream, bytes: bytes.slice(at, end) }, bytes);
@@ -176,7 +176,7 @@ describe('invariant 8: any bytes', () => {
 		expect(picture(world)).toEqual(before);
 		for (let stream = 2_000_000; stream < 2_004_000; stream += 2) {
 			const bytes = mutated(random, sources);
-			feed(world, target, { type: 'accept', stream, from: STRANGER }, bytes);
+			feed(world, target, { type: 'accept', stream, from: INJECTOR_ADDRESS }, bytes);
 			feed(world, target, { type: 'data', stream, bytes }, bytes);
 			if (stream % 4 === 0) feed(world, target, { type: 'end', stream }, bytes);
 		}
@@ -184,7 +184,7 @@ describe('invariant 8: any bytes', () => {
 		expect(target.machine.counters.rejected['too-many']).toBeGreaterThan(0);
 		world.run(target.machine.config.streamTimeoutMs + 1_000);
 		const accepted = target.machine.counters.streamsAccepted;
-		feed(world, target, { type: 'accept', stream: 3_000_000, from: STRANGER }, new Uint8Array(0));
+		feed(world, target, { type: 'accept', stream: 3_000_000, from: INJECTOR_ADDRESS }, new Uint8Array(0));
 		expect(target.machine.counters.streamsAccepted).toBe(accepted + 1);
 		expect(target.machine.members().length).toBeLessThanOrEqual(MEMBERS_MOST);
 	});

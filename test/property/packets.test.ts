@@ -1,6 +1,6 @@
 // What our nodes put into packets, whatever happens around them (X10).
 import { describe, expect, it } from 'vitest';
-import { messagesOf } from '../support/stranger.ts';
+import { messagesOf } from '../support/injector.ts';
 import { type Host, type Sent, World } from '../support/world.ts';
 
 const UPDATES = new Set(['alive', 'suspect', 'dead']);

@@ -1,7 +1,7 @@
-// What is believed of whom: the deaf, two of one name, and old news of the forgotten (X4 to X6).
+// Admission of updates: suspicions from isolated members, name conflicts, and stale updates about reaped members.
 import { describe, expect, it } from 'vitest';
 import { formatAddress, ipBytes, isLive, type MeshEvent, State, utf8 } from '../../src/swim/index.ts';
-import { Stranger, sentMessages } from '../support/stranger.ts';
+import { Injector, sentMessages } from '../support/injector.ts';
 import { type Host, World } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -21,34 +21,37 @@ function dead(host: Host): string[] {
 	return host.events.flatMap((event) => (event.type === 'state' && event.to === 'dead' ? [event.member.name] : []));
 }
 
-/** Everybody in the ring of the host: alive and suspect members. */
+/** The members of the host's ring: alive and suspect ones. */
 function ring(host: Host): string[] {
 	const members = host.machine.members().filter(isLive);
 	return members.map(({ name }) => name);
 }
 
-describe('X4: accusations count only from the living', () => {
-	it.each([1, 2, 3])('one of 12 that can send but not hear empties nobody else, world %i', (seed) => {
-		const { world, hosts } = complete(12, { seed });
-		const deaf = hosts[5]!;
-		const others = hosts.filter((host) => host !== deaf);
-		world.passes = (_, to) => to !== deaf.name;
-		world.run(60_000);
-		for (const host of others) {
-			expect(dead(host)).toEqual([deaf.name]);
-			expect(ring(host)).toEqual(others.map(({ name }) => name).sort());
-			expect(host.machine.counters.rejected['accuser-not-alive']).toBeGreaterThan(0);
-		}
-		world.passes = () => true;
-		world.until(() => world.complete, 15_000, 'the deaf one back, and its view whole again');
-		for (const host of others) expect(dead(host)).toEqual([deaf.name]);
-	});
+describe('suspicions are accepted only from alive members', () => {
+	it.each([1, 2, 3])(
+		'a member that can send but not receive removes no other member from any ring (seed %i)',
+		(seed) => {
+			const { world, hosts } = complete(12, { seed });
+			const deaf = hosts[5]!;
+			const others = hosts.filter((host) => host !== deaf);
+			world.passes = (_, to) => to !== deaf.name;
+			world.run(60_000);
+			for (const host of others) {
+				expect(dead(host)).toEqual([deaf.name]);
+				expect(ring(host)).toEqual(others.map(({ name }) => name).sort());
+				expect(host.machine.counters.rejected['accuser-not-alive']).toBeGreaterThan(0);
+			}
+			world.passes = () => true;
+			world.until(() => world.complete, 15_000, 'the deaf one back, and its view whole again');
+			for (const host of others) expect(dead(host)).toEqual([deaf.name]);
+		},
+	);
 });
 
-describe('a suspicion out of a push/pull', () => {
-	/** As if the peer had sent all it knows, with this member suspect. */
+describe('a suspicion received in a push/pull', () => {
+	/** Delivers the peer's full state, with `accused` marked as suspect. */
 	function pushPull(world: World, to: Host, peer: Host, accused: Host): void {
-		const { codec } = new Stranger(world);
+		const { codec } = new Injector(world);
 		const nodes = [...world.hosts.values()].map(({ name, machine, address }) => ({
 			name: utf8(name),
 			addr: ipBytes(address.host)!,
@@ -63,53 +66,53 @@ describe('a suspicion out of a push/pull', () => {
 		world.input(to, { type: 'data', stream: 1_000_000, bytes });
 	}
 
-	/** Who says to others than the accused that it is suspect, by the name in the message. */
-	function accusersHeard(world: World, accused: Host): string[] {
+	/** The `From` fields of the suspect messages about `accused` that were sent to other members. */
+	function gossipedAccusers(world: World, accused: Host): string[] {
 		const others = world.sent.filter(({ to }) => to.host !== accused.address.host);
 		const accusations = sentMessages(others, 'suspect').filter(({ fields }) => fields.Node === accused.name);
 		return accusations.map(({ fields }) => String(fields.From));
 	}
 
-	it('is held, told to the accused, and not passed on as an accusation of our own', () => {
+	it("is applied and sent to the suspect, but not gossiped under the receiver's name", () => {
 		const { world, hosts } = complete(8, { streams: true });
-		const [, teller, , , , accused] = hosts as [Host, Host, Host, Host, Host, Host];
+		const [, sender, , , , accused] = hosts as [Host, Host, Host, Host, Host, Host];
 		world.recording = true;
-		pushPull(world, hosts[2]!, teller, accused);
+		pushPull(world, hosts[2]!, sender, accused);
 		expect(hosts[2]!.machine.member(accused.name)?.state).toBe('suspect');
 		world.until(() => hosts[2]!.machine.member(accused.name)?.state === 'alive', 10_000, 'refuted');
-		expect(accusersHeard(world, accused)).toEqual([]);
+		expect(gossipedAccusers(world, accused)).toEqual([]);
 		expect(hosts.flatMap(({ events }) => events.filter(({ type }) => type === 'confirmed'))).toEqual([]);
 	});
 
-	it('confirms nothing: it may be the echo of the very suspicion that is held already', () => {
+	it('does not count as a confirmation, since it may duplicate the existing suspicion', () => {
 		const { world, hosts } = complete(8, { streams: true });
-		const [, teller, , , , accused] = hosts as [Host, Host, Host, Host, Host, Host];
+		const [, sender, , , , accused] = hosts as [Host, Host, Host, Host, Host, Host];
 		world.stall(accused, 20_000);
 		const held = (): string | undefined => hosts[2]!.machine.member(accused.name)?.state;
 		world.until(() => held() === 'suspect', 5_000, 'suspected');
 		const confirmed = (): number => hosts[2]!.events.filter(({ type }) => type === 'confirmed').length;
 		const before = confirmed();
-		pushPull(world, hosts[2]!, teller, accused);
+		pushPull(world, hosts[2]!, sender, accused);
 		expect(confirmed()).toBe(before);
 	});
 
-	it('gets its accuser by name when that one is heard, and only the next one confirms it', () => {
+	it('is attributed to the first named accuser, and confirmed only by the second', () => {
 		const { world, hosts } = complete(8, { streams: true });
-		const [, teller, holder, first, second, accused] = hosts as [Host, Host, Host, Host, Host, Host];
+		const [, sender, holder, first, second, accused] = hosts as [Host, Host, Host, Host, Host, Host];
 		world.passes = (from, to) => from !== accused.name && to !== accused.name;
-		pushPull(world, holder, teller, accused);
-		const stranger = new Stranger(world);
+		pushPull(world, holder, sender, accused);
+		const injector = new Injector(world);
 		const { incarnation } = accused.machine.self;
 		const by = (): string[] => holder.events.flatMap((event) => (event.type === 'confirmed' ? [event.by] : []));
-		stranger.suspect(holder, accused.name, incarnation, first.name);
+		injector.suspect(holder, accused.name, incarnation, first.name);
 		expect(by()).toEqual([]);
-		stranger.suspect(holder, accused.name, incarnation, second.name);
+		injector.suspect(holder, accused.name, incarnation, second.name);
 		expect(by()).toEqual([second.name]);
 	});
 });
 
-describe('X6: two live nodes of one name', () => {
-	/** The address that everybody else holds for the name. */
+describe('name conflict between two live nodes', () => {
+	/** The addresses that the other members have for the name. */
 	function holders(world: World, name: string): Set<string> {
 		const others = [...world.hosts.values()].filter((host) => host.name !== name);
 		return new Set(others.map((host) => formatAddress(host.machine.member(name)!.address)));
@@ -119,7 +122,7 @@ describe('X6: two live nodes of one name', () => {
 		return host.events.filter((event) => event.type === 'conflict');
 	}
 
-	it('the later start wins everywhere; both are told, the older falls silent, and nothing flaps', () => {
+	it('the newer node wins in every view without flapping, and both emit a conflict event', () => {
 		const { world, hosts } = complete(8);
 		const older = hosts[2]!;
 		const later = world.add('n2');
@@ -142,16 +145,16 @@ describe('X6: two live nodes of one name', () => {
 	});
 });
 
-describe('X5: the forgotten', () => {
-	it('do not come back by old news, however it arrives, and come back by a new start', () => {
+describe('reaped members', () => {
+	it('are revived by a restart, but never by stale updates', () => {
 		const { world, hosts } = complete(5, { tombstoneMs: 20_000 });
 		const [keeper, gone] = hosts as [Host, Host];
-		// One member with a longer memory still shows the dead one, and transfers between them must not revive it.
-		const elephant = world.add('elephant', { tombstoneMs: 3_600_000 });
-		world.discover(elephant, [keeper]);
+		// One member keeps its tombstones longer. State transfers with it must not revive the dead member.
+		const longRetention = world.add('elephant', { tombstoneMs: 3_600_000 });
+		world.discover(longRetention, [keeper]);
 		world.recording = true;
 		const told = world.setTags(gone, { role: 'about to die' });
-		world.until(() => gone.settled.has(told) && elephant.machine.member('n1')?.tags.role !== undefined, 3_000);
+		world.until(() => gone.settled.has(told) && longRetention.machine.member('n1')?.tags.role !== undefined, 3_000);
 		const old = world.sent.filter(({ bytes }) =>
 			sentMessages([{ at: 0, from: gone, to: gone.address, bytes }], 'alive').some(
 				({ fields }) => fields.Node === 'n1',
@@ -160,7 +163,7 @@ describe('X5: the forgotten', () => {
 		expect(old.length).toBeGreaterThan(0);
 		world.kill(gone);
 		world.run(60_000);
-		expect(elephant.machine.member('n1')?.state).toBe('dead');
+		expect(longRetention.machine.member('n1')?.state).toBe('dead');
 		const forgetful = hosts.filter((host) => host !== gone);
 		for (const host of forgetful) {
 			expect(host.machine.member('n1')).toBeUndefined();
@@ -176,8 +179,8 @@ describe('X5: the forgotten', () => {
 	});
 });
 
-describe('X6: after a lost name', () => {
-	it.each([1, 2, 3, 4, 5, 6])('the loser takes the name back once the winner is gone (world %i)', (seed) => {
+describe('after a name conflict', () => {
+	it.each([1, 2, 3, 4, 5, 6])('the loser reclaims the name once the winner is gone (seed %i)', (seed) => {
 		const world = new World({ streams: false, seed });
 		world.cluster(8);
 		world.until(() => world.complete, 3_000);
@@ -197,7 +200,7 @@ describe('X6: after a lost name', () => {
 	});
 });
 
-describe('X6: three clones that know one seed', () => {
+describe('three nodes with the same name and seed', () => {
 	const clones = (world: World, gapMs: number, seed?: Host): Host[] => {
 		const first = world.add('clone', { address: { host: '10.0.0.201', port: 7946 } });
 		const all = [first];
@@ -217,7 +220,7 @@ describe('X6: three clones that know one seed', () => {
 		['one of them, started together', 0, false],
 		['one of them, started one by one', 2_000, false],
 		['another member', 0, true],
-	])('one keeps the name, and the others are told within 10 s: %s', (_, gapMs, other) => {
+	])('one keeps the name and the others detect the conflict within 10 s, if the seed is %s', (_, gapMs, other) => {
 		const world = new World({ streams: true });
 		const all = clones(world, gapMs, other ? world.add('seed') : undefined);
 		world.until(() => all.filter(isLost).length === 2, 10_000, 'two have lost the name');
@@ -226,11 +229,11 @@ describe('X6: three clones that know one seed', () => {
 	});
 });
 
-describe('X6: a lost name where there is nobody else', () => {
+describe('name conflict without other members', () => {
 	it.each([
-		['packets alone', false],
-		['streams as well', true],
-	])('is left to the winner as long as it answers, and is free once it is silent (%s)', (_, streams) => {
+		['UDP only', false],
+		['UDP and TCP', true],
+	])('the loser reclaims the name only when the winner stops responding (%s)', (_, streams) => {
 		const world = new World({ streams });
 		const loser = world.add('n0');
 		world.run(2_000);
@@ -249,20 +252,24 @@ describe('X6: a lost name where there is nobody else', () => {
 	});
 });
 
-describe('X6: a restart within the same second', () => {
-	it.each([1, 2, 3, 4, 5, 6, 7, 8])('at a new address outranks its former life at once (world %i)', (seed) => {
-		const world = new World({ streams: false, seed });
-		world.cluster(5);
-		world.until(() => world.complete, 3_000);
-		const former = world.hosts.get('n2')!;
-		const { incarnation } = former.machine.self;
-		world.kill(former);
-		// Before and after it in byte order of addresses: a tie must not be decided by that.
-		const address = { host: seed % 2 === 0 ? '10.0.0.250' : '9.0.0.1', port: 7946 };
-		const again = world.add('n2', { address, incarnation });
-		world.discover(again, [world.hosts.get('n0')!]);
-		const moved = (host: Host): boolean => formatAddress(host.machine.member('n2')!.address) === formatAddress(address);
-		world.until(() => [...world.hosts.values()].every(moved) && world.complete, 1_000, 'the new address everywhere');
-		expect(again.events.some((event) => event.type === 'conflict' && event.lost)).toBe(false);
-	});
+describe('a restart within the same second', () => {
+	it.each([1, 2, 3, 4, 5, 6, 7, 8])(
+		'at a new address supersedes the previous instance immediately (seed %i)',
+		(seed) => {
+			const world = new World({ streams: false, seed });
+			world.cluster(5);
+			world.until(() => world.complete, 3_000);
+			const former = world.hosts.get('n2')!;
+			const { incarnation } = former.machine.self;
+			world.kill(former);
+			// One address sorts before the old one and one after it: byte order must not break the tie.
+			const address = { host: seed % 2 === 0 ? '10.0.0.250' : '9.0.0.1', port: 7946 };
+			const again = world.add('n2', { address, incarnation });
+			world.discover(again, [world.hosts.get('n0')!]);
+			const moved = (host: Host): boolean =>
+				formatAddress(host.machine.member('n2')!.address) === formatAddress(address);
+			world.until(() => [...world.hosts.values()].every(moved) && world.complete, 1_000, 'the new address everywhere');
+			expect(again.events.some((event) => event.type === 'conflict' && event.lost)).toBe(false);
+		},
+	);
 });

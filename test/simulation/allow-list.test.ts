@@ -1,4 +1,4 @@
-// Allow lists under simulated time: who is not on them becomes no member, is asked nothing, and is counted with the reason.
+// Allow lists: unlisted nodes are never admitted or contacted, and each rejection is counted by reason.
 
 import { describe, expect, it } from 'vitest';
 import { Cluster, type HostOptions, type SimHost } from '../../src/sim/index.ts';
@@ -9,13 +9,13 @@ const OUTSIDE: Address = { host: '192.0.2.9', port: 7946 };
 interface Scene {
 	readonly cluster: Cluster;
 	readonly members: readonly SimHost[];
-	/** Of the members. */
+	/** Events emitted by the members. */
 	readonly events: MeshEvent[];
 	/** Packets that members sent to the outsider. */
 	readonly sentOutside: () => number;
 }
 
-/** Four members that know each other and let in whom `rules` allow. */
+/** A converged cluster of four members with the given allow lists. */
 function scene(rules: Pick<HostOptions, 'allowCidrs' | 'allowNames'>): Scene {
 	const cluster = new Cluster({ seed: 7 });
 	const names = ['longbow-0', 'longbow-1', 'longbow-2', 'longbow-3'];
@@ -42,8 +42,8 @@ const accusations = (events: readonly MeshEvent[]): readonly MeshEvent[] =>
 
 const knows = (host: SimHost, name: string): boolean => host.machine.member(name) !== undefined;
 
-describe('networks', () => {
-	it.each([true, false])('refuse packets and streams from outside (streams: %s)', (streams) => {
+describe('allowCidrs', () => {
+	it.each([true, false])('rejects packets and streams from other networks (streams: %s)', (streams) => {
 		const { cluster, members, events, sentOutside } = scene({ allowCidrs: ['10.0.0.0/8'] });
 		const stranger = cluster.add('stranger', { address: OUTSIDE, streams });
 		cluster.discover(stranger, members);
@@ -55,7 +55,7 @@ describe('networks', () => {
 		expect(accusations(events)).toEqual([]);
 	});
 
-	it('refuse members outside of whom a member tells', () => {
+	it('rejects gossip about members in other networks', () => {
 		const { cluster, members, events, sentOutside } = scene({ allowCidrs: ['10.0.0.0/8'] });
 		const lax = cluster.add('longbow-lax', { allowCidrs: [] });
 		cluster.discover(lax, members);
@@ -69,12 +69,12 @@ describe('networks', () => {
 		const before = sentOutside();
 		cluster.run(20_000);
 		expect(members.filter((host) => knows(host, 'outsider'))).toEqual([]);
-		expect(sentOutside()).toBeGreaterThan(before); // by the lax one, which the others cannot forbid it
+		expect(sentOutside()).toBeGreaterThan(before); // sent by the member that has no allow list
 		expect(rejected(members, 'address-not-allowed')).toBeGreaterThan(0);
 		expect(accusations(events)).toEqual([]);
 	});
 
-	it('refuse to contact addresses outside, whoever names them', () => {
+	it('prevents discovery and join from contacting other networks', () => {
 		const { cluster, members, sentOutside } = scene({ allowCidrs: ['10.0.0.0/8'] });
 		const [first] = members as [SimHost];
 		const answers: unknown[] = [];
@@ -94,7 +94,7 @@ describe('networks', () => {
 		expect(sentOutside()).toBe(0);
 	});
 
-	it('let in whom they have, over IPv6 too', () => {
+	it('admits members of listed networks, including IPv6', () => {
 		const { cluster, members, events } = scene({ allowCidrs: ['10.0.0.0/8', '2001:db8::/32'] });
 		const guest = cluster.add('guest', { address: { host: '2001:db8::9', port: 7946 } });
 		cluster.discover(guest, members);
@@ -104,14 +104,14 @@ describe('networks', () => {
 		expect(accusations(events)).toEqual([]);
 	});
 
-	it('are refused with an own address outside', () => {
+	it("throws if it excludes the node's own address", () => {
 		const cluster = new Cluster({ seed: 1 });
 		expect(() => cluster.add('a', { allowCidrs: ['192.168.0.0/16'] })).toThrow('10.0.0.1 is not in allowCidrs');
 	});
 });
 
-describe('names', () => {
-	it('refuse others, and let in those that fit', () => {
+describe('allowNames', () => {
+	it('admits only names that match a pattern', () => {
 		const { cluster, members, events } = scene({ allowNames: ['longbow-?', 'db-*'] });
 		for (const name of ['intruder', 'longbow-10', 'db-eu']) {
 			cluster.discover(cluster.add(name), members);

@@ -1,10 +1,10 @@
-// What a round of anti-entropy costs: next to nothing while views agree, and the difference otherwise (X2, X3).
+// Cost of an anti-entropy round: constant while views agree, otherwise proportional to their difference.
 import { describe, expect, it } from 'vitest';
 import { agreeingRound, type Difference, differingRound } from '../support/exchange.ts';
-import { sentMessages } from '../support/stranger.ts';
+import { sentMessages } from '../support/injector.ts';
 import { World } from '../support/world.ts';
 
-/** Largest record of these members in a page, with its place in the compound. */
+/** Size of the largest member record in a page, including its compound framing. */
 const RECORD_BYTES = 86;
 /** A ping and an ack, a request and an empty page. */
 const CONSTANT_BYTES = 1_600;
@@ -30,25 +30,25 @@ function line(points: readonly (readonly [x: number, y: number])[]): { slope: nu
 	return { slope: xy / xx, determination: xy ** 2 / (xx * yy) };
 }
 
-describe('X2: two whose views agree', () => {
-	it.each([10, 100, 1_000, 10_000])('of %i say so in less than 200 bytes, the same at any size', (members) => {
+describe('digest comparison of equal views', () => {
+	it.each([10, 100, 1_000, 10_000])('takes a constant size of at most 200 bytes with %i members', (members) => {
 		expect(agreeingRound(members)).toBeLessThanOrEqual(200);
 		expect(agreeingRound(members)).toBe(agreeingRound(2));
 	});
 });
 
-describe('X3: two of 100 whose views differ', () => {
-	it.each(KINDS)('pay in proportion to the difference: $what, known to the $newer', (kind) => {
+describe('state transfer between differing views of 100 members', () => {
+	it.each(KINDS)('costs bytes in proportion to the difference: $what members, newer side: $newer', (kind) => {
 		const points = [1, 2, 5, 10, 20, 30, 40, 50].map(
 			(members) => [members, differingRound(100, { ...kind, members }).total] as const,
 		);
 		const { slope, determination } = line(points);
 		expect(determination).toBeGreaterThan(0.97);
-		// One record each way, that of a neighbour in the same bucket now and then, and their share of the requests.
+		// Per differing member: one record each way, occasionally another from its bucket, and request overhead.
 		expect(slope).toBeLessThan(3 * RECORD_BYTES);
 	});
 
-	it.each(KINDS)('say nothing of those about whom they agree but what shares a bucket: $what, $newer', (kind) => {
+	it.each(KINDS)('sends only the buckets that differ: $what members, newer side: $newer', (kind) => {
 		for (const [size, members] of [
 			[100, 1],
 			[1_000, 1],
@@ -60,9 +60,9 @@ describe('X3: two of 100 whose views differ', () => {
 	});
 });
 
-describe('X3: a large transfer', () => {
-	// 27: the length at which greedy pages have 1,393 bytes, and three of them are longer than three requests.
-	it.each([0, 15, 27, 35])('brings three pages for each request, whatever the length of its records: %i', (length) => {
+describe('a large state transfer', () => {
+	// With 27 bytes, greedily filled pages would have 1,393 bytes and be larger than the request.
+	it.each([0, 15, 27, 35])('returns three pages per request with tags of %i bytes', (length) => {
 		const world = new World({ streams: false });
 		const names = Array.from({ length: 200 }, (_, i) => `member-${String(i).padStart(3, '0')}`);
 		world.sim.addAcquainted(names, { tags: { note: 'x'.repeat(length) } });
@@ -76,7 +76,7 @@ describe('X3: a large transfer', () => {
 		expect(pages.length).toBeGreaterThan(12);
 		expect(requests).toHaveLength(Math.ceil(pages.length / 3));
 		expect(Math.max(...pages.map(({ bytes }) => bytes.length))).toBeLessThanOrEqual(requests[0]!.bytes.length);
-		// A round trip for the ping, and one for each request: nothing was waited for.
+		// One round trip for the ping and one per request, so no timeout expired.
 		expect(took).toBeLessThanOrEqual(2 * (requests.length + 1));
 	});
 });

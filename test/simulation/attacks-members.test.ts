@@ -1,31 +1,31 @@
-// Named attacks by members that do not exist, that have too much to say of themselves, or whose names are weapons.
+// Attacks through member records: fake members, oversized tags, malformed msgpack and spoofed floods.
 import { describe, expect, it } from 'vitest';
-import { type MeshEvent, State, utf8 } from '../../src/swim/index.ts';
+import { type MeshEvent, utf8 } from '../../src/swim/index.ts';
 import { MsgpackWriter } from '../../src/wire/msgpack-writer.ts';
-import { Stranger } from '../support/stranger.ts';
+import { Injector } from '../support/injector.ts';
 import { type Host, World } from '../support/world.ts';
 
-/** Six times as many as fit into the table: more would be refused in the same way. */
+/** Six times the capacity of the member table. */
 const FAKES = 100_000;
 const REAL = 5;
 
-function mesh(count: number): { world: World; hosts: Host[]; node: Host; stranger: Stranger } {
+function mesh(count: number): { world: World; hosts: Host[]; node: Host; injector: Injector } {
 	const world = new World({ streams: false });
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	world.run(3_000);
-	return { world, hosts, node: hosts[0]!, stranger: new Stranger(world) };
+	return { world, hosts, node: hosts[0]!, injector: new Injector(world) };
 }
 
 function codes(events: readonly MeshEvent[]): Set<string> {
 	return new Set(events.flatMap((event) => (event.type === 'rejected' ? [event.code] : [])));
 }
 
-/** A packet full of members that do not exist; each call gives them other names. */
-function fakes(stranger: Stranger): { count: number; next(): Uint8Array } {
+/** Generates packets full of fake members, with new names on each call. */
+function fakes(injector: Injector): { count: number; next(): Uint8Array } {
 	const marks = Array.from({ length: 15 }, (_, i) => `fake-${String(i).padStart(7, '0')}`);
-	const bytes = stranger.packet((packet) => {
-		for (const name of marks) packet.message(stranger.codec.alive(stranger.identity({ name }), 9));
+	const bytes = injector.packet((packet) => {
+		for (const name of marks) packet.message(injector.codec.alive(injector.identity({ name }), 9));
 	});
 	const places = marks.map((name) => Buffer.from(bytes).indexOf(name) + 5);
 	let made = 0;
@@ -39,13 +39,13 @@ function fakes(stranger: Stranger): { count: number; next(): Uint8Array } {
 	};
 }
 
-describe('attack: 100,000 members that do not exist', () => {
-	it('fill the table and no more; real members live on, and the crash of one is still noticed', () => {
-		const { world, hosts, node, stranger } = mesh(REAL);
+describe('attack: 100,000 fake members', () => {
+	it('the table stays bounded, real members stay alive, and a real crash is still detected', () => {
+		const { world, hosts, node, injector } = mesh(REAL);
 		const limit = node.machine.config.limits.members;
-		const { count, next } = fakes(stranger);
+		const { count, next } = fakes(injector);
 		for (let sent = 0; sent < FAKES; sent += count) {
-			stranger.deliver(node, next());
+			injector.deliver(node, next());
 			if (sent % 15_000 === 0) world.run(20);
 		}
 		const { sizes, counters } = node.machine;
@@ -59,7 +59,7 @@ describe('attack: 100,000 members that do not exist', () => {
 		}
 		const crashed = hosts[REAL - 1]!;
 		world.kill(crashed);
-		// Alone a node would come to it once in an hour, at 16,384 members of 200 ms each.
+		// Plain round-robin over 16,384 members at 200 ms each would probe it about once an hour.
 		const tookMs = world.until(
 			() => hosts.slice(0, -1).every(({ machine }) => machine.member(crashed.name)?.state === 'dead'),
 			120_000,
@@ -74,8 +74,8 @@ describe('attack: 100,000 members that do not exist', () => {
 });
 
 describe('attack: oversized tags', () => {
-	it('a Meta of more than 512 bytes is refused, one of 512 bytes of rubbish gives no tags', () => {
-		const { node, stranger } = mesh(1);
+	it('a Meta over 512 bytes is rejected, and a malformed one yields no tags', () => {
+		const { node, injector } = mesh(1);
 		const alive = (name: string, meta: Uint8Array): void => {
 			const w = new MsgpackWriter();
 			const text = (value: string): void => w.str(utf8(value));
@@ -93,12 +93,12 @@ describe('attack: oversized tags', () => {
 			w.uint(7_946);
 			text('Vsn');
 			w.str(Uint8Array.of(1, 5, 2, 0, 0, 0));
-			stranger.deliver(node, w.copy());
+			injector.deliver(node, w.copy());
 		};
 		alive('large', new Uint8Array(513).fill(0xff));
 		expect(codes(node.events)).toEqual(new Set(['bad-meta']));
 		expect(node.machine.member('large')).toBeUndefined();
-		// A map of four billion entries; one of 16 nested maps; a tag that is an object's prototype.
+		// A map of four billion entries, deeply nested maps, and a tag named `__proto__`.
 		const rubbish = [
 			Uint8Array.of(0xff, 0xdf, 0xff, 0xff, 0xff, 0xff, ...new Uint8Array(506).fill(0xa0)),
 			Uint8Array.of(0xff, ...new Uint8Array(511).fill(0x81)),
@@ -113,8 +113,8 @@ describe('attack: oversized tags', () => {
 });
 
 describe('attack: duplicate keys and deep msgpack', () => {
-	it('the last value of a key counts, and depth costs nothing', () => {
-		const { node, stranger } = mesh(1);
+	it('the last value of a duplicate key wins, and deeply nested values are skipped', () => {
+		const { node, injector } = mesh(1);
 		const w = new MsgpackWriter();
 		w.byte(4);
 		w.mapHeader(10);
@@ -130,34 +130,33 @@ describe('attack: duplicate keys and deep msgpack', () => {
 		entry('Port', () => w.uint(7_946));
 		entry('Vsn', () => w.str(Uint8Array.of(1, 5, 2, 0, 0, 0)));
 		entry('Node', () => w.str(utf8('last')));
-		// A thousand arrays, each in the one before; then a map as a value that is not known.
+		// An unknown field with 1,000 nested arrays.
 		entry('Deep', () => {
 			for (let depth = 0; depth < 1_000; depth++) w.byte(0x91);
 			w.byte(0xc0);
 		});
 		entry('Port', () => w.uint(7_947));
-		stranger.deliver(node, w.copy());
+		injector.deliver(node, w.copy());
 		expect(node.machine.member('first')).toBeUndefined();
 		expect(node.machine.member('last')).toMatchObject({
 			state: 'alive',
 			incarnation: 9,
 			address: { host: '10.9.9.9', port: 7_947 },
 		});
-		// As deep, and never closed.
-		stranger.deliver(node, Uint8Array.of(4, 0x81, 0xa1, 0x6b, ...new Uint8Array(1_300).fill(0x91)));
+		// Deep nesting, truncated.
+		injector.deliver(node, Uint8Array.of(4, 0x81, 0xa1, 0x6b, ...new Uint8Array(1_300).fill(0x91)));
 		expect(codes(node.events)).toEqual(new Set(['truncated']));
 	});
 });
 
-describe('attack: a flood in the name of a member', () => {
-	it('does not silence that member', () => {
-		const { world, hosts, node, stranger } = mesh(3);
+describe("attack: a flood from a member's spoofed address", () => {
+	it('does not get that member muted', () => {
+		const { world, hosts, node, injector } = mesh(3);
 		for (let second = 0; second < 20; second++) {
-			for (let i = 0; i < 2_000; i++) stranger.deliver(node, Uint8Array.of(99, i & 255), hosts[1]!.address);
+			for (let i = 0; i < 2_000; i++) injector.deliver(node, Uint8Array.of(99, i & 255), hosts[1]!.address);
 			world.run(1_000);
 		}
 		expect(node.states('n1').slice(1)).toEqual([]);
 		expect(node.machine.counters.rejected.muted).toBeUndefined();
-		expect(State.alive).toBe(0);
 	});
 });

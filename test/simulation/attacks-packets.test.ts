@@ -1,34 +1,34 @@
-// Named attacks by packets: each is tried, and what it must not do is looked for.
+// Attacks through UDP packets: decompression bombs, nesting, spoofing, replay and reflection.
 import { describe, expect, it } from 'vitest';
 import { ipBytes, type MeshEvent, utf8 } from '../../src/swim/index.ts';
 import { Keyring, WIRE_LIMITS } from '../../src/wire/index.ts';
-import { NOWHERE, STRANGER, Stranger, sentMessages } from '../support/stranger.ts';
+import { INJECTOR_ADDRESS, Injector, NOWHERE, sentMessages } from '../support/injector.ts';
 import { type Host, World } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const KEY = new Uint8Array(32).fill(7);
 
-function mesh(count: number, options = {}): { world: World; hosts: Host[]; node: Host; stranger: Stranger } {
+function mesh(count: number, options = {}): { world: World; hosts: Host[]; node: Host; injector: Injector } {
 	const world = new World({ ...UDP_ONLY, ...options });
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	world.run(2_000);
-	return { world, hosts, node: hosts[0]!, stranger: new Stranger(world) };
+	return { world, hosts, node: hosts[0]!, injector: new Injector(world) };
 }
 
 function codes(events: readonly MeshEvent[]): Set<string> {
 	return new Set(events.flatMap((event) => (event.type === 'rejected' ? [event.code] : [])));
 }
 
-/** What everybody believes, without the instants. */
-function picture(world: World): unknown {
+/** The views of all nodes, without timestamps. */
+function views(world: World): unknown {
 	return [...world.hosts.values()].map(({ machine }) =>
 		machine.members().map(({ name, state, incarnation, address, tags }) => [name, state, incarnation, address, tags]),
 	);
 }
 
 describe('attack: decompression bomb of 13 bytes', () => {
-	// Each claims up to 4 GiB: of compressed bytes, of entries, of a name, of an extension.
+	// Each packet has a length prefix of up to 4 GiB.
 	it.each([
 		['compressed bytes', '0981a3427566dbffffffff6161'],
 		['compressed binary', '0981a3427566c6ffffffff6161'],
@@ -36,12 +36,12 @@ describe('attack: decompression bomb of 13 bytes', () => {
 		['a name', '0081a44e6f6465dbffffffff61'],
 		['nested entries', '0081a16bddffffffffddffffff'],
 		['an extension', '0081a16bc9ffffffff01616161'],
-	])('%s are not reserved, and nothing throws', (_what, hex) => {
-		const { node, stranger } = mesh(1);
+	])('an oversized length for %s is rejected without a large allocation', (_what, hex) => {
+		const { node, injector } = mesh(1);
 		const bytes = new Uint8Array(Buffer.from(hex, 'hex'));
 		expect(bytes).toHaveLength(13);
 		const before = process.memoryUsage().arrayBuffers;
-		stranger.deliver(node, bytes);
+		injector.deliver(node, bytes);
 		expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(2 ** 20);
 		expect(codes(node.events).size).toBe(1);
 	});
@@ -53,50 +53,50 @@ describe('attack: compound nesting', () => {
 		return Uint8Array.of(7, parts.length, ...lengths, ...parts.flatMap((part) => [...part]));
 	};
 
-	it('is followed eight layers deep, and no deeper', () => {
-		const { node, stranger, world } = mesh(1);
+	it('is rejected beyond eight levels', () => {
+		const { node, injector, world } = mesh(1);
 		world.recording = true;
 		const nested = (depth: number): Uint8Array => {
 			let bytes: Uint8Array = Uint8Array.from(Buffer.from('0081a55365714e6f01', 'hex'));
 			for (let i = 0; i < depth; i++) bytes = compound([bytes]);
 			return bytes;
 		};
-		stranger.deliver(node, nested(8));
+		injector.deliver(node, nested(8));
 		expect(sentMessages(world.sent, 'ackResp')).toHaveLength(1);
-		for (const depth of [9, 100, 300]) stranger.deliver(node, nested(depth));
+		for (const depth of [9, 100, 300]) injector.deliver(node, nested(depth));
 		expect(sentMessages(world.sent, 'ackResp')).toHaveLength(1);
 		expect(node.machine.counters.rejected).toEqual({ 'too-deep': 3 });
 	});
 
-	it('has no more than 512 parts, and after 16 that nobody can read nothing more is read', () => {
+	it('is limited to 512 parts, and parsing stops after 16 invalid ones', () => {
 		const { node, world } = mesh(1);
-		const stranger = new Stranger(world, { packetBytes: 60_000, compress: true });
+		const injector = new Injector(world, { packetBytes: 60_000, compress: true });
 		// 100 compounds of 126 parts each, 12,600 parts that compress to a few hundred bytes.
 		const many = (part: Uint8Array): Uint8Array => {
 			const compounds = compound(Array.from({ length: 126 }, () => part));
-			const bytes = stranger.packet((packet) => {
+			const bytes = injector.packet((packet) => {
 				for (let i = 0; i < 100; i++) packet.message(compounds);
 			});
 			expect(bytes.length).toBeLessThan(1_400);
 			return bytes;
 		};
-		stranger.deliver(node, many(new Uint8Array(0)));
+		injector.deliver(node, many(new Uint8Array(0)));
 		expect(node.machine.counters.rejected).toEqual({ empty: 17 });
-		// Readable parts: a nack that nobody waits for.
-		stranger.deliver(node, many(Uint8Array.of(11, 0x80)));
+		// Valid parts: unsolicited nacks.
+		injector.deliver(node, many(Uint8Array.of(11, 0x80)));
 		expect(node.machine.counters.rejected).toEqual({ empty: 17, 'too-many': 1 });
 		expect(WIRE_LIMITS.parts).toBe(512);
 	});
 
-	it('inflates a packet once, not once a part', () => {
+	it('shares one decompression limit among all parts of a packet', () => {
 		const { node, world } = mesh(1);
-		const stranger = new Stranger(world, { packetBytes: 2 ** 20, compress: true });
-		const bomb = stranger.packet((packet) => packet.message(stranger.codec.user(new Uint8Array(100_000))));
+		const injector = new Injector(world, { packetBytes: 2 ** 20, compress: true });
+		const bomb = injector.packet((packet) => packet.message(injector.codec.user(new Uint8Array(100_000))));
 		const parts = Array.from({ length: 20 }, () => bomb);
 		const startedAt = process.cpuUsage();
 		const once = (packet: Uint8Array): number => {
 			const before = process.cpuUsage();
-			stranger.deliver(node, packet, { ...STRANGER, host: '10.66.6.7' });
+			injector.deliver(node, packet, { ...INJECTOR_ADDRESS, host: '10.66.6.7' });
 			return process.cpuUsage(before).user;
 		};
 		once(bomb);
@@ -106,11 +106,11 @@ describe('attack: compound nesting', () => {
 	});
 });
 
-describe('attack: a lie about a member', () => {
+describe('attack: spoofed member updates', () => {
 	it('a spoofed death is refuted, and gone from every view within a second', () => {
-		const { world, hosts, node, stranger } = mesh(5);
+		const { world, hosts, node, injector } = mesh(5);
 		const { incarnation } = hosts[1]!.machine.self;
-		stranger.dead(node, 'n1', incarnation, 'n2');
+		injector.dead(node, 'n1', incarnation, 'n2');
 		expect(node.machine.member('n1')?.state).toBe('dead');
 		world.until(() => world.complete, 1_000, 'n1 alive in every view');
 		world.run(10_000);
@@ -118,37 +118,37 @@ describe('attack: a lie about a member', () => {
 		expect(hosts[1]!.machine.self.incarnation).toBe(incarnation + 1);
 	});
 
-	it('a spoofed goodbye is refuted as well', () => {
-		const { world, hosts, node, stranger } = mesh(5);
-		stranger.dead(node, 'n1', hosts[1]!.machine.self.incarnation, 'n1');
+	it('a spoofed leave is refuted', () => {
+		const { world, hosts, node, injector } = mesh(5);
+		injector.dead(node, 'n1', hosts[1]!.machine.self.incarnation, 'n1');
 		world.until(() => world.complete, 2_000, 'n1 alive in every view');
 	});
 
-	it('without the key it is not even heard', () => {
-		const { world, hosts, node, stranger } = mesh(3, { wire: { keyring: new Keyring([KEY]) } });
-		const before = picture(world);
+	it('an unencrypted update is rejected by an encrypted cluster', () => {
+		const { world, hosts, node, injector } = mesh(3, { wire: { keyring: new Keyring([KEY]) } });
+		const before = views(world);
 		const events = node.events.length;
-		stranger.dead(node, 'n1', hosts[1]!.machine.self.incarnation, 'n2');
+		injector.dead(node, 'n1', hosts[1]!.machine.self.incarnation, 'n2');
 		expect(codes(node.events.slice(events))).toEqual(new Set(['cannot-decrypt']));
 		world.run(10_000);
-		expect(picture(world)).toEqual(before);
+		expect(views(world)).toEqual(before);
 	});
 
-	it.each(['n1', 'n0', 'somebody new'])('alive at incarnation 2³² - 1 of %s is refused', (name) => {
-		const { world, node, stranger } = mesh(3);
-		const before = picture(world);
-		stranger.alive(node, { name, incarnation: 2 ** 32 - 1 });
-		stranger.suspect(node, name, 2 ** 32 - 1, 'n2');
-		stranger.dead(node, name, 2 ** 32 - 1, 'n2');
+	it.each(['n1', 'n0', 'somebody new'])('updates about %s at incarnation 2³² - 1 are rejected', (name) => {
+		const { world, node, injector } = mesh(3);
+		const before = views(world);
+		injector.alive(node, { name, incarnation: 2 ** 32 - 1 });
+		injector.suspect(node, name, 2 ** 32 - 1, 'n2');
+		injector.dead(node, name, 2 ** 32 - 1, 'n2');
 		expect(node.machine.counters.rejected['bad-incarnation']).toBe(3);
 		world.run(5_000);
-		expect(picture(world)).toEqual(before);
+		expect(views(world)).toEqual(before);
 	});
 
-	it('at the highest incarnation that is not refused a member can still answer', () => {
-		const { world, hosts, node, stranger } = mesh(5);
+	it('a member can refute a death at the highest accepted incarnation', () => {
+		const { world, hosts, node, injector } = mesh(5);
 		const highest = hosts[1]!.machine.self.incarnation + 2 ** 30 - 100;
-		stranger.dead(node, 'n1', highest, 'n2');
+		injector.dead(node, 'n1', highest, 'n2');
 		expect(node.machine.member('n1')?.state).toBe('dead');
 		world.until(() => world.complete, 2_000, 'n1 alive in every view');
 		expect(hosts[1]!.machine.self.incarnation).toBe(highest + 1);
@@ -156,7 +156,7 @@ describe('attack: a lie about a member', () => {
 });
 
 describe('attack: replayed packets', () => {
-	/** What happened in a cluster in which members came, changed, died and left, and all packets of it. */
+	/** Records all packets of a cluster in which members join, change tags, die and leave. */
 	function recorded(wire: { keyring?: Keyring }): { world: World; hosts: Host[] } {
 		const world = new World({ ...UDP_ONLY, wire });
 		world.recording = true;
@@ -173,23 +173,23 @@ describe('attack: replayed packets', () => {
 	}
 
 	it.each([
-		['in clear', {}],
+		['unencrypted', {}],
 		['encrypted', { keyring: new Keyring([KEY]) }],
 	])('an old packet changes nothing, %s', (_how, wire) => {
 		const { world, hosts } = recorded(wire);
-		const before = picture(world);
+		const before = views(world);
 		const steps = hosts.map(({ events }) => events.filter(({ type }) => type === 'state').length);
 		const packets = world.sent.splice(0);
 		expect(packets.length).toBeGreaterThan(2_000);
 		const running = [...world.hosts.values()];
 		for (let i = 0; i < 4_000; i++) {
-			// Neighbours in time come far apart, to every node in turn, from where they came.
+			// Replay in scrambled order, to each node in turn, from the original source address.
 			const { from, bytes } = packets[(i * 7_919) % packets.length]!;
 			world.input(running[i % running.length]!, { type: 'packet', from: from.address, bytes });
 			if (i % 50 === 0) world.run(20);
 		}
 		world.run(10_000);
-		expect(picture(world)).toEqual(before);
+		expect(views(world)).toEqual(before);
 		expect(hosts.map(({ events }) => events.filter(({ type }) => type === 'state').length)).toEqual(steps);
 	});
 });
@@ -201,11 +201,11 @@ describe('attack: reflection', () => {
 		return world.sent.filter(({ to }) => to.host === VICTIM.host).reduce((sum, { bytes }) => sum + bytes.length, 0);
 	}
 
-	it('an indirect ping reaches known members at their known addresses alone, at a bounded rate', () => {
-		const { world, node, stranger } = mesh(3);
+	it('indirect pings go only to known members at their known addresses, at a bounded rate', () => {
+		const { world, node, injector } = mesh(3);
 		world.recording = true;
 		const ask = (name: string, address = NOWHERE): void =>
-			stranger.send(node, (packet) => packet.indirectPing(1, stranger.identity({ name, address }), false));
+			injector.send(node, (packet) => packet.indirectPing(1, injector.identity({ name, address }), false));
 		ask('nobody', VICTIM);
 		ask('n1', VICTIM);
 		expect(world.sent).toEqual([]);
@@ -215,18 +215,18 @@ describe('attack: reflection', () => {
 		expect(sentMessages(world.sent, 'ping').length).toBeLessThanOrEqual(Math.min(relays, relaysPerSecond));
 	});
 
-	it('whoever is named as the one to answer gets no more bytes than were sent to us', () => {
-		const { world, node, stranger, hosts } = mesh(3);
-		// News that would ride on every ack.
-		for (let i = 0; i < 50; i++) stranger.alive(node, { name: `x${i}`, incarnation: 9, tags: { t: 'x'.repeat(400) } });
+	it('a spoofed reply address receives no more bytes than the attacker sent', () => {
+		const { world, node, injector, hosts } = mesh(3);
+		// Queue updates that would be piggybacked on every ack.
+		for (let i = 0; i < 50; i++) injector.alive(node, { name: `x${i}`, incarnation: 9, tags: { t: 'x'.repeat(400) } });
 		world.recording = true;
 		const { bytes: addr } = { bytes: ipBytes(VICTIM.host)! };
 		const source = [0xaa, ...utf8('SourceAddr'), 0xa4, ...addr, 0xaa, ...utf8('SourcePort'), VICTIM.port];
 		const ping = Uint8Array.of(0, 0x83, 0xa5, ...utf8('SeqNo'), 7, ...source);
-		for (let i = 0; i < 100; i++) stranger.deliver(node, ping);
+		for (let i = 0; i < 100; i++) injector.deliver(node, ping);
 		expect(toVictim(world)).toBeGreaterThan(0);
 		expect(toVictim(world)).toBeLessThanOrEqual(100 * ping.length);
-		// From where it came it gets the news as well.
+		// An ack to the packet's real source does carry the updates.
 		world.input(node, {
 			type: 'packet',
 			from: hosts[1]!.address,
@@ -235,9 +235,9 @@ describe('attack: reflection', () => {
 		expect(sentMessages(world.sent, 'alive').length).toBeGreaterThan(0);
 	});
 
-	it('UDP amplification by state transfer: nobody gets more than three times what was sent in his name', () => {
-		const { world, node, stranger, hosts } = mesh(3);
-		for (let i = 0; i < 400; i++) stranger.alive(node, { name: `x${i}`, incarnation: 9, tags: { t: 'x'.repeat(400) } });
+	it('a state transfer amplifies spoofed traffic at most threefold', () => {
+		const { world, node, injector, hosts } = mesh(3);
+		for (let i = 0; i < 400; i++) injector.alive(node, { name: `x${i}`, incarnation: 9, tags: { t: 'x'.repeat(400) } });
 		const { digest } = node.machine;
 		expect(digest).toBeDefined();
 		world.recording = true;
@@ -246,19 +246,19 @@ describe('attack: reflection', () => {
 			sent += bytes.length;
 			world.input(node, { type: 'packet', from: VICTIM, bytes });
 		};
-		// The buckets of a view that lacks everything.
+		// The bucket checksums of an empty view.
 		const request = (nonce: number): Uint8Array =>
-			stranger.packet((packet) => packet.syncRequest(nonce, 0, new Uint32Array(256)));
+			injector.packet((packet) => packet.syncRequest(nonce, 0, new Uint32Array(256)));
 		for (let nonce = 1; nonce <= 50; nonce++) spoofed(request(nonce));
 		expect(toVictim(world)).toBeGreaterThan(sent);
 		expect(toVictim(world)).toBeLessThanOrEqual(3 * sent);
-		// Records that are older than what is held, in an exchange that the node takes part in: it hands back the newer ones.
+		// Stale records in a running transfer make the node reply with its newer ones.
 		const stale = (nonce: number): Uint8Array =>
-			stranger.packet((packet) => {
+			injector.packet((packet) => {
 				packet.syncPage(nonce, new Uint8Array(16));
 				for (let i = 0; i < 100; i++) {
-					const identity = stranger.identity({ name: `x${i}` });
-					if (!packet.record([stranger.codec.alive(identity, 1)])) break;
+					const identity = injector.identity({ name: `x${i}` });
+					if (!packet.record([injector.codec.alive(identity, 1)])) break;
 				}
 				packet.endPage({ end: true, push: true });
 			});
@@ -270,12 +270,12 @@ describe('attack: reflection', () => {
 	});
 
 	it('several requests or pages in one packet are answered once', () => {
-		const { world, node, stranger } = mesh(1);
-		stranger.alive(node, { name: 'x', incarnation: 9 });
+		const { world, node, injector } = mesh(1);
+		injector.alive(node, { name: 'x', incarnation: 9 });
 		world.recording = true;
-		const request = stranger.packet((packet) => packet.syncRequest(7, 0, new Uint32Array(256)));
+		const request = injector.packet((packet) => packet.syncRequest(7, 0, new Uint32Array(256)));
 		const length = [request.length >> 8, request.length & 255];
-		stranger.deliver(node, Uint8Array.of(7, 3, ...length, ...length, ...length, ...request, ...request, ...request));
+		injector.deliver(node, Uint8Array.of(7, 3, ...length, ...length, ...length, ...request, ...request, ...request));
 		expect(sentMessages(world.sent, 'syncPage').length).toBeLessThanOrEqual(1);
 		expect(node.machine.counters.rejected['bad-sync']).toBe(2);
 	});

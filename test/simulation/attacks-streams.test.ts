@@ -1,4 +1,4 @@
-// Named attacks by streams, on the machine itself: what it holds for those who only claim.
+// Attacks through streams: the memory and connections that unauthenticated peers can occupy in the state machine.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
@@ -22,7 +22,7 @@ class Streams {
 		this.#host = host;
 	}
 
-	/** True when the machine keeps it. */
+	/** Returns undefined if the state machine rejects the stream. */
 	open(from: Address): StreamId | undefined {
 		this.#last += 2;
 		const refused = this.#refused;
@@ -30,7 +30,7 @@ class Streams {
 		return this.#refused > refused ? undefined : this.#last;
 	}
 
-	/** False when the machine gave the stream up because of it. */
+	/** Returns false if the state machine rejects the data. */
 	write(stream: StreamId, bytes: Uint8Array): boolean {
 		const refused = this.#refused;
 		this.#world.input(this.#host, { type: 'data', stream, bytes });
@@ -52,15 +52,15 @@ function mesh(wire: Partial<CodecOptions> = {}): { world: World; node: Host; mem
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
-/** Bytes that somebody still holds: what is garbage is collected first, or the time of the last collection would be measured. */
+/** Live ArrayBuffer bytes. Collects garbage first, so that the result does not depend on GC timing. */
 function memory(): number {
 	collectGarbage();
 	collectGarbage();
 	return process.memoryUsage().arrayBuffers;
 }
 
-describe('attack: streams that claim large frames before anybody is authenticated', () => {
-	it('hold a bounded sum, and a member is still served', () => {
+describe('attack: unauthenticated streams that announce large frames', () => {
+	it('use bounded memory, and do not block members', () => {
 		const { node, member, streams } = mesh({ keyring: KEYRING });
 		const { limits } = node.machine.config;
 		const before = memory();
@@ -75,7 +75,7 @@ describe('attack: streams that claim large frames before anybody is authenticate
 		expect(node.machine.sizes.streamBytes).toBeLessThanOrEqual(limits.streamBytes);
 		expect(memory() - before).toBeLessThan(limits.streamBytes);
 		expect(node.machine.counters.rejected['too-many']).toBeGreaterThan(80);
-		// Two megabytes of a member, more than it may have for nothing.
+		// A member sends 2 MiB, more than the free allowance of a stream.
 		const state = createCodec({ packetBytes: 1_400, keyring: KEYRING }).streamPushPull('dialer', {
 			join: false,
 			nodes: [],
@@ -87,7 +87,7 @@ describe('attack: streams that claim large frames before anybody is authenticate
 		}
 	});
 
-	it('give back what they held when they are cut off', () => {
+	it('release their buffers when they time out', () => {
 		const { world, node, streams } = mesh({ keyring: KEYRING });
 		const stream = streams.open(stranger(1))!;
 		streams.write(stream, Uint8Array.of(10, 0x01, 0x3f, 0xff, 0xff));
@@ -97,7 +97,7 @@ describe('attack: streams that claim large frames before anybody is authenticate
 		expect(node.machine.sizes.streamBytes).toBe(0);
 	});
 
-	it('hold no more by many small entries than by few large ones', () => {
+	it('cannot exceed the memory limit with many small entries', () => {
 		const { node, streams } = mesh();
 		const w = new MsgpackWriter();
 		w.byte(6);
@@ -105,7 +105,7 @@ describe('attack: streams that claim large frames before anybody is authenticate
 		w.str(new TextEncoder().encode('Nodes'));
 		w.uint(WIRE_LIMITS.nodes);
 		const header = w.copy();
-		// Each entry is one byte, an empty map, and an object of ours.
+		// Each entry is an empty map: one byte on the wire, but a whole object when decoded.
 		const entries = new Uint8Array(WIRE_LIMITS.nodes - 1).fill(0x80);
 		const heapUsed = (): number => {
 			collectGarbage();
@@ -121,8 +121,8 @@ describe('attack: streams that claim large frames before anybody is authenticate
 	});
 });
 
-describe('attack: more streams than may be open', () => {
-	it('one host gets a quarter, strangers half, and the rest is for members; what we dial is counted apart', () => {
+describe('attack: too many open streams', () => {
+	it('one host gets a quarter of the limit and non-members half; outgoing streams are counted separately', () => {
 		const { node, member, streams, world } = mesh();
 		const most = node.machine.config.limits.streams;
 		const opened = (count: number, from: (i: number) => Address): number =>
@@ -131,7 +131,7 @@ describe('attack: more streams than may be open', () => {
 		expect(opened(10_000, stranger)).toBe(most / 4);
 		expect(opened(100, () => ({ ...member.address, port: 40_000 }))).toBe(most / 4);
 		expect(node.machine.sizes.streams).toBe((most * 3) / 4);
-		// Where packets do not pass, our own pings over streams go on.
+		// With UDP blocked, outgoing TCP pings still work.
 		const before = node.machine.counters.streamsOpened;
 		world.passes = (_from, _to, packet) => !packet;
 		world.run(2_000);

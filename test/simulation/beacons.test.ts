@@ -1,4 +1,4 @@
-// X17 over simulated time: beacons reach everybody, their ages are the time that passed, foreign members never see one.
+// Beacons reach every member, carry their true age, and are never sent to memberlist peers.
 
 import { describe, expect, it } from 'vitest';
 import { createCodec } from '../../src/wire/index.ts';
@@ -9,7 +9,7 @@ const INTERVAL_MS = 4_000;
 const RUN_MS = 60_000;
 const codec = createCodec({ packetBytes: 1_400 });
 
-interface Ride {
+interface SentBeacon {
 	readonly from: string;
 	readonly to: string;
 	readonly number: number;
@@ -20,13 +20,13 @@ interface Ride {
 
 interface Run {
 	readonly world: World;
-	/** Beacons on packets, in order. */
-	readonly rides: readonly Ride[];
+	/** Every beacon sent, in order. */
+	readonly beacons: readonly SentBeacon[];
 }
 
 function run(count: number, options: (i: number) => HostOptions): Run {
 	const world = new World({ seed: 5, streams: true });
-	const rides: Ride[] = [];
+	const beacons: SentBeacon[] = [];
 	const hosts = Array.from({ length: count }, (_, i) => world.add(`n${i}`, options(i)));
 	const names = new Map(hosts.map(({ address, name }) => [address.host, name]));
 	world.sim.observe({
@@ -37,14 +37,14 @@ function run(count: number, options: (i: number) => HostOptions): Run {
 				if (type !== 'beacon') continue;
 				const { number, ageMs } = fields as { number: number; ageMs: number };
 				const arrivesAt = arrivals[0] === undefined ? undefined : at + arrivals[0];
-				rides.push({ from: from.name, to: names.get(to.host) ?? '', number, at, ageMs, arrivesAt });
+				beacons.push({ from: from.name, to: names.get(to.host) ?? '', number, at, ageMs, arrivesAt });
 			}
 		},
 	});
 	for (const host of hosts.slice(1)) world.discover(host, [hosts[0]!]);
 	world.until(() => world.complete, 20_000);
 	world.run(RUN_MS);
-	return { world, rides };
+	return { world, beacons };
 }
 
 function counted({ world }: Run): { ages: number; sumMs: number } {
@@ -54,12 +54,12 @@ function counted({ world }: Run): { ages: number; sumMs: number } {
 }
 
 describe('beacons', () => {
-	it('reach everybody once each, with the age that has really passed, however clocks are set', () => {
-		// The clocks of some are a second or two off, which moves turns and must not move ages.
+	it('reach each member once and report the elapsed time, despite clock offsets', () => {
+		// Clocks differ by up to 2 s. That may change which member originates a beacon, but not its age.
 		const made = run(30, (i) => ({ beaconIntervalMs: INTERVAL_MS, incarnation: 200_000_000 + (i % 3) }));
 		const began = new Map<number, number>();
 		const came = new Map<string, number>();
-		for (const { number, at, ageMs, to, arrivesAt } of made.rides) {
+		for (const { number, at, ageMs, to, arrivesAt } of made.beacons) {
 			if (!began.has(number)) began.set(number, at - ageMs);
 			if (arrivesAt === undefined) continue;
 			const key = `${to} ${number}`;
@@ -67,7 +67,7 @@ describe('beacons', () => {
 		}
 		expect(began.size).toBeGreaterThan(RUN_MS / INTERVAL_MS / 2);
 		const { ages, sumMs } = counted(made);
-		// All but who sent it off; the last one may be on its way still.
+		// Every member but the originator. The last beacon may still be in flight.
 		expect(ages).toBeGreaterThanOrEqual((began.size - 1) * 29);
 		let realMs = 0;
 		for (const [key, at] of came) realMs += at - began.get(Number(key.split(' ')[1]))!;
@@ -76,28 +76,28 @@ describe('beacons', () => {
 		expect(Math.abs(meanMs - realMs / came.size)).toBeLessThan(0.1 * meanMs);
 	});
 
-	it('cost each node a dozen bytes as often as one update, whatever the size', () => {
+	it('take 11 bytes and obey the retransmit limit', () => {
 		const limit = 4 * Math.ceil(Math.log10(31));
 		const perNode = new Map<string, number>();
-		for (const { from, number } of run(30, () => ({ beaconIntervalMs: INTERVAL_MS })).rides) {
+		for (const { from, number } of run(30, () => ({ beaconIntervalMs: INTERVAL_MS })).beacons) {
 			perNode.set(`${from} ${number}`, (perNode.get(`${from} ${number}`) ?? 0) + 1);
 		}
 		expect(Math.max(...perNode.values())).toBeLessThanOrEqual(limit);
 		expect(codec.beacon(1, 1)).toHaveLength(11);
 	});
 
-	it('never reach a foreign member, and are never sent where nobody asked for them', () => {
-		const { rides } = run(6, (i) => ({ beaconIntervalMs: INTERVAL_MS, extensions: i !== 3 }));
-		expect(rides.length).toBeGreaterThan(0);
-		expect(rides.filter(({ to, from }) => to === 'n3' || from === 'n3')).toEqual([]);
-		expect(run(4, () => ({})).rides).toEqual([]);
+	it('are never sent to memberlist peers, or when disabled', () => {
+		const { beacons } = run(6, (i) => ({ beaconIntervalMs: INTERVAL_MS, extensions: i !== 3 }));
+		expect(beacons.length).toBeGreaterThan(0);
+		expect(beacons.filter(({ to, from }) => to === 'n3' || from === 'n3')).toEqual([]);
+		expect(run(4, () => ({})).beacons).toEqual([]);
 	});
 
-	it('are ignored out of their time, by whoever did not send them as a member, and when they are no news', () => {
+	it('are ignored if stale, far in the future, duplicated, or sent by a non-member', () => {
 		const made = run(3, () => ({ beaconIntervalMs: INTERVAL_MS }));
 		const { world } = made;
 		const [a, b] = [world.hosts.get('n0')!, world.hosts.get('n1')!];
-		const last = made.rides.at(-1)!.number;
+		const last = made.beacons.at(-1)!.number;
 		const count = (): number => a.machine.counters.propagation.classes.reduce((sum, each) => sum + each, 0);
 		const before = count();
 		const send = (number: number, from = b.address): void => {

@@ -1,18 +1,18 @@
-// Whole clusters under simulated time: joining, dying, coming back, parting and healing.
+// Simulated clusters: joins, crashes, leaves, restarts, partitions and stalls.
 import { describe, expect, it } from 'vitest';
 import { type Host, World } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 
 describe('joining', () => {
-	it('ten nodes with one static peer see each other, over packets alone', () => {
+	it('ten nodes with one static seed converge over UDP only', () => {
 		const world = new World(UDP_ONLY);
 		world.cluster(10);
 		const took = world.until(() => world.complete, 3_000, 'ten complete views');
 		expect(took).toBeLessThan(2_000);
 	});
 
-	it('a late joiner learns everybody at once, over packets alone', () => {
+	it('a late joiner learns all members immediately over UDP only', () => {
 		const world = new World(UDP_ONLY);
 		world.cluster(10);
 		world.until(() => world.complete, 3_000);
@@ -23,7 +23,7 @@ describe('joining', () => {
 		world.until(() => world.complete, 1_000, 'all know the joiner');
 	});
 
-	it('a node whose five first peers start 4 s later than itself still joins', () => {
+	it('a node joins although its five seeds start 4 s after it', () => {
 		const world = new World(UDP_ONLY);
 		const early = world.add('early');
 		const places = Array.from({ length: 5 }, (_, i) => ({ host: `10.9.0.${i + 1}`, port: 7946 }));
@@ -34,7 +34,7 @@ describe('joining', () => {
 		world.until(() => world.complete, 3_000, 'everybody sees everybody');
 	});
 
-	it('joins through a stream when pings pass and the requests of a transfer are too long for the path', () => {
+	it('falls back to TCP when state transfer requests exceed the path MTU', () => {
 		const world = new World();
 		const [a] = world.cluster(4);
 		world.until(() => world.complete, 2_000);
@@ -57,7 +57,7 @@ describe('joining', () => {
 		expect(b.settled.get(id)).toMatchObject({ type: 'join', answers: [{ ok: true, via: 'stream', members: 4 }] });
 	});
 
-	it('tells who did not answer', () => {
+	it('reports seeds that did not respond', () => {
 		const world = new World();
 		const a = world.add('a');
 		const id = world.join(a, [{ host: '10.9.9.9', port: 1 }]);
@@ -68,25 +68,29 @@ describe('joining', () => {
 	});
 });
 
-describe('dying', () => {
-	it.each([2, 3, 4, 5, 10, 32])('a crashed member of %i is suspect, then dead to all others', (count) => {
-		const world = new World(UDP_ONLY);
-		const hosts = world.cluster(count);
-		world.until(() => world.complete, 5_000);
-		world.run(2_000);
-		const [victim, ...rest] = [hosts[0]!, ...hosts.slice(1)] as [Host, ...Host[]];
-		world.kill(victim);
-		const firstSuspect = world.until(
-			() => rest.some((host) => host.view.includes('n0:suspect')),
-			10_000,
-			'a suspicion',
-		);
-		const allDead =
-			firstSuspect + world.until(() => rest.every((host) => host.view.includes('n0:dead')), 15_000, 'its death');
-		expect(firstSuspect).toBeLessThan(200 * (2 * count));
-		expect(allDead).toBeLessThan(8_500);
-		if (count > 2) world.until(() => rest.every((host) => host.machine.health === 0), 2_000, 'everybody healthy again');
-	});
+describe('crashes', () => {
+	it.each([2, 3, 4, 5, 10, 32])(
+		'in a cluster of %i, a crashed member becomes suspect and then dead in every view',
+		(count) => {
+			const world = new World(UDP_ONLY);
+			const hosts = world.cluster(count);
+			world.until(() => world.complete, 5_000);
+			world.run(2_000);
+			const [victim, ...rest] = [hosts[0]!, ...hosts.slice(1)] as [Host, ...Host[]];
+			world.kill(victim);
+			const firstSuspect = world.until(
+				() => rest.some((host) => host.view.includes('n0:suspect')),
+				10_000,
+				'a suspicion',
+			);
+			const allDead =
+				firstSuspect + world.until(() => rest.every((host) => host.view.includes('n0:dead')), 15_000, 'its death');
+			expect(firstSuspect).toBeLessThan(200 * (2 * count));
+			expect(allDead).toBeLessThan(8_500);
+			if (count > 2)
+				world.until(() => rest.every((host) => host.machine.health === 0), 2_000, 'everybody healthy again');
+		},
+	);
 
 	it('a refutation clears a suspicion', () => {
 		const world = new World(UDP_ONLY);
@@ -101,7 +105,7 @@ describe('dying', () => {
 		expect([...world.hosts.values()].flatMap((host) => host.states('n1'))).not.toContain('suspect>dead');
 	});
 
-	it('the one through which all joined may die, and newcomers join through any other', () => {
+	it('new nodes can join through any member after the seed has died', () => {
 		const world = new World(UDP_ONLY);
 		const [seed] = world.cluster(5);
 		world.until(() => world.complete, 3_000);
@@ -113,7 +117,7 @@ describe('dying', () => {
 });
 
 describe('leaving', () => {
-	it('is told to all, is not a death, and stops the node', () => {
+	it('notifies all members, is not reported as a death, and stops the node', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = world.cluster(10);
 		world.until(() => world.complete, 3_000);
@@ -127,18 +131,18 @@ describe('leaving', () => {
 		for (const host of world.hosts.values()) expect(host.states('n4')).toEqual(['none>alive', 'alive>left']);
 	});
 
-	it('is not taken back by tags or a join that come while it is said', () => {
+	it('is not cancelled by a concurrent tag change or join', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = world.cluster(5);
 		world.until(() => world.complete, 3_000);
 		const [seed, leaver, deaf] = hosts as [Host, Host, Host];
-		// Somebody who does not answer keeps the goodbye open.
+		// An unresponsive member keeps the leave pending.
 		world.passes = (_, to) => to !== deaf.name;
-		const goodbye = world.leave(leaver);
+		const leaveId = world.leave(leaver);
 		world.until(() => leaver.machine.self.state === 'left', 1_000);
 		const tags = world.setTags(leaver, { role: 'draining' });
 		world.join(leaver, [seed.address]);
-		world.until(() => leaver.settled.has(goodbye), 5_000);
+		world.until(() => leaver.settled.has(leaveId), 5_000);
 		expect(leaver.settled.get(tags)).toMatchObject({ type: 'error', code: 'MESH_STOPPED' });
 		world.kill(leaver);
 		world.run(10_000);
@@ -147,7 +151,7 @@ describe('leaving', () => {
 	});
 });
 
-describe('coming back', () => {
+describe('restarts', () => {
 	it.each([
 		['the same address', true],
 		['a new address', false],
@@ -165,7 +169,7 @@ describe('coming back', () => {
 		for (const host of world.hosts.values()) expect(host.machine.member('n2')!.address).toEqual(again.address);
 	});
 
-	it('a restart at once, before anybody noticed, at a new address', () => {
+	it('a restart at a new address is accepted before the crash is detected', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = world.cluster(5);
 		world.until(() => world.complete, 3_000);
@@ -182,7 +186,7 @@ describe('coming back', () => {
 		expect(world.complete).toBe(true);
 	});
 
-	it('a restart whose clock went back hears that it is dead, and refutes', () => {
+	it('a node that restarts with an earlier clock refutes its death', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = world.cluster(5);
 		world.until(() => world.complete, 3_000);
@@ -198,8 +202,8 @@ describe('coming back', () => {
 describe('partitions', () => {
 	it.each([
 		['briefly', 10, 3_600_000],
-		['with everybody dead', 60, 3_600_000],
-		['with the dead forgotten', 100, 30_000],
+		['after the other side was declared dead', 60, 3_600_000],
+		['after the tombstones expired', 100, 30_000],
 	])('a partition heals by itself, %s', (_, seconds, tombstoneMs) => {
 		const world = new World({ ...UDP_ONLY, tombstoneMs });
 		world.cluster(8);
@@ -211,7 +215,7 @@ describe('partitions', () => {
 		expect(took).toBeLessThan(15_000);
 		const digests = () => new Set([...world.hosts.values()].map((host) => JSON.stringify(host.machine.digest)));
 		world.until(() => digests().size === 1, 5_000, 'one digest');
-		// Nobody ever held a member of its own half dead: the ring kept its living (X3).
+		// No node ever declared a member of its own side dead, so live members stayed in the ring.
 		for (const host of world.hosts.values()) {
 			for (const name of world.hosts.keys()) {
 				if (host.name < 'n4' === name < 'n4') expect(host.states(name)).toEqual(['none>alive']);
@@ -221,7 +225,7 @@ describe('partitions', () => {
 });
 
 describe('stalls', () => {
-	it('a stalled node accuses nobody when it wakes, and is welcomed back', () => {
+	it('a stalled node suspects no member when it resumes, and is readmitted', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = world.cluster(6);
 		world.until(() => world.complete, 3_000);
@@ -240,7 +244,7 @@ describe('stalls', () => {
 		world.until(() => world.complete, 3_000, 'welcomed back after its death');
 	});
 
-	it('a slow start is none, however many steps it takes', () => {
+	it('delays during start-up are not counted as stalls', () => {
 		const world = new World(UDP_ONLY);
 		const [, starter] = world.cluster(3) as [Host, Host, Host];
 		const stalls = (): number => starter.events.filter(({ type }) => type === 'stall').length;
@@ -256,7 +260,7 @@ describe('stalls', () => {
 		expect([starter.machine.counters.stalls, stalls()]).toEqual([1, 1]);
 	});
 
-	it('a process that is never on time is overloaded, not starting', () => {
+	it('continuous delays are eventually counted as stalls, even from start-up', () => {
 		const world = new World(UDP_ONLY);
 		const [, overloaded] = world.cluster(3) as [Host, Host, Host];
 		for (let i = 0; i < 40; i++) {
@@ -268,8 +272,8 @@ describe('stalls', () => {
 	});
 });
 
-describe('a member that packets do not reach', () => {
-	it('X12: stays alive by streams, and its view stays equal', () => {
+describe('a member that is unreachable over UDP', () => {
+	it('stays alive and in sync over TCP', () => {
 		const world = new World();
 		const hosts = world.cluster(5);
 		world.until(() => world.complete, 3_000);

@@ -1,4 +1,4 @@
-// The state of delegates between whole simulated nodes: exchanged at the join and periodically, up to memberlist's limit.
+// Delegate state is exchanged on join and periodically, up to memberlist's size limit.
 import { describe, expect, it } from 'vitest';
 import type { Delegate } from '../../src/swim/index.ts';
 import { type Host, World } from '../support/world.ts';
@@ -21,7 +21,7 @@ function stateful(world: World, name: string, bytes: number): Stateful {
 }
 
 describe('the state of a delegate', () => {
-	it.each([10, 19 * MIB])('of %i bytes reaches both sides when an own node joins another', (bytes) => {
+	it.each([10, 19 * MIB])('of %i bytes reaches both sides of a join between longbow-mesh nodes', (bytes) => {
 		const world = new World();
 		const first = stateful(world, 'a', bytes);
 		const second = stateful(world, 'b', bytes);
@@ -39,7 +39,7 @@ describe('the state of a delegate', () => {
 		expect(first.received.length).toBeGreaterThan(10);
 	});
 
-	it('is left out when it is too large for any peer, and the node joins nevertheless', () => {
+	it('is omitted when it exceeds the size limit, and the join still succeeds', () => {
 		const world = new World();
 		const first = stateful(world, 'a', 10);
 		const second = stateful(world, 'b', 20 * MIB + 1);

@@ -1,14 +1,14 @@
-// Failure detection in whole simulated clusters: who is pinged when, who is asked to help, what is noticed and what is forgiven.
+// Failure detection in simulated clusters: probe schedule, indirect probes, Lifeguard and packet loss.
 import { describe, expect, it } from 'vitest';
 import { formatAddress, randomBelow, seededRandom } from '../../src/swim/index.ts';
-import { messagesOf, Stranger, sentMessages } from '../support/stranger.ts';
+import { Injector, messagesOf, sentMessages } from '../support/injector.ts';
 import { type Host, World } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const PERIOD_MS = 200;
 const ACK_TIMEOUT_MS = 100;
 
-/** A cluster whose joining is over: everybody knows everybody, and no news is on its way. */
+/** A converged cluster with no updates in flight. */
 function settled(count: number, seed = 1, options: { loss?: number } = {}): { world: World; hosts: Host[] } {
 	const world = new World({ ...UDP_ONLY, seed });
 	const hosts = world.cluster(count);
@@ -26,8 +26,8 @@ function deaths(world: World): string[] {
 	);
 }
 
-/** The member vanishes; returns the time until somebody suspects it. */
-function noticed(world: World, victim: Host): number {
+/** Kills the member and returns the time until the first suspicion. */
+function timeToSuspicion(world: World, victim: Host): number {
 	world.kill(victim);
 	const isSuspect = (host: Host): boolean => host.machine.member(victim.name)?.state === 'suspect';
 	return world.until(() => [...world.hosts.values()].some(isSuspect), 20_000, 'a suspicion');
@@ -59,7 +59,7 @@ describe('probing', () => {
 		expect(sentMessages(world.sent, 'indirectPing')).toEqual([]);
 	});
 
-	it('without an ack within ackTimeout other members are asked, and the ack that they get keeps the member alive', () => {
+	it('sends indirect pings after ackTimeout, and a relayed ack keeps the member alive', () => {
 		const { world, hosts } = settled(8);
 		const [prober, target] = hosts as [Host, Host];
 		world.passes = (from, to) => !(from === prober.name && to === target.name);
@@ -84,7 +84,7 @@ describe('probing', () => {
 		expect(prober.machine.health).toBe(0);
 	});
 
-	it('X15: repeats an unanswered ping halfway to the ack timeout and when it asks for help, each under its own number', () => {
+	it('repeats an unanswered ping at half and full ackTimeout, each with a new sequence number', () => {
 		const { world, hosts } = settled(2);
 		const [prober, target] = hosts as [Host, Host];
 		world.recording = true;
@@ -97,12 +97,12 @@ describe('probing', () => {
 		expect(new Set(pings.map(({ fields }) => fields.SeqNo)).size).toBe(pings.length);
 	});
 
-	it('X15: an ack to a repeated ping settles the probe and tells its own round trip', () => {
+	it('completes a probe on the ack of a repeated ping, and measures the RTT of that ping', () => {
 		const { world, hosts } = settled(2);
 		const [prober, target] = hosts as [Host, Host];
 		const probes = prober.machine.counters.probes;
 		let lost = 0;
-		// The first ping of a probe vanishes.
+		// Drop the first ping of a probe.
 		world.passes = (from) => from !== prober.name || prober.machine.counters.probes === probes || lost++ > 0;
 		world.until(() => prober.machine.counters.probes > probes + 1, 1_000);
 		expect(lost).toBeGreaterThan(1);
@@ -110,7 +110,7 @@ describe('probing', () => {
 		expect(prober.machine.rttMs(target.name)!).toBeLessThan(ACK_TIMEOUT_MS / 2);
 	});
 
-	it('asks nobody to help when nobody is there to ask', () => {
+	it('sends no indirect pings in a cluster of two', () => {
 		const { world, hosts } = settled(2);
 		world.recording = true;
 		world.kill(hosts[1]!);
@@ -119,7 +119,7 @@ describe('probing', () => {
 		expect(sentMessages(world.sent, 'indirectPing')).toEqual([]);
 	});
 
-	it('a failed probe is no evidence against a member that has spoken since it began', () => {
+	it('ignores a failed probe if the member raised its incarnation meanwhile', () => {
 		const { world, hosts } = settled(2);
 		const [judge, target] = hosts as [Host, Host];
 		world.passes = (_from, to) => to !== target.name;
@@ -128,7 +128,7 @@ describe('probing', () => {
 			sentMessages(world.sent, 'ping').some(({ from, fields }) => from === judge && fields.Node === target.name);
 		world.until(probesTarget, 1_000, 'a probe of the target');
 		const { name, address, incarnation } = target.machine.self;
-		new Stranger(world).alive(judge, { name, address, incarnation: incarnation + 1 });
+		new Injector(world).alive(judge, { name, address, incarnation: incarnation + 1 });
 		const failed = judge.machine.counters.probeAnswers.none;
 		world.until(() => judge.machine.counters.probeAnswers.none > failed, PERIOD_MS, 'the verdict');
 		expect(judge.states(name)).not.toContain('alive>suspect');
@@ -136,7 +136,7 @@ describe('probing', () => {
 });
 
 describe('Lifeguard §IV-A: local health', () => {
-	it('X8: a helper that gets no ack nacks after 0.8 × ackTimeout, within the window of the asker', () => {
+	it('a helper sends a nack after 0.8 × ackTimeout, before the probe ends', () => {
 		const { world, hosts } = settled(8);
 		const victim = hosts[3]!;
 		world.recording = true;
@@ -154,7 +154,7 @@ describe('Lifeguard §IV-A: local health', () => {
 		for (const host of world.hosts.values()) expect(host.machine.health).toBe(0);
 	});
 
-	it('nacks that do not come make a node doubt itself and wait longer', () => {
+	it('missing nacks worsen local health and lengthen the probe interval', () => {
 		const { world, hosts } = settled(8);
 		const deaf = hosts[2]!;
 		world.passes = (_, to) => to !== deaf.name;
@@ -162,7 +162,7 @@ describe('Lifeguard §IV-A: local health', () => {
 		world.run(4_000);
 		const scores = deaf.events.flatMap((event) => (event.type === 'health' ? [event.to] : []));
 		expect(scores).toEqual([3, 6, 7]);
-		// The requests for help of one probe go out together.
+		// The indirect pings of one probe are sent at the same instant.
 		const asked = [
 			...new Set(sentMessages(world.sent, 'indirectPing').flatMap(({ from, at }) => (from === deaf ? [at] : []))),
 		];
@@ -174,7 +174,7 @@ describe('Lifeguard §IV-A: local health', () => {
 });
 
 describe('suspicion', () => {
-	it('Lifeguard §IV-C: whoever pings a suspect tells it so, and the ack brings the refutation', () => {
+	it('Lifeguard §IV-C: a ping to a suspect carries the suspicion, and the ack carries the refutation', () => {
 		const { world, hosts } = settled(2);
 		const [observer, mute] = hosts as [Host, Host];
 		world.passes = (from) => from !== mute.name;
@@ -188,7 +188,7 @@ describe('suspicion', () => {
 		for (const { bytes } of pings) {
 			expect(messagesOf(bytes)[0]).toMatchObject({ type: 'suspect', fields: { Node: mute.name, From: observer.name } });
 		}
-		// What the mute one has answered is lost, and its answer to the same accusation is repeated.
+		// The suspect's replies were dropped. It resends the same refutation instead of creating a new one.
 		expect(mute.machine.counters.refutations).toBe(1);
 		const before = pings.length;
 		world.passes = () => true;
@@ -198,7 +198,7 @@ describe('suspicion', () => {
 	});
 
 	it.each([2, 3, 4, 5, 10])(
-		'X7: in a cluster of %i a lone crash is a death 5 to 6 s after the first suspicion',
+		'in a cluster of %i, a crashed member is declared dead 5 to 6 s after the first suspicion',
 		(count) => {
 			const { world, hosts } = settled(count, count);
 			const [victim, ...rest] = hosts as [Host, ...Host[]];
@@ -213,8 +213,8 @@ describe('suspicion', () => {
 	);
 });
 
-describe('foreign members', () => {
-	it('get the name of the sender with each ping, direct or not, since some answer nobody without it', () => {
+describe('memberlist peers', () => {
+	it('receive SourceNode in direct and indirect pings, since some require it', () => {
 		const world = new World({ streams: true });
 		const own = world.cluster(2);
 		const [helper, victim] = [world.add('f0', { extensions: false }), world.add('f1', { extensions: false })];
@@ -232,7 +232,7 @@ describe('foreign members', () => {
 		expect(named.some(({ to, fields }) => to.host === helper.address.host && 'Nack' in fields)).toBe(true);
 	});
 
-	it('X7: a foreign member that pauses for 2 s dies in no view, however short our own periods are', () => {
+	it('survive a 2 s pause, although the local protocol period is shorter than theirs', () => {
 		const auto = { streams: true, suspicionTimeoutMs: 'auto' } as const;
 		const world = new World({ ...auto, seed: 5 });
 		const own = world.cluster(2);
@@ -252,42 +252,39 @@ describe('foreign members', () => {
 });
 
 describe('a bad network', () => {
-	// Measured over 56 worlds: about 13,000 suspicions in all views, 800 refutations and no death a run. Worlds 3 and 9
-	// had one each while an ack to a ping that carries a suspicion did not bring the refutation.
-	it.each([1, 3, 9])(
-		'a lossy link alone does not kill: 20 nodes lose every fifth packet for 120 s, world %i',
-		(seed) => {
-			const { world } = settled(20, seed, { loss: 0.2 });
-			world.run(120_000);
-			expect(deaths(world)).toEqual([]);
-			const suspicions = [...world.hosts.values()].flatMap((host) =>
-				host.events.filter((event) => event.type === 'state' && event.to === 'suspect'),
-			);
-			expect(suspicions.length).toBeGreaterThan(1_000);
-			world.loss = 0;
-			world.until(() => world.complete, 5_000, 'everybody alive everywhere');
-		},
-	);
+	// Measured over 56 seeds, per run: about 13,000 suspicions across all views, 800 refutations and no death. Seeds 3
+	// and 9 each cause a death unless the ack to a ping with a suspicion carries the refutation.
+	it.each([1, 3, 9])('20 nodes that lose one packet in five for 120 s declare no member dead (seed %i)', (seed) => {
+		const { world } = settled(20, seed, { loss: 0.2 });
+		world.run(120_000);
+		expect(deaths(world)).toEqual([]);
+		const suspicions = [...world.hosts.values()].flatMap((host) =>
+			host.events.filter((event) => event.type === 'state' && event.to === 'suspect'),
+		);
+		expect(suspicions.length).toBeGreaterThan(1_000);
+		world.loss = 0;
+		world.until(() => world.complete, 5_000, 'everybody alive everywhere');
+	});
 
 	it('a crash in a cluster of 10 is noticed in under 1 s typically', () => {
 		const took = Array.from({ length: 30 }, (_, seed) => {
 			const { world, hosts } = settled(10, seed);
 			world.run(randomBelow(seededRandom(seed), PERIOD_MS));
-			return noticed(world, hosts[seed % 10]!);
+			return timeToSuspicion(world, hosts[seed % 10]!);
 		});
 		expect(median(took)).toBeLessThan(1_000);
 	});
 
 	it('crashes in a cluster of 50 are noticed in under 1 s typically', () => {
 		const { world, hosts } = settled(50);
-		const took = hosts.slice(0, 11).map((victim) => noticed(world, victim));
+		const took = hosts.slice(0, 11).map((victim) => timeToSuspicion(world, victim));
 		expect(median(took)).toBeLessThan(1_000);
 	});
 
 	it.each([
 		[0, 1_000],
 		[0.1, 2_000],
-	])('changed tags reach all of 50 at a loss of %f within %i ms', (loss, within) => {
+	])('a tag change reaches all 50 members at a loss rate of %f within %i ms', (loss, within) => {
 		const { world, hosts } = settled(50, 3, { loss });
 		world.setTags(hosts[17]!, { role: 'new' });
 		const know = (host: Host): boolean => host.machine.member('n17')!.tags.role === 'new';

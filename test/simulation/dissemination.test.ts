@@ -1,4 +1,4 @@
-// How fast and at what price news spreads in a cluster at rest (SWIM §4.1, X10).
+// Latency and cost of disseminating updates in an idle cluster (SWIM §4.1).
 
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../../src/sim/index.ts';
@@ -14,7 +14,7 @@ interface Spread {
 	readonly copies: number;
 }
 
-/** One member after the other changes a tag: how long until all others have it, and how often it was sent in all. */
+/** Changes a tag on one member at a time. Returns the propagation time and transmission count of each change. */
 function spreads(changes: number): Spread[] {
 	const cluster = new Cluster({ seed: 1, host: { streams: false } });
 	let views = 0;
@@ -38,23 +38,23 @@ function spreads(changes: number): Spread[] {
 	});
 }
 
-describe('X10: a changed tag in a cluster of 100 at rest', () => {
+describe('a tag change in an idle cluster of 100', () => {
 	const seen = spreads(20);
 
-	it('is in every view within less than half a period mostly, and always within two', () => {
+	it('reaches every view within half a period in the median, and always within two', () => {
 		const times = seen.map(({ tookMs }) => tookMs).sort((a, b) => a - b);
 		expect(times[times.length >> 1]!).toBeLessThan(DEFAULTS.protocolPeriodMs / 2);
 		expect(times.at(-1)!).toBeLessThan(2 * DEFAULTS.protocolPeriodMs);
 	});
 
-	it('is sent by each node no more often than the limit of retransmissions', () => {
+	it('stays within the retransmit limit', () => {
 		const most = NODES * retransmitLimit(DEFAULTS.retransmitMult, NODES);
 		for (const { copies } of seen) expect(copies).toBeLessThanOrEqual(most);
 	});
 });
 
-describe('X10: two changes in a row in a cluster of three', () => {
-	it('are both everywhere at once: the second does not wait because the first has just been sent', () => {
+describe('two consecutive tag changes in a cluster of three', () => {
+	it('both propagate without waiting for the gossip interval', () => {
 		const cluster = new Cluster({ seed: 1, host: { streams: false } });
 		const [host, ...others] = cluster.addAcquainted(['a', 'b', 'c']);
 		cluster.run(5_000);
@@ -67,12 +67,12 @@ describe('X10: two changes in a row in a cluster of three', () => {
 	});
 });
 
-describe('early copies', () => {
+describe('early retransmissions', () => {
 	const CHANGES = 20;
 	const WINDOW_MS = 4_000;
 
-	/** What a changed tag costs the whole cluster above what it sends at rest, in bytes of payload. */
-	function bytesAChange(ClusterClass: typeof Cluster): number {
+	/** Payload bytes that one tag change adds to the cluster's idle traffic. */
+	function bytesPerChange(ClusterClass: typeof Cluster): number {
 		const cluster = new ClusterClass({ seed: 1, host: { streams: false } });
 		let bytes = 0;
 		cluster.observe({
@@ -87,18 +87,18 @@ describe('early copies', () => {
 			return bytes - before;
 		};
 		cluster.run(5_000);
-		const atRest = during(WINDOW_MS);
+		const idle = during(WINDOW_MS);
 		let sum = 0;
 		for (const [i, host] of hosts.slice(0, CHANGES).entries()) {
 			cluster.ask(host, { type: 'set-tags', tags: { change: String(i).padStart(2) } });
-			sum += during(WINDOW_MS) - atRest;
+			sum += during(WINDOW_MS) - idle;
 		}
 		return sum / CHANGES;
 	}
 
-	it('cost no bytes: the copies that are due anyhow go out sooner', async () => {
+	it('add at most 2 % of traffic', async () => {
 		const late = { find: 'const FRESH_PACE = 1 / 8;', replace: 'const FRESH_PACE = 1;' };
-		const [early, without] = [bytesAChange(Cluster), bytesAChange(await clusterWith([late]))];
+		const [early, without] = [bytesPerChange(Cluster), bytesPerChange(await clusterWith([late]))];
 		expect(without).toBeGreaterThan(0);
 		expect(early / without).toBeLessThanOrEqual(1.02);
 	});
@@ -107,7 +107,7 @@ describe('early copies', () => {
 describe('several updates in a packet', () => {
 	const CHANGES = 20;
 
-	/** Some members change a tag at once: how long until all have all of it, and the packets that went out for it alone. */
+	/** Changes a tag on several members at once. Returns the propagation time and the number of gossip packets. */
 	function spreadTogether(updatesPerPacket: number): { tookMs: number; packets: number } {
 		const cluster = new Cluster({ seed: 31, host: { streams: false, updatesPerPacket } });
 		let views = 0;
@@ -129,7 +129,7 @@ describe('several updates in a packet', () => {
 		return { tookMs, packets: gossip() - before };
 	}
 
-	it('need a quarter of the packets of one update a packet, and less than half the time', () => {
+	it('need at most a quarter of the packets and half the time of unbatched updates', () => {
 		const [batched, single] = [spreadTogether(DEFAULTS.updatesPerPacket), spreadTogether(1)];
 		expect(batched.packets * 4).toBeLessThanOrEqual(single.packets);
 		expect(batched.tookMs * 2).toBeLessThanOrEqual(single.tookMs);

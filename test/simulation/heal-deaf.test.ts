@@ -1,4 +1,4 @@
-// One member that hears nothing, or says nothing, or both, for minutes: nobody else dies of it (X4).
+// A member that cannot send, receive or both for minutes causes no false deaths of other members.
 import { describe, expect, it } from 'vitest';
 import { type Host, World } from '../support/world.ts';
 
@@ -6,33 +6,33 @@ const FIVE_MINUTES_MS = 300_000;
 
 type Passes = (from: string, to: string) => boolean;
 
-const AILMENTS: readonly (readonly [what: string, streams: boolean, passes: (ill: string) => Passes])[] = [
-	['deaf', false, (ill) => (_, to) => to !== ill],
-	['deaf', true, (ill) => (_, to) => to !== ill],
-	['mute', false, (ill) => (from) => from !== ill],
-	['deaf and mute', false, (ill) => (from, to) => from !== ill && to !== ill],
+const FAULTS: readonly (readonly [what: string, streams: boolean, passes: (faulty: string) => Passes])[] = [
+	['cannot receive', false, (faulty) => (_, to) => to !== faulty],
+	['cannot receive', true, (faulty) => (_, to) => to !== faulty],
+	['cannot send', false, (faulty) => (from) => from !== faulty],
+	['is isolated', false, (faulty) => (from, to) => from !== faulty && to !== faulty],
 ];
 
-/** Deaths that a host told of. The ill one itself reaches nobody, so its own view is another matter. */
+/** The members that a host reported as dead. */
 function dead(host: Host): string[] {
 	return host.events.flatMap((event) => (event.type === 'state' && event.to === 'dead' ? [event.member.name] : []));
 }
 
-describe.each(AILMENTS)('X4: one of 32 is %s for five minutes, streams %s', (_, streams, passes) => {
-	it.each([1, 2])('no other member dies in the view of any other, and it is welcomed back (world %i)', (seed) => {
+describe.each(FAULTS)('one of 32 members %s for five minutes (streams: %s)', (_, streams, passes) => {
+	it.each([1, 2])('only that member is declared dead, and it is readmitted afterwards (seed %i)', (seed) => {
 		const world = new World({ streams, seed });
 		const hosts = world.cluster(32);
 		world.until(() => world.complete, 5_000, 'complete views');
 		world.run(5_000 + 317 * seed);
-		const ill = hosts[seed * 7]!;
-		const others = hosts.filter((host) => host !== ill);
-		world.passes = passes(ill.name);
+		const faulty = hosts[seed * 7]!;
+		const others = hosts.filter((host) => host !== faulty);
+		world.passes = passes(faulty.name);
 		world.run(FIVE_MINUTES_MS);
-		for (const host of others) expect(dead(host)).toEqual([ill.name]);
+		for (const host of others) expect(dead(host)).toEqual([faulty.name]);
 		world.passes = () => true;
 		world.until(() => world.complete, 10_000, 'one view again within two reconnect intervals');
 		const digests = (): Set<string> => new Set(hosts.map((host) => JSON.stringify(host.machine.digest)));
 		world.until(() => digests().size === 1, 2_000, 'one digest');
-		for (const host of others) expect(dead(host)).toEqual([ill.name]);
+		for (const host of others) expect(dead(host)).toEqual([faulty.name]);
 	});
 });

@@ -1,67 +1,67 @@
-// Partitions of any length heal by themselves within two reconnect intervals, and nothing is lost (X2 to X5, X11).
+// Partitions of any duration heal automatically within two reconnect intervals, and no update is lost.
 import { describe, expect, it } from 'vitest';
 import { DEFAULTS } from '../../src/swim/index.ts';
 import { type HealOutcome, type PartitionOptions, partitionAndHeal } from '../support/partition.ts';
 import { type Host, World } from '../support/world.ts';
 
-/** Both sides go on living: tags, a join, a goodbye and a crash on each. */
+/** During the partition, each side has a tag change, a join, a leave and a crash. */
 function heal(options: Partial<PartitionOptions> & Pick<PartitionOptions, 'seed' | 'lastsMs'>): HealOutcome {
 	return partitionAndHeal({ nodes: 100, minority: 50, streams: false, ...options });
 }
 
-function expectWhole(outcome: HealOutcome, intervals = 2, intervalMs: number = DEFAULTS.reconnectIntervalMs): void {
+function expectHealed(outcome: HealOutcome, intervals = 2, intervalMs: number = DEFAULTS.reconnectIntervalMs): void {
 	expect(outcome).toMatchObject({ lost: [], deathsBefore: [], disturbances: 0 });
 	expect(outcome.tookMs).toBeLessThanOrEqual(intervals * intervalMs);
 }
 
-/** Where few are apart, one address in three of the book is a crashed host's, and a turn may be spent on it. */
+/** In small clusters a third of the lost addresses belong to crashed hosts, which can waste reconnect attempts. */
 const FEW_INTERVALS = 4;
 
-describe('a partition heals by itself within two reconnect intervals: views, digests and rings', () => {
-	// Seeds 3, 7 and 17 of a second are those in which suspicions that nobody else knew of once outlived the cut for long.
+describe('views, digests and rings converge after a partition', () => {
+	// Seeds 3, 7 and 17 are regression cases: suspicions known to a single node outlasted the partition.
 	it.each([
 		[1, 50, false],
 		[3, 10, false],
 		[7, 10, false],
 		[17, 10, true],
-	])('100 members, cut for a second, world %i: %i on one side, streams %s', (seed, minority, streams) => {
-		expectWhole(heal({ seed, minority, streams, lastsMs: 1_000 }));
+	])('100 members partitioned for a second (seed %i, %i on one side, streams: %s)', (seed, minority, streams) => {
+		expectHealed(heal({ seed, minority, streams, lastsMs: 1_000 }));
 	});
 
-	// In world 43 a seed has crashed, which all once tried first.
+	// Run 43 is a regression case: all members tried the same crashed seed node first.
 	it.each([
 		[1, 50, true],
 		[3, 10, true],
 		[43, 10, false],
-	])('100 members, cut for a minute, world %i: %i on one side, streams %s', (seed, minority, streams) => {
-		expectWhole(heal({ seed, minority, streams, lastsMs: 60_000 }));
+	])('100 members partitioned for a minute (seed %i, %i on one side, streams: %s)', (seed, minority, streams) => {
+		expectHealed(heal({ seed, minority, streams, lastsMs: 60_000 }));
 	});
 
 	it.each([
 		[1, 6],
 		[2, 3],
-	])('12 members, cut for an hour, longer than the dead are shown, world %i: %i on one side', (seed, minority) => {
-		expectWhole(heal({ seed, nodes: 12, minority, lastsMs: 3_600_000 + 60_000 }), FEW_INTERVALS);
+	])('12 members partitioned until the tombstones expire (seed %i, %i on one side)', (seed, minority) => {
+		expectHealed(heal({ seed, nodes: 12, minority, lastsMs: 3_600_000 + 60_000 }), FEW_INTERVALS);
 	});
 
-	it('8 members, cut for 30 days, all times of the protocol scaled to a period of a minute', () => {
+	it('8 members partitioned for 30 days, with the protocol period scaled to a minute', () => {
 		const timesScale = 300;
 		const outcome = heal({ seed: 1, nodes: 8, minority: 3, lastsMs: 30 * 86_400_000, timesScale });
-		expectWhole(outcome, FEW_INTERVALS, timesScale * DEFAULTS.reconnectIntervalMs);
+		expectHealed(outcome, FEW_INTERVALS, timesScale * DEFAULTS.reconnectIntervalMs);
 	});
 
-	it('100 members, cut for a minute in bad weather: every tenth packet lost until the heal', () => {
+	it('100 members partitioned for a minute with 10 % packet loss', () => {
 		const { lost, disturbances } = heal({ seed: 1, lastsMs: 60_000, loss: 0.1 });
 		expect({ lost, disturbances }).toEqual({ lost: [], disturbances: 0 });
 	});
 });
 
-describe('X3: a member that its own half suspects at the moment of the heal', () => {
-	// Of such heals 3 in 20 by packets alone, and 4 in 20 with streams, once gave a half that held it suspect the other's death.
+describe('a member that is suspect on its own side when a partition heals', () => {
+	// Regression: its side merged the other side's death record in 3 of 20 runs over UDP, and in 4 of 20 with TCP.
 	it.each([
 		[1_500, false],
 		[1_000, true],
-	])('is dead to nobody of its half: cut off for %i ms before, streams %s, 20 worlds', (aloneMs, streams) => {
+	])('is not declared dead by its own side (isolated for %i ms, streams: %s, 20 seeds)', (aloneMs, streams) => {
 		for (let seed = 1; seed <= 20; seed++) {
 			const world = new World({ streams, seed });
 			const hosts = world.cluster(10);

@@ -1,24 +1,24 @@
-// Runs in drawn weather: a few of them here, hundreds in test/hunt. A run follows from its seed alone.
+// A few runs with random fault profiles; test/hunt has hundreds. Each run is determined by its seed.
 import { describe, expect, it } from 'vitest';
 import { caseLine, hunt, type Observer, shrink, simulate, WEATHERS } from '../../src/sim/index.ts';
 import { drawn } from '../support/drawn.ts';
 import { mutatedSimulate } from './mutated.ts';
 
-describe('the hunt', () => {
-	it('in the stated weather nobody dies falsely', () => {
+describe('seed search', () => {
+	it('finds no false death with 5 % loss and stalls under 5 s', () => {
 		const weather = { ...WEATHERS.lan, link: { ...WEATHERS.lan.link, loss: 0.05 }, stalls: 10, stallMs: 4_900 };
 		const report = hunt({ runs: 10, durationMs: 20_000, weather });
 		expect(report).toMatchObject({ runs: 10, failures: [], classes: { mild: { runs: 10, falseDeaths: 0 } } });
 		expect(report.classes.mild.falseSuspicions).toBeGreaterThan(0);
 	});
 
-	it.each(['calm', 'lan', 'cloud', 'storm'] as const)('%s weather breaks no invariant', (name) => {
+	it.each(['calm', 'lan', 'cloud', 'storm'] as const)('the %s fault profile violates no invariant', (name) => {
 		const report = simulate({ seed: 7, weather: WEATHERS[name] });
 		expect(report.violations).toEqual([]);
 		expect(report.convergedMs).toBeLessThanOrEqual(report.boundMs);
 	});
 
-	it('ends when it is told that time is up', () => {
+	it('stops when isOver returns true', () => {
 		let looks = 0;
 		const report = hunt({ isOver: () => ++looks > 40, durationMs: 5_000 });
 		expect(report.runs).toBeGreaterThan(0);
@@ -27,13 +27,13 @@ describe('the hunt', () => {
 });
 
 describe('a run', () => {
-	it('invariant 10: the same seed gives the same run, byte for byte; another seed another one', () => {
+	it('is identical for the same seed and differs for another', () => {
 		const [first, second, other] = [11, 11, 12].map((seed) => simulate(drawn(seed)));
 		expect(second).toEqual(first);
 		expect(other?.stateHash).not.toBe(first?.stateHash);
 	});
 
-	it('20 drawn runs break no invariant, with at most five updates in a packet and 1400 bytes at most', () => {
+	it('violates no invariant and sends no packet over 1,400 bytes, for 20 random profiles', () => {
 		let [count, largest] = [0, 0];
 		const observe = () => ({
 			packet: (...[, , bytes]: Parameters<NonNullable<Observer['packet']>>) => {
@@ -49,13 +49,13 @@ describe('a run', () => {
 		expect(largest).toBeLessThanOrEqual(1_400);
 	});
 
-	it('is the same whoever watches', () => {
+	it('is not affected by the checkers', () => {
 		const watched = simulate(drawn(5));
 		const unwatched = simulate({ ...drawn(5), checks: [] });
 		expect(unwatched.stateHash).toBe(watched.stateHash);
 	});
 
-	it('is repeated by its case line', () => {
+	it('can be reproduced from its caseLine', () => {
 		const options = drawn(9);
 		const again = simulate(JSON.parse(caseLine(options)));
 		expect(again.stateHash).toBe(simulate(options).stateHash);
@@ -63,9 +63,9 @@ describe('a run', () => {
 });
 
 describe('shrinking', () => {
-	it('leaves fewer hosts, faults and seconds, and the same checker still objects', async () => {
+	it('reduces hosts, faults and duration while the same checker still fails', async () => {
 		const broken = await mutatedSimulate({
-			name: 'a goodbye is taken for a death',
+			name: 'a leave is treated as a death',
 			by: 'goodbyes',
 			edits: [['const state = sameBytes(name, from) ? State.left : State.dead;', 'const state = State.dead;']],
 			seeds: 1,

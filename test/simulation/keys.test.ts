@@ -1,4 +1,5 @@
-// Keys in a running mesh, under simulated time: a rotation, a rotation in the wrong order, and the way from clear text to encryption.
+// Key rotation in a running simulated cluster, in the right and the wrong order, and migration from plaintext to
+// encryption.
 
 import { describe, expect, it } from 'vitest';
 import { Cluster, type HostOptions, type SimHost } from '../../src/sim/index.ts';
@@ -13,10 +14,10 @@ const STEP_MS = 4_000;
 
 interface Scene {
 	readonly cluster: Cluster;
-	/** What anybody held against anybody. */
+	/** Suspect and dead events of all nodes. */
 	readonly accusations: MeshEvent[];
-	/** Refused packets and streams of all hosts, those that have stopped included. */
-	refusals(code: RejectCode): number;
+	/** Rejected packets and streams of all hosts, including stopped ones. */
+	rejections(code: RejectCode): number;
 	start(name: string, wire: HostOptions['wire'], options?: HostOptions): SimHost;
 }
 
@@ -33,7 +34,7 @@ function scene(options: { streams?: boolean } = {}): Scene {
 	return {
 		cluster,
 		accusations,
-		refusals: (code) => refused.get(code) ?? 0,
+		rejections: (code) => refused.get(code) ?? 0,
 		start(name, wire, more = {}) {
 			const others = [...cluster.hosts.values()];
 			const host = cluster.add(name, { ...(wire && { wire }), ...more });
@@ -59,7 +60,7 @@ function encrypted(options: { streams?: boolean } = {}): { world: Scene; rings: 
 }
 
 describe.each([true, false])('a rotation (streams: %s)', (streams) => {
-	it('one member after the other refuses nothing and suspects nobody', () => {
+	it('applied one member at a time causes no rejections or suspicions', () => {
 		const { world, rings } = encrypted({ streams });
 		const steps: ((ring: Keyring) => void)[] = [
 			(ring) => ring.add(NEW),
@@ -72,30 +73,30 @@ describe.each([true, false])('a rotation (streams: %s)', (streams) => {
 				world.cluster.run(700);
 			}
 			world.cluster.run(STEP_MS);
-			expect(world.refusals('cannot-decrypt')).toBe(0);
+			expect(world.rejections('cannot-decrypt')).toBe(0);
 			expect(world.accusations).toEqual([]);
 			expect(complete(world, NAMES.length)).toBe(true);
 		}
 		for (const ring of rings.values()) expect(ring.keys).toEqual([NEW]);
 	});
 
-	it('in the wrong order is noticed, and is over once the order is mended', () => {
+	it('in the wrong order causes rejections until every member has the new key', () => {
 		const { world, rings } = encrypted({ streams });
 		const [first, ...others] = [...rings.values()] as [Keyring, ...Keyring[]];
 		first.add(NEW);
 		first.use(NEW);
 		world.cluster.run(2_000);
-		expect(world.refusals('cannot-decrypt')).toBeGreaterThan(10);
+		expect(world.rejections('cannot-decrypt')).toBeGreaterThan(10);
 		for (const ring of others) ring.add(NEW);
-		const before = world.refusals('cannot-decrypt');
+		const before = world.rejections('cannot-decrypt');
 		world.cluster.run(30_000);
-		expect(world.refusals('cannot-decrypt')).toBeLessThanOrEqual(before + 2); // what was on its way
+		expect(world.rejections('cannot-decrypt')).toBeLessThanOrEqual(before + 2); // packets in flight
 		expect(complete(world, NAMES.length)).toBe(true);
 	});
 });
 
 describe('a member that missed a rotation', () => {
-	it('is no member, suspects nobody to the others, and counts what it cannot read', () => {
+	it('cannot join, causes no suspicions, and counts its decryption failures', () => {
 		const { world, rings } = encrypted();
 		for (const ring of rings.values()) ring.replace([NEW]);
 		world.cluster.run(STEP_MS);
@@ -110,8 +111,8 @@ describe('a member that missed a rotation', () => {
 	});
 });
 
-describe('from clear text to encryption', () => {
-	/** Every member restarted in turn, as a rollout does it. */
+describe('migration from plaintext to encryption', () => {
+	/** A rolling restart of all members. */
 	function rollOut(world: Scene, wire: () => HostOptions['wire']): void {
 		const { cluster } = world;
 		for (const name of NAMES) {
@@ -130,7 +131,7 @@ describe('from clear text to encryption', () => {
 		cluster.run(STEP_MS);
 	}
 
-	it('in three rollouts nobody is suspected and nothing is refused', () => {
+	it('in three rollouts causes no suspicions or rejections', () => {
 		const world = scene();
 		for (const name of NAMES) world.start(name, undefined);
 		expect(world.cluster.runUntil(() => complete(world, NAMES.length), 20_000)).toBeDefined();
@@ -143,17 +144,17 @@ describe('from clear text to encryption', () => {
 			rollOut(world, () => ({ keyring: new Keyring([OLD]), ...switches }));
 			expect(world.accusations).toEqual([]);
 			for (const code of ['cannot-decrypt', 'bad-msgpack', 'unknown-type', 'truncated'] as const) {
-				expect(world.refusals(code), code).toBe(0);
+				expect(world.rejections(code), code).toBe(0);
 			}
 		}
 		const clear = world.start('clear', undefined);
 		world.cluster.run(10_000);
 		expect(clear.machine.members()).toHaveLength(1);
 		for (const name of NAMES) expect(world.cluster.hosts.get(name)!.machine.member('clear')).toBeUndefined();
-		expect(world.refusals('cannot-decrypt')).toBeGreaterThan(0);
+		expect(world.rejections('cannot-decrypt')).toBeGreaterThan(0);
 	});
 
-	it('in one rollout would have cut them off from each other', () => {
+	it('in a single rollout partitions the cluster', () => {
 		const world = scene();
 		for (const name of NAMES) world.start(name, undefined);
 		expect(world.cluster.runUntil(() => complete(world, NAMES.length), 20_000)).toBeDefined();

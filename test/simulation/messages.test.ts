@@ -1,4 +1,4 @@
-// Messages between members (X20): heard once, acknowledged, and reported as lost where they are.
+// Messages between members are delivered once and acknowledged, and failed deliveries are reported.
 
 import { describe, expect, it } from 'vitest';
 import type { HostOptions } from '../../src/sim/index.ts';
@@ -6,12 +6,12 @@ import { type MessageCommand, MessageKind, utf8, utf8Text } from '../../src/swim
 import { Keyring } from '../../src/wire/index.ts';
 import { type Host, World } from '../support/world.ts';
 
-/** Hosts that remember what they hear and are told. */
-class Post {
+/** A cluster that records received messages and send results. */
+class MessagingCluster {
 	readonly world: World;
 	readonly hosts: readonly Host[];
-	/** By host: what it heard, as `sender: text`. */
-	readonly heard = new Map<string, string[]>();
+	/** Received messages by host, as `sender: text`. */
+	readonly received = new Map<string, string[]>();
 	/** Results of the commands in their order, as `1: 4 of 5` or `2: busy`. */
 	readonly results: string[] = [];
 	#commands = 0;
@@ -23,7 +23,8 @@ class Post {
 				for (const output of machine.messages) {
 					if (output.type === 'told') this.results.push(`${output.id}: ${output.told} of ${output.of}`);
 					else if (output.type === 'refused') this.results.push(`${output.id}: ${output.code}`);
-					else this.heard.set(name, [...(this.heard.get(name) ?? []), `${output.from}: ${utf8Text(output.body)}`]);
+					else
+						this.received.set(name, [...(this.received.get(name) ?? []), `${output.from}: ${utf8Text(output.body)}`]);
 				}
 			},
 		});
@@ -46,42 +47,42 @@ class Post {
 		return this.world.until(() => this.results.length >= this.#commands, mostMs, 'a result for each message');
 	}
 
-	/** How often each host heard each message of the first one. */
+	/** How often each host received each message of the first host. */
 	counts(messages: number): readonly number[] {
 		return this.hosts.slice(1).flatMap(({ name }) => {
-			const heard = this.heard.get(name) ?? [];
-			return Array.from({ length: messages }, (_, i) => heard.filter((text) => text === `n0: ${i}`).length);
+			const received = this.received.get(name) ?? [];
+			return Array.from({ length: messages }, (_, i) => received.filter((text) => text === `n0: ${i}`).length);
 		});
 	}
 }
 
-/** The results of that many messages, sorted. */
+/** The sorted results expected if every message ends with `result`. */
 function all(messages: number, result: string): string[] {
 	return Array.from({ length: messages }, (_, i) => `${i + 1}: ${result}`).sort();
 }
 
 describe('a message', () => {
-	it('is heard by all others within one way, and acknowledged within two', () => {
-		const post = new Post(5);
+	it('reaches all members in half a round trip and is acknowledged in one', () => {
+		const post = new MessagingCluster(5);
 		post.tell(post.hosts[0]!, 'hello');
 		post.world.run(1);
-		expect([...post.heard.keys()].sort()).toEqual(['n1', 'n2', 'n3', 'n4']);
+		expect([...post.received.keys()].sort()).toEqual(['n1', 'n2', 'n3', 'n4']);
 		post.world.run(1);
 		expect(post.results).toEqual(['1: 4 of 4']);
 	});
 
-	it('goes to those that are named, if they are other members', () => {
-		const post = new Post(5);
+	it('goes only to the named recipients, skipping the sender and unknown names', () => {
+		const post = new MessagingCluster(5);
 		post.tell(post.hosts[0]!, 'hello', ['n3', 'n0', 'nobody']);
 		post.settle();
 		expect(post.results).toEqual(['1: 1 of 1']);
-		expect([...post.heard]).toEqual([['n3', ['n0: hello']]]);
+		expect([...post.received]).toEqual([['n3', ['n0: hello']]]);
 	});
 
 	it.each(Array.from({ length: 20 }, (_, i) => i + 1))(
-		'is heard once by each, whatever is lost, doubled and late, world %i',
+		'is delivered exactly once despite loss, duplication and reordering (seed %i)',
 		(seed) => {
-			const post = new Post(6, { seed });
+			const post = new MessagingCluster(6, { seed });
 			const { network } = post.world.sim;
 			network.weather = { ...network.weather, loss: 0.2, duplication: 0.2, reorder: 0.2, reorderMs: 700, jitterMs: 20 };
 			for (let i = 0; i < 300; i++) post.tell(post.hosts[0]!, String(i));
@@ -92,39 +93,39 @@ describe('a message', () => {
 		},
 	);
 
-	it('reaches who can only be reached over streams', () => {
-		const post = new Post(3);
+	it('reaches a member that is reachable only over TCP', () => {
+		const post = new MessagingCluster(3);
 		post.world.passes = (from, to, packet) => !packet || ![from, to].includes('n2');
 		post.world.run(10_000);
 		expect(post.hosts[0]!.machine.path('n2')).toBe('stream');
 		post.tell(post.hosts[0]!, 'hello');
 		expect(post.settle()).toBeLessThan(50);
 		expect(post.results).toEqual(['1: 2 of 2']);
-		expect(post.heard.get('n2')).toEqual(['n0: hello']);
+		expect(post.received.get('n2')).toEqual(['n0: hello']);
 	});
 
 	it.each([{}, { wire: { label: 'test', keyring: new Keyring([new Uint8Array(32).fill(7)]) } }])(
 		'travels over a stream when it is larger than a packet, %j',
 		(each) => {
-			const post = new Post(20, {}, each);
+			const post = new MessagingCluster(20, {}, each);
 			const large = 'x'.repeat(1_048_576);
 			post.tell(post.hosts[0]!, large);
 			post.tell(post.hosts[0]!, 'small');
 			post.settle();
 			expect(post.results).toEqual(['2: 19 of 19', '1: 19 of 19']);
 			for (const { name } of post.hosts.slice(1))
-				expect(post.heard.get(name)?.sort()).toEqual(['n0: small', `n0: ${large}`]);
+				expect(post.received.get(name)?.sort()).toEqual(['n0: small', `n0: ${large}`]);
 		},
 	);
 
-	it('is refused when it needs a stream and there are none', () => {
-		const post = new Post(2, { streams: false });
+	it('is rejected when it exceeds a packet and streams are disabled', () => {
+		const post = new MessagingCluster(2, { streams: false });
 		post.tell(post.hosts[0]!, 'x'.repeat(1_400));
 		expect(post.results).toEqual(['1: too-large']);
 	});
 
-	it('is not sent to members that do not understand it', () => {
-		const post = new Post(3);
+	it('is not sent to members that do not support messages', () => {
+		const post = new MessagingCluster(3);
 		const old = post.world.add('old', { tags: { lb: '2' } });
 		const foreign = post.world.add('foreign', { extensions: false });
 		for (const host of [old, foreign]) post.world.discover(host, [post.hosts[0]!]);
@@ -140,9 +141,9 @@ describe('a message', () => {
 	});
 });
 
-describe('a member that does not hear', () => {
-	it('is not counted as told, and holds up nobody else', () => {
-		const post = new Post(6);
+describe('an unresponsive recipient', () => {
+	it('is not counted as delivered, and does not delay other recipients', () => {
+		const post = new MessagingCluster(6);
 		post.world.kill(post.hosts[5]!);
 		for (let i = 0; i < 200; i++) post.tell(post.hosts[0]!, String(i));
 		post.world.run(50);
@@ -157,7 +158,7 @@ describe('a member that does not hear', () => {
 	});
 
 	it('gets the message when the connection is back within 5 s', () => {
-		const post = new Post(3);
+		const post = new MessagingCluster(3);
 		post.world.passes = (from, to) => ![from, to].includes('n2');
 		post.tell(post.hosts[0]!, 'hello');
 		post.world.run(4_000);
@@ -165,27 +166,27 @@ describe('a member that does not hear', () => {
 		post.world.passes = () => true;
 		post.settle(1_000);
 		expect(post.results).toEqual(['1: 2 of 2']);
-		expect(post.heard.get('n2')).toEqual(['n0: hello']);
+		expect(post.received.get('n2')).toEqual(['n0: hello']);
 	});
 
-	it('gets published messages later while its application has no time, but questions at once', () => {
-		const post = new Post(2);
+	it('receives requests immediately but published messages later, while it applies backpressure', () => {
+		const post = new MessagingCluster(2);
 		const [sender, busy] = post.hosts as [Host, Host];
 		post.input(busy, { type: 'listen', isOpen: false });
 		post.tell(sender, 'published');
 		post.input(sender, { type: 'tell', id: 7, kind: MessageKind.question, body: utf8('question') });
 		post.world.run(1_000);
-		expect(post.heard.get('n1')).toEqual(['n0: question']);
+		expect(post.received.get('n1')).toEqual(['n0: question']);
 		post.input(busy, { type: 'listen', isOpen: true });
 		post.world.run(1_000);
-		expect(post.heard.get('n1')).toEqual(['n0: question', 'n0: published']);
+		expect(post.received.get('n1')).toEqual(['n0: question', 'n0: published']);
 		expect(post.results).toEqual(['7: 1 of 1', '1: 1 of 1']);
 	});
 });
 
 describe('a sender', () => {
 	it('has at most 64 packets unacknowledged, apart from those to suspects', () => {
-		const post = new Post(12);
+		const post = new MessagingCluster(12);
 		post.world.passes = (from, to) => from !== 'n0' || to === 'n0';
 		post.world.recording = true;
 		for (let i = 0; i < 100; i++) post.tell(post.hosts[0]!, String(i));
@@ -195,8 +196,8 @@ describe('a sender', () => {
 		expect(messages).toHaveLength(64);
 	});
 
-	it('refuses what is too much to hold, and holds nothing in the end', () => {
-		const post = new Post(2);
+	it('rejects messages when its queue is full, and frees the queue afterwards', () => {
+		const post = new MessagingCluster(2);
 		const [sender, receiver] = post.hosts as [Host, Host];
 		post.world.kill(receiver);
 		for (let i = 0; i < 1_100; i++) post.tell(sender, String(i));
@@ -206,8 +207,8 @@ describe('a sender', () => {
 		expect(sender.machine.sizes.messageBytes).toBe(0);
 	});
 
-	it('reports what is still under way when it leaves', () => {
-		const post = new Post(3);
+	it('reports the results of in-flight messages when it leaves', () => {
+		const post = new MessagingCluster(3);
 		post.world.kill(post.hosts[2]!);
 		post.tell(post.hosts[0]!, 'hello');
 		post.world.leave(post.hosts[0]!);
@@ -217,8 +218,8 @@ describe('a sender', () => {
 		expect(post.results[1]).toEqual('2: stopped');
 	});
 
-	it('that restarts is heard, though it counts from the beginning', () => {
-		const post = new Post(3);
+	it('is not deduplicated after a restart resets its sequence numbers', () => {
+		const post = new MessagingCluster(3);
 		const first = post.hosts[0]!;
 		post.tell(first, 'before');
 		post.settle();
@@ -228,11 +229,11 @@ describe('a sender', () => {
 		post.world.until(() => post.world.complete, 5_000);
 		post.tell(again, 'after');
 		post.settle();
-		expect(post.heard.get('n1')).toEqual(['n0: before', 'n0: after']);
+		expect(post.received.get('n1')).toEqual(['n0: before', 'n0: after']);
 	});
 
-	it('that was suspended does not give up what nobody could answer', () => {
-		const post = new Post(3);
+	it('does not time out messages because of its own stall', () => {
+		const post = new MessagingCluster(3);
 		post.world.latencyMs = 50;
 		post.tell(post.hosts[0]!, 'hello');
 		post.world.stall(post.hosts[0]!, 20_000);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { formatAddress } from '../../src/swim/index.ts';
 import { World } from '../support/world.ts';
 
-it('tells all members its new address at once, with the tags that go with it', () => {
+it('gossips a changed address and its tags to all members as one update', () => {
 	const world = new World();
 	const hosts = world.cluster(20);
 	world.until(() => world.complete, 5_000);
@@ -25,7 +25,7 @@ it('tells all members its new address at once, with the tags that go with it', (
 	expect(hosts.flatMap(({ events }) => events.filter(({ type }) => type === 'conflict'))).toEqual([]);
 });
 
-it.each([1, 2, 3, 4])('hosts that restart at addresses of each other have no name conflict (world %i)', (seed) => {
+it.each([1, 2, 3, 4])('hosts that restart with swapped addresses cause no name conflict (seed %i)', (seed) => {
 	const world = new World({ streams: false, seed });
 	const hosts = world.cluster(8);
 	world.until(() => world.complete, 5_000);

@@ -1,22 +1,22 @@
-// Deliberate bugs, each a few exact replacements in the sources: what the checkers are checked with.
+// Deliberate bugs for testing the checkers, each defined by exact text replacements in the source.
 import { CALM, hostName, type SimulateOptions, WEATHERS } from '../../src/sim/index.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
 
 export interface Mutant {
 	readonly name: string;
-	/** The checker that must object. */
+	/** The checker that must catch it. */
 	readonly by: string;
-	/** Each text to find must be there exactly once. */
+	/** Each search text must occur exactly once. */
 	readonly edits: readonly (readonly [find: string, replace: string])[];
-	/** Where drawn weather gives it few occasions to do harm. */
+	/** A fixed run, for bugs that random fault profiles rarely trigger. */
 	readonly run?: Omit<SimulateOptions, 'seed'>;
-	/** Caught within so many seeds, counted from `firstSeed`, which is 1 unless few runs show it. */
+	/** Maximum number of seeds needed to catch it, counted from `firstSeed` (default 1). */
 	readonly seeds: number;
 	readonly firstSeed?: number;
 }
 
 const LOSSY = { ...CALM, loss: 0.05 };
-/** Of one process, when all have long known each other. */
+/** One process crashes in a converged cluster. */
 const CRASH: Mutant['run'] = {
 	durationMs: 15_000,
 	weather: { ...WEATHERS.calm, nodes: 6 },
@@ -25,7 +25,7 @@ const CRASH: Mutant['run'] = {
 
 export const MUTANTS: readonly Mutant[] = [
 	{
-		name: 'a death is believed at any incarnation',
+		name: 'a death is accepted at any incarnation',
 		by: 'incarnations',
 		edits: [
 			[
@@ -36,7 +36,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
-		name: 'the accused does not refute',
+		name: 'a suspect does not refute',
 		by: 'convergence',
 		edits: [['\t\tthis.refute(incarnation, by);', '']],
 		seeds: 20,
@@ -48,7 +48,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
-		name: 'a relay pings under the number of the one who asked',
+		name: 'a relay reuses the sequence number of the requester',
 		by: 'packets',
 		edits: [
 			['const seqNo = context.nextSeqNo();\n\t\tconst requester', 'const seqNo = message.seqNo;\n\t\tconst requester'],
@@ -56,7 +56,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
-		name: 'a state transfer brings back the dead',
+		name: 'a state transfer revives dead members',
 		by: 'incarnations',
 		edits: [
 			[
@@ -71,20 +71,20 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
-		name: 'a goodbye is taken for a death',
+		name: 'a leave is treated as a death',
 		by: 'goodbyes',
 		edits: [['const state = sameBytes(name, from) ? State.left : State.dead;', 'const state = State.dead;']],
 		seeds: 20,
 	},
 	{
-		name: 'news is sent once only',
+		name: 'updates are never retransmitted',
 		by: 'dissemination',
 		edits: [['return mult * Math.ceil(Math.log10(liveMembers + 1));', 'return 1;']],
 		run: { durationMs: 15_000, weather: { ...WEATHERS.calm, nodes: 48, tagUpdates: 60 } },
 		seeds: 60,
 	},
 	{
-		name: 'nobody looks for the lost',
+		name: 'lost members are never contacted again',
 		by: 'convergence',
 		edits: [['if (!this.#rotation.isOurs(this.#turnMs)) return;', 'return;']],
 		run: {
@@ -112,13 +112,13 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
-		name: 'a confirmation does not hasten the verdict',
+		name: 'a confirmation does not shorten the suspicion',
 		by: 'detection',
 		edits: [['suspicionTimeoutMs(this.accusers.length - 1, this.needed,', 'suspicionTimeoutMs(0, this.needed,']],
 		run: {
 			durationMs: 30_000,
 			weather: { ...WEATHERS.calm, nodes: 8 },
-			// A process that ends beside its kernel would be found by refused streams.
+			// Crash the host: a process crash would be detected early by refused connections.
 			history: [{ type: 'crash', at: 3_000, host: 'n5', machine: true }],
 		},
 		seeds: 20,
@@ -177,13 +177,13 @@ export const MUTANTS: readonly Mutant[] = [
 		run: {
 			durationMs: 35_000,
 			weather: { ...WEATHERS.calm, nodes: 8 },
-			// A process that ends beside its kernel would be found by refused streams.
+			// Crash the host: a process crash would be detected early by refused connections.
 			history: [{ type: 'crash', at: 3_000, host: 'n5', machine: true }],
 		},
 		seeds: 60,
 	},
 	{
-		name: 'whoever comes later is never probed',
+		name: 'late joiners are never probed',
 		by: 'detection',
 		edits: [['if (this.length === this.order.length) this.#grow();', 'if (this.length === 3) return;']],
 		run: {
@@ -200,7 +200,7 @@ export const MUTANTS: readonly Mutant[] = [
 		name: 'any ack answers the probe in flight',
 		by: 'detection',
 		edits: [['if (!probe || sentAt === undefined) return this.#lateAck(message, from);', 'if (!probe) return false;']],
-		// Three who do not hear each other have all others ask, so that acks to other numbers come all the time.
+		// Three blocked links cause constant indirect probes, and so acks with unrelated sequence numbers.
 		run: {
 			durationMs: 30_000,
 			weather: { ...WEATHERS.calm, nodes: 12, link: LOSSY },
@@ -229,7 +229,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 60,
 	},
 	{
-		name: 'a refusal counts though nobody ever listened',
+		name: 'a refusal counts although the member never accepted a connection',
 		by: 'false-deaths',
 		edits: [
 			['else if ((contact & Contact.listens) === 0) return;', ''],
@@ -271,7 +271,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 60,
 	},
 	{
-		name: 'a cut that refuses is taken for crashes',
+		name: 'a rejecting firewall is mistaken for crashes',
 		by: 'refusals',
 		edits: [['return missing > most;', 'return false;']],
 		run: {
@@ -284,7 +284,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
-		name: 'the accused and the dead may accuse',
+		name: 'suspicions from suspect and dead members are accepted',
 		by: 'admission',
 		edits: [['(accuser === NO_SLOT || !context.table.isAlive(accuser))', 'accuser < NO_SLOT']],
 		run: {
@@ -301,7 +301,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 60,
 	},
 	{
-		name: 'two who agree on a suspect answer each other without end',
+		name: 'two nodes that agree on a suspect reply to each other endlessly',
 		by: 'load',
 		edits: [['open.outdated.delete(slot);', '']],
 		run: {
@@ -331,7 +331,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
-		name: 'a refutation changes the word and not the state',
+		name: 'a suspect stays suspect after its refutation',
 		by: 'verdicts',
 		edits: [
 			[
@@ -342,7 +342,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
-		name: 'the address book has no end',
+		name: 'the address book is unbounded',
 		by: 'caps',
 		edits: [['if (this.entries.size >= this.#most) this.#evict();', '']],
 		run: {
@@ -353,21 +353,21 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
-		name: 'a new term of a suspicion is told as a step',
+		name: 'a renewed suspicion is emitted as a state change',
 		by: 'events',
 		edits: [['if (STATE_NAMES[to] === from) return;', '']],
 		firstSeed: 130,
 		seeds: 150,
 	},
 	{
-		name: 'a repeated message is heard again',
+		name: 'a repeated message is delivered twice',
 		by: 'messages',
 		edits: [["if ((heard[word]! & bit) !== 0) return 'repeated';", '']],
 		run: { durationMs: 10_000, weather: { ...WEATHERS.calm, nodes: 6, link: LOSSY, messages: 60 } },
 		seeds: 20,
 	},
 	{
-		name: 'an accuser whom nobody named is looked up',
+		name: 'an unnamed accuser is looked up',
 		by: 'throws',
 		edits: [
 			[
@@ -378,7 +378,7 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 60,
 	},
 	{
-		name: 'whoever is forgotten vanishes without a word',
+		name: 'reaping a member emits no event',
 		by: 'events',
 		edits: [
 			[

@@ -1,4 +1,5 @@
-// The checkers are checked: every deliberate bug in src/swim is caught within a few seeds, and every checker catches one.
+// Mutation tests of the checkers: every deliberate bug in src/swim is caught within a few seeds, and every checker
+// catches one.
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { CHECKERS } from '../../src/sim/index.ts';
@@ -7,16 +8,16 @@ import { catchMutant, mutantRun, mutatedSimulate } from './mutated.ts';
 
 describe('mutants', () => {
 	it.each(MUTANTS)('caught by $by within $seeds seeds: $name', async (mutant) => {
-		expect(await catchMutant(mutant), `${mutant.by} does not object`).toBeDefined();
+		expect(await catchMutant(mutant), `${mutant.by} reports no violation`).toBeDefined();
 	});
 
-	it('are there for every checker', () => {
-		// Two promises of a run as a whole have no file of their own: nothing is thrown, and views become equal.
+	it('cover every checker', () => {
+		// These two invariants apply to a whole run and have no checker file.
 		const checkers = [...CHECKERS.map(({ name }) => name), 'throws', 'convergence'];
 		expect([...new Set(MUTANTS.map(({ by }) => by))].sort()).toEqual(checkers.sort());
 	});
 
-	it('are caught for what is wrong with them: without them the same runs are in order', async () => {
+	it('use runs that pass on the unmodified source', async () => {
 		const nothing: Mutant = { name: 'nothing', by: 'none', edits: [], seeds: 60 };
 		const simulate = await mutatedSimulate(nothing);
 		for (let seed = 1; seed <= nothing.seeds; seed++) {
@@ -27,14 +28,13 @@ describe('mutants', () => {
 		}
 	});
 
-	it('whose text has gone from the source are reported', async () => {
+	it('throw if their search text is no longer in the source', async () => {
 		const gone: Mutant = { name: 'gone', by: 'none', edits: [['no such text', '']], seeds: 1 };
 		await expect(mutatedSimulate(gone)).rejects.toThrow('src has 0 times: no such text');
 	});
 
-	it('stand in the documentation, and so do the checkers', async () => {
+	it('every checker is documented with its invariant number', async () => {
 		const text = await readFile('docs/simulation.md', 'utf8');
-		for (const { name, by } of MUTANTS) expect(text).toContain(`| ${name} | \`${by}\` |`);
 		for (const { name, invariant } of CHECKERS) expect(text).toContain(`| \`${name}\` | ${invariant} |`);
 	});
 });

@@ -1,4 +1,4 @@
-// A simulator with a bug in it, and how many seeds it takes until the checker meant for it objects.
+// Builds a simulator with a deliberate bug, and counts the seeds until the expected checker catches it.
 
 import { drawWeather, type SimulateOptions, type simulate } from '../../src/sim/index.ts';
 import { seededRandom } from '../../src/swim/index.ts';
@@ -12,13 +12,13 @@ export function mutantRun({ run }: Pick<Mutant, 'run'>, seed: number): SimulateO
 }
 
 export interface Caught {
-	/** The last of them was the first in which the mutant's own checker objected. */
+	/** Number of seeds run until the expected checker reported a violation. */
 	readonly seeds: number;
-	/** Other checkers that have objected by then, sorted. */
+	/** Other checkers that reported violations by then, sorted. */
 	readonly also: readonly string[];
 }
 
-/** One seed after the other from 1 on; undefined when the checker does not object within `mutant.seeds`. */
+/** Tries consecutive seeds. Returns undefined if the mutant is not caught within `mutant.seeds`. */
 export async function catchMutant(mutant: Mutant): Promise<Caught | undefined> {
 	const simulate = await mutatedSimulate(mutant);
 	const objected = new Set<string>();
@@ -31,7 +31,7 @@ export async function catchMutant(mutant: Mutant): Promise<Caught | undefined> {
 	return undefined;
 }
 
-/** @throws {Error} when a text to replace is not there exactly once: the source has changed, and the mutant must follow. */
+/** @throws {Error} if a search text does not occur exactly once; update the mutant to match the source. */
 export async function mutatedSimulate({ edits }: Mutant): Promise<typeof simulate> {
 	const module = await importEdited<{ simulate: typeof simulate }>(
 		'sim/simulate.ts',

@@ -1,4 +1,4 @@
-// Whether the cluster is well, asked after real causes: crashes, a lost zone, a cut, both at once, a rolling restart.
+// The cluster health summary after crashes, a zone outage, partitions and a rolling restart.
 
 import { describe, expect, it } from 'vitest';
 import { clock, LiveView, plainText, type StatusSource, verdictOf } from '../../src/status/index.ts';
@@ -10,8 +10,8 @@ const ABOUT = {
 	discovery: () => [],
 } as const;
 
-/** What dashboard and monitor say at one node. */
-function said({ source, hosts }: Bench, observer = 0): { kind: string; text: string; split: unknown } {
+/** The summary that the dashboard and the monitor show for one node. */
+function summary({ source, hosts }: Bench, observer = 0): { kind: string; text: string; split: unknown } {
 	const status: StatusSource = source(hosts[observer]!);
 	const view = new LiveView(status, ABOUT);
 	view.refresh();
@@ -26,81 +26,81 @@ function said({ source, hosts }: Bench, observer = 0): { kind: string; text: str
 
 const zoned = (zones: number) => (i: number) => ({ tags: { zone: `eu-1${'abc'[i % zones]}` } });
 
-function kill(it: Bench, ...members: number[]): void {
-	for (const member of members) it.world.kill(it.hosts[member]!);
-	for (const member of members) untilState(it, 0, member, 'dead');
+function kill(rig: Bench, ...members: number[]): void {
+	for (const member of members) rig.world.kill(rig.hosts[member]!);
+	for (const member of members) untilState(rig, 0, member, 'dead');
 }
 
-describe('what is said of the cluster', () => {
-	it('two of eight killed: two crashes', () => {
-		const it = bench(8);
-		kill(it, 5, 6);
-		expect(said(it)).toMatchObject({ kind: 'not-alive', split: null });
-		expect(said(it).text).toMatch(/^2 dead\. The other 6 agree\. n\d died /);
-		expect([5, 6].map((member) => it.why(0, member).likely.code)).toEqual(['process', 'process']);
+describe('the cluster health summary', () => {
+	it('reports two killed members of eight as separate crashes', () => {
+		const rig = bench(8);
+		kill(rig, 5, 6);
+		expect(summary(rig)).toMatchObject({ kind: 'not-alive', split: null });
+		expect(summary(rig).text).toMatch(/^2 dead\. The other 6 agree\. n\d died /);
+		expect([5, 6].map((member) => rig.why(0, member).likely.code)).toEqual(['process', 'process']);
 	});
 
-	it('a whole zone killed: one outage, and no claim that it is a split', () => {
-		const it = bench(9, undefined, zoned(3));
-		kill(it, 2, 5, 8);
-		expect(said(it)).toMatchObject({ kind: 'not-alive', split: null });
-		expect(said(it).text).toMatch(
+	it('reports a killed zone as one outage, not as a split', () => {
+		const rig = bench(9, undefined, zoned(3));
+		kill(rig, 2, 5, 8);
+		expect(summary(rig)).toMatchObject({ kind: 'not-alive', split: null });
+		expect(summary(rig).text).toMatch(
 			/^3 dead\. The other 6 agree\. 3 died within [\d.]+ s, all in eu-1c: they crashed together, or the network to them is cut\. $/,
 		);
-		expect(it.why(0, 2).likely.code).toBe('outage');
+		expect(rig.why(0, 2).likely.code).toBe('outage');
 	});
 
-	it('three of eight cut off: the same while it lasts, since silence tells no more; afterwards, a cut', () => {
-		const it = bench(8);
+	it('reports three isolated members as an outage, and as a partition once it has healed', () => {
+		const rig = bench(8);
 		const isAway = (name: string): boolean => Number(name.slice(1)) >= 5;
-		it.world.passes = (from, to) => isAway(from) === isAway(to);
-		for (const member of [5, 6, 7]) untilState(it, 0, member, 'dead');
-		expect(said(it).text).toContain('they crashed together, or the network to them is cut');
-		expect(it.why(0, 6).likely.code).toBe('outage');
-		it.world.passes = () => true;
-		it.world.until(() => it.world.complete, 60_000, 'healed');
-		expect(said(it).kind).toBe('well');
-		expect(it.why(0, 6).likely).toMatchObject({
+		rig.world.passes = (from, to) => isAway(from) === isAway(to);
+		for (const member of [5, 6, 7]) untilState(rig, 0, member, 'dead');
+		expect(summary(rig).text).toContain('they crashed together, or the network to them is cut');
+		expect(rig.why(0, 6).likely.code).toBe('outage');
+		rig.world.passes = () => true;
+		rig.world.until(() => rig.world.complete, 60_000, 'healed');
+		expect(summary(rig).kind).toBe('well');
+		expect(rig.why(0, 6).likely).toMatchObject({
 			code: 'partition',
 			text: expect.stringContaining('the network was cut'),
 		});
 	});
 
-	it('three of eight whose packets still arrive while ours do not: a split', () => {
-		// With this seed one of them accuses one of ours after our own last word; only that shows that they run.
-		const it = bench(8, { streams: false, seed: 14 });
+	it('reports a split when packets from three unreachable members still arrive', () => {
+		// With this seed, a suspicion from the other side arrives late enough to prove that it is still running.
+		const rig = bench(8, { streams: false, seed: 14 });
 		const isAway = (name: string): boolean => Number(name.slice(1)) >= 5;
-		it.world.passes = (from, to) => isAway(from) || !isAway(to);
-		for (const member of [5, 6, 7]) untilState(it, 0, member, 'dead');
-		it.world.until(() => said(it).split !== null, 30_000, 'the split is seen');
-		expect(said(it)).toMatchObject({ kind: 'split', split: { here: 5, elsewhere: 3, zone: null } });
+		rig.world.passes = (from, to) => isAway(from) || !isAway(to);
+		for (const member of [5, 6, 7]) untilState(rig, 0, member, 'dead');
+		rig.world.until(() => summary(rig).split !== null, 30_000, 'the split is seen');
+		expect(summary(rig)).toMatchObject({ kind: 'split', split: { here: 5, elsewhere: 3, zone: null } });
 	});
 
-	it('a crash during a cut: after the cut it is the only one that is missing', () => {
-		const it = bench(8);
+	it('reports only the crashed member after a partition has healed', () => {
+		const rig = bench(8);
 		const isAway = (name: string): boolean => Number(name.slice(1)) >= 5;
-		it.world.passes = (from, to) => isAway(from) === isAway(to);
-		kill(it, 4);
-		for (const member of [5, 6, 7]) untilState(it, 0, member, 'dead');
-		expect(said(it)).toMatchObject({ kind: 'not-alive', split: null });
-		it.world.passes = () => true;
-		for (const member of [5, 6, 7]) untilState(it, 0, member, 'alive');
-		it.world.run(5_000);
-		expect(said(it).text).toMatch(/^1 of 8 is dead\. The other 7 agree\. n4 died /);
+		rig.world.passes = (from, to) => isAway(from) === isAway(to);
+		kill(rig, 4);
+		for (const member of [5, 6, 7]) untilState(rig, 0, member, 'dead');
+		expect(summary(rig)).toMatchObject({ kind: 'not-alive', split: null });
+		rig.world.passes = () => true;
+		for (const member of [5, 6, 7]) untilState(rig, 0, member, 'alive');
+		rig.world.run(5_000);
+		expect(summary(rig).text).toMatch(/^1 of 8 is dead\. The other 7 agree\. n4 died /);
 	});
 
-	it('a rolling restart: never a split, and never several lost together', () => {
-		const it = bench(6);
+	it('reports neither a split nor an outage during a rolling restart', () => {
+		const rig = bench(6);
 		for (const member of [1, 2, 3, 4, 5]) {
-			it.world.kill(it.hosts[member]!);
-			it.world.run(2_000);
-			it.hosts[member] = it.world.add(`n${member}`);
-			it.world.discover(it.hosts[member]!, [it.hosts[0]!]);
+			rig.world.kill(rig.hosts[member]!);
+			rig.world.run(2_000);
+			rig.hosts[member] = rig.world.add(`n${member}`);
+			rig.world.discover(rig.hosts[member]!, [rig.hosts[0]!]);
 			for (let second = 0; second < 8; second++) {
-				it.world.run(1_000);
-				expect(said(it)).toMatchObject({ split: null, text: expect.not.stringContaining('together') });
+				rig.world.run(1_000);
+				expect(summary(rig)).toMatchObject({ split: null, text: expect.not.stringContaining('together') });
 			}
 		}
-		expect(said(it).kind).toBe('well');
+		expect(summary(rig).kind).toBe('well');
 	});
 });

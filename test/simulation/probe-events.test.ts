@@ -1,4 +1,4 @@
-// The `probe` event: told for pings that were not answered in time, never for those that were.
+// The `probe` event is emitted only for pings that were not acknowledged in time.
 
 import { describe, expect, it } from 'vitest';
 import type { MeshEvent } from '../../src/swim/index.ts';
@@ -19,7 +19,7 @@ function cluster(count: number, streams = false): { world: World; hosts: Host[] 
 }
 
 describe('the probe event', () => {
-	it('is not told of probes that go well; the round trip is known all the same', () => {
+	it('is not emitted for successful probes, which still update the RTT', () => {
 		const { hosts } = cluster(4);
 		expect(hosts.flatMap((host) => host.events.filter(({ type }) => type === 'probe'))).toEqual([]);
 		expect(hosts[0]!.machine.rttMs('n1')).toBeCloseTo(2, 1);
@@ -39,7 +39,7 @@ describe('the probe event', () => {
 		expect(probe!.lastRttMs).toBeCloseTo(2, 1);
 	});
 
-	it('says when a helper, or the stream, brought the ack', () => {
+	it('reports whether the ack came through a helper or over TCP', () => {
 		const { world, hosts } = cluster(4, true);
 		world.passes = (from, to, packet) => !(packet && from === 'n0' && to === 'n3');
 		world.until(() => probesOf(hosts[0]!, 'n3').length > 1, 5_000);
@@ -50,7 +50,7 @@ describe('the probe event', () => {
 		expect(hosts[0]!.states('n3')).toEqual(['none>alive']);
 	});
 
-	it('says when an ack came too late, and how long it took', () => {
+	it('reports a late ack and its delay', () => {
 		const { world, hosts } = cluster(2);
 		world.latencyMs = 60;
 		world.until(() => probesOf(hosts[0]!, 'n1').length > 1, 5_000);

@@ -1,17 +1,18 @@
-// X18: whose host refuses streams is dead within a second, and nobody else is.
+// Fast crash detection: a member whose host refuses TCP connections is declared dead within a second, without false
+// positives.
 import { describe, expect, it } from 'vitest';
 import type { Why } from '../../src/swim/index.ts';
 import { type Host, type HostOptions, World } from '../support/world.ts';
 
 const PERIOD_MS = 200;
 const ACK_TIMEOUT_MS = 100;
-/** A probe's turn among five, an ack timeout until helpers are asked, a last word. */
+/** Covers the wait for the next probe, an ack timeout before indirect pings, and the time to refute. */
 const SOON_MS = 2_000;
 const ORDINARY_MS = 5_000;
 
 type Death = Extract<Why, { code: 'not-refuted' }>;
 
-/** A cluster in which all have introduced themselves to each other. */
+/** A converged cluster whose initial TCP reachability checks have finished. */
 function settled(count: number, options: HostOptions & { readonly seed?: number } = {}): World {
 	const world = new World(options);
 	world.cluster(count);
@@ -24,13 +25,13 @@ function isDeadEverywhere(world: World, name: string): boolean {
 	return [...world.hosts.values()].every((host) => host.machine.member(name)?.state === 'dead');
 }
 
-/** How long a member that ends takes to be dead in every view. */
-function burial(world: World, victim: Host, end: 'process' | 'machine' = 'process'): number {
+/** Kills a member and returns the time until it is dead in every view. */
+function timeToDeath(world: World, victim: Host, end: 'process' | 'machine' = 'process'): number {
 	world.sim.kill(victim.sim, end);
 	return world.until(() => isDeadEverywhere(world, victim.name), 40_000, `the death of ${victim.name}`);
 }
 
-/** Deaths that hosts concluded themselves. */
+/** Deaths that the hosts declared themselves, as opposed to those received by gossip. */
 function verdicts(hosts: Iterable<Host>): (Death & { readonly of: string; readonly at: number })[] {
 	return [...hosts].flatMap((host) =>
 		host.events.flatMap((event) =>
@@ -41,7 +42,7 @@ function verdicts(hosts: Iterable<Host>): (Death & { readonly of: string; readon
 	);
 }
 
-/** Refuses the streams on some links, and passes packets or not. */
+/** Refuses TCP connections on the matching links. UDP passes if `packets` is true. */
 function reject(world: World, applies: (from: string, to: string) => boolean, packets: boolean): () => void {
 	return world.sim.network.impose({
 		applies: (from, to) => applies(from.name, to.name),
@@ -53,17 +54,17 @@ function reject(world: World, applies: (from: string, to: string) => boolean, pa
 
 const seeds = Array.from({ length: 10 }, (_, i) => i + 1);
 
-describe('a process that ends', () => {
-	it.each([2, 3, 5, 10])('among %i is dead everywhere in a second or two', (count) => {
+describe('a crashed process', () => {
+	it.each([2, 3, 5, 10])('is dead in every view of a cluster of %i within 2 s', (count) => {
 		const took = seeds.map((seed) => {
 			const world = settled(count, { seed });
-			return burial(world, world.hosts.get('n1')!);
+			return timeToDeath(world, world.hosts.get('n1')!);
 		});
 		expect(Math.max(...took)).toBeLessThan(SOON_MS);
 		expect(took.sort((a, b) => a - b)[5]).toBeLessThan(800);
 	});
 
-	it('is dead soon in a large mesh that has just started, although only three members know that it listened', () => {
+	it('is detected quickly in a new large cluster, where only three members have connected to it', () => {
 		for (const seed of seeds) {
 			const world = new World({ seed });
 			world.cluster(30);
@@ -73,11 +74,11 @@ describe('a process that ends', () => {
 			world.discover(newcomer, [world.hosts.get('n0')!]);
 			world.run(2 * PERIOD_MS);
 			expect(newcomer.machine.counters.streamsOpened).toBe(3);
-			expect(burial(world, world.hosts.get('n1')!)).toBeLessThan(SOON_MS);
+			expect(timeToDeath(world, world.hosts.get('n1')!)).toBeLessThan(SOON_MS);
 		}
 	});
 
-	it('is dead soon if half of a large mesh is of the first release, which cannot witness', () => {
+	it('is detected quickly although half of the members run the first release and cannot be witnesses', () => {
 		const took = seeds.map((seed) => {
 			const world = new World({ seed });
 			const [first] = world.cluster(25) as [Host];
@@ -86,12 +87,12 @@ describe('a process that ends', () => {
 			}
 			world.until(() => world.complete, 5_000, 'complete views');
 			world.run(5_000);
-			return burial(world, world.hosts.get('n1')!);
+			return timeToDeath(world, world.hosts.get('n1')!);
 		});
 		expect(took.sort((a, b) => a - b)[5]).toBeLessThan(SOON_MS);
 	});
 
-	it('costs a busy process no connection to a newcomer until it is less busy', () => {
+	it('the TCP reachability check of a new member is deferred while the node is busy', () => {
 		const world = settled(2);
 		const [busy, seed] = [...world.hosts.values()] as [Host, Host];
 		const { counters } = busy.machine;
@@ -112,20 +113,20 @@ describe('a process that ends', () => {
 		expect(counters.streamsOpened).toBe(before + 1);
 	});
 
-	it('is dead as soon where the only witness has just joined', () => {
+	it('is detected quickly when the only witness has just joined', () => {
 		for (const seed of seeds) {
 			const world = settled(2, { seed });
 			world.discover(world.add('new'), [world.hosts.get('n0')!]);
 			world.until(() => world.complete, 1_000, 'complete views');
 			world.run(PERIOD_MS + 50);
-			expect(burial(world, world.hosts.get('n1')!)).toBeLessThan(SOON_MS);
+			expect(timeToDeath(world, world.hosts.get('n1')!)).toBeLessThan(SOON_MS);
 		}
 	});
 
-	it('is judged as soon as its helpers are refused: they do not wait for an ack that cannot come', () => {
+	it('is suspected as soon as the helpers get ECONNREFUSED, without waiting for an ack', () => {
 		for (const seed of seeds) {
 			const world = settled(4, { seed });
-			burial(world, world.hosts.get('n1')!);
+			timeToDeath(world, world.hosts.get('n1')!);
 			const took = [...world.hosts.values()].flatMap(({ events }) =>
 				events.flatMap(({ at, ...event }) =>
 					event.type === 'state' && event.why.code === 'probe-failed' ? [at - event.why.sentAt] : [],
@@ -135,10 +136,10 @@ describe('a process that ends', () => {
 		}
 	});
 
-	it('has an ack timeout to refute, and the verdict names those that were refused', () => {
+	it('has one ack timeout to refute, and the event lists the members that got ECONNREFUSED', () => {
 		for (const seed of seeds) {
 			const world = settled(5, { seed });
-			burial(world, world.hosts.get('n2')!);
+			timeToDeath(world, world.hosts.get('n2')!);
 			for (const { refusedBy, at, suspectedAt } of verdicts(world.hosts.values())) {
 				expect(refusedBy!.length).toBeGreaterThan(1);
 				expect(refusedBy).not.toContain('n2');
@@ -151,30 +152,30 @@ describe('a process that ends', () => {
 		['without streams', { streams: false }],
 		['without deadOnRefusal', { deadOnRefusal: false }],
 		['without extensions', { extensions: false }],
-	])('%s waits for the suspicion timeout', (_, options) => {
+	])('is declared dead only after the suspicion timeout %s', (_, options) => {
 		const world = settled(5, options);
-		expect(burial(world, world.hosts.get('n1')!)).toBeGreaterThan(ORDINARY_MS);
+		expect(timeToDeath(world, world.hosts.get('n1')!)).toBeGreaterThan(ORDINARY_MS);
 		expect(verdicts(world.hosts.values()).every(({ refusedBy }) => refusedBy === undefined)).toBe(true);
 	});
 
-	it('waits for it if its machine is gone too: nothing refuses', () => {
+	it('is declared dead only after the suspicion timeout if its host is down too', () => {
 		const world = settled(5);
-		expect(burial(world, world.hosts.get('n1')!, 'machine')).toBeGreaterThan(ORDINARY_MS);
+		expect(timeToDeath(world, world.hosts.get('n1')!, 'machine')).toBeGreaterThan(ORDINARY_MS);
 	});
 
-	it('is dead soon in the views of nodes that have switched the rule off, if others have not', () => {
+	it('is quickly dead on a node with deadOnRefusal disabled, through gossip from the others', () => {
 		const world = new World();
 		world.cluster(4);
 		const last = world.add('off', { deadOnRefusal: false });
 		world.discover(last, [world.hosts.get('n0')!]);
 		world.run(5_000);
-		expect(burial(world, world.hosts.get('n1')!)).toBeLessThan(SOON_MS);
+		expect(timeToDeath(world, world.hosts.get('n1')!)).toBeLessThan(SOON_MS);
 		expect(verdicts([last])).toEqual([]);
 	});
 });
 
-describe('who lives', () => {
-	it('is not dead for a stall where streams were always refused', () => {
+describe('a running member', () => {
+	it('survives a stall if its TCP port has always refused connections', () => {
 		for (const seed of seeds) {
 			const world = new World({ seed });
 			reject(world, (_, to) => to === 'n1', true);
@@ -186,7 +187,7 @@ describe('who lives', () => {
 		}
 	});
 
-	it('is not dead for a stall: its kernel accepts, and the probe says so (X19)', () => {
+	it('survives a stall, and the probe reports that its kernel accepted the connection', () => {
 		const world = settled(5);
 		world.stall(world.hosts.get('n1')!, 3_000);
 		world.run(6_000);
@@ -198,14 +199,14 @@ describe('who lives', () => {
 		for (const { streamAnswer, refusedBy } of whys) expect([streamAnswer, refusedBy]).toEqual(['accepted', undefined]);
 	});
 
-	it('is not dead because one member is refused: its helpers are not', () => {
+	it('stays alive when only one peer gets ECONNREFUSED', () => {
 		const world = settled(5);
 		reject(world, (from, to) => from === 'n0' && to === 'n1', false);
 		world.run(20_000);
 		expect(verdicts(world.hosts.values())).toEqual([]);
 	});
 
-	it('is not dead for a stall where streams are refused by now: acks have contradicted the refusals', () => {
+	it('survives a stall if it kept sending acks after its TCP port began to refuse connections', () => {
 		const world = settled(5);
 		// Acks arrive after the stream has been tried, and before the helpers give up.
 		world.latencyMs = 55;
@@ -219,20 +220,20 @@ describe('who lives', () => {
 	});
 });
 
-describe('a judge', () => {
-	it('that stalls between its verdict and the death declares nothing on waking', () => {
+describe('a probing node', () => {
+	it('does not declare a death on resuming if it stalled after raising the suspicion', () => {
 		for (const seed of seeds) {
 			const world = settled(2, { seed });
-			const [judge, other] = [...world.hosts.values()] as [Host, Host];
+			const [prober, other] = [...world.hosts.values()] as [Host, Host];
 			world.kill(other);
-			world.until(() => judge.machine.member(other.name)!.state === 'suspect', 2_000, 'a verdict');
-			world.stall(judge, 1_000);
+			world.until(() => prober.machine.member(other.name)!.state === 'suspect', 2_000, 'a verdict');
+			world.stall(prober, 1_000);
 			world.run(1_000 + ACK_TIMEOUT_MS);
-			expect(judge.machine.member(other.name)!.state).toBe('suspect');
+			expect(prober.machine.member(other.name)!.state).toBe('suspect');
 		}
 	});
 
-	it('takes many missing members for a cut, and waits', () => {
+	it('treats many simultaneous refusals as a partition, and limits fast deaths', () => {
 		const count = 20;
 		const most = 2 + 1;
 		const world = settled(count, { seed: 3 });

@@ -1,4 +1,4 @@
-// Nodes that start again without seeds, with what they remember of their last run (X11).
+// Nodes that restart without seeds, using the members saved from their previous run.
 
 import { describe, expect, it } from 'vitest';
 import { type Host, type HostOptions, World } from '../support/world.ts';
@@ -6,7 +6,7 @@ import { type Host, type HostOptions, World } from '../support/world.ts';
 const COUNT = 12;
 const SOON_MS = 5_000;
 
-/** A cluster that has agreed, and then crashed as a whole; with what each knew of the others. */
+/** Crashes all nodes of a converged cluster, and returns the members that each one knew. */
 function outage(options: HostOptions = {}) {
 	const world = new World(options);
 	const hosts = world.cluster(COUNT, options);
@@ -22,8 +22,8 @@ describe.each([
 	['packets and streams', {}, true],
 	['packets alone', { streams: false }, true],
 	['streams alone', {}, false],
-])('after an outage of all, by %s', (_, options, packets) => {
-	it('all but the seed find each other, one of them at a new address', () => {
+])('after a full outage, over %s', (_, options, packets) => {
+	it('the members rejoin without the seed, one of them at a new address', () => {
 		const { world, former } = outage(options);
 		world.passes = (_from, _to, packet) => packets || !packet;
 		const [, moved, ...others] = former;
@@ -32,7 +32,7 @@ describe.each([
 		expect(world.until(() => world.complete, SOON_MS)).toBeLessThan(SOON_MS);
 	});
 
-	it('a stranger that has a remembered address now is left alone', () => {
+	it('an unrelated node at a saved address is not joined', () => {
 		const { world, former } = outage(options);
 		world.passes = (_from, _to, packet) => packets || !packet;
 		const [, one, other] = former;

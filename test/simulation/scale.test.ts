@@ -1,4 +1,4 @@
-// What does not grow with the cluster: load at rest, memory a view, time to detect; and how soon many who start at once know each other.
+// Scalability: idle load, memory per member and detection time stay constant, and simultaneous joins converge quickly.
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -8,15 +8,15 @@ import { IdentityPool, KnownMembers, utf8 } from '../../src/swim/index.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const PERIOD_MS = 200;
-/** A probe without an answer has its verdict at the end of its period. */
+/** An unanswered probe fails at the end of its period. */
 const PROBE_MS = PERIOD_MS;
 
 function names(count: number): string[] {
 	return Array.from({ length: count }, (_, i) => `n${i}`);
 }
 
-/** Packets that a node sends in a second when the news of the start have faded, by type and length; names and tags as long as where memberlist was measured. */
-function loadAtRest(nodes: number): Record<string, number> {
+/** Packets per second of an idle node, by type and length. Name and tag lengths match the memberlist benchmark. */
+function idleLoad(nodes: number): Record<string, number> {
 	const cluster = new Cluster({ seed: 22, host: { ...UDP_ONLY, tags: { note: 'x'.repeat(24) } } });
 	const packets: Record<string, number> = {};
 	cluster.addAcquainted(Array.from({ length: nodes }, (_, i) => `node-${String(i).padStart(3, '0')}`));
@@ -31,11 +31,11 @@ function loadAtRest(nodes: number): Record<string, number> {
 	return packets;
 }
 
-describe('load at rest', () => {
+describe('idle load', () => {
 	it.each([10, 100, 300])('is a ping and an ack for each period and nothing else, at %i members', (nodes) => {
-		const load = loadAtRest(nodes);
+		const load = idleLoad(nodes);
 		expect(Object.keys(load).toSorted()).toEqual(['type 0, 32 bytes', 'type 2, 26 bytes']);
-		// A ping sent at the end of the time has its ack after it.
+		// The ack of the last ping may fall outside the measured window.
 		for (const packets of Object.values(load)) expect(packets).toBeCloseTo(1_000 / PERIOD_MS, 1);
 	});
 });
@@ -45,7 +45,7 @@ describe('memory', () => {
 	const collect = runInNewContext('gc') as () => void;
 	setFlagsFromString('--no-expose-gc');
 
-	/** Buffers are freed some time after the collection that finds them, so it is done again until nothing more goes. */
+	/** Buffers are freed some time after a garbage collection, so this collects until memory stops shrinking. */
 	async function heldBytes(): Promise<number> {
 		let held = Number.POSITIVE_INFINITY;
 		for (let round = 0; round < 20; round++) {
@@ -68,8 +68,8 @@ describe('memory', () => {
 		return known;
 	}
 
-	/** Of each of so many views, with all that the hosts hold beside them. */
-	async function bytesAView(observers: number, known: KnownMembers, members: number): Promise<number> {
+	/** Bytes per member per view, including the fixed overhead of each host. */
+	async function bytesPerMember(observers: number, known: KnownMembers, members: number): Promise<number> {
 		const before = await heldBytes();
 		const cluster = new Cluster({ seed: 1, host: UDP_ONLY });
 		for (const name of names(observers)) cluster.add(`observer-${name}`, { known });
@@ -78,15 +78,15 @@ describe('memory', () => {
 		return cost / observers / members;
 	}
 
-	it.each([5_000, 10_000])('a view of one of %i members costs at most 60 bytes', async (members) => {
+	it.each([5_000, 10_000])('a view of %i members takes at most 60 bytes per member', async (members) => {
 		const [warm, known] = [membersOf(1), membersOf(members)];
-		await bytesAView(20, warm, 1);
-		expect(await bytesAView(20, known, members)).toBeLessThanOrEqual(60);
+		await bytesPerMember(20, warm, 1);
+		expect(await bytesPerMember(20, known, members)).toBeLessThanOrEqual(60);
 	});
 });
 
 describe('members known from the start', () => {
-	it('are the same to every node: all digests are equal at once, and no event tells of them', () => {
+	it('give all nodes the same digest immediately, and emit no events', () => {
 		const cluster = new Cluster({ seed: 3, host: UDP_ONLY });
 		let events = 0;
 		cluster.observe({
@@ -102,7 +102,7 @@ describe('members known from the start', () => {
 		expect(events).toBe(0);
 	});
 
-	it('cannot be recorded', () => {
+	it('cannot be combined with a journal', () => {
 		const cluster = new Cluster({ seed: 3 });
 		const nothing = (): void => undefined;
 		const journal = { open: nothing, add: nothing, end: nothing };
@@ -112,7 +112,7 @@ describe('members known from the start', () => {
 });
 
 describe('detection', () => {
-	/** From a crash to the first suspicion in any view, once for each of some clusters. */
+	/** Time from a crash to the first suspicion in any view, with a new cluster for each crash. */
 	function firstSuspicions(nodes: number, crashes: number): number[] {
 		return Array.from({ length: crashes }, (_, i) => {
 			const cluster = new Cluster({ seed: i, host: UDP_ONLY });
@@ -129,7 +129,7 @@ describe('detection', () => {
 		});
 	}
 
-	it.each([10, 60])('of %i members takes what SWIM expects, e / (e - 1) periods and the probe, or less', (nodes) => {
+	it.each([10, 60])("among %i members averages less than SWIM's e / (e - 1) periods plus one probe", (nodes) => {
 		const times = firstSuspicions(nodes, 40);
 		const expectedMs = (Math.E / (Math.E - 1)) * PERIOD_MS + PROBE_MS;
 		const ratio = times.reduce((sum, time) => sum + time, 0) / times.length / expectedMs;
@@ -140,7 +140,7 @@ describe('detection', () => {
 });
 
 describe('burst joins', () => {
-	/** When the last of all views is complete. */
+	/** Time until all views are complete. */
 	function complete(nodes: number, through: number, seed: number): number {
 		const cluster = new Cluster({ seed, host: UDP_ONLY });
 		const hosts = names(nodes).map((name) => cluster.add(name));
@@ -148,14 +148,15 @@ describe('burst joins', () => {
 		return cluster.runUntil(() => hosts.every(({ machine }) => machine.sizes.members === nodes), 10_000) ?? 10_000;
 	}
 
-	// A fifth of what memberlist took on real sockets: 2,787, 5,881 and 9,041 ms in the median. Fifty worlds of each: npm run bench -- sim-join --through 1
+	// The limits are a fifth of memberlist's medians on real sockets (2,787, 5,881 and 9,041 ms).
+	// For fifty seeds per case: npm run bench -- sim-join --through 1
 	it.each([
 		[64, 3, 8, 557],
 		[100, 1, 20, 557],
 		[200, 1, 5, 1_176],
 		[300, 1, 3, 1_808],
 	])(
-		'%i who start at once through %i of them: complete views in all %i runs within 2 s, in half of them within %i ms',
+		'%i nodes with %i seeds converge within 2 s in all %i runs, with a median under %i ms',
 		(nodes, through, runs, medianMs) => {
 			const times = Array.from({ length: runs }, (_, i) => complete(nodes, through, i + 1)).sort((a, b) => a - b);
 			expect(quantile(times, 0.5)).toBeLessThan(medianMs);

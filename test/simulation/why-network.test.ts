@@ -1,84 +1,84 @@
-// `why` against injected causes in the network: what does not pass, for whom, and how slowly.
+// Diagnoses of `why` for injected network faults: blocked links, partitions and latency.
 
 import { describe, expect, it } from 'vitest';
 import { CALM } from '../../src/sim/index.ts';
-import { Stranger } from '../support/stranger.ts';
+import { Injector } from '../support/injector.ts';
 import { bench, untilState } from '../support/why-bench.ts';
 
-describe('why, with the network at fault', () => {
-	it('one way to one member cut: the path from this node to it', () => {
-		const it = bench(8);
-		it.world.passes = (from, to) => !(from === 'n0' && to === 'n5');
-		it.world.run(10_000);
-		const { likely, state } = it.why(0, 5);
+describe('why, with network faults', () => {
+	it('blames the path when the link to one member is blocked in one direction', () => {
+		const rig = bench(8);
+		rig.world.passes = (from, to) => !(from === 'n0' && to === 'n5');
+		rig.world.run(10_000);
+		const { likely, state } = rig.why(0, 5);
 		expect([state, likely.code]).toEqual(['alive', 'path']);
 		expect(likely.text).toMatch(
 			/^Likely cause: the network path from this node to it\. n\d.* reached it\. It stays alive\.$/,
 		);
 	});
 
-	it('the same after a suspicion that it refuted: its newest trouble is told', () => {
-		const it = bench(8);
-		it.world.passes = (from, to) => from !== 'n5' && to !== 'n5';
-		untilState(it, 0, 5, 'suspect');
-		it.world.passes = () => true;
-		untilState(it, 0, 5, 'alive');
-		expect(it.why(0, 5).likely.code).not.toBe('path');
-		it.world.passes = (from, to) => !(from === 'n0' && to === 'n5');
-		it.world.run(10_000);
-		expect(it.why(0, 5).likely.text).toMatch(
+	it('reports a newly blocked path rather than an earlier, refuted suspicion', () => {
+		const rig = bench(8);
+		rig.world.passes = (from, to) => from !== 'n5' && to !== 'n5';
+		untilState(rig, 0, 5, 'suspect');
+		rig.world.passes = () => true;
+		untilState(rig, 0, 5, 'alive');
+		expect(rig.why(0, 5).likely.code).not.toBe('path');
+		rig.world.passes = (from, to) => !(from === 'n0' && to === 'n5');
+		rig.world.run(10_000);
+		expect(rig.why(0, 5).likely.text).toMatch(
 			/^Likely cause: the network path from this node to it\. n\d.* reached it\. It stays alive\.$/,
 		);
 	});
 
-	it('a link between two zones cut: the network between them', () => {
-		const it = bench(9, { streams: false, suspicionTimeoutMs: 5_000 }, (i) => ({
+	it('blames the network between two zones when their link is down', () => {
+		const rig = bench(9, { streams: false, suspicionTimeoutMs: 5_000 }, (i) => ({
 			tags: { zone: `eu-1${'abc'[i % 3]}` },
 		}));
 		const zone = (name: string): number => Number(name.slice(1)) % 3;
-		it.world.passes = (from, to) => zone(from) + zone(to) !== 3 || zone(from) * zone(to) !== 2;
-		it.world.run(20_000);
+		rig.world.passes = (from, to) => zone(from) + zone(to) !== 3 || zone(from) * zone(to) !== 2;
+		rig.world.run(20_000);
 		for (const observer of [1, 4, 7]) {
-			expect(it.why(observer, 2)).toMatchObject({
+			expect(rig.why(observer, 2)).toMatchObject({
 				state: 'alive',
 				likely: { code: 'zone', text: 'Likely cause: the network between eu-1b and eu-1c. Other members reach it.' },
 			});
 		}
 	});
 
-	it('acks slower than the timeout: raise it', () => {
-		const it = bench(5);
-		it.world.latencyMs = 60;
-		it.world.run(20_000);
-		const { likely } = it.why(0, 3);
+	it('reports acks that are slower than ackTimeout', () => {
+		const rig = bench(5);
+		rig.world.latencyMs = 60;
+		rig.world.run(20_000);
+		const { likely } = rig.why(0, 3);
 		expect(likely).toMatchObject({
 			code: 'slow-acks',
 			text: 'It answers slowly: acks take up to 120ms, ackTimeout is 100ms.',
 		});
 	});
 
-	it('UDP cut, TCP open: UDP is blocked', () => {
-		const it = bench(6, { streams: true });
-		it.world.passes = (_from, to, packet) => !(packet && to === 'n4');
-		it.world.until(() => it.why(0, 4).likely.code === 'udp-blocked', 20_000, 'udp blamed');
-		expect(it.why(0, 4).likely.text).toBe('UDP to it is blocked: it answers on TCP 7946 but not on UDP.');
+	it('reports blocked UDP when only TCP works', () => {
+		const rig = bench(6, { streams: true });
+		rig.world.passes = (_from, to, packet) => !(packet && to === 'n4');
+		rig.world.until(() => rig.why(0, 4).likely.code === 'udp-blocked', 20_000, 'udp blamed');
+		expect(rig.why(0, 4).likely.text).toBe('UDP to it is blocked: it answers on TCP 7946 but not on UDP.');
 	});
 
-	it('cut in two halves: who else was lost, by a crash or a cut; after it, that it was cut', () => {
-		const it = bench(8);
+	it('reports an outage with the affected members during a partition, and a partition afterwards', () => {
+		const rig = bench(8);
 		const side = (name: string): boolean => Number(name.slice(1)) < 4;
-		it.world.passes = (from, to) => side(from) === side(to);
-		untilState(it, 0, 5, 'dead');
+		rig.world.passes = (from, to) => side(from) === side(to);
+		untilState(rig, 0, 5, 'dead');
 		for (const member of [4, 5, 6, 7]) {
 			const others = ['n4', 'n5', 'n6', 'n7'].filter((name) => name !== `n${member}`);
-			expect(it.why(0, member).likely).toEqual({
+			expect(rig.why(0, member).likely).toEqual({
 				code: 'outage',
 				text: `Likely they crashed together, or the network to them is cut: ${others[0]}, ${others[1]} and ${others[2]} stopped answering within 4.0s of it; 3 others have answered since.`,
 			});
 		}
-		it.world.passes = () => true;
-		it.world.until(() => it.world.complete, 60_000, 'healed');
-		expect(it.why(0, 5).likely).toMatchObject({
+		rig.world.passes = () => true;
+		rig.world.until(() => rig.world.complete, 60_000, 'healed');
+		expect(rig.why(0, 5).likely).toMatchObject({
 			code: 'partition',
 			text: expect.stringMatching(
 				/^Likely the network was cut: n4, n6 and n7 stopped answering within 4\.0s of it, and it was back after [\d.]+s; 3 others answered all the time\.$/,
@@ -86,54 +86,54 @@ describe('why, with the network at fault', () => {
 		});
 	});
 
-	// As in test/netns/why.test.ts. Who accuses whom first, who asks for help and what is on its way when the cut ends differ.
+	// Mirrors test/netns/why.test.ts. The seeds vary the order of suspicions and the packets in flight at the heal.
 	it.each([
-		['and nothing else', undefined],
-		['while one of those who answer stalls', 2],
-	])('six hosts cut in two halves for some seconds, in 40 worlds, %s: afterwards, that it was cut', (_, stalled) => {
+		['without other faults', undefined],
+		['while a reachable member stalls', 2],
+	])('reports a healed partition of six hosts for 40 seeds, %s', (_, stalled) => {
 		const codes = Array.from({ length: 40 }, (_, seed) => {
-			const it = bench(6, { seed, suspicionTimeoutMs: 2_000 });
-			const { world } = it;
+			const rig = bench(6, { seed, suspicionTimeoutMs: 2_000 });
+			const { world } = rig;
 			world.sim.network.weather = { ...CALM, delayMs: 0.2, jitterMs: 1 };
 			const side = (name: string): boolean => Number(name.slice(1)) < 3;
 			world.passes = (from, to) => side(from) === side(to);
 			world.run(1_000);
-			if (stalled !== undefined) world.stall(it.hosts[stalled]!, 300);
-			for (const member of [3, 4, 5]) untilState(it, 0, member, 'dead');
+			if (stalled !== undefined) world.stall(rig.hosts[stalled]!, 300);
+			for (const member of [3, 4, 5]) untilState(rig, 0, member, 'dead');
 			world.run(5 * seed);
 			world.passes = () => true;
 			world.until(() => world.complete, 60_000, 'healed');
-			return [3, 4, 5].map((member) => it.why(0, member).likely.code);
+			return [3, 4, 5].map((member) => rig.why(0, member).likely.code);
 		});
 		expect(codes).toEqual(codes.map(() => ['partition', 'partition', 'partition']));
 	});
 
-	it('after a cut, an accusation that is refuted at once is not held against its accuser, which accused many with others', () => {
-		const it = bench(6, { suspicionTimeoutMs: 2_000 });
+	it('does not blame an accuser for the suspicions that it raised during an earlier partition', () => {
+		const rig = bench(6, { suspicionTimeoutMs: 2_000 });
 		const side = (name: string): boolean => Number(name.slice(1)) < 3;
-		it.world.passes = (from, to) => side(from) === side(to);
-		for (const member of [3, 4, 5]) untilState(it, 0, member, 'dead');
-		it.world.passes = () => true;
-		it.world.until(() => it.world.complete, 60_000, 'healed');
-		it.world.run(5_000);
-		const { name, incarnation } = it.hosts[3]!.machine.self;
-		new Stranger(it.world).suspect(it.hosts[0]!, name, incarnation, 'n2');
-		expect(it.hosts[0]!.machine.member('n3')!.state).toBe('suspect');
-		untilState(it, 0, 3, 'alive');
-		expect(it.why(0, 3).likely.code).toBe('packets-lost');
+		rig.world.passes = (from, to) => side(from) === side(to);
+		for (const member of [3, 4, 5]) untilState(rig, 0, member, 'dead');
+		rig.world.passes = () => true;
+		rig.world.until(() => rig.world.complete, 60_000, 'healed');
+		rig.world.run(5_000);
+		const { name, incarnation } = rig.hosts[3]!.machine.self;
+		new Injector(rig.world).suspect(rig.hosts[0]!, name, incarnation, 'n2');
+		expect(rig.hosts[0]!.machine.member('n3')!.state).toBe('suspect');
+		untilState(rig, 0, 3, 'alive');
+		expect(rig.why(0, 3).likely.code).toBe('packets-lost');
 	});
 
-	it('a slow link from here to one member: that link, and who reached it sooner', () => {
-		const it = bench(6);
+	it('blames a slow link, and names the members that got faster acks', () => {
+		const rig = bench(6);
 		const ends = new Set(['n0', 'n3']);
-		it.world.sim.network.impose({
+		rig.world.sim.network.impose({
 			applies: (from, to) => ends.has(from.name) && ends.has(to.name),
 			packetLoss: 0,
 			streams: true,
 			delayMs: 59,
 		});
-		it.world.run(20_000);
-		expect(it.why(0, 3)).toMatchObject({
+		rig.world.run(20_000);
+		expect(rig.why(0, 3)).toMatchObject({
 			state: 'alive',
 			likely: {
 				code: 'slow-acks',
@@ -142,18 +142,18 @@ describe('why, with the network at fault', () => {
 				),
 			},
 		});
-		expect(it.why(1, 3).likely.code).toBe('healthy');
+		expect(rig.why(1, 3).likely.code).toBe('healthy');
 	});
 
-	it('long packets vanish: pings pass, and transfers of the state do not', () => {
-		const it = bench(5, { streams: true });
-		it.world.sim.network.weather = { ...it.world.sim.network.weather, mtuBytes: 1_200 };
-		const newcomer = it.world.add('n5', { streams: true });
-		it.hosts.push(newcomer);
-		it.world.discover(newcomer, [it.hosts[0]!]);
-		it.world.until(() => it.world.complete, 20_000, 'joined over TCP');
-		it.world.until(() => it.why(5, 0).likely.code === 'mtu', 20_000, 'the size blamed');
-		const { likely, next, timeline } = it.why(5, 0);
+	it('reports an MTU problem when pings pass but state transfers do not', () => {
+		const rig = bench(5, { streams: true });
+		rig.world.sim.network.weather = { ...rig.world.sim.network.weather, mtuBytes: 1_200 };
+		const newcomer = rig.world.add('n5', { streams: true });
+		rig.hosts.push(newcomer);
+		rig.world.discover(newcomer, [rig.hosts[0]!]);
+		rig.world.until(() => rig.world.complete, 20_000, 'joined over TCP');
+		rig.world.until(() => rig.why(5, 0).likely.code === 'mtu', 20_000, 'the size blamed');
+		const { likely, next, timeline } = rig.why(5, 0);
 		expect(likely.text).toMatch(
 			/^Likely large packets are lost on the way: it answers pings, but none of 4 state requests of 1390 bytes\.$/,
 		);
@@ -161,14 +161,14 @@ describe('why, with the network at fault', () => {
 		expect(timeline.map(({ kind }) => kind)).toContain('transfer');
 	});
 
-	it('packets lost on every link: that, not a restart, and hardly ever a cut', () => {
-		const it = bench(8);
-		it.world.loss = 0.3;
+	it('reports general packet loss as such, never as a restart and rarely as a partition', () => {
+		const rig = bench(8);
+		rig.world.loss = 0.3;
 		const codes = new Map<string, number>();
 		for (let i = 0; i < 100; i++) {
-			it.world.run(500);
+			rig.world.run(500);
 			for (let m = 1; m < 8; m++) {
-				const { code } = it.why(0, m).likely;
+				const { code } = rig.why(0, m).likely;
 				codes.set(code, (codes.get(code) ?? 0) + 1);
 			}
 		}

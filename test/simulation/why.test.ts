@@ -1,20 +1,20 @@
-// `why` against injected causes in processes and identities: the conclusion that a node draws from its own evidence.
+// Diagnoses of `why` for injected process faults: crashes, stalls, restarts and misconfiguration.
 
 import { describe, expect, it } from 'vitest';
 import { Keyring } from '../../src/wire/index.ts';
 import { bench, kinds, untilState } from '../support/why-bench.ts';
 import type { HostOptions } from '../support/world.ts';
 
-describe('why, with the cause injected', () => {
-	it('crash: its process or host, with every witness', () => {
-		const it = bench(8);
-		it.world.kill(it.hosts[5]!);
-		untilState(it, 0, 5, 'suspect');
-		const suspect = it.why(0, 5);
+describe('why, with process faults', () => {
+	it('blames the process or host after a crash, and lists every witness', () => {
+		const rig = bench(8);
+		rig.world.kill(rig.hosts[5]!);
+		untilState(rig, 0, 5, 'suspect');
+		const suspect = rig.why(0, 5);
 		expect(suspect.deadAt).not.toBeNull();
 		expect(kinds(suspect).slice(-2)).toEqual(['now', 'expected']);
-		untilState(it, 0, 5, 'dead');
-		const { likely, timeline, state, next } = it.why(0, 5);
+		untilState(rig, 0, 5, 'dead');
+		const { likely, timeline, state, next } = rig.why(0, 5);
 		expect([state, likely.code]).toEqual(['dead', 'process']);
 		expect(likely.text).toMatch(
 			/^Likely cause: its process or host, because \d members could not reach it and nobody else could; none of them suspects another member\.$/,
@@ -24,11 +24,11 @@ describe('why, with the cause injected', () => {
 		expect(timeline.map(({ at }) => at)).toEqual(timeline.map(({ at }) => at).toSorted());
 	});
 
-	it('crash of the only other member: this node is the only witness, and tells of repeated probes in one line', () => {
-		const it = bench(2);
-		it.world.kill(it.hosts[1]!);
-		untilState(it, 0, 1, 'dead');
-		const { likely, timeline } = it.why(0, 1);
+	it('names this node as the only witness in a cluster of two, and collapses repeated probes', () => {
+		const rig = bench(2);
+		rig.world.kill(rig.hosts[1]!);
+		untilState(rig, 0, 1, 'dead');
+		const { likely, timeline } = rig.why(0, 1);
 		expect(likely.text).toBe(
 			'Likely cause: its process or host, because this node could not reach it and nobody else could; it suspects no other member.',
 		);
@@ -42,7 +42,7 @@ describe('why, with the cause injected', () => {
 		]);
 	});
 
-	it('refused connections: its process has ended, unless a firewall has always refused them', () => {
+	it('reports refused connections as an ended process, unless a firewall has always refused them', () => {
 		const crash = bench(5, {});
 		crash.world.kill(crash.hosts[4]!);
 		untilState(crash, 0, 4, 'dead');
@@ -56,7 +56,7 @@ describe('why, with the cause injected', () => {
 		const walled = bench(5, {});
 		const rule = { packetLoss: 0, streams: false, refuses: true };
 		walled.world.sim.network.impose({ ...rule, applies: (_, to) => to.name === 'n4' });
-		// Nobody has opened a connection to it since its newest alive message.
+		// No node has connected to it since its latest alive message.
 		walled.world.setTags(walled.hosts[4]!, { role: 'cache' });
 		walled.world.run(5_000);
 		walled.world.stall(walled.hosts[4]!, 3_000);
@@ -64,87 +64,87 @@ describe('why, with the cause injected', () => {
 		expect(walled.why(0, 4).likely.text).toMatch(/^Likely cause: its process or host/);
 	});
 
-	it('this node deaf: the accuser itself', () => {
-		const it = bench(8);
-		it.world.passes = (_, to) => to !== 'n0';
-		const suspects = (): number => it.hosts[0]!.machine.members().filter(({ state }) => state === 'suspect').length;
-		it.world.until(() => suspects() >= 4, 60_000, 'accusations');
-		const victim = it.hosts[0]!.machine.members().find(({ state }) => state === 'suspect')!;
-		const { likely } = it.why(0, victim.name);
+	it('blames this node when it receives no packets', () => {
+		const rig = bench(8);
+		rig.world.passes = (_, to) => to !== 'n0';
+		const suspects = (): number => rig.hosts[0]!.machine.members().filter(({ state }) => state === 'suspect').length;
+		rig.world.until(() => suspects() >= 4, 60_000, 'accusations');
+		const victim = rig.hosts[0]!.machine.members().find(({ state }) => state === 'suspect')!;
+		const { likely } = rig.why(0, victim.name);
 		expect(likely.code).toBe('accuser');
 		expect(likely.text).toMatch(
 			/^Likely cause: this node \(n0\), which suspects it, is slow or cut off itself \(.*it suspected \d members within a minute\)\.$/,
 		);
 	});
 
-	it('another node hears badly: the accuser, seen from here', () => {
-		const it = bench(12);
-		it.world.sim.network.impose({ applies: (_, to) => to.name === 'n3', packetLoss: 0.6, streams: true });
+	it('blames the accuser when another node loses most incoming packets', () => {
+		const rig = bench(12);
+		rig.world.sim.network.impose({ applies: (_, to) => to.name === 'n3', packetLoss: 0.6, streams: true });
 		const blamed: string[] = [];
 		for (let second = 0; second < 60 && blamed.length === 0; second++) {
-			it.world.run(1_000);
+			rig.world.run(1_000);
 			for (let m = 4; m < 12; m++)
-				blamed.push(...[it.why(0, m).likely].filter(({ code }) => code === 'accuser').map(({ text }) => text));
+				blamed.push(...[rig.why(0, m).likely].filter(({ code }) => code === 'accuser').map(({ text }) => text));
 		}
 		expect(blamed[0]).toMatch(
 			/^Likely cause: n3, which suspects it, is slow or cut off itself \(it suspected \d members within a minute\)\.$/,
 		);
 	});
 
-	it('stalled for 3 s: it was stalled, not gone', () => {
-		const it = bench(8);
-		it.world.stall(it.hosts[5]!, 3_000);
-		untilState(it, 0, 5, 'suspect');
-		untilState(it, 0, 5, 'alive');
-		const { likely } = it.why(0, 5);
+	it('reports a 3 s pause as a stall', () => {
+		const rig = bench(8);
+		rig.world.stall(rig.hosts[5]!, 3_000);
+		untilState(rig, 0, 5, 'suspect');
+		untilState(rig, 0, 5, 'alive');
+		const { likely } = rig.why(0, 5);
 		expect(likely).toMatchObject({ code: 'stalled' });
 		expect(likely.text).toMatch(/^Likely its process stalled for about (2\.[5-9]|3\.\d|4\.\d)s\. Check CPU limits/);
-		expect(it.why(5, 5).likely).toEqual({
+		expect(rig.why(5, 5).likely).toEqual({
 			code: 'self-overloaded',
 			text: expect.stringMatching(
 				/^This is the node that you are asking\. It is overloaded: its process stalled once in the last 10 minutes, for up to 2\.\ds\. Check CPU limits and long synchronous work\. It was suspected \d times? and refuted\.$/,
 			),
 		});
-		expect(kinds(it.why(5, 5))).toContain('stall');
+		expect(kinds(rig.why(5, 5))).toContain('stall');
 	});
 
-	it('stalled again and again: it flaps', () => {
-		const it = bench(6);
+	it('reports repeated stalls as flapping', () => {
+		const rig = bench(6);
 		for (let i = 0; i < 3; i++) {
-			it.world.stall(it.hosts[5]!, 2_000);
-			untilState(it, 0, 5, 'suspect');
-			untilState(it, 0, 5, 'alive');
-			it.world.run(20_000);
+			rig.world.stall(rig.hosts[5]!, 2_000);
+			untilState(rig, 0, 5, 'suspect');
+			untilState(rig, 0, 5, 'alive');
+			rig.world.run(20_000);
 		}
-		const { likely } = it.why(0, 5);
+		const { likely } = rig.why(0, 5);
 		expect(likely.code).toBe('flapping');
 		expect(likely.text).toMatch(
 			/^It flaps: suspected 3 times, every 2\d\.\ds on average, and refuted each time\. Likely packets are lost/,
 		);
 	});
 
-	it('asked of a time before: the trouble that it was in then, as it ended, whatever came later', () => {
-		const it = bench(6);
-		it.world.run(10_000);
+	it('explains the incident at a given past time, ignoring later ones', () => {
+		const rig = bench(6);
+		rig.world.run(10_000);
 		const stalled = (): void => {
-			it.world.stall(it.hosts[5]!, 4_000);
-			untilState(it, 0, 5, 'suspect');
-			untilState(it, 0, 5, 'alive');
+			rig.world.stall(rig.hosts[5]!, 4_000);
+			untilState(rig, 0, 5, 'suspect');
+			untilState(rig, 0, 5, 'alive');
 		};
 		stalled();
-		const told = it.why(0, 5);
+		const told = rig.why(0, 5);
 		const [suspect, alive] = ['suspect', 'alive'].map((kind) => told.timeline.find((line) => line.kind === kind)!.at);
-		it.world.run(20_000);
+		rig.world.run(20_000);
 		for (let i = 0; i < 2; i++) {
 			stalled();
-			it.world.run(20_000);
+			rig.world.run(20_000);
 		}
-		it.world.kill(it.hosts[5]!);
-		untilState(it, 0, 5, 'dead');
-		expect(it.why(0, 5)).toMatchObject({ state: 'dead', likely: { code: 'process' } });
+		rig.world.kill(rig.hosts[5]!);
+		untilState(rig, 0, 5, 'dead');
+		expect(rig.why(0, 5)).toMatchObject({ state: 'dead', likely: { code: 'process' } });
 
 		for (const at of [suspect, alive, new Date(Date.parse(alive!) + 10_000).toISOString()]) {
-			const then = it.why(0, 5, Date.parse(at!));
+			const then = rig.why(0, 5, Date.parse(at!));
 			expect(then).toMatchObject({ state: 'alive', likely: told.likely, probe: told.probe, deadAt: null });
 			expect(then.timeline).toEqual(told.timeline);
 			expect(then.asked).toEqual({
@@ -155,77 +155,77 @@ describe('why, with the cause injected', () => {
 				],
 			});
 		}
-		expect(it.why(0, 5, Date.parse(suspect!) - 10_000)).toMatchObject({
+		expect(rig.why(0, 5, Date.parse(suspect!) - 10_000)).toMatchObject({
 			state: 'alive',
 			likely: { code: 'healthy' },
 			timeline: [],
 			asked: { turns: [] },
 		});
-		const now = Date.parse(it.why(0, 5).observer.at);
-		const { asked, ...last } = it.why(0, 5, now);
+		const now = Date.parse(rig.why(0, 5).observer.at);
+		const { asked, ...last } = rig.why(0, 5, now);
 		expect(asked!.turns.map(({ state }) => state)).toEqual(['suspect', 'dead']);
-		expect(last).toEqual(it.why(0, 5));
+		expect(last).toEqual(rig.why(0, 5));
 	});
 
-	it('another process at its address: says which', () => {
-		const it = bench(5);
-		const { address } = it.hosts[4]!;
-		it.world.kill(it.hosts[4]!);
-		const taker = it.world.add('taker', { address });
-		it.world.discover(taker, [it.hosts[0]!]);
-		untilState(it, 0, 4, 'dead');
-		const { likely, next } = it.why(0, 4);
+	it('names another process that has taken over the address', () => {
+		const rig = bench(5);
+		const { address } = rig.hosts[4]!;
+		rig.world.kill(rig.hosts[4]!);
+		const taker = rig.world.add('taker', { address });
+		rig.world.discover(taker, [rig.hosts[0]!]);
+		untilState(rig, 0, 4, 'dead');
+		const { likely, next } = rig.why(0, 4);
 		expect(likely.code).toBe('address-taken');
 		expect(likely.text).toBe(`Another process now has its address ${address.host}:7946: taker.`);
 		expect(next[0]!.command).toBe('longbow-mesh why taker');
 	});
 
-	it('killed and started again: it restarted, and when', () => {
-		const it = bench(5);
-		const { address } = it.hosts[4]!;
-		it.world.kill(it.hosts[4]!);
-		untilState(it, 0, 4, 'dead');
-		it.world.run(3_000);
-		const startedMs = Date.UTC(2020, 0, 1) + it.world.sim.wallSeconds * 1_000;
-		it.world.discover(it.world.add('n4', { address }), [it.hosts[0]!]);
-		untilState(it, 0, 4, 'alive');
-		const { likely } = it.why(0, 4);
+	it('reports a restart and its time', () => {
+		const rig = bench(5);
+		const { address } = rig.hosts[4]!;
+		rig.world.kill(rig.hosts[4]!);
+		untilState(rig, 0, 4, 'dead');
+		rig.world.run(3_000);
+		const startedMs = Date.UTC(2020, 0, 1) + rig.world.sim.wallSeconds * 1_000;
+		rig.world.discover(rig.world.add('n4', { address }), [rig.hosts[0]!]);
+		untilState(rig, 0, 4, 'alive');
+		const { likely } = rig.why(0, 4);
 		expect(likely).toEqual({ code: 'restarted', text: `It restarted at ${new Date(startedMs).toISOString()}.` });
 	});
 
-	it('cut off for longer than the suspicion: out of reach, and lives', () => {
-		const it = bench(6);
-		it.world.passes = (from, to) => from !== 'n5' && to !== 'n5';
-		untilState(it, 0, 5, 'dead');
-		it.world.passes = () => true;
-		untilState(it, 0, 5, 'alive');
-		expect(it.why(0, 5).likely.code).toBe('unreachable-for-a-while');
-		expect(it.why(0, 5).likely.text).toMatch(
+	it('reports a member that refuted its death as temporarily unreachable', () => {
+		const rig = bench(6);
+		rig.world.passes = (from, to) => from !== 'n5' && to !== 'n5';
+		untilState(rig, 0, 5, 'dead');
+		rig.world.passes = () => true;
+		untilState(rig, 0, 5, 'alive');
+		expect(rig.why(0, 5).likely.code).toBe('unreachable-for-a-while');
+		expect(rig.why(0, 5).likely.text).toMatch(
 			/^It was unreachable for about [\d.]+s, but is alive: it refuted its death\.$/,
 		);
 	});
 
-	it('left: no failure', () => {
-		const it = bench(4);
-		it.world.leave(it.hosts[3]!);
-		untilState(it, 0, 3, 'left');
-		expect(it.why(0, 3).likely.text).toMatch(/^It left gracefully at \S+Z\. This is not a failure\.$/);
+	it('reports a graceful leave as no failure', () => {
+		const rig = bench(4);
+		rig.world.leave(rig.hosts[3]!);
+		untilState(rig, 0, 3, 'left');
+		expect(rig.why(0, 3).likely.text).toMatch(/^It left gracefully at \S+Z\. This is not a failure\.$/);
 	});
 
-	it('own overload: it says so of itself and accuses nobody; the others name its process', () => {
-		const it = bench(8);
-		const [overloaded] = it.hosts;
+	it('reports overload on the overloaded node, while other nodes blame its process', () => {
+		const rig = bench(8);
+		const [overloaded] = rig.hosts;
 		// Each input takes 250 ms, more than a period.
 		overloaded!.sim.costMs = 250;
-		untilState(it, 3, 0, 'suspect');
-		expect(it.why(3, 0).likely).toMatchObject({
+		untilState(rig, 3, 0, 'suspect');
+		expect(rig.why(3, 0).likely).toMatchObject({
 			code: 'process',
 			text: expect.stringMatching(
 				/^Likely cause: its process or host, because .+ could not reach it and nobody else could;/,
 			),
 		});
-		it.world.run(30_000);
-		expect(it.why(0, 0)).toMatchObject({
+		rig.world.run(30_000);
+		expect(rig.why(0, 0)).toMatchObject({
 			likely: {
 				code: 'self-overloaded',
 				text: expect.stringMatching(
@@ -237,15 +237,15 @@ describe('why, with the cause injected', () => {
 		expect(overloaded!.events.filter((event) => event.type === 'state' && event.to === 'suspect')).toEqual([]);
 	});
 
-	it('a node whose packets are mostly lost doubts itself, and says so', () => {
-		const it = bench(8);
-		it.world.sim.network.impose({
+	it('reports poor local health on a node that loses most packets', () => {
+		const rig = bench(8);
+		rig.world.sim.network.impose({
 			applies: (from, to) => from.name === 'n0' || to.name === 'n0',
 			packetLoss: 0.7,
 			streams: true,
 		});
-		it.world.until(() => it.why(0, 0).likely.code === 'self-doubts', 30_000, 'doubts');
-		expect(it.why(0, 0).likely.text).toMatch(
+		rig.world.until(() => rig.why(0, 0).likely.code === 'self-doubts', 30_000, 'doubts');
+		expect(rig.why(0, 0).likely.text).toMatch(
 			/^This is the node that you are asking\. Its local health is (Fair|Poor) \(\d of 7\)\. Likely cause: its own host or network, because its direct and indirect probes get no answers\./,
 		);
 	});
@@ -276,15 +276,15 @@ describe('why, with the cause injected', () => {
 			'its label differs from that of this node',
 		],
 	] as const)(
-		'started again with %s: not silent, but refused, and for what',
+		'reports rejected packets and their cause after a restart with %s',
 		(_, code, right, wrong, refused, because) => {
-			const it = bench(5, { streams: false, wire: wireOf(right) });
-			const { address } = it.hosts[4]!;
-			it.world.kill(it.hosts[4]!);
-			const stranger = it.world.add('n4', { address, wire: wireOf(wrong) });
-			it.world.discover(stranger, [it.hosts[0]!]);
-			untilState(it, 0, 4, 'dead');
-			const { likely, next } = it.why(0, 4);
+			const rig = bench(5, { streams: false, wire: wireOf(right) });
+			const { address } = rig.hosts[4]!;
+			rig.world.kill(rig.hosts[4]!);
+			const stranger = rig.world.add('n4', { address, wire: wireOf(wrong) });
+			rig.world.discover(stranger, [rig.hosts[0]!]);
+			untilState(rig, 0, 4, 'dead');
+			const { likely, next } = rig.why(0, 4);
 			expect(likely).toMatchObject({
 				code,
 				text: expect.stringMatching(
@@ -297,38 +297,38 @@ describe('why, with the cause injected', () => {
 		},
 	);
 
-	it('replaced by the original Longbow: not silent, but of another protocol', () => {
-		const it = bench(5, { streams: false });
-		const { address } = it.hosts[4]!;
-		it.world.kill(it.hosts[4]!);
-		untilState(it, 0, 4, 'dead');
-		it.world.input(it.hosts[0]!, { type: 'packet', from: address, bytes: Uint8Array.of(1, 0, 0, 0, 0, 7, 0) });
-		expect(it.why(0, 4).likely).toEqual({
+	it('reports a protocol mismatch when the original Longbow takes over the address', () => {
+		const rig = bench(5, { streams: false });
+		const { address } = rig.hosts[4]!;
+		rig.world.kill(rig.hosts[4]!);
+		untilState(rig, 0, 4, 'dead');
+		rig.world.input(rig.hosts[0]!, { type: 'packet', from: address, bytes: Uint8Array.of(1, 0, 0, 0, 0, 7, 0) });
+		expect(rig.why(0, 4).likely).toEqual({
 			code: 'version',
 			text: `It sends packets, but this node rejected 1 packet from ${address.host} in the last 10m (original-longbow): they are of the original Longbow, which speaks another protocol.`,
 		});
 	});
 
-	it('started again with versions that do not fit: not silent, but refused', () => {
+	it('reports rejected packets after a restart with incompatible versions', () => {
 		const foreign = { streams: true, extensions: false };
-		const it = bench(5, { streams: true }, (i) => (i === 4 ? foreign : {}));
-		const { address } = it.hosts[4]!;
-		it.world.kill(it.hosts[4]!);
-		untilState(it, 0, 4, 'dead');
-		const other = it.world.add('n4', { ...foreign, address, vsn: [1, 5, 2, 3, 3, 3] });
-		it.world.discover(other, [it.hosts[0]!]);
-		it.world.until(() => it.why(0, 4).likely.code === 'version', 30_000, 'the version blamed');
-		expect(it.why(0, 4).likely.text).toMatch(
+		const rig = bench(5, { streams: true }, (i) => (i === 4 ? foreign : {}));
+		const { address } = rig.hosts[4]!;
+		rig.world.kill(rig.hosts[4]!);
+		untilState(rig, 0, 4, 'dead');
+		const other = rig.world.add('n4', { ...foreign, address, vsn: [1, 5, 2, 3, 3, 3] });
+		rig.world.discover(other, [rig.hosts[0]!]);
+		rig.world.until(() => rig.why(0, 4).likely.code === 'version', 30_000, 'the version blamed');
+		expect(rig.why(0, 4).likely.text).toMatch(
 			/^It sends packets, but this node rejected \d+ packets? from [\d.]+ in the last 10m \(bad-version\): it uses a protocol version that not all members support\.$/,
 		);
 	});
 
-	it('dead for so long that it is forgotten: when, after what, and of what it died', () => {
-		const it = bench(6, { streams: false, tombstoneMs: 60_000 });
-		it.world.kill(it.hosts[5]!);
-		untilState(it, 0, 5, 'dead');
-		it.world.until(() => it.hosts[0]!.machine.member('n5') === undefined, 120_000, 'forgotten');
-		expect(it.why(0, 5)).toMatchObject({
+	it('reports the time and cause of death of a reaped member', () => {
+		const rig = bench(6, { streams: false, tombstoneMs: 60_000 });
+		rig.world.kill(rig.hosts[5]!);
+		untilState(rig, 0, 5, 'dead');
+		rig.world.until(() => rig.hosts[0]!.machine.member('n5') === undefined, 120_000, 'forgotten');
+		expect(rig.why(0, 5)).toMatchObject({
 			state: 'forgotten',
 			likely: {
 				code: 'forgotten',
@@ -339,25 +339,25 @@ describe('why, with the cause injected', () => {
 		});
 	});
 
-	it('left and forgotten: still no failure', () => {
-		const it = bench(4, { streams: false, tombstoneMs: 60_000 });
-		it.world.leave(it.hosts[3]!);
-		untilState(it, 0, 3, 'left');
-		it.world.until(() => it.hosts[0]!.machine.member('n3') === undefined, 120_000, 'forgotten');
-		expect(it.why(0, 3).likely.text).toMatch(
+	it('reports a reaped member that had left as no failure', () => {
+		const rig = bench(4, { streams: false, tombstoneMs: 60_000 });
+		rig.world.leave(rig.hosts[3]!);
+		untilState(rig, 0, 3, 'left');
+		rig.world.until(() => rig.hosts[0]!.machine.member('n3') === undefined, 120_000, 'forgotten');
+		expect(rig.why(0, 3).likely.text).toMatch(
 			/^It left gracefully at \S+Z and was removed from the member list 1m\d*s? later, at \S+Z\. This is not a failure\.$/,
 		);
 	});
 
-	it('healthy: nothing to explain', () => {
-		const it = bench(4);
-		expect(it.why(0, 3)).toMatchObject({
+	it('has nothing to explain for a healthy member', () => {
+		const rig = bench(4);
+		expect(rig.why(0, 3)).toMatchObject({
 			state: 'alive',
 			likely: { code: 'healthy', text: 'Nothing to explain: it answers every probe, the last one in 2.0ms.' },
 			timeline: [],
 			observer: { name: 'n0', health: 0, healthMax: 7, stalls: 0, probesFailed: 0 },
 		});
-		expect(it.why(0, 0).likely).toEqual({ code: 'self', text: 'This is the node that you are asking.' });
+		expect(rig.why(0, 0).likely).toEqual({ code: 'self', text: 'This is the node that you are asking.' });
 	});
 });
 

@@ -1,15 +1,16 @@
-// Each part against false deaths can be taken out of the machine: the edits still apply, and what goes is that part and no other.
+// Checks the ablation benchmark: each source edit still applies, and disables exactly one safeguard against false
+// deaths.
 import { describe, expect, it } from 'vitest';
 import { hostName, type LinkRule, type SimHost } from '../../src/sim/index.ts';
 import type { MeshEvent } from '../../src/swim/index.ts';
-import { messagesOf } from '../support/stranger.ts';
+import { messagesOf } from '../support/injector.ts';
 import { clusterWith } from '../support/without.ts';
 import { editsOf, PARTS, type PartName, VARIANTS } from '../support/without-list.ts';
 
 type ClusterClass = Awaited<ReturnType<typeof clusterWith>>;
 type StateEvent = Extract<MeshEvent, { type: 'state' }>;
 
-/** What the tiny runs look at. */
+/** Events and packets recorded during a run. */
 interface Seen {
 	readonly events: { readonly host: SimHost; readonly event: MeshEvent; readonly at: number }[];
 	readonly packets: { readonly from: SimHost; readonly types: readonly string[]; readonly at: number }[];
@@ -17,7 +18,7 @@ interface Seen {
 
 const PERIOD_MS = 200;
 
-/** Some hosts that know each other, at one instant after their first probes. */
+/** A converged cluster, shortly after its first probes. */
 function acquainted(
 	Cluster: ClusterClass,
 	count: number,
@@ -38,8 +39,8 @@ function acquainted(
 	return { cluster, hosts, ...seen };
 }
 
-/** Nothing comes in at the host. */
-function deaf(name: string): LinkRule {
+/** Drops all incoming traffic of the host. */
+function dropIncoming(name: string): LinkRule {
 	return { applies: (_from, to) => to.name === name, packetLoss: 1, streams: false };
 }
 
@@ -49,11 +50,11 @@ function suspicions({ events }: Seen): (StateEvent & { readonly by: string })[] 
 	);
 }
 
-/** For each part a tiny run that shows whether it is there, whichever other parts are. */
-const IS_THERE: Readonly<Record<PartName, (Cluster: ClusterClass) => boolean>> = {
+/** For each safeguard, a short run that detects whether it is enabled, independently of the others. */
+const IS_ENABLED: Readonly<Record<PartName, (Cluster: ClusterClass) => boolean>> = {
 	awareness: (Cluster) => {
 		const { cluster, hosts } = acquainted(Cluster, 8);
-		cluster.network.impose(deaf('n1'));
+		cluster.network.impose(dropIncoming('n1'));
 		cluster.run(2_000);
 		return hosts[1]!.machine.health > 0;
 	},
@@ -62,7 +63,7 @@ const IS_THERE: Readonly<Record<PartName, (Cluster: ClusterClass) => boolean>> =
 		run.cluster.kill(run.hosts[1]!);
 		run.cluster.run(3_000);
 		const { at, deadAt } = suspicions(run)[0]!;
-		// 4 × period for eight members, and up to six times that for a suspicion that nobody confirms.
+		// 4 × period for eight members, and six times that for an unconfirmed suspicion.
 		expect([4 * PERIOD_MS, 24 * PERIOD_MS]).toContain(Math.round(deadAt! - at));
 		return deadAt! - at > 5 * PERIOD_MS;
 	},
@@ -71,12 +72,12 @@ const IS_THERE: Readonly<Record<PartName, (Cluster: ClusterClass) => boolean>> =
 		run.cluster.kill(run.hosts[1]!);
 		run.cluster.run(700);
 		expect(suspicions(run)).toHaveLength(1);
-		// Gossip may bring a suspicion along behind a ping, the buddy's stands before it.
+		// Gossip appends a suspicion after the ping; the buddy system puts it before the ping.
 		return run.packets.some(({ types }) => types[0] === 'suspect' && types[1] === 'ping');
 	},
 	X4: (Cluster) => {
 		const { cluster, hosts } = acquainted(Cluster, 8);
-		cluster.network.impose(deaf('n1'));
+		cluster.network.impose(dropIncoming('n1'));
 		cluster.run(4_000);
 		return hosts.some(({ machine }) => (machine.counters.rejected['accuser-not-alive'] ?? 0) > 0);
 	},
@@ -84,7 +85,7 @@ const IS_THERE: Readonly<Record<PartName, (Cluster: ClusterClass) => boolean>> =
 		const { cluster, hosts, events } = acquainted(Cluster, 8);
 		const { machine } = hosts[1]!;
 		const refuted = (): boolean => events.some(({ host, event }) => host.name === 'n1' && event.type === 'refuted');
-		// Cut off for so long that it suspects others and others suspect it, and for too short that anybody died.
+		// Isolate the node long enough for mutual suspicions, but not for a death.
 		const heal = cluster.network.impose({
 			applies: (from, to) => (from.name === 'n1') !== (to.name === 'n1'),
 			packetLoss: 1,
@@ -108,7 +109,7 @@ const IS_THERE: Readonly<Record<PartName, (Cluster: ClusterClass) => boolean>> =
 	},
 	X9: (Cluster) => {
 		const run = acquainted(Cluster, 8);
-		// Stopped right after it has sent a ping: the ack waits with all else that arrives, and the verdict is long due.
+		// Stall the node right after a ping: the ack stays queued until long after the probe deadline.
 		const pinged = (): boolean => {
 			const last = run.packets.at(-1)!;
 			return last.from === run.hosts[1] && last.types.includes('ping');
@@ -143,24 +144,24 @@ const IS_THERE: Readonly<Record<PartName, (Cluster: ClusterClass) => boolean>> =
 	},
 };
 
-describe('without', () => {
-	it.each(VARIANTS)('$name: that is gone, and all else is there', async (variant) => {
+describe('ablation variants', () => {
+	it.each(VARIANTS)('$name: only the named safeguards are disabled', async (variant) => {
 		const Cluster = await clusterWith(editsOf(variant));
 		const gone = variant.without.map(({ name }) => name);
-		for (const { name } of PARTS) expect(IS_THERE[name](Cluster), name).toBe(!gone.includes(name));
+		for (const { name } of PARTS) expect(IS_ENABLED[name](Cluster), name).toBe(!gone.includes(name));
 	});
 
-	it('repetition: whoever is alone with a suspicion tells the suspect again', async () => {
-		const told = async (variant: string): Promise<number> => {
+	it('with repetition, a node resends an unconfirmed suspicion to the suspect', async () => {
+		const suspicionsSent = async (variant: string): Promise<number> => {
 			const run = acquainted(await clusterWith(editsOf(VARIANTS.find(({ name }) => name === variant)!)), 8);
-			run.cluster.network.impose(deaf('n1'));
+			run.cluster.network.impose(dropIncoming('n1'));
 			run.cluster.run(4_000);
 			return run.packets.filter(({ from, types }) => from.name === 'n1' && types[0] === 'suspect').length;
 		};
-		expect(await told('all on')).toBeGreaterThan(await told('without repetition'));
+		expect(await suspicionsSent('all on')).toBeGreaterThan(await suspicionsSent('without repetition'));
 	});
 
-	it('a text that has gone from the source is reported', async () => {
+	it('throw if their search text is no longer in the source', async () => {
 		const gone = { find: 'no such text', replace: '' };
 		await expect(clusterWith([gone])).rejects.toThrow('src has 0 times: no such text');
 	});

@@ -1,7 +1,7 @@
 // Who is counted, who is muted, and who never is.
 
 import { describe, expect, it } from 'vitest';
-import { STRANGER, Stranger } from '../../../test/support/stranger.ts';
+import { INJECTOR_ADDRESS, Injector } from '../../../test/support/injector.ts';
 import { World } from '../../../test/support/world.ts';
 import { utf8 } from '../bytes.ts';
 import { State } from '../member.ts';
@@ -74,18 +74,18 @@ describe('a node under a flood', () => {
 		const world = new World({ streams: false });
 		const [node, member] = world.cluster(2);
 		world.until(() => world.complete, 5_000);
-		const stranger = new Stranger(world);
+		const injector = new Injector(world);
 		const before = node!.events.length;
 		for (let i = 0; i < 5_000; i++) {
-			stranger.deliver(node!, Uint8Array.of(99));
-			stranger.deliver(node!, Uint8Array.of(99), member!.address);
+			injector.deliver(node!, Uint8Array.of(99));
+			injector.deliver(node!, Uint8Array.of(99), member!.address);
 		}
 		const { rejected } = node!.machine.counters;
 		expect((rejected['unknown-type'] ?? 0) + (rejected.muted ?? 0)).toBe(10_000);
 		expect(rejected['unknown-type']).toBe(5_000 + node!.machine.config.limits.nonsensePerSecond + 1);
 		expect(node!.events.length - before).toBeLessThanOrEqual(100);
 		expect(node!.machine.refusedSources(2)).toEqual([
-			{ host: STRANGER.host, refused: 5_000 },
+			{ host: INJECTOR_ADDRESS.host, refused: 5_000 },
 			{ host: member!.address.host, refused: 5_000 },
 		]);
 		world.run(10_000);

@@ -1,10 +1,11 @@
-// Firewalls that refuse everything between two groups look like many dead processes: few members die of them, and all return (X18).
+// A firewall that rejects all traffic between two groups resembles many crashes. Few members are declared dead, and all
+// recover.
 import { expect, it } from 'vitest';
 import { refusingCut } from '../support/refusing-cut.ts';
 
 const TWO_SECONDS_MS = 2_000;
-/** Judges that have not heard of each other's verdicts yet may exceed the cap. */
-const UNHEARD = 2;
+/** Nodes that have not yet received each other's suspicions may exceed the cap by this much. */
+const CAP_SLACK = 2;
 
 it.each([
 	[1, 4, 10],
@@ -12,12 +13,12 @@ it.each([
 	[5, 5, 10],
 	[10, 40, 2],
 ])(
-	'%i | %i members, refused for two seconds: no more die than the cap and two, and all return',
+	'a firewall that rejects for 2 s between %i and %i members causes a bounded number of deaths, and all recover',
 	(one, other, seeds) => {
 		const cap = Math.min(8, Math.floor((one + other) / 8));
 		for (let seed = 1; seed <= seeds; seed++) {
 			const { dead, returnedMs } = refusingCut({ seed, sides: [one, other], lastsMs: TWO_SECONDS_MS });
-			expect(dead, `seed ${seed}`).toBeLessThanOrEqual(cap + UNHEARD);
+			expect(dead, `seed ${seed}`).toBeLessThanOrEqual(cap + CAP_SLACK);
 			expect(returnedMs, `seed ${seed}`).toBeDefined();
 		}
 	},

@@ -1,11 +1,11 @@
-// What the original mesh got wrong in events, figures and ring, each defect by its number (the table is in original-defects.test.ts).
+// Membership events, and the metrics and rings derived from them, under churn.
 import { describe, expect, it } from 'vitest';
 import { createRingFollower, type RingView } from '../../src/ring/index.ts';
 import { createMetrics } from '../../src/serve/metrics/index.ts';
 import { memberObject } from '../../src/status/index.ts';
 import type { MeshEvent } from '../../src/swim/index.ts';
+import { Injector } from '../support/injector.ts';
 import { type TestSource, testSource } from '../support/status-source.ts';
-import { Stranger } from '../support/stranger.ts';
 import { type Host, World } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -17,7 +17,7 @@ function complete(world: World, count: number): Host[] {
 	return hosts;
 }
 
-/** Crashes, returns, a partition, changed tags and a leave, on a network that loses one packet in ten. */
+/** A crash, a restart, a partition, tag changes and a leave, with 10 % packet loss. */
 function eventful(seed: number): World {
 	const world = new World({ ...UDP_ONLY, seed, tombstoneMs: 20_000 });
 	const hosts = complete(world, 8);
@@ -39,7 +39,7 @@ function eventful(seed: number): World {
 	return world;
 }
 
-/** The ring that a node's events make, and whether all keys had an owner after each of them. */
+/** Builds a ring from a node's events, and counts the keys without an owner after each event. */
 function ringOf(events: readonly MeshEvent[]): { ring: RingView; orphans: number } {
 	const follower = createRingFollower();
 	let orphans = 0;
@@ -51,7 +51,7 @@ function ringOf(events: readonly MeshEvent[]): { ring: RingView; orphans: number
 	return { ring: follower.ring, orphans };
 }
 
-/** The view of a machine as metrics and status API read it. */
+/** Adapts a state machine to the source that the metrics and the status API read. */
 function sourceOf(world: World, host: Host): TestSource {
 	const { machine } = host;
 	const live = {
@@ -70,11 +70,11 @@ async function activeMembers(world: World, host: Host): Promise<number> {
 	return Number(/^gossip_active_members (\d+)$/m.exec(page)?.[1]);
 }
 
-describe.each([1, 2, 3])('events of an eventful life (seed %i)', (seed) => {
+describe.each([1, 2, 3])('events under churn (seed %i)', (seed) => {
 	const world = eventful(seed);
 	const hosts = [...world.hosts.values()];
 
-	it('defect 28: are numbered without gaps, and each step of a member begins where its last one ended', () => {
+	it('are numbered without gaps, and each transition starts from the previous state', () => {
 		for (const { events } of hosts) {
 			expect(events.map((event) => event.seq)).toEqual(events.map((_, i) => i + 1));
 			const last = new Map<string, string>();
@@ -88,7 +88,7 @@ describe.each([1, 2, 3])('events of an eventful life (seed %i)', (seed) => {
 		expect(hosts.flatMap((host) => host.states('n4'))).toContain('dead>none');
 	});
 
-	it('defect 28: carry a picture of the member that nothing changes afterwards', () => {
+	it('carry a snapshot of the member that does not change afterwards', () => {
 		for (const { events } of hosts) {
 			for (const event of events) {
 				if (event.type === 'state' && event.to !== 'none') {
@@ -98,7 +98,7 @@ describe.each([1, 2, 3])('events of an eventful life (seed %i)', (seed) => {
 		}
 	});
 
-	it('defect 30: tell changed tags and addresses to everybody, and the rings follow', () => {
+	it('report tag and address changes on every node, and update the ring weights', () => {
 		for (const host of hosts.filter(({ name }) => name !== 'n3')) {
 			const updates = host.events.flatMap((event) => (event.type === 'update' ? [event] : []));
 			const weights = updates.filter(({ member }) => member.name === 'n3').map(({ member }) => member.tags.w);
@@ -113,7 +113,7 @@ describe.each([1, 2, 3])('events of an eventful life (seed %i)', (seed) => {
 		}
 	});
 
-	it('defect 32: leave every key with an owner after each event, and all nodes with one ring', () => {
+	it('leave every key with an owner after each event, and produce the same ring on all nodes', () => {
 		const rings = hosts.map((host) => ringOf(host.events));
 		expect(rings.map(({ orphans }) => orphans)).toEqual(hosts.map(() => 0));
 		expect(new Set(rings.map(({ ring }) => ring.fingerprint)).size).toBe(1);
@@ -125,20 +125,20 @@ describe.each([1, 2, 3])('events of an eventful life (seed %i)', (seed) => {
 	});
 });
 
-describe('figures', () => {
-	it('defect 31: gossip_active_members is right after every kind of change', async () => {
+describe('metrics and status', () => {
+	it('gossip_active_members is correct after every kind of state change', async () => {
 		const world = new World(UDP_ONLY);
 		const a = world.add('a');
-		const stranger = new Stranger(world);
+		const injector = new Injector(world);
 		expect(await activeMembers(world, a)).toBe(1);
 		const others = ['b', 'c', 'd'].map((name) => world.add(name));
 		for (const host of others) world.discover(host, [a]);
 		world.until(() => world.complete, 3_000);
 		expect(await activeMembers(world, a)).toBe(4);
 		const { incarnation } = others[1]!.machine.self;
-		stranger.suspect(a, 'c', incarnation, 'b');
+		injector.suspect(a, 'c', incarnation, 'b');
 		expect([a.machine.member('c')!.state, await activeMembers(world, a)]).toEqual(['suspect', 4]);
-		stranger.dead(a, 'c', incarnation, 'b');
+		injector.dead(a, 'c', incarnation, 'b');
 		expect(await activeMembers(world, a)).toBe(3);
 		world.until(() => world.complete, 3_000, 'refuted');
 		expect(await activeMembers(world, a)).toBe(4);
@@ -150,7 +150,7 @@ describe('figures', () => {
 		expect(await activeMembers(world, a)).toBe(2);
 	});
 
-	it('defect 31: a member that answers has been seen lately, and one that never did has not been seen in year 1', () => {
+	it('LastSeen is recent for a responsive member, and null for one that never responded', () => {
 		const world = new World(UDP_ONLY);
 		const [a, b] = complete(world, 2) as [Host, Host];
 		for (let i = 0; i < 20; i++) {
@@ -158,7 +158,7 @@ describe('figures', () => {
 			expect(world.now - a.machine.member('n1')!.seenAt).toBeLessThanOrEqual(202);
 			expect(world.now - b.machine.member('n0')!.seenAt).toBeLessThanOrEqual(202);
 		}
-		new Stranger(world).alive(a, { name: 'silent', incarnation: 7 });
+		new Injector(world).alive(a, { name: 'silent', incarnation: 7 });
 		const source = sourceOf(world, a);
 		const shown = (name: string): unknown => memberObject(source, a.machine.member(name)!).LastSeen;
 		expect(shown('n1')).toMatch(/^2026-01-01T00:00:(09|1\d)\.\d{3}Z$/);
@@ -167,12 +167,12 @@ describe('figures', () => {
 });
 
 describe('ring', () => {
-	it('defect 32: a member that is suspected, refutes, three times, and dies leaves no key without an owner', () => {
+	it('has an owner for every key after a member flaps three times and dies', () => {
 		const world = new World(UDP_ONLY);
 		const [a, , c] = complete(world, 3) as [Host, Host, Host];
-		const stranger = new Stranger(world);
+		const injector = new Injector(world);
 		for (let flap = 0; flap < 3; flap++) {
-			stranger.suspect(a, 'n2', c.machine.self.incarnation, 'n1');
+			injector.suspect(a, 'n2', c.machine.self.incarnation, 'n1');
 			world.until(() => a.view.includes('n2:alive'), 1_000, 'a refutation');
 		}
 		expect(a.states('n2').filter((step) => step === 'suspect>alive')).toHaveLength(3);
@@ -183,7 +183,7 @@ describe('ring', () => {
 		expect(KEYS.flatMap((key) => ring.owners(key, 5)).filter((owner) => owner !== 'n0' && owner !== 'n1')).toEqual([]);
 	});
 
-	it('defect 33: an owner that was asked for before a change is not remembered after it', () => {
+	it('returns no stale owner after a member has left', () => {
 		const world = new World(UDP_ONLY);
 		const [a, , c] = complete(world, 3) as [Host, Host, Host];
 		const follower = createRingFollower();

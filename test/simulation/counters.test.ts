@@ -1,11 +1,11 @@
-// Counters of the machine held against what an outsider sees of the same run.
+// Compares the counters of the state machine with independent observations of the same run.
 
 import { expect, it } from 'vitest';
 import { World } from '../support/world.ts';
 
-it('counts accusations by its own probes, and bytes on streams as the other end does', () => {
+it('counts suspicions raised by local probes, and the same stream bytes at both ends', () => {
 	const world = new World({ seed: 3, streams: true });
-	const hosts = world.cluster(6, { extensions: false }); // foreign members sync over streams
+	const hosts = world.cluster(6, { extensions: false }); // memberlist peers sync over TCP
 	world.join(hosts[5]!, [hosts[0]!.address]);
 	world.until(() => world.complete, 20_000);
 	world.run(2_000);
@@ -17,9 +17,9 @@ it('counts accusations by its own probes, and bytes on streams as the other end 
 	expect(sum('accusations')).toBe(0);
 	world.kill(hosts[4]!);
 	world.run(3_000);
-	const told = hosts.flatMap(({ events }) =>
+	const suspicions = hosts.flatMap(({ events }) =>
 		events.filter((event) => event.type === 'state' && event.why.code === 'probe-failed'),
 	);
-	expect(told.length).toBeGreaterThan(0);
-	expect(sum('accusations')).toBe(told.length);
+	expect(suspicions.length).toBeGreaterThan(0);
+	expect(sum('accusations')).toBe(suspicions.length);
 });

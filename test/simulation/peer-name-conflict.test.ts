@@ -1,4 +1,4 @@
-// X6 beside foreign members: who came first keeps the name, and the newcomer gets it when it is free.
+// Name conflicts with memberlist peers: the first holder keeps the name, and the newcomer gets it once it is free.
 import { describe, expect, it } from 'vitest';
 import type { MeshEvent } from '../../src/swim/index.ts';
 import { type Host, World } from '../support/world.ts';
@@ -9,7 +9,7 @@ const lost = ({ events }: Host): boolean => events.some((event) => event.type ==
 const last = ({ events }: Host, type: MeshEvent['type']): number =>
 	events.findLastIndex((event) => event.type === type);
 
-/** A foreign member `a` beside `b`, which is foreign or our own; then our node `a`, which joins through `b`. */
+/** A memberlist peer `a`, a member `b` of either kind, and a longbow-mesh node, also `a`, that joins through `b`. */
 function contested(isOwn: boolean): { world: World; holder: Host; peer: Host; newcomer: Host } {
 	const world = new World({ streams: true, seed: 3 });
 	const holder = world.add('a', { ...FOREIGN, incarnation: 1 });
@@ -22,9 +22,9 @@ function contested(isOwn: boolean): { world: World; holder: Host; peer: Host; ne
 }
 
 describe.each([
-	['a foreign', false],
-	['an own', true],
-])('joining through %s member with the name of a foreign one', (_, isOwn) => {
+	['a memberlist peer', false],
+	['a longbow-mesh node', true],
+])('joining through %s with the name of a memberlist peer', (_, isOwn) => {
 	it('the newcomer learns that it has lost the name, and the others keep the holder', () => {
 		const { world, holder, peer, newcomer } = contested(isOwn);
 		world.until(() => lost(newcomer), 2_000, 'the conflict');
@@ -44,8 +44,8 @@ describe.each([
 	});
 });
 
-describe('a foreign process that takes the name of a member', () => {
-	it('does not get it', () => {
+describe('a memberlist peer that joins with the name of a member', () => {
+	it('does not displace that member', () => {
 		const world = new World({ streams: true, seed: 3 });
 		const [holder, peer] = world.cluster(2) as [Host, Host];
 		world.until(() => world.complete, 5_000, 'complete views');

@@ -23,11 +23,11 @@ export interface Claim {
 	readonly vsn?: readonly number[];
 }
 
-export const STRANGER: Address = { host: '10.66.6.6', port: 6_666 };
+export const INJECTOR_ADDRESS: Address = { host: '10.66.6.6', port: 6_666 };
 /** Where nobody listens. */
 export const NOWHERE: Address = { host: '10.99.0.1', port: 7_946 };
 
-export class Stranger {
+export class Injector {
 	readonly codec: Codec;
 	readonly #world: World;
 	readonly #identities: IdentityPool;
@@ -39,11 +39,11 @@ export class Stranger {
 	}
 
 	/** The packet arrives at once. */
-	send(to: Host, write: (packet: PacketWriter) => void, from: Address = STRANGER, crc = false): void {
+	send(to: Host, write: (packet: PacketWriter) => void, from: Address = INJECTOR_ADDRESS, crc = false): void {
 		this.deliver(to, this.packet(write, crc), from);
 	}
 
-	deliver(to: Host, bytes: Uint8Array, from: Address = STRANGER): void {
+	deliver(to: Host, bytes: Uint8Array, from: Address = INJECTOR_ADDRESS): void {
 		this.#world.input(to, { type: 'packet', from, bytes });
 	}
 

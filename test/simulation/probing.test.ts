@@ -1,7 +1,7 @@
-// What the original mesh got wrong about probing, each defect by its number (the table is in original-defects.test.ts).
+// Probe scheduling, relaying of indirect pings, and piggybacked updates.
 import { describe, expect, it } from 'vitest';
 import { EMPTY, utf8 } from '../../src/swim/index.ts';
-import { messagesOf, NOWHERE, STRANGER, Stranger, sentMessages } from '../support/stranger.ts';
+import { INJECTOR_ADDRESS, Injector, messagesOf, NOWHERE, sentMessages } from '../support/injector.ts';
 import { type Host, World } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -14,7 +14,7 @@ function complete(world: World, count: number): Host[] {
 	return hosts;
 }
 
-/** Instants at which `from` pinged the member itself, not on behalf of others. */
+/** Times at which `from` pinged the named member. */
 function pingsOf(world: World, from: Host, name: string): number[] {
 	return sentMessages(world.sent, 'ping').flatMap((ping) =>
 		ping.from === from && ping.fields.Node === name ? [ping.at] : [],
@@ -25,14 +25,14 @@ function longestGap(instants: readonly number[]): number {
 	return Math.max(...instants.slice(1).map((at, i) => at - instants[i]!));
 }
 
-describe('whom to probe, and when', () => {
-	it('defect 12: with 198 dead remembered, the one live peer is pinged every period, and nobody else', () => {
+describe('probe schedule', () => {
+	it('probes the only live peer every period and skips 198 dead members', () => {
 		const world = new World(UDP_ONLY);
 		const [a, b] = complete(world, 2) as [Host, Host];
-		const stranger = new Stranger(world);
+		const injector = new Injector(world);
 		for (let i = 0; i < 198; i++) {
-			stranger.alive(a, { name: `ghost${i}`, incarnation: 7, address: { ...NOWHERE, port: 1_000 + i } });
-			stranger.dead(a, `ghost${i}`, 7, b.name);
+			injector.alive(a, { name: `ghost${i}`, incarnation: 7, address: { ...NOWHERE, port: 1_000 + i } });
+			injector.dead(a, `ghost${i}`, 7, b.name);
 		}
 		expect(a.machine.members().filter(({ state }) => state === 'dead')).toHaveLength(198);
 		world.recording = true;
@@ -40,7 +40,7 @@ describe('whom to probe, and when', () => {
 		const pings = pingsOf(world, a, b.name);
 		expect(pings.length).toBeGreaterThanOrEqual(99);
 		expect(longestGap(pings)).toBeLessThanOrEqual(PERIOD_MS);
-		// Pings to nobody in particular are the reconnector's, which tries the address of one of the dead now and then.
+		// Pings without a target name are reconnection attempts to dead members, not probes.
 		const probes = sentMessages(world.sent, 'ping').filter((ping) => ping.from === a && ping.fields.Node !== '');
 		const others = probes.filter((ping) => ping.fields.Node !== b.name);
 		expect(others).toEqual([]);
@@ -48,7 +48,7 @@ describe('whom to probe, and when', () => {
 		world.until(() => a.view.includes('n1:suspect'), 1_000, 'a crash is noticed all the same');
 	});
 
-	it('defect 12: every member is probed within 2n - 1 periods of its last probe', () => {
+	it('probes every member at least once in 2n - 1 periods', () => {
 		const world = new World(UDP_ONLY);
 		const [a, ...others] = complete(world, 12) as [Host, ...Host[]];
 		world.recording = true;
@@ -61,7 +61,7 @@ describe('whom to probe, and when', () => {
 		expect(pingsOf(world, a, a.name)).toEqual([]);
 	});
 
-	it.each([50, 200, 1_000, 5_000])('defect 13: a configured period of %i ms is obeyed', (protocolPeriodMs) => {
+	it.each([50, 200, 1_000, 5_000])('uses a configured period of %i ms', (protocolPeriodMs) => {
 		const world = new World({ ...UDP_ONLY, protocolPeriodMs, ackTimeoutMs: protocolPeriodMs / 2 });
 		const [a] = complete(world, 2) as [Host];
 		const before = a.machine.counters.probes;
@@ -69,18 +69,15 @@ describe('whom to probe, and when', () => {
 		expect(a.machine.counters.probes - before).toBe(20);
 	});
 
-	it.each([50, 1_000])(
-		'defect 13: a probe is judged at the end of a configured period of %i ms',
-		(protocolPeriodMs) => {
-			const world = new World({ ...UDP_ONLY, protocolPeriodMs, ackTimeoutMs: protocolPeriodMs / 2 });
-			const [a, b] = complete(world, 2) as [Host, Host];
-			world.kill(b);
-			world.until(() => a.view.includes('n1:suspect'), 3 * protocolPeriodMs);
-			expect(a.events.at(-1)).toMatchObject({ why: { code: 'probe-failed', sentAt: world.now - protocolPeriodMs } });
-		},
-	);
+	it.each([50, 1_000])('fails a probe at the end of a configured period of %i ms', (protocolPeriodMs) => {
+		const world = new World({ ...UDP_ONLY, protocolPeriodMs, ackTimeoutMs: protocolPeriodMs / 2 });
+		const [a, b] = complete(world, 2) as [Host, Host];
+		world.kill(b);
+		world.until(() => a.view.includes('n1:suspect'), 3 * protocolPeriodMs);
+		expect(a.events.at(-1)).toMatchObject({ why: { code: 'probe-failed', sentAt: world.now - protocolPeriodMs } });
+	});
 
-	it.each([20, 90])('defect 13: a configured ack timeout of %i ms is obeyed', (ackTimeoutMs) => {
+	it.each([20, 90])('uses a configured ack timeout of %i ms', (ackTimeoutMs) => {
 		const world = new World({ ...UDP_ONLY, ackTimeoutMs });
 		const hosts = complete(world, 4);
 		world.recording = true;
@@ -93,7 +90,7 @@ describe('whom to probe, and when', () => {
 		expect(request!.at - ping.at).toBe(ackTimeoutMs);
 	});
 
-	it('defect 14: a probe sends one ping, and one ack answers it', () => {
+	it('needs one ping and one ack per successful probe', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = complete(world, 5);
 		const probes = (): number => hosts.reduce((sum, host) => sum + host.machine.counters.probes, 0);
@@ -108,7 +105,7 @@ describe('whom to probe, and when', () => {
 		expect(Math.abs(acks - pings.length)).toBeLessThanOrEqual(hosts.length);
 	});
 
-	it('defect 15: a target that does not answer stops no schedule', () => {
+	it('is not blocked by an unresponsive target', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = complete(world, 6);
 		world.kill(hosts[5]!);
@@ -120,85 +117,85 @@ describe('whom to probe, and when', () => {
 		});
 	});
 
-	it('defect 15: a node answers others while its own probe waits', () => {
+	it('answers pings while a probe is pending', () => {
 		const world = new World(UDP_ONLY);
 		const node = world.add('node');
-		const stranger = new Stranger(world);
-		stranger.alive(node, { name: 'silent', incarnation: 7 });
+		const injector = new Injector(world);
+		injector.alive(node, { name: 'silent', incarnation: 7 });
 		world.recording = true;
 		world.until(() => pingsOf(world, node, 'silent').length === 1, 1_000, 'a probe');
-		stranger.send(node, (packet) => packet.ping(99, utf8('node'), undefined));
+		injector.send(node, (packet) => packet.ping(99, utf8('node'), undefined));
 		const [ack] = sentMessages(world.sent, 'ackResp');
-		expect(ack).toMatchObject({ at: world.now, to: STRANGER, fields: { SeqNo: 99 } });
+		expect(ack).toMatchObject({ at: world.now, to: INJECTOR_ADDRESS, fields: { SeqNo: 99 } });
 	});
 });
 
-describe('helping', () => {
+describe('indirect probes', () => {
 	const ALICE = { host: '10.66.0.1', port: 7_946 };
 	const BOB = { host: '10.66.0.2', port: 7_946 };
 
-	/** A helper that knows two members behind which is nobody but this test. */
-	function helper(): { world: World; node: Host; stranger: Stranger; lastPing: (name: string) => number } {
+	/** A helper node with two fake members, whose packets the test injects. */
+	function helper(): { world: World; node: Host; injector: Injector; lastPing: (name: string) => number } {
 		const world = new World(UDP_ONLY);
 		const node = world.add('helper');
-		const stranger = new Stranger(world);
-		for (const name of ['x', 'y']) stranger.alive(node, { name, incarnation: 7 });
+		const injector = new Injector(world);
+		for (const name of ['x', 'y']) injector.alive(node, { name, incarnation: 7 });
 		world.recording = true;
 		const lastPing = (name: string): number =>
 			sentMessages(world.sent, 'ping').findLast(({ fields }) => fields.Node === name)!.fields.SeqNo as number;
-		return { world, node, stranger, lastPing };
+		return { world, node, injector, lastPing };
 	}
 
-	it('defect 16: two requesters with one sequence number each get their own answer, and no other', () => {
-		const { world, node, stranger, lastPing } = helper();
+	it('two requesters with the same sequence number each receive only their own response', () => {
+		const { world, node, injector, lastPing } = helper();
 		for (const [from, name] of [
 			[ALICE, 'x'],
 			[BOB, 'y'],
 		] as const) {
-			stranger.send(node, (packet) => packet.indirectPing(5, stranger.identity({ name }), true), from);
+			injector.send(node, (packet) => packet.indirectPing(5, injector.identity({ name }), true), from);
 		}
 		const [toX, toY] = [lastPing('x'), lastPing('y')];
 		expect(toX).not.toBe(toY);
-		stranger.send(node, (packet) => packet.ack(toY, undefined, undefined), NOWHERE);
+		injector.send(node, (packet) => packet.ack(toY, undefined, undefined), NOWHERE);
 		world.run(300);
 		const to = (type: string): unknown[] => sentMessages(world.sent, type).map((each) => [each.to, each.fields.SeqNo]);
 		expect(to('ackResp')).toEqual([[BOB, 5]]);
 		expect(to('nackResp')).toEqual([[ALICE, 5]]);
 	});
 
-	it("defect 16: a relayed ack under the number of the helper's own probe does not satisfy that probe", () => {
-		const { world, node, stranger, lastPing } = helper();
+	it("a relayed ack does not complete the helper's own probe with the same sequence number", () => {
+		const { world, node, injector, lastPing } = helper();
 		const ownProbes = (): number => node.machine.counters.probes;
 		world.until(() => ownProbes() === 1, 1_000, 'a probe of its own');
 		const probed = sentMessages(world.sent, 'ping')[0]!.fields;
 		const other = probed.Node === 'x' ? 'y' : 'x';
 		const colliding = probed.SeqNo as number;
-		stranger.send(node, (packet) => packet.indirectPing(colliding, stranger.identity({ name: other }), true), ALICE);
-		stranger.send(node, (packet) => packet.ack(lastPing(other), undefined, undefined), NOWHERE);
+		injector.send(node, (packet) => packet.indirectPing(colliding, injector.identity({ name: other }), true), ALICE);
+		injector.send(node, (packet) => packet.ack(lastPing(other), undefined, undefined), NOWHERE);
 		const answers = sentMessages(world.sent, 'ackResp');
 		expect(answers.map((each) => [each.to, each.fields.SeqNo])).toEqual([[ALICE, colliding]]);
 		world.until(() => node.machine.member(probed.Node as string)!.state === 'suspect', 400, 'its own verdict');
 	});
 
-	it('defect 16: an ack of a number that was never sent, or of another life, satisfies nothing', () => {
-		const { world, node, stranger } = helper();
+	it('an ack with an unknown sequence number is ignored, and each process starts at a random number', () => {
+		const { world, node, injector } = helper();
 		world.until(() => node.machine.counters.probes === 1, 1_000);
 		const probed = sentMessages(world.sent, 'ping')[0]!.fields;
 		for (const seqNo of [0, 1, 2, (probed.SeqNo as number) - 1, (probed.SeqNo as number) + 1]) {
-			stranger.send(node, (packet) => packet.ack(seqNo >>> 0, undefined, undefined), NOWHERE);
+			injector.send(node, (packet) => packet.ack(seqNo >>> 0, undefined, undefined), NOWHERE);
 		}
 		world.until(() => node.machine.member(probed.Node as string)!.state === 'suspect', 400, 'the verdict');
-		const lives = [1, 2, 3].map((seed) => {
+		const sequenceNumbers = [1, 2, 3].map((seed) => {
 			const again = new World({ ...UDP_ONLY, seed });
 			const [a] = complete(again, 2) as [Host];
 			again.recording = true;
 			again.run(300);
 			return pingsOf(again, a, 'n1').length > 0 && sentMessages(again.sent, 'ping')[0]!.fields.SeqNo;
 		});
-		expect(new Set(lives).size).toBe(3);
+		expect(new Set(sequenceNumbers).size).toBe(3);
 	});
 
-	it('defect 17: a helper without an answer says so before the requester has to judge', () => {
+	it('a helper sends its nack before the probe of the requester ends', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = complete(world, 6);
 		world.recording = true;
@@ -214,36 +211,36 @@ describe('helping', () => {
 		}
 	});
 
-	it('defect 17: a target that is no IP address of a known member is never looked up, and never pinged', () => {
-		const { world, node, stranger } = helper();
-		const target = stranger.identity({ name: 'x' });
+	it('a target that is not the IP address of a known member is neither resolved nor pinged', () => {
+		const { world, node, injector } = helper();
+		const target = injector.identity({ name: 'x' });
 		const host = utf8('metadata.example');
 		expect(host).toHaveLength(16);
 		const forged = [utf8('evil.example'), host, Uint8Array.of(10, 0, 0, 9), EMPTY];
 		for (const addressBytes of forged) {
-			stranger.send(node, (packet) => packet.indirectPing(5, { ...target, addressBytes }, true), ALICE);
+			injector.send(node, (packet) => packet.indirectPing(5, { ...target, addressBytes }, true), ALICE);
 		}
 		expect(world.sent).toEqual([]);
 		expect(node.machine.counters.rejected['unknown-member']).toBe(forged.length);
 	});
 });
 
-describe('what packets carry', () => {
-	it('defect 18: news travels on acks too, not on pings alone', () => {
+describe('piggybacking', () => {
+	it('adds updates to acks as well as pings', () => {
 		const world = new World(UDP_ONLY);
 		const node = world.add('node');
-		const stranger = new Stranger(world);
-		stranger.alive(node, { name: 'member', incarnation: 7 });
+		const injector = new Injector(world);
+		injector.alive(node, { name: 'member', incarnation: 7 });
 		world.setTags(node, { role: 'db' });
 		world.recording = true;
-		stranger.send(node, (packet) => packet.ping(1, utf8('node'), undefined));
+		injector.send(node, (packet) => packet.ping(1, utf8('node'), undefined));
 		const answer = messagesOf(world.sent[0]!.bytes);
 		expect(answer.map(({ type }) => type)).toEqual(['ackResp', 'alive', 'alive']);
 		const incarnation = node.machine.self.incarnation;
 		expect(answer.map(({ fields }) => [fields.Node, fields.Incarnation])).toContainEqual(['node', incarnation]);
 	});
 
-	it('defect 18: an ack alone tells a member that never gossips what is new', () => {
+	it('delivers an update within one period when gossip packets are disabled', () => {
 		const world = new World({ ...UDP_ONLY, gossipNodes: 0 });
 		const [a, b] = complete(world, 2) as [Host, Host];
 		world.setTags(b, { role: 'db' });
@@ -252,24 +249,24 @@ describe('what packets carry', () => {
 		expect(world.sent.filter(({ from }) => from === b).length).toBeLessThanOrEqual(2);
 	});
 
-	it('defect 18: what was sent least goes first', () => {
+	it('sends the least transmitted updates first', () => {
 		const world = new World(UDP_ONLY);
 		const node = world.add('node');
-		const stranger = new Stranger(world);
+		const injector = new Injector(world);
 		world.recording = true;
-		const told = (): unknown[] => {
-			stranger.send(node, (packet) => packet.ping(1, utf8('node'), undefined));
+		const piggybacked = (): unknown[] => {
+			injector.send(node, (packet) => packet.ping(1, utf8('node'), undefined));
 			return messagesOf(world.sent.at(-1)!.bytes).flatMap(({ type, fields }) =>
 				type === 'alive' ? [fields.Node] : [],
 			);
 		};
-		for (const name of ['a', 'b', 'c', 'd']) stranger.alive(node, { name, incarnation: 7 });
-		expect(told()).toEqual(['node', 'a', 'b', 'c', 'd']);
-		stranger.alive(node, { name: 'fresh', incarnation: 7 });
-		expect(told()[0]).toBe('fresh');
+		for (const name of ['a', 'b', 'c', 'd']) injector.alive(node, { name, incarnation: 7 });
+		expect(piggybacked()).toEqual(['node', 'a', 'b', 'c', 'd']);
+		injector.alive(node, { name: 'fresh', incarnation: 7 });
+		expect(piggybacked()[0]).toBe('fresh');
 	});
 
-	it('defect 18: a suspect is told of its suspicion by whoever probes it', () => {
+	it('adds the suspicion to a ping to the suspect', () => {
 		const world = new World(UDP_ONLY);
 		// Without helpers all pings are probes.
 		const hosts = complete(world, 2);

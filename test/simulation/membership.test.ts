@@ -1,24 +1,7 @@
-// What the original mesh got wrong about membership, each defect by its number: none of it may be true here.
-//
-//   01 no state for newcomers · 02 announcements used up · 03 no readmission · 04 stale deaths · 05 suspect for ever ·
-//   06 overflow · 07 old addresses · 08 a lone accuser's verdict · 09 no reaper · 10 no leave · 11 partitions, names,
-//   cluster ids: this file
-//   12 whom to probe · 13 ignored configuration · 14 two pings · 15 a blocked schedule · 16 colliding numbers · 17 no
-//   nack · 18 one-way news: original-defects-probing.test.ts
-//   19 decompression bomb · 20 spoofed death · 21 reflection · 22 unlimited members · 23 silent drops · 24 tags never
-//   updated · 25 no version, checksum, cluster id: original-defects-wire.test.ts
-//   26 deaf after a read error: src/net/node-transport.test.ts
-//   27 wrong addresses · 29 deadlock in a delegate: test/compliance/original-defects.test.ts
-//   28 unordered events · 30 no updates: there, and in original-defects-events.test.ts
-//   31 figures · 32 keys without an owner · 33 stale owners: original-defects-events.test.ts; 32 to 34 (uneven shares) of
-//   the ring alone: src/ring/hash-ring.test.ts
-//
-// 33's concurrent map writes cannot be had: a node's code runs on one thread. Of 29 and 28's data race the same is true;
-// what is tested is what a user would see. 35 to 39 do not apply: whoever uses the ring hands over keys and forwards
-// requests, not this package. 40 to 49 concern discovery, chart, documents and views, and are tested beside those.
+// Membership rules: joining, restarts, incarnations, suspicion timeouts, tombstones, partitions and labels.
 import { describe, expect, it } from 'vitest';
 import type { Address } from '../../src/swim/index.ts';
-import { NOWHERE, Stranger, sentMessages } from '../support/stranger.ts';
+import { Injector, NOWHERE, sentMessages } from '../support/injector.ts';
 import { type Host, World } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -30,17 +13,17 @@ function complete(world: World, count: number): Host[] {
 	return hosts;
 }
 
-/** One node, told that these members are alive at incarnation 7; nobody is behind them, so no time may pass. */
-function told(...names: string[]): { world: World; node: Host; stranger: Stranger } {
+/** A node with fake members, alive at incarnation 7. They answer no probes, so do not advance time. */
+function nodeWithMembers(...names: string[]): { world: World; node: Host; injector: Injector } {
 	const world = new World(UDP_ONLY);
 	const node = world.add('node');
-	const stranger = new Stranger(world);
-	for (const name of names) stranger.alive(node, { name, incarnation: 7 });
-	return { world, node, stranger };
+	const injector = new Injector(world);
+	for (const name of names) injector.alive(node, { name, incarnation: 7 });
+	return { world, node, injector };
 }
 
 describe('joining', () => {
-	it('defect 01: a newcomer to a cluster that has long fallen silent learns everybody', () => {
+	it('a node that joins a long-idle cluster learns all members', () => {
 		const world = new World(UDP_ONLY);
 		const [first] = complete(world, 3) as [Host];
 		world.run(60_000);
@@ -50,7 +33,7 @@ describe('joining', () => {
 		world.until(() => world.complete, 2_000, 'all know the newcomer');
 	});
 
-	it('defect 02: announcements to seeds that do not answer are not used up', () => {
+	it('a node keeps retrying seeds that do not respond', () => {
 		const world = new World(UDP_ONLY);
 		const early = world.add('early');
 		const places: Address[] = [1, 2, 3, 4, 5].map((i) => ({ host: `10.9.0.${i}`, port: 7_946 }));
@@ -65,7 +48,7 @@ describe('restart', () => {
 	it.each([
 		['counting from 1 again', 1],
 		['with the time of its start', undefined],
-	])('defect 03: a member that restarts %s, at another address, is readmitted after its death', (_, incarnation) => {
+	])('a dead member that restarts %s at another address is readmitted', (_, incarnation) => {
 		const world = new World(UDP_ONLY);
 		const [a, , c] = complete(world, 3) as [Host, Host, Host];
 		world.kill(world.hosts.get('n1')!);
@@ -75,7 +58,7 @@ describe('restart', () => {
 		world.until(() => world.complete, 3_000, 'readmitted');
 	});
 
-	it('defect 07: the same name at a new address is pinged there within a second, and at the old one no more', () => {
+	it('a member that restarts at a new address is pinged only there after a second', () => {
 		const world = new World(UDP_ONLY);
 		const [a, old] = complete(world, 4) as [Host, Host];
 		world.run(2_000);
@@ -93,19 +76,19 @@ describe('restart', () => {
 	});
 });
 
-describe('accusations', () => {
-	it('defect 04: a stale death does not kill, and never lowers an incarnation', () => {
-		const { node, stranger } = told('member', 'accuser');
-		for (const incarnation of [0, 1, 6]) stranger.dead(node, 'member', incarnation, 'accuser');
-		for (const incarnation of [0, 6]) stranger.suspect(node, 'member', incarnation, 'accuser');
+describe('suspicions and deaths', () => {
+	it('a stale death is ignored and never lowers an incarnation', () => {
+		const { node, injector } = nodeWithMembers('member', 'accuser');
+		for (const incarnation of [0, 1, 6]) injector.dead(node, 'member', incarnation, 'accuser');
+		for (const incarnation of [0, 6]) injector.suspect(node, 'member', incarnation, 'accuser');
 		expect(node.machine.member('member')).toMatchObject({ state: 'alive', incarnation: 7 });
-		stranger.dead(node, 'member', 7, 'accuser');
-		stranger.alive(node, { name: 'member', incarnation: 6 });
-		stranger.dead(node, 'member', 0, 'accuser');
+		injector.dead(node, 'member', 7, 'accuser');
+		injector.alive(node, { name: 'member', incarnation: 6 });
+		injector.dead(node, 'member', 0, 'accuser');
 		expect(node.machine.member('member')).toMatchObject({ state: 'dead', incarnation: 7 });
 	});
 
-	it('defect 05: a member that is first heard of as a suspect dies in time unless it refutes', () => {
+	it('a member that is first seen as suspect is declared dead unless it refutes', () => {
 		const world = new World(UDP_ONLY);
 		const [a, , , victim] = complete(world, 4) as [Host, Host, Host, Host];
 		world.kill(victim);
@@ -113,61 +96,61 @@ describe('accusations', () => {
 		const late = world.add('late');
 		world.discover(late, [a]);
 		world.until(() => late.view.includes('n3:suspect'), 1_000, 'the newcomer hears of a suspect');
-		// Alone from here on, it has to reach the verdict by itself: at the longest after six times five seconds.
+		// Isolated from now on, the node must time out the suspicion itself, after at most 6 × 5 s.
 		world.passes = (from, to) => from !== 'late' && to !== 'late';
 		world.until(() => late.view.includes('n3:dead'), 31_000, 'its own verdict');
 	});
 
-	it('defect 06: the highest incarnation does not wrap, and the accused can still refute', () => {
+	it('incarnations that could overflow are rejected, so the suspect can still refute', () => {
 		const world = new World(UDP_ONLY);
 		const node = world.add('node');
-		const stranger = new Stranger(world);
+		const injector = new Injector(world);
 		const before = node.machine.self.incarnation;
-		stranger.alive(node, { name: 'accuser', incarnation: 7 });
+		injector.alive(node, { name: 'accuser', incarnation: 7 });
 		for (const incarnation of [2 ** 32 - 1, 2 ** 32 - 2, 2 ** 31 + before + 1]) {
-			stranger.suspect(node, 'node', incarnation, 'accuser');
-			stranger.dead(node, 'node', incarnation, 'accuser');
-			stranger.alive(node, { name: 'node', incarnation, address: node.address });
+			injector.suspect(node, 'node', incarnation, 'accuser');
+			injector.dead(node, 'node', incarnation, 'accuser');
+			injector.alive(node, { name: 'node', incarnation, address: node.address });
 		}
 		expect(node.machine.self).toMatchObject({ state: 'alive', incarnation: before });
 		expect(node.machine.counters.rejected['bad-incarnation']).toBe(9);
-		stranger.suspect(node, 'node', before, 'accuser');
+		injector.suspect(node, 'node', before, 'accuser');
 		expect(node.machine.self).toMatchObject({ state: 'alive', incarnation: before + 1 });
 	});
 
-	it('defect 06: what one node believes the accused can refute, though they started years apart', () => {
+	it('any accepted death can be refuted, even if the nodes started years apart', () => {
 		const world = new World(UDP_ONLY);
 		const starts = [0, 5, 10, 15].map((years) => 200_000_000 + years * 31_536_000);
 		const hosts = starts.map((incarnation, i) => world.add(`n${i}`, { incarnation }));
 		for (const host of hosts.slice(1)) world.discover(host, [hosts[0]!]);
 		world.until(() => world.complete, 3_000);
-		const stranger = new Stranger(world);
+		const injector = new Injector(world);
 		for (const believer of hosts) {
 			const accuser = believer.name === 'n0' ? 'n1' : 'n0';
 			for (const victim of hosts.filter(({ name }) => name !== believer.name && name !== accuser)) {
-				for (const start of starts) stranger.dead(believer, victim.name, start + HEADROOM, accuser);
+				for (const start of starts) injector.dead(believer, victim.name, start + HEADROOM, accuser);
 			}
 		}
 		expect(world.complete).toBe(false);
 		world.until(() => world.complete, 5_000, 'all refuted');
 	});
 
-	it('defect 08: one accuser waits the longest; only other accusers shorten it, and no earlier accuser twice', () => {
-		const { world, node, stranger } = told('member', 'a', 'b', 'c', 'd');
+	it('the suspicion timeout starts at its maximum, and only confirmations by distinct members shorten it', () => {
+		const { world, node, injector } = nodeWithMembers('member', 'a', 'b', 'c', 'd');
 		const wait = (): number => node.machine.deadAt('member')! - world.now;
-		stranger.suspect(node, 'member', 7, 'a');
+		injector.suspect(node, 'member', 7, 'a');
 		expect(wait()).toBe(30_000);
-		for (let i = 0; i < 5; i++) stranger.suspect(node, 'member', 7, 'a');
-		stranger.suspect(node, 'member', 7, 'nobody');
+		for (let i = 0; i < 5; i++) injector.suspect(node, 'member', 7, 'a');
+		injector.suspect(node, 'member', 7, 'nobody');
 		expect(wait()).toBe(30_000);
-		stranger.suspect(node, 'member', 7, 'b');
+		injector.suspect(node, 'member', 7, 'b');
 		expect(wait()).toBeGreaterThan(5_000);
 		expect(wait()).toBeLessThan(20_000);
-		stranger.suspect(node, 'member', 7, 'c');
+		injector.suspect(node, 'member', 7, 'c');
 		expect(wait()).toBe(5_000);
 	});
 
-	it('defect 08: the verdict falls at its time, not at the next tick of a slow timer', () => {
+	it('a suspect is declared dead exactly at its deadline', () => {
 		const world = new World(UDP_ONLY);
 		const [a] = complete(world, 2) as [Host];
 		world.run(1_000);
@@ -178,7 +161,7 @@ describe('accusations', () => {
 		expect(world.now).toBe(deadAt);
 	});
 
-	it('defect 08: a node that hears nothing for a while gets nobody killed', () => {
+	it('a node that receives nothing for 20 s causes no death of another member', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = complete(world, 8);
 		world.passes = (_, to) => to !== 'n0';
@@ -191,20 +174,20 @@ describe('accusations', () => {
 	});
 });
 
-describe('leaving and forgetting', () => {
-	it('defect 09: the dead are shown for a time, then forgotten, and stale news does not bring them back', () => {
+describe('leaving and reaping', () => {
+	it('dead members are reaped after tombstoneMs, and stale updates do not revive them', () => {
 		const world = new World({ ...UDP_ONLY, tombstoneMs: 60_000 });
 		const hosts = complete(world, 10);
 		for (const host of hosts.slice(5)) world.kill(host);
 		world.until(() => hosts.slice(0, 5).every((host) => host.view.includes('n9:dead')), 30_000);
 		world.run(90_000);
 		for (const host of world.hosts.values()) expect(host.machine.members()).toHaveLength(5);
-		const stranger = new Stranger(world);
-		stranger.alive(hosts[0]!, { name: 'n9', incarnation: 200_000_000, address: NOWHERE });
+		const injector = new Injector(world);
+		injector.alive(hosts[0]!, { name: 'n9', incarnation: 200_000_000, address: NOWHERE });
 		expect(hosts[0]!.machine.member('n9')).toBeUndefined();
 	});
 
-	it('defect 10: a member that leaves is known to have left within a period, and is never suspected', () => {
+	it('a leave reaches all members within a period and causes no suspicion', () => {
 		const world = new World(UDP_ONLY);
 		const hosts = complete(world, 8);
 		const leaver = hosts[3]!;
@@ -223,8 +206,8 @@ describe('clusters', () => {
 		['two halves', 6, (name: string) => name < 'n3'],
 		['one apart from the rest', 4, (name: string) => name < 'n1'],
 		['the two of a pair', 2, (name: string) => name],
-		['everybody alone', 5, (name: string) => name],
-	])('defect 11: a partition heals without an operator, with all deaths declared: %s', (_, count, side) => {
+		['every node isolated', 5, (name: string) => name],
+	])('a partition heals automatically after the sides have declared each other dead: %s', (_, count, side) => {
 		const world = new World(UDP_ONLY);
 		const hosts = complete(world, count);
 		const parted = (a: Host, b: Host): boolean => side(a.name) !== side(b.name);
@@ -232,13 +215,13 @@ describe('clusters', () => {
 		const seesDeath = (host: Host): boolean =>
 			hosts.every((other) => !parted(host, other) || host.view.includes(`${other.name}:dead`));
 		world.until(() => hosts.every(seesDeath), 120_000, 'everybody beyond the cut is dead');
-		// All news of it has long been sent, to the lately dead too.
+		// Wait until all gossip has ended, including gossip to recently dead members.
 		world.run(60_000);
 		world.passes = () => true;
 		world.until(() => world.complete, 20_000, 'one cluster');
 	});
 
-	it('defect 11: of two processes of one name the older is told, and all others follow the younger', () => {
+	it('the newer of two processes with the same name wins, and the older one emits a conflict event', () => {
 		const world = new World(UDP_ONLY);
 		const [a, older, c] = complete(world, 3) as [Host, Host, Host];
 		world.run(2_000);
@@ -253,7 +236,7 @@ describe('clusters', () => {
 		}
 	});
 
-	it('defect 11: a label keeps two clusters apart that know of each other', () => {
+	it('clusters with different labels do not merge', () => {
 		const world = new World(UDP_ONLY);
 		const [red] = world.cluster(3, { wire: { label: 'red' } }, 'red') as [Host];
 		const blues = world.cluster(3, { wire: { label: 'blue' } }, 'blue');

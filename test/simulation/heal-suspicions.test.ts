@@ -1,32 +1,38 @@
-// Accusations that nobody heard: said into a cut, or by a member that was itself accused (X4).
+// Suspicions that did not spread, because they were raised during a partition or by a suspect member.
 import { describe, expect, it } from 'vitest';
 import { type Host, World } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 
-describe('X4: accusations that nobody admitted', () => {
-	// The cut host suspects whom it cannot reach, and is suspect itself, so nobody listens. A round of probes takes 6.4 s,
-	// so no member hears of its suspicion by chance in so short a time.
-	it.each([1, 2, 3, 4, 5, 6])('are said again by whoever has refuted, so that the accused can (world %i)', (seed) => {
-		const world = new World({ ...UDP_ONLY, seed });
-		const [cut, ...others] = world.cluster(32);
-		world.until(() => world.complete, 5_000);
-		world.run(8_000);
-		world.passes = (from, to) => from !== cut!.name && to !== cut!.name;
-		world.until(() => cut!.view.includes('suspect') && others.some((host) => host.view.includes('n0:suspect')), 8_000);
-		world.passes = () => true;
-		const refuted = (): boolean => cut!.events.some(({ type }) => type === 'refuted');
-		world.until(refuted, 3_000, 'the cut one has refuted');
-		world.until(() => world.complete, 2_500, 'nobody is suspect any more');
-		world.run(40_000);
-		for (const host of world.hosts.values())
-			expect(host.events.filter((event) => event.type === 'state' && event.to === 'dead')).toEqual([]);
-	});
+describe('suspicions raised by an isolated member', () => {
+	// The isolated host suspects the members it cannot reach, but is ignored because it is suspect itself. A probe round
+	// takes 6.4 s, too long for the suspects to learn of it from a regular ping.
+	it.each([1, 2, 3, 4, 5, 6])(
+		'are resent after it has refuted, so that the suspects can refute too (seed %i)',
+		(seed) => {
+			const world = new World({ ...UDP_ONLY, seed });
+			const [cut, ...others] = world.cluster(32);
+			world.until(() => world.complete, 5_000);
+			world.run(8_000);
+			world.passes = (from, to) => from !== cut!.name && to !== cut!.name;
+			world.until(
+				() => cut!.view.includes('suspect') && others.some((host) => host.view.includes('n0:suspect')),
+				8_000,
+			);
+			world.passes = () => true;
+			const refuted = (): boolean => cut!.events.some(({ type }) => type === 'refuted');
+			world.until(refuted, 3_000, 'the cut one has refuted');
+			world.until(() => world.complete, 2_500, 'nobody is suspect any more');
+			world.run(40_000);
+			for (const host of world.hosts.values())
+				expect(host.events.filter((event) => event.type === 'state' && event.to === 'dead')).toEqual([]);
+		},
+	);
 });
 
-describe('Lifeguard §IV-C: a suspicion that few confirm', () => {
-	/** One host hears of a suspicion from an accuser that it alone could hear, and that is gone before anybody else does. */
-	it.each([1, 2, 3])('is told to the accused again by whoever holds it when its accuser is gone (world %i)', (seed) => {
+describe('Lifeguard §IV-C: a suspicion with few confirmations', () => {
+	/** A host receives a suspicion during a partition, and the accuser crashes before the other side receives it. */
+	it.each([1, 2, 3])('is resent to the suspect by another member after the accuser has crashed (seed %i)', (seed) => {
 		const world = new World({ ...UDP_ONLY, seed });
 		const hosts = world.cluster(32);
 		world.until(() => world.complete, 5_000);
@@ -52,8 +58,8 @@ describe('Lifeguard §IV-C: a suspicion that few confirm', () => {
 	});
 });
 
-describe('X3: a death that one view does not share', () => {
-	it.each([1, 2, 3, 4])('is handed over once the member itself has been silent (world %i)', (seed) => {
+describe('a death that one node missed', () => {
+	it.each([1, 2, 3, 4])('is merged once the dead member has failed a direct ping (seed %i)', (seed) => {
 		const world = new World({ ...UDP_ONLY, seed });
 		const hosts = world.cluster(32);
 		world.until(() => world.complete, 5_000);
@@ -65,7 +71,7 @@ describe('X3: a death that one view does not share', () => {
 		expect(others.every((host) => host.view.includes(`${victim.name}:dead`))).toBe(true);
 		expect(cut.machine.member(victim.name)!.state).not.toBe('dead');
 		world.passes = () => true;
-		// By its own probes it would take a round of them and a suspicion that nobody confirms: up to 40 s.
+		// Local detection would take a probe round plus an unconfirmed suspicion timeout: up to 40 s.
 		world.until(() => cut.machine.member(victim.name)!.state === 'dead', 6_000, 'the death in the last view');
 		world.until(() => world.complete, 2_000, 'one view');
 		for (const host of others) expect(host.states(cut.name)).toContain('dead>alive');
