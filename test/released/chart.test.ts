@@ -1,4 +1,4 @@
-// Upgrades of an installed chart: `helm upgrade --reuse-values` from a release to today's.
+// Upgrades a released Helm chart to the current one, as `helm upgrade --reuse-values` does.
 
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,14 +10,17 @@ import { describeReleases } from './release-build.ts';
 
 const present = kubeToolsPresent('upgrades of the Helm chart');
 
+/** The default tag is the chart's version, so without a pinned tag every upgrade restarts the pods. */
+const VALUES = { image: { repository: 'registry.example/longbow', tag: 'pinned' } };
+
 async function objects(chart: string): Promise<readonly KubeObject[]> {
-	return objectsOf(await helm(['template', 'longbow', chart]));
+	return objectsOf(await helm(['template', 'longbow', chart], VALUES));
 }
 
-await describeReleases(({ folder }) => {
+await describeReleases(({ directory }) => {
 	describe.runIf(present)('helm upgrade --reuse-values', () => {
-		it('keeps the image, restarts no pod and changes nothing that is immutable', async () => {
-			const installed = join(folder, 'deploy/helm/longbow');
+		it('restarts no pod and changes no immutable field when the image is pinned', async () => {
+			const installed = join(directory, 'deploy/helm/longbow');
 			const upgraded = mkdtempSync(join(tmpdir(), 'longbow-chart-'));
 			try {
 				// With --reuse-values the defaults of the installed chart take the place of the new ones.

@@ -1,37 +1,42 @@
-// A TypeScript project that has installed two packages: a release, and today's build.
+// A TypeScript project with two installed packages: a release and the current build.
 
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { repository } from '../package/installed.ts';
 
 export interface Consumer extends Disposable {
-	/** Where `longbow-mesh` is today's build. */
-	readonly folder: string;
-	/** The library of the release, a copy of its own. */
+	/** The project directory, in which `longbow-mesh` resolves to the current build. */
+	readonly directory: string;
+	/** Directory with a private copy of the released library. */
 	readonly released: string;
-	/** Writes the files and returns what a strict compiler says of them. */
+	/** Writes the files and returns the diagnostics of a strict compilation. */
 	compile(files: Readonly<Record<string, string>>): Promise<string>;
 }
 
 export function createConsumer(release: string): Consumer {
-	const folder = mkdtempSync(join(tmpdir(), 'longbow-consumer-'));
-	const released = join(folder, 'released');
-	writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
-	install(repository, join(folder, 'node_modules/longbow-mesh'), 'longbow-mesh');
+	const directory = mkdtempSync(join(tmpdir(), 'longbow-consumer-'));
+	const released = join(directory, 'released');
+	writeFileSync(join(directory, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
+	install(repository, join(directory, 'node_modules/longbow-mesh'), 'longbow-mesh');
 	install(release, released, 'released');
+	// The examples import ws.
+	for (const name of ['ws', '@types'])
+		symlinkSync(join(repository, 'node_modules', name), join(directory, 'node_modules', name));
 	return {
-		folder,
+		directory,
 		released,
 		compile(files) {
-			for (const [name, code] of Object.entries(files)) writeFileSync(join(folder, name), code);
+			for (const [name, code] of Object.entries(files)) writeFileSync(join(directory, name), code);
 			const args = [join(repository, 'node_modules/typescript/bin/tsc'), ...STRICT, ...Object.keys(files)];
 			return new Promise((resolve) => {
-				execFile(process.execPath, args, { cwd: folder, maxBuffer: 64 * 1024 * 1024 }, (_, said) => resolve(said));
+				execFile(process.execPath, args, { cwd: directory, maxBuffer: 64 * 1024 * 1024 }, (_, stdout) =>
+					resolve(stdout),
+				);
 			});
 		},
-		[Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
+		[Symbol.dispose]: () => rmSync(directory, { recursive: true, force: true }),
 	};
 }
 
@@ -40,18 +45,18 @@ const STRICT = [
 	...['--types', 'node', '--typeRoots', join(repository, 'node_modules/@types')],
 ];
 
-/** The library alone, as a package of this name. */
+/** Copies the library, without agent, dashboard and CommonJS build, and renames the package. */
 function install(from: string, to: string, name: string): void {
 	cpSync(join(from, 'dist'), join(to, 'dist'), {
 		recursive: true,
-		filter: (path) => !/dist\/(agent|dashboard)$/.test(path),
+		filter: (path) => !/dist\/(agent|dashboard|cjs)$/.test(path),
 	});
 	const manifest = JSON.parse(readFileSync(join(from, 'package.json'), 'utf8'));
 	writeFileSync(join(to, 'package.json'), JSON.stringify({ ...manifest, name }));
-	// A class with private fields is no other class, however equal they are: what users see of it is compared.
+	// Private fields make class types nominal. Remove them, so that only public members are compared.
 	for (const file of readdirSync(join(to, 'dist'), { recursive: true, encoding: 'utf8' })) {
 		if (!file.endsWith('.d.ts')) continue;
 		const path = join(to, 'dist', file);
-		writeFileSync(path, readFileSync(path, 'utf8').replaceAll(/^\s*#private;$/gm, ''));
+		writeFileSync(path, readFileSync(path, 'utf8').replaceAll(/^\s*(#private|private .*);$/gm, ''));
 	}
 }

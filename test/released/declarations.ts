@@ -1,78 +1,58 @@
-// The exports of a release, and a program that compiles as long as today's build can stand in for each of them.
+// Generates programs that compile only if every current export is type-compatible with the released one.
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { doorsOf } from './package-doors.ts';
+import { join } from 'node:path';
+import { type Export, moduleExports } from '../support/module-exports.ts';
+import { entryPointsOf } from './entry-points.ts';
 
-export interface Export {
-	readonly name: string;
-	/** Also a value: a function, a class, a constant. */
-	readonly isValue: boolean;
-	/** The declaration file that it stands in. */
-	readonly file: string;
-}
-
-const EXPORTS = /^export (type )?\{([^}]*)\} from '([^']+)\.ts';$/gm;
-
-/** What a door of this package exports. */
-export function exportsOf(folder: string, door: string): readonly Export[] {
-	return exportsOfIndex(join(folder, doorsOf(folder).get(door)!.types));
-}
-
-function exportsOfIndex(index: string): readonly Export[] {
-	return [...readFileSync(index, 'utf8').matchAll(EXPORTS)].flatMap(([, onlyTypes, names, path]) => {
-		const file = `${join(dirname(index), path!)}.d.ts`;
-		const inner = file.endsWith('/index.d.ts') ? exportsOfIndex(file) : undefined;
-		const entries = names!.split(',').map((entry) => entry.trim());
-		return entries.filter(Boolean).map((entry) => {
-			const name = entry.replace('type ', '');
-			const isValue = !onlyTypes && name === entry;
-			return { name, isValue, file: inner?.find((each) => each.name === name)?.file ?? file };
-		});
-	});
+/** The exports of a built package, by the subpath of the entry point. */
+export function exportsOf(directory: string): ReadonlyMap<string, readonly Export[]> {
+	const entryPoints = [...entryPointsOf(directory)];
+	const exports = moduleExports(entryPoints.map(([, { types }]) => join(directory, types)));
+	return new Map(entryPoints.map(([subpath], i) => [subpath, exports[i]!]));
 }
 
 /**
- * Rewrites the declarations of a release: each export is renamed to `Released…`, and wherever another one speaks of it, that of
- * today is meant. So each is compared by itself, once, and a class is the same class in both: programs have no other than today's.
+ * Rewrites the declaration files of a release: each export is renamed to `Released<Name>`, and references to it resolve to the
+ * current export instead. Each export is then compared on its own, against the types that an upgraded program really has.
  */
-export function letTodayStandIn(release: string): void {
-	const doors = [...doorsOf(release).keys()];
-	const exported = doors.flatMap((door) => exportsOf(release, door).map((each) => ({ ...each, door })));
+export function redirectDeclarations(exports: ReadonlyMap<string, readonly Export[]>): void {
+	const exported = [...exports].flatMap(([subpath, all]) => all.map((each) => ({ ...each, subpath })));
 	for (const file of new Set(exported.map((each) => each.file))) {
-		const names = new Map(exported.flatMap((each) => (each.file === file ? [[each.name, each.door]] : [])));
+		const names = new Map(exported.flatMap((each) => (each.file === file ? [[each.name, each.subpath]] : [])));
 		const declarations = readFileSync(file, 'utf8').replaceAll(
 			/^(export (?:declare )?(?:abstract )?[a-z]+ )(\w+)/gm,
 			(whole, start, name) => (names.has(name) ? `${start}Released${name}` : whole),
 		);
-		const imports = [...names].map(([name, door]) => `import { ${name} } from 'longbow-mesh${door}';`);
+		const imports = [...names].map(([name, subpath]) => `import { ${name} } from 'longbow-mesh${subpath}';`);
 		writeFileSync(file, [...imports, declarations, `export { ${[...names.keys()].join(', ')} };`, ''].join('\n'));
 	}
 }
 
-/** Programs write these, or are told to take what they do not know in them as news (docs/library.md): they may grow. Others are read. */
+/** Input types and open unions, which may become wider. All other types are outputs, which may only become narrower. */
 const MAY_GROW = /(Options|Delegate|Discovery|Transport|Command|NetworkInput|Event|EventType|Code)$/;
 
-/** Uses every export of a door of the release, whose declarations {@link letTodayStandIn} has rewritten. */
-export function programOf(release: string, door: string): string {
-	const lines = exportsOf(release, door).flatMap(({ name, isValue, file }) => {
+/** A program that checks every export of an entry point. Call {@link redirectDeclarations} first. */
+export function programOf(subpath: string, exports: readonly Export[]): string {
+	const lines = exports.flatMap(({ name, isValue, file }) => {
 		const released = `import('${file.replace(/\.d\.ts$/, '.js')}').Released${name}`;
-		const today = `today.${name}`;
+		const current = `current.${name}`;
 		if (name.endsWith('_CODES'))
-			return [`export const ${name} = (given: (typeof ${released})[number]): (typeof ${today})[number] => given;`];
+			return [`export const ${name} = (given: (typeof ${released})[number]): (typeof ${current})[number] => given;`];
+		if (name.endsWith('_VERSION')) return [`export const ${name}: number = ${current};`];
 		if (isValue)
 			return [
-				`export const ${name}: typeof ${released} = ${today};`,
-				`export const new${name} = (given: Given<typeof ${released}>): Given<typeof ${today}> => given;`,
+				`export const ${name}: typeof ${released} = ${current};`,
+				`export const new${name} = (given: Given<typeof ${released}>): Given<typeof ${current}> => given;`,
 			];
-		const [given, expected] = MAY_GROW.test(name) ? [released, today] : [today, released];
+		const [given, expected] = MAY_GROW.test(name) ? [released, current] : [current, released];
 		return [
 			`export const a${name} = (given: ${given}): ${expected} => given;`,
-			`export const keyOf${name} = (key: keyof ${released}): keyof ${today} => key;`,
+			`export const keyOf${name} = (key: keyof ${released}): keyof ${current} => key;`,
 		];
 	});
 	return [
-		`import * as today from 'longbow-mesh${door}';`,
+		`import * as current from 'longbow-mesh${subpath}';`,
 		'type Given<Made> = Made extends new (...given: infer Given) => unknown ? Given : never;',
 		...lines,
 		'',

@@ -1,4 +1,4 @@
-// X18 in a mesh that is half upgraded: those who know the rule find a killed process soon, and the others believe them.
+// Fast crash detection (by refused TCP connections) in a partly upgraded cluster.
 
 import { afterEach, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
@@ -23,11 +23,11 @@ await describeReleases(({ binary, commit }) => {
 	const agents: AgentProcess[] = [];
 	afterEach(() => Promise.all(agents.splice(0).map((agent) => agent.end())));
 
-	/** Starts so many of each build, kills one, and returns how long it took to be dead in every view. */
-	async function burial(today: number, released: number, victim: string): Promise<number> {
-		for (let i = 0; i < today + released; i++) {
-			const isNew = i < today;
-			const name = `${isNew ? 'today' : 'released'}-${isNew ? i : i - today}`;
+	/** Starts agents of both builds, kills one, and returns the milliseconds until all others declared it dead. */
+	async function detectionMs(current: number, released: number, victim: string): Promise<number> {
+		for (let i = 0; i < current + released; i++) {
+			const isNew = i < current;
+			const name = `${isNew ? 'current' : 'released'}-${isNew ? i : i - current}`;
 			const join = agents.slice(0, 1).map(({ gossip }) => gossip);
 			agents.push(await startAgentProcess(name, isNew ? { join } : { join, binary }));
 		}
@@ -45,17 +45,17 @@ await describeReleases(({ binary, commit }) => {
 		return Math.max(...others.map((agent) => deathOf(victim, agent)!)) - at;
 	}
 
-	it.each(['today-2', 'released-1'])(
-		'three new and two released agents: %s is dead in every view soon',
+	it.each(['current-2', 'released-1'])(
+		'three new and two released agents: %s is declared dead before the suspicion timeout',
 		async (victim) => {
-			expect(await burial(3, 2, victim)).toBeLessThan(SUSPICION_MS);
+			expect(await detectionMs(3, 2, victim)).toBeLessThan(SUSPICION_MS);
 		},
 	);
 
 	it.runIf(commit === FIRST_RELEASE.commit)(
-		'one new and three released agents: nobody can witness, so the suspicion timeout applies',
+		'one new and three released agents: no peer can confirm a refused connection, so the suspicion timeout applies',
 		async () => {
-			expect(await burial(1, 3, 'released-2')).toBeGreaterThan(SUSPICION_MS);
+			expect(await detectionMs(1, 3, 'released-2')).toBeGreaterThan(SUSPICION_MS);
 		},
 	);
 });

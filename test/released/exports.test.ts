@@ -1,4 +1,4 @@
-// A program written for a release compiles and runs with today's build, whatever it imports.
+// Programs written for a release compile and run with the current build.
 
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -8,49 +8,51 @@ import { transformSync } from 'esbuild';
 import { afterAll, expect, it } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { createConsumer } from './consumer.ts';
-import { exportsOf, letTodayStandIn, programOf } from './declarations.ts';
-import { doorsOf, openDoor } from './package-doors.ts';
+import { exportsOf, programOf, redirectDeclarations } from './declarations.ts';
+import { importEntryPoint } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
 
 const run = promisify(execFile);
 
-await describeReleases(({ folder }) => {
-	const consumer = createConsumer(folder);
+await describeReleases(({ directory }) => {
+	const consumer = createConsumer(directory);
 	afterAll(() => consumer[Symbol.dispose]());
-	const doors = [...doorsOf(folder).keys()];
-	const examples = readdirSync(join(folder, 'examples')).filter((name) => name.endsWith('.ts'));
+	const exports = exportsOf(consumer.released);
+	const examples = readdirSync(join(directory, 'examples')).filter((name) => name.endsWith('.ts'));
 
-	it.each(doors)(
-		'everything that a program imports from longbow-mesh%s is there, and of the same kind',
-		async (door) => {
-			const [released, today] = await Promise.all([openDoor(folder, door), openDoor(repository, door)]);
-			expect(Object.keys(released).sort()).toEqual(valuesOf(folder, door));
-			expect(kinds(today)).toMatchObject(kinds(released));
+	it.each([...exports.keys()])(
+		'longbow-mesh%s still exports every released value, with the same runtime type',
+		async (subpath) => {
+			const [released, current] = await Promise.all([
+				importEntryPoint(directory, subpath),
+				importEntryPoint(repository, subpath),
+			]);
+			const declared = exports.get(subpath)!.flatMap(({ name, isValue }) => (isValue ? [name] : []));
+			expect(Object.keys(released).sort()).toEqual(declared.sort());
+			expect(kinds(current)).toMatchObject(kinds(released));
 		},
 	);
 
 	it('a program that uses every export compiles, and so do the examples', async () => {
-		letTodayStandIn(consumer.released);
-		const programs = doors.map((door) => [`all${door.replace('/', '-')}.ts`, programOf(consumer.released, door)]);
-		const written = examples.map((name) => [name, readFileSync(join(folder, 'examples', name), 'utf8')]);
+		redirectDeclarations(exports);
+		const programs = [...exports].map(([subpath, all]) => [
+			`all${subpath.replace('/', '-')}.ts`,
+			programOf(subpath, all),
+		]);
+		const written = examples.map((name) => [name, readFileSync(join(directory, 'examples', name), 'utf8')]);
 		expect(await consumer.compile(Object.fromEntries([...programs, ...written]))).toBe('');
 	}, 120_000);
 
-	it.each(examples)('the example %s runs to its end', async (name) => {
-		const code = transformSync(readFileSync(join(folder, 'examples', name), 'utf8'), { loader: 'ts' }).code;
+	it.each(examples)('the released example %s runs to completion', async (name) => {
+		const code = transformSync(readFileSync(join(directory, 'examples', name), 'utf8'), { loader: 'ts' }).code;
 		const file = name.replace(/\.ts$/, '.mjs');
-		writeFileSync(join(consumer.folder, file), code);
-		const { stdout } = await run(process.execPath, [file], { cwd: consumer.folder, timeout: 50_000 });
+		writeFileSync(join(consumer.directory, file), code);
+		const { stdout } = await run(process.execPath, [file], { cwd: consumer.directory, timeout: 50_000 });
 		expect(stdout).not.toBe('');
 	});
 });
 
-function valuesOf(folder: string, door: string): string[] {
-	const values = exportsOf(folder, door).filter(({ isValue }) => isValue);
-	return values.map(({ name }) => name).sort();
-}
-
-/** `function`, `class`, `object`, … by name. */
+/** Maps each export name to `class` or to its `typeof`. */
 function kinds(values: Readonly<Record<string, unknown>>): Record<string, string> {
 	const kind = (value: unknown): string => (/^class\b/.test(String(value)) ? 'class' : typeof value);
 	return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, kind(value)]));

@@ -1,20 +1,20 @@
-// What a JSON answer of a release had that today's lacks.
+// Finds the fields of a released JSON response that the current response lacks.
 
 type Json = unknown;
 
 /**
- * Paths of the fields that are gone, or have another type. What says nothing is no loss: a null, an empty list, or a list without an
- * element of that kind. `today` has all values that stand at this place.
+ * Returns the paths of fields that are missing or changed type. Nulls, and arrays without a comparable element, are skipped.
+ * `current` holds all current values at this path.
  */
-export function lostFields(released: Json, today: readonly Json[], path = ''): string[] {
+export function lostFields(released: Json, current: readonly Json[], path = ''): string[] {
 	if (released === null) return [];
 	if (Array.isArray(released)) {
-		const elements = today.flatMap((value) => (Array.isArray(value) ? value : []));
+		const elements = current.flatMap((value) => (Array.isArray(value) ? value : []));
 		return [...new Set(released.flatMap((each) => lostFields(each, ofKind(each, elements), `${path}[]`)))];
 	}
-	const told = today.filter((value) => value !== null);
-	if (told.length === 0) return [];
-	const alike = told.filter((value) => typeof value === typeof released && !Array.isArray(value));
+	const present = current.filter((value) => value !== null);
+	if (present.length === 0) return [];
+	const alike = present.filter((value) => typeof value === typeof released && !Array.isArray(value));
 	if (alike.length === 0) return [`${path}: ${typeof released}`];
 	if (typeof released !== 'object') return [];
 	return Object.entries(released as object).flatMap(([key, value]) => {
@@ -23,7 +23,7 @@ export function lostFields(released: Json, today: readonly Json[], path = ''): s
 	});
 }
 
-/** Events differ by `type` and by the state that they lead `to`, checks by `id`: one is compared with its like. */
+/** Selects comparable elements: events with the same `type` and `to`, and checks with the same `id`. */
 function ofKind(element: Json, all: readonly Json[]): readonly Json[] {
 	const kind = (value: Json): string => {
 		const { type, to, id } = Object(value);

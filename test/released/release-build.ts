@@ -1,4 +1,4 @@
-// A release as its users have it: built once from the history of this repository, and kept in node_modules/.cache/released.
+// Builds each release from the git history, and caches it in node_modules/.cache/released.
 
 import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
@@ -13,31 +13,31 @@ const CACHE = join(repository, 'node_modules/.cache/released');
 const BUILD_TIMEOUT_MS = 600_000;
 const run = promisify(execFile);
 
-/** A release, and the folder with its tree and what was built of it. */
+/** A release and the directory with its sources and build output. */
 export interface BuiltRelease extends Release {
-	readonly folder: string;
-	/** Its command line and agent. */
+	readonly directory: string;
+	/** Path of its `longbow-mesh` executable. */
 	readonly binary: string;
 }
 
-/** Declares the tests of every release. A clone without its commit skips them and names the cure; on CI it fails. */
+/** Declares the tests once per release. If the clone lacks the commit, they are skipped with a warning, or fail on CI. */
 export async function describeReleases(tests: (release: BuiltRelease) => void, releases = RELEASES): Promise<void> {
 	for (const release of releases) {
 		const { version, commit } = release;
 		if (isInHistory(commit)) {
-			const folder = await build(commit);
+			const directory = await build(commit);
 			describe(`release ${version} (${commit.slice(0, 7)})`, () =>
-				tests({ ...release, folder, binary: join(folder, 'dist/agent/longbow-mesh.js') }));
+				tests({ ...release, directory, binary: join(directory, 'dist/agent/longbow-mesh.js') }));
 			continue;
 		}
-		const cure = `release ${version} is not in this clone, which lacks ${commit.slice(0, 7)}: git fetch --unshallow`;
-		if (process.env.CI) throw new Error(cure);
-		console.warn(`NOT CHECKED: ${cure}`);
-		it.skipIf(true)(cure, () => undefined);
+		const problem = `release ${version} is not in this clone, which lacks ${commit.slice(0, 7)}: git fetch --unshallow`;
+		if (process.env.CI) throw new Error(problem);
+		console.warn(`NOT CHECKED: ${problem}`);
+		it.skipIf(true)(problem, () => undefined);
 	}
 }
 
-/** `git` in this repository, whoever owns its folder: on CI that is another user than the one who runs the tests. */
+/** Arguments for git. `safe.directory` is needed on CI, where another user owns the checkout. */
 function git(...args: readonly string[]): readonly string[] {
 	return ['-c', `safe.directory=${repository.replace(/\/$/, '')}`, '-C', repository, ...args];
 }
@@ -51,13 +51,13 @@ function isInHistory(commit: string): boolean {
 	}
 }
 
-/** The folder of the built commit, which is there whole or not at all. */
+/** Builds the commit unless it is cached, and returns its directory. The cache entry is created atomically. */
 async function build(commit: string): Promise<string> {
-	const folder = join(CACHE, commit);
-	if (existsSync(folder)) return folder;
-	// Not inside node_modules: there the compiler takes sources for declarations of others.
+	const directory = join(CACHE, commit);
+	if (existsSync(directory)) return directory;
+	// Build outside node_modules, where tsc would treat the sources as an external library.
 	const tree = mkdtempSync(join(tmpdir(), 'longbow-released-'));
-	const whole = `${folder}.${process.pid}`;
+	const staging = `${directory}.${process.pid}`;
 	try {
 		const archive = join(tree, 'tree.tar');
 		await run('git', git('archive', '--output', archive, commit));
@@ -67,22 +67,22 @@ async function build(commit: string): Promise<string> {
 		await run('npm', ['run', 'build'], { cwd: tree, timeout: BUILD_TIMEOUT_MS });
 		rmSync(join(tree, 'node_modules'), { recursive: true });
 		mkdirSync(CACHE, { recursive: true });
-		cpSync(tree, whole, { recursive: true });
-		renameSync(whole, folder);
+		cpSync(tree, staging, { recursive: true });
+		renameSync(staging, directory);
 	} finally {
-		for (const leftover of [tree, whole]) rmSync(leftover, { recursive: true, force: true });
+		for (const leftover of [tree, staging]) rmSync(leftover, { recursive: true, force: true });
 	}
-	return folder;
+	return directory;
 }
 
-/** The packages that the release was built with: those of today where they are the same. */
+/** Installs the dependencies of the release, or links the current ones if the lockfiles match. */
 async function install(tree: string): Promise<void> {
 	if (isDeepStrictEqual(lockedPackages(tree), lockedPackages(repository)))
 		symlinkSync(join(repository, 'node_modules'), join(tree, 'node_modules'));
 	else await run('npm', ['ci'], { cwd: tree, timeout: BUILD_TIMEOUT_MS });
 }
 
-function lockedPackages(folder: string): object {
-	const { '': _itself, ...packages } = JSON.parse(readFileSync(join(folder, 'package-lock.json'), 'utf8')).packages;
+function lockedPackages(directory: string): object {
+	const { '': _itself, ...packages } = JSON.parse(readFileSync(join(directory, 'package-lock.json'), 'utf8')).packages;
 	return packages;
 }

@@ -1,4 +1,4 @@
-// Files that users of a release have kept open with today's build: journals, scenarios, configurations, keys.
+// The current build opens the journals, scenarios, configuration files and key files of a release.
 
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,11 +7,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { cli } from '../support/cli.ts';
 import { startMixedMesh } from './agents.ts';
+import { importEntryPoint } from './entry-points.ts';
 import { lostFields } from './lost-fields.ts';
-import { openDoor } from './package-doors.ts';
 import { describeReleases } from './release-build.ts';
 
-/** A value of each kind that a file of the release may hold. */
+/** A configuration file with a value of every kind. */
 const FILE = `
 nodeId: longbow-1
 listenAddr: 127.0.0.1:3100
@@ -63,13 +63,13 @@ interface Setting {
 
 await describeReleases((release) => {
 	const { binary } = release;
-	let folder: string;
+	let directory: string;
 	beforeAll(async () => {
-		folder = await mkdtemp(join(tmpdir(), 'longbow-stored-'));
+		directory = await mkdtemp(join(tmpdir(), 'longbow-stored-'));
 	});
-	afterAll(() => rm(folder, { recursive: true, force: true }));
+	afterAll(() => rm(directory, { recursive: true, force: true }));
 
-	/** What the configuration comes to in the release, and in today's build. */
+	/** The effective settings according to the release and to the current build. */
 	async function bothRead(args: readonly string[], env: NodeJS.ProcessEnv = {}) {
 		const line = ['agent', '--print-config', '--json', ...args];
 		const answers = await Promise.all([cli(line, { env, binary }), cli(line, { env })]);
@@ -77,8 +77,8 @@ await describeReleases((release) => {
 		return answers.map(({ out }) => JSON.parse(out).values as Setting[]) as [Setting[], Setting[]];
 	}
 
-	it('a configuration means the same: as a file, as variables, as flags', async () => {
-		const file = join(folder, 'mesh.yaml');
+	it('resolves a configuration file, environment variables and flags to the same settings', async () => {
+		const file = join(directory, 'mesh.yaml');
 		await writeFile(file, FILE);
 		const [written, read] = await bothRead(['--config', file]);
 		expectAll(written, read);
@@ -102,49 +102,49 @@ await describeReleases((release) => {
 		expectAll(flagged, readFlags);
 	});
 
-	it('a journal of an agent plays again, to the same end; its file of keys is one that serf wrote', async () => {
+	it('reads a key file in Serf format, and replays an agent journal to the same member list', async () => {
 		const mesh = await startMixedMesh(release, 'serf');
-		const journal = join(folder, 'node.lbj');
+		const journal = join(directory, 'node.lbj');
 		try {
-			await mesh.today.end('SIGTERM');
+			await mesh.current.end('SIGTERM');
 			await mesh.released.end('SIGTERM');
 			await writeFile(journal, await readFile(mesh.journal));
 		} finally {
 			await mesh.end();
 		}
-		const line = ['replay', journal, '--json', '--why', 'today'];
-		const [released, today] = await Promise.all([cli(line, { binary }), cli(line)]);
-		expect([released.code, today.code, today.err]).toEqual([0, 0, released.err]);
-		const [promised, read] = [JSON.parse(released.out), JSON.parse(today.out)];
+		const line = ['replay', journal, '--json', '--why', 'current'];
+		const [released, current] = await Promise.all([cli(line, { binary }), cli(line)]);
+		expect([released.code, current.code], current.err).toEqual([0, 0]);
+		const [promised, read] = [JSON.parse(released.out), JSON.parse(current.out)];
 		expect(lostFields(promised, [read])).toEqual([]);
 		expect(read.members).toMatchObject(promised.members);
 		expect(read.members).toHaveLength(2);
 	});
 
-	it('every script of a conversation runs, and what it expects comes true', async () => {
-		const { parseScript, runScript } = await openDoor<Sim>(repository, '/sim');
-		const scripts = join(release.folder, 'test/scenarios');
+	it('passes every released scenario script', async () => {
+		const { parseScript, runScript } = await importEntryPoint<Sim>(repository, '/sim');
+		const scripts = join(release.directory, 'test/scenarios');
 		const files = (await readdir(scripts)).filter((name) => name.endsWith('.txt'));
 		expect(files.length).toBeGreaterThan(20);
 		for (const file of files) runScript(parseScript(await readFile(join(scripts, file), 'utf8')));
 	});
 
-	it('a scenario that the simulator told runs again', async () => {
-		const told = await cli(['sim', '--nodes', '5', '--for', '20s', '--seed', '4', '--crash', 'n3@5s', '--json'], {
+	it('runs a scenario saved by the released simulator', async () => {
+		const saved = await cli(['sim', '--nodes', '5', '--for', '20s', '--seed', '4', '--crash', 'n3@5s', '--json'], {
 			binary,
 		});
-		expect(told.code).toBe(0);
-		const file = join(folder, 'run.json');
-		await writeFile(file, told.out);
+		expect(saved.code).toBe(0);
+		const file = join(directory, 'run.json');
+		await writeFile(file, saved.out);
 		const { code, out } = await cli(['sim', '--scenario', file, '--json']);
 		expect(code).toBe(0);
-		const [promised, run] = [JSON.parse(told.out), JSON.parse(out)];
+		const [promised, run] = [JSON.parse(saved.out), JSON.parse(out)];
 		expect(lostFields(promised, [run])).toEqual([]);
 		expect(run).toMatchObject({ seed: 4, nodes: 5, durationMs: 20_000, drawn: promised.drawn });
 	});
 });
 
-/** There may be more settings, and more may be told of each. */
-function expectAll(released: readonly Setting[], today: readonly Setting[]): void {
-	for (const setting of released) expect(today.find(({ name }) => name === setting.name)).toMatchObject(setting);
+/** Expects every released setting. Additional settings and fields are allowed. */
+function expectAll(released: readonly Setting[], current: readonly Setting[]): void {
+	for (const setting of released) expect(current.find(({ name }) => name === setting.name)).toMatchObject(setting);
 }

@@ -1,4 +1,4 @@
-// Scripts, dashboards and alerts that were made for an agent of a release get their answers from one of today's build.
+// The current agent keeps the HTTP routes, metrics, Flight actions, commands and flags of a release.
 
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -8,21 +8,21 @@ import { type MixedMesh, startMixedMesh } from './agents.ts';
 import { lostFields } from './lost-fields.ts';
 import { describeReleases } from './release-build.ts';
 
-/** What a route is asked where it wants to be asked something. */
-const QUESTIONS: Readonly<Record<string, readonly string[]>> = {
-	'/api/v1/ring': ['', '?key=user:4711&count=2', '?member=today', '?member=nobody'],
-	'/api/v1/why': ['?member=today', '?member=nobody', ''],
+/** Query strings for the routes that take parameters. */
+const QUERIES: Readonly<Record<string, readonly string[]>> = {
+	'/api/v1/ring': ['', '?key=user:4711&count=2', '?member=current', '?member=nobody'],
+	'/api/v1/why': ['?member=current', '?member=nobody', ''],
 	'/api/v1/doctor': ['?only=addr,ports,config', '?only=nothing'],
 };
 
 const COMMANDS = [
 	'members',
 	'info',
-	'info today',
+	'info current',
 	'why released',
 	'ring',
 	'ring user:4711 --count 2',
-	'ring --member today',
+	'ring --member current',
 	'keys list --all',
 	'doctor --only addr,ports,config',
 	'version',
@@ -35,53 +35,50 @@ await describeReleases((release) => {
 	});
 	afterAll(() => mesh?.end());
 
-	it('every path that answers over HTTP does so with the same status and no field less', async () => {
+	it('keeps every HTTP route, with its status, content type and fields', async () => {
 		const index = await (await fetch(`http://${mesh.released.metrics}/`)).text();
 		const paths = [...index.matchAll(/^ +(\/\S+)/gm)].map(([, path]) => path!);
 		expect(paths.length).toBeGreaterThan(10);
-		for (const path of paths.flatMap((each) => (QUESTIONS[each] ?? ['']).map((question) => each + question))) {
-			const [released, today] = await Promise.all([get(mesh.released, path), get(mesh.today, path)]);
-			expect([path, today.status, today.type]).toEqual([path, released.status, released.type]);
-			expect([path, lostFields(released.document, [today.document])]).toEqual([path, []]);
+		for (const path of paths.flatMap((each) => (QUERIES[each] ?? ['']).map((query) => each + query))) {
+			const [released, current] = await Promise.all([get(mesh.released, path), get(mesh.current, path)]);
+			expect([path, current.status, current.type]).toEqual([path, released.status, released.type]);
+			expect([path, lostFields(released.document, [current.document])]).toEqual([path, []]);
 		}
 	});
 
-	it('every series of Prometheus is there, of the same type and with the same labels', async () => {
-		const [released, today] = await Promise.all([seriesOf(mesh.released), seriesOf(mesh.today)]);
+	it('keeps every Prometheus series, with its type and labels', async () => {
+		const [released, current] = await Promise.all([seriesOf(mesh.released), seriesOf(mesh.current)]);
 		expect(released.length).toBeGreaterThan(50);
-		expect(released.filter((line) => !today.includes(line))).toEqual([]);
+		expect(released.filter((line) => !current.includes(line))).toEqual([]);
 	});
 
-	it('every action of Flight is there', async () => {
-		const [released, today] = await Promise.all([actionsOf(mesh.released), actionsOf(mesh.today)]);
+	it('keeps every Flight action', async () => {
+		const [released, current] = await Promise.all([actionsOf(mesh.released), actionsOf(mesh.current)]);
 		expect(released).toContain('MeshStatus');
-		expect(today).toEqual(expect.arrayContaining([...released]));
+		expect(current).toEqual(expect.arrayContaining([...released]));
 	});
 
-	it.each(COMMANDS)(
-		'"%s" of the release asks an agent of today, and that of today one of the release',
-		async (line) => {
-			const ask = async ({ status }: AgentProcess, binary?: string) => {
-				const args = [...line.split(' '), '--json', '--addr', status];
-				const { code, out } = await cli(args, binary === undefined ? {} : { binary });
-				return { code, document: JSON.parse(out) };
-			};
-			const promised = await ask(mesh.released, release.binary);
-			for (const answer of [await ask(mesh.today, release.binary), await ask(mesh.released)]) {
-				expect(answer.code).toBe(promised.code);
-				expect(lostFields(promised.document, [answer.document])).toEqual([]);
-			}
-		},
-	);
+	it.each(COMMANDS)('"%s" works from the released CLI to a current agent, and the reverse', async (line) => {
+		const ask = async ({ status }: AgentProcess, binary?: string) => {
+			const args = [...line.split(' '), '--json', '--addr', status];
+			const { code, out } = await cli(args, binary === undefined ? {} : { binary });
+			return { code, document: JSON.parse(out) };
+		};
+		const promised = await ask(mesh.released, release.binary);
+		for (const answer of [await ask(mesh.current, release.binary), await ask(mesh.released)]) {
+			expect(answer.code).toBe(promised.code);
+			expect(lostFields(promised.document, [answer.document])).toEqual([]);
+		}
+	});
 
-	it('every command and every flag is there', async () => {
+	it('keeps every command and flag', async () => {
 		const commands = [...(await help(release.binary)).matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name!);
 		expect(commands).toContain('agent');
 		for (const command of commands) {
-			const [released, today] = await Promise.all([help(release.binary, command), help(undefined, command)]);
+			const [released, current] = await Promise.all([help(release.binary, command), help(undefined, command)]);
 			const flags = flagsOf(released);
 			expect(flags).toContain('--json');
-			expect([command, flags.filter((flag) => !flagsOf(today).includes(flag))]).toEqual([command, []]);
+			expect([command, flags.filter((flag) => !flagsOf(current).includes(flag))]).toEqual([command, []]);
 		}
 	});
 });
@@ -89,7 +86,7 @@ await describeReleases((release) => {
 interface Answer {
 	readonly status: number;
 	readonly type: string | null;
-	/** Of JSON, or of the first event of a stream. */
+	/** The body, parsed if it is JSON. For an event stream, the first event. */
 	readonly document: unknown;
 }
 
@@ -116,7 +113,7 @@ async function seriesOf({ metrics }: AgentProcess): Promise<readonly string[]> {
 	return lines.map((line) => (line.startsWith('#') ? line : line.replace(/ \S+$/, '')));
 }
 
-/** Types of `ListActions`. Each answer is an `ActionType` of Arrow Flight, whose first field is the type. */
+/** The action names from `ListActions`. Each response is an `ActionType` of Arrow Flight, whose first field is the type. */
 async function actionsOf({ status }: AgentProcess): Promise<readonly string[]> {
 	const client = new Client(status, credentials.createInsecure());
 	const path = '/arrow.flight.protocol.FlightService/ListActions';
@@ -136,7 +133,7 @@ async function help(binary: string | undefined, command?: string): Promise<strin
 	return (await cli(args, binary === undefined ? {} : { binary })).out;
 }
 
-/** `--count <n>`, `--all`: with whether a value follows. */
+/** The flags on a help page, as `--all` or `--count VALUE`. */
 function flagsOf(page: string): readonly string[] {
 	const flags = page.matchAll(/^ {2}(?:-\w, )?(--[a-z][\w-]*)( [<[])?/gm);
 	return [...flags].map(([, flag, value]) => (value ? `${flag} VALUE` : flag!));

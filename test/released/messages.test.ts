@@ -1,0 +1,63 @@
+// Application messages between released and current members, in both directions.
+
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { Mesh, Message } from '../../src/mesh/index.ts';
+import { repository } from '../package/installed.ts';
+import { agree, at, start } from '../support/mesh.ts';
+import { until } from '../support/until.ts';
+import { createMeshOf } from './entry-points.ts';
+import { describeReleases } from './release-build.ts';
+import { LATER_RELEASES } from './releases.ts';
+
+const OPTIONS = { label: 'prod', keys: [new Uint8Array(32).fill(7)], suspicionTimeoutMs: 10_000 };
+/** The first fits into a UDP packet; the second needs TCP. */
+const PAYLOADS = ['small', 'large'.repeat(20_000)];
+
+await describeReleases(({ directory }) => {
+	describe.each([
+		['released to current', directory, repository],
+		['current to released', repository, directory],
+	])('messages from %s', (_, senderBuild, receiverBuild) => {
+		let sender: Mesh;
+		let receiver: Mesh;
+		beforeEach(async () => {
+			sender = await start('sender', OPTIONS, await createMeshOf(senderBuild));
+			receiver = await start('receiver', { ...OPTIONS, seeds: [at(sender)] }, await createMeshOf(receiverBuild));
+			await agree([sender, receiver], 'receiver sender');
+		});
+
+		it('delivers and acknowledges published messages', async () => {
+			const received: Message[] = [];
+			receiver.subscribe('update', (message) => received.push(message));
+			for (const payload of PAYLOADS) expect(await sender.publish('update', payload)).toEqual({ told: 1, of: 1 });
+			await until('all messages are delivered', () => received.length >= PAYLOADS.length);
+			expect(received.map((message) => [message.from, message.text()])).toEqual(
+				PAYLOADS.map((payload) => ['sender', payload]),
+			);
+			for (const { status } of [sender, receiver]) expect(status.counters.rejected).toEqual({});
+		});
+
+		it('matches each response to its request', async () => {
+			receiver.handle('upper', (message) => message.text().toUpperCase());
+			const responses = await Promise.all(PAYLOADS.map((payload) => sender.request('receiver', 'upper', payload)));
+			expect(responses.map((response) => response.text())).toEqual(PAYLOADS.map((payload) => payload.toUpperCase()));
+			for (const { status } of [sender, receiver]) expect(status.counters.rejected).toEqual({});
+		});
+
+		it('collects a query response from every member', async () => {
+			for (const mesh of [sender, receiver]) mesh.handle('name', () => mesh.name);
+			const results = await sender.query('name');
+			const texts = results.map((each) => [each.from, each.status === 'fulfilled' ? each.value.text() : each.reason]);
+			expect(Object.fromEntries(texts)).toEqual({ sender: 'sender', receiver: 'receiver' });
+		});
+
+		it('reports a missing or failing handler with its error code', async () => {
+			receiver.handle('fail', () => Promise.reject(new Error('out of stock')));
+			await expect(sender.request('receiver', 'unknown')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
+			await expect(sender.request('receiver', 'fail')).rejects.toMatchObject({
+				code: 'MESH_HANDLER_FAILED',
+				message: expect.stringContaining('out of stock'),
+			});
+		});
+	});
+}, LATER_RELEASES);
