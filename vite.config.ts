@@ -1,4 +1,4 @@
-// How the dashboard is built: one page, everything from its own origin, the fonts' licence beside them.
+// Builds the dashboard as a single page that loads nothing from other origins.
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +7,7 @@ import { defineConfig, type Plugin } from 'vite';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** The SIL Open Font Licence asks to be shipped with the fonts. */
+/** The SIL Open Font Licence must be distributed with the fonts. */
 const fontLicence: Plugin = {
 	name: 'font-licence',
 	generateBundle() {
@@ -16,7 +16,7 @@ const fontLicence: Plugin = {
 	},
 };
 
-/** Svelte guards its hydration by a variable, to be shaken off; its own code writes it, so the bundler must be told that it never does. */
+/** Makes Svelte's `hydrating` flag a constant, so that tree shaking removes the unused hydration code. */
 const noHydration: Plugin = {
 	name: 'no-hydration',
 	transform(code, id) {
@@ -24,7 +24,8 @@ const noHydration: Plugin = {
 		const never = code
 			.replace('export let hydrating = false;', 'export const hydrating = false;')
 			.replace('\thydrating = value;\n', '');
-		if (never.length === code.length) this.error('Svelte guards its hydration in another way.');
+		if (never.length === code.length)
+			this.error('Svelte has changed its hydrating flag: update the no-hydration plugin.');
 		return { code: never, map: null };
 	},
 };
@@ -38,11 +39,11 @@ export default defineConfig({
 		outDir: here('dist/dashboard'),
 		emptyOutDir: true,
 		target: 'es2023',
-		assetsInlineLimit: 0, // the page's policy allows no data: address
+		assetsInlineLimit: 0, // the Content Security Policy forbids data: URLs
 		modulePreload: { polyfill: false },
 		reportCompressedSize: false,
 		rolldownOptions: {
-			checks: { pluginTimings: false }, // on a loaded machine they tell of the machine
+			checks: { pluginTimings: false }, // gives false warnings on a busy machine
 			output: {
 				entryFileNames: 'assets/[name]-[hash].js',
 				assetFileNames: ({ names }) =>

@@ -1,14 +1,14 @@
-// Builds the dashboard with vite into dist/dashboard: script, style, fonts and the fonts' licence, compressed copies beside them.
+// Builds the dashboard with Vite into dist/dashboard, with gzip copies of its text files.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
-import { bundledPackages, packageFolders } from './third-party.mjs';
+import { bundledPackages, packageDirectories } from './third-party.mjs';
 
 /**
  * @param {string} root the repository
- * @returns {Promise<string[]>} folders of the packages that came along
+ * @returns {Promise<string[]>} directories of the bundled third-party packages
  */
 export async function bundleDashboard(root) {
 	const { output } = await build({
@@ -20,7 +20,7 @@ export async function bundleDashboard(root) {
 	const assets = output.flatMap((file) => (file.type === 'asset' ? file.originalFileNames : []));
 	return [
 		...bundledPackages(root, output),
-		...packageFolders(
+		...packageDirectories(
 			root,
 			assets.map((path) => relative(root, `${root}/dashboard/${path}`)),
 		),
@@ -28,13 +28,13 @@ export async function bundleDashboard(root) {
 }
 
 /**
- * Beside each file that shrinks, what the agent sends to whoever takes gzip: nothing is compressed while it runs.
+ * Writes a `.gz` copy of each text file, so that the agent does not have to compress at run time.
  *
- * @param {string} folder
+ * @param {string} directory
  */
-function compress(folder) {
-	for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+function compress(directory) {
+	for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
 		if (!/\.(html|js|css|svg|txt)$/.test(name)) continue;
-		writeFileSync(`${folder}/${name}.gz`, gzipSync(readFileSync(`${folder}/${name}`), { level: 9 }));
+		writeFileSync(`${directory}/${name}.gz`, gzipSync(readFileSync(`${directory}/${name}`), { level: 9 }));
 	}
 }

@@ -1,4 +1,4 @@
-// Bundles sources that Node.js runs: few files, because finding, reading and linking one takes as long as 50 KB of code.
+// Bundles code for Node.js into few files, because each additional file takes as long to load as 50 KB of code.
 
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,10 +10,10 @@ import { bundledPackages } from './third-party.mjs';
  * @param {object} options
  * @param {string | Record<string, string>} options.input
  * @param {string} options.outdir
- * @param {readonly [name: string, sources: RegExp][]} options.files Each takes these sources and all that they import,
- * except what an earlier one has taken. What none takes is loaded late, and gets files of its own.
- * @param {string} [options.firstLine] of entry points
- * @returns {Promise<string[]>} folders of the packages that came along
+ * @param {readonly [name: string, sources: RegExp][]} options.files Chunks, in order of priority. Each contains the matching
+ * sources and their imports, unless an earlier chunk has them. The bundler splits the remaining code automatically.
+ * @param {string} [options.firstLine] banner of each entry file, such as a shebang
+ * @returns {Promise<string[]>} directories of the bundled third-party packages
  */
 export async function bundleForNode(root, { input, outdir, files, firstLine = '' }) {
 	const { version, peerDependencies = {} } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -24,7 +24,7 @@ export async function bundleForNode(root, { input, outdir, files, firstLine = ''
 		platform: 'node',
 		external: Object.keys(peerDependencies),
 		transform: { target: 'node20.19', define: { __LONGBOW_VERSION__: JSON.stringify(version) } },
-		// An inlined constant leaves an import without names, which the bundlers of services warn of.
+		// Inlining a constant can leave a bare import, which causes warnings in users' bundlers.
 		optimization: { inlineConst: false },
 		logLevel: 'warn',
 	});

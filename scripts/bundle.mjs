@@ -1,4 +1,4 @@
-// Bundles what runs: the library, and with third-party packages inside the agent and the dashboard; writes THIRD-PARTY.md for what came along.
+// Bundles the library, the agent and the dashboard, and lists the bundled third-party packages in THIRD-PARTY.md.
 
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

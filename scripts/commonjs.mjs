@@ -1,4 +1,4 @@
-// Writes dist/cjs: the library once more as CommonJS, for Jest, older bundlers and TypeScript in CommonJS packages.
+// Writes a CommonJS copy of the library to dist/cjs, for Jest, older bundlers and TypeScript in CommonJS packages.
 // Node.js itself loads dist/esm for `require` too (condition `module-sync`), so that a process has one instance.
 
 import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,9 +25,9 @@ export async function writeCommonJs(root) {
 		banner: { js: "const __moduleUrl = require('node:url').pathToFileURL(__filename).href;" },
 		logLevel: 'warning',
 	});
-	// The image is built without types.
-	for (const folder of readdirSync(join(root, 'src')).filter((name) => existsSync(join(dist, name)))) {
-		cpSync(join(dist, folder), join(target, folder), { recursive: true });
+	// Declarations may be missing: the container image is built without running tsc.
+	for (const directory of readdirSync(join(root, 'src')).filter((name) => existsSync(join(dist, name)))) {
+		cpSync(join(dist, directory), join(target, directory), { recursive: true });
 	}
 	writeFileSync(join(target, 'package.json'), '{ "type": "commonjs" }\n');
 }

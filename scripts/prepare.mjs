@@ -1,5 +1,5 @@
-// Builds a checkout that is not built yet. npm runs this after `npm ci`, and when a project installs this package from
-// a git URL, then twice.
+// Builds the checkout unless it is already built. npm runs this after `npm ci`, and twice when a project installs this
+// package from a git URL.
 
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

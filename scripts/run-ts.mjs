@@ -1,4 +1,4 @@
-// Runs a TypeScript program of a folder under Node 20: `run-ts.mjs bench ring …`; without a name it says which there are.
+// Runs a TypeScript program on Node.js 20: `run-ts.mjs <directory> <name> [args]`. Without a name, lists the programs.
 
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -7,34 +7,36 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const [folder, name, ...args] = process.argv.slice(2);
+const [directory, name, ...args] = process.argv.slice(2);
 
-const all = readdirSync(join(root, folder)).filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'));
+const all = readdirSync(join(root, directory)).filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'));
 
-/** Names, each with the sentence that opens its file. */
+/** Prints each program's name and the comment on its first line. */
 function list() {
 	for (const file of all) {
-		const [sentence] = readFileSync(join(root, folder, file), 'utf8').split('\n');
+		const [sentence] = readFileSync(join(root, directory, file), 'utf8').split('\n');
 		console.log(`${basename(file, '.ts').padEnd(20)} ${sentence.replace(/^\/\/ /, '')}`);
 	}
 }
 
-/** Examples import the package by its name, as its users do: that is what has been built here. */
-function ownDoors() {
+/** Examples import the package by name, as users do. These aliases resolve it to the local build. */
+function packageAliases() {
 	const { name, exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-	const doors = Object.entries(exports).filter(([, door]) => door.default !== undefined);
-	return Object.fromEntries(doors.map(([path, door]) => [name + path.slice(1), join(root, door.default)]));
+	const entryPoints = Object.entries(exports).filter(([, entryPoint]) => entryPoint.default !== undefined);
+	return Object.fromEntries(
+		entryPoints.map(([path, entryPoint]) => [name + path.slice(1), join(root, entryPoint.default)]),
+	);
 }
 
-/** Our own files become one file; packages stay where they are. */
+/** Bundles the program into one file, leaving npm packages external. */
 async function compile(file) {
-	const outfile = join(root, 'node_modules/.cache/run-ts', folder, file.replace(/\.ts$/, '.mjs'));
+	const outfile = join(root, 'node_modules/.cache/run-ts', directory, file.replace(/\.ts$/, '.mjs'));
 	await build({
 		absWorkingDir: root,
-		entryPoints: [join(folder, file)],
+		entryPoints: [join(directory, file)],
 		outfile,
 		bundle: true,
-		alias: ownDoors(),
+		alias: packageAliases(),
 		packages: 'external',
 		format: 'esm',
 		platform: 'node',
@@ -47,7 +49,9 @@ async function compile(file) {
 
 if (name === undefined) list();
 else if (!all.includes(`${name}.ts`)) {
-	console.error(`error: no ${folder}/${name}.ts\n  there is: ${all.map((file) => basename(file, '.ts')).join(', ')}`);
+	console.error(
+		`error: no ${directory}/${name}.ts\n  available: ${all.map((file) => basename(file, '.ts')).join(', ')}`,
+	);
 	process.exitCode = 2;
 } else {
 	const flags = ['--enable-source-maps', '--expose-gc'];

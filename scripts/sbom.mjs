@@ -14,7 +14,7 @@ function bundled() {
 	return new Set(rows.map(([, name, version]) => `${name}@${version}`));
 }
 
-/** npm knows all that is installed here, tools of the build included; `overrides` because it takes the folder's name for ours. */
+/** npm's bill of materials for all installed packages, including build tools. */
 function installed() {
 	const { stdout, stderr, status } = spawnSync('npm', ['sbom', '--sbom-format', 'cyclonedx'], {
 		cwd: root,
@@ -25,18 +25,18 @@ function installed() {
 	return JSON.parse(stdout);
 }
 
-/** The document without what is not shipped. @throws {Error} naming a package that npm does not know. */
+/** The bill of materials, reduced to the bundled packages. @throws {Error} if npm does not list one of them. */
 export function billOfMaterials() {
 	const wanted = bundled();
 	const { name } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 	const all = installed();
 	const components = all.components
 		.filter((component) => wanted.has(component['bom-ref']))
-		// Here they are tools; in the package they are part of it.
+		// Drop npm's "development" property: once bundled, these packages are part of the product.
 		.map(({ properties: _, ...component }) => component);
 	const known = new Set(components.map((component) => component['bom-ref']));
 	const missing = [...wanted].filter((reference) => !known.has(reference));
-	if (missing.length > 0) throw new Error(`npm sbom knows nothing of ${missing.join(', ')}`);
+	if (missing.length > 0) throw new Error(`npm sbom does not list ${missing.join(', ')}`);
 	const self = { ...all.metadata.component, name };
 	const dependencies = [
 		{ ref: self['bom-ref'], dependsOn: [...known] },

@@ -1,4 +1,4 @@
-// Runs the transcripts of test/scenarios; `--rewrite` writes into them what the nodes say now.
+// Checks the transcripts in test/scenarios. `--rewrite` updates them with the current output.
 
 import { spawnSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
@@ -15,9 +15,9 @@ const { status } = spawnSync(process.execPath, [vitest, 'run', '--project', 'sce
 	env: rewrite ? { ...process.env, LONGBOW_REWRITE: '1' } : process.env,
 });
 if (rewrite) {
-	console.log('\nNow read it: git diff test/scenarios');
-	console.log('Commit only what you understand and want: each changed line is something that nodes say to each other.');
+	console.log('\nReview the changes: git diff test/scenarios');
+	console.log('Each changed line is a change to the protocol. Commit it only if it is intended.');
 } else if (status !== 0) {
-	console.log('\nIf nodes are meant to speak differently now: npm run scenarios -- --rewrite');
+	console.log('\nIf the protocol change is intended, run: npm run scenarios -- --rewrite');
 }
 process.exitCode = status ?? 1;

@@ -1,7 +1,7 @@
-// Adds up what vitest reported, layer by layer, and notices what the counts do not show.
+// Summarises vitest's results by layer, and detects failures that are not failed tests.
 
 /**
- * One layer. A file that did not load counts as one failure: its tests are not in the report.
+ * Counts the results of one layer. A file that failed to load counts as one failure, because its tests are not reported.
  * @param {{ name: string, folder: string }} layer
  * @param {readonly { name: string, status: string, assertionResults: readonly { status: string }[] }[]} files
  * 	`testResults` of vitest's JSON reporter, with names relative to the repository
@@ -21,11 +21,11 @@ export function tally(layer, files) {
 }
 
 /**
- * Tests that failed and then passed at their second try. They do not fail the run, but nobody should overlook them.
+ * Tests that passed only on retry. They are listed, but do not fail the run.
  * @param {readonly { name: string, assertionResults: readonly { status: string, fullName: string, failureMessages?: readonly string[] | null }[] }[]} files
  * @returns {string[]} file and name of each, with the first line of its failure
  */
-export function secondTries(files) {
+export function passedOnRetry(files) {
 	return files.flatMap(({ name, assertionResults }) =>
 		assertionResults
 			.filter(({ status, failureMessages }) => status === 'passed' && failureMessages?.length)
@@ -34,14 +34,14 @@ export function secondTries(files) {
 }
 
 /**
- * A layer that ran nothing proves nothing. It is wrong when the layer holds no test at all, and on CI, where
- * everything that tests need is installed, also when all of its tests were skipped.
+ * Reports errors outside of tests, and layers without tests. On CI, where all prerequisites are installed, a layer whose
+ * tests were all skipped also fails.
  * @param {readonly { name: string, passed: number, failed: number, skipped: number }[]} counts
- * @param {number | null} exitCode of vitest; null = ended by a signal
+ * @param {number | null} exitCode exit code of vitest, or null if a signal killed it
  * @param {boolean} onCi
  * @returns {string[]} one sentence for each failure that is not a failed test
  */
-export function complaints(counts, exitCode, onCi) {
+export function runErrors(counts, exitCode, onCi) {
 	const found = [];
 	for (const { name, passed, failed, skipped } of counts) {
 		if (passed + failed === 0 && (skipped === 0 || onCi)) found.push(`${name}: no test ran`);

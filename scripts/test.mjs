@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LAYERS } from '../test/layers.mjs';
-import { complaints, secondTries, tally } from './test-report.mjs';
+import { passedOnRetry, runErrors, tally } from './test-report.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const realTime = process.argv.includes('--real');
@@ -16,7 +16,7 @@ const layers = LAYERS.filter((layer) => layer.realTime === realTime);
 const reports = join(root, 'node_modules/.cache/test-reports');
 mkdirSync(reports, { recursive: true });
 
-/** Runs these layers in a vitest of their own. Returns its exit code and the results of its files. */
+/** Runs the layers in one vitest process. Returns its exit code and the results by file. */
 async function run(chosen) {
 	const report = join(reports, `${chosen[0].name}.json`);
 	rmSync(report, { force: true });
@@ -40,13 +40,13 @@ const status = runs.find((each) => each.status !== 0)?.status ?? 0;
 const results = runs.flatMap((each) => each.files);
 const files = results.map((file) => ({ ...file, name: relative(root, file.name).replaceAll('\\', '/') }));
 const counts = layers.map((layer) => tally(layer, files));
-const wrong = complaints(counts, status, Boolean(process.env.CI));
+const wrong = runErrors(counts, status, Boolean(process.env.CI));
 
 console.log('');
 for (const { name, passed, failed, skipped } of counts) {
 	console.log(`${name.padEnd(12)}${passed} passed, ${failed} failed, ${skipped} skipped`);
 }
-for (const test of secondTries(files)) console.log(`passed at its second try: ${test}`);
+for (const test of passedOnRetry(files)) console.log(`passed on retry: ${test}`);
 for (const sentence of wrong) console.log(`failed: ${sentence}`);
 const sum = (key) => counts.reduce((total, count) => total + count[key], 0);
 const failed = sum('failed') + wrong.length;

@@ -1,9 +1,9 @@
-// Which third-party packages a bundle contains, and the licence notices that they ask for.
+// Finds the third-party packages in a bundle and generates their licence notices.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
-// A new licence family is a decision for a person: the build stops until it stands here.
+// The build fails on any other licence, so that a maintainer reviews it first.
 const ACCEPTED = new Set([
 	'MIT',
 	'Apache-2.0',
@@ -12,61 +12,61 @@ const ACCEPTED = new Set([
 	'BSD-2-Clause',
 	'BSD-3-Clause',
 	'BlueOak-1.0.0',
-	'OFL-1.1', // fonts: may be shipped with software, their licence beside them
+	'OFL-1.1', // fonts may be redistributed together with their licence
 ]);
 
 /**
- * The folders of the packages to which files of a bundle belong.
- * @param {string} root folder that the paths are relative to
+ * Returns the directories of the packages that contain the given files.
+ * @param {string} root directory that the paths are relative to
  * @param {readonly string[]} files
  * @returns {string[]}
  */
-export function packageFolders(root, files) {
-	const folders = files.flatMap((path) => path.match(/^.*node_modules\/(?:@[^/]+\/)?[^/]+/)?.[0] ?? []);
-	return [...new Set(folders)].map((folder) => join(root, folder));
+export function packageDirectories(root, files) {
+	const directories = files.flatMap((path) => path.match(/^.*node_modules\/(?:@[^/]+\/)?[^/]+/)?.[0] ?? []);
+	return [...new Set(directories)].map((directory) => join(root, directory));
 }
 
 /**
- * The folders of the packages whose code is in what the bundler wrote.
- * @param {string} root folder that the paths are relative to
+ * Returns the directories of the packages that contributed code to the bundle.
+ * @param {string} root directory that the paths are relative to
  * @param {import('rolldown').RolldownOutput['output']} output
  * @returns {string[]}
  */
 export function bundledPackages(root, output) {
 	const modules = output.flatMap((file) => (file.type === 'chunk' ? Object.entries(file.modules) : []));
 	const used = modules.filter(([, { renderedLength }]) => renderedLength > 0);
-	return packageFolders(
+	return packageDirectories(
 		root,
 		used.map(([path]) => relative(root, path)),
 	);
 }
 
 /**
- * The packages in these folders, in name order.
- * @param {readonly string[]} folders
- * @returns {{ name: string, version: string, licence: string, folder: string }[]}
+ * Reads the name, version and licence of each package, sorted by name.
+ * @param {readonly string[]} directories
+ * @returns {{ name: string, version: string, licence: string, directory: string }[]}
  */
-export function describePackages(folders) {
-	// npm may install one version in several places: a notice needs it once.
-	const packages = new Map(folders.map(describe).map((found) => [`${found.name} ${found.version}`, found]));
+export function describePackages(directories) {
+	// npm may install the same version in several places; list it once.
+	const packages = new Map(directories.map(describe).map((found) => [`${found.name} ${found.version}`, found]));
 	return [...packages.keys()].sort().map((key) => packages.get(key));
 }
 
-function describe(folder) {
-	const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+function describe(directory) {
+	const { name, version, license } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
 	if (!ACCEPTED.has(license)) {
 		throw new Error(
 			`${name} ${version} is under ${JSON.stringify(license)}, which is not among ${[...ACCEPTED].join(', ')}`,
 		);
 	}
-	return { name, version, licence: license, folder };
+	return { name, version, licence: license, directory };
 }
 
 /** The text of THIRD-PARTY.md. */
 export function notices({ library, agent, dashboard }) {
 	const packages = new Map([...library, ...agent, ...dashboard].map((each) => [`${each.name} ${each.version}`, each]));
 	const texts = [...packages.values()].map(
-		({ name, version, folder }) => `\n## ${name} ${version}\n\n${licenceTexts(folder)}`,
+		({ name, version, directory }) => `\n## ${name} ${version}\n\n${licenceTexts(directory)}`,
 	);
 	return [
 		'# Third-party software',
@@ -92,8 +92,8 @@ function table(packages) {
 	return ['| package | version | licence |', '|---|---|---|', ...rows];
 }
 
-function licenceTexts(folder) {
-	const files = readdirSync(folder).filter((file) => /^(licen[cs]e|copying|notice)([.-]|$)/i.test(file));
+function licenceTexts(directory) {
+	const files = readdirSync(directory).filter((file) => /^(licen[cs]e|copying|notice)([.-]|$)/i.test(file));
 	if (files.length === 0) return 'The package carries no licence text; its licence is named in the table above.';
-	return files.map((file) => `\`\`\`text\n${readFileSync(join(folder, file), 'utf8').trim()}\n\`\`\``).join('\n\n');
+	return files.map((file) => `\`\`\`text\n${readFileSync(join(directory, file), 'utf8').trim()}\n\`\`\``).join('\n\n');
 }

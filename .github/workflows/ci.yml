@@ -1,4 +1,4 @@
-# Runs .ci/run on each supported Node, in the Debian that it is written for.
+# Runs .ci/run on Debian 12 with each supported Node.js version.
 name: ci
 on:
   push:

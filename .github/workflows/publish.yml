@@ -1,4 +1,4 @@
-# Publishes a release to npm with provenance: built here from the tagged commit, signed by this workflow's identity, no token kept anywhere.
+# Builds the tagged commit and publishes it to npm with provenance. Uses trusted publishing, so no token is stored.
 # npm can trust a workflow only for a package that exists, so a maintainer publishes the first version by hand: `npm publish`.
 name: publish
 on:
@@ -25,12 +25,12 @@ jobs:
       - uses: actions/setup-node@v4.1.0
         with:
           node-version: 22
-      - name: The tag is the version, and the changelog tells it
+      - name: Check that tag, package version and changelog match
         run: |
           version=$(node -p "require('./package.json').version")
           test "v$version" = "$GITHUB_REF_NAME"
           grep -q "^## $version" CHANGELOG.md
-      # Provenance needs it, and it has to be the repository that runs this workflow.
+      # Provenance requires the repository field to name the repository that runs this workflow.
       - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: npm ci --ignore-scripts
       - run: npm audit --audit-level=low

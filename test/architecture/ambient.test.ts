@@ -1,4 +1,4 @@
-// The lint rule against ambient time and chance bites where it must, and only there.
+// The lint rule against the system clock and Math.random applies to the deterministic directories only.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -17,38 +17,38 @@ const AMBIENT = [
 	'process.hrtime.bigint()',
 ] as const;
 const HARMLESS = ['new Date(1_700_000_000_000)', 'Math.floor(1.5)', 'Date.UTC(2020, 0)'] as const;
-const PURE_FOLDERS = ['swim', 'wire', 'ring', 'sim', 'status'] as const;
+const PURE_DIRECTORIES = ['swim', 'wire', 'ring', 'sim', 'status'] as const;
 
-/** One file for each expression, so that a report names the expression by its file. */
-function files(folder: string, expressions: readonly string[]): Record<string, string> {
+/** Puts each expression in its own file, so that the path in a diagnostic identifies the expression. */
+function files(directory: string, expressions: readonly string[]): Record<string, string> {
 	return Object.fromEntries(
-		expressions.map((text, i) => [`src/${folder}/${i}.ts`, `export const value: unknown = ${text};\n`]),
+		expressions.map((text, i) => [`src/${directory}/${i}.ts`, `export const value: unknown = ${text};\n`]),
 	);
 }
 
 function reportedFiles(tree: Readonly<Record<string, string>>): string[] {
 	const rules = ['biome.json', 'scripts/no-ambient.grit'];
 	const configuration = Object.fromEntries(rules.map((path) => [path, readFileSync(join(repository, path), 'utf8')]));
-	return withTree({ ...configuration, ...tree }, (folder) => {
+	return withTree({ ...configuration, ...tree }, (directory) => {
 		const report = toolReport(
 			'@biomejs/biome/bin/biome',
 			['lint', '--reporter=json', '--max-diagnostics=none', '.'],
-			folder,
+			directory,
 		);
 		const found = (report as Report).diagnostics.filter(({ category }) => category === 'plugin');
 		return found.map(({ location }) => location.path).sort();
 	});
 }
 
-it.each(PURE_FOLDERS)('src/%s may not read a clock or throw dice', (folder) => {
-	const tree = files(folder, AMBIENT);
+it.each(PURE_DIRECTORIES)('rejects the system clock and Math.random in src/%s', (directory) => {
+	const tree = files(directory, AMBIENT);
 	expect(reportedFiles(tree)).toEqual(Object.keys(tree).sort());
 });
 
-it('instants that were given are harmless', () => {
+it('allows deterministic uses of Date and Math', () => {
 	expect(reportedFiles(files('swim', HARMLESS))).toEqual([]);
 });
 
-it('the folders of the real world may read the clock', () => {
+it('allows the system clock outside the deterministic directories', () => {
 	expect(reportedFiles({ ...files('mesh', AMBIENT), ...files('agent', AMBIENT) })).toEqual([]);
 });

@@ -1,4 +1,4 @@
-// The layers of .dependency-cruiser.mjs hold, and the tool that watches them really reads the tree.
+// dependency-cruiser reports each kind of forbidden import, and finds none in this repository.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -15,14 +15,14 @@ interface Report {
 }
 
 const CONFIG = join(repository, '.dependency-cruiser.mjs');
-const FOLDERS = ['src', 'agent', 'dashboard'];
+const DIRECTORIES = ['src', 'agent', 'dashboard'];
 
-function cruise(folder: string): Report {
-	const args = ['--config', CONFIG, '--output-type', 'json', ...FOLDERS];
-	return toolReport('dependency-cruiser/bin/dependency-cruise.mjs', args, folder) as Report;
+function cruise(directory: string): Report {
+	const args = ['--config', CONFIG, '--output-type', 'json', ...DIRECTORIES];
+	return toolReport('dependency-cruiser/bin/dependency-cruise.mjs', args, directory) as Report;
 }
 
-/** One forbidden import a file, and the rule that must report it. */
+/** A file, its forbidden import, and the rule that must report it. */
 const FORBIDDEN = [
 	['src/swim/upward.ts', "import '../wire/index.ts';", 'layer-src/swim'],
 	['src/wire/sideways.ts', "import '../net/index.ts';", 'layer-src/wire'],
@@ -74,7 +74,7 @@ const PACKAGES = Object.fromEntries(
 	]),
 );
 
-describe('the layers', () => {
+describe('the import check', () => {
 	const reported = new Map<string, string[]>();
 
 	beforeAll(() => {
@@ -87,21 +87,21 @@ describe('the layers', () => {
 		expect(reported.get(path)).toContain(rule);
 	});
 
-	it('reports nothing else', () => {
+	it('accepts allowed imports', () => {
 		const expected = new Set<string>(FORBIDDEN.map(([path]) => path));
 		expect([...reported.keys()].filter((path) => !expected.has(path))).toEqual([]);
 	});
 });
 
-describe('the watch over this repository', () => {
-	it('reads every file of code and every import in it, and finds nothing', () => {
+describe('the import check on this repository', () => {
+	it('scans every source file and finds no violation', () => {
 		const { modules, summary } = cruise(repository);
 		const importing = new Set(
 			modules.filter(({ dependencies }) => dependencies.length > 0).map(({ source }) => source),
 		);
-		const files = FOLDERS.flatMap((folder) =>
-			readdirSync(join(repository, folder), { recursive: true, encoding: 'utf8' }).map(
-				(path) => `${folder}/${path.replaceAll('\\', '/')}`,
+		const files = DIRECTORIES.flatMap((directory) =>
+			readdirSync(join(repository, directory), { recursive: true, encoding: 'utf8' }).map(
+				(path) => `${directory}/${path.replaceAll('\\', '/')}`,
 			),
 		).filter(
 			(path) => path.endsWith('.ts') && /^(import|export) .*from '/m.test(readFileSync(join(repository, path), 'utf8')),

@@ -1,4 +1,4 @@
-// The table of limits in SECURITY.md says what the code does, and every limit of the code stands in it.
+// The table of limits in SECURITY.md is complete and matches the code.
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
@@ -45,7 +45,7 @@ describe('the limits in SECURITY.md', () => {
 		expect(rows.get(name)).toBe(value.toLocaleString('en-US'));
 	});
 
-	it('are no more than there are', () => {
+	it('include no limit that the code lacks', () => {
 		expect([...rows.keys()].filter((name) => !(name in LIMITS))).toEqual([]);
 	});
 });

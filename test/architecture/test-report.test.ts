@@ -1,6 +1,6 @@
-// The last line of `npm test` counts every failure, those outside of a test as well.
+// The summary line of `npm test` counts every failure, including those outside of a test.
 import { describe, expect, it } from 'vitest';
-import { complaints, secondTries, tally } from '../../scripts/test-report.mjs';
+import { passedOnRetry, runErrors, tally } from '../../scripts/test-report.mjs';
 
 const unit = { name: 'unit', folder: 'src' };
 
@@ -13,8 +13,8 @@ function count(passed: number, failed: number, skipped: number): ReturnType<type
 	return { name: 'unit', passed, failed, skipped };
 }
 
-describe('the count of a layer', () => {
-	it('takes the files of its folder alone', () => {
+describe('tally', () => {
+	it('counts only the files of the layer', () => {
 		const files = [file('src/a.test.ts', 'passed', 'failed', 'pending'), file('test/e2e/b.test.ts', 'passed')];
 		expect(tally(unit, files)).toEqual(count(1, 1, 1));
 	});
@@ -30,7 +30,7 @@ describe('the count of a layer', () => {
 	});
 });
 
-it('names the tests that passed at their second try', () => {
+it('lists the tests that passed on retry', () => {
 	const result = (fullName: string, status: string, ...failureMessages: string[]) => ({
 		fullName,
 		status,
@@ -41,22 +41,22 @@ it('names the tests that passed at their second try', () => {
 		result('second', 'passed', 'Error: too late\n    at line 3'),
 		result('never', 'failed', 'Error: no', 'Error: no'),
 	];
-	expect(secondTries([{ name: 'src/a.test.ts', assertionResults }])).toEqual([
+	expect(passedOnRetry([{ name: 'src/a.test.ts', assertionResults }])).toEqual([
 		'src/a.test.ts: second: Error: too late',
 	]);
 });
 
-describe('what the counts do not show', () => {
+describe('runErrors', () => {
 	it.each([
-		['all is well', count(3, 0, 0), 0, true, []],
-		['a failed test speaks for itself', count(3, 1, 0), 1, true, []],
-		['a layer without a test', count(0, 0, 0), 1, false, ['unit: no test ran']],
-		['skipped tests at home', count(0, 0, 2), 0, false, []],
-		['skipped tests on CI', count(0, 0, 2), 0, true, ['unit: no test ran']],
-		['some skipped on CI', count(1, 0, 2), 0, true, []],
-		['an unhandled error', count(3, 0, 0), 1, true, [expect.stringContaining('outside of any test')]],
-		['a run that was killed', count(3, 0, 0), null, true, [expect.stringContaining('outside of any test')]],
+		['accepts a passing run', count(3, 0, 0), 0, true, []],
+		['does not report a failed test twice', count(3, 1, 0), 1, true, []],
+		['reports a layer without tests', count(0, 0, 0), 1, false, ['unit: no test ran']],
+		['accepts a fully skipped layer locally', count(0, 0, 2), 0, false, []],
+		['reports a fully skipped layer on CI', count(0, 0, 2), 0, true, ['unit: no test ran']],
+		['accepts a partly skipped layer on CI', count(1, 0, 2), 0, true, []],
+		['reports an unhandled error', count(3, 0, 0), 1, true, [expect.stringContaining('outside of any test')]],
+		['reports a run that was killed', count(3, 0, 0), null, true, [expect.stringContaining('outside of any test')]],
 	])('%s', (_name, layer, exitCode, onCi, expected) => {
-		expect(complaints([layer], exitCode, onCi)).toEqual(expected);
+		expect(runErrors([layer], exitCode, onCi)).toEqual(expected);
 	});
 });

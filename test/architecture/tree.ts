@@ -1,4 +1,4 @@
-// Runs a tool of the repository on a small tree of files that is made for one test.
+// Runs a lint tool on a temporary tree of fixture files.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,21 +7,21 @@ import { fileURLToPath } from 'node:url';
 
 export const repository: string = fileURLToPath(new URL('../..', import.meta.url));
 
-/** Writes the files below a new folder, calls `use` with it, and removes it again. */
-export function withTree<T>(files: Readonly<Record<string, string>>, use: (folder: string) => T): T {
-	const folder = mkdtempSync(join(tmpdir(), 'longbow-fences-'));
+/** Writes the files to a temporary directory, calls `use` with its path, and removes it. */
+export function withTree<T>(files: Readonly<Record<string, string>>, use: (directory: string) => T): T {
+	const directory = mkdtempSync(join(tmpdir(), 'longbow-architecture-'));
 	try {
 		for (const [path, text] of Object.entries(files)) {
-			mkdirSync(dirname(join(folder, path)), { recursive: true });
-			writeFileSync(join(folder, path), text);
+			mkdirSync(dirname(join(directory, path)), { recursive: true });
+			writeFileSync(join(directory, path), text);
 		}
-		return use(folder);
+		return use(directory);
 	} finally {
-		rmSync(folder, { recursive: true, force: true });
+		rmSync(directory, { recursive: true, force: true });
 	}
 }
 
-/** Runs the tool, whatever it thinks of the tree, and returns the JSON that it prints. */
+/** Runs the tool and returns its JSON output, ignoring the exit code. */
 export function toolReport(script: string, args: readonly string[], cwd: string): unknown {
 	const { stdout, stderr } = spawnSync(process.execPath, [join(repository, 'node_modules', script), ...args], {
 		cwd,

@@ -1,4 +1,4 @@
-// Child processes of a test, none of which outlives it.
+// Tracks the child processes of a test and kills them when it ends.
 
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,7 +17,7 @@ export class Children {
 		return child;
 	}
 
-	/** Ends those that still run; for `afterEach`. */
+	/** Kills the processes that are still running. Call it in `afterEach`. */
 	async end(): Promise<void> {
 		const gone = this.#running.splice(0).map(async (child) => {
 			if (child.exitCode !== null || child.signalCode !== null) return;

@@ -1,8 +1,8 @@
-// Projects that install the package: older compilers, CommonJS, test runners.
+// The installed package works with older TypeScript versions, CommonJS and editors.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { doors, type InstalledPackage, installPackage, manifest } from './installed.ts';
+import { entryPoints, type InstalledPackage, installPackage, manifest } from './installed.ts';
 
 let installed: InstalledPackage;
 
@@ -26,9 +26,9 @@ export const handler: typeof createHandler = createHandler;
 	it.each([
 		['5.4', 'an ES module', 'use.mts', 'nodenext', 'nodenext', OLDEST],
 		['5.4', 'CommonJS', 'use.cts', 'node16', 'node16', OLDEST],
-		['5.4', 'CommonJS that reads no exports', 'use.cts', 'commonjs', 'node10', OLDEST],
+		['5.4', 'CommonJS with node10 resolution', 'use.cts', 'commonjs', 'node10', OLDEST],
 		['5.4', 'a bundler', 'use.mts', 'esnext', 'bundler', OLDEST],
-		['our own', 'CommonJS', 'use.cts', 'nodenext', 'nodenext', undefined],
+		['current', 'CommonJS', 'use.cts', 'nodenext', 'nodenext', undefined],
 	])('compile with TypeScript %s in %s', (_version, _where, file, module, resolution, compiler) => {
 		const flags = ['--module', module, '--moduleResolution', resolution, '--exactOptionalPropertyTypes'];
 		expect(installed.compile({ [file]: USE }, flags, compiler)).toBe('');
@@ -36,19 +36,19 @@ export const handler: typeof createHandler = createHandler;
 });
 
 describe('CommonJS', () => {
-	it('has one instance with ES modules in Node.js', () => {
+	it('shares one module instance with ES module imports in Node.js', () => {
 		const code = `import { createRequire } from 'node:module';
 import { MeshError } from 'longbow-mesh';
 console.log(createRequire(import.meta.url)('longbow-mesh').MeshError === MeshError);`;
 		expect(installed.run('one.mjs', code)).toBe('true\n');
 	});
 
-	// Jest and older bundlers take the condition `require`; Node.js itself never does.
-	it.each(doors)('%s exports the same to tools that cannot load ES modules', async (door) => {
-		const path = door === manifest.name ? '.' : `.${door.slice(manifest.name.length)}`;
+	// Jest and older bundlers use the `require` export condition; Node.js uses `module-sync`.
+	it.each(entryPoints)('%s has the same exports in the CommonJS build', async (entryPoint) => {
+		const path = entryPoint === manifest.name ? '.' : `.${entryPoint.slice(manifest.name.length)}`;
 		const { require: commonJs } = manifest.exports[path] as { require: { default: string } };
 		const load = createRequire(join(installed.project, 'index.cjs'));
 		const names = Object.keys(load(join(installed.project, 'node_modules', manifest.name, commonJs.default)));
-		expect(names.sort()).toEqual(Object.keys(load(door)).sort());
+		expect(names.sort()).toEqual(Object.keys(load(entryPoint)).sort());
 	});
 });

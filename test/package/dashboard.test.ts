@@ -1,4 +1,4 @@
-// What a viewer's browser has to load: the built dashboard within its byte budgets, whole, and with the licence of its fonts.
+// The built dashboard is complete, stays within its size budgets and includes the font licence.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { repository } from './installed.ts';
 const built = join(repository, 'dist/dashboard');
 const KB = 1_000;
 
-/** Everything that a page loads, as it travels. The build's own copies `.gz` are the same once more. */
+/** The transfer size of each file that the page loads. Skips the precompressed `.gz` duplicates. */
 function files(): { readonly path: string; readonly bytes: number }[] {
 	return readdirSync(built, { recursive: true, withFileTypes: true })
 		.filter((entry) => entry.isFile() && !entry.name.endsWith('.gz') && entry.name !== 'LICENSE.txt')
@@ -36,7 +36,7 @@ describe('the built dashboard', () => {
 		expect(size).toBeLessThanOrEqual(most * KB);
 	});
 
-	it('begins with a shell of at most 3 KB, whose every file is there and its own', () => {
+	it('has an index.html of at most 3 KB that references only bundled files', () => {
 		const shell = readFileSync(join(built, 'index.html'), 'utf8');
 		expect(shell.length).toBeLessThanOrEqual(3 * KB);
 		const named = [...shell.matchAll(/(?:src|href)="([^"]+)"/g)].map(([, path]) => path!);
@@ -44,7 +44,7 @@ describe('the built dashboard', () => {
 		for (const path of named) expect(readFileSync(join(built, path)).length).toBeGreaterThan(0);
 	});
 
-	it('brings the licence of its fonts', () => {
+	it('includes the licences of its fonts and of Svelte', () => {
 		expect(readFileSync(join(built, 'fonts/LICENSE.txt'), 'utf8')).toContain('SIL Open Font License');
 		expect(readFileSync(join(repository, 'THIRD-PARTY.md'), 'utf8')).toMatch(/\| svelte \| 5\.\d+\.\d+ \| MIT \|/);
 	});

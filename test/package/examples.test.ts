@@ -1,4 +1,4 @@
-// The examples as a user runs them, against the installed package: each compiles, ends by itself and prints what it claims.
+// Compiles and runs the examples against the installed package, and checks their output.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -11,23 +11,23 @@ import { until } from '../support/until.ts';
 import { Children } from './children.ts';
 import { type InstalledPackage, installPackage, repository } from './installed.ts';
 
-const folder = join(repository, 'examples');
-const files = readdirSync(folder).filter((name) => name.endsWith('.ts'));
-const source = (name: string): string => readFileSync(join(folder, `${name}.ts`), 'utf8');
+const directory = join(repository, 'examples');
+const files = readdirSync(directory).filter((name) => name.endsWith('.ts'));
+const source = (name: string): string => readFileSync(join(directory, `${name}.ts`), 'utf8');
 const asModule = (name: string): string => transformSync(source(name), { loader: 'ts', target: 'node20.19' }).code;
 
 let installed: InstalledPackage;
 
 beforeAll(() => {
 	installed = installPackage();
-	// What the examples use besides. Nothing is downloaded here.
+	// The examples also import ws. Link it, so that the test needs no download.
 	symlinkSync(join(repository, 'node_modules/ws'), join(installed.project, 'node_modules/ws'));
 });
 
 afterAll(() => installed?.[Symbol.dispose]());
 
-/** What the lines of a finished example look like. */
-const CLAIMS: Readonly<Record<string, readonly RegExp[]>> = {
+/** The expected output lines of each example. */
+const EXPECTED_OUTPUT: Readonly<Record<string, readonly RegExp[]>> = {
 	'http-service': [/^600 requests through api-1: \d+ answered there, \d+ with one hop, though api-3 died$/],
 	'sharded-cache': [
 		/^three members, all keys read: 3000 loaded; cache-1 \d+, cache-2 \d+, cache-3 \d+$/,
@@ -57,23 +57,23 @@ const CLAIMS: Readonly<Record<string, readonly RegExp[]>> = {
 };
 
 describe('examples', () => {
-	it('compile for a strict consumer', () => {
-		const sources = files.map((file) => [file, readFileSync(join(folder, file), 'utf8')]);
+	it('compile in strict mode', () => {
+		const sources = files.map((file) => [file, readFileSync(join(directory, file), 'utf8')]);
 		expect(installed.compile(Object.fromEntries(sources))).toBe('');
 	}, 120_000);
 
-	it('are all run here, and listed in docs/library.md', () => {
-		expect(Object.keys(CLAIMS).sort()).toEqual(files.map((file) => file.replace(/\.ts$/, '')).sort());
+	it('all have an expected output and are listed in the manual', () => {
+		expect(Object.keys(EXPECTED_OUTPUT).sort()).toEqual(files.map((file) => file.replace(/\.ts$/, '')).sort());
 		const index = readFileSync(join(repository, 'docs/library.md'), 'utf8');
 		expect(files.filter((file) => !index.includes(`(../examples/${file})`))).toEqual([]);
 	});
 
-	it.each(Object.entries(CLAIMS))(
-		'%s ends by itself, and prints what it claims',
-		(name, claims) => {
+	it.each(Object.entries(EXPECTED_OUTPUT))(
+		'%s prints the expected output and exits',
+		(name, patterns) => {
 			const lines = installed.run(`${name}.mjs`, asModule(name)).trimEnd().split('\n');
-			expect(lines).toHaveLength(claims.length);
-			for (const [i, claim] of claims.entries()) expect(lines[i]).toMatch(claim);
+			expect(lines).toHaveLength(patterns.length);
+			for (const [i, pattern] of patterns.entries()) expect(lines[i]).toMatch(pattern);
 		},
 		120_000,
 	);
@@ -89,7 +89,7 @@ interface Started {
 const children = new Children();
 afterEach(() => children.end());
 
-/** A service of an example, in a process of its own. */
+/** Starts an example service in a child process. */
 async function start(example: string, name: string, seeds: readonly string[]): Promise<Started> {
 	writeFileSync(join(installed.project, `${example}.mjs`), asModule(example));
 	const child = children.add(
@@ -99,7 +99,7 @@ async function start(example: string, name: string, seeds: readonly string[]): P
 		}),
 	);
 	for await (const line of createInterface(child.stdout)) return { process: child, ...JSON.parse(line) };
-	throw new Error(`${name} has said nothing`);
+	throw new Error(`${name} exited without output`);
 }
 
 interface Answer {
@@ -107,7 +107,7 @@ interface Answer {
 	readonly hops: number;
 }
 
-describe('http-service in processes of its own', () => {
+describe('http-service in separate processes', () => {
 	const startApi = (name: string, seeds: readonly string[]) => start('http-service', name, seeds);
 
 	async function ask(through: Started, key: string): Promise<Answer> {
@@ -116,7 +116,7 @@ describe('http-service in processes of its own', () => {
 		return (await reply.json()) as Answer;
 	}
 
-	/** Three that know each other: whatever is asked, all three are on the ring of whoever answers. */
+	/** Starts three services and waits until each has all three in its ring. */
 	async function startThree(): Promise<readonly [Started, Started, Started]> {
 		const first = await startApi('api-1', []);
 		const services = [first, await startApi('api-2', [first.gossip]), await startApi('api-3', [first.gossip])] as const;
@@ -132,20 +132,20 @@ describe('http-service in processes of its own', () => {
 	it('answers every request with one hop at most, also when a process is killed', async () => {
 		const [first, second, third] = await startThree();
 		const keys = Array.from({ length: 200 }, (_, i) => `user:${i}`);
-		// One after the other: hundreds at once keep a busy machine longer than the service waits for a member.
+		// Send sequentially: on a busy machine, hundreds of concurrent requests would exceed the forwarding timeout.
 		const askAll = async (through: Started): Promise<Answer[]> => {
 			const answers: Answer[] = [];
 			for (const key of keys) answers.push(await ask(through, key));
 			return answers;
 		};
 		let before: Answer[] = [];
-		// On a busy machine one may be suspected for a moment, and is passed over as long.
+		// On a busy machine a member may be briefly suspected, and routing skips it meanwhile.
 		const agree = async (): Promise<boolean> => {
 			before = await askAll(first);
 			const elsewhere = await askAll(second);
 			return elsewhere.every(({ by }, i) => by === before[i]!.by);
 		};
-		await until('the same owner, whoever is asked', agree, 30_000);
+		await until('both services route to the same owners', agree, 30_000);
 		expect(new Set(before.map(({ hops }) => hops))).toEqual(new Set([0, 1]));
 		expect(before.every(({ by, hops }) => (by === 'api-1') === (hops === 0))).toBe(true);
 
@@ -153,13 +153,13 @@ describe('http-service in processes of its own', () => {
 		await once(third.process, 'exit');
 		const after = await askAll(first);
 		expect(new Set(after.map(({ hops }) => hops))).toEqual(new Set([0, 1]));
-		// Whoever is alive kept what it had; the dead one's keys went to the next in line.
+		// Surviving members keep their keys; those of the killed member move to their successors.
 		const kept = after.filter((_, i) => before[i]!.by !== 'api-3').map(({ by }) => by);
 		expect(kept).toEqual(before.filter(({ by }) => by !== 'api-3').map(({ by }) => by));
 		expect(after.some(({ by }) => by === 'api-3')).toBe(false);
 	}, 90_000);
 
-	it('never passes on what was passed on to it', async () => {
+	it('never forwards a request twice', async () => {
 		const [first] = await startThree();
 		const keys = Array.from({ length: 60 }, (_, i) => `key:${i}`);
 		const replies = keys.map((key) => fetch(`${first.url}/${key}`, { headers: { 'x-passed-on': '1' } }));
@@ -167,44 +167,48 @@ describe('http-service in processes of its own', () => {
 		expect(new Set(answers.map(({ by, hops }) => `${by} ${hops}`))).toEqual(new Set(['api-1 1']));
 	}, 90_000);
 
-	it('says goodbye on SIGTERM and ends', async () => {
+	it('exits with code 0 on SIGTERM', async () => {
 		const [, , third] = await startThree();
 		third.process.kill('SIGTERM');
 		expect(await once(third.process, 'exit')).toEqual([0, null]);
 	}, 90_000);
 });
 
-describe('chat-rooms in processes of its own', () => {
-	/** Somebody in a room, and what was heard there. */
+describe('chat-rooms in separate processes', () => {
+	/** Connects a client to a room and collects the messages that it receives. */
 	async function enter({ url }: Started, room: string) {
 		const socket = new WebSocket(`${url}/${room}`);
-		const heard: string[] = [];
-		socket.on('message', (data) => heard.push(String(data)));
+		const received: string[] = [];
+		socket.on('message', (data) => received.push(String(data)));
 		await once(socket, 'open');
-		return { socket, heard };
+		return { socket, received };
 	}
 
-	it('lets all in a room hear each other once, until a process says goodbye', async () => {
+	it('delivers each message once to every client in the room, and keeps working after a process leaves', async () => {
 		const first = await start('chat-rooms', 'chat-1', []);
 		const second = await start('chat-rooms', 'chat-2', [first.gossip]);
 		const [ada, bob, eve] = [await enter(first, 'lobby'), await enter(second, 'lobby'), await enter(second, 'attic')];
-		const acquainted = (): boolean => {
+		const connected = (): boolean => {
 			ada.socket.send('?');
-			return bob.heard.length > 0;
+			return bob.received.length > 0;
 		};
-		await until('the two processes know each other', acquainted, 30_000);
-		const said = Array.from({ length: 20 }, (_, i) => `${i}`);
-		for (const text of said) (Number(text) % 2 === 0 ? ada : bob).socket.send(text);
-		const heard = ({ heard: texts }: typeof ada): string[] => texts.filter((text) => text !== '?');
-		await until('both have heard all', () => [ada, bob].every((each) => heard(each).length >= said.length), 30_000);
-		for (const each of [ada, bob]) expect(heard(each).toSorted((a, b) => Number(a) - Number(b))).toEqual(said);
-		expect(eve.heard).toEqual([]);
+		await until('the two processes know each other', connected, 30_000);
+		const sent = Array.from({ length: 20 }, (_, i) => `${i}`);
+		for (const text of sent) (Number(text) % 2 === 0 ? ada : bob).socket.send(text);
+		const messages = ({ received: texts }: typeof ada): string[] => texts.filter((text) => text !== '?');
+		await until(
+			'both clients have received all messages',
+			() => [ada, bob].every((each) => messages(each).length >= sent.length),
+			30_000,
+		);
+		for (const each of [ada, bob]) expect(messages(each).toSorted((a, b) => Number(a) - Number(b))).toEqual(sent);
+		expect(eve.received).toEqual([]);
 
 		second.process.kill('SIGTERM');
 		const [[code], [exitCode]] = await Promise.all([once(bob.socket, 'close'), once(second.process, 'exit')]);
 		expect([code, exitCode]).toEqual([1001, 0]);
 		ada.socket.send('still here');
-		await until('the others go on', () => ada.heard.includes('still here'), 30_000);
+		await until('the remaining process still delivers messages', () => ada.received.includes('still here'), 30_000);
 		ada.socket.close();
 	}, 90_000);
 });

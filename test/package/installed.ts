@@ -18,13 +18,13 @@ export interface Manifest {
 
 export const manifest: Manifest = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
 
-/** What a user imports: `longbow-mesh`, `longbow-mesh/ring`, … */
-export const doors: readonly string[] = Object.keys(manifest.exports)
+/** The import specifiers of the package: `longbow-mesh`, `longbow-mesh/ring`, … */
+export const entryPoints: readonly string[] = Object.keys(manifest.exports)
 	.filter((path) => path !== './package.json')
 	.map((path) => `${manifest.name}${path.slice(1)}`);
 
 export interface InstalledPackage extends Disposable {
-	/** The project that has only this package. */
+	/** Directory of a project whose only dependency is this package. */
 	readonly project: string;
 	readonly tarball: string;
 	/** Paths inside the tarball. */
@@ -32,21 +32,21 @@ export interface InstalledPackage extends Disposable {
 	/** Writes a file into the project and runs it with Node; returns what it prints. */
 	run(fileName: string, code: string): string;
 	/**
-	 * Writes TypeScript files into the project and returns what a strict compiler, declaration files included, says of
-	 * them. `flags` come last and win. `compiler`: path from the repository.
+	 * Writes TypeScript files into the project and returns the diagnostics of a strict compilation that also checks
+	 * declaration files. `flags` override the defaults. `compiler` is a path relative to the repository.
 	 */
 	compile(files: Readonly<Record<string, string>>, flags?: readonly string[], compiler?: string): string;
 }
 
-/** Packs what is built (`npm run build` comes first) and installs it without a registry. */
+/** Packs the current build and installs it offline. Run `npm run build` first. */
 export function installPackage(): InstalledPackage {
-	const folder = mkdtempSync(join(tmpdir(), 'longbow-package-'));
-	const project = join(folder, 'project');
+	const directory = mkdtempSync(join(tmpdir(), 'longbow-package-'));
+	const project = join(directory, 'project');
 	mkdirSync(project);
 	writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
-	const packed = npm(['pack', '--json', '--ignore-scripts', '--pack-destination', folder], repository);
+	const packed = npm(['pack', '--json', '--ignore-scripts', '--pack-destination', directory], repository);
 	const [{ filename, files }] = JSON.parse(packed);
-	const tarball = join(folder, filename);
+	const tarball = join(directory, filename);
 	npm(['install', '--offline', '--no-audit', '--no-fund', tarball], project);
 	return {
 		project,
@@ -58,11 +58,11 @@ export function installPackage(): InstalledPackage {
 		},
 		compile(sources, flags = [], compiler = 'node_modules/typescript/bin/tsc') {
 			for (const [name, code] of Object.entries(sources)) writeFileSync(join(project, name), code);
-			borrowNodeTypes(folder);
+			borrowNodeTypes(directory);
 			const args = [join(repository, compiler), ...STRICT, ...flags, ...Object.keys(sources)];
 			return spawnSync(process.execPath, args, { cwd: project, encoding: 'utf8' }).stdout;
 		},
-		[Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
+		[Symbol.dispose]: () => rmSync(directory, { recursive: true, force: true }),
 	};
 }
 
@@ -71,9 +71,9 @@ const STRICT =
 		' ',
 	);
 
-/** A Node project has Node's types. Nothing is downloaded here, so they are those of this repository, beside the project. */
-function borrowNodeTypes(folder: string): void {
-	const types = join(folder, 'node_modules');
+/** Links this repository's Node.js types into the project's parent directory, so that no download is needed. */
+function borrowNodeTypes(directory: string): void {
+	const types = join(directory, 'node_modules');
 	mkdirSync(types, { recursive: true });
 	for (const name of ['@types', 'undici-types']) {
 		rmSync(join(types, name), { force: true });

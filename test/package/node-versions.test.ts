@@ -32,19 +32,21 @@ describe.runIf(hasPackages('the package on newer versions of Node.js', ...VERSIO
 	});
 	afterAll(() => installed?.[Symbol.dispose]());
 
-	/** With `--throw-deprecation`, whatever the next version removes is an error. */
+	/** Runs a script with `--throw-deprecation`, so that using a deprecated Node.js API fails the test. */
 	const run = (version: string, file: string, code: string, flags: readonly string[] = []): string => {
 		writeFileSync(join(installed.project, file), code);
 		const args = ['--throw-deprecation', ...flags, file];
 		return execFileSync(programOf(version), args, { cwd: installed.project, encoding: 'utf8', timeout: 30_000 });
 	};
 
-	it.each(VERSIONS)('%s: two nodes meet, imported and required', (version) => {
-		expect(run(version, 'meet.mjs', `import * as door from 'longbow-mesh';${MEET}await meet(door);`)).toBe('a,b\n');
+	it.each(VERSIONS)('%s: two nodes form a cluster, with both import and require', (version) => {
+		expect(run(version, 'meet.mjs', `import * as entryPoint from 'longbow-mesh';${MEET}await meet(entryPoint);`)).toBe(
+			'a,b\n',
+		);
 		expect(run(version, 'meet.cjs', `${MEET}meet(require('longbow-mesh'));`)).toBe('a,b\n');
 	});
 
-	it('says which permission Node.js needs', () => {
+	it('names the missing --allow-net flag under the permission model', () => {
 		const code = `import { createMesh } from 'longbow-mesh'; await createMesh().catch((error) => console.log(error.message));`;
 		const flags = ['--permission', '--allow-fs-read=*'];
 		expect(run('node-26', 'denied.mjs', code, flags)).toMatch(
@@ -52,7 +54,7 @@ describe.runIf(hasPackages('the package on newer versions of Node.js', ...VERSIO
 		);
 	});
 
-	it.each(VERSIONS)('%s: an agent joins, shows its pages and says goodbye', async (version) => {
+	it.each(VERSIONS)('%s: an agent joins, serves HTTP and leaves gracefully', async (version) => {
 		const first = await startAgentProcess('oldest');
 		try {
 			const env = { NODE_OPTIONS: '--throw-deprecation' };
@@ -68,7 +70,7 @@ describe.runIf(hasPackages('the package on newer versions of Node.js', ...VERSIO
 				expect((await fetch(`http://${second.metrics}${path}`)).status).toBe(200);
 			}
 			second.child.kill('SIGTERM');
-			await until('the first has heard the goodbye', async () => (await sees('left')) === version);
+			await until('the first agent has received the leave', async () => (await sees('left')) === version);
 			await second.end();
 			expect(second.child.exitCode).toBe(0);
 		} finally {

@@ -1,4 +1,4 @@
-// What npm would publish: one package, every door opens and is typed, the binary runs.
+// Checks the packed tarball: its contents, entry points, types and executable.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -7,7 +7,7 @@ import { buildSync } from 'esbuild';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { doors, type InstalledPackage, installPackage, manifest, repository } from './installed.ts';
+import { entryPoints, type InstalledPackage, installPackage, manifest, repository } from './installed.ts';
 
 let installed: InstalledPackage;
 
@@ -21,73 +21,76 @@ describe('npm install longbow-mesh', () => {
 	it('adds exactly one package', () => {
 		const lock = JSON.parse(readFileSync(join(installed.project, 'package-lock.json'), 'utf8'));
 		expect(Object.keys(lock.packages)).toEqual(['', 'node_modules/longbow-mesh']);
-		const folders = readdirSync(join(installed.project, 'node_modules')).filter((name) => !name.startsWith('.'));
-		expect(folders).toEqual(['longbow-mesh']);
+		const directories = readdirSync(join(installed.project, 'node_modules')).filter((name) => !name.startsWith('.'));
+		expect(directories).toEqual(['longbow-mesh']);
 	});
 
-	it('runs no code of ours on the way', () => {
+	it('runs no install scripts', () => {
 		const hooks = ['preinstall', 'install', 'postinstall'];
 		expect(Object.keys(manifest.scripts ?? {}).filter((name) => hooks.includes(name))).toEqual([]);
 	});
 
-	it('puts the binary into the path', () => {
+	it('installs the longbow-mesh executable', () => {
 		const binary = join(installed.project, 'node_modules/.bin/longbow-mesh');
 		expect(execFileSync(binary, ['version'], { encoding: 'utf8' })).toContain(manifest.version);
 	});
 });
 
 describe('the tarball', () => {
-	it('holds the built tree, the licence and the documents, and nothing else', () => {
+	it('contains only the build output, licence and documents', () => {
 		const outside = installed.files.filter((path) => !path.startsWith('dist/')).sort();
 		expect(outside).toEqual(['CHANGELOG.md', 'LICENSE', 'README.md', 'THIRD-PARTY.md', 'package.json']);
 		expect(installed.files.filter((path) => /\.tsbuildinfo$|\.test\./.test(path))).toEqual([]);
 	});
 
-	it('has the types of every source, and no types whose source is gone', () => {
+	it('contains declaration files, and none for deleted sources', () => {
 		const types = installed.files.filter((path) => path.endsWith('.d.ts'));
 		const source = (path: string) => path.replace(/^dist\/(cjs\/)?/, 'src/').replace(/\.d\.ts$/, '.ts');
 		expect(types.length).toBeGreaterThan(30);
 		expect(types.filter((path) => !existsSync(join(repository, source(path))))).toEqual([]);
 	});
 
-	it('has the code of the library in a few files, each of which some door loads', () => {
+	it('contains the library in few files, with no unused chunk', () => {
 		const files = installed.files.filter((path) => path.startsWith('dist/esm/'));
-		expect(files.length).toBeLessThanOrEqual(2 * doors.length);
+		expect(files.length).toBeLessThanOrEqual(2 * entryPoints.length);
 		const code = files.map((path) => readFileSync(join(installed.project, 'node_modules/longbow-mesh', path), 'utf8'));
 		const shared = files.map((path) => basename(path)).filter((name) => name.includes('-'));
 		for (const name of shared) expect(code.some((text) => text.includes(`"./${name}"`))).toBe(true);
 	});
 
-	it('has the ring, the protocol and the views without anything that only Node.js has', () => {
-		const doors = ['ring', 'swim', 'status'].map((door) => `export * as ${door} from '${manifest.name}/${door}';`);
-		const stdin = { contents: doors.join('\n'), resolveDir: installed.project };
+	it('lets ring, swim and status be bundled for browsers', () => {
+		const lines = ['ring', 'swim', 'status'].map((name) => `export * as ${name} from '${manifest.name}/${name}';`);
+		const stdin = { contents: lines.join('\n'), resolveDir: installed.project };
 		const { outputFiles } = buildSync({ stdin, bundle: true, write: false, format: 'esm', platform: 'browser' });
 		expect(outputFiles[0]!.text).toContain('createHashRing');
 	});
 
-	it('pleases publint', async () => {
+	it('passes publint', async () => {
 		const tarball = new Uint8Array(readFileSync(installed.tarball)).buffer;
 		const { messages, pkg } = await publint({ pack: { tarball }, strict: true });
 		expect(messages.map((message) => formatMessage(message, pkg ?? {}))).toEqual([]);
 	});
 });
 
-describe('every door', () => {
-	it.each(doors)('%s can be imported', (door) => {
-		const printed = installed.run('open.js', `import * as door from '${door}'; console.log(typeof door);`);
+describe('every entry point', () => {
+	it.each(entryPoints)('%s can be imported', (entryPoint) => {
+		const printed = installed.run(
+			'open.js',
+			`import * as entryPoint from '${entryPoint}'; console.log(typeof entryPoint);`,
+		);
 		expect(printed).toBe('object\n');
 	});
 
-	it.each(doors)('%s can be required', (door) => {
-		const code = `console.log(Object.keys(require('${door}')).length > 0);`;
+	it.each(entryPoints)('%s can be required', (entryPoint) => {
+		const code = `console.log(Object.keys(require('${entryPoint}')).length > 0);`;
 		expect(installed.run('open.cjs', code)).toBe('true\n');
 	});
 
-	// A mesh is everything, and the simulator and the pages of a mesh are more than that.
-	const light = doors.filter((door) => door !== manifest.name && !/\/(sim|http)$/.test(door));
-	it.each(light)('%s is at most 60 KB, all that it needs included', (door) => {
+	// The main, sim and http entry points contain most of the library, so the budget does not apply to them.
+	const light = entryPoints.filter((entryPoint) => entryPoint !== manifest.name && !/\/(sim|http)$/.test(entryPoint));
+	it.each(light)('%s is at most 60 KB when bundled, minified and gzipped', (entryPoint) => {
 		const { outputFiles } = buildSync({
-			stdin: { contents: `export * from '${door}';`, resolveDir: installed.project },
+			stdin: { contents: `export * from '${entryPoint}';`, resolveDir: installed.project },
 			external: Object.keys(manifest.peerDependencies ?? {}),
 			bundle: true,
 			minify: true,
@@ -99,8 +102,8 @@ describe('every door', () => {
 	});
 
 	it.each(['esm', 'cjs'] as const)('is bundled into a service (%s) without a warning, and runs there', (format) => {
-		const names = doors.map((door, i) => `import * as door${i} from '${door}';`).join('\n');
-		const contents = `${names}\nconsole.log(${doors.map((_, i) => `typeof door${i}`).join()});`;
+		const names = entryPoints.map((entryPoint, i) => `import * as entryPoint${i} from '${entryPoint}';`).join('\n');
+		const contents = `${names}\nconsole.log(${entryPoints.map((_, i) => `typeof entryPoint${i}`).join()});`;
 		const { outputFiles, warnings } = buildSync({
 			stdin: { contents, resolveDir: installed.project },
 			external: Object.keys(manifest.peerDependencies ?? {}),
@@ -110,21 +113,23 @@ describe('every door', () => {
 			platform: 'node',
 			logLevel: 'silent',
 		});
-		// CommonJS has no `import.meta`, so there the dashboard has no files.
+		// A CommonJS bundle has no `import.meta`, so it cannot locate the dashboard files.
 		const isExpected = (id: string): boolean => format === 'cjs' && id === 'empty-import-meta';
 		expect(warnings.filter(({ id }) => !isExpected(id)).map(({ text }) => text)).toEqual([]);
 		const file = `bundled.${format === 'esm' ? 'mjs' : 'cjs'}`;
-		expect(installed.run(file, outputFiles[0]!.text)).toBe(`${doors.map(() => 'object').join(' ')}\n`);
+		expect(installed.run(file, outputFiles[0]!.text)).toBe(`${entryPoints.map(() => 'object').join(' ')}\n`);
 	});
 
-	it('has no URL that webpack takes for a module', () => {
+	it('contains no module-relative URL, which webpack would treat as an import', () => {
 		const files = installed.files.filter((path) => path.startsWith('dist/esm/'));
 		const code = files.map((path) => readFileSync(join(installed.project, 'node_modules/longbow-mesh', path), 'utf8'));
 		expect(code.filter((text) => /new URL\([^)]*import\.meta/.test(text))).toEqual([]);
 	});
 
-	it('is typed for a strict consumer that checks declaration files too', () => {
-		const consumer = doors.map((door, i) => `import * as door${i} from '${door}';\nexport { door${i} };\n`).join('');
+	it('compiles in strict mode without skipLibCheck', () => {
+		const consumer = entryPoints
+			.map((entryPoint, i) => `import * as entryPoint${i} from '${entryPoint}';\nexport { entryPoint${i} };\n`)
+			.join('');
 		expect(installed.compile({ 'consumer.ts': consumer })).toBe('');
 	}, 120_000);
 });

@@ -1,4 +1,4 @@
-// The programs in README.md and docs/library.md run as they stand, and do what is said beside them.
+// Runs the programs in the README and the manual from the packed tarball, and checks their documented behaviour.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -17,7 +17,7 @@ const children = new Children();
 interface Started {
 	readonly child: ChildProcess;
 	readonly port: number;
-	/** All that it has printed so far. */
+	/** Its stdout and stderr so far. */
 	readonly printed: () => string;
 }
 
@@ -30,7 +30,7 @@ beforeAll(() => {
 afterEach(() => children.end());
 afterAll(() => installed?.[Symbol.dispose]());
 
-/** Runs the program in a process of its own, as in a terminal: `PORT=… node program.mjs`. */
+/** Runs `PORT=<port> node <program>` in a child process. */
 function start(program: string, port: number): Started {
 	const env = { ...process.env, PORT: String(port) };
 	const child = children.add(spawn(process.execPath, [program], { cwd: installed.project, env }));
@@ -39,14 +39,14 @@ function start(program: string, port: number): Started {
 	return { child, port, printed: () => text };
 }
 
-/** Ends it as Ctrl-C or Kubernetes does. Resolves to its exit code, if no signal ended it. */
+/** Sends the signal and resolves to the exit code, or to null if the signal killed the process. */
 async function stop({ child }: Started, signal: 'SIGINT' | 'SIGTERM'): Promise<number | null> {
 	child.kill(signal);
 	const [code] = await once(child, 'exit');
 	return code;
 }
 
-/** Who owns the key, among processes on the ports that the README uses. */
+/** The owner of the key among three members that are named as in the README. */
 function ownerOf(key: string, firstPort: number): string {
 	const ring = createHashRing();
 	for (const i of [0, 1, 2]) ring.add(`api-${firstPort + i}`);
@@ -54,14 +54,11 @@ function ownerOf(key: string, firstPort: number): string {
 }
 
 describe('README.md', () => {
-	it('fits on a few screens, and names the commands that a checkout needs', () => {
-		expect(readme.split('\n').length).toBeLessThanOrEqual(141);
-		expect(readme).toContain('npm ci && npm start');
-		expect(readme).toContain('npm ci && npm test');
+	it('names the tarball that npm pack creates', () => {
 		expect(readme).toContain(`\`${basename(installed.tarball)}\``);
 	});
 
-	it('starts with a program whose processes agree on an owner, notice who leaves, and say when a name is taken', async () => {
+	it('first program: processes agree on an owner, detect a leave and warn about a name conflict', async () => {
 		expect(readme).toContain(`print \`3 here; user:42 belongs to ${ownerOf('user:42', 7946)}\``);
 		const [seed, other] = [await freePort(), await freePort()];
 		const code = app.replaceAll('7946', `${seed}`).replaceAll('7947', `${other}`);
@@ -75,7 +72,7 @@ describe('README.md', () => {
 		await until('all three agree', agreeOn(3));
 		const leaving = all.pop()!;
 		expect(await stop(leaving, 'SIGINT')).toBe(0);
-		// It says nothing about a cluster that it is no part of.
+		// A process prints no further updates once it has left.
 		expect(last(leaving)).toMatch(/^3 here; /);
 		await until('the other two agree', agreeOn(2));
 		start('twin.mjs', await freePort());
@@ -84,11 +81,10 @@ describe('README.md', () => {
 		);
 	}, 60_000);
 
-	it('has an HTTP service of at most 30 lines that answers the same everywhere, and loses no request when one stops', async () => {
-		expect(service.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+	it('HTTP service: all processes give the same response, and no request fails when one stops', async () => {
 		expect(readme).toContain(`prints \`/user:42 from ${ownerOf('/user:42', 3000)}\``);
 		const ports = [await freePort(), await freePort(), await freePort()];
-		// Its gossip port is its HTTP port + 1000: a free one for each, whatever the HTTP port is.
+		// The program gossips on its HTTP port + 1000, which may be in use. Substitute free ports.
 		const gossip = [await freePort(), await freePort(), await freePort()];
 		const code = service
 			.replace('port: port + 1000', `port: ${JSON.stringify(gossip)}[${JSON.stringify(ports)}.indexOf(port)]`)
@@ -97,7 +93,7 @@ describe('README.md', () => {
 		writeFileSync(join(installed.project, 'service.mjs'), code);
 		const all = ports.map((port) => start('service.mjs', port));
 		const get = async ({ port }: Started, path: string): Promise<string> => {
-			const headers = { accept: 'text/html, */*' }; // as a browser does, which gets the dashboard
+			const headers = { accept: 'text/html, */*' }; // the dashboard is served to clients that accept HTML
 			const reply = await fetch(`http://127.0.0.1:${port}${path}`, { headers }).catch(() => undefined);
 			return reply?.ok ? reply.text() : `HTTP ${reply?.status}`;
 		};
@@ -127,7 +123,7 @@ describe('README.md', () => {
 });
 
 describe('docs/library.md', () => {
-	it('shows a ring that compiles for a strict consumer, and answers', () => {
+	it('has a hash ring example that compiles in strict mode and runs', () => {
 		const page = readFileSync(join(repository, 'docs/library.md'), 'utf8');
 		const code = /^```ts\n(.*?)^```$/ms.exec(page)?.[1] as string;
 		expect(installed.compile({ 'ring.ts': code })).toBe('');

@@ -1,4 +1,4 @@
-// The package on Bun and Deno: their processes are members like any other, and show the same pages.
+// On Bun and Deno, the package joins a cluster with Node.js members and serves the same HTTP routes.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -51,9 +51,9 @@ describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each)
 	});
 
 	it.each(RUNTIMES)(
-		'on $name joins, answers, shows its pages, says goodbye, and is missed when it is killed',
-		async ({ name, package: folder, program, args }) => {
-			const path = join(repository, 'test/tools/node_modules', folder, program);
+		'on $name joins, answers requests, serves HTTP, leaves, and is declared dead after SIGKILL',
+		async ({ name, package: directory, program, args }) => {
+			const path = join(repository, 'test/tools/node_modules', directory, program);
 			const start = async () => {
 				const seed = `127.0.0.1:${mesh.address.port}`;
 				const child = spawn(path, [...args, 'service.mjs', name, seed], { cwd: installed.project, stdio: 'inherit' });
@@ -63,7 +63,7 @@ describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each)
 			};
 			const stateOf = () => mesh.status.member(name)?.state;
 			const leaving = await start();
-			// It is a member a moment before it has its handler.
+			// The service joins shortly before it registers its handler.
 			const double = () => mesh.request(name, 'double', 21).catch(() => undefined);
 			await until('it answers', async () => (await double())?.json() === 42);
 			const { http } = mesh.status.member(name)!.tags;
@@ -72,9 +72,9 @@ describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each)
 			}
 			leaving.kill('SIGTERM');
 			await once(leaving, 'exit');
-			await until('the goodbye is heard', () => stateOf() === 'left');
+			await until('it has left', () => stateOf() === 'left');
 			(await start()).kill('SIGKILL');
-			await until('it is missed', () => stateOf() === 'dead');
+			await until('it is declared dead', () => stateOf() === 'dead');
 		},
 	);
 });

@@ -1,4 +1,4 @@
-// What a user can check of where the package comes from: the bill of materials, the notices, the lockfile, the workflows.
+// Supply chain checks: the bill of materials, licence notices, lockfile and workflows.
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -8,8 +8,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { repository } from './installed.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'longbow-sbom-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'longbow-sbom-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8');
 const notices = read('THIRD-PARTY.md');
@@ -33,7 +33,7 @@ interface Locked {
 
 describe('the bill of materials', () => {
 	it('is CycloneDX and lists what THIRD-PARTY.md lists, with hashes', () => {
-		const path = join(folder, 'sbom.cdx.json');
+		const path = join(directory, 'sbom.cdx.json');
 		execFileSync(process.execPath, ['scripts/sbom.mjs', path], { cwd: repository });
 		const document = JSON.parse(readFileSync(path, 'utf8'));
 		expect(document.bomFormat).toBe('CycloneDX');
@@ -59,12 +59,12 @@ describe('THIRD-PARTY.md', () => {
 describe('the lockfile', () => {
 	const packages = Object.entries(JSON.parse(read('package-lock.json')).packages as Record<string, Locked>);
 
-	it('has a hash of every package, but for builds of tools that other platforms would use', () => {
+	it('has an integrity hash for every package except optional development packages', () => {
 		const without = packages.filter(([path, { integrity, link }]) => path !== '' && !integrity && !link);
 		expect(without.filter(([, { optional, dev }]) => !(optional && dev)).map(([path]) => path)).toEqual([]);
 	});
 
-	it('has install scripts only of tools that are known to have them', () => {
+	it('allows install scripts only in known packages', () => {
 		const scripts = packages.filter(([, { hasInstallScript }]) => hasInstallScript).map(([path]) => path);
 		// esbuild checks its binary, fsevents is for macOS; protobufjs prints a warning about versions. None is needed.
 		const known = ['esbuild', 'fsevents', 'protobufjs'];
@@ -75,7 +75,7 @@ describe('the lockfile', () => {
 describe('the workflows', () => {
 	const workflows = readdirSync(join(repository, '.github/workflows'));
 
-	it.each(workflows)('%s names the version of each action, and may write nothing by default', (file) => {
+	it.each(workflows)('%s pins each action to a version and has read-only default permissions', (file) => {
 		const text = read(`.github/workflows/${file}`);
 		const actions = [...text.matchAll(/uses: ([^\s]+)/g)].map(([, action]) => action!);
 		const loose = actions.filter(
