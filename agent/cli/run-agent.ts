@@ -53,7 +53,7 @@ export async function runAgent(
 	signals.onReload(() => void reload.run());
 	followFiles(
 		() => reload.credentialFiles,
-		() => void reload.renewCredentials(),
+		() => reload.renewCredentials(),
 	);
 	return untilLeft(running, log, signals);
 }

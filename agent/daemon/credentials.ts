@@ -17,10 +17,10 @@ export interface Credentials {
 /** @throws {CliError} if a file cannot be used. */
 export async function readCredentials(config: AgentConfig): Promise<Credentials> {
 	const { adminTokenFile } = config;
-	const [server, peers, adminToken] = await Promise.all([
-		serverTls(config),
-		peerTls(config),
-		adminTokenFile === undefined ? undefined : readToken('LONGBOW_ADMIN_TOKEN_FILE', adminTokenFile),
-	]);
+	// One file at a time, so that a lasting failure always gives the same error and is logged once.
+	const server = await serverTls(config);
+	const peers = await peerTls(config);
+	const adminToken =
+		adminTokenFile === undefined ? undefined : await readToken('LONGBOW_ADMIN_TOKEN_FILE', adminTokenFile);
 	return { server, peers, adminToken };
 }

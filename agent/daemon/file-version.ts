@@ -17,20 +17,20 @@ export async function fileVersion(path: string): Promise<string | undefined> {
 }
 
 /**
- * Calls `changed` once at the start, because the files may have changed since they were read, and after each change. It
- * waits until nothing has changed for a moment: a certificate and its key are written one after the other. The returned
- * function stops it.
+ * Calls `reload` once at the start, because the files may have changed since they were read, and after each change,
+ * until it resolves to true. It waits until the files are stable, because a certificate and its key are written one after
+ * the other. Returns a function that stops polling.
  */
-export function followFiles(paths: () => readonly string[], changed: () => void): () => void {
-	let [seen, told]: (string | undefined)[] = [];
-	const look = async (): Promise<void> => {
+export function followFiles(paths: () => readonly string[], reload: () => Promise<boolean>): () => void {
+	let [seen, loaded]: (string | undefined)[] = [];
+	const poll = async (): Promise<void> => {
 		const versions = JSON.stringify(await Promise.all(paths().map(fileVersion)));
-		if (versions === seen && versions !== told) {
-			told = versions;
-			changed();
-		}
+		const isStable = versions === seen;
 		seen = versions;
+		if (!isStable || versions === loaded) return;
+		loaded = versions;
+		if (!(await reload())) loaded = undefined;
 	};
-	const timer = setInterval(() => void look(), CHECK_MS).unref();
+	const timer = setInterval(() => void poll(), CHECK_MS).unref();
 	return () => clearInterval(timer);
 }

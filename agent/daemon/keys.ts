@@ -129,7 +129,8 @@ class KeysFileFollower {
 		// If stat failed, reading returns the reason.
 		if (version === undefined || version !== this.#seen) {
 			const read = await readKeys(this.#path);
-			this.#seen = version;
+			// A failed read is retried even if the file is unchanged: the cause may be a lack of file descriptors.
+			this.#seen = 'keys' in read ? version : undefined;
 			this.#take(read);
 		}
 		this.#checking = false;

@@ -40,6 +40,8 @@ export class Reload {
 	#config: AgentConfig;
 	#credentials: Credentials;
 	#running: Promise<void> = Promise.resolve();
+	/** Why the last renewal of the credentials failed; undefined if it succeeded. */
+	#renewalProblem: string | undefined;
 
 	/** `config` and `credentials` are those of the start. */
 	constructor(parts: ReloadParts) {
@@ -61,10 +63,11 @@ export class Reload {
 		return [adminTokenFile, metaTlsCert, metaTlsKey, metaTlsClientCa, metaTlsCa].filter((path) => path !== undefined);
 	}
 
-	/** Reads only those files again. Never rejects. */
-	renewCredentials(): Promise<void> {
+	/** Reads only those files again, and resolves to whether that succeeded. Never rejects. */
+	async renewCredentials(): Promise<boolean> {
 		this.#running = this.#running.then(() => this.#renewCredentials());
-		return this.#running;
+		await this.#running;
+		return this.#renewalProblem === undefined;
 	}
 
 	async #run(): Promise<void> {
@@ -88,8 +91,12 @@ export class Reload {
 			const [taken, restart]: [string[], string[]] = [[], []];
 			this.#applyCredentials(await readCredentials(this.#config), taken, restart);
 			this.#tellChanges(taken, restart);
+			this.#renewalProblem = undefined;
 		} catch (error) {
-			this.#tell('error', `certificates and admin token stay as they are: ${reasonOf(error)}`);
+			const problem = reasonOf(error);
+			if (problem !== this.#renewalProblem)
+				this.#tell('error', `certificates and admin token stay as they are: ${problem}`);
+			this.#renewalProblem = problem;
 		}
 	}
 

@@ -25,7 +25,7 @@ export async function serverTls(config: AgentConfig): Promise<ServerTls | undefi
 	if (metaTlsCert === undefined || metaTlsKey === undefined) return undefined;
 	const certFile = { label: 'LONGBOW_META_TLS_CERT', path: metaTlsCert };
 	const keyFile = { label: 'LONGBOW_META_TLS_KEY', path: metaTlsKey };
-	const [cert, key] = await Promise.all([contents(certFile), contents(keyFile)]);
+	const [cert, key] = [await contents(certFile), await contents(keyFile)];
 	checkPair(certFile, cert, keyFile, key);
 	if (metaTlsClientCa === undefined) return { cert, key };
 	return { cert, key, clientCa: await authority({ label: 'LONGBOW_META_TLS_CLIENT_CA', path: metaTlsClientCa }) };

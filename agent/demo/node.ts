@@ -92,6 +92,8 @@ export class DemoNode {
 			execArgv: [],
 			stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
 		});
+		// A child that could not be started emits `error`, and never `exit`.
+		if (child.pid === undefined) await once(child, 'spawn');
 		this.#child = child;
 		this.#ending = false;
 		let said = '';
@@ -126,11 +128,13 @@ export class DemoNode {
 	}
 
 	/** Suspends the process. A separate shell resumes it, even if the demo is killed meanwhile. */
-	freeze(seconds: number): void {
+	async freeze(seconds: number): Promise<void> {
 		if (this.pid === undefined) return;
 		this.frozenUntil = performance.now() + seconds * 1_000;
 		const script = `kill -STOP "$0"; sleep ${seconds}; kill -CONT "$0"`;
-		spawn('sh', ['-c', script, String(this.pid)], { detached: true, stdio: 'ignore' }).unref();
+		const shell = spawn('sh', ['-c', script, String(this.pid)], { detached: true, stdio: 'ignore' });
+		shell.unref();
+		await once(shell, 'spawn');
 	}
 
 	/** Stops the process without a graceful leave, with SIGKILL if necessary. */

@@ -169,7 +169,7 @@ export class Demo {
 
 	async #freeze(node: DemoNode): Promise<void> {
 		this.#say(`${INDENT}froze ${node.name} (pid ${node.pid}) for ${FREEZE_SECONDS}s`);
-		node.freeze(FREEZE_SECONDS);
+		await node.freeze(FREEZE_SECONDS);
 	}
 
 	async #leave(node: DemoNode): Promise<void> {

@@ -1,5 +1,6 @@
 // Runs the configured commands on what happens in the mesh, as `serf agent -event-handler` does.
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Member, type Mesh, MeshError, type Message } from '../../src/mesh/index.ts';
 import type { EventHandler } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';
@@ -10,6 +11,7 @@ import { OUTPUT_BYTES_MAX, type Outcome, runScript } from './script.ts';
 import { scriptInput, scriptVariables } from './script-input.ts';
 
 const TIMEOUT_MS = 30_000;
+const RETRY_MS = 1_000;
 /** Docker kills a container 10 s after it was asked to stop. */
 const STOP_MS = 5_000;
 
@@ -89,7 +91,17 @@ export class EventHandlers {
 			.map((handler) => this.#queue.add({ handler, event }));
 	}
 
-	async #run({ handler, event }: Call): Promise<Outcome> {
+	/** Retries a script that could not be started, except for a query, whose sender is waiting. */
+	async #run(call: Call): Promise<Outcome> {
+		for (;;) {
+			const outcome = await this.#attempt(call);
+			if (outcome.result === 'ok' || !outcome.retryable || call.event.type === 'query') return outcome;
+			this.#log.note(call.handler, call.event, { ...outcome, reason: `${outcome.reason}; retrying` });
+			await delay(RETRY_MS);
+		}
+	}
+
+	async #attempt({ handler, event }: Call): Promise<Outcome> {
 		if (this.#stopping.signal.aborted) return { result: 'dropped', reason: 'the agent stops' };
 		const outcome = await runScript(handler.command, {
 			env: scriptVariables(event, this.#mesh.self, this.#env),

@@ -1,12 +1,14 @@
 // Runs a command of the configuration in a process group of its own, for a limited time.
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
 
 export type Outcome =
 	/** `output`: its end, if it was longer than `OUTPUT_BYTES_MAX`. */
 	| { readonly result: 'ok'; readonly output: Uint8Array; readonly outputBytes: number }
-	| { readonly result: 'failed' | 'overdue' | 'dropped'; readonly reason: string };
+	/** `retryable`: the script was not started, because the system was short of a resource. */
+	| { readonly result: 'failed' | 'overdue' | 'dropped'; readonly reason: string; readonly retryable?: true };
 
 export interface ScriptOptions {
 	readonly env: Readonly<Record<string, string | undefined>>;
@@ -24,15 +26,19 @@ export const OUTPUT_BYTES_MAX = 8_192;
 const LAST_WORDS_MAX = 200;
 /** Errors are part of the output, as for Serf. The command is an argument, so this line is always the same. */
 const RUN = 'exec /bin/sh -c "$1" 2>&1';
+/** Errors of `spawn` that mean a lack of file descriptors, processes or memory. */
+const SHORTAGES: readonly (string | undefined)[] = ['EMFILE', 'ENFILE', 'EAGAIN', 'ENOMEM'];
 
 /** Resolves when the output is closed: a script can leave a server behind that has closed it. Never rejects. */
 export async function runScript(command: string, { env, input, timeoutMs, signal }: ScriptOptions): Promise<Outcome> {
 	let child: Child;
 	try {
 		child = spawn('/bin/sh', ['-c', RUN, 'sh', command], { env, stdio: ['pipe', 'pipe', 'ignore'], detached: true });
+		// Some failures are thrown, such as a zero byte in a variable. Others are emitted, and the child has no streams.
+		if (child.pid === undefined) await once(child, 'spawn');
 	} catch (error) {
-		// A name or tag from the network has a zero byte, which no variable can have.
-		return failed((error as Error).message);
+		const { code, message } = error as NodeJS.ErrnoException;
+		return { result: 'failed', reason: message, ...(SHORTAGES.includes(code) && { retryable: true }) };
 	}
 	const output = outputOf(child);
 	// A script need not read its input.

@@ -102,11 +102,7 @@ class DnsDiscovery implements Discovery {
 	/** Never rejects. */
 	async #follow(signal: AbortSignal, look: () => void): Promise<void> {
 		while (!signal.aborted) {
-			const questions = new DnsQuestions(this.#servers);
-			const cancel = (): void => questions.cancel();
-			signal.addEventListener('abort', cancel);
-			await this.#ask(questions, signal);
-			signal.removeEventListener('abort', cancel);
+			await this.#ask(signal);
 			look();
 			const leastMs = Math.max(REFRESH_LEAST_MS, REFRESH_LEAST_PER_MEMBER_MS * this.#members());
 			const refreshMs = Math.min(this.#refreshMs, Math.max(leastMs, this.#ttlMs));
@@ -115,13 +111,20 @@ class DnsDiscovery implements Discovery {
 	}
 
 	/** One round: queries the record, then hosts in it. Never rejects. */
-	async #ask(questions: DnsQuestions, signal: AbortSignal): Promise<void> {
+	async #ask(signal: AbortSignal): Promise<void> {
+		let cancel = (): void => undefined;
 		try {
+			// Creating a resolver reads the system configuration, which can fail too.
+			const questions = new DnsQuestions(this.#servers);
+			cancel = () => questions.cancel();
+			signal.addEventListener('abort', cancel);
 			const targets = this.#isService ? await questions.targets(this.#record) : [this.#itself];
 			const answers = await Promise.all(this.#next(targets).map((host) => this.#resolve(questions, host)));
 			if (!signal.aborted) this.#take(targets, answers);
 		} catch (error) {
 			if (!signal.aborted) this.#fail(this.#problemOf(this.#record, 'SRV', error));
+		} finally {
+			signal.removeEventListener('abort', cancel);
 		}
 	}
 

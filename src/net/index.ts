@@ -1,6 +1,6 @@
 // net: transports over UDP and TCP, and in memory for tests.
 export type { FaultReason, Faults } from './faults.ts';
-export { canReach, isLoopback, isOwnHost, isWildcard } from './interfaces.ts';
+export { canReach, hostInterfaces, isLoopback, isOwnHost, isWildcard } from './interfaces.ts';
 export { MemoryNetwork, type MemoryNetworkOptions, type MemoryPacket } from './memory-transport.ts';
 export { createNodeTransport, type NodeTransportOptions } from './node-transport.ts';
 export { defaultAdvertiseHost, defaultBindHost } from './routes.ts';

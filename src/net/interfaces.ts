@@ -5,6 +5,27 @@ import { ipBytes, ipText } from '../swim/index.ts';
 
 export type Family = 'IPv4' | 'IPv6';
 
+let lastInterfaces: NodeJS.Dict<NetworkInterfaceInfo[]> = {};
+let isFailing = false;
+
+/**
+ * The network interfaces of this host. Listing them needs a free file descriptor and, on Linux, `AF_NETLINK`. While
+ * it fails, this function warns once and returns the last successful result, which is empty at first.
+ */
+export function hostInterfaces(): NodeJS.Dict<NetworkInterfaceInfo[]> {
+	try {
+		lastInterfaces = networkInterfaces();
+		isFailing = false;
+	} catch (error) {
+		if (!isFailing) {
+			const detail = `${(error as Error).message}; check the limit on open files, and that AF_NETLINK sockets are allowed`;
+			process.emitWarning('cannot list the network interfaces', { code: 'NET_INTERFACES_FAILED', detail });
+		}
+		isFailing = true;
+	}
+	return lastInterfaces;
+}
+
 /** Whether the host is `0.0.0.0` or `::` in any spelling, or empty, as in `:3001`. */
 export function isWildcard(host: string): boolean {
 	if (host === '') return true;
@@ -21,7 +42,7 @@ export function isLoopback(host: string): boolean {
 /** The first address of this host that is neither loopback nor link-local. */
 export function firstExternalHost(
 	family: Family,
-	interfaces: NodeJS.Dict<NetworkInterfaceInfo[]> = networkInterfaces(),
+	interfaces: NodeJS.Dict<NetworkInterfaceInfo[]> = hostInterfaces(),
 ): string | undefined {
 	return Object.values(interfaces)
 		.flatMap((addresses) => addresses ?? [])
@@ -29,10 +50,7 @@ export function firstExternalHost(
 }
 
 /** Whether the host is loopback or an address of this host. */
-export function isOwnHost(
-	host: string,
-	interfaces: NodeJS.Dict<NetworkInterfaceInfo[]> = networkInterfaces(),
-): boolean {
+export function isOwnHost(host: string, interfaces: NodeJS.Dict<NetworkInterfaceInfo[]> = hostInterfaces()): boolean {
 	const canonical = canonicalHost(host);
 	const own = Object.values(interfaces).flatMap((addresses) => addresses ?? []);
 	return isLoopback(host) || own.some(({ address }) => canonicalHost(address) === canonical);

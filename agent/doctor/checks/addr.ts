@@ -1,7 +1,6 @@
 // Check `addr`: whether other members can reach this node at its advertised address.
 
-import { networkInterfaces } from 'node:os';
-import { isLoopback, isWildcard } from '../../../src/net/index.ts';
+import { hostInterfaces, isLoopback, isWildcard } from '../../../src/net/index.ts';
 import { type Address, formatAddress, ipBytes, isLive, sameAddress } from '../../../src/swim/index.ts';
 import { type DoctorContext, noNetwork, type Surroundings } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
@@ -79,10 +78,12 @@ function unreachableFor(own: Address, others: readonly Address[]): Finding | und
 
 /** `on eth0`, or a note that no interface has the address. */
 function placeOf(host: string): string {
-	for (const [name, addresses] of Object.entries(networkInterfaces())) {
+	const interfaces = Object.entries(hostInterfaces());
+	if (interfaces.length === 0) return 'on an unknown interface';
+	for (const [name, addresses] of interfaces) {
 		if (addresses?.some(({ address }) => address === host)) return `on ${name}`;
 	}
-	// networkInterfaces() lists only 127.0.0.1 of the loopback network.
+	// The system lists only 127.0.0.1 of the loopback network.
 	return isLoopback(host) ? 'reachable only from this host' : 'not on a local interface, so probably behind NAT';
 }
 
