@@ -28,18 +28,21 @@ export interface FileValue {
 	readonly line: number | undefined;
 }
 
+let yaml: typeof import('./yaml.ts') | undefined;
+
 /**
  * Reads and parses `--config`.
  * @throws {ConfigError} if the file cannot be read or has another format.
  */
 export async function readConfigFile(path: string): Promise<ConfigFile> {
 	try {
+		// For every format: the file may have become YAML by the next reload, and a running agent loads no code.
+		yaml ??= await import('./yaml.ts');
 		const text = await readTextFile(path);
 		if (text.trim() === '') return { path, values: undefined };
 		const variables = parseEnvFile(text);
 		if (variables) return ofVariables(path, variables);
-		const { parseYaml } = await import('./yaml.ts');
-		return { path, ...parseYaml(text) };
+		return { path, ...yaml.parseYaml(text) };
 	} catch (error) {
 		const reason = error instanceof Error ? error.message.split('\n', 1)[0] : String(error);
 		const problem = `--config ${JSON.stringify(path)}: cannot be read as YAML or JSON (${reason})`;

@@ -1,5 +1,6 @@
 // Starts the agent: creates the mesh from the configuration, then the status API, metrics and health checks.
 
+import { loadKubernetesClient } from '../../src/discovery/index.ts';
 import { createMesh, type Mesh, type MeshOptions, type Readiness } from '../../src/mesh/index.ts';
 import { defaultAdvertiseHost, isWildcard } from '../../src/net/index.ts';
 import type { KeysRequest, KeysResult, LeaveAnswer, NodeCommands, NodeQueries } from '../../src/serve/actions/index.ts';
@@ -7,7 +8,7 @@ import { createFlightServer } from '../../src/serve/flight/index.ts';
 import { createHttpServer } from '../../src/serve/http/index.ts';
 import { metricsOf } from '../../src/serve/metrics/index.ts';
 import { type AgentConfig, type EventHandler, formatHostPort, type HostPort } from '../config/index.ts';
-import { lateQueries } from '../doctor/late-queries.ts';
+import { nodeQueries } from '../doctor/queries.ts';
 import { EventHandlers } from '../handlers/handlers.ts';
 import type { Credentials } from './credentials.ts';
 import { deferred } from './deferred.ts';
@@ -68,10 +69,7 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 		closers.push(follow(mesh, config.gossip, keys, log));
 		let closing = false;
 		tellCertificate(credentials, log);
-		const queries = lateQueries(async () => {
-			const { nodeQueries } = await import('../doctor/queries.ts');
-			return nodeQueries({ mesh, config, env: process.env, tls: () => credentials.peers });
-		});
+		const queries = nodeQueries({ mesh, config, env: process.env, tls: () => credentials.peers });
 		const metrics = metricsOf(mesh, { handlers: handlers.counts });
 		closers.push(async () => metrics.loop.stop());
 		const facts = processFacts(mesh, metrics.loop, options.lostLogLines);
@@ -198,8 +196,10 @@ function meshOptions(config: AgentConfig, log: Log): MeshOptions {
 
 /** The discovery options; none if gossip is disabled. */
 async function surroundings(gossip: AgentConfig['gossip']): Promise<MeshOptions> {
-	if (gossip.enabled) return { seeds: gossip.discovery.staticPeers, discovery: namedProviders(gossip) };
-	return { transport: nullTransport(await aloneAddress(gossip)) };
+	if (!gossip.enabled) return { transport: nullTransport(await aloneAddress(gossip)) };
+	// A running agent loads no code. If the client is missing, the provider reports it.
+	if (gossip.discovery.provider.includes('k8s')) await loadKubernetesClient().catch(() => undefined);
+	return { seeds: gossip.discovery.staticPeers, discovery: namedProviders(gossip) };
 }
 
 /** The commands of this program that a script runs ask this agent. */

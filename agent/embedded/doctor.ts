@@ -8,9 +8,6 @@ import { nodeQueries } from '../doctor/queries.ts';
 import type { DoctorReport } from '../doctor/report.ts';
 import { withOptions } from './advice.ts';
 
-// From here, so that what is loaded late is one file.
-export { withOwnSettings } from './advice.ts';
-
 export function createDoctor(mesh: Mesh): NodeQueries {
 	const inCode = () => skip('only for agents; this node has its settings from the code of its service');
 	const checks = { config: inCode, ports: inCode, dns: inCode, k8s: inCode };

@@ -5,7 +5,8 @@ import { createRequestHandler, type createHandler as declared } from '../../src/
 import { metricsOf } from '../../src/serve/metrics/index.ts';
 import { processFacts } from '../daemon/process-facts.ts';
 import { DASHBOARD } from '../daemon/version.ts';
-import { lateQueries } from '../doctor/late-queries.ts';
+import { withOwnSettings } from './advice.ts';
+import { createDoctor } from './doctor.ts';
 
 export const createHandler: typeof declared = (mesh) => {
 	const metrics = metricsOf(mesh);
@@ -15,8 +16,8 @@ export const createHandler: typeof declared = (mesh) => {
 		discovery: () => mesh.discovery,
 		ready: () => mesh.readiness,
 		facts: processFacts(mesh, metrics.loop),
-		...lateQueries(async () => (await import('./doctor.ts')).createDoctor(mesh)),
-		advise: async (document) => (await import('./doctor.ts')).withOwnSettings(document),
+		...createDoctor(mesh),
+		advise: async (document) => withOwnSettings(document),
 		dashboard: DASHBOARD,
 	});
 	void closed(mesh).then(close);

@@ -55,7 +55,7 @@ export class KubernetesApi {
 	 * @throws {Error} if the client is not installed or the configuration is invalid
 	 */
 	static async configure(kubeconfig: string | undefined): Promise<KubernetesApi> {
-		const { KubeConfig } = await loadClient();
+		const { KubeConfig } = await loadKubernetesClient();
 		const config = new KubeConfig();
 		if (kubeconfig !== undefined) config.loadFromFile(kubeconfig);
 		else if (process.env.KUBERNETES_SERVICE_HOST) config.loadFromCluster();
@@ -124,8 +124,8 @@ async function* events(response: IncomingMessage): AsyncGenerator<WatchEvent, vo
 	for await (const line of lines(response, EVENT_BYTES_MAX)) yield JSON.parse(line) as WatchEvent;
 }
 
-/** Loaded at the first use, because it takes 0.4 s and 100 MB. */
-async function loadClient(): Promise<typeof import('@kubernetes/client-node')> {
+/** Only nodes that use this provider load the client, because that takes 0.4 s and 100 MB. */
+export async function loadKubernetesClient(): Promise<typeof import('@kubernetes/client-node')> {
 	try {
 		return await import('@kubernetes/client-node');
 	} catch (cause) {

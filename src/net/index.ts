@@ -1,4 +1,5 @@
 // net: transports over UDP and TCP, and in memory for tests.
+export { warnOnAcceptErrors } from './accept-errors.ts';
 export type { FaultReason, Faults } from './faults.ts';
 export { canReach, hostInterfaces, isLoopback, isOwnHost, isWildcard } from './interfaces.ts';
 export { MemoryNetwork, type MemoryNetworkOptions, type MemoryPacket } from './memory-transport.ts';

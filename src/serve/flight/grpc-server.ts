@@ -26,7 +26,7 @@ export const SERVER_OPTIONS = {
 };
 const CLOSE_GRACE_MS = 1_000;
 
-/** What `createFlightServer` loads at the first connection. */
+/** Serves the connections that `createFlightServer` accepts. */
 export class GrpcServer {
 	readonly #server = new Server(SERVER_OPTIONS);
 	readonly #closed = new AbortController();

@@ -1,9 +1,10 @@
-// The status API on port 3001. It listens at once, and loads the gRPC libraries at the first connection.
+// The listeners of the status API, by default on port 3001.
 
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import type { GrpcServer } from './grpc-server.ts';
+import { warnOnAcceptErrors } from '../../net/index.ts';
+import { GrpcServer } from './grpc-server.ts';
 import type { FlightServerOptions, ServerTls } from './options.ts';
 
 export interface FlightServer {
@@ -22,11 +23,18 @@ export interface FlightServer {
  */
 export async function createFlightServer(options: FlightServerOptions): Promise<FlightServer> {
 	if (options.adminToken?.() === '') throw new RangeError('adminToken: must not be empty; omit it to use no token');
-	const grpc = new LateGrpc(options);
-	const { port, listeners } = await listen(options.address, (socket) => void grpc.accept(socket));
+	const grpc = new GrpcServer(options);
+	const sockets = new Set<Socket>();
+	const { port, listeners } = await listen(options.address, (socket) => {
+		sockets.add(socket);
+		socket.once('close', () => sockets.delete(socket));
+		grpc.accept(socket);
+	});
 	const close = async (): Promise<void> => {
 		for (const listener of listeners) listener.close();
 		await grpc.close();
+		// Connections that never became a session, such as unfinished TLS handshakes.
+		for (const socket of sockets) socket.destroy();
 	};
 	let closing: Promise<void> | undefined;
 	return {
@@ -37,53 +45,6 @@ export async function createFlightServer(options: FlightServerOptions): Promise<
 			return closing;
 		},
 	};
-}
-
-/** Takes connections before the libraries are there. */
-class LateGrpc {
-	#options: FlightServerOptions;
-	/** `undefined` if it could not be loaded. */
-	#loading: Promise<GrpcServer | undefined> | undefined;
-	#server: GrpcServer | undefined;
-	readonly #sockets = new Set<Socket>();
-
-	constructor(options: FlightServerOptions) {
-		this.#options = options;
-	}
-
-	async accept(socket: Socket): Promise<void> {
-		this.#sockets.add(socket);
-		socket.once('close', () => this.#sockets.delete(socket));
-		this.#loading ??= this.#load();
-		const server = await this.#loading;
-		if (server) server.accept(socket);
-		else socket.destroy();
-	}
-
-	renew(tls: ServerTls): void {
-		this.#options = { ...this.#options, tls };
-		this.#server?.renew(tls);
-	}
-
-	async close(): Promise<void> {
-		await (await this.#loading)?.close();
-		// Those that never became a session, such as unfinished TLS handshakes.
-		for (const socket of this.#sockets) socket.destroy();
-	}
-
-	async #load(): Promise<GrpcServer | undefined> {
-		try {
-			const { GrpcServer } = await import('./grpc-server.ts');
-			this.#server = new GrpcServer(this.#options);
-			return this.#server;
-		} catch (error) {
-			// The files are gone if another version was installed meanwhile.
-			const detail = `${(error as Error).message}; restart this program`;
-			process.emitWarning('the status API cannot be loaded', { code: 'FLIGHT_NOT_LOADED', detail });
-			this.#loading = undefined;
-			return undefined;
-		}
-	}
 }
 
 interface Listening {
@@ -104,6 +65,7 @@ async function listen(address: string, accept: (socket: Socket) => void): Promis
 		const server = createServer({ pauseOnConnect: true }, accept).listen(port, each.address);
 		try {
 			await once(server, 'listening');
+			warnOnAcceptErrors(server, 'the status API');
 			listeners.push(server);
 			port = (server.address() as AddressInfo).port;
 		} catch (error) {

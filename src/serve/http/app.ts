@@ -224,17 +224,17 @@ export function createApp(views: HttpViews, { mounted = false }: { readonly moun
 		const headers = { Allow: 'GET, HEAD', Connection: 'close' };
 		return context.json({ error: `${context.req.method} is not allowed; this service is read-only` }, 405, headers);
 	});
-	app.get('/', async (context) => {
+	app.get('/', (context) => {
 		if (!prefersHtml(context)) return context.text(indexText(views.source));
 		if (mounted && !askedPath(context).endsWith('/')) return withSlash(context);
-		const page = await files?.serve(context, '/index.html');
+		const page = files?.serve(context, '/index.html');
 		return page ?? context.text(`${mounted ? NOT_HERE : NOT_BUILT}\n\n${indexText(views.source)}`);
 	});
 	if (playback) servePlayback(app, playback);
 	for (const route of ROUTES) app.get(route.path, (context) => route.handle(context, views, parts));
-	app.notFound(async (context) => {
+	app.notFound((context) => {
 		for (const path of mounted ? endsOf(context.req.path) : [context.req.path]) {
-			const file = await files?.serve(context, path);
+			const file = files?.serve(context, path);
 			if (file) return file;
 		}
 		if (mounted && prefersHtml(context)) return withSlash(context);

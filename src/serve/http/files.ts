@@ -1,7 +1,7 @@
-// Serves the built files of the dashboard from memory; they are read at the first request.
+// Serves the built files of the dashboard from memory.
 
 import { createHash } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdirSync, readFileSync } from 'node:fs';
 import { extname, join, relative, sep } from 'node:path';
 import type { Context } from 'hono';
 
@@ -26,19 +26,24 @@ const COMPRESSED = '.gz';
 /** File names with a content hash from Vite; such files never change. */
 const HASHED = /-[\w-]{8}\.\w+$/;
 
-/** The files of a directory, read once, so that request paths never reach the disk. */
+/** The files of a directory, read at the start: request paths never reach the disk, and a package upgrade has no effect. */
 export class BuiltFiles {
 	readonly #directory: string;
-	#files: Promise<ReadonlyMap<string, BuiltFile>> | undefined;
+	#files: ReadonlyMap<string, BuiltFile> | undefined;
 
 	constructor(directory: string) {
 		this.#directory = directory;
+		try {
+			this.#files = readAll(directory);
+		} catch {
+			// The other routes work without these files. `serve` retries, and reports the error.
+		}
 	}
 
 	/** The file for a path that starts with a slash; undefined if there is none. */
-	async serve(context: Context, path: string): Promise<Response | undefined> {
+	serve(context: Context, path: string): Response | undefined {
 		this.#files ??= readAll(this.#directory);
-		const file = (await this.#files).get(path);
+		const file = this.#files.get(path);
 		return file && answer(context, path, file);
 	}
 }
@@ -65,10 +70,10 @@ function acceptsGzip(accepted = ''): boolean {
 }
 
 /** Empty if the dashboard has not been built. */
-async function readAll(directory: string): Promise<ReadonlyMap<string, BuiltFile>> {
+function readAll(directory: string): ReadonlyMap<string, BuiltFile> {
 	const files = new Map<string, Uint8Array<ArrayBuffer>>();
-	for (const path of await list(directory)) {
-		files.set(`/${relative(directory, path).split(sep).join('/')}`, new Uint8Array(await readFile(path)));
+	for (const path of list(directory)) {
+		files.set(`/${relative(directory, path).split(sep).join('/')}`, new Uint8Array(readFileSync(path)));
 	}
 	const built = new Map<string, BuiltFile>();
 	for (const [path, bytes] of files) {
@@ -80,9 +85,9 @@ async function readAll(directory: string): Promise<ReadonlyMap<string, BuiltFile
 	return built;
 }
 
-async function list(directory: string): Promise<string[]> {
+function list(directory: string): string[] {
 	try {
-		const entries = await readdir(directory, { recursive: true, withFileTypes: true });
+		const entries = readdirSync(directory, { recursive: true, withFileTypes: true });
 		return entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
 	} catch (error) {
 		if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];

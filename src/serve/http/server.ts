@@ -1,9 +1,12 @@
-// The HTTP server on port 9090, with limits for clients and a graceful shutdown. It loads what answers at the first request.
+// The HTTP server, by default on port 9090, with limits for clients and a graceful shutdown.
 
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { getRequestListener } from '@hono/node-server';
+import { warnOnAcceptErrors } from '../../net/index.ts';
 import { formatAddress } from '../../swim/index.ts';
-import type { Listener } from './handler.ts';
+import { createApp } from './app.ts';
+import type { LiveWork } from './live.ts';
 import type { HttpViews } from './views.ts';
 
 export interface HttpServerOptions extends HttpViews {
@@ -15,7 +18,7 @@ export interface HttpServer {
 	/** `host:port` with the actual port. */
 	readonly address: string;
 	/** Statistics and number of viewers of the live stream. */
-	readonly live: Listener['live'];
+	readonly live: LiveWork & { readonly viewers: number };
 	/** Ends all streams, rejects new connections, waits up to a second for running requests, then aborts them. Idempotent. */
 	close(): Promise<void>;
 }
@@ -30,7 +33,6 @@ export const SERVER_OPTIONS = {
 };
 export const MAX_CONNECTIONS = 256;
 const CLOSE_GRACE_MS = 1_000;
-const NO_VIEWERS: Listener['live'] = { looks: 0, serialisations: 0, viewers: 0 };
 
 /**
  * Listens and serves.
@@ -39,35 +41,21 @@ const NO_VIEWERS: Listener['live'] = { looks: 0, serialisations: 0, viewers: 0 }
  */
 export async function createHttpServer(options: HttpServerOptions): Promise<HttpServer> {
 	const { host, port } = parseListenAddress(options.address);
-	let loading: Promise<Listener> | undefined;
-	let listener: Listener | undefined;
-	const load = async (): Promise<Listener> => {
-		const { createListener } = await import('./handler.ts');
-		listener = createListener(options);
-		return listener;
-	};
-	const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-		try {
-			loading ??= load();
-			(await loading).answer(request, response);
-		} catch (error) {
-			// The files are gone if another version was installed meanwhile.
-			loading = undefined;
-			response.writeHead(500).end(`${(error as Error).message}; restart this program\n`);
-		}
-	};
-	const server = createServer(SERVER_OPTIONS, (...call) => void answer(...call));
+	const app = createApp(options);
+	const listener = getRequestListener(app.hono.fetch, { overrideGlobalObjects: false });
+	const server = createServer(SERVER_OPTIONS, (...call) => void listener(...call));
 	server.maxConnections = MAX_CONNECTIONS;
 	await listen(server, host, port);
+	warnOnAcceptErrors(server, 'the HTTP server');
 	const bound = server.address() as AddressInfo;
 	let closing: Promise<void> | undefined;
 	return {
 		address: formatAddress({ host: bound.address, port: bound.port }),
 		get live() {
-			return listener?.live ?? NO_VIEWERS;
+			return { ...app.live.work, viewers: app.live.viewers };
 		},
 		close: () => {
-			listener?.close();
+			app.close();
 			closing ??= close(server);
 			return closing;
 		},
