@@ -21,7 +21,8 @@ export async function bundleAgent(root) {
 			['ring', /src\/ring\/index\.ts$/],
 			['status', /(src\/status\/index|agent\/daemon\/log-line)\.ts$/],
 			['client', /src\/serve\/flight\/client\.ts$/],
-			['node', /agent\/cli\/run-agent\.ts$/],
+			['node', /(src\/mesh\/index|agent\/daemon\/(tls|providers))\.ts$/],
+			['grpc', /node_modules\/@grpc\//],
 		],
 	});
 	chmodSync(join(root, outdir, 'longbow-mesh.js'), 0o755);

@@ -41,7 +41,7 @@ async function loadedIn(run: (env: NodeJS.ProcessEnv) => Promise<unknown>): Prom
 	// `src/net` opens sockets; its file about the host's addresses is small and counts as none of it.
 	const origins = texts.flatMap((text) => [
 		...text.matchAll(
-			/^\/\/ (?:node_modules\/((?:@[^/]+\/)?[^/]+)|(src\/(?:serve\/)?\w+))\/(?<!src\/net\/(?=interfaces\.ts))/gm,
+			/^\/\/ (?:\S*node_modules\/((?:@[^/]+\/)?[^/]+)|(src\/(?:serve\/)?\w+))\/(?<!src\/net\/(?=interfaces\.ts))/gm,
 		),
 	]);
 	return {
@@ -71,15 +71,15 @@ describe.each(['version', 'members', 'info', 'ring user:4711', 'why a'])('%s', (
 	});
 });
 
-describe('an agent that nobody asks', () => {
-	it('loads no server for requests, and no third-party code but the parser of command lines', async () => {
+describe('an agent', () => {
+	it('loads its servers at the start, but not the simulator or the YAML parser', async () => {
 		const { files, bytes, origins } = await loadedIn(async (env) => {
 			await (await startAgentProcess('a', { env })).end('SIGTERM');
 		});
-		expect(origins).toContain('src/mesh');
-		expect([...origins].filter((origin) => !origin.startsWith('src/'))).toEqual(['commander']);
-		expect(files.length).toBeLessThanOrEqual(7);
-		expect(bytes).toBeLessThanOrEqual(800_000);
+		for (const needed of ['src/mesh', 'hono', '@grpc/grpc-js']) expect(origins).toContain(needed);
+		for (const unused of ['src/sim', 'yaml']) expect(origins).not.toContain(unused);
+		expect(files.length).toBeLessThanOrEqual(15);
+		expect(bytes).toBeLessThanOrEqual(2_000_000);
 	});
 });
 
