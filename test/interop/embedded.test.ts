@@ -1,8 +1,10 @@
 // A node inside a service: its pages under a path of the server that the service has.
 
 import type { Server } from 'node:http';
+import { AggregatorRegistry, Registry } from 'prom-client';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createHandler } from '../../agent/embedded/http.ts';
+import { registerMetrics } from '../../src/exports/metrics.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { startPrometheus } from '../support/prometheus.ts';
@@ -48,13 +50,32 @@ describe.each(names.filter((name) => present || name === 'node:http' || name ===
 	it('serves the dashboard with all that it loads', async () => {
 		server = await SERVERS[name](createHandler(await start('a')));
 		const origin = await listen(server);
-		// Fastify does not pass on the path without its last slash.
-		const asked = `${origin}${PATH}${name === 'fastify' ? '/' : ''}`;
-		const page = await fetch(asked, { headers: { accept: 'text/html' } });
+		const page = await fetch(`${origin}${PATH}`, { headers: { accept: 'text/html' } });
 		expect([page.status, page.url]).toEqual([200, `${origin}${PATH}/`]);
 		const links = [...(await page.text()).matchAll(/(?:src|href)="(\.\/[^"]+)"/g)].map(([, link]) => link!);
 		expect(links.length).toBeGreaterThan(3);
 		for (const link of links) expect([link, (await fetch(new URL(link, page.url))).status]).toEqual([link, 200]);
+	});
+
+	it('reports readiness with and without a trailing slash', async () => {
+		const mesh = await pair();
+		server = await SERVERS[name](createHandler(mesh));
+		const origin = await listen(server);
+		const statuses = () =>
+			Promise.all(
+				['readyz', 'readyz/', 'ready/'].map(async (path) => (await fetch(`${origin}${PATH}/${path}`)).status),
+			);
+		await mesh.ready();
+		expect(await statuses()).toEqual([200, 200, 200]);
+		await mesh.leave();
+		expect(await statuses()).toEqual([503, 503, 503]);
+	});
+
+	it.each(['live', 'actions/MeshLive'])('forbids middleware to compress the stream %s', async (path) => {
+		server = await SERVERS[name](createHandler(await start('a')));
+		const { headers, body } = await fetch(`${await listen(server)}${PATH}/api/v1/${path}`);
+		await body?.cancel();
+		expect(headers.get('cache-control')).toBe('no-store, no-transform');
 	});
 
 	it('ends its streams when the mesh leaves, so that the server can close', async () => {
@@ -74,6 +95,22 @@ describe.each(names.filter((name) => present || name === 'node:http' || name ===
 		expect(await closed).toBeUndefined();
 		server = undefined;
 	});
+});
+
+it("prom-client's cluster aggregator counts each member once and adds up counters", async () => {
+	const seed = await start('a');
+	const meshes = [seed, ...(await Promise.all(['b', 'c', 'd'].map((name) => start(name, { seeds: [at(seed)] }))))];
+	await agree(meshes, 'a b c d');
+	await expect.poll(() => meshes.every(({ status }) => status.counters.probes > 0), { timeout: 15_000 }).toBe(true);
+	const probes = meshes.reduce((sum, { status }) => sum + status.counters.probes, 0);
+	const workers = meshes.map((mesh) => {
+		const registry = new Registry();
+		registerMetrics(mesh, registry);
+		return registry.getMetricsAsJSON();
+	});
+	const page = await AggregatorRegistry.aggregate(await Promise.all(workers)).metrics();
+	for (const line of ['gossip_active_members 4', 'gossip_ring_owners 4', `gossip_probes_total ${probes}`])
+		expect(page).toContain(`\n${line}\n`);
 });
 
 it.runIf(hasTools('the metrics of a node inside a service', 'prometheus'))('a real Prometheus scrapes it', async () => {

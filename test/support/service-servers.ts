@@ -18,11 +18,12 @@ type Express = () => RequestListener & {
 interface Reply {
 	readonly raw: Parameters<Handler>[1];
 	hijack(): void;
+	redirect(url: string): void;
 }
 type Fastify = () => {
 	readonly server: Server;
 	all(path: string, answer: (request: { readonly raw: Parameters<Handler>[0] }, reply: Reply) => void): void;
-	get(path: string, answer: () => Promise<string>): void;
+	get(path: string, answer: (request: object, reply: Reply) => unknown): void;
 	ready(): Promise<unknown>;
 };
 
@@ -40,6 +41,7 @@ export const SERVERS = {
 	},
 	fastify: async (handler: Handler): Promise<Server> => {
 		const app = testPackage<Fastify>('fastify')();
+		app.get(PATH, (_request, reply) => reply.redirect(`${PATH}/`));
 		app.all(`${PATH}/*`, (request, reply) => {
 			reply.hijack();
 			handler(request.raw, reply.raw);

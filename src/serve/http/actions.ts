@@ -11,7 +11,7 @@ import {
 	runAction,
 	toFlightError,
 } from '../actions/index.ts';
-import { MAX_VIEWERS } from './live.ts';
+import { MAX_VIEWERS, STREAM_HEADERS } from './live.ts';
 import type { HttpViews } from './views.ts';
 import { foreignSite } from './visitor.ts';
 
@@ -46,8 +46,7 @@ export class HttpActions {
 			if (refusal !== undefined) throw new FlightError('PERMISSION_DENIED', refusal);
 			if (context.req.method === 'HEAD') return context.body(null);
 			const lines = await this.#run(context.req.param('name') ?? '', context.req.query('body') ?? '');
-			// Disables buffering in proxies, which would delay a stream.
-			return context.body(lines, 200, { 'Content-Type': 'application/x-ndjson', 'X-Accel-Buffering': 'no' });
+			return context.body(lines, 200, { 'Content-Type': 'application/x-ndjson', ...STREAM_HEADERS });
 		} catch (error) {
 			const { code, message } = toFlightError(error);
 			return context.json({ error: message, code }, STATUS[code] ?? 500);

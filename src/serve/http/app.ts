@@ -8,7 +8,7 @@ import { HttpActions } from './actions.ts';
 import { discoveryDocument, eventsDocument, healthDocument, identityDocument, membersDocument } from './api.ts';
 import { busy, doctorVisit, oneAtATime } from './doctor.ts';
 import { BuiltFiles } from './files.ts';
-import { LiveHub, MAX_VIEWERS } from './live.ts';
+import { LiveHub, MAX_VIEWERS, STREAM_HEADERS } from './live.ts';
 import { endsOf, routeFinder } from './mounted.ts';
 import { PLAYBACK_PATH, servePlayback } from './playback.ts';
 import type { HttpViews } from './views.ts';
@@ -136,8 +136,7 @@ function readiness(context: Context, { ready }: HttpViews): Response {
 
 function liveStream(context: Context, live: LiveHub): Response {
 	context.header('Content-Type', 'text/event-stream; charset=utf-8');
-	// Disables buffering in proxies, which would delay the stream.
-	context.header('X-Accel-Buffering', 'no');
+	for (const [name, value] of Object.entries(STREAM_HEADERS)) context.header(name, value);
 	if (context.req.method === 'HEAD') return context.body(null);
 	const stream = live.open(context.req.header('Last-Event-ID'));
 	if (stream) return context.body(stream);
@@ -214,7 +213,8 @@ export function createApp(views: HttpViews, { mounted = false }: { readonly moun
 	const parts: Parts = { live: new LiveHub(views, about), actions, examine };
 	const files = views.dashboard === undefined ? undefined : new BuiltFiles(views.dashboard);
 	const findRoute = routeFinder(ROUTES.map(({ path }) => path));
-	const app = new Hono(mounted ? { getPath: ({ url }) => findRoute(new URL(url).pathname) } : {});
+	const getPath = (request: Request): string => findRoute(new URL(request.url).pathname, prefersHtml(request));
+	const app = new Hono(mounted ? { getPath } : {});
 	app.use(SECURITY);
 	app.use(async (context, next) => {
 		context.header('Cache-Control', 'no-store');
@@ -225,7 +225,7 @@ export function createApp(views: HttpViews, { mounted = false }: { readonly moun
 		return context.json({ error: `${context.req.method} is not allowed; this service is read-only` }, 405, headers);
 	});
 	app.get('/', (context) => {
-		if (!prefersHtml(context)) return context.text(indexText(views.source));
+		if (!prefersHtml(context.req.raw)) return context.text(indexText(views.source));
 		if (mounted && !askedPath(context).endsWith('/')) return withSlash(context);
 		const page = files?.serve(context, '/index.html');
 		return page ?? context.text(`${mounted ? NOT_HERE : NOT_BUILT}\n\n${indexText(views.source)}`);
@@ -237,7 +237,7 @@ export function createApp(views: HttpViews, { mounted = false }: { readonly moun
 			const file = files?.serve(context, path);
 			if (file) return file;
 		}
-		if (mounted && prefersHtml(context)) return withSlash(context);
+		if (mounted && prefersHtml(context.req.raw)) return withSlash(context);
 		const paths = ['/', ...ROUTES.map(({ path }) => path)];
 		return context.json({ error: `not found: ${context.req.path}`, paths }, 404);
 	});
@@ -265,8 +265,8 @@ const NOT_HERE =
 const NOT_BUILT = 'The dashboard has not been built; run npm run build. The same data as text and JSON:';
 
 /** Browsers request text/html explicitly; curl and scripts accept anything. */
-function prefersHtml(context: Context): boolean {
-	return context.req.header('Accept')?.includes('text/html') ?? false;
+function prefersHtml({ headers }: Request): boolean {
+	return headers.get('Accept')?.includes('text/html') ?? false;
 }
 
 function indexText(source: StatusSource): string {

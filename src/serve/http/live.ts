@@ -3,6 +3,8 @@
 import { type LiveAbout, type LiveCursor, type LiveSnapshot, LiveView, type StatusSource } from '../../status/index.ts';
 
 export const MAX_VIEWERS = 16;
+/** Keep proxies and compression middleware from buffering a stream. */
+export const STREAM_HEADERS = { 'Cache-Control': 'no-store, no-transform', 'X-Accel-Buffering': 'no' } as const;
 const TICK_MS = 250;
 const BEAT_MS = 5_000;
 /** Time after which a browser reconnects. */

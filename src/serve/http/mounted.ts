@@ -1,16 +1,22 @@
-// Finds the route in a path that begins with whatever the service is mounted under.
+// Finds the route in a path that starts with an unknown mount prefix.
 
-/** `/ops/mesh/metrics`, `/mesh/metrics`, `/metrics` for the first of them. */
+/** The suffixes of a path, longest first: `/ops/mesh/metrics`, `/mesh/metrics`, `/metrics`. */
 export function* endsOf(path: string): Generator<string> {
 	for (let at = 0; at >= 0; at = path.indexOf('/', at + 1)) yield path.slice(at);
 }
 
-/** A function that returns the route at the end of a path, or the path if there is none. A path that ends with a slash is the start page. */
-export function routeFinder(routes: readonly string[]): (path: string) => string {
-	const known = new RegExp(`^(${routes.map((route) => route.replace(/:\w+/g, '[^/]+')).join('|')})$`);
-	return (path) => {
-		if (path.endsWith('/')) return '/';
-		for (const end of endsOf(path)) if (known.test(end)) return end;
-		return path;
+/** Routes that are also plausible mount prefixes. */
+const AMBIGUOUS = ['/health', '/metrics'];
+
+/**
+ * Returns a function that finds the longest route at the end of a path, ignoring trailing slashes. Without a route, a
+ * path that ends with a slash is the index page, and any other path is returned unchanged.
+ */
+export function routeFinder(routes: readonly string[]): (path: string, isBrowser: boolean) => string {
+	const known = new RegExp(`^(${routes.map((route) => route.replace(/:\w+/g, '[^/]+')).join('|')})/*$`);
+	return (path, isBrowser) => {
+		const route = Array.from(endsOf(path), (end) => known.exec(end)?.[1]).find((each) => each !== undefined);
+		if (!path.endsWith('/')) return route ?? path;
+		return route === undefined || (isBrowser && AMBIGUOUS.includes(route)) ? '/' : route;
 	};
 }

@@ -84,7 +84,8 @@ function registryMetric(metric: Metric, observed: Observed) {
 			const values = series.map(({ name: metricName, labels, value }) =>
 				metricName === name ? { labels, value } : { metricName, labels, value },
 			);
-			return { name: this.name, help, type, values, aggregator: 'sum' };
+			// Each worker of `node:cluster` sees the whole mesh, so a sum of gauges would count every member several times.
+			return { name: this.name, help, type, values, aggregator: type === 'gauge' ? 'max' : 'sum' };
 		},
 		/** The registry calls this to set its metrics to zero; these are not its own. */
 		reset: () => undefined,
