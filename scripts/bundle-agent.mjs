@@ -22,7 +22,8 @@ export async function bundleAgent(root) {
 			['status', /(src\/status\/index|agent\/daemon\/log-line)\.ts$/],
 			['client', /src\/serve\/flight\/client\.ts$/],
 			['node', /(src\/mesh\/index|agent\/daemon\/(tls|providers))\.ts$/],
-			['grpc', /node_modules\/@grpc\//],
+			['http', /src\/serve\/http\/server\.ts$/],
+			['agent', /agent\/cli\/run-agent\.ts$/],
 		],
 	});
 	chmodSync(join(root, outdir, 'longbow-mesh.js'), 0o755);

@@ -105,7 +105,7 @@ describe('the live stream', () => {
 		const gone = new AbortController();
 		const first = await fetch(url, { signal: gone.signal });
 		expect(first.headers.get('content-type')).toBe('text/event-stream; charset=utf-8');
-		expect(first.headers.get('cache-control')).toBe('no-store');
+		expect(first.headers.get('cache-control')).toBe('no-store, no-transform');
 		expect((await fetch(url, { method: 'HEAD' })).status).toBe(200);
 		expect(server.live.viewers).toBe(1);
 		gone.abort();
