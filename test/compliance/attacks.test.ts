@@ -1,11 +1,11 @@
-// Named attacks on real sockets of loopback: connections that are slow, and connections that are many.
+// Attacks on real loopback sockets: slow connections and connection floods.
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { agree, at, log, start, states } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 
-/** Patient enough for a loaded machine: what is looked for is a death, not a late ack. */
+/** Timeouts that tolerate a loaded machine: these tests check for deaths, not for late acks. */
 const PATIENT = { protocolPeriodMs: 200, ackTimeoutMs: 100, suspicionTimeoutMs: 5_000 };
 
 const sockets = new Set<Socket>();
@@ -21,7 +21,7 @@ interface Connection {
 	closed: boolean;
 }
 
-/** Whatever becomes of it is no error of the test's. */
+/** Opens a TCP connection and ignores its errors. */
 function dial(mesh: Mesh, localAddress: string): Connection {
 	const socket = connect({ host: '127.0.0.1', port: mesh.address.port, localAddress });
 	const connection: Connection = { socket, connected: false, closed: false };
@@ -37,7 +37,7 @@ function dial(mesh: Mesh, localAddress: string): Connection {
 	return connection;
 }
 
-/** The longest that a mesh of three has at the same time, and none of whom has anything to say of the others. */
+/** A converged cluster of three. */
 async function trio(options = {}): Promise<{ meshes: Mesh[]; target: Mesh }> {
 	const first = await start('a', { ...PATIENT, ...options });
 	const others = ['b', 'c'].map((name) => start(name, { ...PATIENT, ...options, seeds: [at(first)] }));
@@ -46,16 +46,16 @@ async function trio(options = {}): Promise<{ meshes: Mesh[]; target: Mesh }> {
 	return { meshes, target: first };
 }
 
-/** A member that speaks memberlist alone, so that it joins over a stream. */
+/** Joins a node without extensions, which has to use TCP. */
 async function joinsOverStream(name: string, through: Mesh): Promise<void> {
 	const foreign = await start(name, { ...PATIENT, extensions: false, seeds: [at(through)] });
-	// News may reach it before the exchange is over, so that it knows as many as the other, but not the same.
+	// Gossip may arrive before the push/pull ends, so equal member counts alone do not prove the join.
 	const isKnown = (): boolean => through.member(name)?.state === 'alive';
 	await until(`${name} knows all`, () => isKnown() && foreign.members.length === through.members.length, 30_000);
 }
 
 describe('attack: slow-loris streams', { timeout: 60_000 }, () => {
-	it('are few at a time and cut off in time, while others are served', async () => {
+	it('are limited in number and time out, while other nodes can still join', async () => {
 		const { target } = await trio({ streamTimeoutMs: 2_000 });
 		const most = target.status.config.limits.streams;
 		// A push/pull that never ends, a byte at a time.
@@ -80,13 +80,13 @@ describe('attack: slow-loris streams', { timeout: 60_000 }, () => {
 });
 
 describe('attack: 10,000 connections', { timeout: 120_000 }, () => {
-	it('from many addresses leave the mesh as it was, and newcomers are served', async () => {
+	it('from many addresses cause no deaths, and new nodes can still join', async () => {
 		const { meshes, target } = await trio();
 		const { config } = target.status;
 		const events = meshes.map(log);
 		let open = 0;
 		for (let made = 0; made < 10_000; made += 250) {
-			// From 40 hosts; nobody closes what he has opened.
+			// From 40 source addresses; the attacker never closes a connection.
 			const wave = Array.from({ length: 250 }, (_, i) => dial(target, `127.0.1.${1 + ((made + i) % 40)}`));
 			await until('the wave has arrived', () => wave.every(({ connected, closed }) => connected || closed), 30_000);
 			open = Math.max(open, target.status.sizes.streams);

@@ -1,11 +1,11 @@
-// X17 on real sockets: own nodes count how old each other's beacons are.
+// Beacons on real sockets: nodes measure the propagation time of gossip.
 
 import { expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 
-it('X17: beacons reach all own nodes within the time that news takes', async () => {
+it('beacons reach all nodes and report a plausible propagation time', async () => {
 	const options = { beaconIntervalMs: 1_000 };
 	const first = await start('a', options);
 	const others = await Promise.all(['b', 'c', 'd'].map((name) => start(name, { ...options, seeds: [at(first)] })));
@@ -15,7 +15,7 @@ it('X17: beacons reach all own nodes within the time that news takes', async () 
 	await until('all have heard three', () => meshes.every((mesh) => counted(mesh) >= 3), 60_000);
 	for (const mesh of meshes) {
 		const meanMs = mesh.status.counters.propagation.sumMs / counted(mesh);
-		// News waits 5 ms for company before it leaves; a loaded machine may take its time.
+		// Updates are batched for 5 ms before they are sent. The upper limit allows for a loaded machine.
 		expect(meanMs).toBeGreaterThan(1);
 		expect(meanMs).toBeLessThan(1_000);
 	}

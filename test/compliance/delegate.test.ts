@@ -1,4 +1,4 @@
-// The delegate of an application: what it sends arrives, whenever it sends, or it is told why not.
+// Sending through an application delegate: delivery, validation and errors.
 
 import { expect, it, vi } from 'vitest';
 import type { Delegate, DelegateHost, Mesh } from '../../src/mesh/index.ts';
@@ -8,21 +8,21 @@ import { until } from '../support/until.ts';
 interface Application {
 	readonly mesh: Mesh;
 	readonly host: DelegateHost;
-	readonly heard: readonly string[];
+	readonly received: readonly string[];
 }
 
 async function application(name: string, seeds: readonly string[] = [], more: Delegate = {}): Promise<Application> {
-	const heard: string[] = [];
+	const received: string[] = [];
 	let host: DelegateHost | undefined;
 	const delegate: Delegate = {
 		attach(given) {
 			host = given;
 		},
-		userMessage: (body, from) => heard.push(`${new TextDecoder().decode(body)} from ${from?.port}`),
+		userMessage: (body, from) => received.push(`${new TextDecoder().decode(body)} from ${from?.port}`),
 		...more,
 	};
 	const mesh = await start(name, { seeds, delegate });
-	return { mesh, host: host!, heard };
+	return { mesh, host: host!, received };
 }
 
 async function three(): Promise<[Application, Application, Application]> {
@@ -37,33 +37,33 @@ it('broadcasts arrive once each, and text is sent as UTF-8', async () => {
 	const [a, b, c] = await three();
 	for (let i = 0; i < 10; i++) a.host.broadcast(`${i}` as never);
 	const expected = Array.from({ length: 10 }, (_, i) => `${i} from ${a.mesh.address.port}`);
-	await until('all have arrived', () => b.heard.length >= 10 && c.heard.length >= 10);
-	// By gossip, copies would follow for some intervals.
+	await until('all have arrived', () => b.received.length >= 10 && c.received.length >= 10);
+	// Over gossip, duplicates would keep arriving for several intervals.
 	await a.mesh.leave();
-	expect([b.heard.toSorted(), c.heard.toSorted(), a.heard]).toEqual([expected, expected, []]);
+	expect([b.received.toSorted(), c.received.toSorted(), a.received]).toEqual([expected, expected, []]);
 });
 
-it('a message to one address leaves at once, also outside a call of the delegate', async () => {
+it('send() delivers a message immediately, even outside a delegate callback', async () => {
 	const [a, b] = await three();
 	a.host.send(b.mesh.address, new TextEncoder().encode('hello'));
-	await until('it has arrived', () => b.heard.length === 1);
-	expect(b.heard).toEqual([`hello from ${a.mesh.address.port}`]);
+	await until('it has arrived', () => b.received.length === 1);
+	expect(b.received).toEqual([`hello from ${a.mesh.address.port}`]);
 });
 
-it('who does not know messages gets broadcasts by gossip', async () => {
+it('members without the message extension receive broadcasts by gossip', async () => {
 	const a = await application('a');
-	const heard: string[] = [];
+	const received: string[] = [];
 	const old = await start('old', {
 		seeds: [at(a.mesh)],
 		extensions: false,
-		delegate: { userMessage: (body) => heard.push(new TextDecoder().decode(body)) },
+		delegate: { userMessage: (body) => received.push(new TextDecoder().decode(body)) },
 	});
 	await until('both see two', () => a.mesh.members.length === 2 && old.members.length === 2);
 	a.host.broadcast(new TextEncoder().encode('hello'));
-	await until('it has arrived', () => heard.length > 0);
+	await until('it has arrived', () => received.length > 0);
 });
 
-it('refuses what cannot be sent, and says why', async () => {
+it('rejects invalid data and addresses with a descriptive error', async () => {
 	const { host } = await application('a');
 	expect(() => host.broadcast(42 as never)).toThrow(new TypeError('broadcast: 42 is not a Uint8Array'));
 	expect(() => host.broadcast(new Uint8Array(1_400))).toThrow(/^broadcast: 1400 bytes do not fit a packet/);
@@ -73,7 +73,7 @@ it('refuses what cannot be sent, and says why', async () => {
 	);
 });
 
-it('may throw, and the node goes on', async () => {
+it('a delegate that throws causes a warning and does not stop the node', async () => {
 	const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
 	const a = await application('a');
 	const b = await application('b', [at(a.mesh)], {

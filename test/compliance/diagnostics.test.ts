@@ -1,4 +1,4 @@
-// The diagnostics channels on real sockets: what a tracer that subscribes by name is told, and that nothing is made for nobody.
+// The diagnostics channels on real sockets: what subscribers receive, and that nothing is published without one.
 
 import { Channel, subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -15,17 +15,17 @@ afterEach(() => {
 
 /** All messages of a channel from now on. */
 function listen<Message>(name: string): Message[] {
-	const heard: Message[] = [];
-	const listener = (message: unknown): void => void heard.push(message as Message);
+	const messages: Message[] = [];
+	const listener = (message: unknown): void => void messages.push(message as Message);
 	subscribe(name, listener);
 	ends.push(() => unsubscribe(name, listener));
-	return heard;
+	return messages;
 }
 
 const on = <Name extends keyof DiagnosticMessages>(name: Name): DiagnosticMessages[Name][] => listen(name);
 
 describe('diagnostics channels', () => {
-	it('tell of packets in both directions: what one sent, the other received', async () => {
+	it('report sent and received packets', async () => {
 		const packets = on('longbow-mesh:packet');
 		const a = await start('a', { streams: false });
 		const b = await start('b', { streams: false, seeds: [at(a)] });
@@ -44,7 +44,7 @@ describe('diagnostics channels', () => {
 		await until('the first packet has arrived', received);
 	});
 
-	it('tell of each probe, and of its round trip', async () => {
+	it('report each probe with its RTT', async () => {
 		const a = await start('a');
 		const b = await start('b', { seeds: [at(a)] });
 		await agree([a, b], 'a b');
@@ -63,7 +63,7 @@ describe('diagnostics channels', () => {
 		});
 	});
 
-	it('tell of every event before the listeners hear of it', async () => {
+	it('report each event before listeners are called', async () => {
 		const events = on('longbow-mesh:event');
 		const a = await start('a');
 		let before = 0;
@@ -76,7 +76,7 @@ describe('diagnostics channels', () => {
 		expect(events.map(({ event }) => event.type)).toContain('joined');
 	});
 
-	it('trace commands from beginning to end, and how they ended', async () => {
+	it('trace the start, end and result of commands', async () => {
 		const starts = listen<CommandMessage>('tracing:longbow-mesh:command:start');
 		const ended = listen<CommandMessage & { result?: unknown }>('tracing:longbow-mesh:command:asyncEnd');
 		const failed = listen<CommandMessage & { error?: Error }>('tracing:longbow-mesh:command:error');
@@ -90,7 +90,7 @@ describe('diagnostics channels', () => {
 		expect(failed).toMatchObject([{ command: 'join', error: { code: 'MESH_JOIN_FAILED' } }]);
 	});
 
-	it('make nothing while nobody listens', async () => {
+	it('publish nothing without a subscriber', async () => {
 		const publish = vi.spyOn(Channel.prototype, 'publish');
 		const a = await start('a');
 		const b = await start('b', { seeds: [at(a)] });
@@ -101,9 +101,9 @@ describe('diagnostics channels', () => {
 		const packets = on('longbow-mesh:packet');
 		await until('heard', () => packets.length > 3);
 		ends.pop()?.();
-		const heard = packets.length;
+		const messages = packets.length;
 		const later = probes() + 3;
 		await until('a few more', () => probes() > later);
-		expect(packets).toHaveLength(heard);
+		expect(packets).toHaveLength(messages);
 	});
 });

@@ -1,4 +1,4 @@
-// The worlds in which the compliance suite of discovery providers runs: what each asks, and how its answers are changed.
+// Fixtures for the discovery compliance suite: each provider with a controllable backend.
 
 import {
 	createDnsDiscovery,
@@ -14,9 +14,9 @@ const REFRESH_MS = 40;
 
 export interface World {
 	readonly discovery: Discovery;
-	/** What whoever is asked says from now on, as IPv4 addresses; none = that there is nobody. */
+	/** Sets the IPv4 addresses that the backend returns. */
 	answers(...hosts: readonly string[]): void;
-	/** Whoever is asked is gone, or is back. */
+	/** Takes the backend down until `recovers` is called. */
 	fails(): Promise<void>;
 	recovers(): Promise<void>;
 	close(): Promise<void>;
@@ -81,7 +81,7 @@ async function kubernetesWorld(): Promise<World> {
 			kubeconfig: account.kubeconfig,
 		}),
 		answers: (...hosts) => {
-			// The new ones before the old ones go, as a rolling update does it.
+			// Add new pods before removing old ones, as a rolling update does.
 			for (const ip of hosts) if (!running.includes(ip)) cluster.run({ name: pod(ip), ip });
 			for (const ip of running) if (!hosts.includes(ip)) cluster.gone(pod(ip));
 			running = hosts;

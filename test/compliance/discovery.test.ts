@@ -1,4 +1,4 @@
-// What every discovery provider promises to the mesh, whatever it asks.
+// The contract that every discovery provider must meet.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { formatAddress } from '../../src/swim/index.ts';
@@ -36,12 +36,12 @@ describe.each(worlds)('provider %s', (name, open) => {
 		return hosts.map((host) => `${host}:${PORT}`).join(' ');
 	}
 
-	/** Reads on until this is the last list. */
+	/** Waits until the latest list contains exactly these hosts. */
 	function lastIs(...hosts: readonly string[]): Promise<void> {
 		return until(`the last list is ${hosts}`, () => lists.at(-1) === at(...hosts));
 	}
 
-	it('has done nothing before it is read', () => {
+	it('does nothing before it is watched', () => {
 		expect(world.discovery.name).toBe(name);
 		expect(world.discovery.health).toEqual({
 			provider: name,
@@ -52,7 +52,7 @@ describe.each(worlds)('provider %s', (name, open) => {
 		});
 	});
 
-	it('tells the complete list, and again when it has changed', async () => {
+	it('yields the complete list initially and after each change', async () => {
 		world.answers('10.0.0.1', '10.0.0.2');
 		const before = Date.now();
 		read();
@@ -66,7 +66,7 @@ describe.each(worlds)('provider %s', (name, open) => {
 		await lastIs('10.0.0.2', '10.0.0.3');
 	});
 
-	it('an answer that there is nobody changes nothing, and is a problem that is told', async () => {
+	it('keeps the last list and reports a problem when the result is empty', async () => {
 		world.answers('10.0.0.1');
 		read();
 		await lastIs('10.0.0.1');
@@ -80,7 +80,7 @@ describe.each(worlds)('provider %s', (name, open) => {
 		expect(world.discovery.health.problem).toBeUndefined();
 	});
 
-	it('a failure changes nothing, is counted, and is over when there is an answer again', async () => {
+	it('keeps the last list during a failure, counts the error, and recovers', async () => {
 		world.answers('10.0.0.1');
 		read();
 		await lastIs('10.0.0.1');
@@ -98,7 +98,7 @@ describe.each(worlds)('provider %s', (name, open) => {
 		expect(lists).toHaveLength(2);
 	});
 
-	it('is asked for ever when there was no answer at the start', async () => {
+	it('keeps retrying when the backend is down at start', async () => {
 		await world.fails();
 		read();
 		await until('two failures', () => world.discovery.health.errors >= 2);
@@ -109,7 +109,7 @@ describe.each(worlds)('provider %s', (name, open) => {
 		await lastIs('10.0.0.1');
 	});
 
-	it('ends when it is told to, at once', async () => {
+	it('ends immediately when the signal aborts', async () => {
 		world.answers('10.0.0.1');
 		read();
 		await lastIs('10.0.0.1');
@@ -120,7 +120,7 @@ describe.each(worlds)('provider %s', (name, open) => {
 		expect(lists).toHaveLength(1);
 	});
 
-	it('stops asking when its reader stops reading', async () => {
+	it('stops querying when the consumer stops iterating', async () => {
 		world.answers('10.0.0.1');
 		for await (const list of world.discovery.watch(abort.signal)) {
 			expect(list.map(formatAddress)).toEqual([at('10.0.0.1')]);

@@ -1,4 +1,4 @@
-// What a service does with its mesh, over real sockets: it waits until it is ready, routes, owns and shuts down.
+// The API for services, over real sockets: readiness, routing, ownership and shutdown.
 
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
@@ -9,7 +9,7 @@ import { until } from '../support/until.ts';
 const KEYS = Array.from({ length: 200 }, (_, i) => `user:${i}`);
 
 describe('readiness', () => {
-	it('a first node is ready at once, though it is its own seed; the others once all are there', async () => {
+	it('is immediate for a node that is its own seed, and ready() waits for the member count', async () => {
 		const port = await freePort();
 		const seeds = [`127.0.0.1:${port}`];
 		const a = await start('a', { port, seeds });
@@ -19,7 +19,7 @@ describe('readiness', () => {
 		expect(all.map(names)).toEqual(['a b c', 'a b c', 'a b c']);
 	});
 
-	it('ends with the node', async () => {
+	it('ends when the node leaves', async () => {
 		const a = await start('a');
 		const waiting = a.ready({ members: 2 });
 		const leaving = a.leave();
@@ -28,7 +28,7 @@ describe('readiness', () => {
 		await leaving;
 	});
 
-	it('ends with the name', async () => {
+	it('ends when the node loses a name conflict', async () => {
 		const a = await start('a');
 		const first = await start('b', { seeds: [at(a)] });
 		await first.ready({ members: 2 });
@@ -39,7 +39,7 @@ describe('readiness', () => {
 });
 
 describe('routing', () => {
-	it('has one owner for each key, which all members know', async () => {
+	it('gives each key the same single owner on all members', async () => {
 		const a = await start('a');
 		const all = [a, await start('b', { seeds: [at(a)] }), await start('c', { seeds: [at(a)], weight: 0 })];
 		await Promise.all(all.map((mesh) => mesh.ready({ members: 3 })));
@@ -63,7 +63,7 @@ describe('routing', () => {
 		expect(a.route(key, 2).map(({ name, state }) => `${name} ${state}`)).toEqual(['a alive', 'b suspect']);
 	});
 
-	it('is never empty, but who leaves or has weight 0 owns nothing', async () => {
+	it('always returns a member, but a node that is leaving or has weight 0 owns no key', async () => {
 		const a = await start('a', { weight: 0 });
 		expect([a.route('x').map(({ name }) => name), a.owns('x')]).toEqual([['a'], false]);
 		const b = await start('b');
@@ -75,7 +75,7 @@ describe('routing', () => {
 		expect(() => a.owns(undefined as unknown as string)).toThrow(TypeError);
 	});
 
-	it('goes to others while another process has the name', async () => {
+	it('skips the local node while another process holds its name', async () => {
 		const a = await start('a');
 		const first = await start('b', { seeds: [at(a)] });
 		await first.ready({ members: 2 });
@@ -88,7 +88,7 @@ describe('routing', () => {
 });
 
 describe('ownership', () => {
-	/** The members that run the work for the key, by name. */
+	/** A live set of the names of the members that are running the task for the key. */
 	function workers(key: string, meshes: readonly Mesh[]): Set<string> {
 		const working = new Set<string>();
 		for (const mesh of meshes) {
@@ -100,7 +100,7 @@ describe('ownership', () => {
 		return working;
 	}
 
-	it('lets one member work, and another one when it leaves or dies', async () => {
+	it('runs a task on one member, and moves it when that member leaves or dies', async () => {
 		const a = await start('a');
 		const all = [a, await start('b', { seeds: [at(a)] }), await start('c', { seeds: [at(a)] })];
 		await Promise.all(all.map((mesh) => mesh.ready({ members: 3 })));
@@ -124,7 +124,7 @@ describe('ownership', () => {
 		expect(Math.max(...most)).toBe(1);
 	});
 
-	it('is given back before the others hear of the leave', async () => {
+	it('is released before the leave is announced', async () => {
 		const a = await start('a');
 		const b = await start('b', { seeds: [at(a)] });
 		await b.ready({ members: 2 });
@@ -143,7 +143,7 @@ describe('ownership', () => {
 		expect(log).toEqual(['work has begun', 'work has ended', 'b has left']);
 	});
 
-	it('does not keep a node from leaving when the work never ends', async () => {
+	it('does not block a leave when the task never ends', async () => {
 		const a = await start('a', { leaveTimeoutMs: 100 });
 		let working = false;
 		a.own('k', () => {
@@ -154,7 +154,7 @@ describe('ownership', () => {
 		expect(await a.leave()).toMatchObject({ told: 0, of: 0 });
 	});
 
-	it('tells which keys have moved', async () => {
+	it('emits rebalance with the old and the new ring', async () => {
 		const a = await start('a');
 		await a.ready();
 		const moved: string[] = [];

@@ -1,4 +1,4 @@
-// The live stream of real agents: a killed member goes through it, a restart begins it anew, a goodbye ends it.
+// The live stream of real agents: state changes, resumption, restarts and shutdown.
 
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
@@ -16,11 +16,11 @@ afterEach(async () => {
 	await Promise.all(agents.splice(0).map((agent) => agent.end()));
 });
 
-/** Reads one connection and folds it. */
+/** Reads one connection and applies its deltas to a snapshot. */
 class Stream {
 	snapshot: LiveSnapshot | undefined;
 	readonly events: string[] = [];
-	/** Every state of every member that was ever held, in order: `name:status`. */
+	/** Every member state seen, in order, as `name:status`. */
 	readonly states: string[] = [];
 	lastId: string | undefined;
 	ended = false;
@@ -47,7 +47,7 @@ class Stream {
 	#read(response: IncomingMessage): void {
 		this.#response = response;
 		response.setEncoding('utf8');
-		response.on('error', () => undefined); // we, or the agent, hang up
+		response.on('error', () => undefined); // either side may disconnect
 		response.on('close', () => {
 			this.ended = true;
 		});
@@ -91,11 +91,11 @@ it('follows a member from alive to suspect to dead and back, and ends with the a
 	await until('it owns nothing', () => stream.snapshot?.members[2]?.share === 0);
 	agents[2] = await startAgentProcess('live-2', { join: [first.gossip], env });
 	await until('it is back', () => stream.state('live-2') === 0, 30_000);
-	// Before the kill a busy machine may have made it suspect, and alive again.
+	// On a busy machine it may have been suspected briefly before the kill.
 	const states = stream.states.filter((state) => state.startsWith('live-2:'));
 	expect(states[0]).toBe('live-2:0');
 	expect(states.slice(-3)).toEqual(['live-2:1', 'live-2:2', 'live-2:0']);
-	// Each event once, though they came in many deltas.
+	// Each event appears exactly once across all deltas.
 	const seqs = stream.snapshot!.events.map(({ seq }) => seq);
 	expect(seqs).toEqual([...new Set(seqs)].sort((a, b) => a - b));
 	expect(stream.events.filter((event) => event === 'snapshot')).toHaveLength(1);
@@ -103,7 +103,7 @@ it('follows a member from alive to suspect to dead and back, and ends with the a
 	await until('the stream has ended', () => stream.ended);
 });
 
-it('resumes where it broke off, and begins anew with a node that has restarted', async () => {
+it('resumes from Last-Event-ID, and sends a new snapshot after the agent restarts', async () => {
 	const env = { LONGBOW_GOSSIP_PORT: String(await freePort()), LONGBOW_METRICS_ADDR: `127.0.0.1:${await freePort()}` };
 	const agent = await startAgentProcess('live-0', { env });
 	agents.push(agent);

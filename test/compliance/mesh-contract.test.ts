@@ -1,4 +1,4 @@
-// What a mesh promises to the program around it: errors by code, and an end that leaves nothing behind.
+// The contract of a mesh with its host program: error codes and clean shutdown.
 
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -15,7 +15,7 @@ import { until } from '../support/until.ts';
 const run = promisify(execFile);
 
 describe('errors', () => {
-	it('MESH_JOIN_FAILED names every peer and why', async () => {
+	it('MESH_JOIN_FAILED lists every peer with the reason', async () => {
 		const a = await start('a', { streams: false });
 		const nobody = await start('nobody');
 		const gone = at(nobody);
@@ -30,7 +30,7 @@ describe('errors', () => {
 		);
 	});
 
-	it('a join that is given no peers at all says what it takes', async () => {
+	it('join() rejects arguments of the wrong type and gives an example', async () => {
 		const a = await start('a');
 		const join = a.join.bind(a) as (peers: unknown) => Promise<unknown>;
 		const example = "for example ['10.0.0.2:7946']";
@@ -43,7 +43,7 @@ describe('errors', () => {
 		await expect(join([7])).rejects.toThrow(new TypeError("join: 7 is not a string, for example '10.0.0.2:7946'"));
 	});
 
-	it('a join tells how each peer answered', async () => {
+	it('join() returns a result for each peer', async () => {
 		const a = await start('a');
 		const b = await start('b');
 		const answers = await b.join([at(a), 'no-such-host.invalid']);
@@ -52,7 +52,7 @@ describe('errors', () => {
 		await agree([a, b], 'a b');
 	});
 
-	it('labels keep meshes apart', async () => {
+	it('MESH_JOIN_FAILED when the labels differ', async () => {
 		const a = await start('a', { label: 'blue' });
 		const b = await start('b', { label: 'green' });
 		await expect(b.join([at(a)])).rejects.toMatchObject({ code: 'MESH_JOIN_FAILED' });
@@ -80,7 +80,7 @@ describe('errors', () => {
 		expect(a.self.tags).toMatchObject({ fits: 'yes' });
 	});
 
-	it('MESH_STOPPED for what is under way, and for what comes after', async () => {
+	it('MESH_STOPPED for pending and later calls after close()', async () => {
 		const a = await start('a');
 		const under = [a.join(['127.0.0.1:9']), a.join(['no-such-host.invalid'])];
 		const stopped = Promise.all(under.map((each) => expect(each).rejects.toMatchObject({ code: 'MESH_STOPPED' })));
@@ -92,14 +92,14 @@ describe('errors', () => {
 		expect(names(a)).toBe('a');
 	});
 
-	it('options are refused before anything is bound', async () => {
+	it('invalid options are rejected before any socket is bound', async () => {
 		await expect(createMesh({ port: 70_000 })).rejects.toThrow(RangeError);
 		await expect(createMesh({ prot: 7946 } as MeshOptions)).rejects.toThrow('prot: unknown option; did you mean port?');
 	});
 });
 
-describe('the end', () => {
-	it('comes with the abort of the signal, without a goodbye', async () => {
+describe('shutdown', () => {
+	it('an aborted signal closes the node without a leave', async () => {
 		const abort = new AbortController();
 		const a = await start('a', { signal: abort.signal });
 		const events = a.events();
@@ -109,7 +109,7 @@ describe('the end', () => {
 		await expect(start('b', { signal: AbortSignal.abort() })).rejects.toThrow();
 	});
 
-	it('comes with `await using`, which leaves', async () => {
+	it('`await using` leaves the cluster', async () => {
 		const a = await start('a');
 		{
 			await using b = await start('b', { seeds: [at(a)] });
@@ -122,7 +122,7 @@ describe('the end', () => {
 		}
 	});
 
-	it('comes to readers of events, after the last event', async () => {
+	it('event iterators end after the last event', async () => {
 		const a = await start('a');
 		const b = await start('b', { seeds: [at(a)] });
 		await agree([a, b], 'a b');
@@ -134,7 +134,7 @@ describe('the end', () => {
 		for await (const event of a.events()) throw new Error(`an event after the end: ${event.type}`);
 	});
 
-	it('leaves nothing behind: the process exits by itself', async () => {
+	it('no handle stays open, so the process exits', async () => {
 		const script = await bundle(`
 			import { createMesh } from './src/mesh/index.ts';
 			const options = { bindHost: '127.0.0.1', port: 0, protocolPeriodMs: 100, ackTimeoutMs: 50 };
@@ -149,8 +149,8 @@ describe('the end', () => {
 	});
 });
 
-describe('a test of the program around it', () => {
-	it('may replace the timers: the mesh keeps the real ones', async () => {
+describe('fake timers in the host program', () => {
+	it('do not affect the mesh', async () => {
 		const script = await bundle(`
 			import { mock } from 'node:test';
 			import { createMesh } from './src/mesh/index.ts';
@@ -167,7 +167,7 @@ describe('a test of the program around it', () => {
 	});
 });
 
-/** A program that imports sources, as one file that Node runs. */
+/** Bundles a program with the sources it imports, and returns the path of the bundle. */
 async function bundle(contents: string): Promise<string> {
 	const folder = await mkdtemp(join(tmpdir(), 'mesh-'));
 	onTestFinished(() => rm(folder, { recursive: true }));

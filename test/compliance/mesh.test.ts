@@ -21,8 +21,8 @@ const WAYS: readonly (readonly [string, () => MeshOptions])[] = [
 	['as a serf member', () => ({ compat: 'serf' })],
 ];
 
-describe.each(WAYS)('a mesh by %s', (_, way) => {
-	it('has one view, joining through any one member', async () => {
+describe.each(WAYS)('a mesh with %s', (_, way) => {
+	it('converges when nodes join through different members', async () => {
 		const a = await start('a', way());
 		const b = await start('b', { ...way(), seeds: [at(a)] });
 		await agree([a, b], 'a b');
@@ -35,7 +35,7 @@ describe.each(WAYS)('a mesh by %s', (_, way) => {
 		expect(c.member('a')).toMatchObject({ address: a.address, state: 'alive', own: true });
 	});
 
-	it('spreads tags to all', async () => {
+	it('propagates tags to all members', async () => {
 		const a = await start('a', { ...way(), tags: { role: 'first' } });
 		const b = await start('b', { ...way(), seeds: [at(a)], weight: 3, grpcAddress: '0.0.0.0:3001' });
 		const c = await start('c', { ...way(), seeds: [at(a)] });
@@ -49,7 +49,7 @@ describe.each(WAYS)('a mesh by %s', (_, way) => {
 		expect(a.self.tags).toMatchObject({ role: 'second' });
 		await until('the tags are everywhere', () => [b, c].every((mesh) => mesh.member('a')?.tags.role === 'second'));
 		expect(updates).toEqual(['first second']);
-		// Tags of the mesh outlive the user's.
+		// setTags() keeps the reserved tags.
 		await b.setTags({ zone: 'z' });
 		await until('zone', () => a.member('b')?.tags.zone === 'z');
 		expect(a.member('b')?.tags).toMatchObject({ w: '3', grpc: '127.0.0.1:3001', zone: 'z' });
@@ -67,15 +67,15 @@ describe.each(WAYS)('a mesh by %s', (_, way) => {
 		const c = await start('c', { ...way(), seeds: [at(a)] });
 		await agree([a, b, c], 'a b c');
 		const events = log(a);
-		const goodbye = await c.leave();
-		expect(goodbye).toMatchObject({ told: 2, of: 2 });
+		const leaveResult = await c.leave();
+		expect(leaveResult).toMatchObject({ told: 2, of: 2 });
 		await agree([a, b], 'a b');
 		expect(states(events, 'c')).toEqual(['alive>left']);
 		expect(a.member('c')?.state).toBe('left');
-		expect(await c.leave()).toBe(goodbye);
+		expect(await c.leave()).toBe(leaveResult);
 	});
 
-	it('a crashed member is suspect, then dead, to all others', async () => {
+	it('marks a crashed member suspect and then dead on all other nodes', async () => {
 		const a = await start('a', way());
 		const b = await start('b', { ...way(), seeds: [at(a)] });
 		const c = await start('c', { ...way(), seeds: [at(a)] });
@@ -95,7 +95,7 @@ describe.each(WAYS)('a mesh by %s', (_, way) => {
 	});
 });
 
-describe('a restart under the same name', () => {
+describe('a member that restarts under the same name is readmitted', () => {
 	async function pairThenCrash(): Promise<{ a: Mesh; b: Mesh; port: number }> {
 		const a = await start('a');
 		const b = await start('b', { seeds: [at(a)] });
@@ -105,7 +105,7 @@ describe('a restart under the same name', () => {
 		return { a, b, port };
 	}
 
-	it('at the same port, before anybody noticed, with other tags', async () => {
+	it('at the same port with new tags, before its crash is detected', async () => {
 		const { a, port } = await pairThenCrash();
 		const again = await start('b', { port, seeds: [at(a)], tags: { life: 'second' } });
 		await until('the new life is seen', () => a.member('b')?.tags.life === 'second');
@@ -130,7 +130,7 @@ describe('a restart under the same name', () => {
 		expect(a.member('b')?.address).toEqual(again.address);
 	});
 
-	it('at the same port without seeds: the survivor, alone now, finds it', async () => {
+	it('at the same port without seeds, because the survivor reconnects', async () => {
 		const a = await start('a');
 		const b = await start('b', { seeds: [at(a)] });
 		await agree([a, b], 'a b');
@@ -153,17 +153,17 @@ describe('a restart under the same name', () => {
 });
 
 describe('an EventDelegate drives a ring', () => {
-	it('moves the owner on death, and back on the return', async () => {
+	it('moves keys when a member dies, and back when it returns', async () => {
 		const ring = createHashRing();
-		const told: string[] = [];
+		const calls: string[] = [];
 		const a = await start('a', {
 			events: {
 				notifyJoin(member) {
-					told.push(`join ${member.name}`);
+					calls.push(`join ${member.name}`);
 					ring.add(member.name);
 				},
 				notifyLeave(member) {
-					told.push(`leave ${member.name}`);
+					calls.push(`leave ${member.name}`);
 					ring.remove(member.name);
 				},
 			},
@@ -181,12 +181,12 @@ describe('an EventDelegate drives a ring', () => {
 		expect(ring.owner(key)).toBe('b');
 		expect(ring.fingerprint).toBe(a.ring.fingerprint);
 		await a.leave();
-		expect(told).toEqual(['join a', 'join b', 'leave b', 'join b', 'leave a']);
-		// Whoever leaves hands over its keys before it goes.
+		expect(calls).toEqual(['join a', 'join b', 'leave b', 'join b', 'leave a']);
+		// A leaving node removes itself from the ring first.
 		expect(a.ring.has('a')).toBe(false);
 	});
 
-	it('may call everything from within a call', async () => {
+	it('can call mesh methods from a callback', async () => {
 		const seen: string[] = [];
 		const asked: Promise<unknown>[] = [];
 		let mesh: Mesh | undefined;
@@ -212,7 +212,7 @@ describe('an EventDelegate drives a ring', () => {
 		expect(a.self.tags.seen).toBe('b');
 	});
 
-	it('may throw, and the node goes on', async () => {
+	it('does not stop the node by throwing', async () => {
 		const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
 		const a = await start('a', {
 			events: {
@@ -230,8 +230,8 @@ describe('an EventDelegate drives a ring', () => {
 	});
 });
 
-describe('the first peers of a node', () => {
-	it('may be names, and may come up later', async () => {
+describe('seeds', () => {
+	it('may be host names, and may start later', async () => {
 		const probe = await start('probe');
 		const { port } = probe.address;
 		await probe.close();

@@ -13,17 +13,17 @@ async function cluster(count: number, options: Parameters<typeof start>[1] = {})
 	return meshes;
 }
 
-it('a published message is heard by every member, the sender too', async () => {
+it('a published message reaches every member, including the sender', async () => {
 	const meshes = await cluster(4, { keys: [new Uint8Array(32).fill(3)], label: 'messages' });
-	const heard: string[] = [];
+	const received: string[] = [];
 	for (const mesh of meshes) {
-		mesh.subscribe('evict', (message) => heard.push(`${mesh.name} from ${message.from}: ${message.text()}`));
+		mesh.subscribe('evict', (message) => received.push(`${mesh.name} from ${message.from}: ${message.text()}`));
 	}
 	expect(await meshes[1]!.publish('evict', 'user:42')).toEqual({ told: 3, of: 3 });
-	expect(heard.sort()).toEqual(meshes.map(({ name }) => `${name} from n1: user:42`));
+	expect(received.sort()).toEqual(meshes.map(({ name }) => `${name} from n1: user:42`));
 });
 
-it('a request is answered by the handler of that member, small or large', async () => {
+it("a request returns the small or large response of the recipient's handler", async () => {
 	const [a, b] = (await cluster(2)) as [Mesh, Mesh];
 	b.handle('repeat', (message) => message.text().repeat(1_000));
 	expect((await a.request(b.self, 'repeat', 'x')).text()).toHaveLength(1_000);
@@ -33,7 +33,7 @@ it('a request is answered by the handler of that member, small or large', async 
 	await expect(a.request('n1', 'other')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
 });
 
-it('a query has the answer of each member', async () => {
+it('a query returns a result for each member', async () => {
 	const meshes = await cluster(4);
 	for (const mesh of meshes.slice(0, 3)) mesh.handle('name', () => mesh.name);
 	const results = await meshes[3]!.query('name');
@@ -47,7 +47,7 @@ it('a query has the answer of each member', async () => {
 	expect(one).toMatchObject({ from: 'n1', status: 'fulfilled' });
 });
 
-it('a request ends when the member dies, or this node closes', async () => {
+it('a request fails when the recipient dies or this node closes', async () => {
 	const [a, b] = (await cluster(2)) as [Mesh, Mesh];
 	b.handle('never', () => new Promise(() => undefined));
 	const toTheDead = a.request('n1', 'never', undefined, { timeoutMs: 60_000 });
@@ -61,25 +61,25 @@ it('a request ends when the member dies, or this node closes', async () => {
 	expect(await a.publish('late')).toEqual({ told: 0, of: 0 });
 });
 
-it('a member with slow subscribers gets messages later, and answers questions that it is busy', async () => {
+it('a member with slow subscribers defers messages and rejects requests as busy', async () => {
 	const [a, b] = (await cluster(2)) as [Mesh, Mesh];
 	let finish = (): void => undefined;
 	const slow = new Promise<void>((resolve) => {
 		finish = resolve;
 	});
-	const heard: Message[] = [];
+	const received: Message[] = [];
 	b.subscribe('work', (message) => {
-		heard.push(message);
+		received.push(message);
 		return slow;
 	});
 	b.handle('ask', () => 1);
 	await Promise.all(Array.from({ length: 1_024 }, () => a.publish('work')));
 	const late = a.publish('work', 'late');
 	await expect(a.request('n1', 'ask')).rejects.toMatchObject({ code: 'MESH_BUSY' });
-	expect(heard).toHaveLength(1_024);
+	expect(received).toHaveLength(1_024);
 	finish();
 	expect(await late).toEqual({ told: 1, of: 1 });
-	await until('the last one is heard', () => heard.length === 1_025);
+	await until('the last one is heard', () => received.length === 1_025);
 	expect((await a.request('n1', 'ask')).json()).toBe(1);
 });
 
@@ -89,7 +89,7 @@ it('a large message needs streams', async () => {
 	expect(await a.publish('t', 'x'.repeat(1_000))).toEqual({ told: 1, of: 1 });
 });
 
-it('who does not know messages is not asked and not told', async () => {
+it('members without the message extension are skipped by publish() and fail request()', async () => {
 	const a = await start('a');
 	const b = await start('b', { seeds: [at(a)], extensions: false });
 	await until('both see two', () => a.members.length === 2 && b.members.length === 2);

@@ -1,4 +1,4 @@
-// The rhythm of probes on real sockets, at the default timing.
+// Probe and join timing on real sockets, with the default options.
 import { expect, it } from 'vitest';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
@@ -18,14 +18,14 @@ it('a node pings one member every protocol period of 200 ms, on real sockets', a
 	const begun = performance.now();
 	await until('fifteen probes of the first', () => probesOf()[0]! - before[0]! >= 15, 20_000);
 	const periods = (performance.now() - begun) / DEFAULT_TIMING.protocolPeriodMs;
-	// A loaded machine may skip a beat; it never probes more often than once a period.
+	// A loaded machine may skip a period, but a node never probes twice in one.
 	for (const [i, probes] of probesOf().entries()) {
 		expect(probes - before[i]!).toBeLessThanOrEqual(Math.ceil(periods) + 1);
 		expect(probes - before[i]!).toBeGreaterThan(periods / 2);
 	}
 });
 
-it('a node whose five first peers start four seconds later than itself still joins, over packets alone', async () => {
+it('a node joins over UDP although its five seeds start 4 s after it', async () => {
 	const places = await Promise.all(Array.from({ length: 5 }, (_, i) => start(`later-${i}`, { streams: false })));
 	const seeds = places.map(at);
 	const ports = places.map((mesh) => mesh.address.port);

@@ -1,4 +1,4 @@
-// Who gets in, over real sockets: a running mesh on its way from clear text to encryption, and allow lists of networks and names.
+// Access control on real sockets: migration from plaintext to encryption, and allow lists.
 
 import { describe, expect, it } from 'vitest';
 import { createMesh, type Mesh, type MeshEvent, type MeshOptions } from '../../src/mesh/index.ts';
@@ -7,7 +7,7 @@ import { until } from '../support/until.ts';
 
 const KEY = new Uint8Array(32).fill(7);
 
-/** So patient that a loaded machine is no fault. */
+/** Long timeouts, so that a loaded machine causes no suspicions. */
 const PATIENT: MeshOptions = {
 	protocolPeriodMs: 500,
 	ackTimeoutMs: 250,
@@ -15,7 +15,7 @@ const PATIENT: MeshOptions = {
 	gossipIntervalMs: 50,
 };
 
-/** What is sealed reads so to whom it should be clear, and the reverse. A restart on the same port may be sent what was asked for before. */
+/** Rejection codes of an encryption mismatch. Others can occur when a restarted node receives late responses. */
 const UNREADABLE: readonly string[] = [
 	'cannot-decrypt',
 	'bad-msgpack',
@@ -32,9 +32,9 @@ function trouble(events: readonly MeshEvent[]): readonly MeshEvent[] {
 	});
 }
 
-describe('from clear text to encryption', () => {
+describe('migration from plaintext to encryption', () => {
 	it.each([true, false])(
-		'in three rollouts, with nobody suspected and nothing refused (streams: %s)',
+		'in three rollouts causes no suspicions or rejections (streams: %s)',
 		async (streams) => {
 			const members = ['a', 'b', 'c', 'd'];
 			const events: MeshEvent[][] = [];
@@ -85,7 +85,7 @@ describe('an allow list', () => {
 			const outside = await start('longbow-2', { ...PATIENT, streams, bindHost: '127.0.0.2' });
 			await expect(joins(outside, first)).rejects.toMatchObject({ code: 'MESH_JOIN_FAILED' });
 			const stranger = await start('stranger', { ...PATIENT, streams });
-			// It is answered, as anybody is who pings; but it is nobody's member.
+			// Its pings are answered, but it is not admitted.
 			await joins(stranger, first).catch((error: unknown) => expect(error).toMatchObject({ code: 'MESH_JOIN_FAILED' }));
 			const refused = (mesh: Mesh, code: 'address-not-allowed' | 'name-not-allowed'): number =>
 				mesh.status.counters.rejected[code] ?? 0;
@@ -102,7 +102,7 @@ describe('an allow list', () => {
 		40_000,
 	);
 
-	it('of members of another kind keeps a node from being ready, although it sees them', async () => {
+	it('on memberlist peers keeps an excluded node unready, although it sees them', async () => {
 		const foreign = { extensions: false, allowNames: ['a', 'b'] };
 		const a = await start('a', foreign);
 		const b = await start('b', { ...foreign, seeds: [at(a)] });
@@ -112,7 +112,7 @@ describe('an allow list', () => {
 		expect(refused.readiness).toEqual({ ready: false, reasons: ['No member has pinged this node yet.'] });
 	});
 
-	it('that keeps this node out itself is told at the start', async () => {
+	it('fails at start if it is invalid or excludes the node itself', async () => {
 		const options = { bindHost: '127.0.0.1', port: 0 };
 		await expect(createMesh({ ...options, name: 'a', allowCidrs: ['10.0.0.0/8'] })).rejects.toMatchObject({
 			code: 'MESH_NOT_ALLOWED',

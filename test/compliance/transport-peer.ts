@@ -1,4 +1,4 @@
-// One user of a transport in a test: it performs, and remembers what was delivered.
+// A test client of a transport: it performs outputs and records delivered inputs.
 
 import type { Transport } from '../../src/net/index.ts';
 import type { Address, NetworkInput, NetworkOutput, StreamId } from '../../src/swim/index.ts';
@@ -6,10 +6,10 @@ import type { Address, NetworkInput, NetworkOutput, StreamId } from '../../src/s
 export class Peer {
 	readonly transport: Transport;
 	readonly inputs: NetworkInput[] = [];
-	/** Breaches of the contract of `deliver`, which every test expects to be none. */
+	/** Violations of the `deliver` contract. Every test expects none. */
 	readonly breaches: string[] = [];
 	address: Address = { host: '', port: 0 };
-	/** What the application does at once, from inside of `deliver`. */
+	/** Called synchronously from `deliver`. */
 	react: ((input: NetworkInput) => void) | undefined;
 	#performing = false;
 	#closed = false;
@@ -37,7 +37,7 @@ export class Peer {
 		this.perform({ type: 'packet', to, bytes });
 	}
 
-	/** Opens a stream under the next odd number. */
+	/** Opens a stream with the next odd ID. */
 	openStream(to: Address): StreamId {
 		this.#lastOpened += 2;
 		this.perform({ type: 'open', stream: this.#lastOpened, to });
@@ -66,7 +66,7 @@ export class Peer {
 		return this.inputs.filter((input) => input.type === 'packet');
 	}
 
-	/** Numbers of the streams that were opened to us, in order. */
+	/** IDs of the accepted streams, in order. */
 	get accepted(): StreamId[] {
 		return this.inputs.flatMap((input) => (input.type === 'accept' ? [input.stream] : []));
 	}
@@ -87,12 +87,12 @@ export class Peer {
 		return fail?.type === 'fail' ? fail.reason : undefined;
 	}
 
-	/** How often this went wrong underneath. */
+	/** The transport's fault count for this reason. */
 	faults(reason: string): number {
 		return this.transport.faults[reason] ?? 0;
 	}
 
-	/** All faults but that of a small receive buffer, which is the host's affair. */
+	/** Total faults, except RECEIVE_BUFFER, which depends on the host. */
 	faultsInAll(): number {
 		const { RECEIVE_BUFFER: _, ...others } = this.transport.faults;
 		return Object.values(others).reduce((sum, count) => sum + count, 0);

@@ -1,11 +1,11 @@
-// The worlds in which the compliance suite of transports runs, and the bytes it sends there.
+// Fixtures for the transport compliance suite: the transports under test, and test data.
 
 import { createNodeTransport, MemoryNetwork, type StreamOptions, type Transport } from '../../src/net/index.ts';
 
 export interface World {
 	readonly name: string;
 	readonly host: string;
-	/** A maker of transports that can reach each other. */
+	/** Returns a factory of transports that can reach each other. */
 	network(options: StreamOptions): (port: number) => Transport;
 }
 
@@ -30,7 +30,7 @@ export const worlds: World[] = [
 	},
 ];
 
-/** Bytes that differ from each other and from those of another seed. */
+/** A deterministic byte pattern that depends on the seed. */
 export function pattern(length: number, seed = 0): Uint8Array {
 	const bytes = new Uint8Array(length);
 	for (let i = 0; i < length; i++) bytes[i] = i * 31 + (i >> 8) + seed;

@@ -1,4 +1,4 @@
-// What every transport promises, asked of the real one on both IP versions and of the one in memory.
+// The transport contract, tested with real IPv4 and IPv6 sockets and in memory.
 import { afterEach, describe, expect, it } from 'vitest';
 import { type StreamOptions, TransportError } from '../../src/net/index.ts';
 import type { Address, NetworkOutput } from '../../src/swim/index.ts';
@@ -20,7 +20,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 		return (await openPeers(2, options)) as [Peer, Peer];
 	}
 
-	/** A stream from `a` to `b`: its number on either side. */
+	/** Opens a stream from `a` to `b` and returns its ID on each side. */
 	async function connect(a: Peer, b: Peer): Promise<[number, number]> {
 		const known = b.accepted.length;
 		const opened = a.openStream(b.address);
@@ -28,7 +28,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 		return [opened, b.accepted.at(-1) as number];
 	}
 
-	/** Lets everything that is on its way arrive: a stream is opened, answered and ended behind it. */
+	/** Waits for in-flight data by opening and closing another stream. */
 	async function settle(a: Peer, b: Peer): Promise<void> {
 		const [mine, theirs] = await connect(a, b);
 		b.end(theirs);
@@ -50,14 +50,14 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(Buffer.compare(b.packets[0]?.bytes as Uint8Array, pattern(length))).toBe(0);
 		});
 
-		it('names the address on which the sender listens', async () => {
+		it("reports the sender's listening address as the source", async () => {
 			const [a, b] = await pair();
 			a.send(b.address, pattern(10));
 			await until('the packet arrives', () => b.packets.length === 1);
 			expect(b.packets[0]?.from).toEqual(a.address);
 		});
 
-		it('keeps the borders of packets', async () => {
+		it('preserves packet boundaries', async () => {
 			const [a, b] = await pair();
 			const lengths = Array.from({ length: 50 }, (_, index) => index + 1);
 			for (const length of lengths) a.send(b.address, pattern(length));
@@ -66,7 +66,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(arrived).toEqual(lengths);
 		});
 
-		it('hands over bytes that belong to the receiver', async () => {
+		it('delivers a copy that the receiver may modify', async () => {
 			const [a, b] = await pair();
 			const bytes = pattern(100);
 			b.react = (input) => void ('bytes' in input && input.bytes.fill(0));
@@ -82,7 +82,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			await until('the packets arrive', () => a.packets.length >= 900);
 		});
 
-		it('a packet to nobody vanishes and does no harm', async () => {
+		it('keeps working after sending to a closed port', async () => {
 			const [a, b] = await pair();
 			await b.close();
 			for (let i = 0; i < 10; i++) a.send(b.address, pattern(10));
@@ -99,7 +99,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 	});
 
 	describe('streams', () => {
-		it('opens, is accepted under an even number, and carries bytes both ways', async () => {
+		it('accepts a stream with an even ID and carries bytes both ways', async () => {
 			const [a, b] = await pair();
 			const [mine, theirs] = await connect(a, b);
 			expect(theirs % 2).toBe(0);
@@ -115,7 +115,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(a.received(mine).equals(pattern(2_000, 1))).toBe(true);
 		});
 
-		it('keeps what is written and ended before the stream is established', async () => {
+		it('buffers writes and end until the stream is established', async () => {
 			const [a, b] = await pair();
 			const mine = a.openStream(b.address);
 			a.write(mine, pattern(10));
@@ -136,7 +136,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(b.received(theirs).equals(bytes)).toBe(true);
 		});
 
-		it('an answer is still readable after the half-close of the question', async () => {
+		it('delivers a response after the requester has half-closed', async () => {
 			const [a, b] = await pair();
 			const [mine, theirs] = await connect(a, b);
 			a.write(mine, pattern(5));
@@ -161,7 +161,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(a.received(mine).equals(pattern(100_000))).toBe(true);
 		});
 
-		it('says nothing more when both ends are closed', async () => {
+		it('reports no failure after both sides have ended the stream', async () => {
 			const [a, b] = await pair();
 			const [mine, theirs] = await connect(a, b);
 			a.end(mine);
@@ -171,7 +171,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect([a.failure(mine), b.failure(theirs)]).toEqual([undefined, undefined]);
 		});
 
-		it('shows a reset of the opener as a failure', async () => {
+		it('reports a reset by the client as ECONNRESET', async () => {
 			const [a, b] = await pair();
 			const [mine, theirs] = await connect(a, b);
 			a.reset(mine);
@@ -179,7 +179,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(b.failure(theirs)).toBe('ECONNRESET');
 		});
 
-		it('shows a reset of the acceptor as a failure', async () => {
+		it('reports a reset by the server as ECONNRESET', async () => {
 			const [a, b] = await pair();
 			b.react = (input) => input.type === 'accept' && b.reset(input.stream);
 			const mine = a.openStream(b.address);
@@ -214,7 +214,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(a.inputs).toEqual([{ type: 'connected', stream: mine }]);
 		});
 
-		it('fails a stream that holds more than its limit', async () => {
+		it('fails a stream that buffers more than maxBufferedBytes', async () => {
 			const [a, b] = await pair({ maxBufferedBytes: 1_000 });
 			const mine = a.openStream(b.address);
 			a.write(mine, pattern(600));
@@ -223,7 +223,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(a.failure(mine)).toBe('ENOBUFS');
 		});
 
-		it('resets and counts what comes above the limit of accepted streams, and accepts again later', async () => {
+		it('resets and counts connections above maxAcceptedStreams, and accepts again later', async () => {
 			const [a, b] = await pair({ maxAcceptedStreams: 2 });
 			const [first, theirs] = await connect(a, b);
 			await connect(a, b);
@@ -241,7 +241,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			});
 		});
 
-		it('ignores what is performed on streams that it does not know', async () => {
+		it('ignores operations on unknown streams', async () => {
 			const [a, b] = await pair();
 			for (const stream of [0, 2, 99, -1]) {
 				a.write(stream, pattern(10));
@@ -256,7 +256,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(b.received(theirs)).toHaveLength(0);
 		});
 
-		it('counts a number that is in use, and leaves its stream alone', async () => {
+		it('counts a duplicate stream ID as a fault and keeps the existing stream', async () => {
 			const [a, b] = await pair();
 			const [mine, theirs] = await connect(a, b);
 			a.perform({ type: 'open', stream: mine, to: b.address });
@@ -266,17 +266,17 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 		});
 	});
 
-	describe('garbage', () => {
+	describe('invalid outputs', () => {
 		const nowhere: [string, Address][] = [
 			['port 0', { host, port: 0 }],
 			['a port that is too large', { host, port: 70_000 }],
 			['a negative port', { host, port: -1 }],
-			['a port that is no number', { host, port: Number.NaN }],
+			['a NaN port', { host, port: Number.NaN }],
 			['a name', { host: 'localhost', port: 7_946 }],
 			['an empty host', { host: '', port: 7_946 }],
 		];
 
-		it.each(nowhere)('counts a packet to %s', async (_, to) => {
+		it.each(nowhere)('counts a fault for a packet to %s', async (_, to) => {
 			const [a] = (await openPeers(1)) as [Peer];
 			a.send(to, pattern(10));
 			await until('the error is counted', () => a.faultsInAll() === 1);
@@ -300,7 +300,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 	});
 
 	describe('opening and closing', () => {
-		it('refuses an address that is in use', async () => {
+		it('rejects an address that is in use', async () => {
 			const make = network({});
 			const holder = await new Peer(make(0)).open();
 			peers.push(holder);
@@ -323,7 +323,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(second.address).toEqual(holder.address);
 		});
 
-		it('is opened once', async () => {
+		it('cannot be opened twice', async () => {
 			const [a] = (await openPeers(1)) as [Peer];
 			await expect(a.transport.open(() => {})).rejects.toThrow('opened once');
 			await a.close();
@@ -339,7 +339,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			await unopened.close();
 		});
 
-		it('performs nothing before open and after close', async () => {
+		it('ignores outputs before open and after close', async () => {
 			const [a, b] = await pair();
 			const early = new Peer(network({})(0));
 			await a.close();
@@ -361,7 +361,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect([a.faultsInAll(), early.faultsInAll()]).toEqual([0, 0]);
 		});
 
-		it('lets what was written go out', async () => {
+		it('flushes pending writes on close', async () => {
 			const [a, b] = await pair();
 			const [mine, theirs] = await connect(a, b);
 			a.write(mine, pattern(1_000_000));
@@ -371,7 +371,7 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 			expect(b.received(theirs).equals(pattern(1_000_000))).toBe(true);
 		});
 
-		it('delivers nothing after close, whatever is on its way', async () => {
+		it('delivers no in-flight data after close', async () => {
 			const [a, b, c] = (await openPeers(3)) as [Peer, Peer, Peer];
 			const [mine, theirs] = await connect(a, b);
 			const waiting = b.openStream(a.address);

@@ -1,4 +1,5 @@
-// Real Alertmanagers and our node in one cluster: plain memberlist at 200 ms and 100 ms.
+// Real Alertmanagers and a longbow-mesh node in one cluster: plain memberlist with a 200 ms period and a 100 ms ack
+// timeout.
 
 import { expect, it } from 'vitest';
 import { Alertmanager } from './support/alertmanager.ts';
@@ -6,11 +7,11 @@ import { MeshProcess } from './support/mesh-process.ts';
 import { describeWith } from './support/programs.ts';
 import { QUIET_MS, staysFor } from './support/quiet.ts';
 
-// Alertmanagers wait for their turn by rank among all names: a guest's must sort last.
+// Alertmanagers delay notifications by their rank among all member names, so ours must sort last.
 const NAME = 'zz-mesh';
 
 describeWith('prometheus-alertmanager', 'Alertmanager', () => {
-	it('lists our node, is listed by it, and is quiet about it', { timeout: QUIET_MS + 60_000 }, async () => {
+	it('and our node list each other, and its log is quiet', { timeout: QUIET_MS + 60_000 }, async () => {
 		const first = await Alertmanager.start();
 		const second = await Alertmanager.start({ peer: first.address });
 		await second.listsPeers(2);
@@ -29,7 +30,7 @@ describeWith('prometheus-alertmanager', 'Alertmanager', () => {
 		}
 	});
 
-	it('gets no message of ours, and is not asked', { timeout: 60_000 }, async () => {
+	it('receives none of our messages or queries', { timeout: 60_000 }, async () => {
 		const alertmanager = await Alertmanager.start();
 		const mesh = await MeshProcess.start({ name: NAME, seeds: [alertmanager.address] });
 		const other = await MeshProcess.start({ name: `${NAME}-2`, seeds: [mesh.address] });
@@ -54,7 +55,7 @@ describeWith('prometheus-alertmanager', 'Alertmanager', () => {
 		expect(alertmanager.complaints).toEqual([]);
 	});
 
-	it('sees our goodbye at once and our crash within seconds', async () => {
+	it('detects our leave immediately and our crash within seconds', async () => {
 		const alertmanager = await Alertmanager.start();
 		const leaver = await MeshProcess.start({ name: NAME, seeds: [alertmanager.address] });
 		await alertmanager.listsPeers(2);
@@ -66,7 +67,7 @@ describeWith('prometheus-alertmanager', 'Alertmanager', () => {
 		await alertmanager.listsPeers(1);
 	});
 
-	it('is seen to crash', async () => {
+	it('is declared dead after a crash', async () => {
 		const alertmanager = await Alertmanager.start();
 		const mesh = await MeshProcess.start({ name: NAME, seeds: [alertmanager.address] });
 		const [{ name = '' } = {}] = (await alertmanager.listsPeers(2)).filter((peer) => peer.name !== NAME);

@@ -1,4 +1,4 @@
-// The alerts by Prometheus' own tools: each fires on its fault, none on a rolling restart, and all speak of metrics that exist.
+// Checks the alerts with promtool: each fires on its fault, none on a rolling restart, and all use existing metrics.
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -18,15 +18,15 @@ const folder = fileURLToPath(new URL('../../deploy/prometheus/', import.meta.url
 const rules: readonly Rule[] = parse(readFileSync(`${folder}rules.yml`, 'utf8')).groups[0].rules;
 const cases = readFileSync(`${folder}rules.test.yml`, 'utf8');
 
-function promtool(...args: string[]): { status: number | null; said: string } {
+function promtool(...args: string[]): { status: number | null; output: string } {
 	const { status, stdout, stderr } = spawnSync('promtool', args, { cwd: folder, encoding: 'utf8' });
-	return { status, said: stdout + stderr };
+	return { status, output: stdout + stderr };
 }
 
 describeWith('promtool', 'alerts', () => {
-	it('and the example configuration that loads them are valid to Prometheus', () => {
+	it('pass promtool check with the example configuration', () => {
 		const checked = promtool('check', 'config', 'prometheus.yml');
-		expect(checked).toMatchObject({ status: 0, said: expect.stringContaining('rules found') });
+		expect(checked).toMatchObject({ status: 0, output: expect.stringContaining('rules found') });
 	});
 
 	it('fire on their faults, and stay silent on a rolling restart', () => {

@@ -1,4 +1,4 @@
-// Discovery by DNS against a real BIND 9: a mesh out of SRV records alone, live changes, and a server that is gone.
+// DNS discovery against a real BIND 9: SRV records, record changes and a server outage.
 
 import { afterEach, expect, it } from 'vitest';
 import { createDnsDiscovery, type Discovery } from '../../src/discovery/index.ts';
@@ -22,7 +22,7 @@ afterEach(async () => {
 	await Promise.all(agents.splice(0).map((agent) => agent.end()));
 });
 
-/** An agent whose SRV record may be added, with its port. */
+/** Starts an agent and returns it with its DNS records. */
 async function start(name: string, env: NodeJS.ProcessEnv): Promise<{ agent: AgentProcess; records: string[] }> {
 	const port = await freePort();
 	const agent = await startAgentProcess(name, { env: { LONGBOW_GOSSIP_PORT: String(port), ...env } });
@@ -40,7 +40,7 @@ async function view(agent: AgentProcess): Promise<string> {
 	return members.map(({ ID, Status }) => (Status === State.alive ? ID : `${ID}=${Status}`)).join(' ');
 }
 
-/** Until all of them see all of them alive. */
+/** Waits until every agent sees all agents alive. */
 async function whole(): Promise<void> {
 	const names = agents
 		.map(({ name }) => name)
@@ -57,7 +57,7 @@ async function whole(): Promise<void> {
 }
 
 describeWith('named', 'discovery by DNS', () => {
-	it('a mesh by SRV records alone follows them as they change, and needs no server to live', async () => {
+	it('forms a cluster from SRV records, follows their changes, and survives a DNS outage', async () => {
 		const bind = await Bind.start();
 		const dns = {
 			LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns',
@@ -67,14 +67,14 @@ describeWith('named', 'discovery by DNS', () => {
 		const five = await Promise.all(['n1', 'n2', 'n3', 'n4', 'n5'].map((name) => start(name, dns)));
 		const first = five[0]?.agent as AgentProcess;
 		const discovery = (): Promise<DiscoveryObject> => ask(first, 'DiscoveryStatus');
-		// Nobody has a record yet, so nobody is found: an answer like any other.
+		// No records exist yet, so the result is empty.
 		expect(await discovery()).toMatchObject({ provider: 'dns', peers: [], providers: [{ provider: 'dns' }] });
 		await bind.add(...five.flatMap(({ records }) => records));
 		await whole();
 		await eventually('dns is well', async () => (await discovery()).providers[0]?.problem === null || undefined);
 		await eventually('the first has read of all', async () => (await discovery()).peers.length === 5 || undefined);
 
-		// A sixth one that looks for nobody: it is the others that read of it, and join it.
+		// A sixth agent without discovery: the others find its record and join it.
 		const sixth = await start('n6', {});
 		await bind.add(...sixth.records);
 		await whole();
@@ -93,13 +93,13 @@ describeWith('named', 'discovery by DNS', () => {
 		const seventh = await start('n7', {});
 		await bind.add(...seventh.records);
 		await whole();
-		// The pause grows while nobody answers.
+		// The retry delay has grown during the outage.
 		const isWell = async (): Promise<true | undefined> =>
 			(await discovery()).providers[0]?.problem === null || undefined;
 		await eventually('dns is well again', isWell, 60_000);
 	}, 240_000);
 
-	it('what BIND says is read as it is meant', async () => {
+	it('interprets the records and error responses of BIND', async () => {
 		const bind = await Bind.start();
 		await bind.add(
 			`${SERVICE}. 1 SRV 10 5 7001 both.${ZONE}.`,
@@ -132,7 +132,7 @@ describeWith('named', 'discovery by DNS', () => {
 		expect(await addresses(`alias.${ZONE}`)).toBe('127.0.0.3:7946');
 		expect((await read(`nobody.${ZONE}`)).problem?.code).toBe('unresolved');
 		expect((await read(`text.${ZONE}`)).problem?.code).toBe('no-record');
-		// BIND refuses names that are not its own.
+		// BIND answers REFUSED for names outside its zone.
 		expect((await read('mesh.example')).problem?.code).toBe('unreachable');
 	});
 });

@@ -1,4 +1,5 @@
-// The doctor and discovery: names that do not resolve, records that are missing, an API server that refuses or matches nothing.
+// The doctor's discovery checks: unresolvable names, missing records, denied API requests and selectors without a
+// match.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
@@ -10,7 +11,7 @@ import { KubeCluster, type ServiceAccount } from './support/kube-cluster.ts';
 
 const RECORD = '_gossip._udp.longbow.test';
 
-/** What an agent with this environment would meet; nothing of it runs. It may take long to load the client of Kubernetes. */
+/** Runs the offline checks with this environment. Retries, because the Kubernetes client can be slow to load. */
 function offline(env: NodeJS.ProcessEnv): ReturnType<typeof examine> {
 	return eventually('the provider has answered, or failed', async () => {
 		const report = await examine(['--offline', '--only', 'discovery,dns,k8s'], env);
@@ -33,7 +34,7 @@ describe('dns', () => {
 	});
 	afterEach(() => server.close());
 
-	it('nothing is wrong with a record and its targets', async () => {
+	it('passes when the record and its targets resolve', async () => {
 		server.zone.set(RECORD, [{ type: 'SRV', target: 'longbow-0.longbow.test', port: 7946 }]);
 		server.zone.set('longbow-0.longbow.test', [{ type: 'A', address: '127.0.0.9' }]);
 		const report = await offline(env);
@@ -42,7 +43,7 @@ describe('dns', () => {
 		expect(checkOf(report, 'dns').text).toBe(`${RECORD} resolves`);
 	});
 
-	it('a record that does not exist', async () => {
+	it('reports a record that does not exist', async () => {
 		const report = await offline(env);
 		expect(those(report, 'fail')).toEqual(['discovery', 'dns']);
 		const dns = checkOf(report, 'dns');
@@ -51,7 +52,7 @@ describe('dns', () => {
 		expect(dns.try.join()).toContain('dig ');
 	});
 
-	it('a Service without a named port has addresses and no SRV record', async () => {
+	it('reports a Service that has no SRV record because its port is unnamed', async () => {
 		server.zone.set('longbow.test', [
 			{ type: 'A', address: '127.0.0.9' },
 			{ type: 'A', address: '127.0.0.10' },
@@ -63,19 +64,19 @@ describe('dns', () => {
 		expect(dns.try[0]).toContain('clusterIP: None');
 	});
 
-	it('a name without an SRV record', async () => {
+	it('reports a name without an SRV record', async () => {
 		server.zone.set(RECORD, []);
 		const dns = checkOf(await offline(env), 'dns');
 		expect(dns).toMatchObject({ result: 'fail', data: { code: 'no-record' } });
 		expect(dns.why).toContain('named ports');
 	});
 
-	it('a target that does not resolve', async () => {
+	it('reports a target that does not resolve', async () => {
 		server.zone.set(RECORD, [{ type: 'SRV', target: 'longbow-0.longbow.test', port: 7946 }]);
 		expect(checkOf(await offline(env), 'dns').text).toContain('longbow-0.longbow.test does not exist');
 	});
 
-	it('no name server, seen by the agent itself', async () => {
+	it('reports a failing name server from a running agent', async () => {
 		server.broken.set('SRV', 'SERVFAIL');
 		const agent = await startAgentProcess('a', { env });
 		try {
@@ -104,7 +105,7 @@ describe('k8s', () => {
 	});
 	afterEach(() => cluster.close());
 
-	it('nothing is wrong with pods that match, our own among them', async () => {
+	it("passes when the selector matches pods, including the agent's own", async () => {
 		cluster.allow(account.user, ['list', 'watch']);
 		const port = await freePort();
 		cluster.run({ name: 'longbow-0', ip: '127.0.0.1', port });
@@ -122,7 +123,7 @@ describe('k8s', () => {
 		}
 	});
 
-	it('no permission to list pods (403)', async () => {
+	it('reports a missing permission to list pods (403)', async () => {
 		const report = await offline(env);
 		expect(those(report, 'fail')).toEqual(['discovery', 'k8s']);
 		const k8s = checkOf(report, 'k8s');
@@ -132,7 +133,7 @@ describe('k8s', () => {
 		expect(k8s.try.join()).toContain('rbac.create=true');
 	});
 
-	it('a selector that matches no pod', async () => {
+	it('reports a selector that matches no pod', async () => {
 		cluster.allow(account.user, ['list', 'watch']);
 		cluster.run({ name: 'other-0', ip: '127.0.0.1', labels: { app: 'other' } });
 		const k8s = checkOf(await offline(env), 'k8s');
@@ -141,7 +142,7 @@ describe('k8s', () => {
 		expect(k8s.try.join()).toContain('LONGBOW_GOSSIP_LABEL_SELECTOR');
 	});
 
-	it('an API server that is down', async () => {
+	it('reports an unreachable API server', async () => {
 		await cluster.api.down();
 		const k8s = checkOf(await offline(env), 'k8s');
 		await cluster.api.up();

@@ -1,4 +1,4 @@
-// The doctor among real agents on loopback: a healthy mesh, and causes that it must find.
+// The doctor with real agents on loopback: a healthy cluster, and the faults that it must diagnose.
 
 import { createSocket } from 'node:dgram';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -8,7 +8,7 @@ import { checkOf, examine, those } from '../support/doctor.ts';
 import { freePort } from '../support/ports.ts';
 import { type DelayingProxy, startDelayingProxy } from './support/delaying-proxy.ts';
 
-/** Slow enough that a loaded machine is no fault. */
+/** Long timeouts, so that a loaded machine causes no findings. */
 const UNHURRIED = {
 	LONGBOW_GOSSIP_PROTOCOL_PERIOD: '2s',
 	LONGBOW_GOSSIP_ACK_TIMEOUT: '1s',
@@ -65,7 +65,7 @@ describe('a healthy mesh', () => {
 		expect(err).toMatch(/^All 5 checks pass\. [\d.]+m?s$/m);
 	});
 
-	it('of one node that waits for others is a warning, and no failure', async () => {
+	it('of a single node without peers gives a warning, not a failure', async () => {
 		const a = await start('a');
 		const report = await ask(a, '--only', 'discovery,udp-out,views');
 		expect(checkOf(report, 'discovery')).toMatchObject({
@@ -77,8 +77,8 @@ describe('a healthy mesh', () => {
 	});
 });
 
-describe('who cannot talk to each other', () => {
-	it('a wrong label, on both sides', async () => {
+describe('connection problems', () => {
+	it('reports a label mismatch on both sides', async () => {
 		const a = await start('a', { env: { LONGBOW_GOSSIP_LABEL: 'prod' } });
 		const b = await start('b', { join: [a.gossip], env: { LONGBOW_GOSSIP_LABEL: 'staging' } });
 		const label = await eventually('a has refused b', async () => {
@@ -92,7 +92,7 @@ describe('who cannot talk to each other', () => {
 		expect(out.why).toContain('another label or other keys, or is a different program');
 	});
 
-	it('a wrong key, on both sides', async () => {
+	it('reports a key mismatch on both sides', async () => {
 		const a = await start('a', { env: { LONGBOW_GOSSIP_KEYS: KEYS[0] } });
 		const b = await start('b', { join: [a.gossip], env: { LONGBOW_GOSSIP_KEYS: KEYS[1] } });
 		const label = await eventually('a has refused b', async () => {
@@ -104,7 +104,7 @@ describe('who cannot talk to each other', () => {
 		expect(checkOf(await ask(b, '--only', 'udp-out'), 'udp-out').why).toContain('other keys');
 	});
 
-	it('one who encrypts and one who does not', async () => {
+	it('reports an encrypted peer of an unencrypted node', async () => {
 		const a = await start('a');
 		await start('b', { join: [a.gossip], env: { LONGBOW_GOSSIP_KEYS: KEYS[1] } });
 		const label = await eventually('a has refused b', async () => {
@@ -114,7 +114,7 @@ describe('who cannot talk to each other', () => {
 		expect(label.why).toMatch(/encrypts its packets(,? but| and) this node has no key/);
 	});
 
-	it('a node of the original Longbow, which is no encrypted member', async () => {
+	it('distinguishes the original Longbow from an encrypted member', async () => {
 		const original = createSocket('udp4');
 		closers.push(() => new Promise<void>((closed) => original.close(closed)));
 		await new Promise<void>((bound) => original.bind(0, '127.0.0.1', bound));
@@ -133,7 +133,7 @@ describe('who cannot talk to each other', () => {
 		expect(line).not.toContain('LONGBOW_GOSSIP_KEYS');
 	});
 
-	it('a peer whose name does not resolve', async () => {
+	it('reports a peer whose name does not resolve', async () => {
 		const a = await start('a', { join: ['longbow-0.nowhere.invalid:7946'] });
 		const report = await eventually('the name has been asked for', async () => {
 			const found = await ask(a, '--only', 'discovery,dns');
@@ -144,7 +144,7 @@ describe('who cannot talk to each other', () => {
 		expect(checkOf(report, 'discovery').why).toBe('This node cannot find other members.');
 	});
 
-	it('a peer at an address where nobody listens', async () => {
+	it('reports a peer address that refuses connections', async () => {
 		const a = await start('a', { join: [`127.0.0.1:${await freePort()}`] });
 		const out = checkOf(await ask(a, '--only', 'udp-out'), 'udp-out');
 		expect(out.result).toBe('fail');
@@ -152,8 +152,8 @@ describe('who cannot talk to each other', () => {
 	});
 });
 
-describe('members in trouble', () => {
-	it('a stopped peer, by its silence on both protocols', async () => {
+describe('member problems', () => {
+	it('reports a peer that responds on neither UDP nor TCP as suspended', async () => {
 		const [a, , c] = (await mesh(['a', 'b', 'c'])) as [AgentProcess, AgentProcess, AgentProcess];
 		c.child.kill('SIGSTOP');
 		const out = checkOf(await ask(a, '--only', 'udp-out'), 'udp-out');
@@ -164,7 +164,7 @@ describe('members in trouble', () => {
 		expect(checkOf(peer, 'udp-out').result).toBe('fail');
 	});
 
-	it('a peer that has ended, by nobody listening', async () => {
+	it('reports that a crashed peer refuses connections', async () => {
 		const [a, b] = (await mesh(['a', 'b', 'c'])) as [AgentProcess, AgentProcess];
 		await b.end();
 		const out = checkOf(await ask(a, '--only', 'udp-out'), 'udp-out');
@@ -172,7 +172,7 @@ describe('members in trouble', () => {
 		expect(out.why).toContain('refuses connections');
 	});
 
-	it('two processes of one name', async () => {
+	it('reports two processes with the same name', async () => {
 		const a = await start('a');
 		await start('twin', { join: [a.gossip] });
 		await start('twin', { join: [a.gossip] });
@@ -184,7 +184,7 @@ describe('members in trouble', () => {
 		expect(peers.try).toEqual(['stop the one that should not run, or give it a name of its own: LONGBOW_NODE_ID']);
 	});
 
-	it('a member that restarted at another port is one process', async () => {
+	it('does not report a restart on another port as a name conflict', async () => {
 		const a = await start('a');
 		const former = await start('b', { join: [a.gossip] });
 		await eventually('b is known', async () => (await ask(a, '--only', 'views')).ok || undefined);
@@ -199,11 +199,11 @@ describe('members in trouble', () => {
 		expect(checkOf(await ask(a, '--only', 'peers'), 'peers').result).toBe('pass');
 	});
 
-	it('a stalled process says so itself', async () => {
+	it('reports a stall of the local process', async () => {
 		const [a] = (await mesh(['a', 'b'])) as [AgentProcess];
 		const pause = (ms: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, ms));
 		const clock = await eventually('the stall is noticed', async () => {
-			// The start of a process counts as none, and ends once it has run on time for a second.
+			// Stalls are not counted during start-up, which ends after a second without delays.
 			await pause(START_MS);
 			a.child.kill('SIGSTOP');
 			await pause(STALL_MS);
@@ -217,12 +217,12 @@ describe('members in trouble', () => {
 	});
 });
 
-/** The fault itself: nobody runs for so long. */
+/** Duration of the injected stall. */
 const STALL_MS = 2_000;
 const START_MS = 1_500;
 
 describe('a slow network', () => {
-	it('whose acks come after ackTimeout: the doctor gives the values to set, and the command that tries them', async () => {
+	it('with acks slower than ackTimeout gets suggested values and a command to simulate them', async () => {
 		const port = await freePort();
 		const proxy: DelayingProxy = await startDelayingProxy(port, 75);
 		closers.push(() => proxy.close());
@@ -239,7 +239,7 @@ describe('a slow network', () => {
 			/^LONGBOW_GOSSIP_ACK_TIMEOUT=(\d+)ms LONGBOW_GOSSIP_PROTOCOL_PERIOD=(\d+)ms LONGBOW_GOSSIP_SUSPICION_TIMEOUT=(\d+)s on every member/.exec(
 				settings,
 			) ?? [];
-		// 150 ms there and back, and whatever a loaded machine adds.
+		// The RTT is 150 ms, plus any delay from machine load.
 		expect(Number(ack)).toBeGreaterThanOrEqual(200);
 		expect(Number(period)).toBe(2 * Number(ack));
 		expect(Number(suspicion)).toBe(Math.ceil((50 * Number(ack)) / 1_000));
@@ -250,7 +250,7 @@ describe('a slow network', () => {
 });
 
 describe('without an agent', () => {
-	it('a taken port: who holds it', async () => {
+	it('reports which process holds a port that is in use', async () => {
 		const socket = createSocket('udp4');
 		closers.push(async () => socket.close());
 		await new Promise<void>((resolve) => socket.bind({ address: '127.0.0.1', port: 0 }, resolve));
@@ -270,7 +270,7 @@ describe('without an agent', () => {
 		expect(err).toContain('longbow-mesh doctor --offline');
 	});
 
-	it('values that do not fit together, and names that nobody reads', async () => {
+	it('reports inconsistent values and unknown variables', async () => {
 		const only = ['--offline', '--only', 'config'];
 		const wrong = await examine(only, { LONGBOW_GOSSIP_ACK_TIMEOUT: '300ms', LONGBOW_GOSSIP_PROTOCOL_PERIOD: '200ms' });
 		expect(checkOf(wrong, 'config').text).toContain('shorter than the protocol period');
@@ -286,7 +286,7 @@ describe('without an agent', () => {
 		});
 	});
 
-	it('refuses what it does not know', async () => {
+	it('rejects unknown checks and members', async () => {
 		expect((await cli(['doctor', '--only', 'weather'])).err).toContain(
 			'error: --only "weather": must be one of config, addr, ports',
 		);
@@ -300,8 +300,8 @@ describe('without an agent', () => {
 	});
 });
 
-describe('an address of loopback that is advertised', () => {
-	it('is found before the start, when peers are elsewhere', async () => {
+describe('an advertised loopback address', () => {
+	it('is reported offline when the peers are on other hosts', async () => {
 		const env = { LONGBOW_GOSSIP_ADVERTISE_ADDR: '127.0.0.1', LONGBOW_GOSSIP_STATIC_PEERS: '10.9.8.7:7946' };
 		const addr = checkOf(await examine(['--offline', '--only', 'addr'], env), 'addr');
 		expect(addr).toMatchObject({

@@ -1,4 +1,4 @@
-// A generic gRPC client: it asks reflection for a service, resolves the imports of its files, and calls what it finds.
+// A generic gRPC client: it looks up a service by reflection, resolves its imports, and calls it.
 
 import { Client, credentials, loadPackageDefinition, Metadata, type ServiceDefinition } from '@grpc/grpc-js';
 import { loadFileDescriptorSetFromBuffer } from '@grpc/proto-loader';
@@ -22,8 +22,8 @@ interface Reflected {
 	readonly file_descriptor_response?: { readonly file_descriptor_proto: readonly Buffer[] };
 }
 
-/** Asks the questions one after the other, over one call. */
-async function reflect(version: 'v1' | 'v1alpha', question: object): Promise<readonly Buffer[]> {
+/** Sends a reflection request and returns the file descriptors. */
+async function reflect(version: 'v1' | 'v1alpha', request: object): Promise<readonly Buffer[]> {
 	const definition = [...loadProtocol(reflectionProtocol(version)).services.values()][0] as ServiceDefinition;
 	const method = definition.ServerReflectionInfo as NonNullable<ServiceDefinition[string]>;
 	const client = new Client(agent.status, credentials.createInsecure());
@@ -33,7 +33,7 @@ async function reflect(version: 'v1' | 'v1alpha', question: object): Promise<rea
 		method.responseDeserialize,
 		new Metadata(),
 	);
-	stream.end(question);
+	stream.end(request);
 	try {
 		for await (const answer of stream)
 			return (answer as Reflected).file_descriptor_response?.file_descriptor_proto ?? [];
@@ -68,11 +68,11 @@ function importsOf(file: Buffer): string[] {
 	return names;
 }
 
-/** All files that a symbol needs, each once, those that are imported before those that import them. */
+/** All files that a symbol needs, in dependency order. */
 async function filesOf(version: 'v1' | 'v1alpha', symbol: string): Promise<Buffer[]> {
 	const byName = new Map<string, Buffer>();
-	const resolve = async (question: object): Promise<void> => {
-		for (const file of await reflect(version, question)) {
+	const resolve = async (request: object): Promise<void> => {
+		for (const file of await reflect(version, request)) {
 			for (const name of importsOf(file)) if (!byName.has(name)) await resolve({ file_by_filename: name });
 			byName.set(`${byName.size}`, file);
 		}
@@ -93,7 +93,7 @@ function descriptorSet(files: readonly Buffer[]): Buffer {
 	);
 }
 
-describe.each(['v1', 'v1alpha'] as const)('a client that knows nothing but reflection %s', (version) => {
+describe.each(['v1', 'v1alpha'] as const)('a client that uses only reflection %s', (version) => {
 	it('finds the service, with all that its files import, and calls it', async () => {
 		const files = await filesOf(version, SERVICE);
 		expect(files.length).toBeGreaterThan(0);

@@ -1,4 +1,4 @@
-// Every action, by a client that nobody here wrote: `buf curl` over server reflection, against real agents.
+// Calls every action of real agents with a third-party client: `buf curl` over server reflection.
 
 import { execFile, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -36,7 +36,7 @@ afterAll(async () => {
 
 const OPTIONS = ['curl', '--protocol', 'grpc', '--http2-prior-knowledge'];
 
-/** Runs `buf curl`; it knows nothing of the service but what reflection tells it. */
+/** Runs `buf curl`, which gets the schema only through reflection. */
 async function curl(...args: string[]): Promise<string> {
 	return (await promisify(execFile)(BUF, [...OPTIONS, ...args], { timeout: 30_000 })).stdout;
 }
@@ -55,7 +55,7 @@ function resultOf(message: string): unknown {
 	return JSON.parse(Buffer.from(JSON.parse(message).body, 'base64').toString());
 }
 
-/** The first answer of an action that goes on until its caller hangs up. */
+/** The first response of a streaming action. */
 async function firstOf(type: string, reflection: string, body?: object): Promise<unknown> {
 	const child = spawn(BUF, [...OPTIONS, ...request(type, reflection, body)], { stdio: ['ignore', 'pipe', 'inherit'] });
 	try {
@@ -74,12 +74,12 @@ const named = (name: string, key = 'ID') => expect.objectContaining({ [key]: nam
 
 interface Case {
 	readonly body?: object;
-	/** It goes on until its caller hangs up: its first answer is looked at. */
-	readonly goesOn?: true;
+	/** Only the first response of a streaming action is checked. */
+	readonly streaming?: true;
 	readonly answer: unknown;
 }
 
-/** What each action is asked, and what longbow-0 answers. */
+/** The request and the expected response of longbow-0, for each action. */
 const EVERY_ACTION: Readonly<Record<string, Case>> = {
 	MeshStatus: { answer: expect.arrayContaining([named('longbow-0'), named('longbow-1')]) },
 	MeshIdentity: { answer: named('longbow-0') },
@@ -93,10 +93,10 @@ const EVERY_ACTION: Readonly<Record<string, Case>> = {
 	},
 	MeshEvents: {
 		body: { since: 0, follow: true },
-		goesOn: true,
+		streaming: true,
 		answer: expect.objectContaining({ events: expect.arrayContaining([named('longbow-1', 'member')]) }),
 	},
-	MeshLive: { goesOn: true, answer: expect.any(Object) },
+	MeshLive: { streaming: true, answer: expect.any(Object) },
 	MeshRing: {
 		body: { key: 'user:4711', count: 2 },
 		answer: expect.objectContaining({ key: 'user:4711', owners: expect.arrayContaining(['longbow-0', 'longbow-1']) }),
@@ -176,18 +176,18 @@ describe.runIf(present).each(REFLECTION)('over reflection %s', (reflection) => {
 });
 
 describe.runIf(present).each(REFLECTION)('every action, over reflection %s', (reflection) => {
-	it('is in the table here', async () => {
+	it('has a test case', async () => {
 		const url = `http://${agents[0]?.status}/arrow.flight.protocol.FlightService/ListActions`;
 		const listed = await curl('--reflect-protocol', reflection, '-d', '{}', url);
 		const types = [...listed.matchAll(/"type": ?"([^"]+)"/g)].map(([, type]) => type ?? '');
 		expect(types.toSorted()).toEqual([...Object.keys(EVERY_ACTION), ...WITH_OTHERS].sort());
 	});
 
-	it.each(Object.entries(EVERY_ACTION))('%s', async (type, { body, goesOn, answer }) => {
-		expect(await (goesOn ? firstOf(type, reflection, body) : action(type, reflection, body))).toEqual(answer);
+	it.each(Object.entries(EVERY_ACTION))('%s', async (type, { body, streaming, answer }) => {
+		expect(await (streaming ? firstOf(type, reflection, body) : action(type, reflection, body))).toEqual(answer);
 	});
 
-	it('MeshHear', async () => {
+	it('MeshHear streams published messages', async () => {
 		let heard: unknown;
 		const first = firstOf('MeshHear', reflection, { topic: 'evict' }).then((message) => {
 			heard = message;

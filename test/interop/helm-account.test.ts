@@ -1,4 +1,4 @@
-// The chart's ServiceAccount beside one that exists: helm asks the API stand-in for it.
+// The chart's handling of an existing ServiceAccount, which helm looks up in the fake API server.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
@@ -25,7 +25,7 @@ describe.runIf(present)('a ServiceAccount that exists', () => {
 		['theirs', 0],
 		['ours', 1],
 		['new', 1],
-	])('%s is written %i times', async (name, times) => {
+	])('%s is rendered %i times', async (name, times) => {
 		const values = { serviceAccount: { name }, gossip: { discovery: { provider: 'dns' } } };
 		const objects = await render({ values, kubeconfig: cluster.adminConfig });
 		expect(objects.filter(({ kind }) => kind === 'ServiceAccount')).toHaveLength(times);

@@ -1,4 +1,4 @@
-// What comes with the chart: its README, the plain manifests, alerts and dashboards.
+// The files that accompany the chart: its README, the plain manifests, alerts and dashboards.
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -17,7 +17,7 @@ const POD_LABELS = { 'app.kubernetes.io/name': 'longbow' };
 const present = kubeToolsPresent('the plain manifests');
 const read = (...path: readonly string[]): string => readFileSync(join(...path), 'utf8');
 
-/** Every value that is not a group of others. Maps and lists of the user's own are values. */
+/** The leaf values. Free-form maps and lists count as leaves. */
 function leaves(values: object, prefix = ''): readonly (readonly [path: string, value: unknown])[] {
 	return Object.entries(values).flatMap(([key, value]) => {
 		const path = `${prefix}${key}`;
@@ -50,7 +50,7 @@ describe('the documentation of the chart', () => {
 		expect(listed).toEqual(values.map(([path, value]) => [path, inFull(value) ? value : 'see values.yaml']));
 	});
 
-	it('has a schema that knows every value', () => {
+	it('has a schema that covers every value', () => {
 		const schema = JSON.parse(read(CHART, 'values.schema.json'));
 		const others = ['global', 'replicaCount']; // Helm's own, and the original Longbow's name of `replicas`
 		expect(Object.keys(schema.properties).filter((key) => !others.includes(key))).toEqual(
@@ -73,7 +73,7 @@ describe.runIf(present)('the plain manifests', () => {
 		return objectsOf(stdout);
 	};
 
-	it('are built by kubectl and known to the Kubernetes API', () => {
+	it('build with kustomize and are valid Kubernetes objects', () => {
 		const objects = built();
 		expect(objects.map(({ kind }) => kind).sort()).toEqual(
 			['NetworkPolicy', 'Role', 'RoleBinding', 'Service', 'StatefulSet'].sort(),
@@ -81,7 +81,7 @@ describe.runIf(present)('the plain manifests', () => {
 		for (const object of objects) expect(typeProblems(object)).toEqual([]);
 	});
 
-	it('are a StatefulSet of three and its headless Service, with nothing more than they need', () => {
+	it('define a minimal StatefulSet of three pods and its headless Service', () => {
 		const objects = built();
 		const { spec } = only(objects, 'StatefulSet');
 		expect(spec).toMatchObject({ serviceName: 'longbow', replicas: 3, selector: { matchLabels: POD_LABELS } });
@@ -111,14 +111,14 @@ describe.runIf(present)('the plain manifests', () => {
 		expect(restrictedProblems(only(built(), 'StatefulSet').spec.template.spec)).toEqual([]);
 	});
 
-	it('let the pods reach each other on 7946/UDP, and nobody else', () => {
+	it('allow port 7946 over UDP and TCP only between the pods', () => {
 		expect(only(built(), 'NetworkPolicy').spec).toEqual({
 			podSelector: { matchLabels: POD_LABELS },
 			ingress: [{ from: [{ podSelector: { matchLabels: POD_LABELS } }], ports: [{ protocol: 'UDP', port: 7946 }] }],
 		});
 	});
 
-	it('let the pods read the pods beside them, as provider k8s needs', () => {
+	it('let the pods read the pods of their namespace, as the k8s provider requires', () => {
 		const objects = built();
 		expect(only(objects, 'Role').rules[0]).toEqual({
 			apiGroups: [''],
@@ -137,7 +137,7 @@ describe('monitoring', () => {
 		'longbow-mesh.json': join(DEPLOY, 'grafana/longbow-mesh.json'),
 	};
 
-	it.runIf(present)('the packed chart holds the originals that its files are links to', async () => {
+	it.runIf(present)('the packaged chart contains the targets of its symlinks', async () => {
 		const folder = mkdtempSync(join(tmpdir(), 'longbow-chart-'));
 		try {
 			await helm(['package', CHART, '--destination', folder]);
@@ -151,7 +151,7 @@ describe('monitoring', () => {
 		}
 	});
 
-	it.runIf(present)('the PrometheusRule holds the alerts and the groups of the values', async () => {
+	it.runIf(present)('the PrometheusRule contains the built-in alerts and the configured groups', async () => {
 		const groups = [{ name: 'ours', rules: [] }];
 		const objects = await render({ values: { prometheusRule: { enabled: true, groups } } });
 		expect(only(objects, 'PrometheusRule').spec.groups).toEqual([
@@ -160,7 +160,7 @@ describe('monitoring', () => {
 		]);
 	});
 
-	it.runIf(present)('the ServiceMonitor selects the Service of the metrics, and that one alone', async () => {
+	it.runIf(present)('the ServiceMonitor selects only the metrics Service', async () => {
 		const objects = await render({ values: { serviceMonitor: { enabled: true } } });
 		const { selector, endpoints } = only(objects, 'ServiceMonitor').spec;
 		const selected = objects.filter(
@@ -172,7 +172,7 @@ describe('monitoring', () => {
 		expect(selected[0].spec.ports[0].name).toBe(endpoints[0].port);
 	});
 
-	it.runIf(present)('the ConfigMap of the dashboard holds its JSON as it is', async () => {
+	it.runIf(present)('the dashboard ConfigMap contains the JSON unchanged', async () => {
 		const json = '{"title":"{{instance}}"}';
 		const objects = await render({ values: { dashboard: { enabled: true, json } } });
 		expect(only(objects, 'ConfigMap').data).toEqual({ 'longbow-mesh.json': json });

@@ -1,4 +1,4 @@
-// Names of releases, namespaces and objects that YAML would read as something else.
+// Names of releases, namespaces and objects that YAML would not parse as strings.
 
 import { describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
@@ -6,10 +6,10 @@ import { type KubeObject, type Release, render } from './support/helm.ts';
 
 const present = kubeToolsPresent('names in the Helm chart');
 
-/** Each is a valid name of a release or an object, and a boolean, a number, a date or nothing in YAML. */
+/** Valid names that unquoted YAML parses as a boolean, a number, a date or null. */
 const NAMES = ['on', 'y', 'no', 'null', 'true', '42', '1e3', '0x1f', '0o17', '1.5', '2026-12-18'];
 
-/** Everything that takes a name, with this one. */
+/** Values that set every name-like field to `name`. */
 function everywhere(name: string): object {
 	return {
 		gossip: { discovery: { namespace: name }, keysSecret: { name, key: name } },
@@ -37,7 +37,7 @@ describe.runIf(present)('names', () => {
 		return render(release);
 	};
 
-	it.each(NAMES)('%s is a text wherever it stands, as any other name is', async (name) => {
+	it.each(NAMES)('%s is rendered as a string everywhere', async (name) => {
 		for (const values of [() => undefined, everywhere]) {
 			const usual = JSON.stringify(await renderWith(WORD, values(WORD)));
 			expect(usual).toContain(WORD);

@@ -1,4 +1,4 @@
-// How the chart's objects fit together: what selects what, which names agree, who may reach whom.
+// Consistency of the chart's objects: selectors, names, network policy and permissions.
 
 import { describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
@@ -22,7 +22,7 @@ function podOf(objects: readonly KubeObject[]): KubeObject {
 	return only(objects, 'StatefulSet').spec.template;
 }
 
-/** The SRV names that the cluster's DNS makes of a headless Service. */
+/** The SRV names that cluster DNS creates for a headless Service. */
 function srvNames({ metadata, spec }: KubeObject, domain = 'cluster.local'): string[] {
 	return spec.ports.map(
 		({ name, protocol }: KubeObject) =>
@@ -55,7 +55,7 @@ describe.runIf(present).each(RELEASES)('the objects of %j', (release) => {
 		}
 	});
 
-	it('the StatefulSet is governed by the headless Service, which names members before they are ready', async () => {
+	it('the StatefulSet uses the headless Service, which publishes pods before they are ready', async () => {
 		const objects = await render(release);
 		const { spec, metadata } = only(objects, 'StatefulSet');
 		const headless = only(objects, 'Service', spec.serviceName).spec;
@@ -76,7 +76,7 @@ describe.runIf(present).each(RELEASES)('the objects of %j', (release) => {
 		expect(selects(POD_LABELS, podOf(objects))).toBe(true);
 	});
 
-	it('every port of a Service and of a probe is one of the container, by name', async () => {
+	it('every Service and probe refers to a named container port', async () => {
 		const objects = await render(release);
 		const [container] = podOf(objects).spec.containers;
 		const ports = new Map(container.ports.map((port: KubeObject) => [port.name, port]));
@@ -90,14 +90,14 @@ describe.runIf(present).each(RELEASES)('the objects of %j', (release) => {
 		}
 	});
 
-	it('the pod of helm test asks the Service of the status API', async () => {
+	it('the helm test pod queries the status API Service', async () => {
 		const objects = await render(release);
 		const { args } = only(objects, 'Pod').spec.containers[0];
 		const [host, port] = args[args.indexOf('--addr') + 1].split(':');
 		expect(only(objects, 'Service', host).spec.ports[0].port).toBe(Number(port));
 	});
 
-	it('names and labels are such as the API takes', async () => {
+	it('names and labels are valid in Kubernetes', async () => {
 		for (const { metadata } of await render(release)) {
 			expect(metadata.name).toMatch(/^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/);
 			expect(metadata.namespace).toBe(release.namespace ?? 'default');
@@ -128,10 +128,10 @@ describe.runIf(present)('the NetworkPolicy', () => {
 		expect(await opened({ enabled: false })).toEqual(['TCP 3001', 'TCP 9090', 'TCP 3000']);
 	});
 
-	it('lets in to the other ports whom the values choose; members and the pod of helm test always reach the status API', async () => {
+	it('opens other ports to the configured peers, and the status API always to members and the test pod', async () => {
 		const operators = [{ podSelector: { matchLabels: { role: 'operator' } } }];
-		const doors = { meta: { from: operators }, metrics: { from: operators }, data: { enabled: false } };
-		const objects = await render({ ...BLUE, values: { networkPolicy: doors } });
+		const portRules = { meta: { from: operators }, metrics: { from: operators }, data: { enabled: false } };
+		const objects = await render({ ...BLUE, values: { networkPolicy: portRules } });
 		const [, , meta, metrics, ...more] = only(objects, 'NetworkPolicy').spec.ingress;
 		expect(more).toEqual([]);
 		expect(metrics.from).toEqual(operators);
@@ -141,7 +141,7 @@ describe.runIf(present)('the NetworkPolicy', () => {
 		expect(others).toEqual([{ role: 'operator' }]);
 	});
 
-	it('restricted egress leaves the peers, DNS and, for provider k8s alone, the API server', async () => {
+	it('restricts egress to peers, DNS and, with the k8s provider, the API server', async () => {
 		const networkPolicy = { egress: { enabled: true } };
 		const egress = async (provider: string): Promise<KubeObject> =>
 			only(await render({ values: { networkPolicy, gossip: { discovery: { provider } } } }), 'NetworkPolicy').spec;
@@ -169,7 +169,7 @@ describe.runIf(present)('the NetworkPolicy', () => {
 });
 
 describe.runIf(present)('access to the API server', () => {
-	it('is to get, list and watch pods, and only for provider k8s', async () => {
+	it('is limited to reading pods, and granted only with the k8s provider', async () => {
 		const objects = await render(BLUE);
 		const account = only(objects, 'ServiceAccount').metadata;
 		const binding = only(objects, 'RoleBinding');
@@ -190,7 +190,7 @@ describe.runIf(present)('access to the API server', () => {
 		}
 	});
 
-	it('gives the pods the account that the values name or annotate, whatever the provider', async () => {
+	it('uses the configured or annotated service account with any provider', async () => {
 		const annotations = { 'eks.amazonaws.com/role-arn': 'arn:aws:iam::1:role/mesh' };
 		for (const gossip of [{ discovery: { provider: 'dns' } }, { discovery: { provider: 'k8s' } }, { enabled: false }]) {
 			const named = await render({ values: { gossip, serviceAccount: { name: 'app' } } });
@@ -205,7 +205,7 @@ describe.runIf(present)('access to the API server', () => {
 		}
 	});
 
-	it('is given where the peers are, under a name that tells whose it is', async () => {
+	it('is granted in the discovery namespace, under a name that identifies the release', async () => {
 		const objects = await render({ ...BLUE, values: { gossip: { discovery: { namespace: 'elsewhere' } } } });
 		for (const kind of ['Role', 'RoleBinding']) {
 			expect(only(objects, kind).metadata).toMatchObject({ namespace: 'elsewhere', name: 'prod-blue-longbow' });
@@ -215,13 +215,13 @@ describe.runIf(present)('access to the API server', () => {
 });
 
 describe.runIf(present)('the pod', () => {
-	it('says goodbye before it is ended, and has time for it', async () => {
+	it('leaves in its preStop hook, within the grace period', async () => {
 		const { spec } = podOf(await render());
 		expect(spec.containers[0].lifecycle.preStop.exec.command.slice(0, 3)).toEqual(['longbow-mesh', 'leave', '--yes']);
 		expect(spec.terminationGracePeriodSeconds).toBeGreaterThan(5); // leaving takes 3 s at most, the command a second
 	});
 
-	it('is not root, writes nothing and may nothing', async () => {
+	it('runs as non-root, read-only and without capabilities', async () => {
 		for (const { spec } of [podOf(await render()), only(await render(), 'Pod')]) {
 			expect(spec.securityContext).toMatchObject({ runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } });
 			expect(spec.containers[0].securityContext).toEqual({
@@ -232,18 +232,18 @@ describe.runIf(present)('the pod', () => {
 		}
 	});
 
-	it('gets no variables of Services, whose names may be those of ours', async () => {
+	it('disables service links, whose variables could collide with ours', async () => {
 		expect(podOf(await render()).spec.enableServiceLinks).toBe(false);
 	});
 
-	it('is one of one, or one after the other, when the values say so', async () => {
+	it('follows replicas and podManagementPolicy', async () => {
 		const single = only(await render({ values: { replicas: 1 } }), 'StatefulSet').spec;
 		expect(single).toMatchObject({ replicas: 1, podManagementPolicy: 'Parallel' });
 		const ordered = only(await render({ values: { podManagementPolicy: 'OrderedReady' } }), 'StatefulSet').spec;
 		expect(ordered).toMatchObject({ replicas: 3, podManagementPolicy: 'OrderedReady' });
 	});
 
-	it('keeps its own selector in a spread constraint that has one', async () => {
+	it('keeps an explicit selector in a spread constraint', async () => {
 		const own = {
 			maxSkew: 1,
 			topologyKey: 'rack',

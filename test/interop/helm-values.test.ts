@@ -1,4 +1,4 @@
-// From values to the agent's environment: names and defaults, every value, and what the schema refuses.
+// Mapping of Helm values to the agent's environment, their defaults, and schema validation.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { CHART, helm, type KubeObject, only, type Release, render, renderText } 
 
 const present = kubeToolsPresent('the values of the Helm chart');
 
-/** What existing installations set, under these names and with these defaults. */
+/** Names and defaults that existing installations rely on. */
 const DOCUMENTED_VALUES = `
 gossip:
   enabled: true
@@ -28,7 +28,7 @@ gossip:
 
 const KEY = 'MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=';
 
-/** A value, the variable that it becomes, and that variable's text. */
+/** Each value with the environment variable and text that it renders to. */
 const BECOMES: readonly (readonly [path: string, value: unknown, variable: string, text: string])[] = [
 	['gossip.enabled', false, 'LONGBOW_GOSSIP_ENABLED', 'false'],
 	['gossip.port', 7950, 'LONGBOW_GOSSIP_PORT', '7950'],
@@ -75,7 +75,7 @@ const EXTRA = [
 	'LONGBOW_GOSSIP_KEYS',
 	'LONGBOW_JOURNAL',
 	'LONGBOW_JOURNAL_BYTES',
-	// Their files come by extraVolumes.
+	// Their files are mounted through extraVolumes.
 	'LONGBOW_META_TLS_CERT',
 	'LONGBOW_META_TLS_KEY',
 	'LONGBOW_META_TLS_CLIENT_CA',
@@ -83,7 +83,7 @@ const EXTRA = [
 	'LONGBOW_META_TLS_SERVER_NAME',
 ];
 
-const REFUSED: readonly (readonly [path: string, value: unknown, says: string])[] = [
+const REJECTED: readonly (readonly [path: string, value: unknown, says: string])[] = [
 	['gossip.ackTimeout', '100', 'does not match pattern'],
 	['gossip.protocolPeriod', 200, 'got number, want string'],
 	['gossip.suspicionTimeout', 'soon', 'does not match pattern'],
@@ -115,7 +115,7 @@ async function container(release: Release): Promise<KubeObject> {
 	return only(await render(release), 'StatefulSet').spec.template.spec.containers[0];
 }
 
-/** The texts of the container's variables. */
+/** The container's environment variables that have literal values. */
 async function environment(release: Release = {}): Promise<Record<string, string>> {
 	const { env } = await container(release);
 	return Object.fromEntries(env.flatMap(({ name, value }: KubeObject) => (value === undefined ? [] : [[name, value]])));
@@ -143,7 +143,7 @@ describe.runIf(present)('values', () => {
 		expect((await environment({ values: nested(path, value) }))[variable]).toBe(text);
 	});
 
-	it('of the chart of the original Longbow mean the same here', async () => {
+	it('from the original Longbow chart keep their meaning', async () => {
 		const gossip = { protocolPeriod: '200ms', interval: '1s', advertiseAddr: '' };
 		const objects = await render({ values: { replicaCount: 5, gossip } });
 		const { replicas, template } = only(objects, 'StatefulSet').spec;
@@ -153,7 +153,7 @@ describe.runIf(present)('values', () => {
 		expect(only(await render({ values: { replicaCount: 0 } }), 'StatefulSet').spec.replicas).toBe(0);
 	});
 
-	it('without an image are refused, and the error says what to add', async () => {
+	it('without an image are rejected, and the error says what to add', async () => {
 		await expect(helm(['template', 'longbow', CHART])).rejects.toThrow('--set image.repository=');
 	});
 
@@ -162,7 +162,7 @@ describe.runIf(present)('values', () => {
 		expect(OPTION_NAMES.map((name) => OPTIONS[name].env).filter((name) => !covered.has(name))).toEqual([]);
 	});
 
-	it('left alone, leave the agent with its own defaults', async () => {
+	it("default to the agent's own defaults", async () => {
 		const { config, warnings } = loadConfig({ env: await environment(), hostName: 'longbow-0' });
 		const { config: bare } = loadConfig({ env: {}, hostName: 'longbow-0' });
 		const { label, discovery, ...gossip } = config.gossip;
@@ -172,13 +172,13 @@ describe.runIf(present)('values', () => {
 		expect(discovery).toMatchObject({ staticPeers: [], namespace: undefined });
 	});
 
-	it.each(REFUSED)('refuse %s = %j', async (path, value, says) => {
+	it.each(REJECTED)('reject %s = %j', async (path, value, says) => {
 		await expect(renderText({ values: nested(path, value) })).rejects.toThrow(says);
 	});
 });
 
 describe.runIf(present)('the environment', () => {
-	it('names the node after its pod and tells it its address', async () => {
+	it('sets the node name and address from the pod', async () => {
 		const { env } = await container({});
 		const fields = Object.fromEntries(
 			env.map(({ name, valueFrom }: KubeObject) => [name, valueFrom?.fieldRef?.fieldPath]),
@@ -191,7 +191,7 @@ describe.runIf(present)('the environment', () => {
 		});
 	});
 
-	it('takes keys from a Secret alone, as a file that is followed', async () => {
+	it('gets keys only from a mounted Secret', async () => {
 		const own = await render({ values: { gossip: { keys: [KEY] } } });
 		const pod = only(own, 'StatefulSet').spec.template.spec;
 		expect(only(own, 'Secret').stringData).toEqual({ keys: KEY });
@@ -208,7 +208,7 @@ describe.runIf(present)('the environment', () => {
 		expect(given.filter(({ kind }) => kind === 'Secret')).toEqual([]);
 	});
 
-	it('rolls no pod when a key in the values changes', async () => {
+	it('restarts no pod when a key in the values changes', async () => {
 		const [before, after] = await Promise.all(
 			[[KEY], [KEY.replace('M', 'N'), KEY]].map(async (keys) =>
 				only(await render({ values: { gossip: { keys } } }), 'StatefulSet'),
@@ -217,7 +217,7 @@ describe.runIf(present)('the environment', () => {
 		expect(before).toEqual(after);
 	});
 
-	it('has a label of namespace and release, none with serf, none when empty', async () => {
+	it('sets the label to namespace/release, and omits it with Serf or when set to empty', async () => {
 		const place = { name: 'blue', namespace: 'prod' };
 		expect(await environment(place)).toHaveProperty('LONGBOW_GOSSIP_LABEL', 'prod/blue');
 		for (const gossip of [{ compat: 'serf' }, { compat: 'serf', label: 'x' }, { label: '' }]) {
@@ -225,7 +225,7 @@ describe.runIf(present)('the environment', () => {
 		}
 	});
 
-	it('has the record of its own Service wherever it is installed, and any other as it was given', async () => {
+	it("defaults dnsRecord to the release's Service, and passes a custom record unchanged", async () => {
 		const place = { name: 'blue', namespace: 'prod' };
 		const own = await environment({ ...place, values: { clusterDomain: 'corp.example' } });
 		expect(own.LONGBOW_GOSSIP_DNS_RECORD).toBe('_gossip._udp.blue-longbow.prod.svc.corp.example');

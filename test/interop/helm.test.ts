@@ -1,4 +1,4 @@
-// The chart as a whole: lint, and what each set of values renders, compared with goldens (`npx vitest run … -u` rewrites them).
+// Lints the chart and compares its output with golden files (`npx vitest run … -u` updates them).
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { restrictedProblems } from './support/pod-security.ts';
 
 const FOLDER = fileURLToPath(new URL('../golden/helm', import.meta.url));
 const SETS = readdirSync(FOLDER).flatMap((file) => /^(.+)\.values\.yaml$/.exec(file)?.[1] ?? []);
-/** These are installed as the examples have it; elsewhere the release has another name and namespace. */
+/** These sets use the default release name and namespace; all others use custom ones. */
 const PLAIN_RELEASE = ['defaults', 'single', 'ordered'];
 const present = kubeToolsPresent('the Helm chart');
 
@@ -28,11 +28,11 @@ describe.runIf(present)('the chart', () => {
 		await Promise.all(files.map((file) => helm(['lint', '--strict', '--quiet', CHART, '--values', file])));
 	});
 
-	it.each(SETS)('renders %s as its golden says', async (set) => {
+	it.each(SETS)('renders %s to match its golden file', async (set) => {
 		await expect(await renderText(release(set))).toMatchFileSnapshot(join(FOLDER, `${set}.golden.txt`));
 	});
 
-	it.each(SETS)('renders %s as objects that the Kubernetes API knows, without unknown fields', async (set) => {
+	it.each(SETS)('renders %s as valid Kubernetes objects without unknown fields', async (set) => {
 		const problems = (await render(release(set))).flatMap((object) =>
 			(typeProblems(object) ?? []).map((problem) => `${object.kind} ${object.metadata.name}: ${problem}`),
 		);
@@ -42,13 +42,13 @@ describe.runIf(present)('the chart', () => {
 	it.each(SETS)('renders %s as pods that a namespace with the security profile "restricted" accepts', async (set) => {
 		const objects = await render(release(set));
 		for (const spec of [only(objects, 'StatefulSet').spec.template.spec, only(objects, 'Pod').spec]) {
-			// The others are the user's own.
+			// Further containers are user-supplied.
 			const [container] = spec.containers;
 			expect(restrictedProblems({ ...spec, initContainers: [], containers: [container] })).toEqual([]);
 		}
 	});
 
-	it('would notice a misspelt field and a wrong type', async () => {
+	it('fails validation with a misspelt field or a wrong type', async () => {
 		const statefulSet = only(await render({ values: { livenessProbe: { perodSeconds: 3 } } }), 'StatefulSet');
 		const path = '/spec/template/spec/containers/0/livenessProbe/perodSeconds';
 		expect(typeProblems(statefulSet)).toEqual([`unknown field ${path}`]);
@@ -56,7 +56,7 @@ describe.runIf(present)('the chart', () => {
 		expect(typeProblems(wrong)?.join()).toContain('nodeAffinity');
 	});
 
-	it('renders the same for the oldest Kubernetes that it admits, but for what that one lacks', async () => {
+	it('omits newer fields on Kubernetes 1.25, and rejects older versions', async () => {
 		const old = await render({ kubeVersion: '1.25.0' });
 		expect(only(old, 'PodDisruptionBudget').spec.unhealthyPodEvictionPolicy).toBeUndefined();
 		await expect(renderText({ kubeVersion: '1.24.0' })).rejects.toThrow('kubeVersion');
@@ -64,21 +64,21 @@ describe.runIf(present)('the chart', () => {
 });
 
 describe.runIf(present)('the notes', () => {
-	it('say which commands to type, and that nothing is encrypted', async () => {
+	it('list commands to run, and warn that gossip is unencrypted', async () => {
 		const notes = await renderNotes({ name: 'blue', namespace: 'prod' });
 		expect(notes).toContain('kubectl -n prod exec blue-longbow-0 -- longbow-mesh members');
 		expect(notes).toContain('label      prod/blue');
 		expect(notes).toContain('NOT encrypted');
 	});
 
-	it('say that a Serf cluster has no label, and nothing of encryption when there are keys', async () => {
+	it('show no label for Serf, and no encryption warning when keys are set', async () => {
 		const notes = await renderNotes(release('serf'));
 		expect(notes).toContain('label      none');
 		expect(notes).toContain('Serf knows none');
 		expect(notes).not.toContain('NOT encrypted');
 	});
 
-	it('say what the release in another namespace needs, and its NetworkPolicy then admits these pods', async () => {
+	it('give values that make a release in another namespace admit these pods', async () => {
 		const values = { gossip: { discovery: { namespace: 'theirs' } } };
 		const notes = await renderNotes({ name: 'blue', namespace: 'prod', values });
 		const [snippet] = /^ {2}gossip:\n.*?(?=\n\n)/ms.exec(notes) ?? [];

@@ -1,4 +1,5 @@
-// Keys replaced in a cluster of eight of our members and two real serf agents, by serf's own command: nobody is suspected, nothing refused.
+// Key rotation with `serf keys` among eight longbow-mesh nodes and two real Serf agents, without suspicions or
+// rejections.
 
 import { randomBytes } from 'node:crypto';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -12,7 +13,7 @@ import { describeWith } from './support/programs.ts';
 import { staysFor } from './support/quiet.ts';
 import { SerfAgent } from './support/serf-agent.ts';
 
-/** Serf's own pace, so that a loaded machine is no fault: what is tested is keys, not detection. */
+/** Serf's timing, so that a loaded machine causes no suspicions. */
 const UNHURRIED = {
 	protocolPeriodMs: 1_000,
 	ackTimeoutMs: 500,
@@ -26,7 +27,7 @@ const UNHURRIED_AGENT = {
 	LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '20s',
 	LONGBOW_GOSSIP_COMPAT: 'serf',
 };
-/** Each member is probed by another one several times a step. */
+/** Long enough for each member to be probed several times. */
 const STEP_MS = 4_000;
 const OURS = 7;
 
@@ -39,7 +40,7 @@ interface Cluster {
 	readonly meshes: readonly Mesh[];
 	readonly agent: AgentProcess;
 	readonly serfs: readonly [SerfAgent, SerfAgent];
-	/** Suspicions and deaths in the eyes of our members, and what they refused to read. */
+	/** Suspicions, deaths and decryption failures seen by our nodes. */
 	readonly trouble: MeshEvent[];
 	readonly keys: readonly [old: Uint8Array, fresh: Uint8Array];
 }
@@ -51,7 +52,7 @@ function isTrouble(event: MeshEvent): boolean {
 	return event.type === 'state' && (event.to === 'suspect' || event.to === 'dead');
 }
 
-/** Ours: seven in this process and an agent of its own. */
+/** Two Serf agents, seven in-process nodes and one agent process. */
 async function tenMembers(): Promise<Cluster> {
 	const keys = [new Uint8Array(randomBytes(32)), new Uint8Array(randomBytes(16))] as const;
 	const encrypt = base64(keys[0]);
@@ -89,7 +90,7 @@ async function sees({ meshes, agent, serfs }: Cluster, count: number): Promise<b
 	return true;
 }
 
-/** Nobody is suspected by anybody, and nobody's packets are refused, for the length of a step. */
+/** Asserts that there are no suspicions or rejected packets for one step. */
 async function staysWell(cluster: Cluster): Promise<void> {
 	const { agent, serfs, trouble } = cluster;
 	await staysFor(STEP_MS, async () => {
@@ -111,7 +112,7 @@ describeWith('serf', 'keys', () => {
 
 	const keysOf = (...args: string[]): Promise<CliResult> => cli(['keys', ...args, '--addr', cluster.agent.status]);
 
-	it('are installed, used and removed by serf keys on one agent, and all ten obey', { timeout: 150_000 }, async () => {
+	it('are installed, used and removed on all ten members by `serf keys`', { timeout: 150_000 }, async () => {
 		const { serfs, meshes, keys } = cluster;
 		const [old, fresh] = keys;
 		const late = await agentWith('late', old, at(meshes[0]!));
@@ -150,7 +151,7 @@ describeWith('serf', 'keys', () => {
 		expect(cluster.trouble.filter(({ type }) => type === 'state')).toEqual([]);
 	});
 
-	it('are not changed by keys --all while members cannot be asked', { timeout: 90_000 }, async () => {
+	it('are not changed by keys --all while some members have no status API', { timeout: 90_000 }, async () => {
 		const id = keyId(cluster.keys[0]);
 		const used = await keysOf('use', id, '--all', '--wait', '0s');
 		expect(used.code).toBe(1);

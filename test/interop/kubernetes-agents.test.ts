@@ -1,4 +1,4 @@
-// Five real agents as in five pods of a namespace: configured as the chart does it, with the service account of the pod.
+// Five real agents run as pods of one namespace, with the chart's configuration and a service account.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freePort } from '../support/ports.ts';
@@ -38,31 +38,31 @@ function startFive(): Promise<PodAgent[]> {
 	return Promise.all([0, 1, 2, 3, 4].map(startAgent));
 }
 
-/** The reasons that the agent's log gives for what it says of discovery, the newest last. */
-function said({ process }: PodAgent): string[] {
+/** The reasons of the discovery events in the agent's log, oldest first. */
+function discoveryReasons({ process }: PodAgent): string[] {
 	const lines = process.lines.filter((line) => line.includes('"event":"discovery"'));
 	return lines.map((line) => (JSON.parse(line) as { reason: string }).reason);
 }
 
 describe.runIf(missing === undefined)('agents in pods', { timeout: TEST_MS }, () => {
-	it('find the pods of their own namespace, and go on with a rotated token', async () => {
+	it('discover the pods of their namespace, and survive a token rotation', async () => {
 		cluster.allow(account.user, ['list', 'watch'], namespace);
 		cluster.run({ name: 'longbow-9', ip: '127.0.14.99', port, namespace: 'default' });
 		const agents = await startFive();
 		for (const agent of agents) await expect.poll(() => aliveIn(agent), SOON).toBe(FIVE);
 		await expect.poll(() => cluster.api.watches, SOON).toBe(5);
-		for (const agent of agents) await expect.poll(() => said(agent).at(-1), SOON).toBe('k8s: 5 addresses');
+		for (const agent of agents) await expect.poll(() => discoveryReasons(agent).at(-1), SOON).toBe('k8s: 5 addresses');
 		account.rotate();
 		cluster.api.dropWatches();
 		cluster.run({ name: 'longbow-5', ip: '127.0.14.6', port, namespace });
-		for (const agent of agents) await expect.poll(() => said(agent).at(-1), SOON).toBe('k8s: 6 addresses');
+		for (const agent of agents) await expect.poll(() => discoveryReasons(agent).at(-1), SOON).toBe('k8s: 6 addresses');
 	});
 
-	it('say which Role is missing, and form a mesh when it is there', async () => {
+	it('report the missing Role, and form a cluster once it exists', async () => {
 		const agents = await startFive();
 		for (const agent of agents) {
 			await expect
-				.poll(() => said(agent).at(-1), SOON)
+				.poll(() => discoveryReasons(agent).at(-1), SOON)
 				.toMatch(
 					/^k8s: system:serviceaccount:prod:longbow is not allowed to list pods in namespace prod \(HTTP 403\); a Role in prod/,
 				);

@@ -1,4 +1,4 @@
-// Where the official client is not installed: nothing is loaded before it is needed, and then the command is named that installs it.
+// Without the optional Kubernetes client: it is loaded lazily, and the error names the install command.
 
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -38,7 +38,7 @@ console.log(JSON.stringify({ before, done, after: discovery.health.problem }));
 `;
 
 describe('without @kubernetes/client-node', () => {
-	it('a provider can be made; when it starts, its problem is the command to run, and nothing throws', async () => {
+	it('the provider does not throw, and reports the install command when started', async () => {
 		await writeFile(join(folder, 'program.mjs'), PROGRAM);
 		const { stdout } = await promisify(execFile)(process.execPath, ['program.mjs'], { cwd: folder, timeout: 20_000 });
 		expect(JSON.parse(stdout)).toEqual({

@@ -1,4 +1,4 @@
-// The example of a service that embeds the library on Kubernetes: its manifest, and its program against the API stand-in.
+// The example service that embeds the library on Kubernetes: its manifest, and its program against the fake API server.
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ it('the README quotes the program', () => {
 });
 
 describe('the manifest', () => {
-	it.runIf(kubeToolsPresent('the manifest of an embedded service'))('is known to the Kubernetes API', () => {
+	it.runIf(kubeToolsPresent('the manifest of an embedded service'))('contains valid Kubernetes objects', () => {
 		expect(objects.flatMap((each) => typeProblems(each) ?? [])).toEqual([]);
 	});
 
@@ -60,7 +60,7 @@ describe('the manifest', () => {
 		expect(program).toContain(`labelSelector: '${name}=${value}'`);
 	});
 
-	it('gives the pod more time to end than its hook and the goodbye take', () => {
+	it('has a grace period longer than the preStop hook plus the leave', () => {
 		const [, seconds] = container.lifecycle.preStop.exec.command;
 		expect(pod.spec.terminationGracePeriodSeconds).toBeGreaterThan(Number(seconds) + 3 + 10);
 	});
@@ -81,7 +81,7 @@ describe.runIf(missing === undefined && kubeToolsPresent('an embedded service on
 
 	afterEach(() => cluster.close());
 
-	/** The program where the package is installed, with another gossip port: others on this machine may use 7946. */
+	/** Installs the program and the package in a directory, with another gossip port, since 7946 may be in use. */
 	function install(folder: string, gossipPort: number): string {
 		mkdirSync(join(folder, 'node_modules'));
 		symlinkSync(ROOT, join(folder, 'node_modules/longbow-mesh'));

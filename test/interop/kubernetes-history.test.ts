@@ -1,4 +1,5 @@
-// Drawn histories of pods, broken connections, compactions and rotated tokens: discovery ends with the pods that there are.
+// Random sequences of pod changes, dropped connections, compactions and token rotations: discovery converges on the
+// current pods.
 
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -7,7 +8,7 @@ import { KubeCluster, LABELS, NAMESPACE, type ServiceAccount } from './support/k
 import { readDiscovery } from './support/kube-reader.ts';
 import { PODS, qualified } from './support/kube-resources.ts';
 
-/** A broken connection costs a pause of half a second, and several in a row some seconds. */
+/** Reconnecting backs off from half a second to several seconds. */
 const SOON = { timeout: 45_000, interval: 20 };
 const ROUNDS = 4;
 const STEPS = 30;
@@ -19,13 +20,13 @@ beforeEach(async () => {
 	cluster = await KubeCluster.start();
 	account = cluster.serviceAccount('longbow');
 	cluster.allow(account.user, ['list', 'watch']);
-	// There is always one: an answer without peers is no news.
+	// Keep one pod running, because discovery ignores empty results.
 	cluster.run({ name: 'longbow', ip: '10.0.0.1' });
 });
 
 afterEach(() => cluster.close());
 
-/** What a look at the store says, by the rule in words: the label, running, an IP, not terminating. */
+/** The expected addresses: labelled, running pods that have an IP and are not terminating. */
 function expected(): string {
 	const pods = cluster.api.store.list(qualified(PODS), NAMESPACE).filter(({ metadata, status }) => {
 		const ours = metadata.labels?.['app.kubernetes.io/name'] === 'longbow';
@@ -44,8 +45,8 @@ function anyIp(random: Random): string {
 
 const run = (random: Random): unknown => cluster.run({ name: anyPod(random), ip: anyIp(random) });
 
-/** Each is drawn as often as it stands here. */
-const HAPPENINGS: readonly ((random: Random) => unknown)[] = [
+/** Chosen at random; repeated entries are more likely. */
+const ACTIONS: readonly ((random: Random) => unknown)[] = [
 	run,
 	run,
 	run,
@@ -66,7 +67,7 @@ const HAPPENINGS: readonly ((random: Random) => unknown)[] = [
 ];
 
 describe.each([1, 2, 3])('history %i', (seed) => {
-	it('ends with the pods that there are, after each round', { timeout: 300_000 }, async () => {
+	it('converges on the current pods after each round', { timeout: 300_000 }, async () => {
 		const random = seededRandom(seed);
 		cluster.api.goneAs = seed % 2 === 0 ? 'status' : 'event';
 		cluster.api.bookmarkMs = 20;
@@ -74,7 +75,7 @@ describe.each([1, 2, 3])('history %i', (seed) => {
 		const found = (): string => discovery.health.addresses.map(formatAddress).join(' ');
 		for (let round = 0; round < ROUNDS; round++) {
 			for (let step = 0; step < STEPS; step++) {
-				HAPPENINGS[randomBelow(random, HAPPENINGS.length)]?.(random);
+				ACTIONS[randomBelow(random, ACTIONS.length)]?.(random);
 				await setImmediate();
 			}
 			await expect.poll(found, SOON).toBe(expected());

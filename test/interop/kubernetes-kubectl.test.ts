@@ -1,4 +1,4 @@
-// The real kubectl against the API stand-in, which shows that it keeps to the API's conventions, and discovery beside it.
+// Runs the real kubectl against the fake API server, to check that the fake follows the API conventions.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
@@ -22,7 +22,7 @@ function manifest(name: string): unknown {
 	return { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: LABELS }, spec: { containers } };
 }
 
-/** What the kubelet reports, by kubectl. */
+/** Patches the pod's status, as the kubelet would. */
 function report(name: string, status: Record<string, unknown>): Promise<string> {
 	const patch = JSON.stringify({ status });
 	return cluster.kubectl('patch', 'pod', name, '--subresource=status', '--type=merge', '-p', patch);
@@ -33,26 +33,26 @@ describe.runIf(kubeToolsPresent('the API stand-in by kubectl'))('kubectl', () =>
 		const account = cluster.serviceAccount('longbow');
 		cluster.allow(account.user, ['list', 'watch']);
 		const reader = readDiscovery({ kubeconfig: account.kubeconfig });
-		await reader.willComplain('no-match');
+		await reader.waitForProblem('no-match');
 		await cluster.create(manifest('longbow-0'));
 		await cluster.create(manifest('longbow-1'));
-		expect(await reader.willComplain('no-match')).toMatch(/no pod|none of them runs/);
+		expect(await reader.waitForProblem('no-match')).toMatch(/no pod|none of them runs/);
 		await report('longbow-0', { phase: 'Running', podIP: '10.0.0.1' });
 		await report('longbow-1', { phase: 'Running', podIP: 'fd00::2' });
-		await reader.willTell('10.0.0.1:7000 [fd00::2]:7000');
-		// Graceful: the pod stays until its kubelet has ended it, and is no peer from now on.
+		await reader.waitForList('10.0.0.1:7000 [fd00::2]:7000');
+		// A terminating pod still exists, but is no longer a peer.
 		await cluster.kubectl('delete', 'pod', 'longbow-0', '--wait=false');
-		await reader.willTell('[fd00::2]:7000');
+		await reader.waitForList('[fd00::2]:7000');
 		expect(await cluster.kubectl('get', 'pods', '-o', 'name')).toBe('pod/longbow-0\npod/longbow-1');
-		// A label that is taken away is a deletion to whoever selects by it.
+		// To a watch with a selector, a removed label looks like a deletion.
 		await cluster.create(manifest('longbow-2'));
 		await report('longbow-2', { phase: 'Running', podIP: '10.0.0.3' });
-		await reader.willTell('10.0.0.3:7000 [fd00::2]:7000');
+		await reader.waitForList('10.0.0.3:7000 [fd00::2]:7000');
 		await cluster.kubectl('label', 'pod', 'longbow-1', 'app.kubernetes.io/name-');
-		await reader.willTell('10.0.0.3:7000');
+		await reader.waitForList('10.0.0.3:7000');
 	});
 
-	it('reads lists by pages, labels and fields', async () => {
+	it('lists with pagination, label selectors and field selectors', async () => {
 		for (const name of ['a', 'b', 'c', 'd', 'e']) cluster.run({ name, ip: '10.0.0.1', labels: { name } });
 		cluster.run({ name: 'pending', ip: '', phase: 'Pending' });
 		const get = (...args: string[]): Promise<string> => cluster.kubectl('get', 'pods', '-o', 'name', ...args);
@@ -65,7 +65,7 @@ describe.runIf(kubeToolsPresent('the API stand-in by kubectl'))('kubectl', () =>
 		expect(await get('-n', 'elsewhere')).toBe('');
 	});
 
-	it('waits by a watch for what happens', async () => {
+	it('waits for changes with a watch', async () => {
 		cluster.run({ name: 'longbow-0', ip: '', phase: 'Pending' });
 		const running = cluster.kubectl('wait', 'pod/longbow-0', '--for=jsonpath={.status.phase}=Running', '--timeout=15s');
 		await expect.poll(() => cluster.api.watches, SOON).toBe(1);
@@ -77,7 +77,7 @@ describe.runIf(kubeToolsPresent('the API stand-in by kubectl'))('kubectl', () =>
 		expect(await deleted).toMatch(/^pod "longbow-0" deleted/);
 	});
 
-	it('is refused in the words that it knows', async () => {
+	it('prints the standard API errors', async () => {
 		const { user } = cluster.serviceAccount('longbow');
 		const refusal = (...args: string[]): Promise<string> =>
 			cluster.kubectl(...args).then(

@@ -1,4 +1,4 @@
-// A mesh whose nodes know nobody but the API server: five pods, then pods that come, go, and inherit an IP, and no server at all.
+// A cluster formed only by Kubernetes discovery: pod churn, IP reuse and an API server outage.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createKubernetesDiscovery } from '../../src/discovery/index.ts';
@@ -9,7 +9,7 @@ import { KubeCluster, LABELS, type ServiceAccount } from './support/kube-cluster
 import { QUIET_MS, staysFor } from './support/quiet.ts';
 
 const SOON = { timeout: 30_000, interval: 50 };
-/** The pause between two attempts grows to 30 s, 20 % more or less. */
+/** The retry delay grows to 30 s ± 20 %. */
 const BACK_AGAIN = { timeout: 45_000, interval: 100 };
 const RELEASE = 'default/longbow';
 const FIVE = 'longbow-0 longbow-1 longbow-2 longbow-3 longbow-4';
@@ -30,7 +30,7 @@ interface Place {
 	readonly port: number;
 }
 
-/** A pod of a release, and the node in it, which knows the API server alone. */
+/** Creates a pod and starts its node, with Kubernetes discovery and no seeds. */
 async function startPod(name: string, place: Place, release = RELEASE, labels = LABELS): Promise<Mesh> {
 	const { kubeconfig } = account;
 	const labelSelector = Object.entries(labels).join().replace(',', '=');
@@ -52,31 +52,31 @@ async function startFive(): Promise<Mesh[]> {
 	return Promise.all(FIVE.split(' ').map(async (name, i) => startPod(name, await place(i))));
 }
 
-/** How often each verb was asked for. */
-function asked(): Record<string, number> {
+/** API request counts by verb. */
+function requestCounts(): Record<string, number> {
 	const counts: Record<string, number> = {};
 	for (const { verb } of cluster.api.requests) counts[verb] = (counts[verb] ?? 0) + 1;
 	return counts;
 }
 
-describe('a mesh by k8s', () => {
-	it('five pods find each other by the API alone, for one list and one watch each', async () => {
+describe('a cluster with Kubernetes discovery', () => {
+	it('five pods discover each other with one list and one watch each', async () => {
 		const meshes = await startFive();
 		await agree(meshes, FIVE);
 		await expect.poll(() => cluster.api.watches, SOON).toBe(5);
-		expect(asked()).toEqual({ list: 5, watch: 5 });
+		expect(requestCounts()).toEqual({ list: 5, watch: 5 });
 	});
 
-	it('a pod that is added joins, and is told to those that are there', async () => {
+	it('a new pod joins without further API requests by the others', async () => {
 		const meshes = await startFive();
 		await agree(meshes, FIVE);
 		const added = await startPod('longbow-5', await place(5));
 		await agree([...meshes, added], `${FIVE} longbow-5`);
 		await expect.poll(() => cluster.api.watches, SOON).toBe(6);
-		expect(asked()).toEqual({ list: 6, watch: 6 });
+		expect(requestCounts()).toEqual({ list: 6, watch: 6 });
 	});
 
-	it('a pod that terminates is nobody’s first peer any more, and says goodbye', async () => {
+	it('a terminating pod is dropped from discovery and then leaves', async () => {
 		const meshes = await startFive();
 		await agree(meshes, FIVE);
 		const [first, last] = [meshes[0], meshes[4]] as [Mesh, Mesh];
@@ -91,7 +91,7 @@ describe('a mesh by k8s', () => {
 		expect(states(events, 'longbow-4')).toEqual(['alive>left']);
 	});
 
-	it('a pod of another release that inherits an IP and a port stays apart, even under the same name and selector', async () => {
+	it('a pod of another release that reuses the IP, port, name and selector does not join', async () => {
 		const places = await Promise.all([0, 1, 2, 3, 4].map(place));
 		const meshes = await Promise.all(FIVE.split(' ').map((name, i) => startPod(name, places[i] as Place)));
 		await agree(meshes, FIVE);
@@ -112,7 +112,7 @@ describe('a mesh by k8s', () => {
 	});
 
 	it(
-		'is quiet while the API server is away, and a pod that was started meanwhile joins when it is back',
+		'is quiet during an API server outage, and admits a pod started meanwhile once it ends',
 		async () => {
 			const meshes = await startFive();
 			await agree(meshes, FIVE);
@@ -134,8 +134,8 @@ describe('a mesh by k8s', () => {
 			await agree([...meshes, late], `${FIVE} longbow-5`);
 			await expect.poll(() => cluster.api.watches, BACK_AGAIN).toBe(6);
 			expect(meshes.map((mesh) => mesh.discovery[0]?.problem)).toEqual(meshes.map(() => undefined));
-			// Whoever had a list goes on from its version: what it missed comes as events.
-			expect(asked().list).toBe(6);
+			// Existing nodes resume their watch from the last resource version instead of listing again.
+			expect(requestCounts().list).toBe(6);
 		},
 		QUIET_MS + 120_000,
 	);

@@ -5,13 +5,13 @@ import { expect, it } from 'vitest';
 import { agree, describeWithMemberlist, startMixed } from './support/memberlist.ts';
 
 /**
- * After a crash on each side three are left: as many as it takes to confirm a suspicion. The period is long enough for a
- * busy machine, so that only those are suspected that are gone.
+ * A crash on each side leaves three nodes, enough to confirm a suspicion. The period is long enough to avoid false
+ * suspicions on a busy machine.
  */
 const OPTIONS = { theirs: 2, ours: 3, periodMs: 500 } as const;
 
-describeWithMemberlist('beside memberlist', () => {
-	it('all know each other, also with a key, and new metadata reaches both kinds', async () => {
+describeWithMemberlist('with memberlist peers', () => {
+	it('an encrypted cluster converges, and metadata changes propagate both ways', async () => {
 		const mesh = await startMixed({ ...OPTIONS, key: new Uint8Array(randomBytes(32)) });
 		const before = await agree(mesh);
 		expect(Object.keys(before)).toEqual(['mesh-1', 'mesh-2', 'mesh-3', 'node-000', 'node-001']);
@@ -30,7 +30,7 @@ describeWithMemberlist('beside memberlist', () => {
 		for (const name of ['mesh-3', 'node-001']) expect(first!.member(name)).toMatchObject({ state: 'dead' });
 	});
 
-	it('a goodbye from each side is understood on both, without a suspicion', async () => {
+	it('a leave on each side is recognised on both, without a suspicion', async () => {
 		const { memberlists, meshes } = await startMixed(OPTIONS);
 		const [first, second, leaver] = meshes;
 		await Promise.all([leaver!.leave(), memberlists.ask('leave', {})]);

@@ -1,4 +1,4 @@
-// The metrics of a node in the SDK of OpenTelemetry.
+// Exports the metrics of a node through the OpenTelemetry SDK.
 
 import type { Meter } from '@opentelemetry/api';
 import { describe, expect, it } from 'vitest';
@@ -12,7 +12,7 @@ interface Exported {
 	readonly dataPoints: readonly { readonly attributes: object; readonly value: number }[];
 }
 
-/** What the test uses of the SDK. */
+/** The part of the SDK that this test uses. */
 interface Sdk {
 	readonly MeterProvider: new (options: { readers: readonly object[] }) => { getMeter(name: string): Meter };
 	readonly MetricReader: new () => {
@@ -25,7 +25,7 @@ interface Sdk {
 
 const NAME = '@opentelemetry/sdk-metrics';
 
-describe.runIf(hasPackages('registerMetrics with OpenTelemetry', NAME))('a Meter of OpenTelemetry', () => {
+describe.runIf(hasPackages('registerMetrics with OpenTelemetry', NAME))('an OpenTelemetry Meter', () => {
 	it('exports counters and gauges with their labels, and reads them until they are removed', async () => {
 		const { MeterProvider, MetricReader } = testPackage<Sdk>(NAME);
 		class Reader extends MetricReader {

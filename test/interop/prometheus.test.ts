@@ -13,7 +13,7 @@ if (!present) {
 	console.warn('NOT CHECKED: metrics as scraped need prometheus (Debian package "prometheus")');
 }
 
-// Prometheus looks for its targets 5 s after its start, and not before.
+// Prometheus starts scraping 5 s after its start.
 const FIRST_SAMPLE = { timeout: 25_000, interval: 250 };
 const VERDICT = { timeout: 25_000, interval: 250 };
 
@@ -77,7 +77,7 @@ describe.runIf(present)('a real Prometheus', () => {
 		}
 	});
 
-	it('takes every expression of the Grafana board, and answers those that a calm mesh has an answer to', async () => {
+	it('accepts every query of the Grafana dashboard, and returns data for a healthy cluster', async () => {
 		const silentOnes = async (): Promise<string[]> => {
 			const silent: string[] = [];
 			for (const expression of boardExpressions()) {
@@ -86,14 +86,14 @@ describe.runIf(present)('a real Prometheus', () => {
 				expect(answer, expression).toMatchObject({ status: 'success' });
 				if (!answer.data?.result.length) silent.push(expression);
 			}
-			// Only what asks for trouble (`> 0`), or for discovery of the first agent, may be without an answer.
+			// Only queries that filter for errors (`> 0`) may be empty.
 			return silent.filter((expression) => !expression.endsWith('> 0'));
 		};
-		// Rates have an answer from the second scrape on.
+		// Rates need at least two scrapes.
 		await expect.poll(silentOnes, VERDICT).toEqual([]);
 	});
 
-	it('scrapes the steps from alive to suspect and from suspect to dead after a kill', async () => {
+	it('scrapes the transitions to suspect and to dead after a kill', async () => {
 		const [victim, ...others] = agents.toReversed() as [AgentProcess, ...AgentProcess[]];
 		await victim.end('SIGKILL');
 		const change = (from: string, to: string): string =>
@@ -103,7 +103,7 @@ describe.runIf(present)('a real Prometheus', () => {
 		await expect.poll(() => query('gossip_active_members and on (instance) up == 1'), VERDICT).toEqual(each(4, others));
 	});
 
-	it('scrapes no series twice and none without its help', async () => {
+	it('finds no duplicate series or missing help text', async () => {
 		const page = await (await fetch(`http://${agents[0]?.metrics}/metrics`)).text();
 		const judge = spawnSync('promtool', ['check', 'metrics'], { input: page, encoding: 'utf8' });
 		expect({ status: judge.status, said: judge.stdout + judge.stderr }).toEqual({ status: 0, said: '' });

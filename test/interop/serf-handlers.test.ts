@@ -12,7 +12,7 @@ import { SerfAgent } from './support/serf-agent.ts';
 const folder = await mkdtemp(join(tmpdir(), 'longbow-serf-handlers-'));
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** Writes down everything it gets, in a file for each event. Our agent has tags of its own, which are left out. */
+/** Records its environment and input in one file per event, without our agent's reserved tags. */
 const RECORDER = `#!/bin/sh
 cd "$(dirname "$0")" || exit 1
 {
@@ -22,7 +22,7 @@ cd "$(dirname "$0")" || exit 1
 mv "$SERF_EVENT-$SERF_USER_EVENT$SERF_QUERY_NAME.tmp" "$SERF_EVENT-$SERF_USER_EVENT$SERF_QUERY_NAME"
 `;
 
-/** Keeps the list of servers of a load balancer, as operators of Serf do. */
+/** Maintains the server list of a load balancer, a typical use of Serf. */
 const BALANCER = `#!/bin/bash
 if [ "x\${SERF_TAG_ROLE}" != "xlb" ]; then
 	echo "Not a load balancer, so there is nothing to do."
@@ -41,13 +41,13 @@ while read -r name address role tags; do
 done
 `;
 
-interface Told {
+interface Recorded {
 	readonly files: Readonly<Record<string, string>>;
 	readonly servers: readonly string[];
 	readonly answer: unknown;
 }
 
-/** Scripts for the member `self`, which is an agent of the one kind or the other. */
+/** Writes the handler scripts for the member `self`, a Serf or longbow-mesh agent. */
 async function scripts(kind: string) {
 	const own = await mkdtemp(join(folder, `${kind}-`));
 	for (const [name, text] of Object.entries({ recorder: RECORDER, balancer: BALANCER })) {
@@ -58,34 +58,34 @@ async function scripts(kind: string) {
 	return { own, handlers: [join(own, 'recorder'), `member-join,member-leave,member-failed=${own}/balancer`, answer] };
 }
 
-/** Lets two members come and go, and returns what the scripts were told. */
-async function live(own: string, address: string): Promise<Told> {
+/** Lets two members join and go down, and returns what the scripts received. */
+async function live(own: string, address: string): Promise<Recorded> {
 	const read = (name: string) => readFile(join(own, name), 'utf8').catch(() => '');
-	const told = (name: string, text = '') =>
+	const recorded = (name: string, text = '') =>
 		eventually(
 			name,
 			async () => ((await readdir(own)).includes(name) && (await read(name)).includes(text)) || undefined,
 		);
 	const other = await SerfAgent.start({ name: 'other', tags: { role: 'web' }, join: address });
-	await told('member-join-', '1');
+	await recorded('member-join-', '1');
 	await eventually('the server', async () => (await read('servers')) || undefined);
 	const servers = [await read('servers')];
 	await other.command('event', 'deploy', 'v2');
-	await told('user-deploy');
+	await recorded('user-deploy');
 	await other.command('event', 'empty');
-	await told('user-empty');
+	await recorded('user-empty');
 	const query = await other.command('query', '-timeout=2s', '-format=json', '-node=self', 'load', 'now\tor later');
-	await told('query-load');
+	await recorded('query-load');
 	await other.command('tags', '-set', 'role=a\tb');
-	await told('member-update-');
+	await recorded('member-update-');
 	await other.command('tags', '-set', 'role=web');
-	await told('member-update-', 'w   e   b');
+	await recorded('member-update-', 'w   e   b');
 	await other.process.end();
-	await told('member-failed-');
+	await recorded('member-failed-');
 	const late = await SerfAgent.start({ name: 'late', tags: { role: 'web' }, join: address });
-	await told('member-join-', 'l   a   t   e');
+	await recorded('member-join-', 'l   a   t   e');
 	await late.command('leave');
-	await told('member-leave-');
+	await recorded('member-leave-');
 	await eventually('the end of the server', async () => ((await read('servers')) === '' ? true : undefined));
 	servers.push(await read('servers'));
 	const names = (await readdir(own)).filter((name) => name.includes('-')).toSorted();
@@ -94,7 +94,7 @@ async function live(own: string, address: string): Promise<Told> {
 }
 
 describeWith('serf', 'event handlers', () => {
-	it('are told the same by Serf and by our agent, byte for byte', { timeout: 120_000 }, async () => {
+	it('receive byte-identical input from Serf and from our agent', { timeout: 120_000 }, async () => {
 		const serf = await scripts('serf');
 		const self = await SerfAgent.start({ name: 'self', tags: { role: 'lb' }, handlers: serf.handlers });
 		const ours = await scripts('ours');
@@ -103,9 +103,9 @@ describeWith('serf', 'event handlers', () => {
 			args: ours.handlers.flatMap((handler) => ['--event-handler', handler]),
 		});
 		try {
-			const [expected, told] = await Promise.all([live(serf.own, self.address), live(ours.own, agent.gossip)]);
+			const [expected, recorded] = await Promise.all([live(serf.own, self.address), live(ours.own, agent.gossip)]);
 			expect(Object.keys(expected.files)).toHaveLength(7);
-			expect(told).toEqual(expected);
+			expect(recorded).toEqual(expected);
 			expect(agent.log.filter((line) => line.includes('"event":"handler"'))).toEqual([]);
 		} finally {
 			await agent.end();

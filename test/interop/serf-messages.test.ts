@@ -17,7 +17,7 @@ const folder = await mkdtemp(join(tmpdir(), 'longbow-serf-'));
 afterAll(() => rm(folder, { recursive: true, force: true }));
 let files = 0;
 
-/** A handler of an agent that writes what it gets to a file, as scripts of operators do. */
+/** A Serf event handler that appends its input to a file. */
 function recorder(event: string): { readonly handler: string; readonly lines: () => Promise<readonly string[]> } {
 	const file = join(folder, String(++files));
 	const lines = async (): Promise<readonly string[]> =>
@@ -28,7 +28,7 @@ function recorder(event: string): { readonly handler: string; readonly lines: ()
 	};
 }
 
-/** A handler must read the data of a query, or the agent complains. */
+/** A handler must read the query payload, or Serf logs an error. */
 const ANSWER = 'query:load=cat; echo -n 1.5';
 
 /** One agent and one node that know each other. */
@@ -44,19 +44,19 @@ async function pair(
 }
 
 describeWithSerfs('events', () => {
-	it('of an agent are heard, once each, without a sender', async () => {
+	it('from Serf are received once each, without a sender', async () => {
 		const { serf, mesh } = await pair({}, { hears: ['deploy'] });
 		await serf.command('event', 'deploy', 'v2');
 		await serf.command('event', 'other', 'v2');
 		await serf.command('event', 'deploy', 'v3');
 		await vi.waitFor(async () => expect(await mesh.heard()).toHaveLength(2), { timeout: 20_000 });
-		// Gossip keeps no order.
+		// Gossip does not preserve order.
 		expect((await mesh.heard()).map(({ text }) => text).toSorted()).toEqual(['v2', 'v3']);
 		expect((await mesh.heard())[0]).toEqual({ topic: 'deploy', text: expect.any(String) });
 		expect(serf.complaints).toEqual([]);
 	});
 
-	it('that we publish run the handlers of agents, and reach this node and others of ours', async () => {
+	it('that we publish run Serf handlers and reach all our nodes', async () => {
 		const deploy = recorder('user:deploy');
 		const { serf, mesh } = await pair({ handlers: [deploy.handler] }, { hears: ['deploy'] });
 		const other = await MeshProcess.start({ name: 'mesh-2', compat: 'serf', seeds: [mesh.address], hears: ['deploy'] });
@@ -68,7 +68,7 @@ describeWithSerfs('events', () => {
 		expect(serf.complaints).toEqual([]);
 	});
 
-	it('that are recent are replayed to an agent that joins through our node, if it wants them', async () => {
+	it('are replayed to a Serf agent that joins through our node with -replay', async () => {
 		const { serf, mesh } = await pair();
 		await serf.command('event', 'deploy', 'v1');
 		await mesh.publish('deploy', 'v2');
@@ -80,11 +80,11 @@ describeWithSerfs('events', () => {
 		expect(late.complaints).toEqual([]);
 	});
 
-	it('that were there before us are history, which a node that joins does not hear', async () => {
+	it('from before a join are not delivered to the joining node', async () => {
 		const { serf, mesh } = await pair({}, { hears: ['deploy'] });
 		await serf.command('event', 'deploy', 'v1');
 		await vi.waitFor(async () => expect(await mesh.heard()).toHaveLength(1), 20_000);
-		// Gossip repeats an event for a moment, to whoever joins meanwhile too.
+		// Wait until retransmissions end, since they would reach a new member too.
 		await staysFor(2_000, async () => expect(await mesh.heard()).toHaveLength(1));
 		const late = await MeshProcess.start({ name: 'mesh-2', compat: 'serf', seeds: [mesh.address], hears: ['deploy'] });
 		await late.join(serf.address);
@@ -93,7 +93,7 @@ describeWithSerfs('events', () => {
 		await vi.waitFor(async () => expect((await late.heard()).map(({ text }) => text)).toEqual(['v2']), 20_000);
 	});
 
-	it('are refused where an agent would refuse them', async () => {
+	it('that Serf would reject are rejected when sent', async () => {
 		const { mesh } = await pair();
 		await expect(mesh.publish('deploy', 'x'.repeat(500))).rejects.toThrow(
 			/RangeError.*"deploy".*where 512 are allowed/,
@@ -104,7 +104,7 @@ describeWithSerfs('events', () => {
 });
 
 describeWithSerfs('queries', () => {
-	it('of an agent are answered by our handlers, and by nobody else of ours', async () => {
+	it('from Serf are answered only by our nodes that have a handler', async () => {
 		const { serf, mesh } = await pair({}, { handles: { load: '0.5' } });
 		await MeshProcess.start({ name: 'mesh-2', compat: 'serf', seeds: [mesh.address] });
 		await serf.willShow('mesh-2', { status: 'alive' });
@@ -116,7 +116,7 @@ describeWithSerfs('queries', () => {
 		expect(serf.complaints).toEqual([]);
 	});
 
-	it('of ours are answered by the handlers of agents; one without a handler is silent', async () => {
+	it('from our node are answered by Serf handlers, and time out on agents without one', async () => {
 		const { serf, mesh } = await pair({ handlers: [ANSWER] }, { handles: { load: '0.5' } });
 		const silent = await SerfAgent.start({ name: 'serf-2', join: mesh.address });
 		await mesh.willShow('serf-2', { state: 'alive' });
@@ -128,7 +128,7 @@ describeWithSerfs('queries', () => {
 		expect([...serf.complaints, ...silent.complaints]).toEqual([]);
 	});
 
-	it('of ours go to single members, and to nobody else', async () => {
+	it('from our node reach only the named recipients', async () => {
 		const asked = recorder('query:load');
 		const { serf, mesh } = await pair({ handlers: [ANSWER] });
 		const other = await SerfAgent.start({ name: 'serf-2', join: mesh.address, handlers: [asked.handler] });
@@ -139,7 +139,7 @@ describeWithSerfs('queries', () => {
 		expect([...serf.complaints, ...other.complaints]).toEqual([]);
 	});
 
-	it('are relayed: answers to an agent come through us, and ours through agents', async () => {
+	it('have their responses relayed in both directions', async () => {
 		const { serf, mesh } = await pair({}, { handles: { load: '0.5' } });
 		const others = await Promise.all(
 			['serf-2', 'serf-3'].map((name) => SerfAgent.start({ name, join: serf.address, handlers: [ANSWER] })),
@@ -157,7 +157,7 @@ describeWithSerfs('queries', () => {
 });
 
 describeWithSerfs('our agents', () => {
-	it('send events and queries, and hear those of Serf', { timeout: 60_000 }, async () => {
+	it('send events and queries, and receive those of Serf', { timeout: 60_000 }, async () => {
 		const deploy = recorder('user:deploy');
 		const serf = await SerfAgent.start({ name: 'serf-1', handlers: [deploy.handler, ANSWER] });
 		const agent = await startAgentProcess('agent-1', { join: [serf.address], env: { LONGBOW_GOSSIP_COMPAT: 'serf' } });

@@ -7,7 +7,7 @@ import { start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { MeshProcess } from './support/mesh-process.ts';
 import { describeWith } from './support/programs.ts';
-import { NEWS_MS, QUIET_MS, staysFor } from './support/quiet.ts';
+import { PROPAGATION_MS, QUIET_MS, staysFor } from './support/quiet.ts';
 import { SerfAgent, type SerfMember } from './support/serf-agent.ts';
 import { describeWithSerfs } from './support/serf-versions.ts';
 
@@ -23,7 +23,7 @@ const startMesh = (options: { name?: string; seeds?: readonly string[]; port?: n
 		...options,
 	});
 
-/** What serf shows of a node that `startMesh` started. */
+/** The expected `serf members` entry for a node from `startMesh`. */
 const shown = (mesh: MeshProcess): SerfMember => ({
 	name: mesh.name,
 	addr: mesh.address,
@@ -40,8 +40,8 @@ async function pair(): Promise<{ serf: SerfAgent; mesh: MeshProcess }> {
 	return { serf, mesh };
 }
 
-/** UDP and TCP of loopback; packets with this text get lost. */
-function deafTo(text: string): Transport {
+/** A loopback transport that drops incoming packets containing `text`. */
+function dropping(text: string): Transport {
 	const inner = createNodeTransport({ host: '127.0.0.1', port: 0, streams: true });
 	return {
 		faults: inner.faults,
@@ -74,7 +74,7 @@ describeWithSerfs('joining', () => {
 		expect(serf.complaints).toEqual([]);
 	});
 
-	it('two agents and two nodes see each other, whoever joined through whom', async () => {
+	it('two agents and two nodes converge when they join through each other', async () => {
 		const first = await startMesh({ name: 'mesh-1' });
 		const serf1 = await SerfAgent.start({ name: 'serf-1', join: first.address });
 		const second = await startMesh({ name: 'mesh-2', seeds: [serf1.address] });
@@ -87,7 +87,7 @@ describeWithSerfs('joining', () => {
 		expect([...serf1.complaints, ...serf2.complaints]).toEqual([]);
 	});
 
-	it('an encrypted cluster lets in who has the key', async () => {
+	it('an encrypted cluster admits nodes that have the key', async () => {
 		const encrypt = randomBytes(32).toString('base64');
 		const serf = await SerfAgent.start({ name: 'serf-1', encrypt });
 		const mesh = await MeshProcess.start({ name: 'mesh-1', compat: 'serf', keys: [encrypt], seeds: [serf.address] });
@@ -100,7 +100,7 @@ describeWithSerfs('joining', () => {
 	});
 });
 
-describeWith('serf', 'living together', () => {
+describeWith('serf', 'a mixed cluster', () => {
 	it('causes no line in the log that an agent would not cause', { timeout: QUIET_MS + 60_000 }, async () => {
 		const { serf, mesh } = await pair();
 		const control = await SerfAgent.start({ name: 'control-1' });
@@ -110,12 +110,12 @@ describeWith('serf', 'living together', () => {
 			await mesh.shows('serf-1', { state: 'alive' });
 		});
 		expect(serf.complaints).toEqual([]);
-		// Who syncs with whom, and when, is chance.
+		// Push/pull partners and times are random, so routine lines are always allowed.
 		const known = new Set([...control.logKinds, ...ROUTINE]);
 		expect([...serf.logKinds].filter((kind) => !known.has(kind))).toEqual([]);
 	});
 
-	it('a change of tags reaches an agent, and the change of an agent reaches us', async () => {
+	it('tag changes propagate in both directions', async () => {
 		const { serf, mesh } = await pair();
 		await mesh.setTags({ role: 'queue' });
 		await serf.willShow('mesh-1', {
@@ -138,13 +138,13 @@ describeWith('serf', 'living together', () => {
 		expect(await serf.command('reachability')).toContain('Successfully contacted all live nodes');
 	});
 
-	it('force-leave does not get rid of a living node', async () => {
+	it('force-leave does not remove a live node', async () => {
 		const { serf, mesh } = await pair();
-		// With nobody else alive an agent keeps its intent to itself.
+		// Serf broadcasts the leave intent only if another member is alive.
 		const witness = await SerfAgent.start({ name: 'serf-2', join: serf.address });
 		await witness.willShow('mesh-1', { status: 'alive' });
 		await serf.command('force-leave', 'mesh-1');
-		// When the command returns, the agent has taken it for leaving.
+		// When the command returns, the agent has marked the node as leaving.
 		for (const agent of [serf, witness]) await agent.willShow('mesh-1', { status: 'alive' });
 		await staysFor(2_000, async () => {
 			for (const agent of [serf, witness]) await agent.shows('mesh-1', { status: 'alive' });
@@ -152,7 +152,7 @@ describeWith('serf', 'living together', () => {
 		await mesh.willShow('serf-1', { state: 'alive' });
 	});
 
-	it('a member that crashed is removed on both sides, whoever removes it', async () => {
+	it('a crashed member can be removed from either side', async () => {
 		const { serf, mesh } = await pair();
 		const [ours, theirs] = [
 			await startMesh({ name: 'mesh-2', seeds: [serf.address] }),
@@ -173,9 +173,9 @@ describeWith('serf', 'living together', () => {
 	it.each([
 		['', false],
 		[', and by the next exchange of states if we miss the announcement', true],
-	])('a member that an agent prunes is forgotten here too%s', async (_, isMissed) => {
+	])('a member that Serf prunes is reaped by our node too%s', async (_, isMissed) => {
 		const serf = await SerfAgent.start({ name: 'serf-1' });
-		const options = isMissed ? { transport: deafTo('Prune') } : {};
+		const options = isMissed ? { transport: dropping('Prune') } : {};
 		const mesh = await start('mesh-1', { compat: 'serf', seeds: [serf.address], ...options });
 		const crashing = await SerfAgent.start({ name: 'serf-2', join: serf.address });
 		await until('mesh-1 sees serf-2', () => mesh.member('serf-2')?.state === 'alive');
@@ -183,7 +183,7 @@ describeWith('serf', 'living together', () => {
 		await serf.willShow('serf-2', { status: 'failed' });
 		await until('serf-2 is dead', () => mesh.member('serf-2')?.state === 'dead');
 		await serf.command('force-leave', '-prune', 'serf-2');
-		// The next exchange can also come by itself.
+		// Trigger a push/pull instead of waiting for the periodic one.
 		if (isMissed) await mesh.join([serf.address]);
 		await until('serf-2 is forgotten', () => mesh.member('serf-2') === undefined);
 		expect((await serf.members()).map(({ name }) => name).toSorted()).toEqual(['mesh-1', 'serf-1']);
@@ -192,15 +192,15 @@ describeWith('serf', 'living together', () => {
 	it.each([
 		['beside others', 1],
 		['alone', 0],
-	])('an agent keeps its name against a node of ours, %s', async (_, others) => {
+	])('a Serf agent wins a name conflict against our node, %s', async (_, others) => {
 		const serf = await SerfAgent.start({ name: 'serf-1' });
 		const peers = await Promise.all(
 			Array.from({ length: others }, () => SerfAgent.start({ name: 'serf-2', join: serf.address })),
 		);
 		for (const peer of peers) await peer.willShow('serf-1', { status: 'alive' });
 		const mesh = await startMesh({ name: 'serf-1', seeds: [(peers[0] ?? serf).address] });
-		await vi.waitFor(() => expect(mesh.process.output).toMatch(/"type":"conflict".*"lost":true/), NEWS_MS);
-		// The agent asks all others who has the name, and ends if it has no majority.
+		await vi.waitFor(() => expect(mesh.process.output).toMatch(/"type":"conflict".*"lost":true/), PROPAGATION_MS);
+		// Serf resolves a name conflict by a vote, and exits without a majority.
 		await staysFor(6_000, async () => {
 			for (const agent of [serf, ...peers]) await agent.shows('serf-1', { status: 'alive', addr: serf.address });
 		});
@@ -218,7 +218,7 @@ describeWith('serf', 'living together', () => {
 		expect(await owners()).toEqual(['mesh-1', 'serf-1']);
 	});
 
-	it('our vote keeps an agent up whose name another one claims', async () => {
+	it('our node votes for the existing Serf agent in a name conflict', async () => {
 		const { serf, mesh } = await pair();
 		const impostor = await SerfAgent.start({ name: 'serf-1' });
 		await impostor.command('join', mesh.address).catch(() => 'refused, as it may well be');
@@ -229,14 +229,14 @@ describeWith('serf', 'living together', () => {
 });
 
 describeWithSerfs('leaving and failing', () => {
-	it('our goodbye is shown as left', async () => {
+	it('our leave is shown as left', async () => {
 		const { serf, mesh } = await pair();
 		await mesh.leave();
 		await serf.willShow('mesh-1', { status: 'left' });
 		expect(serf.complaints).toEqual([]);
 	});
 
-	it("an agent's goodbye is shown as left", async () => {
+	it("an agent's leave is shown as left", async () => {
 		const { serf, mesh } = await pair();
 		await serf.command('leave');
 		await mesh.willShow('serf-1', { state: 'left' });
@@ -251,7 +251,7 @@ describeWithSerfs('leaving and failing', () => {
 		await serf.willShow('mesh-1', shown(mesh));
 	});
 
-	it('our return after a goodbye is shown as alive, and the second goodbye as left', async () => {
+	it('our rejoin after a leave is shown as alive, and a second leave as left', async () => {
 		const { serf, mesh } = await pair();
 		const port = Number(mesh.address.split(':')[1]);
 		await mesh.leave();
@@ -269,7 +269,7 @@ describeWithSerfs('leaving and failing', () => {
 		await mesh.willShow('serf-1', { state: 'dead' });
 	});
 
-	it('an agent that stalls for three seconds does no lasting damage', async () => {
+	it('the cluster recovers from a 3 s stall of a Serf agent', async () => {
 		const { serf, mesh } = await pair();
 		await serf.process.stall(3_000);
 		await mesh.willShow('serf-1', { state: 'alive' });
@@ -280,7 +280,7 @@ describeWithSerfs('leaving and failing', () => {
 		});
 	});
 
-	it('a stall of ours of three seconds does no lasting damage', async () => {
+	it('the cluster recovers from a 3 s stall of our node', async () => {
 		const { serf, mesh } = await pair();
 		await mesh.process.stall(3_000);
 		await serf.willShow('mesh-1', { status: 'alive' });

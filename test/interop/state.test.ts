@@ -1,11 +1,11 @@
-// A state file is whole, old or new, whenever the process that writes it is killed.
+// State file writes are atomic, even if the process is killed.
 
 import { expect, it } from 'vitest';
 import { killWriters } from '../support/state-kills.ts';
 
 const SEED = 21;
 
-it('kill -9 while the state is written leaves one that opens', async () => {
+it('kill -9 during a write leaves a readable state file', async () => {
 	const { unfinished, found } = await killWriters(20, SEED);
 	expect(unfinished).toBeGreaterThanOrEqual(10);
 	expect(found.more + found.less).toBe(20);

@@ -1,4 +1,4 @@
-// The address that a node tells to the others, on hosts where it has to be found: nothing is set but names and seeds.
+// Automatic selection of the advertised address, with only names and seeds configured.
 
 import { afterEach, expect, it } from 'vitest';
 import type { Readiness } from '../../src/mesh/index.ts';
@@ -28,7 +28,7 @@ describeInNamespaces('the advertised address', () => {
 	}
 
 	it.each([
-		['IPv4', 'the first node knows nobody', false],
+		['IPv4', 'the first node has no seed', false],
 		['IPv4', 'all have the same seed', true],
 		['IPv6', 'all have the same seed', true],
 	] as const)('is in the network of the peers, not in that of the default route: %s, %s', async (family, _, all) => {
@@ -48,7 +48,7 @@ describeInNamespaces('the advertised address', () => {
 		await allAgree(hosts, ['a1', 'a2']);
 	});
 
-	it('follows the host to another address, and nobody dies for it', async () => {
+	it('follows an address change of the host without causing deaths', async () => {
 		const hosts = await hostsOf({ hosts: 3 });
 		const seeds = [hosts[0]!.address];
 		const agents: Agent[] = [];
@@ -62,11 +62,11 @@ describeInNamespaces('the advertised address', () => {
 	});
 });
 
-describeInNamespaces('a node that is alone against its will', () => {
+describeInNamespaces('an unintentionally isolated node', () => {
 	let network: Network | undefined;
 	afterEach(() => network?.close());
 
-	it('says so: two of three clones with one name, and a node whose only peer does not exist', async () => {
+	it('is not ready after losing a name conflict, or when its only peer does not exist', async () => {
 		network = await Network.create({ hosts: 4 });
 		const [first, second, third, other] = network.hosts as [Host, Host, Host, Host];
 		const clones = [first, second, third];

@@ -15,7 +15,7 @@ describeInNamespaces('eight agents that crash and stall', () => {
 	beforeEach(() => cluster.isWhole());
 	afterAll(() => cluster?.close());
 
-	it('a stall of 3 s does no lasting damage, and the stalled accuses nobody', async () => {
+	it('a stall of 3 s causes no death, and the stalled agent suspects no member', async () => {
 		const stalled = cluster.agents[4]!;
 		const stoppedAt = Date.now();
 		stalled.signal('SIGSTOP');
@@ -29,7 +29,7 @@ describeInNamespaces('eight agents that crash and stall', () => {
 		await cluster.agree();
 	});
 
-	it('a stall of 15 s is a death, and the dead is welcomed back soon', async () => {
+	it('an agent stalled for 15 s is declared dead, and readmitted when it resumes', async () => {
 		const stalled = cluster.agents[4]!;
 		const others = cluster.agents.filter((agent) => agent !== stalled);
 		const stoppedAt = Date.now();
@@ -54,7 +54,7 @@ describeInNamespaces('eight agents that crash and stall', () => {
 		await cluster.agree();
 	});
 
-	it('half of all may crash: the others declare them dead, and each other never', async () => {
+	it('when half of the agents crash, the survivors declare exactly those dead', async () => {
 		const [survivors, crashed] = [cluster.agents.slice(0, 4), cluster.agents.slice(4)];
 		const names = crashed.map(({ name }) => name);
 		const before = await cluster.agree();

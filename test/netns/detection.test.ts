@@ -1,4 +1,5 @@
-// X18 and X19 on real kernels: what is found in a second because a host refuses connections, and what takes longer.
+// Detection of crashed and stuck processes on real kernels: fast with refused connections, otherwise by suspicion
+// timeout.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
@@ -10,10 +11,13 @@ import { describeInNamespaces } from './support/describe.ts';
 import { type Host, run } from './support/namespaces.ts';
 
 const SUSPICION_MS = 5_000;
-/** By then all have sent a stream ping to the one that started last, and old deaths are no signs of a cut. */
+/**
+ * Long enough for the TCP reachability checks of the newest agent, and for earlier deaths to stop suggesting a
+ * partition.
+ */
 const CALM_MS = 6_000;
 
-/** A firewall that refuses what comes and what leaves. Connections are reset, because the kernel limits ICMP to few a second. */
+/** Rejects traffic in both directions. Uses TCP resets, because the kernel rate-limits ICMP. */
 const REJECT = `
 table inet firewall {
 	chain input {
@@ -29,14 +33,14 @@ table inet firewall {
 }
 `;
 
-/** Connects until the kernel has no more room for connections that the stopped process does not accept. */
+/** Fills the accept backlog of the suspended process. */
 const FILL_QUEUE = `
 	const { connect } = require('node:net')
 	for (let i = 0; i < 700; i++) connect(7946, process.argv[1]).on('error', () => undefined)
 	setTimeout(() => process.send('full'), 1_000)
 `;
 
-describeInNamespaces('five agents, one of which is lost', () => {
+describeInNamespaces('failure detection among five agents', () => {
 	let cluster: Cluster;
 
 	beforeAll(async () => {
@@ -54,7 +58,7 @@ describeInNamespaces('five agents, one of which is lost', () => {
 
 	const others = (lost: Agent): readonly Agent[] => cluster.agents.filter((agent) => agent !== lost);
 
-	/** Loses an agent; returns when it was dead in the first view and in all, in ms. */
+	/** Injects a fault and returns the milliseconds until the agent is dead in the first view and in all views. */
 	async function death(what: string, lost: Agent, lose: () => unknown): Promise<{ first: number; last: number }> {
 		const survivors = others(lost);
 		const at = Date.now();
@@ -74,7 +78,7 @@ describeInNamespaces('five agents, one of which is lost', () => {
 		return run('ip', ['netns', 'exec', namespace, 'nft', '-f', '-'], commands);
 	}
 
-	it('kill -9: soon, because its kernel refuses connections', async () => {
+	it('detects kill -9 before the suspicion timeout, through refused connections', async () => {
 		const lost = cluster.agents[2]!;
 		const { last } = await death('kill -9', lost, () => cluster.kill(lost));
 		expect(last).toBeLessThan(SUSPICION_MS);
@@ -83,7 +87,7 @@ describeInNamespaces('five agents, one of which is lost', () => {
 		await cluster.startAgent(2);
 	});
 
-	it('a host that vanishes with its process: after the suspicion timeout, because nothing answers', async () => {
+	it('detects a host failure only after the suspicion timeout', async () => {
 		const lost = cluster.agents[3]!;
 		const { first } = await death('host gone', lost, async () => {
 			await cluster.network.setLink(lost.host, 'down');
@@ -94,7 +98,7 @@ describeInNamespaces('five agents, one of which is lost', () => {
 		await cluster.startAgent(3);
 	});
 
-	it('a firewall that refuses everything looks like a death, and ends like a partition', async () => {
+	it('treats a rejecting firewall as a crash, and recovers when it is removed', async () => {
 		const lost = cluster.agents[1]!;
 		const { last } = await death('REJECT both ways', lost, () => nft(lost.host, REJECT));
 		await nft(lost.host, 'delete table inet firewall');
@@ -104,7 +108,7 @@ describeInNamespaces('five agents, one of which is lost', () => {
 		expect(last).toBeLessThan(SUSPICION_MS);
 	});
 
-	it('SIGSTOP for 3 s: nobody dies, and the reasons say that it is stuck', async () => {
+	it('reports a process suspended for 3 s as stuck, without a death', async () => {
 		const stuck = cluster.agents[4]!;
 		const at = Date.now();
 		stuck.signal('SIGSTOP');
@@ -120,7 +124,7 @@ describeInNamespaces('five agents, one of which is lost', () => {
 	it.each([
 		['SIGSTOP for 9 s', false],
 		['SIGSTOP for 9 s with a full accept queue', true],
-	])('%s: dead after the suspicion timeout, and back', async (what, full) => {
+	])('%s: declares the agent dead after the suspicion timeout, then readmits it', async (what, full) => {
 		const stuck = cluster.agents[4]!;
 		const at = Date.now();
 		let crowd: ChildProcess | undefined;
@@ -138,7 +142,7 @@ describeInNamespaces('five agents, one of which is lost', () => {
 	});
 
 	it.each(['with', 'without'] as const)(
-		'a rolling restart %s a goodbye: all are back, and no other dies',
+		'a rolling restart %s a graceful leave readmits all agents and causes no false death',
 		async (how) => {
 			const at = Date.now();
 			const names = cluster.agents.map(({ name }) => name);

@@ -1,4 +1,4 @@
-// The doctor on hosts of their own: what firewalls, overlays and partitions do to packets, and what it says of that.
+// The doctor in network namespaces: its diagnoses of firewalls, MTU limits and partitions.
 
 import { execFile } from 'node:child_process';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
@@ -11,7 +11,7 @@ import { type Host, run } from './support/namespaces.ts';
 
 type Report = ReturnType<typeof reportOf>;
 
-/** Runs the command on the host, with the agent that it finds there. */
+/** Runs the doctor on the host against its local agent. */
 function examine({ namespace }: Host, ...args: string[]): Promise<Report> {
 	const command = ['netns', 'exec', namespace, process.execPath, BINARY, 'doctor', '--json', ...args];
 	return new Promise((resolve, reject) => {
@@ -26,7 +26,7 @@ function examine({ namespace }: Host, ...args: string[]): Promise<Report> {
 	});
 }
 
-/** The firewall of one host, in the rules of nftables; it replaces the one before. */
+/** Replaces the nftables rules of a host. */
 async function firewall(
 	{ namespace }: Host,
 	{ input = [], output = [] }: { readonly input?: readonly string[]; readonly output?: readonly string[] },
@@ -52,7 +52,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 	});
 	afterAll(() => cluster?.close());
 
-	/** One check, as soon as it says something else than that all is well. */
+	/** Repeats a check until it warns or fails. */
 	function complaint(host: Host, id: string, ...args: string[]): Promise<CheckReport> {
 		return eventually(`${id} complains`, async () => {
 			const check = checkOf(await examine(host, '--only', id, ...args), id);
@@ -60,10 +60,10 @@ describeInNamespaces('the doctor on four hosts', () => {
 		});
 	}
 
-	it('nothing is wrong', async () => {
+	it('finds no problem in a healthy cluster', async () => {
 		const report = await eventually('nothing is wrong', async () => {
 			const found = await examine(hosts[0]);
-			// A loaded machine may be slow, of which these two tell.
+			// These two checks may warn on a loaded machine.
 			const wrong = [...those(found, 'fail'), ...those(found, 'warn')].filter(
 				(id) => id !== 'clock' && id !== 'timing',
 			);
@@ -73,7 +73,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		expect(checkOf(report, 'udp-out').text).toMatch(/^3 of 3 answer, p50 /);
 	});
 
-	it('UDP passes one way only: we reach them, they do not reach us', async () => {
+	it('reports blocked incoming UDP', async () => {
 		await firewall(hosts[0], { input: ['udp dport 7946 drop'] });
 		const report = await examine(hosts[0], '--only', 'udp-out,udp-in');
 		expect(checkOf(report, 'udp-out').result).toBe('pass');
@@ -84,7 +84,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		expect(check.try.join()).toContain('allow incoming UDP 7946 on this node');
 	});
 
-	it('UDP is blocked and TCP is not', async () => {
+	it('reports blocked UDP when TCP works', async () => {
 		await firewall(hosts[1], { input: ['meta l4proto udp drop'], output: ['meta l4proto udp drop'] });
 		const check = checkOf(await examine(hosts[1], '--only', 'udp-out'), 'udp-out');
 		expect(check.result).toBe('fail');
@@ -92,7 +92,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		expect(check.try.join()).toContain('allow UDP port 7946 between the members');
 	});
 
-	it('check the network path to one member alone is cut one way: the others reach it', async () => {
+	it('reports a one-way block to a member that others can reach', async () => {
 		const [, b, c] = hosts;
 		await cluster.switchboard.cut([b], [c]);
 		const check = checkOf(await examine(b, '--only', 'udp-out', '--peer', 'a3'), 'udp-out');
@@ -100,14 +100,14 @@ describeInNamespaces('the doctor on four hosts', () => {
 		expect((await complaint(b, 'udp-out')).why).toMatch(/2 of 2 other members can reach it/);
 	});
 
-	it('TCP is blocked and UDP is not', async () => {
+	it('reports blocked TCP when UDP works', async () => {
 		await firewall(hosts[0], { input: ['tcp dport 7946 drop', 'tcp sport 7946 drop'] });
 		const check = checkOf(await examine(hosts[0], '--only', 'tcp'), 'tcp');
 		expect(check).toMatchObject({ result: 'warn', text: '0 of 3 answer on TCP 7946; UDP works' });
 		expect(check.why).toContain('Serf and memberlist members need it');
 	});
 
-	it('packets beyond 1,300 bytes vanish', async () => {
+	it('reports that packets over 1,300 bytes are dropped', async () => {
 		await firewall(hosts[0], { output: ['udp dport 7946 meta length > 1300 drop'] });
 		const check = checkOf(await examine(hosts[0], '--only', 'mtu'), 'mtu');
 		expect(check.result).toBe('fail');
@@ -115,7 +115,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		expect(check.try[0]).toBe('LONGBOW_GOSSIP_PACKET_BYTES=1200 on every member, as a quick fix');
 	});
 
-	it('a split of the mesh, while the status of the other side can still be asked', async () => {
+	it('reports a split when the status API of the other side is reachable', async () => {
 		const [a, b, c, d] = hosts;
 		const without = (...others: Host[]): { readonly input: readonly string[] } => {
 			const sources = `ip saddr { ${others.map(({ address }) => address).join(', ')} } meta l4proto { tcp, udp }`;
@@ -148,7 +148,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		});
 	});
 
-	it('a partition through which nothing passes', async () => {
+	it('warns about a complete partition', async () => {
 		const [a, b, c, d] = hosts;
 		await cluster.switchboard.part([a, b], [c, d]);
 		await eventually(
@@ -164,7 +164,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		expect(checkOf(report, 'udp-out').why).toMatch(/ died [\d.]+m?s ago\. It answers neither on UDP nor on TCP/);
 	});
 
-	it('a node that advertises loopback, and was let join by hand', async () => {
+	it('reports a manually joined node that advertises loopback', async () => {
 		const { namespace } = hosts[4];
 		const env = { LONGBOW_GOSSIP_ADVERTISE_ADDR: '127.0.0.1' };
 		const stray = await Agent.start(hosts[4], { name: 'a5', env });

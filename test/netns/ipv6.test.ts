@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Cluster } from './support/cluster.ts';
 import { describeInNamespaces } from './support/describe.ts';
 
-describeInNamespaces('three agents with IPv6 alone', () => {
+describeInNamespaces('three IPv6-only agents', () => {
 	let cluster: Cluster;
 
 	beforeAll(async () => {
@@ -21,7 +21,7 @@ describeInNamespaces('three agents with IPv6 alone', () => {
 	});
 	afterAll(() => cluster?.close());
 
-	it('see each other, and tell addresses that can be reached', async () => {
+	it('converge and advertise reachable addresses', async () => {
 		await cluster.agree();
 		for (const agent of cluster.agents) {
 			const told = (await cluster.members(agent)).map(({ ID, Addr, MetaAddr }) => [ID, Addr, MetaAddr]);

@@ -1,4 +1,4 @@
-// Coming, moving and going over UDP alone: eight agents, one static seed, nothing open but the gossip port.
+// Joins, address changes and crashes over UDP only, with eight agents and one static seed.
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { eventually } from '../support/cli.ts';
@@ -21,36 +21,36 @@ describeInNamespaces('eight agents with one static seed and without TCP', () => 
 		return pages.map((members) => members.map(({ ID, Addr, Status }) => `${ID} ${Addr} ${Status}`).join(', '));
 	};
 
-	it('all see all, and hold one ring', async () => {
+	it('converge on the same members and ring', async () => {
 		expect(await cluster.agree()).toBe(fingerprintOf(cluster.agents.map(({ name }) => name)));
 		const expected = cluster.agents.map(({ name, gossip }) => `${name} ${gossip} 0`).join(', ');
 		const all = async () => (await addresses()).every((view) => view === expected) || undefined;
 		await eventually('all are alive in every view', all, SOON_MS);
 	});
 
-	it('a ninth soon sees all and is seen by all', async () => {
+	it('admit a ninth agent', async () => {
 		const ninth = await cluster.startAgent(8);
 		await cluster.isWhole(SOON_MS);
 		const last = Math.max(...cluster.stepsSince(0).map(({ at }) => at));
 		figure(
-			`a ninth agent and eight others know each other ${Math.max(0, last - ninth.readyAt)} ms after its doors were open`,
+			`a ninth agent and eight others know each other ${Math.max(0, last - ninth.readyAt)} ms after it began listening`,
 		);
 		await cluster.agree();
 	});
 
-	it('an agent that comes back at another address is soon alive there for all, and leaves no ghost', async () => {
+	it('replace the address of an agent that restarts on another host', async () => {
 		await cluster.kill(cluster.agents[7]!);
 		const moved = await cluster.startAgent(9, { name: 'a8' });
 		const expected = cluster.agents.map(({ name, gossip }) => `${name} ${gossip} 0`).join(', ');
 		const all = async () => (await addresses()).every((view) => view === expected) || undefined;
 		await eventually('a8 at its new address in every view', all, SOON_MS);
 		figure(
-			`an agent at another address is alive there for all ${Date.now() - moved.readyAt} ms after its doors were open`,
+			`an agent at another address is alive there for all ${Date.now() - moved.readyAt} ms after it began listening`,
 		);
 		await cluster.agree();
 	});
 
-	it('the one through which all joined may die: nobody else is affected, and a newcomer joins through another', async () => {
+	it('survive the death of the seed, and admit a new agent through another member', async () => {
 		const [seed, ...others] = cluster.agents;
 		const killedAt = Date.now();
 		await cluster.kill(seed!);

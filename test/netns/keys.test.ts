@@ -1,4 +1,4 @@
-// `keys --all` on several hosts with several agents each: who is on the same host, and who holds the admin token.
+// Authorisation of `keys --all` across hosts: local agents need no admin token, remote ones do.
 
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -51,13 +51,13 @@ describeInNamespaces('keys --all', () => {
 		);
 	}
 
-	it('reaches every agent on this host without a token, and says what the others need', async () => {
+	it('changes local agents without a token, and reports that remote ones need it', async () => {
 		const { code, out, err } = await type(`keys install --key-file ${file('new.key')} --all`);
 		expect([code, out]).toEqual([1, expect.stringMatching(/^told 3 of 5 members in /)]);
 		expect(err).toMatch(/^not changed on d \(.*admin token.*\)\nnot changed on e \(.*\)\n {2}try: start every agent/);
 	});
 
-	it('continues with the token, which the variable of the agent names too', async () => {
+	it('changes all agents with a token from --token-file or LONGBOW_ADMIN_TOKEN_FILE', async () => {
 		const env = { LONGBOW_ADMIN_TOKEN_FILE: file('token') };
 		const installed = await type(`keys install --key-file ${file('new.key')} --all --token-file ${file('token')}`);
 		expect([installed.err, installed.out]).toEqual(['', expect.stringMatching(/^told 5 of 5 members in /)]);

@@ -1,4 +1,4 @@
-// What agents remember: eight of them after an outage of all, without their seed, before and after their key was replaced.
+// Eight agents rejoin from persisted state after a full outage, without their seed, before and after a key rotation.
 
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -12,7 +12,7 @@ import { describeInNamespaces } from './support/describe.ts';
 
 const WHOLE_MS = 10_000;
 
-describeInNamespaces('eight agents with state folders', () => {
+describeInNamespaces('eight agents with state directories', () => {
 	let cluster: Cluster;
 	let folder: string;
 	const file = (name: string): string => join(folder, name);
@@ -68,7 +68,7 @@ describeInNamespaces('eight agents with state folders', () => {
 		await outage(8);
 	});
 
-	it('do so again after their key was replaced by command, with restarts in the middle', async () => {
+	it('rejoin after a key rotation that was interrupted by restarts', async () => {
 		await writeFile(file('new.key'), (await cli(['keygen'])).out);
 		await keys('install', '--key-file', file('new.key'));
 		await restart(2);

@@ -16,7 +16,7 @@ describeInNamespaces('eight agents, four on each side', () => {
 	});
 	afterAll(() => cluster?.close());
 
-	it('each half goes on by itself, and both are one again soon after the heal', async () => {
+	it('each half keeps working, and they merge soon after the partition heals', async () => {
 		const before = await cluster.agree();
 		const halves = [cluster.agents.slice(0, 4), cluster.agents.slice(4)] as const;
 		const names = halves.map((half) => half.map(({ name }) => name));
@@ -47,7 +47,7 @@ describeInNamespaces('eight agents, four on each side', () => {
 			`partition healed: first contact after ${steps[0]!.at - healedAt} ms, whole after ${steps.at(-1)!.at - healedAt} ms`,
 		);
 		expect(await cluster.agree()).toBe(before);
-		// The memory of the other half kills nobody whom its own half holds alive (X3).
+		// Death records from the other half must not override members that are alive in this half.
 		expect(cluster.deathsSince(healedAt).filter(({ from }) => from === 'alive')).toEqual([]);
 	});
 });

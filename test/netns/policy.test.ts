@@ -1,4 +1,4 @@
-// The chart's network policies, in force between the pods of two releases.
+// The chart's network policies, enforced between the pods of two releases.
 
 import { afterEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -10,7 +10,7 @@ import { describeInNamespaces } from './support/describe.ts';
 import { Network } from './support/namespaces.ts';
 import { enforce, type Pod } from './support/network-policy.ts';
 
-/** Longer than the pause between two looks for lost members. */
+/** Longer than the interval between reconnection attempts. */
 const MEET_MS = 60_000;
 
 const present = kubeToolsPresent('the network policies of the Helm chart, in force');
@@ -20,14 +20,14 @@ describeInNamespaces('network policies', () => {
 	afterEach(() => network?.close());
 
 	it.runIf(present)(
-		'keep two releases apart until both have the values in the notes',
+		"isolate two releases until the values from the chart's notes are applied",
 		async () => {
 			network = await Network.create({ hosts: 4 });
 			const pods = network.hosts.map((host, i): Pod => {
 				const labels = { 'app.kubernetes.io/name': 'longbow', 'app.kubernetes.io/instance': 'mesh' };
 				return { host, namespace: i % 2 === 0 ? 'blue' : 'green', labels };
 			});
-			// Blue looks for green. Its egress is restricted too, so that both directions are covered.
+			// Blue discovers green. Its egress is restricted too, so that both directions are covered.
 			const discovery = { provider: 'k8s,dns', namespace: 'green' };
 			const blue = {
 				namespace: 'blue',

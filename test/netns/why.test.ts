@@ -1,4 +1,4 @@
-// `why` on hosts of their own: the cause is real, and an agent names it from what it has recorded.
+// Diagnoses of `why` for real faults in network namespaces.
 
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { WhyDocument } from '../../src/status/index.ts';
@@ -17,7 +17,7 @@ describeInNamespaces('why, on six hosts', () => {
 	beforeEach(() => cluster.mend());
 	afterAll(() => cluster?.close());
 
-	/** What the agent says of the member as soon as it concludes one of these. */
+	/** Polls `why` until its conclusion has one of the codes. */
 	async function concludes(agent: Agent, member: string, ...codes: readonly string[]): Promise<WhyDocument> {
 		let last: WhyDocument | undefined;
 		try {
@@ -30,7 +30,7 @@ describeInNamespaces('why, on six hosts', () => {
 		}
 	}
 
-	it('one way cut: the path from this node', async () => {
+	it('blames the path when a link is blocked in one direction', async () => {
 		const { agents, network, switchboard } = cluster;
 		await switchboard.cut([network.hosts[1]!], [network.hosts[4]!]);
 		const { likely, state } = await concludes(agents[1]!, 'a5', 'path');
@@ -40,7 +40,7 @@ describeInNamespaces('why, on six hosts', () => {
 		]);
 	});
 
-	it('a partition: who else is lost, and afterwards that the network was cut', async () => {
+	it('reports an outage during a partition, and a partition afterwards', async () => {
 		await cluster.isWhole();
 		const { agents, network, switchboard } = cluster;
 		await switchboard.part(network.hosts.slice(0, 3), network.hosts.slice(3));
@@ -55,7 +55,7 @@ describeInNamespaces('why, on six hosts', () => {
 		expect(after.likely.text).toMatch(/^Likely the network was cut: a4 and a6 stopped answering within 4\.0s of it, /);
 	});
 
-	it('a crash and a start with another key: its process, then that it is not silent but refused', async () => {
+	it('reports a crash, and then rejected packets after a restart with another key', async () => {
 		const { agents, network } = cluster;
 		await cluster.kill(agents[5]!);
 		const { likely } = await concludes(agents[0]!, 'a6', 'process');
@@ -79,12 +79,12 @@ describeInNamespaces('why, on six hosts', () => {
 		await cluster.isWhole();
 	});
 
-	it('a stall: that it was stalled, and at the stalled itself, that it did not run', async () => {
+	it('reports a stall on both the observer and the stalled agent', async () => {
 		const { agents } = cluster;
 		const [first, , , stalled] = agents as [Agent, Agent, Agent, Agent];
 		stalled.signal('SIGSTOP');
 		const stoppedAt = Date.now();
-		// It may have been suspected just before; what is shorter than a period is no stall.
+		// It may already be suspect, so also wait long enough for the pause to count as a stall.
 		const missed = (): boolean => Date.now() - stoppedAt > 1_000 && !first.those('alive').includes(stalled.name);
 		await until('missed', missed, 20_000);
 		stalled.signal('SIGCONT');

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { repository } from '../package/installed.ts';
 
-it('soak: a git URL is installed with its code', () => {
+it('soak: installing from a git URL builds a working package', () => {
 	const folder = mkdtempSync(join(tmpdir(), 'longbow-git-'));
 	try {
 		writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }');

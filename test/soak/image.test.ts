@@ -1,4 +1,4 @@
-// The image, built from its Dockerfile and run as the chart's pods in network namespaces: one mesh by DNS SRV, restarts without a gap.
+// Builds the image and runs it as the chart's pods in network namespaces: DNS SRV discovery and rolling restarts.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
@@ -17,7 +17,7 @@ import { eventually } from '../support/cli.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { until } from '../support/until.ts';
 
-/** The build installs npm packages, bundles, and copies file systems: a minute of processor time, many on a busy machine. */
+/** The build takes a minute of CPU time, and much longer on a busy machine. */
 const BUILD_MS = 600_000;
 const ROLLOUT_MS = 120_000;
 const MEMBERS = 3;
@@ -67,7 +67,7 @@ describe.runIf(present)('soak: the image', () => {
 			removeBuild(folder);
 		}, BUILD_MS);
 
-		it('is small, opens 7946/UDP, runs as no user in particular, checks its health and says what it is', () => {
+		it('is small, exposes its ports, and has a non-root user, a health check and OCI labels', () => {
 			figure(`${(image.ownBytes / 1e6).toFixed()} MB above its base`);
 			expect(image.ownBytes).toBeLessThan(60e6);
 			const { ExposedPorts, User, Healthcheck, Labels, Entrypoint, Cmd } = image.config;
@@ -108,7 +108,7 @@ describe.runIf(present)('soak: the image', () => {
 			await expect(elsewhere).rejects.toThrow('ECONNREFUSED');
 		});
 
-		it('rolling restart of all: always an owner, no suspicion, goodbyes seen in < 1 s', {
+		it('a rolling restart leaves no key unowned, causes no suspicion, and each leave spreads in < 1 s', {
 			timeout: ROLLOUT_MS,
 		}, async () => {
 			const lookups = new Lookups(observer, network.hosts.slice(0, MEMBERS));
@@ -117,8 +117,8 @@ describe.runIf(present)('soak: the image', () => {
 			for (let index = MEMBERS - 1; index >= 0; index--) {
 				const { name } = pods[index]!;
 				const departure = await leave(pods[index]!);
-				// The place stays empty for a while, as it does until a new pod is scheduled.
-				const from = lookups.done.length + 1; // one is under way
+				// Keep the pod down for a while, as if it were being rescheduled.
+				const from = lookups.done.length + 1; // one is in flight
 				await until('lookups without it', () => lookups.done.length >= from + GAP_LOOKUPS);
 				departures.push({ name, ...departure, without: lookups.done.slice(from) });
 				await startPod(index);
@@ -128,7 +128,7 @@ describe.runIf(present)('soak: the image', () => {
 			await lookups.stop();
 			const { done } = lookups;
 			const seen = departures.map(({ seenMs, hookMs }) => `${seenMs.toFixed()} ms (${hookMs} ms of the hook)`);
-			figure(`${done.length} lookups; goodbyes seen by all after ${seen.join(', ')}`);
+			figure(`${done.length} lookups; leaves seen by all after ${seen.join(', ')}`);
 			expect(done.filter(({ owner }) => owner === undefined)).toEqual([]);
 			for (const { name, seenMs, without } of departures) {
 				expect(seenMs).toBeLessThan(1_000);
@@ -137,7 +137,7 @@ describe.runIf(present)('soak: the image', () => {
 			expect(pods.flatMap((pod) => [...pod.saw('suspect'), ...pod.saw('dead')]).filter(since(before))).toEqual([]);
 		});
 
-		it('kill -9, for contrast: the ring names the dead until they are declared dead', async () => {
+		it('after kill -9, the ring returns the crashed member until it is declared dead', async () => {
 			const [witness, , victim] = pods as [Pod, Pod, Pod];
 			const lookups = new Lookups(observer, network.hosts.slice(0, 2));
 			await until('lookups are answered', () => lookups.done.some(({ owner }) => owner === victim.name));
@@ -155,7 +155,7 @@ describe.runIf(present)('soak: the image', () => {
 			expect(lookups.done.filter(({ owner }) => owner === undefined)).toEqual([]);
 		});
 
-		it('SIGTERM says goodbye too, as when a container is stopped without the hook', async () => {
+		it('SIGTERM causes a graceful leave without the preStop hook', async () => {
 			const [witness, stopped] = pods as [Pod, Pod];
 			const at = Date.now();
 			expect(await stopped.end('TERM')).toBe(0);
@@ -182,8 +182,8 @@ describe.runIf(present)('soak: the image', () => {
 	});
 });
 
-/** The agent's last line. */
-interface Goodbye extends LogLine {
+/** The agent's last log line. */
+interface LeaveLine extends LogLine {
 	readonly told: number;
 	readonly tookMs: number;
 }
@@ -197,9 +197,9 @@ async function startPod(index: number): Promise<void> {
 }
 
 interface Departure {
-	/** From the goodbye until all others knew. */
+	/** Time from the start of the leave until all other members had received it. */
 	readonly seenMs: number;
-	/** From the start of the hook, a Node.js process, until then. */
+	/** The same, measured from the start of the preStop hook. */
 	readonly hookMs: number;
 }
 
@@ -209,12 +209,12 @@ async function leave(pod: Pod): Promise<Departure> {
 	const begun = Date.now();
 	await pod.preStop(container.lifecycle.preStop.exec.command);
 	expect(await pod.exited).toBe(0);
-	const goodbye = pod.log.find(({ event }) => event === 'leaving') as Goodbye;
-	expect(goodbye.told).toBe(others.length);
+	const leaveLine = pod.log.find(({ event }) => event === 'leaving') as LeaveLine;
+	expect(leaveLine.told).toBe(others.length);
 	const seen = (other: Pod): LogLine | undefined => other.saw('left', pod.name).find(since(begun));
 	await until(`${pod.name} is seen to leave`, () => others.every(seen));
-	// The line is written when the goodbye is over.
-	const left = Date.parse(goodbye.time) - goodbye.tookMs;
+	// The line is logged when the leave has finished.
+	const left = Date.parse(leaveLine.time) - leaveLine.tookMs;
 	const known = Math.max(...others.map((other) => Date.parse(seen(other)!.time)));
 	return { seenMs: Math.max(0, known - left), hookMs: known - begun };
 }
@@ -223,7 +223,7 @@ function since(at: number): (line: LogLine) => boolean {
 	return ({ time }) => Date.parse(time) >= at;
 }
 
-/** What the readiness probe waits for, before the next pod is restarted. */
+/** Waits until the readiness probe would pass. */
 async function isReady({ name, host }: Pod): Promise<void> {
 	await eventually(`${name} is ready`, async () => JSON.parse(await page('/readyz', host)).ready || undefined);
 }

@@ -1,4 +1,4 @@
-// Bad links: cut one way, pulled for a moment, lossy, or open for one protocol alone. None of them kills anybody.
+// Faulty links cause no false deaths: one-way blocks, brief outages, packet loss, and UDP or TCP only.
 
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { staysFor } from '../interop/support/quiet.ts';
@@ -14,34 +14,34 @@ describeInNamespaces('soak: eight agents and bad links', () => {
 	beforeEach(() => cluster.mend());
 	afterAll(() => cluster?.close());
 
-	/** Watches while the fault lasts. */
-	async function nobodyDiesFor(ms: number): Promise<void> {
+	/** Asserts that no member is declared dead for `ms`. */
+	async function expectNoDeathsFor(ms: number): Promise<void> {
 		const since = Date.now();
 		await staysFor(ms, async () => expect(cluster.deathsSince(since)).toEqual([]));
 	}
 
-	it('no ack within ackTimeout, one way being cut between two members: others are asked, both stay alive', async () => {
+	it('indirect probes keep two members alive when their link is blocked in one direction', async () => {
 		const [, a2, a3] = cluster.agents;
 		const failuresBefore = await cluster.metric(a2!, 'gossip_probe_answers_total{answer="none"}');
 		const droppedBefore = await cluster.switchboard.dropped();
 		const since = Date.now();
 		await cluster.switchboard.cut([a2!.host], [a3!.host]);
-		await nobodyDiesFor(10_000);
+		await expectNoDeathsFor(10_000);
 		const dropped = (await cluster.switchboard.dropped()) - droppedBefore;
 		const failures = (await cluster.metric(a2!, 'gossip_probe_answers_total{answer="none"}')) - failuresBefore;
 		figure(
 			`one way cut for 10 s: ${dropped} packets dropped, ${failures} failed probes, ${cluster.suspicionsSince(since).length} suspicions`,
 		);
-		// Without the helpers each of about seven probes of the one by the other would have failed.
+		// Without indirect probes, each of the roughly seven probes over this link would fail.
 		expect(dropped).toBeGreaterThan(2);
 		expect(failures).toBeLessThan(dropped / 3);
 	});
 
-	it('a link that is down for 3 s makes its host suspected at most', async () => {
+	it('a link that is down for 3 s causes no death', async () => {
 		const since = Date.now();
 		const { host } = cluster.agents[7]!;
 		await cluster.network.setLink(host, 'down');
-		await nobodyDiesFor(3_000);
+		await expectNoDeathsFor(3_000);
 		await cluster.network.setLink(host, 'up');
 		const upAt = Date.now();
 		await cluster.isWhole();
@@ -51,11 +51,11 @@ describeInNamespaces('soak: eight agents and bad links', () => {
 		expect(suspicions).toBeGreaterThan(0);
 	});
 
-	it('20 % loss on every link for 10 s kills nobody', async () => {
+	it('20 % loss on every link for 10 s causes no death', async () => {
 		const since = Date.now();
 		const droppedBefore = await cluster.switchboard.dropped();
 		await cluster.switchboard.lose(20);
-		await nobodyDiesFor(10_000);
+		await expectNoDeathsFor(10_000);
 		const dropped = (await cluster.switchboard.dropped()) - droppedBefore;
 		figure(
 			`20 % loss for 10 s: ${dropped} packets lost, ${cluster.suspicionsSince(since).length} suspicions, no death`,
@@ -68,12 +68,12 @@ describeInNamespaces('soak: eight agents and bad links', () => {
 		const since = Date.now();
 		const droppedBefore = await cluster.switchboard.dropped();
 		await cluster.switchboard.part([last!], others, ['udp']);
-		await nobodyDiesFor(12_000);
+		await expectNoDeathsFor(12_000);
 		expect((await cluster.switchboard.dropped()) - droppedBefore).toBeGreaterThan(100);
 		figure(`12 s of TCP alone for one member: ${cluster.suspicionsSince(since).length} suspicions, no death`);
 	});
 
-	it('a member that can speak but not hear kills nobody but itself', async () => {
+	it('a member that can send but not receive is the only one declared dead', async () => {
 		const [deaf, ...others] = [...cluster.agents].reverse();
 		const since = Date.now();
 		await cluster.switchboard.cut(
@@ -94,7 +94,7 @@ describeInNamespaces('soak: eight agents and bad links', () => {
 		expect(accusations).toBeGreaterThan(0);
 	});
 
-	it('without TCP between any two all stay alive, and a ninth still joins', async () => {
+	it('with TCP blocked, all agents stay alive and a ninth can join', async () => {
 		const { hosts } = cluster.network;
 		const since = Date.now();
 		await cluster.switchboard.cut(hosts, hosts, ['tcp']);
@@ -102,10 +102,8 @@ describeInNamespaces('soak: eight agents and bad links', () => {
 		await cluster.isWhole(SOON_MS);
 		const last = Math.max(...cluster.stepsSince(since).map(({ at }) => at));
 		const waitMs = Math.max(0, last - ninth.readyAt);
-		figure(
-			`TCP cut, streams on: a ninth agent and eight others know each other ${waitMs} ms after its doors were open`,
-		);
-		await nobodyDiesFor(8_000);
+		figure(`TCP cut, streams on: a ninth agent and eight others know each other ${waitMs} ms after it began listening`);
+		await expectNoDeathsFor(8_000);
 		await cluster.agree();
 	});
 });

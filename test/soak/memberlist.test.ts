@@ -1,17 +1,17 @@
-// A hundred plain memberlist nodes and twenty of ours in one mesh: at rest, and while ten of them are killed.
+// A cluster of 100 memberlist nodes and 20 longbow-mesh nodes: idle, and while ten nodes are killed.
 
 import { loadavg } from 'node:os';
 import { expect, it } from 'vitest';
 import { agree, describeWithMemberlist, startMixed } from '../interop/support/memberlist.ts';
 import { staysFor } from '../interop/support/quiet.ts';
 
-/** Memberlist's defaults for a network. Started faster than this, its nodes suspect each other on a busy machine. */
+/** memberlist's LAN defaults. If started faster, its nodes suspect each other on a busy machine. */
 const OPTIONS = { theirs: 100, ours: 20, periodMs: 1_000, gapMs: 100 } as const;
 const QUIET_MS = 60_000;
 const KILLS_OF_EACH = 5;
 
-describeWithMemberlist('soak: beside a hundred memberlist nodes', () => {
-	it('is quiet at rest, and only those die that are killed', { timeout: 1_200_000 }, async () => {
+describeWithMemberlist('soak: with 100 memberlist nodes', () => {
+	it('is quiet when idle, and declares only killed nodes dead', { timeout: 1_200_000 }, async () => {
 		const { memberlists, meshes } = await startMixed(OPTIONS);
 		const suspects: string[] = [];
 		const dead = new Set<string>();
@@ -19,7 +19,7 @@ describeWithMemberlist('soak: beside a hundred memberlist nodes', () => {
 			mesh.on('suspect', ({ name }) => suspects.push(name));
 			mesh.on('dead', ({ name }) => dead.add(name));
 		}
-		// From now on theirs count harm, too.
+		// This makes the memberlist nodes start counting suspicions and deaths.
 		await memberlists.ask('loss', { rate: 0 });
 		await staysFor(QUIET_MS, async () => {
 			expect(await memberlists.ask('traffic', {})).toMatchObject({ suspicions: 0, deadMembers: 0 });

@@ -1,4 +1,4 @@
-// Sixteen agents in network namespaces under faults that last: loss, a partition, a link that flaps.
+// Sixteen agents in network namespaces under sustained faults: packet loss, a partition and a flapping link.
 
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { staysFor } from '../interop/support/quiet.ts';
@@ -14,7 +14,7 @@ describeInNamespaces('soak: sixteen agents in network namespaces', () => {
 	beforeEach(() => cluster.mend());
 	afterAll(() => cluster?.close());
 
-	it('20 % loss on every link for two minutes kills nobody', async () => {
+	it('20 % loss on every link for two minutes causes no death', async () => {
 		const since = Date.now();
 		await cluster.switchboard.lose(20);
 		await staysFor(120_000, async () => expect(cluster.deathsSince(since)).toEqual([]));
@@ -24,7 +24,7 @@ describeInNamespaces('soak: sixteen agents in network namespaces', () => {
 		figure(`20 % loss for two minutes: ${cluster.suspicionsSince(since).length} suspicions, no death`);
 	});
 
-	it('a partition of a minute, when nobody sends to the dead any more, heals within two turns of the reconnector', async () => {
+	it('a one-minute partition, which outlasts gossip to dead members, heals within two reconnect intervals', async () => {
 		const before = await cluster.agree();
 		const halves = [cluster.agents.slice(0, 8), cluster.agents.slice(8)] as const;
 		const [left, right] = halves.map((half) => half.map(({ host }) => host));
@@ -44,7 +44,7 @@ describeInNamespaces('soak: sixteen agents in network namespaces', () => {
 		expect(await cluster.agree()).toBe(before);
 	});
 
-	it('a link that flaps every second for a minute kills nobody', async () => {
+	it('a link that flaps every second for a minute causes no death', async () => {
 		const since = Date.now();
 		const { host } = cluster.agents[15]!;
 		for (let flap = 0; flap < 30; flap++) {

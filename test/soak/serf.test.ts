@@ -10,7 +10,7 @@ const MS = 300_000;
 const NAMES = ['mesh-1', 'mesh-2', 'serf-1', 'serf-2'];
 
 describeWith('serf', 'soak: messages in a Serf cluster', () => {
-	it('all arrive, and no agent complains', { timeout: MS + 120_000 }, async () => {
+	it('are all delivered without warnings from Serf', { timeout: MS + 120_000 }, async () => {
 		const handlers = ['query:load=cat; echo -n 1'];
 		const options = { compat: 'serf', hears: ['deploy'], handles: { load: '1' } } as const;
 		const serf = await SerfAgent.start({ name: 'serf-1', handlers });
@@ -31,7 +31,7 @@ describeWith('serf', 'soak: messages in a Serf cluster', () => {
 				expect(answers).toEqual(NAMES.map((from) => ({ from, answer: '1' })));
 				return NAMES.every((name) => Responses[name] === '1');
 			};
-			// The gossip of Serf's agent misses a member now and then, which its command tells by silence.
+			// Serf's gossip occasionally misses a member, so allow a few retries.
 			while (!(await allAnswer())) expect(++repeated).toBeLessThan(10);
 		});
 		const sent = Array.from({ length: rounds }, (_, i) => [`mesh ${i + 1}`, `serf ${i + 1}`]).flat();
@@ -42,7 +42,7 @@ describeWith('serf', 'soak: messages in a Serf cluster', () => {
 			}, 30_000);
 		}
 		for (const agent of [serf, others[0] as SerfAgent]) {
-			// Of the connections of our own commands, which end before the agent has answered, it complains too.
+			// Ignore errors about RPC connections that our commands close early.
 			expect(agent.complaints.filter((line) => !line.includes('agent.ipc'))).toEqual([]);
 		}
 		console.info(

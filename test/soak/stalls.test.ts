@@ -1,4 +1,4 @@
-// A minute in which one of ten real processes stalls again and again: whatever is suspected is cleared, and nothing stays.
+// One of ten real processes stalls repeatedly for a minute, and every suspicion is refuted.
 
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
@@ -35,7 +35,7 @@ async function agree(nodes: readonly MeshProcess[]): Promise<void> {
 	);
 }
 
-/** `node-1: node-7 alive>suspect`, of all nodes. */
+/** The state transitions seen by all nodes, as `node-1: node-7 alive>suspect`. */
 function changes(nodes: readonly MeshProcess[]): string[] {
 	return nodes.flatMap(({ name, process }) =>
 		process.lines
@@ -46,7 +46,7 @@ function changes(nodes: readonly MeshProcess[]): string[] {
 }
 
 describe('soak', () => {
-	it('a process that stalls for three seconds every ten does no lasting damage', { timeout: 150_000 }, async () => {
+	it('a process that stalls for 3 s every 10 s is never declared dead', { timeout: 150_000 }, async () => {
 		const nodes = await startCluster();
 		await agree(nodes);
 		const stalled = nodes[NODES - 1] as MeshProcess;
@@ -55,7 +55,7 @@ describe('soak', () => {
 			await setTimeout(RUN_MS);
 		}
 		await agree(nodes);
-		// Three seconds are less than any suspicion waits: it was suspected each time, and nobody died of it.
+		// Three seconds are enough for a suspicion, but less than the suspicion timeout.
 		const seen = changes(nodes);
 		expect(seen.filter((change) => change.endsWith('>dead'))).toEqual([]);
 		expect(seen.filter((change) => change.endsWith(`: ${stalled.name} alive>suspect`)).length).toBeGreaterThan(0);

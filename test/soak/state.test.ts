@@ -5,7 +5,7 @@ import { killWriters } from '../support/state-kills.ts';
 
 const KILLS = 1_000;
 
-it('soak: a thousand times kill -9 while the state is written leave one that opens', async () => {
+it('soak: the state file stays readable after each of 1,000 kills during a write', async () => {
 	const seed = Date.now() % 2 ** 32;
 	const { unfinished, found } = await killWriters(KILLS, seed);
 	console.info(

@@ -1,4 +1,4 @@
-// Real Alertmanagers on loopback: memberlist with settable timing, and a second opinion beside serf.
+// Runs real Alertmanagers on loopback: a second memberlist application besides Serf, with configurable timing.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ export interface AlertmanagerPeer {
 }
 
 export class Alertmanager {
-	/** `host:port` of its gossip. */
+	/** Gossip address, as `host:port`. */
 	readonly address: string;
 	readonly process: Running;
 	readonly #web: string;
@@ -27,7 +27,7 @@ export class Alertmanager {
 		this.#web = web;
 	}
 
-	/** Probes every 200 ms with 100 ms to answer. `peer`: `host:port` to join. Resolves when it is ready. */
+	/** Starts with a 200 ms probe interval and a 100 ms timeout, and joins `peer` if given. Resolves when ready. */
 	static async start(options: { readonly peer?: string } = {}): Promise<Alertmanager> {
 		const folder = mkdtempSync(join(tmpdir(), 'alertmanager-'));
 		onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
@@ -58,7 +58,7 @@ export class Alertmanager {
 		return JSON.parse(await this.#get('/api/v2/status')).cluster.peers;
 	}
 
-	/** Waits until it lists exactly as many peers, itself included. */
+	/** Waits until it lists exactly `count` peers, itself included. */
 	async listsPeers(count: number, timeoutMs = 10_000): Promise<readonly AlertmanagerPeer[]> {
 		return vi.waitFor(
 			async () => {
@@ -70,7 +70,7 @@ export class Alertmanager {
 		);
 	}
 
-	/** A number of `/metrics`, by the name without `alertmanager_cluster_`. */
+	/** The value of the metric `alertmanager_cluster_<name>`. */
 	async metric(name: string): Promise<number> {
 		const page = await this.#get('/metrics');
 		const line = page.split('\n').find((each) => each.startsWith(`alertmanager_cluster_${name} `));
@@ -78,12 +78,12 @@ export class Alertmanager {
 		return Number(line.split(' ')[1]);
 	}
 
-	/** How many messages of applications it has received; states in push/pulls do not count. */
+	/** Number of user messages received, excluding push/pull state. */
 	messages(): Promise<number> {
 		return this.metric('messages_received_total{msg_type="update"}');
 	}
 
-	/** Lines of the log that tell of trouble, its own or memberlist's. */
+	/** Warnings and errors in the log, including those of memberlist. */
 	get complaints(): readonly string[] {
 		return this.process.lines.filter((line) => /level=(warn|error)|\[(WARN|ERR)\]/.test(line));
 	}

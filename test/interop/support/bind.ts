@@ -26,7 +26,7 @@ export class Bind {
 		this.address = `127.0.0.1:${port}`;
 	}
 
-	/** Resolves when the server answers. It is gone, with its files, when the test ends. */
+	/** Resolves when the server responds. The server and its files are removed when the test ends. */
 	static async start(): Promise<Bind> {
 		const folder = await mkdtemp(join(tmpdir(), 'bind-'));
 		onTestFinished(() => rm(folder, { recursive: true }));
@@ -43,18 +43,18 @@ export class Bind {
 		await vi.waitFor(() => this.#dig('SOA', ZONE), { timeout: 20_000, interval: 100 });
 	}
 
-	/** Stops the server: whoever asks is refused by the host. */
+	/** Stops the server, so that queries get ECONNREFUSED. */
 	async stop(): Promise<void> {
 		await this.#process?.end();
 		this.#process = undefined;
 	}
 
-	/** `n1.mesh.test. 1 A 127.0.0.1`, in the syntax of a zone file. Resolves when they can be asked for. */
+	/** Adds records in zone file syntax, such as `n1.mesh.test. 1 A 127.0.0.1`. */
 	async add(...records: readonly string[]): Promise<void> {
 		await this.#update(records.map((record) => `update add ${record}`));
 	}
 
-	/** `n1.mesh.test. A`. */
+	/** Removes records, such as `n1.mesh.test. A`. */
 	async remove(...records: readonly string[]): Promise<void> {
 		await this.#update(records.map((record) => `update delete ${record}`));
 	}

@@ -1,4 +1,4 @@
-// A slow path on loopback: datagrams to its port reach another port later, and so do the answers.
+// A UDP proxy on loopback that adds latency in both directions.
 
 import { createSocket, type Socket } from 'node:dgram';
 

@@ -3,16 +3,16 @@
 import { createRequire } from 'node:module';
 import type { KubeObject } from './helm.ts';
 
-// Installed apart from the checkout's packages, so it is found by path and has no types here.
+// Installed in test/tools, so it is loaded by path and is untyped.
 const load = createRequire(new URL('../../tools/package.json', import.meta.url));
 
-/** Kinds of the Prometheus operator, whose types are in no package that we have. */
+/** Kinds of the Prometheus operator, for which no schemas are installed. */
 const OPERATOR_KINDS = ['ServiceMonitor', 'PrometheusRule'];
 
 /**
- * What is wrong with an object: wrong types, missing fields, and fields that the API does not know. A real API server
- * refuses the latter or drops them, so that a misspelt one has no effect and nobody is told.
- * @returns `undefined` for a kind whose types are not at hand
+ * Lists wrong types, missing fields and unknown fields. A real API server may silently drop unknown fields, which hides
+ * typos.
+ * @returns `undefined` for a kind without a schema
  */
 export function typeProblems(object: KubeObject): readonly string[] | undefined {
 	if (OPERATOR_KINDS.includes(object.kind)) return undefined;
@@ -28,7 +28,7 @@ export function typeProblems(object: KubeObject): readonly string[] | undefined 
 	return [...problems, ...[...unread].map((path) => `unknown field ${path}`)];
 }
 
-/** A validator reads every field that it knows, and every key of a map: what it never reads it does not know. */
+/** Tracks property reads. The validator reads every known field and map key, so unread fields are unknown. */
 function watched<T extends object>(value: T, path: string, unread: Set<string>): T {
 	for (const key of Object.keys(value)) unread.add(`${path}/${key}`);
 	const seen = new Map<string, object>();

@@ -1,4 +1,4 @@
-// The chart as helm renders it: text for the goldens, objects for everything else.
+// Renders the chart with helm, as text or as parsed objects.
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -18,11 +18,11 @@ export interface Release {
 	readonly namespace?: string;
 	/** Path of a file with values. */
 	readonly file?: string;
-	/** Values on top, nested as in values.yaml. */
+	/** Overrides, nested as in values.yaml. */
 	readonly values?: object;
-	/** Version of Kubernetes that is rendered for. */
+	/** Target Kubernetes version. */
 	readonly kubeVersion?: string;
-	/** The cluster in which the chart looks up what exists; without it, nothing does. */
+	/** The cluster for the chart's `lookup` calls. Without it, lookups find nothing. */
 	readonly kubeconfig?: string;
 }
 
@@ -38,13 +38,13 @@ export async function render(release: Release = {}): Promise<readonly KubeObject
 	return objectsOf(await renderText(release));
 }
 
-/** What helm says after an installation. */
+/** The rendered NOTES.txt. */
 export async function renderNotes(release: Release = {}): Promise<string> {
 	const text = await helm(['install', ...releaseArgs(release), '--dry-run=client'], release.values);
 	return text.slice(text.indexOf('\nNOTES:\n') + 1);
 }
 
-/** The objects in a text of YAML documents, as helm and kubectl read them: by YAML 1.1, where `on` is true. */
+/** Parses YAML documents as helm and kubectl do: as YAML 1.1, where `on` is true. */
 export function objectsOf(text: string): readonly KubeObject[] {
 	return parseAllDocuments(text, { version: '1.1' }).flatMap((document) => {
 		if (document.errors.length > 0) throw new Error(`${document.errors[0]?.message}\n${text}`);
@@ -52,7 +52,7 @@ export function objectsOf(text: string): readonly KubeObject[] {
 	});
 }
 
-/** The one object of a kind, and of a name where the kind has several. @throws {Error} when it is not exactly one. */
+/** Finds an object by kind and optional name. @throws {Error} unless exactly one matches. */
 export function only(objects: readonly KubeObject[], kind: string, name?: string): KubeObject {
 	const found = objects.filter((each) => each.kind === kind && (name === undefined || each.metadata.name === name));
 	if (found.length !== 1) throw new Error(`${found.length} of ${kind} ${name ?? ''}`);

@@ -1,4 +1,4 @@
-// The image as its Dockerfile makes it, without a registry: the base image is put together here.
+// Builds the image from its Dockerfile without a registry, on a locally assembled base image.
 
 import { execFile, spawnSync } from 'node:child_process';
 import {
@@ -26,14 +26,14 @@ const NODE = join(CONTEXT, 'test/tools/node_modules/node-26/bin/node');
 const TOOLS = { buildah: 'buildah', umoci: 'umoci', runc: 'runc', dnsmasq: 'dnsmasq-base' };
 
 export interface Image {
-	/** Folder with the unpacked root file system. */
+	/** Directory with the unpacked root file system. */
 	readonly rootfs: string;
-	/** The OCI runtime configuration that the image's own one becomes. */
+	/** The OCI runtime configuration derived from the image. */
 	readonly runtimeConfig: string;
 	/** The image's configuration in Docker's format, the only one that has a health check. */
 	// biome-ignore lint/suspicious/noExplicitAny: a document of Docker's
 	readonly config: any;
-	/** What the image adds to its base. */
+	/** Size of the image without its base. */
 	readonly ownBytes: number;
 }
 
@@ -49,7 +49,7 @@ export function imageToolsPresent(): boolean {
 	return false;
 }
 
-/** Builds deploy/image/Dockerfile and unpacks the result; all of it stays below `folder`. Aborted, it ends what it runs. */
+/** Builds deploy/image/Dockerfile and unpacks it under `folder`. Aborting kills the running tool. */
 export async function buildImage(folder: string, signal: AbortSignal): Promise<Image> {
 	const path = (name: string): string => join(folder, name);
 	const buildah = (...args: readonly string[]): Promise<string> =>
@@ -73,14 +73,14 @@ export async function buildImage(folder: string, signal: AbortSignal): Promise<I
 	};
 }
 
-/** Removes what a build has left, one that was aborted too. */
+/** Removes the files of a finished or aborted build. */
 export function removeBuild(folder: string): void {
-	// Only an aborted build leaves its storage mounted; after any other one this finds nothing to do.
+	// Only an aborted build leaves its storage mounted; otherwise this does nothing.
 	spawnSync('umount', [join(folder, 'storage/overlay')]);
 	rmSync(folder, { recursive: true, force: true });
 }
 
-/** Node with npm, the libraries that it needs, a shell, and the user "node", where the official image has them. */
+/** Assembles Node.js, npm, shared libraries, a shell and the user "node" at the paths of the official image. */
 function makeBase(folder: string): void {
 	for (const path of [
 		'etc/ssl/certs',
@@ -117,7 +117,7 @@ function makeBase(folder: string): void {
 	writeFileSync(join(folder, 'usr/local/etc/npmrc'), npmSettings(folder));
 }
 
-/** Where this machine gets its packages from, also behind a proxy with certificates of its own. */
+/** An npmrc with the host's registry and CA certificates. */
 function npmSettings(base: string): string {
 	const certificates = npmSetting('cafile');
 	if (existsSync(certificates)) cpSync(certificates, join(base, 'etc/ssl/certs/npm.crt'));

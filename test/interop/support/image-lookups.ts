@@ -1,12 +1,12 @@
-// Lookups without a pause against a mesh: who owns a key, asked of any member that answers.
+// Continuously looks up key owners on any responding member.
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Host } from '../../netns/support/namespaces.ts';
 import type { Observer } from '../../netns/support/observer.ts';
 
-/** One key, one answer. */
+/** The result of one lookup. */
 export interface Lookup {
-	/** When it was answered, milliseconds since 1970. */
+	/** Response time, in milliseconds since the epoch. */
 	readonly at: number;
 	/** `undefined`: no member answered, or the one that did knew of no owner. */
 	readonly owner: string | undefined;
@@ -18,7 +18,7 @@ export class Lookups {
 	readonly done: Lookup[] = [];
 	readonly #observer: Observer;
 	readonly #hosts: readonly Host[];
-	#goesOn = true;
+	#running = true;
 	readonly #ended: Promise<void>;
 
 	constructor(observer: Observer, hosts: readonly Host[]) {
@@ -27,24 +27,24 @@ export class Lookups {
 		this.#ended = this.#run();
 	}
 
-	/** Lookups from one moment to another that named this owner. */
+	/** Counts the lookups between `from` and `to` that returned `owner`. */
 	naming(owner: string, from: number, to: number): number {
 		return this.done.filter((each) => each.owner === owner && each.at >= from && each.at <= to).length;
 	}
 
 	async stop(): Promise<void> {
-		this.#goesOn = false;
+		this.#running = false;
 		await this.#ended;
 	}
 
 	async #run(): Promise<void> {
-		for (let turn = 0; this.#goesOn; turn++) {
+		for (let turn = 0; this.#running; turn++) {
 			this.done.push({ owner: await this.#owner(turn), at: Date.now() });
 			await delay(PAUSE_MS);
 		}
 	}
 
-	/** Asks one member after the other, as any client with several addresses does. */
+	/** Tries the members in turn, like a client with failover. */
 	async #owner(turn: number): Promise<string | undefined> {
 		for (let i = 0; i < this.#hosts.length; i++) {
 			const { address } = this.#hosts[(turn + i) % this.#hosts.length]!;

@@ -23,20 +23,20 @@ export interface LogLine {
 export interface PodOptions {
 	readonly image: Image;
 	readonly host: Host;
-	/** Of the pod; unique among those that run. */
+	/** Pod name, unique among running pods. */
 	readonly name: string;
-	/** Variables beside those of the image. */
+	/** Environment variables in addition to those of the image. */
 	readonly env: Readonly<Record<string, string>>;
 	/** IP address of the name server. */
 	readonly nameServer: string;
-	/** Folder for what runc needs. */
+	/** Directory for runc's bundle and state. */
 	readonly folder: string;
 }
 
 const READY_MS = 30_000;
 /**
- * The chart requests CPU, and this stands for the request: other work of this machine must not keep an agent waiting for
- * longer than `ackTimeout`, or the others suspect it, and rightly so.
+ * Stands in for the chart's CPU request. Without it, other load could delay an agent beyond `ackTimeout` and cause
+ * suspicions.
  */
 const CPU_SHARES = 65_536;
 const HOSTS = '127.0.0.1 localhost\n::1 localhost\n';
@@ -73,7 +73,7 @@ export class Pod {
 		}
 	}
 
-	/** Resolves when the agent's doors are open. */
+	/** Resolves when the agent is listening. */
 	static async start(options: PodOptions): Promise<Pod> {
 		const pod = new Pod(options);
 		const isUp = (): boolean => pod.log.some(({ event }) => event === 'ready');
@@ -93,8 +93,8 @@ export class Pod {
 	}
 
 	/**
-	 * Runs a preStop hook to its end. To the kubelet its exit code is no more than an event, and so it is here: a hook that
-	 * ends the agent ends its own container, and may be killed with it.
+	 * Runs a preStop hook and, like the kubelet, ignores its exit code: a hook that stops the agent may be killed with
+	 * the container.
 	 */
 	async preStop(command: readonly string[]): Promise<void> {
 		const hook = spawn('runc', ['--root', this.#state, 'exec', this.name, ...command], { stdio: 'ignore' });
@@ -107,13 +107,13 @@ export class Pod {
 		return this.exited;
 	}
 
-	/** Process ID of the agent, seen from outside. */
+	/** The agent's process ID on the host. */
 	async pid(): Promise<number> {
 		const { pid }: { pid: number } = JSON.parse(await run('runc', ['--root', this.#state, 'state', this.name]));
 		return pid;
 	}
 
-	/** Steps of other members into a state, as this agent logged them. */
+	/** Logged transitions of other members into `state`. */
 	saw(state: string, member?: string): readonly LogLine[] {
 		return this.log.filter(
 			(line) => line.event === 'state' && line.to === state && (member === undefined || line.member === member),
@@ -126,7 +126,7 @@ export class Pod {
 	}
 }
 
-/** The container's variables with what the kubelet would put into them. */
+/** The container's environment, with field references resolved as by the kubelet. */
 export function environmentOf({ env }: KubeObject, name: string, { address }: Host): Record<string, string> {
 	const fields: Record<string, string> = {
 		'metadata.name': name,

@@ -1,14 +1,14 @@
-// Who asks and what he may: bearer tokens that rotate, and the Roles and RoleBindings of the store.
+// Authentication and authorisation of the fake API server: bearer tokens, Roles and RoleBindings.
 
 import { randomBytes } from 'node:crypto';
 import { qualified, ROLE_BINDINGS, ROLES } from './kube-resources.ts';
 import { unauthorized } from './kube-status.ts';
 import type { KubeStore } from './kube-store.ts';
 
-/** May do anything, as the group system:masters may. */
+/** A user with all permissions, like the group system:masters. */
 export const ADMIN = 'admin';
 
-/** What is asked for, in the words of a Role. */
+/** The attributes of a request that RBAC rules match. */
 export interface Attributes {
 	readonly verb: string;
 	readonly group: string;
@@ -48,7 +48,7 @@ export class KubeAccess {
 		this.#users.delete(token);
 	}
 
-	/** Who sends no token is anonymous, as with a real API server. @throws {Refusal} 401 for a token that is not known */
+	/** Requests without a token are anonymous. @throws {StatusError} 401 for an unknown token */
 	userOf(authorization: string | undefined): string {
 		if (authorization === undefined) return 'system:anonymous';
 		const user = this.#users.get(authorization.replace(/^Bearer /, ''));

@@ -1,4 +1,4 @@
-// A real agent as in a pod.
+// Runs a real agent in a pod-like environment.
 
 import { callAction } from '../../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../../src/status/index.ts';
@@ -17,7 +17,7 @@ export interface PodAgent {
 	readonly status: string;
 }
 
-/** Starts the agent and then shows its pod, in the account's namespace, to the API. */
+/** Starts the agent, then registers its pod with the API server. */
 export async function startPodAgent(
 	cluster: KubeCluster,
 	pod: { readonly name: string; readonly ip: string; readonly port: number; readonly namespace: string },
@@ -40,7 +40,7 @@ export async function startPodAgent(
 	return { name, process: running, status };
 }
 
-/** Names of the members that the agent holds alive. */
+/** Names of the members that the agent considers alive. */
 export async function aliveIn({ status }: PodAgent): Promise<string> {
 	const members = (await callAction(status, 'MeshStatus', undefined, { timeoutMs: 5_000 })) as MemberObject[];
 	return members.flatMap(({ ID, Status }) => (Status === 0 ? [ID] : [])).join(' ');

@@ -1,4 +1,4 @@
-// A stand-in for a Kubernetes API server, over HTTPS, by the API's conventions: what kubectl and the official client can be shown.
+// A fake Kubernetes API server over HTTPS, complete enough for kubectl and the official client.
 
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { ADMIN, KubeAccess } from './kube-access.ts';
 import { makeCertificate } from './kube-certificate.ts';
 import { document, qualified, type Target, target } from './kube-resources.ts';
 import { fieldSelector, labelSelector, type Selects } from './kube-selectors.ts';
-import { Refusal } from './kube-status.ts';
+import { StatusError } from './kube-status.ts';
 import { type Draft, KubeStore } from './kube-store.ts';
 import { KubeVerbs, type Named } from './kube-verbs.ts';
 import { type RunningWatch, serveWatch } from './kube-watch.ts';
@@ -28,13 +28,13 @@ const METHODS: Readonly<Record<string, string>> = { POST: 'create', PUT: 'update
 export class KubeApi {
 	readonly store: KubeStore = new KubeStore();
 	readonly access: KubeAccess = new KubeAccess(this.store);
-	/** Every question that named a resource and a known user, in their order. */
+	/** All authenticated resource requests, in order. */
 	readonly requests: SeenRequest[] = [];
-	/** A real server sends one a minute. */
+	/** Bookmark interval. A real server sends one per minute. */
 	bookmarkMs = 60_000;
-	/** How a watch is told that its version is forgotten. */
+	/** How an expired resource version is reported to a watch. */
 	goneAs: 'event' | 'status' = 'event';
-	/** Called before each answer to a question that names a resource; a Refusal that it throws is the answer. */
+	/** Called before each resource request is handled. Throw a StatusError to respond with an error. */
 	beforeAnswer: ((request: SeenRequest) => void) | undefined;
 	/** Holds the certificate and the kubeconfigs. */
 	readonly folder: string;
@@ -68,10 +68,10 @@ export class KubeApi {
 		this.#port = (this.#server.address() as AddressInfo).port;
 	}
 
-	/** Refuses connections, and breaks those that there are. */
+	/** Stops listening and destroys open connections. */
 	async down(): Promise<void> {
 		this.#server.close();
-		// Of all of them: the server itself does not know the connections that are still in their TLS handshake.
+		// Tracked here, because the server does not list connections that are still in the TLS handshake.
 		for (const socket of this.#sockets) socket.destroy();
 		await once(this.#server, 'close');
 	}
@@ -89,13 +89,13 @@ export class KubeApi {
 		return this.#watches.size;
 	}
 
-	/** Forgets the history: who comes back with an old version must list again. */
+	/** Discards the history, so that clients with an old version must list again. */
 	compact(): void {
 		this.store.compact();
 		this.#verbs.forget();
 	}
 
-	/** Ends every watch in order, as a server does when the time is up. */
+	/** Ends every watch normally, as on a server timeout. */
 	endWatches(): void {
 		for (const watch of this.#watches) watch.end();
 	}
@@ -105,7 +105,7 @@ export class KubeApi {
 		for (const watch of this.#watches) watch.drop();
 	}
 
-	/** Writes a kubeconfig whose user is this one; returns its path. */
+	/** Writes a kubeconfig for `user` and returns its path. */
 	kubeconfig(name: string, user: unknown, namespace: string): string {
 		const path = join(this.folder, `${name}.kubeconfig`);
 		const cluster = { server: this.url, 'certificate-authority': join(this.folder, 'cert.pem') };
@@ -121,12 +121,12 @@ export class KubeApi {
 		return path;
 	}
 
-	/** Never rejects: what a part refuses is its answer. */
+	/** Never rejects: errors become error responses. */
 	async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
 		try {
 			await this.#answer(request, response);
 		} catch (error) {
-			const refusal = error instanceof Refusal ? error : new Refusal(500, 'InternalError', String(error));
+			const refusal = error instanceof StatusError ? error : new StatusError(500, 'InternalError', String(error));
 			if (response.headersSent) response.destroy();
 			else json(response, refusal.code, refusal.body);
 		}
@@ -138,7 +138,7 @@ export class KubeApi {
 		const known = document(pathname);
 		if (known !== undefined) return json(response, 200, known);
 		const asked = target(pathname);
-		if (!asked) throw new Refusal(404, 'NotFound', 'the server could not find the requested resource');
+		if (!asked) throw new StatusError(404, 'NotFound', 'the server could not find the requested resource');
 		const verb = verbOf(request, asked, query);
 		const seen = { verb, path: pathname, user, query };
 		this.requests.push(seen);
@@ -149,7 +149,7 @@ export class KubeApi {
 		return json(response, verb === 'create' ? 201 : 200, await this.#single(verb, asked, request, query));
 	}
 
-	/** An administrator may speak for others (`kubectl --as`). */
+	/** An administrator may impersonate other users (`kubectl --as`). */
 	#user({ headers }: IncomingMessage): string {
 		const user = this.access.userOf(headers.authorization);
 		const other = headers['impersonate-user'];
@@ -163,7 +163,7 @@ export class KubeApi {
 		const where = namespace === undefined ? 'at the cluster scope' : `in the namespace "${namespace}"`;
 		const what = name === undefined ? qualified(resource) : `${qualified(resource)} "${name}"`;
 		const cannot = `User "${user}" cannot ${verb} resource "${asked.resource}" in API group "${group}" ${where}`;
-		throw new Refusal(403, 'Forbidden', `${what} is forbidden: ${cannot}`, { name, kind: plural });
+		throw new StatusError(403, 'Forbidden', `${what} is forbidden: ${cannot}`, { name, kind: plural });
 	}
 
 	#watch(asked: Target, query: URLSearchParams, response: ServerResponse): void {
@@ -184,7 +184,7 @@ export class KubeApi {
 			return this.#verbs.delete(named, options.gracePeriodSeconds ?? Number(query.get('gracePeriodSeconds') ?? 30));
 		}
 		if (request.headers['content-type'] !== 'application/merge-patch+json') {
-			throw new Refusal(415, 'UnsupportedMediaType', 'this server takes application/merge-patch+json');
+			throw new StatusError(415, 'UnsupportedMediaType', 'this server takes application/merge-patch+json');
 		}
 		return this.#verbs.patch(named, await body(request));
 	}
@@ -203,10 +203,10 @@ function selects({ namespace }: Target, query: URLSearchParams): Selects {
 	return (object) => here(object) && byLabel(object) && byField(object);
 }
 
-/** @throws {Refusal} 415 for protobuf, which kubectl's typed commands (`create role`, `auth can-i`) would rather send */
+/** @throws {StatusError} 415 for protobuf, which kubectl's typed commands (`create role`, `auth can-i`) would rather send */
 async function body(request: IncomingMessage): Promise<unknown> {
 	const type = request.headers['content-type'] ?? 'application/json';
-	if (!type.endsWith('json')) throw new Refusal(415, 'UnsupportedMediaType', 'this server takes JSON');
+	if (!type.endsWith('json')) throw new StatusError(415, 'UnsupportedMediaType', 'this server takes JSON');
 	const chunks: Buffer[] = [];
 	for await (const chunk of request as AsyncIterable<Buffer>) chunks.push(chunk);
 	const text = Buffer.concat(chunks).toString();

@@ -1,4 +1,4 @@
-// A certificate for 127.0.0.1 that signs itself, made by openssl for one run of the tests.
+// Creates a self-signed certificate for 127.0.0.1 with openssl.
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -6,11 +6,11 @@ import { join } from 'node:path';
 
 export interface Certificate {
 	readonly key: string;
-	/** The certificate, and the authority that signed it: they are one. */
+	/** The certificate, which is also its own CA. */
 	readonly cert: string;
 }
 
-/** Writes `key.pem` and `cert.pem` into the folder. @throws when openssl is missing */
+/** Writes `key.pem` and `cert.pem` into the directory. @throws when openssl is missing */
 export function makeCertificate(folder: string): Certificate {
 	const [keyFile, certFile] = [join(folder, 'key.pem'), join(folder, 'cert.pem')];
 	const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '2'];

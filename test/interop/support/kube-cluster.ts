@@ -1,4 +1,4 @@
-// A cluster around the API stand-in: its scheduler and kubelet in one, its service accounts, and the real kubectl.
+// A test cluster around the fake API server: pod lifecycle, service accounts and the real kubectl.
 
 import { execFile } from 'node:child_process';
 import { copyFileSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
@@ -20,19 +20,19 @@ export interface PodOptions {
 	readonly otherIp?: string;
 	readonly namespace?: string;
 	readonly labels?: Readonly<Record<string, string>>;
-	/** Named `gossip`; without it the pod names no port. */
+	/** The container port named `gossip`. By default the pod declares none. */
 	readonly port?: number;
 	readonly phase?: 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 }
 
-/** Whoever reads the folder or the kubeconfig is this service account. */
+/** The credentials of a service account. */
 export interface ServiceAccount {
 	readonly user: string;
 	/** What the kubelet mounts into a pod: `token`, `ca.crt` and `namespace`. */
 	readonly folder: string;
-	/** Reads the token out of the folder. */
+	/** Path of a kubeconfig that uses the token file. */
 	readonly kubeconfig: string;
-	/** Writes a new token into the file, as the kubelet does, and the old one is not accepted any more. */
+	/** Replaces the token file, as the kubelet does, and revokes the old token. */
 	rotate(): void;
 }
 
@@ -54,22 +54,22 @@ export class KubeCluster {
 		return this.api.close();
 	}
 
-	/** Runs the real kubectl as an administrator; its output. @throws when it fails, with what it wrote to stderr */
+	/** Runs kubectl as an administrator and returns its output. @throws with its stderr when it fails */
 	async kubectl(...args: readonly string[]): Promise<string> {
-		// HOME, so that kubectl keeps its cache of discovery here and not with the user's.
+		// Set HOME to keep kubectl's discovery cache out of the user's home directory.
 		const env = { KUBECONFIG: this.adminConfig, HOME: this.api.folder };
 		const { stdout } = await promisify(execFile)(toolPath('kubectl'), args, { env, timeout: 20_000 });
 		return stdout.trimEnd();
 	}
 
-	/** Creates what the JSON says, by `kubectl create -f`. */
+	/** Creates an object with `kubectl create -f`. */
 	async create(object: unknown): Promise<void> {
 		const file = join(this.api.folder, 'object.json');
 		writeFileSync(file, typeof object === 'string' ? object : JSON.stringify(object));
 		await this.kubectl('create', '--validate=false', '-f', file);
 	}
 
-	/** A pod that has been scheduled and started, or one in another phase. */
+	/** Creates or replaces a pod, by default in the Running phase. */
 	run({ name, ip, otherIp, namespace = NAMESPACE, labels = LABELS, port, phase = 'Running' }: PodOptions): KubeObject {
 		const ports = port === undefined ? [] : [{ name: 'gossip', containerPort: port, protocol: 'UDP' }];
 		return this.api.store.put(qualified(PODS), typeOf(PODS), {
@@ -79,19 +79,19 @@ export class KubeCluster {
 		});
 	}
 
-	/** Somebody asked for the pod's end; its kubelet has not ended it yet. */
+	/** Marks a pod as terminating. */
 	terminate(name: string, namespace: string = NAMESPACE): void {
 		const pod = this.api.store.get(qualified(PODS), namespace, name) as KubeObject;
 		const metadata = { ...pod.metadata, deletionTimestamp: seconds(), deletionGracePeriodSeconds: 30 };
 		this.api.store.put(qualified(PODS), typeOf(PODS), { ...pod, metadata });
 	}
 
-	/** The kubelet has ended the pod, and its object goes. */
+	/** Deletes the pod object. */
 	gone(name: string, namespace: string = NAMESPACE): void {
 		this.api.store.delete(qualified(PODS), namespace, name);
 	}
 
-	/** An account whose token lies in a file, as in a pod. It may do nothing yet. */
+	/** Creates a service account with a token file and no permissions. */
 	serviceAccount(name: string, namespace: string = NAMESPACE): ServiceAccount {
 		const user = `system:serviceaccount:${namespace}:${name}`;
 		const folder = join(this.api.folder, `${namespace}-${name}`);
@@ -103,7 +103,7 @@ export class KubeCluster {
 		const rotate = (): void => {
 			this.api.access.revokeToken(token);
 			token = this.api.access.issueToken(user);
-			// By a rename, as the kubelet does it: nobody reads half a token.
+			// Replace the file atomically, as the kubelet does.
 			writeFileSync(`${tokenFile}.new`, token);
 			renameSync(`${tokenFile}.new`, tokenFile);
 		};

@@ -1,10 +1,10 @@
-// A program as in a pod: the service account where the kubelet mounts it, the API server in the environment, and nothing else.
+// Runs a program in a pod-like environment, with a mounted service account and the API server's variables.
 
 import { spawnSync } from 'node:child_process';
 import type { KubeCluster, ServiceAccount } from './kube-cluster.ts';
 import { Running } from './processes.ts';
 
-/** Mounts the folder in $1 in a mount namespace of its own, takes the host name $2, and becomes the rest of its arguments. */
+/** Mounts the directory $1 as the service account, sets the host name to $2, and executes the remaining arguments. */
 const IN_A_POD = `
 mount -t tmpfs tmpfs /run
 mkdir -p /run/secrets/kubernetes.io/serviceaccount
@@ -15,13 +15,13 @@ exec "$@"`;
 
 const ENTER = ['--mount', '--uts', '--propagation', 'private', 'sh', '-e', '-c'];
 
-/** Why no program can run as in a pod here; undefined when it can. */
+/** Why pods cannot be emulated on this machine, or undefined if they can. */
 export function podsMissing(): string | undefined {
 	const trial = spawnSync('unshare', [...ENTER, 'mount -t tmpfs tmpfs /run'], { encoding: 'utf8' });
 	return trial.status === 0 ? undefined : `mount namespaces need root: ${trial.error?.message ?? trial.stderr.trim()}`;
 }
 
-/** Starts a program of Node.js in a pod of that name. The API does not show the pod yet: see `KubeCluster.run`. */
+/** Starts a Node.js program as the pod `name`. Register the pod separately with `KubeCluster.run`. */
 export function runInPod(
 	cluster: KubeCluster,
 	account: ServiceAccount,

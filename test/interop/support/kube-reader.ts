@@ -1,4 +1,4 @@
-// Reads what a discovery provider tells, until the test ends.
+// Records the results of a discovery provider until the test ends.
 
 import { expect, onTestFinished } from 'vitest';
 import {
@@ -12,14 +12,14 @@ const SOON = { timeout: 30_000, interval: 20 };
 
 export interface Reader {
 	readonly discovery: Discovery;
-	/** Every list that was told, as text. */
+	/** Every address list yielded, as text. */
 	readonly lists: readonly string[];
 	/** Waits until the newest list is this one. */
-	willTell(list: string): Promise<void>;
+	waitForList(list: string): Promise<void>;
 	/** Waits until the provider has this problem; returns its text. */
-	willComplain(code: string): Promise<string>;
+	waitForProblem(code: string): Promise<string>;
 	/** Waits until there is no problem. */
-	willBeWell(): Promise<void>;
+	waitUntilHealthy(): Promise<void>;
 	stop(): Promise<void>;
 }
 
@@ -42,9 +42,9 @@ export function readDiscovery(options: Partial<KubernetesDiscoveryOptions>, fami
 		discovery,
 		lists,
 		stop,
-		willTell: (list) => expect.poll(() => lists.at(-1) ?? discovery.health.problem, SOON).toBe(list),
-		willBeWell: () => expect.poll(() => discovery.health.problem, SOON).toBeUndefined(),
-		willComplain: async (code) => {
+		waitForList: (list) => expect.poll(() => lists.at(-1) ?? discovery.health.problem, SOON).toBe(list),
+		waitUntilHealthy: () => expect.poll(() => discovery.health.problem, SOON).toBeUndefined(),
+		waitForProblem: async (code) => {
 			await expect.poll(problem, SOON).toBe(code);
 			return discovery.health.problem?.text ?? '';
 		},

@@ -1,4 +1,4 @@
-// What the API stand-in serves, and the discovery documents by which kubectl finds it.
+// The resources of the fake API server, and its discovery documents for kubectl.
 
 export interface Resource {
 	readonly group: string;
@@ -24,7 +24,7 @@ export const PODS: Resource = {
 export const ROLES: Resource = { group: RBAC, plural: 'roles', kind: 'Role', verbs: VERBS };
 export const ROLE_BINDINGS: Resource = { group: RBAC, plural: 'rolebindings', kind: 'RoleBinding', verbs: VERBS };
 
-/** What else the chart creates, so that helm can look for it. */
+/** The other kinds that the chart creates, so that helm can look them up. */
 const OTHERS: readonly Resource[] = [
 	{ group: '', plural: 'serviceaccounts', kind: 'ServiceAccount', verbs: VERBS },
 	{ group: '', plural: 'services', kind: 'Service', verbs: VERBS },
@@ -35,7 +35,7 @@ const OTHERS: readonly Resource[] = [
 const RESOURCES = [PODS, ROLES, ROLE_BINDINGS, ...OTHERS];
 const GROUPS = [...new Set(RESOURCES.map(({ group }) => group))].filter((group) => group !== '');
 
-/** `pods`, or `roles.rbac.authorization.k8s.io`: how the API's own messages call it. */
+/** The name used in API messages: `pods` or `roles.rbac.authorization.k8s.io`. */
 export function qualified({ group, plural }: Resource): string {
 	return group === '' ? plural : `${plural}.${group}`;
 }
@@ -44,7 +44,7 @@ export function typeOf({ group, kind }: Resource): { apiVersion: string; kind: s
 	return { apiVersion: group === '' ? 'v1' : `${group}/v1`, kind };
 }
 
-/** What a path means; undefined for one that is not served. */
+/** A parsed request path. */
 export interface Target {
 	readonly resource: Resource;
 	/** Undefined: in all namespaces. */
@@ -65,7 +65,7 @@ export function target(path: string): Target | undefined {
 	return { resource, namespace, name, part };
 }
 
-/** A document of discovery, or undefined. */
+/** The discovery document at `path`, if any. */
 export function document(path: string): unknown {
 	switch (path) {
 		case '/version':

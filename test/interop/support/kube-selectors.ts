@@ -1,11 +1,11 @@
 // Label and field selectors in the API's syntax, as predicates over objects.
 
-import { Refusal } from './kube-status.ts';
+import { StatusError } from './kube-status.ts';
 import type { KubeObject } from './kube-store.ts';
 
 export type Selects = (object: KubeObject) => boolean;
 
-/** `a=b,c!=d,e in (f,g),h notin (i),j,!k`. @throws {Refusal} 400 */
+/** `a=b,c!=d,e in (f,g),h notin (i),j,!k`. @throws {StatusError} 400 */
 export function labelSelector(text: string): Selects {
 	const requirements = splitOutsideOfParentheses(text).map(requirement);
 	return ({ metadata }) => requirements.every((holds) => holds(metadata.labels ?? {}));
@@ -19,13 +19,13 @@ const FIELDS: Readonly<Record<string, (object: KubeObject) => unknown>> = {
 	'status.podIP': ({ status }) => status?.podIP ?? '',
 };
 
-/** `metadata.name=x,status.phase!=Running`. @throws {Refusal} 400 */
+/** `metadata.name=x,status.phase!=Running`. @throws {StatusError} 400 */
 export function fieldSelector(text: string): Selects {
 	const terms = text.split(',').filter((term) => term !== '');
 	const checks = terms.map((term) => {
 		const [, name = '', operator, value] = /^([\w.]+)(==|=|!=)(.*)$/.exec(term) ?? [];
 		const field = FIELDS[name];
-		if (!field) throw new Refusal(400, 'BadRequest', `field label not supported: ${name || term}`);
+		if (!field) throw new StatusError(400, 'BadRequest', `field label not supported: ${name || term}`);
 		return (object: KubeObject) => (field(object) === value) === (operator !== '!=');
 	});
 	return (object) => checks.every((holds) => holds(object));
@@ -40,7 +40,7 @@ function requirement(term: string): Requirement {
 	const equality = new RegExp(`^${KEY}\\s*(==|=|!=)\\s*(${VALUE})$`).exec(term);
 	if (equality) {
 		const [, key = '', , operator, value] = equality;
-		// As the API has it: an object without the label satisfies `!=` and `notin`.
+		// As in Kubernetes, an object without the label satisfies `!=` and `notin`.
 		return (labels) => (labels[key] === value) === (operator !== '!=');
 	}
 	const set = new RegExp(`^${KEY}\\s+(in|notin)\\s+\\(([^()]+)\\)$`).exec(term);
@@ -50,7 +50,7 @@ function requirement(term: string): Requirement {
 		return (labels) => values.includes(labels[key] as string) === (operator === 'in');
 	}
 	const existence = new RegExp(`^(!?)\\s*${KEY}$`).exec(term);
-	if (!existence) throw new Refusal(400, 'BadRequest', `unable to parse requirement: ${term}`);
+	if (!existence) throw new StatusError(400, 'BadRequest', `unable to parse requirement: ${term}`);
 	const [, not, key = ''] = existence;
 	return (labels) => key in labels === (not === '');
 }

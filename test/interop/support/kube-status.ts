@@ -1,4 +1,4 @@
-// Refusals of the API stand-in: the Status object that every error of the API carries.
+// Error responses of the fake API server, as Status objects.
 
 export interface StatusBody {
 	readonly kind: 'Status';
@@ -11,8 +11,8 @@ export interface StatusBody {
 	readonly code?: number;
 }
 
-/** Thrown by any part of the stand-in; becomes the answer. */
-export class Refusal extends Error {
+/** Thrown to respond with an error. */
+export class StatusError extends Error {
 	readonly code: number;
 	readonly reason: string;
 	readonly details: Readonly<Record<string, unknown>> | undefined;
@@ -31,11 +31,11 @@ export class Refusal extends Error {
 	}
 }
 
-export function unauthorized(): Refusal {
-	return new Refusal(401, 'Unauthorized', 'Unauthorized');
+export function unauthorized(): StatusError {
+	return new StatusError(401, 'Unauthorized', 'Unauthorized');
 }
 
-/** What a watch or the next page gets when its version is forgotten. */
-export function expired(message: string): Refusal {
-	return new Refusal(410, 'Expired', message);
+/** The error for a watch or list continuation whose resource version was compacted. */
+export function expired(message: string): StatusError {
+	return new StatusError(410, 'Expired', message);
 }

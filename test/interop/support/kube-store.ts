@@ -1,4 +1,4 @@
-// The state behind the API stand-in: objects, one version counter, and the history that a watch reads, which can be forgotten.
+// The store of the fake API server: objects, a resource version counter, and the change history for watches.
 
 import { randomUUID } from 'node:crypto';
 
@@ -22,7 +22,7 @@ export interface Metadata {
 	readonly [key: string]: unknown;
 }
 
-/** What a client sends: the server adds the rest. */
+/** An object as sent by a client, without server-generated metadata. */
 export interface Draft {
 	readonly metadata: Partial<Metadata> & { readonly name: string; readonly namespace: string };
 	readonly [key: string]: unknown;
@@ -32,13 +32,13 @@ export interface Change {
 	readonly type: 'ADDED' | 'MODIFIED' | 'DELETED';
 	/** `pods`, or `roles.rbac.authorization.k8s.io`. */
 	readonly resource: string;
-	/** After the change; of a deleted object its last state, under the version of the deletion. */
+	/** The object after the change. For a deletion, its last state with the new version. */
 	readonly object: KubeObject;
 	readonly before: KubeObject | undefined;
 	readonly version: number;
 }
 
-/** Older changes are forgotten, as etcd forgets them after five minutes. */
+/** Older changes are discarded, as by etcd compaction. */
 const HISTORY_MAX = 1_000;
 
 export class KubeStore {
@@ -63,7 +63,7 @@ export class KubeStore {
 		return this.#objects.get(`${resource}/${namespace}/${name}`);
 	}
 
-	/** Creates the object, or takes the place of the one of that name. */
+	/** Creates or replaces an object. */
 	put(resource: string, kind: { apiVersion: string; kind: string }, draft: Draft): KubeObject {
 		const { name, namespace } = draft.metadata;
 		const before = this.get(resource, namespace, name);
@@ -76,7 +76,7 @@ export class KubeStore {
 		};
 		const object: KubeObject = { ...draft, ...kind, metadata };
 		this.#objects.set(`${resource}/${namespace}/${name}`, object);
-		this.#tell({ type: before ? 'MODIFIED' : 'ADDED', resource, object, before, version });
+		this.#emit({ type: before ? 'MODIFIED' : 'ADDED', resource, object, before, version });
 		return object;
 	}
 
@@ -87,29 +87,29 @@ export class KubeStore {
 		this.#objects.delete(key);
 		const version = ++this.#version;
 		const object = { ...before, metadata: { ...before.metadata, resourceVersion: `${version}` } };
-		this.#tell({ type: 'DELETED', resource, object, before, version });
+		this.#emit({ type: 'DELETED', resource, object, before, version });
 		return object;
 	}
 
-	/** All changes after the version; undefined when some of them are forgotten. */
+	/** All changes after `version`, or undefined if some were compacted. */
 	since(version: number): readonly Change[] | undefined {
 		if (version < this.#forgottenTo) return undefined;
 		return this.#history.filter((change) => change.version > version);
 	}
 
-	/** Forgets the history, as a compaction of etcd does. */
+	/** Discards the history, like an etcd compaction. */
 	compact(): void {
 		this.#history = [];
 		this.#forgottenTo = this.#version;
 	}
 
-	/** Returns how to stop listening. */
+	/** Returns a function that removes the listener. */
 	onChange(listener: (change: Change) => void): () => void {
 		this.#listeners.add(listener);
 		return () => this.#listeners.delete(listener);
 	}
 
-	#tell(change: Change): void {
+	#emit(change: Change): void {
 		this.#history.push(change);
 		if (this.#history.length > HISTORY_MAX) {
 			this.#forgottenTo = (this.#history.shift() as Change).version;
@@ -118,7 +118,7 @@ export class KubeStore {
 	}
 }
 
-/** Now, as the API writes it (RFC 3339, whole seconds). */
+/** The current time in the API's format (RFC 3339, whole seconds). */
 export function seconds(): string {
 	return new Date().toISOString().replace(/\.\d+/, '');
 }

@@ -1,8 +1,8 @@
-// The verbs of the API stand-in that answer at once: get, list by pages, create, update, patch, delete.
+// The non-streaming verbs of the fake API server: get, paginated list, create, update, patch, delete.
 
 import { PODS, qualified, type Resource, type Target, typeOf } from './kube-resources.ts';
 import type { Selects } from './kube-selectors.ts';
-import { expired, Refusal } from './kube-status.ts';
+import { expired, StatusError } from './kube-status.ts';
 import { type Draft, type KubeObject, type KubeStore, seconds } from './kube-store.ts';
 
 /** A target that names one object. */
@@ -15,7 +15,7 @@ const SNAPSHOTS_MAX = 32;
 
 export class KubeVerbs {
 	readonly #store: KubeStore;
-	/** What the next pages of a list are cut from: they belong to the state of the first one. */
+	/** Snapshots of paginated lists, which keep later pages consistent with the first. */
 	readonly #snapshots = new Map<string, { readonly version: number; readonly items: readonly KubeObject[] }>();
 	#lists = 0;
 
@@ -23,20 +23,20 @@ export class KubeVerbs {
 		this.#store = store;
 	}
 
-	/** No page that was begun can be continued. */
+	/** Invalidates all continue tokens. */
 	forget(): void {
 		this.#snapshots.clear();
 	}
 
-	/** @throws {Refusal} 404 */
+	/** @throws {StatusError} 404 */
 	get({ resource, namespace, name }: Named): KubeObject {
 		const object = this.#store.get(qualified(resource), namespace, name);
 		if (object) return object;
 		const details = { name, ...(resource.group && { group: resource.group }), kind: resource.plural };
-		throw new Refusal(404, 'NotFound', `${qualified(resource)} "${name}" not found`, details);
+		throw new StatusError(404, 'NotFound', `${qualified(resource)} "${name}" not found`, details);
 	}
 
-	/** @throws {Refusal} 410 for a page of a state that is forgotten */
+	/** @throws {StatusError} 410 for an expired continue token */
 	list({ resource, namespace }: Target, selects: Selects, query: URLSearchParams): unknown {
 		const limit = Number(query.get('limit') ?? 0) || Number.POSITIVE_INFINITY;
 		const [id, from] = (query.get('continue') ?? `${++this.#lists}.0`).split('.') as [string, string];
@@ -55,23 +55,23 @@ export class KubeVerbs {
 		return { kind: `${kind}List`, apiVersion, metadata, items: page };
 	}
 
-	/** @throws {Refusal} 409 when the name is taken */
+	/** @throws {StatusError} 409 when the name is taken */
 	create({ resource, namespace = '' }: Target, body: Partial<Draft>): KubeObject {
 		const name = body.metadata?.name;
-		if (!name) throw new Refusal(422, 'Invalid', `${resource.kind} is invalid: metadata.name: Required value`);
+		if (!name) throw new StatusError(422, 'Invalid', `${resource.kind} is invalid: metadata.name: Required value`);
 		if (this.#store.get(qualified(resource), namespace, name)) {
-			throw new Refusal(409, 'AlreadyExists', `${qualified(resource)} "${name}" already exists`);
+			throw new StatusError(409, 'AlreadyExists', `${qualified(resource)} "${name}" already exists`);
 		}
 		const status = resource === PODS ? { status: { phase: 'Pending' } } : {};
 		return this.#put(resource, { ...body, ...status, metadata: { ...body.metadata, name, namespace } });
 	}
 
-	/** @throws {Refusal} 409 when somebody else was first */
+	/** @throws {StatusError} 409 for a stale resource version */
 	update(target: Named, body: Partial<Draft>): KubeObject {
 		const before = this.get(target);
 		const version = body.metadata?.resourceVersion;
 		if (version && version !== before.metadata.resourceVersion) {
-			throw new Refusal(
+			throw new StatusError(
 				409,
 				'Conflict',
 				'the object has been modified; please apply your changes to the latest version',
@@ -86,7 +86,7 @@ export class KubeVerbs {
 		return this.#replace(target, before, merge(before, patch) as Draft);
 	}
 
-	/** A pod that runs is asked to end, and goes when its kubelet says so; anything else goes at once. */
+	/** Marks a running pod as terminating, and deletes any other object immediately. */
 	delete(target: Named, graceSeconds: number): unknown {
 		const { resource, namespace, name } = target;
 		const object = this.get(target);
@@ -99,7 +99,7 @@ export class KubeVerbs {
 		return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success' };
 	}
 
-	/** Status is written through its subresource alone, and the rest is not. */
+	/** The status subresource changes only the status; the main resource changes everything else. */
 	#replace({ resource, name, namespace, part }: Named, before: KubeObject, after: Draft): KubeObject {
 		const draft = part === 'status' ? { ...before, status: after.status } : { ...after, status: before.status };
 		return this.#put(resource, { ...draft, metadata: { ...draft.metadata, name, namespace } });

@@ -1,9 +1,9 @@
-// One watch of the API stand-in: the changes after a version, as lines of JSON, with bookmarks, until the time is up.
+// A watch of the fake API server: streams changes and bookmarks as JSON lines until it times out.
 
 import type { ServerResponse } from 'node:http';
 import { qualified, type Resource, typeOf } from './kube-resources.ts';
 import type { Selects } from './kube-selectors.ts';
-import { expired, Refusal } from './kube-status.ts';
+import { expired, StatusError } from './kube-status.ts';
 import type { Change, KubeObject, KubeStore } from './kube-store.ts';
 
 export interface WatchOptions {
@@ -11,17 +11,17 @@ export interface WatchOptions {
 	readonly selects: Selects;
 	readonly query: URLSearchParams;
 	readonly bookmarkMs: number;
-	/** How a forgotten version is told: both ways are in use. */
+	/** How an expired version is reported. Real servers use both forms. */
 	readonly goneAs: 'event' | 'status';
 }
 
-/** `end` is what a server does when the time is up, `drop` what a broken network does. */
+/** `end` simulates a server timeout, `drop` a network failure. */
 export interface RunningWatch {
 	end(): void;
 	drop(): void;
 }
 
-/** @throws {Refusal} before anything is written */
+/** @throws {StatusError} before anything is written */
 export function serveWatch(response: ServerResponse, store: KubeStore, options: WatchOptions): RunningWatch {
 	const { resource, selects, query, bookmarkMs, goneAs } = options;
 	const first = beginning(store, options);
@@ -42,7 +42,7 @@ export function serveWatch(response: ServerResponse, store: KubeStore, options: 
 	}
 	for (const { type, object } of first) send(type, object);
 	const bookmarks = query.get('allowWatchBookmarks') === 'true';
-	// What ends the initial events of a streaming list (KEP-3157).
+	// Marks the end of the initial events of a streaming list (KEP-3157).
 	if (query.get('sendInitialEvents') === 'true') bookmark({ annotations: { 'k8s.io/initial-events-end': 'true' } });
 	const stop = store.onChange((change) => {
 		const event = change.resource === qualified(resource) ? eventOf(change, selects) : undefined;
@@ -64,19 +64,19 @@ interface Event {
 	readonly object: KubeObject;
 }
 
-/** What comes before the live changes; undefined when the version is forgotten. */
+/** The initial events, or undefined if the version has expired. */
 function beginning(store: KubeStore, { resource, selects, query }: WatchOptions): readonly Event[] | undefined {
 	const version = query.get('resourceVersion') ?? '';
 	if (version === '' || version === '0' || query.get('sendInitialEvents') === 'true') {
 		const objects = store.list(qualified(resource)).filter(selects);
 		return objects.map((object) => ({ type: 'ADDED', object }));
 	}
-	if (!/^\d+$/.test(version)) throw new Refusal(400, 'BadRequest', `Invalid value: "${version}": resourceVersion`);
+	if (!/^\d+$/.test(version)) throw new StatusError(400, 'BadRequest', `Invalid value: "${version}": resourceVersion`);
 	const changes = store.since(Number(version))?.filter((change) => change.resource === qualified(resource));
 	return changes?.flatMap((change) => eventOf(change, selects) ?? []);
 }
 
-/** An object that no longer matches the selector is told as deleted, in its last state under the new version. */
+/** An object that no longer matches the selector is reported as deleted, in its last state with the new version. */
 function eventOf({ type, object, before }: Change, selects: Selects): Event | undefined {
 	const was = before !== undefined && selects(before);
 	if (type !== 'DELETED' && selects(object)) return { type: was ? 'MODIFIED' : 'ADDED', object };

@@ -1,4 +1,4 @@
-// Plain memberlist nodes in one mesh with ours: the Go program of the benches, whose go.mod names the version.
+// Mixed clusters with plain memberlist nodes, run by the Go program of the benchmarks. Its go.mod pins the version.
 
 import { afterEach, beforeAll, expect, vi } from 'vitest';
 import type { Member, Mesh } from '../../../src/mesh/index.ts';
@@ -8,7 +8,7 @@ import { Contender, type Program } from '../../support/peers/contender.ts';
 import { buildMemberlist, findMemberlist } from '../../support/peers/memberlist.ts';
 import { describeUnless } from './programs.ts';
 
-/** Tags of the members that a node holds alive or suspect, by their names. */
+/** Tags of a node's alive and suspect members, by name. */
 type View = Readonly<Record<string, Member['tags']>>;
 
 let program: Program;
@@ -36,23 +36,23 @@ export interface MixedMesh {
 }
 
 export interface MixedOptions {
-	/** So many nodes of each kind. */
+	/** Number of memberlist nodes. */
 	readonly theirs: number;
 	readonly ours: number;
-	/** All have memberlist's timing for it. */
+	/** Protocol period. All nodes derive their other timing from it as memberlist does. */
 	readonly periodMs: number;
-	/** Between two starts of theirs. */
+	/** Delay between the starts of memberlist nodes. */
 	readonly gapMs?: number;
 	readonly key?: Uint8Array<ArrayBuffer>;
 }
 
-/** Resolves when all know each other. */
+/** Resolves when the cluster has converged. */
 export async function startMixed({ theirs, ours, periodMs, gapMs = 0, key }: MixedOptions): Promise<MixedMesh> {
 	const options = {
 		protocolPeriodMs: periodMs,
 		ackTimeoutMs: periodMs / 2,
 		suspicionTimeoutMs: 'auto',
-		// The defaults, not the little patience of other tests.
+		// Use the defaults instead of the short test timeouts.
 		suspicionMaxTimeoutMult: undefined,
 		gossipIntervalMs: undefined,
 		reconnectIntervalMs: undefined,
@@ -75,7 +75,7 @@ export async function startMixed({ theirs, ours, periodMs, gapMs = 0, key }: Mix
 	return mixed;
 }
 
-/** Waits until all running nodes of both kinds have one view: themselves, with the same tags. */
+/** Waits until every running node lists exactly the running nodes, with the same tags. */
 export function agree({ memberlists, meshes }: MixedMesh, timeout = 30_000): Promise<View> {
 	return vi.waitFor(
 		async () => {

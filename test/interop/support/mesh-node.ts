@@ -1,9 +1,9 @@
-// The program of a node under test: a mesh, commanded by messages of the process that started it.
+// A child process that runs a node, controlled by IPC messages from the test.
 
 import { createMesh, type MeshError, type MeshOptions, type Message } from '../../../src/mesh/index.ts';
 import type { Address } from '../../../src/swim/index.ts';
 
-/** What can be told in JSON. */
+/** The options that can be serialised as JSON. */
 export type NodeOptions = Omit<
 	MeshOptions,
 	'name' | 'keys' | 'discovery' | 'events' | 'delegate' | 'transport' | 'signal'
@@ -11,13 +11,13 @@ export type NodeOptions = Omit<
 	readonly name: string;
 	/** Base64. */
 	readonly keys?: readonly string[];
-	/** Topics whose messages it writes down. */
+	/** Topics whose messages are recorded. */
 	readonly hears?: readonly string[];
-	/** What it answers, by topic. */
+	/** Responses by topic. */
 	readonly handles?: Readonly<Record<string, string>>;
 };
 
-/** A message as a test looks at it. */
+/** A received message. */
 export type Heard = Pick<Message, 'topic' | 'from'> & { readonly text: string };
 /** The text of an answer, or the code of its error. */
 export type Answered = { readonly from: string; readonly answer: string };
@@ -44,7 +44,7 @@ export type NodeReply =
 	| { readonly type: 'done'; readonly id: number; readonly value: unknown }
 	| { readonly type: 'failed'; readonly id: number; readonly message: string };
 
-// The parent is gone: nobody would end this process.
+// Exit with the parent, to avoid an orphan process.
 process.once('disconnect', () => process.exit());
 
 const { keys = [], hears = [], handles = {}, ...options } = JSON.parse(process.argv[2] as string) as NodeOptions;

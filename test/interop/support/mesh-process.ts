@@ -1,4 +1,4 @@
-// A node of ours in a process of its own, so that it can be killed and stopped like any other.
+// A longbow-mesh node in a child process, so that tests can kill or suspend it.
 
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import type { JoinAnswer, Member } from '../../../src/mesh/index.ts';
 import { formatAddress } from '../../../src/swim/index.ts';
 import type { Answered, Heard, NodeOptions, NodeReply, NodeRequest } from './mesh-node.ts';
 import { Running } from './processes.ts';
-import { NEWS_MS } from './quiet.ts';
+import { PROPAGATION_MS } from './quiet.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 let program: Promise<string> | undefined;
@@ -17,7 +17,7 @@ let program: Promise<string> | undefined;
 export class MeshProcess {
 	readonly name: string;
 	readonly process: Running;
-	/** `host:port` of its gossip. */
+	/** Gossip address, as `host:port`. */
 	address = '';
 	readonly #waiting = new Map<number, PromiseWithResolvers>();
 	#requests = 0;
@@ -32,7 +32,7 @@ export class MeshProcess {
 		});
 	}
 
-	/** Resolves when the node is bound; the seeds are contacted by then or later. */
+	/** Resolves when the node is listening; it may not have joined yet. */
 	static async start(options: NodeOptions): Promise<MeshProcess> {
 		program ??= compile();
 		const running = Running.fork(`mesh ${options.name}`, await program, [JSON.stringify(options)]);
@@ -68,7 +68,7 @@ export class MeshProcess {
 		return this.#ask({ type: 'publish', topic, data });
 	}
 
-	/** Messages of the topics in `hears`, in the order in which they came. */
+	/** Received messages of the topics in `hears`, in arrival order. */
 	heard(): Promise<readonly Heard[]> {
 		return this.#ask({ type: 'heard' }) as Promise<readonly Heard[]>;
 	}
@@ -82,21 +82,21 @@ export class MeshProcess {
 		}) as Promise<readonly Answered[]>;
 	}
 
-	/** Says goodbye; the process ends by itself. */
+	/** Leaves the cluster and waits for the process to exit. */
 	async leave(): Promise<void> {
 		await this.#ask({ type: 'leave' });
 		await this.process.exited;
 	}
 
-	/** Expects the node to show a member so, now. */
+	/** Asserts that the node lists the member with these fields. */
 	async shows(name: string, member: { readonly [K in keyof Member]?: unknown }): Promise<void> {
 		const members = await this.members();
 		expect(members, this.process.output).toContainEqual(expect.objectContaining({ name, ...member }));
 	}
 
-	/** Waits until the node shows a member so. */
+	/** Waits until the node lists the member with these fields. */
 	async willShow(name: string, member: { readonly [K in keyof Member]?: unknown }): Promise<void> {
-		await vi.waitFor(() => this.shows(name, member), { timeout: NEWS_MS, interval: 50 });
+		await vi.waitFor(() => this.shows(name, member), { timeout: PROPAGATION_MS, interval: 50 });
 	}
 
 	#ask(request: WithoutId<NodeRequest>): Promise<unknown> {
@@ -125,7 +125,7 @@ interface PromiseWithResolvers {
 }
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 
-/** The program as one file that Node 20 runs. */
+/** Bundles the child program for Node.js 20. */
 async function compile(): Promise<string> {
 	const outfile = join(root, 'node_modules/.cache/interop/mesh-node.mjs');
 	await build({

@@ -1,4 +1,4 @@
-// What the API server checks of a pod in a namespace with `pod-security.kubernetes.io/enforce: restricted`.
+// The admission checks for pods in a namespace with `pod-security.kubernetes.io/enforce: restricted`.
 
 import type { KubeObject } from './helm.ts';
 
@@ -14,7 +14,7 @@ const VOLUMES = [
 ];
 const SECCOMP = ['RuntimeDefault', 'Localhost'];
 
-/** What the profile refuses, by https://kubernetes.io/docs/concepts/security/pod-security-standards/. */
+/** Lists violations of https://kubernetes.io/docs/concepts/security/pod-security-standards/. */
 export function restrictedProblems(spec: KubeObject): readonly string[] {
 	const { securityContext: ofPod = {}, initContainers = [], containers, volumes = [] } = spec;
 	const problems = ['hostNetwork', 'hostPID', 'hostIPC'].filter((each) => spec[each]);

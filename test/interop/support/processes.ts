@@ -4,7 +4,7 @@ import { type ChildProcess, type ForkOptions, fork, spawn } from 'node:child_pro
 import { setTimeout } from 'node:timers/promises';
 import { afterEach } from 'vitest';
 
-/** Whatever is still running ends with the test that started it, and with this process in any case. */
+/** Killed after each test, and when this process exits. */
 const running = new Set<Running>();
 afterEach(() => endAll());
 process.on('exit', () => {
@@ -43,7 +43,7 @@ export class Running {
 		return new Running(title, spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] }));
 	}
 
-	/** A Node program that talks to us by messages. */
+	/** Starts a Node.js program with an IPC channel. */
 	static fork(title: string, program: string, args: readonly string[], options: ForkOptions = {}): Running {
 		return new Running(title, fork(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] }));
 	}
@@ -53,7 +53,7 @@ export class Running {
 		return this.#output.split('\n').slice(0, -1);
 	}
 
-	/** All output, for the message of a failure. */
+	/** All output, for failure messages. */
 	get output(): string {
 		return `--- ${this.#title} (${this.pid})\n${this.#output}`;
 	}
@@ -63,7 +63,7 @@ export class Running {
 		this.child.kill(signal);
 	}
 
-	/** Gets no processor for so long, as on an overloaded host. */
+	/** Suspends the process for `ms`, as on an overloaded host. */
 	async stall(ms: number): Promise<void> {
 		this.signal('SIGSTOP');
 		await setTimeout(ms);

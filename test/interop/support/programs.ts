@@ -1,10 +1,10 @@
-// Which foreign programs are installed, and what a suite does without the one it needs.
+// Detects third-party programs, and skips suites whose program is missing.
 
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, it } from 'vitest';
 
-/** The Debian package that brings each program. */
+/** The Debian package of each program. */
 const PACKAGES = {
 	serf: 'serf',
 	'prometheus-alertmanager': 'prometheus-alertmanager',
@@ -18,16 +18,13 @@ export type Program = keyof typeof PACKAGES;
 
 const complained = new Set<string>();
 
-/** A suite that needs a real program of Debian. */
+/** A suite that needs a program from Debian. */
 export function describeWith(program: Program, title: string, body: () => void): void {
 	const install = `apt-get install -y --no-install-recommends ${PACKAGES[program]}`;
 	describeUnless(isInstalled(program) ? undefined : `${program} is not installed: ${install}`, title, body);
 }
 
-/**
- * A suite that needs something. Where that is missing, the suite is skipped with one loud line; on CI, where everything
- * must be installed, it fails.
- */
+/** Skips the suite with a warning if a prerequisite is missing. On CI it fails instead. */
 export function describeUnless(missing: string | undefined, title: string, body: () => void): void {
 	if (missing === undefined) {
 		describe(title, body);

@@ -5,13 +5,13 @@ import { promisify } from 'node:util';
 import { expect, vi } from 'vitest';
 import { freePort } from '../../support/ports.ts';
 import { Running } from './processes.ts';
-import { NEWS_MS } from './quiet.ts';
+import { PROPAGATION_MS } from './quiet.ts';
 
 const run = promisify(execFile);
 export const DEBIAN_SERF = 'serf';
 let serf = DEBIAN_SERF;
 
-/** Agents and commands are those of this program from now on. */
+/** Selects the Serf binary for subsequent agents and commands. */
 export function useSerf(program: string): void {
 	serf = program;
 }
@@ -35,7 +35,7 @@ export interface SerfOptions {
 	readonly tags?: Readonly<Record<string, string>>;
 	/** Base64, 16 to 32 bytes. */
 	readonly encrypt?: string;
-	/** How patient it is: `local` (the default) probes with 200 ms, `lan` with 500 ms. */
+	/** Timing profile: the probe timeout is 200 ms for `local` (the default) and 500 ms for `lan`. */
 	readonly profile?: 'local' | 'lan';
 	/** `host:port` of a member to join at the start. */
 	readonly join?: string;
@@ -45,7 +45,7 @@ export interface SerfOptions {
 
 export class SerfAgent {
 	readonly name: string;
-	/** `host:port` of its gossip. */
+	/** Gossip address, as `host:port`. */
 	readonly address: string;
 	readonly process: Running;
 	readonly #rpc: string;
@@ -69,7 +69,7 @@ export class SerfAgent {
 		if (join !== undefined) args.push(`-join=${join}`);
 		for (const handler of handlers) args.push(`-event-handler=${handler}`);
 		const agent = new SerfAgent(name, address, rpc, Running.spawn(`serf ${name}`, serf, args));
-		await vi.waitFor(() => agent.members(), { timeout: NEWS_MS, interval: 100 });
+		await vi.waitFor(() => agent.members(), { timeout: PROPAGATION_MS, interval: 100 });
 		return agent;
 	}
 
@@ -78,39 +78,39 @@ export class SerfAgent {
 		return members;
 	}
 
-	/** Expects the agent to show a member so, now. */
+	/** Asserts that the agent lists the member with these fields. */
 	async shows(name: string, member: Partial<SerfMember>): Promise<void> {
 		const members = await this.members();
 		expect(members, this.log).toContainEqual(expect.objectContaining({ name, ...member }));
 	}
 
-	/** Waits until the agent shows a member so. */
+	/** Waits until the agent lists the member with these fields. */
 	async willShow(name: string, member: Partial<SerfMember>): Promise<void> {
-		await vi.waitFor(() => this.shows(name, member), { timeout: NEWS_MS, interval: 100 });
+		await vi.waitFor(() => this.shows(name, member), { timeout: PROPAGATION_MS, interval: 100 });
 	}
 
-	/** Runs `serf <command> …` against this agent. @throws when serf does. */
+	/** Runs `serf <command> …` against this agent. @throws if the command fails. */
 	async command(command: string, ...args: readonly string[]): Promise<string> {
-		const { stdout } = await run(serf, [command, `-rpc-addr=${this.#rpc}`, ...args], { timeout: NEWS_MS });
+		const { stdout } = await run(serf, [command, `-rpc-addr=${this.#rpc}`, ...args], { timeout: PROPAGATION_MS });
 		return stdout;
 	}
 
-	/** Runs `serf query …`, which lasts as long as members may answer. */
+	/** Runs `serf query …`, which waits for the full query timeout. */
 	async query(...args: readonly string[]): Promise<SerfAnswers> {
 		return JSON.parse(await this.command('query', '-timeout=1500ms', '-format=json', ...args));
 	}
 
-	/** The log without what our own commands cause, for the message of a failure. */
+	/** The log without RPC lines, for failure messages. */
 	get log(): string {
 		return this.process.output.replace(/^.*agent\.ipc.*\n/gm, '');
 	}
 
-	/** Lines of the log that tell of trouble. */
+	/** Warnings and errors in the log. */
 	get complaints(): readonly string[] {
 		return this.process.lines.filter((line) => /\[(WARN|ERR)\]/.test(line));
 	}
 
-	/** Kinds of lines in the log: without times, names and numbers; what our own commands cause is left out. */
+	/** The distinct log lines, with times, names and numbers removed. Excludes RPC lines. */
 	get logKinds(): ReadonlySet<string> {
 		const logged = this.process.lines.filter((line) => line.includes('[') && !line.includes('agent.ipc'));
 		return new Set(

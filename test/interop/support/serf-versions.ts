@@ -10,7 +10,7 @@ import { DEBIAN_SERF, useSerf } from './serf-agent.ts';
 /** Its go.mod names the version. */
 const MODULE = fileURLToPath(new URL('../peers', import.meta.url));
 
-/** Go builds it once, and says where it is. Undefined: there is no Go, or it is too old. */
+/** Path of the binary that Go builds and caches. Undefined if Go is missing or too old. */
 const newest = await promisify(execFile)('go', ['tool', '-n', 'serf'], { cwd: MODULE }).then(
 	({ stdout }) => stdout.trim(),
 	() => undefined,

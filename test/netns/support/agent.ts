@@ -1,4 +1,4 @@
-// An agent on a host: the built binary in a namespace, and what it says of the others in its log.
+// Runs the built agent in a network namespace, and tracks its view through its log.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
@@ -18,7 +18,7 @@ interface LogLine {
 	readonly reason?: string;
 }
 
-/** A step of a member from one state to another, in the view of one agent. */
+/** A state transition of a member in one agent's view. */
 export interface Step {
 	readonly by: string;
 	readonly member: string;
@@ -33,7 +33,7 @@ export interface AgentOptions {
 	readonly name: string;
 	/** Static peers as `host:port`. */
 	readonly seeds?: readonly string[];
-	/** More of its environment. */
+	/** Additional environment variables. */
 	readonly env?: NodeJS.ProcessEnv;
 }
 
@@ -53,7 +53,7 @@ export class Agent {
 	private constructor(host: Host, { name, seeds = [], env = {} }: AgentOptions) {
 		this.name = name;
 		this.host = host;
-		// Without a shell between: the signals reach the agent. It ends with this process because of the channel.
+		// No shell, so that signals reach the agent. The IPC channel makes it exit with this process.
 		this.#child = spawn('ip', ['netns', 'exec', host.namespace, process.execPath, BINARY, 'agent', '--log', 'json'], {
 			env: {
 				PATH: process.env.PATH,
@@ -74,7 +74,7 @@ export class Agent {
 		}
 	}
 
-	/** Resolves when its doors are open; it may not have joined by then. */
+	/** Resolves when the agent is listening; it may not have joined yet. */
 	static async start(host: Host, options: AgentOptions): Promise<Agent> {
 		const agent = new Agent(host, options);
 		await until(`${agent.name} is ready`, () => agent.#readyAt !== undefined || !agent.#running, READY_MS);
@@ -82,22 +82,22 @@ export class Agent {
 		return agent;
 	}
 
-	/** `host:port` of its gossip. */
+	/** Gossip address, as `host:port`. */
 	get gossip(): string {
 		return hostPort(this.host, 7946);
 	}
 
-	/** `host:port` of its HTTP pages. */
+	/** HTTP address, as `host:port`. */
 	get http(): string {
 		return hostPort(this.host, 9090);
 	}
 
-	/** When its doors were open, milliseconds since 1970. */
+	/** When the agent began listening, in milliseconds since the epoch. */
 	get readyAt(): number {
 		return this.#readyAt!;
 	}
 
-	/** Members but itself in this state, by name, as its log has it. */
+	/** Sorted names of the other members in this state, according to the log. */
 	those(state: MemberState): readonly string[] {
 		return [...this.#view].flatMap(([name, is]) => (is === state ? [name] : [])).sort();
 	}
@@ -107,13 +107,13 @@ export class Agent {
 		this.#child.kill(signal);
 	}
 
-	/** A crash: no goodbye. Resolves when the process is gone. */
+	/** Kills the agent without a leave, and waits for it to exit. */
 	async kill(): Promise<void> {
 		this.signal('SIGKILL');
 		await this.#exited;
 	}
 
-	/** As an orchestrator stops it: with a goodbye. */
+	/** Stops the agent gracefully with SIGTERM. */
 	async stop(): Promise<void> {
 		this.#child.kill('SIGTERM');
 		await this.#exited;
@@ -132,7 +132,7 @@ export class Agent {
 	}
 }
 
-/** Characters of output that are kept for the message of a failure. */
+/** Characters of output kept for failure messages. */
 const OUTPUT_MAX = 20_000;
 
 function hostPort({ address }: Host, port: number): string {

@@ -1,4 +1,4 @@
-// A cluster of agents, one on each host of a network: started together, watched together, and gone with the test file.
+// A test cluster with one agent on each host of a network.
 
 import { join } from 'node:path';
 import { createHashRing } from '../../../src/ring/index.ts';
@@ -10,27 +10,24 @@ import { type Host, Network, type NetworkOptions } from './namespaces.ts';
 import { Observer } from './observer.ts';
 import { Switchboard } from './switchboard.ts';
 
-/**
- * News takes a fraction of a second; a busy machine may need some. What has gone wrong is mended by the next state transfer
- * or contact, after five seconds and more.
- */
+/** Long enough for gossip on a busy machine, but too short for a state transfer or reconnection to hide a failure. */
 export const SOON_MS = 5_000;
-/** A death by silence takes about six seconds, and up to half a minute where few are left to confirm it. */
+/** A suspicion times out after about 6 s, or up to 30 s with few members to confirm it. */
 export const DEAD_MS = 35_000;
 
 export interface ClusterOptions extends NetworkOptions {
 	/** How many agents are started, on the first hosts; default on every host. */
 	readonly agents?: number;
-	/** More of every agent's environment. */
+	/** Additional environment variables for every agent. */
 	readonly env?: NodeJS.ProcessEnv;
-	/** A folder in which every agent gets its state folder. */
+	/** Parent of the agents' state directories. */
 	readonly states?: string;
 }
 
 export class Cluster {
 	readonly network: Network;
 	readonly switchboard: Switchboard;
-	/** Those that run, in the order of their hosts unless one has moved. */
+	/** The running agents, sorted by name. */
 	readonly agents: Agent[] = [];
 	readonly #observer: Observer;
 	readonly #env: NodeJS.ProcessEnv;
@@ -44,7 +41,7 @@ export class Cluster {
 		this.#states = states;
 	}
 
-	/** Starts the agents a1, a2, …; a1 is the one static seed of all others. Resolves when all see all. */
+	/** Starts the agents a1, a2, … with a1 as their seed. Resolves when the cluster has converged. */
 	static async start({ agents, ...options }: ClusterOptions): Promise<Cluster> {
 		const network = await Network.create(options);
 		try {
@@ -59,7 +56,7 @@ export class Cluster {
 		}
 	}
 
-	/** Starts the agent of a host, from 0 on; it joins through the first host unless told otherwise. */
+	/** Starts an agent on the host with this zero-based index. The default seed is the first host. */
 	async startAgent(
 		host: number,
 		{ name = `a${host + 1}`, seed = 0 }: { readonly name?: string; readonly seed?: number } = {},
@@ -72,12 +69,12 @@ export class Cluster {
 		return agent;
 	}
 
-	/** Crashes agents: SIGKILL, no goodbye. */
+	/** Kills agents with SIGKILL. */
 	async kill(...agents: readonly Agent[]): Promise<void> {
 		await this.#end(agents, (agent) => agent.kill());
 	}
 
-	/** Stops agents, which say goodbye. */
+	/** Stops agents gracefully. */
 	async stop(...agents: readonly Agent[]): Promise<void> {
 		await this.#end(agents, (agent) => agent.stop());
 	}
@@ -92,7 +89,7 @@ export class Cluster {
 		await this.allSeeAlive(this.agents, withinMs);
 	}
 
-	/** Waits until these see each other alive, and nobody else. */
+	/** Waits until these agents see exactly each other as alive. */
 	async allSeeAlive(agents: readonly Agent[], withinMs = 30_000): Promise<void> {
 		const names = agents.map(({ name }) => name).sort();
 		const holds = (agent: Agent): boolean => {
@@ -105,7 +102,7 @@ export class Cluster {
 		});
 	}
 
-	/** Waits until the agents' pages agree on the view and on the ring; returns the fingerprint. */
+	/** Waits until the agents report the same digest and ring, and returns the ring's fingerprint. */
 	async agree(agents: readonly Agent[] = this.agents, withinMs = 20_000): Promise<string> {
 		return eventually(
 			`one view of ${agents.map(({ name }) => name)}`,
@@ -118,7 +115,7 @@ export class Cluster {
 		);
 	}
 
-	/** Steps of members in the views of these agents since a moment, in the order of time. */
+	/** State transitions seen by these agents since `at`, in chronological order. */
 	stepsSince(at: number, agents: readonly Agent[] = this.agents): readonly Step[] {
 		return agents.flatMap(({ steps }) => steps.filter((step) => step.at >= at)).sort((a, b) => a.at - b.at);
 	}
@@ -131,7 +128,7 @@ export class Cluster {
 		return this.stepsSince(at, agents).filter(({ to }) => to === 'suspect');
 	}
 
-	/** Suspicions that these agents raised by their own probes, not those that they heard of. */
+	/** Suspicions that these agents raised by their own probes, excluding gossiped ones. */
 	accusationsSince(at: number, agents: readonly Agent[]): readonly Step[] {
 		return this.suspicionsSince(at, agents).filter(({ reason }) => !reason.startsWith('heard'));
 	}
@@ -147,12 +144,12 @@ export class Cluster {
 		return document.members;
 	}
 
-	/** What the agent concludes about a member. */
+	/** The agent's `why` document for a member. */
 	async why(agent: Agent, member: string): Promise<WhyDocument> {
 		return JSON.parse(await this.#observer.page(`http://${agent.http}/api/v1/why?member=${member}`));
 	}
 
-	/** Value of a metric without labels, or with the labels as they are written. */
+	/** The value of a metric. `name` includes any labels. */
 	async metric(agent: Agent, name: string): Promise<number> {
 		const page = await this.#observer.page(`http://${agent.http}/metrics`);
 		const line = page.split('\n').find((each) => each.startsWith(`${name} `));
@@ -160,7 +157,7 @@ export class Cluster {
 		return Number(line.slice(name.length));
 	}
 
-	/** Mends everything and waits until all see all: the state that every test begins with. */
+	/** Removes all network faults and waits for convergence. */
 	async mend(): Promise<void> {
 		await this.switchboard.heal();
 		await this.isWhole();
@@ -178,7 +175,7 @@ export function fingerprintOf(names: readonly string[]): string {
 	return ring.fingerprint;
 }
 
-/** Says what was measured. */
+/** Logs a measurement. */
 export function figure(text: string): void {
 	console.info(`netns: ${text}`);
 }

@@ -1,11 +1,11 @@
-// Which suites need namespaces, and what becomes of them on a machine that has none.
+// Defines suites that need network namespaces.
 
 import { spawnSync } from 'node:child_process';
 import { describe, it } from 'vitest';
 
 let complained = false;
 
-/** A suite in network namespaces. Where they cannot be had it is skipped with one loud line; on CI it fails. */
+/** Skips the suite with a warning if namespaces are unavailable. On CI it fails instead. */
 export function describeInNamespaces(title: string, body: () => void): void {
 	const complaint = missing();
 	if (complaint === undefined) {
@@ -35,7 +35,7 @@ function missing(): string | undefined {
 	return refused();
 }
 
-/** Root of a container may be no root at all: only trying tells. */
+/** Tries to create a namespace, since root in a container may lack the capability. */
 function refused(): string | undefined {
 	const name = `longbow-${process.pid}-trial`;
 	const { status, stderr } = spawnSync('ip', ['netns', 'add', name], { encoding: 'utf8' });

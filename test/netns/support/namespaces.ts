@@ -7,7 +7,7 @@ import { eventually } from '../../support/cli.ts';
 export interface Host {
 	/** Name of its namespace. */
 	readonly namespace: string;
-	/** Name of its end of the cable at the bridge. */
+	/** Name of its veth interface on the bridge. */
 	readonly port: string;
 	/** IP address of its `eth0`. */
 	readonly address: string;
@@ -15,22 +15,22 @@ export interface Host {
 
 export interface NetworkOptions {
 	readonly hosts: number;
-	/** Of all addresses; default IPv4. */
+	/** Address family. Default IPv4. */
 	readonly family?: 'IPv4' | 'IPv6';
 }
 
-// The process stands in the name, so that parallel runs do not meet and leftovers of a killed one can be told.
+// Names include the process ID, which separates parallel runs and identifies leftovers of killed ones.
 const PREFIX = 'longbow-';
 const LEFTOVER = /^longbow-(\d+)-/;
 const open = new Set<Network>();
 let networks = 0;
 process.on('exit', closeAll);
-// Without a handler these end the process without `exit`.
+// Without a handler, these signals end the process without an `exit` event.
 process.once('SIGTERM', () => process.exit(1)).once('SIGINT', () => process.exit(1));
 
-/** Hosts that reach each other through a bridge, which stands in a namespace of its own: the machine's is not touched. */
+/** Hosts connected by a bridge in its own namespace, so that the machine's network is untouched. */
 export class Network {
-	/** The namespace of the bridge. The bridge has an address, so who is here reaches every host whatever is cut. */
+	/** The namespace of the bridge. Processes in it reach every host, regardless of partitions. */
 	readonly hub: string;
 	readonly hosts: readonly Host[];
 
@@ -58,7 +58,7 @@ export class Network {
 		return network;
 	}
 
-	/** Pulls the cable of a host, or plugs it in again. */
+	/** Sets the host's link up or down. */
 	async setLink({ port }: Host, state: 'up' | 'down'): Promise<void> {
 		await run('ip', ['-n', this.hub, 'link', 'set', port, state]);
 	}
@@ -103,7 +103,7 @@ export function run(program: string, args: readonly string[], input?: string): P
 	return new Promise((resolve, reject) => {
 		const child = execFile(program, args, (error, stdout) => (error ? reject(error) : resolve(stdout)));
 		if (input === undefined) return;
-		// A program that ends before it has read all breaks the pipe, and says why on stderr: that is the error to show.
+		// Ignore EPIPE: if the program exits early, its stderr is the more useful error.
 		child.stdin?.once('error', (error: NodeJS.ErrnoException) => {
 			if (error.code !== 'EPIPE') reject(error);
 		});
@@ -126,7 +126,8 @@ async function batch(args: readonly string[], lines: readonly string[]): Promise
 	await run('ip', [...args, '-batch', '-'], `${lines.join('\n')}\n`);
 }
 
-// The kernel tells carrier late, and until then an interface does not count as one that others can reach.
+// The kernel reports the carrier with a delay, and until then the interface is not a candidate for the advertised
+// address.
 async function isUp({ namespace }: Host): Promise<void> {
 	await eventually(`the link of ${namespace} is up`, async () => {
 		const [link]: { operstate: string }[] = JSON.parse(
@@ -155,7 +156,7 @@ function closeAll(): void {
 	for (const network of open) network.close();
 }
 
-/** What a run left behind that was killed before it could clean up. */
+/** Removes the namespaces of runs that were killed before they could clean up. */
 function removeLeftovers(): void {
 	const { stdout } = spawnSync('ip', ['netns', 'list'], { encoding: 'utf8' });
 	for (const line of (stdout ?? '').split('\n')) {

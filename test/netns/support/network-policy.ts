@@ -1,4 +1,4 @@
-// Network policies in force: hosts are pods, and the firewall of each does what a network plugin does for its pod.
+// Enforces Kubernetes network policies with nftables, treating each host as a pod.
 
 import type { KubeObject } from '../../interop/support/helm.ts';
 import { type Host, run } from './namespaces.ts';
@@ -15,7 +15,7 @@ const DIRECTIONS = [
 	{ type: 'Egress', rules: 'egress', peers: 'to', hook: 'output', loopback: 'oif lo', address: 'daddr' },
 ] as const;
 
-/** From here on these policies hold, and no others. Answers always pass, as with every network plugin. */
+/** Replaces the enforced policies. Replies always pass, as with every network plugin. */
 export async function enforce(policies: readonly KubeObject[], pods: readonly Pod[]): Promise<void> {
 	const firewall = (pod: Pod): string => {
 		const chains = DIRECTIONS.map((direction) => chain(direction, pod, policies, pods));
@@ -26,7 +26,7 @@ export async function enforce(policies: readonly KubeObject[], pods: readonly Po
 	);
 }
 
-/** Whoever is selected by no policy of a direction may do everything. */
+/** A pod that no policy selects for a direction is unrestricted in it. */
 function chain(
 	{ type, rules, peers, hook, loopback, address }: (typeof DIRECTIONS)[number],
 	pod: Pod,

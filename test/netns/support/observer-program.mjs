@@ -1,8 +1,8 @@
-// The program of the observer: fetches the pages that it is asked for, from the namespace that it runs in.
+// The observer process: fetches URLs on request from inside its namespace.
 
 process.on('disconnect', () => process.exit());
 process.on('message', (/** @type {{ id: number, url: string }} */ { id, url }) => {
-	// An agent loads its pages when the first one is asked for, which takes seconds while many others do so too.
+	// An agent loads its HTTP service on the first request, which can take seconds under load.
 	fetch(url, { signal: AbortSignal.timeout(15_000) })
 		.then((answer) => answer.text())
 		.then(

@@ -1,4 +1,4 @@
-// The observer: reads the HTTP pages of all agents of a network, from a process beside its bridge.
+// Fetches the HTTP pages of agents through a process in the bridge's namespace.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -17,7 +17,7 @@ export class Observer {
 	readonly #waiting = new Map<number, (reply: Reply) => void>();
 	#requests = 0;
 
-	/** It ends with the network. */
+	/** The process is killed when the network closes. */
 	constructor({ hub }: Network) {
 		const stdio = ['ignore', 'inherit', 'inherit', 'ipc'] as const;
 		this.#child = spawn('ip', ['netns', 'exec', hub, process.execPath, PROGRAM], { stdio: [...stdio] });
@@ -31,7 +31,7 @@ export class Observer {
 		});
 	}
 
-	/** The body of a page. @throws {Error} when nobody answers. */
+	/** The body of a page. @throws {Error} if the request fails. */
 	page(url: string): Promise<string> {
 		const id = ++this.#requests;
 		return new Promise((resolve, reject) => {

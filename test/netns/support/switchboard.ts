@@ -1,10 +1,10 @@
-// The switchboard of a network: which packets pass the bridge, decided in its namespace, one way or both.
+// Injects partitions and packet loss with nftables rules on the bridge.
 
 import { type Host, type Network, run } from './namespaces.ts';
 
 export type Protocol = 'tcp' | 'udp';
 
-/** Address resolution always passes: a one-way cut would become a cut both ways as soon as a neighbour entry ages. */
+/** Address resolution always passes; otherwise a one-way block would become two-way when a neighbour entry expires. */
 const RULES = `
 table bridge board {
 	counter dropped { }
@@ -35,7 +35,7 @@ export class Switchboard {
 		return board;
 	}
 
-	/** Nothing passes from the one to the others; the way back stays open. */
+	/** Blocks traffic from `from` to `to`, in that direction only. */
 	async cut(from: readonly Host[], to: readonly Host[], protocols: readonly Protocol[] = BOTH): Promise<void> {
 		const elements: string[] = [];
 		for (const source of from) {
@@ -47,24 +47,24 @@ export class Switchboard {
 		await this.#apply(`add element bridge board cut { ${elements.join(', ')} }\n`);
 	}
 
-	/** Nothing passes between the two sides. */
+	/** Blocks traffic between the two sides in both directions. */
 	async part(left: readonly Host[], right: readonly Host[], protocols: readonly Protocol[] = BOTH): Promise<void> {
 		await this.cut(left, right, protocols);
 		await this.cut(right, left, protocols);
 	}
 
-	/** Loses so many per cent of all packets, on every link and each way; 0 = none. */
+	/** Drops this percentage of packets on every link, in each direction. */
 	async lose(percent: number): Promise<void> {
 		const rule = `add rule bridge board loss numgen random mod 100 < ${percent} counter name dropped drop\n`;
 		await this.#apply(`flush chain bridge board loss\n${percent > 0 ? rule : ''}`);
 	}
 
-	/** Everything passes. */
+	/** Removes all blocks and packet loss. */
 	async heal(): Promise<void> {
 		await this.#apply('flush set bridge board cut\nflush chain bridge board loss\n');
 	}
 
-	/** Packets that were dropped so far: a fault that dropped none has tested nothing. */
+	/** Number of packets dropped so far, for checking that a fault had an effect. */
 	async dropped(): Promise<number> {
 		const text = await run('ip', [
 			'netns',
@@ -82,7 +82,7 @@ export class Switchboard {
 		return nftables.reduce((sum, { counter }) => sum + (counter?.packets ?? 0), 0);
 	}
 
-	/** One transaction: all of it holds from one moment on. */
+	/** Applies the commands atomically. */
 	async #apply(commands: string): Promise<void> {
 		await run('ip', ['netns', 'exec', this.#hub, 'nft', '-f', '-'], commands);
 	}
