@@ -5,4 +5,10 @@ export { createKubernetesDiscovery, type KubernetesDiscoveryOptions } from './ku
 export { loadKubernetesClient } from './kubernetes-api.ts';
 export { labelSelectorProblem } from './label-selector.ts';
 export { type Peer, parsePeer } from './parse-peer.ts';
-export { createStaticDiscovery, type Resolve, type StaticDiscoveryOptions } from './static.ts';
+export {
+	createStaticDiscovery,
+	type Resolve,
+	StaticDiscovery,
+	type StaticDiscoveryOptions,
+	systemResolve,
+} from './static.ts';

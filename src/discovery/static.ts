@@ -30,7 +30,7 @@ export interface StaticDiscoveryOptions {
  * @throws {RangeError} with the invalid entry.
  */
 export function createStaticDiscovery(options: StaticDiscoveryOptions): Discovery {
-	return new StaticDiscovery(options);
+	return new StaticDiscovery(options, { wallMs: () => Date.now(), pause });
 }
 
 interface Entry {
@@ -40,21 +40,29 @@ interface Entry {
 	problem: DiscoveryProblem | undefined;
 }
 
-class StaticDiscovery implements Discovery {
+/** Wall clock and timer, which a simulation replaces. */
+interface Time {
+	wallMs(): number;
+	pause(ms: number, signal: AbortSignal): Promise<void>;
+}
+
+export class StaticDiscovery implements Discovery {
 	readonly name = 'static';
 	readonly #entries: readonly Entry[];
 	readonly #resolve: Resolve;
 	readonly #refreshMs: number;
+	readonly #time: Time;
 	readonly #random: Random;
 	#answeredAtMs: number | undefined;
 	#errors = 0;
 
-	constructor(options: StaticDiscoveryOptions) {
+	constructor(options: StaticDiscoveryOptions, time: Time) {
+		this.#time = time;
 		this.#entries = options.peers.map((text) => entryOf(parsePeer(text, options.defaultPort)));
-		this.#resolve = options.resolve ?? resolveAll;
+		this.#resolve = options.resolve ?? systemResolve;
 		this.#refreshMs = options.refreshMs ?? 30_000;
 		this.#random = options.random ?? systemRandom;
-		if (this.#entries.some((entry) => entry.peer.literal)) this.#answeredAtMs = Date.now();
+		if (this.#entries.some((entry) => entry.peer.literal)) this.#answeredAtMs = this.#time.wallMs();
 	}
 
 	get health(): DiscoveryHealth {
@@ -82,7 +90,7 @@ class StaticDiscovery implements Discovery {
 		while (!signal.aborted) {
 			await this.#ask(entry, signal);
 			if (!signal.aborted) changed();
-			await pause(pauseMs(entry.failures, this.#refreshMs, this.#random), signal);
+			await this.#time.pause(pauseMs(entry.failures, this.#refreshMs, this.#random), signal);
 		}
 	}
 
@@ -96,7 +104,7 @@ class StaticDiscovery implements Discovery {
 			entry.addresses = [...new Set(hosts)].sort().map((each) => ({ host: each, port }));
 			entry.failures = 0;
 			entry.problem = undefined;
-			this.#answeredAtMs = Date.now();
+			this.#answeredAtMs = this.#time.wallMs();
 		} catch (error) {
 			if (signal.aborted) return;
 			entry.failures++;
@@ -115,7 +123,8 @@ function entryOf(peer: Peer): Entry {
 	return { peer, addresses, failures: 0, problem: undefined };
 }
 
-async function resolveAll(host: string): Promise<readonly string[]> {
+/** The resolver of the operating system. */
+export async function systemResolve(host: string): Promise<readonly string[]> {
 	const found = await lookup(host, { all: true });
 	return found.map((each) => each.address);
 }

@@ -1,38 +1,40 @@
-// Follows the address at which other members reach this node while the networks of its host change.
+// Keeps the advertised address reachable while the networks of the host change.
 
-import { networkInterfaces } from 'node:os';
-import { defaultAdvertiseHost, isOwnHost } from '../net/index.ts';
-import { Admission, type MeshEvent } from '../swim/index.ts';
-import { clearTimeout, setTimeout } from '../timers/index.ts';
+import { defaultAdvertiseHost, isOwnHost, type Routes } from '../net/index.ts';
+import { Admission, type MeshEvent, randomBelow } from '../swim/index.ts';
+import { errorText } from './errors.ts';
 import type { Mesh } from './mesh.ts';
+import type { Scope } from './scope.ts';
 
-/** Interval between two looks at the network interfaces. Random, so that two nodes do not swap addresses in step. */
-const LOOK_MS = { least: 750, most: 1_250 } as const;
-/** Looks after a change: routes appear later than addresses. */
-const LOOKS = 4;
+/** Interval between two checks of the interfaces. Random, so that two nodes do not swap addresses in step. */
+const CHECK_MS = { min: 750, jitter: 500 } as const;
+/** Route lookups after a change: routes appear later than addresses. */
+const LOOKUPS = 4;
 
 /** The node whose address is followed. */
 export interface MovingNode extends Pick<Mesh, 'address' | 'members' | 'name' | 'discovery' | 'on'> {
-	/** Announces another address. */
+	/** Advertises another address. */
 	moveTo(host: string): Promise<void>;
-	/** Aborts when the node closes. */
-	readonly closing: AbortSignal;
 }
 
 /**
- * Looks up the routes to the other members when the addresses of this host change or a member is new, and announces the
- * address from which they are reached. Only for a node that is bound to a wildcard and was given no address.
+ * Looks up the routes to the other members when the addresses of this host change or a member joins, and advertises
+ * their source address. Only for a node that is bound to a wildcard and has no `advertise` option.
  */
 export class AddressWatch {
+	readonly #scope: Scope;
+	readonly #routes: Routes;
 	readonly #bindHost: string;
 	readonly #admission: Admission;
 	#node: MovingNode | undefined;
-	#timer: NodeJS.Timeout | undefined;
+	#cancelCheck: (() => void) | undefined;
 	#interfaces = '';
-	#looks = 0;
-	#refused: string | undefined;
+	#lookups = 0;
+	#rejectedHost: string | undefined;
 
-	constructor(bindHost: string, allowCidrs: readonly string[]) {
+	constructor(scope: Scope, bindHost: string, allowCidrs: readonly string[]) {
+		this.#scope = scope;
+		this.#routes = scope.runtime.routes;
 		this.#bindHost = bindHost;
 		this.#admission = new Admission(allowCidrs, []);
 	}
@@ -40,69 +42,67 @@ export class AddressWatch {
 	/** Called when the node has started. */
 	begin(node: MovingNode): void {
 		this.#node = node;
-		this.#interfaces = addressesText();
+		this.#interfaces = addressesText(this.#routes);
 		node.on('event', (event) => this.#note(event));
-		node.closing.addEventListener('abort', () => clearTimeout(this.#timer), { once: true });
-		this.#arm();
+		this.#schedule();
 	}
 
-	/** Called before addresses from discovery are contacted, so that they are told the right address at once. */
+	/** Called before discovered peers are contacted, so that they receive the right address at once. */
 	async discovered(hosts: readonly string[]): Promise<void> {
-		if (this.#node && this.#node.members.length <= 1) await this.#look(this.#node, hosts);
+		if (this.#node && this.#node.members.length <= 1) await this.#lookUp(this.#node, hosts);
 	}
 
 	#note(event: MeshEvent): void {
 		if (event.type !== 'state' || event.from !== 'none' || event.member.name === this.#node?.name) return;
-		// The first of several new members is looked at immediately, the others together.
-		if (this.#looks === 0) this.#arm(0);
-		this.#looks = LOOKS;
+		// The first of several new members is checked immediately, the others together.
+		if (this.#lookups === 0) this.#schedule(0);
+		this.#lookups = LOOKUPS;
 	}
 
-	#arm(inMs: number = LOOK_MS.least + Math.random() * (LOOK_MS.most - LOOK_MS.least)): void {
-		clearTimeout(this.#timer);
-		if (!this.#node?.closing.aborted) this.#timer = setTimeout(() => void this.#tick(), inMs).unref();
+	#schedule(inMs: number = CHECK_MS.min + randomBelow(this.#scope.runtime.random, CHECK_MS.jitter)): void {
+		this.#cancelCheck?.();
+		this.#cancelCheck = this.#scope.after(inMs, () => void this.#check());
 	}
 
-	async #tick(): Promise<void> {
-		const interfaces = addressesText();
-		if (interfaces !== this.#interfaces) this.#looks = LOOKS;
+	async #check(): Promise<void> {
+		const interfaces = addressesText(this.#routes);
+		if (interfaces !== this.#interfaces) this.#lookups = LOOKUPS;
 		this.#interfaces = interfaces;
-		if (this.#looks > 0 && this.#node) {
-			this.#looks--;
-			await this.#look(this.#node, peersOf(this.#node));
+		if (this.#lookups > 0 && this.#node) {
+			this.#lookups--;
+			await this.#lookUp(this.#node, peersOf(this.#node, this.#routes));
 		}
-		this.#arm();
+		this.#schedule();
 	}
 
 	/** Never rejects. */
-	async #look(node: MovingNode, peers: readonly string[]): Promise<void> {
-		const host = await defaultAdvertiseHost(this.#bindHost, peers, node.address.host);
-		if (host === undefined || host === node.address.host || node.closing.aborted) return;
+	async #lookUp(node: MovingNode, peers: readonly string[]): Promise<void> {
+		const { closing } = this.#scope;
+		const host = await defaultAdvertiseHost(this.#bindHost, peers, node.address.host, this.#routes);
+		if (host === undefined || host === node.address.host || closing.aborted) return;
 		try {
 			if (!this.#admission.allowsHost(host)) throw new Error('the allow list does not contain it');
 			await node.moveTo(host);
-			this.#refused = undefined;
+			this.#rejectedHost = undefined;
 		} catch (error) {
-			if (node.closing.aborted || this.#refused === host) return;
-			this.#refused = host;
-			process.emitWarning(
-				`other members now reach this node at ${host}, which cannot be announced: ${(error as Error).message}`,
-				{ code: 'MESH_ADDRESS_CHANGED' },
-			);
+			if (closing.aborted || this.#rejectedHost === host) return;
+			this.#rejectedHost = host;
+			const message = `other members now reach this node at ${host}, which cannot be announced: ${errorText(error)}`;
+			this.#scope.warn('MESH_ADDRESS_CHANGED', message);
 		}
 	}
 }
 
-/** Members on other hosts, or what discovery has found while there are none. */
-function peersOf({ members, name, discovery }: MovingNode): readonly string[] {
-	const interfaces = networkInterfaces();
+/** Members on other hosts or, while there are none, the discovered peers. */
+function peersOf({ members, name, discovery }: MovingNode, routes: Routes): readonly string[] {
+	const interfaces = routes.interfaces();
 	const others = members.filter((member) => member.name !== name && !isOwnHost(member.address.host, interfaces));
 	if (others.length > 0) return others.map(({ address }) => address.host);
 	return discovery.flatMap(({ addresses }) => addresses.map(({ host }) => host));
 }
 
-function addressesText(): string {
-	return Object.entries(networkInterfaces())
+function addressesText(routes: Routes): string {
+	return Object.entries(routes.interfaces())
 		.map(([name, addresses = []]) => `${name} ${addresses.map(({ address }) => address)}`)
 		.join();
 }

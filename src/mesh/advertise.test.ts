@@ -1,25 +1,29 @@
 // Which address is told to the others, and which start is refused.
 
 import { describe, expect, it } from 'vitest';
+import { testScope } from '../../test/support/scope.ts';
 import { isWildcard } from '../net/index.ts';
 import { advertisedAddress } from './advertise.ts';
+import type { Address, MeshOptions } from './index.ts';
 
 const wildcard = { host: '0.0.0.0', port: 7946 };
 const loopback = { host: '127.0.0.1', port: 7946 };
 const external = { host: '10.0.0.5', port: 7946 };
 
+const advertised = (options: MeshOptions, bound: Address) => advertisedAddress(options, bound, testScope());
+
 describe('advertisedAddress', () => {
 	it('is what was asked for, with the bound port where none was named', async () => {
-		expect(await advertisedAddress({ advertise: '203.0.113.9' }, wildcard)).toEqual({
+		expect(await advertised({ advertise: '203.0.113.9' }, wildcard)).toEqual({
 			host: '203.0.113.9',
 			port: 7946,
 		});
-		expect(await advertisedAddress({ advertise: '[fd00::1]:9' }, loopback)).toEqual({ host: 'fd00::1', port: 9 });
+		expect(await advertised({ advertise: '[fd00::1]:9' }, loopback)).toEqual({ host: 'fd00::1', port: 9 });
 	});
 
 	it('is the bound one otherwise, and never a wildcard', async () => {
-		expect(await advertisedAddress({}, external)).toEqual(external);
-		const { host, port } = await advertisedAddress({}, wildcard);
+		expect(await advertised({}, external)).toEqual(external);
+		const { host, port } = await advertised({}, wildcard);
 		expect([isWildcard(host), port]).toEqual([false, 7946]);
 	});
 
@@ -29,15 +33,15 @@ describe('advertisedAddress', () => {
 			code: 'MESH_NOT_REACHABLE',
 			message: expect.stringContaining('is the address to advertise, but 10.255.255.1:7946 is on another host'),
 		};
-		await expect(advertisedAddress({ seeds }, loopback)).rejects.toMatchObject(refusal);
-		await expect(advertisedAddress({ seeds, advertise: '127.0.0.1:1' }, wildcard)).rejects.toMatchObject(refusal);
-		expect(await advertisedAddress({ seeds }, external)).toEqual(external);
+		await expect(advertised({ seeds }, loopback)).rejects.toMatchObject(refusal);
+		await expect(advertised({ seeds, advertise: '127.0.0.1:1' }, wildcard)).rejects.toMatchObject(refusal);
+		expect(await advertised({ seeds }, external)).toEqual(external);
 	});
 
 	it('takes loopback when the seeds are here, or may be', async () => {
-		const { host } = await advertisedAddress({}, wildcard);
+		const { host } = await advertised({}, wildcard);
 		for (const seed of ['127.0.0.1:7947', '[::1]:7947', 'localhost', 'some-name.example', host]) {
-			expect(await advertisedAddress({ seeds: [seed] }, loopback), seed).toEqual(loopback);
+			expect(await advertised({ seeds: [seed] }, loopback), seed).toEqual(loopback);
 		}
 	});
 });

@@ -1,11 +1,12 @@
 // Determines the address to advertise, and rejects addresses that other members could not use.
 
 import { parsePeer } from '../discovery/index.ts';
-import { defaultAdvertiseHost, isLoopback, isOwnHost, isWildcard } from '../net/index.ts';
+import { defaultAdvertiseHost, isLoopback, isOwnHost, isWildcard, type Routes } from '../net/index.ts';
 import { type Address, Admission, formatAddress } from '../swim/index.ts';
 import { MeshError } from './errors.ts';
 import type { MeshOptions } from './mesh.ts';
 import { DEFAULT_PORT } from './options.ts';
+import type { Scope } from './scope.ts';
 
 const LOOPBACK = '127.0.0.1';
 
@@ -15,8 +16,9 @@ const LOOPBACK = '127.0.0.1';
  * @throws {MeshError} `MESH_NOT_REACHABLE` if it is a loopback address and a seed is on another host. Seeds given by
  * name are not checked, because they are not resolved yet. `MESH_NOT_ALLOWED` if the allow list does not contain it.
  */
-export async function advertisedAddress(options: MeshOptions, bound: Address): Promise<Address> {
-	const address = await chosen(options, bound);
+export async function advertisedAddress(options: MeshOptions, bound: Address, scope: Scope): Promise<Address> {
+	const { routes } = scope.runtime;
+	const address = await chosen(options, bound, routes);
 	const { allowCidrs = [] } = options;
 	if (!new Admission(allowCidrs, []).allowsHost(address.host)) {
 		throw new MeshError(
@@ -27,7 +29,7 @@ export async function advertisedAddress(options: MeshOptions, bound: Address): P
 	if (!isLoopback(address.host)) return address;
 	const remote = (options.seeds ?? [])
 		.map((seed) => parsePeer(seed, options.port || DEFAULT_PORT))
-		.find(({ host, literal }) => literal && !isOwnHost(host));
+		.find(({ host, literal }) => literal && !isOwnHost(host, routes.interfaces()));
 	if (remote) {
 		throw new MeshError(
 			'MESH_NOT_REACHABLE',
@@ -35,22 +37,23 @@ export async function advertisedAddress(options: MeshOptions, bound: Address): P
 		);
 	}
 	if (options.advertise === undefined && isWildcard(bound.host)) {
-		process.emitWarning(
+		scope.warn(
+			'MESH_ADVERTISES_LOOPBACK',
 			`no network interface has an address, so ${LOOPBACK} is advertised and other hosts cannot reach this node; set advertise, or start after the network is up`,
-			{ code: 'MESH_ADVERTISES_LOOPBACK' },
 		);
 	}
 	return address;
 }
 
-async function chosen(options: MeshOptions, bound: Address): Promise<Address> {
+async function chosen(options: MeshOptions, bound: Address, routes: Routes): Promise<Address> {
 	const { advertise } = options;
 	if (advertise !== undefined) {
 		const { host, port } = parsePeer(advertise, bound.port);
 		return { host, port };
 	}
 	if (!isWildcard(bound.host)) return bound;
-	return { host: (await defaultAdvertiseHost(bound.host, literalHosts(options.seeds))) ?? LOOPBACK, port: bound.port };
+	const host = await defaultAdvertiseHost(bound.host, literalHosts(options.seeds), undefined, routes);
+	return { host: host ?? LOOPBACK, port: bound.port };
 }
 
 /** The hosts of peers that are IP addresses. Names are not resolved before the start. */

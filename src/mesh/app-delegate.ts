@@ -1,9 +1,10 @@
 // Lets the delegate of an application send at any time, and tells it what cannot be sent.
 
 import { type Address, type Delegate, type DelegateHost, ipBytes, utf8 } from '../swim/index.ts';
-import { warnOfFailure } from './errors.ts';
+import type { Scope } from './scope.ts';
 
 export interface AppDelegateParts {
+	readonly scope: Scope;
 	/** The largest message that fits a packet, in bytes. */
 	readonly roomBytes: number;
 	/** Sends to all members. @throws {MeshError} `MESH_BUSY`. */
@@ -18,7 +19,7 @@ const RESERVED = 0xfe;
  * The state machine sends what a delegate says only during a call, and does not expect exceptions. This delegate passes
  * calls on; exceptions become process warnings, and what the application sends leaves at once.
  */
-export function createAppDelegate(inner: Delegate, { roomBytes, broadcast, send }: AppDelegateParts): Delegate {
+export function createAppDelegate(inner: Delegate, { scope, roomBytes, broadcast, send }: AppDelegateParts): Delegate {
 	const checked = (method: string, body: unknown): Uint8Array => {
 		const bytes = typeof body === 'string' ? utf8(body) : body;
 		if (!(bytes instanceof Uint8Array)) throw new TypeError(`${method}: ${String(body)} is not a Uint8Array`);
@@ -44,7 +45,7 @@ export function createAppDelegate(inner: Delegate, { roomBytes, broadcast, send 
 				try {
 					return method.apply(target, name === 'attach' ? [hostFrom(args[0] as DelegateHost)] : args);
 				} catch (error) {
-					warnOfFailure(`${String(name)} of the delegate`, error);
+					scope.warnOfFailure(`${String(name)} of the delegate`, error);
 					return undefined;
 				}
 			};

@@ -27,7 +27,7 @@ interface Span {
  * Both clocks drift apart in two cases. Somebody sets the wall clock: then all times follow it. Or the host is suspended,
  * which stops the monotonic clock but not the uptime: then only later times change.
  */
-export function systemClock(uptimeMs: () => number = () => uptime() * 1_000): Clock {
+export function systemClock(uptimeMs: () => number = systemUptimeMs): Clock {
 	const wallOffset = (): number => Date.now() - monotonicMs();
 	const asleep = (): number => uptimeMs() - monotonicMs();
 	const spans: Span[] = [{ since: Number.NEGATIVE_INFINITY, offset: wallOffset() }];
@@ -36,7 +36,7 @@ export function systemClock(uptimeMs: () => number = () => uptime() * 1_000): Cl
 	const check = (now: Instant): void => {
 		const jump = wallOffset() - spans.at(-1)!.offset;
 		if (Math.abs(jump) > WALL_CLOCK_SET_MS) {
-			const suspended = asleep() - slept;
+			const suspended = asleep() - slept || 0;
 			slept += suspended;
 			const isSuspend = suspended > WALL_CLOCK_SET_MS;
 			if (isSuspend) spans.push({ since: checkedAt, offset: spans.at(-1)!.offset + suspended });
@@ -58,6 +58,15 @@ export function systemClock(uptimeMs: () => number = () => uptime() * 1_000): Cl
 			return Math.round(instant + span.offset);
 		},
 	};
+}
+
+/** NaN if the system call fails; a suspension then counts as a change of the wall clock. */
+function systemUptimeMs(): number {
+	try {
+		return uptime() * 1_000;
+	} catch {
+		return Number.NaN;
+	}
 }
 
 const FIRST_INCARNATION_MS = Date.UTC(2020, 0, 1);

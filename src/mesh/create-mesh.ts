@@ -1,8 +1,14 @@
 // Creates a running node from its options.
 
-import { createStaticDiscovery, type Discovery, parsePeer } from '../discovery/index.ts';
+import { type Peer, parsePeer } from '../discovery/index.ts';
 import { createFileJournal, type FileJournal, RecordedMemberlist } from '../journal/index.ts';
-import { createNodeTransport, defaultBindHost, isWildcard, type Transport, TransportError } from '../net/index.ts';
+import {
+	defaultBindHost,
+	isWildcard,
+	type NodeTransportOptions,
+	type Transport,
+	TransportError,
+} from '../net/index.ts';
 import { createSerfDelegate } from '../serf/index.ts';
 import {
 	type Address,
@@ -17,27 +23,26 @@ import {
 import { type CodecOptions, createCodec, decodeTags, Keyring } from '../wire/index.ts';
 import { AddressWatch } from './address-watch.ts';
 import { advertisedAddress, literalHosts } from './advertise.ts';
-import { AlarmClock } from './alarm-clock.ts';
 import { createAppDelegate } from './app-delegate.ts';
-import { type Clock, systemClock } from './clock.ts';
+import { providersOf, withinReach } from './discovery.ts';
 import { causedBy } from './errors.ts';
 import { EventHub } from './events.ts';
-import { Memory } from './memory/memory.ts';
 import type { Mesh, MeshOptions } from './mesh.ts';
-import { MeshNode, type MeshNodeParts } from './mesh-node.ts';
+import { MeshNode } from './mesh-node.ts';
 import { SerfMessenger } from './messages/serf-messenger.ts';
 import { Topics } from './messages/topics.ts';
 import { checkOptions, DEFAULT_PORT } from './options.ts';
 import { isItself } from './peers.ts';
-import { systemRandom } from './random.ts';
+import type { Runtime } from './runtime.ts';
+import { Scope } from './scope.ts';
+import { StateStore } from './state/state-store.ts';
+import { createSystemRuntime } from './system-runtime.ts';
 import { ownTags } from './tags.ts';
-import { withinReach } from './within-reach.ts';
 
 /** Size of the cache for decoded member data: enough for a large cluster, but limited where tags change often. */
 const IDENTITIES = 4_096;
 
-const clock: Clock = systemClock();
-const alarmClock = new AlarmClock(clock);
+const systemRuntime = createSystemRuntime();
 /** Shared by all nodes of the process, because they know the same members. */
 let identities: IdentityPool | undefined;
 
@@ -49,58 +54,54 @@ let identities: IdentityPool | undefined;
  * @throws {MeshError} `MESH_START_FAILED` if the address cannot be bound, `MESH_NOT_REACHABLE` if others could not
  * reach the advertised address, `MESH_NOT_ALLOWED` if the allow list does not contain it, `MESH_TAGS_TOO_LARGE`.
  */
-export async function createMesh(options: MeshOptions = {}): Promise<Mesh> {
+export function createMesh(options: MeshOptions = {}): Promise<Mesh> {
+	return startNode(options, systemRuntime);
+}
+
+/** {@link createMesh} on any runtime. */
+export async function startNode(options: MeshOptions, runtime: Runtime): Promise<Mesh> {
 	const checked = checkOptions(options);
 	options.signal?.throwIfAborted();
 	const { keys = [], ...given } = options;
-	const { label, stateDir, verifyIncoming, verifyOutgoing } = given;
-	const memory = stateDir === undefined ? undefined : await Memory.open({ folder: stateDir, label, keys });
-	const keyring = keyringOf(keys, memory);
-	const wire = { label, keyring, verifyIncoming, verifyOutgoing };
-	const codec = codecOf(options, { ...wire, packetBytes: checked.packetBytes });
-	const discovered = providers(options);
-	const transport = options.transport ?? transportOf(options, checked);
+	const { label, stateDir: directory, verifyIncoming, verifyOutgoing } = given;
+	const scope = new Scope(runtime);
+	const store = directory === undefined ? undefined : await StateStore.open({ scope, directory, label, keys });
 	let node: MeshNode | undefined;
+	let opened: Transport | undefined;
 	let journal: FileJournal | undefined;
-	const bound = await open(transport, (input) => node?.deliver(input));
 	try {
-		const address = await advertisedAddress(options, bound);
-		const own: MeshNodeParts['ownTags'] = (host, weight = options.weight) => ownTags({ ...options, weight }, host);
-		const config: Config = { ...checked, tags: { ...checked.tags, ...own(address.host) } };
+		const keyring = keyringOf(keys, store, runtime);
+		const wire = { label, keyring, verifyIncoming, verifyOutgoing };
+		const codec = codecOf(options, { ...wire, packetBytes: checked.packetBytes });
+		const transport = options.transport ?? runtime.transport(transportOptions(options, checked, runtime));
+		const bound = await open(transport, (input) => node?.deliver(input));
+		opened = transport;
+		const address = await advertisedAddress(options, bound, scope);
+		const config: Config = { ...checked, tags: { ...checked.tags, ...ownTags(options, address.host) } };
 		const isGiven = options.advertise !== undefined || !isWildcard(bound.host);
-		const watch = isGiven ? undefined : new AddressWatch(bound.host, options.allowCidrs ?? []);
+		const watch = isGiven ? undefined : new AddressWatch(scope, bound.host, options.allowCidrs ?? []);
 		const members = (): number => node?.members.length ?? 1;
-		const topics = new Topics();
-		const serf = { receiver: topics, random: systemRandom(), node: () => node };
+		const topics = new Topics(scope);
+		const serf = { scope, receiver: topics, node: () => node };
 		const messenger = options.compat === 'serf' ? new SerfMessenger(serf) : undefined;
 		checkTagSize(codec, config.tags);
 		journal = await openJournal(options);
-		const delegate =
-			options.delegate &&
-			createAppDelegate(options.delegate, {
-				// A message has one more byte, its type.
-				roomBytes: codec.packetRoom - 1,
-				broadcast: (body, key) => node?.messenger.broadcast(body, key),
-				send: (to, body) => node?.perform({ type: 'send', to, body }),
-			});
+		const delegate = options.delegate && delegateOf(options.delegate, scope, codec, () => node);
 		node = new MeshNode({
-			machine: machineOf({ options: { ...options, delegate }, config, codec, wire, journal, clock, messenger }),
+			machine: machineOf({ options: { ...options, delegate }, config, codec, wire, journal, runtime, messenger }),
 			transport,
-			clock,
-			alarmClock,
+			scope,
 			journal,
-			memory,
+			store,
 			topics,
 			delegate,
 			...(messenger && { messenger }),
-			hub: new EventHub(options.events ?? {}, config.ackTimeoutMs, config.name),
+			hub: new EventHub(scope, options.events ?? {}, config.ackTimeoutMs, config.name),
 			address,
 			options: given,
-			defaultPort: options.port || DEFAULT_PORT,
-			ownTags: own,
 			keyring,
-			discovery: discovered.map((provider) => withinReach(provider, bound.host, members, watch)),
-			expectsPeers: expectsPeers(options, bound, address),
+			discovery: providersOf(options, scope).map((provider) => withinReach(provider, bound.host, members, watch)),
+			expectsPeers: expectsPeers(options, (peer) => isItself(peer, bound, address, runtime.routes)),
 		});
 		// The signal can abort while the address is being bound.
 		options.signal?.throwIfAborted();
@@ -109,16 +110,29 @@ export async function createMesh(options: MeshOptions = {}): Promise<Mesh> {
 		watch?.begin(node);
 		return node;
 	} catch (error) {
-		await (node ?? transport).close();
-		await journal?.close();
+		await (node?.close() ?? Promise.all([opened?.close(), journal?.close(), store?.close()]));
 		throw error;
 	}
 }
 
-function keyringOf(configured: readonly Uint8Array[], memory: Memory | undefined): Keyring | undefined {
+function delegateOf(delegate: Delegate, scope: Scope, codec: Codec, node: () => MeshNode | undefined): Delegate {
+	return createAppDelegate(delegate, {
+		scope,
+		// A message has one more byte, its type.
+		roomBytes: codec.packetRoom - 1,
+		broadcast: (body, key) => node()?.messenger.broadcast(body, key),
+		send: (to, body) => node()?.perform({ type: 'send', to, body }),
+	});
+}
+
+function keyringOf(
+	configured: readonly Uint8Array[],
+	store: StateStore | undefined,
+	{ clock }: Runtime,
+): Keyring | undefined {
 	if (configured.length === 0) return undefined;
-	if (memory === undefined) return new Keyring(configured, { now: clock.now });
-	return new Keyring(memory.keys, { now: clock.now, store: (keys, change) => memory.keysChanged(keys, change) });
+	if (store === undefined) return new Keyring(configured, { now: clock.now });
+	return new Keyring(store.keys, { now: clock.now, store: (keys, change) => store.keysChanged(keys, change) });
 }
 
 /** The last codec that was created for a node without keys. */
@@ -143,12 +157,12 @@ interface MachineParts {
 	readonly codec: Codec;
 	readonly wire: Pick<CodecOptions, 'label' | 'keyring' | 'verifyIncoming' | 'verifyOutgoing'>;
 	readonly journal: FileJournal | undefined;
-	readonly clock: Clock;
+	readonly runtime: Runtime;
 	/** In a Serf cluster. */
 	readonly messenger: SerfMessenger | undefined;
 }
 
-function machineOf({ options, config, codec, wire, journal, clock, messenger }: MachineParts): Memberlist {
+function machineOf({ options, config, codec, wire, journal, runtime, messenger }: MachineParts): Memberlist {
 	identities ??= new IdentityPool(decodeTags, IDENTITIES);
 	const { keyring, verifyIncoming, verifyOutgoing } = wire;
 	const { compat = 'none' } = options;
@@ -158,7 +172,7 @@ function machineOf({ options, config, codec, wire, journal, clock, messenger }: 
 		? createSerfDelegate({ keyring: closed ? keyring : undefined, clocks: messenger.clocks, listener: messenger })
 		: options.delegate;
 	const shared = { config, identities, ...(delegate && { delegate }) };
-	const random = systemRandom();
+	const { clock, random } = runtime;
 	if (journal === undefined) return new Memberlist({ ...shared, codec, random });
 	return new RecordedMemberlist({
 		...shared,
@@ -178,23 +192,15 @@ async function openJournal({ journal }: MeshOptions): Promise<FileJournal | unde
 	}
 }
 
-function providers(options: MeshOptions): Discovery[] {
-	const { seeds = [], discovery = [] } = options;
-	if (seeds.length === 0) return [...discovery];
-	return [createStaticDiscovery({ peers: seeds, defaultPort: options.port || DEFAULT_PORT }), ...discovery];
-}
-
 /** A first node often has its own address among the seeds, because all nodes have the same configuration. */
-function expectsPeers({ seeds = [], discovery = [], port }: MeshOptions, bound: Address, advertised: Address): boolean {
-	return (
-		discovery.length > 0 || seeds.some((seed) => !isItself(parsePeer(seed, port || DEFAULT_PORT), bound, advertised))
-	);
+function expectsPeers({ seeds = [], discovery = [], port }: MeshOptions, isSelf: (peer: Peer) => boolean): boolean {
+	return discovery.length > 0 || seeds.some((seed) => !isSelf(parsePeer(seed, port || DEFAULT_PORT)));
 }
 
-function transportOf(options: MeshOptions, { streams }: Config): Transport {
+function transportOptions(options: MeshOptions, { streams }: Config, { routes }: Runtime): NodeTransportOptions {
 	const { seeds = [], advertise = [] } = options;
-	const host = options.bindHost ?? defaultBindHost(literalHosts(seeds.concat(advertise)));
-	return createNodeTransport({ host, port: options.port ?? DEFAULT_PORT, streams });
+	const host = options.bindHost ?? defaultBindHost(literalHosts(seeds.concat(advertise)), routes.interfaces());
+	return { host, port: options.port ?? DEFAULT_PORT, streams };
 }
 
 async function open(transport: Transport, deliver: Parameters<Transport['open']>[0]): Promise<Address> {

@@ -2,8 +2,8 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Input, MeshEvent, NetworkOutput, Output } from '../swim/index.ts';
-import { AlarmClock } from './alarm-clock.ts';
 import { Driver, type Machine } from './driver.ts';
+import { createSystemRuntime } from './system-runtime.ts';
 
 const FOREVER = Number.POSITIVE_INFINITY;
 
@@ -37,12 +37,10 @@ class Puppet implements Machine {
 
 function drive(machine: Puppet, publish: (driver: Driver) => void = () => undefined) {
 	const said: string[] = [];
-	const clock = { now: () => performance.now() };
 	const driver: Driver = new Driver({
 		machine,
 		transport: { perform: (output) => said.push(output.type) },
-		clock,
-		alarmClock: new AlarmClock(clock),
+		runtime: createSystemRuntime(),
 		note: (output) => said.push(output.type),
 		noteMessage: (output) => said.push(output.type),
 		publish: () => publish(driver),

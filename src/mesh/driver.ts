@@ -1,10 +1,8 @@
-// Runs the protocol state machine in real time: passes packets and timeouts to it, and performs its outputs in order.
+// Runs the protocol state machine: passes packets and timeouts to it, and performs its outputs in order.
 
 import type { Transport } from '../net/index.ts';
 import type { Input, Instant, MessageCommand, MessageOutput, NetworkInput, Output } from '../swim/index.ts';
-import { clearImmediate, setImmediate } from '../timers/index.ts';
-import { Alarm, type AlarmClock } from './alarm-clock.ts';
-import type { Clock } from './clock.ts';
+import type { Runtime, Timer } from './runtime.ts';
 
 /** The state machine to run, such as `Memberlist`. */
 export interface Machine {
@@ -19,8 +17,7 @@ export interface Machine {
 export interface DriverOptions {
 	readonly machine: Machine;
 	readonly transport: Pick<Transport, 'perform'>;
-	readonly clock: Pick<Clock, 'now'>;
-	readonly alarmClock: AlarmClock;
+	readonly runtime: Runtime;
 	/** Called in order for each event and each settled command while a step is still running, so it must only record them. */
 	note(output: Extract<Output, { type: 'event' | 'settled' }>): void;
 	/** The same for messages between members. */
@@ -39,13 +36,13 @@ export class Driver {
 	readonly #backlog: (Input | MessageCommand)[] = [];
 	#stepping = false;
 	#stopped = false;
-	readonly #alarm: Alarm;
-	#draining: NodeJS.Immediate | undefined;
+	readonly #timer: Timer;
+	#cancelDrain: (() => void) | undefined;
 	#delivered = 0;
 
 	constructor(options: DriverOptions) {
 		this.#options = options;
-		this.#alarm = new Alarm(options.alarmClock, () => this.#due());
+		this.#timer = options.runtime.timer(() => this.#due());
 	}
 
 	/** Receives inputs from the transport. */
@@ -74,15 +71,15 @@ export class Driver {
 	stop(): void {
 		this.#stopped = true;
 		this.#backlog.length = 0;
-		this.#alarm.set(Number.POSITIVE_INFINITY);
-		clearImmediate(this.#draining);
+		this.#timer.set(Number.POSITIVE_INFINITY);
+		this.#cancelDrain?.();
 	}
 
 	#step(input: Input | MessageCommand): void {
-		const { machine, transport, clock, note, noteMessage } = this.#options;
+		const { machine, transport, runtime, note, noteMessage } = this.#options;
 		this.#stepping = true;
 		try {
-			for (const output of machine.step(clock.now(), input)) {
+			for (const output of machine.step(runtime.clock.now(), input)) {
 				if (output.type === 'event' || output.type === 'settled') note(output);
 				else transport.perform(output);
 			}
@@ -93,13 +90,13 @@ export class Driver {
 	}
 
 	#arm(): void {
-		if (this.#stopped || this.#draining !== undefined) return;
-		this.#alarm.set(this.#options.machine.deadline);
+		if (this.#stopped || this.#cancelDrain !== undefined) return;
+		this.#timer.set(this.#options.machine.deadline);
 	}
 
 	#due(): void {
-		const { machine, clock } = this.#options;
-		if (machine.countsSilence(clock.now())) this.#drain(0);
+		const { machine, runtime } = this.#options;
+		if (machine.countsSilence(runtime.clock.now())) this.#drain(0);
 		else this.input({ type: 'timeout' });
 	}
 
@@ -107,8 +104,8 @@ export class Driver {
 	// are read first, otherwise the node would suspect members that have answered.
 	#drain(turn: number): void {
 		const before = this.#delivered;
-		this.#draining = setImmediate(() => {
-			this.#draining = undefined;
+		this.#cancelDrain = this.#options.runtime.afterIo(() => {
+			this.#cancelDrain = undefined;
 			const full = this.#delivered - before >= PACKETS_PER_TURN;
 			if (full && turn < DRAIN_TURNS) this.#drain(turn + 1);
 			else this.input({ type: 'timeout' });

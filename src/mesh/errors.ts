@@ -82,8 +82,11 @@ export function causedBy(code: MeshErrorCode, cause: Error): MeshError {
 	return new MeshError(code, cause.message, { cause });
 }
 
-/** Emits a process warning, because the code of the user that failed has no caller who could handle the error. */
-export function warnOfFailure(what: string, error: unknown): void {
-	const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-	process.emitWarning(`${what} failed`, { code: 'MESH_LISTENER_FAILED', detail });
+/** The message of any thrown value. Never throws, even for a value that cannot be converted to a string. */
+export function errorText(error: unknown): string {
+	try {
+		return String(error instanceof Error ? error.message : error);
+	} catch {
+		return 'a value that is not an Error';
+	}
 }

@@ -1,6 +1,7 @@
 // Tests of the event log: order, names, listeners that do anything, readers that lag.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { testScope } from '../../test/support/scope.ts';
 import { createHashRing, type RingView } from '../ring/index.ts';
 import type { Member, MemberState, MeshEvent } from '../swim/index.ts';
 import { MAX_LAG } from './event-stream.ts';
@@ -75,7 +76,7 @@ describe('names', () => {
 		['none', 'left', false, []],
 		['dead', 'none', false, []],
 	])('%s to %s (an owner now: %s) is told as %j', (from, to, owner, names) => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const told = recording(hub);
 		hub.note(change('a', from, to), owner ? joined('a') : undefined);
 		hub.publish();
@@ -83,7 +84,7 @@ describe('names', () => {
 	});
 
 	it('refuses a name that nothing is told by, and a listener that cannot be called', () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const on = hub.on.bind(hub) as (name: unknown, listener?: unknown) => () => void;
 		const names = 'join, suspect, alive, dead, leave, update, conflict, rebalance, event';
 		expect(() => on('nope', () => undefined)).toThrow(new TypeError(`on: "nope" is not one of ${names}`));
@@ -94,7 +95,7 @@ describe('names', () => {
 	});
 
 	it('update and conflict', () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const told: unknown[] = [];
 		hub.on('update', (now, before) => told.push([now.name, before.name]));
 		hub.on('conflict', (event) => told.push(event.lost));
@@ -107,7 +108,7 @@ describe('names', () => {
 });
 
 it('a name of two processes is a warning with the cure if no listener hears of it', () => {
-	const hub = new EventHub({}, 100, 'api');
+	const hub = new EventHub(testScope(), {}, 100, 'api');
 	const [held, claimed] = [1, 2].map((last) => ({ host: `10.0.0.${last}`, port: 7946 }));
 	const conflict = { seq: 1, at: 0, type: 'conflict', name: 'api', held, claimed } as const;
 	const tell = (lost: boolean, name = 'api'): void => {
@@ -141,7 +142,7 @@ describe('rebalance', () => {
 	}
 
 	it('is told once for changes that came together, after their events, with the ring from before all of them', () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const told: string[] = [];
 		const sizes = (now: RingView, before: RingView): number => told.push(`${before.size} to ${now.size}`);
 		changes(hub, () => ring.add('unheard'));
@@ -157,7 +158,7 @@ describe('rebalance', () => {
 	});
 
 	it('is told of changes that its listeners cause', () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const told: string[] = [];
 		hub.on('rebalance', (now, before) => {
 			told.push(`${before.size} to ${now.size}`);
@@ -174,6 +175,7 @@ describe('an EventDelegate is told who joins, changes and goes', () => {
 	it('is told of owners as they come and go, in order, and of updates', () => {
 		const told: string[] = [];
 		const hub = new EventHub(
+			testScope(),
 			{
 				notifyJoin: (who) => told.push(`join ${who.name}`),
 				notifyLeave: (who) => told.push(`leave ${who.name}`),
@@ -194,7 +196,7 @@ describe('an EventDelegate is told who joins, changes and goes', () => {
 
 	it('is told that this node leaves', () => {
 		const told: string[] = [];
-		const hub = new EventHub({ notifyLeave: (who) => told.push(who.name) }, 100, 'api');
+		const hub = new EventHub(testScope(), { notifyLeave: (who) => told.push(who.name) }, 100, 'api');
 		hub.note({ seq: 1, at: 0, type: 'leaving' }, { type: 'left', member: member('self') });
 		hub.publish();
 		expect(told).toEqual(['self']);
@@ -203,7 +205,7 @@ describe('an EventDelegate is told who joins, changes and goes', () => {
 
 describe('listeners may do anything', () => {
 	it('cause events that are told in their turn', () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const told: string[] = [];
 		hub.on('join', (who) => {
 			told.push(`first ${who.name}`);
@@ -220,6 +222,7 @@ describe('listeners may do anything', () => {
 
 	it('throw, or reject, and the others go on', async () => {
 		const hub = new EventHub(
+			testScope(),
 			{
 				notifyJoin: () => {
 					throw new Error('delegate');
@@ -248,7 +251,7 @@ describe('listeners may do anything', () => {
 	});
 
 	it('subscribe and unsubscribe while an event is told', () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const told: string[] = [];
 		const off: (() => void)[] = [];
 		hub.on('event', () => {
@@ -265,7 +268,7 @@ describe('listeners may do anything', () => {
 	});
 
 	it('are told apart even when they are one function', () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		let calls = 0;
 		const listener = (): void => void calls++;
 		const off = hub.on('event', listener);
@@ -280,7 +283,7 @@ describe('listeners may do anything', () => {
 
 describe('the iterator', () => {
 	it('yields every event from its making on, and ends with the mesh', async () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		hub.note(change('before', 'none', 'alive'));
 		hub.publish();
 		const stream = hub.stream(undefined);
@@ -293,7 +296,7 @@ describe('the iterator', () => {
 	});
 
 	it('hands an event to a reader that waits, and ends on abort', async () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const abort = new AbortController();
 		const stream = hub.stream(abort.signal);
 		const first = stream.next();
@@ -307,7 +310,7 @@ describe('the iterator', () => {
 	});
 
 	it('tells a reader that lags too far behind, ends, and keeps no more', async () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const stream = hub.stream(undefined);
 		for (let i = 0; i <= MAX_LAG; i++) hub.note(change('a', 'none', 'alive'));
 		hub.publish();
@@ -316,7 +319,7 @@ describe('the iterator', () => {
 	});
 
 	it('ends when its reader stops reading', async () => {
-		const hub = new EventHub({}, 100, 'api');
+		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const stream = hub.stream(undefined);
 		hub.note(change('a', 'none', 'alive'));
 		hub.publish();

@@ -3,9 +3,10 @@
 import type { RingView } from '../ring/index.ts';
 import { explainWhy } from '../status/index.ts';
 import type { Member, Memberlist, MeshEvent } from '../swim/index.ts';
-import { nameLostError, sharedNameText, warnOfFailure } from './errors.ts';
+import { nameLostError, sharedNameText } from './errors.ts';
 import { EventStream } from './event-stream.ts';
 import type { EventDelegate, MeshListeners } from './mesh.ts';
+import type { Scope } from './scope.ts';
 
 /** The member that an event added to or removed from the ring, for an {@link EventDelegate}. */
 export interface OwnerChange {
@@ -39,6 +40,7 @@ const NAMES: Readonly<Record<keyof MeshListeners, true>> = {
  * a process warning is emitted and the other listeners still run.
  */
 export class EventHub {
+	readonly #scope: Scope;
 	readonly #delegate: EventDelegate;
 	readonly #ackTimeoutMs: number;
 	readonly #name: string;
@@ -50,7 +52,8 @@ export class EventHub {
 	#rings: { readonly ring: RingView; readonly before: RingView } | undefined;
 
 	/** `name`: that of the node. */
-	constructor(delegate: EventDelegate, ackTimeoutMs: number, name: string) {
+	constructor(scope: Scope, delegate: EventDelegate, ackTimeoutMs: number, name: string) {
+		this.#scope = scope;
 		this.#delegate = delegate;
 		this.#ackTimeoutMs = ackTimeoutMs;
 		this.#name = name;
@@ -90,7 +93,7 @@ export class EventHub {
 
 	/** Whether the ring must be copied before it changes, for `noteRing`. */
 	get needsRing(): boolean {
-		return this.#rings === undefined && this.#hears('rebalance');
+		return this.#rings === undefined && this.#hasListeners('rebalance');
 	}
 
 	noteRing(ring: RingView, before: RingView): void {
@@ -98,7 +101,7 @@ export class EventHub {
 	}
 
 	/** Whether listeners will be called at the next `publish`. */
-	get hasNews(): boolean {
+	get hasEvents(): boolean {
 		return this.#log.length > 0;
 	}
 
@@ -108,12 +111,12 @@ export class EventHub {
 		this.#publishing = true;
 		while (this.#log.length > 0) {
 			for (let entry = this.#log.shift(); entry !== undefined; entry = this.#log.shift()) {
-				this.#tellDelegate(entry);
-				this.#tellByName(entry);
-				this.#tell('event', entry.event);
+				this.#emitDelegate(entry);
+				this.#emitByName(entry);
+				this.#emit('event', entry.event);
 				for (const stream of this.#streams) stream.push(entry.event);
 			}
-			this.#tellRebalance();
+			this.#emitRebalance();
 		}
 		this.#publishing = false;
 	}
@@ -123,46 +126,57 @@ export class EventHub {
 		for (const stream of [...this.#streams]) stream.end();
 	}
 
-	#tellDelegate({ event, change }: Entry): void {
+	#emitDelegate({ event, change }: Entry): void {
 		const delegate = this.#delegate;
-		if (event.type === 'update') guarded(() => delegate.notifyUpdate?.(event.member));
-		if (change?.type === 'joined') guarded(() => delegate.notifyJoin?.(change.member));
-		if (change?.type === 'left') guarded(() => delegate.notifyLeave?.(change.member));
+		if (event.type === 'update') this.#guard(() => delegate.notifyUpdate?.(event.member));
+		if (change?.type === 'joined') this.#guard(() => delegate.notifyJoin?.(change.member));
+		if (change?.type === 'left') this.#guard(() => delegate.notifyLeave?.(change.member));
 	}
 
-	#tellByName({ event, change }: Entry): void {
-		if (event.type === 'update') this.#tell('update', event.member, event.previous);
-		if (event.type === 'conflict') this.#tellConflict(event);
+	#emitByName({ event, change }: Entry): void {
+		if (event.type === 'update') this.#emit('update', event.member, event.previous);
+		if (event.type === 'conflict') this.#emitConflict(event);
 		if (event.type !== 'state') return;
 		const names = listenerNames(event, change?.type === 'joined').filter((name) => this.#listeners.has(name));
 		if (names.length === 0) return;
 		const text = explainWhy(event.why, { at: event.at, ackTimeoutMs: this.#ackTimeoutMs });
-		for (const name of names) this.#tell(name, event.member, { ...event.why, text });
+		for (const name of names) this.#emit(name, event.member, { ...event.why, text });
 	}
 
 	/** Nothing else shows that two processes have the name of this node, so somebody must hear of it. */
-	#tellConflict(event: Extract<MeshEvent, { type: 'conflict' }>): void {
-		if (this.#hears('conflict')) this.#tell('conflict', event);
-		else if (event.lost) process.emitWarning(nameLostError(event).message, { code: 'MESH_NAME_LOST' });
-		else if (event.name === this.#name) process.emitWarning(sharedNameText(event), { code: 'MESH_NAME_SHARED' });
+	#emitConflict(event: Extract<MeshEvent, { type: 'conflict' }>): void {
+		if (this.#hasListeners('conflict')) this.#emit('conflict', event);
+		else if (event.lost) this.#scope.warn('MESH_NAME_LOST', nameLostError(event).message);
+		else if (event.name === this.#name) this.#scope.warn('MESH_NAME_SHARED', sharedNameText(event));
 	}
 
-	#tellRebalance(): void {
+	#emitRebalance(): void {
 		const rings = this.#rings;
 		this.#rings = undefined;
-		if (rings && rings.ring.fingerprint !== rings.before.fingerprint) this.#tell('rebalance', rings.ring, rings.before);
+		if (rings && rings.ring.fingerprint !== rings.before.fingerprint) this.#emit('rebalance', rings.ring, rings.before);
 	}
 
-	#hears(name: keyof MeshListeners): boolean {
+	#guard(call: () => unknown): void {
+		const warn = (error: unknown): void => this.#scope.warnOfFailure('a listener of mesh events', error);
+		try {
+			const result = call();
+			// An async listener can reject later, with a promise of any realm.
+			if (typeof result === 'object') Promise.resolve(result).catch(warn);
+		} catch (error) {
+			warn(error);
+		}
+	}
+
+	#hasListeners(name: keyof MeshListeners): boolean {
 		return (this.#listeners.get(name)?.size ?? 0) > 0;
 	}
 
-	#tell<E extends keyof MeshListeners>(name: E, ...args: Parameters<MeshListeners[E]>): void {
+	#emit<E extends keyof MeshListeners>(name: E, ...args: Parameters<MeshListeners[E]>): void {
 		const listeners = this.#listeners.get(name);
 		if (listeners === undefined || listeners.size === 0) return;
 		// A copy, so that a listener added during an event gets only the next one.
 		for (const listener of [...listeners]) {
-			if (listeners.has(listener)) guarded(() => listener(...args));
+			if (listeners.has(listener)) this.#guard(() => listener(...args));
 		}
 	}
 }
@@ -195,18 +209,4 @@ function listenerNames(event: Extract<MeshEvent, { type: 'state' }>, joined: boo
 			return [];
 	}
 	return event.to satisfies never;
-}
-
-function guarded(call: () => unknown): void {
-	try {
-		const result = call();
-		// The promise of an async listener can reject later.
-		if (result instanceof Promise) result.catch(warn);
-	} catch (error) {
-		warn(error);
-	}
-}
-
-function warn(error: unknown): void {
-	warnOfFailure('a listener of mesh events', error);
 }

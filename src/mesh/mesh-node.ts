@@ -1,15 +1,13 @@
 // Implements the `Mesh` interface with the protocol state machine, its driver, the ring and the listeners.
 
-import { setMaxListeners } from 'node:events';
 import type { Discovery, DiscoveryHealth } from '../discovery/index.ts';
 import type { FileJournal } from '../journal/index.ts';
 import type { Transport } from '../net/index.ts';
-import { type RingKey, type RingView, weightOf } from '../ring/index.ts';
-import { NodeStatus, type StatusSource, userTags } from '../status/index.ts';
+import type { RingKey, RingView } from '../ring/index.ts';
+import { NodeStatus, type StatusSource } from '../status/index.ts';
 import type {
 	Address,
 	Command,
-	CommandResult,
 	Delegate,
 	JoinAnswer,
 	Member,
@@ -20,46 +18,33 @@ import type {
 } from '../swim/index.ts';
 import { isLive } from '../swim/index.ts';
 import type { Keyring } from '../wire/index.ts';
-import type { AlarmClock } from './alarm-clock.ts';
-import { type Clock, startIncarnation } from './clock.ts';
+import { startIncarnation } from './clock.ts';
+import { type AsyncCommand, Commands } from './commands.ts';
 import { Diagnostics } from './diagnostics.ts';
+import { follow } from './discovery.ts';
 import { Driver } from './driver.ts';
-import { joinFailedError, MeshError } from './errors.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
-import type { Memory } from './memory/memory.ts';
 import type { Mesh, MeshListeners, Readiness } from './mesh.ts';
 import type { Message, To } from './messages/message.ts';
 import { Messages } from './messages/messages.ts';
 import type { Messenger } from './messages/messenger.ts';
 import { OwnMessenger } from './messages/own-messenger.ts';
 import type { Topics } from './messages/topics.ts';
-import { checkCount, checkPeers } from './options.ts';
+import { checkCount } from './options.ts';
 import { Ownership } from './ownership.ts';
-import { resolvePeers } from './peers.ts';
 import { ReadinessWatch } from './readiness.ts';
 import { responsible } from './routing.ts';
-import { splitWeight } from './tags.ts';
-import { beforeAbort, pause } from './waiting.ts';
-
-type Tags = Readonly<Record<string, string>>;
-type Goodbye = Awaited<ReturnType<Mesh['leave']>>;
-type Question = Extract<Command, { id: number }>;
-type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
+import type { Scope } from './scope.ts';
+import type { StateStore } from './state/state-store.ts';
 
 export interface MeshNodeParts {
 	readonly machine: Memberlist;
 	readonly transport: Transport;
-	readonly clock: Clock;
-	/** The shared alarm clock of the process. */
-	readonly alarmClock: AlarmClock;
+	readonly scope: Scope;
 	readonly hub: EventHub;
 	/** The address to advertise at the start. */
 	readonly address: Address;
 	readonly options: Mesh['options'];
-	/** Port of peers without one. */
-	readonly defaultPort: number;
-	/** Addresses of services and weight, for a node at that address. Default: the weight of the start. */
-	readonly ownTags: (host: string, weight?: number) => Tags;
 	readonly discovery: readonly Discovery[];
 	/** Whether discovery can find somebody else. */
 	readonly expectsPeers: boolean;
@@ -72,7 +57,7 @@ export interface MeshNodeParts {
 	/** The journal, closed together with the node. */
 	readonly journal: FileJournal | undefined;
 	/** What the node remembers over a restart. */
-	readonly memory?: Memory | undefined;
+	readonly store?: StateStore | undefined;
 }
 
 export class MeshNode implements Mesh {
@@ -86,18 +71,21 @@ export class MeshNode implements Mesh {
 	readonly #readiness: ReadinessWatch;
 	readonly #ownership: Ownership;
 	readonly #messages: Messages;
-	readonly #waiting = new Map<number, (result: CommandResult) => void>();
-	readonly #closing = new AbortController();
-	#commands = 0;
-	#leaving: Promise<Goodbye> | undefined;
+	readonly #commands: Commands;
+	#leaving: ReturnType<Mesh['leave']> | undefined;
 	#closed: Promise<void> | undefined;
 
 	constructor(parts: MeshNodeParts) {
-		const { machine, transport, clock, hub } = parts;
-		// Each command that waits and each discovery provider listens.
-		setMaxListeners(0, this.#closing.signal);
+		const { machine, transport, scope, hub, options } = parts;
+		const { clock } = scope.runtime;
 		this.#parts = parts;
-		this.options = parts.options;
+		this.options = options;
+		this.#commands = new Commands({
+			scope,
+			options,
+			self: () => this.self,
+			input: (command) => this.#driver.input(command),
+		});
 		const diagnostics = new Diagnostics(machine.config.name);
 		this.#diagnostics = diagnostics;
 		this.#status = new NodeStatus({
@@ -109,13 +97,15 @@ export class MeshNode implements Mesh {
 		});
 		this.status = this.#status.source;
 		this.#readiness = new ReadinessWatch({
+			scope,
 			status: this.status,
 			discovery: () => (parts.expectsPeers ? this.discovery : []),
-			remembersPeers: (parts.memory?.members.length ?? 0) > 0,
+			remembersPeers: (parts.store?.members.length ?? 0) > 0,
 			onReady: () => this.#ownership.update(),
 		});
-		this.#ownership = new Ownership((key) => this.ring.owner(key) === this.name && this.readiness.ready);
+		this.#ownership = new Ownership(scope, (key) => this.ring.owner(key) === this.name && this.readiness.ready);
 		this.messenger = new OwnMessenger({
+			scope,
 			receiver: parts.topics,
 			delegate: parts.delegate,
 			members: () => this.members,
@@ -126,7 +116,7 @@ export class MeshNode implements Mesh {
 			name: machine.config.name,
 			receiver: parts.topics,
 			messenger: parts.messenger ?? this.messenger,
-			closing: this.#closing.signal,
+			scope,
 			members: () => this.members,
 			member: (name) => this.member(name),
 		});
@@ -138,12 +128,11 @@ export class MeshNode implements Mesh {
 					transport.perform(output);
 				},
 			},
-			clock,
-			alarmClock: parts.alarmClock,
+			runtime: scope.runtime,
 			note: (output) => this.#note(output),
 			noteMessage: (output) => this.messenger.note(output),
 			publish: () => {
-				if (hub.hasNews) this.#ownership.update();
+				if (hub.hasEvents) this.#ownership.update();
 				hub.publish();
 			},
 		});
@@ -234,28 +223,30 @@ export class MeshNode implements Mesh {
 		return stream;
 	}
 
-	/** Aborts when the node closes. */
-	get closing(): AbortSignal {
-		return this.#closing.signal;
-	}
-
 	/** Runs the first step; from here on the node sends packets. */
 	start(): void {
-		const { address, clock, memory } = this.#parts;
-		const incarnation = startIncarnation(clock.wallMs(clock.now()), memory?.incarnation);
-		const remembered = memory && { remembered: memory.members };
+		const { address, scope, store } = this.#parts;
+		const { clock } = scope.runtime;
+		const incarnation = startIncarnation(clock.wallMs(clock.now()), store?.incarnation);
+		const remembered = store && { remembered: store.members };
 		this.#driver.input({ type: 'start', advertise: address, incarnation, ...remembered });
-		memory?.begin(this);
-		for (const provider of this.#parts.discovery) void this.#follow(provider);
+		store?.begin(this);
+		for (const provider of this.#parts.discovery) {
+			void follow(provider, scope, (addresses) =>
+				this.perform({ type: 'discovered', source: provider.name, addresses }),
+			);
+		}
 		this.#readiness.begin();
 	}
 
 	/** Closes without leaving the cluster when the signal aborts. */
 	closeOn(signal: AbortSignal): void {
-		signal.addEventListener('abort', () => void this.close(), { once: true, signal: this.#closing.signal });
+		const close = (): void =>
+			void this.close().catch((error) => this.#parts.scope.warnOfFailure('closing the transport', error));
+		signal.addEventListener('abort', close, { once: true, signal: this.#parts.scope.closing });
 	}
 
-	perform(command: Exclude<Command, Question>): void {
+	perform(command: Exclude<Command, AsyncCommand>): void {
 		this.#driver.input(command);
 	}
 
@@ -265,18 +256,18 @@ export class MeshNode implements Mesh {
 	}
 
 	join(peers: readonly string[]): Promise<readonly JoinAnswer[]> {
-		return this.#diagnostics.command('join', () => this.#join(peers));
+		return this.#diagnostics.command('join', () => this.#commands.join(peers));
 	}
 
-	setTags(tags: Tags): Promise<void> {
-		return this.#diagnostics.command('set-tags', () => this.#setTags(tags));
+	setTags(tags: Member['tags']): Promise<void> {
+		return this.#diagnostics.command('set-tags', () => this.#commands.setTags(tags));
 	}
 
 	remove(name: string): Promise<void> {
-		return this.#diagnostics.command('remove', async () => void (await this.#ask({ type: 'remove', name })));
+		return this.#diagnostics.command('remove', () => this.#commands.remove(name));
 	}
 
-	leave(): Promise<Goodbye> {
+	leave(): ReturnType<Mesh['leave']> {
 		this.#leaving ??= this.#diagnostics.command('leave', () => this.#leave());
 		return this.#leaving;
 	}
@@ -288,28 +279,8 @@ export class MeshNode implements Mesh {
 		return responsible(this.ring, key, count, (name) => this.member(name), answers);
 	}
 
-	async #join(peers: readonly string[]): Promise<readonly JoinAnswer[]> {
-		checkPeers('join', peers);
-		const resolving = resolvePeers(peers, this.#parts.defaultPort);
-		const { addresses, failed } = await beforeAbort(resolving, this.#closing.signal);
-		let answers = failed;
-		if (addresses.length > 0) {
-			const result = await this.#ask({ type: 'join', addresses });
-			if (result.type === 'join') answers = [...result.answers, ...failed];
-		}
-		if (!answers.some((answer) => answer.ok)) throw joinFailedError(answers);
-		return answers;
-	}
-
-	async #setTags(tags: Tags): Promise<void> {
-		const { weight = weightOf(this.self), others } = splitWeight(tags);
-		await this.#ask({ type: 'set-tags', tags: { ...others, ...this.#parts.ownTags(this.address.host, weight) } });
-	}
-
-	/** Announces another address of this host. The tags with the addresses of services follow. */
-	async moveTo(host: string): Promise<void> {
-		const tags = { ...userTags(this.self), ...this.#parts.ownTags(host, weightOf(this.self)) };
-		await this.#ask({ type: 'set-tags', host, tags });
+	moveTo(host: string): Promise<void> {
+		return this.#commands.moveTo(host);
 	}
 
 	close(): Promise<void> {
@@ -322,28 +293,23 @@ export class MeshNode implements Mesh {
 		else await this.leave();
 	}
 
-	async #leave(): Promise<Goodbye> {
+	async #leave(): ReturnType<Mesh['leave']> {
 		this.#end('This node is leaving.');
 		const { running } = this.#ownership;
-		if (running.length > 0) {
-			const ended = Promise.race([Promise.all(running), pause(this.#parts.machine.config.leaveTimeoutMs)]);
-			await beforeAbort(ended, this.#closing.signal);
-		}
-		const result = await this.#ask({ type: 'leave' });
+		const { scope, machine } = this.#parts;
+		if (running.length > 0) await scope.within(machine.config.leaveTimeoutMs, Promise.all(running));
+		const result = await this.#commands.leave();
 		await this.close();
-		const { told, of, tookMs } = result as Extract<CommandResult, { type: 'leave' }>;
-		return { told, of, tookMs };
+		return result;
 	}
 
 	async #close(): Promise<void> {
 		this.#end('This node is closed.');
 		this.#driver.stop();
-		this.#closing.abort();
-		this.#waiting.clear();
-		await this.#parts.transport.close();
-		await this.#parts.journal?.close();
-		await this.#parts.memory?.close();
-		this.#parts.hub.close();
+		const { scope, transport, journal, store, hub } = this.#parts;
+		scope.close();
+		await Promise.all([transport.close(), journal?.close(), store?.close()]);
+		hub.close();
 	}
 
 	/** Ends readiness, and with it the work of `own`. */
@@ -352,21 +318,10 @@ export class MeshNode implements Mesh {
 		this.#ownership.update();
 	}
 
-	/** Passes a command to the state machine and waits for its result. @throws {MeshError} */
-	async #ask(question: WithoutId<Question>): Promise<CommandResult> {
-		const id = ++this.#commands;
-		const settled = new Promise<CommandResult>((resolve) => this.#waiting.set(id, resolve));
-		this.#driver.input({ ...question, id } as Question);
-		const result = await beforeAbort(settled, this.#closing.signal);
-		if (result.type === 'error') throw new MeshError(result.code, result.message);
-		return result;
-	}
-
 	// The ring is updated at once together with the state; listeners are called after the step.
 	#note(output: Extract<Output, { type: 'event' | 'settled' }>): void {
 		if (output.type === 'settled') {
-			this.#waiting.get(output.id)?.(output.result);
-			this.#waiting.delete(output.id);
+			this.#commands.settle(output.id, output.result);
 			return;
 		}
 		const { event } = output;
@@ -380,17 +335,5 @@ export class MeshNode implements Mesh {
 		this.#diagnostics.event(event);
 		if (event.type === 'state' && !isLive({ state: event.to })) this.messenger.gone(event.member.name);
 		hub.note(event, member && ownerChange(member, before, ring.has(member.name)));
-	}
-
-	/** Never rejects. If a provider throws against its contract, that is reported and the others continue. */
-	async #follow(provider: Discovery): Promise<void> {
-		try {
-			for await (const addresses of provider.watch(this.#closing.signal)) {
-				this.#driver.input({ type: 'discovered', source: provider.name, addresses });
-			}
-		} catch (error) {
-			const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-			process.emitWarning(`discovery by ${provider.name} has failed`, { code: 'MESH_DISCOVERY_FAILED', detail });
-		}
 	}
 }

@@ -1,6 +1,7 @@
 // When the work for a key starts, is aborted, and starts again.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { testScope } from '../../test/support/scope.ts';
 import { Ownership } from './ownership.ts';
 
 const warnings: unknown[][] = [];
@@ -12,7 +13,7 @@ beforeEach(() => {
 	warnings.length = 0;
 	vi.spyOn(process, 'emitWarning').mockImplementation((...args: unknown[]) => void warnings.push(args));
 	held.clear();
-	ownership = new Ownership((key) => held.has(key));
+	ownership = new Ownership(testScope(), (key) => held.has(key));
 });
 
 afterEach(() => {

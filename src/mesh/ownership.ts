@@ -1,8 +1,7 @@
 // Runs work on the member that owns its key, and aborts it when the key moves.
 
 import type { RingKey } from '../ring/index.ts';
-import { clearTimeout, setTimeout } from '../timers/index.ts';
-import { warnOfFailure } from './errors.ts';
+import type { Scope } from './scope.ts';
 
 type Run = (signal: AbortSignal) => unknown;
 
@@ -14,11 +13,13 @@ const SETTLE_MS = 1_000;
 
 /** All work of one node. */
 export class Ownership {
+	readonly #scope: Scope;
 	readonly #holds: (key: RingKey) => boolean;
 	readonly #jobs = new Set<Job>();
 
 	/** `holds`: whether this node owns the key and may work. */
-	constructor(holds: (key: RingKey) => boolean) {
+	constructor(scope: Scope, holds: (key: RingKey) => boolean) {
+		this.#scope = scope;
 		this.#holds = holds;
 	}
 
@@ -28,7 +29,7 @@ export class Ownership {
 			throw new TypeError(`own: ${String(run)} is not a function, for example own('report', (signal) => …)`);
 		}
 		const held = this.#holds(key);
-		const job = new Job(key, run);
+		const job = new Job(this.#scope, key, run);
 		this.#jobs.add(job);
 		job.hold(held);
 		return () => {
@@ -52,12 +53,14 @@ class Job {
 	readonly key: RingKey;
 	/** Resolves when the work ends; undefined while there is none. */
 	running: Promise<void> | undefined;
+	readonly #scope: Scope;
 	readonly #run: Run;
 	#held = false;
-	#settling: NodeJS.Timeout | undefined;
+	#settling: (() => void) | undefined;
 	#abort = new AbortController();
 
-	constructor(key: RingKey, run: Run) {
+	constructor(scope: Scope, key: RingKey, run: Run) {
+		this.#scope = scope;
 		this.key = key;
 		this.#run = run;
 	}
@@ -65,8 +68,8 @@ class Job {
 	hold(held: boolean): void {
 		if (held === this.#held) return;
 		this.#held = held;
-		clearTimeout(this.#settling);
-		if (held) this.#settling = setTimeout(() => void this.#start(), SETTLE_MS);
+		this.#settling?.();
+		if (held) this.#settling = this.#scope.after(SETTLE_MS, () => void this.#start());
 		else this.#abort.abort();
 	}
 
@@ -83,7 +86,7 @@ class Job {
 			await this.#run(signal);
 		} catch (error) {
 			const isAbort = signal.aborted && error instanceof Error && error.name === 'AbortError';
-			if (!isAbort) warnOfFailure(`the work for the key ${String(this.key)}`, error);
+			if (!isAbort) this.#scope.warnOfFailure(`the work for the key ${String(this.key)}`, error);
 		}
 		this.running = undefined;
 	}

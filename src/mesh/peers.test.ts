@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { parsePeer } from '../discovery/index.ts';
+import { systemRoutes } from '../net/index.ts';
 import { isItself } from './peers.ts';
 
 it.each([
@@ -17,5 +18,5 @@ it.each([
 ])('the seed %s is the node bound to %s: %s', (seed, bound, itself) => {
 	const [host, port] = bound.split(':') as [string, string];
 	const advertised = { host: '203.0.113.7', port: 30_000 };
-	expect(isItself(parsePeer(seed, 7946), { host, port: Number(port) }, advertised)).toBe(itself);
+	expect(isItself(parsePeer(seed, 7946), { host, port: Number(port) }, advertised, systemRoutes)).toBe(itself);
 });

@@ -1,8 +1,7 @@
 // Resolves the peers of a `join` to addresses, and recognises this node among its seeds.
 
-import { lookup } from 'node:dns/promises';
 import { type Peer, parsePeer, type Resolve } from '../discovery/index.ts';
-import { isOwnHost, isWildcard } from '../net/index.ts';
+import { isOwnHost, isWildcard, type Routes } from '../net/index.ts';
 import { type Address, type JoinAnswer, sameAddress } from '../swim/index.ts';
 
 export interface ResolvedPeers {
@@ -14,7 +13,7 @@ export interface ResolvedPeers {
 export async function resolvePeers(
 	texts: readonly string[],
 	defaultPort: number,
-	resolve: Resolve = lookupAll,
+	resolve: Resolve,
 ): Promise<ResolvedPeers> {
 	const peers = texts.map((text) => parsePeer(text, defaultPort));
 	const failed: JoinAnswer[] = [];
@@ -36,18 +35,14 @@ export async function resolvePeers(
  * Whether the peer is this node itself, by the bound or the advertised address. Names are not resolved, except for
  * `localhost`.
  */
-export function isItself({ host: name, port }: Peer, bound: Address, advertised: Address): boolean {
+export function isItself({ host: name, port }: Peer, bound: Address, advertised: Address, routes: Routes): boolean {
 	const host = name === 'localhost' ? '127.0.0.1' : name;
 	if (sameAddress({ host, port }, advertised)) return true;
-	return port === bound.port && (isWildcard(bound.host) ? isOwnHost(host) : host === bound.host);
+	return port === bound.port && (isWildcard(bound.host) ? isOwnHost(host, routes.interfaces()) : host === bound.host);
 }
 
 async function addressesOf({ host, port, literal }: Peer, resolve: Resolve): Promise<Address[]> {
 	if (literal) return [{ host, port }];
 	const hosts = await resolve(host);
 	return [...new Set(hosts)].map((each) => ({ host: each, port }));
-}
-
-async function lookupAll(host: string): Promise<readonly string[]> {
-	return (await lookup(host, { all: true })).map((each) => each.address);
 }

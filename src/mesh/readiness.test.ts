@@ -1,6 +1,7 @@
 // When a node is ready, and what it says when it is not.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { testScope } from '../../test/support/scope.ts';
 import { type TestSource, testMember, testSource } from '../../test/support/status-source.ts';
 import type { DiscoveryHealth } from '../discovery/index.ts';
 import { REFUSAL } from '../status/index.ts';
@@ -36,6 +37,7 @@ class Node {
 	constructor(...discovery: DiscoveryHealth[]) {
 		this.discovery = discovery;
 		this.watch = new ReadinessWatch({
+			scope: testScope(),
 			status: this.source,
 			discovery: () => this.discovery,
 			onReady: () => this.turns++,

@@ -4,14 +4,15 @@ import type { DiscoveryHealth, DiscoveryProblemCode } from '../discovery/index.t
 import { isOwnHost } from '../net/index.ts';
 import { ignored, REFUSAL, type StatusSource } from '../status/index.ts';
 import { formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../swim/index.ts';
-import { clearInterval, setInterval, setTimeout } from '../timers/index.ts';
 import { nameLostError, stoppedError } from './errors.ts';
 import type { Mesh, Readiness } from './mesh.ts';
 import { checkCount } from './options.ts';
+import type { Scope } from './scope.ts';
 
 type NameLost = Extract<MeshEvent, { type: 'conflict' }>;
 
 export interface ReadinessParts {
+	readonly scope: Scope;
 	readonly status: StatusSource;
 	/** Health of the providers that can find peers; empty if no peers are expected. */
 	discovery(): readonly DiscoveryHealth[];
@@ -45,7 +46,7 @@ export class ReadinessWatch {
 	#waiting: string | undefined = 'This node is starting.';
 	#nameLost: NameLost | undefined;
 	#ended: string | undefined;
-	#timer: NodeJS.Timeout | undefined;
+	#cancelCheck: (() => void) | undefined;
 
 	constructor(parts: ReadinessParts) {
 		this.#parts = parts;
@@ -55,14 +56,12 @@ export class ReadinessWatch {
 	/** Called when the node has started. */
 	begin(): void {
 		this.#waiting = this.#start.waitsFor();
-		if (this.#waiting !== undefined) this.#timer = setInterval(() => this.#check(), CHECK_MS).unref();
+		if (this.#waiting !== undefined) this.#cancelCheck = this.#parts.scope.after(CHECK_MS, () => this.#check());
 	}
 
 	#check(): void {
-		this.#waiting = this.#start.waitsFor();
-		if (this.#waiting !== undefined) return;
-		clearInterval(this.#timer);
-		this.#parts.onReady();
+		this.begin();
+		if (this.#waiting === undefined) this.#parts.onReady();
 	}
 
 	/** Processes the next event of the node. */
@@ -75,7 +74,7 @@ export class ReadinessWatch {
 
 	/** Ends the readiness for good; `reason` is a sentence. */
 	end(reason: string): void {
-		clearInterval(this.#timer);
+		this.#cancelCheck?.();
 		this.#ended ??= reason;
 	}
 
@@ -91,12 +90,16 @@ export class ReadinessWatch {
 
 	/** A node that nobody answers looks like the first one of its cluster, and owns every key. */
 	#unanswered(): string | undefined {
-		const { status, discovery } = this.#parts;
+		const { status, discovery, scope } = this.#parts;
 		if (status.ring.size > 1) return undefined;
 		const { address: own } = status.self;
 		const peer = discovery()
 			.flatMap(({ addresses }) => addresses)
-			.find((each) => !sameAddress(each, own) && !(each.port === own.port && isOwnHost(each.host)));
+			.find(
+				(each) =>
+					!sameAddress(each, own) &&
+					!(each.port === own.port && isOwnHost(each.host, scope.runtime.routes.interfaces())),
+			);
 		if (peer === undefined) {
 			// For the other providers it is normal that the first node finds nobody.
 			const problem = discovery().find(({ provider }) => provider === 'static')?.problem;
@@ -118,7 +121,7 @@ export class ReadinessWatch {
 			if (this.#ended !== undefined) throw stoppedError();
 			if (this.#nameLost) throw nameLostError(this.#nameLost);
 			if (this.#waiting === undefined && this.#parts.status.members.filter(isLive).length >= members) return;
-			await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+			await this.#parts.scope.sleep(LOOK_MS);
 		}
 	}
 }

@@ -5,25 +5,35 @@ import { ipBytes, ipText } from '../swim/index.ts';
 
 export type Family = 'IPv4' | 'IPv6';
 
-let lastInterfaces: NodeJS.Dict<NetworkInterfaceInfo[]> = {};
-let isFailing = false;
+type ListInterfaces = () => NodeJS.Dict<NetworkInterfaceInfo[]>;
+
+/** The network interfaces of this host. Never throws. */
+export const hostInterfaces: ListInterfaces = cacheOnFailure(
+	() => networkInterfaces(),
+	(message, options) => process.emitWarning(message, options),
+);
 
 /**
- * The network interfaces of this host. Listing them needs a free file descriptor and, on Linux, `AF_NETLINK`. While
- * it fails, this function warns once and returns the last successful result, which is empty at first.
+ * Listing interfaces needs a free file descriptor and, on Linux, `AF_NETLINK`. While it fails, the returned function
+ * warns once and returns the last successful result, which is empty at first.
  */
-export function hostInterfaces(): NodeJS.Dict<NetworkInterfaceInfo[]> {
-	try {
-		lastInterfaces = networkInterfaces();
-		isFailing = false;
-	} catch (error) {
-		if (!isFailing) {
+export function cacheOnFailure(
+	list: ListInterfaces,
+	warn: (message: string, options: { code: string; detail: string }) => void,
+): ListInterfaces {
+	let last: ReturnType<ListInterfaces> = {};
+	let isFailing = false;
+	return () => {
+		try {
+			last = list();
+			isFailing = false;
+		} catch (error) {
 			const detail = `${(error as Error).message}; check the limit on open files, and that AF_NETLINK sockets are allowed`;
-			process.emitWarning('cannot list the network interfaces', { code: 'NET_INTERFACES_FAILED', detail });
+			if (!isFailing) warn('cannot list the network interfaces', { code: 'NET_INTERFACES_FAILED', detail });
+			isFailing = true;
 		}
-		isFailing = true;
-	}
-	return lastInterfaces;
+		return last;
+	};
 }
 
 /** Whether the host is `0.0.0.0` or `::` in any spelling, or empty, as in `:3001`. */

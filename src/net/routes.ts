@@ -1,26 +1,28 @@
 // Chooses the address of this host that its peers can reach, from the routes to them.
 
 import { createSocket } from 'node:dgram';
-import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
+import type { NetworkInterfaceInfo } from 'node:os';
 import { Admission } from '../swim/index.ts';
 import {
 	canonicalHost,
 	canReach,
 	type Family,
 	firstExternalHost,
+	hostInterfaces,
 	isLinkLocal,
 	isLoopback,
 	isOwnHost,
 	isWildcard,
 } from './interfaces.ts';
 
+/** The routes and interfaces of a host. Neither function fails. */
 export interface Routes {
 	/** The source address of packets to a host; `undefined` without a route. */
 	readonly sourceOf: (host: string) => Promise<string | undefined>;
 	readonly interfaces: () => NodeJS.Dict<NetworkInterfaceInfo[]>;
 }
 
-const SYSTEM: Routes = { sourceOf: sourceHost, interfaces: networkInterfaces };
+export const systemRoutes: Routes = { sourceOf: sourceHost, interfaces: hostInterfaces };
 const FAMILIES: readonly Family[] = ['IPv4', 'IPv6'];
 /** Routes to look up; more peers would hardly change the result. */
 const MOST_PEERS = 16;
@@ -38,7 +40,7 @@ export async function defaultAdvertiseHost(
 	bindHost: string,
 	peers: readonly string[] = [],
 	current?: string,
-	routes: Routes = SYSTEM,
+	routes: Routes = systemRoutes,
 ): Promise<string | undefined> {
 	const interfaces = routes.interfaces();
 	const isHere = current !== undefined && !isLoopback(current) && isOwnHost(current, interfaces);
@@ -59,7 +61,7 @@ export async function defaultAdvertiseHost(
  */
 export function defaultBindHost(
 	peers: readonly string[],
-	interfaces: NodeJS.Dict<NetworkInterfaceInfo[]> = networkInterfaces(),
+	interfaces: NodeJS.Dict<NetworkInterfaceInfo[]> = hostInterfaces(),
 ): '0.0.0.0' | '::' {
 	if (firstExternalHost('IPv6', interfaces) === undefined) return '0.0.0.0';
 	const wantsIPv6 = peers.some((host) => !isLoopback(host) && canonicalHost(host).includes(':'));

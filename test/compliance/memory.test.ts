@@ -1,6 +1,6 @@
 // What a node remembers over a restart, on real sockets and files: its mesh without seeds, changed keys, its incarnation.
 
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -87,14 +87,13 @@ describe('a node with a state folder', () => {
 
 	it.each([
 		['a torn file', '{"format":"longbow-mesh sta', 'it is damaged'],
-		['the file of another program', '{"a":1}', 'it is no state of a node'],
 		['a later version', '{"format":"longbow-mesh state","version":2}', 'it has version 2, and this program reads 1'],
 	])('sets %s aside with one warning, and starts', async (_, text, reason) => {
 		await (await start('a', { stateDir: stateDir('a') })).close();
 		await writeFile(stateFile('a'), text);
 		await (await start('a', { stateDir: stateDir('a') })).close();
 		const aside = `${stateFile('a')}.unreadable`;
-		expect(warnings()).toEqual([`this node starts without its memory: ${reason}; see ${aside}`]);
+		expect(warnings()).toEqual([`this node starts without its stored state: ${reason}; see ${aside}`]);
 		expect(await readFile(aside, 'utf8')).toBe(text);
 		expect(await stored('a')).toMatchObject({ version: 1 });
 	});
@@ -110,28 +109,48 @@ describe('a node with a state folder', () => {
 
 	it('is refused while another process uses the folder', async () => {
 		await (await start('a', { stateDir: stateDir('a') })).close();
-		const { processId } = await import('../../src/mesh/memory/process-id.ts');
+		const { processId } = await import('../../src/mesh/state/process-id.ts');
 		await writeFile(stateFile('a'), JSON.stringify({ ...(await stored('a')), process: processId(process.ppid) }));
 		await expect(
 			createMesh({ name: 'a', port: 0, bindHost: '127.0.0.1', stateDir: stateDir('a') }),
 		).rejects.toMatchObject({
 			code: 'MESH_STATE_IN_USE',
-			message: `process ${process.ppid} uses ${stateFile('a')}; end it, or give each node a folder of its own`,
+			message: `process ${process.ppid} uses ${stateFile('a')}; stop it, or give each node its own directory`,
 		});
 	});
 
-	it('tells once when another node writes to its folder, and no longer does', async () => {
-		const a = await start('a', { stateDir: stateDir('both'), keys: [key(1)] });
-		await vi.waitFor(() => stored('both'));
-		const b = await start('b', { stateDir: stateDir('both'), keys: [key(1)] });
-		b.keyring!.add(key(2));
-		await b.keyring!.stored;
+	it('rejects a second node of this process, under any path, until the first one closes', async () => {
+		const a = await start('a', { stateDir: stateDir('both') });
+		await symlink('.', stateDir('link'));
+		for (const name of ['both', 'link/both'])
+			await expect(start('b', { stateDir: stateDir(name) })).rejects.toMatchObject({ code: 'MESH_STATE_IN_USE' });
+		void a.close();
+		await expect(start('b', { stateDir: stateDir('both'), allowCidrs: ['10.0.0.0/8'] })).rejects.toMatchObject({
+			code: 'MESH_NOT_ALLOWED',
+		});
+		expect((await start('b', { stateDir: stateDir('both') })).self.incarnation).toBeGreaterThan(a.self.incarnation);
+	});
+
+	it.each(['state.json', 'state.json.new', 'state.json.unreadable'])(
+		'never replaces a %s of another program',
+		async (name) => {
+			await mkdir(stateDir('a'));
+			await writeFile(stateFile('a'), '{"form');
+			await writeFile(join(stateDir('a'), name), '{"a":1}');
+			await (await start('a', { stateDir: stateDir('a') })).close();
+			expect(await readFile(join(stateDir('a'), name), 'utf8')).toBe('{"a":1}');
+			expect(warnings()).not.toEqual([]);
+		},
+	);
+
+	it('warns once and stops writing when another process writes its state file', async () => {
+		const a = await start('a', { stateDir: stateDir('a'), keys: [key(1)] });
+		const other = { ...(await vi.waitFor(() => stored('a'))), incarnation: 7 };
+		await writeFile(stateFile('a'), JSON.stringify(other));
 		a.keyring!.add(key(3));
 		await a.keyring!.stored;
 		await a.close();
 		expect(warnings()).toEqual([expect.stringContaining('another process writes to')]);
-		expect((await stored('both')).keys.installed).toEqual(
-			[key(1), key(2)].map((each) => Buffer.from(each).toString('base64')),
-		);
+		expect(await stored('a')).toEqual(other);
 	});
 });

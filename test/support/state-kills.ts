@@ -7,7 +7,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { decodeState } from '../../src/mesh/memory/state.ts';
+import { decodeState } from '../../src/mesh/state/state.ts';
 import { randomBelow, seededRandom } from '../../src/swim/index.ts';
 
 const WRITER = fileURLToPath(new URL('./state-writer.mjs', import.meta.url));

@@ -1,7 +1,7 @@
 // Publishing, asking and answering, with messages that travel nowhere.
 
-import { setMaxListeners } from 'node:events';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { testScope } from '../../../test/support/scope.ts';
 import type { Member } from '../../swim/index.ts';
 import { MeshError } from '../errors.ts';
 import { Messages } from './messages.ts';
@@ -11,12 +11,10 @@ import { Topics } from './topics.ts';
 const member = (name: string, state = 'alive'): Member => ({ name, state }) as Member;
 const MEMBERS = [member('a'), member('b'), member('c'), member('d', 'dead')];
 
-const closing = new AbortController();
-setMaxListeners(0, closing.signal);
-
 /** Node `a`, beside `b` and `c`, which answer with what `answer` says. */
 function node(answer: (question: Question) => void = () => undefined, messenger: Partial<Messenger> = {}) {
-	const topics = new Topics();
+	const scope = testScope();
+	const topics = new Topics(scope);
 	const asked: Question[] = [];
 	const messages = new Messages({
 		name: 'a',
@@ -29,7 +27,7 @@ function node(answer: (question: Question) => void = () => undefined, messenger:
 			},
 			...messenger,
 		},
-		closing: closing.signal,
+		scope,
 		members: () => MEMBERS.filter(({ state }) => state === 'alive'),
 		member: (name) => MEMBERS.find((each) => each.name === name),
 	});

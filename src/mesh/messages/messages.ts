@@ -3,7 +3,7 @@
 import { isLive, type Member } from '../../swim/index.ts';
 import { MeshError } from '../errors.ts';
 import type { Mesh } from '../mesh.ts';
-import { beforeAbort, within } from '../waiting.ts';
+import type { Scope } from '../scope.ts';
 import { checkTopic, encodeData, type Message, ReceivedMessage, type To } from './message.ts';
 import type { Answer, Messenger, Receiver } from './messenger.ts';
 
@@ -17,8 +17,7 @@ export interface MessagesParts {
 	/** Of this node, for messages to itself. */
 	readonly receiver: Receiver;
 	readonly messenger: Messenger;
-	/** Aborts when the node closes. */
-	readonly closing: AbortSignal;
+	readonly scope: Scope;
 	/** Alive and suspect members, this one included. */
 	members(): readonly Member[];
 	member(name: string): Member | undefined;
@@ -46,16 +45,16 @@ export class Messages {
 	}
 
 	async publish(topic: string, data?: unknown): Promise<Told> {
-		const { name, receiver, messenger, closing, members } = this.#parts;
+		const { name, receiver, messenger, scope, members } = this.#parts;
 		checkTopic('publish', topic);
 		const bytes = encodeData(data);
 		const nobody = { told: 0, of: members().length - 1 };
-		if (closing.aborted) return nobody;
+		if (scope.closing.aborted) return nobody;
 		try {
 			const parcel = { topic, bytes, from: name, ...timeOf(messenger.clocks?.events) };
 			const telling = messenger.publish(topic, bytes);
 			void receiver.published(parcel);
-			return await beforeAbort(telling, closing);
+			return await scope.beforeClose(telling);
 		} catch (error) {
 			// What the caller cannot help is no error, so that a publish without `await` never ends a process.
 			if (!(error instanceof MeshError)) throw error;
@@ -87,7 +86,7 @@ export class Messages {
 
 	async #ask(asking: Asking): Promise<ReadonlyMap<string, Answer>> {
 		const { method, topic, data, to, isForAll, timeoutMs = TIMEOUT_MS } = asking;
-		const { name, receiver, messenger, closing } = this.#parts;
+		const { name, receiver, messenger, scope } = this.#parts;
 		checkTopic(method, topic);
 		if (!(timeoutMs >= 1 && timeoutMs <= TIMEOUT_MS_MAX)) {
 			throw new RangeError(`timeoutMs: ${String(timeoutMs)} is not a number from 1 to ${TIMEOUT_MS_MAX}`);
@@ -101,9 +100,9 @@ export class Messages {
 		if (others.length > 0) asked.push(messenger.ask({ topic, bytes, to: others, isForAll, timeoutMs, answered }));
 		if (to.includes(name)) {
 			const own = receiver.asked(parcel).then((answer) => answered(name, answer));
-			asked.push(within(timeoutMs, own));
+			asked.push(scope.within(timeoutMs, own));
 		}
-		await beforeAbort(Promise.all(asked), closing);
+		await scope.beforeClose(Promise.all(asked));
 		return answers;
 	}
 
@@ -118,7 +117,7 @@ export class Messages {
 		if (this.#hasWarned) return;
 		this.#hasWarned = true;
 		const message = `a message for ${JSON.stringify(topic)} was not sent, because too many are under way; await publish`;
-		process.emitWarning(message, { code: 'MESH_MESSAGES_DROPPED' });
+		this.#parts.scope.warn('MESH_MESSAGES_DROPPED', message);
 	}
 }
 

@@ -9,7 +9,7 @@ import {
 	type MessageOutput,
 } from '../../swim/index.ts';
 import { MeshError, stoppedError } from '../errors.ts';
-import { within } from '../waiting.ts';
+import type { Scope } from '../scope.ts';
 import {
 	decodeAnswer,
 	decodePublished,
@@ -23,6 +23,7 @@ import type { Answer, Messenger, Question, Receiver } from './messenger.ts';
 type Result = Exclude<MessageOutput, { type: 'message' }>;
 
 export interface OwnMessengerParts {
+	readonly scope: Scope;
 	readonly receiver: Receiver;
 	/** Gets what delegates of other members broadcast. */
 	readonly delegate: Delegate | undefined;
@@ -71,7 +72,7 @@ export class OwnMessenger implements Messenger {
 			});
 		});
 		try {
-			await within(timeoutMs, finished);
+			await this.#parts.scope.within(timeoutMs, finished);
 		} finally {
 			this.#questions.delete(question);
 		}

@@ -1,9 +1,11 @@
 // Questions to a Serf cluster whose gossip does not reach everybody.
 
 import { expect, it } from 'vitest';
+import { testScope } from '../../../test/support/scope.ts';
 import { testMember } from '../../../test/support/status-source.ts';
 import { QueryFlag } from '../../serf/index.ts';
 import { EMPTY, seededRandom, utf8 } from '../../swim/index.ts';
+import { Scope } from '../scope.ts';
 import { SerfMessenger, type SerfMessengerNode } from './serf-messenger.ts';
 
 const MEMBERS = ['a', 'b', 'c'].map((name, i) => testMember(name, { address: { host: '10.0.0.1', port: i + 1 } }));
@@ -27,7 +29,7 @@ it('sends a query again to members that have not confirmed it', async () => {
 	const id = seededRandom(1).uint32();
 	const messenger = new SerfMessenger({
 		receiver: { published: () => undefined, asked: () => Promise.reject(new Error()), isFull: false },
-		random: seededRandom(1),
+		scope: new Scope({ ...testScope().runtime, random: seededRandom(1) }),
 		node: () => node,
 	});
 	answer = (from, flags) => messenger.answered({ time: 1, id, from, flags, payload: utf8(from) });

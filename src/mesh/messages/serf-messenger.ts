@@ -13,11 +13,10 @@ import {
 	type UserEvent,
 } from '../../serf/index.ts';
 import type { StatusSource } from '../../status/index.ts';
-import { type Command, EMPTY, ipBytes, isLive, type Member, type Random } from '../../swim/index.ts';
-import { clearInterval, setInterval } from '../../timers/index.ts';
-import { MeshError, stoppedError, warnOfFailure } from '../errors.ts';
-import { within } from '../waiting.ts';
-import type { Answer, Messenger, Question, Receiver } from './messenger.ts';
+import { type Command, EMPTY, ipBytes, isLive, type Member } from '../../swim/index.ts';
+import { MeshError, stoppedError } from '../errors.ts';
+import type { Scope } from '../scope.ts';
+import type { Messenger, Question, Receiver } from './messenger.ts';
 
 /** Serf's UserEventSizeLimit, for the encoded event. */
 const EVENT_BYTES_MAX = 512;
@@ -37,7 +36,7 @@ export interface SerfMessengerNode {
 
 export interface SerfMessengerParts {
 	readonly receiver: Receiver;
-	readonly random: Random;
+	readonly scope: Scope;
 	/** Nothing is sent or received before there is one. */
 	node(): SerfMessengerNode | undefined;
 }
@@ -75,7 +74,8 @@ export class SerfMessenger implements Messenger, SerfListener {
 		const node = this.#running();
 		const { topic, bytes, to, isForAll, timeoutMs } = question;
 		const { address, name } = node.self;
-		const id = this.#parts.random.uint32();
+		const { scope } = this.#parts;
+		const id = scope.runtime.random.uint32();
 		const body = encodeQuery({
 			time: this.clocks.queries.time,
 			id,
@@ -101,9 +101,13 @@ export class SerfMessenger implements Messenger, SerfListener {
 			}
 		};
 		if (!isForAll) send();
-		const repeating = setInterval(send, REPEAT_MS).unref();
-		await within(timeoutMs, answered);
-		clearInterval(repeating);
+		const repeat = (): void => {
+			send();
+			cancelRepeat = scope.after(REPEAT_MS, repeat);
+		};
+		let cancelRepeat = scope.after(REPEAT_MS, repeat);
+		await scope.within(timeoutMs, answered);
+		cancelRepeat();
 		this.#open.delete(id);
 		for (const each of acked) if (silent.has(each)) question.answered(each, unanswered(each, topic));
 	}
@@ -139,13 +143,13 @@ export class SerfMessenger implements Messenger, SerfListener {
 	async #answer({ name, payload, from, time, timeoutMs, answer }: AskedQuery): Promise<void> {
 		const answering = this.#parts.receiver.asked({ topic: name, from, bytes: payload, time });
 		// Undefined if it takes longer than the asker waits: Serf agents complain of late answers.
-		const given = (await within(timeoutMs, answering)) as Answer | undefined;
+		const given = await this.#parts.scope.within(timeoutMs, answering);
 		try {
 			if (given instanceof MeshError && given.code === 'MESH_HANDLER_FAILED') throw given;
 			if (!(given instanceof Uint8Array)) return;
 			for (const { to, body } of answer(given)) this.#parts.node()?.perform({ type: 'send', to, body });
 		} catch (error) {
-			warnOfFailure(`the handler of ${JSON.stringify(name)}`, error);
+			this.#parts.scope.warnOfFailure(`the handler of ${JSON.stringify(name)}`, error);
 		}
 	}
 }

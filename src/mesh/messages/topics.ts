@@ -1,7 +1,8 @@
 // Subscribers and handlers by topic, and what runs in them.
 
 import { Load } from '../../swim/index.ts';
-import { MeshError, warnOfFailure } from '../errors.ts';
+import { errorText, MeshError } from '../errors.ts';
+import type { Scope } from '../scope.ts';
 import { ALL_TOPICS, checkTopic, encodeData, type Message, ReceivedMessage } from './message.ts';
 import type { Answer, Parcel, Receiver } from './messenger.ts';
 
@@ -10,11 +11,16 @@ type Listener = (message: Message) => unknown;
 type Subscribers = Set<{ readonly listener: Listener }>;
 
 export class Topics implements Receiver {
+	readonly #scope: Scope;
 	readonly #subscribers = new Map<string, Subscribers>();
 	readonly #handlers = new Map<string, Listener>();
 	/** Messages in handlers and subscribers that have not finished. */
 	readonly #running = new Load();
 	#hasWarned = false;
+
+	constructor(scope: Scope) {
+		this.#scope = scope;
+	}
 
 	subscribe(topic: string, listener: Listener): () => void {
 		checkTopic('subscribe', topic);
@@ -69,7 +75,7 @@ export class Topics implements Receiver {
 			return encodeData(await handler(new ReceivedMessage(parcel)));
 		} catch (error) {
 			if (error instanceof MeshError && error.code === 'MESH_NO_HANDLER') return error;
-			return new MeshError('MESH_HANDLER_FAILED', error instanceof Error ? error.message : String(error));
+			return new MeshError('MESH_HANDLER_FAILED', errorText(error));
 		} finally {
 			this.#running.release(bytes.length);
 		}
@@ -83,7 +89,7 @@ export class Topics implements Receiver {
 				try {
 					if (subscribers.has(subscriber)) await subscriber.listener(message);
 				} catch (error) {
-					warnOfFailure(`a subscriber of ${JSON.stringify(message.topic)}`, error);
+					this.#scope.warnOfFailure(`a subscriber of ${JSON.stringify(message.topic)}`, error);
 				}
 			}),
 		);
@@ -95,7 +101,7 @@ export class Topics implements Receiver {
 		if (this.#hasWarned) return;
 		this.#hasWarned = true;
 		const message = `a message for ${JSON.stringify(topic)} was dropped, because subscribers have not finished with earlier ones`;
-		process.emitWarning(message, { code: 'MESH_MESSAGES_DROPPED' });
+		this.#scope.warn('MESH_MESSAGES_DROPPED', message);
 	}
 }
 

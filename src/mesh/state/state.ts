@@ -41,7 +41,20 @@ export function encodeState({ members, ...state }: State): string {
 	return `${JSON.stringify({ format: FORMAT, version: VERSION, ...state, members: entries })}\n`;
 }
 
-/** @throws {Error} with the reason if the text is no state of this version. */
+/** The state file belongs to another program, so it must not be renamed or replaced. */
+export class ForeignFileError extends Error {
+	constructor() {
+		super('it is not a longbow-mesh state file');
+	}
+}
+
+/** Whether the text can be the start of a state file. A crash of the host can leave zeros in place of the content. */
+export function isStatePrefix(text: string): boolean {
+	const head = `{"format":"${FORMAT}"`;
+	return head.startsWith(text.replaceAll('\0', '').slice(0, head.length));
+}
+
+/** @throws {Error} with the reason if the text is not a state file of this version. */
 export function decodeState(text: string): State {
 	let file: unknown;
 	try {
@@ -49,7 +62,7 @@ export function decodeState(text: string): State {
 	} catch (cause) {
 		throw new Error('it is damaged', { cause });
 	}
-	if (!isObject(file) || file.format !== FORMAT) throw new Error('it is no state of a node');
+	if (!isObject(file) || file.format !== FORMAT) throw new ForeignFileError();
 	if (file.version !== VERSION)
 		throw new Error(`it has version ${String(file.version)}, and this program reads ${VERSION}`);
 	const { process, label, incarnation, members, keys } = file;

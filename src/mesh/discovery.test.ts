@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { createStaticDiscovery } from '../discovery/index.ts';
 import { type Address, formatAddress } from '../swim/index.ts';
-import { withinReach } from './within-reach.ts';
+import { withinReach } from './discovery.ts';
 
 describe('withinReach', () => {
 	it.each([

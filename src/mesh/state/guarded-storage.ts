@@ -1,0 +1,111 @@
+// Decides whether a node may write its state file, and turns storage failures into warnings.
+
+import { errorText, MeshError } from '../errors.ts';
+import type { StateStorage } from '../runtime.ts';
+import type { Scope } from '../scope.ts';
+import { decodeState, encodeState, ForeignFileError, type State } from './state.ts';
+
+const OWN_DIRECTORY = 'give each node its own directory';
+
+export class GuardedStorage {
+	readonly #scope: Scope;
+	readonly #storage: StateStorage;
+	/** What the file may contain if only this node writes it: a write that failed may have replaced it nevertheless. */
+	#expected: readonly (string | undefined)[] | undefined;
+	#written: string | undefined;
+	#isFailing = false;
+	#isDisabled = false;
+
+	constructor(scope: Scope, directory: string) {
+		this.#scope = scope;
+		this.#storage = scope.runtime.stateStorage(directory);
+	}
+
+	/** Resolves to the state of the previous process, if it can be read. @throws {MeshError} `MESH_STATE_IN_USE` */
+	async open(): Promise<State | undefined> {
+		if (!(await this.#storage.lock())) throw this.#inUse('another node of this process');
+		try {
+			return await this.#load();
+		} catch (error) {
+			if (error instanceof MeshError) {
+				this.#storage.unlock(Promise.resolve());
+				throw error;
+			}
+			this.#fail('cannot be read, so this node starts without stored members and keys', error);
+			return undefined;
+		}
+	}
+
+	/** Never rejects. Resolves to false if the write should be retried. Calls must not overlap. */
+	async write(state: State): Promise<boolean> {
+		const text = encodeState({ process: this.#scope.closing.aborted ? undefined : this.#storage.processId, ...state });
+		if (this.#isDisabled || text === this.#written) return true;
+		try {
+			await this.#replace(text);
+			this.#isFailing = false;
+		} catch (error) {
+			this.#fail('cannot be written, so a restart may find old members and keys', error);
+		}
+		return !this.#isFailing;
+	}
+
+	close(lastWrite: Promise<void>): void {
+		this.#storage.unlock(lastWrite);
+	}
+
+	async #replace(text: string): Promise<void> {
+		const { path } = this.#storage;
+		// The file may hold the only copy of a key.
+		if (this.#expected === undefined && (await this.#load())?.keys)
+			return this.#disable(`${path} has keys that could not be read at the start; restart the node to use them`);
+		const current = await this.#storage.read();
+		if (current !== undefined && !this.#expected?.includes(current))
+			return this.#disable(`another process writes to ${path}; ${OWN_DIRECTORY}`);
+		this.#expected = [current, text];
+		this.#written = undefined;
+		await this.#storage.write(text);
+		this.#written = text;
+	}
+
+	async #load(): Promise<State | undefined> {
+		const storage = this.#storage;
+		const text = await storage.read();
+		const state = text === undefined ? undefined : await this.#decode(text);
+		const user = state?.process;
+		if (user !== undefined && user !== storage.processId && storage.isRunning(user))
+			throw this.#inUse(`process ${Number.parseInt(user, 10)}`);
+		this.#expected = [text];
+		return state;
+	}
+
+	async #decode(text: string): Promise<State | undefined> {
+		try {
+			return decodeState(text);
+		} catch (error) {
+			if (error instanceof ForeignFileError) throw error;
+			const aside = await this.#storage.setAside();
+			this.#warn(`this node starts without its stored state: ${errorText(error)}; see ${aside}`);
+			return undefined;
+		}
+	}
+
+	#inUse(user: string): MeshError {
+		return new MeshError('MESH_STATE_IN_USE', `${user} uses ${this.#storage.path}; stop it, or ${OWN_DIRECTORY}`);
+	}
+
+	#fail(problem: string, cause: unknown): void {
+		const { path } = this.#storage;
+		if (cause instanceof ForeignFileError) this.#disable(`${path}: ${cause.message}; move it, or ${OWN_DIRECTORY}`);
+		else if (!this.#isFailing) this.#warn(`${path} ${problem}`, errorText(cause));
+		this.#isFailing = true;
+	}
+
+	#disable(reason: string): void {
+		this.#isDisabled = true;
+		this.#warn(`this node does not store its state: ${reason}`);
+	}
+
+	#warn(message: string, detail?: string): void {
+		this.#scope.warn('MESH_STATE_FAILED', message, detail);
+	}
+}

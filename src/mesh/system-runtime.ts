@@ -1,0 +1,30 @@
+// The runtime of real nodes: the clock, timers, sockets and files of this process.
+
+import { systemResolve } from '../discovery/index.ts';
+import { createNodeTransport, systemRoutes } from '../net/index.ts';
+import { clearImmediate, setImmediate } from '../timers/index.ts';
+import { Alarm, AlarmClock } from './alarm-clock.ts';
+import { systemClock } from './clock.ts';
+import { systemRandom } from './random.ts';
+import type { Runtime } from './runtime.ts';
+import { StateFile } from './state/state-file.ts';
+
+/** Nodes that share a runtime share one Node.js timer. */
+export function createSystemRuntime(): Runtime {
+	const clock = systemClock();
+	const alarmClock = new AlarmClock(clock);
+	return {
+		clock,
+		random: systemRandom(),
+		routes: systemRoutes,
+		resolve: systemResolve,
+		timer: (callback) => new Alarm(alarmClock, callback),
+		afterIo(callback) {
+			const immediate = setImmediate(callback);
+			return () => clearImmediate(immediate);
+		},
+		transport: createNodeTransport,
+		stateStorage: (directory) => new StateFile(directory),
+		warn: (message, options) => process.emitWarning(message, options),
+	};
+}
