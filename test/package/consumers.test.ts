@@ -1,6 +1,8 @@
 // The installed package works with older TypeScript versions, CommonJS and editors.
+import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { entryPoints, type InstalledPackage, installPackage, manifest } from './installed.ts';
 
@@ -32,6 +34,24 @@ export const handler: typeof createHandler = createHandler;
 	])('compile with TypeScript %s in %s', (_version, _where, file, module, resolution, compiler) => {
 		const flags = ['--module', module, '--moduleResolution', resolution, '--exactOptionalPropertyTypes'];
 		expect(installed.compile({ [file]: USE }, flags, compiler)).toBe('');
+	});
+
+	it.each(['editor.mts', 'editor.cts'])('make an editor flag deprecated helpers, and only those, in %s', (name) => {
+		const path = join(installed.project, name);
+		const code = "import { fold, plural } from 'longbow-mesh/status';\nexport const used = [fold, plural];";
+		writeFileSync(path, code);
+		const service = ts.createLanguageService({
+			getCompilationSettings: () => ({ module: ts.ModuleKind.NodeNext, noLib: true, types: [] }),
+			getScriptFileNames: () => [path],
+			getScriptVersion: () => '1',
+			getScriptSnapshot: (file) => ts.ScriptSnapshot.fromString(ts.sys.readFile(file) ?? ''),
+			getCurrentDirectory: () => installed.project,
+			getDefaultLibFileName: ts.getDefaultLibFilePath,
+			readFile: ts.sys.readFile,
+			fileExists: ts.sys.fileExists,
+		});
+		const flagged = service.getSuggestionDiagnostics(path).filter(({ reportsDeprecated }) => reportsDeprecated);
+		expect(new Set(flagged.map(({ start, length }) => code.slice(start, start + length)))).toEqual(new Set(['plural']));
 	});
 });
 
