@@ -2,7 +2,7 @@
 
 /**
  * Counts the results of one layer. A file that failed to load counts as one failure, because its tests are not reported.
- * @param {{ name: string, folder: string }} layer
+ * @param {{ name: string, files: readonly string[] }} layer
  * @param {readonly { name: string, status: string, assertionResults: readonly { status: string }[] }[]} files
  * 	`testResults` of vitest's JSON reporter, with names relative to the repository
  * @returns {{ name: string, passed: number, failed: number, skipped: number }}
@@ -10,7 +10,7 @@
 export function tally(layer, files) {
 	const count = { name: layer.name, passed: 0, failed: 0, skipped: 0 };
 	for (const file of files) {
-		if (!file.name.startsWith(`${layer.folder}/`)) continue;
+		if (!layer.files.includes(file.name)) continue;
 		const failedBefore = count.failed;
 		for (const { status } of file.assertionResults) {
 			count[status === 'passed' || status === 'failed' ? status : 'skipped']++;

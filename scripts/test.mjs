@@ -1,4 +1,4 @@
-// Runs the deterministic half of the tests, or with `--real` the one that needs real time, and ends with one line: `N passed, N failed`.
+// Runs a suite of test/layers.mjs: `test.mjs <suite> [vitest arguments]`. The last line of output is `N passed, N failed`.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,9 +9,9 @@ import { LAYERS } from '../test/layers.mjs';
 import { passedOnRetry, runErrors, tally } from './test-report.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const realTime = process.argv.includes('--real');
-const asked = process.argv.slice(2).filter((arg) => arg !== '--real'); // for example `npm test -- -t partition`
-const layers = LAYERS.filter((layer) => layer.realTime === realTime);
+const [suite, ...vitestArgs] = process.argv.slice(2); // for example `npm test -- -t partition`
+const layers = LAYERS.filter((layer) => layer.suite === suite);
+if (layers.length === 0) throw new Error(`unknown test suite "${suite}": use quick, slow or real`);
 
 const reports = join(root, 'node_modules/.cache/test-reports');
 mkdirSync(reports, { recursive: true });
@@ -24,11 +24,11 @@ async function run(chosen) {
 		join(root, 'node_modules/vitest/vitest.mjs'),
 		'run',
 		...chosen.flatMap(({ name }) => ['--project', name]),
-		...(realTime ? ['--no-file-parallelism'] : []),
+		...(suite === 'real' ? ['--no-file-parallelism'] : []),
 		'--reporter=default',
 		'--reporter=json',
 		`--outputFile.json=${report}`,
-		...asked,
+		...vitestArgs,
 	];
 	const [status] = await once(spawn(process.execPath, args, { cwd: root, stdio: 'inherit' }), 'exit');
 	return { status, files: existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults : [] };
@@ -36,7 +36,7 @@ async function run(chosen) {
 
 const lanes = [...new Set(layers.map(({ lane }) => lane))];
 const runs = await Promise.all(lanes.map((lane) => run(layers.filter((layer) => layer.lane === lane))));
-const status = runs.find((each) => each.status !== 0)?.status ?? 0;
+const { status } = runs.find((each) => each.status !== 0) ?? runs[0];
 const results = runs.flatMap((each) => each.files);
 const files = results.map((file) => ({ ...file, name: relative(root, file.name).replaceAll('\\', '/') }));
 const counts = layers.map((layer) => tally(layer, files));
@@ -44,7 +44,7 @@ const wrong = runErrors(counts, status, Boolean(process.env.CI));
 
 console.log('');
 for (const { name, passed, failed, skipped } of counts) {
-	console.log(`${name.padEnd(12)}${passed} passed, ${failed} failed, ${skipped} skipped`);
+	console.log(`${name.padEnd(14)}${passed} passed, ${failed} failed, ${skipped} skipped`);
 }
 for (const test of passedOnRetry(files)) console.log(`passed on retry: ${test}`);
 for (const sentence of wrong) console.log(`failed: ${sentence}`);

@@ -1,32 +1,60 @@
-// The layers of the test suite, in the order in which they run, and which of them depend on real time.
+// Assigns test files to layers (vitest projects), and layers to the suites that the npm scripts run.
+
+import { readdirSync, readFileSync } from 'node:fs';
+
+const root = new URL('..', import.meta.url);
+
+/** Imports that open sockets, start processes or wait in real time. `isIP` of node:net does none of these. */
+const REAL_TIME_IMPORT =
+	/(?<!\{ isIP \}) from '(node:(net|tls|dgram|http2?|https|dns(\/promises)?|child_process|worker_threads)|.*\/support\/(until|cli|mesh|ports|agent-process|http-server|flight-server|name-server)\.ts)'/;
+
+/** Tests that open sockets only through the code under test, which their imports do not show. */
+const INDIRECTLY_REAL_TIME = ['src/net/routes.test.ts'];
+
+/** @param {string} file path relative to the repository */
+export function usesRealTime(file) {
+	return INDIRECTLY_REAL_TIME.includes(file) || REAL_TIME_IMPORT.test(readFileSync(new URL(file, root), 'utf8'));
+}
+
+/** @param {string} file path relative to the repository */
+function hasSlowCases(file) {
+	return readFileSync(new URL(file, root), 'utf8').includes('/support/slow.ts');
+}
+
+/** @param {string} directory path relative to the repository */
+function testsIn(directory) {
+	return readdirSync(new URL(directory, root), { recursive: true, encoding: 'utf8' })
+		.filter((path) => path.endsWith('.test.ts'))
+		.map((path) => `${directory}/${path.replaceAll('\\', '/')}`);
+}
+
+const colocated = [...testsIn('src'), ...testsIn('agent')];
 
 /**
- * A layer is a vitest project: all tests in its folder, except for those in the folder of another layer.
- * `npm test` runs the layers that are the same on every machine. Layers in real time open sockets, wait for timers,
- * start processes, or search (`hunt`) for as long as there is time; `npm run test:real` runs them, one file at a time.
- * Those that compute run beside those that mostly wait, for agents or for foreign programs (`lane`).
- * @type {readonly { name: string, folder: string, realTime: boolean, lane?: 'agents' | 'peers' }[]}
+ * @typedef {object} Layer
+ * @property {string} name
+ * @property {'quick' | 'slow' | 'real' | 'soak'} suite `quick` (`npm test`) and `slow` are deterministic; the others use real time.
+ * @property {readonly string[]} files
+ * @property {'agents' | 'peers'} [lane] Lanes run in parallel, so that CPU-bound layers overlap with those that mostly wait.
  */
-export const LAYERS = [
-	{ name: 'unit', folder: 'src', realTime: false },
-	{ name: 'dashboard', folder: 'dashboard', realTime: false },
-	{ name: 'property', folder: 'test/property', realTime: false },
-	{ name: 'golden', folder: 'test/golden', realTime: false },
-	{ name: 'scenarios', folder: 'test/scenarios', realTime: false },
-	{ name: 'simulation', folder: 'test/simulation', realTime: false },
-	{ name: 'net', folder: 'src/net', realTime: true },
-	{ name: 'discovery', folder: 'src/discovery', realTime: true },
-	{ name: 'serve', folder: 'src/serve', realTime: true },
-	{ name: 'agent', folder: 'agent', realTime: true },
-	{ name: 'hunt', folder: 'test/hunt', realTime: true },
-	{ name: 'architecture', folder: 'test/architecture', realTime: true },
-	{ name: 'compliance', folder: 'test/compliance', realTime: true },
-	{ name: 'interop', folder: 'test/interop', realTime: true, lane: 'peers' },
-	{ name: 'netns', folder: 'test/netns', realTime: true, lane: 'agents' },
-	{ name: 'package', folder: 'test/package', realTime: true },
-	{ name: 'released', folder: 'test/released', realTime: true },
-	{ name: 'e2e', folder: 'test/e2e', realTime: true, lane: 'agents' },
-];
 
-/** What takes minutes, run on request alone: `npm run soak`. */
-export const SOAK = { name: 'soak', folder: 'test/soak', realTime: true };
+/** @type {readonly Layer[]} */
+export const LAYERS = [
+	{ name: 'unit', suite: 'quick', files: colocated.filter((file) => !usesRealTime(file)) },
+	{ name: 'dashboard', suite: 'quick', files: testsIn('dashboard') },
+	{ name: 'property', suite: 'quick', files: testsIn('test/property') },
+	{ name: 'golden', suite: 'quick', files: testsIn('test/golden') },
+	{ name: 'scenarios', suite: 'quick', files: testsIn('test/scenarios') },
+	{ name: 'simulation', suite: 'quick', files: testsIn('test/simulation') },
+	{ name: 'slow', suite: 'slow', files: testsIn('test/simulation').filter(hasSlowCases) },
+	{ name: 'integration', suite: 'real', files: colocated.filter(usesRealTime) },
+	{ name: 'hunt', suite: 'real', files: testsIn('test/hunt') },
+	{ name: 'architecture', suite: 'real', files: testsIn('test/architecture') },
+	{ name: 'compliance', suite: 'real', files: testsIn('test/compliance') },
+	{ name: 'interop', suite: 'real', files: testsIn('test/interop'), lane: 'peers' },
+	{ name: 'netns', suite: 'real', files: testsIn('test/netns'), lane: 'agents' },
+	{ name: 'package', suite: 'real', files: testsIn('test/package') },
+	{ name: 'released', suite: 'real', files: testsIn('test/released') },
+	{ name: 'e2e', suite: 'real', files: testsIn('test/e2e'), lane: 'agents' },
+	{ name: 'soak', suite: 'soak', files: testsIn('test/soak') },
+];

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { passedOnRetry, runErrors, tally } from '../../scripts/test-report.mjs';
 
-const unit = { name: 'unit', folder: 'src' };
+const unit = { name: 'unit', files: ['src/a.test.ts'] };
 
 function file(name: string, ...statuses: string[]): Parameters<typeof tally>[1][number] {
 	const status = statuses.includes('failed') ? 'failed' : 'passed';

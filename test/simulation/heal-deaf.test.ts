@@ -1,5 +1,6 @@
 // A member that cannot send, receive or both for minutes causes no false deaths of other members.
 import { describe, expect, it } from 'vitest';
+import { firstUnlessSlow } from '../support/slow.ts';
 import { type Host, World } from '../support/world.ts';
 
 const FIVE_MINUTES_MS = 300_000;
@@ -18,21 +19,24 @@ function dead(host: Host): string[] {
 	return host.events.flatMap((event) => (event.type === 'state' && event.to === 'dead' ? [event.member.name] : []));
 }
 
-describe.each(FAULTS)('one of 32 members %s for five minutes (streams: %s)', (_, streams, passes) => {
-	it.each([1, 2])('only that member is declared dead, and it is readmitted afterwards (seed %i)', (seed) => {
-		const world = new World({ streams, seed });
-		const hosts = world.cluster(32);
-		world.until(() => world.complete, 5_000, 'complete views');
-		world.run(5_000 + 317 * seed);
-		const faulty = hosts[seed * 7]!;
-		const others = hosts.filter((host) => host !== faulty);
-		world.passes = passes(faulty.name);
-		world.run(FIVE_MINUTES_MS);
-		for (const host of others) expect(dead(host)).toEqual([faulty.name]);
-		world.passes = () => true;
-		world.until(() => world.complete, 10_000, 'one view again within two reconnect intervals');
-		const digests = (): Set<string> => new Set(hosts.map((host) => JSON.stringify(host.machine.digest)));
-		world.until(() => digests().size === 1, 2_000, 'one digest');
-		for (const host of others) expect(dead(host)).toEqual([faulty.name]);
-	});
+describe.each(firstUnlessSlow(FAULTS))('one of 32 members %s for five minutes (streams: %s)', (_, streams, passes) => {
+	it.each(firstUnlessSlow([1, 2]))(
+		'only that member is declared dead, and it is readmitted afterwards (seed %i)',
+		(seed) => {
+			const world = new World({ streams, seed });
+			const hosts = world.cluster(32);
+			world.until(() => world.complete, 5_000, 'complete views');
+			world.run(5_000 + 317 * seed);
+			const faulty = hosts[seed * 7]!;
+			const others = hosts.filter((host) => host !== faulty);
+			world.passes = passes(faulty.name);
+			world.run(FIVE_MINUTES_MS);
+			for (const host of others) expect(dead(host)).toEqual([faulty.name]);
+			world.passes = () => true;
+			world.until(() => world.complete, 10_000, 'one view again within two reconnect intervals');
+			const digests = (): Set<string> => new Set(hosts.map((host) => JSON.stringify(host.machine.digest)));
+			world.until(() => digests().size === 1, 2_000, 'one digest');
+			for (const host of others) expect(dead(host)).toEqual([faulty.name]);
+		},
+	);
 });

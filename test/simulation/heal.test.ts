@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULTS } from '../../src/swim/index.ts';
 import { type HealOutcome, type PartitionOptions, partitionAndHeal } from '../support/partition.ts';
+import { firstUnlessSlow, IS_SLOW_SUITE } from '../support/slow.ts';
 import { type Host, World } from '../support/world.ts';
 
 /** During the partition, each side has a tag change, a join, a leave and a crash. */
@@ -19,17 +20,19 @@ const FEW_INTERVALS = 4;
 
 describe('views, digests and rings converge after a partition', () => {
 	// Seeds 3, 7 and 17 are regression cases: suspicions known to a single node outlasted the partition.
-	it.each([
-		[1, 50, false],
-		[3, 10, false],
-		[7, 10, false],
-		[17, 10, true],
-	])('100 members partitioned for a second (seed %i, %i on one side, streams: %s)', (seed, minority, streams) => {
+	it.each(
+		firstUnlessSlow([
+			[1, 50, false],
+			[3, 10, false],
+			[7, 10, false],
+			[17, 10, true],
+		]),
+	)('100 members partitioned for a second (seed %i, %i on one side, streams: %s)', (seed, minority, streams) => {
 		expectHealed(heal({ seed, minority, streams, lastsMs: 1_000 }));
 	});
 
 	// Run 43 is a regression case: all members tried the same crashed seed node first.
-	it.each([
+	it.runIf(IS_SLOW_SUITE).each([
 		[1, 50, true],
 		[3, 10, true],
 		[43, 10, false],
@@ -37,20 +40,20 @@ describe('views, digests and rings converge after a partition', () => {
 		expectHealed(heal({ seed, minority, streams, lastsMs: 60_000 }));
 	});
 
-	it.each([
+	it.runIf(IS_SLOW_SUITE).each([
 		[1, 6],
 		[2, 3],
 	])('12 members partitioned until the tombstones expire (seed %i, %i on one side)', (seed, minority) => {
 		expectHealed(heal({ seed, nodes: 12, minority, lastsMs: 3_600_000 + 60_000 }), FEW_INTERVALS);
 	});
 
-	it('8 members partitioned for 30 days, with the protocol period scaled to a minute', () => {
+	it.runIf(IS_SLOW_SUITE)('8 members partitioned for 30 days, with the protocol period scaled to a minute', () => {
 		const timesScale = 300;
 		const outcome = heal({ seed: 1, nodes: 8, minority: 3, lastsMs: 30 * 86_400_000, timesScale });
 		expectHealed(outcome, FEW_INTERVALS, timesScale * DEFAULTS.reconnectIntervalMs);
 	});
 
-	it('100 members partitioned for a minute with 10 % packet loss', () => {
+	it.runIf(IS_SLOW_SUITE)('100 members partitioned for a minute with 10 % packet loss', () => {
 		const { lost, disturbances } = heal({ seed: 1, lastsMs: 60_000, loss: 0.1 });
 		expect({ lost, disturbances }).toEqual({ lost: [], disturbances: 0 });
 	});
@@ -58,10 +61,12 @@ describe('views, digests and rings converge after a partition', () => {
 
 describe('a member that is suspect on its own side when a partition heals', () => {
 	// Regression: its side merged the other side's death record in 3 of 20 runs over UDP, and in 4 of 20 with TCP.
-	it.each([
-		[1_500, false],
-		[1_000, true],
-	])('is not declared dead by its own side (isolated for %i ms, streams: %s, 20 seeds)', (aloneMs, streams) => {
+	it.each(
+		firstUnlessSlow([
+			[1_500, false],
+			[1_000, true],
+		]),
+	)('is not declared dead by its own side (isolated for %i ms, streams: %s, 20 seeds)', (aloneMs, streams) => {
 		for (let seed = 1; seed <= 20; seed++) {
 			const world = new World({ streams, seed });
 			const hosts = world.cluster(10);

@@ -2,17 +2,18 @@
 import { describe, expect, it } from 'vitest';
 import { caseLine, hunt, type Observer, shrink, simulate, WEATHERS } from '../../src/sim/index.ts';
 import { drawn } from '../support/drawn.ts';
+import { firstUnlessSlow, IS_SLOW_SUITE } from '../support/slow.ts';
 import { mutatedSimulate } from './mutated.ts';
 
 describe('seed search', () => {
-	it('finds no false death with 5 % loss and stalls under 5 s', () => {
+	it.runIf(IS_SLOW_SUITE)('finds no false death with 5 % loss and stalls under 5 s', () => {
 		const weather = { ...WEATHERS.lan, link: { ...WEATHERS.lan.link, loss: 0.05 }, stalls: 10, stallMs: 4_900 };
 		const report = hunt({ runs: 10, durationMs: 20_000, weather });
 		expect(report).toMatchObject({ runs: 10, failures: [], classes: { mild: { runs: 10, falseDeaths: 0 } } });
 		expect(report.classes.mild.falseSuspicions).toBeGreaterThan(0);
 	});
 
-	it.each(['calm', 'lan', 'cloud', 'storm'] as const)('the %s fault profile violates no invariant', (name) => {
+	it.each(firstUnlessSlow(['calm', 'lan', 'cloud', 'storm']))('the %s fault profile violates no invariant', (name) => {
 		const report = simulate({ seed: 7, weather: WEATHERS[name] });
 		expect(report.violations).toEqual([]);
 		expect(report.convergedMs).toBeLessThanOrEqual(report.boundMs);
@@ -33,7 +34,7 @@ describe('a run', () => {
 		expect(other?.stateHash).not.toBe(first?.stateHash);
 	});
 
-	it('violates no invariant and sends no packet over 1,400 bytes, for 20 random profiles', () => {
+	it.runIf(IS_SLOW_SUITE)('violates no invariant and sends no packet over 1,400 bytes, for 20 random profiles', () => {
 		let [count, largest] = [0, 0];
 		const observe = () => ({
 			packet: (...[, , bytes]: Parameters<NonNullable<Observer['packet']>>) => {
@@ -63,7 +64,7 @@ describe('a run', () => {
 });
 
 describe('shrinking', () => {
-	it('reduces hosts, faults and duration while the same checker still fails', async () => {
+	it.runIf(IS_SLOW_SUITE)('reduces hosts, faults and duration while the same checker still fails', async () => {
 		const broken = await mutatedSimulate({
 			name: 'a leave is treated as a death',
 			by: 'goodbyes',

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../../src/sim/index.ts';
+import { firstUnlessSlow } from '../support/slow.ts';
 
 /** The healthy members that any node declares dead during `durationMs` of packet loss. */
 function deaths(nodes: number, loss: number, streams: boolean, durationMs: number): string[] {
@@ -22,15 +23,17 @@ function deaths(nodes: number, loss: number, streams: boolean, durationMs: numbe
 
 describe('a healthy cluster that loses packets', () => {
 	// For one minute and three seeds per case: npm run bench -- sim-loss
-	it.each([
-		[100, 5, false, 20],
-		[100, 5, true, 10],
-		[100, 20, false, 20],
-		[100, 20, true, 10],
-		[200, 5, false, 10],
-		[200, 20, false, 10],
-		[200, 20, true, 5],
-	])('has no false death with %i nodes and %i % loss (streams: %s) in %i s', (nodes, percent, streams, seconds) => {
+	it.each(
+		firstUnlessSlow([
+			[100, 5, false, 20],
+			[100, 5, true, 10],
+			[100, 20, false, 20],
+			[100, 20, true, 10],
+			[200, 5, false, 10],
+			[200, 20, false, 10],
+			[200, 20, true, 5],
+		]),
+	)('has no false death with %i nodes and %i % loss (streams: %s) in %i s', (nodes, percent, streams, seconds) => {
 		expect(deaths(nodes, percent / 100, streams, seconds * 1_000)).toEqual([]);
 	});
 });

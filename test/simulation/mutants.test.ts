@@ -3,11 +3,13 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { CHECKERS } from '../../src/sim/index.ts';
+import { firstUnlessSlow, IS_SLOW_SUITE } from '../support/slow.ts';
 import { MUTANTS, type Mutant } from './mutant-list.ts';
 import { catchMutant, mutantRun, mutatedSimulate } from './mutated.ts';
 
 describe('mutants', () => {
-	it.each(MUTANTS)('caught by $by within $seeds seeds: $name', async (mutant) => {
+	const cheapestFirst = MUTANTS.toSorted((a, b) => a.seeds - b.seeds);
+	it.each(firstUnlessSlow(cheapestFirst))('caught by $by within $seeds seeds: $name', async (mutant) => {
 		expect(await catchMutant(mutant), `${mutant.by} reports no violation`).toBeDefined();
 	});
 
@@ -17,7 +19,7 @@ describe('mutants', () => {
 		expect([...new Set(MUTANTS.map(({ by }) => by))].sort()).toEqual(checkers.sort());
 	});
 
-	it('use runs that pass on the unmodified source', async () => {
+	it.runIf(IS_SLOW_SUITE)('use runs that pass on the unmodified source', async () => {
 		const nothing: Mutant = { name: 'nothing', by: 'none', edits: [], seeds: 60 };
 		const simulate = await mutatedSimulate(nothing);
 		for (let seed = 1; seed <= nothing.seeds; seed++) {

@@ -5,6 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { Cluster, quantile, type SimHost } from '../../src/sim/index.ts';
 import { IdentityPool, KnownMembers, utf8 } from '../../src/swim/index.ts';
+import { firstUnlessSlow } from '../support/slow.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const PERIOD_MS = 200;
@@ -32,12 +33,15 @@ function idleLoad(nodes: number): Record<string, number> {
 }
 
 describe('idle load', () => {
-	it.each([10, 100, 300])('is a ping and an ack for each period and nothing else, at %i members', (nodes) => {
-		const load = idleLoad(nodes);
-		expect(Object.keys(load).toSorted()).toEqual(['type 0, 32 bytes', 'type 2, 26 bytes']);
-		// The ack of the last ping may fall outside the measured window.
-		for (const packets of Object.values(load)) expect(packets).toBeCloseTo(1_000 / PERIOD_MS, 1);
-	});
+	it.each(firstUnlessSlow([10, 100, 300]))(
+		'is a ping and an ack for each period and nothing else, at %i members',
+		(nodes) => {
+			const load = idleLoad(nodes);
+			expect(Object.keys(load).toSorted()).toEqual(['type 0, 32 bytes', 'type 2, 26 bytes']);
+			// The ack of the last ping may fall outside the measured window.
+			for (const packets of Object.values(load)) expect(packets).toBeCloseTo(1_000 / PERIOD_MS, 1);
+		},
+	);
 });
 
 describe('memory', () => {
@@ -78,11 +82,14 @@ describe('memory', () => {
 		return cost / observers / members;
 	}
 
-	it.each([5_000, 10_000])('a view of %i members takes at most 60 bytes per member', async (members) => {
-		const [warm, known] = [membersOf(1), membersOf(members)];
-		await bytesPerMember(20, warm, 1);
-		expect(await bytesPerMember(20, known, members)).toBeLessThanOrEqual(60);
-	});
+	it.each(firstUnlessSlow([5_000, 10_000]))(
+		'a view of %i members takes at most 60 bytes per member',
+		async (members) => {
+			const [warm, known] = [membersOf(1), membersOf(members)];
+			await bytesPerMember(20, warm, 1);
+			expect(await bytesPerMember(20, known, members)).toBeLessThanOrEqual(60);
+		},
+	);
 });
 
 describe('members known from the start', () => {
@@ -129,14 +136,17 @@ describe('detection', () => {
 		});
 	}
 
-	it.each([10, 60])("among %i members averages less than SWIM's e / (e - 1) periods plus one probe", (nodes) => {
-		const times = firstSuspicions(nodes, 40);
-		const expectedMs = (Math.E / (Math.E - 1)) * PERIOD_MS + PROBE_MS;
-		const ratio = times.reduce((sum, time) => sum + time, 0) / times.length / expectedMs;
-		expect(ratio).toBeGreaterThan(0.5);
-		expect(ratio).toBeLessThan(1);
-		expect(Math.max(...times)).toBeLessThanOrEqual((2 * nodes - 1) * PERIOD_MS + PROBE_MS);
-	});
+	it.each(firstUnlessSlow([10, 60]))(
+		"among %i members averages less than SWIM's e / (e - 1) periods plus one probe",
+		(nodes) => {
+			const times = firstSuspicions(nodes, 40);
+			const expectedMs = (Math.E / (Math.E - 1)) * PERIOD_MS + PROBE_MS;
+			const ratio = times.reduce((sum, time) => sum + time, 0) / times.length / expectedMs;
+			expect(ratio).toBeGreaterThan(0.5);
+			expect(ratio).toBeLessThan(1);
+			expect(Math.max(...times)).toBeLessThanOrEqual((2 * nodes - 1) * PERIOD_MS + PROBE_MS);
+		},
+	);
 });
 
 describe('burst joins', () => {
@@ -150,12 +160,14 @@ describe('burst joins', () => {
 
 	// The limits are a fifth of memberlist's medians on real sockets (2,787, 5,881 and 9,041 ms).
 	// For fifty seeds per case: npm run bench -- sim-join --through 1
-	it.each([
-		[64, 3, 8, 557],
-		[100, 1, 20, 557],
-		[200, 1, 5, 1_176],
-		[300, 1, 3, 1_808],
-	])(
+	it.each(
+		firstUnlessSlow([
+			[64, 3, 8, 557],
+			[100, 1, 20, 557],
+			[200, 1, 5, 1_176],
+			[300, 1, 3, 1_808],
+		]),
+	)(
 		'%i nodes with %i seeds converge within 2 s in all %i runs, with a median under %i ms',
 		(nodes, through, runs, medianMs) => {
 			const times = Array.from({ length: runs }, (_, i) => complete(nodes, through, i + 1)).sort((a, b) => a - b);
