@@ -8,7 +8,7 @@ const outdir = 'dist/agent';
 
 /**
  * @param {string} root the repository
- * @returns {Promise<string[]>} folders of the packages that came along
+ * @returns {Promise<string[]>} directories of the bundled third-party packages
  */
 export async function bundleAgent(root) {
 	const packages = await bundleForNode(root, {
@@ -16,7 +16,7 @@ export async function bundleAgent(root) {
 		outdir,
 		firstLine: '#!/usr/bin/env node',
 		files: [
-			// With what the client of the commands and the node both need, so that neither loads the other.
+			// Includes the modules shared by the CLI client and the node, so that neither chunk loads the other.
 			['commands', /(agent\/cli\/main|src\/net\/interfaces|src\/serve\/actions\/error)\.ts$/],
 			['ring', /src\/ring\/index\.ts$/],
 			['status', /(src\/status\/index|agent\/daemon\/log-line)\.ts$/],

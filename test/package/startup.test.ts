@@ -1,4 +1,4 @@
-// What a look command, an agent and an import of the library load: counted in files and bytes, since seconds depend on the machine.
+// Startup cost of CLI commands, the agent and the library, measured in loaded files and bytes because time varies by machine.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -11,16 +11,16 @@ import { BINARY, cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
 import { repository } from './installed.ts';
 
-let folder: string;
+let directory: string;
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-startup-'));
+	directory = await mkdtemp(join(tmpdir(), 'longbow-startup-'));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(directory, { recursive: true, force: true }));
 
 interface Loaded {
 	readonly files: readonly string[];
 	readonly bytes: number;
-	/** Folders of source and names of packages whose code is in them. */
+	/** The source directories and npm packages whose code these files contain. */
 	readonly origins: ReadonlySet<string>;
 }
 
@@ -28,9 +28,9 @@ function loadedBy(line: string, binary = BINARY): Promise<Loaded> {
 	return loadedIn((env) => cli(line.split(' '), { binary, env }));
 }
 
-/** Runs a process to its end with Node's own record of the scripts that were loaded. */
+/** Runs a process to completion and reads the scripts that it loaded from V8's coverage output. */
 async function loadedIn(run: (env: NodeJS.ProcessEnv) => Promise<unknown>): Promise<Loaded> {
-	const record = await mkdtemp(join(folder, 'record-'));
+	const record = await mkdtemp(join(directory, 'record-'));
 	await run({ NODE_V8_COVERAGE: record });
 	const urls = readdirSync(record).flatMap((name) => {
 		const { result } = JSON.parse(readFileSync(join(record, name), 'utf8')) as { result: { url: string }[] };
@@ -38,7 +38,7 @@ async function loadedIn(run: (env: NodeJS.ProcessEnv) => Promise<unknown>): Prom
 	});
 	const files = [...new Set(urls.filter((url) => url.startsWith('file:')).map((url) => fileURLToPath(url)))];
 	const texts = files.map((path) => readFileSync(path, 'utf8'));
-	// `src/net` opens sockets; its file about the host's addresses is small and counts as none of it.
+	// src/net/interfaces.ts is small and opens no socket, so it does not count as src/net.
 	const origins = texts.flatMap((text) => [
 		...text.matchAll(
 			/^\/\/ (?:\S*node_modules\/((?:@[^/]+\/)?[^/]+)|(src\/(?:serve\/)?\w+))\/(?<!src\/net\/(?=interfaces\.ts))/gm,
@@ -52,7 +52,7 @@ async function loadedIn(run: (env: NodeJS.ProcessEnv) => Promise<unknown>): Prom
 }
 
 describe.each(['version', 'members', 'info', 'ring user:4711', 'why a'])('%s', (line) => {
-	it('loads no third-party code but the parser of command lines, and little of ours', async () => {
+	it('loads little code, and no third-party package except commander', async () => {
 		const { files, bytes, origins } = await loadedBy(`${line} --addr 127.0.0.1:${await freePort()}`);
 		expect(files).toContain(basename(BINARY));
 		expect([...origins].filter((origin) => !origin.startsWith('src/'))).toEqual(['commander']);
@@ -83,8 +83,8 @@ describe('an agent', () => {
 	});
 });
 
-describe('the record', () => {
-	it('sees what a heavy command loads', async () => {
+describe('the load measurement', () => {
+	it('detects that the sim command loads the simulator', async () => {
 		const { origins } = await loadedBy('sim --nodes 2 --for 1s --seed 1');
 		expect(origins).toContain('src/sim');
 	});
