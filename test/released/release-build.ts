@@ -67,7 +67,7 @@ async function build(commit: string): Promise<string> {
 		await run('npm', ['run', 'build'], { cwd: tree, timeout: BUILD_TIMEOUT_MS });
 		rmSync(join(tree, 'node_modules'), { recursive: true });
 		mkdirSync(CACHE, { recursive: true });
-		cpSync(tree, staging, { recursive: true });
+		cpSync(tree, staging, { recursive: true, verbatimSymlinks: true });
 		renameSync(staging, directory);
 	} finally {
 		for (const leftover of [tree, staging]) rmSync(leftover, { recursive: true, force: true });
