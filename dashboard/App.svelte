@@ -1,4 +1,4 @@
-<!-- The whole page: bar, the view that the address names, footer; keys and what the pointer cannot do alone. -->
+<!-- The root component: top bar, the view selected by the URL, footer and keyboard shortcuts. -->
 <script lang="ts">
 import { plainText } from '../src/status/index.ts';
 import Bar from './Bar.svelte';
@@ -21,7 +21,7 @@ const playback = $derived(dashboard.snapshot?.playback);
 const title = $derived(plainText(dashboard.verdict.line));
 
 $effect(() => dashboard.start());
-// To tell the browser's window costs as much as to draw a panel: it waits until the panels are drawn, hidden pages included.
+// Setting the title costs as much as drawing a panel, so defer it. Use a timer, which also fires in hidden tabs.
 $effect(() => {
 	const text = `${title} longbow-mesh`;
 	const timer = setTimeout(() => {
@@ -73,7 +73,7 @@ $effect(() => {
 	grid-template-rows: 44px auto minmax(0, 1fr) 26px;
 }
 
-/* Nobody takes what is framed for production. */
+/* A frame marks a playback, so that it is not mistaken for a live cluster. */
 .played::after {
 	content: "";
 	position: fixed;

@@ -1,4 +1,4 @@
-<!-- The bar: where am I, which view, find a member, is this live, which theme. -->
+<!-- The top bar: cluster name, navigation, member search, connection status and theme switch. -->
 <script lang="ts">
 import Find from './Find.svelte';
 import Live from './Live.svelte';

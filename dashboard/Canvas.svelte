@@ -1,9 +1,9 @@
-<!-- A canvas that fills its place and is drawn anew when what it shows, its size, its theme or its fonts change. -->
+<!-- A canvas that fills its container and redraws when its data, size, theme or fonts change. -->
 <script lang="ts" module>
-/** Counts up once the faces are there: text drawn before is drawn again. */
-let faces = $state.raw(0);
-document.fonts.addEventListener('loadingdone', () => faces++);
-// A canvas does not ask for the faces that it needs.
+/** Incremented when fonts finish loading, to trigger a redraw. */
+let fontLoads = $state.raw(0);
+document.fonts.addEventListener('loadingdone', () => fontLoads++);
+// Load the fonts explicitly: a canvas does not request them.
 for (const weight of ['400 12px', '600 12px']) void document.fonts.load(`${weight} "Plex Condensed"`);
 void document.fonts.load('400 12px "Plex Mono"');
 </script>
@@ -13,16 +13,16 @@ import type { Snippet } from 'svelte';
 import type { Size } from './draw/index.ts';
 
 interface Props {
-	/** Reads the state that it shows, so that it is called again when that changes. */
+	/** Runs in an effect, so it is called again when any state that it reads changes. */
 	readonly draw: (pen: CanvasRenderingContext2D, size: Size) => void;
-	/** The picture in a sentence. */
+	/** Text alternative for screen readers. */
 	readonly text: string;
 	readonly onpoint?: ((x: number, y: number) => void) | undefined;
 	readonly onhover?: ((x: number, y: number) => void) | undefined;
 	readonly onleave?: (() => void) | undefined;
-	/** From and to in pixels. */
+	/** Called after a drag with its left and right x coordinates, in pixels. */
 	readonly ondragged?: ((from: number, to: number) => void) | undefined;
-	/** What it has become, for who needs to know. */
+	/** The current size of the canvas (bindable). */
 	size?: Size;
 	readonly children?: Snippet;
 }
@@ -40,7 +40,7 @@ let {
 let box: HTMLDivElement;
 let canvas: HTMLCanvasElement;
 let drag = $state.raw<{ readonly from: number; readonly to: number } | undefined>(undefined);
-const LEAST_DRAG = 6;
+const MIN_DRAG = 6;
 
 $effect(() => {
 	const observer = new ResizeObserver(() => {
@@ -60,7 +60,7 @@ $effect(() => {
 $effect(() => {
 	const pen = canvas.getContext('2d');
 	if (pen === null || size.width === 0 || size.height === 0) return;
-	if (faces < 0) return;
+	if (fontLoads < 0) return;
 	pen.setTransform(size.dpr, 0, 0, size.dpr, 0, 0);
 	draw(pen, size);
 });
@@ -86,7 +86,7 @@ function onpointerdown(event: PointerEvent): void {
 function onpointerup(): void {
 	const dragged = drag;
 	drag = undefined;
-	if (!dragged || Math.abs(dragged.to - dragged.from) < LEAST_DRAG) return;
+	if (!dragged || Math.abs(dragged.to - dragged.from) < MIN_DRAG) return;
 	skipClick = true;
 	ondragged?.(Math.min(dragged.from, dragged.to), Math.max(dragged.from, dragged.to));
 }
@@ -99,7 +99,7 @@ function onclick(event: MouseEvent): void {
 </script>
 
 <div class="canvas" bind:this={box}>
-	<!-- What the pointer does here, keys and tables do as well. -->
+	<!-- Every pointer action here is also available through the keyboard or a table. -->
 	<!-- svelte-ignore a11y_no_interactive_element_to_noninteractive_role, a11y_no_noninteractive_element_interactions, a11y_click_events_have_key_events -->
 	<canvas
 		bind:this={canvas}
@@ -112,7 +112,7 @@ function onclick(event: MouseEvent): void {
 		{onpointerup}
 		onpointerleave={() => onleave?.()}
 	></canvas>
-	{#if drag && Math.abs(drag.to - drag.from) >= LEAST_DRAG}
+	{#if drag && Math.abs(drag.to - drag.from) >= MIN_DRAG}
 		<div
 			class="drag"
 			style:left="{Math.min(drag.from, drag.to)}px"

@@ -1,11 +1,11 @@
-<!-- The not-alive, soonest verdict first, as many as fit; the row keeps its height when all is well, so that nothing moves. -->
+<!-- Chips for members that are not alive, most urgent first. The row has a fixed height to avoid layout shifts. -->
 <script lang="ts">
 import { agoText, countText, type LiveMember, leftText } from '../src/status/index.ts';
 import { STATE_NAMES, State } from '../src/swim/index.ts';
 import Glyph from './Glyph.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
 
-/** Mono at 13 px, glyph, padding, *12.3 s left*. */
+/** Widths in pixels: one character of a name, the rest of a chip, and the "and N more" button. */
 const CHAR = 7.6;
 const AROUND = 118;
 const REST = 90;
@@ -25,7 +25,7 @@ const shown = $derived(problems.slice(0, fitting));
 const more = $derived(problems.length - shown.length);
 
 function fact({ Status, since, deadAt }: LiveMember): string {
-	if (dashboard.stale) return Status === State.suspect ? 'suspect then' : STATE_NAMES[Status]!;
+	if (dashboard.stale) return Status === State.suspect ? 'was suspect' : STATE_NAMES[Status]!;
 	if (Status !== State.suspect) return agoText(dashboard.second - since);
 	return deadAt === null ? 'may refute' : `${leftText(deadAt - dashboard.now)} left`;
 }
@@ -45,7 +45,7 @@ function fact({ Status, since, deadAt }: LiveMember): string {
 			<span class="unseen">{dashboard.stale ? '' : `, ${STATE_NAMES[member.Status]}`}</span>
 		</button>
 	{:else}
-		<span class="muted">{dashboard.snapshot ? 'Nobody is suspect, dead or gone.' : ''}</span>
+		<span class="muted">{dashboard.snapshot ? 'All members are alive.' : ''}</span>
 	{/each}
 	{#if more > 0}
 		<button type="button" class="more" onclick={() => dashboard.show('members')}>and {countText(more)} more</button>

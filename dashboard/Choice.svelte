@@ -1,4 +1,4 @@
-<!-- One of a few: State | RTT | Share. -->
+<!-- A segmented control, such as State | RTT | Share. -->
 <script lang="ts" generics="T extends string">
 interface Props {
 	readonly label: string;

@@ -3,22 +3,22 @@
 import { copyText } from './state/commands.svelte.ts';
 
 const { text }: { text: string } = $props();
-const SAID_MS = 1_500;
-let said = $state.raw('');
+const FEEDBACK_MS = 1_500;
+let feedback = $state.raw('');
 
 function copy(): void {
 	copyText(text)
 		.then(
-			() => (said = 'Copied'),
-			() => (said = 'Not allowed'),
+			() => (feedback = 'Copied'),
+			() => (feedback = 'Not allowed'),
 		)
-		.finally(() => setTimeout(() => (said = ''), SAID_MS));
+		.finally(() => setTimeout(() => (feedback = ''), FEEDBACK_MS));
 }
 </script>
 
 <div>
 	<code>{text}</code>
-	<button type="button" class="button" onclick={copy}>{said === '' ? 'Copy' : said}</button>
+	<button type="button" class="button" onclick={copy}>{feedback === '' ? 'Copy' : feedback}</button>
 </div>
 
 <style>

@@ -1,4 +1,4 @@
-<!-- Doctor: the checks of longbow-mesh doctor, run inside the agent, in the same words. -->
+<!-- The Doctor view: runs the checks of `longbow-mesh doctor` in the agent and shows the results. -->
 <script lang="ts">
 import CopyLine from './CopyLine.svelte';
 import Glyph from './Glyph.svelte';
@@ -30,13 +30,13 @@ function run(): void {
 	</div>
 	<p class="summary" aria-live="polite">
 		{#if report.error}
-			The doctor did not answer: {report.error}
+			The checks could not be run: {report.error}
 		{:else if report.busy}
-			Asking {dashboard.snapshot?.node.name ?? 'the agent'}…
+			Checking {dashboard.snapshot?.node.name ?? 'the agent'}…
 		{:else if report.data}
 			{summaryOf(report.data)}
 		{:else}
-			Nothing was checked yet. Run asks {dashboard.snapshot?.node.name ?? 'the agent'}.
+			No results yet. Select Run to check {dashboard.snapshot?.node.name ?? 'the agent'}.
 		{/if}
 	</p>
 	<ul class="checks">

@@ -1,8 +1,8 @@
-<!-- One event in a line, on a phone in two: when, from which state to which, who, why. -->
+<!-- One event: time, state transition, member and reason. Takes one line, or two on a phone. -->
 <script lang="ts" module>
 const phone = matchMedia('(max-width: 640px)');
 
-/** In pixels, as the lists that hold rows give it to them. */
+/** Row height in pixels. Must match the CSS of the lists that contain the rows. */
 export function rowHeight(): number {
 	return phone.matches ? 44 : 24;
 }
@@ -20,7 +20,7 @@ const states = $derived(statesOf(event));
 const name = $derived(event.member ?? '');
 const prefix = $derived(prefixOf(dashboard.snapshot?.members ?? []));
 const full = $derived(eventText(event, dashboard.times));
-// Names break at their hyphens.
+// Shorten names on a phone, where they would wrap at their hyphens.
 const text = $derived(phone.matches ? full.replaceAll(prefix, '') : full);
 const common = $derived(name.startsWith(prefix) ? prefix : '');
 const at = $derived(dashboard.times.milli(Date.parse(event.at)));
@@ -98,7 +98,7 @@ time {
 	min-width: 76px;
 }
 
-/* One line, and a mark where it goes on: the title has it whole. */
+/* Truncate with an ellipsis; the title attribute has the full text. */
 .text {
 	flex: 1;
 	min-width: 0;

@@ -1,4 +1,4 @@
-<!-- The latest events, newest first, as many as fit whole. -->
+<!-- The latest events that fit the panel, newest first. -->
 <script lang="ts">
 import { plural } from '../src/status/index.ts';
 import Choice from './Choice.svelte';
@@ -16,7 +16,7 @@ let kind = $state.raw<'verdicts' | 'all'>('verdicts');
 let height = $state.raw(0);
 
 const snapshot = $derived.by(later(() => dashboard.snapshot, 5));
-// Whole seconds come to all panels at once, and a new list is the most work of all.
+// All panels update on the same tick each second. Defer this one, which is the most expensive.
 const second = $derived.by(later(() => dashboard.second, 5));
 const span = $derived.by(later(() => dashboard.laneSpan, 5));
 const events = $derived(snapshot?.events ?? []);
@@ -29,8 +29,8 @@ const about = $derived.by(() => {
 	const recent = snapshot?.changes.filter(([, at]) => at >= from && at <= to) ?? [];
 	const joins = recent.filter(([, , , before]) => before === 'none').length;
 	const verdicts = recent.length - joins;
-	const told = [verdicts > 0 && plural(verdicts, 'verdict'), joins > 0 && plural(joins, 'join')].filter(Boolean);
-	return `${told.join(', ') || 'nothing'} in ${dashboard.spanWords}, newest first`;
+	const summary = [verdicts > 0 && plural(verdicts, 'verdict'), joins > 0 && plural(joins, 'join')].filter(Boolean);
+	return `${summary.join(', ') || 'nothing'} in ${dashboard.spanWords}, newest first`;
 });
 </script>
 
@@ -44,7 +44,7 @@ const about = $derived.by(() => {
 				<li><EventRow {event} /></li>
 			{:else}
 				<li class="muted none">
-					{snapshot ? `Nothing has been said since ${dashboard.times.second(snapshot.node.startedAt)}.` : ''}
+					{snapshot ? `No events since ${dashboard.times.second(snapshot.node.startedAt)}.` : ''}
 				</li>
 			{/each}
 		</ol>

@@ -1,4 +1,4 @@
-<!-- Events: the whole log that the node keeps, newest first, filtered by member, kind and text. -->
+<!-- The Events view: the node's event log, newest first, filtered by member, kind and text. -->
 <script lang="ts">
 import type { EventObject } from '../src/status/index.ts';
 import Choice from './Choice.svelte';
@@ -13,7 +13,7 @@ const OPTIONS = [
 	['verdicts', 'Verdicts'],
 	['member', 'Selected member'],
 ] as const;
-const SPARE = 8;
+const OVERSCAN = 8;
 let kind = $state.raw<'all' | 'verdicts' | 'member'>('all');
 let height = $state.raw(0);
 let scrolled = $state.raw(0);
@@ -23,8 +23,8 @@ const events = $derived(dashboard.snapshot?.events ?? []);
 const filter = $derived(dashboard.route.filter);
 const at = $derived(dashboard.route.at);
 const listed = $derived(events.filter(fits).toReversed());
-const first = $derived(Math.max(0, Math.floor(scrolled / row) - SPARE));
-const last = $derived(Math.min(listed.length, Math.ceil((scrolled + height) / row) + SPARE));
+const first = $derived(Math.max(0, Math.floor(scrolled / row) - OVERSCAN));
+const last = $derived(Math.min(listed.length, Math.ceil((scrolled + height) / row) + OVERSCAN));
 const linked = $derived(at === undefined ? -1 : listed.findIndex((event) => Date.parse(event.at) <= at));
 
 function fits(event: EventObject): boolean {
@@ -33,7 +33,7 @@ function fits(event: EventObject): boolean {
 	return eventMatches(event, filter);
 }
 
-// A link leads to its moment.
+// Scroll to the event that the URL links to.
 $effect(() => {
 	if (linked >= 0 && box) box.scrollTop = Math.max(0, linked * row - box.clientHeight / 2);
 });
@@ -47,7 +47,7 @@ $effect(() => {
 			one="event"
 			found={listed.length}
 			all={events.length}
-			fields="member, state, words"
+			fields="member, state, text"
 		>
 			<Choice label="Which events" options={OPTIONS} value={kind} onchange={(value) => (kind = value)} />
 			<a class="button" href="./api/v1/events">JSON</a>
@@ -68,8 +68,8 @@ $effect(() => {
 						<button
 							type="button"
 							class="moment"
-							aria-label="Link to this moment"
-							title="Link to this moment"
+							aria-label="Link to this event"
+							title="Link to this event"
 							onclick={() => dashboard.go({ at: Date.parse(event.at) })}
 						>
 							#
@@ -80,7 +80,7 @@ $effect(() => {
 			{#if listed.length === 0 && dashboard.snapshot}
 				<p class="empty">
 					{events.length === 0
-						? 'This node has nothing to tell yet.'
+						? 'No events yet.'
 						: `No event matches${filter === '' ? '' : ` “${filter}”`}. Esc clears.`}
 				</p>
 			{/if}

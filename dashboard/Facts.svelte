@@ -1,4 +1,4 @@
-<!-- The facts about a member, two columns. -->
+<!-- A two-column list of a member's properties. -->
 <script lang="ts">
 import { type LiveMember, spanText } from '../src/status/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
@@ -29,7 +29,7 @@ const up = $derived.by(() => {
 	<dt>Up for</dt>
 	<dd>{up}</dd>
 	<dt>Flight</dt>
-	<dd class="mono">{member.MetaAddr === '' ? (member.own ? '–' : 'not ours') : member.MetaAddr}</dd>
+	<dd class="mono">{member.MetaAddr === '' ? (member.own ? '–' : 'not supported') : member.MetaAddr}</dd>
 	{#if member.Status === 0}
 		<dt>Round trip</dt>
 		<dd>{tripText(member)}{member.path === 'udp' ? '' : ', tcp only'}</dd>

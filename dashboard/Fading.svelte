@@ -1,17 +1,17 @@
-<!-- What stood in some places of a canvas until now, fading out over what is drawn there anew: a state is seen to change. -->
+<!-- An overlay that fades out the previous content of canvas regions, to make state changes noticeable. -->
 <script lang="ts">
 import type { Box } from './draw/index.ts';
 
 const FADE_MS = 150;
-/** Where more change at once nobody follows each. */
-const MOST = 8;
+/** Skip the animation when more regions than this change at once. */
+const MAX_REGIONS = 8;
 let canvas: HTMLCanvasElement;
-const still = matchMedia('(prefers-reduced-motion: reduce)');
+const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
-/** To be called before these places are drawn anew. */
+/** Copies the regions and starts the fade. Call it before redrawing them. */
 export function keep(from: HTMLCanvasElement, places: readonly Box[], dpr: number): void {
 	const pen = canvas.getContext('2d');
-	if (still.matches || places.length === 0 || places.length > MOST || !pen) return;
+	if (reducedMotion.matches || places.length === 0 || places.length > MAX_REGIONS || !pen) return;
 	if (canvas.width !== from.width || canvas.height !== from.height) {
 		canvas.width = from.width;
 		canvas.height = from.height;

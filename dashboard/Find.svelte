@@ -158,7 +158,7 @@ kbd {
 }
 
 @media (max-width: 640px) {
-	/* Members has a filter of its own. */
+	/* The Members view has its own filter. */
 	.find {
 		display: none;
 	}

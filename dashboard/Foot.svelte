@@ -1,4 +1,4 @@
-<!-- Context: whose view this is, which version, discovery, encryption; and the keys that help most. -->
+<!-- The footer: local node, version, discovery and encryption status, and the main keyboard shortcuts. -->
 <script lang="ts">
 import { agoText, countText, plural } from '../src/status/index.ts';
 import type { Commands } from './state/commands.svelte.ts';

@@ -1,4 +1,4 @@
-<!-- A state as a shape: full disc, half disc, cross, dashed ring. -->
+<!-- The icon for a member state: full disc, half disc, cross or dashed ring. -->
 <script lang="ts">
 import type { MemberState } from '../src/swim/index.ts';
 

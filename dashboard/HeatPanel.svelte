@@ -1,4 +1,4 @@
-<!-- Probe round trips: when, how long, how many; what nobody answered on top. -->
+<!-- A heat map of probe round-trip times, with unanswered probes in the top row. -->
 <script lang="ts">
 import { probeFigures } from '../src/status/index.ts';
 import Canvas from './Canvas.svelte';

@@ -1,4 +1,4 @@
-<!-- The keys, and the switch for single letters. -->
+<!-- The dialog that lists keyboard shortcuts and can disable the single-letter ones. -->
 <script lang="ts">
 import type { Commands } from './state/commands.svelte.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
@@ -29,7 +29,7 @@ $effect(() => dialog.showModal());
 				checked={settings.letters}
 				onchange={(event) => (settings.letters = event.currentTarget.checked)}
 			>
-			Single letters are keys
+			Enable single-letter shortcuts
 		</label>
 		<button type="submit" class="button">Close</button>
 	</form>

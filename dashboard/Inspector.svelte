@@ -1,4 +1,4 @@
-<!-- The inspector: the selected member, by default the worst one: its state, the likely cause, the evidence, the next command. -->
+<!-- Shows the state, likely cause and evidence for the selected member (by default, the most urgent problem). -->
 <script lang="ts">
 import { ageText, leftText, type WhyDocument } from '../src/status/index.ts';
 import { STATE_NAMES } from '../src/swim/index.ts';
@@ -20,8 +20,8 @@ const name = $derived(dashboard.selected);
 const member = $derived(dashboard.selectedMember);
 const self = $derived(dashboard.snapshot?.node.name ?? '');
 const state = $derived(member ? STATE_NAMES[member.Status]! : undefined);
-// A new story: another member, another step of it, another life of the node that tells it.
-const story = $derived(
+// Reload the explanation when the selection or the member's state changes, or the local node restarts.
+const reloadKey = $derived(
 	name === undefined
 		? ''
 		: [name, member?.Status, member?.since, member?.deadAt, dashboard.snapshot?.node.startedAt].join(' '),
@@ -37,10 +37,10 @@ const cause = $derived(document ? pageText(document.likely.text, dashboard.times
 const next = $derived(name === undefined ? '' : `longbow-mesh why ${name}`);
 
 $effect(() => {
-	if (story === '' || name === undefined || dashboard.stale) return;
+	if (reloadKey === '' || name === undefined || dashboard.stale) return;
 	const url = `./api/v1/why?member=${encodeURIComponent(name)}`;
 	void why.load(url);
-	// While a verdict is awaited, others may confirm and this node may try again.
+	// Poll while the member is suspect: confirmations and further probes may add evidence.
 	if (member?.Status !== 1) return;
 	const timer = setInterval(() => void why.load(url), REFRESH_MS);
 	return () => clearInterval(timer);
@@ -48,7 +48,7 @@ $effect(() => {
 
 const count = $derived.by(() => {
 	if (!member) return undefined;
-	if (dashboard.stale) return { figure: '?', words: 'no news since' };
+	if (dashboard.stale) return { figure: '?', words: 'disconnected' };
 	if (member.Status === 1) {
 		return member.deadAt === null
 			? { figure: '–', words: 'may still refute' }
@@ -82,12 +82,12 @@ const count = $derived.by(() => {
 	</div>
 	{#if name !== undefined && member === undefined && dashboard.snapshot}
 		<p class="cause">
-			{dashboard.snapshot.node.name} does not know {name}, or has forgotten it. Esc goes back to the worst one.
+			{dashboard.snapshot.node.name} does not know {name}, or has removed it. Esc clears the selection.
 		</p>
 	{:else if cause !== ''}
 		<p class="cause {state}">{cause}</p>
 	{:else if why.error}
-		<p class="cause">Why is not known: {why.error}</p>
+		<p class="cause">Could not load the explanation: {why.error}</p>
 	{/if}
 	{#if member}
 		<Facts {member} />

@@ -19,23 +19,23 @@ const changes = $derived(snapshot?.changes ?? []);
 const members = $derived(snapshot?.members ?? []);
 const startedAt = $derived(snapshot?.node.startedAt ?? 0);
 const since = $derived(Math.max(startedAt, snapshot?.changesSince ?? 0));
-const told = $derived(lanesOf(changes, members, Math.max(span.from, since), span.to, startedAt));
+const summary = $derived(lanesOf(changes, members, Math.max(span.from, since), span.to, startedAt));
 const data: LanesData = $derived({
 	span,
-	lanes: told.lanes,
+	lanes: summary.lanes,
 	notAlive: notAliveOf(changes, members, Math.max(span.from, since), span.to),
 	gaps: since > span.from ? [{ from: span.from, to: Math.min(since, span.to) }] : [],
 	selected: dashboard.selected ?? null,
 });
 const about = $derived(
-	told.changed === 0
+	summary.changed === 0
 		? dashboard.spanWords
-		: `${dashboard.spanWords}, ${countText(told.changed)} of ${plural(members.length, 'member')} changed`,
+		: `${dashboard.spanWords}, ${countText(summary.changed)} of ${plural(members.length, 'member')} changed`,
 );
 const quiet = $derived.by(() => {
-	if (!snapshot || told.lanes.length > 0) return '';
-	if (dashboard.problems.length > 0) return 'Nothing changed in this time.';
-	return `Nothing has changed since ${dashboard.times.minute(snapshot.mesh.changedAt ?? startedAt)}. That is good.`;
+	if (!snapshot || summary.lanes.length > 0) return '';
+	if (dashboard.problems.length > 0) return 'No changes in this time range.';
+	return `Nothing has changed since ${dashboard.times.minute(snapshot.mesh.changedAt ?? startedAt)}.`;
 });
 
 function draw(pen: CanvasRenderingContext2D, size: Size): void {

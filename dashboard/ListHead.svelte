@@ -1,4 +1,4 @@
-<!-- The head of a list: what it lists, how many of how many, and the filter that the address keeps. -->
+<!-- A list header: title, match count and a filter that is stored in the URL. -->
 <script lang="ts">
 import type { Snippet } from 'svelte';
 import { countText, plural } from '../src/status/index.ts';
@@ -7,11 +7,11 @@ import { dashboard } from './state/dashboard.svelte.ts';
 interface Props {
 	readonly id: string;
 	readonly title: string;
-	/** One of what is listed. */
+	/** Singular noun for the listed items. */
 	readonly one: string;
 	readonly found: number;
 	readonly all: number;
-	/** What the filter looks at. */
+	/** The fields that the filter searches, for the placeholder. */
 	readonly fields: string;
 	readonly children: Snippet;
 }

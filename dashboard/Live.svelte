@@ -1,4 +1,4 @@
-<!-- Whether what is shown is happening now: Live and the time, Paused, Disconnected. -->
+<!-- The connection indicator (Live, Paused or Disconnected), which is also the pause button. -->
 <script lang="ts">
 import { dashboard } from './state/dashboard.svelte.ts';
 
@@ -7,7 +7,7 @@ const time = $derived(dashboard.snapshot ? dashboard.times.second(dashboard.now)
 const words = $derived.by(() => {
 	if (paused !== undefined) return `Paused ${Math.floor(paused / 1_000)} s`;
 	if (dashboard.silence) return dashboard.snapshot ? 'Disconnected' : 'No answer';
-	return dashboard.snapshot ? 'Live' : 'Asking';
+	return dashboard.snapshot ? 'Live' : 'Connecting';
 });
 const news = $derived(dashboard.newEvents);
 </script>
@@ -18,7 +18,7 @@ const news = $derived(dashboard.newEvents);
 	class:paused={paused !== undefined}
 	class:lost={dashboard.silence !== undefined}
 	aria-pressed={paused !== undefined}
-	title={paused === undefined ? 'Pause (Space)' : 'Go on (Space)'}
+	title={paused === undefined ? 'Pause (Space)' : 'Resume (Space)'}
 	onclick={() => dashboard.togglePause()}
 >
 	<span class="dot"></span>

@@ -1,4 +1,4 @@
-<!-- The mark: a bow, its string and an arrow. -->
+<!-- The logo: a bow and arrow. -->
 <script lang="ts">
 const width = 20;
 </script>

@@ -1,4 +1,4 @@
-<!-- A table of members of which only the rows on the screen are made; a click on a row selects its member. -->
+<!-- A virtualized table of members. Clicking a row selects its member. -->
 <script lang="ts">
 import type { Snippet } from 'svelte';
 import type { LiveMember } from '../src/status/index.ts';
@@ -7,23 +7,23 @@ import { dashboard } from './state/dashboard.svelte.ts';
 interface Props {
 	readonly label: string;
 	readonly members: readonly LiveMember[];
-	/** Cells of a row, the name included. */
+	/** Number of columns, including the name. */
 	readonly columns: number;
-	/** Cells of the heading. */
+	/** Renders the header cells. */
 	readonly head: Snippet;
-	/** Cells behind the name. */
+	/** Renders the cells after the name. */
 	readonly row: Snippet<[LiveMember]>;
-	/** What stands there when there is no row. */
+	/** Text to show when there are no rows. */
 	readonly empty?: string;
 }
 
 const { label, members, columns, head, row, empty = '' }: Props = $props();
 const ROW = 28;
-const SPARE = 8;
+const OVERSCAN = 8;
 let height = $state.raw(0);
 let scrolled = $state.raw(0);
-const first = $derived(Math.max(0, Math.floor(scrolled / ROW) - SPARE));
-const last = $derived(Math.min(members.length, Math.ceil((scrolled + height) / ROW) + SPARE));
+const first = $derived(Math.max(0, Math.floor(scrolled / ROW) - OVERSCAN));
+const last = $derived(Math.min(members.length, Math.ceil((scrolled + height) / ROW) + OVERSCAN));
 </script>
 
 {#snippet room(rows: number)}

@@ -1,4 +1,4 @@
-<!-- The members field: each member at its own place; the not-alive as chips above it. -->
+<!-- The member grid, in which each member has a stable position, below chips for those that are not alive. -->
 <script lang="ts">
 import { untrack } from 'svelte';
 import { countText, type LiveSnapshot } from '../src/status/index.ts';
@@ -32,12 +32,12 @@ const COLOURS = [
 	['share', 'Share'],
 ] as const;
 let colourBy = $state.raw<ColourBy>('state');
-/** The event up to which the field was drawn. */
+/** Sequence number of the last event that was drawn. */
 let drawn = Number.POSITIVE_INFINITY;
 let fading = $state.raw<Fading | undefined>(undefined);
 let size = $state.raw<Size>({ width: 0, height: 0, dpr: 1 });
 let tip = $state.raw<{ readonly name: string; readonly x: number; readonly y: number } | undefined>(undefined);
-/** Where the keyboard stands in the field. */
+/** The member that has the keyboard focus. */
 let visited = $state.raw<string | undefined>(undefined);
 let cell = $state.raw<HTMLElement | undefined>(undefined);
 
@@ -49,7 +49,7 @@ const layout = $derived(
 		size,
 	),
 );
-// Places change with whom the node knows.
+// Depend on the slots instead of the snapshot: they change only when members are added or removed.
 const hits = $derived.by(() => {
 	const known = new Set(untrack(() => snapshot?.members)?.map(({ ID }) => ID));
 	return fieldHits(
@@ -57,7 +57,7 @@ const hits = $derived.by(() => {
 		layout,
 	);
 });
-// Tenths of a second matter to those whose fuse burns, and to nobody where cells are too small for words.
+// Tick in tenths of a second only while a suspicion counts down, and not at all if cells are too small for text.
 const now = $derived.by(() => {
 	if (!snapshot || isTiny(layout)) return 0;
 	return snapshot.mesh.counts.suspect > 0 ? dashboard.now : dashboard.second;
@@ -91,7 +91,7 @@ const ARROWS: Readonly<Record<string, Direction>> = {
 	ArrowDown: 'down',
 };
 
-// What is chosen elsewhere is where the keyboard goes on from.
+// When the selection changes, keyboard navigation continues from the selected member.
 $effect(() => {
 	void dashboard.selected;
 	visited = undefined;
@@ -104,7 +104,7 @@ function draw(pen: CanvasRenderingContext2D): void {
 	drawField(pen, data, size, dashboard.tokens, layout);
 }
 
-/** Of those whose state has changed since the field was last drawn. */
+/** Returns the boxes of the members whose state changed since the last draw. */
 function changedPlaces({ changes }: LiveSnapshot): Hit[] {
 	const places: Hit[] = [];
 	for (let last = changes.length - 1; (changes[last]?.[0] ?? 0) > drawn; last--) {
@@ -124,14 +124,14 @@ function onkeydown(event: KeyboardEvent): void {
 	if (event.key === 'Enter' || event.key === ' ') dashboard.select(hit?.id);
 	else if (direction && hit) {
 		visited = neighbour(hits, hit.id, direction) ?? hit.id;
-		// The cell of the new place is another element: a screen reader reads it out.
+		// The cell element is recreated on each move, so that screen readers announce it. Focus the new one.
 		queueMicrotask(() => cell?.focus());
 	} else return;
 	event.preventDefault();
 }
 </script>
 
-<Panel area="members" title="Members" about="each keeps its place">
+<Panel area="members" title="Members" about="fixed positions">
 	{#snippet tools()}
 		<ul class="legend">
 			{#each STATE_NAMES as state (state)}
@@ -157,8 +157,7 @@ function onkeydown(event: KeyboardEvent): void {
 		>
 			<Fading bind:this={fading} />
 			<div role="grid" aria-label="Members" aria-rowcount={1} class="grid">
-				<!-- The cell in it takes the focus. -->
-				<!-- biome-ignore lint/a11y/useFocusableInteractive: a row of a grid need not -->
+				<!-- biome-ignore lint/a11y/useFocusableInteractive: the cell takes the focus, not the row -->
 				<div role="row">
 					{#if hit}
 						{#key hit.id}
@@ -216,7 +215,7 @@ function onkeydown(event: KeyboardEvent): void {
 .field {
 	flex: 1;
 	min-height: 0;
-	margin: 0 -4px; /* the field keeps a margin for the outline of what is selected */
+	margin: 0 -4px; /* offsets the margin that the grid reserves for the selection outline */
 }
 
 .grid {

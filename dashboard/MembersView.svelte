@@ -1,4 +1,4 @@
-<!-- Members: a table of all of them, sortable, filtered by what is typed, only the rows on the screen being made. -->
+<!-- The Members view: a sortable, filterable table of all members. -->
 <script lang="ts">
 import { agoText, type LiveMember, leftText, percentText } from '../src/status/index.ts';
 import { STATE_NAMES, State } from '../src/swim/index.ts';

@@ -1,4 +1,4 @@
-<!-- Five numbers to read aloud: alive, views that agree, round trip, time to a verdict, local health. -->
+<!-- Five key figures: alive members, agreeing views, round-trip time, detection time and local health. -->
 <script lang="ts">
 import { countText, msText, oddViews, probeFigures } from '../src/status/index.ts';
 import { fingerprintText } from './draw/index.ts';
@@ -12,12 +12,12 @@ const others = $derived.by(() => {
 	const { suspect, dead, left } = snapshot.mesh.counts;
 	const states = { suspect, dead, left };
 	const parts = Object.entries(states).flatMap(([state, count]) => (count > 0 ? [`${countText(count)} ${state}`] : []));
-	// There is room for two.
+	// Only two counts fit.
 	return parts.slice(0, 2).join(' · ') || 'none suspect, none dead';
 });
 const [trip, unit] = $derived(figures?.p50Ms == null ? [] : msText(figures.p50Ms).split(' '));
 const counted = (count: number | undefined): string | undefined => (count === undefined ? undefined : countText(count));
-/** One or two digits that say something: 0.7 %, 0.04 %, 12 %. */
+/** Formats a fraction with two significant digits: 0.7 %, 0.04 %, 12 %. */
 const lostText = (share: number): string => `${Number((share * 100).toPrecision(2))} %`;
 const cells = $derived(Array.from({ length: snapshot?.health.worst ?? 0 }, (_, at) => at));
 const seconds1 = (ms: number): string => (ms / 1_000).toFixed(1);
@@ -146,7 +146,7 @@ i.on {
 	margin-left: 6px;
 }
 
-/* As the board is drained. */
+/* Fade stale figures, like the panels. */
 :global(.stale) dl {
 	filter: saturate(0.18) brightness(var(--drained));
 }

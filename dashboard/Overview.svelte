@@ -1,4 +1,4 @@
-<!-- The board: seven panels, one screen. -->
+<!-- The Overview: seven panels on one screen. -->
 <script lang="ts">
 import EventsPanel from './EventsPanel.svelte';
 import HeatPanel from './HeatPanel.svelte';
@@ -33,7 +33,7 @@ import TrafficPanel from './TrafficPanel.svelte';
 	filter: saturate(0.18) brightness(var(--drained));
 }
 
-/* The grid alone sizes the panels there, so what changes in one is no matter of layout to the others. */
+/* Only the grid sizes the panels here, so a change inside one need not trigger layout of the others. */
 @media (min-width: 1181px) {
 	.board > :global(*) {
 		contain: size layout style;

@@ -1,4 +1,4 @@
-<!-- A panel of the board: title, a word beside it, tools at the end. An error inside stays inside. -->
+<!-- An Overview panel with a title, a subtitle, controls and an error boundary. -->
 <script lang="ts">
 import type { Snippet } from 'svelte';
 import { copyText } from './state/commands.svelte.ts';
@@ -33,7 +33,7 @@ function details(error: unknown): string {
 				<button type="button" class="button" onclick={() => copyText(details(error)).catch(() => undefined)}>
 					Copy details
 				</button>
-				<button type="button" class="button" onclick={reset}>Draw it again</button>
+				<button type="button" class="button" onclick={reset}>Retry</button>
 			</p>
 		{/snippet}
 	</svelte:boundary>

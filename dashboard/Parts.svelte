@@ -1,4 +1,4 @@
-<!-- A sentence of plain and toned parts; a member in it can be selected. -->
+<!-- Renders a sentence of plain and highlighted parts. Member names are clickable. -->
 <script lang="ts">
 import type { Part } from '../src/status/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';

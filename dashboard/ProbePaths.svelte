@@ -1,4 +1,4 @@
-<!-- The failed probe as paths: straight to the member, and through each helper. -->
+<!-- A diagram of the direct and indirect pings of a failed probe. -->
 <script lang="ts">
 import Canvas from './Canvas.svelte';
 import { drawProbePaths, type ProbePaths, probePathsText, type Size } from './draw/index.ts';

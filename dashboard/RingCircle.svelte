@@ -1,27 +1,27 @@
-<!-- The ring as a circle: whose each part of it is. A click selects the owner. -->
+<!-- Draws the hash ring as a circle, coloured by owner. A click selects the owner. -->
 <script lang="ts">
 import { countText, type LiveSnapshot } from '../src/status/index.ts';
 import { STATE_NAMES } from '../src/swim/index.ts';
 import Canvas from './Canvas.svelte';
 import { drawRing, type RingHits, ringBinAt, ringText, type Size } from './draw/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
-import type { RingLook } from './state/ring.svelte.ts';
+import type { RingModel } from './state/ring.svelte.ts';
 
-const { snapshot, look }: { snapshot: LiveSnapshot | undefined; look: RingLook } = $props();
+const { snapshot, model }: { snapshot: LiveSnapshot | undefined; model: RingModel } = $props();
 const member = $derived(dashboard.selectedMember);
-// Each by itself: where none of them changes, nothing is drawn.
+// Derive each value separately, so that a new snapshot causes a redraw only if one of them changed.
 const fingerprint = $derived(snapshot?.ring.owners ? snapshot.ring.fingerprint : '');
 const agreement = $derived(
 	snapshot ? `same on ${countText(snapshot.views.agree)} of ${countText(snapshot.views.of)}` : '',
 );
-const standing = $derived(STATE_NAMES[member?.Status ?? 0]!);
-const takeover = $derived(look.takeover);
+const memberState = $derived(STATE_NAMES[member?.Status ?? 0]!);
+const takeover = $derived(model.takeover);
 const data = $derived({
 	fingerprint,
 	agreement,
-	bins: look.steps.owners,
+	bins: model.steps.owners,
 	arcs: takeover?.arcs ?? [],
-	selectedState: standing,
+	selectedState: memberState,
 });
 const text = $derived(
 	ringText({
@@ -40,7 +40,7 @@ function draw(pen: CanvasRenderingContext2D, size: Size): void {
 function choose(x: number, y: number): void {
 	const step = circle && ringBinAt(circle, x, y);
 	const owner = step === undefined ? undefined : data.bins[step];
-	const name = owner === undefined ? undefined : look.steps.names[owner];
+	const name = owner === undefined ? undefined : model.steps.names[owner];
 	if (name !== undefined) dashboard.select(name);
 }
 </script>

@@ -1,4 +1,4 @@
-<!-- The ring: who owns what, is it fair, and what would move if the selected member died. -->
+<!-- The ring panel: key ownership, balance, and the keys that would move if the selected member died. -->
 <script lang="ts">
 import { countText, percentText, plural } from '../src/status/index.ts';
 import Panel from './Panel.svelte';
@@ -6,16 +6,16 @@ import RingCircle from './RingCircle.svelte';
 import RingShares from './RingShares.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { later } from './state/later.svelte.ts';
-import { RingLook } from './state/ring.svelte.ts';
+import { RingModel } from './state/ring.svelte.ts';
 
-const look = new RingLook(dashboard);
+const model = new RingModel(dashboard);
 const snapshot = $derived.by(later(() => dashboard.snapshot, 2));
 const member = $derived(dashboard.selectedMember);
 const owners = $derived(snapshot?.ring.owners ?? 0);
 const measured = $derived(snapshot?.ring.measured ?? true);
-const takeover = $derived(look.takeover);
-// A large ring takes its worker a moment, until which nothing is known of its points.
-const points = $derived(look.steps.points > 0 ? `, ${countText(look.steps.points)} points` : '');
+const takeover = $derived(model.takeover);
+// The number of points is unknown until the worker has computed the ring.
+const points = $derived(model.steps.points > 0 ? `, ${countText(model.steps.points)} points` : '');
 const about = $derived(owners === 0 ? '' : plural(owners, 'owner') + points);
 </script>
 
@@ -24,7 +24,7 @@ const about = $derived(owners === 0 ? '' : plural(owners, 'owner') + points);
 		<p class="muted">The ring has no owner: every known member is dead, left, or of weight 0.</p>
 	{:else}
 		<div class="upper">
-			<div class="circle"><RingCircle {snapshot} {look} /></div>
+			<div class="circle"><RingCircle {snapshot} {model} /></div>
 			{#if member}
 				<dl>
 					<dt class="mono">{member.ID}</dt>
@@ -34,7 +34,7 @@ const about = $derived(owners === 0 ? '' : plural(owners, 'owner') + points);
 						{#if takeover && takeover.heirs > 0}
 							<dt class="second">If it dies</dt>
 							<dd><b>{countText(takeover.heirs)} {takeover.heirs === 1 ? 'takes' : 'take'} over</b></dd>
-							<dd class="small">the most any gets: +{percentText(takeover.most)}</dd>
+							<dd class="small">largest gain: +{percentText(takeover.most)}</dd>
 						{:else if takeover}
 							<dt class="second">If it dies</dt>
 							<dd class="small">no key has an owner</dd>

@@ -1,4 +1,4 @@
-<!-- How fair the ring is: the share of each owner beside the fair one. A click selects the owner. -->
+<!-- Compares each owner's share of the ring with the fair share. A click selects the owner. -->
 <script lang="ts">
 import type { LiveSnapshot } from '../src/status/index.ts';
 import Canvas from './Canvas.svelte';
@@ -21,10 +21,7 @@ function choose(x: number, y: number): void {
 </script>
 
 {#if snapshot?.ring.measured === false}
-	<p>
-		Above 150 owners shares are not measured here: each is what its weight says. <code>longbow-mesh ring</code> measures
-		them.
-	</p>
+	<p>Above 150 owners shares are estimated from the weights. <code>longbow-mesh ring</code> measures them.</p>
 {:else}
 	<Canvas {draw} text={shares ? sharesText(shares) : ''} onpoint={choose} />
 {/if}

@@ -1,4 +1,4 @@
-<!-- Ring: the circle at full size, the shares of all owners, who owns a key, whose view differs. -->
+<!-- The Ring view: the full-size circle, all shares, a key lookup, and the members whose view differs. -->
 <script lang="ts">
 import { percentText, plural, spanText } from '../src/status/index.ts';
 import { fingerprintText } from './draw/index.ts';
@@ -7,24 +7,24 @@ import RingCircle from './RingCircle.svelte';
 import RingShares from './RingShares.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { Resource } from './state/resource.svelte.ts';
-import { owns, RingLook } from './state/ring.svelte.ts';
+import { owns, RingModel } from './state/ring.svelte.ts';
 
 const OWNERS = 3;
-const look = new RingLook(dashboard);
+const model = new RingModel(dashboard);
 const snapshot = $derived(dashboard.snapshot);
 const member = $derived(dashboard.selectedMember);
 const key = $derived(dashboard.route.key);
 const fingerprint = $derived(snapshot?.ring.fingerprint ?? '');
 const owners = $derived((snapshot?.members ?? []).filter(owns).toSorted((a, b) => b.share - a.share));
-const takeover = $derived(look.takeover);
-const asked = new Resource<{ readonly key: string; readonly owners: readonly string[] }>();
-const answer = $derived(key !== '' && asked.data?.key === key ? asked.data.owners : []);
+const takeover = $derived(model.takeover);
+const lookup = new Resource<{ readonly key: string; readonly owners: readonly string[] }>();
+const answer = $derived(key !== '' && lookup.data?.key === key ? lookup.data.owners : []);
 
-// The node itself answers, once nobody types any more.
+// Request the key's owners from the node, debounced while the user types.
 $effect(() => {
 	void fingerprint;
 	if (key === '') return;
-	const timer = setTimeout(() => void asked.load(`./api/v1/ring?key=${encodeURIComponent(key)}&count=${OWNERS}`), 150);
+	const timer = setTimeout(() => void lookup.load(`./api/v1/ring?key=${encodeURIComponent(key)}&count=${OWNERS}`), 150);
 	return () => clearTimeout(timer);
 });
 </script>
@@ -35,11 +35,11 @@ $effect(() => {
 			<h2 id="ring-title">Ring</h2>
 			<span class="muted">{plural(owners.length, 'owner')}, fingerprint {fingerprintText(fingerprint)}</span>
 		</div>
-		<div class="picture"><RingCircle {snapshot} {look} /></div>
+		<div class="picture"><RingCircle {snapshot} {model} /></div>
 		<div class="shares"><RingShares {snapshot} /></div>
 	</section>
 	<section class="ask" aria-labelledby="ask-title">
-		<div class="head"><h2 id="ask-title">Ask a key</h2></div>
+		<div class="head"><h2 id="ask-title">Look up a key</h2></div>
 		<input
 			type="text"
 			aria-label="Key"
@@ -57,9 +57,9 @@ $effect(() => {
 				</li>
 			{:else}
 				<li class="muted">
-					{asked.error ??
+					{lookup.error ??
 						(key === ''
-							? 'Which member owns it, and who follows.'
+							? 'Shows the owner of a key and its successors.'
 							: owners.length === 0
 								? 'The ring has no owner.'
 								: '')}
@@ -69,11 +69,12 @@ $effect(() => {
 		<div class="head"><h2>If {member?.ID ?? 'it'} dies</h2></div>
 		{#if takeover && takeover.heirs > 0 && member}
 			<p>
-				Its {percentText(member.share)} of all keys move to {plural(takeover.heirs, 'member')}; the most that any gets
-				is +{percentText(takeover.most)}. Nobody else’s keys move.
+				Its {percentText(member.share)} of all keys move to {plural(takeover.heirs, 'member')}; the largest gain is +{percentText(
+					takeover.most,
+				)}. No other keys move.
 			</p>
 		{:else}
-			<p class="muted">{member ? 'It owns nothing that could move.' : 'Select a member.'}</p>
+			<p class="muted">{member ? 'It owns no keys.' : 'Select a member.'}</p>
 		{/if}
 		<div class="head"><h2>Views</h2></div>
 		{#if snapshot}

@@ -1,4 +1,4 @@
-<!-- What the pointer hears of a member: full name, state, round trip. -->
+<!-- A member's tooltip: full name, state and round-trip time. -->
 <script lang="ts">
 import { type LiveMember, percentText } from '../src/status/index.ts';
 import { STATE_NAMES } from '../src/swim/index.ts';

@@ -1,4 +1,4 @@
-<!-- Traffic: sent above, received below, on one axis; what it is made of. -->
+<!-- Traffic by message type: sent above the axis, received below. -->
 <script lang="ts">
 import Canvas from './Canvas.svelte';
 import { drawTraffic, type Size, type TrafficData, trafficText } from './draw/index.ts';

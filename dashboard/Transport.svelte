@@ -1,4 +1,4 @@
-<!-- The transport of a playback: whose record this is, play, step, speed, the way through it with its marks, and whose view is shown. -->
+<!-- Playback controls: title, play, step, speed, a seek bar with event marks, and the node whose view is shown. -->
 <script lang="ts">
 import { type LivePlayback, type PlaybackDocument, spanText } from '../src/status/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
@@ -14,7 +14,7 @@ $effect(() => {
 			record = document;
 		})
 		.catch(() => {
-			dashboard.refusal = 'The record does not tell what it is.';
+			dashboard.playbackError = 'Could not load the recording details.';
 		});
 });
 
@@ -25,7 +25,7 @@ const place = $derived(`${spanText(playback.positionMs)} of ${spanText(playback.
 const ticks = $derived.by(() => {
 	const { marks = [], durationMs = 1 } = record ?? {};
 	const of = (...states: string[]): typeof marks => marks.filter(({ to }) => states.includes(to));
-	// Shapes first: what ended well is low, suspicion is high, death is whole.
+	// Marks differ in shape as well as colour: alive and left at the bottom, suspect at the top, dead at full height.
 	return [
 		['left', markPath(of('alive', 'left'), durationMs, 11, 5)],
 		['suspect', markPath(of('suspect'), durationMs, 0, 9)],
@@ -34,18 +34,18 @@ const ticks = $derived.by(() => {
 });
 
 function look(value: string): void {
-	void dashboard.order(value === EVERYONE ? { everyone: true } : { everyone: false, seenFrom: value });
+	void dashboard.controlPlayback(value === EVERYONE ? { everyone: true } : { everyone: false, seenFrom: value });
 }
 </script>
 
 <section aria-label="Playback">
 	<b>{record?.title ?? 'Playback'}</b>
 	<button type="button" onclick={() => dashboard.togglePause()}>{playback.playing ? 'Pause' : 'Play'}</button>
-	<button type="button" onclick={() => dashboard.order({ step: true })}>Next verdict</button>
+	<button type="button" onclick={() => dashboard.controlPlayback({ step: true })}>Next verdict</button>
 	<select
 		aria-label="Speed"
 		value={playback.speed}
-		onchange={(event) => dashboard.order({ speed: Number(event.currentTarget.value) })}
+		onchange={(event) => dashboard.controlPlayback({ speed: Number(event.currentTarget.value) })}
 	>
 		{#each SPEEDS as speed (speed)}
 			<option value={speed}>{speed}×</option>
@@ -65,10 +65,11 @@ function look(value: string): void {
 			max={playback.durationMs}
 			step="100"
 			value={playback.positionMs}
-			oninput={(event) => dashboard.order({ seekMs: Math.min(Number(event.currentTarget.value), playback.durationMs) })}
+			oninput={(event) =>
+				dashboard.controlPlayback({ seekMs: Math.min(Number(event.currentTarget.value), playback.durationMs) })}
 		>
 	</div>
-	<span class="place">{dashboard.refusal || (playback.seeking ? 'on the way' : place)}</span>
+	<span class="place">{dashboard.playbackError || (playback.seeking ? 'seeking' : place)}</span>
 	<label
 		>seen from
 		<select value={seenFrom} onchange={(event) => look(event.currentTarget.value)}>

@@ -1,4 +1,4 @@
-<!-- The verdict, first in a sentence, then in five numbers to read aloud. -->
+<!-- The summary of cluster health: one sentence and five key figures. -->
 <script lang="ts">
 import { plainText } from '../src/status/index.ts';
 import Numbers from './Numbers.svelte';
@@ -11,7 +11,7 @@ const line = $derived(plainText(verdict.line));
 let announced = $state.raw('');
 let announcedAt = 0;
 
-// A screen reader hears a new sentence at most once in five seconds; the seconds of a silence are no news.
+// Announce to screen readers at most every five seconds, and omit the seconds counter while disconnected.
 $effect(() => {
 	const text = verdict.kind === 'disconnected' ? line.replace(/ for \d+ s/, '') : line;
 	if (text === announced) return;
@@ -34,7 +34,7 @@ $effect(() => {
 			{#if verdict.kind === 'disconnected'}
 				<button type="button" class="button" onclick={() => dashboard.tryNow()}>Try now</button>
 			{:else if verdict.kind === 'alone' || verdict.kind === 'slow' || verdict.kind === 'split'}
-				<button type="button" class="button" onclick={() => dashboard.show('doctor')}>Ask the doctor</button>
+				<button type="button" class="button" onclick={() => dashboard.show('doctor')}>Open Doctor</button>
 			{/if}
 		</p>
 		<p class="unseen" role="status" aria-live="polite">{announced}</p>
@@ -73,7 +73,7 @@ p {
 	line-height: 24px;
 }
 
-/* What does not fit leaves by whole words; the button stays. */
+/* Hide overflowing text at word boundaries, and keep the button visible. */
 p span {
 	height: 24px;
 	overflow: hidden;

@@ -1,16 +1,16 @@
-<!-- The evidence as a line through time, oldest first; what does not fit is left out, and said to be. -->
+<!-- A timeline of the evidence, oldest first, with a count of the steps that do not fit. -->
 <script lang="ts">
 import { plural } from '../src/status/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { fittingSteps, type Step } from './state/why.ts';
 
 const { steps }: { steps: readonly Step[] } = $props();
-/** Lines of text are 17 px; about so many characters stand in one. */
+/** Line height in pixels and approximate characters per line, to estimate the height of a step. */
 const LINE = 17;
 const CHARS = 44;
 const GAP = 6;
 let height = $state.raw(0);
-/** Narrower than the board the page scrolls, and there is room for all. */
+/** On narrow screens the page scrolls, so all steps are shown. */
 const scrolls = matchMedia('(max-width: 1180px)');
 const heightOf = ({ title, text }: Step): number => GAP + LINE * Math.ceil((title.length + 1 + text.length) / CHARS);
 const narrow = $derived(height === 0 || scrolls.matches);
@@ -20,9 +20,9 @@ const hidden = $derived(steps.length - shown.length);
 
 <div class="room" bind:clientHeight={height}>
 	{#if steps.length === 0}
-		<p class="muted">Nothing has happened to it lately.</p>
+		<p class="muted">No recent events for this member.</p>
 	{:else if hidden > 0}
-		<p class="muted hidden">{plural(hidden, 'step')} left out; longbow-mesh why tells all.</p>
+		<p class="muted hidden">{plural(hidden, 'step')} omitted; see longbow-mesh why.</p>
 	{/if}
 	<ol>
 		{#each shown as step, number (number)}
@@ -57,7 +57,7 @@ li {
 	line-height: 17px;
 }
 
-/* The line through time. */
+/* The vertical line of the timeline. */
 li:not(:last-child)::before {
 	content: "";
 	position: absolute;

@@ -1,4 +1,4 @@
-// The dashboard's entry: puts the app on the page.
+// The entry point: mounts the dashboard.
 
 import { mount } from 'svelte';
 import App from './App.svelte';

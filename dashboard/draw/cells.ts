@@ -1,4 +1,4 @@
-// The members field with one small cell a member: alive is a quiet tint, and whatever is not alive lies on top of it.
+// Draws the member grid with one small cell per member. Alive cells are muted; other states are drawn on top.
 
 import { aliveTints, type FieldData, type FieldMember, ownersOf, tintOf } from './field-data.ts';
 import type { FieldLayout } from './field-layout.ts';
@@ -8,19 +8,19 @@ import type { Tokens } from './tokens.ts';
 import type { Box, Pen } from './types.ts';
 import { drawViews } from './view-split.ts';
 
-interface Laid {
+interface PlacedMember {
 	readonly member: FieldMember;
 	readonly box: Box;
 }
 
-const MOST_GROWN = 100;
+const MAX_ENLARGED = 100;
 
 export function drawCells(pen: Pen, data: FieldData, { tier, bands }: FieldLayout, tokens: Tokens): void {
 	const tiny = tier === 'pixel';
 	const tints = aliveTints(tokens, data.colourBy);
 	const owners = ownersOf(data);
-	const later: Laid[] = [];
-	let chosen: Laid | undefined;
+	const later: PlacedMember[] = [];
+	let chosen: PlacedMember | undefined;
 	for (const [band, { boxes }] of bands.entries()) {
 		const members = data.groups[band]?.members ?? [];
 		for (let at = 0; at < boxes.length; at++) {
@@ -34,15 +34,15 @@ export function drawCells(pen: Pen, data: FieldData, { tier, bands }: FieldLayou
 			pen.fillRect(box.x, box.y, box.width, box.height);
 		}
 	}
-	// Where many are not alive they would lie on each other.
-	const grown = tiny && later.length < MOST_GROWN ? 2 : 0;
+	// Enlarge the highlighted cells only if there are few; otherwise they would overlap.
+	const grown = tiny && later.length < MAX_ENLARGED ? 2 : 0;
 	for (const { member, box } of later) drawSpecial(pen, member, box, { tiny, grown }, tokens);
 	if (!chosen) return;
 	const { member, box } = chosen;
 	selection(pen, inset(box, member.state === 'alive' ? 0 : -grown), tokens, tiny ? 1 : 1.5);
 }
 
-/** How the not-alive are drawn: with thinner lines, and larger to each side than their cell. */
+/** Style of cells that are not alive: `tiny` selects thinner lines, `grown` adds pixels on each side. */
 interface Fit {
 	readonly tiny: boolean;
 	readonly grown: number;
@@ -54,7 +54,7 @@ function drawSpecial(pen: Pen, member: FieldMember, box: Box, { tiny, grown }: F
 	if (member.self) corner(pen, box, Math.max(4, Math.min(box.width, box.height) * 0.42), tokens.ink);
 }
 
-/** Larger cells of thousands get a gap around, so that they stand apart from their neighbours in any tint. */
+/** Tiny cells get a border in the background colour, to stand out from neighbours of any tint. */
 function drawNotAlive(pen: Pen, { state }: FieldMember, box: Box, tiny: boolean, tokens: Tokens): void {
 	const gap = tiny ? inset(box, -1) : box;
 	pen.fillStyle = tokens.panel;

@@ -1,18 +1,18 @@
-// Mixing colours: a tint between two, and the ramps that drawings look values up in.
+// Colour utilities: interpolation, ramps and contrast.
 
-/** `#rrggbb` between two of them, `amount` 0 to 1. */
+/** Interpolates between two `#rrggbb` colours; `amount` is 0 to 1. */
 export function mix(from: string, to: string, amount: number): string {
 	const a = channels(from);
 	const b = channels(to);
 	return `#${a.map((value, at) => hexByte(value + ((b[at] as number) - value) * amount)).join('')}`;
 }
 
-/** The colour with an opacity, as canvas and CSS take it. */
+/** Adds an alpha channel: `#rrggbbaa`. */
 export function faded(colour: string, opacity: number): string {
 	return `${colour}${hexByte(opacity * 255)}`;
 }
 
-/** So many colours from one to the other: a drawing of thousands of cells computes no colour. */
+/** Precomputes a gradient, so that drawing thousands of cells needs only lookups. */
 export function ramp(from: string, to: string, steps: number): readonly string[] {
 	return Array.from({ length: steps }, (_, at) => mix(from, to, at / (steps - 1)));
 }

@@ -1,4 +1,4 @@
-// What the members field is told of each member, and the tints in which it shows them.
+// The input data of the member grid, and the tints of alive members.
 
 import type { MemberState } from '../../src/swim/index.ts';
 import { luminance, mix, ramp } from './colour.ts';
@@ -8,49 +8,49 @@ import type { Tokens } from './tokens.ts';
 export interface FieldMember {
 	readonly name: string;
 	readonly state: MemberState;
-	/** The node whose view this is. */
+	/** Whether this is the local node. */
 	readonly self: boolean;
 	/** The last direct round trip; `null` before the first. */
 	readonly rttMs: number | null;
-	/** Of the ring's keys, 0 to 1; `null` for who owns nothing. */
+	/** Fraction of the ring's keys, 0 to 1; `null` if the member owns none. */
 	readonly share: number | null;
-	/** What is left of a suspicion, and how long it was when last set; `null` when none runs. */
+	/** Remaining and total time of the suspicion; `null` if the member is not suspect. */
 	readonly leftMs: number | null;
-	readonly fuseMs: number | null;
-	/** Since the last change of state. */
+	readonly suspicionMs: number | null;
+	/** Time since the last state change. */
 	readonly agoMs: number | null;
 	readonly address: string;
 	readonly incarnation: number;
 	readonly probes: readonly (number | null)[];
-	/** What the views of the other nodes hold, as shares that add up to 1; absent in one node's own view. */
+	/** The fraction of nodes that see the member in each state. Absent when a single node's view is shown. */
 	readonly views?: readonly { readonly state: MemberState | 'unknown'; readonly share: number }[];
 }
 
 export type ColourBy = 'state' | 'rtt' | 'share';
 
 export interface FieldData {
-	/** As `placeMembers` says; `null` is a place that is kept free. */
+	/** In the order given by `placeMembers`; `null` is an empty slot. */
 	readonly groups: readonly { readonly name: string; readonly members: readonly (FieldMember | null)[] }[];
 	readonly colourBy: ColourBy;
 	readonly selected: string | null;
-	/** What all names begin with and short ones leave out. */
+	/** The common prefix of all names, omitted from short labels. */
 	readonly prefix: string;
-	/** No news: countdowns are not known any more. */
+	/** The connection is lost, so countdowns are unknown. */
 	readonly stale: boolean;
 }
 
 export const TINTS = 24;
 
-/** Alive members from the quietest to the loudest tint. */
+/** Returns the tints for alive members, from faintest to strongest. */
 export function aliveTints(tokens: Tokens, colourBy: ColourBy): readonly string[] {
-	// By state the tint is a hint in the background, from which suspicion stands out also without hue: amber is brighter
-	// than any alive on a dark panel and darker on a light one. When asked for, the tint may use the whole range.
+	// When colouring by state, keep the tints faint, so that suspects stand out by luminance alone in both themes. The
+	// other modes use the whole range.
 	const quiet = luminance(tokens.panel) > 0.5 ? 0.28 : 0.45;
 	const most = colourBy === 'state' ? quiet : 1;
 	return ramp(tokens.aliveField, mix(tokens.aliveField, tokens.alive, most), TINTS);
 }
 
-/** Which tint: round trips from 0.3 to 100 ms on a logarithmic scale, shares from 0.7 to 1.3 of the fair one. */
+/** Returns the tint index. RTT maps logarithmically from 0.3 to 100 ms, shares from 0.7 to 1.3 times the fair share. */
 export function tintOf({ rttMs, share }: FieldMember, colourBy: ColourBy, owners: number): number {
 	const part =
 		colourBy === 'share'

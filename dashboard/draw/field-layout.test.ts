@@ -19,7 +19,7 @@ const LEAST: Record<string, readonly [number, number]> = {
 	pixel: [3, 3],
 };
 
-describe('the tier of the members field', () => {
+describe('detail tier of the member grid', () => {
 	it.each([
 		[3, 'big'],
 		[24, 'card'],
@@ -27,11 +27,11 @@ describe('the tier of the members field', () => {
 		[300, 'cell'],
 		[600, 'cell'],
 		[3_000, 'pixel'],
-	] as const)('is at %i members on the overview %s', (count, tier) => {
+	] as const)('lays out %i members on a desktop in tier %s', (count, tier) => {
 		expect(layoutField(count < 4 ? [{ name: '', places: count }] : zones(count), DESK).tier).toBe(tier);
 	});
 
-	it('grows poorer only as members grow more', () => {
+	it('never gains detail as the member count grows', () => {
 		const order = ['big', 'card', 'chip', 'cell', 'pixel'];
 		let poorest = 0;
 		for (let count = 1; count <= 4_000; count += count < 200 ? 1 : 97) {
@@ -46,16 +46,16 @@ describe.each([
 	['desk', DESK],
 	['phone', PHONE],
 	['wide', WIDE],
-])('places on a %s', (_, size) => {
+])('member grid on a %s screen', (_, size) => {
 	const counts = [1, 2, 3, 5, 6, 7, 11, 24, 25, 59, 90, 150, 151, 300, 599, 600, 1_200, 3_000];
 
-	it.each(counts)('of %i members stand within the area, apart from each other, no smaller than their tier', (count) => {
+	it.each(counts)('keeps %i cells in bounds, without overlap, and at least at the minimum size', (count) => {
 		for (const groups of [zones(count), zones(count, ['']), zones(count, ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'])]) {
 			const layout = layoutField(groups, size);
 			const boxes = boxesOf(layout);
 			expect(boxes).toHaveLength(count);
 			const [width, height] = LEAST[layout.tier] as [number, number];
-			// Edges stand on device pixels, so a cell may lose one.
+			// Edges snap to device pixels, so a cell may be one pixel smaller.
 			expect(Math.min(...boxes.map((box) => box.width))).toBeGreaterThanOrEqual(width - 1 / size.dpr - 1e-9);
 			expect(Math.min(...boxes.map((box) => box.height))).toBeGreaterThanOrEqual(height - 1 / size.dpr - 1e-9);
 			expect(Math.min(...boxes.map(({ x }) => x))).toBeGreaterThanOrEqual(FIELD_MARGIN - 1e-9);
@@ -65,21 +65,21 @@ describe.each([
 		}
 	});
 
-	it.each(counts)('of %i members fill the area to its right and lower edge', (count) => {
+	it.each(counts)('fills the area to the right and bottom edges with %i members', (count) => {
 		const boxes = boxesOf(layoutField(zones(count), size));
 		expect(Math.max(...boxes.map(({ x, width }) => x + width))).toBeCloseTo(size.width - FIELD_MARGIN, 0);
 		expect(Math.max(...boxes.map(({ y, height }) => y + height))).toBeCloseTo(size.height - FIELD_MARGIN, 0);
 	});
 });
 
-describe('bands of the members field', () => {
+describe('zone bands of the member grid', () => {
 	it('are filled column by column where cells are small', () => {
 		const [first, second] = boxesOf(layoutField(zones(600), DESK));
 		expect(second?.x).toBe(first?.x);
 		expect(second?.y).toBeGreaterThan(first?.y ?? Number.NaN);
 	});
 
-	it('have their names beside them, above them on a phone, and none where few large tiles flow', () => {
+	it('are labelled at the side, at the top on a phone, and not at all with a few large tiles', () => {
 		expect(layoutField(zones(24), DESK).bands[1]?.label).toMatchObject({ x: FIELD_MARGIN, width: 46 });
 		const phone = layoutField(zones(24), PHONE).bands[1];
 		expect(phone?.label.height).toBe(17);
@@ -89,20 +89,20 @@ describe('bands of the members field', () => {
 		expect(few.bands.every(({ label }) => label.height === 0)).toBe(true);
 	});
 
-	it('flow when nearly every member has a zone of its own', () => {
+	it('are merged when nearly every member has its own zone', () => {
 		const racks = Array.from({ length: 40 }, (_, at) => ({ name: `rack-${at}`, places: 1 }));
 		const layout = layoutField(racks, DESK);
 		expect(layout).toMatchObject({ tier: 'chip', flowing: true });
 		expect(boxesOf(layout)).toHaveLength(40);
 	});
 
-	it('keep room for ten thousand members', () => {
+	it('fit 10,000 members', () => {
 		const boxes = boxesOf(layoutField(zones(10_000), DESK));
 		expect(boxes).toHaveLength(10_000);
 		expect(boxes.every(({ width, height }) => width > 0 && height > 0)).toBe(true);
 	});
 
-	it('are none without members', () => {
+	it('are omitted when they have no members', () => {
 		expect(layoutField([], DESK).bands).toEqual([]);
 		expect(layoutField([{ name: 'eu-1a', places: 0 }], DESK).bands).toEqual([]);
 	});

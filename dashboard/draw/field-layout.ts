@@ -1,4 +1,4 @@
-// Where each member of the field stands: one algorithm from 3 to 3,000 members, the richest tier that fits, stretched to fill.
+// Lays out the member grid: picks the most detailed tier that fits and stretches it to fill the area.
 
 import { snap } from './scale.ts';
 import type { Box, Size } from './types.ts';
@@ -7,21 +7,21 @@ export type Tier = 'big' | 'card' | 'chip' | 'cell' | 'pixel';
 
 export interface FieldGroup {
 	readonly name: string;
-	/** Places, empty ones included. */
+	/** Number of slots, including empty ones. */
 	readonly places: number;
 }
 
 export interface FieldBand {
 	readonly name: string;
 	readonly places: number;
-	/** Where its name stands; no height where there is no room for names. */
+	/** The box of the band's label; its height is 0 if the label does not fit. */
 	readonly label: Box;
 	readonly boxes: readonly Box[];
 }
 
 export interface FieldLayout {
 	readonly tier: Tier;
-	/** Groups have no rows of their own: they are as many as members, nearly, or there is room for few large tiles. */
+	/** Groups share rows instead of having a band each. Used for very small groups and for large tiles. */
 	readonly flowing: boolean;
 	readonly bands: readonly FieldBand[];
 }
@@ -30,10 +30,10 @@ interface TierRule {
 	readonly tier: Tier;
 	readonly minWidth: number;
 	readonly minHeight: number;
-	/** The shape that reads best, width by height. */
+	/** Preferred aspect ratio (width / height). */
 	readonly shape: number;
 	readonly gap: number;
-	/** Columns first, so that bands of thousands are full to the right edge. */
+	/** Fill column by column, so that large bands reach the right edge. */
 	readonly columnwise: boolean;
 }
 
@@ -45,19 +45,19 @@ const TIERS: readonly TierRule[] = [
 	{ tier: 'pixel', minWidth: 3, minHeight: 3, shape: 1, gap: 1, columnwise: true },
 ];
 
-/** Room for the outline of a selected member at the edge; a canvas may stand out of its panel by as much. */
+/** Margin for the selection outline of a cell at the edge. The canvas may extend this far beyond its panel. */
 export const FIELD_MARGIN = 4;
 
 const BAND_GAP = 8;
 const LABEL_WIDTH = 46;
 const LABEL_HEIGHT = 17;
-/** Below this height of a band its name is left out. */
+/** Minimum height of a band that gets a label. */
 const NAMED_BAND = 13;
-/** On a phone names stand above the bands. */
+/** Below this width, labels go above the bands. */
 const NARROW = 500;
 
-/** Below so many members a group, rows of their own would be mostly empty. */
-const FEW_A_GROUP = 3;
+/** With fewer members per group, separate bands would be mostly empty. */
+const MIN_GROUP_SIZE = 3;
 
 interface Grid {
 	readonly flowing: boolean;
@@ -65,16 +65,16 @@ interface Grid {
 	readonly columns: number;
 	readonly width: number;
 	readonly height: number;
-	readonly flaw: number;
+	readonly penalty: number;
 }
 
 interface Area {
-	/** Beside the names of bands. */
+	/** Left edge of the cells, to the right of the band labels. */
 	readonly x: number;
 	readonly y: number;
 	readonly width: number;
 	readonly height: number;
-	/** Height of the names that stand above. */
+	/** Height of the labels above the bands, or 0. */
 	readonly above: number;
 	readonly bandGap: number;
 	readonly dpr: number;
@@ -82,7 +82,7 @@ interface Area {
 
 export function layoutField(groups: readonly FieldGroup[], size: Size): FieldLayout {
 	const filled = groups.filter(({ places }) => places > 0);
-	const grid = richest(filled, size);
+	const grid = mostDetailedGrid(filled, size);
 	return {
 		tier: grid?.rule.tier ?? 'big',
 		flowing: grid?.flowing ?? true,
@@ -90,10 +90,10 @@ export function layoutField(groups: readonly FieldGroup[], size: Size): FieldLay
 	};
 }
 
-function richest(groups: readonly FieldGroup[], size: Size): Grid | undefined {
+function mostDetailedGrid(groups: readonly FieldGroup[], size: Size): Grid | undefined {
 	const places = groups.reduce((sum, group) => sum + group.places, 0);
 	const scattered =
-		groups.length === 1 || places < FEW_A_GROUP * groups.length || size.height < NAMED_BAND * groups.length;
+		groups.length === 1 || places < MIN_GROUP_SIZE * groups.length || size.height < NAMED_BAND * groups.length;
 	for (const rule of TIERS) {
 		const grid = bestGrid(rule, groups, size, scattered || rule.tier === 'big', true);
 		if (grid) return grid;
@@ -123,12 +123,12 @@ function bestGrid(
 	const widest = Math.max(0, ...bands);
 	let best: Grid | undefined;
 	for (let columns = 1; columns <= widest; columns++) {
-		// Filled column by column, rows of so many columns may need fewer: then the right edge would stay empty.
+		// Skip column counts that no band fills: they would leave the right edge empty.
 		if (rule.columnwise && !bands.some((places) => Math.ceil(places / Math.ceil(places / columns)) === columns))
 			continue;
 		const grid = gridOf(rule, bands, area, columns, flowing);
 		const fits = grid.width >= rule.minWidth && grid.height >= rule.minHeight;
-		if ((fits || !strict) && grid.height > 0 && grid.width > 0 && (!best || grid.flaw < best.flaw)) best = grid;
+		if ((fits || !strict) && grid.height > 0 && grid.width > 0 && (!best || grid.penalty < best.penalty)) best = grid;
 	}
 	return best;
 }
@@ -144,7 +144,7 @@ function gridOf(rule: TierRule, bands: readonly number[], area: Area, columns: n
 	const width = (area.width - (columns - 1) * rule.gap) / columns;
 	const height = (area.height - between - (rows - bands.length) * rule.gap) / rows;
 	const empty = 1 - used / (rows * columns);
-	return { flowing, rule, columns, width, height, flaw: Math.abs(Math.log(width / height / rule.shape)) + empty };
+	return { flowing, rule, columns, width, height, penalty: Math.abs(Math.log(width / height / rule.shape)) + empty };
 }
 
 function placed(groups: readonly FieldGroup[], grid: Grid, size: Size): FieldBand[] {
@@ -180,7 +180,7 @@ function boxesOf(places: number, rows: number, grid: Grid, area: Area, top: numb
 	});
 }
 
-/** Edges on whole device pixels: gaps are equal and nothing is blurred; cells of a row may differ by one device pixel. */
+/** Snaps edges to device pixels for sharp, equal gaps. Cells in a row may then differ by one device pixel. */
 function boxAt({ rule, width, height }: Grid, { x, dpr }: Area, column: number, row: number, top: number): Box {
 	const left = x + column * (width + rule.gap);
 	const upper = top + row * (height + rule.gap);

@@ -18,7 +18,7 @@ function member(name: string, changes: Partial<FieldMember> = {}): FieldMember {
 		rttMs: 0.8,
 		share: 0.1,
 		leftMs: suspect ? 3_100 : null,
-		fuseMs: suspect ? 6_200 : null,
+		suspicionMs: suspect ? 6_200 : null,
 		agoMs: 41_000,
 		address: '10.42.0.11:7946',
 		incarnation: 217_321_354,
@@ -57,8 +57,8 @@ function drawn(
 
 const last = (strokes: readonly Stroke[], all: readonly Stroke[]): number => all.indexOf(strokes.at(-1) as Stroke);
 
-describe('the members field with words', () => {
-	it('says all that a large tile has room for', () => {
+describe('member grid with labelled tiles', () => {
+	it('shows name, RTT, address, incarnation and share on a large tile', () => {
 		const { texts, tier } = drawn(field([member('longbow-00'), member('longbow-02', { state: 'suspect' })]));
 		expect(tier).toBe('big');
 		expect(texts()).toEqual([
@@ -75,31 +75,31 @@ describe('the members field with words', () => {
 		]);
 	});
 
-	it('leaves out of a narrow tile what would be cut', () => {
+	it('omits lines that do not fit a narrow tile', () => {
 		const { texts } = drawn(field([member('longbow-00')]), { width: 160, height: 235, dpr: 1 });
 		expect(texts()).toEqual(['longbow-00', '0.8 ms', '10.42.0.11:7946', 'owns 10.0 % of keys']);
 	});
 
-	it('says short names and what matters of each state on a card', () => {
+	it('shows a short name and a state-specific value on a card', () => {
 		const states = { 1: { state: 'suspect' }, 2: { state: 'dead' }, 3: { state: 'left' }, 4: { self: true } } as const;
 		const { texts, tier } = drawn(field(crowd(12, states)));
 		expect(tier).toBe('card');
 		expect(texts().slice(0, 10)).toEqual('0,0.8 ms,1,3.1 s left,2,41 s ago,3,41 s ago,4,this node'.split(','));
 	});
 
-	it('counts nothing down without news', () => {
+	it('hides countdowns when the data is stale', () => {
 		const { texts } = drawn(field(crowd(12, { 1: { state: 'suspect' }, 2: { state: 'dead' } }), { stale: true }));
-		expect(texts().slice(2, 6)).toEqual(['1', 'suspect then', '2', 'dead']);
+		expect(texts().slice(2, 6)).toEqual(['1', 'was suspect', '2', 'dead']);
 	});
 
-	it('burns the fuse of a suspicion down to what is left of it', () => {
+	it('draws the countdown bar in proportion to the remaining suspicion time', () => {
 		const { inColour, hits } = drawn(field(crowd(12, { 1: { state: 'suspect' } })));
 		const box = hits[1];
-		const fuse = inColour(tokens.onSuspect).find(({ call, args }) => call === 'fillRect' && args[3] === 4);
-		expect(fuse?.args[2]).toBeCloseTo((box?.width ?? 0) / 2, 5);
+		const countdownBar = inColour(tokens.onSuspect).find(({ call, args }) => call === 'fillRect' && args[3] === 4);
+		expect(countdownBar?.args[2]).toBeCloseTo((box?.width ?? 0) / 2, 5);
 	});
 
-	it('marks the node whose view it is, and nobody else', () => {
+	it('marks only the local node', () => {
 		const corner = (data: FieldData): number =>
 			drawn(data)
 				.inColour(tokens.ink)
@@ -108,17 +108,17 @@ describe('the members field with words', () => {
 		expect(corner(field(crowd(12)))).toBe(0);
 	});
 
-	it('keeps a place free for who is forgotten', () => {
+	it('leaves an empty slot for a removed member', () => {
 		const { hits, inColour } = drawn(field([...crowd(7), null, member('longbow-8')]));
 		expect(hits).toHaveLength(8);
 		expect(inColour(tokens.line).some(({ call }) => call === 'strokeRect')).toBe(true);
 	});
 });
 
-describe('the members field of small cells', () => {
+describe('member grid with small cells', () => {
 	const special = { 5: { state: 'suspect' }, 90: { state: 'dead' }, 91: { state: 'left' } } as const;
 
-	it.each([300, 3_000])('draws who is not alive after all the others, at %i members', (count) => {
+	it.each([300, 3_000])('draws suspect, dead and left members on top of alive ones (%i members)', (count) => {
 		const { strokes, inColour } = drawn(field(crowd(count, special)));
 		const tints = aliveTints(tokens, 'state');
 		const lastAlive = last(
@@ -131,7 +131,7 @@ describe('the members field of small cells', () => {
 		}
 	});
 
-	it('draws them 2 px larger to each side where cells are tiny, with a gap around', () => {
+	it('enlarges a tiny suspect cell by 2 px on each side and adds a border', () => {
 		const { inColour, hits, tier } = drawn(field(crowd(3_000, special)));
 		expect(tier).toBe('pixel');
 		const box = hits[5];
@@ -142,7 +142,7 @@ describe('the members field of small cells', () => {
 		expect(gap?.args[2]).toBe((width as number) + 2);
 	});
 
-	it('outlines the selected one last of all, with a gap', () => {
+	it('draws the selection outline last', () => {
 		const { strokes, inColour } = drawn(field(crowd(300), { selected: 'longbow-77' }));
 		const outline = inColour(tokens.ink);
 		expect(outline).toHaveLength(1);
@@ -150,7 +150,7 @@ describe('the members field of small cells', () => {
 		expect(strokes.at(-1)).toBe(outline[0]);
 	});
 
-	it('tints by round trip, by share, and leaves states their shapes in each mode', () => {
+	it('tints by RTT and still highlights suspect and dead members in every colour mode', () => {
 		const slow = crowd(300, { ...special, 7: { rttMs: 60 } });
 		for (const colourBy of ['state', 'rtt', 'share'] as const) {
 			const { inColour, strokes, hits } = drawn(field(slow, { colourBy }));
@@ -163,8 +163,8 @@ describe('the members field of small cells', () => {
 	});
 });
 
-describe('each state without its colour (UX row 17)', () => {
-	/** What a state looks like when every colour is the same: calls, dashes and the numbers of lines and arcs. */
+describe('member states without colour', () => {
+	/** Describes the drawing of a state without its colours: canvas calls, dashes and path segments. */
 	function shapeOf(count: number, state: FieldMember['state']): string {
 		const at = 5;
 		const { strokes, hits } = drawn(field(crowd(count, { [at]: { state, probes: [], rttMs: null, agoMs: null } })));
@@ -193,15 +193,15 @@ describe('each state without its colour (UX row 17)', () => {
 		['chip', 70],
 		['cell', 300],
 		['pixel', 3_000],
-	] as const)('is told by its shape on a %s', (tier, count) => {
+	] as const)('have distinct shapes in tier %s', (tier, count) => {
 		const few = tier === 'big' ? 6 : count;
 		const shapes = (['alive', 'suspect', 'dead', 'left'] as const).map((state) => shapeOf(few, state));
 		expect(new Set(shapes).size).toBe(4);
 	});
 });
 
-describe('the field in words', () => {
-	it('counts, then names who is not alive', () => {
+describe('text alternative of the member grid', () => {
+	it('counts members by state and names those that are not alive', () => {
 		const members = crowd(24, { 17: { state: 'suspect' }, 9: { state: 'dead' } });
 		expect(fieldText(field(members))).toBe(
 			'24 members: 22 alive, 1 suspect, 1 dead. Not alive: longbow-9 dead, longbow-17 suspect.',
@@ -210,8 +210,8 @@ describe('the field in words', () => {
 	});
 });
 
-describe('what all views hold', () => {
-	it('divides the box of a member about which they differ', () => {
+describe('combined view of all nodes', () => {
+	it("splits a member's tile by state when views disagree", () => {
 		const views = [
 			{ state: 'alive', share: 0.75 },
 			{ state: 'suspect', share: 0.25 },

@@ -1,4 +1,4 @@
-// The members field: every member at its own place, the not-alive on top.
+// Draws the member grid (the "field"), in which each member has a stable position.
 
 import { countText, plural } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
@@ -10,7 +10,7 @@ import { drawTiles } from './tiles.ts';
 import { font, type Tokens } from './tokens.ts';
 import type { Box, Hit, Pen, Size } from './types.ts';
 
-/** `layout` may be kept while the size and the places stay as they are. */
+/** `layout` can be reused as long as the size and the slots do not change. */
 export function drawField(pen: Pen, data: FieldData, size: Size, tokens: Tokens, layout: FieldLayout): void {
 	pen.clearRect(0, 0, size.width, size.height);
 	pen.textAlign = 'left';
@@ -22,12 +22,12 @@ export function drawField(pen: Pen, data: FieldData, size: Size, tokens: Tokens,
 	(isTiny(layout) ? drawCells : drawTiles)(pen, data, layout, tokens);
 }
 
-/** No words: nothing in it changes by mere passing of time. */
+/** Whether cells are too small for text. Such a grid needs no redraw as time passes. */
 export function isTiny({ tier }: FieldLayout): boolean {
 	return tier === 'cell' || tier === 'pixel';
 }
 
-/** Where the pointer finds each member: `names` in the order of the groups, `null` where nobody is. */
+/** Returns each member's hit box. `names` is in group order, with `null` for empty slots. */
 export function fieldHits(names: readonly (readonly (string | null)[])[], { bands }: FieldLayout): Hit[] {
 	const hits: Hit[] = [];
 	for (const [band, { boxes }] of bands.entries()) {
@@ -49,14 +49,14 @@ function drawLabel(pen: Pen, label: Box, name: string, members: number, tokens: 
 	const count = countText(members);
 	pen.fillStyle = tokens.ink3;
 	const after = pen.measureText(text).width + 5;
-	// Beside its band the number stands below the name, above the band it stands behind it.
+	// The count follows the name in a label above the band, and goes below the name in a side label.
 	if (label.width > 100) pen.fillText(count, label.x + after, label.y + 11);
 	else if (label.height >= 27) pen.fillText(count, label.x, label.y + 26);
 }
 
 const STATES: readonly MemberState[] = ['alive', 'suspect', 'dead', 'left'];
 
-/** The field in a sentence: *24 members: 22 alive, 1 suspect, 1 dead. Not alive: longbow-17 suspect, longbow-09 dead.* */
+/** Text alternative: *24 members: 22 alive, 1 suspect, 1 dead. Not alive: longbow-17 suspect, longbow-09 dead.* */
 export function fieldText({ groups }: FieldData): string {
 	const members = groups.flatMap((group) => group.members.filter((member) => member !== null));
 	const counts = STATES.map((state) => ({ state, count: members.filter((each) => each.state === state).length }))

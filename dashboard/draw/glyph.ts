@@ -1,4 +1,4 @@
-// The four states as shapes: full disc, half disc, cross, dashed ring. Colour only repeats what the shape says.
+// Draws the state icons (full disc, half disc, cross, dashed ring), which are distinguishable without colour.
 
 import type { MemberState } from '../../src/swim/index.ts';
 import type { Pen } from './types.ts';

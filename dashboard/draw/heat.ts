@@ -1,4 +1,4 @@
-// Probe round trips: time against a logarithmic scale of milliseconds, p50 and p99 dotted, probes without an answer on top.
+// Draws the RTT heat map on a logarithmic scale, with dotted p50 and p99 lines and a row of unanswered probes.
 
 import { countText, msText } from '../../src/status/index.ts';
 import { ramp } from './colour.ts';
@@ -7,17 +7,17 @@ import { drawTimeAxis, type TimeSpan } from './time-axis.ts';
 import { font, type Tokens } from './tokens.ts';
 import type { Box, Pen, Size } from './types.ts';
 
-/** The probes that ended within a short time. */
+/** The probes that completed in one time interval. */
 export interface HeatBucket {
 	readonly at: number;
-	/** Acks by round trip: `counts[i]` lie between `edges[i]` and `edges[i + 1]`. */
+	/** RTT histogram: `counts[i]` is the number of acks between `edges[i]` and `edges[i + 1]`. */
 	readonly counts: ArrayLike<number>;
 	readonly unanswered: number;
 }
 
 export interface HeatData {
 	readonly span: TimeSpan;
-	/** Milliseconds, rising, evenly spaced on a logarithmic scale. */
+	/** Bin edges in milliseconds, ascending and evenly spaced on a logarithmic scale. */
 	readonly edges: readonly number[];
 	readonly buckets: readonly HeatBucket[];
 	readonly p50: number | null;
@@ -49,7 +49,7 @@ export function drawHeat(pen: Pen, data: HeatData, size: Size, tokens: Tokens): 
 	drawUnanswered(pen, columns, plot, tokens);
 	if (data.p50 !== null && data.p99 !== null) {
 		const [lower, upper] = [y(data.p50), y(data.p99)];
-		// Where the two are close, their words are moved apart.
+		// Move the two labels apart if they would overlap.
 		const apart = Math.max(0, (QUANTILE_HEIGHT - (lower - upper)) / 2);
 		drawQuantile(pen, 'p50', lower, lower + apart, plot, tokens);
 		drawQuantile(pen, 'p99', upper, upper - apart, plot, tokens);
@@ -62,7 +62,7 @@ interface HeatColumn {
 	unanswered: number;
 }
 
-/** Buckets added up to as many columns as can be told apart. */
+/** Sums the buckets into the given number of columns. */
 export function heatColumns({ span, edges, buckets }: HeatData, columns: number): HeatColumn[] {
 	const made = Array.from({ length: columns }, () => ({ counts: edges.slice(1).map(() => 0), unanswered: 0 }));
 	for (const { at, counts, unanswered } of buckets) {
@@ -93,7 +93,7 @@ function drawColumns(
 			if (count === 0) continue;
 			const lower = Math.round(y(edges[row] as number));
 			const upper = Math.round(y(edges[row + 1] as number));
-			// The square root shows the rare slow probe beside thousands of usual ones.
+			// A square-root scale keeps a rare slow probe visible next to thousands of normal ones.
 			pen.fillStyle = levels[Math.round(Math.sqrt(count / most) * (LEVELS - 1))] as string;
 			pen.fillRect(left, upper, width, Math.max(1, lower - upper - 1));
 		}
@@ -153,7 +153,7 @@ function drawQuantile(pen: Pen, name: string, line: number, word: number, plot: 
 	pen.textBaseline = 'alphabetic';
 }
 
-/** *p50 0.8 ms, p99 6.2 ms, 9 of 1,240 unanswered.* */
+/** Text alternative: *p50 0.8 ms, p99 6.2 ms, 9 of 1,240 unanswered.* */
 export function heatText({ p50, p99, buckets }: HeatData): string {
 	let answered = 0;
 	let unanswered = 0;
@@ -161,7 +161,7 @@ export function heatText({ p50, p99, buckets }: HeatData): string {
 		unanswered += bucket.unanswered;
 		for (let row = 0; row < bucket.counts.length; row++) answered += bucket.counts[row] as number;
 	}
-	if (answered + unanswered === 0) return 'No probe has ended yet.';
+	if (answered + unanswered === 0) return 'No probes have completed yet.';
 	const figures = p50 === null || p99 === null ? '' : `p50 ${msText(p50)}, p99 ${msText(p99)}, `;
 	return `${figures}${countText(unanswered)} of ${countText(answered + unanswered)} unanswered.`;
 }

@@ -11,44 +11,44 @@ const GRID: Hit[] = Array.from({ length: 12 }, (_, at) => ({
 	height: 10,
 }));
 
-describe('what lies under the pointer', () => {
-	it('is what contains it', () => {
+describe('hitAt', () => {
+	it('returns the box that contains the point', () => {
 		expect(hitAt(GRID, 13, 13)).toBe('m5');
 		expect(hitAt(GRID, 0, 0)).toBe('m0');
 	});
 
-	it('is the nearer one in a gap, and nobody far away', () => {
+	it('returns the nearest box for a point in a gap, and undefined for a distant point', () => {
 		expect(hitAt(GRID, 10.5, 5)).toBe('m0');
 		expect(hitAt(GRID, 11.5, 5)).toBe('m1');
 		expect(hitAt(GRID, 60, 5)).toBeUndefined();
 	});
 
-	it('is what was drawn last where two overlap', () => {
+	it('returns the topmost of two overlapping boxes', () => {
 		expect(hitAt([...GRID, { id: 'top', x: 8, y: 8, width: 8, height: 8 }], 9, 9)).toBe('top');
 	});
 });
 
-describe('the arrow keys', () => {
-	it('keep their row and column', () => {
+describe('arrow key navigation', () => {
+	it('stays in the same row or column', () => {
 		expect(neighbour(GRID, 'm5', 'left')).toBe('m4');
 		expect(neighbour(GRID, 'm5', 'right')).toBe('m6');
 		expect(neighbour(GRID, 'm5', 'up')).toBe('m1');
 		expect(neighbour(GRID, 'm5', 'down')).toBe('m9');
 	});
 
-	it('stop at the edge', () => {
+	it('stops at the edge of the grid', () => {
 		expect(neighbour(GRID, 'm3', 'right')).toBeUndefined();
 		expect(neighbour(GRID, 'm0', 'up')).toBeUndefined();
 	});
 
-	it('jump over a place that is kept free, and begin at the first one', () => {
+	it('skips empty slots, and starts at the first member if the current one is unknown', () => {
 		const holed = GRID.filter(({ id }) => id !== 'm6');
 		expect(neighbour(holed, 'm5', 'right')).toBe('m7');
 		expect(neighbour(GRID, 'nobody', 'right')).toBe('m0');
 		expect(neighbour([], 'nobody', 'right')).toBeUndefined();
 	});
 
-	it('reach every member from every other one', () => {
+	it('reaches every member', () => {
 		const seen = new Set(['m0']);
 		const open = ['m0'];
 		for (let at = open.pop(); at !== undefined; at = open.pop()) {

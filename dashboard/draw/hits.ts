@@ -1,8 +1,8 @@
-// Finding what was drawn under the pointer, and what lies next to it for the arrow keys.
+// Hit testing and arrow key navigation for canvas drawings.
 
 import type { Hit } from './types.ts';
 
-/** The topmost hit at the point; else the nearest one within `slop`, so that the gap between two tiles is no hole. */
+/** Returns the topmost box at the point, or else the nearest within `slop`, so that clicks in gaps still work. */
 export function hitAt(hits: readonly Hit[], x: number, y: number, slop = 2): string | undefined {
 	let nearest: string | undefined;
 	let least = slop;
@@ -27,7 +27,7 @@ const STEPS: Readonly<Record<Direction, readonly [x: number, y: number]>> = {
 	down: [0, 1],
 };
 
-/** The next hit in a direction, the straightest first; `undefined` at the edge. */
+/** Returns the next box in a direction, preferring the same row or column; `undefined` at the edge. */
 export function neighbour(hits: readonly Hit[], from: string, direction: Direction): string | undefined {
 	const start = hits.find(({ id }) => id === from);
 	if (!start) return hits[0]?.id;
@@ -39,7 +39,7 @@ export function neighbour(hits: readonly Hit[], from: string, direction: Directi
 		const dy = hit.y + hit.height / 2 - start.y - start.height / 2;
 		const ahead = dx * stepX + dy * stepY;
 		if (ahead < 1) continue;
-		// One step aside counts like three ahead: the arrow keeps its row or column as long as there is one.
+		// Sideways distance counts triple, so that navigation stays in its row or column if possible.
 		const cost = ahead + 3 * Math.abs(dx * stepY + dy * stepX);
 		if (cost < least) {
 			least = cost;

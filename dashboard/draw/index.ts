@@ -1,4 +1,4 @@
-// Everything that the dashboard draws, as pure functions of a pen, data, a size and tokens.
+// The dashboard's canvas drawings: pure functions of a 2D context (`Pen`), data, a size and design tokens.
 export { contrast, mix } from './colour.ts';
 export { drawField, fieldHits, fieldText, isTiny } from './field.ts';
 export type { ColourBy, FieldData, FieldMember } from './field-data.ts';

@@ -1,4 +1,4 @@
-// State changes over time: a lane for each member that changed, and on top how many were not alive at each moment.
+// Draws state changes over time: one lane per member, below a strip that counts suspect and dead members.
 
 import { plural, spanText } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
@@ -18,26 +18,26 @@ export interface LaneSpan {
 
 export interface Lane {
 	readonly name: string;
-	/** In order of time; before the first one the member was not known. */
+	/** In chronological order. The member was unknown before the first span. */
 	readonly spans: readonly LaneSpan[];
 }
 
 export interface LanesData {
 	readonly span: TimeSpan;
-	/** The latest change first. */
+	/** Most recently changed first. */
 	readonly lanes: readonly Lane[];
-	/** How many were suspect and dead from each moment on. */
+	/** The number of suspect and dead members over time, as a step function. */
 	readonly notAlive: readonly { readonly at: number; readonly suspect: number; readonly dead: number }[];
-	/** When nothing was recorded: before the agent started. */
+	/** Periods without data, such as before the agent started. */
 	readonly gaps: readonly { readonly from: number; readonly to: number }[];
 	readonly selected: string | null;
 }
 
 export interface LanesHits {
 	readonly hits: readonly Hit[];
-	/** The part of the canvas that is time, for dragging a range. */
+	/** The plot area, used to convert a drag into a time range. */
 	readonly plot: Box;
-	/** Lanes that found no room. */
+	/** Number of lanes that did not fit. */
 	readonly hidden: number;
 }
 
@@ -93,7 +93,7 @@ function drawStrip(pen: Pen, data: LanesData, x: Scale, plot: Box, tokens: Token
 	pen.fillRect(plot.x, base, plot.width, 1);
 	for (const [at, { from, worst, last }] of columns.entries()) {
 		pile(from, columns[at + 1]?.from ?? plot.x + plot.width, last);
-		// A suspicion of a second in a day is still a mark.
+		// Draw the peak 2 px wide, so that a one-second suspicion is visible in a range of a day.
 		pile(from, from + 2, worst);
 	}
 }
@@ -106,7 +106,7 @@ interface StripColumn {
 	last: NotAlive;
 }
 
-/** Thousands of changes fall into hundreds of pixels: each pixel has its worst moment and what it ends with. */
+/** Downsamples the changes to the peak and the final value of each pixel column. */
 function stripColumns({ notAlive }: LanesData, x: Scale, plot: Box): StripColumn[] {
 	const columns: StripColumn[] = [];
 	for (const { at, ...now } of notAlive) {
@@ -141,7 +141,7 @@ function drawLane(
 	}
 }
 
-/** Alive is a thin line; whatever else is never narrower than what can be seen. */
+/** Draws alive as a thin line, and other states as bars at least 3 px wide. */
 function drawSpan(pen: Pen, state: MemberState, bar: Box, plot: Box, tokens: Tokens): void {
 	const middle = Math.round(bar.y + bar.height / 2);
 	if (state === 'alive') {
@@ -170,7 +170,7 @@ function between(x: Scale, plot: Box, span: { from: number; to: number }, y: num
 	return { x: from, y, width: Math.max(0, to - from), height };
 }
 
-/** *6 members changed in 10 min: longbow-17 suspect for 2.0 s, longbow-09 dead for 41 s. …* */
+/** Text alternative: *6 members changed in 10 min: longbow-17 suspect for 2.0 s, longbow-09 dead for 41 s. …* */
 export function lanesText({ lanes, span }: LanesData): string {
 	const length = spanText(span.to - span.from);
 	if (lanes.length === 0) return `Nothing has changed in ${length}.`;

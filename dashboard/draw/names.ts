@@ -1,8 +1,8 @@
-// Names where room is short: without what all have in common, and cut so that the part that tells them apart remains.
+// Shortens member names while keeping the part that distinguishes them.
 
 import type { Pen } from './types.ts';
 
-/** The beginning that all names share, up to its last separator; empty when a name would vanish. */
+/** Returns the common prefix up to its last separator, or '' if removing it would leave a name empty. */
 export function commonPrefix(names: readonly string[]): string {
 	const [first = '', ...others] = names;
 	if (others.length === 0) return '';
@@ -16,7 +16,7 @@ export function commonPrefix(names: readonly string[]): string {
 	return names.some((name) => name.length <= end + 1) ? '' : first.slice(0, end + 1);
 }
 
-/** The text, or its end after an ellipsis: members of one set differ at their ends. */
+/** Truncates the text from the left to fit the width, because member names usually differ at the end. */
 export function fitted(pen: Pen, text: string, width: number): string {
 	if (pen.measureText(text).width <= width) return text;
 	for (let from = 1; from < text.length; from++) {

@@ -1,19 +1,19 @@
-// A member's latest probes as a line, newest at the right: how long acks took, and a tick for each probe without one.
+// A sparkline of a member's latest RTTs, newest on the right, with a tick for each unanswered probe.
 
 import { median } from '../../src/status/index.ts';
 import { clamp } from './scale.ts';
 import type { Box, Pen } from './types.ts';
 
-/** As many as a tile shows. */
+/** Number of probes in a sparkline. */
 export const PROBES_SHOWN = 36;
 
 export interface ProbeLineStyle {
 	readonly line: string;
-	/** Probes without an ack. */
+	/** Colour of unanswered probes. */
 	readonly lost: string;
 }
 
-/** Round trips in milliseconds, `null` where no ack came. The height is logarithmic: a spike of 100 times stays in the box. */
+/** `probes` holds RTTs in milliseconds, or `null` for no ack. The scale is logarithmic, so that spikes fit the box. */
 export function drawProbeLine(pen: Pen, probes: readonly (number | null)[], box: Box, style: ProbeLineStyle): void {
 	const shown = probes.slice(-PROBES_SHOWN);
 	const left = box.x + 1;
@@ -30,7 +30,7 @@ export function drawProbeLine(pen: Pen, probes: readonly (number | null)[], box:
 			drawing = false;
 			continue;
 		}
-		// A third of the height is the usual round trip; each doubling is a seventh more.
+		// The median RTT is drawn at 30 % of the height; each doubling adds a seventh of the height.
 		const y = box.y + box.height * (1 - clamp(0.3 + Math.log2(rtt / usual) / 7, 0.04, 1));
 		if (drawing) pen.lineTo(x, y);
 		else pen.moveTo(x, y);

@@ -1,4 +1,4 @@
-// The probe that failed, as paths: the direct ping that got no ack, and through which helpers it was tried again.
+// Draws a failed probe: the unanswered direct ping and the indirect pings through helpers.
 
 import { drawGlyph } from './glyph.ts';
 import { fitted } from './names.ts';
@@ -7,16 +7,16 @@ import type { Pen, Size } from './types.ts';
 
 export interface ProbeHelper {
 	readonly name: string;
-	/** It reached the target; said that it could not; or did not answer itself. */
+	/** The helper reached the target (`ack`), could not reach it (`nack`), or did not respond (`silent`). */
 	readonly answer: 'ack' | 'nack' | 'silent';
 }
 
 export interface ProbePaths {
-	/** Who pinged, as it is to be written: *this node*, or a name. */
+	/** Label of the probing node: *this node*, or a name. */
 	readonly from: string;
 	readonly target: string;
 	readonly targetState: 'alive' | 'suspect' | 'dead' | 'left';
-	/** For example *no ack in 100 ms*. */
+	/** Label of the direct ping, such as *no ack in 100 ms*. */
 	readonly direct: string;
 	readonly helpers: readonly ProbeHelper[];
 }
@@ -27,7 +27,7 @@ const DIRECT = 10;
 const MARGIN = 27;
 const BOX_HEIGHT = 18;
 
-/** How high the drawing must be for so many helpers. */
+/** Returns the height in pixels needed for this number of helpers. */
 export function probePathsHeight(helpers: number): number {
 	return Math.max(FIRST_ROW + helpers * ROW - (ROW - BOX_HEIGHT) / 2, 48);
 }
@@ -53,12 +53,12 @@ interface PathStyle {
 	readonly dash: number[];
 }
 
-/** From the accuser to the helper: whole when the helper answered, dotted when nothing came back. */
+/** Style of the line from the prober to a helper: solid if the helper responded, otherwise dotted. */
 function pathOut(answer: ProbeHelper['answer'], tokens: Tokens): PathStyle {
 	return answer === 'silent' ? { colour: tokens.ink3, dash: [1.5, 3] } : { colour: tokens.alive, dash: [] };
 }
 
-/** From the helper to the target; what a silent helper did is not known and not drawn. */
+/** Style of the line from a helper to the target. There is no line if the helper did not respond. */
 function pathOn(answer: ProbeHelper['answer'], tokens: Tokens): PathStyle | undefined {
 	if (answer === 'silent') return undefined;
 	return answer === 'ack' ? { colour: tokens.alive, dash: [] } : { colour: tokens.suspectMark, dash: [4, 3] };
@@ -151,7 +151,7 @@ function drawEnds(
 	pen.textBaseline = 'alphabetic';
 }
 
-/** *This node pinged longbow-17: no ack in 100 ms. Of 3 helpers longbow-03 and longbow-11 said nack, longbow-21 was silent.* */
+/** Text alternative: *This node pinged longbow-17: no ack in 100 ms. Helpers: nack from 03, 21 silent.* */
 export function probePathsText({ from, target, direct, helpers }: ProbePaths): string {
 	const who = from.charAt(0).toUpperCase() + from.slice(1);
 	const said = (['ack', 'nack', 'silent'] as const).flatMap((answer) => {

@@ -17,8 +17,8 @@ const ring = (changes: Partial<RingData> = {}): RingData => ({
 	...changes,
 });
 
-describe('the ring', () => {
-	it('draws neighbouring steps of one tone as one arc', () => {
+describe('ring drawing', () => {
+	it('merges adjacent bins of the same shade into one arc', () => {
 		const { pen, strokes } = recordingPen();
 		drawRing(pen, ring({ arcs: [] }), SIZE, tokens);
 		const band = strokes.filter(({ call, lineWidth }) => call === 'stroke' && lineWidth > 10);
@@ -26,7 +26,7 @@ describe('the ring', () => {
 		expect(new Set(band.map(({ colour }) => colour)).size).toBe(3);
 	});
 
-	it('lets the arcs of the selected member stand out, each with a tick outside', () => {
+	it("highlights the selected member's arcs and adds a tick to each", () => {
 		const { pen, inColour } = recordingPen();
 		drawRing(
 			pen,
@@ -47,7 +47,7 @@ describe('the ring', () => {
 		expect(Number(to) - Number(from)).toBeGreaterThan(0.01);
 	});
 
-	it('shows of a thousand arcs as much of the circle as the member owns', () => {
+	it("downsamples 1,024 arcs while preserving the member's approximate share", () => {
 		const arcs = (owners: number): [number, number][] =>
 			Array.from({ length: 1_024 }, (_, at) => [(at * 0.618_034) % 1, ((at * 0.618_034) % 1) + 1 / 1_024 / owners]);
 		for (const owners of [3, 14, 24]) {
@@ -60,7 +60,7 @@ describe('the ring', () => {
 		expect(arcsShown([])).toEqual([]);
 	});
 
-	it('says whose fingerprint it is, or that there is no owner', () => {
+	it('shows the fingerprint, or a placeholder when the ring is empty', () => {
 		const one = recordingPen();
 		drawRing(one.pen, ring(), SIZE, tokens);
 		expect(one.texts()).toEqual(['fingerprint', 'c41f·08d2', 'same on 22 of 22']);
@@ -69,7 +69,7 @@ describe('the ring', () => {
 		expect(none.texts()[0]).toBe('no owner');
 	});
 
-	it('finds the step under the pointer', () => {
+	it('finds the bin under the pointer', () => {
 		const hits = drawRing(recordingPen().pen, ring(), SIZE, tokens);
 		const middle = (hits.inner + hits.outer) / 2;
 		expect(ringBinAt(hits, hits.x + 1, hits.y - middle)).toBe(0);
@@ -78,25 +78,25 @@ describe('the ring', () => {
 		expect(ringBinAt(hits, hits.x, hits.y)).toBeUndefined();
 	});
 
-	it('is told in words', () => {
+	it('has a text alternative', () => {
 		const summary = { owners: 23, fingerprint: 'c41f08d2aa550110', agreement: 'same on 22 of 22', selected: null };
 		expect(ringText(summary)).toBe('23 owners, fingerprint c41f·08d2, same on 22 of 22.');
 		expect(ringText({ ...summary, selected: { name: 'longbow-17', share: 1 / 23 } })).toContain(
 			'longbow-17 owns 4.35 %, 1.00× the fair share.',
 		);
 		expect(ringText({ ...summary, owners: 0 })).toBe('The ring has no owner.');
-		expect(takeoverText(21, 0.0049)).toBe('21 take over, the most any gets +0.490 %');
+		expect(takeoverText(21, 0.0049)).toBe('21 take over, largest gain +0.490 %');
 	});
 });
 
-describe('the shares of the ring', () => {
+describe('ring share chart', () => {
 	const shares = (count: number, spread = 0.1): SharesData => ({
 		shares: Array.from({ length: count }, (_, at) => ({ name: `m${at}`, ratio: 1 + spread * Math.sin(at) })),
 		selected: 'm3',
 		selectedSuspect: false,
 	});
 
-	it('are a dot each up to a hundred, and bars above', () => {
+	it('draws dots for up to 100 owners and a histogram for more', () => {
 		const dots = recordingPen();
 		expect(drawShares(dots.pen, shares(100), WIDE, tokens)).toHaveLength(100);
 		expect(dots.strokes.filter(({ path }) => path[0]?.[0] === 'arc')).toHaveLength(100);
@@ -105,7 +105,7 @@ describe('the shares of the ring', () => {
 		expect(bars.strokes.some(({ path }) => path[0]?.[0] === 'arc')).toBe(false);
 	});
 
-	it('stay within the panel however unfair they are, and however many are alike', () => {
+	it('stays in bounds with very uneven or identical shares', () => {
 		for (const data of [shares(90, 3), shares(90, 0), shares(500, 3), shares(1, 0)]) {
 			const { pen, strokes } = recordingPen();
 			for (const { x, y, width } of drawShares(pen, data, WIDE, tokens)) {
@@ -117,8 +117,8 @@ describe('the shares of the ring', () => {
 		}
 	});
 
-	it('are told in words', () => {
-		expect(sharesText(shares(4))).toBe('Shares of 4 owners reach from 1.00× to 1.09× of the fair one; m3 has 1.01×.');
-		expect(sharesText({ ...shares(0) })).toBe('Nobody owns keys.');
+	it('has a text alternative', () => {
+		expect(sharesText(shares(4))).toBe('Shares of 4 owners range from 1.00× to 1.09× of the fair one; m3 has 1.01×.');
+		expect(sharesText({ ...shares(0) })).toBe('No member owns keys.');
 	});
 });

@@ -1,4 +1,4 @@
-// The hash ring: who owns which part of the circle, in three quiet tones; the selected member's arcs stand out.
+// Draws the hash ring in three muted shades by owner, and highlights the selected member's arcs.
 
 import { countText, percentText, plural } from '../../src/status/index.ts';
 import { mix } from './colour.ts';
@@ -8,17 +8,17 @@ import type { Pen, Size } from './types.ts';
 export interface RingData {
 	/** 16 hex digits, or empty when there is no ring. */
 	readonly fingerprint: string;
-	/** For example *same on 22 of 22*. */
+	/** How many views agree, such as *same on 22 of 22*. */
 	readonly agreement: string;
-	/** The circle in equal steps: the number of the owner of each. Empty while nobody owns anything. */
+	/** The owner index of each equal-sized segment of the circle. Empty if the ring has no owners. */
 	readonly bins: ArrayLike<number>;
-	/** The selected member's arcs, in turns from the top: 0 to 1, the end not before the beginning. */
+	/** The selected member's arcs as fractions of the circle, clockwise from the top, with `from <= to`. */
 	readonly arcs: readonly (readonly [from: number, to: number])[];
-	/** In which state the selected member is: a suspect one stands out in its colour. */
+	/** State of the selected member. A suspect's arcs are drawn in the suspect colour. */
 	readonly selectedState: 'alive' | 'suspect' | 'dead' | 'left';
 }
 
-/** What the circle says about a point of it: the number of its owner's bin. */
+/** Geometry of the drawn ring, for hit testing with `ringBinAt`. */
 export interface RingHits {
 	readonly x: number;
 	readonly y: number;
@@ -33,7 +33,7 @@ export function drawRing(pen: Pen, data: RingData, size: Size, tokens: Tokens): 
 	const { width, height } = size;
 	pen.clearRect(0, 0, width, height);
 	const [x, y] = [width / 2, height / 2];
-	// Ticks of the selected member reach beyond the band.
+	// Leave room outside the band for the selected member's ticks.
 	const outer = Math.max(20, Math.min(width, height) / 2 - 8);
 	const inner = outer * 0.83;
 	drawBand(pen, data.bins, x, y, inner, outer, tokens);
@@ -47,7 +47,7 @@ export function drawRing(pen: Pen, data: RingData, size: Size, tokens: Tokens): 
 	return { x, y, inner, outer, bins: data.bins.length };
 }
 
-/** The bin under the pointer, a little beyond the band included; `undefined` elsewhere. */
+/** Returns the bin under the pointer, with a few pixels of tolerance; `undefined` outside the band. */
 export function ringBinAt({ x, y, inner, outer, bins }: RingHits, atX: number, atY: number): number | undefined {
 	const [dx, dy] = [atX - x, atY - y];
 	const away = Math.hypot(dx, dy);
@@ -56,7 +56,7 @@ export function ringBinAt({ x, y, inner, outer, bins }: RingHits, atX: number, a
 	return Math.min(bins - 1, Math.floor(turns * bins));
 }
 
-/** Neighbouring bins of one tone are one arc, so the drawing costs no more at 3,000 owners than at 30. */
+/** Merges adjacent bins of the same shade into one arc. The cost does not depend on the number of owners. */
 function drawBand(
 	pen: Pen,
 	bins: ArrayLike<number>,
@@ -98,7 +98,7 @@ function drawSelected(
 	const middle = (inner + outer) / 2;
 	const shown = arcsShown(arcs);
 	const colour = selectedState === 'suspect' ? tokens.suspectMark : tokens.ink;
-	// An arc is never narrower than what can be seen, and the tick outside finds it.
+	// Draw each arc at least 1.5 px wide, so that it is visible.
 	const least = 1.5 / (TURN * outer);
 	pen.strokeStyle = colour;
 	for (const [from, to] of shown) {
@@ -121,17 +121,17 @@ function drawSelected(
 
 type Arc = RingData['arcs'][number];
 
-/** More arcs than this cover the circle with marks, whatever they own. */
-const MOST_ARCS = 96;
-const FEWEST_ARCS = 12;
+/** More arcs than this would cover the whole circle, however small the member's share. */
+const MAX_ARCS = 96;
+const MIN_ARCS = 12;
 const SAMPLES = 720;
 
 /**
- * The arcs as they are while they are few. Otherwise those that half a degree's middle falls into: their share of the
- * circle is the member's share of the keys. An owner of so little that hardly any is met shows its longest ones.
+ * Returns the arcs to draw. A long list is sampled every half degree, which preserves the member's share of the circle.
+ * If the share is so small that few samples hit it, returns the longest arcs instead.
  */
 export function arcsShown(arcs: readonly Arc[]): readonly Arc[] {
-	if (arcs.length <= MOST_ARCS) return arcs;
+	if (arcs.length <= MAX_ARCS) return arcs;
 	const inOrder = arcs.toSorted((a, b) => a[0] - b[0]);
 	const met: Arc[] = [];
 	for (let sample = 0, at = 0; sample < SAMPLES; sample++) {
@@ -139,8 +139,8 @@ export function arcsShown(arcs: readonly Arc[]): readonly Arc[] {
 		while (at < inOrder.length && (inOrder[at] as Arc)[1] <= place) at++;
 		if (at < inOrder.length && (inOrder[at] as Arc)[0] <= place) met.push([sample / SAMPLES, (sample + 1) / SAMPLES]);
 	}
-	if (met.length >= FEWEST_ARCS) return met;
-	return arcs.toSorted((a, b) => b[1] - b[0] - (a[1] - a[0])).slice(0, FEWEST_ARCS);
+	if (met.length >= MIN_ARCS) return met;
+	return arcs.toSorted((a, b) => b[1] - b[0] - (a[1] - a[0])).slice(0, MIN_ARCS);
 }
 
 function drawCentre(pen: Pen, data: RingData, x: number, y: number, inner: number, tokens: Tokens): void {
@@ -159,7 +159,7 @@ function drawCentre(pen: Pen, data: RingData, x: number, y: number, inner: numbe
 	pen.textAlign = 'left';
 }
 
-/** The first 8 digits in two halves: enough to compare by eye. */
+/** Formats the first 8 digits in two groups, which is enough for a visual comparison. */
 export function fingerprintText(fingerprint: string): string {
 	return fingerprint === '' ? '' : `${fingerprint.slice(0, 4)}·${fingerprint.slice(4, 8)}`;
 }
@@ -175,7 +175,7 @@ export interface RingSummary {
 	readonly selected: { readonly name: string; readonly share: number } | null;
 }
 
-/** The ring in a sentence: *23 owners, fingerprint c41f·08d2, same on 22 of 22. longbow-17 owns 4.33 %, 1.00× the fair share.* */
+/** Text alternative: *23 owners, fingerprint c41f·08d2, same on 22 of 22. longbow-17 owns 4.33 %, …* */
 export function ringText({ owners, fingerprint, agreement, selected }: RingSummary): string {
 	if (owners === 0) return 'The ring has no owner.';
 	const all = `${plural(owners, 'owner')}, fingerprint ${fingerprintText(fingerprint)}, ${agreement}.`;
@@ -186,7 +186,7 @@ export function ringText({ owners, fingerprint, agreement, selected }: RingSumma
 	return `${all} ${name} ${owns}.`;
 }
 
-/** *21 take over, the most any gets +0.49 %*. */
+/** Describes how a member's keys would be redistributed: *21 take over, largest gain +0.49 %*. */
 export function takeoverText(members: number, most: number): string {
-	return `${countText(members)} take over, the most any gets +${percentText(most)}`;
+	return `${countText(members)} take over, largest gain +${percentText(most)}`;
 }

@@ -1,4 +1,4 @@
-// From values to pixels: linear and logarithmic scales, ticks that people read, edges on whole device pixels.
+// Chart scales: linear and logarithmic mapping to pixels, round tick values and pixel snapping.
 
 export type Scale = (value: number) => number;
 
@@ -10,7 +10,7 @@ export function linear(domain: readonly [number, number], range: readonly [numbe
 	return (value) => low + ((value - from) / (to - from)) * (high - low);
 }
 
-/** The domain is above 0; what is below it lies at its low end. */
+/** The domain must be positive. Values below it are clamped to its lower bound. */
 export function logarithmic(domain: readonly [number, number], range: readonly [number, number]): Scale {
 	const scale = linear([Math.log10(domain[0]), Math.log10(domain[1])], range);
 	return (value) => scale(Math.log10(Math.max(value, domain[0])));
@@ -20,7 +20,7 @@ export function clamp(value: number, low: number, high: number): number {
 	return Math.min(high, Math.max(low, value));
 }
 
-/** To the nearest device pixel. */
+/** Rounds to the nearest device pixel. */
 export function snap(value: number, dpr: number): number {
 	return Math.round(value * dpr) / dpr;
 }
@@ -30,7 +30,7 @@ const STEPS_MS = [
 	1_200_000, 1_800_000, 3_600_000, 7_200_000, 14_400_000, 21_600_000, 43_200_000, 86_400_000, 172_800_000, 604_800_000,
 ];
 
-/** Whole minutes, hours and so on within the span, `most` of them or fewer. */
+/** Returns ticks at round times, dividing the span into at most `most` intervals. */
 export function timeTicks(from: number, to: number, most: number): { readonly step: number; readonly at: number[] } {
 	const step = STEPS_MS.find((each) => (to - from) / each <= most) ?? Math.ceil((to - from) / most);
 	const at: number[] = [];

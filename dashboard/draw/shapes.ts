@@ -1,9 +1,9 @@
-// Small shapes that several drawings share: hatching, dashed boxes, the outline of what is selected, a burning fuse.
+// Shapes shared by several drawings: hatching, outlines, the selection outline and the countdown bar.
 
 import type { Tokens } from './tokens.ts';
 import type { Box, Pen } from './types.ts';
 
-/** Rising lines within the box: what is dead, and what is not known. */
+/** Fills the box with diagonal lines. Used for dead members and missing data. */
 export function hatch(pen: Pen, { x, y, width, height }: Box, colour: string, pitch = 6, lineWidth = 1): void {
 	pen.save();
 	pen.beginPath();
@@ -30,14 +30,14 @@ export function outline(pen: Pen, box: Box, colour: string, lineWidth = 1, dash:
 	if (dash.length > 0) pen.setLineDash([]);
 }
 
-/** Two pixels of ink around the box with a gap between: selection has no hue. */
+/** Draws a 2 px outline around the box, in the text colour because hues are reserved for states. */
 export function selection(pen: Pen, box: Box, tokens: Tokens, gap = 1.5): void {
 	outline(pen, inset(box, -gap), tokens.panel, gap);
 	outline(pen, inset(box, -gap - 2), tokens.ink, 2);
 }
 
-/** What remains of a suspicion, burning from the right; a running one is never too short to be seen. */
-export function fuse(pen: Pen, { x, y, width }: Box, left: number, colour: string, lineWidth = 4): void {
+/** Draws the remaining fraction of a suspicion timeout as a bar at least 2 px wide. */
+export function countdownBar(pen: Pen, { x, y, width }: Box, left: number, colour: string, lineWidth = 4): void {
 	pen.fillStyle = colour;
 	pen.fillRect(x, y, Math.max(2, width * Math.min(1, Math.max(0, left))), lineWidth);
 }
@@ -46,7 +46,7 @@ export function inset({ x, y, width, height }: Box, by: number): Box {
 	return { x: x + by, y: y + by, width: width - 2 * by, height: height - 2 * by };
 }
 
-/** The corner mark of this node. */
+/** Draws the corner triangle that marks the local node. */
 export function corner(pen: Pen, { x, y, width }: Box, reach: number, colour: string): void {
 	pen.fillStyle = colour;
 	pen.beginPath();

@@ -1,4 +1,4 @@
-// How fair the ring is: each owner's share against the fair one, as dots around 1.00×, as bars when owners are many.
+// Draws each owner's share relative to the fair share: as dots, or as a histogram for many owners.
 
 import { plural } from '../../src/status/index.ts';
 import { mix } from './colour.ts';
@@ -8,7 +8,7 @@ import type { Hit, Pen, Size } from './types.ts';
 
 export interface ShareDatum {
 	readonly name: string;
-	/** Times the fair share. */
+	/** The owner's share divided by the fair share. */
 	readonly ratio: number;
 }
 
@@ -18,7 +18,7 @@ export interface SharesData {
 	readonly selectedSuspect: boolean;
 }
 
-const MOST_DOTS = 100;
+const MAX_DOTS = 100;
 const FOOT = 17;
 
 export function drawShares(pen: Pen, data: SharesData, size: Size, tokens: Tokens): Hit[] {
@@ -28,14 +28,14 @@ export function drawShares(pen: Pen, data: SharesData, size: Size, tokens: Token
 	const x = linear([1 - reach, 1 + reach], [0, width]);
 	const base = snap(height - FOOT, size.dpr);
 	drawAxis(pen, reach, base, size, tokens);
-	const dots = data.shares.length <= MOST_DOTS;
+	const dots = data.shares.length <= MAX_DOTS;
 	const hits = dots ? drawDots(pen, data, x, base, tokens) : drawBars(pen, data, x, base, width, tokens);
 	const chosen = data.shares.find(({ name }) => name === data.selected);
 	if (chosen) drawMark(pen, x(clamp(chosen.ratio, 1 - reach, 1 + reach)), base, height, data.selectedSuspect, tokens);
 	return hits;
 }
 
-/** Half of the axis: all owners are within, in steps of 0.04, and never so close that noise looks like a skew. */
+/** Returns half the axis range: wide enough for all owners, and at least 0.16 so that noise does not look like skew. */
 function reachOf(shares: readonly ShareDatum[]): number {
 	const most = shares.reduce((widest, { ratio }) => Math.max(widest, Math.abs(ratio - 1)), 0);
 	return Math.max(0.16, Math.ceil((most + 0.001) / 0.04) * 0.04);
@@ -71,7 +71,7 @@ function drawDots(pen: Pen, { shares }: SharesData, x: (ratio: number) => number
 	const columns = new Map<number, number>();
 	for (const { ratio } of shares) count(columns, Math.round(x(ratio) / (2 * radius + 1)));
 	const highest = Math.max(1, ...columns.values());
-	// A pile that is higher than the panel is pressed together rather than cut.
+	// Compress stacks of dots that would be taller than the panel.
 	const step = Math.min(2 * radius + 1, (base - 2 * radius - 1) / Math.max(1, highest - 1));
 	columns.clear();
 	pen.fillStyle = mix(tokens.panel, tokens.alive, 0.75);
@@ -116,7 +116,7 @@ function drawMark(pen: Pen, x: number, base: number, height: number, suspect: bo
 	pen.lineTo(x - 4.5, base + 5.5);
 	pen.closePath();
 	pen.fill();
-	// The mark keeps clear of the words below it.
+	// Keep the marker clear of the axis labels.
 	pen.fillStyle = colour;
 	pen.fillRect(x - 0.75, height - FOOT, 1.5, 2);
 }
@@ -127,12 +127,12 @@ function count(columns: Map<number, number>, column: number): number {
 	return members;
 }
 
-/** *Shares of 23 owners reach from 0.88× to 1.12× of the fair one; longbow-17 has 1.00×.* */
+/** Text alternative: *Shares of 23 owners range from 0.88× to 1.12× of the fair one; longbow-17 has 1.00×.* */
 export function sharesText({ shares, selected }: SharesData): string {
-	if (shares.length === 0) return 'Nobody owns keys.';
+	if (shares.length === 0) return 'No member owns keys.';
 	const ratios = shares.map(({ ratio }) => ratio);
 	const [low, high] = [Math.min(...ratios), Math.max(...ratios)];
 	const chosen = shares.find(({ name }) => name === selected);
 	const one = chosen ? `; ${chosen.name} has ${chosen.ratio.toFixed(2)}×` : '';
-	return `Shares of ${plural(shares.length, 'owner')} reach from ${low.toFixed(2)}× to ${high.toFixed(2)}× of the fair one${one}.`;
+	return `Shares of ${plural(shares.length, 'owner')} range from ${low.toFixed(2)}× to ${high.toFixed(2)}× of the fair one${one}.`;
 }

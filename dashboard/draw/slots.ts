@@ -1,4 +1,4 @@
-// Which place of the members field belongs to whom: position is memory, so nobody moves because somebody else came or went.
+// Assigns each member a stable slot in the grid, so that it does not move when others join or leave.
 
 export interface SlotMember {
 	readonly name: string;
@@ -6,14 +6,14 @@ export interface SlotMember {
 	readonly group: string;
 }
 
-/** A member's place in its group. */
+/** A member's position in its group. */
 export interface Slot {
 	readonly name: string;
-	/** When the member was last known; its place is kept for an hour from then. */
+	/** When the member was last in the member list. Its slot is reserved for an hour after that. */
 	readonly seenAt: number;
 }
 
-/** Groups in name order; in each the places in order, `null` where nobody is. Plain data, to be kept over a reload. */
+/** Groups sorted by name, with `null` for empty slots. JSON-serializable, so that it survives a reload. */
 export interface Slots {
 	readonly groups: readonly { readonly name: string; readonly places: readonly (Slot | null)[] }[];
 }
@@ -23,8 +23,8 @@ export const NO_SLOTS: Slots = { groups: [] };
 const KEPT_MS = 3_600_000;
 
 /**
- * Newcomers come behind the others of their group, or into a place whose member was forgotten an hour ago. So the first
- * view is in name order, and a later one only where names grow.
+ * Keeps existing slots, and puts each new member in the first free slot of its group or at the end. Only the initial
+ * assignment is guaranteed to be sorted by name.
  */
 export function placeMembers(previous: Slots, members: readonly SlotMember[], nowMs: number): Slots {
 	const groups = new Map<string, (Slot | null)[]>();
@@ -54,7 +54,7 @@ function kept(slot: Slot | null, group: string, homes: ReadonlyMap<string, strin
 	if (!slot) return null;
 	const home = homes.get(slot.name);
 	if (home === group) return { name: slot.name, seenAt: nowMs };
-	// Who moved to another zone has a place there; who is forgotten may come back.
+	// Free the slot if the member moved to another zone. Reserve it if the member was removed: it may return.
 	return home === undefined && nowMs - slot.seenAt < KEPT_MS ? slot : null;
 }
 
@@ -66,7 +66,7 @@ function withoutTail(places: readonly (Slot | null)[]): readonly (Slot | null)[]
 
 const names = new Intl.Collator('en', { numeric: true });
 
-/** Name order as people count: longbow-9 before longbow-10. */
+/** Compares names in natural order: longbow-9 before longbow-10. */
 export function byName(a: string, b: string): number {
 	return names.compare(a, b) || (a < b ? -1 : a > b ? 1 : 0);
 }

@@ -1,4 +1,4 @@
-// The members field where there is room for words: big tiles, cards and chips, one a member.
+// Draws the member grid in the tiers that have room for text: big tiles, cards and chips.
 
 import { agoText, leftText, msText, percentText } from '../../src/status/index.ts';
 import { faded } from './colour.ts';
@@ -7,7 +7,7 @@ import type { FieldLayout } from './field-layout.ts';
 import { drawGlyph } from './glyph.ts';
 import { fitted } from './names.ts';
 import { drawProbeLine } from './probe-line.ts';
-import { corner, fuse, hatch, outline, selection } from './shapes.ts';
+import { corner, countdownBar, hatch, outline, selection } from './shapes.ts';
 import { font, type Tokens } from './tokens.ts';
 import type { Box, Pen } from './types.ts';
 import { drawViews } from './view-split.ts';
@@ -53,7 +53,7 @@ function tileOf(member: FieldMember, box: Box, data: FieldData, tint: string, to
 	if (state === 'suspect') return { ...shape, ink: tokens.onSuspect, ink2: tokens.onSuspect };
 	if (state === 'dead') return { ...shape, ink: tokens.dead, ink2: tokens.dead };
 	if (state === 'left') return { ...shape, ink: tokens.ink2, ink2: tokens.ink3 };
-	// On a loud tint the second ink would be too faint.
+	// The secondary text colour has too little contrast on a strong tint.
 	return { ...shape, ink: tokens.ink, ink2: tint === tokens.aliveField ? tokens.ink2 : tokens.ink };
 }
 
@@ -62,8 +62,7 @@ function valueText({ state, self, rttMs, share, leftMs, agoMs, views }: FieldMem
 		const doubts = views.filter((view) => view.share > 0 && view.state !== 'alive');
 		return doubts.map((view) => `${Math.round(view.share * 100)} % ${view.state}`).join(', ');
 	}
-	if (state === 'suspect')
-		return data.stale ? 'suspect then' : leftMs === null ? 'suspect' : `${leftText(leftMs)} left`;
+	if (state === 'suspect') return data.stale ? 'was suspect' : leftMs === null ? 'suspect' : `${leftText(leftMs)} left`;
 	if (state !== 'alive') return agoMs === null || data.stale ? state : agoText(agoMs);
 	if (data.colourBy === 'share') return share === null ? 'owns nothing' : percentText(share);
 	if (self) return 'this node';
@@ -72,7 +71,7 @@ function valueText({ state, self, rttMs, share, leftMs, agoMs, views }: FieldMem
 
 function ground(pen: Pen, { state, views }: FieldMember, box: Box, tint: string, tokens: Tokens): void {
 	if (views) {
-		// The words stand on a ground of their own.
+		// Draw the split below the text, which needs a plain background.
 		const height = box.height < 60 ? 7 : Math.round(box.height * 0.4);
 		pen.fillStyle = tokens.raised;
 		pen.fillRect(box.x, box.y, box.width, box.height);
@@ -97,7 +96,7 @@ function drawBig(pen: Pen, tile: Tile, zone: string, tokens: Tokens): void {
 	if (member.share !== null) lines.push(`owns ${percentText(member.share)} of keys`);
 	pen.font = font(12.5, tokens.mono);
 	const whole = lines.filter((text) => pen.measureText(text).width <= room);
-	// The line of probes takes what the words leave, up to a height at which a line still reads as one.
+	// Reserve a minimum height for the sparkline. It also gets the space that the text leaves, up to 80 px.
 	const kept = Math.min(24, box.height * 0.2);
 	const fitting = whole.slice(0, Math.max(0, Math.floor((box.height - 64 - kept) / 18.5)));
 	for (const [at, text] of fitting.entries()) {
@@ -125,7 +124,7 @@ function drawChip(pen: Pen, { member, box, name, value, ink, ink2 }: Tile, token
 	pen.font = font(12, tokens.sans);
 	const figures = value.replace(/ (ms|left|ago)$/, '');
 	const valueWidth = pen.measureText(figures).width;
-	// The name comes first; a figure stands beside it where both fit whole.
+	// The name has priority: show the value only if both fit without truncation.
 	const figured = /^\d/.test(figures) && valueWidth <= spare;
 	const valueRoom = figured ? valueWidth + 6 : 0;
 	write(pen, name, box.x + left, middle + 0.5, box.width - left - 5 - valueRoom, font(12.5, tokens.sans, 600), ink);
@@ -137,7 +136,7 @@ function drawChip(pen: Pen, { member, box, name, value, ink, ink2 }: Tile, token
 	pen.textBaseline = 'alphabetic';
 }
 
-/** The glyph of a member that is not alive, at the upper right; how much room it takes from the name. */
+/** Draws the state icon at the top right unless the member is alive. Returns the width that it takes. */
 function drawCornerGlyph(pen: Pen, { member, box, ink }: Tile, radius: number, margin: number): number {
 	if (member.state === 'alive' || member.views) return 0;
 	drawGlyph(pen, member.state, box.x + box.width - margin - radius, box.y + margin + radius - 1, radius, ink);
@@ -145,15 +144,15 @@ function drawCornerGlyph(pen: Pen, { member, box, ink }: Tile, radius: number, m
 }
 
 function drawFoot(pen: Pen, { member, box, ink }: Tile, top: number, tokens: Tokens): void {
-	const { state, probes, leftMs, fuseMs, self, views } = member;
+	const { state, probes, leftMs, suspicionMs, self, views } = member;
 	const bottom = box.y + box.height;
 	if (!self && !views && state !== 'left' && probes.length > 1) {
 		const room = { x: box.x, y: top, width: box.width, height: bottom - top - (state === 'suspect' ? 6 : 2) };
 		const line = state === 'alive' ? tokens.alive : ink;
 		drawProbeLine(pen, probes, room, { line: faded(line, 0.8), lost: state === 'alive' ? tokens.suspectMark : line });
 	}
-	if (state !== 'suspect' || views || leftMs === null || fuseMs === null) return;
-	fuse(pen, { ...box, y: bottom - 4, height: 4 }, leftMs / fuseMs, tokens.onSuspect);
+	if (state !== 'suspect' || views || leftMs === null || suspicionMs === null) return;
+	countdownBar(pen, { ...box, y: bottom - 4, height: 4 }, leftMs / suspicionMs, tokens.onSuspect);
 }
 
 function write(pen: Pen, text: string, x: number, y: number, width: number, face: string, colour: string): void {

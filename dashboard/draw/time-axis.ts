@@ -1,4 +1,4 @@
-// The time axis that lanes, heat and traffic share: hair lines at whole minutes, their clock below, *now* at the end.
+// The shared time axis: grid lines at round times, their labels, and *now* at the right end.
 
 import type { WallMs } from '../../src/status/index.ts';
 import { type Scale, timeTicks } from './scale.ts';
@@ -8,16 +8,16 @@ import type { Box, Pen } from './types.ts';
 export interface TimeSpan {
 	readonly from: WallMs;
 	readonly to: WallMs;
-	/** Whether the end is the present. */
+	/** Whether `to` is the current time. */
 	readonly live: boolean;
-	/** A moment as it stands below the axis, where ticks are so far apart; local or UTC, see `clockText`. */
+	/** Formats a tick label for the given tick interval. See `clockText`. */
 	readonly clock: (atMs: WallMs, stepMs: number) => string;
 }
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 
-/** `HH:MM`, with seconds where minutes are too coarse, the day where a day is too fine; `utcOffsetMinutes` east of UTC. */
+/** Formats a time as `HH:MM:SS`, `HH:MM` or `MM-DD`, depending on `stepMs`. The offset is positive east of UTC. */
 export function clockText(atMs: WallMs, utcOffsetMinutes: number, stepMs: number): string {
 	const text = new Date(atMs + utcOffsetMinutes * MINUTE_MS).toISOString();
 	if (stepMs >= DAY_MS) return text.slice(5, 10);

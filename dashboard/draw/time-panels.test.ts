@@ -14,7 +14,7 @@ const SPAN: TimeSpan = { from: TO - 600_000, to: TO, live: true, clock: (at, ste
 const PANEL = { width: 712, height: 168, dpr: 1 };
 const SMALL = { width: 288, height: 172, dpr: 1 };
 
-describe('the lanes', () => {
+describe('state lanes', () => {
 	const lane = (name: string, ...states: Lane['spans'][number]['state'][]): Lane => ({
 		name,
 		spans: states.map((state, at) => ({
@@ -32,7 +32,7 @@ describe('the lanes', () => {
 		...changes,
 	});
 
-	it('draw each state in its own way: a line, a bar, hatching, dashes', () => {
+	it('draw suspect as a bar, dead as hatching and left as a dashed outline', () => {
 		const { pen, inColour } = recordingPen();
 		drawLanes(pen, lanes([lane('a', 'alive', 'suspect', 'dead', 'left')], { notAlive: [] }), PANEL, tokens);
 		expect(inColour(tokens.suspectMark).map(({ call }) => call)).toEqual(['fillRect']);
@@ -40,7 +40,7 @@ describe('the lanes', () => {
 		expect(inColour(tokens.left).map(({ call, dash }) => [call, dash.length])).toEqual([['strokeRect', 2]]);
 	});
 
-	it('never draw a change narrower than it can be seen, nor beyond the present', () => {
+	it('draw a very short state 3 px wide and inside the plot', () => {
 		const blink: Lane = { name: 'a', spans: [{ from: TO - 5, to: TO, state: 'suspect' }] };
 		const { pen, inColour } = recordingPen();
 		const { plot } = drawLanes(pen, lanes([blink], { notAlive: [] }), PANEL, tokens);
@@ -49,7 +49,7 @@ describe('the lanes', () => {
 		expect(Number(x) + Number(width)).toBeLessThanOrEqual(plot.x + plot.width);
 	});
 
-	it('show as many as fit, find them under the pointer, and count the others', () => {
+	it('return hit boxes for the lanes that fit and count the hidden ones', () => {
 		const many = Array.from({ length: 40 }, (_, at) => lane(`longbow-${at}`, 'alive', 'dead'));
 		const { hits, hidden, plot } = drawLanes(recordingPen().pen, lanes(many), PANEL, tokens);
 		expect(hits.length + hidden).toBe(40);
@@ -58,7 +58,7 @@ describe('the lanes', () => {
 		expect(hits[0]?.height).toBeGreaterThanOrEqual(18);
 	});
 
-	it('pile up who was not alive: the dead below, suspects above', () => {
+	it('stack the suspect count on top of the dead count', () => {
 		const { pen, inColour } = recordingPen();
 		drawLanes(pen, lanes([]), PANEL, tokens);
 		const [dead] = inColour(tokens.dead);
@@ -67,7 +67,7 @@ describe('the lanes', () => {
 		expect(Number(suspect?.args[1]) + Number(suspect?.args[3])).toBe(Number(dead?.args[1]));
 	});
 
-	it('mark a suspicion that is shorter than a pixel, and no longer than that', () => {
+	it('draw a suspicion shorter than a pixel as a 2 px mark', () => {
 		const { pen, inColour } = recordingPen();
 		const blink = [
 			{ at: TO - 300_000, suspect: 1, dead: 0 },
@@ -78,7 +78,7 @@ describe('the lanes', () => {
 		expect(marks.map(({ args }) => args[2])).toEqual([2]);
 	});
 
-	it('draw a storm of thousands of changes with as few marks as there are pixels', () => {
+	it('downsample thousands of changes to the pixel width', () => {
 		const { pen, strokes } = recordingPen();
 		const storm = Array.from({ length: 4_000 }, (_, at) => ({ at: TO - 60_000 + at * 15, suspect: at % 40, dead: 3 }));
 		const many = Array.from({ length: 600 }, (_, at) => lane(`longbow-${at}`, 'alive', 'suspect'));
@@ -86,19 +86,19 @@ describe('the lanes', () => {
 		expect(strokes.length).toBeLessThan(600);
 	});
 
-	it('hatch the time before the node began', () => {
+	it('hatch the period before the node started', () => {
 		const { pen, inColour } = recordingPen();
 		drawLanes(pen, lanes([], { gaps: [{ from: SPAN.from, to: SPAN.from + 60_000 }] }), PANEL, tokens);
 		expect(inColour(tokens.line).some(({ call }) => call === 'stroke')).toBe(true);
 	});
 
-	it('write the clock below, and now at the end', () => {
+	it('label the time axis and end it with "now"', () => {
 		const { pen, texts } = recordingPen();
 		drawLanes(pen, lanes([lane('longbow-17', 'suspect')]), PANEL, tokens);
 		expect(texts()).toEqual(['13:54', '13:56', '13:58', '14:00', 'now', 'not alive', 'longbow-17']);
 	});
 
-	it('are told in words', () => {
+	it('have a text alternative', () => {
 		expect(lanesText(lanes([]))).toBe('Nothing has changed in 10 min.');
 		expect(lanesText(lanes([lane('a', 'alive', 'suspect'), lane('b', 'dead')]))).toBe(
 			'2 members changed in 10 min: a suspect for 5 min, b dead for 10 min.',
@@ -106,7 +106,7 @@ describe('the lanes', () => {
 	});
 });
 
-describe('the heat of round trips', () => {
+describe('RTT heat map', () => {
 	const edges = [0.1, 1, 10, 100];
 	const heat: HeatData = {
 		span: SPAN,
@@ -120,19 +120,19 @@ describe('the heat of round trips', () => {
 		p99: 6.2,
 	};
 
-	it('adds buckets up to columns that can be told apart', () => {
+	it('sums buckets into columns', () => {
 		const columns = heatColumns(heat, 10);
 		expect(columns).toHaveLength(10);
 		expect(columns[0]).toEqual({ counts: [0, 8, 1], unanswered: 2 });
 		expect(columns[9]).toEqual({ counts: [1, 0, 0], unanswered: 0 });
 	});
 
-	it('forgets what lies outside of the time that is shown', () => {
+	it('ignores buckets outside the time range', () => {
 		const late = { ...heat, span: { ...SPAN, from: TO - 60_000 } };
 		expect(heatColumns(late, 10).reduce((sum, { unanswered }) => sum + unanswered, 0)).toBe(0);
 	});
 
-	it('draws the slower above the faster, unanswered ones on top, and both quantiles dotted', () => {
+	it('draws unanswered probes above the plot, and a dotted p99 line above p50', () => {
 		const { pen, strokes, inColour, texts } = recordingPen();
 		const { plot } = drawHeat(pen, heat, SMALL, tokens);
 		const [lost] = inColour(tokens.suspectMark);
@@ -144,27 +144,27 @@ describe('the heat of round trips', () => {
 		expect(texts()).toEqual(expect.arrayContaining(['none', '0.1', '1 ms', '10', '100', 'p50', 'p99', 'now']));
 	});
 
-	it('keeps the words of both quantiles apart where they are nearly equal', () => {
+	it('keeps the p50 and p99 labels apart when the values are nearly equal', () => {
 		const { pen, strokes } = recordingPen();
 		drawHeat(pen, { ...heat, p50: 10, p99: 10.4 }, SMALL, tokens);
 		const [p50, p99] = ['p50', 'p99'].map((word) => strokes.find(({ args }) => args[0] === word)?.args[2]);
 		expect(Number(p50) - Number(p99)).toBeGreaterThanOrEqual(14);
 	});
 
-	it('draws nothing but its axes without a probe', () => {
+	it('draws only the axes when there are no probes', () => {
 		const { pen, inColour, texts } = recordingPen();
 		drawHeat(pen, { ...heat, buckets: [], p50: null, p99: null }, SMALL, tokens);
 		expect(inColour(tokens.suspectMark)).toEqual([]);
 		expect(texts()).not.toContain('p50');
 	});
 
-	it('is told in words', () => {
+	it('has a text alternative', () => {
 		expect(heatText(heat)).toBe('p50 0.8 ms, p99 6.2 ms, 2 of 12 unanswered.');
-		expect(heatText({ ...heat, buckets: [] })).toBe('No probe has ended yet.');
+		expect(heatText({ ...heat, buckets: [] })).toBe('No probes have completed yet.');
 	});
 });
 
-describe('the traffic', () => {
+describe('traffic chart', () => {
 	const traffic: TrafficData = {
 		span: SPAN,
 		points: [
@@ -176,7 +176,7 @@ describe('the traffic', () => {
 		kinds: { probes: 0.64, gossip: 0.19, sync: 0.11, broadcasts: 0.06 },
 	};
 
-	it('goes out above and comes in below, on one axis', () => {
+	it('draws sent bytes above the axis and received bytes below, on the same scale', () => {
 		const { pen, strokes } = recordingPen();
 		const { plot } = drawTraffic(pen, traffic, SMALL, tokens);
 		const middle = Math.round(plot.height / 2);
@@ -188,7 +188,7 @@ describe('the traffic', () => {
 		expect(back?.at(-1)).toBeCloseTo(middle + (reach * 4_100) / 5_000);
 	});
 
-	it('says how much, and of what', () => {
+	it('shows the rates and the share of each message type', () => {
 		const { pen, texts } = recordingPen();
 		drawTraffic(pen, traffic, SMALL, tokens);
 		expect(texts()).toEqual([
@@ -205,7 +205,7 @@ describe('the traffic', () => {
 		);
 	});
 
-	it('is empty before the first second', () => {
+	it('shows a placeholder before the first sample', () => {
 		const { pen, texts } = recordingPen();
 		const none = { ...traffic, points: [], kinds: { probes: 0, gossip: 0, sync: 0, broadcasts: 0 } };
 		drawTraffic(pen, none, SMALL, tokens);
@@ -214,11 +214,11 @@ describe('the traffic', () => {
 	});
 });
 
-describe('the line of probes', () => {
+describe('probe sparkline', () => {
 	const box = { x: 10, y: 20, width: 72, height: 30 };
 	const style = { line: '#111111', lost: '#222222' };
 
-	it('puts the newest at the right and marks each without an ack', () => {
+	it('draws the newest probe on the right and marks unanswered ones', () => {
 		const { pen, strokes, inColour } = recordingPen();
 		drawProbeLine(pen, [1, 1, null, 1, null], box, style);
 		expect(inColour('#222222')).toHaveLength(2);
@@ -227,7 +227,7 @@ describe('the line of probes', () => {
 		expect(Number(line[2]?.[1])).toBeCloseTo(11 + (70 * 34) / 35);
 	});
 
-	it('keeps the slowest and the fastest within its box', () => {
+	it('keeps extreme RTTs inside its box', () => {
 		const { pen, strokes } = recordingPen();
 		drawProbeLine(pen, [0.8, 0.8, 0.8, 3_000, 0.001, 0], box, style);
 		for (const [, , y] of strokes.flatMap(({ path }) => path)) {
@@ -236,13 +236,13 @@ describe('the line of probes', () => {
 		}
 	});
 
-	it('is told in words', () => {
+	it('has a text alternative', () => {
 		expect(probeLineText([1, 2, 3])).toBe('all of the latest 3 answered');
 		expect(probeLineText([1, null, 3])).toBe('1 of the latest 3 unanswered');
 	});
 });
 
-describe('the probe that failed', () => {
+describe('failed probe diagram', () => {
 	const paths: ProbePaths = {
 		from: 'this node',
 		target: 'longbow-17',
@@ -255,7 +255,7 @@ describe('the probe that failed', () => {
 		],
 	};
 
-	it('tells an ack, a nack and silence apart by their lines', () => {
+	it('uses different line styles for ack, nack and no response', () => {
 		const { pen, strokes } = recordingPen();
 		drawProbePaths(pen, paths, { width: 356, height: probePathsHeight(3), dpr: 1 }, tokens);
 		const lines = strokes.filter(({ call, path }) => call === 'stroke' && path[1]?.[0] === 'bezierCurveTo');
@@ -268,7 +268,7 @@ describe('the probe that failed', () => {
 		]);
 	});
 
-	it('has room for every helper, and for none', () => {
+	it('fits its computed height with 0 to 7 helpers', () => {
 		for (const count of [0, 1, 3, 7]) {
 			const { pen, strokes } = recordingPen();
 			const height = probePathsHeight(count);
@@ -280,7 +280,7 @@ describe('the probe that failed', () => {
 		}
 	});
 
-	it('is told in words', () => {
+	it('has a text alternative', () => {
 		expect(probePathsText(paths)).toBe(
 			'This node pinged longbow-17: no ack in 100 ms. Helpers: ack from 11, nack from 03, 21 silent.',
 		);

@@ -1,35 +1,35 @@
-// The look, as drawings take it: the colours and type faces of tokens.css.
+// The design tokens of tokens.css (colours and fonts), for use in canvas drawings.
 
 export interface Tokens {
 	readonly ground: string;
 	readonly panel: string;
 	readonly raised: string;
 	readonly line: string;
-	/** A line that must be seen: borders of controls, hollow shapes. */
+	/** A stronger line, for borders of controls and hollow shapes. */
 	readonly edge: string;
 	readonly ink: string;
 	readonly ink2: string;
 	readonly ink3: string;
 	readonly alive: string;
-	/** Large areas of what is alive: dim, so that healthy is quiet. */
+	/** Fill of alive members. Muted, so that problems stand out. */
 	readonly aliveField: string;
 	readonly suspect: string;
-	/** A thin mark of suspicion on a panel. */
+	/** The suspect colour for thin lines and marks. */
 	readonly suspectMark: string;
 	readonly suspectText: string;
-	/** Ink on an area of suspicion. */
+	/** Text colour on a suspect background. */
 	readonly onSuspect: string;
 	readonly suspectWash: string;
 	readonly dead: string;
 	readonly deadWash: string;
 	readonly left: string;
-	/** The frame around what is played back, used for nothing else. */
+	/** Reserved for the frame around a playback. */
 	readonly simulated: string;
 	readonly sans: string;
 	readonly mono: string;
 }
 
-/** The tokens as tokens.css has them: `value('--alive-field')`. */
+/** Reads the tokens through `value`, which resolves a CSS variable such as `--alive-field`. */
 export function readTokens(value: (variable: string) => string): Tokens {
 	const read = (variable: string): string => value(variable).trim();
 	return {

@@ -1,4 +1,4 @@
-// Traffic of this node: out above, in below, on one axis, and for what it was: probes, gossip, sync, broadcasts.
+// Draws the local node's traffic, sent above the axis and received below, with a breakdown by message type.
 
 import { countText, rateText } from '../../src/status/index.ts';
 import { faded, mix } from './colour.ts';
@@ -9,7 +9,7 @@ import type { Box, Pen, Size } from './types.ts';
 
 export interface TrafficPoint {
 	readonly at: number;
-	/** Bytes a second. */
+	/** Bytes per second. */
 	readonly out: number;
 	readonly in: number;
 }
@@ -21,7 +21,7 @@ export interface TrafficData {
 	readonly points: readonly TrafficPoint[];
 	readonly packetsOut: number;
 	readonly packetsIn: number;
-	/** Shares of the bytes sent, which add up to 1; all 0 while nothing is known. */
+	/** Fractions of the bytes sent, which sum to 1; all 0 if there is no data. */
 	readonly kinds: Readonly<Record<TrafficKind, number>>;
 }
 
@@ -38,7 +38,7 @@ export function drawTraffic(pen: Pen, data: TrafficData, size: Size, tokens: Tok
 		(highest, point) => (most(point) > (highest ? most(highest) : 0) ? point : highest),
 		data.points[0],
 	);
-	const top = niceAbove(peak ? Math.min(most(peak), MOST_USUAL * usual(data.points)) : 0);
+	const top = niceAbove(peak ? Math.min(most(peak), PEAK_CAP * usual(data.points)) : 0);
 	const reach = middle - WORDS;
 	const x = linear([data.span.from, data.span.to], [0, width]);
 	pen.fillStyle = tokens.line;
@@ -61,8 +61,8 @@ export function drawTraffic(pen: Pen, data: TrafficData, size: Size, tokens: Tok
 	return { plot };
 }
 
-/** The first transfer of a view is a hundred times what follows: what is higher is cut at the top, and says how high it was. */
-const MOST_USUAL = 2.5;
+/** Caps the axis at this multiple of p95, because the initial state transfer would dwarf normal traffic. */
+const PEAK_CAP = 2.5;
 
 function most(point: TrafficPoint): number {
 	return Math.max(point.out, point.in);
@@ -151,7 +151,7 @@ function drawKinds(pen: Pen, kinds: TrafficData['kinds'], bar: Box, tokens: Toke
 	}
 }
 
-/** *Out 1.9 KB/s in 22 packets/s, in 1.9 KB/s in 22 packets/s; probes 64 %, gossip 19 %, sync 11 %, broadcasts 6 %.* */
+/** Text alternative: *Out 1.9 KB/s in 22 packets/s, in 1.9 KB/s in 22 packets/s; probes 64 %, …* */
 export function trafficText({ points, packetsOut, packetsIn, kinds }: TrafficData): string {
 	const now = points[points.length - 1];
 	if (!now) return 'No traffic was measured yet.';

@@ -1,4 +1,4 @@
-// What all drawings share: the pen they draw with, sizes and boxes.
+// Types shared by all drawings: the drawing context, sizes and boxes.
 
 /** The part of CanvasRenderingContext2D that the drawings use, so that a test can record what was drawn. */
 export interface Pen {
@@ -33,7 +33,7 @@ export interface Pen {
 	measureText(text: string): { readonly width: number };
 }
 
-/** Of the canvas, in CSS pixels. Edges are put on whole device pixels, of which `dpr` make one CSS pixel. */
+/** Canvas size in CSS pixels, and the device pixel ratio. */
 export interface Size {
 	readonly width: number;
 	readonly height: number;
@@ -47,7 +47,7 @@ export interface Box {
 	readonly height: number;
 }
 
-/** Where the pointer finds what was drawn; later ones lie on top. */
+/** A clickable region. Later regions are on top of earlier ones. */
 export interface Hit extends Box {
 	readonly id: string;
 }

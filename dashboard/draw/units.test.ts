@@ -15,7 +15,7 @@ import { clamp, linear, logarithmic, niceAbove, snap, timeTicks } from './scale.
 import { clockText } from './time-axis.ts';
 import type { Pen } from './types.ts';
 
-describe('figures', () => {
+describe('number formatting', () => {
 	it.each([
 		[msText(0.04), '0.0 ms'],
 		[msText(0.84), '0.8 ms'],
@@ -50,13 +50,13 @@ describe('figures', () => {
 		[plural(1, 'member'), '1 member'],
 		[plural(24, 'member'), '24 members'],
 		[plural(2, 'other', 'others'), '2 others'],
-	])('%s', (text, expected) => {
+	])('formats %s', (text, expected) => {
 		expect(text).toBe(expected);
 	});
 });
 
 describe('short names', () => {
-	it('leave out what all have in common, up to a separator', () => {
+	it('omit the common prefix, up to a separator', () => {
 		expect(commonPrefix(['longbow-00', 'longbow-01'])).toBe('longbow-');
 		expect(commonPrefix(['web-7d9f-x2', 'web-7d9f-x9', 'web-1234-x2'])).toBe('web-');
 		expect(commonPrefix(['alpha', 'alpine'])).toBe('');
@@ -64,11 +64,11 @@ describe('short names', () => {
 		expect(commonPrefix([])).toBe('');
 	});
 
-	it('never vanish', () => {
+	it('are never empty', () => {
 		expect(commonPrefix(['a-', 'a-b'])).toBe('');
 	});
 
-	it('keep their ends where there is no room', () => {
+	it('are truncated from the left', () => {
 		const pen = { measureText: (text: string) => ({ width: text.length }) } as Pen;
 		expect(fitted(pen, 'longbow-17', 10)).toBe('longbow-17');
 		expect(fitted(pen, 'longbow-17', 5)).toBe('…w-17');
@@ -87,7 +87,7 @@ describe('scales', () => {
 		expect([0, 0.7, 1, 3, 4_200, 10].map(niceAbove)).toEqual([1, 1, 1, 5, 5_000, 10]);
 	});
 
-	it('tick at whole minutes, as many as there is room for', () => {
+	it('place a limited number of ticks at round times', () => {
 		const from = Date.parse('2026-11-22T13:52:34Z');
 		const { step, at } = timeTicks(from, from + 600_000, 6);
 		expect(step).toBe(120_000);
@@ -97,7 +97,7 @@ describe('scales', () => {
 		}
 	});
 
-	it('write the clock with what tells ticks apart', () => {
+	it('format tick labels with a precision that matches the interval', () => {
 		const at = Date.parse('2026-11-22T13:52:34Z');
 		expect(clockText(at, 0, 1_000)).toBe('13:52:34');
 		expect(clockText(at, 60, 60_000)).toBe('14:52');

@@ -1,4 +1,4 @@
-// One member as all nodes see it: its box divided among the states that the views hold, so that disagreement is an area.
+// Splits the box of a member in proportion to the number of nodes that see it in each state.
 
 import type { MemberState } from '../../src/swim/index.ts';
 import { hatch, outline } from './shapes.ts';
@@ -10,13 +10,13 @@ export interface ViewShare {
 	readonly share: number;
 }
 
-/** Parts from left to right: alive, suspect, dead, left, and the views that do not know the member at all. */
+/** Draws from left to right: alive, suspect, dead, left, unknown. */
 export function drawViews(pen: Pen, views: readonly ViewShare[], box: Box, tokens: Tokens): void {
 	let x = box.x;
 	for (const state of ['alive', 'suspect', 'dead', 'left', 'unknown'] as const) {
 		const share = views.find((view) => view.state === state)?.share ?? 0;
 		if (share <= 0) continue;
-		// A single view of thousands must be seen, too.
+		// Draw at least 2 px, so that one dissenting view among thousands is visible.
 		const width = Math.min(box.x + box.width - x, Math.max(2, share * box.width));
 		drawPart(pen, state, { ...box, x, width }, tokens);
 		x += width;

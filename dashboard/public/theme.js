@@ -1,7 +1,7 @@
-// Sets the remembered theme before the page is painted, so that it does not flash in the other one.
+// Applies the saved theme before the first paint, to avoid a flash of the wrong theme.
 try {
 	const theme = localStorage.getItem('theme');
 	if (theme === 'dark' || theme === 'light') document.documentElement.dataset.theme = theme;
 } catch {
-	// A browser that keeps nothing gets the theme of its system.
+	// Storage is unavailable: use the system theme.
 }

@@ -1,17 +1,17 @@
-// The fold of the page: restarts, clocks, pauses.
+// Tests the reducer of the live stream: restarts, clock offset and pausing.
 
 import { describe, expect, it } from 'vitest';
 import type { EventObject } from '../../src/status/index.ts';
-import { type Board, NOTHING_YET, newEvents, pause, take } from './board.ts';
+import { type Board, EMPTY_BOARD, newEvents, pause, take } from './board.ts';
 import { liveMember, liveSnapshot } from './samples.ts';
 
 const snapshot = liveSnapshot([liveMember('a'), liveMember('b')]);
 const AT = snapshot.at;
-const first: Board = take(NOTHING_YET, { kind: 'snapshot', snapshot }, AT - 500);
+const first: Board = take(EMPTY_BOARD, { kind: 'snapshot', snapshot }, AT - 500);
 const event = (seq: number): EventObject => ({ seq, at: '2026-11-22T14:02:32.004Z', type: 'stall', reason: '' });
 
-describe('the board', () => {
-	it('knows the clock of the node, best from the document that travelled least', () => {
+describe('dashboard reducer', () => {
+	it('estimates the clock offset from the least delayed message and follows clock jumps', () => {
 		expect(first.offsetMs).toBe(500);
 		const slow = take(first, { kind: 'beat', beat: { at: AT + 5_000, seq: 100 } }, AT + 4_900);
 		expect(slow.offsetMs).toBe(500);
@@ -21,13 +21,13 @@ describe('the board', () => {
 		expect(jumped.offsetMs).toBe(60_000);
 	});
 
-	it('folds deltas, and ignores one before the first snapshot', () => {
+	it('applies deltas and ignores those before the first snapshot', () => {
 		const gone = take(first, { kind: 'delta', delta: { at: AT + 250, seq: 101, gone: ['b'] } }, AT);
 		expect(gone.snapshot?.members.map(({ ID }) => ID)).toEqual(['a']);
-		expect(take(NOTHING_YET, { kind: 'delta', delta: { at: AT, seq: 1 } }, AT)).toBe(NOTHING_YET);
+		expect(take(EMPTY_BOARD, { kind: 'delta', delta: { at: AT, seq: 1 } }, AT)).toBe(EMPTY_BOARD);
 	});
 
-	it('notices a new life of the node, and the gap before it', () => {
+	it('detects a node restart and records the gap in the data', () => {
 		const next = { ...snapshot, at: AT + 9_000, node: { ...snapshot.node, startedAt: AT + 8_000 } };
 		const board = take(first, { kind: 'snapshot', snapshot: next }, AT + 8_500);
 		expect([board.restartedAt, board.gap]).toEqual([AT + 8_000, { from: AT, to: AT + 8_000 }]);
@@ -37,7 +37,7 @@ describe('the board', () => {
 		expect(take(board, { kind: 'snapshot', snapshot: other }, AT).restartedAt).toBeUndefined();
 	});
 
-	it('holds the screen and counts what came since', () => {
+	it('freezes the snapshot while paused and counts new events', () => {
 		const held = pause(first, AT + 100);
 		const later = take(
 			held,
@@ -46,6 +46,6 @@ describe('the board', () => {
 		);
 		expect([later.held?.snapshot, later.held?.at, newEvents(later)]).toEqual([snapshot, AT + 100, 2]);
 		expect([pause(later, AT).held, newEvents(pause(later, AT))]).toEqual([undefined, 0]);
-		expect(pause(NOTHING_YET, AT).held).toBeUndefined();
+		expect(pause(EMPTY_BOARD, AT).held).toBeUndefined();
 	});
 });

@@ -1,23 +1,23 @@
-// What the page holds of the node, as one fold over the documents of the live stream. Pure: no browser, no clock of its own.
+// A pure reducer that builds the dashboard's data from the documents of the live stream.
 
 import { fold, type LiveSnapshot } from '../../src/status/index.ts';
 import type { LiveDocument } from './live-stream.ts';
 
 export interface Board {
 	readonly snapshot: LiveSnapshot | undefined;
-	/** What to add to the browser's clock to get the node's. */
+	/** The node's clock minus the browser's clock. */
 	readonly offsetMs: number;
-	/** When the latest document came, by the browser's clock. */
+	/** Arrival time of the latest document, on the browser's clock. */
 	readonly arrivedMs: number;
-	/** The start of the node's present life, when it is not the one that the page met first. */
+	/** When the node last restarted, if it did since the page was loaded. */
 	readonly restartedAt: number | undefined;
-	/** The time before the present life of which nothing is known: from the last news of the earlier one. */
+	/** The period without data between the last document of the previous process and the restart. */
 	readonly gap: { readonly from: number; readonly to: number } | undefined;
-	/** While the screen holds: what it shows, and the node's time then. */
+	/** While paused: the frozen snapshot and the node's time at the pause. */
 	readonly held: { readonly snapshot: LiveSnapshot; readonly at: number } | undefined;
 }
 
-export const NOTHING_YET: Board = {
+export const EMPTY_BOARD: Board = {
 	snapshot: undefined,
 	offsetMs: 0,
 	arrivedMs: 0,
@@ -26,7 +26,7 @@ export const NOTHING_YET: Board = {
 	held: undefined,
 };
 
-/** `arrivedMs` by the browser's clock. */
+/** Applies a document. `arrivedMs` is on the browser's clock. */
 export function take(board: Board, document: LiveDocument, arrivedMs: number): Board {
 	switch (document.kind) {
 		case 'snapshot':
@@ -49,10 +49,10 @@ export function take(board: Board, document: LiveDocument, arrivedMs: number): B
 function begin(board: Board, snapshot: LiveSnapshot, offsetMs: number): Board {
 	const before = board.snapshot;
 	const { startedAt } = snapshot.node;
-	// A record that goes back, or shows another of its nodes, has not restarted.
+	// In a playback, seeking backwards or switching to another node is not a restart.
 	const restarted = before !== undefined && !snapshot.playback && before.node.startedAt !== startedAt;
 	if (!restarted) return { ...board, snapshot, offsetMs };
-	// Another node behind the same address is no restart of the first one.
+	// A different node at the same address is not a restart.
 	const same = before.node.name === snapshot.node.name;
 	return {
 		...board,
@@ -63,23 +63,23 @@ function begin(board: Board, snapshot: LiveSnapshot, offsetMs: number): Board {
 	};
 }
 
-/** A jump of the clock is believed at once; below it, the document that travelled least is right. */
+/** A larger change of the offset is a clock jump. Otherwise the least delayed document gives the best estimate. */
 const JUMP_MS = 2_000;
 
 function nearer(offsetMs: number, seenMs: number): number {
 	return Math.abs(seenMs - offsetMs) > JUMP_MS ? seenMs : Math.max(offsetMs, seenMs);
 }
 
-/** The screen holds, or goes on. */
+/** Toggles the pause. */
 export function pause(board: Board, nodeNowMs: number): Board {
 	if (board.held) return { ...board, held: undefined };
 	return board.snapshot ? { ...board, held: { snapshot: board.snapshot, at: nodeNowMs } } : board;
 }
 
-/** Events that came while the screen holds. */
+/** Counts the events received since the pause. */
 export function newEvents({ snapshot, held }: Board): number {
 	if (!snapshot || !held) return 0;
 	const known = held.snapshot.events.at(-1)?.seq ?? 0;
-	const life = held.snapshot.node.startedAt === snapshot.node.startedAt;
-	return life ? snapshot.events.filter(({ seq }) => seq > known).length : snapshot.events.length;
+	const sameProcess = held.snapshot.node.startedAt === snapshot.node.startedAt;
+	return sameProcess ? snapshot.events.filter(({ seq }) => seq > known).length : snapshot.events.length;
 }

@@ -1,4 +1,4 @@
-// What keys do to the page.
+// Executes keyboard shortcuts.
 
 import type { Dashboard } from './dashboard.svelte.ts';
 import { type Action, Keyboard } from './keys.ts';
@@ -8,7 +8,7 @@ const NOTE_MS = 2_500;
 
 export class Commands {
 	helpOpen = $state.raw(false);
-	/** A word on what just happened, for a moment. */
+	/** The text of the current toast notification. */
 	note = $state.raw('');
 	readonly #dashboard: Dashboard;
 	readonly #keyboard = new Keyboard();
@@ -22,7 +22,7 @@ export class Commands {
 		if (event.defaultPrevented) return;
 		const target = event.target instanceof HTMLElement ? event.target : undefined;
 		const typing = target?.matches('input, textarea, select, [contenteditable]') ?? false;
-		// Space presses the button that has the focus.
+		// Let Space activate the focused control.
 		if (event.key === ' ' && target?.matches('button, a, summary')) return;
 		const letters = !typing && this.#dashboard.settings.letters;
 		const action = this.#keyboard.press(event, event.timeStamp, letters);
@@ -31,8 +31,8 @@ export class Commands {
 		this.#do(action);
 	}
 
-	/** Words that stay for a moment. */
-	say(note: string): void {
+	/** Shows a toast notification. */
+	notify(note: string): void {
 		this.note = note;
 		clearTimeout(this.#noteTimer);
 		this.#noteTimer = setTimeout(() => {
@@ -49,7 +49,7 @@ export class Commands {
 				break;
 			case 'why':
 				if (page.route.view !== 'overview') page.show('overview');
-				setTimeoutFocus('#why');
+				focusNextFrame('#why');
 				break;
 			case 'pause':
 				page.togglePause();
@@ -59,7 +59,7 @@ export class Commands {
 				break;
 			case 'utc':
 				settings.utc = !settings.utc;
-				this.say(settings.utc ? 'Times in UTC' : 'Times of this browser');
+				this.notify(settings.utc ? 'Times in UTC' : 'Times in local time zone');
 				break;
 			case 'copy':
 				this.#copyLink();
@@ -88,12 +88,12 @@ export class Commands {
 		const page = this.#dashboard;
 		if (page.selected !== undefined) page.select(page.selected);
 		copyText(location.href).then(
-			() => this.say('Link copied'),
-			() => this.say('The browser does not let this page copy.'),
+			() => this.notify('Link copied'),
+			() => this.notify('Clipboard access was denied.'),
 		);
 	}
 
-	/** One thing a press, the topmost first. */
+	/** Handles Escape: each press dismisses one thing, innermost first. */
 	#back(): void {
 		const page = this.#dashboard;
 		if (this.helpOpen) this.helpOpen = false;
@@ -107,9 +107,9 @@ export class Commands {
 	}
 }
 
-/** Rejects where the browser forbids it. */
+/** Copies text to the clipboard. Rejects if the browser does not allow it. */
 export async function copyText(text: string): Promise<void> {
-	// On plain HTTP, where agents are, browsers have no clipboard for pages; the old way works there.
+	// The Clipboard API is unavailable over plain HTTP, which agents use; fall back to execCommand.
 	if (navigator.clipboard) return navigator.clipboard.writeText(text);
 	const area = document.createElement('textarea');
 	area.value = text;
@@ -118,14 +118,14 @@ export async function copyText(text: string): Promise<void> {
 	area.select();
 	const copied = document.execCommand('copy');
 	area.remove();
-	if (!copied) throw new Error('The browser refused to copy.');
+	if (!copied) throw new Error('Clipboard access was denied.');
 }
 
 function focus(selector: string): void {
 	document.querySelector<HTMLElement>(selector)?.focus();
 }
 
-/** After the view that holds it is on the page. */
-function setTimeoutFocus(selector: string): void {
+/** Focuses the element on the next frame, after its view has rendered. */
+function focusNextFrame(selector: string): void {
 	requestAnimationFrame(() => focus(selector));
 }

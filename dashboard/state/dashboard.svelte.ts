@@ -1,4 +1,4 @@
-// The page's state: the board, the connection, what is selected, and the time; every panel reads it here.
+// The state shared by all panels: cluster data, connection, selection and current time.
 
 import {
 	type Clock,
@@ -14,7 +14,7 @@ import {
 } from '../../src/status/index.ts';
 import { State } from '../../src/swim/index.ts';
 import { clockText, readTokens, type TimeSpan, type Tokens } from '../draw/index.ts';
-import { type Board, NOTHING_YET, newEvents, pause, take } from './board.ts';
+import { type Board, EMPTY_BOARD, newEvents, pause, take } from './board.ts';
 import { type Connection, type LiveDocument, LiveStream } from './live-stream.ts';
 import { keepPlaces, NO_PLACES, type Places, readSlots } from './places.ts';
 import { command, playedTo } from './playback.ts';
@@ -24,7 +24,7 @@ import { type Silence, silenceOf } from './silence.ts';
 
 const TICK_MS = 100;
 const QUIET_TICK_MS = 1_000;
-/** A page that nobody sees lets its stream go after this. */
+/** Close the stream after the tab has been hidden for this long. */
 const HIDDEN_MS = 60_000;
 
 export interface Zoom {
@@ -32,27 +32,27 @@ export interface Zoom {
 	readonly to: number;
 }
 
-/** So long the node keeps seconds of probes and traffic. */
+/** How long the node retains per-second probe and traffic samples. */
 const SECONDS_MS = 600_000;
 
 export class Dashboard {
 	readonly settings: Settings = new Settings();
-	#board = $state.raw<Board>(NOTHING_YET);
+	#board = $state.raw<Board>(EMPTY_BOARD);
 	#connection = $state.raw<Connection>({
 		phase: 'closed',
 		nextTryAt: 0,
 		reason: undefined,
 		lostAt: undefined,
-		heardAt: Date.now(),
+		receivedAt: Date.now(),
 	});
 	#tickMs = $state.raw(Date.now());
 	#route = $state.raw<Route>(HOME);
 	#places = $state.raw<Places>(NO_PLACES);
-	/** A part of the time that all time panels show instead of the latest; undefined: the latest. */
+	/** The zoomed time range of all charts; undefined to follow the latest data. */
 	zoom = $state.raw<Zoom | undefined>(undefined);
 
-	/** Why the playback did not obey, in a sentence; empty when it did. */
-	refusal = $state.raw('');
+	/** The error of the last playback command; empty if it succeeded. */
+	playbackError = $state.raw('');
 
 	readonly #stream: LiveStream;
 
@@ -60,7 +60,7 @@ export class Dashboard {
 	readonly silence: Silence | undefined = $derived(silenceOf(this.#connection, this.#board.arrivedMs, this.#tickMs));
 	readonly stale: boolean = $derived(this.silence !== undefined && this.snapshot !== undefined);
 	readonly problems: readonly LiveMember[] = $derived(problems(this.snapshot?.members ?? []));
-	/** The node's clock; it stands while the screen holds and while there is no news. */
+	/** The node's current time. Frozen while paused or disconnected. */
 	readonly now: number = $derived.by(() => {
 		const { held, snapshot, offsetMs, arrivedMs } = this.#board;
 		if (held) return held.at;
@@ -68,7 +68,7 @@ export class Dashboard {
 		if (snapshot?.playback) return playedTo(snapshot.at, snapshot.playback, this.#tickMs - arrivedMs);
 		return this.#tickMs + offsetMs;
 	});
-	/** `now` for what is drawn in seconds. */
+	/** `now` in whole seconds, for views that update once per second. */
 	readonly second: number = $derived(wholeSecond(this.now));
 	readonly times: Clock = $derived(clock(this.settings.utc));
 	readonly tokens: Tokens = $derived(tokensOf(this.settings.theme));
@@ -88,7 +88,7 @@ export class Dashboard {
 		this.snapshot?.members.find(({ ID }) => ID === this.selected),
 	);
 
-	/** What the time panels show: the chosen part, or the latest `lengthMs`. */
+	/** Returns the time range for a chart: the zoomed range, or else the latest `lengthMs`. */
 	span(lengthMs: number): TimeSpan {
 		const { zoom, second, settings } = this;
 		const clock = (atMs: number, stepMs: number): string => {
@@ -99,14 +99,14 @@ export class Dashboard {
 		return { from: second - lengthMs, to: second, live: true, clock };
 	}
 
-	/** Of the lanes: as long as the viewer wants. */
+	/** Time range of the state lanes, as selected by the user. */
 	readonly laneSpan: TimeSpan = $derived(this.span(RANGES[this.#route.range]));
-	/** For example *10 min*. */
+	/** Label of the selected time range, such as *10 min*. */
 	get spanWords(): string {
-		return this.zoom ? 'the chosen time' : RANGE_WORDS[this.#route.range];
+		return this.zoom ? 'the selected range' : RANGE_WORDS[this.#route.range];
 	}
 
-	/** Of what the node keeps by the second. */
+	/** Time range of the charts that use per-second samples. */
 	readonly secondSpan: TimeSpan = $derived(this.span(SECONDS_MS));
 
 	constructor() {
@@ -125,7 +125,7 @@ export class Dashboard {
 		);
 	}
 
-	/** Opens the stream and follows the address, the clock and whether anybody looks. Returns what ends it all. */
+	/** Opens the stream and tracks the URL, the clock and tab visibility. Returns a cleanup function. */
 	start(): () => void {
 		this.#route = parseRoute(location.hash);
 		const onHash = (): void => {
@@ -172,28 +172,28 @@ export class Dashboard {
 		this.#stream.open();
 	}
 
-	/** Commands the playback. */
-	async order(order: PlaybackCommand): Promise<void> {
-		this.refusal = await command(order);
+	/** Sends a playback command. */
+	async controlPlayback(order: PlaybackCommand): Promise<void> {
+		this.playbackError = await command(order);
 	}
 
 	togglePause(): void {
 		const { playback } = this.#board.snapshot ?? {};
 		if (playback) {
-			void this.order({ play: !playback.playing });
+			void this.controlPlayback({ play: !playback.playing });
 			return;
 		}
 		this.#board = pause(this.#board, this.now);
 		this.#tickMs = Date.now();
 	}
 
-	/** Another place on this page; `undefined` takes a value back to what the page itself would choose. */
+	/** Updates the route. `undefined` resets a field to its default. */
 	go(change: { readonly [K in keyof Route]?: Route[K] | undefined }): void {
 		const { member = undefined, at = undefined, ...rest } = { ...this.#route, ...change };
 		const route = { ...HOME, ...withoutUndefined(rest), ...withoutUndefined({ member, at }) } as Route;
 		const newView = route.view !== this.#route.view;
 		this.#route = route;
-		// A view is a page one comes back from; a selection is not.
+		// Only a change of view creates a history entry.
 		history[newView ? 'pushState' : 'replaceState'](null, '', routeHash(route));
 	}
 
@@ -205,7 +205,7 @@ export class Dashboard {
 		this.go({ view });
 	}
 
-	/** The next or previous problem; among all members where there is none. */
+	/** Selects the next or previous member that is not alive. If all are alive, steps through all members. */
 	step(step: -1 | 1): void {
 		const list = this.problems.length > 0 ? this.problems : (this.snapshot?.members ?? []);
 		if (list.length === 0) return;
@@ -227,11 +227,12 @@ export class Dashboard {
 		this.#tickMs = Date.now();
 	}
 
-	/** Tenths of a second only while something burns. */
+	/** Ticks every 100 ms while a suspicion counts down, otherwise every second. */
 	#tick(): void {
 		const now = Date.now();
-		const burning = !this.stale && this.snapshot?.members.some(({ Status }) => Status === State.suspect);
-		if (now - this.#tickMs >= (burning && !reducedMotion() ? TICK_MS : QUIET_TICK_MS) - TICK_MS / 2) this.#tickMs = now;
+		const countingDown = !this.stale && this.snapshot?.members.some(({ Status }) => Status === State.suspect);
+		if (now - this.#tickMs >= (countingDown && !reducedMotion() ? TICK_MS : QUIET_TICK_MS) - TICK_MS / 2)
+			this.#tickMs = now;
 	}
 
 	#closeWhileHidden(): () => void {
@@ -249,7 +250,7 @@ export class Dashboard {
 	}
 }
 
-/** As the style sheet has them while this theme is on. */
+/** Reads the current tokens from the style sheet. The parameter makes the caller react to theme changes. */
 function tokensOf(_theme: Theme): Tokens {
 	const style = getComputedStyle(document.documentElement);
 	return readTokens((variable) => style.getPropertyValue(variable));

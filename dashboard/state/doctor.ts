@@ -1,4 +1,4 @@
-// The doctor's report as the page shows it.
+// Types and formatting for the doctor report.
 
 import { plural } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
@@ -23,7 +23,7 @@ const GLYPHS: Readonly<Record<DoctorCheck['result'], MemberState>> = {
 	skip: 'left',
 };
 
-/** The same shapes as in the terminal. */
+/** Returns the icon for a check result, matching the CLI. */
 export function glyphOf(result: DoctorCheck['result']): MemberState {
 	return GLYPHS[result];
 }

@@ -16,7 +16,7 @@ const verdict: EventObject = {
 };
 const health: EventObject = { seq: 2, at, type: 'health', from: '0', to: '2' };
 
-it('tells verdicts from other events', () => {
+it('distinguishes state changes from other events and formats both', () => {
 	expect([isVerdict(verdict), isVerdict(health)]).toEqual([true, false]);
 	expect([statesOf(verdict), statesOf(health)]).toEqual([['alive', 'suspect'], undefined]);
 	expect([eventText(verdict, clock(true)), eventText(health, clock(true))]).toEqual([
@@ -29,11 +29,11 @@ it.each([
 	['', true],
 	['SUSPECT b', true],
 	['b dead', false],
-])('matches %j: %s', (filter, matches) => {
+])('filter %j matches the event: %s', (filter, matches) => {
 	expect(eventMatches(verdict, filter)).toBe(matches);
 });
 
-it('lists the latest first, and holds a list that nobody could read until the second is over', () => {
+it('lists the newest events first and updates only once per second during a burst', () => {
 	const second = Date.parse(at) - 4;
 	const told = (ages: readonly number[], now = second): number[] => {
 		const events = ages.map((age, seq) => ({ ...verdict, seq, at: new Date(second - age).toISOString() }));

@@ -1,15 +1,15 @@
-// Events as the page lists them: what counts as a verdict, and what a row says.
+// Classifies, formats and filters events for the event lists.
 
 import type { Clock, EventObject, WallMs } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { pageText } from './words.ts';
 
-/** A step of a member from state to state: what Verdicts shows. */
+/** Whether the event is a member state change, as selected by the Verdicts filter. */
 export function isVerdict({ type }: EventObject): boolean {
 	return type === 'state';
 }
 
-/** The states that a verdict leads from and to. */
+/** Returns the old and new state of a state change. */
 export function statesOf({
 	type,
 	from,
@@ -33,8 +33,8 @@ const WORDS: Readonly<Partial<Record<EventObject['type'], string>>> = {
 const LATELY_MS = 1_000;
 
 /**
- * The latest of them, newest first, as they were at the last whole second when more than so many come in one: a list that
- * changes with every delta of a storm cannot be read.
+ * Returns up to `most` events, newest first. If more than that arrive per second, the list advances only at whole
+ * seconds, so that it stays readable.
  */
 export function latestEvents(events: readonly EventObject[], most: number, second: WallMs): readonly EventObject[] {
 	const atOf = (event: EventObject | undefined): WallMs => (event ? Date.parse(event.at) : 0);
@@ -43,19 +43,19 @@ export function latestEvents(events: readonly EventObject[], most: number, secon
 	return events.slice(Math.max(0, end - most), end).reverse();
 }
 
-/** One word for what is no verdict. */
+/** Returns a one-word label for an event other than a state change. */
 export function eventWord({ type }: EventObject): string {
 	return WORDS[type] ?? type;
 }
 
-/** Why, in the page's words. */
+/** Returns the event's reason, formatted for the page. */
 export function eventText({ type, from, to, reason = '' }: EventObject, times: Clock): string {
 	if (type === 'health') return `local health from ${from} to ${to}`;
-	if (type === 'leaving') return 'says goodbye to the others';
+	if (type === 'leaving') return 'is leaving the cluster';
 	return pageText(reason, times);
 }
 
-/** Whether all the words that were typed occur in what the row says. */
+/** Whether the event contains every word of the filter. */
 export function eventMatches(
 	{ member = '', type, from = '', to = '', reason = '' }: EventObject,
 	filter: string,

@@ -1,4 +1,4 @@
-// Tables as files: CSV by RFC 4180.
+// Exports the member table as a CSV file (RFC 4180).
 
 import type { LiveMember } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
@@ -23,7 +23,7 @@ export function membersCsv(members: readonly LiveMember[]): string {
 	return [HEAD, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('');
 }
 
-/** A table program must not take a name or a tag for a formula. */
+/** Escapes a CSV field, and prevents spreadsheets from evaluating it as a formula. */
 function cell(text: string): string {
 	const plain = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
 	return /[",\r\n]/.test(plain) ? `"${plain.replaceAll('"', '""')}"` : plain;

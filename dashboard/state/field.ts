@@ -1,4 +1,4 @@
-// What the members field draws, out of the snapshot and the places.
+// Builds the data for the member grid from the snapshot and the slots.
 
 import {
 	agoText,
@@ -18,7 +18,7 @@ export interface FieldView {
 	readonly stale: boolean;
 	readonly selected: string | undefined;
 	readonly colourBy: ColourBy;
-	/** Whether the tiles are large enough for a line of probes. */
+	/** Whether the tiles are large enough for a probe sparkline. */
 	readonly probes: boolean;
 }
 
@@ -46,7 +46,7 @@ export function fieldData(snapshot: LiveSnapshot, slots: Slots, view: FieldView)
 
 const prefixes = new WeakMap<readonly LiveMember[], string>();
 
-/** What all names begin with. */
+/** Returns the common prefix of the member names (cached). */
 export function prefixOf(members: readonly LiveMember[]): string {
 	const known = prefixes.get(members);
 	if (known !== undefined) return known;
@@ -64,7 +64,7 @@ function fieldMember(member: LiveMember, self: string, { now, probes }: FieldVie
 		rttMs: member.rttMs,
 		share: share > 0 ? share : null,
 		leftMs: deadAt === null ? null : Math.max(0, deadAt - now),
-		fuseMs: deadAt === null ? null : deadAt - since,
+		suspicionMs: deadAt === null ? null : deadAt - since,
 		agoMs: wholeSecond(now) - since,
 		address: member.Addr,
 		incarnation: member.Incarnation,
@@ -75,7 +75,7 @@ function fieldMember(member: LiveMember, self: string, { now, probes }: FieldVie
 const NO_PROBES: readonly (number | null)[] = [];
 const histories = new WeakMap<LiveMember, readonly (number | null)[]>();
 
-/** Members that did not change are the same objects: their history is read once. */
+/** Decodes a member's probe history. Cached by identity, because unchanged members keep their object. */
 function probesOf(member: LiveMember): readonly (number | null)[] {
 	const known = histories.get(member);
 	if (known) return known;
@@ -84,7 +84,7 @@ function probesOf(member: LiveMember): readonly (number | null)[] {
 	return probes;
 }
 
-/** *longbow-17, suspect, 3.1 s left*: a cell of the field to a screen reader, and the first line of its tooltip. */
+/** Describes a member for screen readers and tooltips: *longbow-17, suspect, 3.1 s left*. */
 export function memberText(member: LiveMember, self: string, { now, stale }: Pick<FieldView, 'now' | 'stale'>): string {
 	const state = STATE_NAMES[member.Status]!;
 	return [member.ID, state, ...factOf(member, self, now, stale)].join(', ');
@@ -97,7 +97,7 @@ function factOf({ ID, Status, since, deadAt, rttMs }: LiveMember, self: string, 
 	return [rttMs === null ? 'no answer yet' : msText(rttMs)];
 }
 
-/** The last round trip of who answers; what a member took before it fell silent says nothing of now. */
+/** Formats the last RTT of an alive member. Others get a dash, because their RTT is outdated. */
 export function tripText({ Status, rttMs }: LiveMember): string {
 	return Status !== 0 || rttMs === null ? '–' : msText(rttMs);
 }

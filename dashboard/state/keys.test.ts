@@ -1,4 +1,4 @@
-// Keys and what they do.
+// Tests the keyboard shortcuts.
 
 import { describe, expect, it } from 'vitest';
 import { Keyboard, type KeyPress } from './keys.ts';
@@ -12,14 +12,14 @@ const press = (key: string, held: Partial<KeyPress> = {}): KeyPress => ({
 });
 
 describe('the keyboard', () => {
-	it('reads single keys', () => {
+	it('maps single keys to actions', () => {
 		const keyboard = new Keyboard();
 		expect(keyboard.press(press('j'), 0, true)).toEqual({ do: 'problem', step: 1 });
 		expect(keyboard.press(press('x'), 0, true)).toBeUndefined();
 		expect(keyboard.press(press('constructor'), 0, true)).toBeUndefined();
 	});
 
-	it('g and a letter go to a view, g and another key do what that key does', () => {
+	it('switches views on g plus a view letter, and handles other keys after g normally', () => {
 		const keyboard = new Keyboard();
 		expect(keyboard.press(press('g'), 0, true)).toBeUndefined();
 		expect(keyboard.press(press('e'), 500, true)).toEqual({ do: 'view', view: 'events' });
@@ -30,7 +30,7 @@ describe('the keyboard', () => {
 		expect(keyboard.press(press('m'), 4_000, true)).toBeUndefined();
 	});
 
-	it('leaves the browser its own keys, and inputs their letters', () => {
+	it('ignores Ctrl combinations, and all keys but Escape in text inputs', () => {
 		const keyboard = new Keyboard();
 		expect(keyboard.press(press('c', { ctrlKey: true }), 0, true)).toBeUndefined();
 		expect(keyboard.press(press('t'), 0, false)).toBeUndefined();

@@ -1,4 +1,4 @@
-// The keyboard: what each key means on the page, and the table that the help shows.
+// Maps keys to actions, and lists the shortcuts for the help dialog.
 
 import type { View } from './route.ts';
 
@@ -8,7 +8,7 @@ export type Action =
 	| { readonly do: 'range'; readonly step: -1 | 1 }
 	| { readonly do: 'view'; readonly view: View };
 
-/** A key as the browser tells it. */
+/** The fields of KeyboardEvent that shortcuts use. */
 export interface KeyPress {
 	readonly key: string;
 	readonly ctrlKey: boolean;
@@ -39,29 +39,29 @@ const AFTER_G: Readonly<Record<string, View>> = {
 	d: 'doctor',
 };
 
-/** As the help shows them. */
+/** The rows of the help dialog. */
 export const KEY_HELP: readonly (readonly [keys: readonly string[], meaning: string])[] = [
 	[['/'], 'find a member'],
 	[['j', 'k'], 'next, previous problem; all members when there is none'],
-	[['←', '↑', '↓', '→'], 'move in the field, once it has the focus'],
-	[['w'], 'why: to the evidence of the selected member'],
+	[['←', '↑', '↓', '→'], 'move within the focused member grid'],
+	[['w'], 'why: show the evidence for the selected member'],
 	[['g', 'o'], 'Overview; m Members, r Ring, e Events, d Doctor'],
 	[['[', ']'], 'longer, shorter time range'],
-	[['Space'], 'pause: the screen holds, the data goes on'],
+	[['Space'], 'pause or resume the display'],
 	[['t'], 'dark or light'],
 	[['u'], 'local time or UTC'],
-	[['c'], 'copy a link to what you see'],
-	[['?'], 'these keys'],
-	[['Esc'], 'back: closes, clears, lets the page choose again'],
+	[['c'], 'copy a link to this view'],
+	[['?'], 'show this help'],
+	[['Esc'], 'close, or clear the filter, zoom or selection'],
 ];
 
 const G_WAITS_MS = 1_500;
 
-/** Reads one key after the other; `g` waits for the letter of a view. */
+/** Translates key presses into actions, including two-key sequences that start with `g`. */
 export class Keyboard {
 	#gUntil = 0;
 
-	/** `letters` is false in inputs and where they are switched off: then only Escape means something. */
+	/** `letters` is false in text inputs and when shortcuts are disabled; then only Escape is handled. */
 	press({ key, ctrlKey, metaKey, altKey }: KeyPress, nowMs: number, letters: boolean): Action | undefined {
 		if (ctrlKey || metaKey || altKey) return undefined;
 		if (!letters) return key === 'Escape' ? KEYS[key] : undefined;

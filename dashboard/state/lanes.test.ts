@@ -1,4 +1,4 @@
-// Lanes out of recorded steps.
+// Tests building lanes from recorded state changes.
 
 import { describe, expect, it } from 'vitest';
 import type { LiveChange } from '../../src/status/index.ts';
@@ -20,7 +20,7 @@ const members = (more: number) => [
 ];
 
 describe('lanes', () => {
-	it('tell each state from when to when, the latest change first', () => {
+	it('have one span per state and are sorted by most recent change', () => {
 		expect(lanesOf(CHANGES, members(20), 100, 500, -60_000)).toEqual({
 			changed: 3,
 			lanes: [
@@ -44,19 +44,19 @@ describe('lanes', () => {
 		});
 	});
 
-	it('show everybody in a small mesh', () => {
+	it('include unchanged members in a small cluster', () => {
 		const { lanes, changed } = lanesOf(CHANGES, members(2), 100, 500, -60_000);
 		expect([changed, lanes.map(({ name }) => name)]).toEqual([3, ['c', 'a', 'b', 'q0', 'q1']]);
 		expect(lanes.at(-1)?.spans).toEqual([{ from: 100, to: 500, state: 'alive' }]);
 	});
 
-	it('leave out whom a node met in its first minute', () => {
+	it('ignore joins in the first minute after the node started', () => {
 		const { lanes, changed } = lanesOf(CHANGES, members(20), 0, 500, 0);
 		expect([changed, lanes.map(({ name }) => name)]).toEqual([2, ['a', 'b']]);
 		expect(lanes[0]?.spans[0]).toEqual({ from: 0, to: 150, state: 'alive' });
 	});
 
-	it('count who was not alive, from the beginning on', () => {
+	it('count suspect and dead members from the start of the range', () => {
 		expect(notAliveOf(CHANGES, members(2), 180, 500)).toEqual([
 			{ at: 180, suspect: 1, dead: 0 },
 			{ at: 200, suspect: 1, dead: 0 },

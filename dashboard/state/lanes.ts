@@ -1,4 +1,4 @@
-// What the lanes draw: who was in which state when, out of the steps that the node recorded.
+// Builds the data for the state lanes from the state changes that the node recorded.
 
 import type { LiveChange, LiveMember } from '../../src/status/index.ts';
 import { type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
@@ -6,13 +6,13 @@ import type { Lane, LaneSpan, LanesData } from '../draw/index.ts';
 
 type Known = MemberState | 'none';
 
-/** Small meshes show every member, changed or not. */
+/** Clusters up to this size get a lane for every member, changed or not. */
 const SHOW_ALL = 8;
 
-/** In its first minute a node gets to know the others; that is no change of theirs. */
-const GREETING_MS = 60_000;
+/** Joins this soon after startup are the node discovering existing members, so they are not shown as changes. */
+const STARTUP_MS = 60_000;
 
-/** Lanes of those that changed between `from` and `to`, the latest first, as a node tells it that `startedAt`. */
+/** Returns lanes for the members that changed in the range, latest first. `startedAt` is the node's start time. */
 export function lanesOf(
 	changes: readonly LiveChange[],
 	members: readonly LiveMember[],
@@ -20,7 +20,7 @@ export function lanesOf(
 	to: number,
 	startedAt: number,
 ): { readonly lanes: readonly Lane[]; readonly changed: number } {
-	const steps = stepsIn(changes, from, to, startedAt + GREETING_MS);
+	const steps = stepsIn(changes, from, to, startedAt + STARTUP_MS);
 	const lanes = [...steps]
 		.sort(([, a], [, b]) => lastSeq(b) - lastSeq(a))
 		.map(([name, own]) => ({ name, spans: spansOf(own, from, to) }));
@@ -29,13 +29,13 @@ export function lanesOf(
 	const quiet = members.filter(({ ID }) => !steps.has(ID));
 	const whole = quiet.map(({ ID, Status, since }) => {
 		const before = Math.min(to, Math.max(from, since));
-		// It may have changed after `to`, when the page looks at a moment of the past.
+		// When zoomed into the past, the member may have changed after `to`.
 		return { name: ID, spans: before < to ? [{ from: before, to, state: STATE_NAMES[Status]! }] : [] };
 	});
 	return { lanes: [...lanes, ...whole], changed };
 }
 
-/** How many were suspect and dead from each moment on, the beginning included. */
+/** Returns the number of suspect and dead members at `from` and after each change. */
 export function notAliveOf(
 	changes: readonly LiveChange[],
 	members: readonly LiveMember[],
@@ -58,7 +58,7 @@ export function notAliveOf(
 	return series;
 }
 
-/** Which state each member was in just before `at`: from today's, back through the steps since. */
+/** Reconstructs each member's state just before `at` by undoing later changes. */
 function statesAt(changes: readonly LiveChange[], members: readonly LiveMember[], at: number): Map<string, Known> {
 	const states = new Map<string, Known>(members.map(({ ID, Status }) => [ID, STATE_NAMES[Status]!]));
 	for (let last = changes.length - 1; last >= 0; last--) {
@@ -73,12 +73,12 @@ function stepsIn(
 	changes: readonly LiveChange[],
 	from: number,
 	to: number,
-	greetedUntil: number,
+	startupEnd: number,
 ): Map<string, LiveChange[]> {
 	const steps = new Map<string, LiveChange[]>();
 	for (const change of changes) {
 		const [, at, id, before] = change;
-		if (at < from || at > to || (before === 'none' && at < greetedUntil)) continue;
+		if (at < from || at > to || (before === 'none' && at < startupEnd)) continue;
 		const own = steps.get(id);
 		if (own) own.push(change);
 		else steps.set(id, [change]);

@@ -1,9 +1,9 @@
-// Spreads what one piece of news changes over several frames, so that none of them has to draw the whole board.
+// Spreads the rendering of an update over several frames, so that no frame redraws every panel.
 
 import { untrack } from 'svelte';
 
 interface Waiting {
-	/** Frames to go. */
+	/** Remaining frames. */
 	left: number;
 	readonly show: () => void;
 }
@@ -11,8 +11,8 @@ interface Waiting {
 const waiting = new Set<Waiting>();
 let asked = false;
 
-/** One request a frame, however many wait: each costs the browser a tenth of a millisecond. */
-function askForFrame(): void {
+/** Shares one requestAnimationFrame call among all waiters, because each call costs about 0.1 ms. */
+function requestFrame(): void {
 	if (asked || waiting.size === 0) return;
 	asked = true;
 	requestAnimationFrame(() => {
@@ -22,11 +22,11 @@ function askForFrame(): void {
 			waiting.delete(each);
 			each.show();
 		}
-		askForFrame();
+		requestFrame();
 	});
 }
 
-/** What `read` says, so many frames later; to be called while a component starts. What changes sooner again is shown at its latest. */
+/** Returns a getter for the value of `read`, debounced by `frames` frames. Call it during component initialization. */
 export function later<T>(read: () => T, frames: number): () => T {
 	let shown = $state.raw(untrack(read));
 	$effect(() => {
@@ -38,7 +38,7 @@ export function later<T>(read: () => T, frames: number): () => T {
 			},
 		};
 		waiting.add(each);
-		askForFrame();
+		requestFrame();
 		return () => waiting.delete(each);
 	});
 	return () => shown;

@@ -1,4 +1,4 @@
-// The connection under simulated time: it resumes, notices silence, waits longer after each failure, and lets go when told.
+// Tests the live stream client with fake timers: resuming, idle timeout, backoff and closing.
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type Connection, type LiveDocument, LiveStream, SILENCE_MS } from './live-stream.ts';
@@ -10,8 +10,8 @@ interface Served {
 	readonly aborted: () => boolean;
 }
 
-/** A node that the test plays: every request is recorded and answered by hand. */
-function world() {
+/** A fake node that records each request and lets the test respond. */
+function environment() {
 	const requests: Served[] = [];
 	const documents: LiveDocument[] = [];
 	const states: Connection[] = [];
@@ -72,8 +72,8 @@ afterEach(() => {
 const BEAT = 'id: 5.a.9\nevent: beat\ndata: {"at":1,"seq":5}\n\n';
 
 describe('the live stream', () => {
-	it('tells documents, and that it is open', async () => {
-		const { stream, requests, documents, state, pass } = world();
+	it('delivers documents and reports the connection as open', async () => {
+		const { stream, requests, documents, state, pass } = environment();
 		stream.open();
 		await pass(0);
 		expect([requests.length, requests[0]?.headers, state().phase]).toEqual([
@@ -84,11 +84,11 @@ describe('the live stream', () => {
 		requests[0]?.send(BEAT);
 		await pass(0);
 		expect(documents).toEqual([{ kind: 'beat', beat: { at: 1, seq: 5 } }]);
-		expect(state()).toMatchObject({ phase: 'open', lostAt: undefined, heardAt: Date.now() });
+		expect(state()).toMatchObject({ phase: 'open', lostAt: undefined, receivedAt: Date.now() });
 	});
 
-	it('resumes after the stream ended, with the id of what it has', async () => {
-		const { stream, requests, state, pass } = world();
+	it('reconnects with Last-Event-ID after the stream ends', async () => {
+		const { stream, requests, state, pass } = environment();
 		stream.open();
 		await pass(0);
 		requests[0]?.send(BEAT);
@@ -103,8 +103,8 @@ describe('the live stream', () => {
 		expect(state().phase).toBe('open');
 	});
 
-	it('gives up a connection that says nothing for 12 s, and opens another', async () => {
-		const { stream, requests, state, pass } = world();
+	it('reconnects after 12 s without data', async () => {
+		const { stream, requests, state, pass } = environment();
 		stream.open();
 		await pass(0);
 		requests[0]?.send(BEAT);
@@ -116,8 +116,8 @@ describe('the live stream', () => {
 		expect(requests.length).toBe(2);
 	});
 
-	it('waits twice as long after each failure, five seconds at most, and says what the node said', async () => {
-		const { stream, state, pass, refuse, requests } = world();
+	it("backs off exponentially up to 5 s and reports the node's error", async () => {
+		const { stream, state, pass, refuse, requests } = environment();
 		refuse(() => Response.json({ error: '16 pages already watch this node' }, { status: 503 }));
 		stream.open();
 		const waits: number[] = [];
@@ -136,8 +136,8 @@ describe('the live stream', () => {
 		expect(state()).toMatchObject({ phase: 'open', reason: undefined });
 	});
 
-	it('keeps the last word of a node that then answers no more', async () => {
-		const { stream, state, pass, refuse } = world();
+	it('keeps the last error message when the node becomes unreachable', async () => {
+		const { stream, state, pass, refuse } = environment();
 		refuse(() => Response.json({ error: 'this node is shutting down' }, { status: 503 }));
 		stream.open();
 		await pass(0);
@@ -147,8 +147,8 @@ describe('the live stream', () => {
 		stream.close();
 	});
 
-	it('lets go when nobody looks, and counts no silence then', async () => {
-		const { stream, requests, state, pass } = world();
+	it('does not reconnect or time out while closed, and resumes when reopened', async () => {
+		const { stream, requests, state, pass } = environment();
 		stream.open();
 		await pass(0);
 		requests[0]?.send(BEAT);
@@ -159,7 +159,7 @@ describe('the live stream', () => {
 		expect(requests.length).toBe(1);
 		stream.open();
 		await pass(0);
-		expect(state()).toMatchObject({ phase: 'connecting', heardAt: Date.now(), lostAt: undefined });
+		expect(state()).toMatchObject({ phase: 'connecting', receivedAt: Date.now(), lostAt: undefined });
 		expect(requests[1]?.headers['Last-Event-ID']).toBe('5.a.9');
 	});
 });

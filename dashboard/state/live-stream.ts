@@ -1,4 +1,4 @@
-// The connection to the node: opens the live stream, keeps it, notices silence, tries again, and lets go while nobody looks.
+// The client of the node's live stream, with an idle timeout and reconnection with backoff.
 
 import type { LiveBeat, LiveDelta, LiveSnapshot } from '../../src/status/index.ts';
 import { type SseEvent, SseParser } from './sse.ts';
@@ -8,36 +8,36 @@ export type LiveDocument =
 	| { readonly kind: 'delta'; readonly delta: LiveDelta }
 	| { readonly kind: 'beat'; readonly beat: LiveBeat };
 
-/** What the page needs to say about the connection. */
+/** The connection status shown on the page. */
 export interface Connection {
-	/** `closed`: on purpose, nobody looks. */
+	/** `closed` means closed deliberately, such as in a hidden tab. */
 	readonly phase: 'connecting' | 'open' | 'waiting' | 'closed';
-	/** When the next try is, while waiting. */
+	/** Time of the next attempt, in phase `waiting`. */
 	readonly nextTryAt: number;
-	/** Why the last try failed, as a sentence; undefined when it just ended. */
+	/** The node's error message; undefined if the stream ended without one. */
 	readonly reason: string | undefined;
-	/** Since when there has been no stream, or the silence is counted from. */
+	/** When the connection was lost; undefined while connected. */
 	readonly lostAt: number | undefined;
-	/** The latest document, or the latest deliberate opening: silence is counted from it. */
-	readonly heardAt: number;
+	/** Time of the latest document, or of reopening after `close()`. The idle timeout counts from here. */
+	readonly receivedAt: number;
 }
 
-/** The world around it: what a browser gives, and a test replaces. */
-export interface StreamWorld {
+/** The browser facilities that the client uses; injected for tests. */
+export interface StreamEnvironment {
 	readonly fetch: (url: string, init: { headers: Record<string, string>; signal: AbortSignal }) => Promise<Response>;
 	readonly now: () => number;
 	readonly after: (ms: number, run: () => void) => () => void;
 }
 
-/** Two beats missed and a little: the connection is lost, whatever TCP thinks. */
+/** Idle timeout: slightly longer than two heartbeat intervals. */
 export const SILENCE_MS = 12_000;
 const FIRST_RETRY_MS = 500;
 const LAST_RETRY_MS = 5_000;
 
-/** All methods may be called at any time; documents and states are told in order. */
+/** Methods can be called in any phase. Documents and connection changes are delivered in order. */
 export class LiveStream {
 	readonly #url: string;
-	readonly #world: StreamWorld;
+	readonly #environment: StreamEnvironment;
 	readonly #onDocument: (document: LiveDocument) => void;
 	readonly #onConnection: (connection: Connection) => void;
 	#abort: AbortController | undefined;
@@ -48,43 +48,43 @@ export class LiveStream {
 
 	constructor(
 		url: string,
-		world: StreamWorld,
+		environment: StreamEnvironment,
 		onDocument: (document: LiveDocument) => void,
 		onConnection: (connection: Connection) => void,
 	) {
 		this.#url = url;
-		this.#world = world;
+		this.#environment = environment;
 		this.#onDocument = onDocument;
 		this.#onConnection = onConnection;
-		const heardAt = world.now();
-		this.#connection = { phase: 'closed', nextTryAt: 0, reason: undefined, lostAt: undefined, heardAt };
+		const receivedAt = environment.now();
+		this.#connection = { phase: 'closed', nextTryAt: 0, reason: undefined, lostAt: undefined, receivedAt };
 	}
 
-	/** Opens, or tries again at once. */
+	/** Connects, or retries immediately if waiting to reconnect. */
 	open(): void {
 		const { phase } = this.#connection;
 		if (phase === 'open' || phase === 'connecting') return;
-		if (phase === 'closed') this.#tell({ heardAt: this.#world.now(), lostAt: undefined, reason: undefined });
+		if (phase === 'closed') this.#update({ receivedAt: this.#environment.now(), lostAt: undefined, reason: undefined });
 		this.#stop();
-		this.#tell({ phase: 'connecting', nextTryAt: 0 });
+		this.#update({ phase: 'connecting', nextTryAt: 0 });
 		const abort = new AbortController();
 		this.#abort = abort;
 		this.#watch();
 		this.#read(abort).catch((error: unknown) => {
-			if (this.#abort === abort) this.#lose(error instanceof StreamRefused ? error.message : undefined);
+			if (this.#abort === abort) this.#lose(error instanceof StreamRejected ? error.message : undefined);
 		});
 	}
 
 	close(): void {
 		this.#stop();
-		this.#tell({ phase: 'closed' });
+		this.#update({ phase: 'closed' });
 	}
 
 	async #read(abort: AbortController): Promise<void> {
 		const headers: Record<string, string> = { Accept: 'text/event-stream' };
 		if (this.#lastId !== '') headers['Last-Event-ID'] = this.#lastId;
-		const response = await this.#world.fetch(this.#url, { headers, signal: abort.signal });
-		if (!response.ok || response.body === null) throw new StreamRefused(await refusal(response));
+		const response = await this.#environment.fetch(this.#url, { headers, signal: abort.signal });
+		if (!response.ok || response.body === null) throw new StreamRejected(await errorMessage(response));
 		const parser = new SseParser();
 		const text = response.body.pipeThrough(new TextDecoderStream());
 		for await (const piece of chunksOf(text)) {
@@ -99,26 +99,26 @@ export class LiveStream {
 		if (document === undefined) return;
 		this.#lastId = id;
 		this.#failures = 0;
-		this.#tell({ phase: 'open', heardAt: this.#world.now(), lostAt: undefined, reason: undefined });
+		this.#update({ phase: 'open', receivedAt: this.#environment.now(), lostAt: undefined, reason: undefined });
 		this.#watch();
 		this.#onDocument(document);
 	}
 
-	/** Silence ends a connection that looks open. */
+	/** Restarts the idle timeout. */
 	#watch(): void {
 		this.#cancel();
-		this.#cancel = this.#world.after(SILENCE_MS, () => this.#lose());
+		this.#cancel = this.#environment.after(SILENCE_MS, () => this.#lose());
 	}
 
-	/** Without a `reason` the last word of the node stands: what was told as lost is not live again because nobody answers. */
+	/** Schedules a reconnect. Keeps the previous `reason` by default: clearing it could show the node as live again. */
 	#lose(reason: string | undefined = this.#connection.reason): void {
 		this.#stop();
-		const now = this.#world.now();
+		const now = this.#environment.now();
 		const waitMs = Math.min(FIRST_RETRY_MS * 2 ** this.#failures, LAST_RETRY_MS);
 		this.#failures++;
 		const lostAt = this.#connection.lostAt ?? now;
-		this.#tell({ phase: 'waiting', nextTryAt: now + waitMs, reason, lostAt });
-		this.#cancel = this.#world.after(waitMs, () => this.open());
+		this.#update({ phase: 'waiting', nextTryAt: now + waitMs, reason, lostAt });
+		this.#cancel = this.#environment.after(waitMs, () => this.open());
 	}
 
 	#stop(): void {
@@ -128,19 +128,19 @@ export class LiveStream {
 		abort?.abort();
 	}
 
-	#tell(change: Partial<Connection>): void {
+	#update(change: Partial<Connection>): void {
 		this.#connection = { ...this.#connection, ...change };
 		this.#onConnection(this.#connection);
 	}
 }
 
-/** The node answered, and said no. */
-class StreamRefused extends Error {}
+/** The node responded with an HTTP error. */
+class StreamRejected extends Error {}
 
-async function refusal(response: Response): Promise<string> {
+async function errorMessage(response: Response): Promise<string> {
 	const body: unknown = await response.json().catch(() => undefined);
 	const { error } = (body ?? {}) as { error?: unknown };
-	if (typeof error !== 'string') return `The node answered ${response.status}.`;
+	if (typeof error !== 'string') return `The node returned HTTP ${response.status}.`;
 	const sentence = error.charAt(0).toUpperCase() + error.slice(1);
 	return /[.!?]$/.test(sentence) ? sentence : `${sentence}.`;
 }
@@ -154,7 +154,7 @@ function documentOf(event: string, data: string): LiveDocument | undefined {
 		case 'beat':
 			return { kind: 'beat', beat: JSON.parse(data) as LiveBeat };
 		default:
-			return undefined; // of a newer node
+			return undefined; // an event type from a newer version
 	}
 }
 

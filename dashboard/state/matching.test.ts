@@ -1,4 +1,4 @@
-// Finding members.
+// Tests the member search.
 
 import { expect, it } from 'vitest';
 import { matching } from './matching.ts';
@@ -16,6 +16,6 @@ it.each([
 	['suspect', ['longbow-17']],
 	['8.130', ['longbow-17']],
 	['lng', []],
-])('%j', (text, names) => {
+])('finds the members that match %j', (text, names) => {
 	expect(matching(members, text).map(({ ID }) => ID)).toEqual(names);
 });

@@ -1,4 +1,4 @@
-// Which members a few typed letters mean: parts of name, address, zone, state or tags; several words must all fit.
+// Member search: every word must be a substring of the name, address, zone, state or tags.
 
 import type { LiveMember } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';

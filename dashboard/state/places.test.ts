@@ -1,4 +1,4 @@
-// Places are kept: while others come and go, and over a reload.
+// Tests that grid positions survive membership changes and reloads.
 
 import { describe, expect, it } from 'vitest';
 import { keepPlaces, NO_PLACES, readSlots } from './places.ts';
@@ -6,8 +6,8 @@ import { liveMember, liveSnapshot } from './samples.ts';
 
 const names = (places: typeof NO_PLACES) => places.slots.groups[0]?.places.map((slot) => slot?.name);
 
-describe('places', () => {
-	it('stay while a member dies, is forgotten and another one comes', () => {
+describe('grid positions', () => {
+	it('do not change when a member dies, is removed, or joins', () => {
 		const all = [liveMember('a'), liveMember('b'), liveMember('d')];
 		const first = keepPlaces(NO_PLACES, liveSnapshot(all));
 		const died = keepPlaces(first, liveSnapshot([all[0]!, liveMember('b', { Status: 2 }), all[2]!]));
@@ -17,7 +17,7 @@ describe('places', () => {
 		expect(names(forgotten)).toEqual(['a', 'b', 'd', 'c']);
 	});
 
-	it('are read back only when they are whole', () => {
+	it('are restored from storage only if the data is valid', () => {
 		const { slots } = keepPlaces(NO_PLACES, liveSnapshot([liveMember('a')]));
 		expect(readSlots(JSON.stringify(slots))).toEqual(slots);
 		for (const text of [null, '', '{}', '{"groups":[{"name":1,"places":[]}]}', '[]']) {

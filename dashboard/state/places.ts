@@ -1,9 +1,9 @@
-// Where each member stands in the field, kept over changes and reloads.
+// Keeps each member's grid position across membership changes and reloads.
 
 import type { LiveMember, LiveSnapshot } from '../../src/status/index.ts';
 import { NO_SLOTS, placeMembers, type SlotMember, type Slots } from '../draw/index.ts';
 
-/** The places, and for whom they were made. */
+/** The slots, and the member list for which they were computed. */
 export interface Places {
 	readonly slots: Slots;
 	readonly members: readonly LiveMember[];
@@ -12,17 +12,17 @@ export interface Places {
 
 export const NO_PLACES: Places = { slots: NO_SLOTS, members: [], at: 0 };
 
-/** The same object while nobody came, went or moved to another zone. */
+/** Updates the positions. `slots` keeps its identity unless a member was added, removed or changed its zone. */
 export function keepPlaces(places: Places, { members, at }: LiveSnapshot): Places {
 	if (members === places.members) return places;
 	if (sameHomes(members, places.members)) return { ...places, members, at };
-	// Those who are gone now were there until the last time.
+	// First refresh `seenAt`: members that are missing now were present in the previous snapshot.
 	const before =
 		places.members.length === 0 ? places.slots : placeMembers(places.slots, homes(places.members), places.at);
 	return { slots: placeMembers(before, homes(members), at), members, at };
 }
 
-/** What was remembered, as far as it is what this page once wrote. */
+/** Parses stored slots. Returns no slots if the text is missing or invalid. */
 export function readSlots(text: string | null): Slots {
 	if (text === null) return NO_SLOTS;
 	try {

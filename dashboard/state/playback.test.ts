@@ -21,21 +21,21 @@ const PLAYBACK: LivePlayback = {
 	],
 };
 
-describe('the clock of a record', () => {
-	it('runs at its speed while it plays, and stands otherwise', () => {
+describe('playback clock', () => {
+	it('advances at the playback speed, and stops while paused or seeking', () => {
 		expect(playedTo(1_000, PLAYBACK, 100)).toBe(2_000);
 		expect(playedTo(1_000, { ...PLAYBACK, playing: false }, 100)).toBe(1_000);
 		expect(playedTo(1_000, { ...PLAYBACK, seeking: true }, 100)).toBe(1_000);
 	});
 
-	it('does not run away from a record that is late', () => {
+	it('extrapolates at most 400 ms past the last document', () => {
 		expect(playedTo(1_000, PLAYBACK, 60_000)).toBe(5_000);
 		expect(playedTo(1_000, PLAYBACK, -5)).toBe(1_000);
 	});
 });
 
-describe('the marks of a record', () => {
-	it('are one path, with one tick for those at one place', () => {
+describe('seek bar marks', () => {
+	it('form one SVG path with one tick per position', () => {
 		const at = (atMs: number) => ({ atMs, member: 'n3', to: 'dead' as const });
 		expect(markPath([at(0), at(30_000), at(30_010), at(60_000)], 60_000, 2, 8)).toBe('M0 2v8M500 2v8M1000 2v8');
 		expect(markPath([], 0, 2, 8)).toBe('');
@@ -43,8 +43,8 @@ describe('the marks of a record', () => {
 	});
 });
 
-describe('what all views hold', () => {
-	it('is a share of those who were asked', () => {
+describe('viewShares', () => {
+	it('returns the fraction of views that hold each state', () => {
 		expect(viewShares(PLAYBACK).get('n3')).toEqual([
 			{ state: 'alive', share: 0.75 },
 			{ state: 'suspect', share: 0.25 },

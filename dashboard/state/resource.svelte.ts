@@ -1,9 +1,9 @@
-// A document that a panel asks for by itself, beside the live stream: the latest answer, or why there is none.
+// A reactive JSON resource that a panel fetches separately from the live stream.
 
-/** Asking again keeps the old answer on the screen until the new one is there; the latest question wins. */
+/** Keeps the previous data while reloading. A new request aborts the one in flight. */
 export class Resource<T> {
 	data = $state.raw<T | undefined>(undefined);
-	/** One sentence. */
+	/** The error message of the last request. */
 	error = $state.raw<string | undefined>(undefined);
 	busy = $state.raw(false);
 	#abort: AbortController | undefined;
@@ -14,12 +14,13 @@ export class Resource<T> {
 		this.#abort = abort;
 		this.busy = true;
 		try {
-			// Pages of other sites cannot send the second header, so the node runs its checks only for this page.
+			// The custom header prevents CSRF: cross-origin pages cannot send it.
 			const headers = { Accept: 'application/json', 'X-Longbow-Mesh': '1' };
 			const response = await fetch(url, { signal: abort.signal, headers });
 			const body: unknown = await response.json();
 			if (this.#abort !== abort) return;
-			if (!response.ok) throw new Error((body as { error?: string }).error ?? `The node answered ${response.status}.`);
+			if (!response.ok)
+				throw new Error((body as { error?: string }).error ?? `The node returned HTTP ${response.status}.`);
 			this.data = body as T;
 			this.error = undefined;
 		} catch (error) {

@@ -1,23 +1,23 @@
-// The ring as the page shows it; a worker works it out, and the page asks again when the ring or the selection changes.
+// The ring data for the page, recomputed by a worker when the ring or the selection changes.
 
 import { untrack } from 'svelte';
 import { type RingSteps, type Takeover, weightOf } from '../../src/ring/index.ts';
 import type { LiveMember, LiveSnapshot } from '../../src/status/index.ts';
 import type { SharesData } from '../draw/index.ts';
 import type { Dashboard } from './dashboard.svelte.ts';
-import type { RingAnswer, RingQuestion } from './ring-worker.ts';
+import type { RingRequest, RingResponse } from './ring-worker.ts';
 
 const STEPS = 540;
 const NO_STEPS: RingSteps = { names: [], points: 0, owners: new Uint32Array(0) };
 
-/** To be made while a component starts: it follows the ring as long as that component lives. */
-export class RingLook {
-	#answer = $state.raw<RingAnswer | undefined>(undefined);
+/** Create it during component initialization. It tracks the ring until the component is destroyed. */
+export class RingModel {
+	#response = $state.raw<RingResponse | undefined>(undefined);
 	readonly #dashboard: Dashboard;
 	#worker: Worker | undefined;
 	#busy = false;
-	/** What is to be asked once the worker has answered: only the latest question matters. */
-	#next: RingQuestion | undefined;
+	/** The request to send when the worker is idle again. Only the latest one is kept. */
+	#next: RingRequest | undefined;
 
 	constructor(dashboard: Dashboard) {
 		this.#dashboard = dashboard;
@@ -29,35 +29,35 @@ export class RingLook {
 		$effect(() => {
 			void [fingerprint, owners];
 			const snapshot = untrack(() => dashboard.snapshot);
-			if (snapshot) this.#ask({ weights: weightsOf(snapshot), steps: STEPS, member: selected });
+			if (snapshot) this.#send({ weights: weightsOf(snapshot), steps: STEPS, member: selected });
 		});
 		$effect(() => () => this.#worker?.terminate());
 	}
 
 	get steps(): RingSteps {
-		return this.#answer?.steps ?? NO_STEPS;
+		return this.#response?.steps ?? NO_STEPS;
 	}
 
-	/** Of the selected member; undefined while it is worked out, and for who owns nothing. */
+	/** Where the selected member's keys would move; undefined while computing, or if it owns none. */
 	get takeover(): Takeover | undefined {
-		return this.#answer?.member === this.#dashboard.selected ? this.#answer?.takeover : undefined;
+		return this.#response?.member === this.#dashboard.selected ? this.#response?.takeover : undefined;
 	}
 
-	#ask(question: RingQuestion): void {
-		this.#next = question;
+	#send(request: RingRequest): void {
+		this.#next = request;
 		if (this.#busy) return;
 		this.#busy = true;
 		this.#next = undefined;
-		this.#worker ??= this.#hire();
-		this.#worker.postMessage(question);
+		this.#worker ??= this.#startWorker();
+		this.#worker.postMessage(request);
 	}
 
-	#hire(): Worker {
+	#startWorker(): Worker {
 		const worker = new Worker(new URL('./ring-worker.ts', import.meta.url), { type: 'module' });
-		worker.onmessage = ({ data }: MessageEvent<RingAnswer>) => {
-			this.#answer = data;
+		worker.onmessage = ({ data }: MessageEvent<RingResponse>) => {
+			this.#response = data;
 			this.#busy = false;
-			if (this.#next) this.#ask(this.#next);
+			if (this.#next) this.#send(this.#next);
 		};
 		return worker;
 	}

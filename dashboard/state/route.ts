@@ -1,4 +1,4 @@
-// The address as a place: which view, which member, which moment and range. What is not said is not written.
+// Stores the view, member, time and range in the URL fragment. Default values are omitted.
 
 export const VIEWS = ['overview', 'members', 'ring', 'events', 'doctor'] as const;
 export type View = (typeof VIEWS)[number];
@@ -10,20 +10,20 @@ export const RANGE_WORDS: Readonly<Record<Range, string>> = { '10m': '10 min', '
 
 export interface Route {
 	readonly view: View;
-	/** The chosen member; without one the page shows the worst. */
+	/** The selected member. By default, the page selects the most urgent problem. */
 	readonly member?: string;
-	/** A moment, in milliseconds since 1970: what a link in a chat points at. */
+	/** The time of the linked event, in Unix milliseconds. */
 	readonly at?: number;
 	readonly range: Range;
-	/** What lists are filtered by. */
+	/** The filter text for lists. */
 	readonly filter: string;
-	/** The key whose owners are asked for. */
+	/** The key to look up in the Ring view. */
 	readonly key: string;
 }
 
 export const HOME: Route = { view: 'overview', range: '10m', filter: '', key: '' };
 
-/** Reads `#/members?m=longbow-17&q=eu-1c`; what makes no sense is left out. */
+/** Parses a fragment such as `#/members?m=longbow-17&q=eu-1c`, ignoring invalid values. */
 export function parseRoute(hash: string): Route {
 	const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?', 2);
 	const values = new URLSearchParams(query);
@@ -51,7 +51,7 @@ export function routeHash({ view, member, at, range, filter, key }: Route): stri
 	return `#/${view}${query === '' ? '' : `?${query}`}`;
 }
 
-/** The next longer or shorter range; the last one stays. */
+/** Returns the next longer or shorter range, without wrapping around. */
 export function stepRange(range: Range, step: -1 | 1): Range {
 	const ranges = Object.keys(RANGES) as Range[];
 	return ranges[ranges.indexOf(range) + step] ?? range;

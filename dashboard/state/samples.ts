@@ -1,4 +1,4 @@
-// Snapshots for tests: a small healthy mesh, of which a test changes what it is about.
+// Test fixtures: snapshots of a small healthy cluster, with optional overrides.
 
 import type { LiveMember, LiveSnapshot } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
@@ -32,7 +32,7 @@ export function liveMember(name: string, fields: Partial<LiveMember> = {}): Live
 
 type Changes = { readonly [K in keyof LiveSnapshot]?: Partial<LiveSnapshot[K]> };
 
-/** The first member is the node itself; counts follow from the members. */
+/** The first member is the local node. Counts are derived from the members. */
 export function liveSnapshot(members: readonly LiveMember[], changes: Changes = {}): LiveSnapshot {
 	const counts = { alive: 0, suspect: 0, dead: 0, left: 0 };
 	for (const { Status } of members) counts[STATE_NAMES[Status]!]++;

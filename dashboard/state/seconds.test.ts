@@ -1,4 +1,4 @@
-// Round trips into classes, traffic into points.
+// Tests the conversion of per-second samples into chart data.
 
 import { describe, expect, it } from 'vitest';
 import { type LiveSecond, MARKS, probeMark } from '../../src/status/index.ts';
@@ -13,15 +13,15 @@ const second = (at: number, fields: Partial<LiveSecond> = {}): LiveSecond => ({
 	...fields,
 });
 
-describe('seconds', () => {
-	it('put round trips into classes, and count those without an answer', () => {
+describe('per-second samples', () => {
+	it('yield an RTT histogram and a count of unanswered probes', () => {
 		const probes = [0.01, 0.8, 0.8, 9_000].map((ms) => probeMark('direct', ms)).join('') + MARKS.none + MARKS.helper;
 		const { counts, unanswered } = heatBucket(second(0, { probes }));
 		const last = HEAT_EDGES.length - 2;
 		expect([counts[0], counts[4], counts[last], unanswered]).toEqual([1, 2, 1, 1]);
 	});
 
-	it('smooth the traffic over five seconds and divide it among its kinds', () => {
+	it('yield a five-second moving average of traffic and its shares by type', () => {
 		const seconds = Array.from({ length: 10 }, (_, at) =>
 			second(at * 1_000, { sent: [600, 300, 100, 0], received: [at === 9 ? 500 : 0, 0, 0, 0], packets: [20, at] }),
 		);
@@ -30,7 +30,7 @@ describe('seconds', () => {
 		expect([packetsOut, packetsIn, kinds]).toEqual([20, 7, { probes: 0.6, gossip: 0.3, sync: 0.1, broadcasts: 0 }]);
 	});
 
-	it('say nothing of nothing', () => {
+	it('yield a share of zero when there is no traffic', () => {
 		expect(trafficOf([]).kinds.probes).toBe(0);
 	});
 });

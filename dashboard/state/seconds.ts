@@ -1,4 +1,4 @@
-// Probe round trips and traffic, out of the seconds that the node recorded.
+// Builds the RTT and traffic chart data from the node's per-second samples.
 
 import { type LiveBytes, type LiveSecond, MARKS, markRttMs } from '../../src/status/index.ts';
 import type { HeatBucket, TrafficData, TrafficPoint } from '../draw/index.ts';
@@ -6,7 +6,7 @@ import type { HeatBucket, TrafficData, TrafficPoint } from '../draw/index.ts';
 const DECADES = 3;
 const ROWS_A_DECADE = 5;
 
-/** From 0.1 to 100 ms, five classes a decade; what is outside counts in the first or the last one. */
+/** Five bins per decade from 0.1 to 100 ms. Outliers count in the first or last bin. */
 export const HEAT_EDGES: readonly number[] = Array.from(
 	{ length: DECADES * ROWS_A_DECADE + 1 },
 	(_, at) => 0.1 * 10 ** (at / ROWS_A_DECADE),
@@ -14,7 +14,7 @@ export const HEAT_EDGES: readonly number[] = Array.from(
 
 const buckets = new WeakMap<LiveSecond, HeatBucket>();
 
-/** A second is recorded once and never changes. */
+/** Returns the RTT histogram of one second. Cached, because samples are immutable. */
 export function heatBucket(second: LiveSecond): HeatBucket {
 	const known = buckets.get(second);
 	if (known) return known;
@@ -39,7 +39,7 @@ export function secondsIn(seconds: readonly LiveSecond[], from: number, to: numb
 	return seconds.filter(({ at }) => at >= from && at < to);
 }
 
-/** Seconds that make one point: single packets would make a comb of it. */
+/** Window of the moving average in seconds, which smooths the spikes of single packets. */
 const SMOOTH = 5;
 
 export function trafficOf(seconds: readonly LiveSecond[]): Omit<TrafficData, 'span'> {

@@ -1,9 +1,9 @@
-// What the viewer likes, remembered by the browser: theme, times, single-letter keys.
+// User preferences, saved in localStorage: theme, time zone and single-letter shortcuts.
 
 export type Theme = 'dark' | 'light';
 
 export class Settings {
-	/** Undefined: as the system has it. */
+	/** Undefined to follow the system theme. */
 	#chosen = $state.raw<Theme | undefined>(undefined);
 	#system = $state.raw<Theme>('dark');
 	#utc = $state.raw(false);
@@ -31,7 +31,7 @@ export class Settings {
 		remember('theme', theme);
 	}
 
-	/** Times in UTC instead of the viewer's own. */
+	/** Whether to show UTC instead of local time. */
 	get utc(): boolean {
 		return this.#utc;
 	}
@@ -41,7 +41,7 @@ export class Settings {
 		remember('utc', String(utc));
 	}
 
-	/** Whether single letters are keys. */
+	/** Whether single-letter shortcuts are enabled. */
 	get letters(): boolean {
 		return this.#letters;
 	}
@@ -52,7 +52,7 @@ export class Settings {
 	}
 }
 
-/** Browsers may refuse to keep anything; then nothing is remembered. */
+/** Reads from localStorage. Returns null if storage is unavailable. */
 export function recall(key: string): string | null {
 	try {
 		return localStorage.getItem(key);

@@ -1,8 +1,8 @@
-// When the page stops believing what it shows: after a lost connection soon, after mere silence when two beats are missing.
+// Decides when the data is stale: shortly after a lost connection, or after two missed heartbeats.
 
 import { type Connection, SILENCE_MS } from './live-stream.ts';
 
-/** A node that restarts is back before this; nobody needs to be alarmed. */
+/** Grace period, long enough for a node to restart without a warning. */
 const LOST_MS = 4_000;
 
 export interface Silence {
@@ -11,12 +11,12 @@ export interface Silence {
 	readonly reason: string | undefined;
 }
 
-/** Undefined while there is news, or too little silence to speak of. `heardAt`: the latest document of all. */
+/** Returns undefined unless the data is stale. `documentAt` is the arrival time of the latest document. */
 export function silenceOf(connection: Connection, documentAt: number, nowMs: number): Silence | undefined {
-	const { phase, heardAt, lostAt, nextTryAt, reason } = connection;
+	const { phase, receivedAt, lostAt, nextTryAt, reason } = connection;
 	if (phase === 'closed') return undefined;
 	const lost = lostAt !== undefined && (nowMs - lostAt >= LOST_MS || reason !== undefined);
-	if (!lost && nowMs - heardAt < SILENCE_MS) return undefined;
+	if (!lost && nowMs - receivedAt < SILENCE_MS) return undefined;
 	return {
 		forMs: nowMs - documentAt,
 		nextTryMs: phase === 'waiting' ? Math.max(0, nextTryAt - nowMs) : 0,

@@ -1,4 +1,4 @@
-// Server-sent events out of text, however it is cut.
+// Tests the parser for server-sent events.
 
 import { describe, expect, it } from 'vitest';
 import { SseParser } from './sse.ts';
@@ -16,7 +16,7 @@ describe('the parser', () => {
 		expect(new SseParser().push(TEXT)).toEqual(EVENTS);
 	});
 
-	it('gives the same events for every place where the text may be cut', () => {
+	it('returns the same events wherever the input is split into chunks', () => {
 		for (let cut = 0; cut <= TEXT.length; cut++) {
 			const parser = new SseParser();
 			expect([...parser.push(TEXT.slice(0, cut)), ...parser.push(TEXT.slice(cut))]).toEqual(EVENTS);

@@ -1,16 +1,16 @@
-// Reads a stream of server-sent events: bytes in, events out. By fetch and not EventSource, which hides why a stream was refused.
+// Parses server-sent events. EventSource is not used because it hides the status and body of error responses.
 
 export interface SseEvent {
 	readonly event: string;
 	readonly data: string;
-	/** The latest `id:`, what to send as `Last-Event-ID`. */
+	/** The latest `id:` field, to send as `Last-Event-ID`. */
 	readonly id: string;
 }
 
-/** An event of this size is no event of ours: the stream is given up. */
-const MOST_CHARS = 64 * 1024 * 1024;
+/** A longer line aborts the stream, to bound memory use. */
+const MAX_LINE_CHARS = 64 * 1024 * 1024;
 
-/** WHATWG HTML §9.2.6, without `retry:`, which the page decides itself. */
+/** Implements WHATWG HTML §9.2.6, except `retry:`: the client has its own backoff. */
 export class SseParser {
 	#rest = '';
 	#event = '';
@@ -22,7 +22,7 @@ export class SseParser {
 		const events: SseEvent[] = [];
 		const lines = (this.#rest + text).split(/\r\n|\n|\r(?!$)/);
 		this.#rest = lines.pop() ?? '';
-		if (this.#rest.length > MOST_CHARS) throw new Error('A line of the stream does not end.');
+		if (this.#rest.length > MAX_LINE_CHARS) throw new Error('A line of the stream does not end.');
 		for (const line of lines) {
 			if (line === '') events.push(...this.#dispatch());
 			else this.#field(line);

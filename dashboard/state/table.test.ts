@@ -28,7 +28,7 @@ describe('the table', () => {
 		).toBe(order);
 	});
 
-	it('is written as CSV in which nothing is a formula', () => {
+	it('exports CSV with formulas escaped', () => {
 		const text = membersCsv([liveMember('=a,"b"', { Tags: { role: 'store' }, since: 0 })]);
 		expect(text.split('\r\n')[1]).toBe(
 			`"'=a,""b""",alive,1970-01-01T00:00:00.000Z,10.42.0.11:7946,,0.8,0.04,217519009,udp,role=store`,

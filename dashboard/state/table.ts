@@ -18,7 +18,7 @@ export const COLUMNS: readonly (readonly [column: Column, word: string, kind: ''
 
 type Order = (a: LiveMember, b: LiveMember) => number;
 
-/** What is not known stands last. */
+/** Unknown values sort last. */
 const known = (value: number | null): number => value ?? Number.POSITIVE_INFINITY;
 const tags = ({ Tags }: LiveMember): string => Object.entries(Tags).join(' ');
 
@@ -39,7 +39,7 @@ export function sorted(members: readonly LiveMember[], column: Column, down: boo
 	return members.toSorted((a, b) => sign * order(a, b) || byName(a.ID, b.ID));
 }
 
-/** Infinity less itself is no number. */
+/** Avoids `a - b`, which is NaN for two infinite values. */
 function compare(a: number, b: number): number {
 	return a === b ? 0 : a < b ? -1 : 1;
 }

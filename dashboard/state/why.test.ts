@@ -1,4 +1,4 @@
-// The evidence as the inspector shows it.
+// Tests the formatting of evidence for the inspector.
 
 import { describe, expect, it } from 'vitest';
 import { clock, type WhyDocument } from '../../src/status/index.ts';
@@ -33,8 +33,8 @@ const why: WhyDocument = {
 };
 const steps = stepsOf(why, clock(true));
 
-describe('why', () => {
-	it('tells steps in the words of the page, verdicts and the present standing out', () => {
+describe('inspector evidence', () => {
+	it('formats timeline steps and emphasizes state changes and the current time', () => {
 		expect(steps.map(({ mark, title, text, strong }) => [mark, title, text, strong])).toEqual([
 			['fact', 'Probe #1', 'no ack in 100 ms', false],
 			['suspect', 'Suspected', '', true],
@@ -43,13 +43,13 @@ describe('why', () => {
 		]);
 	});
 
-	it('leaves out facts before verdicts where there is no room', () => {
+	it('drops minor steps before state changes when space is short', () => {
 		expect(fittingSteps(steps, 60, () => 20).map(({ title }) => title)).toEqual(['Suspected', 'Now', 'Dead']);
 		expect(fittingSteps(steps, 40, () => 20).map(({ title }) => title)).toEqual(['Suspected', 'Now']);
 		expect(fittingSteps(steps, 500, () => 20)).toEqual(steps);
 	});
 
-	it('draws the lost probe with short names, a silent helper as such', () => {
+	it('describes the failed probe with short names and marks unresponsive helpers', () => {
 		const paths = pathsOf(why, (name) => name.slice(8));
 		expect(paths).toMatchObject({
 			target: '17',

@@ -1,11 +1,11 @@
-// The evidence about a member as the inspector shows it: the likely cause, the probe that failed, the steps.
+// Converts a `why` document into the inspector's timeline and probe diagram.
 
 import type { Clock, TimelineLine, WhyDocument } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import type { ProbePaths } from '../draw/index.ts';
 import { capital, pageText } from './words.ts';
 
-/** What stands beside a step: the state that it led to, or that it is a mere fact, the present, the future. */
+/** The marker of a timeline step: the resulting state, a plain observation, or the current time. */
 export type StepMark = MemberState | 'fact' | 'now';
 
 export interface Step {
@@ -13,7 +13,7 @@ export interface Step {
 	readonly mark: StepMark;
 	readonly title: string;
 	readonly text: string;
-	/** A verdict or the present: it stands out. */
+	/** Whether to emphasize the step: true for state changes and the current time. */
 	readonly strong: boolean;
 }
 
@@ -31,7 +31,7 @@ const MARKS: Readonly<Partial<Record<TimelineLine['kind'], StepMark>>> = {
 
 const STRONG: ReadonlySet<TimelineLine['kind']> = new Set(['suspect', 'dead', 'left', 'now']);
 
-/** Oldest first. */
+/** Returns the timeline steps, oldest first. */
 export function stepsOf({ timeline }: WhyDocument, times: Clock): Step[] {
 	return timeline.map(({ at, kind, title, text }) => ({
 		at: Date.parse(at),
@@ -42,7 +42,7 @@ export function stepsOf({ timeline }: WhyDocument, times: Clock): Step[] {
 	}));
 }
 
-/** The steps that fit, in the height that each of them takes: verdicts and the present before facts, late ones before early ones. */
+/** Selects the steps that fit in `room` pixels, preferring emphasized steps, then recent ones. */
 export function fittingSteps(steps: readonly Step[], room: number, heightOf: (step: Step) => number): readonly Step[] {
 	const late = steps.toReversed();
 	const kept = new Set<Step>();
@@ -61,7 +61,7 @@ function rank({ mark, strong }: Step): number {
 	return mark === 'fact' || mark === 'alive' ? 2 : 1;
 }
 
-/** The lost probe as it is drawn. */
+/** Returns the diagram data of the failed probe, if there is one. */
 export function pathsOf(
 	{ member, state, probe }: WhyDocument,
 	shorten: (name: string) => string,

@@ -7,7 +7,7 @@ import { pageText } from './words.ts';
 const AT = Date.parse('2026-11-22T14:02:32.004Z');
 
 describe('the clock', () => {
-	it('writes UTC', () => {
+	it('formats times in UTC', () => {
 		const utc = clock(true);
 		expect([utc.minute(AT), utc.second(AT), utc.milli(AT), utc.full(AT)]).toEqual([
 			'14:02',
@@ -17,7 +17,7 @@ describe('the clock', () => {
 		]);
 	});
 
-	it('writes the local time of that instant, not of today', () => {
+	it('formats local times with the UTC offset in effect at that time', () => {
 		const local = new Date(AT);
 		const two = (n: number): string => String(n).padStart(2, '0');
 		expect(clock(false).second(AT)).toBe(
@@ -26,7 +26,7 @@ describe('the clock', () => {
 	});
 });
 
-describe('texts of the node', () => {
+describe('pageText', () => {
 	it.each([
 		['ping to 10.42.8.130:7946, no ack in 100ms', 'ping to 10.42.8.130:7946, no ack in 100 ms'],
 		['by longbow-3s; waits 14.2s', 'by longbow-3s; waits 14.2 s'],
@@ -37,7 +37,7 @@ describe('texts of the node', () => {
 		['acks take 80–140ms', 'acks take 80–140 ms'],
 		['its 4.16% of keys go to others', 'its 4.16 % of keys go to others'],
 		['nothing to change', 'nothing to change'],
-	])('%s', (text, shown) => {
+	])('reformats units and timestamps in %j', (text, shown) => {
 		expect(pageText(text, clock(true))).toBe(shown);
 	});
 });

@@ -1,4 +1,4 @@
-// Texts that the node wrote for a terminal, as the page shows them.
+// Reformats the node's terminal-style text for the page.
 
 import type { Clock } from '../../src/status/index.ts';
 
@@ -7,7 +7,7 @@ const DURATION = /(?<![\w.:-])(?:\d+(?:\.\d+)?(?:ms|[dhms]))+(?![\w-])/g;
 const PERCENT = /(\d)%/g;
 const UNITS: Readonly<Record<string, string>> = { m: 'min' };
 
-/** What a terminal shows as `100ms` and `2026-11-22T14:02:32.004Z`, a page shows as `100 ms` and `14:02:32.004`. */
+/** Converts `100ms` to `100 ms`, and `2026-11-22T14:02:32.004Z` to `14:02:32.004`. */
 export function pageText(text: string, times: Clock): string {
 	return text
 		.replace(PERCENT, '$1 %')
@@ -20,7 +20,7 @@ export function pageText(text: string, times: Clock): string {
 		);
 }
 
-/** The first letter large. */
+/** Capitalizes the first letter. */
 export function capital(text: string): string {
 	return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,4 +1,4 @@
-// Bundles the page of drawings into a folder and says where it lies.
+// Bundles the test page for canvas drawings into a temporary directory.
 
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -17,11 +17,11 @@ const ORDER: Readonly<Record<string, string>> = {
 	paths: '3',
 };
 
-/** The URL of the page; `?n=24&theme=dark` says what to draw. The caller removes the folder. */
+/** Returns the page's URL, which takes a query such as `?n=24&theme=dark`. The caller removes the directory. */
 export async function buildDrawings(): Promise<{ readonly folder: string; readonly url: string }> {
 	const folder = await mkdtemp(join(tmpdir(), 'longbow-drawings-'));
 	const { outputFiles } = await build({
-		entryPoints: ['test/support/drawings/page.ts'], // run from the root, as tests and benches are
+		entryPoints: ['test/support/drawings/page.ts'], // relative to the repository root
 		bundle: true,
 		format: 'esm',
 		outdir: folder,
@@ -36,7 +36,7 @@ export async function buildDrawings(): Promise<{ readonly folder: string; readon
 		);
 		return `<section>${canvases.join('')}</section>`;
 	});
-	// Everything in one file: a page from the file system may load no module.
+	// Inline everything, because a file: page cannot load modules.
 	const parts = [
 		'<!doctype html><meta charset="utf-8"><title>Drawings</title>',
 		`<style>${textOf('.css')}</style><body>${columns.join('')}`,

@@ -1,4 +1,4 @@
-// Debian's Chromium for tests and pictures: headless, one a file, closed with everything that it opened.
+// Launches Debian's Chromium in headless mode, for tests and screenshots.
 
 import { existsSync } from 'node:fs';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
@@ -20,9 +20,9 @@ export const PHONE = { width: 390, height: 844 };
 export interface Visit {
 	readonly page: Page;
 	readonly context: BrowserContext;
-	/** What went wrong on the page: exceptions, console errors, broken policies. */
+	/** Uncaught exceptions, console errors and content security policy violations. */
 	readonly problems: string[];
-	/** Requests to anywhere else than the page's own origin. */
+	/** URLs of cross-origin requests. */
 	readonly foreign: string[];
 }
 
@@ -36,7 +36,7 @@ export async function visit(
 	}: {
 		readonly theme?: 'dark' | 'light';
 		readonly size?: typeof DESKTOP;
-		/** A script that runs before those of the page. */
+		/** A script to run before the page's own scripts. */
 		readonly first?: string;
 	} = {},
 ): Promise<Visit> {
@@ -46,7 +46,7 @@ export async function visit(
 	const foreign: string[] = [];
 	page.on('pageerror', (error) => problems.push(error.stack ?? error.message));
 	page.on('console', (message) => {
-		// A lost agent is told by the browser itself as well.
+		// Ignore the network errors that the browser logs when the agent is down.
 		if (message.type() === 'error' && !/ERR_|Failed to load resource/.test(message.text()))
 			problems.push(message.text());
 	});

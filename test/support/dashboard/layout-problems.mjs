@@ -1,8 +1,8 @@
-// What a machine can see of a layout, run inside the page: nothing scrolls, nothing overlaps, no text is cut.
+// Runs in the page and detects layout problems: unwanted scrolling, overlapping panels and clipped text.
 
 /**
- * @param {boolean} mayScroll whether the page may be longer than the window
- * @returns {string[]} sentences about what is wrong
+ * @param {boolean} mayScroll whether the page may be taller than the window
+ * @returns {string[]} a description of each problem
  */
 export function layoutProblems(mayScroll) {
 	const problems = [];
@@ -25,7 +25,7 @@ export function layoutProblems(mayScroll) {
 			if (across > 0.5 && down > 0.5) problems.push(`${name(one)} lies on ${name(other)}`);
 		}
 	}
-	// A text is cut where a letter lies outside of any box around it that hides what does not fit.
+	// Text is clipped if it extends beyond an ancestor that hides its overflow.
 	const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
 	for (let node = walker.nextNode(); node; node = walker.nextNode()) {
 		const parent = node.parentElement;

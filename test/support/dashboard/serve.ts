@@ -15,7 +15,7 @@ export interface ServedMesh {
 	close(): Promise<void>;
 }
 
-/** With `moving`, simulated time keeps step with the clock on the wall. */
+/** With `moving`, the simulation advances in real time. */
 export async function serveMesh({ source, run }: SimMesh, moving: boolean, port = 0): Promise<ServedMesh> {
 	const server = await createHttpServer({
 		source,

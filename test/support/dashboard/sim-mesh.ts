@@ -1,4 +1,4 @@
-// A simulated mesh with a story, and what one of its nodes would show of it: for pictures and tests of the dashboard.
+// Simulates a cluster through a scenario and exposes one node's view, for dashboard tests and screenshots.
 
 import { Cluster, type LinkWeather, type SimHost } from '../../../src/sim/index.ts';
 import { NodeStatus, type StatusSource, whyDocument } from '../../../src/status/index.ts';
@@ -6,13 +6,13 @@ import { NodeStatus, type StatusSource, whyDocument } from '../../../src/status/
 export type Story = 'healthy' | 'suspect' | 'split';
 
 export interface SimMesh {
-	/** As the node longbow-07, or the first one of a small mesh, sees it. */
+	/** The view of the displayed node: by default longbow-07, or the first node of a small cluster. */
 	readonly source: StatusSource;
-	/** Lets simulated time pass. */
+	/** Advances simulated time. */
 	run(ms: number): void;
 }
 
-/** In a small mesh every node is followed, and the one shown is the one whose own probe failed. */
+/** Up to this size all nodes are observed, so that the one whose probe failed can be displayed. */
 const FEW = 24;
 
 function accuses(source: StatusSource): boolean {
@@ -21,8 +21,8 @@ function accuses(source: StatusSource): boolean {
 	return why?.timeline.some(({ kind, by }) => kind === 'suspect' && by === source.self.name) ?? false;
 }
 
-/** A data centre: half a millisecond, with a tail. */
-const WEATHER: LinkWeather = {
+/** A data centre network: 0.5 ms round trips plus jitter. */
+const LINK: LinkWeather = {
 	loss: 0.002,
 	burstStart: 0,
 	burstLoss: 0,
@@ -35,7 +35,7 @@ const WEATHER: LinkWeather = {
 	mtuBytes: 65_507,
 };
 const ZONES = ['eu-1a', 'eu-1b', 'eu-1c'];
-/** Larger meshes are followed for less time: a minute of 600 nodes is 360,000 packets. */
+/** Larger clusters are simulated for less time: one minute of 600 nodes is 360,000 packets. */
 const HISTORY_MS: readonly (readonly [members: number, ms: number])[] = [
 	[24, 720_000],
 	[300, 60_000],
@@ -44,7 +44,7 @@ const HISTORY_MS: readonly (readonly [members: number, ms: number])[] = [
 ];
 
 export function simulateMesh(members: number, story: Story): SimMesh {
-	const sim = new Cluster({ seed: 7, weather: WEATHER });
+	const sim = new Cluster({ seed: 7, weather: LINK });
 	const statuses = new Map<SimHost, NodeStatus>();
 	const digits = String(members - 1).length;
 	const names = Array.from({ length: members }, (_, at) => `longbow-${String(at).padStart(Math.max(2, digits), '0')}`);
@@ -60,7 +60,7 @@ export function simulateMesh(members: number, story: Story): SimMesh {
 	});
 	start(sim, names, zoneOf);
 	const history = HISTORY_MS.find(([most]) => members <= most)?.[1] ?? 20_000;
-	tell(story, sim, names, zoneOf, history);
+	play(story, sim, names, zoneOf, history);
 	const accuser = [...statuses].find(([, { source }]) => accuses(source));
 	const { source } =
 		(members <= FEW && story === 'suspect' ? accuser?.[1] : undefined) ?? statuses.get(sim.hosts.get(watched)!)!;
@@ -70,13 +70,13 @@ export function simulateMesh(members: number, story: Story): SimMesh {
 function start(sim: Cluster, names: readonly string[], zoneOf: (name: string) => string): void {
 	const first = add(sim, names[0]!, zoneOf);
 	for (const [at, name] of names.slice(1).entries()) {
-		// Not all at once: the last ones of a large mesh come when the first ones know each other.
+		// Start large clusters in batches of 200.
 		if (at % 200 === 199) sim.run(500);
 		sim.discover(add(sim, name, zoneOf), [first]);
 	}
 	const all = (): boolean => [...sim.hosts.values()].every(({ machine }) => machine.members().length === names.length);
 	for (let waits = 0; !all(); waits++) {
-		if (waits === 60) throw new Error('the simulated mesh did not become whole in a minute');
+		if (waits === 60) throw new Error('the simulated mesh did not converge in a minute');
 		sim.run(1_000);
 	}
 	sim.run(2_000);
@@ -88,7 +88,7 @@ function add(sim: Cluster, name: string, zoneOf: (name: string) => string): SimH
 	return sim.add(name, { tags: { role: 'store', meta, zone: zoneOf(name) } });
 }
 
-function tell(
+function play(
 	story: Story,
 	sim: Cluster,
 	names: readonly string[],
@@ -97,7 +97,7 @@ function tell(
 ): void {
 	const host = (at: number): SimHost => sim.hosts.get(names[at]!)!;
 	if (names.length > 20 && story !== 'healthy') {
-		// A rolling restart of three, a stall that is refuted, a crash: what an ordinary ten minutes may hold.
+		// Typical activity: a rolling restart of three members, then a stall that causes a refuted suspicion.
 		const step = history / 12;
 		sim.run(step);
 		for (const at of [6, 5, 4]) {
@@ -123,7 +123,7 @@ function splitZone(sim: Cluster, zoneOf: (name: string) => string, history: numb
 	sim.run(45_000);
 }
 
-/** One dead for 41 s, one suspect for two. */
+/** Ends with one member dead for 41 s and another suspect for 2 s. */
 function crash(sim: Cluster, names: readonly string[], history: number): void {
 	sim.run(history / 4);
 	const [dead, suspect] = names.length > 20 ? [9, 17] : [undefined, 2];
@@ -133,7 +133,7 @@ function crash(sim: Cluster, names: readonly string[], history: number): void {
 	}
 	const watched = sim.hosts.get(names[names.length > 7 ? 7 : 0]!)!;
 	const name = names[suspect]!;
-	sim.kill(sim.hosts.get(name)!, 'machine'); // that of a process is a suspect for a moment only
+	sim.kill(sim.hosts.get(name)!, 'machine'); // after a mere process crash, the suspicion would be too brief
 	for (let waits = 0; watched.machine.member(name)?.state !== 'suspect'; waits++) {
 		if (waits === 300) throw new Error(`${name} was not suspected in half a minute`);
 		sim.run(100);

@@ -1,4 +1,4 @@
-// A storm over the dashboard: a node whose members change their states many times a second while it probes them, behind the real HTTP service.
+// A dashboard load test: the real HTTP service over a synthetic cluster with many state changes per second.
 
 import { resolve } from 'node:path';
 import { createHttpServer } from '../../../src/serve/http/index.ts';
@@ -7,7 +7,7 @@ import { type TestSource, testFacts, testMember, testSource } from '../status-so
 
 export interface Storm {
 	readonly url: string;
-	/** Changes of state so far. */
+	/** Number of state changes so far. */
 	changes(): number;
 	close(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-// A mesh of hundreds or thousands as one of its nodes would show it, written down instead of simulated, which takes minutes: for pictures and tests of the dashboard.
+// A scripted view of a large cluster, for dashboard tests and screenshots. Simulating it would take minutes.
 
 import { createHashRing } from '../../../src/ring/index.ts';
 import {
@@ -14,7 +14,7 @@ import { type TestSource, testMember, testSource, WALL_OFFSET_MS } from '../stat
 import type { SimMesh, Story } from './sim-mesh.ts';
 
 const BEGAN: Instant = 100_000;
-/** Longer than the time panels reach back. */
+/** Longer than the time range of the charts. */
 const LASTED_MS = 700_000;
 const SECOND_MS = 1_000;
 const PROBES_PER_SECOND = 5;
@@ -23,14 +23,14 @@ const ACCUSED = 1_139;
 const LARGEST = 3_000;
 const CONFIRMED_MS = 5_100;
 const SUSPICION_MS = 30_000;
-/** Of the first member, in the seconds of incarnations: two days before. */
+/** Start time of the first member, two days earlier, as an incarnation (seconds since 2020). */
 const STARTED_S = 217_346_000;
-/** Of the node that shows the page: as its clock begins. */
+/** Start time of the local node, as an incarnation. */
 const SELF_STARTED_S = (WALL_OFFSET_MS + BEGAN - Date.UTC(2020, 0, 1)) / 1_000;
 const ZONES = 3;
 
-type Told<T> = T extends { readonly seq: number; readonly at: Instant } ? Omit<T, 'seq' | 'at'> : never;
-/** What happens `at` so many milliseconds after the beginning. */
+type Unstamped<T> = T extends { readonly seq: number; readonly at: Instant } ? Omit<T, 'seq' | 'at'> : never;
+/** An action and its time in milliseconds since the start. */
 type Step = readonly [atMs: number, happens: (mesh: Table) => void];
 
 export function tableMesh(count: number, story: Story): SimMesh {
@@ -40,7 +40,7 @@ export function tableMesh(count: number, story: Story): SimMesh {
 			? []
 			: story === 'split'
 				? split(count)
-				: unwell((member) => (member % ZONES) + ZONES * Math.floor((member * count) / LARGEST / ZONES));
+				: degraded((member) => (member % ZONES) + ZONES * Math.floor((member * count) / LARGEST / ZONES));
 	let next = 0;
 	for (let at = 0; at <= LASTED_MS; at += SECOND_MS) {
 		for (; (steps[next]?.[0] ?? Infinity) <= at; next++) {
@@ -53,8 +53,11 @@ export function tableMesh(count: number, story: Story): SimMesh {
 	return { source: mesh.finish(story === 'suspect'), run: () => undefined };
 }
 
-/** Two restarts, a stall that was refuted; then two that crashed, and a zone that begins to fail. Written for 3,000; `at` keeps zones in smaller meshes. */
-function unwell(at: (member: number) => number): Step[] {
+/**
+ * Two restarts, a refuted suspicion, two crashes, and a zone that begins to fail. Indexes are for 3,000 members; `at`
+ * maps them to a member of the same zone in a smaller cluster.
+ */
+function degraded(at: (member: number) => number): Step[] {
 	const of = (member: number, to: MemberState, why: Why) => (mesh: Table) => mesh.turn(at(member), to, why);
 	const heard = (by: number): Why => ({ code: 'heard', by: nameOf(at(by)) });
 	const dead = (by: number, suspectedMs: number): Why => ({
@@ -124,10 +127,10 @@ class Table {
 		const self = this.#members[SELF] as Member;
 		this.source = testSource([self, ...this.#members.filter((member) => member !== self)]);
 		this.source.clock = BEGAN;
-		this.#tell({ type: 'state', member: self, from: 'none', to: 'alive', why: { code: 'started' } });
+		this.#emit({ type: 'state', member: self, from: 'none', to: 'alive', why: { code: 'started' } });
 	}
 
-	/** A second of probes: a zone further away takes longer, and a few are slow. */
+	/** Records one second of probes. RTT depends on the zone, with a few outliers. */
 	probe(): void {
 		const { source } = this;
 		for (let probes = 0; probes < PROBES_PER_SECOND; ) {
@@ -160,17 +163,17 @@ class Table {
 		const member = { ...before, state: to, changedAt: this.source.clock };
 		this.#members[at] = member;
 		const deadAt = to === 'suspect' ? { deadAt: this.source.clock + SUSPICION_MS } : {};
-		this.#tell({ type: 'state', member, from: before.state, to, why, ...deadAt });
+		this.#emit({ type: 'state', member, from: before.state, to, why, ...deadAt });
 	}
 
-	/** By this node's own probe, and two others confirm. */
+	/** Suspects a member after a failed local probe, with two confirmations. */
 	accuse(at: number, by: readonly number[]): void {
 		const { clock } = this.source;
 		const { name, seenAt } = this.#members[at] as Member;
 		const helpers = by.map(nameOf);
 		this.#accused = name;
 		this.source.clock = clock - 1;
-		this.#tell({
+		this.#emit({
 			type: 'probe',
 			member: name,
 			seqNo: 48_112,
@@ -186,11 +189,11 @@ class Table {
 		for (const by of helpers.slice(0, 2)) {
 			this.source.clock += 310;
 			const member = this.#members[at] as Member;
-			this.#tell({ type: 'confirmed', member, by, deadAt: clock + CONFIRMED_MS });
+			this.#emit({ type: 'confirmed', member, by, deadAt: clock + CONFIRMED_MS });
 		}
 	}
 
-	/** `odd`: whether one view has differed for a while. */
+	/** Returns the final status. With `odd`, one member's view has differed for a while. */
 	finish(odd: boolean): TestSource {
 		const { source } = this;
 		source.clock = BEGAN + LASTED_MS + 400;
@@ -217,7 +220,7 @@ class Table {
 		} satisfies Partial<TestSource>);
 	}
 
-	#tell(event: Told<MeshEvent>): void {
+	#emit(event: Unstamped<MeshEvent>): void {
 		this.source.emit({ seq: ++this.#seq, at: this.source.clock, ...event } as MeshEvent);
 	}
 }

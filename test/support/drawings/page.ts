@@ -1,4 +1,4 @@
-// A page with every drawing at the sizes it has on the overview, to be looked at and measured in a real browser.
+// A test page with every drawing at its Overview size, for screenshots and timing in a real browser.
 
 import {
 	drawField,
@@ -77,7 +77,7 @@ function contextOf(id: string, { width, height }: Size): CanvasRenderingContext2
 	return context;
 }
 
-/** Milliseconds that each of so many redraws of the field took, the pixels included. */
+/** Returns the duration in milliseconds of each redraw of the member grid, including rasterization. */
 function measureField(redraws: number): number[] {
 	const at = (PANELS[0] as Panel).size;
 	const pen = contextOf('field', at);

@@ -1,24 +1,24 @@
-// A pen that draws nothing and remembers all: what was drawn, where, in which colour, in which order.
+// A fake canvas context that records drawing calls with their positions and colours.
 
 import type { Pen } from '../../../dashboard/draw/index.ts';
 
 export interface Stroke {
 	readonly call: string;
 	readonly args: readonly (number | string)[];
-	/** Of the fill, or of the stroke where lines are drawn. */
+	/** The fill or stroke colour, depending on the call. */
 	readonly colour: string;
 	readonly lineWidth: number;
 	readonly dash: readonly number[];
-	/** What was painted along a path, as `moveTo`, `lineTo` and so on have built it; empty for rectangles and words. */
+	/** The segments of the painted path; empty for rectangles and text. */
 	readonly path: readonly (readonly [call: string, ...args: number[]])[];
 }
 
 export interface Recording {
 	readonly pen: Pen;
 	readonly strokes: Stroke[];
-	/** All words that were written, in order. */
+	/** Returns all drawn text, in order. */
 	texts(): string[];
-	/** What was drawn in that colour. */
+	/** Returns the calls that used this colour. */
 	inColour(colour: string): Stroke[];
 }
 

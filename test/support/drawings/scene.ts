@@ -1,4 +1,4 @@
-// An invented mesh of any size to draw: the same for the same number, with a suspect, a dead and a left member.
+// Deterministic drawing data for a cluster of any size, including suspect, dead and left members.
 
 import type {
 	FieldData,
@@ -84,7 +84,7 @@ function memberOf(name: string, at: number, count: number, state: State = 'alive
 		rttMs: state === 'alive' ? rtt : null,
 		share: state === 'dead' || state === 'left' ? null : (1 / count) * (0.9 + chance() * 0.1 + chance() * 0.1),
 		leftMs: state === 'suspect' ? 3_100 + (at % 5) * 900 : null,
-		fuseMs: state === 'suspect' ? 5_000 + (at % 5) * 900 : null,
+		suspicionMs: state === 'suspect' ? 5_000 + (at % 5) * 900 : null,
 		agoMs: state === 'alive' ? null : 41_000,
 		address: `10.42.${at % 9}.${11 + (at % 240)}:7946`,
 		incarnation: 216_986_554 + at * 14_013,

@@ -1,4 +1,4 @@
-// The tokens as tokens.css says them, read from the file as a browser would.
+// Parses the design tokens from tokens.css, for tests without a browser.
 
 import { readTokens, type Tokens } from '../../../dashboard/draw/index.ts';
 import CSS from '../../../dashboard/tokens.css?raw';
