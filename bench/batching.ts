@@ -1,4 +1,4 @@
-// Claim: five member updates a packet spread the same news with a quarter of the packets, and of the system calls, of one update a packet (seed, row 31).
+// Measures the packets and system calls saved by sending five updates per packet instead of one. Target: 75 % fewer.
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util';
 import { DEFAULTS, totalTraffic } from '../src/swim/index.ts';
 import { until } from '../test/support/until.ts';
 import { Cluster } from './support/cluster.ts';
-import { forkRole, role, tell } from './support/fork.ts';
+import { forkRole, role, sendToParent } from './support/fork.ts';
 import { Report, type Row, round, spread } from './support/report.ts';
 
 interface NodesRole {
@@ -19,9 +19,9 @@ interface NodesRole {
 	readonly seconds: number;
 }
 
-/** What all nodes did while the news spread. */
+/** Totals of all nodes while the updates spread. */
 interface Traffic {
-	/** Until every view had every change; 0 when there was none. */
+	/** Time until every view had every change; 0 if there were no changes. */
 	readonly tookMs: number;
 	readonly packets: number;
 	readonly bytes: number;
@@ -31,28 +31,28 @@ interface Traffic {
 /** System calls of a traced run, by name. */
 type Calls = ReadonlyMap<string, number>;
 
-/** News of the start are repeated for a while; what is measured begins when they have faded. */
-const FADE_MS = 15_000;
+/** Wait for the startup gossip to finish before measuring. */
+const SETTLE_MS = 15_000;
 
 async function runNodes({ nodes, changes, updatesPerPacket, seconds }: NodesRole): Promise<void> {
 	const cluster = new Cluster({ updatesPerPacket });
 	await cluster.start(nodes);
 	await cluster.complete(nodes);
-	await setTimeout(FADE_MS);
-	let heard = 0;
-	for (const mesh of cluster.nodes) mesh.on('update', () => heard++);
+	await setTimeout(SETTLE_MS);
+	let received = 0;
+	for (const mesh of cluster.nodes) mesh.on('update', () => received++);
 	const sent = (key: 'packetsSent' | 'bytesSent'): number =>
 		cluster.nodes.reduce((sum, mesh) => sum + totalTraffic(mesh.status.counters, key), 0);
-	tell({ ready: true });
+	sendToParent({ ready: true });
 	await once(process, 'message');
 	const before = { packets: sent('packetsSent'), bytes: sent('bytesSent'), cpu: process.cpuUsage() };
 	const startedAt = performance.now();
 	for (const mesh of cluster.nodes.slice(0, changes)) void mesh.setTags({ change: 'x'.repeat(16) });
-	await until('every view has every change', () => heard >= changes * (nodes - 1), seconds * 1_000, 2);
+	await until('every view has every change', () => received >= changes * (nodes - 1), seconds * 1_000, 2);
 	const tookMs = performance.now() - startedAt;
 	await setTimeout(seconds * 1_000 - tookMs);
 	const { user, system } = process.cpuUsage(before.cpu);
-	tell({
+	sendToParent({
 		tookMs,
 		packets: sent('packetsSent') - before.packets,
 		bytes: sent('bytesSent') - before.bytes,
@@ -60,30 +60,30 @@ async function runNodes({ nodes, changes, updatesPerPacket, seconds }: NodesRole
 	} satisfies Traffic);
 }
 
-/** One run in a process of its own; `trace` is told when it begins to measure, and what it ends with. */
+/** Measures one run in a child process. `trace` is awaited just before the measurement starts. */
 async function measure(given: NodesRole, trace?: (child: ChildProcess) => Promise<void>): Promise<Traffic> {
 	let traffic: Traffic | undefined;
-	const child = forkRole(given, (told: Traffic | { ready: true }) => {
-		if ('ready' in told) {
+	const child = forkRole(given, (message: Traffic | { ready: true }) => {
+		if ('ready' in message) {
 			void Promise.resolve(trace?.(child)).then(() => child.send({ go: true }));
 			return;
 		}
-		traffic = told;
+		traffic = message;
 		child.disconnect();
 	});
-	await once(child, 'exit', { signal: AbortSignal.timeout(FADE_MS + given.seconds * 1_000 + 60_000) });
+	await once(child, 'exit', { signal: AbortSignal.timeout(SETTLE_MS + given.seconds * 1_000 + 60_000) });
 	if (traffic === undefined) throw new Error(`${given.nodes} nodes ended before they had measured`);
 	return traffic;
 }
 
-/** The same run once more, its system calls counted by strace, which slows it down: its times are not used. */
+/** Repeats the run under strace to count system calls. Its timings are discarded, because strace slows it down. */
 async function trace(given: NodesRole): Promise<Calls> {
 	let summary: Promise<string> | undefined;
 	await measure(given, async ({ pid }) => {
 		const strace = spawn('strace', ['-f', '-c', '-U', 'calls,name', '-p', String(pid)], {
 			stdio: ['ignore', 'ignore', 'pipe'],
 		});
-		// It says so when it has attached to all threads.
+		// strace prints a line once it has attached to all threads.
 		const [attached] = await once(strace.stderr, 'data');
 		summary = text(strace.stderr);
 		if (!/attached/.test(String(attached))) throw new Error(`strace: ${attached}`);
@@ -116,7 +116,7 @@ function rowOf(what: string, given: NodesRole, runs: readonly Traffic[], calls: 
 async function runBench(): Promise<void> {
 	const { values } = parseArgs({
 		options: {
-			/** So few that the traced process still keeps up. */
+			/** Small enough for the process to keep up under strace. */
 			nodes: { type: 'string', default: '50' },
 			changes: { type: 'string', default: '20' },
 			seconds: { type: 'string', default: '10' },
@@ -126,14 +126,14 @@ async function runBench(): Promise<void> {
 	});
 	const [nodes, changes, seconds] = [Number(values.nodes), Number(values.changes), Number(values.seconds)];
 	const report = new Report(
-		`Of ${nodes} nodes in one process ${changes} change a tag at the same time: five updates a packet against one, on real sockets. Means of ${seconds} s, a node; medians of the runs.`,
+		`Statistic ${nodes} nodes in one process ${changes} change a tag at the same time: five updates per packet against one, on real sockets. Means per node over ${seconds} s; medians of the runs.`,
 		values.json,
 	);
 	const rest: NodesRole = { nodes, seconds, changes: 0, updatesPerPacket: DEFAULTS.updatesPerPacket };
 	const cases: readonly (readonly [string, NodesRole])[] = [
-		['no news', rest],
-		['five updates a packet', { ...rest, changes }],
-		['one update a packet', { ...rest, changes, updatesPerPacket: 1 }],
+		['idle', rest],
+		['five updates per packet', { ...rest, changes }],
+		['one update per packet', { ...rest, changes, updatesPerPacket: 1 }],
 	];
 	const runs = cases.map((): Traffic[] => []);
 	for (let run = 0; run < Number(values.runs); run++) {

@@ -1,4 +1,4 @@
-// Claim: while 2,000 members join, flap and leave around a service, 99.9 % of the turns that its node takes in the event loop last at most 5 ms.
+// Measures how long a node blocks the event loop while 2,000 members join, flap and leave.
 
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -6,39 +6,39 @@ import { createMesh } from '../src/mesh/index.ts';
 import { quantile } from '../src/sim/index.ts';
 import { type Address, totalTraffic } from '../src/swim/index.ts';
 import { Crowd } from './support/crowd.ts';
-import { end, forkRole, role, tell } from './support/fork.ts';
+import { end, forkRole, role, sendToParent } from './support/fork.ts';
 import { Report, type Row, round } from './support/report.ts';
 import { type Turn, Turns } from './support/turns.ts';
 
 interface ServiceRole {
 	readonly seeds: readonly string[];
-	/** How often it asks who owns a key, as for a request. 0: never. */
+	/** Key lookups per second, to simulate request routing. */
 	readonly routesPerS: number;
 }
 
-interface Told {
+interface ChildMessage {
 	readonly address?: Address;
 	readonly turns?: readonly Turn[];
 	readonly members?: number;
 }
 
 const NAME = 'service';
-/** Longer turns are felt by the requests of a service. */
+/** Event loop turns longer than this noticeably delay a service's requests. */
 const LONG_MS = 5;
 const CHANGE_MS = 50;
 
-/** A real node in a process that does nothing else. It tells what it measured when it is asked. */
+/** Runs a real node in its own process. Replies to each IPC message with its measurements. */
 async function runService({ seeds, routesPerS }: ServiceRole): Promise<void> {
 	const mesh = await createMesh({ name: NAME, bindHost: '127.0.0.1', port: 0, streams: false, seeds });
 	let events = 0;
 	mesh.status.onEvent(() => events++);
 	const turns = new Turns(() => ({ packets: totalTraffic(mesh.status.counters, 'packetsReceived'), events }));
 	if (routesPerS > 0) setInterval(() => mesh.route(`user:${Math.random()}`), 1_000 / routesPerS);
-	process.on('message', () => tell({ turns: turns.take(), members: mesh.members.length }));
-	tell({ address: mesh.address });
+	process.on('message', () => sendToParent({ turns: turns.take(), members: mesh.members.length }));
+	sendToParent({ address: mesh.address });
 }
 
-/** Without the time in which another process had the processor. */
+/** Duration of a turn, excluding time spent waiting for a CPU. */
 function ownMs({ ms, waitedMs }: Turn): number {
 	return ms - waitedMs;
 }
@@ -48,7 +48,7 @@ function shareOfShort(turns: readonly Turn[]): string {
 	return `${((100 * short.length) / turns.length).toFixed(2)} %`;
 }
 
-function rowOf(what: string, changes: number, { turns = [], members = 0 }: Told): Row {
+function rowOf(what: string, changes: number, { turns = [], members = 0 }: ChildMessage): Row {
 	const times = turns.map(ownMs).sort((a, b) => a - b);
 	const { did, collectedMs } = turns.reduce((one, other) => (ownMs(other) > ownMs(one) ? other : one));
 	return {
@@ -67,7 +67,7 @@ async function runBench(): Promise<void> {
 	const { values } = parseArgs({
 		options: {
 			members: { type: 'string', default: '2000' },
-			/** Of each kind of change. */
+			/** Duration of each phase. */
 			seconds: { type: 'string', default: '25' },
 			routes: { type: 'string', default: '0' },
 			json: { type: 'boolean', default: false },
@@ -78,11 +78,11 @@ async function runBench(): Promise<void> {
 		values.json,
 	);
 	const crowd = new Crowd(Number(values.members));
-	const waiting: ((told: Told) => void)[] = [];
-	const next = (): Promise<Told> => new Promise((resolve) => waiting.push(resolve));
+	const waiting: ((message: ChildMessage) => void)[] = [];
+	const next = (): Promise<ChildMessage> => new Promise((resolve) => waiting.push(resolve));
 	const started = next();
 	const given = { seeds: crowd.seeds, routesPerS: Number(values.routes) };
-	const service = forkRole<Told>(given, (told) => waiting.shift()?.(told));
+	const service = forkRole<ChildMessage>(given, (message) => waiting.shift()?.(message));
 	crowd.surround(NAME, (await started).address!);
 	const change = (act: () => void): Promise<number> => crowd.change(Number(values.seconds), CHANGE_MS, act);
 	const phases: Readonly<Record<string, () => Promise<number>>> = {
@@ -95,9 +95,9 @@ async function runBench(): Promise<void> {
 	for (const [what, run] of Object.entries(phases)) {
 		report.progress(what);
 		const changes = await run();
-		const told = next();
+		const message = next();
 		service.send({});
-		const answer = await told;
+		const answer = await message;
 		report.add(rowOf(what, changes, answer));
 		all.push(...answer.turns!);
 	}

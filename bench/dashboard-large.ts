@@ -1,5 +1,5 @@
-// The dashboard with thousands of members in Debian's Chromium: first verdict, and under a storm of changes what a delta takes to the screen, and the heap.
-//   npm run bench -- dashboard-large [members] [minutes] [changes a second] [picture.png]
+// Measures the dashboard with thousands of members in Chromium: first render, update latency and heap size.
+//   npm run bench -- dashboard-large [members] [minutes] [changes per second] [screenshot.png]
 
 import { loadavg } from 'node:os';
 import { DESKTOP, openBrowser, visit } from '../test/support/dashboard/browser.ts';
@@ -12,7 +12,7 @@ const picture = process.argv[5];
 const VISITS = 9;
 const MINUTE_MS = 60_000;
 
-/** Told by the page itself: whoever asks from outside hears it late. A frame is over when the task that it posts runs. */
+/** Measures inside the page, to avoid automation latency. A task posted from a frame runs when that frame is done. */
 const STOPWATCH = `
 	const frame = (took) => requestAnimationFrame(() => {
 		const { port1, port2 } = new MessageChannel();

@@ -1,5 +1,5 @@
-// Pictures of the dashboard over simulated meshes, larger ones written down, served over real HTTP to Debian's Chromium, each checked for scrolling, overlaps and cut text.
-//   npm run bench -- dashboard <folder> [members,…] [story,…] [theme,…] [desktop,phone]
+// Takes screenshots of the dashboard in Chromium, and checks each for scrolling, overlaps and clipped text.
+//   npm run bench -- dashboard <directory> [members,…] [story,…] [theme,…] [desktop,phone]
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ const [
 	themes = 'dark,light',
 	sizes = 'desktop,phone',
 ] = process.argv.slice(2);
-const MOST_SIMULATED = 100;
+const MAX_SIMULATED = 100;
 const SIZES: Readonly<Record<string, typeof DESKTOP>> = { desktop: DESKTOP, phone: PHONE };
 
 mkdirSync(folder, { recursive: true });
@@ -26,7 +26,7 @@ for (const count of members.split(',').map(Number)) {
 	for (const story of stories.split(',')) {
 		const began = performance.now();
 		const shown = (story === 'disconnected' ? 'suspect' : story) as Story;
-		const mesh = count > MOST_SIMULATED ? tableMesh(count, shown) : simulateMesh(count, shown);
+		const mesh = count > MAX_SIMULATED ? tableMesh(count, shown) : simulateMesh(count, shown);
 		console.log(`${count} ${story}: made in ${((performance.now() - began) / 1_000).toFixed(1)} s`);
 		for (const theme of themes.split(',') as ('dark' | 'light')[]) {
 			for (const size of sizes.split(',')) {

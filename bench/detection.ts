@@ -1,11 +1,11 @@
-// Claim: at the defaults a killed process is dead in every view after 0.6 s in the median, and after 1.2 s at worst.
+// Measures the time from SIGKILL until a member is dead in every view. Target: median 0.6 s, maximum 1.2 s.
 
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createMesh, type MemberState } from '../src/mesh/index.ts';
 import { until } from '../test/support/until.ts';
-import { end, forkRole, machineMs, role, tell } from './support/fork.ts';
+import { end, forkRole, machineMs, role, sendToParent } from './support/fork.ts';
 import { Report, timing } from './support/report.ts';
 
 interface NodeRole {
@@ -13,19 +13,24 @@ interface NodeRole {
 	readonly seeds: readonly string[];
 }
 
-type Told =
+type ChildMessage =
 	| { readonly type: 'ready'; readonly address: string }
-	/** `at`: when the machine stepped, by the clock that all processes share. */
+	/** `at` is the event time on the monotonic clock that all processes share. */
 	| { readonly type: 'state'; readonly name: string; readonly to: MemberState | 'none'; readonly at: number };
 
-/** A node in its own process, with the defaults throughout; it tells every change of its view. */
+/** Runs a node with default options and reports each state change to the parent process. */
 async function runNode({ name, seeds }: NodeRole): Promise<void> {
 	const mesh = await createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0 });
 	const offset = machineMs() - performance.now();
-	tell({ type: 'ready', address: `${mesh.address.host}:${mesh.address.port}` } satisfies Told);
+	sendToParent({ type: 'ready', address: `${mesh.address.host}:${mesh.address.port}` } satisfies ChildMessage);
 	mesh.on('event', (event) => {
 		if (event.type !== 'state') return;
-		tell({ type: 'state', name: event.member.name, to: event.to, at: event.at + offset } satisfies Told);
+		sendToParent({
+			type: 'state',
+			name: event.member.name,
+			to: event.to,
+			at: event.at + offset,
+		} satisfies ChildMessage);
 	});
 }
 
@@ -34,21 +39,21 @@ class NodeProcess {
 	readonly child: ChildProcess;
 	address: string | undefined;
 	readonly alive = new Set<string>();
-	/** When this node first held a member suspect or dead since the last `forget`. */
+	/** When this node first saw each member in each state, keyed by `<state> <name>`. */
 	readonly first = new Map<string, number>();
 
 	constructor(name: string, seeds: readonly string[]) {
 		this.name = name;
 		this.alive.add(name);
-		this.child = forkRole({ name, seeds } satisfies NodeRole, (told: Told) => this.#take(told));
+		this.child = forkRole({ name, seeds } satisfies NodeRole, (message: ChildMessage) => this.#take(message));
 	}
 
-	#take(told: Told): void {
-		if (told.type === 'ready') {
-			this.address = told.address;
+	#take(message: ChildMessage): void {
+		if (message.type === 'ready') {
+			this.address = message.address;
 			return;
 		}
-		const { name, to, at } = told;
+		const { name, to, at } = message;
 		if (to === 'alive') this.alive.add(name);
 		else this.alive.delete(name);
 		const key = `${to} ${name}`;
@@ -71,7 +76,7 @@ interface Detection {
 	readonly firstSuspicion: number;
 	readonly firstDeath: number;
 	readonly deadEverywhere: number;
-	/** Suspicions of others than the crashed one, in all views together. */
+	/** Suspicions of members that did not crash, summed over all views. */
 	readonly falseSuspicions: number;
 }
 
@@ -107,7 +112,7 @@ async function runBench(): Promise<void> {
 		options: { runs: { type: 'string', default: '20' }, json: { type: 'boolean', default: false } },
 	});
 	const report = new Report(
-		`${NODES} processes on loopback at the defaults, one ended by SIGKILL: dead everywhere after 0.6 s in the median, after 1.2 s at worst.`,
+		`${NODES} processes on loopback at the defaults, one ended by SIGKILL. Target: dead everywhere after 0.6 s in the median, after 1.2 s at worst.`,
 		values.json,
 	);
 	const runs = Number(values.runs);

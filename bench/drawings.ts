@@ -1,4 +1,4 @@
-// What a redraw of the members field costs in a real browser, from 3 to 3,000 members. UX §4.9: 8 ms at 3,000.
+// Measures a redraw of the member grid in a real browser, for 3 to 3,000 members. Target: 8 ms at 3,000.
 
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';

@@ -7,7 +7,7 @@ import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createHashRing, createMesh } from '../src/mesh/index.ts';
 import { until } from '../test/support/until.ts';
-import { end, forkRole, machineMs, role, tell } from './support/fork.ts';
+import { end, forkRole, machineMs, role, sendToParent } from './support/fork.ts';
 import { Report, timing } from './support/report.ts';
 
 interface ServiceRole {
@@ -46,7 +46,7 @@ async function runService({ name, seeds }: ServiceRole): Promise<void> {
 	const http = `127.0.0.1:${(server.address() as AddressInfo).port}`;
 	const mesh = await createMesh({ name, seeds, tags: { http }, bindHost: '127.0.0.1', port: 0 });
 	if (seeds.length > 0) await mesh.ready({ members: NAMES.length });
-	tell({ http, gossip: `${mesh.address.host}:${mesh.address.port}` } satisfies Told);
+	sendToParent({ http, gossip: `${mesh.address.host}:${mesh.address.port}` } satisfies Told);
 }
 
 /** Keys of the service that will crash: no others fail. */

@@ -1,4 +1,4 @@
-// Claim: 20,000 packets of garbage a second for 30 s at a mesh of ten kill nobody, with and without encryption.
+// Floods ten nodes with 20,000 invalid packets per second, with and without encryption. Target: no false deaths.
 
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { totalTraffic } from '../src/swim/index.ts';
 import { type Flood, flood } from '../test/support/flooder.ts';
 import { Cluster } from './support/cluster.ts';
-import { forkRole, role, tell } from './support/fork.ts';
+import { forkRole, role, sendToParent } from './support/fork.ts';
 import { Report, type Row, round } from './support/report.ts';
 
 const NODES = 10;
@@ -15,7 +15,7 @@ const KEY = new Uint8Array(32).fill(11);
 
 interface Case {
 	readonly encrypted: boolean;
-	/** Whether all nodes are flooded, or the first one alone with all of it. */
+	/** Whether the flood is spread over all nodes or aimed at the first one. */
 	readonly aim: 'all' | 'one';
 }
 
@@ -29,16 +29,16 @@ type Role = MeshRole | ({ readonly kind: 'flood' } & Flood);
 
 interface Outcome {
 	readonly sent: number;
-	/** Of those, how many were read or left unread by the nodes; the kernel dropped the others. */
+	/** Packets that the nodes rejected, including those from muted sources. The kernel dropped the rest. */
 	readonly refused: number;
 	readonly muted: number;
-	/** Percent of one core: of all ten nodes, before and during the flood. */
+	/** CPU use of all ten nodes before and during the flood, in percent of one core. */
 	readonly calmCpu: number;
 	readonly cpu: number;
 	readonly suspicions: number;
 	readonly deaths: number;
 	readonly worstHealth: number;
-	/** Probes begun for each that would have been in calm: below 1, nodes doubt themselves. */
+	/** Probe rate relative to normal. Below 1, local health has slowed the probes down. */
 	readonly probes: number;
 }
 
@@ -65,10 +65,10 @@ async function runMesh({ encrypted, aim, seconds, perSecond }: MeshRole): Promis
 	const flooding = runFlood({ kind: 'flood', from: '127.0.0.2', ports, perSecond, seconds });
 	const busy = await cpuWhile(flooding);
 	const probes = sum(({ status }) => status.counters.probes) - before.probes;
-	// Whoever was suspected by the end of it has as long as a suspicion waits.
+	// Wait for the suspicions raised at the end of the flood to time out.
 	await setTimeout(6_000);
 	clearInterval(watch);
-	tell({
+	sendToParent({
 		sent: await flooding,
 		refused: refused() - before.refused,
 		muted: sum(({ status }) => status.counters.rejected.muted ?? 0),
@@ -78,7 +78,7 @@ async function runMesh({ encrypted, aim, seconds, perSecond }: MeshRole): Promis
 		worstHealth,
 		probes: (probes * 200) / (NODES * busy.seconds * 1_000),
 	} satisfies Outcome);
-	if (totalTraffic(nodes[0]!.status.counters, 'packetsSent') === 0) throw new Error('a mesh that says nothing');
+	if (totalTraffic(nodes[0]!.status.counters, 'packetsSent') === 0) throw new Error('the first node sent no packets');
 }
 
 async function cpuWhile(work: Promise<unknown>): Promise<{ cpu: number; seconds: number }> {
@@ -91,24 +91,24 @@ async function cpuWhile(work: Promise<unknown>): Promise<{ cpu: number; seconds:
 
 async function runFlood(given: Extract<Role, { kind: 'flood' }>): Promise<number> {
 	let sent = 0;
-	const child = forkRole(given, (told: { sent: number }) => {
-		sent = told.sent;
+	const child = forkRole(given, (message: { sent: number }) => {
+		sent = message.sent;
 		child.disconnect();
 	});
 	await once(child, 'exit');
 	return sent;
 }
 
-/** A fresh process for each case. */
+/** Runs one case in a new process. */
 async function measure(given: MeshRole): Promise<Outcome> {
-	let told: Outcome | undefined;
+	let message: Outcome | undefined;
 	const child = forkRole(given, (outcome: Outcome) => {
-		told = outcome;
+		message = outcome;
 		child.disconnect();
 	});
 	await once(child, 'exit');
-	if (told === undefined) throw new Error('the mesh ended before it had measured');
-	return told;
+	if (message === undefined) throw new Error('the mesh ended before it had measured');
+	return message;
 }
 
 function rowOf({ encrypted, aim }: Case, outcome: Outcome, seconds: number): Row {
@@ -120,7 +120,7 @@ function rowOf({ encrypted, aim }: Case, outcome: Outcome, seconds: number): Row
 		'not read/s': Math.round(outcome.muted / seconds),
 		'CPU % calm': round(outcome.calmCpu),
 		'CPU % flood': round(outcome.cpu),
-		'µs a packet': round((1e4 * (outcome.cpu - outcome.calmCpu) * seconds) / Math.max(1, outcome.refused)),
+		'µs per packet': round((1e4 * (outcome.cpu - outcome.calmCpu) * seconds) / Math.max(1, outcome.refused)),
 		'probe rate': round(outcome.probes),
 		'worst health': outcome.worstHealth,
 		suspicions: outcome.suspicions,
@@ -136,7 +136,10 @@ async function runBench(): Promise<void> {
 			json: { type: 'boolean', default: false },
 		},
 	});
-	const report = new Report(`Garbage from 127.0.0.2 at ten nodes of one process: no false death.`, values.json);
+	const report = new Report(
+		`Invalid packets from 127.0.0.2 to ten nodes in one process. Target: no false deaths.`,
+		values.json,
+	);
 	const seconds = Number(values.seconds);
 	let deaths = 0;
 	for (const encrypted of [false, true]) {
@@ -154,7 +157,7 @@ async function runBench(): Promise<void> {
 
 async function runRole(given: Role): Promise<void> {
 	if (given.kind === 'mesh') await runMesh(given);
-	else tell({ sent: await flood(given) });
+	else sendToParent({ sent: await flood(given) });
 }
 
 const given = role<Role>();

@@ -1,4 +1,4 @@
-// Claim: members that half work, 1 % of the cluster, with lossy or one-way links, never get a healthy member evicted.
+// Simulates gray failures: 1 % of members have lossy or one-way links. Target: no healthy member is evicted.
 
 import { parseArgs } from 'node:util';
 import { type Cluster, hostName, type LinkRule } from '../src/sim/index.ts';
@@ -6,11 +6,11 @@ import { clusterWith } from '../test/support/without.ts';
 import { editsOf, VARIANTS } from '../test/support/without-list.ts';
 import { Report, type Row, round } from './support/report.ts';
 
-/** What is wrong with the faulty ones; `in`: packets to them, `out`: packets from them. */
+/** A kind of gray failure, as inbound and outbound packet loss of the faulty members. */
 interface Gray {
 	readonly key: string;
 	readonly name: string;
-	/** Share of packets that vanish, 0 to 1, at a time since the beginning. */
+	/** Loss rate, 0 to 1, as a function of the time since the fault began. */
 	readonly inLoss: (atMs: number) => number;
 	readonly outLoss: (atMs: number) => number;
 }
@@ -30,28 +30,28 @@ const GRAYS: readonly Gray[] = [
 const SETTLE_MS = 5_000;
 const SAMPLE_MS = 1_000;
 
-/** What one run showed. Views are those of healthy members. */
+/** The result of one run. Only the views of healthy members count, unless noted otherwise. */
 interface Outcome {
-	/** Healthy members that any view, a faulty member's own included, held dead at some time. */
+	/** Healthy members that were ever dead in any view, including those of faulty members. */
 	readonly evictedAnywhere: number;
-	/** Healthy members that a healthy view held dead at some time. */
+	/** Healthy members that were ever dead in a healthy member's view. */
 	readonly evicted: number;
-	/** Views of a faulty member that held it dead, 0 to 1: mean over the second half, and at the end. */
+	/** Fraction of views in which a faulty member is dead: the mean over the second half, and the final value. */
 	readonly deadShare: number;
 	readonly deadAtEnd: number;
-	/** Views of a faulty member that held it suspect, 0 to 1, mean over the second half. */
+	/** Fraction of views in which a faulty member is suspect: the mean over the second half. */
 	readonly suspectShare: number;
-	/** Until half of all views held the faulty dead for the first time; undefined: never. */
+	/** Time until the faulty members were first dead in half of the views; undefined if never. */
 	readonly halfDeadMs: number | undefined;
-	/** How often a view changed a faulty member from dead to alive, a minute. */
+	/** Dead-to-alive transitions of a faulty member, per view and minute. */
 	readonly returnsPerMinute: number;
-	/** How often a view's set of live members changed, a minute. */
+	/** Changes to the set of live members, per view and minute. */
 	readonly changesPerMinute: number;
-	/** Refutations of healthy members, a minute of the whole cluster. */
+	/** Refutations by healthy members per minute, in the whole cluster. */
 	readonly refutationsPerMinute: number;
 }
 
-/** Counts in healthy views what happens to whom. */
+/** Counts evictions, recoveries and refutations. */
 class Watch {
 	readonly #faulty: ReadonlySet<string>;
 	readonly #evicted = new Set<string>();
@@ -85,7 +85,7 @@ class Watch {
 		return this.#evictedAnywhere.size;
 	}
 
-	/** Shares of the healthy views of faulty members that hold them dead, and suspect. */
+	/** Returns the fractions of healthy views in which a faulty member is dead or suspect. */
 	shares(healthy: number): { readonly dead: number; readonly suspect: number } {
 		const views = healthy * this.#faulty.size;
 		return { dead: this.#deadViews / views, suspect: this.#suspectViews / views };
@@ -109,7 +109,7 @@ class Watch {
 	}
 }
 
-/** From now on the links of the faulty are bad. */
+/** Applies the failure to the links of the faulty members. */
 function impair(cluster: Cluster, faulty: ReadonlySet<string>, { inLoss, outLoss }: Gray): void {
 	const beganAt = cluster.now;
 	const impose = (isFaultyLink: LinkRule['applies'], loss: Gray['inLoss']): void => {
@@ -118,7 +118,7 @@ function impair(cluster: Cluster, faulty: ReadonlySet<string>, { inLoss, outLoss
 			get packetLoss() {
 				return loss(cluster.now - beganAt);
 			},
-			// A connection does not come about where four packets of five are lost.
+			// Assume that TCP cannot connect at 80 % packet loss or more.
 			streams: false,
 		});
 	};
@@ -126,7 +126,7 @@ function impair(cluster: Cluster, faulty: ReadonlySet<string>, { inLoss, outLoss
 	impose((from) => faulty.has(from.name), outLoss);
 }
 
-/** @throws {RangeError} when there are fewer than a hundred nodes: one in a hundred is faulty. */
+/** @throws {RangeError} with fewer than 100 nodes, because 1 % of them must be faulty. */
 function measure(cluster: Cluster, gray: Gray, nodes: number, durationMs: number): Outcome {
 	const count = Math.floor(nodes / 100);
 	if (count < 1) throw new RangeError(`nodes: ${nodes} is not at least 100`);
@@ -196,7 +196,7 @@ async function runBench(): Promise<void> {
 	if (!variant) throw new RangeError(`--variant is one of: ${VARIANTS.map(({ name }) => name).join(', ')}`);
 	const Kind = await clusterWith(editsOf(variant));
 	const report = new Report(
-		`${nodes} nodes at the defaults, one in a hundred half works: no healthy member is evicted. ${variant.name}, ${values.seconds} s, seeds ${first} to ${first + seeds - 1}.`,
+		`${nodes} nodes at the defaults, 1 % with gray failures. Target: no healthy member is evicted. ${variant.name}, ${values.seconds} s, seeds ${first} to ${first + seeds - 1}.`,
 		values.json,
 	);
 	for (const gray of GRAYS.filter(({ key }) => values.faults.split(',').includes(key))) {

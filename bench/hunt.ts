@@ -1,4 +1,4 @@
-// The long hunt: thousands of runs in drawn weather, `node scripts/run-ts.mjs bench hunt [first seed] [runs] [seconds a run]`.
+// A long seed search with random fault profiles: `npm run bench -- hunt [first seed] [runs] [seconds per run]`.
 
 import { createHash } from 'node:crypto';
 import { caseLine, type HuntReport, hunt, reproduction, WEATHER_CLASSES } from '../src/sim/index.ts';
@@ -6,7 +6,7 @@ import { caseLine, type HuntReport, hunt, reproduction, WEATHER_CLASSES } from '
 const [seed = 1, runs = 300, seconds = 15] = process.argv.slice(2).map(Number);
 const REPORT_EVERY = 100;
 const began = performance.now();
-/** Over the state hashes of all runs: equal when another version did the same in each of them. */
+/** A hash of all state hashes, to check that two versions behave identically. */
 const behaviour = createHash('sha256');
 
 const total = hunt({
@@ -14,7 +14,7 @@ const total = hunt({
 	runs,
 	durationMs: seconds * 1_000,
 	mostFailures: 20,
-	// A long hunt first tells what it found; whoever looks into it shrinks it.
+	// Shrinking is slow, so long searches only report their failures.
 	shrink: runs <= 1_000,
 	onRun: (report, soFar) => {
 		behaviour.update(report.stateHash);
@@ -34,7 +34,7 @@ const total = hunt({
 console.log(`\n${summary(total)}`);
 process.exitCode = total.failures.length > 0 ? 1 : 0;
 
-/** Counts by weather class; a false death in mild weather would be a broken invariant too. */
+/** Summarizes the runs by fault class. A false death in the `mild` class is also an invariant violation. */
 function summary({ runs: done, simulatedMs, packets, classes, convergedMs, failures }: HuntReport): string {
 	const sorted = convergedMs.toSorted((a, b) => a - b);
 	const quantile = (share: number): number => sorted[Math.floor(share * (sorted.length - 1))] ?? Number.NaN;

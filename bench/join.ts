@@ -1,4 +1,4 @@
-// Claim: with UDP alone and one seed, ten nodes know each other in under a second, a hundred within seconds; one more node or a restarted one is known to all in under a second.
+// Measures cluster formation, joins and restarts over UDP with one seed.
 
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -7,18 +7,18 @@ import { until } from '../test/support/until.ts';
 import { Cluster } from './support/cluster.ts';
 import { Report, timing } from './support/report.ts';
 
-/** A node's news are sent 12 times by each of 100 nodes, some 125 pieces of news a second. */
+/** Settling time per node: each update is retransmitted 12 times, and a node sends about 125 updates per second. */
 const REST_MS = 120;
 const UDP_ONLY: MeshOptions = { streams: false };
 
-/** From the first start to the last complete view; then the same for one more node. */
+/** Measures the time until all views are complete: after a simultaneous start, and after one more join. */
 async function join(size: number): Promise<{ all: number; oneMore: number }> {
 	const cluster = new Cluster(UDP_ONLY);
 	try {
 		const startedAt = performance.now();
 		await cluster.start(size);
 		const all = (await cluster.complete(size)) - startedAt;
-		// The newcomer comes to a cluster at rest: it takes so long until the news of the start have been sent often enough.
+		// Wait for the startup gossip to finish, so that the new node joins an idle cluster.
 		await setTimeout(size * REST_MS + Math.random() * 200);
 		const joinedAt = performance.now();
 		await cluster.add(`node-${size + 1}`);
@@ -30,11 +30,11 @@ async function join(size: number): Promise<{ all: number; oneMore: number }> {
 
 interface Restart {
 	readonly port: 'same' | 'new';
-	/** Whether the others have declared it dead before it is back. */
+	/** Whether the node is declared dead before it restarts. */
 	readonly afterDeath: boolean;
 }
 
-/** From the start of the new process's node until every view, its own included, holds it alive as it is now. */
+/** Measures the time from a restart until every view has the node alive with its new address and incarnation. */
 async function restart(cluster: Cluster, { port, afterDeath }: Restart): Promise<number> {
 	const { length: size } = cluster.nodes;
 	const victim = cluster.nodes[1 + Math.floor(Math.random() * (size - 1))] as Mesh;
@@ -43,7 +43,7 @@ async function restart(cluster: Cluster, { port, afterDeath }: Restart): Promise
 	await cluster.crash(victim);
 	if (afterDeath)
 		await until('it is dead everywhere', () => others.every((mesh) => mesh.member(name)?.state === 'dead'), 60_000);
-	// An incarnation begins as a count of seconds, and no process starts in the second in which it began before.
+	// The initial incarnation is the time in seconds, so restart in a later second.
 	else await setTimeout(1_100);
 	const startedAt = performance.now();
 	const again = await cluster.add(name, port === 'same' ? { port: victim.address.port } : {});
@@ -86,7 +86,7 @@ const { values } = parseArgs({
 	},
 });
 const report = new Report(
-	'Streams off, one static seed, the defaults otherwise, all nodes in one process: ten know each other in under a second, a hundred within seconds; a newcomer or a restarted member is known to all in under a second.',
+	'Streams off, one static seed, the defaults otherwise, all nodes in one process. Target: ten converge in under a second, a hundred within seconds; a newcomer or a restarted member is known to all in under a second.',
 	values.json,
 );
 const [runs, burstRuns] = [Number(values.runs), Number(values['burst-runs'])];

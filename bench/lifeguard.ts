@@ -1,4 +1,4 @@
-// Claim: where processes stall, all parts together get at least 50 times fewer healthy members declared dead than plain SWIM, and none because of one stalled process.
+// Repeats the Lifeguard experiment. Target: 50 times fewer false deaths than plain SWIM, and none from a single stall.
 
 import { parseArgs } from 'node:util';
 import { type Cluster, type HostOptions, hostName, type SimHost } from '../src/sim/index.ts';
@@ -9,10 +9,10 @@ import { Report, type Row, round, spread } from './support/report.ts';
 
 type ClusterClass = typeof Cluster;
 
-/** `stopped`: the process runs nothing. `blocked`: its timers run, but what it sends and receives waits for the end. */
+/** `stopped`: the process does not run. `blocked`: its timers run, but its packets are held until the anomaly ends. */
 type Anomaly = 'stopped' | 'blocked';
 
-/** One experiment: some processes are ill and well in turns, all at the same times (Lifeguard §V). */
+/** One experiment: a set of processes stalls and recovers periodically, in lockstep (Lifeguard §V). */
 interface Stress {
 	readonly anomaly: Anomaly;
 	readonly host: HostOptions;
@@ -23,15 +23,15 @@ interface Stress {
 	readonly betweenMs: number;
 }
 
-/** What became of members that were never ill. A view counts each time it changes so. */
+/** False positives about members that never stalled. Every transition in every view counts. */
 interface Harm {
 	/** Deaths of healthy members in views of healthy members: the paper's FP-. */
 	readonly atHealthy: number;
-	/** In anybody's view: FP. */
+	/** Deaths of healthy members in any view: the paper's FP. */
 	readonly anywhere: number;
 	/** Suspicions of healthy members in views of healthy members. */
 	readonly suspicions: number;
-	/** Packets that a node sends in a second. */
+	/** Packets sent per node and second. */
 	readonly packetsPerS: number;
 }
 
@@ -51,14 +51,14 @@ function acquainted(Kind: ClusterClass, host: HostOptions, seed: number): { clus
 	return { cluster, hosts };
 }
 
-/** Returns what makes the ill ones ill for so long, from now on. */
-function illness(cluster: Cluster, ill: readonly SimHost[], anomaly: Anomaly): (forMs: number) => void {
+/** Returns a function that starts the anomaly on the affected hosts for a given duration. */
+function injectAnomaly(cluster: Cluster, affected: readonly SimHost[], anomaly: Anomaly): (forMs: number) => void {
 	if (anomaly === 'stopped') {
 		return (forMs) => {
-			for (const host of ill) cluster.stall(host, forMs);
+			for (const host of affected) cluster.stall(host, forMs);
 		};
 	}
-	const isIll = new Set(ill.map(({ name }) => name));
+	const isAffected = new Set(affected.map(({ name }) => name));
 	let until = 0;
 	const { network } = cluster;
 	const deliver = network.deliveries.bind(network);
@@ -66,11 +66,11 @@ function illness(cluster: Cluster, ill: readonly SimHost[], anomaly: Anomaly): (
 		const restMs = until - cluster.now;
 		const delays = deliver(from, to, bytes);
 		if (restMs <= 0) return delays;
-		if (isIll.has(from.name)) return delays.map((delay) => restMs + delay);
-		return isIll.has(to.name) ? delays.map((delay) => Math.max(restMs, delay)) : delays;
+		if (isAffected.has(from.name)) return delays.map((delay) => restMs + delay);
+		return isAffected.has(to.name) ? delays.map((delay) => Math.max(restMs, delay)) : delays;
 	};
 	network.impose({
-		applies: (from, to) => cluster.now < until && (isIll.has(from.name) || isIll.has(to.name)),
+		applies: (from, to) => cluster.now < until && (isAffected.has(from.name) || isAffected.has(to.name)),
 		packetLoss: 0,
 		streams: false,
 	});
@@ -83,29 +83,29 @@ function stress(Kind: ClusterClass, { anomaly, host, seed, stalled, stallMs, bet
 	const { cluster, hosts } = acquainted(Kind, host, seed);
 	const order = hosts.map((_, i) => i);
 	shuffle(seededRandom(seed), order, order.length);
-	const ill = order.slice(0, stalled).map((i) => hosts[i]!);
-	const isIll = new Set(ill.map(({ name }) => name));
+	const affected = order.slice(0, stalled).map((i) => hosts[i]!);
+	const isAffected = new Set(affected.map(({ name }) => name));
 	const harm = { atHealthy: 0, anywhere: 0, suspicions: 0 };
 	cluster.observe({
 		event(by, event) {
-			if (event.type !== 'state' || isIll.has(event.member.name)) return;
-			const isHealthyView = !isIll.has(by.name);
+			if (event.type !== 'state' || isAffected.has(event.member.name)) return;
+			const isHealthyView = !isAffected.has(by.name);
 			if (event.to === 'suspect' && isHealthyView) harm.suspicions++;
 			if (event.to !== 'dead') return;
 			harm.anywhere++;
 			if (isHealthyView) harm.atHealthy++;
 		},
 	});
-	const fallIll = illness(cluster, ill, anomaly);
+	const startAnomaly = injectAnomaly(cluster, affected, anomaly);
 	const [packets, beganAt] = [cluster.packets, cluster.now];
 	while (cluster.now < beganAt + STRESS_MS) {
-		fallIll(stallMs);
+		startAnomaly(stallMs);
 		cluster.run(stallMs + betweenMs);
 	}
 	return { ...harm, packetsPerS: (1_000 * (cluster.packets - packets)) / (cluster.now - beganAt) / NODES };
 }
 
-/** What a part costs where nothing is wrong: how long a crash takes to be noticed, milliseconds. */
+/** Crash detection times in an otherwise healthy cluster, which show the cost of each feature. */
 interface Noticed {
 	readonly suspectMs: number;
 	readonly deadMs: number;
@@ -131,7 +131,7 @@ function crashes(Kind: ClusterClass, host: HostOptions, seed: number, count: num
 		cluster.kill(victim);
 		if (cluster.runUntil(() => holders === 0, CRASH_MS_MAX) === undefined)
 			throw new Error(`${victim.name} is not dead everywhere after ${CRASH_MS_MAX} ms`);
-		// At another phase of the others' probes than the one before.
+		// Vary the time of the next crash relative to the probe period.
 		cluster.run(1_000 + 37 * (Number(victim.name.slice(1)) + 1));
 		return {
 			suspectMs: at.suspect - crashedAt,
@@ -150,7 +150,7 @@ interface Grid extends Pick<Stress, 'anomaly' | 'host'> {
 	readonly seeds: readonly number[];
 }
 
-/** Every duration with every interval and seed. */
+/** Returns all combinations of duration, interval and seed. */
 function stresses(grid: Grid, stalled: number): Stress[] {
 	const { anomaly, host } = grid;
 	return grid.stallMs.flatMap((stallMs) =>
@@ -160,7 +160,7 @@ function stresses(grid: Grid, stalled: number): Stress[] {
 	);
 }
 
-/** For each number of stalled processes: deaths and suspicions of all runs together, packets on average. */
+/** For each number of stalled processes, sums deaths and suspicions and averages the packet rate over all runs. */
 function stressAll(Kind: ClusterClass, grid: Grid, progress: (stress: Stress) => void): Map<number, Harm> {
 	return new Map(
 		grid.stalled.map((stalled) => {
@@ -240,7 +240,7 @@ async function runBench(): Promise<void> {
 	const crashCount = Number(values.crashes);
 	const report = new Report(
 		crashCount > 0
-			? `What the parts cost where nothing is wrong: a crash among ${NODES}, profile ${values.profile}.`
+			? `Detection time of a crash among ${NODES} healthy nodes, profile ${values.profile}.`
 			: `${NODES} nodes, profile ${values.profile}; C of them ${values.anomaly} for ${values.for} ms, ${values.between} ms apart, 120 s, seeds ${values.seeds}.`,
 		values.json,
 	);

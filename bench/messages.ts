@@ -1,4 +1,4 @@
-// Claim: a published message is with 16 nodes in at most 5 ms, and every live node hears it once, also when 10 % of all packets get lost.
+// Measures `publish`. Target: delivery to 16 nodes within 5 ms, and exactly once even at 10 % packet loss.
 //   npm run bench -- messages [latency] [burst] [loss] [minute] [simulated] [--rate 200]
 
 import { setTimeout } from 'node:timers/promises';
@@ -17,16 +17,16 @@ const { values, positionals } = parseArgs({
 const DATA = 'x'.repeat(100);
 const TOPIC = 'bench';
 
-/** Nodes that count what they hear. */
+/** A cluster whose nodes count the messages that they receive. */
 class Audience {
 	readonly cluster: Cluster;
-	/** How often each node has heard each message, by its number. */
-	readonly #heard: readonly Uint8Array[];
+	/** Delivery counts, indexed by node and message number. */
+	readonly #received: readonly Uint8Array[];
 	total = 0;
 
 	private constructor(cluster: Cluster, messages: number) {
 		this.cluster = cluster;
-		this.#heard = cluster.nodes.map((mesh) => {
+		this.#received = cluster.nodes.map((mesh) => {
 			const own = new Uint8Array(messages);
 			mesh.subscribe(TOPIC, (message) => {
 				own[Number.parseInt(message.text(), 10)]!++;
@@ -36,7 +36,7 @@ class Audience {
 		});
 	}
 
-	/** For so many messages at most. */
+	/** Starts a cluster that can count up to `messages` messages. */
 	static async of(nodes: number, messages: number, loss = 0): Promise<Audience> {
 		const cluster = new Cluster({});
 		const options = () => (loss > 0 ? { transport: lossy(loss) } : {});
@@ -47,31 +47,31 @@ class Audience {
 		return new Audience(cluster, messages);
 	}
 
-	/** Publishes that many messages, at most `atOnce` at a time, from node after node. Returns those that somebody lacks, by their sender. */
+	/** Publishes round-robin with up to `atOnce` messages in flight. Returns how many were not acknowledged by all. */
 	async publish(count: number, atOnce: number): Promise<number> {
 		const { nodes } = this.cluster;
 		let next = 0;
-		let untold = 0;
+		let unacknowledged = 0;
 		const publisher = async (): Promise<void> => {
 			while (next < count) {
 				const number = next++;
 				const { told, of } = await nodes[number % nodes.length]!.publish(TOPIC, `${number} ${DATA}`);
-				if (told !== of) untold++;
+				if (told !== of) unacknowledged++;
 			}
 		};
 		await Promise.all(Array.from({ length: atOnce }, publisher));
-		return untold;
+		return unacknowledged;
 	}
 
-	/** Pairs of node and message that were heard another number of times than once. */
+	/** Counts the (node, message) pairs that were not delivered exactly once. */
 	wrong(count: number): number {
 		let wrong = 0;
-		for (const own of this.#heard) for (const times of own.subarray(0, count)) if (times !== 1) wrong++;
+		for (const own of this.#received) for (const times of own.subarray(0, count)) if (times !== 1) wrong++;
 		return wrong;
 	}
 }
 
-/** UDP and TCP, with that share of the packets lost. */
+/** A real transport that drops the given fraction of UDP packets. */
 function lossy(loss: number): Transport {
 	const inner = createNodeTransport({ host: '127.0.0.1', port: 0, streams: true });
 	const random = seededRandom(1);
@@ -114,13 +114,13 @@ async function latency(): Promise<Row> {
 async function burst(): Promise<Row> {
 	const audience = await Audience.of(16, 500);
 	const begin = performance.now();
-	const untold = await audience.publish(500, 500);
+	const unacknowledged = await audience.publish(500, 500);
 	const took = performance.now() - begin;
 	const row = {
 		what: '16 nodes, 500 at once',
 		messages: 500,
 		'not once': audience.wrong(500),
-		untold,
+		unacknowledged,
 		'all ms': round(took),
 	};
 	await audience.cluster.close();
@@ -130,69 +130,69 @@ async function burst(): Promise<Row> {
 async function loss(): Promise<Row> {
 	const audience = await Audience.of(16, 10_000, 0.1);
 	const begin = performance.now();
-	const untold = await audience.publish(10_000, 200);
+	const unacknowledged = await audience.publish(10_000, 200);
 	const took = performance.now() - begin;
 	const row = {
 		what: '16 nodes, 10 % lost',
 		messages: 10_000,
 		'not once': audience.wrong(10_000),
-		untold,
+		unacknowledged,
 		'all ms': round(took),
 	};
 	await audience.cluster.close();
 	return row;
 }
 
-/** A machine that is too slow publishes less: no more than a second's messages are under way. */
+/** Publishes for a minute. At most one second's worth of messages is in flight, so a slow machine publishes fewer. */
 async function minute(): Promise<Row> {
 	const [size, perSecond, seconds] = [100, Number(values.rate), 60];
 	const audience = await Audience.of(size, perSecond * seconds);
 	const { nodes } = audience.cluster;
 	const bytes = (): number => nodes.reduce((sum, { status }) => sum + totalTraffic(status.counters, 'bytesSent'), 0);
-	let [published, underWay, untold, suspicions] = [0, 0, 0, 0];
+	let [published, inFlight, unacknowledged, suspicions] = [0, 0, 0, 0];
 	for (const mesh of nodes) mesh.on('suspect', () => suspicions++);
 	const publish = async (number: number): Promise<void> => {
-		underWay++;
+		inFlight++;
 		const { told, of } = await nodes[number % size]!.publish(TOPIC, `${number} ${DATA}`);
-		if (told !== of) untold++;
-		underWay--;
+		if (told !== of) unacknowledged++;
+		inFlight--;
 	};
 	const [sentBefore, cpuBefore, begin] = [bytes(), process.cpuUsage(), performance.now()];
 	const elapsed = (): number => (performance.now() - begin) / 1_000;
 	while (elapsed() < seconds) {
-		while (published < Math.min(elapsed(), seconds) * perSecond && underWay < perSecond) void publish(published++);
-		report.progress(`minute: ${published} messages in ${Math.floor(elapsed())} s, ${underWay} under way`);
+		while (published < Math.min(elapsed(), seconds) * perSecond && inFlight < perSecond) void publish(published++);
+		report.progress(`minute: ${published} messages in ${Math.floor(elapsed())} s, ${inFlight} in flight`);
 		await setTimeout(5);
 	}
 	const { user, system } = process.cpuUsage(cpuBefore);
 	const sent = bytes() - sentBefore;
-	while (underWay > 0) await setTimeout(5);
+	while (inFlight > 0) await setTimeout(5);
 	const row = {
 		what: `${size} nodes, ${perSecond} a second`,
 		messages: published,
 		'not once': audience.wrong(published),
-		untold,
-		'CPU % a node': round((user + system) / 1e4 / seconds / size),
-		'bytes/s a node': round(sent / seconds / size),
+		unacknowledged,
+		'CPU % per node': round((user + system) / 1e4 / seconds / size),
+		'bytes/s per node': round(sent / seconds / size),
 		suspicions,
 	};
 	await audience.cluster.close();
 	return row;
 }
 
-/** The same minute in the simulator: without sockets, so the figures of the network are those of a machine with time for it. */
+/** Runs the same load in the simulator, where the traffic does not depend on the speed of the machine. */
 async function simulated(): Promise<Row> {
 	const [size, perSecond, seconds] = [100, Number(values.rate), 60];
 	const cluster = new SimCluster({ seed: 1 });
 	const hosts = cluster.addAcquainted(Array.from({ length: size }, (_, i) => `node-${i + 1}`));
 	cluster.run(5_000);
 	const bytes = (): number => hosts.reduce((sum, { machine }) => sum + totalTraffic(machine.counters, 'bytesSent'), 0);
-	let [heard, untold] = [0, 0];
+	let [received, unacknowledged] = [0, 0];
 	cluster.observe({
 		stepped({ machine }) {
 			for (const output of machine.messages) {
-				if (output.type === 'message') heard++;
-				else if (output.type !== 'told' || output.told !== size - 1) untold++;
+				if (output.type === 'message') received++;
+				else if (output.type !== 'told' || output.told !== size - 1) unacknowledged++;
 			}
 		},
 	});
@@ -207,17 +207,17 @@ async function simulated(): Promise<Row> {
 	return {
 		what: `${size} nodes, ${perSecond} a second, simulated`,
 		messages,
-		'not once': Math.abs(messages * (size - 1) - heard),
-		untold,
-		'CPU % a node': round((user + system) / 1e4 / seconds / size),
-		'bytes/s a node': round((bytes() - sentBefore) / seconds / size),
+		'not once': Math.abs(messages * (size - 1) - received),
+		unacknowledged,
+		'CPU % per node': round((user + system) / 1e4 / seconds / size),
+		'bytes/s per node': round((bytes() - sentBefore) / seconds / size),
 	};
 }
 
 const PARTS: Readonly<Record<string, () => Promise<Row>>> = { latency, burst, loss, minute, simulated };
 
 const report = new Report(
-	'A published message is with 16 nodes in at most 5 ms, and every live node hears it once.',
+	'Target: a published message reaches 16 nodes within 5 ms, and every live node receives it exactly once.',
 	values.json,
 );
 for (const name of positionals.length > 0 ? positionals : Object.keys(PARTS)) {

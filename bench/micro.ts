@@ -1,4 +1,4 @@
-// What the parts of a packet cost without socket and machine: decode, encode, merge, queue, digest, compression, encryption.
+// Microbenchmarks without sockets: codec, merge, queue, digest, compression, encryption and a complete `step`.
 
 import { parseArgs } from 'node:util';
 import { Bench } from 'tinybench';
@@ -17,7 +17,7 @@ import { createCodec, Keyring } from '../src/wire/index.ts';
 import { compress, decompress } from '../src/wire/lzw.ts';
 import { Report, round } from './support/report.ts';
 
-/** A run of a task is so many operations: the clock costs as much as the shortest of them. */
+/** Operations per sample. Reading the clock costs as much as the fastest operation. */
 const BATCH = 100;
 const MEMBERS = 100;
 const FIRST_INCARNATION = 214_000_000;
@@ -70,20 +70,20 @@ const handler: PacketHandler = {
 	},
 };
 
-/** A machine that is told something newer of one member after the other. */
+/** A state machine that receives a newer `alive` message for each member in turn. */
 const config = resolveConfig({ name: 'bench', streams: false });
 const machine = new Memberlist({ config, codec, random: seededRandom(1) });
 machine.step(0, { type: 'start', advertise: { host: '10.0.1.1', port: 7946 }, incarnation: FIRST_INCARNATION });
-let news = 0;
-function mergeNews(): void {
-	const identity = identities[news++ % MEMBERS]!;
-	const bytes = packetOf([codec.alive(identity, FIRST_INCARNATION + Math.ceil(news / MEMBERS))], false);
+let updatesSent = 0;
+function mergeUpdate(): void {
+	const identity = identities[updatesSent++ % MEMBERS]!;
+	const bytes = packetOf([codec.alive(identity, FIRST_INCARNATION + Math.ceil(updatesSent / MEMBERS))], false);
 	machine.step(1, { type: 'packet', from: identity.address, bytes });
 }
 
 const queue = new BroadcastQueue({ userLimit: 1, clock: { now: 0 }, counters: newCounters() });
 const limit = retransmitLimit(config.retransmitMult, MEMBERS);
-/** One update from its way in to its last copy, as one of a hundred. */
+/** Queues 100 updates and drains all their retransmissions. */
 function spreadAll(): void {
 	for (const [slot, bytes] of updates.entries()) queue.update(slot, bytes);
 	while (queue.size > 0) {
@@ -116,7 +116,7 @@ const TASKS: readonly (readonly [what: string, run: () => unknown, operations?: 
 	['encode: ack', () => writePacket((packet) => packet.ack(123_456, undefined, digest))],
 	['encode: ping + 5 alives', () => writePacket(writePingAndFive)],
 	['encode: suspect', () => codec.suspect(name, 5, name)],
-	['merge: an alive that is news, encoded and decoded', mergeNews],
+	['merge: a newer alive, encoded and decoded', mergeUpdate],
 	[`queue: an update in and ${limit} times out`, spreadAll, MEMBERS],
 	['digest: a member changes', changeDigest],
 	[`LZW: compress ${bytesOf(gossip)}`, () => compress(gossip)],
@@ -140,7 +140,7 @@ function writePingAndFive(packet: ReturnType<typeof codec.packet>): void {
 
 const { values } = parseArgs({ options: { json: { type: 'boolean', default: false } } });
 const report = new Report(
-	'A ping decoded in 0.18 µs, with five updates in 0.6 µs, as a bare hand-written decoder does; all else beside it.',
+	'Targets: decode a ping in 0.18 µs (0.6 µs with five updates); a complete step in 0.7 µs (1.5 µs).',
 	values.json,
 );
 const bench = new Bench({ time: 500, warmupTime: 200 });
@@ -153,17 +153,17 @@ for (const [what, run, operations] of TASKS) {
 await bench.run();
 if (seen === 0) throw new Error('nothing was decoded');
 const merged = machine.members().reduce((sum, { incarnation }) => sum + incarnation - FIRST_INCARNATION, 0);
-if (merged !== news) throw new Error(`${merged} of ${news} pieces of news were merged`);
+if (merged !== updatesSent) throw new Error(`${merged} of ${updatesSent} updates were merged`);
 for (const [at, [what, , operations = BATCH]] of TASKS.entries()) {
 	const result = bench.tasks[at]?.result;
 	if (!result || !('latency' in result)) throw new Error(`${what} did not finish`);
-	// tinybench counts milliseconds, of a whole batch.
+	// tinybench reports milliseconds per batch.
 	const [median, best] = [result.latency.p50, result.latency.min].map((ms) => (ms * 1_000) / operations);
 	report.add({
 		what,
 		'µs, median': round(median as number),
 		'µs, best': round(best as number),
-		'a second': Math.round(1e6 / (median as number)),
+		'per second': Math.round(1e6 / (median as number)),
 	});
 }
 report.print();

@@ -1,4 +1,4 @@
-// Checks the checkers: each deliberate bug, the checker that must object, and how many seeds it took.
+// Mutation-tests the invariant checkers: prints which checker catches each injected bug, and after how many seeds.
 
 import { MUTANTS } from '../test/simulation/mutant-list.ts';
 import { catchMutant } from '../test/simulation/mutated.ts';
@@ -7,7 +7,7 @@ const began = performance.now();
 let caught = 0;
 let seeds = 0;
 
-console.log('| bug | caught by | seeds | others that objected by then |\n|---|---|---|---|');
+console.log('| bug | caught by | seeds | also caught by |\n|---|---|---|---|');
 for (const mutant of MUTANTS) {
 	const result = await catchMutant(mutant);
 	const also = result?.also.map((name) => `\`${name}\``).join(', ') ?? '';

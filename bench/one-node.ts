@@ -1,4 +1,4 @@
-// Claim: a process with one node of a cluster costs at rest no more than memberlist in Go, and an agent little more than the library.
+// Compares start-up time, idle CPU and memory of one node: library, agent, bare Node.js and Go memberlist.
 
 import { type ChildProcess, execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
@@ -13,26 +13,26 @@ import { until } from '../test/support/until.ts';
 import { Cluster } from './support/cluster.ts';
 import { Report, type Row, round, spread } from './support/report.ts';
 
-/** Benches are run from the root of the repository. */
+/** Relative to the repository root. */
 const BINARY = 'dist/agent/longbow-mesh.js';
 const LIBRARY = resolve('dist/esm/mesh.js');
 const MB = 1e6;
 const PERIOD_MS = 200;
-/** How long the processor time at rest is counted. */
+/** Length of the window in which idle CPU time is measured. */
 const WINDOW_MS = 30_000;
 
-/** A program that prints a line when it is ready and then rests. */
+/** A program that prints a line when it is ready and then idles. */
 interface Program {
 	readonly what: string;
 	readonly command?: string;
 	readonly args: readonly string[];
-	/** What it reads before it starts. */
+	/** Text to write to its stdin. */
 	readonly input?: string;
-	/** Is this line of its output the one that says it is ready? */
+	/** Recognizes the output line that signals readiness. */
 	readonly isReady?: (line: string) => boolean;
-	/** Others gossip with it. */
+	/** Whether it joins the cluster. */
 	readonly isMember: boolean;
-	/** Looks at every surface once. */
+	/** Requests each of its interfaces once, to load their code. */
 	readonly look?: (line: string) => Promise<void>;
 }
 
@@ -41,7 +41,7 @@ const IDLE_NODE: Program = {
 	args: ['-e', 'console.log("ready"); setInterval(() => {}, 1e6)'],
 	isMember: false,
 };
-/** Sends and receives as many packets as a node: a ping and an ack in each period, and the same from another member. */
+/** A baseline with the packet rate of a node: it sends and receives one ping and one ack per period. */
 const ECHO: Program = {
 	what: 'bare Node.js, same packets',
 	args: [
@@ -86,7 +86,7 @@ class Running implements AsyncDisposable {
 	readonly program: Program;
 	/** The line that it printed when it was ready. */
 	readonly line: string;
-	/** From exec to that line. */
+	/** Time from spawn to readiness. */
 	readonly readyMs: number;
 	readonly #child: ChildProcess;
 
@@ -116,7 +116,7 @@ class Running implements AsyncDisposable {
 		throw new Error(`${program.what} ended before it was ready`);
 	}
 
-	/** Processor time of all its threads, which the kernel counts in nanoseconds. */
+	/** CPU time of all threads, from the kernel's nanosecond counters. */
 	get cpuMs(): number {
 		const { pid } = this.#child;
 		const times = readdirSync(`/proc/${pid}/task`).map((thread) => {
@@ -132,7 +132,7 @@ class Running implements AsyncDisposable {
 		return 1_024 * Number(kib);
 	}
 
-	/** `host:port` of its only UDP socket: not every program says it. */
+	/** `host:port` of its only UDP socket. Read from /proc, because not every program prints it. */
 	get gossip(): string {
 		const { pid } = this.#child;
 		const own = readdirSync(`/proc/${pid}/fd`).map((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`));
@@ -153,16 +153,16 @@ interface Start {
 	readonly cpuMs: number;
 }
 
-/** What one process used in a cluster at rest. */
+/** Resource use of one process in an idle cluster. */
 interface Rest {
-	/** Percent of a core, after each of the minutes. */
+	/** Percent of one core at each of the `--minutes`. */
 	readonly cpu: readonly number[];
 	readonly bytes: number;
-	/** The same when every surface has been looked at; 0 where there is none. */
+	/** Resident memory after each interface has been used; 0 for programs without interfaces. */
 	readonly usedBytes: number;
 }
 
-/** All at once, so that the machine is the same for them; each at the size of the cluster that was asked for. */
+/** Runs all programs concurrently in one cluster of `members` nodes, so that they see the same machine load. */
 async function restTogether(
 	programs: readonly Program[],
 	members: number,
@@ -211,14 +211,14 @@ function rowOf(what: string, starts: readonly Start[], rests: readonly Rest[], m
 			minutes.map((minute, i) => [`CPU % after ${minute} min`, round(median(({ cpu }) => cpu[i]!))]),
 		),
 		'memory MB': round(median(({ bytes }) => bytes) / MB),
-		'when looked at MB': used === 0 ? '–' : round(used),
+		'after requests MB': used === 0 ? '–' : round(used),
 	};
 }
 
 const { values } = parseArgs({
 	options: {
 		starts: { type: 'string', default: '11' },
-		/** Times that all rest together, for as long as the last of the minutes. */
+		/** Number of idle runs. Each lasts until the last of the `--minutes`. */
 		rests: { type: 'string', default: '1' },
 		minutes: { type: 'string', default: '1,5' },
 		members: { type: 'string', default: '50' },
@@ -227,7 +227,7 @@ const { values } = parseArgs({
 });
 const minutes = values.minutes.split(',').map(Number);
 const report = new Report(
-	`One process, started in turns with the others, then at rest beside them in one cluster of ${values.members}, all with a period of ${PERIOD_MS} ms. Medians; MB are 10⁶ bytes, resident.`,
+	`One process per program: started alternately, then idle together in one cluster of ${values.members}, all with a period of ${PERIOD_MS} ms. Medians; MB are 10⁶ bytes, resident.`,
 	values.json,
 );
 const found = findMemberlist();
@@ -243,7 +243,7 @@ for (let run = 0; run < Number(values.starts); run++) {
 }
 const rests = programs.map((): Rest[] => []);
 for (let run = 0; run < Number(values.rests); run++) {
-	report.progress(`at rest: ${run + 1} of ${values.rests}`);
+	report.progress(`idle: ${run + 1} of ${values.rests}`);
 	for (const [i, rest] of (await restTogether(programs, Number(values.members), minutes)).entries())
 		rests[i]!.push(rest);
 }

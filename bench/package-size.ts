@@ -1,4 +1,4 @@
-// Claim: what npm sends and installs is one small package.
+// Measures the download size and the installed size of the npm package.
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Report } from './support/report.ts';
 
-/** What npm sends, and what lies on the disk when it is installed, in bytes. Benches are run from the root of the repository. */
+/** Packs and installs the package in the working directory. Returns both sizes in bytes. */
 function installSize(): { readonly tarball: number; readonly installed: number } {
 	const folder = mkdtempSync(join(tmpdir(), 'longbow-size-'));
 	const npm = (args: readonly string[], cwd: string): string => execFileSync('npm', args, { cwd, encoding: 'utf8' });
@@ -28,7 +28,7 @@ function installSize(): { readonly tarball: number; readonly installed: number }
 }
 
 const { values } = parseArgs({ options: { json: { type: 'boolean', default: false } } });
-const report = new Report('What npm sends and installs is one small package. MB are 10⁶ bytes.', values.json);
+const report = new Report('Size of the npm package. MB are 10⁶ bytes.', values.json);
 const { tarball, installed } = installSize();
 report.add({ what: 'to download', MB: Number((tarball / 1e6).toFixed(1)) });
 report.add({ what: 'installed', MB: Number((installed / 1e6).toFixed(1)) });

@@ -1,4 +1,4 @@
-// Draws bench/plots/*.svg, each a figure against the number of nodes, from what benches print: `npm run bench -- plots FILE.json…`. Prints the tables that belong beside them.
+// Draws bench/plots/*.svg from the benchmarks' JSON output and prints the tables: `npm run bench -- plots FILE.json…`.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type Curve, type Panel, plotSvg } from './support/plot.ts';
@@ -18,14 +18,12 @@ interface Drawing {
 const DRAWINGS: readonly Drawing[] = [
 	{
 		name: 'cpu',
-		panels: (printed) => [
-			beside(printed, 'steady', 'CPU % a node', 'At rest', 'processor time of a node, % of one core'),
-		],
+		panels: (printed) => [beside(printed, 'steady', 'CPU % per node', 'Idle', 'CPU time of a node, % of one core')],
 	},
 	{
 		name: 'bytes',
 		panels: (printed) => [
-			beside(printed, 'steady', 'bytes/s a node', 'At rest', 'bytes that a node sends in a second, UDP payload'),
+			beside(printed, 'steady', 'bytes/s per node', 'Idle', 'bytes that a node sends in a second, UDP payload'),
 		],
 	},
 	{
@@ -47,7 +45,7 @@ const DRAWINGS: readonly Drawing[] = [
 		panels: (printed) => [
 			{
 				title: 'The simulator, codec included',
-				yTitle: 'simulated packets a second of processor time',
+				yTitle: 'simulated packets a second of CPU time',
 				curves: [curve('one core', printed.get('sim-scale') ?? [], 'nodes', 'simulated packets a CPU s')].filter(
 					hasPoints,
 				),
@@ -56,7 +54,7 @@ const DRAWINGS: readonly Drawing[] = [
 	},
 ];
 
-/** Ours, and whoever stands beside it in that scenario, in medians. */
+/** Returns a panel with our medians and each peer's for one scenario. */
 function beside(printed: Printed, scenario: string, what: string, title: string, yTitle: string): Panel {
 	const rows = (printed.get('peers') ?? []).filter((row) => row.scenario === scenario && row.what === what);
 	const peers = [...new Set(rows.map((row) => String(row.beside ?? '')))].filter((peer) => peer !== '');
@@ -77,7 +75,7 @@ function beside(printed: Printed, scenario: string, what: string, title: string,
 	return { title, yTitle, curves: [ours, ...curves].filter(hasPoints) };
 }
 
-/** Leaves out what was never reached. What was measured again counts as it was measured last. */
+/** Skips measurements that timed out. For repeated measurements, the last one wins. */
 function curve(label: string, rows: readonly Row[], x: string, y: string): Curve {
 	const points = new Map<number, number>();
 	for (const { [x]: at, [y]: value } of rows) {
@@ -100,7 +98,7 @@ function read(files: readonly string[]): Printed {
 	return printed;
 }
 
-/** Markdown, a table for each scenario of a bench that has several. */
+/** Prints one Markdown table per benchmark and scenario. */
 function printTables(printed: Printed): void {
 	for (const [name, rows] of printed) {
 		for (const scenario of new Set(rows.map((row) => row.scenario))) {
@@ -114,7 +112,7 @@ function printTables(printed: Printed): void {
 const files = process.argv.slice(2);
 if (files.length === 0) {
 	console.error(
-		'error: which files?\n  npm run -s bench:peers -- --json > peers.json && npm run bench -- plots peers.json',
+		'error: no input files\n  npm run -s bench:peers -- --json > peers.json && npm run bench -- plots peers.json',
 	);
 	process.exit(2);
 }
@@ -122,7 +120,7 @@ const printed = read(files);
 mkdirSync(FOLDER, { recursive: true });
 for (const { name, panels, isLogarithmic = false } of DRAWINGS) {
 	const drawn = panels(printed);
-	// What was not measured this time stays as it was drawn before.
+	// Keep the existing plot if the input has no data for it.
 	if (drawn.some(({ curves }) => curves.length === 0)) continue;
 	writeFileSync(`${FOLDER}/${name}.svg`, plotSvg({ xTitle: 'nodes', isLogarithmic, hasDots: true, panels: drawn }));
 	console.log(`${FOLDER}/${name}.svg`);

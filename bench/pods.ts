@@ -1,4 +1,4 @@
-// Claim: 1,500 pods that are annotated once each cost an agent with provider `k8s` less than 0.2 s of processor time.
+// Measures the CPU time that Kubernetes discovery needs for 1,500 pod updates. Target: under 0.2 s.
 
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
@@ -6,21 +6,21 @@ import { parseArgs } from 'node:util';
 import { createKubernetesDiscovery } from '../src/discovery/index.ts';
 import { KubeCluster, LABELS, NAMESPACE } from '../test/interop/support/kube-cluster.ts';
 import { PODS, qualified, typeOf } from '../test/interop/support/kube-resources.ts';
-import { end, forkRole, role, tell } from './support/fork.ts';
+import { end, forkRole, role, sendToParent } from './support/fork.ts';
 import { Report, timing } from './support/report.ts';
 
 interface Server {
 	readonly pods: number;
 }
 
-/** What the API server tells the bench once it listens. */
-interface Told {
+/** The IPC message that the API server sends once it is listening. */
+interface ChildMessage {
 	readonly kubeconfig: string;
 }
 
-/** Annotations come one by one, as from a controller. */
+/** Delay between annotations, as a controller would apply them. */
 const PAUSE_MS = 1;
-/** Makes a pod as long as a real one: about 5 kB. */
+/** Pads a pod to a realistic size of about 5 kB. */
 const ENV = Array.from({ length: 60 }, (_, i) => ({ name: `SETTING_${i}`, value: `the value of setting ${i}` }));
 
 function podIp(at: number): string {
@@ -43,10 +43,10 @@ async function serve({ pods }: Server): Promise<void> {
 			put(at, round);
 			await setTimeout(PAUSE_MS);
 		}
-		// Discovery tells a new address, and by that time it has read everything before it.
+		// A sentinel pod: when discovery reports its address, all earlier updates have been processed.
 		put(pods + round, round);
 	});
-	tell({ kubeconfig: cluster.adminConfig });
+	sendToParent({ kubeconfig: cluster.adminConfig });
 }
 
 async function measure(): Promise<void> {
@@ -57,13 +57,10 @@ async function measure(): Promise<void> {
 			json: { type: 'boolean', default: false },
 		},
 	});
-	const report = new Report(
-		'1,500 pods that are annotated once each cost an agent less than 0.2 s of processor time.',
-		values.json,
-	);
+	const report = new Report('Target: 1,500 pod updates cost an agent less than 0.2 s of CPU time.', values.json);
 	const pods = Number(values.pods);
-	const server = forkRole<Told>({ pods }, () => undefined);
-	const [{ kubeconfig }] = (await once(server, 'message')) as [Told];
+	const server = forkRole<ChildMessage>({ pods }, () => undefined);
+	const [{ kubeconfig }] = (await once(server, 'message')) as [ChildMessage];
 	const selector = Object.entries(LABELS).map((pair) => pair.join('='));
 	const discovery = createKubernetesDiscovery({ labelSelector: selector.join(), defaultPort: 7946, kubeconfig });
 	const stop = new AbortController();

@@ -1,4 +1,4 @@
-// Claim: the HTTP service of the README fails no request during a rolling restart, and with a second try none after a crash.
+// Counts failed requests to the README's HTTP service during a rolling restart and after a crash, by routing strategy.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,7 +13,7 @@ import { Report, timing } from './support/report.ts';
 
 const ROOT = process.cwd();
 const REQUEST_EVERY_MS = 20;
-/** So long after the crash requests go on. Failures end after half a second, or after five if they follow the ring. */
+/** How long to send requests after the crash: longer than the suspicion timeout. */
 const CRASH_MS = 7_000;
 const START_MS = 30_000;
 const TRIES = [1, 2] as const;
@@ -21,20 +21,20 @@ const TRIES = [1, 2] as const;
 interface Service {
 	readonly port: number;
 	child: ChildProcess;
-	/** Whether requests go to it, as a load balancer decides. */
+	/** Whether the simulated load balancer sends requests to it. */
 	open: boolean;
 }
 
 interface Request {
-	/** Port of the service that was asked. */
+	/** Port of the service that received the request. */
 	readonly port: number;
 	readonly atMs: number;
 	readonly ok: boolean;
-	/** Whether the owner or the next in line answered, on the ring of all three. */
+	/** False if neither the key's owner nor its successor on the full ring served the response. */
 	readonly inLine: boolean;
 }
 
-/** Writes the service of the README where the package is installed. Returns the path of the program. */
+/** Writes the README's service with the given routing into a directory that links the package. Returns its path. */
 function install(folder: string, firstPort: number, tries: number): string {
 	const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
 	const [, code = ''] = /^## HTTP service\n.*?^```js\n(.*?)^```$/ms.exec(readme) ?? [];
@@ -48,7 +48,7 @@ function install(folder: string, firstPort: number, tries: number): string {
 	return file;
 }
 
-/** Three processes of the service, and requests to those that are open. */
+/** Three service processes and a load generator for those that are ready. */
 class Fleet {
 	readonly services: readonly Service[];
 	readonly #program: string;
@@ -73,13 +73,13 @@ class Fleet {
 		await Promise.all(this.services.map(({ child }) => end(child)));
 	}
 
-	/** The requests since the last call, all of them answered. */
+	/** Waits for the requests in flight, and returns all requests since the last call. */
 	async taken(): Promise<readonly Request[]> {
 		await Promise.all(this.#pending.splice(0));
 		return this.#requests.splice(0);
 	}
 
-	/** One after the other, as Kubernetes does it: no new requests, SIGTERM, a new process, ready. */
+	/** Performs a rolling restart as Kubernetes does: stop routing, SIGTERM, respawn, wait for readiness. */
 	async restart(): Promise<void> {
 		for (const service of this.services) {
 			service.open = false;
@@ -148,7 +148,7 @@ async function measure(folder: string, tries: number): Promise<Outcome> {
 		const crashedAt = performance.now();
 		victim.child.kill('SIGKILL');
 		await setTimeout(CRASH_MS);
-		// Those that it was answering when it was killed had no service that lives.
+		// Exclude requests that were in flight to the killed process: no routing could save them.
 		const crashing = (await fleet.taken()).filter(({ port }) => port !== victim.port);
 		const last = crashing.findLast(({ ok }) => !ok)?.atMs ?? crashedAt;
 		return { restarting, crashing, failedForMs: last - crashedAt };

@@ -1,11 +1,11 @@
-// Claim: `owner(key)` answers as often as the fastest ring of npm, and spreads keys more evenly; a change among 1,000 members takes less than 1 ms.
+// Compares lookup speed and balance with hash rings from npm, and measures the cost of a membership change.
 
 import { createRequire } from 'node:module';
 import { parseArgs } from 'node:util';
 import { createHashRing, type HashRing } from '../src/ring/index.ts';
 import { Report, round, spread } from './support/report.ts';
 
-/** A ring of somebody, filled with the members. */
+/** A ring implementation, populated with the members. */
 interface Contender {
 	readonly name: string;
 	owner(key: string): unknown;
@@ -18,7 +18,7 @@ const MOVED_CHANGES = 20;
 
 const peers = createRequire(new URL('peers/', `file://${process.cwd()}/bench/`));
 const names = Array.from({ length: MEMBERS }, (_, i) => `longbow-${i}`);
-/** 16 bytes each. */
+/** Returns a 16-byte key. */
 const keyAt = (i: number): string => `user:${String(i).padStart(11, '0')}`;
 const keys = Array.from({ length: KEYS }, (_, i) => keyAt(i * 7_919));
 
@@ -28,7 +28,7 @@ function ringOf(members: readonly string[]): HashRing {
 	return ring;
 }
 
-/** Packages of npm, each with its default number of points; those that are not installed are left out. */
+/** Returns our ring and those of the installed npm packages, each with its default number of points. */
 function contenders(): Contender[] {
 	const ring = ringOf(names);
 	const found: Contender[] = [{ name: 'longbow-mesh', owner: (key) => ring.owner(key) }];
@@ -42,7 +42,7 @@ function contenders(): Contender[] {
 		found.push({ name: 'consistent-hash 1.2.2', owner: (key) => other.get(key) });
 	});
 	tryPeer('@subspace/jump-consistent-hash', ({ jumpConsistentHash }) => {
-		// It takes eight bytes; here the last eight of the key, which are digits. Its buckets have no names, and only the last can go.
+		// Jump hash takes eight bytes: use the key's last eight digits. It can only remove its last bucket.
 		const bytes = new Uint8Array(8);
 		found.push({
 			name: 'jump-consistent-hash 1.1.1',
@@ -65,7 +65,7 @@ function tryPeer(name: string, use: (module: any) => void): void {
 	}
 }
 
-/** Millions of lookups a second of processor time. */
+/** Returns millions of lookups per second of CPU time. */
 function lookups({ owner }: Contender, rounds: number): number {
 	const began = cpuMs();
 	let missing = 0;
@@ -74,7 +74,7 @@ function lookups({ owner }: Contender, rounds: number): number {
 	return (rounds * KEYS) / (cpuMs() - began) / 1_000;
 }
 
-/** What the most loaded of the members has, over the mean. */
+/** Returns the key count of the most loaded member divided by the mean. */
 function imbalance({ owner }: Contender, count: number): number {
 	const byOwner = new Map<unknown, number>();
 	for (let i = 0; i < count; i++) {
@@ -84,7 +84,7 @@ function imbalance({ owner }: Contender, count: number): number {
 	return Math.max(...byOwner.values()) / (count / MEMBERS);
 }
 
-/** Milliseconds of a change and the first lookup after it, in a ring of so many members. */
+/** Returns the CPU time in milliseconds of each membership change plus the next lookup. */
 function changes(members: number, count: number): number[] {
 	const ring = ringOf(Array.from({ length: members }, (_, i) => `longbow-${i}`));
 	ring.owner('first');
@@ -97,7 +97,7 @@ function changes(members: number, count: number): number[] {
 	});
 }
 
-/** Keys that a change moves, over those that it must move: the mean of one that comes and one of the old that goes, in turns. */
+/** Returns the mean ratio of moved keys to the ideal number, over alternating additions and removals. */
 function moved(): number {
 	const ring = ringOf(names);
 	let owners = keys.map((key) => ring.owner(key));
@@ -122,7 +122,7 @@ const { values } = parseArgs({
 });
 const runs = Number(values.runs);
 const report = new Report(
-	`Owners of 16-byte string keys among ${MEMBERS} members, each ring with its own default of points: lookups a second of processor time in turns, median of ${runs}; the most loaded member over the mean.`,
+	`Owners of 16-byte string keys among ${MEMBERS} members, each ring with its own default of points: lookups a second of CPU time in turns, median of ${runs}; the most loaded member over the mean.`,
 	values.json,
 );
 const all = contenders();
@@ -150,6 +150,6 @@ for (const contender of all) {
 report.note('keys moved / keys that must move, mean of 20 changes', round(moved()));
 changes(1_000, 10);
 const change = spread(changes(1_000, 40));
-report.note('a change of 1,000 members and the next lookup, ms of processor time, median', round(change.median));
+report.note('a change of 1,000 members and the next lookup, ms of CPU time, median', round(change.median));
 report.note('the slowest of 40', round(change.max));
 report.print();

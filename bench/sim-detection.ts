@@ -1,4 +1,4 @@
-// Claim: at any size a crash is first suspected after about what SWIM expects, e / (e - 1) periods and the probe's own time, and never later than the round-robin bound.
+// Simulates crashes and compares the time to the first suspicion with SWIM's expected value and worst-case bound.
 
 import { parseArgs } from 'node:util';
 import { Cluster, quantile, type SimHost } from '../src/sim/index.ts';
@@ -6,23 +6,23 @@ import { type Random, randomBelow, seededRandom } from '../src/swim/index.ts';
 import { Report, type Row, round } from './support/report.ts';
 
 const PERIOD_MS = 200;
-/** A probe that nobody answers has its verdict when its period ends. */
+/** An unanswered probe fails at the end of its period. */
 const PROBE_MS = PERIOD_MS;
-/** SWIM §3.1, with a probe of a random member a period: in so many periods somebody is expected to probe the crashed member. */
+/** Expected number of periods until some member probes the crashed one (SWIM §3.1). */
 const SWIM_PERIODS = Math.E / (Math.E - 1);
-/** News of the start have faded, and every node is somewhere in its round. */
+/** Time for the startup gossip to finish and the probe rounds to desynchronize. */
 const SETTLE_MS = 5_000;
-/** Of a hundred members one may crash in a run, or the cluster would not be of that size any more. */
-const MEMBERS_A_CRASH = 100;
+/** At most 1 % of the members crash in a run, to keep the cluster size nearly constant. */
+const MEMBERS_PER_CRASH = 100;
 
 interface Detection {
-	/** From the crash until the probe began that led to the first suspicion; below 0 when its ping was on its way. */
+	/** Time from the crash to the start of the first failed probe; negative if its ping was already in flight. */
 	readonly waitedMs: number;
 	/** From the crash to the first suspicion in any view. */
 	readonly suspectedMs: number;
 }
 
-/** One member after the other crashes, each at an instant of its own in the period. */
+/** Crashes members one at a time, each at a random point in the probe period. */
 function crashes(nodes: number, most: number, seed: number): Detection[] {
 	const cluster = new Cluster({ seed, host: { streams: false } });
 	const random = seededRandom(seed);
@@ -49,7 +49,7 @@ function crashes(nodes: number, most: number, seed: number): Detection[] {
 	return seen;
 }
 
-/** A member comes up once in each round of a prober, so at most 2 n - 1 of its probes lie between two of one member. */
+/** With round-robin probing, two probes of the same member are at most 2n - 1 periods apart. */
 function boundMs(nodes: number): number {
 	return (2 * nodes - 1) * PERIOD_MS + PROBE_MS;
 }
@@ -86,12 +86,12 @@ const { values } = parseArgs({
 	},
 });
 const report = new Report(
-	'A process crashes in a cluster at rest: the mean time to the first suspicion against e / (e - 1) periods and one period for the probe, the worst against 2 n - 1 periods and one for the probe. Packets alone, calm weather, the defaults otherwise (200 ms).',
+	'A process crashes in an idle cluster: the mean time to the first suspicion against e / (e - 1) periods and one period for the probe, the worst against 2 n - 1 periods and one for the probe. Packets only (no TCP), no faults, the defaults otherwise (200 ms).',
 	values.json,
 );
 for (const nodes of values.nodes.split(',').map(Number)) {
 	const seen: Detection[] = [];
-	const perRun = Math.max(1, Math.floor(nodes / MEMBERS_A_CRASH));
+	const perRun = Math.max(1, Math.floor(nodes / MEMBERS_PER_CRASH));
 	for (let seed = 1; seen.length < Number(values.crashes); seed++) {
 		report.progress(`${nodes} nodes: ${seen.length} of ${values.crashes} crashes`);
 		seen.push(...crashes(nodes, Math.min(perRun, Number(values.crashes) - seen.length), seed));

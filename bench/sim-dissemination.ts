@@ -1,32 +1,32 @@
-// Claim: a changed tag and a goodbye reach every view in a quarter of the time that memberlist needs, at no more bytes than the limit of retransmissions allows.
+// Simulates how quickly a tag change, a leave and a death reach every view, and how many bytes that costs.
 
 import { parseArgs } from 'node:util';
 import { Cluster, quantile, type SimHost } from '../src/sim/index.ts';
 import { randomBelow, seededRandom } from '../src/swim/index.ts';
 import { Report, type Row, round } from './support/report.ts';
 
-type News = 'tag' | 'leave' | 'crash';
+type Change = 'tag' | 'leave' | 'crash';
 
 interface Spread {
-	/** From the change until the last view has it; of a crash: from the first verdict. */
+	/** Time until the last view has the change. For a crash, measured from the first declaration of death. */
 	readonly allMs: number;
 	readonly halfMs: number;
-	/** UDP payload of the whole cluster until all is quiet again, above what it sends at rest. */
+	/** UDP payload sent by the whole cluster, in addition to its idle traffic. */
 	readonly bytes: number;
 }
 
 const PERIOD_MS = 200;
-/** News of the start have faded. */
+/** Time for the startup gossip to finish. */
 const SETTLE_MS = 8_000;
-/** Within it every change has reached everybody and its last copy is sent. */
+/** Long enough for the last retransmission of an update. */
 const WINDOW_MS = 4_000;
-const MOST_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 class Experiment {
 	readonly #cluster: Cluster;
 	readonly #hosts: SimHost[];
 	#bytes = 0;
-	#seen: { readonly name: string; readonly isNews: (to: string) => boolean; readonly at: number[] } | undefined;
+	#seen: { readonly name: string; readonly isAwaited: (to: string) => boolean; readonly at: number[] } | undefined;
 
 	constructor(nodes: number, seed: number, loss: number) {
 		this.#cluster = new Cluster({ seed, host: { streams: false, suspicionTimeoutMs: 'auto' } });
@@ -37,7 +37,7 @@ class Experiment {
 			event: (host, event, at) => {
 				if (event.type !== 'state' && event.type !== 'update') return;
 				if (event.member.name !== this.#seen?.name || host.name === event.member.name) return;
-				if (this.#seen.isNews(event.type === 'state' ? event.to : 'update')) this.#seen.at.push(at);
+				if (this.#seen.isAwaited(event.type === 'state' ? event.to : 'update')) this.#seen.at.push(at);
 			},
 		});
 		this.#hosts = this.#cluster.addAcquainted(Array.from({ length: nodes }, (_, i) => `n${i}`));
@@ -52,18 +52,18 @@ class Experiment {
 		return this.#bytes - before;
 	}
 
-	spread(news: News, pick: number, atRestBytes: number): Spread {
+	spread(news: Change, pick: number, atRestBytes: number): Spread {
 		const host = this.#hosts[pick]!;
 		const [before, startedAt] = [this.#bytes, this.#cluster.now];
 		const wanted = { tag: 'update', leave: 'left', crash: 'dead' }[news];
-		const seen = { name: host.name, isNews: (to: string) => to === wanted, at: [] as number[] };
+		const seen = { name: host.name, isAwaited: (to: string) => to === wanted, at: [] as number[] };
 		this.#seen = seen;
 		if (news === 'tag') this.#cluster.ask(host, { type: 'set-tags', tags: { at: String(startedAt) } });
 		else if (news === 'leave') this.#cluster.ask(host, { type: 'leave' });
 		else this.#cluster.kill(host);
 		if (news !== 'tag') this.#hosts.splice(pick, 1);
 		const views = this.#hosts.length - (news === 'tag' ? 1 : 0);
-		if (this.#cluster.runUntil(() => seen.at.length >= views, MOST_MS) === undefined)
+		if (this.#cluster.runUntil(() => seen.at.length >= views, TIMEOUT_MS) === undefined)
 			throw new Error(`${news} of ${host.name} reached ${seen.at.length} of ${views} views`);
 		const tookMs = this.#cluster.now - startedAt;
 		this.#cluster.run(Math.max(0, WINDOW_MS - tookMs));
@@ -81,7 +81,7 @@ class Experiment {
 	}
 }
 
-function rowOf(news: News, nodes: number, seen: readonly Spread[]): Row {
+function rowOf(news: Change, nodes: number, seen: readonly Spread[]): Row {
 	const sorted = (of: (one: Spread) => number): number[] => seen.map(of).sort((a, b) => a - b);
 	const all = sorted(({ allMs }) => allMs);
 	return {
@@ -97,7 +97,7 @@ function rowOf(news: News, nodes: number, seen: readonly Spread[]): Row {
 		'all views, p50 ms': round(quantile(all, 0.5)!),
 		'p95 ms': round(quantile(all, 0.95)!),
 		'worst ms': round(all.at(-1)!),
-		'bytes a node, mean': round(seen.reduce((sum, { bytes }) => sum + bytes, 0) / seen.length / nodes),
+		'bytes per node, mean': round(seen.reduce((sum, { bytes }) => sum + bytes, 0) / seen.length / nodes),
 	};
 }
 
@@ -111,12 +111,12 @@ const { values } = parseArgs({
 	},
 });
 const report = new Report(
-	`News in a cluster at rest, packets alone, loss ${values.loss}, ${PERIOD_MS} ms, suspicionTimeout auto: milliseconds until every other view has it (of a crash: from the first verdict to the last), and what it costs a node.`,
+	`Updates in an idle cluster, packets only (no TCP), loss ${values.loss}, ${PERIOD_MS} ms, suspicionTimeout auto: milliseconds until every other view has it (of a crash: from the first verdict to the last), and what it costs a node.`,
 	values.json,
 );
 const PER_RUN = 5;
 for (const nodes of values.nodes.split(',').map(Number)) {
-	for (const news of values.news.split(',') as News[]) {
+	for (const news of values.news.split(',') as Change[]) {
 		const seen: Spread[] = [];
 		for (let seed = 1; seen.length < Number(values.changes); seed++) {
 			report.progress(`${news}: ${seen.length} of ${values.changes}`);

@@ -1,4 +1,4 @@
-// Claim: after a partition of any length all views, digests and rings are equal within two reconnect intervals, and nothing is lost.
+// Simulates partitions of various lengths. Target: convergence within two reconnect intervals, with no lost updates.
 
 import { parseArgs } from 'node:util';
 import { quantile } from '../src/sim/index.ts';
@@ -36,7 +36,7 @@ const [nodes, seeds, from, loss] = [values.nodes, values.seeds, values.from, val
 ];
 
 const report = new Report(
-	'A partition in which both sides set tags, and one joins, one leaves and one crashes on each: after the heal all views, digests and rings are equal within two reconnect intervals (p99), and nothing is lost.',
+	'A partition in which both sides set tags, and one joins, one leaves and one crashes on each. Target: after it heals, all views, digests and rings are equal within two reconnect intervals (p99), and nothing is lost.',
 	values.json,
 );
 for (const name of values.lengths.split(',')) {
@@ -56,7 +56,7 @@ function measure(name: string, length: Length, minority: number, transport: stri
 		const began = performance.now();
 		const outcome = partitionAndHeal({ seed, nodes, minority, streams: transport === 'streams', loss, ...length });
 		outcomes.push(outcome);
-		// A run of an hour or of thirty days takes its time, so each is told at once to whoever keeps the output.
+		// Long partitions are slow to simulate, so log each result immediately if stderr is redirected.
 		const seconds = Math.round((performance.now() - began) / 100) / 10;
 		if (!process.stderr.isTTY) process.stderr.write(`${JSON.stringify({ what, seed, seconds, ...outcome })}\n`);
 	}
@@ -77,6 +77,6 @@ function row(what: string, outcomes: readonly HealOutcome[], intervalMs: number)
 		'lost something': count(({ lost }) => lost.length),
 		'own side declared dead': count(({ deathsBefore, deathsAfter }) => deathsBefore.length + deathsAfter.length),
 		'changed afterwards': count(({ disturbances }) => disturbances),
-		'bytes a node': Math.round(outcomes.reduce((sum, { bytesPerNode }) => sum + bytesPerNode, 0) / outcomes.length),
+		'bytes per node': Math.round(outcomes.reduce((sum, { bytesPerNode }) => sum + bytesPerNode, 0) / outcomes.length),
 	};
 }

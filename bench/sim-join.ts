@@ -1,4 +1,4 @@
-// Claim: N nodes that start at once through three seeds hold complete views within 2 s (N = 64), 3 s (200), 5 s (1,000 and 2,000) at the 99th percentile, and no seed has a tail.
+// Simulates a simultaneous start. Target p99 for complete views: 2 s (64 nodes), 3 s (200), 5 s (1,000 and 2,000).
 
 import { parseArgs } from 'node:util';
 import { Cluster, quantile } from '../src/sim/index.ts';
@@ -12,9 +12,9 @@ interface Join {
 	readonly cpuS: number;
 }
 
-const MOST_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
-/** Every host counts whom it holds alive by the events that it tells, so that completeness costs nothing to check. */
+/** Counts each host's alive members from its events, so that checking for completeness is cheap. */
 function burstJoin(nodes: number, through: number, seed: number): Join {
 	const before = process.cpuUsage();
 	const cluster = new Cluster({ seed, host: { streams: false } });
@@ -36,8 +36,8 @@ function burstJoin(nodes: number, through: number, seed: number): Join {
 	const hosts = Array.from({ length: nodes }, (_, i) => cluster.add(`n${i}`));
 	const seeds = hosts.slice(0, through);
 	for (const host of hosts) cluster.discover(host, seeds);
-	const tookMs = cluster.runUntil(() => complete === nodes, MOST_MS);
-	if (tookMs === undefined) throw new Error(`${nodes} nodes, seed ${seed}: not complete within ${MOST_MS} ms`);
+	const tookMs = cluster.runUntil(() => complete === nodes, TIMEOUT_MS);
+	if (tookMs === undefined) throw new Error(`${nodes} nodes, seed ${seed}: not complete within ${TIMEOUT_MS} ms`);
 	const { user, system } = process.cpuUsage(before);
 	return { tookMs, packets: cluster.packets / nodes, bytes: bytes / nodes, cpuS: (user + system) / 1e6 };
 }
@@ -51,8 +51,8 @@ function rowOf(nodes: number, joins: readonly Join[]): Record<string, number> {
 		'p50 ms': at(0.5, ({ tookMs }) => tookMs),
 		'p99 ms': at(0.99, ({ tookMs }) => tookMs),
 		'worst ms': at(1, ({ tookMs }) => tookMs),
-		'packets a node': at(0.5, ({ packets }) => packets),
-		'kB a node': at(0.5, ({ bytes }) => bytes / 1_000),
+		'packets per node': at(0.5, ({ packets }) => packets),
+		'kB per node': at(0.5, ({ bytes }) => bytes / 1_000),
 		'CPU s a run': at(0.5, ({ cpuS }) => cpuS),
 	};
 }
@@ -61,17 +61,17 @@ const { values } = parseArgs({
 	options: {
 		nodes: { type: 'string', default: '64,200' },
 		runs: { type: 'string', default: '50' },
-		/** How many of them all others know. */
+		/** Number of seed nodes. */
 		through: { type: 'string', default: '3' },
-		/** The first seed: large sizes can be shared among processes. */
+		/** The first random seed, to split a long series over several processes. */
 		from: { type: 'string', default: '1' },
-		/** Prints each run as it ends: large ones take long. */
+		/** Prints each run as soon as it finishes. */
 		each: { type: 'boolean', default: false },
 		json: { type: 'boolean', default: false },
 	},
 });
 const report = new Report(
-	`All start at once and know ${values.through} of them; packets alone, calm weather, the defaults otherwise. Complete at the 99th percentile within 2 s (64 nodes), 3 s (200), 5 s (1,000 and 2,000), and no tail.`,
+	`All start at once and know ${values.through} of them; packets only (no TCP), no faults, the defaults otherwise. Target: complete views at the 99th percentile within 2 s (64 nodes), 3 s (200), 5 s (1,000 and 2,000), and no tail.`,
 	values.json,
 );
 const [runs, from, through] = [Number(values.runs), Number(values.from), Number(values.through)];

@@ -1,20 +1,20 @@
-// Claim: lost packets alone kill nobody: at 5 and 20 % loss no healthy member is declared dead, with streams or without, and few are suspected.
+// Simulates 5 % and 20 % packet loss, with and without TCP. Target: no false deaths and few false suspicions.
 
 import { parseArgs } from 'node:util';
 import { Cluster } from '../src/sim/index.ts';
 import { DEFAULTS } from '../src/swim/index.ts';
 import { Report, type Row, round } from './support/report.ts';
 
-/** What 60 s of loss did to a cluster in which nobody is ill. */
+/** The effects of packet loss on a healthy cluster. */
 interface Harm {
-	/** Probes that nobody answered, each the first word against a member. */
+	/** Failed probes that started a suspicion. */
 	readonly suspicions: number;
-	/** Views that turned suspect, and those that turned dead. */
+	/** Transitions to suspect and to dead, summed over all views. */
 	readonly suspectViews: number;
 	readonly deadViews: number;
 	readonly refutations: number;
 	readonly packetsPerS: number;
-	/** UDP payload, and with IPv4 and UDP headers. */
+	/** Traffic without and with IPv4 and UDP headers. */
 	readonly bytesPerS: number;
 	readonly wireBytesPerS: number;
 }
@@ -43,7 +43,7 @@ function run(nodes: number, loss: number, streams: boolean, seconds: number, see
 	});
 	cluster.addAcquainted(Array.from({ length: nodes }, (_, i) => `node-${i}`));
 	cluster.run(SETTLE_MS);
-	// As in the measurements of memberlist: packets are lost, streams are not touched.
+	// As in the comparison with memberlist, only UDP is affected.
 	cluster.network.impose({ applies: () => true, packetLoss: loss, streams: true });
 	counts = true;
 	const before = { packets: cluster.packets, bytes };
@@ -78,14 +78,14 @@ const { values } = parseArgs({
 		loss: { type: 'string', default: '0.05,0.2' },
 		runs: { type: 'string', default: '3' },
 		seconds: { type: 'string', default: '60' },
-		/** `auto`: memberlist's formula; milliseconds, or the default. */
+		/** `auto` for memberlist's formula, a number of milliseconds, or empty for the library's default. */
 		suspicion: { type: 'string', default: 'auto' },
 		json: { type: 'boolean', default: false },
 	},
 });
 const timing = values.suspicion === 'auto' ? 'auto' : Number(values.suspicion || DEFAULTS.suspicionTimeoutMs);
 const report = new Report(
-	`Nobody is ill, packets get lost: nobody dies. Simulated, ${values.seconds} s, 200 ms, suspicionTimeout ${timing}; means of the runs, a second of a node.`,
+	`Packet loss in a healthy cluster. Target: no false deaths. Simulated, ${values.seconds} s, 200 ms, suspicionTimeout ${timing}; means of the runs, rates per node.`,
 	values.json,
 );
 for (const nodes of values.nodes.split(',').map(Number)) {

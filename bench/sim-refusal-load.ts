@@ -1,4 +1,4 @@
-// Claim: taking refused connections as evidence costs no packet at rest, and at 5 % loss at most half as many connections again.
+// Simulates the overhead of `deadOnRefusal`. Target: no extra idle packets; at 5 % loss, at most 50 % more connections.
 
 import { parseArgs } from 'node:util';
 import { CALM, Cluster, type HostOptions, hostName } from '../src/sim/index.ts';
@@ -33,7 +33,7 @@ const { values } = parseArgs({
 });
 const [nodes, minutes] = [Number(values.nodes), Number(values.minutes)];
 const report = new Report(
-	`${nodes} members at rest for ${minutes} simulated minutes: as many packets with refusals as evidence as without, and at 5 % loss at most 1.5 times as many connections.`,
+	`${nodes} idle members for ${minutes} simulated minutes. Target: as many packets with refusals as evidence as without, and at 5 % loss at most 1.5 times as many connections.`,
 	values.json,
 );
 for (const loss of values.losses.split(',').map(Number)) {

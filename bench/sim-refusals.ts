@@ -1,11 +1,11 @@
-// Claim: taking refused connections as evidence kills nobody in mild weather, and at most 1.15 times as many falsely in worse.
+// Simulates false deaths with `deadOnRefusal`. Target: none under mild faults, at most 15 % more under severe ones.
 
 import { parseArgs } from 'node:util';
 import { hunt, reproduction, WEATHER_CLASSES, type WeatherClass } from '../src/sim/index.ts';
 import { Report, round } from './support/report.ts';
 import { RULES, type Rules } from './support/rules.ts';
 
-/** What came of all runs in one class of weather. */
+/** Totals of all runs in one fault class. */
 interface Counts {
 	runs: number;
 	readonly falseDeaths: Record<Rules, number>;
@@ -16,7 +16,7 @@ const { values } = parseArgs({
 		from: { type: 'string', default: '1' },
 		runs: { type: 'string', default: '300' },
 		seconds: { type: 'string', default: '15' },
-		/** The last seed begins before so many minutes of wall time have passed. */
+		/** Wall-clock limit, after which no further seed is started. */
 		minutes: { type: 'string', default: 'Infinity' },
 		json: { type: 'boolean', default: false },
 	},
@@ -29,14 +29,14 @@ const [from, runs, seconds, minutes] = [values.from, values.runs, values.seconds
 ];
 
 const report = new Report(
-	`Seeds from ${from} on, ${seconds} s of drawn weather each, twice: refused connections are evidence of a death, or say nothing.`,
+	`Seeds from ${from} on, ${seconds} s of random faults each, with and without deadOnRefusal.`,
 	values.json,
 );
 const began = performance.now();
 const counts = new Map<WeatherClass, Counts>();
 const broken: Record<Rules, number> = { without: 0, with: 0 };
 
-/** Both rules one after the other, so that it may end after any seed. */
+/** Runs one seed with both settings, so that the totals are comparable whenever the benchmark stops. */
 function compare(seed: number): void {
 	for (const rules of ['without', 'with'] as const) {
 		const run = { seed, durationMs: seconds * 1_000 };

@@ -1,4 +1,4 @@
-// Claim: a firewall that refuses connections between two groups for two seconds kills at most two members more than the cap, and all return.
+// Simulates a short partition whose firewall refuses TCP. Target: few false deaths, and all members recover.
 
 import { parseArgs } from 'node:util';
 import { refusingCut } from '../test/support/refusing-cut.ts';
@@ -16,7 +16,7 @@ const { values } = parseArgs({
 const [seconds, seeds, from] = [values.seconds, values.seeds, values.from].map(Number) as [number, number, number];
 
 const report = new Report(
-	`Firewalls between two groups refuse TCP and drop UDP for ${seconds} s: at most min(8, members / 8) + 2 members are declared dead, and all return.`,
+	`Firewalls between two groups refuse TCP and drop UDP for ${seconds} s. Target: at most min(8, members / 8) + 2 members are declared dead, and all return.`,
 	values.json,
 );
 for (const split of values.splits.split(',')) {

@@ -1,4 +1,4 @@
-// Claim: one core simulates 10,000 nodes for 60 s within 8 GiB, at most 60 bytes a view of a member; what a node sends at rest is the same at any size.
+// Measures the simulator's speed and memory use, and the idle traffic per node, for up to 10,000 nodes.
 
 import { parseArgs } from 'node:util';
 import { CALM, Cluster, type LinkWeather } from '../src/sim/index.ts';
@@ -8,18 +8,18 @@ interface Run {
 	readonly nodes: number;
 	readonly seconds: number;
 	readonly weather: LinkWeather;
-	/** One process ends without a word when everything has settled. */
+	/** Whether to crash one process after the cluster has settled. */
 	readonly crash: boolean;
 }
 
-/** News of the start are repeated for a while; what is measured begins when they have faded. */
+/** Wait for the startup gossip to finish before measuring. */
 const SETTLE_MS = 10_000;
-/** Small clusters run longer, so that each size sends some 600,000 packets at least. */
+/** Small clusters run longer, so that every size sends at least about 600,000 packets. */
 const LEAST_SECONDS = 60;
 const LEAST_NODE_SECONDS = 60_000;
 const GIB = 2 ** 30;
 
-/** Wall and processor seconds since the last call: on a machine that others use as well, they differ. */
+/** Measures both wall-clock and CPU time, which differ on a shared machine. */
 class Stopwatch {
 	#wall = performance.now();
 	#cpu = process.cpuUsage();
@@ -47,7 +47,7 @@ function measure(report: Report, { nodes, seconds, weather, crash }: Run): Row {
 			if (event.type === 'state' && event.to === 'dead') dead++;
 		},
 	});
-	// They have known each other for long: joining is measured by sim-join.
+	// Start with complete views; sim-join measures joining.
 	const hosts = cluster.addAcquainted(Array.from({ length: nodes }, (_, i) => `n${i}`));
 	const setUp = watch.lap();
 	report.progress(`${nodes} nodes are set up after ${round(setUp.wallS)} s`);
@@ -65,14 +65,14 @@ function measure(report: Report, { nodes, seconds, weather, crash }: Run): Row {
 		'run s': round(run.wallS),
 		'CPU s': round(setUp.cpuS + run.cpuS),
 		'simulated packets a CPU s': Math.round(cluster.packets / run.cpuS),
-		'packets/s a node': round((cluster.packets - atRest.packets) / nodeSeconds),
-		'bytes/s a node': round((bytes - atRest.bytes) / nodeSeconds),
-		'bytes a view': round((heldBytes() - before) / nodes ** 2),
+		'packets/s per node': round((cluster.packets - atRest.packets) / nodeSeconds),
+		'bytes/s per node': round((bytes - atRest.bytes) / nodeSeconds),
+		'bytes per view': round((heldBytes() - before) / nodes ** 2),
 		'largest RSS GiB': round((process.resourceUsage().maxRSS * 1_024) / GIB),
 	};
 }
 
-/** What is reachable, on the heap and in typed arrays. */
+/** Returns the live memory on the heap and in typed arrays. */
 function heldBytes(): number {
 	gc?.();
 	const { heapUsed, arrayBuffers } = process.memoryUsage();
@@ -89,11 +89,11 @@ const { values } = parseArgs({
 	},
 });
 const report = new Report(
-	'One process simulates 10,000 nodes for 60 s within 8 GiB, at most 60 bytes a view of a member; a node at rest sends the same at any size, at most 1 KB/s at 200 ms. Packets alone, the defaults otherwise; the first 10 s are not measured.',
+	'Target: one process simulates 10,000 nodes for 60 s within 8 GiB, at most 60 bytes a view of a member; an idle node sends the same at any size, at most 1 KB/s at 200 ms. Packets only (no TCP), the defaults otherwise; the first 10 s are not measured.',
 	values.json,
 );
 const weather = { ...CALM, loss: Number(values.loss) };
-// What has run for a while is compiled: the simulator is measured here, not the compiler.
+// Warm up the JIT compiler.
 measure(report, { nodes: 30, seconds: 600, weather, crash: false });
 for (const nodes of values.nodes.split(',').map(Number)) {
 	const seconds = Number(values.seconds ?? Math.max(LEAST_SECONDS, LEAST_NODE_SECONDS / nodes));

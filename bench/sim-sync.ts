@@ -1,4 +1,4 @@
-// Claim: a round of anti-entropy costs under 200 bytes while views agree, at any size, and the difference otherwise; `--plot bench/plots/anti-entropy.svg` draws it.
+// Measures the bytes of an anti-entropy round. `--plot bench/plots/anti-entropy.svg` plots them.
 
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -8,7 +8,7 @@ import { Report } from './support/report.ts';
 
 type Kind = Omit<Difference, 'members'> & { readonly label: string };
 
-/** Those between which all others lie. */
+/** The extreme cases; the cost of any other difference lies between them. */
 const KINDS: readonly Kind[] = [
 	{ newer: 'asked', what: 'unknown', label: 'the asked one knows more members' },
 	{ newer: 'asked', what: 'changed', label: 'the asked one knows newer tags' },
@@ -16,14 +16,14 @@ const KINDS: readonly Kind[] = [
 ];
 const AGREEING = [10, 100, 1_000, 10_000];
 const DIFFERING = [100, 1_000];
-/** Parts of all members that differ. */
+/** Fractions of the members on which the views differ. */
 const PARTS = [0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.98];
 
 const { values } = parseArgs({
 	options: { plot: { type: 'string' }, json: { type: 'boolean', default: false } },
 });
 const report = new Report(
-	'Two members compare their views: all UDP payload of a round, both ways. Under 200 bytes when the views agree, at any size; else a request and what differs.',
+	'Two members compare their views: all UDP payload of a round, both ways. Target: under 200 bytes when the views agree, at any size; else a request and what differs.',
 	values.json,
 );
 for (const members of AGREEING) report.add({ members, differ: 0, what: 'views agree', total: agreeingRound(members) });
@@ -43,13 +43,13 @@ function tabulate(members: number, { label, ...kind }: Kind): void {
 		});
 		const each = Math.round((total - digests - buckets) / differ);
 		const planes = { digests, buckets, pages, 'handed back': handedBack, total };
-		report.add({ members, differ, what: label, ...planes, 'bytes a member': each, exchanges });
+		report.add({ members, differ, what: label, ...planes, 'bytes per member': each, exchanges });
 	}
 }
 
 function plot(): string {
 	const panels = DIFFERING.map((members) => ({
-		title: `Of ${members.toLocaleString('en')} members`,
+		title: `Statistic ${members.toLocaleString('en')} members`,
 		yTitle: 'bytes of the round, both ways',
 		curves: KINDS.map(
 			({ label, ...kind }): Curve => ({

@@ -1,4 +1,4 @@
-// Claim: half an hour of kills, starts, leaves and new tags among 20 processes leaves nothing behind; `--plot bench/plots/soak.svg` draws it.
+// Checks for leaks during 30 minutes of churn among 20 processes. `--plot bench/plots/soak.svg` plots the samples.
 
 import { writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
@@ -10,7 +10,7 @@ import { slopePerMinute, soakPlot } from './support/soak-curves.ts';
 import { runSoakNode, type SoakNodeRole } from './support/soak-node.ts';
 
 const MIB = 1024 * 1024;
-/** What the warm-up of the code and of the heap takes is no leak. */
+/** The fraction of samples to skip, because memory growth during warm-up is not a leak. */
 const WARM_UP_PART = 0.3;
 
 async function runBench(): Promise<void> {
@@ -24,7 +24,7 @@ async function runBench(): Promise<void> {
 	});
 	const minutes = Number(values.minutes);
 	const report = new Report(
-		'20 processes, every 2 s one is killed, leaves or starts, every 5 s one has new tags: memory, handles, timers and queues stay where they are, no promise is rejected unheard, all views agree in the end.',
+		'20 processes, every 2 s one is killed, leaves or starts, every 5 s one has new tags. Target: no growth in memory, handles, timers or queues, no unhandled rejections, and all views agree in the end.',
 		values.json,
 	);
 	const churn = new Churn(Number(values.nodes));

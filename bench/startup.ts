@@ -1,4 +1,4 @@
-// Claim: a look command of the CLI, its answer included, costs at most 2.2 times the processor time of a start of Node alone.
+// Measures the CPU time of CLI commands that query an agent, relative to starting Node.js alone.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,10 +7,10 @@ import { parseArgs } from 'node:util';
 import { freePort } from '../test/support/ports.ts';
 import { Report, round, spread, timing } from './support/report.ts';
 
-/** Benches are run from the root of the repository. */
+/** Relative to the repository root. */
 const BINARY = 'dist/agent/longbow-mesh.js';
 const NODE_ALONE = ['-e', '0'];
-const LOOK = ['version', 'members', 'members --json', 'info', 'ring user:4711', 'why bench'];
+const COMMANDS = ['version', 'members', 'members --json', 'info', 'ring user:4711', 'why bench'];
 
 const { values } = parseArgs({
 	options: { runs: { type: 'string', default: '21' }, json: { type: 'boolean', default: false } },
@@ -30,7 +30,7 @@ const agent = spawn(process.execPath, [BINARY, 'agent', '--log', 'json'], {
 	stdio: ['ignore', 'pipe', 'inherit'],
 });
 
-/** The status address that the agent's log tells. */
+/** Waits for the agent's `ready` log record and returns its status address. */
 async function ready(): Promise<string> {
 	for await (const line of createInterface({ input: agent.stdout })) {
 		const { event, status } = JSON.parse(line);
@@ -39,35 +39,32 @@ async function ready(): Promise<string> {
 	throw new Error('the agent ended before it was ready');
 }
 
-/** Processor time of one run of Node, user and system: what a busy machine does not add to, as it does to the time on the clock. */
+/** Returns the user and system CPU time of one Node.js run, which depends less on machine load than wall time. */
 function startMs(args: readonly string[], addr: string): number {
 	const { status, stdout } = spawnSync('bash', ['-c', '"$@" >&2 && times', 'bash', process.execPath, ...args], {
 		env: { PATH: process.env.PATH, LONGBOW_ADDR: addr },
 		stdio: ['ignore', 'pipe', 'ignore'],
 		encoding: 'utf8',
 	});
-	// Of the shell, then of its children: 0m0.019s 0m0.008s.
+	// The second line of `times` is for the child processes: 0m0.019s 0m0.008s.
 	const times = [...(stdout.split('\n')[1] ?? '').matchAll(/(\d+)m([\d.]+)s/g)];
 	if (status !== 0 || times.length !== 2) throw new Error(`node ${args.join(' ')} ended with ${status}`);
 	return times.reduce((sum, [, minutes, seconds]) => sum + Number(minutes) * 60_000 + Number(seconds) * 1_000, 0);
 }
 
-const report = new Report(
-	'A look command costs at most 2.2 times the processor time of a start of Node alone.',
-	values.json,
-);
+const report = new Report('A look command costs at most 2.2 times the CPU time of a start of Node alone.', values.json);
 try {
 	const addr = await ready();
-	const cases = [NODE_ALONE, ...LOOK.map((line) => [BINARY, ...line.split(' ')])];
+	const cases = [NODE_ALONE, ...COMMANDS.map((line) => [BINARY, ...line.split(' ')])];
 	const times = cases.map((): number[] => []);
-	// In turns, so that what else the machine does falls on all of them alike.
+	// Interleave the cases, so that background load affects them equally.
 	for (let i = 0; i < runs; i++) {
 		report.progress(`run ${i + 1} of ${runs}`);
 		for (const [at, args] of cases.entries()) times[at]?.push(startMs(args, addr));
 	}
 	const alone = spread(times[0] as number[]);
 	for (const [at, all] of times.entries()) {
-		const what = at === 0 ? 'node -e 0' : (LOOK[at - 1] as string);
+		const what = at === 0 ? 'node -e 0' : (COMMANDS[at - 1] as string);
 		report.add({ ...timing(what, all), ratio: round(spread(all).median / alone.median) });
 	}
 } finally {

@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { totalTraffic } from '../src/swim/index.ts';
 import { Cluster } from './support/cluster.ts';
 import { type Echo, startEcho } from './support/echo.ts';
-import { forkRole, role, tell } from './support/fork.ts';
+import { forkRole, role, sendToParent } from './support/fork.ts';
 import { Report, type Row, round, spread } from './support/report.ts';
 import { warmEcho, warmMesh } from './support/warm.ts';
 
@@ -57,7 +57,7 @@ async function runMesh({ nodes, seconds }: NodesRole): Promise<void> {
 	const before = { packets: sent('packetsSent'), bytes: sent('bytesSent') };
 	const used = await usedDuring(seconds);
 	const packets = sent('packetsSent') - before.packets;
-	tell(loadOf(nodes, used, packets, sent('bytesSent') - before.bytes, accusations));
+	sendToParent(loadOf(nodes, used, packets, sent('bytesSent') - before.bytes, accusations));
 }
 
 async function runEcho({ nodes, seconds, packetsPerS, packetBytes }: NodesRole): Promise<void> {
@@ -68,7 +68,7 @@ async function runEcho({ nodes, seconds, packetsPerS, packetBytes }: NodesRole):
 	const before = echo.packets;
 	const used = await usedDuring(seconds);
 	const packets = echo.packets - before;
-	tell(loadOf(nodes, used, packets, packets * packetBytes, 0));
+	sendToParent(loadOf(nodes, used, packets, packets * packetBytes, 0));
 }
 
 /** Collects all garbage, and waits: a collection goes on in other threads after it has returned. */

@@ -1,14 +1,14 @@
-// What a storm costs the page: 600 members, 60 changes of state a second, in a real browser. UX §6 row 25: 8 ms a frame.
-//   npm run bench -- storm [members] [changes a second] [seconds] [picture]
+// Measures dashboard frame times with 600 members and 60 state changes per second. Target: 8 ms per frame.
+//   npm run bench -- storm [members] [changes per second] [seconds] [screenshot.png]
 
 import { openBrowser, visit } from '../test/support/dashboard/browser.ts';
 import { serveStorm } from '../test/support/dashboard/storm.ts';
 
 const [members = 600, changes = 60, seconds = 15] = process.argv.slice(2, 5).map(Number);
-/** Where to leave a picture of it. */
+/** Path of the optional screenshot. */
 const picture = process.argv[5];
 const FRAME_MS = 1_000 / 60;
-/** Tasks, names of threads, and where a frame begins. */
+/** Trace categories for tasks, thread names and frame starts. */
 const TRACED = ['toplevel', '__metadata', 'disabled-by-default-devtools.timeline.frame'];
 
 interface TraceEvent {
@@ -19,7 +19,7 @@ interface TraceEvent {
 	/** Microseconds. */
 	readonly ts: number;
 	readonly dur?: number;
-	/** Of that, on the processor: what a loaded machine does not lengthen. */
+	/** Thread CPU time, which machine load does not inflate. */
 	readonly tdur?: number;
 	readonly args: { readonly name?: string; readonly src_file?: string };
 }
@@ -35,9 +35,9 @@ try {
 	await page.waitForTimeout(seconds * 1_000);
 	const { traceEvents } = JSON.parse((await browser.stopTracing()).toString()) as { traceEvents: TraceEvent[] };
 	console.log(`${members} members, ${(storm.changes() - before) / seconds} changes of state a second, ${seconds} s`);
-	console.log("processor time of the page's main thread by frames of the browser:");
-	tell("the page's own work", traceEvents, (task) => !isCollector(task));
-	tell("and the browser's garbage collection", traceEvents, () => true);
+	console.log("CPU time of the page's main thread by frames of the browser:");
+	printFrameTimes("the page's own work", traceEvents, (task) => !isCollector(task));
+	printFrameTimes("and the browser's garbage collection", traceEvents, () => true);
 	for (const problem of problems) console.log(`problem: ${problem}`);
 	if (picture !== undefined) await page.screenshot({ path: picture });
 } finally {
@@ -45,7 +45,7 @@ try {
 	await storm.close();
 }
 
-function tell(what: string, events: readonly TraceEvent[], counts: (task: TraceEvent) => boolean): void {
+function printFrameTimes(what: string, events: readonly TraceEvent[], counts: (task: TraceEvent) => boolean): void {
 	const frames = busyByFrame(events, counts);
 	const at = (part: number): string => (frames[Math.floor(part * (frames.length - 1))] ?? Number.NaN).toFixed(1);
 	const late = frames.filter((ms) => ms > 8).length;
@@ -53,12 +53,12 @@ function tell(what: string, events: readonly TraceEvent[], counts: (task: TraceE
 	console.log(`${what.padEnd(37)} ${figures}`);
 }
 
-/** Tasks that the collectors of JavaScript and of the document queue for themselves. */
+/** Whether the task was queued by the JavaScript or DOM garbage collector. */
 function isCollector({ args }: TraceEvent): boolean {
 	return /v8\/src\/heap\//.test(args.src_file ?? '');
 }
 
-/** How long the page's main thread worked in each frame, shortest first. A task counts once, whatever is told of within it. */
+/** Returns the main thread's busy time per frame, in ascending order. Nested tasks are not counted twice. */
 function busyByFrame(events: readonly TraceEvent[], counts: (task: TraceEvent) => boolean): number[] {
 	const tasks = events.filter(({ name, ph }) => ph === 'X' && /RunTask$/.test(name));
 	const mains = events.filter(({ name, args }) => name === 'thread_name' && args.name === 'CrRendererMain');
@@ -81,7 +81,7 @@ function busyByFrame(events: readonly TraceEvent[], counts: (task: TraceEvent) =
 	return frames.sort((a, b) => a - b);
 }
 
-/** Microseconds: with the tasks in which the browser began its frames, and a frame's length apart where it drew none. */
+/** Returns frame start times in microseconds. Periods without rendering are divided into 60 Hz frames. */
 function frameStarts(tasks: readonly TraceEvent[], begunAt: readonly number[]): number[] {
 	const begun = new Set(begunAt.map((at) => tasks.findLast(({ ts }) => ts <= at)?.ts ?? at));
 	const starts: number[] = [];

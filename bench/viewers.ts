@@ -1,4 +1,4 @@
-// What viewers of the dashboard cost the agent: none, one and four of them, at 24, 600 and 3,000 members that are all well.
+// Measures the cost of 0, 1 and 4 dashboard viewers to an agent with 24, 600 and 3,000 healthy members.
 
 import { once } from 'node:events';
 import { get } from 'node:http';
@@ -8,17 +8,17 @@ import { createHttpServer, type HttpServer } from '../src/serve/http/index.ts';
 import { createMetrics } from '../src/serve/metrics/index.ts';
 import { type TestSource, testFacts, testMember, testSource } from '../test/support/status-source.ts';
 import { until } from '../test/support/until.ts';
-import { end, forkRole, role, tell } from './support/fork.ts';
+import { end, forkRole, role, sendToParent } from './support/fork.ts';
 import { Report, round } from './support/report.ts';
 
 const PROBE_MS = 200;
 const SETTLE_MS = 1_000;
 
-/** A viewer in a process of its own: reads, and says how much has come. */
+/** In the child process, act as a viewer: read the live stream and report the bytes received. */
 const watched = role<{ url: string }>();
 if (watched) {
 	const [response] = await once(get(watched.url, { agent: false }), 'response');
-	for await (const chunk of response) tell({ bytes: chunk.length });
+	for await (const chunk of response) sendToParent({ bytes: chunk.length });
 	process.exit();
 }
 
@@ -27,7 +27,7 @@ const { values } = parseArgs({
 });
 const measureMs = Number(values.seconds) * 1_000;
 
-/** A node that probes one of its members every period and is always answered; its list is made anew for each question, as a machine's is. */
+/** A fake node with one successful probe per period. Like a real one, it rebuilds its member list on each access. */
 function calmNode(count: number): { readonly source: TestSource; readonly stop: () => void } {
 	const members = Array.from({ length: count }, (_, i) =>
 		testMember(`longbow-${String(i).padStart(4, '0')}`, {
@@ -79,7 +79,7 @@ async function measure(server: HttpServer, viewers: number): Promise<Cost> {
 	let bytes = 0;
 	const url = `http://${server.address}/api/v1/live`;
 	const children = Array.from({ length: viewers }, () =>
-		forkRole<{ bytes: number }>({ url }, (told) => (bytes += told.bytes)),
+		forkRole<{ bytes: number }>({ url }, (message) => (bytes += message.bytes)),
 	);
 	await until('the viewers are there', () => server.live.viewers === viewers);
 	await pass(SETTLE_MS);
@@ -101,7 +101,7 @@ async function measure(server: HttpServer, viewers: number): Promise<Cost> {
 }
 
 const report = new Report(
-	'A viewer costs at most 1 % of a core at 600 members and 2 KB/s at 3,000; without a viewer nothing is looked at and nothing written.',
+	'Target: a viewer costs at most 1 % of a core at 600 members and 2 KB/s at 3,000; without a viewer the live stream does no work.',
 	values.json,
 );
 for (const count of [24, 600, 3_000]) {
@@ -118,7 +118,8 @@ for (const count of [24, 600, 3_000]) {
 		report.progress(`${count} members, ${viewers} viewers`);
 		const cost = await measure(server, viewers);
 		if (viewers === 0) idle = cost.cpuShare;
-		if (viewers === 0 && cost.looks + cost.serialisations > 0) throw new Error('work was done for nobody');
+		if (viewers === 0 && cost.looks + cost.serialisations > 0)
+			throw new Error('the live stream did work without a viewer');
 		report.add({
 			members: count,
 			viewers,
@@ -126,7 +127,7 @@ for (const count of [24, 600, 3_000]) {
 			'above none, %': round((cost.cpuShare - idle) * 100),
 			looks: cost.looks,
 			texts: cost.serialisations,
-			'bytes/s a viewer': round(cost.bytesPerS),
+			'bytes/s per viewer': round(cost.bytesPerS),
 		});
 	}
 	stop();

@@ -1,4 +1,4 @@
-// The multi-process peer: Alertmanagers of Debian, whose cluster is memberlist's, at our timing.
+// Runs Debian's Alertmanager, which uses memberlist, with our timing for the multi-process comparison.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ export function findAlertmanager(): Found {
 	return version === undefined ? { missing: `apt-get install ${PACKAGE}` } : { version };
 }
 
-/** Resolves when the process has been started; it is up when it tells of members. */
+/** Resolves once the process is spawned. It is ready when `members()` is greater than 0. */
 export async function startAlertmanager(_name: string, seeds: readonly string[]): Promise<OneNode> {
 	const folder = scratchFolder();
 	const config = join(folder, 'config.yml');
@@ -55,7 +55,7 @@ async function members(web: string): Promise<number> {
 		const { cluster } = (await response.json()) as { cluster: { peers: readonly unknown[] } };
 		return cluster.peers.length;
 	} catch {
-		// It does not listen yet.
+		// Not listening yet.
 		return 0;
 	}
 }

@@ -1,27 +1,27 @@
-// What every scenario is given, and how it takes turns with the sides.
+// The options shared by all scenarios, and helpers that alternate between the compared implementations.
 
 import { setTimeout } from 'node:timers/promises';
 import { Contender, type Side } from '../../test/support/peers/contender.ts';
 import type { Report } from '../support/report.ts';
 
-/** The report, the sides, and how long it may take. */
+/** The report and the options that a scenario receives. */
 export interface Bench {
 	readonly report: Report;
-	/** We are the first one, a peer the second one, if it is installed. */
+	/** longbow-mesh first, then the peer implementation if it is installed. */
 	readonly sides: readonly Side[];
 	readonly quick: boolean;
-	/** Sizes of the cluster, where they are not the scenario's own. */
+	/** Overrides the scenario's default cluster sizes. */
 	readonly nodes: readonly number[] | undefined;
 	readonly runs: number | undefined;
 }
 
-/** A burst of joins is a scenario of its own; so far apart they come without one. */
+/** Delay between node starts. Simultaneous joins are a separate scenario. */
 const GAP_MS = 20;
-/** News of the start are repeated for a while, the longer the more nodes have started; what is measured begins when they have faded. */
-const FADE_MS_A_NODE = 150;
-const LEAST_FADE_MS = 10_000;
+/** Wait for the startup gossip to finish before measuring. It takes longer in larger clusters. */
+const SETTLE_MS_PER_NODE = 150;
+const MIN_SETTLE_MS = 10_000;
 
-/** Measures each side in turns, each time in a new process; a list for each side. */
+/** Measures the sides alternately, with a new process for each run. Returns one list of results per side. */
 export async function inTurns<T>(
 	sides: readonly Side[],
 	runs: number,
@@ -31,7 +31,7 @@ export async function inTurns<T>(
 	const measured = sides.map((): T[] => []);
 	for (let run = 0; run < runs; run++) {
 		for (const [i, side] of sides.entries()) {
-			tellProgress(`${what}: ${run + 1} of ${runs}, ${side.name}`);
+			logProgress(`${what}: ${run + 1} of ${runs}, ${side.name}`);
 			await using contender = new Contender(side);
 			measured[i]!.push(await measure(contender, side));
 		}
@@ -39,7 +39,7 @@ export async function inTurns<T>(
 	return measured;
 }
 
-/** Runs each side's program for as long as they are used. */
+/** Runs each side's program until `use` settles. */
 export async function withAll(
 	sides: readonly Side[],
 	use: (contenders: readonly Contender[]) => Promise<void>,
@@ -52,16 +52,16 @@ export async function withAll(
 	}
 }
 
-/** Starts clusters of so many nodes, and waits until they are at rest. */
-export async function startAtRest(contenders: readonly Contender[], nodes: number, streams: boolean): Promise<void> {
+/** Starts a cluster in each contender and waits until they are idle. */
+export async function startIdle(contenders: readonly Contender[], nodes: number, streams: boolean): Promise<void> {
 	for (const contender of contenders) {
 		const { ms, views } = await contender.ask('start', { nodes, gapMs: GAP_MS, streams });
-		if (ms === null) tellProgress(`${contender.name}: only ${views} of ${nodes} views are complete`);
+		if (ms === null) logProgress(`${contender.name}: only ${views} of ${nodes} views are complete`);
 	}
-	await setTimeout(Math.max(LEAST_FADE_MS, nodes * FADE_MS_A_NODE));
+	await setTimeout(Math.max(MIN_SETTLE_MS, nodes * SETTLE_MS_PER_NODE));
 }
 
-/** Asks each side in turns, all of them running: for what is waiting rather than work. */
+/** Alternates between running contenders. For measurements that an idle contender does not disturb. */
 export async function askInTurns<T>(
 	contenders: readonly Contender[],
 	runs: number,
@@ -70,13 +70,13 @@ export async function askInTurns<T>(
 ): Promise<T[][]> {
 	const answers = contenders.map((): T[] => []);
 	for (let run = 0; run < runs; run++) {
-		tellProgress(`${what}: ${run + 1} of ${runs}`);
+		logProgress(`${what}: ${run + 1} of ${runs}`);
 		for (const [i, contender] of contenders.entries()) answers[i]!.push(await ask(contender));
 	}
 	return answers;
 }
 
-/** A line on stderr: a run takes minutes, and somebody waits for it. */
-export function tellProgress(text: string): void {
+/** Logs progress to stderr, because a run takes minutes. */
+export function logProgress(text: string): void {
 	console.error(`${new Date().toISOString().slice(11, 19)} ${text}`);
 }

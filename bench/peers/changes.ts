@@ -1,12 +1,12 @@
-// What happens to one node in a cluster at rest, and when the others know: a crash, a goodbye, a new tag. Both sides run, and are asked in turns.
+// Compares how quickly a crash, a leave and a tag change reach all members of an idle cluster.
 
 import { setTimeout } from 'node:timers/promises';
 import type { Contender } from '../../test/support/peers/contender.ts';
-import { MOST_MS, type Took } from '../../test/support/peers/protocol.ts';
-import { askInTurns, type Bench, startAtRest, tellProgress, withAll } from './bench.ts';
+import { TIMEOUT_MS, type Timing } from '../../test/support/peers/protocol.ts';
+import { askInTurns, type Bench, logProgress, startIdle, withAll } from './bench.ts';
 import { Comparison } from './comparison.ts';
 
-/** A few news are repeated for so long, and a drawn part of a period more. */
+/** Time for the gossip about the previous change to finish. */
 const SETTLE_MS = 3_000;
 const PERIOD_MS = 200;
 
@@ -16,7 +16,7 @@ export async function crash(bench: Bench): Promise<void> {
 		const times = bench.runs ?? (bench.quick ? 5 : 8);
 		await inClusters(bench, nodes, async (clusters) => {
 			const took = await askInTurns(clusters, times, `crash, ${nodes} nodes`, (cluster) =>
-				awayAndBack(cluster, 'kill'),
+				stopAndRestart(cluster, 'kill'),
 			);
 			beside.addWithTails(nodes, took, {
 				'first suspicion, ms': ({ suspectMs }) => suspectMs || null,
@@ -37,37 +37,38 @@ export async function news(bench: Bench): Promise<void> {
 				await settle();
 				return cluster.ask('tag', {});
 			});
-			const goodbyes = await askInTurns(clusters, times, `leave, ${nodes} nodes`, (cluster) =>
-				awayAndBack(cluster, 'leave'),
+			const leaves = await askInTurns(clusters, times, `leave, ${nodes} nodes`, (cluster) =>
+				stopAndRestart(cluster, 'leave'),
 			);
 			beside.addWithTails(nodes, tags, { 'new tag, ms': ({ ms }) => ms });
-			beside.addWithTails(nodes, goodbyes, { 'goodbye, ms': ({ ms }) => ms });
+			beside.addWithTails(nodes, leaves, { 'leave, ms': ({ ms }) => ms });
 		});
 	}
 }
 
-async function awayAndBack(cluster: Contender, how: 'kill' | 'leave'): Promise<Took> {
+async function stopAndRestart(cluster: Contender, how: 'kill' | 'leave'): Promise<Timing> {
 	await settle();
 	const took = await cluster.ask(how, {});
 	const { ms } = await cluster.ask('return', {});
-	if (ms === null) tellProgress(`${cluster.name}: who was away is not back in all views after ${MOST_MS / 1_000} s`);
+	if (ms === null)
+		logProgress(`${cluster.name}: the restarted node is not back in all views after ${TIMEOUT_MS / 1_000} s`);
 	return took;
 }
 
-/** What is asked next falls somewhere in the period. */
+/** Waits for the cluster to settle, plus a random fraction of the probe period. */
 function settle(): Promise<void> {
 	return setTimeout(SETTLE_MS + Math.random() * PERIOD_MS);
 }
 
-/** A cluster of each side, at rest. */
+/** Calls `use` with one idle cluster per side. */
 function inClusters(
 	{ sides }: Bench,
 	nodes: number,
 	use: (clusters: readonly Contender[]) => Promise<void>,
 ): Promise<void> {
 	return withAll(sides, async (clusters) => {
-		tellProgress(`${nodes} nodes of each side start`);
-		await startAtRest(clusters, nodes, true);
+		logProgress(`${nodes} nodes of each side start`);
+		await startIdle(clusters, nodes, true);
 		await use(clusters);
 	});
 }

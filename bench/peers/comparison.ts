@@ -1,12 +1,12 @@
-// The one kind of row that all scenarios print: ours, a peer's beside it, and the ratio.
+// The table rows of all scenarios: our result, the peer's result and their ratio.
 
 import { quantile } from '../../src/sim/index.ts';
 import { type Report, round, spread } from '../support/report.ts';
 
-/** Null: not within the longest time that was waited. Undefined: not measured. */
+/** `null` means timed out; `undefined` means not measured. */
 export type Figure = number | null | undefined;
 
-/** What a run gave, by what it is called: one figure, or several. */
+/** Maps a row label to a function that extracts its values from a run. */
 export type Figures<Run> = Readonly<Record<string, (run: Run) => Figure | readonly Figure[]>>;
 
 export class Comparison {
@@ -14,21 +14,21 @@ export class Comparison {
 	readonly #scenario: string;
 	readonly #peer: string | undefined;
 
-	/** `sides`: we, and the peer if there is one. */
+	/** `sides` is longbow-mesh, followed by the peer if there is one. */
 	constructor(report: Report, scenario: string, sides: readonly { readonly name: string }[]) {
 		this.#report = report;
 		this.#scenario = scenario;
 		this.#peer = sides[1]?.name;
 	}
 
-	/** Rows of medians. `runs`: those of each side, in the order of the sides. */
+	/** Adds one row of medians per figure. `runs` has one list per side. */
 	add<Run>(nodes: number, runs: readonly (readonly Run[])[], figures: Figures<Run>): void {
 		for (const [what, samples] of sampled(runs, figures)) {
 			this.#row(nodes, what, samples, (known) => spread(known).median);
 		}
 	}
 
-	/** After each row of medians one of the 95th percentiles. */
+	/** Like `add`, with an additional p95 row for each figure. */
 	addWithTails<Run>(nodes: number, runs: readonly (readonly Run[])[], figures: Figures<Run>): void {
 		for (const [what, samples] of sampled(runs, figures)) {
 			this.#row(nodes, what, samples, (known) => spread(known).median);
@@ -36,7 +36,7 @@ export class Comparison {
 		}
 	}
 
-	#row(nodes: number, what: string, [ours = [], theirs = []]: readonly Sample[], of: Of): void {
+	#row(nodes: number, what: string, [ours = [], theirs = []]: readonly Sample[], of: Statistic): void {
 		const [our, their] = [figure(ours, of), figure(theirs, of)];
 		const beside = {
 			beside: this.#peer ?? '',
@@ -51,8 +51,8 @@ export class Comparison {
 
 type Sample = readonly (number | null)[];
 
-/** Of figures in ascending order. */
-type Of = (known: readonly number[]) => number;
+/** Computes a statistic from values in ascending order. */
+type Statistic = (known: readonly number[]) => number;
 
 function sampled<Run>(runs: readonly (readonly Run[])[], figures: Figures<Run>): (readonly [string, Sample[]])[] {
 	return Object.entries(figures).map(([what, pick]) => [
@@ -61,7 +61,7 @@ function sampled<Run>(runs: readonly (readonly Run[])[], figures: Figures<Run>):
 	]);
 }
 
-function figure(sample: Sample, of: Of): number | string {
+function figure(sample: Sample, of: Statistic): number | string {
 	if (sample.length === 0) return '';
 	const known = sample.filter((each) => each !== null).sort((a, b) => a - b);
 	return known.length === 0 ? 'never' : round(of(known));

@@ -1,4 +1,4 @@
-// A burst: all nodes start at once and know one seed alone; until every view is complete.
+// Compares the time until all views are complete when all nodes start at once with one seed.
 
 import { type Bench, inTurns } from './bench.ts';
 import { Comparison } from './comparison.ts';

@@ -1,9 +1,9 @@
-// Nobody is ill, packets get lost, and there are no streams to help: who is accused, who dies of it, and what it costs.
+// Compares false suspicions, false deaths and traffic in a healthy cluster with packet loss and no TCP.
 
 import { setTimeout } from 'node:timers/promises';
 import type { Contender } from '../../test/support/peers/contender.ts';
 import type { Traffic } from '../../test/support/peers/protocol.ts';
-import { type Bench, inTurns, startAtRest } from './bench.ts';
+import { type Bench, inTurns, startIdle } from './bench.ts';
 import { Comparison } from './comparison.ts';
 
 const HEADER_BYTES = 28;
@@ -22,16 +22,16 @@ export async function loss({ report, sides, quick, nodes, runs }: Bench): Promis
 				[`${what}: suspicions in ${seconds} s`]: ({ suspicions }) => suspicions,
 				[`${what}: members declared dead`]: ({ deadMembers }) => deadMembers,
 				[`${what}: views of a death`]: ({ deadViews }) => deadViews,
-				[`${what}: packets/s a node`]: ({ packets }) => perNode(packets),
-				[`${what}: bytes/s a node, with headers`]: ({ bytes, packets }) => perNode(bytes + HEADER_BYTES * packets),
+				[`${what}: packets/s per node`]: ({ packets }) => perNode(packets),
+				[`${what}: bytes/s per node, with headers`]: ({ bytes, packets }) => perNode(bytes + HEADER_BYTES * packets),
 			});
 		}
 	}
 }
 
-/** What a time of loss adds. */
+/** Returns the traffic and the false positives during a period of packet loss. */
 async function measure(contender: Contender, nodes: number, rate: number, seconds: number): Promise<Traffic> {
-	await startAtRest([contender], nodes, false);
+	await startIdle([contender], nodes, false);
 	const before = await contender.ask('traffic', {});
 	await contender.ask('loss', { rate });
 	await setTimeout(seconds * 1_000);

@@ -1,16 +1,16 @@
-// Our half: nodes of one process on loopback, and what may be done to them.
+// The longbow-mesh side of the comparison: a loopback cluster in one process, and the operations on it.
 
 import { setTimeout } from 'node:timers/promises';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
 import { createNodeTransport } from '../../src/net/index.ts';
 import { EXTENSION_TAG, RULES_VERSION } from '../../src/swim/index.ts';
 import { encodeTags } from '../../src/wire/index.ts';
-import type { Commands, Took, Traffic } from '../../test/support/peers/protocol.ts';
+import type { Commands, Timing, Traffic } from '../../test/support/peers/protocol.ts';
 import { addressOf } from '../support/cluster.ts';
 import { Watch } from './watch.ts';
 import { Wire } from './wire.ts';
 
-/** As much as memberlist's nodes say of themselves here. */
+/** The same metadata size as in the Go program. */
 const META_BYTES = 32;
 
 export class MeshNodes {
@@ -19,10 +19,10 @@ export class MeshNodes {
 	readonly #nodes: Mesh[] = [];
 	#size = 0;
 	#streams = true;
-	/** Who was killed or has left. */
+	/** The node that was last killed or left. */
 	#away: Mesh | undefined;
 
-	async start({ nodes, gapMs, streams }: Commands['start']['asks']): Promise<Took> {
+	async start({ nodes, gapMs, streams }: Commands['start']['request']): Promise<Timing> {
 		this.#size = nodes;
 		this.#streams = streams;
 		await this.#add(nameOf(0));
@@ -43,27 +43,27 @@ export class MeshNodes {
 
 	lose(rate: number): object {
 		this.#wire.loss = rate;
-		this.#watch.forgetHarm();
+		this.#watch.resetFalsePositives();
 		return {};
 	}
 
-	kill(): Promise<Took> {
+	kill(): Promise<Timing> {
 		const victim = this.#takeOut();
-		return this.#watch.ask(victim.name, 'gone', this.#size - 1, () => victim.close());
+		return this.#watch.track(victim.name, 'gone', this.#size - 1, () => victim.close());
 	}
 
-	leave(): Promise<Took> {
+	leave(): Promise<Timing> {
 		const leaver = this.#takeOut();
-		return this.#watch.ask(leaver.name, 'gone', this.#size - 1, () => leaver.leave());
+		return this.#watch.track(leaver.name, 'gone', this.#size - 1, () => leaver.leave());
 	}
 
-	tag(): Promise<Took> {
+	tag(): Promise<Timing> {
 		const mesh = this.#draw();
 		const change = (): Promise<void> => mesh.setTags(tagsOf(`v${Math.random()}`));
-		return this.#watch.ask(mesh.name, 'retagged', this.#size - 1, change);
+		return this.#watch.track(mesh.name, 'retagged', this.#size - 1, change);
 	}
 
-	async comeBack(): Promise<Took> {
+	async comeBack(): Promise<Timing> {
 		const began = performance.now();
 		const { name, address } = this.#away!;
 		await this.#add(name, address.port);
@@ -72,7 +72,7 @@ export class MeshNodes {
 
 	async #add(name: string, port = 0): Promise<void> {
 		const sockets = createNodeTransport({ host: '127.0.0.1', port, streams: this.#streams });
-		const say = this.#watch.say.bind(this.#watch, name);
+		const record = this.#watch.record.bind(this.#watch, name);
 		this.#watch.begin(name);
 		const mesh = await createMesh({
 			name,
@@ -82,18 +82,18 @@ export class MeshNodes {
 			streams: this.#streams,
 			suspicionTimeoutMs: 'auto',
 			events: {
-				notifyJoin: (member) => say(member.name, 'joined'),
-				notifyLeave: (member) => say(member.name, 'gone'),
-				notifyUpdate: (member) => say(member.name, 'retagged'),
+				notifyJoin: (member) => record(member.name, 'joined'),
+				notifyLeave: (member) => record(member.name, 'gone'),
+				notifyUpdate: (member) => record(member.name, 'retagged'),
 			},
 		});
 		mesh.on('suspect', (member, { code }) => {
-			if (code === 'probe-failed') say(member.name, 'suspected');
+			if (code === 'probe-failed') record(member.name, 'suspected');
 		});
 		this.#nodes.push(mesh);
 	}
 
-	/** Any node but the first one, which the others come back through. */
+	/** Picks a random node other than the seed, which restarted nodes need to rejoin. */
 	#draw(): Mesh {
 		return this.#nodes[1 + Math.floor(Math.random() * (this.#nodes.length - 1))]!;
 	}
@@ -111,7 +111,7 @@ function nameOf(index: number): string {
 	return `node-${String(index).padStart(3, '0')}`;
 }
 
-/** One tag, so long that with what the mesh adds the metadata has its size. */
+/** Returns one tag, padded so that the encoded metadata is META_BYTES long. */
 function tagsOf(value: string): Readonly<Record<string, string>> {
 	const bare = encodeTags({ [EXTENSION_TAG]: String(RULES_VERSION), tag: '' }).length;
 	const length = META_BYTES - bare;

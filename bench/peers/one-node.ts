@@ -1,11 +1,10 @@
-// A process with one node in it, ours or a peer's, as the comparison of processes sees it.
+// The interface of a single-node process in the multi-process comparison.
 
-/** One process with one node. */
 export interface OneNode extends AsyncDisposable {
-	/** `host:port` of its gossip. */
+	/** Its gossip address, as `host:port`. */
 	readonly address: string;
 	readonly cpuSeconds: number;
 	readonly rssBytes: number;
-	/** That it holds alive, itself included; 0: it does not answer yet. */
+	/** Counts its live members, including itself; 0 if it does not respond yet. */
 	members(): Promise<number>;
 }

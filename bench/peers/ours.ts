@@ -1,4 +1,4 @@
-// Our processes: the bench itself once more, with the role that a contender has.
+// Runs the longbow-mesh contenders as child processes of the benchmark script.
 
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
 import type { Program } from '../../test/support/peers/contender.ts';
@@ -10,7 +10,7 @@ import { startHandling } from '../support/handling.ts';
 import { MeshNodes } from './mesh-nodes.ts';
 import { type Answers, serve } from './serve.ts';
 
-/** `nodes`: whatever the commands of the protocol make of it. `echo`: the floor, which only counts its packets. */
+/** `nodes` executes the commands of the control protocol. `echo` is the bare UDP baseline. */
 export type OurRole = { readonly kind: 'nodes' } | ({ readonly kind: 'echo' } & Echo);
 
 export function ourProgram(given: OurRole): Program {
@@ -56,11 +56,11 @@ function nodeAnswers(): Answers {
 	};
 }
 
-function startMember({ name, seeds }: Commands['member']['asks']): Promise<Mesh> {
+function startMember({ name, seeds }: Commands['member']['request']): Promise<Mesh> {
 	return createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0, suspicionTimeoutMs: 'auto' });
 }
 
-/** So few that what they allocate is not yet collected. */
+/** Few enough iterations that no garbage collection runs while allocations are measured. */
 const COUNTED = 1_000;
 
 function handle(hand: (bytes: Uint8Array) => number, packet: Uint8Array, times: number): Cost {

@@ -1,4 +1,5 @@
-// Claim: ours beside memberlist in Go and beside Alertmanagers, in one run, in turns, at the same work: `npm run bench:peers [-- SCENARIO…] [--quick] [--nodes N,…] [--runs N] [--json]`.
+// Compares longbow-mesh with Go memberlist and Alertmanager on the same workloads.
+//   npm run bench:peers -- [SCENARIO…] [--quick] [--nodes N,…] [--runs N] [--json]
 
 import { parseArgs } from 'node:util';
 import type { Side } from '../../test/support/peers/contender.ts';
@@ -6,7 +7,7 @@ import { buildMemberlist, findMemberlist } from '../../test/support/peers/member
 import { role } from '../support/fork.ts';
 import { Report } from '../support/report.ts';
 import { findAlertmanager } from './alertmanager.ts';
-import { type Bench, tellProgress } from './bench.ts';
+import { type Bench, logProgress } from './bench.ts';
 import { crash, news } from './changes.ts';
 import { join } from './join.ts';
 import { loss } from './loss.ts';
@@ -39,11 +40,11 @@ async function runBench(): Promise<void> {
 	});
 	const unknown = positionals.filter((name) => !(name in SCENARIOS));
 	if (unknown.length > 0) {
-		console.error(`error: no scenario ${unknown.join(', ')}\n  there is: ${Object.keys(SCENARIOS).join(', ')}`);
+		console.error(`error: no scenario ${unknown.join(', ')}\n  available: ${Object.keys(SCENARIOS).join(', ')}`);
 		process.exit(2);
 	}
 	const report = new Report(
-		'The same work, in turns: nodes of one process on loopback, each with its own sockets, 200 / 100 ms, 32 bytes of metadata, `suspicionTimeout: auto`, memberlist without compression. Medians; a ratio below 1 is less than the peer (of packets/s in micro: above 1 is more).',
+		'The same workload, measured alternately: nodes of one process on loopback, each with its own sockets, 200 / 100 ms, 32 bytes of metadata, `suspicionTimeout: auto`, memberlist without compression. Medians; a ratio below 1 is less than the peer (of packets/s in micro: above 1 is more).',
 		values.json,
 	);
 	const found = { memberlist: findMemberlist(), Alertmanager: findAlertmanager() };
@@ -60,8 +61,8 @@ async function runBench(): Promise<void> {
 		runs: values.runs === undefined ? undefined : Number(values.runs),
 	};
 	for (const name of positionals.length > 0 ? (positionals as Scenario[]) : (Object.keys(SCENARIOS) as Scenario[])) {
-		tellProgress(`scenario ${name}`);
-		// What the others have measured is not lost with one that fails.
+		logProgress(`scenario ${name}`);
+		// Continue after a failed scenario, to keep the other results.
 		await SCENARIOS[name](bench).catch((error: unknown) => {
 			console.error(error);
 			process.exitCode = 1;

@@ -1,11 +1,11 @@
-// A process a node, as it is deployed: ours beside Alertmanagers. What is asked of both is how many members they hold alive.
+// Compares longbow-mesh with Alertmanager at one process per node, by polling their member counts.
 
 import { setTimeout } from 'node:timers/promises';
 import { Contender } from '../../test/support/peers/contender.ts';
 import type { Found } from '../../test/support/peers/found.ts';
-import { MOST_MS } from '../../test/support/peers/protocol.ts';
+import { TIMEOUT_MS } from '../../test/support/peers/protocol.ts';
 import { startAlertmanager } from './alertmanager.ts';
-import { type Bench, tellProgress } from './bench.ts';
+import { type Bench, logProgress } from './bench.ts';
 import { Comparison, type Figures } from './comparison.ts';
 import type { OneNode } from './one-node.ts';
 import { ourProgram } from './ours.ts';
@@ -13,26 +13,26 @@ import { ourProgram } from './ours.ts';
 type Start = (name: string, seeds: readonly string[]) => Promise<OneNode>;
 
 interface Run {
-	/** From the start of all until all answer: what it takes to start a program. */
+	/** Start-up time: from spawning the processes until all respond. */
 	readonly upMs: number | null;
 	readonly joinMs: number | null;
 	readonly cpu: number;
 	readonly rssMiB: number;
-	/** From each kill until the first and until the last of the others holds one member less. */
+	/** Time from each kill until the first and the last survivor has removed the member. */
 	readonly firstMs: readonly (number | null)[];
 	readonly allMs: readonly (number | null)[];
 }
 
 const ROWS: Figures<Run> = {
-	'CPU % a node': ({ cpu }) => cpu,
-	'RSS MiB a node': ({ rssMiB }) => rssMiB,
+	'CPU % per node': ({ cpu }) => cpu,
+	'RSS MiB per node': ({ rssMiB }) => rssMiB,
 	'all start at once: all answer, ms': ({ upMs }) => upMs,
 	'all start at once: complete, ms': ({ joinMs }) => joinMs,
 	'crash: gone from the first view, ms': ({ firstMs }) => firstMs,
 	'crash: gone from all views, ms': ({ allMs }) => allMs,
 };
-/** Asking costs both of them, so it is not done more often: the times are as exact as this. */
-const LOOK_MS = 50;
+/** The polling interval, and so the timing resolution. Faster polling would load the nodes. */
+const POLL_MS = 50;
 const SETTLE_MS = 10_000;
 const MIB = 2 ** 20;
 
@@ -44,7 +44,7 @@ export async function processes({ report, quick, nodes, runs }: Bench, alertmana
 		const measured = kinds.map((): Run[] => []);
 		for (let run = 0; run < (runs ?? (quick ? 1 : 3)); run++) {
 			for (const [i, { name, start }] of kinds.entries()) {
-				tellProgress(`processes, ${size} nodes: run ${run + 1}, ${name}`);
+				logProgress(`processes, ${size} nodes: run ${run + 1}, ${name}`);
 				measured[i]!.push(await measure(start, size, quick));
 			}
 		}
@@ -92,7 +92,7 @@ async function measure(start: Start, size: number, quick: boolean): Promise<Run>
 	}
 }
 
-/** Looks until each holds so many members: when all answered, when the first one did, and when all did. */
+/** Polls until every node has `count` members. Also returns when all responded and when the first reached the count. */
 async function eachHolds(
 	nodes: readonly OneNode[],
 	count: number,
@@ -100,13 +100,13 @@ async function eachHolds(
 ): Promise<Pick<Run, 'upMs'> & { readonly firstMs: number | null; readonly allMs: number | null }> {
 	let upMs: number | null = null;
 	let firstMs: number | null = null;
-	while (performance.now() - began < MOST_MS) {
+	while (performance.now() - began < TIMEOUT_MS) {
 		const held = await Promise.all(nodes.map((node) => node.members()));
 		const elapsed = performance.now() - began;
 		if (!held.includes(0)) upMs ??= elapsed;
 		if (held.includes(count)) firstMs ??= elapsed;
 		if (held.every((members) => members === count)) return { upMs, firstMs, allMs: elapsed };
-		await setTimeout(LOOK_MS);
+		await setTimeout(POLL_MS);
 	}
 	return { upMs, firstMs, allMs: null };
 }

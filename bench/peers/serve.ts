@@ -1,15 +1,15 @@
-// The other end of a contender's pipes, for those of ours that are written in TypeScript.
+// The server side of the control protocol, for contenders written in TypeScript.
 
 import { createInterface } from 'node:readline';
 import type { Commands } from '../../test/support/peers/protocol.ts';
 
 export type Answers = {
 	readonly [K in keyof Commands]?: (
-		asked: Commands[K]['asks'],
-	) => Commands[K]['answers'] | Promise<Commands[K]['answers']>;
+		asked: Commands[K]['request'],
+	) => Commands[K]['response'] | Promise<Commands[K]['response']>;
 };
 
-/** Answers until stdin ends, and then ends the process. @throws {Error} on a command that it does not know. */
+/** Serves commands until stdin ends, then exits. @throws {Error} on an unknown command. */
 export async function serve(answers: Answers): Promise<void> {
 	for await (const line of createInterface({ input: process.stdin })) {
 		const { do: what, ...asked } = JSON.parse(line);

@@ -1,28 +1,28 @@
-// What our nodes say of each other: how many members each knows, what was said without cause, and the answer to one question at a time.
+// Tracks the events of our nodes: member counts, false positives, and the propagation of one change at a time.
 
-import { MOST_MS, type Took, type Traffic } from '../../test/support/peers/protocol.ts';
+import { TIMEOUT_MS, type Timing, type Traffic } from '../../test/support/peers/protocol.ts';
 import { holdsWithin } from '../../test/support/until.ts';
 
-/** What an observer says of a subject: it is here, is dead or has left, has new metadata, did not answer its own probe. */
+/** An event about a member: it joined, died or left, changed its metadata, or failed the observer's probe. */
 export type Change = 'joined' | 'gone' | 'retagged' | 'suspected';
 
-interface Question {
+interface Propagation {
 	readonly began: number;
 	readonly subject: string;
 	readonly awaited: Change;
-	readonly said: Set<string>;
+	readonly seenBy: Set<string>;
 	firstMs: number;
 	lastMs: number;
 	suspectMs: number;
 }
 
 export class Watch {
-	/** Members by the node that knows them, itself included. */
+	/** Each node's member count, including itself. */
 	readonly #known = new Map<string, number>();
 	readonly #deadMembers = new Set<string>();
 	#suspicions = 0;
 	#deadViews = 0;
-	#question: Question | undefined;
+	#propagation: Propagation | undefined;
 	#size = 0;
 	/** When all nodes knew `#size` members; 0: not yet. */
 	#completeAt = 0;
@@ -31,64 +31,67 @@ export class Watch {
 		return { suspicions: this.#suspicions, deadViews: this.#deadViews, deadMembers: this.#deadMembers.size };
 	}
 
-	forgetHarm(): void {
+	resetFalsePositives(): void {
 		this.#suspicions = 0;
 		this.#deadViews = 0;
 		this.#deadMembers.clear();
 	}
 
-	/** From now on what this node says counts. */
+	/** Starts counting this node's events. */
 	begin(observer: string): void {
 		this.#known.set(observer, 0);
 	}
 
-	/** It is about to stop: what it says from now on is nothing that anybody saw. */
+	/** Ignores further events from a node that is about to stop. */
 	end(observer: string): void {
 		this.#known.delete(observer);
 	}
 
-	say(observer: string, subject: string, change: Change): void {
+	record(observer: string, subject: string, change: Change): void {
 		const known = this.#known.get(observer);
 		if (known === undefined) return;
-		const question = this.#question?.subject === subject && observer !== subject ? this.#question : undefined;
+		const propagation = this.#propagation?.subject === subject && observer !== subject ? this.#propagation : undefined;
 		if (change === 'joined') this.#count(observer, known + 1);
 		else if (change === 'gone') {
 			this.#count(observer, known - 1);
-			if (question === undefined) {
+			if (propagation === undefined) {
 				this.#deadViews++;
 				this.#deadMembers.add(subject);
 			}
 		} else if (change === 'suspected') {
-			if (question === undefined) this.#suspicions++;
-			else question.suspectMs ||= performance.now() - question.began;
+			if (propagation === undefined) this.#suspicions++;
+			else propagation.suspectMs ||= performance.now() - propagation.began;
 		}
-		if (question?.awaited === change) answer(question, observer);
+		if (propagation?.awaited === change) answer(propagation, observer);
 	}
 
-	/** Does something to the subject, and waits until all others have said so. */
-	async ask(subject: string, awaited: Change, observers: number, act: () => Promise<unknown>): Promise<Took> {
-		const question: Question = {
+	/** Runs `act` and waits until all observers have reported the awaited change of the subject. */
+	async track(subject: string, awaited: Change, observers: number, act: () => Promise<unknown>): Promise<Timing> {
+		const propagation: Propagation = {
 			began: performance.now(),
 			subject,
 			awaited,
-			said: new Set(),
+			seenBy: new Set(),
 			firstMs: 0,
 			lastMs: 0,
 			suspectMs: 0,
 		};
-		this.#question = question;
-		const [isAnswered] = await Promise.all([holdsWithin(() => question.said.size === observers, MOST_MS), act()]);
-		this.#question = undefined;
-		const { firstMs, lastMs, suspectMs, said } = question;
-		return { ms: isAnswered ? lastMs : null, firstMs, suspectMs, views: said.size };
+		this.#propagation = propagation;
+		const [isAnswered] = await Promise.all([
+			holdsWithin(() => propagation.seenBy.size === observers, TIMEOUT_MS),
+			act(),
+		]);
+		this.#propagation = undefined;
+		const { firstMs, lastMs, suspectMs, seenBy } = propagation;
+		return { ms: isAnswered ? lastMs : null, firstMs, suspectMs, views: seenBy.size };
 	}
 
-	/** From `began` until so many nodes know as many members. */
-	async complete(size: number, began: number): Promise<Took> {
+	/** Measures the time from `began` until all `size` nodes know each other. */
+	async complete(size: number, began: number): Promise<Timing> {
 		this.#size = size;
 		this.#completeAt = 0;
 		this.#look();
-		const isComplete = await holdsWithin(() => this.#completeAt > 0, MOST_MS);
+		const isComplete = await holdsWithin(() => this.#completeAt > 0, TIMEOUT_MS);
 		const ms = isComplete ? this.#completeAt - began : null;
 		return { ms, firstMs: 0, suspectMs: 0, views: [...this.#known.values()].filter((known) => known === size).length };
 	}
@@ -105,9 +108,9 @@ export class Watch {
 	}
 }
 
-function answer(question: Question, observer: string): void {
-	if (question.said.has(observer)) return;
-	question.said.add(observer);
-	question.lastMs = performance.now() - question.began;
-	if (question.said.size === 1) question.firstMs = question.lastMs;
+function answer(propagation: Propagation, observer: string): void {
+	if (propagation.seenBy.has(observer)) return;
+	propagation.seenBy.add(observer);
+	propagation.lastMs = performance.now() - propagation.began;
+	if (propagation.seenBy.size === 1) propagation.firstMs = propagation.lastMs;
 }

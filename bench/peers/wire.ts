@@ -1,12 +1,12 @@
-// What our nodes of a process send: the real transport, with its packets counted and, when asked, lost.
+// Wraps the real transport to count packets and optionally drop them.
 
 import type { Transport } from '../../src/net/index.ts';
 
-/** Shared by all nodes. A lost packet has been sent, so it counts. */
+/** Shared by all nodes. Dropped packets count as sent. */
 export class Wire {
 	packets = 0;
 	bytes = 0;
-	/** Part of the packets that do not reach the socket, 0 to 1. */
+	/** Fraction of packets to drop, 0 to 1. */
 	loss = 0;
 
 	over(transport: Transport): Transport {

@@ -1,4 +1,4 @@
-// Nodes of one process on loopback, and the instant when all of them know each other.
+// A loopback cluster in one process that records when all views become complete.
 
 import { createMesh, type Mesh, type MeshOptions } from '../../src/mesh/index.ts';
 import { until } from '../../test/support/until.ts';
@@ -6,7 +6,7 @@ import { until } from '../../test/support/until.ts';
 export class Cluster {
 	readonly nodes: Mesh[] = [];
 	readonly #options: MeshOptions;
-	/** Members in each view, kept by events: asking 100 nodes for 100 members each would be a load of its own. */
+	/** Each node's member count. Maintained from events, because polling all views would distort the measurement. */
 	readonly #known = new Map<string, number>();
 	readonly #complete = { size: 0, at: 0 };
 
@@ -34,20 +34,20 @@ export class Cluster {
 		return mesh;
 	}
 
-	/** Starts one node, then all others at once; each knows the first one alone. */
+	/** Starts one seed node, then all the others at once. */
 	async start(size: number): Promise<void> {
 		await this.add('node-1');
 		await Promise.all(Array.from({ length: size - 1 }, (_, i) => this.add(`node-${i + 2}`)));
 	}
 
-	/** Ends a node as a crash does: nobody is told. */
+	/** Stops a node without a leave message, like a crash. */
 	async crash(mesh: Mesh): Promise<void> {
 		this.nodes.splice(this.nodes.indexOf(mesh), 1);
 		await mesh.close();
 		this.#known.delete(mesh.name);
 	}
 
-	/** `performance.now()` of the event that completed the last view of `size` members. @throws {Error} after a minute. */
+	/** Resolves to the `performance.now()` at which all views reached `size` members. Rejects after a minute. */
 	async complete(size: number): Promise<number> {
 		this.#complete.size = size;
 		this.#complete.at = 0;

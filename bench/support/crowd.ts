@@ -1,4 +1,4 @@
-// Thousands of members around one real node: a hundred are simulated in full, the others answer pings and pass news on.
+// Thousands of members around one real node: 100 are fully simulated; the rest only answer pings and forward updates.
 
 import { createSocket, type Socket } from 'node:dgram';
 import { setTimeout } from 'node:timers/promises';
@@ -21,12 +21,12 @@ import {
 } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 
-/** Each of them has a view of all members, which is what costs time. */
+/** Number of fully simulated members. They are expensive, because each has a complete view. */
 const MACHINES = 100;
-/** To so many a member says itself what is new about it; they pass it on. */
-const TOLD = 3;
+/** Number of members to which a lightweight member sends its own updates. */
+const FANOUT = 3;
 const PERIOD_MS = 200;
-/** Simulated time goes on in steps of at most so much, or the sockets would never be read. */
+/** Advance the simulation in short slices, so that the sockets are still read. */
 const SLICE_MS = 10;
 const CAUGHT_UP_MS = 20;
 
@@ -36,7 +36,7 @@ const identities = new IdentityPool(codec.decodeTags);
 const META = codec.encodeTags({ [EXTENSION_TAG]: String(extensionVersion) });
 const ignore = (): void => undefined;
 
-/** A member without a view. */
+/** A lightweight member, which keeps no view. */
 class Extra {
 	readonly identity: Identity;
 	incarnation: number;
@@ -49,7 +49,7 @@ class Extra {
 }
 
 export class Crowd {
-	/** The longest time by which the simulation was late. */
+	/** The maximum lag of the simulation behind real time. */
 	lateMs = 0;
 	readonly #cluster = new Cluster({ seed: 1, host: { streams: false } });
 	readonly #machines: SimHost[];
@@ -82,7 +82,7 @@ export class Crowd {
 		return this.#machines.slice(0, 3).map(({ address }) => formatAddress(address));
 	}
 
-	/** Lets simulated time be real time from now on, for a node of that name and address. */
+	/** Starts running the simulation in real time, connected to the real node with this name and address. */
 	surround(name: string, address: Address): void {
 		this.#service = { address, name: utf8(name) };
 		let before = performance.now();
@@ -104,7 +104,7 @@ export class Crowd {
 		this.#timers.push(setInterval(go, 1), setInterval(probe, PERIOD_MS));
 	}
 
-	/** Changes something in each interval in which the simulation has kept up. Returns how often that was. */
+	/** Calls `act` periodically, except while the simulation lags. Returns the number of calls. */
 	async change(seconds: number, everyMs: number, act: () => void): Promise<number> {
 		let changes = 0;
 		for (const endAt = performance.now() + 1_000 * seconds; performance.now() < endAt; ) {
@@ -120,10 +120,10 @@ export class Crowd {
 		const identity = this.#identity(`late-${this.#sockets.size}`);
 		const extra = new Extra(identity, this.#cluster.wallSeconds);
 		this.#extras.set(identity.addressText, extra);
-		this.#tell(codec.alive(identity, extra.incarnation));
+		this.#gossip(codec.alive(identity, extra.incarnation));
 	}
 
-	/** One says nothing for a while, and then that it is alive. */
+	/** Makes a random member unresponsive for a while, after which it refutes. */
 	flap(silentMs: number): void {
 		const extra = this.#any();
 		extra.isUp = false;
@@ -136,7 +136,7 @@ export class Crowd {
 	leave(): void {
 		const extra = this.#any();
 		const { nameBytes, addressText } = extra.identity;
-		this.#tell(codec.dead(nameBytes, extra.incarnation, nameBytes));
+		this.#gossip(codec.dead(nameBytes, extra.incarnation, nameBytes));
 		extra.isUp = false;
 		this.#extras.delete(addressText);
 	}
@@ -146,11 +146,11 @@ export class Crowd {
 		for (const socket of this.#sockets.values()) socket.close();
 	}
 
-	/** Has a socket of its own on loopback, for what it has to do with the real node. */
+	/** Creates a member with its own loopback socket for traffic with the real node. */
 	#identity(name: string): Identity {
 		const index = this.#sockets.size;
 		const socket = createSocket({ type: 'udp4', lookup: (host, _, callback) => callback(null, host, 4) });
-		// With a synchronous lookup it is bound when the call returns.
+		// With a synchronous lookup, the socket is bound when `bind` returns.
 		socket.bind(0, `127.1.${index >> 8}.${index & 255}`);
 		const { address: host, port } = socket.address();
 		const fields = { name: utf8(name), addr: ipBytes(host)!, port, meta: META, vsn: Uint8Array.from(vsn) };
@@ -163,11 +163,11 @@ export class Crowd {
 	#send(from: Address, to: Address, bytes: Uint8Array): void {
 		const service = this.#service?.address;
 		if (service && to.port === service.port && to.host === service.host) {
-			// Nobody passes on to it what it said itself.
+			// The real node has no entry in `#sockets`, so its own updates are not sent back to it.
 			this.#sockets.get(formatAddress(from))?.send(bytes, to.port, to.host);
 			return;
 		}
-		// Not now: a machine may be in the middle of a step.
+		// Defer delivery, because the receiver may be in the middle of a step.
 		this.#cluster.time.plan(this.#cluster.now + 0.2, { run: () => this.#deliver(from, to, bytes) });
 	}
 
@@ -179,7 +179,7 @@ export class Crowd {
 	}
 
 	#receive(extra: Extra, from: Address, bytes: Uint8Array): void {
-		let hasNews = false;
+		let hasUpdates = false;
 		const answer = (seqNo: number, isAlive: boolean): void => {
 			const packet = codec.packet();
 			if (isAlive) packet.ack(seqNo, undefined, undefined);
@@ -187,7 +187,7 @@ export class Crowd {
 			this.#send(extra.identity.address, from, packet.finish({ crc: false }));
 		};
 		const accused = ({ node, incarnation }: Accusation): void => {
-			hasNews = true;
+			hasUpdates = true;
 			if (node.equals(extra.identity.nameBytes)) this.#refute(extra, incarnation);
 		};
 		const handler: PacketHandler = {
@@ -199,7 +199,7 @@ export class Crowd {
 			suspect: accused,
 			dead: accused,
 			alive: () => {
-				hasNews = true;
+				hasUpdates = true;
 			},
 			ack: ignore,
 			nack: ignore,
@@ -211,20 +211,20 @@ export class Crowd {
 			rejected: ignore,
 		};
 		codec.readPacket(bytes, handler);
-		// So whoever has a view hears of each change as often as in a cluster of machines alone.
-		if (hasNews) this.#send(from, this.#anyWithView(), bytes);
+		// Forward updates, so that full members receive each as often as they would in a real cluster.
+		if (hasUpdates) this.#send(from, this.#anyWithView(), bytes);
 	}
 
 	#refute(extra: Extra, incarnation: number): void {
 		extra.incarnation = Math.max(extra.incarnation, incarnation + 1);
-		this.#tell(codec.alive(extra.identity, extra.incarnation));
+		this.#gossip(codec.alive(extra.identity, extra.incarnation));
 	}
 
-	#tell(news: Uint8Array): void {
+	#gossip(news: Uint8Array): void {
 		const packet = codec.packet();
 		packet.message(news);
 		const bytes = packet.finish({ crc: false });
-		for (let i = 0; i < TOLD; i++) this.#send(this.#any().identity.address, this.#anyWithView(), bytes);
+		for (let i = 0; i < FANOUT; i++) this.#send(this.#any().identity.address, this.#anyWithView(), bytes);
 	}
 
 	#any(): Extra {
@@ -232,7 +232,7 @@ export class Crowd {
 		return extras[Math.floor(Math.random() * extras.length)]!;
 	}
 
-	/** A machine, or the real node. */
+	/** Picks the address of a fully simulated member or of the real node. */
 	#anyWithView(): Address {
 		const index = Math.floor(Math.random() * (MACHINES + 1));
 		return this.#machines[index]?.address ?? this.#service!.address;

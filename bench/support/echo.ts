@@ -1,22 +1,22 @@
-// The floor under everything that gossips: sockets that send each other packets, send back what they are sent, and do nothing else.
+// The baseline for gossip cost: UDP sockets that only send packets to each other and echo them.
 
 import { createSocket, type Socket } from 'node:dgram';
 import { setTimeout } from 'node:timers/promises';
 
 export interface Echo {
 	readonly nodes: number;
-	/** What each sends, as many packets of that size as a node of a mesh. Half of them are echoes. */
+	/** Packet rate and size per socket. Half of the packets are echoes. */
 	readonly packetsPerS: number;
 	readonly packetBytes: number;
 }
 
 export interface RunningEcho {
-	/** Sent so far, by all. */
+	/** Total packets sent so far. */
 	readonly packets: number;
 	close(): void;
 }
 
-/** Begins to send; every node asks at instants of its own, as nodes of a mesh do. */
+/** Starts sending. The sockets' timers are staggered, like those of real nodes. */
 export async function startEcho({ nodes, packetsPerS, packetBytes }: Echo): Promise<RunningEcho> {
 	const periodMs = 2_000 / packetsPerS;
 	const request = new Uint8Array(packetBytes);
@@ -29,7 +29,7 @@ export async function startEcho({ nodes, packetsPerS, packetBytes }: Echo): Prom
 			running.packets++;
 			socket.send(reply, from.port, from.address);
 		});
-		// With a synchronous lookup it is bound when the call returns.
+		// With a synchronous lookup, the socket is bound when `bind` returns.
 		return socket.bind(0, '127.0.0.1');
 	});
 	const ports = sockets.map((socket) => socket.address().port);

@@ -1,4 +1,4 @@
-// Curves as an SVG file that stands in a page of documentation, on light and dark ground.
+// Renders line charts as SVG for the documentation, with light and dark themes.
 
 import { element, linear, type Markup, textAt, ticks } from '../../src/sim/report/svg.ts';
 
@@ -9,11 +9,11 @@ export interface Curve {
 
 export interface Plot {
 	readonly xTitle: string;
-	/** Powers of ten are equally far from each other; from 10 up. */
+	/** Use a logarithmic x axis that starts at 10. */
 	readonly isLogarithmic?: boolean;
-	/** A dot where something was measured, for curves of few points. */
+	/** Mark each data point with a dot. */
 	readonly hasDots?: boolean;
-	/** Side by side. Curves that are named as in the first one are explained there. */
+	/** Drawn side by side. Panels with the same curve labels as the first share its legend. */
 	readonly panels: readonly Panel[];
 }
 
@@ -30,7 +30,7 @@ const RIGHT = 400;
 const TOP = 44;
 const BOTTOM = 232;
 const LEGEND = 282;
-/** Colours that differ in lightness too, and marks that differ in shape of line. */
+/** CSS classes of the curves, which differ in lightness and dash pattern as well as hue. */
 const STYLES = ['a', 'b', 'c'] as const;
 const STYLE = `
 text{font:12px ui-sans-serif,system-ui,sans-serif;fill:#445862}text.title{font-weight:600;font-size:14px}
@@ -111,7 +111,7 @@ function panel({ title, yTitle, curves }: Panel, { xTitle, isLogarithmic, hasDot
 	];
 }
 
-/** Powers of ten, from 10 to the first that is not below. */
+/** Returns the powers of ten from 10 up to the first that is at least `largest`. */
 function decades(largest: number): number[] {
 	const count = Math.max(1, Math.ceil(Math.log10(largest)));
 	return Array.from({ length: count }, (_, i) => 10 ** (i + 1));

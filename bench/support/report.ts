@@ -1,4 +1,4 @@
-// What every bench prints: its claim, the machine, the command, and figures as median with spread.
+// The output of every benchmark: its description, the machine, the command and a table of results.
 
 import { availableParallelism, cpus, loadavg } from 'node:os';
 
@@ -9,10 +9,10 @@ export interface Spread {
 	readonly max: number;
 }
 
-/** A line of the table: what was measured, and figures by the heading of their column. */
+/** A table row, keyed by column heading. */
 export type Row = Readonly<Record<string, string | number>>;
 
-/** @throws {RangeError} when there is nothing to sum up. */
+/** Returns the median and range. @throws {RangeError} if `values` is empty. */
 export function spread(values: readonly number[]): Spread {
 	const sorted = [...values].sort((a, b) => a - b);
 	const [min, max] = [sorted[0], sorted.at(-1)];
@@ -22,13 +22,13 @@ export function spread(values: readonly number[]): Spread {
 	return { runs: sorted.length, median, min, max };
 }
 
-/** A row of milliseconds. */
+/** Returns a row with the median and range of durations in milliseconds. */
 export function timing(what: string, values: readonly number[]): Row {
 	const { runs, median, min, max } = spread(values);
 	return { what, runs, 'median ms': round(median), 'min ms': round(min), 'max ms': round(max) };
 }
 
-/** Three significant digits at least, no more behind the point than they need. */
+/** Rounds to three significant digits, or to an integer from 100 up. */
 export function round(value: number): number {
 	return value >= 100 ? Math.round(value) : Number(value.toPrecision(3));
 }
@@ -40,7 +40,7 @@ export class Report {
 	readonly #rows: Row[] = [];
 	readonly #notes: Record<string, string | number> = {};
 
-	/** `claim`: the sentence that the figures support or refute. */
+	/** `claim` describes the measurement and its target. */
 	constructor(claim: string, json: boolean) {
 		this.#claim = claim;
 		this.#json = json;
@@ -53,12 +53,12 @@ export class Report {
 		this.#rows.push(row);
 	}
 
-	/** Says how far it is, where somebody watches. */
+	/** Shows progress if stderr is a terminal. */
 	progress(text: string): void {
 		if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${text}`);
 	}
 
-	/** A count or a version that belongs beside the table. */
+	/** Adds a labelled value below the table. */
 	note(what: string, value: string | number): void {
 		this.#notes[what] = value;
 	}
@@ -78,7 +78,7 @@ export class Report {
 	}
 }
 
-/** A table as Markdown, so that it can be pasted into documentation as it is. */
+/** Formats rows as a Markdown table. */
 export function table(rows: readonly Row[]): string[] {
 	const columns = [...new Set(rows.flatMap((row) => Object.keys(row)))];
 	const cells = [columns, ...rows.map((row) => columns.map((column) => String(row[column] ?? '')))];
@@ -100,14 +100,14 @@ function cpuModel(): string {
 	return cpus()[0]?.model.trim() ?? process.arch;
 }
 
-/** As it was typed: programs of a folder below `bench` have a script of their own. */
+/** Reconstructs the npm command line. Subdirectories of `bench` have their own npm script. */
 function command(): string {
 	const [, program = '', ...args] = process.argv;
 	const [, folder = '', name = ''] = /([^/]*)\/([^/]*)\.mjs$/.exec(program) ?? [];
 	return [...(folder === 'bench' ? ['npm run bench --', name] : [`npm run bench:${folder} --`]), ...args].join(' ');
 }
 
-/** One-minute load average: how many others wanted the processors. */
+/** The one-minute load average. */
 function load(): number {
 	return Number((loadavg()[0] ?? 0).toFixed(1));
 }

@@ -1,4 +1,4 @@
-// Rules of detection to compare: with refused connections as evidence of a death (X18), and without.
+// Host options with and without treating refused TCP connections as evidence of a crash.
 
 import type { HostOptions } from '../../src/sim/index.ts';
 

@@ -1,4 +1,4 @@
-// The real agent in a soak: the built binary, asked for its metrics as Prometheus would, watched from outside.
+// Runs the built agent during the soak test, scrapes its HTTP endpoints and samples its resource use.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ export interface AgentSample {
 	readonly at: number;
 	/** Bytes. */
 	readonly rss: number;
-	/** Open files, sockets among them. */
+	/** Open file descriptors, including sockets. */
 	readonly files: number;
 }
 
@@ -18,11 +18,11 @@ export class SoakAgent {
 	readonly faults: string[] = [];
 	ending = false;
 	readonly #child: ChildProcess;
-	/** Rejects when it ends before. */
+	/** Rejects if the agent exits before it is ready. */
 	readonly ready: Promise<{ gossip: string; metrics: string }>;
 	#page = '';
 
-	/** `statusPort`: one that is free; it is told to others, so it cannot be left to the system. */
+	/** `statusPort` must be a free port, not 0, because the agent advertises it. */
 	constructor(name: string, seed: string, statusPort: number, sampleMs: number) {
 		this.#child = spawn(process.execPath, ['dist/agent/longbow-mesh.js', 'agent', '--log', 'json'], {
 			env: {
@@ -42,7 +42,7 @@ export class SoakAgent {
 		);
 		this.ready = new Promise((resolve, reject) => {
 			this.#child.once('exit', (code, signal) => {
-				if (!this.ending) this.faults.push(`${name} ended by itself: ${code ?? signal}`);
+				if (!this.ending) this.faults.push(`${name} exited unexpectedly: ${code ?? signal}`);
 				reject(new Error(`the agent ended before it was ready: ${this.faults.join(', ')}`));
 			});
 			createInterface({ input: this.#child.stdout! }).on('line', (line) => {
@@ -53,7 +53,7 @@ export class SoakAgent {
 		setInterval(() => void this.#sample(), sampleMs).unref();
 	}
 
-	/** Goes as an operator's stop would. */
+	/** Stops the agent gracefully with SIGTERM. */
 	async stop(): Promise<void> {
 		this.ending = true;
 		if (this.#child.exitCode !== null) return;
@@ -75,7 +75,7 @@ export class SoakAgent {
 			const files = readdirSync(`/proc/${pid}/fd`).length;
 			this.samples.push({ at: performance.now(), rss: Number(kib) * 1024, files });
 		} catch (error) {
-			if (!this.ending) this.faults.push(`the agent was not to be seen: ${String(error)}`);
+			if (!this.ending) this.faults.push(`could not sample the agent: ${String(error)}`);
 		}
 	}
 }

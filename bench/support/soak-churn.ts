@@ -1,4 +1,4 @@
-// The churn of the soak: a few nodes that stay, many that come and go, and the real agent among them.
+// Drives the soak test: a few permanent nodes, the real agent, and many short-lived nodes.
 
 import { setTimeout } from 'node:timers/promises';
 import { freePort } from '../../test/support/ports.ts';
@@ -8,11 +8,11 @@ import { SoakProcess } from './soak-process.ts';
 
 const STAYERS = 3;
 const SAMPLE_MS = 5_000;
-/** Twice as many names as may run: half of the starts bring back a name, at another port. */
+/** Twice as many names as running nodes, so that starts often reuse a name at another port. */
 const NAMES_PER_NODE = 2;
 const SETTLE_MS = 60_000;
-/** The death of a name's former life may be told so long after the start of the next. */
-const FORMER_LIFE_MS = 2_000;
+/** A death reported this soon after a restart may refer to the previous process, so it is not counted as false. */
+const RESTART_GRACE_MS = 2_000;
 
 export class Churn {
 	readonly stayers: SoakProcess[] = [];
@@ -57,7 +57,7 @@ export class Churn {
 		while (this.#running.size < this.#churning) await this.#startOne();
 	}
 
-	/** One step: who is too many goes, who is missing comes; now and then a member's tags change. */
+	/** Alternately starts and stops a node, and sometimes changes a member's tags. */
 	async turn(): Promise<void> {
 		this.#turns++;
 		if (this.#turns % 5 < 2) this.#changeTags();
@@ -65,7 +65,7 @@ export class Churn {
 		else await this.#endOne();
 	}
 
-	/** Until all views are equal; else what differs. */
+	/** Waits for all views to agree. Returns the differences that remain at the timeout. */
 	async settle(): Promise<string[]> {
 		const deadline = performance.now() + SETTLE_MS;
 		for (;;) {
@@ -129,7 +129,7 @@ export class Churn {
 	#hasRun(name: string): boolean {
 		if (name === 'agent') return true;
 		const process = this.#running.get(name) ?? this.stayers.find((stayer) => stayer.name === name);
-		return process !== undefined && performance.now() - process.readyAt > FORMER_LIFE_MS;
+		return process !== undefined && performance.now() - process.readyAt > RESTART_GRACE_MS;
 	}
 }
 

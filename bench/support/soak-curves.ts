@@ -1,4 +1,4 @@
-// What a soak's samples say: the slope of a quantity, and the curves of memory, handles, timers and queues.
+// Analyses the soak samples: growth rates, and plots of memory, handles, timers and queues.
 
 import { type Curve, plotSvg } from './plot.ts';
 import type { SoakAgent } from './soak-agent.ts';
@@ -10,7 +10,7 @@ const MINUTE_MS = 60_000;
 
 type Point = readonly [atMs: number, value: number];
 
-/** Of the straight line that fits best (least squares). */
+/** Returns the slope of the least-squares line. */
 export function slopePerMinute(points: readonly Point[]): number {
 	const mean = (at: 0 | 1): number => points.reduce((sum, point) => sum + point[at], 0) / points.length;
 	const [x, y] = [mean(0), mean(1)];
@@ -19,7 +19,7 @@ export function slopePerMinute(points: readonly Point[]): number {
 	return spread === 0 ? 0 : (across / spread) * MINUTE_MS;
 }
 
-/** Memory of the agent and of a node that stays beside its handles and timers, its queue, and its tables. */
+/** Plots the resource use of the agent and of one permanent node. */
 export function soakPlot(stayers: readonly SoakProcess[], agent: SoakAgent): string {
 	const [stayer] = stayers;
 	if (stayer === undefined) throw new RangeError('stayers: empty');

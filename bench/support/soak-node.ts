@@ -1,22 +1,22 @@
-// A node of the soak in a process of its own: runs until it is ended, and tells how much of everything it holds.
+// The child process of the soak test: runs one node and reports its resource use.
 
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
-import { tell } from './fork.ts';
+import { sendToParent } from './fork.ts';
 
 export interface SoakNodeRole {
 	readonly kind: 'node';
 	readonly name: string;
 	readonly seeds: readonly string[];
-	/** Milliseconds between two samples; none: it tells its view when asked, and no more. */
+	/** Sampling interval. Omit it to disable sampling. */
 	readonly sampleMs?: number;
 }
 
-/** What one node holds at one instant. Memory in bytes. */
+/** A node's resource use at one instant. Memory is in bytes. */
 export interface Sample {
 	readonly rss: number;
 	readonly heap: number;
-	/** Sockets, pipes and whatever else keeps the event loop, timers apart. */
+	/** Resources other than timers that keep the event loop alive, such as sockets and pipes. */
 	readonly handles: number;
 	readonly timers: number;
 	readonly updates: number;
@@ -25,22 +25,22 @@ export interface Sample {
 	readonly members: number;
 	readonly tombstones: number;
 	readonly book: number;
-	/** Longest stop of the event loop since the last sample. */
+	/** Maximum event loop delay since the last sample. */
 	readonly loopDelayMs: number;
 }
 
-export type ToldBySoakNode =
+export type SoakNodeMessage =
 	| { readonly type: 'ready'; readonly address: string }
 	| { readonly type: 'sample'; readonly sample: Sample }
 	| { readonly type: 'view'; readonly view: string }
-	/** Somebody died in this node's view. */
+	/** This node saw a member die. */
 	| { readonly type: 'dead'; readonly member: string }
-	/** An error that nobody took, or a listener that threw. */
+	/** An uncaught exception, unhandled rejection or process warning. */
 	| { readonly type: 'fault'; readonly text: string };
 
-export type AskedOfSoakNode = 'view' | 'leave' | { readonly tags: Readonly<Record<string, string>> };
+export type SoakNodeCommand = 'view' | 'leave' | { readonly tags: Readonly<Record<string, string>> };
 
-/** Dead members are shown for two minutes here, so that half an hour shows whether they go. */
+/** Keep dead members for only two minutes, so that the run shows whether they are removed. */
 const TOMBSTONE_MS = 120_000;
 
 export async function runSoakNode({ name, seeds, sampleMs }: SoakNodeRole): Promise<void> {
@@ -50,12 +50,12 @@ export async function runSoakNode({ name, seeds, sampleMs }: SoakNodeRole): Prom
 	process.on('warning', (warning) => fault(`warning: ${warning.message}`));
 	const mesh = await createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0, tombstoneMs: TOMBSTONE_MS });
 	mesh.on('dead', (member) => say({ type: 'dead', member: member.name }));
-	process.on('message', (asked) => void obey(mesh, asked as AskedOfSoakNode));
+	process.on('message', (asked) => void execute(mesh, asked as SoakNodeCommand));
 	if (sampleMs !== undefined) sampleEvery(sampleMs, mesh);
 	say({ type: 'ready', address: `${mesh.address.host}:${mesh.address.port}` });
 }
 
-async function obey(mesh: Mesh, asked: AskedOfSoakNode): Promise<void> {
+async function execute(mesh: Mesh, asked: SoakNodeCommand): Promise<void> {
 	if (asked === 'view') say({ type: 'view', view: viewOf(mesh) });
 	else if (asked !== 'leave') await mesh.setTags(asked.tags);
 	else {
@@ -97,6 +97,6 @@ function sampleEvery(everyMs: number, mesh: Mesh): void {
 	}, everyMs);
 }
 
-function say(told: ToldBySoakNode): void {
-	tell(told);
+function say(message: SoakNodeMessage): void {
+	sendToParent(message);
 }

@@ -1,36 +1,36 @@
-// A process of the soak as the bench sees it: what it told, and what may be asked of it.
+// The parent's handle for a soak test process: collects its reports and sends it commands.
 
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { end, forkRole } from './fork.ts';
-import type { AskedOfSoakNode, Sample, SoakNodeRole, ToldBySoakNode } from './soak-node.ts';
+import type { Sample, SoakNodeCommand, SoakNodeMessage, SoakNodeRole } from './soak-node.ts';
 
 export class SoakProcess {
 	readonly name: string;
 	readonly child: ChildProcess;
 	readonly samples: { readonly at: number; readonly sample: Sample }[] = [];
 	readonly faults: string[] = [];
-	/** Told of every member that dies in its view. */
+	/** Called for each member that dies in this node's view. */
 	onDeath: (member: string) => void = () => undefined;
-	/** `performance.now()` of when it was up. */
+	/** The `performance.now()` at which it became ready. */
 	readyAt = Number.POSITIVE_INFINITY;
 	readonly ready: Promise<string>;
-	/** We ended it, or it was asked to leave: its exit is no fault. */
+	/** Set when the process is killed or asked to leave, so that its exit is expected. */
 	ending = false;
 	#view: ((view: string) => void) | undefined;
 
 	constructor(role: SoakNodeRole) {
 		this.name = role.name;
 		let settle: (address: string) => void = () => undefined;
-		this.child = forkRole(role, (told: ToldBySoakNode) => this.#take(told, settle));
+		this.child = forkRole(role, (message: SoakNodeMessage) => this.#take(message, settle));
 		this.ready = new Promise((resolve, reject) => {
 			settle = resolve;
 			this.child.once('exit', (code, signal) => {
-				if (!this.ending) this.faults.push(`${this.name} ended by itself: ${code ?? signal}`);
+				if (!this.ending) this.faults.push(`${this.name} exited unexpectedly: ${code ?? signal}`);
 				reject(new Error(`${this.name} ended before it was ready`));
 			});
 		});
-		// Whoever does not wait for it to be ready learns of its end by the fault.
+		// Avoid an unhandled rejection: an early exit is also recorded in `faults`.
 		this.ready.catch(() => undefined);
 	}
 
@@ -58,18 +58,18 @@ export class SoakProcess {
 		await end(this.child);
 	}
 
-	#ask(asked: AskedOfSoakNode): void {
+	#ask(asked: SoakNodeCommand): void {
 		if (this.child.connected) this.child.send(asked);
 	}
 
-	#take(told: ToldBySoakNode, ready: (address: string) => void): void {
+	#take(message: SoakNodeMessage, ready: (address: string) => void): void {
 		const at = performance.now();
-		if (told.type === 'ready') {
+		if (message.type === 'ready') {
 			this.readyAt = at;
-			ready(told.address);
-		} else if (told.type === 'sample') this.samples.push({ at, sample: told.sample });
-		else if (told.type === 'dead') this.onDeath(told.member);
-		else if (told.type === 'fault') this.faults.push(`${this.name}: ${told.text}`);
-		else this.#view?.(told.view);
+			ready(message.address);
+		} else if (message.type === 'sample') this.samples.push({ at, sample: message.sample });
+		else if (message.type === 'dead') this.onDeath(message.member);
+		else if (message.type === 'fault') this.faults.push(`${this.name}: ${message.text}`);
+		else this.#view?.(message.view);
 	}
 }

@@ -1,17 +1,17 @@
-// Measures every turn of the event loop that has something to do: how long nothing else of the process could run, and why.
+// Measures the duration of each busy event loop turn, including scheduler delay and garbage collection.
 
 import { createHook } from 'node:async_hooks';
 import { openSync, readSync } from 'node:fs';
 import { PerformanceObserver } from 'node:perf_hooks';
 
 export interface Turn {
-	/** From its first callback until all that was ready had been handled. */
+	/** Time from the turn's first callback until all ready callbacks had run. */
 	readonly ms: number;
-	/** Of that, the time in which another process had the processor. */
+	/** The part of `ms` spent waiting for a CPU. */
 	readonly waitedMs: number;
-	/** Of that, garbage collection. */
+	/** The part of `ms` spent in garbage collection. */
 	readonly collectedMs: number;
-	/** What the counters of `count` grew by. */
+	/** The increase of each counter during the turn. */
 	readonly did: Readonly<Record<string, number>>;
 }
 
@@ -38,7 +38,7 @@ export class Turns {
 				if (this.#beganAt > 0) return;
 				this.#beganAt = performance.now();
 				this.#waitedBefore = this.#waitedMs();
-				// Comes after the timers and the sockets of this turn.
+				// Runs after this turn's timer and I/O callbacks.
 				setImmediate(end);
 			},
 		}).enable();
@@ -47,7 +47,7 @@ export class Turns {
 		}).observe({ entryTypes: ['gc'] });
 	}
 
-	/** Those since the last call. */
+	/** Returns the turns since the last call. */
 	take(): Turn[] {
 		const collections = this.#collections.splice(0);
 		return this.#turns.splice(0).map(({ at, ...turn }) => {
@@ -67,7 +67,7 @@ export class Turns {
 		this.#beganAt = 0;
 	}
 
-	/** How long this thread has waited for a processor, as the kernel counts it. */
+	/** Reads from the kernel how long this thread has waited for a CPU. */
 	#waitedMs(): number {
 		const length = readSync(this.#scheduler, this.#buffer, 0, this.#buffer.length, 0);
 		return Number(this.#buffer.toString('latin1', 0, length).split(' ')[1]) / 1e6;

@@ -1,14 +1,14 @@
-// Whether all hosts of a simulated cluster agree: one view, which is the truth, one digest and one ring.
+// Checks whether all hosts of a simulated cluster have the correct view and the same digest and ring.
 
 import { createRingFollower, type RingFollower, weightOf } from '../../src/ring/index.ts';
 import type { Cluster, Observer, SimHost } from '../../src/sim/index.ts';
 import { isLive } from '../../src/swim/index.ts';
 
-/** Attach `observer` before the first host starts: a ring is a fold over all events of its host. */
+/** Attach `observer` before the first host starts, because each ring is built from all events of its host. */
 export class Agreement {
 	readonly #cluster: Cluster;
 	readonly #rings = new Map<SimHost, RingFollower>();
-	/** Hosts that are saying goodbye: they neither count nor are counted. */
+	/** Hosts that are leaving, and are therefore excluded from the comparison. */
 	readonly leaving = new Set<SimHost>();
 
 	constructor(cluster: Cluster) {
@@ -23,7 +23,7 @@ export class Agreement {
 		};
 	}
 
-	/** Hosts that have just been started as acquainted: no event tells of the members that they begin with. */
+	/** Initializes the rings of hosts from `addAcquainted`, whose initial members produce no events. */
 	beginAcquainted(hosts: readonly SimHost[]): void {
 		for (const host of hosts) {
 			for (const member of host.machine.members()) this.#rings.get(host)?.ring.add(member.name, weightOf(member));
@@ -34,7 +34,7 @@ export class Agreement {
 		return [...this.#cluster.hosts.values()].filter((host) => !this.leaving.has(host));
 	}
 
-	/** True when every running host holds exactly the running ones, alive and as they describe themselves, with one digest and one ring. */
+	/** Whether every view contains exactly the running hosts, alive and up to date, and all digests and rings match. */
 	isReached(): boolean {
 		const { running } = this;
 		const [first] = running;
@@ -46,7 +46,7 @@ export class Agreement {
 		);
 	}
 
-	/** The first few differences between views and the truth, a line each. */
+	/** Describes the first few differences between the views and the actual state. */
 	differences(most = 5): string[] {
 		const { running } = this;
 		const truth = new Set(truthOf(running).split('\n'));
@@ -65,7 +65,7 @@ function sameDigest(one: SimHost, other: SimHost): boolean {
 	return a.a === b.a && a.b === b.b;
 }
 
-/** Alive and suspect members as the host holds them, a line each, in the order of names. */
+/** Serializes the host's alive and suspect members, sorted by name. */
 function viewOf(host: SimHost): string[] {
 	const live = host.machine.members().filter(isLive);
 	return live.map((member) => JSON.stringify(described(member)));

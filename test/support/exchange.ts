@@ -1,4 +1,4 @@
-// One anti-entropy round between two machines, byte by byte: views that agree, and views that differ in so many members (X2, X3).
+// Counts the bytes of one anti-entropy round (view digest and state transfer) between two state machines.
 
 import {
 	type Address,
@@ -18,10 +18,10 @@ import {
 } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 
-/** Who knows better: the one who asks for the exchange or the one who is asked; and in what. */
+/** How the two views differ, and whether the requester or the responder has the newer state. */
 export interface Difference {
 	readonly newer: 'asker' | 'asked';
-	/** The tags of members have changed, or members have come that the other side does not know. */
+	/** Whether the older side has outdated tags of these members or does not know them at all. */
 	readonly what: 'changed' | 'unknown';
 	readonly members: number;
 }
@@ -30,11 +30,11 @@ export interface Difference {
 export interface RoundBytes {
 	/** Pings and acks, which carry the digests. */
 	readonly digests: number;
-	/** Requests, which carry the sums of all buckets and a cursor. */
+	/** Requests, which carry all bucket checksums and a cursor. */
 	readonly buckets: number;
-	/** What the asked side answers out of the buckets that differ. */
+	/** Responses, which carry the members of the buckets that differ. */
 	readonly pages: number;
-	/** What the asker hands back. */
+	/** Newer records that the requester pushes back. */
 	readonly handedBack: number;
 	readonly total: number;
 	/** Exchanges until the views were equal. */
@@ -44,17 +44,17 @@ export interface RoundBytes {
 type Plane = Exclude<keyof RoundBytes, 'total' | 'exchanges'>;
 
 const EXCHANGES_MOST = 32;
-/** A node says of itself what it has to say in so many of its first packets, at most. */
-const NEWS_PACKETS = 64;
+/** Enough packets for a node to finish gossiping its own record. */
+const GOSSIP_PACKETS = 64;
 const INCARNATION = 200_000_000;
 
-/** Bytes of the ping and the ack by which two of `members` members see that their views agree. */
+/** Returns the bytes of the ping and ack with which two nodes confirm that their views agree. */
 export function agreeingRound(members: number): number {
 	const pair = new Pair(members, { newer: 'asked', what: 'changed', members: 0 });
 	return pair.probe();
 }
 
-/** Bytes of all that two of `members` members say to each other until their views are equal. */
+/** Returns the bytes that two nodes exchange until their views are equal. */
 export function differingRound(members: number, difference: Difference): RoundBytes {
 	return new Pair(members, difference).reconcile();
 }
@@ -63,29 +63,29 @@ class Pair {
 	readonly #codec: Codec = createCodec({ packetBytes: 1_400 });
 	readonly #pool = new IdentityPool((meta) => this.#codec.decodeTags(meta));
 	#now = 0;
-	readonly #asker: Memberlist;
-	readonly #asked: Memberlist;
+	readonly #requester: Memberlist;
+	readonly #responder: Memberlist;
 	readonly #bytes: Record<Plane, number> = { digests: 0, buckets: 0, pages: 0, handedBack: 0 };
 
 	constructor(members: number, difference: Difference) {
 		const older = { ...difference, members: 0 };
-		this.#asker = this.#start(0, members, difference.newer === 'asker' ? difference : older, difference);
-		this.#asked = this.#start(1, members, difference.newer === 'asked' ? difference : older, difference);
+		this.#requester = this.#start(0, members, difference.newer === 'asker' ? difference : older, difference);
+		this.#responder = this.#start(1, members, difference.newer === 'asked' ? difference : older, difference);
 	}
 
-	/** A probe at rest: nobody has news any more. */
+	/** Returns the bytes of a ping and its ack once the broadcast queue is empty. */
 	probe(): number {
-		const { a, b } = this.#asker.digest;
-		const other = this.#asked.digest;
+		const { a, b } = this.#requester.digest;
+		const other = this.#responder.digest;
 		if (a !== other.a || b !== other.b) throw new Error('the views do not agree');
 		let acked = 0;
 		let pinged = 0;
-		for (let seqNo = 1; seqNo <= NEWS_PACKETS; seqNo++) {
+		for (let seqNo = 1; seqNo <= GOSSIP_PACKETS; seqNo++) {
 			const packet = this.#codec.packet();
 			packet.ping(seqNo, utf8(nameOf(1)), { a, b });
 			const bytes = packet.finish({ crc: false });
 			pinged = bytes.length;
-			const answers = this.#asked.step(0, { type: 'packet', from: addressOf(0), bytes });
+			const answers = this.#responder.step(0, { type: 'packet', from: addressOf(0), bytes });
 			acked = sum(answers.map((output) => (output.type === 'packet' ? output.bytes.length : 0)));
 		}
 		return pinged + acked;
@@ -101,27 +101,27 @@ class Pair {
 	}
 
 	#isEqual(): boolean {
-		const [one, other] = [this.#asker.digest, this.#asked.digest];
+		const [one, other] = [this.#requester.digest, this.#responder.digest];
 		return one.a === other.a && one.b === other.b;
 	}
 
-	/** Every packet arrives at once; the clock goes on only where the asker waits for its timer. */
+	/** Runs one exchange without latency. Time advances only when the requester waits for a timer. */
 	#exchange(id: number): void {
-		let outputs = this.#asker.step(this.#now, { type: 'join', id, addresses: [addressOf(1)] });
+		let outputs = this.#requester.step(this.#now, { type: 'join', id, addresses: [addressOf(1)] });
 		for (;;) {
 			const isOver = outputs.some((output) => output.type === 'settled') || this.#converse(packetsOf(outputs, 1));
 			if (isOver) return;
-			this.#now = this.#asker.deadline;
-			outputs = this.#asker.step(this.#now, { type: 'timeout' });
+			this.#now = this.#requester.deadline;
+			outputs = this.#requester.step(this.#now, { type: 'timeout' });
 		}
 	}
 
-	/** Delivers what one says and the other answers, until nobody has anything to say; true when the asker is content. */
+	/** Delivers packets back and forth until none are left. Returns true if the join has settled. */
 	#converse(first: readonly Uint8Array[]): boolean {
 		let isOver = false;
 		let to: 0 | 1 = 1;
 		for (let pending = first; pending.length > 0; ) {
-			const machine = to === 0 ? this.#asker : this.#asked;
+			const machine = to === 0 ? this.#requester : this.#responder;
 			const from = addressOf(1 - to);
 			const answers: Uint8Array[] = [];
 			for (const bytes of pending) {
@@ -137,7 +137,7 @@ class Pair {
 		return isOver;
 	}
 
-	/** Undefined: gossip, which is no part of the exchange. */
+	/** Classifies a packet. Returns undefined for gossip, which is not part of the exchange. */
 	#planeOf(bytes: Uint8Array): Plane | undefined {
 		let plane: Plane | undefined;
 		const ignore = (): void => undefined;
@@ -170,7 +170,7 @@ class Pair {
 		return plane;
 	}
 
-	/** `own`: what this side knows better; `all`: what either does, by which members are numbered. */
+	/** `own` is the newer state that this side has; `all` determines which members differ. */
 	#start(index: number, members: number, own: Difference, all: Difference): Memberlist {
 		const known = new KnownMembers();
 		for (let i = 0; i < members; i++) {

@@ -1,4 +1,4 @@
-// Sends garbage at a rate, from an address of loopback that is nobody's.
+// Sends invalid packets at a fixed rate from a loopback address that no member uses.
 
 import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
@@ -12,13 +12,13 @@ export interface Flood {
 	readonly seconds: number;
 }
 
-/** So many kinds, made once: what costs the sender time is to be sending. */
+/** Number of distinct packets. They are generated in advance, so that the sender only has to send. */
 const KINDS = 4_096;
 const LONGEST = 400;
 
 /**
- * A quarter each: random bytes; a known type and random bytes; a compound of empty parts; what looks like an envelope of
- * version 1, which only an attempt at decryption refuses.
+ * Generates four kinds in equal parts: random bytes, a valid type with a random body, a compound of empty parts, and a
+ * fake encrypted packet (version 1) that can only be rejected by trying to decrypt it.
  */
 function garbage(): Buffer[] {
 	return Array.from({ length: KINDS }, (_, i) => {
@@ -30,11 +30,11 @@ function garbage(): Buffer[] {
 	});
 }
 
-/** Resolves to the number of packets that the kernel has taken. */
+/** Resolves to the number of packets that the kernel accepted. */
 export async function flood({ from, ports, perSecond, seconds }: Flood): Promise<number> {
 	const kinds = garbage();
 	const socket = createSocket({ type: 'udp4', lookup: (host, _, callback) => callback(null, host, 4) });
-	// With a synchronous lookup it is bound when `bind` returns.
+	// Listen first: with a synchronous lookup, the event fires before `bind` returns.
 	const listening = once(socket, 'listening');
 	socket.bind({ address: from, port: 0 });
 	await listening;
@@ -46,7 +46,7 @@ export async function flood({ from, ports, perSecond, seconds }: Flood): Promise
 	for (let made = 0; ; ) {
 		const elapsed = (performance.now() - begunAt) / 1_000;
 		if (elapsed >= seconds) break;
-		// As many as are due; after a stop of our own not all at once, which no sender could.
+		// Send the packets that are due, but limit the burst after a stall to 50 ms worth.
 		const due = Math.min(elapsed * perSecond, made + perSecond / 20);
 		for (; made < due; made++) socket.send(kinds[made % KINDS]!, ports[made % ports.length]!, '127.0.0.1', taken);
 		await setTimeout(1);

@@ -1,4 +1,4 @@
-// A simulated partition in which both sides go on living, and its heal: when all views are one again, and what was lost.
+// Simulates a partition with activity on both sides, heals it, and reports the convergence time and lost updates.
 
 import { Cluster, type HostOptions, type SimHost } from '../../src/sim/index.ts';
 import { DEFAULTS, type MeshEvent, type Random, randomBelow, seededRandom, shuffle } from '../../src/swim/index.ts';
@@ -6,48 +6,48 @@ import { Agreement } from './agreement.ts';
 
 export interface PartitionOptions {
 	readonly seed: number;
-	/** Hosts at the start, and how many of them stand on the second side. */
+	/** The initial number of hosts, of which `minority` are on the second side. */
 	readonly nodes: number;
 	readonly minority: number;
 	readonly lastsMs: number;
 	readonly streams: boolean;
-	/** All times of the protocol are so many times the default. Default 1. */
+	/** Factor applied to all protocol durations. Default 1. */
 	readonly timesScale?: number;
-	/** Share of packets that vanish during the partition, on either side. None after it. Default 0. */
+	/** Packet loss within each side while the partition lasts. Default 0. */
 	readonly loss?: number;
 }
 
 export interface HealOutcome {
-	/** From the end of the partition until all views, digests and rings were the truth; undefined: not within 20 reconnect intervals. */
+	/** Time from healing until all views, digests and rings are correct; undefined after 20 reconnect intervals. */
 	readonly tookMs: number | undefined;
-	/** What was said or done during the partition and is not known to everybody in the end, a line each. */
+	/** Describes each change made during the partition that some host still lacks at the end. */
 	readonly lost: readonly string[];
-	/** Running members that somebody of their own side declared dead, before and after the heal: never their due. */
+	/** Running members that their own side falsely declared dead, before and after healing. */
 	readonly deathsBefore: readonly string[];
 	readonly deathsAfter: readonly string[];
-	/** Steps of running members in any view after all were equal: it stays so when there are none. */
+	/** State changes of running members after convergence; 0 in a stable cluster. */
 	readonly disturbances: number;
-	/** What a host sent in packets from the heal to the agreement. */
+	/** UDP bytes sent per host between healing and convergence. */
 	readonly bytesPerNode: number;
 }
 
-/** How long it is waited for agreement, and how long it must hold then, in reconnect intervals. */
-const PATIENCE_INTERVALS = 20;
+/** The timeout for convergence, and how long it must then hold, in reconnect intervals. */
+const TIMEOUT_INTERVALS = 20;
 const QUIET_INTERVALS = 2;
-/** The agreement is looked for so many times in a protocol period. */
-const LOOKS_A_PERIOD = 20;
-/** Hosts of each side that change their tags during the partition, the first of them its weight on the ring. */
+/** Convergence checks per protocol period. */
+const CHECKS_PER_PERIOD = 20;
+/** Hosts per side that change their tags during the partition. The first also changes its ring weight. */
 const TAG_CHANGES = 5;
 const SEED_HOSTS = 3;
 
-/** The same options give the same outcome. */
+/** Runs the scenario. The outcome is deterministic. */
 export function partitionAndHeal(options: PartitionOptions): HealOutcome {
 	return new Partition(options).run();
 }
 
-/** Every duration of the protocol, so many times the default. */
+/** Returns options with every protocol duration multiplied by `scale`. */
 export function scaledTimes(scale: number): HostOptions {
-	// The longest that may be configured; no default comes near it.
+	// Clamp to the largest value that the configuration accepts.
 	const within = (ms: number, most: number): number => Math.min(ms * scale, most);
 	return {
 		protocolPeriodMs: DEFAULTS.protocolPeriodMs * scale,
@@ -72,12 +72,12 @@ class Partition {
 	readonly #periodMs: number;
 	readonly #intervalMs: number;
 	readonly #sideOf = new Map<string, 0 | 1>();
-	/** Tags that were set while the sides were apart, and hosts that joined or went. */
+	/** The tag changes, joins and departures that happened during the partition. */
 	readonly #tags = new Map<string, Readonly<Record<string, string>>>();
 	readonly #joined: string[] = [];
 	readonly #gone: string[] = [];
-	/** Goodbyes under way, by the number of the command. */
-	readonly #goodbyes = new Map<number, SimHost>();
+	/** Leaves in progress, by command ID. */
+	readonly #leaves = new Map<number, SimHost>();
 	readonly #deaths = { before: new Set<string>(), after: new Set<string>() };
 	#healed = false;
 	#agreed = false;
@@ -98,7 +98,7 @@ class Partition {
 			packet: (_from, _to, packet) => {
 				if (this.#healed && !this.#agreed) this.#bytes += packet.length;
 			},
-			settled: (_host, id) => this.#goodbyeSaid(id),
+			settled: (_host, id) => this.#leaveSettled(id),
 		});
 	}
 
@@ -123,7 +123,7 @@ class Partition {
 		};
 	}
 
-	/** All know each other for long; it runs until every host has agreed with others, and to any point of a reconnect interval. */
+	/** Starts a converged cluster, lets it settle, and advances to a random point in the reconnect interval. */
 	#start(): void {
 		const { nodes, minority } = this.#options;
 		const order = Array.from({ length: nodes }, (_, i) => i);
@@ -136,7 +136,7 @@ class Partition {
 		this.#cluster.run(20 * this.#periodMs + randomBelow(this.#random, this.#intervalMs));
 	}
 
-	/** Cuts the sides off from each other and plans what happens on each; returns the end of the cut. */
+	/** Starts the partition and schedules each side's activity. Returns a function that heals it. */
 	#part(): () => void {
 		const { network } = this.#cluster;
 		const { weather } = network;
@@ -146,16 +146,16 @@ class Partition {
 			streams: false,
 		});
 		network.weather = { ...weather, loss: this.#options.loss ?? 0 };
-		this.#planLife(0);
-		this.#planLife(1);
+		this.#scheduleActivity(0);
+		this.#scheduleActivity(1);
 		return () => {
 			end();
 			network.weather = weather;
 		};
 	}
 
-	/** One leaves, one crashes, one joins and some change their tags, each at any time of the partition. */
-	#planLife(side: 0 | 1): void {
+	/** Schedules a leave, a crash, a join and some tag changes at random times during the partition. */
+	#scheduleActivity(side: 0 | 1): void {
 		const cluster = this.#cluster;
 		const hosts = [...cluster.hosts.values()].filter((host) => this.#sideOf.get(host.name) === side);
 		const order = hosts.map((_, i) => i);
@@ -166,7 +166,7 @@ class Partition {
 		plan(() => {
 			this.#gone.push(leaver.name);
 			this.#agreement.leaving.add(leaver);
-			this.#goodbyes.set(cluster.ask(leaver, { type: 'leave' }), leaver);
+			this.#leaves.set(cluster.ask(leaver, { type: 'leave' }), leaver);
 		});
 		plan(() => {
 			this.#gone.push(victim.name);
@@ -187,8 +187,8 @@ class Partition {
 		}
 	}
 
-	#goodbyeSaid(id: number): void {
-		const host = this.#goodbyes.get(id);
+	#leaveSettled(id: number): void {
+		const host = this.#leaves.get(id);
 		if (host) this.#cluster.time.after(0, () => this.#cluster.kill(host));
 	}
 
@@ -196,7 +196,7 @@ class Partition {
 		if (event.type !== 'state') return;
 		const { name } = event.member;
 		const isRunning = this.#cluster.hosts.has(name) && !this.#gone.includes(name);
-		// Whether somebody who is gone crashed or said goodbye may become known later.
+		// Ignore stopped members: they may still change from dead to left.
 		if (this.#agreed && isRunning) this.#disturbances++;
 		if (event.to !== 'dead' || !isRunning || this.#sideOf.get(host.name) !== this.#sideOf.get(name)) return;
 		this.#deaths[this.#healed ? 'after' : 'before'].add(name);
@@ -205,15 +205,15 @@ class Partition {
 	#untilAgreed(): number | undefined {
 		const cluster = this.#cluster;
 		const healedAt = cluster.now;
-		const until = healedAt + PATIENCE_INTERVALS * this.#intervalMs;
+		const until = healedAt + TIMEOUT_INTERVALS * this.#intervalMs;
 		while (!this.#agreement.isReached()) {
 			if (cluster.now >= until) return undefined;
-			cluster.run(this.#periodMs / LOOKS_A_PERIOD);
+			cluster.run(this.#periodMs / CHECKS_PER_PERIOD);
 		}
 		return cluster.now - healedAt;
 	}
 
-	/** What every running host must know in the end. */
+	/** Lists the changes that some running host is missing. */
 	#lost(): string[] {
 		const lost: string[] = [];
 		for (const { name, machine } of this.#agreement.running) {

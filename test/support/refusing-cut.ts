@@ -1,4 +1,4 @@
-// A cut between two groups of a simulated cluster at which firewalls refuse connections, as dead processes' kernels do.
+// Simulates a partition whose firewall refuses TCP connections, which makes the other side look crashed.
 
 import { Cluster, hostName } from '../../src/sim/index.ts';
 
@@ -10,18 +10,18 @@ export interface RefusingCutOptions {
 }
 
 export interface RefusingCutOutcome {
-	/** Members that any view held dead until all had returned. */
+	/** Number of members that were declared dead in any view. */
 	readonly dead: number;
-	/** From the end of the cut until every view held all members alive; undefined: not within a minute. */
+	/** Time from healing until all members were alive in every view; undefined after a minute. */
 	readonly returnedMs: number | undefined;
 }
 
-/** Nodes have to have connected to each other before, one member a period, or no refusal counts. */
-const PERIODS_A_MEMBER = 2;
+/** A refusal only counts after a successful connection, and nodes connect to one member per period. */
+const PERIODS_PER_MEMBER = 2;
 const PERIOD_MS = 200;
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
-/** The same options give the same outcome. */
+/** Runs the scenario. The outcome is deterministic. */
 export function refusingCut({ seed, sides, lastsMs }: RefusingCutOptions): RefusingCutOutcome {
 	const cluster = new Cluster({ seed });
 	const nodes = sides[0] + sides[1];
@@ -34,7 +34,7 @@ export function refusingCut({ seed, sides, lastsMs }: RefusingCutOptions): Refus
 		},
 	});
 	for (const one of hosts) cluster.discover(one, hosts.slice(0, 3));
-	cluster.run(PERIODS_A_MEMBER * nodes * PERIOD_MS);
+	cluster.run(PERIODS_PER_MEMBER * nodes * PERIOD_MS);
 	const heal = cluster.network.impose({
 		applies: (from, to) => first.has(from) !== first.has(to),
 		packetLoss: 1,
@@ -45,5 +45,5 @@ export function refusingCut({ seed, sides, lastsMs }: RefusingCutOptions): Refus
 	heal();
 	const isWhole = (): boolean =>
 		hosts.every(({ machine }) => machine.members().filter(({ state }) => state === 'alive').length === nodes);
-	return { returnedMs: cluster.runUntil(isWhole, PATIENCE_MS), dead: dead.size };
+	return { returnedMs: cluster.runUntil(isWhole, TIMEOUT_MS), dead: dead.size };
 }

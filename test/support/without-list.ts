@@ -1,4 +1,4 @@
-// The parts that keep healthy members from being declared dead, each with the edits that take it out.
+// The protocol features that prevent false deaths, each with the source edits that disable it.
 
 import type { Edit } from './without.ts';
 
@@ -6,16 +6,19 @@ export type PartName = 'awareness' | 'dynamic suspicion' | 'buddy' | 'X4' | 'rep
 
 export interface Part {
 	readonly name: PartName;
-	/** What is there instead. */
+	/** The behaviour without this feature. */
 	readonly instead: string;
 	readonly edits: readonly Edit[];
 }
 
-/** Lifeguard's three (§IV-A to §IV-C), and six rules of our own; bench/RESULTS.md says what each does. */
+/**
+ * The three Lifeguard features (§IV-A to §IV-C) and six of our own. Those named X… are the rules of docs/protocol.md:
+ * admission (X4), early nacks (X8), stall detection (X9), repeated pings (X15) and the last check before a death (X16).
+ */
 export const PARTS: readonly Part[] = [
 	{
 		name: 'awareness',
-		instead: 'a node never doubts itself: every probe window is one period',
+		instead: 'local health never degrades: every probe window is one period',
 		edits: [
 			{
 				find: 'this.score = Math.min(this.#max - 1, Math.max(0, this.score + delta));',
@@ -25,7 +28,7 @@ export const PARTS: readonly Part[] = [
 	},
 	{
 		name: 'dynamic suspicion',
-		instead: 'every suspicion waits for the timeout of a confirmed one, and nobody confirms',
+		instead: 'every suspicion waits for the timeout of a confirmed one, without confirmations',
 		edits: [
 			{
 				find: 'return liveMembers < 4 ? 0 : Math.min(2, liveMembers - 2);',
@@ -35,7 +38,7 @@ export const PARTS: readonly Part[] = [
 	},
 	{
 		name: 'buddy',
-		instead: 'a suspect hears of its suspicion from gossip alone',
+		instead: 'a suspect learns of its suspicion from gossip alone',
 		edits: [
 			{
 				find: 'const suspect = context.table.state(slot) === State.suspect;',
@@ -45,7 +48,7 @@ export const PARTS: readonly Part[] = [
 	},
 	{
 		name: 'X4',
-		instead: 'anybody may accuse: suspects, the dead and strangers',
+		instead: 'suspicions are accepted from suspect, dead and unknown members',
 		edits: [
 			{
 				find: '(accuser === NO_SLOT || !context.table.isAlive(accuser))',
@@ -55,7 +58,7 @@ export const PARTS: readonly Part[] = [
 	},
 	{
 		name: 'repetition',
-		instead: 'an accusation is said once, even if its accuser was itself suspected and nobody believed it',
+		instead: 'a suspicion is sent once, even if it was ignored because its sender was suspect',
 		edits: [
 			{ find: 'this.#view.renewAccusations();', replace: '' },
 			{ find: 'if (this.#isUpToUs(suspicion)) remind(slot);', replace: '' },
@@ -91,7 +94,7 @@ export const PARTS: readonly Part[] = [
 	},
 	{
 		name: 'X16',
-		instead: 'a suspicion that runs out is a death, whoever has missed the refutation',
+		instead: 'an expired suspicion becomes a death without a last ping',
 		edits: [
 			{
 				find: 'if (this.suspicions.size <= SUSPECTS_ASKED) remind(slot);',
@@ -101,13 +104,13 @@ export const PARTS: readonly Part[] = [
 	},
 ];
 
-/** A cluster with some parts taken out. */
+/** A protocol variant with some features disabled. */
 export interface Variant {
 	readonly name: string;
 	readonly without: readonly Part[];
 }
 
-/** Everything on, each part off, everything off. */
+/** All features enabled, each one disabled in turn, and all disabled. */
 export const VARIANTS: readonly Variant[] = [
 	{ name: 'all on', without: [] },
 	...PARTS.map((part) => ({ name: `without ${part.name}`, without: [part] })),

@@ -1,4 +1,4 @@
-// A simulator without some part of the machine: the sources are bundled with some text replaced, and loaded beside the right ones.
+// Bundles and loads a patched copy of the sources, for mutation tests and for disabling protocol features.
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import type { Cluster } from '../../src/sim/index.ts';
 
-/** One exact replacement; `find` must stand exactly once in all files of `src`. */
+/** A text replacement. `find` must occur exactly once in `src`. */
 export interface Edit {
 	readonly find: string;
 	readonly replace: string;
@@ -16,15 +16,15 @@ export interface Edit {
 /** Benches and tests run in the root of the checkout. */
 const SOURCE = resolve('src');
 
-/** The simulated cluster with these edits in its sources. @throws {Error} as `importEdited` does. */
+/** Returns the `Cluster` class built from the patched sources. @throws {Error} as `importEdited` does. */
 export async function clusterWith(edits: readonly Edit[]): Promise<typeof Cluster> {
 	const module = await importEdited<{ Cluster: typeof Cluster }>('sim/cluster.ts', edits);
 	return module.Cluster;
 }
 
 /**
- * A module of `src` with all that it imports, edited, beside the right ones.
- * @throws {Error} when a text to replace is not there exactly once: the source has changed, and the edit must follow.
+ * Imports a patched copy of a module in `src` and its dependencies.
+ * @throws {Error} if a `find` text does not occur exactly once; update the edit to match the source.
  */
 export async function importEdited<Module>(entry: string, edits: readonly Edit[]): Promise<Module> {
 	const folder = mkdtempSync(join(tmpdir(), 'longbow-edited-'));
@@ -68,7 +68,7 @@ function editing(edits: readonly Edit[]): Plugin {
 	};
 }
 
-/** Each file of `src` that is no test, by its path. */
+/** Reads all non-test files in `src`, keyed by path. */
 function readSources(): Map<string, string> {
 	const files = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' });
 	const paths = files

@@ -1,4 +1,4 @@
-// A program that is measured, in a process of its own: driven by commands, looked at from outside.
+// Runs an implementation under test in a child process, sends it commands and reads its resource use.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,21 +17,21 @@ export interface Program {
 
 const running = new Set<ChildProcess>();
 const folders: string[] = [];
-// Nothing outlives the bench, however it ends.
+// Clean up child processes and temporary directories on exit.
 process.once('exit', () => {
 	for (const child of running) child.kill('SIGKILL');
 	for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 });
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(130));
 
-/** A folder that goes with the bench. */
+/** Creates a temporary directory that is removed on exit. */
 export function scratchFolder(): string {
 	const folder = mkdtempSync(join(tmpdir(), 'bench-peers-'));
 	folders.push(folder);
 	return folder;
 }
 
-/** Starts a process that ends with the bench; stdin and stdout are pipes, what it complains of goes to stderr. */
+/** Spawns a process that is killed on exit. Its stdin and stdout are pipes; stderr is inherited. */
 export function start({ command, args, env = process.env }: Program): ChildProcess {
 	const child = spawn(command, args, { env, stdio: ['pipe', 'pipe', 'inherit'] });
 	running.add(child);
@@ -39,14 +39,14 @@ export function start({ command, args, env = process.env }: Program): ChildProce
 	return child;
 }
 
-/** SIGKILL, and until the process is gone. */
+/** Sends SIGKILL and waits for the process to exit. */
 export async function stop(child: ChildProcess): Promise<void> {
 	if (child.exitCode !== null || child.signalCode !== null) return;
 	child.kill('SIGKILL');
 	await once(child, 'exit');
 }
 
-/** Whoever does the work. */
+/** One of the compared implementations. */
 export interface Side {
 	readonly name: string;
 	readonly program: Program;
@@ -63,8 +63,8 @@ export class Contender implements AsyncDisposable {
 		this.#lines = createInterface({ input: this.#child.stdout! })[Symbol.asyncIterator]();
 	}
 
-	/** One question at a time. @throws {Error} when the process has ended. */
-	async ask<K extends keyof Commands>(what: K, asked: Commands[K]['asks']): Promise<Commands[K]['answers']> {
+	/** Sends a command and returns the response. Calls must not overlap. @throws {Error} if the process has exited. */
+	async ask<K extends keyof Commands>(what: K, asked: Commands[K]['request']): Promise<Commands[K]['response']> {
 		this.#child.stdin!.write(`${JSON.stringify({ do: what, ...asked })}\n`);
 		const { value, done } = await this.#lines.next();
 		if (done) throw new Error(`${this.#child.spawnfile} ended without an answer to ${what}`);

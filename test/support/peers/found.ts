@@ -1,13 +1,13 @@
-// Which peers are installed on this machine, and what brings those that are not.
+// Detects which peer implementations are installed.
 
 import { spawnSync } from 'node:child_process';
 
-/** A peer that is installed, or what would install it. */
+/** The installed version of a peer, or how to install it. */
 export type Found = { readonly version: string } | { readonly missing: string };
 
-/** Of a Debian package; undefined: it is not installed. */
+/** Returns the version of a Debian package, or undefined if it is not installed. */
 export function packageVersion(name: string): string | undefined {
-	// A line of name, tab and version.
+	// The output is `<name>\t<version>`.
 	const asked = spawnSync('dpkg-query', ['--show', name], { encoding: 'utf8' });
 	return asked.status === 0 ? asked.stdout.trim().split('\t')[1] : undefined;
 }

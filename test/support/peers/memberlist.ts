@@ -1,4 +1,4 @@
-// The Go peer: memberlist under the program in memberlist/, whose go.mod names the version; built when it is asked for.
+// Builds the Go program in memberlist/ on demand. Its go.mod pins the memberlist version.
 
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -14,11 +14,11 @@ export function findMemberlist(): Found {
 	return { version: `${version.stdout.trim()}, ${go('env', 'GOVERSION').stdout.trim()}` };
 }
 
-/** @throws {Error} with what the compiler says. */
+/** @throws {Error} with the compiler output if the build fails. */
 export function buildMemberlist(): Program {
 	const command = join(scratchFolder(), 'memberlist-nodes');
 	const built = go('build', '-o', command, '.');
-	if (built.status !== 0) throw new Error(`go build has failed\n${built.stderr}`);
+	if (built.status !== 0) throw new Error(`go build failed\n${built.stderr}`);
 	return { command, args: [] };
 }
 

@@ -1,77 +1,77 @@
-// What the bench asks of every contender, whatever it is written in: a JSON object a line on stdin, answered by one on stdout.
+// The control protocol of all compared implementations: newline-delimited JSON on stdin and stdout.
 
 export interface Commands {
-	/** Brings the first node up, then all others, which join it: at once, or one after the other with a gap between them. */
-	start: { asks: { nodes: number; gapMs: number; streams: boolean } & Partial<Mixed>; answers: Took };
-	/** Only memberlist's: the members that each running node holds alive or suspect, by name with their metadata (base64). */
-	views: { asks: object; answers: Readonly<Record<string, Readonly<Record<string, string>>>> };
-	/** What has been sent and said so far. */
-	traffic: { asks: object; answers: Traffic };
-	/** From now on so large a part of all packets is lost on its way to the socket, 0 to 1, streams are not touched, and harm is counted anew. */
-	loss: { asks: { rate: number }; answers: object };
-	/** A node, but not the first one, closes its sockets and says nothing; until all others hold it dead. */
-	kill: { asks: object; answers: Took };
-	/** One says goodbye; until all others hold it gone. */
-	leave: { asks: object; answers: Took };
-	/** One has new metadata; until all others have it. */
-	tag: { asks: object; answers: Took };
-	/** Who was killed or left is started again under its name and port; until all views are complete. */
-	return: { asks: object; answers: Took };
-	/** Makes a node without sockets that has heard these packets (base64). It is named `bench`. */
-	known: { asks: { known: readonly string[] }; answers: object };
-	/** Hands that node one packet so many times, on one core. */
-	handle: { asks: { packet: string; times: number }; answers: Cost };
-	/** A process with one node: starts it. Answers with `host:port`. */
-	member: { asks: { name: string; seeds: readonly string[] }; answers: { address: string } };
-	/** How many members that node holds alive, itself included. */
-	members: { asks: object; answers: { count: number } };
+	/** Starts the seed node, then joins the others to it, `gapMs` apart. */
+	start: { request: { nodes: number; gapMs: number; streams: boolean } & Partial<Mixed>; response: Timing };
+	/** Go only: returns each running node's alive and suspect members, with their metadata in base64. */
+	views: { request: object; response: Readonly<Record<string, Readonly<Record<string, string>>>> };
+	/** Returns the traffic and false positive counters. */
+	traffic: { request: object; response: Traffic };
+	/** Sets the UDP loss rate, 0 to 1, and resets the false positive counters. TCP is not affected. */
+	loss: { request: { rate: number }; response: object };
+	/** Crashes a node other than the seed, and waits until it is dead in all views. */
+	kill: { request: object; response: Timing };
+	/** Makes a node leave, and waits until all views have removed it. */
+	leave: { request: object; response: Timing };
+	/** Changes a node's metadata, and waits until all views have the change. */
+	tag: { request: object; response: Timing };
+	/** Restarts the stopped node with the same name and port, and waits until all views are complete. */
+	return: { request: object; response: Timing };
+	/** Creates a node named `bench` without sockets, and primes it with these packets (base64). */
+	known: { request: { known: readonly string[] }; response: object };
+	/** Makes the `bench` node handle a packet repeatedly, on one core. */
+	handle: { request: { packet: string; times: number }; response: Cost };
+	/** Starts a single node and returns its `host:port`. */
+	member: { request: { name: string; seeds: readonly string[] }; response: { address: string } };
+	/** Counts the single node's live members, including itself. */
+	members: { request: object; response: { count: number } };
 }
 
-/** What memberlist's nodes are told that join a mesh of others. */
+/** Options for memberlist nodes that join an existing cluster. */
 export interface Mixed {
 	/** `host:port` of the member that the first node joins. */
 	readonly seed: string;
-	/** Between two probes; the timeout of an ack is half of it. */
+	/** The probe interval. The ack timeout is half of it. */
 	readonly periodMs: number;
 	/** Encryption key in base64. */
 	readonly key: string;
 }
 
 /** Times in milliseconds. */
-export interface Took {
-	/** Until the last view; null: not within a minute. */
+export interface Timing {
+	/** Time until the last view had the change; null after a timeout. */
 	readonly ms: number | null;
-	/** Until the first view. */
+	/** Time until the first view had the change. */
 	readonly firstMs: number;
-	/** Until a probe of the node failed somewhere; 0: none did. */
+	/** Time until the first failed probe of the node; 0 if none failed. */
 	readonly suspectMs: number;
-	/** Views that had come so far. */
+	/** Number of views that had the change. */
 	readonly views: number;
 }
 
-/** Counted over all nodes: packets since the start, harm since the start or the last change of loss. */
+/** Totals of all nodes. The `loss` command resets the false positives, but not the traffic. */
 export interface Traffic {
-	/** Sent, the lost ones included, and their UDP payload. */
+	/** Packets sent, including dropped ones, and their UDP payload. */
 	readonly packets: number;
 	readonly bytes: number;
-	/** Probes that failed, of members to whom nothing was done. */
+	/** Failed probes of healthy members. */
 	readonly suspicions: number;
-	/** Views in which such a member died, and how many members that befell. */
+	/** False deaths summed over all views, and the number of distinct members affected. */
 	readonly deadViews: number;
 	readonly deadMembers: number;
 }
 
-/** What one packet costs, on the mean. */
+/** The mean cost of handling one packet. */
 export interface Cost {
-	/** Processor time, user and system. */
+	/** User and system CPU time in microseconds. */
 	readonly us: number;
-	/** Allocated on the heap. */
+	/** Bytes allocated on the heap. */
 	readonly bytes: number;
 	/** Objects allocated; null where they are not counted. */
 	readonly objects: number | null;
-	/** Packets that were sent for it. */
+	/** Packets sent in response. */
 	readonly answers: number;
 }
 
-/** How long anything may take before it counts as never. */
-export const MOST_MS = 60_000;
+/** The timeout of every command. */
+export const TIMEOUT_MS = 60_000;

@@ -1,4 +1,4 @@
-// What a process uses, as Linux counts it: the same for every contender, whatever it says of itself.
+// Reads a process's CPU time and memory from /proc, so that all implementations are measured the same way.
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -7,10 +7,10 @@ const getconf = (name: string): number => Number(execFileSync('getconf', [name],
 const TICKS_PER_S = getconf('CLK_TCK');
 const PAGE_BYTES = getconf('PAGESIZE');
 
-/** Processor time of all its threads so far, user and system, in steps of 10 ms (proc(5), fields 14 and 15). */
+/** User and system CPU time of all threads, with 10 ms resolution (proc(5), fields 14 and 15). */
 export function cpuSeconds(pid: number): number {
 	const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-	// The name of the program stands in brackets and may contain anything.
+	// Skip the program name, which is in parentheses and may contain any character.
 	const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 	return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_S;
 }

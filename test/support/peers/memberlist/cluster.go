@@ -1,4 +1,4 @@
-// The nodes, and what may be done to them: start, kill, leave, new metadata, and back again.
+// A memberlist cluster and the operations on it: start, kill, leave, update metadata and restart.
 package main
 
 import (
@@ -13,7 +13,7 @@ import (
 
 const (
 	metaBytes = 32
-	// most is how long anything may take before it counts as never.
+	// most is the timeout of every operation.
 	most = 60 * time.Second
 )
 
@@ -24,7 +24,7 @@ type node struct {
 	list     *memberlist.Memberlist
 }
 
-// plan is what the command `start` asks for; ../protocol.ts says what each part means.
+// plan holds the parameters of the `start` command; see ../protocol.ts.
 type plan struct {
 	Nodes    int     `json:"nodes"`
 	GapMs    float64 `json:"gapMs"`
@@ -39,12 +39,12 @@ type cluster struct {
 	plan
 	wire  *wire
 	watch *watch
-	nodes []*node // those that run
+	nodes []*node // running nodes
 	// away is the node that was killed or has left.
 	away *node
 }
 
-// took answers in milliseconds; Ms is nil for never, and then Views says how many had come so far.
+// took holds durations in milliseconds. After a timeout, Ms is nil and Views counts the views that were reached.
 type took struct {
 	Ms        *float64 `json:"ms"`
 	FirstMs   float64  `json:"firstMs"`
@@ -74,7 +74,7 @@ func (c *cluster) run(n *node) {
 	config.ProbeInterval = inTime(c.PeriodMs)
 	config.ProbeTimeout = config.ProbeInterval / 2
 	config.SecretKey = c.Key
-	// Here it would only cost time: memberlist compresses each packet, and rarely makes one smaller.
+	// Compression would only slow memberlist down: these packets rarely shrink.
 	config.EnableCompression = false
 	config.DisableTcpPings = !c.Streams
 	config.Delegate, config.Events = n.observer, n.observer
@@ -83,7 +83,7 @@ func (c *cluster) run(n *node) {
 	check(err)
 }
 
-// start brings the first node up and then all others, which join it: at once, or one after the other with a gap.
+// start starts the seed node and then joins the others to it, GapMs apart.
 func (c *cluster) start() took {
 	for i := 0; i < c.Nodes; i++ {
 		c.nodes = append(c.nodes, &node{name: fmt.Sprintf("node-%03d", i)})
@@ -113,7 +113,7 @@ func (c *cluster) add(n *node) {
 	n.join(fmt.Sprintf("127.0.0.1:%d", c.nodes[0].port))
 }
 
-// join tries until the seed answers: under a burst it refuses some.
+// join retries until it succeeds, because the seed rejects some joins during a burst.
 func (n *node) join(seed string) {
 	for began := time.Now(); time.Since(began) < most; {
 		if _, err := n.list.Join([]string{seed}); err == nil {
@@ -133,7 +133,7 @@ func (c *cluster) untilComplete(began time.Time) took {
 	return took{Views: c.watch.complete(len(c.nodes))}
 }
 
-// views is the metadata of the members that each node holds alive or suspect, by their names.
+// views returns the metadata of each node's alive and suspect members, by name.
 func (c *cluster) views() map[string]map[string][]byte {
 	views := map[string]map[string][]byte{}
 	for _, n := range c.nodes {
@@ -160,20 +160,20 @@ func (c *cluster) traffic() traffic {
 	return traffic{c.wire.packets.Load(), c.wire.bytes.Load(), w.suspicions, w.deadViews, len(w.deadMembers)}
 }
 
-// drawn is the place of any node but the first one, which the others come back through.
+// drawn returns the index of a random node other than the seed, which restarted nodes need to rejoin.
 func (c *cluster) drawn() int { return 1 + rand.Intn(len(c.nodes)-1) }
 
-// observe asks others about a node, does something to it, and waits for what they say.
+// observe runs do and waits until all observers have reported the awaited change of n.
 func (c *cluster) observe(n *node, awaited change, observers int, do func()) took {
-	q := c.watch.ask(n.name, awaited, observers)
+	q := c.watch.track(n.name, awaited, observers)
 	done := make(chan struct{})
 	go func() { do(); close(done) }()
 	isAnswered := q.wait(most)
 	<-done
 	c.watch.mu.Lock()
 	defer c.watch.mu.Unlock()
-	c.watch.question = nil
-	answer := took{FirstMs: inMs(q.first), SuspectMs: inMs(q.suspectedAt), Views: len(q.said)}
+	c.watch.propagation = nil
+	answer := took{FirstMs: inMs(q.first), SuspectMs: inMs(q.suspectedAt), Views: len(q.seenBy)}
 	if isAnswered {
 		last := inMs(q.last)
 		answer.Ms = &last
@@ -181,7 +181,7 @@ func (c *cluster) observe(n *node, awaited change, observers int, do func()) too
 	return answer
 }
 
-// kill closes the sockets and says nothing.
+// kill shuts a node down without a leave message.
 func (c *cluster) kill() took {
 	c.takeOut()
 	return c.observe(c.away, gone, len(c.nodes), func() { check(c.away.list.Shutdown()) })
@@ -193,7 +193,7 @@ func (c *cluster) leave() took {
 	return c.observe(c.away, gone, len(c.nodes), func() { check(c.away.list.Leave(most)) })
 }
 
-// takeOut takes a node out of those that count.
+// takeOut removes a random node from the running nodes and ignores its further events.
 func (c *cluster) takeOut() {
 	i := c.drawn()
 	c.away = c.nodes[i]
@@ -208,7 +208,7 @@ func (c *cluster) tag() took {
 	return c.observe(n, retagged, len(c.nodes)-1, func() { check(n.list.UpdateNode(most)) })
 }
 
-// comeBack starts the node that is away under its name and port.
+// comeBack restarts the stopped node with the same name and port.
 func (c *cluster) comeBack() took {
 	began := time.Now()
 	c.add(c.away)

@@ -1,4 +1,4 @@
-// One node without sockets: packets are handed to it out of memory, and what handling them costs is counted.
+// Measures the cost of packet handling in one node with an in-memory transport.
 package main
 
 import (
@@ -15,13 +15,13 @@ import (
 
 const (
 	handlerName = "bench"
-	// batch packets are handed over before the node may catch up: their messages fit into memberlist's queue of 1,024.
+	// batch is the number of packets between yields, chosen to fit memberlist's queue of 1,024 messages.
 	batch = 100
 )
 
 var peer = &net.UDPAddr{IP: net.IPv4(10, 0, 0, 2).To4(), Port: 7946}
 
-// memory is a transport that takes from a channel and counts what is sent.
+// memory is a transport that receives from a channel and counts sent packets.
 type memory struct {
 	packets chan *memberlist.Packet
 	sent    atomic.Int64
@@ -46,7 +46,7 @@ type handler struct {
 	list   *memberlist.Memberlist
 }
 
-// cost is of one packet, on the mean.
+// cost is the mean cost of one packet.
 type cost struct {
 	Us      float64 `json:"us"`
 	Bytes   float64 `json:"bytes"`
@@ -54,7 +54,7 @@ type cost struct {
 	Answers float64 `json:"answers"`
 }
 
-// newHandler makes a node that knows what the packets say, on one core.
+// newHandler creates a node on one core and primes it with the given packets.
 func newHandler(known [][]byte) *handler {
 	runtime.GOMAXPROCS(1)
 	m := &memory{packets: make(chan *memberlist.Packet)}
@@ -62,7 +62,7 @@ func newHandler(known [][]byte) *handler {
 	config.Name = handlerName
 	config.Transport = m
 	config.EnableCompression = false
-	// Nothing happens by itself.
+	// Disable all periodic work.
 	config.ProbeInterval, config.GossipInterval, config.PushPullInterval = 0, 0, 0
 	config.Logger = silent
 	list, err := memberlist.Create(config)
@@ -79,7 +79,7 @@ func (h *handler) hand(packet []byte) {
 	h.memory.packets <- &memberlist.Packet{Buf: packet, From: peer, Timestamp: time.Now()}
 }
 
-// catchUp lets the node's goroutines run until they have nothing to do: on one core each yield is a turn of all others.
+// catchUp yields until the node's goroutines are idle. On one core, each yield runs all of them.
 func (h *handler) catchUp() {
 	for i := 0; i < 8; i++ {
 		runtime.Gosched()
@@ -109,7 +109,7 @@ func (h *handler) handle(packet []byte, times int) cost {
 	}
 }
 
-// cpu is the processor time of this process, user and system.
+// cpu returns the user and system CPU time of this process.
 func cpu() time.Duration {
 	var usage syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {

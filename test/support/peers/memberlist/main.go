@@ -1,4 +1,4 @@
-// Memberlist nodes of one process on loopback, driven by commands: a JSON object a line on stdin, answered by one on stdout.
+// Runs memberlist nodes on loopback, controlled by newline-delimited JSON on stdin and stdout.
 package main
 
 import (
@@ -8,7 +8,7 @@ import (
 	"os"
 )
 
-// command is what the bench asks for; ../protocol.ts says what each one means, and what it answers.
+// command is a request of the control protocol; see ../protocol.ts.
 type command struct {
 	Do string `json:"do"`
 	plan
@@ -25,7 +25,7 @@ func main() {
 	answers := json.NewEncoder(os.Stdout)
 	lines := bufio.NewScanner(os.Stdin)
 	lines.Buffer(nil, 1<<20)
-	// The end of stdin is the end of the bench: nothing outlives it.
+	// Exit when stdin closes, so that this process does not outlive its parent.
 	for lines.Scan() {
 		var asked command
 		if err := json.Unmarshal(lines.Bytes(), &asked); err != nil {
@@ -42,7 +42,7 @@ func main() {
 			answer = nodes.traffic()
 		case "loss":
 			nodes.wire.setLoss(asked.Rate)
-			nodes.watch.forgetHarm()
+			nodes.watch.resetFalsePositives()
 		case "kill":
 			answer = nodes.kill()
 		case "leave":

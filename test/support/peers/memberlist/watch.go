@@ -1,4 +1,4 @@
-// What the nodes say of each other, by memberlist's events and, where it has none, by the lines of its log.
+// Tracks membership changes through memberlist's events, and suspicions through its log.
 package main
 
 import (
@@ -12,11 +12,11 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// change is what one node, the observer, says of another one, the subject.
+// change is an event that one node, the observer, reports about another, the subject.
 type change int
 
 const (
-	joined    change = iota // it is here
+	joined    change = iota // it joined
 	gone                    // it is dead or has left
 	retagged                // its metadata changed
 	suspected               // the observer's own probe of it failed
@@ -24,23 +24,23 @@ const (
 
 var silent = log.New(io.Discard, "", 0)
 
-// watch keeps how many members each node knows, what was said without cause, and the answer to one question at a time.
+// watch tracks member counts, false positives, and the propagation of one change at a time.
 type watch struct {
 	mu          sync.Mutex
-	known       map[string]int // by observer, itself included
+	known       map[string]int // member count of each observer, including itself
 	suspicions  int
 	deadViews   int
 	deadMembers map[string]bool
-	question    *question
+	propagation *propagation
 }
 
-// question is about one subject: when the first and the last observer said so.
-type question struct {
+// propagation records when the first and the last observer reported a change.
+type propagation struct {
 	began       time.Time
 	subject     string
 	awaited     change
 	observers   int
-	said        map[string]bool
+	seenBy      map[string]bool
 	first, last time.Duration
 	suspectedAt time.Duration
 	answered    chan struct{}
@@ -50,31 +50,31 @@ func newWatch() *watch {
 	return &watch{known: map[string]int{}, deadMembers: map[string]bool{}}
 }
 
-func (w *watch) forgetHarm() {
+func (w *watch) resetFalsePositives() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.suspicions, w.deadViews, w.deadMembers = 0, 0, map[string]bool{}
 }
 
-// ask begins to watch; what is then done to the subject is timed from `began`.
-func (w *watch) ask(subject string, awaited change, observers int) *question {
+// track starts timing the propagation of a change.
+func (w *watch) track(subject string, awaited change, observers int) *propagation {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.question = &question{
+	w.propagation = &propagation{
 		began:     time.Now(),
 		subject:   subject,
 		awaited:   awaited,
 		observers: observers,
-		said:      map[string]bool{},
+		seenBy:    map[string]bool{},
 		answered:  make(chan struct{}),
 	}
-	return w.question
+	return w.propagation
 }
 
-func (w *watch) say(observer, subject string, what change) {
+func (w *watch) record(observer, subject string, what change) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	q := w.question
+	q := w.propagation
 	isAsked := q != nil && q.subject == subject && observer != subject
 	switch what {
 	case joined:
@@ -97,22 +97,22 @@ func (w *watch) say(observer, subject string, what change) {
 	}
 }
 
-func (q *question) take(observer string) {
-	if q.said[observer] {
+func (q *propagation) take(observer string) {
+	if q.seenBy[observer] {
 		return
 	}
-	q.said[observer] = true
+	q.seenBy[observer] = true
 	q.last = time.Since(q.began)
-	if len(q.said) == 1 {
+	if len(q.seenBy) == 1 {
 		q.first = q.last
 	}
-	if len(q.said) == q.observers {
+	if len(q.seenBy) == q.observers {
 		close(q.answered)
 	}
 }
 
-// wait is false when the observers did not all say so within the time.
-func (q *question) wait(most time.Duration) bool {
+// wait reports whether all observers saw the change before the timeout.
+func (q *propagation) wait(most time.Duration) bool {
 	select {
 	case <-q.answered:
 		return true
@@ -121,14 +121,14 @@ func (q *question) wait(most time.Duration) bool {
 	}
 }
 
-// forget drops what a node knew that is about to stop.
+// forget drops the member count of a node that is about to stop.
 func (w *watch) forget(observer string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.known, observer)
 }
 
-// complete tells how many nodes know `size` members at least: there are more among nodes of others.
+// complete counts the nodes that know at least `size` members. They know more in a mixed cluster.
 func (w *watch) complete(size int) (count int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -140,25 +140,25 @@ func (w *watch) complete(size int) (count int) {
 	return count
 }
 
-// observer is one node as memberlist's delegate for events and for its own metadata, and as the writer of its log.
+// observer is a node's memberlist.Delegate, EventDelegate and log writer.
 type observer struct {
 	watch *watch
 	name  string
 	mu    sync.Mutex
 	meta  []byte
-	// over: it is about to stop, and what its goroutines say from then on is nothing that anybody saw.
+	// over is set when the node is about to stop, so that its further events are ignored.
 	over atomic.Bool
 }
 
-func (o *observer) say(subject string, what change) {
+func (o *observer) record(subject string, what change) {
 	if !o.over.Load() {
-		o.watch.say(o.name, subject, what)
+		o.watch.record(o.name, subject, what)
 	}
 }
 
-func (o *observer) NotifyJoin(n *memberlist.Node)   { o.say(n.Name, joined) }
-func (o *observer) NotifyLeave(n *memberlist.Node)  { o.say(n.Name, gone) }
-func (o *observer) NotifyUpdate(n *memberlist.Node) { o.say(n.Name, retagged) }
+func (o *observer) NotifyJoin(n *memberlist.Node)   { o.record(n.Name, joined) }
+func (o *observer) NotifyLeave(n *memberlist.Node)  { o.record(n.Name, gone) }
+func (o *observer) NotifyUpdate(n *memberlist.Node) { o.record(n.Name, retagged) }
 
 func (o *observer) retag(meta []byte) {
 	o.mu.Lock()
@@ -181,7 +181,7 @@ var suspectLine = []byte("[INFO] memberlist: Suspect ")
 func (o *observer) Write(line []byte) (int, error) {
 	if bytes.HasPrefix(line, suspectLine) {
 		name, _, _ := bytes.Cut(line[len(suspectLine):], []byte(" "))
-		o.say(string(name), suspected)
+		o.record(string(name), suspected)
 	}
 	return len(line), nil
 }

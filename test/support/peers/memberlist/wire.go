@@ -1,4 +1,4 @@
-// What the nodes of the process send: memberlist's own transport, with its packets counted and, when asked, lost.
+// Wraps memberlist's transport to count packets and optionally drop them.
 package main
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// wire is shared by all nodes. A lost packet has been sent, so it counts.
+// wire is shared by all nodes. Dropped packets count as sent.
 type wire struct {
 	packets, bytes atomic.Int64
 	loss           atomic.Uint64 // bits of a float64
@@ -18,7 +18,7 @@ type wire struct {
 
 func (w *wire) setLoss(rate float64) { w.loss.Store(math.Float64bits(rate)) }
 
-// send counts a packet and says whether it reaches the socket.
+// send counts a packet and returns false if it should be dropped.
 func (w *wire) send(packet []byte) bool {
 	w.packets.Add(1)
 	w.bytes.Add(int64(len(packet)))
@@ -26,13 +26,13 @@ func (w *wire) send(packet []byte) bool {
 	return loss == 0 || rand.Float64() >= loss
 }
 
-// wired is a transport on real sockets, whose packets pass the wire.
+// wired is a real transport whose outgoing packets go through wire.send.
 type wired struct {
 	*memberlist.NetTransport
 	wire *wire
 }
 
-// newWired binds UDP and TCP of one number; 0 is any that is free for both.
+// newWired binds UDP and TCP to the same port; 0 selects one that is free for both.
 func newWired(w *wire, port int) (*wired, error) {
 	for attempt := 1; ; attempt++ {
 		transport, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{
@@ -43,7 +43,7 @@ func newWired(w *wire, port int) (*wired, error) {
 		if err == nil {
 			return &wired{transport, w}, nil
 		}
-		// The kernel chose for TCP alone, and somebody may have that number for UDP.
+		// The kernel picked a free TCP port, which may be in use for UDP.
 		if port != 0 || attempt == 10 {
 			return nil, err
 		}
