@@ -15,6 +15,7 @@ import { BroadcastQueue, retransmitLimit } from '../src/swim/state/broadcast-que
 import { DigestSums } from '../src/swim/state/view-digest.ts';
 import { createCodec, Keyring } from '../src/wire/index.ts';
 import { compress, decompress } from '../src/wire/lzw.ts';
+import { packets, startHandling } from './support/handling.ts';
 import { Report, round } from './support/report.ts';
 
 /** Operations per sample. Reading the clock costs as much as the fastest operation. */
@@ -109,6 +110,8 @@ const ring = new Keyring([new Uint8Array(32).fill(7)]);
 const aad = new Uint8Array(0);
 const [sealedPing, sealedGossip] = [ring.seal(ping, aad), ring.seal(gossip, aad)];
 
+const handle = startHandling();
+
 const bytesOf = ({ length }: Uint8Array): string => `${length} bytes`;
 const TASKS: readonly (readonly [what: string, run: () => unknown, operations?: number])[] = [
 	['decode: ping', () => codec.readPacket(ping, handler)],
@@ -125,6 +128,7 @@ const TASKS: readonly (readonly [what: string, run: () => unknown, operations?: 
 	[`AES-256-GCM: open ${bytesOf(ping)}`, () => ring.open(sealedPing, aad)],
 	[`AES-256-GCM: seal ${bytesOf(gossip)}`, () => ring.seal(gossip, aad)],
 	[`AES-256-GCM: open ${bytesOf(gossip)}`, () => ring.open(sealedGossip, aad)],
+	...Object.entries(packets).map(([what, bytes]) => [`step: ${what}`, () => handle(bytes)] as const),
 ];
 
 function writePacket(fill: (packet: ReturnType<typeof codec.packet>) => void): void {

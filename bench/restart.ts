@@ -16,7 +16,14 @@ const REQUEST_EVERY_MS = 20;
 /** How long to send requests after the crash: longer than the suspicion timeout. */
 const CRASH_MS = 7_000;
 const START_MS = 30_000;
-const TRIES = [1, 2] as const;
+/** The expression with which the README's service selects the members to try. */
+const README_ROUTING = 'mesh.route(url, 2)';
+/** Its replacements. `route` skips suspects, whereas the ring keeps a member until it is dead. */
+const ROUTINGS: Readonly<Record<string, string>> = {
+	'ring.owner(key)': '[mesh.member(mesh.ring.owner(url))]',
+	'route(key)': 'mesh.route(url, 1)',
+	'route(key, 2)': README_ROUTING,
+};
 
 interface Service {
 	readonly port: number;
@@ -35,16 +42,16 @@ interface Request {
 }
 
 /** Writes the README's service with the given routing into a directory that links the package. Returns its path. */
-function install(folder: string, firstPort: number, tries: number): string {
+function install(folder: string, firstPort: number, expression: string): string {
 	const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
 	const [, code = ''] = /^## HTTP service\n.*?^```js\n(.*?)^```$/ms.exec(readme) ?? [];
-	if (!code.includes('mesh.route(url, 2)')) throw new Error('README.md has no service that asks two members');
+	if (!code.includes(README_ROUTING)) throw new Error(`the HTTP service in README.md must call ${README_ROUTING}`);
 	mkdirSync(join(folder, 'node_modules'), { recursive: true });
 	rmSync(join(folder, 'node_modules/longbow-mesh'), { force: true });
 	symlinkSync(ROOT, join(folder, 'node_modules/longbow-mesh'));
-	const file = join(folder, `service-${tries}.mjs`);
+	const file = join(folder, 'service.mjs');
 	const seeds = code.replace(/(?<=127\.0\.0\.1:)400(?=\d)/g, `${(firstPort + 1_000) / 10}`);
-	writeFileSync(file, seeds.replace('mesh.route(url, 2)', `mesh.route(url, ${tries})`));
+	writeFileSync(file, seeds.replace(README_ROUTING, expression));
 	return file;
 }
 
@@ -137,9 +144,9 @@ interface Outcome {
 	readonly failedForMs: number;
 }
 
-async function measure(folder: string, tries: number): Promise<Outcome> {
+async function measure(folder: string, expression: string): Promise<Outcome> {
 	const firstPort = 20_000 + 10 * Math.floor(Math.random() * 90);
-	const fleet = await Fleet.start(install(folder, firstPort, tries), firstPort);
+	const fleet = await Fleet.start(install(folder, firstPort, expression), firstPort);
 	try {
 		await fleet.restart();
 		const restarting = await fleet.taken();
@@ -161,23 +168,23 @@ const { values } = parseArgs({
 	options: { runs: { type: 'string', default: '5' }, json: { type: 'boolean', default: false } },
 });
 const report = new Report(
-	'Three processes of the HTTP service in README.md, 50 requests a second to those that live: each is restarted in turn, then one is ended by SIGKILL.',
+	'Three processes of the HTTP service in README.md, 50 requests per second to those that are ready: each is restarted in turn, then one is ended by SIGKILL.',
 	values.json,
 );
 const folder = mkdtempSync(join(tmpdir(), 'longbow-restart-'));
 try {
-	for (const tries of TRIES) {
+	for (const [routing, expression] of Object.entries(ROUTINGS)) {
 		const outcomes: Outcome[] = [];
 		for (let run = 0; run < Number(values.runs); run++) {
-			report.progress(`${tries} of ${TRIES.length} tries, run ${run + 1} of ${values.runs}`);
-			outcomes.push(await measure(folder, tries));
+			report.progress(`${routing}: run ${run + 1} of ${values.runs}`);
+			outcomes.push(await measure(folder, expression));
 		}
 		const failed = (requests: readonly Request[]): string =>
 			`${requests.filter(({ ok }) => !ok).length} of ${requests.length}`;
 		const restarting = outcomes.flatMap((each) => each.restarting);
 		const crashing = outcomes.flatMap((each) => each.crashing);
 		report.add({
-			tries,
+			routing,
 			'failed in restarts': failed(restarting),
 			'failed after SIGKILL': failed(crashing),
 			'answered by the third': [...restarting, ...crashing].filter(({ inLine }) => !inLine).length,
