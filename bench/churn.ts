@@ -25,6 +25,7 @@ interface ChildMessage {
 const NAME = 'service';
 /** Event loop turns longer than this noticeably delay a service's requests. */
 const LONG_MS = 5;
+const TARGET_PERCENT = 99.9;
 const CHANGE_MS = 50;
 
 /** Runs a real node in its own process. Replies to each IPC message with its measurements. */
@@ -43,9 +44,9 @@ function ownMs({ ms, waitedMs }: Turn): number {
 	return ms - waitedMs;
 }
 
-function shareOfShort(turns: readonly Turn[]): string {
+function percentShort(turns: readonly Turn[]): number {
 	const short = turns.filter((turn) => ownMs(turn) <= LONG_MS);
-	return `${((100 * short.length) / turns.length).toFixed(2)} %`;
+	return (100 * short.length) / turns.length;
 }
 
 function rowOf(what: string, changes: number, { turns = [], members = 0 }: ChildMessage): Row {
@@ -56,7 +57,7 @@ function rowOf(what: string, changes: number, { turns = [], members = 0 }: Child
 		changes,
 		members,
 		turns: turns.length,
-		[`at most ${LONG_MS} ms`]: shareOfShort(turns),
+		[`at most ${LONG_MS} ms`]: `${percentShort(turns).toFixed(2)} %`,
 		'p99.9 ms': round(quantile(times, 0.999)!),
 		'longest ms': round(times.at(-1)!),
 		'in it': `${did.packets} packets, ${did.events} events, ${round(collectedMs)} ms of garbage collection`,
@@ -74,7 +75,7 @@ async function runBench(): Promise<void> {
 		},
 	});
 	const report = new Report(
-		`${values.members} members on loopback, of which some join, flap and leave, around one real node: 99.9 % of its turns in the event loop take at most ${LONG_MS} ms. Without the time in which other processes had the processor.`,
+		`${values.members} members on loopback, of which some join, flap and leave, around one real node: duration of its event loop turns, excluding time spent waiting for a CPU.`,
 		values.json,
 	);
 	const crowd = new Crowd(Number(values.members));
@@ -101,7 +102,8 @@ async function runBench(): Promise<void> {
 		report.add(rowOf(what, changes, answer));
 		all.push(...answer.turns!);
 	}
-	report.note(`all turns of at most ${LONG_MS} ms`, shareOfShort(all));
+	const short = percentShort(all);
+	report.target(`${TARGET_PERCENT} % of turns within ${LONG_MS} ms`, `${short.toFixed(2)} %`, short >= TARGET_PERCENT);
 	report.note('simulation late by at most, ms', Math.round(crowd.lateMs));
 	await end(service);
 	crowd.close();

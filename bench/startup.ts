@@ -9,6 +9,7 @@ import { Report, round, spread, timing } from './support/report.ts';
 
 /** Relative to the repository root. */
 const BINARY = 'dist/agent/longbow-mesh.js';
+const TARGET_RATIO = 2.2;
 const NODE_ALONE = ['-e', '0'];
 const COMMANDS = ['version', 'members', 'members --json', 'info', 'ring user:4711', 'why bench'];
 
@@ -52,7 +53,7 @@ function startMs(args: readonly string[], addr: string): number {
 	return times.reduce((sum, [, minutes, seconds]) => sum + Number(minutes) * 60_000 + Number(seconds) * 1_000, 0);
 }
 
-const report = new Report('A look command costs at most 2.2 times the CPU time of a start of Node alone.', values.json);
+const report = new Report('CPU time of CLI commands that query an agent, relative to `node -e 0`.', values.json);
 try {
 	const addr = await ready();
 	const cases = [NODE_ALONE, ...COMMANDS.map((line) => [BINARY, ...line.split(' ')])];
@@ -67,6 +68,8 @@ try {
 		const what = at === 0 ? 'node -e 0' : (COMMANDS[at - 1] as string);
 		report.add({ ...timing(what, all), ratio: round(spread(all).median / alone.median) });
 	}
+	const worst = Math.max(...times.slice(1).map((all) => spread(all).median)) / alone.median;
+	report.target(`every ratio at most ${TARGET_RATIO}`, `up to ${round(worst)}`, worst <= TARGET_RATIO);
 } finally {
 	const ended = once(agent, 'exit');
 	agent.kill('SIGKILL');

@@ -63,6 +63,12 @@ export class Report {
 		this.#notes[what] = value;
 	}
 
+	/** Adds a target below the table, with the measured result and whether it was met. */
+	target(target: string, result: string, met: boolean): void {
+		this.note('target', target);
+		this.note('result', `${result} (${met ? 'met' : 'missed'})`);
+	}
+
 	print(): void {
 		this.progress('');
 		const loadAverage = { before: this.#loadBefore, after: load() };
