@@ -13,15 +13,13 @@ export interface Echo {
 export interface RunningEcho {
 	/** Total packets sent so far. */
 	readonly packets: number;
-	close(): void;
 }
 
-/** Starts sending. The sockets' timers are staggered, like those of real nodes. */
+/** Sends until the process exits. The sockets' timers are staggered, like those of real nodes. */
 export async function startEcho({ nodes, packetsPerS, packetBytes }: Echo): Promise<RunningEcho> {
 	const periodMs = 2_000 / packetsPerS;
 	const request = new Uint8Array(packetBytes);
 	const reply = new Uint8Array(packetBytes).fill(1);
-	const timers: NodeJS.Timeout[] = [];
 	const sockets = Array.from({ length: nodes }, () => {
 		const socket = createSocket({ type: 'udp4', lookup: (host, _, callback) => callback(null, host, 4) });
 		socket.on('message', (message, from) => {
@@ -33,20 +31,14 @@ export async function startEcho({ nodes, packetsPerS, packetBytes }: Echo): Prom
 		return socket.bind(0, '127.0.0.1');
 	});
 	const ports = sockets.map((socket) => socket.address().port);
-	const running = {
-		packets: 0,
-		close() {
-			for (const timer of timers) clearInterval(timer);
-			for (const socket of sockets) socket.close();
-		},
-	};
+	const running = { packets: 0 };
 	const ask = (socket: Socket): void => {
 		running.packets++;
 		socket.send(request, ports[Math.floor(Math.random() * nodes)] as number, '127.0.0.1');
 	};
 	for (const socket of sockets) {
 		await setTimeout((Math.random() * 2 * periodMs) / nodes);
-		timers.push(setInterval(ask, periodMs, socket));
+		setInterval(ask, periodMs, socket);
 	}
 	return running;
 }

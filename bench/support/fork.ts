@@ -29,14 +29,12 @@ process.once('exit', () => {
 	for (const child of forks) child.kill('SIGKILL');
 });
 
-/** Forks the current script with a role. `flags` are additional Node.js options. */
+/** Forks the current script with a role. */
 export function forkRole<ChildMessage extends object>(
 	given: object,
 	receive: (message: ChildMessage) => void,
-	flags: readonly string[] = [],
 ): ChildProcess {
-	const execArgv = [...process.execArgv, ...flags];
-	const child = fork(process.argv[1] as string, { env: roleEnvironment(given), execArgv });
+	const child = fork(process.argv[1] as string, { env: roleEnvironment(given) });
 	forks.add(child);
 	child.once('exit', () => forks.delete(child));
 	child.on('message', (message) => receive(message as ChildMessage));
