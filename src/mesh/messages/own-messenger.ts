@@ -47,11 +47,13 @@ export class OwnMessenger implements Messenger {
 	readonly #results = new Map<number, (result: Result) => void>();
 	readonly #questions = new Map<number, Open>();
 	#commands = 0;
-	#asked = 0;
+	/** Starts at random: a reply to the previous process with this name must not match a request of this one. */
+	#lastRequest: number;
 	#isOpen = true;
 
 	constructor(parts: OwnMessengerParts) {
 		this.#parts = parts;
+		this.#lastRequest = parts.scope.runtime.random.uint32();
 	}
 
 	async publish(topic: string, bytes: Uint8Array): Promise<{ readonly told: number; readonly of: number }> {
@@ -64,7 +66,7 @@ export class OwnMessenger implements Messenger {
 		const able = to.filter((name) => this.#parts.understands(name));
 		for (const name of to) if (!able.includes(name)) answered(name, withoutMessages(name));
 		if (able.length === 0) return;
-		const question = ++this.#asked >>> 0;
+		const question = ++this.#lastRequest >>> 0;
 		const finished = new Promise<void>((finish, reject) => {
 			this.#questions.set(question, { waitsFor: new Set(able), answered, finish });
 			void this.#tell(MessageKind.question, encodeQuestion({ question, topic, bytes }), able).then((result) => {
