@@ -44,7 +44,7 @@ export class Commands {
 
 	async setTags(tags: Member['tags']): Promise<void> {
 		const self = this.#parts.self();
-		const { weight = weightOf(self), others } = splitWeight(tags);
+		const { weight = weightOf(self), others } = splitWeight(tags, self.tags);
 		await this.#run({ type: 'set-tags', tags: { ...others, ...this.#reservedTags(self.address.host, weight) } });
 	}
 

@@ -225,8 +225,8 @@ export interface Mesh extends AsyncDisposable {
 	join(peers: readonly string[]): Promise<readonly JoinAnswer[]>;
 	/**
 	 * Replaces the tags of this node. `w` is its weight in the ring, for example `'0'`, and stays if it is missing. The
-	 * tags `lb`, `grpc` and `meta` are reserved.
-	 * @throws {TypeError} for a reserved tag. @throws {RangeError} for an invalid weight.
+	 * tags `lb`, `grpc` and `meta` are reserved, but may be passed unchanged: `setTags({ ...mesh.self.tags, role })`.
+	 * @throws {TypeError} for a changed reserved tag. @throws {RangeError} for an invalid weight.
 	 * @throws {MeshError} `MESH_TAGS_TOO_LARGE`.
 	 */
 	setTags(tags: Readonly<Record<string, string>>): Promise<void>;

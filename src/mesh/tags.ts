@@ -8,17 +8,25 @@ import type { MeshOptions } from './mesh.ts';
 type Tags = Readonly<Record<string, string>>;
 
 /** @throws {TypeError} for a reserved tag other than `allowed`, or a value that is not a string. */
-export function checkUserTags(tags: Tags, allowed?: string): void {
+export function checkUserTags(tags: Tags, allowed: readonly string[] = []): void {
 	if (typeof tags !== 'object' || tags === null) throw new TypeError(`tags: ${String(tags)} is not an object`);
 	for (const [name, value] of Object.entries(tags)) {
-		if (name !== allowed && RESERVED_TAGS.includes(name)) throw new TypeError(`tags: ${name} is a reserved tag`);
+		if (!allowed.includes(name) && RESERVED_TAGS.includes(name)) throw new TypeError(`tags: ${name} is a reserved tag`);
 		if (typeof value !== 'string') throw new TypeError(`tags: ${name} is ${String(value)}, not a string`);
 	}
 }
 
-/** The tags for a running node, which can have its weight among them. @throws {TypeError | RangeError} with the tag. */
-export function splitWeight(tags: Tags): { readonly weight: number | undefined; readonly others: Tags } {
-	checkUserTags(tags, WEIGHT_TAG);
+/**
+ * Separates the weight from the new tags of a running node. Reserved tags that equal the `current` ones are dropped.
+ * @throws {TypeError | RangeError} with the tag.
+ */
+export function splitWeight(
+	given: Tags,
+	current: Tags,
+): { readonly weight: number | undefined; readonly others: Tags } {
+	const unchanged = RESERVED_TAGS.filter((name) => given?.[name] === current[name]);
+	checkUserTags(given, [WEIGHT_TAG, ...unchanged]);
+	const tags = Object.fromEntries(Object.entries(given).filter(([name]) => !unchanged.includes(name)));
 	const { [WEIGHT_TAG]: weight, ...others } = tags;
 	if (weight === undefined || (/^\d{1,4}$/.test(weight) && Number(weight) <= MAX_WEIGHT)) {
 		return { weight: weight === undefined ? undefined : Number(weight), others };
