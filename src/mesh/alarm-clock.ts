@@ -2,6 +2,7 @@
 
 import type { Instant } from '../swim/index.ts';
 import { clearTimeout, setTimeout } from '../timers/index.ts';
+import { detached } from './async-context.ts';
 import type { Clock } from './clock.ts';
 
 /** Alarms within this time after the first one fire together, because a wake-up costs more than the work in it. */
@@ -87,7 +88,7 @@ export class AlarmClock {
 		this.#timerAt = this.#instants[this.#lastWithin(first + TOGETHER_MS, 0, 0)] as Instant;
 		const wait = Math.min(Math.max(0, this.#timerAt - this.#clock.now()), LONGEST_SLEEP_MS);
 		// Rounded up, because Node.js truncates fractions and would fire early.
-		this.#timer = setTimeout(this.#wake, Math.ceil(wait));
+		this.#timer = detached(() => setTimeout(this.#wake, Math.ceil(wait)));
 	}
 
 	/** Position of the latest alarm that is due by `at`: `last`, or one in the subtree of `place`. */

@@ -24,6 +24,7 @@ import { type CodecOptions, createCodec, decodeTags, Keyring } from '../wire/ind
 import { AddressWatch } from './address-watch.ts';
 import { advertisedAddress, literalHosts } from './advertise.ts';
 import { createAppDelegate } from './app-delegate.ts';
+import { detached } from './async-context.ts';
 import { providersOf, withinReach } from './discovery.ts';
 import { causedBy } from './errors.ts';
 import { EventHub } from './events.ts';
@@ -55,7 +56,7 @@ let identities: IdentityPool | undefined;
  * reach the advertised address, `MESH_NOT_ALLOWED` if the allow list does not contain it, `MESH_TAGS_TOO_LARGE`.
  */
 export function createMesh(options: MeshOptions = {}): Promise<Mesh> {
-	return startNode(options, systemRuntime);
+	return detached(() => startNode(options, systemRuntime));
 }
 
 /** {@link createMesh} on any runtime. */

@@ -2,6 +2,7 @@
 
 import type { Transport } from '../net/index.ts';
 import type { Input, Instant, MessageCommand, MessageOutput, NetworkInput, Output } from '../swim/index.ts';
+import { detached } from './async-context.ts';
 import type { Runtime, Timer } from './runtime.ts';
 
 /** The state machine to run, such as `Memberlist`. */
@@ -57,10 +58,11 @@ export class Driver {
 	 */
 	input(input: Input | MessageCommand): void {
 		if (this.#stopped) return;
-		if (this.#stepping) {
-			this.#backlog.push(input);
-			return;
-		}
+		if (this.#stepping) this.#backlog.push(input);
+		else detached(() => this.#process(input));
+	}
+
+	#process(input: Input | MessageCommand): void {
 		this.#step(input);
 		while (this.#backlog.length > 0) this.#step(this.#backlog.shift() as Input);
 		this.#arm();

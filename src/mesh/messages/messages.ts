@@ -1,6 +1,7 @@
 // Publishes, requests and queries: encodes the data, includes this node, and collects the answers.
 
 import { isLive, type Member } from '../../swim/index.ts';
+import { detached } from '../async-context.ts';
 import { MeshError } from '../errors.ts';
 import type { Mesh } from '../mesh.ts';
 import type { Scope } from '../scope.ts';
@@ -53,7 +54,7 @@ export class Messages {
 		try {
 			const parcel = { topic, bytes, from: name, ...timeOf(messenger.clocks?.events) };
 			const telling = messenger.publish(topic, bytes);
-			void receiver.published(parcel);
+			void detached(() => receiver.published(parcel));
 			return await scope.beforeClose(telling);
 		} catch (error) {
 			// What the caller cannot help is no error, so that a publish without `await` never ends a process.
@@ -99,7 +100,7 @@ export class Messages {
 		const asked: Promise<unknown>[] = [];
 		if (others.length > 0) asked.push(messenger.ask({ topic, bytes, to: others, isForAll, timeoutMs, answered }));
 		if (to.includes(name)) {
-			const own = receiver.asked(parcel).then((answer) => answered(name, answer));
+			const own = detached(() => receiver.asked(parcel)).then((answer) => answered(name, answer));
 			asked.push(scope.within(timeoutMs, own));
 		}
 		await scope.beforeClose(Promise.all(asked));
