@@ -295,12 +295,23 @@ export class MeshNode implements Mesh {
 
 	async #leave(): ReturnType<Mesh['leave']> {
 		this.#end('This node is leaving.');
-		const { running } = this.#ownership;
-		const { scope, machine } = this.#parts;
-		if (running.length > 0) await scope.within(machine.config.leaveTimeoutMs, Promise.all(running));
+		const { scope, machine, topics } = this.#parts;
+		if (scope.work.size > 0) await scope.within(machine.config.leaveTimeoutMs, this.#drain());
+		topics.rejectRequests();
 		const result = await this.#commands.leave();
 		await this.close();
 		return result;
+	}
+
+	/** Comes before the announcement, because members ignore the messages of one that has left. */
+	async #drain(): Promise<void> {
+		const { scope, topics } = this.#parts;
+		await Promise.allSettled(scope.work);
+		// Under steady load the node would never be idle. It finishes the requests that it has accepted meanwhile,
+		// and then the messages that their handlers have sent.
+		topics.rejectRequests();
+		await Promise.allSettled(scope.work);
+		await Promise.allSettled(scope.work);
 	}
 
 	async #close(): Promise<void> {

@@ -71,7 +71,6 @@ describe('the work for a key', () => {
 		await move('k', false);
 		await move('k', true, 2_000);
 		expect(log).toEqual(['start', 'abort']);
-		expect(ownership.running).toHaveLength(1);
 		await vi.advanceTimersByTimeAsync(6_000);
 		expect(log).toEqual(['start', 'abort', 'end', 'start']);
 	});
@@ -81,7 +80,7 @@ describe('the work for a key', () => {
 		held.add('k');
 		ownership.add('k', () => calls++);
 		await vi.advanceTimersByTimeAsync(60_000);
-		expect([calls, ownership.running]).toEqual([1, []]);
+		expect(calls).toBe(1);
 		await move('k', false);
 		await move('k', true, 1_000);
 		expect(calls).toBe(2);

@@ -1,93 +1,90 @@
-// Runs work on the member that owns its key, and aborts it when the key moves.
+// Runs a job on the member that owns its key, and aborts it when the key moves.
 
 import type { RingKey } from '../ring/index.ts';
+import { detached } from './async-context.ts';
 import type { Scope } from './scope.ts';
 
-type Run = (signal: AbortSignal) => unknown;
-
-/**
- * How long a key must be held before its work starts. The previous owner usually hears of the change in this time, and
- * aborts.
- */
+/** How long a key must be held before its job starts. The previous owner usually learns of the change in this time. */
 const SETTLE_MS = 1_000;
 
-/** All work of one node. */
+interface Job {
+	readonly key: RingKey;
+	readonly run: (signal: AbortSignal) => unknown;
+	/** Set while this node holds the key; aborts when it no longer does. */
+	held?: AbortController | undefined;
+}
+
+/** One call of a job that has not returned. */
+interface Run {
+	readonly key: Buffer;
+	readonly signal: AbortSignal;
+	readonly done: Promise<void>;
+}
+
+/** All jobs of one node. */
 export class Ownership {
 	readonly #scope: Scope;
 	readonly #holds: (key: RingKey) => boolean;
 	readonly #jobs = new Set<Job>();
+	readonly #runs = new Set<Run>();
 
-	/** `holds`: whether this node owns the key and may work. */
+	/** `holds`: whether this node owns the key and may run jobs. */
 	constructor(scope: Scope, holds: (key: RingKey) => boolean) {
 		this.#scope = scope;
 		this.#holds = holds;
 	}
 
-	/** Returns a function that aborts the work and forgets it. @throws {TypeError} if the key or `run` has another type. */
-	add(key: RingKey, run: Run): () => void {
+	/** Returns a function that aborts and removes the job. @throws {TypeError} if the key or `run` has another type. */
+	add(key: RingKey, run: Job['run']): () => void {
 		if (typeof run !== 'function') {
 			throw new TypeError(`own: ${String(run)} is not a function, for example own('report', (signal) => …)`);
 		}
-		const held = this.#holds(key);
-		const job = new Job(this.#scope, key, run);
+		const job: Job = { key, run };
+		this.#hold(job, this.#holds(key));
 		this.#jobs.add(job);
-		job.hold(held);
 		return () => {
 			this.#jobs.delete(job);
-			job.hold(false);
+			this.#hold(job, false);
 		};
 	}
 
-	/** Starts and aborts what has to be; called whenever keys may have moved. */
+	/** Starts and aborts jobs; called whenever keys may have moved. */
 	update(): void {
-		for (const job of this.#jobs) job.hold(this.#holds(job.key));
+		for (const job of this.#jobs) this.#hold(job, this.#holds(job.key));
 	}
 
-	/** Work that has not ended, including aborted work. None of the promises rejects. */
-	get running(): readonly Promise<void>[] {
-		return Array.from(this.#jobs, (job) => job.running).filter((work) => work !== undefined);
-	}
-}
-
-class Job {
-	readonly key: RingKey;
-	/** Resolves when the work ends; undefined while there is none. */
-	running: Promise<void> | undefined;
-	readonly #scope: Scope;
-	readonly #run: Run;
-	#held = false;
-	#settling: (() => void) | undefined;
-	#abort = new AbortController();
-
-	constructor(scope: Scope, key: RingKey, run: Run) {
-		this.#scope = scope;
-		this.key = key;
-		this.#run = run;
-	}
-
-	hold(held: boolean): void {
-		if (held === this.#held) return;
-		this.#held = held;
-		this.#settling?.();
-		if (held) this.#settling = this.#scope.after(SETTLE_MS, () => void this.#start());
-		else this.#abort.abort();
-	}
-
-	async #start(): Promise<void> {
-		this.#abort = new AbortController();
-		const { signal } = this.#abort;
-		// The work of last time may still be ending.
-		await this.running;
-		if (!signal.aborted) this.running = this.#work(signal);
-	}
-
-	async #work(signal: AbortSignal): Promise<void> {
-		try {
-			await this.#run(signal);
-		} catch (error) {
-			const isAbort = signal.aborted && error instanceof Error && error.name === 'AbortError';
-			if (!isAbort) this.#scope.warnOfFailure(`the work for the key ${String(this.key)}`, error);
+	#hold(job: Job, isHeld: boolean): void {
+		const { held } = job;
+		if (held && !isHeld) {
+			job.held = undefined;
+			detached(() => held.abort());
+		} else if (isHeld && !held) {
+			job.held = new AbortController();
+			const { signal } = job.held;
+			const cancel = this.#scope.after(SETTLE_MS, () => void this.#start(job, signal));
+			signal.addEventListener('abort', cancel);
 		}
-		this.running = undefined;
+	}
+
+	/** Waits for aborted runs with the same key, including those of a job that was removed. */
+	async #start(job: Job, signal: AbortSignal): Promise<void> {
+		const key = job.key instanceof Uint8Array ? Buffer.from(job.key) : Buffer.from(String(job.key));
+		const ending = [...this.#runs].filter((run) => run.signal.aborted && run.key.equals(key));
+		await Promise.all(ending.map(({ done }) => done));
+		const run = { key, signal, done: this.#scope.track(this.#call(job, signal)) };
+		this.#runs.add(run);
+		await run.done;
+		this.#runs.delete(run);
+	}
+
+	async #call({ key, run }: Job, signal: AbortSignal): Promise<void> {
+		// The run is registered first, because the job may call `leave` at once.
+		await undefined;
+		try {
+			if (!signal.aborted) await run(signal);
+		} catch (error) {
+			const isAbort = signal.aborted && (error as Error | undefined)?.name === 'AbortError';
+			if (!isAbort) this.#scope.warnOfFailure(`the work for the key ${String(key)}`, error);
+		}
 	}
 }

@@ -1,4 +1,4 @@
-// The lifetime of one node: its timers and waits, which all end when it closes.
+// The lifetime of one node: its timers and waits, which end when it closes, and the work that `leave` waits for.
 
 import { setMaxListeners } from 'node:events';
 import { errorText, stoppedError } from './errors.ts';
@@ -9,6 +9,7 @@ export class Scope {
 	readonly #abort = new AbortController();
 	/** Not listeners of the signal: adding one takes time in proportion to their number, and each request needs one. */
 	readonly #onClose = new Set<() => void>();
+	readonly #work = new Set<Promise<unknown>>();
 
 	constructor(runtime: Runtime) {
 		this.runtime = runtime;
@@ -19,6 +20,19 @@ export class Scope {
 	/** Aborts when the node closes. */
 	get closing(): AbortSignal {
 		return this.#abort.signal;
+	}
+
+	/** Jobs, request handlers and outgoing messages that have not finished. */
+	get work(): ReadonlySet<Promise<unknown>> {
+		return this.#work;
+	}
+
+	/** Adds the promise to `work` until it settles. */
+	track<T>(promise: Promise<T>): Promise<T> {
+		const remove = (): void => void this.#work.delete(promise);
+		this.#work.add(promise);
+		promise.then(remove, remove);
+		return promise;
 	}
 
 	close(): void {

@@ -101,7 +101,7 @@ export class Messages {
 		if (others.length > 0) asked.push(messenger.ask({ topic, bytes, to: others, isForAll, timeoutMs, answered }));
 		if (to.includes(name)) {
 			const own = detached(() => receiver.asked(parcel)).then((answer) => answered(name, answer));
-			asked.push(scope.within(timeoutMs, own));
+			asked.push(scope.within(timeoutMs, scope.track(own)));
 		}
 		await scope.beforeClose(Promise.all(asked));
 		return answers;

@@ -91,12 +91,10 @@ export class OwnMessenger implements Messenger {
 		if (understanding === 0 || understanding < members().length - 1) {
 			command({ type: 'broadcast', body, ...(key !== undefined && { key }) });
 		}
-		const id = ++this.#commands;
 		let result: Result | undefined;
-		this.#results.set(id, (given) => {
+		void this.#tell(MessageKind.delegate, body, undefined, (given) => {
 			result = given;
 		});
-		command({ type: 'tell', id, kind: MessageKind.delegate, body });
 		if (result?.type === 'refused') throw refusal(result, body);
 	}
 
@@ -122,7 +120,7 @@ export class OwnMessenger implements Messenger {
 				this.#published(from, body);
 				break;
 			case MessageKind.question:
-				void this.#answer(from, body);
+				void this.#parts.scope.track(this.#answer(from, body));
 				break;
 			case MessageKind.answer:
 				this.#answered(from, body);
@@ -167,12 +165,23 @@ export class OwnMessenger implements Messenger {
 		this.#parts.command({ type: 'listen', isOpen });
 	}
 
-	#tell(kind: MessageKind, body: Uint8Array, to?: readonly string[]): Promise<Result> {
+	/** `onResult` receives the result synchronously. */
+	#tell(
+		kind: MessageKind,
+		body: Uint8Array,
+		to?: readonly string[],
+		onResult?: (result: Result) => void,
+	): Promise<Result> {
 		const id = ++this.#commands;
-		return new Promise((resolve) => {
-			this.#results.set(id, resolve);
+		const sent = new Promise<Result>((resolve) => {
+			this.#results.set(id, (result) => {
+				onResult?.(result);
+				resolve(result);
+			});
 			this.#parts.command({ type: 'tell', id, kind, body, ...(to && { to }) });
 		});
+		// A leaving node does not wait for its own requests.
+		return kind === MessageKind.question ? sent : this.#parts.scope.track(sent);
 	}
 }
 

@@ -117,7 +117,7 @@ export class SerfMessenger implements Messenger, SerfListener {
 	}
 
 	asked(query: AskedQuery): void {
-		void this.#answer(query);
+		void this.#parts.scope.track(this.#answer(query));
 	}
 
 	answered({ id, from, flags, payload = EMPTY }: QueryResponse): boolean {

@@ -17,6 +17,7 @@ export class Topics implements Receiver {
 	/** Messages in handlers and subscribers that have not finished. */
 	readonly #running = new Load();
 	#hasWarned = false;
+	#isLeaving = false;
 
 	constructor(scope: Scope) {
 		this.#scope = scope;
@@ -49,6 +50,11 @@ export class Topics implements Receiver {
 		};
 	}
 
+	/** From now on, requests fail with `MESH_BUSY` and run no handler. */
+	rejectRequests(): void {
+		this.#isLeaving = true;
+	}
+
 	get isFull(): boolean {
 		return this.#running.isFull;
 	}
@@ -67,6 +73,7 @@ export class Topics implements Receiver {
 		const { topic, bytes } = parcel;
 		const handler = this.#handlers.get(topic) ?? this.#handlers.get(ALL_TOPICS);
 		if (handler === undefined) return new MeshError('MESH_NO_HANDLER', `nobody handles ${JSON.stringify(topic)} there`);
+		if (this.#isLeaving) return new MeshError('MESH_BUSY', 'the member is leaving');
 		if (!this.#running.take(bytes.length))
 			return new MeshError('MESH_BUSY', 'too many messages are being handled there');
 		try {
