@@ -51,11 +51,14 @@ export class Messages {
 		const bytes = encodeData(data);
 		const nobody = { told: 0, of: members().length - 1 };
 		if (scope.closing.aborted) return nobody;
-		try {
+		const send = (): Promise<Told> => {
 			const parcel = { topic, bytes, from: name, ...timeOf(messenger.clocks?.events) };
 			const telling = messenger.publish(topic, bytes);
 			void detached(() => receiver.published(parcel));
-			return await scope.beforeClose(telling);
+			return telling;
+		};
+		try {
+			return await scope.beforeClose(messenger.window?.admit(send) ?? send());
 		} catch (error) {
 			// What the caller cannot help is no error, so that a publish without `await` never ends a process.
 			if (!(error instanceof MeshError)) throw error;

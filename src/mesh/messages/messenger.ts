@@ -2,6 +2,7 @@
 
 import type { SerfClocks } from '../../serf/index.ts';
 import type { MeshError } from '../errors.ts';
+import type { EventWindow } from './event-window.ts';
 
 /** A message on its way: its topic, its data, and the name of its sender. */
 export interface Parcel {
@@ -32,6 +33,8 @@ export interface Question {
 export interface Messenger {
 	/** Show the times of the next event and query, where messages have times. */
 	readonly clocks?: SerfClocks;
+	/** Paces `publish` where messages are not acknowledged. */
+	readonly window?: EventWindow;
 	/**
 	 * Tells all other members. Resolves when nobody else can get it: `told` of the `of` that can hear have it; without
 	 * `told` where nothing is confirmed. @throws {RangeError} if it is too large for this cluster.

@@ -16,6 +16,7 @@ import type { StatusSource } from '../../status/index.ts';
 import { type Command, EMPTY, ipBytes, isLive, type Member } from '../../swim/index.ts';
 import { MeshError, stoppedError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
+import { EventWindow } from './event-window.ts';
 import type { Messenger, Question, Receiver } from './messenger.ts';
 
 /** Serf's UserEventSizeLimit, for the encoded event. */
@@ -29,7 +30,7 @@ const QUESTIONS_MAX = 1_024;
 export interface SerfMessengerNode {
 	readonly self: Member;
 	readonly members: readonly Member[];
-	readonly status: Pick<StatusSource, 'config' | 'sizes'>;
+	readonly status: Pick<StatusSource, 'config' | 'sizes' | 'ring'>;
 	member(name: string): Member | undefined;
 	perform(command: Extract<Command, { type: 'receive' | 'send' }>): void;
 }
@@ -54,12 +55,17 @@ interface OpenQuestion {
 export class SerfMessenger implements Messenger, SerfListener {
 	/** For the delegate, which advances them. */
 	readonly clocks: SerfClocks = new SerfClocks();
+	readonly window: EventWindow;
 	readonly #parts: SerfMessengerParts;
 	/** By the number of the query. */
 	readonly #open = new Map<number, OpenQuestion>();
 
 	constructor(parts: SerfMessengerParts) {
 		this.#parts = parts;
+		this.window = new EventWindow(parts.scope, () => {
+			const status = parts.node()?.status;
+			return status !== undefined && status.sizes.userBroadcasts > 0 && status.ring.size > 1;
+		});
 	}
 
 	async publish(topic: string, bytes: Uint8Array): Promise<{ readonly of: number }> {

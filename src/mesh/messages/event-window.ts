@@ -1,0 +1,44 @@
+// Back pressure for user events in a Serf cluster, whose members drop events that are 512 Lamport times behind.
+
+import { MeshError } from '../errors.ts';
+import type { Scope } from '../scope.ts';
+
+/** Events in flight. Far below 512, because gossip sends the newest first and other members publish too. */
+const WINDOW = 64;
+const WAITING_MAX = 1_024;
+const POLL_MS = 20;
+/** The broadcast queue also holds the events of other members, so it may never be empty. */
+const POLLS_MAX = 250;
+
+export class EventWindow {
+	readonly #scope: Scope;
+	readonly #isGossiping: () => boolean;
+	readonly #waiting: (() => void)[] = [];
+	#inFlight = 0;
+
+	/** `isGossiping`: whether broadcasts are still being sent to other members. */
+	constructor(scope: Scope, isGossiping: () => boolean) {
+		this.#scope = scope;
+		this.#isGossiping = isGossiping;
+	}
+
+	/** Calls `send` as soon as the window has room, in order. @throws {MeshError} `MESH_BUSY` */
+	admit<T>(send: () => Promise<T>): Promise<T> {
+		if (this.#inFlight < WINDOW) {
+			if (this.#inFlight++ === 0) void this.#scope.track(this.#reopen());
+			return send();
+		}
+		if (this.#waiting.length >= WAITING_MAX) throw new MeshError('MESH_BUSY', 'too many events are queued');
+		return this.#scope.track(new Promise((resolve) => this.#waiting.push(() => resolve(this.admit(send)))));
+	}
+
+	async #reopen(): Promise<void> {
+		for (let polls = 0; polls < POLLS_MAX; polls++) {
+			await this.#scope.sleep(POLL_MS);
+			if (this.#scope.closing.aborted) return;
+			if (!this.#isGossiping()) break;
+		}
+		this.#inFlight = 0;
+		for (const next of this.#waiting.splice(0, WINDOW)) next();
+	}
+}
