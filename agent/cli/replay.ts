@@ -4,7 +4,8 @@ import { readFile } from 'node:fs/promises';
 import { durationText, PLAYBACK_SPEEDS } from '../../src/status/index.ts';
 import { type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import { duration, integer, readValue } from '../config/index.ts';
-import type { Playback } from '../playback/play-journal.ts';
+import type { Journal } from '../playback/journal-player.ts';
+import type { EndPoint, Playback } from '../playback/play-journal.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError, usageError, warn } from './errors.ts';
 import { memberColumns } from './member-rows.ts';
@@ -44,10 +45,12 @@ export const replay: Command = {
 		const why = typeof options.why === 'string' ? options.why : undefined;
 		if (options.speed !== undefined && options.open !== true)
 			throw usageError('--speed needs --open', 'longbow-mesh replay node.lbj --open --speed 10');
-		if (options.open === true) return openJournal(await contents(path), until, why, invocation);
+		const { loadJournal } = await import('../playback/journal-player.ts');
+		const journal = await loadJournal(await contents(path));
+		if (options.open === true) return openJournal(journal, until, why, invocation);
 		const { playJournal } = await import('../playback/play-journal.ts');
-		const playback = playJournal(await contents(path), {
-			until: until?.reached,
+		const playback = playJournal(journal, {
+			until: until?.point,
 			onLine: (line) => {
 				if (!json) terminal.out(line(terminal));
 			},
@@ -55,24 +58,24 @@ export const replay: Command = {
 		if (until && !playback.reached) throw notReached(playback, until, String(options.until));
 		if (playback.cut)
 			warn(
-				[`the journal is incomplete after input ${playback.inputs}: its node was killed or is still writing`],
+				[`the journal is incomplete after ${journal.unit} ${playback.inputs}: its node was killed or is still writing`],
 				terminal,
 			);
 		const explained = why === undefined ? undefined : explain(playback, why);
 		if (json) terminal.json({ ...documentOf(playback), ...(explained && { why: explained }) });
-		else printEnd(playback, explained, invocation);
+		else printEnd(journal, playback, explained, invocation);
 		return 0;
 	},
 };
 
 interface Until {
 	readonly text: string;
-	reached(elapsedMs: number, states: readonly { name: string; to: string }[]): boolean;
+	readonly point: EndPoint;
 }
 
 /** Serves the dashboard instead of printing; playback starts at the end point, if one is given. */
 async function openJournal(
-	file: Uint8Array,
+	journal: Journal,
 	until: Until | undefined,
 	why: string | undefined,
 	{ options, ...rest }: Invocation,
@@ -84,10 +87,10 @@ async function openJournal(
 		import('../playback/journal-playable.ts'),
 		import('../playback/serve.ts'),
 	]);
-	const point = playJournal(file, { until: until?.reached, onLine: () => undefined });
+	const point = playJournal(journal, { until: until?.point, onLine: () => undefined });
 	if (until && !point.reached) throw notReached(point, until, String(options.until));
 	if (why !== undefined) explain(point, why);
-	const playable = journalPlayable(file);
+	const playable = journalPlayable(journal);
 	const start = { ...(until && { startMs: point.elapsedMs }), ...(why !== undefined && { member: why }) };
 	await interruptible((stop) => openPlayback(playable, { ...rest, ...start, speed, stop }));
 	return 0;
@@ -96,17 +99,14 @@ async function openJournal(
 function untilOf(text: string): Until {
 	const [word, name] = [text.slice(0, text.indexOf(':')), text.slice(text.indexOf(':') + 1)];
 	const state = STATE_NAMES.find((each: MemberState) => each === word);
-	if (state && name !== '') {
-		const reached: Until['reached'] = (_, states) => states.some((each) => each.to === state && each.name === name);
-		return { text: `before ${name} was ${state}`, reached };
-	}
+	if (state && name !== '') return { text: `before ${name} was ${state}`, point: { member: name, state } };
 	if (text.includes(':'))
 		throw usageError(
 			`--until ${JSON.stringify(text)}: must be a time, or a state (${STATE_NAMES.join(', ')}) and a member`,
 			'longbow-mesh replay node.lbj --until suspect:longbow-17',
 		);
-	const mostMs = readValue('--until', text, duration(0, LONGEST_MS));
-	return { text: `before --until ${text}`, reached: (elapsedMs) => elapsedMs >= mostMs };
+	const elapsedMs = readValue('--until', text, duration(0, LONGEST_MS));
+	return { text: `before --until ${text}`, point: { elapsedMs } };
 }
 
 async function contents(path: string): Promise<Uint8Array> {
@@ -139,7 +139,12 @@ function documentOf({ why, ...facts }: Playback): object {
 	return { schema: 1, ...facts };
 }
 
-function printEnd(playback: Playback, explained: ReturnType<Playback['why']>, { terminal }: Invocation): void {
+function printEnd(
+	{ unit }: Journal,
+	playback: Playback,
+	explained: ReturnType<Playback['why']>,
+	{ terminal }: Invocation,
+): void {
 	const { self, members, shares, at, inputs, checkedInputs, elapsedMs, ended } = playback;
 	const view: View = {
 		self,
@@ -153,8 +158,7 @@ function printEnd(playback: Playback, explained: ReturnType<Playback['why']>, { 
 	if (explained) for (const line of ['', ...whyLines(explained, terminal)]) terminal.out(line);
 	const count = inputs.toLocaleString('en-US');
 	const checked = checkedInputs.toLocaleString('en-US');
-	terminal.note(
-		`${count} inputs in ${durationText(elapsedMs)} of ${self}; verified up to input ${checked}, the last checkpoint.`,
-	);
+	const verified = unit === 'input' ? `; verified up to input ${checked}, the last checkpoint` : '';
+	terminal.note(`${count} ${unit}s in ${durationText(elapsedMs)} of ${self}${verified}.`);
 	if (ended !== null && !ended.startsWith('closed')) terminal.note(`The recording ends there: ${ended}.`);
 }

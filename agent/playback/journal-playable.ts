@@ -1,23 +1,25 @@
 // Makes the journal of one node playable in the dashboard.
 
-import { JournalPlayer } from './journal-player.ts';
+import { CliError } from '../cli/errors.ts';
+import { type Journal, JournalPlayer } from './journal-player.ts';
 import { isVerdict, Marks } from './marks.ts';
 import type { Pass, Playable } from './playable.ts';
 
-/** Number of inputs that take a few milliseconds. */
-const INPUTS_AT_ONCE = 200;
+/** Number of steps that take a few milliseconds. */
+const STEPS_AT_ONCE = 200;
 
 /**
  * Replays the whole journal once, to verify it and to collect its marks.
- * @throws {CliError} if the file is not a journal, is damaged or empty, or if the replay differs from it.
+ * @throws {CliError} if the file is not a journal, or is damaged or empty.
  */
-export function journalPlayable(file: Uint8Array): Playable {
-	const player = new JournalPlayer(file);
+export function journalPlayable(journal: Journal): Playable {
+	const player = new JournalPlayer(journal);
 	const marks = new Marks();
 	for (let events = player.step(); events; events = player.step()) {
 		for (const event of events) marks.note(event, player.elapsedAt(event.at));
 	}
-	const { name } = player.replay.header.config;
+	if (!player.hasStarted) throw new CliError('the journal ends before its node started', { code: 'DAMAGED' });
+	const { name } = player.source.config;
 	return {
 		origin: 'replayed',
 		title: `Recorded by ${name}`,
@@ -25,7 +27,7 @@ export function journalPlayable(file: Uint8Array): Playable {
 		nodes: [name],
 		marks: marks.list,
 		marksDropped: marks.dropped,
-		begin: () => new JournalPass(file),
+		begin: () => new JournalPass(journal),
 	};
 }
 
@@ -35,9 +37,9 @@ class JournalPass implements Pass {
 	readonly #node: string;
 	#verdicts = 0;
 
-	constructor(file: Uint8Array) {
-		this.#player = new JournalPlayer(file);
-		this.#node = this.#player.replay.header.config.name;
+	constructor(journal: Journal) {
+		this.#player = new JournalPlayer(journal);
+		this.#node = this.#player.source.config.name;
 		this.#step();
 	}
 
@@ -52,7 +54,7 @@ class JournalPass implements Pass {
 	advance(untilMs: number): void {
 		// Stops at each state change, so that the user can step through them.
 		const verdicts = this.#verdicts;
-		for (let inputs = 0; inputs < INPUTS_AT_ONCE && this.#verdicts === verdicts; inputs++) {
+		for (let steps = 0; steps < STEPS_AT_ONCE && this.#verdicts === verdicts; steps++) {
 			if (this.ended || this.elapsedMs >= untilMs) return;
 			this.#step();
 		}

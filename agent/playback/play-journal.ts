@@ -2,15 +2,18 @@
 
 import type { RingShare } from '../../src/ring/index.ts';
 import { type MemberObject, memberObjects, rfc3339, type WhyDocument, whyDocument } from '../../src/status/index.ts';
-import type { MeshEvent } from '../../src/swim/index.ts';
+import type { MemberState, MeshEvent } from '../../src/swim/index.ts';
 import type { Terminal } from '../cli/terminal.ts';
 import { textLine } from '../daemon/log-line.ts';
 import { recordOf } from '../daemon/log-record.ts';
-import { JournalPlayer } from './journal-player.ts';
+import { type Journal, JournalPlayer } from './journal-player.ts';
+
+/** A time since the start of the file, or the first change of a member to a state. */
+export type EndPoint = { readonly elapsedMs: number } | { readonly member: string; readonly state: MemberState };
 
 export interface PlaybackOptions {
-	/** Decides after each step whether to stop, given the time since the first input and the state changes. */
-	readonly until?: ((elapsedMs: number, states: readonly { name: string; to: string }[]) => boolean) | undefined;
+	/** Default: the end of the file. */
+	readonly until?: EndPoint | undefined;
 	/** Called for each event that the agent would have logged. */
 	readonly onLine: (line: (terminal: Terminal) => string) => void;
 }
@@ -20,10 +23,11 @@ export interface Playback {
 	readonly self: string;
 	/** The end point, RFC 3339. */
 	readonly at: string;
-	/** Time since the first input. */
+	/** Time since the start of the file. */
 	readonly elapsedMs: number;
+	/** Records read; in formats 1 and 2, inputs executed. */
 	readonly inputs: number;
-	/** Number of the last input up to which the replay was verified against the recording. */
+	/** Equals `inputs`; in formats 1 and 2, the inputs up to the last verified checkpoint. */
 	readonly checkedInputs: number;
 	/** Whether `until` stopped the replay. */
 	readonly reached: boolean;
@@ -36,37 +40,40 @@ export interface Playback {
 	why(name: string): WhyDocument | undefined;
 }
 
-/** @throws {CliError} if the file is not a journal or is damaged, or if the replay differs from it. */
-export function playJournal(file: Uint8Array, { until, onLine }: PlaybackOptions): Playback {
-	const player = new JournalPlayer(file);
+/** @throws {CliError} if the file is not a journal or is damaged. */
+export function playJournal(journal: Journal, { until, onLine }: PlaybackOptions): Playback {
+	const player = new JournalPlayer(journal, until && 'elapsedMs' in until ? until.elapsedMs : undefined);
 	let reached = false;
-	for (let more = true; more && !reached; ) {
+	while (!reached) {
 		const events = player.step();
-		more = events !== undefined;
-		for (const event of events ?? []) tell(player, event, onLine);
-		const states = (events ?? []).flatMap((event) =>
-			event.type === 'state' ? [{ name: event.member.name, to: event.to as string }] : [],
-		);
-		reached = more && until?.(player.elapsedMs, states) === true;
+		if (events === undefined) break;
+		for (const event of events) log(player, event, onLine);
+		reached = until !== undefined && isReached(until, player.elapsedMs, events);
 	}
-	const { replay, source, elapsedMs } = player;
-	const began = replay.inputs > 0;
+	const { source, elapsedMs, progress, ended, hasStarted } = player;
 	return {
-		self: replay.header.config.name,
+		self: source.config.name,
 		at: rfc3339(source.wallMs(source.now())),
 		elapsedMs,
-		inputs: replay.inputs,
-		checkedInputs: replay.checkedInputs,
+		inputs: progress.inputs,
+		checkedInputs: progress.checkedInputs,
 		reached,
-		cut: !reached && replay.ended === undefined,
-		ended: replay.ended ?? null,
-		members: began ? memberObjects(source) : [],
+		cut: !reached && ended === undefined,
+		ended: ended ?? null,
+		members: hasStarted ? memberObjects(source) : [],
 		shares: source.ring.shares(),
-		why: (name) => (began ? whyDocument(source, name) : undefined),
+		why: (name) => (hasStarted ? whyDocument(source, name) : undefined),
 	};
 }
 
-function tell({ source }: JournalPlayer, event: MeshEvent, onLine: PlaybackOptions['onLine']): void {
+function isReached(until: EndPoint, elapsedMs: number, events: readonly MeshEvent[]): boolean {
+	if ('elapsedMs' in until) return elapsedMs >= until.elapsedMs;
+	return events.some(
+		(event) => event.type === 'state' && event.to === until.state && event.member.name === until.member,
+	);
+}
+
+function log({ source }: JournalPlayer, event: MeshEvent, onLine: PlaybackOptions['onLine']): void {
 	const { config, wallMs } = source;
 	const record = recordOf(event, config.name, config.ackTimeoutMs);
 	if (record) onLine((terminal) => textLine(record, wallMs(event.at), terminal));

@@ -1,10 +1,11 @@
 // The transport over a simulated run and over a journal: forward, back, to the next change of state, from any view.
 
 import { afterEach, describe, expect, it } from 'vitest';
+import { readJournal } from '../../src/journal/index.ts';
 import { type Fault, type SimulateOptions, simulate, WEATHERS } from '../../src/sim/index.ts';
 import { memberObjects } from '../../src/status/index.ts';
-import { MemoryJournal } from '../../test/support/journals.ts';
 import { until } from '../../test/support/until.ts';
+import { ViewJournal } from '../sim/view-journal.ts';
 import { journalPlayable } from './journal-playable.ts';
 import type { Playable } from './playable.ts';
 import { SimRecord } from './sim-playable.ts';
@@ -24,10 +25,10 @@ function simulated(allFollowed?: number): Playable {
 }
 
 function recorded(): Playable {
-	const journal = new MemoryJournal();
-	simulate({ ...RUN, record: { host: 'n0', sink: journal } });
-	journal.end('closed: the run is over');
-	return journalPlayable(journal.bytes);
+	const journal = new ViewJournal('n0');
+	simulate({ ...RUN, observe: (cluster) => journal.observe(cluster) });
+	const file = journal.finish();
+	return journalPlayable({ unit: 'record', read: () => readJournal(file) });
 }
 
 const open: Transport[] = [];

@@ -60,10 +60,9 @@ export async function measure(
 	const steps = simulation({
 		...simulateOptions(run),
 		...(checks && { checks }),
-		...(journal && { record: journal.record }),
 		observe: (cluster) => {
 			observer = new Statistics(cluster);
-			if (journal) cluster.observe(journal.observer);
+			if (journal) cluster.observe(journal.observe(cluster));
 			if (record) cluster.observe(record.observe(cluster));
 			return observer;
 		},

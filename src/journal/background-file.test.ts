@@ -1,49 +1,55 @@
-// A file whose disk takes only a part, is full, or says so when the file is closed.
+// Writing to a disk that accepts only part of a write, is full for a while, or fails to open or close a file.
 
 import { expect, it } from 'vitest';
-import { BackgroundFile } from './background-file.ts';
+import { BackgroundFile, type WritableFile } from './background-file.ts';
 
-const FULL = new Error('ENOSPC: no space left on device, write');
+const FULL = new Error('ENOSPC: no space left on device');
 
-/** Takes at most `most` bytes at once, and `space` in all. */
-function disk({
-	most = Number.POSITIVE_INFINITY,
-	space = Number.POSITIVE_INFINITY,
-	close = async () => undefined,
-} = {}) {
-	let text = '';
-	const file = {
-		async writev(buffers: readonly Uint8Array[]) {
-			const bytes = Buffer.concat(buffers).subarray(0, Math.min(most, space - text.length));
-			if (bytes.length === 0) throw FULL;
-			text += bytes.toString('latin1');
-			return { bytesWritten: bytes.length, buffers };
-		},
-		close,
+function setup() {
+	const disk = { files: [] as string[], space: 100, canOpen: true, canClose: true };
+	const open = (): WritableFile => {
+		if (!disk.canOpen) throw FULL;
+		const index = disk.files.push('') - 1;
+		return {
+			async write(bytes) {
+				const bytesWritten = Math.min(5, bytes.length, disk.space);
+				if (bytesWritten === 0) throw FULL;
+				disk.space -= bytesWritten;
+				disk.files[index] += Buffer.from(bytes).toString('utf8', 0, bytesWritten);
+				return { bytesWritten };
+			},
+			close: () => (disk.canClose ? Promise.resolve() : Promise.reject(FULL)),
+		};
 	};
-	return { file: new BackgroundFile(file as never), text: () => text };
+	const file = new BackgroundFile(open(), async () => open());
+	file.write(Buffer.from('one two '));
+	file.write(Buffer.from('three'));
+	file.rotate();
+	file.write(Buffer.from('four'));
+	return { disk, file };
 }
 
-it('writes everything, however little the disk takes at once', async () => {
-	const { file, text } = disk({ most: 5 });
-	for (const part of ['one ', 'two ', 'three ', 'four']) expect(file.write(Buffer.from(part))).toBe(true);
-	await file.close();
-	expect(text()).toBe('one two three four');
-	expect(file.problem).toBeUndefined();
+it('writes everything in order, also what is queued during a flush', async () => {
+	const { disk, file } = setup();
+	const flushed = file.flush();
+	file.write(Buffer.from(' five'));
+	await Promise.all([flushed, file.close()]);
+	expect(disk.files).toEqual(['one two three', 'four five']);
 });
 
-it('stops at a full disk, and tells it', async () => {
-	const { file, text } = disk({ space: 6 });
-	file.write(Buffer.from('one two three'));
+it.each([{ space: 6 }, { canOpen: false }, { canClose: false }])('resumes at the same byte after %o', async (fault) => {
+	const { disk, file } = setup();
+	const healthy = { ...disk };
+	Object.assign(disk, fault);
+	await expect(file.flush()).rejects.toBe(FULL);
+	Object.assign(disk, healthy);
 	await file.close();
-	expect(text()).toBe('one tw');
-	expect(file.problem).toBe(FULL.message);
-	expect(file.write(Buffer.from('four'))).toBe(false);
+	expect(disk.files).toEqual(['one two three', 'four']);
 });
 
-it('tells an error that comes only when the file is closed', async () => {
-	const { file } = disk({ close: () => Promise.reject(FULL) });
-	file.write(Buffer.from('one'));
-	await Promise.all([file.close(), file.close()]);
-	expect(file.problem).toBe(FULL.message);
+it('reports an error that occurs only when the file is closed', async () => {
+	const { disk, file } = setup();
+	await file.flush();
+	disk.canClose = false;
+	await expect(file.close()).rejects.toBe(FULL);
 });

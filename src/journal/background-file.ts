@@ -1,86 +1,85 @@
-// Writes to a file in the background, in order, with a limited buffer. Stops at the first error.
+// Queues bytes for a series of files and writes them in order. After an error, the next flush resumes at the same byte.
 
-import type { FileHandle } from 'node:fs/promises';
-
-/** When so many bytes are buffered, no more are accepted. */
-const PENDING_BYTES_MAX = 8 * 1024 * 1024;
-
-type Writable = Pick<FileHandle, 'writev' | 'close'>;
+/** The part of a `FileHandle` that is used. */
+export interface WritableFile {
+	write(bytes: Uint8Array): Promise<{ readonly bytesWritten: number }>;
+	close(): Promise<void>;
+}
 
 export class BackgroundFile {
-	readonly #file: Writable | Promise<Writable>;
-	#waiting: Uint8Array[] = [];
+	readonly #openNext: () => Promise<WritableFile>;
+	/** Unwritten chunks by file; the first list belongs to the current file. */
+	readonly #queues: Uint8Array[][] = [[]];
+	#file: WritableFile | undefined;
 	#pendingBytes = 0;
-	#problem: string | undefined;
-	#writing: Promise<void> | undefined;
-	#closed: Promise<void> | undefined;
+	#flushing: Promise<void> | undefined;
 
-	/** A file that cannot be opened is one that cannot be written. */
-	constructor(file: Writable | Promise<Writable>) {
-		this.#file = file;
+	constructor(first: WritableFile, openNext: () => Promise<WritableFile>) {
+		this.#file = first;
+		this.#openNext = openNext;
 	}
 
-	/** The first error of the file system. */
-	get problem(): string | undefined {
-		return this.#problem;
+	get pendingBytes(): number {
+		return this.#pendingBytes;
 	}
 
-	/** Returns false and drops the bytes if the buffer is full or the file has failed. */
-	write(bytes: Uint8Array): boolean {
-		if (this.#problem !== undefined || this.#pendingBytes >= PENDING_BYTES_MAX) return false;
-		this.#waiting.push(bytes);
+	write(bytes: Uint8Array): void {
+		this.#queues.at(-1)!.push(bytes);
 		this.#pendingBytes += bytes.length;
-		this.#writing ??= this.#drain();
-		return true;
 	}
 
-	/** Never rejects; `problem` tells whether everything was written. */
-	close(): Promise<void> {
-		this.#closed ??= this.#close();
-		return this.#closed;
+	/** Later writes go to the next file. */
+	rotate(): void {
+		this.#queues.push([]);
 	}
 
-	async #close(): Promise<void> {
-		await this.#writing;
-		// Network file systems can report a full disk only now.
-		await this.#closeFile().catch((error: unknown) => this.#fail(error));
+	get isFlushing(): boolean {
+		return this.#flushing !== undefined;
 	}
 
-	async #closeFile(): Promise<void> {
-		await (await this.#file).close();
+	/** @throws the error of the file system. */
+	flush(): Promise<void> {
+		this.#flushing ??= this.#drain().finally(() => {
+			this.#flushing = undefined;
+		});
+		return this.#flushing;
+	}
+
+	/** Flushes and closes. @throws the error of the file system; NFS can report a full disk only now. */
+	async close(): Promise<void> {
+		try {
+			do await this.flush();
+			while (this.#pendingBytes > 0);
+		} finally {
+			await this.#closeFile();
+		}
 	}
 
 	async #drain(): Promise<void> {
-		while (this.#waiting.length > 0 && this.#problem === undefined) {
-			const batch = this.#waiting;
-			this.#waiting = [];
-			await this.#writeAll(batch).catch((error: unknown) => this.#fail(error));
-			for (const { length } of batch) this.#pendingBytes -= length;
-		}
-		this.#writing = undefined;
-	}
-
-	/** A single call can write less than everything, for example on a disk that is almost full. */
-	async #writeAll(batch: readonly Uint8Array[]): Promise<void> {
-		const file = await this.#file;
-		let rest = batch;
-		while (rest.length > 0) {
-			const { bytesWritten } = await file.writev(rest);
-			rest = after(rest, bytesWritten);
+		while (this.#pendingBytes > 0) {
+			this.#file ??= await this.#openNext();
+			const queue = this.#queues[0]!;
+			if (queue.length > 0) await this.#writeSome(this.#file, queue);
+			else {
+				this.#queues.shift();
+				await this.#closeFile();
+			}
 		}
 	}
 
-	#fail(error: unknown): void {
-		this.#problem ??= error instanceof Error ? error.message : String(error);
+	/** A write can be partial, for example on a disk that is almost full. */
+	async #writeSome(file: WritableFile, queue: Uint8Array[]): Promise<void> {
+		const bytes = queue.length === 1 ? queue[0]! : Buffer.concat(queue);
+		queue.splice(0, queue.length, bytes);
+		const { bytesWritten } = await file.write(bytes);
+		this.#pendingBytes -= bytesWritten;
+		if (bytesWritten < bytes.length) queue[0] = bytes.subarray(bytesWritten);
+		else queue.shift();
 	}
-}
 
-/** What follows the first `count` bytes. */
-function after(buffers: readonly Uint8Array[], count: number): readonly Uint8Array[] {
-	let skipped = 0;
-	for (const [index, buffer] of buffers.entries()) {
-		if (skipped + buffer.length > count) return [buffer.subarray(count - skipped), ...buffers.slice(index + 1)];
-		skipped += buffer.length;
+	async #closeFile(): Promise<void> {
+		const file = this.#file;
+		this.#file = undefined;
+		await file?.close();
 	}
-	return [];
 }

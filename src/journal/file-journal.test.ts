@@ -1,154 +1,152 @@
-// A journal in a file: its mode, what becomes of an older one, its bound, and what happens when the disk fails.
+// A simulated node writes real files: rotation, the size limit, and failures of the disk.
 
-import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { resolveConfig } from '../swim/index.ts';
-import { createFileJournal } from './file-journal.ts';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { recordHost, replayAll } from '../../test/support/journals.ts';
+import { until } from '../../test/support/until.ts';
+import { World } from '../../test/support/world.ts';
+import { memberObjects, whyDocument } from '../status/index.ts';
+import { MessageKind } from '../swim/index.ts';
+import { createFileJournal, type FileJournalOptions } from './file-journal.ts';
 import { readJournal } from './reader.ts';
-import type { JournalHeader } from './recorder.ts';
 
-const HEADER: JournalHeader = {
-	config: resolveConfig({ name: 'a' }),
-	seed: 1,
-	sealBytes: 0,
-	compress: false,
-	compat: 'none',
-	wallMs: 0,
-};
-
-let folder: string;
+let directory: string;
 let path: string;
 
 beforeEach(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-journal-'));
-	path = join(folder, 'a.lbj');
+	directory = await mkdtemp(join(tmpdir(), 'longbow-journal-'));
+	path = join(directory, 'a.lbj');
 });
 
 afterEach(async () => {
-	await rm(folder, { recursive: true, force: true });
+	vi.restoreAllMocks();
+	await rm(directory, { recursive: true, force: true });
 });
 
-async function entries(file: string): Promise<unknown[]> {
-	return [...readJournal(await readFile(file)).entries];
+async function start(options: Omit<FileJournalOptions, 'path'>, members = 4) {
+	const reasons: string[] = [];
+	const journal = await createFileJournal({ path, onStopped: (reason) => reasons.push(reason), ...options });
+	const world = new World();
+	recordHost(world.sim, 'n0', journal);
+	const hosts = Array.from({ length: members }, (_, i) => world.add(`n${i}`));
+	const host = hosts[0]!;
+	for (const other of hosts.slice(1)) world.discover(other, [host]);
+	world.run(3_000);
+	return { journal, world, host, hosts, reasons };
 }
 
-describe('createFileJournal', () => {
-	it('writes what is added, in order, and why it ends', async () => {
-		const journal = await createFileJournal({ path });
-		journal.open(HEADER, () => undefined);
-		for (let now = 0; now < 10_000; now++) journal.add({ type: 'timeout', now });
-		await Promise.all([journal.close(), journal.close()]);
-		const all = await entries(path);
-		expect(all).toHaveLength(10_001);
-		expect(all.slice(-2)).toEqual([
-			{ type: 'timeout', now: 9_999 },
-			{ type: 'end', reason: 'closed: the node has stopped' },
-		]);
-		expect(readJournal(await readFile(path)).header).toEqual(HEADER);
-	});
+/** Oldest first. */
+async function files(): Promise<Buffer[]> {
+	const names = (await readdir(directory)).toSorted().toReversed();
+	return Promise.all(names.map((name) => readFile(join(directory, name))));
+}
 
-	it('is for its owner alone; an older file is kept beside it', async () => {
-		await writeFile(path, 'older');
-		await chmod(path, 0o644);
-		const journal = await createFileJournal({ path });
-		await journal.close();
-		expect((await stat(path)).mode & 0o777).toBe(0o600);
-		expect(await readFile(`${path}.old`, 'utf8')).toBe('older');
-	});
+it('keeps rotating through a 60 s outage with heavy message traffic, within its size and without a gap', async () => {
+	const maxBytes = 32_768;
+	const { journal, world, host, hosts, reasons } = await start({ maxBytes });
+	world.stall(hosts[3]!, 100_000);
+	for (let id = 0; id < 3_000; id++) {
+		const body = new Uint8Array(id % 10 === 0 ? 5_000 : 900);
+		world.sim.input(hosts[id % 2]!.sim, { type: 'tell', id, kind: MessageKind.published, body });
+		world.run(20);
+	}
+	await Promise.all([journal.close(), journal.close()]);
+	expect(host.machine.counters.messages.received).toBeGreaterThan(1_000);
+	expect(reasons).toEqual([]);
+	const all = await files();
+	expect(all).toHaveLength(4);
+	expect(Buffer.concat(all).length).toBeLessThanOrEqual(maxBytes);
+	const times = all.flatMap((file) => [...readJournal(file).records].map(({ at }) => at));
+	expect(times[0]).toBeGreaterThan(3_000);
+	expect(times.at(-1)).toBe(63_000);
+	expect(Math.max(...times.slice(1).map((at, i) => at - times[i]!))).toBeLessThan(2_000);
+	const { player } = replayAll(all.at(-1)!);
+	expect(player.source.counters.messages).toEqual(host.machine.counters.messages);
+	expect(player.ended).toBe('closed: the node has stopped');
+});
 
-	it('keeps the newest recordings of earlier runs that fit into its size, and the last one in any case', async () => {
-		const run = async (text: string, maxBytes?: number): Promise<readonly string[]> => {
-			await writeFile(path, text);
-			await (await createFileJournal({ path, maxBytes })).close();
-			const names = (await readdir(folder)).filter((name) => name !== 'a.lbj').toSorted();
-			return Promise.all(names.map(async (name) => `${name} ${await readFile(join(folder, name), 'utf8')}`));
-		};
-		await run('first');
-		expect(await run('second')).toEqual(['a.lbj.old second', 'a.lbj.old.2 first']);
-		expect(await run('third', 14)).toEqual(['a.lbj.old third', 'a.lbj.old.2 second']);
-		expect(await run('fourth', 1)).toEqual(['a.lbj.old fourth']);
-	});
+it('writes files that replay independently, and together contain every event once', async () => {
+	const { journal, world, host, hosts } = await start({ maxBytes: 65_536 });
+	world.kill(hosts[3]!);
+	world.run(45_000);
+	await journal.close();
+	const replayed = (await files()).map(replayAll);
+	expect(replayed.flatMap(({ events }) => events)).toEqual(host.events);
+	const [first, second] = replayed.map(({ player }) => player);
+	expect(first!.ended).toBe('continued in the next file');
+	const why = whyDocument(first!.source, 'n3')!;
+	expect(why.likely.code).toBe('process');
+	expect(whyDocument(second!.source, 'n3')).toMatchObject({ since: why.since, likely: { code: 'unknown' } });
+	expect(memberObjects(second!.source)).toHaveLength(4);
+	expect(second!.source.ring.shares().map(({ member }) => member)).toEqual(['n0', 'n1', 'n2']);
+});
 
-	it('keeps the recording of the first crash of many', async () => {
-		for (let crash = 1; crash <= 30; crash++) {
-			await writeFile(path, `crash ${crash}`);
-			await (await createFileJournal({ path })).close();
-		}
-		expect(await readdir(folder)).toHaveLength(31);
-		expect(await readFile(`${path}.old.30`, 'utf8')).toBe('crash 1');
-		await rm(`${path}.old.7`);
-		await (await createFileJournal({ path })).close();
-		expect(await readdir(folder)).toHaveLength(31);
-		expect(await readFile(`${path}.old.30`, 'utf8')).toBe('crash 1');
-	});
+it('writes a record while the node takes no step, and follows a change of the wall clock', async () => {
+	const journal = await createFileJournal({ path });
+	let [now, offset] = [0, 1_000_000];
+	journal.start(new World().add('n0').machine, { now: () => now, wallMs: (at) => at + offset });
+	journal.step(now, []);
+	[now, offset] = [1_000, 5_000_000];
+	await until('the record is written', async () => (await readFile(path)).includes('"at":1000'));
+	await journal.close();
+	expect(replayAll(await readFile(path)).player.source.wallMs(now)).toBe(5_001_000);
+});
 
-	it('goes on in the next file when one is full, and stays within its size with the older ones', async () => {
-		const maxBytes = 32_768;
-		const reasons: string[] = [];
-		const journal = await createFileJournal({ path, maxBytes, onStopped: (reason) => reasons.push(reason) });
-		journal.open(HEADER, () => undefined);
-		for (let now = 0; now < 10_000; now++) {
-			journal.add({ type: 'timeout', now });
-			if (journal.isNextDue) journal.open(HEADER, () => undefined, Uint8Array.of(now >> 8, now & 255));
-		}
-		await journal.close();
-		expect(reasons).toEqual([]);
-		const names = (await readdir(folder)).toSorted();
-		expect(names).toEqual(['a.lbj', 'a.lbj.old', 'a.lbj.old.2', 'a.lbj.old.3']);
-		const files = await Promise.all(names.toReversed().map((name) => readFile(join(folder, name))));
-		expect(files.reduce((sum, { length }) => sum + length, 0)).toBeLessThanOrEqual(maxBytes);
-		const times = files.flatMap((file) => {
-			const { snapshot, entries: all } = readJournal(file);
-			const now = all[Symbol.iterator]().next().value as { now: number };
-			expect((snapshot![0]! << 8) + snapshot![1]!).toBe(now.now - 1);
-			return [...readJournal(file).entries].flatMap((entry) => (entry.type === 'timeout' ? [entry.now] : []));
-		});
-		expect(times).toEqual(times.map((_, at) => 10_000 - times.length + at));
-	});
+it('warns once while rotation fails, retries, and loses no record', async () => {
+	const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+	const { journal, world, host, reasons } = await start({ maxBytes: 65_536 });
+	await rename(directory, `${directory}.away`);
+	world.run(45_000);
+	world.setTags(host, { during: 'the failure' });
+	await until('it warns', () => warn.mock.calls.length > 0);
+	await rename(`${directory}.away`, directory);
+	await until('it rotates', async () => (await readdir(directory)).length > 1);
+	await journal.close();
+	expect(warn.mock.calls).toMatchObject([[expect.stringContaining(path), { code: 'JOURNAL_WRITE_FAILED' }]]);
+	expect(reasons).toEqual([]);
+	expect((await files()).flatMap((file) => replayAll(file).events)).toEqual(host.events);
+});
 
-	it('pauses while it is full and there is no snapshot', async () => {
-		const journal = await createFileJournal({ path, maxBytes: 16_384 });
-		journal.open(HEADER, () => undefined);
-		for (let now = 0; now < 1_000; now++) journal.add({ type: 'timeout', now });
-		expect(journal.isNextDue).toBe(true);
-		journal.open(HEADER, () => undefined, new Uint8Array(1));
-		journal.add({ type: 'timeout', now: 1_000 });
-		await journal.close();
-		const reason = 'full: it has reached its maximum size of 4,096 bytes';
-		expect((await entries(`${path}.old`)).at(-1)).toEqual({ type: 'end', reason });
-		expect((await stat(`${path}.old`)).size).toBeLessThanOrEqual(4_096);
-		expect((await entries(path))[0]).toEqual({ type: 'timeout', now: 1_000 });
-	});
+it('stops, and leaves the file alone, if another file takes its path', async () => {
+	const { journal, world, reasons } = await start({ maxBytes: 65_536 });
+	await rm(path);
+	await writeFile(path, 'precious');
+	world.run(45_000);
+	await until('it stops', () => reasons.length > 0);
+	await journal.close();
+	expect(reasons).toEqual([expect.stringContaining('is not a longbow-mesh journal')]);
+	expect((await files()).map(String)).toEqual(['precious']);
+});
 
-	it('ends when a snapshot leaves too little room, and says so once', async () => {
-		const reasons: string[] = [];
-		const journal = await createFileJournal({ path, maxBytes: 16_384, onStopped: (reason) => reasons.push(reason) });
-		journal.open(HEADER, () => undefined);
-		journal.open(HEADER, () => undefined, new Uint8Array(3_000));
-		journal.add({ type: 'timeout', now: 0 });
-		expect(journal.isNextDue).toBe(false);
-		await journal.close();
-		expect(reasons).toEqual(['full: to go on, a journal of this mesh needs 24,000 bytes, and it may have 16,384']);
-		expect(await readdir(folder)).toEqual(['a.lbj']);
-		expect(await entries(path)).toEqual([{ type: 'end', reason: reasons[0] }]);
-	});
+it('stops once, with the size that it needs, if the member list leaves too little room', async () => {
+	const { journal, reasons } = await start({ maxBytes: 16_384 }, 20);
+	await journal.close();
+	expect(reasons).toEqual([expect.stringMatching(/^full: .* needs at least [\d,]+ bytes, .* 16,384$/)]);
+	expect(replayAll(await readFile(path)).player.ended).toBe(reasons[0]);
+});
 
-	it('ends when more waits than the disk takes, without ever waiting for it', async () => {
-		const reasons: string[] = [];
-		const journal = await createFileJournal({ path, maxBytes: 1e9, onStopped: (reason) => reasons.push(reason) });
-		journal.open(HEADER, () => undefined);
-		const json = 'x'.repeat(100_000);
-		for (let now = 0; now < 200; now++) journal.add({ type: 'other', now, json });
-		await journal.close();
-		expect(reasons).toEqual(['stopped: the disk cannot keep up']);
-		const kept = await entries(path);
-		expect(kept.length).toBeLessThan(200);
-		expect(kept).toEqual(kept.map((_, now) => ({ type: 'other', now, json })));
-	});
+it('turns an exception of onStopped into a warning', async () => {
+	const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+	const onStopped = (): never => {
+		throw new Error('from the application');
+	};
+	await (await start({ maxBytes: 1, onStopped })).journal.close();
+	expect(warn.mock.calls).toMatchObject([
+		[expect.any(String), { detail: expect.stringContaining('from the application') }],
+	]);
+});
 
-	it('rejects with the reason when the file cannot be made', async () => {
-		await expect(createFileJournal({ path: join(folder, 'no', 'such') })).rejects.toThrow(/ENOENT/);
-	});
+it('stops instead of buffering without limit when the disk cannot keep up', async () => {
+	const { journal, reasons } = await start({ maxBytes: 1e9 });
+	const event = { type: 'refuted', seq: 1, at: 3_000, incarnation: 1, by: 'x'.repeat(1e6) } as const;
+	for (let i = 0; i < 30; i++) journal.step(3_000, [{ type: 'event', event }]);
+	await journal.close();
+	expect(reasons).toEqual(['stopped: the disk cannot keep up']);
+	expect((await readFile(path)).length).toBeLessThan(18e6);
+});
+
+it('rejects with the error of the file system if the file cannot be created', async () => {
+	await expect(createFileJournal({ path: join(directory, 'no', 'such') })).rejects.toThrow(/ENOENT/);
 });

@@ -1,96 +1,169 @@
-// Writes a journal to a file asynchronously, with a limited buffer, so that the node never waits for the disk.
+// Records a running node into rotating files. The node never waits for the disk.
 
-import { type FileHandle, open } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { inspect } from 'node:util';
+import type { Instant, Output } from '../swim/index.ts';
 import { clearInterval, setInterval } from '../timers/index.ts';
 import { BackgroundFile } from './background-file.ts';
-import { keepEarlier } from './earlier.ts';
-import type { JournalSink } from './recorder.ts';
-import { JournalWriter } from './writer.ts';
+import { encodeRecord, type Header, type JournalRecord } from './format.ts';
+import { type RecordableMachine, Recorder } from './recorder.ts';
+import { rotate } from './rotation.ts';
 
-/** Options of the journal. */
+/** Where the journal is written, and how much of it is kept. */
 export interface FileJournalOptions {
+	/** The newest file. It must be a journal, be empty, or not exist. */
 	readonly path: string;
-	/** Maximum size, with the older files beside it. Default 64 MiB. */
+	/** Maximum size, including the rotated files. Default 64 MiB. */
 	readonly maxBytes?: number | undefined;
 	/**
-	 * Called once if recording ends before `close`, or if the end of the file cannot be written: the disk is full, too slow
-	 * or fails, or `maxBytes` is too small for this mesh. Without it, an error of the disk is a process warning
-	 * (`JOURNAL_WRITE_FAILED`).
+	 * Called once if recording ends before `close`, or if the last records cannot be written: the disk keeps failing or is
+	 * too slow, or `maxBytes` is too small for the member list. Default: the process warning `JOURNAL_WRITE_FAILED`.
 	 */
 	onStopped?(reason: string): void;
 }
 
-export interface FileJournal extends JournalSink {
-	/** Writes the remaining data and the end marker. Idempotent. */
-	close(): Promise<void>;
+interface NodeClock {
+	now(): Instant;
+	wallMs(instant: Instant): number;
 }
 
-const DEFAULT_JOURNAL_BYTES = 64 * 1024 * 1024;
-/** The newest of so many files is being written, so at least three quarters of the size are always in use. */
+export const DEFAULT_JOURNAL_BYTES: number = 64 * 1024 * 1024;
+/** The size is divided among this many files, so three quarters of it remain after the oldest is deleted. */
 const FILES = 4;
-/** Interval between writes; a crash loses at most the data of this time. */
+/** A crash loses at most the events of this interval. */
 const FLUSH_MS = 250;
-/** Only the owner can read the file, because it contains all addresses and tags. */
-const OWNER_ONLY = 0o600;
+/** Limit of the records that wait for the disk: hours of a quiet node. */
+const PENDING_BYTES_MAX = 16 * 1024 * 1024;
+/** Reserved in each file for the end record. */
+const END_BYTES = 256;
+/** Errors that a retry cannot fix. */
+const PERMANENT_ERRORS: readonly unknown[] = ['EFBIG', 'NOT_A_JOURNAL'];
 
-/**
- * Records into one file after the other. The newest has the given path; for the others see {@link keepEarlier}.
- * @throws the error of the file system if the file cannot be created.
- */
+/** @throws if the file cannot be created, or if something other than a journal is at its path. */
 export async function createFileJournal(options: FileJournalOptions): Promise<FileJournal> {
-	const { path, maxBytes = DEFAULT_JOURNAL_BYTES } = options;
+	const { maxBytes = DEFAULT_JOURNAL_BYTES } = options;
+	// The process can change its working directory before the next rotation.
+	const path = resolve(options.path);
 	const fileBytes = Math.floor(maxBytes / FILES);
-	const nextFile = async (): Promise<FileHandle> => {
-		await keepEarlier(path, maxBytes - fileBytes);
-		return open(path, 'wx', OWNER_ONLY);
-	};
-	let isStopped = false;
-	const stop = (reason: string): void => {
-		if (isStopped) return;
-		isStopped = true;
-		clearInterval(flusher);
-		if (options.onStopped) options.onStopped(reason);
-		else if (file.problem !== undefined) warn(file.problem);
-	};
-	const write = (bytes: Uint8Array): boolean => {
-		const isTaken = file.write(bytes);
-		if (!isTaken) stop(`stopped: ${file.problem ?? 'the disk cannot keep up'}`);
-		return isTaken;
-	};
-	let file = new BackgroundFile(await nextFile());
-	let writer = new JournalWriter({ maxBytes: fileBytes, write });
-	const flusher = setInterval(() => writer.checkpoint(), FLUSH_MS).unref();
-	return {
-		open(header, checkpoint, snapshot) {
-			if (snapshot && snapshot.length > fileBytes / 2) {
-				const [needed, given] = [2 * FILES * snapshot.length, maxBytes].map((bytes) => bytes.toLocaleString('en-US'));
-				const reason = `full: to go on, a journal of this mesh needs ${needed} bytes, and it may have ${given}`;
-				writer.end(reason);
-				stop(reason);
-				return;
-			}
-			if (snapshot) {
-				writer.end('continued in the next file');
-				file = new BackgroundFile(file.close().then(nextFile));
-				writer = new JournalWriter({ maxBytes: fileBytes, write });
-			}
-			writer.open(header, checkpoint, snapshot);
-		},
-		add: (entry) => writer.add(entry),
-		end: (reason) => writer.end(reason),
-		get isNextDue() {
-			return !isStopped && writer.isFull;
-		},
-		async close() {
-			clearInterval(flusher);
-			writer.checkpoint();
-			writer.end('closed: the node has stopped');
-			await file.close();
-			if (file.problem !== undefined) stop(`stopped: ${file.problem}`);
-		},
-	};
+	const openNext = (): ReturnType<typeof rotate> => rotate(path, maxBytes - fileBytes);
+	return new FileJournal(new BackgroundFile(await openNext(), openNext), fileBytes, options);
 }
 
-function warn(detail: string): void {
-	process.emitWarning('the journal cannot be written', { code: 'JOURNAL_WRITE_FAILED', detail });
+export class FileJournal {
+	readonly #file: BackgroundFile;
+	readonly #fileBytes: number;
+	readonly #options: FileJournalOptions;
+	#node: { readonly recorder: Recorder; readonly clock: NodeClock } | undefined;
+	#timer: NodeJS.Timeout | undefined;
+	/** Size of the current file, including queued bytes. */
+	#bytes = 0;
+	/** The error of the last flush, until one succeeds. */
+	#problem: string | undefined;
+	#isStopped = false;
+	#closed: Promise<void> | undefined;
+
+	constructor(file: BackgroundFile, fileBytes: number, options: FileJournalOptions) {
+		this.#file = file;
+		this.#fileBytes = fileBytes;
+		this.#options = options;
+	}
+
+	/** Call just before the first step of the machine. */
+	start(machine: RecordableMachine, clock: NodeClock): void {
+		const recorder = new Recorder({
+			machine,
+			wallOffsetMs: (now) => clock.wallMs(now) - now,
+			write: (record, before) => this.#write(record, before),
+		});
+		this.#node = { recorder, clock };
+		this.#timer = setInterval(() => {
+			// With a long protocol period, seconds can pass without a step.
+			recorder.step(clock.now(), []);
+			if (!this.#file.isFlushing) void this.#flush();
+		}, FLUSH_MS).unref();
+	}
+
+	/** Call after each step of the machine. */
+	step(now: Instant, outputs: readonly Output[]): void {
+		const events = outputs.filter((output) => output.type === 'event').map(({ event }) => event);
+		this.#node?.recorder.step(now, events);
+	}
+
+	/** Writes the remaining records and the end record. Idempotent; never rejects. */
+	close(): Promise<void> {
+		const now = this.#node?.clock.now() ?? 0;
+		this.#node?.recorder.flush(now);
+		return this.#end(now, 'closed: the node has stopped');
+	}
+
+	#write(record: JournalRecord, before: { header(): Header }): void {
+		if (this.#closed) return;
+		const line = encodeRecord(record);
+		if (this.#bytes === 0 || this.#bytes + line.length + END_BYTES > this.#fileBytes) {
+			this.#startFile(before.header(), line.length);
+		}
+		if (this.#file.pendingBytes > PENDING_BYTES_MAX) {
+			this.#stop(`stopped: ${this.#problem ?? 'the disk cannot keep up'}`);
+		}
+		if (!this.#closed) this.#append(line);
+	}
+
+	#startFile(header: Header, recordBytes: number): void {
+		const line = encodeRecord(header);
+		// A file that is mostly header would be rotated every few records.
+		const neededBytes = line.length + Math.max(Math.ceil(line.length / 2), recordBytes + END_BYTES);
+		if (neededBytes > this.#fileBytes) {
+			const [needed, given] = [neededBytes, this.#fileBytes].map((bytes) => (bytes * FILES).toLocaleString('en-US'));
+			this.#stop(`full: the journal of this cluster needs at least ${needed} bytes, but its maximum size is ${given}`);
+			return;
+		}
+		if (this.#bytes > 0) {
+			this.#append(encodeRecord({ type: 'end', at: header.at, reason: 'continued in the next file' }));
+			this.#file.rotate();
+		}
+		this.#bytes = 0;
+		this.#append(line);
+	}
+
+	#append(line: Uint8Array): void {
+		this.#bytes += line.length;
+		this.#file.write(line);
+	}
+
+	async #flush(): Promise<void> {
+		try {
+			await this.#file.flush();
+			this.#problem = undefined;
+		} catch (error) {
+			const { code, message } = error as NodeJS.ErrnoException;
+			if (PERMANENT_ERRORS.includes(code)) this.#stop(`stopped: ${message}`);
+			else if (this.#problem === undefined) this.#warn('cannot be written; retrying', message);
+			this.#problem = message;
+		}
+	}
+
+	#end(at: Instant, reason: string): Promise<void> {
+		if (this.#closed) return this.#closed;
+		clearInterval(this.#timer);
+		this.#node?.recorder.detach();
+		this.#node = undefined;
+		if (this.#bytes > 0) this.#append(encodeRecord({ type: 'end', at, reason }));
+		this.#closed = this.#file.close().catch((error: Error) => this.#stop(`stopped: ${error.message}`));
+		return this.#closed;
+	}
+
+	#stop(reason: string): void {
+		if (this.#isStopped) return;
+		this.#isStopped = true;
+		void this.#end(this.#node?.clock.now() ?? 0, reason);
+		const options = this.#options;
+		// Deferred, because the callback may use the node, which can be in the middle of a step.
+		Promise.resolve()
+			.then(() => (options.onStopped ? options.onStopped(reason) : this.#warn('has stopped recording', reason)))
+			.catch((error: unknown) => this.#warn('has stopped recording', `${reason}; onStopped threw ${inspect(error)}`));
+	}
+
+	#warn(problem: string, detail: string): void {
+		process.emitWarning(`the journal ${this.#options.path} ${problem}`, { code: 'JOURNAL_WRITE_FAILED', detail });
+	}
 }

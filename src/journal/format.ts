@@ -1,152 +1,95 @@
-// The journal file format: a magic line, then blocks of `length | xxHash32 | body`. The first body is a JSON header. In
-// version 2 a snapshot of the node follows. The others contain records.
+// Journal format 3: the record types, their encoding as JSON Lines, and how a journal is recognised. See docs/journal.md.
 
-import { type Address, type Instant, type RejectCode, utf8, utf8Text, xxHash32 } from '../swim/index.ts';
+import type { Config, Instant, Member, MeshEvent, ProbeAnswer, RejectedSource, ViewDigest } from '../swim/index.ts';
 
-/** Of a journal that begins with the start of the node, and of one that continues another. */
-export const Version = { started: 1, continued: 2 } as const;
-export const MAGIC_BYTES = 6;
-export const BLOCK_HEAD_BYTES = 8;
+export const FORMAT = 3;
 
-/** The decrypted content of a received packet; `unread` = the node did not decode it. */
-export type Opened =
-	| { readonly type: 'clear'; readonly bytes: Uint8Array }
-	| { readonly type: 'refused'; readonly code: RejectCode; readonly detail: string }
-	| { readonly type: 'unread' };
-
-export type Entry =
-	| { readonly type: 'timeout'; readonly now: Instant }
-	| {
-			readonly type: 'packet';
-			readonly now: Instant;
-			readonly from: Address;
-			/** Length including label and encryption. */
-			readonly packetBytes: number;
-			readonly opened: Opened;
-	  }
-	/** Any other input, and what its stream said, as JSON (see `json.ts`). */
-	| { readonly type: 'other'; readonly now: Instant; readonly json: string }
-	/** After so many inputs the output hash was this. */
-	| { readonly type: 'checkpoint'; readonly inputs: number; readonly hash: string }
-	| { readonly type: 'end'; readonly reason: string };
-
-const KINDS = ['timeout', 'packet', 'other', 'checkpoint', 'end'] as const;
-const OPENED = ['clear', 'refused', 'unread'] as const;
-
-/** `LBMJ`, the format version, and a line feed. */
-export function magic(version: number): Uint8Array {
-	return Uint8Array.of(0x4c, 0x42, 0x4d, 0x4a, version, 0x0a);
+/** A member, with this node's measurements of it. */
+export interface MemberEntry extends Member {
+	readonly rttMs?: number | undefined;
+	readonly deadAt?: Instant | undefined;
+	/** Absent for UDP. */
+	readonly path?: 'stream' | undefined;
 }
 
-export function encodeEntry(entry: Entry): Uint8Array {
-	const kind = KINDS.indexOf(entry.type);
-	switch (entry.type) {
-		case 'timeout':
-			return joined(head(kind, entry.now));
-		case 'packet': {
-			const { opened } = entry;
-			const body =
-				opened.type === 'clear'
-					? opened.bytes
-					: utf8(opened.type === 'refused' ? `${opened.code} ${opened.detail}` : '');
-			const host = utf8(entry.from.host);
-			const fixed = new DataView(new ArrayBuffer(12));
-			fixed.setUint8(0, host.length);
-			fixed.setUint16(1, entry.from.port);
-			fixed.setUint32(3, entry.packetBytes);
-			fixed.setUint8(7, OPENED.indexOf(opened.type));
-			fixed.setUint32(8, body.length);
-			return joined(head(kind, entry.now), new Uint8Array(fixed.buffer), host, body);
-		}
-		case 'other':
-			return joined(head(kind, entry.now), sized(utf8(entry.json)));
-		case 'checkpoint':
-			return joined(head(kind, entry.inputs), utf8(entry.hash));
-		case 'end':
-			return joined(head(kind, 0), sized(utf8(entry.reason)));
-	}
-	return entry satisfies never;
+/** Nested increments of counters. Zeros are omitted. */
+export interface Increments {
+	readonly [name: string]: number | Increments;
 }
 
-/** Record type, and a number: the time, or the number of inputs. */
-function head(kind: number, value: number): Uint8Array {
-	const view = new DataView(new ArrayBuffer(9));
-	view.setUint8(0, kind);
-	view.setFloat64(1, value);
-	return new Uint8Array(view.buffer);
+/** Values of the node that a record replaces as a whole. */
+export interface Gauges {
+	/** Milliseconds since 1970 at time 0 of the node's clock. */
+	readonly wallMs: number;
+	readonly health: number;
+	readonly digest: ViewDigest;
+	readonly oldestUpdateMs: number;
+	readonly rejectedSources: readonly RejectedSource[];
 }
 
-function sized(bytes: Uint8Array): Uint8Array {
-	const length = new Uint8Array(4);
-	new DataView(length.buffer).setUint32(0, bytes.length);
-	return joined(length, bytes);
+/** Contains only what changed. */
+export interface Status extends Partial<Gauges> {
+	readonly sizes?: Readonly<Record<string, number>> | undefined;
+	readonly counters?: Increments | undefined;
 }
 
-function joined(...parts: readonly Uint8Array[]): Uint8Array {
-	const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-	let at = 0;
-	for (const part of parts) {
-		whole.set(part, at);
-		at += part.length;
-	}
-	return whole;
+/** A tuple, because probes are most of a journal. `view` is the digest in the ack: `true` if it equals ours. */
+export type ProbeResult = readonly [
+	member: string,
+	agoMs: number,
+	rttMs: number,
+	view: true | ViewDigest | null,
+	answer?: Exclude<ProbeAnswer, 'direct'>,
+];
+
+/** The first record of each file: the complete state, so that no file depends on another. */
+export interface Header extends Status {
+	readonly type: 'header';
+	readonly at: Instant;
+	readonly config: Config;
+	readonly members: readonly MemberEntry[];
 }
 
-/** Wraps records in a block with length and checksum. */
-export function encodeBlock(records: readonly Uint8Array[]): Uint8Array {
-	const body = joined(...records);
-	const block = new Uint8Array(BLOCK_HEAD_BYTES + body.length);
-	const view = new DataView(block.buffer);
-	view.setUint32(0, body.length);
-	view.setUint32(4, xxHash32(body));
-	block.set(body, BLOCK_HEAD_BYTES);
-	return block;
+/** A record after the header. */
+export type JournalRecord = { readonly at: Instant } & (
+	| { readonly type: 'probes'; readonly probes: readonly ProbeResult[] }
+	| { readonly type: 'event'; readonly event: MeshEvent }
+	| { readonly type: 'member'; readonly member: MemberEntry }
+	| ({ readonly type: 'status' } & Status)
+	| { readonly type: 'end'; readonly reason: string }
+);
+
+declare const __LONGBOW_VERSION__: string | undefined;
+
+const SIGNATURE = '{"journal":"longbow-mesh",';
+const BINARY_SIGNATURES = ['LBMJ\x01\n', 'LBMJ\x02\n'];
+
+/** How much of a file {@link startsLikeJournal} needs. */
+export const SIGNATURE_BYTES: number = SIGNATURE.length;
+
+/** Whether a file is a journal of any format. So is an empty file or part of a signature, which a crash can leave. */
+export function startsLikeJournal(file: Uint8Array): boolean {
+	const start = startOf(file);
+	return [SIGNATURE, ...BINARY_SIGNATURES].some((signature) => signature.startsWith(start.slice(0, signature.length)));
 }
 
-/** The records in the body of a block. @throws {RangeError} if their lengths do not match the body. */
-export function* decodeEntries(body: Uint8Array): Generator<Entry> {
-	const view = new DataView(body.buffer, body.byteOffset, body.length);
-	let at = 0;
-	const take = (length: number): Uint8Array => {
-		if (at + length > body.length) throw new RangeError('a record is longer than its block');
-		at += length;
-		return body.subarray(at - length, at);
-	};
-	const takeSized = (): Uint8Array => {
-		take(4);
-		return take(view.getUint32(at - 4));
-	};
-	while (at < body.length) {
-		const start = at;
-		take(9);
-		const type = KINDS[view.getUint8(start)];
-		const now = view.getFloat64(start + 1);
-		if (type === 'timeout') yield { type, now };
-		else if (type === 'other') yield { type, now, json: utf8Text(takeSized()) };
-		else if (type === 'checkpoint') yield { type, inputs: now, hash: utf8Text(take(16)) };
-		else if (type === 'end') yield { type, reason: utf8Text(takeSized()) };
-		else if (type === 'packet') {
-			const fixed = at;
-			take(12);
-			const host = utf8Text(take(view.getUint8(fixed)));
-			const from = { host, port: view.getUint16(fixed + 1) };
-			const bytes = take(view.getUint32(fixed + 8));
-			yield {
-				type,
-				now,
-				from,
-				packetBytes: view.getUint32(fixed + 3),
-				opened: opened(view.getUint8(fixed + 7), bytes),
-			};
-		} else throw new RangeError(`unknown record type ${view.getUint8(start)}`);
-	}
+/** Whether a file has format 1 or 2. */
+export function isBinaryJournal(file: Uint8Array): boolean {
+	return BINARY_SIGNATURES.some((signature) => startOf(file).startsWith(signature));
 }
 
-function opened(kind: number, bytes: Uint8Array): Opened {
-	const type = OPENED[kind];
-	if (type === 'clear') return { type, bytes };
-	if (type !== 'refused') return { type: 'unread' };
-	const text = utf8Text(bytes);
-	const space = text.indexOf(' ');
-	return { type, code: text.slice(0, space) as RejectCode, detail: text.slice(space + 1) };
+function startOf(file: Uint8Array): string {
+	return String.fromCharCode(...file.subarray(0, SIGNATURE_BYTES));
+}
+
+/** One line. Measurements in the periodic records are rounded to microseconds. */
+export function encodeRecord(record: Header | JournalRecord): Uint8Array {
+	const version = typeof __LONGBOW_VERSION__ === 'string' ? __LONGBOW_VERSION__ : undefined;
+	const fields = record.type === 'header' ? { journal: 'longbow-mesh', format: FORMAT, version, ...record } : record;
+	const isPeriodic = record.type === 'probes' || record.type === 'status';
+	return Buffer.from(`${JSON.stringify(fields, isPeriodic ? rounded : undefined)}\n`);
+}
+
+function rounded(key: string, value: unknown): unknown {
+	return typeof value === 'number' && key !== 'at' ? Math.round(value * 1_000) / 1_000 : value;
 }

@@ -1,6 +1,14 @@
-// journal: records the inputs of a node and replays them.
-export { createFileJournal, type FileJournal, type FileJournalOptions } from './file-journal.ts';
+// journal: records the events and measurements of a node, and reads them back.
+export { createFileJournal, DEFAULT_JOURNAL_BYTES, type FileJournal, type FileJournalOptions } from './file-journal.ts';
+export {
+	encodeRecord,
+	type Header,
+	isBinaryJournal,
+	type JournalRecord,
+	type ProbeResult,
+	startsLikeJournal,
+} from './format.ts';
 export { JournalError } from './journal-error.ts';
-export { type JournalSink, RecordedMemberlist } from './recorder.ts';
-export { Replay } from './replay.ts';
-export { JournalWriter } from './writer.ts';
+export { type JournalReader, readJournal } from './reader.ts';
+export { RecordedNode } from './recorded-node.ts';
+export { type RecordableMachine, Recorder } from './recorder.ts';

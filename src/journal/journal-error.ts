@@ -1,9 +1,8 @@
-// The error for journals that cannot be replayed.
+// The error for journals that cannot be read.
 
 /**
- * `NOT_A_JOURNAL`: a different file type or version · `DAMAGED`: a checksum does not match ·
- * `DIFFERS`: the replay behaved differently from the recording · `OTHER_VERSION`: only the version that recorded it can
- * replay it.
+ * `NOT_A_JOURNAL`: another kind of file · `DAMAGED`: a record is invalid · `OTHER_VERSION`: only the version that wrote
+ * it can read it · `DIFFERS`: in formats 1 and 2, executing the inputs gave other outputs than were recorded.
  */
 export type JournalErrorCode = 'NOT_A_JOURNAL' | 'DAMAGED' | 'DIFFERS' | 'OTHER_VERSION';
 

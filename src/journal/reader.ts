@@ -1,82 +1,77 @@
-// Reads a journal: the header, then entries block by block until the end of the file.
+// Reads a journal of format 3, line by line.
 
-import { sameBytes, utf8Text, xxHash32 } from '../swim/index.ts';
-import { BLOCK_HEAD_BYTES, decodeEntries, type Entry, MAGIC_BYTES, magic, Version } from './format.ts';
+import { DEFAULTS } from '../swim/index.ts';
+import { FORMAT, type Header, type JournalRecord, startsLikeJournal } from './format.ts';
 import { JournalError } from './journal-error.ts';
-import { fromJson } from './json.ts';
-import type { JournalHeader } from './recorder.ts';
+import { invalidHeaderField, invalidRecordField, isObject, isUnknown } from './schema.ts';
 
+/** One pass through a journal. */
 export interface JournalReader {
-	readonly header: JournalHeader;
-	/** The state of the node before the first entry, if that is not its start. */
-	readonly snapshot: Uint8Array | undefined;
-	/** Ends without an error if the last block is incomplete. @throws {JournalError} `DAMAGED`. */
-	readonly entries: Iterable<Entry>;
+	readonly header: Header;
+	/** Skips unknown types, and ends before a truncated last record. @throws {JournalError} */
+	readonly records: Iterable<JournalRecord>;
+	/** Records read so far, and how many of them were checked. */
+	readonly progress: { readonly inputs: number; readonly checkedInputs: number };
 }
 
-/** @throws {JournalError} `NOT_A_JOURNAL` or `DAMAGED`. */
+const LINE_FEED = 0x0a;
+
+/** @throws {JournalError} `NOT_A_JOURNAL`, `DAMAGED` or `OTHER_VERSION`. */
 export function readJournal(file: Uint8Array): JournalReader {
-	const version = file[4] ?? 0;
-	if (!sameBytes(file.subarray(0, MAGIC_BYTES), magic(version))) {
-		throw new JournalError('NOT_A_JOURNAL', 'this file is not a longbow-mesh journal');
-	}
-	if (version !== Version.started && version !== Version.continued) {
-		throw new JournalError(
-			'NOT_A_JOURNAL',
-			`the journal has format version ${version}, but this program reads versions 1 and 2`,
-		);
-	}
-	const blocks = blocksOf(file);
-	const first = blocks.next();
+	if (!startsLikeJournal(file)) throw new JournalError('NOT_A_JOURNAL', 'this file is not a longbow-mesh journal');
+	const lines = linesOf(file);
+	const first = lines.next();
 	if (first.done) throw new JournalError('DAMAGED', 'the journal ends before its header is complete');
-	const header = headerOf(first.value.body);
-	if (version === Version.started) return { header, snapshot: undefined, entries: entriesOf(blocks) };
-	const second = blocks.next();
-	if (second.done) throw new JournalError('DAMAGED', 'the journal ends before its snapshot is complete');
-	return { header, snapshot: second.value.body, entries: entriesOf(blocks) };
-}
-
-interface Block {
-	readonly at: number;
-	readonly body: Uint8Array;
-}
-
-function* blocksOf(file: Uint8Array): Generator<Block> {
-	const view = new DataView(file.buffer, file.byteOffset, file.length);
-	for (let at = MAGIC_BYTES; at + BLOCK_HEAD_BYTES <= file.length; ) {
-		const start = at + BLOCK_HEAD_BYTES;
-		const end = start + view.getUint32(at);
-		// The process stopped while it wrote this block.
-		if (end > file.length) return;
-		const body = file.subarray(start, end);
-		if (xxHash32(body) !== view.getUint32(at + 4)) {
-			throw new JournalError('DAMAGED', `the journal is damaged at byte ${at}: its checksum does not match`);
+	const progress = { inputs: 1, checkedInputs: 1 };
+	function* records(): Generator<JournalRecord> {
+		for (const line of lines) {
+			progress.checkedInputs = ++progress.inputs;
+			if (isUnknown(line)) continue;
+			rejectField(invalidRecordField(line), progress.inputs);
+			yield line as unknown as JournalRecord;
 		}
-		yield { at, body };
-		at = end;
+	}
+	return { header: headerOf(first.value), records: records(), progress };
+}
+
+function headerOf(line: Readonly<Record<string, unknown>>): Header {
+	const { format, version } = line;
+	if (typeof format !== 'number') rejectField('format', 1);
+	if (format !== FORMAT) {
+		const message = `the journal has format ${format}, but this version reads formats 1 to ${FORMAT}`;
+		// It becomes part of a suggested command.
+		const isVersion = typeof version === 'string' && /^\d[\w.+-]{0,40}$/.test(version);
+		throw new JournalError('OTHER_VERSION', message, { version: isVersion ? version : undefined });
+	}
+	rejectField(invalidHeaderField(line), 1);
+	const header = line as unknown as Header;
+	return { ...header, config: { ...DEFAULTS, ...header.config } };
+}
+
+function* linesOf(file: Uint8Array): Generator<Readonly<Record<string, unknown>>> {
+	const bytes = Buffer.from(file.buffer, file.byteOffset, file.length);
+	for (let start = 0, line = 1; start < bytes.length; line++) {
+		const lineFeed = bytes.indexOf(LINE_FEED, start);
+		const end = lineFeed < 0 ? bytes.length : lineFeed;
+		const value = parsed(bytes.subarray(start, end));
+		if (isObject(value)) yield value;
+		else if (lineFeed >= 0) throw damaged(line, 'it is not a JSON object');
+		start = end + 1;
 	}
 }
 
-function* entriesOf(blocks: Iterator<Block>): Generator<Entry> {
-	for (let next = blocks.next(); !next.done; next = blocks.next()) {
-		const { at, body } = next.value;
-		try {
-			yield* decodeEntries(body);
-		} catch (error) {
-			if (!(error instanceof RangeError)) throw error;
-			throw damaged(`the journal is damaged at byte ${at}: ${error.message}`, error);
-		}
-	}
-}
-
-function headerOf(body: Uint8Array): JournalHeader {
+function parsed(line: Buffer): unknown {
 	try {
-		return fromJson(utf8Text(body)) as JournalHeader;
-	} catch (error) {
-		throw damaged('the header of the journal cannot be read', error);
+		return JSON.parse(line.toString());
+	} catch {
+		return undefined;
 	}
 }
 
-function damaged(message: string, cause: unknown): JournalError {
-	return new JournalError('DAMAGED', message, { cause });
+function rejectField(name: string | undefined, line: number): void {
+	if (name !== undefined) throw damaged(line, `its field "${name}" is missing or invalid`);
+}
+
+function damaged(line: number, problem: string): JournalError {
+	return new JournalError('DAMAGED', `the journal is damaged at line ${line}: ${problem}`);
 }

@@ -1,281 +1,166 @@
-// Records a node: all inputs without label and encryption, and hashes of all outputs.
+// Produces the journal records of a node from its events, probe results and public getters. It never sees a packet.
 
-import {
-	type ByteRange,
-	type Codec,
-	type Config,
-	type Delegate,
-	type DirectAck,
-	type DirectMessage,
-	type IdentityPool,
-	type Input,
-	type Instant,
+import { isDeepStrictEqual } from 'node:util';
+import type { Instant, Member, Memberlist, MeshEvent, ProbeAnswer } from '../swim/index.ts';
+import type { Gauges, Header, JournalRecord, MemberEntry, ProbeResult, Status } from './format.ts';
+import { incrementsOf } from './increments.ts';
+import { RecordedNode } from './recorded-node.ts';
+
+/** What the recorder reads. The frozen engine for formats 1 and 2 has exactly this, so additions must be optional. */
+export type RecordableMachine = Pick<
 	Memberlist,
-	type MessageCommand,
-	type Output,
-	type PacketHandler,
-	type StreamDecoder,
-	type StreamHandler,
-	seededRandom,
-	WireError,
-} from '../swim/index.ts';
-import { type CodecOptions, createCodec, type MemberlistCodec } from '../wire/index.ts';
-import type { Entry, Opened } from './format.ts';
-import { JournalCodec } from './journal-codec.ts';
-import { toJson } from './json.ts';
-import { OutputHash } from './output-hash.ts';
-import { takeSnapshot } from './snapshot.ts';
+	| 'config'
+	| 'counters'
+	| 'deadAt'
+	| 'digest'
+	| 'health'
+	| 'member'
+	| 'members'
+	| 'oldestUpdateMs'
+	| 'onDigest'
+	| 'onProbe'
+	| 'path'
+	| 'refusedSources'
+	| 'rttMs'
+	| 'sizes'
+>;
 
-declare const __LONGBOW_VERSION__: string | undefined;
-
-/** The data that a replay needs in addition to the inputs. Contains no key and no label. */
-export interface JournalHeader {
-	readonly config: Config;
-	/** Seed of the random numbers. */
-	readonly seed: number;
-	/** Bytes that label and encryption add to each packet. */
-	readonly sealBytes: number;
-	readonly compress: boolean;
-	/** The delegate of the node. */
-	readonly compat: 'none' | 'serf';
+export interface RecorderOptions {
+	readonly machine: RecordableMachine;
 	/** Milliseconds since 1970 at time 0 of the node's clock. */
-	readonly wallMs: number;
-	/** Of the program that recorded it. */
-	readonly version?: string;
+	wallOffsetMs(now: Instant): number;
+	/** Receives each record. `before.header()` starts a file whose first record is this one. */
+	write(record: JournalRecord, before: { header(): Header }): void;
 }
 
-/** Receives the records. Must not throw, and can stop to accept them. */
-export interface JournalSink {
-	/**
-	 * `checkpoint` can be called between two steps and returns a checkpoint, or `undefined` if nothing has happened since the last one.
-	 * `snapshot`: the state of the node, if it has been running before.
-	 */
-	open(header: JournalHeader, checkpoint: () => Entry | undefined, snapshot?: Uint8Array): void;
-	/** Whether to call `open` again as soon as there can be a snapshot. */
-	readonly isNextDue?: boolean;
-	add(entry: Entry): void;
-	/** Ends the recording for the given reason. Idempotent. */
-	end(reason: string): void;
+interface PendingProbe {
+	readonly member: string;
+	readonly answer: ProbeAnswer;
+	readonly rttMs: number;
+	view: ProbeResult[3];
+	at?: Instant;
 }
 
-export interface RecordedOptions extends Pick<JournalHeader, 'config' | 'seed'> {
-	/** Converts a time of the node's clock to milliseconds since 1970. */
-	wallMs(instant: Instant): number;
-	readonly wire?: Omit<CodecOptions, 'packetBytes' | 'tap' | 'reservedBytes' | 'limits'>;
-	readonly compat?: JournalHeader['compat'];
-	/** Only the delegate of `compat: serf` can be replayed. */
-	readonly delegate?: Delegate;
-	readonly identities?: IdentityPool;
-	readonly sink: JournalSink;
-}
+const SAMPLE_MS = 1_000;
+/** Keeps a record small at any protocol period. */
+const PROBES_MAX = 16;
+/** Incarnations and measurements can change without an event, so each sample also checks this many members in turn. */
+const SWEEP = { periodic: 256, event: 16 } as const;
+const REJECTED_SOURCES = 10;
+/** A smaller change of the wall-clock offset is rounding. */
+const WALL_CLOCK_STEP_MS = 2;
+const RESOLUTION_MS = 0.001;
 
-/**
- * Serf's key queries and their relayed responses contain keys. The journal is not encrypted and a
- * replay needs every byte, so the recording ends before such a message, or pauses if it can go on from a snapshot.
- */
-const CARRIES_KEYS = /_serf_(install|use|remove)-key|PrimaryKey/;
+export class Recorder {
+	/** Restores the machine's listeners. */
+	readonly detach: () => void;
+	readonly #options: RecorderOptions;
+	#recorded: RecordedNode | undefined;
+	#probes: PendingProbe[] = [];
+	#unswept: string[] = [];
+	#nextSampleAt: Instant = Number.NEGATIVE_INFINITY;
 
-/** After a message with a key: the node passes it on for seconds, and other messages of the same change follow. */
-const KEY_PAUSE_MS = 60_000;
-
-/** Time until another snapshot is tried after one has failed. */
-const SNAPSHOT_RETRY_MS = 250;
-
-/** Maximum number of inputs between two checkpoints. */
-const CHECKPOINT_INPUTS = 256;
-
-/** A call of a stream handler: its name and arguments. */
-export type StreamCall = readonly [name: keyof StreamHandler, ...args: unknown[]];
-
-/** The messages decoded from the bytes of a stream, or the error. */
-export interface StreamReading {
-	/** Bytes of an incomplete message that the decoder keeps. */
-	readonly held: number;
-	readonly calls: readonly StreamCall[];
-	readonly error?: { readonly code: string; readonly message: string };
-}
-
-/** Wraps a node and records its inputs and outputs. */
-export class RecordedMemberlist extends Memberlist {
-	readonly #recorder: Recorder;
-
-	constructor(options: RecordedOptions) {
-		const recorder = new Recorder(options);
-		const { config, identities, delegate } = options;
-		super({
-			config,
-			codec: recorder.codec,
-			random: seededRandom(options.seed),
-			...(identities && { identities }),
-			...(delegate && { delegate }),
-		});
-		this.#recorder = recorder;
-	}
-
-	override step(now: Instant, input: Input | MessageCommand): readonly Output[] {
-		const outputs = super.step(now, input);
-		this.#recorder.record(now, input, outputs, this);
-		return outputs;
-	}
-}
-
-class Recorder {
-	readonly codec: Codec;
-	readonly #sink: JournalSink;
-	readonly #header: (now: Instant) => JournalHeader;
-	readonly #hash = new OutputHash();
-	#inputs = 0;
-	#checked = 0;
-	#machine: Memberlist | undefined;
-	#opened: Opened = { type: 'unread' };
-	#reading: StreamReading | undefined;
-	/** Whether the current input contains a key, and whether an earlier one did. */
-	#isSecret = false;
-	#hadSecrets = false;
-	#nextAt: Instant = 0;
-
-	constructor({ config, seed, wallMs, wire = {}, compat = 'none', sink }: RecordedOptions) {
-		const tap = {
-			opened: (bytes: Uint8Array) => {
-				this.#opened = { type: 'clear', bytes };
-			},
-			refused: (code: WireError['code'], detail: string) => {
-				this.#opened = { type: 'refused', code, detail };
-			},
-			user: (body: ByteRange) => this.#lookForKeys(body.view()),
-			sealing: (clear: Uint8Array) => this.#hash.bytes(clear),
+	/** Create it after the machine's other listeners are set: it calls them. */
+	constructor(options: RecorderOptions) {
+		this.#options = options;
+		const { machine } = options;
+		const { onProbe, onDigest } = machine;
+		this.detach = () => void Object.assign(machine, { onProbe, onDigest });
+		machine.onProbe = (member, answer, rttMs) => {
+			onProbe?.(member, answer, rttMs);
+			this.#probes.push({ member, answer, rttMs, view: null });
 		};
-		const { packetBytes } = config;
-		const { compress = false } = wire;
-		const inner = createCodec({ ...wire, packetBytes, tap });
-		const clear = createCodec({ packetBytes, compress });
-		this.codec = new RecordingCodec(inner, clear, this.#hash, (reading) => {
-			this.#reading = reading;
-			for (const [name, body] of reading.calls) if (name === 'streamUser') this.#lookForKeys(body as Uint8Array);
-		});
-		this.#sink = sink;
-		const { sealBytes } = inner;
-		const version = typeof __LONGBOW_VERSION__ === 'string' ? { version: __LONGBOW_VERSION__ } : {};
-		this.#header = (now) => ({ config, seed, sealBytes, compress, compat, wallMs: wallMs(now) - now, ...version });
-		sink.open(this.#header(0), () => this.#checkpoint());
+		machine.onDigest = (member, digest, agrees) => {
+			onDigest?.(member, digest, agrees);
+			const probe = this.#probes.findLast((each) => each.member === member);
+			if (probe) probe.view = agrees || digest;
+		};
 	}
 
-	record(now: Instant, input: Input | MessageCommand, outputs: readonly Output[], machine: Memberlist): void {
-		this.#machine = machine;
-		if (this.#isSecret) {
-			this.#sink.end('a message contained a gossip key, which must not be recorded');
-			this.#nextAt = now + KEY_PAUSE_MS;
-		} else {
-			this.#sink.add(this.#entry(now, input));
-			this.#hash.step(outputs, machine.deadline);
-			this.#inputs++;
-			if (this.#inputs - this.#checked >= CHECKPOINT_INPUTS) this.#addCheckpoint();
+	/** Call after each step of the machine. Writes at once if there are events, and otherwise once per second. */
+	step(now: Instant, events: readonly MeshEvent[]): void {
+		for (const probe of this.#probes) probe.at ??= now;
+		if (now >= this.#nextSampleAt) {
+			this.#nextSampleAt = (Math.floor(now / SAMPLE_MS) + 1) * SAMPLE_MS;
+			this.#sample(now, events, SWEEP.periodic);
+		} else if (events.length > 0 || this.#probes.length >= PROBES_MAX) this.#sample(now, events, SWEEP.event);
+	}
+
+	/** Like `step`, but always writes, and checks every member. */
+	flush(now: Instant, events: readonly MeshEvent[] = []): void {
+		this.#unswept = [];
+		this.#sample(now, events, Number.POSITIVE_INFINITY);
+	}
+
+	#sample(at: Instant, events: readonly MeshEvent[], sweep: number): void {
+		const { machine } = this.#options;
+		this.#recorded ??= new RecordedNode(this.#firstHeader(at));
+		const recorded = this.#recorded;
+		const write = (record: JournalRecord): void => {
+			this.#options.write(record, recorded);
+			recorded.apply(record);
+		};
+		const probes = this.#probes;
+		this.#probes = [];
+		if (probes.length > 0) write({ type: 'probes', at, probes: probes.map((probe) => resultOf(probe, at)) });
+		for (const event of events) write({ type: 'event', at, event });
+		if (this.#unswept.length === 0) this.#unswept = machine.members().map(({ name }) => name);
+		const affected = [...probes, ...events].map((each) => ('member' in each ? each.member : machine.config.name));
+		for (const each of new Set([...affected, ...this.#unswept.splice(0, sweep)])) {
+			const current = machine.member(typeof each === 'string' ? each : each.name);
+			const member = current && this.#entryOf(current);
+			if (member && !isSameEntry(member, recorded.member(member.name))) write({ type: 'member', at, member });
 		}
-		this.#isSecret = false;
-		this.#opened = { type: 'unread' };
-		this.#reading = undefined;
-		if (this.#sink.isNextDue && now >= this.#nextAt) this.#continue(now, machine);
+		write({ type: 'status', at, ...this.#status(at, recorded) });
 	}
 
-	/** Begins another journal with the present state, if that can be taken now. */
-	#continue(now: Instant, machine: Memberlist): void {
-		const snapshot = takeSnapshot(machine);
-		const isSecret = snapshot !== undefined && this.#hadSecrets && carriesKeys(snapshot);
-		this.#nextAt = now + (isSecret ? KEY_PAUSE_MS : SNAPSHOT_RETRY_MS);
-		if (snapshot === undefined || isSecret) return;
-		this.#addCheckpoint();
-		this.#hash.reset();
-		this.#inputs = 0;
-		this.#checked = 0;
-		this.#sink.open(this.#header(now), () => this.#checkpoint(), snapshot);
+	#firstHeader(at: Instant): Header {
+		const { machine } = this.#options;
+		const members = machine.members().map((member) => this.#entryOf(member));
+		return { type: 'header', at, config: machine.config, ...this.#status(at), members };
 	}
 
-	#lookForKeys(body: Uint8Array): void {
-		if (!carriesKeys(body)) return;
-		this.#isSecret = true;
-		this.#hadSecrets = true;
+	#entryOf(member: Member): MemberEntry {
+		const { machine } = this.#options;
+		const { name } = member;
+		const path = machine.path(name) === 'stream' ? 'stream' : undefined;
+		return { ...member, rttMs: machine.rttMs(name), deadAt: machine.deadAt(name), path };
 	}
 
-	#addCheckpoint(): void {
-		const checkpoint = this.#checkpoint();
-		if (checkpoint) this.#sink.add(checkpoint);
-	}
-
-	#checkpoint(): Entry | undefined {
-		if (this.#inputs === this.#checked || !this.#machine) return undefined;
-		this.#checked = this.#inputs;
-		return { type: 'checkpoint', inputs: this.#inputs, hash: this.#hash.text(this.#machine) };
-	}
-
-	#entry(now: Instant, input: Input | MessageCommand): Entry {
-		if (input.type === 'timeout') return { type: 'timeout', now };
-		if (input.type === 'packet') {
-			const { from, bytes } = input;
-			return { type: 'packet', now, from, packetBytes: bytes.length, opened: this.#opened };
-		}
-		if (input.type !== 'data') return { type: 'other', now, json: toJson({ input }) };
-		// Records the unencrypted messages.
-		const { type, stream, bytes } = input;
+	#status(at: Instant, recorded?: RecordedNode): Status {
+		const { machine, wallOffsetMs } = this.#options;
+		const wallMs = wallOffsetMs(at);
+		const lastWallMs = recorded?.gauges.wallMs ?? wallMs;
+		const gauges: Gauges = {
+			wallMs: Math.abs(wallMs - lastWallMs) < WALL_CLOCK_STEP_MS ? lastWallMs : wallMs,
+			health: machine.health,
+			digest: { a: machine.digest.a, b: machine.digest.b },
+			oldestUpdateMs: machine.oldestUpdateMs,
+			rejectedSources: machine.refusedSources(REJECTED_SOURCES),
+		};
 		return {
-			type: 'other',
-			now,
-			json: toJson({ input: { type, stream }, length: bytes.length, reading: this.#reading }),
+			...changedFields(gauges, recorded?.gauges),
+			sizes: changedFields(machine.sizes, recorded?.sizes),
+			counters: incrementsOf(machine.counters, recorded?.counters),
 		};
 	}
 }
 
-function carriesKeys(bytes: Uint8Array): boolean {
-	return CARRIES_KEYS.test(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1'));
+function resultOf({ member, at, rttMs, view, answer }: PendingProbe, now: Instant): ProbeResult {
+	const result = [member, now - (at ?? now), rttMs, view] as const;
+	return answer === 'direct' ? result : [...result, answer];
 }
 
-class RecordingCodec extends JournalCodec<MemberlistCodec> {
-	readonly #onReading: (reading: StreamReading) => void;
+function changedFields<T extends object>(current: T, previous: T | undefined): Partial<T> | undefined {
+	const changed = Object.entries(current).filter(([name, value]) => !isSame(value, previous?.[name as keyof T]));
+	return changed.length === 0 ? undefined : (Object.fromEntries(changed) as Partial<T>);
+}
 
-	constructor(inner: MemberlistCodec, clear: Codec, hash: OutputHash, onReading: (reading: StreamReading) => void) {
-		super(inner, clear, hash);
-		this.#onReading = onReading;
-	}
+function isSameEntry(current: MemberEntry, recorded: MemberEntry | undefined): boolean {
+	return (Object.keys(current) as (keyof MemberEntry)[]).every((name) => isSame(current[name], recorded?.[name]));
+}
 
-	readPacket(bytes: Uint8Array, handler: PacketHandler): void {
-		this.inner.readPacket(bytes, handler);
-	}
-
-	streamDecoder(role: 'dialer' | 'listener', handler: StreamHandler): StreamDecoder {
-		let calls: StreamCall[] = [];
-		const noted = <A extends unknown[]>(name: keyof StreamHandler, call: (...args: A) => void) => {
-			return (...args: A): void => {
-				calls.push([name, ...args]);
-				call(...args);
-			};
-		};
-		const decoder = this.inner.streamDecoder(role, {
-			streamPing: noted('streamPing', (seqNo: number, node: Uint8Array) => handler.streamPing(seqNo, node)),
-			streamAck: noted('streamAck', (seqNo: number) => handler.streamAck(seqNo)),
-			pushPull: noted('pushPull', (message: Parameters<StreamHandler['pushPull']>[0]) => handler.pushPull(message)),
-			streamUser: noted('streamUser', (body: Uint8Array) => handler.streamUser(body)),
-			directMessage: noted('directMessage', (message: DirectMessage) => handler.directMessage?.(message)),
-			directAck: noted('directAck', (ack: DirectAck) => handler.directAck?.(ack)),
-			streamError: noted('streamError', (text: string) => handler.streamError(text)),
-		});
-		return {
-			get pending() {
-				return decoder.pending;
-			},
-			get held() {
-				return decoder.held;
-			},
-			push: (bytes) => {
-				calls = [];
-				try {
-					decoder.push(bytes);
-					this.#onReading({ calls, held: decoder.held });
-				} catch (error) {
-					if (error instanceof WireError) {
-						this.#onReading({ calls, held: 0, error: { code: error.code, message: error.message } });
-					}
-					throw error;
-				}
-			},
-		};
-	}
+function isSame(a: unknown, b: unknown): boolean {
+	if (a === b) return true;
+	return typeof a === 'number' && typeof b === 'number' ? Math.abs(a - b) < RESOLUTION_MS : isDeepStrictEqual(a, b);
 }

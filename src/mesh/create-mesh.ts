@@ -1,7 +1,7 @@
 // Creates a running node from its options.
 
 import { type Peer, parsePeer } from '../discovery/index.ts';
-import { createFileJournal, type FileJournal, RecordedMemberlist } from '../journal/index.ts';
+import { createFileJournal, type FileJournal } from '../journal/index.ts';
 import {
 	defaultBindHost,
 	isWildcard,
@@ -89,7 +89,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 		journal = await openJournal(options);
 		const delegate = options.delegate && delegateOf(options.delegate, scope, codec, () => node);
 		node = new MeshNode({
-			machine: machineOf({ options: { ...options, delegate }, config, codec, wire, journal, runtime, messenger }),
+			machine: machineOf({ options: { ...options, delegate }, config, codec, wire, runtime, messenger }),
 			transport,
 			scope,
 			journal,
@@ -157,32 +157,20 @@ interface MachineParts {
 	readonly config: Config;
 	readonly codec: Codec;
 	readonly wire: Pick<CodecOptions, 'label' | 'keyring' | 'verifyIncoming' | 'verifyOutgoing'>;
-	readonly journal: FileJournal | undefined;
 	readonly runtime: Runtime;
 	/** In a Serf cluster. */
 	readonly messenger: SerfMessenger | undefined;
 }
 
-function machineOf({ options, config, codec, wire, journal, runtime, messenger }: MachineParts): Memberlist {
+function machineOf({ options, config, codec, wire, runtime, messenger }: MachineParts): Memberlist {
 	identities ??= new IdentityPool(decodeTags, IDENTITIES);
 	const { keyring, verifyIncoming, verifyOutgoing } = wire;
-	const { compat = 'none' } = options;
 	// While unencrypted packets are sent or accepted, non-members could use Serf's key queries to read or change the keys.
 	const closed = verifyIncoming !== false && verifyOutgoing !== false;
 	const delegate: Delegate | undefined = messenger
 		? createSerfDelegate({ keyring: closed ? keyring : undefined, clocks: messenger.clocks, listener: messenger })
 		: options.delegate;
-	const shared = { config, identities, ...(delegate && { delegate }) };
-	const { clock, random } = runtime;
-	if (journal === undefined) return new Memberlist({ ...shared, codec, random });
-	return new RecordedMemberlist({
-		...shared,
-		wire,
-		compat,
-		seed: random.uint32(),
-		wallMs: clock.wallMs,
-		sink: journal,
-	});
+	return new Memberlist({ config, identities, codec, random: runtime.random, ...(delegate && { delegate }) });
 }
 
 async function openJournal({ journal }: MeshOptions): Promise<FileJournal | undefined> {

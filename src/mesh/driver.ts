@@ -1,5 +1,6 @@
 // Runs the protocol state machine: passes packets and timeouts to it, and performs its outputs in order.
 
+import type { FileJournal } from '../journal/index.ts';
 import type { Transport } from '../net/index.ts';
 import type { Input, Instant, MessageCommand, MessageOutput, NetworkInput, Output } from '../swim/index.ts';
 import { detached } from './async-context.ts';
@@ -17,6 +18,7 @@ export interface Machine {
 
 export interface DriverOptions {
 	readonly machine: Machine;
+	readonly journal?: FileJournal | undefined;
 	readonly transport: Pick<Transport, 'perform'>;
 	readonly runtime: Runtime;
 	/** Called in order for each event and each settled command while a step is still running, so it must only record them. */
@@ -81,7 +83,10 @@ export class Driver {
 		const { machine, transport, runtime, note, noteMessage } = this.#options;
 		this.#stepping = true;
 		try {
-			for (const output of machine.step(runtime.clock.now(), input)) {
+			const now = runtime.clock.now();
+			const outputs = machine.step(now, input);
+			this.#options.journal?.step(now, outputs);
+			for (const output of outputs) {
 				if (output.type === 'event' || output.type === 'settled') note(output);
 				else transport.perform(output);
 			}

@@ -129,6 +129,7 @@ export class MeshNode implements Mesh {
 				},
 			},
 			runtime: scope.runtime,
+			journal: parts.journal,
 			note: (output) => this.#note(output),
 			noteMessage: (output) => this.messenger.note(output),
 			publish: () => {
@@ -229,6 +230,7 @@ export class MeshNode implements Mesh {
 		const { clock } = scope.runtime;
 		const incarnation = startIncarnation(clock.wallMs(clock.now()), store?.incarnation);
 		const remembered = store && { remembered: store.members };
+		this.#parts.journal?.start(this.#parts.machine, clock);
 		this.#driver.input({ type: 'start', advertise: address, incarnation, ...remembered });
 		store?.begin(this);
 		for (const provider of this.#parts.discovery) {

@@ -58,7 +58,7 @@ export interface MeshOptions extends ProtocolOptions {
 	readonly events?: EventDelegate | undefined;
 	/** Sends and receives application messages through the gossip protocol. */
 	readonly delegate?: Delegate | undefined;
-	/** Records all inputs in a file for `longbow-mesh replay`, unencrypted but without keys. Cannot be combined with `delegate`. */
+	/** Records events, probe results and counters for `longbow-mesh replay`: unencrypted, without payloads or keys. */
 	readonly journal?: FileJournalOptions | undefined;
 	/** Folder in which this node remembers members, keys and its incarnation over restarts, so that it finds its mesh without seeds. One for each node. Default: none. */
 	readonly stateDir?: string | undefined;

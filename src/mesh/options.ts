@@ -45,12 +45,10 @@ const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, 
 		if (compat === 'serf')
 			throw new TypeError("delegate: cannot be combined with compat 'serf', which is itself a delegate");
 	},
-	journal: (value, { delegate }) => {
+	journal: (value) => {
 		object('journal', value);
 		type('journal.path', value.path, typeof value.path === 'string' && value.path !== '', 'the path of a file');
 		if (value.maxBytes !== undefined) range('journal.maxBytes', value.maxBytes, Number.MAX_SAFE_INTEGER);
-		if (delegate)
-			throw new TypeError('journal: cannot be combined with delegate, because a custom delegate cannot be replayed');
 	},
 	stateDir: (value) => type('stateDir', value, typeof value === 'string' && value !== '', 'the path of a folder'),
 	transport: (value) => object('transport', value),

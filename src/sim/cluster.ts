@@ -1,6 +1,5 @@
 // A simulated cluster: the machines of the real thing under simulated time, with a network between them.
 
-import { type JournalSink, RecordedMemberlist } from '../journal/index.ts';
 import {
 	type Address,
 	type Codec,
@@ -23,6 +22,8 @@ import {
 } from '../swim/index.ts';
 import { type CodecOptions, createCodec, decodeTags } from '../wire/index.ts';
 import { type ProxyKind, SimHost } from './host.ts';
+import { RecordedMemberlist } from './input-sink/recorder.ts';
+import type { JournalSink } from './input-sink/sink.ts';
 import { CALM, type LinkWeather, Network } from './network.ts';
 import { type Observer, Observers } from './observer.ts';
 import { RunHash } from './run-hash.ts';
@@ -38,7 +39,10 @@ export interface HostOptions extends Partial<Omit<VersionedConfig, 'name'>> {
 	readonly delegate?: Delegate;
 	/** Label, keys and the like. */
 	readonly wire?: Omit<CodecOptions, 'packetBytes'>;
-	/** Records its life; a delegate cannot be replayed, nor can members known from the start. */
+	/**
+	 * Receives every input of the host. Cannot be combined with `known`.
+	 * @deprecated Journals no longer store inputs. Use `Observer.stepped`, or `longbow-mesh sim --out`.
+	 */
 	readonly journal?: JournalSink;
 	/** Its clock runs so many times as fast as the others'. Default 1. */
 	readonly clockRate?: number;
@@ -143,12 +147,11 @@ export class Cluster {
 		const seed = this.#random.uint32();
 		const shared = { config, identities: this.#identities, ...(delegate && { delegate }) };
 		const codec = this.#codec(config.packetBytes, wire);
-		const startedMs = this.wallMs;
 		const machine = journal
 			? new RecordedMemberlist({
 					...shared,
 					seed,
-					wallMs: (at) => at + startedMs,
+					wallMs: this.wallMs,
 					sink: journal,
 					...(wire && { wire }),
 				})

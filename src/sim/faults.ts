@@ -1,10 +1,10 @@
 // Performs a history on a simulated cluster: starts its hosts, and lets every fault begin and end in its time.
 
-import type { JournalSink } from '../journal/index.ts';
 import { type Address, utf8, xxHash32 } from '../swim/index.ts';
 import type { Cluster, HostOptions } from './cluster.ts';
 import { type Fault, hostName, type Return, SEED_HOSTS } from './history.ts';
 import type { SimHost } from './host.ts';
+import type { JournalSink } from './input-sink/sink.ts';
 import type { LinkRule } from './network.ts';
 import { CALM } from './network.ts';
 import type { Weather } from './weather.ts';

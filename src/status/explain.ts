@@ -33,7 +33,8 @@ export function explainWhy(why: Why, context: ExplainContext = {}): string {
 		case 'forgotten':
 			return 'removed from the member list after some time, or to make room for other members';
 	}
-	return why satisfies never;
+	// The journal of a later version can contain other codes.
+	return (why satisfies never as Why).code;
 }
 
 /** The member that suspected this node; `undefined` if it is unknown, or if a previous run of this node was the reason. */

@@ -9,7 +9,25 @@ import type { StatusSource } from './source.ts';
 import { Views } from './views.ts';
 
 export interface NodeStatusParts {
-	readonly machine: Memberlist;
+	/** A running machine, or the state that a journal recorded. */
+	readonly machine: Pick<
+		Memberlist,
+		| 'config'
+		| 'counters'
+		| 'deadAt'
+		| 'digest'
+		| 'health'
+		| 'member'
+		| 'members'
+		| 'oldestUpdateMs'
+		| 'onDigest'
+		| 'onProbe'
+		| 'path'
+		| 'refusedSources'
+		| 'rttMs'
+		| 'self'
+		| 'sizes'
+	>;
 	now(): Instant;
 	wallMs(instant: Instant): number;
 	/** Lets views subscribe to events; absent in a replay. */
@@ -54,7 +72,7 @@ export class NodeStatus {
 	}
 
 	/** A journal can begin with a node that has been running. */
-	#followFrom(machine: Memberlist): void {
+	#followFrom(machine: NodeStatusParts['machine']): void {
 		for (const member of machine.members()) {
 			const why = { code: member.name === machine.config.name ? 'started' : 'heard' } as const;
 			this.#follower.follow({

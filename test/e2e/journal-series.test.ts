@@ -1,26 +1,23 @@
-// The journal of a node that runs for long in a Serf cluster: the newest part stays, within its size, and every file of it replays.
+// The rotated journal of a real node in Serf mode: the newest files stay within the size limit, and each replays.
 
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { serialize } from 'node:v8';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { JournalWriter } from '../../src/journal/index.ts';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
-import { resolveConfig } from '../../src/swim/index.ts';
 import { cli, eventually } from '../support/cli.ts';
 
-const MAX_BYTES = 128 * 1024;
+const MAX_BYTES = 48 * 1024;
 const KEY = Buffer.alloc(32, 7);
 
-let folder: string;
+let directory: string;
 let journal: string;
 const meshes: Mesh[] = [];
 const reasons: string[] = [];
 
 async function files(): Promise<string[]> {
-	const names = await readdir(folder);
-	return names.map((name) => join(folder, name)).toSorted();
+	const names = await readdir(directory);
+	return names.map((name) => join(directory, name)).toSorted();
 }
 
 /** The files can be renamed meanwhile. */
@@ -30,8 +27,8 @@ async function sizes(): Promise<number> {
 }
 
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-journals-'));
-	journal = join(folder, 'a.lbj');
+	directory = await mkdtemp(join(tmpdir(), 'longbow-journals-'));
+	journal = join(directory, 'a.lbj');
 	const shared = {
 		bindHost: '127.0.0.1',
 		port: 0,
@@ -47,13 +44,14 @@ beforeAll(async () => {
 	const seeds = [`127.0.0.1:${a.address.port}`];
 	for (const name of ['b', 'c']) meshes.push(await createMesh({ ...shared, name, seeds }));
 	await a.ready({ members: 3 });
-	let most = 0;
+	let [most, changes] = [0, 0];
 	await eventually(
 		'the first file is deleted',
 		async () => {
 			most = Math.max(most, await sizes());
+			await a.setTags({ changes: String(changes++) });
 			const oldest = await readFile(`${journal}.old.3`).catch(() => undefined);
-			return oldest?.[4] === 2 || undefined;
+			return oldest?.includes('"code":"started"') === false || undefined;
 		},
 		60_000,
 	);
@@ -65,7 +63,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
 	for (const mesh of meshes) await mesh.close();
-	await rm(folder, { recursive: true, force: true });
+	await rm(directory, { recursive: true, force: true });
 });
 
 it('replays each file, holds no key, and never stopped', async () => {
@@ -75,45 +73,32 @@ it('replays each file, holds no key, and never stopped', async () => {
 	for (const file of all) {
 		expect((await readFile(file)).includes(KEY)).toBe(false);
 		const { code, err, out } = await cli(['replay', file]);
-		expect([code, err]).toEqual([
-			0,
-			expect.stringMatching(
-				/^[\d,]+ inputs in [\dms.]+ of a; verified up to input [1-9][\d,]*, the last checkpoint\.\n/,
-			),
-		]);
+		expect([code, err]).toEqual([0, expect.stringMatching(/^[\d,]+ records in [\dms.]+ of a\.\n/)]);
 		expect(out).toMatch(/\nNAME +STATE.*\n/);
 	}
 });
 
-it('explains what happened in the last one', async () => {
-	const { code, out, err } = await cli(['replay', journal, '--until', 'dead:c', '--why', 'c']);
-	expect([code, err]).toEqual([0, expect.any(String)]);
-	expect(out).toContain('c has been dead since ');
+it('explains a death from the file that contains it', async () => {
+	const replays = await Promise.all(
+		(await files()).map((file) => cli(['replay', file, '--until', 'dead:c', '--why', 'c'])),
+	);
+	expect(replays.filter(({ code }) => code === 0)).toMatchObject([
+		{ out: expect.stringContaining('c has been dead since ') },
+	]);
 	const before = await cli(['replay', journal, '--until', '1ms', '--why', 'b']);
 	expect([before.code, before.out]).toEqual([0, expect.stringContaining('b is alive')]);
 });
 
-it('names the version that can replay it', async () => {
-	const parts: Uint8Array[] = [];
-	const writer = new JournalWriter({ maxBytes: 1e6, write: (bytes) => parts.push(bytes) > 0 });
-	const config = resolveConfig({ name: 'a' });
-	const header = {
-		config,
-		seed: 1,
-		sealBytes: 0,
-		compress: false,
-		compat: 'none',
-		wallMs: 0,
-		version: '9.9.9',
-	} as const;
-	writer.open(header, () => undefined, serialize({ context: {} }));
-	const file = join(folder, 'other.lbj');
-	await writeFile(file, Buffer.concat(parts));
+it('records a node that has a delegate', async () => {
+	const path = join(directory, 'delegate.lbj');
+	const mesh = await createMesh({ name: 'd', bindHost: '127.0.0.1', port: 0, delegate: {}, journal: { path } });
+	await mesh.close();
+	expect(JSON.parse((await cli(['replay', path, '--json'])).out)).toMatchObject({ self: 'd', cut: false });
+});
+
+it('names the version that can replay a later format', async () => {
+	const file = join(directory, 'other.lbj');
+	await writeFile(file, '{"journal":"longbow-mesh","format":4,"version":"9.9.9"}\n');
 	const { code, err } = await cli(['replay', file]);
-	expect([code, err]).toEqual([
-		1,
-		expect.stringMatching(
-			/^error: .* only version 9\.9\.9 of longbow-mesh can continue\n.*npx longbow-mesh@9\.9\.9 replay/s,
-		),
-	]);
+	expect([code, err]).toEqual([1, expect.stringMatching(/^error: .* has format 4.*npx longbow-mesh@9\.9\.9 replay/s)]);
 });

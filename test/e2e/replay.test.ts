@@ -1,4 +1,4 @@
-// A real agent's journal: recorded on real sockets with keys and a label, then replayed bit for bit.
+// A real agent's journal: recorded on real sockets with keys and a label, then replayed.
 
 import { mkdtemp, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -10,12 +10,12 @@ import { cli, eventually } from '../support/cli.ts';
 const KEY = Buffer.from('a key that is easy to search for').toString('base64');
 const SECRETS = { LONGBOW_GOSSIP_KEYS: KEY, LONGBOW_GOSSIP_LABEL: 'a-label-to-search-for' };
 
-let folder: string;
+let directory: string;
 let journal: string;
 
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-journal-'));
-	journal = join(folder, 'a.lbj');
+	directory = await mkdtemp(join(tmpdir(), 'longbow-journal-'));
+	journal = join(directory, 'a.lbj');
 	const a = await startAgentProcess('a', { env: { ...SECRETS, LONGBOW_JOURNAL: journal } });
 	const b = await startAgentProcess('b', { join: [a.gossip], env: SECRETS });
 	const alive = (count: number) => async () =>
@@ -30,13 +30,13 @@ beforeAll(async () => {
 }, 60_000);
 
 afterAll(async () => {
-	await rm(folder, { recursive: true, force: true });
+	await rm(directory, { recursive: true, force: true });
 });
 
 const replay = (...args: string[]) => cli(['replay', journal, ...args]);
 
 describe('the journal of an agent', () => {
-	it('is for its owner alone, and holds neither key nor label', async () => {
+	it('is readable only by its owner, and contains neither key nor label', async () => {
 		expect((await stat(journal)).mode & 0o777).toBe(0o600);
 		const bytes = await readFile(journal);
 		for (const secret of [KEY, Buffer.from(KEY, 'base64'), Buffer.from(KEY, 'base64').toString('hex'), 'a-label-to']) {
@@ -44,16 +44,16 @@ describe('the journal of an agent', () => {
 		}
 	});
 
-	it('replays with the same outputs, and tells the story', async () => {
+	it('replays its events and final members', async () => {
 		const { code, out, err } = await replay();
-		expect(err).toMatch(/^[\d,]+ inputs in [\dms.]+ of a; verified up to input [1-9][\d,]*, the last checkpoint\.\n$/);
+		expect(err).toMatch(/^[\d,]+ records in [\dms.]+ of a\.\n$/);
 		expect(code).toBe(0);
 		expect(out).toMatch(/^\d\d:\d\d:\d\d\.\d{3} {2}● b {2}alive/m);
 		expect(out).toMatch(/^\d\d:\d\d:\d\d\.\d{3} {2}◐ b {2}suspect/m);
 		expect(out).toMatch(/\n\nNAME +STATE.*\nb +✕ dead .*\na +○ left /);
 	});
 
-	it('stops where it is told to, and explains what was known by then', async () => {
+	it('stops at --until, and explains the state at that point', async () => {
 		const { code, out } = await replay('--until', 'suspect:b', '--why', 'b');
 		expect(code).toBe(0);
 		expect(out).toMatch(
@@ -65,7 +65,7 @@ describe('the journal of an agent', () => {
 		expect(document.elapsedMs).toBeLessThan(1_100);
 	});
 
-	it('says when the point does not come, or the member is not known', async () => {
+	it('reports an end point that is never reached, and an unknown member', async () => {
 		const late = await replay('--until', '10h');
 		expect([late.code, late.err]).toEqual([
 			1,
@@ -78,30 +78,30 @@ describe('the journal of an agent', () => {
 		expect((await replay('--why', 'bb', '-q')).err).toContain('error: no member "bb"\n  Known members: a, b.\n');
 	});
 
-	it('cut off, is replayed as far as it goes; damaged, is refused', async () => {
-		const other = join(folder, 'other.lbj');
+	it('is replayed up to a truncation, and rejected if damaged', async () => {
+		const other = join(directory, 'other.lbj');
 		const bytes = await readFile(journal);
 		await writeFile(other, bytes);
 		await truncate(other, bytes.length - 100);
 		const cut = await cli(['replay', other]);
 		expect([cut.code, cut.err]).toEqual([
 			0,
-			expect.stringMatching(/^warning: the journal is incomplete after input \d+: /),
+			expect.stringMatching(/^warning: the journal is incomplete after record \d+: /),
 		]);
-		bytes[bytes.length - 100]! ^= 1;
+		bytes[bytes.length - 100] = 0;
 		await writeFile(other, bytes);
 		const damaged = await cli(['replay', other]);
 		expect([damaged.code, damaged.err]).toEqual([
 			1,
-			expect.stringMatching(/^error: the journal is damaged at byte \d+: /),
+			expect.stringMatching(/^error: the journal is damaged at line \d+: /),
 		]);
 		await writeFile(other, 'hello');
 		expect((await cli(['replay', other])).err).toBe('error: this file is not a longbow-mesh journal\n');
-		expect((await cli(['replay', join(folder, 'none')])).err).toMatch(/^error: .*none cannot be read\n {2}ENOENT/);
+		expect((await cli(['replay', join(directory, 'none')])).err).toMatch(/^error: .*none cannot be read\n {2}ENOENT/);
 	});
 
-	it('that cannot be made keeps the agent from starting, and says why', async () => {
-		const { code, err } = await cli(['agent', '--journal', join(folder, 'no', 'such')], {
+	it('prevents the start of the agent if it cannot be created', async () => {
+		const { code, err } = await cli(['agent', '--journal', join(directory, 'no', 'such')], {
 			env: { LONGBOW_GOSSIP_PORT: '0', LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1' },
 		});
 		expect([code, err]).toEqual([1, expect.stringMatching(/^error: the journal cannot be written\n {2}ENOENT/)]);

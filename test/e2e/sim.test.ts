@@ -66,7 +66,7 @@ describe('sim', () => {
 		expect(replayed.code).toBe(0);
 		expect(replayed.out).toMatch(/ ● n4 {2}alive.*\n(.*\n)* *\d\d:\d\d:\d\d\.\d{3} {2}✕ n4 {2}dead/);
 		expect(replayed.out).toMatch(/\nn4 has been dead since/);
-		expect(replayed.err).toMatch(/ inputs in .* of n1; verified up to input /);
+		expect(replayed.err).toMatch(/ records in .* of n1\./);
 	});
 
 	it.each([[[]], [['--json']]])('Ctrl-C prints what was found so far and exits 130: %j', async (flags) => {

@@ -1,77 +1,36 @@
-// Journals in memory, and their replay to the end.
+// Records simulated hosts into journal files, and replays journals to their end.
 
-import { type JournalSink, JournalWriter, Replay } from '../../src/journal/index.ts';
-import { type MeshEvent, type Random, randomBelow } from '../../src/swim/index.ts';
+import { JournalPlayer } from '../../agent/playback/journal-player.ts';
+import { type FileJournal, readJournal } from '../../src/journal/index.ts';
+import type { Cluster } from '../../src/sim/index.ts';
+import type { MeshEvent, Output } from '../../src/swim/index.ts';
 
-export class MemoryJournal extends JournalWriter {
-	readonly #chunks: Uint8Array[];
-
-	constructor(maxBytes = 64 * 1024 * 1024) {
-		const chunks: Uint8Array[] = [];
-		super({
-			maxBytes,
-			write: (bytes) => {
-				chunks.push(bytes.slice());
-				return true;
-			},
-		});
-		this.#chunks = chunks;
-	}
-
-	/** The file so far. */
-	get bytes(): Uint8Array {
-		this.flush();
-		return new Uint8Array(Buffer.concat(this.#chunks));
-	}
+/** Connects a journal to the host of that name, which must not have started yet. */
+export function recordHost(cluster: Cluster, name: string, journal: FileJournal): void {
+	const outputs: Output[] = [];
+	cluster.observe({
+		started(host) {
+			const { wallMs } = cluster;
+			if (host.name === name)
+				journal.start(host.machine, { now: () => host.clock(cluster.now), wallMs: (at) => wallMs + at });
+		},
+		event(host, event) {
+			if (host.name === name) outputs.push({ type: 'event', event });
+		},
+		stepped(host, _input, at) {
+			if (host.name === name) journal.step(host.clock(at), outputs.splice(0));
+		},
+	});
 }
 
-/** Goes on in another journal after a random number of entries, as soon as there can be a snapshot. */
-export class JournalSeries implements JournalSink {
-	readonly journals: MemoryJournal[] = [];
-	readonly #random: Random;
-	readonly #mostEntries: number;
-	#entriesLeft = 0;
-
-	constructor(random: Random, mostEntries: number) {
-		this.#random = random;
-		this.#mostEntries = mostEntries;
-	}
-
-	get isNextDue(): boolean {
-		return this.#entriesLeft <= 0;
-	}
-
-	open(...args: Parameters<JournalSink['open']>): void {
-		this.end('continued');
-		const journal = new MemoryJournal();
-		journal.open(...args);
-		this.journals.push(journal);
-		this.#entriesLeft = randomBelow(this.#random, this.#mostEntries);
-	}
-
-	add(entry: Parameters<JournalSink['add']>[0]): void {
-		this.journals.at(-1)?.add(entry);
-		this.#entriesLeft--;
-	}
-
-	end(reason: string): void {
-		this.journals.at(-1)?.end(reason);
-	}
-
-	/** Of the last one. */
-	checkpoint(): void {
-		this.journals.at(-1)?.checkpoint();
-	}
+/** For format 3. */
+export function playerOf(file: Uint8Array): JournalPlayer {
+	return new JournalPlayer({ unit: 'record', read: () => readJournal(file) });
 }
 
-export function replayAll(
-	file: Uint8Array,
-	options?: ConstructorParameters<typeof Replay>[1],
-): { replay: Replay; events: MeshEvent[] } {
-	const replay = new Replay(file, options);
+export function replayAll(file: Uint8Array): { player: JournalPlayer; events: MeshEvent[] } {
+	const player = playerOf(file);
 	const events: MeshEvent[] = [];
-	for (let step = replay.next(); step; step = replay.next()) {
-		for (const output of step.outputs) if (output.type === 'event') events.push(output.event);
-	}
-	return { replay, events };
+	for (let step = player.step(); step; step = player.step()) events.push(...step);
+	return { player, events };
 }

@@ -1,6 +1,6 @@
-// Hashes all outputs of a node. Recording and replay must have the same hash.
+// Hashes all outputs of a node.
 
-import { formatAddress, type Instant, type Memberlist, type Output, utf8, xxHash32 } from '../swim/index.ts';
+import { formatAddress, type Instant, type Memberlist, type Output, utf8, xxHash32 } from '../../swim/index.ts';
 
 const KIND: Readonly<Record<Output['type'], number>> = {
 	packet: 0,
@@ -12,18 +12,12 @@ const KIND: Readonly<Record<Output['type'], number>> = {
 	settled: 6,
 };
 
-/** Two chained 32-bit hashes. Packets and stream messages are hashed unencrypted, so that a replay needs no keys. */
+/** Two chained 32-bit hashes. Packets and stream messages are hashed unencrypted. */
 export class OutputHash {
 	#a = 0;
 	#b = 1;
 	readonly #numbers = new Float64Array(2);
 	readonly #numberBytes = new Uint8Array(this.#numbers.buffer);
-
-	/** Begins again. */
-	reset(): void {
-		this.#a = 0;
-		this.#b = 1;
-	}
 
 	/** Adds an unencrypted message that is sent in this step. */
 	bytes(clear: Uint8Array): void {
