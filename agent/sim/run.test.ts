@@ -1,6 +1,6 @@
 // `sim` from the command line to its output, in this process: text, JSON, report, exit code.
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -63,6 +63,20 @@ describe('a run', () => {
 		const { err } = await run(`sim --nodes 6 --for 5s --seed 2 --html ${path}`);
 		expect(err).toBe(`report   ${path}\n`);
 		expect(readFileSync(path, 'utf8')).toContain('<h1>6 nodes behaved.</h1>');
+	});
+
+	it.each(['--out', '--html'])('%s replaces its own earlier output, and nothing else', async (flag) => {
+		const line = `sim --nodes 3 --for 2s --seed 2 ${flag}`;
+		const [own, data, link] = [join(folder, `own${flag}`), join(folder, `data${flag}`), join(folder, `link${flag}`)];
+		writeFileSync(own, '');
+		for (let i = 0; i < 2; i++) expect((await run(`${line} ${own}`)).code).toBe(0);
+		writeFileSync(data, '<!doctype html>');
+		symlinkSync(data, link);
+		for (const path of [data, link, folder]) {
+			const err = expect.stringContaining(`${flag} ${path}: exists and is not a longbow-mesh`);
+			expect(await run(`${line} ${path}`)).toMatchObject({ code: 1, out: '', err });
+		}
+		expect(readFileSync(data, 'utf8')).toBe('<!doctype html>');
 	});
 
 	it('--scenario runs again what --json told of a run', async () => {

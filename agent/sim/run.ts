@@ -10,13 +10,16 @@ import { jsonDocument } from './json.ts';
 import { historyOf, measure, simulateOptions } from './measure.ts';
 import { printHeader, printResult } from './print.ts';
 import { Progress, Ticker } from './progress.ts';
-import { INTERRUPTED, writeOutput } from './report-file.ts';
+import { checkOutput, INTERRUPTED, writeOutput } from './report-file.ts';
 import { runSweep } from './sweep.ts';
 import { ViewJournal } from './view-journal.ts';
 
 /** Resolves to the exit code. */
 export async function runSim(invocation: Invocation): Promise<number> {
 	const request = readRequest(invocation);
+	// Also before the run, which can take minutes.
+	if (request.out !== undefined) await checkOutput('--out', request.out);
+	if (request.html !== undefined) await checkOutput('--html', request.html);
 	return interruptible((stop) => {
 		if (request.huntMs !== undefined) return runHunt(request, request.huntMs, invocation, stop);
 		if (request.sweep) return runSweep(request, request.sweep, invocation, stop);
