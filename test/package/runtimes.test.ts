@@ -1,11 +1,12 @@
 // On Bun and Deno, the package joins a cluster with Node.js members and serves the same HTTP routes.
 
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
+import { replayAll } from '../support/journals.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';
 import { Children } from './children.ts';
@@ -35,6 +36,15 @@ process.once('SIGTERM', async () => {
 });
 `;
 
+const RECORDER = `
+import { createMesh } from 'longbow-mesh';
+
+const journal = { path: process.argv[2], maxBytes: 65536 };
+const mesh = await createMesh({ name: 'recorder', bindHost: '127.0.0.1', port: 0, journal });
+for (let change = 1; change <= 200; change++) await mesh.setTags({ change: String(change) });
+await mesh.leave();
+`;
+
 describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each) => each.package)))('a service', () => {
 	let installed: InstalledPackage;
 	let mesh: Mesh;
@@ -48,6 +58,15 @@ describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each)
 	afterAll(async () => {
 		await mesh?.close();
 		installed?.[Symbol.dispose]();
+	});
+
+	it.each(RUNTIMES)('on $name records and rotates a journal', ({ name, package: directory, program, args }) => {
+		const runtime = join(repository, 'test/tools/node_modules', directory, program);
+		const path = join(installed.project, `${name}.lbj`);
+		writeFileSync(join(installed.project, 'recorder.mjs'), RECORDER);
+		execFileSync(runtime, [...args, 'recorder.mjs', path], { cwd: installed.project, timeout: 30_000 });
+		expect(replayAll(readFileSync(`${path}.old.3`)).player.ended).toBe('continued in the next file');
+		expect(replayAll(readFileSync(path)).player.source.self).toMatchObject({ state: 'left', tags: { change: '200' } });
 	});
 
 	it.each(RUNTIMES)(
