@@ -29,7 +29,7 @@ export interface AgentConfig {
 	readonly log: 'auto' | 'text' | 'json';
 	/** Lowest level of lines to log. */
 	readonly logLevel: 'info' | 'warn' | 'error';
-	/** File that records all inputs; `undefined` = no recording. */
+	/** Path of the journal; `undefined` = no recording. */
 	readonly journal: string | undefined;
 	/** Maximum size of the journal. */
 	readonly journalBytes: number;

@@ -1,4 +1,4 @@
-// The delegate of the first release. A journal that it recorded replays only with the same answers.
+// The Serf delegate of the first release, kept for the deprecated export `createReplayDelegate`.
 
 import {
 	type Address,

@@ -73,9 +73,9 @@ export interface Config {
 	readonly limits: Limits;
 }
 
-/** A configuration with what follows from the software, as journals record it. */
+/** A configuration with the version of the protocol extensions. */
 export interface VersionedConfig extends Config {
-	/** The version of the extensions that the tag `lb` announces. A journal is replayed with the version it recorded. */
+	/** The version of the extensions that the tag `lb` announces. The simulator can run older ones. */
 	readonly extensionVersion: number;
 }
 

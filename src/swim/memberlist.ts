@@ -182,14 +182,17 @@ export class Memberlist {
 	}
 
 	/**
-	 * The objects that hold all state between two steps. Their fields can be cloned while no stream is open, and no function
-	 * in them waits for the end of an exchange.
+	 * The internal objects of the machine; their names and fields can change in any version.
+	 * @deprecated Journals no longer contain snapshots.
 	 */
 	get parts(): Readonly<Record<string, object>> {
 		return Object.fromEntries(Object.entries(this).filter(([, part]) => typeof part === 'object'));
 	}
 
-	/** After the state of another machine has been copied into the parts of this one, which was not started. */
+	/**
+	 * Reattaches the delegate after the `parts` of another machine were copied into this one, which was not started.
+	 * @deprecated Journals no longer contain snapshots.
+	 */
 	resume(): void {
 		this.view.resume();
 		this.context.delegate.attach?.(this.commands.delegateHost(this));

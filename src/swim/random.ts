@@ -25,7 +25,7 @@ export function shuffle<Item>(
 	}
 }
 
-/** xoshiro128** seeded by splitmix32, for tests, simulations and journals. Not for cryptographic keys. */
+/** xoshiro128** seeded by splitmix32, for tests and simulations. Not for cryptographic keys. */
 export function seededRandom(seed: number): Random {
 	return new Xoshiro(seed);
 }

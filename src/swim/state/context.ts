@@ -153,7 +153,7 @@ export class Context {
 		return extension === 0 && !this.isFirstRelease;
 	}
 
-	/** In the replay of a journal that the first release recorded. */
+	/** Whether this node emulates the first release (`extensionVersion: 1`), as simulated hosts can. */
 	get isFirstRelease(): boolean {
 		return this.extensionVersion === 1;
 	}

@@ -23,7 +23,7 @@ export class Stalls {
 	start(): void {
 		const { now, extensionVersion } = this.#context;
 		this.startedAt = now;
-		// The first release reported stalls from the start on, and its journals replay as they were.
+		// The first release reported stalls from the start on.
 		this.startedUpAt = now + (extensionVersion > 1 ? SETTLED_MS : 0);
 	}
 
