@@ -50,8 +50,8 @@ export interface CodecOptions {
 	/** Receives decrypted packets. */
 	readonly tap?: PacketTap | undefined;
 	/**
-	 * Adds this many bytes to each packet, as label and encryption would. Used by replays, which have neither, so that
-	 * packets hold the same messages.
+	 * Adds this many bytes to each packet, as label and encryption would.
+	 * @deprecated Only the replay of journal formats 1 and 2 needed it.
 	 */
 	readonly reservedBytes?: number | undefined;
 }
@@ -60,7 +60,10 @@ export interface CodecOptions {
 export interface MemberlistCodec extends Codec {
 	/** Bytes that label and encryption add to each packet. */
 	readonly sealBytes: number;
-	/** Decodes the content of a packet that has been decrypted; `packetBytes` is its original length. Never throws. */
+	/**
+	 * Decodes the content of a packet that has been decrypted; `packetBytes` is its original length. Never throws.
+	 * @deprecated Only the replay of journal formats 1 and 2 needed it.
+	 */
 	readClear(clear: Uint8Array, packetBytes: number, handler: PacketHandler): void;
 }
 
