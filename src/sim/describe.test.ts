@@ -1,4 +1,4 @@
-// The one rendering of what nodes say: every kind of message, as it is on the wire and relative to a run.
+// Tests the one-line descriptions of packets, streams, events and command results.
 
 import { describe, expect, it } from 'vitest';
 import { EXTENSION_TAG, IdentityPool, ipBytes, type PacketWriter, utf8 } from '../swim/index.ts';
@@ -27,7 +27,7 @@ function said(write: (packet: PacketWriter) => void): string {
 	return describePacket(codec, naming, { bytes: packet.finish({ crc: false }), from: 'a', to: 'c' });
 }
 
-describe('a packet', () => {
+describe('describePacket', () => {
 	const none = new Uint8Array(0);
 	const digest = { a: 1, b: 0xabcdef };
 	it.each<[string, (packet: PacketWriter) => void]>([
@@ -55,11 +55,11 @@ describe('a packet', () => {
 			'what differs? 000000ff from 00000010 on (1390 bytes)',
 			(packet) => packet.syncRequest(255, 16, new Uint32Array(256)),
 		],
-	])('%s', (text, write) => {
+	])('formats %j', (text, write) => {
 		expect(said(write)).toBe(text);
 	});
 
-	it('lists what is alike together, in order', () => {
+	it('groups consecutive messages of the same type', () => {
 		const text = said((packet) => {
 			packet.ack(1, undefined, undefined);
 			packet.message(codec.alive(identity('c', '10.0.0.3'), 5));
@@ -82,17 +82,17 @@ describe('a packet', () => {
 		expect(page(10)).toMatch(/^page 00000009: 10 records \(\d+ bytes\), more follows$/);
 	});
 
-	it('says why bytes cannot be read', () => {
+	it('shows the rejection code of an undecodable packet', () => {
 		expect(describePacket(codec, naming, { bytes: Uint8Array.of(99), from: 'a', to: 'c' })).toBe(
 			'garbage (unknown-type)',
 		);
 	});
 });
 
-describe('what is written on a stream', () => {
+describe('describeStream', () => {
 	const ends = { from: 'a', to: 'c' };
 
-	it('reads the dialer as a listener does, and the other way round', () => {
+	it('decodes data written by the dialer and by the listener', () => {
 		const ping = codec.streamPing('dialer', 3, utf8('c'));
 		expect(describeStream(codec, naming, { ...ends, by: 'dialer', bytes: ping })).toBe('ping #3');
 		const ack = codec.streamAck('listener', 3);
@@ -106,13 +106,13 @@ describe('what is written on a stream', () => {
 		expect(describeStream(codec, naming, { ...ends, by: 'dialer', bytes })).toBe('push/pull (join): c@5 dead');
 	});
 
-	it('says so when it cannot be read', () => {
+	it('reports undecodable data', () => {
 		const bytes = Uint8Array.of(99, 1, 2, 3);
 		expect(describeStream(codec, naming, { ...ends, by: 'dialer', bytes })).toMatch(/^not readable \(/);
 	});
 });
 
-describe('events and answers', () => {
+describe('event and result descriptions', () => {
 	const stamp = { seq: 1, at: 6_000 };
 	const member = {
 		name: 'c',
@@ -126,7 +126,7 @@ describe('events and answers', () => {
 		seenAt: 0,
 	} as const;
 
-	it('tells a step with its reason, and an update with what has changed', () => {
+	it('include the reason for a state change and the changed fields of an update', () => {
 		expect(
 			describeEvent(
 				{ ...stamp, type: 'state', member, from: 'alive', to: 'suspect', why: { code: 'heard', by: 'a' } },
@@ -139,7 +139,7 @@ describe('events and answers', () => {
 		);
 	});
 
-	it('tells of a join address by address', () => {
+	it('include the result of a join for each address', () => {
 		const { address } = member;
 		const answers = [
 			{ address, ok: true, via: 'udp', members: 3 },

@@ -1,4 +1,4 @@
-// What packets, streams, events and answers say, in one line each: transcripts, replay and logs share this rendering.
+// One-line descriptions of packets, streams, events and command results.
 
 import { explainWhy } from '../status/index.ts';
 import {
@@ -29,21 +29,21 @@ import {
 	WireError,
 } from '../swim/index.ts';
 
-/** How addresses and numbers are shown. A transcript shows them relative to the run, so that they stay put. */
+/** Formats addresses and numbers. Transcripts use values relative to the run, to keep them stable. */
 export interface Naming {
-	/** Who is at the address. */
+	/** Returns the label of the node at an address. */
 	place(address: Address): string;
-	/** `owner`: the place whose count the number stands in. */
+	/** Formats a sequence number; `owner` is the node whose counter issued it. */
 	seqNo(owner: string, seqNo: number): string;
 	/** A member at an incarnation: `c+1`. */
 	member(name: string, incarnation: number): string;
-	/** A view digest (X2). */
+	/** Formats a view digest. */
 	view(a: number, b: number): string;
-	/** An exchange of views (X3). */
+	/** Formats the nonce of a state transfer. */
 	exchange(nonce: number): string;
 }
 
-/** Everything as it is on the wire. */
+/** Shows the raw wire values. */
 export const PLAIN_NAMING: Naming = {
 	place: formatAddress,
 	seqNo: (_owner, seqNo) => `#${seqNo}`,
@@ -69,7 +69,7 @@ export function describePacket(codec: Codec, naming: Naming, packet: DescribedPa
 	return text.parts.join(' + ');
 }
 
-/** The messages of one write on a stream, whole ones, as the machine writes them. */
+/** Describes the messages of one stream write, which always contains complete messages. */
 export function describeStream(
 	codec: Codec,
 	naming: Naming,
@@ -77,7 +77,7 @@ export function describeStream(
 ): string {
 	const parts: string[] = [];
 	const { by, from, to, bytes } = written;
-	// What the dialer wrote is read as a listener reads it.
+	// Decode with the receiver's role.
 	const decoder = codec.streamDecoder(by === 'dialer' ? 'listener' : 'dialer', streamText(parts, naming, from, to));
 	try {
 		decoder.push(bytes);
@@ -101,7 +101,7 @@ class PacketText implements PacketHandler {
 	readonly #codec: Codec;
 	readonly #naming: Naming;
 	readonly #packet: DescribedPacket;
-	/** What the open page says, and about how many members. */
+	/** The descriptions and the number of records in the current state transfer page. */
 	#records: string[] | undefined;
 	#recordCount = 0;
 
@@ -117,23 +117,23 @@ class PacketText implements PacketHandler {
 		let addressee = '';
 		if (name === '') addressee = ' to whoever is there';
 		else if (name !== to) addressee = ` for ${name}`;
-		this.#say(`ping ${this.#naming.seqNo(from, message.seqNo)}${addressee}${this.#view(message)}`);
+		this.#append(`ping ${this.#naming.seqNo(from, message.seqNo)}${addressee}${this.#view(message)}`);
 	}
 
 	indirectPing(message: IndirectPing): void {
 		const number = this.#naming.seqNo(this.#packet.from, message.seqNo);
 		const stream = message.dial ? ', on TCP too' : '';
-		this.#say(`indirect ping ${number}: please ping ${message.node.text()}${stream}`);
+		this.#append(`indirect ping ${number}: please ping ${message.node.text()}${stream}`);
 	}
 
 	ack(message: Ack): void {
 		const payload = message.payload.length > 0 ? ` payload=${message.payload.length} bytes` : '';
-		this.#say(`ack ${this.#naming.seqNo(this.#packet.to, message.seqNo)}${payload}${this.#view(message)}`);
+		this.#append(`ack ${this.#naming.seqNo(this.#packet.to, message.seqNo)}${payload}${this.#view(message)}`);
 	}
 
 	nack(message: Nack): void {
 		const stream = message.dialed === undefined ? '' : `, stream ${DIALED[message.dialed]}`;
-		this.#say(`nack ${this.#naming.seqNo(this.#packet.to, message.seqNo)}${stream}`);
+		this.#append(`nack ${this.#naming.seqNo(this.#packet.to, message.seqNo)}${stream}`);
 	}
 
 	alive(message: Alive): void {
@@ -141,39 +141,39 @@ class PacketText implements PacketHandler {
 		const host = ipText(message.addr.view());
 		const place = host === undefined ? 'a bad address' : this.#naming.place({ host, port: message.port });
 		const tags = this.#codec.decodeTags(message.meta.view());
-		this.#say(
+		this.#append(
 			`alive ${this.#naming.member(name, message.incarnation)}${place === name ? '' : ` at ${place}`}${tagsText(tags)}`,
 		);
 	}
 
 	suspect(message: Accusation): void {
-		this.#say(`suspect ${this.#accused(message)} by ${message.from.text()}`);
+		this.#append(`suspect ${this.#accused(message)} by ${message.from.text()}`);
 	}
 
 	dead(message: Accusation): void {
 		const left = message.node.text() === message.from.text();
-		this.#say(left ? `left ${this.#accused(message)}` : `dead ${this.#accused(message)} by ${message.from.text()}`);
+		this.#append(left ? `left ${this.#accused(message)}` : `dead ${this.#accused(message)} by ${message.from.text()}`);
 	}
 
 	user(body: ByteRange): void {
-		this.#say(`user message of ${body.length} bytes`);
+		this.#append(`user message of ${body.length} bytes`);
 	}
 
 	directMessage({ from, number, body }: DirectMessage): void {
-		this.#say(`message ${number} of ${utf8Text(from)} (${body.length} bytes)`);
+		this.#append(`message ${number} of ${utf8Text(from)} (${body.length} bytes)`);
 	}
 
 	directAck({ from, number }: DirectAck): void {
-		this.#say(`${utf8Text(from)} has message ${number}`);
+		this.#append(`${utf8Text(from)} has message ${number}`);
 	}
 
 	syncRequest(message: SyncRequest): void {
 		const from = message.cursor === 0 ? '' : ` from ${hex32(message.cursor)} on`;
-		this.#say(`what differs? ${this.#naming.exchange(message.nonce)}${from} (${message.packetBytes} bytes)`);
+		this.#append(`what differs? ${this.#naming.exchange(message.nonce)}${from} (${message.packetBytes} bytes)`);
 	}
 
 	beacon({ number, ageMs }: BeaconMessage): void {
-		this.#say(`beacon ${number}, ${ageMs} ms old`);
+		this.#append(`beacon ${number}, ${ageMs} ms old`);
 	}
 
 	syncPage(): void {
@@ -194,7 +194,7 @@ class PacketText implements PacketHandler {
 	}
 
 	rejected(code: RejectCode, _detail: string): void {
-		this.#say(`garbage (${code})`);
+		this.#append(`garbage (${code})`);
 	}
 
 	#accused(message: Accusation): string {
@@ -207,8 +207,8 @@ class PacketText implements PacketHandler {
 		return a === 0 && b === 0 ? ' view?' : ` view=${this.#naming.view(a, b)}`;
 	}
 
-	/** `alive a+1` and `alive b+0` in a row are `alive a+1, b+0`. */
-	#say(text: string): void {
+	/** Appends a message, merging consecutive ones of the same type: `alive a+1, b+0`. */
+	#append(text: string): void {
 		const said = this.#records ?? this.parts;
 		this.#recordCount++;
 		const kind = text.slice(0, text.indexOf(' ') + 1);
@@ -232,7 +232,7 @@ function streamText(parts: string[], naming: Naming, from: string, to: string): 
 	};
 }
 
-/** One event in a sentence, without the node that tells it. */
+/** Describes an event, without the name of the node that emitted it. */
 export function describeEvent(event: MeshEvent, naming: Naming): string {
 	switch (event.type) {
 		case 'state':
@@ -268,7 +268,7 @@ export function describeEvent(event: MeshEvent, naming: Naming): string {
 	}
 }
 
-/** What became of a command. */
+/** Describes the result of a command. */
 export function describeResult(result: CommandResult, naming: Naming): string {
 	switch (result.type) {
 		case 'join':
@@ -305,7 +305,7 @@ function probeText({ member: name, answer, helpers, stream }: Extract<MeshEvent,
 		stream: 'it answered on TCP alone',
 		none: stream ? 'no answer, on TCP neither' : 'no answer',
 	}[answer];
-	// Once it is settled nobody waits for the other helpers: only in the end is silence an answer.
+	// List silent helpers only if the probe failed: a successful probe does not wait for them.
 	const asked = helpers
 		.filter((helper) => answer === 'none' || helper.answer !== undefined)
 		.map((helper) => `${helper.name}: ${helper.answer ?? 'silent'}`);
@@ -327,7 +327,7 @@ function member({ name, incarnation }: { name: string; incarnation: number }, na
 	return naming.member(name, incarnation);
 }
 
-/** The user's tags; our own mark says nothing here, its absence does. */
+/** Formats the user's tags. The `lb` extension tag is hidden; a member without it is marked `foreign`. */
 export function tagsText(tags: Readonly<Record<string, string>>): string {
 	const { lb, ...rest } = tags;
 	const entries = Object.entries(rest).map(([key, value]) => ` ${key}=${value}`);

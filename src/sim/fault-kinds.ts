@@ -1,15 +1,15 @@
-// Kinds of faults, as people call them: for the description of a run and the lanes of its report.
+// Display names of the kinds of faults, for run descriptions and reports.
 
 import type { Fault } from './history.ts';
 
-/** One kind of fault. Each fault is of one kind. */
+/** A category of faults. Each fault belongs to exactly one. */
 export interface FaultKind {
 	readonly one: string;
 	readonly many: string;
 	includes(fault: Fault): boolean;
 }
 
-/** In the order in which they are told. */
+/** In display order. */
 export const FAULT_KINDS: readonly FaultKind[] = [
 	kind('partition', 'partitions', (fault) => fault.type === 'partition' && !fault.refuses),
 	kind('refusing partition', 'refusing partitions', (fault) => fault.type === 'partition' && !!fault.refuses),
@@ -21,7 +21,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
 	kind('slow process', 'slow processes', ({ type }) => type === 'slow'),
 	kind('crash', 'crashes', (fault) => fault.type === 'crash' && !fault.machine),
 	kind('machine crash', 'machine crashes', (fault) => fault.type === 'crash' && !!fault.machine),
-	kind('goodbye', 'goodbyes', ({ type }) => type === 'leave'),
+	kind('leave', 'leaves', ({ type }) => type === 'leave'),
 	kind('burst join', 'burst joins', ({ type }) => type === 'join'),
 	kind('tag update', 'tag updates', ({ type }) => type === 'tags'),
 ];

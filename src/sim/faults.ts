@@ -1,4 +1,4 @@
-// Performs a history on a simulated cluster: starts its hosts, and lets every fault begin and end in its time.
+// Applies a fault history to a simulated cluster: starts the hosts and schedules each fault.
 
 import { type Address, utf8, xxHash32 } from '../swim/index.ts';
 import type { Cluster, HostOptions } from './cluster.ts';
@@ -11,7 +11,7 @@ import type { Weather } from './weather.ts';
 
 type Stop = Extract<Fault, { type: 'crash' | 'leave' }>;
 
-/** A host whose first life is recorded; it behaves as if it were not. */
+/** A host whose first process instance is recorded to a journal. Recording does not affect the run. */
 export interface RecordedHost {
 	readonly host: string;
 	readonly sink: JournalSink;
@@ -30,7 +30,7 @@ export class Faults {
 	readonly #history: readonly Fault[];
 	readonly #seed: number;
 	readonly #seeds: { readonly address: Address }[] = [];
-	/** Goodbyes under way, by the number of the command. */
+	/** Leaves in progress, by command ID. */
 	readonly #leaving = new Map<number, SimHost>();
 	readonly #badLinks: (() => void)[] = [];
 	#recorded: RecordedHost | undefined;
@@ -44,7 +44,7 @@ export class Faults {
 		cluster.observe({ settled: (_, id) => this.#left(id) });
 	}
 
-	/** Starts all hosts at once and plans all faults. */
+	/** Starts all hosts at once and schedules all faults. */
 	begin(): void {
 		const { nodes, badLinks, badLinkLoss, packetlessLinks, streamlessLinks, refusingLinks = 0 } = this.#weather;
 		this.#cluster.network.weather = this.#weather.link;
@@ -58,7 +58,7 @@ export class Faults {
 		for (const fault of this.#history) this.#cluster.time.at(fault.at, () => this.#perform(fault));
 	}
 
-	/** The network is as good as new. All faults of the history must be over. */
+	/** Restores a fault-free network. All faults in the history must have ended. */
 	heal(): void {
 		this.#cluster.network.weather = CALM;
 		for (const end of this.#badLinks) end();
@@ -120,7 +120,7 @@ export class Faults {
 	#planReturn({ host: name, back }: Stop, host: SimHost): void {
 		if (!back) return;
 		this.#cluster.time.after(back.afterMs, () => {
-			// Whoever is still saying goodbye is cut short.
+			// Kill the old process in case it is still leaving.
 			this.#cluster.kill(host);
 			this.#start(back.name ?? name, back, host.address);
 		});
@@ -145,7 +145,7 @@ export class Faults {
 		return this.#cluster.add(name, { ...this.#traits(name), ...(address && { address }), ...(journal && { journal }) });
 	}
 
-	/** By name and seed alone, so that a host is the same when others are taken out of the run. */
+	/** Derives a host's options from its name and the seed only, so that shrinking a run does not change them. */
 	#traits(name: string): HostOptions {
 		const { clockSkew, foreign, nodes, streams, proxies = 0 } = this.#weather;
 		const index = /^n\d+$/.test(name) ? Number(name.slice(1)) : -1;

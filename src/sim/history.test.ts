@@ -1,4 +1,4 @@
-// Drawn histories: released weather keeps its own, and each fault that is drawn is described in words.
+// Tests that generated fault histories are stable across releases, and that every fault has a description.
 
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../swim/index.ts';
@@ -6,8 +6,8 @@ import { drawHistory, type Fault } from './history.ts';
 import { WEATHERS } from './weather.ts';
 import { weatherText } from './weather-text.ts';
 
-describe('a drawn history', () => {
-	it('is the one that the first release drew, where the weather has only the faults of that release', () => {
+describe('drawHistory', () => {
+	it("generates the same faults as the first release for that release's fault profile", () => {
 		const { refusals, refusingLinks, streamCuts, machineCrashes, proxies, ...storm } = WEATHERS.storm;
 		const history = drawHistory(storm, seededRandom(5), 60_000);
 		expect(history.filter(({ type }) => type === 'cut' || type === 'crash')).toEqual([
@@ -21,7 +21,7 @@ describe('a drawn history', () => {
 		expect(drawHistory(WEATHERS.storm, seededRandom(5), 60_000)).toEqual(history);
 	});
 
-	it('has refusals and lost machines where the weather has them', () => {
+	it('includes refused connections and machine crashes if the profile enables them', () => {
 		const weather = { ...WEATHERS.storm, refusals: 1, streamCuts: 3, machineCrashes: 1 };
 		const history = drawHistory(weather, seededRandom(5), 60_000);
 		const text = weatherText(weather, history);
@@ -30,7 +30,7 @@ describe('a drawn history', () => {
 	});
 });
 
-describe('a description', () => {
+describe('weatherText', () => {
 	it('names every kind of fault', () => {
 		const time = { at: 0, forMs: 2_000 };
 		const history: Fault[] = [

@@ -1,24 +1,24 @@
-// The history of a run: the faults that happen in it, each a plain value, so that shrinking can take it away.
+// The fault history of a run: a list of plain values, from which shrinking can remove entries.
 
 import { type Random, randomBelow, shuffle } from '../swim/index.ts';
 import type { SimTime } from './time-queue.ts';
 import type { Weather } from './weather.ts';
 
-/** Comes back after a stop: under its own name or a new one, at its own address or a new one. */
+/** How a host restarts after a crash or leave. */
 export interface Return {
 	readonly afterMs: number;
-	/** Absent = the same name. */
+	/** The new name. Defaults to the previous one. */
 	readonly name?: string;
-	/** At an address where nobody was before. */
+	/** Whether it restarts at a previously unused address. */
 	readonly moves: boolean;
 }
 
 /**
- * One fault. Hosts are named; a fault of a host that does not run then does nothing. `at` and `forMs` are simulated time.
- * `refuses`: a firewall refuses streams (TCP) at once, as a dead process's kernel does; else nothing comes back.
+ * A scheduled fault. `at` and `forMs` are simulated milliseconds. A fault has no effect on a host that is not running.
+ * With `refuses`, a firewall refuses TCP connections immediately instead of dropping them silently.
  */
 export type Fault =
-	/** Nothing passes between these and all others. `flapMs`: on and off in turns of that length; 0 = without a break. */
+	/** Separates `side` from all other hosts. If `flapMs` is not 0, the partition toggles at that interval. */
 	| {
 			readonly type: 'partition';
 			readonly at: SimTime;
@@ -28,8 +28,8 @@ export type Fault =
 			readonly refuses?: boolean;
 	  }
 	/**
-	 * Nothing passes in one direction; an absent end = everybody: without `from`, `to` is deaf; without `to`, `from` is mute.
-	 * `streamsOnly`: packets pass, as where the accept queue of `to` is full or, if streams are refused, nobody listens.
+	 * A one-way partition. An omitted `from` or `to` means all hosts. With `streamsOnly`, only TCP is blocked, like a
+	 * full accept queue or, with `refuses`, a closed port.
 	 */
 	| {
 			readonly type: 'cut';
@@ -40,9 +40,9 @@ export type Fault =
 			readonly refuses?: boolean;
 			readonly streamsOnly?: boolean;
 	  }
-	/** The process runs nothing for so long. */
+	/** Suspends the process for `forMs`. */
 	| { readonly type: 'stall'; readonly at: SimTime; readonly forMs: number; readonly host: string }
-	/** Each input takes the process so long. */
+	/** Makes the process spend `costMs` on each input. */
 	| {
 			readonly type: 'slow';
 			readonly at: SimTime;
@@ -50,7 +50,7 @@ export type Fault =
 			readonly host: string;
 			readonly costMs: number;
 	  }
-	/** The process ends without a word. `machine`: its machine too, so that nothing refuses streams. */
+	/** Kills the process. With `machine`, the whole machine fails, so connections time out instead of being refused. */
 	| {
 			readonly type: 'crash';
 			readonly at: SimTime;
@@ -58,9 +58,9 @@ export type Fault =
 			readonly machine?: boolean;
 			readonly back?: Return;
 	  }
-	/** The process says goodbye and ends. */
+	/** The process leaves gracefully and exits. */
 	| { readonly type: 'leave'; readonly at: SimTime; readonly host: string; readonly back?: Return }
-	/** These start all at once. */
+	/** Starts these hosts simultaneously. */
 	| { readonly type: 'join'; readonly at: SimTime; readonly hosts: readonly string[] }
 	| {
 			readonly type: 'tags';
@@ -69,15 +69,15 @@ export type Fault =
 			readonly tags: Readonly<Record<string, string>>;
 	  };
 
-/** The first so many hosts are known to everybody from the start, so they always come back to where they were. */
+/** The number of seed hosts. They always restart at the same address. */
 export const SEED_HOSTS = 3;
 
-/** Name of the host with that number among those of the start. */
+/** Returns the name of the initial host with this index: `n0`, `n1` and so on. */
 export function hostName(index: number): string {
 	return `n${index}`;
 }
 
-/** Everybody who can ever run: those of the start, those who join, and the new names of those who come back. */
+/** Returns every host name in a run: initial hosts, later joiners and hosts that restart under a new name. */
 export function hostNames({ nodes }: Weather, history: readonly Fault[]): Set<string> {
 	const names = new Set(Array.from({ length: nodes }, (_, i) => hostName(i)));
 	for (const fault of history) {
@@ -87,13 +87,13 @@ export function hostNames({ nodes }: Weather, history: readonly Fault[]): Set<st
 	return names;
 }
 
-/** Draws what happens in a run of that length; every fault is over by its end. */
+/** Generates random faults for a run. All of them end within `durationMs`. */
 export function drawHistory(weather: Weather, random: Random, durationMs: number): Fault[] {
 	const faults = new HistoryDraw(weather, random, durationMs).faults();
 	return clipHistory(faults, durationMs);
 }
 
-/** Drops what begins after the end and shortens what would last beyond it, so that a run can be healed by then. */
+/** Drops faults that start after `durationMs`, and shortens those that would outlast it. */
 export function clipHistory(history: readonly Fault[], durationMs: number): Fault[] {
 	const clipped: Fault[] = [];
 	for (const fault of history) {
@@ -107,7 +107,7 @@ export function clipHistory(history: readonly Fault[], durationMs: number): Faul
 	return clipped.sort((a, b) => a.at - b.at);
 }
 
-/** Draws each kind of fault in turn. */
+/** Generates the random faults of each kind. */
 class HistoryDraw {
 	readonly #weather: Weather;
 	readonly #random: Random;
@@ -142,7 +142,7 @@ class HistoryDraw {
 		];
 	}
 
-	/** As many as the rate a minute says; what is left of a whole one is decided by chance. */
+	/** Generates faults at the given rate, rounding the count up or down at random. */
 	#many(perMinute: number, draw: (index: number) => Fault): Fault[] {
 		const count = Math.floor((perMinute * this.#durationMs) / 60_000 + this.#random.uint32() / 0x1_0000_0000);
 		return Array.from({ length: count }, (_, i) => draw(i));
@@ -193,7 +193,7 @@ class HistoryDraw {
 		return { type: 'crash', ...stop, ...(this.#happens(this.#weather.machineCrashes) && { machine: true }) };
 	}
 
-	/** Who stops when, and how it comes back. */
+	/** Picks a host, the time at which it stops, and whether and how it restarts. */
 	#stop(): { readonly at: SimTime; readonly host: string; readonly back?: Return } {
 		const host = this.#host();
 		const at = this.#time();
@@ -235,7 +235,7 @@ class HistoryDraw {
 		return this.#names[randomBelow(this.#random, this.#names.length)]!;
 	}
 
-	/** Draws nothing where it never happens, so that weather without these faults keeps its history. */
+	/** Consumes no random number if `share` is 0, so that profiles without these faults keep their histories. */
 	#happens(share = 0): boolean {
 		return share > 0 && this.#random.uint32() < share * 0x1_0000_0000;
 	}
@@ -244,7 +244,7 @@ class HistoryDraw {
 		return this.#within(0, this.#durationMs);
 	}
 
-	/** Whole milliseconds: short to print, and the same on every machine. */
+	/** Returns a random integer in the range. Integers print compactly and identically on every platform. */
 	#within(low: number, high: number): number {
 		return Math.round(low + (high - low) * (this.#random.uint32() / 0x1_0000_0000));
 	}

@@ -1,10 +1,10 @@
-// The read model over a simulated host: what its views would show, in simulated time.
+// The status read model of a simulated host.
 
 import { NodeStatus } from '../status/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { SimHost } from './host.ts';
 
-/** Make it before the host takes its first input, and hand it each event of the host. */
+/** Creates the status model of a host. Call it before the host's first input, and pass each event to its `note`. */
 export function hostStatus(cluster: Cluster, host: SimHost): NodeStatus {
 	const epochMs = cluster.wallMs - cluster.now;
 	return new NodeStatus({

@@ -1,14 +1,14 @@
-// A simulated host: one machine, its clock, and the ways in which a process can be slow or stopped.
+// A simulated host: its state machine, its clock, and its stalled or slow state.
 
 import type { Address, Input, Instant, Memberlist } from '../swim/index.ts';
 import type { SimTime, Task } from './time-queue.ts';
 
-/** What a proxy does with a stream for a host that does not run, once it has accepted it: closes it, or says nothing. */
+/** What a proxy does after accepting a connection for a host that is down: close it, or stay silent. */
 export const PROXY_KINDS = ['closes', 'mute'] as const;
 /** One of {@link PROXY_KINDS}. */
 export type ProxyKind = (typeof PROXY_KINDS)[number];
 
-/** One process of a cluster. A restart is another one of the same name. */
+/** One process instance in a simulated cluster. A restart creates a new `SimHost` with the same name. */
 export class SimHost implements Task {
 	readonly name: string;
 	/** Position in the order of starts; a restart is a new host. */
@@ -16,25 +16,25 @@ export class SimHost implements Task {
 	readonly address: Address;
 	readonly machine: Memberlist;
 	readonly startedAt: SimTime;
-	/** Its clock runs so many times as fast as simulated time. */
+	/** The speed of its clock relative to simulated time. */
 	readonly clockRate: number;
 	up = true;
-	/** Whether its machine runs, with or without the process: then it refuses streams that nobody accepts. */
+	/** Whether its operating system is up, and so refuses connections when the process is not listening. */
 	hasKernel = true;
-	/** Stands before the host and accepts streams for it, even when it does not run. */
+	/** A proxy that accepts connections even while the host is down. */
 	readonly proxy?: ProxyKind | undefined;
-	/** Until then it runs no code; what arrives waits in `inbox`. */
+	/** The process is suspended until this time; inputs queue in `inbox`. */
 	busyUntil: SimTime = 0;
 	readonly inbox: Input[] = [];
-	/** Processing time of one input: a slow or starved process. */
+	/** Processing time per input, to simulate a slow or CPU-starved process. */
 	costMs = 0;
-	/** When its planned wake-up comes, so that each is planned once. */
+	/** The time of its next scheduled wake-up, which prevents duplicates. */
 	wakeAt: SimTime = Number.POSITIVE_INFINITY;
-	/** The deadline of its machine after its last step, on its own clock: most wake-ups come in vain and look at nothing else. */
+	/** The state machine's deadline, on the host's clock. Cached, because most wake-ups only need to check it. */
 	deadline: Instant = Number.POSITIVE_INFINITY;
-	/** Its link is in a burst of losses; kept by the network. */
+	/** Whether its inbound link is in a loss burst. Maintained by the network. */
 	inBurst = false;
-	/** Told when its planned time has come. */
+	/** Called at each scheduled wake-up. */
 	readonly #woken: (host: SimHost) => void;
 
 	constructor(
@@ -51,17 +51,17 @@ export class SimHost implements Task {
 		this.#woken = woken;
 	}
 
-	/** The time for which it was planned has come: its timer may be due. */
+	/** Called by the time queue at a scheduled wake-up. */
 	run(): void {
 		this.#woken(this);
 	}
 
-	/** What its own clock says at a simulated time. */
+	/** Converts simulated time to the host's clock. */
 	clock(time: SimTime): number {
 		return (time - this.startedAt) * this.clockRate;
 	}
 
-	/** The simulated time of an instant of its own clock. */
+	/** Converts an instant on the host's clock to simulated time. */
 	timeOf(instant: number): SimTime {
 		return this.startedAt + instant / this.clockRate;
 	}

@@ -1,6 +1,6 @@
-// The hunt: run after run in drawn weather, until an invariant breaks, the runs are done or the time is up.
+// Seed search: runs random fault profiles until an invariant is violated or a limit is reached.
 
-import { Promises, type WeatherClass } from './checkers/index.ts';
+import { Guarantees, type WeatherClass } from './checkers/index.ts';
 import { type Shrunk, shrink } from './shrink.ts';
 import {
 	DEFAULT_DURATION_MS,
@@ -13,59 +13,59 @@ import {
 
 const HOUR_MS = 3_600_000;
 
-/** Which seeds, and when to stop. */
+/** Options of a seed search: the first seed and the stop conditions. */
 export interface HuntOptions extends Omit<SimulateOptions, 'seed' | 'onProgress'> {
-	/** First seed; the following ones come after it. Default 1. */
+	/** The first of the consecutive seeds. Default 1. */
 	readonly seed?: number;
-	/** Most runs. Default: until `isOver`. */
+	/** Maximum number of runs. Unlimited by default. */
 	readonly runs?: number;
-	/** Looked at between runs, while shrinking and, by `hunt`, once a simulated second; true ends the hunt. Whoever has a clock decides. */
+	/** Return true to stop the search. Polled between runs, while shrinking, and by `hunt` once per simulated second. */
 	readonly isOver?: () => boolean;
-	/** After each run. */
+	/** Called after each run. */
 	readonly onRun?: (report: SimReport, soFar: HuntReport) => void;
-	/** Runs that break an invariant are kept up to so many; then the hunt ends. Default 1. */
+	/** Stop after this many failing runs. Default 1. */
 	readonly mostFailures?: number;
 	/** Whether failures are shrunk. Default true. */
 	readonly shrink?: boolean;
 }
 
-/** What happened in all runs of one class of weather. */
+/** Totals of all runs in one fault class. */
 export interface HuntClass {
 	runs: number;
-	/** Hosts at the start times simulated hours: what false deaths are a rate of. */
+	/** Initial hosts times simulated hours: the denominator for false death rates. */
 	hostHours: number;
 	falseDeaths: number;
 	falseSuspicions: number;
 }
 
-/** A run that broke an invariant, and the smallest one found that does. */
+/** A run that violated an invariant, and its minimized version. */
 export interface Failure {
 	readonly report: SimReport;
 	readonly shrunk: Shrunk | undefined;
 }
 
-/** What came of all runs so far. */
+/** The accumulated results of a seed search. */
 export interface HuntReport {
 	runs: number;
 	simulatedMs: number;
 	packets: number;
 	readonly classes: Readonly<Record<WeatherClass, HuntClass>>;
-	/** Of each run that converged, ascending once the hunt is over. */
+	/** The convergence time of each run that converged. Sorted when the search ends. */
 	readonly convergedMs: number[];
 	readonly failures: Failure[];
 }
 
-/** Runs seed after seed until enough of them, or one that breaks an invariant. */
+/** Searches consecutive seeds for a run that violates an invariant. */
 export function hunt(options: HuntOptions = {}): HuntReport {
 	const steps = hunting(options);
-	for (let goOn: boolean | undefined; ; ) {
-		const { value, done } = steps.next(goOn);
+	for (let proceed: boolean | undefined; ; ) {
+		const { value, done } = steps.next(proceed);
 		if (done) return value;
-		goOn = !options.isOver?.();
+		proceed = !options.isOver?.();
 	}
 }
 
-/** The same hunt in steps of about a simulated second, for whoever has other things to do between them; false ends it. */
+/** Like {@link hunt}, but yields about once per simulated second. Call `next(false)` to stop. */
 export function* hunting(options: HuntOptions = {}): Generator<SimProgress, HuntReport, boolean | undefined> {
 	const { runs = Number.POSITIVE_INFINITY, isOver = () => false, mostFailures = 1, ...others } = options;
 	const { seed = 1, shrink: shrinks = true, onRun, ...rest } = others;
@@ -74,7 +74,7 @@ export function* hunting(options: HuntOptions = {}): Generator<SimProgress, Hunt
 		const run: SimulateOptions = { ...rest, seed: seed + i };
 		const report = yield* simulation(run);
 		if (!report.complete && report.violations.length === 0) break;
-		count(total, report, new Promises(report.weather, report.history, rest.host ?? {}).weatherClass);
+		count(total, report, new Guarantees(report.weather, report.history, rest.host ?? {}).weatherClass);
 		if (report.violations.length > 0) {
 			total.failures.push({ report, shrunk: shrinks ? shrink(run, { isOver }) : undefined });
 		}
@@ -103,7 +103,7 @@ function count(total: HuntReport, report: SimReport, weatherClass: WeatherClass)
 	kind.falseSuspicions += report.falseSuspicions;
 }
 
-/** The command that repeats a drawn run: all that happens in it follows from seed and duration. */
+/** Returns the command that reproduces a random run, which depends only on its seed and duration. */
 export function reproduction({
 	seed,
 	durationMs = DEFAULT_DURATION_MS,
@@ -111,7 +111,7 @@ export function reproduction({
 	return `longbow-mesh sim --weather drawn --seed ${seed} --for ${durationMs}ms`;
 }
 
-/** One line that holds a whole run, drawn or shrunk, for test/simulation/regressions.test.ts. */
+/** Serializes a run's options and faults as one line of JSON, for use as a regression case. */
 export function caseLine(run: SimulateOptions): string {
 	const { observe: _observe, onProgress: _onProgress, record: _record, ...options } = run;
 	return JSON.stringify({ ...options, ...drawRun(options) });

@@ -1,28 +1,30 @@
-// Who watches a run, and what: a step costs nothing that nobody watches.
+// Observers of a run, indexed by hook so that unused hooks cost nothing.
 
 import type { Address, CommandResult, Input, MeshEvent, MessageCommand, NetworkOutput } from '../swim/index.ts';
 import type { SimHost } from './host.ts';
 import type { SimTime } from './time-queue.ts';
 
-/** Watches a run from outside: checkers, transcripts, statistics. All optional; called in the order of the run. */
+/** Optional hooks for observing a run, called in simulation order. Used by checkers, transcripts and statistics. */
 export interface Observer {
-	/** A host tells something. */
+	/** Called when a host emits an event. */
 	event?(host: SimHost, event: MeshEvent, at: SimTime): void;
-	/** `arrivals`: after how many milliseconds it comes, once for each copy; none when it is lost or nobody is there. */
+	/**
+	 * Called when a packet is sent. `arrivals` has the delay of each delivered copy, and is empty if the packet is lost.
+	 */
 	packet?(from: SimHost, to: Address, bytes: Uint8Array, at: SimTime, arrivals: readonly number[]): void;
-	/** What a host does to a stream, before the network has it. */
+	/** Called when a host opens, writes to, ends or resets a stream. */
 	stream?(host: SimHost, output: Exclude<NetworkOutput, { type: 'packet' }>, at: SimTime): void;
-	/** A command of a host is done. */
+	/** Called when a command completes. */
 	settled?(host: SimHost, id: number, result: CommandResult): void;
-	/** A host has begun to run; its first input is still to come. */
+	/** Called when a host starts, before its first input. */
 	started?(host: SimHost): void;
-	/** A host has stopped, by whatever cause. */
+	/** Called when a host stops for any reason. */
 	stopped?(host: SimHost): void;
-	/** After every step of a host. */
+	/** Called after each step of a host's state machine. */
 	stepped?(host: SimHost, input: Input | MessageCommand, at: SimTime): void;
 }
 
-/** Those who watch, by what they watch, each list in the order in which they came. */
+/** The observers of each hook, in registration order. */
 export class Observers implements Readonly<Record<keyof Observer, readonly Observer[]>> {
 	readonly event: Observer[] = [];
 	readonly packet: Observer[] = [];

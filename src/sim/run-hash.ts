@@ -1,16 +1,16 @@
-// The fingerprint of a run: equal exactly when two runs did the same, byte for byte.
+// The state hash of a run, used to check that two runs are identical byte for byte.
 
 import { xxHash32, xxHash32Words } from '../swim/index.ts';
 
 const numbers = new Float64Array(4);
 const words = new Int32Array(numbers.buffer);
 
-/** Two 32-bit hashes, chained over everything that hosts said. */
+/** A running hash of all host outputs, made of two chained 32-bit hashes. */
 export class RunHash {
 	#a = 0;
 	#b = 1;
 
-	/** A word of the run: when, by whom, what kind, and the bytes, if any. */
+	/** Adds one output: its time, host index, kind and optional bytes. */
 	add(at: number, host: number, kind: number, bytes: Uint8Array | undefined): void {
 		numbers[0] = at;
 		numbers[1] = host;
@@ -23,7 +23,7 @@ export class RunHash {
 		this.#b = xxHash32(bytes, this.#b);
 	}
 
-	/** 16 hex digits. */
+	/** The hash as 16 hex digits. */
 	get text(): string {
 		return this.#a.toString(16).padStart(8, '0') + this.#b.toString(16).padStart(8, '0');
 	}

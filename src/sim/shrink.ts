@@ -1,26 +1,26 @@
-// Shrinking: from a run that breaks an invariant to one with fewer hosts, faults and seconds that still breaks it.
+// Minimizes a failing run to fewer hosts, faults and seconds that still violate the same invariant.
 
 import { clipHistory, type Fault } from './history.ts';
 import { drawRun, type SimReport, type SimulateOptions, simulate } from './simulate.ts';
 import type { Weather } from './weather.ts';
 
-/** What is left of a run that broke an invariant. */
+/** The result of minimizing a failing run. */
 export interface Shrunk {
-	/** The smallest run found; give it to `simulate` to see it again. */
+	/** The smallest failing run found. Pass it to `simulate` to reproduce the failure. */
 	readonly options: SimulateOptions & { readonly weather: Weather; readonly history: readonly Fault[] };
 	readonly report: SimReport;
-	/** Runs that it took. */
+	/** Number of runs that were tried. */
 	readonly tries: number;
 }
 
 export interface ShrinkLimits {
-	/** Default 200. */
+	/** Maximum number of runs. Default 200. */
 	readonly mostTries?: number;
-	/** Looked at before each run: true = that is enough. */
+	/** Polled before each run. Return true to stop. */
 	readonly isOver?: () => boolean;
 }
 
-/** Kinds of weather that may be calmed, one after the other. */
+/** The fault profile settings that shrinking tries to disable, one at a time. */
 const CALMED = [
 	'badLinks',
 	'packetlessLinks',
@@ -34,8 +34,8 @@ const CALMED = [
 const LINK_CALMED = ['loss', 'burstStart', 'jitterMs', 'reorder', 'duplication'] as const;
 
 /**
- * Removes and halves while the first violation's checker still objects. `simulate` may be replaced,
- * as by one with other sources.
+ * Removes hosts, faults and time from a failing run as long as the same checker still reports a violation. `run`
+ * replaces `simulate`, for example with a patched build.
  */
 export function shrink(options: SimulateOptions, limits: ShrinkLimits = {}, run: typeof simulate = simulate): Shrunk {
 	return new Shrinking(options, limits, run).run();
@@ -59,13 +59,13 @@ class Shrinking {
 
 	run(): Shrunk {
 		if (this.#checker !== undefined) {
-			// What one step has made possible another may use, so all are tried again until none helps.
+			// One reduction may enable another, so repeat until none succeeds.
 			while (this.#seconds() || this.#hosts() || this.#faults() || this.#calm());
 		}
 		return { options: this.#best, report: this.#report, tries: this.#tries };
 	}
 
-	/** Nothing after the first violation matters, and often the faults may all come earlier. */
+	/** Tries to end the run at the first violation, or earlier. */
 	#seconds(): boolean {
 		const durationMs = this.#report.durationMs;
 		const first = this.#report.violations[0]!.at;
@@ -83,7 +83,7 @@ class Shrinking {
 		return down(weather.nodes >> 1) || down(Math.ceil(weather.nodes * 0.75)) || down(weather.nodes - 1);
 	}
 
-	/** Halves, quarters and so on of the history are left out, at last single faults. */
+	/** Tries removing halves of the history, then quarters, down to single faults. */
 	#faults(): boolean {
 		const { history } = this.#best;
 		for (let size = Math.ceil(history.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {

@@ -1,80 +1,80 @@
-// One run: a cluster in drawn or given weather, watched by all checkers; first faults, then the healed network must converge.
+// Runs one simulation under the invariant checkers: a phase with faults, then recovery and convergence.
 
 import { type MeshEvent, seededRandom } from '../swim/index.ts';
-import { Chatter } from './chatter.ts';
 import {
 	CHECKERS,
 	type Checker,
 	type CheckerKind,
 	Convergence,
 	convergenceBoundMs,
-	Lives,
-	Promises,
-	RunCutShort,
+	Guarantees,
+	ProcessHistory,
+	RunAborted,
 	type Trial,
 	type Violation,
 } from './checkers/index.ts';
 import { Cluster, type HostOptions } from './cluster.ts';
 import { Faults, type RecordedHost } from './faults.ts';
 import { clipHistory, drawHistory, type Fault } from './history.ts';
+import { MessageLoad } from './message-load.ts';
 import type { Observer } from './observer.ts';
 import type { SimTime } from './time-queue.ts';
 import { drawWeather, type Weather } from './weather.ts';
 
 export type { Violation };
 
-/** A run. What is not given is drawn from the seed. */
+/** Options of a simulation. The fault profile and history are generated from the seed unless given. */
 export interface SimulateOptions {
 	readonly seed: number;
 	/** Length of the first phase, in which faults happen. Default 30,000. */
 	readonly durationMs?: number;
-	/** Default: drawn from the seed. */
+	/** The fault profile. Generated from the seed by default. */
 	readonly weather?: Weather;
-	/** Default: drawn from seed and weather. */
+	/** The scheduled faults. Generated from the seed and the fault profile by default. */
 	readonly history?: readonly Fault[];
-	/** Knobs of all hosts. */
+	/** Options for all hosts. */
 	readonly host?: HostOptions;
-	/** Names of the checkers that watch; default all. */
+	/** Names of the checkers to run. Defaults to all. */
 	readonly checks?: readonly string[];
-	/** Measures and records; attached before the first host starts. */
+	/** Creates an observer, which is attached before the first host starts. */
 	readonly observe?: (cluster: Cluster) => Observer;
-	/** Writes down one host's life; changes nothing of the run. */
+	/** Records one host to a journal, without affecting the run. */
 	readonly record?: RecordedHost;
-	/** Simulated time between two steps of `simulation`, a multiple of 100. Default 1,000; it changes nothing of the run. */
+	/** Simulated time between yields of `simulation`, a multiple of 100. Default 1,000. Does not affect the run. */
 	readonly stepMs?: number;
-	/** Called by `simulate` about every simulated second; false ends the run at once. */
+	/** Called by `simulate` about once per simulated second. Return false to stop the run. */
 	readonly onProgress?: (progress: SimProgress) => boolean | undefined;
 }
 
-/** How far a run is. */
+/** The progress of a running simulation. */
 export interface SimProgress {
 	readonly phase: 'safety' | 'liveness';
 	readonly now: SimTime;
-	/** End of the phase, at the latest. */
+	/** The latest time at which the current phase ends. */
 	readonly until: SimTime;
 	readonly packets: number;
 	readonly violations: number;
 }
 
-/** What a run was and what came of it. Durations are simulated milliseconds. */
+/** The parameters and results of a run. Durations are simulated milliseconds. */
 export interface SimReport {
 	readonly seed: number;
 	readonly durationMs: number;
 	readonly weather: Weather;
 	readonly history: readonly Fault[];
-	/** Equal exactly when two runs did the same, byte for byte. */
+	/** A hash of all host outputs. Identical runs have the same hash. */
 	readonly stateHash: string;
-	/** At most 100 are kept. */
+	/** The first 100 violations. */
 	readonly violations: readonly Violation[];
-	/** Checkers that watched. */
+	/** The checkers that ran, with their violation counts. */
 	readonly checks: readonly { readonly name: string; readonly invariant: number; readonly violations: number }[];
-	/** Members that were running and were declared dead, each life and incarnation counted once. */
+	/** Deaths of running members, counted once per member and incarnation. */
 	readonly falseDeaths: number;
-	/** Running members that somebody suspected by a failed probe of its own. */
+	/** Suspicions of running members caused by a failed probe. */
 	readonly falseSuspicions: number;
-	/** Whether the weather and history are of a class that promises no false death. */
+	/** Whether the faults are mild enough that false deaths violate an invariant. */
 	readonly promisesNoFalseDeath: boolean;
-	/** After the heal, until all views, digests and rings were equal; undefined: not within `boundMs`. */
+	/** Time from the end of the faults until all views, digests and rings agreed; undefined if over `boundMs`. */
 	readonly convergedMs: number | undefined;
 	readonly boundMs: number;
 	/** Simulated milliseconds in both phases. */
@@ -88,30 +88,30 @@ type Steps<Result> = Generator<SimProgress, Result, boolean | undefined>;
 
 export const DEFAULT_DURATION_MS = 30_000;
 const SAMPLE_MS = 1_000;
-/** How often it is looked whether the views have become equal. */
-const LOOK_MS = 100;
-/** Once equal, nothing may change any more; watched for so long. */
+/** Interval between convergence checks. */
+const CHECK_MS = 100;
+/** How long the views must stay unchanged after converging. */
 const QUIET_MS = 3_000;
 const VIOLATIONS_KEPT = 100;
-/** Foreign members exchange everything so often here, or a run would be mostly waiting. */
+/** A short push/pull interval for runs with memberlist peers, which would otherwise mostly wait. */
 const FOREIGN_PUSH_PULL_MS = 5_000;
 
-/** Runs a cluster through a history and its healing. The same options give the same run, byte for byte. */
+/** Simulates a cluster through its faults and recovery. The same options give the same run, byte for byte. */
 export function simulate(options: SimulateOptions): SimReport {
 	const steps = simulation(options);
-	for (let goOn: boolean | undefined; ; ) {
-		const { value, done } = steps.next(goOn);
+	for (let proceed: boolean | undefined; ; ) {
+		const { value, done } = steps.next(proceed);
 		if (done) return value;
-		goOn = options.onProgress?.(value);
+		proceed = options.onProgress?.(value);
 	}
 }
 
-/** The same run in steps of about a simulated second, for whoever has other things to do between them; false ends it. */
+/** Like {@link simulate}, but yields about once per simulated second. Call `next(false)` to stop. */
 export function simulation(options: SimulateOptions): Generator<SimProgress, SimReport, boolean | undefined> {
 	return new Simulation(options).run();
 }
 
-/** What a run would draw if nothing were given: chance of its own for each, so that giving one does not change the other. */
+/** Returns a run's fault profile and history. Each that is not given is generated from its own random stream. */
 export function drawRun(options: SimulateOptions): { readonly weather: Weather; readonly history: readonly Fault[] } {
 	const durationMs = options.durationMs ?? DEFAULT_DURATION_MS;
 	const weather = options.weather ?? drawWeather(seededRandom(options.seed ^ 0x5eed_0001));
@@ -128,7 +128,7 @@ class Simulation {
 	readonly #convergence: Convergence;
 	readonly #watching: { readonly kind: CheckerKind; readonly checker: Checker; violations: number }[] = [];
 	readonly #violations: Violation[] = [];
-	/** Broken promises of the run as a whole: that nothing is thrown, that views become equal and stay so. */
+	/** Violations that the run itself detects: exceptions, and views that fail to converge or to stay converged. */
 	readonly #outcome = { throws: 0, convergence: 0 };
 	#convergedMs: number | undefined;
 	#boundMs = 0;
@@ -143,13 +143,13 @@ class Simulation {
 		const { weather, history } = drawRun(options);
 		const host = { ...(weather.foreign > 0 && { pushPullIntervalMs: FOREIGN_PUSH_PULL_MS }), ...options.host };
 		const cluster = new Cluster({ seed, host });
-		const lives = new Lives(() => cluster.now);
+		const lives = new ProcessHistory(() => cluster.now);
 		this.#trial = {
 			cluster,
 			weather,
 			history,
 			lives,
-			promises: new Promises(weather, history, host),
+			promises: new Guarantees(weather, history, host),
 			counts: { falseDeaths: 0, falseSuspicions: 0 },
 		};
 		cluster.observe(lives.observer);
@@ -172,19 +172,19 @@ class Simulation {
 			if (!this.#ended) yield* this.#liveness();
 			for (const { checker } of this.#watching) checker.finished?.();
 		} catch (error) {
-			if (error instanceof RunCutShort) return this.#report();
+			if (error instanceof RunAborted) return this.#report();
 			this.#outcome.throws++;
 			const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
-			this.#violate('throws', 8, [], `something was thrown: ${String(error)}`, stack.split('\n'));
+			this.#violate('throws', 8, [], `an exception was thrown: ${String(error)}`, stack.split('\n'));
 		}
 		return this.#report();
 	}
 
-	/** While faults rage, nothing wrong may happen. */
+	/** The safety phase: no invariant may be violated while faults occur. */
 	*#safety(): Steps<void> {
 		this.#faults.begin();
 		const { cluster, weather } = this.#trial;
-		if (weather.messages) new Chatter(cluster, weather.messages).run();
+		if (weather.messages) new MessageLoad(cluster, weather.messages).run();
 		while (this.#trial.cluster.now < this.#durationMs && !this.#ended) {
 			yield* this.#advance(
 				Math.min(this.#stepMs, this.#durationMs - this.#trial.cluster.now),
@@ -194,20 +194,20 @@ class Simulation {
 		}
 	}
 
-	/** All faults have ended: within the bound the views must be equal, and then nothing may happen any more. */
+	/** The liveness phase: the views must converge within the bound and then stay unchanged. */
 	*#liveness(): Steps<void> {
 		const { cluster, weather, lives, promises } = this.#trial;
 		this.#faults.heal();
 		const healedAt = cluster.now;
 		this.#boundMs = convergenceBoundMs(promises.config, weather, cluster.hosts.size, lives.deserted);
 		const until = healedAt + this.#boundMs;
-		// A ping that was lost before the heal has its verdict only a probe window later.
+		// A ping lost just before the faults ended can still fail up to one probe window later.
 		const settledAt = healedAt + promises.probeWindowMs;
 		let reachedAt = this.#convergence.isReached() ? healedAt : undefined;
 		const isOver = (): boolean => reachedAt !== undefined && cluster.now >= settledAt;
 		while (!isOver() && cluster.now < until && !this.#ended) {
-			for (let at = 0; at < this.#stepMs && !isOver(); at += LOOK_MS) {
-				cluster.run(LOOK_MS);
+			for (let at = 0; at < this.#stepMs && !isOver(); at += CHECK_MS) {
+				cluster.run(CHECK_MS);
 				reachedAt = this.#convergence.isReached() ? (reachedAt ?? cluster.now) : undefined;
 			}
 			yield* this.#advance(0, 'liveness', until);
@@ -229,9 +229,7 @@ class Simulation {
 
 	#disturbed(host: string, what: string): void {
 		this.#outcome.convergence++;
-		this.#violate('convergence', 5, [host], `${host} changed its view although all were equal and nothing happened`, [
-			what,
-		]);
+		this.#violate('convergence', 5, [host], `${host} changed its view after convergence, without any fault`, [what]);
 	}
 
 	*#advance(durationMs: number, phase: SimProgress['phase'], until: SimTime): Steps<void> {
@@ -293,7 +291,7 @@ class Simulation {
 	}
 }
 
-/** Which members are gone, and how, may differ for a while and is no part of the digest: the goodbye may come after the death. */
+/** Ignores removals and dead-to-left transitions, which may arrive late and do not affect the digest. */
 function isChangeOfView({ from, to }: Extract<MeshEvent, { type: 'state' }>): boolean {
 	return to !== 'none' && !(from === 'dead' && to === 'left');
 }

@@ -1,4 +1,4 @@
-// What the statistics of a run say, against runs in which the truth is known.
+// Tests the statistics against runs with known outcomes.
 
 import { describe, expect, it } from 'vitest';
 import { totalTraffic } from '../swim/index.ts';
@@ -32,21 +32,21 @@ describe('statistics', () => {
 		for (const [i, ms] of samples.deadAll.entries()) {
 			expect(samples.firstSuspect[i]).toBeGreaterThan(100);
 			expect(samples.firstSuspect[i]).toBeLessThan(2_000);
-			// The ack timeout is left to refute (X18).
+			// After refused connections, the member still has one ack timeout to refute.
 			expect(ms).toBeGreaterThan(samples.firstSuspect[i]! + 100);
 			expect(ms).toBeLessThan(2_000);
 		}
 	});
 
-	it('keep a crash open until the last view has buried it', () => {
+	it('count a crash as open until the member is dead in all views', () => {
 		const { cluster, statistics, hosts } = started(8);
-		// Nothing refuses connections there, so its death takes the whole suspicion.
+		// A failed machine refuses no connections, so detection takes the full suspicion timeout.
 		cluster.kill(hosts[2]!, 'machine');
 		cluster.run(3_000);
 		expect(statistics.finish().detection).toMatchObject({ crashes: 1, open: 1, deadAll: { count: 0 } });
 	});
 
-	it('call neither a goodbye nor a quick restart a crash that was not detected', () => {
+	it('do not count a leave or a quick restart as an undetected crash', () => {
 		const { cluster, statistics, hosts } = started(8);
 		cluster.ask(hosts[5]!, { type: 'leave' });
 		cluster.run(4_000);
@@ -62,7 +62,7 @@ describe('statistics', () => {
 		expect(join.count).toBe(8);
 	});
 
-	it('measure how long new tags take to reach all', () => {
+	it('measure how long a tag change takes to reach all members', () => {
 		const { cluster, statistics, hosts } = started(16);
 		for (const host of hosts.slice(0, 5)) {
 			cluster.ask(host, { type: 'set-tags', tags: { zone: host.name } });
@@ -74,7 +74,7 @@ describe('statistics', () => {
 		expect(maxMs).toBeLessThan(2_000);
 	});
 
-	it('measure how long a start takes to be known to all', () => {
+	it('measure how long all members take to learn of a new one', () => {
 		const { statistics } = started(16);
 		const { count, p50Ms, maxMs } = statistics.finish().join;
 		expect(count).toBe(16);
@@ -82,7 +82,7 @@ describe('statistics', () => {
 		expect(maxMs).toBeLessThan(2_000);
 	});
 
-	it('tell the load of quiet seconds apart, and it agrees with the counters of the machines', () => {
+	it('report idle traffic separately, consistent with the node counters', () => {
 		const { cluster, statistics, hosts } = started(8);
 		cluster.run(6_000);
 		const before = hosts.reduce((sum, { machine }) => sum + totalTraffic(machine.counters, 'bytesSent'), 0);
@@ -94,14 +94,14 @@ describe('statistics', () => {
 		expect(load.bytesPerNodePerS).toBeGreaterThan(quietLoad.bytesPerNodePerS!);
 	});
 
-	it('call a second quiet although probes fail in it, as long as nobody is suspected', () => {
+	it('count a second with packet loss as idle if no member is suspected', () => {
 		const { cluster, statistics } = started(8);
 		cluster.network.weather = { ...cluster.network.weather, loss: 0.03 };
 		cluster.run(30_000);
 		expect(statistics.finish().quietLoad.bytesPerNodePerS).toBeGreaterThan(100);
 	});
 
-	it('count every entry of every running view in the time line, which ends where the views do', () => {
+	it('end the timeline with the final member states of all views', () => {
 		const { cluster, statistics, hosts } = started(8);
 		cluster.run(2_000);
 		cluster.kill(hosts[1]!);
@@ -117,7 +117,7 @@ describe('statistics', () => {
 		expect(lengths.map(({ length }) => length)).toEqual(lengths.map(() => timeline.bins));
 	});
 
-	it('change nothing of the run', () => {
+	it('do not change the state hash of the run', () => {
 		const hash = (observe: boolean): string => {
 			const cluster = new Cluster({ seed: 7 });
 			if (observe) cluster.observe(new Statistics(cluster));

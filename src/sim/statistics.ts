@@ -1,4 +1,4 @@
-// Measures a run: detection, dissemination, joining, load, and the course of it, against the truth that a simulation knows.
+// Measures a run against the ground truth: detection, dissemination and join times, traffic, and a timeline.
 
 import { type Address, type Input, isLive, type MeshEvent } from '../swim/index.ts';
 import type { Cluster } from './cluster.ts';
@@ -10,25 +10,25 @@ import { Subject } from './statistics/subject.ts';
 import { type Timeline, TimelineRecorder } from './statistics/timeline.ts';
 import type { SimTime } from './time-queue.ts';
 
-/** What was measured. Durations are simulated milliseconds. */
+/** The measurements of a run. Durations are simulated milliseconds. */
 export interface RunStatistics {
 	readonly detection: {
-		/** Processes that ended without a goodbye while others held them alive or suspect. */
+		/** Processes that stopped without leaving while other hosts considered them alive or suspect. */
 		readonly crashes: number;
-		/** From the crash to the first suspicion in any view. A member that was suspected already is not measured. */
+		/** Time from a crash to the first suspicion in any view. Excludes members that were already suspect. */
 		readonly firstSuspect: Quantiles;
-		/** From the crash until no running view holds it alive or suspect. */
+		/** Time from a crash until no running host considers the member alive or suspect. */
 		readonly deadAll: Quantiles;
-		/** Crashed, and neither dead in all views nor started again at the end. */
+		/** Crashed members that were neither dead in all views nor restarted when the run ended. */
 		readonly open: number;
 	};
-	/** From new tags until all views that held the member live have them. */
+	/** Time until a tag change reaches every host that considered the member live. */
 	readonly dissemination: Quantiles;
-	/** From the start of a process until all running processes hold it alive or suspect. */
+	/** Time from a process start until all running hosts consider it alive or suspect. */
 	readonly join: Quantiles;
-	/** While nothing happened; null when there was no quiet second. */
+	/** Traffic during idle seconds. Its fields are null if there were none. */
 	readonly quietLoad: Load;
-	/** Over the whole run. */
+	/** Traffic over the whole run. */
 	readonly load: Load;
 	readonly packets: number;
 	readonly bytes: number;
@@ -37,7 +37,7 @@ export interface RunStatistics {
 	readonly timeline: Timeline;
 }
 
-/** Let it observe a cluster before its first host starts. Its memory is bounded by the number of members, not by time. */
+/** An observer that measures a run. Attach it before the first host starts. Its memory use is bounded over time. */
 export class Statistics implements Observer {
 	readonly #cluster: Cluster;
 	readonly #subjects = new Map<string, Subject>();
@@ -61,7 +61,7 @@ export class Statistics implements Observer {
 		this.#timeline.packet(bytes.length);
 	}
 
-	/** Called by the cluster. */
+	/** Starts measuring the host's join time. */
 	started(host: SimHost): void {
 		const now = this.#now();
 		const subject = this.#subject(host.name);
@@ -71,7 +71,7 @@ export class Statistics implements Observer {
 		this.#timeline.population(1, now);
 	}
 
-	/** Called by the cluster. */
+	/** Removes the host's view from the totals and, after a crash, starts measuring the detection time. */
 	stopped(host: SimHost): void {
 		const now = this.#now();
 		this.#load.population(-1);
@@ -86,7 +86,7 @@ export class Statistics implements Observer {
 		subject.crash = { at: now, suspected: subject.views.suspect > 0 };
 	}
 
-	/** Called by the cluster. */
+	/** Updates the measurements with a host's event. */
 	event(host: SimHost, event: MeshEvent, at: SimTime): void {
 		this.#advance(at);
 		switch (event.type) {
@@ -105,7 +105,7 @@ export class Statistics implements Observer {
 			case 'conflict':
 				break;
 			default:
-				// Of one node alone: nothing is told to others.
+				// Other events are local and cause no gossip.
 				return;
 		}
 		this.#load.disturb();
@@ -122,7 +122,7 @@ export class Statistics implements Observer {
 		if (lacking.size > 0) this.#subject(host.name).update = { at, incarnation: self.incarnation, lacking };
 	}
 
-	/** The figures of the run, which is over. */
+	/** Returns the measurements. Call it once, at the end of the run. */
 	finish(): RunStatistics {
 		const now = this.#now();
 		return {
@@ -154,7 +154,7 @@ export class Statistics implements Observer {
 		}
 		this.#deadIfAll(subject, now);
 		this.#joinedIfAll(subject, now);
-		// Whoever buries it needs its tags no more; whoever meets it anew hears the newest.
+		// A host that marks the member dead no longer needs its tags, and one that marks it alive may have just got them.
 		if (to !== 'suspect') this.#updated(host, member.name, member.incarnation, now, to !== 'alive');
 	}
 
@@ -181,7 +181,7 @@ export class Statistics implements Observer {
 		this.#joining.delete(subject);
 	}
 
-	/** What the host held is no running view any more. */
+	/** Removes a stopped host's view from the totals. */
 	#dropView(host: SimHost, now: SimTime): void {
 		for (const { name, state, incarnation } of host.machine.members()) {
 			const subject = this.#subject(name);

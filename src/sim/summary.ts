@@ -1,4 +1,4 @@
-// What a run says in a few rows: figures beside what may be expected of them.
+// Summarizes a run by comparing its measurements with the expected bounds.
 
 import { durationText } from '../status/index.ts';
 import { type Config, resolveConfig, suspicionMinMs } from '../swim/index.ts';
@@ -7,28 +7,28 @@ import type { SimReport } from './simulate.ts';
 import type { Quantiles } from './statistics/sample.ts';
 import type { RunStatistics } from './statistics.ts';
 
-/** One figure. */
+/** One measurement in a summary, with its bound if it has one. */
 export interface SummaryRow {
 	readonly name: string;
-	/** Durations; absent in rows that are a sentence. */
+	/** The measured durations. Absent in rows that have `text`. */
 	readonly measured?: Quantiles;
 	readonly boundMs?: number;
-	/** The figure as a sentence, where it is no duration. */
+	/** The value as text, for measurements other than durations. */
 	readonly text?: string;
-	/** Null: nothing was measured, or nothing is promised in this weather. */
+	/** Whether the bound was met; null if nothing was measured or no bound applies to this fault profile. */
 	readonly ok: boolean | null;
 }
 
-/** A run in a few rows. */
+/** The overall result of a run and its key measurements. */
 export interface SimSummary {
-	/** No invariant was broken, and the healed mesh converged in time. */
+	/** True if no invariant was violated and the cluster converged in time. */
 	readonly ok: boolean;
-	/** One sentence. */
+	/** The result in one sentence. */
 	readonly verdict: string;
 	readonly rows: readonly SummaryRow[];
 }
 
-/** Holds the figures of a run against what may be expected in its weather. */
+/** Compares the measurements of a run with the bounds for its configuration and fault profile. */
 export function summarize(report: SimReport, statistics: RunStatistics, host: HostOptions = {}): SimSummary {
 	const bounds = detectionBounds(resolveConfig({ ...host, name: 'bounds' }), report.weather.nodes);
 	const { detection, dissemination, join, quietLoad, load } = statistics;
@@ -56,10 +56,9 @@ export function summarize(report: SimReport, statistics: RunStatistics, host: Ho
 }
 
 /**
- * What a crash may take in weather that promises something. First suspicion: each of the others
- * probes the dead once in a round (2n − 1 periods at most, SWIM §4.3), and that nobody does for
- * twelve periods has a chance of e^-12 (§3.1); then a period for the failing probe. Dead in all
- * views: the suspicion's timeout on top, and seven periods for confirmations and the news.
+ * Bounds for crash detection under mild faults. Every member probes the crashed one within 2n − 1 periods (SWIM §4.3),
+ * and the chance that none does within 12 periods is e^-12 (§3.1); the probe takes one more period to fail. Death in
+ * all views adds the suspicion timeout and seven periods for confirmations and gossip.
  */
 export function detectionBounds(config: Config, nodes: number): { firstSuspectMs: number; deadAllMs: number } {
 	const firstSuspectMs = (Math.min(2 * nodes - 1, 12) + 1) * config.protocolPeriodMs;
@@ -79,7 +78,7 @@ function convergence({ convergedMs, boundMs }: SimReport): SummaryRow {
 }
 
 function loadText({ bytesPerNodePerS, packetsPerNodePerS }: RunStatistics['load']): string {
-	if (bytesPerNodePerS === null || packetsPerNodePerS === null) return 'nobody ran';
+	if (bytesPerNodePerS === null || packetsPerNodePerS === null) return 'no node ran';
 	return `${Math.round(bytesPerNodePerS)} B/s and ${packetsPerNodePerS.toFixed(1)} packets/s out`;
 }
 
@@ -90,12 +89,12 @@ function verdictOf(report: SimReport, ok: boolean): string {
 	if (first) return `invariant ${first.invariant} broken at ${simTimeText(first.at)}: ${first.text}`;
 	if (!complete) return `${nodes} behaved until ${simTimeText(report.simulatedMs)}, where the run was ended`;
 	if (!ok || convergedMs === undefined) {
-		return `${nodes} did not come to one view within ${durationText(report.boundMs)} after the faults had ended`;
+		return `${nodes} did not converge within ${durationText(report.boundMs)} after the faults had ended`;
 	}
 	return `${nodes} behaved.`;
 }
 
-/** A moment of the run to the millisecond: `4m12.080s`. */
+/** Formats a simulated time with millisecond precision: `4m12.080s`. */
 export function simTimeText(ms: number): string {
 	const minutes = Math.floor(ms / 60_000);
 	const seconds = ((ms - minutes * 60_000) / 1000).toFixed(3);

@@ -1,15 +1,15 @@
-// The queue against a plain list: tasks run by time, then in the order in which they were planned, whatever plans them.
+// Compares the queue with a list-based model: tasks run in time order, with ties in scheduling order.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TimeQueue } from './time-queue.ts';
 
-/** When a task is planned for, and how long after its own time it plans others. Few different times, so many are equal. */
+/** A task's time and the delays of the tasks that it schedules. The small range makes ties frequent. */
 const plan = fc.record({
 	at: fc.integer({ min: 0, max: 20 }),
 	later: fc.array(fc.integer({ min: -3, max: 10 }), { maxLength: 3 }),
 });
 
-/** What runs when, by a list that is searched for the first of the earliest. */
+/** The reference model: repeatedly takes the earliest task from a plain list. */
 function expected(plans: readonly { at: number; later: readonly number[] }[]): [time: number, name: string][] {
 	const waiting = plans.map(({ at, later }, i) => ({ at, name: String(i), later }));
 	const ran: [number, string][] = [];
@@ -26,7 +26,7 @@ function expected(plans: readonly { at: number; later: readonly number[] }[]): [
 }
 
 describe('TimeQueue', () => {
-	it('runs tasks by time and then in the order of planning; what is planned in the past happens now', () => {
+	it('runs tasks by time, then in scheduling order, and runs overdue tasks at the current time', () => {
 		fc.assert(
 			fc.property(fc.array(plan, { maxLength: 200 }), (plans) => {
 				const queue = new TimeQueue();
@@ -45,7 +45,7 @@ describe('TimeQueue', () => {
 		);
 	});
 
-	it('runs to the given time and no further, or until a condition holds', () => {
+	it('stops at the given time, or when a condition holds', () => {
 		const queue = new TimeQueue();
 		const ran: number[] = [];
 		const task = { run: () => ran.push(queue.now) };

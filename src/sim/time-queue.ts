@@ -1,20 +1,20 @@
-// Simulated time: what is to happen, in order; among equals, first planned, first done.
+// The simulator's clock and task queue. Tasks with equal times run in scheduling order.
 
 /** Milliseconds of simulated time since the start of the run. */
 export type SimTime = number;
 
-/** What happens at an instant. One object may be planned any number of times. */
+/** A schedulable action. The same object can be scheduled any number of times. */
 export interface Task {
 	run(): void;
 }
 
 const INITIAL_CAPACITY = 64;
-/** Children of a node of the heap: four beside each other lie in one line of the processor's cache, or two. */
+/** Children per heap node. Four adjacent keys fit in one or two cache lines. */
 const ARITY = 4;
 
 /**
- * A heap by (time, order of planning), so that a run never depends on anything but its seed. Its keys are two columns of
- * numbers: to compare them touches no task.
+ * A deterministic task queue: a heap ordered by time, then by scheduling order. The keys are stored in typed arrays, so
+ * comparisons do not touch the task objects.
  */
 export class TimeQueue {
 	#times: Float64Array = new Float64Array(INITIAL_CAPACITY);
@@ -24,31 +24,31 @@ export class TimeQueue {
 	#planned = 0;
 	#now: SimTime = 0;
 
-	/** Milliseconds since the beginning. */
+	/** The current simulated time in milliseconds. */
 	get now(): SimTime {
 		return this.#now;
 	}
 
-	/** Tasks that wait. */
+	/** The number of pending tasks. */
 	get size(): number {
 		return this.#size;
 	}
 
-	/** Plans a call; one in the past happens now. */
+	/** Schedules a callback. A time in the past is treated as now. */
 	at(time: SimTime, run: () => void): void {
 		this.plan(time, { run });
 	}
 
-	/** Plans a call for so many milliseconds from now. */
+	/** Schedules a callback after a delay. */
 	after(durationMs: number, run: () => void): void {
 		this.at(this.#now + durationMs, run);
 	}
 
-	/** Plans a task; one in the past happens now. */
+	/** Schedules a task. A time in the past is treated as now. */
 	plan(time: SimTime, task: Task): void {
 		if (this.#size === this.#times.length) this.#grow();
 		const at = Math.max(time, this.#now);
-		// The newest is behind all of the same time, so only the time decides.
+		// The new task loses every tie, so only times need to be compared.
 		let place = this.#size++;
 		while (place > 0) {
 			const parent = ((place - 1) / ARITY) | 0;
@@ -61,7 +61,7 @@ export class TimeQueue {
 		this.#tasks[place] = task;
 	}
 
-	/** Runs tasks until the time has come or `done` says so after one of them. True when `done` did. */
+	/** Runs tasks up to `time`, or until `done` returns true. Returns whether `done` did. */
 	runUntil(time: SimTime, done?: () => boolean): boolean {
 		while (!done?.()) {
 			if (this.#size === 0 || this.#times[0]! > time) {
@@ -74,7 +74,7 @@ export class TimeQueue {
 		return true;
 	}
 
-	/** Takes the first task; the last one sinks from its place. */
+	/** Removes the earliest task and restores the heap by sifting the last one down. */
 	#take(): Task {
 		const first = this.#tasks[0]!;
 		const last = --this.#size;
@@ -94,7 +94,7 @@ export class TimeQueue {
 		return first;
 	}
 
-	/** Which of the places [from, to) comes first; -1 when there are none. */
+	/** Returns the index of the earliest entry in [from, to), or -1 if the range is empty. */
 	#firstOf(from: number, to: number): number {
 		let first = from < to ? from : -1;
 		for (let place = from + 1; place < to; place++) {

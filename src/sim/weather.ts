@@ -1,59 +1,59 @@
-// The weather of a simulated run: every fault that may happen as one named figure, 0 = off; presets, and weather drawn by chance.
+// Fault profiles (`Weather`): the rate of each kind of fault, with presets and a random generator.
 
 import { type Random, randomBelow } from '../swim/index.ts';
 import { CALM, type LinkWeather } from './network.ts';
 
-/** All that can go wrong in a run, and how often. Rates are events a minute; 0 = never. */
+/** A fault profile: which faults occur in a run, and how often. Rates are events per minute; 0 disables a fault. */
 export interface Weather {
-	/** Hosts at the start. */
+	/** The initial number of hosts. */
 	readonly nodes: number;
-	/** What all links are like while the faults rage. */
+	/** The conditions on all links during the fault phase. */
 	readonly link: LinkWeather;
 	/** Whether hosts use streams (TCP) at all. */
 	readonly streams: boolean;
-	/** Share of directed links with `badLinkLoss`, 0..1. */
+	/** Fraction of directed links, 0 to 1, whose loss rate is `badLinkLoss`. */
 	readonly badLinks: number;
 	readonly badLinkLoss: number;
-	/** Share of links, 0..1, on which no packet passes, streams only. */
+	/** Fraction of links, 0 to 1, that block UDP but allow TCP. */
 	readonly packetlessLinks: number;
-	/** Share of links, 0..1, on which no stream passes, packets only. */
+	/** Fraction of links, 0 to 1, that block TCP but allow UDP. */
 	readonly streamlessLinks: number;
-	/** Clocks run at most so much faster or slower, 0..1. */
+	/** Maximum relative deviation of a host's clock rate, 0 to 1. */
 	readonly clockSkew: number;
-	/** Hosts that speak plain memberlist, without our extensions. */
+	/** Number of hosts that act as memberlist peers, without the protocol extensions. */
 	readonly foreign: number;
-	/** Events of each kind a minute. */
+	/** Partitions per minute. */
 	readonly partitions: number;
-	/** One-way cuts: between two hosts, or of everything to or from one host. */
+	/** One-way partitions per minute: between two hosts, or of all traffic to or from one host. */
 	readonly cuts: number;
-	/** Stops of a process, at most `stallMs` long, after which it goes on. */
+	/** Process stalls per minute, each lasting up to `stallMs`. */
 	readonly stalls: number;
 	readonly stallMs: number;
-	/** Spells in which a process takes `slowMs` for each input. */
+	/** Slow periods per minute, in which a process takes up to `slowMs` per input. */
 	readonly slowness: number;
 	readonly slowMs: number;
 	readonly crashes: number;
-	/** Share of the crashed that start again, 0..1. */
+	/** Fraction of stopped hosts that restart, 0 to 1. */
 	readonly restarts: number;
 	readonly leaves: number;
-	/** Restarts of all hosts, one after the other, once in a run: 0 or 1. */
+	/** 1 for one rolling restart of all hosts during the run, otherwise 0. */
 	readonly rollingRestart: number;
-	/** Hosts that join in one burst, once in a run. */
+	/** Number of hosts that join simultaneously, once per run. */
 	readonly burstJoin: number;
 	readonly tagUpdates: number;
-	/** Partitions and cuts last at most so long. */
+	/** Maximum duration of two-way and one-way partitions. */
 	readonly cutMs: number;
-	/** Share of partitions and cuts in which a firewall refuses streams at once, 0..1. Default 0, as for all that follow. */
+	/** Fraction of partitions, 0 to 1, in which a firewall refuses TCP connections. Default 0. */
 	readonly refusals?: number;
-	/** Share of links, 0..1, on which streams are refused for ever, and packets pass. */
+	/** Fraction of links, 0 to 1, that always refuse TCP but allow UDP. Default 0. */
 	readonly refusingLinks?: number;
-	/** Spells in which nobody can open a stream to some host, while packets pass: its accept queue is full, or nobody listens. */
+	/** TCP-only outages of a host per minute, such as a full accept queue or a closed port. Default 0. */
 	readonly streamCuts?: number;
-	/** Share of crashes in which the whole machine ends, so that nothing refuses streams, 0..1. */
+	/** Fraction of crashes, 0 to 1, in which the whole machine fails, so that connections time out. Default 0. */
 	readonly machineCrashes?: number;
-	/** Share of hosts behind a proxy that accepts streams for them even when they do not run, 0..1. */
+	/** Fraction of hosts, 0 to 1, behind a proxy that accepts connections even while the host is down. Default 0. */
 	readonly proxies?: number;
-	/** Messages that applications publish a second, in the whole cluster. */
+	/** Application messages published per second in the whole cluster. Default 0. */
 	readonly messages?: number;
 }
 
@@ -88,10 +88,10 @@ const LAN: Weather = {
 	messages: 0,
 };
 
-/** Weather that people know; see {@link WEATHERS}. */
+/** The name of a preset fault profile in {@link WEATHERS}. */
 export type WeatherName = 'calm' | 'lan' | 'cloud' | 'storm';
 
-/** Weather that people know. `calm`: nothing ever happens. */
+/** The preset fault profiles, from `calm` (no faults) to `storm`. */
 export const WEATHERS: Readonly<Record<WeatherName, Weather>> = {
 	calm: LAN,
 	lan: { ...LAN, link: { ...CALM, loss: 0.001 }, crashes: 1, restarts: 0.5, tagUpdates: 4 },
@@ -136,14 +136,14 @@ export const WEATHERS: Readonly<Record<WeatherName, Weather>> = {
 };
 
 /**
- * Draws weather of 2 to `mostNodes` hosts; each kind of fault is off altogether in about half of all runs (swarm testing).
- * One run of four is mild: there the strict promises hold, which chance alone would hardly ever put to the test.
+ * Generates a random fault profile for 2 to `mostNodes` hosts. Each kind of fault is disabled in about half of the
+ * profiles (swarm testing). One profile in four is made mild, so that the strictest guarantees are tested often.
  */
 export function drawWeather(random: Random, mostNodes = 64): Weather {
 	const maybe = (draw: () => number): number => (randomBelow(random, 2) === 0 ? 0 : draw());
 	const within = (low: number, high: number): number => low + (high - low) * (random.uint32() / 0x1_0000_0000);
 	const whole = (low: number, high: number): number => low + randomBelow(random, high - low + 1);
-	// Small clusters have formulas of their own and are cheap: ten of sixteen runs. One of sixteen is large.
+	// Favour small clusters (10 of 16 runs), which are cheap and have special cases. One run in 16 is large.
 	const size = randomBelow(random, 16);
 	const most = size < 10 ? whole(2, 8) : size < 15 ? whole(9, 20) : whole(21, Math.max(21, mostNodes));
 	const nodes = Math.min(mostNodes, most);
@@ -177,15 +177,15 @@ export function drawWeather(random: Random, mostNodes = 64): Weather {
 		machineCrashes: maybe(() => within(0, 1)),
 		proxies: streams ? maybe(() => maybe(() => within(0, 1))) : 0,
 	};
-	const weather = randomBelow(random, 4) === 0 ? mildened(drawn) : drawn;
+	const weather = randomBelow(random, 4) === 0 ? toMild(drawn) : drawn;
 	return { ...weather, messages: maybe(() => within(1, 20)) };
 }
 
 /**
- * As much of the weather as kills nobody (`Promises` in checkers/promises.ts says what that is); a quarter is left of what
- * may trouble single hosts. Streams may be refused as in any weather: that alone is no evidence of a death.
+ * Reduces a profile until false deaths are not allowed (see `Guarantees`), and scales faults of single hosts to a
+ * quarter. Refused connections stay enabled, because they alone must never cause a death.
  */
-function mildened({ link, ...weather }: Weather): Weather {
+function toMild({ link, ...weather }: Weather): Weather {
 	return {
 		...weather,
 		link: {

@@ -1,4 +1,4 @@
-// X4: an accusation counts only from a member that the receiver itself holds alive.
+// Checks the admission rule: a node accepts suspect and dead messages only from members that it considers alive.
 
 import type { SimHost } from '../host.ts';
 import { type CheckerKind, line } from './checker.ts';
@@ -6,7 +6,7 @@ import { type CheckerKind, line } from './checker.ts';
 export const admission: CheckerKind = {
 	name: 'admission',
 	invariant: 3,
-	holds: 'nobody believes an accusation by a member that it holds suspect, dead or gone',
+	holds: 'a host accepts suspect and dead messages only from members that it considers alive',
 	create({ cluster }, report) {
 		const states = new Map<SimHost, Map<string, string>>();
 		return {
@@ -23,7 +23,7 @@ export const admission: CheckerKind = {
 				if (accuser === undefined || accuser === host.name || known.get(accuser) === 'alive') return;
 				report(
 					[host.name, accuser],
-					`${host.name} believes an accusation by ${accuser}, whom it holds ${known.get(accuser) ?? 'unknown'}`,
+					`${host.name} accepted a suspicion from ${accuser}, which it considers ${known.get(accuser) ?? 'unknown'}`,
 					[line(cluster.now, host.name, JSON.stringify(event))],
 				);
 			},

@@ -1,4 +1,4 @@
-// Invariant 7: every table and queue keeps to its cap.
+// Checks that no table or queue exceeds its size limit.
 
 import { MESSAGE_BYTES_MAX, MESSAGES_MAX } from '../../swim/index.ts';
 import { type CheckerKind, line } from './checker.ts';
@@ -6,13 +6,13 @@ import { type CheckerKind, line } from './checker.ts';
 export const caps: CheckerKind = {
 	name: 'caps',
 	invariant: 7,
-	holds: 'no table or queue of any host is ever fuller than its cap',
+	holds: 'no table or queue exceeds its size limit',
 	create({ cluster }, report) {
 		return {
 			sample() {
 				for (const host of cluster.hosts.values()) {
 					const { sizes, config } = host.machine;
-					// One update a member at most waits, so the cap of members is the cap of updates.
+					// At most one update per member is queued.
 					const limits: Readonly<Record<string, number>> = {
 						...config.limits,
 						updates: sizes.members,

@@ -1,63 +1,63 @@
-// What a checker is: an observer with a name, which reports broken invariants and is asked at certain moments.
+// The interface of invariant checkers: named observers that report violations.
 
 import type { Cluster } from '../cluster.ts';
 import type { Fault } from '../history.ts';
 import type { Observer } from '../observer.ts';
 import type { SimTime } from '../time-queue.ts';
 import type { Weather } from '../weather.ts';
-import type { Lives } from './lives.ts';
-import type { Promises } from './promises.ts';
+import type { Guarantees } from './guarantees.ts';
+import type { ProcessHistory } from './process-history.ts';
 
-/** A broken invariant, with the facts that show it. */
+/** A violation of an invariant, with its evidence. */
 export interface Violation {
 	/** Name of the checker. */
 	readonly checker: string;
-	/** Number in docs/simulation.md. */
+	/** The invariant's number, as listed in docs/simulation.md. */
 	readonly invariant: number;
 	readonly at: SimTime;
-	/** The hosts concerned, the one at fault first. */
+	/** The hosts involved, starting with the one at fault. */
 	readonly hosts: readonly string[];
-	/** One sentence. */
+	/** A one-sentence description. */
 	readonly text: string;
-	/** What happened before, oldest first, a line each. */
+	/** Log lines that led to the violation, oldest first. */
 	readonly evidence: readonly string[];
 }
 
-/** What every checker may look at. */
+/** The context of a run that is available to checkers. */
 export interface Trial {
 	readonly cluster: Cluster;
 	readonly weather: Weather;
 	readonly history: readonly Fault[];
-	readonly lives: Lives;
-	/** What may be expected under this weather and history. */
-	readonly promises: Promises;
-	/** Verdicts on members that ran, counted in any weather. */
+	readonly lives: ProcessHistory;
+	/** The guarantees that apply under this run's faults. */
+	readonly promises: Guarantees;
+	/** False positives, counted under every fault profile. */
 	readonly counts: { falseDeaths: number; falseSuspicions: number };
 }
 
 export type Report = (hosts: readonly string[], text: string, evidence?: readonly string[]) => void;
 
 export interface Checker extends Observer {
-	/** Every simulated second. */
+	/** Called once per simulated second. */
 	sample?(): void;
-	/** The run is over. */
+	/** Called at the end of the run. */
 	finished?(): void;
 }
 
-/** A checker that can be set to watch a run. */
+/** Describes an invariant and creates the checker for it. */
 export interface CheckerKind {
 	readonly name: string;
 	readonly invariant: number;
-	/** One sentence: what always holds. */
+	/** The invariant, in one sentence. */
 	readonly holds: string;
-	/** A checker for one run, which tells its objections to `report`. */
+	/** Creates a checker for one run. It calls `report` for each violation. */
 	create(trial: Trial, report: Report): Checker;
 }
 
-/** Thrown by a checker after its report: the run cannot go on. */
-export class RunCutShort extends Error {}
+/** Thrown by a checker to abort the run after reporting a violation. */
+export class RunAborted extends Error {}
 
-/** `4.102s n3: what happened`. */
+/** Formats a line of evidence: `4.102s n3: what happened`. */
 export function line(at: SimTime, host: string, text: string): string {
 	return `${(at / 1000).toFixed(3)}s ${host}: ${text}`;
 }

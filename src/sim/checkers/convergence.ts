@@ -1,4 +1,4 @@
-// Invariant 5: when the faults have stopped, all views, digests and rings are the truth, and local health is best.
+// Checks convergence: after the faults end, all views, digests and rings are correct and local health is back to 0.
 
 import { isLive, type MeshEvent } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
@@ -19,7 +19,7 @@ export class Convergence {
 		this.#rings.follow(host, event);
 	}
 
-	/** True when every host holds exactly those who run, alive and as they describe themselves. Cheap when they do not. */
+	/** Whether every view contains exactly the running hosts, alive and up to date. Compares digests first, for speed. */
 	isReached(): boolean {
 		const { cluster } = this.#trial;
 		let first: SimHost | undefined;
@@ -32,7 +32,7 @@ export class Convergence {
 		return this.differences(1).length === 0;
 	}
 
-	/** What still differs from the truth, a line each. */
+	/** Describes the remaining differences between the views and the actual state. */
 	differences(most: number = EVIDENCE_MAX): string[] {
 		const { cluster, lives } = this.#trial;
 		const found: string[] = [];
@@ -47,7 +47,7 @@ export class Convergence {
 			found.push(...this.#differencesOf(host, names));
 			if (found.length >= most) return found.slice(0, most);
 		}
-		if (found.length === 0 && fingerprints.size > 1) found.push('one view and several rings');
+		if (found.length === 0 && fingerprints.size > 1) found.push('equal views have different rings');
 		return found;
 	}
 

@@ -1,4 +1,4 @@
-// Invariant 4: a crash is suspected by somebody, and is a death everywhere, within bounds that follow from the settings.
+// Checks that a crashed member is suspected, and then dead in all views, within the bounds implied by the configuration.
 
 import type { SimHost } from '../host.ts';
 import type { SimTime } from '../time-queue.ts';
@@ -8,20 +8,20 @@ interface Crash {
 	readonly host: SimHost;
 	readonly incarnation: number;
 	readonly at: SimTime;
-	/** Hosts that ran and knew it alive when it crashed, and have not come to hold it dead since. */
+	/** Hosts that considered it alive at the crash and have not yet marked it dead. */
 	readonly waiting: Set<SimHost>;
 	suspectedAt: SimTime | undefined;
 	told: boolean;
 }
 
-/** Acks may be on their way, or wait in a process that is stopped, but not longer than the mildest weather allows. */
+/** The longest that an ack can be in flight or queued at a stalled process under mild faults. */
 const LATEST_ACK_MS = 5_500;
 
 export const detection: CheckerKind = {
 	name: 'detection',
 	invariant: 4,
 	holds:
-		'where the weather allows, a crash is suspected within a round of probes and dead everywhere within the timeout and a round more',
+		'under mild faults, a crash is suspected within a round of probes and dead everywhere within the timeout and a round more',
 	create({ cluster, lives, promises }, report) {
 		const open = new Set<Crash>();
 
@@ -32,7 +32,7 @@ export const detection: CheckerKind = {
 		function judge(crash: Crash): void {
 			const { host, at, waiting } = crash;
 			for (const other of waiting) if (!other.up || lives.life(other).leavingAt !== undefined) waiting.delete(other);
-			// Whoever has the name since answers for itself, even if it is gone again.
+			// Stop tracking the crash once another process has used the name, even if that one has stopped too.
 			const isSucceeded = lives.of(host.name).at(-1)?.host !== host;
 			if (waiting.size === 0 || isSucceeded) {
 				open.delete(crash);
@@ -45,7 +45,7 @@ export const detection: CheckerKind = {
 			);
 			if (ghost) {
 				open.delete(crash);
-				report([ghost.name, host.name], `${ghost.name} took an answer for one of ${host.name} long after its crash`);
+				report([ghost.name, host.name], `${ghost.name} attributed an ack to ${host.name} long after its crash`);
 				return;
 			}
 			const names = [...waiting].map(({ name }) => name);
@@ -55,7 +55,7 @@ export const detection: CheckerKind = {
 				crash.told = true;
 				report(
 					[host.name, ...names],
-					`nobody suspects ${host.name} ${Math.round(suspectMs)} ms after its crash`,
+					`no host suspects ${host.name} ${Math.round(suspectMs)} ms after its crash`,
 					evidence,
 				);
 			}
@@ -75,7 +75,7 @@ export const detection: CheckerKind = {
 				const others = [...cluster.hosts.values()].filter(
 					(other) => other !== host && !promises.troubled.has(other.name),
 				);
-				// A crash in the middle of joining or of other news has no bound but that of convergence.
+				// The bounds apply only if all hosts considered it alive. Other crashes are left to the convergence check.
 				const waiting = others.filter((other) => knowsAlive(other, host.name));
 				if (waiting.length === 0 || waiting.length < others.length) return;
 				const { incarnation } = host.machine.self;

@@ -1,4 +1,4 @@
-// Events are an ordered log, each told once, each step from where the last one led, and their sum is the view.
+// Checks that events form a gapless, ordered log, and that replaying it yields the host's view.
 
 import type { SimHost } from '../host.ts';
 import { type CheckerKind, line } from './checker.ts';
@@ -6,7 +6,7 @@ import { type CheckerKind, line } from './checker.ts';
 interface Log {
 	seq: number;
 	at: number;
-	/** By member, as the events tell it. */
+	/** Each member's state according to the events. */
 	readonly states: Map<string, string>;
 }
 
@@ -14,7 +14,7 @@ export const events: CheckerKind = {
 	name: 'events',
 	invariant: 11,
 	holds:
-		'events are numbered without a gap, each begins where the last one of the member ended, and their sum is the view',
+		'events are numbered without a gap, each transition starts from the previous state, and replaying them yields the view',
 	create({ cluster }, report) {
 		const logs = new Map<SimHost, Log>();
 
@@ -26,7 +26,7 @@ export const events: CheckerKind = {
 			if (!wrong && members.length === states.size) return;
 			const told = wrong
 				? `${wrong.name} is ${wrong.state}, events say ${states.get(wrong.name) ?? 'nothing'}`
-				: 'events tell of more members';
+				: 'the events contain additional members';
 			report([host.name], `the events of ${host.name} do not add up to its view: ${told}`);
 		}
 

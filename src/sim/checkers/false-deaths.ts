@@ -1,4 +1,4 @@
-// Invariant 3, counted: in the stated weather nobody who runs is declared dead, but for the troubled themselves and by their word.
+// Counts false deaths, and checks that under mild faults they only occur where an impaired host is involved.
 
 import type { SimTime } from '../time-queue.ts';
 import { type CheckerKind, line } from './checker.ts';
@@ -6,7 +6,7 @@ import { type CheckerKind, line } from './checker.ts';
 export const falseDeaths: CheckerKind = {
 	name: 'false-deaths',
 	invariant: 3,
-	holds: 'where the weather promises it, nobody who runs is declared dead',
+	holds: 'under mild faults, no running member is declared dead',
 	create({ cluster, lives, promises, counts }, report) {
 		const counted = new Set<string>();
 		const suspectedAt = new Map<string, SimTime>();
@@ -22,12 +22,12 @@ export const falseDeaths: CheckerKind = {
 				const life = `${name} ${incarnation}`;
 				if (!counted.has(life)) counts.falseDeaths++;
 				counted.add(life);
-				// What the troubled suspected meanwhile may run out just when they are heard again.
+				// An impaired host's suspicion may expire just as it recovers, so exempt the deaths that it declares.
 				const by = event.why.code === 'heard' ? event.why.by : undefined;
 				if (!promises.isMild || [name, host.name, by].some((who) => who !== undefined && promises.troubled.has(who)))
 					return;
 				const since = suspectedAt.get(name);
-				report([host.name, name], `${host.name} declared ${name} dead, which runs, in weather that kills nobody`, [
+				report([host.name, name], `${host.name} declared the running member ${name} dead under mild faults`, [
 					...(since === undefined ? [] : [line(since, name, 'was last suspected by a failed probe')]),
 					line(cluster.now, host.name, `dead at incarnation ${incarnation}: ${JSON.stringify(event.why)}`),
 				]);

@@ -1,4 +1,4 @@
-// Invariant 2: an incarnation of a live member never goes down in a view, and only its owner raises it.
+// Checks that a member's incarnation never decreases in any view, and that only the member itself increases it.
 
 import { STATE_NAMES } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
@@ -8,7 +8,7 @@ export const incarnations: CheckerKind = {
 	name: 'incarnations',
 	invariant: 2,
 	holds:
-		'in no view does (incarnation, state) of a member go down, and no incarnation is higher than the member ever gave itself',
+		'the (incarnation, state) of a member never decreases in a view, and only the member itself increases its incarnation',
 	create({ cluster, lives }, report) {
 		const highest = new Map<SimHost, Map<string, { incarnation: number; rank: number }>>();
 		return {
@@ -23,17 +23,17 @@ export const incarnations: CheckerKind = {
 					report([host.name, name], text, [
 						line(cluster.now, host.name, `${event.type} of ${name} at incarnation ${incarnation}`),
 					]);
-				// Its own view of itself follows its own will.
+				// The merge order does not apply to a host's own record.
 				if (host.name !== name && (incarnation - before.incarnation || rank - before.rank) < 0) {
 					const was = STATE_NAMES[before.rank];
 					wrong(
 						`${host.name} went back from ${name} ${was} at ${before.incarnation} to ${event.member.state} at ${incarnation}`,
 					);
 				}
-				// Once forgotten, it may come back as if new.
+				// A member that was removed from the view may return with any incarnation.
 				if (event.type === 'state' && event.to === 'none') known.delete(name);
 				else known.set(name, { incarnation, rank });
-				// Before a host has stepped it has no incarnation of its own: its first event is its start.
+				// Skip the host's own record: its start event precedes its first completed step.
 				if (host.name === name) return;
 				const own = lives.highestIncarnation(name);
 				if (incarnation > own) {

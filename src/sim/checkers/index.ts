@@ -1,4 +1,4 @@
-// sim/checkers: what always holds, one small file each.
+// The invariant checkers of the simulator, one per file.
 
 import { admission } from './admission.ts';
 import { caps } from './caps.ts';
@@ -19,12 +19,12 @@ import { stalls } from './stalls.ts';
 import { suspicionTerms } from './suspicion-terms.ts';
 import { verdicts } from './verdicts.ts';
 
-export { type Checker, type CheckerKind, RunCutShort, type Trial, type Violation } from './checker.ts';
+export { type Checker, type CheckerKind, RunAborted, type Trial, type Violation } from './checker.ts';
 export { Convergence } from './convergence.ts';
-export { Lives } from './lives.ts';
-export { convergenceBoundMs, Promises, WEATHER_CLASSES, type WeatherClass } from './promises.ts';
+export { convergenceBoundMs, Guarantees, WEATHER_CLASSES, type WeatherClass } from './guarantees.ts';
+export { ProcessHistory } from './process-history.ts';
 
-/** All that watch from the start of a run. Convergence is judged by the run itself, after the heal. */
+/** The built-in invariant checkers. Convergence is checked separately, after the faults end. */
 export const CHECKERS: readonly CheckerKind[] = [
 	incarnations,
 	verdicts,

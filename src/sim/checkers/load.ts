@@ -1,9 +1,9 @@
-// Invariant 6: what a host sends is bounded by what there is to do; nothing answers answers without end.
+// Checks that each host's packet rate is bounded, which detects endless request and response loops.
 
 import type { SimHost } from '../host.ts';
-import { type CheckerKind, RunCutShort } from './checker.ts';
+import { type CheckerKind, RunAborted } from './checker.ts';
 
-/** Packets a second: everybody may ask for a whole transfer at once, as after a burst of joins. */
+/** Allowed packets per second and member. Generous, because all members may request a state transfer at once. */
 const EACH = 50;
 const BASE = 500;
 const SECOND_MS = 1_000;
@@ -11,7 +11,7 @@ const SECOND_MS = 1_000;
 export const load: CheckerKind = {
 	name: 'load',
 	invariant: 6,
-	holds: 'no host sends more than 500 packets and 50 a member in a second, whatever happens',
+	holds: 'no host sends more than 500 packets per second, plus 50 per member',
 	create({ cluster }, report) {
 		const sent = new Map<SimHost, number>();
 		let second = 0;
@@ -25,8 +25,8 @@ export const load: CheckerKind = {
 				sent.set(from, count);
 				if (count <= BASE + EACH * cluster.hosts.size) return;
 				report([from.name], `${from.name} has sent ${count} packets in ${Math.round(at - second)} ms`);
-				// A storm that feeds itself would never let simulated time go on.
-				throw new RunCutShort();
+				// Abort, because a self-sustaining packet storm would keep simulated time from advancing.
+				throw new RunAborted();
 			},
 		};
 	},

@@ -1,10 +1,10 @@
-// Reads packets for the checkers with the real codec: what they tell about members, and what is wrong with them.
+// Decodes packets for the checkers with the real codec, collecting their updates and decoding errors.
 
 import { type Address, type Alive, type Codec, ipText, type PacketHandler, utf8Text } from '../../swim/index.ts';
 import { createCodec } from '../../wire/index.ts';
 
 /** An alive message outside a state transfer. */
-export interface AliveNews {
+export interface AliveUpdate {
 	readonly name: string;
 	readonly incarnation: number;
 	readonly address: Address;
@@ -13,7 +13,7 @@ export interface AliveNews {
 export interface PacketContents {
 	/** Alive, suspect and dead messages outside pages of a state transfer. */
 	updates: number;
-	readonly alives: AliveNews[];
+	readonly alives: AliveUpdate[];
 	/** Sequence numbers of pings. */
 	readonly pings: number[];
 	readonly rejected: string[];

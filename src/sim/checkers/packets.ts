@@ -1,26 +1,26 @@
-// Invariants 7 and 8 on the wire: packets keep to their size and number of updates, and every host can read every other.
+// Checks that packets respect the size and update limits, use valid sequence numbers, and can be decoded.
 
 import { formatAddress } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
 import { type CheckerKind, line } from './checker.ts';
 import { PacketWatch } from './packet-watch.ts';
 
-/** Goodbyes take a number for each of up to 128 members before the first is sent. */
+/** A leave reserves sequence numbers for up to 128 members before sending the first ping. */
 const NUMBERS_AHEAD = 256;
-/** What is asked again for seconds keeps its number. */
+/** A retry keeps its sequence number, possibly for seconds. */
 const NUMBERS_BEHIND = 10_000;
 
 export const packets: CheckerKind = {
 	name: 'packets',
 	invariant: 7,
 	holds:
-		'packets keep to their size and number of updates, pings are numbered by one counter, and nothing sent is refused as nonsense',
+		'packets respect the size and update limits, pings are numbered by one counter, and no packet is rejected as malformed',
 	create({ cluster, promises }, report) {
 		const { packetBytes, updatesPerPacket } = promises.config;
 		const watch = new PacketWatch();
 		const numbers = new Map<SimHost, number>();
 
-		/** A number far from its last one is not of the sender's own counter: answers to it could be taken for others. */
+		/** Whether the number comes from the sender's own counter. Otherwise its ack could match the wrong ping. */
 		function isOwnNumber(from: SimHost, seqNo: number): boolean {
 			const last = numbers.get(from) ?? seqNo;
 			const ahead = (seqNo - last) | 0;
@@ -34,7 +34,7 @@ export const packets: CheckerKind = {
 				const isNumbered = pings.every((seqNo) => isOwnNumber(from, seqNo));
 				const isShort = bytes.length <= packetBytes && updates <= updatesPerPacket;
 				if (isShort && isNumbered && rejected.length === 0) return;
-				const what = isNumbered ? `${updates} updates` : `a ping numbered ${pings.join(', ')} out of turn`;
+				const what = isNumbered ? `${updates} updates` : `a ping numbered ${pings.join(', ')} out of sequence`;
 				report([from.name], `a packet of ${bytes.length} bytes with ${what} ${rejected.join(', ')}`, [
 					line(at, from.name, `sent to ${formatAddress(to)}`),
 				]);
@@ -43,8 +43,8 @@ export const packets: CheckerKind = {
 				numbers.delete(host);
 			},
 			event(host, event) {
-				if (event.type !== 'rejected' || !NONSENSE.has(event.code)) return;
-				report([host.name], `${host.name} refused what another host had sent: ${event.code}`, [
+				if (event.type !== 'rejected' || !MALFORMED.has(event.code)) return;
+				report([host.name], `${host.name} rejected data from another host: ${event.code}`, [
 					line(cluster.now, host.name, event.detail),
 				]);
 			},
@@ -52,8 +52,8 @@ export const packets: CheckerKind = {
 	},
 };
 
-/** Refusals that no host of this cluster may ever cause. Others are normal in passing, as relays for the unknown. */
-const NONSENSE: ReadonlySet<string> = new Set([
+/** Rejection codes that indicate a bug. Others can occur normally, such as an indirect ping for an unknown member. */
+const MALFORMED: ReadonlySet<string> = new Set([
 	'empty',
 	'truncated',
 	'bad-msgpack',

@@ -1,4 +1,4 @@
-// X18: a refused connection hastens a death only of somebody who listened before, whom others were refused by too, and who could have refuted.
+// Checks the conditions for declaring a member dead early after refused TCP connections.
 
 import {
 	formatAddress,
@@ -14,80 +14,80 @@ import { type CheckerKind, line } from './checker.ts';
 
 type Death = Extract<MeshEvent, { type: 'state' }>;
 
-/** What a host has met when it opened streams, by address, and what it has told. */
-interface Past {
+/** A host's record of TCP connection results by address, failed probes and stalls. */
+interface HostRecord {
 	readonly dials: Map<StreamId, string>;
 	readonly acceptedAt: Map<string, SimTime>;
 	readonly refusedAt: Map<string, SimTime>;
 	/** Its last failed probe of each member. */
 	readonly verdicts: Map<string, Verdict>;
-	/** When it last found that it had not run, by its own clock. */
+	/** When it last detected a stall, on its own clock. */
 	stalledAt: Instant;
 }
 
 interface Verdict {
-	/** By the clock of the judge. */
+	/** On the probing host's clock. */
 	readonly at: Instant;
-	/** Whether the two were alone, so that nobody could witness. */
+	/** Whether only two members were live, so that there could be no witness. */
 	readonly isPair: boolean;
 }
 
-/** Of so many members one may be missing while a death is hastened, and never more than this. */
-const MEMBERS_A_MISSING = 8;
+/** An early death is allowed only while at most one in 8 members, and at most 8 in total, are missing. */
+const MEMBERS_PER_MISSING = 8;
 const MISSING_MAX = 8;
 
 export const refusals: CheckerKind = {
 	name: 'refusals',
 	invariant: 3,
 	holds:
-		'a refusal hastens the death only of a member that had accepted a stream, by the word of a witness, an ack timeout after the verdict, and not in a cut',
+		'refused connections shorten a suspicion only if the member accepted one before, a witness was refused too, an ack timeout has passed, and no partition is likely',
 	create({ cluster, lives, promises }, report) {
 		const { ackTimeoutMs, suspicionTimeoutMs } = promises.config;
 		const recentMs = suspicionTimeoutMs === 'auto' ? 0 : suspicionTimeoutMs;
-		const pasts = new Map<SimHost, Past>();
+		const records = new Map<SimHost, HostRecord>();
 
-		function pastOf(host: SimHost): Past {
-			const past = pasts.get(host) ?? {
+		function recordOf(host: SimHost): HostRecord {
+			const past = records.get(host) ?? {
 				dials: new Map(),
 				acceptedAt: new Map(),
 				refusedAt: new Map(),
 				verdicts: new Map(),
 				stalledAt: 0,
 			};
-			pasts.set(host, past);
+			records.set(host, past);
 			return past;
 		}
 
-		/** Whether a stream of a host of that name was accepted or refused there since. */
+		/** Whether a host with this name had a connection to the address accepted or refused since the given time. */
 		function met(what: 'acceptedAt' | 'refusedAt', name: string, address: string, since: SimTime): boolean {
-			return lives.of(name).some(({ host }) => (pasts.get(host)?.[what].get(address) ?? -1) >= since);
+			return lives.of(name).some(({ host }) => (records.get(host)?.[what].get(address) ?? -1) >= since);
 		}
 
-		function objections(host: SimHost, death: Death, refusedBy: readonly string[]): string[] {
+		function unmetConditions(host: SimHost, death: Death, refusedBy: readonly string[]): string[] {
 			const { member, at } = death;
-			const { verdicts, stalledAt } = pastOf(host);
+			const { verdicts, stalledAt } = recordOf(host);
 			const address = formatAddress(member.address);
-			// Whom it means may be gone, and somebody else there since.
+			// The death may refer to an earlier process with this name.
 			const isRunning = lives.isAboutRunning(member.name, member.incarnation);
 			const startedAt = isRunning ? lives.running(member.name)!.startedAt : 0;
 			const { at: decidedAt, isPair } = verdicts.get(member.name) ?? { at, isPair: false };
 			const probedAt = cluster.now - promises.probeWindowMs - ackTimeoutMs;
-			const liars = refusedBy.filter((name) => !met('refusedAt', name, address, probedAt));
+			const unrefused = refusedBy.filter((name) => !met('refusedAt', name, address, probedAt));
 			return [
 				refusedBy.some((name) => met('acceptedAt', name, address, startedAt))
 					? ''
 					: 'it has never accepted a stream of any of them',
 				refusedBy.length < 2 && !isPair ? 'there is no witness' : '',
-				liars.length > 0 ? `${liars.join(', ')} was not refused` : '',
+				unrefused.length > 0 ? `${unrefused.join(', ')} was not refused` : '',
 				at - decidedAt < ackTimeoutMs - 1 ? `it had ${Math.round(at - decidedAt)} ms to refute` : '',
-				stalledAt >= decidedAt ? 'the judge had not run meanwhile' : '',
+				stalledAt >= decidedAt ? 'the probing host stalled meanwhile' : '',
 				isCut(host, death, recentMs) ? 'too many others are missing' : '',
 			].filter((text) => text !== '');
 		}
 
 		return {
 			event(host, event) {
-				const past = pastOf(host);
+				const past = recordOf(host);
 				if (event.type === 'stall') past.stalledAt = event.at;
 				if (event.type === 'probe' && event.answer === 'none') {
 					const isPair = host.machine.members().filter(isLive).length === 2;
@@ -95,11 +95,11 @@ export const refusals: CheckerKind = {
 				}
 				if (event.type !== 'state' || event.why.code !== 'not-refuted' || !event.why.refusedBy) return;
 				const { refusedBy, suspectedAt } = event.why;
-				// At its ordinary time, a death needs no refusals.
+				// A death after the full suspicion timeout does not depend on refusals.
 				const live = host.machine.members().filter(isLive).length;
 				if (event.at - suspectedAt > suspicionMinMs(promises.config, live) - 1) return;
 				const { name } = event.member;
-				const wrong = objections(host, event, refusedBy);
+				const wrong = unmetConditions(host, event, refusedBy);
 				if (wrong.length === 0) return;
 				report(
 					[host.name, name],
@@ -108,11 +108,11 @@ export const refusals: CheckerKind = {
 				);
 			},
 			stream(host, output) {
-				if (output.type === 'open') pastOf(host).dials.set(output.stream, formatAddress(output.to));
+				if (output.type === 'open') recordOf(host).dials.set(output.stream, formatAddress(output.to));
 			},
 			stepped(host, input, at) {
 				if (input.type !== 'connected' && input.type !== 'fail') return;
-				const { dials, acceptedAt, refusedAt } = pastOf(host);
+				const { dials, acceptedAt, refusedAt } = recordOf(host);
 				const address = dials.get(input.stream);
 				if (address === undefined) return;
 				if (input.type === 'connected') acceptedAt.set(address, at);
@@ -122,12 +122,12 @@ export const refusals: CheckerKind = {
 	},
 };
 
-/** Whether the judge misses more members than crash at once: they are suspect, or died within `recentMs`. */
+/** Whether so many members are suspect or recently dead that a partition is likelier than a crash. */
 function isCut({ machine }: SimHost, { member: { name }, at }: Death, recentMs: number): boolean {
 	const others = machine.members().filter((other) => other.name !== name);
 	const live = others.filter(isLive).length + 1;
 	const missing = others.filter(
 		({ state, changedAt }) => state === 'suspect' || (state === 'dead' && at - changedAt < recentMs),
 	);
-	return missing.length > Math.min(MISSING_MAX, Math.floor(live / MEMBERS_A_MISSING));
+	return missing.length > Math.min(MISSING_MAX, Math.floor(live / MEMBERS_PER_MISSING));
 }

@@ -1,10 +1,10 @@
-// Invariant 9: the ring is a function of the view, so equal views have equal rings, and every key has an owner.
+// Checks that equal views have equal rings, and that every key has a live owner.
 
 import { createRingFollower, type RingFollower, WEIGHT_TAG } from '../../ring/index.ts';
 import type { SimHost } from '../host.ts';
 import type { CheckerKind, Trial } from './checker.ts';
 
-/** The ring of each host, kept from its events. */
+/** Each host's ring, built from its events. */
 export class Rings {
 	readonly #followers = new Map<SimHost, RingFollower>();
 
@@ -22,7 +22,7 @@ export class Rings {
 export const rings: CheckerKind = {
 	name: 'rings',
 	invariant: 9,
-	holds: 'hosts of equal views have equal rings, nobody gone owns a key, and every key has an owner',
+	holds: 'hosts of equal views have equal rings, no dead or left member owns a key, and every key has an owner',
 	create({ cluster, lives }: Trial, report) {
 		const all = new Rings();
 
@@ -34,13 +34,14 @@ export const rings: CheckerKind = {
 				const members = host.machine.members();
 				const gone = members.find(({ name, state }) => (state === 'dead' || state === 'left') && ring.has(name));
 				if (gone) report([host.name, gone.name], `${gone.name} is ${gone.state} to ${host.name} and still in its ring`);
-				// A suspect that was dead before is in the view and not yet in the ring, which the digest cannot tell.
+				// Skip views with suspects: one that was dead before is not yet back in the ring, which the digest does not
+				// show.
 				if (members.some(({ state }) => state === 'suspect')) continue;
 				const { a, b } = host.machine.digest;
 				const other = byView.get(`${a} ${b}`) ?? host;
 				byView.set(`${a} ${b}`, other);
 				if (all.of(other)!.fingerprint === ring.fingerprint) continue;
-				report([host.name, other.name], `${host.name} and ${other.name} have one view and two rings`);
+				report([host.name, other.name], `${host.name} and ${other.name} have equal views but different rings`);
 			}
 		}
 
@@ -49,7 +50,7 @@ export const rings: CheckerKind = {
 			sample: compare,
 			finished() {
 				compare();
-				// Laying out a ring takes time, and equal ones have equal owners.
+				// Check only two hosts: building a ring is slow, and equal rings have equal owners.
 				for (const host of [...cluster.hosts.values()].slice(0, 2)) {
 					const owners = host.machine
 						.members()

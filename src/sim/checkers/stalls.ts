@@ -1,35 +1,34 @@
-// X9: a process that was stopped accuses nobody of having been silent meanwhile.
+// Checks that a stalled process does not suspect members because of acks that it missed during the stall.
 
 import type { Instant } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
 import { type CheckerKind, line } from './checker.ts';
 
-/** What a process says of itself, by its own clock. */
-interface Past {
+/** A process's local health changes and last stall, on its own clock. */
+interface HostRecord {
 	readonly health: { readonly at: Instant; readonly to: number }[];
-	/** When it last noticed that it had not run. */
+	/** When it last detected a stall. */
 	stalledAt: Instant;
 }
 
 export const stalls: CheckerKind = {
 	name: 'stalls',
 	invariant: 3,
-	holds:
-		'no suspicion rests on a probe whose verdict is more than a period late, as after a stop, or that a stop fell into',
+	holds: 'no suspicion results from a probe that overlapped a stall or ended more than a period late',
 	create({ history, promises }, report) {
 		const { protocolPeriodMs } = promises.config;
-		// A slow process is late as well, but reads what comes while it is.
+		// Exempt slow processes: their timers are late too, but they keep reading their input.
 		const slow = new Set(history.flatMap((fault) => (fault.type === 'slow' ? [fault.host] : [])));
-		const pasts = new Map<SimHost, Past>();
+		const records = new Map<SimHost, HostRecord>();
 
-		function healthAt({ health }: Past, at: Instant): number {
+		function healthAt({ health }: HostRecord, at: Instant): number {
 			return health.findLast((change) => change.at <= at)?.to ?? 0;
 		}
 
 		return {
 			event(host, event) {
-				const past = pasts.get(host) ?? { health: [], stalledAt: 0 };
-				pasts.set(host, past);
+				const past = records.get(host) ?? { health: [], stalledAt: 0 };
+				records.set(host, past);
 				if (event.type === 'stall') past.stalledAt = event.at;
 				if (event.type === 'health') past.health.push({ at: event.at, to: event.to });
 				if (event.type !== 'state' || event.to !== 'suspect' || event.why.code !== 'probe-failed') return;
@@ -37,13 +36,13 @@ export const stalls: CheckerKind = {
 				const lateMs = event.at - sentAt - (healthAt(past, sentAt) + 1) * protocolPeriodMs;
 				if (slow.has(host.name) || (lateMs <= protocolPeriodMs + 1 && past.stalledAt <= sentAt)) return;
 				const { name } = event.member;
-				report([host.name, name], `${host.name} suspects ${name} for a silence that it slept through`, [
+				report([host.name, name], `${host.name} suspects ${name} after a probe that overlapped its own stall`, [
 					line(host.timeOf(sentAt), host.name, `pinged ${name}`),
-					line(host.timeOf(event.at), host.name, `its verdict, ${Math.round(lateMs)} ms late`),
+					line(host.timeOf(event.at), host.name, `the probe failed, ${Math.round(lateMs)} ms late`),
 				]);
 			},
 			stopped(host) {
-				pasts.delete(host);
+				records.delete(host);
 			},
 		};
 	},

@@ -1,4 +1,4 @@
-// Invariant 3, its slow half: a suspicion waits its full term, and only different members (X7) or refused streams (X18) shorten it.
+// Checks that a suspicion lasts its full timeout, which only distinct confirmations or refused connections shorten.
 
 import { isLive, type MeshEvent } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
@@ -8,7 +8,7 @@ type Death = Extract<MeshEvent, { type: 'state' }>;
 
 interface Open {
 	readonly since: number;
-	/** Alive and suspect members when it began. */
+	/** Number of alive and suspect members when the suspicion began. */
 	readonly live: number;
 }
 
@@ -16,7 +16,7 @@ export const suspicionTerms: CheckerKind = {
 	name: 'suspicion-terms',
 	invariant: 3,
 	holds:
-		'a verdict falls no sooner than the suspicion timeout, which only distinct confirmations shorten; by refusals, no sooner than an ack timeout',
+		'a suspicion lasts its timeout, which only distinct confirmations shorten, or at least an ack timeout after refused connections',
 	create({ cluster, promises }, report) {
 		const { suspicionTimeoutMs, suspicionMaxTimeoutMult, ackTimeoutMs } = promises.config;
 		const minMs = suspicionTimeoutMs === 'auto' ? 0 : suspicionTimeoutMs;
@@ -24,7 +24,7 @@ export const suspicionTerms: CheckerKind = {
 		const liveOf = new Map<SimHost, number>();
 
 		function termMs(live: number, accusers: number): number {
-			// A second, plain statement of the rule: none needed below 4 members, one at … and two from 4 on.
+			// Restates the rule independently: clusters of four or more need two confirmations, smaller ones none.
 			const needed = live < 4 ? 0 : 2;
 			if (accusers - 1 >= needed) return minMs;
 			const part = Math.log(accusers) / Math.log(needed + 1);

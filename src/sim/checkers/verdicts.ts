@@ -1,4 +1,4 @@
-// Invariant 3, its sharp half: nobody is declared dead at an incarnation after a newer alive of it was received.
+// Checks that a host never declares a member dead after receiving its refutation.
 
 import { sameAddress } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
@@ -9,15 +9,15 @@ import { PacketWatch } from './packet-watch.ts';
 interface Case {
 	readonly suspectedAt: SimTime;
 	readonly incarnation: number;
-	heardAt: SimTime;
-	/** Highest incarnation of an alive that was received since. */
-	heard: number;
+	receivedAt: SimTime;
+	/** The highest incarnation received in an alive message since the suspicion began. */
+	received: number;
 }
 
 export const verdicts: CheckerKind = {
 	name: 'verdicts',
 	invariant: 3,
-	holds: 'nobody is declared dead at an incarnation below that of an alive that was received since the suspicion',
+	holds: 'a host never declares a member dead after receiving its refutation',
 	create({ cluster }, report) {
 		const watch = new PacketWatch();
 		const cases = new Map<SimHost, Map<string, Case>>();
@@ -28,16 +28,16 @@ export const verdicts: CheckerKind = {
 				const open = cases.get(host) ?? new Map<string, Case>();
 				const known = open.get(name);
 				if (event.to === 'suspect') {
-					open.set(name, { suspectedAt: cluster.now, incarnation, heardAt: 0, heard: 0 });
+					open.set(name, { suspectedAt: cluster.now, incarnation, receivedAt: 0, received: 0 });
 					cases.set(host, open);
 					return;
 				}
 				open.delete(name);
 				if (open.size === 0) cases.delete(host);
-				if (event.to !== 'dead' || !known || known.heard <= incarnation) return;
-				report([host.name, name], `${host.name} declared ${name} dead after it had heard its refutation`, [
+				if (event.to !== 'dead' || !known || known.received <= incarnation) return;
+				report([host.name, name], `${host.name} declared ${name} dead after receiving its refutation`, [
 					line(known.suspectedAt, host.name, `suspected ${name} at incarnation ${known.incarnation}`),
-					line(known.heardAt, host.name, `received alive ${name} at incarnation ${known.heard}`),
+					line(known.receivedAt, host.name, `received alive ${name} at incarnation ${known.received}`),
 					line(cluster.now, host.name, `declared ${name} dead at incarnation ${incarnation}: ${event.why.code}`),
 				]);
 			},
@@ -46,12 +46,12 @@ export const verdicts: CheckerKind = {
 				if (!open || input.type !== 'packet') return;
 				for (const { name, incarnation, address } of watch.read(input.bytes).alives) {
 					const suspicion = open.get(name);
-					if (!suspicion || incarnation <= suspicion.heard) continue;
-					// An alive from elsewhere may be the other side of a name conflict, which has rules of its own (X6).
+					if (!suspicion || incarnation <= suspicion.received) continue;
+					// An alive message with another address may be a name conflict, which has its own rules.
 					const held = host.machine.member(name)?.address;
 					if (!held || !sameAddress(held, address)) continue;
-					suspicion.heard = incarnation;
-					suspicion.heardAt = at;
+					suspicion.received = incarnation;
+					suspicion.receivedAt = at;
 				}
 			},
 			stopped(host) {

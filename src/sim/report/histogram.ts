@@ -17,7 +17,7 @@ export function histogram(title: string, values: readonly number[], boundMs?: nu
 		return `<figure class="half"><figcaption>${title}</figcaption><p class="quiet">Nothing to measure.</p></figure>`;
 	const sorted = [...values].sort((a, b) => a - b);
 	const most = sorted.at(-1)!;
-	// The bound is drawn where it does not squeeze the bars into a corner.
+	// Omit the bound if it is so large that it would compress the bars.
 	const bound = boundMs !== undefined && boundMs <= most * 4 ? boundMs : undefined;
 	const end = Math.max(most, bound ?? 0) * 1.04 || 1;
 	const x = linear(0, end, LEFT, RIGHT);

@@ -1,4 +1,4 @@
-// Who was what when: a lane for each member that was ever doubted, filled by the share of views that doubted it.
+// Member states over time: one lane per member, filled by the fraction of views in which it is not alive.
 
 import type { Life } from '../statistics/subject.ts';
 import type { MemberTimeline, Timeline } from '../statistics/timeline.ts';
@@ -9,24 +9,24 @@ const LANE = 18;
 const BAR = 12;
 const LANES_MAX = 40;
 
-/** Lanes of the worst off, in the order of their names, and how many are not shown. */
+/** Draws the most affected members, sorted by name, and notes how many are omitted. */
 export function memberLanes(timeline: Timeline, axis: TimeAxis): Markup {
 	const { members } = timeline;
 	const shown = [...members]
 		.sort((a, b) => severity(b) - severity(a))
 		.slice(0, LANES_MAX)
 		.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-	if (shown.length === 0) return '<p class="quiet">No view ever doubted a member.</p>';
+	if (shown.length === 0) return '<p class="quiet">All members stayed alive in every view.</p>';
 	const bottom = shown.length * LANE + 4;
 	const lanes = shown.map((member, row) => lane(member, timeline, axis, row * LANE + 4));
 	const hidden = members.length - shown.length + timeline.moreMembers;
 	const more = hidden > 0 ? `<p class="quiet">${hidden} more were suspected for a shorter time.</p>` : '';
 	const height = bottom + 18;
-	const label = 'State of each doubted member over time';
+	const label = 'State of each affected member over time';
 	return figure(height, label, timeGrid(axis, 0, bottom), ...lanes, timeLabels(axis, bottom + 13)) + more;
 }
 
-/** Views × bins in which it was dead, then those in which it was suspect. */
+/** Ranks a member by the time that it spent dead, left and suspect, weighted in that order. */
 function severity({ dead, suspect, left }: MemberTimeline): number {
 	const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 	return sum(dead) * 1_000 + sum(left) * 10 + sum(suspect);
@@ -56,7 +56,7 @@ interface Run {
 	readonly shares: readonly (readonly [state: 'suspect' | 'dead' | 'left', share: number])[];
 }
 
-/** Neighbouring bins of the same look, so that a long death is one shape. */
+/** Merges adjacent bins with equal values, so that a long state is one shape. */
 function runs(member: MemberTimeline, timeline: Timeline): Run[] {
 	const found: Run[] = [];
 	for (let bin = 0; bin < timeline.bins; bin++) {
@@ -75,13 +75,13 @@ function runs(member: MemberTimeline, timeline: Timeline): Run[] {
 	return found;
 }
 
-/** The truth: a line under the lane while the process ran, and how it ended. */
+/** Draws a line under the lane while the process was running, and a mark for its crash or leave. */
 function lifeBar({ from, to, left }: Life, axis: TimeAxis, top: number): Markup {
 	const end = Math.min(PLOT_RIGHT, axis.x(to ?? axis.endMs));
 	const y = top + BAR + 1.5;
 	const bar = element('line', { class: 'life', x1: axis.x(from), x2: end, y1: y, y2: y });
 	if (to === undefined) return bar;
-	return bar + element('line', { class: left ? 'end goodbye' : 'end', x1: end, x2: end, y1: top - 1, y2: y + 1.5 });
+	return bar + element('line', { class: left ? 'end leave' : 'end', x1: end, x2: end, y1: top - 1, y2: y + 1.5 });
 }
 
 function shortened(name: string): string {

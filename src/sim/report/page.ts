@@ -1,4 +1,4 @@
-// The shell of a report: one self-contained HTML file, without scripts and without anything from elsewhere.
+// The page layout of a report: one HTML file without scripts or external resources.
 
 import { HATCH, STYLE } from './style.ts';
 import { escapeText, type Markup } from './svg.ts';
@@ -30,7 +30,7 @@ export function section(title: string, note: string, ...content: readonly Markup
 	return `<section><h2>${escapeText(title)}</h2>${about}${content.join('')}</section>`;
 }
 
-/** Key figures in one row: what, the figure, and a smaller remark. */
+/** Renders a row of key figures, each with a label and an optional remark. */
 export function figures(rows: readonly (readonly [what: string, figure: string, remark?: string])[]): Markup {
 	const items = rows.map(
 		([what, value, remark = '']) =>
@@ -44,7 +44,7 @@ export interface Cell {
 	readonly style?: string;
 }
 
-/** The first column holds names, the others figures. */
+/** Renders a table with names in the first column and right-aligned figures in the others. */
 export function table(titles: readonly string[], rows: readonly (readonly (string | Cell)[])[]): Markup {
 	const head = titles.map((title, i) => `<th${i > 0 ? ' class="n"' : ''}>${escapeText(title)}</th>`).join('');
 	const body = rows.map((cells) => {
@@ -57,7 +57,7 @@ export function table(titles: readonly string[], rows: readonly (readonly (strin
 	return `<div class="scroll"><table><thead><tr>${head}</tr></thead><tbody>${body.join('')}</tbody></table></div>`;
 }
 
-/** What the fills mean: a swatch and a word each. */
+/** Renders a legend with one swatch and label per entry. */
 export function legend(entries: readonly (readonly [style: string, word: string])[]): Markup {
 	const items = entries.map(([style, word]) => {
 		const swatch = style.includes('line')

@@ -1,4 +1,4 @@
-// The report of a run: one file, nothing from elsewhere, every figure and name in it, and nothing that names could break.
+// Tests that the HTML report is self-contained, complete and correctly escaped.
 
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster.ts';
@@ -44,12 +44,12 @@ function reportOf(crashed: readonly number[], changes: Partial<SimReport> = {}) 
 describe('the report', () => {
 	const html = reportOf([3, 5]);
 
-	it('is one file: no script, and no address of anything', () => {
+	it('contains no scripts or external references', () => {
 		expect(html).not.toMatch(/<script|<link|<img|@import|https?:|\bsrc=|href=/i);
 		expect(html).toContain('prefers-color-scheme:dark');
 	});
 
-	it('is well formed: every element ends, names and texts are escaped', () => {
+	it('closes every element and escapes names', () => {
 		const open: string[] = [];
 		for (const [, slash, name, rest] of html.matchAll(/<(\/?)([a-zA-Z][a-zA-Z0-9]*)([^<>]*)>/g)) {
 			if (['meta', 'html'].includes(name!) || rest!.endsWith('/')) continue;
@@ -61,25 +61,25 @@ describe('the report', () => {
 		expect(html).toContain('&#60;n3&#62;&#38;');
 	});
 
-	it('says the verdict, the seed, the hash and how to run it again', () => {
+	it('includes the result, the seed, the state hash and the command to reproduce the run', () => {
 		for (const part of ['<h1>8 nodes behaved.</h1>', 'seed 3', 'longbow-mesh sim --seed 3', 'state hash']) {
 			expect(html).toContain(part);
 		}
 	});
 
-	it('draws a lane for those who were doubted, and for nobody else', () => {
+	it('draws lanes only for members that were not always alive', () => {
 		expect(html.match(/class="name"[^>]*>&#60;n\d/g)).toHaveLength(2);
 		expect(html).toContain('class="cell dead"');
 	});
 
-	it('says so when there is nothing to draw', () => {
+	it('shows placeholders when there is no data', () => {
 		const quiet = reportOf([]);
-		expect(quiet).toContain('No view ever doubted a member.');
+		expect(quiet).toContain('All members stayed alive in every view.');
 		expect(quiet).toContain('Nothing to measure.');
 		expect(quiet).not.toMatch(/NaN|undefined|Infinity/);
 	});
 
-	it('begins with what was broken', () => {
+	it('puts the first violation in the heading', () => {
 		const violation = {
 			checker: 'verdicts',
 			invariant: 3,
@@ -100,14 +100,14 @@ describe('ticks', () => {
 		[47, 4, [0, 20, 40, 60]],
 		[0.3, 3, [0, 0.1, 0.2, 0.3]],
 		[1, 2, [0, 0.5, 1]],
-	])('to %s', (largest, about, expected) => {
+	])('are round numbers that cover %s', (largest, about, expected) => {
 		expect(ticks(largest, about)).toEqual(expected);
 	});
 
 	it.each([
 		[180_000, [0, 30_000, 60_000, 90_000, 120_000, 150_000, 180_000]],
 		[2_600, [0, 500, 1_000, 1_500, 2_000, 2_500]],
-	])('of time to %s', (largest, expected) => {
+	])('are round durations up to %s ms', (largest, expected) => {
 		expect(timeTicks(largest)).toEqual(expected);
 	});
 });
@@ -116,12 +116,12 @@ describe('stepped shapes', () => {
 	const x = (bin: number): number => bin * 10;
 	const y = linear(0, 10, 100, 0);
 
-	it('hold each value over its bin and leave out what does not change', () => {
+	it('hold each value across its bin and merge equal neighbours', () => {
 		expect(stepPath([1, 1, 4], x, y)).toBe('M0,90H20V60H30');
 		expect(stepPath([], x, y)).toBe('');
 	});
 
-	it('go back below', () => {
+	it('close an area along its lower line', () => {
 		expect(stepArea([5, 5], [0, 2], x, y)).toBe('M0,50H20V80H10V100H0Z');
 	});
 });

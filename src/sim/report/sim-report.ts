@@ -1,28 +1,28 @@
-// The report of a run as one HTML file: verdict, figures, the course of it, who was what when, histograms.
+// The HTML report of a run: result, key figures, timeline, member states and histograms.
 
 import { durationText } from '../../status/index.ts';
 import type { SimReport, Violation } from '../simulate.ts';
 import type { RunStatistics } from '../statistics.ts';
 import { type SimSummary, type SummaryRow, simTimeText } from '../summary.ts';
-import { agreementPlot, bandwidthPlot, doubtsPlot, faultLanes, viewsPlot } from './course.ts';
 import { histogram } from './histogram.ts';
 import { memberLanes } from './member-lanes.ts';
 import { type Cell, figures, heading, legend, page, section, table } from './page.ts';
 import { escapeText, type Markup } from './svg.ts';
 import { timeAxis } from './time-axis.ts';
+import { agreementPlot, bandwidthPlot, faultLanes, notAlivePlot, viewsPlot } from './timeline-plots.ts';
 
-/** One run and what was measured in it. */
+/** The input of {@link simReportHtml}: a run and its measurements. */
 export interface ReportInput {
 	readonly report: SimReport;
 	readonly statistics: RunStatistics;
 	readonly summary: SimSummary;
-	/** The weather in one line. */
+	/** A one-line description of the faults. */
 	readonly drew: string;
-	/** What runs the same again. */
+	/** The command that reproduces the run. */
 	readonly command: string;
 }
 
-/** A whole HTML document; nothing is loaded from elsewhere. */
+/** Renders the report of a run as a self-contained HTML document. */
 export function simReportHtml({ report, statistics, summary, drew, command }: ReportInput): Markup {
 	const { timeline } = statistics;
 	const axis = timeAxis(report.simulatedMs, Math.min(report.durationMs, report.simulatedMs), timeline.binMs);
@@ -39,7 +39,7 @@ export function simReportHtml({ report, statistics, summary, drew, command }: Re
 		violations(report.violations),
 		section(
 			'Course',
-			'Every view is some node’s view: plotted is the mean over all running nodes. The dashed line is the number of processes that really run.',
+			'The plots show the mean over the views of all running nodes. The dashed line is the actual number of running processes.',
 			legend([
 				['area alive', 'alive'],
 				['area suspect', 'suspect'],
@@ -50,14 +50,14 @@ export function simReportHtml({ report, statistics, summary, drew, command }: Re
 			'<div class="scroll">',
 			faultLanes(report.history, axis),
 			viewsPlot(timeline, axis),
-			doubtsPlot(timeline, axis),
+			notAlivePlot(timeline, axis),
 			agreementPlot(timeline, axis),
 			bandwidthPlot(timeline, axis),
 			'</div>',
 		),
 		section(
 			'Who was what when',
-			'One lane a member. Its height is all running views: so much of it is filled as doubt the member. The line below it is the truth: the process ran.',
+			'One lane per member, filled by the fraction of views in which it is not alive. The line below it shows when the process was running.',
 			legend([
 				['cell suspect', 'suspect'],
 				['cell dead', 'dead'],
@@ -86,9 +86,9 @@ function keyFigures(report: SimReport, statistics: RunStatistics): Markup {
 		[
 			'sent by a node',
 			bytesPerNodePerS === null ? '–' : `${Math.round(bytesPerNodePerS)} B/s`,
-			quietLoad.bytesPerNodePerS === null ? 'over the whole run' : 'while nothing happens',
+			quietLoad.bytesPerNodePerS === null ? 'over the whole run' : 'while idle',
 		],
-		['faults end: one view', time(report.convergedMs ?? null), `bound ${durationText(report.boundMs)}`],
+		['convergence after faults', time(report.convergedMs ?? null), `bound ${durationText(report.boundMs)}`],
 	]);
 }
 
@@ -118,7 +118,7 @@ function histograms({ samples }: RunStatistics, rows: readonly SummaryRow[]): Ma
 function checks(report: SimReport, rows: readonly SummaryRow[]): Markup {
 	const time = (ms: number | null | undefined): string => (ms === null || ms === undefined ? '' : durationText(ms));
 	const verdict = (ok: boolean | null, boundMs: number | undefined, bad: string): string | Cell => {
-		if (ok === null) return boundMs === undefined ? '' : { text: 'not promised', style: 'over' };
+		if (ok === null) return boundMs === undefined ? '' : { text: 'not guaranteed', style: 'over' };
 		return ok ? 'ok' : { text: bad, style: bad === 'broken' ? 'broken' : 'over' };
 	};
 	const measured = rows.map(({ name, measured: of, boundMs, text, ok }) => [

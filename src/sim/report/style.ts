@@ -1,4 +1,4 @@
-// The looks of a report: calm, dense, in the colours of the states, dark or light as the system is.
+// The style sheet of reports, with light and dark themes.
 
 export const STYLE = `
 :root{color-scheme:light dark;
@@ -53,7 +53,7 @@ text.alive{fill:var(--alive)}text.suspect{fill:var(--suspect-text)}text.dead{fil
 .line.left{stroke:var(--left);stroke-dasharray:4 3}
 .cell.suspect{fill:var(--suspect)}
 .life{stroke:var(--alive);stroke-width:1.5}
-.end{stroke:var(--ink);stroke-width:2}.end.goodbye{stroke:var(--left);stroke-dasharray:2 2}
+.end{stroke:var(--ink);stroke-width:2}.end.leave{stroke:var(--left);stroke-dasharray:2 2}
 .fault{fill:var(--ink3);fill-opacity:.75}line.fault{stroke:var(--ink3);stroke-width:1.5}
 .fault.partition{fill:var(--ink2)}line.fault.crash{stroke:var(--dead);stroke-width:2}
 .bar{fill:var(--alive)}
@@ -64,7 +64,7 @@ footer{background:var(--panel);padding:9px 16px;color:var(--ink3);font-size:12px
 @media print{body{padding:0}}
 `;
 
-/** The hatching of the dead, for every figure of the page. */
+/** The hatch pattern for dead members, shared by all figures on the page. */
 export const HATCH: string =
 	'<svg width="0" height="0" style="position:absolute" aria-hidden="true"><defs>' +
 	'<pattern id="hatch" width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">' +

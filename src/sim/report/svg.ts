@@ -1,4 +1,4 @@
-// Drawing: SVG as text, scales, and ticks that people would choose.
+// SVG helpers: markup, scales and round tick values.
 
 /** Markup that is safe to insert. */
 export type Markup = string;
@@ -45,7 +45,7 @@ const NICE_MS = [
 	900_000, 1_800_000, 3_600_000, 7_200_000, 21_600_000, 43_200_000, 86_400_000, 172_800_000, 432_000_000,
 ];
 
-/** About so many round numbers from 0 to the largest value, which the last one reaches or exceeds. */
+/** Returns roughly `about` round ticks from 0 to at least `largest`. */
 export function ticks(largest: number, about = 4): number[] {
 	if (!(largest > 0)) return [0, 1];
 	let unit = 1;
@@ -55,7 +55,7 @@ export function ticks(largest: number, about = 4): number[] {
 	return multiples(step, Math.ceil(largest / step - 1e-9));
 }
 
-/** Round durations from 0; the last one does not exceed the largest. */
+/** Returns round durations from 0 up to at most `largestMs`. */
 export function timeTicks(largestMs: number, about = 8): number[] {
 	const step = NICE_MS.find((nice) => nice * about >= largestMs) ?? NICE_MS.at(-1)!;
 	return multiples(step, Math.floor(largestMs / step + 1e-9));
@@ -65,7 +65,7 @@ function multiples(step: number, count: number): number[] {
 	return Array.from({ length: count + 1 }, (_, i) => Number((i * step).toPrecision(12)));
 }
 
-/** Steps over bins: each value holds over the whole width of its bin. */
+/** Returns a step line in which each value spans its bin. */
 export function stepPath(values: readonly number[], x: (bin: number) => number, y: (value: number) => number): string {
 	let path = '';
 	for (const [bin, value] of values.entries()) {

@@ -1,14 +1,14 @@
-// The report of a sweep: how detection, verdicts and load depend on one quantity, as curves with axes.
+// The HTML report of a parameter sweep: detection time, false positives and traffic as functions of one parameter.
 
 import { durationText } from '../../status/index.ts';
 import { heading, legend, page, section, table } from './page.ts';
 import { element, escapeText, linear, type Markup, textAt, ticks } from './svg.ts';
 import { tickText } from './time-axis.ts';
 
-/** What one run of the sweep gave; null = not measured. */
+/** The results of one run in a sweep; `null` means not measured. */
 export interface SweepPoint {
 	readonly value: number;
-	/** As the flag reads it. */
+	/** The parameter value in command-line syntax. */
 	readonly label: string;
 	readonly crashes: number;
 	readonly firstSuspectP50Ms: number | null;
@@ -23,18 +23,18 @@ export interface SweepPoint {
 	readonly violations: number;
 }
 
-/** Runs that differ in one quantity. */
+/** The input of {@link sweepReportHtml}: runs that differ in one parameter. */
 export interface SweepInput {
-	/** Of the flag that varies: `loss`. */
+	/** The name of the swept flag, such as `loss`. */
 	readonly name: string;
 	readonly points: readonly SweepPoint[];
-	/** What all runs have in common, in one line. */
+	/** A one-line description of the settings shared by all runs. */
 	readonly about: string;
 	readonly command: string;
 }
 
 interface Curve {
-	/** Class of the line: a state, or `line` alone. */
+	/** CSS class that sets the line colour. */
 	readonly style: 'alive' | 'suspect' | 'dead';
 	readonly label: string;
 	of(point: SweepPoint): number | null;
@@ -67,7 +67,7 @@ const PANELS: readonly Panel[] = [
 		],
 	},
 	{
-		title: 'False verdicts',
+		title: 'False positives',
 		unit: 'per node and hour',
 		text: String,
 		curves: [
@@ -77,13 +77,13 @@ const PANELS: readonly Panel[] = [
 	},
 	{
 		title: 'Sent by a node',
-		unit: 'bytes a second',
+		unit: 'bytes per second',
 		text: String,
 		curves: [{ style: 'alive', label: 'mean', of: (point) => point.bytesPerNodePerS }],
 	},
 ];
 
-/** A whole HTML document; nothing is loaded from elsewhere. */
+/** Renders the report of a sweep as a self-contained HTML document. */
 export function sweepReportHtml({ name, points, about, command }: SweepInput): Markup {
 	const broken = points.reduce((sum, { violations }) => sum + violations, 0);
 	const [first, last] = [points[0], points.at(-1)];
@@ -114,7 +114,7 @@ export function sweepReportHtml({ name, points, about, command }: SweepInput): M
 		),
 		section(
 			'Curves',
-			'One run a point; each has the same seed.',
+			'One run per point, all with the same seed.',
 			legend([
 				['line alive', 'p50, mean'],
 				['line suspect', 'p99, suspicions'],
@@ -126,7 +126,7 @@ export function sweepReportHtml({ name, points, about, command }: SweepInput): M
 		),
 		section(
 			'Figures',
-			'False verdicts are counted per node and hour.',
+			'False positives are counted per node and hour.',
 			table([...titles, 'false suspicions', 'false deaths', 'sent by a node', 'healed after', ''], rows),
 		),
 	);
@@ -167,7 +167,7 @@ function plot({ title, unit, curves, text }: Panel, name: string, points: readon
 	return `<figure>${caption}${svg}</figure>`;
 }
 
-/** Where nothing was measured the line is broken. */
+/** Draws a curve, with gaps for missing values. */
 function curveMarkup(
 	{ style, of }: Curve,
 	points: readonly SweepPoint[],
@@ -188,7 +188,7 @@ function curveMarkup(
 	return element('path', { class: `line ${style}`, d: path }) + dots.join('');
 }
 
-/** Names of the curves at their right ends, kept apart. */
+/** Labels each curve at its right end, avoiding overlaps. */
 function endLabels(curves: readonly Curve[], points: readonly SweepPoint[], y: (value: number) => number): Markup[] {
 	const ends = curves.flatMap(({ of, label, style }) => {
 		const value = points.map(of).findLast((each) => each !== null);

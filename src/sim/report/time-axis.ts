@@ -1,17 +1,17 @@
-// The time axis that all plots of a report share, so that what happened at once stands in one line.
+// The time axis shared by all plots of a report, so that simultaneous events line up.
 
 import { durationText } from '../../status/index.ts';
 import type { SimTime } from '../time-queue.ts';
 import { element, linear, type Markup, type Scale, textAt, timeTicks } from './svg.ts';
 
-/** Left of it stand names and units, right of it nothing. */
+/** Left edge of the plot area, to the right of the labels. */
 export const PLOT_LEFT = 156;
 export const PLOT_RIGHT = 1132;
 export const PAGE_WIDTH = 1140;
 
 export interface TimeAxis {
 	readonly endMs: SimTime;
-	/** Where faults ended; later the mesh had to heal. */
+	/** The time at which the faults ended and recovery began. */
 	readonly healMs: SimTime;
 	readonly x: Scale;
 	/** Left edge of a bin. */
@@ -23,7 +23,7 @@ export function timeAxis(endMs: SimTime, healMs: SimTime, binMs: number): TimeAx
 	return { endMs, healMs, x, bin: (index) => x(Math.min(endMs, index * binMs)) };
 }
 
-/** Vertical lines behind a plot, and the end of the faults. */
+/** Draws vertical grid lines, and a dashed line where the faults ended. */
 export function timeGrid({ endMs, healMs, x }: TimeAxis, top: number, bottom: number): Markup {
 	const lines = timeTicks(endMs).map((at) =>
 		element('line', { class: 'grid', x1: x(at), x2: x(at), y1: top, y2: bottom }),
@@ -34,14 +34,14 @@ export function timeGrid({ endMs, healMs, x }: TimeAxis, top: number, bottom: nu
 	return lines.join('');
 }
 
-/** Times under a plot. */
+/** Draws the time labels below a plot. */
 export function timeLabels({ endMs, x }: TimeAxis, y: number): Markup {
 	return timeTicks(endMs)
 		.map((at) => textAt(x(at), y, tickText(at), 'tick', at > endMs * 0.97 ? 'end' : 'middle'))
 		.join('');
 }
 
-/** Says what the dashed line is. */
+/** Labels the dashed line where the faults ended. */
 export function healLabel({ endMs, healMs, x }: TimeAxis, y: number): Markup {
 	if (healMs >= endMs) return '';
 	return textAt(x(healMs) - 4, y, 'faults end', 'tick', 'end');

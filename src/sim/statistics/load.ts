@@ -1,15 +1,15 @@
-// What a node sends a second, and what it sends while nothing happens.
+// Measures traffic per node, overall and while the cluster is idle.
 
 import type { SimTime } from '../time-queue.ts';
 
 export interface Load {
-	/** Null when nobody ran. */
+	/** Null if no node was running. */
 	readonly packetsPerNodePerS: number | null;
 	/** UDP payload; streams are not counted. */
 	readonly bytesPerNodePerS: number | null;
 }
 
-/** A window is quiet when nothing happened in it, nor in so many before it. */
+/** A window is idle if neither it nor the CALM_WINDOWS before it had a membership event. */
 const WINDOW_MS = 1_000;
 const CALM_WINDOWS = 3;
 
@@ -30,18 +30,18 @@ export class LoadMeter {
 		this.bytes += bytes;
 	}
 
-	/** A membership event: packets tell of it now. */
+	/** Marks the current window as not idle. */
 	disturb(): void {
 		this.#disturbed = true;
 	}
 
-	/** Nodes came or went. Call after `advance`. */
+	/** Adjusts the number of running nodes. Call it after `advance`. */
 	population(by: number): void {
 		this.#running += by;
 		this.#disturbed = true;
 	}
 
-	/** Call before whatever happens at this instant is counted. */
+	/** Advances time. Call it before counting anything at this instant. */
 	advance(now: SimTime): void {
 		while (now >= this.#windowStart + WINDOW_MS) {
 			this.#count(this.#windowStart + WINDOW_MS);
@@ -50,12 +50,12 @@ export class LoadMeter {
 		this.#count(now);
 	}
 
-	/** Over the whole run. */
+	/** Traffic over the whole run. */
 	get overall(): Load {
 		return perSecond({ packets: this.packets, bytes: this.bytes, nodeMs: this.#nodeMs });
 	}
 
-	/** In quiet windows only. */
+	/** Traffic in idle windows only. */
 	get quiet(): Load {
 		return perSecond(this.#quiet);
 	}

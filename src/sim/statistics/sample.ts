@@ -2,7 +2,7 @@
 
 import { quantile } from '../../status/index.ts';
 
-/** Durations in milliseconds; null where nothing was measured. */
+/** Quantiles of durations in milliseconds; null if there are no samples. */
 export interface Quantiles {
 	readonly count: number;
 	readonly p50Ms: number | null;
@@ -10,11 +10,11 @@ export interface Quantiles {
 	readonly maxMs: number | null;
 }
 
-/** More values than this add nothing to a quantile that is read to two digits. */
+/** Enough samples for quantiles with two significant digits. */
 const VALUES_MAX = 100_000;
 
 export class Sample {
-	/** In the order of measuring. */
+	/** In insertion order. */
 	readonly values: number[] = [];
 
 	add(valueMs: number): void {

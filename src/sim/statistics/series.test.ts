@@ -21,7 +21,7 @@ describe('bins', () => {
 		return { bins, series, ends };
 	}
 
-	it('close at their ends, however far time jumps', () => {
+	it('close at every boundary when time jumps over several', () => {
 		const { bins, ends } = recorded(100);
 		bins.advance(9.9);
 		expect(ends).toEqual([]);
@@ -29,14 +29,14 @@ describe('bins', () => {
 		expect(ends).toEqual([10, 20, 30]);
 	});
 
-	it('become half as many and twice as wide when they are full', () => {
+	it('merge in pairs when the maximum count is reached', () => {
 		const { bins, series, ends } = recorded(4);
 		bins.advance(80);
 		expect(ends).toEqual([10, 20, 30, 40, 60, 80]);
 		expect([bins.widthMs, bins.count, series.values.length]).toEqual([40, 2, 2]);
 	});
 
-	it('close the last one early', () => {
+	it('end with a partial bin on finish', () => {
 		const { bins, series } = recorded(100);
 		bins.finish(24);
 		expect(series.values).toEqual([10, 10, 4]);
@@ -50,20 +50,20 @@ describe('series', () => {
 		['mean', [2, 6]],
 		['max', [3, 7]],
 		['min', [1, 5]],
-	] as const)('fold by %s', (fold, expected) => {
+	] as const)('merge adjacent values by %s', (fold, expected) => {
 		const series = new Series(fold);
 		for (const value of [1, 3, 5, 7]) series.push(value);
 		series.fold();
 		expect(series.values).toEqual(expected);
 	});
 
-	it('begin late with zeros', () => {
+	it('are padded with zeros when they start late', () => {
 		expect(new Series('max', 3).values).toEqual([0, 0, 0]);
 	});
 });
 
 describe('a level', () => {
-	it('tells the mean over time and the peak of each bin', () => {
+	it('reports the time-weighted mean and the peak of each bin', () => {
 		const level = new Level(0, 0);
 		level.step(4, 5);
 		level.step(-3, 7.5);
@@ -83,7 +83,7 @@ describe('quantiles', () => {
 		expect(new Sample().quantiles).toEqual({ count: 0, p50Ms: null, p99Ms: null, maxMs: null });
 	});
 
-	it('do not depend on the order', () => {
+	it('do not depend on the order of the samples', () => {
 		const sample = new Sample();
 		for (const value of [30, 4, 200]) sample.add(value);
 		expect(sample.quantiles).toEqual({ count: 3, p50Ms: 30, p99Ms: 200, maxMs: 200 });

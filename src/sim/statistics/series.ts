@@ -1,8 +1,8 @@
-// Values over simulated time in a bounded number of bins: when they are full, two become one.
+// Time series with a bounded number of bins. At the limit, adjacent bins are merged in pairs.
 
 import type { SimTime } from '../time-queue.ts';
 
-/** How two neighbouring bins become one. */
+/** How two adjacent bins are merged. */
 type Fold = 'mean' | 'max' | 'min';
 
 const FOLDS: Readonly<Record<Fold, (a: number, b: number) => number>> = {
@@ -11,12 +11,12 @@ const FOLDS: Readonly<Record<Fold, (a: number, b: number) => number>> = {
 	min: Math.min,
 };
 
-/** One value a bin. */
+/** One value per bin. */
 export class Series {
 	readonly values: number[];
 	readonly #fold: (a: number, b: number) => number;
 
-	/** `before`: bins that passed before there was anything to tell; they hold 0. */
+	/** `before` is the number of bins that have already passed; they are filled with 0. */
 	constructor(fold: Fold, before = 0) {
 		this.#fold = FOLDS[fold];
 		this.values = new Array<number>(before).fill(0);
@@ -34,7 +34,7 @@ export class Series {
 	}
 }
 
-/** A quantity that steps: its mean and its peak since the last bin was closed. */
+/** A gauge that tracks its time-weighted mean and its peak within the current bin. */
 export class Level {
 	#value: number;
 	#since: SimTime;
@@ -54,7 +54,7 @@ export class Level {
 		if (this.#value > this.#peak) this.#peak = this.#value;
 	}
 
-	/** Mean over the bin of this length that ends now, and the peak in it; then the next one begins. */
+	/** Returns the mean and the peak of the bin that ends now, and starts the next bin. */
 	take(now: SimTime, binMs: number): { readonly mean: number; readonly peak: number } {
 		this.step(0, now);
 		const taken = { mean: this.#area / binMs, peak: this.#peak };
@@ -64,11 +64,11 @@ export class Level {
 	}
 }
 
-/** Divides time into bins of equal width and says when one is over. */
+/** Divides time into bins of equal width, and calls back when each one ends. */
 export class Bins {
 	/** Width of a bin; doubles when there are too many. */
 	widthMs: number;
-	/** Number of bins that are over. */
+	/** Number of completed bins. */
 	count = 0;
 	readonly #most: number;
 	readonly #onClose: (end: SimTime, lengthMs: number) => void;
@@ -93,7 +93,7 @@ export class Bins {
 		while (now >= this.#start + this.widthMs) this.#close(this.#start + this.widthMs);
 	}
 
-	/** Closes the last bin early. Nothing may follow. */
+	/** Closes the last, partial bin. This must be the final call. */
 	finish(now: SimTime): void {
 		this.advance(now);
 		if (now > this.#start) this.#close(now);

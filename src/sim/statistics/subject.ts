@@ -1,38 +1,38 @@
-// A member as all running views together see it, beside the truth about its process.
+// Per-member statistics: its state in all views, and the actual state of its process.
 
 import type { MemberState } from '../../swim/index.ts';
 import type { SimTime } from '../time-queue.ts';
 
-/** When the process ran; without `to`, it still does. */
+/** The period in which a process ran. `to` is absent while it is running. */
 export interface Life {
 	readonly from: SimTime;
 	to?: SimTime;
-	/** It said goodbye before it ended. */
+	/** Whether it left gracefully. */
 	left?: boolean;
 }
 
-/** Kept of a member that starts again and again. */
+/** Limits the process instances recorded for a member that keeps restarting. */
 const LIVES_MAX = 100;
 
 export class Subject {
 	readonly name: string;
-	/** In how many running views it is in each state. */
+	/** The number of running hosts that see it in each state. */
 	readonly views: Record<MemberState, number> = { alive: 0, suspect: 0, dead: 0, left: 0 };
 	readonly lives: Life[] = [];
-	/** It has begun to say goodbye. */
+	/** Whether it has begun to leave. */
 	leaving = false;
-	/** Since when it runs without being known to all. A restart that nobody noticed is no joining. */
+	/** Its start time, until all hosts know it. Not set for a restart that went unnoticed. */
 	joiningSince: SimTime | undefined;
-	/** Its crash, until it is dead in all views or starts again. */
+	/** Its crash, tracked until it is dead in all views or restarts. */
 	crash: { readonly at: SimTime; suspected: boolean } | undefined;
-	/** Its newest tags, until all have them. */
+	/** Its latest tag change, tracked until all hosts have it. */
 	update: { readonly at: SimTime; readonly incarnation: number; readonly lacking: Set<object> } | undefined;
 
 	constructor(name: string) {
 		this.name = name;
 	}
 
-	/** Running views that hold it alive or suspect. */
+	/** The number of running hosts that consider it alive or suspect. */
 	get holders(): number {
 		return this.views.alive + this.views.suspect;
 	}
@@ -44,7 +44,7 @@ export class Subject {
 		if (this.lives.length < LIVES_MAX) this.lives.push({ from: now });
 	}
 
-	/** True when it ended without a goodbye. */
+	/** Records that the process stopped. Returns true if it crashed instead of leaving. */
 	stop(now: SimTime): boolean {
 		this.joiningSince = undefined;
 		this.update = undefined;

@@ -1,4 +1,4 @@
-// A run over time, in a bounded number of bins: what all views said of the members, who differed, and what was sent.
+// Records member states, view agreement and traffic over time, in a bounded number of bins.
 
 import { type MemberState, STATE_NAMES } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
@@ -6,44 +6,44 @@ import type { SimTime } from '../time-queue.ts';
 import { Bins, Level, Series } from './series.ts';
 import type { Life, Subject } from './subject.ts';
 
-/** Member of whom some view said something else than alive. Values are numbers of views, means over a bin. */
+/** The timeline of a member that was not always alive. Values are numbers of views, averaged over each bin. */
 export interface MemberTimeline {
 	readonly name: string;
 	readonly lives: readonly Life[];
 	readonly suspect: readonly number[];
-	/** Most views at once. */
+	/** The peak number of views in which it was suspect. */
 	readonly suspectPeak: readonly number[];
 	readonly dead: readonly number[];
 	readonly left: readonly number[];
 }
 
-/** One value a bin in every series; bin i ends at (i + 1) × binMs. */
+/** The time series of a run, with one value per bin. Bin i ends at (i + 1) × binMs. */
 export interface Timeline {
 	readonly binMs: number;
 	readonly bins: number;
 	/** Running processes. */
 	readonly running: readonly number[];
-	/** Entries of all running views together, by the state in which they hold a member. */
+	/** The number of members in each state, summed over the views of all running hosts. */
 	readonly views: Readonly<Record<MemberState, readonly number[]>>;
-	/** Smallest share of running views, 0..1, that are equal to the most common one. */
+	/** The minimum fraction of views, 0 to 1, that equal the most common view. */
 	readonly agreeing: readonly number[];
 	readonly packetsPerNodePerS: readonly number[];
 	readonly bytesPerNodePerS: readonly number[];
-	/** In the order in which they were first doubted. */
+	/** The members that were ever suspect, dead or left, in order of first occurrence. */
 	readonly members: readonly MemberTimeline[];
-	/** Members that were doubted beyond those in `members`. */
+	/** The number of affected members omitted from `members`. */
 	readonly moreMembers: number;
 }
 
 const BINS_MAX = 240;
 const FIRST_BIN_MS = 250;
 const MEMBERS_MAX = 200;
-const DOUBTS = ['suspect', 'dead', 'left'] as const;
+const NOT_ALIVE = ['suspect', 'dead', 'left'] as const;
 
 interface Row {
 	readonly subject: Subject;
-	readonly levels: Readonly<Record<(typeof DOUBTS)[number], Level>>;
-	readonly series: Readonly<Record<(typeof DOUBTS)[number] | 'suspectPeak', Series>>;
+	readonly levels: Readonly<Record<(typeof NOT_ALIVE)[number], Level>>;
+	readonly series: Readonly<Record<(typeof NOT_ALIVE)[number] | 'suspectPeak', Series>>;
 }
 
 export class TimelineRecorder {
@@ -63,7 +63,7 @@ export class TimelineRecorder {
 	#packets = 0;
 	#bytes = 0;
 
-	/** `hosts`: those that run. */
+	/** `hosts` is the live map of running hosts. */
 	constructor(hosts: ReadonlyMap<string, SimHost>) {
 		this.#hosts = hosts;
 		this.#bins = new Bins({
@@ -74,7 +74,7 @@ export class TimelineRecorder {
 		});
 	}
 
-	/** Call before whatever happens at this instant is told. */
+	/** Advances time. Call it before recording anything at this instant. */
 	advance(now: SimTime): void {
 		this.#bins.advance(now);
 	}
@@ -88,13 +88,13 @@ export class TimelineRecorder {
 		this.#running.step(by, now);
 	}
 
-	/** So many more views hold the subject in that state. */
+	/** Adds `by` to the number of views in which the subject has this state. */
 	entry(subject: Subject, state: MemberState, by: number, now: SimTime): void {
 		this.#views[state].step(by, now);
 		if (state !== 'alive') this.#row(subject, now)?.levels[state].step(by, now);
 	}
 
-	/** The end of the run. Nothing may follow. */
+	/** Returns the timeline. This must be the final call. */
 	finish(now: SimTime): Timeline {
 		this.#bins.finish(now);
 		const { running, agreeing, packets, bytes } = this.#series;
@@ -161,7 +161,7 @@ export class TimelineRecorder {
 	}
 }
 
-/** Share of the views that are equal to the most common one; 1 when nobody runs. */
+/** Returns the fraction of views that equal the most common one, or 1 if no host is running. */
 function agreement(hosts: ReadonlyMap<string, SimHost>): number {
 	const counts = new Map<string, number>();
 	let most = 0;

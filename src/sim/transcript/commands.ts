@@ -1,4 +1,4 @@
-// The commands of a script: a table of what each is called, how it is written, and what it does.
+// The commands of scenario scripts: syntax, description and implementation.
 
 import type { Command as NodeCommand } from '../../swim/index.ts';
 import type { HostOptions } from '../cluster.ts';
@@ -23,7 +23,7 @@ const count =
 	(key: keyof HostOptions): Option =>
 	(text) => ({ [key]: parseCount(text) });
 
-/** Options of nodes: the knobs of the protocol that conversations are held about. */
+/** The node options that scripts can set. */
 const NODE_OPTIONS: Readonly<Record<string, Option>> = {
 	period: ms('protocolPeriodMs'),
 	'ack-timeout': ms('ackTimeoutMs'),
@@ -41,9 +41,9 @@ const NODE_OPTIONS: Readonly<Record<string, Option>> = {
 	proxy: (text) => ({ proxy: parseOneOf(text, PROXY_KINDS) }),
 };
 
-/** Within which `settle`, `until` and `cluster` have to come true unless the script says otherwise. */
-const PATIENCE_MS = 60_000;
-/** A mesh that `cluster` has made is that old, so that what follows begins at a round time. */
+/** The default timeout of `settle`, `until` and `cluster`. */
+const TIMEOUT_MS = 60_000;
+/** How long `cluster` runs, so that the next command starts at a round time. */
 const SETTLED_MS = 5_000;
 const KINDS = ['events', 'probes', 'packets', 'nothing'];
 const STATES = ['alive', 'suspect', 'dead', 'left', 'unknown'];
@@ -85,7 +85,7 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 			if (first) for (const other of others) cluster.discover(other, [first]);
 			cluster.run(SETTLED_MS);
 			transcript.shown = shown;
-			settle(scene, PATIENCE_MS);
+			settle(scene, TIMEOUT_MS);
 		},
 	},
 	start: {
@@ -210,7 +210,7 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	settle: {
 		usage: 'settle [within 60s]',
 		does: 'runs until all that run hold the same view and hold each other alive, and says when that was',
-		run: (scene, words) => settle(scene, words.within(PATIENCE_MS)),
+		run: (scene, words) => settle(scene, words.within(TIMEOUT_MS)),
 	},
 	until: {
 		usage: `until NODE…|all|any see[s] MEMBER… ${STATES.join('|')} [within 60s]`,
@@ -252,7 +252,7 @@ function readOptions(options: ReadonlyMap<string, string>): HostOptions {
 	let read: HostOptions = {};
 	for (const [key, value] of options) {
 		const option = Object.hasOwn(NODE_OPTIONS, key) ? NODE_OPTIONS[key] : undefined;
-		if (!option) throw new ScriptError(`no option ${key}; there is: ${Object.keys(NODE_OPTIONS).join(', ')}`);
+		if (!option) throw new ScriptError(`no option ${key}; available: ${Object.keys(NODE_OPTIONS).join(', ')}`);
 		read = { ...read, ...option(value) };
 	}
 	return read;
@@ -264,7 +264,7 @@ function ask(scene: Scene, host: SimHost, command: Asked<NodeCommand>): void {
 	scene.cluster.ask(host, command);
 }
 
-/** `a -> b c` or `a | b c`; `*` is everybody else. */
+/** Parses a link: `a -> b c` (one way) or `a | b c` (both ways). `*` means all other nodes. */
 function link(scene: Scene, words: Words): { applies(from: SimHost, to: SimHost): boolean } {
 	const sources = words.someNames('->', '|');
 	const both = words.skip('|');
@@ -295,7 +295,7 @@ function until(scene: Scene, words: Words): void {
 	const members = words.someNames(...STATES);
 	const state = words.next('the state');
 	if (!STATES.includes(state)) throw new ScriptError(`"${state}" is none of ${STATES.join(', ')}`);
-	const withinMs = words.within(PATIENCE_MS);
+	const withinMs = words.within(TIMEOUT_MS);
 	words.end();
 	const sees = (host: SimHost): boolean =>
 		members.every((name) => (host.machine.member(name)?.state ?? 'unknown') === state || host.name === name);
@@ -309,7 +309,7 @@ function until(scene: Scene, words: Words): void {
 	scene.transcript.write('', `${claim}, after ${took.toFixed(1)} ms`);
 }
 
-/** More names than this are shown as the first, the last, and how many. */
+/** Longer lists are shortened to the first name, the last name and the count. */
 const NAMED_MAX = 8;
 
 function shortList(names: readonly string[]): string {
@@ -317,7 +317,7 @@ function shortList(names: readonly string[]): string {
 	return `${names[0]}…${names.at(-1)} (${names.length})`;
 }
 
-/** A line for each thing that is said, with all nodes that say it. */
+/** Writes one line per distinct value, listing the nodes that have it. */
 function report(scene: Scene, names: readonly string[], say: (host: SimHost) => string): void {
 	const saidBy = new Map<string, string[]>();
 	for (const host of names.length > 0 ? scene.hostsOf(names) : scene.running) {

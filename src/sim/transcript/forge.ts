@@ -1,4 +1,4 @@
-// Forged packets: what a node hears from somebody who is no member, or who lies.
+// Injects forged packets, from a non-member or with a spoofed source address.
 
 import { type Address, type Identity, IdentityPool, ipBytes, type Member, utf8 } from '../../swim/index.ts';
 import { createCodec } from '../../wire/index.ts';
@@ -6,17 +6,17 @@ import { describePacket } from '../describe.ts';
 import type { Scene } from './scene.ts';
 import { ScriptError, type Words } from './words.ts';
 
-/** Where forged packets come from, unless a node's address is forged too. */
-const STRANGER: Address = { host: '10.66.6.6', port: 6_666 };
+/** The default source address of forged packets. */
+const NON_MEMBER: Address = { host: '10.66.6.6', port: 6_666 };
 const codec = createCodec({ packetBytes: 1_400 });
 
-/** `NODE what… [from NODE]`: the packet arrives at once. */
+/** Parses `NODE message… [from NODE]` and delivers the packet immediately. */
 export function forge(scene: Scene, words: Words): void {
 	const host = scene.host(words.next('the node'));
 	const bytes = packet(scene, words);
-	const from = words.skip('from') ? scene.anyHost(words.next('the sender')).address : STRANGER;
+	const from = words.skip('from') ? scene.anyHost(words.next('the sender')).address : NON_MEMBER;
 	words.end();
-	const names = { from: from === STRANGER ? 'somebody' : scene.naming.place(from), to: scene.placeOf(host) };
+	const names = { from: from === NON_MEMBER ? 'somebody' : scene.naming.place(from), to: scene.placeOf(host) };
 	scene.transcript.write(`${names.from} → ${names.to}`, describePacket(codec, scene.naming, { ...names, bytes }));
 	scene.cluster.input(host, { type: 'packet', from, bytes });
 }
@@ -49,7 +49,7 @@ function packet(scene: Scene, words: Words): Uint8Array {
 	return writer.finish({ crc: false });
 }
 
-/** What the member says of itself. */
+/** Builds the member's wire identity. */
 function identity({ name, address, tags, protocol }: Member): Identity {
 	const addr = ipBytes(address.host);
 	if (!addr) throw new ScriptError(`${address.host} is not an IP address`);

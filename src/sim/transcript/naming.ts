@@ -1,13 +1,12 @@
-// Names and numbers of a transcript: relative to the run, so that a line stays the same when something before it changes.
+// Formats names and numbers relative to the run, so that transcript lines survive unrelated changes.
 
 import { type Address, type Codec, formatAddress, type Member, type PacketHandler } from '../../swim/index.ts';
 import type { Naming } from '../describe.ts';
 import type { SimHost } from '../host.ts';
 
 /**
- * Nodes by name, a second process of a name or one at another address as `name@ip`; sequence numbers counted
- * from each process's first ping; incarnations from the first start of the name; views and exchanges numbered
- * as they appear.
+ * Shows nodes by name, or as `name@ip` at any address but their first. Sequence numbers count from each process's first
+ * ping, and incarnations from the name's first start. Digests and state transfers are numbered as they appear.
  */
 export class RelativeNaming implements Naming {
 	readonly #places = new Map<string, string>();
@@ -17,7 +16,7 @@ export class RelativeNaming implements Naming {
 	readonly #views = new Map<string, number>();
 	readonly #exchanges = new Map<number, number>();
 
-	/** Gives the host its place; its sequence numbers count from the start again. */
+	/** Assigns the host's label and resets its sequence numbering. */
 	started({ name, address }: SimHost): string {
 		const key = formatAddress(address);
 		const home = this.#homes.get(name) ?? key;
@@ -28,12 +27,12 @@ export class RelativeNaming implements Naming {
 		return place;
 	}
 
-	/** A node told that it has started: the incarnation of the first one of a name is its +0. */
+	/** Records the first incarnation of a name, which is shown as +0. */
 	born({ name, incarnation }: Member): void {
 		if (!this.#firstIncarnation.has(name)) this.#firstIncarnation.set(name, incarnation);
 	}
 
-	/** Has to see every packet, until it has seen the sender's first number. */
+	/** Call it for every packet, so that it can record each sender's first sequence number. */
 	sent(from: string, bytes: Uint8Array, codec: Codec): void {
 		if (this.#firstSeqNo.has(from)) return;
 		codec.readPacket(bytes, {

@@ -1,4 +1,4 @@
-// The stage of a script: a simulated cluster, its hosts by the names that the script calls them, and its transcript.
+// The state of a running script: a simulated cluster, its hosts by label, and the transcript.
 
 import { type Address, isLive, type Member, sameAddress } from '../../swim/index.ts';
 import { Cluster, type HostOptions } from '../cluster.ts';
@@ -8,14 +8,14 @@ import { RelativeNaming } from './naming.ts';
 import { Transcript } from './transcript.ts';
 import { ScriptError } from './words.ts';
 
-/** Packets take a millisecond, all of them, so that a conversation reads in the order in which it was held. */
+/** A fixed delay, so that packets arrive in the order in which they were sent. */
 const DELAY_MS = 1;
 
 export class Scene {
 	readonly cluster: Cluster;
 	readonly naming: RelativeNaming = new RelativeNaming();
 	readonly transcript: Transcript;
-	/** What hosts were started with, for their next start. */
+	/** Each host's options, reused when it restarts. */
 	readonly #options = new Map<string, HostOptions>();
 	readonly #hosts = new Map<string, SimHost>();
 	readonly #repairs: (() => void)[] = [];
@@ -26,14 +26,14 @@ export class Scene {
 		this.cluster.observe(this.transcript);
 		this.cluster.observe({
 			started: (host) => this.#hosts.set(this.placeOf(host), host),
-			// An agent that has said goodbye ends.
+			// Like an agent, a host exits after leaving.
 			settled: (host, _id, result) => {
 				if (result.type === 'leave') this.cluster.time.after(0, () => this.cluster.kill(host));
 			},
 		});
 	}
 
-	/** Hosts that run, in the order of their first starts. */
+	/** The running hosts, in order of first start. */
 	get running(): SimHost[] {
 		return [...this.#hosts.values()].filter((host) => host.up);
 	}
@@ -42,7 +42,7 @@ export class Scene {
 		return this.naming.place(host.address);
 	}
 
-	/** The latest host of that place, running or not. */
+	/** Returns the latest host with this label, whether or not it is running. */
 	anyHost(place: string): SimHost {
 		const host = this.#hosts.get(place);
 		if (!host) throw new ScriptError(`there is no node ${place}`);
@@ -55,12 +55,12 @@ export class Scene {
 		return host;
 	}
 
-	/** `*` and `all` are all that run. */
+	/** Resolves labels to hosts. `*` and `all` mean all running hosts. */
 	hostsOf(places: readonly string[]): SimHost[] {
 		return places.flatMap((place) => (place === '*' || place === 'all' ? this.running : [this.host(place)]));
 	}
 
-	/** Where a node of that name was started last. */
+	/** Returns the last address of the node with this name. */
 	formerAddress(name: string): Address | undefined {
 		return [...this.#hosts.values()].findLast((host) => host.name === name)?.address;
 	}
@@ -73,7 +73,7 @@ export class Scene {
 		return this.cluster.add(name, all);
 	}
 
-	/** Keeps a fault that `heal` ends. */
+	/** Registers a function that `heal` calls to end a fault. */
 	break(repair: () => void): void {
 		this.#repairs.push(repair);
 	}
@@ -82,7 +82,7 @@ export class Scene {
 		for (const repair of this.#repairs.splice(0)) repair();
 	}
 
-	/** Whether all hosts that run hold the same view, and hold each other alive in it. */
+	/** Whether all running hosts have the same view and consider each other alive. */
 	get agreed(): boolean {
 		const hosts = this.running;
 		const first = hosts[0] && viewText(hosts[0]);

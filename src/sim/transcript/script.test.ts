@@ -1,4 +1,4 @@
-// Scripts: what is read, what is refused, and that a run is the text of its file.
+// Tests the parsing, errors and determinism of scenario scripts.
 
 import { describe, expect, it } from 'vitest';
 import { parseScript, runScript } from './script.ts';
@@ -24,19 +24,19 @@ describe('a script', () => {
 		expect(parseScript('run 1s').title).toBe('');
 	});
 
-	it('run again from its own output is the same text', () => {
+	it('produces the same output when its own output is run', () => {
 		const once = run('# two nodes\nshow packets\ncluster a b\n\nrun 300ms\n\nviews\n');
 		expect(once).toContain('a → b  ping #');
 		expect(run(once)).toBe(once);
 	});
 
-	it('another seed is another run', () => {
+	it('produces the same output for the same seed, and different output for another', () => {
 		const text = 'cluster a b c\n\nshow packets\n\nrun 1s\n';
 		expect(run(text, 7)).toBe(run(text, 7));
 		expect(run(text, 7)).not.toBe(run(text, 8));
 	});
 
-	it('shows what was lost, what was rejected, and what came from nowhere', () => {
+	it('shows lost, rejected and forged packets', () => {
 		const text = run('cluster a b streams=off\n\ncut a -> b\n\nshow packets events\n\nrun 300ms\n\ntell a bytes 63\n');
 		expect(text).toMatch(/a ↛ b {2}ping #\d+/);
 		expect(text).toContain('somebody → a  garbage (unknown-type)');
@@ -48,7 +48,7 @@ describe('a script', () => {
 	});
 });
 
-describe('a script that cannot be run says where and why', () => {
+describe('an invalid script', () => {
 	it.each([
 		['# title\n\nfly a\n', 3, 'no command "fly"'],
 		['nodes a\njoin b a\n', 2, 'there is no node b'],
@@ -59,12 +59,12 @@ describe('a script that cannot be run says where and why', () => {
 		['nodes a b\nsettle within 1s\n', 2, 'the views do not agree within 1000 ms'],
 		['nodes a ack-timeout=5s\n', 1, 'ackTimeoutMs'],
 		['nodes a\ncrash a\nleave a\n', 3, 'a does not run'],
-		['run 1s 2s\n', 1, '"2s" is too much'],
+		['run 1s 2s\n', 1, '"2s" is unexpected'],
 		['nodes a\nstart a\n', 2, 'a runs there already'],
 		['nodes streams=off\n', 1, 'a name is missing'],
 		['nodes a\nshow smells\n', 2, '"smells" is none of'],
 		['nodes a\ncut a b\n', 2, '"->" is expected'],
-	])('%j', (text, line, message) => {
+	])('reports the line and the cause for %j', (text, line, message) => {
 		const error = failure(text);
 		expect(error.line).toBe(line);
 		expect(error.message).toContain(message);

@@ -1,4 +1,4 @@
-// Scripts: paragraphs of comments, commands and, below a line `----`, what every node said.
+// Parses and runs scenario scripts: paragraphs of comments and commands, each with its output below a `----` line.
 
 import { COMMANDS } from './commands.ts';
 import { Scene } from './scene.ts';
@@ -6,20 +6,20 @@ import { ScriptError, Words } from './words.ts';
 
 interface ScriptLine {
 	readonly number: number;
-	/** As it stands in the file. */
+	/** The source text, trimmed. */
 	readonly text: string;
 	/** The words of a command; none in a comment. */
 	readonly words: readonly string[];
 }
 
-/** A conversation to be had: commands in paragraphs. */
+/** A parsed scenario script: paragraphs of commands. */
 export interface Script {
-	/** The first comment line, without its mark. */
+	/** The first comment line, without the `#`. */
 	readonly title: string;
 	readonly paragraphs: readonly (readonly ScriptLine[])[];
 }
 
-/** How a script is run. */
+/** Options of {@link runScript}. */
 export interface ScriptOptions {
 	/** The seed of the run; default 1. */
 	readonly seed?: number;
@@ -28,8 +28,8 @@ export interface ScriptOptions {
 const OUTPUT_MARK = '----';
 
 /**
- * Reads a script. What stands below a `----` is output of an earlier run and is passed over.
- * @throws {ScriptError} with the line, on a command that does not exist.
+ * Parses a scenario script, skipping the recorded output below `----` lines.
+ * @throws {ScriptError} with the line number, for an unknown command.
  */
 export function parseScript(text: string): Script {
 	const paragraphs: ScriptLine[][] = [[]];
@@ -53,15 +53,15 @@ function parseLine(text: string, number: number): ScriptLine {
 	if (text.startsWith('#')) return { number, text, words: [] };
 	const words = text.split(/\s+/);
 	if (!Object.hasOwn(COMMANDS, words[0]!)) {
-		throw new ScriptError(`no command "${words[0]}"; there is: ${Object.keys(COMMANDS).join(', ')}`, { line: number });
+		throw new ScriptError(`no command "${words[0]}"; available: ${Object.keys(COMMANDS).join(', ')}`, { line: number });
 	}
 	return { number, text, words };
 }
 
 /**
- * Runs a script; returns it with what every node said written below its commands. Equal to the file that holds
- * it as long as nobody says anything else.
- * @throws {ScriptError} with the line, when a command cannot be carried out or does not come true.
+ * Runs a script and returns its text with the transcript below each paragraph. The result equals the script's file as
+ * long as the protocol's behaviour is unchanged.
+ * @throws {ScriptError} with the line number, if a command fails or a condition times out.
  */
 export function runScript(script: Script, { seed = 1 }: ScriptOptions = {}): string {
 	const scene = new Scene(seed);
@@ -81,7 +81,7 @@ function perform(scene: Scene, { words: [name, ...rest], number }: ScriptLine): 
 		words.end();
 	} catch (error) {
 		if (!(error instanceof ScriptError) && !(error instanceof RangeError)) throw error;
-		const said = scene.transcript.take().slice(-LAST_WORDS).join('\n');
+		const said = scene.transcript.take().slice(-CONTEXT_LINES).join('\n');
 		throw new ScriptError(`${error.message}\n  usage: ${command.usage}${said && `\n${said}`}`, {
 			line: number,
 			cause: error,
@@ -89,5 +89,5 @@ function perform(scene: Scene, { words: [name, ...rest], number }: ScriptLine): 
 	}
 }
 
-/** Lines before a failure that are worth seeing with it. */
-const LAST_WORDS = 30;
+/** Number of transcript lines to include in an error. */
+const CONTEXT_LINES = 30;

@@ -1,4 +1,4 @@
-// A transcript: what the nodes of a simulated cluster say, a line each, with the simulated time.
+// Records the events and messages of a simulated cluster as timestamped lines.
 
 import type { Address, Codec, CommandResult, Input, MeshEvent, NetworkOutput, StreamId } from '../../swim/index.ts';
 import { createCodec } from '../../wire/index.ts';
@@ -15,28 +15,28 @@ import type { Observer } from '../observer.ts';
 import type { SimTime } from '../time-queue.ts';
 import type { RelativeNaming } from './naming.ts';
 
-/** Which lines are written. */
+/** Filters that select the lines of a transcript. */
 export interface Shown {
 	readonly events: boolean;
-	/** Events of probes that their ping did not settle. */
+	/** Probes whose direct ping was not answered in time. */
 	readonly probes: boolean;
-	/** Packets and what is said on streams. */
+	/** Packets and stream messages. */
 	readonly packets: boolean;
-	/** Only what these nodes say or are sent; empty = all. */
+	/** Only lines from or to these nodes; empty for all. */
 	readonly of: readonly string[];
-	/** Only what these nodes say; empty = all. */
+	/** Only lines from these nodes; empty for all. */
 	readonly from: readonly string[];
-	/** Only what is said to, by or of one of these members, or holds this word; empty = all. */
+	/** Only lines that contain one of these names or words; empty for all. */
 	readonly about: readonly string[];
 }
 
 export const NOTHING: Shown = { events: false, probes: false, packets: false, of: [], from: [], about: [] };
 
-/** Writes `time  who  what` lines. It has to observe the cluster from its first start on. */
+/** Writes `time  node  text` lines. Attach it before the first host starts. */
 export class Transcript implements Observer {
 	readonly #naming: RelativeNaming;
-	/** For a look at what is then not shown: it numbers nothing. */
-	readonly #glance: Naming;
+	/** A naming without side effects, so that lines that are filtered out consume no numbers. */
+	readonly #filterNaming: Naming;
 	readonly #now: () => SimTime;
 	readonly #codec: Codec = createCodec({ packetBytes: 65_000 });
 	readonly #peers = new Map<SimHost, Map<StreamId, string>>();
@@ -47,7 +47,7 @@ export class Transcript implements Observer {
 	constructor(naming: RelativeNaming, now: () => SimTime) {
 		this.#naming = naming;
 		this.#now = now;
-		this.#glance = {
+		this.#filterNaming = {
 			...PLAIN_NAMING,
 			exchange: () => '(exchange)',
 			place: (address) => naming.place(address),
@@ -55,7 +55,7 @@ export class Transcript implements Observer {
 		};
 	}
 
-	/** The lines since the last time. */
+	/** Returns and clears the accumulated lines. */
 	take(): readonly string[] {
 		const lines = this.#lines;
 		this.#lines = [];
@@ -108,12 +108,12 @@ export class Transcript implements Observer {
 		const peers = this.#peers.get(host);
 		if (output.type === 'open') peers?.set(output.stream, this.#naming.place(output.to));
 		const to = peers?.get(output.stream) ?? '?';
-		// After its end or reset the host says nothing more on it.
+		// The host writes nothing more after an end or a reset.
 		if (output.type === 'end' || output.type === 'reset') peers?.delete(output.stream);
 		if (output.type === 'reset') this.#conversation(from, '⇒', to, () => 'tcp reset');
 		if (output.type !== 'write') return;
 		const { bytes, stream } = output;
-		// Odd numbers are those of streams that the machine itself opened.
+		// Outgoing streams have odd IDs.
 		const by = stream % 2 === 1 ? 'dialer' : 'listener';
 		this.#conversation(
 			from,
@@ -125,7 +125,7 @@ export class Transcript implements Observer {
 
 	#conversation(from: string, arrow: string, to: string, describe: (naming: Naming) => string): void {
 		if (!this.shown.packets || !this.#concerns(from, to)) return;
-		if (!this.#mentions(`${from} ${to} ${describe(this.#glance)}`)) return;
+		if (!this.#mentions(`${from} ${to} ${describe(this.#filterNaming)}`)) return;
 		this.write(`${from} ${arrow} ${to}`, describe(this.#naming));
 	}
 

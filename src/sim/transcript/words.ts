@@ -1,6 +1,6 @@
-// The words of a script: names, durations, shares and options, each checked where it is read.
+// Parses and validates the arguments of script commands: names, durations, percentages and options.
 
-/** A script that cannot be run, or that does not hold: what is wrong, and the line it stands in once that is known. */
+/** Thrown when a script is invalid or one of its conditions fails. Includes the line number if known. */
 export class ScriptError extends Error {
 	readonly line: number | undefined;
 
@@ -14,7 +14,7 @@ export class ScriptError extends Error {
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 const OPTION = /^([a-z-]+)=(.*)$/;
 
-/** The words of one command, taken from the front. */
+/** The arguments of one command, consumed from left to right. */
 export class Words {
 	readonly #words: string[];
 
@@ -26,14 +26,14 @@ export class Words {
 		return this.#words.length > 0;
 	}
 
-	/** The next word, whatever it is. */
+	/** Consumes the next word. `what` names it in the error if it is missing. */
 	next(what: string): string {
 		const word = this.#words.shift();
 		if (word === undefined) throw new ScriptError(`${what} is missing`);
 		return word;
 	}
 
-	/** True, and the word is taken, when the next one is this. */
+	/** Consumes the next word if it matches, and returns whether it did. */
 	skip(word: string): boolean {
 		if (this.#words[0] !== word) return false;
 		this.#words.shift();
@@ -44,7 +44,7 @@ export class Words {
 		if (!this.skip(word)) throw new ScriptError(`"${word}" is expected${this.more ? `, not "${this.#words[0]}"` : ''}`);
 	}
 
-	/** The next words up to one of these, or to the end; `n1..n9` is nine words. */
+	/** Consumes names up to a stop word, an option or the end. Expands ranges such as `n1..n9`. */
 	names(...until: readonly string[]): string[] {
 		const names: string[] = [];
 		while (this.more && !until.includes(this.#words[0]!) && !OPTION.test(this.#words[0]!)) {
@@ -53,14 +53,14 @@ export class Words {
 		return names;
 	}
 
-	/** The same, one at least. */
+	/** Like `names`, but requires at least one. */
 	someNames(...until: readonly string[]): string[] {
 		const names = this.names(...until);
 		if (names.length === 0) throw new ScriptError('a name is missing');
 		return names;
 	}
 
-	/** All words that are left, as `key=value`. */
+	/** Consumes the remaining words as `key=value` pairs. */
 	options(): Map<string, string> {
 		const options = new Map<string, string>();
 		while (this.more) {
@@ -76,17 +76,17 @@ export class Words {
 		return parseDurationMs(this.next(what));
 	}
 
-	/** `within 5s` if it stands here. */
+	/** Consumes an optional timeout such as `within 5s`. */
 	within(defaultMs: number): number {
 		return this.skip('within') ? this.durationMs('the time') : defaultMs;
 	}
 
 	end(): void {
-		if (this.more) throw new ScriptError(`"${this.#words.join(' ')}" is too much`);
+		if (this.more) throw new ScriptError(`"${this.#words.join(' ')}" is unexpected`);
 	}
 }
 
-/** `200ms`, `5s`, `1.5s`, `1h`; a minus sign where the past is meant. */
+/** Parses a duration such as `200ms`, `1.5s` or `-1h`. */
 export function parseDurationMs(text: string): number {
 	const match = /^(-?\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(text);
 	if (!match) throw new ScriptError(`"${text}" is not a duration such as 200ms, 5s, 1m`);

@@ -1,26 +1,26 @@
-// The truth about a run: which process had which name when, as only somebody outside can know.
+// The ground truth of a run: which process had which name at which time.
 
 import type { SimHost } from '../host.ts';
 import type { Observer } from '../observer.ts';
 import type { SimTime } from '../time-queue.ts';
 
-/** One process from its start to its end. */
-export interface Life {
+/** One process, from start to exit. */
+export interface ProcessInstance {
 	readonly host: SimHost;
 	readonly startedAt: SimTime;
 	stoppedAt: SimTime | undefined;
 	leavingAt: SimTime | undefined;
 }
 
-export class Lives {
-	readonly #byName = new Map<string, Life[]>();
-	/** To be attached before the first host starts. */
+export class ProcessHistory {
+	readonly #byName = new Map<string, ProcessInstance[]>();
+	/** Attach it before the first host starts. */
 	readonly observer: Observer;
 
 	constructor(now: () => SimTime) {
 		this.observer = {
 			started: (host) => {
-				const life: Life = { host, startedAt: now(), stoppedAt: undefined, leavingAt: undefined };
+				const life: ProcessInstance = { host, startedAt: now(), stoppedAt: undefined, leavingAt: undefined };
 				this.#byName.set(host.name, [...this.of(host.name), life]);
 			},
 			stopped: (host) => {
@@ -32,27 +32,27 @@ export class Lives {
 		};
 	}
 
-	/** All lives under the name, oldest first. */
-	of(name: string): readonly Life[] {
+	/** Returns all process instances with this name, oldest first. */
+	of(name: string): readonly ProcessInstance[] {
 		return this.#byName.get(name) ?? [];
 	}
 
-	life(host: SimHost): Life {
+	life(host: SimHost): ProcessInstance {
 		return this.of(host.name).find((life) => life.host === host)!;
 	}
 
-	/** The life under that name that runs and means to stay. */
-	running(name: string): Life | undefined {
+	/** Returns the instance with this name that is running and not leaving. */
+	running(name: string): ProcessInstance | undefined {
 		const life = this.of(name).at(-1);
 		return life && life.stoppedAt === undefined && life.leavingAt === undefined ? life : undefined;
 	}
 
-	/** The highest incarnation that any process of that name has given itself. */
+	/** Returns the highest incarnation that any process with this name has reached. */
 	highestIncarnation(name: string): number {
 		return Math.max(0, ...this.of(name).map(({ host }) => host.machine.self.incarnation));
 	}
 
-	/** True when news at that incarnation can only concern the life that runs now, not an earlier one of the name. */
+	/** Whether an update at this incarnation must refer to the running process and not to an earlier one. */
 	isAboutRunning(name: string, incarnation: number): boolean {
 		const running = this.running(name);
 		if (!running) return false;
@@ -60,14 +60,14 @@ export class Lives {
 		return earlier.every(({ host }) => host.machine.self.incarnation < incarnation);
 	}
 
-	/** Names of all that run and mean to stay, sorted. */
+	/** The sorted names of all processes that are running and not leaving. */
 	get runningNames(): string[] {
 		const names: string[] = [];
 		for (const name of this.#byName.keys()) if (this.running(name)) names.push(name);
 		return names.sort();
 	}
 
-	/** Addresses where somebody was once and nobody is now. */
+	/** The number of addresses that were once used and now have no running process. */
 	get deserted(): number {
 		const addresses = new Map<string, boolean>();
 		for (const lives of this.#byName.values()) {

@@ -1,25 +1,25 @@
-// Applications on the hosts of a run: they publish messages, large ones among them, from host after host.
+// Simulated application traffic: the hosts take turns publishing messages.
 
 import { MessageKind, utf8 } from '../swim/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Task } from './time-queue.ts';
 
-/** One message of so many does not fit a packet. */
+/** Every tenth message is too large for a packet. */
 const LARGE_EVERY = 10;
 const LARGE_BYTES = 3_000;
 
-export class Chatter implements Task {
+export class MessageLoad implements Task {
 	readonly #cluster: Cluster;
 	readonly #intervalMs: number;
 	#messages = 0;
 
-	/** `perSecond` is above 0. */
+	/** `perSecond` must be positive. */
 	constructor(cluster: Cluster, perSecond: number) {
 		this.#cluster = cluster;
 		this.#intervalMs = 1_000 / perSecond;
 	}
 
-	/** Publishes the next message, and plans the one after it. */
+	/** Publishes one message and schedules the next. */
 	run(): void {
 		const cluster = this.#cluster;
 		const id = ++this.#messages;

@@ -1,37 +1,39 @@
-// What may be expected under a given weather and history: classes in which nobody may die falsely, and the bounds of time.
+// Derives a run's guarantees from its faults: whether false deaths are allowed, and the time bounds.
 
 import { type Config, disseminationMs, pushPullIntervalMs, resolveConfig, suspicionMinMs } from '../../swim/index.ts';
 import type { HostOptions } from '../cluster.ts';
 import type { Fault } from '../history.ts';
 import type { Weather } from '../weather.ts';
 
-/** Round trips must end well within the ack timeout, or probes fail in any weather. */
+/** Round trips must stay well below the ack timeout, or probes fail even without faults. */
 const ROUND_TRIP_PART = 0.8;
-/** Jitter is a table whose largest entry is 3.47 times its mean. */
+/** The largest simulated jitter is 3.47 times the mean. */
 const JITTER_MAX = 3.5;
 const LOSS_MAX = 0.05;
 
 /**
- * What false deaths are counted apart by. `mild`: nobody may die. `gray`: mild but for at most a quarter of the hosts, which
- * are deaf, mute, slow or stopped for long; no other may die. `parted`: a partition, whose sides rightly give each other up.
- * `rough`: all the rest, where a rate is published and none is promised.
+ * The fault classes, which determine whether false deaths violate an invariant.
+ * - `mild`: no false deaths are allowed.
+ * - `gray`: up to a quarter of the hosts are cut off, slow or stalled for long; the others must not die.
+ * - `rough`: more severe faults without a partition; false deaths are only counted.
+ * - `parted`: includes a partition, whose sides correctly declare each other dead.
  */
 export const WEATHER_CLASSES = ['mild', 'gray', 'rough', 'parted'] as const;
 /** One of {@link WEATHER_CLASSES}. */
 export type WeatherClass = (typeof WEATHER_CLASSES)[number];
 
-export class Promises {
+export class Guarantees {
 	readonly config: Config;
 	readonly weatherClass: WeatherClass;
-	/** Hosts that are deaf, mute, slow or stopped for long at some time of the run. */
+	/** Impaired hosts: those that have a one-way partition, a slow period or a long stall during the run. */
 	readonly troubled: ReadonlySet<string>;
-	/** The longest that any one host is stopped in all, in simulated time: so much later it may find what it has to find. */
+	/** The largest total stall time of any host. The detection bounds are extended by it. */
 	readonly stoppedMs: number;
 
 	constructor(weather: Weather, history: readonly Fault[], host: HostOptions) {
 		this.config = resolveConfig({ ...host, name: 'promises' });
 		const faults = joinStalls(history);
-		this.troubled = new Set(faults.flatMap((fault) => troubledBy(fault, this.config)));
+		this.troubled = new Set(faults.flatMap((fault) => impairedBy(fault, this.config)));
 		const stopped = new Map<string, number>();
 		for (const fault of faults) {
 			if (fault.type === 'stall') stopped.set(fault.host, (stopped.get(fault.host) ?? 0) + fault.forMs);
@@ -42,38 +44,38 @@ export class Promises {
 		this.weatherClass = isParted ? 'parted' : isRough ? 'rough' : this.troubled.size > 0 ? 'gray' : 'mild';
 	}
 
-	/** Nobody dies falsely but for the troubled, and crashes and news have their bounds. */
+	/** Whether the time bounds apply, and false deaths must involve an impaired host. */
 	get isMild(): boolean {
 		return this.weatherClass === 'mild' || this.weatherClass === 'gray';
 	}
 
-	/** The longest that a probe takes to fail, at the worst health, in simulated time. */
+	/** The longest time that a probe takes to fail, at the worst local health. */
 	get probeWindowMs(): number {
 		return (this.config.awarenessMax + 1) * this.config.protocolPeriodMs;
 	}
 
-	/** How long a crash among `live` members may go unsuspected, and until it is a death everywhere (X7). */
+	/** Upper bounds for the time from a crash to the first suspicion, and to its death in all views. */
 	detectionBounds(live: number): { readonly suspectMs: number; readonly deadMs: number } {
 		const { protocolPeriodMs, awarenessMax } = this.config;
-		// Everybody probes everybody once in two rounds at the latest; a node that doubts itself waits longer for the verdict.
+		// Each node probes each member at least once in two rounds; poor local health extends the last probe.
 		const roundsMs = (2 * live + awarenessMax + 2) * protocolPeriodMs;
 		const deadMs = 2 * roundsMs + suspicionMs(this.config) + this.disseminationMs(live);
 		return { suspectMs: roundsMs + this.stoppedMs, deadMs: deadMs + this.stoppedMs };
 	}
 
-	/** How long news among `live` members takes at most, by gossip or, where that has failed, by comparing digests (X3). */
+	/** Upper bound for an update to reach all `live` members, by gossip or else by anti-entropy. */
 	disseminationMs(live: number): number {
 		return DISSEMINATIONS * disseminationMs(this.config, live);
 	}
 }
 
-/** Rounds of dissemination after which gossip that has died out has been made good by digests. */
+/** The multiple of the gossip time within which anti-entropy repairs a missed update. */
 const DISSEMINATIONS = 5;
 
 /**
- * Within this time of the heal all views must be equal: the two sides of a cut find each other in two turns of the
- * reconnector (X11), one more for each address that nobody answers at any longer; meanwhile suspicions that were
- * raised at the last moment must run out, and those who crashed then must be found by a round of probes.
+ * Upper bound for convergence after the faults end. The sides of a partition reconnect within two reconnect intervals,
+ * plus one for each abandoned address. In addition, the last suspicions must expire and a round of probes must detect
+ * the last crashes.
  */
 export function convergenceBoundMs(config: Config, weather: Weather, live: number, deserted: number): number {
 	const { reconnectIntervalMs, suspicionMaxTimeoutMult, protocolPeriodMs, awarenessMax, leaveTimeoutMs } = config;
@@ -81,7 +83,7 @@ export function convergenceBoundMs(config: Config, weather: Weather, live: numbe
 	const confirmedMs = Math.max(suspicionMs(config), suspicionMinMs(config, live, weather.foreign > 0));
 	const suspicionMaxMs = confirmedMs * (live < 4 ? 1 : suspicionMaxTimeoutMult);
 	const roundMs = (2 * live + awarenessMax + 2) * protocolPeriodMs;
-	// Foreign members have nothing but their exchange of everything with one random member.
+	// The only anti-entropy of memberlist peers is push/pull with a random member.
 	const foreignMs = weather.foreign > 0 ? 4 * pushPullIntervalMs(config.pushPullIntervalMs, live) : 0;
 	return reconnectMs + suspicionMaxMs + roundMs + 5 * disseminationMs(config, live) + leaveTimeoutMs + foreignMs;
 }
@@ -90,7 +92,7 @@ function suspicionMs({ suspicionTimeoutMs, protocolPeriodMs }: Config): number {
 	return suspicionTimeoutMs === 'auto' ? 20 * protocolPeriodMs : suspicionTimeoutMs;
 }
 
-/** Stops of one process that overlap are one long stop. */
+/** Merges overlapping stalls of the same process. */
 function joinStalls(history: readonly Fault[]): Fault[] {
 	const joined: Fault[] = [];
 	for (const fault of [...history].sort((a, b) => a.at - b.at)) {
@@ -108,13 +110,13 @@ function joinStalls(history: readonly Fault[]): Fault[] {
 	return joined;
 }
 
-function troubledBy(fault: Fault, config: Config): string[] {
+function impairedBy(fault: Fault, config: Config): string[] {
 	const patienceMs = config.suspicionTimeoutMs === 'auto' ? 0 : config.suspicionTimeoutMs;
 	switch (fault.type) {
 		case 'cut':
-			// Packets suffice to live, but whoever is slow to answer them and refuses streams too looks dead.
+			// Dropping TCP alone is harmless. Refusing it is not: a late UDP ack then makes the member look crashed.
 			if (fault.streamsOnly && !fault.refuses) return [];
-			// A cut between two hosts is got round by helpers; which of the two suffers does not matter.
+			// Either end of a one-way partition may be affected, so count both.
 			return [fault.from, fault.to].filter((name) => name !== undefined);
 		case 'stall':
 			return fault.forMs >= patienceMs ? [fault.host] : [];
@@ -125,7 +127,7 @@ function troubledBy(fault: Fault, config: Config): string[] {
 	}
 }
 
-/** Loss of at most 5 %, everywhere alike, without bursts, and short round trips. */
+/** Whether the network has uniform loss of at most 5 %, no bursts, and short round trips. */
 function isMildLink({ link, badLinks, packetlessLinks, foreign }: Weather, config: Config): boolean {
 	const oneWayMs = link.delayMs + JITTER_MAX * link.jitterMs + (link.reorder > 0 ? link.reorderMs : 0);
 	return (

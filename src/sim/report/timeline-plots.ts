@@ -1,4 +1,4 @@
-// The course of a run: what was done to it, what all views said, whether they agreed, and what was sent.
+// The timeline plots of a report: faults, member states, view agreement and traffic.
 
 import { type MemberState, STATE_NAMES } from '../../swim/index.ts';
 import { FAULT_KINDS } from '../fault-kinds.ts';
@@ -8,10 +8,10 @@ import { element, linear, type Markup, stepArea, stepPath, textAt, ticks } from 
 import { figure, healLabel, PLOT_LEFT, PLOT_RIGHT, type TimeAxis, timeGrid, timeLabels } from './time-axis.ts';
 
 const LANE_HEIGHT = 15;
-/** Room for what stands above the lanes. */
+/** Space for the label above the lanes. */
 const TOP = 16;
 
-/** A line for each kind of fault that happened. */
+/** Draws one lane for each kind of fault that occurred. */
 export function faultLanes(faults: readonly Fault[], axis: TimeAxis): Markup {
 	const lanes = FAULT_KINDS.filter(({ includes }) => faults.some(includes));
 	if (lanes.length === 0) return '';
@@ -33,11 +33,11 @@ function mark(fault: Fault, { x, endMs }: TimeAxis, top: number): Markup {
 	return element('rect', { class: `fault ${fault.type}`, x: from, y: top + 1, width, height: 9 });
 }
 
-/** Members in a view by state, stacked; the mean of all running views. */
+/** Draws a stacked plot of members by state, averaged over all views. */
 export function viewsPlot(timeline: Timeline, axis: TimeAxis): Markup {
 	const perView = (state: MemberState): number[] =>
 		timeline.views[state].map((entries, bin) => entries / Math.max(1, timeline.running[bin]!));
-	// The bad news above, where it is seen.
+	// Stack the problem states on top, where they are most visible.
 	const order: readonly MemberState[] = ['alive', 'left', 'dead', 'suspect'];
 	let below = new Array<number>(timeline.bins).fill(0);
 	const layers = order.map((state) => {
@@ -47,18 +47,18 @@ export function viewsPlot(timeline: Timeline, axis: TimeAxis): Markup {
 		below = above;
 		return layer;
 	});
-	const plot = frame(axis, { title: 'members a view', heightPx: 150, largest: Math.max(1, ...below) });
+	const plot = frame(axis, { title: 'members per view', heightPx: 150, largest: Math.max(1, ...below) });
 	const areas = layers
 		.filter(({ above, below: base }) => above.some((value, bin) => value > base[bin]!))
 		.map(({ state, above, below: base }) =>
 			element('path', { class: `area ${state}`, d: stepArea(above, base, axis.bin, plot.y) }),
 		);
 	const running = element('path', { class: 'truth', d: stepPath(timeline.running, axis.bin, plot.y) });
-	return figure(plot.height, 'Members a view by state, over time', plot.behind, ...areas, running, plot.labels);
+	return figure(plot.height, 'Members per view by state, over time', plot.behind, ...areas, running, plot.labels);
 }
 
-/** Members that are not alive in a view, on a scale of their own. */
-export function doubtsPlot(timeline: Timeline, axis: TimeAxis): Markup {
+/** Plots the suspect, dead and left members per view on a separate scale. */
+export function notAlivePlot(timeline: Timeline, axis: TimeAxis): Markup {
 	const states = STATE_NAMES.filter((state) => state !== 'alive');
 	const lines = states.map((state) => ({
 		state,
@@ -66,14 +66,14 @@ export function doubtsPlot(timeline: Timeline, axis: TimeAxis): Markup {
 	}));
 	const largest = Math.max(...lines.flatMap(({ values }) => values));
 	if (!(largest > 0)) return '';
-	const plot = frame(axis, { title: 'not alive, a view', heightPx: 84, largest });
+	const plot = frame(axis, { title: 'not alive, per view', heightPx: 84, largest });
 	const paths = lines
 		.filter(({ values }) => values.some((value) => value > 0))
 		.map(({ state, values }) => element('path', { class: `line ${state}`, d: stepPath(values, axis.bin, plot.y) }));
-	return figure(plot.height, 'Suspect, dead and left members a view, over time', plot.behind, ...paths, plot.labels);
+	return figure(plot.height, 'Suspect, dead and left members per view, over time', plot.behind, ...paths, plot.labels);
 }
 
-/** Share of running views that are equal to the most common one. */
+/** Plots the percentage of views that equal the most common one. */
 export function agreementPlot(timeline: Timeline, axis: TimeAxis): Markup {
 	const percent = timeline.agreeing.map((share) => share * 100);
 	const plot = frame(axis, { title: 'views that agree', heightPx: 72, largest: 100, text: (value) => `${value}%` });
@@ -90,14 +90,14 @@ export function agreementPlot(timeline: Timeline, axis: TimeAxis): Markup {
 	return figure(plot.height, 'Views that agree, in percent, over time', plot.behind, area, line, plot.labels);
 }
 
-/** UDP payload that a node sends a second. */
+/** Plots the UDP payload sent per node and second. */
 export function bandwidthPlot(timeline: Timeline, axis: TimeAxis): Markup {
 	const values = timeline.bytesPerNodePerS;
 	const plot = frame(axis, { title: 'sent by a node', heightPx: 84, largest: Math.max(1, ...values), text: bytesText });
 	const base = values.map(() => 0);
 	const area = element('path', { class: 'area agree', d: stepArea(values, base, axis.bin, plot.y) });
 	const line = element('path', { class: 'line alive', d: stepPath(values, axis.bin, plot.y) });
-	return figure(plot.height, 'Bytes a second that a node sends, over time', plot.behind, area, line, plot.labels);
+	return figure(plot.height, 'Bytes per second that a node sends, over time', plot.behind, area, line, plot.labels);
 }
 
 interface Frame {
