@@ -145,7 +145,7 @@ describe('a sweep', () => {
 			['0.2', '1'],
 		]);
 		expect(err).toContain('2 runs: 40.0s each, 6 nodes, delay 0.2ms +0.1ms, a crash every 25.0s');
-		expect(readFileSync(path, 'utf8')).toContain('<h1>What loss does.</h1>');
+		expect(readFileSync(path, 'utf8')).toContain('<h1>Effect of loss</h1>');
 	});
 
 	it('--json has every run', async () => {

@@ -1,6 +1,6 @@
 // Member states over time: one lane per member, filled by the fraction of views in which it is not alive.
 
-import type { Life } from '../statistics/subject.ts';
+import type { Uptime } from '../statistics/subject.ts';
 import type { MemberTimeline, Timeline } from '../statistics/timeline.ts';
 import { element, type Markup, textAt } from './svg.ts';
 import { figure, PLOT_LEFT, PLOT_RIGHT, type TimeAxis, timeGrid, timeLabels } from './time-axis.ts';
@@ -34,7 +34,7 @@ function severity({ dead, suspect, left }: MemberTimeline): number {
 
 function lane(member: MemberTimeline, timeline: Timeline, axis: TimeAxis, top: number): Markup {
 	const name = textAt(PLOT_LEFT - 8, top + 10, shortened(member.name), 'name', 'end');
-	const lives = member.lives.map((life) => lifeBar(life, axis, top));
+	const lives = member.lives.map((life) => uptimeBar(life, axis, top));
 	const cells: Markup[] = [];
 	for (const run of runs(member, timeline)) {
 		const x = axis.bin(run.from);
@@ -76,7 +76,7 @@ function runs(member: MemberTimeline, timeline: Timeline): Run[] {
 }
 
 /** Draws a line under the lane while the process was running, and a mark for its crash or leave. */
-function lifeBar({ from, to, left }: Life, axis: TimeAxis, top: number): Markup {
+function uptimeBar({ from, to, left }: Uptime, axis: TimeAxis, top: number): Markup {
 	const end = Math.min(PLOT_RIGHT, axis.x(to ?? axis.endMs));
 	const y = top + BAR + 1.5;
 	const bar = element('line', { class: 'life', x1: axis.x(from), x2: end, y1: y, y2: y });

@@ -38,7 +38,7 @@ export function simReportHtml({ report, statistics, summary, drew, command }: Re
 		keyFigures(report, statistics),
 		violations(report.violations),
 		section(
-			'Course',
+			'Timeline',
 			'The plots show the mean over the views of all running nodes. The dashed line is the actual number of running processes.',
 			legend([
 				['area alive', 'alive'],
@@ -56,7 +56,7 @@ export function simReportHtml({ report, statistics, summary, drew, command }: Re
 			'</div>',
 		),
 		section(
-			'Who was what when',
+			'Member states',
 			'One lane per member, filled by the fraction of views in which it is not alive. The line below it shows when the process was running.',
 			legend([
 				['cell suspect', 'suspect'],

@@ -107,7 +107,7 @@ export function sweepReportHtml({ name, points, about, command }: SweepInput): M
 	return page(
 		`longbow-mesh sim: ${range}`,
 		heading(
-			broken === 0 ? `What ${name} does.` : `${broken} violations in a sweep of ${name}`,
+			broken === 0 ? `Effect of ${name}` : `${broken} violations in a sweep of ${name}`,
 			broken === 0,
 			escapeText(`${range}; ${about}`),
 			`Same seed, same runs: <code>${escapeText(command)}</code>`,
