@@ -55,7 +55,7 @@ export class KubernetesApi {
 	 * @throws {Error} if the client is not installed or the configuration is invalid
 	 */
 	static async configure(kubeconfig: string | undefined): Promise<KubernetesApi> {
-		const { KubeConfig } = await loadKubernetesClient();
+		const { KubeConfig } = await importClient();
 		const config = new KubeConfig();
 		if (kubeconfig !== undefined) config.loadFromFile(kubeconfig);
 		else if (process.env.KUBERNETES_SERVICE_HOST) config.loadFromCluster();
@@ -125,7 +125,12 @@ async function* events(response: IncomingMessage): AsyncGenerator<WatchEvent, vo
 }
 
 /** Only nodes that use this provider load the client, because that takes 0.4 s and 100 MB. */
-export async function loadKubernetesClient(): Promise<typeof import('@kubernetes/client-node')> {
+export async function loadKubernetesClient(): Promise<void> {
+	await importClient();
+}
+
+/** Not exported: published declarations must not refer to the optional package. */
+async function importClient(): Promise<typeof import('@kubernetes/client-node')> {
 	try {
 		return await import('@kubernetes/client-node');
 	} catch (cause) {
