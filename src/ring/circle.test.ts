@@ -1,4 +1,4 @@
-// After any changes a ring answers as the definition says: members follow a key in the order of their next points.
+// Compares the ring after random changes with a reference model that orders members by their next point.
 
 import { describe, expect, it } from 'vitest';
 import { type Random, seededRandom, utf8, xxHash32 } from '../swim/index.ts';
@@ -54,13 +54,13 @@ function expectSuccession(ring: HashRing, weights: Weights, key: string, what: s
 }
 
 describe('a ring', () => {
-	it.each([3, 40])('of up to %i members answers after each change as the definition says', (members) => {
+	it.each([3, 40])('of up to %i members matches the reference model after each change', (members) => {
 		const random = seededRandom(members);
 		const weights: Weights = new Map();
 		const ring = createHashRing();
 		for (let changes = 0; changes < 250; changes++) {
 			change(random, weights, ring, members);
-			// Sometimes many changes wait for a lookup.
+			// Sometimes let many changes accumulate before a lookup.
 			if (changes % 100 > 50) continue;
 			for (let i = 0; i < 3; i++) expectSuccession(ring, weights, `key-${random.uint32()}`, `change ${changes}`);
 		}
@@ -70,14 +70,14 @@ describe('a ring', () => {
 		expect(ring.takeovers()).toEqual(fresh.takeovers());
 	});
 
-	it('gives all members, each once, in the order of the definition', () => {
+	it('returns every member once, in the order of the reference model', () => {
 		const weights: Weights = new Map(Array.from({ length: 50 }, (_, i) => [`longbow-${i}`, 1]));
 		const ring = createHashRing();
 		for (const [member, weight] of weights) ring.add(member, weight);
 		expect(ring.owners('key', 100)).toEqual(succession(weights, 'key'));
 	});
 
-	it('has the points of a new one when the weights cross the limit of points', () => {
+	it('matches a freshly built ring after its weights cross MAX_POINTS', () => {
 		const [ring, fresh] = [createHashRing(), createHashRing()];
 		for (let i = 0; i < 5; i++) fresh.add(`longbow-${i}`, 1_000);
 		for (let i = 0; i < 4; i++) ring.add(`longbow-${i}`, 1_000);
@@ -91,7 +91,7 @@ describe('a ring', () => {
 });
 
 describe('a copy', () => {
-	it.each([3, 40])('of a ring of up to %i members keeps its answers while both change', (members) => {
+	it.each([3, 40])('of a ring of up to %i members is independent of the original', (members) => {
 		const random = seededRandom(members);
 		const weights: Weights = new Map();
 		const ring = createHashRing();
@@ -110,13 +110,13 @@ describe('a copy', () => {
 });
 
 describe('thinning', () => {
-	it('begins above four thousand members and halves everybody', () => {
+	it('starts above a total weight of 4,096 and halves the points of every member', () => {
 		expect(MAX_POINTS / POINTS_PER_WEIGHT).toBeGreaterThanOrEqual(4_096);
 		expect([4_096, 4_097, 8_192, 8_193].map(thinningFor)).toEqual([0, 1, 1, 2]);
 		expect([0, 1, 10].map((weight) => pointCount(weight, 2))).toEqual([0, 256, 2_560]);
 	});
 
-	it('keeps one point of the lightest member, however thin the ring', () => {
+	it('keeps at least one point per member', () => {
 		const points = new Circle(
 			new Map([
 				['heavy', 1_000],

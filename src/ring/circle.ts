@@ -4,10 +4,10 @@ import { type Points, pointCount, writePoints } from './points.ts';
 import { precedesAt, SECTOR_BITS, Sector, STRIDE } from './sector.ts';
 
 const SECTORS = 2 ** SECTOR_BITS;
-/** Among so many changes one settles a sector. Fewer would take more time, more would need more memory. */
+/** One sector is settled per this many changes. A lower value costs time, a higher one memory. */
 const PER_SECTOR = 4;
 
-interface Laid {
+interface Placement {
 	readonly slot: number;
 	readonly weight: number;
 }
@@ -15,20 +15,20 @@ interface Laid {
 export class Circle {
 	/** How often the number of points was halved. */
 	readonly thinning: number;
-	/** By slot. Slot 0 marks a gap. */
+	/** Member names by slot. Slot 0 marks a gap. */
 	readonly names: string[] = [''];
 	readonly sectors: readonly Sector[];
-	/** How often a member has changed. */
+	/** Number of membership and weight changes so far. */
 	changes = 0;
-	readonly #members = new Map<string, Laid>();
-	/** Slots without a member, the latest last. */
+	readonly #members = new Map<string, Placement>();
+	/** Unused slots, in the order in which they were freed. */
 	readonly #free: number[] = [];
 
 	constructor(weights: ReadonlyMap<string, number>, thinning: number) {
 		this.thinning = thinning;
 		let points = 0;
 		for (const weight of weights.values()) points += pointCount(weight, thinning);
-		// They are spread evenly: few sectors have more than a tenth above the mean.
+		// Points are spread evenly, so few sectors exceed the mean by more than 10 %.
 		const expected = Math.ceil((1.1 * points) / SECTORS);
 		this.sectors = Array.from({ length: SECTORS }, () => new Sector(this.names, expected));
 		for (const [member, weight] of weights) if (weight > 0) this.#put(member, weight);
@@ -39,7 +39,7 @@ export class Circle {
 		return this.#members.size;
 	}
 
-	/** Those with at least one point. */
+	/** The members with at least one point. */
 	members(): string[] {
 		return [...this.#members.keys()];
 	}
@@ -54,23 +54,23 @@ export class Circle {
 		if (weight === this.weightOf(member)) return;
 		this.#put(member, weight);
 		this.changes++;
-		// A lookup settles only its own sector. The others are settled in turn, or the changes of days could wait there.
+		// A lookup settles only its own sector. Settle the others in turn, so that their pending changes stay bounded.
 		if (this.changes % PER_SECTOR === 0) this.sectors[(this.changes / PER_SECTOR) % SECTORS]?.settle();
 	}
 
-	/** The member of the first point from a position on. The low half is needed only if points have the same high half. */
+	/** The owner of the first point at or after a position. `low` is called only to break a tie in the high half. */
 	owner(high: number, low: () => number): string | undefined {
 		const slot = (this.sectors[sectorOf(high)] as Sector).slotAt(high, low);
 		if (slot !== 0) return this.names[slot];
 		return this.owners === 0 ? undefined : this.from(high, low).member;
 	}
 
-	/** Goes through the points from a position on. There must be one. */
+	/** Iterates over the points from a position. The circle must not be empty. */
 	from(high: number, low: () => number): Walk {
 		return new Walk(this, high, low);
 	}
 
-	/** All points in one order. */
+	/** All points, sorted by position. */
 	points(): Points {
 		let length = 0;
 		for (const { weight } of this.#members.values()) length += pointCount(weight, this.thinning);
@@ -106,7 +106,7 @@ export class Circle {
 			this.#members.delete(member);
 			this.#free.push(slot);
 		}
-		// The points of a smaller weight are the first of those of a larger one.
+		// The points of a smaller weight are a prefix of those of a larger one.
 		const count = Math.max(before, after);
 		const [high, low] = [new Uint32Array(count), new Uint32Array(count)];
 		writePoints(member, count, high, low, 0);
@@ -116,13 +116,13 @@ export class Circle {
 		}
 	}
 
-	/** A slot is used again when all sectors have been settled since, so that the changes that wait keep their names. */
+	/** A slot is reused only after all sectors have been settled, because pending changes still refer to its name. */
 	#freeSlot(): number {
 		return (this.#free.length > PER_SECTOR * SECTORS ? this.#free.shift() : undefined) ?? this.names.length;
 	}
 }
 
-/** The members by their points, round and round. */
+/** A cursor over the points of the circle that wraps around at the end. */
 export class Walk {
 	readonly #circle: Circle;
 	#sector: number;
@@ -148,7 +148,7 @@ export class Walk {
 		this.#skipGaps();
 	}
 
-	/** Whether the next point of this walk comes before that of one from the same position. */
+	/** Whether this cursor is before another one that started at the same position. */
 	isBefore(other: Walk): boolean {
 		if (this.#rounds !== other.#rounds) return this.#rounds < other.#rounds;
 		const [high, otherHigh] = [this.#words[this.#at] as number, other.#words[other.#at] as number];

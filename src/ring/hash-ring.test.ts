@@ -1,4 +1,4 @@
-// Tests of the ring as its user sees it, the defects of earlier rings among them.
+// Tests the public API of the ring: lookups, balance, key types and weights.
 
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../swim/index.ts';
@@ -17,7 +17,7 @@ function ownersOf(ring: HashRing): (string | undefined)[] {
 }
 
 describe('an empty ring', () => {
-	it('has no owner of anything', () => {
+	it('has no owner for any key', () => {
 		const ring = createHashRing();
 		expect(ring.owner('key')).toBeUndefined();
 		expect(ring.owners('key', 3)).toEqual([]);
@@ -26,7 +26,7 @@ describe('an empty ring', () => {
 		expect(ring.fingerprint).toBe('0000000000000000');
 	});
 
-	it('is what remains when the last member goes', () => {
+	it('results from removing the last member', () => {
 		const ring = ringOf('a');
 		expect(ring.owner('key')).toBe('a');
 		ring.remove('a');
@@ -35,8 +35,8 @@ describe('an empty ring', () => {
 	});
 });
 
-describe('defects of the original ring', () => {
-	it('defect 32: add is idempotent, so join, join, leave leaves no orphan points', () => {
+describe('membership changes and balance', () => {
+	it('add is idempotent, so one remove after repeated adds leaves no orphan points', () => {
 		const ring = ringOf('a', 'b', 'b');
 		ring.add('b');
 		ring.remove('b');
@@ -45,7 +45,7 @@ describe('defects of the original ring', () => {
 		expect(ring.fingerprint).toBe(ringOf('a').fingerprint);
 	});
 
-	it('defect 32: three flaps and a death leave every key with an owner', () => {
+	it('every key has an owner after a member flaps three times and is removed', () => {
 		const ring = ringOf('a', 'b', 'c');
 		for (let flap = 0; flap < 3; flap++) {
 			ring.remove('c');
@@ -57,7 +57,7 @@ describe('defects of the original ring', () => {
 		expect(ownersOf(ring)).toEqual(ownersOf(ringOf('a', 'b')));
 	});
 
-	it('defect 33: looking up changes nothing, and nothing stale is remembered', () => {
+	it('lookups have no side effects and return no stale owner', () => {
 		const ring = ringOf('a', 'b', 'c');
 		const [before, print] = [ownersOf(ring), ring.fingerprint];
 		for (const key of KEYS) ring.owners(key, 2);
@@ -67,7 +67,7 @@ describe('defects of the original ring', () => {
 		expect(ring.owner(key)).not.toBe('c');
 	});
 
-	it('defect 34: spreads the keys, of ten members none has more than 1.15 of the fair share', () => {
+	it('each of ten members owns within 15 % of its fair share', () => {
 		for (let cluster = 0; cluster < 50; cluster++) {
 			const ring = ringOf(...Array.from({ length: 10 }, (_, i) => `cluster${cluster}-longbow-${i}`));
 			const shares = ring.shares().map((each) => each.share * 10);
@@ -76,7 +76,7 @@ describe('defects of the original ring', () => {
 		}
 	});
 
-	it('of 100 members none has more than 1.1 of the mean of a million keys', () => {
+	it('none of 100 members owns more than 1.1 times the mean of a million keys', () => {
 		const ring = ringOf(...Array.from({ length: 100 }, (_, i) => `longbow-${i}`));
 		const keys = new Map<string | undefined, number>();
 		for (let i = 0; i < 1_000_000; i++) {
@@ -86,13 +86,13 @@ describe('defects of the original ring', () => {
 		expect(Math.max(...keys.values()) / 10_000).toBeLessThanOrEqual(1.1);
 	});
 
-	it('moves no more than 1.05 of the keys that a change must move, on the mean of 20 changes', () => {
+	it('a change moves on average at most 1.05 times the minimum number of keys', () => {
 		const ring = ringOf(...Array.from({ length: 100 }, (_, i) => `longbow-${i}`));
 		const keys = Array.from({ length: 20_000 }, (_, i) => `user:${i}`);
 		let owners = keys.map((key) => ring.owner(key));
 		let ratios = 0;
 		for (let change = 0; change < 20; change++) {
-			// One comes, one of the old goes, and so on: each moves the share of one of 101.
+			// Alternate additions and removals; each should move 1/101 of the keys.
 			if (change % 2 === 0) ring.add(`longbow-${100 + change}`);
 			else ring.remove(`longbow-${change}`);
 			const now = keys.map((key) => ring.owner(key));
@@ -105,7 +105,7 @@ describe('defects of the original ring', () => {
 });
 
 describe('owners', () => {
-	it('begins with the owner, is distinct, and ends with the members', () => {
+	it('returns the owner first, then distinct members up to the ring size', () => {
 		const ring = ringOf('a', 'b', 'c', ['nothing', 0]);
 		for (const key of KEYS.slice(0, 100)) {
 			const owners = ring.owners(key, 10);
@@ -129,7 +129,7 @@ describe('owners', () => {
 describe('keys', () => {
 	const ring = ringOf('red', 'green', 'blue');
 
-	it('takes database ids: a number or bigint has the owner of its decimal text', () => {
+	it('a number or bigint has the same owner as its decimal string', () => {
 		const ids = Array.from({ length: 200 }, (_, id) => id * 7_919);
 		expect(ids.map((id) => ring.owner(id))).toEqual(ids.map((id) => ring.owner(String(id))));
 		expect(ids.map((id) => ring.owner(BigInt(id)))).toEqual(ids.map((id) => ring.owner(String(id))));
@@ -146,26 +146,26 @@ describe('keys', () => {
 		[true, 'key: true is not a string, number, bigint or Uint8Array'],
 		[Number.NaN, 'key: NaN is not a finite number'],
 		[2 ** 53, 'key: 9007199254740992 is too large to be exact as a number; pass it as a bigint or a string'],
-	])('refuses %s by name, also while the ring is empty', (key: unknown, message: string) => {
+	])('rejects the key %s with a TypeError, even on an empty ring', (key: unknown, message: string) => {
 		for (const each of [ring, createHashRing()]) {
 			expect(() => each.owner(key as string)).toThrow(new TypeError(message));
 			expect(() => each.owners(key as string, 2)).toThrow(new TypeError(message));
 		}
 	});
 
-	it('can be copied, and neither changes with the other', () => {
+	it('clone returns an independent ring', () => {
 		const [before, keys] = [createHashRing(), ['a', 'b', 'c', 'd', 'e']];
 		for (const name of ['x', 'y']) before.add(name);
 		const owners = (each: HashRing): unknown => keys.map((key) => each.owner(key));
-		const [copy, told] = [before.clone(), owners(before)];
-		expect([copy.fingerprint, owners(copy)]).toEqual([before.fingerprint, told]);
+		const [copy, expected] = [before.clone(), owners(before)];
+		expect([copy.fingerprint, owners(copy)]).toEqual([before.fingerprint, expected]);
 		before.remove('x');
-		expect([copy.size, owners(copy), owners(before)]).toEqual([2, told, keys.map(() => 'y')]);
+		expect([copy.size, owners(copy), owners(before)]).toEqual([2, expected, keys.map(() => 'y')]);
 		copy.remove('y');
 		expect([owners(copy), owners(before)]).toEqual([keys.map(() => 'x'), keys.map(() => 'y')]);
 	});
 
-	it('refuses a member that is no string', () => {
+	it('rejects a member name that is not a string', () => {
 		expect(() => createHashRing().add(7 as unknown as string)).toThrow(new TypeError('member: 7 is not a string'));
 	});
 });
@@ -196,7 +196,7 @@ describe('weights', () => {
 		expect(ring.owner('key')).toBe('idle');
 	});
 
-	it('a changed weight changes the fingerprint, and back', () => {
+	it('the fingerprint changes with a weight, and is restored with it', () => {
 		const ring = ringOf('a', 'b');
 		const before = ring.fingerprint;
 		ring.add('b', 3);
@@ -205,12 +205,12 @@ describe('weights', () => {
 		expect(ring.fingerprint).toBe(before);
 	});
 
-	it.each([-1, 1_001, 1.5, Number.NaN, Number.POSITIVE_INFINITY])('refuses %s', (weight) => {
+	it.each([-1, 1_001, 1.5, Number.NaN, Number.POSITIVE_INFINITY])('rejects the weight %s', (weight) => {
 		expect(() => createHashRing().add('a', weight)).toThrow(RangeError);
 	});
 });
 
-it('never changes its answers: owners and fingerprint of a small cluster, for ever', () => {
+it('owners and fingerprint of a fixed ring stay the same across releases', () => {
 	const ring = ringOf('longbow-0', 'longbow-1', ['longbow-2', 3]);
 	expect(ring.fingerprint).toBe('0d8045b1879c2253');
 	expect(['', 'a', 'customer/42', '🏹'].map((key) => ring.owners(key, 2).join(' '))).toEqual([

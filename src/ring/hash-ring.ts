@@ -34,7 +34,7 @@ export interface RingView {
 	 * alone. Exact for rings with fewer than four million points, about 4,000 members with weight 1.
 	 */
 	heirs(member: string): readonly RingHeir[];
-	/** The same as a summary for every member, sorted by name. */
+	/** A summary of `heirs` for every member, sorted by name. */
 	takeovers(): readonly RingTakeover[];
 }
 
@@ -57,7 +57,7 @@ export interface RingTakeover {
 	readonly member: string;
 	/** Number of members that would take over keys. */
 	readonly heirs: number;
-	/** The largest gain of any of them. */
+	/** The largest share that a single member would gain. */
 	readonly most: number;
 }
 
@@ -90,7 +90,7 @@ class Ring implements HashRing {
 	#weight = 0;
 	/** All points. They are calculated at the first lookup, and then follow each change. */
 	#circle: Circle | undefined;
-	/** The points that a copy shares with the ring that it was made of, until it has its own. */
+	/** The points that a clone shares with its original until it calculates its own. */
 	#original: Circle | undefined;
 	#layers: Layers | undefined;
 	#shares: readonly RingShare[] | undefined;
@@ -144,7 +144,7 @@ class Ring implements HashRing {
 
 	owner(key: RingKey): string | undefined {
 		const layout = this.#layout();
-		// The usual key. An object for its position would take a tenth of the time.
+		// Fast path for short ASCII keys: allocating a position object would take a tenth of the lookup time.
 		const length = typeof key === 'string' ? asciiInto(scratch, key) : -1;
 		if (length >= 0) {
 			return layout.owner(xxHash32(scratch, SEED_HIGH, 0, length), () => xxHash32(scratch, SEED_LOW, 0, length));
@@ -221,7 +221,7 @@ class Ring implements HashRing {
 		this.#layers = undefined;
 		this.#shares = undefined;
 		this.#takeovers = undefined;
-		// Another thinning moves the points of all members.
+		// A new thinning level changes the points of all members.
 		if (this.#circle?.thinning !== thinningFor(this.#weight)) this.#circle = undefined;
 		this.#circle?.set(member, weight);
 	}
@@ -250,7 +250,7 @@ function positionOf(key: RingKey): { readonly high: number; readonly low: () => 
 	return positionOf(decimal(key));
 }
 
-/** JavaScript callers can pass anything. A wrong variable must not become one key for all. */
+/** Rejects other types: stringifying `undefined` or an object would map all such keys to one owner. */
 function decimal(key: unknown): string {
 	if (typeof key === 'bigint') return String(key);
 	if (typeof key !== 'number') throw new TypeError(`key: ${told(key)} is not a string, number, bigint or Uint8Array`);

@@ -2,19 +2,19 @@
 
 import { Circle, type Walk } from './circle.ts';
 
-/** If one in so many members differs, a copy needs all points of its own. */
+/** A clone stops sharing points once 1 / DIFFERENT of the members differ. */
 const DIFFERENT = 16;
 
 export interface Layers {
 	/** Number of members with at least one point. */
 	readonly owners: number;
-	/** Valid as long as the original has had so many changes. */
+	/** The original's change count. The layers are valid only while it is unchanged. */
 	readonly changes: number;
 	owner(high: number, low: () => number): string;
 	from(high: number, low: () => number): LayeredWalk;
 }
 
-/** `undefined` if too much differs. */
+/** Overlays the differing members on the original's points. Returns `undefined` if too many differ. */
 export function layersOf(original: Circle, weights: ReadonlyMap<string, number>, thinning: number): Layers | undefined {
 	if (thinning !== original.thinning) return undefined;
 	const own = new Map([...weights].filter(([member, weight]) => weight !== original.weightOf(member)));
@@ -33,7 +33,7 @@ export function layersOf(original: Circle, weights: ReadonlyMap<string, number>,
 	};
 }
 
-/** The members by their points in both layers. */
+/** A cursor that merges the points of both layers. */
 class LayeredWalk {
 	readonly #original: Walk;
 	/** Members whose points in the original do not count. */

@@ -1,4 +1,4 @@
-// The points (virtual nodes) of a member, and what all points in order say about the key space.
+// Calculates the points (virtual nodes) of a member, and the shares of the key space.
 
 import { utf8, xxHash32 } from '../swim/index.ts';
 

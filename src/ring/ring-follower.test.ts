@@ -1,4 +1,4 @@
-// Tests of the follower: who is an owner, event by event (X13).
+// Tests how membership events add owners to the ring and remove them.
 
 import { describe, expect, it } from 'vitest';
 import type { Member, MemberState, MeshEvent, Why } from '../swim/index.ts';

@@ -48,7 +48,7 @@ export function createRingFollower(): RingFollower {
 				if (event.lost) withdraw();
 				break;
 			case 'refuted':
-				// A node that is leaving or has lost its name does not refute. So it has its name back.
+				// A node that is leaving or has lost its name never refutes, so this event means that it has regained its name.
 				if (!absent || !self) break;
 				absent = false;
 				put(self);

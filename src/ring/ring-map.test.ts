@@ -1,4 +1,4 @@
-// The picture of the ring against the ring itself: owners of even steps, and heirs.
+// Compares the sampled ring used for drawings with the real ring.
 
 import { describe, expect, it } from 'vitest';
 import { Circle } from './circle.ts';
@@ -14,8 +14,8 @@ function shares(weights: ReadonlyMap<string, number>, without?: string): Map<str
 	return new Map(ring.shares().map(({ member, share }) => [member, share]));
 }
 
-describe('the steps of the ring', () => {
-	it.each([1, 2, 24])('of %i members belong to whom the ring gives their middles', (count) => {
+describe('ringSteps', () => {
+	it.each([1, 2, 24])('assigns each step to the owner of its midpoint, with %i members', (count) => {
 		const weights = weightsOf(count);
 		const { names, points, owners } = ringSteps(weights, 5_000);
 		const circle = new Circle(weights, 0);
@@ -26,7 +26,7 @@ describe('the steps of the ring', () => {
 		}
 	});
 
-	it('are none without owners', () => {
+	it('returns no steps for a ring without owners', () => {
 		expect(ringSteps(new Map([['a', 0]]), 10).owners.length).toBe(0);
 	});
 });
@@ -37,7 +37,7 @@ describe('a takeover', () => {
 		[24, 'longbow-3'],
 		[24, 'longbow-20'],
 		[100, 'longbow-7'],
-	])('among %i members is what the others gain in a ring without %s', (count, member) => {
+	])('among %i members equals the gains from removing %s', (count, member) => {
 		const weights = weightsOf(count);
 		const [before, after] = [shares(weights), shares(weights, member)];
 		const gains = [...after].map(([name, share]) => share - before.get(name)!).filter((gain) => gain > 1e-9);
@@ -52,7 +52,7 @@ describe('a takeover', () => {
 		}
 	});
 
-	it('has no heir where nobody is left, and nothing to give where nothing is owned', () => {
+	it('is empty for the only member and for an unknown member', () => {
 		expect(ringTakeover(new Map([['a', 1]]), 'a')).toEqual({ arcs: [], heirs: 0, most: 0 });
 		expect(ringTakeover(weightsOf(3), 'unknown')).toEqual({ arcs: [], heirs: 0, most: 0 });
 	});

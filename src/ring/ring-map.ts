@@ -24,13 +24,13 @@ export interface Takeover {
 
 const TURN = 2 ** 32;
 /** Only the high half of positions is compared, which is exact to 2^-32 of the circle. */
-const NOBODY = Number.POSITIVE_INFINITY;
+const NO_POINT = Number.POSITIVE_INFINITY;
 
 /** The owners of `count` evenly spaced keys. */
 export function ringSteps(weights: ReadonlyMap<string, number>, count: number): RingSteps {
 	const names: string[] = [];
 	const owners = new Uint32Array(count);
-	const nearest = new Float64Array(count).fill(NOBODY);
+	const nearest = new Float64Array(count).fill(NO_POINT);
 	const scale = count / TURN;
 	let points = 0;
 	eachMember(weights, (name, high, length) => {
@@ -50,9 +50,9 @@ export function ringSteps(weights: ReadonlyMap<string, number>, count: number): 
 	// A step without its own point has the same owner as the next step. Two rounds handle the wrap-around.
 	for (let at = 2 * count - 1; at >= 0; at--) {
 		const step = at % count;
-		if (nearest[step] !== NOBODY) continue;
+		if (nearest[step] !== NO_POINT) continue;
 		const next = (step + 1) % count;
-		if (nearest[next] === NOBODY) continue;
+		if (nearest[next] === NO_POINT) continue;
 		nearest[step] = nearest[next]! + 1;
 		owners[step] = owners[next]!;
 	}
@@ -82,7 +82,9 @@ export function ringTakeover(weights: ReadonlyMap<string, number>, member: strin
 	return { arcs, heirs: gains.size, most: Math.max(0, ...gains.values()) };
 }
 
-/** For each point of the member: the first and last foreign point before it, and the owner of the first one. */
+/**
+ * For the gap before each point of the member: the first and last point of other members, and the owner of the first.
+ */
 interface Gaps {
 	readonly first: Float64Array;
 	readonly last: Float64Array;
@@ -92,7 +94,7 @@ interface Gaps {
 const GUIDE_BITS = 14;
 
 function gapsOf(weights: ReadonlyMap<string, number>, member: string, own: Uint32Array): Gaps {
-	const first = new Float64Array(own.length).fill(NOBODY);
+	const first = new Float64Array(own.length).fill(NO_POINT);
 	const last = new Float64Array(own.length).fill(-1);
 	const heir = new Int32Array(own.length).fill(-1);
 	const shift = 32 - GUIDE_BITS;

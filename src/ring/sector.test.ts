@@ -1,4 +1,4 @@
-// A sector against a sorted list: crowded places, equal points, both ends.
+// Compares a sector with a sorted list, including dense ranges, equal points and both ends.
 
 import { expect, it } from 'vitest';
 import { seededRandom } from '../swim/index.ts';
@@ -6,7 +6,7 @@ import { Sector, STRIDE } from './sector.ts';
 
 type Point = readonly [high: number, low: number, slot: number];
 
-/** In the order of their slots, so that the list can be sorted by them. */
+/** Name order equals slot order, so the reference list can be sorted by slot. */
 const NAMES = ['', ...Array.from({ length: 9 }, (_, i) => `longbow-${i}`)];
 const END = 2 ** 25 - 1;
 

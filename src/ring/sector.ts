@@ -8,38 +8,38 @@ export const SECTOR_BITS = 7;
 /** Words of a point: the high and low half of its position, and the slot of its member. In a gap all are 0. */
 export const STRIDE = 3;
 
-/** With fewer gaps, more points are in the way of others; with more, the memory is larger. */
+/** Load factors. Higher values cause more collisions; lower ones use more memory. */
 const MAX_FILLED = 0.75;
 const FILLED = 0.6;
 const MIN_SIZE = 8;
-/** Homes have 16 bits. More entries are not needed for `MAX_POINTS`. */
+/** Home indexes have 16 bits, which is enough for `MAX_POINTS`. */
 const MAX_SIZE = 0xffff;
 
-/** Marks the slot in a change that takes a point away. */
+/** Flag on the slot of a pending change that removes a point. */
 const GONE = 0x8000_0000;
 
 const NONE = new Uint32Array(0);
 
 export class Sector {
-	/** By slot. They order equal points. */
+	/** Member names by slot, used to break ties between equal points. */
 	readonly #names: readonly string[];
-	/** Points that came or went since somebody looked here. */
+	/** Pending insertions and removals, applied by `settle`. */
 	#changes: Uint32Array;
 	#changed = 0;
-	/** The last entry is above all positions and belongs to nobody. */
+	/** The entries. The last one is a sentinel above all positions. */
 	#words = NONE;
-	/** Every position has its home among so many entries. A point lies there or, if that is taken, soon after it. */
+	/** Number of home indexes. A point is stored at the home index of its position, or after it on a collision. */
 	#size = 0;
 	#count = 0;
 
-	/** `expected`: number of points that come first. */
+	/** `expected` is the estimated initial number of points. */
 	constructor(names: readonly string[], expected: number) {
 		this.#names = names;
 		this.#changes = new Uint32Array(STRIDE * expected);
 		this.#resize(MIN_SIZE, MIN_SIZE);
 	}
 
-	/** Notes a point that comes or goes. This costs little, also for thousands of members. */
+	/** Queues the insertion or removal of a point, in amortised constant time. */
 	note(high: number, low: number, slot: number, isGone: boolean): void {
 		const at = this.#changed;
 		if (at + STRIDE > this.#changes.length) {
@@ -53,7 +53,7 @@ export class Sector {
 		this.#changed = at + STRIDE;
 	}
 
-	/** Puts what has changed in order, and returns all entries. */
+	/** Applies the pending changes and returns all entries. */
 	settle(): Uint32Array {
 		if (this.#changed > 0) this.#apply();
 		return this.#words;
@@ -72,7 +72,7 @@ export class Sector {
 		return at;
 	}
 
-	/** The slot at that entry. */
+	/** The slot of the entry that `find` returns; 0 for a gap. */
 	slotAt(high: number, low: () => number): number {
 		const at = this.find(high, low);
 		return this.#words[at + 2] as number;
@@ -92,7 +92,7 @@ export class Sector {
 			if (slot >= GONE) this.#remove(high, low, slot - GONE);
 			else this.#insert(high, low, slot);
 		}
-		// Lookups would have to pass many gaps.
+		// Shrink a sparse sector, or lookups would scan many gaps.
 		const size = sizeFor(this.#count);
 		if (size < this.#size / 2) this.#resize(size, MIN_SIZE);
 	}
@@ -119,7 +119,7 @@ export class Sector {
 		const words = this.#words;
 		let gap = this.#home(high);
 		while (words[gap] !== high || words[gap + 1] !== low || words[gap + 2] !== slot) gap += STRIDE;
-		// Those after it move towards their home.
+		// Shift the following displaced entries back towards their home indexes.
 		for (let at = gap + STRIDE; words[at + 2] !== 0 && this.#home(words[at] as number) < at; at += STRIDE) {
 			for (let word = gap; word < at; word++) words[word] = words[word + STRIDE] as number;
 			gap = at;

@@ -1,4 +1,4 @@
-// Who takes over what at the edges: a last owner, one of weight 0, a changing ring. Held against real rings in test/property.
+// Edge cases of key takeover: the last owner, weight 0 and a changing ring. The general case is in test/property.
 
 import { describe, expect, it } from 'vitest';
 import { createHashRing, type HashRing } from './hash-ring.ts';
@@ -12,7 +12,7 @@ function ringOf(weights: Weights): HashRing {
 }
 
 describe('heirs', () => {
-	it('the last of several who are gone has none, and its keys go nowhere', () => {
+	it('is empty for the last member after the others were removed', () => {
 		const ring = createHashRing();
 		for (const member of ['a', 'b', 'c']) ring.add(member);
 		ring.owner('key');
@@ -23,7 +23,7 @@ describe('heirs', () => {
 		expect(ring.takeovers()).toEqual([{ member: 'b', heirs: 0, most: 0 }]);
 	});
 
-	it('are nobody for the last owner, for one of weight 0, and for a stranger', () => {
+	it('is empty for the only owner, a member with weight 0, and an unknown member', () => {
 		const ring = ringOf({ a: 1, b: 0 });
 		expect(ring.heirs('a')).toEqual([]);
 		expect(ring.heirs('b')).toEqual([]);
@@ -35,7 +35,7 @@ describe('heirs', () => {
 		expect(createHashRing().takeovers()).toEqual([]);
 	});
 
-	it('follow the ring when it changes', () => {
+	it('follows changes of the ring', () => {
 		const ring = ringOf({ a: 1, b: 1 });
 		expect(ring.takeovers()[0]?.heirs).toBe(1);
 		ring.add('c', 3);

@@ -8,7 +8,7 @@ export interface Takeover {
 	readonly most: number;
 }
 
-/** By slot. */
+/** The takeover summary of every member, indexed by slot. */
 export function takeovers(points: Points): Takeover[] {
 	return pointsBySlot(points).map((own, slot) => {
 		const gains = inherit(points, slot, own);
