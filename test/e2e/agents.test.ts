@@ -1,4 +1,4 @@
-// Real agents, configured by the environment alone: they find each other, notice a death, and welcome who returns.
+// Real agents configured only by environment variables: joins, crashes, restarts and leaves.
 
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -42,7 +42,7 @@ let c: AgentProcess;
 beforeAll(async () => {
 	a = await start('a');
 	b = await start('b', [a.gossip]);
-	// A peer that does not answer is no obstacle, and one that does is enough.
+	// One reachable seed is enough.
 	c = await start('c', ['127.0.0.1:9', b.gossip]);
 });
 
@@ -62,7 +62,7 @@ describe('three agents', () => {
 		});
 	});
 
-	it('a killed one is suspect, then dead, and the metrics count both steps', async () => {
+	it('mark a killed agent suspect and then dead, and count both transitions', async () => {
 		c.child.kill('SIGKILL');
 		await sees([a, b], 'a alive, b alive, c dead');
 		const steps = a.log
@@ -75,13 +75,13 @@ describe('three agents', () => {
 		expect(page).toMatch(/^gossip_member_state_changes_total\{from="suspect",to="dead"\} [1-9]/m);
 	});
 
-	it('a restart at the same address outranks its own death', async () => {
+	it('readmit a dead agent that restarts at the same address', async () => {
 		const port = c.gossip.split(':').at(-1) as string;
 		c = await start('c', [a.gossip], { LONGBOW_GOSSIP_PORT: port });
 		await sees([a, b, c], 'a alive, b alive, c alive');
 	});
 
-	it('a restart at a new address is the same member', async () => {
+	it('readmit a dead agent that restarts at a new address', async () => {
 		c.child.kill('SIGKILL');
 		await sees([a, b], 'a alive, b alive, c dead');
 		const before = c.gossip;
@@ -90,7 +90,7 @@ describe('three agents', () => {
 		await sees([a, b, c], 'a alive, b alive, c alive');
 	});
 
-	it('SIGTERM says goodbye: exit 0, and the others call it left, not dead', async () => {
+	it('leave gracefully on SIGTERM and exit with 0', async () => {
 		const ended = once(c.child, 'exit');
 		c.child.kill('SIGTERM');
 		expect(await ended).toEqual([0, null]);
@@ -99,12 +99,12 @@ describe('three agents', () => {
 		expect(page).toMatch(/^gossip_member_state_changes_total\{from="alive",to="left"\} 1$/m);
 	});
 
-	it('the one through which all joined may die, and comes back through another', async () => {
+	it('readmit the crashed seed through another member', async () => {
 		await b.end();
 		await sees([a], 'a alive, b dead, c left');
 		b = await start('b', [a.gossip]);
 		await sees([a], 'a alive, b alive, c left');
-		// Who left before it came is none of its business.
+		// It does not learn about members that left before it joined.
 		await sees([b], 'a alive, b alive');
 	});
 });

@@ -28,7 +28,7 @@ afterAll(async () => {
 });
 
 describe('members', () => {
-	it('is a table on stdout and a summary on stderr', async () => {
+	it('prints a table on stdout and a summary on stderr', async () => {
 		const { code, out, err } = await ask('members');
 		expect(code).toBe(0);
 		const lines = out.trimEnd().split('\n');
@@ -61,7 +61,7 @@ describe('members', () => {
 		expect(err).toBe('error: expected 3 live members, found 2 after 300ms\n  try: longbow-mesh members\n');
 	});
 
-	it('speaks no escapes to a pipe, and ASCII alone to LANG=C and TERM=dumb', async () => {
+	it('prints no escape codes to a pipe, and only ASCII with LANG=C or TERM=dumb', async () => {
 		expect((await ask('members', { TERM: 'xterm' })).out).not.toContain('\x1b');
 		for (const env of [{ LANG: 'C' }, { TERM: 'dumb' }]) {
 			const { out } = await ask('members', env);
@@ -74,7 +74,7 @@ describe('members', () => {
 });
 
 describe('info', () => {
-	it('is about the node that is asked', async () => {
+	it('describes the queried node by default', async () => {
 		const { code, out } = await ask('info');
 		expect(code).toBe(0);
 		expect(out).toMatch(/^a +● alive, up \d/);
@@ -86,7 +86,7 @@ describe('info', () => {
 		expect(JSON.parse((await ask('info --json')).out)).toMatchObject({ self: 'a', member: { ID: 'a' }, node: {} });
 	});
 
-	it('is about another member on request, or names the nearest', async () => {
+	it('describes a named member, or suggests the closest name', async () => {
 		expect(JSON.parse((await ask('info b --json')).out)).toMatchObject({
 			schema: 1,
 			self: 'a',
@@ -100,7 +100,7 @@ describe('info', () => {
 });
 
 describe('why', () => {
-	it('explains a member: sentence, evidence, this node meanwhile', async () => {
+	it('prints the state of a member and the health of the local node', async () => {
 		const { code, out } = await ask('why b');
 		expect(code).toBe(0);
 		expect(out).toMatch(/^b is alive\.\n/);
@@ -108,7 +108,7 @@ describe('why', () => {
 		expect(JSON.parse((await ask('why b --json')).out)).toMatchObject({ schema: 1, member: 'b', state: 'alive' });
 	});
 
-	it('names the nearest when it knows nobody of that name', async () => {
+	it('suggests the closest name for an unknown member', async () => {
 		const { code, err } = await ask('why bb');
 		expect([code, err]).toEqual([1, 'error: no member "bb"\n  Known members: a, b.\n  try: longbow-mesh why b\n']);
 		expect((await ask('why')).code).toBe(2);
@@ -140,7 +140,7 @@ describe('ring', () => {
 		]);
 	});
 
-	it('finds no other ring where all agree', async () => {
+	it('--diff prints nothing when all rings agree', async () => {
 		expect(await ask('ring --diff -q')).toEqual({ code: 0, out: '', err: '' });
 		expect((await ask('ring key --diff')).code).toBe(2);
 	});
@@ -157,7 +157,7 @@ describe('ring', () => {
 });
 
 describe('join', () => {
-	it('says how each peer answered; one is enough', async () => {
+	it('reports each peer, and succeeds if one responds', async () => {
 		const silent = `127.0.0.1:${await freePort()}`;
 		const { code, out, err } = await ask(`join ${b.gossip} ${silent}`);
 		expect(code).toBe(0);
@@ -166,7 +166,7 @@ describe('join', () => {
 		expect(err).toMatch(/^joined: 2 members known, /);
 	});
 
-	it('is 1 when nobody answered, and says why not', async () => {
+	it('exits with 1 and the reasons when no peer responds', async () => {
 		const silent = `127.0.0.1:${await freePort()}`;
 		const { code, out, err } = await ask(`join ${silent} --json`);
 		expect([code, out]).toEqual([1, '']);
@@ -177,7 +177,7 @@ describe('join', () => {
 });
 
 describe('leave', () => {
-	it('does not ask where nobody can answer', async () => {
+	it('requires --yes without a terminal', async () => {
 		const { code, err } = await ask('leave');
 		expect([code, err]).toEqual([
 			2,
@@ -185,7 +185,7 @@ describe('leave', () => {
 		]);
 	});
 
-	it('lets the agent say goodbye and end with 0', async () => {
+	it('makes the agent leave and exit with 0', async () => {
 		const c = await startAgentProcess('c', { join: [a.gossip] });
 		await eventually('c is known', async () => (await ask('members --expect 3')).code === 0 || undefined);
 		const ended = once(c.child, 'exit');
@@ -198,10 +198,10 @@ describe('leave', () => {
 	});
 });
 
-describe('why, of a crash', () => {
-	it('tells the whole story of a crash', async () => {
+describe('why, after a crash', () => {
+	it('prints the timeline and the likely cause', async () => {
 		const c = await startAgentProcess('crashed', { join: [a.gossip] });
-		// Refused connections say something only of a member that has answered before.
+		// Refused connections count as evidence only if the member has responded before.
 		for (const { status } of [a, b]) {
 			const isMet = async () => / rtt \d/.test((await cli(['info', 'crashed', '--addr', status])).out) || undefined;
 			await eventually('it has been met', isMet);

@@ -1,4 +1,4 @@
-// Completion in the real shells: commands, flags, values, the members of a live agent, and nothing at all without one.
+// Completion in real shells: commands, flags, values, and member names with and without an agent.
 
 import { execFile } from 'node:child_process';
 import { chmod, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
@@ -14,7 +14,7 @@ import { openScreen, type Screen } from '../support/tmux.ts';
 import { hasTools } from '../support/tools.ts';
 
 const run = promisify(execFile);
-/** A name as only an attacker would have one. */
+/** A member name that attempts shell injection. */
 const EVIL = 'b$(touch pwned)`touch pwned`';
 
 let folder: string;
@@ -52,7 +52,7 @@ COMP_CWORD=$(($# - 1))
 _longbow_mesh longbow-mesh
 printf '%s\\n' "\${COMPREPLY[@]}"`;
 
-/** What a shell offers at the end of a line. */
+/** The completions that each shell offers for a line. */
 const offers = {
 	async bash(line: string, addr: string): Promise<string[]> {
 		const words = line.split(/ |(?==)|(?<==)/);
@@ -90,11 +90,11 @@ describe.each(SHELLS)('%s', (shell) => {
 		['longbow-mesh members --expect ', []],
 	])('%s', async (line, expected) => {
 		const offered = await offers[shell](line, nobody);
-		// fish offers what is typed as --flag=value whole.
+		// fish includes the `--flag=` prefix in its completions.
 		expect(offered.map((word) => word.replace(/^--\w+=/, '')).sort()).toEqual(expected);
 	});
 
-	it('knows every command', async () => {
+	it('completes every command', async () => {
 		const { out } = await cli(['help']);
 		const offered = await offers[shell]('longbow-mesh ', nobody);
 		for (const name of offered.filter((each) => each !== 'help')) expect(out).toMatch(new RegExp(`^  ${name} `, 'm'));
@@ -102,7 +102,7 @@ describe.each(SHELLS)('%s', (shell) => {
 	});
 
 	it.each(['why long', 'info long', 'ring --member long', 'doctor --peer long'])(
-		'%s names the members of the agent',
+		'%s completes member names from the agent',
 		async (line) => {
 			const offered = await eventually('a member is offered', async () => {
 				const words = await offers[shell](`longbow-mesh ${line}`, agent.status);
@@ -123,7 +123,7 @@ describe.each(SHELLS)('%s', (shell) => {
 		if (shell === 'bash') expect(offered[0]).toContain('\\$\\(');
 	});
 
-	it('offers no member, and does not hang, when nobody or a stopped agent is there', async () => {
+	it('offers no members and does not hang when the agent is missing or unresponsive', async () => {
 		expect(await offers[shell]('longbow-mesh why ', `127.0.0.1:${await freePort()}`)).toEqual([]);
 		const mute = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1');
 		try {
@@ -166,7 +166,7 @@ describe.runIf(hasTools('completion in zsh', 'zsh', 'tmux'))('zsh', () => {
 		}
 	});
 
-	it('names the members of the agent, and quotes what looks like code', async () => {
+	it('completes member names and quotes shell metacharacters', async () => {
 		try {
 			const shell = await open(agent.status);
 			await shell.type('longbow-mesh why long');
@@ -186,7 +186,7 @@ describe.runIf(hasTools('completion in zsh', 'zsh', 'tmux'))('zsh', () => {
 		}
 	});
 
-	it('offers nothing, and goes on, when nobody is there', async () => {
+	it('offers nothing and stays responsive without an agent', async () => {
 		try {
 			const shell = await open(`127.0.0.1:${await freePort()}`);
 			await shell.type('longbow-mesh why ');
@@ -200,7 +200,7 @@ describe.runIf(hasTools('completion in zsh', 'zsh', 'tmux'))('zsh', () => {
 });
 
 describe.runIf(hasTools('completion at a prompt of bash', 'bash', 'tmux'))('bash at a prompt', () => {
-	it('completes as it is typed', async () => {
+	it('completes a flag value on Tab', async () => {
 		const screen = openScreen(['bash', '--norc', '-i'], { columns: 120, env: environment('127.0.0.1:1') });
 		try {
 			await screen.type(`cd ${folder}; source ./bash; PS1='> '; clear\n`);

@@ -1,4 +1,5 @@
-// The board over simulated meshes: at each size and in each story nothing scrolls, overlaps or is cut, and the worst member is shown without a click.
+// Dashboard layout with simulated clusters: nothing scrolls, overlaps or is clipped, and the least healthy member is
+// preselected.
 
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -10,7 +11,7 @@ import { tableMesh } from '../support/dashboard/table-mesh.ts';
 import { until } from '../support/until.ts';
 
 const LARGE = 3_000;
-/** A page of thousands on a busy machine. */
+/** Time to render thousands of members on a busy machine. */
 const DRAWN_MS = 60_000;
 let browser: Browser;
 

@@ -1,4 +1,4 @@
-// The dashboard in Debian's Chromium over real agents: deaths and returns without a reload, a restarted agent, keys alone, axe.
+// The dashboard in Chromium with real agents: live updates, agent restarts, keyboard navigation and accessibility.
 
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
@@ -9,18 +9,18 @@ import { layoutProblems } from '../support/dashboard/layout-problems.mjs';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
-/** Long enough to see a suspect, whose host refuses connections, and short enough to see its death. */
+/** Keeps a crashed member suspect long enough to observe that state. */
 const SUSPICION = { LONGBOW_GOSSIP_DEAD_ON_REFUSAL: 'false', LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '2s' };
 const running = new Map<string, AgentProcess>();
-const doors = new Map<string, { readonly gossip: string; readonly metrics: string }>();
+const addresses = new Map<string, { readonly gossip: string; readonly metrics: string }>();
 let browser: Browser;
 let open: Visit;
 let page: Page;
 
-/** At the same addresses in each of its lives. */
+/** Starts an agent, on the same ports after each restart. */
 async function start(name: string, join: readonly string[]): Promise<AgentProcess> {
-	const known = doors.get(name) ?? { gossip: String(await freePort()), metrics: `127.0.0.1:${await freePort()}` };
-	doors.set(name, known);
+	const known = addresses.get(name) ?? { gossip: String(await freePort()), metrics: `127.0.0.1:${await freePort()}` };
+	addresses.set(name, known);
 	const env = { ...SUSPICION, LONGBOW_GOSSIP_PORT: known.gossip, LONGBOW_METRICS_ADDR: known.metrics };
 	const agent = await startAgentProcess(name, { join, env });
 	running.set(name, agent);
@@ -32,7 +32,7 @@ async function kill(name: string): Promise<void> {
 	running.delete(name);
 }
 
-/** The verdict in both of its sentences. */
+/** The status headline and its detail text. */
 async function verdict(): Promise<string> {
 	const parts = await page.locator('.verdict > :is(h1, p):not(.unseen)').allInnerTexts();
 	return parts.join(' ').replace(/\s+/g, ' ');
@@ -70,14 +70,14 @@ afterAll(async () => {
 });
 
 describe.runIf(hasChromium)('the page of an agent', () => {
-	it('says that all are alive, and what of the ring is whose', async () => {
+	it('shows that all members are alive, and the ring', async () => {
 		await says(/^All 3 members are alive\. Nothing has changed since/);
 		await shows('.ring', /3 owners, 3,072 points/);
 		await shows('footer', /Seen from api-1.*not encrypted/s);
 	});
 
 	it('shows a member suspect, dead, out of the ring, and back, without a reload', async () => {
-		// What was on the screen, told by the page itself: a glance from outside may come too late.
+		// Record headlines inside the page, since polling could miss a brief state.
 		await page.evaluate(`
 			window.verdicts = [];
 			new MutationObserver(() => window.verdicts.push(document.querySelector('h1').innerText))
@@ -93,7 +93,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		await says(/^1 of 3 is dead\. The other 2 agree\. api-3 died .* ago; its keys have moved\./);
 		const verdicts = (await page.evaluate('window.verdicts')) as string[];
 		expect(verdicts.some((text) => text.startsWith('1 of 3 is suspect.'))).toBe(true);
-		// To suspect and to dead.
+		// One fade for the transition to suspect, and one for dead.
 		expect(await page.evaluate('window.fades')).toEqual([150, 150]);
 		await shows('.ring', /2 owners/);
 		await shows('.inspector', /api-3\s+dead/);
@@ -101,13 +101,14 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		await start('api-3', [running.get('api-1')!.gossip]);
 		await says(/^All 3 members are alive\./);
 		await shows('.ring', /3 owners/);
-		// The list that the first script of the page made is still there.
+		// The recorded list still exists, so the page has not reloaded.
 		expect(await page.evaluate('window.verdicts.length')).toBeGreaterThan(2);
-		// Down to the return, which the list shows some frames after the headline: what follows begins with the list at rest.
+		// The event list renders a few frames after the headline. Wait for it, so that the next test starts with a stable
+		// list.
 		await shows('.events', /dead to alive.*suspect to dead.*alive to suspect/s);
 	});
 
-	it('is stale within 12 s of the loss of its agent, forgets nothing, and goes on after its restart without a duplicate', async () => {
+	it('marks its data stale within 12 s of losing the agent, and resumes without duplicate events', async () => {
 		const before = await page.locator('.events time').allInnerTexts();
 		await kill('api-1');
 		await says(
@@ -129,7 +130,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		await page.keyboard.press('o');
 	});
 
-	it('does everything by keys', async () => {
+	it('can be operated by keyboard', async () => {
 		await page.keyboard.press('/');
 		await page.keyboard.type('api-2');
 		await page.keyboard.press('Enter');
@@ -167,8 +168,8 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		await at(/^#\/overview$/);
 	});
 
-	it('moves through the field with arrows', async () => {
-		// From the beginning of the page on, Tab reaches the field.
+	it('moves through the member grid with the arrow keys', async () => {
+		// Tab reaches the grid from the top of the page.
 		await page.evaluate('document.activeElement.blur()');
 		const inField = 'document.activeElement.getAttribute("role") === "gridcell"';
 		for (let tabs = 0; tabs < 60 && !(await page.evaluate(inField)); tabs++) await page.keyboard.press('Tab');
@@ -180,10 +181,10 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		await at(/m=api-2/);
 	});
 
-	it('keeps each member at its place over a reload, though another one has come before it in name order', async () => {
+	it('keeps grid positions across a reload, even after a member that sorts first has joined', async () => {
 		await page.keyboard.press('g');
 		await page.keyboard.press('o');
-		/** Where the keyboard finds each member, by the field's own cells. */
+		/** The grid position of each member. */
 		const places = async (): Promise<Map<string, string>> => {
 			const found = new Map<string, string>();
 			for (const name of ['api-1', 'api-2', 'api-3']) {
@@ -203,7 +204,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		await page.reload();
 		await says(/^All 4 members are alive\./);
 		expect(await places()).toEqual(before);
-		// It came last, so it stands last.
+		// It joined last, so it is placed last.
 		await page.goto(`${page.url().split('#')[0]}#/overview?m=api-0`);
 		const cell = page.locator('[role="gridcell"]');
 		await until('it is selected', async () => ((await cell.getAttribute('aria-label')) ?? '').startsWith('api-0'));
@@ -216,7 +217,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		await says(/^1 of 4 is dead\./);
 	});
 
-	it('lets the doctor look, inside the agent', async () => {
+	it('runs the doctor on the agent', async () => {
 		await page.keyboard.press('g');
 		await page.keyboard.press('d');
 		await page.getByRole('button', { name: 'Run' }).click();
@@ -224,7 +225,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		await shows('.checks', /gossip|udp-out/);
 	});
 
-	it('finds nothing to say about what does not exist', async () => {
+	it('shows a message when no member matches the filter', async () => {
 		await page.goto(`${page.url().split('#')[0]}#/members?q=lng`);
 		await shows('.list', /No member matches “lng”\. Esc clears\./);
 	});
@@ -234,7 +235,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		['dark', DESKTOP],
 		['light', PHONE],
 	] as const)(
-		'axe finds nothing, %s at %o',
+		'has no axe violations, %s at %o',
 		async (theme, size) => {
 			const own = await visit(browser, `http://${running.get('api-2')!.metrics}/`, { theme, size });
 			const found: unknown[] = [];
@@ -255,7 +256,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		120_000,
 	);
 
-	it('asked nobody else, and broke nothing', () => {
+	it('made no third-party requests and logged no errors', () => {
 		expect([open.problems, open.foreign]).toEqual([[], []]);
 	});
 });

@@ -1,4 +1,4 @@
-// The demo with real agents: they meet, a key kills one, and nothing is left behind, however it ends.
+// The demo with real agents: start-up, keyboard commands, and clean-up on every kind of exit.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -32,7 +32,7 @@ function pids(text: string): number[] {
 }
 
 describe('demo without a terminal', () => {
-	it('reaches "All 3 see each other", says how to look, and leaves no process after SIGTERM', async () => {
+	it('converges, suggests commands, and leaves no process after SIGTERM', async () => {
 		const { child, out } = startDemo();
 		await eventually('the agents meet', () => out().includes('Ctrl-C stops everything.') || undefined);
 		expect(out()).toMatch(/All 3 see each other \(\d+\.\ds\)\. One ring, fingerprint [0-9a-f]{16}\./);
@@ -59,7 +59,7 @@ describe('demo without a terminal', () => {
 		await eventually('they end too', () => !agents.some(isRunning) || undefined);
 	});
 
-	it('--json is the log of the agents, an object a line', async () => {
+	it('--json prints the logs of the agents as JSON lines', async () => {
 		const { child, out } = startDemo('--json');
 		await eventually('three are ready', () => out().match(/"event":"ready"/g)?.length === 3 || undefined);
 		const ended = once(child, 'exit');
@@ -70,27 +70,27 @@ describe('demo without a terminal', () => {
 });
 
 describe('demo keys', () => {
-	it('kill, restart, freeze, add and leave, each told by those who see it', async () => {
+	it('kill, restart, freeze, add and remove agents, and print the resulting events', async () => {
 		Object.assign(process.env, ENV);
 		const stop = new AbortController();
 		const { terminal, out } = captured({ env: { LANG: 'C.UTF-8' } });
 		const play = new Demo(terminal, { binary: BINARY, json: false, stop: stop.signal });
 		const ended = play.run();
-		const told = (pattern: RegExp): Promise<true> =>
+		const printed = (pattern: RegExp): Promise<true> =>
 			eventually(`${pattern} in ${out()}`, () => pattern.test(out()) || undefined);
 		try {
-			await told(/All 3 see each other.*Ctrl-C/s);
+			await printed(/All 3 see each other.*Ctrl-C/s);
 			play.press('2');
-			await told(/killed demo-2.*\+\d\.\ds +◐ demo-2 +suspect +.*its keys do not move yet/s);
-			await told(/✕ demo-2 +dead.*% of keys move: demo-0 \+.*, demo-1 \+.*every key has an owner/s);
+			await printed(/killed demo-2.*\+\d\.\ds +◐ demo-2 +suspect +.*its keys do not move yet/s);
+			await printed(/✕ demo-2 +dead.*% of keys move: demo-0 \+.*, demo-1 \+.*every key has an owner/s);
 			play.press('2');
-			await told(/started demo-2.*● demo-2 +alive +it came back.*% of keys move: demo-2/s);
+			await printed(/started demo-2.*● demo-2 +alive +it came back.*% of keys move: demo-2/s);
 			play.press('n');
-			await told(/added demo-3.*● demo-3 +alive/s);
+			await printed(/added demo-3.*● demo-3 +alive/s);
 			play.press('g');
-			await told(/demo-2 was asked to leave.*○ demo-2 +left +it left gracefully/s);
+			await printed(/demo-2 was asked to leave.*○ demo-2 +left +it left gracefully/s);
 			play.press('s');
-			await told(/froze demo-3.*◐ demo-3 +suspect.*● demo-3 +alive/s);
+			await printed(/froze demo-3.*◐ demo-3 +suspect.*● demo-3 +alive/s);
 		} finally {
 			stop.abort();
 			await ended;

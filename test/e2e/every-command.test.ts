@@ -1,4 +1,4 @@
-// A table of all commands against live agents: JSON that parses, streams that stay clean, exit codes as written, errors that help.
+// Conventions of all commands, against live agents: JSON output, stdout and stderr, exit codes and error messages.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -36,7 +36,7 @@ interface Options {
 	readonly addr?: string;
 }
 
-/** In this process, against the agent `node-a`. `<folder>` and `<peer>` stand for what is only known now. */
+/** Runs a command in this process against `node-a`. `<folder>` and `<peer>` are replaced by their run-time values. */
 async function run(line: string, { env = {}, isTTY = false, addr = a.status }: Options = {}) {
 	const streams = capturedStreams({ isTTY });
 	const code = await runCli(wordsOf(line), COMMANDS, {
@@ -50,7 +50,7 @@ function wordsOf(line: string): string[] {
 	return line.replaceAll('<folder>', folder).replaceAll('<peer>', b.gossip).split(' ').filter(Boolean);
 }
 
-/** One line that does its work, for each command that ends by itself. */
+/** Successful invocations of every command that exits by itself. */
 const WORKING: readonly string[] = [
 	'members',
 	'members -o wide',
@@ -74,7 +74,7 @@ const WORKING: readonly string[] = [
 ];
 
 describe('each command', () => {
-	it('stands in this table, or goes on until it is stopped', () => {
+	it('is covered by this table, except for the known exceptions', () => {
 		const named = new Set(WORKING.map((line) => line.split(' ')[0]));
 		const others = COMMANDS.map(({ name }) => name).filter((name) => !named.has(name));
 		expect(others.sort()).toEqual(['demo', 'leave', 'monitor', 'query']);
@@ -87,7 +87,7 @@ describe('each command', () => {
 		expect(JSON.parse(out)).toMatchObject({ schema: 1 });
 	});
 
-	it.each(WORKING)('%s speaks as its terminal can', async (line) => {
+	it.each(WORKING)('%s adapts colours and character set to the terminal', async (line) => {
 		const piped = await run(line);
 		expect([piped.code, piped.out + piped.err]).toEqual([0, expect.not.stringContaining('\x1b')]);
 		for (const env of [{ NO_COLOR: '1' }, { TERM: 'dumb' }, { LANG: 'C' }]) {
@@ -99,36 +99,39 @@ describe('each command', () => {
 		}
 	});
 
-	it.each(COMMANDS.map(({ name }) => name))('%s --help is clean and ends with its own meaning of 1', async (name) => {
-		for (const env of [{}, { NO_COLOR: '1' }, { TERM: 'dumb' }, { LANG: 'C' }]) {
-			const { code, out, err } = await run(`${name} --help`, { env, isTTY: true });
-			expect([code, err]).toEqual([0, '']);
-			expect(out).not.toContain('\x1b');
-			expect(out.split('\n')[2]).toBe('examples');
-			expect(out.trimEnd().split('\n').at(-1)).toMatch(/^exit code: 0 success; 1 \S.+; 2 invalid usage$/);
-		}
-	});
+	it.each(COMMANDS.map(({ name }) => name))(
+		'%s --help has no escape codes and ends with its exit codes',
+		async (name) => {
+			for (const env of [{}, { NO_COLOR: '1' }, { TERM: 'dumb' }, { LANG: 'C' }]) {
+				const { code, out, err } = await run(`${name} --help`, { env, isTTY: true });
+				expect([code, err]).toEqual([0, '']);
+				expect(out).not.toContain('\x1b');
+				expect(out.split('\n')[2]).toBe('examples');
+				expect(out.trimEnd().split('\n').at(-1)).toMatch(/^exit code: 0 success; 1 \S.+; 2 invalid usage$/);
+			}
+		},
+	);
 });
 
-/** One line of progress that is rewritten is no colour. */
+/** Removes the escape codes that redraw a progress line. */
 function withoutProgress(text: string): string {
 	return text.replaceAll('\r\x1b[K', '');
 }
 
-describe('data and talk', () => {
+describe('output streams', () => {
 	it.each([
 		['members', /^NAME .*\nnode-a .*\nnode-b .*\n$/],
 		['members -o name', /^node-a\nnode-b\n$/],
 		['ring k', /^k {2}node-[ab]\n$/],
 		['keygen', /^[A-Za-z0-9+/]{43}=\n$/],
-	])('stdout of %s holds data alone', async (line, data) => {
+	])('%s writes only data to stdout', async (line, data) => {
 		expect((await run(line)).out).toMatch(data);
 		expect(await run(`${line} --quiet`)).toMatchObject({ err: '' });
 	});
 });
 
 describe('version', () => {
-	it('also tells of the agent, where one answers soon', async () => {
+	it('also prints the version of a responsive agent', async () => {
 		await eventually('the agent answers in time', async () => {
 			const { out, err } = await run('version');
 			const [own, agent] = out.split('\n');
@@ -169,7 +172,7 @@ describe('exit codes', () => {
 		['agent --gossip-port x', 2],
 		['members --stat alive', 2],
 		['memebrs', 2],
-	])('%s is %i, with a sentence and no stack', async (line, expected) => {
+	])('%s exits with %i and a message without a stack trace', async (line, expected) => {
 		const { code, out, err } = await run(line);
 		expect([code, out]).toEqual([expected, '']);
 		expect(err).toMatch(/^error: \S/m);
@@ -192,7 +195,7 @@ describe('exit codes', () => {
 		'leave --yes',
 		'keys list',
 	];
-	it.each(ASKING)('%s without an agent is 1: what, why and what next', async (line) => {
+	it.each(ASKING)('%s without an agent exits with 1, the cause and a suggestion', async (line) => {
 		const addr = `127.0.0.1:${await freePort()}`;
 		const { code, out, err } = await run(line, { addr });
 		expect([code, out]).toEqual([1, '']);
@@ -203,33 +206,33 @@ describe('exit codes', () => {
 	});
 });
 
-describe('a mistyped', () => {
+describe('typos', () => {
 	it.each([
 		['memebers', 'longbow-mesh members'],
 		['monitr', 'longbow-mesh monitor'],
 		['members --expct 3', 'longbow-mesh members --expect'],
 		['sim --wether calm', 'longbow-mesh sim --weather'],
 		['completion bsh', 'longbow-mesh completion bash'],
-	])('%s is told the nearest', async (line, nearest) => {
+	])('%s suggests the closest match', async (line, nearest) => {
 		expect((await run(line)).err).toContain(`try: ${nearest}`);
 	});
 });
 
 describe('the binary', () => {
-	// A bundle can lose what the sources have.
-	it.each(WORKING)('%s works in it as well', async (line) => {
+	// Bundling can break code that works from source.
+	it.each(WORKING)('runs %s', async (line) => {
 		const { code, out, err } = await cli(wordsOf(`${line} --json`), { env: { LONGBOW_ADDR: a.status } });
 		expect([code, err]).toEqual([0, expect.not.stringContaining('error')]);
 		expect(JSON.parse(out)).toMatchObject({ schema: 1 });
 	});
 
-	it('takes a flag that holds several values as often as it is given', async () => {
+	it('accumulates the values of a repeated flag', async () => {
 		const line = ['agent', '--print-config', '--json', '--gossip-tags', 'a=b', '--gossip-tags', 'c=d'];
 		const { values } = JSON.parse((await cli(line)).out) as { values: { name: string; value: string }[] };
 		expect(values.find(({ name }) => name === 'gossip.tags')?.value).toBe('a=b,c=d');
 	});
 
-	it('says what is wrong with a variable in one line, and guesses a mistyped one', async () => {
+	it('reports an invalid variable in one line, and suggests the name for a mistyped one', async () => {
 		const bad = await cli(['agent'], { env: { LONGBOW_GOSSIP_ACK_TIMEOUT: '100' } });
 		expect([bad.code, bad.out]).toEqual([2, '']);
 		expect(bad.err).toBe(
@@ -239,7 +242,7 @@ describe('the binary', () => {
 		expect(typo.err).toContain('did you mean LONGBOW_GOSSIP_SUSPICION_TIMEOUT?');
 	});
 
-	it('shows a stack with LONGBOW_DEBUG alone', async () => {
+	it('shows a stack trace only with LONGBOW_DEBUG', async () => {
 		const line = ['members', '--addr', `127.0.0.1:${await freePort()}`];
 		expect((await cli(line)).err).not.toMatch(/^ +at /m);
 		expect((await cli(line, { env: { LONGBOW_DEBUG: '1' } })).err).toMatch(/^ +at /m);

@@ -1,4 +1,5 @@
-// What a real agent prints, held against test/golden/cli (`npx vitest run --project e2e test/e2e/golden.test.ts -u` rewrites it).
+// Compares a real agent's output with test/golden/cli (`npx vitest run --project e2e test/e2e/golden.test.ts -u`
+// updates it).
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,7 +14,7 @@ afterEach(() => {
 	child = undefined;
 });
 
-/** Starts the binary, asks it to end once its output fits, and gives all that it printed. */
+/** Runs the binary until its output matches `enough`, stops it, and returns all output. */
 async function printed(args: readonly string[], env: NodeJS.ProcessEnv, enough: RegExp): Promise<string> {
 	const started = spawn(process.execPath, [BINARY, ...args], {
 		env: { PATH: process.env.PATH, LANG: 'C.UTF-8', ...env },
@@ -33,8 +34,8 @@ async function printed(args: readonly string[], env: NodeJS.ProcessEnv, enough: 
 	return text;
 }
 
-/** Times, ports, figures and ids differ, columns follow from them; a busy machine stalls and is told so. */
-function steady(text: string): string {
+/** Masks times, ports, numbers, IDs and column widths, and drops the stall warnings of a busy machine. */
+function normalize(text: string): string {
 	return text
 		.split('\n')
 		.filter((line) => !/\bstall\b|\bhealth\b/.test(line) || line.includes('healthz'))
@@ -57,10 +58,10 @@ async function agentEnv(): Promise<NodeJS.ProcessEnv> {
 	};
 }
 
-it('the agent for people: banner, the end', async () => {
-	await expectGolden('agent', steady(await printed(['agent', '--log', 'text'], await agentEnv(), /security/)));
+it('the text log has the expected banner and shutdown lines', async () => {
+	await expectGolden('agent', normalize(await printed(['agent', '--log', 'text'], await agentEnv(), /security/)));
 });
 
-it('the agent for machines: an object a line', async () => {
-	await expectGolden('agent-json', steady(await printed(['agent'], await agentEnv(), /"event":"ready"/)));
+it('the JSON log has the expected records', async () => {
+	await expectGolden('agent-json', normalize(await printed(['agent'], await agentEnv(), /"event":"ready"/)));
 });

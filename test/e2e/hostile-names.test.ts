@@ -1,4 +1,4 @@
-// Attack: names and tags that are weapons. They arrive on the wire as they are; table, JSON, metrics, log and page stay safe.
+// Malicious member names and tags must not compromise tables, JSON, metrics, logs or the dashboard.
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -11,7 +11,7 @@ import { hasChromium, openBrowser, visit } from '../support/dashboard/browser.ts
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** Each with what it tries: to end a line, to paint, to be cut off, to be no text, to be markup, to turn the line around. */
+/** Names that attempt line, terminal and markup injection, truncation, invalid encoding and bidi override. */
 const NAMES: readonly (readonly [what: string, name: Uint8Array])[] = [
 	['NUL', bytes('nul\0name')],
 	['a line break', bytes('line\nbreak\r\nlongbow-0  ● alive')],
@@ -26,7 +26,7 @@ const NAMES: readonly (readonly [what: string, name: Uint8Array])[] = [
 
 let agent: AgentProcess;
 
-/** Everything says the same of where it is: nobody answers there, and nothing is lost by it. */
+/** Sends an alive message for each name, all with the same unused address. */
 async function introduce(): Promise<void> {
 	const codec = createCodec({ packetBytes: 1_400 });
 	const pool = new IdentityPool((meta) => codec.decodeTags(meta));
@@ -66,12 +66,12 @@ beforeAll(async () => {
 
 afterAll(() => agent?.end());
 
-/** Control characters that are no line feed: none may reach a terminal. */
+/** Control characters other than line feed. None may reach a terminal. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
 const CONTROL = /[\0-\x09\x0b-\x1f\x7f-\x9f]/;
 
 describe('attack: names with NUL, line breaks, 255 bytes, invalid UTF-8, markup', () => {
-	it('a table has one line a member, and moves no cursor', async () => {
+	it('tables have one line per member and no control characters', async () => {
 		const { code, out } = await ask(['members']);
 		expect(code).toBe(0);
 		expect(out).not.toMatch(CONTROL);
@@ -82,7 +82,7 @@ describe('attack: names with NUL, line breaks, 255 bytes, invalid UTF-8, markup'
 		}
 	});
 
-	it('JSON is valid, and says the names as they are', async () => {
+	it('JSON is valid and preserves the names', async () => {
 		const printed = JSON.parse((await ask(['members', '--json'])).out) as Listed;
 		const served = (await (await get('/api/v1/members')).json()) as Listed;
 		for (const { members } of [printed, served]) {
@@ -93,7 +93,7 @@ describe('attack: names with NUL, line breaks, 255 bytes, invalid UTF-8, markup'
 		}
 	});
 
-	it('metrics are lines that Prometheus reads, none of them longer for it', async () => {
+	it('metrics stay valid and do not contain the names', async () => {
 		const page = await (await get('/metrics')).text();
 		for (const line of page.split('\n').filter((each) => each !== '')) {
 			expect(line).toMatch(/^(# (HELP|TYPE) \S+ .*|[a-z_0-9]+(\{[^{}]*\})? \S+)$/);
@@ -102,7 +102,7 @@ describe('attack: names with NUL, line breaks, 255 bytes, invalid UTF-8, markup'
 		expect(page).not.toContain('onerror');
 	});
 
-	it('the page runs nothing that is not its own', async () => {
+	it('the dashboard forbids inline and third-party scripts', async () => {
 		const answer = await get('/');
 		const policy = answer.headers.get('Content-Security-Policy') ?? '';
 		expect(policy).not.toContain('unsafe-inline');
@@ -112,8 +112,8 @@ describe('attack: names with NUL, line breaks, 255 bytes, invalid UTF-8, markup'
 	});
 });
 
-describe.runIf(hasChromium)('attack: such names on the page, in a browser', () => {
-	it('are text: nothing runs, nothing is fetched', { timeout: 90_000 }, async () => {
+describe.runIf(hasChromium)('attack: malicious names in the dashboard', () => {
+	it('are rendered as text, without running scripts or fetching resources', { timeout: 90_000 }, async () => {
 		const browser = await openBrowser();
 		try {
 			const { page, problems, foreign } = await visit(browser, `http://${agent.metrics}/`);

@@ -1,4 +1,4 @@
-// Keys as an operator handles them: made, installed, used and removed on real agents, one and all, and never shown.
+// The `keygen` and `keys` commands against real agents. No output may reveal an installed key.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { type CliResult, cli, eventually } from '../support/cli.ts';
 
-/** Slow enough that a loaded machine is no fault: a stopped member stays alive in the eyes of the others. */
+/** Long timeouts, so that neither machine load nor a suspended member causes a death. */
 const UNHURRIED = {
 	LONGBOW_GOSSIP_PROTOCOL_PERIOD: '2s',
 	LONGBOW_GOSSIP_ACK_TIMEOUT: '1s',
@@ -55,7 +55,7 @@ async function mesh(key: string, names = ['a', 'b', 'c']): Promise<[AgentProcess
 	return agents as [AgentProcess, AgentProcess, AgentProcess];
 }
 
-/** Resolves when nobody has sent anything with the key for a while, as `remove --all` demands. */
+/** Waits until the key has been unused long enough for `remove --all`. */
 async function unused(agent: AgentProcess, id: string): Promise<void> {
 	await eventually(`${id} is unused`, async () => {
 		const { keys } = JSON.parse((await keysOf(agent, 'list --all --json')).out);
@@ -74,14 +74,14 @@ describe('keygen', () => {
 		expect(JSON.parse(out)).toMatchObject({ schema: 1, bits: Number(bits) });
 	});
 
-	it('knows no other sizes', async () => {
+	it('rejects other key sizes', async () => {
 		const { code, err } = await cli(['keygen', '--bits', '64']);
 		expect([code, err]).toEqual([2, 'error: --bits "64": must be one of 128, 192, 256\n']);
 	});
 });
 
 describe('keys', () => {
-	it('are replaced on every member, a step at a time, each refused until it is safe', async () => {
+	it('--all rotates keys on every member, and rejects each step until it is safe', async () => {
 		const [old, next] = [await fresh(), await fresh('128')];
 		const [a, b] = await mesh(old);
 
@@ -121,7 +121,7 @@ describe('keys', () => {
 		expect(JSON.parse(out).members.map(({ Status }: { Status: number }) => Status)).toEqual([0, 0, 0]);
 	});
 
-	it('name who did not answer, and who may be cut off', async () => {
+	it('--all lists members that did not respond or could be locked out', async () => {
 		const [old, next] = [await fresh(), await fresh()];
 		const [a, , c] = await mesh(old);
 		c.child.kill('SIGSTOP');
@@ -149,7 +149,7 @@ describe('keys', () => {
 		});
 	});
 
-	it('are replaced as documented, and each step continues where it was interrupted', async () => {
+	it('follows the documented rotation, and resumes an interrupted step', async () => {
 		const folder = await mkdtemp(join(tmpdir(), 'longbow-key-'));
 		closers.push(() => rm(folder, { recursive: true, force: true }));
 		const file = join(folder, 'new.key');
@@ -159,7 +159,7 @@ describe('keys', () => {
 		const old = JSON.parse((await keysOf(a, 'list --json')).out).keys[0].key;
 
 		for (const step of [`install --key-file ${file}`, `use --key-file ${file}`, `remove ${old}`]) {
-			// As after a command that was interrupted: done on the agent that is asked, and on another one.
+			// Simulate an interrupted command: the step has been applied on only two agents.
 			if (step.startsWith('remove')) await unused(a, old);
 			for (const agent of [a, b]) expect((await keysOf(agent, step)).code, step).toBe(0);
 			const { code, out, err } = await keysOf(a, `${step} --all`);
@@ -177,7 +177,7 @@ describe('keys', () => {
 		expect(JSON.parse(out).members.every(({ Status }: { Status: number }) => Status === 0)).toBe(true);
 	});
 
-	it('change on one agent alone without --all, and come by file or stdin, never on the command line', async () => {
+	it('changes one agent without --all, and reads keys only from a file or stdin', async () => {
 		const folder = await mkdtemp(join(tmpdir(), 'longbow-key-'));
 		closers.push(() => rm(folder, { recursive: true, force: true }));
 		const [old, next] = [await fresh(), await fresh()];
@@ -208,7 +208,7 @@ describe('keys', () => {
 		for (const secret of [old, next]) expect(written).not.toContain(secret.slice(0, 10));
 	});
 
-	it('are told of as absent where nothing is encrypted', async () => {
+	it('fails on an agent without encryption', async () => {
 		const alone = await startAgentProcess('alone');
 		closers.push(() => alone.end());
 		for (const args of ['list', 'list --all', 'install --all']) {
@@ -217,12 +217,12 @@ describe('keys', () => {
 		}
 	});
 
-	it('are missed aloud by an agent without one, which the members of an encrypted mesh go on calling', async () => {
+	it('an agent without keys logs a warning when it receives encrypted packets', async () => {
 		const member = await startAgentProcess('member', { env: { LONGBOW_GOSSIP_KEYS: await fresh() } });
 		closers.push(() => member.end());
 		const bare = await startAgentProcess('bare', { join: [member.gossip] });
 		closers.push(() => bare.end());
-		// The member does not know of it until it is told to knock.
+		// The encrypted member sends it nothing until an explicit join.
 		await cli(['join', bare.gossip, '--addr', member.status, '--timeout', '10s']);
 		const line = await eventually('the line of its log', () => bare.log.find((each) => each.includes('"unreadable"')));
 		expect(JSON.parse(line)).toMatchObject({ level: 'warn', event: 'unreadable', component: 'security' });

@@ -1,4 +1,4 @@
-// `leave` at a real terminal, where it asks first; and `leave --remove`, which takes a dead member out for everybody.
+// The confirmation prompt of `leave` in a real terminal, and `leave --remove`.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 
 describe('leave --remove', () => {
-	it('makes a dead member one that left, on every node, and refuses a live one', async () => {
+	it('marks a dead member as left on every node, and rejects a live one', async () => {
 		const c = await startAgentProcess('c', { join: [a.gossip], env: SHORT });
 		await eventually('c is known', async () => (await ask(b, 'members --expect 3')).code === 0 || undefined);
 		const live = await ask(a, 'leave --remove c');
@@ -52,7 +52,7 @@ describe.runIf(hasTools('leave at a terminal', 'tmux'))('leave at a terminal', (
 			env: { LONGBOW_ADDR: agent.status, TERM: 'xterm-256color' },
 		});
 
-	it('tells what would move and takes no for an answer; yes lets the agent go', async () => {
+	it('shows the share of keys that would move, and leaves only after confirmation', async () => {
 		const c = await startAgentProcess('d', { join: [a.gossip], env: SHORT });
 		await eventually('d is known', async () => (await ask(c, 'members --expect 3')).code === 0 || undefined);
 		const first = open(c);

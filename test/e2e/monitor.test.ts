@@ -1,4 +1,4 @@
-// `monitor` in a real terminal: it draws, resizes, outlives its agent, and gives the terminal back however it ends.
+// `monitor` in a real terminal: drawing, resizing, reconnecting, and restoring the terminal on every exit.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -26,13 +26,13 @@ async function startAgent(...args: Parameters<typeof startAgentProcess>): Promis
 
 /** Two agents of which the second can be killed. */
 async function startTwo(): Promise<[AgentProcess, AgentProcess]> {
-	// Long enough to look at a suspect, although its host refuses connections.
+	// Keep a crashed member suspect long enough to observe that state.
 	const env = { LONGBOW_GOSSIP_DEAD_ON_REFUSAL: 'false', LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '30s' };
 	const a = await startAgent('node-a', { env });
 	return [a, await startAgent('node-b', { join: [a.gossip] })];
 }
 
-/** A shell that starts the monitor and says afterwards how it ended: what a user's terminal is. */
+/** Runs the monitor from an interactive shell, which prints its exit code afterwards. */
 async function openMonitor(addr: string, options: ScreenOptions & { readonly flags?: string } = {}): Promise<Screen> {
 	const screen = openScreen(['bash', '--norc', '-i'], { ...options, env: { LONGBOW_ADDR: addr, ...options.env } });
 	closers.push(() => screen.close());
@@ -41,7 +41,7 @@ async function openMonitor(addr: string, options: ScreenOptions & { readonly fla
 	return screen;
 }
 
-/** The usual screen is back with what stood on it, the cursor is seen, and what is typed echoes. */
+/** Asserts that the main screen, the cursor and input echo are restored. */
 async function expectRestored(screen: Screen, code: number): Promise<void> {
 	const text = await screen.shows(new RegExp(`^code ${code}$`, 'm'));
 	expect(text).toMatch(/^before$/m);
@@ -52,12 +52,12 @@ async function expectRestored(screen: Screen, code: number): Promise<void> {
 }
 
 describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a terminal', () => {
-	it('shows members, a suspect burning down, why, and ends with q', async () => {
+	it('shows members, the countdown of a suspect and its explanation, and quits on q', async () => {
 		const [a, b] = await startTwo();
 		const screen = await openMonitor(a.status);
 		await screen.shows(/ longbow-mesh {6}seen from node-a .* Live \d\d:\d\d:\d\d$/m);
 		const text = await screen.shows(/^ All 2 members are alive\./m);
-		// As wide as the terminal, to its last column.
+		// The footer fills the full width.
 		expect(text).toMatch(/ \/find .* \? keys {2}q$/m);
 		expect(await screen.fact('alternate_on')).toBe('1');
 		await b.end();
@@ -74,7 +74,7 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 		await expectRestored(screen, 0);
 	});
 
-	it('survives 40 columns and 10 rows, and back', async () => {
+	it('adapts to a resize to 40 × 10 and back', async () => {
 		const [a] = await startTwo();
 		const screen = await openMonitor(a.status);
 		await screen.shows(/Enter why/);
@@ -88,7 +88,7 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 		await expectRestored(screen, 0);
 	});
 
-	it('freezes with a lost agent, and goes on by itself when it is back', async () => {
+	it('keeps the last state when the agent is lost, and reconnects', async () => {
 		const port = await freePort();
 		const [metaAddr, gossipPort] = [`127.0.0.1:${port}`, String(await freePort())];
 		const env = { LONGBOW_META_ADDR: metaAddr, LONGBOW_GOSSIP_PORT: gossipPort };
@@ -104,7 +104,7 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 		await expectRestored(screen, 0);
 	});
 
-	it('notices an agent that is stopped', async () => {
+	it('reports a suspended agent', async () => {
 		const agent = await startAgent('node-a');
 		const screen = await openMonitor(agent.status);
 		await screen.shows(/^ > node-a +● alive/m);
@@ -117,7 +117,7 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 	it.each([
 		['SIGTERM', 0],
 		['SIGINT', 0],
-	] as const)('gives the terminal back after %s', async (signal, code) => {
+	] as const)('restores the terminal after %s', async (signal, code) => {
 		const agent = await startAgent('node-a');
 		const screen = await openMonitor(agent.status);
 		await screen.shows(/^ > node-a +● alive/m);
@@ -125,7 +125,7 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 		await expectRestored(screen, code);
 	});
 
-	it('gives the terminal back after a crash', async () => {
+	it('restores the terminal after a crash', async () => {
 		const agent = await startAgent('node-a');
 		const folder = await mkdtemp(join(tmpdir(), 'longbow-crash-'));
 		closers.push(() => rm(folder, { recursive: true, force: true }));
@@ -138,21 +138,21 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 		expect((await screen.rows()).join('\n')).toContain('error: Error: broken');
 	});
 
-	it('speaks ASCII and no colour where it must', async () => {
+	it('honours --ascii and --no-color', async () => {
 		const agent = await startAgent('node-a');
 		const screen = await openMonitor(agent.status, { flags: '--ascii --no-color' });
 		const text = await screen.shows(/^ > node-a +\+ alive/m);
 		expect(text).toMatch(/^[\p{ASCII}]*$/u);
 	});
 
-	it('takes the terminal only when there is something to show', async () => {
+	it('leaves the terminal unchanged when no agent responds', async () => {
 		const screen = await openMonitor(`127.0.0.1:${await freePort()}`);
 		await screen.shows(/^error: no agent answers at/m);
 		await expectRestored(screen, 1);
 	});
 });
 
-/** The process that the shell waits for. */
+/** The process ID of the shell's foreground child. */
 async function childOf(screen: Screen): Promise<number> {
 	const shell = await screen.fact('pane_pid');
 	return eventually('the monitor runs', async () => {
@@ -189,7 +189,7 @@ describe('monitor without a terminal', () => {
 		return { lines, sees, end, err: () => err };
 	}
 
-	it('is a line an event, with those of the last minutes on request', async () => {
+	it('prints one line per event, including past events with --since', async () => {
 		const [a, b] = await startTwo();
 		const monitor = watch(['--since', '10m'], a.status);
 		await monitor.sees(/^\d\d:\d\d:\d\d\.\d{3} {2}● node-b {2}alive/);
@@ -199,7 +199,7 @@ describe('monitor without a terminal', () => {
 		expect(await monitor.end()).toBe(0);
 	});
 
-	it('--json is an object an event, and goes on after a number', async () => {
+	it('prints one JSON object per event, and resumes after a sequence number', async () => {
 		const [a, b] = await startTwo();
 		const all = watch(['--json', '--since', '0'], a.status);
 		const first = JSON.parse(await all.sees(/"member":"node-b"/));
@@ -212,7 +212,7 @@ describe('monitor without a terminal', () => {
 		expect([await rest.end(), await all.end()]).toEqual([0, 0]);
 	});
 
-	it('waits for an agent that was there, and says so; without one it is 1', async () => {
+	it('waits for a lost agent to return, but exits with 1 if there never was one', async () => {
 		const [metaAddr, gossipPort] = [`127.0.0.1:${await freePort()}`, String(await freePort())];
 		const env = { LONGBOW_META_ADDR: metaAddr, LONGBOW_GOSSIP_PORT: gossipPort };
 		const agent = await startAgent('node-a', { env });

@@ -1,4 +1,4 @@
-// Playback as a user has it: the binary serves a simulated run or a journal, over HTTP and in Debian's Chromium.
+// Playback of a simulation or journal by the built binary, over HTTP and in Chromium.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -63,12 +63,12 @@ const stateOf = ({ members }: LiveSnapshot, name: string): number | undefined =>
 	members.find(({ ID }) => ID === name)?.Status;
 
 describe('sim --open', () => {
-	it('prints the result of the run, then where it is served', async () => {
+	it('prints the result of the run and the dashboard URL', async () => {
 		await until('it says all', () => simulated.output().includes('Simulated, seed 7. Press Ctrl-C to stop.'));
 		expect(simulated.output()).toMatch(/8 nodes behaved\..*\ndashboard {2}http:\/\/127\.0\.0\.1:\d+\/\n/s);
 	});
 
-	it('tells what happened in it, and that nobody may take it for production', async () => {
+	it('lists the transitions of the run, and marks it as simulated', async () => {
 		const document = await read<PlaybackDocument>(`${simulated.url}api/v1/playback`);
 		expect(document).toMatchObject({ schema: 1, origin: 'simulated', title: 'Simulated, seed 7' });
 		expect(document.nodes).toEqual(Array.from({ length: 8 }, (_, at) => `n${at}`));
@@ -76,7 +76,7 @@ describe('sim --open', () => {
 		expect((await status(simulated.url)).node.origin).toBe('simulated');
 	});
 
-	it('goes to any moment, in either direction, and shows what was known then', async () => {
+	it('seeks forwards and backwards, and shows the view at that time', async () => {
 		const { url } = simulated;
 		await order(url, { seekMs: 25_000 });
 		expect(stateOf(await status(url), 'n3')).toBe(2);
@@ -98,7 +98,7 @@ describe('sim --open', () => {
 	it.each([
 		['--hunt', '1s'],
 		['--sweep', 'loss=0..0.1'],
-	])('is not for %s', async (flag, value) => {
+	])('cannot be combined with %s', async (flag, value) => {
 		const { code, err } = await cli(['sim', flag, value, '--open']);
 		expect(code).toBe(2);
 		expect(err).toContain('--open cannot be combined with --hunt or --sweep');
@@ -133,7 +133,7 @@ describe('replay --open', () => {
 		}
 	});
 
-	it('refuses what is no journal, and --speed without it', async () => {
+	it('rejects a file that is not a journal, and --speed without --open', async () => {
 		expect((await cli(['replay', 'package.json', '--open'])).code).toBe(1);
 		const { code, err } = await cli(['replay', 'any.lbj', '--speed', '10']);
 		expect(code).toBe(2);
@@ -160,7 +160,7 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 	const shows = (selector: string, what: RegExp): Promise<void> =>
 		until(`${selector} shows ${what}`, async () => what.test((await page.locator(selector).allInnerTexts()).join(' ')));
 
-	it('cannot be taken for live: a frame, whose record it is, and no word of Live', async () => {
+	it('is marked by a frame and a title, and never says Live', async () => {
 		await shows('section[aria-label="Playback"]', /Simulated, seed 7/);
 		const frame = await page.evaluate<string>(`
 			getComputedStyle(document.querySelector('.app'), '::after').border + ' ' +
@@ -169,7 +169,7 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 		expect(await page.locator('header').textContent()).not.toMatch(/\bLive\b/);
 	});
 
-	it('steps from one verdict to the next, and the verdict, field and why follow', async () => {
+	it('steps to the next state change and updates the headline', async () => {
 		await page.getByRole('button', { name: 'Next verdict' }).click();
 		await shows('h1', /1 of 8 is suspect/);
 		await page.getByRole('button', { name: 'Next verdict' }).click();
@@ -187,7 +187,7 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 		await page.getByRole('button', { name: 'Play' }).waitFor();
 	});
 
-	it('shows the view of any node, and where all of them disagree', async () => {
+	it('shows the view of any node, and the differences between all views', async () => {
 		await page.getByLabel('seen from').selectOption('n6');
 		await shows('footer', /Seen from n6/);
 		await page.getByLabel('seen from').selectOption({ label: 'everyone' });
@@ -198,7 +198,7 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 		await until('the field says so', async () => (await page.content()).includes('Views differ about n'));
 	});
 
-	it('goes where the slider is put, by keyboard too', async () => {
+	it('seeks with the slider and its keyboard controls', async () => {
 		const slider = page.getByRole('slider', { name: 'Moment' });
 		await slider.focus();
 		await page.keyboard.press('Home');
@@ -216,14 +216,14 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 	it.each([
 		['desktop', DESKTOP],
 		['phone', PHONE],
-	])('has no violation that axe knows, on a %s', async (_, size) => {
+	])('has no axe violations on a %s', async (_, size) => {
 		await page.setViewportSize(size);
 		await page.evaluate(axe.source);
 		const found = await page.evaluate<{ violations: { id: string; nodes: { html: string }[] }[] }>('axe.run()');
 		expect(found.violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`)).toEqual([]);
 	});
 
-	it('did all of this without an error on the page', () => {
+	it('logged no page errors', () => {
 		expect(problems).toEqual([]);
 	});
 });

@@ -1,4 +1,4 @@
-// When the /readyz of a real agent turns to 200: with the state of the mesh, or when it is known to be alone.
+// /readyz of a real agent returns 200 once it has the cluster state, or has concluded that it is alone.
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
@@ -30,7 +30,7 @@ async function readiness({ metrics }: AgentProcess): Promise<Readiness> {
 	return answer;
 }
 
-/** What it said until it was ready. */
+/** Waits until the agent is ready, and returns the reasons that it reported meanwhile. */
 async function untilReady(agent: AgentProcess): Promise<ReadonlySet<string>> {
 	const reasons = new Set<string>();
 	await eventually(`${agent.name} is ready`, async () => {
@@ -42,7 +42,7 @@ async function untilReady(agent: AgentProcess): Promise<ReadonlySet<string>> {
 }
 
 describe('/readyz', () => {
-	it('of a newcomer is 200 once it knows all members', async () => {
+	it('returns 200 once a joining node knows all members', async () => {
 		const a = await start('a');
 		const b = await start('b', [a.gossip]);
 		await Promise.all([untilReady(a), untilReady(b)]);
@@ -52,14 +52,14 @@ describe('/readyz', () => {
 		expect(members.map(({ ID }) => ID)).toEqual(['a', 'b', 'c']);
 	});
 
-	it('of a first node whose peers are not there is 200 after some seconds, and stays so', async () => {
+	it('returns 200 with a warning after no seed has responded for some seconds', async () => {
 		const a = await start('a', ['127.0.0.1:9', 'longbow-1.invalid']);
 		expect(await readiness(a)).toEqual({ ready: false, reasons: ['No known peer has answered yet.'] });
 		await untilReady(a);
 		expect(await readiness(a)).toMatchObject({ ready: true, warning: expect.stringContaining('127.0.0.1:9.') });
 	});
 
-	it('of a node whose discovery is dead says so', async () => {
+	it('reports a failing discovery provider', async () => {
 		const a = await start('a', [], {
 			LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns',
 			LONGBOW_GOSSIP_DNS_RECORD: '_gossip._udp.mesh.test',

@@ -1,4 +1,4 @@
-// Every surface of a running agent, searched for a key and a token that are known: logs, pages, answers, tables, errors, the journal.
+// Searches all output of a running agent for its keys and token: logs, HTTP, Flight, the CLI and the journal.
 
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -12,12 +12,12 @@ import { type AgentProcess, startAgentProcess } from '../support/agent-process.t
 import { BINARY, cli, eventually } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
 
-/** In force, installed later, and one that was never any agent's. */
+/** The initial key, one that is installed later, and one that is never installed. */
 const KEYS = [randomBytes(32), randomBytes(16), randomBytes(24)] as const;
 const TOKEN = `token-${randomBytes(12).toString('hex')}`;
 const [FIRST, SECOND, THIRD] = KEYS.map((key) => key.toString('base64')) as [string, string, string];
 
-/** Each form in which a secret could stand somewhere, and longer ones that contain it. */
+/** Fragments of each secret in every encoding in which it could leak. */
 const FORMS: readonly (readonly [form: string, bytes: Buffer])[] = [
 	...KEYS.flatMap((key, i): [string, Buffer][] => [
 		[`key ${i} as base64`, Buffer.from(key.toString('base64').slice(0, 12))],
@@ -43,7 +43,7 @@ function found(text: string | Uint8Array): string[] {
 
 let folder = '';
 let agents: readonly [AgentProcess, AgentProcess];
-/** What each surface has shown, by the name of the surface. */
+/** The collected output, by source. */
 const shown = new Map<string, string>();
 
 const file = (name: string): string => join(folder, name);
@@ -80,14 +80,14 @@ async function command(line: string, options: Parameters<typeof cli>[1] = {}): P
 	return code;
 }
 
-describe('an agent with keys and a token', () => {
-	it('finds what it looks for', () => {
+describe('secret leaks', () => {
+	it('the detector finds every encoding', () => {
 		for (const [form, bytes] of FORMS) expect(found(Buffer.concat([Buffer.from('x'), bytes]))).toContain(form);
 		expect(found(`{"k":"${FIRST}"}`)).toContain('key 0 as base64');
 		expect(found('b7f0… and nothing else')).toEqual([]);
 	});
 
-	it('is asked for its keys, given others, and given nonsense', async () => {
+	it('collects the output of key commands with valid and invalid input', async () => {
 		const flags = `--token-file ${file('token')}`;
 		expect(await command(`keys list --all ${flags}`)).toBe(0);
 		expect(await command(`keys install --all ${flags}`, { input: SECOND })).toBe(0);
@@ -102,14 +102,14 @@ describe('an agent with keys and a token', () => {
 		expect(await command('keys install', { input: `["${THIRD}"` })).toBe(2);
 	});
 
-	it('is looked at by every command', async () => {
+	it('collects the output of the inspection commands', async () => {
 		for (const line of ['members', 'members -o wide', 'info', 'info b', 'why b', 'ring', 'ring user:1', 'doctor']) {
 			await command(line);
 			await command(`${line} --json`);
 		}
 	});
 
-	it('is asked for every page over HTTP', async () => {
+	it('collects every HTTP page', async () => {
 		const base = `http://${agents[0].metrics}`;
 		const missing = await (await fetch(`${base}/nowhere`)).text();
 		const paths = [...new Set(missing.match(/\/[a-z0-9/]*/g))].filter((path) => path !== '/nowhere');
@@ -117,7 +117,7 @@ describe('an agent with keys and a token', () => {
 		for (const path of paths) shown.set(`GET ${path}`, await page(`${base}${path}`));
 	});
 
-	it('is asked for every action of Flight, with and without sense', async () => {
+	it('collects the responses of Flight actions to valid and invalid requests', async () => {
 		const client = new FlightClient(agents[0].status);
 		const options = { timeoutMs: 15_000, token: TOKEN };
 		const bodies = [undefined, { op: 'list' }, { op: 'use', key: THIRD }, { op: 'install', sealed: THIRD }, { key: 7 }];
@@ -134,14 +134,14 @@ describe('an agent with keys and a token', () => {
 		}
 	});
 
-	it('is given a file of keys that is none', async () => {
+	it('makes the agent log the reload of an invalid and a valid key file', async () => {
 		await writeFile(file('keys'), `${FIRST}\n${SECOND}x${THIRD}\n`);
 		await eventually('the complaint', () => agents[0].log.find((line) => line.includes('the keys stay as they are')));
 		await writeFile(file('keys'), `${SECOND}\n${FIRST}\n`);
 		await eventually('the new order', () => agents[0].log.find((line) => line.includes('keys reloaded from the file')));
 	});
 
-	it('refuses to start with what is no key, and prints its configuration', async () => {
+	it('collects start-up errors for invalid keys, and the printed configuration', async () => {
 		for (const keys of [`${FIRST.slice(0, -3)}`, `${FIRST},${SECOND}!`, `${FIRST} ${SECOND.slice(1)}`]) {
 			const bad = { LONGBOW_GOSSIP_KEYS: keys, LONGBOW_DEBUG: '1' };
 			expect(await command('agent', { env: bad })).toBe(2);
@@ -154,13 +154,13 @@ describe('an agent with keys and a token', () => {
 		expect(await command('agent', { env: { LONGBOW_GOSSIP_KEYS_FILE: file('bad'), LONGBOW_DEBUG: '1' } })).toBe(2);
 	});
 
-	it('starts on a terminal with a banner that knows the key by its number', async () => {
+	it('collects the start-up banner', async () => {
 		const text = await banner();
 		expect(text).toContain('encrypted');
 		shown.set('the banner', text);
 	});
 
-	it('has shown none of them anywhere', async () => {
+	it('no collected output, log or journal contains a secret', async () => {
 		for (const agent of agents) {
 			await agent.end('SIGTERM');
 			shown.set(`the log of ${agent.name}`, agent.log.join('\n'));
@@ -174,7 +174,7 @@ describe('an agent with keys and a token', () => {
 	});
 });
 
-/** A page; of a stream that never ends, its first piece. */
+/** The body of a page, or the first chunk of the live stream. */
 async function page(url: string): Promise<string> {
 	const abort = new AbortController();
 	const response = await fetch(url, { signal: abort.signal });
@@ -184,7 +184,7 @@ async function page(url: string): Promise<string> {
 	return new TextDecoder().decode(piece?.value);
 }
 
-/** What an agent writes with the log of a terminal, both streams. */
+/** The stdout and stderr of an agent with the text log. */
 async function banner(): Promise<string> {
 	const child = spawn(process.execPath, [BINARY, 'agent', '--log', 'text'], {
 		env: {

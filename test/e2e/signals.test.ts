@@ -1,4 +1,4 @@
-// What signals do to an agent, and which settings it takes without a restart.
+// Signal handling of the agent, and reloading of settings.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -44,7 +44,7 @@ async function reload(agent: AgentProcess, last: string): Promise<readonly strin
 }
 
 describe('SIGHUP', () => {
-	it('takes what has changed in the file, undoes no command, and names what needs a restart', async () => {
+	it('applies changed settings, keeps run-time changes, and lists settings that need a restart', async () => {
 		const config = join(dir, 'mesh.yaml');
 		const write = (text: string): Promise<void> => writeFile(config, text);
 		const other = await start('other');
@@ -72,7 +72,7 @@ describe('SIGHUP', () => {
 		expect(await cli(['query', 'load', '--to', 'one', '--addr', other.status])).toMatchObject({ out: '● one  0.5\n' });
 	});
 
-	it('takes another admin token', async () => {
+	it('reloads the admin token', async () => {
 		const token = join(dir, 'token');
 		await writeFile(token, 'old');
 		const env = { LONGBOW_ADMIN_TOKEN_FILE: token };
@@ -88,7 +88,7 @@ describe('SIGHUP', () => {
 		expect(await reload(agent, 'stays')).toEqual([expect.stringContaining('is empty')]);
 	});
 
-	it('ends an agent at a terminal, with a goodbye', async () => {
+	it('makes an agent leave when its terminal closes', async () => {
 		const peer = await start('peer');
 		const run = `${process.execPath} ${BINARY} agent --node-id typed --gossip-bind-addr 127.0.0.1 --gossip-port 0 --meta-addr 127.0.0.1:${await freePort()} --metrics-addr 127.0.0.1:0 --join ${peer.gossip}`;
 		// `script` gives the agent a terminal, which ends with `script`.
@@ -117,7 +117,7 @@ it('SIGUSR1 does nothing', async () => {
 	expect(isRunning(agent.child.pid as number)).toBe(true);
 });
 
-it.skipIf(process.getuid?.() !== 0)('a signal before the node is up ends process 1 of a container', async () => {
+it.skipIf(process.getuid?.() !== 0)('an agent that runs as PID 1 exits on a signal during start-up', async () => {
 	// The kernel ignores a signal to process 1 that has no handler. The agent waits 10 s for the network of this namespace.
 	const inside = `${process.execPath} ${BINARY} agent --log json --join 192.0.2.1:7946`;
 	const child = spawn('unshare', ['-n', '-p', '-f', '--mount-proc', 'sh', '-c', `exec ${inside}`], {

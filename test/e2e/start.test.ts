@@ -1,4 +1,4 @@
-// How an agent starts, refuses to start, and ends.
+// Start-up, start-up errors and shutdown of the agent.
 
 import { fork, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
@@ -19,8 +19,8 @@ const LOOPBACK = {
 	LONGBOW_METRICS_ADDR: '127.0.0.1:0',
 };
 
-describe('a start that cannot be', () => {
-	it('a wrong value is one line on stderr and exit 2', async () => {
+describe('start-up errors', () => {
+	it('an invalid value prints one line on stderr and exits with 2', async () => {
 		expect(await cli(['agent'], { env: { ...LOOPBACK, LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '5' } })).toEqual({
 			code: 2,
 			out: '',
@@ -30,7 +30,7 @@ describe('a start that cannot be', () => {
 
 	it.each([
 		[
-			'a provider that nobody knows',
+			'an unknown provider',
 			{ LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'consul' },
 			'error: LONGBOW_GOSSIP_DISCOVERY_PROVIDER="consul": must be one or more of static, dns, k8s, separated by commas\n',
 		],
@@ -39,11 +39,11 @@ describe('a start that cannot be', () => {
 			{ LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'static,dns' },
 			'error: LONGBOW_GOSSIP_DNS_RECORD is not set: provider dns needs a record, for example _gossip._udp.longbow.example\n',
 		],
-	])('%s is one line on stderr and exit 2', async (_, env, err) => {
+	])('%s prints one line on stderr and exits with 2', async (_, env, err) => {
 		expect(await cli(['agent'], { env: { ...LOOPBACK, ...env } })).toEqual({ code: 2, out: '', err });
 	});
 
-	it('an address that the peers cannot reach is three lines and exit 1', async () => {
+	it('an advertised address that peers cannot reach exits with 1 and a suggestion', async () => {
 		const env = { ...LOOPBACK, LONGBOW_GOSSIP_PORT: '7999', LONGBOW_GOSSIP_STATIC_PEERS: '192.0.2.77:7946' };
 		expect(await cli(['agent'], { env })).toEqual({
 			code: 1,
@@ -55,7 +55,7 @@ describe('a start that cannot be', () => {
 		});
 	});
 
-	it('a taken gossip port is exit 1, and says how to find out who holds it', async () => {
+	it('a gossip port in use exits with 1 and suggests how to find its owner', async () => {
 		const socket = createSocket('udp4');
 		await new Promise<void>((resolve) => socket.bind({ address: '127.0.0.1', port: 0 }, resolve));
 		const { port } = socket.address();
@@ -74,7 +74,7 @@ describe('a start that cannot be', () => {
 		}
 	});
 
-	it.each(['LONGBOW_META_ADDR', 'LONGBOW_METRICS_ADDR'])('a taken %s is exit 1', async (variable) => {
+	it.each(['LONGBOW_META_ADDR', 'LONGBOW_METRICS_ADDR'])('%s in use exits with 1', async (variable) => {
 		const server = createServer().listen(0, '127.0.0.1');
 		await once(server, 'listening');
 		const { port } = server.address() as { port: number };
@@ -92,8 +92,8 @@ describe('a start that cannot be', () => {
 	});
 });
 
-describe('an agent that runs', () => {
-	it('logs JSON lines with the keys that are promised, discovery among them', async () => {
+describe('a running agent', () => {
+	it('logs JSON lines with the documented fields, including discovery events', async () => {
 		const child = spawn(process.execPath, [BINARY, 'agent'], {
 			env: { PATH: process.env.PATH, ...LOOPBACK, LONGBOW_NODE_ID: 'one', LONGBOW_GOSSIP_STATIC_PEERS: '127.0.0.1:9' },
 			stdio: ['ignore', 'pipe', 'pipe'],
@@ -138,7 +138,7 @@ describe('an agent that runs', () => {
 		}
 	});
 
-	it('LONGBOW_GOSSIP_ENABLED=false is a mesh of one with every surface up and no gossip port', async () => {
+	it('serves all APIs but opens no gossip port with LONGBOW_GOSSIP_ENABLED=false', async () => {
 		const port = await freePort();
 		const env = {
 			LONGBOW_GOSSIP_ENABLED: 'false',
@@ -160,8 +160,8 @@ describe('an agent that runs', () => {
 		}
 	});
 
-	it('a second signal stops it at once, exit 1', async () => {
-		// A frozen member cannot acknowledge the goodbye, so leaving takes its time.
+	it('exits immediately with 1 on a second signal', async () => {
+		// A suspended member cannot acknowledge the leave, which keeps it pending.
 		const frozen = await startAgentProcess('frozen');
 		const agent = await startAgentProcess('hasty', { join: [frozen.gossip] });
 		try {
@@ -184,7 +184,7 @@ describe('an agent that runs', () => {
 		}
 	});
 
-	it.each(['text', 'json'])('outlives the reader of its log (%s), and counts what it cannot write', async (format) => {
+	it.each(['text', 'json'])('survives a closed log pipe (%s), and counts the dropped lines', async (format) => {
 		const peer = await startAgentProcess('peer');
 		const child = spawn(process.execPath, [BINARY, 'agent', '--log', format, '--node-id', 'unread'], {
 			env: { PATH: process.env.PATH, ...LOOPBACK, LONGBOW_GOSSIP_STATIC_PEERS: peer.gossip },
@@ -214,9 +214,9 @@ describe('an agent that runs', () => {
 		}
 	});
 
-	it('names the disk that does not take its journal, in its log', async () => {
+	it('logs a failure to write its journal', async () => {
 		const folder = await mkdtemp(join(tmpdir(), 'longbow-journal-'));
-		// With this limit the disk takes a part of the first write, and then nothing.
+		// With this file size limit, the first write is partial and later ones fail.
 		const agent = [process.execPath, BINARY, 'agent', '--log', 'json', '--journal', join(folder, 'a.lbj')];
 		const child = spawn('sh', ['-c', 'ulimit -f 1; exec "$0" "$@"', ...agent], {
 			env: { PATH: process.env.PATH, ...LOOPBACK },

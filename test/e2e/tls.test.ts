@@ -1,4 +1,4 @@
-// The status API over TLS, with certificates of both sides: real agents, the CLI, and agents that ask each other.
+// The status API over mutual TLS: real agents, the CLI, and requests between agents.
 
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
@@ -105,8 +105,8 @@ const paths = (changed: Readonly<Record<string, string>>): NodeJS.ProcessEnv =>
 const ask = (line: string, env: NodeJS.ProcessEnv = {}) =>
 	cli(line.split(' '), { env: { LONGBOW_ADDR: agents[0]?.status, ...env } });
 
-describe('a status API with TLS on both sides', () => {
-	it('answers who shows a certificate and knows its own, by the variables of the agent or by flags', async () => {
+describe('a status API with mutual TLS', () => {
+	it('serves a client whose certificates are set by variables or flags', async () => {
 		await eventually(
 			'both are alive',
 			async () => (await ask('members --expect 2', secured())).code === 0 || undefined,
@@ -150,7 +150,7 @@ describe('a status API with TLS on both sides', () => {
 			'The certificate of the server is for another name: DNS:longbow.',
 			'--tls-server-name <name>',
 		],
-	])('tells %s what is wrong, and the cure', async (who, changed, why, cure) => {
+	])('reports the cause and the fix to %s', async (who, changed, why, cure) => {
 		const env = who === 'a client without TLS' ? {} : { ...secured(), ...paths(changed) };
 		const { code, out, err } = await ask('members', env);
 		expect([code, out]).toEqual([1, '']);
@@ -167,12 +167,12 @@ describe('a status API with TLS on both sides', () => {
 			'The certificate of the server has expired, or the clock of this host is wrong.',
 			'renew the certificate of the agent',
 		],
-	])('tells a client of %s', async (_who, agent, why, cure) => {
+	])('reports the cause and the fix when connecting to %s', async (_who, agent, why, cure) => {
 		const { err } = await ask('members', { ...secured(), LONGBOW_ADDR: agent().status });
 		expect(err).toContain(`\n  ${why}\n  try: ${cure}`);
 	});
 
-	it('warns at the start of a certificate that has expired', async () => {
+	it('warns at start-up about an expired certificate', async () => {
 		await eventually('the warning', () =>
 			expired.log.find((line) =>
 				/LONGBOW_META_TLS_CERT: the certificate expired on .*clients will refuse it/.test(line),
@@ -180,7 +180,7 @@ describe('a status API with TLS on both sides', () => {
 		);
 	});
 
-	it('lets the agents ask each other', async () => {
+	it('allows requests between agents', async () => {
 		const views = async () => JSON.parse((await ask('doctor --only views --json', secured())).out).checks[0];
 		await eventually('a could ask b', async () =>
 			(await views()).text === '1 of 1 agree, one ring' ? true : undefined,
@@ -199,7 +199,7 @@ it('checks a certificate for an IP address as the server name', async () => {
 	expect((await members('127.0.0.8')).err).toContain('is for another name: IP Address:127.0.0.9');
 });
 
-it('takes a new certificate when its files change, and keeps the old one if the new one is of no use', async () => {
+it('reloads a changed certificate, and keeps the old one if the new one is invalid', async () => {
 	const put = (name: string) =>
 		Promise.all(['pem', 'key'].map((ending) => copyFile(file(`${name}.${ending}`), file(`live.${ending}`))));
 	await put('mesh');
@@ -216,7 +216,7 @@ it('takes a new certificate when its files change, and keeps the old one if the 
 	expect((await members()).err).toContain('The certificate of the server has expired');
 });
 
-it('ends although a client has not finished its handshake', async () => {
+it('shuts down while a client handshake is incomplete', async () => {
 	const agent = await startAgentProcess('patient', { env: secured() });
 	agents.push(agent);
 	const { hostname, port } = new URL(`http://${agent.status}`);
@@ -227,7 +227,7 @@ it('ends although a client has not finished its handshake', async () => {
 	expect(agent.child.exitCode).toBe(0);
 });
 
-describe('certificates that are of no use', () => {
+describe('invalid certificates', () => {
 	const start = (env: NodeJS.ProcessEnv) => cli(['agent'], { env: { LONGBOW_GOSSIP_ENABLED: 'false', ...env } });
 
 	it.each([
@@ -256,14 +256,14 @@ describe('certificates that are of no use', () => {
 			{ LONGBOW_META_TLS_CERT: 'mesh.pem', LONGBOW_META_TLS_KEY: 'mesh.pem' },
 			/^error: LONGBOW_META_TLS_KEY ".*mesh\.pem" cannot be used\n {2}The file contains no valid PEM private key/,
 		],
-	])('stop the start: %s', async (_case, names, message) => {
+	])('prevent start-up: %s', async (_case, names, message) => {
 		const env = Object.fromEntries(Object.entries(names).map(([name, value]) => [name, file(value)]));
 		const { code, err } = await start(env);
 		expect(code).toBe(2);
 		expect(err).toMatch(message);
 	});
 
-	it('is said by the CLI too', async () => {
+	it('are reported by the CLI too', async () => {
 		const { code, err } = await ask(`members --tls-ca ${BINARY}`);
 		expect(code).toBe(2);
 		expect(err).toMatch(/^error: --tls-ca ".*" cannot be used\n {2}The file contains no PEM certificate\.\n/);

@@ -1,4 +1,4 @@
-// `why --at` against live agents: a member is stopped and goes on, and is asked about afterwards through every door.
+// `why --at` against live agents: a past stall, queried through the CLI, Flight and HTTP.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
@@ -7,7 +7,7 @@ import { cli, eventually } from '../support/cli.ts';
 
 let a: AgentProcess;
 let b: AgentProcess;
-/** While b was suspect. */
+/** A time at which b was suspect. */
 let then: string;
 
 const ask = (line: string) => cli(line.split(' '), { env: { LONGBOW_ADDR: a.status } });
@@ -35,7 +35,7 @@ afterAll(async () => {
 });
 
 describe('why --at', () => {
-	it('speaks of what was, with a time as our outputs have it', async () => {
+	it("accepts a time in the CLI's own output format, and describes the past state", async () => {
 		const { code, out } = await ask(`why b --utc --at ${then.slice(11, 23)}`);
 		expect(code).toBe(0);
 		expect(out).toMatch(/^b was suspect from [\d:.]{12} to [\d:.]{12}\.\n/);
@@ -55,7 +55,7 @@ describe('why --at', () => {
 		expect(await page.json()).toMatchObject({ timeline, asked });
 	});
 
-	it('says where the record begins when the time was before it, and what a time is', async () => {
+	it('reports the start of the recorded history for an earlier time, and rejects an invalid time', async () => {
 		const early = await ask('why b --at 1h');
 		expect([early.code, early.out]).toEqual([1, '']);
 		expect(early.err).toMatch(

@@ -1,4 +1,4 @@
-// What fuzzing starts from: the bytes of real peers in the golden vectors, and texts that are valid.
+// The seed corpus of the fuzzer: golden vectors from real peers, and valid text inputs.
 
 import captured from '../golden/vectors/captured.json' with { type: 'json' };
 import compound from '../golden/vectors/compound.json' with { type: 'json' };
@@ -12,10 +12,10 @@ import reject from '../golden/vectors/reject.json' with { type: 'json' };
 import serf from '../golden/vectors/serf.json' with { type: 'json' };
 import stream from '../golden/vectors/stream.json' with { type: 'json' };
 
-/** Longer ones say nothing more, and slow the mutator down. */
+/** Longer seeds add no coverage and slow down the mutator. */
 const LONGEST = 1_500;
 
-/** Every `hex` of the files, wherever it stands. */
+/** The values of all `hex` fields in the files, at any depth. */
 function hexOf(...files: readonly object[]): Uint8Array[] {
 	const found: Uint8Array[] = [];
 	const visit = (value: unknown): void => {

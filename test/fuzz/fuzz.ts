@@ -1,4 +1,4 @@
-// `npm run fuzz -- --count N --seed S`: mutated and random bytes into every decoder, and into a mesh that encrypts.
+// `npm run fuzz -- --count N --seed S`: feeds mutated and random bytes to every decoder and to an encrypted cluster.
 
 import { parseArgs } from 'node:util';
 import { seededRandom } from '../../src/swim/index.ts';
@@ -37,7 +37,7 @@ function rss(): string {
 	return `RSS ${(process.memoryUsage().rss / MIB).toFixed(1)} MiB`;
 }
 
-/** Smaller bytes that fail as well, by leaving out whatever can be left out. */
+/** Minimises a failing input by removing byte ranges. */
 async function shrunk(target: Target, bytes: Uint8Array, randomSeed: number): Promise<Uint8Array> {
 	let best = bytes;
 	for (let size = best.length >> 1; size > 0; size >>= 1) {
@@ -59,7 +59,7 @@ async function failure(target: Target, bytes: Uint8Array, randomSeed: number): P
 	}
 }
 
-/** True when all went well. */
+/** Returns true if no input failed. */
 async function fuzz(target: Target): Promise<boolean> {
 	const random = seededRandom(seed);
 	const progress = new Progress();
@@ -79,7 +79,7 @@ async function fuzz(target: Target): Promise<boolean> {
 	return true;
 }
 
-/** Gate: nothing throws, no view changes. */
+/** Returns true if nothing threw and no view changed. */
 function fuzzMesh(): boolean {
 	const mesh = new SealedMesh();
 	const random = seededRandom(seed);

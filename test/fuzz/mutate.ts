@@ -1,9 +1,9 @@
-// Bytes that were valid once: flipped, cut, doubled, spliced and given lengths that lie.
+// Mutates valid input by bit flips, truncation, duplication, splicing and false lengths.
 
 import { type Random, randomBelow } from '../../src/swim/index.ts';
 
-/** Tags of msgpack that announce much, types of messages, borders of integers. */
-const TELLING = [
+/** Interesting bytes: msgpack length tags, message types and integer boundaries. */
+const INTERESTING = [
 	0, 1, 6, 7, 8, 9, 10, 12, 0x7f, 0x80, 0x8f, 0x90, 0xa0, 0xbf, 0xc0, 0xc1, 0xc4, 0xc9, 0xd9, 0xf4, 0xfe,
 ];
 const LENGTHS = [
@@ -18,7 +18,7 @@ const LENGTHS = [
 
 const LONGEST = 4_096;
 
-/** One in eight is random from the first byte on; the others are one to six changes away from a seed. */
+/** One input in eight is fully random; the others are a seed with one to six mutations. */
 export function fuzzedBytes(random: Random, seeds: readonly Uint8Array[]): Uint8Array {
 	if (seeds.length === 0 || randomBelow(random, 8) === 0) return randomBytes(random);
 	let bytes = oneOf(random, seeds);
@@ -48,7 +48,7 @@ function changed(random: Random, bytes: Uint8Array, seeds: readonly Uint8Array[]
 			if (at < copy.length) copy[at]! ^= 1 << randomBelow(random, 8);
 			return copy;
 		case 1:
-			if (at < copy.length) copy[at] = oneOf(random, TELLING);
+			if (at < copy.length) copy[at] = oneOf(random, INTERESTING);
 			return copy;
 		case 2:
 			if (at < copy.length) copy[at] = random.uint32();
@@ -58,7 +58,7 @@ function changed(random: Random, bytes: Uint8Array, seeds: readonly Uint8Array[]
 		case 4:
 			return joined(copy.slice(0, at), copy.slice(end));
 		case 5:
-			// A stretch, again and again.
+			// Repeat a range.
 			return joined(
 				copy.slice(0, end),
 				...Array(1 + randomBelow(random, 4)).fill(copy.slice(at, end)),

@@ -1,4 +1,4 @@
-// A mesh that encrypts, and somebody without its key: whatever he sends, on packets or on streams, no view changes.
+// Fuzzes an encrypted cluster from a sender without the key. No packet or stream may change a view.
 
 import { type Address, DEFAULTS, type Input, type Random, randomBelow, type StreamId } from '../../src/swim/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
@@ -6,21 +6,21 @@ import { type Host, World } from '../support/world.ts';
 import { fuzzedBytes, oneOf } from './mutate.ts';
 
 const OUTSIDER: Address = { host: '10.66.6.6', port: 6_666 };
-/** Inputs after which time goes on for a moment, so that the mesh does its own work in between. */
+/** Time advances after this many inputs, so that the protocol keeps running. */
 const BATCH = 1_000;
 const BATCH_MS = 50;
 
 export class SealedMesh {
 	readonly #world: World;
 	readonly #hosts: readonly Host[];
-	/** What the members have said to each other, sealed: to begin with. */
-	readonly #overheard: readonly Uint8Array[];
+	/** Captured encrypted packets of the members, used as seeds. */
+	readonly #captured: readonly Uint8Array[];
 	readonly #view: string;
 	#inputs = 0;
 	#lastStream: StreamId = 1_000_000;
 
 	constructor() {
-		// All of it is to be read: an outsider that nobody listens to any more would find nothing.
+		// Disable muting, so that every input is parsed.
 		const limits = { ...DEFAULTS.limits, nonsensePerSecond: Number.POSITIVE_INFINITY };
 		this.#world = new World({ limits, wire: { keyring: new Keyring([new Uint8Array(32).fill(3)]) } });
 		this.#world.recording = true;
@@ -29,11 +29,11 @@ export class SealedMesh {
 		this.#world.setTags(this.#hosts[1]!, { role: 'web' });
 		this.#world.run(5_000);
 		this.#world.recording = false;
-		this.#overheard = this.#world.sent.splice(0).map(({ bytes }) => bytes);
+		this.#captured = this.#world.sent.splice(0).map(({ bytes }) => bytes);
 		this.#view = this.view;
 	}
 
-	/** What everybody believes of everybody. */
+	/** The views of all nodes, serialised. */
 	get view(): string {
 		return JSON.stringify(
 			this.#hosts.map(({ machine }) => [
@@ -50,15 +50,15 @@ export class SealedMesh {
 		return this.#inputs;
 	}
 
-	/** One packet, or one stream in a few chunks. @throws {Error} with the bytes, when it was more than refused. */
+	/** Sends one packet or one chunked stream. @throws {Error} if a node throws or a view changes. */
 	attack(random: Random, seeds: readonly Uint8Array[]): void {
 		const host = oneOf(random, this.#hosts);
-		const bytes = fuzzedBytes(random, randomBelow(random, 3) ? this.#overheard : seeds);
+		const bytes = fuzzedBytes(random, randomBelow(random, 3) ? this.#captured : seeds);
 		if (randomBelow(random, 4) > 0) this.#input(host, { type: 'packet', from: OUTSIDER, bytes }, bytes);
 		else this.#stream(host, bytes, random);
 		if (this.#inputs % BATCH > 0) return;
 		this.#world.run(BATCH_MS);
-		// What the test world keeps of each host's life is none of the mesh's memory.
+		// Clear the recorded events, so that they do not count as memory growth.
 		for (const { events } of this.#hosts) events.length = 0;
 		if (this.view !== this.#view) throw new Error(`the view is another one after ${this.#inputs} inputs: ${this.view}`);
 	}

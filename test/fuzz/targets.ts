@@ -1,4 +1,4 @@
-// Every decoder that reads what others wrote, each as a function that must refuse what it cannot read, and never throw anything else.
+// Fuzz targets: every decoder of untrusted input. Each must reject invalid input with its own error type only.
 
 import { parse } from 'yaml';
 import { ConfigError, loadConfig } from '../../agent/config/index.ts';
@@ -20,15 +20,15 @@ import { CORPUS, VECTOR_KEY } from './corpus.ts';
 export interface Target {
 	readonly name: string;
 	readonly seeds: readonly Uint8Array[];
-	/** Throws, or rejects, when the bytes do what no bytes may do. */
+	/** Throws or rejects if the input exposes a bug. */
 	run(bytes: Uint8Array, random: Random): void | Promise<void>;
 }
 
 const keyring = new Keyring([VECTOR_KEY]);
 const EMPTY = new Uint8Array(0);
 
-/** What the decoder is there for: it may say no. */
-function refused(read: () => void): void {
+/** Runs a decoder and ignores WireErrors. */
+function ignoringWireErrors(read: () => void): void {
 	try {
 		read();
 	} catch (error) {
@@ -48,14 +48,14 @@ function streams(name: string, seeds: readonly Uint8Array[], wire: object): Targ
 		seeds,
 		run(bytes, random) {
 			const decoder = codec.streamDecoder(randomBelow(random, 2) ? 'listener' : 'dialer', new RecordedStream());
-			refused(() => {
+			ignoringWireErrors(() => {
 				for (let at = 0; at < bytes.length; ) {
 					const end = at + 1 + randomBelow(random, bytes.length);
 					decoder.push(bytes.slice(at, end));
 					at = end;
 				}
 			});
-			// A claim is no reason to hold more than a few times what was sent, and room for entries.
+			// Memory must be proportional to the bytes received, not to the lengths that they announce.
 			if (decoder.held > 8 * bytes.length + 2_048 + 600 * bytes.length) throw new Error(`holds ${decoder.held} bytes`);
 		},
 	};
@@ -67,7 +67,7 @@ const msgpack: Target = {
 	run(bytes) {
 		const reader = new MsgpackReader();
 		let end: number | undefined;
-		refused(() => {
+		ignoringWireErrors(() => {
 			reader.reset(bytes);
 			reader.skip();
 			end = reader.at;
@@ -75,7 +75,7 @@ const msgpack: Target = {
 		const scanner = new MsgpackScanner();
 		scanner.reset();
 		const length = scanner.scan(bytes, 0, bytes.length);
-		// The reader knows one thing that the scanner does not: c1 is no msgpack.
+		// Compare only on success: the reader rejects the invalid tag 0xc1, and the scanner does not.
 		if (end !== undefined && length !== end) throw new Error(`the reader ends at ${end}, the scanner at ${length}`);
 	},
 };
@@ -84,7 +84,7 @@ const lzw: Target = {
 	name: 'lzw',
 	seeds: CORPUS.compressed,
 	run(bytes) {
-		refused(() => {
+		ignoringWireErrors(() => {
 			const { length } = decompress(bytes, 65_536);
 			if (length > 65_536) throw new Error(`${length} bytes`);
 		});
@@ -96,7 +96,7 @@ const serf: Target = {
 	seeds: CORPUS.serf,
 	run(bytes) {
 		const decoders = [decodeIntent, decodeUserEvent, decodeState, decodeQuery, decodeQueryResponse, decodeRelay];
-		for (const read of [...decoders, decodeKeyRequest]) refused(() => void read(bytes));
+		for (const read of [...decoders, decodeKeyRequest]) ignoringWireErrors(() => void read(bytes));
 	},
 };
 
@@ -109,7 +109,7 @@ const config: Target = {
 		try {
 			values = parse(text, { logLevel: 'silent' });
 		} catch {
-			// No YAML: told as that, in file.ts. As a variable it is still a text.
+			// Invalid YAML is reported by file.ts. The text can still be tried as a variable.
 		}
 		try {
 			const env = { LONGBOW_GOSSIP_STATIC_PEERS: text, LONGBOW_GOSSIP_TAGS: text, LONGBOW_META_ADDR: text };
@@ -139,7 +139,7 @@ const http: Target = {
 	seeds: CORPUS.paths,
 	async run(bytes, random) {
 		const path = Buffer.from(bytes).toString('latin1').replace(/^\/*/, '/');
-		// The live stream has no end; it is a route like any other, without a query.
+		// Skip the live stream, which never ends and takes no query.
 		if (path.startsWith('/api/v1/live')) return;
 		const method = randomBelow(random, 4) ? 'GET' : 'POST';
 		let url: URL;
@@ -180,7 +180,7 @@ export const TARGETS: readonly Target[] = [
 	{
 		name: 'envelope',
 		seeds: CORPUS.sealed,
-		run: (bytes) => refused(() => void keyring.open(bytes, EMPTY)),
+		run: (bytes) => ignoringWireErrors(() => void keyring.open(bytes, EMPTY)),
 	},
 	msgpack,
 	lzw,

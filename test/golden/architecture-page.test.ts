@@ -1,4 +1,4 @@
-// The state diagram in ARCHITECTURE.md shows every step that a member can take.
+// The state diagram in ARCHITECTURE.md shows every member state transition.
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-// The bytes and sums of docs/protocol.md: what a second implementation needs to take part in X1, X2, X3, X13, X14, X17, X18 and X20.
+// Test vectors for other implementations of the extensions in docs/protocol.md: view digest, messages, tags and ring.
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
@@ -108,7 +108,7 @@ const WRITTEN: Readonly<Record<string, () => string>> = {
 	'acknowledgement by b of message 7': () => hex(codec.directAck({ life: LIFE, number: 7, from: utf8('b') })),
 };
 
-describe('X2: the digest of a view', () => {
+describe('the view digest', () => {
 	it.each(members.map((member, i) => ({ ...member, i })))('$name', ({ i, tags, meta, nameHash, bucket, sums }) => {
 		if (tags) expect(hex(encodeTags(tags))).toBe(meta);
 		expect(identities[i]!.nameHash).toBe(nameHash);
@@ -127,8 +127,8 @@ describe('X2: the digest of a view', () => {
 	});
 });
 
-describe('X1, X3, X17, X18 and X20: the messages', () => {
-	it('are all written by this test', () => {
+describe('extension messages', () => {
+	it('are all covered by this test', () => {
 		expect(Object.keys(WRITTEN)).toEqual(Object.keys(messages));
 	});
 
@@ -163,7 +163,7 @@ const TYPES: Readonly<Record<string, readonly string[]>> = {
 	'acknowledgement by b of message 7': ['directAck'],
 };
 
-describe('X13: the ring', () => {
+describe('the ring', () => {
 	it('has the fingerprint and the owners of the vectors', () => {
 		const made = createHashRing();
 		for (const [member, weight] of Object.entries(ring.weights)) made.add(member, weight);

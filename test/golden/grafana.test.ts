@@ -1,11 +1,11 @@
-// The Grafana board asks only for what the page of a node has: each metric, each label, each value of a label.
+// The Grafana dashboard queries only metrics, labels and label values that a node exports.
 
 import { describe, expect, it } from 'vitest';
 import { createMetrics, METRICS } from '../../src/serve/metrics/index.ts';
 import { BOARD, boardExpressions } from '../support/grafana.ts';
 import { testSource } from '../support/status-source.ts';
 
-/** Labels that Prometheus adds, and the one of a histogram's buckets. */
+/** Labels that Prometheus adds. */
 const OF_PROMETHEUS = ['job', 'instance'];
 
 interface Selector {
@@ -37,7 +37,7 @@ function labelsOf(series: string): readonly string[] {
 const expressions = boardExpressions();
 
 describe('deploy/grafana/longbow-mesh.json', () => {
-	it('asks for metrics and labels that exist', async () => {
+	it('queries only existing metrics and labels', async () => {
 		const page = await createMetrics(testSource(), { loop: () => ({ p99Ms: 1, maxMs: 2 }) }).page();
 		expect(expressions.length).toBeGreaterThan(20);
 		for (const expression of expressions) {
@@ -53,17 +53,17 @@ describe('deploy/grafana/longbow-mesh.json', () => {
 		}
 	});
 
-	it('groups only by labels that what it groups has', () => {
+	it('groups only by labels that the metric has', () => {
 		for (const expression of expressions) {
 			const labels = [...expression.matchAll(/\bby \(([^)]*)\)/g)].flatMap(([, list = '']) => list.split(/,\s*/));
 			const known = selectors(expression).flatMap(({ metric }) => labelsOf(metric));
-			// `count_values` makes its own.
+			// `count_values` creates a label.
 			const made = [...expression.matchAll(/count_values\("(\w+)"/g)].map(([, label]) => label);
 			for (const label of labels) expect([...known, ...made], expression).toContain(label);
 		}
 	});
 
-	it('shows in its legends only labels that are left', () => {
+	it('uses only labels in legends that survive aggregation', () => {
 		for (const { targets } of BOARD.panels) {
 			for (const { expr, legendFormat } of targets) {
 				for (const [, label = ''] of legendFormat.matchAll(/\{\{(\w+)\}\}/g)) {
@@ -74,7 +74,7 @@ describe('deploy/grafana/longbow-mesh.json', () => {
 		}
 	});
 
-	it('shows every metric that an alert or the docs call a question, in panels that do not overlap', () => {
+	it('shows the key metrics in described panels that do not overlap', () => {
 		const cells = new Set<string>();
 		for (const { title, description, gridPos } of BOARD.panels) {
 			expect(description, title).toMatch(/\.$/);

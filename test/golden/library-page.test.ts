@@ -1,4 +1,4 @@
-// What docs/library.md lists is what the code has: options with their defaults, and codes of errors.
+// Checks the options, defaults and error codes in the library manual against the code.
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
@@ -15,23 +15,23 @@ function rows(section: string): (readonly string[])[] {
 	return [...text.matchAll(/^\| `([^`]+)` \| (.*) \|$/gm)].map(([, name, rest]) => [name!, ...rest!.split(' | ')]);
 }
 
-it('docs/library.md tells every option of createMesh, in their order', () => {
+it('docs/library.md lists every option of createMesh, in order', () => {
 	expect(rows('Options').map(([name]) => name)).toEqual(OPTION_NAMES);
 });
 
-it('docs/library.md tells the defaults that the protocol has', () => {
+it('docs/library.md lists the actual protocol defaults', () => {
 	const fixed = Object.entries(DEFAULTS).filter(
 		([name, value]) => OPTION_NAMES.includes(name) && typeof value !== 'object',
 	);
-	const told = Object.fromEntries(rows('Options').map(([name, value]) => [name, value]));
+	const documented = Object.fromEntries(rows('Options').map(([name, value]) => [name, value]));
 	expect(fixed.length).toBeGreaterThan(15);
-	for (const [name, value] of fixed) expect([name, told[name]]).toEqual([name, `\`${value}\``]);
+	for (const [name, value] of fixed) expect([name, documented[name]]).toEqual([name, `\`${value}\``]);
 });
 
-it('docs/library.md tells every code of a MeshError', () => {
+it('docs/library.md lists every MeshError code', () => {
 	const [, union = ''] = read('src/mesh/errors.ts').split('export type MeshErrorCode =');
 	const codes = union.split(';')[0]!.match(/MESH_[A-Z_]+/g) ?? [];
-	const told = rows('Errors').map(([code]) => code);
+	const documented = rows('Errors').map(([code]) => code);
 	expect(codes.length).toBeGreaterThan(5);
-	expect(told.toSorted()).toEqual(codes.toSorted());
+	expect(documented.toSorted()).toEqual(codes.toSorted());
 });

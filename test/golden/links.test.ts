@@ -1,4 +1,4 @@
-// Every link between our documents leads somewhere, and so does every page that source files, help texts or messages name.
+// Checks the links between documents, and references to documents in source files.
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -26,7 +26,7 @@ const texts = new Map(
 );
 const pages = [...texts].filter(([path]) => path.endsWith('.md'));
 
-/** The anchors of a page, made of its headings as GitHub makes them. */
+/** The anchors that GitHub generates from the headings of a page. */
 function anchorsOf(page: string): ReadonlySet<string> {
 	const headings = (texts.get(page) ?? '').replace(/^```.*?^```/gms, '').matchAll(/^#+ (.*)$/gm);
 	return new Set(
@@ -37,7 +37,7 @@ function anchorsOf(page: string): ReadonlySet<string> {
 	);
 }
 
-/** What is wrong with a link, if anything is. */
+/** Returns the link if it is broken, otherwise an empty list. */
 function problem(from: string, target: string, base = dirname(from)): readonly string[] {
 	const [path = '', anchor] = target.split('#');
 	const to = path === '' ? from : join(base, path);
@@ -57,7 +57,7 @@ it('every relative link and anchor in a document resolves', () => {
 	expect(links.flatMap(([path, target]) => problem(path, target))).toEqual([]);
 });
 
-it('every file and folder that a document names exists', () => {
+it('every file and directory that a document names exists', () => {
 	const named = pages.flatMap(([path, text]) =>
 		[...text.matchAll(/`((?:src|agent|dashboard|test|bench|scripts|deploy|examples)\/[\w./-]+)`/g)].map(
 			([, name = '']) => [path, name] as const,

@@ -17,7 +17,7 @@ function terms(suspicion: number | 'auto', members: number): string {
 }
 
 describe('docs/protocol.md', () => {
-	it.each([2, 3, 4, 5, 10, 100, 1_000])('X7: how long a suspicion waits among %i members', (members) => {
+	it.each([2, 3, 4, 5, 10, 100, 1_000])('lists the suspicion timeouts for %i members', (members) => {
 		const row = `| ${members} | ${confirmationsNeeded(members)} | ${terms(5_000, members)} | ${terms('auto', members)} |`;
 		expect(page).toContain(row);
 	});
@@ -27,7 +27,7 @@ describe('docs/protocol.md', () => {
 		for (const limit of Object.values(limits)) expect(page).toContain(limit.toLocaleString('en-US'));
 	});
 
-	it('tells every rule', () => {
+	it('has a section for every extension', () => {
 		for (let rule = 1; rule <= 17; rule++) expect(page).toMatch(new RegExp(`^### X${rule} `, 'm'));
 	});
 });

@@ -38,7 +38,7 @@ function defaultOf(name: OptionName): string {
 	return code(value === undefined ? '' : (kind.format as (value: unknown) => string)(value)) || 'none';
 }
 
-/** The page with other rows in the first table below a heading. */
+/** Replaces the rows of the first table below a heading. */
 function withRows(text: string, [heading, rows]: readonly [string, readonly Cells[]]): string {
 	const start = text.indexOf(`\n${heading}\n`);
 	const rule = text.indexOf('\n|---', start);

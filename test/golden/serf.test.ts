@@ -1,4 +1,4 @@
-// Serf's messages as a real agent wrote them, read and written by our codec of them.
+// Tests our Serf codec against messages written by a real agent.
 
 import { describe, expect, it } from 'vitest';
 import { judgeFilters } from '../../src/serf/filters.ts';
@@ -62,7 +62,7 @@ describe('serf messages, byte for byte', () => {
 		expect(hex(encodeRelay(relayed))).toBe(vector('relay').hex);
 	});
 
-	it('judges filters', () => {
+	it('evaluates query filters', () => {
 		const filters = decodeQuery(vector('query').bytes).filters;
 		expect(judgeFilters(filters, { name: 'node-a', tags: { role: 'web' } })).toBe('match');
 		expect(judgeFilters(filters, { name: 'node-a', tags: { role: 'db' } })).toBe('no-match');

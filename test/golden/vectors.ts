@@ -1,4 +1,4 @@
-// Reads the vector files: bytes that real peers wrote, with what they mean and who wrote them.
+// Reads the test vectors: bytes written by real peers, with their decoded fields and origin.
 
 import { readFileSync } from 'node:fs';
 
@@ -32,7 +32,7 @@ export function hex(data: Uint8Array): string {
 	return Buffer.from(data).toString('hex');
 }
 
-/** Byte strings of `decoded` stand as `{ bytes: hex }`, and nil as null. */
+/** In `decoded`, byte strings are written as `{ bytes: hex }` and nil as null. */
 export function fieldBytes(value: { bytes: string } | string | null): Uint8Array {
 	if (value === null) return new Uint8Array(0);
 	return typeof value === 'string' ? new Uint8Array(Buffer.from(value)) : bytes(value.bytes);

@@ -1,4 +1,4 @@
-// The table of conclusions in docs/operating.md: every code of `why` stands in it, and every one is provoked by a test.
+// Every conclusion code of `why` is documented in the manual and triggered by a test.
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
@@ -11,7 +11,7 @@ const section = page.slice(page.indexOf('### What why concludes'), page.indexOf(
 const rows = [...section.matchAll(/^\| `([a-z-]+)` \| .* \| (.*) \|$/gm)];
 const codes = [...LIKELY_CODES, ...SELF_CODES];
 
-it('tells every code of why once, and no other', () => {
+it('the manual lists exactly the codes of why', () => {
 	expect(rows.map(([, code]) => code).sort()).toEqual([...codes].sort());
 });
 

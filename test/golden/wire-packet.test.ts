@@ -1,4 +1,4 @@
-// The packet half of the wire against the bytes of real memberlist, serf and Alertmanager, in both directions.
+// Tests packet encoding and decoding against bytes from real memberlist, Serf and Alertmanager.
 
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
@@ -22,7 +22,7 @@ function read(packet: Uint8Array, codec = plain): RecordedPacket {
 	return record;
 }
 
-/** The fields of a vector as the recorder shows them: nil and empty are the same to us. */
+/** Converts a vector to the recorder's format, in which nil and empty are equal. */
 function expected(decoded: { type: string; fields?: Record<string, unknown>; body?: string }): PacketMessage {
 	const shown: Record<string, unknown> = decoded.body === undefined ? {} : { body: decoded.body };
 	for (const [name, value] of Object.entries(decoded.fields ?? {})) {
@@ -45,7 +45,7 @@ const TABLES: Record<string, readonly Uint8Array[]> = {
 	pushPull: fields.PUSH_PULL_HEADER,
 };
 
-/** Writes a vector's message from its decoded fields, by our tables and our msgpack. */
+/** Encodes a vector's decoded fields with our field tables and msgpack writer. */
 function written(decoded: { type: string; typeByte: number; fields: Record<string, unknown> }): string {
 	const present = TABLES[decoded.type]!.map((name) => ({ name, value: decoded.fields[fieldName(name)] })).filter(
 		({ name, value }) => value !== undefined && !(fieldName(name).startsWith('Source') && !value),
@@ -129,7 +129,7 @@ describe('compound', () => {
 			expect(record.messages).toEqual(parts.flatMap((part) => read(bytes(part.bytes)).messages));
 			const packet = plain.packet();
 			for (const part of parts) packet.message(bytes(part.bytes));
-			// memberlist, too, writes a single message bare; this compound of one was made by hand.
+			// memberlist does not wrap a single message either; this one-part compound is synthetic.
 			expect(hex(packet.finish({ crc: false }))).toBe(parts.length > 1 ? vector.hex : parts[0]!.bytes);
 		},
 	);
@@ -141,7 +141,7 @@ describe('compound', () => {
 		expect(record.messages.map((message) => message.type)).toEqual(new Array(128).fill('nackResp'));
 	});
 
-	it('hands over the parts before a truncated one', () => {
+	it('delivers the parts before a truncated one', () => {
 		const vector = vectors('compound').find(({ name }) => name === 'compound-truncated')!;
 		const record = read(bytes(vector.hex));
 		expect(record.messages.map((message) => message.type)).toEqual(['ping']);
@@ -217,7 +217,7 @@ describe('what memberlist rejects', () => {
 	});
 });
 
-it('takes nothing that memberlist or serf sends for a packet of the original Longbow', () => {
+it('no memberlist or Serf packet is mistaken for one of the original Longbow', () => {
 	const files = readdirSync(new URL('vectors', import.meta.url)).map((file) => file.replace('.json', ''));
 	const sent = files.flatMap((file) => vectors(file)).filter(({ hex }) => hex !== undefined);
 	expect(sent.length).toBeGreaterThan(100);

@@ -1,4 +1,4 @@
-// The stream half of the wire against the bytes of real memberlist, serf and Alertmanager, in both directions.
+// Tests stream encoding and decoding against bytes from real memberlist, Serf and Alertmanager.
 
 import { describe, expect, it } from 'vitest';
 import { type PushPull, utf8, WireError } from '../../src/swim/index.ts';
@@ -21,7 +21,7 @@ const keyring = (key = KEY): Keyring => new Keyring([key], { nonce: () => NONCE 
 
 const plain: StreamOptions = { verifyIncoming: true, verifyOutgoing: true, compress: false, limits: WIRE_LIMITS };
 
-/** The messages in a stream, and a check that one byte at a time gives the same. */
+/** Decodes a stream, and checks that feeding it byte by byte gives the same messages. */
 function decode(options: StreamOptions, role: StreamRole, stream: Uint8Array): StreamMessage[] {
 	const whole = new RecordedStream();
 	const atOnce = createStreamDecoder(options, role, whole);
@@ -174,7 +174,7 @@ describe('what memberlist rejects', () => {
 	const rejects = vectorFile('reject').rejects ?? [];
 	const inLayer = (layer: string) => rejects.filter((reject) => reject.layer.startsWith(layer));
 
-	const refusal = (read: () => unknown): WireError => {
+	const rejection = (read: () => unknown): WireError => {
 		try {
 			read();
 		} catch (error) {
@@ -186,16 +186,16 @@ describe('what memberlist rejects', () => {
 
 	it.each(inLayer('label'))('$name', ({ hex }) => {
 		const data = bytes(hex);
-		expect(refusal(() => afterLabel(data, 0, data.length, utf8('blue'))).code).toBe('bad-label');
+		expect(rejection(() => afterLabel(data, 0, data.length, utf8('blue'))).code).toBe('bad-label');
 	});
 
-	it.each(inLayer('encryption'))('$name, in its words', ({ hex, error }) => {
-		const { code, message } = refusal(() => keyring().open(bytes(hex), bytes('')));
+	it.each(inLayer('encryption'))("$name, with memberlist's error message", ({ hex, error }) => {
+		const { code, message } = rejection(() => keyring().open(bytes(hex), bytes('')));
 		expect([code, message.toLowerCase()]).toEqual(['cannot-decrypt', error?.toLowerCase()]);
 	});
 
 	it.each(inLayer('compress'))('$name', ({ hex }) => {
 		const decoder = createStreamDecoder(plain, 'listener', new RecordedStream());
-		expect(refusal(() => decoder.push(bytes(hex))).code).toBe('bad-compression');
+		expect(rejection(() => decoder.push(bytes(hex))).code).toBe('bad-compression');
 	});
 });

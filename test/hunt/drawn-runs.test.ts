@@ -1,15 +1,15 @@
-// The same simulated runs every time: none breaks an invariant.
+// Simulations with random fault profiles from fixed seeds violate no invariant.
 
 import { expect, it } from 'vitest';
 import { caseLine, simulate } from '../../src/sim/index.ts';
 import { drawn } from '../support/drawn.ts';
 
 const RUNS = 100;
-/** It takes many seconds of processor time, which a busy machine may not have for long. */
+/** The runs need many seconds of CPU time, and much longer on a busy machine. */
 const TIMEOUT_MS = 600_000;
 
 it(
-	`${RUNS} drawn runs break no invariant`,
+	`${RUNS} runs with random fault profiles violate no invariant`,
 	() => {
 		for (let seed = 1; seed <= RUNS; seed++) {
 			const options = drawn(seed);

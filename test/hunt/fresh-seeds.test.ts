@@ -1,11 +1,11 @@
-// Simulated runs from seeds that nobody has tried yet, for as long as there is time; what breaks an invariant is printed whole.
+// A time-limited search with new random seeds. Prints how to reproduce any invariant violation.
 import { randomInt } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { caseLine, type Failure, hunt, reproduction, shrink } from '../../src/sim/index.ts';
 
 const HUNT_MS = process.env.CI ? 20_000 : 10_000;
 const SHRINK_MS = 60_000;
-/** Found at the last moment, and shrunk on a busy machine. */
+/** Allows for shrinking a late failure on a busy machine. */
 const TIMEOUT_MS = 5 * (HUNT_MS + SHRINK_MS);
 const SEEDS = 0x1_0000_0000;
 

@@ -1,4 +1,4 @@
-// A short slice of the fuzzer (`npm run fuzz`), and every input that has ever found something.
+// A short run of the fuzzer (`npm run fuzz`), and its regression inputs.
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../src/swim/index.ts';
 import { CORPUS } from '../fuzz/corpus.ts';
@@ -13,7 +13,7 @@ const COUNT = 4_000;
 const MESH_COUNT = 20_000;
 
 describe('fuzzing', () => {
-	it.each(TARGETS)('$name refuses what it cannot read, and throws nothing else', async ({ name, seeds, run }) => {
+	it.each(TARGETS)('$name rejects invalid input without unexpected exceptions', async ({ name, seeds, run }) => {
 		const random = seededRandom(1);
 		expect(seeds.length).toBeGreaterThan(0);
 		for (let i = 0; i < (COUNTS[name] ?? COUNT); i++) {
@@ -33,7 +33,7 @@ describe('fuzzing', () => {
 		for (let seed = 0; seed < 20; seed++) await found?.run(new Uint8Array(Buffer.from(hex, 'hex')), seededRandom(seed));
 	});
 
-	it('of a mesh that encrypts no view changes', () => {
+	it('changes no view of an encrypted cluster', () => {
 		const mesh = new SealedMesh();
 		const random = seededRandom(1);
 		const { view } = mesh;

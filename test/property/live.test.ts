@@ -1,4 +1,4 @@
-// The live stream over simulated nodes: whatever happens and whenever a reader looks, what he folded is what the node shows.
+// The live stream of simulated nodes: applying its deltas always reproduces the node's current snapshot.
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -32,7 +32,7 @@ const acts: fc.Arbitrary<Act[]> = fc.array(
 	{ minLength: 1, maxLength: 20 },
 );
 
-/** Reads at its own pace: after every so many acts. */
+/** A client that reads after every `every` actions. */
 class Reader {
 	readonly every: number;
 	cursor: LiveCursor | undefined;
@@ -55,7 +55,7 @@ class Reader {
 			this.snapshots++;
 		}
 		this.cursor = cursor;
-		// What a view shows that looks for the first time.
+		// Compare with the snapshot that a new client would get.
 		const fresh = new LiveView(source, ABOUT);
 		fresh.refresh();
 		expect(this.held).toEqual(JSON.parse(JSON.stringify(fresh.snapshot())));
@@ -85,7 +85,7 @@ function watched(seed: number): { world: World; source: StatusSource } {
 }
 
 describe('the live stream', () => {
-	it('folds to what the node shows', () => {
+	it('reproduces the current snapshot from deltas', () => {
 		let deltas = 0;
 		fc.assert(
 			fc.property(fc.integer(), acts, (seed, list) => {
@@ -98,7 +98,7 @@ describe('the live stream', () => {
 					world.run(act.runMs);
 					for (const reader of readers) if (step % reader.every === 0) reader.read(view, source);
 				}
-				// Of one life and one clock, nothing needs a second snapshot.
+				// Without a restart or clock change, one snapshot is enough.
 				expect(readers.map(({ snapshots }) => snapshots)).toEqual([1, 1, 1]);
 				deltas += readers[0]!.deltas;
 			}),
@@ -107,7 +107,7 @@ describe('the live stream', () => {
 		expect(deltas).toBeGreaterThan(40);
 	});
 
-	it('begins anew when the clock is set, and for a reader of another life', () => {
+	it('sends a new snapshot after a clock change or a restart', () => {
 		const { world, source } = watched(1);
 		let shiftMs = 0;
 		const shifted = Object.create(source, { wallMs: { value: (at: number) => source.wallMs(at) + shiftMs } });

@@ -1,4 +1,4 @@
-// Invariant 8: any bytes from the network are accepted or counted as refused; nothing throws, nothing else changes.
+// Arbitrary bytes from the network are accepted or counted as rejected, and never cause an exception.
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Codec, DEFAULTS, type Input, type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
@@ -51,7 +51,10 @@ function oneOf<T>(random: Random, items: readonly T[]): T {
 	return items[randomBelow(random, items.length)]!;
 }
 
-/** One to four of: a bit flipped, a byte replaced, the end cut off, rubbish behind it, a part of another packet in it. */
+/**
+ * Applies one to four mutations: flip a bit, replace a byte, truncate, append random bytes, or splice in another
+ * packet.
+ */
 function mutated(random: Random, sources: readonly Uint8Array[]): Uint8Array {
 	let bytes = Uint8Array.from(oneOf(random, sources));
 	for (let times = 1 + randomBelow(random, 4); times > 0; times--) {
@@ -76,7 +79,7 @@ function mutated(random: Random, sources: readonly Uint8Array[]): Uint8Array {
 	return bytes;
 }
 
-function refused(host: Host): number {
+function rejected(host: Host): number {
 	return Object.values(host.machine.counters.rejected).reduce((sum, count) => sum + count, 0);
 }
 
@@ -88,18 +91,18 @@ function feed(world: World, host: Host, input: Input, bytes: Uint8Array): void {
 	}
 }
 
-/** The packet arrives; whatever the codec refuses of it must have been counted. */
+/** Delivers a packet and checks that everything the codec rejects is counted. */
 function deliver(world: World, host: Host, bytes: Uint8Array): void {
 	const read = new RecordedPacket();
 	codec.readPacket(bytes, read);
-	const before = refused(host);
+	const before = rejected(host);
 	feed(world, host, { type: 'packet', from: INJECTOR_ADDRESS, bytes }, bytes);
-	if (refused(host) - before < read.rejects.length) {
+	if (rejected(host) - before < read.rejects.length) {
 		throw new Error(`not counted: ${Buffer.from(bytes).toString('hex')}`);
 	}
 }
 
-function picture(world: World): unknown {
+function views(world: World): unknown {
 	return [...world.hosts.values()].map(({ machine }) =>
 		machine
 			.members()
@@ -107,24 +110,24 @@ function picture(world: World): unknown {
 	);
 }
 
-describe('invariant 8: any bytes', () => {
+describe('arbitrary network input', () => {
 	beforeAll(() => {
 		valid = capture();
 	});
 
-	it(`of ${PACKETS} packets of garbage nothing throws, all that is refused is counted, and no view changes`, () => {
+	it(`${PACKETS} random packets cause no exception or view change, and every rejection is counted`, () => {
 		const { world, target } = running();
 		const random = seededRandom(7);
-		const before = picture(world);
+		const before = views(world);
 		for (let batch = 0; batch < PACKETS / BATCH; batch++) {
 			for (let i = 0; i < BATCH; i++) deliver(world, target, garbage(random));
 			world.run(50);
-			expect(picture(world)).toEqual(before);
+			expect(views(world)).toEqual(before);
 		}
-		expect(refused(target)).toBeGreaterThan(PACKETS / 4);
+		expect(rejected(target)).toBeGreaterThan(PACKETS / 4);
 	});
 
-	it(`of ${PACKETS} mutated packets nothing throws, tables stay bounded, and our own incarnation only grows`, () => {
+	it(`${PACKETS} mutated packets cause no exception, unbounded table or lower local incarnation`, () => {
 		const { world, target } = running();
 		const random = seededRandom(8);
 		let incarnation = target.machine.self.incarnation;
@@ -142,10 +145,10 @@ describe('invariant 8: any bytes', () => {
 		expect(target.machine.members().length).toBeGreaterThan(10);
 	});
 
-	it('of streams in random chunks nothing throws, every refusal is counted, and every stream is ended', () => {
+	it('randomly chunked streams cause no exception, and are all closed or counted as rejected', () => {
 		const { world, target } = running();
 		const random = seededRandom(9);
-		const before = picture(world);
+		const before = views(world);
 		const nodes = target.machine.members().map(({ name, incarnation }) => ({
 			name: Buffer.from(name),
 			addr: Buffer.from([10, 0, 0, 1]),
@@ -173,14 +176,14 @@ describe('invariant 8: any bytes', () => {
 			else feed(world, target, { type: 'fail', stream, reason: 'reset by the peer' }, bytes);
 		}
 		world.run(1_000);
-		expect(picture(world)).toEqual(before);
+		expect(views(world)).toEqual(before);
 		for (let stream = 2_000_000; stream < 2_004_000; stream += 2) {
 			const bytes = mutated(random, sources);
 			feed(world, target, { type: 'accept', stream, from: INJECTOR_ADDRESS }, bytes);
 			feed(world, target, { type: 'data', stream, bytes }, bytes);
 			if (stream % 4 === 0) feed(world, target, { type: 'end', stream }, bytes);
 		}
-		// Those that were left open are at most as many as may be; the rest has been refused, and the timer ends them all.
+		// Streams above the limit were rejected, and the open ones time out.
 		expect(target.machine.counters.rejected['too-many']).toBeGreaterThan(0);
 		world.run(target.machine.config.streamTimeoutMs + 1_000);
 		const accepted = target.machine.counters.streamsAccepted;

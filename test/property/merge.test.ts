@@ -1,4 +1,4 @@
-// Invariant 1: news about members is a join-semilattice, so neither its order nor its repetition matters (X4).
+// Member updates form a join-semilattice, so neither their order nor their repetition matters.
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -19,11 +19,11 @@ import { createCodec } from '../../src/wire/index.ts';
 const codec: Codec = createCodec({ packetBytes: 1_400 });
 const identities = new IdentityPool((meta) => codec.decodeTags(meta));
 
-interface News {
+interface Update {
 	readonly about: string;
 	readonly state: MemberState;
 	readonly incarnation: number;
-	/** Which of several things a member says about itself. */
+	/** Selects one of several payloads of the member. */
 	readonly payload: number;
 	readonly by: string;
 }
@@ -42,37 +42,37 @@ function identityOf(name: string, payload: number): ReturnType<IdentityPool['ide
 	});
 }
 
-function encode({ about, state, incarnation, payload, by }: News): Uint8Array {
+function encode({ about, state, incarnation, payload, by }: Update): Uint8Array {
 	if (state === 'alive') return codec.alive(identityOf(about, payload), incarnation);
 	if (state === 'suspect') return codec.suspect(utf8(about), incarnation, utf8(by));
 	return codec.dead(utf8(about), incarnation, utf8(state === 'left' ? about : by));
 }
 
-function hear(machine: Memberlist, message: Uint8Array): void {
+function receive(machine: Memberlist, message: Uint8Array): void {
 	const packet = codec.packet();
 	packet.message(message);
 	machine.step(0, { type: 'packet', from: FROM, bytes: packet.finish({ crc: false }) });
 }
 
-/** A machine that knows the accusers and `known`, and has heard the news in this order. */
-function viewOf(news: readonly News[], known: readonly string[]): Memberlist {
+/** A state machine that knows the accusers and `known`, and has received the updates in this order. */
+function viewOf(updates: readonly Update[], known: readonly string[]): Memberlist {
 	const config = resolveConfig({ name: 'observer', streams: false });
 	const machine = new Memberlist({ config, codec, identities, random: seededRandom(1) });
 	machine.step(0, { type: 'start', advertise: { host: '10.0.0.1', port: 7946 }, incarnation: 1 });
-	for (const name of [...ACCUSERS, ...known]) hear(machine, codec.alive(identityOf(name, 0), 1));
-	for (const item of news) hear(machine, encode(item));
+	for (const name of [...ACCUSERS, ...known]) receive(machine, codec.alive(identityOf(name, 0), 1));
+	for (const item of updates) receive(machine, encode(item));
 	return machine;
 }
 
-function picture(machine: Memberlist): unknown {
+function snapshot(machine: Memberlist): unknown {
 	return { digest: machine.digest, members: machine.members().map(look) };
 }
 
 /**
- * Who is in the ring, as what. Of strangers a suspicion is ignored and a death is kept out of sight, so whether
- * one is suspect already and which of the dead are shown may depend on the order; the ring may not.
+ * The digest and the live members. For unknown members a suspicion is ignored and a death is hidden, so the suspect
+ * state and the listed dead may depend on the order. The set of live members must not.
  */
-function livePicture(machine: Memberlist): unknown {
+function liveSnapshot(machine: Memberlist): unknown {
 	const live = machine.members().filter(isLive);
 	return { digest: machine.digest, members: live.map((member) => look({ ...member, state: 'alive' })) };
 }
@@ -81,7 +81,7 @@ function look({ name, state, incarnation, address, tags }: Member): unknown {
 	return { name, state, incarnation, address, tags };
 }
 
-function newsOf(states: readonly MemberState[]): fc.Arbitrary<News> {
+function updateOf(states: readonly MemberState[]): fc.Arbitrary<Update> {
 	return fc.record({
 		about: fc.constantFrom(...SUBJECTS),
 		state: fc.constantFrom(...states),
@@ -91,9 +91,9 @@ function newsOf(states: readonly MemberState[]): fc.Arbitrary<News> {
 	});
 }
 
-/** The same news twice: as it was drawn, and in another order with repetitions. */
-function inTwoOrders(news: fc.Arbitrary<News[]>): fc.Arbitrary<readonly [News[], News[]]> {
-	return news.chain((items) => {
+/** Generates a list of updates, and a shuffled copy with repetitions. */
+function inTwoOrders(updates: fc.Arbitrary<Update[]>): fc.Arbitrary<readonly [Update[], Update[]]> {
+	return updates.chain((items) => {
 		const shuffled = fc.shuffledSubarray(items, { minLength: items.length });
 		const repeated = items.length === 0 ? fc.constant([]) : fc.array(fc.constantFrom(...items), { maxLength: 6 });
 		return fc.tuple(
@@ -103,40 +103,43 @@ function inTwoOrders(news: fc.Arbitrary<News[]>): fc.Arbitrary<readonly [News[],
 	});
 }
 
-describe('invariant 1: merging is order-free and idempotent', () => {
-	it('any order, any repetition: the same view of the known, and the same digest', () => {
+describe('merging is commutative and idempotent', () => {
+	it('updates about known members give the same view and digest in any order', () => {
 		fc.assert(
 			fc.property(
-				inTwoOrders(fc.array(newsOf(['alive', 'alive', 'suspect', 'dead', 'left']), { maxLength: 12 })),
+				inTwoOrders(fc.array(updateOf(['alive', 'alive', 'suspect', 'dead', 'left']), { maxLength: 12 })),
 				([one, other]) => {
-					expect(picture(viewOf(other, SUBJECTS))).toEqual(picture(viewOf(one, SUBJECTS)));
+					expect(snapshot(viewOf(other, SUBJECTS))).toEqual(snapshot(viewOf(one, SUBJECTS)));
 				},
 			),
 			{ numRuns: 3_000 },
 		);
 	});
 
-	it('of strangers, who may be accused before they are known: the same live view and digest', () => {
-		// Whoever accuses a member has heard it alive at that incarnation, so that is news of the same set.
+	it('updates about unknown members give the same live members and digest in any order', () => {
+		// An accuser has seen the member alive at that incarnation, so include that update too.
 		const closed = fc
-			.array(newsOf(['alive', 'suspect', 'dead', 'left']), { maxLength: 8 })
+			.array(updateOf(['alive', 'suspect', 'dead', 'left']), { maxLength: 8 })
 			.map((items) =>
-				items.flatMap((item): News[] => (item.state === 'alive' ? [item] : [item, { ...item, state: 'alive' }])),
+				items.flatMap((item): Update[] => (item.state === 'alive' ? [item] : [item, { ...item, state: 'alive' }])),
 			);
 		fc.assert(
 			fc.property(inTwoOrders(closed), ([one, other]) => {
-				expect(livePicture(viewOf(other, []))).toEqual(livePicture(viewOf(one, [])));
+				expect(liveSnapshot(viewOf(other, []))).toEqual(liveSnapshot(viewOf(one, [])));
 			}),
 			{ numRuns: 2_000 },
 		);
 	});
 
-	it('the view is the greatest news and the greatest of what the member said of itself', () => {
+	it('the view holds the maximum state and the maximum payload of each member', () => {
 		fc.assert(
-			fc.property(fc.array(newsOf(['alive', 'suspect', 'dead', 'left']), { maxLength: 12 }), (news) => {
-				const machine = viewOf(news, SUBJECTS);
+			fc.property(fc.array(updateOf(['alive', 'suspect', 'dead', 'left']), { maxLength: 12 }), (updates) => {
+				const machine = viewOf(updates, SUBJECTS);
 				for (const name of SUBJECTS) {
-					const about = [{ state: 'alive', incarnation: 1, payload: 0 }, ...news.filter((item) => item.about === name)];
+					const about = [
+						{ state: 'alive', incarnation: 1, payload: 0 },
+						...updates.filter((item) => item.about === name),
+					];
 					const greatest = about.toSorted((a, b) => rank(a) - rank(b)).at(-1)!;
 					const said = about
 						.filter(({ state }) => state === 'alive')

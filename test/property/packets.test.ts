@@ -1,4 +1,4 @@
-// What our nodes put into packets, whatever happens around them (X10).
+// Size and update limits of outgoing packets under churn.
 import { describe, expect, it } from 'vitest';
 import { messagesOf } from '../support/injector.ts';
 import { type Host, type Sent, World } from '../support/world.ts';
@@ -26,35 +26,32 @@ function churn(seed: number, packetBytes: number): readonly Sent[] {
 	return world.sent;
 }
 
-describe('X10: packets', () => {
+describe('outgoing packets', () => {
 	it.each([
 		[1, 1_400],
 		[2, 1_400],
 		[3, 1_100],
-	])(
-		'at most five member updates in every packet that carries news, 1400 bytes at most in every packet (world %i, %i bytes)',
-		(seed, packetBytes) => {
-			const seen = { packets: 0, pages: 0, most: 0, longest: 0 };
-			const carriers = new Set<string>();
-			for (const { bytes } of churn(seed, packetBytes)) {
-				const messages = messagesOf(bytes);
-				seen.packets++;
-				seen.longest = Math.max(seen.longest, bytes.length);
-				if (bytes.length > packetBytes) throw new Error(`${bytes.length} bytes: ${Buffer.from(bytes).toString('hex')}`);
-				if (messages.length === 0) throw new Error(`unreadable: ${Buffer.from(bytes).toString('hex')}`);
-				if (messages.some(({ type }) => type === 'syncPage')) {
-					seen.pages++;
-					continue;
-				}
-				const updates = messages.filter(({ type }) => UPDATES.has(type)).length;
-				seen.most = Math.max(seen.most, updates);
-				if (updates > 5) throw new Error(`${updates} updates: ${messages.map(({ type }) => type).join(' ')}`);
-				if (updates > 0) carriers.add(messages.find(({ type }) => !UPDATES.has(type))?.type ?? 'gossip');
+	])('carry at most five gossiped updates and respect the size limit (seed %i, %i bytes)', (seed, packetBytes) => {
+		const seen = { packets: 0, pages: 0, most: 0, longest: 0 };
+		const carriers = new Set<string>();
+		for (const { bytes } of churn(seed, packetBytes)) {
+			const messages = messagesOf(bytes);
+			seen.packets++;
+			seen.longest = Math.max(seen.longest, bytes.length);
+			if (bytes.length > packetBytes) throw new Error(`${bytes.length} bytes: ${Buffer.from(bytes).toString('hex')}`);
+			if (messages.length === 0) throw new Error(`unreadable: ${Buffer.from(bytes).toString('hex')}`);
+			if (messages.some(({ type }) => type === 'syncPage')) {
+				seen.pages++;
+				continue;
 			}
-			expect(seen.packets).toBeGreaterThan(10_000);
-			expect(seen.pages).toBeGreaterThan(0);
-			expect(seen.most).toBe(5);
-			expect([...carriers].sort()).toEqual(['ackResp', 'gossip', 'indirectPing', 'nackResp', 'ping']);
-		},
-	);
+			const updates = messages.filter(({ type }) => UPDATES.has(type)).length;
+			seen.most = Math.max(seen.most, updates);
+			if (updates > 5) throw new Error(`${updates} updates: ${messages.map(({ type }) => type).join(' ')}`);
+			if (updates > 0) carriers.add(messages.find(({ type }) => !UPDATES.has(type))?.type ?? 'gossip');
+		}
+		expect(seen.packets).toBeGreaterThan(10_000);
+		expect(seen.pages).toBeGreaterThan(0);
+		expect(seen.most).toBe(5);
+		expect([...carriers].sort()).toEqual(['ackResp', 'gossip', 'indirectPing', 'nackResp', 'ping']);
+	});
 });

@@ -28,8 +28,8 @@ function owners(ring: HashRing): (string | undefined)[] {
 	return KEYS.map((key) => ring.owner(key));
 }
 
-describe('invariant 9: every key has an owner, and a change moves only the keys it must', () => {
-	it('any history gives the ring of the set that it leaves behind', () => {
+describe('ring ownership', () => {
+	it('depends only on the final members and weights, not on their history', () => {
 		fc.assert(
 			fc.property(fc.array(event, { maxLength: 40 }), (history) => {
 				const ring = createHashRing();
@@ -69,7 +69,7 @@ describe('invariant 9: every key has an owner, and a change moves only the keys 
 		);
 	});
 
-	it('a removal moves only the keys of the removed, an addition moves keys only to the added', () => {
+	it("a removal moves only the removed member's keys, and an addition moves keys only to the new member", () => {
 		fc.assert(
 			fc.property(members, name, fc.integer({ min: 1, max: 8 }), (weights, changed, value) => {
 				const without = ringOf(Object.entries(weights).filter(([member]) => member !== changed));
@@ -85,7 +85,7 @@ describe('invariant 9: every key has an owner, and a change moves only the keys 
 		);
 	});
 
-	it('a raised weight only takes keys, a lowered one only gives', () => {
+	it('raising a weight moves keys only to that member', () => {
 		fc.assert(
 			fc.property(members, name, fc.integer({ min: 1, max: 4 }), (weights, changed, value) => {
 				const ring = ringOf(Object.entries(weights));
@@ -126,7 +126,7 @@ it('fingerprints are equal exactly when the sets are', () => {
 });
 
 describe('heirs', () => {
-	it('gain exactly what they own more of in the ring without the member', () => {
+	it('predicts exactly the gains from removing the member', () => {
 		const any = fc.dictionary(name, weight, { minKeys: 1, maxKeys: 10, noNullPrototype: true });
 		fc.assert(
 			fc.property(any, (weights) => {
@@ -146,7 +146,7 @@ describe('heirs', () => {
 	});
 });
 
-/** What everybody owns more of once the member is really gone. */
+/** The share that each member gains when `gone` is removed. */
 function gainsWithout(ring: HashRing, weights: Readonly<Record<string, number>>, gone: string): Map<string, number> {
 	const before = new Map(ring.shares().map(({ member, share }) => [member, share]));
 	const after = ringOf(Object.entries(weights).filter(([member]) => member !== gone)).shares();

@@ -1,4 +1,4 @@
-// Properties of routing: the members to ask for a key are those of the ring, and whoever does not answer comes last.
+// Properties of routing: a key is routed to its ring owners, with suspects last.
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -11,7 +11,7 @@ const member = fc.record({ weight: fc.integer({ min: 0, max: 3 }), state: fc.con
 const members = fc.array(member, { maxLength: 12 });
 const count = fc.oneof(fc.integer({ min: 1, max: 14 }), fc.constant(Number.POSITIVE_INFINITY));
 
-it('gives the owners in ring order, alive ones first, as many as wanted or as there are', () => {
+it('returns up to count owners in ring order, alive ones first', () => {
 	fc.assert(
 		fc.property(members, fc.string(), count, (all, key, wanted) => {
 			const ring = createHashRing();

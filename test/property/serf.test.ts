@@ -1,4 +1,4 @@
-// Serf's delegate takes any bytes, and its regular expressions agree with the platform's.
+// The Serf delegate tolerates arbitrary bytes, and its regular expressions agree with RegExp.
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -50,7 +50,7 @@ const { pattern } = fc.letrec<{ pattern: string; piece: string }>((tie) => ({
 }));
 
 describe('serf regular expressions', () => {
-	it('answer as the platform does', () => {
+	it('match like RegExp', () => {
 		fc.assert(
 			fc.property(
 				pattern,
@@ -64,7 +64,7 @@ describe('serf regular expressions', () => {
 		);
 	});
 
-	it('answer or refuse, whatever the pattern', () => {
+	it('return a result or throw UnsupportedPattern for any pattern', () => {
 		fc.assert(
 			fc.property(fc.string({ unit: 'binary' }), fc.string(), (p, text) => {
 				try {
@@ -79,7 +79,7 @@ describe('serf regular expressions', () => {
 });
 
 describe('serf delegate', () => {
-	it('takes any bytes', () => {
+	it('does not throw on arbitrary bytes', () => {
 		const serf = attached();
 		fc.assert(
 			fc.property(fc.nat({ max: 10 }), fc.uint8Array(), (type, rest) => {
@@ -91,7 +91,7 @@ describe('serf delegate', () => {
 		);
 	});
 
-	it('takes any damage to real messages', () => {
+	it('does not throw on corrupted real messages', () => {
 		const { vectors = [], captured = [] } = vectorFile('serf') as object as {
 			vectors?: { hex: string }[];
 			captured?: { hex: string }[];

@@ -1,4 +1,4 @@
-// Packets: any bytes are read or refused, what is written is read back, and no packet outgrows its limit.
+// Packets: arbitrary bytes are decoded or rejected, messages round-trip, and no packet exceeds its size limit.
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -41,7 +41,7 @@ const read = (packet: Uint8Array, using = codec): RecordedPacket => {
 };
 
 describe('any bytes', () => {
-	/** Touches all that it is given, and counts. */
+	/** A handler that checks the bounds of every byte range and counts its calls. */
 	class Toucher implements PacketHandler {
 		calls = 0;
 		ping = (message: { node: ByteRange; sourceAddr: ByteRange; sourceNode: ByteRange }): void =>
@@ -108,7 +108,7 @@ describe('any bytes', () => {
 		});
 	};
 
-	it('are read or refused: 120,000 mutated packets', () => {
+	it('are decoded or rejected: 120,000 mutated packets', () => {
 		const corpus = samples();
 		const toucher = new Toucher();
 		fc.assert(
@@ -118,7 +118,7 @@ describe('any bytes', () => {
 				for (let i = 0; i < 1_200; i++) {
 					const sample = corpus[below(corpus.length)]!;
 					const packet = new Uint8Array(sample.subarray(0, below(4) === 0 ? below(sample.length + 1) : sample.length));
-					// The interesting bytes stand in front: half of the changes go there.
+					// Half of the mutations target the header bytes.
 					for (let changes = below(4); changes > 0 && packet.length > 0; changes--) {
 						packet[below(below(2) === 0 ? Math.min(16, packet.length) : packet.length)] = below(256);
 					}
@@ -130,7 +130,7 @@ describe('any bytes', () => {
 		expect(toucher.calls).toBeGreaterThan(60_000);
 	});
 
-	it('are read or refused: noise behind every type byte, in every layer', () => {
+	it('are decoded or rejected: random bytes after every type byte, in every layer', () => {
 		const keyring = new Keyring([new Uint8Array(16)], { nonce: () => new Uint8Array(12) });
 		const codecs = [
 			codec,
@@ -148,7 +148,7 @@ describe('any bytes', () => {
 	});
 });
 
-describe('what is written is read back', () => {
+describe('round trips', () => {
 	it('each message alone and all of them together, through every layer', () => {
 		const keyring = new Keyring([new Uint8Array(16)]);
 		const codecs = [{}, { label: 'blue' }, { keyring }, { label: 'blue', keyring, compress: true }].map((options) =>
@@ -209,7 +209,7 @@ describe('what is written is read back', () => {
 		);
 	});
 
-	it('requests for stream pings, and what they met', () => {
+	it('TCP ping requests and their results', () => {
 		fc.assert(
 			fc.property(
 				uint32,
@@ -229,7 +229,7 @@ describe('what is written is read back', () => {
 		);
 	});
 
-	it('requests and pages of view sync', () => {
+	it('state transfer requests and pages', () => {
 		const sums = fc.array(uint32, { minLength: 256, maxLength: 256 });
 		const sixteen = fc.uint8Array({ minLength: 16, maxLength: 16 });
 		const arguments_ = fc.tuple(uint32, uint32, sums, sixteen, fc.boolean(), fc.boolean(), fc.array(identity));
@@ -340,9 +340,9 @@ function writeAny(writer: MsgpackWriter, value: unknown): void {
 	} else writer.nil();
 }
 
-it('no packet of ours is taken for one of the original Longbow, encrypted ones with any nonce neither', () => {
+it('no packet of ours, encrypted or not, is mistaken for one of the original Longbow', () => {
 	const nonce = fc.uint8Array({ minLength: 12, maxLength: 12 });
-	// Half of the nonces begin as its header does, so that what follows decides.
+	// Half of the nonces start like the original's header, to exercise the later checks.
 	const likeness = fc
 		.tuple(fc.constantFrom(0, 1), nonce)
 		.map(([flags, rest]) => Uint8Array.of(flags, ...rest.slice(1)));

@@ -1,4 +1,4 @@
-// Streams under any chunking and any bytes: the same messages, or one WireError, within bounds.
+// Stream decoding gives the same messages or WireError under any chunking, with bounded memory.
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -64,7 +64,7 @@ function write(options: StreamOptions, message: StreamMessage): Uint8Array {
 	}
 }
 
-/** Pushes the stream cut at the given places, which may repeat. */
+/** Decodes the stream in chunks, split at the given offsets, which may repeat. */
 function read(options: StreamOptions, stream: Uint8Array, cuts: readonly number[]): StreamMessage[] {
 	const recorded = new RecordedStream();
 	const decoder = createStreamDecoder(options, 'listener', recorded);
@@ -128,7 +128,7 @@ describe('streams', () => {
 				const bit = place % (bytes.length * 8);
 				fc.pre(bit !== VERSION_BIT);
 				bytes[bit >> 3]! ^= 1 << (bit & 7);
-				// A longer length in the frame header waits for the rest of the frame: no message then, either.
+				// If the flip increased the frame length, the decoder waits for more data and yields no message.
 				const refused = outcome(() => read(options, bytes, []));
 				if (Array.isArray(refused)) expect(refused).toEqual([]);
 				else expect(refused).toBeOneOf(['cannot-decrypt', 'too-large']);
@@ -139,7 +139,7 @@ describe('streams', () => {
 });
 
 describe('envelopes', () => {
-	it('open to what was sealed, with the same additional data only', () => {
+	it('decrypt only with the same additional data', () => {
 		fc.assert(
 			fc.property(anyBytes(500), anyBytes(20), anyBytes(20), (plain, aad, other) => {
 				const envelope = keyring.seal(plain, aad);
@@ -149,7 +149,7 @@ describe('envelopes', () => {
 		);
 	});
 
-	it('give an envelope or a WireError for any bytes', () => {
+	it('throw only WireError for arbitrary bytes', () => {
 		fc.assert(fc.property(anyBytes(100), (bytes) => void outcome(() => keyring.open(bytes, bytes))));
 	});
 });
@@ -157,7 +157,7 @@ describe('envelopes', () => {
 describe('LZW', () => {
 	const symbols = fc.tuple(fc.constantFrom(1, 3, 15, 255), anyBytes(6_000));
 
-	it('returns what was compressed, and takes no byte more than allowed', () => {
+	it('round-trips, and enforces the exact output limit', () => {
 		fc.assert(
 			fc.property(symbols, ([mask, bytes]) => {
 				const input = bytes.map((byte) => byte & mask);
@@ -182,7 +182,7 @@ describe('LZW', () => {
 });
 
 describe('tags', () => {
-	it('are any bytes, and encode to what decodes to the same', () => {
+	it('round-trip, and decode from arbitrary bytes without throwing', () => {
 		fc.assert(fc.property(anyBytes(512), (meta) => void decodeTags(meta)));
 		const tags = fc.dictionary(fc.string({ maxLength: 40 }), fc.string({ maxLength: 40 }), { maxKeys: 4 });
 		fc.assert(

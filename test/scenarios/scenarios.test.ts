@@ -1,4 +1,4 @@
-// Golden transcripts: each file is run, and what the nodes say must be what it says (`npm run scenarios -- --rewrite`).
+// Runs each scenario and compares the transcript with its file. `npm run scenarios -- --rewrite` updates the files.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
@@ -23,7 +23,7 @@ describe('scenarios', () => {
 		});
 	}
 
-	it('there are at least twenty, and each says what it shows', () => {
+	it('there are at least twenty, each with a title', () => {
 		expect(files.length).toBeGreaterThanOrEqual(20);
 		for (const file of files)
 			expect(parseScript(readFileSync(`${import.meta.dirname}/${file}`, 'utf8')).title).not.toBe('');

@@ -18,22 +18,22 @@ export interface AgentProcess {
 	readonly child: ChildProcess;
 	/** Lines of its log so far, the newest last. */
 	readonly log: readonly string[];
-	/** Ends the process with the signal, at once by default, and waits until it is gone. Idempotent. */
+	/** Sends the signal (default SIGKILL) and waits for the process to exit. Idempotent. */
 	end(signal?: NodeJS.Signals): Promise<void>;
 }
 
 export interface AgentProcessOptions {
 	readonly join?: readonly string[];
 	readonly env?: NodeJS.ProcessEnv;
-	/** More arguments of the command. */
+	/** Additional command-line arguments. */
 	readonly args?: readonly string[];
-	/** Of another build. */
+	/** Path of the binary, for testing another build. */
 	readonly binary?: string;
 	/** Path of the Node.js that runs it. Default: this one. */
 	readonly node?: string;
 }
 
-/** Starts an agent and waits until its doors are open. @throws {Error} with what it wrote to stderr. */
+/** Starts an agent and waits until it is listening. @throws {Error} with its stderr if it fails to start. */
 export async function startAgentProcess(
 	name: string,
 	{ join = [], env = {}, args = [], binary = BINARY, node = process.execPath }: AgentProcessOptions = {},
@@ -76,7 +76,7 @@ interface Ready {
 	readonly metrics: string;
 }
 
-/** Reads the log until it says `ready`, and goes on reading, so that the agent can go on writing. */
+/** Resolves at the `ready` log line, and keeps draining the log so that the agent never blocks. */
 function ready(child: ChildProcess, log: string[]): Promise<Ready> {
 	let errors = '';
 	child.stderr?.on('data', (chunk: Buffer) => {

@@ -1,4 +1,4 @@
-// A terminal of the CLI whose streams are kept as text.
+// A CLI terminal that captures stdout and stderr.
 
 import { type Sink, Terminal, type TerminalOptions } from '../../agent/cli/terminal.ts';
 

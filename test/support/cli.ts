@@ -1,4 +1,4 @@
-// The built binary as a user runs it: a command line in, exit code and both streams out.
+// Runs the built binary and returns its exit code, stdout and stderr.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +14,7 @@ export interface CliResult {
 export interface CliOptions {
 	readonly env?: NodeJS.ProcessEnv;
 	readonly input?: string;
-	/** Of another build. */
+	/** Path of the binary, for testing another build. */
 	readonly binary?: string;
 }
 
@@ -36,7 +36,7 @@ export function cli(args: readonly string[], options: CliOptions = {}): Promise<
 	});
 }
 
-/** Looks until there is an answer. @throws {Error} naming what was waited for. */
+/** Polls until `look` returns a value. @throws {Error} with `what` on timeout. */
 export async function eventually<T>(
 	what: string,
 	look: () => T | undefined | Promise<T | undefined>,
@@ -51,7 +51,7 @@ export async function eventually<T>(
 	}
 }
 
-/** Whether the process still runs. In a container without an init nobody collects orphans, so one that has ended may still be listed. */
+/** Whether the process is running. Excludes zombies, which stay listed in a container without an init process. */
 export function isRunning(pid: number): boolean {
 	try {
 		process.kill(pid, 0);

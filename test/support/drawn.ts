@@ -1,4 +1,4 @@
-// Simulated runs whose hosts, weather and faults are drawn from a seed.
+// Simulation options with a random cluster size and fault profile, derived from a seed.
 
 import { drawWeather, type SimulateOptions } from '../../src/sim/index.ts';
 import { seededRandom } from '../../src/swim/index.ts';

@@ -36,17 +36,17 @@ const FACTS: ReturnType<FlightServerOptions['facts']> = {
 
 const opened: (() => Promise<void> | void)[] = [];
 
-/** Something to close when the test is over. */
+/** Registers a clean-up function for `closeAll`. */
 export function opens(close: () => Promise<void> | void): void {
 	opened.push(close);
 }
 
-/** Call it after each test. */
+/** Runs the registered clean-up functions. Call it after each test. */
 export async function closeAll(): Promise<void> {
 	for (const close of opened.splice(0)) await close();
 }
 
-/** On a free port of loopback. */
+/** Starts a Flight server on a free loopback port. */
 export async function serveFlight(options: Partial<FlightServerOptions> = {}): Promise<FlightServer> {
 	const source = testSource([testMember('b'), testMember('a', { state: 'suspect' }), testMember('zoë')]);
 	const defaults = { source, commands: COMMANDS, facts: () => FACTS, address: '127.0.0.1:0' };

@@ -1,4 +1,4 @@
-// The Grafana board as tests read it: every expression that it sends to Prometheus, its variables filled in.
+// Loads the Grafana dashboard and extracts its PromQL queries.
 
 import { readFileSync } from 'node:fs';
 

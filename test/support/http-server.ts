@@ -1,4 +1,4 @@
-// The HTTP service on loopback over a source in memory, closed by the test that opened it.
+// Starts the HTTP service on loopback with an in-memory status source.
 
 import { createHttpServer, type HttpServer, type HttpServerOptions } from '../../src/serve/http/index.ts';
 import { createMetrics } from '../../src/serve/metrics/index.ts';

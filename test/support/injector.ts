@@ -1,4 +1,4 @@
-// Somebody on the network of a test world who is no member: hand-made packets out, decoded packets in.
+// Injects forged packets into a simulated cluster from a non-member, and decodes recorded packets.
 
 import {
 	type Address,
@@ -19,12 +19,12 @@ export interface Claim {
 	readonly incarnation: number;
 	readonly address?: Address;
 	readonly tags?: Readonly<Record<string, string>>;
-	/** Default: what our own nodes say. */
+	/** Protocol versions. Default: those of longbow-mesh. */
 	readonly vsn?: readonly number[];
 }
 
 export const INJECTOR_ADDRESS: Address = { host: '10.66.6.6', port: 6_666 };
-/** Where nobody listens. */
+/** An address without a host. */
 export const NOWHERE: Address = { host: '10.99.0.1', port: 7_946 };
 
 export class Injector {
@@ -38,7 +38,7 @@ export class Injector {
 		this.#identities = new IdentityPool((meta) => this.codec.decodeTags(meta));
 	}
 
-	/** The packet arrives at once. */
+	/** Builds a packet and delivers it immediately. */
 	send(to: Host, write: (packet: PacketWriter) => void, from: Address = INJECTOR_ADDRESS, crc = false): void {
 		this.deliver(to, this.packet(write, crc), from);
 	}
@@ -64,7 +64,7 @@ export class Injector {
 		});
 	}
 
-	/** "This member is alive." */
+	/** Sends an alive message. */
 	alive(to: Host, claim: Claim): void {
 		this.send(to, (packet) => packet.message(this.codec.alive(this.identity(claim), claim.incarnation)));
 	}
@@ -73,7 +73,7 @@ export class Injector {
 		this.send(to, (packet) => packet.message(this.codec.suspect(utf8(name), incarnation, utf8(by))));
 	}
 
-	/** `by` = `name` is a goodbye. */
+	/** Sends a dead message, which means a leave if `by` equals `name`. */
 	dead(to: Host, name: string, incarnation: number, by: string): void {
 		this.send(to, (packet) => packet.message(this.codec.dead(utf8(name), incarnation, utf8(by))));
 	}

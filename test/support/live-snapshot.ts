@@ -1,9 +1,9 @@
-// Live snapshots for tests of what shows them: members by a line each, seen from one of them at a fixed time.
+// Builders of live snapshots for tests of the views, at a fixed time.
 
 import { type EventObject, type LiveMember, type LiveSnapshot, probeMark } from '../../src/status/index.ts';
 import { type MemberState, State } from '../../src/swim/index.ts';
 
-/** 2026-11-22T14:02:34Z, when the snapshots are told. */
+/** The time of the snapshots: 2026-11-22T14:02:34Z. */
 export const AT: number = Date.UTC(2026, 10, 22, 14, 2, 34);
 
 export function liveMember(ID: string, state: MemberState = 'alive', fields: Partial<LiveMember> = {}): LiveMember {
@@ -30,7 +30,7 @@ export function liveMember(ID: string, state: MemberState = 'alive', fields: Par
 	};
 }
 
-/** Marks of probes that took so long. */
+/** Encodes a probe history with these round-trip times. */
 export function rtts(ms: readonly number[]): string {
 	return ms.map((each) => probeMark('direct', each)).join('');
 }
@@ -43,7 +43,7 @@ export function stateEvent(seq: number, member: string, from: string, to: string
 	return { seq, at: new Date(AT - 60_000 + seq * 1_004).toISOString(), type: 'state', member, from, to, reason };
 }
 
-/** The first member tells it. */
+/** A snapshot as seen by the first member. */
 export function liveSnapshot(members: readonly LiveMember[], fields: Partial<LiveSnapshot> = {}): LiveSnapshot {
 	const counts: Record<MemberState, number> = { alive: 0, suspect: 0, dead: 0, left: 0 };
 	for (const { Status } of members) counts[(Object.keys(counts) as MemberState[])[Status] as MemberState]++;

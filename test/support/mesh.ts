@@ -1,10 +1,10 @@
-// Meshes for tests: started with little patience, closed after each test, compared by view, digest and ring.
+// Starts test nodes with short timeouts, closes them after each test, and waits for convergence.
 
 import { afterEach } from 'vitest';
 import { createMesh, type Mesh, type MeshEvent, type MeshOptions } from '../../src/mesh/index.ts';
 import { until } from './until.ts';
 
-/** A tenth of the defaults' patience, so that a death takes a second. */
+/** Short timeouts, so that a death takes about a second. */
 export const QUICK: MeshOptions = {
 	protocolPeriodMs: 100,
 	ackTimeoutMs: 50,
@@ -21,7 +21,7 @@ afterEach(async () => {
 	await Promise.all(running.splice(0).map((mesh) => mesh.close()));
 });
 
-/** `create`: that of another build. */
+/** Starts a node on loopback. Pass `create` to use another build. */
 export async function start(name: string, options: MeshOptions = {}, create = createMesh): Promise<Mesh> {
 	const mesh = await create({ ...QUICK, name, bindHost: '127.0.0.1', port: 0, ...options });
 	running.push(mesh);
@@ -36,7 +36,7 @@ export function names(mesh: Mesh): string {
 	return mesh.members.map((member) => member.name).join(' ');
 }
 
-/** Until all hold one view of these members, by names, by digest and by ring. */
+/** Waits until all nodes have the expected member names, and the same digest and ring. */
 export async function agree(meshes: readonly Mesh[], expected: string): Promise<void> {
 	const [first] = meshes as [Mesh];
 	await until(`all see ${expected}`, () =>
@@ -50,7 +50,7 @@ export async function agree(meshes: readonly Mesh[], expected: string): Promise<
 	);
 }
 
-/** Everything that `mesh` tells, from now on. */
+/** Collects all future events of `mesh`. */
 export function log(mesh: Mesh): MeshEvent[] {
 	const events: MeshEvent[] = [];
 	mesh.on('event', (event) => events.push(event));

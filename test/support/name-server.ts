@@ -15,9 +15,9 @@ export interface NameServer {
 	readonly address: string;
 	/** By name. A name without an entry does not exist (NXDOMAIN); one with an empty list has no record. */
 	readonly zone: Map<string, readonly NameRecord[]>;
-	/** Types that are not answered but by this: a code of the server's refusal, or nothing at all. */
+	/** Record types whose queries fail with SERVFAIL or get no response. */
 	readonly broken: Map<RecordType, 'silence' | 'SERVFAIL'>;
-	/** Every question, as `type name`. */
+	/** Every query received, as `type name`. */
 	readonly questions: string[];
 	close(): Promise<void>;
 }
@@ -28,7 +28,7 @@ const RESPONSE = 0x8180;
 const SERVFAIL = 2;
 const NXDOMAIN = 3;
 const HEADER_BYTES = 12;
-/** Points at the name of the question. */
+/** A compression pointer to the name in the question section. */
 const SAME_NAME = 0xc000 | HEADER_BYTES;
 
 /** Opens on a free port of loopback. */
@@ -75,7 +75,7 @@ function reply(query: Buffer, end: number, code: number, rows: readonly NameReco
 	const head = Buffer.from(query.subarray(0, end));
 	head.writeUInt16BE(RESPONSE | code, 2);
 	head.writeUInt16BE(rows.length, 6);
-	// Whatever else the question brought along, such as EDNS, is left out.
+	// Omit the authority and additional sections, such as EDNS.
 	head.writeUInt32BE(0, 8);
 	return Buffer.concat([head, ...rows.map(answer)]);
 }

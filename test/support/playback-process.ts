@@ -5,15 +5,15 @@ import { once } from 'node:events';
 import { BINARY, eventually } from './cli.ts';
 
 export interface PlaybackProcess {
-	/** Of the dashboard. */
+	/** The dashboard URL. */
 	readonly url: string;
-	/** Both streams so far. */
+	/** stdout and stderr so far. */
 	output(): string;
 	/** Ctrl-C. Resolves to the exit code. */
 	end(): Promise<number | null>;
 }
 
-/** Starts it, and waits until it says where it serves. It is killed when it does not. */
+/** Starts a playback and waits for its URL. Kills the process on failure. */
 export async function startPlayback(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<PlaybackProcess> {
 	const child = spawn(process.execPath, [BINARY, ...args], {
 		env: { PATH: process.env.PATH, LANG: 'C.UTF-8', ...env },

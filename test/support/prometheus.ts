@@ -1,4 +1,4 @@
-// A real Prometheus that scrapes quickly, with its data in a temporary folder.
+// Runs a real Prometheus with a short scrape interval and a temporary data directory.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,14 +8,14 @@ import { join } from 'node:path';
 import { freePort } from './ports.ts';
 
 export interface Prometheus {
-	/** Of its own HTTP API. */
+	/** URL of the query API. */
 	readonly api: string;
 	/** The newest value of each series by its instance; empty while Prometheus has none, or is not up yet. */
 	query(expression: string): Promise<Record<string, number>>;
 	end(): Promise<void>;
 }
 
-/** `targets`: `host:port` of each. */
+/** Starts Prometheus with scrape targets given as `host:port`. */
 export async function startPrometheus(targets: readonly string[], metricsPath = '/metrics'): Promise<Prometheus> {
 	const folder = await mkdtemp(join(tmpdir(), 'longbow-prometheus-'));
 	const job = { job_name: 'longbow', metrics_path: metricsPath, static_configs: [{ targets }] };

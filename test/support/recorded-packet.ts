@@ -1,4 +1,4 @@
-// A packet handler that writes down what it is called with, in memberlist's words.
+// A packet handler that records messages with memberlist's type and field names.
 
 import type {
 	Accusation,

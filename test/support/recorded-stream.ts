@@ -1,4 +1,4 @@
-// A StreamHandler that writes down what it is told, for tests of the stream decoder.
+// A StreamHandler that records messages, for tests of the stream decoder.
 
 import type { PushPull, StreamHandler } from '../../src/swim/index.ts';
 

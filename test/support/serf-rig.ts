@@ -1,4 +1,4 @@
-// A serf delegate with a machine that writes down what it is told to do, and messages for it.
+// A Serf delegate attached to a host that records its calls, and builders of Serf messages.
 
 import { createSerfDelegate, type SerfDelegate } from '../../src/serf/delegate.ts';
 import { encodeState, type SerfState, type UserEvent } from '../../src/serf/messages.ts';
@@ -24,7 +24,7 @@ export interface Rig {
 	readonly serf: SerfDelegate;
 	readonly broadcasts: { readonly body: Uint8Array; readonly key: string | undefined }[];
 	readonly sent: { readonly to: Address; readonly body: Uint8Array }[];
-	/** Names of members that the delegate removed; with `!` if they are to be forgotten. */
+	/** Names of the members that the delegate removed, marked with `!` if pruned. */
 	readonly removed: string[];
 	readonly heard: UserEvent[];
 	readonly asked: AskedQuery[];
@@ -72,7 +72,7 @@ const QUERY: Query = {
 };
 let queries = 42;
 
-/** Each has an id of its own, unless it is given. */
+/** Encodes a query, with a unique ID by default. */
 export function query(fields: Partial<Query> = {}): Uint8Array {
 	return encodeQuery({ ...QUERY, id: ++queries, ...fields });
 }

@@ -1,4 +1,4 @@
-// The servers that services have: each with a page of its own, and a node's handler under `/ops/mesh`.
+// Servers of common HTTP frameworks, each with its own route and a node's handler under `/ops/mesh`.
 
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
@@ -10,7 +10,7 @@ import { testPackage } from './test-packages.ts';
 
 export const PATH = '/ops/mesh';
 
-/** What the tests use of Express and Fastify. */
+/** The parts of Express and Fastify that the tests use. */
 type Express = () => RequestListener & {
 	use(path: string, handler: Handler): void;
 	get(path: string, answer: (request: object, response: { send(text: string): void }) => void): void;

@@ -1,10 +1,10 @@
-// The read model over simulated hosts: what the views would show of them.
+// Provides a StatusSource for each simulated host.
 
 import { hostStatus, type SimHost } from '../../src/sim/index.ts';
 import type { NodeStatus, StatusSource } from '../../src/status/index.ts';
 import type { Host, World } from './world.ts';
 
-/** Call it before the first host starts; it gives the source of each host from then on. */
+/** Returns a lookup of each host's status source. Call it before the first host starts. */
 export function followStatus(world: World): (host: Host) => StatusSource {
 	const statuses = new Map<SimHost, NodeStatus>();
 	world.sim.observe({

@@ -1,4 +1,4 @@
-// Kills nodes while they write their state, and opens what is left.
+// Kills nodes while they write their state file, and checks that it is still readable.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,13 +15,13 @@ const WRITER = fileURLToPath(new URL('./state-writer.mjs', import.meta.url));
 const LONGEST_MS = 40;
 
 export interface Kills {
-	/** Kills between the first write of a file and its renaming. */
+	/** Kills that happened between creating the temporary file and renaming it. */
 	readonly unfinished: number;
 	/** Number of states with and without the key that the writer adds and removes. */
 	readonly found: { readonly more: number; readonly less: number };
 }
 
-/** @throws {Error} if a state is not whole. */
+/** @throws {Error} if a state file is corrupt. */
 export async function killWriters(count: number, seed: number): Promise<Kills> {
 	const folder = await mkdtemp(join(tmpdir(), 'longbow-kills-'));
 	const random = seededRandom(seed);
@@ -34,7 +34,7 @@ export async function killWriters(count: number, seed: number): Promise<Kills> {
 			const child = spawn(process.execPath, [WRITER, folder], { stdio: ['ignore', 'pipe', 'inherit'] });
 			await once(child.stdout, 'data');
 			const at = performance.now() + randomBelow(random, LONGEST_MS);
-			// Every second one dies in the middle of a write. Without a pause: that moment is short.
+			// Kill every second writer mid-write. Busy-wait, because that window is short.
 			const isDue = (): boolean => performance.now() >= at && (kill % 2 === 0 || existsSync(next));
 			while (!isDue());
 			child.kill('SIGKILL');

@@ -1,4 +1,4 @@
-// A node that changes its keys without a pause, so that it always writes its state. Its only argument is the folder.
+// A node that changes its keys in a loop, so that it constantly writes its state. The argument is the state directory.
 
 import { createMesh } from '../../dist/esm/mesh.js';
 

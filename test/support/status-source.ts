@@ -1,4 +1,4 @@
-// A StatusSource in memory, for tests of the views: members by a line each, a clock that the test sets.
+// An in-memory StatusSource with a settable clock, for tests of the views.
 
 import type { RingView } from '../../src/ring/index.ts';
 import { EventLog, Evidence, type LiveAbout, LiveHistory, type StatusSource } from '../../src/status/index.ts';
@@ -40,7 +40,7 @@ export function testMember(name: string, fields: Partial<Member> = {}): Member {
 	};
 }
 
-/** The first member is the node itself. The ring owns every key by its alive and suspect members in turn. */
+/** The first member is the local node. The ring contains the alive and suspect members. */
 export function testSource(members: Member[] = [testMember('a')]): TestSource {
 	const listeners = new Set<(event: MeshEvent) => void>();
 	const selfName = members[0]?.name ?? '';

@@ -1,4 +1,4 @@
-// Packages of test/tools: servers and SDKs that a service has and this repository does not import.
+// Loads third-party servers and SDKs from test/tools.
 
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -20,7 +20,7 @@ export function hasPackages(what: string, ...names: readonly string[]): boolean 
 	return false;
 }
 
-/** What `import` of the package would give. Its types are those that the caller expects, because it may not be installed. */
+/** Loads a package. The caller supplies the types, because it may not be installed. */
 export function testPackage<Exports>(name: string): Exports {
 	return load(name) as Exports;
 }

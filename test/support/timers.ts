@@ -1,4 +1,4 @@
-// Stands in for src/timers in our own tests, so that their fake timers reach the library. vitest.config.ts says so.
+// Replaces src/timers in tests (see vitest.config.ts), so that fake timers affect the library.
 
 type Timers = typeof import('../../src/timers/index.ts');
 

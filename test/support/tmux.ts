@@ -1,4 +1,4 @@
-// A real terminal, by tmux: a program in a window of a given size, keys in, the screen out.
+// Runs a program in a tmux terminal, sends it keys and reads the screen.
 
 import { execFile, execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -10,16 +10,16 @@ import { eventually } from './cli.ts';
 const run = promisify(execFile);
 
 export interface Screen {
-	/** What is on it, one string a row, without trailing blanks. */
+	/** The screen's rows, without trailing spaces. */
 	rows(): Promise<string[]>;
-	/** Waits until its text fits, and gives it. */
+	/** Waits until the screen matches the pattern, and returns its text. */
 	shows(pattern: RegExp, withinMs?: number): Promise<string>;
-	/** Types a text, as it is. */
+	/** Types literal text. */
 	type(text: string): Promise<void>;
 	/** Presses a key by tmux's name for it: `Tab`, `Enter`, `Down`, `C-c`. */
 	press(key: string): Promise<void>;
 	resize(columns: number, rows: number): Promise<void>;
-	/** What tmux knows of the terminal: `alternate_on`, `cursor_flag`, `pane_pid`, … */
+	/** Reads a tmux format variable, such as `alternate_on`, `cursor_flag` or `pane_pid`. */
 	fact(name: string): Promise<string>;
 	close(): void;
 }
@@ -30,13 +30,13 @@ export interface ScreenOptions {
 	readonly env?: Readonly<Record<string, string>>;
 }
 
-/** Opens a terminal that runs `command`, and nothing of the environment but `env`. */
+/** Opens a terminal that runs `command` with a minimal environment plus `env`. */
 export function openScreen(command: readonly string[], options: ScreenOptions = {}): Screen {
 	const { columns = 80, rows = 24, env = {} } = options;
 	const folder = mkdtempSync(join(tmpdir(), 'longbow-tmux-'));
 	const socket = join(folder, 'socket');
 	const base = ['-u', '-f', '/dev/null', '-S', socket];
-	// A shell would write its history into the folder while that is removed.
+	// Disable shell history, which would be written while the directory is being removed.
 	const serverEnv = { PATH: process.env.PATH, LANG: 'C.UTF-8', HOME: folder, HISTFILE: '/dev/null', ...env };
 	const tmux = async (...args: string[]): Promise<string> =>
 		(await run('tmux', [...base, ...args], { env: serverEnv })).stdout;
@@ -49,7 +49,7 @@ export function openScreen(command: readonly string[], options: ScreenOptions = 
 		try {
 			execFileSync('tmux', [...base, 'kill-server'], { stdio: 'ignore' });
 		} catch {
-			// It has ended with its program.
+			// tmux has already exited with its program.
 		}
 		rmSync(folder, { recursive: true, force: true });
 	}

@@ -1,9 +1,9 @@
-// Programs that a test needs beside Node: where one is missing, the test says so and is skipped.
+// Detects external programs, so that tests can be skipped with a warning.
 
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-/** Whether all of them are in the path; if not, says what is not checked without them. */
+/** Whether all programs are on the PATH. If not, warns that `what` is not checked. */
 export function hasTools(what: string, ...names: readonly string[]): boolean {
 	const missing = names.filter((name) => !isInPath(name));
 	if (missing.length > 0) console.warn(`NOT CHECKED: ${what}: not installed: ${missing.join(', ')}`);

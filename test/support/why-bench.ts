@@ -1,4 +1,4 @@
-// A simulated cluster whose hosts are asked why: faults go in, conclusions come out.
+// A simulated cluster for testing the diagnoses of `why`.
 
 import { type StatusSource, type WhyDocument, whyDocument } from '../../src/status/index.ts';
 import { followStatus } from './sim-status.ts';
@@ -7,13 +7,13 @@ import { type Host, type HostOptions, World } from './world.ts';
 export interface Bench {
 	readonly world: World;
 	readonly hosts: Host[];
-	/** What the views of this host show. */
+	/** The status source of a host. */
 	source(host: Host): StatusSource;
 	/** `at` in milliseconds of the wall clock since 1970. */
 	why(observer: number, member: number | string, at?: number): WhyDocument;
 }
 
-/** So many hosts, n0 and on, that know each other and have been well for a while. */
+/** A converged, healthy cluster of the hosts n0, n1, … */
 export function bench(
 	count: number,
 	options: ConstructorParameters<typeof World>[0] = { streams: false },

@@ -1,11 +1,11 @@
-// What the commands print that ask an agent: on a terminal and piped, for people and as JSON.
+// Golden output of the commands that query an agent: on a terminal and piped, as text and as JSON.
 
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { FlightServer } from '../../../src/serve/flight/index.ts';
 import { NOW_MS, openMesh } from './asking-mesh.ts';
 import { expectGolden, run, shown } from './golden.ts';
 
-/** How a line ends that is run on a terminal; without it, the output goes into a pipe. */
+/** Suffix of command lines that run on a terminal instead of a pipe. */
 const ON_TERMINAL = ' # on a terminal';
 
 const LINES: Readonly<Record<string, readonly string[]>> = {
@@ -150,18 +150,18 @@ async function session(line: string): Promise<string> {
 	return shown(`longbow-mesh ${line}`, await run([...words, '--utc'], { isTTY, env }));
 }
 
-/** What differs from run to run. */
-function steady(text: string): string {
+/** Masks values that differ between runs. */
+function normalize(text: string): string {
 	return text.replaceAll(/"tookMs":\d+/g, '"tookMs":<ms>').replaceAll(/(members known), .*/g, '$1, <ms>');
 }
 
 it.each(Object.entries(LINES))('%s', async (command, lines) => {
 	const sessions: string[] = [];
 	for (const line of lines) sessions.push(await session(line));
-	await expectGolden(command, steady(sessions.join('\n')));
+	await expectGolden(command, normalize(sessions.join('\n')));
 });
 
-it.each(Object.entries(LINES))('%s is shown to people and programs, on a terminal and in a pipe', (_command, lines) => {
+it.each(Object.entries(LINES))('%s is covered as text and JSON, on a terminal and piped', (_command, lines) => {
 	const kinds = new Set(lines.map((line) => `${line.includes('--json')} ${line.endsWith(ON_TERMINAL)}`));
 	expect([...kinds].sort()).toEqual(['false false', 'false true', 'true false', 'true true']);
 });

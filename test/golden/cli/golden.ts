@@ -1,4 +1,5 @@
-// What the commands print, held against files beside this one: `npx vitest run --project golden test/golden/cli -u` rewrites them.
+// Compares command output with the golden files in this directory. `npx vitest run --project golden test/golden/cli -u`
+// updates them.
 
 import { join } from 'node:path';
 import { expect } from 'vitest';
@@ -27,7 +28,7 @@ export async function run(
 	return { code, out: streams.out(), err: streams.err() };
 }
 
-/** A run as a file shows it: the command, both streams, the exit code; escape bytes are made visible. */
+/** Formats a run for a golden file: command, stdout, stderr and exit code, with escape bytes made visible. */
 export function shown(command: string, { code, out, err }: Transcript): string {
 	const parts = [
 		`$ ${command}`,

@@ -1,4 +1,4 @@
-// Frames of the monitor, drawn of fixed snapshots at fixed sizes.
+// Golden frames of the monitor, drawn from fixed snapshots at fixed sizes.
 
 import { describe, it } from 'vitest';
 import { frame, type Size } from '../../../agent/monitor/frame.ts';
