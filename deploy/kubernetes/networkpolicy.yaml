@@ -1,4 +1,4 @@
-# Example NetworkPolicy
+# Allows gossip between the pods. TCP is needed to detect a crashed process before the suspicion timeout.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -14,4 +14,6 @@ spec:
               app.kubernetes.io/name: longbow
       ports:
         - protocol: UDP
+          port: 7946
+        - protocol: TCP
           port: 7946

@@ -1,4 +1,4 @@
-# What provider k8s needs: the pods' ServiceAccount, here the default one of the namespace default, reads the pods beside it.
+# Lets the default ServiceAccount read the pods of its namespace, as the k8s provider requires.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -13,7 +13,7 @@ spec:
       labels:
         app.kubernetes.io/name: longbow
     spec:
-      # What a namespace with the pod security profile "restricted" asks for.
+      # Required by the pod security profile "restricted".
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
@@ -21,7 +21,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: longbow
-        # Placeholder that no registry can have. Set your own image: see README.md beside this file.
+        # A placeholder that cannot be pulled. Set your own image: see README.md.
         image: registry.invalid/longbow-mesh
         env:
         - name: LONGBOW_GOSSIP_ENABLED

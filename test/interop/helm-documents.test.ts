@@ -114,7 +114,15 @@ describe.runIf(present)('the plain manifests', () => {
 	it('allow port 7946 over UDP and TCP only between the pods', () => {
 		expect(only(built(), 'NetworkPolicy').spec).toEqual({
 			podSelector: { matchLabels: POD_LABELS },
-			ingress: [{ from: [{ podSelector: { matchLabels: POD_LABELS } }], ports: [{ protocol: 'UDP', port: 7946 }] }],
+			ingress: [
+				{
+					from: [{ podSelector: { matchLabels: POD_LABELS } }],
+					ports: [
+						{ protocol: 'UDP', port: 7946 },
+						{ protocol: 'TCP', port: 7946 },
+					],
+				},
+			],
 		});
 	});
 
