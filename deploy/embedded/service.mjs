@@ -20,7 +20,7 @@ mesh.on('rebalance', (ring) => {
 const server = createServer(async (request, response) => {
 	const { url, headers } = request;
 	if (url.startsWith('/mesh/')) return pages(request, response);
-	// The owner of the key, then the next in line. What another pod has passed on is answered here.
+	// Try the owner of the key, then its successor. Forwarded requests are always handled locally.
 	for (const { name, tags } of headers['x-passed-on'] ? [mesh.self] : mesh.route(url, 2)) {
 		if (name === mesh.name) {
 			if (!cache.has(url)) cache.set(url, `${url} from ${name}\n`); // your work

@@ -66,7 +66,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: cache
-          # Placeholder that no registry can have: set your own image.
+          # A placeholder that cannot be pulled. Set your own image.
           image: registry.invalid/cache
           env:
             - name: POD_IP
@@ -117,7 +117,7 @@ spec:
       port: 80
       targetPort: http
 ---
-# Gossip between the pods alone; HTTP from the namespace. Add a rule for your ingress controller and for Prometheus.
+# Allows gossip between the pods and HTTP from the namespace. Add rules for your ingress controller and Prometheus.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# The agent as an image: built from this checkout, run as nobody in particular, with the Kubernetes client that provider k8s needs.
+# The agent image: built from this checkout, run as a non-root user, with the Kubernetes client for discovery.
 #   buildah bud --format docker -t longbow:dev -f deploy/image/Dockerfile .      (or docker build)
 # The default format of buildah, OCI, has no HEALTHCHECK.
 ARG NODE_IMAGE=docker.io/library/node:26-bookworm-slim
@@ -12,9 +12,9 @@ COPY scripts scripts
 COPY src src
 COPY agent agent
 COPY dashboard dashboard
-# Only the bundles: types were checked where the commit was made.
+# Bundle without type checking, which CI does.
 RUN node scripts/bundle.mjs
-# What is left is the optional peer, in the version of the lock file. Nobody reads its types and maps here.
+# Keep only the optional peer dependency, at its locked version, without type declarations and source maps.
 RUN npm pkg delete devDependencies \
 	&& npm pkg set "dependencies[@kubernetes/client-node]=$(node -p "require('./package.json').peerDependencies['@kubernetes/client-node']")" \
 	&& npm prune \
@@ -36,10 +36,10 @@ COPY --from=build /src/dist/agent dist/agent
 COPY --from=build /src/dist/dashboard dist/dashboard
 COPY deploy/image/healthcheck.mjs ./
 RUN ln -s /opt/longbow-mesh/dist/agent/longbow-mesh.js /usr/local/bin/longbow-mesh
-# A number, as Kubernetes cannot tell whether a name is root.
+# Numeric, so that Kubernetes can verify runAsNonRoot.
 USER 1000:1000
 EXPOSE 7946/udp 7946/tcp 3001/tcp 9090/tcp
 HEALTHCHECK --interval=10s --timeout=3s --start-period=15s CMD ["node", "healthcheck.mjs"]
-# SIGTERM says goodbye to the mesh.
+# On SIGTERM the agent leaves the cluster gracefully.
 ENTRYPOINT ["longbow-mesh"]
 CMD ["agent"]

@@ -1,4 +1,4 @@
-// Whether the agent in this container runs: asks its /healthz, wherever LONGBOW_METRICS_ADDR has put it.
+// Container health check: requests the agent's /healthz at LONGBOW_METRICS_ADDR.
 
 const [, host = '', port = '9090'] = /^(.*):(\d+)$/.exec(process.env.LONGBOW_METRICS_ADDR?.trim() ?? '') ?? [];
 const everywhere = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '[::]': '[::1]' };

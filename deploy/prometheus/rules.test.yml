@@ -27,7 +27,7 @@ tests:
         exp_samples: [{ labels: '{alertname="LongbowMemberDied",job="longbow"}', value: 1 }]
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 9m, exp_samples: [] }
 
-  - name: the mesh is split, and one member is alone; a mesh of one is not
+  - name: a split with an isolated member fires; a single-node cluster does not
     interval: 15s
     input_series:
       - { series: 'gossip_active_members{job="longbow",instance="a"}', values: 3x4 2x36 }
@@ -46,7 +46,7 @@ tests:
         eval_time: 8m
         exp_samples: [{ labels: '{alertname="LongbowViewsDisagree",job="longbow"}', value: 1 }]
 
-  - name: a node is slow, and stands still again and again
+  - name: a node is slow, and stalls repeatedly
     interval: 15s
     input_series:
       - { series: 'gossip_health_score{job="longbow",instance="a"}', values: 0x4 4x60 }
@@ -59,7 +59,7 @@ tests:
           - { labels: '{alertname="LongbowNodeSlow",job="longbow",instance="a"}', value: 1 }
           - { labels: '{alertname="LongbowNodeStalls",job="longbow",instance="b"}', value: 1 }
 
-  - name: healthy members are suspected; two of them once is nothing
+  - name: frequent false suspicions fire; two do not
     interval: 1m
     input_series:
       - series: gossip_member_state_changes_total{job="longbow",instance="a",from="suspect",to="alive"}
@@ -71,7 +71,7 @@ tests:
         eval_time: 15m
         exp_samples: [{ labels: '{alertname="LongbowFalseSuspicions",job="longbow"}', value: 1 }]
 
-  - name: UDP is blocked to somebody
+  - name: UDP is blocked to a member
     interval: 1m
     input_series:
       - { series: 'gossip_members_by_path{job="longbow",instance="a",path="stream"}', values: 0x2 1x20 }
@@ -82,7 +82,7 @@ tests:
         eval_time: 10m
         exp_samples: [{ labels: '{alertname="LongbowUdpBlocked",job="longbow"}', value: 1 }]
 
-  - name: another cluster knocks; a flood of something else is none
+  - name: packets of another cluster fire; other rejected packets do not
     interval: 1m
     input_series:
       - { series: 'gossip_rejected_total{job="longbow",instance="a",reason="bad-label"}', values: 0+5x30 }
@@ -102,7 +102,7 @@ tests:
         eval_time: 25m
         exp_samples: [{ labels: '{alertname="LongbowDiscoveryFails",instance="a",provider="dns"}', value: 1 }]
 
-  - name: news piles up
+  - name: the gossip queue backs up
     interval: 1m
     input_series:
       - { series: 'gossip_queue_oldest_seconds{job="longbow",instance="a"}', values: 1x10 40x30 }
@@ -112,8 +112,8 @@ tests:
         eval_time: 15m
         exp_samples: [{ labels: '{alertname="LongbowNewsPilesUp",instance="a"}', value: 1 }]
 
-  # Each of three members says goodbye, is away for 30 s, and starts anew with its counters at 0.
-  - name: a rolling restart wakes nobody
+  # Each of three members leaves, is down for 30 s, and restarts with its counters at 0.
+  - name: a rolling restart fires no alert
     interval: 15s
     input_series:
       - { series: 'up{job="longbow",instance="a"}', values: 1x4 0x1 1x40 }

@@ -16,7 +16,7 @@ groups:
           severity: warning
         annotations:
           summary: A member did not answer and did not refute in time.
-          description: "Members of {{ $labels.job }} declared somebody dead within 5 minutes. Ask one of them: longbow-mesh members --state dead, then longbow-mesh why MEMBER."
+          description: "Members of {{ $labels.job }} declared a member dead in the last 5 minutes. Run on one of them: longbow-mesh members --state dead, then longbow-mesh why MEMBER."
       - alert: LongbowViewsDiffer
         expr: max by (namespace, job) (gossip_active_members) != min by (namespace, job) (gossip_active_members)
         for: 2m
@@ -24,52 +24,52 @@ groups:
           severity: critical
         annotations:
           summary: Members have seen different numbers of active members for 2 minutes.
-          description: "{{ $labels.job }} may be split: a NetworkPolicy, a partition, or a wrong label or key. Run longbow-mesh doctor --only views on the one that sees least."
+          description: "{{ $labels.job }} may be split: a NetworkPolicy, a partition, or a wrong label or key. Run longbow-mesh doctor --only views on the node with the fewest members."
       - alert: LongbowViewsDisagree
         expr: max by (namespace, job) (gossip_views{verdict="differ"}) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: A member has heard for 5 minutes of a view that differs from its own.
-          description: "News does not reach everybody in {{ $labels.job }}. longbow-mesh doctor --only views names the members and what they lack."
+          summary: The views of some members have differed for 5 minutes.
+          description: "Updates do not reach every member in {{ $labels.job }}. longbow-mesh doctor --only views names the members and what they lack."
       - alert: LongbowAlone
         expr: gossip_active_members == 1 and on (namespace, job) count by (namespace, job) (gossip_active_members) > 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: A member has known nobody but itself for a minute.
-          description: "{{ $labels.instance }} finds nobody of {{ $labels.job }}. Run there: longbow-mesh doctor."
+          summary: A member has had no peers for a minute.
+          description: "{{ $labels.instance }} finds no other member of {{ $labels.job }}. Run there: longbow-mesh doctor."
       - alert: LongbowNodeSlow
         expr: gossip_health_score >= 3
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: A node has doubted its own verdicts for 5 minutes.
+          summary: A node has had poor local health for 5 minutes.
           description: "{{ $labels.instance }} gets its acks late: too little CPU, or a bad link. It probes more slowly and declares others dead later. Run there: longbow-mesh doctor --only clock,timing."
       - alert: LongbowNodeStalls
         expr: increase(gossip_stalls_total[10m]) > 2
         labels:
           severity: warning
         annotations:
-          summary: A process was not run for longer than a protocol period, again and again.
-          description: "{{ $labels.instance }}: raise its CPU limit, or move synchronous work to a worker. Others may suspect it meanwhile; longbow-mesh doctor --only clock shows how long it stood."
+          summary: A process has repeatedly stalled for longer than a protocol period.
+          description: "{{ $labels.instance }}: raise its CPU limit, or move synchronous work to a worker. Others may suspect it meanwhile; longbow-mesh doctor --only clock shows how long it stalled."
       - alert: LongbowFalseSuspicions
         expr: max by (namespace, job) (increase(gossip_member_state_changes_total{from="suspect",to="alive"}[10m])) > 5
         labels:
           severity: warning
         annotations:
           summary: Healthy members are suspected and refute.
-          description: "Acks in {{ $labels.job }} take longer than ackTimeout, or packets are lost. longbow-mesh doctor --only timing proposes values out of what it measures."
+          description: "Acks in {{ $labels.job }} take longer than ackTimeout, or packets are lost. longbow-mesh doctor --only timing suggests values based on its measurements."
       - alert: LongbowUdpBlocked
         expr: max by (namespace, job) (gossip_members_by_path{path="stream"}) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: Members have been reached over TCP alone for 5 minutes.
+          summary: Members have been reachable only over TCP for 5 minutes.
           description: "UDP 7946 is closed somewhere in {{ $labels.job }}, most often by a rule that lists TCP only. Run longbow-mesh doctor --only udp-out,udp-in."
       - alert: LongbowStrangers
         expr: sum by (namespace, job, instance) (increase(gossip_rejected_total{reason=~"bad-label|cannot-decrypt"}[5m])) > 10
@@ -77,7 +77,7 @@ groups:
           severity: warning
         annotations:
           summary: Packets with another label or key arrive.
-          description: "Another cluster reaches {{ $labels.instance }}, or a member has the wrong label or key. Nothing was merged. longbow-mesh doctor --only label says from where."
+          description: "Another cluster reaches {{ $labels.instance }}, or a member has the wrong label or key. Nothing was merged. longbow-mesh doctor --only label shows the source."
       - alert: LongbowDiscoveryFails
         expr: sum by (namespace, job, instance, provider) (increase(gossip_discovery_errors_total[10m])) > 3
         for: 10m
@@ -85,12 +85,12 @@ groups:
           severity: warning
         annotations:
           summary: Discovery has failed for 20 minutes.
-          description: "Provider {{ $labels.provider }} of {{ $labels.instance }} gives no answer. The mesh goes on; new members are found only through those who know them. longbow-mesh doctor --only discovery."
+          description: "Provider {{ $labels.provider }} of {{ $labels.instance }} is failing. The cluster keeps running, but this node learns of new members only by gossip. Run longbow-mesh doctor --only discovery."
       - alert: LongbowNewsPilesUp
         expr: gossip_queue_oldest_seconds > 30
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: News has been waiting to spread for more than 30 seconds.
+          summary: Updates have been queued for more than 30 seconds.
           description: "More changes in {{ $labels.job }} than packets can carry, seen by {{ $labels.instance }}: does something set tags in a loop, or do members come and go?"

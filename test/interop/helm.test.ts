@@ -74,7 +74,7 @@ describe.runIf(present)('the notes', () => {
 	it('show no label for Serf, and no encryption warning when keys are set', async () => {
 		const notes = await renderNotes(release('serf'));
 		expect(notes).toContain('label      none');
-		expect(notes).toContain('Serf knows none');
+		expect(notes).toContain('Serf has no labels');
 		expect(notes).not.toContain('NOT encrypted');
 	});
 

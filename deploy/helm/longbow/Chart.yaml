@@ -1,4 +1,4 @@
-# What the chart is, and which version of the image it runs by default.
+# Chart metadata and the default image version.
 apiVersion: v2
 name: longbow
 description: A longbow-mesh cluster, SWIM gossip membership and a consistent-hash ring, as a StatefulSet.

@@ -14,22 +14,22 @@ gossip:
     labelSelector: "app.kubernetes.io/name=longbow"
     # "host1:7946,host2:7946"; contacted whatever the provider is.
     staticPeers: ""
-    # The record of a release "longbow" in the namespace "default". Left as it is, it stands for the record of
-    # this release's own headless Service, whatever release, namespace and clusterDomain are called.
+    # If left unchanged, this is replaced by the record of this release's headless Service, with the actual release
+    # name, namespace and clusterDomain.
     dnsRecord: "_gossip._udp.longbow.default.svc.cluster.local"
     # "host:port,host:port"; empty: the pod's own resolver.
     dnsServers: ""
-  # Address on which gossip, status API and metrics are opened; "::" in clusters of IPv6 alone.
+  # Bind address of gossip, the status API and metrics; "::" in IPv6-only clusters.
   bindAddr: "0.0.0.0"
-  # Address that the others are told, the same for every member; empty: that of the pod.
+  # The advertised address, the same for every member; empty: the pod's IP.
   advertiseAddr: ""
   # Declare members dead within a second when their hosts refuse connections; false: always after suspicionTimeout.
   deadOnRefusal: true
-  # TCP beside UDP on the gossip port: for serf and memberlist peers, and as a fallback.
+  # Use TCP on the gossip port too. Needed for fast crash detection, large messages, and Serf or memberlist peers.
   streams: true
-  # "serf": take part in a Serf cluster as one of its own.
+  # "serf": join a Serf cluster as a full member.
   compat: "none"
-  # Keeps clusters apart that can reach each other; a template. Never sent with compat "serf": Serf knows no labels.
+  # Separates clusters that can reach each other; a template. Not sent with compat "serf": Serf has no labels.
   label: "{{ .Release.Namespace }}/{{ .Release.Name }}"
   # Tags of every member, seen by all: {zone: eu-1a}.
   tags: {}
@@ -39,7 +39,7 @@ gossip:
   packetBytes: 1400
   # Base64 keys of 16, 24 or 32 bytes; the first one encrypts, all of them decrypt. They become a Secret, which is mounted.
   keys: []
-  # A Secret of your own instead, with the keys one a line or separated by commas. Pods follow it without a restart.
+  # An existing Secret instead, with keys separated by newlines or commas. Pods reload it without a restart.
   keysSecret:
     name: ""
     key: keys
@@ -51,7 +51,7 @@ gossip:
   allowNames: []
 
 ports:
-  # Where the data service beside the mesh listens: advertised, not opened by the mesh.
+  # Port of your data service. The agent advertises it but does not listen on it.
   data: 3000
   # Arrow Flight status API: the CLI and grpcurl.
   meta: 3001
@@ -63,18 +63,18 @@ log: auto
 # Lowest level of log lines: info, warn or error.
 logLevel: info
 
-# Secret with the token that `join` and `leave` need from another machine; without it only the pod itself may change something.
+# Secret with the token for remote `join` and `leave`. Without it, changes are accepted only from inside the pod.
 adminToken:
   secretName: ""
   secretKey: token
-  # The pod itself needs it too: for sidecars that forward strangers from 127.0.0.1.
+  # Require the token inside the pod too, for sidecars that proxy external clients from 127.0.0.1.
   forAll: false
 
 # Commands to run on events, for example ["member-join,member-failed=/scripts/members.sh", "query:load=uptime"].
 eventHandlers: []
 
-# A volume in which each pod remembers the other members and changed keys over restarts: {emptyDir: {}}, or one that
-# outlives the pod, such as {persistentVolumeClaim: {claimName: mesh-state}}. Each pod has its own folder there. Empty: none.
+# A volume that persists known members and changed keys across restarts: {emptyDir: {}}, or one that outlives the pod,
+# such as {persistentVolumeClaim: {claimName: mesh-state}}. Each pod has its own directory. Empty: none.
 stateVolume: {}
 
 image:
@@ -92,9 +92,9 @@ replicas: 3
 podManagementPolicy: Parallel
 updateStrategy:
   type: RollingUpdate
-# A new pod counts as available after so long: its ring has settled when the next one goes.
+# Time for the ring to settle before the next pod is replaced.
 minReadySeconds: 2
-# preStop says goodbye, which takes 3 s at most; then nothing is left to end.
+# The graceful leave in the preStop hook takes at most 3 s.
 terminationGracePeriodSeconds: 15
 
 fullnameOverride: ""
@@ -106,7 +106,7 @@ priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 affinity: {}
-# Each one gets the labels of these pods as its selector unless it has one.
+# Constraints without a selector get that of these pods.
 topologySpreadConstraints:
   - maxSkew: 1
     topologyKey: topology.kubernetes.io/zone
@@ -115,7 +115,7 @@ topologySpreadConstraints:
     topologyKey: kubernetes.io/hostname
     whenUnsatisfiable: ScheduleAnyway
 
-# No limit of CPU: a throttled node answers late, and late answers look like failures.
+# No CPU limit: a throttled node responds late, which looks like a failure.
 resources:
   requests:
     cpu: 100m
@@ -156,10 +156,10 @@ extraVolumeMounts: []
 extraContainers: []
 initContainers: []
 
-# Made for provider k8s, and for any other if it has a name or annotations. One that exists is used as it is.
+# Created for the k8s provider, or if a name or annotations are set. An existing account is used unchanged.
 serviceAccount:
   create: true
-  # Empty: the release's own, or "default" where none is made.
+  # Empty: the release's name, or "default" if no account is created.
   name: ""
   annotations: {}
 # A Role to list and watch pods, only for provider k8s.
@@ -171,7 +171,7 @@ networkPolicy:
   # More peers that may gossip with these pods, such as a Serf cluster: NetworkPolicyPeers.
   gossip:
     from: []
-  # Who may reach the other ports: NetworkPolicyPeers; empty: everybody. The mesh's own pods always reach the status API.
+  # Allowed clients of the other ports, as NetworkPolicyPeers; empty: all. Members can always reach the status API.
   meta:
     enabled: true
     from: []
@@ -184,7 +184,7 @@ networkPolicy:
   # Restrict what the pods may reach: each other, DNS, and for provider k8s the API server.
   egress:
     enabled: false
-    # NetworkPolicyPeers; empty: everybody, on those ports.
+    # NetworkPolicyPeers; empty: any destination on these ports.
     dns:
       to: []
       ports: [53]
@@ -206,11 +206,11 @@ serviceMonitor:
 prometheusRule:
   enabled: false
   labels: {}
-  # More groups beside those of the chart.
+  # Additional rule groups.
   groups: []
 dashboard:
   enabled: false
-  # What the Grafana sidecar looks for.
+  # Labels that the Grafana sidecar selects.
   labels:
     grafana_dashboard: "1"
   annotations: {}

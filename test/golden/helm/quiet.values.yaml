@@ -1,3 +1,3 @@
-# Gossip off: meshes of one with all surfaces, and no access to the API server.
+# Gossip off: standalone nodes with status API and metrics, and no access to the API server.
 gossip:
   enabled: false

@@ -1,4 +1,4 @@
-# Peers in another namespace, keys, an admin token, and nothing open that need not be.
+# Peers in another namespace, keys, an admin token, and a minimal network policy.
 gossip:
   discovery:
     namespace: mesh-system

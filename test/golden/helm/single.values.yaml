@@ -1,4 +1,4 @@
-# One member with a memory, all pods at once.
+# One member with a state volume, all pods at once.
 replicas: 1
 podManagementPolicy: Parallel
 stateVolume:

@@ -1,6 +1,8 @@
 {{- /* The configuration of the agent: from values to LONGBOW_* variables. */ -}}
 
-{{- /* A literal that the user left as it is stands for this release's own record, so that provider dns needs no other value. */ -}}
+{{- /*
+The default value is replaced by this release's own record, so that the dns provider works without configuration.
+*/ -}}
 {{- define "longbow.dnsRecord" -}}
 {{- $record := .Values.gossip.discovery.dnsRecord -}}
 {{- if or (not $record) (eq $record "_gossip._udp.longbow.default.svc.cluster.local") -}}
@@ -83,7 +85,7 @@ _gossip._udp.{{ include "longbow.fullname" . }}.{{ .Release.Namespace }}.svc.{{ 
   (list "LONGBOW_GOSSIP_DNS_RECORD" (include "longbow.dnsRecord" .))
   (list "LONGBOW_GOSSIP_DNS_SERVERS" $discovery.dnsServers) -}}
 {{- range $plain }}
-{{- /* Not `default`: 0 and false are values. A value that was deleted with null is none. */ -}}
+{{- /* `default` would discard 0 and false. Only null counts as unset. */ -}}
 {{- $value := ternary "" (toString (last .)) (kindIs "invalid" (last .)) -}}
 {{- if ne $value "" }}
 - name: {{ first . }}

@@ -1,6 +1,8 @@
 {{- /* Names and labels that several objects share. Every name is quoted: YAML reads `on` as true, and `42` as a number. */ -}}
 
-{{- /* Of every object. 52 characters: a StatefulSet's name is part of a label value with a hash behind it. */ -}}
+{{- /*
+The base name of all objects. Limited to 52 characters, because a StatefulSet's name plus a hash must fit a label value.
+*/ -}}
 {{- define "longbow.fullname" -}}
 {{- $name := .Values.fullnameOverride -}}
 {{- if not $name -}}
@@ -9,12 +11,12 @@
 {{- $name | trunc 52 | trimSuffix "-" -}}
 {{- end -}}
 
-{{- /* What a peer looks for: one label, the same in every release. */ -}}
+{{- /* The label that discovery selects, the same in every release. */ -}}
 {{- define "longbow.meshLabels" -}}
 app.kubernetes.io/name: longbow
 {{- end -}}
 
-{{- /* What tells the pods of this release from all others. */ -}}
+{{- /* Labels that select only the pods of this release. */ -}}
 {{- define "longbow.selectorLabels" -}}
 {{ include "longbow.meshLabels" . }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -47,7 +49,9 @@ annotations:
 {{- end }}
 {{- end -}}
 
-{{- /* No default: no registry has an image of this project, and one of a similar name is another program. */ -}}
+{{- /*
+There is no default: no public image of this project exists, and one with a similar name is a different program.
+*/ -}}
 {{- define "longbow.image" -}}
 {{- with .Values.image -}}
 {{- $repository := required "image.repository is not set. Build the image (deploy/image/Dockerfile), push it to your registry, and add --set image.repository=registry.example/longbow" .repository -}}
@@ -59,19 +63,19 @@ annotations:
 {{- end -}}
 {{- end -}}
 
-{{- /* `replicaCount` is the name in the chart of the original Longbow. Not `default`: 0 is a value. */ -}}
+{{- /* `replicaCount` is the name in the original Longbow chart. `default` would discard 0. */ -}}
 {{- define "longbow.replicas" -}}
 {{- ternary .Values.replicas .Values.replicaCount (kindIs "invalid" .Values.replicaCount) -}}
 {{- end -}}
 
-{{- /* "true" when peers are looked for among pods, else empty. */ -}}
+{{- /* "true" if Kubernetes discovery is used, otherwise empty. */ -}}
 {{- define "longbow.usesKubernetes" -}}
 {{- with .Values.gossip -}}
 {{- if and .enabled (has "k8s" (splitList "," .discovery.provider)) -}}true{{- end -}}
 {{- end -}}
 {{- end -}}
 
-{{- /* "true" when the pods get an account of the chart: for provider k8s, or because the values name or annotate one. */ -}}
+{{- /* "true" if the chart creates a ServiceAccount: for the k8s provider, or if the values name or annotate one. */ -}}
 {{- define "longbow.makesServiceAccount" -}}
 {{- with .Values.serviceAccount -}}
 {{- if and .create (or .name .annotations (include "longbow.usesKubernetes" $)) -}}true{{- end -}}
@@ -83,7 +87,7 @@ annotations:
 {{- .Values.serviceAccount.name | default (ternary (include "longbow.fullname" .) "default" $made) -}}
 {{- end -}}
 
-{{- /* Where the peers' pods are. */ -}}
+{{- /* The namespace in which peers are discovered. */ -}}
 {{- define "longbow.peerNamespace" -}}
 {{- .Values.gossip.discovery.namespace | default .Release.Namespace -}}
 {{- end -}}
@@ -104,7 +108,7 @@ annotations:
 {{- ternary (printf "[%s]:%v" $host .port) (printf "%s:%v" $host .port) (contains ":" $host) -}}
 {{- end -}}
 
-{{- /* The ports of gossip. Names are unique within a Service, so that of TCP is not "gossip" as well. */ -}}
+{{- /* The gossip ports. Port names must be unique within a Service, so TCP has its own. */ -}}
 {{- define "longbow.gossipPorts" -}}
 {{- with .root.Values.gossip -}}
 {{- if .enabled }}

@@ -86,7 +86,7 @@ ports:
     port: metrics
   {{- toYaml (get $.Values $probe) | nindent 2 }}
 {{- end }}
-{{- /* The goodbye ends the agent: the others drop this member at once instead of suspecting it. */}}
+{{- /* Leave gracefully, so that the other members remove this one without suspecting it. The agent then exits. */}}
 lifecycle:
   preStop:
     exec:

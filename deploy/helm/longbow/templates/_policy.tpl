@@ -1,12 +1,12 @@
 {{- /* Parts of the NetworkPolicy and of the access to the API server. */ -}}
 
-{{- /* The pod of `helm test`; not the mesh's label, or it would be taken for a member. */ -}}
+{{- /* Labels of the `helm test` pod. They omit the mesh label, so that it is not discovered as a peer. */ -}}
 {{- define "longbow.testLabels" -}}
 app.kubernetes.io/name: longbow-test
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
-{{- /* In a namespace of others the name says whose Role it is. */ -}}
+{{- /* In another namespace, the Role's name is prefixed with the release's namespace. */ -}}
 {{- define "longbow.roleName" -}}
 {{- $name := include "longbow.fullname" . -}}
 {{- ternary $name (printf "%s-%s" .Release.Namespace $name) (eq (include "longbow.peerNamespace" .) .Release.Namespace) -}}
@@ -21,7 +21,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 {{- end -}}
 
-{{- /* The peers; their status API, which `doctor` asks; DNS; the API server; and what else the values name. */ -}}
+{{- /* Egress to peers, their status API (for `doctor`), DNS, the API server, and any extra rules. */ -}}
 {{- define "longbow.egressRules" -}}
 {{- $egress := .root.Values.networkPolicy.egress -}}
 {{- with .root -}}

@@ -1,4 +1,4 @@
-{{- /* For the Prometheus operator and for Grafana's sidecar: what to scrape, when to wake somebody, what to show. */ -}}
+{{- /* The ServiceMonitor and alerts for the Prometheus operator, and the dashboard for Grafana's sidecar. */ -}}
 {{- $name := include "longbow.fullname" . -}}
 {{- with .Values.serviceMonitor }}
 {{- if .enabled }}
@@ -39,6 +39,6 @@ metadata:
   {{- include "longbow.metadata" (dict "root" $ "name" (printf "%s-dashboard" $name) "labels" .labels "annotations" .annotations) | nindent 2 }}
 data:
   longbow-mesh.json: |-
-    {{- .json | default ($.Files.Get "files/longbow-mesh.json") | required "dashboard.json: this chart brings no dashboard of its own" | nindent 4 }}
+    {{- .json | default ($.Files.Get "files/longbow-mesh.json") | required "dashboard.json: this chart contains no default dashboard" | nindent 4 }}
 {{- end }}
 {{- end }}

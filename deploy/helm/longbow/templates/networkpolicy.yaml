@@ -1,4 +1,4 @@
-{{- /* Who may talk to the members and, when egress is restricted, to whom they may talk. */ -}}
+{{- /* Ingress rules and optional egress rules for the members. */ -}}
 {{- if .Values.networkPolicy.enabled }}
 {{- $policy := .Values.networkPolicy }}
 {{- $gossip := .Values.gossip }}

@@ -6,7 +6,7 @@ metadata:
   {{- include "longbow.metadata" (dict "root" . "name" (include "longbow.fullname" .)) | nindent 2 }}
 spec:
   maxUnavailable: {{ .Values.podDisruptionBudget.maxUnavailable }}
-  {{- /* A member that is not ready helps nobody by blocking the drain of its node. */}}
+  {{- /* An unready member must not block the drain of its node. */}}
   {{- if semverCompare ">=1.27-0" .Capabilities.KubeVersion.Version }}
   unhealthyPodEvictionPolicy: AlwaysAllow
   {{- end }}

@@ -1,14 +1,14 @@
-{{- /* The account of the pods, and what provider k8s needs: to read the pods of the peers' namespace, and nothing else. */ -}}
+{{- /* The pods' ServiceAccount, and the permission to read pods that the k8s provider needs. */ -}}
 {{- if include "longbow.makesServiceAccount" . }}
 {{- $account := include "longbow.serviceAccountName" . }}
-{{- /* An account that exists already belongs to somebody else, unless this release made it. */}}
+{{- /* Leave an existing account alone, unless this release created it. */}}
 {{- $there := lookup "v1" "ServiceAccount" .Release.Namespace $account }}
 {{- if or (not $there) (eq .Release.Name (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $there)) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   {{- include "longbow.metadata" (dict "root" . "name" $account "annotations" .Values.serviceAccount.annotations) | nindent 2 }}
-{{- /* The pod asks for its token itself. */}}
+{{- /* The pod spec enables the token mount when it is needed. */}}
 automountServiceAccountToken: false
 ---
 {{- end }}

@@ -6,7 +6,7 @@ metadata:
   {{- include "longbow.metadata" (dict "root" . "name" $name "component" "gossip") | nindent 2 }}
 spec:
   clusterIP: None
-  {{- /* Members find each other before they are ready: readiness waits for the mesh, and must not be waited for. */}}
+  {{- /* Readiness depends on joining, so members must be discoverable before they are ready. */}}
   publishNotReadyAddresses: true
   selector:
     {{- include "longbow.selectorLabels" . | nindent 4 }}
@@ -34,7 +34,7 @@ kind: Service
 metadata:
   {{- include "longbow.metadata" (dict "root" . "name" (printf "%s-metrics" $name) "component" "metrics") | nindent 2 }}
 spec:
-  {{- /* The metrics of a member that is not ready are those that one wants to see. */}}
+  {{- /* Unready members must be scraped too. */}}
   publishNotReadyAddresses: true
   selector:
     {{- include "longbow.selectorLabels" . | nindent 4 }}

@@ -1,4 +1,4 @@
-{{- /* The members of the mesh: one pod each, with a name that stays. */ -}}
+{{- /* The members: one pod each, with a stable name. */ -}}
 {{- $name := include "longbow.fullname" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -17,12 +17,12 @@ spec:
   template:
     metadata:
       labels:
-        {{- /* Not the chart's version: an upgrade that changes nothing of the pods rolls none of them. */}}
+        {{- /* Omit the chart version, so that a chart upgrade alone restarts no pods. */}}
         {{- include "longbow.selectorLabels" . | nindent 8 }}
         {{- with merge (dict) .Values.podLabels .Values.commonLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-      {{- /* New keys roll nothing: agents follow the mounted file. */ -}}
+      {{- /* Key changes need no restart: agents reload the mounted file. */ -}}
       {{- with .Values.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}

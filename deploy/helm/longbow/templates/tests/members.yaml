@@ -1,4 +1,4 @@
-{{- /* `helm test`: asks a member until as many are alive as were asked for. */ -}}
+{{- /* `helm test`: waits until the configured number of members is alive. */ -}}
 {{- $name := include "longbow.fullname" . -}}
 apiVersion: v1
 kind: Pod
