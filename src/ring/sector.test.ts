@@ -33,8 +33,8 @@ function slotAfter(sector: Sector, high: number, low: number): number | undefine
 
 it.each([
 	['spread points', END],
-	['a crowd at the start', 3],
-	['a crowd at the end', -3],
+	['dense points at the start', 3],
+	['dense points at the end', -3],
 ])('has the same points as a sorted list with %s', (_, room) => {
 	const random = seededRandom(11);
 	const position = (): number => (room < 0 ? END - (random.uint32() % -room) : random.uint32() % (room + 1));

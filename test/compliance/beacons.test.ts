@@ -12,7 +12,7 @@ it('beacons reach all nodes and report a plausible propagation time', async () =
 	const meshes = [first, ...others];
 	const counted = (mesh: Mesh): number =>
 		mesh.status.counters.propagation.classes.reduce((sum, count) => sum + count, 0);
-	await until('all have heard three', () => meshes.every((mesh) => counted(mesh) >= 3), 60_000);
+	await until('every node has received three beacons', () => meshes.every((mesh) => counted(mesh) >= 3), 60_000);
 	for (const mesh of meshes) {
 		const meanMs = mesh.status.counters.propagation.sumMs / counted(mesh);
 		// Updates are batched for 5 ms before they are sent. The upper limit allows for a loaded machine.

@@ -71,7 +71,7 @@ describe.each(worlds)('provider %s', (name, open) => {
 		read();
 		await lastIs('10.0.0.1');
 		world.answers();
-		await until('a problem is told', () => world.discovery.health.problem !== undefined);
+		await until('a problem is reported', () => world.discovery.health.problem !== undefined);
 		expect(['no-record', 'no-match']).toContain(world.discovery.health.problem?.code);
 		expect(world.discovery.health.addresses.map(formatAddress)).toEqual([at('10.0.0.1')]);
 		world.answers('10.0.0.2');
@@ -85,7 +85,7 @@ describe.each(worlds)('provider %s', (name, open) => {
 		read();
 		await lastIs('10.0.0.1');
 		await world.fails();
-		await until('a problem is told', () => world.discovery.health.problem !== undefined);
+		await until('a problem is reported', () => world.discovery.health.problem !== undefined);
 		expect(world.discovery.health).toMatchObject({
 			problem: { code: 'unreachable', text: expect.stringMatching(/\S/) },
 		});

@@ -139,7 +139,7 @@ describe('ownership', () => {
 		a.on('leave', ({ name }) => log.push(`${name} has left`));
 		await until('b works', () => log.length > 0);
 		await b.leave();
-		await until('a hears of it', () => log.length > 2);
+		await until('a sees the leave', () => log.length > 2);
 		expect(log).toEqual(['work has begun', 'work has ended', 'b has left']);
 	});
 

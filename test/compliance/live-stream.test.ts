@@ -82,7 +82,7 @@ it('follows a member from alive to suspect to dead and back, and ends with the a
 	for (const name of ['live-1', 'live-2']) agents.push(await startAgentProcess(name, { join: [first.gossip], env }));
 	const stream = await Stream.open(first.metrics);
 	await until('all are alive', () => stream.snapshot?.mesh.counts.alive === 3, 30_000);
-	await until('probes are told', () =>
+	await until('probes are reported', () =>
 		stream.snapshot!.members.every(({ ID, probes }) => ID === 'live-0' || probes.length > 3),
 	);
 	expect(stream.snapshot?.seconds.some(({ sent }) => sent[0] > 0)).toBe(true);

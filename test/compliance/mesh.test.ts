@@ -16,9 +16,9 @@ const network = new MemoryNetwork();
 const WAYS: readonly (readonly [string, () => MeshOptions])[] = [
 	['UDP and TCP', () => ({})],
 	['UDP alone', () => ({ streams: false })],
-	['memory', () => ({ transport: network.transport({ host: '127.0.0.1', port: 0 }) })],
+	['an in-memory transport', () => ({ transport: network.transport({ host: '127.0.0.1', port: 0 }) })],
 	['label and encryption', () => ({ label: 'blue', keys: [new Uint8Array(32).fill(7)] })],
-	['as a serf member', () => ({ compat: 'serf' })],
+	['Serf compatibility', () => ({ compat: 'serf' })],
 ];
 
 describe.each(WAYS)('a mesh with %s', (_, way) => {
@@ -108,7 +108,7 @@ describe('a member that restarts under the same name is readmitted', () => {
 	it('at the same port with new tags, before its crash is detected', async () => {
 		const { a, port } = await pairThenCrash();
 		const again = await start('b', { port, seeds: [at(a)], tags: { life: 'second' } });
-		await until('the new life is seen', () => a.member('b')?.tags.life === 'second');
+		await until('the new instance is seen', () => a.member('b')?.tags.life === 'second');
 		await agree([a, again], 'a b');
 	});
 
@@ -134,7 +134,7 @@ describe('a member that restarts under the same name is readmitted', () => {
 		const a = await start('a');
 		const b = await start('b', { seeds: [at(a)] });
 		await agree([a, b], 'a b');
-		await until('a has heard b itself', () => (a.member('b')?.seenAt ?? 0) > 0);
+		await until('a has received a packet from b', () => (a.member('b')?.seenAt ?? 0) > 0);
 		await b.close();
 		await until('b is dead', () => a.member('b')?.state === 'dead');
 		const again = await start('b', { port: b.address.port });

@@ -79,7 +79,7 @@ it('a member with slow subscribers defers messages and rejects requests as busy'
 	expect(received).toHaveLength(1_024);
 	finish();
 	expect(await late).toEqual({ told: 1, of: 1 });
-	await until('the last one is heard', () => received.length === 1_025);
+	await until('the last one is received', () => received.length === 1_025);
 	expect((await a.request('n1', 'ask')).json()).toBe(1);
 });
 

@@ -50,7 +50,7 @@ describe.runIf(hasChromium).each<[number, Story, RegExp]>([
 			const cause = story === 'split' ? /^Likely they crashed together, or the network to them is cut/ : /./;
 			const isTold = async (): Promise<boolean> =>
 				cause.test((await page.locator('.inspector .cause').allInnerTexts()).join(''));
-			await until('why is told', isTold, DRAWN_MS);
+			await until('the explanation is shown', isTold, DRAWN_MS);
 			expect([await page.evaluate(layoutProblems, size === PHONE), problems, foreign]).toEqual([[], [], []]);
 		} finally {
 			await context.close();

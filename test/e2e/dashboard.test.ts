@@ -176,7 +176,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		const label = () => page.evaluate('document.activeElement.getAttribute("aria-label")');
 		expect(await label()).toMatch(/^api-1, alive, this node$/);
 		await page.keyboard.press('ArrowRight');
-		await until('the next cell is told', async () => /^api-2, alive, [\d.]+ ms$/.test(String(await label())));
+		await until('the next cell has focus', async () => /^api-2, alive, [\d.]+ ms$/.test(String(await label())));
 		await page.keyboard.press('Enter');
 		await at(/m=api-2/);
 	});

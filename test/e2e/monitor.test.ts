@@ -221,7 +221,7 @@ describe('monitor without a terminal', () => {
 		await agent.end();
 		await eventually('it says so', () => monitor.err().includes(`Connection to ${metaAddr} lost`) || undefined);
 		await startAgent('node-a', { env });
-		await eventually('it is heard again', () => monitor.err().includes('node-a answers again') || undefined);
+		await eventually('it has reconnected', () => monitor.err().includes('node-a answers again') || undefined);
 		expect(await monitor.end()).toBe(0);
 		const nobody = watch([], `127.0.0.1:${await freePort()}`);
 		await eventually('it gives up', () => nobody.err().includes('error: no agent answers') || undefined);

@@ -230,7 +230,10 @@ describe('a running agent', () => {
 			err += chunk.toString();
 		});
 		try {
-			await eventually('it tells', () => /recording to .* has ended: stopped: EFBIG: file too large/.exec(out)?.[0]);
+			await eventually(
+				'the log line',
+				() => /recording to .* has ended: stopped: EFBIG: file too large/.exec(out)?.[0],
+			);
 			const ended = once(child, 'exit');
 			child.kill('SIGTERM');
 			expect(await ended).toEqual([0, null]);

@@ -242,7 +242,7 @@ describe('invalid certificates', () => {
 			/^error: LONGBOW_META_TLS_CERT ".*none\.pem" cannot be used\n {2}ENOENT/,
 		],
 		[
-			'the key of another one',
+			'a key that does not match the certificate',
 			{ LONGBOW_META_TLS_CERT: 'mesh.pem', LONGBOW_META_TLS_KEY: 'other.key' },
 			/^error: LONGBOW_META_TLS_KEY ".*other\.key" cannot be used\n {2}The file does not contain the private key of /,
 		],

@@ -192,7 +192,7 @@ describe.runIf(present).each(REFLECTION)('every action, over reflection %s', (re
 		const first = firstOf('MeshHear', reflection, { topic: 'evict' }).then((message) => {
 			heard = message;
 		});
-		await until('the message is heard', async () => {
+		await until('the message is received', async () => {
 			await action('MeshPublish', reflection, { topic: 'evict', data: 'user:42' }, agents[1]);
 			return heard !== undefined;
 		});

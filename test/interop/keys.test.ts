@@ -118,7 +118,7 @@ describeWith('serf', 'keys', () => {
 		const late = await agentWith('late', old, at(meshes[0]!));
 		await eventually('the eleventh', async () => ((await sees(cluster, 11)) ? true : undefined));
 		await late.end('SIGTERM');
-		await eventually('its goodbye', async () => ((await sees(cluster, 10)) ? true : undefined));
+		await eventually('its leave', async () => ((await sees(cluster, 10)) ? true : undefined));
 
 		expect(await serfs[0].command('keys', '-install', base64(fresh))).toContain('Successfully installed key');
 		for (const { keyring } of meshes) expect(keyring?.keys).toEqual([old, fresh]);

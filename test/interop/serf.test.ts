@@ -172,7 +172,7 @@ describeWith('serf', 'a mixed cluster', () => {
 
 	it.each([
 		['', false],
-		[', and by the next exchange of states if we miss the announcement', true],
+		[', at the next push/pull if the broadcast is lost', true],
 	])('a member that Serf prunes is reaped by our node too%s', async (_, isMissed) => {
 		const serf = await SerfAgent.start({ name: 'serf-1' });
 		const options = isMissed ? { transport: dropping('Prune') } : {};

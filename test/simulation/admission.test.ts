@@ -42,7 +42,7 @@ describe('suspicions are accepted only from alive members', () => {
 				expect(host.machine.counters.rejected['accuser-not-alive']).toBeGreaterThan(0);
 			}
 			world.passes = () => true;
-			world.until(() => world.complete, 15_000, 'the deaf one back, and its view whole again');
+			world.until(() => world.complete, 15_000, 'complete views after the heal');
 			for (const host of others) expect(dead(host)).toEqual([deaf.name]);
 		},
 	);
@@ -240,7 +240,7 @@ describe('name conflict without other members', () => {
 		const winner = world.add('n0', { address: { host: '10.0.0.250', port: 7946 } });
 		world.discover(winner, [loser]);
 		const told = (type: MeshEvent['type']): number => loser.events.filter((event) => event.type === type).length;
-		world.until(() => told('conflict') === 1, 3_000, 'the older one is told');
+		world.until(() => told('conflict') === 1, 3_000, 'the older one sees the conflict');
 		world.run(30_000);
 		expect([told('conflict'), told('refuted')]).toEqual([1, 0]);
 		world.kill(winner);

@@ -48,7 +48,7 @@ describe('Lifeguard §IV-C: a suspicion with few confirmations', () => {
 				const by = suspected?.type === 'state' && suspected.why.code === 'heard' ? suspected.why.by : undefined;
 				return by === accuser.name && held(holder).includes(name);
 			});
-		world.until(() => shared() !== undefined, 20_000, 'a suspicion of the accuser that the holder has heard');
+		world.until(() => shared() !== undefined, 20_000, 'a suspicion of the accuser that the holder has received');
 		const suspect = shared()!;
 		world.kill(accuser);
 		world.passes = () => true;

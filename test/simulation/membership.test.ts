@@ -95,7 +95,7 @@ describe('suspicions and deaths', () => {
 		world.until(() => a.view.includes('n3:suspect'), 5_000, 'a suspicion');
 		const late = world.add('late');
 		world.discover(late, [a]);
-		world.until(() => late.view.includes('n3:suspect'), 1_000, 'the newcomer hears of a suspect');
+		world.until(() => late.view.includes('n3:suspect'), 1_000, 'the newcomer learns of a suspect');
 		// Isolated from now on, the node must time out the suspicion itself, after at most 6 × 5 s.
 		world.passes = (from, to) => from !== 'late' && to !== 'late';
 		world.until(() => late.view.includes('n3:dead'), 31_000, 'its own verdict');
@@ -193,7 +193,7 @@ describe('leaving and reaping', () => {
 		const leaver = hosts[3]!;
 		const id = world.leave(leaver);
 		const others = hosts.filter((host) => host !== leaver);
-		world.until(() => others.every((host) => host.view.includes('n3:left')), 200, 'the goodbye everywhere');
+		world.until(() => others.every((host) => host.view.includes('n3:left')), 200, 'the leave everywhere');
 		world.until(() => leaver.settled.has(id), 1_000);
 		world.kill(leaver);
 		world.run(10_000);
@@ -228,7 +228,7 @@ describe('clusters', () => {
 		const younger = world.add('n1');
 		world.discover(younger, [a]);
 		const lost = (host: Host): boolean => host.events.some((event) => event.type === 'conflict' && event.lost);
-		world.until(() => lost(older), 1_000, 'the older one is told');
+		world.until(() => lost(older), 1_000, 'the older one sees the conflict');
 		world.run(10_000);
 		expect(lost(younger)).toBe(false);
 		for (const host of [a, c]) {

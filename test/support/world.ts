@@ -1,10 +1,10 @@
-// A simulated cluster as tests like to hold it: hosts that remember what they said, a network that a predicate cuts.
+// A simulated cluster for tests: hosts record their events, and a predicate controls which links pass traffic.
 import { CALM, Cluster, type HostOptions, type SimHost } from '../../src/sim/index.ts';
 import type { Address, CommandResult, Input, Memberlist, MeshEvent } from '../../src/swim/index.ts';
 
 export type { HostOptions };
 
-/** A host, its events and its answers. */
+/** A simulated host with its recorded events and command results. */
 export class Host {
 	readonly sim: SimHost;
 	readonly events: MeshEvent[] = [];
@@ -50,7 +50,7 @@ export interface Sent {
 
 export class World {
 	readonly sim: Cluster;
-	/** The hosts that run, by name. */
+	/** The running hosts, by name. */
 	readonly hosts = new Map<string, Host>();
 	readonly sent: Sent[] = [];
 	/** Keep every packet in `sent`. */
@@ -101,7 +101,7 @@ export class World {
 		this.sim.network.weather = { ...this.sim.network.weather, delayMs };
 	}
 
-	/** Share of packets that vanish. */
+	/** Packet loss rate, 0 to 1. */
 	get loss(): number {
 		return this.sim.network.weather.loss;
 	}
@@ -114,7 +114,7 @@ export class World {
 		return this.#hostOf.get(this.sim.add(name, options))!;
 	}
 
-	/** `count` hosts named prefix-0…; all but the first discover the first. */
+	/** Adds `count` hosts named n0, n1, … (with `prefix` for n), using the first as the seed. */
 	cluster(count: number, options: HostOptions = {}, prefix = 'n'): Host[] {
 		const hosts = Array.from({ length: count }, (_, i) => this.add(`${prefix}${i}`, options));
 		for (const host of hosts.slice(1)) this.discover(host, [hosts[0]!]);
@@ -137,12 +137,12 @@ export class World {
 		return this.sim.ask(host.sim, { type: 'set-tags', tags });
 	}
 
-	/** The host vanishes without a word. */
+	/** Crashes the host's process. */
 	kill(host: Host): void {
 		this.sim.kill(host.sim);
 	}
 
-	/** The host runs nothing for so long; then it gets all that arrived, and then its timer. */
+	/** Suspends the host for `durationMs`. It then receives its queued input, followed by its timer. */
 	stall(host: Host, durationMs: number): void {
 		this.sim.stall(host.sim, durationMs);
 	}
@@ -155,7 +155,7 @@ export class World {
 		this.sim.run(durationMs);
 	}
 
-	/** Runs until the condition holds, at most so long; returns the time it took, or fails. */
+	/** Runs until the condition holds and returns the elapsed time. Throws after `mostMs`. */
 	until(condition: () => boolean, mostMs: number, what = 'the condition'): number {
 		const took = this.sim.runUntil(condition, mostMs);
 		if (took === undefined) throw new Error(`${what} did not hold within ${mostMs} ms`);
