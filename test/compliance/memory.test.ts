@@ -1,4 +1,4 @@
-// What a node remembers over a restart, on real sockets and files: its mesh without seeds, changed keys, its incarnation.
+// State persisted across restarts, with real sockets and files: members, keys and incarnation.
 
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -27,8 +27,8 @@ afterAll(async () => {
 	for (const each of folders) await rm(each, { recursive: true, force: true });
 });
 
-describe('a node with a state folder', () => {
-	it('finds its mesh again without seeds, at a new address of its own', async () => {
+describe('a node with a state directory', () => {
+	it('rejoins without seeds after a restart at a new address', async () => {
 		const a = await start('a', { stateDir: stateDir('a') });
 		const b = await start('b', { stateDir: stateDir('b'), seeds: [at(a)] });
 		await agree([a, b], 'a b');
@@ -41,7 +41,7 @@ describe('a node with a state folder', () => {
 		expect(again.self.incarnation).toBeGreaterThan(a.self.incarnation);
 	});
 
-	it('does not join another mesh that has the address of its member now', async () => {
+	it('does not join an unrelated node at a saved address', async () => {
 		const a = await start('a', { stateDir: stateDir('a') });
 		const b = await start('b', { seeds: [at(a)] });
 		await agree([a, b], 'a b');
@@ -54,7 +54,7 @@ describe('a node with a state folder', () => {
 		expect(stranger.status.counters.rejected['not-for-us']).toBeGreaterThan(0);
 	});
 
-	it('keeps keys that were changed by command, until the configured ones change', async () => {
+	it('keeps keys changed at run time until the configured keys change', async () => {
 		const keysAfter = async (...configured: Uint8Array[]): Promise<(number | undefined)[]> => {
 			const mesh = await start('a', { stateDir: stateDir('a'), keys: configured });
 			const fills = mesh.keyring!.keys.map(([byte]) => byte);
@@ -75,7 +75,7 @@ describe('a node with a state folder', () => {
 		expect(await stored('a')).not.toHaveProperty('keys');
 	});
 
-	it('is the only one that can read its state', async () => {
+	it('makes its state readable only by the owner', async () => {
 		const a = await start('a', { stateDir: stateDir('a') });
 		await a.close();
 		const modes = await Promise.all(
@@ -88,7 +88,7 @@ describe('a node with a state folder', () => {
 	it.each([
 		['a torn file', '{"format":"longbow-mesh sta', 'it is damaged'],
 		['a later version', '{"format":"longbow-mesh state","version":2}', 'it has version 2, and this program reads 1'],
-	])('sets %s aside with one warning, and starts', async (_, text, reason) => {
+	])('renames %s, warns once, and starts', async (_, text, reason) => {
 		await (await start('a', { stateDir: stateDir('a') })).close();
 		await writeFile(stateFile('a'), text);
 		await (await start('a', { stateDir: stateDir('a') })).close();
@@ -107,7 +107,7 @@ describe('a node with a state folder', () => {
 		expect(warnings()).toEqual([expect.stringContaining('cannot be')]);
 	});
 
-	it('is refused while another process uses the folder', async () => {
+	it('fails with MESH_STATE_IN_USE while another process uses the directory', async () => {
 		await (await start('a', { stateDir: stateDir('a') })).close();
 		const { processId } = await import('../../src/mesh/state/process-id.ts');
 		await writeFile(stateFile('a'), JSON.stringify({ ...(await stored('a')), process: processId(process.ppid) }));

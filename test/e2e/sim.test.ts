@@ -1,4 +1,4 @@
-// `sim` as a process: what a user and a script see of it, and Ctrl-C in the middle of the work.
+// The `sim` command as a process: output, exit codes and interruption.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 describe('sim', () => {
-	it('runs without an agent, and the same seed is the same run', async () => {
+	it('needs no agent and is reproducible by seed', async () => {
 		const line = 'sim --nodes 12 --for 20s --weather cloud --seed 11 --json'.split(' ');
 		const [first, second] = [await cli(line), await cli(line)];
 		expect([first.code, second.code]).toEqual([0, 0]);
@@ -25,7 +25,7 @@ describe('sim', () => {
 		expect(document).toMatchObject({ schema: 1, seed: 11, nodes: 12, violations: [] });
 	});
 
-	it('speaks plain ASCII where nothing else is spoken', async () => {
+	it('prints only ASCII with LANG=C', async () => {
 		const { code, out } = await cli('sim --nodes 3 --for 2s --weather storm'.split(' '), { env: { LANG: 'C' } });
 		expect(code).toBe(0);
 		expect(out).toMatch(/^\p{ASCII}*$/u);
@@ -33,7 +33,7 @@ describe('sim', () => {
 		expect(out).toContain('seed ');
 	});
 
-	it('a bad value is one line that says what is allowed', async () => {
+	it('rejects an invalid value with one line that gives the allowed range', async () => {
 		expect(await cli(['sim', '--loss', '30'])).toEqual({
 			code: 2,
 			out: '',
@@ -41,7 +41,7 @@ describe('sim', () => {
 		});
 	});
 
-	it('tells its weather and faults as a scenario that can be edited and run again', async () => {
+	it('prints JSON that can be edited and run as a scenario', async () => {
 		const line = 'sim --nodes 8 --for 10s --weather cloud --seed 11 --json'.split(' ');
 		const first = JSON.parse((await cli(line)).out);
 		const path = join(folder, 'run.json');
