@@ -51,7 +51,7 @@ const STATES = ['alive', 'suspect', 'dead', 'left', 'unknown'];
 export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	show: {
 		usage: 'show [events] [probes] [packets] [of NODE…] [from NODE…] [about WORD…] | show nothing',
-		does: 'what is written from here on: events, unsettled probes, packets and streams; those that some nodes say or hear, or say, or that hold some words',
+		does: 'selects the output from here on: events, probes without a direct ack, packets and streams; `of` filters by sender or receiver, `from` by sender, `about` by word',
 		run({ transcript }, words) {
 			const kinds = words.names('of', 'from', 'about');
 			for (const kind of kinds)
@@ -65,7 +65,7 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	nodes: {
 		usage: 'nodes NAME… [KEY=VALUE…]',
-		does: `starts nodes that know of nobody; KEY is one of ${Object.keys(NODE_OPTIONS).join(', ')}`,
+		does: `starts nodes without seeds; KEY is one of ${Object.keys(NODE_OPTIONS).join(', ')}`,
 		run(scene, words) {
 			const names = words.someNames();
 			const options = nodeOptions(words);
@@ -74,7 +74,7 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	cluster: {
 		usage: 'cluster NAME… [KEY=VALUE…]',
-		does: 'starts nodes, joins all through the first, and goes on quietly when they are 5 s old and agree',
+		does: 'starts nodes, joins all through the first, and runs without output for 5 s, then until their views agree',
 		run(scene, words) {
 			const names = words.someNames();
 			const options = nodeOptions(words);
@@ -90,7 +90,7 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	start: {
 		usage: 'start NAME [at=IP] [clock=-1m] [KEY=VALUE…]',
-		does: 'starts one node, with its former options, at its former address; `clock`: its wall clock is wrong by that much',
+		does: 'starts one node, with its previous options and address; `clock` offsets its wall clock',
 		run(scene, words) {
 			const name = words.next('the name');
 			const options = words.options();
@@ -106,7 +106,7 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	join: {
 		usage: 'join NODE NODE…',
-		does: 'the first is told to join through the others',
+		does: 'the first node joins through the others',
 		run(scene, words) {
 			const host = scene.host(words.next('the node'));
 			const addresses = words.someNames().map((place) => scene.anyHost(place).address);
@@ -115,14 +115,14 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	leave: {
 		usage: 'leave NODE…',
-		does: 'says goodbye, then ends',
+		does: 'leaves gracefully, then exits',
 		run: (scene, words) => {
 			for (const host of scene.hostsOf(words.someNames())) ask(scene, host, { type: 'leave' });
 		},
 	},
 	remove: {
 		usage: 'remove NODE MEMBER',
-		does: 'the node is told that a dead member will not come back',
+		does: 'marks a dead member as permanently gone',
 		run(scene, words) {
 			const host = scene.host(words.next('the node'));
 			ask(scene, host, { type: 'remove', name: words.next('the member') });
@@ -130,21 +130,21 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	crash: {
 		usage: 'crash NODE…',
-		does: 'ends without a word',
+		does: 'kills the process',
 		run: (scene, words) => {
 			for (const host of scene.hostsOf(words.someNames())) scene.cluster.kill(host);
 		},
 	},
 	'power-off': {
 		usage: 'power-off NODE…',
-		does: 'ends with its machine: nothing answers there, not even by refusing streams',
+		does: 'stops the whole machine, so connections time out instead of being refused',
 		run: (scene, words) => {
 			for (const host of scene.hostsOf(words.someNames())) scene.cluster.kill(host, 'machine');
 		},
 	},
 	stall: {
 		usage: 'stall NODE 3s',
-		does: 'the process does not run for so long; what arrives meanwhile waits',
+		does: 'suspends the process; its input is queued',
 		run: (scene, words) => scene.cluster.stall(scene.host(words.next('the node')), words.durationMs('how long')),
 	},
 	tags: {
@@ -158,7 +158,7 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	cut: {
 		usage: 'cut [udp|tcp] NODE… -> NODE… | cut [udp|tcp] NODE… | NODE…',
-		does: 'nothing passes from here to there, or between the two',
+		does: 'blocks traffic in one direction (`->`) or both (`|`)',
 		run(scene, words) {
 			const udp = words.skip('udp');
 			const tcp = words.skip('tcp');
@@ -177,7 +177,7 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	loss: {
 		usage: 'loss 20% [NODE… -> NODE…]',
-		does: 'so many packets vanish, everywhere until the next `loss`, or on some links until they heal',
+		does: 'sets the packet loss on all links until the next `loss`, or on some links until `heal`',
 		run(scene, words) {
 			const packetLoss = parseShare(words.next('the share'));
 			const { network } = scene.cluster;
@@ -187,46 +187,46 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	delay: {
 		usage: 'delay 5ms',
-		does: 'packets take so long',
+		does: 'sets the one-way delay',
 		run({ cluster: { network } }, words) {
 			network.weather = { ...network.weather, delayMs: words.durationMs('the delay') };
 		},
 	},
 	heal: {
 		usage: 'heal',
-		does: 'ends all cuts, and losses on some links',
+		does: 'ends every `cut`, `reject` and per-link `loss`',
 		run: (scene) => scene.heal(),
 	},
 	tell: {
 		usage: 'tell NODE bytes HEX | alive C+N | suspect C+N by B | dead C+N by B [from NODE]',
-		does: 'a forged packet arrives, from nowhere or from the address of a node',
+		does: 'delivers a forged packet, from a non-member or from the address of a node',
 		run: (scene, words) => forge(scene, words),
 	},
 	run: {
 		usage: 'run 2s',
-		does: 'so much time passes',
+		does: 'advances simulated time',
 		run: (scene, words) => scene.cluster.run(words.durationMs('how long')),
 	},
 	settle: {
 		usage: 'settle [within 60s]',
-		does: 'runs until all that run hold the same view and hold each other alive, and says when that was',
+		does: 'runs until all running nodes have the same view and see each other alive, and prints the elapsed time',
 		run: (scene, words) => settle(scene, words.within(TIMEOUT_MS)),
 	},
 	until: {
 		usage: `until NODE…|all|any see[s] MEMBER… ${STATES.join('|')} [within 60s]`,
-		does: 'runs until that holds, and says when that was',
+		does: 'runs until the condition holds, and prints the elapsed time',
 		run: (scene, words) => until(scene, words),
 	},
 	views: {
 		usage: 'views [NODE…]',
-		does: 'what nodes hold: their view by number, its members, what is not alive',
+		does: 'prints the view number and the members of each node, with any state other than alive',
 		run(scene, words) {
 			report(scene, words.names(), (host) => viewLine(scene, host));
 		},
 	},
 	members: {
 		usage: 'members NODE',
-		does: 'a line for each member in its view',
+		does: 'prints one line per member in its view',
 		run(scene, words) {
 			const host = scene.host(words.next('the node'));
 			for (const { name, incarnation, state, address, tags } of host.machine.members()) {
@@ -237,7 +237,7 @@ export const COMMANDS: Readonly<Record<string, ScriptCommand>> = {
 	},
 	health: {
 		usage: 'health [NODE…]',
-		does: 'how nodes judge themselves (Lifeguard): 0 is well',
+		does: 'prints the local health score (Lifeguard); 0 is best',
 		run(scene, words) {
 			report(scene, words.names(), (host) => `own health ${host.machine.health}`);
 		},
