@@ -167,8 +167,15 @@ function machineOf({ options, config, codec, wire, runtime, messenger }: Machine
 	const { keyring, verifyIncoming, verifyOutgoing } = wire;
 	// While unencrypted packets are sent or accepted, non-members could use Serf's key queries to read or change the keys.
 	const closed = verifyIncoming !== false && verifyOutgoing !== false;
+	const startedAt = runtime.clock.now();
 	const delegate: Delegate | undefined = messenger
-		? createSerfDelegate({ keyring: closed ? keyring : undefined, clocks: messenger.clocks, listener: messenger })
+		? createSerfDelegate({
+				keyring: closed ? keyring : undefined,
+				clocks: messenger.clocks,
+				listener: messenger,
+				uptimeMs: () => runtime.clock.now() - startedAt,
+				expectsState: config.streams,
+			})
 		: options.delegate;
 	return new Memberlist({ config, identities, codec, random: runtime.random, ...(delegate && { delegate }) });
 }

@@ -10,11 +10,11 @@ import {
 	xxHash32,
 } from '../swim/index.ts';
 import type { Keyring } from '../wire/index.ts';
-import { EventHistory } from './event-history.ts';
+import { AGE_MS_MAX, EventHistory } from './event-history.ts';
 import { SerfType } from './fields.ts';
 import { FirstReleaseDelegate } from './first-release.ts';
 import { Intents } from './intents.ts';
-import { decodeState, decodeUserEvent, encodeState, type UserEvent } from './messages.ts';
+import { decodeState, decodeUserEvent, encodeState, type SerfState, type UserEvent } from './messages.ts';
 import { SerfClocks, type SerfCounters, SerfNode } from './node.ts';
 import { Queries, type QueryListener } from './queries.ts';
 
@@ -39,7 +39,14 @@ export interface SerfOptions {
 	/** Only the delegate advances them. */
 	readonly clocks?: SerfClocks;
 	readonly listener?: SerfListener;
+	/** @internal Time since the start. With it, push/pulls carry the ages of events, which separate history from missed events. */
+	readonly uptimeMs?: () => number;
+	/** @internal Whether a push/pull can be expected when the node joins. */
+	readonly expectsState?: boolean;
 }
+
+/** Gossip can still carry events from before the start. For this time, a node leaves events to its first push/pull. */
+const FIRST_STATE_MS = 2_000;
 
 /**
  * There is deliberately no `ackPayload`. It would contain a network coordinate, which we do not calculate.
@@ -52,8 +59,13 @@ class NodeSerfDelegate implements SerfDelegate {
 	readonly #queries: Queries;
 	private readonly history = new EventHistory();
 	readonly #listener: SerfListener | undefined;
+	readonly #uptimeMs: (() => number) | undefined;
+	#awaitsState: boolean;
+	#hasStateWithoutAges = false;
 
-	constructor({ keyring, clocks = new SerfClocks(), listener }: SerfOptions) {
+	constructor({ keyring, clocks = new SerfClocks(), listener, uptimeMs, expectsState = false }: SerfOptions) {
+		this.#uptimeMs = uptimeMs;
+		this.#awaitsState = expectsState;
 		this.node = new SerfNode(clocks);
 		this.intents = new Intents(this.node);
 		this.#queries = new Queries(this.node, keyring, listener);
@@ -102,6 +114,7 @@ class NodeSerfDelegate implements SerfDelegate {
 			statusTimes: new Map([[self.name, this.intents.statusTime]]),
 			left: [],
 			events: this.history.at(clocks.events.time),
+			...(this.#uptimeMs && { agesMs: this.history.agesAt(this.#uptimeMs()) }),
 		});
 	}
 
@@ -119,10 +132,9 @@ class NodeSerfDelegate implements SerfDelegate {
 			clocks.members.witness(state.memberTime - 1);
 			clocks.events.witness(state.eventTime - 1);
 			clocks.queries.witness(state.queryTime - 1);
-			// What happened before this node came is no news, but it is handed on.
-			const isHistory = this.intents.merge(state, join);
+			const isFirstJoin = this.intents.merge(state, join);
 			this.intents.prune(state, dead);
-			for (const event of state.events) if (this.#note(event) && !isHistory) this.#listener?.heard(event);
+			this.#mergeEvents(state, isFirstJoin);
 		});
 	}
 
@@ -134,20 +146,35 @@ class NodeSerfDelegate implements SerfDelegate {
 		this.intents.removed(name);
 	}
 
+	/** Events from before the start are passed on, but not delivered. Without ages, those are the events of the first state. */
+	#mergeEvents({ events, agesMs }: SerfState, isFirstJoin: boolean): void {
+		const uptimeMs = this.#uptimeMs?.();
+		const isFirst = uptimeMs === undefined ? isFirstJoin : !this.#hasStateWithoutAges;
+		this.#hasStateWithoutAges ||= agesMs === undefined;
+		this.#awaitsState = false;
+		for (const [i, event] of events.entries()) {
+			const ageMs = (uptimeMs === undefined ? undefined : agesMs?.[i]) ?? (isFirst ? AGE_MS_MAX : 0);
+			const publishedAt = ageMs === AGE_MS_MAX ? -AGE_MS_MAX : (uptimeMs ?? 0) - ageMs;
+			if (this.#note(event, publishedAt) && publishedAt >= 0) this.#listener?.heard(event);
+		}
+	}
+
 	#userEvent(body: Uint8Array, from: Address | undefined): void {
 		const node = this.node;
 		node.counters.userEventsReceived++;
 		const event = decodeUserEvent(body);
-		if (!this.#note(event)) return;
-		node.spread(body);
 		const isOurs = from !== undefined && sameAddress(from, node.self.address);
+		const uptimeMs = this.#uptimeMs?.() ?? 0;
+		if (!isOurs && this.#awaitsState && uptimeMs < FIRST_STATE_MS) return;
+		if (!this.#note(event, uptimeMs)) return;
+		node.spread(body);
 		if (!isOurs) this.#listener?.heard(event);
 	}
 
 	/** Serf knows an event by its time, name and payload. */
-	#note(event: UserEvent): boolean {
+	#note(event: UserEvent, publishedAt: number): boolean {
 		if (!this.node.isNew('events', event.time, xxHash32(event.payload, xxHash32(utf8(event.name))))) return false;
-		this.history.add(event);
+		this.history.add(event, publishedAt);
 		return true;
 	}
 

@@ -7,15 +7,18 @@ const TIMES = 512;
 /** Every push/pull contains them all. Serf allows 512 bytes for each event. */
 const BYTES_MAX = 256 * 1024;
 
+/** The age of an event that is older than any process. */
+export const AGE_MS_MAX = 0xffff_ffff;
+
 export class EventHistory {
-	/** Oldest first. */
-	private readonly events = new Set<UserEvent>();
+	/** Oldest first, each with the uptime of this node at which it was published; negative if that was before its start. */
+	private readonly events = new Map<UserEvent, number>();
 	private bytes = 0;
 
-	add(event: UserEvent): void {
-		this.events.add(event);
+	add(event: UserEvent, publishedAt: number): void {
+		this.events.set(event, publishedAt);
 		this.bytes += sizeOf(event);
-		for (const oldest of this.events) {
+		for (const oldest of this.events.keys()) {
 			if (this.bytes <= BYTES_MAX) break;
 			this.#drop(oldest);
 		}
@@ -23,8 +26,13 @@ export class EventHistory {
 
 	/** The events that members accept whose clock shows this time. */
 	at(time: number): readonly UserEvent[] {
-		for (const event of this.events) if (event.time + TIMES < time) this.#drop(event);
-		return [...this.events];
+		for (const event of this.events.keys()) if (event.time + TIMES < time) this.#drop(event);
+		return [...this.events.keys()];
+	}
+
+	/** The ages of the events that `at` has just returned. */
+	agesAt(uptimeMs: number): readonly number[] {
+		return Array.from(this.events.values(), (publishedAt) => Math.min(Math.floor(uptimeMs - publishedAt), AGE_MS_MAX));
 	}
 
 	#drop(event: UserEvent): void {

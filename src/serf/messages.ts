@@ -30,11 +30,13 @@ export interface SerfState {
 	readonly left: readonly string[];
 	/** Recent events. */
 	readonly events: readonly UserEvent[];
+	/** The age of each event in milliseconds. Our extension, which Serf agents and older nodes skip and do not send. */
+	readonly agesMs?: readonly number[];
 }
 
 const INTENT = fieldNames('LTime', 'Node', 'Prune');
 const EVENT = fieldNames('CC', 'LTime', 'Name', 'Payload');
-const STATE = fieldNames('EventLTime', 'Events', 'LTime', 'LeftMembers', 'QueryLTime', 'StatusLTimes');
+const STATE = fieldNames('EventLTime', 'Events', 'LTime', 'LeftMembers', 'QueryLTime', 'StatusLTimes', 'lb');
 const STATE_EVENTS = fieldNames('Events', 'LTime');
 const STATE_EVENT = fieldNames('Name', 'Payload');
 
@@ -86,6 +88,7 @@ export function decodeState(message: Uint8Array): SerfState {
 	const statusTimes = new Map<string, number>();
 	const left: string[] = [];
 	const events: UserEvent[] = [];
+	let agesMs: number[] | undefined;
 	readFields(message, STATE, (field, reader) => {
 		switch (field) {
 			case 0:
@@ -106,9 +109,13 @@ export function decodeState(message: Uint8Array): SerfState {
 			case 5:
 				for (let names = reader.mapHeader(); names > 0; names--)
 					statusTimes.set(utf8Text(reader.view()), readTime(reader));
+				break;
+			case 6:
+				agesMs = [];
+				for (let ages = reader.arrayHeader(); ages > 0; ages--) agesMs.push(reader.uint32());
 		}
 	});
-	return { ...state, statusTimes, left, events };
+	return { ...state, statusTimes, left, events, ...(agesMs && { agesMs }) };
 }
 
 /** One slot of Serf's event buffer, which has the events of one time; nil if it is empty. */
@@ -136,7 +143,8 @@ export function encodeState(state: SerfState): Uint8Array {
 		w.arrayHeader(names.length);
 		for (const name of names) w.str(utf8(name));
 	};
-	return encode(SerfType.pushPull, STATE, [
+	const { agesMs = [] } = state;
+	return encode(SerfType.pushPull, state.agesMs ? STATE : STATE.slice(0, -1), [
 		(w) => w.uint(state.eventTime),
 		(w) => {
 			w.arrayHeader(state.events.length);
@@ -151,6 +159,10 @@ export function encodeState(state: SerfState): Uint8Array {
 				w.str(utf8(name));
 				w.uint(time);
 			}
+		},
+		(w) => {
+			w.arrayHeader(agesMs.length);
+			for (const ageMs of agesMs) w.uint(ageMs);
 		},
 	]);
 }
