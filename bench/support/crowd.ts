@@ -154,7 +154,7 @@ export class Crowd {
 		socket.bind(0, `127.1.${index >> 8}.${index & 255}`);
 		const { address: host, port } = socket.address();
 		const fields = { name: utf8(name), addr: ipBytes(host)!, port, meta: META, vsn: Uint8Array.from(vsn) };
-		const identity = identities.identity(fields);
+		const identity = identities.identity({ ...fields, processId: 0x1000_0000 });
 		socket.on('message', (bytes) => this.#deliver(this.#service!.address, identity.address, new Uint8Array(bytes)));
 		this.#sockets.set(identity.addressText, socket);
 		return identity;

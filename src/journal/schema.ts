@@ -42,6 +42,7 @@ const why = variant(
 const EVENTS: Readonly<Record<MeshEventType, Shape>> = {
 	state: { member, from: stateOrNone, to: stateOrNone, why, deadAt: optional(time) },
 	update: { member, previous: member },
+	restart: { member },
 	probe: { member: text, sentAt: time, answer: text, helpers: listOf(object({ name: text })), lastAckAt: time },
 	confirmed: { member, by: text, deadAt: time },
 	refuted: { by: text, incarnation: number },

@@ -86,7 +86,7 @@ describe('names', () => {
 	it('refuses a name that nothing is told by, and a listener that cannot be called', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const on = hub.on.bind(hub) as (name: unknown, listener?: unknown) => () => void;
-		const names = 'join, suspect, alive, dead, leave, update, conflict, rebalance, event';
+		const names = 'join, suspect, alive, dead, leave, update, restart, conflict, rebalance, event';
 		expect(() => on('nope', () => undefined)).toThrow(new TypeError(`on: "nope" is not one of ${names}`));
 		expect(() => on('toString', () => undefined)).toThrow('on: "toString" is not one of');
 		expect(() => on('join')).toThrow(

@@ -29,6 +29,7 @@ const NAMES: Readonly<Record<keyof MeshListeners, true>> = {
 	dead: true,
 	leave: true,
 	update: true,
+	restart: true,
 	conflict: true,
 	rebalance: true,
 	event: true,
@@ -135,6 +136,7 @@ export class EventHub {
 
 	#emitByName({ event, change }: Entry): void {
 		if (event.type === 'update') this.#emit('update', event.member, event.previous);
+		if (event.type === 'restart') this.#emit('restart', event.member);
 		if (event.type === 'conflict') this.#emitConflict(event);
 		if (event.type !== 'state') return;
 		const names = listenerNames(event, change?.type === 'joined').filter((name) => this.#listeners.has(name));

@@ -15,8 +15,10 @@ export type {
 	Why,
 } from '../swim/index.ts';
 export type { KeyChange, KeyInfo, Keyring } from '../wire/index.ts';
-export { createMesh } from './create-mesh.ts';
+export { createMesh, startNode } from './create-mesh.ts';
 export type { CommandMessage, DiagnosticMessages } from './diagnostics.ts';
 export { MeshError, type MeshErrorCode } from './errors.ts';
 export type { EventDelegate, ExplainedWhy, Mesh, MeshListeners, MeshOptions, Readiness } from './mesh.ts';
 export type { Message, To } from './messages/message.ts';
+export { DEFAULT_PORT } from './options.ts';
+export type { Runtime, StateStorage, Timer } from './runtime.ts';

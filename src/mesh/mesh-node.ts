@@ -100,6 +100,7 @@ export class MeshNode implements Mesh {
 			scope,
 			status: this.status,
 			discovery: () => (parts.expectsPeers ? this.discovery : []),
+			joinProgress: () => machine.joinProgress,
 			remembersPeers: (parts.store?.members.length ?? 0) > 0,
 			onReady: () => this.#ownership.update(),
 		});

@@ -87,6 +87,11 @@ export interface MeshListeners {
 	/** The address, tags or versions of a member changed. */
 	update: (member: Member, previous: Member) => void;
 	/**
+	 * A member is another process than before, so it has lost what it held in memory. It follows `join` if the member was
+	 * dead or had left, and is the only event of a quick restart. Both nodes need version 0.2.0 or later.
+	 */
+	restart: (member: Member) => void;
+	/**
 	 * Two processes use the same name. `lost`: the other one keeps it, and this node is no member until the name is free.
 	 * Without a listener for `conflict`, that is a process warning (`MESH_NAME_LOST`), and also if this node keeps its
 	 * name against another process (`MESH_NAME_SHARED`).

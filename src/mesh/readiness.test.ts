@@ -38,6 +38,7 @@ class Node {
 		this.discovery = discovery;
 		this.watch = new ReadinessWatch({
 			scope: testScope(),
+			joinProgress: () => ({ isPending: false, hasAgreedOverStream: false }),
 			status: this.source,
 			discovery: () => this.discovery,
 			onReady: () => this.turns++,

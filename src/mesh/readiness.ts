@@ -3,7 +3,7 @@
 import type { DiscoveryHealth, DiscoveryProblemCode } from '../discovery/index.ts';
 import { isOwnHost } from '../net/index.ts';
 import { ignored, REFUSAL, type StatusSource } from '../status/index.ts';
-import { formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../swim/index.ts';
+import { formatAddress, isLive, type Member, type Memberlist, type MeshEvent, sameAddress } from '../swim/index.ts';
 import { nameLostError, stoppedError } from './errors.ts';
 import type { Mesh, Readiness } from './mesh.ts';
 import { checkCount } from './options.ts';
@@ -16,6 +16,7 @@ export interface ReadinessParts {
 	readonly status: StatusSource;
 	/** Health of the providers that can find peers; empty if no peers are expected. */
 	discovery(): readonly DiscoveryHealth[];
+	joinProgress(): Memberlist['joinProgress'];
 	/** Whether it knows peers of a previous run. */
 	readonly remembersPeers?: boolean;
 	/** Called when the node becomes ready later than at its start. */
@@ -146,11 +147,13 @@ class Start {
 		if (status.ring.size <= 1) return this.#alone();
 		this.#aloneChecks = 0;
 		const { syncsStarted, syncsCompleted } = status.counters;
-		if (!this.joined && syncsStarted > 0 && syncsCompleted === 0)
+		const { isPending, hasAgreedOverStream } = this.#parts.joinProgress();
+		const hasAgreed = hasAgreedOverStream || status.views.agree > 1;
+		if (isPending || (!hasAgreed && !this.joined && syncsStarted > 0 && syncsCompleted === 0))
 			return 'This node is still receiving the cluster state.';
 		const view = ignored(status);
 		if (view !== 'no') return view === 'refused' ? REFUSAL : 'No member has pinged this node yet.';
-		return status.views.agree > 1 || !this.#expectsDigests()
+		return hasAgreed || !status.config.extensions || !this.#expectsDigests()
 			? undefined
 			: 'This node has not agreed with another member on the cluster state yet.';
 	}

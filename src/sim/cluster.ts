@@ -67,6 +67,8 @@ type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 
 /** Wall clocks of simulated hosts show this many seconds since 2020 when a run begins. */
 const EPOCH_SECONDS = 200_000_000;
+/** Process ids count up from here, so they are as long on the wire as random ones. */
+const FIRST_PROCESS_ID = 0x1000_0000;
 const KIND: Readonly<Record<Output['type'], number>> = {
 	packet: 0,
 	open: 1,
@@ -88,7 +90,7 @@ export class Cluster {
 	packets = 0;
 	readonly #options: ClusterOptions;
 	readonly #random: Random;
-	readonly #streams: StreamNet;
+	readonly #streams: StreamNet<SimHost>;
 	readonly #identities = new IdentityPool(decodeTags);
 	readonly #observers = new Observers();
 	readonly #byIp = new Map<string, SimHost[]>();
@@ -113,6 +115,7 @@ export class Cluster {
 			network: this.network,
 			random: seededRandom(this.#random.uint32()),
 			at: (address) => this.hostAt(address) ?? this.#former.get(formatAddress(address)),
+			listens: (host) => host.machine.config.streams,
 			deliver: (host, input) => this.input(host, input),
 		});
 	}
@@ -167,6 +170,7 @@ export class Cluster {
 			type: 'start',
 			advertise: where,
 			incarnation: incarnation ?? this.wallSeconds,
+			processId: FIRST_PROCESS_ID + index,
 			...(known && { known }),
 			...(remembered && { remembered }),
 		});
@@ -190,7 +194,7 @@ export class Cluster {
 		const addresses = names.map((name, i) => {
 			const { host, port } = freshAddress(this.#starts + i);
 			const fields = { name: utf8(name), addr: ipBytes(host)!, port, meta, vsn: Uint8Array.from(vsn) };
-			const identity = this.#identities.identity(fields);
+			const identity = this.#identities.identity({ ...fields, processId: FIRST_PROCESS_ID + this.#starts + i });
 			known.add(identity, incarnation);
 			return identity.address;
 		});

@@ -237,6 +237,8 @@ export function describeEvent(event: MeshEvent, naming: Naming): string {
 	switch (event.type) {
 		case 'state':
 			return stateText(event, naming);
+		case 'restart':
+			return `${member(event.member, naming)} restarted`;
 		case 'update':
 			return updateText(event, naming);
 		case 'probe':

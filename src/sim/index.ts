@@ -25,6 +25,7 @@ export { drawRun, type SimProgress, type SimReport, type SimulateOptions, simula
 export type { Quantiles } from './statistics/sample.ts';
 export type { Timeline } from './statistics/timeline.ts';
 export { type RunStatistics, Statistics } from './statistics.ts';
+export { StreamNet } from './stream-net.ts';
 export { type SimSummary, type SummaryRow, simTimeText, summarize } from './summary.ts';
 export { type SimTime, TimeQueue } from './time-queue.ts';
 export { parseScript, runScript, type Script, type ScriptOptions } from './transcript/script.ts';

@@ -40,9 +40,9 @@ export const CALM: LinkWeather = {
 };
 
 /** A fault of particular links while it is in force: a cut, a partition, a lossy cable, a firewall. */
-export interface LinkRule {
+export interface LinkRule<Host = SimHost> {
 	/** Whether what goes from here to there is under the rule; asked for each packet. */
-	applies(from: SimHost, to: SimHost): boolean;
+	applies(from: Host, to: Host): boolean;
 	/** Share of packets that vanish, 0..1; 1 = cut. */
 	readonly packetLoss: number;
 	/** Whether streams pass. */
@@ -51,6 +51,8 @@ export interface LinkRule {
 	readonly refuses?: boolean | undefined;
 	/** What one way takes longer than by the weather. */
 	readonly delayMs?: number;
+	/** Longer packets are dropped. */
+	readonly mtuBytes?: number;
 }
 
 /** Quantiles of the exponential distribution with mean 1 at (i + ½) / 32: a table, so that every machine draws alike. */
@@ -61,10 +63,10 @@ const EXPONENTIAL: readonly number[] = [
 ];
 
 /** What lies between the hosts. Its weather may be changed at any time. */
-export class Network {
+export class Network<Host extends { inBurst: boolean } = SimHost> {
 	weather: LinkWeather;
 	readonly #random: Random;
-	readonly #rules = new Set<LinkRule>();
+	readonly #rules = new Set<LinkRule<Host>>();
 
 	constructor(random: Random, weather: LinkWeather = CALM) {
 		this.#random = random;
@@ -72,7 +74,7 @@ export class Network {
 	}
 
 	/** Puts a rule in force; returns its end. */
-	impose(rule: LinkRule): () => void {
+	impose(rule: LinkRule<Host>): () => void {
 		this.#rules.add(rule);
 		return () => {
 			this.#rules.delete(rule);
@@ -80,21 +82,21 @@ export class Network {
 	}
 
 	/** After how many milliseconds the packet arrives: never, once, or twice. */
-	deliveries(from: SimHost, to: SimHost, bytes: number): number[] {
+	deliveries(from: Host, to: Host, bytes: number): number[] {
 		const { weather } = this;
-		if (bytes > weather.mtuBytes || this.#isLost(from, to)) return [];
+		if (bytes > weather.mtuBytes || this.#isLost(from, to, bytes)) return [];
 		const first = this.#delay(from, to);
 		return this.#happens(weather.duplication) ? [first, this.#delay(from, to)] : [first];
 	}
 
 	/** Delay of a chunk of a stream; undefined while nothing passes. Streams lose nothing: they wait. */
-	streamDelay(from: SimHost, to: SimHost): number | undefined {
+	streamDelay(from: Host, to: Host): number | undefined {
 		for (const rule of this.#rules) if (!rule.streams && rule.applies(from, to)) return undefined;
 		return this.#delay(from, to);
 	}
 
 	/** Whether a firewall refuses the streams that are opened from here to there. Nobody is refused where a cut is silent too. */
-	refuses(from: SimHost, to: SimHost): boolean {
+	refuses(from: Host, to: Host): boolean {
 		let refuses = false;
 		for (const rule of this.#rules) {
 			if (rule.streams || !rule.applies(from, to)) continue;
@@ -104,8 +106,9 @@ export class Network {
 		return refuses;
 	}
 
-	#isLost(from: SimHost, to: SimHost): boolean {
+	#isLost(from: Host, to: Host, bytes: number): boolean {
 		for (const rule of this.#rules) {
+			if (rule.mtuBytes !== undefined && bytes > rule.mtuBytes && rule.applies(from, to)) return true;
 			if (rule.packetLoss > 0 && rule.applies(from, to) && this.#happens(rule.packetLoss)) return true;
 		}
 		const { weather } = this;
@@ -114,13 +117,13 @@ export class Network {
 	}
 
 	// Gilbert and Elliott's two states, kept at the receiving link.
-	#isInBurst(to: SimHost, weather: LinkWeather): boolean {
+	#isInBurst(to: Host, weather: LinkWeather): boolean {
 		if (to.inBurst) to.inBurst = !this.#happens(1 / weather.burstPackets);
 		else to.inBurst = this.#happens(weather.burstStart);
 		return to.inBurst;
 	}
 
-	#delay(from: SimHost, to: SimHost): number {
+	#delay(from: Host, to: Host): number {
 		const { weather } = this;
 		let delay = weather.delayMs;
 		for (const rule of this.#rules) if (rule.delayMs !== undefined && rule.applies(from, to)) delay += rule.delayMs;

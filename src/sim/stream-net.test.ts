@@ -18,6 +18,7 @@ function pair(options: HostOptions = {}) {
 		network: cluster.network,
 		random: seededRandom(1),
 		at: (address) => (address.host === b.address.host ? b : undefined),
+		listens: (host) => host.machine.config.streams,
 		deliver: (host, input) => {
 			if (host === b) listenerInputs.push(input.type);
 			else dialerInputs.push(input.type === 'fail' ? input.reason : input.type);

@@ -12,10 +12,12 @@ import type { ProxyKind, SimHost } from './host.ts';
 import type { Network } from './network.ts';
 import type { SimTime, TimeQueue } from './time-queue.ts';
 
-interface End {
-	readonly host: SimHost;
+type Endpoint = Pick<SimHost, 'address' | 'up' | 'hasKernel' | 'proxy' | 'inBurst'>;
+
+interface End<Host> {
+	readonly host: Host;
 	readonly id: StreamId;
-	peer: End | undefined;
+	peer: End<Host> | undefined;
 	/** The latest planned arrival: order is kept. */
 	lastArrival: SimTime;
 	open: boolean;
@@ -28,13 +30,15 @@ type StreamInput = Exclude<NetworkInput, { type: 'packet' }>;
 /** What comes out at the other end, which has a number of its own for the stream. */
 type Message = (stream: StreamId) => StreamInput;
 
-export interface StreamNetOptions {
+export interface StreamNetOptions<Host extends Endpoint> {
 	readonly time: TimeQueue;
-	readonly network: Network;
+	readonly network: Network<Host>;
 	readonly random: Random;
 	/** Who runs at the address, or else ran there last. */
-	at(address: Address): SimHost | undefined;
-	deliver(host: SimHost, input: StreamInput): void;
+	at(address: Address): Host | undefined;
+	/** Whether its process accepts streams while it runs. */
+	listens(host: Host): boolean;
+	deliver(host: Host, input: StreamInput): void;
 }
 
 /** While a link is cut, bytes are tried again so often, as a kernel retransmits; after so long the stream breaks. */
@@ -44,16 +48,16 @@ const BREAK_MS = 15_000;
 const REFUSAL_MS = 1;
 const CHUNK_BYTES_MAX = 65_536;
 
-export class StreamNet {
-	readonly #options: StreamNetOptions;
-	readonly #ends = new Map<SimHost, Map<StreamId, End>>();
+export class StreamNet<Host extends Endpoint> {
+	readonly #options: StreamNetOptions<Host>;
+	readonly #ends = new Map<Host, Map<StreamId, End<Host>>>();
 	#nextAccepted: StreamId = 2;
 
-	constructor(options: StreamNetOptions) {
+	constructor(options: StreamNetOptions<Host>) {
 		this.#options = options;
 	}
 
-	perform(host: SimHost, output: StreamOutput): void {
+	perform(host: Host, output: StreamOutput): void {
 		if (output.type === 'open') {
 			this.#dial(host, output.stream, output.to);
 			return;
@@ -77,7 +81,7 @@ export class StreamNet {
 	}
 
 	/** The process is gone: its kernel resets what it held, if it still runs itself. */
-	drop(host: SimHost): void {
+	drop(host: Host): void {
 		for (const end of this.#ends.get(host)?.values() ?? []) {
 			if (end.open && host.hasKernel) this.#send(end, RESET);
 			end.open = false;
@@ -86,9 +90,9 @@ export class StreamNet {
 	}
 
 	/** Knocks until the stream is accepted or refused, or for too long. An answer needs the way back. */
-	#dial(host: SimHost, id: StreamId, to: Address): void {
-		const { time, network, at } = this.#options;
-		const dialer: End = { host, id, peer: undefined, lastArrival: time.now, open: true, unsent: [] };
+	#dial(host: Host, id: StreamId, to: Address): void {
+		const { time, network, at, listens } = this.#options;
+		const dialer: End<Host> = { host, id, peer: undefined, lastArrival: time.now, open: true, unsent: [] };
 		this.#register(dialer);
 		const begun = time.now;
 		const knock = (): void => {
@@ -105,7 +109,7 @@ export class StreamNet {
 		const arrive = (): void => {
 			const place = at(to)!;
 			if (!dialer.open) return;
-			const answer = answerAt(place);
+			const answer = answerAt(place, listens(place));
 			const backMs = answer && network.streamDelay(place, host);
 			if (answer === undefined || backMs === undefined) knockAgain();
 			else if (answer === 'accepts') this.#accept(dialer, place);
@@ -119,11 +123,11 @@ export class StreamNet {
 	}
 
 	/** By the kernel, whether the process runs or is stopped. What was written meanwhile has come with the dial. */
-	#accept(dialer: End, host: SimHost): void {
+	#accept(dialer: End<Host>, host: Host): void {
 		const { time, deliver } = this.#options;
 		const id = this.#nextAccepted;
 		this.#nextAccepted += 2;
-		const accepted: End = { host, id, peer: dialer, lastArrival: time.now, open: true, unsent: undefined };
+		const accepted: End<Host> = { host, id, peer: dialer, lastArrival: time.now, open: true, unsent: undefined };
 		this.#register(accepted);
 		this.#send(accepted, CONNECTED);
 		const unsent = dialer.unsent ?? [];
@@ -135,14 +139,14 @@ export class StreamNet {
 	}
 
 	/** No process has accepted the stream, but something has answered. */
-	#unaccepted(dialer: End, answer: 'refuses' | ProxyKind): void {
+	#unaccepted(dialer: End<Host>, answer: 'refuses' | ProxyKind): void {
 		dialer.unsent = undefined;
 		this.#deliver(dialer, answer === 'refuses' ? REFUSAL : CONNECTED);
 		if (answer === 'closes') this.#deliver(dialer, END);
 	}
 
 	/** In order behind all that was sent before; to whatever peer there is by then. */
-	#send(end: End, message: Message): void {
+	#send(end: End<Host>, message: Message): void {
 		if (end.unsent) {
 			end.unsent.push(message);
 			return;
@@ -165,15 +169,15 @@ export class StreamNet {
 		time.at(Math.max(time.now, end.lastArrival), attempt);
 	}
 
-	#deliver(end: End, message: Message): void {
+	#deliver(end: End<Host>, message: Message): void {
 		if (!end.open || !end.host.up) return;
 		const input = message(end.id);
 		if (input.type === 'fail') end.open = false;
 		this.#options.deliver(end.host, input);
 	}
 
-	#register(end: End): void {
-		const ends = this.#ends.get(end.host) ?? new Map<StreamId, End>();
+	#register(end: End<Host>): void {
+		const ends = this.#ends.get(end.host) ?? new Map<StreamId, End<Host>>();
 		ends.set(end.id, end);
 		this.#ends.set(end.host, ends);
 	}
@@ -194,7 +198,7 @@ const TIMED_OUT: Message = (stream) => ({ type: 'fail', stream, reason: 'ETIMEDO
 const REFUSAL: Message = (stream) => ({ type: 'fail', stream, reason: 'ECONNREFUSED', refused: true });
 
 /** Who answers there when a stream is opened: the process, its kernel without it, or a proxy; undefined: nobody. */
-function answerAt(host: SimHost): 'accepts' | 'refuses' | ProxyKind | undefined {
-	if (host.up && host.machine.config.streams) return 'accepts';
+function answerAt(host: Endpoint, listens: boolean): 'accepts' | 'refuses' | ProxyKind | undefined {
+	if (host.up && listens) return 'accepts';
 	return host.proxy ?? (host.hasKernel ? 'refuses' : undefined);
 }

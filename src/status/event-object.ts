@@ -52,6 +52,8 @@ export function tellEvent(event: MeshEvent, { self, ackTimeoutMs }: TellContext)
 		}
 		case 'update':
 			return { member: event.member.name, reason: changeText(event) };
+		case 'restart':
+			return { member: event.member.name, reason: `new process at ${formatAddress(event.member.address)}` };
 		case 'confirmed': {
 			const waits = durationText(event.deadAt - event.at);
 			return { member: event.member.name, reason: `by ${event.by}; waits ${waits}` };

@@ -56,6 +56,7 @@ export class Evidence implements EvidenceView {
 				this.#keep(event.member.name, event);
 				break;
 			case 'update':
+			case 'restart':
 				this.#keep(event.member.name, event);
 				break;
 			case 'probe':

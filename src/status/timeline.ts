@@ -136,6 +136,10 @@ function entryOf(
 		}
 		case 'update':
 			return [{ at, kind: 'update', title: 'changed', text: `address ${formatAddress(event.member.address)} or tags` }];
+		case 'restart':
+			return [
+				{ at, kind: 'update', title: 'restarted', text: `new process at ${formatAddress(event.member.address)}` },
+			];
 		case 'conflict': {
 			const text = `also claimed by ${formatAddress(event.claimed)}, held by ${formatAddress(event.held)}`;
 			return [{ at, kind: 'conflict', title: 'name conflict', text }];

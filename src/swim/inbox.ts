@@ -107,11 +107,11 @@ export class Inbox implements PacketHandler {
 	}
 
 	ack(message: Ack): void {
-		const { prober, relays, joiner, livenessChecks, gracefulLeave } = this.#parts;
+		const { prober, relays, joiner, livenessChecks, gracefulLeave, membership } = this.#parts;
 		this.#traffic = 'probe';
 		// All pings are numbered by one counter, so at most one of these knows the number.
 		if (prober.ack(message, this.#from) || relays.ack(message) || livenessChecks.ack(message)) return;
-		if (!joiner.ack(message, this.#from)) gracefulLeave.ack(message);
+		if (!joiner.ack(message, this.#from) && !membership.ownName.rivalCheck.ack(message)) gracefulLeave.ack(message);
 	}
 
 	nack(message: Nack): void {

@@ -66,6 +66,8 @@ export type Input =
 			readonly type: 'start';
 			readonly advertise: Address;
 			readonly incarnation: number;
+			/** Distinguishes this process from others with its name, 1 to 2³² − 1. Default: random. */
+			readonly processId?: number;
 			/**
 			 * Members known from the start, as if a state transfer had brought them, for simulations that begin with a
 			 * complete cluster. No events are emitted for them.
@@ -184,6 +186,8 @@ export type MeshEvent = Stamped &
 		  }
 		/** Address, tags or versions of a member changed. */
 		| { readonly type: 'update'; readonly member: Member; readonly previous: Member }
+		/** A live member is another process than before, so it has lost what it held in memory. */
+		| { readonly type: 'restart'; readonly member: Member }
 		/**
 		 * A probe that the direct ping did not settle within `ackTimeoutMs`. There are no events for successful probes.
 		 */

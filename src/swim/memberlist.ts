@@ -29,7 +29,7 @@ import { Relays } from './probe/relay.ts';
 import { type Random, randomBelow } from './random.ts';
 import { Context } from './state/context.ts';
 import type { Counters, ProbeAnswer } from './state/counters.ts';
-import { IdentityPool } from './state/identity.ts';
+import { IdentityPool, PROCESS_ID_VERSION } from './state/identity.ts';
 import { NO_SLOT } from './state/member-table.ts';
 import { ProbeOrder } from './state/probe-order.ts';
 import { Rotation } from './state/rotation.ts';
@@ -59,6 +59,7 @@ const ACK_TIMERS: readonly Timer[] = [
 	Timer.stream,
 	Timer.leave,
 	Timer.message,
+	Timer.rival,
 ];
 /** Room for a ping, or an indirect ping, to a member with the longest name (255 bytes), with the name of this node (128). */
 const SMALLEST_ROOM_BYTES = 550;
@@ -121,7 +122,14 @@ export class Memberlist {
 		this.outgoing = new OutgoingMessages(context, this.streams);
 		this.stalls = new Stalls(context);
 		const { membership, antiEntropy, incoming, streams, outgoing, stalls } = this;
-		this.prober = new Prober(context, { order, membership, antiEntropy, streams, stalls });
+		this.prober = new Prober(context, {
+			order,
+			membership,
+			restarts: this.view.restarts,
+			antiEntropy,
+			streams,
+			stalls,
+		});
 		this.rotation = new Rotation(context);
 		this.joiner = new Joiner(context, membership, antiEntropy, streams);
 		this.relays = new Relays(context, streams);
@@ -196,6 +204,12 @@ export class Memberlist {
 	resume(): void {
 		this.view.resume();
 		this.context.delegate.attach?.(this.commands.delegateHost(this));
+	}
+
+	/** @internal What readiness needs beside the digests. */
+	get joinProgress(): { readonly isPending: boolean; readonly hasAgreedOverStream: boolean } {
+		const isPending = this.joiner.awaitsUserState || this.membership.ownName.rivalCheck.isPending;
+		return { isPending, hasAgreedOverStream: this.context.hasAgreedOverStream };
 	}
 
 	/** The configuration, with defaults filled in. */
@@ -287,7 +301,7 @@ export class Memberlist {
 		return slot === NO_SLOT ? undefined : this.context.table.rttMs[slot] || undefined;
 	}
 
-	#start({ advertise, incarnation, known, remembered = [] }: Extract<Input, { type: 'start' }>): void {
+	#start({ advertise, incarnation, processId, known, remembered = [] }: Extract<Input, { type: 'start' }>): void {
 		const context = this.context;
 		const addr = ipBytes(advertise.host);
 		if (context.phase !== 'new') throw new TypeError('start: the node has already been started');
@@ -299,7 +313,9 @@ export class Memberlist {
 		}
 		context.phase = 'running';
 		this.stalls.start();
+		const hasId = context.config.extensions && context.extensionVersion >= PROCESS_ID_VERSION;
 		const fields = {
+			processId: hasId ? (processId ?? (context.random.uint32() || 1)) : undefined,
 			name: context.nameBytes,
 			addr,
 			port: advertise.port,
@@ -392,6 +408,7 @@ export class Memberlist {
 			[Timer.reconnect]: () => this.reconnector.tick(),
 			[Timer.reap]: () => this.#reap(),
 			[Timer.beacon]: () => this.propagationMeter.tick(),
+			[Timer.rival]: () => this.membership.ownName.rivalCheck.tick(),
 			[Timer.message]: () => this.outgoing.tick(),
 		};
 	}

@@ -99,6 +99,8 @@ export class Alive {
 	readonly meta: ByteRange = new ByteRange();
 	/** Six bytes: pmin, pmax, pcur, dmin, dmax, dcur. */
 	readonly vsn: ByteRange = new ByteRange();
+	/** Random id of the process; absent if the member, or a node that relayed its record, does not support it. */
+	processId?: number | undefined;
 }
 
 /** One member in a push/pull. `state`: 0 alive, 1 suspect, 2 dead, 3 left. The bytes may be kept. */
@@ -110,6 +112,8 @@ export interface PushPullNode {
 	readonly vsn: Uint8Array;
 	readonly incarnation: number;
 	readonly state: number;
+	/** Random id of the process; absent if the member, or a node that relayed its record, does not support it. */
+	readonly processId?: number | undefined;
 }
 
 /** PushPull (6): the whole state of one side. */

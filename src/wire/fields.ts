@@ -18,7 +18,8 @@ export const INDIRECT_PING: readonly Uint8Array[] = fieldNames(
 export const ACK: readonly Uint8Array[] = fieldNames('Payload', 'SeqNo', 'lb');
 export const NACK: readonly Uint8Array[] = fieldNames('SeqNo', 'lb');
 export const ACCUSATION: readonly Uint8Array[] = fieldNames('From', 'Incarnation', 'Node');
-export const ALIVE: readonly Uint8Array[] = fieldNames('Addr', 'Incarnation', 'Meta', 'Node', 'Port', 'Vsn');
+/** `pid` is our extension: the process id. */
+export const ALIVE: readonly Uint8Array[] = fieldNames('Addr', 'Incarnation', 'Meta', 'Node', 'Port', 'Vsn', 'pid');
 export const PUSH_PULL_HEADER: readonly Uint8Array[] = fieldNames('Join', 'Nodes', 'UserStateLen');
 export const PUSH_PULL_NODE: readonly Uint8Array[] = fieldNames(
 	'Addr',
@@ -28,6 +29,7 @@ export const PUSH_PULL_NODE: readonly Uint8Array[] = fieldNames(
 	'Port',
 	'State',
 	'Vsn',
+	'pid',
 );
 export const USER_HEADER: readonly Uint8Array[] = fieldNames('UserMsgLen');
 export const COMPRESS: readonly Uint8Array[] = fieldNames('Algo', 'Buf');

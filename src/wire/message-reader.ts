@@ -140,6 +140,7 @@ export class MessageReader {
 		message.port = 0;
 		empty(message.meta);
 		empty(message.vsn);
+		message.processId = undefined;
 		r.reset(bytes, start, end);
 		let field = -1;
 		for (let entries = r.mapHeader(); entries > 0; entries--) {
@@ -150,6 +151,7 @@ export class MessageReader {
 			else if (field === 3) r.range(message.node);
 			else if (field === 4) message.port = r.uint16();
 			else if (field === 5) r.range(message.vsn);
+			else if (field === 6) message.processId = r.uint32();
 			else r.skip();
 		}
 	}

@@ -10,7 +10,7 @@ const [NACK_SEQ_NO, NACK_LB] = NACK as Names;
 const [RELAY_NACK, RELAY_NODE, RELAY_PORT, RELAY_SEQ_NO, , RELAY_SOURCE_NODE, , RELAY_TARGET, RELAY_LB] =
 	INDIRECT_PING as Names;
 const [FROM, INCARNATION, NODE] = ACCUSATION as Names;
-const [ALIVE_ADDR, ALIVE_INCARNATION, ALIVE_META, ALIVE_NODE, ALIVE_PORT, ALIVE_VSN] = ALIVE as Names;
+const [ALIVE_ADDR, ALIVE_INCARNATION, ALIVE_META, ALIVE_NODE, ALIVE_PORT, ALIVE_VSN, ALIVE_PID] = ALIVE as Names;
 
 /** The names above are at these positions in `fields.ts`. */
 type Names = [
@@ -141,7 +141,7 @@ export function writeAccusation(
 /** Alive (4). An empty Meta is written as nil, as by memberlist without a delegate. */
 export function writeAlive(w: MsgpackWriter, identity: Identity, incarnation: number): void {
 	w.byte(MessageType.alive);
-	w.mapHeader(6);
+	w.mapHeader(identity.processId === undefined ? 6 : 7);
 	w.raw(ALIVE_ADDR);
 	w.str(identity.addressBytes);
 	w.raw(ALIVE_INCARNATION);
@@ -155,6 +155,9 @@ export function writeAlive(w: MsgpackWriter, identity: Identity, incarnation: nu
 	w.uint(identity.port);
 	w.raw(ALIVE_VSN);
 	w.str(identity.vsn);
+	if (identity.processId === undefined) return;
+	w.raw(ALIVE_PID);
+	w.uint(identity.processId);
 }
 
 /** Length of the value of `lb`: the version and the two sums of the digest. */

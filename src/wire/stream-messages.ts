@@ -194,6 +194,9 @@ function parseNode(entry: Uint8Array): PushPullNode {
 			case 6:
 				node.vsn = reader.view();
 				break;
+			case 7:
+				node.processId = reader.uint32();
+				break;
 			default:
 				reader.skip();
 		}

@@ -71,7 +71,7 @@ function message(type: number, bytes = 128): MsgpackWriter {
 }
 
 function writeNode(writer: MsgpackWriter, node: PushPullNode): void {
-	writer.mapHeader(7);
+	writer.mapHeader(node.processId === undefined ? 7 : 8);
 	writer.raw(PUSH_PULL_NODE[0]!);
 	writer.str(node.addr);
 	writer.raw(PUSH_PULL_NODE[1]!);
@@ -88,6 +88,9 @@ function writeNode(writer: MsgpackWriter, node: PushPullNode): void {
 	writer.uint(node.state);
 	writer.raw(PUSH_PULL_NODE[6]!);
 	writer.str(node.vsn);
+	if (node.processId === undefined) return;
+	writer.raw(PUSH_PULL_NODE[7]!);
+	writer.uint(node.processId);
 }
 
 function layered(options: StreamOptions, role: StreamRole, writer: MsgpackWriter): Uint8Array {

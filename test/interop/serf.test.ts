@@ -27,7 +27,7 @@ const startMesh = (options: { name?: string; seeds?: readonly string[]; port?: n
 const shown = (mesh: MeshProcess): SerfMember => ({
 	name: mesh.name,
 	addr: mesh.address,
-	tags: { ...TAGS, lb: '3', grpc: '127.0.0.1:3000', meta: '127.0.0.1:3001' },
+	tags: { ...TAGS, lb: '4', grpc: '127.0.0.1:3000', meta: '127.0.0.1:3001' },
 	status: 'alive',
 });
 
@@ -119,7 +119,7 @@ describeWith('serf', 'a mixed cluster', () => {
 		const { serf, mesh } = await pair();
 		await mesh.setTags({ role: 'queue' });
 		await serf.willShow('mesh-1', {
-			tags: { role: 'queue', lb: '3', grpc: '127.0.0.1:3000', meta: '127.0.0.1:3001' },
+			tags: { role: 'queue', lb: '4', grpc: '127.0.0.1:3000', meta: '127.0.0.1:3001' },
 		});
 		await serf.command('tags', '-set', 'role=db');
 		await mesh.willShow('serf-1', { tags: { role: 'db' } });

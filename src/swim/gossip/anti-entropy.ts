@@ -110,9 +110,10 @@ export class AntiEntropy {
 
 	/**
 	 * Compares another node's digest with ours. A difference starts an exchange when this view has not changed for one
-	 * dissemination time: until then, the missing updates are probably still being gossiped.
+	 * dissemination time: until then, the missing updates are probably still being gossiped. `foundMembers` is called
+	 * if the exchange brings unknown members.
 	 */
-	compare(from: Address, a: number, b: number): void {
+	compare(from: Address, a: number, b: number, foundMembers: (peer: Address) => void): void {
 		const context = this.#context;
 		const { now, sums } = context;
 		if (context.phase !== 'running') return;
@@ -140,7 +141,10 @@ export class AntiEntropy {
 		// A joining node does not wait: what it lacks was gossiped before it joined.
 		if (this.agreed && !settled && !overdue) return;
 		if (this.busy || now - this.startedAt < context.config.protocolPeriodMs) return;
-		this.start(from);
+		const { size } = context.table;
+		this.start(from, () => {
+			if (context.table.size > size) foundMembers(from);
+		});
 	}
 
 	/** Answers a request with the records of buckets that differ, from its cursor on. */
@@ -238,11 +242,18 @@ export class AntiEntropy {
 		exchange.tries++;
 		exchange.pages = 0;
 		const packet = context.codec.packet();
-		packet.syncRequest(exchange.nonce, exchange.cursor, context.sums.sums);
+		packet.syncRequest(exchange.nonce, exchange.cursor, this.#requestSums());
 		const bytes = packet.finish({ crc: false });
 		exchange.requestBytes = bytes.length;
 		context.outbox.send(exchange.peer, bytes, 'sync');
 		context.timers.set(Timer.sync, context.now + 2 * context.config.ackTimeoutMs);
+	}
+
+	/** Digests do not cover process ids. A wrong sum makes the peer send its record of this node, with the id. */
+	#requestSums(): Uint32Array {
+		const { sums, selfIdentity, mayEqualPredecessor } = this.#context;
+		const at = 2 * bucketOf(selfIdentity.nameHash);
+		return mayEqualPredecessor ? sums.sums.with(at, sums.sums[at]! + 1) : sums.sums;
 	}
 
 	/** All differing records have arrived. Now send the peer those that it lacks or has in an older version. */
@@ -253,6 +264,7 @@ export class AntiEntropy {
 			.filter((slot) => this.#isWanted(slot, exchange.differs) && !exchange.shared.has(slot));
 		this.#sendRecords(exchange.peer, exchange.nonce, [...new Set([...lacking, ...exchange.outdated])]);
 		this.#context.counters.syncsCompleted++;
+		this.#context.hasSynced = true;
 		this.#finish(exchange, true, '');
 	}
 

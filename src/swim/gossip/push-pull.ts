@@ -5,7 +5,7 @@ import { State } from '../member.ts';
 import type { Membership } from '../members/membership.ts';
 import type { PushPull, PushPullNode } from '../message.ts';
 import type { Context } from '../state/context.ts';
-import { fieldsOf, type Identity } from '../state/identity.ts';
+import { fieldsOf, type Identity, sameIdentity } from '../state/identity.ts';
 import type { Slot } from '../state/member-table.ts';
 
 /** memberlist reads no more (net.go: maxPushStateBytes). */
@@ -66,8 +66,16 @@ export function mergeRemoteState(
 	if (reason !== undefined) return reason;
 	for (const entry of remote.nodes) mergeEntry(context, membership, entry, asked);
 	if (asked && !remote.nodes.some(({ name }) => sameBytes(name, context.nameBytes))) membership.ownName.isFree();
+	context.hasSynced ||= asked;
+	context.hasAgreedOverStream ||= agreesWith(context, remote);
 	if (remote.userState.length > 0) context.delegate.remoteState?.(remote.userState, remote.join, deadOf(remote));
 	return undefined;
+}
+
+/** Takes the place of a digest comparison for a node that packets do not reach. */
+function agreesWith({ table, selfIdentity }: Context, { nodes }: PushPull): boolean {
+	const live = nodes.filter(({ state }) => state <= State.suspect);
+	return live.length === table.live && live.some((node) => sameIdentity(selfIdentity, node));
 }
 
 function deadOf({ nodes }: PushPull): string[] {

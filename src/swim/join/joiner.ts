@@ -19,8 +19,8 @@ import { Timer } from '../state/timers.ts';
 interface JoinAttempt {
 	readonly address: Address;
 	readonly seqNo: number;
-	/** The join command that it belongs to, if any. */
-	readonly command: number | undefined;
+	/** The join commands that wait for it. */
+	readonly commands: readonly number[];
 	readonly startedAt: Instant;
 	readonly deadline: Instant;
 	/** The first retry follows after `ackTimeoutMs`; the interval then doubles. */
@@ -31,6 +31,8 @@ interface JoinAttempt {
 	own: boolean;
 	/** This node has joined through it and contacts it once more. */
 	readonly again: boolean;
+	/** The members have been transferred, and only the delegate's state is missing. */
+	hasMembers: boolean;
 	streamTried: boolean;
 	reason: string;
 }
@@ -68,6 +70,11 @@ export class Joiner {
 		this.#streams = streams;
 	}
 
+	/** Whether the first join is waiting for the delegate's state. */
+	get awaitsUserState(): boolean {
+		return !this.joined && [...this.attempts.values()].some(({ hasMembers }) => hasMembers);
+	}
+
 	start(): void {
 		const { now, timers } = this.#context;
 		this.aloneRetryAt = now;
@@ -93,8 +100,9 @@ export class Joiner {
 		this.commands.set(id, { pending: wanted.length, answers });
 		for (const address of wanted) {
 			this.#context.book.addConfigured(address);
+			const waiting = this.attempts.get(formatAddress(address))?.commands ?? [];
 			this.attempts.delete(formatAddress(address));
-			this.#startAttempt(address, id);
+			this.#startAttempt(address, [...waiting, id]);
 		}
 	}
 
@@ -116,10 +124,11 @@ export class Joiner {
 	ack(message: Ack, from: Address): boolean {
 		for (const attempt of this.attempts.values()) {
 			if (attempt.seqNo !== message.seqNo) continue;
+			if (attempt.hasMembers) return true;
 			attempt.answered = true;
 			this.#context.book.addVerified(attempt.address);
 			if (message.extension === 0 || !this.#context.config.extensions) this.#joinOverStream(attempt);
-			else if (this.#context.sums.equals(message.digestA, message.digestB)) this.#end(attempt, true, 'udp', '');
+			else if (this.#context.sums.equals(message.digestA, message.digestB)) this.#finishTransfer(attempt, from);
 			else this.#transfer(attempt, from);
 			return true;
 		}
@@ -139,7 +148,7 @@ export class Joiner {
 
 	/** Contacts an address unless that is in progress. */
 	tryAddress(address: Address): void {
-		if (!this.attempts.has(formatAddress(address))) this.#startAttempt(address, undefined);
+		if (!this.attempts.has(formatAddress(address))) this.#startAttempt(address, []);
 	}
 
 	/** Makes sure that the address book is being tried if this node is alone, and returns whether it is. */
@@ -164,25 +173,26 @@ export class Joiner {
 				(candidate) => !this.#isSelf(candidate) && !this.attempts.has(formatAddress(candidate)),
 			);
 			if (!address) break;
-			this.#startAttempt(address, undefined);
+			this.#startAttempt(address, []);
 		}
 		this.aloneRetryAt = now + this.aloneRetryMs;
 		this.aloneRetryMs = Math.min(this.aloneRetryMs * 2, config.reconnectIntervalMs / ALONE_RETRY_MAX_PART);
 	}
 
-	#startAttempt(address: Address, command: number | undefined, againInMs = 0): void {
+	#startAttempt(address: Address, commands: readonly number[], againInMs = 0): void {
 		const context = this.#context;
 		const startedAt = context.now + againInMs;
 		const attempt: JoinAttempt = {
 			address,
 			again: againInMs > 0,
 			seqNo: context.nextSeqNo(),
-			command,
+			commands,
 			startedAt,
 			deadline: startedAt + ATTEMPT_TIMEOUT_MS,
 			nextTryAt: startedAt,
 			answered: false,
 			own: false,
+			hasMembers: false,
 			streamTried: false,
 			reason: `no answer in ${ATTEMPT_TIMEOUT_MS / 1000}s on udp${context.config.streams ? ' or tcp' : ''}`,
 		};
@@ -215,15 +225,24 @@ export class Joiner {
 		if (this.#antiEntropy.busy) return;
 		this.#antiEntropy.start(peer, (ok, reason) => {
 			if (ok) {
-				this.#end(attempt, true, 'udp', '');
-				if (!attempt.again && hasUserState(this.#context)) this.#streams.pushPull(peer, true);
-				this.#repeat(attempt);
+				this.#finishTransfer(attempt, peer, () => this.#repeat(attempt));
 				return;
 			}
 			attempt.reason = reason;
 			// Pings get through but transfers do not: the path may drop long packets.
 			if (this.#context.config.streams) this.#tryStream(attempt);
 		});
+	}
+
+	/** The delegate's state, such as Serf's clocks, travels over a stream. If that fails, the join has still succeeded. */
+	#finishTransfer(attempt: JoinAttempt, peer: Address, done?: () => void): void {
+		const end = (): void => {
+			this.#end(attempt, true, 'udp', '');
+			done?.();
+		};
+		attempt.hasMembers = true;
+		attempt.nextTryAt = attempt.deadline;
+		if (attempt.again || !hasUserState(this.#context) || !this.#streams.pushPull(peer, true, end)) end();
 	}
 
 	/**
@@ -234,7 +253,7 @@ export class Joiner {
 		if (again || this.#antiEntropy.agreed || this.attempts.has(formatAddress(address))) return;
 		const { random, config } = this.#context;
 		const halfMs = config.ackTimeoutMs / 2;
-		this.#startAttempt(address, undefined, halfMs + randomBelow(random, Math.max(1, halfMs)));
+		this.#startAttempt(address, [], halfMs + randomBelow(random, Math.max(1, halfMs)));
 	}
 
 	/** A node without our extensions can transfer its state over a stream only. */
@@ -264,7 +283,7 @@ export class Joiner {
 	}
 
 	#giveUp(attempt: JoinAttempt): void {
-		this.#end(attempt, false, 'udp', attempt.reason);
+		this.#end(attempt, attempt.hasMembers, 'udp', attempt.reason);
 		if (!attempt.answered) this.#membership.ownName.unreachable(attempt.address);
 	}
 
@@ -275,12 +294,13 @@ export class Joiner {
 		this.attempts.delete(key);
 		const { address } = attempt;
 		if (ok && !attempt.again) this.#hasJoined(address, via);
-		if (attempt.command === undefined) return;
-		const command = this.commands.get(attempt.command)!;
-		command.answers.push(ok ? { address, ok, via, members: context.table.live } : { address, ok, reason });
-		if (--command.pending > 0) return;
-		this.commands.delete(attempt.command);
-		context.outbox.settle(attempt.command, { type: 'join', answers: command.answers });
+		for (const id of attempt.commands) {
+			const command = this.commands.get(id)!;
+			command.answers.push(ok ? { address, ok, via, members: context.table.live } : { address, ok, reason });
+			if (--command.pending > 0) continue;
+			this.commands.delete(id);
+			context.outbox.settle(id, { type: 'join', answers: command.answers });
+		}
 	}
 
 	#hasJoined(through: Address, via: 'udp' | 'stream'): void {

@@ -9,6 +9,7 @@ import type { Context } from '../state/context.ts';
 import { addressOf, comparePayload, fieldsOf, type Identity, type IdentityFields } from '../state/identity.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { OwnName } from './own-name.ts';
+import { PROCESS_ID_REQUEST } from './restarts.ts';
 import type { Accused, Merged, Via, View } from './view.ts';
 
 /** A suspect or dead message; `slot` is the accused member's, if it is known. */
@@ -62,6 +63,7 @@ export class Membership {
 			port: message.port,
 			meta: message.meta.view(),
 			vsn: message.vsn.view(),
+			processId: message.processId,
 		};
 		return this.alive(fields, message.incarnation, via, source);
 	}
@@ -81,15 +83,24 @@ export class Membership {
 		const slot = context.table.findName(fields.name);
 		if (!this.#isPlausible(fields, incarnation, source)) return 'rejected';
 		if (slot === context.self) return this.ownName.alive(fields, incarnation, source, asked);
-		if (slot === NO_SLOT) return this.#aliveUnknown(fields, incarnation, via, source);
+		const dropsId = fields.processId === PROCESS_ID_REQUEST || context.selfIdentity.processId === undefined;
+		const record = dropsId ? { ...fields, processId: undefined } : fields;
+		if (slot === NO_SLOT) return this.#aliveUnknown(record, incarnation, via, source);
+		return this.#aliveKnown(slot, record, incarnation, via);
+	}
 
+	#aliveKnown(slot: Slot, fields: IdentityFields, incarnation: number, via: Via): Merged {
+		const context = this.#context;
 		const { table } = context;
 		const known = table.identity(slot);
 		const knownIncarnation = table.incarnation[slot]!;
 		const payloadIncarnation = table.payloadIncarnation[slot]!;
 		const newer = incarnation - payloadIncarnation || comparePayload(fields, known);
 		if (newer < 0) return 'stale';
-		if (newer === 0) return context.table.isAlive(slot) ? 'known' : 'stale';
+		if (newer === 0) {
+			this.#view.restarts.repeated(slot, fields.processId);
+			return table.isAlive(slot) ? 'known' : 'stale';
+		}
 		const claimed = addressOf(fields);
 		// Two processes with one name: a member without our extensions is not replaced by one at another address while it
 		// is live, as in memberlist (X6).
@@ -323,6 +334,7 @@ function shownName(name: Uint8Array): string {
 
 function samePayload(message: Alive, identity: Identity): boolean {
 	return (
+		(message.processId === undefined || message.processId === identity.processId) &&
 		message.port === identity.port &&
 		message.addr.equals(identity.addressBytes) &&
 		message.meta.equals(identity.meta) &&

@@ -3,8 +3,10 @@
 import { type Address, sameAddress } from '../address.ts';
 import { State } from '../member.ts';
 import type { Context } from '../state/context.ts';
-import { addressOf, comparePayload, type IdentityFields } from '../state/identity.ts';
+import { addressOf, comparePayload, fieldsOf, type Identity, type IdentityFields } from '../state/identity.ts';
 import { Timer } from '../state/timers.ts';
+import { PROCESS_ID_REQUEST } from './restarts.ts';
+import { RivalCheck } from './rival-check.ts';
 import type { Merged } from './view.ts';
 
 /** How this node speaks of itself. */
@@ -15,6 +17,7 @@ export interface Announcer {
 }
 
 export class OwnName {
+	readonly rivalCheck: RivalCheck;
 	readonly #context: Context;
 	readonly #announcer: Announcer;
 	/** Where another process last told this node that it lost the name to it. */
@@ -23,6 +26,7 @@ export class OwnName {
 	constructor(context: Context, announcer: Announcer) {
 		this.#context = context;
 		this.#announcer = announcer;
+		this.rivalCheck = new RivalCheck(context, (...result) => this.#rivalChecked(...result));
 	}
 
 	/**
@@ -34,6 +38,7 @@ export class OwnName {
 		const ours = context.selfIdentity;
 		const elsewhere = !sameAddress(ours.address, addressOf(fields));
 		const order = incarnation - context.incarnation || comparePayload(fields, ours);
+		if (context.phase === 'running' && order === 0) return this.#equalRecord(fields, source, asked);
 		if (context.phase === 'leaving' || order === 0) return 'known';
 		if (context.phase === 'conflicted') return this.#claimed(fields, incarnation);
 		if (elsewhere && incarnation === context.incarnation && incarnation === context.startIncarnation) {
@@ -59,8 +64,28 @@ export class OwnName {
 			this.#announcer.refute(incarnation, ours.name);
 			return 'new';
 		}
-		this.#lose(fields, incarnation);
+		this.rivalCheck.start(context.identities.identity(fields), incarnation);
 		return 'new';
+	}
+
+	/** A record with the payload and incarnation of this node: its own, or that of the previous process. */
+	#equalRecord({ processId }: IdentityFields, source: Address | undefined, asked: boolean): Merged {
+		const { selfIdentity, incarnation, outbox, codec, mayEqualPredecessor } = this.#context;
+		if (selfIdentity.processId === undefined || processId === selfIdentity.processId) return 'known';
+		if (processId === PROCESS_ID_REQUEST) {
+			if (source) outbox.sendUpdate(source, codec.alive(selfIdentity, incarnation));
+			return 'known';
+		}
+		if (processId === undefined && !(asked && mayEqualPredecessor)) return 'known';
+		this.#announcer.renewSelf(incarnation);
+		return 'stale';
+	}
+
+	#rivalChecked(rival: Identity, incarnation: number, isAlive: boolean): void {
+		const context = this.#context;
+		if (context.phase !== 'running' || incarnation < context.incarnation) return;
+		if (isAlive) this.#lose(fieldsOf(rival), incarnation);
+		else this.#announcer.renewSelf(incarnation);
 	}
 
 	/** An accusation of the other process that uses our name. If it is dead or has left, this node takes the name back. */
@@ -113,10 +138,7 @@ export class OwnName {
 		const { codec, identities, outbox, selfIdentity, incarnation: ours } = this.#context;
 		const identity = identities.identity(fields);
 		this.#context.claim = { identity, incarnation };
-		if (identity.extension === 0) return;
-		const packet = codec.packet();
-		packet.message(codec.alive(selfIdentity, ours));
-		outbox.send(identity.address, packet.finish({ crc: false }), 'gossip');
+		if (identity.extension > 0) outbox.sendUpdate(identity.address, codec.alive(selfIdentity, ours));
 	}
 
 	/** Only a running process sends its own record from its own address. */

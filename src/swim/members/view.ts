@@ -11,6 +11,7 @@ import { Contact, NO_SLOT, type Slot } from '../state/member-table.ts';
 import type { ProbeOrder } from '../state/probe-order.ts';
 import { Timer } from '../state/timers.ts';
 import { looksLikeCut } from './cut.ts';
+import { Restarts } from './restarts.ts';
 import { Suspicion } from './suspicion.ts';
 
 /** How an update arrived. Updates from a state transfer are not broadcast: nodes that lack them request them (X3). */
@@ -35,6 +36,7 @@ const SUSPECTS_ASKED = 32;
 
 /** membership.ts decides which updates apply. */
 export class View {
+	readonly restarts: Restarts;
 	readonly #context: Context;
 	readonly #probeOrder: ProbeOrder;
 	private readonly suspicions = new Map<Slot, Suspicion>();
@@ -42,6 +44,7 @@ export class View {
 	constructor(context: Context, probeOrder: ProbeOrder) {
 		this.#context = context;
 		this.#probeOrder = probeOrder;
+		this.restarts = new Restarts(context);
 	}
 
 	/** Clones have no class. */
@@ -68,6 +71,7 @@ export class View {
 	takeOver(known: KnownMembers): void {
 		const { table, sums, nameBytes, now } = this.#context;
 		const own = known.table.findName(nameBytes);
+		this.#context.hasSynced = true;
 		table.takeOver(known.table, now);
 		sums.addAll(known.sums);
 		if (own !== NO_SLOT) sums.remove(known.table.identity(own), known.table.incarnation[own]!);
@@ -87,9 +91,7 @@ export class View {
 		else context.outbox.queue.forget(slot);
 		if (state !== State.alive)
 			this.setState(slot, State.alive, { code: state === State.suspect ? 'refuted' : 'returned' });
-		if (before !== identity && !sameIdentity(before, fieldsOf(identity))) {
-			context.outbox.emit({ type: 'update', member: table.snapshot(slot), previous });
-		}
+		this.#emitChanges(slot, before, previous);
 	}
 
 	/**
@@ -101,8 +103,15 @@ export class View {
 		const previous = table.snapshot(slot);
 		const before = table.identity(slot);
 		this.replace(slot, identity, table.incarnation[slot]!, payloadIncarnation);
-		if (sameIdentity(before, fieldsOf(identity))) return;
-		this.#context.outbox.emit({ type: 'update', member: table.snapshot(slot), previous });
+		this.#emitChanges(slot, before, previous);
+	}
+
+	#emitChanges(slot: Slot, before: Identity, previous: Member): void {
+		const { table, outbox } = this.#context;
+		const identity = table.identity(slot);
+		if (before !== identity && !sameIdentity(before, fieldsOf(identity)))
+			outbox.emit({ type: 'update', member: table.snapshot(slot), previous });
+		this.restarts.replaced(slot, before);
 	}
 
 	/** Starts a suspicion. */
@@ -337,6 +346,7 @@ export class View {
 		const member = table.snapshot(slot);
 		context.tombstones.add(table.identity(slot).nameBytes, member.incarnation, table.state(slot), context.now);
 		context.outbox.queue.forget(slot);
+		this.restarts.forget(slot);
 		table.remove(slot);
 		context.outbox.emit({ type: 'state', member, from: member.state, to: 'none', why: { code: 'forgotten' } });
 	}

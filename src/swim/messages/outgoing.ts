@@ -77,7 +77,7 @@ export class OutgoingMessages {
 	private readonly toAlive = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
 	private readonly toSuspects = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
 	private readonly overStreams = new Lane<Delivery>(STREAMS, 1);
-	/** Tells this process from others that had its name. Drawn at the first message, so that a node without messages is the same as ever. */
+	/** The process id. A node of an older version draws it at its first message. */
 	private life: number | undefined;
 	private number = 0;
 
@@ -101,7 +101,7 @@ export class OutgoingMessages {
 			outbox.report({ type: 'told', id, told: 0, of });
 			return;
 		}
-		this.life ??= random.uint32();
+		this.life ??= this.#context.selfIdentity.processId ?? random.uint32();
 		const number = (this.number + 1) >>> 0;
 		const encoded = codec.directMessage({ kind, life: this.life, number, from: nameBytes, body });
 		const heldBytes = encoded.length + of * RECEIVER_BYTES;

@@ -3,10 +3,12 @@
 
 import { type Address, sameAddress } from '../address.ts';
 import type { AntiEntropy } from '../gossip/anti-entropy.ts';
+import { hasUserState } from '../gossip/push-pull.ts';
 import type { PingResult, Streams } from '../gossip/streams.ts';
 import type { MeshEvent } from '../io.ts';
 import { type Instant, State } from '../member.ts';
 import type { Membership } from '../members/membership.ts';
+import type { Restarts } from '../members/restarts.ts';
 import type { Ack, Nack } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import { countRtt } from '../state/counters.ts';
@@ -31,6 +33,7 @@ const STREAM_EXCHANGE_PERIODS = 5;
 export interface ProberParts {
 	readonly order: ProbeOrder;
 	readonly membership: Membership;
+	readonly restarts: Restarts;
 	readonly antiEntropy: AntiEntropy;
 	readonly streams: Streams;
 	readonly stalls: Stalls;
@@ -40,6 +43,7 @@ export class Prober {
 	readonly #context: Context;
 	private readonly order: ProbeOrder;
 	readonly #membership: Membership;
+	readonly #restarts: Restarts;
 	readonly #antiEntropy: AntiEntropy;
 	readonly #streams: Streams;
 	private readonly contacts: Contacts;
@@ -52,11 +56,16 @@ export class Prober {
 	private settledByHelper: Probe | undefined;
 	readonly #isKnown = (slot: Slot): boolean => this.#context.table.isKnown(slot);
 	readonly #isOther = (slot: Slot): boolean => slot !== this.#context.self && this.#context.table.isLive(slot);
+	/** A node that the cluster has found, instead of joining it, needs the delegate's state too. */
+	readonly #exchangeUserState = (peer: Address): void => {
+		if (hasUserState(this.#context)) this.#streams.pushPull(peer, true);
+	};
 
-	constructor(context: Context, { order, membership, antiEntropy, streams, stalls }: ProberParts) {
+	constructor(context: Context, { order, membership, restarts, antiEntropy, streams, stalls }: ProberParts) {
 		this.#context = context;
 		this.order = order;
 		this.#membership = membership;
+		this.#restarts = restarts;
 		this.#antiEntropy = antiEntropy;
 		this.#streams = streams;
 		this.contacts = new Contacts(context, streams, stalls);
@@ -149,7 +158,7 @@ export class Prober {
 		const { config, observer, sums } = this.#context;
 		if (extension === 0 || !config.extensions) return;
 		observer.onDigest?.(name, { a, b }, sums.equals(a, b));
-		this.#antiEntropy.compare(from, a, b);
+		this.#antiEntropy.compare(from, a, b, this.#exchangeUserState);
 	}
 
 	nack(message: Nack, from: Address): void {
@@ -285,6 +294,7 @@ export class Prober {
 		context.timers.set(Timer.probe, Math.max(context.now, probe.startedAt + context.config.protocolPeriodMs));
 		if (this.#isSameMember(probe)) {
 			context.verified.answered(probe.slot);
+			this.#restarts.requestId(probe.slot);
 			context.table.seenAt[probe.slot] = context.now;
 			if (probe.streamResult === 'refused') this.contacts.contradicted(probe.slot);
 		}

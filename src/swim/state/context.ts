@@ -73,6 +73,10 @@ export class Context {
 	self: Slot = NO_SLOT;
 	/** Incarnation at the start; incarnations too far above it are rejected (X4). */
 	startIncarnation = 0;
+	/** Whether a state transfer or push/pull that this node requested has completed. */
+	hasSynced = false;
+	/** Whether a push/pull has shown a member that knows this node and the same number of live members. */
+	hasAgreedOverStream = false;
 	readonly #outside: Pick<ContextOptions, 'codec' | 'identities' | 'observer'>;
 	private seqNo: number;
 	private readonly rejectionEvents = new RateLimiter(REJECTION_EVENTS_PER_SECOND);
@@ -109,6 +113,11 @@ export class Context {
 
 	get selfIdentity(): Identity {
 		return this.table.identity(this.self);
+	}
+
+	/** Whether a record that equals this node's may be that of a previous process, started within the same second. */
+	get mayEqualPredecessor(): boolean {
+		return !this.hasSynced && this.incarnation === this.startIncarnation && this.selfIdentity.processId !== undefined;
 	}
 
 	get incarnation(): number {

@@ -24,6 +24,8 @@ export interface Identity {
 	readonly tags: Readonly<Record<string, string>>;
 	/** Version of our extensions that the member supports (tag `lb`); 0 for another memberlist implementation. */
 	readonly extension: number;
+	/** Random id of the process; absent if the member, or a node that relayed its record, does not support it. */
+	readonly processId?: number | undefined;
 }
 
 /** The payload of an alive message: name in UTF-8, address of 4 or 16 bytes, Meta, and the six version bytes. */
@@ -33,6 +35,8 @@ export interface IdentityFields {
 	readonly port: number;
 	readonly meta: Uint8Array;
 	readonly vsn: Uint8Array;
+	/** Not part of the payload: merges and digests ignore it. */
+	readonly processId?: number | undefined;
 }
 
 /** The tag in Meta that announces our extensions (X14). */
@@ -49,8 +53,10 @@ export const RESERVED_TAGS: readonly string[] = [EXTENSION_TAG, GRPC_TAG, META_T
 /** The version in the value of `lb` in packets (X1). It stays while the value has this form. */
 export const EXTENSION_VERSION = 1;
 
-/** The version of the extensions that this software implements: 1 has X1 to X17, 2 adds X18, 3 adds X20. */
-export const RULES_VERSION = 3;
+/** The version of the extensions that this software implements: 1 has X1 to X17, 2 adds X18, 3 adds X20, 4 adds process ids. */
+export const RULES_VERSION = 4;
+/** The first version with process ids. */
+export const PROCESS_ID_VERSION = 4;
 
 const POOL_SLOTS = 1 << 15;
 
@@ -73,7 +79,7 @@ export class IdentityPool {
 		const nameHash = xxHash32(fields.name);
 		const slot = (nameHash ^ xxHash32(fields.meta, fields.port)) & (this.#slots.length - 1);
 		const known = this.#slots[slot];
-		if (known && sameIdentity(known, fields)) return known;
+		if (known && known.processId === fields.processId && sameIdentity(known, fields)) return known;
 		const host = ipText(fields.addr);
 		if (host === undefined) throw new RangeError(`address of ${fields.addr.length} bytes`);
 		const meta = copyBytes(fields.meta);
@@ -92,6 +98,7 @@ export class IdentityPool {
 			protocol: [...fields.vsn],
 			tags,
 			extension: extensionOf(tags),
+			processId: fields.processId,
 		};
 		this.#slots[slot] = made;
 		return made;
@@ -105,10 +112,11 @@ export function fieldsOf(identity: Identity): IdentityFields {
 		port: identity.port,
 		meta: identity.meta,
 		vsn: identity.vsn,
+		processId: identity.processId,
 	};
 }
 
-/** Whether all fields are equal, byte for byte. */
+/** Whether name and payload are equal, byte for byte. */
 export function sameIdentity(identity: Identity, fields: IdentityFields): boolean {
 	return (
 		identity.port === fields.port &&

@@ -83,6 +83,14 @@ export class Outbox {
 		this.push({ type: 'packet', to, bytes });
 	}
 
+	/** Sends one member update in a packet of its own. */
+	sendUpdate(to: Address, encoded: Uint8Array): void {
+		const packet = this.#context.codec.packet();
+		if (encoded.length > packet.room) return;
+		packet.message(encoded);
+		this.send(to, packet.finish({ crc: false }), 'gossip');
+	}
+
 	/** Piggybacks updates on the packet of a probe and sends it. `own`: the receiver speaks our extensions (X1). */
 	sendWithUpdates(to: Address, packet: PacketWriter, own = false): void {
 		this.piggyback(packet, own);

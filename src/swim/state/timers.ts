@@ -19,6 +19,7 @@ export const Timer = {
 	reap: 12,
 	beacon: 13,
 	message: 14,
+	rival: 15,
 } as const;
 export type Timer = (typeof Timer)[keyof typeof Timer];
 
