@@ -23,13 +23,14 @@ const mayImport = {
 
 	'src/mesh': VIEWS,
 	'src/sim': VIEWS,
+	'src/testing': [...SERVED, 'src/sim'],
 
 	'src/serve/metrics': SERVED,
 	'src/serve/actions': SERVED,
 	'src/serve/http': [...SERVED, 'src/serve/actions'],
 	'src/serve/flight': [...SERVED, 'src/serve/actions'],
 
-	'src/exports': LIBRARY,
+	'src/exports': [...LIBRARY, 'src/testing'],
 
 	dashboard: ['src/swim', 'src/ring', 'src/status'], // runs in a browser, so only platform-independent code
 	'agent/config': ['src/swim', 'src/status', 'src/discovery'],

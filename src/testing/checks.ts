@@ -1,0 +1,43 @@
+// Checks the arguments of a test, because a misspelled fault would let it pass without testing anything.
+
+import { inspect } from 'node:util';
+import { ipBytes } from '../swim/index.ts';
+import type { LinkOptions, NodeOptions } from './test-cluster.ts';
+
+/** @throws {RangeError} with the name and the value. */
+export function checkNumber(name: string, value: unknown, max: number = Number.MAX_SAFE_INTEGER): void {
+	if (typeof value === 'number' && value >= 0 && value <= max) return;
+	const range = max === Number.MAX_SAFE_INTEGER ? 'a finite number from 0' : `a number from 0 to ${max}`;
+	throw new RangeError(`${name}: ${inspect(value)} is not ${range}`);
+}
+
+/** @throws {TypeError} for an unknown option. */
+export function checkKeys(method: string, options: unknown, known: readonly string[]): void {
+	if (typeof options !== 'object' || options === null)
+		throw new TypeError(`${method}: ${inspect(options)} is not an object with the options ${known.join(', ')}`);
+	const unknown = Object.keys(options).find((key) => !known.includes(key));
+	if (unknown !== undefined) throw new TypeError(`${method}: unknown option ${unknown}; use ${known.join(', ')}`);
+}
+
+export function checkLink(method: string, options: LinkOptions, ...moreKeys: readonly string[]): void {
+	checkKeys(method, options, ['loss', 'delayMs', 'mtuBytes', 'tcp', ...moreKeys]);
+	checkNumber('loss', options.loss ?? 0, 1);
+	checkNumber('delayMs', options.delayMs ?? 0);
+	checkNumber('mtuBytes', options.mtuBytes ?? 0);
+	if (typeof (options.tcp ?? true) !== 'boolean') throw new TypeError(`tcp: ${inspect(options.tcp)} is not a boolean`);
+}
+
+/** The node checks the options of `createMesh` itself. */
+export function checkNode(options: NodeOptions): void {
+	if (typeof options?.name !== 'string')
+		throw new TypeError(`start: ${inspect(options?.name)} is not a name; call start({ name: 'a' })`);
+	for (const option of ['journal', 'transport']) {
+		if (Reflect.get(options, option) !== undefined)
+			throw new TypeError(`${option}: a simulated node has no real files or sockets; omit this option in tests`);
+	}
+	const { ip, clockOffsetMs = 0 } = options;
+	if (ip !== undefined && ipBytes(String(ip)) === undefined)
+		throw new TypeError(`ip: ${inspect(ip)} is not an IP address`);
+	if (!Number.isFinite(clockOffsetMs))
+		throw new TypeError(`clockOffsetMs: ${inspect(clockOffsetMs)} is not a finite number`);
+}

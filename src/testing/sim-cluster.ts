@@ -1,0 +1,262 @@
+// Implements `TestCluster`: starts real nodes in simulated processes, and injects faults.
+
+import { parsePeer } from '../discovery/index.ts';
+import { DEFAULT_PORT, type Mesh, type MeshEvent, startNode } from '../mesh/index.ts';
+import { isWildcard } from '../net/index.ts';
+import { type Address, formatAddress, ipBytes, ipText, type Random, seededRandom } from '../swim/index.ts';
+import { checkKeys, checkLink, checkNode, checkNumber } from './checks.ts';
+import type { Scheduler } from './scheduler.ts';
+import { SimProcess } from './sim-process.ts';
+import { type Socket, Sockets } from './sockets.ts';
+import type { LinkOptions, NodeOptions, RunOptions, TestCluster } from './test-cluster.ts';
+
+type Setup = Parameters<TestCluster['start']>[1];
+type Names = string | readonly string[];
+
+const UNTIL_TIMEOUT_MS = 60_000;
+const FIRST_EPHEMERAL_PORT = 32_768;
+
+/** The latest process with a name, and what its restart needs. */
+interface Entry {
+	readonly options: NodeOptions;
+	readonly setup: Setup;
+	readonly disk: Map<string, string>;
+	readonly process: SimProcess;
+	/** Undefined while the node is starting. */
+	mesh?: Mesh;
+}
+
+export class SimCluster implements TestCluster {
+	readonly trace: string[] = [];
+	readonly #scheduler: Scheduler;
+	readonly #onWarning: RunOptions['onWarning'];
+	readonly #random: Random;
+	readonly #sockets: Sockets;
+	readonly #entries = new Map<string, Entry>();
+	readonly #usedIps = new Set<string>();
+	readonly #linkFaults = new Set<() => void>();
+	#nextPort = FIRST_EPHEMERAL_PORT;
+
+	constructor(scheduler: Scheduler, seed: number, { network, onWarning }: RunOptions) {
+		this.#scheduler = scheduler;
+		this.#onWarning = onWarning;
+		this.#random = seededRandom(seed);
+		this.#sockets = new Sockets(scheduler.time, seededRandom(this.#random.uint32()));
+		if (network) this.#impose(network, () => true);
+	}
+
+	get now(): number {
+		return this.#scheduler.time.now;
+	}
+
+	get nodes(): readonly Mesh[] {
+		return this.#running().flatMap(({ mesh }) => mesh ?? []);
+	}
+
+	/** One line for each name, for the report of a failure. */
+	get states(): readonly string[] {
+		return Array.from(this.#entries, ([name, entry]) => `${name}: ${stateText(entry)}`);
+	}
+
+	node(name: string): Mesh {
+		const { mesh } = this.#entry('node', name);
+		if (!mesh) throw new Error(`node: ${name} has not started; await start or restart first`);
+		return mesh;
+	}
+
+	process(name: string): SimProcess {
+		return this.#entry('process', name).process;
+	}
+
+	async start(options: NodeOptions, setup?: Setup): Promise<Mesh> {
+		checkNode(options);
+		const previous = this.#entries.get(options.name);
+		if (previous && isRunning(previous))
+			throw new Error(`start: ${options.name} is running; use restart, or another name`);
+		return this.#spawn(options, setup, this.#addressOf(options));
+	}
+
+	async restart(name: string, { newAddress, ...changes }: Parameters<TestCluster['restart']>[1] = {}): Promise<Mesh> {
+		const { options: before, setup, process } = this.#entry('restart', name);
+		const unpinned = newAddress && { ip: undefined, bindHost: undefined, advertise: undefined };
+		const options = { ...before, ...unpinned, ...changes, name };
+		checkNode(options);
+		return this.#spawn(options, setup, this.#addressOf(options, newAddress ? undefined : process.address));
+	}
+
+	kill(name: string): void {
+		this.#target('kill', name).kill('process');
+	}
+
+	vanish(name: string): void {
+		this.#target('vanish', name).kill('host');
+	}
+
+	pause(name: string): void {
+		this.#target('pause', name).loop.pause();
+	}
+
+	resume(name: string): void {
+		this.#target('resume', name).loop.resume();
+	}
+
+	partition(from: Names, to: Names, options: Parameters<TestCluster['partition']>[2] = {}): () => void {
+		checkKeys('partition', options, ['oneWay']);
+		return this.#degrade('partition', from, to, { ...options, loss: 1, tcp: false });
+	}
+
+	link(from: Names, to: Names, options: Parameters<TestCluster['link']>[2]): () => void {
+		checkLink('link', options, 'oneWay');
+		return this.#degrade(`link ${JSON.stringify(options)}`, from, to, options);
+	}
+
+	heal(): void {
+		for (const end of this.#linkFaults) end();
+	}
+
+	sleep(ms: number): Promise<void> {
+		return new Promise((resolve) => {
+			checkNumber('sleep', ms);
+			this.#scheduler.time.after(ms, resolve);
+		});
+	}
+
+	async until<T>(condition: () => T, options: Parameters<TestCluster['until']>[1] = {}): Promise<NonNullable<T>> {
+		checkKeys('until', options, ['timeoutMs']);
+		const { timeoutMs = UNTIL_TIMEOUT_MS } = options;
+		checkNumber('timeoutMs', timeoutMs);
+		return this.#scheduler.until(condition, timeoutMs);
+	}
+
+	log(text: string): void {
+		this.trace.push(`${(this.now / 1_000).toFixed(3).padStart(8)} s  ${text}`);
+	}
+
+	async #spawn(options: NodeOptions, setup: Setup, address: Address): Promise<Mesh> {
+		const { name, ip: _, clockOffsetMs = 0, ...meshOptions } = options;
+		const previous = this.#entries.get(name);
+		previous?.process.kill('process');
+		const peers = options.discovery ? [] : this.#running().map(({ process }) => formatAddress(process.address));
+		const disk = previous?.disk ?? new Map<string, string>();
+		const process = new SimProcess({
+			name,
+			address,
+			clockOffsetMs,
+			disk,
+			time: this.#scheduler.time,
+			sockets: this.#sockets,
+			random: seededRandom(this.#random.uint32()),
+			lookup: (host) =>
+				[host === 'localhost' ? '127.0.0.1' : (this.#entries.get(host)?.process.address.host ?? [])].flat(),
+			warn: (message, { code, detail }) => this.#warn(name, code, detail ? `${message}: ${detail}` : message),
+		});
+		const entry: Entry = { options, setup, disk, process };
+		this.#entries.set(name, entry);
+		this.#usedIps.add(address.host);
+		this.log(`${previous ? 'restart' : 'start'} ${name} at ${formatAddress(address)}`);
+		const mesh = await startNode({ ...meshOptions, name, seeds: options.seeds ?? peers }, process).catch((error) => {
+			process.kill('process');
+			throw error;
+		});
+		entry.mesh = mesh;
+		mesh.on('event', (event) => {
+			const text = eventText(event);
+			if (text) this.log(`${name}: ${text}`);
+		});
+		Promise.resolve(setup?.(mesh, { sleep: process.sleep })).catch((error) => this.#scheduler.fail(error));
+		return mesh;
+	}
+
+	#addressOf({ ip, bindHost = '', advertise, port = DEFAULT_PORT }: NodeOptions, previous?: Address): Address {
+		const given = ip ?? (isWildcard(bindHost) ? advertise && parsePeer(advertise, DEFAULT_PORT).host : bindHost);
+		const bytes = given === undefined ? undefined : ipBytes(given);
+		return {
+			host: (bytes && ipText(bytes)) ?? previous?.host ?? this.#unusedIp(),
+			port: port || (previous?.port ?? this.#nextPort++),
+		};
+	}
+
+	#unusedIp(): string {
+		for (let n = this.#usedIps.size + 1; ; n++) {
+			const ip = `10.${n >> 16}.${(n >> 8) & 255}.${n & 255}`;
+			if (!this.#usedIps.has(ip)) return ip;
+		}
+	}
+
+	#degrade(what: string, from: Names, to: Names, options: Parameters<TestCluster['link']>[2]): () => void {
+		const [sources, targets] = [[from].flat(), [to].flat()];
+		for (const name of [...sources, ...targets]) this.#entry(what, name);
+		const leads = (a: Socket, b: Socket): boolean => sources.includes(a.name) && targets.includes(b.name);
+		const lift = this.#impose(options, (a, b) => leads(a, b) || (!options.oneWay && leads(b, a)));
+		const text = `${what} ${sources} ${options.oneWay ? '->' : '<->'} ${targets}`;
+		const end = (): void => {
+			lift();
+			if (this.#linkFaults.delete(end)) this.log(`end of ${text}`);
+		};
+		this.#linkFaults.add(end);
+		this.log(text);
+		return end;
+	}
+
+	#impose(options: LinkOptions, applies: (from: Socket, to: Socket) => boolean): () => void {
+		const { loss = 0, tcp = true, delayMs = 0, mtuBytes = Number.POSITIVE_INFINITY } = options;
+		return this.#sockets.network.impose({ applies, packetLoss: loss, streams: tcp, delayMs, mtuBytes });
+	}
+
+	#warn(node: string, code: string, message: string): void {
+		this.log(`${node}: warning ${code}`);
+		try {
+			if (this.#onWarning) this.#onWarning({ node, code, message });
+			else if (code === 'MESH_LISTENER_FAILED') throw new Error(`on ${node}, ${message}`);
+		} catch (error) {
+			this.#scheduler.fail(error);
+		}
+	}
+
+	#running(): Entry[] {
+		return [...this.#entries.values()].filter(isRunning);
+	}
+
+	#target(fault: string, name: string): SimProcess {
+		const { process } = this.#entry(fault, name);
+		this.log(`${fault} ${name}`);
+		return process;
+	}
+
+	#entry(method: string, name: string): Entry {
+		const entry = this.#entries.get(name);
+		if (entry) return entry;
+		const known = [...this.#entries.keys()].join(', ') || 'none';
+		throw new RangeError(`${method}: ${String(name)} is not the name of a node; started so far: ${known}`);
+	}
+}
+
+function isRunning({ process, mesh }: Entry): boolean {
+	return !process.loop.isKilled && (mesh === undefined || process.isListening);
+}
+
+function stateText({ process, mesh }: Entry): string {
+	if (process.loop.isKilled) return 'killed, so its pending calls never settle';
+	if (process.loop.isPaused) return 'paused';
+	if (!mesh) return 'starting';
+	const { ready, reasons } = mesh.readiness;
+	return `${ready ? 'ready' : `not ready (${reasons.join(' ')})`}, members ${mesh.members.map(({ name }) => name)}`;
+}
+
+function eventText(event: MeshEvent): string | undefined {
+	switch (event.type) {
+		case 'state':
+			return `${event.member.name} ${event.from} -> ${event.to} (${event.why.code})`;
+		case 'update':
+		case 'restart':
+			return `${event.type} of ${event.member.name}`;
+		case 'conflict':
+			return `name conflict for ${event.name}${event.lost ? ', lost' : ''}`;
+		case 'joined':
+		case 'refuted':
+		case 'leaving':
+			return event.type;
+		default:
+			return undefined;
+	}
+}

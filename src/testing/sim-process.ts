@@ -1,0 +1,138 @@
+// A simulated process: the runtime on which a real node runs in a test.
+
+import type { Runtime, StateStorage, Timer } from '../mesh/index.ts';
+import { cacheOnFailure, type NodeTransportOptions, type Routes, type Transport } from '../net/index.ts';
+import type { TimeQueue } from '../sim/index.ts';
+import type { Address, Random } from '../swim/index.ts';
+import { checkNumber } from './checks.ts';
+import { EventLoop } from './event-loop.ts';
+import type { SocketOwner, Sockets } from './sockets.ts';
+import type { NodeProcess } from './test-cluster.ts';
+
+/** The wall clock at the start of every run. */
+const EPOCH_MS = Date.UTC(2026, 0, 1);
+/** Duration of a disk access or a name lookup. */
+const SYSTEM_CALL_MS = 1;
+
+export interface SimProcessParts {
+	readonly name: string;
+	readonly address: Address;
+	readonly clockOffsetMs: number;
+	readonly time: TimeQueue;
+	readonly sockets: Sockets;
+	readonly random: Random;
+	/** File contents by path. They survive restarts. */
+	readonly disk: Map<string, string>;
+	readonly lookup: (host: string) => readonly string[];
+	readonly warn: Runtime['warn'];
+}
+
+export class SimProcess implements Runtime, SocketOwner, NodeProcess {
+	readonly name: string;
+	readonly address: Address;
+	readonly loop: EventLoop;
+	readonly clock: Runtime['clock'];
+	readonly random: Random;
+	readonly routes: Routes;
+	readonly warn: Runtime['warn'];
+	/** While set, disk access, name lookups, routes and the list of interfaces fail with EMFILE. */
+	isOutOfDescriptors = false;
+	readonly #parts: SimProcessParts;
+
+	constructor(parts: SimProcessParts) {
+		this.#parts = parts;
+		this.name = parts.name;
+		this.address = parts.address;
+		this.random = parts.random;
+		this.warn = parts.warn;
+		this.loop = new EventLoop(parts.time);
+		const startedAtMs = EPOCH_MS + parts.clockOffsetMs + parts.time.now - this.loop.now;
+		this.clock = { now: () => this.loop.now, wallMs: (instant) => Math.round(startedAtMs + instant) };
+		this.routes = {
+			interfaces: cacheOnFailure(() => this.#interfaces(), this.warn),
+			sourceOf: async () => (this.isOutOfDescriptors ? undefined : this.address.host),
+		};
+	}
+
+	/** Whether its node has an open socket. */
+	get isListening(): boolean {
+		return this.#parts.sockets.isOpen(this);
+	}
+
+	kill(ended: 'process' | 'host'): void {
+		this.loop.isKilled = true;
+		this.#parts.sockets.close(this, ended);
+	}
+
+	readonly sleep: NodeProcess['sleep'] = (ms, { signal } = {}) =>
+		new Promise((resolve, reject) => {
+			checkNumber('sleep', ms);
+			signal?.throwIfAborted();
+			const abort = (): void => this.loop.run('timers', () => reject(signal?.reason));
+			signal?.addEventListener('abort', abort);
+			this.loop.after(ms, 'timers', () => {
+				signal?.removeEventListener('abort', abort);
+				resolve();
+			});
+		});
+
+	readonly resolve: Runtime['resolve'] = (host) =>
+		this.#systemCall(() => {
+			const addresses = this.#parts.lookup(host);
+			if (addresses.length === 0) throw systemError('ENOTFOUND', host);
+			return addresses;
+		});
+
+	timer(callback: () => void): Timer {
+		return this.loop.timer(callback);
+	}
+
+	afterIo(callback: () => void): () => void {
+		let isCancelled = false;
+		this.loop.after(0, 'immediates', () => isCancelled || callback());
+		return () => {
+			isCancelled = true;
+		};
+	}
+
+	transport(options: NodeTransportOptions): Transport {
+		return this.#parts.sockets.transport(this, options);
+	}
+
+	/** Each name has its own disk and one process at a time, so there is nothing to lock. */
+	stateStorage(directory: string): StateStorage {
+		const { disk } = this.#parts;
+		const path = `${directory}/state.json`;
+		return {
+			path,
+			processId: undefined,
+			isRunning: () => false,
+			lock: async () => true,
+			unlock: () => undefined,
+			read: () => this.#systemCall(() => disk.get(path)),
+			write: (text) => this.#systemCall(() => void disk.set(path, text)),
+			setAside: () => Promise.reject(new Error(`${path} is damaged, although only the node writes it`)),
+		};
+	}
+
+	#interfaces(): ReturnType<Routes['interfaces']> {
+		this.#needDescriptor();
+		const { host: address } = this.address;
+		const family = address.includes(':') ? 'IPv6' : 'IPv4';
+		return { eth0: [{ address, family, internal: false, netmask: '', mac: '', cidr: null, scopeid: 0 }] };
+	}
+
+	async #systemCall<T>(call: () => T): Promise<T> {
+		await this.sleep(SYSTEM_CALL_MS);
+		this.#needDescriptor();
+		return call();
+	}
+
+	#needDescriptor(): void {
+		if (this.isOutOfDescriptors) throw systemError('EMFILE', 'too many open files');
+	}
+}
+
+function systemError(code: string, text: string): Error {
+	return Object.assign(new Error(`${code}: ${text}`), { code });
+}

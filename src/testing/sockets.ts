@@ -1,0 +1,105 @@
+// Connects the transports of simulated processes to the network of the simulator.
+
+import { isWildcard, type NodeTransportOptions, type Transport, TransportError } from '../net/index.ts';
+import { Network, StreamNet, type TimeQueue } from '../sim/index.ts';
+import { type Address, formatAddress, type NetworkInput, type NetworkOutput, type Random } from '../swim/index.ts';
+import type { EventLoop } from './event-loop.ts';
+
+/** About the number of packets that the default receive buffer of Linux holds while a process is paused. */
+const RECEIVE_BUFFER_PACKETS = 256;
+
+/** The process that owns a socket. */
+export interface SocketOwner {
+	readonly name: string;
+	readonly address: Address;
+	readonly loop: EventLoop;
+}
+
+/** The UDP socket and the TCP listener of one node. */
+export interface Socket extends SocketOwner {
+	readonly streams: boolean;
+	readonly deliver: (input: NetworkInput) => void;
+	up: boolean;
+	hasKernel: boolean;
+	inBurst: boolean;
+}
+
+export class Sockets {
+	readonly network: Network<Socket>;
+	readonly #time: TimeQueue;
+	readonly #streams: StreamNet<Socket>;
+	/** The latest socket at each address, open or closed. */
+	readonly #byAddress = new Map<string, Socket>();
+
+	constructor(time: TimeQueue, random: Random) {
+		this.#time = time;
+		this.network = new Network(random);
+		this.#streams = new StreamNet({
+			time,
+			random,
+			network: this.network,
+			at: (address) => this.#at(address),
+			listens: ({ streams }) => streams,
+			deliver: receive,
+		});
+	}
+
+	transport(owner: SocketOwner, { host, streams = true }: NodeTransportOptions): Transport {
+		const { name, address, loop } = owner;
+		let socket: Socket;
+		return {
+			faults: {},
+			open: async (deliver) => {
+				const text = formatAddress(address);
+				const holder = this.#at(address);
+				if (holder?.up) throw new TransportError('NET_ADDRESS_IN_USE', `${text} is in use by ${holder.name}`);
+				socket = { name, address, loop, streams, deliver, up: !loop.isKilled, hasKernel: true, inBurst: false };
+				this.#byAddress.set(text, socket);
+				return isWildcard(host) ? { host, port: address.port } : address;
+			},
+			perform: (output) => loop.run('io', () => this.#perform(socket, output)),
+			close: async () => this.close(owner, 'process'),
+		};
+	}
+
+	isOpen({ address, loop }: SocketOwner): boolean {
+		const socket = this.#at(address);
+		return socket?.loop === loop && socket.up;
+	}
+
+	/** The kernel resets and refuses connections, unless the whole host has ended. */
+	close({ address, loop }: SocketOwner, ended: 'process' | 'host'): void {
+		const socket = this.#at(address);
+		if (socket?.loop !== loop) return;
+		socket.up = false;
+		socket.hasKernel &&= ended === 'process';
+		this.#streams.drop(socket);
+	}
+
+	#perform(from: Socket, output: NetworkOutput): void {
+		if (!from.up) return;
+		if (output.type === 'packet') this.#send(from, output.to, output.bytes);
+		else this.#streams.perform(from, output);
+	}
+
+	#send(from: Socket, to: Address, bytes: Uint8Array): void {
+		const target = this.#at(to);
+		if (!target) return;
+		const arrive = (): void => {
+			const socket = target.up ? target : this.#at(to)!;
+			if (socket.loop.pendingIo < RECEIVE_BUFFER_PACKETS)
+				receive(socket, { type: 'packet', from: from.address, bytes });
+		};
+		for (const delayMs of this.network.deliveries(from, target, bytes.length)) this.#time.after(delayMs, arrive);
+	}
+
+	#at(address: Address): Socket | undefined {
+		return this.#byAddress.get(formatAddress(address));
+	}
+}
+
+function receive(socket: Socket, input: NetworkInput): void {
+	socket.loop.run('io', () => {
+		if (socket.up) socket.deliver(input);
+	});
+}
