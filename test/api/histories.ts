@@ -1,0 +1,107 @@
+// The faults that long-lived clusters see. Each one strikes a process, lasts for a random time, and ends.
+
+import type { LinkOptions } from '../../src/testing/index.ts';
+import { type Instance, SEED_NAMES, type World } from './world.ts';
+
+type Fault = (world: World, target: Instance) => Promise<unknown>;
+
+const DURATIONS_MS = [0, 3, 40, 300, 1_500, 4_000, 9_000];
+
+const FAULTS: Readonly<Record<string, Fault>> = {
+	crash: (world, { name }) => restart(world, name, () => world.cluster.kill(name)),
+	// Peers keep half-open connections to it.
+	hostFailure: (world, { name }) => restart(world, name, () => world.cluster.vanish(name)),
+	plannedRestart: (world, target) => restart(world, target.name, () => world.leave(target)),
+	async crashLoop(world, { name }) {
+		for (let i = 0; i < 3; i++) {
+			await world.cluster.restart(name);
+			await world.cluster.sleep(world.below(600));
+		}
+	},
+	async newNameOnOldAddress(world, { name, mesh }) {
+		if (SEED_NAMES.includes(name)) return;
+		world.cluster.kill(name);
+		await wait(world);
+		await world.add({ ip: mesh.address.host });
+	},
+	scaleUp: (world) => world.add(),
+	pause: (world, target) => pause(world, target, world.pick(DURATIONS_MS)),
+	async regularPauses(world, target) {
+		for (let i = 0; i < 4; i++) {
+			await pause(world, target, 300);
+			await world.cluster.sleep(700);
+		}
+	},
+	async frequentTags(world, { name, mesh }) {
+		for (let load = 0; load < 20; load++) {
+			await mesh.setTags({ load: `${load}` });
+			await world.cluster.sleep(20);
+		}
+		await restart(world, name, () => world.cluster.vanish(name));
+	},
+	async outOfDescriptors(world, { process }) {
+		process.isOutOfDescriptors = true;
+		await wait(world);
+		process.isOutOfDescriptors = false;
+	},
+	partition: linkFault({ loss: 1, tcp: false }),
+	udpBlocked: linkFault({ loss: 1 }),
+	tcpBlocked: linkFault({ tcp: false }),
+	packetLoss: linkFault({ loss: 0.3 }),
+	smallMtu: linkFault({ mtuBytes: 1_252 }),
+	regions: linkFault({ delayMs: 75 }),
+};
+
+/** Runs overlapping faults, at most one on each name at a time, and resolves when all have ended. */
+export async function runHistory(world: World): Promise<void> {
+	const busy = new Set<string>();
+	const strike = async (): Promise<void> => {
+		await world.cluster.sleep(world.below(4_000));
+		const target = world.pick(world.running.filter(({ name }) => !busy.has(name)));
+		if (!target) return;
+		const [kind, fault] = world.pick(Object.entries(FAULTS));
+		world.cluster.log(`fault ${kind} on ${target.id}`);
+		busy.add(target.name);
+		await fault(world, target);
+		busy.delete(target.name);
+	};
+	await Promise.all(Array.from({ length: 2 + world.below(6) }, strike));
+}
+
+/** Replaces hundreds of pods, each with a new name and address. */
+export async function runRollouts(world: World): Promise<void> {
+	for (let pods = 0; pods < 200; pods++) {
+		const { mesh } = await world.add();
+		await mesh.ready();
+		await world.leave(world.running.find(({ name }) => !SEED_NAMES.includes(name))!);
+	}
+}
+
+async function restart(world: World, name: string, stop: () => unknown): Promise<void> {
+	await stop();
+	await wait(world);
+	await world.cluster.restart(name, { newAddress: world.chance(0.5), clockOffsetMs: world.pick([0, 0, -60_000]) });
+}
+
+async function pause({ cluster }: World, target: Instance, ms: number): Promise<void> {
+	cluster.pause(target.name);
+	await cluster.sleep(ms);
+	cluster.resume(target.name);
+}
+
+/** Between a random group around the target and all other nodes, in one direction or both. */
+function linkFault(options: LinkOptions): Fault {
+	return async (world, target) => {
+		const names = world.running.map(({ name }) => name);
+		const inside = names.filter((name) => name === target.name || world.chance(0.25));
+		const outside = names.filter((name) => !inside.includes(name));
+		const [from, to] = world.chance(0.5) ? [inside, outside] : [outside, inside];
+		const end = world.cluster.link(from, to, { ...options, oneWay: world.chance(0.4) });
+		await world.cluster.sleep(world.pick(DURATIONS_MS.slice(3)));
+		end();
+	};
+}
+
+function wait(world: World): Promise<void> {
+	return world.cluster.sleep(world.pick(DURATIONS_MS));
+}

@@ -1,0 +1,62 @@
+// Runs one seed: a random cluster goes through faults, recovers, and then performs one scene on a healthy network.
+
+import { runCluster } from '../../src/testing/index.ts';
+import type { SimCluster } from '../../src/testing/sim-cluster.ts';
+import { events } from './areas/events.ts';
+import { jobs } from './areas/jobs.ts';
+import { leave } from './areas/leave.ts';
+import { readiness } from './areas/readiness.ts';
+import { requests } from './areas/requests.ts';
+import { serfEvents } from './areas/serf-events.ts';
+import { runHistory, runRollouts } from './histories.ts';
+import { World } from './world.ts';
+
+const AREAS = [requests, readiness, jobs, events, leave, serfEvents];
+const KEYS = Array.from({ length: 8 }, (_, i) => `user:${i}`);
+/** An unconfirmed suspicion lasts 30 s, and so do the intervals of name resolution and push/pull. */
+const RECOVERY_MS = 150_000;
+
+/** Rejects with `[invariant] …` if one is broken. `onTrace` receives the trace in either case. */
+export async function runSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
+	let trace: readonly string[] = [];
+	await runCluster({ seed, timeoutMs: 1_800_000 }, async (cluster) => {
+		trace = cluster.trace;
+		const world = new World(cluster as SimCluster, seed);
+		world.cluster.log(JSON.stringify({ ...world.options, keys: world.options.keys?.length, ...world.shares }));
+		world.areas.push(...AREAS.map((area) => area(world)));
+		for (let count = 3 + world.below(3); count > 0; count--) await world.add();
+		if (world.chance(0.8)) await recover(world);
+		await runHistory(world);
+		await recover(world);
+		const [name, scene] = world.chance(0.004)
+			? ['rollouts', () => runRollouts(world)]
+			: world.pick(world.areas.flatMap(({ scenes = {} }) => Object.entries(scenes)));
+		world.cluster.log(`scene ${name}`);
+		await scene();
+		await recover(world);
+		await Promise.all(world.running.map((instance) => world.leave(instance)));
+	}).finally(() => onTrace?.(trace));
+}
+
+async function recover(world: World): Promise<void> {
+	const converge = (): Promise<void> => world.eventually('routes-agree', RECOVERY_MS, () => disagreement(world));
+	await converge();
+	// A probe that began during a fault can still fail.
+	await world.cluster.sleep(1_600);
+	await converge();
+	for (const area of world.areas) await area.recovered?.();
+	world.cluster.log('recovered');
+}
+
+function disagreement({ running }: World): string | undefined {
+	for (const { id, mesh } of running) {
+		if (mesh.members.length !== running.length) return `${id} has the members ${mesh.members.map(({ name }) => name)}`;
+		for (const { name, mesh: other } of running) {
+			const member = mesh.member(name);
+			const isCurrent = member?.state === 'alive' && member.address.host === other.address.host;
+			if (!isCurrent || member.tags.load !== other.self.tags.load) return `${id} has an old record of ${name}`;
+		}
+	}
+	const routes = new Set(running.map(({ mesh }) => KEYS.map((key) => mesh.route(key)[0].name).join()));
+	return routes.size > 1 ? `the routes differ: ${[...routes].join(' and ')}` : undefined;
+}

@@ -1,0 +1,34 @@
+// Searches seeds for a broken invariant of the API: `npm run search -- --from 1 --count 5000`, or `--seed 7` for one trace.
+
+import { parseArgs } from 'node:util';
+import { runSeed } from './run-seed.ts';
+
+const { values } = parseArgs({
+	options: {
+		from: { type: 'string', default: '1' },
+		count: { type: 'string', default: '200' },
+		seed: { type: 'string' },
+		bail: { type: 'boolean' },
+	},
+});
+const first = Number(values.seed ?? values.from);
+const count = values.seed === undefined ? Number(values.count) : 1;
+if (!Number.isInteger(first) || !(count >= 1)) throw new RangeError('--from, --count and --seed take whole numbers');
+
+let seed = first;
+let failures = 0;
+
+function report(error: unknown): void {
+	failures++;
+	console.log(
+		`seed ${seed}: ${values.seed === undefined ? String(error).split('\n')[0] : (error as Error).stack?.split('\nSeed')[0]}`,
+	);
+}
+
+process.on('unhandledRejection', (error) => report(new Error(`[no-uncaught-error] ${error}`)));
+for (; seed < first + count && !(values.bail && failures > 0); seed++) {
+	await runSeed(seed, (trace) => values.seed && console.log(trace.join('\n'))).catch(report);
+	if (process.stderr.isTTY) process.stderr.write(`seed ${seed}\r`);
+}
+console.log(`${seed - first} seeds, ${failures} failed`);
+process.exitCode = failures > 0 ? 1 : 0;

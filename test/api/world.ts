@@ -1,0 +1,138 @@
+// One run of the seed search: a cluster with random options, the processes that it has had, and the means to check them.
+
+import type { Mesh } from '../../src/mesh/index.ts';
+import { type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
+import type { NodeOptions } from '../../src/testing/index.ts';
+import type { SimCluster } from '../../src/testing/sim-cluster.ts';
+import type { SimProcess } from '../../src/testing/sim-process.ts';
+
+/** One process. A restart is another instance with the same name. */
+export interface Instance {
+	/** Unique in the run, such as `n1#7`. */
+	readonly id: string;
+	readonly name: string;
+	readonly mesh: Mesh;
+	readonly process: SimProcess;
+	readonly startedAt: number;
+	isLeaving: boolean;
+}
+
+/** The workload and the checks of one part of the API. */
+export interface Area {
+	/** The program of each process. */
+	started?(instance: Instance): unknown;
+	/** Called whenever the cluster has recovered from all faults. */
+	recovered?(): unknown;
+	/** Checks that need a healthy cluster. Each run performs one of them. */
+	readonly scenes?: Readonly<Record<string, () => Promise<void>>>;
+}
+
+/** These members restart like all others, but are never removed, so that they can be seeds. */
+export const SEED_NAMES: readonly string[] = ['n0', 'n1'];
+
+const SHARES = [1, 1, 1, 1, 0.6, 0];
+
+export class World {
+	readonly cluster: SimCluster;
+	readonly instances: Instance[] = [];
+	readonly areas: Area[] = [];
+	/** Options of all nodes. */
+	readonly options: Omit<NodeOptions, 'name'>;
+	/** Share of the nodes that have each option switched on. */
+	readonly shares: { readonly streams: number; readonly extensions: number };
+	readonly #random: Random;
+	#names = 0;
+
+	constructor(cluster: SimCluster, seed: number) {
+		this.cluster = cluster;
+		this.#random = seededRandom(~seed);
+		const streams = this.pick(SHARES);
+		// A node without extensions exchanges its state over TCP only, so its peers need streams.
+		this.shares = { streams, extensions: streams === 1 ? this.pick(SHARES) : 1 };
+		this.options = {
+			...(this.chance(0.25) && { compat: 'serf' }),
+			...(this.chance(0.1) && { keys: [new Uint8Array(32).fill(7)] }),
+			...(this.chance(0.3) && { stateDir: 'state' }),
+			...(this.chance(0.3) && { seeds: SEED_NAMES }),
+		};
+	}
+
+	get running(): Instance[] {
+		return this.instances.filter(isRunning);
+	}
+
+	/** Whether `publish` and `request` work between all nodes. */
+	get hasMessages(): boolean {
+		return this.shares.extensions === 1 || this.options.compat === 'serf';
+	}
+
+	below(limit: number): number {
+		return randomBelow(this.#random, limit);
+	}
+
+	chance(share: number): boolean {
+		return this.below(1_000) < share * 1_000;
+	}
+
+	pick<T>(items: readonly T[]): T {
+		return items[this.below(items.length)] as T;
+	}
+
+	/** Starts a node with a new name. */
+	async add(options: Omit<NodeOptions, 'name'> = {}): Promise<Instance> {
+		const drawn = { streams: this.chance(this.shares.streams), extensions: this.chance(this.shares.extensions) };
+		const name = `n${this.#names++}`;
+		await this.cluster.start({ ...this.options, ...drawn, ...options, name }, (mesh) => this.#started(mesh));
+		return this.latest(name);
+	}
+
+	latest(name: string): Instance {
+		return this.instances.findLast((each) => each.name === name)!;
+	}
+
+	async leave(instance: Instance): Promise<void> {
+		instance.isLeaving = true;
+		await instance.mesh.leave();
+		const { loop, isListening } = instance.process;
+		this.check(
+			'leave-releases-all',
+			loop.activeTimers === 0 && !isListening,
+			`${instance.id} has ${loop.activeTimers} timers`,
+		);
+	}
+
+	/** Repeats an action at random intervals until the instance ends. */
+	async repeat(instance: Instance, meanMs: number, action: () => unknown): Promise<void> {
+		for (;;) {
+			await instance.process.sleep(this.below(2 * meanMs));
+			if (!isRunning(instance)) return;
+			await action();
+		}
+	}
+
+	check(invariant: string, holds: boolean, detail: string): void {
+		if (!holds) throw new Error(`[${invariant}] ${detail}`);
+	}
+
+	/** Waits until `problem` returns nothing. Polls, because it is too slow to evaluate after every event. */
+	async eventually(invariant: string, withinMs: number, problem: () => string | false | undefined): Promise<void> {
+		const deadline = this.cluster.now + withinMs;
+		for (let text = problem(); text; text = problem()) {
+			this.check(invariant, this.cluster.now < deadline, `after ${withinMs} ms, ${text}`);
+			await this.cluster.sleep(200);
+		}
+	}
+
+	#started(mesh: Mesh): Promise<unknown> {
+		const { name } = mesh;
+		const process = this.cluster.process(name);
+		const id = `${name}#${this.instances.length}`;
+		const instance = { id, name, mesh, process, startedAt: this.cluster.now, isLeaving: false };
+		this.instances.push(instance);
+		return Promise.all(this.areas.map((area) => area.started?.(instance)));
+	}
+}
+
+export function isRunning({ process, isLeaving }: Instance): boolean {
+	return process.isListening && !isLeaving;
+}
