@@ -1,4 +1,4 @@
-// A simulated cluster: the machines of the real thing under simulated time, with a network between them.
+// A simulated cluster: the production state machines with a simulated clock and network.
 
 import {
 	type Address,
@@ -30,42 +30,42 @@ import { RunHash } from './run-hash.ts';
 import { StreamNet } from './stream-net.ts';
 import { type SimTime, type Task, TimeQueue } from './time-queue.ts';
 
-/** How a host is to be: any knob of the protocol, and how the process and its place are. */
+/** Options of a simulated host: any protocol option, plus its address, clock and environment. */
 export interface HostOptions extends Partial<Omit<VersionedConfig, 'name'>> {
-	/** Default: a fresh one. */
+	/** Defaults to an unused address. */
 	readonly address?: Address;
-	/** Default: seconds of simulated wall-clock time. */
+	/** Defaults to the simulated wall-clock time in seconds. */
 	readonly incarnation?: number;
 	readonly delegate?: Delegate;
-	/** Label, keys and the like. */
+	/** Wire format options, such as the label and encryption keys. */
 	readonly wire?: Omit<CodecOptions, 'packetBytes'>;
 	/**
 	 * Receives every input of the host. Cannot be combined with `known`.
 	 * @deprecated Journals no longer store inputs. Use `Observer.stepped`, or `longbow-mesh sim --out`.
 	 */
 	readonly journal?: JournalSink;
-	/** Its clock runs so many times as fast as the others'. Default 1. */
+	/** The speed of its clock relative to simulated time. Default 1. */
 	readonly clockRate?: number;
-	/** Default: none. */
+	/** A TCP proxy in front of the host. None by default. */
 	readonly proxy?: ProxyKind;
-	/** Members that it knows from the start, as after a long life together. */
+	/** Members that are in its view from the start, without joining. */
 	readonly known?: KnownMembers;
-	/** Members of a previous life. */
+	/** Members saved by a previous process instance. */
 	readonly remembered?: Extract<Input, { type: 'start' }>['remembered'];
 }
 
-/** Chance, network, and what all hosts have in common. */
+/** Random seed, network model and default host options. */
 export interface ClusterOptions {
 	readonly seed: number;
 	readonly weather?: LinkWeather;
-	/** For all hosts; each may differ. */
+	/** Defaults for all hosts, which `add` can override. */
 	readonly host?: HostOptions;
 }
 
 type Asked = Extract<Command, { id: number }>;
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 
-/** Wall clocks of simulated hosts show this many seconds since 2020 when a run begins. */
+/** The simulated wall clock at the start of a run, in seconds since 2020. */
 const EPOCH_SECONDS = 200_000_000;
 /** Process ids count up from here, so they are as long on the wire as random ones. */
 const FIRST_PROCESS_ID = 0x1000_0000;
@@ -79,14 +79,14 @@ const KIND: Readonly<Record<Output['type'], number>> = {
 	settled: 6,
 };
 
-/** Hosts, their network and their time. Nothing happens but within `run` and `runUntil`. */
+/** A set of simulated hosts with their network and clock. Time advances only in `run` and `runUntil`. */
 export class Cluster {
 	readonly time: TimeQueue = new TimeQueue();
 	readonly network: Network;
-	/** The hosts that run, by name. */
+	/** The running hosts, by name. */
 	readonly hosts: Map<string, SimHost> = new Map();
 	readonly hash: RunHash = new RunHash();
-	/** All packets that were sent so far. */
+	/** The number of packets sent so far. */
 	packets = 0;
 	readonly #options: ClusterOptions;
 	readonly #random: Random;
@@ -94,9 +94,9 @@ export class Cluster {
 	readonly #identities = new IdentityPool(decodeTags);
 	readonly #observers = new Observers();
 	readonly #byIp = new Map<string, SimHost[]>();
-	/** The last process at each address where none runs. */
+	/** The last process at each address that is now unused. */
 	readonly #former = new Map<string, SimHost>();
-	/** One codec serves all hosts of the same settings: machines step one after the other. */
+	/** Hosts with the same settings share a codec, which is safe because steps never overlap. */
 	readonly #codecs = new Map<number, Codec>();
 	readonly #woken = (host: SimHost): void => {
 		if (host.wakeAt > this.now) return;
@@ -125,12 +125,12 @@ export class Cluster {
 		return this.time.now;
 	}
 
-	/** From now on; several watch in the order in which they came. */
+	/** Adds an observer. Observers are called in registration order. */
 	observe(observer: Observer): void {
 		this.#observers.add(observer);
 	}
 
-	/** Starts a host. One of the same name must have stopped before, or there will be two of one name. */
+	/** Starts a host. Reusing the name of a running host creates a name conflict. */
 	add(name: string, options: HostOptions = {}): SimHost {
 		const {
 			address,
@@ -177,7 +177,7 @@ export class Cluster {
 		return host;
 	}
 
-	/** Starts hosts that know each other already, as after a long life together: for what only happens at rest. */
+	/** Starts hosts that already know each other, to simulate a converged cluster without the joins. */
 	addAcquainted(names: readonly string[], options: HostOptions = {}): SimHost[] {
 		const { tags, vsn, packetBytes, extensionVersion } = resolveConfig({
 			...this.#options.host,
@@ -190,7 +190,7 @@ export class Cluster {
 		});
 		const incarnation = this.wallSeconds;
 		const known = new KnownMembers();
-		// A host has the very address by which the others know it: to compare the two is to compare nothing.
+		// Use the address object that the other hosts know, so that comparisons hit the identity fast path.
 		const addresses = names.map((name, i) => {
 			const { host, port } = freshAddress(this.#starts + i);
 			const fields = { name: utf8(name), addr: ipBytes(host)!, port, meta, vsn: Uint8Array.from(vsn) };
@@ -211,25 +211,25 @@ export class Cluster {
 		return EPOCH_SECONDS + Math.floor(this.now / 1000);
 	}
 
-	/** Who runs there. */
+	/** Returns the host that is running at an address. */
 	hostAt(address: Address): SimHost | undefined {
-		for (const host of this.#byIp.get(address.host) ?? NOBODY) if (host.address.port === address.port) return host;
+		for (const host of this.#byIp.get(address.host) ?? NO_HOSTS) if (host.address.port === address.port) return host;
 		return undefined;
 	}
 
-	/** Tells a host of addresses, as discovery does. */
+	/** Passes peer addresses to a host, as a discovery provider does. */
 	discover(host: SimHost, peers: readonly { readonly address: Address }[]): void {
 		this.input(host, { type: 'discovered', source: 'sim', addresses: peers.map((peer) => peer.address) });
 	}
 
-	/** Gives a command; the answer comes to the observers under the number that is returned. */
+	/** Sends a command to a host and returns its ID. Observers receive the result in `settled`. */
 	ask(host: SimHost, command: WithoutId<Asked>): number {
 		const id = ++this.#commands;
 		this.input(host, { ...command, id } as Asked);
 		return id;
 	}
 
-	/** The process ends without a word. Its kernel resets and refuses streams, unless the machine ends too. */
+	/** Crashes a host. Its connections are reset and new ones refused, unless the whole machine fails. */
 	kill(host: SimHost, what: 'process' | 'machine' = 'process'): void {
 		if (!host.up) return;
 		host.up = false;
@@ -243,17 +243,17 @@ export class Cluster {
 		for (const observer of this.#observers.stopped) observer.stopped?.(host);
 	}
 
-	/** The process runs nothing for so long; then it finds all that arrived, and then that its timer is late. */
+	/** Suspends a host. When it resumes, it handles its queued inputs and then its overdue timer. */
 	stall(host: SimHost, durationMs: number): void {
 		host.busyUntil = Math.max(host.busyUntil, this.now + durationMs);
 		this.#wake(host, host.busyUntil);
 	}
 
-	/** Hands an input to the host, now or as soon as it runs again. */
+	/** Delivers an input to a host, or queues it while the host is busy. */
 	input(host: SimHost, input: Input | MessageCommand): void {
 		if (!host.up) return;
 		if (host.busyUntil > this.now || host.inbox.length > 0) {
-			// Commands about messages wait there too. Its type is a promise to programs that read it.
+			// Message commands are queued too. The cast keeps the public type of `inbox` unchanged.
 			host.inbox.push(input as Input);
 			this.#wake(host, host.busyUntil);
 			return;
@@ -262,12 +262,12 @@ export class Cluster {
 		this.#armTimer(host);
 	}
 
-	/** Runs for so long. */
+	/** Advances the simulation by a duration. */
 	run(durationMs: number): void {
 		this.time.runUntil(this.now + durationMs);
 	}
 
-	/** Runs until the condition holds, at most so long. Milliseconds that it took, or undefined. */
+	/** Runs until the condition holds. Returns the elapsed milliseconds, or undefined after `mostMs`. */
 	runUntil(condition: () => boolean, mostMs: number): number | undefined {
 		const start = this.now;
 		return this.time.runUntil(start + mostMs, condition) ? this.now - start : undefined;
@@ -315,14 +315,14 @@ export class Cluster {
 		this.time.plan(at, host);
 	}
 
-	/** The process has the processor: first what arrived, as a driver drains its sockets, then the timer (X9). */
+	/** Handles queued inputs before the timer, as the real driver does, so that a stall causes no false suspicions. */
 	#runHost(host: SimHost): void {
 		while (host.inbox.length > 0 && host.busyUntil <= this.now && host.up) this.#step(host, host.inbox.shift()!);
 		if (host.inbox.length > 0 || host.busyUntil > this.now) {
 			this.#wake(host, host.busyUntil);
 			return;
 		}
-		// A clock that runs at another rate may round to just before the deadline.
+		// A skewed clock may round to just before the deadline.
 		const { deadline } = host;
 		const clock = host.clock(this.now);
 		if (clock + CLOCK_GRAIN_MS >= deadline) this.#step(host, TIMEOUT, Math.max(clock, deadline));
@@ -338,10 +338,10 @@ export class Cluster {
 }
 
 const CLOCK_GRAIN_MS = 1e-6;
-const NOBODY: readonly SimHost[] = [];
+const NO_HOSTS: readonly SimHost[] = [];
 const TIMEOUT: Input = { type: 'timeout' };
 
-/** A packet on its way; at its end it is what its receiver takes in. */
+/** A packet in flight. The same object serves as the receiver's input. */
 class Flight implements Task {
 	readonly type = 'packet';
 	readonly from: Address;
@@ -356,14 +356,14 @@ class Flight implements Task {
 		this.#target = target;
 	}
 
-	/** Whoever is at the address by then gets it. */
+	/** Delivers the packet to the host that has the address at arrival time. */
 	run(): void {
 		const target = this.#target.up ? this.#target : this.#cluster.hostAt(this.#target.address);
 		if (target) this.#cluster.input(target, this);
 	}
 }
 
-/** 10.0.0.1 and on, one IP a host. */
+/** Assigns one IP address per host, starting at 10.0.0.1. */
 function freshAddress(index: number): Address {
 	const n = index + 1;
 	return { host: `10.${(n >> 16) & 255}.${(n >> 8) & 255}.${n & 255}`, port: 7946 };

@@ -1,4 +1,4 @@
-// sim: the same machines under simulated time, network and faults.
+// The simulator: the production state machines with a simulated clock, network and faults.
 export { quantile } from '../status/index.ts';
 export { CHECKERS, type CheckerKind, type Violation, WEATHER_CLASSES, type WeatherClass } from './checkers/index.ts';
 export { Cluster, type ClusterOptions, type HostOptions } from './cluster.ts';

@@ -1,31 +1,31 @@
-// The simulated network: what becomes of a packet, and how long a stream's bytes take.
+// The simulated network: loss, duplication and delay of packets, and delay of stream data.
 
 import { type Random, randomBelow } from '../swim/index.ts';
 import type { SimHost } from './host.ts';
 
-/** The weather on all links. Every fault is off at 0. */
+/** The conditions on all links. A value of 0 disables a fault. */
 export interface LinkWeather {
-	/** Share of packets that vanish, 0..1. */
+	/** Packet loss rate, 0 to 1. */
 	readonly loss: number;
-	/** Share of packets after which a link falls into a burst, 0..1, and the loss while it lasts. */
+	/** The probability per packet that a loss burst starts. `burstLoss` is the loss rate during a burst. */
 	readonly burstStart: number;
 	readonly burstLoss: number;
-	/** Mean number of packets of a burst. */
+	/** Mean length of a burst in packets. */
 	readonly burstPackets: number;
 	/** Smallest one-way delay. */
 	readonly delayMs: number;
-	/** Mean of the delay added to it, exponentially distributed: a long tail, and reordering when it exceeds the spacing. */
+	/** Mean of an exponentially distributed extra delay, which can reorder packets. */
 	readonly jitterMs: number;
-	/** Share of packets that are held back by `reorderMs`, 0..1. */
+	/** Fraction of packets, 0 to 1, that are delayed by an extra `reorderMs`. */
 	readonly reorder: number;
 	readonly reorderMs: number;
-	/** Share of packets that arrive twice, 0..1. */
+	/** Fraction of packets, 0 to 1, that arrive twice. */
 	readonly duplication: number;
-	/** Longer packets vanish. */
+	/** Larger packets are dropped. */
 	readonly mtuBytes: number;
 }
 
-/** A good LAN on which nothing is lost. */
+/** The conditions of a fast LAN without packet loss. */
 export const CALM: LinkWeather = {
 	loss: 0,
 	burstStart: 0,
@@ -39,30 +39,30 @@ export const CALM: LinkWeather = {
 	mtuBytes: 65_507,
 };
 
-/** A fault of particular links while it is in force: a cut, a partition, a lossy cable, a firewall. */
+/** A fault on selected links, such as a partition, packet loss or a firewall. */
 export interface LinkRule<Host = SimHost> {
-	/** Whether what goes from here to there is under the rule; asked for each packet. */
+	/** Whether the rule applies to traffic in this direction. Called for each packet. */
 	applies(from: Host, to: Host): boolean;
-	/** Share of packets that vanish, 0..1; 1 = cut. */
+	/** Packet loss rate, 0 to 1. */
 	readonly packetLoss: number;
-	/** Whether streams pass. */
+	/** Whether TCP traffic is allowed. */
 	readonly streams: boolean;
-	/** Where none pass: whoever opens one is refused at once, as by a firewall that rejects. Default: nothing comes back. */
+	/** If TCP is blocked, refuse connections immediately instead of dropping them silently. */
 	readonly refuses?: boolean | undefined;
-	/** What one way takes longer than by the weather. */
+	/** Additional one-way delay. */
 	readonly delayMs?: number;
 	/** Longer packets are dropped. */
 	readonly mtuBytes?: number;
 }
 
-/** Quantiles of the exponential distribution with mean 1 at (i + ½) / 32: a table, so that every machine draws alike. */
+/** Quantiles of the unit exponential distribution at (i + ½) / 32. A table gives equal results on all platforms. */
 const EXPONENTIAL: readonly number[] = [
 	0.0157, 0.048, 0.0813, 0.1158, 0.1515, 0.1884, 0.2268, 0.2666, 0.3081, 0.3514, 0.3965, 0.4438, 0.4933, 0.5453, 0.6001,
 	0.6579, 0.7191, 0.7841, 0.8534, 0.9275, 1.0072, 1.0934, 1.1872, 1.2901, 1.404, 1.5315, 1.6767, 1.8452, 2.0459, 2.2941,
 	2.6205, 3.4657,
 ];
 
-/** What lies between the hosts. Its weather may be changed at any time. */
+/** The network between simulated hosts. Its `weather` can be changed at any time. */
 export class Network<Host extends { inBurst: boolean } = SimHost> {
 	weather: LinkWeather;
 	readonly #random: Random;
@@ -73,7 +73,7 @@ export class Network<Host extends { inBurst: boolean } = SimHost> {
 		this.weather = weather;
 	}
 
-	/** Puts a rule in force; returns its end. */
+	/** Adds a rule and returns a function that removes it. */
 	impose(rule: LinkRule<Host>): () => void {
 		this.#rules.add(rule);
 		return () => {
@@ -81,7 +81,7 @@ export class Network<Host extends { inBurst: boolean } = SimHost> {
 		};
 	}
 
-	/** After how many milliseconds the packet arrives: never, once, or twice. */
+	/** Returns the delay of each delivered copy of a packet: none if it is lost, two if it is duplicated. */
 	deliveries(from: Host, to: Host, bytes: number): number[] {
 		const { weather } = this;
 		if (bytes > weather.mtuBytes || this.#isLost(from, to, bytes)) return [];
@@ -89,13 +89,13 @@ export class Network<Host extends { inBurst: boolean } = SimHost> {
 		return this.#happens(weather.duplication) ? [first, this.#delay(from, to)] : [first];
 	}
 
-	/** Delay of a chunk of a stream; undefined while nothing passes. Streams lose nothing: they wait. */
+	/** Returns the delay of a stream chunk, or undefined while TCP is blocked. Stream data is delayed, never lost. */
 	streamDelay(from: Host, to: Host): number | undefined {
 		for (const rule of this.#rules) if (!rule.streams && rule.applies(from, to)) return undefined;
 		return this.#delay(from, to);
 	}
 
-	/** Whether a firewall refuses the streams that are opened from here to there. Nobody is refused where a cut is silent too. */
+	/** Whether a firewall refuses connections in this direction. A rule that drops silently takes precedence. */
 	refuses(from: Host, to: Host): boolean {
 		let refuses = false;
 		for (const rule of this.#rules) {
@@ -116,7 +116,7 @@ export class Network<Host extends { inBurst: boolean } = SimHost> {
 		return this.#happens(weather.loss);
 	}
 
-	// Gilbert and Elliott's two states, kept at the receiving link.
+	// The two-state Gilbert–Elliott loss model, with one state per receiver.
 	#isInBurst(to: Host, weather: LinkWeather): boolean {
 		if (to.inBurst) to.inBurst = !this.#happens(1 / weather.burstPackets);
 		else to.inBurst = this.#happens(weather.burstStart);

@@ -1,4 +1,4 @@
-// Simulated streams: ordered bytes in chunks between two hosts, which wait while nothing passes and break when it lasts.
+// Simulated TCP: ordered chunks between two hosts, retransmitted during a partition until a timeout.
 
 import {
 	type Address,
@@ -18,33 +18,33 @@ interface End<Host> {
 	readonly host: Host;
 	readonly id: StreamId;
 	peer: End<Host> | undefined;
-	/** The latest planned arrival: order is kept. */
+	/** The last scheduled arrival time, used to preserve the order. */
 	lastArrival: SimTime;
 	open: boolean;
-	/** What was written while nobody had answered the dial; undefined from then on. */
+	/** Data written while connecting; undefined afterwards. */
 	unsent: Message[] | undefined;
 }
 
 type StreamOutput = Exclude<NetworkOutput, { type: 'packet' }>;
 type StreamInput = Exclude<NetworkInput, { type: 'packet' }>;
-/** What comes out at the other end, which has a number of its own for the stream. */
+/** Creates the input for the receiving end, given that end's stream ID. */
 type Message = (stream: StreamId) => StreamInput;
 
 export interface StreamNetOptions<Host extends Endpoint> {
 	readonly time: TimeQueue;
 	readonly network: Network<Host>;
 	readonly random: Random;
-	/** Who runs at the address, or else ran there last. */
+	/** Returns the host that is running at the address, or else the last one that was. */
 	at(address: Address): Host | undefined;
 	/** Whether its process accepts streams while it runs. */
 	listens(host: Host): boolean;
 	deliver(host: Host, input: StreamInput): void;
 }
 
-/** While a link is cut, bytes are tried again so often, as a kernel retransmits; after so long the stream breaks. */
+/** The retransmission interval on a blocked link, and the time after which the stream fails. */
 const RETRANSMIT_MS = 200;
 const BREAK_MS = 15_000;
-/** The way to a firewall, or to an address where nobody ever was. */
+/** The delay of a refusal from a firewall or an unused address. */
 const REFUSAL_MS = 1;
 const CHUNK_BYTES_MAX = 65_536;
 
@@ -80,7 +80,7 @@ export class StreamNet<Host extends Endpoint> {
 		}
 	}
 
-	/** The process is gone: its kernel resets what it held, if it still runs itself. */
+	/** Closes a stopped host's streams. The peers get a reset unless the whole machine failed. */
 	drop(host: Host): void {
 		for (const end of this.#ends.get(host)?.values() ?? []) {
 			if (end.open && host.hasKernel) this.#send(end, RESET);
@@ -89,13 +89,13 @@ export class StreamNet<Host extends Endpoint> {
 		this.#ends.delete(host);
 	}
 
-	/** Knocks until the stream is accepted or refused, or for too long. An answer needs the way back. */
+	/** Retries until the connection is accepted, is refused or times out. A response needs a working return path. */
 	#dial(host: Host, id: StreamId, to: Address): void {
 		const { time, network, at, listens } = this.#options;
 		const dialer: End<Host> = { host, id, peer: undefined, lastArrival: time.now, open: true, unsent: [] };
 		this.#register(dialer);
 		const begun = time.now;
-		const knock = (): void => {
+		const connect = (): void => {
 			const place = at(to);
 			if (!dialer.open) return;
 			if (!place || network.refuses(host, place)) {
@@ -103,7 +103,7 @@ export class StreamNet<Host extends Endpoint> {
 				return;
 			}
 			const delayMs = network.streamDelay(host, place);
-			if (delayMs === undefined) knockAgain();
+			if (delayMs === undefined) retry();
 			else time.after(delayMs, arrive);
 		};
 		const arrive = (): void => {
@@ -111,18 +111,18 @@ export class StreamNet<Host extends Endpoint> {
 			if (!dialer.open) return;
 			const answer = answerAt(place, listens(place));
 			const backMs = answer && network.streamDelay(place, host);
-			if (answer === undefined || backMs === undefined) knockAgain();
+			if (answer === undefined || backMs === undefined) retry();
 			else if (answer === 'accepts') this.#accept(dialer, place);
 			else time.after(backMs, () => this.#unaccepted(dialer, answer));
 		};
-		const knockAgain = (): void => {
-			if (time.now - begun < BREAK_MS) time.after(RETRANSMIT_MS, knock);
+		const retry = (): void => {
+			if (time.now - begun < BREAK_MS) time.after(RETRANSMIT_MS, connect);
 			else this.#deliver(dialer, TIMED_OUT);
 		};
-		time.after(0, knock);
+		time.after(0, connect);
 	}
 
-	/** By the kernel, whether the process runs or is stopped. What was written meanwhile has come with the dial. */
+	/** Accepts a connection, as a kernel does even for a stalled process, and delivers the buffered data. */
 	#accept(dialer: End<Host>, host: Host): void {
 		const { time, deliver } = this.#options;
 		const id = this.#nextAccepted;
@@ -138,14 +138,14 @@ export class StreamNet<Host extends Endpoint> {
 		for (const message of unsent) this.#deliver(accepted, message);
 	}
 
-	/** No process has accepted the stream, but something has answered. */
+	/** Handles a connection that was refused, or accepted only by a proxy. */
 	#unaccepted(dialer: End<Host>, answer: 'refuses' | ProxyKind): void {
 		dialer.unsent = undefined;
 		this.#deliver(dialer, answer === 'refuses' ? REFUSAL : CONNECTED);
 		if (answer === 'closes') this.#deliver(dialer, END);
 	}
 
-	/** In order behind all that was sent before; to whatever peer there is by then. */
+	/** Sends a message in order, or buffers it while connecting. */
 	#send(end: End<Host>, message: Message): void {
 		if (end.unsent) {
 			end.unsent.push(message);
@@ -165,7 +165,7 @@ export class StreamNet<Host extends Endpoint> {
 			end.lastArrival = Math.max(end.lastArrival, time.now + delay);
 			time.at(end.lastArrival, () => this.#deliver(peer, message));
 		};
-		// What is sent now goes behind what waits.
+		// Queue behind the data that is still in flight.
 		time.at(Math.max(time.now, end.lastArrival), attempt);
 	}
 
@@ -197,7 +197,7 @@ const RESET: Message = (stream) => ({ type: 'fail', stream, reason: 'ECONNRESET'
 const TIMED_OUT: Message = (stream) => ({ type: 'fail', stream, reason: 'ETIMEDOUT' });
 const REFUSAL: Message = (stream) => ({ type: 'fail', stream, reason: 'ECONNREFUSED', refused: true });
 
-/** Who answers there when a stream is opened: the process, its kernel without it, or a proxy; undefined: nobody. */
+/** Returns how the process, its kernel or a proxy responds to a connection; undefined for no response. */
 function answerAt(host: Endpoint, listens: boolean): 'accepts' | 'refuses' | ProxyKind | undefined {
 	if (host.up && listens) return 'accepts';
 	return host.proxy ?? (host.hasKernel ? 'refuses' : undefined);
