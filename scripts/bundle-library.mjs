@@ -4,9 +4,6 @@ import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { bundleForNode } from './bundle-node.mjs';
 
-/** Entry points that src only declares, and the files that implement them. */
-const IMPLEMENTED = { http: 'agent/embedded/http.ts' };
-
 /**
  * @param {string} root the repository
  * @returns {Promise<string[]>} directories of the bundled third-party packages
@@ -17,7 +14,7 @@ export function bundleLibrary(root) {
 		`src/exports/${file}`,
 	]);
 	return bundleForNode(root, {
-		input: { ...Object.fromEntries(entryPoints), ...IMPLEMENTED },
+		input: Object.fromEntries(entryPoints),
 		outdir: 'dist/esm',
 		files: [
 			// swim, ring and status also run in browsers, so they must not share a chunk with code that needs Node.js.

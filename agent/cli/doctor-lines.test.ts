@@ -1,7 +1,7 @@
 // How the doctor's report looks: the lines of a healthy node, of one in trouble, and the last line.
 
 import { describe, expect, it } from 'vitest';
-import type { CheckReport, DoctorReport } from '../doctor/report.ts';
+import type { CheckReport, DoctorReport } from '../../src/serve/doctor/index.ts';
 import { doctorLines, doctorSummary } from './doctor-lines.ts';
 import { Terminal } from './terminal.ts';
 

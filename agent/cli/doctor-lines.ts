@@ -1,8 +1,8 @@
 // Formats the doctor's report: one line per check; for problems also the reason and what to try.
 
+import type { CheckReport, DoctorReport } from '../../src/serve/doctor/index.ts';
 import { durationText } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
-import type { CheckReport, DoctorReport } from '../doctor/report.ts';
 import { printable, type Terminal } from './terminal.ts';
 
 const ID_WIDTH = 12;

@@ -1,9 +1,8 @@
 // The `doctor` command: lets an agent diagnose itself and its network, and prints the findings.
 
 import { hostname } from 'node:os';
+import { CHECK_IDS, type CheckId, type DoctorReport } from '../../src/serve/doctor/index.ts';
 import { ConfigError, loadConfig, readConfigFile } from '../config/index.ts';
-import type { CheckId } from '../doctor/context.ts';
-import type { DoctorReport } from '../doctor/report.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { doctorLines, doctorSummary } from './doctor-lines.ts';
@@ -48,7 +47,7 @@ export const doctor: Command = {
 async function askAgent(invocation: Invocation): Promise<DoctorReport> {
 	const { options } = invocation;
 	const client = await agentClient({ ...invocation, options: { timeout: TIMEOUT, ...options } });
-	const only = await onlyOf(invocation);
+	const only = onlyOf(invocation);
 	const peer = typeof options.peer === 'string' ? options.peer : undefined;
 	if (peer !== undefined) {
 		const names = (await client.members().catch(offlineHint)).map(({ ID }) => ID);
@@ -78,7 +77,7 @@ async function examineHere(invocation: Invocation): Promise<DoctorReport> {
 			'--peer cannot be combined with --offline: it needs a running agent',
 			'longbow-mesh doctor --offline',
 		);
-	const only = await onlyOf(invocation);
+	const only = onlyOf(invocation);
 	const [{ examineOffline, OFFLINE_IDS }, { discoveryProviders }] = await Promise.all([
 		import('../doctor/offline.ts'),
 		import('../daemon/providers.ts'),
@@ -95,9 +94,8 @@ async function examineHere(invocation: Invocation): Promise<DoctorReport> {
 	return examineOffline(only ?? OFFLINE_IDS, { config: read(), env, providers: discoveryProviders });
 }
 
-async function onlyOf({ options }: Invocation): Promise<readonly CheckId[] | undefined> {
+function onlyOf({ options }: Invocation): readonly CheckId[] | undefined {
 	if (typeof options.only !== 'string') return undefined;
-	const { CHECK_IDS } = await import('../doctor/context.ts');
 	const names = options.only.split(',').map((name) => name.trim());
 	const unknown = names.find((name) => !(CHECK_IDS as readonly string[]).includes(name));
 	if (unknown === undefined) return names as CheckId[];

@@ -1,7 +1,7 @@
 // The `event` command: sends a message to all members, or prints those that they send.
 
 import type { HeardMessage, PublishAnswer } from '../../src/serve/actions/index.ts';
-import { plural } from '../doctor/text.ts';
+import { plural } from '../../src/status/index.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { usageError } from './errors.ts';

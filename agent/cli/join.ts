@@ -1,9 +1,8 @@
 // The `join` command: makes the agent contact more peers.
 
 import type { JoinResult } from '../../src/serve/actions/index.ts';
-import { durationText } from '../../src/status/index.ts';
+import { durationText, plural } from '../../src/status/index.ts';
 import { formatAddress } from '../../src/swim/index.ts';
-import { plural } from '../doctor/text.ts';
 import { agentClient } from './client.ts';
 import type { Command } from './command.ts';
 import { type Column, tableLines } from './table.ts';

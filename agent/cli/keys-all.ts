@@ -2,10 +2,9 @@
 
 import { setTimeout } from 'node:timers/promises';
 import type { KeyOperation, KeysRequest, KeysResult } from '../../src/serve/actions/index.ts';
-import { durationText } from '../../src/status/index.ts';
+import { durationText, plural } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
 import { duration } from '../config/index.ts';
-import { plural } from '../doctor/text.ts';
 import { agentClient, DEFAULT_TIMEOUT_MS, flagValue, tokenOf } from './client.ts';
 import type { Invocation } from './command.ts';
 import { CliError } from './errors.ts';

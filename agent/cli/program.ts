@@ -1,9 +1,9 @@
 // Parses the command line, runs the command, and shows help or suggestions for typos.
 
 import { CommanderError, Option, Command as Parser } from 'commander';
+import { VERSION } from '../../src/serve/process/index.ts';
 import { closestMatch } from '../../src/status/index.ts';
 import { oneOf, readValue } from '../config/index.ts';
-import { VERSION } from '../daemon/version.ts';
 import { COMMON_OPTIONS, type Command, type CommandOption } from './command.ts';
 import { type CliError, reportError, usageError } from './errors.ts';
 import { commandHelp, overview } from './help.ts';

@@ -1,8 +1,7 @@
 // Text for how many members received a message, used by `leave`, `keys` and the agent's log.
 
 import type { LeaveAnswer } from '../../src/serve/actions/index.ts';
-import { durationText } from '../../src/status/index.ts';
-import { plural } from '../doctor/text.ts';
+import { durationText, plural } from '../../src/status/index.ts';
 
 /** `told 3 of 3 members in 4ms`, `told 1 of 1 member in 2ms`. */
 export function toldText({ told, of, tookMs }: LeaveAnswer): string {

@@ -1,7 +1,7 @@
 // The `version` command: versions of this binary and of the running agent.
 
+import { VERSION } from '../../src/serve/process/index.ts';
 import type { InfoObject } from '../../src/status/index.ts';
-import { VERSION } from '../daemon/version.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError, warn } from './errors.ts';

@@ -7,8 +7,9 @@ import type { KeysRequest, KeysResult, LeaveAnswer, NodeCommands, NodeQueries } 
 import { createFlightServer } from '../../src/serve/flight/index.ts';
 import { createHttpServer } from '../../src/serve/http/index.ts';
 import { metricsOf } from '../../src/serve/metrics/index.ts';
+import { DASHBOARD, processFacts } from '../../src/serve/process/index.ts';
 import { type AgentConfig, type EventHandler, formatHostPort, type HostPort } from '../config/index.ts';
-import { nodeQueries } from '../doctor/queries.ts';
+import { agentQueries } from '../doctor/running.ts';
 import { EventHandlers } from '../handlers/handlers.ts';
 import type { Credentials } from './credentials.ts';
 import { deferred } from './deferred.ts';
@@ -18,13 +19,11 @@ import { followKeys, initialKeys } from './keys.ts';
 import type { Log } from './log.ts';
 import { recordOf } from './log-record.ts';
 import { nullTransport } from './null-transport.ts';
-import { processFacts } from './process-facts.ts';
 import { namedProviders } from './providers.ts';
 import { followSilence } from './silence-log.ts';
 import { type Door, startError } from './start-error.ts';
 import { certificateProblem } from './tls.ts';
 import { followUndecryptable } from './undecryptable.ts';
-import { DASHBOARD } from './version.ts';
 
 export interface Agent {
 	readonly mesh: Mesh;
@@ -69,7 +68,7 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 		closers.push(follow(mesh, config.gossip, keys, log));
 		let closing = false;
 		tellCertificate(credentials, log);
-		const queries = nodeQueries({ mesh, config, env: process.env, tls: () => credentials.peers });
+		const queries = agentQueries(config, { mesh, tls: () => credentials.peers });
 		const metrics = metricsOf(mesh, { handlers: handlers.counts });
 		closers.push(async () => metrics.loop.stop());
 		const facts = processFacts(mesh, metrics.loop, options.lostLogLines);

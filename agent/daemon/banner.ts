@@ -1,6 +1,7 @@
 // The agent's message when it is ready: addresses, discovery and encryption.
 
 import { isWildcard } from '../../src/net/index.ts';
+import { VERSION } from '../../src/serve/process/index.ts';
 import { formatAddress } from '../../src/swim/index.ts';
 import type { Keyring } from '../../src/wire/index.ts';
 import type { Terminal } from '../cli/terminal.ts';
@@ -8,7 +9,6 @@ import { type AgentConfig, formatHostPort, splitHostPort } from '../config/index
 import type { Agent } from './agent.ts';
 import type { LogRecord } from './log-record.ts';
 import { discoveryText } from './providers.ts';
-import { VERSION } from './version.ts';
 
 /** Lines for a terminal. */
 export function bannerLines(agent: Agent, config: AgentConfig, terminal: Terminal): string[] {

@@ -1,9 +1,9 @@
 // Logs packets and streams that this node cannot read: it lacks a key, or another program sends them.
 
 import type { Mesh } from '../../src/mesh/index.ts';
+import { MALFORMED, someOf } from '../../src/serve/doctor/index.ts';
+import { plural } from '../../src/status/index.ts';
 import type { Keyring } from '../../src/wire/index.ts';
-import { MALFORMED } from '../doctor/checks/label.ts';
-import { plural, someOf } from '../doctor/text.ts';
 import { ringText } from './keys.ts';
 import type { Log } from './log.ts';
 

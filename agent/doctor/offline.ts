@@ -1,22 +1,30 @@
 // The checks that need no running agent: configuration, address, ports, and one query per discovery provider.
 
 import type { Discovery, DiscoveryHealth } from '../../src/discovery/index.ts';
+import {
+	CHECK_IDS,
+	type CheckId,
+	checkAddrOffline,
+	checkDiscoveryOffline,
+	checkReport,
+	type DoctorReport,
+	doctorReport,
+	type Finding,
+	skip,
+} from '../../src/serve/doctor/index.ts';
+import { asVariable } from '../../src/status/index.ts';
 import type { AgentConfig, ConfigError } from '../config/index.ts';
-import { checkAddrOffline } from './checks/addr.ts';
+import { type AgentContext, noNetwork } from './agent-context.ts';
 import { badConfig, checkConfig } from './checks/config.ts';
-import { checkDiscoveryOffline } from './checks/discovery.ts';
 import { checkDns } from './checks/dns.ts';
 import { checkK8s } from './checks/k8s.ts';
 import { checkPortsOffline } from './checks/ports.ts';
-import { CHECK_IDS, type CheckId, type Surroundings } from './context.ts';
-import { type Finding, skip } from './finding.ts';
-import { checkReport, type DoctorReport, doctorReport } from './report.ts';
 
-type OfflineCheck = (surroundings: Surroundings) => Finding | Promise<Finding>;
+type OfflineCheck = (context: AgentContext) => Finding | Promise<Finding>;
 
 const CHECKS: Readonly<Partial<Record<CheckId, OfflineCheck>>> = {
 	config: checkConfig,
-	addr: checkAddrOffline,
+	addr: (context) => checkAddrOffline(context, context.config.gossip),
 	ports: checkPortsOffline,
 	discovery: checkDiscoveryOffline,
 	dns: checkDns,
@@ -33,7 +41,7 @@ const LOOK_MS = 50;
 export interface OfflineParts {
 	/** The configuration, or its error. */
 	readonly config: AgentConfig | ConfigError;
-	readonly env: Surroundings['env'];
+	readonly env: AgentContext['env'];
 	/** The discovery providers that an agent with this configuration would use. */
 	providers(config: AgentConfig): readonly Discovery[];
 }
@@ -47,15 +55,15 @@ export async function examineOffline(
 	const wanted = CHECK_IDS.filter((id) => ids.includes(id) && CHECKS[id] !== undefined);
 	if (config instanceof Error) {
 		const checks = wanted.map((id) =>
-			checkReport(id, id === 'config' ? badConfig(config) : skip('the configuration is invalid')),
+			checkReport(id, id === 'config' ? badConfig(config) : skip('the configuration is invalid'), asVariable),
 		);
 		return doctorReport(null, checks, startedAt);
 	}
 	const asks = wanted.some((id) => id !== 'config' && id !== 'ports') && config.gossip.enabled;
 	const discovery = asks ? await firstAnswers(providers(config)) : [];
-	const surroundings: Surroundings = { config, env, discovery };
+	const context: AgentContext = { config, env, discovery, noNetwork: noNetwork(config) };
 	const checks = await Promise.all(
-		wanted.map(async (id) => checkReport(id, await (CHECKS[id] as OfflineCheck)(surroundings))),
+		wanted.map(async (id) => checkReport(id, await (CHECKS[id] as OfflineCheck)(context), asVariable)),
 	);
 	return doctorReport(null, checks, startedAt);
 }

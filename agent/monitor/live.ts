@@ -1,6 +1,7 @@
 // The live view: follows an agent, redraws on changes, and handles keys.
 
 import type { LiveDocument } from '../../src/serve/actions/index.ts';
+import type { DoctorReport } from '../../src/serve/doctor/index.ts';
 import type { WhyDocument } from '../../src/status/index.ts';
 import type { AgentClient } from '../cli/client.ts';
 import type { Invocation } from '../cli/command.ts';
@@ -9,7 +10,6 @@ import { CliError, failureLines } from '../cli/errors.ts';
 import { interruptible } from '../cli/signals.ts';
 import { Terminal } from '../cli/terminal.ts';
 import { whyLines } from '../cli/why-lines.ts';
-import type { DoctorReport } from '../doctor/report.ts';
 import { feed } from './feed.ts';
 import { frame } from './frame.ts';
 import { Screen } from './screen.ts';

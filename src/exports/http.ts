@@ -1,3 +1,3 @@
 // Entry point `longbow-mesh/http`: dashboard, health checks and JSON API for an existing HTTP server.
 
-export { createHandler, type Handler } from '../serve/http/door.ts';
+export { createHandler, type Handler } from '../serve/http/handler.ts';

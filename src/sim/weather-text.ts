@@ -1,6 +1,6 @@
 // Weather and history in one line, as people would say them; what is off is not mentioned.
 
-import { durationText } from '../status/index.ts';
+import { durationText, roughPercent } from '../status/index.ts';
 import { FAULT_KINDS } from './fault-kinds.ts';
 import type { Fault } from './history.ts';
 import type { Weather } from './weather.ts';
@@ -10,36 +10,31 @@ export function weatherText(weather: Weather, history: readonly Fault[]): string
 	return [...linkParts(weather), ...hostParts(weather), ...faultParts(history)].join(', ');
 }
 
-/** A share with two significant digits: `3%`, `0.25%`. */
-export function percent(share: number): string {
-	return `${Number((share * 100).toPrecision(2))}%`;
-}
-
 function linkParts(weather: Weather): string[] {
 	const { link, badLinks, badLinkLoss, packetlessLinks, streamlessLinks, refusingLinks = 0, streams } = weather;
 	const jitter = link.jitterMs > 0 ? ` +${fineDuration(link.jitterMs)}` : '';
 	return [
-		link.loss > 0 ? `loss ${percent(link.loss)}` : 'no loss',
+		link.loss > 0 ? `loss ${roughPercent(link.loss)}` : 'no loss',
 		link.burstStart > 0
-			? `bursts of ${Math.round(link.burstPackets)} packets with loss ${percent(link.burstLoss)}`
+			? `bursts of ${Math.round(link.burstPackets)} packets with loss ${roughPercent(link.burstLoss)}`
 			: '',
 		`delay ${fineDuration(link.delayMs)}${jitter}`,
-		link.reorder > 0 ? `reordering ${percent(link.reorder)}` : '',
-		link.duplication > 0 ? `duplication ${percent(link.duplication)}` : '',
+		link.reorder > 0 ? `reordering ${roughPercent(link.reorder)}` : '',
+		link.duplication > 0 ? `duplication ${roughPercent(link.duplication)}` : '',
 		link.mtuBytes < 65_507 ? `MTU ${Math.round(link.mtuBytes)} bytes` : '',
-		badLinks > 0 ? `${percent(badLinks)} of links with loss ${percent(badLinkLoss)}` : '',
-		packetlessLinks > 0 ? `${percent(packetlessLinks)} of links without UDP` : '',
-		streamlessLinks > 0 ? `${percent(streamlessLinks)} of links without TCP` : '',
-		refusingLinks > 0 ? `${percent(refusingLinks)} of links refusing TCP` : '',
+		badLinks > 0 ? `${roughPercent(badLinks)} of links with loss ${roughPercent(badLinkLoss)}` : '',
+		packetlessLinks > 0 ? `${roughPercent(packetlessLinks)} of links without UDP` : '',
+		streamlessLinks > 0 ? `${roughPercent(streamlessLinks)} of links without TCP` : '',
+		refusingLinks > 0 ? `${roughPercent(refusingLinks)} of links refusing TCP` : '',
 		streams ? '' : 'no TCP',
 	].filter((part) => part !== '');
 }
 
 function hostParts({ clockSkew, foreign, proxies = 0, messages = 0 }: Weather): string[] {
 	return [
-		clockSkew > 0 ? `clocks ±${percent(clockSkew)}` : '',
+		clockSkew > 0 ? `clocks ±${roughPercent(clockSkew)}` : '',
 		foreign > 0 ? `${foreign} plain memberlist ${foreign === 1 ? 'node' : 'nodes'}` : '',
-		proxies > 0 ? `${percent(proxies)} of hosts behind a TCP proxy` : '',
+		proxies > 0 ? `${roughPercent(proxies)} of hosts behind a TCP proxy` : '',
 		messages > 0 ? `${Number(messages.toPrecision(2))} messages/s` : '',
 	].filter((part) => part !== '');
 }

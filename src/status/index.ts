@@ -53,6 +53,7 @@ export { median, quantile } from './quantile.ts';
 export type { Rejection, RejectionsView } from './rejections.ts';
 export { parseRfc3339, rfc3339 } from './rfc3339.ts';
 export { type RingDifference, type RingObject, type RingOwner, ringObject } from './ring-object.ts';
+export { asOption, asVariable, exactDuration, type Setting, type SettingFormat } from './settings.ts';
 export type { StatusSource } from './source.ts';
 export { countStates, type MeshSummary, meshSummary } from './summary.ts';
 export type { TimelineKind } from './timeline.ts';
@@ -65,6 +66,7 @@ export {
 	percentText,
 	plural,
 	rateText,
+	roughPercent,
 	spanText,
 	wholeSecond,
 } from './units.ts';
@@ -79,4 +81,11 @@ export {
 } from './verdict.ts';
 export type { OtherView, ViewsSummary } from './views.ts';
 export { type MemberView, memberView, type ViewsObject, viewsObject } from './views-object.ts';
-export { type LostProbe, type Observer, type TimelineLine, type WhyDocument, whyDocument } from './why.ts';
+export {
+	type LostProbe,
+	type Observer,
+	type TimelineLine,
+	type WhyDocument,
+	whyDocument,
+	withSettingsAs,
+} from './why.ts';

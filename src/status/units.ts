@@ -1,9 +1,6 @@
 // Figures as the page writes them: 0.8 ms, 3.1 s, 2 d 7 h, 1.9 KB/s, 4.33 %, 2,989.
 
-const SECOND_MS = 1_000;
-const MINUTE_MS = 60 * SECOND_MS;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
+import { MINUTE_MS, SECOND_MS, twoUnits } from './duration.ts';
 
 /** A round trip: one decimal below 10 ms. */
 export function msText(ms: number): string {
@@ -37,9 +34,7 @@ export function spanText(durationMs: number): string {
 	const ms = Math.max(0, durationMs);
 	if (ms < 10 * SECOND_MS) return `${(Math.floor(ms / 100) / 10).toFixed(1)} s`;
 	if (ms < MINUTE_MS) return `${Math.floor(ms / SECOND_MS)} s`;
-	if (ms < HOUR_MS) return twoUnits(ms, MINUTE_MS, 'min', SECOND_MS, 's');
-	if (ms < DAY_MS) return twoUnits(ms, HOUR_MS, 'h', MINUTE_MS, 'min');
-	return twoUnits(ms, DAY_MS, 'd', HOUR_MS, 'h');
+	return twoUnits(ms, 'min', ' ');
 }
 
 /** Bytes per second: `1.2 KB/s`. */
@@ -64,6 +59,11 @@ export function percentText(share: number): string {
 	return `${percent.toFixed(decimals)} %`;
 }
 
+/** A share with two significant digits: `3%`, `0.25%`. */
+export function roughPercent(share: number): string {
+	return `${Number((share * 100).toPrecision(2))}%`;
+}
+
 /** A whole number with commas: `12,345`. */
 export function countText(count: number): string {
 	// By hand: a locale costs a hundred times as much, and this is called for every drawing.
@@ -73,9 +73,4 @@ export function countText(count: number): string {
 /** `1 member`, `24 members`. */
 export function plural(count: number, one: string, many = `${one}s`): string {
 	return `${countText(count)} ${count === 1 ? one : many}`;
-}
-
-function twoUnits(ms: number, largeMs: number, large: string, smallMs: number, small: string): string {
-	const rest = Math.floor((ms % largeMs) / smallMs);
-	return `${Math.floor(ms / largeMs)} ${large}${rest > 0 ? ` ${rest} ${small}` : ''}`;
 }

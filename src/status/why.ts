@@ -6,6 +6,7 @@ import { aboutSelf, type SelfCode } from './causes/self.ts';
 import { conclude } from './conclude.ts';
 import { type Episode, episodeOf } from './episode.ts';
 import { rfc3339 } from './rfc3339.ts';
+import { asVariable, type Setting, type SettingFormat } from './settings.ts';
 import type { StatusSource } from './source.ts';
 import { type TimelineEntry, type TimelineKind, timelineOf } from './timeline.ts';
 
@@ -137,4 +138,10 @@ function observerOf(source: StatusSource): Observer {
 		probes: counters.probes,
 		probesFailed: counters.probeAnswers.none,
 	};
+}
+
+/** The document with the settings of its next steps in another format. */
+export function withSettingsAs(document: WhyDocument, format: SettingFormat = asVariable): WhyDocument {
+	const next = document.next.map((step) => (step.setting ? { ...step, command: format(step as Setting) } : step));
+	return { ...document, next };
 }

@@ -7,7 +7,7 @@ import { createServer as createSecureServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createHandler } from '../../agent/embedded/http.ts';
+import { createHandler } from '../../src/exports/http.ts';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
 import { cli } from '../support/cli.ts';
 import { hasChromium, openBrowser, visit } from '../support/dashboard/browser.ts';

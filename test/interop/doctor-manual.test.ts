@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { COMMON_OPTIONS } from '../../agent/cli/command.ts';
 import { COMMANDS } from '../../agent/cli/main.ts';
 import { ALIASES, CLI_ENVIRONMENT, OPTION_NAMES, OPTIONS } from '../../agent/config/index.ts';
-import { CHECK_IDS } from '../../agent/doctor/context.ts';
+import { CHECK_IDS } from '../../src/serve/doctor/index.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const manual = readFileSync(`${root}docs/operating.md`, 'utf8');
@@ -76,10 +76,15 @@ describe('docs/operating.md', () => {
 		const headings = [...manual.matchAll(/^#+ (.*)$/gm)].map(([, title]) =>
 			(title as string).toLowerCase().replaceAll(' ', '-'),
 		);
-		const folder = `${root}agent/doctor/`;
-		const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
+		const sources = ['agent/doctor', 'src/serve/doctor']
+			.flatMap((directory) =>
+				readdirSync(root + directory, { recursive: true, encoding: 'utf8' }).map(
+					(path) => `${root}${directory}/${path}`,
+				),
+			)
+			.filter((path) => path.endsWith('.ts'));
 		const anchors = sources.flatMap((path) => [
-			...readFileSync(`${folder}${path}`, 'utf8').matchAll(/docs\/operating\.md#([a-z-]+)/g),
+			...readFileSync(path, 'utf8').matchAll(/docs\/operating\.md#([a-z-]+)/g),
 		]);
 		expect(anchors.length).toBeGreaterThan(3);
 		for (const [, anchor] of anchors) expect(headings).toContain(anchor);

@@ -3,7 +3,7 @@
 import type { Server } from 'node:http';
 import { AggregatorRegistry, Registry } from 'prom-client';
 import { afterEach, describe, expect, it } from 'vitest';
-import { createHandler } from '../../agent/embedded/http.ts';
+import { createHandler } from '../../src/exports/http.ts';
 import { registerMetrics } from '../../src/exports/metrics.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { agree, at, start } from '../support/mesh.ts';
@@ -135,6 +135,13 @@ it('asks the doctor, who leaves out what only an agent has', async () => {
 	);
 	expect(results).toMatchObject({ config: 'skip', ports: 'skip', 'udp-out': 'pass', 'udp-in': 'pass', tcp: 'pass' });
 	expect(Object.values(results)).not.toContain('fail');
+});
+
+it('shows the advice of the doctor as options', async () => {
+	const response = await createHandler(await start('a')).fetch(
+		new Request('http://127.0.0.1/api/v1/doctor?only=discovery'),
+	);
+	expect(await response.text()).toContain("createMesh({ seeds: ['<host>:7946'] })");
 });
 
 it('explains with the options of its code what an agent sets by variables', async () => {

@@ -7,7 +7,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { createHandler } from '../../agent/embedded/http.ts';
+import { createHandler } from '../../src/exports/http.ts';
 import { hasChromium, openBrowser, visit } from '../support/dashboard/browser.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { freePort } from '../support/ports.ts';

@@ -1,6 +1,6 @@
 // The doctor as a test asks it: the report of an agent, and one check of it.
 
-import type { DoctorReport } from '../../agent/doctor/report.ts';
+import type { DoctorReport } from '../../src/serve/doctor/index.ts';
 import { type CliResult, cli } from './cli.ts';
 
 export type CheckReport = DoctorReport['checks'][number];

@@ -1,14 +1,14 @@
 // Check `config`: settings that do not fit together, and unknown LONGBOW_* variables.
 
+import { type Finding, fail, pass, warn } from '../../../src/serve/doctor/index.ts';
 import { durationText } from '../../../src/status/index.ts';
 import { type AgentConfig, ConfigError, loadConfig, OPTION_NAMES, OPTIONS } from '../../config/index.ts';
-import type { Surroundings } from '../context.ts';
-import { type Finding, fail, pass, warn } from '../finding.ts';
+import type { AgentContext } from '../agent-context.ts';
 
 /** With fewer periods, slow but healthy members are declared dead. */
 const LEAST_PERIODS = 5;
 
-export function checkConfig({ config, env }: Surroundings): Finding {
+export function checkConfig({ config, env }: AgentContext): Finding {
 	const { suspicionTimeout, protocolPeriod, ackTimeout } = config.gossip;
 	if (ackTimeout >= protocolPeriod) {
 		return fail(
@@ -45,7 +45,7 @@ export function badConfig(error: ConfigError): Finding {
 }
 
 /** Warnings about unknown variables. Invalid values are ignored here, because a running agent has valid ones. */
-function unknownNames(env: Surroundings['env']): readonly string[] {
+function unknownNames(env: AgentContext['env']): readonly string[] {
 	const warnings = (): readonly string[] => {
 		try {
 			return loadConfig({ env, hostName: 'doctor' }).warnings;

@@ -2,17 +2,17 @@
 
 import { Resolver } from 'node:dns/promises';
 import type { DiscoveryHealth, DiscoveryProblem } from '../../../src/discovery/index.ts';
+import { type Finding, fail, pass, skip, someOf, verdictAndStep, warn } from '../../../src/serve/doctor/index.ts';
+import { plural } from '../../../src/status/index.ts';
 import { ipBytes } from '../../../src/swim/index.ts';
-import type { Surroundings } from '../context.ts';
-import { type Finding, fail, pass, skip, warn } from '../finding.ts';
-import { plural, someOf, verdictAndStep } from '../text.ts';
+import type { AgentContext } from '../agent-context.ts';
 
-export async function checkDns(surroundings: Surroundings): Promise<Finding> {
-	const names = namesOf(surroundings);
-	const providers = surroundings.discovery.filter(({ provider }) => provider === 'dns' || provider === 'static');
+export async function checkDns(context: AgentContext): Promise<Finding> {
+	const names = namesOf(context);
+	const providers = context.discovery.filter(({ provider }) => provider === 'dns' || provider === 'static');
 	if (names.length === 0 || providers.length === 0) return skip('not used');
 	const troubled = providers.find(({ problem }) => problem !== undefined);
-	if (troubled) return broken(troubled, names, surroundings);
+	if (troubled) return broken(troubled, names, context);
 	const waiting = providers.find(({ answeredAtMs }) => answeredAtMs === undefined);
 	if (waiting)
 		return fail(`${someOf(names)}: no answer yet`, {
@@ -24,7 +24,7 @@ export async function checkDns(surroundings: Surroundings): Promise<Finding> {
 async function broken(
 	{ provider, problem, errors, addresses }: DiscoveryHealth,
 	names: readonly string[],
-	{ config }: Surroundings,
+	{ config }: AgentContext,
 ): Promise<Finding> {
 	const { code, text } = problem as DiscoveryProblem;
 	const { verdict, step } = verdictAndStep(text);
@@ -89,7 +89,7 @@ async function addressesOf(name: string, servers: readonly string[]): Promise<nu
 }
 
 /** All names that discovery must resolve. */
-function namesOf({ config, discovery }: Surroundings): string[] {
+function namesOf({ config, discovery }: AgentContext): string[] {
 	const { staticPeers, dnsRecord } = config.gossip.discovery;
 	const names = staticPeers.map((peer) => peer.replace(/^\[(.*)\](:\d+)?$/, '$1').replace(/^([^:]*):\d+$/, '$1'));
 	const unresolved = names.filter((name) => ipBytes(name) === undefined);

@@ -1,11 +1,11 @@
 // Check `k8s`: whether the API server answers, allows listing pods, and has pods that match the selector.
 
 import type { DiscoveryProblem } from '../../../src/discovery/index.ts';
-import type { Surroundings } from '../context.ts';
-import { type Finding, fail, pass, skip } from '../finding.ts';
-import { plural, verdictAndStep } from '../text.ts';
+import { type Finding, fail, pass, skip, verdictAndStep } from '../../../src/serve/doctor/index.ts';
+import { plural } from '../../../src/status/index.ts';
+import type { AgentContext } from '../agent-context.ts';
 
-export function checkK8s({ config, discovery }: Surroundings): Finding {
+export function checkK8s({ config, discovery }: AgentContext): Finding {
 	const provider = discovery.find((each) => each.provider === 'k8s');
 	if (!provider) return skip('not used');
 	const { labelSelector, namespace = 'the namespace of this pod' } = config.gossip.discovery;

@@ -1,29 +1,29 @@
 // Check `ports`: whether the ports of this node are open, or free for an agent to start.
 
 import { createNodeTransport, TransportError } from '../../../src/net/index.ts';
+import { type DoctorContext, type Finding, fail, pass } from '../../../src/serve/doctor/index.ts';
 import type { HostPort } from '../../config/index.ts';
-import type { DoctorContext, Surroundings } from '../context.ts';
-import { type Finding, fail, pass } from '../finding.ts';
+import type { AgentContext } from '../agent-context.ts';
 import { listenProblem, portHolder } from '../port-holder.ts';
 
 /** A running agent has its ports open, or it would have exited. */
-export function checkPorts({ config, source }: DoctorContext): Finding {
+export function checkPorts({ config, source }: AgentContext & DoctorContext): Finding {
 	const { gossip, metaAddr, metricsAddr } = config;
 	const { port } = source.self.address;
 	const ways = gossip.enabled ? `${port} udp${gossip.streams ? ' tcp' : ''}` : 'gossip off';
-	return pass(`${ways}, ${doorText(metaAddr)}, ${doorText(metricsAddr)}`, {
+	return pass(`${ways}, ${portText(metaAddr)}, ${portText(metricsAddr)}`, {
 		gossip: gossip.enabled ? port : null,
 		status: metaAddr.port,
 		metrics: metricsAddr.port,
 	});
 }
 
-function doorText({ port }: HostPort): string {
+function portText({ port }: HostPort): string {
 	return port === 0 ? 'any free port' : String(port);
 }
 
 /** Without an agent: binds each port briefly. */
-export async function checkPortsOffline({ config }: Surroundings): Promise<Finding> {
+export async function checkPortsOffline({ config }: AgentContext): Promise<Finding> {
 	const { gossip, metaAddr, metricsAddr } = config;
 	if (gossip.enabled) {
 		const taken = await gossipTaken(gossip.bindAddr, gossip.port, gossip.streams);

@@ -113,7 +113,7 @@ export const ACTIONS: readonly Action[] = [
 			'Explains the state of {"member"}, now or {"at"} an RFC 3339 time: the likely cause and the evidence of this node.',
 		mutating: false,
 		keys: ['member', 'at'],
-		run: (context, body): Promise<WhyDocument> => why(context, body),
+		run: (context, body): WhyDocument => why(context, body),
 	},
 	{
 		type: 'MeshDoctor',

@@ -12,6 +12,7 @@ import {
 	userTags,
 	type WhyDocument,
 	whyDocument,
+	withSettingsAs,
 } from '../../status/index.ts';
 import { WEIGHT_TAG } from '../../swim/index.ts';
 import { type Body, flag, optionalCount, optionalText, optionalTime, requiredText, textList, textMap } from './body.ts';
@@ -81,10 +82,10 @@ export function doctorRequest(body: Body): Parameters<NodeCommands['examine']>[0
 	return { ...(only && { only }), ...(peer !== undefined && { peer }) };
 }
 
-export async function why({ source, advise }: ActionContext, body: Body): Promise<WhyDocument> {
+export function why({ source, formatSetting }: ActionContext, body: Body): WhyDocument {
 	const name = requiredText(body, 'member', MAX_NAME_BYTES);
 	const document = explained(source, name, optionalTime(body, 'at'));
-	if (document) return advise?.(document) ?? document;
+	if (document) return withSettingsAs(document, formatSetting);
 	throw noMember(name);
 }
 

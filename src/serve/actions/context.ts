@@ -2,7 +2,7 @@
 
 import type { DiscoveryHealth } from '../../discovery/index.ts';
 import type { Mesh } from '../../mesh/index.ts';
-import type { MemberObject, ProcessFacts, RingDifference, StatusSource, WhyDocument } from '../../status/index.ts';
+import type { MemberObject, ProcessFacts, RingDifference, SettingFormat, StatusSource } from '../../status/index.ts';
 import type { JoinAnswer } from '../../swim/index.ts';
 import type { KeysRequest, KeysResult } from './keys.ts';
 
@@ -39,8 +39,8 @@ export interface ActionContext {
 	readonly discovery?: () => readonly DiscoveryHealth[];
 	/** Current information about the process. */
 	readonly facts: () => Omit<ProcessFacts, 'discovery'>;
-	/** Names the settings in advice as this node has them. Default: as variables of an agent. */
-	readonly advise?: (document: WhyDocument) => Promise<WhyDocument>;
+	/** How advice shows settings. Default: as environment variables. */
+	readonly formatSetting?: SettingFormat;
 }
 
 export interface ClusterStatus {

@@ -6,6 +6,7 @@ import {
 	logVerbosity,
 	Server,
 	ServerCredentials,
+	type ServerOptions,
 	type ServiceDefinition,
 	setLogVerbosity,
 } from '@grpc/grpc-js';
@@ -17,7 +18,7 @@ import { reflectionService } from './reflection.ts';
 import { type LoadedFile, loadProtocol } from './services.ts';
 
 // Requests are small; answers have about 300 bytes per member.
-export const SERVER_OPTIONS = {
+export const SERVER_OPTIONS: ServerOptions = {
 	'grpc.max_receive_message_length': 64 * 1024,
 	'grpc.max_send_message_length': 64 * 1024 * 1024,
 	'grpc.max_concurrent_streams': 100,

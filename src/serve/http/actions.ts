@@ -88,12 +88,12 @@ export class HttpActions {
 	}
 
 	#context(): ActionContext {
-		const { source, discovery, facts, advise } = this.#views;
+		const { source, discovery, facts, formatSetting } = this.#views;
 		const { loop, ...process } = facts();
 		return {
 			source,
 			...(discovery && { discovery }),
-			...(advise && { advise }),
+			...(formatSetting && { formatSetting }),
 			facts: () => ({ ...process, loop: loop ?? { p99Ms: 0, maxMs: 0 } }),
 			commands: { ...NO_CHANGES, compareRings: missing, examine: missing, ...this.#queries },
 		};

@@ -2,7 +2,14 @@
 
 import { type Context, Hono } from 'hono';
 import { secureHeaders } from 'hono/secure-headers';
-import { type LiveAbout, parseRfc3339, ringObject, type StatusSource, whyDocument } from '../../status/index.ts';
+import {
+	type LiveAbout,
+	parseRfc3339,
+	ringObject,
+	type StatusSource,
+	whyDocument,
+	withSettingsAs,
+} from '../../status/index.ts';
 import type { NodeQueries } from '../actions/index.ts';
 import { HttpActions } from './actions.ts';
 import { discoveryDocument, eventsDocument, healthDocument, identityDocument, membersDocument } from './api.ts';
@@ -145,7 +152,7 @@ function liveStream(context: Context, live: LiveHub): Response {
 	return busy(context, error);
 }
 
-async function explanation(context: Context, { source, advise }: HttpViews): Promise<Response> {
+function explanation(context: Context, { source, formatSetting }: HttpViews): Response {
 	const [name = '', at] = [context.req.query('member'), context.req.query('at')];
 	if (name === '') return context.json({ error: 'member: required, for example ?member=longbow-2' }, 400);
 	const atMs = at === undefined ? undefined : parseRfc3339(at);
@@ -156,7 +163,7 @@ async function explanation(context: Context, { source, advise }: HttpViews): Pro
 	try {
 		const document = whyDocument(source, name, atMs);
 		if (!document) return noMember(context, name);
-		return context.json((await advise?.(document)) ?? document);
+		return context.json(withSettingsAs(document, formatSetting));
 	} catch (error) {
 		if (error instanceof RangeError) return context.json({ error: error.message }, 404);
 		throw error;

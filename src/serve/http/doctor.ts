@@ -24,7 +24,10 @@ export async function doctorVisit(context: Context, examine: Examine | undefined
 }
 
 /** Only one run at a time, because it asks other members and any web page can trigger it. `who` is busy meanwhile. */
-export function oneAtATime<A extends unknown[], R>(who: string, run: (...args: A) => Promise<R>) {
+export function oneAtATime<A extends unknown[], R>(
+	who: string,
+	run: (...args: A) => Promise<R>,
+): (...args: A) => Promise<R> {
 	let running = false;
 	return async (...args: A): Promise<R> => {
 		if (running) throw new MeshError('MESH_BUSY', `${who} is busy; try again in a few seconds`);

@@ -25,7 +25,7 @@ export interface HttpServer {
 
 export const SERVER_OPTIONS = {
 	// As in Node.js, because browsers send the cookies of all services on `localhost`.
-	maxHeaderSize: 16 * 1024,
+	maxHeaderSize: 16_384,
 	headersTimeout: 5_000,
 	requestTimeout: 10_000,
 	keepAliveTimeout: 5_000,

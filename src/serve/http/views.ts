@@ -23,8 +23,8 @@ export interface HttpViews {
 	readonly examine?: NodeQueries['examine'];
 	/** Asks members whose view differs for their ring; absent in a playback. */
 	readonly compareRings?: NodeQueries['compareRings'];
-	/** Names the settings in advice as this node has them. Default: as variables of an agent. */
-	readonly advise?: ActionContext['advise'];
+	/** How advice shows settings. Default: as environment variables. */
+	readonly formatSetting?: ActionContext['formatSetting'];
 	/** Directory of the built dashboard. Default: none. */
 	readonly dashboard?: string;
 	/** Playback controls of a recording. */

@@ -15,7 +15,16 @@ import { explainWhy } from '../explain.ts';
 import { rfc3339 } from '../rfc3339.ts';
 import type { StatusSource } from '../source.ts';
 import { startedAtMs } from '../started-at.ts';
-import { conclusion, type Likely, type LikelyCode, type NextStep, type Rule, recentSince, timeText } from './likely.ts';
+import {
+	conclusion,
+	type Likely,
+	type LikelyCode,
+	type NextStep,
+	type Rule,
+	recentSince,
+	settingStep,
+	timeText,
+} from './likely.ts';
 
 export const left: Rule = ({ state, member, events }, source) => {
 	if (state !== 'left') return undefined;
@@ -76,7 +85,7 @@ export const nameConflict: Rule = (episode, source) => {
 	]);
 };
 
-const ownName: NextStep = { command: 'LONGBOW_NODE_ID', about: 'set a unique name for each process' };
+const ownName: NextStep = settingStep({ setting: 'name' }, 'set a unique name for each process');
 
 export const addressTaken: Rule = ({ state, member }, source) => {
 	if (state === 'alive') return undefined;
@@ -99,10 +108,10 @@ const OTHER_KEY: Refusal = {
 	code: 'key',
 	because: 'likely the two nodes have different keys, or one of them has none',
 	next: [
-		{
-			command: 'LONGBOW_GOSSIP_KEYS',
-			about: 'the same on every member, unless another cluster uses this address now; see docs/operating.md#encryption',
-		},
+		settingStep(
+			{ setting: 'keys' },
+			'the same on every member, unless another cluster uses this address now; see docs/operating.md#encryption',
+		),
 		CHECK,
 	],
 };
@@ -111,10 +120,10 @@ const REFUSALS: Partial<Record<RejectCode, Refusal>> = {
 		code: 'label',
 		because: 'its label differs from that of this node',
 		next: [
-			{
-				command: 'LONGBOW_GOSSIP_LABEL',
-				about: 'the same on every member, unless another cluster uses this address now: the two would merge',
-			},
+			settingStep(
+				{ setting: 'label' },
+				'the same on every member, unless another cluster uses this address now: the two would merge',
+			),
 			CHECK,
 		],
 	},
@@ -125,12 +134,12 @@ const REFUSALS: Partial<Record<RejectCode, Refusal>> = {
 	'original-longbow': {
 		code: 'version',
 		because: 'they are of the original Longbow, which speaks another protocol',
-		next: [{ command: 'LONGBOW_GOSSIP_PORT', about: 'another port than that of the original, on every member' }, CHECK],
+		next: [settingStep({ setting: 'port' }, 'another port than that of the original, on every member'), CHECK],
 	},
 	'bad-version': {
 		code: 'version',
 		because: 'it uses a protocol version that not all members support',
-		next: [{ command: 'LONGBOW_GOSSIP_COMPAT', about: 'must be the same on every member' }, CHECK],
+		next: [settingStep({ setting: 'compat' }, 'must be the same on every member'), CHECK],
 	},
 };
 

@@ -4,6 +4,7 @@ import type { Instant, Member } from '../../swim/index.ts';
 import { durationText } from '../duration.ts';
 import { type Episode, RECENT_MS, type StateEvent } from '../episode.ts';
 import { rfc3339 } from '../rfc3339.ts';
+import { asVariable, type Setting } from '../settings.ts';
 import type { StatusSource } from '../source.ts';
 
 /** One for each kind of cause; programs switch on it. */
@@ -50,6 +51,15 @@ export interface NextStep {
 	readonly command: string;
 	/** What it tells or does, in a few words. */
 	readonly about: string;
+	/** The setting in `command`, such as `ackTimeout`; absent for a shell command. */
+	readonly setting?: string;
+	/** The suggested value of the setting. Durations are in milliseconds. */
+	readonly value?: string | number | boolean;
+}
+
+/** A step that checks or changes a setting. */
+export function settingStep(setting: Setting, about: string): NextStep {
+	return { command: asVariable(setting), about, ...setting };
 }
 
 /** Undefined where the evidence does not speak of this cause. */

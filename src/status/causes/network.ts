@@ -15,6 +15,7 @@ import {
 	type Rule,
 	recentSince,
 	SLOW_PART,
+	settingStep,
 	shortMs,
 } from './likely.ts';
 
@@ -39,7 +40,7 @@ export const mtu: Rule = ({ state, member, probes }, source) => {
 	const text = `Likely large packets are lost on the way: it answers pings, but none of ${failed.requests} state requests of ${failed.requestBytes} bytes.`;
 	return conclusion('mtu', text, [
 		{ command: 'longbow-mesh doctor --only mtu', about: 'find the largest packet size that arrives' },
-		{ command: 'LONGBOW_GOSSIP_PACKET_BYTES', about: 'set that size on every member; the least is 1100' },
+		settingStep({ setting: 'packetBytes' }, 'set that size on every member; the least is 1100'),
 	]);
 };
 

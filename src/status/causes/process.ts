@@ -13,6 +13,7 @@ import {
 	type Rule,
 	recentSince,
 	SLOW_PART,
+	settingStep,
 	shortMs,
 } from './likely.ts';
 
@@ -42,13 +43,10 @@ export const flapping: Rule = ({ state, recorded, probes }, source) => {
 	}
 	const wanted = Math.ceil((acks.slowest * ROOM) / STEP_MS) * STEP_MS;
 	const advice = `Acks take ${range}, but ackTimeout is ${durationText(timeoutMs)}. Raise it to ${durationText(wanted)}.`;
-	const next = [{ command: `LONGBOW_GOSSIP_ACK_TIMEOUT=${wanted}ms`, about: 'on every member' }];
+	const next = [settingStep({ setting: 'ackTimeout', value: wanted }, 'on every member')];
 	// An agent does not start with an ack timeout that is not shorter than the protocol period.
 	if (wanted >= source.config.protocolPeriodMs) {
-		next.push({
-			command: `LONGBOW_GOSSIP_PROTOCOL_PERIOD=${2 * wanted}ms`,
-			about: 'together with it, on every member',
-		});
+		next.push(settingStep({ setting: 'protocolPeriod', value: 2 * wanted }, 'together with it, on every member'));
 	}
 	return conclusion('flapping', `${text} ${advice}`, next);
 };

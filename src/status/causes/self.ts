@@ -4,7 +4,7 @@ import { formatAddress, type MeshEvent } from '../../swim/index.ts';
 import { durationText } from '../duration.ts';
 import { healthWord } from '../health.ts';
 import type { StatusSource } from '../source.ts';
-import { type NextStep, recentSince } from './likely.ts';
+import { type NextStep, recentSince, settingStep } from './likely.ts';
 
 /** Conclusions of a node about itself, for programs. */
 export const SELF_CODES = ['self', 'self-overloaded', 'self-name-lost', 'self-name-shared', 'self-doubts'] as const;
@@ -39,7 +39,7 @@ function nameLost({ evidence, config, self }: StatusSource): AboutSelf | undefin
 		code: 'self-name-lost',
 		text,
 		next: [
-			{ command: 'LONGBOW_NODE_ID', about: 'a name of its own for each process; or stop this one, if it was replaced' },
+			settingStep({ setting: 'name' }, 'a name of its own for each process; or stop this one, if it was replaced'),
 		],
 	};
 }
@@ -53,7 +53,7 @@ function nameShared(source: StatusSource): AboutSelf | undefined {
 	return {
 		code: 'self-name-shared',
 		text: `Another process at ${formatAddress(kept.claimed)} has its name too. This node keeps the name, and the other one is not a member.`,
-		next: [{ command: 'LONGBOW_NODE_ID', about: 'a name of its own for each process' }],
+		next: [settingStep({ setting: 'name' }, 'a name of its own for each process')],
 	};
 }
 

@@ -1,8 +1,8 @@
 // The mesh that the golden outputs of the CLI show: six members as longbow-07 sees them at one moment, behind a real Flight server.
 
-import type { DoctorReport } from '../../../agent/doctor/report.ts';
 import type { Message } from '../../../src/mesh/index.ts';
 import { createRingFollower } from '../../../src/ring/index.ts';
+import type { DoctorReport } from '../../../src/serve/doctor/index.ts';
 import { createFlightServer, type FlightServer, type FlightServerOptions } from '../../../src/serve/flight/index.ts';
 import type { Member, MeshEvent } from '../../../src/swim/index.ts';
 import { type TestSource, testMember, testSource, WALL_OFFSET_MS } from '../../support/status-source.ts';

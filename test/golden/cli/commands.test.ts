@@ -10,7 +10,7 @@ import { fishScript } from '../../../agent/cli/completion-fish.ts';
 import { vocabulary } from '../../../agent/cli/completion-words.ts';
 import { zshScript } from '../../../agent/cli/completion-zsh.ts';
 import { COMMANDS } from '../../../agent/cli/main.ts';
-import { VERSION } from '../../../agent/daemon/version.ts';
+import { VERSION } from '../../../src/serve/process/index.ts';
 import { expectGolden, run, shown } from './golden.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'longbow-golden-'));

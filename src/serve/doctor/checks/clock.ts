@@ -1,0 +1,89 @@
+// Check `clock`: whether this process runs on time. Looks for stalls, a slow event loop, CPU throttling and clock jumps.
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { durationText, plural, rfc3339 } from '../../../status/index.ts';
+import type { MeshEvent } from '../../../swim/index.ts';
+import type { DoctorContext } from '../context.ts';
+import { type Finding, pass, warn } from '../finding.ts';
+import { readThrottling, type Throttling } from '../throttling.ts';
+
+/** Minimum time to measure the event loop. */
+const WATCH_MS = 1_000;
+const RECENT_MS = 600_000;
+/** Limits above which a warning is shown. */
+const SLOW_LOOP_MS = 50;
+const THROTTLED_SHARE = 0.05;
+const JUMP_MS = 5_000;
+
+type Stall = Extract<MeshEvent, { type: 'stall' }>;
+
+export async function checkClock(context: DoctorContext): Promise<Finding> {
+	await pause(WATCH_MS);
+	const { source, wallJumpMs } = context;
+	const { p99Ms, maxMs } = context.loopDelay();
+	const stalls = source.evidence.own.filter(
+		(event): event is Stall => event.type === 'stall' && event.at > source.now() - RECENT_MS,
+	);
+	const throttling = await readThrottling();
+	const data = {
+		loopP99Ms: round(p99Ms),
+		loopMaxMs: round(maxMs),
+		stalls: stalls.length,
+		worstStallMs: round(Math.max(0, ...stalls.map(({ lateMs }) => lateMs))),
+		wallJumpMs: round(wallJumpMs),
+		...(throttling && { throttling }),
+	};
+	const loop = `event loop p99 ${durationText(p99Ms)}`;
+	if (stalls.length > 0) return stalled(stalls, `${loop}${throttledText(throttling)}`, context, data);
+	if (shareOf(throttling) > THROTTLED_SHARE) {
+		const why = 'The process has used up its CPU limit. Until the next scheduling period it cannot answer pings.';
+		return warn(`${loop}${throttledText(throttling)}`, { why, try: [CPU], data });
+	}
+	if (p99Ms > Math.max(SLOW_LOOP_MS, source.config.ackTimeoutMs / 2)) {
+		const why = `A slow event loop delays acks, and other members wait only for ackTimeout (${durationText(source.config.ackTimeoutMs)}).`;
+		return warn(`${loop}, no stalls`, { why, try: [CPU], data });
+	}
+	if (Math.abs(wallJumpMs) > JUMP_MS) {
+		const way = wallJumpMs > 0 ? 'forward' : 'back';
+		return warn(
+			`the wall clock jumped ${durationText(Math.abs(wallJumpMs))} ${way} since the agent started (VM suspended?)`,
+			{
+				why: 'Failure detection uses the monotonic clock and is not affected. Timestamps in logs are.',
+				data,
+			},
+		);
+	}
+	return pass(`${loop}, no stalls${throttling ? ', cpu not throttled' : ''}`, data);
+}
+
+const CPU = 'raise the CPU limit, or move synchronous work to a worker thread (docs/operating.md#stalls)';
+
+function stalled(
+	stalls: readonly Stall[],
+	rest: string,
+	{ source }: DoctorContext,
+	data: Readonly<Record<string, unknown>>,
+): Finding {
+	const worst = stalls.reduce((a, b) => (b.lateMs > a.lateMs ? b : a));
+	const at = rfc3339(source.wallMs(worst.at));
+	const times = stalls.length > 1 ? `; ${plural(stalls.length, 'stall')} in 10m` : '';
+	return warn(`this process stalled ${durationText(worst.lateMs)} until ${at}${times} (${rest})`, {
+		why: 'During a stall this node does not suspect other members, but they may suspect it.',
+		try: [CPU],
+		data,
+	});
+}
+
+function shareOf(throttling: Throttling | undefined): number {
+	return throttling ? throttling.throttled / throttling.periods : 0;
+}
+
+function throttledText(throttling: Throttling | undefined): string {
+	return throttling && throttling.throttled > 0
+		? `; cpu throttled in ${(100 * shareOf(throttling)).toFixed(1)}% of periods`
+		: '';
+}
+
+function round(ms: number): number {
+	return Math.round(ms * 10) / 10;
+}

@@ -1,0 +1,73 @@
+// Check `discovery`: whether each provider answers and finds addresses.
+
+import type { DiscoveryHealth } from '../../../discovery/index.ts';
+import { durationText, plural } from '../../../status/index.ts';
+import { type Address, isLive, sameAddress } from '../../../swim/index.ts';
+import type { DoctorContext, Surroundings } from '../context.ts';
+import { type Finding, fail, pass, skip, warn } from '../finding.ts';
+import { verdictAndStep } from '../text.ts';
+
+export function checkDiscovery(context: DoctorContext): Finding {
+	const { source } = context;
+	const members = source.members.filter((member) => member.name !== source.self.name && isLive(member)).length;
+	return conclude(context, source.self.address, members);
+}
+
+/** Without a running node, neither its own address nor other members are known. */
+export function checkDiscoveryOffline(surroundings: Surroundings): Finding {
+	return conclude(surroundings, undefined, 0);
+}
+
+function conclude(surroundings: Surroundings, self: Address | undefined, members: number): Finding {
+	if (surroundings.noNetwork !== undefined) return skip(surroundings.noNetwork);
+	const { discovery } = surroundings;
+	if (discovery.length === 0) return notUsed(members);
+	const troubled = discovery.find(({ problem }) => problem !== undefined);
+	if (troubled) return failing(troubled, members);
+	const empty = discovery.find(({ addresses }) => addresses.length === 0);
+	if (empty) {
+		return fail(
+			`${empty.provider} ${empty.answeredAtMs === undefined ? 'has not answered yet' : 'answers, but finds no address'}`,
+			{
+				try: [`longbow-mesh doctor --only ${checkOf(empty)}`],
+			},
+		);
+	}
+	const all = discovery.flatMap(({ addresses }) => addresses);
+	const own = all.filter((address) => self !== undefined && sameAddress(address, self)).length;
+	const text = discovery
+		.map(({ provider, addresses }) => `${provider} answers: ${plural(addresses.length, 'address', 'addresses')}`)
+		.join('; ');
+	return pass(`${text}${own > 0 ? ', including this node' : ''}`, {
+		providers: discovery.map(({ provider, addresses }) => ({ provider, addresses: addresses.length })),
+	});
+}
+
+function notUsed(members: number): Finding {
+	if (members > 0) return pass(`no peers are configured, but ${plural(members, 'member')} joined through this node`);
+	return warn('no peers are configured, and no other node has joined', {
+		why: 'This node only waits for others to join. If the others do the same, they never find each other.',
+		try: [[{ setting: 'seeds', value: '<host>:7946' }, ', or longbow-mesh join <host>:7946']],
+	});
+}
+
+function failing({ provider, problem, answeredAtMs, addresses, errors }: DiscoveryHealth, members: number): Finding {
+	const since =
+		problem?.code === 'no-match'
+			? 'answers, but nothing matches'
+			: answeredAtMs === undefined
+				? 'has not answered yet'
+				: `has not answered for ${durationText(Date.now() - answeredAtMs)}`;
+	const data = { provider, code: problem?.code, errors, addresses: addresses.length };
+	const hint = [`longbow-mesh doctor --only ${provider === 'k8s' ? 'k8s' : 'dns'}`];
+	const text = `${provider} ${since}: ${verdictAndStep(problem?.text ?? '').verdict}`;
+	if (members === 0 && addresses.length === 0)
+		return fail(text, { why: 'This node cannot find other members.', try: hint, data });
+	const why = 'The cluster keeps working, but this node cannot discover new members by itself.';
+	// A static list can contain members that do not exist yet, or no longer exist.
+	return (provider === 'static' ? warn : fail)(text, { why, try: hint, data });
+}
+
+function checkOf({ provider }: DiscoveryHealth): string {
+	return provider === 'k8s' ? 'k8s' : 'dns';
+}

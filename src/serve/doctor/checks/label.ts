@@ -1,0 +1,119 @@
+// Check `label`: packets rejected in the last ten minutes because of their label, key, version or sender.
+
+import { plural, type Rejection } from '../../../status/index.ts';
+import type { DoctorContext } from '../context.ts';
+import { type Finding, fail, pass, skip, warn } from '../finding.ts';
+import { someOf } from '../text.ts';
+
+/** Rejection codes of packets that cannot be parsed, as encrypted packets cannot without a key. */
+export const MALFORMED: readonly string[] = [
+	'bad-msgpack',
+	'bad-field',
+	'unknown-type',
+	'truncated',
+	'bad-crc',
+	'bad-compression',
+];
+
+export function checkLabel(context: DoctorContext): Finding {
+	if (context.noNetwork !== undefined) return skip(context.noNetwork);
+	const { source } = context;
+	const recent = source.evidence.rejections.recent(source.now());
+	const of = (...codes: readonly string[]): readonly Rejection[] => recent.filter(({ code }) => codes.includes(code));
+	for (const [codes, explain] of EXPLANATIONS) {
+		const found = of(...codes);
+		if (found.length > 0) return { ...explain(found, context), data: { rejected: recent } };
+	}
+	return pass('0 packets rejected in 10m', { rejected: recent });
+}
+
+type Explain = (rejections: readonly Rejection[], context: DoctorContext) => Finding;
+
+/** Most serious first; only the first match is reported. */
+const EXPLANATIONS: readonly (readonly [codes: readonly string[], explain: Explain])[] = [
+	[['bad-label'], otherLabel],
+	[['cannot-decrypt'], otherKey],
+	[['bad-version'], otherVersion],
+	[['original-longbow'], otherProgram],
+	[['address-not-allowed', 'name-not-allowed'], notAllowed],
+	[MALFORMED, malformed],
+];
+
+function otherLabel(label: readonly Rejection[], context: DoctorContext): Finding {
+	const own = context.label;
+	const ours = own === undefined ? 'this node has none' : `this node has ${JSON.stringify(own)}`;
+	return fail(`${refused(label, context)}: ${label[0]?.detail}; ${ours}`, {
+		why: 'Another cluster sends packets to this port. The two clusters were not merged.',
+		try: [
+			[
+				'separate the clusters with a NetworkPolicy or firewall; only if they should be one cluster, set the same ',
+				{ setting: 'label' },
+			],
+		],
+	});
+}
+
+function otherKey(key: readonly Rejection[], context: DoctorContext): Finding {
+	const ids = context.keyring?.infos.map(({ id }) => `${id}…`) ?? [];
+	return fail(`${refused(key, context)}: cannot decrypt`, {
+		why:
+			ids.length === 0
+				? 'The sender encrypts its packets, but this node has no key.'
+				: `The sender uses none of the ${plural(ids.length, 'key')} of this node (${ids.join(', ')}), or does not encrypt.`,
+		try: [
+			'longbow-mesh keys list --all        compare the keys of all members',
+			'if the sender is one of your members, start it with the current keys of the cluster (docs/operating.md#encryption)',
+		],
+	});
+}
+
+function otherVersion(version: readonly Rejection[], context: DoctorContext): Finding {
+	return fail(`${refused(version, context)}: ${version[0]?.detail}`, {
+		why: 'The sender uses a protocol version that not all members support.',
+		try: [['set the same ', { setting: 'compat' }, ' on every member, and compare longbow-mesh version on both']],
+	});
+}
+
+function otherProgram(packets: readonly Rejection[], context: DoctorContext): Finding {
+	return warn(`${refused(packets, context)}: ${packets[0]?.detail}`, {
+		why: 'The two form no common cluster. Nothing was merged.',
+		try: [[{ setting: 'port' }, ': another port than that of the original; docs/operating.md#coming-from-longbow']],
+	});
+}
+
+function notAllowed(strangers: readonly Rejection[], context: DoctorContext): Finding {
+	const { allowCidrs, allowNames } = context.source.config;
+	const lists = [...allowCidrs, ...allowNames].join(', ');
+	return warn(`${refused(strangers, context)}: ${strangers[0]?.detail}, which is not on the allow lists`, {
+		why: `A foreign host sends packets to this port, or a member is missing on the lists: ${lists}.`,
+		try: [
+			[
+				'if it is a member, add it to ',
+				{ setting: 'allowCidrs' },
+				' or ',
+				{ setting: 'allowNames' },
+				' on every member; otherwise block it with a NetworkPolicy or firewall',
+			],
+		],
+	});
+}
+
+function malformed(packets: readonly Rejection[], context: DoctorContext): Finding {
+	// Without a key, encrypted packets look malformed.
+	const plain = context.keyring === undefined;
+	return warn(`${refused(packets, context)}: ${packets[0]?.detail}`, {
+		why: `${plain ? 'The sender encrypts its packets and this node has no key, or it' : 'The sender'} is not a member, or packets get damaged.`,
+		try: [`find out which program on ${someOf(packets.map(({ host }) => host))} sends to the gossip port`],
+	});
+}
+
+/** `412 packets rejected from 10.42.9.7, longbow-03 (10.42.9.8)`; names a member if it is the only one at the address. */
+function refused(rejections: readonly Rejection[], { source }: DoctorContext): string {
+	const count = rejections.reduce((sum, each) => sum + each.count, 0);
+	const names = rejections.map(({ host }) => {
+		const known = source.members.filter(({ address }) => address.host === host);
+		const [only] = known;
+		return only && known.length === 1 && only.name !== source.self.name ? `${only.name} (${host})` : host || 'a stream';
+	});
+	return `${plural(count, 'packet')} rejected from ${someOf(names)}`;
+}

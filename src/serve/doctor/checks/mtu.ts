@@ -1,0 +1,71 @@
+// Check `mtu`: the largest packet that the network delivers.
+
+import { plural } from '../../../status/index.ts';
+import { type DoctorContext, pingWaitMs } from '../context.ts';
+import { type Finding, fail, pass, skip, warn } from '../finding.ts';
+import { answers, type Path } from '../paths.ts';
+import { someOf } from '../text.ts';
+
+const MOST_ASKED = 3;
+const TRIES = 2;
+/** Minimum of every IPv4 network; minimum of `packetBytes`; a common overlay network; Ethernet without IP and UDP headers. */
+const SIZES = [508, 1_100, 1_200, 1_472];
+/** Minimum of `packetBytes`. */
+const LEAST_PACKET_BYTES = 1_100;
+
+/** The largest packet that the check sends. */
+export function longestPing(packetBytes: number): number {
+	return Math.max(packetBytes, ...SIZES);
+}
+
+export async function checkMtu(context: DoctorContext): Promise<Finding> {
+	if (context.noNetwork !== undefined) return skip(context.noNetwork);
+	const asked = (await context.paths()).filter(answers).slice(0, MOST_ASKED);
+	if (asked.length === 0) return skip('no member answers on UDP: see udp-out');
+	const { packetBytes } = context.source.config;
+	const passed = await Promise.all(asked.map((path) => largest(context, path, packetBytes)));
+	const least = Math.min(...passed);
+	const data = { packetBytes, passed: asked.map(({ target }, i) => ({ name: target.name, bytes: passed[i] })) };
+	if (least >= packetBytes)
+		return pass(
+			`packets of ${least} bytes reach ${plural(asked.length, 'member')} (packetBytes is ${packetBytes})`,
+			data,
+		);
+	const narrow = asked.filter((_, i) => (passed[i] as number) < packetBytes).map(({ target }) => target.name);
+	const next = sizesFor(packetBytes).find((size) => size > least);
+	// Short pings got through before, so these were lost by chance and not because of their size.
+	if (least === 0)
+		return warn(`no answer to pings of ${next} bytes (from ${someOf(narrow)})`, {
+			why: 'The network loses packets.',
+			data,
+		});
+	return fail(`packets of ${least} bytes arrive, but packets of ${next} bytes do not (to ${someOf(narrow)})`, {
+		why: 'Large packets are dropped, usually by an overlay network with a smaller MTU that drops fragments.',
+		try: [
+			...(least >= LEAST_PACKET_BYTES
+				? [[{ setting: 'packetBytes', value: least }, ' on every member, as a quick fix'] as const]
+				: []),
+			'set the MTU of the interface to that of the overlay network, or allow fragments',
+		],
+		data,
+	});
+}
+
+async function largest(context: DoctorContext, { target }: Path, packetBytes: number): Promise<number> {
+	const pinger = await context.pinger();
+	const waitMs = pingWaitMs(context.source);
+	const sizes = sizesFor(packetBytes);
+	const passes = async (bytes: number): Promise<boolean> => {
+		for (let i = 0; i < TRIES; i++) {
+			if ((await pinger.ping(target.address, target.name, { waitMs, bytes })) !== undefined) return true;
+		}
+		return false;
+	};
+	const passed = await Promise.all(sizes.map(passes));
+	const first = passed.indexOf(false);
+	return first < 0 ? (sizes.at(-1) as number) : (sizes[first - 1] ?? 0);
+}
+
+function sizesFor(packetBytes: number): number[] {
+	return [...new Set([...SIZES, packetBytes])].sort((a, b) => a - b);
+}

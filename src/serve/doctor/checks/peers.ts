@@ -1,0 +1,113 @@
+// Check `peers`: duplicate names, duplicate addresses, and incompatible protocol versions.
+
+import { ignored, plural, REFUSAL } from '../../../status/index.ts';
+import { type Address, formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../../../swim/index.ts';
+import { type DoctorContext, pingWaitMs } from '../context.ts';
+import { type Finding, fail, pass, skip, warn } from '../finding.ts';
+import { someOf } from '../text.ts';
+
+const RECENT_MS = 600_000;
+/** Number of addresses to ping. */
+const MOST_RIVALS = 5;
+
+export async function checkPeers(context: DoctorContext): Promise<Finding> {
+	if (context.noNetwork !== undefined) return skip(context.noNetwork);
+	const { source } = context;
+	const live = source.members.filter(isLive);
+	const rival = await liveRival(context);
+	if (rival) {
+		const { name, held, claimed, lost } = rival;
+		return fail(`two processes use the name ${name}: ${formatAddress(held)} and ${formatAddress(claimed)}`, {
+			why: lost
+				? 'The cluster accepts the other process under this name, so this node is invisible to the members.'
+				: 'The cluster accepts only one of them; the other one still runs but is invisible to the members.',
+			try: [['stop the one that should not run, or give it a name of its own: ', { setting: 'name' }]],
+			data: { name, held, claimed },
+		});
+	}
+	if (ignored(source) === 'refused') {
+		return fail('no member has ever pinged this node', {
+			why: REFUSAL,
+			try: [
+				'look into the logs of the others: a refused member is named there',
+				'compare their tags with those of this node; for Consul see docs/operating.md#in-a-consul-pool',
+			],
+		});
+	}
+	const twins = sameAddresses(live);
+	if (twins.length > 1) {
+		return fail(`${someOf(twins.map(({ name }) => name))} have the same address, ${formatAddress(twins[0]!.address)}`, {
+			why: 'A new process reused the address before the old member was declared dead, or one node advertises the address of another.',
+			try: twins.map(({ name }) => `longbow-mesh why ${name}`),
+		});
+	}
+	const versions = new Map<string, string[]>();
+	for (const { protocol, name } of live) {
+		const version = protocol.join('.');
+		versions.set(version, [...(versions.get(version) ?? []), name]);
+	}
+	const foreign = live.filter(({ own }) => !own).length;
+	const [rarest] = [...versions.values()].sort((a, b) => a.length - b.length);
+	const own = source.self.protocol;
+	const deaf = live.filter(({ protocol }) => (protocol[0] ?? 0) > (own[1] ?? 0) || (protocol[1] ?? 0) < (own[0] ?? 0));
+	if (deaf.length > 0) {
+		return warn(`${someOf(deaf.map(({ name }) => name))} and this node have no protocol version in common`, {
+			try: ['compare longbow-mesh version on both'],
+		});
+	}
+	const mixed = versions.size > 1 ? `, ${versions.size} versions (${someOf(rarest ?? [])})` : `, protocol ${own[1]}`;
+	const others = foreign > 0 ? `, ${foreign} of them Serf or memberlist` : '';
+	return pass(`${plural(live.length, 'member')}${others}${mixed}, no duplicate names`, {
+		members: live.length,
+		foreign,
+	});
+}
+
+/** Two addresses of one name: the one that is accepted, and that of the other process. */
+interface Rival {
+	readonly name: string;
+	readonly held: Address;
+	readonly claimed: Address;
+	/** Whether the name is that of this node, and the other process has it. */
+	readonly lost: boolean;
+}
+
+/**
+ * A second process with the name of a member. Only an answer proves it: a member that restarted at another address has
+ * two addresses on record as well.
+ */
+async function liveRival(context: DoctorContext): Promise<Rival | undefined> {
+	const { source } = context;
+	const rivals = source.members
+		.flatMap(({ name, address }) => source.evidence.about(name).map((event) => ({ event, address })))
+		.filter(({ event }) => event.at > source.now() - RECENT_MS)
+		.sort((a, b) => a.event.at - b.event.at)
+		.flatMap(({ event, address }) => rivalIn(event, address) ?? []);
+	const latest = [...new Map(rivals.map((rival) => [rival.name + formatAddress(rival.claimed), rival])).values()];
+	const asked = latest.slice(-MOST_RIVALS);
+	if (asked.length === 0) return undefined;
+	const pinger = await context.pinger();
+	const waitMs = pingWaitMs(source);
+	const answers = await Promise.all(asked.map((rival) => pinger.ping(rival.claimed, rival.name, { waitMs })));
+	return asked.find((_, i) => answers[i] !== undefined);
+}
+
+function rivalIn(event: MeshEvent, accepted: Address): Rival | undefined {
+	if (event.type === 'conflict') {
+		const { name, held, claimed, lost } = event;
+		return lost || sameAddress(held, accepted)
+			? { name, held, claimed, lost }
+			: { name, held: claimed, claimed: held, lost };
+	}
+	if (event.type !== 'update' || sameAddress(event.previous.address, accepted)) return undefined;
+	return { name: event.member.name, held: accepted, claimed: event.previous.address, lost: false };
+}
+
+function sameAddresses(members: readonly Member[]): readonly Member[] {
+	const byAddress = new Map<string, Member[]>();
+	for (const member of members) {
+		const key = formatAddress(member.address);
+		byAddress.set(key, [...(byAddress.get(key) ?? []), member]);
+	}
+	return [...byAddress.values()].find((each) => each.length > 1) ?? [];
+}

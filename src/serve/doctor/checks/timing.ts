@@ -1,0 +1,119 @@
+// Check `timing`: compares round-trip times with `ackTimeout`, counts false suspicions, and suggests settings.
+
+import { durationText, exactDuration, plural, quantile, roughPercent, type Setting } from '../../../status/index.ts';
+import { type Config, isLive, type MeshEvent } from '../../../swim/index.ts';
+import type { DoctorContext } from '../context.ts';
+import { type Finding, pass, skip, type Text, warn } from '../finding.ts';
+import { rttText } from '../text.ts';
+
+const RECENT_MS = 600_000;
+/** Number of false suspicions in ten minutes that causes a warning. */
+const MANY_SUSPICIONS = 3;
+/** Share of the timeout above which a round trip is too slow. */
+const NEAR = 0.7;
+
+export interface Timing {
+	/** Round-trip time to each member. */
+	readonly rttsMs: readonly number[];
+	/** Suspicions in the last ten minutes, and how many were refuted. */
+	readonly suspicions: number;
+	readonly refuted: number;
+	/** Share of probes without a direct ack, since the start. */
+	readonly lost: number;
+}
+
+type Periods = Pick<Config, 'ackTimeoutMs' | 'protocolPeriodMs' | 'suspicionTimeoutMs'>;
+
+export async function checkTiming(context: DoctorContext): Promise<Finding> {
+	if (context.noNetwork !== undefined) return skip(context.noNetwork);
+	const timing = await measured(context);
+	if (timing.rttsMs.length === 0) return skip('no member answers, so round trips cannot be measured');
+	return judgeTiming(timing, context.source.config);
+}
+
+export function judgeTiming(timing: Timing, config: Periods): Finding {
+	const { suspicions, refuted, lost } = timing;
+	const rttsMs = timing.rttsMs.toSorted((a, b) => a - b);
+	const p99Ms = quantile(rttsMs, 0.99) ?? 0;
+	const wrong =
+		refuted > 0
+			? `; ${plural(suspicions, 'suspicion')} in 10m, ${refuted === suspicions ? 'all' : refuted} refuted`
+			: '';
+	const against = `rtt p99 ${rttText(p99Ms)}`;
+	const data = { rttP50Ms: round(quantile(rttsMs, 0.5)), rttP99Ms: round(p99Ms), suspicions, refuted, lost };
+	const limit = `ackTimeout ${durationText(config.ackTimeoutMs)}`;
+	if (p99Ms > NEAR * config.ackTimeoutMs) {
+		const relation = p99Ms > config.ackTimeoutMs ? 'above' : 'close to';
+		return warn(`${against} is ${relation} ${limit}${wrong}`, {
+			why: 'Acks arrive after the timeout of direct pings, so every probe needs indirect pings and healthy members get suspected.',
+			try: advice(p99Ms, config),
+			data,
+		});
+	}
+	if (refuted >= MANY_SUSPICIONS) {
+		const suspicionMs = typeof config.suspicionTimeoutMs === 'number' ? config.suspicionTimeoutMs : 5_000;
+		return warn(`${against} is well below ${limit}, but ${wrong.slice(2)}`, {
+			why: 'The network is fast enough, so packets are lost or processes stall. Until that is fixed, a longer suspicion timeout prevents false deaths.',
+			try: [
+				[{ setting: 'suspicionTimeout', value: 2 * suspicionMs }, ' on every member'],
+				'longbow-mesh doctor --only clock,mtu        on the suspected members; then look for packet loss',
+			],
+			data,
+		});
+	}
+	return pass(`${against} against ${limit}; lost ${roughPercent(lost)}${wrong}`, data);
+}
+
+const STEP_MS = 50;
+/** Safety factor above the slowest ack. */
+const ROOM = 1.4;
+/** Suspicion timeout in ack timeouts, long enough for a refutation to spread. */
+const SUSPICION_TIMEOUTS = 50;
+
+/** Suggests consistent values for ackTimeout, protocolPeriod and suspicionTimeout. */
+function advice(p99Ms: number, config: Periods): Text[] {
+	const ackMs = Math.ceil((p99Ms * ROOM) / STEP_MS) * STEP_MS;
+	const settings: Setting[] = [{ setting: 'ackTimeout', value: ackMs }];
+	const periodMs = Math.max(config.protocolPeriodMs, 2 * ackMs);
+	if (periodMs > config.protocolPeriodMs) settings.push({ setting: 'protocolPeriod', value: periodMs });
+	const suspicionMs = Math.ceil((SUSPICION_TIMEOUTS * ackMs) / 1_000) * 1_000;
+	if (config.suspicionTimeoutMs !== 'auto' && suspicionMs > config.suspicionTimeoutMs) {
+		settings.push({ setting: 'suspicionTimeout', value: suspicionMs });
+	}
+	const flags = `--rtt ${exactDuration(Math.ceil(p99Ms))} --ack-timeout ${exactDuration(ackMs)} --period ${exactDuration(periodMs)}`;
+	return [
+		[...settings.flatMap((setting) => [setting, ' ']), 'on every member (based on the measured round trips)'],
+		`longbow-mesh sim ${flags}        simulate a cluster with these values`,
+	];
+}
+
+async function measured(context: DoctorContext): Promise<Timing> {
+	const { source } = context;
+	const pinged = new Map((await context.paths()).map(({ target, rttsMs }) => [target.name, rttsMs]));
+	const others = source.members.filter((member) => member.name !== source.self.name && isLive(member));
+	// The shortest ping shows the network delay. Longer ones waited for the CPU, which `clock` checks.
+	const rttsMs = others.flatMap(({ name }) => {
+		const own = pinged.get(name) ?? [];
+		return own.length > 0 ? [Math.min(...own)] : (source.rttMs(name) ?? []);
+	});
+	const events = source.members.flatMap(({ name }) => source.evidence.about(name));
+	const recent = events.filter(({ at }) => at > source.now() - RECENT_MS);
+	const { probes, probeAnswers } = source.counters;
+	const unanswered = probeAnswers.helper + probeAnswers.stream + probeAnswers.none;
+	return {
+		rttsMs,
+		suspicions: recent.filter((event) => isStep(event, 'suspect')).length,
+		refuted: recent.filter((event) => isStep(event, 'alive') && event.from === 'suspect').length,
+		lost: probes > 0 ? unanswered / probes : 0,
+	};
+}
+
+type StateEvent = Extract<MeshEvent, { type: 'state' }>;
+
+function isStep(event: MeshEvent, to: StateEvent['to']): event is StateEvent {
+	return event.type === 'state' && event.to === to;
+}
+
+function round(ms: number | null): number | null {
+	return ms === null ? null : Math.round(ms * 100) / 100;
+}

@@ -1,0 +1,78 @@
+// Check `udp-in`: asks members to ping the advertised address of this node, as in an indirect probe.
+
+import { plural } from '../../../status/index.ts';
+import { formatAddress } from '../../../swim/index.ts';
+import { type DoctorContext, pingWaitMs } from '../context.ts';
+import { type Finding, fail, pass, skip, warn } from '../finding.ts';
+import { answers, type Path } from '../paths.ts';
+import type { RelayAnswer } from '../pinger.ts';
+import { someOf } from '../text.ts';
+
+const MOST_ASKED = 3;
+/** Several, because a packet can be lost. */
+const TRIES = 4;
+/** A helper sends a nack after this share of `ackTimeout`. */
+const HELPER_PATIENCE = 0.8;
+
+export async function checkUdpIn(context: DoctorContext): Promise<Finding> {
+	if (context.noNetwork !== undefined) return skip(context.noNetwork);
+	const members = (await context.paths()).filter(({ target }) => target.kind === 'member');
+	const reached = members.filter(answers);
+	if (reached.length === 0) return skip('no member answers this node, so none can be asked to ping it');
+	const asked = reached.slice(0, MOST_ASKED);
+	const words = await Promise.all(asked.map((path) => askToPingUs(context, path)));
+	return conclude(context, asked, words, `this node reaches ${reached.length} of ${members.length}`);
+}
+
+async function askToPingUs(context: DoctorContext, { target }: Path): Promise<RelayAnswer> {
+	const pinger = await context.pinger();
+	let last: RelayAnswer;
+	for (let i = 0; i < TRIES; i++) {
+		const word = await pinger.pingThrough(target.address, context.source.self, pingWaitMs(context.source));
+		if (word === 'ack') return word;
+		last = word ?? last;
+	}
+	return last;
+}
+
+function conclude(
+	{ source }: DoctorContext,
+	asked: readonly Path[],
+	words: readonly RelayAnswer[],
+	out: string,
+): Finding {
+	const own = formatAddress(source.self.address);
+	const count = words.filter((word) => word === 'ack').length;
+	const data = { asked: asked.map(({ target }, i) => ({ name: target.name, answer: words[i] ?? null })) };
+	const reachedBy = `${count} of ${plural(words.length, 'member')} ${count === 1 ? 'reaches' : 'reach'}`;
+	if (count === words.length) return pass(`${reachedBy} this node`, data);
+	const { ackTimeoutMs } = source.config;
+	if (asked.some(({ rttsMs }) => Math.min(...rttsMs) > HELPER_PATIENCE * ackTimeoutMs)) {
+		return skip(
+			`round trips are longer than members wait for an answer (${HELPER_PATIENCE * ackTimeoutMs}ms): see timing`,
+		);
+	}
+	const failed = asked.filter((_, i) => words[i] !== 'ack').map(({ target }) => target.name);
+	const text = `${reachedBy} this node at ${own}; ${out}`;
+	const strange = words.every((word) => word === undefined);
+	if (strange) {
+		return warn(text, {
+			why: `${someOf(failed)} answer pings but did not forward one: they have another address for ${source.self.name}.`,
+			try: ['longbow-mesh doctor --only addr,peers,views'],
+			data,
+		});
+	}
+	const more: Pick<Finding, 'why' | 'try' | 'data'> = {
+		why: 'Packets pass only from this node to the others, not back. The others will suspect it every few seconds.',
+		try: [
+			`allow incoming UDP ${source.self.address.port} on this node (docs/operating.md#network-policy)`,
+			['set ', { setting: 'advertise' }, ' if NAT changes the address'],
+		],
+		data,
+	};
+	if (count === 0) return fail(text, more);
+	return warn(`${text}; not reached by ${someOf(failed)}`, {
+		...more,
+		why: `Packets from ${someOf(failed)} do not reach this node. It stays alive because other members reach it.`,
+	});
+}

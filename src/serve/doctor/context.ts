@@ -1,0 +1,64 @@
+// The data that the checks use: known facts, and measurements that all checks share.
+
+import type { DiscoveryHealth } from '../../discovery/index.ts';
+import type { StatusSource } from '../../status/index.ts';
+import type { Member } from '../../swim/index.ts';
+import type { Keyring } from '../../wire/index.ts';
+import type { LoopDelay } from '../metrics/index.ts';
+import type { Finding } from './finding.ts';
+import type { Path } from './paths.ts';
+import type { PeerView } from './peer-views.ts';
+import type { Pinger } from './pinger.ts';
+
+/** In the order in which they are shown. */
+export const CHECK_IDS = [
+	'config',
+	'addr',
+	'ports',
+	'discovery',
+	'dns',
+	'k8s',
+	'udp-out',
+	'udp-in',
+	'tcp',
+	'mtu',
+	'label',
+	'clock',
+	'timing',
+	'views',
+	'peers',
+] as const;
+export type CheckId = (typeof CHECK_IDS)[number];
+
+/** Data for checks that need no running node. */
+export interface Surroundings {
+	/** The reason to skip the network checks, or undefined. */
+	readonly noNetwork: string | undefined;
+	readonly discovery: readonly DiscoveryHealth[];
+}
+
+export interface DoctorContext extends Surroundings {
+	readonly source: StatusSource;
+	readonly label: string | undefined;
+	/** Undefined = no encryption. */
+	readonly keyring: Keyring | undefined;
+	/** The only member to check; undefined = all members. */
+	readonly peer: Member | undefined;
+	/** Milliseconds that the wall clock has jumped relative to the monotonic clock since the agent started. */
+	readonly wallJumpMs: number;
+	/** Delay of the event loop since the checks started. */
+	loopDelay(): LoopDelay;
+	pinger(): Promise<Pinger>;
+	paths(): Promise<readonly Path[]>;
+	views(): Promise<readonly PeerView[]>;
+	/** Asks members for their current view. */
+	ask(members: readonly Member[]): Promise<readonly PeerView[]>;
+}
+
+/** A check takes a few seconds at most and changes nothing. */
+export type Check = (context: DoctorContext) => Finding | Promise<Finding>;
+
+/** How long to wait for an answer to a ping: long enough for slow networks, short enough for the 10 s that the doctor may take. */
+export function pingWaitMs({ config }: StatusSource): number {
+	return Math.min(1_200, Math.max(500, 2 * config.ackTimeoutMs));
+}

@@ -1,0 +1,147 @@
+// The doctor: runs checks on the node in its own process. It changes nothing.
+
+import { type Mesh, MeshError } from '../../mesh/index.ts';
+import type { SettingFormat } from '../../status/index.ts';
+import { isLive, type Member } from '../../swim/index.ts';
+import type { ClientTls } from '../flight/index.ts';
+import { watchLoopDelay } from '../metrics/index.ts';
+import { longestPing } from './checks/mtu.ts';
+import { CHECKS } from './checks.ts';
+import { CHECK_IDS, type CheckId, type DoctorContext, pingWaitMs } from './context.ts';
+import { skip } from './finding.ts';
+import { once } from './once.ts';
+import { measurePaths } from './paths.ts';
+import { askPeers } from './peer-views.ts';
+import { Pinger } from './pinger.ts';
+import { checkReport, type DoctorReport, type DoctorRequest, doctorReport } from './report.ts';
+import { chooseTargets, sample } from './targets.ts';
+
+export interface DoctorParts {
+	readonly mesh: Pick<Mesh, 'address' | 'discovery' | 'keyring' | 'options' | 'status'>;
+	readonly formatSetting: SettingFormat;
+	/** The reason to skip the network checks, if the node does not use UDP and TCP. */
+	readonly noNetwork: string | undefined;
+	/** TLS settings for the status APIs of other members; absent = no TLS. */
+	readonly tls?: () => ClientTls | undefined;
+	/** Additional checks. */
+	readonly checks?: typeof CHECKS;
+}
+
+const AGENTS_ONLY = skip('only for agents; an embedded node is configured in code');
+/** Number of members that are asked for their view. */
+const MOST_VIEWS = 20;
+
+/** Runs only on request. Earlier rejections come from the recorded evidence of the node. */
+export class Doctor {
+	readonly #parts: DoctorParts;
+	readonly #running = new Map<string, Promise<DoctorReport>>();
+
+	constructor(parts: DoctorParts) {
+		this.#parts = parts;
+	}
+
+	/**
+	 * Takes up to ten seconds. Equal requests at the same time share one run.
+	 * @throws {RangeError} for an unknown check or member. @throws {MeshError} `MESH_BUSY` if too many runs are active.
+	 */
+	async examine(request: DoctorRequest = {}): Promise<DoctorReport> {
+		const ids = checkIds(request.only);
+		const peer = this.#peer(request.peer);
+		const key = JSON.stringify([ids, peer?.name]);
+		const running = this.#running.get(key);
+		if (running) return running;
+		if (this.#running.size >= MAX_RUNS)
+			throw new MeshError('MESH_BUSY', 'the doctor is busy with other requests; try again in a few seconds');
+		const run = this.#run(ids, peer).finally(() => this.#running.delete(key));
+		this.#running.set(key, run);
+		return run;
+	}
+
+	#peer(name: string | undefined): Member | undefined {
+		if (name === undefined) return undefined;
+		const member = this.#parts.mesh.status.member(name);
+		if (!member) throw new RangeError(`peer: no member ${JSON.stringify(name)}`);
+		return member;
+	}
+
+	async #run(ids: readonly CheckId[], peer: Member | undefined): Promise<DoctorReport> {
+		const startedAt = performance.now();
+		const loop = watchLoopDelay();
+		let pinger: Promise<Pinger> | undefined;
+		const context = this.#context(peer, loop.look, () => {
+			pinger ??= this.#openPinger();
+			return pinger;
+		});
+		try {
+			const available = { ...CHECKS, ...this.#parts.checks };
+			const checks = await Promise.all(
+				ids.map(async (id) =>
+					checkReport(id, (await available[id]?.(context)) ?? AGENTS_ONLY, this.#parts.formatSetting),
+				),
+			);
+			return doctorReport(context.source.self.name, checks, startedAt);
+		} finally {
+			loop.stop();
+			await (await pinger)?.close();
+		}
+	}
+
+	#context(
+		peer: Member | undefined,
+		loopDelay: DoctorContext['loopDelay'],
+		pinger: DoctorContext['pinger'],
+	): DoctorContext {
+		const { mesh, noNetwork } = this.#parts;
+		const source = mesh.status;
+		const { streams } = source.config;
+		const ask: DoctorContext['ask'] = (members) => askPeers(members, source, this.#parts.tls?.());
+		return {
+			noNetwork,
+			label: mesh.options.label,
+			source,
+			discovery: mesh.discovery,
+			keyring: mesh.keyring,
+			peer,
+			loopDelay,
+			wallJumpMs: Date.now() - performance.timeOrigin - performance.now(),
+			pinger,
+			paths: once(async () => {
+				const targets = chooseTargets(source, mesh.discovery, peer);
+				if (targets.length === 0) return [];
+				return measurePaths(await pinger(), targets, { waitMs: pingWaitMs(source), streams });
+			}),
+			views: once(() => ask(peer ? [peer] : whomToAsk(source.members, source.self.name))),
+			ask,
+		};
+	}
+
+	#openPinger(): Promise<Pinger> {
+		const { address, keyring, options, status } = this.#parts.mesh;
+		const { label, verifyIncoming = true, verifyOutgoing = true } = options;
+		const host = options.bindHost ?? (address.host.includes(':') ? '::' : '0.0.0.0');
+		const wire = { label, keyring, verifyIncoming, verifyOutgoing };
+		return Pinger.open({ host, wire, packetBytes: longestPing(status.config.packetBytes) });
+	}
+}
+
+const MAX_RUNS = 4;
+
+/** Dead members first: if one of them answers, there was a partition and not a crash. */
+function whomToAsk(members: readonly Member[], self: string): readonly Member[] {
+	const asked = members.filter(({ name, own, state }) => own && name !== self && state !== 'left');
+	const dead = sample(
+		asked.filter(({ state }) => state === 'dead'),
+		MOST_VIEWS / 2,
+	);
+	return [...dead, ...sample(asked.filter(isLive), MOST_VIEWS - dead.length)];
+}
+
+/** @throws {RangeError} for an unknown check. */
+export function checkIds(only: readonly string[] | undefined): readonly CheckId[] {
+	if (only === undefined) return CHECK_IDS;
+	const unknown = only.find((id) => !(CHECK_IDS as readonly string[]).includes(id));
+	if (unknown !== undefined) {
+		throw new RangeError(`only: no check ${JSON.stringify(unknown)}; known: ${CHECK_IDS.join(', ')}`);
+	}
+	return CHECK_IDS.filter((id) => only.includes(id));
+}

@@ -1,0 +1,39 @@
+// The result of a check: a sentence, the reason, and what to try.
+
+import type { Setting } from '../../status/index.ts';
+
+/** A sentence. The settings in it remain data until the report shows them as variables or as options. */
+export type Text = string | readonly (string | Setting)[];
+
+/** `warn`: works, but has a problem. `skip`: could not be checked; the text says why. */
+export type Result = 'pass' | 'warn' | 'fail' | 'skip';
+
+export interface Finding {
+	readonly result: Result;
+	/** The result with its evidence, one line. */
+	readonly text: Text;
+	/** What the result means, in one or two sentences. */
+	readonly why?: string;
+	/** Commands or settings to try, most likely first. */
+	readonly try?: readonly Text[];
+	/** The measured values, for scripts. Durations are in milliseconds. */
+	readonly data?: Readonly<Record<string, unknown>>;
+}
+
+type More = Omit<Finding, 'result' | 'text'>;
+
+export function pass(text: string, data?: Finding['data']): Finding {
+	return { result: 'pass', text, ...(data && { data }) };
+}
+
+export function warn(text: string, more: More = {}): Finding {
+	return { result: 'warn', text, ...more };
+}
+
+export function fail(text: string, more: More = {}): Finding {
+	return { result: 'fail', text, ...more };
+}
+
+export function skip(reason: Text): Finding {
+	return { result: 'skip', text: reason };
+}

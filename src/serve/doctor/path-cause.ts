@@ -1,0 +1,80 @@
+// Finds the likely reason why a target does not answer on UDP, from its answer on TCP and the results of other members.
+
+import type { Rejection } from '../../status/index.ts';
+import { formatAddress } from '../../swim/index.ts';
+import type { Text } from './finding.ts';
+import type { Path } from './paths.ts';
+
+export interface PathCause {
+	readonly code: 'udp-blocked' | 'gone' | 'hung' | 'not-ours' | 'path' | 'cut-off' | 'unknown';
+	readonly why: string;
+	readonly try: readonly Text[];
+}
+
+/** The target must not have answered any ping over UDP. `refused`: the packets that this node refused recently. */
+export function pathCause(path: Path, refused: readonly Rejection[] = []): PathCause {
+	const { target, tcp, helpers } = path;
+	const where = formatAddress(target.address);
+	const { port, host } = target.address;
+	if (tcp !== 'answered' && refused.some((each) => each.code === 'original-longbow' && each.host === host)) {
+		return {
+			code: 'not-ours',
+			why: `On ${host} runs a node of the original Longbow, which speaks another protocol.`,
+			try: ['name members of longbow-mesh as peers; docs/operating.md#coming-from-longbow'],
+		};
+	}
+	if (tcp === 'answered') {
+		return {
+			code: 'udp-blocked',
+			why: 'It answers on TCP but not on UDP. Usually a NetworkPolicy or security group allows only TCP.',
+			try: [`allow UDP port ${port} between the members (docs/operating.md#network-policy)`],
+		};
+	}
+	if (helpers.reached > 0) {
+		return {
+			code: 'path',
+			why: `${helpers.reached} of ${helpers.asked} other members can reach it, so only the path from this node is broken.`,
+			try: [`check routes and firewalls between this host and ${host}, in both directions`],
+		};
+	}
+	switch (tcp) {
+		case 'refused':
+			return {
+				code: 'gone',
+				why: `${where} refuses connections: the process has stopped or uses another port, or a firewall rejects them.`,
+				try: ['start it, correct its address and port, or allow TCP and UDP there'],
+			};
+		case 'silent':
+			return {
+				code: 'hung',
+				why: 'Its host accepts the connection but the process does not answer: it is suspended or hangs.',
+				try: [`check the process on ${host}: CPU limits, SIGSTOP, a debugger, long synchronous work`],
+			};
+		case 'hung-up':
+			return {
+				code: 'not-ours',
+				why: `The process on ${where} rejects this node: it has another label or other keys, or is a different program.`,
+				try: [
+					[
+						'compare ',
+						{ setting: 'label' },
+						' and ',
+						{ setting: 'keys' },
+						' on both; longbow-mesh doctor --only label shows on the other host what it rejects',
+					],
+				],
+			};
+		case 'unreachable':
+			return {
+				code: 'cut-off',
+				why: 'It answers neither on UDP nor on TCP: the host is down, the address is wrong, or a firewall blocks both.',
+				try: [`ping ${host} from this host, and check NetworkPolicies and security groups between the two`],
+			};
+		default:
+			return {
+				code: 'unknown',
+				why: 'This node does not use TCP, so it cannot tell whether the process has stopped or the network drops UDP.',
+				try: [`check that the process runs on ${host}, and that UDP ${port} is allowed in both directions`],
+			};
+	}
+}

@@ -1,0 +1,171 @@
+// Sends the pings of the doctor from its own socket, with the agent's label and keys.
+
+import { randomInt } from 'node:crypto';
+import { createNodeTransport, type Transport } from '../../net/index.ts';
+import {
+	type Ack,
+	type Address,
+	IdentityPool,
+	ipBytes,
+	type Nack,
+	type PacketHandler,
+	utf8,
+} from '../../swim/index.ts';
+import { type CodecOptions, createCodec, type MemberlistCodec } from '../../wire/index.ts';
+
+export interface PingerOptions {
+	/** Bind address of the agent's gossip port; can be a wildcard. */
+	readonly host: string;
+	/** Label and keys of the agent. */
+	readonly wire: Pick<CodecOptions, 'label' | 'keyring' | 'verifyIncoming' | 'verifyOutgoing'>;
+	/** Size of the largest ping. */
+	readonly packetBytes: number;
+}
+
+export interface PingOptions {
+	readonly waitMs: number;
+	/** Size of the packet with all headers; default: as small as possible. */
+	readonly bytes?: number;
+}
+
+/** The answer of a helper; undefined = none. */
+export type RelayAnswer = 'ack' | 'nack' | undefined;
+
+const UINT32 = 2 ** 32;
+/** Spare bytes for an unused checksum and for padding that is too long at first. */
+const WRITER_RESERVE_BYTES = 32;
+
+/**
+ * Members answer pings of any sender without changing their state, so the doctor need not be a member. Its packets
+ * take the same path as those of the agent, except for the source port.
+ */
+export class Pinger {
+	readonly #transport: Transport;
+	readonly #codec: MemberlistCodec;
+	readonly #identities: IdentityPool;
+	readonly #waiting = new Map<number, (answer: 'ack' | 'nack') => void>();
+	#seqNo = randomInt(UINT32);
+
+	private constructor(options: PingerOptions) {
+		const { host, wire, packetBytes } = options;
+		this.#codec = createCodec({ ...wire, packetBytes: packetBytes + WRITER_RESERVE_BYTES });
+		this.#identities = new IdentityPool((meta) => this.#codec.decodeTags(meta));
+		this.#transport = createNodeTransport({ host, port: 0, streams: false });
+	}
+
+	/** @throws {TransportError} if the socket cannot be opened. */
+	static async open(options: PingerOptions): Promise<Pinger> {
+		const pinger = new Pinger(options);
+		const handler = answersTo((seqNo, answer) => pinger.#waiting.get(seqNo)?.(answer));
+		await pinger.#transport.open((input) => {
+			if (input.type === 'packet') pinger.#codec.readPacket(input.bytes, handler);
+		});
+		return pinger;
+	}
+
+	/** Encodes pings over TCP with the same label and keys. */
+	get codec(): MemberlistCodec {
+		return this.#codec;
+	}
+
+	/** Number of send errors by error code. */
+	get faults(): Readonly<Record<string, number>> {
+		return this.#transport.faults;
+	}
+
+	/** Round-trip time in milliseconds, or undefined without an ack. An empty name pings any member at the address. */
+	async ping(to: Address, name: string, { waitMs, bytes }: PingOptions): Promise<number | undefined> {
+		const sentAt = performance.now();
+		const answer = await this.#ask(to, waitMs, (seqNo) => this.#pingPacket(seqNo, utf8(name), bytes));
+		return answer === 'ack' ? performance.now() - sentAt : undefined;
+	}
+
+	/** Asks a member to ping another one, as in an indirect probe (SWIM paper, section 3.1). */
+	async pingThrough(
+		helper: Address,
+		target: { readonly name: string; readonly address: Address },
+		waitMs: number,
+	): Promise<RelayAnswer> {
+		const addr = ipBytes(target.address.host);
+		if (!addr) return undefined;
+		const identity = this.#identities.identity({
+			name: utf8(target.name),
+			addr,
+			port: target.address.port,
+			meta: new Uint8Array(),
+			vsn: new Uint8Array(6),
+		});
+		return this.#ask(helper, waitMs, (seqNo) => {
+			const packet = this.#codec.packet();
+			packet.indirectPing(seqNo, identity, true);
+			return packet.finish({ crc: false });
+		});
+	}
+
+	close(): Promise<void> {
+		return this.#transport.close();
+	}
+
+	#nextSeqNo(): number {
+		this.#seqNo = (this.#seqNo + 1) % UINT32;
+		return this.#seqNo;
+	}
+
+	#ask(to: Address, waitMs: number, packet: (seqNo: number) => Uint8Array): Promise<RelayAnswer> {
+		const seqNo = this.#nextSeqNo();
+		return new Promise((resolve) => {
+			const settle = (answer: RelayAnswer): void => {
+				clearTimeout(timer);
+				this.#waiting.delete(seqNo);
+				resolve(answer);
+			};
+			const timer = setTimeout(() => settle(undefined), waitMs);
+			this.#waiting.set(seqNo, settle);
+			this.#transport.perform({ type: 'packet', to, bytes: packet(seqNo) });
+		});
+	}
+
+	/**
+	 * A ping padded with an unsolicited ack that has a payload, which memberlist and this project ignore.
+	 * The payload header grows with its length, so the right size is found by iteration.
+	 */
+	#pingPacket(seqNo: number, name: Uint8Array, bytes: number | undefined): Uint8Array {
+		let payload = bytes === undefined ? -1 : 0;
+		let result = this.#padded(seqNo, name, payload);
+		for (let tries = 0; bytes !== undefined && result.length !== bytes && tries < PADDING_TRIES; tries++) {
+			payload = Math.max(0, payload + bytes - result.length);
+			result = this.#padded(seqNo, name, payload);
+		}
+		return result;
+	}
+
+	#padded(seqNo: number, name: Uint8Array, payload: number): Uint8Array {
+		const packet = this.#codec.packet();
+		if (payload >= 0) packet.ack(this.#nextSeqNo(), new Uint8Array(payload), undefined);
+		packet.ping(seqNo, name, undefined);
+		return packet.finish({ crc: false });
+	}
+}
+
+/** Iterations needed until the size is exact. */
+const PADDING_TRIES = 3;
+
+/** Handles acks and nacks and ignores everything else, such as piggybacked updates. */
+function answersTo(answered: (seqNo: number, answer: 'ack' | 'nack') => void): PacketHandler {
+	const ignore = (): void => undefined;
+	return {
+		ack: (message: Ack) => answered(message.seqNo, 'ack'),
+		nack: (message: Nack) => answered(message.seqNo, 'nack'),
+		ping: ignore,
+		indirectPing: ignore,
+		alive: ignore,
+		suspect: ignore,
+		dead: ignore,
+		user: ignore,
+		syncRequest: ignore,
+		syncPage: ignore,
+		syncPageEnd: ignore,
+		beacon: ignore,
+		rejected: ignore,
+	};
+}
