@@ -1,7 +1,8 @@
 // Lists the effective configuration for `--print-config`: each value and its source.
 
 import type { LoadedConfig, Origin } from './load.ts';
-import { OPTION_NAMES, OPTIONS, type Option } from './options.ts';
+import type { Option } from './option.ts';
+import { OPTION_NAMES, OPTIONS } from './options.ts';
 import type { AgentConfig, OptionName } from './types.ts';
 
 export interface ConfigRow {

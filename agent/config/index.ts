@@ -1,6 +1,7 @@
 // config: combines LONGBOW_* variables, flags and a file into one validated, typed configuration.
 
 export { ALIASES } from './aliases.ts';
+export { CLI_ENVIRONMENT } from './cli-environment.ts';
 export { ConfigError } from './config-error.ts';
 export { formatDuration, parseDuration } from './duration.ts';
 export { type ConfigRow, explainConfig, optionValue } from './explain.ts';
@@ -19,6 +20,6 @@ export {
 	splitHostPort,
 } from './kinds.ts';
 export { type LoadedConfig, loadConfig, readValue } from './load.ts';
-export { CLI_ENVIRONMENT, OPTION_NAMES, OPTIONS } from './options.ts';
+export { OPTION_NAMES, OPTIONS } from './options.ts';
 export { decodeText, readTextFile, TextFileError, unquoted } from './text-file.ts';
 export type { AgentConfig, OptionName, ProviderName } from './types.ts';

@@ -3,11 +3,13 @@
 import { closestMatch } from '../../src/status/index.ts';
 import { ALIASES, otherVariables } from './aliases.ts';
 import { crossChecks, isWildcard } from './checks.ts';
+import { CLI_ENVIRONMENT } from './cli-environment.ts';
 import { ConfigError } from './config-error.ts';
 import { formatDuration } from './duration.ts';
 import { type ConfigFile, type FileValue, fileValues, placeText } from './file.ts';
 import type { Given, Kind } from './kinds.ts';
-import { CLI_ENVIRONMENT, OPTION_NAMES, OPTIONS, type Option } from './options.ts';
+import type { Option } from './option.ts';
+import { OPTION_NAMES, OPTIONS } from './options.ts';
 import { unquoted } from './text-file.ts';
 import type { AgentConfig, OptionName } from './types.ts';
 
