@@ -1,6 +1,7 @@
 // Checks that settings fit together: each value may be valid alone but conflict with another.
 
 import { labelSelectorProblem } from '../../src/discovery/index.ts';
+import { isWildcard } from '../../src/net/index.ts';
 import { Admission, ipBytes, utf8 } from '../../src/swim/index.ts';
 import { formatDuration } from './duration.ts';
 import { formatHostPort, type HostPort, splitHostPort } from './kinds.ts';
@@ -124,9 +125,4 @@ function sharedPorts(config: AgentConfig, label: (name: OptionName) => string): 
 function overlap(a: HostPort, b: HostPort): boolean {
 	if (a.port !== b.port || a.port === 0) return false;
 	return a.host === b.host || isWildcard(a.host) || isWildcard(b.host);
-}
-
-/** Whether the address is `0.0.0.0` or `::`, in any notation. */
-export function isWildcard(host: string): boolean {
-	return ipBytes(host)?.every((byte) => byte === 0) === true;
 }

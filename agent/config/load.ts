@@ -1,8 +1,9 @@
 // Combines flags, environment, file and defaults (in this order of precedence) into one configuration, or reports all problems at once.
 
+import { isWildcard } from '../../src/net/index.ts';
 import { closestMatch } from '../../src/status/index.ts';
 import { ALIASES, otherVariables } from './aliases.ts';
-import { crossChecks, isWildcard } from './checks.ts';
+import { crossChecks } from './checks.ts';
 import { CLI_ENVIRONMENT } from './cli-environment.ts';
 import { ConfigError } from './config-error.ts';
 import { formatDuration } from './duration.ts';
