@@ -79,8 +79,12 @@ export class DemoNode {
 		return performance.now() < this.frozenUntil;
 	}
 
+	get dashboardUrl(): string {
+		return `http://127.0.0.1:${this.ports.metrics}/`;
+	}
+
 	get metricsUrl(): string {
-		return `http://127.0.0.1:${this.ports.metrics}/metrics`;
+		return `${this.dashboardUrl}metrics`;
 	}
 
 	/** Resolves when the log says that the agent is ready. @throws {Error} with its error output if it exits. */

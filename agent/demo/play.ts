@@ -132,6 +132,7 @@ export class Demo {
 		];
 		const rows = this.#terminal.isTTY ? [...keys, ...commands] : commands;
 		return [
+			`${INDENT}Open the dashboard in a browser: ${first?.dashboardUrl}`,
 			`${INDENT}Try this, ${this.#terminal.isTTY ? 'here or in a second terminal' : 'in a second terminal'}:`,
 			...rows.map(([what = '', why = '']) => `${INDENT}  ${what.padEnd(what.length < 3 ? 8 : 44)}  ${why}`.trimEnd()),
 			`${INDENT}Ctrl-C stops everything.`,

@@ -42,6 +42,8 @@ describe('demo without a terminal', () => {
 		expect(out()).not.toContain('\x1b');
 		const agents = pids(out());
 		expect(agents).toHaveLength(3);
+		const [, dashboard = ''] = /dashboard.* (http:\S+)/.exec(out()) ?? [];
+		expect(await (await fetch(dashboard, { headers: { accept: 'text/html' } })).text()).toContain('<html');
 		const [metrics] = /http:\S+\/metrics/.exec(out()) ?? [];
 		expect(await (await fetch(metrics as string)).text()).toMatch(/^gossip_active_members 3$/m);
 		const ended = once(child, 'exit');
