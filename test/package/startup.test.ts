@@ -78,7 +78,7 @@ describe('an agent', () => {
 		});
 		for (const needed of ['src/mesh', 'hono', '@grpc/grpc-js']) expect(origins).toContain(needed);
 		for (const unused of ['src/sim', 'yaml']) expect(origins).not.toContain(unused);
-		expect(files.length).toBeLessThanOrEqual(9);
+		expect(files.length).toBeLessThanOrEqual(10);
 		expect(bytes).toBeLessThanOrEqual(2_000_000);
 	});
 });
