@@ -12,7 +12,7 @@ describe('the label selector of provider k8s', () => {
 
 	it('must be one that the API server can read, and the error says what to write', () => {
 		expect(() => load('k8s')).toThrow(
-			'LONGBOW_GOSSIP_LABEL_SELECTOR="app=longbow,": a comma without a requirement beside it; write app=longbow',
+			'LONGBOW_GOSSIP_LABEL_SELECTOR="app=longbow,": it has an extra comma; write app=longbow',
 		);
 	});
 

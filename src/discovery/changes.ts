@@ -5,32 +5,32 @@ import { type Address, formatAddress } from '../swim/index.ts';
 import { Latest } from './latest.ts';
 
 /**
- * `begin` starts whatever asks; it is given a signal that aborts when the reader stops reading as well, and `look`,
- * to be called when `addresses` may return something else. What is equal to the list told last is not told again.
+ * `begin` starts the provider's queries. It gets a signal that also aborts when the reader stops, and a callback to
+ * call when `addresses` may have changed. A list equal to the previous one is not yielded.
  */
 export async function* changes(
 	signal: AbortSignal,
 	addresses: () => readonly Address[],
-	begin: (signal: AbortSignal, look: () => void) => void,
+	begin: (signal: AbortSignal, changed: () => void) => void,
 ): AsyncGenerator<readonly Address[], void, undefined> {
 	const stop = new AbortController();
 	const ends = AbortSignal.any([signal, stop.signal]);
-	// Each named peer listens.
+	// Every peer with a host name adds a listener.
 	setMaxListeners(0, ends);
 	const lists = new Latest<readonly Address[]>();
 	let seen: readonly Address[] | undefined;
-	let told = '';
-	const look = (): void => {
+	let yielded = '';
+	const changed = (): void => {
 		const list = addresses();
 		if (list === seen) return;
 		seen = list;
 		const text = list.map(formatAddress).join();
-		if (ends.aborted || text === told) return;
-		told = text;
+		if (ends.aborted || text === yielded) return;
+		yielded = text;
 		lists.set(list);
 	};
-	look();
-	begin(ends, look);
+	changed();
+	begin(ends, changed);
 	try {
 		yield* lists.values(ends);
 	} finally {
@@ -38,14 +38,14 @@ export async function* changes(
 	}
 }
 
-/** Each address once, in the order of first mention. */
+/** Removes duplicates and keeps the order. */
 export function distinct(addresses: Iterable<Address>): readonly Address[] {
 	const byText = new Map<string, Address>();
 	for (const address of addresses) if (!byText.has(formatAddress(address))) byText.set(formatAddress(address), address);
 	return [...byText.values()];
 }
 
-/** Each address once, in an order that does not depend on that of the answer. Servers rotate it. */
+/** Removes duplicates and sorts, because servers rotate the order of records. */
 export function sorted(addresses: Iterable<Address>): readonly Address[] {
 	const byText = new Map<string, Address>();
 	for (const address of addresses) byText.set(formatAddress(address), address);

@@ -1,4 +1,4 @@
-// What a cluster at rest asks its name server: questions counted over the time that discovery asks to wait.
+// The DNS query rate of an idle cluster, computed from the delays that discovery requests.
 
 import { afterEach, expect, it, vi } from 'vitest';
 import { startNameServer } from '../../test/support/name-server.ts';
@@ -6,7 +6,7 @@ import { seededRandom } from '../swim/index.ts';
 import { createDnsDiscovery } from './dns.ts';
 
 const SERVICE = '_gossip._udp.mesh.test';
-/** As many as fit into a response over UDP. */
+/** The number of targets that fit into a UDP response. */
 const TARGETS = 50;
 const ROUNDS = 50;
 
@@ -19,7 +19,7 @@ it.each([
 	[200, 1],
 	[20, 1],
 ])(
-	'%i members ask less than 40 questions a second in all, at a TTL of %i s',
+	'%i members send fewer than 40 queries per second in total, at a TTL of %i s',
 	async (members, ttl) => {
 		const server = await startNameServer();
 		const hosts = Array.from({ length: TARGETS }, (_, i) => `n${i}.mesh.test`);

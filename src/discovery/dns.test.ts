@@ -1,4 +1,4 @@
-// Tests of dns discovery against a name server on loopback: which records count, how long, and what a bad answer changes.
+// DNS discovery against a name server on loopback: record types, TTLs and failed queries.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type NameServer, startNameServer } from '../../test/support/name-server.ts';
@@ -28,7 +28,7 @@ function discover(record: string, refreshMs = REFRESH_MS): Discovery {
 	return createDnsDiscovery({ record, defaultPort: 7946, servers: [server.address], refreshMs, random });
 }
 
-/** Reads all lists as text, until the test ends. `members`: how many the node knows. */
+/** Collects the address lists as strings until the test ends. `members` returns the cluster size. */
 function reading(discovery: Discovery, members = () => 1): string[] {
 	const abort = new AbortController();
 	const lists: string[] = [];
@@ -47,7 +47,7 @@ function asked(question: string): number {
 	return server.questions.filter((each) => each === question).length;
 }
 
-/** Until `record` has been asked for twice more: whatever the answer brought has been taken. */
+/** Waits for two more queries, so that the response to the first has been processed. */
 async function anotherRound(question: string): Promise<void> {
 	const before = asked(question);
 	await until(`${question} is asked again`, () => asked(question) >= before + 2);
@@ -69,7 +69,7 @@ function twoTargets(): void {
 }
 
 describe('discovery by DNS', () => {
-	it('takes the targets and ports of an SRV record, with all addresses of both families', async () => {
+	it('resolves the targets and ports of an SRV record to IPv4 and IPv6 addresses', async () => {
 		twoTargets();
 		const discovery = discover(SERVICE);
 		const lists = reading(discovery);
@@ -79,7 +79,7 @@ describe('discovery by DNS', () => {
 		expect(discovery.health.answeredAtMs).toBeTypeOf('number');
 	});
 
-	it('takes the addresses of a plain name with the gossip port', async () => {
+	it('combines the A and AAAA records of a name with the gossip port', async () => {
 		server.zone.set('mesh.test', [
 			{ type: 'AAAA', address: 'fd00::9' },
 			{ type: 'A', address: '10.0.0.9' },
@@ -90,7 +90,7 @@ describe('discovery by DNS', () => {
 		expect(asked(`SRV mesh.test`)).toBe(0);
 	});
 
-	it('tells what came and what went, and says nothing of a rotation', async () => {
+	it('reports added and removed addresses, and ignores a change of order', async () => {
 		twoTargets();
 		const lists = reading(discover(SERVICE));
 		await until('a first list', () => lists.length === 1);
@@ -112,7 +112,7 @@ describe('discovery by DNS', () => {
 			/has no record of this type/,
 		],
 		['is a refusal', () => server.broken.set('SRV', 'SERVFAIL'), 'unreachable', /ESERVFAIL/],
-	])('changes nothing when the answer %s, and goes on asking', async (_, spoil, code, text) => {
+	])('keeps its addresses and retries when the response %s', async (_, spoil, code, text) => {
 		twoTargets();
 		const discovery = discover(SERVICE);
 		const lists = reading(discovery);
@@ -131,7 +131,7 @@ describe('discovery by DNS', () => {
 		expect(lists).toHaveLength(1);
 	});
 
-	it('asks no more per round in a large cluster, and knows all of it after a few', async () => {
+	it('resolves at most 16 targets per round, and all targets after a few rounds', async () => {
 		const hosts = Array.from({ length: 100 }, (_, i) => `n${i}.mesh.test`);
 		server.zone.set(
 			SERVICE,
@@ -143,15 +143,15 @@ describe('discovery by DNS', () => {
 		await until('all are known', () => discovery.health.addresses.length === 100);
 		expect(lists.slice(0, 7).map((list) => list.split(' ').length)).toEqual([16, 32, 48, 64, 80, 96, 100]);
 		const rounds = asked(`SRV ${SERVICE}`);
-		// The record, and both families of 16 hosts.
+		// One SRV query, plus A and AAAA for 16 hosts.
 		expect(server.questions.length).toBeLessThanOrEqual(rounds * 33);
-		// Each of them is looked at again, the oldest answer first.
+		// Every target is resolved again, least recently resolved first.
 		server.zone.set('n7.mesh.test', [{ type: 'A', address: '10.0.2.7' }]);
 		await until('the change is told', () => lists.at(-1)?.includes('10.0.2.7:7946') === true);
 		expect(asked(`SRV ${SERVICE}`) - rounds).toBeLessThanOrEqual(9);
 	});
 
-	it('asks about two targets in a cluster, and finds a new one at its next question', async () => {
+	it('resolves two targets per round after joining, new targets first', async () => {
 		const known = Array.from({ length: 16 }, (_, i) => `n${i}.mesh.test`);
 		const list = (targets: readonly string[]): void => {
 			const rows = targets.map((target) => ({ type: 'SRV', target, port: 7946 }) as const);
@@ -168,13 +168,13 @@ describe('discovery by DNS', () => {
 		server.zone.set('new.mesh.test', [{ type: 'A', address: '10.0.2.1' }]);
 		list([...known, 'new.mesh.test']);
 		await until('the new one is told', () => lists.at(-1)?.includes('10.0.2.1:7946') === true);
-		// A question may have been on its way when the record changed.
+		// A query may have been in flight when the record changed.
 		const rounds = asked(`SRV ${SERVICE}`);
 		expect(rounds).toBeLessThanOrEqual(2);
 		expect(server.questions.length).toBeLessThanOrEqual(rounds * 5 + 4);
 	});
 
-	it('keeps what it knows of a target that fails, and tells of the others', async () => {
+	it('keeps the addresses of a failing target and updates the others', async () => {
 		twoTargets();
 		const discovery = discover(SERVICE);
 		const lists = reading(discovery);
@@ -187,7 +187,7 @@ describe('discovery by DNS', () => {
 		expect(discovery.health.problem?.text).toContain('n1.mesh.test');
 	});
 
-	it('keeps everything while none of the targets has an address', async () => {
+	it('keeps the last addresses while no target resolves', async () => {
 		twoTargets();
 		const discovery = discover(SERVICE);
 		const lists = reading(discovery);
@@ -210,13 +210,13 @@ describe('discovery by DNS', () => {
 		server.zone.set('n1.mesh.test', [{ type: 'A', address: '10.0.0.8' }]);
 		await until('the change is told', () => lists.length === 2);
 		expect(lists[1]).toBe('10.0.0.2:7002 10.0.0.3:7002 10.0.0.8:7001 [fd00::1]:7001');
-		// That a host has no address of a family any more is an answer.
+		// An empty response for one family is not a failure, and removes its addresses.
 		server.broken.clear();
 		await until('it is gone', () => lists.length === 3);
 		expect(lists[2]).toBe('10.0.0.2:7002 10.0.0.3:7002 10.0.0.8:7001');
 	});
 
-	it('asks a name that never existed again and again, and finds it when it is made', async () => {
+	it('retries a nonexistent name and resolves it once it is created', async () => {
 		const discovery = discover(SERVICE);
 		const lists = reading(discovery);
 		await until('two failures', () => discovery.health.errors >= 2);
@@ -226,7 +226,7 @@ describe('discovery by DNS', () => {
 		await until('a first list', () => lists.length === 1);
 	});
 
-	it('asks again after the smallest TTL, never more often than once a second', async () => {
+	it('queries again after the smallest TTL, at most once per second', async () => {
 		twoTargets();
 		server.zone.set('n1.mesh.test', [{ type: 'A', address: '10.0.0.1', ttl: 0 }]);
 		server.zone.set('n2.mesh.test', [{ type: 'A', address: '10.0.0.2', ttl: 300 }]);
@@ -236,7 +236,7 @@ describe('discovery by DNS', () => {
 		expect(performance.now() - begun).toBeGreaterThan(700);
 	});
 
-	it('stops asking at once when it is aborted while a server is silent', async () => {
+	it('cancels a pending query when it is aborted', async () => {
 		server.broken.set('SRV', 'silence');
 		reading(discover(SERVICE));
 		await until('it has asked', () => server.questions.length === 1);
@@ -245,7 +245,7 @@ describe('discovery by DNS', () => {
 		expect(performance.now() - begun).toBeLessThan(2_500); // it would wait for the server for 3 s
 	});
 
-	it('refuses a record that is no name and a server that is no address', () => {
+	it('rejects an invalid record name and a server that is not an IP address', () => {
 		const create = (record: string, servers: string[]) => () =>
 			createDnsDiscovery({ record, defaultPort: 7946, servers });
 		expect(create('10.0.0.1', [])).toThrow(/record: "10.0.0.1" is not a valid DNS name/);

@@ -4,7 +4,7 @@ import { type Address, formatAddress, type Random, shuffle } from '../swim/index
 import { changes, sorted } from './changes.ts';
 import type { Discovery, DiscoveryHealth, DiscoveryProblem } from './discovery.ts';
 import { nameProblem } from './dns-problem.ts';
-import { DnsQuestions, type Target } from './dns-questions.ts';
+import { DnsQueries, type Target } from './dns-queries.ts';
 import { parsePeer } from './parse-peer.ts';
 import { pause, pauseMs, systemRandom } from './retry.ts';
 
@@ -27,12 +27,11 @@ export interface DnsDiscoveryOptions {
 const REFRESH_MS = 30_000;
 /** Minimum time between two queries, because a TTL of 0 is common in clusters. */
 const REFRESH_LEAST_MS = 1_000;
-/** The same for each member of the cluster, because all of them ask. */
+/** The minimum interval grows by this much per member, to bound the total query rate of the cluster. */
 const REFRESH_LEAST_PER_MEMBER_MS = 150;
 /**
- * Number of SRV targets resolved per round: by a node that is alone, where some may have crashed, and by a member, which
- * needs addresses only to find the other side of a partition. With all targets, the load on the name server would grow
- * with the square of the cluster.
+ * SRV targets resolved per round. A node that has not joined needs many, because some may be down; a member needs
+ * them only to heal partitions. Resolving all would make the load on the name server quadratic in the cluster size.
  */
 const HOSTS_PER_ROUND = { alone: 16, member: 2 } as const;
 const DNS_PORT = 53;
@@ -41,7 +40,7 @@ const DNS_PORT = 53;
  * Repeats the query after the smallest TTL of the addresses, but after 1 s at the earliest and `refreshMs` at the
  * latest. A failed or empty answer keeps the last known addresses; the next query follows after 0.5 s to 30 s. The same
  * applies to each target of an SRV record. Of its targets, 16 are resolved each time, new ones first. Once the node has
- * joined others, these are 2, and in a cluster of more than 6 the queries are rarer: every 30 s from 200 members on.
+ * joined, only 2 are. Above 6 members the minimum interval grows, and reaches 30 s at 200 members.
  * @throws {RangeError} for an invalid record name or server.
  */
 export function createDnsDiscovery(options: DnsDiscoveryOptions): Discovery {
@@ -95,15 +94,15 @@ class DnsDiscovery implements Discovery {
 		return changes(
 			signal,
 			() => this.#addresses(),
-			(ends, look) => void this.#follow(ends, look),
+			(ends, changed) => void this.#follow(ends, changed),
 		);
 	}
 
 	/** Never rejects. */
-	async #follow(signal: AbortSignal, look: () => void): Promise<void> {
+	async #follow(signal: AbortSignal, changed: () => void): Promise<void> {
 		while (!signal.aborted) {
 			await this.#ask(signal);
-			look();
+			changed();
 			const leastMs = Math.max(REFRESH_LEAST_MS, REFRESH_LEAST_PER_MEMBER_MS * this.#members());
 			const refreshMs = Math.min(this.#refreshMs, Math.max(leastMs, this.#ttlMs));
 			await pause(pauseMs(this.#failures, refreshMs, this.#random), signal);
@@ -115,11 +114,11 @@ class DnsDiscovery implements Discovery {
 		let cancel = (): void => undefined;
 		try {
 			// Creating a resolver reads the system configuration, which can fail too.
-			const questions = new DnsQuestions(this.#servers);
-			cancel = () => questions.cancel();
+			const queries = new DnsQueries(this.#servers);
+			cancel = () => queries.cancel();
 			signal.addEventListener('abort', cancel);
-			const targets = this.#isService ? await questions.targets(this.#record) : [this.#itself];
-			const answers = await Promise.all(this.#next(targets).map((host) => this.#resolve(questions, host)));
+			const targets = this.#isService ? await queries.targets(this.#record) : [this.#itself];
+			const answers = await Promise.all(this.#next(targets).map((host) => this.#resolve(queries, host)));
 			if (!signal.aborted) this.#take(targets, answers);
 		} catch (error) {
 			if (!signal.aborted) this.#fail(this.#problemOf(this.#record, 'SRV', error));
@@ -138,7 +137,7 @@ class DnsDiscovery implements Discovery {
 	}
 
 	/** Never rejects; a host that fails keeps its known addresses. */
-	async #resolve(questions: DnsQuestions, host: string): Promise<Resolved> {
+	async #resolve(queries: DnsQueries, host: string): Promise<Resolved> {
 		const known = this.#hosts.get(host) ?? [];
 		const note = (addresses: readonly string[], ttlMs: number, failure: unknown): Resolved => {
 			this.#hosts.delete(host);
@@ -146,7 +145,7 @@ class DnsDiscovery implements Discovery {
 			return { ttlMs, problem: failure === undefined ? undefined : this.#problemOf(host, 'A', failure) };
 		};
 		try {
-			const { hosts, ttlMs, failure } = await questions.addresses(host, known);
+			const { hosts, ttlMs, failure } = await queries.addresses(host, known);
 			return note(hosts, ttlMs, failure);
 		} catch (error) {
 			return note(known, Number.POSITIVE_INFINITY, error);

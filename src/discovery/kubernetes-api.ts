@@ -15,7 +15,7 @@ const PAGE_PODS = 500;
 const PAGE_BYTES_MAX = 64 * 2 ** 20;
 /** Maximum size of an event, above etcd's limit for one object. */
 const EVENT_BYTES_MAX = 8 * 2 ** 20;
-const REFUSAL_BYTES_MAX = 2 ** 20;
+const ERROR_BYTES_MAX = 2 ** 20;
 const LIST_MS = 30_000;
 /** Time after the agreed end of a watch at which the connection counts as dead. */
 const OVERTIME_MS = 15_000;
@@ -116,7 +116,7 @@ export class KubernetesApi {
 		await this.#config.applyToHTTPSOptions(options);
 		const response = await respond(url, options, withinMs);
 		if (response.statusCode === 200) return response;
-		throw ApiError.ofResponse(verb, response, await bodyText(response, REFUSAL_BYTES_MAX));
+		throw ApiError.ofResponse(verb, response, await bodyText(response, ERROR_BYTES_MAX));
 	}
 }
 

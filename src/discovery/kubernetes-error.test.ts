@@ -1,4 +1,4 @@
-// Tests of what refusals and failures of the API server are called: code by code, with the next step.
+// How errors of the API server map to problem codes and advice.
 
 import { describe, expect, it } from 'vitest';
 import { ApiError, kubernetesProblem } from './kubernetes-error.ts';
@@ -14,7 +14,7 @@ function forbidden(verb: 'list' | 'watch', user: string): ApiError {
 	return new ApiError(verb, 403, { message });
 }
 
-describe('the problem', () => {
+describe('kubernetesProblem', () => {
 	it.each([
 		[system('ECONNREFUSED'), 'unreachable'],
 		[system('ETIMEDOUT', 'no answer within 15 s'), 'unreachable'],
@@ -27,11 +27,11 @@ describe('the problem', () => {
 		[new ApiError('list', 403, {}), 'forbidden'],
 		[new ApiError('watch', 500, { message: 'etcd is away' }), 'failed'],
 		['no error at all', 'failed'],
-	])('of %s is %s', (error, code) => {
+	])('maps %s to %s', (error, code) => {
 		expect(kubernetesProblem(error, WHERE).code).toBe(code);
 	});
 
-	it('names the server, the reason and where to look when nobody answers', () => {
+	it('reports the server, the error and a next step when the server is unreachable', () => {
 		const refused = new AggregateError([system('ECONNREFUSED')]);
 		expect(kubernetesProblem(Object.assign(refused, { code: 'ECONNREFUSED' }), WHERE).text).toBe(
 			'the API server at https://10.96.0.1:443 did not answer: ECONNREFUSED; check the network path to it',
@@ -41,7 +41,7 @@ describe('the problem', () => {
 		);
 	});
 
-	it('gives the commands for a service account and for a user', () => {
+	it('suggests RBAC commands for a service account and for a user', () => {
 		const account = kubernetesProblem(forbidden('list', 'system:serviceaccount:prod:longbow'), WHERE).text;
 		expect(account).toContain('is not allowed to list pods in namespace prod');
 		expect(account).toContain('--role=longbow-peers --serviceaccount=prod:longbow');
@@ -51,25 +51,25 @@ describe('the problem', () => {
 	});
 });
 
-describe('a refusal', () => {
+describe('ApiError', () => {
 	const answer = (headers: Record<string, string>, body: string): ApiError =>
 		ApiError.ofResponse('list', { statusCode: 503, headers } as never, body);
 
-	it('is read whatever stands in its body', () => {
+	it('accepts a response body that is not a Status', () => {
 		expect(answer({}, '<html>bad gateway</html>')).toMatchObject({ status: 503, message: 'HTTP 503', retryAfterMs: 0 });
 		expect(answer({}, 'null').message).toBe('HTTP 503');
 		expect(answer({}, '{"message":"etcd"}').message).toBe('etcd');
 	});
 
-	it('says when to ask again, in the header or in the body', () => {
+	it('reads the retry delay from the header or the body', () => {
 		expect(answer({ 'retry-after': '3' }, '{"details":{"retryAfterSeconds":1}}').retryAfterMs).toBe(3_000);
 		expect(answer({}, '{"details":{"retryAfterSeconds":1}}').retryAfterMs).toBe(1_000);
 		expect(answer({ 'retry-after': 'Wed, 21 Oct 2026 07:28:00 GMT' }, '').retryAfterMs).toBe(0);
 	});
 
-	it('passes by itself, or asks for a new list', () => {
-		const passing = (status: number): boolean => new ApiError('watch', status, {}).passing;
-		expect([401, 429, 500, 503].every(passing)).toBe(true);
-		expect([0, 400, 403, 410].some(passing)).toBe(false);
+	it('classifies 401, 429 and 5xx as transient', () => {
+		const transient = (status: number): boolean => new ApiError('watch', status, {}).transient;
+		expect([401, 429, 500, 503].every(transient)).toBe(true);
+		expect([0, 400, 403, 410].some(transient)).toBe(false);
 	});
 });

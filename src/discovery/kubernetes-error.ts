@@ -47,13 +47,13 @@ export class ApiError extends Error {
 	}
 
 	/** Whether a retry can succeed: with a new token, with less load, or when the server is up again. */
-	get passing(): boolean {
+	get transient(): boolean {
 		return this.status === 401 || this.status === 429 || this.status >= 500;
 	}
 }
 
 /** The failed request. */
-export interface Question {
+export interface FailedRequest {
 	/** URL of the API server; undefined if unknown. */
 	readonly server: string | undefined;
 	readonly namespace: string;
@@ -70,19 +70,19 @@ const UNREACHABLE = new Set([
 	'ETIMEDOUT',
 ]);
 
-export function kubernetesProblem(error: unknown, question: Question): DiscoveryProblem {
-	if (error instanceof ApiError) return refusal(error, question.namespace);
+export function kubernetesProblem(error: unknown, request: FailedRequest): DiscoveryProblem {
+	if (error instanceof ApiError) return responseProblem(error, request.namespace);
 	const { code, message } = codeAndMessage(error);
 	if (code === 'ENOENT' && message.includes('/serviceaccount/')) {
 		const text = 'this pod has no service account token; set automountServiceAccountToken: true';
 		return { code: 'unauthorized', text: `${text} (${message})` };
 	}
 	if (code === undefined || !UNREACHABLE.has(code)) return { code: 'failed', text: message };
-	const at = question.server ? ` at ${question.server}` : '';
+	const at = request.server ? ` at ${request.server}` : '';
 	return { code: 'unreachable', text: `the API server${at} did not answer: ${message}; check the network path to it` };
 }
 
-function refusal(error: ApiError, namespace: string): DiscoveryProblem {
+function responseProblem(error: ApiError, namespace: string): DiscoveryProblem {
 	const said = `HTTP ${error.status}: ${error.message}`;
 	const user = /User "([^"]+)"/.exec(error.message)?.[1];
 	// Requests without a token run as this user. Do not suggest a Role here, which would open the cluster to everybody.

@@ -1,4 +1,4 @@
-// Tests of the bounds of a request: lines in any chunks, lengths that are too long, servers that never answer.
+// Requests to the API server: line splitting, size limits and timeouts.
 
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
@@ -32,7 +32,7 @@ async function read(chunks: readonly Uint8Array[], bytesMax = 100): Promise<stri
 }
 
 describe('lines', () => {
-	it('come the same in whatever chunks, and the last one only when it is complete', async () => {
+	it('yields the same lines for any chunking, and drops an incomplete last line', async () => {
 		const bytes = new TextEncoder().encode('{"a":"ä€𝄞"}\n\n{"b":2}\n{"cut off":');
 		const cuts = [...bytes.keys()];
 		for (const cut of cuts) {
@@ -41,24 +41,24 @@ describe('lines', () => {
 		expect(await read(cuts.map((i) => bytes.subarray(i, i + 1)))).toEqual(['{"a":"ä€𝄞"}', '{"b":2}']);
 	});
 
-	it('end with an error when one is too long', async () => {
+	it('throws when a line exceeds the limit', async () => {
 		await expect(read([new Uint8Array(101).fill(97)])).rejects.toThrow('longer than 100 bytes');
 	});
 });
 
 describe('a request', () => {
-	it('answers with any status', async () => {
+	it('resolves with a response of any status', async () => {
 		const url = await serve((_, response) => response.writeHead(403).end('no'));
 		const response = await respond(url, {}, 5_000);
 		expect([response.statusCode, await bodyText(response, 10)]).toEqual([403, 'no']);
 	});
 
-	it('refuses a body that is too long', async () => {
+	it('rejects an oversized body', async () => {
 		const url = await serve((_, response) => response.end('x'.repeat(1_000)));
 		await expect(bodyText(await respond(url, {}, 5_000), 999)).rejects.toThrow('longer than 999 bytes');
 	});
 
-	it('breaks a body that does not end in time, with the code of a timeout', async () => {
+	it('fails with ETIMEDOUT when the body does not end in time', async () => {
 		const url = await serve((_, response) => response.writeHead(200).write('begun'));
 		const response = await respond(url, {}, 50);
 		await expect(bodyText(response, 10)).rejects.toMatchObject({
@@ -67,7 +67,7 @@ describe('a request', () => {
 		});
 	});
 
-	it('ends at an abort before the answer, and during it', async () => {
+	it('can be aborted before and during the response', async () => {
 		const silent = await serve(() => undefined);
 		await expect(respond(silent, { signal: AbortSignal.timeout(50) }, 5_000)).rejects.toThrow(/abort/);
 		const endless = await serve((_, response) => response.writeHead(200).write('begun'));

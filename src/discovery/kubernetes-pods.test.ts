@@ -1,4 +1,4 @@
-// Tests of the pod table: which pods are peers, at which address, and what a list and single events make of the table.
+// The pod table: which pods are peers, their addresses, and updates by lists and watch events.
 
 import { describe, expect, it } from 'vitest';
 import { formatAddress } from '../swim/index.ts';
@@ -21,7 +21,7 @@ describe('the address of a pod', () => {
 		expect(text(pod('a', 'FD00:0000::0012'))).toBe('[fd00::12]:7946');
 	});
 
-	it('is the one of the family that the node uses, if the pod has it', () => {
+	it('has the IP family of the node, if the pod has such an address', () => {
 		const dual = pod('a', 'fd00::1', {
 			status: { phase: 'Running', podIP: 'fd00::1', podIPs: [{ ip: 'fd00::1' }, { ip: '10.0.0.1' }] },
 		});
@@ -29,13 +29,13 @@ describe('the address of a pod', () => {
 		expect(text(pod('a', '10.0.0.1'), 6)).toBe('10.0.0.1:7946');
 	});
 
-	it.each(['Pending', 'Succeeded', 'Failed', 'Unknown', undefined])('is none in the phase %s', (phase) => {
+	it.each(['Pending', 'Succeeded', 'Failed', 'Unknown', undefined])('is undefined in the phase %s', (phase) => {
 		expect(text(pod('a', '10.0.0.1', { status: { podIP: '10.0.0.1', ...(phase !== undefined && { phase }) } }))).toBe(
 			undefined,
 		);
 	});
 
-	it('is none without an IP, and none while the pod terminates', () => {
+	it('is undefined for a pod that has no IP or is terminating', () => {
 		expect(text(pod('a', ''))).toBeUndefined();
 		expect(text({ status: { phase: 'Running' } })).toBeUndefined();
 		expect(text(pod('a', 'not-an-ip'))).toBeUndefined();
@@ -43,7 +43,7 @@ describe('the address of a pod', () => {
 		expect(text(pod('a', '10.0.0.1', { metadata: { deletionTimestamp: null } }))).toBe('10.0.0.1:7946');
 	});
 
-	it('has the port of that name, in whichever container it stands', () => {
+	it('uses the named port of any container', () => {
 		const other = { ports: [{ name: 'http', containerPort: 80 }, { containerPort: 81 }] };
 		const named = { ports: [{ name: 'gossip', containerPort: 9000 }] };
 		expect(text(pod('a', '10.0.0.1', { spec: { containers: [other, named] } }))).toBe('10.0.0.1:9000');
@@ -51,7 +51,7 @@ describe('the address of a pod', () => {
 		expect(text(pod('a', '10.0.0.1', { spec: {} }))).toBe('10.0.0.1:7946');
 	});
 
-	it('has the port of a sidecar, and not that of a container that ends before the others start', () => {
+	it('uses the port of a sidecar, but not that of a plain init container', () => {
 		const ports = [{ name: 'gossip', containerPort: 9000 }];
 		const withInit = (init: object): Pod =>
 			pod('a', '10.0.0.1', { spec: { containers: [{}], initContainers: [init] } });
@@ -60,17 +60,17 @@ describe('the address of a pod', () => {
 	});
 });
 
-describe('the table', () => {
+describe('PodTable', () => {
 	const addresses = (table: PodTable): string => table.addresses.map(formatAddress).join(' ');
 
-	it('does not depend on the order of events, and tells an address once', () => {
+	it('lists each address once, regardless of the order of events', () => {
 		const table = new PodTable(RULE);
 		table.replace([pod('b', '10.0.0.2'), pod('a', '10.0.0.1'), pod('host-network-too', '10.0.0.1')]);
 		expect(addresses(table)).toBe('10.0.0.1:7946 10.0.0.2:7946');
 		expect(table.size).toBe(3);
 	});
 
-	it('computes nothing anew for an event that changes no address', () => {
+	it('returns the same array after an event that changes no address', () => {
 		const table = new PodTable(RULE);
 		table.replace([pod('a', '10.0.0.1'), pod('b', '10.0.0.2'), pod('c', '')]);
 		const before = table.addresses;
@@ -81,7 +81,7 @@ describe('the table', () => {
 		expect(addresses(table)).toBe('10.0.0.1:7946 10.0.0.2:7946 10.0.0.3:7946');
 	});
 
-	it('keeps a pod that came again under its name apart from the one that goes', () => {
+	it('distinguishes a recreated pod from the deleted pod with the same name', () => {
 		const table = new PodTable(RULE);
 		table.replace([pod('first', '10.0.0.1')]);
 		table.put(pod('second', '10.0.0.1'));
@@ -89,7 +89,7 @@ describe('the table', () => {
 		expect(addresses(table)).toBe('10.0.0.1:7946');
 	});
 
-	it('forgets with a list what the list does not have', () => {
+	it('removes pods that are missing from a new list', () => {
 		const table = new PodTable(RULE);
 		table.put(pod('a', '10.0.0.1'));
 		table.replace([pod('b', '10.0.0.2')]);

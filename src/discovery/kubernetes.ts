@@ -84,7 +84,7 @@ class KubernetesDiscovery implements Discovery {
 		return changes(
 			signal,
 			() => this.#addresses,
-			(ends, look) => void this.#follow(ends, look),
+			(ends, changed) => void this.#follow(ends, changed),
 		);
 	}
 
@@ -148,21 +148,21 @@ class KubernetesDiscovery implements Discovery {
 
 	/** Records a failure. Returns the time until the next attempt in milliseconds. */
 	#failed(error: unknown): number {
-		const question = { server: this.#api?.server, namespace: this.#namespace };
-		const refusal = error instanceof ApiError ? error : undefined;
+		const request = { server: this.#api?.server, namespace: this.#namespace };
+		const apiError = error instanceof ApiError ? error : undefined;
 		const wasWatching = this.#watching;
 		this.#watching = false;
 		// "Version expired" shows that the server is up again, so the new list must not wait long.
-		this.#failures = refusal?.expired && !this.#listed ? 1 : this.#failures + 1;
+		this.#failures = apiError?.expired && !this.#listed ? 1 : this.#failures + 1;
 		// The kubelet renews tokens and certificates, so they are read again for the next attempt.
 		this.#api = undefined;
-		if (refusal !== undefined && !refusal.passing) this.#version = undefined;
-		if (!refusal?.expired) {
+		if (apiError !== undefined && !apiError.transient) this.#version = undefined;
+		if (!apiError?.expired) {
 			this.#errors++;
 			// A broken connection is usually restored within half a second; only longer failures are reported.
-			if (!wasWatching || this.#failures > 1) this.#failure = kubernetesProblem(error, question);
+			if (!wasWatching || this.#failures > 1) this.#failure = kubernetesProblem(error, request);
 		}
-		return Math.max(pauseMs(this.#failures, 0, this.#random), Math.min(refusal?.retryAfterMs ?? 0, RETRY_LAST_MS));
+		return Math.max(pauseMs(this.#failures, 0, this.#random), Math.min(apiError?.retryAfterMs ?? 0, RETRY_LAST_MS));
 	}
 
 	#noMatch(): DiscoveryProblem | undefined {

@@ -1,4 +1,4 @@
-// Which label selectors are valid, and what the others should be.
+// Validation of label selectors, and the suggested corrections.
 
 import { describe, expect, it } from 'vitest';
 import { createKubernetesDiscovery } from './kubernetes.ts';
@@ -13,7 +13,7 @@ describe('a label selector', () => {
 		'app in(a),empty=,other in (a,),size>3,size < 9',
 		'in=out,notin in (in)',
 		`${'a'.repeat(63)}=${'b'.repeat(63)}`,
-	])('may be %j', (selector) => {
+	])('accepts %j', (selector) => {
 		expect(labelSelectorProblem(selector)).toBeUndefined();
 	});
 
@@ -21,8 +21,8 @@ describe('a label selector', () => {
 		['app=longbow,', 'app=longbow'],
 		[',app=longbow', 'app=longbow'],
 		['app=longbow,, tier in (a,b) ,', 'app=longbow,tier in (a,b)'],
-	])('has no comma too many: %j', (selector, cure) => {
-		expect(labelSelectorProblem(selector)).toBe(`a comma without a requirement beside it; write ${cure}`);
+	])('rejects the extra comma in %j', (selector, cure) => {
+		expect(labelSelectorProblem(selector)).toBe(`it has an extra comma; write ${cure}`);
 	});
 
 	it.each([
@@ -39,15 +39,13 @@ describe('a label selector', () => {
 		['{app: longbow}', '{app: longbow}'],
 		['a'.repeat(64), 'a'.repeat(64)],
 		[',', ','],
-	])('%j is refused, and the part that is wrong is named', (selector, part) => {
+	])('rejects %j and quotes the invalid part', (selector, part) => {
 		const problem = labelSelectorProblem(selector);
 		expect(problem).toContain(`${part} is not a requirement; write name=value, `);
 	});
 
 	it('is checked when the provider is created', () => {
 		const create = () => createKubernetesDiscovery({ labelSelector: 'app=longbow,', defaultPort: 7946 });
-		expect(create).toThrow(
-			new RangeError('labelSelector "app=longbow,": a comma without a requirement beside it; write app=longbow'),
-		);
+		expect(create).toThrow(new RangeError('labelSelector "app=longbow,": it has an extra comma; write app=longbow'));
 	});
 });

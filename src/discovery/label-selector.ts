@@ -1,11 +1,11 @@
-// Checks a Kubernetes label selector before the API server is asked, which names neither its source nor the cure.
+// Validates a Kubernetes label selector locally, because the API server's error names neither the setting nor a fix.
 
 const FORMS = 'name=value, name!=value, name in (a, b), name notin (a, b), name or !name, separated by commas';
 /** The name of a label without its prefix, and the value of a label. */
 const WORD = /^[a-z0-9]([-\w.]{0,61}[a-z0-9])?$/i;
 
 /**
- * Why the API server would refuse the selector and what to write instead, in the syntax of `kubectl get pods -l`.
+ * Why the API server would reject the selector and what to write instead, in the syntax of `kubectl get pods -l`.
  * @returns `undefined` for a valid one
  */
 export function labelSelectorProblem(selector: string): string | undefined {
@@ -14,12 +14,10 @@ export function labelSelectorProblem(selector: string): string | undefined {
 	const written = terms.filter((term) => term !== '');
 	const wrong = written.find((term) => !isRequirement(term));
 	if (wrong !== undefined || written.length === 0) return `${wrong ?? selector} is not a requirement; write ${FORMS}`;
-	return written.length < terms.length
-		? `a comma without a requirement beside it; write ${written.join(',')}`
-		: undefined;
+	return written.length < terms.length ? `it has an extra comma; write ${written.join(',')}` : undefined;
 }
 
-/** By the grammar of apimachinery's `labels.Parse`. */
+/** Follows the grammar of apimachinery's `labels.Parse`. */
 function isRequirement(term: string): boolean {
 	if (term.startsWith('!')) return isName(term.slice(1).trim());
 	const [, name = '', operator, operand = ''] =
@@ -41,7 +39,7 @@ function isRequirement(term: string): boolean {
 	}
 }
 
-/** `tier`, or with the domain of its owner `app.kubernetes.io/name`. */
+/** A label name, with an optional prefix: `tier`, `app.kubernetes.io/name`. */
 function isName(text: string): boolean {
 	const [, prefix, word = ''] = /^(?:([^/]*)\/)?([^/]*)$/.exec(text) ?? [];
 	return WORD.test(word) && (prefix === undefined || /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(prefix));

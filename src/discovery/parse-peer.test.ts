@@ -22,7 +22,7 @@ describe('the syntax of static peers', () => {
 		['[::ffff:10.0.0.1]:7946', '10.0.0.1', 7946, true],
 		['::1', '::1', 7000, true],
 		['[fe80::1%eth0]:7946', 'fe80::1%eth0', 7946, true],
-	])('reads %j', (text, host, port, literal) => {
+	])('parses %j', (text, host, port, literal) => {
 		expect(parsePeer(text, 7000)).toEqual({ host, port, literal });
 	});
 
@@ -56,7 +56,7 @@ describe('the syntax of static peers', () => {
 		['two words', /host name/],
 		['a..b', /host name/],
 		[`${'x'.repeat(64)}.example`, /host name/],
-	])('refuses %j and names it', (text, reason) => {
+	])('rejects %j with the reason', (text, reason) => {
 		expect(() => parsePeer(text, 7000)).toThrow(RangeError);
 		expect(() => parsePeer(text, 7000)).toThrow(reason);
 		expect(() => parsePeer(text, 7000)).toThrow(`peer ${JSON.stringify(text)}`);

@@ -20,12 +20,12 @@ export function parsePeer(entry: string, defaultPort: number): Peer {
 
 function split(entry: string, text: string): { host: string; port: string | undefined } {
 	const scheme = /^[a-z][a-z0-9+.-]*:\/\//i.exec(text)?.[0];
-	if (scheme !== undefined) throw refusal(entry, `a peer is written host:port, without ${scheme}`);
+	if (scheme !== undefined) throw invalidPeer(entry, `a peer is written host:port, without ${scheme}`);
 	if (text.startsWith('[')) {
 		const bracketed = /^\[([^\]]*)\](?::(.*))?$/.exec(text);
-		if (bracketed === null) throw refusal(entry, 'only `:port` can follow the brackets');
+		if (bracketed === null) throw invalidPeer(entry, 'only `:port` can follow the brackets');
 		const host = bracketed[1] as string;
-		if (!host.includes(':')) throw refusal(entry, 'only an IPv6 address can be in brackets');
+		if (!host.includes(':')) throw invalidPeer(entry, 'only an IPv6 address can be in brackets');
 		return { host, port: bracketed[2] };
 	}
 	const first = text.indexOf(':');
@@ -36,22 +36,22 @@ function split(entry: string, text: string): { host: string; port: string | unde
 
 function parsePort(entry: string, text: string): number {
 	const port = /^\d{1,5}$/.test(text) ? Number(text) : 0;
-	if (port < 1 || port > 65_535) throw refusal(entry, 'the port is not a number from 1 to 65535');
+	if (port < 1 || port > 65_535) throw invalidPeer(entry, 'the port is not a number from 1 to 65535');
 	return port;
 }
 
 function parseHost(entry: string, host: string): { host: string; literal: boolean } {
 	const bytes = ipBytes(host);
 	if (bytes !== undefined) {
-		if (bytes.every((byte) => byte === 0)) throw refusal(entry, 'a wildcard address cannot be a peer');
+		if (bytes.every((byte) => byte === 0)) throw invalidPeer(entry, 'a wildcard address cannot be a peer');
 		const zone = host.includes('%') ? host.slice(host.indexOf('%')) : '';
 		return { host: `${ipText(bytes) as string}${zone}`, literal: true };
 	}
-	if (host === '') throw refusal(entry, 'the host is missing');
+	if (host === '') throw invalidPeer(entry, 'the host is missing');
 	if (host.includes(':'))
-		throw refusal(entry, 'it is not an IPv6 address; write an IPv6 address with a port as [address]:port');
-	if (/^[\d.]+$/.test(host)) throw refusal(entry, 'it is not an IPv4 address');
-	if (!isHostName(host)) throw refusal(entry, 'it is neither an IP address nor a host name');
+		throw invalidPeer(entry, 'it is not an IPv6 address; write an IPv6 address with a port as [address]:port');
+	if (/^[\d.]+$/.test(host)) throw invalidPeer(entry, 'it is not an IPv4 address');
+	if (!isHostName(host)) throw invalidPeer(entry, 'it is neither an IP address nor a host name');
 	return { host, literal: false };
 }
 
@@ -61,6 +61,6 @@ function isHostName(host: string): boolean {
 	return name.length <= 253 && name.split('.').every((label) => /^[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?$/i.test(label));
 }
 
-function refusal(entry: string, reason: string): RangeError {
+function invalidPeer(entry: string, reason: string): RangeError {
 	return new RangeError(`peer ${JSON.stringify(entry)}: ${reason}`);
 }

@@ -1,4 +1,4 @@
-// Tests of static discovery: literals at once, names for ever, and nothing lost to a failed answer.
+// Static discovery: IP literals, repeated resolution of names, and failed lookups.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Address, formatAddress, seededRandom } from '../swim/index.ts';
@@ -13,7 +13,7 @@ afterEach(() => {
 	vi.useRealTimers();
 });
 
-/** A resolver whose answers are set by host; an Error is thrown, and every question is counted. */
+/** A resolver with a fixed result for each host. It throws results that are errors, and counts lookups. */
 function resolver(answers: Record<string, readonly string[] | Error>): Resolve & { asked: Record<string, number> } {
 	const asked: Record<string, number> = {};
 	const resolve = async (host: string): Promise<readonly string[]> => {
@@ -29,7 +29,7 @@ function failure(code: string): Error {
 	return Object.assign(new Error(`queryA ${code}`), { code });
 }
 
-/** Reads everything that is told, as text, until the stop. */
+/** Collects the address lists as strings until `stop` is called. */
 function reading(discovery: Discovery): { lists: string[]; stop: () => Promise<void> } {
 	const abort = new AbortController();
 	const lists: string[] = [];
@@ -51,7 +51,7 @@ function discover(peers: string[], resolve: Resolve): Discovery {
 }
 
 describe('static discovery', () => {
-	it('asks once if it never has to ask again', async () => {
+	it('resolves a name only once with a very long refresh interval', async () => {
 		const resolve = resolver({ 'a.example': ['10.0.0.1'] });
 		const discovery = createStaticDiscovery({
 			peers: ['a.example'],
@@ -65,7 +65,7 @@ describe('static discovery', () => {
 		expect([lists, resolve.asked]).toEqual([['10.0.0.1:7946'], { 'a.example': 1 }]);
 	});
 
-	it('takes many names without a warning about a leak', async () => {
+	it('accepts many names without a listener leak warning', async () => {
 		const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
 		const names = Array.from({ length: 12 }, (_, index) => `${index}.example`);
 		const { lists, stop } = reading(
@@ -78,7 +78,7 @@ describe('static discovery', () => {
 		warnings.mockRestore();
 	});
 
-	it('tells IP literals at once and names when they resolve', async () => {
+	it('yields IP literals immediately and names when they resolve', async () => {
 		let answer: (hosts: string[]) => void = () => undefined;
 		const discovery = discover(
 			['slow.example', '10.0.0.1', '[fd00::1]:7000'],
@@ -93,7 +93,7 @@ describe('static discovery', () => {
 		await reader.stop();
 	});
 
-	it('resolves again for ever, and tells only changes', async () => {
+	it('resolves names periodically and yields only changes', async () => {
 		const answers: Record<string, string[]> = { a: ['10.0.0.1', '10.0.0.2'] };
 		const resolve = resolver(answers);
 		const reader = reading(discover(['a:1'], resolve));
@@ -136,7 +136,7 @@ describe('static discovery', () => {
 		await reader.stop();
 	});
 
-	it('retries a name that does not resolve after 0.5 s, then more and more rarely, up to 30 s', async () => {
+	it('retries an unresolved name with backoff from 0.5 s to 30 s', async () => {
 		const resolve = resolver({});
 		const reader = reading(discover(['gone'], resolve));
 		await vi.advanceTimersByTimeAsync(1_000);
@@ -152,21 +152,21 @@ describe('static discovery', () => {
 		await reader.stop();
 	});
 
-	it('one dead name does not hold up the others', async () => {
+	it('resolves the other names while one fails', async () => {
 		const reader = reading(discover(['gone', 'here', '10.0.0.1'], resolver({ here: ['10.0.0.2'] })));
 		await vi.advanceTimersByTimeAsync(0);
 		expect(reader.lists.at(-1)).toBe('10.0.0.2:7946 10.0.0.1:7946');
 		await reader.stop();
 	});
 
-	it('tells an address once that several entries mean', async () => {
+	it('deduplicates entries that resolve to the same address', async () => {
 		const reader = reading(discover(['a', '10.0.0.1:7946', '10.0.0.1'], resolver({ a: ['10.0.0.1'] })));
 		await vi.advanceTimersByTimeAsync(0);
 		expect(reader.lists).toEqual(['10.0.0.1:7946']);
 		await reader.stop();
 	});
 
-	it('ends on abort even while a name hangs, and leaves no timer', async () => {
+	it('ends on abort during a pending lookup, and leaves no timer', async () => {
 		const reader = reading(
 			discover(['hangs', 'a'], (host) => (host === 'a' ? Promise.resolve(['10.0.0.1']) : new Promise(() => undefined))),
 		);
@@ -186,11 +186,11 @@ describe('static discovery', () => {
 		expect(vi.getTimerCount()).toBe(0);
 	});
 
-	it('refuses an entry that is no peer', () => {
+	it('rejects an invalid peer address', () => {
 		expect(() => discover(['fine:1', 'host:99999'], resolver({}))).toThrow(/peer "host:99999": the port/);
 	});
 
-	it('resolves localhost by the operating system', async () => {
+	it('resolves localhost with the system resolver', async () => {
 		vi.useRealTimers();
 		const discovery = createStaticDiscovery({ peers: ['localhost:7946'], defaultPort: 1 });
 		for await (const list of discovery.watch(AbortSignal.timeout(10_000))) {

@@ -79,8 +79,8 @@ export class StaticDiscovery implements Discovery {
 		return changes(
 			signal,
 			() => this.#addresses(),
-			(ends, look) => {
-				for (const entry of this.#entries) if (!entry.peer.literal) void this.#follow(entry, ends, look);
+			(ends, changed) => {
+				for (const entry of this.#entries) if (!entry.peer.literal) void this.#follow(entry, ends, changed);
 			},
 		);
 	}

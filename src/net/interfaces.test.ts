@@ -1,4 +1,4 @@
-// Which hosts are wildcards, which are loopback, and which addresses are those of this host.
+// Classification of hosts as wildcard, loopback or local addresses.
 
 import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
@@ -12,24 +12,27 @@ function address(host: string, internal = false): NetworkInterfaceInfo {
 const loopback = [address('127.0.0.1', true), address('::1', true)];
 
 describe('isWildcard', () => {
-	it.each(['0.0.0.0', '::', '::0', '0:0:0:0:0:0:0:0', '::ffff:0.0.0.0', ''])('%j is one', (host) => {
+	it.each(['0.0.0.0', '::', '::0', '0:0:0:0:0:0:0:0', '::ffff:0.0.0.0', ''])('%j is a wildcard', (host) => {
 		expect(isWildcard(host)).toBe(true);
 	});
-	it.each(['0.0.0.1', '::1', '10.0.0.0', 'localhost', '*'])('%j is none', (host) => {
+	it.each(['0.0.0.1', '::1', '10.0.0.0', 'localhost', '*'])('%j is not a wildcard', (host) => {
 		expect(isWildcard(host)).toBe(false);
 	});
 });
 
 describe('isLoopback', () => {
 	it.each(['127.0.0.1', '127.8.9.10', '::1', '0:0::1', '::ffff:127.0.0.1', 'localhost', 'LOCALHOST'])(
-		'%j is',
+		'%j is a loopback address',
 		(host) => {
 			expect(isLoopback(host)).toBe(true);
 		},
 	);
-	it.each(['128.0.0.1', '0.0.0.0', '::', '::2', '10.127.0.1', '127.example.org', ''])('%j is not', (host) => {
-		expect(isLoopback(host)).toBe(false);
-	});
+	it.each(['128.0.0.1', '0.0.0.0', '::', '::2', '10.127.0.1', '127.example.org', ''])(
+		'%j is not a loopback address',
+		(host) => {
+			expect(isLoopback(host)).toBe(false);
+		},
+	);
 });
 
 describe('firstExternalHost', () => {
@@ -40,11 +43,11 @@ describe('firstExternalHost', () => {
 		address('10.1.2.3'),
 		address('10.1.2.4'),
 	];
-	it('is the first of its family that is neither loopback nor link-local', () => {
+	it('returns the first address of the family that is neither loopback nor link-local', () => {
 		expect(firstExternalHost('IPv4', { lo: loopback, eth0 })).toBe('10.1.2.3');
 		expect(firstExternalHost('IPv6', { lo: loopback, eth0 })).toBe('fd00::5');
 	});
-	it('is nothing on a host without one', () => {
+	it('returns undefined on a host without an external address', () => {
 		const eth0 = [address('169.254.3.4'), address('fe80::1'), address('febf::1')];
 		expect(firstExternalHost('IPv4', { lo: loopback, eth0, down: undefined })).toBeUndefined();
 		expect(firstExternalHost('IPv6', { lo: loopback, eth0, down: undefined })).toBeUndefined();
@@ -53,10 +56,13 @@ describe('firstExternalHost', () => {
 
 describe('isOwnHost', () => {
 	const eth0 = [address('10.1.2.3'), address('fd00::5')];
-	it.each(['127.0.0.1', 'localhost', '10.1.2.3', '::ffff:10.1.2.3', 'FD00:0::5'])('%s is', (host) => {
-		expect(isOwnHost(host, { lo: loopback, eth0 })).toBe(true);
-	});
-	it.each(['10.1.2.4', 'fd00::6', 'longbow-0.longbow'])('%s is not', (host) => {
+	it.each(['127.0.0.1', 'localhost', '10.1.2.3', '::ffff:10.1.2.3', 'FD00:0::5'])(
+		'%s is an address of this host',
+		(host) => {
+			expect(isOwnHost(host, { lo: loopback, eth0 })).toBe(true);
+		},
+	);
+	it.each(['10.1.2.4', 'fd00::6', 'longbow-0.longbow'])('%s is not an address of this host', (host) => {
 		expect(isOwnHost(host, { lo: loopback, eth0, down: undefined })).toBe(false);
 	});
 });
@@ -83,7 +89,7 @@ describe('unmapHost', () => {
 		['::ffff:abcd', '::ffff:abcd'],
 		['10.0.0.1', '10.0.0.1'],
 		['fd00::1', 'fd00::1'],
-	])('%s is %s', (host, expected) => {
+	])('converts %s to %s', (host, expected) => {
 		expect(unmapHost(host)).toBe(expected);
 	});
 });

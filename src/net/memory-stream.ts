@@ -6,11 +6,11 @@ import { streamFailure } from './streams.ts';
 /** Node reads sockets in chunks of this size, so a large write arrives in the same number of inputs. */
 const CHUNK_BYTES = 65_536;
 
-/** What a stream uses of its transport. */
+/** The part of the transport that a stream needs. */
 export interface StreamHost {
 	schedule(task: () => void): void;
 	deliver(input: NetworkInput): void;
-	/** The machine no longer uses this stream. */
+	/** The state machine no longer uses this stream. */
 	forget(id: StreamId): void;
 	readonly maxBufferedBytes: number;
 }
@@ -30,7 +30,7 @@ export class MemoryStream {
 	#buffered = 0;
 	#ended = false;
 	#peerEnded = false;
-	/** Whether the machine still uses this stream. */
+	/** Whether the state machine still uses this stream. */
 	#known = true;
 
 	constructor(id: StreamId, host: StreamHost, peer?: MemoryStream) {
@@ -39,7 +39,7 @@ export class MemoryStream {
 		this.#peer = peer;
 	}
 
-	/** `accept` creates the other side, or returns why it does not. */
+	/** `accept` creates the other side, or returns an error code. */
 	connect(accept: (opener: MemoryStream) => MemoryStream | string): void {
 		this.#later(() => {
 			const answer = accept(this);

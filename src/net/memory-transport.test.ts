@@ -1,4 +1,4 @@
-// What only the network in memory has: a scheduler and a filter of its owner, and bounds that can be reached.
+// Features specific to MemoryNetwork: custom scheduler, packet filter and limits.
 
 import { describe, expect, it } from 'vitest';
 import { type Address, type NetworkInput, randomBelow, seededRandom } from '../swim/index.ts';
@@ -28,7 +28,7 @@ class ManualNetwork {
 }
 
 describe('schedule', () => {
-	it('decides when anything happens', async () => {
+	it('delivers nothing until the scheduled tasks run', async () => {
 		const world = new ManualNetwork();
 		const a = await world.open('10.0.0.1');
 		const b = await world.open('10.0.0.2');
@@ -39,7 +39,7 @@ describe('schedule', () => {
 		expect(b.inputs.map((input) => input.type)).toEqual(['packet', 'accept']);
 	});
 
-	it('may reorder packets, but never what happens on one stream', async () => {
+	it('may reorder packets, but never the data of a stream', async () => {
 		const random = seededRandom(7);
 		const world = new ManualNetwork();
 		const a = await world.open('10.0.0.1');
@@ -86,8 +86,8 @@ describe('filter', () => {
 	});
 });
 
-describe('bounds', () => {
-	it('a receiver keeps 4,096 packets; more are lost and counted', async () => {
+describe('limits', () => {
+	it('queues 4,096 packets per receiver, and drops and counts the rest', async () => {
 		const world = new ManualNetwork();
 		const a = await world.open('10.0.0.1');
 		const b = await world.open('10.0.0.2');
@@ -101,7 +101,7 @@ describe('bounds', () => {
 		expect(b.inputs).toHaveLength(4_097);
 	});
 
-	it('a stream beyond its limit fails on both ends', async () => {
+	it('fails a stream on both ends when its buffer limit is exceeded', async () => {
 		const world = new ManualNetwork({ maxBufferedBytes: 100_000 });
 		const a = await world.open('10.0.0.1');
 		const b = await world.open('10.0.0.2');

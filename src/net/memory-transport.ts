@@ -135,7 +135,7 @@ class MemoryTransport implements Transport {
 	}
 
 	async open(deliver: (input: NetworkInput) => void): Promise<Address> {
-		if (this.#used) throw new Error('a transport is opened once');
+		if (this.#used) throw new Error('a transport can only be opened once');
 		this.#address = this.#hub.listen(this.#wanted, this);
 		this.#used = true;
 		this.#deliver = deliver;
@@ -188,7 +188,7 @@ class MemoryTransport implements Transport {
 			else this.#open(from, output.stream, output.to);
 			return;
 		}
-		// The stream has ended before the machine's output arrived.
+		// The stream has ended before the state machine's output arrived.
 		if (!stream) return;
 		if (output.type === 'write') stream.write(output.bytes);
 		else if (output.type === 'end') stream.end();

@@ -1,4 +1,4 @@
-// What only the transport on real sockets has: ports, address families, and the errors of the operating system.
+// Behaviour specific to real sockets: ports, address families and system errors.
 
 import { createSocket, type Socket } from 'node:dgram';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
@@ -12,7 +12,7 @@ import { createNodeTransport, type NodeTransportOptions } from './node-transport
 import { type Transport, TransportError } from './transport.ts';
 
 const HOST = '127.0.0.1';
-/** A socket without leave to broadcast is refused (EACCES), and nothing would leave this host. */
+/** Sending to this address without SO_BROADCAST fails with EACCES, and no packet leaves this host. */
 const LOOPBACK_BROADCAST = '127.255.255.255';
 const closers: (() => Promise<unknown>)[] = [];
 
@@ -56,24 +56,24 @@ afterEach(async () => {
 });
 
 describe('port', () => {
-	it('0 gives one number for UDP and TCP', async () => {
+	it('port 0 binds the same free port for UDP and TCP', async () => {
 		const { address } = await open();
 		expect(address.port).toBeGreaterThan(0);
 		expect(await listensOnTcp(address)).toBe(true);
 	});
 
-	it('many transports with port 0 find one each', async () => {
+	it('transports with port 0 get distinct ports', async () => {
 		const opened = await Promise.all(Array.from({ length: 30 }, () => open()));
 		expect(new Set(opened.map(({ address }) => address.port)).size).toBe(30);
 	});
 
-	it('a connection that we have ended is closed in time, though its other side never ends it', async () => {
+	it('closes a half-closed connection after lingerMs if the peer keeps it open', async () => {
 		const { transport, address, inputs } = await open({ lingerMs: 100, maxAcceptedPerHost: 1 });
 		const silent = connect({ port: address.port, host: HOST, allowHalfOpen: true });
 		closers.push(async () => silent.destroy());
 		await until('the stream is accepted', () => inputs.some(({ type }) => type === 'accept'));
 		transport.perform({ type: 'end', stream: (inputs[0] as { stream: number }).stream });
-		// There is room for one of that host: another one is served once the first is gone.
+		// The limit is one connection per host, so a second one is accepted only after the first has closed.
 		const accepted = (): number => inputs.filter(({ type }) => type === 'accept').length;
 		await vi.waitUntil(
 			async () => {
@@ -85,7 +85,7 @@ describe('port', () => {
 		expect(transport.faults.ACCEPT_LIMIT).toBeGreaterThan(0);
 	});
 
-	it('nothing listens on TCP without streams, and an opened stream fails on a later turn', async () => {
+	it('without streams, does not listen on TCP and fails opened streams asynchronously', async () => {
 		const { transport, address, inputs } = await open({ streams: false });
 		expect(await listensOnTcp(address)).toBe(false);
 		transport.perform({ type: 'open', stream: 1, to: address });
@@ -97,8 +97,8 @@ describe('port', () => {
 	});
 });
 
-describe('open refuses', () => {
-	it('a UDP port that is in use', async () => {
+describe('open', () => {
+	it('rejects when the UDP port is in use', async () => {
 		const { address } = await open({ streams: false });
 		const error = await openingError({ port: address.port });
 		expect(error.code).toBe('NET_ADDRESS_IN_USE');
@@ -106,7 +106,7 @@ describe('open refuses', () => {
 		expect(error.cause).toMatchObject({ code: 'EADDRINUSE' });
 	});
 
-	it('a TCP port that is in use, and then holds UDP no longer', async () => {
+	it('rejects when the TCP port is in use, and releases the UDP port', async () => {
 		const server = createServer().listen(0, HOST);
 		await once(server, 'listening');
 		closers.push(async () => server.close());
@@ -117,13 +117,13 @@ describe('open refuses', () => {
 		await open({ port, streams: false });
 	});
 
-	it.each(['192.0.2.1', '2001:db8::1'])('%s, which is no address of this host', async (host) => {
+	it.each(['192.0.2.1', '2001:db8::1'])('rejects %s, which is not an address of this host', async (host) => {
 		const error = await openingError({ host });
 		expect(error.code).toBe('NET_ADDRESS_UNAVAILABLE');
 		expect(error.message).toBe(`${host} is not an address of this host`);
 	});
 
-	it('to go on when it is closed meanwhile, and frees the port', async () => {
+	it('rejects and frees the port when the transport is closed while opening', async () => {
 		const { address, transport } = await open();
 		await transport.close();
 		const again = createNodeTransport({ host: HOST, port: address.port, streams: true });
@@ -144,7 +144,7 @@ describe('options', () => {
 });
 
 describe('dual stack', () => {
-	it('`::` takes IPv4 too and names IPv4 peers by their IPv4 address, on packets and streams', async () => {
+	it('`::` accepts IPv4 packets and streams, and reports unmapped peer addresses', async () => {
 		const dual = await open({ host: '::' });
 		const four = await open();
 		four.transport.perform({ type: 'packet', to: { host: HOST, port: dual.address.port }, bytes: new Uint8Array(3) });
@@ -154,7 +154,7 @@ describe('dual stack', () => {
 		expect(dual.inputs).toContainEqual({ type: 'accept', stream: 2, from: { host: HOST, port: expect.any(Number) } });
 	});
 
-	it('packets and streams leave from the bound address, so that an allow list of the peer knows both by it', async () => {
+	it('sends packets and streams from the bound address, as allow lists require', async () => {
 		const here = await open({ host: '127.0.0.2' });
 		const there = await open();
 		here.transport.perform({ type: 'packet', to: there.address, bytes: new Uint8Array(3) });
@@ -176,7 +176,7 @@ describe('dual stack', () => {
 		expect(six.inputs[0]).toMatchObject({ from: { host: '::1', port } });
 	});
 
-	it('counts a packet of an IPv4 socket to IPv6', async () => {
+	it('counts a fault when an IPv4 socket sends to an IPv6 address', async () => {
 		const four = await open();
 		four.transport.perform({ type: 'packet', to: { host: '::1', port: 7_946 }, bytes: new Uint8Array(3) });
 		await until('the error is counted', () => four.transport.faults.EAFNOSUPPORT === 1);
@@ -184,7 +184,7 @@ describe('dual stack', () => {
 });
 
 describe('faults', () => {
-	it('defect 26: goes on receiving after packets that nobody took (ICMP port unreachable)', async () => {
+	it('keeps receiving after ICMP port unreachable', async () => {
 		const { transport, address, inputs } = await open();
 		const gone = await open();
 		await gone.transport.close();
@@ -197,7 +197,7 @@ describe('faults', () => {
 		sender.close();
 	});
 
-	it.each(['ECONNREFUSED', 'EPERM'])('defect 26: goes on receiving after a read error %s', async (code) => {
+	it.each(['ECONNREFUSED', 'EPERM'])('keeps receiving after the read error %s', async (code) => {
 		const sockets: Socket[] = [];
 		const collect = (message: unknown): void => void sockets.push((message as { socket: Socket }).socket);
 		subscribe('udp.socket', collect);
@@ -209,7 +209,7 @@ describe('faults', () => {
 		expect(transport.faults).toMatchObject({ [code]: 1 });
 	});
 
-	it('a packet that the operating system refuses is counted by its code, and the next one goes', async () => {
+	it('counts a send error by its code, and sends the next packet', async () => {
 		const { transport, address, inputs } = await open();
 		transport.perform({ type: 'packet', to: { host: LOOPBACK_BROADCAST, port: 7_946 }, bytes: new Uint8Array(1) });
 		transport.perform({ type: 'packet', to: address, bytes: new Uint8Array(2) });
@@ -218,7 +218,7 @@ describe('faults', () => {
 		expect(Object.values(refused)).toEqual([1]);
 	});
 
-	it('a refusal after many packets that went well is noticed, and what follows it is counted each', async () => {
+	it('detects send errors after many successful packets, and then counts each one', async () => {
 		const { transport, address, inputs } = await open();
 		const send = (host: string): void =>
 			transport.perform({ type: 'packet', to: { host, port: address.port }, bytes: new Uint8Array(1) });
@@ -236,8 +236,8 @@ describe('faults', () => {
 		await until('the errors are counted', () => refused() === 11);
 	});
 
-	it('a stream to somebody who never answers fails in time', async () => {
-		// The kernel takes connections for a listener that is blocked until its backlog is full; then it drops them.
+	it('fails a connection attempt with ETIMEDOUT when the peer does not respond', async () => {
+		// The kernel queues connections for a blocked listener until its backlog is full, and then drops them.
 		const code = `
 			const { parentPort } = require('node:worker_threads');
 			const server = require('node:net').createServer().listen({ port: 0, host: '${HOST}', backlog: 1 }, () => {

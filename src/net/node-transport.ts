@@ -54,7 +54,7 @@ class NodeTransport implements Transport {
 	}
 
 	async open(deliver: (input: NetworkInput) => void): Promise<Address> {
-		if (this.#opening || this.#closed) throw new Error('a transport is opened once');
+		if (this.#opening || this.#closed) throw new Error('a transport can only be opened once');
 		this.#opening = this.#bind((input) => {
 			if (this.#sockets) deliver(input);
 		});

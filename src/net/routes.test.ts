@@ -1,4 +1,4 @@
-// Which address of a host is told to others, and which wildcard it binds.
+// The choice of the default advertised address and bind address.
 
 import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
@@ -28,7 +28,7 @@ const twoNetworks = host(
 );
 
 describe('defaultAdvertiseHost', () => {
-	it.each(['0.0.0.0', '::'])('bound to %s: an external address of this host, or nothing', async (bindHost) => {
+	it.each(['0.0.0.0', '::'])('returns an external address of this host, if any, when bound to %s', async (bindHost) => {
 		const found = await defaultAdvertiseHost(bindHost);
 		if (found === undefined) expect(firstExternalHost('IPv4')).toBeUndefined();
 		else expect([isOwnHost(found), isLoopback(found), isWildcard(found)]).toEqual([true, false, false]);
@@ -49,7 +49,7 @@ describe('defaultAdvertiseHost', () => {
 		expect(await defaultAdvertiseHost(bindHost, peers, undefined, twoNetworks)).toBe(expected);
 	});
 
-	it('without a default route it is the first external address', async () => {
+	it('returns the first external address if there is no default route', async () => {
 		const routes = host({ '10.9.': '10.9.0.1' }, ['10.9.0.1/24'], ['172.17.0.1/16']);
 		expect(await defaultAdvertiseHost('0.0.0.0', [], undefined, routes)).toBe('10.9.0.1');
 	});
@@ -60,7 +60,7 @@ describe('defaultAdvertiseHost', () => {
 		expect(await defaultAdvertiseHost('::', ['10.0.2.3'], '127.0.0.1', twoNetworks)).toBe('10.0.2.15');
 	});
 
-	it('stays otherwise, also when IPv6 has chosen another temporary address', async () => {
+	it('keeps a usable address, even after IPv6 has chosen another temporary one', async () => {
 		expect(await defaultAdvertiseHost('::', [], '192.168.33.11', twoNetworks)).toBe('192.168.33.11');
 		expect(await defaultAdvertiseHost('::', ['10.0.2.3', 'fdaa::2'], 'fdaa::1', twoNetworks)).toBe('fdaa::1');
 		const temporary = host({ 'fdaa:': 'fdaa::2222' }, [], ['fdaa::1111/64', 'fdaa::2222/64']);

@@ -10,7 +10,7 @@ export interface StreamOptions {
 	/** Time limit for a connection attempt, which then fails with `ETIMEDOUT`. Default 10,000. */
 	readonly connectTimeoutMs?: number;
 	/**
-	 * Maximum number of incoming connections; further ones are reset and counted. Default 256: twice what the machine
+	 * Maximum number of incoming connections; further ones are reset and counted. Default 256: twice what the state machine
 	 * serves, because some are still closing.
 	 */
 	readonly maxAcceptedStreams?: number;
@@ -30,7 +30,7 @@ export const STREAM_DEFAULTS: Required<StreamOptions> = {
 	maxBufferedBytes: 64 * 1024 * 1024,
 };
 
-/** The report of a stream that failed for this reason, a code as those of the operating system. */
+/** The input that reports a failed stream. `reason` is an error code such as `ECONNRESET`. */
 export function streamFailure(stream: StreamId, reason: string): NetworkInput {
 	return { type: 'fail', stream, reason, ...(reason === 'ECONNREFUSED' && { refused: true }) };
 }

@@ -28,7 +28,7 @@ export class TcpStreams implements Streams {
 	readonly #options: Required<StreamOptions>;
 	/** Connections use the bound address as their source, as packets do, because a peer's allow list checks both. */
 	readonly #from: { readonly localAddress?: string };
-	/** Streams that the machine still uses. Nothing is delivered for others. */
+	/** Streams that the state machine still uses. Nothing is delivered for others. */
 	readonly #streams = new Map<StreamId, Stream>();
 	/** All open sockets, including those that are being closed. */
 	readonly #sockets = new Set<Socket>();
@@ -73,7 +73,7 @@ export class TcpStreams implements Streams {
 			return;
 		}
 		const stream = this.#streams.get(output.stream);
-		// The stream has ended before the machine's output arrived.
+		// The stream has ended before the state machine's output arrived.
 		if (!stream) return;
 		switch (output.type) {
 			case 'write':
@@ -145,7 +145,7 @@ export class TcpStreams implements Streams {
 		stream.ended = true;
 		const { socket } = stream;
 		socket.end();
-		// The machine no longer times this stream out, so a peer that neither reads nor closes could keep it open for
+		// The state machine no longer times this stream out, so a peer that neither reads nor closes could keep it open for
 		// ever.
 		const timer = setTimeout(() => socket.destroy(), this.#options.lingerMs);
 		socket.once('close', () => clearTimeout(timer));

@@ -16,10 +16,10 @@ const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
  */
 const SEND_QUEUE_PACKETS = 1_024;
 /**
- * After this many successful packets, only one in as many is sent with a callback, until one fails. A callback costs
- * more than the rest of sending a packet.
+ * After 64 successful sends, only every 64th packet gets a callback, until one fails. A callback costs more than the
+ * send itself.
  */
-const ASKED_EVERY = 64;
+const CALLBACK_EVERY = 64;
 /** How long `close` waits for unsent packets. */
 const CLOSE_TIMEOUT_MS = 200;
 
@@ -29,7 +29,7 @@ export class UdpSocket {
 	/** One callback for all packets, to avoid allocating a closure for each. */
 	readonly #sent: (error: Error | null) => void;
 	/** Packets sent since the last error. */
-	#well = 0;
+	#sinceError = 0;
 	#closed = false;
 
 	private constructor(socket: Socket, faults: Faults, deliver: (input: NetworkInput) => void) {
@@ -37,11 +37,11 @@ export class UdpSocket {
 		this.#faults = faults;
 		this.#sent = (error) => {
 			if (!error || this.#closed) return;
-			this.#well = 0;
+			this.#sinceError = 0;
 			countError(faults, error);
 		};
 		// An error of one read or write (ECONNREFUSED, EPERM …) does not affect the next one, so the socket stays open. A
-		// node that stopped receiving would accuse the others.
+		// node that stopped receiving would suspect all other members.
 		socket.on('error', (error) => countError(faults, error));
 		socket.on('message', (message, { address, family, port }: RemoteInfo) => {
 			if (this.#closed) return;
@@ -83,7 +83,7 @@ export class UdpSocket {
 		return this.#socket.getSendQueueCount?.() ?? 0;
 	}
 
-	/** Sends one packet. Errors are counted; of several in a row, the first after 64 packets at the latest. */
+	/** Sends one packet. Errors are counted; a persistent error is detected within 64 packets. */
 	send(to: Address, bytes: Uint8Array): void {
 		if (this.#closed) return;
 		// Node would send to this host if `host` is empty.
@@ -96,9 +96,9 @@ export class UdpSocket {
 			return;
 		}
 		try {
-			const asked = this.#well < ASKED_EVERY || this.#well % ASKED_EVERY === 0;
-			this.#well++;
-			this.#socket.send(bytes, to.port, to.host, asked ? this.#sent : undefined);
+			const withCallback = this.#sinceError < CALLBACK_EVERY || this.#sinceError % CALLBACK_EVERY === 0;
+			this.#sinceError++;
+			this.#socket.send(bytes, to.port, to.host, withCallback ? this.#sent : undefined);
 		} catch (error) {
 			countError(this.#faults, error);
 		}

@@ -1,4 +1,4 @@
-// Bodies of actions: what is accepted, and that every error says where.
+// Validation of action bodies, with errors that name the invalid field.
 
 import { describe, expect, it } from 'vitest';
 import { optionalCount, optionalText, parseBody, textList } from './body.ts';
@@ -6,7 +6,7 @@ import { optionalCount, optionalText, parseBody, textList } from './body.ts';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe('parseBody', () => {
-	it('takes an empty body as an empty object', () => {
+	it('treats an empty body as an empty object', () => {
 		expect(parseBody(new Uint8Array(0), ['key'])).toEqual({});
 		expect(parseBody(bytes(' {} '), [])).toEqual({});
 	});
@@ -17,24 +17,24 @@ describe('parseBody', () => {
 		['"x"', 'body: "x" is not an object'],
 		['{"kee":1}', 'body.kee is unknown; known: key, count'],
 		['{"__proto__":{"key":"x"}}', 'body.__proto__ is unknown; known: key, count'],
-	])('refuses %s', (text, message) => {
+	])('rejects %s', (text, message) => {
 		expect(() => parseBody(bytes(text), ['key', 'count'])).toThrow(
 			expect.objectContaining({ code: 'INVALID_ARGUMENT', message }),
 		);
 	});
 
-	it('says where JSON breaks', () => {
+	it('reports a JSON syntax error without quoting the input', () => {
 		expect(() => parseBody(bytes('{"key": }'), ['key'])).toThrow(/^body: not JSON: .*}/);
 		for (const broken of ['{"key": "secret', '"secret" x', '{"a": secret}', `{"a": ${'1'.repeat(50)} secret}`]) {
 			expect(() => parseBody(bytes(broken), ['key']), broken).toThrow(/^body: not JSON: (?!.*secret)/s);
 		}
 	});
 
-	it('refuses bytes that are not UTF-8', () => {
+	it('rejects bytes that are not UTF-8', () => {
 		expect(() => parseBody(Uint8Array.of(0x7b, 0xff, 0x7d), [])).toThrow('body: not UTF-8');
 	});
 
-	it('says that an action takes no body', () => {
+	it('rejects a body for an action without parameters', () => {
 		expect(() => parseBody(bytes('{"x":1}'), [])).toThrow('body.x is unknown; the body must be empty');
 	});
 });
@@ -55,11 +55,11 @@ describe('fields', () => {
 		[() => textList({}, 'addresses', 2, 9), 'body.addresses: nothing is not a list of 1 to 2 texts'],
 		[() => textList({ addresses: [] }, 'addresses', 2, 9), 'body.addresses: [] is not a list of 1 to 2 texts'],
 		[() => textList({ addresses: ['a', 7] }, 'addresses', 2, 9), 'body.addresses[1]: 7 is not a text'],
-	])('%# are refused with their place', (read, message) => {
+	])('rejects an invalid field and names it: case %#', (read, message) => {
 		expect(read).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT', message }));
 	});
 
-	it('shorten a long value in the message', () => {
+	it('truncates a long value in the error message', () => {
 		expect(() => optionalCount({ count: 'x'.repeat(9_999) }, 'count', 9)).toThrow(/^.{60,120}$/);
 	});
 });

@@ -8,7 +8,7 @@ import type { KeysRequest, KeysResult } from './keys.ts';
 
 export type Tags = Readonly<Record<string, string>>;
 
-/** What the actions ask of the node beyond its status. */
+/** Read-only operations that need a running node. */
 export interface NodeQueries {
 	/** Asks members whose view differs for their ring. */
 	compareRings(): Promise<readonly RingDifference[]>;
@@ -16,7 +16,7 @@ export interface NodeQueries {
 	examine(request: { readonly only?: readonly string[]; readonly peer?: string }): Promise<object>;
 }
 
-/** The same, and the changes. */
+/** All operations, including those that change the node. */
 export interface NodeCommands extends NodeQueries {
 	/** Contacts peers given as `host:port`. Returns one answer per peer, even if all failed. */
 	join(peers: string[]): Promise<readonly JoinAnswer[]>;

@@ -3,7 +3,7 @@
 import { type EventPage, eventPage, type StatusSource } from '../../status/index.ts';
 
 export interface EventsObject extends EventPage {
-	/** Whose log it is. */
+	/** Name of the node that recorded the events. */
 	readonly self: string;
 }
 
@@ -18,14 +18,14 @@ export async function* eventPages(
 	{ since, follow, stop }: { readonly since: number; readonly follow: boolean; readonly stop: AbortSignal },
 ): AsyncGenerator<EventsObject> {
 	const self = source.self.name;
-	const bell = follow ? new Bell(source, stop) : undefined;
+	const waiter = follow ? new EventWaiter(source, stop) : undefined;
 	try {
 		let page = eventPage(source, since);
 		yield { self, ...page };
 		let sentAt = performance.now();
-		while (bell && !stop.aborted) {
-			await bell.rung(BEAT_MS);
-			await bell.pause(GATHER_MS);
+		while (waiter && !stop.aborted) {
+			await waiter.next(BEAT_MS);
+			await waiter.pause(GATHER_MS);
 			page = eventPage(source, page.last);
 			const beat = !stop.aborted && performance.now() - sentAt >= BEAT_MS;
 			if (page.events.length === 0 && !page.missed && !beat) continue;
@@ -33,34 +33,34 @@ export async function* eventPages(
 			sentAt = performance.now();
 		}
 	} finally {
-		bell?.hang();
+		waiter?.close();
 	}
 }
 
 /** Signals new events. All waits end when `stop` aborts. */
-class Bell {
-	readonly hang: () => void;
+class EventWaiter {
+	readonly close: () => void;
 	readonly #stop: AbortSignal;
-	#rang = false;
+	#pending = false;
 	#wake: (() => void) | undefined;
 
 	constructor(source: StatusSource, stop: AbortSignal) {
 		this.#stop = stop;
-		this.hang = source.onEvent(() => {
-			this.#rang = true;
+		this.close = source.onEvent(() => {
+			this.#pending = true;
 			this.#wake?.();
 		});
 	}
 
 	/** Waits for an event since the last call, but no longer than this time. */
-	async rung(mostMs: number): Promise<void> {
-		if (!this.#rang) {
+	async next(mostMs: number): Promise<void> {
+		if (!this.#pending) {
 			await this.#wait(mostMs, (wake) => {
 				this.#wake = wake;
 			});
 		}
 		this.#wake = undefined;
-		this.#rang = false;
+		this.#pending = false;
 	}
 
 	pause(ms: number): Promise<void> {

@@ -1,4 +1,4 @@
-// actions: what the status API can be asked, over gRPC and HTTP.
+// actions: the operations of the status API, shared by gRPC and HTTP.
 export { ACTIONS, findAction, runAction } from './actions.ts';
 export { parseBody } from './body.ts';
 export type {

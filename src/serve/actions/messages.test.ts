@@ -1,4 +1,4 @@
-// Messages over the status API: how their data, their senders and their failures look in JSON.
+// The JSON form of message payloads, senders and failures in the status API.
 
 import { describe, expect, it } from 'vitest';
 import { COMMANDS } from '../../../test/support/flight-server.ts';
@@ -22,7 +22,7 @@ function context(messages: Partial<ActionContext['commands']['messages']>): Acti
 }
 
 describe('messages', () => {
-	it('are published as text; where nobody confirms, nothing is claimed', async () => {
+	it('publishes text, and reports a null count when deliveries are not acknowledged', async () => {
 		const sent: unknown[] = [];
 		const answer = publish(
 			context({
@@ -38,7 +38,7 @@ describe('messages', () => {
 		await expect(publish(context({}), { data: 'v2' })).rejects.toThrow('body.topic: nothing is not a text');
 	});
 
-	it('are answered with text, with base64 where it is none, or with the reason why not', async () => {
+	it('returns query responses as text, as base64 if binary, or as an error', async () => {
 		const reason = new MeshError('MESH_NO_HANDLER', 'nobody handles it');
 		const results = [
 			{ from: 'a', status: 'fulfilled', value: message(Buffer.from('0.5')) },
@@ -54,7 +54,7 @@ describe('messages', () => {
 		});
 	});
 
-	it('are heard from now on until the listener stops', async () => {
+	it('streams published messages until the subscriber aborts', async () => {
 		const listeners = new Set<(message: Message) => unknown>();
 		const stop = new AbortController();
 		const heard = hear(

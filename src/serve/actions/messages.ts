@@ -1,4 +1,4 @@
-// Messages between members, asked for over the status API: their data is text, or base64 where it is none.
+// The messaging actions of the status API. Payloads are text, or base64 if they are not valid UTF-8.
 
 import { isUtf8 } from 'node:buffer';
 import type { Message } from '../../mesh/index.ts';
@@ -10,19 +10,19 @@ const MAX_DATA_BYTES = 1_048_576;
 const MAX_MEMBERS = 1_024;
 const MAX_NAME_BYTES = 255;
 const MAX_TIMEOUT_MS = 600_000;
-/** Messages that a slow reader may be behind; the oldest are dropped. */
+/** Maximum number of messages queued for a slow reader; the oldest are dropped. */
 const MAX_BEHIND = 1_000;
 
 /** The data of a message. */
 export type MessageData = { readonly text: string } | { readonly base64: string };
 
-/** `told` of the `of` other members have it; null in a Serf cluster, where nobody confirms. */
+/** `told` counts the acknowledgements from the `of` other members. It is null in a Serf cluster, which sends none. */
 export interface PublishAnswer {
 	readonly told: number | null;
 	readonly of: number;
 }
 
-/** What each member answered, or why it did not. */
+/** The response or error of each member. */
 export interface QueryAnswer {
 	readonly answers: readonly ({ readonly from: string } & (
 		| MessageData
@@ -30,7 +30,7 @@ export interface QueryAnswer {
 	))[];
 }
 
-/** `from` is null for events of a Serf cluster, which do not tell it. */
+/** `from` is null for Serf user events, which do not identify their sender. */
 export type HeardMessage = { readonly topic: string; readonly from: string | null } & MessageData;
 
 export async function publish({ commands }: ActionContext, body: Body): Promise<PublishAnswer> {

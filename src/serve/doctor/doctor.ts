@@ -110,7 +110,7 @@ export class Doctor {
 				if (targets.length === 0) return [];
 				return measurePaths(await pinger(), targets, { waitMs: pingWaitMs(source), streams });
 			}),
-			views: once(() => ask(peer ? [peer] : whomToAsk(source.members, source.self.name))),
+			views: once(() => ask(peer ? [peer] : membersToQuery(source.members, source.self.name))),
 			ask,
 		};
 	}
@@ -127,7 +127,7 @@ export class Doctor {
 const MAX_RUNS = 4;
 
 /** Dead members first: if one of them answers, there was a partition and not a crash. */
-function whomToAsk(members: readonly Member[], self: string): readonly Member[] {
+function membersToQuery(members: readonly Member[], self: string): readonly Member[] {
 	const asked = members.filter(({ name, own, state }) => own && name !== self && state !== 'left');
 	const dead = sample(
 		asked.filter(({ state }) => state === 'dead'),

@@ -1,4 +1,4 @@
-// What silence on UDP is taken for, by what TCP and others say.
+// The likely cause of unanswered UDP pings, given the results of TCP and indirect pings.
 
 import { expect, it } from 'vitest';
 import { type PathCause, pathCause } from './path-cause.ts';
@@ -12,7 +12,7 @@ function silent(tcp: StreamAnswer | undefined, reached = 0): Path {
 
 it.each<[PathCause['code'], Path]>([
 	['udp-blocked', silent('answered')],
-	// Others may reach it by UDP: then it is this path alone, but TCP passes, so it is a filter and no broken route.
+	// Other members reach the target over UDP, but TCP works from here, so the cause is a filter and not a route.
 	['udp-blocked', silent('answered', 2)],
 	['path', silent('unreachable', 1)],
 	['path', silent(undefined, 2)],
@@ -21,13 +21,13 @@ it.each<[PathCause['code'], Path]>([
 	['not-ours', silent('hung-up')],
 	['cut-off', silent('unreachable')],
 	['unknown', silent(undefined)],
-])('%s', (code, path) => {
+])('diagnoses %s and suggests a next step', (code, path) => {
 	const cause = pathCause(path);
 	expect(cause.code).toBe(code);
 	expect(cause.try.length).toBeGreaterThan(0);
 });
 
-it('names a node of the original Longbow whose packets were refused', () => {
+it('identifies a node of the original Longbow by its rejected packets', () => {
 	const refused = [{ code: 'original-longbow', host: '10.0.0.2', count: 3, detail: '' }] as const;
 	expect(pathCause(silent('refused'), refused).why).toContain('a node of the original Longbow');
 });

@@ -11,7 +11,7 @@ export interface PathCause {
 	readonly try: readonly Text[];
 }
 
-/** The target must not have answered any ping over UDP. `refused`: the packets that this node refused recently. */
+/** The target must not have answered any ping over UDP. `refused`: the packets that this node rejected recently. */
 export function pathCause(path: Path, refused: readonly Rejection[] = []): PathCause {
 	const { target, tcp, helpers } = path;
 	const where = formatAddress(target.address);
@@ -19,7 +19,7 @@ export function pathCause(path: Path, refused: readonly Rejection[] = []): PathC
 	if (tcp !== 'answered' && refused.some((each) => each.code === 'original-longbow' && each.host === host)) {
 		return {
 			code: 'not-ours',
-			why: `On ${host} runs a node of the original Longbow, which speaks another protocol.`,
+			why: `${host} runs a node of the original Longbow, which speaks another protocol.`,
 			try: ['name members of longbow-mesh as peers; docs/operating.md#coming-from-longbow'],
 		};
 	}

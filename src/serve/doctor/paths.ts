@@ -22,7 +22,7 @@ export interface PathOptions {
 	readonly streams: boolean;
 }
 
-/** Several, because a packet can be lost. */
+/** Pings per target, to tolerate packet loss. */
 const PINGS = 3;
 const MOST_HELPERS = 2;
 const TCP_WAIT_MS = 1_500;

@@ -92,7 +92,7 @@ function seenBy(members: unknown, ring: unknown, source: StatusSource): SeenByPe
 }
 
 function strange(): FlightError {
-	return new FlightError('INTERNAL', 'the answer is not that of an agent');
+	return new FlightError('INTERNAL', 'the response is not from an agent');
 }
 
 /** The names of live members, sorted, as {@link SeenByPeer.live}. */

@@ -1,4 +1,4 @@
-// Pings of the doctor against a real mesh on loopback, and how long its packets are on the wire.
+// The doctor's pings against a real mesh on loopback, and their packet sizes.
 
 import { createSocket } from 'node:dgram';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -28,7 +28,7 @@ async function pinger(options: Partial<PingerOptions> = {}): Promise<Pinger> {
 }
 
 describe('Pinger', () => {
-	it('measures a round trip, and changes nothing in whom it asks', async () => {
+	it('measures a round trip without changing the member list of the target', async () => {
 		const a = await mesh('a');
 		const doctor = await pinger();
 		const { digest } = a.status;
@@ -37,20 +37,20 @@ describe('Pinger', () => {
 		expect(a.status.digest).toEqual(digest);
 	});
 
-	it('is not answered under another name, label or key', async () => {
+	it('gets no ack with a wrong name, label or key', async () => {
 		const a = await mesh('a');
 		expect(await (await pinger()).ping(a.address, 'b', SOON)).toBeUndefined();
 		expect(await (await pinger({ wire: { label: 'x' } })).ping(a.address, 'a', SOON)).toBeUndefined();
 		expect(await (await pinger({ wire: { keyring: new Keyring(KEYS) } })).ping(a.address, 'a', SOON)).toBeUndefined();
 	});
 
-	it('bears label and keys', async () => {
+	it('uses the configured label and keys', async () => {
 		const a = await mesh('a', { label: 'prod', keys: KEYS });
 		const doctor = await pinger({ wire: { label: 'prod', keyring: new Keyring(KEYS) } });
 		expect(await doctor.ping(a.address, 'a', { ...WAIT, bytes: 1_400 })).toBeGreaterThan(0);
 	});
 
-	it('lets a member ask another one: ack, or nack where nobody is', async () => {
+	it('gets an ack from an indirect ping, or a nack if the target is down', async () => {
 		const a = await mesh('a');
 		const b = await mesh('b', { seeds: [`127.0.0.1:${a.address.port}`] });
 		const c = await mesh('c', { seeds: [`127.0.0.1:${a.address.port}`] });
@@ -62,17 +62,20 @@ describe('Pinger', () => {
 		expect(await doctor.pingThrough(b.address, gone, WAIT.waitMs)).toBe('nack');
 	});
 
-	it.each([508, 1_100, 1_200, 1_400, 1_472])('sends exactly %d bytes, whatever layers there are', async (bytes) => {
-		const socket = createSocket('udp4');
-		closers.push(async () => socket.close());
-		await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
-		const { port } = socket.address();
-		const lengths: number[] = [];
-		socket.on('message', (packet) => lengths.push(packet.length));
-		for (const wire of [{}, { label: 'prod' }, { label: 'prod', keyring: new Keyring(KEYS) }]) {
-			const doctor = await pinger({ wire });
-			await doctor.ping({ host: '127.0.0.1', port }, 'longbow-0', { waitMs: 20, bytes });
-		}
-		await expect.poll(() => lengths, { timeout: 30_000 }).toEqual([bytes, bytes, bytes]);
-	});
+	it.each([508, 1_100, 1_200, 1_400, 1_472])(
+		'sends exactly %d bytes, including label and encryption',
+		async (bytes) => {
+			const socket = createSocket('udp4');
+			closers.push(async () => socket.close());
+			await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
+			const { port } = socket.address();
+			const lengths: number[] = [];
+			socket.on('message', (packet) => lengths.push(packet.length));
+			for (const wire of [{}, { label: 'prod' }, { label: 'prod', keyring: new Keyring(KEYS) }]) {
+				const doctor = await pinger({ wire });
+				await doctor.ping({ host: '127.0.0.1', port }, 'longbow-0', { waitMs: 20, bytes });
+			}
+			await expect.poll(() => lengths, { timeout: 30_000 }).toEqual([bytes, bytes, bytes]);
+		},
+	);
 });

@@ -1,4 +1,4 @@
-// Whose ring differs: members with another view are asked over real connections.
+// Comparison of rings with members whose view differs, over real connections.
 
 import { afterEach, expect, it } from 'vitest';
 import { closeAll, serveFlight } from '../../../test/support/flight-server.ts';
@@ -9,7 +9,7 @@ afterEach(closeAll);
 
 const DIGEST = '03be44d0000000aa';
 
-it('names what the other one lacks and adds, and says who could not be asked', async () => {
+it('lists the missing and extra members of a ring, and reports unreachable peers', async () => {
 	const theirs = testSource([testMember('b'), testMember('a'), testMember('d')]);
 	const ring = { ...theirs.ring, fingerprint: '9a01be77000000bb' };
 	const other = await serveFlight({ source: Object.defineProperty(theirs, 'ring', { value: ring }) });
@@ -30,7 +30,7 @@ it('names what the other one lacks and adds, and says who could not be asked', a
 	]);
 });
 
-it('leaves out whose ring is the same by the time it answers', async () => {
+it('omits a member whose ring matches by the time it responds', async () => {
 	const theirs = testSource([testMember('b'), testMember('a')]);
 	const other = await serveFlight({ source: theirs });
 	const ours = testSource([testMember('a'), testMember('b', { tags: { meta: other.address } })]);

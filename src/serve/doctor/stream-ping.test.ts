@@ -1,4 +1,4 @@
-// The ways in which a ping over TCP is answered, and the ways in which it is not.
+// The possible results of a TCP ping.
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
@@ -15,7 +15,7 @@ afterEach(async () => {
 	for (const close of closers.splice(0).reverse()) await close();
 });
 
-/** The port of a server that does this with each connection. */
+/** Starts a server that calls `connected` for each connection, and returns its port. */
 async function serve(connected: (socket: Socket) => void): Promise<number> {
 	const sockets = new Set<Socket>();
 	const server = createServer((socket) => {
@@ -36,7 +36,7 @@ async function serve(connected: (socket: Socket) => void): Promise<number> {
 const ping = (port: number, waitMs = WAIT_MS) => pingStream(codec, { host: '127.0.0.1', port }, 'a', waitMs);
 
 describe('pingStream', () => {
-	it('answered: by a member; hung-up: by a member with another label', async () => {
+	it('returns answered for a member, and hung-up if its label differs', async () => {
 		const options = { name: 'a', bindHost: '127.0.0.1', port: 0 };
 		const [a, other] = await Promise.all([createMesh(options), createMesh({ ...options, label: 'x' })]);
 		closers.push(
@@ -47,17 +47,17 @@ describe('pingStream', () => {
 		expect(await ping(other.address.port)).toBe('hung-up');
 	});
 
-	it('refused: nobody listens', async () => {
+	it('returns refused for a closed port', async () => {
 		const port = await serve((socket) => socket.destroy());
 		await closers.pop()?.();
 		expect(await ping(port)).toBe('refused');
 	});
 
-	it('silent: a process that does not run', async () => {
+	it('returns silent when the peer accepts but does not respond', async () => {
 		expect(await ping(await serve(() => undefined), 50)).toBe('silent');
 	});
 
-	it('hung-up: another protocol', async () => {
+	it('returns hung-up for another protocol or a reset', async () => {
 		expect(await ping(await serve((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')))).toBe('hung-up');
 		expect(await ping(await serve((socket) => socket.resetAndDestroy()))).toBe('hung-up');
 	});

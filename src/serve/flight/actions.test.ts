@@ -1,4 +1,4 @@
-// Each action as a client gets it: its answer, and what it says of a bad request.
+// The response of each action, and its errors for invalid requests.
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { COMMANDS, callFlight as call, closeAll, serveFlight as serve } from '../../../test/support/flight-server.ts';
@@ -19,17 +19,17 @@ describe('actions', () => {
 		]);
 	});
 
-	it('MeshIdentity is the node itself', async () => {
+	it('MeshIdentity returns the local node', async () => {
 		expect(await call(await serve(), 'MeshIdentity')).toMatchObject({ ID: 'b', Addr: '10.0.0.1:7946', Status: 0 });
 	});
 
-	it('cluster-status is this node, all members, and their number', async () => {
+	it('cluster-status returns the local node, all members and their count', async () => {
 		const answer = (await call(await serve(), 'cluster-status')) as { self: MemberObject; members: MemberObject[] };
 		expect(answer).toMatchObject({ self: { ID: 'b' }, count: 3 });
 		expect(answer.members.map(({ ID }) => ID)).toEqual(['a', 'b', 'zoë']);
 	});
 
-	it('MeshInfo tells all of this node, what it measures of another one, and knows nobody else', async () => {
+	it('MeshInfo describes the local node or a peer, and rejects an unknown member', async () => {
 		const server = await serve();
 		expect(await call(server, 'MeshInfo')).toMatchObject({
 			schema: 1,
@@ -54,7 +54,7 @@ describe('actions', () => {
 		await expect(call(server, 'MeshInfo', { member: 'nobody' })).rejects.toMatchObject(unknown);
 	});
 
-	it('MeshViews has a row a member, in the order of their names', async () => {
+	it('MeshViews returns one row per member, sorted by name', async () => {
 		expect(await call(await serve(), 'MeshViews')).toMatchObject({
 			self: 'b',
 			digest: '7f3a91c2000000ff',
@@ -68,7 +68,7 @@ describe('actions', () => {
 		});
 	});
 
-	it('MeshRing gives the part of every owner, one in detail, or the owners of a key', async () => {
+	it('MeshRing returns all shares, the details of one member, or the owners of a key', async () => {
 		const server = await serve();
 		const ring = { schema: 1, self: 'b', fingerprint: 'c41f08d2c41f08d2', size: 3, of: 1, agree: 1 };
 		const share = { weight: 1, share: 1 / 3, fair: 1, heirs: 2, most: 1 / 3 };
@@ -81,7 +81,7 @@ describe('actions', () => {
 		await expect(call(server, 'MeshRing', { member: 'x' })).rejects.toMatchObject({ code: 'NOT_FOUND' });
 	});
 
-	it('MeshRing asks the others for theirs on request alone', async () => {
+	it('MeshRing compares rings with other members only if diff is true', async () => {
 		const differing = [
 			{ member: 'a', digest: 'd', since: 's', fingerprint: 'f', problem: null, lacks: ['zoë'], adds: [] },
 		];
@@ -90,7 +90,7 @@ describe('actions', () => {
 		expect(await call(server, 'MeshRing', { diff: false })).not.toHaveProperty('differing');
 	});
 
-	it('MeshWhy explains a member, and knows nobody else', async () => {
+	it('MeshWhy explains the state of a member and rejects an unknown one', async () => {
 		const server = await serve();
 		expect(await call(server, 'MeshWhy', { member: 'zoë' })).toMatchObject({
 			schema: 1,
@@ -105,7 +105,7 @@ describe('actions', () => {
 		await expect(call(server, 'MeshWhy')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
 	});
 
-	it('MeshWhy explains what was at a time, and says where its record begins', async () => {
+	it('MeshWhy explains a past state and rejects a time before the first record', async () => {
 		const server = await serve();
 		const asked = (at: unknown) => call(server, 'MeshWhy', { member: 'zoë', at });
 		expect(await asked('2026-11-22T15:02:30.004+01:00')).toMatchObject({
@@ -121,7 +121,7 @@ describe('actions', () => {
 		await expect(asked(1)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
 	});
 
-	it('DiscoveryStatus tells what each provider found and what is wrong with it', async () => {
+	it('DiscoveryStatus reports the addresses and the problem of each provider', async () => {
 		const [one, two] = [1, 2].map((last) => ({ host: `10.0.0.${last}`, port: 7946 })) as [Address, Address];
 		const problem = { code: 'unresolved', text: 'b.example does not exist' } as const;
 		const discovery = (): DiscoveryHealth[] => [
@@ -150,7 +150,7 @@ describe('actions', () => {
 		expect(await call(server, 'MeshLeave')).toEqual({ told: 2, of: 2, tookMs: 12 });
 	});
 
-	it('MeshLeave removes a dead member, and says why it does not', async () => {
+	it('MeshLeave removes a dead member, or reports why it cannot', async () => {
 		const removed: string[] = [];
 		const remove = async (member: string): Promise<void> => {
 			if (member === 'zoë') throw Object.assign(new Error('zoë is alive'), { code: 'MESH_MEMBER_ALIVE' });
@@ -197,11 +197,11 @@ describe('actions', () => {
 		[{ set: { k: 'v'.repeat(513) } }, 'body.set.k is longer than 512 bytes'],
 		[{ remove: 'k' }, 'body.remove: "k" is not a list of 1 to 64 texts'],
 		[{ set: { k: 'v' }, remove: ['k'] }, 'body.remove: k is in body.set as well'],
-	])('MeshTags refuses %j', async (body, message) => {
+	])('MeshTags rejects %j', async (body, message) => {
 		await expect(call(await serve(), 'MeshTags', body)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT', message });
 	});
 
-	it('MeshTags says when all tags together are too large', async () => {
+	it('MeshTags rejects tags that exceed the total size limit', async () => {
 		const message = 'tags: 600 bytes encoded; at most 512 are allowed';
 		const setTags = () => Promise.reject(Object.assign(new Error(message), { code: 'MESH_TAGS_TOO_LARGE' }));
 		const server = await serve({ commands: { ...COMMANDS, setTags } });
@@ -218,7 +218,7 @@ describe('actions', () => {
 		],
 		['an unknown key', 'MeshRing', { kéy: 1 }, 'body.kéy is unknown; known: key, count, member, diff'],
 		['a wrong value', 'MeshJoin', { addresses: 'x:1' }, 'body.addresses: "x:1" is not a list of 1 to 64 texts'],
-	])('refuse %s', async (_case, type, body, message) => {
+	])('rejects %s', async (_case, type, body, message) => {
 		await expect(call(await serve(), type, body)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT', message });
 	});
 

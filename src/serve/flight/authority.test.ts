@@ -1,4 +1,4 @@
-// Who may change something.
+// Authorization of mutating actions.
 
 import { Metadata } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
@@ -13,7 +13,7 @@ function caller(peer: string, ...authorization: string[]) {
 describe('isLocal', () => {
 	it.each([
 		['127.0.0.1:5000', true],
-		// As the sidecars of a service mesh.
+		// Source addresses that service mesh sidecars use.
 		['127.0.0.6:5000', false],
 		['[::ffff:127.0.0.6]:5000', false],
 		['[::1]:5000', true],
@@ -34,12 +34,12 @@ describe('isLocal', () => {
 describe('authorize', () => {
 	const remote = '10.0.0.9:5000';
 
-	it('lets loopback through, with or without a token', () => {
+	it('allows a loopback caller, with or without a token', () => {
 		authorize('MeshLeave', caller('127.0.0.1:5000'), undefined);
 		authorize('MeshLeave', caller('[::1]:5000'), 'secret');
 	});
 
-	it('lets the admin token through from anywhere', () => {
+	it('allows a remote caller with the admin token', () => {
 		authorize('MeshLeave', caller(remote, 'Bearer secret'), 'secret');
 		authorize('MeshLeave', caller(remote, 'bearer secret'), 'secret');
 	});

@@ -30,7 +30,7 @@ export function authorize(action: string, caller: Caller, adminToken: string | u
 	);
 }
 
-/** Whether the address is 127.0.0.1 (also IPv4-mapped) or ::1. The sidecar of a service mesh forwards strangers from others in 127.0.0.0/8. */
+/** Whether the address is 127.0.0.1 (also IPv4-mapped) or ::1. Service mesh sidecars forward remote callers from other addresses in 127.0.0.0/8. */
 export function isLocal(peer: string): boolean {
 	const host = peer.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 	return ['127.0.0.1', '::ffff:127.0.0.1', '::1'].includes(host);

@@ -1,4 +1,4 @@
-// The TLS settings of a client, and why a call can fail because they do not fit those of the server.
+// The TLS settings of a client, and the diagnosis of mismatches with the server.
 
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -45,7 +45,7 @@ const BY_CODE: Readonly<Record<string, TlsTrouble>> = {
 const CLOSED: readonly (string | undefined)[] = ['UNAVAILABLE', 'ECONNRESET', 'EPIPE'];
 const PROBE_MS = 1_000;
 
-/** How far a connection came before it failed. */
+/** The state of a connection when it failed. */
 export interface FailedConnection {
 	/** `host:port` of the server. */
 	readonly address: string;

@@ -50,7 +50,7 @@ export class FlightClient {
 	 * @throws {FlightError} as `call`; `timeoutMs` is for the first answer.
 	 */
 	follow(type: string, body: object | undefined, options: FollowOptions): AsyncGenerator<unknown, void, undefined> {
-		return this.#answers(type, body, { ...options, goesOn: true });
+		return this.#answers(type, body, { ...options, streaming: true });
 	}
 
 	close(): void {

@@ -33,8 +33,8 @@ export function localLookup({ host }: Endpoint): LookupFunction | undefined {
 }
 
 /**
- * Agents accept changes only from loopback or with a token. The members on this host have other addresses, so the source
- * shows them that the caller is on their host. `undefined`: the system chooses the source.
+ * A loopback source address for connections to an agent on this host, which then allows changes without a token.
+ * `undefined`: the system chooses the source.
  */
 export function localSource({ host }: Endpoint): string | undefined {
 	// Other systems cannot connect from loopback to another address.

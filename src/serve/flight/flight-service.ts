@@ -36,7 +36,7 @@ export function flightService(
 		for (const viewer of viewers) viewer.abort();
 	});
 	return {
-		...refusals(definition),
+		...unimplemented(definition),
 		DoAction: (call: DoActionCall): void => {
 			const gone = new AbortController();
 			call.on('cancelled', () => gone.abort());
@@ -88,16 +88,16 @@ async function drained(call: DoActionCall, gone: AbortSignal): Promise<void> {
 }
 
 /** Rejects the data methods of Flight, which this server does not use. */
-function refusals(definition: ServiceDefinition): UntypedServiceImplementation {
+function unimplemented(definition: ServiceDefinition): UntypedServiceImplementation {
 	const handlers: UntypedServiceImplementation = {};
 	for (const [method, { responseStream }] of Object.entries(definition)) {
-		const refusal = {
+		const error = {
 			code: status.UNIMPLEMENTED,
 			details: `${method}: this server has no data, only the status of a cluster; use DoAction and ListActions`,
 		};
 		handlers[method] = responseStream
-			? (call: ServerWritableStream<unknown, unknown>): void => void call.emit('error', refusal)
-			: (_call: ServerUnaryCall<unknown, unknown>, done: sendUnaryData<unknown>): void => done(refusal);
+			? (call: ServerWritableStream<unknown, unknown>): void => void call.emit('error', error)
+			: (_call: ServerUnaryCall<unknown, unknown>, done: sendUnaryData<unknown>): void => done(error);
 	}
 	return handlers;
 }

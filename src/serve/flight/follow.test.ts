@@ -1,4 +1,4 @@
-// MeshEvents: the log, what is added to it for as long as somebody reads, and how it ends.
+// MeshEvents: reading the event log, streaming new events, and ending the stream.
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
@@ -13,7 +13,7 @@ import { type FlightServer, followAction } from './index.ts';
 
 afterEach(closeAll);
 
-/** A source that tells how many listen to it. */
+/** A status source that counts its listeners. */
 function watched() {
 	const source = testSource([testMember('a'), testMember('b')]);
 	let listeners = 0;
@@ -47,7 +47,7 @@ async function next(pages: AsyncGenerator<EventsObject>): Promise<EventsObject> 
 }
 
 describe('MeshEvents', () => {
-	it('is one page of what is in the log', async () => {
+	it('returns the logged events as one page', async () => {
 		const source = testSource([testMember('a')]);
 		for (const seq of [1, 2, 3]) source.emit(health(seq));
 		const server = await serveFlight({ source });
@@ -66,7 +66,7 @@ describe('MeshEvents', () => {
 		}
 	});
 
-	it('follows on request: each event once, in order, resumed by its number', async () => {
+	it('streams each event once and in order, and resumes from a sequence number', async () => {
 		const { source } = watched();
 		const server = await serveFlight({ source });
 		source.emit(health(1));
@@ -85,7 +85,7 @@ describe('MeshEvents', () => {
 		await again.return(undefined);
 	});
 
-	it('works for nobody: it listens while there is a viewer, and at no other time', async () => {
+	it('subscribes to events only while a client is connected', async () => {
 		const { source, listeners } = watched();
 		const server = await serveFlight({ source });
 		expect(listeners()).toBe(0);
@@ -99,7 +99,7 @@ describe('MeshEvents', () => {
 		await until('nobody listens', () => listeners() === 0);
 	});
 
-	it('tells the 17th viewer that there are 16, and takes another one when one has gone', async () => {
+	it('rejects a 17th viewer until another one disconnects', async () => {
 		const { source, listeners } = watched();
 		const server = await serveFlight({ source });
 		const viewers = Array.from({ length: 16 }, () => follow(server, {}));
@@ -115,7 +115,7 @@ describe('MeshEvents', () => {
 		await Promise.all([...viewers, later].map((pages) => pages.return(undefined)));
 	});
 
-	it('tells the last events and ends when the server closes', async () => {
+	it('sends the remaining events and ends when the server closes', async () => {
 		const { source, listeners } = watched();
 		const server = await serveFlight({ source });
 		const pages = follow(server, {});
@@ -128,14 +128,14 @@ describe('MeshEvents', () => {
 		expect(listeners()).toBe(0);
 	});
 
-	it('holds nothing for a viewer that does not read: it reads on where the log still goes', async () => {
+	it('buffers nothing for a stalled viewer, and reports the events that it missed', async () => {
 		const { source } = watched();
 		const server = await serveFlight({ source });
 		const pages = follow(server, {});
 		opens(() => void pages.return(undefined));
 		await pages.next();
 		let seq = 0;
-		// More than the log keeps, in bursts, while nobody reads.
+		// Overflows the log in bursts while the viewer does not read.
 		for (let burst = 0; burst < 20; burst++) {
 			for (let i = 0; i < 1_000; i++) source.emit(health(++seq));
 			await callFlight(server, 'MeshIdentity');
@@ -156,14 +156,14 @@ describe('MeshEvents', () => {
 });
 
 describe('followAction', () => {
-	it('says so when nobody answers', async () => {
+	it('rejects when no server listens', async () => {
 		await expect(followAction('127.0.0.1:1', 'MeshEvents', {}, { timeoutMs: 5_000 }).next()).rejects.toMatchObject({
 			name: 'FlightError',
 			code: 'UNAVAILABLE',
 		});
 	});
 
-	it('waits no longer than it is told for the first answer', async () => {
+	it('times out while waiting for the first response', async () => {
 		const mute = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1');
 		await once(mute, 'listening');
 		opens(() => void mute.close());

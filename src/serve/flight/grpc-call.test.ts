@@ -1,4 +1,4 @@
-// A gRPC call against servers that behave, misbehave and vanish: what the caller is told of each.
+// The results of gRPC calls to correct, faulty and unresponsive servers.
 
 import { once } from 'node:events';
 import { createServer as createHttp1Server } from 'node:http';
@@ -21,7 +21,7 @@ async function listening(server: Server): Promise<string> {
 	return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** A server of HTTP/2 whose every stream is answered so. */
+/** Starts an HTTP/2 server that passes each stream to `answer`. */
 function answering(answer: (stream: ServerHttp2Stream) => void): Promise<string> {
 	const server = createHttp2Server();
 	server.on('session', (session) => closers.push(() => session.destroy()));
@@ -34,7 +34,7 @@ function answering(answer: (stream: ServerHttp2Stream) => void): Promise<string>
 
 const HEAD = { ':status': 200, 'content-type': 'application/grpc' };
 
-/** Answers with these bytes and then with that status. */
+/** Starts a server that responds with these chunks and trailers. */
 function sending(bytes: readonly Buffer[], trailers: Record<string, string>): Promise<string> {
 	return answering((stream) => {
 		stream.respond(HEAD, { waitForTrailers: true });
@@ -67,7 +67,7 @@ function framed(text: string): Buffer {
 }
 
 describe('messages', () => {
-	it('come whole and in order, wherever the chunks end', async () => {
+	it('reassembles messages in order from arbitrary chunks', async () => {
 		const texts = ['one', '', 'x'.repeat(300), 'last'];
 		const bytes = Buffer.concat(texts.map(framed));
 		for (const size of [1, 2, 5, 7, 64, bytes.length]) {
@@ -78,12 +78,12 @@ describe('messages', () => {
 		}
 	});
 
-	it('that are larger than the window pass', async () => {
+	it('receives a message larger than the flow control window', async () => {
 		const text = 'y'.repeat(3_000_000);
 		expect((await collect(await sending([framed(text)], { 'grpc-status': '0' })))[0]?.length).toBe(text.length);
 	});
 
-	it('carry the path, the deadline and the token', async () => {
+	it('sends the path, the deadline and the token as headers', async () => {
 		let seen: Record<string, unknown> = {};
 		const server = createHttp2Server();
 		server.on('session', (session) => closers.push(() => session.destroy()));
@@ -123,7 +123,7 @@ describe('the end of a call', () => {
 		await expect(collect(address)).rejects.toMatchObject({ code });
 	});
 
-	it('an answer that is no gRPC is UNIMPLEMENTED', async () => {
+	it('fails with UNIMPLEMENTED for a response that is not gRPC', async () => {
 		const address = await answering((stream) => {
 			stream.respond({ ':status': 200, 'content-type': 'text/html' });
 			stream.end('<html>');
@@ -134,27 +134,30 @@ describe('the end of a call', () => {
 	it.each([
 		['compressed', Buffer.from([1, 0, 0, 0, 1, 7]), 'INTERNAL'],
 		['too large', Buffer.from([0, 0xff, 0, 0, 0, 7]), 'RESOURCE_EXHAUSTED'],
-	])('a frame that is %s is refused', async (_case, bytes, code) => {
+	])('rejects a frame that is %s', async (_case, bytes, code) => {
 		await expect(collect(await sending([bytes], { 'grpc-status': '0' }))).rejects.toMatchObject({ code });
 	});
 
-	it('a server that speaks HTTP/1 is told apart from an agent', async () => {
+	it('fails with UNAVAILABLE for an HTTP/1 server', async () => {
 		const address = await listening(createHttp1Server((_, response) => response.end('hello')));
 		await expect(collect(address)).rejects.toMatchObject({ name: 'FlightError', code: 'UNAVAILABLE' });
 	});
 
-	it.each(['127.0.0.1', 'localhost'])('nobody at %s is UNAVAILABLE, with the reason of the system', async (host) => {
-		await expect(collect(`${host}:${await freePort()}`)).rejects.toMatchObject({
-			code: 'UNAVAILABLE',
-			message: expect.stringContaining('ECONNREFUSED'),
-		});
-		await expect(collect('no-such-host.invalid:1')).rejects.toMatchObject({
-			code: 'UNAVAILABLE',
-			message: expect.stringMatching(/ENOTFOUND|EAI_AGAIN/),
-		});
-	});
+	it.each(['127.0.0.1', 'localhost'])(
+		'fails with UNAVAILABLE and the system error for a closed port on %s',
+		async (host) => {
+			await expect(collect(`${host}:${await freePort()}`)).rejects.toMatchObject({
+				code: 'UNAVAILABLE',
+				message: expect.stringContaining('ECONNREFUSED'),
+			});
+			await expect(collect('no-such-host.invalid:1')).rejects.toMatchObject({
+				code: 'UNAVAILABLE',
+				message: expect.stringMatching(/ENOTFOUND|EAI_AGAIN/),
+			});
+		},
+	);
 
-	it('a connection that is cut in the middle is UNAVAILABLE', async () => {
+	it('fails with UNAVAILABLE when the connection closes during the response', async () => {
 		const address = await answering((stream) => {
 			stream.respond(HEAD);
 			stream.write(framed('first'), () => stream.session?.destroy());
@@ -171,15 +174,15 @@ describe('the end of a call', () => {
 	});
 });
 
-describe('silence', () => {
+describe('an unresponsive server', () => {
 	const silent = (): Promise<string> =>
 		listening(createTcpServer((socket) => void socket.on('error', () => undefined).resume()));
 
-	it('is DEADLINE_EXCEEDED where there is a deadline', async () => {
+	it('causes DEADLINE_EXCEEDED after the timeout', async () => {
 		await expect(collect(await silent(), { timeoutMs: 50 })).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
 	});
 
-	it('after the first answer of a call that goes on is noticed', async () => {
+	it('is detected by keepalive pings during a streaming call', async () => {
 		const server = await answering((stream) => {
 			stream.respond(HEAD);
 			stream.write(framed('first'));
@@ -196,7 +199,7 @@ describe('silence', () => {
 		});
 		const texts: string[] = [];
 		const read = async (): Promise<void> => {
-			const options = { goesOn: true, keepAliveMs: 40 };
+			const options = { streaming: true, keepAliveMs: 40 };
 			for await (const message of grpcCall(await listening(between), '', options)) {
 				texts.push(String(message));
 				stopped = true;
@@ -209,7 +212,7 @@ describe('silence', () => {
 		expect(texts).toEqual(['first']);
 	});
 
-	it('of a server that still answers pings is patience', async () => {
+	it('does not end an idle stream while it still acknowledges pings', async () => {
 		let stream: ServerHttp2Stream | undefined;
 		let pings = 0;
 		const server = createHttp2Server();
@@ -223,7 +226,7 @@ describe('silence', () => {
 			opened.on('wantTrailers', () => opened.sendTrailers({ 'grpc-status': '0' }));
 			opened.write(framed('first'));
 		});
-		const options = { goesOn: true, timeoutMs: 5_000, keepAliveMs: 200 };
+		const options = { streaming: true, timeoutMs: 5_000, keepAliveMs: 200 };
 		const answers = collect(await listening(server as unknown as Server), options);
 		await until('five pings came', () => pings >= 5);
 		stream?.end(framed('late'));
@@ -231,8 +234,8 @@ describe('silence', () => {
 	});
 });
 
-describe('the caller', () => {
-	it('ends a call with its signal, and is told of no error', async () => {
+describe('cancellation', () => {
+	it('ends a call without an error when its signal aborts', async () => {
 		const stop = new AbortController();
 		const address = await answering((stream) => {
 			stream.respond(HEAD);
@@ -247,7 +250,7 @@ describe('the caller', () => {
 		expect(await collect(address, { signal: stop.signal })).toEqual([]);
 	});
 
-	it('ends it by asking no further, and the server learns of it', async () => {
+	it('cancels the call on the server when the caller stops iterating', async () => {
 		let closed = false;
 		const address = await answering((stream) => {
 			stream.on('close', () => {
@@ -265,7 +268,7 @@ describe('the caller', () => {
 });
 
 describe('a connection', () => {
-	it('is shared by calls, also at one time, and made again when it was lost', async () => {
+	it('is shared by concurrent calls and reopened after it is lost', async () => {
 		const sessions: ServerHttp2Session[] = [];
 		const server = createHttp2Server();
 		server.on('session', (session) => {

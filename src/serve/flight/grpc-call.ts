@@ -17,7 +17,7 @@ export interface GrpcCallOptions {
 	/** Timeout of the whole call including the connection; for streams, until the first answer. */
 	readonly timeoutMs: number;
 	/** The call is an endless stream. After the first answer it ends only if the server stops responding to pings. */
-	readonly goesOn?: boolean;
+	readonly streaming?: boolean;
 	/** Interval and timeout of the HTTP/2 pings that check the server during a stream. */
 	readonly keepAliveMs?: number;
 	/** Sent as `authorization: Bearer …`. */
@@ -36,8 +36,8 @@ export class GrpcConnection {
 	readonly #address: string;
 	readonly #tls: ClientTls | undefined;
 	#session: ClientHttp2Session | undefined;
-	/** How far the current connection came; a server greets with its HTTP/2 settings. */
-	#stage: 'connecting' | 'connected' | 'greeted' = 'connecting';
+	/** State of the current connection; `ready` once the server's HTTP/2 settings have arrived. */
+	#stage: 'connecting' | 'connected' | 'ready' = 'connecting';
 	#calls = 0;
 
 	/** `host:port`. Without `tls`, the connection is not encrypted. */
@@ -81,7 +81,7 @@ export class GrpcConnection {
 				this.#stage = 'connected';
 			})
 			.once('remoteSettings', () => {
-				this.#stage = 'greeted';
+				this.#stage = 'ready';
 			})
 			// Each call on the connection gets the error, too.
 			.on('error', () => undefined);
@@ -89,7 +89,7 @@ export class GrpcConnection {
 	}
 
 	async #explained(error: unknown): Promise<unknown> {
-		if (!(error instanceof FlightError) || error.code !== 'UNAVAILABLE' || this.#stage === 'greeted') return error;
+		if (!(error instanceof FlightError) || error.code !== 'UNAVAILABLE' || this.#stage === 'ready') return error;
 		return withTlsTrouble({ address: this.#address, tls: this.#tls, connected: this.#stage === 'connected', error });
 	}
 }
@@ -170,8 +170,8 @@ class Call {
 	}
 
 	#answered(): void {
-		const { goesOn = false, keepAliveMs = KEEPALIVE_MS } = this.#options;
-		if (!goesOn || this.#keepsAlive) return;
+		const { streaming = false, keepAliveMs = KEEPALIVE_MS } = this.#options;
+		if (!streaming || this.#keepsAlive) return;
 		this.#keepsAlive = true;
 		clearTimeout(this.#timer);
 		this.#timer = setInterval(() => this.#keepAlive(keepAliveMs), keepAliveMs);
@@ -195,7 +195,7 @@ class Call {
 		if (headers['grpc-status'] !== undefined) this.#end(headers);
 		else if (http !== 200) this.#fail(httpError(http));
 		else if (!headers['content-type']?.startsWith('application/grpc'))
-			this.#fail(new FlightError('UNIMPLEMENTED', 'the answer is not that of a gRPC server'));
+			this.#fail(new FlightError('UNIMPLEMENTED', 'the response is not from a gRPC server'));
 	}
 
 	#end(trailers: IncomingHttpHeaders): void {
@@ -214,14 +214,14 @@ class Call {
 	}
 }
 
-function requestHeaders(path: string, { timeoutMs, goesOn, token }: GrpcCallOptions): Record<string, string> {
+function requestHeaders(path: string, { timeoutMs, streaming, token }: GrpcCallOptions): Record<string, string> {
 	return {
 		':method': 'POST',
 		':path': path,
 		te: 'trailers',
 		'content-type': 'application/grpc',
 		'user-agent': 'longbow-mesh',
-		...(!goesOn && { 'grpc-timeout': `${Math.ceil(timeoutMs)}m` }),
+		...(!streaming && { 'grpc-timeout': `${Math.ceil(timeoutMs)}m` }),
 		...(token !== undefined && { authorization: `Bearer ${token}` }),
 	};
 }

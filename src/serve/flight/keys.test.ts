@@ -1,4 +1,4 @@
-// MeshKeys at the border: which bodies are requests, which of them change something, and that no error repeats a key.
+// MeshKeys requests: validation, which operations mutate, and errors that never quote a key.
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { callFlight as call, closeAll, serveFlight as serve } from '../../../test/support/flight-server.ts';
@@ -14,7 +14,7 @@ describe('keysRequest', () => {
 		{ op: 'install', sealed: 'AAAA' },
 		{ op: 'use', key: 'b7f0' },
 		{ op: 'remove', key: 'b7f0' },
-	])('takes %j', (body) => {
+	])('accepts %j', (body) => {
 		expect(keysRequest(body)).toEqual(body);
 		expect(changesKeys(body)).toBe(body.op !== 'list');
 	});
@@ -30,14 +30,14 @@ describe('keysRequest', () => {
 		[{ op: 'use', key: 7 }, 'body.key: must be a text of 1 to 512 bytes (the value is not shown)'],
 		[{ op: 'use', key: '' }, 'body.key: must be a text of 1 to 512 bytes (the value is not shown)'],
 		[{ op: 'use', key: 'secret'.repeat(100) }, 'body.key: must be a text of 1 to 512 bytes (the value is not shown)'],
-	])('refuses %j', (body, message) => {
+	])('rejects %j', (body, message) => {
 		expect(() => keysRequest(body)).toThrow(message);
-		// Whatever is not clearly a look needs the token.
+		// Every request other than `list` needs the token.
 		expect(changesKeys(body)).toBe(true);
 	});
 });
 
-it('MeshKeys answers with ids', async () => {
+it('MeshKeys returns key ids instead of keys', async () => {
 	const server = await serve();
 	expect(await call(server, 'MeshKeys', { op: 'list' })).toEqual({
 		member: 'b',

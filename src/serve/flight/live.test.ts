@@ -1,4 +1,4 @@
-// MeshLive: a snapshot, then what changes, folded by whoever reads; beats while nothing does.
+// MeshLive: a snapshot followed by deltas, and heartbeats while nothing changes.
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { closeAll, serveFlight } from '../../../test/support/flight-server.ts';
@@ -10,7 +10,7 @@ import { followAction } from './index.ts';
 afterEach(closeAll);
 
 describe('MeshLive', () => {
-	it('is a snapshot, and folds to the next one as the node changes', async () => {
+	it('sends a snapshot, then deltas that keep it up to date', async () => {
 		const source = testSource([testMember('a'), testMember('b')]);
 		const { address } = await serveFlight({ source });
 		const stop = new AbortController();
@@ -39,7 +39,7 @@ describe('MeshLive', () => {
 		expect(snapshot?.events.at(-1)).toMatchObject({ seq: 7, type: 'stall' });
 	});
 
-	it('is refused a body', async () => {
+	it('rejects a request body', async () => {
 		const { address } = await serveFlight();
 		const answers = followAction(address, 'MeshLive', { since: 1 }, { timeoutMs: 20_000 });
 		await expect(answers.next()).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });

@@ -1,4 +1,4 @@
-// The hand-made messages against a protocol-buffer library.
+// Checks the built-in message codec against protobuf.js.
 
 import type { ServiceDefinition } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
@@ -23,7 +23,7 @@ describe('decodeResult', () => {
 		expect(Buffer.from(decodeResult(doAction.responseSerialize({ body }))).equals(body)).toBe(true);
 	});
 
-	it('passes over fields that it does not know', () => {
+	it('skips unknown fields', () => {
 		const unknown = [0x10, 0x96, 0x01, 0x19, 1, 2, 3, 4, 5, 6, 7, 8, 0x22, 0x01, 0xff, 0x2d, 1, 2, 3, 4];
 		const bytes = Buffer.from([...unknown, 0x0a, 0x02, 0x68, 0x69, ...unknown]);
 		expect(Buffer.from(decodeResult(bytes)).toString()).toBe('hi');

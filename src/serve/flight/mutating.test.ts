@@ -1,4 +1,4 @@
-// Every action that changes something is refused to callers from elsewhere, whichever it is, with a body or without.
+// Every mutating action is denied to remote callers without the admin token.
 
 import { Metadata } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
@@ -13,14 +13,14 @@ const bearer = (token: string): Metadata => {
 };
 
 describe('mutating actions', () => {
-	it('are these, and no others', () => {
+	it('are exactly the actions that change state', () => {
 		expect(MUTATING).toEqual(expect.arrayContaining(['MeshJoin', 'MeshLeave', 'MeshTags', 'MeshKeys']));
 		expect(
 			ACTIONS.filter(({ type }) => /Join|Leave|Tags|Keys|Remove/.test(type)).every(({ mutating }) => mutating),
 		).toBe(true);
 	});
 
-	it.each(MUTATING)('%s needs the token off loopback, and a token where none is configured is no token', (type) => {
+	it.each(MUTATING)('%s needs the admin token from remote callers, and is denied if none is configured', (type) => {
 		const from = (peer: string, metadata: Metadata = new Metadata()) => ({ peer, metadata });
 		for (const peer of ['10.0.0.9:4711', '[fe80::1]:4711', '192.168.127.1:1', '[::ffff:10.0.0.9]:1', 'unix:/tmp/a']) {
 			expect(() => authorize(type, from(peer), 'secret')).toThrow(/needs the admin token/);

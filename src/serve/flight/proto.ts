@@ -55,7 +55,7 @@ export function service(...methods: string[]): Service {
 			responseType: responseType as string,
 			requestStream: requestStream !== undefined,
 			responseStream: responseStream !== undefined,
-			comment: '', // asked for by the types of protobuf.js
+			comment: '', // required by the types of protobuf.js
 		};
 	}
 	return made;

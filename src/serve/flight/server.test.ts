@@ -1,4 +1,4 @@
-// The status service as its clients meet it, over real connections on loopback.
+// The status API over real connections on loopback.
 
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
@@ -71,7 +71,7 @@ function definition(file: Parameters<typeof loadProtocol>[0]): ServiceDefinition
 	return [...loadProtocol(file).services.values()][0] as ServiceDefinition;
 }
 
-/** Forwards connections to the server from an address of its own. */
+/** Proxies connections to the server from another source address. */
 async function sidecar({ address }: FlightServer): Promise<FlightServer> {
 	const port = Number(address.split(':').at(-1));
 	const forwarder = createServer((socket) => {
@@ -85,7 +85,7 @@ async function sidecar({ address }: FlightServer): Promise<FlightServer> {
 }
 
 describe('the admin token', () => {
-	it('is asked of a caller whom the sidecar of a service mesh forwards', async () => {
+	it('is required from a caller behind a service mesh sidecar', async () => {
 		const server = await sidecar(await serveFlight({ adminToken: () => 'secret' }));
 		expect(await callFlight(server, 'MeshIdentity')).toMatchObject({ ID: 'b' });
 		await expect(callFlight(server, 'MeshLeave')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
@@ -93,7 +93,7 @@ describe('the admin token', () => {
 			code: 'PERMISSION_DENIED',
 		});
 		expect(await callFlight(server, 'MeshLeave', undefined, 'secret')).toMatchObject({ told: 2 });
-		// Whoever may not change anything is told so before it is looked at what he wants.
+		// Authorization is checked before the arguments.
 		const changing = ACTIONS.filter(({ mutating }) => mutating === true).map(({ type }) => type);
 		expect(changing).toEqual(['MeshJoin', 'MeshLeave', 'MeshPublish', 'MeshQuery', 'MeshHear', 'MeshTags']);
 		for (const type of changing) {
@@ -107,21 +107,21 @@ describe('the admin token', () => {
 	});
 });
 
-describe('the rest of Flight', () => {
+describe('other Flight methods', () => {
 	it('lists the actions', async () => {
 		const { first } = await raw(await serveFlight(), definition(FLIGHT), 'ListActions', {});
 		expect(first).toEqual({ type: ACTIONS[0]?.type, description: ACTIONS[0]?.description });
 	});
 
 	it.each(Object.keys(definition(FLIGHT)).filter((method) => !['DoAction', 'ListActions'].includes(method)))(
-		'%s is UNIMPLEMENTED with a sentence',
+		'%s is UNIMPLEMENTED with an explanation',
 		async (method) => {
 			const { error } = await raw(await serveFlight(), definition(FLIGHT), method, {});
 			expect(error).toMatchObject({ code: status.UNIMPLEMENTED, details: expect.stringContaining('has no data') });
 		},
 	);
 
-	it('refuses a message that is too large', async () => {
+	it('rejects a message that is too large', async () => {
 		const body = { addresses: ['x'.repeat(100_000)] };
 		await expect(callFlight(await serveFlight(), 'MeshJoin', body)).rejects.toMatchObject({
 			code: 'RESOURCE_EXHAUSTED',
@@ -186,7 +186,7 @@ describe.each(['v1', 'v1alpha'] as const)('reflection %s', (version) => {
 		{ file_containing_symbol: 'arrow.flight.protocol.FlightService.DoAction' },
 		{ file_containing_symbol: 'arrow.flight.protocol.FlightDescriptor.DescriptorType' },
 		{ file_by_filename: 'arrow_flight_protocol.proto' },
-	])('gives the file for %j', async (request) => {
+	])('returns the file descriptor for %j', async (request) => {
 		expect(await ask(request)).toMatchObject({
 			file_descriptor_response: { file_descriptor_proto: [loadProtocol(FLIGHT).descriptor] },
 		});
@@ -206,10 +206,7 @@ describe('a bad client', () => {
 	it.each([
 		['an HTTP/1.1 request', Buffer.from('GET / HTTP/1.1\r\nHost: x\r\n\r\n')],
 		['bytes of no meaning', Buffer.alloc(4_096, 0xa5)],
-		[
-			'a preface and then nothing of sense',
-			Buffer.from(`PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n${'\xff'.repeat(99)}`, 'latin1'),
-		],
+		['a preface followed by garbage', Buffer.from(`PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n${'\xff'.repeat(99)}`, 'latin1')],
 	])('that sends %s does not disturb the others', async (_case, bytes) => {
 		const server = await serveFlight();
 		const { hostname, port } = new URL(`http://${server.address}`);
@@ -220,7 +217,7 @@ describe('a bad client', () => {
 		expect(await callFlight(server, 'MeshIdentity')).toMatchObject({ ID: 'b' });
 	});
 
-	it('that resets its connection before anybody listens to it does not disturb the others', async () => {
+	it('that resets its connection immediately does not affect other clients', async () => {
 		const server = await serveFlight();
 		const { hostname, port } = new URL(`http://${server.address}`);
 		const socket = connect(Number(port), hostname);
@@ -229,7 +226,7 @@ describe('a bad client', () => {
 		expect(await callFlight(server, 'MeshIdentity')).toMatchObject({ ID: 'b' });
 	});
 
-	it('that asks reflection without reading gets every answer once it reads', async () => {
+	it('that pipelines reflection requests gets every response once it reads', async () => {
 		const server = await serveFlight();
 		const method = methodOf(definition(reflectionProtocol('v1')), 'ServerReflectionInfo');
 		const { path, requestSerialize, responseDeserialize } = method;
@@ -248,7 +245,7 @@ describe('a bad client', () => {
 });
 
 describe('createFlightServer', () => {
-	it('rejects with the code of the system when the port is taken', async () => {
+	it('rejects with the system error code when the port is in use', async () => {
 		const { address } = await serveFlight();
 		await expect(serveFlight({ address })).rejects.toMatchObject({
 			code: 'EADDRINUSE',
@@ -256,7 +253,7 @@ describe('createFlightServer', () => {
 		});
 	});
 
-	it('rejects with the code of the system when the name has no address', async () => {
+	it('rejects with the system error code when the name does not resolve', async () => {
 		await expect(serveFlight({ address: 'nowhere.invalid:0' })).rejects.toMatchObject({
 			code: expect.stringMatching(/^E[A-Z]+/),
 			message: expect.stringContaining('cannot listen on nowhere.invalid:0'),
@@ -272,13 +269,13 @@ describe('createFlightServer', () => {
 		}
 	});
 
-	it('answers all who call at once, the first among them', async () => {
+	it('serves concurrent calls directly after the start', async () => {
 		const server = await serveFlight();
 		const calls = Array.from({ length: 20 }, () => callFlight(server, 'MeshIdentity'));
 		for (const answer of await Promise.all(calls)) expect(answer).toMatchObject({ ID: 'b' });
 	});
 
-	it('closes before anybody has called, and while the first call arrives', async () => {
+	it('closes before the first call, and while the first call arrives', async () => {
 		await (await serveFlight()).close();
 		const server = await serveFlight();
 		const { hostname, port } = new URL(`http://${server.address}`);
@@ -295,7 +292,7 @@ describe('createFlightServer', () => {
 		expect(await callFlight(server, 'MeshLeave')).toMatchObject({ told: 2 });
 	});
 
-	it('closes twice, and then refuses calls', async () => {
+	it('can be closed twice, and then refuses connections', async () => {
 		const server = await serveFlight();
 		await callFlight(server, 'MeshIdentity');
 		await Promise.all([server.close(), server.close()]);
@@ -314,7 +311,7 @@ describe('createFlightServer', () => {
 });
 
 describe('callAction', () => {
-	it('reports a deadline', async () => {
+	it('rejects when the deadline is exceeded', async () => {
 		const server = await serveFlight({ commands: { ...COMMANDS, leave: () => new Promise(() => undefined) } });
 		await expect(callAction(server.address, 'MeshLeave', undefined, { timeoutMs: 50 })).rejects.toMatchObject({
 			name: 'FlightError',
@@ -330,7 +327,7 @@ describe('callAction', () => {
 			['<html>'],
 			'MeshStatus: the answer is not JSON; check that this is the address of an agent',
 		],
-	])('refuses %s', async (_case, bodies, message) => {
+	])('rejects %s', async (_case, bodies, message) => {
 		const stranger = new Server();
 		opens(() => stranger.forceShutdown());
 		stranger.addService(definition(FLIGHT), {

@@ -32,7 +32,7 @@ export function loadProtocol(file: ProtoFile): LoadedFile {
 	if (!descriptor) throw new Error(`${file.packageName} declares no message`);
 	return {
 		services,
-		fileName: `${file.packageName.replaceAll('.', '_')}.proto`, // protobuf.js names descriptors so
+		fileName: `${file.packageName.replaceAll('.', '_')}.proto`, // the naming scheme of protobuf.js
 		descriptor,
 		symbols: symbolsOf(file),
 	};

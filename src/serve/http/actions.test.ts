@@ -1,4 +1,4 @@
-// The actions of the status API over HTTP: what they answer, what is refused, and how many may follow.
+// The actions of the status API over HTTP: responses, errors and the viewer limit.
 
 import { afterEach, expect, it } from 'vitest';
 import { closeServers, serve } from '../../../test/support/http-server.ts';
@@ -17,7 +17,7 @@ function urlOf(address: string, action: string, body?: object): string {
 	return `http://${address}/api/v1/actions/${action}${question}`;
 }
 
-it('answers in a line of JSON', async () => {
+it('responds with one line of JSON', async () => {
 	const response = await ask('MeshRing', { key: 'user:1', count: 2 });
 	const text = await response.text();
 	expect([response.status, response.headers.get('content-type')]).toEqual([200, 'application/x-ndjson']);
@@ -25,7 +25,7 @@ it('answers in a line of JSON', async () => {
 	expect(JSON.parse(text)).toMatchObject({ key: 'user:1', owners: ['a', 'b'] });
 });
 
-it('asks the node what its status does not tell', async () => {
+it('passes a MeshDoctor request to the node', async () => {
 	const asked: unknown[] = [];
 	const examine = async (request: object) => {
 		asked.push(request);
@@ -45,12 +45,12 @@ it.each([
 	['MeshWho', undefined, 400, 'INVALID_ARGUMENT', 'unknown action "MeshWho"; known: MeshStatus'],
 	['MeshLeave', undefined, 403, 'PERMISSION_DENIED', 'MeshLeave can make changes, and this service is read-only'],
 	['MeshKeys', { op: 'list' }, 403, 'PERMISSION_DENIED', 'MeshKeys can make changes'],
-])('%s with %o is refused with %i', async (action, body, status, code, error) => {
+])('%s with %o is rejected with status %i', async (action, body, status, code, error) => {
 	const response = await ask(action, body);
 	expect([response.status, await response.json()]).toEqual([status, { code, error: expect.stringContaining(error) }]);
 });
 
-it('runs nothing for other sites, and nothing for HEAD', async () => {
+it('runs no action for cross-site and HEAD requests', async () => {
 	const examine = () => Promise.reject(new Error('was run'));
 	const { address } = await serve({ examine });
 	const url = urlOf(address, 'MeshDoctor');
@@ -63,7 +63,7 @@ it('runs nothing for other sites, and nothing for HEAD', async () => {
 	expect(status).toBe(403);
 });
 
-it('has as many viewers as the live stream, and a place again when one goes', async () => {
+it('limits concurrent streams, and frees a slot when a viewer disconnects', async () => {
 	const { address } = await serve();
 	const follow = async (): Promise<readonly [number, AbortController]> => {
 		const gone = new AbortController();

@@ -11,14 +11,14 @@ import {
 	runAction,
 	toFlightError,
 } from '../actions/index.ts';
+import { crossSiteProblem } from './cross-site.ts';
 import { MAX_VIEWERS, STREAM_HEADERS } from './live.ts';
 import type { HttpViews } from './views.ts';
-import { foreignSite } from './visitor.ts';
 
-type Refusal = 400 | 403 | 404 | 500 | 501 | 503;
+type ErrorStatus = 400 | 403 | 404 | 500 | 501 | 503;
 
 /** The closest HTTP status; clients read the code in the answer. */
-const STATUS: Readonly<Partial<Record<FlightErrorCode, Refusal>>> = {
+const STATUS: Readonly<Partial<Record<FlightErrorCode, ErrorStatus>>> = {
 	INVALID_ARGUMENT: 400,
 	PERMISSION_DENIED: 403,
 	NOT_FOUND: 404,
@@ -33,7 +33,7 @@ export class HttpActions {
 	readonly #queries: Partial<NodeQueries>;
 	readonly #streams = new Set<AbortController>();
 
-	/** `queries`: those of the views, within the limits of this service. */
+	/** `queries`: the node's queries, limited to one run at a time. */
 	constructor(views: HttpViews, queries: Partial<NodeQueries>) {
 		this.#views = views;
 		this.#queries = queries;
@@ -42,7 +42,7 @@ export class HttpActions {
 	/** One line of JSON for each answer of the action. */
 	async answer(context: Context): Promise<Response> {
 		try {
-			const refusal = foreignSite(context);
+			const refusal = crossSiteProblem(context);
 			if (refusal !== undefined) throw new FlightError('PERMISSION_DENIED', refusal);
 			if (context.req.method === 'HEAD') return context.body(null);
 			const lines = await this.#run(context.req.param('name') ?? '', context.req.query('body') ?? '');
@@ -71,7 +71,7 @@ export class HttpActions {
 			stop.abort();
 		};
 		try {
-			// An error of the action shows at its first answer, when the status can still tell of it.
+			// Waits for the first result, so that an error can still set the HTTP status.
 			return streamOf(await answers.next(), answers, end);
 		} catch (error) {
 			end();

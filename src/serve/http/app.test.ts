@@ -1,4 +1,4 @@
-// What browsers use of the HTTP service: the files of the dashboard, the live stream over a connection, a visit of the doctor.
+// The HTTP routes that browsers use: dashboard files, the live stream and the doctor.
 
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -12,26 +12,26 @@ import { closeServers, serve } from '../../../test/support/http-server.ts';
 import { MeshError } from '../../mesh/index.ts';
 import { MAX_VIEWERS } from './live.ts';
 
-const folders: string[] = [];
+const directorys: string[] = [];
 afterEach(async () => {
 	await closeServers();
-	for (const folder of folders.splice(0)) await rm(folder, { recursive: true });
+	for (const directory of directorys.splice(0)) await rm(directory, { recursive: true });
 });
 
 const PAGE = '<!doctype html><title>longbow-mesh</title>';
 const SCRIPT = `console.log(${JSON.stringify('x'.repeat(2_000))})`;
 
 async function built(): Promise<string> {
-	const folder = await mkdtemp(join(tmpdir(), 'longbow-dashboard-'));
-	folders.push(folder);
-	await writeFile(join(folder, 'index.html'), PAGE);
-	await writeFile(join(folder, 'app-AbCd_123.js'), SCRIPT);
-	await writeFile(join(folder, 'app-AbCd_123.js.gz'), gzipSync(SCRIPT));
-	await writeFile(join(folder, 'secret.pem'), 'not for the web');
-	return folder;
+	const directory = await mkdtemp(join(tmpdir(), 'longbow-dashboard-'));
+	directorys.push(directory);
+	await writeFile(join(directory, 'index.html'), PAGE);
+	await writeFile(join(directory, 'app-AbCd_123.js'), SCRIPT);
+	await writeFile(join(directory, 'app-AbCd_123.js.gz'), gzipSync(SCRIPT));
+	await writeFile(join(directory, 'secret.pem'), 'not for the web');
+	return directory;
 }
 
-/** As `fetch` sends no Accept-Encoding of ours and unpacks by itself. */
+/** A request without `fetch`, which sets Accept-Encoding and decompresses by itself. */
 async function raw(
 	url: string,
 	headers: Record<string, string>,
@@ -43,7 +43,7 @@ async function raw(
 }
 
 describe('the dashboard', () => {
-	it('answers a browser with the page and anything else with text', async () => {
+	it('serves HTML to browsers and plain text to other clients', async () => {
 		const { address } = await serve({ dashboard: await built() });
 		const page = await raw(`http://${address}/`, { accept: 'text/html,application/xhtml+xml' });
 		expect([page.status, page.headers['content-type'], page.body.toString()]).toEqual([
@@ -57,7 +57,7 @@ describe('the dashboard', () => {
 		expect((await raw(`http://${address}/`, { accept: '*/*' })).body.toString()).toMatch(/^longbow-mesh node b\n/);
 		const again = await raw(`http://${address}/`, { accept: 'text/html', 'if-none-match': String(page.headers.etag) });
 		expect([again.status, again.body.length]).toEqual([304, 0]);
-		// As nginx makes it when it compresses.
+		// nginx makes the ETag weak when it compresses a response.
 		const weak = await raw(`http://${address}/`, {
 			accept: 'text/html',
 			'if-none-match': `"x", W/${page.headers.etag}`,
@@ -65,7 +65,7 @@ describe('the dashboard', () => {
 		expect(weak.status).toBe(304);
 	});
 
-	it('serves files whose names stand for their content for ever, and compressed to who takes it', async () => {
+	it('serves hashed files as immutable, with gzip if the client accepts it', async () => {
 		const { address } = await serve({ dashboard: await built() });
 		const url = `http://${address}/app-AbCd_123.js`;
 		const plain = await raw(url, {});
@@ -91,7 +91,7 @@ describe('the dashboard', () => {
 		},
 	);
 
-	it('says that it is not built where it is not', async () => {
+	it('reports that the dashboard has not been built', async () => {
 		const { address } = await serve({ dashboard: join(tmpdir(), 'longbow-nothing-here') });
 		const { body } = await raw(`http://${address}/`, { accept: 'text/html' });
 		expect(body.toString()).toMatch(/^The dashboard has not been built; run npm run build\./);
@@ -99,7 +99,7 @@ describe('the dashboard', () => {
 });
 
 describe('the live stream', () => {
-	it('is a stream of events, frees the place of who goes, and ends when the server closes', async () => {
+	it('sends server-sent events, frees the slot of a disconnected viewer, and ends on close', async () => {
 		const server = await serve();
 		const url = `http://${server.address}/api/v1/live`;
 		const gone = new AbortController();
@@ -117,7 +117,7 @@ describe('the live stream', () => {
 		expect(text).toMatch(/^retry: 2000\n\nevent: snapshot\nid: 0\.1\.-1\.[0-9a-z]+\ndata: \{/);
 	});
 
-	it('tells the seventeenth viewer so', async () => {
+	it('rejects a 17th viewer with 503', async () => {
 		const { address } = await serve();
 		const url = `http://${address}/api/v1/live`;
 		await Promise.all(Array.from({ length: MAX_VIEWERS }, () => fetch(url)));
@@ -133,7 +133,7 @@ describe('the live stream', () => {
 });
 
 describe('the doctor', () => {
-	it('examines what is asked for, once at a time', async () => {
+	it('runs the requested checks, one request at a time', async () => {
 		const asked: unknown[] = [];
 		let finish: ((report: object) => void) | undefined;
 		const examine = (what: unknown): Promise<object> => {
@@ -154,7 +154,7 @@ describe('the doctor', () => {
 		expect(asked).toEqual([{ only: ['addr', 'dns'], peer: 'a' }]);
 	});
 
-	it('says what is wrong with a question, that it is busy, and that there is none', async () => {
+	it('returns errors for an invalid request, a busy doctor and a node without one', async () => {
 		const wrong = await serve({ examine: () => Promise.reject(new RangeError('only: no check "x"')) });
 		const answer = await fetch(`http://${wrong.address}/api/v1/doctor?only=x`);
 		expect([answer.status, await answer.json()]).toEqual([400, { error: 'only: no check "x"' }]);
@@ -163,7 +163,7 @@ describe('the doctor', () => {
 		expect((await fetch(`http://${(await serve()).address}/api/v1/doctor`)).status).toBe(404);
 	});
 
-	it('is not sent by another site, nor by HEAD', async () => {
+	it('does not run for cross-site and HEAD requests', async () => {
 		const examine = (): Promise<object> => Promise.reject(new Error('was sent'));
 		const { address } = await serve({ examine });
 		const url = `http://${address}/api/v1/doctor`;
@@ -181,7 +181,7 @@ describe('the doctor', () => {
 		['an image in a page of another site', { ...BROWSER, host: '10.0.0.1:9090' }, 403],
 		['a page whose name was pointed to this node', { ...OURS, host: 'rebound.example.com:9090' }, 403],
 		['a page of another service on this host', { ...BROWSER, 'sec-fetch-site': 'same-site' }, 403],
-	])('is sent by %s: %o, %i', async (_who, headers, status) => {
+	])('responds to %s with headers %o with status %i', async (_who, headers, status) => {
 		const { address } = await serve({ examine: async () => ({ schema: 1 }) });
 		for (const path of ['doctor', 'actions/MeshDoctor', 'actions/MeshStatus'])
 			expect([path, (await raw(`http://${address}/api/v1/${path}`, headers)).status]).toEqual([path, status]);
@@ -189,7 +189,7 @@ describe('the doctor', () => {
 });
 
 describe('docs/reference.md', () => {
-	it('tells every path', async () => {
+	it('lists every route', async () => {
 		const page = await readFile(new URL('../../../docs/reference.md', import.meta.url), 'utf8');
 		const told = [...page.matchAll(/^\| `(\/[^`]*)` \|/gm)].map(([, path]) => path);
 		const { paths } = (await (await fetch(`http://${(await serve()).address}/nothing`)).json()) as { paths: string[] };

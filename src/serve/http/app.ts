@@ -13,10 +13,10 @@ import {
 import type { NodeQueries } from '../actions/index.ts';
 import { HttpActions } from './actions.ts';
 import { discoveryDocument, eventsDocument, healthDocument, identityDocument, membersDocument } from './api.ts';
-import { busy, doctorVisit, oneAtATime } from './doctor.ts';
+import { busy, oneAtATime, serveDoctor } from './doctor.ts';
 import { BuiltFiles } from './files.ts';
 import { LiveHub, MAX_VIEWERS, STREAM_HEADERS } from './live.ts';
-import { endsOf, routeFinder } from './mounted.ts';
+import { routeFinder, suffixesOf } from './mounted.ts';
 import { PLAYBACK_PATH, servePlayback } from './playback.ts';
 import type { HttpViews } from './views.ts';
 
@@ -53,7 +53,7 @@ const ROUTES: readonly Route[] = [
 		description: 'readiness: 200 if the node is ready, otherwise 503 with the reasons',
 		handle: readiness,
 	},
-	// Where probes that were written for the original Longbow ask.
+	// Aliases for probes written for the original Longbow.
 	{
 		path: '/health',
 		description: 'the same as /healthz',
@@ -123,7 +123,7 @@ const ROUTES: readonly Route[] = [
 	{
 		path: '/api/v1/doctor',
 		description: 'runs the checks of the doctor: all, or only ?only=, or only for ?peer=; takes up to 10 s',
-		handle: (context, _views, { examine }) => doctorVisit(context, examine),
+		handle: (context, _views, { examine }) => serveDoctor(context, examine),
 	},
 	{
 		path: '/api/v1/actions/:name',
@@ -205,7 +205,7 @@ export interface App {
 	close(): void;
 }
 
-/** `mounted`: the service is a part of another one, and answers under any path. */
+/** `mounted`: the routes are served by another application, under any path prefix. */
 export function createApp(views: HttpViews, { mounted = false }: { readonly mounted?: boolean } = {}): App {
 	const { facts, origin = 'live', discovery, playback } = views;
 	const about: LiveAbout = {
@@ -233,14 +233,14 @@ export function createApp(views: HttpViews, { mounted = false }: { readonly moun
 	});
 	app.get('/', (context) => {
 		if (!prefersHtml(context.req.raw)) return context.text(indexText(views.source));
-		if (mounted && !askedPath(context).endsWith('/')) return withSlash(context);
+		if (mounted && !requestedPath(context).endsWith('/')) return withSlash(context);
 		const page = files?.serve(context, '/index.html');
 		return page ?? context.text(`${mounted ? NOT_HERE : NOT_BUILT}\n\n${indexText(views.source)}`);
 	});
 	if (playback) servePlayback(app, playback);
 	for (const route of ROUTES) app.get(route.path, (context) => route.handle(context, views, parts));
 	app.notFound((context) => {
-		for (const path of mounted ? endsOf(context.req.path) : [context.req.path]) {
+		for (const path of mounted ? suffixesOf(context.req.path) : [context.req.path]) {
 			const file = files?.serve(context, path);
 			if (file) return file;
 		}
@@ -256,15 +256,15 @@ export function createApp(views: HttpViews, { mounted = false }: { readonly moun
 	return { hono: app, live: parts.live, close };
 }
 
-/** What the client asked for. Servers cut the path off under which the service is mounted, but keep the original. */
-function askedPath({ env, req }: Context): string {
+/** The path that the client requested. Express strips the mount prefix from `url`, but keeps `originalUrl`. */
+function requestedPath({ env, req }: Context): string {
 	const { incoming } = (env ?? {}) as { incoming?: { readonly originalUrl?: string; readonly url?: string } };
 	return (incoming?.originalUrl ?? incoming?.url ?? new URL(req.url).pathname).replace(/\?.*$/, '');
 }
 
 /** The page loads everything relative to its own address, which therefore has to end with a slash. */
 function withSlash(context: Context): Response {
-	return context.redirect(`./${askedPath(context).split('/').at(-1)}/`);
+	return context.redirect(`./${requestedPath(context).split('/').at(-1)}/`);
 }
 
 const NOT_HERE =

@@ -3,13 +3,13 @@
 import type { Context } from 'hono';
 import { MeshError } from '../../mesh/index.ts';
 import type { NodeQueries } from '../actions/index.ts';
-import { foreignSite } from './visitor.ts';
+import { crossSiteProblem } from './cross-site.ts';
 
 type Examine = NodeQueries['examine'];
 
-export async function doctorVisit(context: Context, examine: Examine | undefined): Promise<Response> {
+export async function serveDoctor(context: Context, examine: Examine | undefined): Promise<Response> {
 	if (!examine) return context.json({ error: 'the doctor is not available on this node' }, 404);
-	const refusal = foreignSite(context);
+	const refusal = crossSiteProblem(context);
 	if (refusal !== undefined) return context.json({ error: refusal }, 403);
 	if (context.req.method === 'HEAD') return context.body(null);
 	const only = context.req.query('only')?.split(',');
@@ -23,7 +23,10 @@ export async function doctorVisit(context: Context, examine: Examine | undefined
 	}
 }
 
-/** Only one run at a time, because it asks other members and any web page can trigger it. `who` is busy meanwhile. */
+/**
+ * Rejects concurrent runs, because a run contacts other members and needs no authentication. `who` is the subject of
+ * the error message.
+ */
 export function oneAtATime<A extends unknown[], R>(
 	who: string,
 	run: (...args: A) => Promise<R>,

@@ -1,4 +1,4 @@
-// The live stream under a clock that the test turns: what viewers get and when, and that nothing happens without one.
+// The live stream with fake timers: which documents viewers receive, and when.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type TestSource, testFacts, testMember, testSource } from '../../../test/support/status-source.ts';
@@ -11,7 +11,7 @@ interface Sent {
 	readonly data: LiveDelta & LiveSnapshot;
 }
 
-/** Reads as a browser does, when it is told to. */
+/** Reads server-sent events on demand. */
 class Viewer {
 	readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
 	#reading: Promise<{ done: boolean; value?: Uint8Array | undefined; error?: unknown }> | undefined;
@@ -23,7 +23,7 @@ class Viewer {
 		this.#reader = stream.getReader();
 	}
 
-	/** What has been sent since the last look. */
+	/** The events sent since the last call. */
 	async look(): Promise<Sent[]> {
 		const still = Symbol('still');
 		for (;;) {
@@ -88,7 +88,7 @@ function suspect(name: string): void {
 }
 
 describe('LiveHub', () => {
-	it('does nothing while nobody looks: no timer, no look, no text', async () => {
+	it('has no timer and does no work without viewers', async () => {
 		pass(10_000);
 		expect([vi.getTimerCount(), hub.work]).toEqual([0, { looks: 0, serialisations: 0 }]);
 		const viewers = [open(), open()];
@@ -99,7 +99,7 @@ describe('LiveHub', () => {
 		expect([vi.getTimerCount(), hub.viewers, hub.work]).toEqual([0, 0, work]);
 	});
 
-	it('begins with a snapshot, goes on with deltas that fold to what a new viewer gets', async () => {
+	it('sends a snapshot, then deltas that add up to the current snapshot', async () => {
 		const viewer = open();
 		const [first] = await viewer.look();
 		expect(first?.event).toBe('snapshot');
@@ -112,7 +112,7 @@ describe('LiveHub', () => {
 		expect(fold(first!.data, delta!.data)).toEqual(fresh?.data);
 	});
 
-	it('sends four deltas a second at most, however much happens', async () => {
+	it('sends at most four deltas per second', async () => {
 		const viewer = open();
 		await viewer.look();
 		for (let i = 1; i <= 20; i++) {
@@ -125,7 +125,7 @@ describe('LiveHub', () => {
 		expect(told.map(({ seq }) => seq)).toEqual(Array.from({ length: 20 }, (_, i) => i + 1));
 	});
 
-	it('beats every five seconds', async () => {
+	it('sends a heartbeat every five seconds', async () => {
 		const viewer = open();
 		pass(15_000);
 		const beats = (await viewer.look()).filter(({ event }) => event === 'beat');
@@ -133,7 +133,7 @@ describe('LiveHub', () => {
 		expect(beats[2]?.data).toEqual({ at: source.wallMs(source.clock), seq: 0 });
 	});
 
-	it('goes on where a viewer broke off, and begins anew where it cannot', async () => {
+	it('resumes from Last-Event-ID, or sends a snapshot if it cannot', async () => {
 		const viewer = open();
 		const [first] = await viewer.look();
 		await viewer.leave();
@@ -150,14 +150,14 @@ describe('LiveHub', () => {
 		}
 	});
 
-	it('has sixteen places', async () => {
+	it('accepts at most 16 viewers', async () => {
 		const viewers = Array.from({ length: MAX_VIEWERS }, () => open());
 		expect(hub.open(undefined)).toBeUndefined();
 		await viewers[3]?.leave();
 		expect(hub.open(undefined)).toBeDefined();
 	});
 
-	it('serialises once for all who came equally far', async () => {
+	it('serialises a delta once for all viewers at the same cursor', async () => {
 		const viewers = Array.from({ length: 8 }, () => open());
 		for (const viewer of viewers) await viewer.look();
 		const before = hub.work.serialisations;
@@ -167,7 +167,7 @@ describe('LiveHub', () => {
 		for (const viewer of viewers) expect(await viewer.look()).toHaveLength(1);
 	});
 
-	it('holds little for a viewer who does not read, then tells him all at once, and lets go who never reads', async () => {
+	it('bounds the buffer of a slow viewer, merges its deltas, and disconnects a stalled one', async () => {
 		const tags = { note: 'x'.repeat(400) };
 		source.members = Array.from({ length: 1_000 }, (_, i) => testMember(i === 0 ? 'a' : `m${i}`, { tags }));
 		const [slow, never] = [open(), open()];
@@ -176,7 +176,7 @@ describe('LiveHub', () => {
 			source.members = source.members.map((member) => ({ ...member, incarnation: i }));
 			pass(250);
 		}
-		// What fitted beside the snapshot, and one delta more; not forty of half a megabyte.
+		// The buffered delta and one merged delta, instead of forty of 0.5 MB each.
 		const deltas = (await slow.look()).filter(({ event }) => event === 'delta');
 		expect(deltas.length).toBeLessThanOrEqual(2);
 		pass(250);
@@ -188,10 +188,10 @@ describe('LiveHub', () => {
 		expect(hub.viewers).toBe(1);
 		await never.look();
 		await never.look();
-		expect(never.ended).toEqual(new Error('the viewer reads nothing'));
+		expect(never.ended).toEqual(new Error('the viewer has stopped reading'));
 	});
 
-	it('ends all streams when it closes, and takes nobody in any more', async () => {
+	it('ends all streams and rejects new viewers after close', async () => {
 		const viewer = open();
 		await viewer.look();
 		hub.close();

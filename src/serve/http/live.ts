@@ -12,7 +12,7 @@ const RETRY_MS = 2_000;
 /** Maximum number of unsent bytes per viewer. Above that a viewer gets no more documents until it has caught up. */
 const VIEWER_BYTES = 256 * 1_024;
 /** A viewer that reads nothing for this time is disconnected. */
-const PATIENCE_MS = 30_000;
+const STALL_TIMEOUT_MS = 30_000;
 
 interface Viewer {
 	readonly controller: ReadableStreamDefaultController<Uint8Array>;
@@ -123,9 +123,9 @@ export class LiveHub {
 		const { controller } = viewer;
 		if ((controller.desiredSize ?? 0) <= 0) {
 			viewer.stuckSince ??= this.#ticks;
-			if ((this.#ticks - viewer.stuckSince) * TICK_MS < PATIENCE_MS) return;
+			if ((this.#ticks - viewer.stuckSince) * TICK_MS < STALL_TIMEOUT_MS) return;
 			this.#leave(viewer);
-			controller.error(new Error('the viewer reads nothing'));
+			controller.error(new Error('the viewer has stopped reading'));
 			return;
 		}
 		viewer.stuckSince = undefined;

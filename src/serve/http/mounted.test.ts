@@ -1,4 +1,4 @@
-// The route is what a path ends with, the longest one that is known.
+// A mounted handler selects the longest route that is a suffix of the path.
 
 import { expect, it } from 'vitest';
 import { routeFinder } from './mounted.ts';
@@ -17,7 +17,7 @@ it.each([
 	['/ops/mesh', '/ops/mesh'],
 	['/ops/unhealth', '/ops/unhealth'],
 	['/api/v1/actions/', '/'],
-])('%s is %s', (path, route) => {
+])('routes %s to %s', (path, route) => {
 	expect(find(path, false)).toBe(route);
 });
 

@@ -1,7 +1,7 @@
 // Finds the route in a path that starts with an unknown mount prefix.
 
 /** The suffixes of a path, longest first: `/ops/mesh/metrics`, `/mesh/metrics`, `/metrics`. */
-export function* endsOf(path: string): Generator<string> {
+export function* suffixesOf(path: string): Generator<string> {
 	for (let at = 0; at >= 0; at = path.indexOf('/', at + 1)) yield path.slice(at);
 }
 
@@ -15,7 +15,7 @@ const AMBIGUOUS = ['/health', '/metrics'];
 export function routeFinder(routes: readonly string[]): (path: string, isBrowser: boolean) => string {
 	const known = new RegExp(`^(${routes.map((route) => route.replace(/:\w+/g, '[^/]+')).join('|')})/*$`);
 	return (path, isBrowser) => {
-		const route = Array.from(endsOf(path), (end) => known.exec(end)?.[1]).find((each) => each !== undefined);
+		const route = Array.from(suffixesOf(path), (end) => known.exec(end)?.[1]).find((each) => each !== undefined);
 		if (!path.endsWith('/')) return route ?? path;
 		return route === undefined || (isBrowser && AMBIGUOUS.includes(route)) ? '/' : route;
 	};

@@ -1,4 +1,4 @@
-// The transport of a playback over a connection: what it tells, what it obeys, and that viewers follow when another view is shown.
+// Playback controls over HTTP: state, commands, and switching the displayed node.
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { closeServers, serve } from '../../../test/support/http-server.ts';
@@ -52,7 +52,7 @@ function post(address: string, body: string, headers: Record<string, string> = {
 }
 
 describe('a playback', () => {
-	it('tells what is played, and how far it is', async () => {
+	it('reports the recording and the current position', async () => {
 		const playback = door();
 		const { address } = await serve({ playback, origin: 'simulated' });
 		const document = await (await fetch(`http://${address}/api/v1/playback`)).json();
@@ -61,7 +61,7 @@ describe('a playback', () => {
 		expect(snapshot).toMatchObject({ node: { origin: 'simulated' }, playback: STATE });
 	});
 
-	it('obeys, and answers with its new state', async () => {
+	it('applies a command and returns the new state', async () => {
 		const playback = door();
 		const { address } = await serve({ playback });
 		const response = await post(address, '{"play":true,"speed":10}');
@@ -76,7 +76,7 @@ describe('a playback', () => {
 		['a form', 'play=true', { 'Content-Type': 'text/plain' }, 415, 'must be application/json'],
 		['another site', '{"play":true}', { 'Sec-Fetch-Site': 'cross-site' }, 403, 'requests from other sites'],
 		['a large body', `{"x":"${'x'.repeat(5_000)}"}`, {}, 413, 'at most 4096'],
-	])('refuses %s', async (_, body, headers, status, error) => {
+	])('rejects %s', async (_, body, headers, status, error) => {
 		const playback = door();
 		const { address } = await serve({ playback });
 		const response = await post(address, body, headers);
@@ -85,20 +85,20 @@ describe('a playback', () => {
 		expect(playback.commands).toEqual([]);
 	});
 
-	it('is nothing that a living node has', async () => {
+	it('has no routes on a live node', async () => {
 		const { address } = await serve();
 		expect((await fetch(`http://${address}/api/v1/playback`)).status).toBe(404);
 		expect((await post(address, '{"play":true}')).status).toBe(405);
 		expect(await (await fetch(`http://${address}/api/v1/status`)).json()).not.toHaveProperty('playback');
 	});
 
-	it('has no metrics, and says so', async () => {
+	it('responds to /metrics with 404', async () => {
 		await using server = await bare({ source: testSource([testMember('a')]) });
 		expect((await fetch(`http://${server.address}/metrics`)).status).toBe(404);
 	});
 });
 
-/** A service without metrics, over a source that may be another one at each request. */
+/** A server without metrics, whose status source can change between requests. */
 async function bare(
 	views: Pick<HttpServerOptions, 'source' | 'playback'>,
 ): Promise<{ readonly address: string } & AsyncDisposable> {

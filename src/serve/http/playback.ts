@@ -2,7 +2,7 @@
 
 import type { Context, Hono } from 'hono';
 import type { LivePlayback, PlaybackCommand, PlaybackDocument } from '../../status/index.ts';
-import { foreignSite } from './visitor.ts';
+import { crossSiteProblem } from './cross-site.ts';
 
 export interface PlaybackDoor {
 	readonly document: Omit<PlaybackDocument, 'schema'>;
@@ -20,14 +20,14 @@ export function servePlayback(app: Hono, playback: PlaybackDoor): void {
 	app.get(PLAYBACK_PATH, (context) =>
 		context.json({ schema: SCHEMA, ...playback.document } satisfies PlaybackDocument),
 	);
-	app.post(PLAYBACK_PATH, (context) => obey(context, playback));
+	app.post(PLAYBACK_PATH, (context) => applyCommand(context, playback));
 }
 
-async function obey(context: Context, playback: PlaybackDoor): Promise<Response> {
+async function applyCommand(context: Context, playback: PlaybackDoor): Promise<Response> {
 	// Prevents cross-site requests: forms cannot send this content type, and browsers report the origin.
 	const isJson = /^application\/json\s*(;|$)/i.test(context.req.header('Content-Type') ?? '');
 	if (!isJson) return context.json({ error: 'the Content-Type must be application/json' }, 415);
-	const refusal = foreignSite(context);
+	const refusal = crossSiteProblem(context);
 	if (refusal !== undefined) return context.json({ error: refusal }, 403);
 	const length = Number(context.req.header('Content-Length') ?? Number.NaN);
 	if (!(length <= MAX_BODY_BYTES)) {

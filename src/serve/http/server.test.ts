@@ -1,4 +1,4 @@
-// The HTTP service as its clients meet it, over real connections on loopback.
+// The HTTP server over real connections on loopback.
 
 import { once } from 'node:events';
 import { request } from 'node:http';
@@ -42,7 +42,7 @@ describe('routes', () => {
 		expect([ready.status, await ready.json()]).toEqual([503, verdict]);
 	});
 
-	it('/api/v1/status is everything that the dashboard shows', async () => {
+	it('/api/v1/status returns the snapshot of the dashboard', async () => {
 		expect(await (await get('/api/v1/status')).json()).toMatchObject({
 			schema: 1,
 			at: Date.UTC(2026, 10, 22, 14, 2, 32),
@@ -57,7 +57,7 @@ describe('routes', () => {
 		});
 	});
 
-	it('/api/v1/identity, /ring, /health and /discovery tell of this node', async () => {
+	it('/api/v1/identity, /ring, /health and /discovery describe the local node', async () => {
 		expect(await (await get('/api/v1/identity')).json()).toMatchObject({ schema: 1, member: { ID: 'b' } });
 		expect(await (await get('/api/v1/ring?key=user:1&count=2')).json()).toMatchObject({
 			schema: 1,
@@ -88,7 +88,7 @@ describe('routes', () => {
 		});
 	});
 
-	it('/api/v1/events reads on from a number, and refuses what is none', async () => {
+	it('/api/v1/events returns events after `since` and rejects a non-numeric value', async () => {
 		const source = testSource();
 		source.emit({ type: 'stall', seq: 1, at: 100_000, lateMs: 300 });
 		source.emit({ type: 'stall', seq: 2, at: 100_000, lateMs: 400 });
@@ -105,7 +105,7 @@ describe('routes', () => {
 		]);
 	});
 
-	it('/api/v1/members lists them in order of their IDs', async () => {
+	it('/api/v1/members lists the members sorted by ID', async () => {
 		expect(await (await get('/api/v1/members')).json()).toMatchObject({
 			schema: 1,
 			self: 'b',
@@ -125,7 +125,7 @@ describe('routes', () => {
 		expect((await get('/api/v1/why')).status).toBe(400);
 	});
 
-	it('/api/v1/why explains what was at a time, and says where its record begins', async () => {
+	it('/api/v1/why explains a past state and rejects a time before the first record', async () => {
 		expect(await (await get('/api/v1/why?member=b&at=2026-11-22T14:02:30Z')).json()).toMatchObject({
 			member: 'b',
 			asked: { at: '2026-11-22T14:02:30.999Z', turns: [] },
@@ -148,7 +148,7 @@ describe('routes', () => {
 		expect(await response.text()).toMatch(/^longbow-mesh node b\n\n {2}\/metrics .*Prometheus/);
 	});
 
-	it('an unknown path is a 404 with the known ones', async () => {
+	it('responds to an unknown path with 404 and the list of routes', async () => {
 		const response = await get('/metric');
 		expect(response.status).toBe(404);
 		expect(await response.json()).toEqual({
@@ -175,14 +175,14 @@ describe('routes', () => {
 		});
 	});
 
-	it('a failing view is a 500 with its message', async () => {
+	it('responds with 500 and the error message when a route throws', async () => {
 		const metrics = { contentType: 'text/plain', page: () => Promise.reject(new Error('no numbers')) };
 		const response = await get('/metrics', { metrics });
 		expect([response.status, await response.json()]).toEqual([500, { error: 'no numbers' }]);
 	});
 });
 
-describe('manners', () => {
+describe('headers and methods', () => {
 	it.each(['/', '/metrics', '/nothing'])('%s carries the security headers', async (path) => {
 		const { headers } = await get(path);
 		expect(headers.get('content-security-policy')).toBe(
@@ -207,7 +207,7 @@ describe('manners', () => {
 		expect([response.status, await response.text()]).toEqual([200, '']);
 	});
 
-	it('takes the headers that Node.js takes, and refuses larger ones', async () => {
+	it('accepts headers up to the limit of Node.js, and rejects larger ones', async () => {
 		const { address } = await serve();
 		const cookies = await fetch(`http://${address}/`, { headers: { cookie: 'x'.repeat(15_000) } });
 		expect(cookies.status).toBe(200);
@@ -215,7 +215,7 @@ describe('manners', () => {
 		expect(response.status).toBe(431);
 	});
 
-	it('does not wait for the body of a request that it refuses', async () => {
+	it('does not wait for the body of a rejected request', async () => {
 		const { address } = await serve();
 		const endless = request(`http://${address}/metrics`, {
 			method: 'POST',
@@ -232,13 +232,13 @@ describe('manners', () => {
 });
 
 describe('createHttpServer', () => {
-	it('rejects with the code of the system when the port is taken', async () => {
+	it('rejects with the system error code when the port is in use', async () => {
 		const { address } = await serve();
 		await expect(serve({ address })).rejects.toMatchObject({ code: 'EADDRINUSE' });
 	});
 
 	it.each(['', 'localhost', '127.0.0.1:', '127.0.0.1:70000', '::1:9090', ':9090'])(
-		'refuses the address %j',
+		'rejects the address %j',
 		async (address) => {
 			await expect(serve({ address })).rejects.toThrow(new RangeError(`address: "${address}" is not host:port`));
 		},
@@ -250,7 +250,7 @@ describe('createHttpServer', () => {
 		expect((await fetch(`http://${address}/healthz`)).status).toBe(200);
 	});
 
-	it('closes twice, idle connections included, and then refuses connections', async () => {
+	it('can be closed twice, closes idle connections and refuses new ones', async () => {
 		const server = await serve();
 		const { hostname, port } = new URL(`http://${server.address}`);
 		const idle = connect(Number(port), hostname);
@@ -262,7 +262,7 @@ describe('createHttpServer', () => {
 		await expect(fetch(`http://${server.address}/healthz`)).rejects.toThrow('fetch failed');
 	});
 
-	it('answers all who ask at once, the first among them, and outlives who goes before', async () => {
+	it('serves concurrent first requests, and survives a client that disconnects early', async () => {
 		const { address } = await serve();
 		const { hostname, port } = new URL(`http://${address}`);
 		const gone = connect(Number(port), hostname);
@@ -272,7 +272,7 @@ describe('createHttpServer', () => {
 		for (const answer of await Promise.all(asked)) expect(await answer.text()).toBe('ok\n');
 	});
 
-	it('lets a running request end, and cuts one that does not', async () => {
+	it('lets a request finish on close, and aborts one that exceeds the grace period', async () => {
 		let answer: ((page: string) => void) | undefined;
 		const page = () => new Promise<string>((resolve) => (answer = resolve));
 		const server = await serve({ metrics: { contentType: 'text/plain', page } });

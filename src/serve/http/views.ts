@@ -1,4 +1,4 @@
-// What the HTTP service shows, and of which node.
+// The data sources of the HTTP routes.
 
 import type { DiscoveryHealth } from '../../discovery/index.ts';
 import type { LiveAbout, StatusSource } from '../../status/index.ts';

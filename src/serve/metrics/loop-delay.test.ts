@@ -1,4 +1,4 @@
-// A blocked event loop shows to every reader, and is gone after a while.
+// Event loop delay is visible to every reader, and expires.
 
 import { expect, it } from 'vitest';
 import { until } from '../../../test/support/until.ts';
@@ -25,7 +25,7 @@ it('shows how long the loop was blocked, to each of two readers', async () => {
 	}
 });
 
-it('forgets after two windows', async () => {
+it('discards a delay after two windows', async () => {
 	const { look, stop } = watchLoopDelay(1_000);
 	try {
 		await until('the measuring begins', () => look().maxMs > 0);
@@ -37,7 +37,7 @@ it('forgets after two windows', async () => {
 	}
 });
 
-it('says 0 before anything was measured', () => {
+it('returns 0 before the first sample', () => {
 	const { look, stop } = watchLoopDelay();
 	expect(look()).toEqual({ p99Ms: 0, maxMs: 0 });
 	stop();

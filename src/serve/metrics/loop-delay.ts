@@ -9,7 +9,7 @@ const NS_PER_MS = 1e6;
 const WINDOW_MS = 60_000;
 
 export interface LoopWatch {
-	/** Of at least the last minute, and since the last reading if that was earlier. No reader takes anything from another one. */
+	/** The delay over at least the last minute, or since the last call if that is longer. Safe for several readers. */
 	look(): LoopDelay;
 	stop(): void;
 }

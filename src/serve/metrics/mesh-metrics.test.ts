@@ -1,4 +1,4 @@
-// The registries of other libraries get the same values as the text, and are as before once the metrics are removed.
+// Registering and removing the metrics in a prom-client registry.
 
 import { Counter, type OpenMetricsContentType, Registry } from 'prom-client';
 import { expect, it } from 'vitest';
@@ -10,7 +10,7 @@ function testMesh() {
 	return { status: testSource(), discovery: [health] };
 }
 
-/** Without the delay of the event loop, which is different at each look. */
+/** Removes the values of the event loop delay, which differ at each scrape. */
 function steady(page: string): string {
 	return page.replace(/^(gossip_event_loop_delay_seconds\S+) .*$/gm, '$1');
 }
@@ -44,7 +44,7 @@ it('the registry keeps its other metrics when those of the mesh are removed', as
 	expect(await registry.metrics()).toBe(before);
 });
 
-it('a registry of the OpenMetrics format names counters as it should', async () => {
+it('adds the suffix _total to counters only once in the OpenMetrics format', async () => {
 	const registry = new Registry<OpenMetricsContentType>();
 	registry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE);
 	registerMetrics(testMesh(), registry);

@@ -6,7 +6,7 @@ import type { Metric } from './metric.ts';
 import { createMetrics, type Metrics, type MetricsOptions, seriesOf } from './metrics.ts';
 import { METRICS } from './table.ts';
 
-/** What the metrics read of a mesh. */
+/** The part of a mesh that the metrics need. */
 type Observable = Pick<Mesh, 'status' | 'discovery'>;
 
 interface MeshMetrics extends Metrics {
@@ -71,7 +71,7 @@ function toRegistry(observed: Observed, registry: Registry): () => void {
 	};
 }
 
-/** A metric as a registry uses it. Its classes can only count themselves, and these values are totals. */
+/** Adapts a metric to prom-client, whose own classes cannot be set to totals that are counted elsewhere. */
 function registryMetric(metric: Metric, observed: Observed) {
 	const { name, help, type } = metric;
 	return {
@@ -80,14 +80,14 @@ function registryMetric(metric: Metric, observed: Observed) {
 		type,
 		async get() {
 			const series = seriesOf(metric, observed);
-			// In the OpenMetrics format the registry renames counters, and adds the ending to each series itself.
+			// In the OpenMetrics format the registry renames counters, and adds the suffix to each series itself.
 			const values = series.map(({ name: metricName, labels, value }) =>
 				metricName === name ? { labels, value } : { metricName, labels, value },
 			);
 			// Each worker of `node:cluster` sees the whole mesh, so a sum of gauges would count every member several times.
 			return { name: this.name, help, type, values, aggregator: type === 'gauge' ? 'max' : 'sum' };
 		},
-		/** The registry calls this to set its metrics to zero; these are not its own. */
+		/** Ignores `resetMetrics`, because the values belong to the node. */
 		reset: () => undefined,
 	};
 }

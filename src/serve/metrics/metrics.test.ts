@@ -1,4 +1,4 @@
-// The page: the values of the metrics, every series from the start, and Prometheus' own linter.
+// The Prometheus page: values, series that exist from the start, and promtool's checks.
 
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
@@ -21,7 +21,7 @@ describe('createMetrics', () => {
 		expect(await lines(source)).toContain('gossip_active_members 2');
 	});
 
-	it('gossip_pings_total tells sent from received', async () => {
+	it('gossip_pings_total counts sent and received pings separately', async () => {
 		const source = testSource();
 		source.counters.pingsSent = 12;
 		source.counters.pingsReceived = 34;
@@ -30,7 +30,7 @@ describe('createMetrics', () => {
 		expect(page).toContain('gossip_pings_total{direction="received"} 34');
 	});
 
-	it('gossip_member_state_changes_total has every legal step at 0 from the start', async () => {
+	it('gossip_member_state_changes_total starts at 0 for every valid transition', async () => {
 		const page = await lines();
 		for (const [from, to] of STATE_CHANGES) {
 			expect(page).toContain(`gossip_member_state_changes_total{from="${from}",to="${to}"} 0`);
@@ -48,7 +48,7 @@ describe('createMetrics', () => {
 		expect(page).toContain('gossip_member_state_changes_total{from="suspect",to="dead"} 1');
 	});
 
-	it('reads at scrape time and adds nothing up', async () => {
+	it('reads counters at scrape time without accumulating them', async () => {
 		const source = testSource();
 		const metrics = createMetrics(source);
 		for (const total of [5, 6, 6]) {
@@ -57,13 +57,13 @@ describe('createMetrics', () => {
 		}
 	});
 
-	it('gives two scrapes at once the same page', async () => {
+	it('returns the same page to concurrent scrapes', async () => {
 		const metrics = createMetrics(testSource());
 		const [one, two] = await Promise.all([metrics.page(), metrics.page()]);
 		expect(one).toBe(two);
 	});
 
-	it('keeps two nodes of one process apart', async () => {
+	it('keeps separate metrics for two nodes in one process', async () => {
 		const [one, two] = [testSource(), testSource()];
 		one.health = 1;
 		two.health = 7;
@@ -71,7 +71,7 @@ describe('createMetrics', () => {
 		expect(await lines(two)).toContain('gossip_health_score 7');
 	});
 
-	it('counts refused input by reason, all reasons from the start', async () => {
+	it('counts rejected input by reason, with a series for every reason from the start', async () => {
 		const source = testSource();
 		source.counters.rejected['bad-label'] = 412;
 		const page = await lines(source);
@@ -79,7 +79,7 @@ describe('createMetrics', () => {
 		expect(page).toContain('gossip_rejected_total{reason="bad-crc"} 0');
 	});
 
-	it('tells packets and bytes by direction and by what they are for', async () => {
+	it('reports packets and bytes by direction and type', async () => {
 		const source = testSource();
 		source.counters.traffic.sync.bytesReceived = 1_390;
 		const page = await lines(source);
@@ -87,7 +87,7 @@ describe('createMetrics', () => {
 		expect(page).toContain('gossip_packets_total{direction="sent",type="probe"} 0');
 	});
 
-	it('adds the classes of round trips up, as Prometheus wants its buckets', async () => {
+	it('reports round-trip times in cumulative buckets', async () => {
 		const source = testSource();
 		source.counters.rtt.classes[1] = 3;
 		source.counters.rtt.classes[2] = 4;
@@ -102,7 +102,7 @@ describe('createMetrics', () => {
 		expect(page).toContain('gossip_probe_rtt_seconds_count 8');
 	});
 
-	it('tells the ages of beacons, accusations and bytes on streams', async () => {
+	it('reports propagation times, suspicions and stream bytes', async () => {
 		const source = testSource();
 		source.counters.propagation.classes[3] = 2;
 		source.counters.propagation.sumMs = 90;
@@ -135,7 +135,7 @@ describe('createMetrics', () => {
 		expect((await metrics.page()).split('\n')).toContain('gossip_ring_fingerprint_changes_total 1');
 	});
 
-	it('tells of discovery and of the event loop what it is given', async () => {
+	it('reports discovery health and event loop delay', async () => {
 		const addresses = [{ host: '10.0.0.2', port: 7946 }];
 		const health = { provider: 'dns', addresses, answeredAtMs: 1, errors: 2, problem: undefined };
 		const loop = { p99Ms: 3, maxMs: 1_900 };
@@ -146,7 +146,7 @@ describe('createMetrics', () => {
 		expect(page).toContain('gossip_event_loop_delay_seconds{stat="max"} 1.9\n');
 	});
 
-	it('names every metric once, under the prefix, with a help text', () => {
+	it('gives every metric a unique name with the prefix, and a help text', () => {
 		const names = METRICS.map(({ name }) => name);
 		expect(new Set(names).size).toBe(names.length);
 		for (const { name, help } of METRICS) {

@@ -127,7 +127,7 @@ export const TRAFFIC_METRICS: readonly Metric[] = [
 	{
 		name: 'gossip_messages_total',
 		type: 'counter',
-		help: 'Messages between members: received; sent and delivered, and lost, each receiver counted.',
+		help: 'Messages between members: received, sent and lost. Sent (delivered) and lost messages count once per receiver.',
 		labels: ['result'],
 		read: ({ status: { counters } }) =>
 			(['received', 'delivered', 'lost'] as const).map((result) => ({

@@ -76,15 +76,15 @@ function otherVersion(version: readonly Rejection[], context: DoctorContext): Fi
 
 function otherProgram(packets: readonly Rejection[], context: DoctorContext): Finding {
 	return warn(`${refused(packets, context)}: ${packets[0]?.detail}`, {
-		why: 'The two form no common cluster. Nothing was merged.',
+		why: 'The two programs cannot form a cluster. Nothing was merged.',
 		try: [[{ setting: 'port' }, ': another port than that of the original; docs/operating.md#coming-from-longbow']],
 	});
 }
 
-function notAllowed(strangers: readonly Rejection[], context: DoctorContext): Finding {
+function notAllowed(rejections: readonly Rejection[], context: DoctorContext): Finding {
 	const { allowCidrs, allowNames } = context.source.config;
 	const lists = [...allowCidrs, ...allowNames].join(', ');
-	return warn(`${refused(strangers, context)}: ${strangers[0]?.detail}, which is not on the allow lists`, {
+	return warn(`${refused(rejections, context)}: ${rejections[0]?.detail}, which is not on the allow lists`, {
 		why: `A foreign host sends packets to this port, or a member is missing on the lists: ${lists}.`,
 		try: [
 			[

@@ -29,7 +29,7 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 		return fail('no member has ever pinged this node', {
 			why: REFUSAL,
 			try: [
-				'look into the logs of the others: a refused member is named there',
+				'check the logs of the other members, which name rejected members',
 				'compare their tags with those of this node; for Consul see docs/operating.md#in-a-consul-pool',
 			],
 		});
@@ -49,9 +49,11 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 	const foreign = live.filter(({ own }) => !own).length;
 	const [rarest] = [...versions.values()].sort((a, b) => a.length - b.length);
 	const own = source.self.protocol;
-	const deaf = live.filter(({ protocol }) => (protocol[0] ?? 0) > (own[1] ?? 0) || (protocol[1] ?? 0) < (own[0] ?? 0));
-	if (deaf.length > 0) {
-		return warn(`${someOf(deaf.map(({ name }) => name))} and this node have no protocol version in common`, {
+	const incompatible = live.filter(
+		({ protocol }) => (protocol[0] ?? 0) > (own[1] ?? 0) || (protocol[1] ?? 0) < (own[0] ?? 0),
+	);
+	if (incompatible.length > 0) {
+		return warn(`${someOf(incompatible.map(({ name }) => name))} and this node have no protocol version in common`, {
 			try: ['compare longbow-mesh version on both'],
 		});
 	}

@@ -1,4 +1,4 @@
-// What the check `timing` concludes from round trips and suspicions, and which values it proposes.
+// The findings and suggested settings of the check `timing`.
 
 import { describe, expect, it } from 'vitest';
 import { loadConfig, OPTIONS } from '../../../../agent/config/index.ts';
@@ -16,7 +16,7 @@ function judge(...args: Parameters<typeof judgeTiming>): CheckReport {
 	return checkReport('timing', judgeTiming(...args), asVariable);
 }
 
-describe('the check of timeouts against round trips', () => {
+describe('the timing check', () => {
 	it('passes in a fast network', () => {
 		expect(judge(timing(6.2, { lost: 0.007 }), DEFAULTS)).toMatchObject({
 			result: 'pass',
@@ -46,18 +46,18 @@ describe('the check of timeouts against round trips', () => {
 		expect(pairs.every(([name]) => Object.values(OPTIONS).some(({ env }) => env === name))).toBe(true);
 	});
 
-	it('near the timeout is too near, and what is long enough is not touched', () => {
+	it('warns about round trips close to the timeout, and changes only settings that are too short', () => {
 		const found = judge(timing(75), { ...DEFAULTS, protocolPeriodMs: 1_000, suspicionTimeoutMs: 60_000 });
 		expect(found.text).toContain('is close to ackTimeout 100ms');
 		expect(found.try[0]).toMatch(/^LONGBOW_GOSSIP_ACK_TIMEOUT=150ms on every member/);
 	});
 
-	it('leaves a suspicion alone that scales with the mesh', () => {
+	it('suggests no suspicion timeout when it is auto', () => {
 		const [settings] = judge(timing(140), { ...DEFAULTS, suspicionTimeoutMs: 'auto' }).try;
 		expect(settings).not.toContain('SUSPICION');
 	});
 
-	it('does not blame the delay of a fast network for suspicions that were all wrong', () => {
+	it('suggests a longer suspicion timeout for refuted suspicions in a fast network', () => {
 		const found = judge(timing(2, { suspicions: 4, refuted: 4 }), DEFAULTS);
 		expect(found.result).toBe('warn');
 		expect(found.text).toBe('rtt p99 2.0ms is well below ackTimeout 100ms, but 4 suspicions in 10m, all refuted');

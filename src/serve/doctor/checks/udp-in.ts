@@ -9,10 +9,10 @@ import type { RelayAnswer } from '../pinger.ts';
 import { someOf } from '../text.ts';
 
 const MOST_ASKED = 3;
-/** Several, because a packet can be lost. */
+/** Attempts per helper, to tolerate packet loss. */
 const TRIES = 4;
 /** A helper sends a nack after this share of `ackTimeout`. */
-const HELPER_PATIENCE = 0.8;
+const NACK_SHARE = 0.8;
 
 export async function checkUdpIn(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
@@ -20,17 +20,17 @@ export async function checkUdpIn(context: DoctorContext): Promise<Finding> {
 	const reached = members.filter(answers);
 	if (reached.length === 0) return skip('no member answers this node, so none can be asked to ping it');
 	const asked = reached.slice(0, MOST_ASKED);
-	const words = await Promise.all(asked.map((path) => askToPingUs(context, path)));
-	return conclude(context, asked, words, `this node reaches ${reached.length} of ${members.length}`);
+	const replies = await Promise.all(asked.map((path) => askToPingUs(context, path)));
+	return conclude(context, asked, replies, `this node reaches ${reached.length} of ${members.length}`);
 }
 
 async function askToPingUs(context: DoctorContext, { target }: Path): Promise<RelayAnswer> {
 	const pinger = await context.pinger();
 	let last: RelayAnswer;
 	for (let i = 0; i < TRIES; i++) {
-		const word = await pinger.pingThrough(target.address, context.source.self, pingWaitMs(context.source));
-		if (word === 'ack') return word;
-		last = word ?? last;
+		const reply = await pinger.pingThrough(target.address, context.source.self, pingWaitMs(context.source));
+		if (reply === 'ack') return reply;
+		last = reply ?? last;
 	}
 	return last;
 }
@@ -38,24 +38,22 @@ async function askToPingUs(context: DoctorContext, { target }: Path): Promise<Re
 function conclude(
 	{ source }: DoctorContext,
 	asked: readonly Path[],
-	words: readonly RelayAnswer[],
+	replies: readonly RelayAnswer[],
 	out: string,
 ): Finding {
 	const own = formatAddress(source.self.address);
-	const count = words.filter((word) => word === 'ack').length;
-	const data = { asked: asked.map(({ target }, i) => ({ name: target.name, answer: words[i] ?? null })) };
-	const reachedBy = `${count} of ${plural(words.length, 'member')} ${count === 1 ? 'reaches' : 'reach'}`;
-	if (count === words.length) return pass(`${reachedBy} this node`, data);
+	const count = replies.filter((reply) => reply === 'ack').length;
+	const data = { asked: asked.map(({ target }, i) => ({ name: target.name, answer: replies[i] ?? null })) };
+	const reachedBy = `${count} of ${plural(replies.length, 'member')} ${count === 1 ? 'reaches' : 'reach'}`;
+	if (count === replies.length) return pass(`${reachedBy} this node`, data);
 	const { ackTimeoutMs } = source.config;
-	if (asked.some(({ rttsMs }) => Math.min(...rttsMs) > HELPER_PATIENCE * ackTimeoutMs)) {
-		return skip(
-			`round trips are longer than members wait for an answer (${HELPER_PATIENCE * ackTimeoutMs}ms): see timing`,
-		);
+	if (asked.some(({ rttsMs }) => Math.min(...rttsMs) > NACK_SHARE * ackTimeoutMs)) {
+		return skip(`round trips are longer than members wait for an answer (${NACK_SHARE * ackTimeoutMs}ms): see timing`);
 	}
-	const failed = asked.filter((_, i) => words[i] !== 'ack').map(({ target }) => target.name);
+	const failed = asked.filter((_, i) => replies[i] !== 'ack').map(({ target }) => target.name);
 	const text = `${reachedBy} this node at ${own}; ${out}`;
-	const strange = words.every((word) => word === undefined);
-	if (strange) {
+	const noReplies = replies.every((reply) => reply === undefined);
+	if (noReplies) {
 		return warn(text, {
 			why: `${someOf(failed)} answer pings but did not forward one: they have another address for ${source.self.name}.`,
 			try: ['longbow-mesh doctor --only addr,peers,views'],

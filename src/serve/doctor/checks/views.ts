@@ -1,4 +1,4 @@
-// Check `views`: whether others see the members that we see, and the same ring.
+// Check `views`: whether other members have the same member list and ring as this node.
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { durationText, lostTogether, plural } from '../../../status/index.ts';
@@ -9,8 +9,8 @@ import { answers } from '../paths.ts';
 import { liveNames, type PeerView, type SeenByPeer } from '../peer-views.ts';
 import { someOf } from '../text.ts';
 
-/** News is on its way for so long: who differs is looked at twice. */
-const SECOND_LOOK_MS = 1_500;
+/** Time for updates in flight to arrive before a differing member is queried again. */
+const RECHECK_MS = 1_500;
 const RECENTLY_MS = 600_000;
 
 type Answered = PeerView & { readonly seen: SeenByPeer };
@@ -19,7 +19,7 @@ export async function checkViews(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
 	const first = await context.views();
 	if (first.length === 0) return skip('no other member can be asked for its view');
-	const views = (await lookAgain(context, first)).filter(isAnswered);
+	const views = (await recheck(context, first)).filter(isAnswered);
 	const differing = views.filter(differs);
 	const data = {
 		views: first.length,
@@ -32,10 +32,12 @@ export async function checkViews(context: DoctorContext): Promise<Finding> {
 	const strays = await notMembers(context);
 	if (strays.length > 0) {
 		return warn(
-			`${someOf(strays)} ${strays.length === 1 ? 'answers' : 'answer'} pings, and ${strays.length === 1 ? 'is' : 'are'} no live member here`,
+			`${someOf(strays)} ${strays.length === 1 ? 'answers' : 'answer'} pings, and ${strays.length === 1 ? 'is' : 'are'} not listed as alive here`,
 			{
-				why: 'It is about to join or to return, or it is a mesh of its own. Contact is tried again every few seconds.',
-				try: [`if it belongs to this cluster: longbow-mesh join ${strays[0]}        two clusters would merge for good`],
+				why: 'It is about to join or to return, or it belongs to a separate cluster. Contact is retried every few seconds.',
+				try: [
+					`if it belongs to this cluster: longbow-mesh join ${strays[0]}        two clusters would merge permanently`,
+				],
 				data,
 			},
 		);
@@ -47,7 +49,7 @@ export async function checkViews(context: DoctorContext): Promise<Finding> {
 	const otherRings = views.filter(ringDiffers).map(({ member }) => member.name);
 	if (otherRings.length > 0) {
 		return warn(`${agree} on the members, but ${someOf(otherRings)} have another ring`, {
-			why: 'A weight has changed and the news of it is on its way, or versions differ.',
+			why: 'A weight has changed and the update is still spreading, or versions differ.',
 			try: ['longbow-mesh ring --addr <member>:3001, on both; longbow-mesh version'],
 			data,
 		});
@@ -55,11 +57,11 @@ export async function checkViews(context: DoctorContext): Promise<Finding> {
 	return pass(`${agree}, one ring${missed}`, data);
 }
 
-/** Asks those again that differed: what was only late has arrived by then. */
-async function lookAgain(context: DoctorContext, first: readonly PeerView[]): Promise<readonly PeerView[]> {
+/** Queries differing members again, to exclude updates that were still in flight. */
+async function recheck(context: DoctorContext, first: readonly PeerView[]): Promise<readonly PeerView[]> {
 	const late = first.filter((view) => isAnswered(view) && (differs(view) || ringDiffers(view)));
 	if (late.length === 0) return first;
-	await pause(SECOND_LOOK_MS);
+	await pause(RECHECK_MS);
 	const again = await context.ask(late.map(({ member }) => member));
 	return first.map((view) => again.find(({ member }) => member.name === view.member.name) ?? view);
 }
@@ -80,7 +82,7 @@ function split(
 	const { lacks, adds } = difference(other.seen);
 	const missing = [
 		...(lacks.length > 0 ? [`${other.member.name} does not see ${someOf(lacks)}`] : []),
-		...(adds.length > 0 ? [`it sees ${someOf(adds)}, whom we do not`] : []),
+		...(adds.length > 0 ? [`it sees ${someOf(adds)}, which this node does not`] : []),
 	];
 	const mutual = other.member.state !== 'alive' || adds.length > 0;
 	const meaning =
@@ -97,7 +99,7 @@ function split(
 	});
 }
 
-/** Dead members that nothing reaches: their side cannot be asked, so a crash of all of them looks the same. */
+/** Reports members that died together. A partition cannot be distinguished from a crash of all of them. */
 function lostSide(
 	{ source }: DoctorContext,
 	gone: readonly Member[],
@@ -108,7 +110,7 @@ function lostSide(
 	return warn(
 		`${plural(gone.length, 'member')} died within ${durationText(last - first)}, ${durationText(source.now() - last)} ago: ${names}`,
 		{
-			why: 'None of them answers. They crashed together, or the network to them is cut. After a cut, both sides merge by themselves.',
+			why: 'None of them answers. They crashed together, or the network is partitioned. After a partition, both sides merge automatically.',
 			try: [
 				`longbow-mesh members --addr ${gone[0]?.tags.meta ?? `${gone[0]?.address.host}:3001`}, from a host on their side`,
 				`longbow-mesh why ${gone[0]?.name}`,
@@ -127,7 +129,7 @@ function lostOf({ source }: DoctorContext, views: readonly Answered[]): readonly
 	return lostTogether(dead, ({ changedAt }) => changedAt, source.members.length);
 }
 
-/** Addresses of discovery, and dead members, that answer a ping. */
+/** Discovered addresses and dead members that answer a ping. */
 async function notMembers(context: DoctorContext): Promise<readonly string[]> {
 	const found = (await context.paths()).filter((path) => path.target.kind !== 'member' && answers(path));
 	// It may have joined while it was pinged.

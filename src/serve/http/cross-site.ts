@@ -1,20 +1,20 @@
-// Recognises requests that a web page of another site can cause in somebody's browser.
+// Detects cross-site requests from browsers.
 
 import { hostname } from 'node:os';
 import type { Context } from 'hono';
 
-/** Browsers let pages of other sites send only headers from a fixed list, which does not have this one. */
+/** Not a CORS-safelisted header, so pages of other sites cannot send it. */
 export const PAGE_HEADER = 'X-Longbow-Mesh';
 
 /**
- * Why the request must not start work; `undefined` if no other site can be behind it. Browsers report the origin in
- * `Sec-Fetch-Site`, which no page can set, but not to plain HTTP on other hosts. There a page of another site lacks the
- * header of our own, or it has its own name in `Host`, which its DNS server has pointed to this node (DNS rebinding).
+ * The reason to reject a request as cross-site, or `undefined`. Browsers send `Sec-Fetch-Site`, except over plain
+ * HTTP to remote hosts. In that case a cross-site request either lacks our custom header, or has a public name in
+ * `Host` (DNS rebinding).
  */
-export function foreignSite({ req }: Context): string | undefined {
+export function crossSiteProblem({ req }: Context): string | undefined {
 	const site = req.header('Sec-Fetch-Site');
 	if (site === 'same-origin' || site === 'none') return undefined;
-	if (site !== undefined) return 'requests from other sites are refused; open this address directly';
+	if (site !== undefined) return 'cross-site requests are rejected; open this address directly';
 	const host = hostOf(req.header('Host') ?? new URL(req.url).host);
 	if (!isLocalName(host)) {
 		return `a page of another site could have sent this to ${JSON.stringify(host.slice(0, 60))}; use the IP address, HTTPS, or the header "Sec-Fetch-Site: none"`;
@@ -28,10 +28,10 @@ function hostOf(text: string): string {
 	return text.replace(/:\d+$/, '').toLowerCase();
 }
 
-/** Suffixes that nobody can register. */
+/** Suffixes that cannot be registered in the public DNS. */
 const PRIVATE = /\.(localhost|local|internal|lan|home\.arpa|svc)$/;
 
-/** Whether nobody else can own the name: an IP address, a name without a dot, or one of a private network. */
+/** Whether the host is safe from DNS rebinding: an IP address, a single label, or a private name. */
 function isLocalName(host: string): boolean {
 	if (host.startsWith('[') || /^\d+\.\d+\.\d+\.\d+$/.test(host) || !host.includes('.')) return true;
 	return PRIVATE.test(host) || host === hostname().toLowerCase();

@@ -21,7 +21,7 @@ export interface HostAnswer {
 }
 
 /** The queries of one round. A new resolver per round picks up changes of the system's DNS configuration. */
-export class DnsQuestions {
+export class DnsQueries {
 	readonly #resolver = new Resolver({ timeout: SERVER_TIMEOUT_MS, tries: SERVER_TRIES });
 
 	/** `servers` in the syntax of Node's `setServers`; empty = the servers of the system. */
