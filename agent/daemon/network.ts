@@ -3,7 +3,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { defaultAdvertiseHost, defaultBindHost, hostInterfaces, isLoopback, isWildcard } from '../../src/net/index.ts';
+import { defaultAdvertiseHost, defaultBindHost, isLoopback, isWildcard } from '../../src/net/index.ts';
 import { ipBytes } from '../../src/swim/index.ts';
 import { CliError } from '../cli/errors.ts';
 import {
@@ -62,10 +62,7 @@ export function withBindAddresses(
 	const { discovery, advertiseAddr } = config.gossip;
 	const named = [...discovery.staticPeers, advertiseAddr ?? ''].map((text) => splitHostPort(text, 0)?.host ?? text);
 	// Not `isIP`: its regular expression takes a fiftieth of the start to compile.
-	const host = find(
-		named.filter((each) => ipBytes(each) !== undefined),
-		hostInterfaces(),
-	);
+	const host = find(named.filter((each) => ipBytes(each) !== undefined));
 	const isUnset = (name: OptionName): boolean => origins[name].source === 'default';
 	return {
 		...config,

@@ -69,6 +69,11 @@ describe('defaultAdvertiseHost', () => {
 });
 
 describe('defaultBindHost', () => {
+	it('follows the IP family of the peers if the interfaces cannot be listed', () => {
+		expect(defaultBindHost(['fd00::2'], {})).toBe('::');
+		expect(defaultBindHost(['10.0.0.2'], {})).toBe('0.0.0.0');
+	});
+
 	const [v4, v6] = [address('10.0.0.5/24'), address('fdaa::1/64')];
 	it.each([
 		['IPv4 alone', [v4], [], '0.0.0.0'],

@@ -63,8 +63,10 @@ export function defaultBindHost(
 	peers: readonly string[],
 	interfaces: NodeJS.Dict<NetworkInterfaceInfo[]> = hostInterfaces(),
 ): '0.0.0.0' | '::' {
-	if (firstExternalHost('IPv6', interfaces) === undefined) return '0.0.0.0';
 	const wantsIPv6 = peers.some((host) => !isLoopback(host) && canonicalHost(host).includes(':'));
+	// If the interfaces cannot be listed, the peers decide.
+	if (Object.keys(interfaces).length === 0 && wantsIPv6) return '::';
+	if (firstExternalHost('IPv6', interfaces) === undefined) return '0.0.0.0';
 	return wantsIPv6 || firstExternalHost('IPv4', interfaces) === undefined ? '::' : '0.0.0.0';
 }
 
