@@ -3,7 +3,7 @@
 export { ALIASES } from './aliases.ts';
 export { CLI_ENVIRONMENT } from './cli-environment.ts';
 export { ConfigError } from './config-error.ts';
-export { formatDuration, parseDuration } from './duration.ts';
+export { formatDuration } from './duration.ts';
 export { type ConfigRow, explainConfig, optionValue } from './explain.ts';
 export { readConfigFile } from './file.ts';
 export type { EventHandler } from './handlers.ts';

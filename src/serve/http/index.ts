@@ -1,3 +1,3 @@
 // http: metrics, health and the JSON API of a node over HTTP.
-export { createHandler, type Handler } from './handler.ts';
+export type { Handler } from './handler.ts';
 export { createHttpServer, type HttpServer, type HttpServerOptions } from './server.ts';
