@@ -74,7 +74,7 @@ describe('a playback', () => {
 		['no JSON', '{"play"', {}, 400, 'the body must be a JSON object'],
 		['a speed that it has not', '{"speed":0}', {}, 400, 'speed: a number from 1 to 100'],
 		['a form', 'play=true', { 'Content-Type': 'text/plain' }, 415, 'must be application/json'],
-		['another site', '{"play":true}', { 'Sec-Fetch-Site': 'cross-site' }, 403, 'requests from other sites'],
+		['another site', '{"play":true}', { 'Sec-Fetch-Site': 'cross-site' }, 403, 'cross-site'],
 		['a large body', `{"x":"${'x'.repeat(5_000)}"}`, {}, 413, 'at most 4096'],
 	])('rejects %s', async (_, body, headers, status, error) => {
 		const playback = door();
