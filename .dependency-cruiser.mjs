@@ -5,7 +5,8 @@ const PLATFORM = [...PROTOCOL, 'src/timers'];
 const PARTS = [...PLATFORM, 'src/wire', 'src/net', 'src/discovery', 'src/ring'];
 const VIEWS = [...PARTS, 'src/status', 'src/journal', 'src/serf'];
 const SERVED = [...VIEWS, 'src/mesh'];
-const LIBRARY = [...SERVED, 'src/sim', 'src/serve/metrics', 'src/serve/actions', 'src/serve/http', 'src/serve/flight'];
+const serve = (...names) => names.map((name) => `src/serve/${name}`);
+const LIBRARY = [...SERVED, 'src/sim', ...serve('metrics', 'actions', 'process', 'flight', 'doctor', 'http')];
 
 /** The directories that each directory may import. */
 const mayImport = {
@@ -27,13 +28,15 @@ const mayImport = {
 
 	'src/serve/metrics': SERVED,
 	'src/serve/actions': SERVED,
-	'src/serve/http': [...SERVED, 'src/serve/actions'],
-	'src/serve/flight': [...SERVED, 'src/serve/actions'],
+	'src/serve/process': [...SERVED, ...serve('metrics')],
+	'src/serve/flight': [...SERVED, ...serve('actions')],
+	'src/serve/doctor': [...SERVED, ...serve('metrics', 'actions', 'flight')],
+	'src/serve/http': [...SERVED, ...serve('metrics', 'actions', 'process', 'doctor')],
 
 	'src/exports': [...LIBRARY, 'src/testing'],
 
 	dashboard: ['src/swim', 'src/ring', 'src/status'], // runs in a browser, so only platform-independent code
-	'agent/config': ['src/swim', 'src/status', 'src/discovery'],
+	'agent/config': ['src/swim', 'src/status', 'src/net', 'src/discovery'],
 	agent: ['agent/config', ...LIBRARY],
 };
 

@@ -2,8 +2,8 @@
 
 import { spawn } from 'node:child_process';
 import { createHttpServer } from '../../src/serve/http/index.ts';
+import { DASHBOARD, VERSION } from '../../src/serve/process/index.ts';
 import type { Terminal } from '../cli/terminal.ts';
-import { DASHBOARD, VERSION } from '../daemon/version.ts';
 import type { Playable } from './playable.ts';
 import { Transport, type TransportOptions } from './transport.ts';
 
