@@ -112,7 +112,7 @@ export const OPTIONS: Options<OptionName> = {
 		default: undefined,
 		defaultText: 'none',
 		about:
-			'File that records all inputs of this node for longbow-mesh replay. It is not encrypted and contains no keys.',
+			'File that records the events of this node for longbow-mesh replay. It is not encrypted and contains no keys or payloads.',
 	},
 	journalBytes: {
 		env: 'LONGBOW_JOURNAL_BYTES',
@@ -120,7 +120,7 @@ export const OPTIONS: Options<OptionName> = {
 		kind: bytes(65_536, 1_000_000_000_000),
 		default: 67_108_864,
 		about:
-			'Maximum size of the journal in bytes, with its older files. The newest data stays; a day takes about 60 MB.',
+			'Maximum size of the journal in bytes, with its older files. The newest data stays; a day takes about 55 MB.',
 	},
 	stateDir: {
 		env: 'LONGBOW_STATE_DIR',

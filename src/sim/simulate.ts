@@ -38,7 +38,10 @@ export interface SimulateOptions {
 	readonly checks?: readonly string[];
 	/** Creates an observer, which is attached before the first host starts. */
 	readonly observe?: (cluster: Cluster) => Observer;
-	/** Records one host to a journal, without affecting the run. */
+	/**
+	 * Passes the inputs of one host to a sink, without changing the run.
+	 * @deprecated Journals no longer store inputs. Use `observe`, or `longbow-mesh sim --out`.
+	 */
 	readonly record?: RecordedHost;
 	/** Simulated time between yields of `simulation`, a multiple of 100. Default 1,000. Does not affect the run. */
 	readonly stepMs?: number;
