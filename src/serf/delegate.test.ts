@@ -1,4 +1,4 @@
-// The serf delegate as its machine sees it: what it spreads, sends and tells, message by message.
+// Tests what the Serf delegate broadcasts, sends and reports for each message.
 
 import { describe, expect, it } from 'vitest';
 import { rig, state } from '../../test/support/serf-rig.ts';
@@ -9,7 +9,7 @@ import { decodeIntent, decodeState, encodeJoin, encodeLeave, encodeUserEvent, ty
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 describe('intents', () => {
-	it('says farewell at the current time and moves on', () => {
+	it('broadcasts a leave intent at the current Lamport time and advances the clock', () => {
 		const { serf, broadcasts } = rig();
 		serf.userMessage(encodeJoin({ time: 60, node: 'other' }), undefined);
 		serf.leaving();
@@ -17,7 +17,7 @@ describe('intents', () => {
 		expect(decodeState(serf.localState(false))).toMatchObject({ memberTime: 62, statusTimes: new Map([['us', 61]]) });
 	});
 
-	it('contradicts a leave of itself at a later time, once', () => {
+	it('refutes a later leave intent about itself once', () => {
 		const { serf, broadcasts } = rig();
 		serf.userMessage(encodeLeave({ time: 9, node: 'us' }), undefined);
 		serf.userMessage(encodeLeave({ time: 9, node: 'us' }), undefined);
@@ -30,14 +30,14 @@ describe('intents', () => {
 		expect(decodeIntent(broadcasts.at(-1)!.body)).toEqual({ time: 12, node: 'us' });
 	});
 
-	it('contradicts a leave that tells the same time as its own intent', () => {
+	it('refutes a leave intent with the same Lamport time as its own intent', () => {
 		const { serf, broadcasts } = rig();
 		serf.remoteState(state({ memberTime: 7 }), true);
 		serf.userMessage(encodeLeave({ time: 7, node: 'us' }), undefined);
 		expect(broadcasts.map(({ body }) => decodeIntent(body).time)).toEqual([7, 8]);
 	});
 
-	it('does not contradict while it leaves', () => {
+	it('does not refute while it is leaving', () => {
 		const { serf, broadcasts } = rig();
 		serf.leaving();
 		serf.userMessage(encodeLeave({ time: 50, node: 'us' }), undefined);
@@ -45,7 +45,7 @@ describe('intents', () => {
 		expect(broadcasts).toHaveLength(1);
 	});
 
-	it("spreads others' intents and events once, byte for byte, and its own never", () => {
+	it('rebroadcasts intents and events of other members once and unchanged, but never its own', () => {
 		const { serf, broadcasts } = rig();
 		const event = Buffer.from('0384a24343c3a54c54696d6503a44e616d65a66465706c6f79a75061796c6f6164a476312e32', 'hex');
 		for (const body of [encodeLeave({ time: 5, node: 'x' }), encodeJoin({ time: 5, node: 'x' }), event]) {
@@ -58,7 +58,7 @@ describe('intents', () => {
 		expect(serf.counters.ignored.repeated).toBe(6);
 	});
 
-	it('keeps what it spreads when the bytes are used again', () => {
+	it('copies a rebroadcast message, so the receive buffer can be reused', () => {
 		const { serf, broadcasts } = rig();
 		const body = Buffer.from(encodeJoin({ time: 5, node: 'x' }));
 		serf.userMessage(body, undefined);
@@ -70,7 +70,7 @@ describe('intents', () => {
 describe('push/pull state', () => {
 	const remote = { memberTime: 20, eventTime: 30, queryTime: 40 };
 
-	it('takes over the clocks and announces itself at the first join alone', () => {
+	it('merges the clocks and broadcasts a join intent only on the first join', () => {
 		const { serf, broadcasts } = rig();
 		serf.remoteState(state(remote), true);
 		serf.remoteState(state(remote), true);
@@ -93,7 +93,7 @@ describe('push/pull state', () => {
 		expect(broadcasts).toEqual([]);
 	});
 
-	it('contradicts when it is listed as left', () => {
+	it('refutes when it is listed as left', () => {
 		const { serf, broadcasts } = rig();
 		const left = Buffer.from(
 			'0286aa4576656e744c54696d6501a64576656e747390a54c54696d6508ab4c6566744d656d6265727391a27573aa51756572794c54696d6501ac5374617475734c54696d657381a2757307',
@@ -105,7 +105,7 @@ describe('push/pull state', () => {
 		]);
 	});
 
-	it('contradicts when a later intent is held of it than it has sent', () => {
+	it('refutes when a peer has a later intent about it than it has sent', () => {
 		const { serf, broadcasts } = rig();
 		serf.remoteState(state({ ...remote, statusTimes: new Map([['us', 5]]) }), true);
 		serf.remoteState(state({ ...remote, memberTime: 23, statusTimes: new Map([['us', 22]]) }), false);
@@ -116,7 +116,7 @@ describe('push/pull state', () => {
 		expect(serf.counters.leavesRefuted).toBe(1);
 	});
 
-	it('repeats its intent once, because a leave at the same time looks like it', () => {
+	it('repeats its join intent once, because a leave with the same time is indistinguishable', () => {
 		const { serf, broadcasts } = rig();
 		serf.remoteState(state(remote), true);
 		for (const time of [20, 21, 21]) {
@@ -125,7 +125,7 @@ describe('push/pull state', () => {
 		expect(broadcasts.map(({ body }) => decodeIntent(body).time)).toEqual([20, 21]);
 	});
 
-	it('takes no state for a plain memberlist peer', () => {
+	it('accepts the empty state of a plain memberlist peer', () => {
 		const { serf } = rig();
 		serf.remoteState(new Uint8Array(0), true);
 		expect(Object.values(serf.counters.ignored).every((count) => count === 0)).toBe(true);
@@ -135,7 +135,7 @@ describe('push/pull state', () => {
 describe('user events', () => {
 	const event = (name: string, time = 1, payload = ''): UserEvent => ({ time, name, payload: utf8(payload) });
 
-	it('are heard once each, whether or not they can be combined; equal ones at another time are others', () => {
+	it('are delivered once per Lamport time, whether or not they can be coalesced', () => {
 		const { serf, heard } = rig();
 		const combinable = Buffer.from(
 			'0384a24343c3a54c54696d6503a44e616d65a66465706c6f79a75061796c6f6164a476312e32',
@@ -147,14 +147,14 @@ describe('user events', () => {
 		expect(heard).toEqual([event('deploy', 3, 'v1.2'), event('deploy', 4, 'v1.2')]);
 	});
 
-	it('of this node are spread, but not heard', () => {
+	it('are broadcast but not delivered locally when this node sends them', () => {
 		const { serf, heard, broadcasts } = rig();
 		serf.userMessage(encodeUserEvent(event('deploy')), { host: '10.0.0.1', port: 7_946 });
 		expect([heard, broadcasts.length]).toEqual([[], 1]);
 		expect(decodeState(serf.localState(false))).toMatchObject({ eventTime: 2, events: [event('deploy')] });
 	});
 
-	it('that happened before this node came are history, which it hands on; later ones repair a loss', () => {
+	it('in a push/pull are only forwarded if they predate the join, and delivered otherwise', () => {
 		const { serf, heard, broadcasts } = rig();
 		serf.remoteState(state({ eventTime: 6, events: [event('a', 5)] }), true);
 		serf.userMessage(encodeUserEvent(event('a', 5)), undefined);
@@ -165,7 +165,7 @@ describe('user events', () => {
 		expect(decodeState(serf.localState(true)).events).toEqual([event('a', 5), event('b', 6)]);
 	});
 
-	it('are kept while members accept them, and 256 KiB of them at most', () => {
+	it('are retained up to 256 KiB while members still accept them', () => {
 		const { serf } = rig();
 		const kept = (): readonly number[] => decodeState(serf.localState(false)).events.map(({ time }) => time);
 		for (const time of [1, 2, 600]) serf.userMessage(encodeUserEvent(event('a', time)), undefined);
@@ -179,7 +179,7 @@ describe('user events', () => {
 });
 
 describe('removed members', () => {
-	it('are removed here when an operator of Serf removes them, and told to Serf when one of ours does', () => {
+	it('are removed locally after a Serf force-leave, and local removals are broadcast to Serf', () => {
 		const { serf, removed, broadcasts } = rig();
 		serf.userMessage(encodeLeave({ time: 3, node: 'third' }), undefined);
 		serf.userMessage(encodeLeave({ time: 4, node: 'third', prune: true }), undefined);
@@ -189,14 +189,14 @@ describe('removed members', () => {
 		expect(decodeIntent(broadcasts.at(-1)!.body)).toEqual({ time: 6, node: 'third' });
 	});
 
-	it('are removed when an agent holds them dead and no longer lists them: its announcement was missed', () => {
+	it('are removed when a Serf agent reports them as dead but no longer lists them', () => {
 		const { serf, removed, broadcasts } = rig();
 		const listed = (...names: readonly string[]): Uint8Array =>
 			state({ statusTimes: new Map(names.map((name) => [name, 0])) });
 		serf.remoteState(listed('us', 'other', 'crashed'), false, ['crashed']);
-		serf.remoteState(listed('other'), false, ['crashed']); // one of ours, which lists itself only
+		serf.remoteState(listed('other'), false, ['crashed']); // a longbow-mesh node lists only itself
 		serf.remoteState(listed('us', 'other'), false, []); // it may never have known the member
-		serf.remoteState(listed('us', 'other'), false, ['third']); // has come back since
+		serf.remoteState(listed('us', 'other'), false, ['third']); // the member has rejoined
 		expect([removed, broadcasts]).toEqual([[], []]);
 		serf.remoteState(listed('us', 'other'), false, ['crashed']);
 		expect(removed).toEqual(['crashed!']);
@@ -204,7 +204,7 @@ describe('removed members', () => {
 	});
 });
 
-describe('nonsense', () => {
+describe('invalid input', () => {
 	it('is counted and changes nothing', () => {
 		const { serf, broadcasts, sent } = rig();
 		const state = hex(serf.localState(false));
@@ -226,7 +226,7 @@ describe('nonsense', () => {
 		expect(hex(serf.localState(false))).toBe(state);
 	});
 
-	it('survives the highest time that can be counted', () => {
+	it('does not overflow the clock at the maximum Lamport time', () => {
 		const { serf, broadcasts } = rig();
 		serf.userMessage(encodeJoin({ time: Number.MAX_SAFE_INTEGER - 1, node: 'x' }), undefined);
 		serf.leaving();

@@ -22,21 +22,21 @@ import { Queries, type QueryListener } from './queries.ts';
 export interface SerfDelegate
 	extends Required<Pick<Delegate, 'attach' | 'userMessage' | 'localState' | 'remoteState' | 'leaving'>> {
 	readonly counters: Readonly<SerfCounters>;
-	/** Tells Serf agents of a member that the application has removed. */
+	/** Notifies Serf agents that the application has removed a member. */
 	removed?(name: string): void;
 }
 
-/** Gets what concerns the application. It is called during a step of the state machine. */
+/** Receives events and queries for the application. It is called during a step of the state machine. */
 export interface SerfListener extends QueryListener {
-	/** A user event of another member, once each. */
+	/** Called once for each user event from another member. */
 	heard(event: UserEvent): void;
 }
 
 /** Options of `createSerfDelegate`. */
 export interface SerfOptions {
-	/** Without a keyring, `serf keys` is told that encryption is disabled. */
+	/** Without a keyring, `serf keys` reports that encryption is disabled. */
 	readonly keyring?: Keyring | undefined;
-	/** Only the delegate advances them. */
+	/** The Lamport clocks. Only the delegate advances them. */
 	readonly clocks?: SerfClocks;
 	readonly listener?: SerfListener;
 	/** @internal Time since the start. With it, push/pulls carry the ages of events, which separate history from missed events. */
@@ -171,7 +171,7 @@ class NodeSerfDelegate implements SerfDelegate {
 		if (!isOurs) this.#listener?.heard(event);
 	}
 
-	/** Serf knows an event by its time, name and payload. */
+	/** Serf identifies an event by its time, name and payload. */
 	#note(event: UserEvent, publishedAt: number): boolean {
 		if (!this.node.isNew('events', event.time, xxHash32(event.payload, xxHash32(utf8(event.name))))) return false;
 		this.history.add(event, publishedAt);

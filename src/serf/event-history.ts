@@ -1,8 +1,8 @@
-// The recent user events of the cluster. Push/pulls hand them to members that missed them.
+// The recent user events of the cluster. Push/pulls deliver them to members that missed them.
 
 import type { UserEvent } from './messages.ts';
 
-/** Serf's EventBuffer: members refuse events that are older than so many Lamport times. */
+/** Serf's EventBuffer: members reject events that are more than this many Lamport ticks old. */
 const TIMES = 512;
 /** Every push/pull contains them all. Serf allows 512 bytes for each event. */
 const BYTES_MAX = 256 * 1024;
@@ -24,7 +24,7 @@ export class EventHistory {
 		}
 	}
 
-	/** The events that members accept whose clock shows this time. */
+	/** Returns the events that a member still accepts at this Lamport time. */
 	at(time: number): readonly UserEvent[] {
 		for (const event of this.events.keys()) if (event.time + TIMES < time) this.#drop(event);
 		return [...this.events.keys()];

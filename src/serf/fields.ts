@@ -29,7 +29,7 @@ export function readFields(
 	readMap(reader, names, read);
 }
 
-/** The same for a map inside a message. */
+/** Like `readFields`, for a nested map. */
 export function readMap(
 	reader: MsgpackReader,
 	names: readonly Uint8Array[],
@@ -43,7 +43,7 @@ export function readMap(
 	}
 }
 
-/** A time that no clock can count on is nonsense, wherever it stands. */
+/** Reads a Lamport time and rejects values above the maximum. */
 export function readTime(reader: MsgpackReader): number {
 	const time = reader.uint();
 	if (time > MAX_LAMPORT_TIME) throw new WireError('bad-field', `Lamport time ${time}`);
@@ -62,7 +62,7 @@ export function encode(
 	return writer.copy();
 }
 
-/** The same for a map inside a message. */
+/** Like `encode`, for a nested map. */
 export function writeMap(
 	writer: MsgpackWriter,
 	names: readonly Uint8Array[],

@@ -9,7 +9,7 @@ import { UnsupportedPattern } from './regexp-parser.ts';
 const FilterType = { nodes: 0, tag: 1 } as const;
 const TAG_FILTER = fieldNames('Expr', 'Tag');
 
-/** `unreadable`: one of the filters cannot be judged, so the query is not answered. */
+/** `unreadable`: one of the filters cannot be evaluated, so the query is not answered. */
 export type FilterVerdict = 'match' | 'no-match' | 'unreadable';
 
 export interface Filtered {

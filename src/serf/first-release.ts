@@ -25,7 +25,7 @@ import {
 
 const INTENT_KEY = 'serf-intent';
 
-/** It passes on what others send, answers Serf's own queries, and tells the application nothing. */
+/** Forwards messages and answers Serf's internal queries, but delivers nothing to the application. */
 export class FirstReleaseDelegate implements Delegate {
 	readonly #node = new SerfNode(new SerfClocks());
 	/** Lamport time of our last intent; 0 = none yet. */

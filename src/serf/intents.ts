@@ -30,12 +30,14 @@ export class Intents {
 			if (isLeave) this.#refuteLeave(time);
 		} else if (isNew) {
 			node.spread(body);
-			// `serf force-leave`; a member that leaves by itself says so in memberlist's messages too.
+			// Handles `serf force-leave`. A graceful leave also arrives as a memberlist message.
 			if (isLeave) node.host.remove(name, prune);
 		}
 	}
 
-	/** What a peer holds of this node, and which members it holds to have left. Returns whether this is our first contact. */
+	/**
+	 * Merges a peer's status time for this node and its list of left members. Returns whether this is the first contact.
+	 */
 	merge({ left, statusTimes }: SerfState, join: boolean): boolean {
 		const node = this.#node;
 		const { name } = node.self;
@@ -48,10 +50,10 @@ export class Intents {
 			this.#announce();
 			return true;
 		}
-		// A later intent than our last one is no word of ours: a leave that did not reach us.
+		// An intent later than our last one must be a leave that this node did not receive.
 		if (hasLeft || statusTime > this.statusTime) this.#refuteLeave(statusTime);
 		else if (statusTime > 0 && statusTime === this.statusTime && !this.isRepeated) {
-			// It may also be a leave, of a member that had not heard of our intent yet and used the same time. By now all have.
+			// It may be a leave with the same time, sent before our intent had spread. A new intent supersedes it.
 			this.#announce();
 			this.isRepeated = true;
 		}
@@ -64,7 +66,7 @@ export class Intents {
 	 */
 	prune({ statusTimes }: SerfState, dead: readonly string[]): void {
 		const { clocks, host, self } = this.#node;
-		// Agents list all members, and own nodes only themselves.
+		// Serf agents list all members; longbow-mesh nodes list only themselves.
 		if (!statusTimes.has(self.name)) return;
 		for (const name of dead) {
 			if (statusTimes.has(name) || host.member(name)?.state !== 'dead') continue;
@@ -80,7 +82,7 @@ export class Intents {
 		host.broadcast(encodeLeave({ time: this.statusTime, node: self.name }), INTENT_KEY);
 	}
 
-	/** This node has removed a dead member. Serf agents show it as failed until they get a leave of it. */
+	/** This node has removed a dead member. Serf agents show it as failed until they receive a leave intent for it. */
 	removed(name: string): void {
 		const { clocks, host } = this.#node;
 		host.broadcast(encodeLeave({ time: clocks.members.take(), node: name }));

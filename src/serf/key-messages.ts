@@ -7,7 +7,7 @@ import { encode, readFields, SerfType } from './fields.ts';
 const KEY_REQUEST = fieldNames('Key');
 const KEY_RESPONSE = fieldNames('Keys', 'Message', 'PrimaryKey', 'Result');
 
-/** The key in a request about it. */
+/** Decodes the key in a key request. */
 export function decodeKeyRequest(payload: Uint8Array): Uint8Array {
 	let key = new Uint8Array(0);
 	if (payload[0] !== SerfType.keyRequest) throw new WireError('unknown-type', `a key request of type ${payload[0]}`);
@@ -19,14 +19,14 @@ export function decodeKeyRequest(payload: Uint8Array): Uint8Array {
 
 export interface KeyResponse {
 	readonly keys: readonly Uint8Array[];
-	/** Why it was not done. */
+	/** The error message, if the operation failed. */
 	readonly message: string;
-	/** Of a list; empty otherwise. */
+	/** The primary key in a list response; otherwise empty. */
 	readonly primary: Uint8Array;
 	readonly done: boolean;
 }
 
-/** Keys travel as texts in base64, unlike the one in a request. */
+/** Keys in a response are base64 strings, unlike the key in a request. */
 export function encodeKeyResponse({ keys, message, primary, done }: KeyResponse): Uint8Array {
 	return encode(SerfType.keyResponse, KEY_RESPONSE, [
 		(w) => {

@@ -1,4 +1,4 @@
-// Serf's key queries against a keyring: what is done, and what is said where it is not.
+// Tests Serf's key queries against a keyring: their effects and error messages.
 
 import { describe, expect, it } from 'vitest';
 import { EMPTY, utf8, WireError } from '../swim/index.ts';
@@ -25,7 +25,7 @@ interface Answer {
 	readonly primary: string;
 }
 
-/** Reads the answer with the eyes of serf. */
+/** Sends a key query and decodes the response as Serf does. */
 function ask(name: string, payload: Uint8Array, keyring: Keyring | undefined): Answer {
 	const response = answerKeyQuery(name, payload, keyring);
 	if (response === undefined) throw new Error('no answer');
@@ -61,14 +61,14 @@ describe('with keys', () => {
 		expect(ring.keys).toEqual([key(2, 32)]);
 	});
 
-	it('lists as many keys as a ring can hold within the 1024 bytes of an answer', () => {
+	it('lists a full keyring within the response limit of 1024 bytes', () => {
 		const ring = new Keyring(Array.from({ length: 16 }, (_, fill) => key(fill, 32)));
 		expect(answerKeyQuery('_serf_list-keys', EMPTY, ring)!.length).toBeLessThan(900);
 		expect(() => ring.add(key(99, 32))).toThrow(RangeError);
 		expect(ask('_serf_install-key', request(key(99, 32)), ring)).toEqual(refused('keys: 17; at most 16 are allowed'));
 	});
 
-	it('refuses in the words of serf, and changes nothing', () => {
+	it("rejects invalid operations with Serf's error messages and leaves the keyring unchanged", () => {
 		const ring = new Keyring([key(1), key(2)]);
 		expect(ask('_serf_install-key', request(key(3, 17)), ring)).toEqual(refused('key size must be 16, 24 or 32 bytes'));
 		expect(ask('_serf_use-key', request(key(3)), ring)).toEqual(refused('Requested key is not in the keyring'));
@@ -81,7 +81,7 @@ describe('with keys', () => {
 });
 
 describe('without keys', () => {
-	it('says that nothing is encrypted', () => {
+	it('reports that encryption is disabled', () => {
 		for (const verb of ['install', 'use', 'remove']) {
 			const answer = ask(`_serf_${verb}-key`, request(key(1)), undefined);
 			expect(answer).toEqual(refused('No keyring to modify (encryption not enabled)'));
@@ -91,7 +91,7 @@ describe('without keys', () => {
 	});
 });
 
-it('leaves other queries alone', () => {
+it('ignores other queries', () => {
 	for (const name of ['uptime', '_serf_ping', '_serf_conflict', '_serf_key']) {
 		expect(answerKeyQuery(name, EMPTY, new Keyring([key(1)]))).toBeUndefined();
 	}

@@ -1,4 +1,4 @@
-// Serf's key queries, answered as serf answers them: what is asked of the keyring, and whether it was done (serf internal_query.go).
+// Applies Serf's key queries to the keyring and encodes the responses (serf internal_query.go).
 
 import { EMPTY, sameBytes } from '../swim/index.ts';
 import type { Keyring } from '../wire/index.ts';

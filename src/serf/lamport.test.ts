@@ -1,4 +1,4 @@
-// Lamport clocks and the memory of recent messages.
+// Tests Lamport clocks and the deduplication of recent messages.
 
 import { describe, expect, it } from 'vitest';
 import { LamportClock, MAX_LAMPORT_TIME } from './lamport.ts';
@@ -27,7 +27,7 @@ describe('LamportClock', () => {
 });
 
 describe('RecentMessages', () => {
-	it('takes each message once', () => {
+	it('accepts each message once', () => {
 		const recent = new RecentMessages();
 		expect(recent.note(7, 1, 7)).toBe(true);
 		expect(recent.note(7, 2, 7)).toBe(true);
@@ -36,7 +36,7 @@ describe('RecentMessages', () => {
 		expect(recent.note(7, 2, 9)).toBe(false);
 	});
 
-	it('takes nothing that is too old to be remembered', () => {
+	it('rejects messages older than the buffer', () => {
 		const recent = new RecentMessages();
 		expect(recent.note(1_000, 1, 1_001)).toBe(true);
 		expect(recent.note(489, 2, 1_001)).toBe(true);
@@ -46,7 +46,7 @@ describe('RecentMessages', () => {
 		expect(recent.note(489, 4, 1_001)).toBe(false);
 	});
 
-	it('remembers a bounded number of messages of one time', () => {
+	it('remembers a bounded number of messages per Lamport time', () => {
 		const recent = new RecentMessages();
 		let taken = 0;
 		for (let hash = 0; hash < 1_000; hash++) if (recent.note(1, hash, 1)) taken++;

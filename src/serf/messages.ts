@@ -1,32 +1,32 @@
-// Intents, user events and the state in push/pulls: bytes to fields and back (serf messages.go).
+// Encodes and decodes intents, user events and push/pull state (serf messages.go).
 
 import { EMPTY, utf8, utf8Text } from '../swim/index.ts';
 import { fieldNames, type MsgpackReader, type MsgpackWriter } from '../wire/index.ts';
 import { encode, readFields, readMap, readTime, SerfType, writeMap } from './fields.ts';
 
-/** "Node joins" or "node leaves", at a time of the member clock. */
+/** A join or leave intent with its Lamport time. */
 export interface Intent {
 	readonly time: number;
 	readonly node: string;
-	/** Of a leave: the member is also to be removed from the lists. */
+	/** For a leave: whether to also remove the member from the member list. */
 	readonly prune?: boolean;
 }
 
-/** What `serf event` sends. */
+/** A user event, as sent by `serf event`. */
 export interface UserEvent {
 	readonly time: number;
 	readonly name: string;
 	readonly payload: Uint8Array;
 }
 
-/** What a push/pull says. */
+/** The Serf state in a push/pull. */
 export interface SerfState {
 	readonly memberTime: number;
 	readonly eventTime: number;
 	readonly queryTime: number;
 	/** Time of the last intent that is known of each member. */
 	readonly statusTimes: ReadonlyMap<string, number>;
-	/** Members that are held to have left. */
+	/** Names of the members that have left. */
 	readonly left: readonly string[];
 	/** Recent events. */
 	readonly events: readonly UserEvent[];
@@ -40,7 +40,7 @@ const STATE = fieldNames('EventLTime', 'Events', 'LTime', 'LeftMembers', 'QueryL
 const STATE_EVENTS = fieldNames('Events', 'LTime');
 const STATE_EVENT = fieldNames('Name', 'Payload');
 
-// All decoders take the message with its type byte and throw WireError on nonsense.
+// All decoders take the message with its type byte and throw WireError on invalid input.
 
 export function decodeIntent(message: Uint8Array): Intent {
 	let time = 0;
@@ -73,7 +73,7 @@ export function decodeUserEvent(message: Uint8Array): UserEvent {
 	return event;
 }
 
-/** CC is false: members must not combine it with later events of the same name. */
+/** CC is false: members must not coalesce it with later events of the same name. */
 export function encodeUserEvent({ time, name, payload }: UserEvent): Uint8Array {
 	return encode(SerfType.userEvent, EVENT, [
 		(w) => w.bool(false),
@@ -167,7 +167,7 @@ export function encodeState(state: SerfState): Uint8Array {
 	]);
 }
 
-/** Serf takes several slots with the same time, so each event has its own. */
+/** Serf accepts several slots with the same time, so each event has its own. */
 function writeEvent(writer: MsgpackWriter, { time, name, payload }: UserEvent): void {
 	writeMap(writer, STATE_EVENTS, [
 		(w) => {

@@ -1,4 +1,4 @@
-// What all parts of the Serf delegate share: clocks, counters, the node to which it is attached.
+// Shared state of the Serf delegate: clocks, counters, the node to which it is attached.
 
 import type { DelegateHost } from '../swim/index.ts';
 import { LamportClock } from './lamport.ts';
@@ -28,18 +28,18 @@ export interface SerfCounters {
 export type SerfIgnored =
 	| 'malformed'
 	| 'unknown-type'
-	/** To be relayed to an address that is no live member's, or no response to a query. */
+	/** A relay request whose destination is not a live member, or whose content is not a query response. */
 	| 'relay'
-	/** To no question of this node that is still open. */
+	/** A response that matches no pending query of this node. */
 	| 'query-response'
-	/** Seen before, or too old to know. */
+	/** A duplicate, or too old to deduplicate. */
 	| 'repeated'
-	/** A filter that cannot be judged, a pattern out of bounds among them. */
+	/** A filter that cannot be evaluated, such as an oversized pattern. */
 	| 'unreadable-filter'
-	/** A query from an address that is no live member's. */
+	/** A query whose reply address does not belong to a live member. */
 	| 'bad-address';
 
-/** The Lamport clocks of a node: when its next intent, user event or query is. */
+/** A node's Lamport clocks for intents, user events and queries. */
 export class SerfClocks {
 	readonly members: LamportClock = new LamportClock();
 	readonly events: LamportClock = new LamportClock();

@@ -1,4 +1,4 @@
-// Queries as the serf delegate sees them: whom it answers, what it relays, and what it leaves to the application.
+// Tests how the Serf delegate answers, relays and delivers queries.
 
 import { describe, expect, it } from 'vitest';
 import { member, query, rig } from '../../test/support/serf-rig.ts';
@@ -22,7 +22,7 @@ function tagFilter(tag: string, pattern: string): Uint8Array {
 }
 
 describe('queries', () => {
-	it('acknowledges and spreads a query, once', () => {
+	it('acknowledges and rebroadcasts a query once', () => {
 		const { serf, broadcasts, sent } = rig();
 		const ping = query({ name: '_serf_ping', id: 7 });
 		serf.userMessage(ping, undefined);
@@ -37,7 +37,7 @@ describe('queries', () => {
 		expect(decodeState(serf.localState(false)).queryTime).toBe(2);
 	});
 
-	it('answers the 16-byte form of an address, does not spread what must not be, and acknowledges only on demand', () => {
+	it('replies to a 16-byte address and honours the no-broadcast and ack flags', () => {
 		const { serf, broadcasts, sent } = rig();
 		const mapped = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 10, 0, 0, 9);
 		serf.userMessage(query({ flags: 3, addr: mapped }), undefined);
@@ -46,7 +46,7 @@ describe('queries', () => {
 		expect(broadcasts).toEqual([]);
 	});
 
-	it('hands the application what it can answer, and nothing that Serf answers itself', () => {
+	it('delivers application queries but not internal Serf queries', () => {
 		const { serf, asked, sent } = rig();
 		serf.userMessage(query({ name: 'load', payload: utf8('1m'), flags: 0, id: 9 }), undefined);
 		for (const name of ['_serf_ping', '_serf_unknown']) serf.userMessage(query({ name, flags: 0 }), undefined);
@@ -63,7 +63,7 @@ describe('queries', () => {
 		expect(sent).toEqual([]);
 	});
 
-	it('answers through relays too, as many as the query wants, and never through the one that asks', () => {
+	it('responds through the requested number of relays, excluding the requester', () => {
 		const { serf, sent } = rig();
 		serf.userMessage(query({ relayFactor: 2 }), undefined);
 		expect(sent.map(({ to }) => to.host)).toEqual(['10.0.0.9', '10.0.0.3']);
@@ -81,7 +81,7 @@ describe('queries', () => {
 		expect(serf.counters).toMatchObject({ relayed: 1, ignored: { relay: 2 } });
 	});
 
-	it('does not answer its own queries, and hands on the responses to them', () => {
+	it('does not answer its own queries, and delivers the responses to them', () => {
 		const { serf, sent, asked, answered, broadcasts } = rig();
 		serf.userMessage(query({ source: 'us', addr: Uint8Array.of(10, 0, 0, 1) }), { host: '10.0.0.1', port: 7_946 });
 		expect([sent, asked, broadcasts.length]).toEqual([[], [], 1]);
@@ -90,7 +90,7 @@ describe('queries', () => {
 		expect(answered).toEqual([response]);
 	});
 
-	it('spreads but does not answer what is not for it', () => {
+	it('rebroadcasts but does not answer a query whose filters do not match', () => {
 		const { serf, broadcasts, sent } = rig();
 		const nodes = (name: string): Uint8Array => Uint8Array.of(0, 0x91, 0xa0 | name.length, ...utf8(name));
 		const cases: readonly [filters: readonly Uint8Array[], answers: boolean][] = [
@@ -114,7 +114,7 @@ describe('queries', () => {
 		expect(serf.counters.ignored['unreadable-filter']).toBe(4);
 	});
 
-	it('votes in a name conflict, about its own name only for the one that has taken it', () => {
+	it('votes in a name conflict, and on its own name only after losing it', () => {
 		const conflict = (name: string): Uint8Array =>
 			query({ id: 7, name: '_serf_conflict', flags: 0, payload: utf8(name) });
 		const voteOn = (name: string, nameHolder?: Member): string[] => {
@@ -134,7 +134,7 @@ describe('queries', () => {
 		expect(voteOn('us', holder)).toEqual(vote(holder));
 	});
 
-	it("sends nothing to an address that is no live member's", () => {
+	it('sends nothing to an address that does not belong to a live member', () => {
 		const { serf, sent } = rig();
 		serf.userMessage(query({ addr: Uint8Array.of(1, 2, 3) }), undefined);
 		serf.userMessage(query({ port: 0 }), undefined);

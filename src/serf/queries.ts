@@ -31,16 +31,16 @@ export interface Packet {
 
 /** A query that the application can answer. */
 export interface AskedQuery extends Pick<Query, 'name' | 'payload' | 'time' | 'timeoutMs'> {
-	/** Name of the node that asks. */
+	/** Name of the node that sent the query. */
 	readonly from: string;
 	/** The packets of an answer, to be sent within `timeoutMs`. @throws {RangeError} if it is too large for Serf. */
 	answer(payload: Uint8Array): readonly Packet[];
 }
 
 export interface QueryListener {
-	/** A query that no part of Serf itself answers. */
+	/** Called for each query that is not internal to Serf. */
 	asked(query: AskedQuery): void;
-	/** Returns whether the response belongs to an open question. */
+	/** Returns whether the response belongs to a pending query. */
 	answered(response: QueryResponse): boolean;
 }
 
@@ -66,7 +66,7 @@ export class Queries {
 		if (verdict === 'unreadable') node.ignore('unreadable-filter');
 		if (verdict !== 'match') return;
 		const host = ipText(query.addr) ?? '';
-		// Anybody could otherwise make this node send packets to any address.
+		// An attacker could otherwise make this node send packets to any address.
 		const asker = node.host.memberAt({ host, port: query.port });
 		if (asker === undefined) node.ignore('bad-address');
 		else this.#answer(query, asker);
@@ -123,8 +123,8 @@ export class Queries {
 	}
 
 	/**
-	 * Who has this name in our view. In a name conflict, the Serf agent with fewer votes shuts itself down. About its own
-	 * name this node votes only for the one that has taken it.
+	 * Returns the member with this name in our view. In a name conflict, the Serf agent with fewer votes shuts down. This
+	 * node votes on its own name only if another process has taken it.
 	 */
 	#conflictVote(name: string): Uint8Array | undefined {
 		const { host, self } = this.#node;

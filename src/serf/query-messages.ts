@@ -1,4 +1,4 @@
-// Queries, responses and relayed responses: bytes to fields and back (serf messages.go).
+// Encodes and decodes queries, responses and relayed responses (serf messages.go).
 
 import {
 	type Address,
@@ -14,24 +14,24 @@ import {
 import { fieldNames, MsgpackReader, MsgpackWriter } from '../wire/index.ts';
 import { encode, readFields, readMap, readTime, SerfType, writeMap } from './fields.ts';
 
-/** Bits of a query's Flags; in a response, `ack` says that it is nothing more than that. */
+/** Bits of a query's Flags. In a response, `ack` marks a bare acknowledgement. */
 export const QueryFlag = { ack: 1, noBroadcast: 2 } as const;
 
-/** What `serf query` sends. */
+/** A query, as sent by `serf query`. */
 export interface Query {
 	readonly time: number;
 	readonly id: number;
 	readonly name: string;
-	/** Where answers go: 4 or 16 bytes, and a port. */
+	/** The reply address: an IP address of 4 or 16 bytes. */
 	readonly addr: Uint8Array;
 	readonly port: number;
 	readonly flags: number;
-	/** Each one encoded, see filters.ts. */
+	/** Encoded filters; see filters.ts. */
 	readonly filters: readonly Uint8Array[];
 	readonly payload: Uint8Array;
-	/** Through how many other members a copy of each response goes. */
+	/** Number of members that relay a copy of each response. */
 	readonly relayFactor: number;
-	/** Name of the node that asks. */
+	/** Name of the node that sent the query. */
 	readonly source: string;
 	/** How long after its arrival the query can be answered. */
 	readonly timeoutMs: number;
@@ -84,9 +84,9 @@ const MEMBER = fieldNames(
 	'Tags',
 );
 
-/** Filters of a query that are looked at: more of them, and the query is not for us. */
+/** Maximum number of filters. A query with more is not answered. */
 export const MAX_FILTERS = 16;
-/** One query must not make this node send to hundreds. Serf allows 255 relays, and recommends a few. */
+/** Limits traffic amplification. Serf allows 255 relays, and recommends a few. */
 const RELAYS_MAX = 8;
 /** Serf counts time in nanoseconds. */
 const NS_PER_MS = 1_000_000;
@@ -119,7 +119,7 @@ const RESPONSE_VALUES: Values<QueryResponse> = [
 	['payload', bytes],
 ];
 
-// All decoders take the message with its type byte and throw WireError on nonsense.
+// All decoders take the message with its type byte and throw WireError on invalid input.
 
 export function decodeQuery(message: Uint8Array): Query {
 	const query = {
@@ -142,7 +142,7 @@ export function decodeQuery(message: Uint8Array): Query {
 	return query;
 }
 
-/** The bytes of a query. */
+/** Encodes a query. */
 export function encodeQuery(query: Query): Uint8Array {
 	return encode(SerfType.query, QUERY, [
 		(w) => w.str(query.addr),
@@ -211,7 +211,7 @@ export function encodeRelay({ to, name, message }: Relayed): Uint8Array {
 	return writer.copy();
 }
 
-/** Serf's MemberStatus numbers. Suspicion is below serf's horizon. */
+/** Serf's MemberStatus numbers. Serf has no suspect status. */
 const MEMBER_STATUS = { alive: 1, suspect: 1, left: 3, dead: 4 } as const satisfies Record<MemberState, number>;
 
 /** A member as the answer to `_serf_conflict` describes it. */
@@ -232,7 +232,7 @@ export function encodeConflictResponse(member: Member): Uint8Array {
 	]);
 }
 
-// One element more than the limit is kept, which says that there were too many.
+// Keeps one element more than the limit, so that the caller can detect the excess.
 function readList(reader: MsgpackReader): readonly Uint8Array[] {
 	const list: Uint8Array[] = [];
 	for (let left = reader.arrayHeader(); left > 0; left--) {

@@ -71,11 +71,11 @@ describe('matches', () => {
 		'((a{40}){40}){40}',
 		'(((){999}){999}){999}',
 		'x'.repeat(257),
-	])('refuses %s', (pattern) => {
+	])('rejects %s', (pattern) => {
 		expect(() => matches(pattern, 'a')).toThrow(UnsupportedPattern);
 	});
 
-	it('takes no longer for the patterns that stop a backtracking engine', () => {
+	it('handles patterns that cause catastrophic backtracking in other engines', () => {
 		const text = `${'a'.repeat(512)}!`;
 		for (const pattern of ['^(a+)+$', '^(a|a)*$', '^(a|aa)+$', '^(a*)*b', `${'a*'.repeat(100)}b`, '(.*){50}x']) {
 			expect(matches(pattern, text)).toBe(false);

@@ -1,4 +1,4 @@
-// IP literals as text and as bytes, checked against Node's own idea of what an IP literal is.
+// Tests the text and binary forms of IP addresses against the parser of Node.js.
 import { isIP } from 'node:net';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -39,7 +39,7 @@ describe('ipText and ipBytes', () => {
 		['fe80::1%eth0', 'fe800000 00000000 00000000 00000001'],
 		['64:ff9b::10.1.2.3', '0064ff9b 00000000 00000000 0a010203'],
 		['1:2:3:4:5:6:10.1.2.3', '00010002 00030004 00050006 0a010203'],
-	])('reads %s, which we would write otherwise', (text, bytes) => {
+	])('parses the non-canonical form %s', (text, bytes) => {
 		expect(ipBytes(text)).toEqual(hex(bytes));
 	});
 
@@ -80,7 +80,7 @@ describe('ipText and ipBytes', () => {
 		'::1.2.3.4:5',
 		'localhost',
 		'example.com:80',
-	])('refuses %j', (text) => {
+	])('rejects %j', (text) => {
 		expect(isIP(text)).toBe(0);
 		expect(ipBytes(text)).toBeUndefined();
 	});
@@ -89,7 +89,7 @@ describe('ipText and ipBytes', () => {
 		expect(ipText(new Uint8Array(length))).toBeUndefined();
 	});
 
-	it('writes what Node takes for an IP literal, and reads it back', () => {
+	it('round-trips addresses through literals that Node.js accepts', () => {
 		fc.assert(
 			fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), fc.array(fc.nat(15)), (bytes, zeros) => {
 				for (const at of zeros) bytes[at] = 0;
@@ -101,7 +101,7 @@ describe('ipText and ipBytes', () => {
 		);
 	});
 
-	it('reads exactly what Node takes for an IP literal', () => {
+	it('accepts exactly the IP literals that Node.js accepts', () => {
 		const digits = fc.constantFrom(
 			'0',
 			'1',

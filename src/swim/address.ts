@@ -6,7 +6,7 @@ export interface Address {
 	readonly port: number;
 }
 
-/** `10.0.0.1:7946`, `[fd00::1]:7946`. */
+/** Formats an address as `10.0.0.1:7946` or `[fd00::1]:7946`. */
 export function formatAddress(address: Address): string {
 	return address.host.includes(':') ? `[${address.host}]:${address.port}` : `${address.host}:${address.port}`;
 }

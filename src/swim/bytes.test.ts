@@ -1,4 +1,4 @@
-// Byte helpers: what is a copy and what is borrowed, order, text.
+// Tests the byte helpers: copying, ranges, ordering and UTF-8.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteRange, compareBytes, copyBytes, EMPTY, sameBytes, utf8, utf8Text } from './bytes.ts';
@@ -13,7 +13,7 @@ describe('copies', () => {
 	it.each([
 		['a Uint8Array', Uint8Array.of(1, 2, 3, 4)],
 		['a Node Buffer, whose `slice` shares memory', Buffer.from([1, 2, 3, 4])],
-	])('a copy out of %s is not overwritten with it', (_, bytes) => {
+	])('a copy of %s does not share its memory', (_, bytes) => {
 		const range = rangeOf(bytes, 1, 3);
 		const copy = range.copy();
 		const whole = copyBytes(bytes);
@@ -80,7 +80,7 @@ describe('text', () => {
 		);
 	});
 
-	it('shows bytes that are no UTF-8 with U+FFFD, so different names may look alike', () => {
+	it('decodes invalid UTF-8 as U+FFFD, so different names may look alike', () => {
 		expect(utf8Text(Uint8Array.of(0x61, 0xff))).toBe('a\ufffd');
 		expect(utf8Text(Uint8Array.of(0x61, 0xfe))).toBe('a\ufffd');
 	});

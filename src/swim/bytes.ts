@@ -3,7 +3,7 @@
 /** Bytes with their own memory: `Uint8Array<ArrayBuffer>`, written so that TypeScript before 5.7 understands it. */
 export type OwnBytes = ReturnType<Uint8Array['slice']>;
 
-// This folder is compiled without platform types. TextEncoder and TextDecoder exist on every platform, so they are
+// This directory is compiled without platform types. TextEncoder and TextDecoder exist on every platform, so they are
 // declared here.
 declare const TextEncoder: new () => { encode(text: string): OwnBytes };
 declare const TextDecoder: new (
@@ -15,7 +15,7 @@ const encoder = new TextEncoder();
 // Keep a byte order mark: removing it could make two different names equal.
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** No bytes. */
+/** A shared empty byte array. */
 export const EMPTY: OwnBytes = new Uint8Array(0);
 
 /** Encodes a string as UTF-8. */
@@ -51,15 +51,15 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
 }
 
 /**
- * A range in a buffer that belongs to someone else. The decoder reuses the same ranges for every message, so a range
- * is valid only during the call that receives it. Use `copy()` to keep its bytes.
+ * A range in a borrowed buffer. The decoder reuses the same ranges for every message, so a range is valid only during
+ * the call that receives it. Use `copy()` to keep its bytes.
  */
 export class ByteRange {
 	bytes: Uint8Array = EMPTY;
 	start = 0;
 	end = 0;
 
-	/** In bytes. */
+	/** Length of the range in bytes. */
 	get length(): number {
 		return this.end - this.start;
 	}

@@ -50,7 +50,7 @@ export type RejectCode =
 	| 'address-not-allowed'
 	| 'name-not-allowed';
 
-/** Invalid bytes from a peer. Only `wire/` throws it, and the catcher's state is unchanged. */
+/** Invalid bytes from a peer. Only `wire/` throws it, and the caller's state is unchanged. */
 export class WireError extends Error {
 	readonly code: RejectCode;
 	constructor(code: RejectCode, message: string) {
@@ -78,7 +78,7 @@ export interface PacketHandler {
 	dead(message: Accusation): void;
 	/** An application message (memberlist type 8, without our mark). */
 	user(body: ByteRange): void;
-	/** A request for the records in buckets that differ (X3). */
+	/** A request for the records in buckets that differ (X3: state transfer). */
 	syncRequest(message: SyncRequest): void;
 	/** Starts a page: the alive, suspect and dead messages until `syncPageEnd` are its records. */
 	syncPage(message: SyncPage): void;
@@ -86,7 +86,7 @@ export interface PacketHandler {
 	syncPageEnd(message: SyncPage): void;
 	/** A beacon, which measures how long updates take to spread. */
 	beacon(message: BeaconMessage): void;
-	/** An application message that a member sent straight to this node (X20). It may be kept. */
+	/** An application message that a member sent directly to this node (X20: direct messages). It may be kept. */
 	directMessage?(message: DirectMessage): void;
 	/** The acknowledgement of such a message. */
 	directAck?(ack: DirectAck): void;
@@ -132,18 +132,21 @@ export interface PacketWriter {
 	/** Number of messages so far. */
 	readonly parts: number;
 	/**
-	 * A ping to the named node, or with an empty name to whoever receives it. `wanted` asks for its digest in the ack;
-	 * so does this node's own one, as the first release does. Only nodes with our extensions may get either (X1).
-	 * `source`: the name of this node.
+	 * Adds a ping for the named node; any receiver answers an empty name. A `digest`, or `wanted`, requests the
+	 * receiver's digest in the ack, and may be sent only to nodes with our extensions (X1: extension carrier). `source`
+	 * is the name of this node.
 	 */
 	ping(seqNo: number, node: Uint8Array, digest: ViewDigest | 'wanted' | undefined, source?: Uint8Array): void;
 	/** An indirect ping request. `nack`: the helper should report that it got no ack. `source`: the name of this node. */
 	indirectPing(seqNo: number, target: Identity, nack: boolean, source?: Uint8Array): void;
-	/** An indirect ping request that also asks for a stream ping (X18), from helpers whose extensions have it. */
+	/** An indirect ping request that also asks for a stream ping (X18: refused streams), from helpers that support it. */
 	dialRequest(seqNo: number, target: Identity): void;
 	/** An ack, with an application payload and our digest. */
 	ack(seqNo: number, payload: Uint8Array | undefined, digest: ViewDigest | undefined): void;
-	/** Reports to the requester of an indirect ping that there was no ack, and what a stream ping met if it asked. */
+	/**
+	 * Reports to the requester of an indirect ping that there was no ack, and the result of the TCP ping if one was
+	 * requested.
+	 */
 	nack(seqNo: number, dialed?: DialResult): void;
 	/** Adds an encoded message (alive, suspect, dead or `user`) of at most `room` bytes. */
 	message(encoded: Uint8Array): void;
@@ -182,11 +185,11 @@ export interface Codec {
 	dead(node: Uint8Array, incarnation: number, from: Uint8Array): Uint8Array;
 	/** An encoded application message. */
 	user(body: Uint8Array): Uint8Array;
-	/** An encoded message to members that understand it (X20). */
+	/** Encodes a direct message (rule X20). */
 	directMessage(message: DirectMessage): Uint8Array;
-	/** Its acknowledgement. */
+	/** Encodes the acknowledgement of a direct message. */
 	directAck(ack: DirectAck): Uint8Array;
-	/** An encoded beacon of that age (X17). */
+	/** An encoded beacon of that age (rule X17). */
 	beacon(number: number, ageMs: number): Uint8Array;
 
 	/** `dialer`: this side opened the stream. Only the dialer writes the label header. */

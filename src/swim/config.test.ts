@@ -1,4 +1,4 @@
-// Configuration: the defaults, and every refusal with the option, its value and what is allowed.
+// Tests configuration defaults and validation errors.
 import { describe, expect, it } from 'vitest';
 import { DEFAULTS, resolveConfig, type VersionedConfig, VSN_PRESETS } from './config.ts';
 import { RULES_VERSION } from './state/identity.ts';
@@ -46,7 +46,7 @@ describe('resolveConfig', () => {
 		});
 	});
 
-	it('takes what is given, and the default for what is undefined', () => {
+	it('uses given values, and defaults for undefined ones', () => {
 		const config = resolveConfig({ name: 'a', gossipNodes: 4, retransmitMult: undefined as unknown as number });
 		expect(config.gossipNodes).toBe(4);
 		expect(config.retransmitMult).toBe(DEFAULTS.retransmitMult);
@@ -69,12 +69,12 @@ describe('resolveConfig', () => {
 		if (name !== 'ackTimeoutMs') expect(() => withOption(name, high)).not.toThrow();
 	});
 
-	it('knows a range for every number', () => {
+	it('defines a range for every numeric option', () => {
 		const numbers = Object.entries(DEFAULTS).flatMap(([name, value]) => (typeof value === 'number' ? [name] : []));
 		expect(RANGES.map(([name]) => name).sort()).toEqual(numbers.sort());
 	});
 
-	it('suspicionTimeoutMs alone may be auto', () => {
+	it('accepts auto only for suspicionTimeoutMs', () => {
 		expect(withOption('suspicionTimeoutMs', 'auto').suspicionTimeoutMs).toBe('auto');
 		expect(() => withOption('tombstoneMs', 'auto')).toThrow('tombstoneMs: auto is not a number from 0 to 2592000000');
 	});
@@ -85,7 +85,7 @@ describe('resolveConfig', () => {
 		);
 	});
 
-	it.each(['', 'x'.repeat(129), 'é'.repeat(65)])('name %j is refused', (name) => {
+	it.each(['', 'x'.repeat(129), 'é'.repeat(65)])('rejects the name %j', (name) => {
 		expect(() => resolveConfig({ name })).toThrow(
 			new RangeError(`name: ${JSON.stringify(name)} is not 1 to 128 bytes long`),
 		);

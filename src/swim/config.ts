@@ -4,7 +4,7 @@ import { utf8 } from './bytes.ts';
 import { Admission } from './state/admission.ts';
 import { RULES_VERSION } from './state/identity.ts';
 
-/** All durations are milliseconds. */
+/** The protocol settings of a node. All durations are in milliseconds. */
 export interface Config {
 	/** Unique in the cluster, 1 to 128 bytes of UTF-8. */
 	readonly name: string;
@@ -16,11 +16,11 @@ export interface Config {
 	readonly ackTimeoutMs: number;
 	/** Number of helpers for an indirect probe (k in SWIM §3.1). */
 	readonly indirectProbes: number;
-	/** Timeout of a confirmed suspicion (X7); `auto`: memberlist's 4 × log10(n) × period. */
+	/** Timeout of a confirmed suspicion (rule X7); `auto`: memberlist's 4 × log10(n) × period. */
 	readonly suspicionTimeoutMs: number | 'auto';
 	/**
-	 * Whether this node declares a member dead as soon as its host refuses connections and others confirm it (X18).
-	 * Without it, or without `streams`, `suspicionTimeoutMs` applies.
+	 * Whether this node declares a member dead as soon as its host refuses connections and others confirm it (X18:
+	 * refused streams). Without it, or without `streams`, `suspicionTimeoutMs` applies.
 	 */
 	readonly deadOnRefusal: boolean;
 	/** The timeout of an unconfirmed suspicion is up to this many times longer (Lifeguard §IV-B). */
@@ -34,28 +34,33 @@ export interface Config {
 	readonly retransmitMult: number;
 	/** How long dead members still receive gossip, so that they can learn of their death and refute it. */
 	readonly gossipToTheDeadMs: number;
-	/** Maximum number of member updates in a packet that carries broadcasts (X10). */
+	/** Maximum number of member updates in a packet that carries broadcasts (X10: batching). */
 	readonly updatesPerPacket: number;
 	/** Maximum packet length in bytes, all layers included. */
 	readonly packetBytes: number;
 	/** Whether streams (TCP) are used in addition to packets. */
 	readonly streams: boolean;
 	/**
-	 * Interval at which one member of the cluster starts a beacon, which measures how long updates take to spread
-	 * (X17). 0: this node never does.
+	 * Interval at which one member of the cluster starts a beacon, which measures how long updates take to spread (rule
+	 * X17). 0: this node never does.
 	 */
 	readonly beaconIntervalMs: number;
-	/** Whether to use our extensions (X1). Without them this node behaves as a plain memberlist node. */
+	/**
+	 * Whether to use our extensions (X1: extension carrier). Without them this node behaves as a plain memberlist node.
+	 */
 	readonly extensions: boolean;
 	/** Interval of the push/pull with members that lack our extensions; longer from 32 members on. Needs `streams`. */
 	readonly pushPullIntervalMs: number;
 	/** Time limit of one exchange over a stream, including the connection. */
 	readonly streamTimeoutMs: number;
-	/** In each interval the cluster makes about one attempt to reach an address that is not a live member's (X11). */
+	/**
+	 * In each interval the cluster makes about one attempt to reach an address that is not a live member's (X11:
+	 * reconnection).
+	 */
 	readonly reconnectIntervalMs: number;
-	/** How long a dead or left member stays in the member list (X5). */
+	/** How long a dead or left member stays in the member list (X5: tombstones). */
 	readonly tombstoneMs: number;
-	/** How long old updates about a removed member are rejected (X5). */
+	/** How long old updates about a removed member are rejected (X5: tombstones). */
 	readonly silentTombstoneMs: number;
 	/** How long a leaving node waits for acknowledgements. */
 	readonly leaveTimeoutMs: number;
@@ -178,7 +183,7 @@ export const RANGES: { readonly [Name in NumberName]: readonly [low: number, hig
 	retransmitMult: [1, 64],
 	gossipToTheDeadMs: [0, DAY_MS],
 	updatesPerPacket: [1, 126],
-	// A state transfer request has 1,035 bytes plus encryption and label (X3).
+	// A state transfer request has 1,035 bytes plus encryption and label (rule X3).
 	packetBytes: [1_100, 65_000],
 	beaconIntervalMs: [0, DAY_MS],
 	extensionVersion: [1, RULES_VERSION],

@@ -4,14 +4,17 @@
 import type { Address } from './address.ts';
 import type { Member } from './member.ts';
 
-/** What a delegate can use: of `createMesh` at any time, of the state machine alone during any call to it. */
+/**
+ * The node's interface for a delegate. With `createMesh` it can be used at any time; with a bare `Memberlist`, only
+ * during a delegate callback.
+ */
 export interface DelegateHost {
 	readonly self: Member;
 	/** A member by name; undefined when it is not known. */
 	member(name: string): Member | undefined;
 	/** The alive or suspect member with this address, or the other process that uses the name of this node. */
 	memberAt(address: Address): Member | undefined;
-	/** The other process that uses the name of this node; undefined when there is none (X6). */
+	/** The other process that uses the name of this node; undefined when there is none (X6: name conflicts). */
 	readonly nameHolder: Member | undefined;
 	/** Up to `count` random alive members, without this node and the one with the name `except`. */
 	others(count: number, except: string): readonly Member[];
@@ -36,7 +39,7 @@ export interface Delegate {
 	userMessage?(body: Uint8Array, from: Address | undefined): void;
 	/** Application state to include in a push/pull. */
 	localState?(join: boolean): Uint8Array;
-	/** Application state received in a push/pull. `dead`: names of the members that the sender holds dead. */
+	/** Application state received in a push/pull. `dead`: names of the members that the sender considers dead. */
 	remoteState?(state: Uint8Array, join: boolean, dead?: readonly string[]): void;
 	/** Payload of acks to direct pings. */
 	ackPayload?(): Uint8Array | undefined;

@@ -8,7 +8,7 @@ import type { KnownMembers } from './state/known-members.ts';
 /** Identifies a stream; unique while a node runs. Odd: opened by the machine. Even: accepted by the transport. */
 export type StreamId = number;
 
-/** What a transport delivers. The machine takes ownership of `bytes`. */
+/** Input from a transport. The machine takes ownership of `bytes`. */
 export type NetworkInput =
 	| { readonly type: 'packet'; readonly from: Address; readonly bytes: Uint8Array }
 	/** A peer opened a stream to this node. */
@@ -22,8 +22,8 @@ export type NetworkInput =
 	/** The peer has finished writing. */
 	| { readonly type: 'end'; readonly stream: StreamId }
 	/**
-	 * The stream failed or could not be opened. Nothing follows for it. `refused`: the peer's host answered that nobody
-	 * listens there (ECONNREFUSED); optional for transports.
+	 * The stream failed or could not be opened. Nothing follows for it. `refused`: the peer's host answered that the port
+	 * is closed (ECONNREFUSED); optional for transports.
 	 */
 	| { readonly type: 'fail'; readonly stream: StreamId; readonly reason: string; readonly refused?: true };
 
@@ -54,14 +54,13 @@ export type Command =
 	/** Send an application message to one address, without acknowledgement. */
 	| { readonly type: 'send'; readonly to: Address; readonly body: Uint8Array }
 	/**
-	 * Addresses from discovery or configuration, to be contacted while this node is alone. They do not make anybody a
-	 * member.
+	 * Addresses from discovery or configuration, to be contacted while this node is alone. They are not added as members.
 	 */
 	| { readonly type: 'discovered'; readonly source: string; readonly addresses: readonly Address[] };
 
 /** Everything that `step` accepts. */
 export type Input =
-	/** The first input. `advertise` is the address that others are to use for this node. */
+	/** The first input. `advertise` is the advertised address. */
 	| {
 			readonly type: 'start';
 			readonly advertise: Address;
@@ -81,7 +80,7 @@ export type Input =
 	/** The deadline has come. */
 	| { readonly type: 'timeout' };
 
-/** What a transport has to do. The bytes do not change after they have been handed out. */
+/** An action for the transport. The bytes do not change after they have been handed out. */
 export type NetworkOutput =
 	| { readonly type: 'packet'; readonly to: Address; readonly bytes: Uint8Array }
 	| { readonly type: 'open'; readonly stream: StreamId; readonly to: Address }
@@ -131,7 +130,9 @@ export type Why =
 			/** Whether a stream ping was tried as well. */
 			readonly stream: boolean;
 			readonly streamAnswer?: StreamAnswer;
-			/** Whose streams the member's host refused: this node and its helpers, if they prove that its process is gone. */
+			/**
+			 * The nodes whose TCP connections the member's host refused; set only if that proves that its process has ended.
+			 */
 			readonly refusedBy?: readonly string[];
 	  }
 	/** The suspicion timed out. `confirmedBy`: the first accuser, then those who confirmed. */
@@ -139,7 +140,10 @@ export type Why =
 			readonly code: 'not-refuted';
 			readonly suspectedAt: Instant;
 			readonly confirmedBy: readonly string[];
-			/** Whose streams the member's host refused, if that proves that its process has ended (X18). */
+			/**
+			 * The nodes whose TCP connections the member's host refused, if that proves that its process has ended (X18:
+			 * refused streams).
+			 */
 			readonly refusedBy?: readonly string[];
 	  }
 	| { readonly code: 'refuted' }
@@ -151,9 +155,9 @@ export type Why =
 	| { readonly code: 'forgotten' };
 
 /**
- * What the host of a silent member answered to a stream ping. `closed`: it refused the stream, although this member has
- * answered one of this node: evidence that its process has ended (X18). `refused`: it has answered none, so a firewall
- * may always refuse them. `accepted`: the process exists but is stuck (X19).
+ * Result of a TCP ping to an unresponsive member. `closed`: refused, although the member accepted connections before,
+ * so its process has probably ended (X18: refused streams). `refused`: refused, but it never accepted one, so the cause
+ * may be a firewall. `accepted`: the process exists but does not respond (X19: stuck processes).
  */
 export type StreamAnswer = 'closed' | 'refused' | 'accepted';
 
@@ -186,7 +190,7 @@ export type MeshEvent = Stamped &
 		  }
 		/** Address, tags or versions of a member changed. */
 		| { readonly type: 'update'; readonly member: Member; readonly previous: Member }
-		/** A live member is another process than before, so it has lost what it held in memory. */
+		/** A live member has restarted and lost its in-memory state. */
 		| { readonly type: 'restart'; readonly member: Member }
 		/**
 		 * A probe that the direct ping did not settle within `ackTimeoutMs`. There are no events for successful probes.
@@ -197,14 +201,17 @@ export type MeshEvent = Stamped &
 				readonly member: string;
 				readonly seqNo: number;
 				readonly sentAt: Instant;
-				/** Who delivered the ack: the member itself, but late; a helper; a stream; nobody in time. */
+				/** How the ack arrived: directly but late, through a helper, over TCP, or not at all. */
 				readonly answer: 'late' | 'helper' | 'stream' | 'none';
 				readonly helpers: readonly HelperAnswer[];
 				/** Whether a stream ping was tried as well. */
 				readonly stream: boolean;
-				/** What came back on the stream, if nobody answered. */
+				/** Result of the TCP ping, if the probe failed. */
 				readonly streamAnswer?: StreamAnswer;
-				/** For a late answer: the round trip of the ping that was answered; there may have been several (X15). */
+				/**
+				 * For a late answer: the round trip of the ping that was answered; there may have been several (X15: repeated
+				 * pings).
+				 */
 				readonly rttMs?: number;
 				/** When the previous ack arrived; 0 = never. */
 				readonly lastAckAt: Instant;
@@ -213,7 +220,7 @@ export type MeshEvent = Stamped &
 		  }
 		/** Another accuser confirmed a suspicion. The member will now be declared dead at `deadAt`. */
 		| { readonly type: 'confirmed'; readonly member: Member; readonly by: string; readonly deadAt: Instant }
-		/** This node was accused and refuted with a new incarnation. */
+		/** This node was suspected or declared dead, and refuted with a new incarnation. */
 		| { readonly type: 'refuted'; readonly by: string; readonly incarnation: number }
 		/**
 		 * A state transfer over packets got no answer, although the peer had just answered a ping. There are no events
@@ -238,7 +245,7 @@ export type MeshEvent = Stamped &
 		  }
 		/** Local health score (Lifeguard), 0 best to 7 worst. */
 		| { readonly type: 'health'; readonly from: number; readonly to: number }
-		/** This process was not running for that long. */
+		/** This process was stalled for `lateMs`. */
 		| { readonly type: 'stall'; readonly lateMs: number }
 		| {
 				readonly type: 'rejected';

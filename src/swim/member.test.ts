@@ -1,10 +1,10 @@
-// The rule by which news about a member is ordered, in the sentences of SWIM §4.2 and in full.
+// Tests the precedence of member updates (SWIM §4.2).
 import { describe, expect, it } from 'vitest';
 import { type MemberState, STATE_CHANGES, STATE_NAMES, State, supersedes } from './member.ts';
 
 const STATES = Object.values(State);
 
-/** From and to, with the incarnations at which the later news wins over the earlier: i > j, i = j or i < j. */
+/** Whether state `next` at incarnation i supersedes state `known` at j, for i > j, i = j and i < j. */
 function wins(next: State, known: State): { higher: boolean; equal: boolean; lower: boolean } {
 	return {
 		higher: supersedes(6, next, 5, known),
@@ -24,21 +24,21 @@ describe('SWIM §4.2', () => {
 		expect(wins(State.suspect, State.alive)).toEqual({ higher: true, equal: true, lower: false });
 	});
 
-	it('a confirmed death overrides alive and suspect of its incarnation; X4: a later life overrides it', () => {
+	it('dead overrides alive and suspect at the same incarnation, and a higher incarnation overrides dead', () => {
 		for (const known of [State.alive, State.suspect])
 			expect(wins(State.dead, known)).toEqual({ higher: true, equal: true, lower: false });
 		for (const next of [State.alive, State.suspect])
 			expect(wins(next, State.dead)).toEqual({ higher: true, equal: false, lower: false });
 	});
 
-	it('X4: a goodbye is the last word of its incarnation', () => {
+	it('left overrides all other states at the same incarnation', () => {
 		for (const known of [State.alive, State.suspect, State.dead])
 			expect(wins(State.left, known)).toEqual({ higher: true, equal: true, lower: false });
 		for (const next of STATES) expect(wins(next, State.left)).toEqual({ higher: true, equal: false, lower: false });
 	});
 });
 
-describe('the order of news', () => {
+describe('update precedence', () => {
 	const news = [4, 5, 6].flatMap((incarnation) => STATES.map((state) => ({ incarnation, state })));
 
 	it.each(
@@ -47,7 +47,7 @@ describe('the order of news', () => {
 		expect(wins(next, known)).toEqual({ higher: true, equal: next > known, lower: false });
 	});
 
-	it('is total: of two different pieces of news exactly one wins, of equal ones none', () => {
+	it('is a total order: exactly one of two different updates supersedes the other', () => {
 		for (const a of news)
 			for (const b of news) {
 				const forth = supersedes(a.incarnation, a.state, b.incarnation, b.state);
@@ -58,7 +58,7 @@ describe('the order of news', () => {
 });
 
 describe('STATE_CHANGES', () => {
-	it('names each step that some news can make, once, and no other', () => {
+	it('lists every possible state transition exactly once', () => {
 		const possible = new Set<string>();
 		for (const from of STATES)
 			for (const to of STATES)

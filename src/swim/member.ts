@@ -1,4 +1,4 @@
-// The states of a member and the rule that orders updates about it (SWIM §4.2, X4).
+// The states of a member and the rule that orders updates about it (SWIM §4.2, X4: merge and admission).
 
 import type { Address } from './address.ts';
 
@@ -26,7 +26,7 @@ export interface Member {
 	readonly tags: Readonly<Record<string, string>>;
 	/** pmin, pmax, pcur, dmin, dmax, dcur. */
 	readonly protocol: readonly number[];
-	/** Whether it speaks our extensions (X1); false for another memberlist implementation. */
+	/** Whether it speaks our extensions (X1: extension carrier); false for another memberlist implementation. */
 	readonly own: boolean;
 	/** When the member entered this state. */
 	readonly changedAt: Instant;

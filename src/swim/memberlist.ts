@@ -1,4 +1,4 @@
-// The protocol of one node as a pure state machine: `step` takes an input and returns what is to be done.
+// The protocol of one node as a pure state machine: `step` takes an input and returns the actions to perform.
 
 import { ipBytes } from './address.ts';
 import { utf8 } from './bytes.ts';
@@ -37,7 +37,7 @@ import type { RejectedSource } from './state/source-limiter.ts';
 import { Stalls } from './state/stalls.ts';
 import { Timer } from './state/timers.ts';
 
-/** What a machine is made of. All of it is deterministic: no sockets, no clock, no random source but `random`. */
+/** The dependencies of a `Memberlist`. It uses no sockets or clock, and `random` is its only source of randomness. */
 export interface MemberlistOptions {
 	readonly config: Config;
 	readonly codec: Codec;
@@ -67,7 +67,7 @@ const SMALLEST_ROOM_BYTES = 550;
 /**
  * How to drive it: pass every packet, stream event and command to `step` as it arrives, pass a `timeout` when
  * `deadline` has come, and perform the outputs in order. Before a `timeout` for which `countsSilence` is true, first
- * deliver what the sockets have already received (X9). `now` may start at any value and never goes back.
+ * deliver what the sockets have already received (X9: stalls). `now` may start at any value and never goes back.
  */
 export class Memberlist {
 	private readonly context: Context;
@@ -92,13 +92,10 @@ export class Memberlist {
 	private readonly stalls: Stalls;
 	/**
 	 * Called with the view digest in each direct ack of a member that speaks our extensions, and whether it equals ours
-	 * (X2). It must not command the machine.
+	 * (rule X2). It must not call `step`.
 	 */
 	onDigest?: (member: string, digest: ViewDigest, agrees: boolean) => void;
-	/**
-	 * Called when a probe ends, with the round trip if the member itself answered by packet. It must not command the
-	 * machine.
-	 */
+	/** Called when a probe ends, with the round trip if the member itself answered by packet. It must not call `step`. */
 	onProbe?: (member: string, answer: ProbeAnswer, rttMs: number) => void;
 
 	/** @throws {RangeError} when packets are too short for a member's name and address. */
@@ -146,8 +143,8 @@ export class Memberlist {
 	}
 
 	/**
-	 * Processes one input at the given instant and returns what is to be done because of it, in order. Never throws
-	 * because of what a peer has sent.
+	 * Processes one input at the given instant and returns the actions to perform, in order. Callers must also read
+	 * `messages` after each step, because the next step clears it. Never throws because of input from a peer.
 	 */
 	step(now: Instant, input: Input | MessageCommand): readonly Output[] {
 		const context = this.context;
@@ -164,12 +161,12 @@ export class Memberlist {
 		return context.outbox.outputs;
 	}
 
-	/** What the last step has brought about messages between members (X20). */
+	/** The direct messages and delivery results of the last step (rule X20). */
 	get messages(): readonly MessageOutput[] {
 		return this.context.outbox.messages;
 	}
 
-	/** Whether the member is live and understands messages between members. */
+	/** Whether the member is live and supports direct messages. */
 	understandsMessages(name: string): boolean {
 		return this.outgoing.understands(this.context.table.findName(utf8(name)));
 	}
@@ -206,7 +203,7 @@ export class Memberlist {
 		this.context.delegate.attach?.(this.commands.delegateHost(this));
 	}
 
-	/** @internal What readiness needs beside the digests. */
+	/** @internal The inputs of the readiness check other than digests. */
 	get joinProgress(): { readonly isPending: boolean; readonly hasAgreedOverStream: boolean } {
 		const isPending = this.joiner.awaitsUserState || this.membership.ownName.rivalCheck.isPending;
 		return { isPending, hasAgreedOverStream: this.context.hasAgreedOverStream };
@@ -227,7 +224,7 @@ export class Memberlist {
 		return this.context.awareness.score;
 	}
 
-	/** The digest of the live members of this view (X2). */
+	/** The digest of the live members of this view (X2: view digest). */
 	get digest(): ViewDigest {
 		return this.context.sums.digest;
 	}
@@ -284,7 +281,7 @@ export class Memberlist {
 		return slot === NO_SLOT ? undefined : this.view.deadAt(slot);
 	}
 
-	/** How the member answered its last probe: `stream` when packets do not get through (X12). */
+	/** How the member answered its last probe: `stream` when packets do not get through (X12: TCP-only members). */
 	path(name: string): 'udp' | 'stream' {
 		const slot = this.context.table.findName(utf8(name));
 		return slot !== NO_SLOT && this.context.table.streamOnly[slot] ? 'stream' : 'udp';
@@ -338,7 +335,7 @@ export class Memberlist {
 		context.delegate.attach?.(this.commands.delegateHost(this));
 	}
 
-	/** X9: what was expected while this process was not running is expected later. */
+	/** Postpones or drops pending timeouts after a stall (rule X9). */
 	#noticeStall(lastStepAt: Instant): void {
 		const lateMs = this.stalls.notice(lastStepAt);
 		if (lateMs === 0) return;

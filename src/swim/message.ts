@@ -22,7 +22,7 @@ export const MessageType = {
 	label: 244,
 } as const;
 
-/** Two 32-bit sums over all live members of a view (X2). Equal digests mean equal views. */
+/** Two 32-bit sums over all live members of a view (X2: view digest). Equal digests mean equal views. */
 export interface ViewDigest {
 	readonly a: number;
 	readonly b: number;
@@ -36,7 +36,8 @@ export class Ping {
 	sourcePort = 0;
 	readonly sourceNode: ByteRange = new ByteRange();
 	/**
-	 * Version of the sender's extensions (X1); 0 when the key `lb` is absent, as from other memberlist implementations.
+	 * Version of the sender's extensions (X1: extension carrier); 0 when the key `lb` is absent, as from other memberlist
+	 * implementations.
 	 */
 	extension = 0;
 	digestA = 0;
@@ -44,9 +45,9 @@ export class Ping {
 }
 
 /**
- * What a member's address answered to a stream ping (X18): its host refused the stream; its host accepted it, and
- * nothing followed; the member itself. From a helper also `none`: it did not open one, and `closed`: refused, though the
- * member has answered one of the helper's before.
+ * Result of a TCP ping (X18: refused streams). `refused`: the connection was refused. `accepted`: it was accepted, but
+ * no ack followed. `answered`: the member sent an ack. Helpers also report `none` (not attempted) and `closed`
+ * (refused, although the member accepted a connection before).
  */
 export type DialResult = 'none' | 'refused' | 'closed' | 'accepted' | 'answered';
 
@@ -60,7 +61,7 @@ export class IndirectPing {
 	readonly sourceAddr: ByteRange = new ByteRange();
 	sourcePort = 0;
 	readonly sourceNode: ByteRange = new ByteRange();
-	/** Whether the helper is to open a stream to the member as well (X18). */
+	/** Whether the helper is to open a stream to the member as well (X18: refused streams). */
 	dial = false;
 }
 
@@ -77,7 +78,7 @@ export class Ack {
 /** NackResp (11). */
 export class Nack {
 	seqNo = 0;
-	/** What the helper's stream ping met; undefined: nothing came back, or it was not asked for one. */
+	/** Result of the helper's TCP ping; undefined if it timed out or was not requested. */
 	dialed: DialResult | undefined;
 }
 
@@ -125,11 +126,13 @@ export interface PushPull {
 
 /**
  * Position in a state transfer, which goes through members in the order of their name hashes: the first hash still
- * wanted (X3). Its top 7 bits are the bucket.
+ * wanted (rule X3). Its top 7 bits are the bucket.
  */
 export type SyncCursor = number;
 
-/** State transfer request (X3): the sender's bucket sums, to be answered with the records of buckets that differ. */
+/**
+ * State transfer request (rule X3): the sender's bucket sums, to be answered with the records of buckets that differ.
+ */
 export class SyncRequest {
 	nonce = 0;
 	/** First name hash that is wanted, see {@link SyncCursor}. */
@@ -140,7 +143,7 @@ export class SyncRequest {
 	packetBytes = 0;
 }
 
-/** A beacon, which measures how long updates take to spread (X17). */
+/** A beacon, which measures how long updates take to spread (rule X17). */
 export class BeaconMessage {
 	/** Number of the interval in which it was created. */
 	number = 0;
@@ -148,10 +151,10 @@ export class BeaconMessage {
 	ageMs = 0;
 }
 
-/** An application message that goes straight to a member (X20). */
+/** An application message that goes directly to a member (X20: direct messages). */
 export interface DirectMessage {
 	readonly kind: MessageKind;
-	/** Drawn by the sending process at its start. */
+	/** Random id of the sending process. */
 	readonly life: number;
 	/** Increases by one with each message of that process. */
 	readonly number: number;
@@ -163,7 +166,7 @@ export interface DirectMessage {
 /** The acknowledgement of a {@link DirectMessage}; `from` is the name of its receiver. */
 export type DirectAck = Pick<DirectMessage, 'life' | 'number' | 'from'>;
 
-/** One packet of a state transfer (X3). Its records follow as alive, suspect and dead messages. */
+/** One packet of a state transfer (rule X3). Its records follow as alive, suspect and dead messages. */
 export class SyncPage {
 	nonce = 0;
 	/** 16 bytes: bit i (the lowest bit of byte 0 first) is set when bucket i of the two views differs. */

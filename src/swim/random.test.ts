@@ -1,4 +1,4 @@
-// Chance out of a seed: repeatable, uniform enough, and a fair shuffle.
+// Tests the seeded random generator: determinism, uniformity and shuffling.
 import { describe, expect, it } from 'vitest';
 import { type Random, randomBelow, seededRandom, shuffle } from './random.ts';
 
@@ -7,7 +7,7 @@ function draw(random: Random, count: number): number[] {
 }
 
 describe('seededRandom', () => {
-	it('repeats itself from the same seed, and not from another', () => {
+	it('produces the same sequence only for the same seed', () => {
 		expect(draw(seededRandom(7), 20)).toEqual(draw(seededRandom(7), 20));
 		expect(draw(seededRandom(7), 20)).not.toEqual(draw(seededRandom(8), 20));
 	});
@@ -32,7 +32,7 @@ describe('randomBelow', () => {
 		[2 ** 31, 2, 1],
 		[2 ** 32 - 1, 2 ** 32, 2 ** 32 - 1],
 		[2 ** 32 - 1, 1, 0],
-	])('of draw %i below %i is %i', (value, below, result) => {
+	])('maps the random value %i with bound %i to %i', (value, below, result) => {
 		expect(randomBelow({ uint32: () => value }, below)).toBe(result);
 	});
 });
@@ -50,7 +50,7 @@ describe('shuffle', () => {
 		for (const count of seen.values()) expect(Math.abs(count - 1_000)).toBeLessThan(150);
 	});
 
-	it('leaves alone what lies behind the length', () => {
+	it('does not move items beyond the given length', () => {
 		const items = [1, 2, 3, 4, 5];
 		shuffle(seededRandom(1), items, 2);
 		expect(items.slice(2)).toEqual([3, 4, 5]);

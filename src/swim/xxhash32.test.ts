@@ -34,7 +34,7 @@ describe('xxHash32', () => {
 		expect(xxHash32(buffer, seed, 0, length)).toBe(hash);
 	});
 
-	it('reads only the range, wherever it stands', () => {
+	it('hashes only the given range, at any offset', () => {
 		const text = utf8('Nobody inspects the spammish repetition');
 		for (let at = 0; at < 5; at++) {
 			const bytes = new Uint8Array(text.length + 9).fill(0xee);
@@ -43,11 +43,11 @@ describe('xxHash32', () => {
 		}
 	});
 
-	it('takes a seed of 32 bits either way', () => {
+	it('accepts a signed or unsigned 32-bit seed', () => {
 		expect(xxHash32(utf8('a'), SEED | 0)).toBe(xxHash32(utf8('a'), SEED));
 	});
 
-	it('is the same of words as of their bytes', () => {
+	it('gives the same hash for words as for their bytes', () => {
 		const words = Int32Array.from({ length: 8 }, (_, i) => Math.imul(i + 1, SEED));
 		for (const length of [4, 8]) {
 			const some = words.subarray(0, length);

@@ -1,4 +1,4 @@
-// timers: the real timers of Node.js, which keep the library running while a test of its user replaces the global ones.
+// timers: the real timers of Node.js, which keep the library running when a test installs fake timers.
 
 import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';

@@ -28,7 +28,7 @@ describe('MsgpackScanner', () => {
 		['long extensions', `92 d7${'00'.repeat(9)} d8${'00'.repeat(17)}`],
 		['maps in maps', '82 a161 81 a162 80 a163 de0001 c0 df00000001 c2 c3'],
 		['arrays in arrays', '92 90 dc0001 dd00000002 91 01 02'],
-	])('finds the end of %s, at every cut', (_, text) => {
+	])('finds the end of %s, split at any position', (_, text) => {
 		const value = hex(text);
 		const reader = new MsgpackReader();
 		reader.reset(value);
@@ -57,7 +57,7 @@ describe('ByteSource', () => {
 		expect(result(source.take(1))).toEqual(hex('04'));
 	});
 
-	it('returns all bytes in order, however they are cut', () => {
+	it('returns all bytes in order, however they are chunked', () => {
 		const source = new ByteSource();
 		const total = 100_000;
 		let written = 0;
@@ -88,12 +88,12 @@ describe('ByteSource', () => {
 		['a string that claims 4 GiB', 'dbffffffff'],
 		['a map that claims four billion pairs', 'dfffffffff'],
 		['an array of 101 elements', 'dc0065'],
-	])('refuses %s as soon as its length is known', (_, text) => {
+	])('rejects %s as soon as its length is known', (_, text) => {
 		const source = new ByteSource(hex(text));
 		expect(() => source.takeValue(100).next()).toThrow(WireError);
 	});
 
-	it('takes a value of exactly the limit', () => {
+	it('accepts a value of exactly the limit', () => {
 		const value = hex(`d962${'00'.repeat(98)}`);
 		expect(result(new ByteSource(value).takeValue(100))).toEqual(value);
 		expect(() => new ByteSource(value).takeValue(99).next()).toThrow('more than 99 bytes');

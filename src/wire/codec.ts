@@ -141,7 +141,9 @@ class LayeredCodec implements MemberlistCodec {
 		return this.#scratch.copy();
 	}
 
-	/** @throws {RangeError} when the body begins with the byte fe, which marks our own messages (X1). */
+	/**
+	 * @throws {RangeError} when the body begins with the byte fe, which marks our own messages (X1: extension carrier).
+	 */
 	user(body: Uint8Array): Uint8Array {
 		if (body[0] === OWN_USER_MESSAGE) throw new RangeError('body: a user message must not begin with the byte fe');
 		const message = new Uint8Array(1 + body.length);

@@ -6,7 +6,7 @@ import { utf8 } from '../swim/index.ts';
 import { crc32 } from './crc32.ts';
 
 describe('crc32', () => {
-	it('gives the check value of the catalogue', () => {
+	it('returns the standard check value', () => {
 		expect(crc32(utf8('123456789'))).toBe(0xcbf43926);
 		expect(crc32(new Uint8Array(0))).toBe(0);
 	});

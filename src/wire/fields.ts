@@ -2,7 +2,7 @@
 
 import { fieldNames } from './msgpack-writer.ts';
 
-/** `lb` is our extension (X1). In byte order lower case comes after upper case, so it is last. */
+/** `lb` is our extension (X1: extension carrier). In byte order lower case comes after upper case, so it is last. */
 export const PING: readonly Uint8Array[] = fieldNames('Node', 'SeqNo', 'SourceAddr', 'SourceNode', 'SourcePort', 'lb');
 export const INDIRECT_PING: readonly Uint8Array[] = fieldNames(
 	'Nack',

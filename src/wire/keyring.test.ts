@@ -1,4 +1,4 @@
-// Envelopes and the rotation of keys.
+// Tests encryption and key rotation.
 
 import { createCipheriv } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
@@ -28,7 +28,7 @@ function envelopeV0(padded: Uint8Array): Uint8Array {
 }
 
 describe('Keyring', () => {
-	it.each([16, 24, 32])('seals and opens with a key of %d bytes', (length) => {
+	it.each([16, 24, 32])('encrypts and decrypts with a key of %d bytes', (length) => {
 		const ring = new Keyring([key(7, length)]);
 		for (const message of [plain, new Uint8Array(0), new Uint8Array(5_000).fill(3)]) {
 			const envelope = ring.seal(message, aad);
@@ -37,19 +37,19 @@ describe('Keyring', () => {
 		}
 	});
 
-	it('draws another nonce for each message', () => {
+	it('uses a new nonce for each message', () => {
 		const ring = new Keyring([key(1)]);
 		expect(ring.seal(plain, aad)).not.toEqual(ring.seal(plain, aad));
 	});
 
-	it('hands out bytes of their own, as plain arrays', () => {
+	it('returns plain Uint8Arrays that share no memory', () => {
 		const ring = new Keyring([key(1)]);
 		const opened = ring.open(ring.seal(plain, aad), aad);
 		expect(Object.getPrototypeOf(opened)).toBe(Uint8Array.prototype);
 		expect(opened.slice().buffer).not.toBe(opened.buffer);
 	});
 
-	it('refuses every envelope with one flipped bit, other additional data and other keys', () => {
+	it('rejects every envelope with one flipped bit, other additional data and other keys', () => {
 		const ring = new Keyring([key(1)]);
 		const envelope = ring.seal(plain, aad);
 		for (let bit = 0; bit < envelope.length * 8; bit++) {
@@ -77,7 +77,7 @@ describe('Keyring', () => {
 		for (const bytes of wrong) expect(reasonOf(() => ring.open(envelopeV0(bytes), aad))).toBe(invalid);
 	});
 
-	it('opens with any installed key and seals with the first', () => {
+	it('decrypts with any installed key and encrypts with the primary key', () => {
 		const both = new Keyring([key(1), key(2, 32)]);
 		for (const other of [key(1), key(2, 32)]) {
 			expect(both.open(new Keyring([other]).seal(plain, aad), aad)).toEqual(plain);
@@ -98,7 +98,7 @@ describe('Keyring', () => {
 		expect(ring.keys).toEqual([key(2)]);
 	});
 
-	it('names what is wrong with a key, never its bytes', () => {
+	it('explains why a key is invalid without revealing it', () => {
 		expect(() => new Keyring([])).toThrow(new RangeError('keys: at least one is needed'));
 		const length = new RangeError('key: 17 bytes long; allowed are 16, 24 and 32 (AES-128, -192, -256)');
 		expect(() => new Keyring([key(1), key(200, 17)])).toThrow(length);
@@ -109,7 +109,7 @@ describe('Keyring', () => {
 		expect(ring.keys).toEqual([key(1)]);
 	});
 
-	it('takes each key once, and 16 at most', () => {
+	it('deduplicates keys and accepts at most 16', () => {
 		const many = Array.from({ length: 16 }, (_, fill) => key(fill));
 		const ring = new Keyring([...many, key(0)]);
 		expect(ring.keys).toEqual(many);
@@ -120,7 +120,7 @@ describe('Keyring', () => {
 		expect(ring.keys).toEqual(many);
 	});
 
-	it('tells of keys no more than their ids, and of each change', () => {
+	it('reports each change and identifies keys only by id', () => {
 		expect(keyId(utf8('abc'))).toBe('ba78'); // FIPS 180-4, appendix B.1
 		const ring = new Keyring([key(1)]);
 		const changes: KeyChange[] = [];
@@ -145,7 +145,7 @@ describe('Keyring', () => {
 		]);
 	});
 
-	it('knows when each key was last heard, also after others were installed and used', () => {
+	it('tracks when each key last decrypted a message, across rotations', () => {
 		let now = 10;
 		const ring = new Keyring([key(1)], { now: () => now });
 		ring.open(ring.seal(plain, aad), aad);

@@ -1,4 +1,4 @@
-// The label header: present when it must be, absent when it must be, equal to the byte.
+// Tests the encoding and checking of the label header.
 
 import { describe, expect, it } from 'vitest';
 import { EMPTY, utf8, WireError } from '../swim/index.ts';
@@ -7,7 +7,7 @@ import { afterLabel, labelBytes, labelHeader } from './label.ts';
 const blue = labelBytes('blue');
 
 describe('label', () => {
-	it('takes no label and the empty label for the same', () => {
+	it('treats a missing label as empty', () => {
 		expect(labelBytes(undefined)).toHaveLength(0);
 		expect(labelBytes('')).toHaveLength(0);
 		expect(labelHeader(EMPTY)).toHaveLength(0);
@@ -20,7 +20,7 @@ describe('label', () => {
 		);
 	});
 
-	it('finds the rest of a packet behind the header, anywhere in a buffer', () => {
+	it('returns the offset after the header, at any position in a buffer', () => {
 		const longest = labelBytes('x'.repeat(255));
 		for (const label of [blue, longest, EMPTY]) {
 			const buffer = Uint8Array.of(9, 9, ...labelHeader(label), 0x85, 9);
@@ -39,7 +39,7 @@ describe('label', () => {
 		['an empty label', Uint8Array.of(0xf4, 0, 1), EMPTY, 'empty'],
 		['the first byte alone', Uint8Array.of(0xf4), blue, 'truncated'],
 		['a label that ends early', labelHeader(blue).subarray(0, 5), blue, 'truncated'],
-	])('refuses %s', (_, packet, expected, reason) => {
+	])('rejects %s', (_, packet, expected, reason) => {
 		const read = () => afterLabel(packet, 0, packet.length, expected);
 		expect(read).toThrow(WireError);
 		expect(read).toThrow(reason);

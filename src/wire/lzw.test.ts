@@ -44,7 +44,7 @@ describe('lzw', () => {
 		expect(decompress(hex('00110404'), 1)).toEqual(hex('08'));
 	});
 
-	it.each([0, 1, 2, 255, 256, 3_836, 3_837, 3_838, 3_839, 9_000, 70_000])('returns %d bytes as they were', (length) => {
+	it.each([0, 1, 2, 255, 256, 3_836, 3_837, 3_838, 3_839, 9_000, 70_000])('round-trips %d bytes', (length) => {
 		const mixed = Uint8Array.from({ length }, (_, i) => (Math.imul(i, 2_654_435_761) >>> (i % 29)) & 0xff);
 		for (const input of [new Uint8Array(length), mixed, mixed.map((byte) => byte & 3)]) {
 			expect(sameBytes(decompress(compress(input), length), input)).toBe(true);
@@ -65,7 +65,7 @@ describe('lzw', () => {
 		['a literal without an end', '001100'],
 		['a code above the table', 'ffffff'],
 		['a table code right after a clear', Buffer.from(pack([[256, 9], [258, 9], [257, 9]])).toString('hex')], // biome-ignore format: codes
-	])('refuses %s', (_, text) => {
+	])('rejects %s', (_, text) => {
 		expect(codeOf(hex(text), 100)).toBe('bad-compression');
 	});
 
@@ -76,7 +76,7 @@ describe('lzw', () => {
 		expect(full.every((byte) => byte === 0)).toBe(true);
 	});
 
-	it('stops a bomb at the limit, exactly', () => {
+	it('stops a decompression bomb exactly at the limit', () => {
 		const input = bomb(2_000);
 		expect(codeOf(input, 1 << 20)).toBe('too-large');
 		const six = compress(hex('080808080808'));

@@ -25,10 +25,13 @@ type Names = [
 	Uint8Array,
 ];
 
-// SourceAddr and SourcePort are never written: receivers answer to the packet's source address (X1). memberlist with
-// RequireNodeNames also needs the SourceNode, or it answers nobody.
+// SourceAddr and SourcePort are never written: receivers answer to the packet's source address (X1: extension carrier).
+// memberlist with RequireNodeNames also needs the SourceNode, or it does not reply.
 
-/** Ping (0). If the digest is wanted or given, it has the extra field `lb`, which only members with our extensions may receive (X1). */
+/**
+ * Ping (0). If the digest is wanted or given, it has the extra field `lb`, which only members with our extensions may
+ * receive (X1: extension carrier).
+ */
 export function writePing(
 	w: MsgpackWriter,
 	seqNo: number,
@@ -47,7 +50,10 @@ export function writePing(
 	else if (digest) writeExtension(w, PING_LB, digest);
 }
 
-/** IndirectPing (1). With `dial` it has the extra field `lb`, which asks for a stream ping as well (X18). */
+/**
+ * IndirectPing (1). With `dial` it has the extra field `lb`, which asks for a stream ping as well (X18: refused
+ * streams).
+ */
 export function writeIndirectPing(
 	w: MsgpackWriter,
 	seqNo: number,
@@ -105,11 +111,11 @@ export function writeNack(w: MsgpackWriter, seqNo: number, dialed?: DialResult):
 	else if (dialed) writeDial(w, NACK_LB, DIAL_RESULTS.indexOf(dialed));
 }
 
-/** What a helper's stream ping met, by its number on the wire. */
+/** Results of a helper's TCP ping, indexed by their wire value. */
 export const DIAL_RESULTS: readonly DialResult[] = ['none', 'refused', 'accepted', 'answered'];
-/** Least length of the value of `lb` in indirect pings and nacks: its version, and a number. */
+/** Minimum length of the value of `lb` in indirect pings and nacks: its version, and a number. */
 export const DIAL_BYTES = 2;
-/** Follows the number of a refusal by a member that has listened before. Nodes that do not know it see a refusal. */
+/** Extra byte that turns `refused` into `closed`. Older nodes ignore it and read `refused`. */
 export const DIAL_CLOSED = 1;
 const DIAL_VERSION = 1;
 

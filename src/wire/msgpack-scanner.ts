@@ -1,6 +1,6 @@
 // Finds the end of a msgpack value that arrives in pieces, reading each byte only once.
 
-/** Tells when a value is complete, as the reader needs it. Nested values are counted, not read recursively. */
+/** Detects when a value is complete and can be decoded. Nested values are counted, not read recursively. */
 export class MsgpackScanner {
 	/** Position of the next value relative to the start; the total length when the value is complete. */
 	#at = 0;

@@ -1,4 +1,4 @@
-// The msgpack dialect in both directions: every tag, every width, every cut.
+// Tests msgpack encoding and decoding for every tag, width and truncation.
 
 import { describe, expect, it } from 'vitest';
 import { ByteRange, type RejectCode, WireError } from '../swim/index.ts';
@@ -100,7 +100,7 @@ describe('MsgpackReader', () => {
 		expect(codeOf(() => reader('c1').mapHeader())).toBe('bad-msgpack');
 	});
 
-	it('finds keys in any order and any encoding, and tells unknown ones', () => {
+	it('finds keys in any order and any encoding, and reports unknown ones', () => {
 		const names = fieldNames('Node', 'SeqNo', 'SourceAddr');
 		const r = reader('a55365714e6f a44e6f6465 a44e6f6466 d9044e6f6465 da000a536f7572636541646472 a14e');
 		expect([0, 2, 1, 1, 9, 0].map((hint) => r.key(names, hint))).toEqual([1, 0, -1, 0, 2, -1]);
@@ -108,7 +108,7 @@ describe('MsgpackReader', () => {
 		expect(codeOf(() => reader('01').key(names, 0))).toBe('bad-field');
 	});
 
-	it('passes over a value of every tag, exactly', () => {
+	it('skips a value of every tag, exactly', () => {
 		const values = [
 			'00 7f e0 ff c0 c2 c3',
 			'a0 a161 bf61616161616161616161616161616161616161616161616161616161616161',
@@ -129,14 +129,14 @@ describe('MsgpackReader', () => {
 		expect(codeOf(() => reader('91c1').skip())).toBe('bad-msgpack');
 	});
 
-	it('passes over any depth without recursion', () => {
+	it('skips any depth without recursion', () => {
 		const r = new MsgpackReader();
 		r.reset(new Uint8Array(100_001).fill(0x91, 0, 100_000));
 		r.skip();
 		expect(r.done).toBe(true);
 	});
 
-	it('says truncated at every cut of a value, whatever lengths it claims', () => {
+	it('reports truncation at every position, regardless of declared lengths', () => {
 		const whole = hex('82a44e6f6465da0003616263a55365714e6fce00010000');
 		for (let end = 0; end < whole.length; end++) {
 			const r = new MsgpackReader();
@@ -165,7 +165,7 @@ describe('MsgpackWriter', () => {
 		expect(written((w) => w.uint(value))).toBe(text);
 	});
 
-	it('writes byte strings in the old format alone', () => {
+	it('writes byte strings in the old format only', () => {
 		const head = (length: number): string => written((w) => w.str(new Uint8Array(length))).slice(0, 10);
 		expect(head(0)).toBe('a0');
 		expect(head(31).slice(0, 2)).toBe('bf');
@@ -192,7 +192,7 @@ describe('MsgpackWriter', () => {
 		expect(text).toBe(`01${'02'.repeat(100)}030405060708`);
 	});
 
-	it('refuses field names that need a longer header', () => {
+	it('rejects field names that need a longer header', () => {
 		expect(() => fieldNames('x'.repeat(32))).toThrow(RangeError);
 	});
 });

@@ -1,4 +1,4 @@
-// What is taken for a packet of the original Longbow, with packets as its own program writes them.
+// Tests the detection of packets from the original Longbow, using packets that it generated.
 
 import { describe, expect, it } from 'vitest';
 import { RecordedPacket } from '../../test/support/recorded-packet.ts';

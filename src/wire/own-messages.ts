@@ -1,4 +1,4 @@
-// Encodes the messages between members with our extensions: state transfers (X3), beacons (X17) and messages of applications (X20).
+// Encodes the messages between members with our extensions: state transfers (rule X3), beacons (rule X17) and messages of applications (X20: direct messages).
 //
 // To other implementations they are user messages. The first byte of their body marks them as ours:
 //

@@ -1,4 +1,4 @@
-// Packed names are told apart as exactly as names compared byte by byte.
+// Tests that comparing packed names is equivalent to comparing their bytes.
 
 import { expect, it } from 'vitest';
 import { WireError } from '../swim/index.ts';

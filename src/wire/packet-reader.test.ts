@@ -1,4 +1,4 @@
-// The packet reader: each layer, each refusal, and what foreign encodings it takes.
+// Tests the packet reader: layers, rejections and alternative encodings.
 
 import { describe, expect, it } from 'vitest';
 import { type PacketMessage, RecordedPacket } from '../../test/support/recorded-packet.ts';
@@ -29,13 +29,13 @@ const SEQ_NO = 'a55365714e6f';
 const LB = 'a26c62';
 
 describe('messages', () => {
-	it('takes any key order, repeated keys, unknown keys, any encoding of a value, and bytes behind the map', () => {
+	it('accepts any key order, repeated keys, unknown keys, any encoding of a value, and bytes behind the map', () => {
 		const keys = `${SEQ_NO} d1012c a55a6f6e6573 92c0a0 d9044e6f6465 d903616263 a34e6f64 c3 ${NODE} c403646566`;
 		const fields = only(read(`00 85 ${keys} ffff`));
 		expect(fields).toMatchObject({ Node: 'def', SeqNo: 300 });
 	});
 
-	it('leaves the zero value for what is missing or nil, not that of the message before', () => {
+	it('resets missing and nil fields to zero between messages', () => {
 		read(codec.alive(identity(), 9));
 		expect(only(read('04 80'))).toEqual({ Addr: '', Incarnation: 0, Meta: '', Node: '', Port: 0, Vsn: '' });
 		read('01 81 a44e61636b c3');
@@ -57,13 +57,13 @@ describe('messages', () => {
 		['error, which is for streams', '0d 80', 'unknown-type'],
 		['an unknown type', '0e 80', 'unknown-type'],
 		['nothing', '', 'empty'],
-	])('refuses %s', (_, packet, code) => {
+	])('rejects %s', (_, packet, code) => {
 		const record = read(packet);
 		expect(record.codes).toEqual([code]);
 		expect(record.messages).toEqual([]);
 	});
 
-	it('reads the extension of ping and ack, and tolerates that of later versions (X1)', () => {
+	it('reads the extension of ping and ack, and tolerates that of later versions (X1: extension carrier)', () => {
 		const digest = '01 00000001 fffffffe';
 		expect(only(read(`00 81 ${LB} a9 ${digest}`)).lb).toEqual({ version: 1, a: 1, b: 0xffff_fffe });
 		expect(only(read(`02 82 ${LB} c409 ${digest} ${SEQ_NO} 07`))).toMatchObject({
@@ -77,14 +77,14 @@ describe('messages', () => {
 		expect(read(`00 81 ${LB} 01`).codes).toEqual(['bad-field']);
 	});
 
-	it('hands over application messages as they are', () => {
+	it('delivers application messages unchanged', () => {
 		expect(only(read('08 0102 ff'))).toEqual({ body: '0102ff' });
 		expect(only(read('08'))).toEqual({ body: '' });
 	});
 });
 
 describe('containers', () => {
-	it('tells a bad part and handles the others', () => {
+	it('reports an invalid part and processes the others', () => {
 		const record = read(compound(NACK, hex('0b c1'), new Uint8Array(0), hex('0c 00000000 0b80'), NACK));
 		expect(record.messages.length).toBe(2);
 		expect(record.codes).toEqual(['bad-msgpack', 'empty', 'unknown-type']);
@@ -118,7 +118,7 @@ describe('containers', () => {
 		expect(record.codes).toEqual(['too-large', 'too-large']);
 	});
 
-	it('refuses a wrong checksum, and a checksum that is not outermost', () => {
+	it('rejects a wrong checksum, and a checksum that is not outermost', () => {
 		const packet = codec.packet();
 		packet.nack(5);
 		const whole = packet.finish({ crc: true });
@@ -161,7 +161,7 @@ describe('label and encryption', () => {
 		expect(read(packet.subarray(6), closed).codes).toEqual(['cannot-decrypt']);
 	});
 
-	it('takes clear text only while incoming verification is off, and then both', () => {
+	it('accepts both plaintext and encrypted packets only while incoming verification is off', () => {
 		const migrating = createCodec({ packetBytes: 1_400, keyring, verifyIncoming: false, verifyOutgoing: false });
 		expect(read(nack(codec), closed).codes).toEqual(['cannot-decrypt']);
 		expect(only(read(nack(codec), migrating))).toEqual({ SeqNo: 5 });
@@ -170,7 +170,7 @@ describe('label and encryption', () => {
 	});
 });
 
-describe('view sync (X3)', () => {
+describe('state transfer', () => {
 	const sums = Uint32Array.from({ length: 256 }, (_, i) => 0xffff_ff00 + i);
 	const differs = Uint8Array.from({ length: 16 }, (_, i) => i);
 	const request = (): Uint8Array => {
@@ -195,11 +195,11 @@ describe('view sync (X3)', () => {
 		expect(only(read(short))).toEqual({ ...fields, packetBytes: short.length });
 	});
 
-	it('takes one request a packet, so that the answers cannot outweigh it', () => {
+	it('accepts one request per packet to limit amplification', () => {
 		const bare = request().subarray(0, 1_035);
 		const record = read(wrapCompressed(compound(...new Array(20).fill(bare))));
 		expect(record.messages.length).toBe(1);
-		// After so many refusals the rest is left alone.
+		// The rest of the packet is ignored once the rejection limit is reached.
 		expect(record.codes).toEqual(new Array(17).fill('bad-sync'));
 		expect(read(request()).rejects).toEqual([]);
 	});
@@ -215,7 +215,7 @@ describe('view sync (X3)', () => {
 		expect(record.messages[3]!.fields).toEqual(head);
 	});
 
-	it('refuses a page of which anything is missing as a whole, and bad records one by one', () => {
+	it('rejects a truncated page entirely, and invalid records individually', () => {
 		const whole = page([codec.suspect(utf8('a'), 1, utf8('b'))]);
 		for (let end = 2; end < whole.length; end++) {
 			const record = read(whole.subarray(0, end));
@@ -227,7 +227,7 @@ describe('view sync (X3)', () => {
 		expect(record.codes).toEqual(['bad-sync', 'bad-msgpack']);
 	});
 
-	it('refuses other kinds, cut requests and pages of more than 127 records', () => {
+	it('rejects unknown kinds, truncated requests and pages of more than 127 records', () => {
 		expect(read('08 fe').codes).toEqual(['bad-sync']);
 		expect(read('08 fe 03 00000000').codes).toEqual(['bad-sync']);
 		expect(read(request().subarray(0, 1_034)).codes).toEqual(['bad-sync']);

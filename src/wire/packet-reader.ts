@@ -85,7 +85,7 @@ export class PacketReader {
 					start = 0;
 				}
 			} catch (caught) {
-				// It has neither label nor key: that it is another program says more.
+				// The original Longbow uses no label or key. Naming it is more useful than a label or decryption error.
 				const error = isOriginalLongbow(packet) ? new WireError('original-longbow', ORIGINAL_LONGBOW) : caught;
 				if (error instanceof WireError) tap?.refused(error.code, error.message);
 				reject(handler, error);

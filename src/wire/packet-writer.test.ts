@@ -1,4 +1,4 @@
-// The packet writer: room, framing, and the promise that bytes once handed out stay as they are.
+// Tests the packet writer: capacity, framing and immutability of finished packets.
 
 import { describe, expect, it } from 'vitest';
 import { RecordedPacket } from '../../test/support/recorded-packet.ts';
@@ -33,7 +33,7 @@ describe.each<[string, Partial<CodecOptions>]>([
 		expect(record.messages.map(({ fields }) => fields.body)).toEqual([hex(first.subarray(1)), hex(rest.subarray(1))]);
 	});
 
-	it('refuses a part that does not fit, and stays usable', () => {
+	it('rejects a part that does not fit, and stays usable', () => {
 		const codec = createCodec({ packetBytes: 508, ...options });
 		const packet = codec.packet();
 		packet.nack(1);
@@ -58,7 +58,7 @@ it('writes one part bare and more as a compound', () => {
 	expect(hex(packet.finish(NO_CRC))).toBe('070200090009' + '0b81a55365714e6f01' + '0b81a55365714e6f02');
 });
 
-it('writes the extension behind the other keys, and nothing of it to foreign nodes (X1)', () => {
+it('writes the extension field last, and omits it for memberlist peers', () => {
 	const packet = codec.packet();
 	packet.ping(1, utf8('b'), { a: 1, b: 0xffff_ffff });
 	expect(hex(packet.finish(NO_CRC))).toBe('0083a44e6f6465a162a55365714e6f01a26c62a90100000001ffffffff');
@@ -78,7 +78,7 @@ it('holds at most 127 parts', () => {
 	expect(packet.finish(NO_CRC)[1]).toBe(127);
 });
 
-it('never writes again into bytes that it has handed out', () => {
+it('never modifies a finished packet', () => {
 	const small = createCodec({ packetBytes: 9_000 });
 	const packets: { bytes: Uint8Array; before: string }[] = [];
 	for (let i = 0; i < 200; i++) {
@@ -92,7 +92,7 @@ it('never writes again into bytes that it has handed out', () => {
 	for (const { bytes, before } of packets) expect(hex(bytes)).toBe(before);
 });
 
-it('refuses to finish nothing, but finishes a page without records', () => {
+it('throws on an empty packet but allows a page without records', () => {
 	const packet = codec.packet();
 	expect(() => packet.finish(NO_CRC)).toThrow(RangeError);
 	packet.syncPage(1, new Uint8Array(16));
@@ -100,7 +100,7 @@ it('refuses to finish nothing, but finishes a page without records', () => {
 	expect(hex(packet.finish(NO_CRC))).toBe(`08fe0200000001${'03'}${'00'.repeat(16)}00`);
 });
 
-describe('view sync', () => {
+describe('state transfer', () => {
 	const sums = new Uint32Array(256);
 
 	it.each([
@@ -134,7 +134,7 @@ describe('view sync', () => {
 		expect(packet.record(new Array(127).fill(Uint8Array.of(3)))).toBe(true);
 	});
 
-	it('stands alone in its packet', () => {
+	it('does not share its packet with other messages', () => {
 		const packet = codec.packet();
 		packet.nack(1);
 		expect(() => packet.syncRequest(1, 2, sums)).toThrow(RangeError);
@@ -146,7 +146,7 @@ describe('view sync', () => {
 	});
 });
 
-it('keeps the mark of our own messages from applications', () => {
+it('rejects application messages that start with the extension marker', () => {
 	expect(hex(codec.user(Uint8Array.of(1, 2)))).toBe('080102');
 	expect(hex(codec.user(EMPTY))).toBe('08');
 	expect(() => codec.user(Uint8Array.of(0xfe, 1))).toThrow(RangeError);

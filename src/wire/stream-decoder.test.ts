@@ -1,4 +1,4 @@
-// What a stream decoder accepts and refuses, layer by layer and limit by limit.
+// Tests each layer and limit of the stream decoder.
 
 import { describe, expect, it } from 'vitest';
 import { RecordedStream } from '../../test/support/recorded-stream.ts';
@@ -26,7 +26,7 @@ const listen = (options: StreamOptions) => {
 	return { recorded, decoder: createStreamDecoder(options, 'listener', recorded) };
 };
 
-/** How a listener takes these bytes: `waiting` when they are no complete message. */
+/** Decodes the bytes as a listener and returns the outcome; `waiting` for an incomplete message. */
 function refusal(options: StreamOptions, bytes: Uint8Array): [RejectCode, string] | 'accepted' | 'waiting' {
 	const { decoder } = listen(options);
 	try {
@@ -75,7 +75,7 @@ describe('stream decoder', () => {
 		]);
 	});
 
-	it('hands over bytes that later chunks do not change', () => {
+	it('delivers bytes that later chunks do not change', () => {
 		const { recorded, decoder } = listen(plain);
 		const chunk = Buffer.from(join(streamUser(plain, 'dialer', utf8('hello')), streamPushPull(plain, 'dialer', state)));
 		decoder.push(chunk);
@@ -87,7 +87,7 @@ describe('stream decoder', () => {
 		]);
 	});
 
-	it('takes missing fields and nil for zero, skips unknown ones and other orders', () => {
+	it('reads missing and nil fields as zero, skips unknown fields and accepts any order', () => {
 		const { recorded, decoder } = listen(plain);
 		decoder.push(
 			hex('06 83 a3466f6f 9201c0 a54e6f646573 d10003 a44a6f696e 01   80 c0 82 a44e616d65 a161 a3426172 81c0c0'),
@@ -98,7 +98,7 @@ describe('stream decoder', () => {
 		]);
 	});
 
-	it('says nothing of an empty user message', () => {
+	it('ignores an empty user message', () => {
 		const { recorded, decoder } = listen(plain);
 		decoder.push(streamUser(plain, 'dialer', EMPTY));
 		expect(decoder.pending).toBe(false);
@@ -116,7 +116,7 @@ describe('stream decoder', () => {
 		expect(pending).toEqual([...label, ...Array(stream.length - label.length - 1).fill(true), false]);
 	});
 
-	it('stays refused after nonsense', () => {
+	it('keeps failing after invalid input', () => {
 		const { recorded, decoder } = listen(plain);
 		expect(() => decoder.push(hex('63'))).toThrow(WireError);
 		expect(() => decoder.push(streamAck(plain, 'dialer', 1))).toThrow('message type 99');
@@ -124,7 +124,7 @@ describe('stream decoder', () => {
 		expect(decoder.pending).toBe(false);
 	});
 
-	it.each([1, 3, 4, 5, 7, 11, 12, 14, 255])('does not know message type %d on a stream', (type) => {
+	it.each([1, 3, 4, 5, 7, 11, 12, 14, 255])('rejects message type %d on a stream', (type) => {
 		expect(codeOf(plain, Uint8Array.of(type, 0x80))).toBe('unknown-type');
 	});
 
@@ -132,11 +132,11 @@ describe('stream decoder', () => {
 		['compression inside compression', wrapCompressed(wrapCompressed(hex('0280')))],
 		['encryption inside compression', wrapCompressed(sealFrame(hex('0280'), keyring, EMPTY))],
 		['a label inside compression', wrapCompressed(hex('f4016180'))],
-	])('refuses %s', (_, bytes) => {
+	])('rejects %s', (_, bytes) => {
 		expect(codeOf(plain, bytes)).toBe('unknown-type');
 	});
 
-	it('refuses encryption inside encryption', () => {
+	it('rejects encryption inside encryption', () => {
 		const inner = sealFrame(hex('0280'), keyring, EMPTY);
 		expect(codeOf(encrypted, sealFrame(inner, keyring, EMPTY))).toBe('unknown-type');
 	});
@@ -159,7 +159,7 @@ describe('stream decoder', () => {
 			'bad-field',
 		],
 		['a negative count', plain, hex('06 81a54e6f646573 d0ff'), 'bad-field'],
-	])('refuses %s', (_, options, bytes, code) => {
+	])('rejects %s', (_, options, bytes, code) => {
 		expect(codeOf(options, bytes)).toBe(code);
 	});
 });
@@ -167,7 +167,7 @@ describe('stream decoder', () => {
 describe('encryption of streams', () => {
 	const ack = (options: StreamOptions) => streamAck(options, 'dialer', 1);
 
-	it('refuses clear text where encryption is configured, and the reverse, in the words of memberlist', () => {
+	it("rejects an encryption mismatch in either direction with memberlist's error messages", () => {
 		expect(refusal(encrypted, ack(plain))).toEqual([
 			'cannot-decrypt',
 			'Encryption is configured but remote state is not encrypted',
@@ -178,7 +178,7 @@ describe('encryption of streams', () => {
 		]);
 	});
 
-	it('takes both while a cluster is migrated', () => {
+	it('accepts plaintext and encrypted streams during a migration', () => {
 		const migrating = { ...encrypted, verifyIncoming: false, verifyOutgoing: false };
 		expect(codeOf(migrating, ack(encrypted))).toBe('accepted');
 		expect(codeOf(migrating, ack(migrating))).toBe('accepted');
@@ -186,7 +186,7 @@ describe('encryption of streams', () => {
 		expect(codeOf({ ...migrating, keyring: new Keyring([new Uint8Array(16)]) }, ack(encrypted))).toBe('cannot-decrypt');
 	});
 
-	it('authenticates the label, also on the answer, which does not show it', () => {
+	it('authenticates the label, even in a response without a label header', () => {
 		const blue = { ...encrypted, label: 'blue' };
 		const answer = streamAck(blue, 'listener', 1);
 		expect(answer[0]).toBe(10);
@@ -195,7 +195,7 @@ describe('encryption of streams', () => {
 		expect(() => read({ ...encrypted, label: 'blux' })).toThrow('No installed keys');
 	});
 
-	it('refuses a stream of another cluster before it looks at a message', () => {
+	it('rejects a wrong label before decoding any message', () => {
 		const red = streamAck({ ...plain, label: 'red' }, 'dialer', 1);
 		expect(codeOf({ ...plain, label: 'blue' }, red.subarray(0, 5))).toBe('bad-label');
 		expect(codeOf({ ...plain, label: 'blue' }, ack(plain).subarray(0, 1))).toBe('bad-label');
@@ -204,7 +204,7 @@ describe('encryption of streams', () => {
 });
 
 describe('limits of streams', () => {
-	it('refuses a claim before the bytes arrive', () => {
+	it('rejects an oversized length prefix before the data arrives', () => {
 		expect(codeOf(encrypted, hex('0a 01400001'))).toBe('too-large');
 		expect(codeOf(encrypted, hex('0a 01400000'))).toBe('waiting');
 		expect(codeOf(plain, hex('09 82a4416c676f00a3427566 dbffffffff'))).toBe('too-large');

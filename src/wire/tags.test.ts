@@ -1,4 +1,4 @@
-// Tags in Meta, ours and what others put there.
+// Tests the encoding of tags in Meta and the decoding of other Meta formats.
 
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../swim/index.ts';
@@ -12,7 +12,7 @@ describe('encodeTags', () => {
 		expect(Buffer.from(encodeTags({ b: '', B: 'x' })).toString('hex')).toBe('ff82a142a178a162a0');
 	});
 
-	it('takes 512 bytes and no more', () => {
+	it('accepts 512 bytes and no more', () => {
 		// ff, a map of one, a key of one byte, and a value with a header of three.
 		const room = 512 - 1 - 1 - 2 - 3;
 		expect(encodeTags({ k: 'x'.repeat(room) })).toHaveLength(512);

@@ -1,4 +1,4 @@
-// Anti-entropy over packets: two nodes compare sums per bucket and exchange only the records that differ (X3).
+// Anti-entropy over packets: two nodes compare sums per bucket and exchange only the records that differ (X3: state transfer).
 
 import type { Address } from '../address.ts';
 import type { PacketWriter } from '../codec.ts';
@@ -38,14 +38,14 @@ interface OpenPage {
 	readonly packetBytes: number;
 	readonly from: Address;
 	readonly exchange: Exchange | undefined;
-	/** Members for which the sender has an old record. It is answered with ours (X5). */
+	/** Members for which the sender has an old record. It is answered with ours (X5: tombstones). */
 	readonly outdated: Set<Slot>;
 	lastHash: number;
 }
 
 /**
  * Packets per answer, each no longer than its request: a forged source address cannot be used to amplify traffic much
- * (X3).
+ * (X3: state transfer).
  */
 const ANSWER_PACKETS = 3;
 const TRIES = 4;

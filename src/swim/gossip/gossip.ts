@@ -7,9 +7,9 @@ import { Timer } from '../state/timers.ts';
 
 /** Protocol version from which memberlist understands a checksum, and expects it on gossip. */
 const PMAX_CRC = 5;
-/** New updates wait this long, so that several can share a packet (X10). */
+/** New updates wait this long, so that several can share a packet (X10: batching). */
 const BATCH_MS = 5;
-/** Fraction of the gossip interval at which a few new updates are sent (X10). */
+/** Fraction of the gossip interval at which a few new updates are sent (X10: batching). */
 const FRESH_PACE = 1 / 8;
 
 export class Gossip {
@@ -35,7 +35,7 @@ export class Gossip {
 	/**
 	 * While all updates fit one packet, the first half of their transmissions is sent at shorter intervals. The other
 	 * half keeps the normal interval, to reach members that missed the first ones in a burst of packet loss. With many
-	 * updates, the normal interval applies throughout. In the first release it did so below ten members too.
+	 * updates, the normal interval applies throughout. Extension version 1 also uses it below ten members.
 	 */
 	#pace(): number {
 		const { config, outbox, isFirstRelease } = this.#context;

@@ -1,5 +1,4 @@
-// Measures how long updates take to reach this node: one member per interval starts a beacon, and each node records
-// its age when it first arrives (X17).
+// Measures how long updates take to reach this node: one member per interval starts a beacon, and each node records its age when it first arrives (rule X17).
 
 import type { Address } from '../address.ts';
 import type { BeaconMessage } from '../message.ts';
@@ -37,7 +36,7 @@ export class PropagationMeter {
 		if (this.#hasOwn()) beacon.hold(number, 0);
 	}
 
-	/** Accepts beacons only from members with our extensions (X1). Only the first copy is counted. */
+	/** Accepts beacons only from members with our extensions (X1: extension carrier). Only the first copy is counted. */
 	receive({ number, ageMs }: BeaconMessage, from: Address): void {
 		const { config, counters, outbox, table } = this.#context;
 		const { beacon } = outbox;

@@ -24,7 +24,7 @@ export function localState(context: Context, join: boolean): PushPull {
 	return { join, nodes, userState: userState(context, join) };
 }
 
-/** A state that is too large is left out: with it, the peer would refuse the members too. */
+/** A state that is too large is left out: with it, the peer would reject the members too. */
 function userState(context: Context, join: boolean): Uint8Array {
 	const state = context.delegate.localState?.(join) ?? EMPTY;
 	if (state.length <= USER_STATE_BYTES_MAX) return state;
@@ -33,16 +33,16 @@ function userState(context: Context, join: boolean): Uint8Array {
 }
 
 /**
- * Whether own nodes exchange a state of the delegate. Only push/pulls carry it, so they are then needed with own nodes
- * too, whose members are transferred over packets (X3). The first release did not do so.
+ * Whether longbow-mesh nodes exchange delegate state. Only push/pulls carry it, so they are then needed in addition to
+ * state transfers over UDP (rule X3). Always false for extension version 1.
  */
 export function hasUserState({ delegate, extensionVersion }: Context): boolean {
 	return extensionVersion > 1 && (delegate.localState !== undefined || delegate.remoteState !== undefined);
 }
 
 /**
- * A random member for the periodic push/pull. Members with our extensions compare digests at every probe (X2), so only
- * others need it, unless there is a state of the delegate.
+ * A random member for the periodic push/pull. Members with our extensions compare digests at every probe (X2: view
+ * digest), so only others need it, unless there is delegate state.
  */
 export function pushPullPartner(context: Context): Identity | undefined {
 	const { table, config } = context;
@@ -84,8 +84,8 @@ function deadOf({ nodes }: PushPull): string[] {
 
 /**
  * As in memberlist (state.go: mergeState), a dead member in a peer's state only becomes suspected, while a left one
- * counts as left. The accuser is unknown, and may be one that this node has counted already. memberlist broadcasts
- * such a suspicion under its own name, which counts as a confirmation. This node only tells the suspect, and confirms
+ * counts as left. The accuser is unknown, and may be one that this node has counted already. memberlist broadcasts such
+ * a suspicion under its own name, which counts as a confirmation. This node only notifies the suspect, and confirms
  * nothing.
  */
 function mergeEntry(context: Context, membership: Membership, entry: PushPullNode, asked: boolean): void {

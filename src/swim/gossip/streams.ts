@@ -24,7 +24,7 @@ interface Stream {
 	readonly done: ((reason: string | undefined) => void) | undefined;
 	/** The ping that this node sent over it; `met` is called with each answer. */
 	readonly ping: { readonly seqNo: number; readonly met: (result: PingResult) => void } | undefined;
-	/** Called with the acknowledgement of the message that this node sent over it (X20). */
+	/** Called with the acknowledgement of the message that this node sent over it (X20: direct messages). */
 	readonly acked: ((ack: DirectAck) => void) | undefined;
 	/** Memory of its incomplete message, beyond what every stream may use. */
 	held: number;
@@ -32,7 +32,7 @@ interface Stream {
 	complete: boolean;
 }
 
-/** The answers to a stream ping: a refusal; or first the connection, and then the ack. */
+/** Progress of a TCP ping: refused, or accepted and then acknowledged. */
 export type PingResult = Exclude<DialResult, 'none' | 'closed'>;
 
 type Callbacks = Partial<Pick<Stream, 'done' | 'ping' | 'acked'>>;
@@ -81,20 +81,20 @@ export class Streams {
 		return this.#dial(target.address, codec.streamPing('dialer', seqNo, target.nameBytes), { ping: { seqNo, met } });
 	}
 
-	/** Resets a stream whose answer nobody waits for. */
+	/** Resets a stream whose response is no longer needed. */
 	drop(id: StreamId): void {
 		const stream = this.streams.get(id);
 		if (stream) this.#abort(stream, 'no longer needed');
 	}
 
-	/** Sends a message (X20). Returns false when streams are off or too many are open. */
+	/** Sends a message (X20: direct messages). Returns false when streams are off or too many are open. */
 	message(to: Address, encoded: Uint8Array, callbacks: Required<Pick<Stream, 'done' | 'acked'>>): boolean {
 		return this.#dial(to, this.#context.codec.streamUser('dialer', encoded), callbacks) !== undefined;
 	}
 
 	/** Starts a push/pull. Returns false when streams are off or too many are open. */
 	pushPull(to: Address, join: boolean, done?: Stream['done']): boolean {
-		// To encode the state of thousands of members takes long.
+		// Check first, because encoding thousands of members is expensive.
 		if (!this.#canDial) return false;
 		const { codec, counters } = this.#context;
 		this.#dial(to, codec.streamPushPull('dialer', localState(this.#context, join)), { done });

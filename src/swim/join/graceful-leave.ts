@@ -13,7 +13,7 @@ import { Timer } from '../state/timers.ts';
 /** Time for the application's last broadcasts, such as Serf's leave message, to spread before the announcement. */
 const LAST_BROADCASTS_MS = 500;
 const CHECK_INTERVAL_MS = 20;
-/** Members that are told directly. In a larger cluster, gossip informs the rest. */
+/** Number of members that are notified directly. In a larger cluster, gossip informs the rest. */
 const DIRECT_RECEIVERS = 128;
 
 interface Announcement {

@@ -1,4 +1,4 @@
-// Contacts addresses to join a cluster, to heal partitions, and while this node is alone (X3, X11).
+// Contacts addresses to join a cluster, to heal partitions, and while this node is alone (X3: state transfer, X11: reconnection).
 
 import { type Address, formatAddress, sameAddress } from '../address.ts';
 import type { AntiEntropy } from '../gossip/anti-entropy.ts';
@@ -43,7 +43,7 @@ interface JoinCommand {
 }
 
 const ATTEMPT_TIMEOUT_MS = 2_000;
-/** Addresses contacted at the same time without a command. */
+/** Maximum number of concurrent background join attempts. */
 const ATTEMPTS_AT_ONCE = 8;
 /**
  * While this node is alone it retries the address book at this interval, which doubles up to a fifth of the reconnect
@@ -203,7 +203,7 @@ export class Joiner {
 
 	/**
 	 * Sends a ping without updates, and without a name unless the address is only remembered. Any node answers it then,
-	 * and the ack tells whether it has our extensions (X3).
+	 * and the ack tells whether it has our extensions (X3: state transfer).
 	 */
 	#retry(attempt: JoinAttempt): void {
 		const context = this.#context;
@@ -306,7 +306,7 @@ export class Joiner {
 	#hasJoined(through: Address, via: 'udp' | 'stream'): void {
 		const context = this.#context;
 		context.book.addVerified(through);
-		// Announce this node again: earlier broadcasts may have reached nobody.
+		// Announce this node again: earlier broadcasts may have had no receivers.
 		this.#membership.announceSelf();
 		if (this.joined || this.#isAlone()) return;
 		this.joined = true;

@@ -1,4 +1,4 @@
-// Reconnect: contacts addresses in the address book that are not live members', so that partitions heal (X11).
+// Reconnect: contacts addresses in the address book that are not live members', so that partitions heal (X11: reconnection).
 
 import { type Address, formatAddress, sameAddress } from '../address.ts';
 import type { AntiEntropy } from '../gossip/anti-entropy.ts';
@@ -57,7 +57,7 @@ export class Reconnector {
 	}
 
 	// While another process uses our name, this node does not compare digests. Only a state transfer shows when that
-	// process is gone (X6).
+	// process is gone (X6: name conflicts).
 	#askWhoHoldsOurName(): void {
 		const { table, claim } = this.#context;
 		if (claim && table.live <= 1) this.#joiner.tryAddress(claim.identity.address);

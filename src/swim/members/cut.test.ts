@@ -1,4 +1,4 @@
-// How many missing members look like a cut, by the size of the cluster.
+// Tests how many missing members indicate a partition at each cluster size.
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../bytes.ts';
 import { resolveConfig } from '../config.ts';
@@ -13,7 +13,7 @@ const VICTIM = 0;
 const pool = new IdentityPool(() => ({}));
 const address = { addr: Uint8Array.of(10, 0, 0, 1), port: 7946, meta: new Uint8Array(0) };
 
-/** A cluster in which these others are in that state since then. */
+/** Creates a cluster in which `missing` members are in the given state. */
 function cluster(size: number, missing: number, state: State, changedAt = NOW - 1_000): Context {
 	const table = new MemberTable();
 	for (let i = 0; i < size; i++) {
@@ -24,18 +24,18 @@ function cluster(size: number, missing: number, state: State, changedAt = NOW - 
 	return { table, now: NOW, config: resolveConfig({ name: 'n1' }) } as Partial<Context> as Context;
 }
 
-describe('X18: a cut', () => {
+describe('partition detection', () => {
 	it.each([
 		[5, 0],
 		[16, 2],
 		[64, 8],
 		[1_000, 8],
-	])('among %i members is more than %i suspects besides the one in question', (size, most) => {
+	])('assumes a partition among %i members when more than %i others are suspect', (size, most) => {
 		expect(looksLikeCut(cluster(size, most, State.suspect), VICTIM)).toBe(false);
 		expect(looksLikeCut(cluster(size, most + 1, State.suspect), VICTIM)).toBe(true);
 	});
 
-	it('counts who died within the suspicion timeout, not who left or died before', () => {
+	it('counts deaths within the suspicion timeout, but not earlier deaths or leaves', () => {
 		expect(looksLikeCut(cluster(7, 1, State.dead), VICTIM)).toBe(true);
 		expect(looksLikeCut(cluster(7, 1, State.dead, NOW - 5_000), VICTIM)).toBe(false);
 		expect(looksLikeCut(cluster(7, 1, State.left), VICTIM)).toBe(false);

@@ -1,18 +1,18 @@
-// Tells a cut network from crashes by the number of members that are missing at once (X18).
+// Distinguishes a partition from crashes by the number of members that are missing at once (X18: refused streams).
 
 import { State } from '../member.ts';
 import type { Context } from '../state/context.ts';
 import type { Slot } from '../state/member-table.ts';
 import { suspicionMinMs } from './suspicion.ts';
 
-/** With more missing members, not even a large cluster believes that their processes have all ended. */
+/** More missing members than this indicate a partition at any cluster size. */
 const MOST_MISSING = 8;
 /** Share of the live members that may be missing. */
 const MISSING_SHARE = 1 / 8;
 
 /**
- * Whether so many members besides this one are suspect, or have died within the suspicion timeout, that a firewall which
- * refuses everything is more likely than that many crashes.
+ * Whether a rejecting firewall is more likely than crashes, judging by the number of other members that are suspect or
+ * died within the suspicion timeout.
  */
 export function looksLikeCut({ table, config, now }: Context, besides: Slot): boolean {
 	const most = Math.min(MOST_MISSING, Math.floor(table.live * MISSING_SHARE));

@@ -1,4 +1,4 @@
-// Applies messages about members: checks them, orders them by incarnation and state (X4), and updates the view.
+// Applies messages about members: checks them, orders them by incarnation and state (X4: merge and admission), and updates the view.
 
 import { type Address, ipText, sameAddress } from '../address.ts';
 import { sameBytes, utf8Text } from '../bytes.ts';
@@ -26,15 +26,15 @@ const META_BYTES_MAX = 512;
 const NAME_BYTES_MAX = 255;
 /**
  * How far an incarnation may be above our start incarnation. A higher one is rejected, because no member could refute
- * it (X4). Nodes start at different times, so the accused itself accepts more than others, and its refutation may be
- * higher still.
+ * it (X4: merge and admission). Nodes start at different times, so the accused itself accepts more than others, and its
+ * refutation may be higher still.
  */
 const HEADROOM = { accused: 2 ** 30, accusedOurselves: 1.5 * 2 ** 30, alive: 2 ** 31 } as const;
 
 export class Membership {
 	readonly #context: Context;
 	readonly #view: View;
-	/** Decides who keeps the name of this node when two processes use it. */
+	/** Decides which process keeps the name of this node when two processes use it. */
 	readonly ownName: OwnName;
 
 	constructor(context: Context, view: View) {
@@ -69,8 +69,8 @@ export class Membership {
 	}
 
 	/**
-	 * Applies an alive message (memberlist state.go: aliveNode, with the order of X4). Copies what it keeps. `asked`: it
-	 * comes from a member that this node has asked for its view.
+	 * Applies an alive message (memberlist state.go: aliveNode, with the precedence of `supersedes`). Copies what it
+	 * keeps. `asked`: it comes from a member that this node has asked for its view.
 	 */
 	alive(
 		fields: IdentityFields,
@@ -103,10 +103,10 @@ export class Membership {
 		}
 		const claimed = addressOf(fields);
 		// Two processes with one name: a member without our extensions is not replaced by one at another address while it
-		// is live, as in memberlist (X6).
+		// is live, as in memberlist (X6: name conflicts).
 		const contested = !sameAddress(known.address, claimed) && known.extension === 0 && table.isLive(slot);
 		// Two payloads with the same incarnation come from two processes with one name. All nodes choose the greater one
-		// in byte order (X4).
+		// in byte order (X4: merge and admission).
 		if (contested || incarnation === payloadIncarnation)
 			context.outbox.emit({ type: 'conflict', name: known.name, held: known.address, claimed, lost: false });
 		if (contested) {
@@ -115,7 +115,8 @@ export class Membership {
 		}
 		const identity = context.identities.identity(fields);
 		if (!context.table.isAlive(slot) && incarnation <= knownIncarnation) {
-			// State and payload are merged separately: the accusation is newer and stands, but the payload is updated (X4).
+			// State and payload are merged separately: the accusation is newer and stands, but the payload is updated (X4:
+			// merge and admission).
 			this.#view.updatePayload(slot, identity, incarnation);
 			return 'stale';
 		}
@@ -139,7 +140,7 @@ export class Membership {
 	}
 
 	/**
-	 * The incarnation at which this node holds the member dead, if that supersedes an alive message at `incarnation`.
+	 * The incarnation at which this node considers the member dead, if that supersedes an alive message at `incarnation`.
 	 */
 	supersedingDeath(name: Uint8Array, incarnation: number): number | undefined {
 		const { table, tombstones, now } = this.#context;
@@ -264,7 +265,7 @@ export class Membership {
 		if (slot === context.self) return this.#accusedOurselves(incarnation, state, from);
 		const accuser = via === 'transfer' ? NO_SLOT : table.findName(from);
 		if (via === 'gossip' && state !== State.left && (accuser === NO_SLOT || !context.table.isAlive(accuser))) {
-			// X4: accusations by unknown, suspected or dead members are ignored.
+			// Ignore suspect and dead messages from members that are not alive (X4: merge and admission).
 			context.ignore('accuser-not-alive');
 			return 'rejected';
 		}

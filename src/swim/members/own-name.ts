@@ -1,4 +1,4 @@
-// Who keeps the name of this node when another process uses it too (X6).
+// Resolves name conflicts between this node and another process (rule X6).
 
 import { type Address, sameAddress } from '../address.ts';
 import { State } from '../member.ts';
@@ -9,7 +9,7 @@ import { PROCESS_ID_REQUEST } from './restarts.ts';
 import { RivalCheck } from './rival-check.ts';
 import type { Merged } from './view.ts';
 
-/** How this node speaks of itself. */
+/** Broadcasts updates about this node. */
 export interface Announcer {
 	announceSelf(): void;
 	renewSelf(above: number): void;
@@ -20,7 +20,7 @@ export class OwnName {
 	readonly rivalCheck: RivalCheck;
 	readonly #context: Context;
 	readonly #announcer: Announcer;
-	/** Where another process last told this node that it lost the name to it. */
+	/** Address of the last process that reported losing the name to this node. */
 	private rival: Address | undefined;
 
 	constructor(context: Context, announcer: Announcer) {
@@ -30,8 +30,8 @@ export class OwnName {
 	}
 
 	/**
-	 * An alive message about this node: from a previous run, forged, or from another process with the same name (X6).
-	 * `asked`: from a member that this node has asked for its view.
+	 * An alive message about this node: from a previous run, forged, or from another process with the same name (X6: name
+	 * conflicts). `asked`: from a member that this node has asked for its view.
 	 */
 	alive(fields: IdentityFields, incarnation: number, source: Address | undefined, asked: boolean): Merged {
 		const context = this.#context;
@@ -48,9 +48,9 @@ export class OwnName {
 			return 'new';
 		}
 		if (elsewhere && asked && this.#isForeign(fields)) {
-			// The holder came first, and memberlist accepts no other at a different address, whatever its incarnation.
+			// The other process joined first, and memberlist rejects a second address for a name at any incarnation.
 			this.#lose(fields, incarnation);
-			// A Serf agent asks all for a vote, and gives up its name without one. Its answer brings the question.
+			// A Serf agent starts a conflict query and shuts down if it gets no votes. Contact it soon to receive that query.
 			context.timers.setEarlier(Timer.reconnect, context.now + context.config.ackTimeoutMs);
 			return 'new';
 		}
@@ -97,13 +97,13 @@ export class OwnName {
 		return 'new';
 	}
 
-	/** A foreign member that this node has asked does not know our name any more. */
+	/** Called when a memberlist peer's state no longer contains our name. */
 	isFree(): void {
 		const { phase, claim } = this.#context;
 		if (phase === 'conflicted' && claim?.identity.extension === 0) this.#takeBack(claim.incarnation, '');
 	}
 
-	/** Without our extensions, the record of an earlier run of this node looks foreign too. */
+	/** Without our extensions, the record of an earlier run of this node looks like a memberlist peer's. */
 	#isForeign(fields: IdentityFields): boolean {
 		const { config, identities } = this.#context;
 		return config.extensions && identities.identity(fields).extension === 0;
@@ -123,7 +123,7 @@ export class OwnName {
 		this.#announcer.refute(accusedAt, by);
 	}
 
-	/** An alive message about the process that uses our name, or about a further one, of which the greatest wins. */
+	/** Handles an alive message about another process with our name. Among several, the highest record wins. */
 	#claimed(fields: IdentityFields, incarnation: number): Merged {
 		const context = this.#context;
 		const { claim } = context;
@@ -133,7 +133,9 @@ export class OwnName {
 		return 'known';
 	}
 
-	/** Tells the process that keeps our name of this one. It would take our records for those of its own earlier run. */
+	/**
+	 * Notifies the winning process of the conflict. It would otherwise mistake our records for those of its previous run.
+	 */
 	#giveWay(fields: IdentityFields, incarnation: number): void {
 		const { codec, identities, outbox, selfIdentity, incarnation: ours } = this.#context;
 		const identity = identities.identity(fields);
@@ -151,7 +153,7 @@ export class OwnName {
 
 	/**
 	 * A contacted address did not answer. If it belonged to the process that uses our name, and there is no live member
-	 * to ask, this node takes its name back (X6).
+	 * to ask, this node takes its name back (X6: name conflicts).
 	 */
 	unreachable(address: Address): void {
 		const context = this.#context;

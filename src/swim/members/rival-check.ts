@@ -6,7 +6,7 @@ import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';
 import { Timer } from '../state/timers.ts';
 
-/** One in each protocol period. */
+/** Number of pings, one per protocol period. */
 const PINGS = 5;
 /** Two live processes that cannot reach each other would otherwise take the name in turns forever. */
 const TAKEOVERS_MAX = 3;
@@ -31,7 +31,7 @@ export class RivalCheck {
 		this.#done = done;
 	}
 
-	/** Whether it is still open which process keeps the name. */
+	/** Whether the name conflict is still undecided. */
 	get isPending(): boolean {
 		return this.#check !== undefined;
 	}

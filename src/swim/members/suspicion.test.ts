@@ -1,4 +1,4 @@
-// How long a suspect has (Lifeguard §IV-B, X7), against the numbers of memberlist's own functions.
+// Tests the suspicion timeout (Lifeguard §IV-B) against values computed by memberlist.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type Config, resolveConfig } from '../config.ts';
@@ -28,7 +28,7 @@ describe('Lifeguard §IV-B: the timeout shrinks along a logarithm with each conf
 		},
 	);
 
-	it('without anybody to confirm it is the minimum at once', () => {
+	it('starts at the minimum when no member can confirm', () => {
 		expect(suspicionTimeoutMs(0, 0, 5_000, 30_000)).toBe(5_000);
 	});
 
@@ -37,7 +37,7 @@ describe('Lifeguard §IV-B: the timeout shrinks along a logarithm with each conf
 	});
 });
 
-describe('X7: suspicionTimeout auto is the formula of memberlist with multiplier 4', () => {
+describe('suspicionTimeout auto is the formula of memberlist with multiplier 4', () => {
 	it.each(formulas.scaling)(
 		'at $n members and 1 s: $suspicionMin_ms_mult4_1s ms',
 		({ n, suspicionMin_ms_mult4_1s }) => {
@@ -46,7 +46,7 @@ describe('X7: suspicionTimeout auto is the formula of memberlist with multiplier
 		},
 	);
 
-	it('a number is taken as it is, whatever the size of the cluster', () => {
+	it('uses a numeric timeout unchanged at any cluster size', () => {
 		for (const n of [1, 10, 10_000]) expect(suspicionMinMs(config, n)).toBe(5_000);
 	});
 
@@ -62,7 +62,7 @@ describe('X7: suspicionTimeout auto is the formula of memberlist with multiplier
 	);
 });
 
-describe('X7: who suspects alone waits longer, where there are enough to confirm', () => {
+describe('an unconfirmed suspicion lasts longer when enough members could confirm it', () => {
 	it.each([
 		{ n: 2, needed: 0, timeouts: [5_000] },
 		{ n: 3, needed: 0, timeouts: [5_000] },
@@ -70,7 +70,7 @@ describe('X7: who suspects alone waits longer, where there are enough to confirm
 		{ n: 5, needed: 2, timeouts: [30_000, 14_226, 5_000] },
 		{ n: 10, needed: 2, timeouts: [30_000, 14_226, 5_000] },
 		{ n: 100, needed: 2, timeouts: [30_000, 14_226, 5_000] },
-	])('of $n members $needed must confirm: $timeouts ms', ({ n, needed, timeouts }) => {
+	])('$n members need $needed confirmations: $timeouts ms', ({ n, needed, timeouts }) => {
 		expect(confirmationsNeeded(n)).toBe(needed);
 		const suspicion = new Suspicion(7, 'first', 1_000, n, config);
 		const deadlines = [suspicion.deadAt];
@@ -94,7 +94,7 @@ describe('a running suspicion', () => {
 		expect(suspicion.deadAt).toBe(5_000);
 	});
 
-	it('reminds the accused as long as few have confirmed, each time after what a confirmed suspicion waits', () => {
+	it('reminds the suspect at intervals of the minimum timeout while confirmations are missing', () => {
 		const suspicion = new Suspicion(7, 'first', 1_000, 10, config);
 		expect(suspicion.nextAt).toBe(6_000);
 		suspicion.reminded(6_000);
@@ -104,7 +104,7 @@ describe('a running suspicion', () => {
 		expect(suspicion.nextAt).toBe(suspicion.deadAt - 2 * config.ackTimeoutMs);
 	});
 
-	it('X16: asks twice for a last word before the verdict, an ack timeout apart', () => {
+	it('sends two final pings, one ack timeout apart, before declaring the member dead', () => {
 		const suspicion = new Suspicion(7, 'first', 1_000, 2, config);
 		expect(suspicion.isFinalPingDue(5_799)).toBe(false);
 		expect(suspicion.nextAt).toBe(5_800);
@@ -115,7 +115,7 @@ describe('a running suspicion', () => {
 		expect([suspicion.nextAt, suspicion.deadAt]).toEqual([6_000, 6_000]);
 	});
 
-	it('X16: a verdict that confirmations hasten still waits for the last word', () => {
+	it('waits for the final pings even when confirmations shorten the timeout', () => {
 		const suspicion = new Suspicion(7, 'first', 0, 10, config);
 		suspicion.confirm('second');
 		suspicion.confirm('third');
@@ -124,26 +124,26 @@ describe('a running suspicion', () => {
 		expect(suspicion.deadAt).toBe(20_000 + 2 * config.ackTimeoutMs);
 	});
 
-	it('waits anew when it is renewed, with the accusers that it has', () => {
+	it('restarts its timeout and keeps its accusers when renewed', () => {
 		const suspicion = new Suspicion(7, 'first', 1_000, 10, config);
 		suspicion.renew(4_000);
 		expect(suspicion.accusers).toEqual(['first']);
 		expect([suspicion.nextAt, suspicion.deadAt]).toEqual([9_000, 34_000]);
 	});
 
-	it('takes no confirmation where none is needed', () => {
+	it('ignores confirmations when none are needed', () => {
 		const suspicion = new Suspicion(7, 'first', 0, 2, config);
 		expect(suspicion.confirm('second')).toBe(false);
 		expect(suspicion.deadAt).toBe(5_000);
 	});
 
-	it('waits as much longer as its node did not run (X9)', () => {
+	it('is extended by the duration of a local stall', () => {
 		const suspicion = new Suspicion(7, 'first', 0, 2, config);
 		suspicion.delay(300);
 		expect(suspicion.deadAt).toBe(5_300);
 	});
 
-	it('X18: ends at the time that refused streams leave, and the first verdict counts', () => {
+	it('expires at the first deadline set by refused connections', () => {
 		const suspicion = new Suspicion(7, 'first', 1_000, 10, config);
 		suspicion.hasten(1_100, ['first', 'second']);
 		suspicion.hasten(1_300, ['first', 'third']);
@@ -155,7 +155,7 @@ describe('a running suspicion', () => {
 		['a cut', (suspicion) => suspicion.unhasten(), 31_000],
 		['a stall of its node', (suspicion) => suspicion.delay(200), 31_200],
 		['a renewal', (suspicion) => suspicion.renew(1_050), 31_050],
-	])('X18: has its ordinary time again after %s', (_, change, deadAt) => {
+	])('returns to its normal timeout after %s', (_, change, deadAt) => {
 		const suspicion = new Suspicion(7, 'first', 1_000, 10, config);
 		suspicion.hasten(1_100, ['first', 'second']);
 		change(suspicion);

@@ -4,8 +4,8 @@ import type { Config } from '../config.ts';
 import type { Instant } from '../member.ts';
 
 /**
- * Number of confirmations after which the timeout is at its minimum (X7): 2 in clusters with enough members, fewer in
- * small ones, none below 4 members, where nobody else could confirm.
+ * Number of confirmations after which the timeout is at its minimum (X7: suspicion): 2 in clusters with enough members,
+ * fewer in small ones, none below 4 members, where no other member could confirm.
  */
 export function confirmationsNeeded(liveMembers: number): number {
 	return liveMembers < 4 ? 0 : Math.min(2, liveMembers - 2);
@@ -91,7 +91,10 @@ export class Suspicion {
 		return true;
 	}
 
-	/** Shortens the timeout: the suspect's host refused the streams of these members, so its process is gone (X18). */
+	/**
+	 * Shortens the timeout: the suspect's host refused the streams of these members, so its process is gone (X18: refused
+	 * streams).
+	 */
 	hasten(deadAt: Instant, refusedBy: readonly string[]): void {
 		if (this.refusedBy) return;
 		this.refusedBy = refusedBy;
@@ -104,7 +107,7 @@ export class Suspicion {
 		this.hastenedTo = Number.POSITIVE_INFINITY;
 	}
 
-	/** This node did not run for so long, and may have missed a refutation (X9). */
+	/** Extends the timeout after a stall, during which a refutation may have been missed (rule X9). */
 	delay(lateMs: number): void {
 		this.startedAt += lateMs;
 		this.unhasten();
@@ -118,7 +121,7 @@ export class Suspicion {
 		this.reminded(now);
 	}
 
-	/** Whether to send a final ping now (X16). */
+	/** Whether to send a final ping now (rule X16). */
 	isFinalPingDue(now: Instant): boolean {
 		return this.finalPings < FINAL_PINGS && now >= this.finalPingAt;
 	}

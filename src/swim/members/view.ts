@@ -14,7 +14,9 @@ import { looksLikeCut } from './cut.ts';
 import { Restarts } from './restarts.ts';
 import { Suspicion } from './suspicion.ts';
 
-/** How an update arrived. Updates from a state transfer are not broadcast: nodes that lack them request them (X3). */
+/**
+ * How an update arrived. Updates from a state transfer are not broadcast: nodes that lack them request them (rule X3).
+ */
 export type Via = 'gossip' | 'transfer';
 
 /** Result of a message: `new` changed the view, `known` did not, `stale` was superseded by what this node knows. */
@@ -31,10 +33,10 @@ export interface Accused {
 	readonly why: Why;
 }
 
-/** With more suspects than this, members get no final ping before they are declared dead (X16). */
+/** With more suspects than this, members get no final ping before they are declared dead (rule X16). */
 const SUSPECTS_ASKED = 32;
 
-/** membership.ts decides which updates apply. */
+/** Applies changes to the view. `Membership` decides which updates are accepted. */
 export class View {
 	readonly restarts: Restarts;
 	readonly #context: Context;
@@ -96,7 +98,7 @@ export class View {
 
 	/**
 	 * Updates the payload of an accused member whose alive message is older than the accusation. The accusation stands
-	 * (X4).
+	 * (X4: merge and admission).
 	 */
 	updatePayload(slot: Slot, identity: Identity, payloadIncarnation: number): void {
 		const { table } = this.#context;
@@ -161,8 +163,8 @@ export class View {
 	}
 
 	/**
-	 * A suspect's process is gone, as refused streams prove (X18). One ack timeout is left to refute, unless a cut is more
-	 * likely.
+	 * A suspect's process is gone, as refused streams prove (rule X18). One ack timeout is left to refute, unless a
+	 * partition is more likely.
 	 */
 	hasten(slot: Slot, refusedBy: readonly string[]): void {
 		const { now, config, timers } = this.#context;
@@ -183,7 +185,7 @@ export class View {
 			accused,
 			context.codec.dead(table.identity(slot).nameBytes, accused.incarnation, accused.from),
 		);
-		// A dead member may come back at its last address (X11).
+		// A dead member may come back at its last address (X11: reconnection).
 		if (state === State.dead) context.book.addVerified(table.identity(slot).address);
 		else context.book.forget(table.identity(slot).address);
 		this.setState(slot, state, accused.why);
@@ -214,7 +216,7 @@ export class View {
 		}
 	}
 
-	/** After this process was stalled, running suspicions are extended by that time (X9). */
+	/** After this process was stalled, running suspicions are extended by that time (rule X9). */
 	delaySuspicions(lateMs: number): void {
 		const { timers } = this.#context;
 		timers.clear(Timer.suspicion);
@@ -225,8 +227,8 @@ export class View {
 	}
 
 	/**
-	 * While this node was suspected, others ignored its accusations (X4). They are broadcast again, and their timeouts
-	 * start anew.
+	 * While this node was suspected, others ignored its accusations (X4: merge and admission). They are broadcast again,
+	 * and their timeouts start anew.
 	 */
 	renewAccusations(): void {
 		const { timers, outbox, codec, table, nameBytes, config, now } = this.#context;
@@ -242,7 +244,7 @@ export class View {
 		return this.suspicions.get(slot)?.deadAt;
 	}
 
-	/** Called by the reap timer: removes dead and left members whose tombstones have expired (X5). */
+	/** Called by the reap timer: removes dead and left members whose tombstones have expired (rule X5). */
 	reap(): void {
 		const { table, now, config, self } = this.#context;
 		if (table.size === table.live) return;
@@ -272,7 +274,7 @@ export class View {
 		const live = table.isLive(slot);
 		const before = table.identity(slot);
 		if (live) sums.remove(before, table.incarnation[slot]!);
-		// Do not contact addresses from which a member has moved (X11).
+		// Do not contact addresses from which a member has moved (X11: reconnection).
 		if (before !== identity && !sameAddress(before.address, identity.address)) book.forget(before.address);
 		if (before !== identity || table.payloadIncarnation[slot] !== payloadIncarnation)
 			table.contact[slot] = Contact.none;
@@ -299,7 +301,8 @@ export class View {
 		this.#emitState(slot, from, why);
 	}
 
-	// A broadcast accusation can be lost, or ignored because its accuser was suspected itself (X4). Then nobody
+	// A broadcast accusation can be lost, or ignored because its accuser was suspected itself (X4: merge and admission).
+	// Then no member
 	// confirms it, and the suspect may not learn of it until a member that knows of the suspicion probes it.
 	#remindAgain(slot: Slot, suspicion: Suspicion, remind: (slot: Slot) => void): void {
 		if (suspicion.remindAt > this.#context.now) return;
@@ -307,7 +310,7 @@ export class View {
 		if (this.#isUpToUs(suspicion)) remind(slot);
 	}
 
-	// X16: before a member is declared dead it gets a final ping, because its refutation may have been lost only on the
+	// Before a member is declared dead it gets a final ping, because its refutation may have been lost only on the
 	// way to this node. With many suspects at once the cause is not a lost packet, and pinging all of them would cause
 	// a burst of traffic.
 	#finalPing(slot: Slot, suspicion: Suspicion, remind: (slot: Slot) => void): void {

@@ -1,6 +1,6 @@
-// Remembers the numbers of messages that have arrived, so that a repeated one is not heard twice.
+// Deduplicates direct messages by their sequence numbers.
 
-/** Numbers that are further behind the latest one are refused, because nobody knows whether they were heard. */
+/** Size of the deduplication window. Older numbers are rejected, because they may be duplicates. */
 const WINDOW = 4_096;
 
 export type Hearing = 'new' | 'repeated' | 'too-old';
@@ -38,10 +38,10 @@ function placeOf(number: number): readonly [word: number, bit: number] {
 }
 
 export class HeardMessages {
-	/** Of each sender its current process, then the one before: late messages of that one may still arrive. */
+	/** For each sender, its current process and the previous one, whose messages may still arrive late. */
 	private readonly lives = new Map<string, readonly Life[]>();
 
-	/** Notes a message of that sender. `life` tells the processes that had its name apart. */
+	/** Records a message. `life` distinguishes processes with the same name. */
 	note(sender: string, life: number, number: number): Hearing {
 		const lives = this.lives.get(sender) ?? [];
 		const known = lives.find(({ id }) => id === life);
@@ -51,7 +51,7 @@ export class HeardMessages {
 		return note(begun, number);
 	}
 
-	/** Forgets senders that are no members any more. */
+	/** Drops the deduplication state of former members. */
 	keep(isKnown: (sender: string) => boolean): void {
 		for (const sender of this.lives.keys()) if (!isKnown(sender)) this.lives.delete(sender);
 	}

@@ -1,4 +1,4 @@
-// Takes messages of other members: hands each to the application once, and tells whether to acknowledge it (X20).
+// Receives direct messages, delivers each to the application once, and acknowledges it (rule X20).
 
 import { utf8 } from '../bytes.ts';
 import type { DirectAck, DirectMessage } from '../message.ts';
@@ -16,14 +16,14 @@ export class IncomingMessages {
 	readonly #context: Context;
 	private readonly heard = new HeardMessages();
 	private readonly acks: Pending[] = [];
-	/** Whether the application has time for published messages. */
+	/** Whether the application is ready for published messages (backpressure). */
 	isOpen = true;
 
 	constructor(context: Context) {
 		this.#context = context;
 	}
 
-	/** Takes a message from a packet. Its acknowledgement goes out with `flush`. */
+	/** Receives a message from a packet. `flush` sends its acknowledgement. */
 	receive(message: DirectMessage): void {
 		const ack = this.take(message);
 		if (ack) this.acks.push({ to: this.#context.table.findName(message.from), ack });
@@ -45,7 +45,7 @@ export class IncomingMessages {
 		}
 	}
 
-	/** The acknowledgement to send to the member; undefined if it is to send the message again, or no member. */
+	/** Delivers a message and returns its acknowledgement; undefined if the message was not accepted. */
 	take(message: DirectMessage): DirectAck | undefined {
 		const { table, self, config, nameBytes, outbox, counters } = this.#context;
 		const { kind, life, number, body } = message;
@@ -65,7 +65,7 @@ export class IncomingMessages {
 		return { life, number, from: nameBytes };
 	}
 
-	/** Forgets what former members have sent. */
+	/** Drops the deduplication state of former members. */
 	reap(): void {
 		this.heard.keep((name) => this.#context.table.findName(utf8(name)) !== NO_SLOT);
 	}

@@ -1,10 +1,10 @@
-// Commands and outputs for messages that members send straight to each other (X20).
+// Commands and outputs for direct messages between members (rule X20).
 
-/** What a message is for. Only published ones can wait until the application has time for them. */
+/** The kind of a direct message. Backpressure applies only to published messages. */
 export const MessageKind = { published: 0, question: 1, answer: 2, delegate: 3 } as const;
 export type MessageKind = (typeof MessageKind)[keyof typeof MessageKind];
 
-/** A command of the application about messages. */
+/** An application command for direct messages. */
 export type MessageCommand =
 	/** Send a message to these members, by name, or to all others. Its `id` returns once, in a {@link MessageOutput}. */
 	| {
@@ -14,17 +14,17 @@ export type MessageCommand =
 			readonly kind: MessageKind;
 			readonly body: Uint8Array;
 	  }
-	/** Whether the application has time for published messages. Without it they are not acknowledged, so they come again. */
+	/** Pauses or resumes published messages. While paused, they are not acknowledged, so senders retransmit them. */
 	| { readonly type: 'listen'; readonly isOpen: boolean };
 
-/** What a step has brought about messages. */
+/** A received direct message, or the result of sending one. */
 export type MessageOutput =
-	/** From the member of that name; once for each message. */
+	/** A message from the member `from`, delivered once. */
 	| { readonly type: 'message'; readonly from: string; readonly kind: MessageKind; readonly body: Uint8Array }
-	/** Nobody else can get the message of that command: `told` of the `of` members that understand messages have it. */
+	/** Delivery has finished: `told` receivers acknowledged the message, out of `of` that support direct messages. */
 	| { readonly type: 'told'; readonly id: number; readonly told: number; readonly of: number }
 	/**
-	 * The message of that command was not sent. `busy`: too many are under way. `too-large`: it does not fit a packet, and
-	 * there are no streams.
+	 * The message of that command was not sent. `busy`: too many are in flight. `too-large`: it does not fit a packet,
+	 * and there are no streams.
 	 */
 	| { readonly type: 'refused'; readonly id: number; readonly code: 'busy' | 'too-large' | 'stopped' };

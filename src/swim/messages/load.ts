@@ -1,16 +1,16 @@
 // Limits how many messages are held at a time, and their bytes.
 
-/** Most messages at a time. */
+/** Maximum number of buffered messages. */
 export const MESSAGES_MAX = 1_024;
-/** All messages together, in bytes. */
+/** Maximum total size of buffered messages in bytes. */
 export const MESSAGE_BYTES_MAX: number = 16 * 1_048_576;
 const LARGEST_BYTES = 1_048_576;
 
-/** What is held, against its limits. */
+/** Counts buffered messages and bytes against their limits. */
 export class Load {
-	/** Messages held. */
+	/** Number of buffered messages. */
 	messages = 0;
-	/** Their size. */
+	/** Total size of buffered messages in bytes. */
 	bytes = 0;
 
 	/** Whether the largest message might not fit. */

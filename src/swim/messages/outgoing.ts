@@ -1,4 +1,4 @@
-// Sends messages to each receiver and repeats them until they are acknowledged (X20).
+// Sends direct messages and retransmits them until they are acknowledged (rule X20).
 
 import { utf8 } from '../bytes.ts';
 import type { Streams } from '../gossip/streams.ts';
@@ -15,25 +15,25 @@ type Tell = Extract<MessageCommand, { type: 'tell' }>;
 
 /** Extension version from which a node understands messages. */
 const UNDERSTANDS_MESSAGES = 3;
-/** A message is given up after this time. */
+/** Delivery timeout of a message. */
 const GIVE_UP_MS = 5_000;
-/** The first repetition comes after this time, or after two round trips; later ones after the second time, if that is longer. */
+/** Delays before the first and later retransmissions. Both are at least two round trips. */
 const FIRST_REPEAT_MS = 200;
 const LATER_REPEAT_MS = 400;
 /** Packets that may be unacknowledged at a time. A member that has crashed holds up only its own share. */
 const PACKETS = 64;
 const PACKETS_TO_ONE = 16;
 const STREAMS = 16;
-/** Messages in a packet. Half as many with each repetition, because larger packets may not get through at all. */
+/** Maximum messages per packet. Halved with each retransmission, because the path may drop large packets. */
 const TOGETHER = 16;
-/** An alive member that has not acknowledged so many packets gets the message over a stream. */
+/** After this many unacknowledged packets to an alive member, the message is sent over TCP. */
 const MOST_PACKETS = 6;
 /** Approximate memory for each receiver of a message. */
 const RECEIVER_BYTES = 128;
 
 /** A message of this node, for all its receivers. */
 interface Message {
-	/** Of the command. */
+	/** Id of the command that sent it. */
 	readonly id: number;
 	readonly number: number;
 	readonly encoded: Uint8Array;
@@ -41,7 +41,7 @@ interface Message {
 	until: Instant;
 	readonly of: number;
 	told: number;
-	/** Receivers that may still get it; 0 once the application knows the result. */
+	/** Number of pending receivers; 0 once the result has been reported. */
 	open: number;
 }
 
@@ -50,11 +50,11 @@ interface Delivery {
 	readonly message: Message;
 	readonly to: Slot;
 	tries: number;
-	/** With which it is under way. */
+	/** The batch in which it is in flight. */
 	parcel: Parcel | undefined;
 }
 
-/** What a packet or a stream carries to one member: messages that waited together share a packet. */
+/** A batch of messages to one member, sent in one packet or stream. */
 interface Parcel {
 	readonly deliveries: readonly Delivery[];
 	readonly lane: Lane<Delivery>;
@@ -67,9 +67,9 @@ interface Parcel {
 export class OutgoingMessages {
 	readonly #context: Context;
 	readonly #streams: Streams;
-	/** The messages under way. */
+	/** The messages in flight. */
 	readonly load: Load = new Load();
-	/** In the order in which they are given up. */
+	/** Ordered by deadline. */
 	private readonly messages = new Set<Message>();
 	/** Deliveries without an acknowledgement, by receiver and number. */
 	private readonly open = new Map<number, Delivery>();
@@ -77,7 +77,7 @@ export class OutgoingMessages {
 	private readonly toAlive = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
 	private readonly toSuspects = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
 	private readonly overStreams = new Lane<Delivery>(STREAMS, 1);
-	/** The process id. A node of an older version draws it at its first message. */
+	/** The process id. A node of an older version generates it at its first message. */
 	private life: number | undefined;
 	private number = 0;
 
@@ -130,7 +130,7 @@ export class OutgoingMessages {
 		this.#acked(delivery);
 	}
 
-	/** Called by the message timer: repeats and gives up. */
+	/** Called by the message timer: retransmits and expires messages. */
 	tick(): void {
 		const { now } = this.#context;
 		for (const message of this.messages) {
@@ -142,13 +142,13 @@ export class OutgoingMessages {
 		this.#schedule();
 	}
 
-	/** Shifts all deadlines, because this process was not running for that time (X9). */
+	/** Shifts all deadlines, because this process was not running for that time (X9: stalls). */
 	delay(lateMs: number): void {
 		for (const message of this.messages) message.until += lateMs;
 		for (const parcel of this.underWay) parcel.repeatAt += lateMs;
 	}
 
-	/** Gives up everything, because the node has stopped. */
+	/** Ends all deliveries because the node has stopped. */
 	stop(): void {
 		for (const message of this.messages) this.#settle(message);
 	}
@@ -158,7 +158,7 @@ export class OutgoingMessages {
 		return life === this.life ? this.open.get(keyOf({ to, message: { number } })) : undefined;
 	}
 
-	/** Sends what may go now. */
+	/** Sends as much as the in-flight limits allow. */
 	#send(): void {
 		const streams = this.overStreams;
 		for (let line = streams.next(); line !== undefined; line = streams.next()) this.#sendOverStream(line);
@@ -218,7 +218,7 @@ export class OutgoingMessages {
 		if (!isOpened) this.#repeatLater(parcel);
 	}
 
-	/** The first delivery of the line that still matters. Those before it are dropped. */
+	/** Returns the first pending delivery in the queue and drops obsolete ones before it. */
 	#first({ waiting }: Line<Delivery>): Delivery | undefined {
 		while (waiting[0] !== undefined && !this.#matters(waiting[0])) waiting.shift();
 		return waiting[0];
@@ -253,7 +253,7 @@ export class OutgoingMessages {
 		this.#send();
 	}
 
-	/** Nothing more comes of the delivery. */
+	/** Marks the delivery as finished. */
 	#close(delivery: Delivery): void {
 		const { message, parcel } = delivery;
 		this.open.delete(keyOf(delivery));
@@ -261,7 +261,7 @@ export class OutgoingMessages {
 		if (message.open > 0 && --message.open === 0) this.#settle(message);
 	}
 
-	/** The parcel is no longer under way. What is not acknowledged waits again, before what is new. */
+	/** Ends a batch and puts its unacknowledged deliveries back at the front of the queue. */
 	#land(parcel: Parcel): void {
 		this.underWay.delete(parcel);
 		parcel.lane.done(parcel.line, parcel.open < parcel.deliveries.length);

@@ -1,4 +1,4 @@
-// Who opens a first stream to whom, to find out whether it listens: only then does a later refusal say that its process is gone (X18).
+// Tracks which members accept TCP connections. Only for those does a later refusal indicate a crash (X18: refused streams).
 
 import type { Streams } from '../gossip/streams.ts';
 import type { Context } from '../state/context.ts';
@@ -6,9 +6,9 @@ import type { Identity } from '../state/identity.ts';
 import { Contact, type Slot } from '../state/member-table.ts';
 import type { Stalls } from '../state/stalls.ts';
 
-/** With more live members, not everybody knows everybody: a hundred nodes on one host would open ten thousand streams. */
+/** Up to this size, every node checks every member. With 100 nodes that would take 10,000 connections. */
 const SMALL_MESH = 8;
-/** How many know each member of a larger mesh. */
+/** Number of nodes that check each member of a larger mesh. */
 const ACQUAINTANCES = 3;
 /** A process whose timers are later than this is busy. */
 const BUSY_MS = 20;
@@ -18,7 +18,7 @@ export class Contacts {
 	readonly #streams: Streams;
 	readonly #stalls: Stalls;
 	readonly #isOn: boolean;
-	/** Version of the view in which this node has dialed all that it is to know. */
+	/** The last view version for which this node dialed all members assigned to it. */
 	private doneAt = -1;
 
 	constructor(context: Context, streams: Streams, stalls: Stalls) {
@@ -58,13 +58,13 @@ export class Contacts {
 			table.contact[slot]! |= Contact.dialed | Contact.listens;
 	}
 
-	/** A member is alive although its host refuses streams: its refusals say nothing. */
+	/** A member is alive although its host refuses streams: its refusals are not evidence of a crash. */
 	contradicted(slot: Slot): void {
 		const { contact } = this.#context.table;
 		contact[slot] = Contact.acked | Contact.dialed;
 	}
 
-	/** Own members that know whether this one listens. All views name the same. */
+	/** The longbow-mesh nodes that check this member's TCP port. Equal views select the same nodes. */
 	acquaintancesOf(slot: Slot): readonly Slot[] {
 		return this.#closest(slot, 1);
 	}
@@ -79,7 +79,9 @@ export class Contacts {
 		if (stream !== undefined) table.contact[slot]! |= Contact.dialed;
 	}
 
-	/** In a small mesh all own members; otherwise those next to this one in the circle of name hashes, on one side. */
+	/**
+	 * In a small mesh all longbow-mesh nodes; otherwise those next to this one in the ring of name hashes, on one side.
+	 */
 	#closest(slot: Slot, side: 1 | -1): Slot[] {
 		const { table } = this.#context;
 		const { nameHash } = table.identity(slot);

@@ -1,4 +1,4 @@
-// The stream pings of a helper: what a member's host answers to others than the one that it refused (X18).
+// TCP pings that a helper sends to confirm another node's refused connection (X18: refused streams).
 
 import type { PingResult, Streams } from '../gossip/streams.ts';
 import type { StreamId } from '../io.ts';
@@ -6,12 +6,12 @@ import type { DialResult } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import { Contact, type Slot } from '../state/member-table.ts';
 
-/** So that requests cannot use up the streams that this node may open. */
+/** Limits concurrent pings, so that requests cannot exhaust this node's outgoing streams. */
 const MOST_DIALS = 32;
 
 const HAS_ANSWERED = Contact.acked | Contact.listens;
 
-/** A stream ping for somebody else. */
+/** A TCP ping on behalf of another node. */
 export interface HelperDial {
 	readonly stream: StreamId;
 	result: DialResult | undefined;
@@ -46,7 +46,7 @@ export class HelperDials {
 		return dial;
 	}
 
-	/** Nobody waits for the answer any more. */
+	/** Cancels a ping whose result is no longer needed. */
 	end(dial: HelperDial): void {
 		this.open.delete(dial);
 		this.#streams.drop(dial.stream);

@@ -1,4 +1,4 @@
-// Asks members that this node holds dead but a peer holds alive, as after a partition, whether they are alive.
+// Pings members that are dead in this view but alive in a peer's, as after a partition.
 
 import { type Address, ipText } from '../address.ts';
 import type { AntiEntropy } from '../gossip/anti-entropy.ts';
@@ -10,11 +10,11 @@ import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { RateLimiter } from '../state/rate-limiter.ts';
 import { Timer } from '../state/timers.ts';
 
-/** A member being asked. A peer holds it alive, and this node holds it dead. */
+/** A pending check of a member that is dead in this view but alive in a peer's. */
 interface LivenessCheck {
 	readonly name: Uint8Array;
 	readonly address: Address;
-	/** The incarnation at which this node holds it dead. */
+	/** The incarnation at which this node considers it dead. */
 	readonly deadIncarnation: number;
 	/** The peer, and the nonce of the exchange in which the difference was found. */
 	readonly peer: Address;
@@ -49,8 +49,8 @@ export class LivenessChecks {
 	}
 
 	/**
-	 * Pings the member and tells it that this node holds it dead. If it is alive, its ack carries the refutation.
-	 * Sending the peer our record at once would remove a live member from the peer's ring for a moment.
+	 * Pings the member with a dead message about it. If it is alive, its ack carries the refutation. Sending the peer our
+	 * record at once would remove a live member from the peer's ring for a moment.
 	 */
 	ask(message: Alive, deadIncarnation: number, peer: Address, nonce: number): void {
 		const context = this.#context;
@@ -103,7 +103,7 @@ export class LivenessChecks {
 		for (const [nonce, { peer, slots }] of silent) this.#antiEntropy.push(peer, nonce, slots);
 	}
 
-	/** Drops all checks after a stall, because acks may have been missed (X9). */
+	/** Drops all checks after a stall, because acks may have been missed (rule X9). */
 	drop(): void {
 		this.open.clear();
 		this.#context.timers.clear(Timer.liveness);
@@ -121,7 +121,7 @@ export class LivenessChecks {
 		context.outbox.send(address, packet.finish({ crc: false }), 'sync');
 	}
 
-	/** The member's slot if this node still holds it dead at that incarnation. */
+	/** The member's slot if this node still considers it dead at that incarnation. */
 	#deadAt(name: Uint8Array, death: number): Slot {
 		const { table } = this.#context;
 		const slot = table.findName(name);

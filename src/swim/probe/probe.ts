@@ -27,7 +27,7 @@ type Settled = Extract<MeshEvent, { type: 'probe' }>['answer'];
 const PMAX_STREAM_PING = 3;
 const PMAX_NACK = 4;
 
-/** Periods between two push/pulls with members that are reached over streams only (X12). */
+/** Periods between two push/pulls with members that are reached over streams only (X12: TCP-only members). */
 const STREAM_EXCHANGE_PERIODS = 5;
 
 export interface ProberParts {
@@ -56,7 +56,7 @@ export class Prober {
 	private settledByHelper: Probe | undefined;
 	readonly #isKnown = (slot: Slot): boolean => this.#context.table.isKnown(slot);
 	readonly #isOther = (slot: Slot): boolean => slot !== this.#context.self && this.#context.table.isLive(slot);
-	/** A node that the cluster has found, instead of joining it, needs the delegate's state too. */
+	/** A node that was contacted by the cluster, and never joined it, also needs the delegate's state. */
 	readonly #exchangeUserState = (peer: Address): void => {
 		if (hasUserState(this.#context)) this.#streams.pushPull(peer, true);
 	};
@@ -85,9 +85,9 @@ export class Prober {
 	}
 
 	/**
-	 * Called by the ack timer when no ack has arrived. The ping is repeated after half of `ackTimeoutMs`, because a
-	 * lost packet is more likely than a failed member, and again when helpers are asked, after `ackTimeoutMs` (SWIM
-	 * §3.1, X15).
+	 * Called by the ack timer when no ack has arrived. The ping is repeated after half of `ackTimeoutMs`, because a lost
+	 * packet is more likely than a failed member, and again when helpers are asked, after `ackTimeoutMs` (SWIM §3.1, X15:
+	 * repeated pings).
 	 */
 	escalate(): void {
 		const probe = this.probe;
@@ -128,7 +128,7 @@ export class Prober {
 		this.#endIfRefused(probe);
 	}
 
-	/** Ends a probe before its time if refused streams prove that the member's process is gone (X18). */
+	/** Ends a probe early if refused streams prove that the member's process is gone (rule X18). */
 	#endIfRefused(probe: Probe): void {
 		if (!this.#refusals.refusedBy(probe)) return;
 		this.#fail(probe);
@@ -153,7 +153,7 @@ export class Prober {
 		return true;
 	}
 
-	/** Only a direct ack of a member with our extensions carries a digest (X2). */
+	/** Only a direct ack of a member with our extensions carries a digest (X2: view digest). */
 	#compareDigest({ name }: Identity, { extension, digestA: a, digestB: b }: Ack, from: Address): void {
 		const { config, observer, sums } = this.#context;
 		if (extension === 0 || !config.extensions) return;
@@ -172,7 +172,7 @@ export class Prober {
 		this.#endIfRefused(probe);
 	}
 
-	/** Drops the running probe after a stall, because its ack may have been missed (X9). */
+	/** Drops the running probe after a stall, because its ack may have been missed (rule X9). */
 	abandon(): void {
 		if (!this.probe) return;
 		this.probe = undefined;
@@ -189,8 +189,8 @@ export class Prober {
 	}
 
 	/**
-	 * Whether a nack can arrive before the probe ends: members with our extensions send it early enough (X8), others
-	 * only if the probe's timeout is long.
+	 * Whether a nack can arrive before the probe ends: members with our extensions send it early enough (X8: short
+	 * Lifeguard timeouts), others only if the probe's timeout is long.
 	 */
 	#nackCounts(helper: Identity, probe: Probe): boolean {
 		const windowMs = probe.verdictAt - probe.startedAt;
@@ -335,8 +335,8 @@ export class Prober {
 	}
 
 	/**
-	 * Without packets, gossip and anti-entropy do not reach the member, so push/pull over a stream keeps the views
-	 * equal (X12).
+	 * Without packets, gossip and anti-entropy do not reach the member, so push/pull over a stream keeps the views equal
+	 * (X12: TCP-only members).
 	 */
 	#exchangeOverStream(target: Address): void {
 		const { now, config } = this.#context;

@@ -1,4 +1,4 @@
-// Recognises that a member's process has ended: its host refuses streams, which is evidence long before silence is (X18).
+// Detects crashed processes by refused TCP connections, which is much faster than a timeout (X18: refused streams).
 
 import type { StreamAnswer } from '../io.ts';
 import type { Context } from '../state/context.ts';
@@ -52,8 +52,8 @@ export class Refusals {
 	}
 
 	/**
-	 * Whose streams the member's host has refused, if that proves that its process is gone: no helper gets an answer, and
-	 * all that could try a stream were refused. Among two members there is nobody to ask.
+	 * Returns the nodes whose connections were refused, if that proves a crash: no helper received an ack, and every
+	 * attempted connection was refused. A cluster of two needs no helper.
 	 */
 	refusedBy(probe: Probe): readonly string[] | undefined {
 		const { config, table } = this.#context;
@@ -67,7 +67,7 @@ export class Refusals {
 		return agree ? [config.name, ...witnesses.map(({ identity }) => identity.name)] : undefined;
 	}
 
-	/** What came back on the stream of a probe that nobody answered, as events tell it. */
+	/** The result of a failed probe's TCP ping, as reported in events. */
 	streamAnswer(probe: Probe): { readonly streamAnswer?: StreamAnswer } {
 		if (this.#isClosed(probe)) return { streamAnswer: 'closed' };
 		const { streamResult } = probe;
@@ -87,7 +87,7 @@ export class Refusals {
 		return (this.#contactOf(probe) & Contact.listens) !== 0 || probe.helpers.some(({ dialed }) => dialed === 'closed');
 	}
 
-	/** Nothing is known of a process that has taken the member's place. */
+	/** The target's `Contact` flags; none if another process has replaced it. */
 	#contactOf({ slot, target }: Probe): number {
 		const { table } = this.#context;
 		return table.identities[slot] === target ? table.contact[slot]! : Contact.none;

@@ -23,10 +23,13 @@ interface Relay {
 }
 
 /**
- * The nack is sent after this fraction of the ack timeout, so that it arrives before the requester's probe ends (X8).
+ * The nack is sent after this fraction of the ack timeout, so that it arrives before the requester's probe ends (X8:
+ * short Lifeguard timeouts).
  */
 const NACK_AFTER = 0.8;
-/** After a refused stream ping, an ack that is still on its way gets two round trips, and at least this long (X18). */
+/**
+ * After a refused stream ping, an ack that is still on its way gets two round trips, and at least this long (rule X18).
+ */
 const LAST_ACK_MS = 10;
 
 export class Relays {
@@ -48,9 +51,9 @@ export class Relays {
 	}
 
 	/**
-	 * Pings the target with a sequence number of this node. Only known members are pinged, at a limited rate, so that
-	 * the request cannot be abused to send traffic to others. A requester whose stream was refused repeats its request and
-	 * asks for a stream ping too (X18).
+	 * Pings the target with a sequence number of this node. Only known members are pinged, at a limited rate, so that the
+	 * request cannot be abused to send traffic to others. A requester whose stream was refused repeats its request and
+	 * asks for a stream ping too (X18: refused streams).
 	 */
 	request(message: IndirectPing, from: Address): void {
 		const context = this.#context;
@@ -118,7 +121,7 @@ export class Relays {
 		}
 	}
 
-	/** Drops all requests after a stall: the probes that they belong to have ended (X9). */
+	/** Drops all requests after a stall: the probes that they belong to have ended (rule X9). */
 	drop(): void {
 		for (const [seqNo, relay] of this.pending) this.#end(seqNo, relay);
 		this.#context.timers.clear(Timer.relay);
@@ -140,7 +143,7 @@ export class Relays {
 		if (dial && dial !== 'none') this.dials.end(dial);
 	}
 
-	/** The request of that number from there that still waits for an ack. */
+	/** Finds a pending request by its sequence number and source address. */
 	#find(requesterSeqNo: number, from: Address): Relay | undefined {
 		for (const relay of this.pending.values())
 			if (relay.requesterSeqNo === requesterSeqNo && sameAddress(relay.from, from)) return relay;

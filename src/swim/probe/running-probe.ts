@@ -24,18 +24,18 @@ export interface Probe {
 	nacksExpected: number;
 	nacks: number;
 	stream: StreamId | undefined;
-	/** What the ping over it has met. `answered`: the member is alive, but packets do not get through. */
+	/** Result of the TCP ping. `answered`: the member is alive, but packets do not get through. */
 	streamResult: PingResult | undefined;
 }
 
 export interface Helper {
 	readonly identity: Identity;
 	answer: HelperAnswer['answer'];
-	/** What its own stream ping met, once it was `asked` for one (X18). */
+	/** Result of the helper's TCP ping; `asked` while it is pending (X18: refused streams). */
 	dialed: DialResult | 'asked' | undefined;
 }
 
-/** A member that is about to be asked. */
+/** Creates the initial state of a helper. */
 export function newHelper(identity: Identity): Helper {
 	return { identity, answer: undefined, dialed: undefined };
 }

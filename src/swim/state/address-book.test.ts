@@ -1,4 +1,4 @@
-// The address book (X11): where members may be found; bounded, never aged.
+// Tests the address book: selection, size limit and eviction.
 import { describe, expect, it } from 'vitest';
 import type { Address } from '../address.ts';
 import { utf8 } from '../bytes.ts';
@@ -11,8 +11,8 @@ function at(n: number): Address {
 
 const all = (): boolean => true;
 
-describe('X11: the address book', () => {
-	it('tells whether a hint was news', () => {
+describe('AddressBook', () => {
+	it('reports whether a configured address is new', () => {
 		const book = new AddressBook(10);
 		expect(book.addConfigured(at(1))).toBe(true);
 		expect(book.addConfigured({ ...at(1) })).toBe(false);
@@ -22,7 +22,7 @@ describe('X11: the address book', () => {
 		expect(book.addresses).toEqual([at(1), at(2)]);
 	});
 
-	it('wants only the member of old at a remembered address, until somebody has answered there or it is configured', () => {
+	it('expects the previous member name at a remembered address until it is verified or configured', () => {
 		const book = new AddressBook(10);
 		const name = utf8('b');
 		for (const n of [1, 2, 3]) book.addRemembered(at(n), name);
@@ -34,7 +34,7 @@ describe('X11: the address book', () => {
 		expect(book.nameAt(at(1))).toHaveLength(0);
 	});
 
-	it('goes round, over those that are wanted', () => {
+	it('iterates round-robin over matching addresses', () => {
 		const book = new AddressBook(10);
 		for (const n of [1, 2, 3, 4]) book.addConfigured(at(n));
 		const hosts = Array.from({ length: 5 }, () => book.next(all)!.host.slice(-1));
@@ -45,7 +45,7 @@ describe('X11: the address book', () => {
 		expect(new AddressBook(1).next(all)).toBeUndefined();
 	});
 
-	it('picks at random among those that are wanted', () => {
+	it('picks random matching addresses', () => {
 		const book = new AddressBook(10);
 		for (const n of [1, 2, 3, 4]) book.addConfigured(at(n));
 		const notTwo = (address: Address): boolean => address.host !== '10.0.0.2';
@@ -61,7 +61,7 @@ describe('X11: the address book', () => {
 		expect(book.pick(2, random, () => false)).toEqual([]);
 	});
 
-	it('gives up what was only verified before any seed, the oldest first', () => {
+	it('evicts verified addresses before seeds, oldest first', () => {
 		const book = new AddressBook(3);
 		book.addVerified(at(1));
 		book.addConfigured(at(2));
@@ -75,7 +75,7 @@ describe('X11: the address book', () => {
 		expect(book.addresses).toEqual([at(5), at(6), at(7)]);
 	});
 
-	it('a verified address that discovery names too is a seed', () => {
+	it('treats a verified address as a seed once it is discovered', () => {
 		const book = new AddressBook(2);
 		book.addVerified(at(1));
 		book.addVerified(at(2));
@@ -84,7 +84,7 @@ describe('X11: the address book', () => {
 		expect(book.addresses).toEqual([at(1), at(3)]);
 	});
 
-	it('never holds more than it may', () => {
+	it('never exceeds its size limit', () => {
 		const book = new AddressBook(5);
 		for (let n = 0; n < 100; n++) {
 			if (n % 2) book.addConfigured(at(n));

@@ -1,5 +1,4 @@
-// Addresses where members may be found, kept apart from the member table so that partitions of any length can heal
-// (X11).
+// Addresses where members may be found, kept apart from the member table so that partitions of any length can heal (X11: reconnection).
 
 import { type Address, formatAddress } from '../address.ts';
 import { EMPTY } from '../bytes.ts';
@@ -9,7 +8,10 @@ interface Entry {
 	readonly address: Address;
 	/** It came from the configuration or from discovery. */
 	configured: boolean;
-	/** The member that had it before the last start. Nobody else is wanted there: another mesh may have the address. */
+	/**
+	 * The member at this address before the restart. Only that name is accepted, because another mesh may now use the
+	 * address.
+	 */
 	name?: Uint8Array | undefined;
 }
 
@@ -54,7 +56,7 @@ export class AddressBook {
 		if (!this.entries.has(key)) this.#insert(key, { address, configured: false, name });
 	}
 
-	/** The name of the only node that is wanted at the address; empty = any. */
+	/** The name of the only node that is accepted at the address; empty = any. */
 	nameAt(address: Address): Uint8Array {
 		return this.entries.get(formatAddress(address))?.name ?? EMPTY;
 	}

@@ -8,7 +8,7 @@ import { Admission } from './admission.ts';
 describe('networks', () => {
 	const allows = (networks: string[], host: string): boolean => new Admission(networks, []).allowsHost(host);
 
-	it('allows everybody without a list', () => {
+	it('allows every host when the list is empty', () => {
 		expect(allows([], '192.0.2.1')).toBe(true);
 		expect(allows([], 'fd00::1')).toBe(true);
 	});
@@ -16,7 +16,7 @@ describe('networks', () => {
 	it.each([
 		['10.0.0.0/8', '10.255.255.255', true],
 		['10.0.0.0/8', '11.0.0.0', false],
-		['10.1.2.3/8', '10.9.9.9', true], // bits behind the prefix are of no account
+		['10.1.2.3/8', '10.9.9.9', true], // bits after the prefix are ignored
 		['192.0.2.128/25', '192.0.2.128', true],
 		['192.0.2.128/25', '192.0.2.127', false],
 		['192.0.2.7', '192.0.2.7', true],
@@ -38,7 +38,7 @@ describe('networks', () => {
 		expect(allows(['198.51.100.0/24', network], host)).toBe(allowed);
 	});
 
-	it('refuses what is no address', () => {
+	it('rejects an invalid address', () => {
 		expect(allows(['0.0.0.0/0', '::/0'], 'example.org')).toBe(false);
 		expect(new Admission(['0.0.0.0/0', '::/0'], []).allowsAddress(new Uint8Array(5))).toBe(false);
 	});
@@ -50,7 +50,7 @@ describe('networks', () => {
 		},
 	);
 
-	it('gives each host one verdict, however many hosts ask', () => {
+	it('returns consistent results when the host cache overflows', () => {
 		const admission = new Admission(['10.0.0.0/16'], []);
 		for (let round = 0; round < 2; round++) {
 			for (let i = 0; i < 5_000; i++) {
@@ -95,7 +95,7 @@ describe('names', () => {
 		);
 	});
 
-	it('takes no longer for a pattern that would make a regular expression go back for ever', () => {
+	it('handles patterns that would cause catastrophic backtracking in a regular expression', () => {
 		expect(allows([`${'*a'.repeat(60)}*b`], 'a'.repeat(255))).toBe(false);
 	});
 });

@@ -3,7 +3,7 @@
 import { ipBytes } from '../address.ts';
 import { utf8Text } from '../bytes.ts';
 
-/** Cached results, by host: every packet asks, and most come from the same few hosts. */
+/** Cached results, by host: every packet is checked, and most come from the same few hosts. */
 const REMEMBERED_HOSTS = 4_096;
 const MAPPED_PREFIX_BITS = 96;
 
@@ -41,7 +41,7 @@ export class Admission {
 		return verdict;
 	}
 
-	/** The same for a binary address of 4 or 16 bytes. */
+	/** Like `allowsHost`, for a binary address of 4 or 16 bytes. */
 	allowsAddress(address: Uint8Array): boolean {
 		if (this.#networks.length === 0) return true;
 		const bytes = unmapped(address);

@@ -11,7 +11,7 @@ const formulas: Formulas = JSON.parse(
 );
 
 describe('Lifeguard §IV-A: local health', () => {
-	it("goes as memberlist's does, step by step", () => {
+	it("matches memberlist's score after each change", () => {
 		const awareness = new Awareness(8);
 		for (const { delta, score, scaled_1s_ms } of formulas.awareness_max8_sequence) {
 			awareness.apply(delta);
@@ -29,7 +29,7 @@ describe('Lifeguard §IV-A: local health', () => {
 		expect(awareness.score).toBe(2);
 	});
 
-	it('with a maximum of 1 never stretches anything', () => {
+	it('never scales timeouts when the maximum is 1', () => {
 		const awareness = new Awareness(1);
 		awareness.apply(5);
 		expect(awareness.scale(200)).toBe(200);

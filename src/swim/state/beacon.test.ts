@@ -1,4 +1,4 @@
-// The beacon that a node holds: it rides a limited number of times, older with each, and not for ever.
+// Tests the retransmission, ageing and expiry of beacons.
 
 import { expect, it } from 'vitest';
 import { createCodec } from '../../wire/index.ts';
@@ -19,7 +19,7 @@ function held(): { beacon: Beacon; clock: { now: number }; ride: () => number } 
 	return { beacon, clock, ride };
 }
 
-it('rides as often as the limit says, and makes way for a newer one only', () => {
+it('piggybacks a beacon up to the retransmit limit and replaces it only with a newer one', () => {
 	const { beacon, ride } = held();
 	expect([1, 2, 3, 4, 5].map(() => ride())).toEqual([1, 1, 1, 1, 0]);
 	expect(beacon.transmits).toBe(Number.POSITIVE_INFINITY);
@@ -28,7 +28,7 @@ it('rides as often as the limit says, and makes way for a newer one only', () =>
 	expect([beacon.transmits, ride(), beacon.transmits]).toEqual([0, 1, 1]);
 });
 
-it('is as old as it was, and the time since', () => {
+it('adds the time for which it was held to the age of a beacon', () => {
 	const { beacon, clock } = held();
 	clock.now += 30;
 	const packet = codec.packet();
@@ -37,7 +37,7 @@ it('is as old as it was, and the time since', () => {
 	expect(Buffer.from(bytes).toString('hex')).toBe(Buffer.from(codec.beacon(7, 50)).toString('hex'));
 });
 
-it('wakes nobody for ever where there is nobody to tell', () => {
+it('expires a beacon that has no receivers', () => {
 	const { beacon, clock, ride } = held();
 	clock.now += 9_999;
 	expect(beacon.transmits).toBe(0);

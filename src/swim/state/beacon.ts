@@ -1,5 +1,4 @@
-// A beacon: a numbered message with an age, gossiped like an update, by which members measure how long updates take
-// (X17).
+// A beacon: a numbered message with an age, gossiped like an update, by which members measure how long updates take (rule X17).
 
 import type { Codec, PacketWriter } from '../codec.ts';
 import type { Instant } from '../member.ts';

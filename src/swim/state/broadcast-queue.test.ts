@@ -1,4 +1,4 @@
-// News waiting to be spread (SWIM §4.1): the least sent first, each a limited number of times, within the packet.
+// Tests the broadcast queue (SWIM §4.1): priority, retransmit limit and packet size.
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -22,7 +22,7 @@ const formulas: Formulas = JSON.parse(
 
 const codec: Codec = createCodec({ packetBytes: 1_400 });
 
-/** News about a member of a telling size: `bytes` long. */
+/** Creates a member update of the given size. */
 function news(name: string, bytes = 20): Uint8Array {
 	return codec.user(utf8(name.padEnd(bytes - 1, '.')));
 }
@@ -66,14 +66,14 @@ function drain(queue: BroadcastQueue, { most = 5, limit = 4, from = codec } = {}
 	return { names, bytes };
 }
 
-describe('SWIM §4.1: how often', () => {
-	it.each(formulas.scaling)('at $n members, as memberlist', (golden) => {
+describe('retransmit limit (SWIM §4.1)', () => {
+	it.each(formulas.scaling)('matches memberlist at $n members', (golden) => {
 		expect(retransmitLimit(2, golden.n)).toBe(golden.retransmitLimit_mult2);
 		expect(retransmitLimit(3, golden.n)).toBe(golden.retransmitLimit_mult3);
 		expect(retransmitLimit(4, golden.n)).toBe(golden.retransmitLimit_mult4);
 	});
 
-	it('each piece of news is sent exactly its limit of times', () => {
+	it('sends each update exactly as often as the limit allows', () => {
 		const queue = queueOf(10);
 		for (let member = 0; member < 12; member++) queue.update(member, news(`m${member}`));
 		const sent = new Map<string, number>();
@@ -85,7 +85,7 @@ describe('SWIM §4.1: how often', () => {
 		expect(drain(queue).names).toEqual([]);
 	});
 
-	it('drops what has been sent as often as a smaller cluster asks for', () => {
+	it('drops updates that have reached the limit after the cluster shrinks', () => {
 		const queue = queueOf(10);
 		queue.update(1, news('a'));
 		drain(queue, { limit: 8 });
@@ -95,8 +95,8 @@ describe('SWIM §4.1: how often', () => {
 	});
 });
 
-describe('which first', () => {
-	it('the least sent, and among those the oldest', () => {
+describe('priority', () => {
+	it('sends the least transmitted update first, and the oldest among equals', () => {
 		const queue = queueOf(10);
 		for (const member of [0, 1, 2]) queue.update(member, news(`m${member}`));
 		expect(drain(queue, { most: 2 }).names).toEqual(['m0', 'm1']);
@@ -105,7 +105,7 @@ describe('which first', () => {
 		expect(drain(queue, { most: 2 }).names).toEqual(['m3', 'm1']);
 	});
 
-	it('tells how often the least sent was sent', () => {
+	it('reports the lowest transmission count', () => {
 		const queue = queueOf(10);
 		expect(queue.leastSent).toBe(Number.POSITIVE_INFINITY);
 		queue.update(1, news('a'));
@@ -117,7 +117,7 @@ describe('which first', () => {
 		expect(queue.leastSent).toBe(0);
 	});
 
-	it('one piece of news a member: the newer replaces the older and starts anew', () => {
+	it('replaces an older update about the same member and resets its count', () => {
 		const queue = queueOf(10);
 		queue.update(1, news('old'));
 		queue.update(2, news('other'));
@@ -127,7 +127,7 @@ describe('which first', () => {
 		expect(drain(queue).names).toEqual(['new', 'other']);
 	});
 
-	it('nothing more is said of the forgotten', () => {
+	it('drops the update about a removed member', () => {
 		const queue = queueOf(10);
 		queue.update(1, news('a'));
 		expect(queue.hasUpdate(1)).toBe(true);
@@ -139,7 +139,7 @@ describe('which first', () => {
 });
 
 describe('the packet', () => {
-	it('carries at most so many member updates, and application messages while they fit', () => {
+	it('carries a limited number of member updates, and application messages while they fit', () => {
 		const queue = queueOf(100);
 		for (let i = 0; i < 20; i++) {
 			queue.update(i, news(`m${i}`));
@@ -150,7 +150,7 @@ describe('the packet', () => {
 		expect(names.filter((name) => name.startsWith('u'))).toHaveLength(20);
 	});
 
-	it('takes the smaller where a larger does not fit, and keeps the larger', () => {
+	it('carries a smaller message when a larger one does not fit, which stays queued', () => {
 		const queue = queueOf(10);
 		queue.update(1, news('a', 1_000));
 		queue.update(2, news('b', 1_000));
@@ -159,7 +159,7 @@ describe('the packet', () => {
 		expect(drain(queue).names).toEqual(['b', 'c']);
 	});
 
-	it('is never longer than it may be, whatever waits', () => {
+	it('never exceeds its size limit', () => {
 		fc.assert(
 			fc.property(
 				fc.integer({ min: 508, max: 1_400 }),
@@ -184,8 +184,8 @@ describe('the packet', () => {
 	});
 });
 
-describe('what is told of it', () => {
-	it('how long the oldest update has been waiting, and what was sent for the first time', () => {
+describe('statistics', () => {
+	it('reports the age of the oldest update and counts first transmissions', () => {
 		const queue = queueOf(10);
 		const { updatesSent, updatesResent } = counters;
 		expect(queue.oldestUpdateMs).toBe(0);
@@ -206,7 +206,7 @@ describe('what is told of it', () => {
 });
 
 describe('bounds', () => {
-	it('refuses application messages beyond the limit, except to replace one', () => {
+	it('rejects application messages beyond the limit, except to replace one', () => {
 		const queue = queueOf(2);
 		expect(queue.user(news('a'), 'key')).toBe(true);
 		expect(queue.user(news('b'))).toBe(true);
@@ -217,7 +217,7 @@ describe('bounds', () => {
 		expect(drain(queue).names).toEqual(['b', 'e']);
 	});
 
-	it('holds one update a member, however many are queued', () => {
+	it('holds one update per member, however many are queued', () => {
 		const queue = queueOf(2);
 		for (let i = 0; i < 10_000; i++) queue.update(i % 7, news(`m${i}`));
 		expect(queue.size).toBe(7);

@@ -27,8 +27,8 @@ export function retransmitLimit(mult: number, liveMembers: number): number {
 }
 
 /**
- * Estimated time until an update has reached all members: two gossip intervals per factor of ten in cluster size
- * (X3).
+ * Estimated time until an update has reached all members: two gossip intervals per factor of ten in cluster size (X3:
+ * state transfer).
  */
 export function disseminationMs(config: Config, liveMembers: number): number {
 	return 2 * config.gossipIntervalMs * Math.ceil(Math.log10(liveMembers + 1));

@@ -22,9 +22,12 @@ import { Tombstones } from './tombstones.ts';
 import { VerifiedMembers } from './verified-members.ts';
 import { DigestSums } from './view-digest.ts';
 
-/** Receives measurements of probes. It must not command the machine. */
+/** Receives measurements of probes. It must not call `step`. */
 export interface Observer {
-	/** Called with the digest in each direct ack of a member with our extensions, and whether it equals ours (X2). */
+	/**
+	 * Called with the digest in each direct ack of a member with our extensions, and whether it equals ours (X2: view
+	 * digest).
+	 */
 	readonly onDigest?: (member: string, digest: ViewDigest, agrees: boolean) => void;
 	/** Called when a probe ends, with the round trip if the member itself answered by packet. */
 	readonly onProbe?: (member: string, answer: ProbeAnswer, rttMs: number) => void;
@@ -41,7 +44,7 @@ export interface ContextOptions {
 
 /**
  * `running` → `leaving` → `stopped`. `conflicted`: another process uses this node's name, so this node does not
- * announce itself (X6).
+ * announce itself (X6: name conflicts).
  */
 export type Phase = 'new' | 'running' | 'conflicted' | 'leaving' | 'stopped';
 
@@ -71,7 +74,7 @@ export class Context {
 	claim: { readonly identity: Identity; readonly incarnation: number } | undefined;
 	/** This node's slot in the table. */
 	self: Slot = NO_SLOT;
-	/** Incarnation at the start; incarnations too far above it are rejected (X4). */
+	/** Incarnation at the start; incarnations too far above it are rejected (X4: merge and admission). */
 	startIncarnation = 0;
 	/** Whether a state transfer or push/pull that this node requested has completed. */
 	hasSynced = false;
@@ -125,8 +128,8 @@ export class Context {
 	}
 
 	/**
-	 * What to tell others about a member: for this node's name, who holds it. Several processes that know only this node
-	 * learn of each other that way (X6).
+	 * The record to send for a member. During a name conflict, this node sends the winner's record in place of its own,
+	 * so that competing processes discover each other (rule X6).
 	 */
 	recordOf(slot: Slot): { readonly identity: Identity; readonly incarnation: number } {
 		if (slot === this.self && this.phase === 'conflicted' && this.claim) return this.claim;
@@ -144,20 +147,22 @@ export class Context {
 		return this.phase === 'conflicted' || !this.config.extensions ? undefined : this.sums;
 	}
 
-	/** What a ping says of digests: it asks for that of the receiver. The first release sent its own, which nobody read. */
+	/**
+	 * The digest field of a ping, which requests the receiver's digest. Extension version 1 sends its own digest instead.
+	 */
 	get digestWish(): ViewDigest | 'wanted' | undefined {
 		return this.digest && (this.isFirstRelease ? this.digest : 'wanted');
 	}
 
 	/**
-	 * This node's name, for pings to a foreign or unknown node: memberlist with RequireNodeNames answers nobody without a
-	 * name. Own nodes do not need it.
+	 * This node's name, for pings to memberlist peers and unknown nodes: with RequireNodeNames, memberlist ignores pings
+	 * without one. longbow-mesh nodes do not need it.
 	 */
 	sourceFor(receiver?: Identity): Uint8Array | undefined {
 		return this.isFirstRelease || (receiver && receiver.extension > 0) ? undefined : this.nameBytes;
 	}
 
-	/** Whether a member of this kind is given the time that memberlist gives it. */
+	/** Whether the member is a memberlist peer, to which memberlist's timeouts apply. */
 	isForeign({ extension }: Identity): boolean {
 		return extension === 0 && !this.isFirstRelease;
 	}

@@ -27,7 +27,7 @@ export interface TrafficCounters {
  */
 export type ProbeAnswer = 'direct' | 'late' | 'helper' | 'stream' | 'none';
 
-/** Upper bounds of the round-trip histogram in milliseconds; a last class has no bound. */
+/** Upper bounds of the round-trip histogram in milliseconds; a last bucket has no bound. */
 export const RTT_BOUNDS_MS: readonly number[] = [0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500];
 
 /** Upper bounds of the propagation histogram in milliseconds. */
@@ -42,10 +42,11 @@ export interface Counters {
 	probes: number;
 	/** Finished probes by answer. */
 	readonly probeAnswers: Record<ProbeAnswer, number>;
-	/** Round trips of direct acks: count per class of {@link RTT_BOUNDS_MS}, and their sum in milliseconds. */
+	/** Round trips of direct acks: count per bucket of {@link RTT_BOUNDS_MS}, and their sum in milliseconds. */
 	readonly rtt: { readonly classes: Uint32Array; sumMs: number };
 	/**
-	 * Ages of beacons at their first arrival (X17): count per class of {@link PROPAGATION_BOUNDS_MS}, and their sum.
+	 * Ages of beacons at their first arrival (rule X17): count per bucket of {@link PROPAGATION_BOUNDS_MS}, and their
+	 * sum.
 	 */
 	readonly propagation: { readonly classes: Uint32Array; sumMs: number };
 	readonly traffic: Readonly<Record<Traffic, TrafficCounters>>;
@@ -63,13 +64,16 @@ export interface Counters {
 	/** Bytes on streams, label and encryption included. */
 	streamBytesSent: number;
 	streamBytesReceived: number;
-	/** Digests compared with ours (X2), and how many differed. */
+	/** Digests compared with ours (X2: view digest), and how many differed. */
 	digestsCompared: number;
 	digestMismatches: number;
 	syncsStarted: number;
 	syncsCompleted: number;
 	pushPulls: number;
-	/** Messages between members (X20): received; sent and acknowledged, and not acknowledged, each receiver counted. */
+	/**
+	 * Messages between members (X20: direct messages): received; sent and acknowledged, and not acknowledged, each
+	 * receiver counted.
+	 */
 	readonly messages: { received: number; delivered: number; lost: number };
 	/** State changes of other members by `from>to` (the pairs of STATE_CHANGES); absent = 0. */
 	readonly stateChanges: Partial<Record<`${MemberState}>${MemberState}`, number>>;
@@ -77,7 +81,7 @@ export interface Counters {
 	readonly rejected: Partial<Record<RejectCode, number>>;
 }
 
-/** All at 0. */
+/** Creates counters that are all 0. */
 export function newCounters(): Counters {
 	return {
 		pingsSent: 0,

@@ -1,4 +1,4 @@
-// Identities: made once, copied, compared field by field, and what their tags say.
+// Tests the interning of identities and the parsing of their extension version.
 import { describe, expect, it } from 'vitest';
 import { ipBytes } from '../address.ts';
 import { utf8 } from '../bytes.ts';
@@ -25,7 +25,7 @@ const OTHERS: [string, Partial<IdentityFields>][] = [
 ];
 
 describe('IdentityPool', () => {
-	it('gives the same object for the same fields', () => {
+	it('returns the same object for the same fields', () => {
 		const pool = new IdentityPool(() => ({}));
 		const one = pool.identity(fields());
 		expect(pool.identity(fields())).toBe(one);
@@ -33,7 +33,7 @@ describe('IdentityPool', () => {
 		expect(sameIdentity(one, fields())).toBe(true);
 	});
 
-	it.each(OTHERS)('gives another for another %s', (_, change) => {
+	it.each(OTHERS)('returns a different object for a different %s', (_, change) => {
 		const pool = new IdentityPool(() => ({}));
 		const one = pool.identity(fields());
 		const other = pool.identity(fields(change));
@@ -42,13 +42,13 @@ describe('IdentityPool', () => {
 		expect(sameIdentity(other, fields(change))).toBe(true);
 	});
 
-	it('is right for more identities than it remembers', () => {
+	it('stays correct when the cache overflows', () => {
 		const pool = new IdentityPool(() => ({}));
 		const names = Array.from({ length: 70_000 }, (_, i) => `n${i}`);
 		expect(names.filter((name) => pool.identity(fields({ name: utf8(name) })).name !== name)).toEqual([]);
 	});
 
-	it('copies what it is given, out of a Node Buffer too', () => {
+	it('copies its input, including Node.js Buffers', () => {
 		const [name, addr, meta, vsn] = ['6e31', '0a000001', '6d31', '010502000000'].map((hex) =>
 			Buffer.from(hex, 'hex'),
 		) as [Buffer, Buffer, Buffer, Buffer];
@@ -58,7 +58,7 @@ describe('IdentityPool', () => {
 		expect(made.address).toEqual({ host: '10.0.0.1', port: 1 });
 	});
 
-	it('refuses an address that is none', () => {
+	it('rejects an invalid address', () => {
 		expect(() => new IdentityPool(() => ({})).identity(fields({ addr: new Uint8Array(5) }))).toThrow(
 			new RangeError('address of 5 bytes'),
 		);
@@ -74,7 +74,7 @@ describe('IdentityPool', () => {
 		[{ lb: '100' }, 0],
 		[{ lb: '1 ' }, 0],
 		[{ lb: 'x' }, 0],
-	])('X14: tags %j mean extension version %i', (tags: Record<string, string>, extension) => {
+	])('tags %j mean extension version %i', (tags: Record<string, string>, extension) => {
 		expect(new IdentityPool(() => tags).identity(fields())).toMatchObject({ extension, tags });
 	});
 });

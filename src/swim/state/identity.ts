@@ -39,7 +39,7 @@ export interface IdentityFields {
 	readonly processId?: number | undefined;
 }
 
-/** The tag in Meta that announces our extensions (X14). */
+/** The tag in Meta that announces our extensions (X14: tags in Meta). */
 export const EXTENSION_TAG = 'lb';
 /** The tag with the address of a member's data service. */
 export const GRPC_TAG = 'grpc';
@@ -47,13 +47,16 @@ export const GRPC_TAG = 'grpc';
 export const META_TAG = 'meta';
 /** The tag with a member's weight on the ring. */
 export const WEIGHT_TAG = 'w';
-/** Tags that this software sets itself (X14); applications cannot set them. */
+/** Tags that this software sets itself (X14: tags in Meta); applications cannot set them. */
 export const RESERVED_TAGS: readonly string[] = [EXTENSION_TAG, GRPC_TAG, META_TAG, WEIGHT_TAG];
 
-/** The version in the value of `lb` in packets (X1). It stays while the value has this form. */
+/** The version in the value of `lb` in packets (X1: extension carrier). It stays while the value has this form. */
 export const EXTENSION_VERSION = 1;
 
-/** The version of the extensions that this software implements: 1 has X1 to X17, 2 adds X18, 3 adds X20, 4 adds process ids. */
+/**
+ * The version of the extensions that this software implements: 2 adds crash detection by refused connections, 3 adds
+ * direct messages, 4 adds process ids.
+ */
 export const RULES_VERSION = 4;
 /** The first version with process ids. */
 export const PROCESS_ID_VERSION = 4;

@@ -1,4 +1,4 @@
-// Members to begin with: to take them over is the same as to insert each of them.
+// Tests that bulk loading members is equivalent to inserting them one by one.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../bytes.ts';
@@ -21,7 +21,7 @@ function identity(name: string): Identity {
 	});
 }
 
-/** A table that holds the node itself and then, inserted one by one, everybody else. */
+/** A table that holds the node itself and then, inserted one by one, all other members. */
 function inserted(self: string, names: readonly string[]): MemberTable {
 	const table = new MemberTable();
 	table.insert(identity(self), 100, State.alive, NOW);
@@ -59,7 +59,7 @@ const names = fc.uniqueArray(
 );
 const name = fc.integer({ min: 0, max: 99 }).map((i) => `n${i}`);
 
-describe('members to begin with', () => {
+describe('preloaded members', () => {
 	it('are held as if each had been inserted, whether the node itself is among them or not', () => {
 		fc.assert(
 			fc.property(names, name, (all, self) => {
@@ -68,7 +68,7 @@ describe('members to begin with', () => {
 		);
 	});
 
-	it('come and go afterwards as any others', () => {
+	it('can be added and removed afterwards like other members', () => {
 		fc.assert(
 			fc.property(names, name, fc.array(name, { maxLength: 30 }), (all, self, changes) => {
 				const [table, expected] = [takenOver(self, all), inserted(self, all)];
@@ -84,7 +84,7 @@ describe('members to begin with', () => {
 		);
 	});
 
-	it('leave the table untouched from which they were taken', () => {
+	it('do not modify the source table', () => {
 		const known = new KnownMembers();
 		for (const each of ['a', 'b', 'c']) known.add(identity(each), 1);
 		const table = new MemberTable();
@@ -96,7 +96,7 @@ describe('members to begin with', () => {
 		expect(known.table.findName(utf8('c'))).not.toBe(NO_SLOT);
 	});
 
-	it('bring their sums along, with which a digest grows as by adding each', () => {
+	it('produce the same digest as individual insertions', () => {
 		const [known, sums] = [new KnownMembers(), new DigestSums()];
 		const expected = new DigestSums();
 		sums.add(identity('self'), 3);

@@ -1,4 +1,4 @@
-// The member table against a plain Map: whatever is inserted, changed and removed, both know the same.
+// Tests the member table against a plain Map as the reference model.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteRange, utf8 } from '../bytes.ts';
@@ -71,7 +71,7 @@ function expectSame(table: MemberTable, model: ReadonlyMap<string, Known>, names
 }
 
 describe('MemberTable', () => {
-	it('knows what a Map knows, through collisions, removals, reused slots and growth', () => {
+	it('matches a Map through collisions, removals, reused slots and growth', () => {
 		fc.assert(
 			fc.property(fc.array(step, { maxLength: 150 }), (steps) => {
 				const table = new MemberTable();
@@ -109,7 +109,7 @@ describe('MemberTable', () => {
 		expect(table.slots).toBe(1_000);
 	});
 
-	it('gives the slot of the forgotten to the next, who inherits nothing', () => {
+	it('reuses the slot of a removed member and resets its fields', () => {
 		const table = new MemberTable();
 		const first = table.insert(identity('first'), 5, State.suspect, 1);
 		table.insert(identity('second'), 5, State.alive, 1);
@@ -130,7 +130,7 @@ describe('MemberTable', () => {
 		expect(table.findName(utf8('first'))).toBe(NO_SLOT);
 	});
 
-	it('walks in hash order again after each arrival and departure', () => {
+	it('iterates in hash order after each insertion and removal', () => {
 		const table = new MemberTable();
 		for (const name of ['a', 'b', 'c', 'd']) table.insert(identity(name), 1, State.alive, 0);
 		const order = table.inHashOrder();
@@ -141,7 +141,7 @@ describe('MemberTable', () => {
 		expect(table.inHashOrder()).toHaveLength(4);
 	});
 
-	it('takes a picture that later changes do not touch', () => {
+	it('returns snapshots that later changes do not affect', () => {
 		const table = new MemberTable();
 		const slot = table.insert(identity('a'), 3, State.alive, 10);
 		const before = table.snapshot(slot);

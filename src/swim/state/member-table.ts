@@ -11,8 +11,8 @@ export type Slot = number;
 export const NO_SLOT: Slot = -1;
 
 /**
- * Bits: it has `acked` a ping; this node has `dialed` it to find out whether it listens; it `listens`, so that a later
- * refusal says that its process is gone.
+ * Reachability flags. `acked`: the member has acked a ping. `dialed`: this node has tried a TCP ping. `listens`: the
+ * member answered it, so a later refusal indicates a crash.
  */
 export const Contact = { none: 0, acked: 1, dialed: 2, listens: 4 } as const;
 
@@ -34,8 +34,8 @@ export class MemberTable {
 	identities: (Identity | undefined)[] = [];
 	incarnation: Uint32Array = new Uint32Array(INITIAL_CAPACITY);
 	/**
-	 * Incarnation of the alive message that the identity is from. After an accusation, `incarnation` may be higher
-	 * (X4).
+	 * Incarnation of the alive message that the identity is from. After an accusation, `incarnation` may be higher (X4:
+	 * merge and admission).
 	 */
 	payloadIncarnation: Uint32Array = new Uint32Array(INITIAL_CAPACITY);
 	/** Times; see {@link Member}. */
@@ -43,9 +43,9 @@ export class MemberTable {
 	seenAt: Float64Array = new Float64Array(INITIAL_CAPACITY);
 	/** Round trip of the last direct ack in milliseconds; 0 before the first. */
 	rttMs: Float32Array = new Float32Array(INITIAL_CAPACITY);
-	/** 1 if the last probe was answered over a stream only: packets do not get through (X12). */
+	/** 1 if the last probe was answered over a stream only: packets do not get through (X12: TCP-only members). */
 	streamOnly: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
-	/** What this node itself knows of the process of its last alive message, in bits of {@link Contact} (X18). */
+	/** The {@link Contact} flags of the member's current process (X18: refused streams). */
 	contact: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
 	private states: Uint8Array = new Uint8Array(INITIAL_CAPACITY).fill(FREE);
 	private index: Int32Array = new Int32Array(INITIAL_CAPACITY * 2).fill(NO_SLOT);
@@ -172,8 +172,8 @@ export class MemberTable {
 	}
 
 	/**
-	 * Known slots sorted by name hash, then by slot: the order of state transfers (X3). Valid until a member is added
-	 * or removed.
+	 * Known slots sorted by name hash, then by slot: the order of state transfers (rule X3). Valid until a member is
+	 * added or removed.
 	 */
 	inHashOrder(): Uint32Array {
 		if (!this.order) {

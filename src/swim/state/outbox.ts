@@ -23,7 +23,7 @@ export interface OutboxContext {
 	readonly now: Instant;
 }
 
-/** Of a step without outputs, which most are. */
+/** Shared result for the common case of a step without outputs. */
 const NO_OUTPUTS: Output[] = [];
 const NO_MESSAGES: MessageOutput[] = [];
 
@@ -47,7 +47,7 @@ export class Outbox {
 		this.beacon = new Beacon({ codec, clock: context, outbox: this });
 	}
 
-	/** What is to be done after the current step, in order. */
+	/** The actions of the current step, in order. */
 	get outputs(): readonly Output[] {
 		return this.#outputs;
 	}
@@ -58,13 +58,13 @@ export class Outbox {
 		this.#messages = NO_MESSAGES;
 	}
 
-	/** Tells the application about messages (X20). */
+	/** Reports a direct message or a delivery result to the application. */
 	report(output: MessageOutput): void {
 		if (this.#messages === NO_MESSAGES) this.#messages = [output];
 		else this.#messages.push(output);
 	}
 
-	/** What the current step has brought about messages. */
+	/** The direct messages and delivery results of the current step. */
 	get messages(): readonly MessageOutput[] {
 		return this.#messages;
 	}
@@ -91,7 +91,10 @@ export class Outbox {
 		this.send(to, packet.finish({ crc: false }), 'gossip');
 	}
 
-	/** Piggybacks updates on the packet of a probe and sends it. `own`: the receiver speaks our extensions (X1). */
+	/**
+	 * Piggybacks updates on the packet of a probe and sends it. `own`: the receiver speaks our extensions (X1: extension
+	 * carrier).
+	 */
 	sendWithUpdates(to: Address, packet: PacketWriter, own = false): void {
 		this.piggyback(packet, own);
 		this.send(to, packet.finish({ crc: false }), 'probe');

@@ -1,4 +1,4 @@
-// Whom to probe next (SWIM §4.3): everybody once a round, nobody twice.
+// Tests the probe order (SWIM §4.3): each member exactly once per round.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../random.ts';
@@ -29,12 +29,12 @@ function expectRoundRobin(probes: readonly (number | undefined)[], slots: readon
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 
 describe('SWIM §4.3: round-robin probing', () => {
-	it('has nobody to name when there is nobody, or nobody who is wanted', () => {
+	it('returns undefined when no member is eligible', () => {
 		expect(orderOf(0, 1).next(all, all)).toBeUndefined();
 		expect(orderOf(5, 1).next(all, () => false)).toBeUndefined();
 	});
 
-	it('names every member once a round, so at most 2n - 1 probes lie between two of the same', () => {
+	it('selects every member once per round, at most 2n - 1 probes apart', () => {
 		fc.assert(
 			fc.property(fc.integer({ min: 1, max: 40 }), seeds, (count, seed) => {
 				const order = orderOf(count, seed);
@@ -55,7 +55,7 @@ describe('SWIM §4.3: round-robin probing', () => {
 		expect(rounds[1]).not.toEqual(rounds[2]);
 	});
 
-	it('names a newcomer within the round, at a random place', () => {
+	it('inserts a new member at a random position in the current round', () => {
 		const places = new Set<number>();
 		for (let seed = 0; seed < 60; seed++) {
 			const order = orderOf(16, seed);
@@ -68,7 +68,7 @@ describe('SWIM §4.3: round-robin probing', () => {
 		expect(places.size).toBe(13);
 	});
 
-	it('names everybody else in the round, however many arrive in it', () => {
+	it('selects all existing members in a round, however many join during it', () => {
 		const order = orderOf(16, 3);
 		take(order, 16);
 		const round = [...take(order, 8)];
@@ -77,7 +77,7 @@ describe('SWIM §4.3: round-robin probing', () => {
 		expect(new Set(round).size).toBe(24);
 	});
 
-	it('begins again when the round has doubled, so that those who joined together do not probe alike', () => {
+	it('restarts the round when the member count doubles, so that nodes that joined together use different orders', () => {
 		const seedFirst = Array.from({ length: 40 }, (_, seed) => {
 			const order = orderOf(2, seed);
 			take(order, 1);
@@ -87,7 +87,7 @@ describe('SWIM §4.3: round-robin probing', () => {
 		for (const round of seedFirst) expect(new Set(round).size).toBe(16);
 	});
 
-	it('drops the forgotten, and names a reused slot once a round', () => {
+	it('drops removed members and selects a reused slot once per round', () => {
 		const order = orderOf(8, 9);
 		take(order, 8);
 		const known = (slot: number): boolean => slot !== 3;
@@ -97,7 +97,7 @@ describe('SWIM §4.3: round-robin probing', () => {
 		expectRoundRobin(take(order, 48), [0, 1, 2, 3, 4, 5, 6, 7]);
 	});
 
-	it('passes over the unwanted without losing them', () => {
+	it('skips ineligible members without dropping them', () => {
 		const order = orderOf(6, 2);
 		take(order, 6);
 		expect(take(order, 10, all, (slot) => slot % 2 === 0).every((slot) => slot! % 2 === 0)).toBe(true);

@@ -1,4 +1,4 @@
-// Who is counted, who is muted, and who never is.
+// Tests the counting and muting of hosts that send invalid input.
 
 import { describe, expect, it } from 'vitest';
 import { INJECTOR_ADDRESS, Injector } from '../../../test/support/injector.ts';
@@ -29,8 +29,8 @@ function addMember(table: MemberTable, port: number): void {
 
 const from = (port: number, host = '10.0.0.1') => ({ host, port });
 
-describe('sources of refused input', () => {
-	it('leaves a host unread for a second after too much nonsense within one', () => {
+describe('sources of rejected input', () => {
+	it('mutes a host for a second when it exceeds the rate of invalid packets', () => {
 		const { sources: all } = sources();
 		for (let i = 0; i < 10; i++) all.count(from(1), true, 500);
 		expect(all.mutes(from(1), 500)).toBe(false);
@@ -40,7 +40,7 @@ describe('sources of refused input', () => {
 		expect(all.worst(5)).toEqual([{ host: '10.0.0.1', refused: 12 }]);
 	});
 
-	it('never mutes who stays below the rate, nor for what can be read', () => {
+	it('does not mute a host below the rate, or for decodable packets', () => {
 		const { sources: all } = sources();
 		for (let i = 0; i < 1_000; i++) {
 			all.count(from(1), true, i * 100);
@@ -49,7 +49,7 @@ describe('sources of refused input', () => {
 		}
 	});
 
-	it("never mutes a known member's address, one that became known meanwhile neither", () => {
+	it("never mutes a member's address, even if the member joined after its host was muted", () => {
 		const { sources: all, table, view } = sources();
 		addMember(table, 7946);
 		for (let i = 0; i < 100; i++) all.count(from(7946), true, 0);
@@ -60,7 +60,7 @@ describe('sources of refused input', () => {
 		expect(all.mutes(from(7947), 2)).toBe(false);
 	});
 
-	it('forgets the host that was refused longest ago', () => {
+	it('evicts the least recently rejected host', () => {
 		const { sources: all } = sources(4);
 		for (const host of ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.1', '10.0.0.5'])
 			all.count(from(1, host), true, 0);
@@ -70,7 +70,7 @@ describe('sources of refused input', () => {
 });
 
 describe('a node under a flood', () => {
-	it('counts all of it, tells of a part, and reads the member in whose name it comes', () => {
+	it('counts every packet, limits events, and still accepts packets from the spoofed member', () => {
 		const world = new World({ streams: false });
 		const [node, member] = world.cluster(2);
 		world.until(() => world.complete, 5_000);

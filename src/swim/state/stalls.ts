@@ -1,9 +1,9 @@
-// Notices that this process was not running for a time (X9).
+// Notices that this process was not running for a time (X9: stalls).
 
 import type { Instant } from '../member.ts';
 import type { Context } from './context.ts';
 
-/** A start is over when the process has run on time for this long, because it loads code in several steps. */
+/** Startup ends after this long without a stall, because a process loads code in several steps. */
 const SETTLED_MS = 1_000;
 /** A process that is still late after this time is overloaded, not starting. */
 const LONGEST_START_MS = 30_000;
@@ -11,7 +11,7 @@ const LONGEST_START_MS = 30_000;
 export class Stalls {
 	readonly #context: Context;
 	private startedAt: Instant = 0;
-	/** A stall that begins earlier belongs to the start. */
+	/** Stalls that begin before this time count as startup. */
 	private startedUpAt: Instant = 0;
 	/** How long the first timer had been due before this step. */
 	timersLateMs = 0;
@@ -29,7 +29,7 @@ export class Stalls {
 
 	/**
 	 * How late this step is, if that is more than one period; otherwise 0. Acks may have been missed in that time, so
-	 * nothing may be concluded from their absence. A slow start is no stall to report.
+	 * nothing may be concluded from their absence. Stalls during startup emit no event.
 	 */
 	notice(lastStepAt: Instant): number {
 		const { now, timers, config, counters, outbox } = this.#context;

@@ -1,4 +1,4 @@
-// The alarm clock: one deadline out of many timers, served in a fixed order.
+// Tests the timer table: earliest deadline and firing order.
 import { describe, expect, it } from 'vitest';
 import { Timer, Timers } from './timers.ts';
 
@@ -29,7 +29,7 @@ describe('Timers', () => {
 		expect(timers.deadline).toBe(900);
 	});
 
-	it('gives nothing before its time, and each timer once', () => {
+	it('returns each timer once, and only when it is due', () => {
 		const timers = new Timers();
 		timers.set(Timer.gossip, 10);
 		expect(timers.takeDue(9.999)).toBeUndefined();
@@ -38,7 +38,7 @@ describe('Timers', () => {
 		expect(timers.at(Timer.gossip)).toBe(NEVER);
 	});
 
-	it('serves what is due by time, then in the order of the table', () => {
+	it('orders due timers by deadline, then by table position', () => {
 		const timers = new Timers();
 		const all = Object.values(Timer);
 		for (const timer of [...all].reverse()) timers.set(timer, 50);

@@ -1,4 +1,4 @@
-// What is remembered of the forgotten (X5).
+// Tests the tombstones of removed members.
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../bytes.ts';
 import { State } from '../member.ts';
@@ -7,8 +7,8 @@ import { Tombstones } from './tombstones.ts';
 const DAY_MS = 86_400_000;
 const a = utf8('a');
 
-describe('X5: silent tombstones', () => {
-	it.each([State.dead, State.left])('in state %i refuse an alive up to their incarnation', (state) => {
+describe('silent tombstones', () => {
+	it.each([State.dead, State.left])('in state %i reject alive messages up to their incarnation', (state) => {
 		const tombstones = new Tombstones(10, DAY_MS);
 		tombstones.add(a, 5, state, 0);
 		expect(tombstones.refusing(a, 4, 1)).toBe(5);
@@ -17,7 +17,7 @@ describe('X5: silent tombstones', () => {
 		expect(tombstones.refusing(utf8('b'), 4, 1)).toBeUndefined();
 	});
 
-	it('end after their time, which hearing the same again does not renew', () => {
+	it('expire on time even if the same update is received again', () => {
 		const tombstones = new Tombstones(10, DAY_MS);
 		tombstones.add(a, 5, State.dead, 0);
 		tombstones.add(a, 5, State.dead, DAY_MS / 2);
@@ -26,7 +26,7 @@ describe('X5: silent tombstones', () => {
 		expect(tombstones.refusing(a, 5, DAY_MS)).toBeUndefined();
 	});
 
-	it('are replaced by newer news only', () => {
+	it('are replaced by newer updates only', () => {
 		const tombstones = new Tombstones(10, DAY_MS);
 		tombstones.add(a, 5, State.dead, 0);
 		tombstones.add(a, 5, State.left, 0);
@@ -36,7 +36,7 @@ describe('X5: silent tombstones', () => {
 		expect(tombstones.size).toBe(1);
 	});
 
-	it('are lifted when the name lives again', () => {
+	it('are removed when the member is alive again', () => {
 		const tombstones = new Tombstones(10, DAY_MS);
 		tombstones.add(a, 5, State.dead, 0);
 		tombstones.remove(a);
@@ -44,7 +44,7 @@ describe('X5: silent tombstones', () => {
 		expect(tombstones.size).toBe(0);
 	});
 
-	it('are bounded: the oldest leaves first', () => {
+	it('are bounded: the oldest is evicted first', () => {
 		const tombstones = new Tombstones(100, DAY_MS);
 		for (let i = 0; i < 1_000; i++) tombstones.add(utf8(`m${i}`), 1, State.dead, i);
 		expect(tombstones.size).toBe(100);
@@ -52,14 +52,14 @@ describe('X5: silent tombstones', () => {
 		expect(tombstones.refusing(utf8('m900'), 1, 1_000)).toBe(1);
 	});
 
-	it('make room of the expired with each new one', () => {
+	it('are purged after expiry when a new one is added', () => {
 		const tombstones = new Tombstones(100, 1_000);
 		for (let i = 0; i < 50; i++) tombstones.add(utf8(`m${i}`), 1, State.dead, 0);
 		tombstones.add(a, 1, State.dead, 1_000);
 		expect(tombstones.size).toBe(1);
 	});
 
-	it('with room for none keep none', () => {
+	it('are not stored when the limit is 0', () => {
 		const tombstones = new Tombstones(0, DAY_MS);
 		tombstones.add(a, 5, State.dead, 0);
 		expect(tombstones.size).toBe(0);

@@ -1,5 +1,4 @@
-// Tombstones of members that are no longer in the table. They reject old updates, which would bring the members back
-// (X5).
+// Tombstones of members that are no longer in the table. They reject old updates, which would bring the members back (rule X5).
 
 import { type Instant, State, supersedes } from '../member.ts';
 import { xxHash32 } from '../xxhash32.ts';
@@ -13,8 +12,8 @@ interface Tombstone {
 const SECOND_SEED = 0x9e3779b9;
 
 /**
- * Keyed by a 53-bit hash of the name, oldest first; limited in number and age. Hearing of the same death again does
- * not extend its age.
+ * Keyed by a 53-bit hash of the name, oldest first; limited in number and age. A repeated dead message does not extend
+ * a tombstone's lifetime.
  */
 export class Tombstones {
 	private readonly byName = new Map<number, Tombstone>();

@@ -1,4 +1,4 @@
-// When most members are hearsay, those who have answered are not crowded out; otherwise nobody is preferred.
+// Tests that verified members have priority only while the table is flooded with unverified ones.
 
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../bytes.ts';
@@ -32,8 +32,8 @@ function crowdOf(members: number): { crowd: VerifiedMembers; table: MemberTable;
 	};
 }
 
-describe('a crowd', () => {
-	it('is none while members answer, however few have been asked', () => {
+describe('flood protection', () => {
+	it('stays off while probed members respond, however few have been probed', () => {
 		const { crowd, answers } = crowdOf(1_000);
 		for (let slot = 0; slot < 10; slot++) {
 			answers(slot);
@@ -43,7 +43,7 @@ describe('a crowd', () => {
 		expect(crowd.trusts(999)).toBe(true);
 	});
 
-	it('gives every second turn to those who have answered, one after the other', () => {
+	it('gives every second probe to verified members, round-robin', () => {
 		const { crowd, answers } = crowdOf(100);
 		for (const slot of [1, 2, 3]) answers(slot);
 		for (let slot = 50; slot < 60; slot++) crowd.failed(slot);
@@ -53,7 +53,7 @@ describe('a crowd', () => {
 		expect([1, 50].map((slot) => crowd.trusts(slot))).toEqual([true, false]);
 	});
 
-	it('passes over those who are dead or forgotten, and counts a slot that was given to another as hearsay', () => {
+	it('skips dead and removed members, and treats a reused slot as unverified', () => {
 		const { crowd, table, answers } = crowdOf(100);
 		for (const slot of [1, 2, 3]) answers(slot);
 		for (let slot = 50; slot < 60; slot++) crowd.failed(slot);
@@ -64,7 +64,7 @@ describe('a crowd', () => {
 		expect([crowd.nextToProbe(), crowd.nextToProbe(), crowd.nextToProbe()]).toEqual([undefined, undefined, undefined]);
 	});
 
-	it('is over when newcomers answer again, or when hearsay is the lesser part', () => {
+	it('ends when new members respond again or unverified members are a minority', () => {
 		const { crowd, answers } = crowdOf(40);
 		for (let slot = 30; slot < 34; slot++) crowd.failed(slot);
 		expect(crowd.isFlooded).toBe(true);

@@ -1,4 +1,4 @@
-// The view digest (X2): sums that depend on what is known, and on nothing else.
+// Tests that the view digest depends only on the member records.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ipBytes } from '../address.ts';
@@ -25,7 +25,7 @@ const member = fc.record({
 	incarnation: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
 });
 
-describe('X2: the view digest', () => {
+describe('the view digest', () => {
 	it('is the sum of the hashes of name, 0, incarnation, mapped address, port and Meta', () => {
 		const record = Buffer.concat([
 			Buffer.from('node-1\0'),
@@ -39,7 +39,7 @@ describe('X2: the view digest', () => {
 		expect(sums.digest).toEqual({ a: xxHash32(record), b: xxHash32(record, 0x9e3779b9) });
 	});
 
-	it('does not know the order of arrival', () => {
+	it('does not depend on insertion order', () => {
 		fc.assert(
 			fc.property(
 				fc
@@ -58,7 +58,7 @@ describe('X2: the view digest', () => {
 		);
 	});
 
-	it('forgets what was removed', () => {
+	it('excludes removed members', () => {
 		fc.assert(
 			fc.property(fc.array(member, { maxLength: 6 }), member, (members, gone) => {
 				const sums = new DigestSums();
@@ -115,7 +115,7 @@ describe('X2: the view digest', () => {
 		expect(sums.digest).toEqual({ a, b });
 	});
 
-	it('takes names and Meta longer than its first scratch', () => {
+	it('handles names and Meta larger than the initial scratch buffer', () => {
 		const long = identity('x'.repeat(3_000), '10.0.0.1', 1, 'y'.repeat(3_000));
 		const sums = new DigestSums();
 		sums.add(long, 1);

@@ -1,4 +1,4 @@
-// The view digest (X2): two sums over the live members, by which two nodes can tell whether their views are equal.
+// The view digest (rule X2): two sums over the live members, by which two nodes can tell whether their views are equal.
 
 import type { ViewDigest } from '../message.ts';
 import { xxHash32 } from '../xxhash32.ts';
