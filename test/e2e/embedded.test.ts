@@ -1,4 +1,4 @@
-// A node inside a service, as its operator sees it: the commands, and the dashboard in Chromium.
+// The CLI and the dashboard against a node that is embedded in a service.
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -66,19 +66,19 @@ describe('the commands', () => {
 		['ring --diff --json', /"differing":\[\]/],
 		['doctor --peer api-2 --only udp-out,config', /udp-out +1 of 1 answer/],
 		['doctor --only views', /views .*not asked: api-2 \(no status address; .* --addr http:/],
-	])('%s answers', async (line, expected) => {
+	])('%s succeeds', async (line, expected) => {
 		const { code, out, err } = await ask(line);
 		expect([out, err, code]).toEqual([expect.stringMatching(expected), expect.any(String), 0]);
 	});
 
-	it.runIf(hasTools('monitor of a node inside a service', 'tmux', 'bash'))('monitor shows it live', async () => {
+	it.runIf(hasTools('monitor of a node inside a service', 'tmux', 'bash'))('monitor shows the live state', async () => {
 		const binary = join(import.meta.dirname, '../../dist/agent/longbow-mesh.js');
 		const screen = openScreen([process.execPath, binary, 'monitor', '--addr', addr]);
 		closers.push(() => screen.close());
 		await screen.shows(/^ All 2 members are alive\./m);
 	});
 
-	it('use TLS, and the login of the service', async () => {
+	it('support TLS, and report when the service requires a login', async () => {
 		const untrusted = await ask('members', secure);
 		expect(untrusted.err).toContain('--tls-ca');
 		expect((await ask(`members --tls-ca ${join(folder, 'cert.pem')}`, secure)).out).toContain('api-2');
@@ -104,7 +104,7 @@ describe('the commands', () => {
 });
 
 describe.runIf(hasChromium)('the dashboard', () => {
-	it('works under the path of the service, and asks nobody else', async () => {
+	it('works under the path of the service without third-party requests', async () => {
 		const browser = await openBrowser();
 		closers.push(() => browser.close());
 		const { page, problems, foreign } = await visit(browser, addr);

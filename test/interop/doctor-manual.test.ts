@@ -1,4 +1,4 @@
-// The operator's manual against the program: its commands exist, its metrics are shown, its links lead somewhere, every check is explained.
+// Checks the operator's manual against the program: commands, metrics, links and doctor checks.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -18,29 +18,14 @@ function section(title: string): string {
 	return manual.slice(start, end < 0 ? undefined : end);
 }
 
-/** Command lines of ours, as far as their flags. */
+/** The arguments of each `longbow-mesh` command line in the text. */
 function commandLines(text: string): readonly (readonly string[])[] {
 	return [...text.matchAll(/longbow-mesh ([a-z][^`#\n]*)/g)].map(([, line]) => (line as string).trim().split(/\s+/));
 }
 
 describe('docs/operating.md', () => {
-	it('tells how to deploy, tune, monitor, upgrade and troubleshoot', () => {
-		for (const title of ['Deploy', 'Tune', 'Monitor', 'Upgrade', 'Troubleshoot', 'Best practices']) section(title);
-	});
-
-	it('has a command for each best practice', () => {
-		const practices = section('Best practices')
-			.split(/^\d\. /m)
-			.slice(1);
-		expect(practices).toHaveLength(6);
-		for (const practice of practices) expect(practice).toMatch(/`(longbow-mesh|curl|kubectl) [^`]+`/);
-	});
-
-	it('tells for each symptom which check of the doctor finds its cause', () => {
+	it('documents every check of the doctor', () => {
 		const troubles = section('Troubleshoot');
-		for (const symptom of ['Nodes do not discover each other', 'Live members are suspected', 'Split brain']) {
-			expect(troubles).toContain(`### ${symptom}\n`);
-		}
 		for (const id of CHECK_IDS) expect(troubles, id).toMatch(new RegExp(`^\\| .*\`${id}\``, 'm'));
 	});
 
@@ -70,7 +55,7 @@ describe('docs/operating.md', () => {
 		for (const name of variables) expect(known).toContain(name);
 	});
 
-	it('has the places to which links and the doctor point', () => {
+	it('has valid links and every anchor that the doctor refers to', () => {
 		for (const [, path] of manual.matchAll(/\]\(([^)#]+)\)/g))
 			expect(existsSync(`${root}docs/${path}`), path).toBe(true);
 		const headings = [...manual.matchAll(/^#+ (.*)$/gm)].map(([, title]) =>

@@ -1,4 +1,4 @@
-// A node inside a service: its pages under a path of the server that the service has.
+// The HTTP handler of an embedded node, mounted under a path of the service's own server.
 
 import type { Server } from 'node:http';
 import { AggregatorRegistry, Registry } from 'prom-client';
@@ -28,7 +28,7 @@ async function pair(): Promise<Mesh> {
 }
 
 describe.each(names.filter((name) => present || name === 'node:http' || name === 'hono'))('in %s', (name) => {
-	it('answers everything that an agent does, beside the routes of the service', async () => {
+	it("serves the agent's routes alongside those of the service", async () => {
 		const mesh = await pair();
 		server = await SERVERS[name](createHandler(mesh));
 		const origin = await listen(server);
@@ -47,7 +47,7 @@ describe.each(names.filter((name) => present || name === 'node:http' || name ===
 		expect(change.status).toBe(405);
 	});
 
-	it('serves the dashboard with all that it loads', async () => {
+	it('serves the dashboard and its assets', async () => {
 		server = await SERVERS[name](createHandler(await start('a')));
 		const origin = await listen(server);
 		const page = await fetch(`${origin}${PATH}`, { headers: { accept: 'text/html' } });
@@ -113,21 +113,24 @@ it("prom-client's cluster aggregator counts each member once and adds up counter
 		expect(page).toContain(`\n${line}\n`);
 });
 
-it.runIf(hasTools('the metrics of a node inside a service', 'prometheus'))('a real Prometheus scrapes it', async () => {
-	server = await SERVERS['node:http'](createHandler(await pair()));
-	const target = new URL(await listen(server)).host;
-	const prometheus = await startPrometheus([target], `${PATH}/metrics`);
-	try {
-		// Prometheus looks for its targets 5 s after its start, and not before.
-		const patience = { timeout: 25_000, interval: 250 };
-		await expect.poll(() => prometheus.query('gossip_active_members'), patience).toEqual({ [target]: 2 });
-		expect(await prometheus.query('up')).toEqual({ [target]: 1 });
-	} finally {
-		await prometheus.end();
-	}
-});
+it.runIf(hasTools('the metrics of a node inside a service', 'prometheus'))(
+	'a real Prometheus scrapes an embedded node',
+	async () => {
+		server = await SERVERS['node:http'](createHandler(await pair()));
+		const target = new URL(await listen(server)).host;
+		const prometheus = await startPrometheus([target], `${PATH}/metrics`);
+		try {
+			// Prometheus starts scraping 5 s after its start.
+			const patience = { timeout: 25_000, interval: 250 };
+			await expect.poll(() => prometheus.query('gossip_active_members'), patience).toEqual({ [target]: 2 });
+			expect(await prometheus.query('up')).toEqual({ [target]: 1 });
+		} finally {
+			await prometheus.end();
+		}
+	},
+);
 
-it('asks the doctor, who leaves out what only an agent has', async () => {
+it('the doctor of an embedded node skips agent-only checks', async () => {
 	server = await SERVERS['node:http'](createHandler(await pair()));
 	const report = await (await fetch(`${await listen(server)}${PATH}/api/v1/doctor`)).json();
 	const results = Object.fromEntries(
@@ -144,7 +147,7 @@ it('shows the advice of the doctor as options', async () => {
 	expect(await response.text()).toContain("createMesh({ seeds: ['<host>:7946'] })");
 });
 
-it('explains with the options of its code what an agent sets by variables', async () => {
+it('advice for an embedded node names createMesh options instead of environment variables', async () => {
 	const first = await start('a');
 	const second = await start('a', { seeds: [at(first)] });
 	await expect.poll(() => [first, second].some(({ readiness }) => /name/.test(readiness.reasons.join()))).toBe(true);

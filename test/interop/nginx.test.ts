@@ -20,7 +20,7 @@ afterEach(async () => {
 	for (const close of closers.splice(0).reverse()) await close();
 });
 
-/** Starts nginx with the block of the manual in front of that origin. Resolves to its own. */
+/** Starts nginx as a proxy for `origin`, with the configuration from the manual. Resolves to the proxy's origin. */
 async function startNginx(origin: string): Promise<string> {
 	const manual = readFileSync(join(import.meta.dirname, '../../docs/operating.md'), 'utf8');
 	const [, location = ''] = /^```nginx\n(.*?)^```$/ms.exec(manual) ?? [];
@@ -54,7 +54,7 @@ async function startNginx(origin: string): Promise<string> {
 }
 
 describeWith('nginx', 'behind nginx', () => {
-	it.runIf(hasChromium)('the dashboard works under another path, live and with the doctor', async () => {
+	it.runIf(hasChromium)('the dashboard, its live stream and the doctor work under a path prefix', async () => {
 		const mesh = await start('a');
 		await agree([mesh, await start('b', { seeds: [at(mesh)] })], 'a b');
 		const server = createServer(createHandler(mesh));

@@ -1,4 +1,4 @@
-// The mesh that the golden outputs of the CLI show: six members as longbow-07 sees them at one moment, behind a real Flight server.
+// Fixture for the CLI's golden files: six members as seen by longbow-07, behind a real Flight server.
 
 import type { Message } from '../../../src/mesh/index.ts';
 import { createRingFollower } from '../../../src/ring/index.ts';
@@ -7,10 +7,10 @@ import { createFlightServer, type FlightServer, type FlightServerOptions } from 
 import type { Member, MeshEvent } from '../../../src/swim/index.ts';
 import { type TestSource, testMember, testSource, WALL_OFFSET_MS } from '../../support/status-source.ts';
 
-/** When all is looked at. */
+/** The fixed current time. */
 export const NOW_MS: number = WALL_OFFSET_MS + 101_900;
 const NOW = 101_900;
-/** Seconds since 2020: they have run for six days and four hours. */
+/** Start time of the members in seconds since 2020: six days and four hours ago. */
 const STARTED = Math.floor((NOW_MS - Date.UTC(2020, 0, 1)) / 1_000) - (6 * 24 + 4) * 3_600;
 
 const SELF = 'longbow-07';
@@ -44,29 +44,29 @@ function mesh(): TestSource {
 	const source = testSource([...MEMBERS]);
 	const { ring, follow } = createRingFollower();
 	const events: MeshEvent[] = [];
-	const told = (event: object): void => void events.push({ ...event, seq: events.length + 1 } as MeshEvent);
+	const emit = (event: object): void => void events.push({ ...event, seq: events.length + 1 } as MeshEvent);
 	for (const each of MEMBERS) {
 		const why = { code: each.name === SELF ? 'started' : 'heard' };
-		told({ type: 'state', at: 90_000, member: { ...each, state: 'alive' }, from: 'none', to: 'alive', why });
+		emit({ type: 'state', at: 90_000, member: { ...each, state: 'alive' }, from: 'none', to: 'alive', why });
 	}
 	const of = (name: string): Member => MEMBERS.find((each) => each.name === name) as Member;
-	told({ type: 'refuted', at: 92_000, by: 'longbow-03', incarnation: STARTED + 1 });
+	emit({ type: 'refuted', at: 92_000, by: 'longbow-03', incarnation: STARTED + 1 });
 	const dead = { code: 'not-refuted', suspectedAt: NOW - 46_000, confirmedBy: [SELF, 'longbow-03'] };
-	told({ type: 'state', at: NOW - 41_000, member: of('longbow-09'), from: 'suspect', to: 'dead', why: dead });
-	told({ type: 'state', at: NOW - 60_000, member: of('longbow-12'), from: 'alive', to: 'left', why: { code: 'left' } });
+	emit({ type: 'state', at: NOW - 41_000, member: of('longbow-09'), from: 'suspect', to: 'dead', why: dead });
+	emit({ type: 'state', at: NOW - 60_000, member: of('longbow-12'), from: 'alive', to: 'left', why: { code: 'left' } });
 	const helpers = [
 		{ name: 'longbow-03', answer: 'nack' },
 		{ name: 'longbow-11', answer: undefined },
 	];
-	// A trouble that is over: it was declared dead, and refuted.
+	// A past incident: the member was declared dead and refuted.
 	const back = { ...of('longbow-11'), changedAt: 58_500 };
 	const heard = { code: 'heard', by: 'longbow-09' };
 	const expired = { code: 'not-refuted', suspectedAt: 50_000, confirmedBy: ['longbow-09', SELF] };
-	told({ type: 'state', at: 50_000, member: back, from: 'alive', to: 'suspect', why: heard, deadAt: 55_000 });
-	told({ type: 'state', at: 55_000, member: back, from: 'suspect', to: 'dead', why: expired });
-	told({ type: 'state', at: 58_500, member: back, from: 'dead', to: 'alive', why: { code: 'refuted' } });
+	emit({ type: 'state', at: 50_000, member: back, from: 'alive', to: 'suspect', why: heard, deadAt: 55_000 });
+	emit({ type: 'state', at: 55_000, member: back, from: 'suspect', to: 'dead', why: expired });
+	emit({ type: 'state', at: 58_500, member: back, from: 'dead', to: 'alive', why: { code: 'refuted' } });
 	const probe = { member: 'longbow-17', seqNo: 48_112, sentAt: 99_804, answer: 'none', helpers, stream: false };
-	told({ type: 'probe', at: 100_004, ...probe, lastAckAt: 99_412, lastRttMs: 0.9 });
+	emit({ type: 'probe', at: 100_004, ...probe, lastAckAt: 99_412, lastRttMs: 0.9 });
 	const failed = {
 		code: 'probe-failed',
 		sentAt: 99_804,
@@ -75,8 +75,8 @@ function mesh(): TestSource {
 		stream: false,
 	};
 	const suspect = of('longbow-17');
-	told({ type: 'state', at: 100_004, member: suspect, from: 'alive', to: 'suspect', why: failed, deadAt: 130_004 });
-	told({ type: 'confirmed', at: 100_310, member: suspect, by: 'longbow-03', deadAt: DEAD_AT });
+	emit({ type: 'state', at: 100_004, member: suspect, from: 'alive', to: 'suspect', why: failed, deadAt: 130_004 });
+	emit({ type: 'confirmed', at: 100_310, member: suspect, by: 'longbow-03', deadAt: DEAD_AT });
 	for (const event of events) {
 		follow(event);
 		source.emit(event);
@@ -99,7 +99,7 @@ function mesh(): TestSource {
 	});
 }
 
-/** A visit of the doctor, as the agent would report it. */
+/** A fixed doctor report. */
 const REPORT: DoctorReport = {
 	schema: 1,
 	self: SELF,
@@ -194,7 +194,7 @@ const FACTS = {
 	label: 'prod-eu-1',
 };
 
-/** On a free port of loopback. */
+/** Serves the fixture on a free loopback port. */
 export function openMesh(): Promise<FlightServer> {
 	const addresses = ['10.42.0.3:7946', '10.42.0.9:7946'].map((text) => ({
 		host: text.split(':')[0] ?? '',

@@ -1,4 +1,4 @@
-// What the commands print that need no agent: on a terminal and elsewhere, for people and as JSON.
+// Golden output of the commands that need no agent: on a terminal and piped, as text and as JSON.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,8 +18,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const config = join(folder, 'mesh.yaml');
 writeFileSync(config, 'nodeId: n1\ngossip:\n  port: 7950\n  discovery:\n    staticPeers: [a:1]\n');
 
-/** What differs from machine to machine, from run to run, and from one version of the protocol to the next. */
-function steady(text: string): string {
+/** Masks values that depend on the machine, the run or the protocol version. */
+function normalize(text: string): string {
 	const { node } = process.versions;
 	return text
 		.replace(/\r\\e\[K[^\r\n]*/g, '')
@@ -30,7 +30,7 @@ function steady(text: string): string {
 		.replaceAll(`"platform":"${process.platform}","arch":"${process.arch}"`, '"platform":"<platform>"');
 }
 
-/** Figures that a simulation measures, and the columns that follow from them; of JSON documents keys and kinds alone. */
+/** Masks simulation results and column widths, and reduces JSON to its keys and types. */
 function withoutFigures(text: string): string {
 	return text
 		.split('\n')
@@ -43,10 +43,10 @@ function withoutFigures(text: string): string {
 		.join('\n');
 }
 
-/** With its unit; not those of colours. */
+/** Matches a number with its unit, except in colour codes. */
 const FIGURE = /(?<!\\e\[[\d;]*)\d[\d,.:]*(?:m?s\b)?/g;
 
-/** Keys and kinds of values, of lists the first item. */
+/** The keys and value types of a document. Arrays are reduced to their first item. */
 function shape(value: unknown): string {
 	if (Array.isArray(value)) return value.length === 0 ? '[]' : `[${shape(value[0])}]`;
 	if (value === null || typeof value !== 'object') return value === null ? 'null' : typeof value;
@@ -65,12 +65,12 @@ async function transcript(line: string): Promise<string> {
 		const ran = await run(each.split(' '), { isTTY });
 		runs.push(shown(`longbow-mesh ${each}${isTTY ? '   # on a terminal' : ''}`, ran));
 	}
-	return steady(runs.join('\n'));
+	return normalize(runs.join('\n'));
 }
 
 const SIM = `sim --nodes 5 --for 5s --seed 7 --weather calm --crash n3@1s`;
 
-/** A table of commands that stands for all: words, members, files, short and repeated flags, quotes. */
+/** Sample commands that cover every kind of completion: words, members, files, short and repeated flags, quotes. */
 const SAMPLE: readonly Command[] = [
 	{
 		name: 'look',
@@ -133,7 +133,7 @@ describe('commands', () => {
 		const pages = [[], ...COMMANDS.map(({ name }) => ['help', name])].map(async (argv) =>
 			shown(['longbow-mesh', ...argv].join(' '), await run(argv)),
 		);
-		// The flags of every command are shown once.
+		// The common flags are shown only once.
 		const [overview, first, ...rest] = await Promise.all(pages);
 		const shorter = rest.map((page) => page.replace(/(flags of every command\n)[\s\S]*?\n\n/, '$1  …\n\n'));
 		await expectGolden('help', [overview, first, ...shorter].join('\n'));
