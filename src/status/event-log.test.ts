@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { testMember, testSource } from '../../test/support/status-source.ts';
 import type { MeshEvent } from '../swim/index.ts';
 import { EVENT_LOG_LIMIT, EventLog } from './event-log.ts';
-import { eventPage } from './event-object.ts';
+import { eventPage } from './json/event-object.ts';
 
 function suspected(seq: number): MeshEvent {
 	const member = testMember('b', { state: 'suspect' });

@@ -1,20 +1,34 @@
 // status: the data that all views (CLI, APIs, metrics, dashboard) show.
-export type { Asked } from './asked.ts';
-export { LIKELY_CODES, type LikelyCode, type NextStep } from './causes/likely.ts';
-export { SELF_CODES, type SelfCode } from './causes/self.ts';
-export { type Clock, clock } from './clock.ts';
-export { closestMatch } from './closest-match.ts';
-export { digestText } from './digest-text.ts';
-export { type DiscoveryObject, discoveryObject, type ProviderHealth } from './discovery-object.ts';
-export { durationText } from './duration.ts';
+
 export { EventLog } from './event-log.ts';
-export { type EventObject, type EventPage, eventObject, eventPage, tellEvent } from './event-object.ts';
-export { Evidence, type EvidenceView } from './evidence.ts';
-export { accuserOf, type ExplainContext, explainWhy } from './explain.ts';
-export { changeOf, fold } from './fold.ts';
-export { healthWord, type NodeHealth, nodeHealth } from './health.ts';
-export { ignored, REFUSAL } from './ignored.ts';
-export { type InfoObject, infoObject, type ProcessFacts } from './info-object.ts';
+export { type Clock, clock } from './format/clock.ts';
+export { closestMatch } from './format/closest-match.ts';
+export { digestText } from './format/digest-text.ts';
+export { durationText } from './format/duration.ts';
+export { parseRfc3339, rfc3339 } from './format/rfc3339.ts';
+export { asOption, asVariable, exactDuration, type Setting, type SettingFormat } from './format/settings.ts';
+export {
+	ageText,
+	agoText,
+	countText,
+	leftText,
+	msText,
+	percentText,
+	plural,
+	rateText,
+	roughPercent,
+	spanText,
+	wholeSecond,
+} from './format/units.ts';
+export { type DiscoveryObject, discoveryObject, type ProviderHealth } from './json/discovery-object.ts';
+export { type EventObject, type EventPage, eventObject, eventPage, tellEvent } from './json/event-object.ts';
+export { healthWord, type NodeHealth, nodeHealth } from './json/health.ts';
+export { type InfoObject, infoObject, type ProcessFacts } from './json/info-object.ts';
+export { changeableTags, type MemberObject, memberObject, memberObjects, userTags } from './json/member-object.ts';
+export { type RingDifference, type RingObject, type RingOwner, ringObject } from './json/ring-object.ts';
+export { countStates, type MeshSummary, meshSummary } from './json/summary.ts';
+export { type MemberView, memberView, type ViewsObject, viewsObject } from './json/views-object.ts';
+export { changeOf, fold } from './live/fold.ts';
 export type {
 	LiveBeat,
 	LiveChange,
@@ -31,14 +45,11 @@ export type {
 	LiveSplit,
 	LiveViews,
 	WallMs,
-} from './live.ts';
-export { LiveHistory, type LiveHistoryView } from './live-history.ts';
-export { LIVE_LIMITS, type LiveBytes } from './live-limits.ts';
-export type { LiveAbout } from './live-parts.ts';
-export { type LiveCursor, type LiveNews, LiveView } from './live-view.ts';
-export { changeableTags, type MemberObject, memberObject, memberObjects, userTags } from './member-object.ts';
-export { NodeStatus } from './node-status.ts';
-export { lostTogether } from './outage.ts';
+} from './live/live.ts';
+export { LiveHistory, type LiveHistoryView } from './live/live-history.ts';
+export { LIVE_LIMITS, type LiveBytes } from './live/live-limits.ts';
+export type { LiveAbout } from './live/live-parts.ts';
+export { type LiveCursor, type LiveNews, LiveView } from './live/live-view.ts';
 export {
 	type LivePlayback,
 	PLAYBACK_SPEEDS,
@@ -46,30 +57,9 @@ export {
 	type PlaybackDiffering,
 	type PlaybackDocument,
 	type PlaybackMark,
-} from './playback.ts';
-export { MARKS, markRttMs, type ProbeFigures, probeFigures, probeMark } from './probe-mark.ts';
-export { problems, worstFirst, worstMember } from './problems.ts';
-export { median, quantile } from './quantile.ts';
-export type { Rejection, RejectionsView } from './rejections.ts';
-export { parseRfc3339, rfc3339 } from './rfc3339.ts';
-export { type RingDifference, type RingObject, type RingOwner, ringObject } from './ring-object.ts';
-export { asOption, asVariable, exactDuration, type Setting, type SettingFormat } from './settings.ts';
-export type { StatusSource } from './source.ts';
-export { countStates, type MeshSummary, meshSummary } from './summary.ts';
-export type { TimelineKind } from './timeline.ts';
-export {
-	ageText,
-	agoText,
-	countText,
-	leftText,
-	msText,
-	percentText,
-	plural,
-	rateText,
-	roughPercent,
-	spanText,
-	wholeSecond,
-} from './units.ts';
+} from './live/playback.ts';
+export { MARKS, markRttMs, type ProbeFigures, probeFigures, probeMark } from './live/probe-mark.ts';
+export { problems, worstFirst, worstMember } from './live/problems.ts';
 export {
 	oddViews,
 	type Part,
@@ -78,9 +68,20 @@ export {
 	type VerdictContext,
 	type VerdictKind,
 	verdictOf,
-} from './verdict.ts';
+} from './live/verdict.ts';
+export { NodeStatus } from './node-status.ts';
+export { median, quantile } from './quantile.ts';
+export type { StatusSource } from './source.ts';
 export type { OtherView, ViewsSummary } from './views.ts';
-export { type MemberView, memberView, type ViewsObject, viewsObject } from './views-object.ts';
+export type { Asked } from './why/asked.ts';
+export { LIKELY_CODES, type LikelyCode, type NextStep } from './why/causes/likely.ts';
+export { SELF_CODES, type SelfCode } from './why/causes/self.ts';
+export { Evidence, type EvidenceView } from './why/evidence.ts';
+export { accuserOf, type ExplainContext, explainWhy } from './why/explain.ts';
+export { ignored, REFUSAL } from './why/ignored.ts';
+export { lostTogether } from './why/outage.ts';
+export type { Rejection, RejectionsView } from './why/rejections.ts';
+export type { TimelineKind } from './why/timeline.ts';
 export {
 	type LostProbe,
 	type Observer,
@@ -88,4 +89,4 @@ export {
 	type WhyDocument,
 	whyDocument,
 	withSettingsAs,
-} from './why.ts';
+} from './why/why.ts';

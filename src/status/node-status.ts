@@ -3,10 +3,10 @@
 import { createRingFollower, type HashRing } from '../ring/index.ts';
 import type { Instant, Memberlist, MeshEvent } from '../swim/index.ts';
 import { EventLog } from './event-log.ts';
-import { Evidence } from './evidence.ts';
-import { LiveHistory } from './live-history.ts';
+import { LiveHistory } from './live/live-history.ts';
 import type { StatusSource } from './source.ts';
 import { Views } from './views.ts';
+import { Evidence } from './why/evidence.ts';
 
 export interface NodeStatusParts {
 	/** A running machine, or the state that a journal recorded. */

@@ -12,9 +12,9 @@ import type {
 	ViewDigest,
 } from '../swim/index.ts';
 import type { EventLogView } from './event-log.ts';
-import type { EvidenceView } from './evidence.ts';
-import type { LiveHistoryView } from './live-history.ts';
+import type { LiveHistoryView } from './live/live-history.ts';
 import type { HeardView, ViewsSummary } from './views.ts';
+import type { EvidenceView } from './why/evidence.ts';
 
 /** The status of a node, read-only and always current. */
 export interface StatusSource {

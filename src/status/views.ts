@@ -1,7 +1,7 @@
 // Compares the view digests that members send in their acks with the digest of this node.
 
 import type { Instant, Member, ViewDigest } from '../swim/index.ts';
-import { digestText } from './digest-text.ts';
+import { digestText } from './format/digest-text.ts';
 
 interface Heard {
 	digest: ViewDigest;

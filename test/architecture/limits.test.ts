@@ -10,7 +10,7 @@ import { SERVER_OPTIONS as FLIGHT_OPTIONS } from '../../src/serve/flight/grpc-se
 import { MAX_VIEWERS } from '../../src/serve/http/live.ts';
 import { MAX_CONNECTIONS, SERVER_OPTIONS } from '../../src/serve/http/server.ts';
 import { EVENT_LOG_LIMIT } from '../../src/status/event-log.ts';
-import { EVIDENCE_LIMITS } from '../../src/status/evidence.ts';
+import { EVIDENCE_LIMITS } from '../../src/status/why/evidence.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
 import { WIRE_LIMITS } from '../../src/wire/index.ts';
 

@@ -28,6 +28,6 @@ it('marks guesses as likely, and facts not', () => {
 
 it('has a test for every code', () => {
 	const simulated = ['why', 'why-name', 'why-network'].map((name) => `test/simulation/${name}.test.ts`);
-	const text = [...simulated, 'src/status/evidence.test.ts'].map(read).join('');
+	const text = [...simulated, 'src/status/why/evidence.test.ts'].map(read).join('');
 	expect(codes.filter((code) => !text.includes(`'${code}'`))).toEqual([]);
 });

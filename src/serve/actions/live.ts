@@ -1,4 +1,4 @@
-// Streams the live documents of a node: a snapshot, then changes. See `status/live.ts`.
+// Streams the live documents of a node: a snapshot, then changes. See `status/live/live.ts`.
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { type LiveAbout, type LiveBeat, type LiveNews, LiveView, type StatusSource } from '../../status/index.ts';

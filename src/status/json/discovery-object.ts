@@ -1,0 +1,55 @@
+// Discovery as Flight, HTTP and the CLI show it: the keys of the original (`provider`, `peers`), and each provider by itself.
+
+import { type Address, formatAddress } from '../../swim/index.ts';
+import { rfc3339 } from '../format/rfc3339.ts';
+
+/** The state of a provider. A copy of `DiscoveryHealth`, because this folder must not import code with sockets. */
+export interface ProviderHealth {
+	readonly provider: string;
+	readonly addresses: readonly Address[];
+	readonly answeredAtMs: number | undefined;
+	readonly errors: number;
+	readonly problem: Problem | undefined;
+}
+
+interface Problem {
+	readonly code: string;
+	/** One sentence; if there is a next step, it follows after a semicolon. */
+	readonly text: string;
+}
+
+export interface ProviderObject {
+	readonly provider: string;
+	/** `host:port` addresses of the last successful answer; can include this node. */
+	readonly peers: readonly string[];
+	/** Time of the last successful answer, RFC 3339; null = none yet. */
+	readonly answeredAt: string | null;
+	/** Number of errors since the start. */
+	readonly errors: number;
+	/** Why the last attempt failed; null if it succeeded or there was none yet. */
+	readonly problem: Problem | null;
+}
+
+/** Answer of `DiscoveryStatus`. */
+export interface DiscoveryObject {
+	/** All provider names, `static,k8s`; `none` if there is none. */
+	readonly provider: string;
+	/** Addresses of all providers, without duplicates. */
+	readonly peers: readonly string[];
+	readonly providers: readonly ProviderObject[];
+}
+
+/** Combines all providers into one object. */
+export function discoveryObject(health: readonly ProviderHealth[]): DiscoveryObject {
+	const providers = health.map(providerObject);
+	return {
+		provider: providers.map(({ provider }) => provider).join(',') || 'none',
+		peers: [...new Set(providers.flatMap(({ peers }) => peers))],
+		providers,
+	};
+}
+
+function providerObject({ provider, addresses, answeredAtMs, errors, problem }: ProviderHealth): ProviderObject {
+	const answeredAt = answeredAtMs === undefined ? null : rfc3339(answeredAtMs);
+	return { provider, peers: addresses.map(formatAddress), answeredAt, errors, problem: problem ?? null };
+}

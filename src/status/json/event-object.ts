@@ -1,0 +1,132 @@
+// Converts events to the form used by logs, JSON APIs and the event stream, with the reason as text.
+
+import { type Address, formatAddress, type MeshEvent, type MeshEventType } from '../../swim/index.ts';
+import { durationText } from '../format/duration.ts';
+import { rfc3339 } from '../format/rfc3339.ts';
+import type { StatusSource } from '../source.ts';
+import { accuserOf, explainWhy } from '../why/explain.ts';
+
+/** The fields of an event; those that do not apply are absent. */
+export interface ToldEvent {
+	readonly member?: string;
+	/** A state, `none`, or a health score. */
+	readonly from?: string;
+	readonly to?: string;
+	/** The reason, without the member's name, capital letter and full stop. */
+	readonly reason?: string;
+}
+
+/** One event as JSON. */
+export interface EventObject extends ToldEvent {
+	/** Increases with every event of the node. Gaps are events that are only counted. */
+	readonly seq: number;
+	/** RFC 3339 in UTC. */
+	readonly at: string;
+	readonly type: MeshEventType;
+	/** For a suspect: when it will be declared dead unless it refutes, RFC 3339. */
+	readonly deadAt?: string;
+}
+
+/** A page of the event log. */
+export interface EventPage {
+	/** Oldest first. */
+	readonly events: readonly EventObject[];
+	/** Number of the node's newest event: what to ask from next. */
+	readonly last: number;
+	/** Events after the number asked for that are no longer kept: the page does not join on to it. */
+	readonly missed: boolean;
+}
+
+/** The node of the log, and its ack timeout. */
+export interface TellContext {
+	readonly self: string;
+	readonly ackTimeoutMs: number;
+}
+
+/** `undefined` for events that are only counted: rejected input, and probes, which `why` shows. */
+export function tellEvent(event: MeshEvent, { self, ackTimeoutMs }: TellContext): ToldEvent | undefined {
+	switch (event.type) {
+		case 'state': {
+			const { member, from, to, why, at } = event;
+			return { member: member.name, from, to, reason: explainWhy(why, { at, ackTimeoutMs }) };
+		}
+		case 'update':
+			return { member: event.member.name, reason: changeText(event) };
+		case 'restart':
+			return { member: event.member.name, reason: `new process at ${formatAddress(event.member.address)}` };
+		case 'confirmed': {
+			const waits = durationText(event.deadAt - event.at);
+			return { member: event.member.name, reason: `by ${event.by}; waits ${waits}` };
+		}
+		case 'refuted': {
+			const by = accuserOf(event, self);
+			const reason = `refuted with incarnation ${event.incarnation}`;
+			return { member: self, reason: by === undefined ? reason : `suspected by ${by}, ${reason}` };
+		}
+		case 'joined': {
+			const way = event.via === 'stream' ? 'tcp' : 'udp';
+			return { reason: `through ${formatAddress(event.through)} by ${way}, ${event.members} members known` };
+		}
+		case 'transfer': {
+			const { peer, requests, requestBytes } = event;
+			return { reason: transferText(peer, requests, requestBytes) };
+		}
+		case 'conflict': {
+			return { member: event.name, reason: conflictText(event, self) };
+		}
+		case 'health':
+			return { from: String(event.from), to: String(event.to) };
+		case 'stall':
+			return { reason: `this process stalled for ${durationText(event.lateMs)}` };
+		case 'leaving':
+			return { member: self };
+		case 'rejected':
+		case 'probe':
+			return undefined;
+	}
+	return event satisfies never;
+}
+
+/** `undefined` for events that are only counted. */
+export function eventObject(event: MeshEvent, source: StatusSource): EventObject | undefined {
+	const { name: self, ackTimeoutMs } = source.config;
+	const told = tellEvent(event, { self, ackTimeoutMs });
+	if (!told) return undefined;
+	const { seq, type } = event;
+	const at = rfc3339(source.wallMs(event.at));
+	const deadAt = 'deadAt' in event && event.deadAt !== undefined ? rfc3339(source.wallMs(event.deadAt)) : undefined;
+	return { seq, at, type, ...told, ...(deadAt === undefined ? {} : { deadAt }) };
+}
+
+/** Events with a number above `since`. Texts are created on request, not while the node works. */
+export function eventPage(source: StatusSource, since: number): EventPage {
+	const { events, last, missed } = source.events.after(since);
+	return { events: events.flatMap((event) => eventObject(event, source) ?? []), last, missed };
+}
+
+/** Text for a state transfer without an answer, in the log and `why`. */
+export function transferText(peer: Address, requests: number, requestBytes: number): string {
+	return `${formatAddress(peer)} answers pings, but none of ${requests} state requests (${requestBytes} bytes each)`;
+}
+
+function conflictText(event: Extract<MeshEvent, { type: 'conflict' }>, self: string): string {
+	const [held, claimed] = [formatAddress(event.held), formatAddress(event.claimed)];
+	if (!event.lost && event.name !== self)
+		return `used at ${held}, and now also at ${claimed}: it restarted there, or two processes have this name`;
+	const outcome = event.lost
+		? 'this node gave way, and owns no keys until it has a name of its own'
+		: 'this node keeps it, and the other one is not a member until it has a name of its own';
+	return `two processes use this name: ${held} and ${claimed}; ${outcome}`;
+}
+
+function changeText({ member, previous }: Extract<MeshEvent, { type: 'update' }>): string {
+	const changes: string[] = [];
+	if (formatAddress(member.address) !== formatAddress(previous.address)) {
+		changes.push(`address ${formatAddress(previous.address)} → ${formatAddress(member.address)}`);
+	}
+	for (const tag of new Set([...Object.keys(previous.tags), ...Object.keys(member.tags)])) {
+		const [was, is] = [previous.tags[tag], member.tags[tag]];
+		if (was !== is) changes.push(is === undefined ? `tag ${tag} removed` : `tag ${tag}=${is}`);
+	}
+	return changes.length > 0 ? changes.join(', ') : 'versions changed';
+}

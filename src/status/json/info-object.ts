@@ -1,0 +1,135 @@
+// The details of one member. For the node itself also health, traffic, security and versions.
+
+import { rfc3339 } from '../format/rfc3339.ts';
+import type { StatusSource } from '../source.ts';
+import type { DiscoveryObject } from './discovery-object.ts';
+import { type NodeHealth, nodeHealth } from './health.ts';
+import { type MemberObject, memberObject } from './member-object.ts';
+import { fairness } from './ring-object.ts';
+import { countStates, type MeshSummary } from './summary.ts';
+import { type MemberView, memberView } from './views-object.ts';
+
+const SCHEMA = 1;
+
+/** Information about the process. */
+export interface ProcessFacts {
+	/** Versions of longbow-mesh and Node.js. */
+	readonly version: string;
+	readonly node: string;
+	/** Delay of the event loop in the last seconds or minutes. */
+	readonly loop: { readonly p99Ms: number; readonly maxMs: number };
+	/** Number of encryption keys; 0 = not encrypted. The first one encrypts, all decrypt. */
+	readonly keys: number;
+	/** Label of the cluster; `null` = none. */
+	readonly label: string | null;
+	/** Lines of the agent's log that could not be written; absent without an agent. */
+	readonly lostLogLines?: number;
+	readonly discovery: DiscoveryObject;
+}
+
+/** Times are RFC 3339 in UTC. */
+export interface InfoObject {
+	readonly schema: number;
+	/** The node whose view this is, and the time. */
+	readonly self: string;
+	readonly at: string;
+	readonly member: MemberObject;
+	/** Measurements of this node. */
+	readonly view: MemberView;
+	/** For a suspect: when it will be declared dead unless it refutes; otherwise `null`. */
+	readonly deadAt: string | null;
+	readonly cluster: {
+		readonly members: number;
+		readonly states: MeshSummary['counts'];
+		readonly digest: string;
+		/** Alive longbow-mesh members with a known view, including this node, and how many agree. */
+		readonly of: number;
+		readonly agree: number;
+	};
+	/** `share` of the member, and its ratio to the fair share; both 0 if it owns no keys. */
+	readonly ring: {
+		readonly fingerprint: string;
+		readonly owners: number;
+		readonly share: number;
+		readonly fair: number;
+	};
+	/** Only for the node that answers. */
+	readonly node?: NodeInfo;
+}
+
+export interface NodeInfo {
+	readonly health: NodeHealth;
+	readonly loop: ProcessFacts['loop'];
+	/** Its last refutation, and the member that had suspected it; `null` = never. */
+	readonly refuted: { readonly at: string; readonly by: string } | null;
+	/** Number of live members that it reaches by UDP, and only by TCP. */
+	readonly reaches: { readonly udp: number; readonly tcpOnly: number };
+	/** Whether it uses TCP in addition to UDP. */
+	readonly streams: boolean;
+	readonly security: { readonly encrypted: boolean; readonly keys: number; readonly label: string | null };
+	readonly lostLogLines?: number;
+	readonly discovery: DiscoveryObject;
+	/** Number of known addresses. */
+	readonly addressBook: number;
+	/** Versions of longbow-mesh, of the newest supported memberlist protocol, and of Node.js. */
+	readonly version: { readonly agent: string; readonly protocol: number; readonly node: string };
+}
+
+/** `undefined` if the name is unknown. */
+export function infoObject(source: StatusSource, name: string, facts: ProcessFacts): InfoObject | undefined {
+	const member = source.member(name);
+	if (member === undefined) return undefined;
+	const { digest, of, agree } = source.views;
+	const view = memberView(source, member);
+	const deadAt = source.deadAt(name);
+	return {
+		schema: SCHEMA,
+		self: source.self.name,
+		at: rfc3339(source.wallMs(source.now())),
+		member: memberObject(source, member),
+		view,
+		deadAt: deadAt === undefined ? null : rfc3339(source.wallMs(deadAt)),
+		cluster: { members: source.members.length, states: countStates(source), digest, of, agree },
+		ring: ringOf(source, name),
+		...(name === source.self.name ? { node: nodeInfo(source, facts) } : {}),
+	};
+}
+
+function ringOf({ ring }: StatusSource, name: string): InfoObject['ring'] {
+	const shares = ring.shares();
+	const own = shares.find(({ member }) => member === name);
+	const total = shares.reduce((sum, { weight }) => sum + weight, 0);
+	const fair = own ? fairness(own, total) : 0;
+	return { fingerprint: ring.fingerprint, owners: ring.size, share: own?.share ?? 0, fair };
+}
+
+/** Index of the newest supported version in the protocol field of a member. */
+const NEWEST = 1;
+
+function nodeInfo(source: StatusSource, facts: ProcessFacts): NodeInfo {
+	const { evidence, config, sizes } = source;
+	const refuted = evidence.own.findLast((event) => event.type === 'refuted');
+	const { version, node, loop, keys, label, lostLogLines, discovery } = facts;
+	return {
+		health: nodeHealth(source),
+		loop,
+		refuted: refuted ? { at: rfc3339(source.wallMs(refuted.at)), by: refuted.by } : null,
+		reaches: reaches(source),
+		streams: config.streams,
+		security: { encrypted: keys > 0, keys, label },
+		...(lostLogLines !== undefined && { lostLogLines }),
+		discovery,
+		addressBook: sizes.bookAddresses,
+		version: { agent: version, protocol: config.vsn[NEWEST], node },
+	};
+}
+
+function reaches(source: StatusSource): NodeInfo['reaches'] {
+	let [udp, tcpOnly] = [0, 0];
+	for (const { name, state, seenAt } of source.members) {
+		if (name === source.self.name || state !== 'alive' || seenAt === 0) continue;
+		if (source.path(name) === 'udp') udp++;
+		else tcpOnly++;
+	}
+	return { udp, tcpOnly };
+}

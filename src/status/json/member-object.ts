@@ -1,0 +1,67 @@
+// The JSON object of a member in the Flight API, HTTP API and CLI.
+
+import { formatAddress, GRPC_TAG, META_TAG, type Member, RESERVED_TAGS, State, WEIGHT_TAG } from '../../swim/index.ts';
+import { rfc3339 } from '../format/rfc3339.ts';
+import type { StatusSource } from '../source.ts';
+
+/** All APIs use the keys of the Flight API, so that `grpcurl` and `--json` show the same. */
+export interface MemberObject {
+	readonly ID: string;
+	/** Gossip address, `host:port`. */
+	readonly Addr: string;
+	/** Address of its data service (tag `grpc`); empty if it has none, such as Serf members. */
+	readonly GRPCAddr: string;
+	/** Address of its status API (tag `meta`); empty if it has none. */
+	readonly MetaAddr: string;
+	/** The user's tags and the weight `w`, without the reserved tags `lb`, `grpc` and `meta`. */
+	readonly Tags: Readonly<Record<string, string>>;
+	/** 0 alive, 1 suspect, 2 dead, 3 left. */
+	readonly Status: State;
+	readonly Incarnation: number;
+	/** Time of its last direct contact with this node, RFC 3339 in UTC; the current time for the node itself, `null` = never. */
+	readonly LastSeen: string | null;
+	/** Time at which it became suspect, RFC 3339 in UTC; `null` in any other state. */
+	readonly SuspectAt: string | null;
+}
+
+/** Creates the object of a member. */
+export function memberObject(source: StatusSource, member: Member): MemberObject {
+	return {
+		...memberFacts(member),
+		LastSeen: lastSeen(source, member),
+		SuspectAt: member.state === 'suspect' ? rfc3339(source.wallMs(member.changedAt)) : null,
+	};
+}
+
+/** The fields that are the same on all nodes. */
+export function memberFacts(member: Member): Omit<MemberObject, 'LastSeen' | 'SuspectAt'> {
+	return {
+		ID: member.name,
+		Addr: formatAddress(member.address),
+		GRPCAddr: member.tags[GRPC_TAG] ?? '',
+		MetaAddr: member.tags[META_TAG] ?? '',
+		Tags: changeableTags(member),
+		Status: State[member.state],
+		Incarnation: member.incarnation,
+	};
+}
+
+/** The tags that the user has set. */
+export function userTags({ tags }: Pick<Member, 'tags'>): Readonly<Record<string, string>> {
+	return Object.fromEntries(Object.entries(tags).filter(([tag]) => !RESERVED_TAGS.includes(tag)));
+}
+
+/** The same, and its weight in the ring: what can change while a node runs. */
+export function changeableTags({ tags }: Pick<Member, 'tags'>): Readonly<Record<string, string>> {
+	return Object.fromEntries(Object.entries(tags).filter(([tag]) => tag === WEIGHT_TAG || !RESERVED_TAGS.includes(tag)));
+}
+
+/** All members of the source, sorted by name. */
+export function memberObjects(source: StatusSource): MemberObject[] {
+	return source.members.map((member) => memberObject(source, member));
+}
+
+function lastSeen(source: StatusSource, member: Member): string | null {
+	if (member.name === source.self.name) return rfc3339(source.wallMs(source.now()));
+	return member.seenAt === 0 ? null : rfc3339(source.wallMs(member.seenAt));
+}

@@ -1,0 +1,91 @@
+// The JSON objects of the ring: owners of a key, and the share and takeover of each member.
+
+import type { RingHeir, RingShare, RingView } from '../../ring/index.ts';
+import type { StatusSource } from '../source.ts';
+
+const SCHEMA = 1;
+
+/** The request: owners of a key, details of a member, or, without both, all members. */
+export interface RingQuestion {
+	readonly key?: string | undefined;
+	/** Number of owners of the key, default 1. */
+	readonly count?: number | undefined;
+	readonly member?: string | undefined;
+}
+
+/** The share of a member. */
+export interface RingOwner extends RingShare {
+	/** Ratio of its share to its fair share by weight; 0 for weight 0. */
+	readonly fair: number;
+	/** If it dies: the number of members that take over, and the largest gain. */
+	readonly heirs: number;
+	readonly most: number;
+}
+
+/** A member whose view, and therefore ring, differs from ours. */
+export interface RingDifference {
+	readonly member: string;
+	/** Its last known view digest, 16 hex digits, and the time since which it has differed from ours. */
+	readonly digest: string;
+	readonly since: string;
+	/** Its ring fingerprint, from its status API; `null` if it could not be asked, with the reason in `problem`. */
+	readonly fingerprint: string | null;
+	readonly problem: string | null;
+	/** Live members that only we have, and live members that only it has. */
+	readonly lacks: readonly string[];
+	readonly adds: readonly string[];
+}
+
+/** Answer of `MeshRing`. */
+export interface RingObject {
+	readonly schema: number;
+	/** The node whose view this is. */
+	readonly self: string;
+	/** 16 hex digits. Rings with the same owners and weights have the same fingerprint. */
+	readonly fingerprint: string;
+	/** Number of members on the ring, including those with weight 0. */
+	readonly size: number;
+	/** Alive longbow-mesh members with a known view, including this node, and how many agree and so have the same ring. */
+	readonly of: number;
+	readonly agree: number;
+	/** The requested key and its owners, in order. */
+	readonly key?: string;
+	readonly owners?: readonly string[];
+	/** Shares of all members sorted by name, or of the requested member; absent for a key. */
+	readonly shares?: readonly RingOwner[];
+	/** For a requested member: who gains what if it dies, largest first. */
+	readonly takeover?: readonly RingHeir[];
+	/** Members with a different ring, sorted by name, if requested. */
+	readonly differing?: readonly RingDifference[];
+}
+
+/** Answers a request with the current ring. */
+export function ringObject(source: StatusSource, { key, count = 1, member }: RingQuestion): RingObject {
+	const { ring, self, views } = source;
+	const { fingerprint, size } = ring;
+	const { of, agree } = views;
+	const head = { schema: SCHEMA, self: self.name, fingerprint, size, of, agree };
+	if (key !== undefined) return { ...head, key, owners: ring.owners(key, count) };
+	const shares = owners(ring);
+	if (member === undefined) return { ...head, shares };
+	return {
+		...head,
+		shares: shares.filter((owner) => owner.member === member),
+		takeover: ring.heirs(member),
+	};
+}
+
+function owners(ring: RingView): RingOwner[] {
+	const shares = ring.shares();
+	const takeovers = ring.takeovers();
+	const total = shares.reduce((sum, { weight }) => sum + weight, 0);
+	return shares.map((row, at) => {
+		const { heirs = 0, most = 0 } = takeovers[at] ?? {};
+		return { ...row, fair: fairness(row, total), heirs, most };
+	});
+}
+
+/** Ratio of `share` to the fair share by weight. */
+export function fairness({ share, weight }: Pick<RingShare, 'share' | 'weight'>, totalWeight: number): number {
+	return weight === 0 ? 0 : (share * totalWeight) / weight;
+}

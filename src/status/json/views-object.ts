@@ -1,0 +1,72 @@
+// The measurements of this node for each member: view, round-trip time and path.
+
+import type { Instant, Member } from '../../swim/index.ts';
+import { digestText } from '../format/digest-text.ts';
+import { rfc3339 } from '../format/rfc3339.ts';
+import type { StatusSource } from '../source.ts';
+import { startedAtMs } from '../started-at.ts';
+
+/** Times are RFC 3339 in UTC. */
+export interface MemberView {
+	readonly member: string;
+	/** Its last received view digest, 16 hex digits, and the time; `null` if none, as for Serf members. */
+	readonly digest: string | null;
+	readonly heardAt: string | null;
+	/** Whether it agreed with ours when it was received, and since when it has not. */
+	readonly agrees: boolean | null;
+	readonly differsSince: string | null;
+	/** Round trip of its last direct ack; `null` before the first. */
+	readonly rttMs: number | null;
+	/** How this node reaches it. */
+	readonly path: 'udp' | 'tcp only';
+	/** Time of its last state change. */
+	readonly since: string;
+	/** Start time from its incarnation, plus a second per refutation; `null` for Serf and memberlist members. */
+	readonly startedAt: string | null;
+	/** Its memberlist protocol version, and whether it is a longbow-mesh member. */
+	readonly protocol: number;
+	readonly own: boolean;
+}
+
+/** Answer of `MeshViews`. */
+export interface ViewsObject {
+	/** The node whose view this is. */
+	readonly self: string;
+	/** Ours, 16 hex digits. */
+	readonly digest: string;
+	/** Alive longbow-mesh members with a known view, including this node, and how many agree with it. */
+	readonly of: number;
+	readonly agree: number;
+	/** One entry per member, including this node, sorted by name. */
+	readonly members: readonly MemberView[];
+}
+
+const PCUR = 2;
+
+/** Creates the current answer. */
+export function viewsObject(source: StatusSource): ViewsObject {
+	const { digest, of, agree } = source.views;
+	const members = source.members.map((member) => memberView(source, member));
+	return { self: source.self.name, digest, of, agree, members };
+}
+
+/** One member as `MeshViews` shows it. */
+export function memberView(source: StatusSource, { name, changedAt, protocol, own, incarnation }: Member): MemberView {
+	const self = name === source.self.name;
+	const heard = self ? undefined : source.heardView(name);
+	const time = (instant: Instant | undefined): string | null =>
+		instant === undefined ? null : rfc3339(source.wallMs(instant));
+	return {
+		member: name,
+		digest: self ? digestText(source.digest) : (heard?.digest ?? null),
+		heardAt: time(self ? source.now() : heard?.heardAt),
+		agrees: self || (heard ? heard.differsSince === undefined : null),
+		differsSince: time(heard?.differsSince),
+		rttMs: self ? null : (source.rttMs(name) ?? null),
+		path: source.path(name) === 'stream' ? 'tcp only' : 'udp',
+		since: rfc3339(source.wallMs(changedAt)),
+		startedAt: own ? rfc3339(startedAtMs(incarnation)) : null,
+		protocol: protocol[PCUR] ?? 0,
+		own,
+	};
+}

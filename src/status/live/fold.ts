@@ -1,0 +1,86 @@
+// Applies a delta of the live stream to a snapshot and returns the next snapshot, without changing its arguments.
+
+import type { EventObject } from '../json/event-object.ts';
+import type { LiveChange, LiveDelta, LiveMember, LiveSnapshot } from './live.ts';
+import { LIVE_LIMITS } from './live-limits.ts';
+
+/** Unchanged members are the same objects as before, so the page can compare by identity. */
+export function fold(snapshot: LiveSnapshot, delta: LiveDelta): LiveSnapshot {
+	const { at, seq, node, mesh, views, ring, health, detection, discovery, playback } = delta;
+	const known = snapshot.events.at(-1)?.seq ?? 0;
+	const events = (delta.events ?? []).filter((event) => event.seq > known);
+	const second = snapshot.seconds.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
+	const seconds = (delta.seconds ?? []).filter((each) => each.at > second);
+	return {
+		...snapshot,
+		at,
+		seq,
+		...(node && { node }),
+		...(mesh && { mesh }),
+		...(views && { views }),
+		...(ring && { ring }),
+		...(health && { health }),
+		...(detection && { detection }),
+		...(discovery && { discovery }),
+		...(playback && { playback }),
+		members: foldMembers(snapshot.members, delta),
+		events: latest(snapshot.events, events, LIVE_LIMITS.events),
+		...foldChanges(snapshot, events.flatMap(changeOf)),
+		seconds: latest(snapshot.seconds, seconds, LIVE_LIMITS.seconds),
+	};
+}
+
+/** The state change of an event, or undefined for other events. */
+export function changeOf({ seq, at, type, member, from, to }: EventObject): LiveChange[] {
+	if (type !== 'state' || member === undefined) return [];
+	return [[seq, Date.parse(at), member, from as LiveChange[3], to as LiveChange[4]]];
+}
+
+function foldMembers(before: readonly LiveMember[], delta: LiveDelta): readonly LiveMember[] {
+	const { members = [], gone = [], probed = [], shares = [] } = delta;
+	if (members.length + gone.length + probed.length + shares.length === 0) return before;
+	const after = before.slice();
+	for (const member of members) {
+		const place = placeOf(after, member.ID);
+		after.splice(place, after[place]?.ID === member.ID ? 1 : 0, member);
+	}
+	for (const [id, rttMs, seenAt, probes] of probed) change(after, id, { rttMs, seenAt, probes });
+	for (const [id, share] of shares) change(after, id, { share });
+	for (const id of gone) {
+		const place = placeOf(after, id);
+		if (after[place]?.ID === id) after.splice(place, 1);
+	}
+	return after;
+}
+
+/** Ignores changes of unknown members, because new members are always sent completely. */
+function change(members: LiveMember[], id: string, fields: Partial<LiveMember>): void {
+	const place = placeOf(members, id);
+	const member = members[place];
+	if (member?.ID === id) members[place] = { ...member, ...fields };
+}
+
+/** Position of the ID, or where to insert it. */
+function placeOf(members: readonly LiveMember[], id: string): number {
+	let low = 0;
+	let high = members.length;
+	while (low < high) {
+		const middle = (low + high) >>> 1;
+		if (members[middle]!.ID < id) low = middle + 1;
+		else high = middle;
+	}
+	return low;
+}
+
+function foldChanges(
+	{ changes, changesSince }: LiveSnapshot,
+	more: readonly LiveChange[],
+): Pick<LiveSnapshot, 'changes' | 'changesSince'> {
+	const dropped = changes.length + more.length - LIVE_LIMITS.changes;
+	const last = dropped > 0 ? (changes[dropped - 1] ?? more[dropped - changes.length - 1]) : undefined;
+	return { changes: latest(changes, more, LIVE_LIMITS.changes), changesSince: last?.[1] ?? changesSince };
+}
+
+function latest<T>(before: readonly T[], more: readonly T[], most: number): readonly T[] {
+	return more.length === 0 ? before : [...before, ...more].slice(-most);
+}

@@ -1,0 +1,103 @@
+// For `why --at`: finds the problem that a member had at a past time, and what this node knew then.
+
+import type { Instant, Member, MemberState, MeshEvent } from '../../swim/index.ts';
+import { rfc3339 } from '../format/rfc3339.ts';
+import type { StatusSource } from '../source.ts';
+import { timeText } from './causes/likely.ts';
+import { lastPicture, type StateEvent, troubleBy } from './episode.ts';
+
+/** The requested time, and the problem that the member had then, or the last one before. */
+export interface Asked {
+	readonly at: string;
+	/**
+	 * Its state changes, oldest first. The last one is alive or forgotten if the problem is over. Empty if nobody had suspected
+	 * it by then.
+	 */
+	readonly turns: readonly { readonly state: MemberState | 'forgotten'; readonly at: string }[];
+}
+
+/** A past time, and the evidence for a conclusion. */
+export interface Moment {
+	/** What was known when the problem ended, or at the requested time if there was none; everything if it is not over. */
+	readonly source: StatusSource;
+	readonly asked: Asked;
+	/** Time since which the record of the member is complete. */
+	readonly recordedSince: Instant;
+}
+
+/**
+ * `atMs`: milliseconds since 1970; a future time means now. A problem that is not over is explained as of now.
+ * @throws {RangeError} if nothing is recorded for that time.
+ */
+export function momentOf(source: StatusSource, name: string, atMs: number): Moment {
+	// Internal times are finer than milliseconds and are rounded for display, so the whole last millisecond is included.
+	const at = Math.min(source.now(), instantOf(source, atMs) + 1);
+	const trouble = troubleBy(source.evidence.about(name), at);
+	const since = recordedSince(source, name);
+	if (!trouble && at < since) {
+		throw new RangeError(`nothing is recorded about ${JSON.stringify(name)} before ${timeText(since, source)}`);
+	}
+	const end = trouble ? trouble.until : at;
+	const turns = (trouble?.turns ?? []).map((turn) => ({
+		state: turn.to === 'none' ? ('forgotten' as const) : turn.to,
+		at: timeText(turn.at, source),
+	}));
+	return {
+		source: end === undefined ? source : asOf(source, end),
+		asked: { at: rfc3339(atMs), turns },
+		recordedSince: since,
+	};
+}
+
+/** The reverse of `wallMs`. Before a suspend of the host it adds less than now, which the second step corrects. */
+function instantOf({ now, wallMs }: StatusSource, atMs: number): Instant {
+	const instant = now() + atMs - wallMs(now());
+	return instant + atMs - wallMs(instant);
+}
+
+/** Time since which this node knows the member and its record is complete. */
+function recordedSince(source: StatusSource, name: string): Instant {
+	const first = source.evidence.about(name).find(isState);
+	// The arrival of an alive member is not recorded, but its state has not changed since then.
+	const arrived = first === undefined ? source.member(name)?.changedAt : first.from === 'none' ? first.at : undefined;
+	return Math.max(source.evidence.since(name), arrived ?? Number.NEGATIVE_INFINITY);
+}
+
+/** The evidence as it was at a past time. Counters, ring and configuration are current; values without a history are omitted. */
+function asOf(source: StatusSource, instant: Instant): StatusSource {
+	const { evidence, config } = source;
+	const by = <E extends { readonly at: Instant }>(events: readonly E[]): readonly E[] =>
+		events.filter(({ at }) => at <= instant);
+	const memberThen = (name: string): Member | undefined => {
+		const recorded = evidence.about(name);
+		const known = source.member(name);
+		const later = recorded.find((event): event is StateEvent => isState(event) && event.at > instant);
+		const state = by(recorded).findLast(isState)?.to ?? later?.from ?? known?.state;
+		const picture = lastPicture(by(recorded)) ?? known ?? later?.member;
+		if (!picture || state === undefined || state === 'none') return undefined;
+		return { ...picture, state, seenAt: Math.min(known?.seenAt ?? picture.seenAt, instant) };
+	};
+	const health = source.evidence.own.filter((event) => event.type === 'health');
+	return {
+		...source,
+		self: memberThen(config.name) ?? source.self,
+		members: source.members.flatMap(({ name }) => memberThen(name) ?? []),
+		member: memberThen,
+		health: by(health).at(-1)?.to ?? health[0]?.from ?? source.health,
+		evidence: {
+			about: (name) => by(evidence.about(name)),
+			since: (name) => evidence.since(name),
+			own: by(evidence.own),
+			accusations: by(evidence.accusations),
+			transfers: by(evidence.transfers),
+			rejections: { recent: () => [] },
+		},
+		now: () => instant,
+		deadAt: () => undefined,
+		rttMs: () => undefined,
+	};
+}
+
+function isState(event: MeshEvent): event is StateEvent {
+	return event.type === 'state';
+}

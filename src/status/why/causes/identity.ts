@@ -1,0 +1,242 @@
+// Causes related to the identity of a member: it left, restarted, moved, shares its name or address, or is rejected.
+
+import {
+	formatAddress,
+	type Instant,
+	isLive,
+	type Member,
+	type MeshEvent,
+	type RejectCode,
+	sameAddress,
+} from '../../../swim/index.ts';
+import { durationText } from '../../format/duration.ts';
+import { rfc3339 } from '../../format/rfc3339.ts';
+import type { StatusSource } from '../../source.ts';
+import { startedAtMs } from '../../started-at.ts';
+import { type Episode, RECENT_MS, type StateEvent } from '../episode.ts';
+import { explainWhy } from '../explain.ts';
+import {
+	conclusion,
+	type Likely,
+	type LikelyCode,
+	type NextStep,
+	type Rule,
+	recentSince,
+	settingStep,
+	timeText,
+} from './likely.ts';
+
+export const left: Rule = ({ state, member, events }, source) => {
+	if (state !== 'left') return undefined;
+	const at = timeText(member.changedAt, source);
+	const last = events.findLast((event) => event.type === 'state');
+	const removed = last?.why.code === 'removed';
+	const how = removed
+		? `It was dead and was marked as left at ${at}, by a command or by its own late leave message.`
+		: `It left gracefully at ${at}. This is not a failure.`;
+	return conclusion('left', how);
+};
+
+/** Explains a forgotten member; `before` finds the cause of its last state from the same evidence. */
+export function forgotten(before: Rule): Rule {
+	return (episode, source) => {
+		const { state, recorded } = episode;
+		if (state !== 'forgotten') return undefined;
+		const end = recorded.findLast((event): event is StateEvent => event.type === 'state' && event.to === 'none');
+		const gone = recorded.findLast(
+			(event): event is StateEvent => event.type === 'state' && (event.to === 'dead' || event.to === 'left'),
+		);
+		if (!end || !gone) return undefined;
+		const shown = durationText(end.at - gone.at);
+		const at = timeText(end.at, source);
+		if (gone.to === 'left') {
+			const text = `It left gracefully at ${timeText(gone.at, source)} and was removed from the member list ${shown} later, at ${at}. This is not a failure.`;
+			return conclusion('forgotten', text);
+		}
+		const how = explainWhy(gone.why, { at: gone.at, ackTimeoutMs: source.config.ackTimeoutMs });
+		const death = `It was declared dead at ${timeText(gone.at, source)} (${how}) and removed from the member list ${shown} later, at ${at}.`;
+		const cause = before({ ...episode, state: 'dead' }, source);
+		return conclusion('forgotten', cause ? `${death} ${cause.text}` : death);
+	};
+}
+
+type ConflictEvent = Extract<MeshEvent, { type: 'conflict' }>;
+
+/**
+ * The first claim to its name by a process at another address, which this node does not accept. It may have restarted
+ * there, since a member of another implementation keeps its address until it is declared dead.
+ */
+function rivalClaim({ recorded, member }: Episode, source: StatusSource): ConflictEvent | undefined {
+	const since = recentSince(source);
+	const claims = recorded.filter((event): event is ConflictEvent => event.type === 'conflict' && event.at >= since);
+	const last = claims.at(-1);
+	if (!last || !sameAddress(last.held, member.address)) return undefined;
+	return claims.find(({ claimed }) => sameAddress(claimed, last.claimed));
+}
+
+/** Both processes live: the one that this node accepts has answered since the other one appeared. */
+export const nameConflict: Rule = (episode, source) => {
+	const { member } = episode;
+	const claim = rivalClaim(episode, source);
+	if (!claim || member.seenAt <= claim.at) return undefined;
+	const [here, there] = [formatAddress(member.address), formatAddress(claim.claimed)];
+	return conclusion('name-conflict', `Two processes use its name: ${here}, which this node accepts, and ${there}.`, [
+		ownName,
+	]);
+};
+
+const ownName: NextStep = settingStep({ setting: 'name' }, 'set a unique name for each process');
+
+export const addressTaken: Rule = ({ state, member }, source) => {
+	if (state === 'alive') return undefined;
+	const other = source.members.find((each) => isLive(each) && sameAddress(each.address, member.address));
+	if (!other || other.name === member.name) return undefined;
+	const text = `Another process now has its address ${formatAddress(member.address)}: ${other.name}.`;
+	return conclusion('address-taken', text, [
+		{ command: `longbow-mesh why ${other.name}`, about: 'the member that has the address now' },
+	]);
+};
+
+interface Refusal {
+	readonly code: LikelyCode;
+	readonly because: string;
+	readonly next: readonly NextStep[];
+}
+
+const CHECK: NextStep = { command: 'longbow-mesh doctor --only label', about: 'which senders are rejected, and why' };
+const OTHER_KEY: Refusal = {
+	code: 'key',
+	because: 'likely the two nodes have different keys, or one of them has none',
+	next: [
+		settingStep(
+			{ setting: 'keys' },
+			'the same on every member, unless another cluster uses this address now; see docs/operating.md#encryption',
+		),
+		CHECK,
+	],
+};
+const REFUSALS: Partial<Record<RejectCode, Refusal>> = {
+	'bad-label': {
+		code: 'label',
+		because: 'its label differs from that of this node',
+		next: [
+			settingStep(
+				{ setting: 'label' },
+				'the same on every member, unless another cluster uses this address now: the two would merge',
+			),
+			CHECK,
+		],
+	},
+	'cannot-decrypt': OTHER_KEY,
+	// Without a key, encrypted packets look malformed.
+	'bad-msgpack': OTHER_KEY,
+	'unknown-type': OTHER_KEY,
+	'original-longbow': {
+		code: 'version',
+		because: 'they are of the original Longbow, which speaks another protocol',
+		next: [settingStep({ setting: 'port' }, 'another port than that of the original, on every member'), CHECK],
+	},
+	'bad-version': {
+		code: 'version',
+		because: 'it uses a protocol version that not all members support',
+		next: [settingStep({ setting: 'compat' }, 'must be the same on every member'), CHECK],
+	},
+};
+
+/** Packets from the member arrive, but this node rejects them. */
+export const refusedPackets: Rule = ({ state, member }, source) => {
+	if (state === 'alive' || state === 'left') return undefined;
+	const { host } = member.address;
+	// Rejected packets are recorded by host, so they prove nothing if several members share it.
+	if (source.members.some((other) => other.name !== member.name && isLive(other) && other.address.host === host)) {
+		return undefined;
+	}
+	const refused = source.evidence.rejections.recent(source.now()).filter((each) => each.host === host);
+	for (const { code, count } of refused) {
+		const refusal = REFUSALS[code];
+		if (!refusal) continue;
+		const packets = `${count} packet${count === 1 ? '' : 's'}`;
+		const text = `It sends packets, but this node rejected ${packets} from ${host} in the last ${durationText(RECENT_MS)} (${code}): ${refusal.because}.`;
+		return conclusion(refusal.code, text, refusal.next);
+	}
+	return undefined;
+};
+
+const CLOCKS_APART_MS = 60_000;
+/** If refutations are lost, the incarnation can rise by this number without a restart. */
+const UNHEARD_REFUTATIONS = 3;
+/** The same limit if the start time does not match our clock. */
+const MANY_REFUTATIONS = 60;
+
+export const restarted: Rule = (episode, source) => {
+	const { state, recovered, events, member } = episode;
+	if (state !== 'alive' || !recovered) return undefined;
+	const before = events.slice(0, events.indexOf(recovered)).findLast((event) => event.type === 'state');
+	const rise = before ? recovered.member.incarnation - before.member.incarnation : 0;
+	const started = startOf(member, recovered.at, source);
+	if (rise <= (started.isExact ? UNHEARD_REFUTATIONS : MANY_REFUTATIONS)) return undefined;
+	const move = lastMove(episode, source);
+	const moves = move && move.at >= recovered.at ? ` and ${moveText(move)}` : '';
+	return conclusion('restarted', `It restarted at ${started.text}${moves}.`);
+};
+
+/** When the process of a member started, which was first heard of at `heardAt`. */
+function startOf(
+	{ incarnation }: Member,
+	heardAt: Instant,
+	source: StatusSource,
+): { readonly text: string; readonly isExact: boolean } {
+	const startedMs = startedAtMs(incarnation);
+	const isExact = Math.abs(startedMs - source.wallMs(heardAt)) < CLOCKS_APART_MS;
+	return { text: isExact ? rfc3339(startedMs) : timeText(heardAt, source), isExact };
+}
+
+type UpdateEvent = Extract<MeshEvent, { type: 'update' }>;
+
+/** The last time that the name appeared at another address. */
+function lastMove({ recorded }: Episode, source: StatusSource): UpdateEvent | undefined {
+	const since = recentSince(source);
+	return recorded.findLast(
+		(event): event is UpdateEvent =>
+			event.type === 'update' && event.at >= since && !sameAddress(event.member.address, event.previous.address),
+	);
+}
+
+function moveText({ member, previous }: UpdateEvent): string {
+	return `moved from ${formatAddress(previous.address)} to ${formatAddress(member.address)}`;
+}
+
+const EARLIER: NextStep = {
+	command: 'longbow-mesh doctor --only peers',
+	about: 'check whether the earlier process still runs',
+};
+
+/** A newer process has its name at another address. Without an unanswered probe, the earlier one may still run. */
+export const moved: Rule = (episode, source): Likely | undefined => {
+	const { state, recorded, member } = episode;
+	const claim = rivalClaim(episode, source);
+	if (claim && state !== 'dead') {
+		const [here, there] = [formatAddress(member.address), formatAddress(claim.claimed)];
+		const text = `Likely it restarted and moved from ${here} to ${there}. This node accepts the new address when the old one is declared dead.`;
+		return conclusion('moved', text, [EARLIER]);
+	}
+	const move = lastMove(episode, source);
+	if (state !== 'alive' || !move || !isNewProcess(move)) return undefined;
+	const since = move.at - BEFORE_MOVE_MS;
+	const stopped = recorded.some((event) => event.at >= since && event.at <= move.at && isSilence(event));
+	const text = `${stopped ? 'It' : 'Likely it'} restarted at ${startOf(move.member, move.at, source).text} and ${moveText(move)}.`;
+	return conclusion('moved', text, stopped ? [] : [EARLIER]);
+};
+
+/** A probe without an answer counts for a move within this time. */
+const BEFORE_MOVE_MS = 30_000;
+
+function isSilence(event: MeshEvent): boolean {
+	if (event.type === 'probe') return event.answer === 'none';
+	return event.type === 'state' && (event.to === 'suspect' || event.to === 'dead');
+}
+
+/** A running process can change its host address but not its port, and raises its incarnation by one. */
+function isNewProcess({ member, previous }: UpdateEvent): boolean {
+	return member.address.port !== previous.address.port || member.incarnation > previous.incarnation + 1;
+}

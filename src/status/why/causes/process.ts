@@ -1,0 +1,162 @@
+// Causes in a process: that of the member, or that of the member that suspects it.
+
+import type { Instant, Member } from '../../../swim/index.ts';
+import { durationText } from '../../format/duration.ts';
+import type { StatusSource } from '../../source.ts';
+import type { StateEvent } from '../episode.ts';
+import {
+	ackTimes,
+	conclusion,
+	inspect,
+	list,
+	type NextStep,
+	type Rule,
+	recentSince,
+	SLOW_PART,
+	settingStep,
+	shortMs,
+} from './likely.ts';
+
+const FLAPS = 3;
+/** Safety factor of a suggested timeout above the slowest ack, and its rounding. */
+const ROOM = 1.4;
+const STEP_MS = 50;
+
+export const flapping: Rule = ({ state, recorded, probes }, source) => {
+	const since = recentSince(source);
+	const states = recorded.filter((event): event is StateEvent => event.type === 'state' && event.at >= since);
+	const suspicions = states.filter(({ to }) => to === 'suspect');
+	const [first] = suspicions;
+	const last = suspicions.at(-1);
+	if (state !== 'alive' || !first || !last || suspicions.length < FLAPS) return undefined;
+	if (states.some(({ to }) => to === 'dead' || to === 'left')) return undefined;
+	const every = durationText((last.at - first.at) / (suspicions.length - 1));
+	const timeoutMs = source.config.ackTimeoutMs;
+	const acks = ackTimes(recorded, source.rttMs(last.member.name));
+	const range = acks && `${shortMs(acks.fastest)} to ${shortMs(acks.slowest)}`;
+	const text = `It flaps: suspected ${suspicions.length} times, every ${every} on average, and refuted each time.`;
+	// A stall causes one slow ack, a slow path many.
+	if (!acks || acks.typical < SLOW_PART * timeoutMs) {
+		const cause =
+			probes.length > 0 ? 'Likely packets are lost on the way, or its process stalls.' : 'Other members suspect it.';
+		return conclusion('flapping', `${text} ${cause}`);
+	}
+	const wanted = Math.ceil((acks.slowest * ROOM) / STEP_MS) * STEP_MS;
+	const advice = `Acks take ${range}, but ackTimeout is ${durationText(timeoutMs)}. Raise it to ${durationText(wanted)}.`;
+	const next = [settingStep({ setting: 'ackTimeout', value: wanted }, 'on every member')];
+	// An agent does not start with an ack timeout that is not shorter than the protocol period.
+	if (wanted >= source.config.protocolPeriodMs) {
+		next.push(settingStep({ setting: 'protocolPeriod', value: 2 * wanted }, 'together with it, on every member'));
+	}
+	return conclusion('flapping', `${text} ${advice}`, next);
+};
+
+/** A member that suspects this many others within a minute probably has a problem itself. */
+const MANY_ACCUSED = 3;
+const ACCUSING_MS = 60_000;
+
+export const accuserItself: Rule = ({ suspected, accusers, nackers, ackers }, source) => {
+	const [accuser] = accusers;
+	// A second suspicion, or a helper that could not reach the member either, confirms the suspicion.
+	if (!suspected || accuser === undefined || accusers.length > 1 || nackers.length > 0) return undefined;
+	const accused = accusedBy(accuser, suspected.at, source);
+	const own = accuser === source.config.name;
+	const signs = own ? ownWeakness(suspected.at, source) : [];
+	if (accused >= MANY_ACCUSED) signs.push(`it suspected ${accused} members within a minute`);
+	if (signs.length === 0 || (own && ackers.length > 0 && accused < MANY_ACCUSED)) return undefined;
+	const who = own ? `this node (${accuser})` : accuser;
+	const next = own ? [] : [{ command: `longbow-mesh why ${accuser}`, about: 'what this node knows about that member' }];
+	return conclusion(
+		'accuser',
+		`Likely cause: ${who}, which suspects it, is slow or cut off itself (${signs.join('; ')}).`,
+		next,
+	);
+};
+
+/** Number of members that only this accuser suspected around that time. */
+function accusedBy(accuser: string, at: Instant, source: StatusSource): number {
+	const near = source.evidence.accusations.filter((each) => Math.abs(each.at - at) <= ACCUSING_MS);
+	const [own, others] = [new Set<string>(), new Set<string>()];
+	for (const { by, member } of near) (by === accuser ? own : others).add(member);
+	return [...own].filter((member) => !others.has(member)).length;
+}
+
+/** Signs that this node itself had a problem before it suspected the member, apart from the failed probe. */
+function ownWeakness(at: Instant, source: StatusSource): string[] {
+	const { own } = source.evidence;
+	const signs: string[] = [];
+	const stall = own.findLast((event) => event.type === 'stall' && Math.abs(event.at - at) <= ACCUSING_MS);
+	if (stall?.type === 'stall') signs.push(`its process stalled for ${durationText(stall.lateMs)}`);
+	const health = own.findLast((event) => event.type === 'health' && event.at < at - source.config.protocolPeriodMs);
+	if (health?.type === 'health' && health.to > 0) signs.push(`its local health was ${health.to}`);
+	return signs;
+}
+
+/** A running member refutes a suspicion within this number of periods. */
+const PROMPT_PERIODS = 4;
+
+export const refuted: Rule = ({ state, suspected, recovered, probes }, source) => {
+	if (state !== 'alive' || !recovered || !suspected) return undefined;
+	const since = probes.find(({ lastAckAt }) => lastAckAt > 0)?.lastAckAt ?? suspected.at;
+	const away = durationText(recovered.at - since);
+	if (recovered.from === 'dead') {
+		const text = `It was unreachable for about ${away}, but is alive: it refuted its death.`;
+		return conclusion('unreachable-for-a-while', text);
+	}
+	if (recovered.at - suspected.at <= PROMPT_PERIODS * source.config.protocolPeriodMs) {
+		const took = durationText(recovered.at - suspected.at);
+		return conclusion('packets-lost', `Likely packets were lost: it refuted after ${took}.`);
+	}
+	const text = `Likely its process stalled for about ${away}. Check CPU limits and long synchronous work.`;
+	return conclusion('stalled', text);
+};
+
+/** What the host of a silent member answers on TCP tells a process that has ended from one that is stuck (X18, X19). */
+export const hostAnswers: Rule = (episode) => {
+	const { state, probes, member } = episode;
+	const answer = probes.findLast(({ streamAnswer }) => streamAnswer !== undefined)?.streamAnswer;
+	// A firewall may refuse what the member has never answered: that leaves the cause open.
+	if (state === 'alive' || answer === undefined || answer === 'refused') return undefined;
+	const port = `TCP ${member.address.port}`;
+	const next = [inspect(episode), checkPod(member)];
+	if (answer === 'closed') {
+		const text = `Likely its process has ended: its host refuses connections to ${port}.`;
+		return conclusion('process', text, next);
+	}
+	const text = `Likely its process is stuck, not gone: its host accepts connections to ${port}, but nothing answers. Check CPU limits and long synchronous work.`;
+	return conclusion('stalled', text, next);
+};
+
+function checkPod({ name }: Member): NextStep {
+	return { command: `kubectl get pod ${name} -o wide`, about: 'check whether the pod runs' };
+}
+
+export const process: Rule = (episode, source) => {
+	const { state, accusers, nackers, ackers, member } = episode;
+	const witnesses = [...new Set([...accusers, ...nackers])];
+	const [only] = witnesses;
+	if (state === 'alive' || only === undefined || ackers.length > 0) return undefined;
+	const others = witnesses.filter((name) => accusesOthers(name, member.name, source));
+	const who = only === source.config.name ? 'this node' : only;
+	const count = witnesses.length === 1 ? who : `${witnesses.length} members`;
+	const nobodyElse = witnesses.length === 1 ? 'it suspects no other member' : 'none of them suspects another member';
+	const also = `${list(others)} also suspected other members`;
+	const whoElse = others.length === 0 ? nobodyElse : also;
+	const text = `Likely cause: its process or host, because ${count} could not reach it and nobody else could; ${whoElse}.`;
+	return conclusion('process', text, [inspect(episode), checkPod(member)]);
+};
+
+function accusesOthers(accuser: string, victim: string, source: StatusSource): boolean {
+	return source.evidence.accusations.some(({ by, member }) => by === accuser && member !== victim);
+}
+
+export const nothing: Rule = ({ state, probes, member }, source) => {
+	if (state !== 'alive') return undefined;
+	if (probes.length > 0) {
+		const text = `Likely packets were lost: ${probes.length} recent pings to it got no ack, but it was never suspected.`;
+		return conclusion('packets-lost', text);
+	}
+	const rtt = source.rttMs(member.name);
+	const last = rtt === undefined ? '' : `, the last one in ${shortMs(rtt)}`;
+	return conclusion('healthy', `Nothing to explain: it answers every probe${last}.`);
+};

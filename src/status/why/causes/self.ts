@@ -1,0 +1,92 @@
+// Explains the state of the queried node itself: a lost name, stalls, poor local health, suspicions.
+
+import { formatAddress, type MeshEvent } from '../../../swim/index.ts';
+import { durationText } from '../../format/duration.ts';
+import { healthWord } from '../../json/health.ts';
+import type { StatusSource } from '../../source.ts';
+import { type NextStep, recentSince, settingStep } from './likely.ts';
+
+/** Conclusions of a node about itself, for programs. */
+export const SELF_CODES = ['self', 'self-overloaded', 'self-name-lost', 'self-name-shared', 'self-doubts'] as const;
+/** One of {@link SELF_CODES}. */
+export type SelfCode = (typeof SELF_CODES)[number];
+
+export interface AboutSelf {
+	readonly code: SelfCode;
+	readonly text: string;
+	readonly next: readonly NextStep[];
+}
+
+export function aboutSelf(source: StatusSource): AboutSelf {
+	const about = nameLost(source) ??
+		nameShared(source) ??
+		overloaded(source) ??
+		doubts(source) ?? { code: 'self', text: '', next: [] };
+	const text = ['This is the node that you are asking.', about.text, accusations(source)].filter((part) => part !== '');
+	return { ...about, text: text.join(' ') };
+}
+
+type ConflictEvent = Extract<MeshEvent, { type: 'conflict' }>;
+
+function nameLost({ evidence, config, self }: StatusSource): AboutSelf | undefined {
+	const lost = evidence
+		.about(config.name)
+		.findLast((event): event is ConflictEvent => event.type === 'conflict' && event.lost);
+	// A later state change means that the node has its name back.
+	if (!lost || self.changedAt > lost.at) return undefined;
+	const text = `Another process uses its name: ${formatAddress(lost.claimed)} started later. Other members ignore this node until the name is free.`;
+	return {
+		code: 'self-name-lost',
+		text,
+		next: [
+			settingStep({ setting: 'name' }, 'a name of its own for each process; or stop this one, if it was replaced'),
+		],
+	};
+}
+
+/** The other process tells this node once that it gave way; whether it still runs is not known. */
+function nameShared(source: StatusSource): AboutSelf | undefined {
+	const kept = source.evidence
+		.about(source.config.name)
+		.findLast((event): event is ConflictEvent => event.type === 'conflict' && !event.lost);
+	if (!kept || kept.at < recentSince(source)) return undefined;
+	return {
+		code: 'self-name-shared',
+		text: `Another process at ${formatAddress(kept.claimed)} has its name too. This node keeps the name, and the other one is not a member.`,
+		next: [settingStep({ setting: 'name' }, 'a name of its own for each process')],
+	};
+}
+
+function overloaded(source: StatusSource): AboutSelf | undefined {
+	const since = recentSince(source);
+	const stalls = source.evidence.own.flatMap((event) =>
+		event.type === 'stall' && event.at >= since ? [event.lateMs] : [],
+	);
+	if (stalls.length === 0) return undefined;
+	const times = stalls.length === 1 ? 'once' : `${stalls.length} times`;
+	const longest = durationText(Math.max(...stalls));
+	const text = `It is overloaded: its process stalled ${times} in the last 10 minutes, for up to ${longest}. Check CPU limits and long synchronous work.`;
+	return {
+		code: 'self-overloaded',
+		text,
+		next: [{ command: 'longbow-mesh doctor --only clock', about: 'check the event loop and CPU throttling' }],
+	};
+}
+
+function doubts({ health, config }: StatusSource): AboutSelf | undefined {
+	if (health === 0) return undefined;
+	const text = `Its local health is ${healthWord(health)} (${health} of ${config.awarenessMax - 1}). Likely cause: its own host or network, because its direct and indirect probes get no answers.`;
+	return {
+		code: 'self-doubts',
+		text,
+		next: [
+			{ command: 'longbow-mesh doctor --only udp-out,udp-in,clock', about: 'check its network paths and event loop' },
+		],
+	};
+}
+
+function accusations({ evidence }: StatusSource): string {
+	const refutations = evidence.own.filter(({ type }) => type === 'refuted').length;
+	if (refutations === 0) return '';
+	return `It was suspected ${refutations} time${refutations === 1 ? '' : 's'} and refuted.`;
+}

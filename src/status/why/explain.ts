@@ -1,0 +1,83 @@
+// Texts for the reasons of state changes, used in events, logs and `why`.
+
+import type { Instant, StreamAnswer, Why } from '../../swim/index.ts';
+import { durationText } from '../format/duration.ts';
+import { list } from './causes/likely.ts';
+
+/** Optional times, with which the text also says how long the node waited. */
+export interface ExplainContext {
+	/** Time of the event. */
+	readonly at?: Instant;
+	readonly ackTimeoutMs?: number;
+}
+
+/** The reason, without the member's name, capital letter and full stop. */
+export function explainWhy(why: Why, context: ExplainContext = {}): string {
+	switch (why.code) {
+		case 'started':
+			return 'this node started';
+		case 'heard':
+			return why.by === undefined ? 'learned by gossip' : `learned by gossip, suspected by ${why.by}`;
+		case 'probe-failed':
+			return probeFailed(why, context);
+		case 'not-refuted':
+			return notRefuted(why, context);
+		case 'refuted':
+			return 'it refuted';
+		case 'returned':
+			return 'it came back';
+		case 'left':
+			return 'it left gracefully';
+		case 'removed':
+			return 'it was dead and is now marked as left, by a command or by its own late leave message';
+		case 'forgotten':
+			return 'removed from the member list after some time, or to make room for other members';
+	}
+	// The journal of a later version can contain other codes.
+	return (why satisfies never as Why).code;
+}
+
+/** The member that suspected this node; `undefined` if it is unknown, or if a previous run of this node was the reason. */
+export function accuserOf({ by }: { readonly by: string }, self: string): string | undefined {
+	return by === '' || by === self ? undefined : by;
+}
+
+function probeFailed(why: Extract<Why, { code: 'probe-failed' }>, { ackTimeoutMs }: ExplainContext): string {
+	const direct = ackTimeoutMs === undefined ? 'no ack' : `no ack in ${durationText(ackTimeoutMs)}`;
+	const stream = why.stream ? `, ${streamText(why.streamAnswer)}` : '';
+	return `${direct}${stream}; ${helperVerdict(why.helpers, why.nacks)}`;
+}
+
+/** What a stream ping to a silent member says about its process. */
+export function streamText(answer: StreamAnswer | undefined): string {
+	switch (answer) {
+		case 'closed':
+			return 'TCP refused, though it answered before';
+		case 'refused':
+			return 'TCP refused, perhaps by a firewall';
+		case 'accepted':
+			return 'TCP accepted without an answer, so it is stuck, not gone';
+		default:
+			return 'no answer on TCP';
+	}
+}
+
+/** A helper that sends a nack is alive but got no ack either; one that does not answer proves nothing. */
+function helperVerdict(helpers: readonly string[], nacks: number): string {
+	const [only] = helpers;
+	if (only === undefined) return 'there was no other member to ask';
+	if (helpers.length === 1)
+		return nacks > 0 ? `${only} could not reach it either` : `helper ${only} did not answer either`;
+	if (nacks === 0) return `none of ${helpers.length} helpers answered`;
+	if (nacks >= helpers.length) return `none of ${helpers.length} helpers could reach it either`;
+	return `${nacks} of ${helpers.length} helpers could not reach it either`;
+}
+
+function notRefuted(why: Extract<Why, { code: 'not-refuted' }>, { at }: ExplainContext): string {
+	const waited = at === undefined ? 'not refuted in time' : `not refuted in ${durationText(at - why.suspectedAt)}`;
+	if (why.refusedBy) return `${waited}; its host refused TCP to ${list(why.refusedBy)}`;
+	// The first one started the suspicion, the others confirmed it.
+	const [, ...confirmers] = why.confirmedBy;
+	if (confirmers.length === 0) return `${waited}, not confirmed by other members`;
+	return `${waited}, confirmed by ${confirmers.length === 1 ? confirmers[0] : confirmers.length}`;
+}
