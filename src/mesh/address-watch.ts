@@ -11,7 +11,7 @@ const CHECK_MS = { min: 750, jitter: 500 } as const;
 /** Route lookups after a change: routes appear later than addresses. */
 const LOOKUPS = 4;
 
-/** The node whose address is followed. */
+/** The node whose advertised address is updated. */
 export interface MovingNode extends Pick<Mesh, 'address' | 'members' | 'name' | 'discovery' | 'on'> {
 	/** Advertises another address. */
 	moveTo(host: string): Promise<void>;
@@ -87,7 +87,7 @@ export class AddressWatch {
 		} catch (error) {
 			if (closing.aborted || this.#rejectedHost === host) return;
 			this.#rejectedHost = host;
-			const message = `other members now reach this node at ${host}, which cannot be announced: ${errorText(error)}`;
+			const message = `other members now reach this node at ${host}, which cannot be advertised: ${errorText(error)}`;
 			this.#scope.warn('MESH_ADDRESS_CHANGED', message);
 		}
 	}

@@ -15,15 +15,15 @@ const NEVER: Instant = Number.POSITIVE_INFINITY;
 
 /** The alarm of one node. */
 export class Alarm {
-	readonly ring: () => void;
+	readonly fire: () => void;
 	readonly #clock: AlarmClock;
 	/** Position in the heap, set only by the clock; negative while the alarm is off. */
-	place = -1;
+	index = -1;
 
-	/** `ring` is called at the set time or slightly later, never earlier. The alarm is then off. */
-	constructor(clock: AlarmClock, ring: () => void) {
+	/** `fire` is called at the set time or slightly later, never earlier. The alarm is then off. */
+	constructor(clock: AlarmClock, fire: () => void) {
 		this.#clock = clock;
-		this.ring = ring;
+		this.fire = fire;
 	}
 
 	/** Replaces the previous time; `Infinity` = off. */
@@ -40,10 +40,10 @@ export class AlarmClock {
 	readonly #clock: Pick<Clock, 'now'>;
 	readonly #alarms: Alarm[] = [];
 	#instants: Float64Array = new Float64Array(16);
-	readonly #wake: () => void = () => this.#ring();
+	readonly #wake: () => void = () => this.#fire();
 	#timer: NodeJS.Timeout | undefined;
 	#timerAt: Instant = NEVER;
-	#ringing = false;
+	#firing = false;
 
 	constructor(clock: Pick<Clock, 'now'>) {
 		this.#clock = clock;
@@ -51,29 +51,29 @@ export class AlarmClock {
 
 	/** Used by {@link Alarm.set}. */
 	set(alarm: Alarm, at: Instant): void {
-		const { place } = alarm;
-		if (place >= 0 && this.#instants[place] === at) return;
-		if (at < NEVER) this.#settle(alarm, at, place < 0 ? this.#alarms.length : place);
-		else if (place >= 0) this.#remove(alarm);
-		if (!this.#ringing) this.#arm();
+		const { index } = alarm;
+		if (index >= 0 && this.#instants[index] === at) return;
+		if (at < NEVER) this.#sift(alarm, at, index < 0 ? this.#alarms.length : index);
+		else if (index >= 0) this.#remove(alarm);
+		if (!this.#firing) this.#arm();
 	}
 
 	get #first(): Instant {
 		return this.#alarms.length === 0 ? NEVER : (this.#instants[0] as Instant);
 	}
 
-	#ring(): void {
+	#fire(): void {
 		this.#timerAt = NEVER;
-		this.#ringing = true;
+		this.#firing = true;
 		try {
 			const now = this.#clock.now();
 			while (this.#first <= now) {
 				const alarm = this.#alarms[0] as Alarm;
 				this.#remove(alarm);
-				alarm.ring();
+				alarm.fire();
 			}
 		} finally {
-			this.#ringing = false;
+			this.#firing = false;
 			this.#arm();
 		}
 	}
@@ -91,43 +91,43 @@ export class AlarmClock {
 		this.#timer = detached(() => setTimeout(this.#wake, Math.ceil(wait)));
 	}
 
-	/** Position of the latest alarm that is due by `at`: `last`, or one in the subtree of `place`. */
-	#lastWithin(at: Instant, place: number, last: number): number {
+	/** Position of the latest alarm that is due by `at`: `last`, or one in the subtree of `index`. */
+	#lastWithin(at: Instant, index: number, last: number): number {
 		const instants = this.#instants;
-		if (place >= this.#alarms.length || (instants[place] as Instant) > at) return last;
-		const later = (instants[place] as Instant) > (instants[last] as Instant) ? place : last;
-		return this.#lastWithin(at, 2 * place + 2, this.#lastWithin(at, 2 * place + 1, later));
+		if (index >= this.#alarms.length || (instants[index] as Instant) > at) return last;
+		const later = (instants[index] as Instant) > (instants[last] as Instant) ? index : last;
+		return this.#lastWithin(at, 2 * index + 2, this.#lastWithin(at, 2 * index + 1, later));
 	}
 
 	#remove(alarm: Alarm): void {
 		const at = this.#instants[this.#alarms.length - 1] as Instant;
 		const last = this.#alarms.pop() as Alarm;
-		if (last !== alarm) this.#settle(last, at, alarm.place);
-		alarm.place = -1;
+		if (last !== alarm) this.#sift(last, at, alarm.index);
+		alarm.index = -1;
 	}
 
-	/** Moves the alarm from `place` to its correct position in the heap. */
-	#settle(alarm: Alarm, at: Instant, from: number): void {
+	/** Moves the alarm from `index` to its correct position in the heap. */
+	#sift(alarm: Alarm, at: Instant, from: number): void {
 		if (from === this.#instants.length) this.#grow();
 		const instants = this.#instants;
-		let place = from;
-		for (let parent = (place - 1) >> 1; place > 0 && at < (instants[parent] as Instant); parent = (place - 1) >> 1) {
-			this.#put(this.#alarms[parent] as Alarm, instants[parent] as Instant, place);
-			place = parent;
+		let index = from;
+		for (let parent = (index - 1) >> 1; index > 0 && at < (instants[parent] as Instant); parent = (index - 1) >> 1) {
+			this.#put(this.#alarms[parent] as Alarm, instants[parent] as Instant, index);
+			index = parent;
 		}
-		for (let child = 2 * place + 1; child < this.#alarms.length; child = 2 * place + 1) {
+		for (let child = 2 * index + 1; child < this.#alarms.length; child = 2 * index + 1) {
 			if (child + 1 < this.#alarms.length && (instants[child + 1] as Instant) < (instants[child] as Instant)) child++;
 			if ((instants[child] as Instant) >= at) break;
-			this.#put(this.#alarms[child] as Alarm, instants[child] as Instant, place);
-			place = child;
+			this.#put(this.#alarms[child] as Alarm, instants[child] as Instant, index);
+			index = child;
 		}
-		this.#put(alarm, at, place);
+		this.#put(alarm, at, index);
 	}
 
-	#put(alarm: Alarm, at: Instant, place: number): void {
-		this.#alarms[place] = alarm;
-		this.#instants[place] = at;
-		alarm.place = place;
+	#put(alarm: Alarm, at: Instant, index: number): void {
+		this.#alarms[index] = alarm;
+		this.#instants[index] = at;
+		alarm.index = index;
 	}
 
 	#grow(): void {

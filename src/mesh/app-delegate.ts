@@ -1,4 +1,4 @@
-// Lets the delegate of an application send at any time, and tells it what cannot be sent.
+// Wraps an application's delegate: lets it send at any time, and validates what it sends.
 
 import { type Address, type Delegate, type DelegateHost, ipBytes, utf8 } from '../swim/index.ts';
 import type { Scope } from './scope.ts';
@@ -12,12 +12,12 @@ export interface AppDelegateParts {
 	readonly send: (to: Address, body: Uint8Array) => void;
 }
 
-/** First byte of the messages of this software. */
+/** First byte of longbow-mesh's extension messages. */
 const RESERVED = 0xfe;
 
 /**
- * The state machine sends what a delegate says only during a call, and does not expect exceptions. This delegate passes
- * calls on; exceptions become process warnings, and what the application sends leaves at once.
+ * The state machine sends a delegate's messages only during a callback, and does not expect exceptions. This wrapper
+ * sends them immediately, and turns exceptions into process warnings.
  */
 export function createAppDelegate(inner: Delegate, { scope, roomBytes, broadcast, send }: AppDelegateParts): Delegate {
 	const checked = (method: string, body: unknown): Uint8Array => {

@@ -13,7 +13,7 @@ export interface Clock {
 /** Wall-clock changes above this limit are followed. Smaller ones are rounding errors that would make displayed times flicker. */
 const WALL_CLOCK_SET_MS = 1_000;
 
-/** Time between two checks of the wall clock, if nobody asks for a time. */
+/** Minimum interval between the wall-clock checks that `now` makes. */
 const CHECK_MS = 1_000;
 const SUSPENDS_MAX = 100;
 
@@ -24,8 +24,8 @@ interface Span {
 }
 
 /**
- * Both clocks drift apart in two cases. Somebody sets the wall clock: then all times follow it. Or the host is suspended,
- * which stops the monotonic clock but not the uptime: then only later times change.
+ * The monotonic clock and the wall clock diverge in two cases. If the wall clock is set, all converted times shift. If
+ * the host is suspended, which stops the monotonic clock but not the uptime, only later times shift.
  */
 export function systemClock(uptimeMs: () => number = systemUptimeMs): Clock {
 	const wallOffset = (): number => Date.now() - monotonicMs();
@@ -71,12 +71,15 @@ function systemUptimeMs(): number {
 
 const FIRST_INCARNATION_MS = Date.UTC(2020, 0, 1);
 
-/** A clock can be wrong by years. What is further ahead was forced by accusations, and would leave too little room to refute more (X4). */
+/**
+ * How far a stored incarnation may be ahead of the clock, which can be wrong by years. A higher one was forced by forged
+ * suspicions, and would leave too little room for further refutations.
+ */
 const SET_BACK_MAX = 2 ** 28;
 
 /**
  * The first incarnation of a node: seconds since 2020, so that it is higher than those before a restart. `last` is the
- * one that is remembered of the last run: the clock may have been set back since.
+ * stored incarnation of the previous process, which matters if the clock was set back.
  */
 export function startIncarnation(wallMs: number, last = 0): number {
 	const byClock = Math.max(1, Math.floor((wallMs - FIRST_INCARNATION_MS) / 1_000)) >>> 0;

@@ -25,7 +25,7 @@ import { AddressWatch } from './address-watch.ts';
 import { advertisedAddress, literalHosts } from './advertise.ts';
 import { createAppDelegate } from './app-delegate.ts';
 import { detached } from './async-context.ts';
-import { providersOf, withinReach } from './discovery.ts';
+import { providersOf, reachableOnly } from './discovery.ts';
 import { causedBy } from './errors.ts';
 import { EventHub } from './events.ts';
 import type { Mesh, MeshOptions } from './mesh.ts';
@@ -101,7 +101,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 			address,
 			options: given,
 			keyring,
-			discovery: providersOf(options, scope).map((provider) => withinReach(provider, bound.host, members, watch)),
+			discovery: providersOf(options, scope).map((provider) => reachableOnly(provider, bound.host, members, watch)),
 			expectsPeers: expectsPeers(options, (peer) => isItself(peer, bound, address, runtime.routes)),
 		});
 		// The signal can abort while the address is being bound.

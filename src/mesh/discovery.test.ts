@@ -1,18 +1,18 @@
-// Which addresses of a provider the mesh is told.
+// Filtering of discovered addresses by IP family.
 
 import { describe, expect, it } from 'vitest';
 import { createStaticDiscovery } from '../discovery/index.ts';
 import { type Address, formatAddress } from '../swim/index.ts';
-import { withinReach } from './discovery.ts';
+import { reachableOnly } from './discovery.ts';
 
-describe('withinReach', () => {
+describe('reachableOnly', () => {
 	it.each([
 		['0.0.0.0', '10.0.0.1:1'],
 		['::', '10.0.0.1:1 [fd00::1]:1'],
 		['fd00::9', '[fd00::1]:1'],
-	])('bound to %s: %s', async (boundHost, expected) => {
+	])('a node bound to %s receives %s', async (boundHost, expected) => {
 		const provider = createStaticDiscovery({ peers: ['10.0.0.1', '[fd00::1]'], defaultPort: 1 });
-		const reachable = withinReach(provider, boundHost, () => 1);
+		const reachable = reachableOnly(provider, boundHost, () => 1);
 		for await (const list of reachable.watch(new AbortController().signal)) {
 			expect(list.map(formatAddress).join(' ')).toBe(expected);
 			break;
@@ -26,14 +26,14 @@ describe('withinReach', () => {
 		['10.0.0.9', 4],
 		['fd00::9', 6],
 		['::', undefined],
-	])('bound to %s: the provider hears that the node uses the family %s', async (boundHost, expected) => {
+	])('a node bound to %s passes the family %s to the provider', async (boundHost, expected) => {
 		const families: unknown[] = [];
 		const { health } = createStaticDiscovery({ peers: [], defaultPort: 1 });
 		const watch = async function* (_: AbortSignal, family?: 4 | 6): AsyncGenerator<readonly Address[]> {
 			families.push(family);
 			yield [];
 		};
-		const reachable = withinReach({ name: 'own', health, watch }, boundHost, () => 1);
+		const reachable = reachableOnly({ name: 'own', health, watch }, boundHost, () => 1);
 		for await (const _ of reachable.watch(new AbortController().signal));
 		expect(families).toEqual([expected]);
 	});

@@ -42,9 +42,9 @@ export async function follow(
 /**
  * The same provider without addresses of the IP family that a socket bound to `boundHost` cannot send to. They would
  * only delay attempts to reachable peers. `health` still contains all addresses. `watch` receives them first. The
- * provider can ask for the number of `members`.
+ * provider can query the number of `members`.
  */
-export function withinReach(
+export function reachableOnly(
 	provider: Discovery,
 	boundHost: string,
 	members: () => number,

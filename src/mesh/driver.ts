@@ -9,7 +9,7 @@ import type { Runtime, Timer } from './runtime.ts';
 /** The state machine to run, such as `Memberlist`. */
 export interface Machine {
 	step(now: Instant, input: Input | MessageCommand): readonly Output[];
-	/** What the last step has brought about messages between members. */
+	/** Received messages and send results of the last step. */
 	readonly messages: readonly MessageOutput[];
 	readonly deadline: Instant;
 	/** Whether a timeout at that time would count a missing ack. */
@@ -23,7 +23,7 @@ export interface DriverOptions {
 	readonly runtime: Runtime;
 	/** Called in order for each event and each settled command while a step is still running, so it must only record them. */
 	note(output: Extract<Output, { type: 'event' | 'settled' }>): void;
-	/** The same for messages between members. */
+	/** Like `note`, for application messages. */
 	noteMessage(output: MessageOutput): void;
 	/** Called after each step. Can call anything, including `input`. */
 	publish(): void;

@@ -9,17 +9,17 @@ import { formatAddress, type JoinAnswer, type MeshEvent } from '../swim/index.ts
  * | `MESH_NOT_REACHABLE` | the address to advertise is a loopback address, but a seed is on another host | nothing is open | bind or advertise an address that other hosts can reach |
  * | `MESH_NOT_ALLOWED` | the address to advertise is not in `allowCidrs` | nothing is open | advertise another address, or extend the list on all members |
  * | `MESH_JOURNAL_FAILED` | the journal file could not be created (`cause` says why) | nothing is open | choose another path, or record no journal |
- * | `MESH_STATE_IN_USE` | another process uses `stateDir` | nothing is open | end that process, or give each node its own folder |
+ * | `MESH_STATE_IN_USE` | another process uses `stateDir` | nothing is open | stop that process, or give each node its own directory |
  * | `MESH_JOIN_FAILED` | none of the peers given to `join` answered | the mesh keeps running and retries the peers later | check addresses, UDP and TCP between the hosts, label and keys |
  * | `MESH_NAME_LOST` | `ready` was called, and another process uses the name of this node | the mesh keeps running and takes the name back when it is free | give each process its own name |
  * | `MESH_STOPPED` | the mesh is leaving or closed, or was closed during the call | closed | call `createMesh` again |
- * | `MESH_BUSY` | the same operation or too many operations are running, or a member has too many messages in its handlers | unchanged | wait until they end |
+ * | `MESH_BUSY` | the same operation or too many operations are running, or the member is leaving or its handlers are overloaded | unchanged | retry later |
  * | `MESH_TAGS_TOO_LARGE` | the encoded tags exceed 512 bytes in total | after `createMesh` nothing is open; after `setTags` the old tags stay | shorten the tags |
  * | `MESH_NO_MEMBER` | `remove` or `request` was called with an unknown name | unchanged | check `status.members` |
  * | `MESH_MEMBER_ALIVE` | `remove` was called for a member that is alive or suspect, or for this node | unchanged | stop it first, or call `leave` on it |
- * | `MESH_NO_ANSWER` | the member of a `request` or `query` did not answer in time, or is dead | unknown: it may have done what was asked | ask another member, or again if that does no harm |
- * | `MESH_NO_HANDLER` | the member has no handler for the topic, or is of a kind that has no messages | nothing was done | call `handle` there |
- * | `MESH_HANDLER_FAILED` | the handler of the member threw; the message is that of its error | depends on the handler | see the message |
+ * | `MESH_NO_ANSWER` | the target of a `request` or `query` did not reply in time, or is dead | unknown: the handler may have run | retry if the request is idempotent |
+ * | `MESH_NO_HANDLER` | the member has no handler for the topic, or does not support messages | no handler ran | call `handle` on that member |
+ * | `MESH_HANDLER_FAILED` | the member's handler threw; `message` is the handler's error message | depends on the handler | see the message |
  * | `MESH_LAGGED` | a reader of `events()` is more than 10,000 events behind | the mesh keeps running; this reader has ended | read `status.members`, then call `events()` again |
  */
 export type MeshErrorCode =
@@ -72,7 +72,7 @@ export function nameLostError({ name, claimed }: ConflictEvent): MeshError {
 	);
 }
 
-/** This node keeps the name that another process has as well. */
+/** The warning for a name conflict that this node has won. */
 export function sharedNameText({ name, held, claimed }: ConflictEvent): string {
 	return `another process at ${formatAddress(claimed)} has the name ${name} too; this node at ${formatAddress(held)} keeps it, and the other one is not a member; give each process its own name`;
 }

@@ -52,7 +52,7 @@ export class EventHub {
 	/** The ring before the first change that is not published yet, and the current one. */
 	#rings: { readonly ring: RingView; readonly before: RingView } | undefined;
 
-	/** `name`: that of the node. */
+	/** `name` is the name of this node. */
 	constructor(scope: Scope, delegate: EventDelegate, ackTimeoutMs: number, name: string) {
 		this.#scope = scope;
 		this.#delegate = delegate;
@@ -145,7 +145,7 @@ export class EventHub {
 		for (const name of names) this.#emit(name, event.member, { ...event.why, text });
 	}
 
-	/** Nothing else shows that two processes have the name of this node, so somebody must hear of it. */
+	/** Without a listener, a conflict over this node's name becomes a warning, so that it is not missed. */
 	#emitConflict(event: Extract<MeshEvent, { type: 'conflict' }>): void {
 		if (this.#hasListeners('conflict')) this.#emit('conflict', event);
 		else if (event.lost) this.#scope.warn('MESH_NAME_LOST', nameLostError(event).message);

@@ -25,10 +25,10 @@ import { follow } from './discovery.ts';
 import { Driver } from './driver.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
 import type { Mesh, MeshListeners, Readiness } from './mesh.ts';
+import { DirectMessenger } from './messages/direct-messenger.ts';
 import type { Message, To } from './messages/message.ts';
 import { Messages } from './messages/messages.ts';
 import type { Messenger } from './messages/messenger.ts';
-import { OwnMessenger } from './messages/own-messenger.ts';
 import type { Topics } from './messages/topics.ts';
 import { checkCount } from './options.ts';
 import { Ownership } from './ownership.ts';
@@ -46,24 +46,24 @@ export interface MeshNodeParts {
 	readonly address: Address;
 	readonly options: Mesh['options'];
 	readonly discovery: readonly Discovery[];
-	/** Whether discovery can find somebody else. */
+	/** Whether discovery can find other nodes. */
 	readonly expectsPeers: boolean;
 	readonly keyring: Keyring | undefined;
 	/** Subscribers and handlers of messages. */
 	readonly topics: Topics;
 	readonly delegate: Delegate | undefined;
-	/** How messages travel, if not straight between own nodes. */
+	/** Replaces the direct messenger in a Serf cluster. */
 	readonly messenger?: Messenger;
 	/** The journal, closed together with the node. */
 	readonly journal: FileJournal | undefined;
-	/** What the node remembers over a restart. */
+	/** State that persists across restarts. */
 	readonly store?: StateStore | undefined;
 }
 
 export class MeshNode implements Mesh {
 	readonly options: Mesh['options'];
 	readonly status: StatusSource;
-	readonly messenger: OwnMessenger;
+	readonly messenger: DirectMessenger;
 	readonly #parts: MeshNodeParts;
 	readonly #driver: Driver;
 	readonly #status: NodeStatus;
@@ -101,11 +101,11 @@ export class MeshNode implements Mesh {
 			status: this.status,
 			discovery: () => (parts.expectsPeers ? this.discovery : []),
 			joinProgress: () => machine.joinProgress,
-			remembersPeers: (parts.store?.members.length ?? 0) > 0,
+			hasStoredPeers: (parts.store?.members.length ?? 0) > 0,
 			onReady: () => this.#ownership.update(),
 		});
 		this.#ownership = new Ownership(scope, (key) => this.ring.owner(key) === this.name && this.readiness.ready);
-		this.messenger = new OwnMessenger({
+		this.messenger = new DirectMessenger({
 			scope,
 			receiver: parts.topics,
 			delegate: parts.delegate,
@@ -277,9 +277,9 @@ export class MeshNode implements Mesh {
 
 	#responsible(key: RingKey, count: number): Member[] {
 		// While another process uses the name of this node, its place on the ring belongs to that process.
-		const answers = ({ name, state }: Member): boolean =>
+		const isAvailable = ({ name, state }: Member): boolean =>
 			state === 'alive' && (name !== this.name || this.#readiness.isMember);
-		return responsible(this.ring, key, count, (name) => this.member(name), answers);
+		return responsible(this.ring, key, count, (name) => this.member(name), isAvailable);
 	}
 
 	moveTo(host: string): Promise<void> {
@@ -326,7 +326,7 @@ export class MeshNode implements Mesh {
 		hub.close();
 	}
 
-	/** Ends readiness, and with it the work of `own`. */
+	/** Ends readiness, which aborts the jobs of `own`. */
 	#end(reason: string): void {
 		this.#readiness.end(reason);
 		this.#ownership.update();

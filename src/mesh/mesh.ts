@@ -12,7 +12,7 @@ import type { Message, To } from './messages/message.ts';
 /**
  * Notified when a member (including this node) joins or leaves the ring, in order and
  * after the new state is published. A ring that follows these calls has the same members as `Mesh.ring`.
- * It can call anything. Exceptions become process warnings.
+ * The delegate may call any method of the mesh. Exceptions become process warnings.
  */
 export interface EventDelegate {
 	/** A member that was unknown, dead or had left is now alive. */
@@ -34,7 +34,7 @@ export interface MeshOptions extends ProtocolOptions {
 	readonly bindHost?: string | undefined;
 	/** UDP and TCP port; 0 = any free port. Default 7946. */
 	readonly port?: number | undefined;
-	/** Address that other members use to reach this node, `ip` or `ip:port`. Default: the bind address; for a wildcard, the address from which this host reaches its peers, also after that has changed. */
+	/** Address that other members use to reach this node, `ip` or `ip:port`. Default: the bind address; for a wildcard, the address from which this host reaches its peers, updated when the host's addresses change. */
 	readonly advertise?: string | undefined;
 	/** First peers to contact: `host:port`, `host` or `[v6]:port`. The default port is `port`. Host names are resolved repeatedly. */
 	readonly seeds?: readonly string[] | undefined;
@@ -50,17 +50,19 @@ export interface MeshOptions extends ProtocolOptions {
 	readonly verifyOutgoing?: boolean | undefined;
 	/** Share of the ring relative to other members, 0 to 1,000; 0 owns no keys. Default 1. */
 	readonly weight?: number | undefined;
-	/** Addresses of the services of this process, published as tags `grpc` and `meta`. A wildcard or loopback host is replaced by the gossip host. */
+	/** `host:port` of this process's gRPC service, published as the tag `grpc`. A wildcard or loopback host is replaced by the gossip host. */
 	readonly grpcAddress?: string | undefined;
+	/** `host:port` of this process's metadata service, published as the tag `meta`. The host is replaced as in `grpcAddress`. */
 	readonly metaAddress?: string | undefined;
 	/** `serf`: join a Serf cluster as a regular member. */
 	readonly compat?: 'none' | 'serf' | undefined;
+	/** Membership callbacks, like memberlist's `EventDelegate`. */
 	readonly events?: EventDelegate | undefined;
 	/** Sends and receives application messages through the gossip protocol. */
 	readonly delegate?: Delegate | undefined;
 	/** Records events, probe results and counters for `longbow-mesh replay`: unencrypted, without payloads or keys. */
 	readonly journal?: FileJournalOptions | undefined;
-	/** Folder in which this node remembers members, keys and its incarnation over restarts, so that it finds its mesh without seeds. One for each node. Default: none. */
+	/** Directory in which this node stores members, keys and its incarnation, so that it can rejoin without seeds after a restart. Each node needs its own. Default: none. */
 	readonly stateDir?: string | undefined;
 	/** Network transport. Default: UDP and, with `streams`, TCP. */
 	readonly transport?: Transport | undefined;
@@ -87,18 +89,18 @@ export interface MeshListeners {
 	/** The address, tags or versions of a member changed. */
 	update: (member: Member, previous: Member) => void;
 	/**
-	 * A member is another process than before, so it has lost what it held in memory. It follows `join` if the member was
+	 * A member's process has restarted, so its in-memory state is lost. This event follows `join` if the member was
 	 * dead or had left, and is the only event of a quick restart. Both nodes need version 0.2.0 or later.
 	 */
 	restart: (member: Member) => void;
 	/**
-	 * Two processes use the same name. `lost`: the other one keeps it, and this node is no member until the name is free.
-	 * Without a listener for `conflict`, that is a process warning (`MESH_NAME_LOST`), and also if this node keeps its
-	 * name against another process (`MESH_NAME_SHARED`).
+	 * Two processes use the same name. If `lost` is true, the other one keeps it, and this node is not a member until the
+	 * name is free. Without a listener, a conflict over this node's name is a process warning: `MESH_NAME_LOST`, or
+	 * `MESH_NAME_SHARED` if this node keeps the name.
 	 */
 	conflict: (event: Extract<MeshEvent, { type: 'conflict' }>) => void;
 	/**
-	 * The ring has changed, so keys may have moved. Called once for changes that came together, after their other events.
+	 * The ring has changed, so keys may have moved. Called once per batch of changes, after their other events.
 	 * `ring` is `Mesh.ring`; `before` keeps the owners from before the change.
 	 */
 	rebalance: (ring: RingView, before: RingView) => void;
@@ -106,7 +108,7 @@ export interface MeshListeners {
 	event: (event: MeshEvent) => void;
 }
 
-/** The reason of a state change as data, and as a text without capital letter and full stop. */
+/** The reason for a state change. `text` describes it as a lower-case phrase, for use in log messages. */
 export type ExplainedWhy = Why & { readonly text: string };
 
 /** Whether a node is ready to serve. */
@@ -122,9 +124,9 @@ export interface Readiness {
 export interface Mesh extends AsyncDisposable {
 	/** Unique in the cluster. */
 	readonly name: string;
-	/** What others are told. It changes with the address of the host, unless `advertise` or `bindHost` names one. */
+	/** The advertised address. It follows changes of the host's address, unless `advertise` or `bindHost` fixes it. */
 	readonly address: Address;
-	/** What `createMesh` was given, without the keys. */
+	/** The options passed to `createMesh`, without `keys`. */
 	readonly options: Omit<MeshOptions, 'keys'>;
 	/** This node as a member. */
 	readonly self: Member;
@@ -141,23 +143,23 @@ export interface Mesh extends AsyncDisposable {
 	/** Health of each discovery provider. */
 	readonly discovery: readonly DiscoveryHealth[];
 	/**
-	 * Resolves when this node shares the view of the cluster: it has received the state of a member, and agreed with one.
-	 * Also if nobody else is there: no address but its own is known, or none has answered for 3 s. With `members`, it also
-	 * waits until so many are alive or suspect, including this node.
+	 * Resolves when this node has received the cluster state and its view matches that of another member. Also resolves
+	 * if the node is alone: it knows no peer address, or no peer has answered for 3 s. With `members`, it also waits until
+	 * at least that many members are alive or suspect, including this node.
 	 * @throws {MeshError} `MESH_NAME_LOST`, `MESH_STOPPED`. @throws the reason of the signal when it aborts.
 	 */
 	ready(options?: { readonly members?: number | undefined; readonly signal?: AbortSignal | undefined }): Promise<void>;
-	/** The same for health checks. Once ready, only leaving, closing or a lost name ends it; a partition does not. */
+	/** Current readiness, for health checks. A ready node stays ready, even in a partition, until it leaves, closes or loses its name. */
 	readonly readiness: Readiness;
 	/**
-	 * The members to ask for a key, best first: alive ones in ring order, then suspects. `count` is 1 by default: the
-	 * owner, or whoever replaces it while it does not answer. Never empty: if nobody owns keys, it is this node.
-	 * @throws {TypeError} if the key has another type, or is a number that is not exact. @throws {RangeError} if `count` is below 1.
+	 * Up to `count` members (default 1) to send a request for the key to: alive ones in ring order, then suspects. So the
+	 * first is the owner, or its successor while the owner is suspect. If no member owns keys, the result is this node.
+	 * @throws {TypeError} if the key has an unsupported type, or is an inexact number. @throws {RangeError} if `count` is below 1.
 	 */
 	route(key: RingKey, count?: number): readonly [Member, ...Member[]];
 	/**
 	 * Whether this node owns keys and is the first in `route(key)`. False with weight 0, while another process uses its
-	 * name, and from `leave` on.
+	 * name, and once `leave` is called.
 	 * @throws {TypeError} as `route` does.
 	 */
 	owns(key: RingKey): boolean;
@@ -168,35 +170,37 @@ export interface Mesh extends AsyncDisposable {
 	 *
 	 * Two members can run it at the same time, for example both sides of a partition. Work that must never run twice also
 	 * needs a lock.
-	 * @returns a function that aborts it for good.
+	 * @returns a function that aborts and removes the job.
 	 * @throws {TypeError} as `route` does, or if `run` is not a function.
 	 */
 	own(key: RingKey, run: (signal: AbortSignal) => unknown): () => void;
 	/**
-	 * Sends a message to all members, including this one. Data: strings and `Uint8Array`s as they are, anything else as
-	 * JSON, `undefined` as no bytes; at most 1 MiB. A member gets it at most once, in no particular order.
+	 * Sends a message to all members, including this one. Strings and `Uint8Array`s are sent unchanged, `undefined` as an
+	 * empty payload, and anything else as JSON; the limit is 1 MiB. Delivery is at most once and unordered.
 	 *
-	 * Resolves when the others have it, or after 5 s: `told` of the `of` others that can hear it. In a Serf cluster
-	 * nobody confirms, and `told` is absent. It does not reject because of the network, so it need not be awaited; with
-	 * more than 1,024 under way, or 16 MiB, a message is not sent (`told: 0`, process warning `MESH_MESSAGES_DROPPED`).
+	 * Resolves when all recipients have acknowledged it, or after 5 s. `of` counts the other members that support messages,
+	 * and `told` those that acknowledged. Serf clusters have no acknowledgements, so `told` is absent there.
+	 *
+	 * Network failures never reject the promise, so it need not be awaited. With more than 1,024 messages or 16 MiB in
+	 * flight, the message is dropped (`told: 0`, process warning `MESH_MESSAGES_DROPPED`).
 	 * @throws {TypeError | RangeError} if the topic or the data cannot be sent.
 	 */
 	publish(topic: string, data?: unknown): Promise<{ readonly told?: number; readonly of: number }>;
 	/**
-	 * Calls the listener for each message that a member publishes under the topic; `*` stands for all topics. If it
+	 * Calls the listener for each message that a member publishes under the topic; `*` matches all topics. If it
 	 * throws, a process warning is emitted (`MESH_LISTENER_FAILED`).
-	 * @returns a function that ends it. @throws {TypeError | RangeError} if the topic or the listener is invalid.
+	 * @returns a function that unsubscribes. @throws {TypeError | RangeError} if the topic or the listener is invalid.
 	 */
 	subscribe(topic: string, listener: (message: Message) => unknown): () => void;
 	/**
-	 * Answers requests and queries with what the handler returns or resolves to, encoded as by `publish`. If it throws,
-	 * the member that asks gets the text of the error; with a `MeshError` `MESH_NO_HANDLER` it is as if there was no
-	 * handler. That of the topic `*` gets what no other handles.
-	 * @returns a function that ends it. @throws {TypeError} if the topic has a handler.
+	 * Registers the handler for requests and queries on a topic. Its result is the reply, encoded as in `publish`. If it
+	 * throws, the sender receives the error message; a `MeshError` with the code `MESH_NO_HANDLER` declines the request.
+	 * The handler for `*` receives all topics that have no handler of their own.
+	 * @returns a function that removes the handler. @throws {TypeError} if the topic already has a handler.
 	 */
 	handle(topic: string, handler: (message: Message) => unknown): () => void;
 	/**
-	 * Asks one member, and resolves to its answer. `timeoutMs` is 5,000 by default.
+	 * Sends a request to one member, and resolves to its reply. `timeoutMs` is 5,000 by default.
 	 * @throws {MeshError} `MESH_NO_ANSWER`, `MESH_NO_HANDLER`, `MESH_HANDLER_FAILED`, `MESH_NO_MEMBER`, `MESH_BUSY`,
 	 * `MESH_STOPPED`. @throws {TypeError | RangeError} as `publish` does.
 	 */
@@ -207,8 +211,8 @@ export interface Mesh extends AsyncDisposable {
 		options?: { readonly timeoutMs?: number | undefined },
 	): Promise<Message>;
 	/**
-	 * Asks all members including this one, or those of `to`. Resolves to one result for each, like `Promise.allSettled`,
-	 * as soon as all are in or `timeoutMs` are over.
+	 * Sends a request to all members including this one, or to those in `to`. Resolves to one result per member, like
+	 * `Promise.allSettled`, when all have replied or after `timeoutMs`.
 	 * @throws {MeshError} `MESH_BUSY`, `MESH_STOPPED`. @throws {TypeError | RangeError} as `publish` does.
 	 */
 	query(
@@ -217,7 +221,7 @@ export interface Mesh extends AsyncDisposable {
 		options?: { readonly to?: Iterable<To> | undefined; readonly timeoutMs?: number | undefined },
 	): Promise<readonly ({ readonly from: string } & PromiseSettledResult<Message>)[]>;
 	/**
-	 * Returns a function that removes the listener.
+	 * Adds an event listener, and returns a function that removes it.
 	 * @throws {TypeError} if the event name is unknown or the listener is not a function.
 	 */
 	on<E extends keyof MeshListeners>(event: E, listener: MeshListeners[E]): () => void;
@@ -229,7 +233,7 @@ export interface Mesh extends AsyncDisposable {
 	 */
 	join(peers: readonly string[]): Promise<readonly JoinAnswer[]>;
 	/**
-	 * Replaces the tags of this node. `w` is its weight in the ring, for example `'0'`, and stays if it is missing. The
+	 * Replaces the tags of this node. `w` is its weight in the ring, for example `'0'`, and is kept if omitted. The
 	 * tags `lb`, `grpc` and `meta` are reserved, but may be passed unchanged: `setTags({ ...mesh.self.tags, role })`.
 	 * @throws {TypeError} for a changed reserved tag. @throws {RangeError} for an invalid weight.
 	 * @throws {MeshError} `MESH_TAGS_TOO_LARGE`.

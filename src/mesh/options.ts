@@ -50,12 +50,12 @@ const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, 
 		type('journal.path', value.path, typeof value.path === 'string' && value.path !== '', 'the path of a file');
 		if (value.maxBytes !== undefined) range('journal.maxBytes', value.maxBytes, Number.MAX_SAFE_INTEGER);
 	},
-	stateDir: (value) => type('stateDir', value, typeof value === 'string' && value !== '', 'the path of a folder'),
+	stateDir: (value) => type('stateDir', value, typeof value === 'string' && value !== '', 'the path of a directory'),
 	transport: (value) => object('transport', value),
 	signal: (value) => type('signal', value, value instanceof AbortSignal, 'an AbortSignal'),
 };
 
-/** Maximum number of edits for a suggestion. `bind` suggests `bindHost`, but two letters suggest nothing. */
+/** Limits for suggestions: the shortest prefix or suffix (`bind` suggests `bindHost`), and the largest edit distance. */
 const PART_LENGTH = 3;
 const MOST_EDITS = 3;
 
@@ -116,7 +116,7 @@ export function checkPeers(option: string, value: unknown): void {
 /** @throws {TypeError | RangeError} if the value is not a number of at least 1. */
 export function checkCount(name: string, value: unknown): void {
 	type(name, value, typeof value === 'number', 'a number');
-	if (!((value as number) >= 1)) throw new RangeError(`${name}: ${show(value)} is not a number from 1`);
+	if (!((value as number) >= 1)) throw new RangeError(`${name}: ${show(value)} is not a number of at least 1`);
 }
 
 function isProvider(value: unknown): boolean {

@@ -1,4 +1,4 @@
-// When the work for a key starts, is aborted, and starts again.
+// When the job for a key starts, is aborted, and starts again.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { testScope } from '../../test/support/scope.ts';
@@ -44,7 +44,7 @@ function work(log: string[], endsMs = 0): (signal: AbortSignal) => Promise<void>
 	};
 }
 
-describe('the work for a key', () => {
+describe('a job', () => {
 	it('starts once the key was held for a second, and again when it comes back', async () => {
 		const log: string[] = [];
 		ownership.add('k', work(log));
@@ -61,7 +61,7 @@ describe('the work for a key', () => {
 		expect(log).toEqual(['start', 'abort', 'end', 'start']);
 	});
 
-	it('never runs twice at a time, however long it takes to end', async () => {
+	it('does not start again until the aborted run has returned', async () => {
 		const log: string[] = [];
 		held.add('k');
 		ownership.add('k', work(log, 10_000));
@@ -75,7 +75,7 @@ describe('the work for a key', () => {
 		expect(log).toEqual(['start', 'abort', 'end', 'start']);
 	});
 
-	it('is over when it returns, until the key comes back', async () => {
+	it('is not repeated after it returns, until the key is lost and regained', async () => {
 		let calls = 0;
 		held.add('k');
 		ownership.add('k', () => calls++);
@@ -86,7 +86,7 @@ describe('the work for a key', () => {
 		expect(calls).toBe(2);
 	});
 
-	it('is aborted for good by the function that `add` returns', async () => {
+	it('is aborted permanently by the function that `add` returns', async () => {
 		const log: string[] = [];
 		held.add('k');
 		const end = ownership.add('k', work(log));
@@ -97,7 +97,7 @@ describe('the work for a key', () => {
 		expect(log).toEqual(['start', 'abort', 'end']);
 	});
 
-	it('may fail, which is a warning, unless it was aborted', async () => {
+	it('emits a warning if it throws, except for the AbortError of its signal', async () => {
 		held.add('k');
 		ownership.add('k', () => {
 			throw new Error('at once');
@@ -109,7 +109,7 @@ describe('the work for a key', () => {
 		await vi.advanceTimersByTimeAsync(1_000);
 		await move('k', false);
 		expect(warnings).toEqual([
-			['the work for the key k failed', { code: 'MESH_LISTENER_FAILED', detail: expect.stringContaining('at once') }],
+			['the job for the key k failed', { code: 'MESH_LISTENER_FAILED', detail: expect.stringContaining('at once') }],
 		]);
 	});
 

@@ -84,7 +84,7 @@ export class Ownership {
 			if (!signal.aborted) await run(signal);
 		} catch (error) {
 			const isAbort = signal.aborted && (error as Error | undefined)?.name === 'AbortError';
-			if (!isAbort) this.#scope.warnOfFailure(`the work for the key ${String(key)}`, error);
+			if (!isAbort) this.#scope.warnOfFailure(`the job for the key ${String(key)}`, error);
 		}
 	}
 }

@@ -90,9 +90,7 @@ describe('a node that is ready alone', () => {
 		node.passes(2_000);
 		expect(node.watch.readiness).toMatchObject({
 			ready: true,
-			warning: expect.stringMatching(
-				/^This node is alone: no peer that discovery knows answers, for example 10\.9\.0\.1:7946\./,
-			),
+			warning: expect.stringMatching(/^This node is alone: no discovered peer answers, for example 10\.9\.0\.1:7946\./),
 		});
 		node.meets(testMember('b'));
 		expect(node.watch.readiness).toEqual({ ready: true, reasons: [] });
@@ -309,7 +307,7 @@ describe('waiting for it', () => {
 	});
 
 	it.each([
-		[0, new RangeError('members: 0 is not a number from 1')],
+		[0, new RangeError('members: 0 is not a number of at least 1')],
 		['3', new TypeError('members: "3" is not a number')],
 	])('refuses %j members', async (members, error) => {
 		await expect(new Node().watch.wait({ members: members as number })).rejects.toThrow(error);

@@ -17,22 +17,22 @@ export interface ReadinessParts {
 	/** Health of the providers that can find peers; empty if no peers are expected. */
 	discovery(): readonly DiscoveryHealth[];
 	joinProgress(): Memberlist['joinProgress'];
-	/** Whether it knows peers of a previous run. */
-	readonly remembersPeers?: boolean;
-	/** Called when the node becomes ready later than at its start. */
+	/** Whether the state file lists peers. */
+	readonly hasStoredPeers?: boolean;
+	/** Called when the node becomes ready, unless it was ready from the start. */
 	onReady(): void;
 }
 
 const CHECK_MS = 100;
-/** Interval at which `wait` looks. Short, because tests wait for each of their nodes. */
-const LOOK_MS = 10;
+/** Polling interval of `wait`. Short, because tests wait for each of their nodes. */
+const POLL_MS = 10;
 /**
  * 3 s: enough even for a peer on a busy host. Counts checks instead of milliseconds, because a process that
- * was suspended for 3 s has heard nobody but need not be alone.
+ * was suspended for 3 s has received nothing but may still have peers.
  */
 const ALONE_CHECKS = 30;
 /** Discovery problems that mean that there are no peers. */
-const NOBODY: readonly DiscoveryProblemCode[] = ['unresolved', 'no-record', 'no-match'];
+const NO_PEERS: readonly DiscoveryProblemCode[] = ['unresolved', 'no-record', 'no-match'];
 
 /**
  * Watches the node from its start. It is ready once it has received the state of a peer and agreed with another
@@ -73,7 +73,7 @@ export class ReadinessWatch {
 		if (event.type === 'refuted') this.#nameLost = undefined;
 	}
 
-	/** Ends the readiness for good; `reason` is a sentence. */
+	/** Ends readiness permanently; `reason` is a sentence. */
 	end(reason: string): void {
 		this.#cancelCheck?.();
 		this.#ended ??= reason;
@@ -89,7 +89,7 @@ export class ReadinessWatch {
 		return { ready: reasons.length === 0, reasons, ...(warning !== undefined && { warning }) };
 	}
 
-	/** A node that nobody answers looks like the first one of its cluster, and owns every key. */
+	/** Warns if no peer answers: such a node behaves like the first of its cluster, and owns every key. */
 	#unanswered(): string | undefined {
 		const { status, discovery, scope } = this.#parts;
 		if (status.ring.size > 1) return undefined;
@@ -102,11 +102,11 @@ export class ReadinessWatch {
 					!(each.port === own.port && isOwnHost(each.host, scope.runtime.routes.interfaces())),
 			);
 		if (peer === undefined) {
-			// For the other providers it is normal that the first node finds nobody.
+			// For the other providers it is normal that the first node finds no peers.
 			const problem = discovery().find(({ provider }) => provider === 'static')?.problem;
 			return problem && `This node is alone: ${problem.text}.`;
 		}
-		return `This node is alone: no peer that discovery knows answers, for example ${formatAddress(peer)}. A wrong address, a firewall, a NetworkPolicy, other keys, another label or one name for both nodes can be the cause; longbow-mesh doctor tells.`;
+		return `This node is alone: no discovered peer answers, for example ${formatAddress(peer)}. Possible causes are a wrong address, a firewall, a NetworkPolicy, different keys or labels, or a duplicate name; run longbow-mesh doctor.`;
 	}
 
 	/** Whether this node takes part in the cluster: it has its name, and is not leaving or closed. */
@@ -122,7 +122,7 @@ export class ReadinessWatch {
 			if (this.#ended !== undefined) throw stoppedError();
 			if (this.#nameLost) throw nameLostError(this.#nameLost);
 			if (this.#waiting === undefined && this.#parts.status.members.filter(isLive).length >= members) return;
-			await this.#parts.scope.sleep(LOOK_MS);
+			await this.#parts.scope.sleep(POLL_MS);
 		}
 	}
 }
@@ -159,8 +159,8 @@ class Start {
 	}
 
 	/**
-	 * Serf and memberlist members send no digests to compare, so their state is enough. Looks for another member only when
-	 * the last one is gone: to list all of them ten times a second is a load where many nodes start in one process.
+	 * Serf and memberlist peers send no digests, so receiving their state is enough. The member that was found is cached,
+	 * because listing all members ten times a second is expensive when many nodes start in one process.
 	 */
 	#expectsDigests(): boolean {
 		const { status } = this.#parts;
@@ -176,7 +176,7 @@ class Start {
 		const silent = discovery.find((health) => !hasAnswered(health));
 		if (silent)
 			return `Discovery by ${silent.provider} has not answered yet${silent.problem ? `: ${silent.problem.text}` : ''}.`;
-		if (discovery.length === 0 && !this.#parts.remembersPeers) return undefined;
+		if (discovery.length === 0 && !this.#parts.hasStoredPeers) return undefined;
 		this.#aloneChecks++;
 		return this.#aloneChecks > ALONE_CHECKS ? undefined : 'No known peer has answered yet.';
 	}
@@ -184,5 +184,5 @@ class Start {
 
 /** "No peers found" is also an answer. */
 function hasAnswered({ answeredAtMs, problem }: DiscoveryHealth): boolean {
-	return answeredAtMs !== undefined || (problem !== undefined && NOBODY.includes(problem.code));
+	return answeredAtMs !== undefined || (problem !== undefined && NO_PEERS.includes(problem.code));
 }

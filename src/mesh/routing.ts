@@ -1,24 +1,24 @@
-// Selects the members to ask for a key, so that requests avoid members that do not answer.
+// Selects the members that a key is routed to, preferring those that are not suspect.
 
 import type { RingKey, RingView } from '../ring/index.ts';
 import type { Member } from '../swim/index.ts';
 
 /**
- * The owner of the key and the next members on the ring, `count` in total: first those that `answers` accepts, then
- * the others. Empty if nobody owns keys.
+ * The owner of the key and the next members on the ring, `count` in total: first those that `isAvailable` accepts, then
+ * the others. Empty if no member owns keys.
  */
 export function responsible(
 	ring: RingView,
 	key: RingKey,
 	count: number,
 	member: (name: string) => Member | undefined,
-	answers: (member: Member) => boolean,
+	isAvailable: (member: Member) => boolean,
 ): Member[] {
-	// Nearly always the first members answer, so only as many as needed are looked up.
-	for (let asked = count; ; asked *= 2) {
-		const owners = ring.owners(key, asked).flatMap((name) => member(name) ?? []);
-		const first = owners.filter(answers);
+	// Nearly always the first members are available, so only as many as needed are looked up.
+	for (let limit = count; ; limit *= 2) {
+		const owners = ring.owners(key, limit).flatMap((name) => member(name) ?? []);
+		const first = owners.filter(isAvailable);
 		if (first.length >= count) return first.slice(0, count);
-		if (asked >= ring.size) return [...first, ...owners.filter((each) => !answers(each))].slice(0, count);
+		if (limit >= ring.size) return [...first, ...owners.filter((each) => !isAvailable(each))].slice(0, count);
 	}
 }

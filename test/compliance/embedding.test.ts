@@ -71,7 +71,7 @@ describe('routing', () => {
 		const leaving = b.leave();
 		expect([b.route('x').map(({ name }) => name), b.owns('x')]).toEqual([['b'], false]);
 		await leaving;
-		expect(() => a.route('x', 0)).toThrow(new RangeError('count: 0 is not a number from 1'));
+		expect(() => a.route('x', 0)).toThrow(new RangeError('count: 0 is not a number of at least 1'));
 		expect(() => a.owns(undefined as unknown as string)).toThrow(TypeError);
 	});
 

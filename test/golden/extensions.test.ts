@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { MeshError } from '../../src/mesh/errors.ts';
-import { encodeAnswer, encodePublished, encodeQuestion } from '../../src/mesh/messages/envelope.ts';
+import { encodePublished, encodeReply, encodeRequest } from '../../src/mesh/messages/envelope.ts';
 import { createHashRing } from '../../src/ring/index.ts';
 import { type Identity, IdentityPool, ipBytes, MessageKind, type PacketWriter, utf8 } from '../../src/swim/index.ts';
 import { bucketOf, DigestSums } from '../../src/swim/state/view-digest.ts';
@@ -100,11 +100,11 @@ const WRITTEN: Readonly<Record<string, () => string>> = {
 	'message 7 of a: evict, with the text user:42': () =>
 		direct('a', 7, MessageKind.published, encodePublished({ topic: 'evict', bytes: utf8('user:42') })),
 	'message 8 of a: question 3, load': () =>
-		direct('a', 8, MessageKind.question, encodeQuestion({ question: 3, topic: 'load', bytes: NOBODY })),
+		direct('a', 8, MessageKind.question, encodeRequest({ requestId: 3, topic: 'load', bytes: NOBODY })),
 	'message 1 of b: the answer to question 3, 0.5': () =>
-		direct('b', 1, MessageKind.answer, encodeAnswer(3, utf8('0.5'))),
+		direct('b', 1, MessageKind.answer, encodeReply(3, utf8('0.5'))),
 	'message 2 of b: question 3 has no handler': () =>
-		direct('b', 2, MessageKind.answer, encodeAnswer(3, new MeshError('MESH_NO_HANDLER', 'no'))),
+		direct('b', 2, MessageKind.answer, encodeReply(3, new MeshError('MESH_NO_HANDLER', 'no'))),
 	'acknowledgement by b of message 7': () => hex(codec.directAck({ life: LIFE, number: 7, from: utf8('b') })),
 };
 

@@ -98,7 +98,7 @@ describeWithSerfs('events', () => {
 		await expect(mesh.publish('deploy', 'x'.repeat(500))).rejects.toThrow(
 			/RangeError.*"deploy".*where 512 are allowed/,
 		);
-		await expect(mesh.publish('_serf_ping', '')).rejects.toThrow(/RangeError.*"_serf_ping" is Serf's own/);
+		await expect(mesh.publish('_serf_ping', '')).rejects.toThrow(/RangeError.*"_serf_ping" is reserved by Serf/);
 		await expect(mesh.query('load', {}, 'x'.repeat(1_000))).rejects.toThrow(/RangeError.*where 1024 are allowed/);
 	});
 });

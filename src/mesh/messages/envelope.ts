@@ -1,14 +1,14 @@
-// The bodies of messages between own nodes (X20): topic and data, and what belongs to questions and their answers.
+// Encodes the bodies of direct messages between longbow-mesh nodes.
 //
 //   published  length u8 | topic | data
-//   question   question u32 | length u8 | topic | data
-//   answer     question u32 | status u8 | data, or the text of the error
+//   request    request id u32 | length u8 | topic | data
+//   reply      request id u32 | status u8 | data, or the error message
 //
-// A body from a peer can be anything; what cannot be read is undefined.
+// Bodies from peers are untrusted: the decoders return undefined for malformed ones.
 
 import { utf8, utf8Text } from '../../swim/index.ts';
 import { MeshError } from '../errors.ts';
-import type { Answer } from './messenger.ts';
+import type { Reply } from './messenger.ts';
 
 const STATUS = ['', 'MESH_HANDLER_FAILED', 'MESH_NO_HANDLER', 'MESH_BUSY'] as const;
 
@@ -17,13 +17,13 @@ export interface Published {
 	readonly bytes: Uint8Array;
 }
 
-export interface Asked extends Published {
-	readonly question: number;
+export interface RequestBody extends Published {
+	readonly requestId: number;
 }
 
 export function encodePublished({ topic, bytes }: Published): Uint8Array {
 	const name = utf8(topic);
-	return joined(Uint8Array.of(name.length), name, bytes);
+	return concat(Uint8Array.of(name.length), name, bytes);
 }
 
 export function decodePublished(body: Uint8Array): Published | undefined {
@@ -32,27 +32,27 @@ export function decodePublished(body: Uint8Array): Published | undefined {
 	return { topic: utf8Text(body.subarray(1, start)), bytes: body.subarray(start) };
 }
 
-export function encodeQuestion({ question, ...published }: Asked): Uint8Array {
-	return joined(uint32(question), encodePublished(published));
+export function encodeRequest({ requestId, ...published }: RequestBody): Uint8Array {
+	return concat(uint32(requestId), encodePublished(published));
 }
 
-export function decodeQuestion(body: Uint8Array): Asked | undefined {
+export function decodeRequest(body: Uint8Array): RequestBody | undefined {
 	const published = decodePublished(body.subarray(4));
-	return published && { question: uint32At(body), ...published };
+	return published && { requestId: uint32At(body), ...published };
 }
 
-export function encodeAnswer(question: number, answer: Answer): Uint8Array {
-	if (answer instanceof Uint8Array) return joined(uint32(question), Uint8Array.of(0), answer);
-	const status = Math.max(1, (STATUS as readonly string[]).indexOf(answer.code));
-	return joined(uint32(question), Uint8Array.of(status), utf8(answer.message));
+export function encodeReply(requestId: number, reply: Reply): Uint8Array {
+	if (reply instanceof Uint8Array) return concat(uint32(requestId), Uint8Array.of(0), reply);
+	const status = Math.max(1, (STATUS as readonly string[]).indexOf(reply.code));
+	return concat(uint32(requestId), Uint8Array.of(status), utf8(reply.message));
 }
 
-export function decodeAnswer(body: Uint8Array): { readonly question: number; readonly answer: Answer } | undefined {
+export function decodeReply(body: Uint8Array): { readonly requestId: number; readonly reply: Reply } | undefined {
 	if (body.length < 5) return undefined;
 	const bytes = body.subarray(5);
 	const status = STATUS[body[4]!];
-	const answer = status === '' ? bytes : new MeshError(status ?? 'MESH_HANDLER_FAILED', utf8Text(bytes));
-	return { question: uint32At(body), answer };
+	const reply = status === '' ? bytes : new MeshError(status ?? 'MESH_HANDLER_FAILED', utf8Text(bytes));
+	return { requestId: uint32At(body), reply };
 }
 
 function uint32(value: number): Uint8Array {
@@ -63,7 +63,7 @@ function uint32At(bytes: Uint8Array): number {
 	return new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
 }
 
-function joined(...parts: readonly Uint8Array[]): Uint8Array {
+function concat(...parts: readonly Uint8Array[]): Uint8Array {
 	const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
 	let at = 0;
 	for (const part of parts) {

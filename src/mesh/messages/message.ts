@@ -1,11 +1,11 @@
-// A message between members, and how data becomes its bytes.
+// The message type, and the validation and encoding of topics and data.
 
 import { EMPTY, type Member, utf8, utf8Text } from '../../swim/index.ts';
 
-/** A message of another member, or of this one. */
+/** A received message, request or reply. */
 export interface Message {
 	readonly topic: string;
-	/** Name of the sender. Undefined for user events of a Serf cluster, which do not tell it. */
+	/** Name of the sender. Undefined for user events of a Serf cluster, which do not include it. */
 	readonly from: string | undefined;
 	/** The data as sent. All subscribers get the same array: do not write to it. */
 	readonly bytes: Uint8Array;
@@ -13,14 +13,14 @@ export interface Message {
 	readonly time: number | undefined;
 	/** The data as text. */
 	text(): string;
-	/** The data as a value; `undefined` if none was sent. @throws {SyntaxError} if it is not JSON. */
+	/** The data parsed as JSON; `undefined` if none was sent. @throws {SyntaxError} if it is not JSON. */
 	json<T = unknown>(): T;
 }
 
 /** A member to send to, or its name. */
 export type To = string | Member;
 
-/** Stands for every topic in `subscribe` and `handle`. */
+/** Matches every topic in `subscribe` and `handle`. */
 export const ALL_TOPICS = '*';
 export const TOPIC_BYTES_MAX = 128;
 export const DATA_BYTES_MAX = 1_048_576;
@@ -57,13 +57,15 @@ export function checkTopic(method: string, topic: unknown): asserts topic is str
 }
 
 /**
- * Strings and `Uint8Array`s as they are, anything else as JSON, `undefined` as no bytes. The result belongs to the message.
- * @throws {TypeError} for data that JSON would lose. @throws {RangeError} if it is too large.
+ * Encodes data as described at `Mesh.publish`. The result shares no memory with the argument.
+ * @throws {TypeError} for data that JSON cannot represent. @throws {RangeError} if it is too large.
  */
 export function encodeData(data: unknown): Uint8Array {
 	const bytes = data instanceof Uint8Array ? new Uint8Array(data) : data === undefined ? EMPTY : utf8(textOf(data));
 	if (bytes.length > DATA_BYTES_MAX) {
-		throw new RangeError(`data of ${bytes.length} bytes is more than ${DATA_BYTES_MAX}; send where to find it instead`);
+		throw new RangeError(
+			`data of ${bytes.length} bytes exceeds the limit of ${DATA_BYTES_MAX}; send a reference to it instead`,
+		);
 	}
 	return bytes;
 }
@@ -75,7 +77,7 @@ function textOf(data: unknown): string {
 	const isLost = text === undefined || ArrayBuffer.isView(data) || (text === '{}' && !isPlain(data as object));
 	if (isLost) {
 		const kind = Object.prototype.toString.call(data).slice(8, -1);
-		throw new TypeError(`data of type ${kind} cannot be sent; use a string, a Uint8Array or what JSON can hold`);
+		throw new TypeError(`data of type ${kind} cannot be sent; use a string, a Uint8Array or a JSON value`);
 	}
 	return text;
 }

@@ -1,29 +1,29 @@
-// Publishing, asking and answering, with messages that travel nowhere.
+// Publish, request, query and handle on one node, with a scripted messenger.
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { testScope } from '../../../test/support/scope.ts';
 import type { Member } from '../../swim/index.ts';
 import { MeshError } from '../errors.ts';
 import { Messages } from './messages.ts';
-import type { Messenger, Question } from './messenger.ts';
+import type { Messenger, OutgoingRequest } from './messenger.ts';
 import { Topics } from './topics.ts';
 
 const member = (name: string, state = 'alive'): Member => ({ name, state }) as Member;
 const MEMBERS = [member('a'), member('b'), member('c'), member('d', 'dead')];
 
-/** Node `a`, beside `b` and `c`, which answer with what `answer` says. */
-function node(answer: (question: Question) => void = () => undefined, messenger: Partial<Messenger> = {}) {
+/** Node `a` in a cluster with `b` and `c`, whose replies come from `answer`. */
+function node(answer: (request: OutgoingRequest) => void = () => undefined, messenger: Partial<Messenger> = {}) {
 	const scope = testScope();
 	const topics = new Topics(scope);
-	const asked: Question[] = [];
+	const requests: OutgoingRequest[] = [];
 	const messages = new Messages({
 		name: 'a',
 		receiver: topics,
 		messenger: {
 			publish: async () => ({ told: 2, of: 2 }),
-			async ask(question) {
-				asked.push(question);
-				answer(question);
+			async request(request) {
+				requests.push(request);
+				answer(request);
 			},
 			...messenger,
 		},
@@ -31,7 +31,7 @@ function node(answer: (question: Question) => void = () => undefined, messenger:
 		members: () => MEMBERS.filter(({ state }) => state === 'alive'),
 		member: (name) => MEMBERS.find((each) => each.name === name),
 	});
-	return { topics, messages, asked };
+	return { topics, messages, requests };
 }
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -44,20 +44,20 @@ function warnings(): readonly string[] {
 afterEach(() => vi.restoreAllMocks());
 
 describe('publish', () => {
-	it('tells the others, and this node too', async () => {
+	it('delivers to the other members and to this node', async () => {
 		const { topics, messages } = node();
-		const heard: unknown[] = [];
-		topics.subscribe('evict', (message) => heard.push([message.from, message.text()]));
+		const received: unknown[] = [];
+		topics.subscribe('evict', (message) => received.push([message.from, message.text()]));
 		expect(await messages.publish('evict', 'user:42')).toEqual({ told: 2, of: 2 });
-		expect(heard).toEqual([['a', 'user:42']]);
+		expect(received).toEqual([['a', 'user:42']]);
 	});
 
-	it('tells those who want every topic too, once', async () => {
+	it('delivers each message once to a wildcard subscriber', async () => {
 		const { topics, messages } = node();
-		const heard: string[] = [];
-		topics.subscribe('*', ({ topic }) => heard.push(topic));
+		const received: string[] = [];
+		topics.subscribe('*', ({ topic }) => received.push(topic));
 		for (const topic of ['a', 'b', '*']) await messages.publish(topic);
-		expect(heard).toEqual(['a', 'b', '*']);
+		expect(received).toEqual(['a', 'b', '*']);
 	});
 
 	it('runs no subscriber before it returns, and calls each as often as it subscribed', async () => {
@@ -85,10 +85,10 @@ describe('publish', () => {
 		[undefined, ''],
 	])('sends %j as %j', async (data, text) => {
 		const { topics, messages } = node();
-		const heard: string[] = [];
-		topics.subscribe('t', (message) => heard.push(message.text()));
+		const received: string[] = [];
+		topics.subscribe('t', (message) => received.push(message.text()));
 		await messages.publish('t', data);
-		expect(heard).toEqual([text]);
+		expect(received).toEqual([text]);
 	});
 
 	it.each([
@@ -97,23 +97,23 @@ describe('publish', () => {
 		[new Uint16Array(1), 'Uint16Array'],
 		[new ArrayBuffer(1), 'ArrayBuffer'],
 		[() => 1, 'Function'],
-	])('refuses %s, which JSON would lose', async (data, kind) => {
+	])('rejects %s, which JSON cannot represent', async (data, kind) => {
 		await expect(node().messages.publish('t', data)).rejects.toThrow(
 			new RegExp(`^data of type ${kind} cannot be sent`),
 		);
 	});
 
-	it.each(['', 'x'.repeat(129), 'é'.repeat(65)])('refuses the topic %j', async (topic) => {
+	it.each(['', 'x'.repeat(129), 'é'.repeat(65)])('rejects the topic %j', async (topic) => {
 		await expect(node().messages.publish(topic)).rejects.toThrow(/^publish: the topic .* is not 1 to 128 bytes long$/);
 	});
 
-	it('refuses more than 1 MiB', async () => {
+	it('rejects more than 1 MiB', async () => {
 		const { messages } = node();
 		await expect(messages.publish('t', new Uint8Array(1_048_577))).rejects.toThrow(RangeError);
 		expect(await messages.publish('t', new Uint8Array(1_048_576))).toEqual({ told: 2, of: 2 });
 	});
 
-	it('warns once of messages that are not sent because too many are under way', async () => {
+	it('warns once about messages that are dropped because too many are in flight', async () => {
 		vi.spyOn(process, 'emitWarning').mockReturnValue();
 		const { messages } = node(undefined, {
 			async publish() {
@@ -140,18 +140,18 @@ describe('publish', () => {
 });
 
 describe('request', () => {
-	it('resolves to the answer of the member', async () => {
-		const { messages, asked } = node(({ answered }) => answered('b', bytes('{"name":"Ada"}')));
+	it('resolves to the reply of the member', async () => {
+		const { messages, requests } = node(({ onReply }) => onReply('b', bytes('{"name":"Ada"}')));
 		const answer = await messages.request(member('b'), 'user', { id: 42 });
 		expect([answer.from, answer.topic, answer.json()]).toEqual(['b', 'user', { name: 'Ada' }]);
-		expect(asked).toMatchObject([{ topic: 'user', bytes: bytes('{"id":42}'), to: ['b'], isForAll: false }]);
+		expect(requests).toMatchObject([{ topic: 'user', bytes: bytes('{"id":42}'), to: ['b'], isForAll: false }]);
 	});
 
-	it('can ask this node', async () => {
-		const { topics, messages, asked } = node();
+	it('handles a request to this node locally', async () => {
+		const { topics, messages, requests } = node();
 		topics.handle('double', (message) => message.json<number>() * 2);
 		expect((await messages.request('a', 'double', 21)).json()).toBe(42);
-		expect(asked).toEqual([]);
+		expect(requests).toEqual([]);
 	});
 
 	it('resolves to undefined where the handler returns nothing', async () => {
@@ -161,11 +161,11 @@ describe('request', () => {
 	});
 
 	it.each([
-		['b', 'MESH_NO_ANSWER', 'b has not answered "t" in time'],
+		['b', 'MESH_NO_ANSWER', 'b did not reply to "t" in time'],
 		['d', 'MESH_NO_ANSWER', 'd is dead'],
 		['e', 'MESH_NO_MEMBER', 'no member "e"'],
-		['a', 'MESH_NO_HANDLER', 'nobody handles "t" there'],
-	])('rejects when %s cannot answer: %s', async (to, code, message) => {
+		['a', 'MESH_NO_HANDLER', 'the member has no handler for "t"'],
+	])('rejects when %s cannot reply: %s', async (to, code, message) => {
 		await expect(node().messages.request(to, 't')).rejects.toMatchObject({ code, message });
 	});
 
@@ -180,53 +180,53 @@ describe('request', () => {
 		});
 	});
 
-	it('ends in time although a handler does not', async () => {
+	it('times out if a local handler never returns', async () => {
 		const { topics, messages } = node();
 		topics.handle('t', () => new Promise(() => undefined));
 		await expect(messages.request('a', 't', 1, { timeoutMs: 5 })).rejects.toMatchObject({ code: 'MESH_NO_ANSWER' });
 	});
 
-	it.each([0, Number.NaN, Number.POSITIVE_INFINITY])('refuses a timeout of %s', async (timeoutMs) => {
+	it.each([0, Number.NaN, Number.POSITIVE_INFINITY])('rejects a timeout of %s', async (timeoutMs) => {
 		await expect(node().messages.request('b', 't', 1, { timeoutMs })).rejects.toThrow(RangeError);
 	});
 
-	it('refuses what is no member', async () => {
+	it('rejects a target that is not a member or a name', async () => {
 		await expect(node().messages.request([member('b')] as never, 't')).rejects.toThrow(/^request: .* is not a member/);
 	});
 });
 
 describe('query', () => {
 	it('has one result for each member, this one included', async () => {
-		const refusal = new MeshError('MESH_NO_HANDLER', 'no');
-		const { topics, messages } = node(({ answered, isForAll }) => {
+		const noHandler = new MeshError('MESH_NO_HANDLER', 'no');
+		const { topics, messages } = node(({ onReply, isForAll }) => {
 			expect(isForAll).toBe(true);
-			answered('b', bytes('1'));
-			answered('c', refusal);
+			onReply('b', bytes('1'));
+			onReply('c', noHandler);
 		});
 		topics.handle('load', () => 2);
 		const results = await messages.query('load');
 		expect(results.map((each) => (each.status === 'fulfilled' ? each.value.json() : each.reason))).toEqual([
 			2,
 			1,
-			refusal,
+			noHandler,
 		]);
 		expect(results.map(({ from }) => from)).toEqual(['a', 'b', 'c']);
 	});
 
-	it('asks those of `to`, each once', async () => {
-		const { messages, asked } = node(({ answered }) => answered('c', bytes('1')));
+	it('queries each member in `to` once', async () => {
+		const { messages, requests } = node(({ onReply }) => onReply('c', bytes('1')));
 		const results = await messages.query('load', undefined, { to: ['c', member('c')] });
 		expect(results).toMatchObject([{ from: 'c', status: 'fulfilled' }]);
-		expect(asked).toMatchObject([{ to: ['c'], isForAll: false }]);
+		expect(requests).toMatchObject([{ to: ['c'], isForAll: false }]);
 	});
 
-	it('has no results where nobody is asked', async () => {
+	it('has no results if `to` is empty', async () => {
 		expect(await node().messages.query('load', undefined, { to: [] })).toEqual([]);
 	});
 });
 
 describe('handle', () => {
-	it('refuses a second handler until the first is taken back', () => {
+	it('rejects a second handler until the first is removed', () => {
 		const { topics } = node();
 		const end = topics.handle('t', () => 1);
 		expect(() => topics.handle('t', () => 2)).toThrow(TypeError);
@@ -236,7 +236,7 @@ describe('handle', () => {
 		expect(() => topics.handle('t', () => 3)).toThrow(TypeError);
 	});
 
-	it('of every topic gets what no other handles, and can leave it to nobody', async () => {
+	it('passes unhandled topics to the wildcard handler, which can decline them', async () => {
 		const { topics, messages } = node();
 		topics.handle('load', () => 1);
 		topics.handle('*', ({ topic }) => {
@@ -251,16 +251,16 @@ describe('handle', () => {
 		});
 	});
 
-	it('answers at most 1,024 questions at a time', async () => {
+	it('handles at most 1,024 requests at a time', async () => {
 		const { topics, messages } = node();
 		let finish = (): void => undefined;
 		const done = new Promise<void>((resolve) => {
 			finish = resolve;
 		});
 		topics.handle('t', () => done);
-		const parcel = { topic: 't', from: 'b', bytes: bytes('') };
-		const answers = Array.from({ length: 1_024 }, () => topics.asked(parcel));
-		expect(await topics.asked(parcel)).toMatchObject({ code: 'MESH_BUSY' });
+		const incoming = { topic: 't', from: 'b', bytes: bytes('') };
+		const answers = Array.from({ length: 1_024 }, () => topics.handleRequest(incoming));
+		expect(await topics.handleRequest(incoming)).toMatchObject({ code: 'MESH_BUSY' });
 		finish();
 		await Promise.all(answers);
 		expect((await messages.request('a', 't')).bytes).toHaveLength(0);

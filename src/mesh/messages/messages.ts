@@ -1,4 +1,4 @@
-// Publishes, requests and queries: encodes the data, includes this node, and collects the answers.
+// Implements `publish`, `request` and `query`: encodes the data, delivers locally, and collects the replies.
 
 import { isLive, type Member } from '../../swim/index.ts';
 import { detached } from '../async-context.ts';
@@ -6,16 +6,16 @@ import { MeshError } from '../errors.ts';
 import type { Mesh } from '../mesh.ts';
 import type { Scope } from '../scope.ts';
 import { checkTopic, encodeData, type Message, ReceivedMessage, type To } from './message.ts';
-import type { Answer, Messenger, Receiver } from './messenger.ts';
+import type { Messenger, Receiver, Reply } from './messenger.ts';
 
-type Told = Awaited<ReturnType<Mesh['publish']>>;
+type PublishResult = Awaited<ReturnType<Mesh['publish']>>;
 type QueryOptions = NonNullable<Parameters<Mesh['query']>[2]>;
 type QueryResult = Awaited<ReturnType<Mesh['query']>>[number];
 
 export interface MessagesParts {
 	/** Name of this node. */
 	readonly name: string;
-	/** Of this node, for messages to itself. */
+	/** Receives the messages that this node sends to itself. */
 	readonly receiver: Receiver;
 	readonly messenger: Messenger;
 	readonly scope: Scope;
@@ -24,7 +24,7 @@ export interface MessagesParts {
 	member(name: string): Member | undefined;
 }
 
-interface Asking {
+interface RequestCall {
 	readonly method: 'request' | 'query';
 	readonly topic: string;
 	readonly data: unknown;
@@ -45,72 +45,72 @@ export class Messages {
 		this.#parts = parts;
 	}
 
-	async publish(topic: string, data?: unknown): Promise<Told> {
+	async publish(topic: string, data?: unknown): Promise<PublishResult> {
 		const { name, receiver, messenger, scope, members } = this.#parts;
 		checkTopic('publish', topic);
 		const bytes = encodeData(data);
-		const nobody = { told: 0, of: members().length - 1 };
-		if (scope.closing.aborted) return nobody;
-		const send = (): Promise<Told> => {
-			const parcel = { topic, bytes, from: name, ...timeOf(messenger.clocks?.events) };
-			const telling = messenger.publish(topic, bytes);
-			void detached(() => receiver.published(parcel));
-			return telling;
+		const notSent = { told: 0, of: members().length - 1 };
+		if (scope.closing.aborted) return notSent;
+		const send = (): Promise<PublishResult> => {
+			const incoming = { topic, bytes, from: name, ...timeOf(messenger.clocks?.events) };
+			const sending = messenger.publish(topic, bytes);
+			void detached(() => receiver.published(incoming));
+			return sending;
 		};
 		try {
 			return await scope.beforeClose(messenger.window?.admit(send) ?? send());
 		} catch (error) {
-			// What the caller cannot help is no error, so that a publish without `await` never ends a process.
+			// Overload and shutdown do not reject, so that a publish without `await` never ends the process.
 			if (!(error instanceof MeshError)) throw error;
 			if (error.code === 'MESH_BUSY') this.#warnOfLoss(topic);
-			return nobody;
+			return notSent;
 		}
 	}
 
 	async request(to: To, topic: string, data?: unknown, options?: Parameters<Mesh['request']>[3]): Promise<Message> {
 		const name = nameOf('request', to);
 		const { timeoutMs } = options ?? {};
-		const answers = await this.#ask({ method: 'request', topic, data, to: [name], isForAll: false, timeoutMs });
-		return received(topic, name, answers);
+		const replies = await this.#send({ method: 'request', topic, data, to: [name], isForAll: false, timeoutMs });
+		return received(topic, name, replies);
 	}
 
 	async query(topic: string, data?: unknown, { to, timeoutMs }: QueryOptions = {}): Promise<readonly QueryResult[]> {
 		const names = Array.from(to ?? this.#parts.members(), (each) => nameOf('query', each));
 		const unique = [...new Set(names)];
 		const isForAll = to === undefined;
-		const answers = await this.#ask({ method: 'query', topic, data, to: unique, isForAll, timeoutMs });
+		const replies = await this.#send({ method: 'query', topic, data, to: unique, isForAll, timeoutMs });
 		return unique.map((from) => {
 			try {
-				return { from, status: 'fulfilled', value: received(topic, from, answers) };
+				return { from, status: 'fulfilled', value: received(topic, from, replies) };
 			} catch (reason) {
 				return { from, status: 'rejected', reason };
 			}
 		});
 	}
 
-	async #ask(asking: Asking): Promise<ReadonlyMap<string, Answer>> {
-		const { method, topic, data, to, isForAll, timeoutMs = TIMEOUT_MS } = asking;
+	async #send(call: RequestCall): Promise<ReadonlyMap<string, Reply>> {
+		const { method, topic, data, to, isForAll, timeoutMs = TIMEOUT_MS } = call;
 		const { name, receiver, messenger, scope } = this.#parts;
 		checkTopic(method, topic);
 		if (!(timeoutMs >= 1 && timeoutMs <= TIMEOUT_MS_MAX)) {
 			throw new RangeError(`timeoutMs: ${String(timeoutMs)} is not a number from 1 to ${TIMEOUT_MS_MAX}`);
 		}
 		const bytes = encodeData(data);
-		const answers = new Map<string, Answer>(to.flatMap((each) => this.#absent(each)));
-		const answered = (from: string, answer: Answer): void => void answers.set(from, answer);
-		const others = to.filter((each) => each !== name && !answers.has(each));
-		const parcel = { topic, bytes, from: name, ...timeOf(messenger.clocks?.queries) };
-		const asked: Promise<unknown>[] = [];
-		if (others.length > 0) asked.push(messenger.ask({ topic, bytes, to: others, isForAll, timeoutMs, answered }));
+		const replies = new Map<string, Reply>(to.flatMap((each) => this.#absent(each)));
+		const onReply = (from: string, reply: Reply): void => void replies.set(from, reply);
+		const others = to.filter((each) => each !== name && !replies.has(each));
+		const incoming = { topic, bytes, from: name, ...timeOf(messenger.clocks?.queries) };
+		const pending: Promise<unknown>[] = [];
+		if (others.length > 0) pending.push(messenger.request({ topic, bytes, to: others, isForAll, timeoutMs, onReply }));
 		if (to.includes(name)) {
-			const own = detached(() => receiver.asked(parcel)).then((answer) => answered(name, answer));
-			asked.push(scope.within(timeoutMs, scope.track(own)));
+			const own = detached(() => receiver.handleRequest(incoming)).then((reply) => onReply(name, reply));
+			pending.push(scope.within(timeoutMs, scope.track(own)));
 		}
-		await scope.beforeClose(Promise.all(asked));
-		return answers;
+		await scope.beforeClose(Promise.all(pending));
+		return replies;
 	}
 
-	/** The answer for a member that cannot be asked. */
+	/** The error for a member that is unknown, dead or has left. */
 	#absent(name: string): (readonly [string, MeshError])[] {
 		const member = this.#parts.member(name);
 		if (member === undefined) return [[name, new MeshError('MESH_NO_MEMBER', `no member ${JSON.stringify(name)}`)]];
@@ -120,19 +120,19 @@ export class Messages {
 	#warnOfLoss(topic: string): void {
 		if (this.#hasWarned) return;
 		this.#hasWarned = true;
-		const message = `a message for ${JSON.stringify(topic)} was not sent, because too many are under way; await publish`;
+		const message = `a message for ${JSON.stringify(topic)} was not sent, because too many are in flight; await publish`;
 		this.#parts.scope.warn('MESH_MESSAGES_DROPPED', message);
 	}
 }
 
-/** @throws {MeshError} if there is no answer. */
-function received(topic: string, from: string, answers: ReadonlyMap<string, Answer>): Message {
-	const answer = answers.get(from);
-	if (answer instanceof Uint8Array) return new ReceivedMessage({ topic, from, bytes: answer });
-	throw answer ?? new MeshError('MESH_NO_ANSWER', `${from} has not answered ${JSON.stringify(topic)} in time`);
+/** @throws {MeshError} if there is no reply. */
+function received(topic: string, from: string, replies: ReadonlyMap<string, Reply>): Message {
+	const reply = replies.get(from);
+	if (reply instanceof Uint8Array) return new ReceivedMessage({ topic, from, bytes: reply });
+	throw reply ?? new MeshError('MESH_NO_ANSWER', `${from} did not reply to ${JSON.stringify(topic)} in time`);
 }
 
-/** Of a message that is sent next. */
+/** The Lamport time of the next message, in a Serf cluster. */
 function timeOf(clock: { readonly time: number } | undefined): { readonly time?: number } {
 	return clock === undefined ? {} : { time: clock.time };
 }

@@ -1,23 +1,23 @@
-// How messages travel: the part that differs between own nodes and Serf clusters.
+// The interface for message delivery, which differs between longbow-mesh clusters and Serf clusters.
 
 import type { SerfClocks } from '../../serf/index.ts';
 import type { MeshError } from '../errors.ts';
 import type { EventWindow } from './event-window.ts';
 
-/** A message on its way: its topic, its data, and the name of its sender. */
-export interface Parcel {
+/** A message to deliver to local subscribers or a handler. */
+export interface IncomingMessage {
 	readonly topic: string;
 	readonly bytes: Uint8Array;
 	/** Undefined if it is not known. */
 	readonly from: string | undefined;
-	/** Lamport time, where messages have one. */
+	/** Lamport time, in a Serf cluster. */
 	readonly time?: number;
 }
 
-/** The data of an answer, or why there is none: `MESH_NO_ANSWER`, `MESH_NO_HANDLER`, `MESH_HANDLER_FAILED` or `MESH_BUSY`. */
-export type Answer = Uint8Array | MeshError;
+/** The data of a reply, or an error: `MESH_NO_ANSWER`, `MESH_NO_HANDLER`, `MESH_HANDLER_FAILED` or `MESH_BUSY`. */
+export type Reply = Uint8Array | MeshError;
 
-export interface Question {
+export interface OutgoingRequest {
 	readonly topic: string;
 	readonly bytes: Uint8Array;
 	/** Names of live members, never this one. */
@@ -25,35 +25,35 @@ export interface Question {
 	/** Whether `to` has all other members. */
 	readonly isForAll: boolean;
 	readonly timeoutMs: number;
-	/** To be called at most once for each member. Those that are missing when `ask` resolves count as silent. */
-	answered(from: string, answer: Answer): void;
+	/** Called at most once per member. A member without a call when `request` resolves has timed out. */
+	onReply(from: string, reply: Reply): void;
 }
 
-/** Sends messages to other members. What arrives goes to a {@link Receiver}, which it gets when it is created. */
+/** Sends messages to other members, and passes incoming ones to a {@link Receiver}. */
 export interface Messenger {
-	/** Show the times of the next event and query, where messages have times. */
+	/** The Lamport clocks for events and queries, in a Serf cluster. */
 	readonly clocks?: SerfClocks;
 	/** Paces `publish` where messages are not acknowledged. */
 	readonly window?: EventWindow;
 	/**
-	 * Tells all other members. Resolves when nobody else can get it: `told` of the `of` that can hear have it; without
-	 * `told` where nothing is confirmed. @throws {RangeError} if it is too large for this cluster.
-	 * @throws {MeshError} `MESH_BUSY` if too many messages are under way.
+	 * Sends to all other members, and resolves as described at `Mesh.publish`.
+	 * @throws {RangeError} if the message is too large for this cluster.
+	 * @throws {MeshError} `MESH_BUSY` if too many messages are in flight.
 	 */
 	publish(topic: string, bytes: Uint8Array): Promise<{ readonly told?: number; readonly of: number }>;
 	/**
-	 * Resolves as soon as all have answered, or none can any more, at the latest after `timeoutMs`.
+	 * Resolves when no more replies can arrive, at the latest after `timeoutMs`.
 	 * @throws {RangeError | MeshError} as `publish` does.
 	 */
-	ask(question: Question): Promise<void>;
+	request(request: OutgoingRequest): Promise<void>;
 }
 
-/** Gets what other members send. Can be called during a step of the state machine: nothing of the application runs before it ends. */
+/** Receives incoming messages. Safe to call during a step of the state machine: application code runs after the step. */
 export interface Receiver {
-	/** Hands a published message to its subscribers. Resolves when they have finished; undefined if there are none. */
-	published(parcel: Parcel): Promise<void> | undefined;
-	/** Asks the handler of the topic. Never rejects; after `MESH_NO_HANDLER` a Serf node stays silent. */
-	asked(parcel: Parcel): Promise<Answer>;
-	/** Whether so many messages are with subscribers and handlers that the next one might be dropped. */
+	/** Delivers a published message to its subscribers. Resolves when they have finished; undefined if there are none. */
+	published(incoming: IncomingMessage): Promise<void> | undefined;
+	/** Calls the handler of the topic. Never rejects. */
+	handleRequest(incoming: IncomingMessage): Promise<Reply>;
+	/** Whether subscribers and handlers are at their limit, so that the next message might be dropped. */
 	readonly isFull: boolean;
 }

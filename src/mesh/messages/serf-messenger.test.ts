@@ -1,4 +1,4 @@
-// Questions to a Serf cluster whose gossip does not reach everybody.
+// Retransmission of Serf queries that gossip does not deliver to every member.
 
 import { expect, it } from 'vitest';
 import { testScope } from '../../../test/support/scope.ts';
@@ -10,7 +10,7 @@ import { SerfMessenger, type SerfMessengerNode } from './serf-messenger.ts';
 
 const MEMBERS = ['a', 'b', 'c'].map((name, i) => testMember(name, { address: { host: '10.0.0.1', port: i + 1 } }));
 
-it('sends a query again to members that have not confirmed it', async () => {
+it('sends a query again to members that have not acknowledged it', async () => {
 	const sent: number[] = [];
 	let answer = (_from: string, _flags: number): unknown => undefined;
 	const node: SerfMessengerNode = {
@@ -28,13 +28,13 @@ it('sends a query again to members that have not confirmed it', async () => {
 	};
 	const id = seededRandom(1).uint32();
 	const messenger = new SerfMessenger({
-		receiver: { published: () => undefined, asked: () => Promise.reject(new Error()), isFull: false },
+		receiver: { published: () => undefined, handleRequest: () => Promise.reject(new Error()), isFull: false },
 		scope: new Scope({ ...testScope().runtime, random: seededRandom(1) }),
 		node: () => node,
 	});
 	answer = (from, flags) => messenger.answered({ time: 1, id, from, flags, payload: utf8(from) });
 	const answers: string[] = [];
-	const answered = (from: string): unknown => answers.push(from);
-	await messenger.ask({ topic: 't', bytes: EMPTY, to: ['b', 'c'], isForAll: true, timeoutMs: 10_000, answered });
+	const onReply = (from: string): unknown => answers.push(from);
+	await messenger.request({ topic: 't', bytes: EMPTY, to: ['b', 'c'], isForAll: true, timeoutMs: 10_000, onReply });
 	expect([sent, answers]).toEqual([[3], ['b', 'c']]);
 });

@@ -1,4 +1,4 @@
-// Messages in a Serf cluster: Serf's user events and queries, which its agents understand.
+// Sends and receives messages as Serf user events and queries.
 
 import {
 	type AskedQuery,
@@ -17,14 +17,14 @@ import { type Command, EMPTY, ipBytes, isLive, type Member } from '../../swim/in
 import { MeshError, stoppedError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
 import { EventWindow } from './event-window.ts';
-import type { Messenger, Question, Receiver } from './messenger.ts';
+import type { Messenger, OutgoingRequest, Receiver } from './messenger.ts';
 
 /** Serf's UserEventSizeLimit, for the encoded event. */
 const EVENT_BYTES_MAX = 512;
-/** A packet can be lost, and gossip can miss a member. Serf ignores repetitions of questions that it has. */
+/** Retransmission interval: packets can be lost, and gossip can miss a member. Serf ignores duplicate queries. */
 const REPEAT_MS = 500;
-/** Questions at a time. */
-const QUESTIONS_MAX = 1_024;
+/** Maximum number of queries in flight. */
+const QUERIES_MAX = 1_024;
 
 /** What the messenger needs of its node. */
 export interface SerfMessengerNode {
@@ -38,27 +38,27 @@ export interface SerfMessengerNode {
 export interface SerfMessengerParts {
 	readonly receiver: Receiver;
 	readonly scope: Scope;
-	/** Nothing is sent or received before there is one. */
+	/** Undefined until the node is created; nothing is sent or received before that. */
 	node(): SerfMessengerNode | undefined;
 }
 
-interface OpenQuestion {
-	readonly question: Question;
-	/** Members that have not answered. */
-	readonly silent: Set<string>;
-	/** Members that have received the question. */
+interface PendingQuery {
+	readonly request: OutgoingRequest;
+	/** Members that have not replied. */
+	readonly waitsFor: Set<string>;
+	/** Members that have received the request. */
 	readonly acked: Set<string>;
-	/** Called when all have answered. */
+	/** Called when all have replied. */
 	readonly done: () => void;
 }
 
 export class SerfMessenger implements Messenger, SerfListener {
-	/** For the delegate, which advances them. */
+	/** Advanced by the Serf delegate. */
 	readonly clocks: SerfClocks = new SerfClocks();
 	readonly window: EventWindow;
 	readonly #parts: SerfMessengerParts;
-	/** By the number of the query. */
-	readonly #open = new Map<number, OpenQuestion>();
+	/** By query id. */
+	readonly #pending = new Map<number, PendingQuery>();
 
 	constructor(parts: SerfMessengerParts) {
 		this.#parts = parts;
@@ -76,9 +76,9 @@ export class SerfMessenger implements Messenger, SerfListener {
 		return { of: node.members.length - 1 };
 	}
 
-	async ask(question: Question): Promise<void> {
+	async request(request: OutgoingRequest): Promise<void> {
 		const node = this.#running();
-		const { topic, bytes, to, isForAll, timeoutMs } = question;
+		const { topic, bytes, to, isForAll, timeoutMs } = request;
 		const { address, name } = node.self;
 		const { scope } = this.#parts;
 		const id = scope.runtime.random.uint32();
@@ -96,12 +96,12 @@ export class SerfMessenger implements Messenger, SerfListener {
 			timeoutMs,
 		});
 		checkForSerf('query', topic, body, QUERY_BYTES_MAX);
-		const silent = new Set(to);
+		const waitsFor = new Set(to);
 		const acked = new Set<string>();
-		const answered = new Promise<void>((done) => this.#open.set(id, { question, silent, acked, done }));
+		const allReplied = new Promise<void>((done) => this.#pending.set(id, { request, waitsFor, acked, done }));
 		node.perform({ type: 'receive', body });
 		const send = (): void => {
-			for (const each of silent) {
+			for (const each of waitsFor) {
 				const member = node.member(each);
 				if (!acked.has(each) && member && isLive(member)) node.perform({ type: 'send', to: member.address, body });
 			}
@@ -112,10 +112,10 @@ export class SerfMessenger implements Messenger, SerfListener {
 			cancelRepeat = scope.after(REPEAT_MS, repeat);
 		};
 		let cancelRepeat = scope.after(REPEAT_MS, repeat);
-		await scope.within(timeoutMs, answered);
+		await scope.within(timeoutMs, allReplied);
 		cancelRepeat();
-		this.#open.delete(id);
-		for (const each of acked) if (silent.has(each)) question.answered(each, unanswered(each, topic));
+		this.#pending.delete(id);
+		for (const each of acked) if (waitsFor.has(each)) request.onReply(each, noReplyError(each, topic));
 	}
 
 	heard({ name, payload, time }: UserEvent): void {
@@ -123,15 +123,15 @@ export class SerfMessenger implements Messenger, SerfListener {
 	}
 
 	asked(query: AskedQuery): void {
-		void this.#parts.scope.track(this.#answer(query));
+		void this.#parts.scope.track(this.#reply(query));
 	}
 
 	answered({ id, from, flags, payload = EMPTY }: QueryResponse): boolean {
-		const open = this.#open.get(id);
-		if (open === undefined) return false;
-		if ((flags & QueryFlag.ack) !== 0) open.acked.add(from);
-		else if (open.silent.delete(from)) open.question.answered(from, payload);
-		if (open.silent.size === 0) open.done();
+		const pending = this.#pending.get(id);
+		if (pending === undefined) return false;
+		if ((flags & QueryFlag.ack) !== 0) pending.acked.add(from);
+		else if (pending.waitsFor.delete(from)) pending.request.onReply(from, payload);
+		if (pending.waitsFor.size === 0) pending.done();
 		return true;
 	}
 
@@ -140,40 +140,40 @@ export class SerfMessenger implements Messenger, SerfListener {
 		const node = this.#parts.node();
 		if (node === undefined) throw stoppedError();
 		const { config, sizes } = node.status;
-		if (sizes.userBroadcasts >= config.limits.userBroadcasts || this.#open.size >= QUESTIONS_MAX)
-			throw new MeshError('MESH_BUSY', 'too many messages are under way');
+		if (sizes.userBroadcasts >= config.limits.userBroadcasts || this.#pending.size >= QUERIES_MAX)
+			throw new MeshError('MESH_BUSY', 'too many messages are in flight');
 		return node;
 	}
 
-	/** Serf has no answer that says why there is none, so this node stays silent and tells its own operator. */
-	async #answer({ name, payload, from, time, timeoutMs, answer }: AskedQuery): Promise<void> {
-		const answering = this.#parts.receiver.asked({ topic: name, from, bytes: payload, time });
-		// Undefined if it takes longer than the asker waits: Serf agents complain of late answers.
-		const given = await this.#parts.scope.within(timeoutMs, answering);
+	/** Serf has no error replies, so a failed handler sends nothing and emits a local warning. */
+	async #reply({ name, payload, from, time, timeoutMs, answer }: AskedQuery): Promise<void> {
+		const handling = this.#parts.receiver.handleRequest({ topic: name, from, bytes: payload, time });
+		// Undefined after the sender's timeout, because Serf agents log a warning for late replies.
+		const reply = await this.#parts.scope.within(timeoutMs, handling);
 		try {
-			if (given instanceof MeshError && given.code === 'MESH_HANDLER_FAILED') throw given;
-			if (!(given instanceof Uint8Array)) return;
-			for (const { to, body } of answer(given)) this.#parts.node()?.perform({ type: 'send', to, body });
+			if (reply instanceof MeshError && reply.code === 'MESH_HANDLER_FAILED') throw reply;
+			if (!(reply instanceof Uint8Array)) return;
+			for (const { to, body } of answer(reply)) this.#parts.node()?.perform({ type: 'send', to, body });
 		} catch (error) {
 			this.#parts.scope.warnOfFailure(`the handler of ${JSON.stringify(name)}`, error);
 		}
 	}
 }
 
-function unanswered(name: string, topic: string): MeshError {
-	const why = 'it has the question; Serf agents without a handler are silent';
-	return new MeshError('MESH_NO_ANSWER', `${name} has not answered ${JSON.stringify(topic)} in time: ${why}`);
+function noReplyError(name: string, topic: string): MeshError {
+	const why = 'it received the query, but Serf agents without a handler do not reply';
+	return new MeshError('MESH_NO_ANSWER', `${name} did not reply to ${JSON.stringify(topic)} in time: ${why}`);
 }
 
-/** @throws {RangeError} for what Serf agents would refuse, or take for a message of their own. */
+/** @throws {RangeError} for a message that Serf agents would reject, or treat as an internal one. */
 function checkForSerf(method: string, topic: string, { length }: Uint8Array, most: number): void {
 	if (topic.startsWith(INTERNAL_PREFIX)) {
 		throw new RangeError(
-			`${method}: the topic ${JSON.stringify(topic)} is Serf's own; choose a name without ${INTERNAL_PREFIX}`,
+			`${method}: the topic ${JSON.stringify(topic)} is reserved by Serf; choose a name without ${INTERNAL_PREFIX}`,
 		);
 	}
 	if (length > most) {
 		const what = `${method}: ${JSON.stringify(topic)} with its data is ${length} bytes long in a Serf cluster`;
-		throw new RangeError(`${what}, where ${most} are allowed; send where to find the data instead`);
+		throw new RangeError(`${what}, where ${most} are allowed; send a reference to the data instead`);
 	}
 }

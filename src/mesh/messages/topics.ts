@@ -1,13 +1,13 @@
-// Subscribers and handlers by topic, and what runs in them.
+// Dispatches messages to subscribers and handlers by topic, and limits how many run at once.
 
 import { Load } from '../../swim/index.ts';
 import { errorText, MeshError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
 import { ALL_TOPICS, checkTopic, encodeData, type Message, ReceivedMessage } from './message.ts';
-import type { Answer, Parcel, Receiver } from './messenger.ts';
+import type { IncomingMessage, Receiver, Reply } from './messenger.ts';
 
 type Listener = (message: Message) => unknown;
-/** Objects of their own, so that the same function can subscribe several times. */
+/** Wrapper objects, so that the same function can subscribe several times. */
 type Subscribers = Set<{ readonly listener: Listener }>;
 
 export class Topics implements Receiver {
@@ -40,7 +40,9 @@ export class Topics implements Receiver {
 		checkTopic('handle', topic);
 		checkFunction('handle', handler);
 		if (this.#handlers.has(topic)) {
-			throw new TypeError(`handle: ${JSON.stringify(topic)} has a handler; call what its handle returned first`);
+			throw new TypeError(
+				`handle: ${JSON.stringify(topic)} already has a handler; remove it with the function that handle returned`,
+			);
 		}
 		this.#handlers.set(topic, handler);
 		let isOpen = true;
@@ -59,27 +61,28 @@ export class Topics implements Receiver {
 		return this.#running.isFull;
 	}
 
-	published(parcel: Parcel): Promise<void> | undefined {
-		const { topic, bytes } = parcel;
+	published(incoming: IncomingMessage): Promise<void> | undefined {
+		const { topic, bytes } = incoming;
 		const topics = new Set([topic, ALL_TOPICS]);
 		const interested = [...topics].flatMap((each) => this.#subscribers.get(each) ?? []);
 		if (interested.length === 0) return undefined;
-		if (this.#running.take(bytes.length)) return this.#tell(interested, new ReceivedMessage(parcel));
+		if (this.#running.take(bytes.length)) return this.#deliver(interested, new ReceivedMessage(incoming));
 		this.#warnOfLoss(topic);
 		return undefined;
 	}
 
-	async asked(parcel: Parcel): Promise<Answer> {
-		const { topic, bytes } = parcel;
+	async handleRequest(incoming: IncomingMessage): Promise<Reply> {
+		const { topic, bytes } = incoming;
 		const handler = this.#handlers.get(topic) ?? this.#handlers.get(ALL_TOPICS);
-		if (handler === undefined) return new MeshError('MESH_NO_HANDLER', `nobody handles ${JSON.stringify(topic)} there`);
+		if (handler === undefined)
+			return new MeshError('MESH_NO_HANDLER', `the member has no handler for ${JSON.stringify(topic)}`);
 		if (this.#isLeaving) return new MeshError('MESH_BUSY', 'the member is leaving');
 		if (!this.#running.take(bytes.length))
-			return new MeshError('MESH_BUSY', 'too many messages are being handled there');
+			return new MeshError('MESH_BUSY', 'the member is handling too many messages');
 		try {
-			// The step of the state machine that brought the message ends first.
+			// Lets the current step of the state machine finish first.
 			await undefined;
-			return encodeData(await handler(new ReceivedMessage(parcel)));
+			return encodeData(await handler(new ReceivedMessage(incoming)));
 		} catch (error) {
 			if (error instanceof MeshError && error.code === 'MESH_NO_HANDLER') return error;
 			return new MeshError('MESH_HANDLER_FAILED', errorText(error));
@@ -88,9 +91,9 @@ export class Topics implements Receiver {
 		}
 	}
 
-	async #tell(interested: readonly Subscribers[], message: Message): Promise<void> {
+	async #deliver(interested: readonly Subscribers[], message: Message): Promise<void> {
 		await undefined;
-		// A copy, so that who subscribes meanwhile gets only the next one.
+		// A copy, so that a subscriber added during delivery receives only later messages.
 		const calls = interested.flatMap((subscribers) =>
 			Array.from(subscribers, async (subscriber) => {
 				try {

@@ -1,10 +1,10 @@
-// Identifies a running process beyond its number, which another one gets later.
+// Identifies a running process even when PIDs are reused.
 
 import { readFileSync } from 'node:fs';
 
 /**
- * Boot, number and start time of a process; undefined if it does not run, or on a system without `/proc`. Numbers of
- * another container denote other processes here, which have other start times.
+ * PID, start time and boot id of a process; undefined if it is not running, or on a system without `/proc`. A PID from
+ * another container refers to a different process here, which has a different start time.
  */
 export function processId(pid: number): string | undefined {
 	try {
@@ -13,17 +13,17 @@ export function processId(pid: number): string | undefined {
 		// The second field is the name of the program, in parentheses, and can contain anything.
 		const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 		const [state] = fields;
-		// A process that has ended stays in the list until its parent asks for the result.
+		// A zombie process stays in /proc until its parent reaps it.
 		return state === 'Z' || state === 'X' ? undefined : `${pid} ${fields[START_TIME - 3]} ${boot}`;
 	} catch {
 		return undefined;
 	}
 }
 
-/** Number of the field in proc_pid_stat(5), from 1 on. */
+/** Field number in proc_pid_stat(5), counted from 1. */
 const START_TIME = 22;
 
-/** Whether the process that has this id runs. */
+/** Whether the process with this id is running. */
 export function isRunning(id: string): boolean {
 	return processId(Number.parseInt(id, 10)) === id;
 }

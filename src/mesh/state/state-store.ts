@@ -1,4 +1,4 @@
-// What a node remembers over a restart: where the members were, its incarnation, and keys that were changed by command.
+// Persists a node's state across restarts: member addresses, its incarnation, and keys that were changed at run time.
 
 import { createHash } from 'node:crypto';
 import { isLive, type Member, type MeshEvent, utf8, xxHash32 } from '../../swim/index.ts';
@@ -6,11 +6,11 @@ import type { KeyChange } from '../../wire/index.ts';
 import type { Mesh } from '../mesh.ts';
 import type { Scope } from '../scope.ts';
 import { GuardedStorage } from './guarded-storage.ts';
-import type { Remembered, State } from './state.ts';
+import type { State, StoredMember } from './state.ts';
 
-/** Each node keeps other ones of a large mesh, so that any two parts of it still find each other. */
+/** In a large cluster each node stores a different subset, so that any two groups of nodes can still find each other. */
 const MEMBERS_MAX = 256;
-/** Changes come together, so a write waits a moment for more. */
+/** Delay before a write, which batches bursts of changes. */
 const WRITE_AFTER_MS = 1_000;
 
 const NOTHING: State = { incarnation: 0, members: [] };
@@ -23,21 +23,21 @@ export interface StateStoreOptions {
 	readonly keys: readonly Uint8Array[];
 }
 
-type RememberingNode = Pick<Mesh, 'name' | 'self' | 'status' | 'on'>;
+type StoredNode = Pick<Mesh, 'name' | 'self' | 'status' | 'on'>;
 
 export class StateStore {
 	/** The last incarnation of the previous run; 0 = none. */
 	readonly incarnation: number;
-	/** Members of the previous run, the likeliest to be found first. */
-	readonly members: readonly Remembered[];
+	/** Members of the previous run, those most likely to be reachable first. */
+	readonly members: readonly StoredMember[];
 	readonly #scope: Scope;
 	readonly #storage: GuardedStorage;
 	readonly #label: string | undefined;
 	readonly #openedAt: number;
 	#configured: readonly Uint8Array[];
 	#keys: readonly Uint8Array[];
-	#node: RememberingNode | undefined;
-	/** The members when this node began to leave. Later ones may miss those that left at the same time. */
+	#node: StoredNode | undefined;
+	/** The members when this node began to leave. A later list would omit those that leave at the same time. */
 	#lastSeen: readonly Member[] | undefined;
 	#isSaveDue = false;
 	#writing: Promise<void> = Promise.resolve();
@@ -57,7 +57,7 @@ export class StateStore {
 	}
 
 	/**
-	 * Reads the state of the previous run. What cannot be read is a process warning (`MESH_STATE_FAILED`).
+	 * Reads the state of the previous run. A read failure is a process warning (`MESH_STATE_FAILED`).
 	 * @throws {MeshError} `MESH_STATE_IN_USE`
 	 */
 	static async open(options: StateStoreOptions): Promise<StateStore> {
@@ -65,19 +65,19 @@ export class StateStore {
 		return new StateStore(storage, await storage.open(), options);
 	}
 
-	/** The keys to start with: the configured ones, or what commands have made of them. */
+	/** The keys to start with: the configured ones, or the stored ones if they were changed at run time. */
 	get keys(): readonly Uint8Array[] {
 		return this.#keys;
 	}
 
 	/** Called when the node has started. */
-	begin(node: RememberingNode): void {
+	begin(node: StoredNode): void {
 		this.#node = node;
 		node.on('event', (event) => this.#note(event));
 		void this.#save();
 	}
 
-	/** Resolves when the keys are stored, or cannot be. Replaced keys come from the configuration, changed ones do not. */
+	/** Resolves when the write has succeeded or failed. A `replace` comes from the configuration; other changes do not. */
 	keysChanged(keys: readonly Uint8Array[], { type }: KeyChange): Promise<void> {
 		this.#keys = keys;
 		if (type === 'replace') this.#configured = keys;
@@ -114,12 +114,12 @@ export class StateStore {
 		return this.#writing;
 	}
 
-	#state(node: RememberingNode): State {
+	#state(node: StoredNode): State {
 		const isChanged = digestOf(this.#keys) !== digestOf(this.#configured);
 		return {
 			label: this.#label,
 			incarnation: node.self.incarnation,
-			members: this.#memorable(node),
+			members: this.#membersToStore(node),
 			keys: isChanged
 				? {
 						configured: digestOf(this.#configured),
@@ -129,10 +129,10 @@ export class StateStore {
 		};
 	}
 
-	#memorable({ name: own, status }: RememberingNode): readonly Remembered[] {
+	#membersToStore({ name: own, status }: StoredNode): readonly StoredMember[] {
 		const members = this.#lastSeen ?? status.members;
 		const known = new Set(members.map(({ name }) => name));
-		// Who has not been heard of since the start is forgotten when a dead member would be.
+		// A stored member that has not been seen since the start expires like a dead member.
 		const isRecent = status.now() - this.#openedAt < status.config.tombstoneMs;
 		const missing = isRecent ? this.members.filter(({ name }) => !known.has(name)) : [];
 		const dead = members.filter(({ state }) => state === 'dead');
@@ -146,8 +146,8 @@ export class StateStore {
 	}
 }
 
-/** In an order that is always the same for a seed. */
-function shuffled(members: readonly Remembered[], seed: number): readonly Remembered[] {
+/** A deterministic shuffle. */
+function shuffled(members: readonly StoredMember[], seed: number): readonly StoredMember[] {
 	const keyed = members.map((member) => ({ member, hash: xxHash32(utf8(member.name), seed) }));
 	return keyed.sort((a, b) => a.hash - b.hash).map(({ member }) => member);
 }

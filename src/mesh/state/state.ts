@@ -1,31 +1,31 @@
-// The content of a state file: what a node remembers over a restart. JSON with a format and a version.
+// The format of the state file: JSON with a format name and a version.
 
 import { type Address, ipBytes } from '../../swim/index.ts';
 
 /** A member and its last known address. */
-export interface Remembered {
+export interface StoredMember {
 	readonly name: string;
 	readonly address: Address;
 }
 
 export interface State {
-	/** The process that uses the folder (see `process-id.ts`); absent when the node was closed. */
+	/** The process that uses the directory (see `process-id.ts`); absent when the node was closed. */
 	readonly process?: string | undefined;
 	/** The label of the mesh. */
 	readonly label?: string | undefined;
 	/** The last incarnation of the node. */
 	readonly incarnation: number;
-	/** The likeliest to be found first. */
-	readonly members: readonly Remembered[];
+	/** Those most likely to be reachable come first. */
+	readonly members: readonly StoredMember[];
 	/** Absent while the keys are those of the configuration. */
 	readonly keys?: StoredKeys | undefined;
 }
 
-/** Keys that were changed by command. */
+/** Keys that were changed at run time. */
 export interface StoredKeys {
 	/** SHA-256 of the configured keys that they replace. */
 	readonly configured: string;
-	/** In base64, the encrypting one first. */
+	/** In base64, the primary key first. */
 	readonly installed: readonly string[];
 }
 
@@ -33,7 +33,7 @@ const FORMAT = 'longbow-mesh state';
 const VERSION = 1;
 const MAX_INCARNATION = 2 ** 32 - 1;
 const MAX_NAME_BYTES = 255;
-/** As in a keyring. */
+/** The limit of `Keyring`. */
 const MAX_KEYS = 16;
 
 export function encodeState({ members, ...state }: State): string {
