@@ -1,11 +1,11 @@
-// Weather and history in one line, as people would say them; what is off is not mentioned.
+// Describes a fault profile and history in one line, omitting disabled faults.
 
 import { durationText, roughPercent } from '../status/index.ts';
 import { FAULT_KINDS } from './fault-kinds.ts';
 import type { Fault } from './history.ts';
 import type { Weather } from './weather.ts';
 
-/** `loss 3%, delay 5ms +10ms, 2 partitions, 4 stalls ≤ 9.0s, 6 crashes`. */
+/** Describes a run's faults in one line: `loss 3%, delay 5ms +10ms, 2 partitions, 4 stalls ≤ 9.0s, 6 crashes`. */
 export function weatherText(weather: Weather, history: readonly Fault[]): string {
 	return [...linkParts(weather), ...hostParts(weather), ...faultParts(history)].join(', ');
 }
