@@ -3,7 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { type Host, World } from '../support/world.ts';
 
-const restartsAt = ({ events }: Host): string[] => events.flatMap((event) => (event.type === 'restart' ? event.member.name : []));
+const restartsAt = ({ events }: Host): string[] =>
+	events.flatMap((event) => (event.type === 'restart' ? event.member.name : []));
 
 describe.each([
 	['current nodes', {}],
