@@ -7,7 +7,7 @@ import { createMesh, type Mesh } from 'longbow-mesh';
 
 const JOBS = ['backup', 'invoices', 'mail', 'reports', 'sync', 'thumbnails'];
 const EVERY_MS = 50;
-// Short times, so that the example ends soon. With the defaults a job moves about 6.5 s after its owner's crash.
+// Short times, so that the example ends soon. With the defaults a job moves about 2 s after its owner's crash.
 const TIMES = { protocolPeriodMs: 100, ackTimeoutMs: 50, suspicionTimeoutMs: 1_000 };
 
 const runs: { readonly job: string; readonly by: string }[] = [];

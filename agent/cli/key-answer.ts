@@ -14,7 +14,7 @@ export const DONE: Readonly<Record<Exclude<KeyOperation, 'list'>, string>> = {
 const REFUSALS: Readonly<Record<string, readonly [message: string, ...hints: string[]]>> = {
 	MESH_NOT_ENCRYPTED: [
 		'this node does not use encryption',
-		'follow docs/operating.md#encrypt-a-running-cluster, because members with and without keys cannot communicate',
+		'follow docs/encryption.md#encrypt-a-running-cluster, because members with and without keys cannot communicate',
 	],
 	MESH_NO_SUCH_KEY: [
 		'the key is not installed on this node',

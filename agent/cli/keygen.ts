@@ -28,7 +28,7 @@ export const keygen: Command = {
 		terminal.out(json ? JSON.stringify({ schema: 1, bits, key }) : key);
 		if (terminal.statusWidth !== undefined) {
 			terminal.note(
-				'Keep this key secret. Start every member of a new cluster with LONGBOW_GOSSIP_KEYS=<key>; for a running cluster see docs/operating.md#encryption',
+				'Keep this key secret. Start every member of a new cluster with LONGBOW_GOSSIP_KEYS=<key>; for a running cluster see docs/encryption.md',
 			);
 		}
 		return 0;

@@ -3,7 +3,7 @@
 import type { FlightError } from '../../src/serve/actions/index.ts';
 import { CliError } from './errors.ts';
 
-const DOCS = 'docs/library.md#metrics-health-and-dashboard';
+const DOCS = 'docs/observability.md';
 const MOUNTED = `the service has to mount createHandler(mesh) of longbow-mesh/http under this path (${DOCS})`;
 
 /** `undefined`: the same as for an agent. */

@@ -3,7 +3,7 @@
 import type { FlightError, TlsTrouble } from '../../src/serve/actions/index.ts';
 import { CliError } from './errors.ts';
 
-const DOCS = 'docs/operating.md#tls-on-the-status-api';
+const DOCS = 'docs/encryption.md#tls-on-the-status-api';
 const RENEW = 'renew the certificate of the agent (LONGBOW_META_TLS_CERT) and restart the agent';
 const CLIENT_CERTIFICATE =
 	'--tls-cert <file> --tls-key <file>, signed by a CA in LONGBOW_META_TLS_CLIENT_CA of the agent';

@@ -62,7 +62,7 @@ function securityRow({ gossip }: AgentConfig, keyring: Keyring | undefined): [st
 	const { label, verifyIncoming, verifyOutgoing } = gossip;
 	const labelled = label === undefined ? [] : [`label ${label}`];
 	if (keyring === undefined) {
-		return ['security', 'NOT encrypted', [...labelled, 'see docs/operating.md#encryption'].join('; ')];
+		return ['security', 'NOT encrypted', [...labelled, 'see docs/encryption.md'].join('; ')];
 	}
 	const keys = [`key 1 of ${keyring.infos.length}`, ...labelled].join(', ');
 	if (!verifyOutgoing) return ['security', 'NOT encrypted', `${keys}; LONGBOW_GOSSIP_VERIFY_OUTGOING=false`];

@@ -45,7 +45,7 @@ async function advice(path: string): Promise<readonly string[]> {
 	}
 	return [
 		'copy the keys file from a running member',
-		'for a new cluster: create it as described in docs/operating.md#encryption',
+		'for a new cluster: create it as described in docs/encryption.md',
 	];
 }
 

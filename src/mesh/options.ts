@@ -61,7 +61,7 @@ const MOST_EDITS = 3;
 
 const FIXED_SETTINGS: readonly string[] = ['limits', 'vsn', 'extensionVersion'] satisfies (keyof VersionedConfig)[];
 const MACHINE_OPTIONS = Object.keys(DEFAULTS).filter((name) => !FIXED_SETTINGS.includes(name));
-/** Every option of `createMesh`, in the order of docs/library.md. */
+/** Every option of `createMesh`, in the order of docs/options.md. */
 export const OPTION_NAMES: readonly string[] = [...Object.keys(CHECKS), ...MACHINE_OPTIONS];
 
 /**

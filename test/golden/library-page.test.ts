@@ -1,37 +1,58 @@
-// Checks the options, defaults and error codes in the library manual against the code.
+// Checks the library manual against the code: options, events, member fields, codes and invariants.
 
-import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { OPTION_NAMES } from '../../src/mesh/options.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
+import { namesIn, read, readAll, readManual, rowsUnder } from '../support/manual.ts';
 
-const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
-const page = read('docs/library.md');
+const source = readAll('src', /(?<!\.test)\.ts$/);
+const options = rowsUnder(read('docs/options.md'), 'Options of createMesh');
+const CODE = /'((?:MESH|NET|JOURNAL)_[A-Z_]+)'/g;
 
-/** The cells of the rows whose first cell is code: `| \`port\` | \`7946\` | … |`. */
-function rows(section: string): (readonly string[])[] {
-	const [, after = ''] = page.split(`\n## ${section}\n`);
-	const [text = ''] = after.split('\n## ');
-	return [...text.matchAll(/^\| `([^`]+)` \| (.*) \|$/gm)].map(([, name, rest]) => [name!, ...rest!.split(' | ')]);
-}
+const listed = (text: string, heading: string): string[] =>
+	rowsUnder(text, heading)
+		.map(([name]) => name!)
+		.sort();
 
-it('docs/library.md lists every option of createMesh, in order', () => {
-	expect(rows('Options').map(([name]) => name)).toEqual(OPTION_NAMES);
+/** The source text from `start` to the next `end`. */
+const declaration = (start: string, end: string): string => source.split(start)[1]!.split(end)[0]!;
+
+it('docs/options.md lists every option of createMesh, in order', () => {
+	expect(options.map(([name]) => name)).toEqual(OPTION_NAMES);
 });
 
-it('docs/library.md lists the actual protocol defaults', () => {
+it('docs/options.md lists the actual protocol defaults', () => {
 	const fixed = Object.entries(DEFAULTS).filter(
 		([name, value]) => OPTION_NAMES.includes(name) && typeof value !== 'object',
 	);
-	const documented = Object.fromEntries(rows('Options').map(([name, value]) => [name, value]));
+	const documented = Object.fromEntries(options.map(([name, value]) => [name, value]));
 	expect(fixed.length).toBeGreaterThan(15);
 	for (const [name, value] of fixed) expect([name, documented[name]]).toEqual([name, `\`${value}\``]);
 });
 
-it('docs/library.md lists every MeshError code', () => {
-	const [, union = ''] = read('src/mesh/errors.ts').split('export type MeshErrorCode =');
-	const codes = union.split(';')[0]!.match(/MESH_[A-Z_]+/g) ?? [];
-	const documented = rows('Errors').map(([code]) => code);
+it.each([
+	['Events', 'MeshListeners'],
+	['Members', 'Member'],
+])('the table %s in docs/events.md lists every field of %s', (heading, type) => {
+	const fields = namesIn(declaration(`export interface ${type} {`, '\n}'), /^\t(?:readonly )?(\w+)\??:/gm);
+	expect(fields.length).toBeGreaterThan(5);
+	expect(listed(read('docs/events.md'), heading)).toEqual(fields);
+});
+
+it('docs/errors.md lists every MeshError code', () => {
+	const codes = namesIn(declaration('export type MeshErrorCode =', ';'), CODE);
 	expect(codes.length).toBeGreaterThan(5);
-	expect(documented.toSorted()).toEqual(codes.toSorted());
+	expect(listed(read('docs/errors.md'), 'Errors')).toEqual(codes);
+});
+
+it('docs/errors.md lists every warning code', () => {
+	const codes = namesIn(source, new RegExp(`\\b(?:warn|emitWarning)\\(\\s*(?:.*\\s*code: )?${CODE.source}`, 'g'));
+	expect(codes.length).toBeGreaterThan(5);
+	expect(listed(read('docs/errors.md'), 'Warnings')).toEqual(codes);
+});
+
+it('the Guarantees tables of the manual name exactly the invariants that test/api checks', () => {
+	const checked = namesIn(readAll('test/api', /\.ts$/), /\.(?:check|eventually)\(\s*'([a-z-]+)'/g);
+	expect(checked.length).toBeGreaterThan(10);
+	expect(listed(readManual(), 'Guarantees')).toEqual(checked);
 });

@@ -1,4 +1,4 @@
-// Messages between our nodes and real Serf agents: each row of "With compat: 'serf'" in docs/library.md, in both directions.
+// Messages between our nodes and real Serf agents: each row of docs/serf.md#messages, in both directions.
 
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -122,9 +122,9 @@ describe('README.md', () => {
 	}, 90_000);
 });
 
-describe('docs/library.md', () => {
+describe('docs/routing.md', () => {
 	it('has a hash ring example that compiles in strict mode and runs', () => {
-		const page = readFileSync(join(repository, 'docs/library.md'), 'utf8');
+		const page = readFileSync(join(repository, 'docs/routing.md'), 'utf8');
 		const code = /^```ts\n(.*?)^```$/ms.exec(page)?.[1] as string;
 		expect(installed.compile({ 'ring.ts': code })).toBe('');
 		expect(installed.run('ring.mjs', code)).toMatch(/^\[ '\w+', '\w+' \]\n$/);

@@ -64,7 +64,7 @@ async function broken(
 				why: 'No name server answers, so new members cannot be found.',
 				try: [
 					...steps,
-					'check the name servers in /etc/resolv.conf, and allow UDP and TCP port 53 to them (docs/operating.md#network-policy)',
+					'check the name servers in /etc/resolv.conf, and allow UDP and TCP port 53 to them (docs/kubernetes.md#network-policy)',
 				],
 				data,
 			});

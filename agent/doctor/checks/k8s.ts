@@ -52,7 +52,7 @@ function broken(
 		case 'unreachable':
 			return found(
 				'The cluster keeps working, but this node cannot discover new pods by itself.',
-				'allow egress from this pod to the API server (docs/operating.md#network-policy)',
+				'allow egress from this pod to the API server (docs/kubernetes.md#network-policy)',
 			);
 		default:
 			return fail(verdict, { try: steps, data: { ...data, code } });

@@ -43,7 +43,7 @@ gossip:
   keysSecret:
     name: ""
     key: keys
-  # false only while a running cluster changes to encryption: docs/operating.md#encrypt-a-running-cluster
+  # false only while a running cluster changes to encryption: docs/encryption.md#encrypt-a-running-cluster
   verifyIncoming: true
   verifyOutgoing: true
   # Networks that packets, streams and members may come from, and names that members may have; empty: any.

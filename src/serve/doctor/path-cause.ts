@@ -20,14 +20,14 @@ export function pathCause(path: Path, refused: readonly Rejection[] = []): PathC
 		return {
 			code: 'not-ours',
 			why: `${host} runs a node of the original Longbow, which speaks another protocol.`,
-			try: ['name members of longbow-mesh as peers; docs/operating.md#coming-from-longbow'],
+			try: ['name members of longbow-mesh as peers; docs/longbow.md'],
 		};
 	}
 	if (tcp === 'answered') {
 		return {
 			code: 'udp-blocked',
 			why: 'It answers on TCP but not on UDP. Usually a NetworkPolicy or security group allows only TCP.',
-			try: [`allow UDP port ${port} between the members (docs/operating.md#network-policy)`],
+			try: [`allow UDP port ${port} between the members (docs/kubernetes.md#network-policy)`],
 		};
 	}
 	if (helpers.reached > 0) {

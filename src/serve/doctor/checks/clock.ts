@@ -56,7 +56,7 @@ export async function checkClock(context: DoctorContext): Promise<Finding> {
 	return pass(`${loop}, no stalls${throttling ? ', cpu not throttled' : ''}`, data);
 }
 
-const CPU = 'raise the CPU limit, or move synchronous work to a worker thread (docs/operating.md#stalls)';
+const CPU = 'raise the CPU limit, or move synchronous work to a worker thread (docs/troubleshooting.md#stalls)';
 
 function stalled(
 	stalls: readonly Stall[],

@@ -62,7 +62,7 @@ function otherKey(key: readonly Rejection[], context: DoctorContext): Finding {
 				: `The sender uses none of the ${plural(ids.length, 'key')} of this node (${ids.join(', ')}), or does not encrypt.`,
 		try: [
 			'longbow-mesh keys list --all        compare the keys of all members',
-			'if the sender is one of your members, start it with the current keys of the cluster (docs/operating.md#encryption)',
+			'if the sender is one of your members, start it with the current keys of the cluster (docs/encryption.md)',
 		],
 	});
 }
@@ -77,7 +77,7 @@ function otherVersion(version: readonly Rejection[], context: DoctorContext): Fi
 function otherProgram(packets: readonly Rejection[], context: DoctorContext): Finding {
 	return warn(`${refused(packets, context)}: ${packets[0]?.detail}`, {
 		why: 'The two programs cannot form a cluster. Nothing was merged.',
-		try: [[{ setting: 'port' }, ': another port than that of the original; docs/operating.md#coming-from-longbow']],
+		try: [[{ setting: 'port' }, ': another port than that of the original; docs/longbow.md']],
 	});
 }
 

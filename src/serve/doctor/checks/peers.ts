@@ -30,7 +30,7 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 			why: REFUSAL,
 			try: [
 				'check the logs of the other members, which name rejected members',
-				'compare their tags with those of this node; for Consul see docs/operating.md#in-a-consul-pool',
+				'compare their tags with those of this node; for Consul see docs/serf.md#in-a-consul-pool',
 			],
 		});
 	}

@@ -63,7 +63,7 @@ function conclude(
 	const more: Pick<Finding, 'why' | 'try' | 'data'> = {
 		why: 'Packets pass only from this node to the others, not back. The others will suspect it every few seconds.',
 		try: [
-			`allow incoming UDP ${source.self.address.port} on this node (docs/operating.md#network-policy)`,
+			`allow incoming UDP ${source.self.address.port} on this node (docs/kubernetes.md#network-policy)`,
 			['set ', { setting: 'advertise' }, ' if NAT changes the address'],
 		],
 		data,

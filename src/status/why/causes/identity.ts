@@ -110,7 +110,7 @@ const OTHER_KEY: Refusal = {
 	next: [
 		settingStep(
 			{ setting: 'keys' },
-			'the same on every member, unless another cluster uses this address now; see docs/operating.md#encryption',
+			'the same on every member, unless another cluster uses this address now; see docs/encryption.md',
 		),
 		CHECK,
 	],
