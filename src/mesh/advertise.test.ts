@@ -1,4 +1,4 @@
-// Which address is told to the others, and which start is refused.
+// Selection and validation of the advertised address.
 
 import { describe, expect, it } from 'vitest';
 import { testScope } from '../../test/support/scope.ts';
@@ -13,7 +13,7 @@ const external = { host: '10.0.0.5', port: 7946 };
 const advertised = (options: MeshOptions, bound: Address) => advertisedAddress(options, bound, testScope());
 
 describe('advertisedAddress', () => {
-	it('is what was asked for, with the bound port where none was named', async () => {
+	it('uses the advertise option, with the bound port as the default port', async () => {
 		expect(await advertised({ advertise: '203.0.113.9' }, wildcard)).toEqual({
 			host: '203.0.113.9',
 			port: 7946,
@@ -21,13 +21,13 @@ describe('advertisedAddress', () => {
 		expect(await advertised({ advertise: '[fd00::1]:9' }, loopback)).toEqual({ host: 'fd00::1', port: 9 });
 	});
 
-	it('is the bound one otherwise, and never a wildcard', async () => {
+	it('defaults to the bound address, and is never a wildcard', async () => {
 		expect(await advertised({}, external)).toEqual(external);
 		const { host, port } = await advertised({}, wildcard);
 		expect([isWildcard(host), port]).toEqual([false, 7946]);
 	});
 
-	it('refuses loopback when a seed is on another host', async () => {
+	it('rejects loopback when a seed is on another host', async () => {
 		const seeds = ['localhost:7946', '10.255.255.1'];
 		const refusal = {
 			code: 'MESH_NOT_REACHABLE',
@@ -38,7 +38,7 @@ describe('advertisedAddress', () => {
 		expect(await advertised({ seeds }, external)).toEqual(external);
 	});
 
-	it('takes loopback when the seeds are here, or may be', async () => {
+	it('accepts loopback when the seeds are local or unresolved names', async () => {
 		const { host } = await advertised({}, wildcard);
 		for (const seed of ['127.0.0.1:7947', '[::1]:7947', 'localhost', 'some-name.example', host]) {
 			expect(await advertised({ seeds: [seed] }, loopback), seed).toEqual(loopback);

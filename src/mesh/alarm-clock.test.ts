@@ -1,4 +1,4 @@
-// The alarm clock of a process: each alarm at its time, those of one moment together, and one timer of Node for all.
+// Ordering and coalescing of alarms on one shared Node.js timer.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Alarm, AlarmClock } from './alarm-clock.ts';
 
@@ -13,7 +13,7 @@ afterEach(() => {
 	vi.useRealTimers();
 });
 
-/** Alarms that note when they rang, in milliseconds from the start. */
+/** Alarms that record when they fired, in milliseconds from the start. */
 function alarms(count: number) {
 	const clock = new AlarmClock({ now: () => performance.now() });
 	const rang: [alarm: number, at: number][] = [];
@@ -24,7 +24,7 @@ function alarms(count: number) {
 	return { all, rang };
 }
 
-it('rings each alarm once, in the order of their instants, with one timer of Node', () => {
+it('fires each alarm once, in time order, with one Node.js timer', () => {
 	const { all, rang } = alarms(100);
 	const order = all.map((_, i) => (i * 37) % 100);
 	for (const i of order) all[i]?.set(start + 10 + 20 * i);
@@ -35,7 +35,7 @@ it('rings each alarm once, in the order of their instants, with one timer of Nod
 	expect(vi.getTimerCount()).toBe(0);
 });
 
-it('rings alarms of one moment together, none of them early', () => {
+it('coalesces alarms that are due at nearly the same time, and fires none early', () => {
 	const { all, rang } = alarms(4);
 	for (const i of [3, 2, 1, 0]) all[i]?.set(start + 10 + i);
 	vi.advanceTimersByTime(11);
@@ -46,7 +46,7 @@ it('rings alarms of one moment together, none of them early', () => {
 	expect(rang.at(-1)).toEqual([3, 13]);
 });
 
-it('rings at the instant that was set last, and not at all when it is off', () => {
+it('fires at the time that was set last, and not at all when cancelled', () => {
 	const { all, rang } = alarms(3);
 	for (const alarm of all) alarm.set(start + 100);
 	all[0]?.set(start + 300);
@@ -76,7 +76,7 @@ it('keeps its order under many changes', () => {
 	expect(new Set(rang.map(([alarm]) => alarm)).size).toBe(50);
 });
 
-it('goes on when an alarm is set, or put off, while another one rings', () => {
+it('allows a callback to set or cancel other alarms', () => {
 	const clock = new AlarmClock({ now: () => performance.now() });
 	const rang: string[] = [];
 	const b = new Alarm(clock, () => rang.push('b'));

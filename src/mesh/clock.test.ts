@@ -1,4 +1,4 @@
-// Tests of the clock: the wall, and the incarnation of a start.
+// Conversion to wall-clock time, and the initial incarnation.
 
 import { afterEach, expect, it, vi } from 'vitest';
 import { startIncarnation, systemClock } from './clock.ts';
@@ -7,7 +7,7 @@ afterEach(() => {
 	vi.useRealTimers();
 });
 
-it('tells the wall-clock time of an instant', () => {
+it('converts a monotonic time to wall-clock time', () => {
 	vi.useFakeTimers({ now: Date.UTC(2026, 0, 1) });
 	const clock = systemClock();
 	const instant = clock.now();
@@ -48,13 +48,13 @@ it('keeps earlier times when the host was suspended', () => {
 it.each([
 	[Date.UTC(2020, 0, 1, 0, 0, 5, 999), 5],
 	[Date.UTC(2026, 10, 22), 217_468_800],
-	// A clock that has lost its battery; 0 would be no incarnation at all.
+	// A clock that was reset. 0 is not a valid incarnation.
 	[Date.UTC(1970, 0, 1), 1],
 ])('starts at %i ms with incarnation %i', (wallMs, incarnation) => {
 	expect(startIncarnation(wallMs)).toBe(incarnation);
 });
 
-it('starts above the last incarnation, unless accusations have raised that beyond any clock', () => {
+it('starts above the stored incarnation, unless that is implausibly far ahead of the clock', () => {
 	const now = Date.UTC(2026, 10, 22);
 	expect(startIncarnation(now, 217_468_900)).toBe(217_468_901);
 	expect(startIncarnation(now, 2 ** 30)).toBe(217_468_800);

@@ -1,4 +1,4 @@
-// Tests of the driver, with a machine that does as it is told: order, the one timer, re-entrance.
+// The driver with a scripted state machine: ordering, timers and re-entrancy.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Input, MeshEvent, NetworkOutput, Output } from '../swim/index.ts';
@@ -16,7 +16,7 @@ function packet(byte: number): NetworkOutput & Input {
 	} as NetworkOutput & Input;
 }
 
-/** Records what it is given, says what `outputs` says, and sleeps until `deadline`, which a timeout clears. */
+/** Records its inputs and returns `outputs`. A timeout clears `deadline`. */
 class Puppet implements Machine {
 	readonly messages = [];
 	deadline = FOREVER;
@@ -56,12 +56,12 @@ beforeEach(() => {
 });
 
 afterEach(() => {
-	// First, or a later file in this process restores the fake timer that was spied on.
+	// Must come first, or a later test file in this process would restore the spied-on fake timer.
 	vi.restoreAllMocks();
 	vi.useRealTimers();
 });
 
-describe('the order of things', () => {
+describe('ordering', () => {
 	it('performs outputs in order, and publishes after all of them', () => {
 		const machine = new Puppet();
 		const event = { type: 'event', event: {} as MeshEvent } as const;
@@ -72,7 +72,7 @@ describe('the order of things', () => {
 		expect(published).toEqual(['packet', 'event', 'packet']);
 	});
 
-	it('takes an input from within a step after that step', () => {
+	it('defers an input that arrives during a step', () => {
 		const machine = new Puppet();
 		const { driver, said } = drive(machine);
 		machine.outputs = (input) => {
@@ -84,7 +84,7 @@ describe('the order of things', () => {
 		expect(said).toEqual(['packet', 'packet']);
 	});
 
-	it('takes an input from within a publication at once', () => {
+	it('processes an input from a listener immediately', () => {
 		const machine = new Puppet();
 		let asked = false;
 		const { driver } = drive(machine, (self) => {
@@ -111,8 +111,8 @@ describe('the order of things', () => {
 	});
 });
 
-describe('the one timer', () => {
-	it('wakes the machine at its deadline, again and again', () => {
+describe('the timer', () => {
+	it('wakes the machine at each deadline', () => {
 		const machine = new Puppet();
 		machine.outputs = () => {
 			machine.deadline = performance.now() + 200;
@@ -126,7 +126,7 @@ describe('the one timer', () => {
 		expect(vi.getTimerCount()).toBe(1);
 	});
 
-	it('costs no timer a packet while the deadline only moves on', () => {
+	it('is not reset for each packet that only postpones the deadline', () => {
 		const machine = new Puppet();
 		const { driver } = drive(machine);
 		machine.deadline = start + 100;
@@ -170,7 +170,7 @@ describe('the one timer', () => {
 		expect(machine.inputs.length).toBeGreaterThan(1);
 	});
 
-	it('sleeps for weeks', () => {
+	it('supports a deadline that is weeks away', () => {
 		const machine = new Puppet();
 		const { driver } = drive(machine);
 		machine.deadline = start + 40 * 86_400_000;
@@ -182,7 +182,7 @@ describe('the one timer', () => {
 	});
 });
 
-describe('X9: sockets are read before a timeout', () => {
+describe('sockets are read before a timeout', () => {
 	/** As the event loop does after a stall: timers first, then packets, then `setImmediate`. */
 	function packetsPerTurn(driver: Driver, turns: readonly number[]): void {
 		for (const count of turns) {
@@ -191,7 +191,7 @@ describe('X9: sockets are read before a timeout', () => {
 		}
 	}
 
-	it('goes on reading while every turn is a full one', () => {
+	it('keeps reading while each event loop turn delivers a full batch of packets', () => {
 		const machine = new Puppet();
 		machine.silence = true;
 		const { driver } = drive(machine);
@@ -204,7 +204,7 @@ describe('X9: sockets are read before a timeout', () => {
 		expect(inputs).toHaveLength(68);
 	});
 
-	it('does not wait for sockets where silence means nothing', () => {
+	it('does not wait for sockets if the timeout counts no missing ack', () => {
 		const machine = new Puppet();
 		const { driver } = drive(machine);
 		machine.deadline = start + 5;
@@ -213,7 +213,7 @@ describe('X9: sockets are read before a timeout', () => {
 		expect(machine.inputs.at(-1)).toMatch(/^timeout/);
 	});
 
-	it('is not kept from the timeout by a flood', () => {
+	it('still processes the timeout during a packet flood', () => {
 		const machine = new Puppet();
 		machine.silence = true;
 		const { driver } = drive(machine);

@@ -1,4 +1,4 @@
-// Tests of the event log: order, names, listeners that do anything, readers that lag.
+// Event delivery: order, event names, re-entrant listeners and slow readers.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { testScope } from '../../test/support/scope.ts';
@@ -32,7 +32,7 @@ function change(name: string, from: MemberState | 'none', to: MemberState | 'non
 		member: member(name, to === 'none' ? 'dead' : to),
 		from,
 		to,
-		why: { code: 'heard' },
+		why: { code: 'received' },
 	};
 }
 
@@ -40,14 +40,14 @@ function joined(name: string): OwnerChange {
 	return { type: 'joined', member: member(name) };
 }
 
-/** All that is told by name and to the delegate, in order. */
+/** Records all calls of listeners and of the delegate, in order. */
 function recording(hub: EventHub): string[] {
-	const told: string[] = [];
+	const calls: string[] = [];
 	for (const name of ['join', 'suspect', 'alive', 'dead', 'leave'] as const) {
-		hub.on(name, (who, why) => told.push(`${name} ${who.name}: ${why.text}`));
+		hub.on(name, (who, why) => calls.push(`${name} ${who.name}: ${why.text}`));
 	}
-	hub.on('event', (event) => told.push(`event ${event.type}`));
-	return told;
+	hub.on('event', (event) => calls.push(`event ${event.type}`));
+	return calls;
 }
 
 const warnings: unknown[][] = [];
@@ -61,7 +61,7 @@ afterEach(() => {
 	vi.restoreAllMocks();
 });
 
-describe('names', () => {
+describe('named events', () => {
 	it.each<[MemberState | 'none', MemberState | 'none', boolean, string[]]>([
 		['none', 'alive', true, ['join']],
 		['dead', 'alive', true, ['join']],
@@ -75,15 +75,15 @@ describe('names', () => {
 		['alive', 'left', false, ['leave']],
 		['none', 'left', false, []],
 		['dead', 'none', false, []],
-	])('%s to %s (an owner now: %s) is told as %j', (from, to, owner, names) => {
+	])('%s to %s (in the ring: %s) emits %j', (from, to, owner, names) => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
-		const told = recording(hub);
+		const calls = recording(hub);
 		hub.note(change('a', from, to), owner ? joined('a') : undefined);
 		hub.publish();
-		expect(told).toEqual([...names.map((name) => `${name} a: learned by gossip`), 'event state']);
+		expect(calls).toEqual([...names.map((name) => `${name} a: learned by gossip`), 'event state']);
 	});
 
-	it('refuses a name that nothing is told by, and a listener that cannot be called', () => {
+	it('rejects an unknown event name, and a listener that is not a function', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const on = hub.on.bind(hub) as (name: unknown, listener?: unknown) => () => void;
 		const names = 'join, suspect, alive, dead, leave, update, restart, conflict, rebalance, event';
@@ -94,20 +94,20 @@ describe('names', () => {
 		);
 	});
 
-	it('update and conflict', () => {
+	it('emits update and conflict', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
-		const told: unknown[] = [];
-		hub.on('update', (now, before) => told.push([now.name, before.name]));
-		hub.on('conflict', (event) => told.push(event.lost));
+		const calls: unknown[] = [];
+		hub.on('update', (now, before) => calls.push([now.name, before.name]));
+		hub.on('conflict', (event) => calls.push(event.lost));
 		const held = { host: '10.0.0.1', port: 1 };
 		hub.note({ seq: 1, at: 0, type: 'update', member: member('now'), previous: member('before') });
 		hub.note({ seq: 2, at: 0, type: 'conflict', name: 'a', held, claimed: held, lost: true });
 		hub.publish();
-		expect(told).toEqual([['now', 'before'], true]);
+		expect(calls).toEqual([['now', 'before'], true]);
 	});
 });
 
-it('a name of two processes is a warning with the cure if no listener hears of it', () => {
+it('emits a warning for a name conflict if there is no listener', () => {
 	const hub = new EventHub(testScope(), {}, 100, 'api');
 	const [held, claimed] = [1, 2].map((last) => ({ host: `10.0.0.${last}`, port: 7946 }));
 	const conflict = { seq: 1, at: 0, type: 'conflict', name: 'api', held, claimed } as const;
@@ -134,52 +134,52 @@ it('a name of two processes is a warning with the cure if no listener hears of i
 
 describe('rebalance', () => {
 	const ring = createHashRing();
-	/** As the node does it: the ring is copied before it changes. */
+	/** Copies the ring before changing it, as the node does. */
 	function changes(hub: EventHub, act: () => void): void {
 		if (hub.needsRing) hub.noteRing(ring, ring.clone());
 		act();
 		hub.note({ seq: ++seq, at: 0, type: 'leaving' });
 	}
 
-	it('is told once for changes that came together, after their events, with the ring from before all of them', () => {
+	it('is emitted once per batch of changes, after their events, with the ring from before the batch', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
-		const told: string[] = [];
-		const sizes = (now: RingView, before: RingView): number => told.push(`${before.size} to ${now.size}`);
+		const calls: string[] = [];
+		const sizes = (now: RingView, before: RingView): number => calls.push(`${before.size} to ${now.size}`);
 		changes(hub, () => ring.add('unheard'));
 		hub.publish();
 		hub.on('rebalance', sizes);
-		hub.on('event', ({ type }) => told.push(type));
+		hub.on('event', ({ type }) => calls.push(type));
 		changes(hub, () => ring.add('a'));
 		changes(hub, () => ring.add('b'));
 		hub.publish();
 		changes(hub, () => undefined);
 		hub.publish();
-		expect(told).toEqual(['leaving', 'leaving', '1 to 3', 'leaving']);
+		expect(calls).toEqual(['leaving', 'leaving', '1 to 3', 'leaving']);
 	});
 
-	it('is told of changes that its listeners cause', () => {
+	it('is emitted again for changes that its listeners cause', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
-		const told: string[] = [];
+		const calls: string[] = [];
 		hub.on('rebalance', (now, before) => {
-			told.push(`${before.size} to ${now.size}`);
+			calls.push(`${before.size} to ${now.size}`);
 			if (now.has('c')) changes(hub, () => ring.remove('c'));
 			hub.publish();
 		});
 		changes(hub, () => ring.add('c'));
 		hub.publish();
-		expect(told).toEqual(['3 to 4', '4 to 3']);
+		expect(calls).toEqual(['3 to 4', '4 to 3']);
 	});
 });
 
-describe('an EventDelegate is told who joins, changes and goes', () => {
-	it('is told of owners as they come and go, in order, and of updates', () => {
-		const told: string[] = [];
+describe('an EventDelegate', () => {
+	it('is notified of joins, updates and leaves in order', () => {
+		const calls: string[] = [];
 		const hub = new EventHub(
 			testScope(),
 			{
-				notifyJoin: (who) => told.push(`join ${who.name}`),
-				notifyLeave: (who) => told.push(`leave ${who.name}`),
-				notifyUpdate: (who) => told.push(`update ${who.name}`),
+				notifyJoin: (who) => calls.push(`join ${who.name}`),
+				notifyLeave: (who) => calls.push(`leave ${who.name}`),
+				notifyUpdate: (who) => calls.push(`update ${who.name}`),
 			},
 			100,
 			'api',
@@ -191,36 +191,36 @@ describe('an EventDelegate is told who joins, changes and goes', () => {
 		hub.note(change('a', 'suspect', 'dead'), { type: 'left', member: member('a') });
 		hub.note(change('a', 'dead', 'alive'), joined('a'));
 		hub.publish();
-		expect(told).toEqual(['join a', 'update a', 'leave a', 'join a']);
+		expect(calls).toEqual(['join a', 'update a', 'leave a', 'join a']);
 	});
 
-	it('is told that this node leaves', () => {
-		const told: string[] = [];
-		const hub = new EventHub(testScope(), { notifyLeave: (who) => told.push(who.name) }, 100, 'api');
+	it('is notified when this node leaves', () => {
+		const calls: string[] = [];
+		const hub = new EventHub(testScope(), { notifyLeave: (who) => calls.push(who.name) }, 100, 'api');
 		hub.note({ seq: 1, at: 0, type: 'leaving' }, { type: 'left', member: member('self') });
 		hub.publish();
-		expect(told).toEqual(['self']);
+		expect(calls).toEqual(['self']);
 	});
 });
 
-describe('listeners may do anything', () => {
-	it('cause events that are told in their turn', () => {
+describe('listeners', () => {
+	it('can cause events, which are delivered in order', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
-		const told: string[] = [];
+		const calls: string[] = [];
 		hub.on('join', (who) => {
-			told.push(`first ${who.name}`);
+			calls.push(`first ${who.name}`);
 			if (who.name === 'a') {
 				hub.note(change('b', 'none', 'alive'), joined('b'));
 				hub.publish();
 			}
 		});
-		hub.on('join', (who) => told.push(`second ${who.name}`));
+		hub.on('join', (who) => calls.push(`second ${who.name}`));
 		hub.note(change('a', 'none', 'alive'), joined('a'));
 		hub.publish();
-		expect(told).toEqual(['first a', 'second a', 'first b', 'second b']);
+		expect(calls).toEqual(['first a', 'second a', 'first b', 'second b']);
 	});
 
-	it('throw, or reject, and the others go on', async () => {
+	it('can throw or reject without affecting other listeners', async () => {
 		const hub = new EventHub(
 			testScope(),
 			{
@@ -231,43 +231,43 @@ describe('listeners may do anything', () => {
 			100,
 			'api',
 		);
-		const told: string[] = [];
+		const calls: string[] = [];
 		hub.on('join', () => {
 			throw new Error('listener');
 		});
 		hub.on('join', async () => {
 			throw new Error('async listener');
 		});
-		hub.on('join', (who) => told.push(who.name));
+		hub.on('join', (who) => calls.push(who.name));
 		hub.note(change('a', 'none', 'alive'), joined('a'));
 		hub.note(change('b', 'none', 'alive'), joined('b'));
 		hub.publish();
 		await vi.waitFor(() => expect(warnings).toHaveLength(6));
-		expect(told).toEqual(['a', 'b']);
+		expect(calls).toEqual(['a', 'b']);
 		expect(warnings[0]?.[1]).toMatchObject({
 			code: 'MESH_LISTENER_FAILED',
 			detail: expect.stringContaining('delegate'),
 		});
 	});
 
-	it('subscribe and unsubscribe while an event is told', () => {
+	it('can be added and removed while an event is delivered', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
-		const told: string[] = [];
+		const calls: string[] = [];
 		const off: (() => void)[] = [];
 		hub.on('event', () => {
 			off[0]?.();
-			hub.on('event', () => told.push('late'));
+			hub.on('event', () => calls.push('late'));
 		});
-		off.push(hub.on('event', () => told.push('never')));
+		off.push(hub.on('event', () => calls.push('never')));
 		hub.note(change('a', 'none', 'alive'));
 		hub.publish();
-		expect(told).toEqual([]);
+		expect(calls).toEqual([]);
 		hub.note(change('b', 'none', 'alive'));
 		hub.publish();
-		expect(told).toEqual(['late']);
+		expect(calls).toEqual(['late']);
 	});
 
-	it('are told apart even when they are one function', () => {
+	it('are independent even if the same function is added twice', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
 		let calls = 0;
 		const listener = (): void => void calls++;
@@ -282,7 +282,7 @@ describe('listeners may do anything', () => {
 });
 
 describe('the iterator', () => {
-	it('yields every event from its making on, and ends with the mesh', async () => {
+	it('yields every event after its creation, and ends when the mesh closes', async () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
 		hub.note(change('before', 'none', 'alive'));
 		hub.publish();
@@ -295,7 +295,7 @@ describe('the iterator', () => {
 		expect(names).toEqual(['a', 'b']);
 	});
 
-	it('hands an event to a reader that waits, and ends on abort', async () => {
+	it('delivers an event to a waiting reader, and ends on abort', async () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const abort = new AbortController();
 		const stream = hub.stream(abort.signal);
@@ -309,7 +309,7 @@ describe('the iterator', () => {
 		expect((await hub.stream(abort.signal).next()).done).toBe(true);
 	});
 
-	it('tells a reader that lags too far behind, ends, and keeps no more', async () => {
+	it('fails with MESH_LAGGED and drops its queue when the reader is too far behind', async () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const stream = hub.stream(undefined);
 		for (let i = 0; i <= MAX_LAG; i++) hub.note(change('a', 'none', 'alive'));

@@ -1,4 +1,4 @@
-// Tests of the options: every mistake is named with its option and its value.
+// Option validation: each error names the option and its value.
 
 import { hostname } from 'node:os';
 import { describe, expect, it } from 'vitest';
@@ -7,11 +7,11 @@ import { checkOptions } from './options.ts';
 import { ownTags } from './tags.ts';
 
 describe('options', () => {
-	it('need none', () => {
+	it('are all optional', () => {
 		expect(checkOptions({})).toMatchObject({ name: hostname(), protocolPeriodMs: 200, vsn: [1, 5, 2, 0, 0, 0] });
 	});
 
-	it('reach the machine', () => {
+	it('are passed to the protocol configuration', () => {
 		const config = checkOptions({
 			name: 'a',
 			suspicionTimeoutMs: 'auto',
@@ -28,7 +28,7 @@ describe('options', () => {
 		});
 	});
 
-	it('may be undefined, which is absent', () => {
+	it('use the default when undefined', () => {
 		const absent = { name: undefined, port: undefined, protocolPeriodMs: undefined } as unknown as MeshOptions;
 		expect(checkOptions(absent)).toMatchObject({ name: hostname(), protocolPeriodMs: 200 });
 	});
@@ -80,12 +80,12 @@ describe('options', () => {
 		expect(check).toThrow(text);
 	});
 
-	it('never shows a key', () => {
+	it('never include a key in an error message', () => {
 		expect(() => checkOptions({ keys: [new Uint8Array(3).fill(171)] })).not.toThrow(/171|ab/);
 	});
 });
 
-describe('own tags (X14)', () => {
+describe('reserved tags', () => {
 	it.each<[string, string, string]>([
 		['0.0.0.0:3001', '10.0.0.5', '10.0.0.5:3001'],
 		['[::]:3001', '10.0.0.5', '10.0.0.5:3001'],
@@ -93,7 +93,7 @@ describe('own tags (X14)', () => {
 		['127.0.0.1:3001', '10.0.0.5', '10.0.0.5:3001'],
 		['localhost:3001', '10.0.0.5', '10.0.0.5:3001'],
 		['[::1]:3001', 'fd00::5', '[fd00::5]:3001'],
-		// All of the mesh is on this host, so loopback is where the service is.
+		// The whole cluster is on this host, so the loopback address is reachable.
 		['127.0.0.1:3001', '127.0.0.1', '127.0.0.1:3001'],
 		['localhost:3001', '::1', 'localhost:3001'],
 		['0.0.0.0:3001', '127.0.0.1', '127.0.0.1:3001'],

@@ -1,4 +1,4 @@
-// Which of its seeds is the node itself.
+// Recognising a node's own address among its seeds.
 
 import { expect, it } from 'vitest';
 import { parsePeer } from '../discovery/index.ts';

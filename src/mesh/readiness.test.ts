@@ -1,4 +1,4 @@
-// When a node is ready, and what it says when it is not.
+// When a node is ready, and the reasons that it reports otherwise.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { testScope } from '../../test/support/scope.ts';
@@ -31,7 +31,7 @@ class Node {
 	readonly source: TestSource = testSource();
 	readonly watch: ReadinessWatch;
 	discovery: readonly DiscoveryHealth[];
-	/** How often it has said that it became ready. */
+	/** The number of `onReady` calls. */
 	turns = 0;
 
 	constructor(...discovery: DiscoveryHealth[]) {
@@ -65,7 +65,7 @@ class Node {
 		this.source.members = [testMember('a'), ...members];
 	}
 
-	/** With another member. */
+	/** A node that knows one other member. */
 	agrees(): void {
 		Object.assign(this.source, { views: { ...this.source.views, of: 2, agree: 2 } });
 	}
@@ -83,7 +83,7 @@ describe('a node that is ready alone', () => {
 	const at = (host: string) => ({ host, port: 7946 });
 	const own = testSource().self.address;
 
-	it('warns as long as discovery knows peers, and none of them answers', () => {
+	it('warns while no discovered peer answers', () => {
 		const node = new Node({ ...ANSWERED, addresses: [own, at('10.9.0.1'), at('10.9.0.2')] });
 		node.passes(2_000);
 		expect(node.watch.readiness).toEqual({ ready: false, reasons: [ALONE] });
@@ -96,7 +96,7 @@ describe('a node that is ready alone', () => {
 		expect(node.watch.readiness).toEqual({ ready: true, reasons: [] });
 	});
 
-	it('warns if a given name has no address', () => {
+	it('warns if a seed name does not resolve', () => {
 		const problem = { code: 'unresolved', text: 'the name longbow-O does not exist' } as const;
 		const node = new Node({ ...ANSWERED, provider: 'static', problem });
 		node.passes(4_000);
@@ -106,7 +106,7 @@ describe('a node that is ready alone', () => {
 		expect(node.watch.readiness).toEqual({ ready: true, reasons: [] });
 	});
 
-	it('does not warn if it is the only one that discovery knows', () => {
+	it('does not warn if discovery finds only this node', () => {
 		const node = new Node({ ...ANSWERED, addresses: [own] });
 		node.passes(4_000);
 		expect(node.watch.readiness).toEqual({ ready: true, reasons: [] });
@@ -114,7 +114,7 @@ describe('a node that is ready alone', () => {
 });
 
 describe('a node that joins', () => {
-	it('is ready when it has the state of a peer and a view equal to another', () => {
+	it("is ready once it has received a peer's state and its view matches another member's", () => {
 		const node = new Node(ANSWERED);
 		node.passes(2_000);
 		expect(node.reasons).toEqual([ALONE]);
@@ -130,7 +130,7 @@ describe('a node that joins', () => {
 		expect(node.reasons).toEqual([]);
 	});
 
-	it('needs no transfer when the others came to it', () => {
+	it('needs no state transfer when the others joined through it', () => {
 		const node = new Node(ANSWERED);
 		node.meets(testMember('b'));
 		node.passes(100);
@@ -140,7 +140,7 @@ describe('a node that joins', () => {
 		expect(node.reasons).toEqual([]);
 	});
 
-	it('waits for a ping, not for a digest, of members that tell none', () => {
+	it('waits for a ping instead of a digest if no member sends digests', () => {
 		const node = new Node(ANSWERED);
 		node.meets(testMember('serf', { own: false }));
 		node.passes(100);
@@ -150,20 +150,20 @@ describe('a node that joins', () => {
 		expect(node.reasons).toEqual([]);
 	});
 
-	it('tells that members refuse it when none has pinged it for 30 s', () => {
+	it('reports that members reject it when none has pinged it for 30 s', () => {
 		const node = new Node(ANSWERED);
 		node.meets(testMember('consul', { own: false, changedAt: node.source.clock }));
 		node.passes(29_000);
 		expect(node.watch.readiness).toEqual({ ready: false, reasons: ['No member has pinged this node yet.'] });
 		node.passes(1_000);
 		expect(node.watch.readiness).toEqual({ ready: false, reasons: [REFUSAL], warning: REFUSAL });
-		// Members that reach it by TCP alone do not refuse it.
+		// Pings that arrive only over TCP also count as acceptance.
 		node.source.counters.streamsAccepted++;
 		node.passes(100);
 		expect(node.watch.readiness).toEqual({ ready: true, reasons: [] });
 	});
 
-	it('takes a transfer over a stream as well', () => {
+	it('accepts a state transfer over TCP', () => {
 		const node = new Node(ANSWERED);
 		node.source.counters.pingsReceived++;
 		node.meets(testMember('serf', { own: false }));
@@ -175,7 +175,7 @@ describe('a node that joins', () => {
 		expect(node.reasons).toEqual([]);
 	});
 
-	it('begins to wait anew when the only other one is gone again', () => {
+	it('restarts the wait when the only other member disappears', () => {
 		const node = new Node(ANSWERED);
 		node.passes(2_900);
 		node.meets(testMember('b', { state: 'suspect' }));
@@ -201,11 +201,14 @@ describe('a node that is alone', () => {
 		expect(node.reasons).toEqual([]);
 	});
 
-	it.each(['unresolved', 'no-record', 'no-match'] as const)('takes %s for an answer', (code) => {
-		const node = new Node({ ...SILENT, errors: 1, problem: { code, text: 'nobody' } });
-		node.passes(3_100);
-		expect(node.reasons).toEqual([]);
-	});
+	it.each(['unresolved', 'no-record', 'no-match'] as const)(
+		'treats the discovery problem %s as an empty result',
+		(code) => {
+			const node = new Node({ ...SILENT, errors: 1, problem: { code, text: 'nobody' } });
+			node.passes(3_100);
+			expect(node.reasons).toEqual([]);
+		},
+	);
 
 	it.each(['unreachable', 'forbidden', 'unauthorized', 'failed'] as const)(
 		'takes %s for none, and says why',
@@ -216,20 +219,20 @@ describe('a node that is alone', () => {
 		},
 	);
 
-	it('does not count the time in which the process was not run', () => {
+	it('does not count the time during which the process was suspended', () => {
 		const node = new Node(ANSWERED);
 		node.source.clock += 60_000;
 		vi.advanceTimersByTime(100);
 		expect(node.reasons).toEqual([ALONE]);
 	});
 
-	it('is ready at once when nobody is expected', () => {
+	it('is ready at once when no peers are expected', () => {
 		expect(new Node().reasons).toEqual([]);
 	});
 });
 
 describe('a node that is ready', () => {
-	it('stays so, whatever happens to discovery and to the others', () => {
+	it('stays ready when discovery or other members fail', () => {
 		const node = new Node(ANSWERED);
 		node.passes(3_100);
 		node.discovery = [{ ...SILENT, problem: { code: 'unreachable', text: 'gone' } }];
@@ -239,7 +242,7 @@ describe('a node that is ready', () => {
 		expect([node.turns, vi.getTimerCount()]).toEqual([1, 0]);
 	});
 
-	it('is ready no more when it has lost its name, until the name is its own again', () => {
+	it('is not ready while another process holds its name', () => {
 		const node = new Node();
 		const [held, claimed] = [1, 2].map((last) => ({ host: `10.0.0.${last}`, port: last }));
 		node.tell({ type: 'conflict', name: 'n', held, claimed, lost: false });
@@ -250,7 +253,7 @@ describe('a node that is ready', () => {
 		expect(node.reasons).toEqual([]);
 	});
 
-	it('is ready no more once it ends, for the first reason', () => {
+	it('stops being ready when it ends, and keeps the first reason', () => {
 		const node = new Node();
 		node.watch.end('This node is leaving.');
 		node.watch.end('This node is closed.');
@@ -258,11 +261,11 @@ describe('a node that is ready', () => {
 	});
 });
 
-describe('waiting for it', () => {
+describe('waiting for readiness', () => {
 	const claimed = { host: '10.0.0.2', port: 2 };
 	const lost = { type: 'conflict', name: 'a', held: claimed, claimed, lost: true };
 
-	/** How the wait ends, once that much time has passed. */
+	/** The outcome of the wait after the given time. */
 	async function afterwards(waiting: Promise<void>, node: Node, ms: number): Promise<unknown> {
 		const ended = waiting.then(
 			() => 'ready',
@@ -273,7 +276,7 @@ describe('waiting for it', () => {
 		return Promise.race([ended, 'waits']);
 	}
 
-	it('ends when the node is ready, and so many members are there', async () => {
+	it('resolves when the node is ready and has the requested number of members', async () => {
 		const node = new Node(ANSWERED);
 		const [any, two] = [node.watch.wait(), node.watch.wait({ members: 2 })];
 		expect(await afterwards(any, node, 2_000)).toBe('waits');
@@ -283,7 +286,7 @@ describe('waiting for it', () => {
 		expect(await afterwards(two, node, 0)).toBe('ready');
 	});
 
-	it('ends with an error when waiting longer cannot help', async () => {
+	it('rejects when the node loses its name or ends', async () => {
 		const [robbed, closed] = [new Node(SILENT), new Node(SILENT)];
 		const waiting = robbed.watch.wait();
 		expect(await afterwards(waiting, robbed, 100)).toBe('waits');
@@ -296,7 +299,7 @@ describe('waiting for it', () => {
 		expect(await afterwards(closed.watch.wait(), closed, 0)).toMatchObject({ code: 'MESH_STOPPED' });
 	});
 
-	it('ends with the reason of a signal', async () => {
+	it('rejects with the reason of an aborted signal', async () => {
 		const node = new Node(SILENT);
 		const abort = new AbortController();
 		const waiting = node.watch.wait({ signal: abort.signal });
@@ -309,7 +312,7 @@ describe('waiting for it', () => {
 	it.each([
 		[0, new RangeError('members: 0 is not a number of at least 1')],
 		['3', new TypeError('members: "3" is not a number')],
-	])('refuses %j members', async (members, error) => {
+	])('rejects %j members', async (members, error) => {
 		await expect(new Node().watch.wait({ members: members as number })).rejects.toThrow(error);
 	});
 });

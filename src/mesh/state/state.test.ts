@@ -1,9 +1,9 @@
-// The format of state files: what version 1 looks like, and that nothing else is taken for one.
+// Encoding and validation of version 1 of the state file.
 
 import { expect, it } from 'vitest';
 import { decodeState, encodeState, type State } from './state.ts';
 
-/** As it stands on disks. */
+/** The content of a stored file. */
 const FILE = `{"format":"longbow-mesh state","version":1,"process":"42 1234 0f7e","label":"prod","incarnation":217468800,"keys":{"configured":"ab12","installed":["AgICAgICAgICAgICAgICAg=="]},"members":[{"name":"b","host":"10.0.0.2","port":7946},{"name":"ü","host":"fd00::1","port":7950}]}
 `;
 const STATE: State = {
@@ -17,7 +17,7 @@ const STATE: State = {
 	keys: { configured: 'ab12', installed: ['AgICAgICAgICAgICAgICAg=='] },
 };
 
-it('is written and read as version 1 has it', () => {
+it('is written and read in the format of version 1', () => {
 	expect(encodeState(STATE)).toBe(FILE);
 	expect(decodeState(FILE)).toEqual(STATE);
 	expect(decodeState('{"format":"longbow-mesh state","version":1,"incarnation":1,"members":[]}')).toEqual({
@@ -26,7 +26,7 @@ it('is written and read as version 1 has it', () => {
 	});
 });
 
-it('is never taken from a part of it', () => {
+it('is rejected if truncated', () => {
 	for (let length = 0; length < FILE.trimEnd().length; length++) {
 		expect(() => decodeState(FILE.slice(0, length))).toThrow('it is damaged');
 	}
