@@ -1,9 +1,7 @@
-// mesh: the embeddable node, main entry point of the package.
+// mesh: the embeddable node.
 
-export type { Discovery, DiscoveryHealth, DiscoveryProblem, DiscoveryProblemCode } from '../discovery/index.ts';
-export type { FileJournalOptions } from '../journal/index.ts';
-export { createHashRing, type HashRing, type RingKey, type RingShare, type RingView } from '../ring/index.ts';
-export type { StatusSource } from '../status/index.ts';
+export type { DiscoveryHealth } from '../discovery/index.ts';
+export { createHashRing } from '../ring/index.ts';
 export type {
 	Address,
 	Delegate,
@@ -12,9 +10,7 @@ export type {
 	Member,
 	MemberState,
 	MeshEvent,
-	Why,
 } from '../swim/index.ts';
-export type { KeyChange, KeyInfo, Keyring } from '../wire/index.ts';
 export { createMesh, startNode } from './create-mesh.ts';
 export type { CommandMessage, DiagnosticMessages } from './diagnostics.ts';
 export { MeshError, type MeshErrorCode } from './errors.ts';
