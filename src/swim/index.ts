@@ -68,7 +68,7 @@ export {
 	SyncRequest,
 	type ViewDigest,
 } from './message.ts';
-export { type MessageCommand, MessageKind, type MessageOutput } from './messages/io.ts';
+export { type MessageCommand, MessageKind, type MessageOutput } from './message-io.ts';
 export { Load, MESSAGE_BYTES_MAX, MESSAGES_MAX } from './messages/load.ts';
 export { type Random, randomBelow, seededRandom, shuffle } from './random.ts';
 export { Admission } from './state/admission.ts';

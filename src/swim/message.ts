@@ -1,7 +1,7 @@
 // Decoded messages. The decoder reuses one object per type for all messages.
 
 import { ByteRange } from './bytes.ts';
-import type { MessageKind } from './messages/io.ts';
+import type { MessageKind } from './message-io.ts';
 
 /** memberlist's message types. */
 export const MessageType = {

@@ -6,8 +6,7 @@ import { type StreamDecoder, type StreamHandler, WireError } from '../codec.ts';
 import type { NetworkInput, StreamId } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { Membership } from '../members/membership.ts';
-import type { DialResult, DirectAck } from '../message.ts';
-import type { IncomingMessages } from '../messages/incoming.ts';
+import type { DialResult, DirectAck, DirectMessage } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';
 import { memberPorts } from '../state/source-limiter.ts';
@@ -50,17 +49,23 @@ const HOST_SHARE = 1 / 4;
 const FREE_BYTES = 64 * 1024;
 const UNKNOWN_HOSTS_BYTES_SHARE = 1 / 2;
 
+/** Receives the direct messages that arrive over streams. */
+interface MessageReceiver {
+	/** Returns the acknowledgement to send; undefined if the message was not accepted. */
+	take(message: DirectMessage): DirectAck | undefined;
+}
+
 export class Streams {
 	readonly #context: Context;
 	readonly #membership: Membership;
-	readonly #messages: IncomingMessages;
+	readonly #messages: MessageReceiver;
 	private readonly streams = new Map<StreamId, Stream>();
 	private nextId: StreamId = 1;
 	private dialed = 0;
 	/** Memory of incomplete messages that counts towards `limits.streamBytes`. */
 	heldBytes = 0;
 
-	constructor(context: Context, membership: Membership, messages: IncomingMessages) {
+	constructor(context: Context, membership: Membership, messages: MessageReceiver) {
 		this.#context = context;
 		this.#membership = membership;
 		this.#messages = messages;

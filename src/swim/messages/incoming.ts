@@ -2,10 +2,10 @@
 
 import { utf8 } from '../bytes.ts';
 import type { DirectAck, DirectMessage } from '../message.ts';
+import { MessageKind } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { HeardMessages } from './heard.ts';
-import { MessageKind } from './io.ts';
 
 interface Pending {
 	readonly to: Slot;

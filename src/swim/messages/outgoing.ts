@@ -4,10 +4,10 @@ import { utf8 } from '../bytes.ts';
 import type { Streams } from '../gossip/streams.ts';
 import type { Instant } from '../member.ts';
 import type { DirectAck } from '../message.ts';
+import type { MessageCommand } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { Timer } from '../state/timers.ts';
-import type { MessageCommand } from './io.ts';
 import { Lane, type Line } from './lane.ts';
 import { Load } from './load.ts';
 

@@ -5,7 +5,7 @@ import type { Codec, PacketWriter } from '../codec.ts';
 import type { Config } from '../config.ts';
 import type { CommandResult, MeshEvent, Output } from '../io.ts';
 import type { Instant } from '../member.ts';
-import type { MessageOutput } from '../messages/io.ts';
+import type { MessageOutput } from '../message-io.ts';
 import { Beacon } from './beacon.ts';
 import { BroadcastQueue, retransmitLimit } from './broadcast-queue.ts';
 import type { Counters, Traffic } from './counters.ts';
