@@ -1,0 +1,214 @@
+// Assembles the components of the protocol and dispatches inputs and timers to them.
+
+import { ipBytes } from './address.ts';
+import { utf8 } from './bytes.ts';
+import { Commands, ownMeta } from './commands.ts';
+import { AntiEntropy } from './gossip/anti-entropy.ts';
+import { Gossip } from './gossip/gossip.ts';
+import { PropagationMeter } from './gossip/propagation-meter.ts';
+import { pushPullIntervalMs, pushPullPartner } from './gossip/push-pull.ts';
+import { Streams } from './gossip/streams.ts';
+import { Inbox } from './inbox.ts';
+import type { Input } from './io.ts';
+import { GracefulLeave } from './join/graceful-leave.ts';
+import { Joiner } from './join/joiner.ts';
+import { Reconnector } from './join/reconnect.ts';
+import type { Instant } from './member.ts';
+import { Membership } from './members/membership.ts';
+import { View } from './members/view.ts';
+import type { MessageCommand } from './message-io.ts';
+import { IncomingMessages } from './messages/incoming.ts';
+import { OutgoingMessages } from './messages/outgoing.ts';
+import { LivenessChecks } from './probe/liveness-checks.ts';
+import { Prober } from './probe/probe.ts';
+import { Relays } from './probe/relay.ts';
+import { randomBelow } from './random.ts';
+import type { Context } from './state/context.ts';
+import { PROCESS_ID_VERSION } from './state/identity.ts';
+import { ProbeOrder } from './state/probe-order.ts';
+import { Rotation } from './state/rotation.ts';
+import { Stalls } from './state/stalls.ts';
+import { Timer } from './state/timers.ts';
+
+const REAP_INTERVAL_MS = 10_000;
+
+export class Components {
+	readonly #context: Context;
+	readonly view: View;
+	readonly membership: Membership;
+	readonly prober: Prober;
+	readonly relays: Relays;
+	readonly gossip: Gossip;
+	readonly antiEntropy: AntiEntropy;
+	readonly livenessChecks: LivenessChecks;
+	readonly streams: Streams;
+	readonly joiner: Joiner;
+	readonly rotation: Rotation;
+	readonly reconnector: Reconnector;
+	readonly propagationMeter: PropagationMeter;
+	readonly gracefulLeave: GracefulLeave;
+	readonly incoming: IncomingMessages;
+	readonly outgoing: OutgoingMessages;
+	readonly inbox: Inbox;
+	readonly commands: Commands;
+	readonly #onTimer: Readonly<Record<Timer, () => void>>;
+	readonly stalls: Stalls;
+
+	constructor(context: Context) {
+		const order = new ProbeOrder(context.random);
+		this.#context = context;
+		this.view = new View(context, order);
+		this.membership = new Membership(context, this.view);
+		this.antiEntropy = new AntiEntropy(context);
+		this.incoming = new IncomingMessages(context);
+		this.streams = new Streams(context, this.membership, this.incoming);
+		this.outgoing = new OutgoingMessages(context, this.streams);
+		this.stalls = new Stalls(context);
+		const { membership, antiEntropy, incoming, streams, outgoing, stalls } = this;
+		this.prober = new Prober(context, {
+			order,
+			membership,
+			restarts: this.view.restarts,
+			antiEntropy,
+			streams,
+			stalls,
+		});
+		this.rotation = new Rotation(context);
+		this.joiner = new Joiner(context, membership, antiEntropy, streams);
+		this.relays = new Relays(context, streams);
+		this.gossip = new Gossip(context);
+		this.livenessChecks = new LivenessChecks(context, antiEntropy);
+		this.reconnector = new Reconnector(context, this.joiner, antiEntropy, this.rotation);
+		this.propagationMeter = new PropagationMeter(context, this.rotation);
+		this.gracefulLeave = new GracefulLeave(context, membership);
+		const { prober, joiner, relays, livenessChecks, propagationMeter, gracefulLeave } = this;
+		const parts = { membership, joiner, gracefulLeave, incoming, outgoing };
+		this.commands = new Commands(context, parts);
+		this.inbox = new Inbox(context, { ...parts, prober, relays, antiEntropy, livenessChecks, propagationMeter });
+		this.#onTimer = this.#timerHandlers();
+	}
+
+	/** Adds this node to its view and starts the periodic timers. */
+	start({ advertise, incarnation, processId, known, remembered = [] }: Extract<Input, { type: 'start' }>): void {
+		const context = this.#context;
+		const addr = ipBytes(advertise.host);
+		if (context.phase !== 'new') throw new TypeError('start: the node has already been started');
+		if (!addr) throw new RangeError(`advertise: ${JSON.stringify(advertise.host)} is not an IP address`);
+		if (!context.admission.allowsAddress(addr)) {
+			throw new RangeError(
+				`advertise: ${advertise.host} is not in allowCidrs, so other members would reject this node`,
+			);
+		}
+		context.phase = 'running';
+		this.stalls.start();
+		const hasId = context.config.extensions && context.extensionVersion >= PROCESS_ID_VERSION;
+		const fields = {
+			processId: hasId ? (processId ?? (context.random.uint32() || 1)) : undefined,
+			name: context.nameBytes,
+			addr,
+			port: advertise.port,
+			meta: ownMeta(context, context.config.tags),
+			vsn: Uint8Array.from(context.config.vsn),
+		};
+		this.membership.insertSelf(fields, incarnation);
+		if (known) this.view.takeOver(known);
+		for (const { name, address } of remembered) {
+			if (context.admission.allowsHost(address.host)) context.book.addRemembered(address, utf8(name));
+		}
+		const soon = (withinMs: number): Instant => context.now + randomBelow(context.random, Math.max(1, withinMs));
+		context.timers.set(Timer.probe, soon(context.config.protocolPeriodMs));
+		context.timers.set(Timer.reap, context.now + REAP_INTERVAL_MS);
+		if (context.config.streams) context.timers.set(Timer.pushPull, soon(context.config.pushPullIntervalMs));
+		this.rotation.start();
+		this.joiner.start();
+		this.reconnector.start();
+		this.propagationMeter.start();
+	}
+
+	/** Processes any input other than `start`. */
+	handle(input: Exclude<Input, { type: 'start' }> | MessageCommand, lastStepAt: Instant): void {
+		const { phase } = this.#context;
+		if (phase === 'stopped' || phase === 'new') {
+			this.commands.reject(input);
+			return;
+		}
+		this.#noticeStall(lastStepAt);
+		this.#dispatch(input);
+		this.gossip.schedule();
+	}
+
+	/** Postpones or drops pending timeouts after a stall (rule X9). */
+	#noticeStall(lastStepAt: Instant): void {
+		const lateMs = this.stalls.notice(lastStepAt);
+		if (lateMs === 0) return;
+		this.prober.abandon();
+		this.outgoing.delay(lateMs);
+		this.view.delaySuspicions(lateMs);
+		this.relays.drop();
+		this.livenessChecks.drop();
+	}
+
+	#dispatch(input: Exclude<Input, { type: 'start' }> | MessageCommand): void {
+		switch (input.type) {
+			case 'packet':
+				this.inbox.read(input.from, input.bytes);
+				break;
+			case 'accept':
+			case 'connected':
+			case 'data':
+			case 'end':
+			case 'fail':
+				this.streams.input(input);
+				break;
+			case 'timeout':
+				for (let due = this.#takeDue(); due !== undefined; due = this.#takeDue()) this.#onTimer[due]();
+				break;
+			default:
+				this.commands.perform(input);
+		}
+	}
+
+	#takeDue(): Timer | undefined {
+		return this.#context.timers.takeDue(this.#context.now);
+	}
+
+	#pushPull(): void {
+		const context = this.#context;
+		const { table, config } = context;
+		context.timers.set(Timer.pushPull, context.now + pushPullIntervalMs(config.pushPullIntervalMs, table.live));
+		const partner = pushPullPartner(context);
+		if (partner) this.streams.pushPull(partner.address, false);
+	}
+
+	#reap(): void {
+		this.#context.timers.set(Timer.reap, this.#context.now + REAP_INTERVAL_MS);
+		this.view.reap();
+		this.incoming.reap();
+	}
+
+	#leave(): void {
+		this.gracefulLeave.tick();
+		if (this.#context.phase === 'stopped') this.outgoing.stop();
+	}
+
+	#timerHandlers(): Readonly<Record<Timer, () => void>> {
+		return {
+			[Timer.relay]: () => this.relays.expire(),
+			[Timer.ack]: () => this.prober.escalate(),
+			[Timer.probe]: () => this.prober.tick(),
+			[Timer.suspicion]: () => this.view.expireSuspicions((slot) => this.prober.remind(slot)),
+			[Timer.join]: () => this.joiner.tick(),
+			[Timer.sync]: () => this.antiEntropy.retry(),
+			[Timer.liveness]: () => this.livenessChecks.expire(),
+			[Timer.stream]: () => this.streams.expire(),
+			[Timer.leave]: () => this.#leave(),
+			[Timer.gossip]: () => this.gossip.tick(),
+			[Timer.pushPull]: () => this.#pushPull(),
+			[Timer.reconnect]: () => this.reconnector.tick(),
+			[Timer.reap]: () => this.#reap(),
+			[Timer.beacon]: () => this.propagationMeter.tick(),
+			[Timer.rival]: () => this.membership.ownName.rivalCheck.tick(),
+			[Timer.message]: () => this.outgoing.tick(),
+		};
+	}
+}
