@@ -50,7 +50,7 @@ export class Gossip {
 	tick(): void {
 		const context = this.#context;
 		this.lastAt = context.now;
-		const targets = context.randomMembers(context.config.gossipNodes, (slot) => this.#mayHear(slot));
+		const targets = context.randomMembers(context.config.gossipNodes, (slot) => this.#isGossipTarget(slot));
 		for (const slot of targets) {
 			const packet = context.codec.packet();
 			const identity = context.table.identity(slot);
@@ -62,7 +62,7 @@ export class Gossip {
 	}
 
 	// Recently dead members receive gossip too, so that they can learn of their death and refute it.
-	#mayHear(slot: Slot): boolean {
+	#isGossipTarget(slot: Slot): boolean {
 		const { table, now, config, verified } = this.#context;
 		if (table.isLive(slot)) return verified.trusts(slot);
 		return table.state(slot) === State.dead && now - table.changedAt[slot]! < config.gossipToTheDeadMs;

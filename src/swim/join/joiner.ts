@@ -212,7 +212,7 @@ export class Joiner {
 		} else {
 			if (context.now > attempt.startedAt) this.#tryStream(attempt);
 			const packet = context.codec.packet();
-			packet.ping(attempt.seqNo, context.book.nameAt(attempt.address), context.digestWish, context.sourceFor());
+			packet.ping(attempt.seqNo, context.book.nameAt(attempt.address), context.digestRequest, context.sourceFor());
 			context.counters.pingsSent++;
 			context.outbox.send(attempt.address, packet.finish({ crc: false }), 'sync');
 		}

@@ -57,7 +57,7 @@ export class OwnName {
 		if (order < 0) {
 			// An older message: its sender has not received ours yet.
 			if (elsewhere && !context.outbox.queue.hasUpdate(context.self)) this.#announcer.announceSelf();
-			if (elsewhere && source) this.#heardOfRival(addressOf(fields), source);
+			if (elsewhere && source) this.#noteRival(addressOf(fields), source);
 			return 'stale';
 		}
 		if (!elsewhere) {
@@ -144,7 +144,7 @@ export class OwnName {
 	}
 
 	/** Only a running process sends its own record from its own address. */
-	#heardOfRival(claimed: Address, source: Address): void {
+	#noteRival(claimed: Address, source: Address): void {
 		if (!sameAddress(claimed, source) || (this.rival && sameAddress(this.rival, claimed))) return;
 		this.rival = claimed;
 		const { outbox, selfIdentity } = this.#context;

@@ -10,7 +10,7 @@ import type { KnownMembers } from '../state/known-members.ts';
 import { Contact, NO_SLOT, type Slot } from '../state/member-table.ts';
 import type { ProbeOrder } from '../state/probe-order.ts';
 import { Timer } from '../state/timers.ts';
-import { looksLikeCut } from './cut.ts';
+import { looksLikePartition } from './partition.ts';
 import { Restarts } from './restarts.ts';
 import { Suspicion } from './suspicion.ts';
 
@@ -169,7 +169,7 @@ export class View {
 	hasten(slot: Slot, refusedBy: readonly string[]): void {
 		const { now, config, timers } = this.#context;
 		const suspicion = this.suspicions.get(slot);
-		if (!suspicion || looksLikeCut(this.#context, slot)) return;
+		if (!suspicion || looksLikePartition(this.#context, slot)) return;
 		suspicion.hasten(now + config.ackTimeoutMs, refusedBy);
 		timers.setEarlier(Timer.suspicion, suspicion.nextAt);
 	}
@@ -198,7 +198,8 @@ export class View {
 	expireSuspicions(remind: (slot: Slot) => void): void {
 		const { now, timers, nameBytes, config } = this.#context;
 		for (const [slot, suspicion] of this.suspicions) {
-			if (suspicion.refusedBy && suspicion.deadAt <= now && looksLikeCut(this.#context, slot)) suspicion.unhasten();
+			if (suspicion.refusedBy && suspicion.deadAt <= now && looksLikePartition(this.#context, slot))
+				suspicion.unhasten();
 			this.#finalPing(slot, suspicion, remind);
 			if (suspicion.deadAt > now) {
 				this.#remindAgain(slot, suspicion, remind);

@@ -5,7 +5,7 @@ import type { DirectAck, DirectMessage } from '../message.ts';
 import { MessageKind } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
-import { HeardMessages } from './heard.ts';
+import { Deduplicator } from './deduplicator.ts';
 
 interface Pending {
 	readonly to: Slot;
@@ -14,7 +14,7 @@ interface Pending {
 
 export class IncomingMessages {
 	readonly #context: Context;
-	private readonly heard = new HeardMessages();
+	private readonly seen = new Deduplicator();
 	private readonly acks: Pending[] = [];
 	/** Whether the application is ready for published messages (backpressure). */
 	isOpen = true;
@@ -56,9 +56,9 @@ export class IncomingMessages {
 		}
 		if (kind === MessageKind.published && !this.isOpen) return undefined;
 		const { name: from } = table.identity(slot);
-		const hearing = this.heard.note(from, life, number);
-		if (hearing === 'too-old') return undefined;
-		if (hearing === 'new') {
+		const novelty = this.seen.note(from, life, number);
+		if (novelty === 'too-old') return undefined;
+		if (novelty === 'new') {
 			counters.messages.received++;
 			outbox.report({ type: 'message', from, kind, body });
 		}
@@ -67,6 +67,6 @@ export class IncomingMessages {
 
 	/** Drops the deduplication state of former members. */
 	reap(): void {
-		this.heard.keep((name) => this.#context.table.findName(utf8(name)) !== NO_SLOT);
+		this.seen.keep((name) => this.#context.table.findName(utf8(name)) !== NO_SLOT);
 	}
 }

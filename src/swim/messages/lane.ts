@@ -3,10 +3,10 @@
 import type { Slot } from '../state/member-table.ts';
 
 /** The send queue of one member. */
-export interface Line<T> {
+export interface Queue<T> {
 	readonly to: Slot;
 	readonly waiting: T[];
-	underWay: number;
+	inFlight: number;
 	/** Number of consecutive unacknowledged sends. */
 	unanswered: number;
 }
@@ -14,10 +14,10 @@ export interface Line<T> {
 export class Lane<T> {
 	readonly #most: number;
 	readonly #mostToOne: number;
-	private readonly lines = new Map<Slot, Line<T>>();
+	private readonly queues = new Map<Slot, Queue<T>>();
 	/** Queues that may send; the one that has waited longest comes first. */
-	private readonly ready = new Set<Line<T>>();
-	private underWay = 0;
+	private readonly ready = new Set<Queue<T>>();
+	private inFlight = 0;
 
 	constructor(most: number, mostToOne: number) {
 		this.#most = most;
@@ -26,39 +26,39 @@ export class Lane<T> {
 
 	/** Appends an item to the member's queue, or prepends it if `isFirst`. */
 	add(to: Slot, item: T, isFirst: boolean): void {
-		const line = this.lines.get(to) ?? { to, waiting: [], underWay: 0, unanswered: 0 };
-		this.lines.set(to, line);
-		if (isFirst) line.waiting.unshift(item);
-		else line.waiting.push(item);
-		this.#count(line, 0);
+		const queue = this.queues.get(to) ?? { to, waiting: [], inFlight: 0, unanswered: 0 };
+		this.queues.set(to, queue);
+		if (isFirst) queue.waiting.unshift(item);
+		else queue.waiting.push(item);
+		this.#count(queue, 0);
 	}
 
 	/** The next queue to serve. Take items from it, then call `taken`. */
-	next(): Line<T> | undefined {
-		if (this.underWay >= this.#most) return undefined;
-		for (const line of this.ready) return line;
+	next(): Queue<T> | undefined {
+		if (this.inFlight >= this.#most) return undefined;
+		for (const queue of this.ready) return queue;
 		return undefined;
 	}
 
 	/** Ends the queue's turn. If `isSent`, the send counts as in flight until `done`. */
-	taken(line: Line<T>, isSent: boolean): void {
-		this.ready.delete(line);
-		this.#count(line, isSent ? 1 : 0);
+	taken(queue: Queue<T>, isSent: boolean): void {
+		this.ready.delete(queue);
+		this.#count(queue, isSent ? 1 : 0);
 	}
 
 	/** Completes a send. After a whole window without an acknowledgement, the window shrinks to one. */
-	done(line: Line<T>, isAnswered: boolean): void {
-		line.unanswered = isAnswered ? 0 : line.unanswered + 1;
-		this.#count(line, -1);
+	done(queue: Queue<T>, isAnswered: boolean): void {
+		queue.unanswered = isAnswered ? 0 : queue.unanswered + 1;
+		this.#count(queue, -1);
 	}
 
-	#count(line: Line<T>, change: number): void {
-		line.underWay += change;
-		this.underWay += change;
-		const isWaiting = line.waiting.length > 0;
+	#count(queue: Queue<T>, change: number): void {
+		queue.inFlight += change;
+		this.inFlight += change;
+		const isWaiting = queue.waiting.length > 0;
 		// Avoid building up a backlog at a stalled member.
-		const most = line.unanswered < this.#mostToOne ? this.#mostToOne : 1;
-		if (isWaiting && line.underWay < most) this.ready.add(line);
-		else if (!isWaiting && line.underWay === 0) this.lines.delete(line.to);
+		const most = queue.unanswered < this.#mostToOne ? this.#mostToOne : 1;
+		if (isWaiting && queue.inFlight < most) this.ready.add(queue);
+		else if (!isWaiting && queue.inFlight === 0) this.queues.delete(queue.to);
 	}
 }

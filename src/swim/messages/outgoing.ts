@@ -8,7 +8,7 @@ import type { MessageCommand } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { Timer } from '../state/timers.ts';
-import { Lane, type Line } from './lane.ts';
+import { Lane, type Queue } from './lane.ts';
 import { Load } from './load.ts';
 
 type Tell = Extract<MessageCommand, { type: 'tell' }>;
@@ -25,7 +25,7 @@ const PACKETS = 64;
 const PACKETS_TO_ONE = 16;
 const STREAMS = 16;
 /** Maximum messages per packet. Halved with each retransmission, because the path may drop large packets. */
-const TOGETHER = 16;
+const BATCH_MAX = 16;
 /** After this many unacknowledged packets to an alive member, the message is sent over TCP. */
 const MOST_PACKETS = 6;
 /** Approximate memory for each receiver of a message. */
@@ -51,14 +51,14 @@ interface Delivery {
 	readonly to: Slot;
 	tries: number;
 	/** The batch in which it is in flight. */
-	parcel: Parcel | undefined;
+	batch: Batch | undefined;
 }
 
 /** A batch of messages to one member, sent in one packet or stream. */
-interface Parcel {
+interface Batch {
 	readonly deliveries: readonly Delivery[];
 	readonly lane: Lane<Delivery>;
-	readonly line: Line<Delivery>;
+	readonly queue: Queue<Delivery>;
 	/** Deliveries that are not acknowledged yet. */
 	open: number;
 	repeatAt: Instant;
@@ -73,7 +73,7 @@ export class OutgoingMessages {
 	private readonly messages = new Set<Message>();
 	/** Deliveries without an acknowledgement, by receiver and number. */
 	private readonly open = new Map<number, Delivery>();
-	private readonly underWay = new Set<Parcel>();
+	private readonly inFlight = new Set<Batch>();
 	private readonly toAlive = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
 	private readonly toSuspects = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
 	private readonly overStreams = new Lane<Delivery>(STREAMS, 1);
@@ -114,7 +114,7 @@ export class OutgoingMessages {
 		const message: Message = { id, number, encoded, heldBytes, until: now + GIVE_UP_MS, of, told: 0, open: of };
 		this.messages.add(message);
 		for (const slot of receivers) {
-			const delivery = { message, to: slot, tries: 0, parcel: undefined };
+			const delivery = { message, to: slot, tries: 0, batch: undefined };
 			this.open.set(keyOf(delivery), delivery);
 			this.#laneOf(delivery).add(slot, delivery, false);
 		}
@@ -137,7 +137,7 @@ export class OutgoingMessages {
 			if (message.until > now) break;
 			this.#settle(message);
 		}
-		for (const parcel of this.underWay) if (parcel.repeatAt <= now) this.#land(parcel);
+		for (const batch of this.inFlight) if (batch.repeatAt <= now) this.#endBatch(batch);
 		this.#send();
 		this.#schedule();
 	}
@@ -145,7 +145,7 @@ export class OutgoingMessages {
 	/** Shifts all deadlines, because this process was not running for that time (X9: stalls). */
 	delay(lateMs: number): void {
 		for (const message of this.messages) message.until += lateMs;
-		for (const parcel of this.underWay) parcel.repeatAt += lateMs;
+		for (const batch of this.inFlight) batch.repeatAt += lateMs;
 	}
 
 	/** Ends all deliveries because the node has stopped. */
@@ -161,44 +161,44 @@ export class OutgoingMessages {
 	/** Sends as much as the in-flight limits allow. */
 	#send(): void {
 		const streams = this.overStreams;
-		for (let line = streams.next(); line !== undefined; line = streams.next()) this.#sendOverStream(line);
+		for (let queue = streams.next(); queue !== undefined; queue = streams.next()) this.#sendOverStream(queue);
 		for (const lane of [this.toAlive, this.toSuspects]) {
-			for (let line = lane.next(); line !== undefined; line = lane.next()) this.#sendPacket(lane, line);
+			for (let queue = lane.next(); queue !== undefined; queue = lane.next()) this.#sendPacket(lane, queue);
 		}
 	}
 
-	#sendPacket(lane: Lane<Delivery>, line: Line<Delivery>): void {
+	#sendPacket(lane: Lane<Delivery>, queue: Queue<Delivery>): void {
 		const { codec, table, outbox } = this.#context;
 		const packet = codec.packet();
 		const deliveries: Delivery[] = [];
-		const tries = this.#first(line)?.tries ?? 0;
-		for (let next = this.#first(line); next !== undefined; next = this.#first(line)) {
-			if (deliveries.length >= Math.max(1, TOGETHER >> tries)) break;
+		const tries = this.#first(queue)?.tries ?? 0;
+		for (let next = this.#first(queue); next !== undefined; next = this.#first(queue)) {
+			if (deliveries.length >= Math.max(1, BATCH_MAX >> tries)) break;
 			if (next.message.encoded.length > packet.room) break;
 			packet.message(next.message.encoded);
 			deliveries.push(next);
-			line.waiting.shift();
+			queue.waiting.shift();
 		}
-		lane.taken(line, deliveries.length > 0);
+		lane.taken(queue, deliveries.length > 0);
 		if (deliveries.length === 0) return;
-		outbox.send(table.identity(line.to).address, packet.finish({ crc: false }), 'user');
-		this.#repeatLater(this.#parcel(deliveries, lane, line));
+		outbox.send(table.identity(queue.to).address, packet.finish({ crc: false }), 'user');
+		this.#repeatLater(this.#batch(deliveries, lane, queue));
 	}
 
-	#sendOverStream(line: Line<Delivery>): void {
-		const delivery = this.#first(line);
-		line.waiting.shift();
+	#sendOverStream(queue: Queue<Delivery>): void {
+		const delivery = this.#first(queue);
+		queue.waiting.shift();
 		const lane = delivery && this.#laneOf(delivery);
-		this.overStreams.taken(line, lane === this.overStreams);
+		this.overStreams.taken(queue, lane === this.overStreams);
 		if (delivery === undefined || lane === undefined) return;
 		if (lane !== this.overStreams) {
 			// Packets get through again.
 			lane.add(delivery.to, delivery, false);
 			return;
 		}
-		const parcel = this.#parcel([delivery], lane, line);
+		const batch = this.#batch([delivery], lane, queue);
 		const { codec, outbox, table } = this.#context;
-		const { address } = table.identity(line.to);
+		const { address } = table.identity(queue.to);
 		const { encoded } = delivery.message;
 		if (encoded.length <= codec.packetRoom) {
 			const packet = codec.packet();
@@ -212,39 +212,39 @@ export class OutgoingMessages {
 				if (acked) this.#acked(acked);
 			},
 			done: () => {
-				if (this.underWay.has(parcel)) this.#repeatLater(parcel);
+				if (this.inFlight.has(batch)) this.#repeatLater(batch);
 			},
 		});
-		if (!isOpened) this.#repeatLater(parcel);
+		if (!isOpened) this.#repeatLater(batch);
 	}
 
 	/** Returns the first pending delivery in the queue and drops obsolete ones before it. */
-	#first({ waiting }: Line<Delivery>): Delivery | undefined {
-		while (waiting[0] !== undefined && !this.#matters(waiting[0])) waiting.shift();
+	#first({ waiting }: Queue<Delivery>): Delivery | undefined {
+		while (waiting[0] !== undefined && !this.#isPending(waiting[0])) waiting.shift();
 		return waiting[0];
 	}
 
 	/** Whether the receiver may still get it, and the application waits for the result. */
-	#matters(delivery: Delivery): boolean {
+	#isPending(delivery: Delivery): boolean {
 		if (!this.open.has(keyOf(delivery))) return false;
 		if (delivery.message.open > 0 && this.#context.table.isLive(delivery.to)) return true;
 		this.#close(delivery);
 		return false;
 	}
 
-	#parcel(deliveries: readonly Delivery[], lane: Lane<Delivery>, line: Line<Delivery>): Parcel {
-		const parcel = { deliveries, lane, line, open: deliveries.length, repeatAt: Number.POSITIVE_INFINITY };
-		for (const delivery of deliveries) delivery.parcel = parcel;
-		this.underWay.add(parcel);
-		return parcel;
+	#batch(deliveries: readonly Delivery[], lane: Lane<Delivery>, queue: Queue<Delivery>): Batch {
+		const batch = { deliveries, lane, queue, open: deliveries.length, repeatAt: Number.POSITIVE_INFINITY };
+		for (const delivery of deliveries) delivery.batch = batch;
+		this.inFlight.add(batch);
+		return batch;
 	}
 
-	#repeatLater(parcel: Parcel): void {
+	#repeatLater(batch: Batch): void {
 		const { table, timers, now } = this.#context;
-		const firstMs = Math.max(FIRST_REPEAT_MS, 2 * table.rttMs[parcel.line.to]!);
-		const tries = Math.min(...parcel.deliveries.map((delivery) => delivery.tries++));
-		parcel.repeatAt = now + (tries === 0 ? firstMs : Math.max(firstMs, LATER_REPEAT_MS));
-		timers.setEarlier(Timer.message, parcel.repeatAt);
+		const firstMs = Math.max(FIRST_REPEAT_MS, 2 * table.rttMs[batch.queue.to]!);
+		const tries = Math.min(...batch.deliveries.map((delivery) => delivery.tries++));
+		batch.repeatAt = now + (tries === 0 ? firstMs : Math.max(firstMs, LATER_REPEAT_MS));
+		timers.setEarlier(Timer.message, batch.repeatAt);
 	}
 
 	#acked(delivery: Delivery): void {
@@ -255,18 +255,18 @@ export class OutgoingMessages {
 
 	/** Marks the delivery as finished. */
 	#close(delivery: Delivery): void {
-		const { message, parcel } = delivery;
+		const { message, batch } = delivery;
 		this.open.delete(keyOf(delivery));
-		if (parcel && --parcel.open === 0) this.#land(parcel);
+		if (batch && --batch.open === 0) this.#endBatch(batch);
 		if (message.open > 0 && --message.open === 0) this.#settle(message);
 	}
 
 	/** Ends a batch and puts its unacknowledged deliveries back at the front of the queue. */
-	#land(parcel: Parcel): void {
-		this.underWay.delete(parcel);
-		parcel.lane.done(parcel.line, parcel.open < parcel.deliveries.length);
-		for (const delivery of parcel.deliveries.toReversed()) {
-			delivery.parcel = undefined;
+	#endBatch(batch: Batch): void {
+		this.inFlight.delete(batch);
+		batch.lane.done(batch.queue, batch.open < batch.deliveries.length);
+		for (const delivery of batch.deliveries.toReversed()) {
+			delivery.batch = undefined;
 			if (this.open.has(keyOf(delivery))) this.#laneOf(delivery).add(delivery.to, delivery, true);
 		}
 	}
@@ -285,7 +285,7 @@ export class OutgoingMessages {
 	#schedule(): void {
 		const [next] = this.messages;
 		let at = next?.until ?? Number.POSITIVE_INFINITY;
-		for (const { repeatAt } of this.underWay) at = Math.min(at, repeatAt);
+		for (const { repeatAt } of this.inFlight) at = Math.min(at, repeatAt);
 		this.#context.timers.set(Timer.message, at);
 	}
 

@@ -115,7 +115,7 @@ export class LivenessChecks {
 		check.tries++;
 		check.askAgainAt = context.now + context.config.protocolPeriodMs;
 		const packet = context.codec.packet();
-		packet.ping(seqNo, name, context.digestWish);
+		packet.ping(seqNo, name, context.digestRequest);
 		packet.message(context.codec.dead(name, deadIncarnation, context.nameBytes));
 		context.counters.pingsSent++;
 		context.outbox.send(address, packet.finish({ crc: false }), 'sync');

@@ -17,9 +17,9 @@ import type { Slot } from '../state/member-table.ts';
 import type { ProbeOrder } from '../state/probe-order.ts';
 import type { Stalls } from '../state/stalls.ts';
 import { Timer } from '../state/timers.ts';
-import { Contacts } from './contacts.ts';
 import { Refusals } from './refusals.ts';
 import { helperAt, newHelper, type Probe, sentAtOf } from './running-probe.ts';
+import { TcpReachability } from './tcp-reachability.ts';
 
 type Settled = Extract<MeshEvent, { type: 'probe' }>['answer'];
 
@@ -46,7 +46,7 @@ export class Prober {
 	readonly #restarts: Restarts;
 	readonly #antiEntropy: AntiEntropy;
 	readonly #streams: Streams;
-	private readonly contacts: Contacts;
+	private readonly reachability: TcpReachability;
 	readonly #refusals: Refusals;
 	private streamExchangeAt: Instant = Number.NEGATIVE_INFINITY;
 	private probe: Probe | undefined;
@@ -68,8 +68,8 @@ export class Prober {
 		this.#restarts = restarts;
 		this.#antiEntropy = antiEntropy;
 		this.#streams = streams;
-		this.contacts = new Contacts(context, streams, stalls);
-		this.#refusals = new Refusals(context, this.contacts);
+		this.reachability = new TcpReachability(context, streams, stalls);
+		this.#refusals = new Refusals(context, this.reachability);
 	}
 
 	/** Whether a probe is waiting for an ack. */
@@ -122,7 +122,7 @@ export class Prober {
 
 	#streamMet(probe: Probe, result: PingResult): void {
 		probe.streamResult = result;
-		if (result === 'answered') this.contacts.listens(probe.slot, probe.target, probe.payloadIncarnation);
+		if (result === 'answered') this.reachability.listens(probe.slot, probe.target, probe.payloadIncarnation);
 		if (result !== 'refused' || probe !== this.probe) return;
 		this.#refusals.askWitnesses(probe);
 		this.#endIfRefused(probe);
@@ -228,7 +228,7 @@ export class Prober {
 		const isNear = table.rttMs[slot]! <= config.ackTimeoutMs / 4;
 		timers.set(Timer.ack, now + (isNear ? config.ackTimeoutMs / 2 : config.ackTimeoutMs));
 		this.#ping(slot, target, seqNo);
-		this.contacts.introduce();
+		this.reachability.checkNewMembers();
 	}
 
 	#ping(slot: Slot, target: Identity, seqNo: number): void {
@@ -239,7 +239,7 @@ export class Prober {
 		// can carry the refutation.
 		if (suspect)
 			packet.message(context.codec.suspect(target.nameBytes, context.table.incarnation[slot]!, context.nameBytes));
-		const digest = target.extension > 0 ? context.digestWish : undefined;
+		const digest = target.extension > 0 ? context.digestRequest : undefined;
 		packet.ping(seqNo, target.nameBytes, digest, context.sourceFor(target));
 		context.counters.pingsSent++;
 		if (suspect) context.outbox.send(target.address, packet.finish({ crc: false }), 'probe');
@@ -259,7 +259,7 @@ export class Prober {
 		else {
 			this.#noteRtt(probe, sentAt);
 			this.#context.table.streamOnly[probe.slot] = 0;
-			if (this.#isSameMember(probe)) this.contacts.acked(probe.slot);
+			if (this.#isSameMember(probe)) this.reachability.acked(probe.slot);
 		}
 		this.#context.observer.onProbe?.(probe.target.name, answer, tookMs);
 		this.#succeed(probe);
@@ -296,7 +296,7 @@ export class Prober {
 			context.verified.answered(probe.slot);
 			this.#restarts.requestId(probe.slot);
 			context.table.seenAt[probe.slot] = context.now;
-			if (probe.streamResult === 'refused') this.contacts.contradicted(probe.slot);
+			if (probe.streamResult === 'refused') this.reachability.contradicted(probe.slot);
 		}
 		context.adjustHealth(-1);
 	}

@@ -3,20 +3,20 @@
 import type { StreamAnswer } from '../io.ts';
 import type { Context } from '../state/context.ts';
 import { Contact } from '../state/member-table.ts';
-import type { Contacts } from './contacts.ts';
 import { newHelper, type Probe } from './running-probe.ts';
+import type { TcpReachability } from './tcp-reachability.ts';
 
 /** The first version of the extensions whose helpers open streams on request. */
 const WITNESS_VERSION = 2;
 
 export class Refusals {
 	readonly #context: Context;
-	readonly #contacts: Contacts;
+	readonly #reachability: TcpReachability;
 	readonly #isOn: boolean;
 
-	constructor(context: Context, contacts: Contacts) {
+	constructor(context: Context, reachability: TcpReachability) {
 		this.#context = context;
-		this.#contacts = contacts;
+		this.#reachability = reachability;
 		this.#isOn = context.config.extensions && context.config.deadOnRefusal;
 	}
 
@@ -41,8 +41,8 @@ export class Refusals {
 
 	#addAcquaintances(probe: Probe): void {
 		const { table, self, verified } = this.#context;
-		const more = this.#contacts
-			.acquaintancesOf(probe.slot)
+		const more = this.#reachability
+			.witnessesOf(probe.slot)
 			.filter((slot) => slot !== self && table.isAlive(slot) && verified.trusts(slot))
 			.map((slot) => table.identity(slot))
 			.filter(({ extension }) => extension >= WITNESS_VERSION)

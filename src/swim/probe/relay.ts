@@ -88,7 +88,7 @@ export class Relays {
 		context.timers.setEarlier(Timer.relay, relay.answerBy);
 		const identity = table.identity(slot);
 		const packet = codec.packet();
-		const digest = identity.extension > 0 ? context.digestWish : undefined;
+		const digest = identity.extension > 0 ? context.digestRequest : undefined;
 		packet.ping(seqNo, identity.nameBytes, digest, context.sourceFor(identity));
 		context.counters.pingsSent++;
 		context.outbox.sendWithUpdates(identity.address, packet);

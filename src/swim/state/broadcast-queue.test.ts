@@ -23,7 +23,7 @@ const formulas: Formulas = JSON.parse(
 const codec: Codec = createCodec({ packetBytes: 1_400 });
 
 /** Creates a member update of the given size. */
-function news(name: string, bytes = 20): Uint8Array {
+function encodedUpdate(name: string, bytes = 20): Uint8Array {
 	return codec.user(utf8(name.padEnd(bytes - 1, '.')));
 }
 
@@ -75,7 +75,7 @@ describe('retransmit limit (SWIM §4.1)', () => {
 
 	it('sends each update exactly as often as the limit allows', () => {
 		const queue = queueOf(10);
-		for (let member = 0; member < 12; member++) queue.update(member, news(`m${member}`));
+		for (let member = 0; member < 12; member++) queue.update(member, encodedUpdate(`m${member}`));
 		const sent = new Map<string, number>();
 		for (let i = 0; queue.size > 0 && i < 100; i++)
 			for (const name of drain(queue).names) sent.set(name, (sent.get(name) ?? 0) + 1);
@@ -87,7 +87,7 @@ describe('retransmit limit (SWIM §4.1)', () => {
 
 	it('drops updates that have reached the limit after the cluster shrinks', () => {
 		const queue = queueOf(10);
-		queue.update(1, news('a'));
+		queue.update(1, encodedUpdate('a'));
 		drain(queue, { limit: 8 });
 		drain(queue, { limit: 8 });
 		drain(queue, { limit: 2 });
@@ -98,38 +98,38 @@ describe('retransmit limit (SWIM §4.1)', () => {
 describe('priority', () => {
 	it('sends the least transmitted update first, and the oldest among equals', () => {
 		const queue = queueOf(10);
-		for (const member of [0, 1, 2]) queue.update(member, news(`m${member}`));
+		for (const member of [0, 1, 2]) queue.update(member, encodedUpdate(`m${member}`));
 		expect(drain(queue, { most: 2 }).names).toEqual(['m0', 'm1']);
 		expect(drain(queue, { most: 2 }).names).toEqual(['m2', 'm0']);
-		queue.update(3, news('m3'));
+		queue.update(3, encodedUpdate('m3'));
 		expect(drain(queue, { most: 2 }).names).toEqual(['m3', 'm1']);
 	});
 
 	it('reports the lowest transmission count', () => {
 		const queue = queueOf(10);
 		expect(queue.leastSent).toBe(Number.POSITIVE_INFINITY);
-		queue.update(1, news('a'));
+		queue.update(1, encodedUpdate('a'));
 		expect(queue.leastSent).toBe(0);
 		drain(queue);
 		drain(queue);
 		expect(queue.leastSent).toBe(2);
-		queue.update(2, news('b'));
+		queue.update(2, encodedUpdate('b'));
 		expect(queue.leastSent).toBe(0);
 	});
 
 	it('replaces an older update about the same member and resets its count', () => {
 		const queue = queueOf(10);
-		queue.update(1, news('old'));
-		queue.update(2, news('other'));
+		queue.update(1, encodedUpdate('old'));
+		queue.update(2, encodedUpdate('other'));
 		drain(queue);
-		queue.update(1, news('new'));
+		queue.update(1, encodedUpdate('new'));
 		expect(queue.updates).toBe(2);
 		expect(drain(queue).names).toEqual(['new', 'other']);
 	});
 
 	it('drops the update about a removed member', () => {
 		const queue = queueOf(10);
-		queue.update(1, news('a'));
+		queue.update(1, encodedUpdate('a'));
 		expect(queue.hasUpdate(1)).toBe(true);
 		queue.forget(1);
 		queue.forget(7);
@@ -142,8 +142,8 @@ describe('the packet', () => {
 	it('carries a limited number of member updates, and application messages while they fit', () => {
 		const queue = queueOf(100);
 		for (let i = 0; i < 20; i++) {
-			queue.update(i, news(`m${i}`));
-			queue.user(news(`u${i}`));
+			queue.update(i, encodedUpdate(`m${i}`));
+			queue.user(encodedUpdate(`u${i}`));
 		}
 		const { names } = drain(queue);
 		expect(names.filter((name) => name.startsWith('m'))).toHaveLength(5);
@@ -152,9 +152,9 @@ describe('the packet', () => {
 
 	it('carries a smaller message when a larger one does not fit, which stays queued', () => {
 		const queue = queueOf(10);
-		queue.update(1, news('a', 1_000));
-		queue.update(2, news('b', 1_000));
-		queue.update(3, news('c', 100));
+		queue.update(1, encodedUpdate('a', 1_000));
+		queue.update(2, encodedUpdate('b', 1_000));
+		queue.update(3, encodedUpdate('c', 100));
 		expect(drain(queue).names).toEqual(['a', 'c']);
 		expect(drain(queue).names).toEqual(['b', 'c']);
 	});
@@ -169,8 +169,8 @@ describe('the packet', () => {
 					const small = createCodec({ packetBytes });
 					const queue = queueOf(1_000);
 					for (const [i, size] of sizes.entries()) {
-						if (i % 3 === 0) queue.user(news(`u${i}`, Math.max(5, size)));
-						else queue.update(i, news(`m${i}`, Math.max(5, size)));
+						if (i % 3 === 0) queue.user(encodedUpdate(`u${i}`, Math.max(5, size)));
+						else queue.update(i, encodedUpdate(`m${i}`, Math.max(5, size)));
 					}
 					for (let i = 0; i < 3; i++) {
 						const { names, bytes } = drain(queue, { most, from: small });
@@ -190,10 +190,10 @@ describe('statistics', () => {
 		const { updatesSent, updatesResent } = counters;
 		expect(queue.oldestUpdateMs).toBe(0);
 		clock.now = 100;
-		queue.update(1, news('a'));
+		queue.update(1, encodedUpdate('a'));
 		clock.now = 350;
-		queue.update(2, news('b'));
-		queue.user(news('u'));
+		queue.update(2, encodedUpdate('b'));
+		queue.user(encodedUpdate('u'));
 		expect(queue.oldestUpdateMs).toBe(250);
 		drain(queue);
 		drain(queue);
@@ -208,18 +208,18 @@ describe('statistics', () => {
 describe('bounds', () => {
 	it('rejects application messages beyond the limit, except to replace one', () => {
 		const queue = queueOf(2);
-		expect(queue.user(news('a'), 'key')).toBe(true);
-		expect(queue.user(news('b'))).toBe(true);
-		expect(queue.user(news('c'))).toBe(false);
-		expect(queue.user(news('d'), 'other key')).toBe(false);
-		expect(queue.user(news('e'), 'key')).toBe(true);
+		expect(queue.user(encodedUpdate('a'), 'key')).toBe(true);
+		expect(queue.user(encodedUpdate('b'))).toBe(true);
+		expect(queue.user(encodedUpdate('c'))).toBe(false);
+		expect(queue.user(encodedUpdate('d'), 'other key')).toBe(false);
+		expect(queue.user(encodedUpdate('e'), 'key')).toBe(true);
 		expect(queue.userMessages).toBe(2);
 		expect(drain(queue).names).toEqual(['b', 'e']);
 	});
 
 	it('holds one update per member, however many are queued', () => {
 		const queue = queueOf(2);
-		for (let i = 0; i < 10_000; i++) queue.update(i % 7, news(`m${i}`));
+		for (let i = 0; i < 10_000; i++) queue.update(i % 7, encodedUpdate(`m${i}`));
 		expect(queue.size).toBe(7);
 		expect(drain(queue, { most: 7 }).names).toEqual(
 			['m9995', 'm9996', 'm9997', 'm9998', 'm9999', 'm9993', 'm9994'].sort((a, b) => a.localeCompare(b)),

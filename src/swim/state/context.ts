@@ -150,7 +150,7 @@ export class Context {
 	/**
 	 * The digest field of a ping, which requests the receiver's digest. Extension version 1 sends its own digest instead.
 	 */
-	get digestWish(): ViewDigest | 'wanted' | undefined {
+	get digestRequest(): ViewDigest | 'wanted' | undefined {
 		return this.digest && (this.isFirstRelease ? this.digest : 'wanted');
 	}
 

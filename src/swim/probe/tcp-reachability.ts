@@ -9,11 +9,11 @@ import type { Stalls } from '../state/stalls.ts';
 /** Up to this size, every node checks every member. With 100 nodes that would take 10,000 connections. */
 const SMALL_MESH = 8;
 /** Number of nodes that check each member of a larger mesh. */
-const ACQUAINTANCES = 3;
+const WITNESSES = 3;
 /** A process whose timers are later than this is busy. */
 const BUSY_MS = 20;
 
-export class Contacts {
+export class TcpReachability {
 	readonly #context: Context;
 	readonly #streams: Streams;
 	readonly #stalls: Stalls;
@@ -33,7 +33,7 @@ export class Contacts {
 	 * Sends the first stream pings, before the members have their turn to be probed. A busy process does so later: if a
 	 * hundred nodes start in one, each sees a small mesh at first.
 	 */
-	introduce(): void {
+	checkNewMembers(): void {
 		const { table, sums, self } = this.#context;
 		if (!this.#isOn || this.doneAt === sums.version || this.#stalls.timersLateMs > BUSY_MS) return;
 		this.doneAt = sums.version;
@@ -65,7 +65,7 @@ export class Contacts {
 	}
 
 	/** The longbow-mesh nodes that check this member's TCP port. Equal views select the same nodes. */
-	acquaintancesOf(slot: Slot): readonly Slot[] {
+	witnessesOf(slot: Slot): readonly Slot[] {
 		return this.#closest(slot, 1);
 	}
 
@@ -86,7 +86,7 @@ export class Contacts {
 		const { table } = this.#context;
 		const { nameHash } = table.identity(slot);
 		const distance = (other: Slot): number => ((table.identity(other).nameHash - nameHash) * side) >>> 0;
-		const most = table.live > SMALL_MESH ? ACQUAINTANCES : SMALL_MESH;
+		const most = table.live > SMALL_MESH ? WITNESSES : SMALL_MESH;
 		const closest: Slot[] = [];
 		for (let other = 0; other < table.slots; other++) {
 			if (other === slot || !table.isLive(other) || table.identity(other).extension === 0) continue;

@@ -6,7 +6,7 @@ import { State } from '../member.ts';
 import type { Context } from '../state/context.ts';
 import { IdentityPool } from '../state/identity.ts';
 import { MemberTable } from '../state/member-table.ts';
-import { looksLikeCut } from './cut.ts';
+import { looksLikePartition } from './partition.ts';
 
 const NOW = 60_000;
 const VICTIM = 0;
@@ -31,13 +31,13 @@ describe('partition detection', () => {
 		[64, 8],
 		[1_000, 8],
 	])('assumes a partition among %i members when more than %i others are suspect', (size, most) => {
-		expect(looksLikeCut(cluster(size, most, State.suspect), VICTIM)).toBe(false);
-		expect(looksLikeCut(cluster(size, most + 1, State.suspect), VICTIM)).toBe(true);
+		expect(looksLikePartition(cluster(size, most, State.suspect), VICTIM)).toBe(false);
+		expect(looksLikePartition(cluster(size, most + 1, State.suspect), VICTIM)).toBe(true);
 	});
 
 	it('counts deaths within the suspicion timeout, but not earlier deaths or leaves', () => {
-		expect(looksLikeCut(cluster(7, 1, State.dead), VICTIM)).toBe(true);
-		expect(looksLikeCut(cluster(7, 1, State.dead, NOW - 5_000), VICTIM)).toBe(false);
-		expect(looksLikeCut(cluster(7, 1, State.left), VICTIM)).toBe(false);
+		expect(looksLikePartition(cluster(7, 1, State.dead), VICTIM)).toBe(true);
+		expect(looksLikePartition(cluster(7, 1, State.dead, NOW - 5_000), VICTIM)).toBe(false);
+		expect(looksLikePartition(cluster(7, 1, State.left), VICTIM)).toBe(false);
 	});
 });

@@ -14,7 +14,7 @@ const MISSING_SHARE = 1 / 8;
  * Whether a rejecting firewall is more likely than crashes, judging by the number of other members that are suspect or
  * died within the suspicion timeout.
  */
-export function looksLikeCut({ table, config, now }: Context, besides: Slot): boolean {
+export function looksLikePartition({ table, config, now }: Context, besides: Slot): boolean {
 	const most = Math.min(MOST_MISSING, Math.floor(table.live * MISSING_SHARE));
 	const since = now - suspicionMinMs(config, table.live);
 	let missing = 0;
