@@ -54,10 +54,10 @@ const FIRST_STATE_MS = 2_000;
  * Without a coordinate, only `serf rtt` to this node does not work.
  */
 class NodeSerfDelegate implements SerfDelegate {
-	private readonly node: SerfNode;
-	private readonly intents: Intents;
+	readonly #node: SerfNode;
+	readonly #intents: Intents;
 	readonly #queries: Queries;
-	private readonly history = new EventHistory();
+	readonly #history = new EventHistory();
 	readonly #listener: SerfListener | undefined;
 	readonly #uptimeMs: (() => number) | undefined;
 	#awaitsState: boolean;
@@ -66,18 +66,18 @@ class NodeSerfDelegate implements SerfDelegate {
 	constructor({ keyring, clocks = new SerfClocks(), listener, uptimeMs, expectsState = false }: SerfOptions) {
 		this.#uptimeMs = uptimeMs;
 		this.#awaitsState = expectsState;
-		this.node = new SerfNode(clocks);
-		this.intents = new Intents(this.node);
-		this.#queries = new Queries(this.node, keyring, listener);
+		this.#node = new SerfNode(clocks);
+		this.#intents = new Intents(this.#node);
+		this.#queries = new Queries(this.#node, keyring, listener);
 		this.#listener = listener;
 	}
 
 	get counters(): Readonly<SerfCounters> {
-		return this.node.counters;
+		return this.#node.counters;
 	}
 
 	attach(host: DelegateHost): void {
-		this.node.attach(host);
+		this.#node.attach(host);
 	}
 
 	userMessage(body: Uint8Array, from?: Address): void {
@@ -85,7 +85,7 @@ class NodeSerfDelegate implements SerfDelegate {
 			switch (body[0]) {
 				case SerfType.leave:
 				case SerfType.join:
-					this.intents.receive(body);
+					this.#intents.receive(body);
 					break;
 				case SerfType.userEvent:
 					this.#userEvent(body, from);
@@ -100,21 +100,21 @@ class NodeSerfDelegate implements SerfDelegate {
 					this.#queries.relay(body);
 					break;
 				default:
-					this.node.ignore('unknown-type');
+					this.#node.ignore('unknown-type');
 			}
 		});
 	}
 
 	localState(_join?: boolean): Uint8Array {
-		const { clocks, self } = this.node;
+		const { clocks, self } = this.#node;
 		return encodeState({
 			memberTime: clocks.members.time,
 			eventTime: clocks.events.time,
 			queryTime: clocks.queries.time,
-			statusTimes: new Map([[self.name, this.intents.statusTime]]),
+			statusTimes: new Map([[self.name, this.#intents.statusTime]]),
 			left: [],
-			events: this.history.at(clocks.events.time),
-			...(this.#uptimeMs && { agesMs: this.history.agesAt(this.#uptimeMs()) }),
+			events: this.#history.at(clocks.events.time),
+			...(this.#uptimeMs && { agesMs: this.#history.agesAt(this.#uptimeMs()) }),
 		});
 	}
 
@@ -123,27 +123,27 @@ class NodeSerfDelegate implements SerfDelegate {
 		if (body.length === 0) return;
 		this.#guard(() => {
 			if (body[0] !== SerfType.pushPull) {
-				this.node.ignore('unknown-type');
+				this.#node.ignore('unknown-type');
 				return;
 			}
 			const state = decodeState(body);
-			const { clocks } = this.node;
+			const { clocks } = this.#node;
 			// A peer's clock shows the next time to be used: the last one used is 1 less (serf delegate.go: MergeRemoteState).
 			clocks.members.witness(state.memberTime - 1);
 			clocks.events.witness(state.eventTime - 1);
 			clocks.queries.witness(state.queryTime - 1);
-			const isFirstJoin = this.intents.merge(state, join);
-			this.intents.prune(state, dead);
+			const isFirstJoin = this.#intents.merge(state, join);
+			this.#intents.prune(state, dead);
 			this.#mergeEvents(state, isFirstJoin);
 		});
 	}
 
 	leaving(): void {
-		this.intents.leaving();
+		this.#intents.leaving();
 	}
 
 	removed(name: string): void {
-		this.intents.removed(name);
+		this.#intents.removed(name);
 	}
 
 	/** Events from before the start are passed on, but not delivered. Without ages, those are the events of the first state. */
@@ -160,7 +160,7 @@ class NodeSerfDelegate implements SerfDelegate {
 	}
 
 	#userEvent(body: Uint8Array, from: Address | undefined): void {
-		const node = this.node;
+		const node = this.#node;
 		node.counters.userEventsReceived++;
 		const event = decodeUserEvent(body);
 		const isOurs = from !== undefined && sameAddress(from, node.self.address);
@@ -173,8 +173,8 @@ class NodeSerfDelegate implements SerfDelegate {
 
 	/** Serf identifies an event by its time, name and payload. */
 	#note(event: UserEvent, publishedAt: number): boolean {
-		if (!this.node.isNew('events', event.time, xxHash32(event.payload, xxHash32(utf8(event.name))))) return false;
-		this.history.add(event, publishedAt);
+		if (!this.#node.isNew('events', event.time, xxHash32(event.payload, xxHash32(utf8(event.name))))) return false;
+		this.#history.add(event, publishedAt);
 		return true;
 	}
 
@@ -183,7 +183,7 @@ class NodeSerfDelegate implements SerfDelegate {
 			handle();
 		} catch (error) {
 			if (!(error instanceof WireError)) throw error;
-			this.node.ignore('malformed');
+			this.#node.ignore('malformed');
 		}
 	}
 }

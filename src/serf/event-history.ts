@@ -12,32 +12,32 @@ export const AGE_MS_MAX = 0xffff_ffff;
 
 export class EventHistory {
 	/** Oldest first, each with the uptime of this node at which it was published; negative if that was before its start. */
-	private readonly events = new Map<UserEvent, number>();
-	private bytes = 0;
+	readonly #events = new Map<UserEvent, number>();
+	#bytes = 0;
 
 	add(event: UserEvent, publishedAt: number): void {
-		this.events.set(event, publishedAt);
-		this.bytes += sizeOf(event);
-		for (const oldest of this.events.keys()) {
-			if (this.bytes <= BYTES_MAX) break;
+		this.#events.set(event, publishedAt);
+		this.#bytes += sizeOf(event);
+		for (const oldest of this.#events.keys()) {
+			if (this.#bytes <= BYTES_MAX) break;
 			this.#drop(oldest);
 		}
 	}
 
 	/** Returns the events that a member still accepts at this Lamport time. */
 	at(time: number): readonly UserEvent[] {
-		for (const event of this.events.keys()) if (event.time + TIMES < time) this.#drop(event);
-		return [...this.events.keys()];
+		for (const event of this.#events.keys()) if (event.time + TIMES < time) this.#drop(event);
+		return [...this.#events.keys()];
 	}
 
 	/** The ages of the events that `at` has just returned. */
 	agesAt(uptimeMs: number): readonly number[] {
-		return Array.from(this.events.values(), (publishedAt) => Math.min(Math.floor(uptimeMs - publishedAt), AGE_MS_MAX));
+		return Array.from(this.#events.values(), (publishedAt) => Math.min(Math.floor(uptimeMs - publishedAt), AGE_MS_MAX));
 	}
 
 	#drop(event: UserEvent): void {
-		this.events.delete(event);
-		this.bytes -= sizeOf(event);
+		this.#events.delete(event);
+		this.#bytes -= sizeOf(event);
 	}
 }
 

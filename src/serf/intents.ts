@@ -13,8 +13,8 @@ export class Intents {
 	/** Lamport time of our last intent; 0 = none yet. Intents about this node with this time or an earlier one are outdated. */
 	statusTime = 0;
 	/** Whether our last join intent was repeated. */
-	private isRepeated = false;
-	private isLeaving = false;
+	#isRepeated = false;
+	#isLeaving = false;
 
 	constructor(node: SerfNode) {
 		this.#node = node;
@@ -52,10 +52,10 @@ export class Intents {
 		}
 		// An intent later than our last one must be a leave that this node did not receive.
 		if (hasLeft || statusTime > this.statusTime) this.#refuteLeave(statusTime);
-		else if (statusTime > 0 && statusTime === this.statusTime && !this.isRepeated) {
+		else if (statusTime > 0 && statusTime === this.statusTime && !this.#isRepeated) {
 			// It may be a leave with the same time, sent before our intent had spread. A new intent supersedes it.
 			this.#announce();
-			this.isRepeated = true;
+			this.#isRepeated = true;
 		}
 		return false;
 	}
@@ -76,7 +76,7 @@ export class Intents {
 	}
 
 	leaving(): void {
-		this.isLeaving = true;
+		this.#isLeaving = true;
 		const { clocks, host, self } = this.#node;
 		this.statusTime = clocks.members.take();
 		host.broadcast(encodeLeave({ time: this.statusTime, node: self.name }), INTENT_KEY);
@@ -93,16 +93,16 @@ export class Intents {
 	 * A leave with the same time as our own intent is refuted too, because members that received it first ignore ours.
 	 */
 	#refuteLeave(time: number): void {
-		if (this.isLeaving || time < this.statusTime) return;
+		if (this.#isLeaving || time < this.statusTime) return;
 		this.#node.counters.leavesRefuted++;
 		this.#announce();
 	}
 
 	/** Sends a join intent that is newer than all intents about this node. */
 	#announce(): void {
-		if (this.isLeaving) return;
+		if (this.#isLeaving) return;
 		const { clocks, host, self } = this.#node;
-		this.isRepeated = false;
+		this.#isRepeated = false;
 		this.statusTime = clocks.members.take();
 		host.broadcast(encodeJoin({ time: this.statusTime, node: self.name }), INTENT_KEY);
 	}

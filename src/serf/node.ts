@@ -70,7 +70,7 @@ export class SerfNode {
 			'bad-address': 0,
 		},
 	};
-	private readonly recent: Record<Kind, RecentMessages> = {
+	readonly #recent: Record<Kind, RecentMessages> = {
 		members: new RecentMessages(),
 		events: new RecentMessages(),
 		queries: new RecentMessages(),
@@ -98,7 +98,7 @@ export class SerfNode {
 	isNew(kind: Kind, time: number, hash: number): boolean {
 		const clock = this.clocks[kind];
 		clock.witness(time);
-		const isNew = this.recent[kind].note(time, hash, clock.time);
+		const isNew = this.#recent[kind].note(time, hash, clock.time);
 		if (!isNew) this.ignore('repeated');
 		return isNew;
 	}

@@ -12,7 +12,7 @@ interface Slot {
 
 /** Message hashes by Lamport time, for the last 512 times. At most 512 × 128 numbers. */
 export class RecentMessages {
-	private readonly slots: (Slot | undefined)[] = new Array(SLOTS);
+	readonly #slots: (Slot | undefined)[] = new Array(SLOTS);
 
 	/**
 	 * Records a message. Returns true if it is new: not seen before, not too old to know
@@ -21,9 +21,9 @@ export class RecentMessages {
 	note(time: number, hash: number, now: number): boolean {
 		if (time + SLOTS < now) return false;
 		const index = time % SLOTS;
-		const slot = this.slots[index];
+		const slot = this.#slots[index];
 		if (slot === undefined || slot.time < time) {
-			this.slots[index] = { time, hashes: [hash] };
+			this.#slots[index] = { time, hashes: [hash] };
 			return true;
 		}
 		if (slot.time > time || slot.hashes.length >= PER_SLOT || slot.hashes.includes(hash)) return false;

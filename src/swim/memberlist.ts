@@ -124,11 +124,10 @@ export class Memberlist {
 	}
 
 	/**
-	 * Reattaches the delegate after the `parts` of another machine were copied into this one, which was not started.
+	 * Attaches the delegate again. It restores no state: a machine cannot be copied through its `parts`.
 	 * @deprecated Journals no longer contain snapshots.
 	 */
 	resume(): void {
-		this.#components.view.resume();
 		this.#context.delegate.attach?.(this.#components.commands.delegateHost(this));
 	}
 

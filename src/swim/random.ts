@@ -31,10 +31,10 @@ export function seededRandom(seed: number): Random {
 }
 
 class Xoshiro implements Random {
-	private a: number;
-	private b: number;
-	private c: number;
-	private d: number;
+	#a: number;
+	#b: number;
+	#c: number;
+	#d: number;
 
 	constructor(seed: number) {
 		let mix = seed >>> 0;
@@ -45,20 +45,21 @@ class Xoshiro implements Random {
 			z = Math.imul(z ^ (z >>> 15), 0x735a2d97);
 			return z ^ (z >>> 15);
 		};
-		this.a = splitmix();
-		this.b = splitmix();
-		this.c = splitmix();
-		this.d = splitmix();
+		this.#a = splitmix();
+		this.#b = splitmix();
+		this.#c = splitmix();
+		this.#d = splitmix();
 	}
 
 	uint32(): number {
-		const { a, b } = this;
-		const c = this.c ^ a;
-		const d = this.d ^ b;
-		this.a = a ^ d;
-		this.b = b ^ c;
-		this.c = c ^ (b << 9);
-		this.d = rotate(d, 11);
+		const a = this.#a;
+		const b = this.#b;
+		const c = this.#c ^ a;
+		const d = this.#d ^ b;
+		this.#a = a ^ d;
+		this.#b = b ^ c;
+		this.#c = c ^ (b << 9);
+		this.#d = rotate(d, 11);
 		return Math.imul(rotate(Math.imul(b, 5), 7), 9) >>> 0;
 	}
 }

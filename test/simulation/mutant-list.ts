@@ -103,7 +103,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a suspicion ends at once',
 		by: 'false-deaths',
-		edits: [['return Math.max(this.notBefore, this.timeoutAt);', 'return this.startedAt;']],
+		edits: [['return Math.max(this.#notBefore, this.#timeoutAt);', 'return this.startedAt;']],
 		run: {
 			durationMs: 15_000,
 			weather: { ...WEATHERS.calm, nodes: 12 },
@@ -114,7 +114,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a confirmation does not shorten the suspicion',
 		by: 'detection',
-		edits: [['suspicionTimeoutMs(this.accusers.length - 1, this.needed,', 'suspicionTimeoutMs(0, this.needed,']],
+		edits: [['suspicionTimeoutMs(this.accusers.length - 1, this.#needed,', 'suspicionTimeoutMs(0, this.#needed,']],
 		run: {
 			durationMs: 30_000,
 			weather: { ...WEATHERS.calm, nodes: 8 },
@@ -185,7 +185,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'late joiners are never probed',
 		by: 'detection',
-		edits: [['if (this.length === this.order.length) this.#grow();', 'if (this.length === 3) return;']],
+		edits: [['if (this.#length === this.#order.length) this.#grow();', 'if (this.#length === 3) return;']],
 		run: {
 			durationMs: 30_000,
 			weather: { ...WEATHERS.calm, nodes: 8 },
@@ -344,7 +344,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'the address book is unbounded',
 		by: 'caps',
-		edits: [['if (this.entries.size >= this.#most) this.#evict();', '']],
+		edits: [['if (this.#entries.size >= this.#most) this.#evict();', '']],
 		run: {
 			durationMs: 10_000,
 			weather: { ...WEATHERS.calm, nodes: 12 },

@@ -59,18 +59,18 @@ const DIFFERS_BYTES = BUCKETS / 8;
 
 export class AntiEntropy {
 	readonly #context: Context;
-	private exchange: Exchange | undefined;
-	private page: OpenPage | undefined;
+	#exchange: Exchange | undefined;
+	#page: OpenPage | undefined;
 	/** Nonces of current exchanges, oldest first. Pages of other exchanges are rejected. */
-	private readonly nonces = new Set<number>();
+	readonly #nonces = new Set<number>();
 	/** Version of the view at the last comparison, and since when it has not changed. */
-	private version = -1;
-	private unchangedSince: Instant = 0;
+	#version = -1;
+	#unchangedSince: Instant = 0;
 	/** Since when digests have differed while this view did not change. */
-	private mismatchSince: Instant | undefined;
+	#mismatchSince: Instant | undefined;
 	/** Since when no equal digest has been received. */
-	private differsSince: Instant | undefined;
-	private startedAt: Instant = Number.NEGATIVE_INFINITY;
+	#differsSince: Instant | undefined;
+	#startedAt: Instant = Number.NEGATIVE_INFINITY;
 	/**
 	 * Whether this view, unchanged for a dissemination time, has ever equalled another one. Until then this node counts
 	 * as joining.
@@ -82,14 +82,14 @@ export class AntiEntropy {
 	}
 
 	get busy(): boolean {
-		return this.exchange !== undefined;
+		return this.#exchange !== undefined;
 	}
 
 	/** Starts an exchange. There must not be one already. */
 	start(peer: Address, done?: Exchange['done']): void {
 		const context = this.#context;
 		const nonce = context.random.uint32();
-		this.exchange = {
+		this.#exchange = {
 			peer,
 			nonce,
 			done,
@@ -102,10 +102,10 @@ export class AntiEntropy {
 			outdated: new Set(),
 		};
 		this.#keepNonce(nonce);
-		this.startedAt = context.now;
-		this.differsSince = undefined;
+		this.#startedAt = context.now;
+		this.#differsSince = undefined;
 		context.counters.syncsStarted++;
-		this.#request(this.exchange);
+		this.#request(this.#exchange);
 	}
 
 	/**
@@ -118,29 +118,29 @@ export class AntiEntropy {
 		const { now, sums } = context;
 		if (context.phase !== 'running') return;
 		const patienceMs = disseminationMs(context.config, context.table.live);
-		if (this.version !== sums.version) {
-			this.version = sums.version;
-			this.unchangedSince = now;
-			this.mismatchSince = undefined;
+		if (this.#version !== sums.version) {
+			this.#version = sums.version;
+			this.#unchangedSince = now;
+			this.#mismatchSince = undefined;
 		}
 		context.counters.digestsCompared++;
 		if (sums.equals(a, b)) {
 			// Two nodes that lack the same members have equal digests too, so equality counts only once updates have
 			// stopped arriving.
-			if (now - this.unchangedSince >= patienceMs) this.agreed = true;
-			this.differsSince = undefined;
+			if (now - this.#unchangedSince >= patienceMs) this.agreed = true;
+			this.#differsSince = undefined;
 			return;
 		}
 		context.counters.digestMismatches++;
-		this.mismatchSince ??= now;
-		this.differsSince ??= now;
-		const settled = now - this.mismatchSince >= patienceMs;
+		this.#mismatchSince ??= now;
+		this.#differsSince ??= now;
+		const settled = now - this.#mismatchSince >= patienceMs;
 		// Under constant changes a view never settles, but a difference that lasts for several dissemination times is not
 		// just gossip in progress.
-		const overdue = now - this.differsSince >= CHURN_PATIENCE * patienceMs;
+		const overdue = now - this.#differsSince >= CHURN_PATIENCE * patienceMs;
 		// A joining node does not wait: what it lacks was gossiped before it joined.
 		if (this.agreed && !settled && !overdue) return;
-		if (this.busy || now - this.startedAt < context.config.protocolPeriodMs) return;
+		if (this.busy || now - this.#startedAt < context.config.protocolPeriodMs) return;
 		const { size } = context.table;
 		this.start(from, () => {
 			if (context.table.size > size) foundMembers(from);
@@ -150,10 +150,10 @@ export class AntiEntropy {
 	/** Answers a request with the records of buckets that differ, from its cursor on. */
 	request(message: SyncRequest, from: Address): void {
 		const context = this.#context;
-		if (this.exchange?.nonce === message.nonce) {
+		if (this.#exchange?.nonce === message.nonce) {
 			// The peer is this node itself under another address.
-			const { peer } = this.exchange;
-			this.#finish(this.exchange, false, 'it is this node itself');
+			const { peer } = this.#exchange;
+			this.#finish(this.#exchange, false, 'it is this node itself');
 			context.book.remove(peer);
 			return;
 		}
@@ -174,20 +174,20 @@ export class AntiEntropy {
 
 	/** Starts reading a page. Returns false when it belongs to no current exchange; its records are then ignored. */
 	openPage(page: SyncPage, from: Address): boolean {
-		if (!this.nonces.has(page.nonce)) {
+		if (!this.#nonces.has(page.nonce)) {
 			this.#context.reject('bad-sync', 'a page of no exchange of ours', from);
 			return false;
 		}
-		const exchange = !page.push && this.exchange?.nonce === page.nonce ? this.exchange : undefined;
+		const exchange = !page.push && this.#exchange?.nonce === page.nonce ? this.#exchange : undefined;
 		if (exchange)
 			for (let i = 0; i < DIFFERS_BYTES; i++) exchange.differs[i]! |= page.differs.bytes[page.differs.start + i]!;
-		this.page = { page, packetBytes: page.packetBytes, from, exchange, outdated: new Set(), lastHash: -1 };
+		this.#page = { page, packetBytes: page.packetBytes, from, exchange, outdated: new Set(), lastHash: -1 };
 		return true;
 	}
 
 	/** Notes how a message of the current page was merged. */
 	record(slot: Slot, nameHash: number, merged: Merged): void {
-		const open = this.page;
+		const open = this.#page;
 		if (!open) return;
 		open.lastHash = Math.max(open.lastHash, nameHash);
 		if (slot < 0) return;
@@ -206,13 +206,13 @@ export class AntiEntropy {
 	}
 
 	closePage(): void {
-		const open = this.page;
-		this.page = undefined;
+		const open = this.#page;
+		this.#page = undefined;
 		if (!open) return;
 		if (open.page.push)
 			this.#sendRecords(open.from, open.page.nonce, [...open.outdated], ANSWER_PACKETS * open.packetBytes);
 		const { exchange } = open;
-		if (!exchange || exchange !== this.exchange) return;
+		if (!exchange || exchange !== this.#exchange) return;
 		exchange.pages++;
 		exchange.tries = 0;
 		exchange.cursor = Math.max(exchange.cursor, open.lastHash + 1);
@@ -227,7 +227,7 @@ export class AntiEntropy {
 
 	/** Called by the sync timer: repeats a request that was not answered. */
 	retry(): void {
-		const exchange = this.exchange;
+		const exchange = this.#exchange;
 		if (!exchange) return;
 		const { peer, tries: requests, requestBytes } = exchange;
 		if (requests < TRIES) this.#request(exchange);
@@ -269,7 +269,7 @@ export class AntiEntropy {
 	}
 
 	#finish(exchange: Exchange, ok: boolean, reason: string): void {
-		this.exchange = undefined;
+		this.#exchange = undefined;
 		this.#context.timers.clear(Timer.sync);
 		exchange.done?.(ok, reason);
 	}
@@ -330,11 +330,11 @@ export class AntiEntropy {
 	}
 
 	#keepNonce(nonce: number): void {
-		this.nonces.delete(nonce);
-		this.nonces.add(nonce);
-		if (this.nonces.size > NONCES_KEPT) {
-			for (const oldest of this.nonces) {
-				this.nonces.delete(oldest);
+		this.#nonces.delete(nonce);
+		this.#nonces.add(nonce);
+		if (this.#nonces.size > NONCES_KEPT) {
+			for (const oldest of this.#nonces) {
+				this.#nonces.delete(oldest);
 				break;
 			}
 		}

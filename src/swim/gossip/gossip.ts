@@ -14,7 +14,7 @@ const FRESH_PACE = 1 / 8;
 
 export class Gossip {
 	readonly #context: Context;
-	private lastAt: Instant = Number.NEGATIVE_INFINITY;
+	#lastAt: Instant = Number.NEGATIVE_INFINITY;
 
 	constructor(context: Context) {
 		this.#context = context;
@@ -29,7 +29,7 @@ export class Gossip {
 		if (phase === 'stopped') return;
 		if (isFirstRelease && timers.at(Timer.gossip) !== Number.POSITIVE_INFINITY) return;
 		if (outbox.queue.size === 0 && outbox.beacon.transmits === Number.POSITIVE_INFINITY) return;
-		timers.setEarlier(Timer.gossip, Math.max(now + BATCH_MS, this.lastAt + config.gossipIntervalMs * this.#pace()));
+		timers.setEarlier(Timer.gossip, Math.max(now + BATCH_MS, this.#lastAt + config.gossipIntervalMs * this.#pace()));
 	}
 
 	/**
@@ -49,7 +49,7 @@ export class Gossip {
 	/** Called by the gossip timer. */
 	tick(): void {
 		const context = this.#context;
-		this.lastAt = context.now;
+		this.#lastAt = context.now;
 		const targets = context.randomMembers(context.config.gossipNodes, (slot) => this.#isGossipTarget(slot));
 		for (const slot of targets) {
 			const packet = context.codec.packet();

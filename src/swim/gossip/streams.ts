@@ -59,9 +59,9 @@ export class Streams {
 	readonly #context: Context;
 	readonly #membership: Membership;
 	readonly #messages: MessageReceiver;
-	private readonly streams = new Map<StreamId, Stream>();
-	private nextId: StreamId = 1;
-	private dialed = 0;
+	readonly #streams = new Map<StreamId, Stream>();
+	#nextId: StreamId = 1;
+	#dialed = 0;
 	/** Memory of incomplete messages that counts towards `limits.streamBytes`. */
 	heldBytes = 0;
 
@@ -73,7 +73,7 @@ export class Streams {
 
 	/** Number of streams opened by this node or by peers, whichever is larger. */
 	get most(): number {
-		return Math.max(this.dialed, this.streams.size - this.dialed);
+		return Math.max(this.#dialed, this.#streams.size - this.#dialed);
 	}
 
 	/** Sends a ping over a stream. Returns undefined when streams are off or too many are open. */
@@ -88,7 +88,7 @@ export class Streams {
 
 	/** Resets a stream whose response is no longer needed. */
 	drop(id: StreamId): void {
-		const stream = this.streams.get(id);
+		const stream = this.#streams.get(id);
 		if (stream) this.#abort(stream, 'no longer needed');
 	}
 
@@ -112,7 +112,7 @@ export class Streams {
 			this.#accept(input.stream, input.from);
 			return;
 		}
-		const stream = this.streams.get(input.stream);
+		const stream = this.#streams.get(input.stream);
 		if (!stream) return;
 		switch (input.type) {
 			case 'connected':
@@ -136,7 +136,7 @@ export class Streams {
 
 	/** Called by the stream timer: resets streams that take too long. */
 	expire(): void {
-		for (const stream of this.streams.values()) {
+		for (const stream of this.#streams.values()) {
 			if (stream.deadline <= this.#context.now) this.#abort(stream, 'no complete answer in time');
 			else this.#context.timers.setEarlier(Timer.stream, stream.deadline);
 		}
@@ -144,14 +144,14 @@ export class Streams {
 
 	get #canDial(): boolean {
 		const { streams, limits } = this.#context.config;
-		return streams && this.dialed < limits.streams;
+		return streams && this.#dialed < limits.streams;
 	}
 
 	#dial(to: Address, request: Uint8Array, callbacks: Callbacks): StreamId | undefined {
 		const context = this.#context;
 		if (!this.#canDial) return undefined;
-		const id = this.nextId;
-		this.nextId += 2;
+		const id = this.#nextId;
+		this.#nextId += 2;
 		this.#register(id, 'dialer', to, callbacks);
 		context.counters.streamsOpened++;
 		context.counters.streamBytesSent += request.length;
@@ -178,11 +178,11 @@ export class Streams {
 
 	#mayAccept(from: Address): boolean {
 		const { streams } = this.#context.config.limits;
-		const accepted = this.streams.size - this.dialed;
+		const accepted = this.#streams.size - this.#dialed;
 		if (accepted >= streams) return false;
 		if (accepted >= streams * HOST_SHARE) {
 			let ofHost = 0;
-			for (const { role, peer } of this.streams.values()) if (role === 'listener' && peer.host === from.host) ofHost++;
+			for (const { role, peer } of this.#streams.values()) if (role === 'listener' && peer.host === from.host) ofHost++;
 			if (ofHost >= streams * HOST_SHARE) return false;
 		}
 		return accepted < streams * UNKNOWN_HOSTS_SHARE || this.#isMemberHost(from);
@@ -196,8 +196,8 @@ export class Streams {
 		const { codec, now, config, timers } = this.#context;
 		const deadline = now + config.streamTimeoutMs;
 		const decoder = codec.streamDecoder(role, this.#handler(id));
-		this.streams.set(id, { id, role, peer, decoder, deadline, done, ping, acked, held: 0, complete: false });
-		if (role === 'dialer') this.dialed++;
+		this.#streams.set(id, { id, role, peer, decoder, deadline, done, ping, acked, held: 0, complete: false });
+		if (role === 'dialer') this.#dialed++;
 		timers.setEarlier(Timer.stream, deadline);
 	}
 
@@ -205,7 +205,7 @@ export class Streams {
 		this.#context.counters.streamBytesReceived += bytes.length;
 		try {
 			stream.decoder.push(bytes);
-			if (this.streams.has(stream.id)) this.#limitMemory(stream);
+			if (this.#streams.has(stream.id)) this.#limitMemory(stream);
 		} catch (error) {
 			if (!(error instanceof WireError)) throw error;
 			this.#context.reject(error.code, error.message, stream.peer);
@@ -233,7 +233,7 @@ export class Streams {
 
 	#handler(id: StreamId): StreamHandler {
 		const context = this.#context;
-		const current = (): Stream | undefined => this.streams.get(id);
+		const current = (): Stream | undefined => this.#streams.get(id);
 		return {
 			streamPing: (seqNo, name) => {
 				const stream = current();
@@ -314,9 +314,9 @@ export class Streams {
 	}
 
 	#forget(stream: Stream, reason: string | undefined): void {
-		if (!this.streams.delete(stream.id)) return;
+		if (!this.#streams.delete(stream.id)) return;
 		this.heldBytes -= stream.held;
-		if (stream.role === 'dialer') this.dialed--;
+		if (stream.role === 'dialer') this.#dialed--;
 		stream.done?.(reason);
 	}
 }

@@ -27,9 +27,9 @@ interface Announcement {
 export class GracefulLeave {
 	readonly #context: Context;
 	readonly #membership: Membership;
-	private readonly commands: number[] = [];
-	private startedAt: Instant | undefined;
-	private announcement: Announcement | undefined;
+	readonly #commands: number[] = [];
+	#startedAt: Instant | undefined;
+	#announcement: Announcement | undefined;
 
 	constructor(context: Context, membership: Membership) {
 		this.#context = context;
@@ -38,9 +38,9 @@ export class GracefulLeave {
 
 	start(id: number): void {
 		const context = this.#context;
-		this.commands.push(id);
-		if (this.startedAt !== undefined) return;
-		this.startedAt = context.now;
+		this.#commands.push(id);
+		if (this.#startedAt !== undefined) return;
+		this.#startedAt = context.now;
 		context.outbox.emit({ type: 'leaving' });
 		context.delegate.leaving?.();
 		context.timers.set(Timer.leave, context.now);
@@ -49,27 +49,27 @@ export class GracefulLeave {
 	/** Called by the leave timer. */
 	tick(): void {
 		const context = this.#context;
-		if (this.startedAt === undefined) return;
-		if (!this.announcement) {
+		if (this.#startedAt === undefined) return;
+		if (!this.#announcement) {
 			const broadcastsSent =
 				context.outbox.queue.userMessages === 0 ||
-				context.now - this.startedAt >= LAST_BROADCASTS_MS ||
+				context.now - this.#startedAt >= LAST_BROADCASTS_MS ||
 				context.table.live <= 1;
 			if (!broadcastsSent) {
 				context.timers.set(Timer.leave, context.now + CHECK_INTERVAL_MS);
 				return;
 			}
-			this.announcement = this.#begin(this.startedAt);
+			this.#announcement = this.#begin(this.#startedAt);
 		}
-		if (this.announcement.unacked.size === 0 || context.now >= this.announcement.deadline)
-			this.#finish(this.announcement);
-		else this.#announce(this.announcement);
+		if (this.#announcement.unacked.size === 0 || context.now >= this.#announcement.deadline)
+			this.#finish(this.#announcement);
+		else this.#announce(this.#announcement);
 	}
 
 	/** Returns whether the ack belongs to the announcement. */
 	ack(message: Ack): boolean {
-		if (!this.announcement?.unacked.delete(message.seqNo)) return false;
-		if (this.announcement.unacked.size === 0) this.#context.timers.set(Timer.leave, this.#context.now);
+		if (!this.#announcement?.unacked.delete(message.seqNo)) return false;
+		if (this.#announcement.unacked.size === 0) this.#context.timers.set(Timer.leave, this.#context.now);
 		return true;
 	}
 
@@ -118,6 +118,6 @@ export class GracefulLeave {
 			of: announcement.of,
 			tookMs: context.now - announcement.startedAt,
 		} as const;
-		for (const id of this.commands) context.outbox.settle(id, result);
+		for (const id of this.#commands) context.outbox.settle(id, result);
 	}
 }

@@ -57,11 +57,11 @@ export class Joiner {
 	readonly #membership: Membership;
 	readonly #antiEntropy: AntiEntropy;
 	readonly #streams: Streams;
-	private readonly attempts = new Map<string, JoinAttempt>();
-	private readonly commands = new Map<number, JoinCommand>();
-	private joined = false;
-	private aloneRetryMs = ALONE_RETRY_MS;
-	private aloneRetryAt: Instant = 0;
+	readonly #attempts = new Map<string, JoinAttempt>();
+	readonly #commands = new Map<number, JoinCommand>();
+	#joined = false;
+	#aloneRetryMs = ALONE_RETRY_MS;
+	#aloneRetryAt: Instant = 0;
 
 	constructor(context: Context, membership: Membership, antiEntropy: AntiEntropy, streams: Streams) {
 		this.#context = context;
@@ -72,12 +72,12 @@ export class Joiner {
 
 	/** Whether the first join is waiting for the delegate's state. */
 	get awaitsUserState(): boolean {
-		return !this.joined && [...this.attempts.values()].some(({ hasMembers }) => hasMembers);
+		return !this.#joined && [...this.#attempts.values()].some(({ hasMembers }) => hasMembers);
 	}
 
 	start(): void {
 		const { now, timers } = this.#context;
-		this.aloneRetryAt = now;
+		this.#aloneRetryAt = now;
 		timers.set(Timer.join, now);
 	}
 
@@ -97,11 +97,11 @@ export class Joiner {
 			this.#context.outbox.settle(id, { type: 'join', answers });
 			return;
 		}
-		this.commands.set(id, { pending: wanted.length, answers });
+		this.#commands.set(id, { pending: wanted.length, answers });
 		for (const address of wanted) {
 			this.#context.book.addConfigured(address);
-			const waiting = this.attempts.get(formatAddress(address))?.commands ?? [];
-			this.attempts.delete(formatAddress(address));
+			const waiting = this.#attempts.get(formatAddress(address))?.commands ?? [];
+			this.#attempts.delete(formatAddress(address));
 			this.#startAttempt(address, [...waiting, id]);
 		}
 	}
@@ -115,14 +115,14 @@ export class Joiner {
 			if (admission.allowsHost(address.host) && !this.#isSelf(address) && book.addConfigured(address)) fresh = true;
 		}
 		if (!fresh || !this.#isAlone()) return;
-		this.aloneRetryMs = ALONE_RETRY_MS;
-		this.aloneRetryAt = now;
+		this.#aloneRetryMs = ALONE_RETRY_MS;
+		this.#aloneRetryAt = now;
 		timers.setEarlier(Timer.join, now);
 	}
 
 	/** Returns whether the ack belongs to one of these pings. */
 	ack(message: Ack, from: Address): boolean {
-		for (const attempt of this.attempts.values()) {
+		for (const attempt of this.#attempts.values()) {
 			if (attempt.seqNo !== message.seqNo) continue;
 			if (attempt.hasMembers) return true;
 			attempt.answered = true;
@@ -138,17 +138,17 @@ export class Joiner {
 	/** Called by the join timer: retries, gives up, and tries the address book while this node is alone. */
 	tick(): void {
 		const { now } = this.#context;
-		for (const attempt of this.attempts.values()) {
+		for (const attempt of this.#attempts.values()) {
 			if (attempt.deadline <= now) this.#giveUp(attempt);
 			else if (attempt.nextTryAt <= now) this.#retry(attempt);
 		}
-		if (this.#isAlone() && this.aloneRetryAt <= now) this.#tryBook();
+		if (this.#isAlone() && this.#aloneRetryAt <= now) this.#tryBook();
 		this.#schedule();
 	}
 
 	/** Contacts an address unless that is in progress. */
 	tryAddress(address: Address): void {
-		if (!this.attempts.has(formatAddress(address))) this.#startAttempt(address, []);
+		if (!this.#attempts.has(formatAddress(address))) this.#startAttempt(address, []);
 	}
 
 	/** Makes sure that the address book is being tried if this node is alone, and returns whether it is. */
@@ -170,13 +170,13 @@ export class Joiner {
 		const { book, now, config } = this.#context;
 		for (let i = 0; i < ATTEMPTS_AT_ONCE; i++) {
 			const address = book.next(
-				(candidate) => !this.#isSelf(candidate) && !this.attempts.has(formatAddress(candidate)),
+				(candidate) => !this.#isSelf(candidate) && !this.#attempts.has(formatAddress(candidate)),
 			);
 			if (!address) break;
 			this.#startAttempt(address, []);
 		}
-		this.aloneRetryAt = now + this.aloneRetryMs;
-		this.aloneRetryMs = Math.min(this.aloneRetryMs * 2, config.reconnectIntervalMs / ALONE_RETRY_MAX_PART);
+		this.#aloneRetryAt = now + this.#aloneRetryMs;
+		this.#aloneRetryMs = Math.min(this.#aloneRetryMs * 2, config.reconnectIntervalMs / ALONE_RETRY_MAX_PART);
 	}
 
 	#startAttempt(address: Address, commands: readonly number[], againInMs = 0): void {
@@ -196,7 +196,7 @@ export class Joiner {
 			streamTried: false,
 			reason: `no answer in ${ATTEMPT_TIMEOUT_MS / 1000}s on udp${context.config.streams ? ' or tcp' : ''}`,
 		};
-		this.attempts.set(formatAddress(address), attempt);
+		this.#attempts.set(formatAddress(address), attempt);
 		if (againInMs === 0) this.#retry(attempt);
 		this.#schedule();
 	}
@@ -250,7 +250,7 @@ export class Joiner {
 	 * them.
 	 */
 	#repeat({ address, again }: JoinAttempt): void {
-		if (again || this.#antiEntropy.agreed || this.attempts.has(formatAddress(address))) return;
+		if (again || this.#antiEntropy.agreed || this.#attempts.has(formatAddress(address))) return;
 		const { random, config } = this.#context;
 		const halfMs = config.ackTimeoutMs / 2;
 		this.#startAttempt(address, [], halfMs + randomBelow(random, Math.max(1, halfMs)));
@@ -290,15 +290,15 @@ export class Joiner {
 	#end(attempt: JoinAttempt, ok: boolean, via: 'udp' | 'stream', reason: string): void {
 		const context = this.#context;
 		const key = formatAddress(attempt.address);
-		if (this.attempts.get(key) !== attempt) return;
-		this.attempts.delete(key);
+		if (this.#attempts.get(key) !== attempt) return;
+		this.#attempts.delete(key);
 		const { address } = attempt;
 		if (ok && !attempt.again) this.#hasJoined(address, via);
 		for (const id of attempt.commands) {
-			const command = this.commands.get(id)!;
+			const command = this.#commands.get(id)!;
 			command.answers.push(ok ? { address, ok, via, members: context.table.live } : { address, ok, reason });
 			if (--command.pending > 0) continue;
-			this.commands.delete(id);
+			this.#commands.delete(id);
 			context.outbox.settle(id, { type: 'join', answers: command.answers });
 		}
 	}
@@ -308,16 +308,16 @@ export class Joiner {
 		context.book.addVerified(through);
 		// Announce this node again: earlier broadcasts may have had no receivers.
 		this.#membership.announceSelf();
-		if (this.joined || this.#isAlone()) return;
-		this.joined = true;
-		this.aloneRetryMs = ALONE_RETRY_MS;
+		if (this.#joined || this.#isAlone()) return;
+		this.#joined = true;
+		this.#aloneRetryMs = ALONE_RETRY_MS;
 		context.outbox.emit({ type: 'joined', through, via, members: context.table.live });
 	}
 
 	#schedule(): void {
 		const { timers, now } = this.#context;
-		let next = this.#isAlone() ? Math.max(now, this.aloneRetryAt) : Number.POSITIVE_INFINITY;
-		for (const attempt of this.attempts.values()) next = Math.min(next, attempt.deadline, attempt.nextTryAt);
+		let next = this.#isAlone() ? Math.max(now, this.#aloneRetryAt) : Number.POSITIVE_INFINITY;
+		for (const attempt of this.#attempts.values()) next = Math.min(next, attempt.deadline, attempt.nextTryAt);
 		timers.set(Timer.join, next);
 	}
 }

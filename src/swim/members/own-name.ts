@@ -21,7 +21,7 @@ export class OwnName {
 	readonly #context: Context;
 	readonly #announcer: Announcer;
 	/** Address of the last process that reported losing the name to this node. */
-	private rival: Address | undefined;
+	#rival: Address | undefined;
 
 	constructor(context: Context, announcer: Announcer) {
 		this.#context = context;
@@ -145,8 +145,8 @@ export class OwnName {
 
 	/** Only a running process sends its own record from its own address. */
 	#noteRival(claimed: Address, source: Address): void {
-		if (!sameAddress(claimed, source) || (this.rival && sameAddress(this.rival, claimed))) return;
-		this.rival = claimed;
+		if (!sameAddress(claimed, source) || (this.#rival && sameAddress(this.#rival, claimed))) return;
+		this.#rival = claimed;
 		const { outbox, selfIdentity } = this.#context;
 		outbox.emit({ type: 'conflict', name: selfIdentity.name, held: selfIdentity.address, claimed, lost: false });
 	}

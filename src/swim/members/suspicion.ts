@@ -46,15 +46,15 @@ export class Suspicion {
 	remindAt: Instant;
 	/** Set while the timeout is shorter because of refused streams. */
 	refusedBy: readonly string[] | undefined;
-	private hastenedTo: Instant = Number.POSITIVE_INFINITY;
+	#hastenedTo: Instant = Number.POSITIVE_INFINITY;
 	/** Number of final pings sent. */
-	private finalPings = 0;
+	#finalPings = 0;
 	/** Earliest time of death after a final ping, so that its answer can arrive. */
-	private notBefore: Instant = Number.NEGATIVE_INFINITY;
-	private readonly finalPingLeadMs: number;
-	private readonly needed: number;
-	private readonly minMs: number;
-	private readonly maxMs: number;
+	#notBefore: Instant = Number.NEGATIVE_INFINITY;
+	readonly #finalPingLeadMs: number;
+	readonly #needed: number;
+	readonly #minMs: number;
+	readonly #maxMs: number;
 
 	constructor(
 		incarnation: number,
@@ -67,11 +67,11 @@ export class Suspicion {
 		this.incarnation = incarnation;
 		this.accusers = [accuser];
 		this.startedAt = now;
-		this.needed = confirmationsNeeded(liveMembers);
-		this.minMs = suspicionMinMs(config, liveMembers, foreign);
-		this.maxMs = this.minMs * config.suspicionMaxTimeoutMult;
-		this.finalPingLeadMs = Math.min(config.ackTimeoutMs, this.minMs / (2 * FINAL_PINGS));
-		this.remindAt = now + this.minMs;
+		this.#needed = confirmationsNeeded(liveMembers);
+		this.#minMs = suspicionMinMs(config, liveMembers, foreign);
+		this.#maxMs = this.#minMs * config.suspicionMaxTimeoutMult;
+		this.#finalPingLeadMs = Math.min(config.ackTimeoutMs, this.#minMs / (2 * FINAL_PINGS));
+		this.remindAt = now + this.#minMs;
 	}
 
 	/**
@@ -86,7 +86,7 @@ export class Suspicion {
 
 	/** Counts a confirmation. Returns false when this member has accused before or no more confirmations are needed. */
 	confirm(accuser: string): boolean {
-		if (this.accusers.length > this.needed || this.accusers.includes(accuser)) return false;
+		if (this.accusers.length > this.#needed || this.accusers.includes(accuser)) return false;
 		this.accusers.push(accuser);
 		return true;
 	}
@@ -98,13 +98,13 @@ export class Suspicion {
 	hasten(deadAt: Instant, refusedBy: readonly string[]): void {
 		if (this.refusedBy) return;
 		this.refusedBy = refusedBy;
-		this.hastenedTo = deadAt;
+		this.#hastenedTo = deadAt;
 	}
 
 	/** The ordinary timeout applies again. */
 	unhasten(): void {
 		this.refusedBy = undefined;
-		this.hastenedTo = Number.POSITIVE_INFINITY;
+		this.#hastenedTo = Number.POSITIVE_INFINITY;
 	}
 
 	/** Extends the timeout after a stall, during which a refutation may have been missed (rule X9). */
@@ -117,45 +117,45 @@ export class Suspicion {
 	renew(now: Instant): void {
 		this.unhasten();
 		this.startedAt = now;
-		this.finalPings = 0;
+		this.#finalPings = 0;
 		this.reminded(now);
 	}
 
 	/** Whether to send a final ping now (rule X16). */
 	isFinalPingDue(now: Instant): boolean {
-		return this.finalPings < FINAL_PINGS && now >= this.finalPingAt;
+		return this.#finalPings < FINAL_PINGS && now >= this.#finalPingAt;
 	}
 
 	finalPingSent(now: Instant): void {
-		this.finalPings++;
-		this.notBefore = now + (FINAL_PINGS - this.finalPings + 1) * this.finalPingLeadMs;
+		this.#finalPings++;
+		this.#notBefore = now + (FINAL_PINGS - this.#finalPings + 1) * this.#finalPingLeadMs;
 	}
 
 	reminded(now: Instant): void {
-		this.remindAt = now + this.minMs;
+		this.remindAt = now + this.#minMs;
 	}
 
 	/** When the next reminder, final ping or declaration of death is due. */
 	get nextAt(): Instant {
-		const ordinaryAt = this.finalPings < FINAL_PINGS ? this.finalPingAt : this.ordinaryAt;
-		return Math.min(ordinaryAt, this.remindAt, this.hastenedTo);
+		const ordinaryAt = this.#finalPings < FINAL_PINGS ? this.#finalPingAt : this.#ordinaryAt;
+		return Math.min(ordinaryAt, this.remindAt, this.#hastenedTo);
 	}
 
 	/** When the member will be declared dead unless it refutes. */
 	get deadAt(): Instant {
-		return Math.min(this.ordinaryAt, this.hastenedTo);
+		return Math.min(this.#ordinaryAt, this.#hastenedTo);
 	}
 
-	private get ordinaryAt(): Instant {
-		return Math.max(this.notBefore, this.timeoutAt);
+	get #ordinaryAt(): Instant {
+		return Math.max(this.#notBefore, this.#timeoutAt);
 	}
 
-	private get finalPingAt(): Instant {
-		return this.ordinaryAt - (FINAL_PINGS - this.finalPings) * this.finalPingLeadMs;
+	get #finalPingAt(): Instant {
+		return this.#ordinaryAt - (FINAL_PINGS - this.#finalPings) * this.#finalPingLeadMs;
 	}
 
-	private get timeoutAt(): Instant {
-		return this.startedAt + suspicionTimeoutMs(this.accusers.length - 1, this.needed, this.minMs, this.maxMs);
+	get #timeoutAt(): Instant {
+		return this.startedAt + suspicionTimeoutMs(this.accusers.length - 1, this.#needed, this.#minMs, this.#maxMs);
 	}
 }
 

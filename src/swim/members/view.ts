@@ -41,17 +41,12 @@ export class View {
 	readonly restarts: Restarts;
 	readonly #context: Context;
 	readonly #probeOrder: ProbeOrder;
-	private readonly suspicions = new Map<Slot, Suspicion>();
+	readonly #suspicions = new Map<Slot, Suspicion>();
 
 	constructor(context: Context, probeOrder: ProbeOrder) {
 		this.#context = context;
 		this.#probeOrder = probeOrder;
 		this.restarts = new Restarts(context);
-	}
-
-	/** Clones have no class. */
-	resume(): void {
-		for (const suspicion of this.suspicions.values()) Object.setPrototypeOf(suspicion, Suspicion.prototype);
 	}
 
 	/** Adds an alive member. Without `why`, no event is emitted. */
@@ -87,7 +82,7 @@ export class View {
 		const state = table.state(slot);
 		const previous = table.snapshot(slot);
 		const before = table.identity(slot);
-		this.suspicions.delete(slot);
+		this.#suspicions.delete(slot);
 		this.replace(slot, identity, incarnation, incarnation);
 		if (via === 'gossip') context.outbox.queue.update(slot, context.codec.alive(identity, incarnation));
 		else context.outbox.queue.forget(slot);
@@ -126,7 +121,7 @@ export class View {
 		const live = table.live + (table.isLive(slot) ? 0 : 1);
 		const foreign = context.isForeign(table.identity(slot));
 		const suspicion = new Suspicion(incarnation, accused.accuser, context.now, live, context.config, foreign);
-		this.suspicions.set(slot, suspicion);
+		this.#suspicions.set(slot, suspicion);
 		if (accused.why.code === 'probe-failed' && accused.why.refusedBy) this.hasten(slot, accused.why.refusedBy);
 		context.timers.setEarlier(Timer.suspicion, suspicion.nextAt);
 		this.#broadcast(slot, accused, context.codec.suspect(table.identity(slot).nameBytes, incarnation, accused.from));
@@ -139,7 +134,7 @@ export class View {
 	 */
 	confirm(slot: Slot, from: Uint8Array, accuser: string): void {
 		const context = this.#context;
-		const suspicion = this.suspicions.get(slot);
+		const suspicion = this.#suspicions.get(slot);
 		if (suspicion?.setFirstAccuser(accuser)) {
 			context.outbox.queue.update(
 				slot,
@@ -168,7 +163,7 @@ export class View {
 	 */
 	hasten(slot: Slot, refusedBy: readonly string[]): void {
 		const { now, config, timers } = this.#context;
-		const suspicion = this.suspicions.get(slot);
+		const suspicion = this.#suspicions.get(slot);
 		if (!suspicion || looksLikePartition(this.#context, slot)) return;
 		suspicion.hasten(now + config.ackTimeoutMs, refusedBy);
 		timers.setEarlier(Timer.suspicion, suspicion.nextAt);
@@ -178,7 +173,7 @@ export class View {
 	markGone(slot: Slot, state: typeof State.dead | typeof State.left, accused: Accused): void {
 		const context = this.#context;
 		const { table } = context;
-		this.suspicions.delete(slot);
+		this.#suspicions.delete(slot);
 		this.#raiseIncarnation(slot, accused.incarnation);
 		this.#broadcast(
 			slot,
@@ -197,7 +192,7 @@ export class View {
 	 */
 	expireSuspicions(remind: (slot: Slot) => void): void {
 		const { now, timers, nameBytes, config } = this.#context;
-		for (const [slot, suspicion] of this.suspicions) {
+		for (const [slot, suspicion] of this.#suspicions) {
 			if (suspicion.refusedBy && suspicion.deadAt <= now && looksLikePartition(this.#context, slot))
 				suspicion.unhasten();
 			this.#finalPing(slot, suspicion, remind);
@@ -221,7 +216,7 @@ export class View {
 	delaySuspicions(lateMs: number): void {
 		const { timers } = this.#context;
 		timers.clear(Timer.suspicion);
-		for (const suspicion of this.suspicions.values()) {
+		for (const suspicion of this.#suspicions.values()) {
 			suspicion.delay(lateMs);
 			timers.setEarlier(Timer.suspicion, suspicion.nextAt);
 		}
@@ -233,7 +228,7 @@ export class View {
 	 */
 	renewAccusations(): void {
 		const { timers, outbox, codec, table, nameBytes, config, now } = this.#context;
-		for (const [slot, suspicion] of this.suspicions) {
+		for (const [slot, suspicion] of this.#suspicions) {
 			if (!suspicion.accusers.includes(config.name)) continue;
 			suspicion.renew(now);
 			outbox.queue.update(slot, codec.suspect(table.identity(slot).nameBytes, suspicion.incarnation, nameBytes));
@@ -242,7 +237,7 @@ export class View {
 	}
 
 	deadAt(slot: Slot): Instant | undefined {
-		return this.suspicions.get(slot)?.deadAt;
+		return this.#suspicions.get(slot)?.deadAt;
 	}
 
 	/** Called by the reap timer: removes dead and left members whose tombstones have expired (rule X5). */
@@ -318,7 +313,7 @@ export class View {
 		const { now } = this.#context;
 		if (!suspicion.isFinalPingDue(now)) return;
 		suspicion.finalPingSent(now);
-		if (this.suspicions.size <= SUSPECTS_ASKED) remind(slot);
+		if (this.#suspicions.size <= SUSPECTS_ASKED) remind(slot);
 	}
 
 	/** Whether this node is an accuser, or no accuser is alive any more. */

@@ -39,20 +39,20 @@ function placeOf(number: number): readonly [word: number, bit: number] {
 
 export class Deduplicator {
 	/** For each sender, its current process and the previous one, whose messages may still arrive late. */
-	private readonly windows = new Map<string, readonly ProcessWindow[]>();
+	readonly #windows = new Map<string, readonly ProcessWindow[]>();
 
 	/** Records a message. `life` distinguishes processes with the same name. */
 	note(sender: string, life: number, number: number): Novelty {
-		const windows = this.windows.get(sender) ?? [];
+		const windows = this.#windows.get(sender) ?? [];
 		const known = windows.find(({ id }) => id === life);
 		if (known) return note(known, number);
 		const begun = { id: life, latest: number - 1, seen: new Uint32Array(WINDOW / 32) };
-		this.windows.set(sender, [begun, ...windows.slice(0, 1)]);
+		this.#windows.set(sender, [begun, ...windows.slice(0, 1)]);
 		return note(begun, number);
 	}
 
 	/** Drops the deduplication state of former members. */
 	keep(isKnown: (sender: string) => boolean): void {
-		for (const sender of this.windows.keys()) if (!isKnown(sender)) this.windows.delete(sender);
+		for (const sender of this.#windows.keys()) if (!isKnown(sender)) this.#windows.delete(sender);
 	}
 }

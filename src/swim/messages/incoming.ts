@@ -14,8 +14,8 @@ interface Pending {
 
 export class IncomingMessages {
 	readonly #context: Context;
-	private readonly seen = new Deduplicator();
-	private readonly acks: Pending[] = [];
+	readonly #seen = new Deduplicator();
+	readonly #acks: Pending[] = [];
 	/** Whether the application is ready for published messages (backpressure). */
 	isOpen = true;
 
@@ -26,20 +26,20 @@ export class IncomingMessages {
 	/** Receives a message from a packet. `flush` sends its acknowledgement. */
 	receive(message: DirectMessage): void {
 		const ack = this.take(message);
-		if (ack) this.acks.push({ to: this.#context.table.findName(message.from), ack });
+		if (ack) this.#acks.push({ to: this.#context.table.findName(message.from), ack });
 	}
 
 	/** Acknowledges the messages of a packet together. */
 	flush(): void {
 		const { codec, table, outbox } = this.#context;
-		while (this.acks.length > 0) {
-			const [{ to }] = this.acks as [Pending];
+		while (this.#acks.length > 0) {
+			const [{ to }] = this.#acks as [Pending];
 			const packet = codec.packet();
-			for (let next = this.acks[0]; next?.to === to; next = this.acks[0]) {
+			for (let next = this.#acks[0]; next?.to === to; next = this.#acks[0]) {
 				const encoded = codec.directAck(next.ack);
 				if (encoded.length > packet.room) break;
 				packet.message(encoded);
-				this.acks.shift();
+				this.#acks.shift();
 			}
 			outbox.send(table.identity(to).address, packet.finish({ crc: false }), 'user');
 		}
@@ -56,7 +56,7 @@ export class IncomingMessages {
 		}
 		if (kind === MessageKind.published && !this.isOpen) return undefined;
 		const { name: from } = table.identity(slot);
-		const novelty = this.seen.note(from, life, number);
+		const novelty = this.#seen.note(from, life, number);
 		if (novelty === 'too-old') return undefined;
 		if (novelty === 'new') {
 			counters.messages.received++;
@@ -67,6 +67,6 @@ export class IncomingMessages {
 
 	/** Drops the deduplication state of former members. */
 	reap(): void {
-		this.seen.keep((name) => this.#context.table.findName(utf8(name)) !== NO_SLOT);
+		this.#seen.keep((name) => this.#context.table.findName(utf8(name)) !== NO_SLOT);
 	}
 }

@@ -14,10 +14,10 @@ export interface Queue<T> {
 export class Lane<T> {
 	readonly #most: number;
 	readonly #mostToOne: number;
-	private readonly queues = new Map<Slot, Queue<T>>();
+	readonly #queues = new Map<Slot, Queue<T>>();
 	/** Queues that may send; the one that has waited longest comes first. */
-	private readonly ready = new Set<Queue<T>>();
-	private inFlight = 0;
+	readonly #ready = new Set<Queue<T>>();
+	#inFlight = 0;
 
 	constructor(most: number, mostToOne: number) {
 		this.#most = most;
@@ -26,8 +26,8 @@ export class Lane<T> {
 
 	/** Appends an item to the member's queue, or prepends it if `isFirst`. */
 	add(to: Slot, item: T, isFirst: boolean): void {
-		const queue = this.queues.get(to) ?? { to, waiting: [], inFlight: 0, unanswered: 0 };
-		this.queues.set(to, queue);
+		const queue = this.#queues.get(to) ?? { to, waiting: [], inFlight: 0, unanswered: 0 };
+		this.#queues.set(to, queue);
 		if (isFirst) queue.waiting.unshift(item);
 		else queue.waiting.push(item);
 		this.#count(queue, 0);
@@ -35,14 +35,14 @@ export class Lane<T> {
 
 	/** The next queue to serve. Take items from it, then call `taken`. */
 	next(): Queue<T> | undefined {
-		if (this.inFlight >= this.#most) return undefined;
-		for (const queue of this.ready) return queue;
+		if (this.#inFlight >= this.#most) return undefined;
+		for (const queue of this.#ready) return queue;
 		return undefined;
 	}
 
 	/** Ends the queue's turn. If `isSent`, the send counts as in flight until `done`. */
 	taken(queue: Queue<T>, isSent: boolean): void {
-		this.ready.delete(queue);
+		this.#ready.delete(queue);
 		this.#count(queue, isSent ? 1 : 0);
 	}
 
@@ -54,11 +54,11 @@ export class Lane<T> {
 
 	#count(queue: Queue<T>, change: number): void {
 		queue.inFlight += change;
-		this.inFlight += change;
+		this.#inFlight += change;
 		const isWaiting = queue.waiting.length > 0;
 		// Avoid building up a backlog at a stalled member.
 		const most = queue.unanswered < this.#mostToOne ? this.#mostToOne : 1;
-		if (isWaiting && queue.inFlight < most) this.ready.add(queue);
-		else if (!isWaiting && queue.inFlight === 0) this.queues.delete(queue.to);
+		if (isWaiting && queue.inFlight < most) this.#ready.add(queue);
+		else if (!isWaiting && queue.inFlight === 0) this.#queues.delete(queue.to);
 	}
 }

@@ -70,16 +70,16 @@ export class OutgoingMessages {
 	/** The messages in flight. */
 	readonly load: Load = new Load();
 	/** Ordered by deadline. */
-	private readonly messages = new Set<Message>();
+	readonly #messages = new Set<Message>();
 	/** Deliveries without an acknowledgement, by receiver and number. */
-	private readonly open = new Map<number, Delivery>();
-	private readonly inFlight = new Set<Batch>();
-	private readonly toAlive = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
-	private readonly toSuspects = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
-	private readonly overStreams = new Lane<Delivery>(STREAMS, 1);
+	readonly #open = new Map<number, Delivery>();
+	readonly #inFlight = new Set<Batch>();
+	readonly #toAlive = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
+	readonly #toSuspects = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
+	readonly #overStreams = new Lane<Delivery>(STREAMS, 1);
 	/** The process id. A node of an older version generates it at its first message. */
-	private life: number | undefined;
-	private number = 0;
+	#life: number | undefined;
+	#number = 0;
 
 	constructor(context: Context, streams: Streams) {
 		this.#context = context;
@@ -101,21 +101,21 @@ export class OutgoingMessages {
 			outbox.report({ type: 'told', id, told: 0, of });
 			return;
 		}
-		this.life ??= this.#context.selfIdentity.processId ?? random.uint32();
-		const number = (this.number + 1) >>> 0;
-		const encoded = codec.directMessage({ kind, life: this.life, number, from: nameBytes, body });
+		this.#life ??= this.#context.selfIdentity.processId ?? random.uint32();
+		const number = (this.#number + 1) >>> 0;
+		const encoded = codec.directMessage({ kind, life: this.#life, number, from: nameBytes, body });
 		const heldBytes = encoded.length + of * RECEIVER_BYTES;
 		const isTooLarge = encoded.length > codec.packetRoom && !config.streams;
 		if (isTooLarge || !this.load.take(heldBytes)) {
 			outbox.report({ type: 'refused', id, code: isTooLarge ? 'too-large' : 'busy' });
 			return;
 		}
-		this.number = number;
+		this.#number = number;
 		const message: Message = { id, number, encoded, heldBytes, until: now + GIVE_UP_MS, of, told: 0, open: of };
-		this.messages.add(message);
+		this.#messages.add(message);
 		for (const slot of receivers) {
 			const delivery = { message, to: slot, tries: 0, batch: undefined };
-			this.open.set(keyOf(delivery), delivery);
+			this.#open.set(keyOf(delivery), delivery);
 			this.#laneOf(delivery).add(slot, delivery, false);
 		}
 		timers.setEarlier(Timer.message, message.until);
@@ -133,36 +133,36 @@ export class OutgoingMessages {
 	/** Called by the message timer: retransmits and expires messages. */
 	tick(): void {
 		const { now } = this.#context;
-		for (const message of this.messages) {
+		for (const message of this.#messages) {
 			if (message.until > now) break;
 			this.#settle(message);
 		}
-		for (const batch of this.inFlight) if (batch.repeatAt <= now) this.#endBatch(batch);
+		for (const batch of this.#inFlight) if (batch.repeatAt <= now) this.#endBatch(batch);
 		this.#send();
 		this.#schedule();
 	}
 
 	/** Shifts all deadlines, because this process was not running for that time (X9: stalls). */
 	delay(lateMs: number): void {
-		for (const message of this.messages) message.until += lateMs;
-		for (const batch of this.inFlight) batch.repeatAt += lateMs;
+		for (const message of this.#messages) message.until += lateMs;
+		for (const batch of this.#inFlight) batch.repeatAt += lateMs;
 	}
 
 	/** Ends all deliveries because the node has stopped. */
 	stop(): void {
-		for (const message of this.messages) this.#settle(message);
+		for (const message of this.#messages) this.#settle(message);
 	}
 
 	#find({ life, number, from }: DirectAck): Delivery | undefined {
 		const to = this.#context.table.findName(from);
-		return life === this.life ? this.open.get(keyOf({ to, message: { number } })) : undefined;
+		return life === this.#life ? this.#open.get(keyOf({ to, message: { number } })) : undefined;
 	}
 
 	/** Sends as much as the in-flight limits allow. */
 	#send(): void {
-		const streams = this.overStreams;
+		const streams = this.#overStreams;
 		for (let queue = streams.next(); queue !== undefined; queue = streams.next()) this.#sendOverStream(queue);
-		for (const lane of [this.toAlive, this.toSuspects]) {
+		for (const lane of [this.#toAlive, this.#toSuspects]) {
 			for (let queue = lane.next(); queue !== undefined; queue = lane.next()) this.#sendPacket(lane, queue);
 		}
 	}
@@ -189,9 +189,9 @@ export class OutgoingMessages {
 		const delivery = this.#first(queue);
 		queue.waiting.shift();
 		const lane = delivery && this.#laneOf(delivery);
-		this.overStreams.taken(queue, lane === this.overStreams);
+		this.#overStreams.taken(queue, lane === this.#overStreams);
 		if (delivery === undefined || lane === undefined) return;
-		if (lane !== this.overStreams) {
+		if (lane !== this.#overStreams) {
 			// Packets get through again.
 			lane.add(delivery.to, delivery, false);
 			return;
@@ -212,7 +212,7 @@ export class OutgoingMessages {
 				if (acked) this.#acked(acked);
 			},
 			done: () => {
-				if (this.inFlight.has(batch)) this.#repeatLater(batch);
+				if (this.#inFlight.has(batch)) this.#repeatLater(batch);
 			},
 		});
 		if (!isOpened) this.#repeatLater(batch);
@@ -226,7 +226,7 @@ export class OutgoingMessages {
 
 	/** Whether the receiver may still get it, and the application waits for the result. */
 	#isPending(delivery: Delivery): boolean {
-		if (!this.open.has(keyOf(delivery))) return false;
+		if (!this.#open.has(keyOf(delivery))) return false;
 		if (delivery.message.open > 0 && this.#context.table.isLive(delivery.to)) return true;
 		this.#close(delivery);
 		return false;
@@ -235,7 +235,7 @@ export class OutgoingMessages {
 	#batch(deliveries: readonly Delivery[], lane: Lane<Delivery>, queue: Queue<Delivery>): Batch {
 		const batch = { deliveries, lane, queue, open: deliveries.length, repeatAt: Number.POSITIVE_INFINITY };
 		for (const delivery of deliveries) delivery.batch = batch;
-		this.inFlight.add(batch);
+		this.#inFlight.add(batch);
 		return batch;
 	}
 
@@ -256,25 +256,25 @@ export class OutgoingMessages {
 	/** Marks the delivery as finished. */
 	#close(delivery: Delivery): void {
 		const { message, batch } = delivery;
-		this.open.delete(keyOf(delivery));
+		this.#open.delete(keyOf(delivery));
 		if (batch && --batch.open === 0) this.#endBatch(batch);
 		if (message.open > 0 && --message.open === 0) this.#settle(message);
 	}
 
 	/** Ends a batch and puts its unacknowledged deliveries back at the front of the queue. */
 	#endBatch(batch: Batch): void {
-		this.inFlight.delete(batch);
+		this.#inFlight.delete(batch);
 		batch.lane.done(batch.queue, batch.open < batch.deliveries.length);
 		for (const delivery of batch.deliveries.toReversed()) {
 			delivery.batch = undefined;
-			if (this.open.has(keyOf(delivery))) this.#laneOf(delivery).add(delivery.to, delivery, true);
+			if (this.#open.has(keyOf(delivery))) this.#laneOf(delivery).add(delivery.to, delivery, true);
 		}
 	}
 
 	#settle(message: Message): void {
 		const { id, told, of, heldBytes } = message;
 		message.open = 0;
-		this.messages.delete(message);
+		this.#messages.delete(message);
 		this.load.release(heldBytes);
 		const { outbox, counters } = this.#context;
 		counters.messages.delivered += told;
@@ -283,17 +283,17 @@ export class OutgoingMessages {
 	}
 
 	#schedule(): void {
-		const [next] = this.messages;
+		const [next] = this.#messages;
 		let at = next?.until ?? Number.POSITIVE_INFINITY;
-		for (const { repeatAt } of this.inFlight) at = Math.min(at, repeatAt);
+		for (const { repeatAt } of this.#inFlight) at = Math.min(at, repeatAt);
 		this.#context.timers.set(Timer.message, at);
 	}
 
 	#laneOf({ message, to, tries }: Delivery): Lane<Delivery> {
 		const { table, codec, config } = this.#context;
-		if (message.encoded.length > codec.packetRoom || table.streamOnly[to]) return this.overStreams;
-		if (!table.isAlive(to)) return this.toSuspects;
-		return tries >= MOST_PACKETS && config.streams ? this.overStreams : this.toAlive;
+		if (message.encoded.length > codec.packetRoom || table.streamOnly[to]) return this.#overStreams;
+		if (!table.isAlive(to)) return this.#toSuspects;
+		return tries >= MOST_PACKETS && config.streams ? this.#overStreams : this.#toAlive;
 	}
 
 	#everybody(): Slot[] {

@@ -20,7 +20,7 @@ export interface HelperDial {
 export class HelperDials {
 	readonly #context: Context;
 	readonly #streams: Streams;
-	private readonly open = new Set<HelperDial>();
+	readonly #open = new Set<HelperDial>();
 
 	constructor(context: Context, streams: Streams) {
 		this.#context = context;
@@ -34,7 +34,7 @@ export class HelperDials {
 	start(slot: Slot, refused: () => void): HelperDial | undefined {
 		const { table, config } = this.#context;
 		const contact = table.contact[slot]!;
-		if (!config.extensions || (contact & HAS_ANSWERED) === 0 || this.open.size >= MOST_DIALS) return undefined;
+		if (!config.extensions || (contact & HAS_ANSWERED) === 0 || this.#open.size >= MOST_DIALS) return undefined;
 		const met = (result: PingResult): void => {
 			dial.result = result === 'refused' && (contact & Contact.listens) !== 0 ? 'closed' : result;
 			if (result === 'refused') refused();
@@ -42,13 +42,13 @@ export class HelperDials {
 		const stream = this.#streams.ping(table.identity(slot), this.#context.nextSeqNo(), met);
 		if (stream === undefined) return undefined;
 		const dial: HelperDial = { stream, result: undefined };
-		this.open.add(dial);
+		this.#open.add(dial);
 		return dial;
 	}
 
 	/** Cancels a ping whose result is no longer needed. */
 	end(dial: HelperDial): void {
-		this.open.delete(dial);
+		this.#open.delete(dial);
 		this.#streams.drop(dial.stream);
 	}
 }

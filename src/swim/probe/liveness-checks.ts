@@ -40,8 +40,8 @@ export class LivenessChecks {
 	readonly #context: Context;
 	readonly #antiEntropy: AntiEntropy;
 	/** By the sequence number of the ping. */
-	private readonly open = new Map<number, LivenessCheck>();
-	private readonly rateLimiter: RateLimiter = new RateLimiter(PER_SECOND);
+	readonly #open = new Map<number, LivenessCheck>();
+	readonly #rateLimiter: RateLimiter = new RateLimiter(PER_SECOND);
 
 	constructor(context: Context, antiEntropy: AntiEntropy) {
 		this.#context = context;
@@ -55,7 +55,7 @@ export class LivenessChecks {
 	ask(message: Alive, deadIncarnation: number, peer: Address, nonce: number): void {
 		const context = this.#context;
 		const host = ipText(message.addr.view());
-		if (host === undefined || !this.rateLimiter.allows(context.now)) return;
+		if (host === undefined || !this.#rateLimiter.allows(context.now)) return;
 		const check: LivenessCheck = {
 			name: message.node.copy(),
 			address: { host, port: message.port },
@@ -66,8 +66,8 @@ export class LivenessChecks {
 			askAgainAt: context.now,
 		};
 		const seqNo = context.nextSeqNo();
-		if (this.open.size < OPEN_MOST) {
-			this.open.set(seqNo, check);
+		if (this.#open.size < OPEN_MOST) {
+			this.#open.set(seqNo, check);
 			context.timers.setEarlier(Timer.liveness, context.now + context.config.protocolPeriodMs);
 		}
 		this.#ping(seqNo, check);
@@ -75,7 +75,7 @@ export class LivenessChecks {
 
 	/** Returns whether the ack belongs to a check. The member is then alive, even if its refutation arrives later. */
 	ack(message: Ack): boolean {
-		return this.open.delete(message.seqNo);
+		return this.#open.delete(message.seqNo);
 	}
 
 	/**
@@ -85,7 +85,7 @@ export class LivenessChecks {
 	expire(): void {
 		const { now, timers } = this.#context;
 		const silent = new Map<number, { readonly peer: Address; readonly slots: Slot[] }>();
-		for (const [seqNo, check] of this.open) {
+		for (const [seqNo, check] of this.#open) {
 			const { name, deadIncarnation, peer, nonce, tries, askAgainAt } = check;
 			const slot = this.#deadAt(name, deadIncarnation);
 			if (askAgainAt > now && slot !== NO_SLOT) continue;
@@ -93,19 +93,19 @@ export class LivenessChecks {
 				this.#ping(seqNo, check);
 				continue;
 			}
-			this.open.delete(seqNo);
+			this.#open.delete(seqNo);
 			if (slot === NO_SLOT) continue;
 			const group = silent.get(nonce) ?? { peer, slots: [] };
 			group.slots.push(slot);
 			silent.set(nonce, group);
 		}
-		for (const { askAgainAt } of this.open.values()) timers.setEarlier(Timer.liveness, askAgainAt);
+		for (const { askAgainAt } of this.#open.values()) timers.setEarlier(Timer.liveness, askAgainAt);
 		for (const [nonce, { peer, slots }] of silent) this.#antiEntropy.push(peer, nonce, slots);
 	}
 
 	/** Drops all checks after a stall, because acks may have been missed (rule X9). */
 	drop(): void {
-		this.open.clear();
+		this.#open.clear();
 		this.#context.timers.clear(Timer.liveness);
 	}
 

@@ -41,19 +41,19 @@ export interface ProberParts {
 
 export class Prober {
 	readonly #context: Context;
-	private readonly order: ProbeOrder;
+	readonly #order: ProbeOrder;
 	readonly #membership: Membership;
 	readonly #restarts: Restarts;
 	readonly #antiEntropy: AntiEntropy;
 	readonly #streams: Streams;
-	private readonly reachability: TcpReachability;
+	readonly #reachability: TcpReachability;
 	readonly #refusals: Refusals;
-	private streamExchangeAt: Instant = Number.NEGATIVE_INFINITY;
-	private probe: Probe | undefined;
+	#streamExchangeAt: Instant = Number.NEGATIVE_INFINITY;
+	#probe: Probe | undefined;
 	/**
 	 * The last probe that was answered through a helper. The target's own ack may still arrive and give its round trip.
 	 */
-	private settledByHelper: Probe | undefined;
+	#settledByHelper: Probe | undefined;
 	readonly #isKnown = (slot: Slot): boolean => this.#context.table.isKnown(slot);
 	readonly #isOther = (slot: Slot): boolean => slot !== this.#context.self && this.#context.table.isLive(slot);
 	/** A node that was contacted by the cluster, and never joined it, also needs the delegate's state. */
@@ -63,24 +63,24 @@ export class Prober {
 
 	constructor(context: Context, { order, membership, restarts, antiEntropy, streams, stalls }: ProberParts) {
 		this.#context = context;
-		this.order = order;
+		this.#order = order;
 		this.#membership = membership;
 		this.#restarts = restarts;
 		this.#antiEntropy = antiEntropy;
 		this.#streams = streams;
-		this.reachability = new TcpReachability(context, streams, stalls);
-		this.#refusals = new Refusals(context, this.reachability);
+		this.#reachability = new TcpReachability(context, streams, stalls);
+		this.#refusals = new Refusals(context, this.#reachability);
 	}
 
 	/** Whether a probe is waiting for an ack. */
 	get isWaiting(): boolean {
-		return this.probe !== undefined;
+		return this.#probe !== undefined;
 	}
 
 	/** Called by the probe timer: ends the last probe as failed if there was no ack, and starts the next one. */
 	tick(): void {
-		if (this.probe) this.#fail(this.probe);
-		this.probe = undefined;
+		if (this.#probe) this.#fail(this.#probe);
+		this.#probe = undefined;
 		this.#start();
 	}
 
@@ -90,7 +90,7 @@ export class Prober {
 	 * repeated pings).
 	 */
 	escalate(): void {
-		const probe = this.probe;
+		const probe = this.#probe;
 		if (!probe) return;
 		const helpersAt = probe.startedAt + this.#context.config.ackTimeoutMs;
 		if (this.#isSameMember(probe)) this.#pingAgain(probe);
@@ -122,8 +122,8 @@ export class Prober {
 
 	#streamMet(probe: Probe, result: PingResult): void {
 		probe.streamResult = result;
-		if (result === 'answered') this.reachability.listens(probe.slot, probe.target, probe.payloadIncarnation);
-		if (result !== 'refused' || probe !== this.probe) return;
+		if (result === 'answered') this.#reachability.listens(probe.slot, probe.target, probe.payloadIncarnation);
+		if (result !== 'refused' || probe !== this.#probe) return;
 		this.#refusals.askWitnesses(probe);
 		this.#endIfRefused(probe);
 	}
@@ -132,7 +132,7 @@ export class Prober {
 	#endIfRefused(probe: Probe): void {
 		if (!this.#refusals.refusedBy(probe)) return;
 		this.#fail(probe);
-		this.probe = undefined;
+		this.#probe = undefined;
 		const { timers, now, config } = this.#context;
 		timers.set(Timer.probe, Math.max(now, probe.startedAt + config.protocolPeriodMs));
 	}
@@ -144,7 +144,7 @@ export class Prober {
 
 	/** Returns whether the ack belongs to a probe. */
 	ack(message: Ack, from: Address): boolean {
-		const probe = this.probe;
+		const probe = this.#probe;
 		const sentAt = probe && sentAtOf(probe, message.seqNo);
 		if (!probe || sentAt === undefined) return this.#lateAck(message, from);
 		this.#acked(probe, sentAt, from);
@@ -162,7 +162,7 @@ export class Prober {
 	}
 
 	nack(message: Nack, from: Address): void {
-		const probe = this.probe;
+		const probe = this.#probe;
 		if (probe?.seqNo !== message.seqNo) return;
 		probe.nacks++;
 		const helper = helperAt(probe, from);
@@ -174,8 +174,8 @@ export class Prober {
 
 	/** Drops the running probe after a stall, because its ack may have been missed (rule X9). */
 	abandon(): void {
-		if (!this.probe) return;
-		this.probe = undefined;
+		if (!this.#probe) return;
+		this.#probe = undefined;
 		this.#context.timers.clear(Timer.ack);
 		this.#context.timers.set(Timer.probe, this.#context.now);
 	}
@@ -200,7 +200,7 @@ export class Prober {
 	#start(): void {
 		const context = this.#context;
 		const { table, timers, config, now } = context;
-		const slot = context.verified.nextToProbe() ?? this.order.next(this.#isKnown, this.#isOther);
+		const slot = context.verified.nextToProbe() ?? this.#order.next(this.#isKnown, this.#isOther);
 		if (slot === undefined || context.phase === 'leaving') {
 			timers.set(Timer.probe, now + config.protocolPeriodMs);
 			return;
@@ -208,7 +208,7 @@ export class Prober {
 		const verdictAt = now + context.awareness.scale(config.protocolPeriodMs);
 		const target = table.identity(slot);
 		const seqNo = context.nextSeqNo();
-		this.probe = {
+		this.#probe = {
 			seqNo,
 			slot,
 			target,
@@ -228,7 +228,7 @@ export class Prober {
 		const isNear = table.rttMs[slot]! <= config.ackTimeoutMs / 4;
 		timers.set(Timer.ack, now + (isNear ? config.ackTimeoutMs / 2 : config.ackTimeoutMs));
 		this.#ping(slot, target, seqNo);
-		this.reachability.checkNewMembers();
+		this.#reachability.checkNewMembers();
 	}
 
 	#ping(slot: Slot, target: Identity, seqNo: number): void {
@@ -255,11 +255,11 @@ export class Prober {
 		counters.probeAnswers[answer]++;
 		if (helper) helper.answer = 'ack';
 		if (answer !== 'direct') this.#emitProbe(probe, answer, answer === 'late' ? this.#context.now - sentAt : undefined);
-		if (helper) this.settledByHelper = probe;
+		if (helper) this.#settledByHelper = probe;
 		else {
 			this.#noteRtt(probe, sentAt);
 			this.#context.table.streamOnly[probe.slot] = 0;
-			if (this.#isSameMember(probe)) this.reachability.acked(probe.slot);
+			if (this.#isSameMember(probe)) this.#reachability.acked(probe.slot);
 		}
 		this.#context.observer.onProbe?.(probe.target.name, answer, tookMs);
 		this.#succeed(probe);
@@ -270,11 +270,11 @@ export class Prober {
 	 * be recorded only when they happen to be fast.
 	 */
 	#lateAck({ seqNo }: Ack, from: Address): boolean {
-		const probe = this.settledByHelper;
+		const probe = this.#settledByHelper;
 		const sentAt = probe && sentAtOf(probe, seqNo);
 		if (!probe || sentAt === undefined) return false;
 		if (sameAddress(from, probe.target.address)) {
-			this.settledByHelper = undefined;
+			this.#settledByHelper = undefined;
 			this.#noteRtt(probe, sentAt);
 		}
 		return true;
@@ -288,7 +288,7 @@ export class Prober {
 
 	#succeed(probe: Probe): void {
 		const context = this.#context;
-		this.probe = undefined;
+		this.#probe = undefined;
 		context.timers.clear(Timer.ack);
 		// The next probe starts one period after this one, however long its timeout was.
 		context.timers.set(Timer.probe, Math.max(context.now, probe.startedAt + context.config.protocolPeriodMs));
@@ -296,7 +296,7 @@ export class Prober {
 			context.verified.answered(probe.slot);
 			this.#restarts.requestId(probe.slot);
 			context.table.seenAt[probe.slot] = context.now;
-			if (probe.streamResult === 'refused') this.reachability.contradicted(probe.slot);
+			if (probe.streamResult === 'refused') this.#reachability.contradicted(probe.slot);
 		}
 		context.adjustHealth(-1);
 	}
@@ -340,8 +340,8 @@ export class Prober {
 	 */
 	#exchangeOverStream(target: Address): void {
 		const { now, config } = this.#context;
-		if (now - this.streamExchangeAt < STREAM_EXCHANGE_PERIODS * config.protocolPeriodMs) return;
-		this.streamExchangeAt = now;
+		if (now - this.#streamExchangeAt < STREAM_EXCHANGE_PERIODS * config.protocolPeriodMs) return;
+		this.#streamExchangeAt = now;
 		this.#streams.pushPull(target, false);
 	}
 

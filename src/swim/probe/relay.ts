@@ -35,19 +35,19 @@ const LAST_ACK_MS = 10;
 export class Relays {
 	readonly #context: Context;
 	/** By the sequence number of our ping. */
-	private readonly pending = new Map<number, Relay>();
-	private readonly rateLimiter: RateLimiter;
-	private readonly dials: HelperDials;
+	readonly #pending = new Map<number, Relay>();
+	readonly #rateLimiter: RateLimiter;
+	readonly #dials: HelperDials;
 
 	constructor(context: Context, streams: Streams) {
 		this.#context = context;
-		this.dials = new HelperDials(context, streams);
-		this.rateLimiter = new RateLimiter(context.config.limits.relaysPerSecond);
+		this.#dials = new HelperDials(context, streams);
+		this.#rateLimiter = new RateLimiter(context.config.limits.relaysPerSecond);
 	}
 
 	/** Number of requests that wait for an ack. */
 	get size(): number {
-		return this.pending.size;
+		return this.#pending.size;
 	}
 
 	/**
@@ -83,7 +83,7 @@ export class Relays {
 			answerBy: now + NACK_AFTER * config.ackTimeoutMs,
 			dial: undefined,
 		};
-		this.pending.set(seqNo, relay);
+		this.#pending.set(seqNo, relay);
 		if (message.dial) relay.dial = this.#dial(slot, relay);
 		context.timers.setEarlier(Timer.relay, relay.answerBy);
 		const identity = table.identity(slot);
@@ -96,7 +96,7 @@ export class Relays {
 
 	/** Returns whether the ack belongs to a request; if so, it is forwarded without its payload. */
 	ack(message: Ack): boolean {
-		const relay = this.pending.get(message.seqNo);
+		const relay = this.#pending.get(message.seqNo);
 		if (!relay) return false;
 		this.#end(message.seqNo, relay);
 		const packet = this.#context.codec.packet();
@@ -108,7 +108,7 @@ export class Relays {
 	/** Called by the relay timer: sends nacks for requests without an ack. */
 	expire(): void {
 		const context = this.#context;
-		for (const [seqNo, relay] of this.pending) {
+		for (const [seqNo, relay] of this.#pending) {
 			if (relay.answerBy > context.now) {
 				context.timers.setEarlier(Timer.relay, relay.answerBy);
 				continue;
@@ -123,7 +123,7 @@ export class Relays {
 
 	/** Drops all requests after a stall: the probes that they belong to have ended (rule X9). */
 	drop(): void {
-		for (const [seqNo, relay] of this.pending) this.#end(seqNo, relay);
+		for (const [seqNo, relay] of this.#pending) this.#end(seqNo, relay);
 		this.#context.timers.clear(Timer.relay);
 	}
 
@@ -135,23 +135,23 @@ export class Relays {
 			relay.answerBy = Math.min(relay.answerBy, this.#context.now + lastAckMs);
 			timers.setEarlier(Timer.relay, relay.answerBy);
 		};
-		return this.dials.start(slot, refused) ?? 'none';
+		return this.#dials.start(slot, refused) ?? 'none';
 	}
 
 	#end(seqNo: number, { dial }: Relay): void {
-		this.pending.delete(seqNo);
-		if (dial && dial !== 'none') this.dials.end(dial);
+		this.#pending.delete(seqNo);
+		if (dial && dial !== 'none') this.#dials.end(dial);
 	}
 
 	/** Finds a pending request by its sequence number and source address. */
 	#find(requesterSeqNo: number, from: Address): Relay | undefined {
-		for (const relay of this.pending.values())
+		for (const relay of this.#pending.values())
 			if (relay.requesterSeqNo === requesterSeqNo && sameAddress(relay.from, from)) return relay;
 		return undefined;
 	}
 
 	#mayRelay(): boolean {
-		return this.rateLimiter.allows(this.#context.now) && this.pending.size < this.#context.config.limits.relays;
+		return this.#rateLimiter.allows(this.#context.now) && this.#pending.size < this.#context.config.limits.relays;
 	}
 }
 

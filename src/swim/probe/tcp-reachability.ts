@@ -19,7 +19,7 @@ export class TcpReachability {
 	readonly #stalls: Stalls;
 	readonly #isOn: boolean;
 	/** The last view version for which this node dialed all members assigned to it. */
-	private doneAt = -1;
+	#doneAt = -1;
 
 	constructor(context: Context, streams: Streams, stalls: Stalls) {
 		const { config } = context;
@@ -35,8 +35,8 @@ export class TcpReachability {
 	 */
 	checkNewMembers(): void {
 		const { table, sums, self } = this.#context;
-		if (!this.#isOn || this.doneAt === sums.version || this.#stalls.timersLateMs > BUSY_MS) return;
-		this.doneAt = sums.version;
+		if (!this.#isOn || this.#doneAt === sums.version || this.#stalls.timersLateMs > BUSY_MS) return;
+		this.#doneAt = sums.version;
 		for (const slot of this.#closest(self, -1))
 			if (table.isAlive(slot) && (table.contact[slot]! & Contact.dialed) === 0) this.#dial(slot);
 	}
@@ -48,7 +48,7 @@ export class TcpReachability {
 		if ((before & Contact.acked) !== 0) return;
 		const isUnanswered = before === Contact.dialed;
 		contact[slot] = isUnanswered ? Contact.acked : before | Contact.acked;
-		if (isUnanswered) this.doneAt = -1;
+		if (isUnanswered) this.#doneAt = -1;
 	}
 
 	/** The member has answered a stream ping. It may have been replaced by another process since. */

@@ -20,26 +20,26 @@ interface Entry {
  * the book is full, never by age, and configured ones last.
  */
 export class AddressBook {
-	private readonly entries = new Map<string, Entry>();
+	readonly #entries = new Map<string, Entry>();
 	readonly #most: number;
-	private cursor = 0;
+	#cursor = 0;
 
 	constructor(most: number) {
 		this.#most = most;
 	}
 
 	get size(): number {
-		return this.entries.size;
+		return this.#entries.size;
 	}
 
 	get addresses(): Address[] {
-		return [...this.entries.values()].map((entry) => entry.address);
+		return [...this.#entries.values()].map((entry) => entry.address);
 	}
 
 	/** Adds an address from configuration or discovery. Returns whether there is now more to contact. */
 	addConfigured(address: Address): boolean {
 		const key = formatAddress(address);
-		const known = this.entries.get(key);
+		const known = this.#entries.get(key);
 		if (!known) {
 			this.#insert(key, { address, configured: true });
 			return true;
@@ -53,19 +53,19 @@ export class AddressBook {
 	/** Adds an address that a member had before this node was started. */
 	addRemembered(address: Address, name: Uint8Array): void {
 		const key = formatAddress(address);
-		if (!this.entries.has(key)) this.#insert(key, { address, configured: false, name });
+		if (!this.#entries.has(key)) this.#insert(key, { address, configured: false, name });
 	}
 
 	/** The name of the only node that is accepted at the address; empty = any. */
 	nameAt(address: Address): Uint8Array {
-		return this.entries.get(formatAddress(address))?.name ?? EMPTY;
+		return this.#entries.get(formatAddress(address))?.name ?? EMPTY;
 	}
 
 	/**
 	 * Adds an address at which a node has answered. `text` is the formatted address, for callers that have it already.
 	 */
 	addVerified(address: Address, text: string = formatAddress(address)): void {
-		const known = this.entries.get(text);
+		const known = this.#entries.get(text);
 		if (known) known.name = undefined;
 		else this.#insert(text, { address, configured: false });
 	}
@@ -73,21 +73,21 @@ export class AddressBook {
 	/** Removes the address of a member that has moved or left. Configured addresses stay. */
 	forget(address: Address): void {
 		const key = formatAddress(address);
-		if (this.entries.get(key)?.configured === false) this.entries.delete(key);
+		if (this.#entries.get(key)?.configured === false) this.#entries.delete(key);
 	}
 
 	/** Removes an address that turned out to be this node's own. */
 	remove(address: Address): void {
-		this.entries.delete(formatAddress(address));
+		this.#entries.delete(formatAddress(address));
 	}
 
 	/** The next address for which `wanted` is true, round-robin; undefined when there is none. */
 	next(wanted: (address: Address) => boolean): Address | undefined {
-		const entries = [...this.entries.values()];
+		const entries = [...this.#entries.values()];
 		for (let i = 0; i < entries.length; i++) {
-			const entry = entries[(this.cursor + i) % entries.length]!;
+			const entry = entries[(this.#cursor + i) % entries.length]!;
 			if (wanted(entry.address)) {
-				this.cursor = (this.cursor + i + 1) % entries.length;
+				this.#cursor = (this.#cursor + i + 1) % entries.length;
 				return entry.address;
 			}
 		}
@@ -102,20 +102,20 @@ export class AddressBook {
 	}
 
 	#insert(key: string, entry: Entry): void {
-		if (this.entries.size >= this.#most) this.#evict();
-		this.entries.set(key, entry);
+		if (this.#entries.size >= this.#most) this.#evict();
+		this.#entries.set(key, entry);
 	}
 
 	// Evicts the oldest entry that was not configured, or the oldest of all.
 	#evict(): void {
 		let victim: string | undefined;
-		for (const [key, entry] of this.entries) {
+		for (const [key, entry] of this.#entries) {
 			victim ??= key;
 			if (!entry.configured) {
 				victim = key;
 				break;
 			}
 		}
-		if (victim !== undefined) this.entries.delete(victim);
+		if (victim !== undefined) this.#entries.delete(victim);
 	}
 }

@@ -17,7 +17,7 @@ interface Network {
 export class Admission {
 	readonly #networks: readonly Network[];
 	readonly #names: readonly string[];
-	private readonly verdicts = new Map<string, boolean>();
+	readonly #verdicts = new Map<string, boolean>();
 
 	/**
 	 * An empty list allows everyone. Networks are written as `10.0.0.0/8`, `fd00::/8` or a single address; names may
@@ -32,12 +32,12 @@ export class Admission {
 	/** Whether to accept packets and streams from this host, and members at it. `host` is an IP literal. */
 	allowsHost(host: string): boolean {
 		if (this.#networks.length === 0) return true;
-		const remembered = this.verdicts.get(host);
+		const remembered = this.#verdicts.get(host);
 		if (remembered !== undefined) return remembered;
 		const bytes = ipBytes(host);
 		const verdict = bytes !== undefined && this.allowsAddress(bytes);
-		if (this.verdicts.size >= REMEMBERED_HOSTS) this.verdicts.clear();
-		this.verdicts.set(host, verdict);
+		if (this.#verdicts.size >= REMEMBERED_HOSTS) this.#verdicts.clear();
+		this.#verdicts.set(host, verdict);
 		return verdict;
 	}
 

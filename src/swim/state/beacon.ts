@@ -29,7 +29,7 @@ export class Beacon {
 	readonly #codec: BeaconOptions['codec'];
 	readonly #clock: BeaconOptions['clock'];
 	readonly #outbox: BeaconOptions['outbox'];
-	private held: Held | undefined;
+	#held: Held | undefined;
 
 	constructor({ codec, clock, outbox }: BeaconOptions) {
 		this.#codec = codec;
@@ -38,22 +38,22 @@ export class Beacon {
 	}
 
 	isNew(number: number): boolean {
-		return this.held === undefined || number > this.held.number;
+		return this.#held === undefined || number > this.#held.number;
 	}
 
 	hold(number: number, ageMs: number): void {
-		this.held = { number, ageMs, at: this.#clock.now, transmits: 0 };
+		this.#held = { number, ageMs, at: this.#clock.now, transmits: 0 };
 	}
 
 	/** How often it has been sent; Infinity when there is nothing to send. */
 	get transmits(): number {
-		const held = this.held;
+		const held = this.#held;
 		return held && this.#isSpreading(held) ? held.transmits : Number.POSITIVE_INFINITY;
 	}
 
 	/** Adds it to a packet for a member with our extensions, if it fits and has not reached the retransmit limit. */
 	piggyback(packet: PacketWriter): void {
-		const held = this.held;
+		const held = this.#held;
 		if (!held || !this.#isSpreading(held)) return;
 		const encoded = this.#codec.beacon(held.number, held.ageMs + this.#clock.now - held.at);
 		if (encoded.length > packet.room) return;

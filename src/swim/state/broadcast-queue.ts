@@ -39,8 +39,8 @@ export function disseminationMs(config: Config, liveMembers: number): number {
  * keys. Tier t holds the messages that have been sent t times, oldest first.
  */
 class Tiers<Key> {
-	private readonly tiers: Map<Key, Broadcast>[] = [];
-	private readonly tierOf = new Map<Key, number>();
+	readonly #tiers: Map<Key, Broadcast>[] = [];
+	readonly #tierOf = new Map<Key, number>();
 	readonly #onSent: ((transmits: number) => void) | undefined;
 	size = 0;
 
@@ -50,7 +50,7 @@ class Tiers<Key> {
 	}
 
 	has(key: Key): boolean {
-		return this.tierOf.has(key);
+		return this.#tierOf.has(key);
 	}
 
 	put(key: Key, bytes: Uint8Array, queuedAt: Instant): void {
@@ -61,21 +61,21 @@ class Tiers<Key> {
 	/** When the oldest message was queued; Infinity when the queue is empty. */
 	get oldestAt(): Instant {
 		let oldest = Number.POSITIVE_INFINITY;
-		for (const tier of this.tiers) for (const { queuedAt } of tier.values()) oldest = Math.min(oldest, queuedAt);
+		for (const tier of this.#tiers) for (const { queuedAt } of tier.values()) oldest = Math.min(oldest, queuedAt);
 		return oldest;
 	}
 
 	/** The lowest number of transmissions of any message; Infinity when the queue is empty. */
 	get leastSent(): number {
-		const tier = this.tiers.findIndex(({ size }) => size > 0);
+		const tier = this.#tiers.findIndex(({ size }) => size > 0);
 		return tier < 0 ? Number.POSITIVE_INFINITY : tier;
 	}
 
 	delete(key: Key): void {
-		const tier = this.tierOf.get(key);
+		const tier = this.#tierOf.get(key);
 		if (tier === undefined) return;
-		this.tiers[tier]!.delete(key);
-		this.tierOf.delete(key);
+		this.#tiers[tier]!.delete(key);
+		this.#tierOf.delete(key);
 		this.size--;
 	}
 
@@ -83,7 +83,7 @@ class Tiers<Key> {
 	drain(packet: PacketWriter, most: number, limit: number): number {
 		let taken = 0;
 		const sent: [Key, Broadcast][] = [];
-		for (const tier of this.tiers) {
+		for (const tier of this.#tiers) {
 			for (const [key, broadcast] of tier) {
 				if (taken === most) break;
 				if (broadcast.bytes.length > packet.room) continue;
@@ -102,56 +102,56 @@ class Tiers<Key> {
 	}
 
 	#place(key: Key, broadcast: Broadcast): void {
-		while (this.tiers.length <= broadcast.transmits) this.tiers.push(new Map());
-		this.tiers[broadcast.transmits]!.set(key, broadcast);
-		this.tierOf.set(key, broadcast.transmits);
+		while (this.#tiers.length <= broadcast.transmits) this.#tiers.push(new Map());
+		this.#tiers[broadcast.transmits]!.set(key, broadcast);
+		this.#tierOf.set(key, broadcast.transmits);
 		this.size++;
 	}
 }
 
 export class BroadcastQueue {
-	private readonly updateTiers: Tiers<Slot>;
-	private readonly userTiers = new Tiers<string>();
+	readonly #updateTiers: Tiers<Slot>;
+	readonly #userTiers = new Tiers<string>();
 	readonly #userLimit: number;
 	readonly #largest: number;
 	readonly #clock: { readonly now: Instant };
-	private userCount = 0;
+	#userCount = 0;
 
 	constructor({ userLimit, largestBytes = Number.POSITIVE_INFINITY, clock, counters }: BroadcastQueueOptions) {
 		this.#userLimit = userLimit;
 		this.#largest = largestBytes;
 		this.#clock = clock;
-		this.updateTiers = new Tiers((transmits) => {
+		this.#updateTiers = new Tiers((transmits) => {
 			if (transmits === 0) counters.updatesSent++;
 			else counters.updatesResent++;
 		});
 	}
 
 	get size(): number {
-		return this.updateTiers.size + this.userTiers.size;
+		return this.#updateTiers.size + this.#userTiers.size;
 	}
 
 	/** Number of queued member updates. */
 	get updates(): number {
-		return this.updateTiers.size;
+		return this.#updateTiers.size;
 	}
 
 	/** How long the oldest member update has been queued, in milliseconds; 0 when there is none. */
 	get oldestUpdateMs(): number {
-		return this.updateTiers.size === 0 ? 0 : this.#clock.now - this.updateTiers.oldestAt;
+		return this.#updateTiers.size === 0 ? 0 : this.#clock.now - this.#updateTiers.oldestAt;
 	}
 
 	/** The lowest number of transmissions of any member update; Infinity when there is none. */
 	get leastSent(): number {
-		return this.updateTiers.leastSent;
+		return this.#updateTiers.leastSent;
 	}
 
 	get userMessages(): number {
-		return this.userTiers.size;
+		return this.#userTiers.size;
 	}
 
 	hasUpdate(member: Slot): boolean {
-		return this.updateTiers.has(member);
+		return this.#updateTiers.has(member);
 	}
 
 	/**
@@ -160,16 +160,16 @@ export class BroadcastQueue {
 	 */
 	update(member: Slot, encoded: Uint8Array): boolean {
 		if (encoded.length > this.#largest) {
-			this.updateTiers.delete(member);
+			this.#updateTiers.delete(member);
 			return false;
 		}
-		this.updateTiers.put(member, encoded, this.#clock.now);
+		this.#updateTiers.put(member, encoded, this.#clock.now);
 		return true;
 	}
 
 	/** Drops the queued update about a member. */
 	forget(member: Slot): void {
-		this.updateTiers.delete(member);
+		this.#updateTiers.delete(member);
 	}
 
 	/**
@@ -178,15 +178,15 @@ export class BroadcastQueue {
 	 */
 	user(encoded: Uint8Array, key?: string): boolean {
 		if (encoded.length > this.#largest) return false;
-		const name = key ?? `\u0000${this.userCount++}`;
-		if (!this.userTiers.has(name) && this.userTiers.size >= this.#userLimit) return false;
-		this.userTiers.put(name, encoded, this.#clock.now);
+		const name = key ?? `\u0000${this.#userCount++}`;
+		if (!this.#userTiers.has(name) && this.#userTiers.size >= this.#userLimit) return false;
+		this.#userTiers.put(name, encoded, this.#clock.now);
 		return true;
 	}
 
 	/** Adds at most `mostUpdates` member updates, then application messages while they fit. */
 	drain(packet: PacketWriter, mostUpdates: number, limit: number): void {
-		if (this.updateTiers.size > 0) this.updateTiers.drain(packet, mostUpdates, limit);
-		if (this.userTiers.size > 0) this.userTiers.drain(packet, Number.POSITIVE_INFINITY, limit);
+		if (this.#updateTiers.size > 0) this.#updateTiers.drain(packet, mostUpdates, limit);
+		if (this.#userTiers.size > 0) this.#userTiers.drain(packet, Number.POSITIVE_INFINITY, limit);
 	}
 }

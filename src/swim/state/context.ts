@@ -81,8 +81,8 @@ export class Context {
 	/** Whether a push/pull has shown a member that knows this node and the same number of live members. */
 	hasAgreedOverStream = false;
 	readonly #outside: Pick<ContextOptions, 'codec' | 'identities' | 'observer'>;
-	private seqNo: number;
-	private readonly rejectionEvents = new RateLimiter(REJECTION_EVENTS_PER_SECOND);
+	#seqNo: number;
+	readonly #rejectionEvents = new RateLimiter(REJECTION_EVENTS_PER_SECOND);
 
 	constructor(options: ContextOptions) {
 		this.config = options.config;
@@ -99,7 +99,7 @@ export class Context {
 		this.sourceLimiter = new SourceLimiter(this.table, () => this.sums.version, sources, nonsensePerSecond);
 		this.awareness = new Awareness(options.config.awarenessMax);
 		// Sequence numbers start at a random value, so that acks to a previous run of this node match nothing.
-		this.seqNo = options.random.uint32();
+		this.#seqNo = options.random.uint32();
 	}
 
 	get codec(): Codec {
@@ -138,8 +138,8 @@ export class Context {
 
 	/** A new sequence number. All pings share one counter, so an ack belongs to at most one of them. */
 	nextSeqNo(): number {
-		this.seqNo = (this.seqNo + 1) >>> 0;
-		return this.seqNo;
+		this.#seqNo = (this.#seqNo + 1) >>> 0;
+		return this.#seqNo;
 	}
 
 	/** The digest to send in acks, not a copy; none without extensions or while another process uses our name. */
@@ -176,7 +176,7 @@ export class Context {
 	reject(code: RejectCode, detail: string, from: Address | undefined): void {
 		this.counters.rejected[code] = (this.counters.rejected[code] ?? 0) + 1;
 		if (from) this.sourceLimiter.count(from, UNDECODABLE.has(code), this.now);
-		if (this.rejectionEvents.allows(this.now)) this.outbox.emit({ type: 'rejected', code, detail, from });
+		if (this.#rejectionEvents.allows(this.now)) this.outbox.emit({ type: 'rejected', code, detail, from });
 	}
 
 	/** Counts rejected input without an event: it occurs in any healthy cluster. */

@@ -47,15 +47,15 @@ export class MemberTable {
 	streamOnly: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
 	/** The {@link Contact} flags of the member's current process (X18: refused streams). */
 	contact: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
-	private states: Uint8Array = new Uint8Array(INITIAL_CAPACITY).fill(FREE);
-	private index: Int32Array = new Int32Array(INITIAL_CAPACITY * 2).fill(NO_SLOT);
-	private free: Slot[] = [];
-	private order: Uint32Array | undefined;
-	private readonly counts: [alive: number, suspect: number, dead: number, left: number] = [0, 0, 0, 0];
+	#states: Uint8Array = new Uint8Array(INITIAL_CAPACITY).fill(FREE);
+	#index: Int32Array = new Int32Array(INITIAL_CAPACITY * 2).fill(NO_SLOT);
+	#free: Slot[] = [];
+	#order: Uint32Array | undefined;
+	readonly #counts: [alive: number, suspect: number, dead: number, left: number] = [0, 0, 0, 0];
 
 	/** Number of members in all states, including this node. */
 	get size(): number {
-		return this.identities.length - this.free.length;
+		return this.identities.length - this.#free.length;
 	}
 
 	/** Slots are below this number; not all of them are in use. */
@@ -64,30 +64,30 @@ export class MemberTable {
 	}
 
 	count(state: State): number {
-		return this.counts[state];
+		return this.#counts[state];
 	}
 
 	/** Number of alive and suspect members: n in all formulas. */
 	get live(): number {
-		return this.counts[State.alive] + this.counts[State.suspect];
+		return this.#counts[State.alive] + this.#counts[State.suspect];
 	}
 
 	isKnown(slot: Slot): boolean {
-		return this.states[slot] !== FREE;
+		return this.#states[slot] !== FREE;
 	}
 
 	/** The state of a known member. */
 	state(slot: Slot): State {
-		return this.states[slot] as State;
+		return this.#states[slot] as State;
 	}
 
 	isAlive(slot: Slot): boolean {
-		return this.states[slot] === State.alive;
+		return this.#states[slot] === State.alive;
 	}
 
 	/** Alive or suspect. */
 	isLive(slot: Slot): boolean {
-		return (this.states[slot] as number) <= State.suspect;
+		return (this.#states[slot] as number) <= State.suspect;
 	}
 
 	identity(slot: Slot): Identity {
@@ -95,36 +95,36 @@ export class MemberTable {
 	}
 
 	find(name: ByteRange): Slot {
-		const mask = this.index.length - 1;
+		const mask = this.#index.length - 1;
 		for (let at = xxHash32(name.bytes, 0, name.start, name.end) & mask; ; at = (at + 1) & mask) {
-			const slot = this.index[at]!;
+			const slot = this.#index[at]!;
 			if (slot === NO_SLOT || name.equals(this.identities[slot]!.nameBytes)) return slot;
 		}
 	}
 
 	findName(name: Uint8Array): Slot {
-		const mask = this.index.length - 1;
+		const mask = this.#index.length - 1;
 		for (let at = xxHash32(name) & mask; ; at = (at + 1) & mask) {
-			const slot = this.index[at]!;
+			const slot = this.#index[at]!;
 			if (slot === NO_SLOT || sameBytes(name, this.identities[slot]!.nameBytes)) return slot;
 		}
 	}
 
 	/** Adds a member. Its name must be new. */
 	insert(identity: Identity, incarnation: number, state: State, now: Instant): Slot {
-		const slot = this.free.pop() ?? this.identities.length;
+		const slot = this.#free.pop() ?? this.identities.length;
 		if (slot === this.incarnation.length) this.#widen(Math.ceil(slot * 1.25));
 		this.identities[slot] = identity;
 		this.incarnation[slot] = incarnation;
 		this.payloadIncarnation[slot] = incarnation;
-		this.states[slot] = state;
+		this.#states[slot] = state;
 		this.changedAt[slot] = now;
 		this.seenAt[slot] = 0;
 		this.rttMs[slot] = 0;
 		this.streamOnly[slot] = 0;
 		this.contact[slot] = Contact.none;
-		this.counts[state]++;
-		this.order = undefined;
+		this.#counts[state]++;
+		this.#order = undefined;
 		this.#addToIndex(slot);
 		return slot;
 	}
@@ -148,26 +148,26 @@ export class MemberTable {
 		copy(this.incarnation, other.incarnation);
 		copy(this.payloadIncarnation, other.payloadIncarnation);
 		this.changedAt.fill(now, 1, this.slots);
-		this.states.fill(State.alive, 1, this.slots);
-		this.counts[State.alive] += this.slots - 1;
-		this.order = undefined;
-		this.index = other.index.map((slot) => (slot === own ? 0 : slot === NO_SLOT || slot > own ? slot : slot + 1));
+		this.#states.fill(State.alive, 1, this.slots);
+		this.#counts[State.alive] += this.slots - 1;
+		this.#order = undefined;
+		this.#index = other.#index.map((slot) => (slot === own ? 0 : slot === NO_SLOT || slot > own ? slot : slot + 1));
 		if (found === NO_SLOT) this.#addToIndex(0);
 	}
 
 	remove(slot: Slot): void {
-		this.counts[this.state(slot)]--;
+		this.#counts[this.state(slot)]--;
 		this.#removeFromIndex(slot);
 		this.identities[slot] = undefined;
-		this.states[slot] = FREE;
-		this.free.push(slot);
-		this.order = undefined;
+		this.#states[slot] = FREE;
+		this.#free.push(slot);
+		this.#order = undefined;
 	}
 
 	setState(slot: Slot, state: State, now: Instant): void {
-		this.counts[this.state(slot)]--;
-		this.counts[state]++;
-		this.states[slot] = state;
+		this.#counts[this.state(slot)]--;
+		this.#counts[state]++;
+		this.#states[slot] = state;
 		this.changedAt[slot] = now;
 	}
 
@@ -176,15 +176,15 @@ export class MemberTable {
 	 * added or removed.
 	 */
 	inHashOrder(): Uint32Array {
-		if (!this.order) {
+		if (!this.#order) {
 			// Hash and slot are combined into one number each, which sorts without a comparison function.
 			const pairs = new Float64Array(this.size);
 			for (let slot = 0, at = 0; slot < this.slots; slot++) {
 				if (this.isKnown(slot)) pairs[at++] = this.identity(slot).nameHash * SLOTS_MAX + slot;
 			}
-			this.order = Uint32Array.from(pairs.sort(), (pair) => pair - Math.floor(pair / SLOTS_MAX) * SLOTS_MAX);
+			this.#order = Uint32Array.from(pairs.sort(), (pair) => pair - Math.floor(pair / SLOTS_MAX) * SLOTS_MAX);
 		}
-		return this.order;
+		return this.#order;
 	}
 
 	snapshot(slot: Slot): Member {
@@ -214,39 +214,39 @@ export class MemberTable {
 		this.rttMs = widen(this.rttMs, new Float32Array(capacity));
 		this.streamOnly = widen(this.streamOnly, new Uint8Array(capacity));
 		this.contact = widen(this.contact, new Uint8Array(capacity));
-		this.states = widen(this.states, new Uint8Array(capacity).fill(FREE));
+		this.#states = widen(this.#states, new Uint8Array(capacity).fill(FREE));
 	}
 
 	/** Doubles the index and inserts all members again, except the newest slot, which the caller inserts. */
 	#growIndex(newest: Slot): void {
-		this.index = new Int32Array(this.index.length * 2).fill(NO_SLOT);
+		this.#index = new Int32Array(this.#index.length * 2).fill(NO_SLOT);
 		for (let slot = 0; slot < this.slots; slot++) if (slot !== newest && this.isKnown(slot)) this.#place(slot);
 	}
 
 	#addToIndex(slot: Slot): void {
-		if (this.size > this.index.length * INDEX_LOAD_MAX) this.#growIndex(slot);
+		if (this.size > this.#index.length * INDEX_LOAD_MAX) this.#growIndex(slot);
 		this.#place(slot);
 	}
 
 	#place(slot: Slot): void {
-		const mask = this.index.length - 1;
+		const mask = this.#index.length - 1;
 		let at = this.identity(slot).nameHash & mask;
-		while (this.index[at] !== NO_SLOT) at = (at + 1) & mask;
-		this.index[at] = slot;
+		while (this.#index[at] !== NO_SLOT) at = (at + 1) & mask;
+		this.#index[at] = slot;
 	}
 
 	// Deletion with linear probing: later entries of the same run move up, so no marker for deleted entries is needed.
 	#removeFromIndex(slot: Slot): void {
-		const mask = this.index.length - 1;
+		const mask = this.#index.length - 1;
 		let hole = this.identity(slot).nameHash & mask;
-		while (this.index[hole] !== slot) hole = (hole + 1) & mask;
-		for (let at = (hole + 1) & mask; this.index[at] !== NO_SLOT; at = (at + 1) & mask) {
-			const home = this.identity(this.index[at]!).nameHash & mask;
+		while (this.#index[hole] !== slot) hole = (hole + 1) & mask;
+		for (let at = (hole + 1) & mask; this.#index[at] !== NO_SLOT; at = (at + 1) & mask) {
+			const home = this.identity(this.#index[at]!).nameHash & mask;
 			if (((at - home) & mask) >= ((at - hole) & mask)) {
-				this.index[hole] = this.index[at]!;
+				this.#index[hole] = this.#index[at]!;
 				hole = at;
 			}
 		}
-		this.index[hole] = NO_SLOT;
+		this.#index[hole] = NO_SLOT;
 	}
 }

@@ -33,7 +33,7 @@ export class Outbox {
 	readonly #context: OutboxContext;
 	#outputs: Output[] = NO_OUTPUTS;
 	#messages: MessageOutput[] = NO_MESSAGES;
-	private eventSeq = 0;
+	#eventSeq = 0;
 
 	constructor(context: OutboxContext) {
 		const { codec, config, counters } = context;
@@ -123,8 +123,8 @@ export class Outbox {
 	}
 
 	emit(body: EventBody): void {
-		this.eventSeq++;
-		const event = Object.assign(body, { seq: this.eventSeq, at: this.#context.now }) as MeshEvent;
+		this.#eventSeq++;
+		const event = Object.assign(body, { seq: this.#eventSeq, at: this.#context.now }) as MeshEvent;
 		this.push({ type: 'event', event });
 	}
 

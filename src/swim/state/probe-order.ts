@@ -9,11 +9,11 @@ import type { Slot } from './member-table.ts';
  */
 export class ProbeOrder {
 	readonly #random: Random;
-	private order: Uint32Array = new Uint32Array(16);
-	private length = 0;
-	private at = 0;
+	#order: Uint32Array = new Uint32Array(16);
+	#length = 0;
+	#at = 0;
 	/** Number of slots when the round began. */
-	private begunWith = 0;
+	#begunWith = 0;
 
 	constructor(random: Random) {
 		this.#random = random;
@@ -25,12 +25,12 @@ export class ProbeOrder {
 	 * for a whole round.
 	 */
 	insert(slot: Slot): void {
-		if (this.length === this.order.length) this.#grow();
-		const place = this.at + randomBelow(this.#random, this.length - this.at + 1);
-		this.order.copyWithin(place + 1, place, this.length);
-		this.order[place] = slot;
-		this.length++;
-		if (this.length >= this.begunWith * 2) this.#begin();
+		if (this.#length === this.#order.length) this.#grow();
+		const place = this.#at + randomBelow(this.#random, this.#length - this.#at + 1);
+		this.#order.copyWithin(place + 1, place, this.#length);
+		this.#order[place] = slot;
+		this.#length++;
+		if (this.#length >= this.#begunWith * 2) this.#begin();
 	}
 
 	/**
@@ -39,8 +39,8 @@ export class ProbeOrder {
 	 */
 	next(known: (slot: Slot) => boolean, wanted: (slot: Slot) => boolean): Slot | undefined {
 		for (let round = 0; round < 2; round++) {
-			while (this.at < this.length) {
-				const slot = this.order[this.at++]!;
+			while (this.#at < this.#length) {
+				const slot = this.#order[this.#at++]!;
 				if (known(slot) && wanted(slot)) return slot;
 			}
 			this.#dropForgotten(known);
@@ -50,25 +50,25 @@ export class ProbeOrder {
 	}
 
 	#begin(): void {
-		shuffle(this.#random, this.order, this.length);
-		this.at = 0;
-		this.begunWith = this.length;
+		shuffle(this.#random, this.#order, this.#length);
+		this.#at = 0;
+		this.#begunWith = this.#length;
 	}
 
 	/** Drops unused slots, and duplicates of slots that were reused. */
 	#dropForgotten(known: (slot: Slot) => boolean): void {
-		const kept = this.order.subarray(0, this.length).sort();
+		const kept = this.#order.subarray(0, this.#length).sort();
 		let length = 0;
 		for (let i = 0; i < kept.length; i++) {
 			const slot = kept[i]!;
-			if (known(slot) && slot !== kept[i - 1]) this.order[length++] = slot;
+			if (known(slot) && slot !== kept[i - 1]) this.#order[length++] = slot;
 		}
-		this.length = length;
+		this.#length = length;
 	}
 
 	#grow(): void {
-		const wider = new Uint32Array(Math.ceil(this.order.length * 1.25));
-		wider.set(this.order);
-		this.order = wider;
+		const wider = new Uint32Array(Math.ceil(this.#order.length * 1.25));
+		wider.set(this.#order);
+		this.#order = wider;
 	}
 }

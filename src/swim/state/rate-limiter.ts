@@ -4,8 +4,8 @@ import type { Instant } from '../member.ts';
 
 export class RateLimiter {
 	readonly #perSecond: number;
-	private second: Instant = Number.NEGATIVE_INFINITY;
-	private thisSecond = 0;
+	#second: Instant = Number.NEGATIVE_INFINITY;
+	#thisSecond = 0;
 
 	constructor(perSecond: number) {
 		this.#perSecond = perSecond;
@@ -13,11 +13,11 @@ export class RateLimiter {
 
 	/** Counts one event. Returns false when the limit of this second is exceeded. */
 	allows(now: Instant): boolean {
-		if (now - this.second >= 1_000) {
-			this.second = now;
-			this.thisSecond = 0;
+		if (now - this.#second >= 1_000) {
+			this.#second = now;
+			this.#thisSecond = 0;
 		}
-		this.thisSecond++;
-		return this.thisSecond <= this.#perSecond;
+		this.#thisSecond++;
+		return this.#thisSecond <= this.#perSecond;
 	}
 }

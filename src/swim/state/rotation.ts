@@ -14,9 +14,9 @@ export class Rotation {
 	 * Milliseconds since 2020 minus the machine's clock. Known from the start incarnation, which is in seconds since
 	 * 2020.
 	 */
-	private wallOffsetMs = 0;
+	#wallOffsetMs = 0;
 	/** This node's rank, and the version of the view for which it was counted. */
-	private ranked = { version: -1, rank: 0 };
+	#ranked = { version: -1, rank: 0 };
 
 	constructor(context: Context) {
 		this.#context = context;
@@ -24,12 +24,12 @@ export class Rotation {
 
 	start(): void {
 		const { now, startIncarnation } = this.#context;
-		this.wallOffsetMs = startIncarnation * 1000 - now;
+		this.#wallOffsetMs = startIncarnation * 1000 - now;
 	}
 
 	/** Number of the current interval, the same on all nodes. */
 	current(intervalMs: number): number {
-		return Math.floor((this.#context.now + this.wallOffsetMs) / intervalMs);
+		return Math.floor((this.#context.now + this.#wallOffsetMs) / intervalMs);
 	}
 
 	isOurs(intervalMs: number): boolean {
@@ -41,19 +41,19 @@ export class Rotation {
 	 * early.
 	 */
 	nextAt(intervalMs: number): Instant {
-		return (this.current(intervalMs) + 1) * intervalMs - this.wallOffsetMs + Math.min(50, intervalMs / 4);
+		return (this.current(intervalMs) + 1) * intervalMs - this.#wallOffsetMs + Math.min(50, intervalMs / 4);
 	}
 
 	/** Number of live members whose names come before ours. Counted again only when the view has changed. */
 	#rank(): number {
 		const { table, self, nameBytes, sums } = this.#context;
-		if (this.ranked.version === sums.version) return this.ranked.rank;
+		if (this.#ranked.version === sums.version) return this.#ranked.rank;
 		let rank = 0;
 		for (let slot = 0; slot < table.slots; slot++) {
 			if (slot === self || !table.isKnown(slot) || !table.isLive(slot)) continue;
 			if (compareBytes(table.identity(slot).nameBytes, nameBytes) < 0) rank++;
 		}
-		this.ranked = { version: sums.version, rank };
+		this.#ranked = { version: sums.version, rank };
 		return rank;
 	}
 }

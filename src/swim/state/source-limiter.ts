@@ -34,9 +34,9 @@ export class SourceLimiter {
 	readonly #most: number;
 	readonly #undecodablePerSecond: number;
 	/** By host; the one whose last rejection is longest ago comes first. */
-	private readonly byHost = new Map<string, Source>();
+	readonly #byHost = new Map<string, Source>();
 	/** True until the first rejection: the fast path of most nodes. */
-	private isEmpty = true;
+	#isEmpty = true;
 
 	constructor(table: MemberTable, version: () => number, most: number, undecodablePerSecond: number) {
 		this.#table = table;
@@ -46,12 +46,12 @@ export class SourceLimiter {
 	}
 
 	get size(): number {
-		return this.byHost.size;
+		return this.#byHost.size;
 	}
 
 	/** The hosts with the most rejections, the worst first. */
 	worst(most: number): RejectedSource[] {
-		const all = [...this.byHost].map(([host, { rejected }]) => ({ host, refused: rejected }));
+		const all = [...this.#byHost].map(([host, { rejected }]) => ({ host, refused: rejected }));
 		return all.sort((a, b) => b.refused - a.refused).slice(0, most);
 	}
 
@@ -73,15 +73,15 @@ export class SourceLimiter {
 	 * because the source address may be forged.
 	 */
 	mutes({ host, port }: Address, now: Instant): boolean {
-		const source = this.isEmpty ? undefined : this.byHost.get(host);
+		const source = this.#isEmpty ? undefined : this.#byHost.get(host);
 		if (!source || source.mutedUntil <= now || this.#membersOf(host, source).has(port)) return false;
 		source.rejected++;
 		return true;
 	}
 
 	#touch(host: string): Source {
-		this.isEmpty = false;
-		const known = this.byHost.get(host);
+		this.#isEmpty = false;
+		const known = this.#byHost.get(host);
 		const never = Number.NEGATIVE_INFINITY;
 		const source = known ?? {
 			rejected: 0,
@@ -92,11 +92,11 @@ export class SourceLimiter {
 			membersAsOf: -1,
 		};
 		// Move the host to the end, so that the first entry is the one to evict.
-		if (known) this.byHost.delete(host);
-		this.byHost.set(host, source);
-		if (this.byHost.size > this.#most) {
-			for (const [oldest] of this.byHost) {
-				this.byHost.delete(oldest);
+		if (known) this.#byHost.delete(host);
+		this.#byHost.set(host, source);
+		if (this.#byHost.size > this.#most) {
+			for (const [oldest] of this.#byHost) {
+				this.#byHost.delete(oldest);
 				break;
 			}
 		}

@@ -10,9 +10,9 @@ const LONGEST_START_MS = 30_000;
 
 export class Stalls {
 	readonly #context: Context;
-	private startedAt: Instant = 0;
+	#startedAt: Instant = 0;
 	/** Stalls that begin before this time count as startup. */
-	private startedUpAt: Instant = 0;
+	#startedUpAt: Instant = 0;
 	/** How long the first timer had been due before this step. */
 	timersLateMs = 0;
 
@@ -22,9 +22,9 @@ export class Stalls {
 
 	start(): void {
 		const { now, extensionVersion } = this.#context;
-		this.startedAt = now;
+		this.#startedAt = now;
 		// The first release reported stalls from the start on.
-		this.startedUpAt = now + (extensionVersion > 1 ? SETTLED_MS : 0);
+		this.#startedUpAt = now + (extensionVersion > 1 ? SETTLED_MS : 0);
 	}
 
 	/**
@@ -36,8 +36,8 @@ export class Stalls {
 		const lateMs = now - Math.max(timers.deadline, lastStepAt);
 		this.timersLateMs = now - timers.deadline;
 		if (lateMs <= config.protocolPeriodMs) return 0;
-		if (now - lateMs < this.startedUpAt) {
-			this.startedUpAt = Math.min(now + SETTLED_MS, this.startedAt + LONGEST_START_MS);
+		if (now - lateMs < this.#startedUpAt) {
+			this.#startedUpAt = Math.min(now + SETTLED_MS, this.#startedAt + LONGEST_START_MS);
 		} else {
 			counters.stalls++;
 			outbox.emit({ type: 'stall', lateMs });

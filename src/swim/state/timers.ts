@@ -27,29 +27,29 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 export class Timers {
 	/** Deadlines, indexed by timer. */
-	private readonly deadlines: Instant[] = Object.values(Timer).map(() => NEVER);
+	readonly #deadlines: Instant[] = Object.values(Timer).map(() => NEVER);
 	/** The timer that expires next; of several, the one with the lowest number. */
-	private next: Timer = Timer.relay;
+	#next: Timer = Timer.relay;
 
 	/** The earliest deadline; Infinity when no timer is set. */
 	get deadline(): Instant {
-		return this.deadlines[this.next]!;
+		return this.#deadlines[this.#next]!;
 	}
 
 	at(timer: Timer): Instant {
-		return this.deadlines[timer]!;
+		return this.#deadlines[timer]!;
 	}
 
 	set(timer: Timer, at: Instant): void {
-		const all = this.deadlines;
+		const all = this.#deadlines;
 		all[timer] = at;
-		if (timer === this.next) this.next = earliest(all);
-		else if (at < this.deadline || (at === this.deadline && timer < this.next)) this.next = timer;
+		if (timer === this.#next) this.#next = earliest(all);
+		else if (at < this.deadline || (at === this.deadline && timer < this.#next)) this.#next = timer;
 	}
 
 	/** Sets the timer only if the new deadline is earlier. */
 	setEarlier(timer: Timer, at: Instant): void {
-		if (at < this.deadlines[timer]!) this.set(timer, at);
+		if (at < this.#deadlines[timer]!) this.set(timer, at);
 	}
 
 	clear(timer: Timer): void {
@@ -57,13 +57,13 @@ export class Timers {
 	}
 
 	clearAll(): void {
-		this.deadlines.fill(NEVER);
+		this.#deadlines.fill(NEVER);
 	}
 
 	/** Clears and returns the next timer that has expired; undefined when there is none. */
 	takeDue(now: Instant): Timer | undefined {
 		if (this.deadline > now) return undefined;
-		const due = this.next;
+		const due = this.#next;
 		this.clear(due);
 		return due;
 	}

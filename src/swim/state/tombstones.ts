@@ -16,7 +16,7 @@ const SECOND_SEED = 0x9e3779b9;
  * a tombstone's lifetime.
  */
 export class Tombstones {
-	private readonly byName = new Map<number, Tombstone>();
+	readonly #byName = new Map<number, Tombstone>();
 	readonly #most: number;
 	readonly #keepMs: number;
 
@@ -26,22 +26,22 @@ export class Tombstones {
 	}
 
 	get size(): number {
-		return this.byName.size;
+		return this.#byName.size;
 	}
 
 	/** Remembers that the member was dead or left at that incarnation, unless a newer tombstone exists. */
 	add(name: Uint8Array, incarnation: number, state: State, now: Instant): void {
 		const key = keyOf(name);
-		const known = this.byName.get(key);
+		const known = this.#byName.get(key);
 		if (known && !supersedes(incarnation, state, known.incarnation, known.state)) return;
-		this.byName.delete(key);
-		this.byName.set(key, { incarnation, state, until: now + this.#keepMs });
+		this.#byName.delete(key);
+		this.#byName.set(key, { incarnation, state, until: now + this.#keepMs });
 		this.#prune(now);
 	}
 
 	/** The incarnation of the tombstone, if it supersedes an alive message at `incarnation`. */
 	refusing(name: Uint8Array, incarnation: number, now: Instant): number | undefined {
-		const known = this.byName.size > 0 ? this.byName.get(keyOf(name)) : undefined;
+		const known = this.#byName.size > 0 ? this.#byName.get(keyOf(name)) : undefined;
 		if (!known || known.until <= now || supersedes(incarnation, State.alive, known.incarnation, known.state))
 			return undefined;
 		return known.incarnation;
@@ -49,13 +49,13 @@ export class Tombstones {
 
 	/** Removes the tombstone of a member that is alive again. */
 	remove(name: Uint8Array): void {
-		if (this.byName.size > 0) this.byName.delete(keyOf(name));
+		if (this.#byName.size > 0) this.#byName.delete(keyOf(name));
 	}
 
 	#prune(now: Instant): void {
-		for (const [key, tombstone] of this.byName) {
-			if (this.byName.size <= this.#most && tombstone.until > now) return;
-			this.byName.delete(key);
+		for (const [key, tombstone] of this.#byName) {
+			if (this.#byName.size <= this.#most && tombstone.until > now) return;
+			this.#byName.delete(key);
 		}
 	}
 }

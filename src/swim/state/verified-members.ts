@@ -19,10 +19,10 @@ const FLOODED_FACTOR = 4;
 export class VerifiedMembers {
 	readonly #table: MemberTable;
 	/** In the order of their first acks. */
-	private answerers: Slot[] = [];
-	private at = 0;
-	private turn = false;
-	private failures = 0;
+	#answerers: Slot[] = [];
+	#at = 0;
+	#turn = false;
+	#failures = 0;
 
 	constructor(table: MemberTable) {
 		this.#table = table;
@@ -33,7 +33,7 @@ export class VerifiedMembers {
 	 * members answer.
 	 */
 	get isFlooded(): boolean {
-		return this.failures >= FAILURES && this.answerers.length * FLOODED_FACTOR < this.#table.live;
+		return this.#failures >= FAILURES && this.#answerers.length * FLOODED_FACTOR < this.#table.live;
 	}
 
 	/**
@@ -47,31 +47,31 @@ export class VerifiedMembers {
 	/** A probe of the member succeeded. Must be called before `seenAt` is updated in the table. */
 	answered(slot: Slot): void {
 		if (this.#hasAnswered(slot)) return;
-		this.answerers.push(slot);
-		this.failures = Math.max(0, this.failures - 1);
+		this.#answerers.push(slot);
+		this.#failures = Math.max(0, this.#failures - 1);
 	}
 
 	/** A probe of the member failed. */
 	failed(slot: Slot): void {
-		if (!this.#hasAnswered(slot)) this.failures = Math.min(2 * FAILURES, this.failures + 1);
+		if (!this.#hasAnswered(slot)) this.#failures = Math.min(2 * FAILURES, this.#failures + 1);
 	}
 
 	/** The next verified member to probe; undefined when the normal probe order applies. */
 	nextToProbe(): Slot | undefined {
 		if (!this.isFlooded) return undefined;
-		this.turn = !this.turn;
-		return this.turn ? this.#nextAnswered() : undefined;
+		this.#turn = !this.#turn;
+		return this.#turn ? this.#nextAnswered() : undefined;
 	}
 
 	#nextAnswered(): Slot | undefined {
 		for (let round = 0; round < 2; round++) {
-			while (this.at < this.answerers.length) {
-				const slot = this.answerers[this.at++]!;
+			while (this.#at < this.#answerers.length) {
+				const slot = this.#answerers[this.#at++]!;
 				if (this.#hasAnswered(slot) && this.#table.isLive(slot)) return slot;
 			}
 			// Drops slots that now belong to other members, and duplicates.
-			this.answerers = [...new Set(this.answerers)].filter((slot) => this.#hasAnswered(slot));
-			this.at = 0;
+			this.#answerers = [...new Set(this.#answerers)].filter((slot) => this.#hasAnswered(slot));
+			this.#at = 0;
 		}
 		return undefined;
 	}
