@@ -81,7 +81,7 @@ describe('lines of events', () => {
 				claimed: { host: '10.0.0.3', port: 2 },
 				lost: true,
 			},
-			'14:02:32.004    m  conflict  two processes use this name: 10.0.0.2:1 and 10.0.0.3:2; this node gave way, and owns no keys until it has a name of its own',
+			'14:02:32.004    m  conflict  two processes use this name: 10.0.0.2:1 and 10.0.0.3:2; this node lost the name, and owns no keys until it has a unique name',
 		],
 		[{ type: 'leaving', seq: 3, at: 1 }, undefined],
 		[{ type: 'rejected', seq: 3, at: 1, code: 'bad-label', detail: '', from: undefined }, undefined],

@@ -1,4 +1,4 @@
-// The log of events: what was after a number, in words; what is no longer kept is said to be missing.
+// Tests the event log: paging, size limit and reporting of gaps.
 
 import { describe, expect, it } from 'vitest';
 import { testMember, testSource } from '../../test/support/status-source.ts';
@@ -21,7 +21,7 @@ function suspected(seq: number): MeshEvent {
 }
 
 describe('EventLog', () => {
-	it('tells events after a number, oldest first, with the number to ask from next', () => {
+	it('returns events after a sequence number, oldest first, with the next cursor', () => {
 		const log = new EventLog();
 		const source = testSource();
 		log.note(suspected(1));
@@ -48,7 +48,7 @@ describe('EventLog', () => {
 		expect(log.after(3)).toEqual({ events: [], last: 3, missed: false });
 	});
 
-	it('is bounded, and says when what was asked for is gone', () => {
+	it('is bounded and reports when requested events were dropped', () => {
 		const log = new EventLog();
 		const all = EVENT_LOG_LIMIT + 10;
 		for (let seq = 1; seq <= all; seq++) log.note({ type: 'stall', seq, at: seq, lateMs: seq });
@@ -60,7 +60,7 @@ describe('EventLog', () => {
 		expect(log.after(10).missed).toBe(false);
 	});
 
-	it('takes a number of an earlier life as none', () => {
+	it('treats a sequence number from before a restart as 0', () => {
 		const log = new EventLog();
 		log.note({ type: 'leaving', seq: 1, at: 1 });
 		const page = eventPage({ ...testSource(), events: log }, 500);

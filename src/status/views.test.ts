@@ -1,4 +1,4 @@
-// Which views agree: counted over live own members that were heard, told apart by since when they differ.
+// Tests the counting of agreeing and differing views.
 
 import { describe, expect, it } from 'vitest';
 import { testMember } from '../../test/support/status-source.ts';
@@ -18,7 +18,7 @@ describe('views', () => {
 		expect(new Views().summary(OURS, known(testMember('a')))).toEqual({ of: 1, agree: 1, digest: DIGEST, others: [] });
 	});
 
-	it('counts whom it has heard, and names those that differ, since when', () => {
+	it('counts members with a known digest and lists those that differ, with the start time', () => {
 		const views = new Views();
 		const members = known(...['a', 'b', 'c', 'd'].map((name) => testMember(name)));
 		views.note('b', OURS, true, 10);
@@ -35,7 +35,7 @@ describe('views', () => {
 		expect(views.summary(OURS, members).others[0]?.differsSince).toBe(50);
 	});
 
-	it('leaves out who is not alive, the foreign and the forgotten', () => {
+	it('excludes memberlist peers and members that are removed or not alive', () => {
 		const views = new Views();
 		for (const name of ['dead', 'foreign', 'gone', 'left', 'suspect']) views.note(name, THEIRS, false, 1);
 		views.forget('gone');

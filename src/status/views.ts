@@ -68,7 +68,8 @@ export class Views {
 		const others: OtherView[] = [];
 		let of = 1;
 		let agree = 1;
-		// Only those that were heard: a node that has just started knows thousands, and asks ten times a second.
+		// Iterate over received digests only: a starting node may know thousands of members and calls this ten times per
+		// second.
 		for (const [name, heard] of this.#heard) {
 			const member = memberOf(name);
 			if (!member?.own || member.state !== 'alive') continue;

@@ -112,7 +112,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		const before = await page.locator('.events time').allInnerTexts();
 		await kill('api-1');
 		await says(
-			/^No news from api-1 for \d+ s\. What you see is from [\d:]+\. Trying again (now|in \d s)\. Try now$/,
+			/^No updates from api-1 for \d+ s\. Showing data from [\d:]+\. Trying again (now|in \d s)\. Try now$/,
 			12_000,
 		);
 		expect(await page.locator('.app.stale').count()).toBe(1);

@@ -1,15 +1,15 @@
-// Times of day as people read them, in local time or in UTC.
+// Formats times of day in local time or UTC.
 
-/** Writes an instant, given in milliseconds since 1970. */
+/** Formats an instant, given in milliseconds since 1970. */
 export interface Clock {
 	readonly utc: boolean;
-	/** `14:02`. */
+	/** `14:02` format. */
 	minute(ms: number): string;
-	/** `14:02:34`. */
+	/** `14:02:34` format. */
 	second(ms: number): string;
-	/** `14:02:32.004`. */
+	/** `14:02:32.004` format. */
 	milli(ms: number): string;
-	/** `2026-11-22 14:02:32.004`. */
+	/** `2026-11-22 14:02:32.004` format. */
 	full(ms: number): string;
 }
 

@@ -1,4 +1,4 @@
-// The nearest known word, as typo suggestions need it.
+// Tests the closest-word search for typo suggestions.
 
 import { describe, expect, it } from 'vitest';
 import { closestMatch, editDistance } from './closest-match.ts';

@@ -2,7 +2,7 @@
 
 import type { ViewDigest } from '../../swim/index.ts';
 
-/** 16 hex digits. */
+/** Formats a view digest as 16 hex digits. */
 export function digestText(digest: ViewDigest): string {
 	return hex32(digest.a) + hex32(digest.b);
 }

@@ -1,4 +1,4 @@
-// Figures as the page writes them: 0.8 ms, 3.1 s, 2 d 7 h, 1.9 KB/s, 4.33 %, 2,989.
+// Formats numbers for display: 0.8 ms, 3.1 s, 2 d 7 h, 1.9 KB/s, 4.33 %, 2,989.
 
 import { MINUTE_MS, SECOND_MS, twoUnits } from './duration.ts';
 
@@ -8,13 +8,13 @@ export function msText(ms: number): string {
 	return `${ms < 9.95 ? ms.toFixed(1) : Math.round(ms)} ms`;
 }
 
-/** What is left until a verdict: tenths of a second below a minute. */
+/** Formats a countdown, with tenths of a second below one minute. */
 export function leftText(ms: number): string {
 	const most = Math.max(0, ms);
 	return most < MINUTE_MS ? `${(most / SECOND_MS).toFixed(1)} s` : spanText(most);
 }
 
-/** The last whole second of a clock: from it all ages are counted, so that no two places show another one. */
+/** Rounds a time down to a whole second, so that all displayed ages change together. */
 export function wholeSecond(nowMs: number): number {
 	return Math.floor(nowMs / SECOND_MS) * SECOND_MS;
 }
@@ -49,7 +49,10 @@ export function rateText(bytesPerSecond: number): string {
 	return `${unit === 0 || value >= 99.5 ? Math.round(value) : value.toFixed(1)} ${units[unit]}`;
 }
 
-/** Three digits that say something, two far below one percent: *10.4 %*, *4.33 %*, *0.244 %*, *0.00012 %*. */
+/**
+ * Formats a percentage with three significant digits, or two for very small values: *10.4 %*, *4.33 %*, *0.244 %*,
+ * *0.00012 %*.
+ */
 export function percentText(share: number): string {
 	const percent = share * 100;
 	if (percent === 0) return '0 %';
@@ -66,11 +69,11 @@ export function roughPercent(share: number): string {
 
 /** A whole number with commas: `12,345`. */
 export function countText(count: number): string {
-	// By hand: a locale costs a hundred times as much, and this is called for every drawing.
+	// Locale formatting is a hundred times slower, and this runs on every render.
 	return String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** `1 member`, `24 members`. */
+/** Formats a count with its noun: `1 member`, `24 members`. */
 export function plural(count: number, one: string, many = `${one}s`): string {
 	return `${countText(count)} ${count === 1 ? one : many}`;
 }

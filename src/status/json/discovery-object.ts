@@ -1,9 +1,9 @@
-// Discovery as Flight, HTTP and the CLI show it: the keys of the original (`provider`, `peers`), and each provider by itself.
+// The discovery status in Flight, HTTP and the CLI: the original Longbow's keys (`provider`, `peers`) and details per provider.
 
 import { type Address, formatAddress } from '../../swim/index.ts';
 import { rfc3339 } from '../format/rfc3339.ts';
 
-/** The state of a provider. A copy of `DiscoveryHealth`, because this folder must not import code with sockets. */
+/** The state of a provider. A copy of `DiscoveryHealth`, because this directory must not import code with sockets. */
 export interface ProviderHealth {
 	readonly provider: string;
 	readonly addresses: readonly Address[];
@@ -30,7 +30,7 @@ export interface ProviderObject {
 	readonly problem: Problem | null;
 }
 
-/** Answer of `DiscoveryStatus`. */
+/** Response of `DiscoveryStatus`. */
 export interface DiscoveryObject {
 	/** All provider names, `static,k8s`; `none` if there is none. */
 	readonly provider: string;

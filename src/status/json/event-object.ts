@@ -31,9 +31,9 @@ export interface EventObject extends ToldEvent {
 export interface EventPage {
 	/** Oldest first. */
 	readonly events: readonly EventObject[];
-	/** Number of the node's newest event: what to ask from next. */
+	/** Sequence number of the newest event; pass it as `since` in the next request. */
 	readonly last: number;
-	/** Events after the number asked for that are no longer kept: the page does not join on to it. */
+	/** Whether some events after `since` have already been dropped. */
 	readonly missed: boolean;
 }
 
@@ -43,7 +43,7 @@ export interface TellContext {
 	readonly ackTimeoutMs: number;
 }
 
-/** `undefined` for events that are only counted: rejected input, and probes, which `why` shows. */
+/** Describes an event. Returns `undefined` for rejected input and probes, which are not logged. */
 export function tellEvent(event: MeshEvent, { self, ackTimeoutMs }: TellContext): ToldEvent | undefined {
 	switch (event.type) {
 		case 'state': {
@@ -87,7 +87,7 @@ export function tellEvent(event: MeshEvent, { self, ackTimeoutMs }: TellContext)
 	return event satisfies never;
 }
 
-/** `undefined` for events that are only counted. */
+/** Converts an event to JSON; `undefined` for events that are only counted. */
 export function eventObject(event: MeshEvent, source: StatusSource): EventObject | undefined {
 	const { name: self, ackTimeoutMs } = source.config;
 	const told = tellEvent(event, { self, ackTimeoutMs });
@@ -114,8 +114,8 @@ function conflictText(event: Extract<MeshEvent, { type: 'conflict' }>, self: str
 	if (!event.lost && event.name !== self)
 		return `used at ${held}, and now also at ${claimed}: it restarted there, or two processes have this name`;
 	const outcome = event.lost
-		? 'this node gave way, and owns no keys until it has a name of its own'
-		: 'this node keeps it, and the other one is not a member until it has a name of its own';
+		? 'this node lost the name, and owns no keys until it has a unique name'
+		: 'this node keeps it, and the other one is not a member until it has a unique name';
 	return `two processes use this name: ${held} and ${claimed}; ${outcome}`;
 }
 

@@ -1,4 +1,4 @@
-// How the node itself is doing: averages since its start, quantiles out of classes.
+// Tests node health: averages since the start and histogram quantiles.
 
 import { describe, expect, it } from 'vitest';
 import { testMember, testSource } from '../../../test/support/status-source.ts';
@@ -6,7 +6,7 @@ import { RTT_BOUNDS_MS } from '../../swim/index.ts';
 import { healthWord, nodeHealth, rttQuantile } from './health.ts';
 
 describe('nodeHealth', () => {
-	it('averages over the life of the node', () => {
+	it('averages over the uptime of the node', () => {
 		const source = testSource([testMember('a', { changedAt: 90_000 })]);
 		source.health = 2;
 		source.counters.probes = 50;
@@ -28,13 +28,13 @@ describe('nodeHealth', () => {
 		});
 	});
 
-	it('has words for its score', () => {
+	it('maps the score to a label', () => {
 		expect([0, 1, 2, 3, 7].map(healthWord)).toEqual(['Good', 'Fair', 'Fair', 'Poor', 'Poor']);
 	});
 });
 
 describe('rttQuantile', () => {
-	it('lies within its class', () => {
+	it('interpolates within the histogram bucket', () => {
 		const classes = new Uint32Array(RTT_BOUNDS_MS.length + 1);
 		classes[2] = 10;
 		expect(rttQuantile({ rtt: { classes, sumMs: 0 } }, 0.5)).toBe(0.75);

@@ -27,7 +27,7 @@ export interface ProcessFacts {
 	readonly discovery: DiscoveryObject;
 }
 
-/** Times are RFC 3339 in UTC. */
+/** This node's information about one member. Times are RFC 3339 in UTC. */
 export interface InfoObject {
 	readonly schema: number;
 	/** The node whose view this is, and the time. */
@@ -75,7 +75,7 @@ export interface NodeInfo {
 	readonly version: { readonly agent: string; readonly protocol: number; readonly node: string };
 }
 
-/** `undefined` if the name is unknown. */
+/** Returns the details of a member; `undefined` if the name is unknown. */
 export function infoObject(source: StatusSource, name: string, facts: ProcessFacts): InfoObject | undefined {
 	const member = source.member(name);
 	if (member === undefined) return undefined;

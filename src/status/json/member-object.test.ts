@@ -27,14 +27,14 @@ describe('memberObject', () => {
 		});
 	});
 
-	it('writes null for a member that never spoke to this node, and empty addresses for a foreign one', () => {
+	it('uses null for a member that was never seen, and empty service addresses for a memberlist peer', () => {
 		const foreign = testMember('serf-1', { own: false, seenAt: 0, tags: { role: 'web' } });
 		const object = memberObject(testSource(), foreign);
 		expect(object).toMatchObject({ GRPCAddr: '', MetaAddr: '', LastSeen: null, SuspectAt: null });
 		expect(object.Tags).toEqual({ role: 'web' });
 	});
 
-	it('has seen itself just now', () => {
+	it('reports the current time as LastSeen of the local node', () => {
 		const source = testSource();
 		source.clock = 100_250;
 		expect(memberObject(source, source.self).LastSeen).toBe('2026-11-22T14:02:32.250Z');

@@ -51,7 +51,7 @@ export function userTags({ tags }: Pick<Member, 'tags'>): Readonly<Record<string
 	return Object.fromEntries(Object.entries(tags).filter(([tag]) => !RESERVED_TAGS.includes(tag)));
 }
 
-/** The same, and its weight in the ring: what can change while a node runs. */
+/** The tags that can change at run time: the user's tags and the ring weight. */
 export function changeableTags({ tags }: Pick<Member, 'tags'>): Readonly<Record<string, string>> {
 	return Object.fromEntries(Object.entries(tags).filter(([tag]) => tag === WEIGHT_TAG || !RESERVED_TAGS.includes(tag)));
 }

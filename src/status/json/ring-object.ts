@@ -36,7 +36,7 @@ export interface RingDifference {
 	readonly adds: readonly string[];
 }
 
-/** Answer of `MeshRing`. */
+/** Response of `MeshRing`. */
 export interface RingObject {
 	readonly schema: number;
 	/** The node whose view this is. */

@@ -1,4 +1,4 @@
-// The mesh in a few numbers.
+// Tests the cluster summary.
 import { describe, expect, it } from 'vitest';
 import { testMember, testSource } from '../../../test/support/status-source.ts';
 import { digestText, meshSummary } from '../index.ts';

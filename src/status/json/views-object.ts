@@ -6,7 +6,7 @@ import { rfc3339 } from '../format/rfc3339.ts';
 import type { StatusSource } from '../source.ts';
 import { startedAtMs } from '../started-at.ts';
 
-/** Times are RFC 3339 in UTC. */
+/** This node's information about one member. Times are RFC 3339 in UTC. */
 export interface MemberView {
 	readonly member: string;
 	/** Its last received view digest, 16 hex digits, and the time; `null` if none, as for Serf members. */
@@ -28,11 +28,11 @@ export interface MemberView {
 	readonly own: boolean;
 }
 
-/** Answer of `MeshViews`. */
+/** Response of `MeshViews`. */
 export interface ViewsObject {
 	/** The node whose view this is. */
 	readonly self: string;
-	/** Ours, 16 hex digits. */
+	/** This node's digest, 16 hex digits. */
 	readonly digest: string;
 	/** Alive longbow-mesh members with a known view, including this node, and how many agree with it. */
 	readonly of: number;
@@ -43,7 +43,7 @@ export interface ViewsObject {
 
 const PCUR = 2;
 
-/** Creates the current answer. */
+/** Creates the response of `MeshViews`. */
 export function viewsObject(source: StatusSource): ViewsObject {
 	const { digest, of, agree } = source.views;
 	const members = source.members.map((member) => memberView(source, member));

@@ -1,4 +1,4 @@
-// Folding deltas: in order, twice, and beyond the limits of what a page keeps.
+// Tests applying deltas: ordering, idempotence and retention limits.
 
 import { describe, expect, it } from 'vitest';
 import type { EventObject } from '../json/event-object.ts';
@@ -54,7 +54,7 @@ function second(at: number): LiveSecond {
 }
 
 describe('fold', () => {
-	it('puts members in their places, changes some, takes others out, and leaves the rest alone', () => {
+	it('inserts, updates and removes members and leaves the others unchanged', () => {
 		const before = snapshot();
 		const after = fold(before, {
 			at: START + 250,
@@ -77,14 +77,14 @@ describe('fold', () => {
 		expect(fold(after, { at: START + 500, seq: 8, gone: ['c', 'a'] }).members.map(({ ID }) => ID)).toEqual(['b']);
 	});
 
-	it('does no harm when a delta comes twice', () => {
+	it('is idempotent for a repeated delta', () => {
 		const delta = { at: START + 1, seq: 2, members: [member('b')], events: [event(2)], seconds: [second(START)] };
 		const once = fold(snapshot(), delta);
 		expect(fold(once, delta)).toEqual(once);
 		expect(once.events).toHaveLength(1);
 	});
 
-	it('keeps what is new by the limits, and says since when the lanes are whole', () => {
+	it('keeps the newest entries within the limits and advances changesSince', () => {
 		const events = Array.from({ length: LIVE_LIMITS.changes + 5 }, (_, i) => event(i + 1));
 		const seconds = Array.from({ length: LIVE_LIMITS.seconds + 5 }, (_, i) => second(START + i * 1_000));
 		const folded = fold(snapshot(), { at: START, seq: events.length, events, seconds });
@@ -96,7 +96,7 @@ describe('fold', () => {
 		expect(folded.seconds[0]?.at).toBe(START + 5_000);
 	});
 
-	it('takes only steps from state to state into the lanes', () => {
+	it('adds only state transitions to changes', () => {
 		const health = { seq: 1, at: new Date(START).toISOString(), type: 'health', from: '0', to: '1' } as const;
 		const folded = fold(snapshot(), { at: START, seq: 2, events: [health, event(2, { from: 'none', to: 'alive' })] });
 		expect(folded.changes).toEqual([[2, START + 2, 'a', 'none', 'alive']]);

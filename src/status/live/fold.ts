@@ -4,7 +4,10 @@ import type { EventObject } from '../json/event-object.ts';
 import type { LiveChange, LiveDelta, LiveMember, LiveSnapshot } from './live.ts';
 import { LIVE_LIMITS } from './live-limits.ts';
 
-/** Unchanged members are the same objects as before, so the page can compare by identity. */
+/**
+ * Applies a delta and returns the next snapshot. Unchanged members are the same objects as before, so the page can
+ * compare by identity.
+ */
 export function fold(snapshot: LiveSnapshot, delta: LiveDelta): LiveSnapshot {
 	const { at, seq, node, mesh, views, ring, health, detection, discovery, playback } = delta;
 	const known = snapshot.events.at(-1)?.seq ?? 0;

@@ -1,4 +1,4 @@
-// What a node remembers for its viewers whether there are any or not: rings of fixed size, filled as probes end and states change.
+// The recent probes, traffic and state changes of a node, in fixed-size buffers that are filled even without clients.
 
 import {
 	type Counters,
@@ -16,9 +16,9 @@ import { FIGURES, SecondRing, type SecondTraffic } from './second-ring.ts';
 
 /** The probes of one member. */
 export interface ProbeHistory {
-	/** The last ones, a mark each, oldest first. */
+	/** The latest results, one character each, oldest first. */
 	readonly marks: string;
-	/** All that ever ended: another number is a new probe. */
+	/** Total number of completed probes; used to detect new ones. */
 	readonly ended: number;
 }
 
@@ -36,31 +36,31 @@ export interface HistorySecond extends SecondTraffic {
 	readonly marks: string;
 }
 
-/** The recent past of a node, in fixed rings. */
+/** The recent history of a node, in fixed-size buffers. */
 export interface LiveHistoryView {
 	/** `undefined` for a member that was never probed. */
 	probesOf(member: string): ProbeHistory | undefined;
-	/** Steps from state to state, oldest first. */
+	/** State transitions, oldest first. */
 	readonly changes: readonly StateChange[];
-	/** When the newest step was made that is no longer among them; undefined while all are. */
+	/** Time of the newest dropped transition; undefined if none was dropped. */
 	readonly changesLostAt: Instant | undefined;
-	/** Of the last verdicts on suspects: how long each took, oldest first. */
+	/** Durations of the latest suspicions that ended in a death, oldest first. */
 	readonly deathsMs: readonly number[];
 	readonly refutationsMs: readonly number[];
 	/** When the node started; undefined before. */
 	readonly startedAt: Instant | undefined;
-	/** When this process last was not run for too long. */
+	/** Time of the last stall of this process. */
 	readonly stalledAt: Instant | undefined;
-	/** Seconds that have ended, those after `after`, oldest first, without gaps. */
+	/** The completed seconds after `after`, oldest first, without gaps. */
 	seconds(now: Instant, after: Instant): readonly HistorySecond[];
 }
 
 const SECOND_MS = 1_000;
 const VERDICTS = 64;
-/** Marks of one second that are kept: more than twenty times of what the default period brings. */
+/** Maximum probe marks per second: twenty times the default probe rate. */
 const MARKS_A_SECOND = 100;
 
-/** No timer: a second ends when something happens after it, or when somebody asks. */
+/** Records the history without a timer: a second is closed by the next event or read. */
 export class LiveHistory implements LiveHistoryView {
 	readonly changes: StateChange[] = [];
 	readonly deathsMs: number[] = [];
@@ -70,10 +70,10 @@ export class LiveHistory implements LiveHistoryView {
 	stalledAt: Instant | undefined;
 	readonly #counters: Readonly<Counters>;
 	readonly #probes = new Map<string, { marks: string; ended: number }>();
-	/** When each suspicion began that still runs. */
+	/** Start time of each active suspicion. */
 	readonly #suspectedAt = new Map<string, Instant>();
 	readonly #seconds = new SecondRing();
-	/** The running second, and what had been counted when it began. */
+	/** The current second, and the counter values at its start. */
 	#second: Instant | undefined;
 	#marks = '';
 	readonly #counted = new Float64Array(FIGURES);
@@ -97,7 +97,7 @@ export class LiveHistory implements LiveHistoryView {
 		probes.ended++;
 	}
 
-	/** Takes the next event of the node. */
+	/** Processes the next event of the node. */
 	note(event: MeshEvent): void {
 		if (event.type === 'stall') this.stalledAt = event.at;
 		if (event.type !== 'state') return;
@@ -137,8 +137,8 @@ export class LiveHistory implements LiveHistoryView {
 		else if (to === 'alive') push(this.refutationsMs, at - since, VERDICTS);
 	}
 
-	// What was counted since the running second began belongs to it. Only a node that probes nobody leaves several
-	// seconds to be ended at once; its traffic is spread over them.
+	// Attributes new traffic to the current second. If a node without peers closes several
+	// seconds at once, its traffic is spread evenly over them.
 	#roll(now: Instant): void {
 		const second = Math.floor(now / SECOND_MS) * SECOND_MS;
 		this.#second ??= second;
@@ -157,7 +157,7 @@ export class LiveHistory implements LiveHistoryView {
 	}
 }
 
-/** What a node has counted, by the places of a second's figures. */
+/** The counter value for one column of a second's figures. */
 function count(counters: Readonly<Counters>, figure: number): number {
 	const kinds = TRAFFIC_KINDS.length;
 	if (figure === 2 * kinds) return totalTraffic(counters, 'packetsSent');
@@ -166,7 +166,7 @@ function count(counters: Readonly<Counters>, figure: number): number {
 	return figure < kinds ? traffic.bytesSent : traffic.bytesReceived;
 }
 
-/** The first `part` of so many equal parts of what was counted, in whole numbers. */
+/** `part / parts` of a count, as an integer. */
 function share(counted: number, part: number, parts: number): number {
 	return Math.floor((counted * part) / parts);
 }

@@ -1,4 +1,4 @@
-// The members of a live view: each as it was told last, with the version in which it was new, and those that are gone.
+// Tracks the version in which each member of a live view last changed or was removed.
 
 import { weightOf } from '../../ring/index.ts';
 import type { Instant, Member } from '../../swim/index.ts';
@@ -9,23 +9,23 @@ import { liveMember, probedFields } from './live-parts.ts';
 
 interface Entry {
 	live: LiveMember;
-	/** What it was made of. */
+	/** The snapshot from which the entry was built. */
 	member: Member;
 	deadAt: Instant | undefined;
 	probesEnded: number;
-	/** The versions in which all of it, its probes, its share were new. */
+	/** The versions in which the whole entry, its probes and its share last changed. */
 	whole: number;
 	probed: number;
 	shared: number;
-	/** The refresh that has seen it last. */
+	/** The last refresh that included this member. */
 	refreshed: number;
 }
 
 type Changed = Pick<LiveDelta, 'members' | 'gone' | 'probed' | 'shares'>;
 
-/** Members forgotten since; who was away for longer gets a snapshot. */
+/** Number of removals that are retained. A client that is further behind gets a snapshot. */
 const GONE_KEPT = 1_000;
-/** A ring of some size is not measured often. */
+/** The shares of larger rings are recomputed less often. */
 const LARGE_RING = 50;
 const MEASURE_MS = 2_000;
 
@@ -33,7 +33,7 @@ export class LiveMembers {
 	readonly #source: StatusSource;
 	readonly #entries = new Map<string, Entry>();
 	readonly #gone: { readonly id: string; readonly version: number }[] = [];
-	/** Newest version of which a forgotten member is known no more. */
+	/** Version of the newest removal that is no longer retained. */
 	#goneLost = 0;
 	#refreshes = 0;
 	#fingerprint = '';
@@ -44,7 +44,7 @@ export class LiveMembers {
 		this.#source = source;
 	}
 
-	/** Whether anything is new, which then is of this version. */
+	/** Records changes under `version` and returns whether there were any. */
 	refresh(members: readonly Member[], version: number): boolean {
 		this.#refreshes++;
 		const measured = this.#measure(members);
@@ -63,7 +63,7 @@ export class LiveMembers {
 		return members.sort((a, b) => (a.ID < b.ID ? -1 : 1));
 	}
 
-	/** What is newer than the version; undefined when that is not known. */
+	/** The changes after `version`; undefined if they are no longer retained. */
 	since(version: number): Changed | undefined {
 		if (version < this.#goneLost) return undefined;
 		const members: LiveMember[] = [];
@@ -152,7 +152,7 @@ export class LiveMembers {
 		return (id) => Number((shares.get(id) ?? 0).toPrecision(6));
 	}
 
-	/** So coarse that one owner more or less does not change everybody's. */
+	/** Rounded coarsely, so that adding or removing one owner does not change every share. */
 	#sharesOfWeights(members: readonly Member[]): (id: string) => number {
 		const { ring } = this.#source;
 		const weights = new Map<string, number>();
@@ -166,7 +166,7 @@ export class LiveMembers {
 	}
 }
 
-/** Whether the members say the same of themselves, and are said to be the same by others. */
+/** Whether two snapshots of a member have the same gossiped fields. */
 function sameWords(a: Member, b: Member): boolean {
 	return (
 		a.state === b.state &&

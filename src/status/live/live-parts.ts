@@ -1,4 +1,4 @@
-// The parts of a live snapshot, each made of what a source shows: the node, the mesh, views, health, detection, a member.
+// Builds the sections of a live snapshot from a status source.
 
 import { type Member, type MemberState, suspicionMinMs } from '../../swim/index.ts';
 import { digestText } from '../format/digest-text.ts';
@@ -24,14 +24,14 @@ import type {
 import { LIVE_LIMITS } from './live-limits.ts';
 import type { LivePlayback } from './playback.ts';
 
-/** What a source does not know of its surroundings. */
+/** Process information that a status source does not provide. */
 export interface LiveAbout {
 	readonly origin: LiveNode['origin'];
-	/** What the process around the node knows; `loop` null where nobody measures it. */
+	/** Information about the process; `loop` is null if event loop delay is not measured. */
 	facts(): Pick<ProcessFacts, 'version' | 'node' | 'keys' | 'label'> & { readonly loop: LiveHealth['loop'] };
-	/** How each provider is doing. */
+	/** The status of each discovery provider. */
 	discovery(): readonly ProviderHealth[];
-	/** Of a record that is played back; absent where a node lives. */
+	/** The playback state; absent for a live node. */
 	playback?(): LivePlayback;
 }
 
@@ -51,7 +51,7 @@ export function liveNode(source: StatusSource, about: LiveAbout): LiveNode {
 	};
 }
 
-/** `members` of the source, which makes a list of its own each time it is asked. */
+/** `members` is passed in because the source builds a new list on each access. */
 export function liveMesh(source: StatusSource, members: readonly Member[]): LiveMesh {
 	const counts: Record<MemberState, number> = { alive: 0, suspect: 0, dead: 0, left: 0 };
 	for (const { state } of members) counts[state]++;
@@ -112,7 +112,10 @@ export function liveHealth(source: StatusSource, loop: LiveHealth['loop']): Live
 	};
 }
 
-/** In each period a crashed member is probed by somebody with this chance (SWIM §3.1); the probe takes a period more. */
+/**
+ * Estimates detection times from the probability that a crashed member is probed in a period (SWIM §3.1), plus one
+ * period for the probe.
+ */
 export function liveDetection({ config, history }: StatusSource, live: number): LiveDetection {
 	const others = Math.max(1, live - 1);
 	const chance = 1 - (1 - 1 / others) ** others;
@@ -172,7 +175,7 @@ export function liveMember(source: StatusSource, member: Member, share: number):
 	};
 }
 
-/** What a probe changes. */
+/** The member fields that a probe updates. */
 export function probedFields(
 	source: StatusSource,
 	{ name, seenAt }: Member,

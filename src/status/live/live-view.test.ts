@@ -1,4 +1,4 @@
-// What the parts of a live snapshot say: splits, shares, detection, seconds; the fold itself is a property of its own.
+// Tests the sections of a live snapshot: changes, shares, detection times and traffic.
 
 import { describe, expect, it } from 'vitest';
 import {
@@ -22,8 +22,8 @@ function many(count: number, fields: (i: number) => Partial<Member>): TestSource
 	return testSource(Array.from({ length: count }, (_, i) => testMember(`m${String(i).padStart(3, '0')}`, fields(i))));
 }
 
-describe('what has changed', () => {
-	it('is told with joins: what stands in the events has changed something', () => {
+describe('the time of the last change', () => {
+	it('includes joins', () => {
 		const source = many(2, () => ({}));
 		expect(shown(source).mesh.changedAt).toBeNull();
 		const why = { code: 'heard' } as const;
@@ -33,7 +33,7 @@ describe('what has changed', () => {
 });
 
 describe('shares', () => {
-	it('are those of the ring, and of the weights where the ring is too large to be laid out for a viewer', () => {
+	it('come from the ring, or from the weights if the ring is too large', () => {
 		const small = shown(many(3, (i) => (i === 2 ? { state: 'dead' } : {})));
 		expect([small.ring.measured, small.members.map(({ share }) => share)]).toEqual([true, [0.5, 0.5, 0]]);
 		const source = many(151, (i) => (i === 7 ? { tags: { w: '50' } } : {}));
@@ -46,7 +46,7 @@ describe('shares', () => {
 });
 
 describe('detection', () => {
-	it('is what the configuration promises, and medians of what was seen', () => {
+	it('reports the configured estimates and the measured medians', () => {
 		const source = many(10, () => ({}));
 		let seq = 0;
 		const step = (at: number, member: string, from: Member['state'], to: Member['state']): MeshEvent => ({
@@ -78,7 +78,7 @@ describe('detection', () => {
 });
 
 describe('seconds', () => {
-	it('hold what ended in them and what was sent, without gaps', () => {
+	it('contain their completed probes and traffic, without gaps', () => {
 		const source = testSource([testMember('a'), testMember('b')]);
 		const { history, counters } = source;
 		history.noteProbe('b', 'direct', 1, 10_100);

@@ -1,4 +1,4 @@
-// A node as its viewers follow it: compares what the source shows with what it showed before, and tells each reader what is new to him.
+// Produces the snapshots and per-client deltas of the live stream.
 
 import type { Instant } from '../../swim/index.ts';
 import { eventPage } from '../json/event-object.ts';
@@ -19,19 +19,19 @@ import {
 
 const SCHEMA = 1;
 
-/** How far a reader has come. */
+/** A client's position in the live stream. */
 export interface LiveCursor {
 	readonly seq: number;
 	readonly version: number;
-	/** Beginning of the newest second that he has, by the clock of the node; -1 = none yet. */
+	/** Start of the newest second that the client has received, on the node's clock; -1 if none. */
 	readonly second: number;
 	readonly life: string;
 }
 
-/** What a reader is sent. */
+/** A message for a client: a snapshot or a delta. */
 export type LiveNews = { readonly snapshot: LiveSnapshot } | { readonly delta: LiveDelta };
 
-/** A delta has these two fields always; one with no others tells nothing. */
+/** Number of fields in an empty delta. */
 const BARE_FIELDS = 2;
 
 /** The fields that are replaced as a whole. */
@@ -43,10 +43,10 @@ interface Told {
 	readonly version: number;
 }
 
-/** The event loop is never late by the same time twice; so often it is worth a word. */
+/** Event loop delay changes constantly, so it is updated only at this interval. */
 const LOOP_EVERY_MS = 5_000;
 
-/** Costs nothing until it is asked, and then a pass over the members. */
+/** Computes the live stream on demand. Each refresh makes one pass over the members. */
 export class LiveView {
 	readonly #source: StatusSource;
 	readonly #about: LiveAbout;
@@ -55,14 +55,14 @@ export class LiveView {
 	#members: LiveMembers;
 	/** Rises with every refresh that found something new. */
 	#version = 0;
-	/** Readers of a version below it cannot be told the difference. */
+	/** Clients with an older version need a snapshot. */
 	#base = 1;
 	#life = '';
 	#wallOffset: number | undefined;
 	#loop: LiveHealth['loop'] = null;
 	#loopAt: Instant = Number.NEGATIVE_INFINITY;
 
-	/** `turn` is another one for each source that takes the place of the one before, so that no cursor goes from one to the other. */
+	/** Use a different `turn` for each source that replaces another, so that old cursors become invalid. */
 	constructor(source: StatusSource, about: LiveAbout, turn = 0) {
 		this.#source = source;
 		this.#about = about;
@@ -70,11 +70,11 @@ export class LiveView {
 		this.#members = new LiveMembers(source);
 	}
 
-	/** Looks at the node. `snapshot` and `next` tell what it was then: call them before the node does anything else. */
+	/** Reads the node's current state. Call `snapshot` or `next` immediately afterwards, before the node changes. */
 	refresh(): LiveCursor {
 		const source = this.#source;
 		const version = this.#version + 1;
-		// Whoever sets the clock moves all times that were told.
+		// A change of the wall clock invalidates all timestamps that were sent.
 		if (source.wallMs(0) !== this.#wallOffset) this.#begin(version);
 		const members = source.members;
 		const changed = this.#members.refresh(members, version);
@@ -83,7 +83,7 @@ export class LiveView {
 		return { seq: source.events.last, version: this.#version, second, life: this.#life };
 	}
 
-	/** Everything, for a viewer who has nothing yet. */
+	/** The complete state, for a new client. */
 	snapshot(): LiveSnapshot {
 		const source = this.#source;
 		const { wallMs, history } = source;
@@ -102,20 +102,20 @@ export class LiveView {
 		};
 	}
 
-	/** What a reader at this cursor does not know yet: a delta, or a snapshot for a new reader and where no delta can tell. */
+	/** The update for a client at this cursor: a delta if possible, otherwise a snapshot. */
 	next(cursor: LiveCursor | undefined): LiveNews | undefined {
 		const delta = cursor && this.since(cursor);
 		if (delta === undefined) return { snapshot: this.snapshot() };
 		return Object.keys(delta).length > BARE_FIELDS ? { delta } : undefined;
 	}
 
-	/** That nothing is new. */
+	/** Creates a heartbeat. */
 	beat(): LiveBeat {
 		const { now, wallMs, events } = this.#source;
 		return { at: wallMs(now()), seq: events.last };
 	}
 
-	/** What is new since; undefined when only a snapshot can tell. */
+	/** The changes since the cursor; undefined if a snapshot is needed. */
 	since({ seq, version, second, life }: LiveCursor): LiveDelta | undefined {
 		const source = this.#source;
 		if (life !== this.#life || version < this.#base || version > this.#version) return undefined;

@@ -1,4 +1,4 @@
-// The live documents: what `/api/v1/status` shows at once, `/api/v1/live` keeps up to date, and a page folds. Types and what they mean.
+// Types of the snapshot at `/api/v1/status` and of the stream at `/api/v1/live`.
 
 import type { MemberState, State } from '../../swim/index.ts';
 import type { ProviderObject } from '../json/discovery-object.ts';
@@ -7,25 +7,25 @@ import type { NodeHealth } from '../json/health.ts';
 import type { LiveBytes } from './live-limits.ts';
 import type { LivePlayback } from './playback.ts';
 
-// How to use it. The stream begins with `event: snapshot`, a LiveSnapshot, unless the reader's `Last-Event-ID` still
-// joins on; then come `event: delta`, a LiveDelta, at most four a second, and every five seconds `event: beat`, a
-// LiveBeat. `fold(snapshot, delta)` gives the next snapshot. A delta holds absolute values of what changed, never
-// differences: folding one twice does no harm, and a slow reader gets one larger delta in place of many. A snapshot in
-// the middle of a stream (the node was told another time of day, or the reader was away for too long) replaces all.
-// The `id:` is opaque, `<seq>.<version>.<second>.<life>`; browsers send it back by themselves.
+// The stream starts with `event: snapshot` (LiveSnapshot), unless it can resume from the client's `Last-Event-ID`. It
+// then sends `event: delta` (LiveDelta) at most four times per second, and `event: beat` (LiveBeat) every five seconds.
+// `fold(snapshot, delta)` returns the next snapshot. Deltas contain absolute values, so they are idempotent, and a slow
+// client receives one merged delta. A later snapshot replaces all state; it is sent after a wall clock change or when
+// the client is too far behind. The `id:` (`<seq>.<version>.<second>.<life>`) is opaque; browsers send it back
+// automatically.
 //
-// Times are milliseconds since 1970 by the node's clock. `at` is the node's clock at writing: what a page counts down
-// to `deadAt` runs on `Date.now() + (snapshot.at - Date.now() at its arrival)`. Texts of events have RFC 3339, as elsewhere.
+// Times are milliseconds since 1970 on the node's clock, and `at` is the time of sending. To count down to `deadAt`,
+// use `Date.now() + (snapshot.at - Date.now() at its arrival)`. Events use RFC 3339 times.
 
 /** Milliseconds since 1970 by the node's clock. */
 export type WallMs = number;
 
-/** All that a page shows, at one time. */
+/** The complete status of a node at one instant. */
 export interface LiveSnapshot {
 	readonly schema: number;
-	/** When this was true. */
+	/** Time of the snapshot. */
 	readonly at: WallMs;
-	/** Number of the node's newest event, of those that only counters show too: it may rise without an event. */
+	/** Sequence number of the newest event. It also counts events that `events` omits. */
 	readonly seq: number;
 	readonly node: LiveNode;
 	readonly mesh: LiveMesh;
@@ -33,23 +33,23 @@ export interface LiveSnapshot {
 	readonly ring: LiveRing;
 	readonly health: LiveHealth;
 	readonly detection: LiveDetection;
-	/** In order of their providers; empty when this node waits for others to join it. */
+	/** The discovery providers in order; empty if none is configured. */
 	readonly discovery: readonly LiveProvider[];
-	/** All that are shown, the node itself, dead and left ones too, in order of their IDs (as strings compare). */
+	/** All members, including this node and dead and left ones, sorted by ID. */
 	readonly members: readonly LiveMember[];
-	/** Oldest first, at most LIVE_LIMITS.events; older ones by `/api/v1/events`. */
+	/** Oldest first, at most LIVE_LIMITS.events; older ones are at `/api/v1/events`. */
 	readonly events: readonly EventObject[];
-	/** Steps from state to state, oldest first, at most LIVE_LIMITS.changes: the lanes. */
+	/** State transitions, oldest first, at most LIVE_LIMITS.changes. */
 	readonly changes: readonly LiveChange[];
-	/** Since when `changes` holds all there were: the node's start, or the newest one that is dropped. */
+	/** Time since which `changes` is complete: the node's start, or the newest dropped transition. */
 	readonly changesSince: WallMs;
-	/** The last ten minutes, oldest first, without gaps from the node's start on; the running second is not among them. */
+	/** The last ten minutes, oldest first, without gaps from the node's start on; excludes the current second. */
 	readonly seconds: readonly LiveSecond[];
-	/** How far the record is that is played back; absent where a node lives. */
+	/** The playback state; absent for a live node. */
 	readonly playback?: LivePlayback;
 }
 
-/** What changed since the reader's last document. Absent: as before. */
+/** The changes since the client's last message. Absent fields are unchanged. */
 export interface LiveDelta {
 	readonly at: WallMs;
 	readonly seq: number;
@@ -64,39 +64,39 @@ export interface LiveDelta {
 	readonly playback?: LivePlayback;
 	/** New or changed members, whole. */
 	readonly members?: readonly LiveMember[];
-	/** IDs of members that are forgotten. */
+	/** IDs of removed members. */
 	readonly gone?: readonly string[];
-	/** Members of whom only a probe is new: ID, then what to set of `rttMs`, `seenAt` and `probes`. */
+	/** Members whose only change is a probe result: ID, `rttMs`, `seenAt` and `probes`. */
 	readonly probed?: readonly (readonly [id: string, rttMs: number | null, seenAt: WallMs | null, probes: string])[];
-	/** Members of whom only the share is new. */
+	/** Members whose only change is their ring share. */
 	readonly shares?: readonly (readonly [id: string, share: number])[];
-	/** Oldest first; the fold appends those above its newest one, and their state changes to `changes`. */
+	/** New events, oldest first. `fold` skips duplicates and adds state transitions to `changes`. */
 	readonly events?: readonly EventObject[];
-	/** Oldest first; the fold appends those after its newest one. */
+	/** New seconds, oldest first. `fold` skips duplicates. */
 	readonly seconds?: readonly LiveSecond[];
 }
 
-/** Nothing is new, and the node is there. No beat for 12 s: the connection is lost, whatever TCP thinks. */
+/** A heartbeat. After 12 s without one, treat the connection as lost. */
 export interface LiveBeat {
 	readonly at: WallMs;
 	readonly seq: number;
 }
 
-/** Who tells this. */
+/** The node that serves the stream. */
 export interface LiveNode {
 	readonly name: string;
 	/** The label that separates clusters; empty when there is none. */
 	readonly cluster: string;
-	/** Of longbow-mesh, and of the runtime. */
+	/** Versions of longbow-mesh and of the runtime. */
 	readonly version: string;
 	readonly runtime: string;
-	/** What is watched: the real mesh, or a recorded or simulated one that nobody must take for it. */
+	/** Whether the data comes from a running mesh, a simulation or a recording. */
 	readonly origin: 'live' | 'simulated' | 'replayed';
-	/** When this life of the node began: another value is a restart, and all history begins there. */
+	/** Start time of the process, and of its history. It changes on a restart. */
 	readonly startedAt: WallMs;
 	/** Newest version of memberlist's protocol that it speaks. */
 	readonly protocol: number;
-	/** Keys that decrypt; 0 = not encrypted. The first one encrypts. */
+	/** Number of keys; 0 = not encrypted. The first one encrypts. */
 	readonly keys: number;
 	readonly config: {
 		readonly protocolPeriodMs: number;
@@ -109,38 +109,38 @@ export interface LiveNode {
 	};
 }
 
-/** What the verdict is made of, beside views and health. */
+/** A summary of the cluster's state. */
 export interface LiveMesh {
 	readonly counts: Readonly<Record<MemberState, number>>;
 	/** 16 hex digits; equal on two nodes exactly when they hold the same view of the live members. */
 	readonly digest: string;
-	/** The last step of any member, its first sight included; null when there was none. */
+	/** Time of the last state change or join of any member; null if there was none. */
 	readonly changedAt: WallMs | null;
 	/**
-	 * Members that were lost within seconds of each other while something shows that they still run, so the network
-	 * between is cut. Null without such evidence: silence alone may be a crash.
+	 * A detected partition: members failed within seconds of each other, with evidence that they are still running. Null
+	 * without such evidence, because a crash looks the same.
 	 */
 	readonly split: LiveSplit | null;
 }
 
-/** The two sides of a cut, as one of them sees it. */
+/** A partition, as seen from this node's side. */
 export interface LiveSplit {
-	/** Alive and suspect here, this node included. */
+	/** Number of alive and suspect members on this side, including this node. */
 	readonly here: number;
 	readonly elsewhere: number;
-	/** When the first of them died here. */
+	/** When the first unreachable member was declared dead. */
 	readonly since: WallMs;
-	/** The one zone that all of them are in; null when there is no such. */
+	/** The zone shared by all unreachable members; null if there is none. */
 	readonly zone: string | null;
 }
 
-/** Whether others see the same. Only own alive members tell their digest, this node included. */
+/** Agreement between the views of alive longbow-mesh nodes, including this one. */
 export interface LiveViews {
 	readonly of: number;
 	readonly agree: number;
 	/**
-	 * Those that differed when they were last heard of, longest first, at most LIVE_LIMITS.differing of `of - agree`. In a large
-	 * mesh each is heard of every few minutes: one that has differed in a single hearing may have been told on the way of news.
+	 * Members whose last digest differed, longest first, at most LIVE_LIMITS.differing. In a large mesh, each is probed
+	 * only every few minutes, so a single mismatch may only mean that an update was still spreading.
 	 */
 	readonly differing: readonly {
 		readonly member: string;
@@ -150,45 +150,45 @@ export interface LiveViews {
 	}[];
 }
 
-/** Shares stand with the members; who takes over if one dies, by `/api/v1/ring?member=`, or from the weights by `ringTakeover`. */
+/** A summary of the hash ring. Shares are in `members`; for takeovers, see `/api/v1/ring?member=` or `ringTakeover`. */
 export interface LiveRing {
 	/** 16 hex digits; equal exactly when the owners and their weights are. */
 	readonly fingerprint: string;
 	readonly owners: number;
 	/**
-	 * Whether the shares are those of the ring. In a ring of more than 150 they are those of the weights: to lay out so
-	 * many points for a viewer would keep the node from its probes; who wants them lays the ring out himself.
+	 * Whether the shares are exact. Above 150 owners they are estimated from the weights, because building the ring would
+	 * delay probes. Clients can build the ring themselves.
 	 */
 	readonly measured: boolean;
 }
 
-/** The node's own condition. */
+/** The health of the local node. */
 export interface LiveHealth {
-	/** 0 best to `worst`. */
+	/** Local health score, from 0 (best) to `worst`. */
 	readonly score: number;
 	readonly worst: number;
 	readonly word: NodeHealth['word'];
-	/** Times that this process was not run for so long that its suspicions could not be trusted, and the last one. */
+	/** Number of process stalls since the start. */
 	readonly stalls: number;
 	readonly stalledAt: WallMs | null;
-	/** How late the event loop was in the last seconds; null where nobody measures it. */
+	/** Recent event loop delay; null if it is not measured. */
 	readonly loop: { readonly p99Ms: number; readonly maxMs: number } | null;
 	readonly refutations: number;
-	/** Refused packets, messages and streams since the start. */
+	/** Rejected packets, messages and streams since the start. */
 	readonly rejected: number;
 	/** Member updates that are still spreading. */
 	readonly updates: number;
-	/** Addresses that are remembered to heal from. */
+	/** Size of the address book, which is used to heal partitions. */
 	readonly bookAddresses: number;
 }
 
-/** How long a crash takes to be noticed: by the configuration and the size of the mesh, and as this node saw it. */
+/** Failure detection times: estimated from the configuration and cluster size, and measured. */
 export interface LiveDetection {
-	/** From a crash to the first suspicion by anybody: the mean (SWIM §3.1, plus the probe itself). */
+	/** Mean time from a crash to the first suspicion (SWIM §3.1, plus the probe itself). */
 	readonly suspectMs: number;
-	/** From a crash to the verdict of a suspicion that others confirm. */
+	/** Time from a crash until the member is declared dead, if the suspicion is confirmed. */
 	readonly deadMs: number;
-	/** Of the last 64 verdicts: medians from suspicion to death and to refutation; null without any. */
+	/** Median times from suspicion to death and to refutation, over the last 64 outcomes; null without any. */
 	readonly measured: {
 		readonly deaths: number;
 		readonly deadMs: number | null;
@@ -197,14 +197,14 @@ export interface LiveDetection {
 	};
 }
 
-/** A discovery provider in short; all its addresses by `/api/v1/discovery`. */
+/** A summary of a discovery provider. Its addresses are at `/api/v1/discovery`. */
 export interface LiveProvider extends Pick<ProviderObject, 'provider' | 'errors' | 'problem'> {
 	readonly addresses: number;
-	/** When the last good answer came; null = none yet. */
+	/** Time of the last successful lookup; null if there was none. */
 	readonly answeredAt: WallMs | null;
 }
 
-/** A member: the keys of the Flight object in its own letters, then what this node measures of it. */
+/** A member: the fields of the Flight API, and this node's measurements. */
 export interface LiveMember {
 	readonly ID: string;
 	readonly Addr: string;
@@ -213,21 +213,21 @@ export interface LiveMember {
 	readonly Tags: Readonly<Record<string, string>>;
 	readonly Status: State;
 	readonly Incarnation: number;
-	/** Speaks this project's extensions; false = another memberlist. */
+	/** True for a longbow-mesh node, false for a memberlist peer. */
 	readonly own: boolean;
 	/** Version of memberlist's protocol that it speaks. */
 	readonly protocol: number;
 	/** By its tag `zone` or `topology.kubernetes.io/zone`; null without one. */
 	readonly zone: string | null;
-	/** When it entered its state: of a suspect, SuspectAt. */
+	/** When it entered its current state; for a suspect, this equals SuspectAt. */
 	readonly since: WallMs;
-	/** When it started, by its incarnation; null for a foreign one. A refutation makes it a second later. */
+	/** Start time, derived from the incarnation; null for a memberlist peer. Each refutation adds a second. */
 	readonly startedAt: WallMs | null;
 	/** When it last answered this node; null when it never did, and for the node itself. */
 	readonly seenAt: WallMs | null;
-	/** Of a suspect: when it is dead unless it refutes. Others may confirm, which makes it sooner. */
+	/** For a suspect: when it will be declared dead unless it refutes. Confirmations bring this forward. */
 	readonly deadAt: WallMs | null;
-	/** Its last direct ack; null before the first. */
+	/** Round-trip time of its last direct ack; null before the first. */
 	readonly rttMs: number | null;
 	/** `stream`: packets to it are lost, and it answers over TCP alone. */
 	readonly path: 'udp' | 'stream';
@@ -237,7 +237,7 @@ export interface LiveMember {
 	readonly probes: string;
 }
 
-/** A step of a member. From `none`: it was not known before. To `none`: it is forgotten. */
+/** A state transition. `none` stands for a new member as the source state, and a removed one as the target. */
 export type LiveChange = readonly [
 	seq: number,
 	at: WallMs,
@@ -246,9 +246,9 @@ export type LiveChange = readonly [
 	to: MemberState | 'none',
 ];
 
-/** One second of the node's life. */
+/** The probes and traffic of one second. */
 export interface LiveSecond {
-	/** Its beginning. */
+	/** Start of the second. */
 	readonly at: WallMs;
 	/** A mark for each probe that ended in it, in order; see probe-mark.ts. */
 	readonly probes: string;

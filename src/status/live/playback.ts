@@ -9,7 +9,7 @@ export interface LivePlayback {
 	readonly playing: boolean;
 	/** Playback speed, 1 = real time. */
 	readonly speed: number;
-	/** Whether it is seeking. */
+	/** True while the playback is moving to a requested position. */
 	readonly seeking: boolean;
 	/** The node whose view is shown. With `everyone`, the disagreements between all nodes are added. */
 	readonly seenFrom: string;

@@ -1,4 +1,4 @@
-// Marks of probes: what is kept of a round trip, and the figures that are read from many.
+// Tests the encoding of probe results and their statistics.
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -24,7 +24,7 @@ describe('probeMark', () => {
 		);
 	});
 
-	it('tells who answered where the member itself did not', () => {
+	it('distinguishes indirect, TCP and missing acks', () => {
 		expect((['none', 'helper', 'stream'] as const).map((answer) => probeMark(answer, 40))).toEqual(['!', '#', '$']);
 		expect(Object.values(MARKS).map(markRttMs)).toEqual([null, null, null]);
 	});

@@ -15,7 +15,9 @@ const BACKSLASH = 0x5c;
 /** No ack; ack only through a helper; ack only over TCP. All other marks are round trips. */
 export const MARKS = { none: '!', helper: '#', stream: '$' } as const;
 
-/** `rttMs` is used if the member itself answered by packet, in time or late. */
+/**
+ * Encodes a probe result as one character. `rttMs` is used if the member itself answered by packet, in time or late.
+ */
 export function probeMark(answer: ProbeAnswer, rttMs: number): string {
 	if (answer !== 'direct' && answer !== 'late') return MARKS[answer];
 	const level = Math.round(Math.log(Math.max(rttMs, FIRST_MS) / FIRST_MS) / LOG_STEP);

@@ -1,11 +1,11 @@
-// Which members need a look, the most urgent first; and which one the page shows when nobody has chosen.
+// Sorts members by urgency and selects the one that the dashboard shows by default.
 
 import { State } from '../../swim/index.ts';
 import type { LiveMember, LiveSnapshot } from './live.ts';
 
 const known = new WeakMap<readonly LiveMember[], readonly LiveMember[]>();
 
-/** Not alive: suspects by the time of their verdict, then the dead and those that left, the latest first. Sorted once a delta, not with each tenth of a countdown. */
+/** Members that are not alive: suspects by deadline, then dead and left members, latest first. */
 export function problems(members: readonly LiveMember[]): readonly LiveMember[] {
 	const before = known.get(members);
 	if (before) return before;
@@ -14,14 +14,14 @@ export function problems(members: readonly LiveMember[]): readonly LiveMember[] 
 	return found;
 }
 
-/** Every member, the problems first, then by name: the order of tables. */
+/** Comparator for member tables: problems first, then by name. */
 export function worstFirst(a: LiveMember, b: LiveMember): number {
 	const rank = urgency(a.Status) - urgency(b.Status);
 	if (rank !== 0) return rank;
 	return a.Status === State.alive ? byName(a, b) : byUrgency(a, b);
 }
 
-/** The worst member, or the node itself where all is well: saying goodbye is no reason to be looked at. */
+/** The most urgent member, or the local node if there is no problem. A graceful leave is not a problem. */
 export function worstMember({ members, node }: LiveSnapshot): string {
 	const [worst] = problems(members);
 	return worst && worst.Status !== State.left ? worst.ID : node.name;

@@ -1,4 +1,4 @@
-// The verdict as a table: which sentence for which cluster, in the order in which bad news outranks other news.
+// Tests the verdict for each cluster state, in order of severity.
 
 import { describe, expect, it } from 'vitest';
 import { liveMember, liveSnapshot } from '../../../dashboard/state/samples.ts';
@@ -59,24 +59,24 @@ const TABLE: readonly (readonly [
 		'views-differ',
 		liveSnapshot(alive(24), { views: { differing: [odd] } }),
 		'All 24 are alive, but 1 view differs.',
-		'longbow-437 has seen it otherwise for 40 s.',
+		'longbow-437 has had a different view for 40 s.',
 	],
 	[
 		'slow',
 		liveSnapshot(alive(3), { health: { score: 4, word: 'Poor' } }),
 		'This node is slow; do not trust its suspicions.',
-		'Local health is Poor, 4 of 7. Look at its CPU limit.',
+		'Local health is Poor, 4 of 7. Check its CPU limit.',
 	],
 	[
 		'alone',
 		liveSnapshot(alive(1), { node: { startedAt: OLD } }),
 		'This node is alone. Discovery found 0 addresses.',
-		'Nobody else has answered yet.',
+		'No peer has responded yet.',
 	],
 	[
 		'starting',
 		liveSnapshot(alive(1), { node: { startedAt: NOW - 800 } }),
-		'longbow-000 has just started and looks for the others.',
+		'longbow-000 has just started and is looking for peers.',
 		'It started just now.',
 	],
 	[
@@ -85,7 +85,7 @@ const TABLE: readonly (readonly [
 			mesh: { split: { here: 14, elsewhere: 10, since: NOW - 60_000, zone: 'eu-1c' } },
 		}),
 		'The cluster is split: 14 here, 10 elsewhere.',
-		'The 10 are all in eu-1c. The first was lost at 14:01:34. Both sides merge by themselves once they reach each other again.',
+		'The 10 are all in eu-1c. The first was lost at 14:01:34. Both sides merge automatically once they reach each other again.',
 	],
 	[
 		'split',
@@ -93,7 +93,7 @@ const TABLE: readonly (readonly [
 			mesh: { split: { here: 4, elsewhere: 2, since: NOW - 9_000, zone: null } },
 		}),
 		'The cluster is split: 4 here, 2 elsewhere.',
-		'longbow-04 is declared dead in 3.1 s unless it refutes. The first was lost at 14:02:25. Both sides merge by themselves once they reach each other again.',
+		'longbow-04 is declared dead in 3.1 s unless it refutes. The first was lost at 14:02:25. Both sides merge automatically once they reach each other again.',
 	],
 ];
 
@@ -107,15 +107,15 @@ describe('the verdict', () => {
 		]);
 	});
 
-	it('says first that there is no news', () => {
+	it('reports a lost connection before anything else', () => {
 		const silence = { forMs: 38_200, nextTryMs: 3_400, reason: undefined };
 		const [, , , , , , , , [, snapshot]] = TABLE as typeof TABLE & { 8: (typeof TABLE)[number] };
 		const verdict = verdictOf({ ...snapshot, at: NOW }, { ...context, silence });
-		expect(plainText(verdict.line)).toBe('No news from longbow-000 for 38 s.');
-		expect(plainText(verdict.detail)).toBe('What you see is from 14:02:34. Trying again in 4 s.');
+		expect(plainText(verdict.line)).toBe('No updates from longbow-000 for 38 s.');
+		expect(plainText(verdict.detail)).toBe('Showing data from 14:02:34. Trying again in 4 s.');
 	});
 
-	it('asks, and says who does not answer and why', () => {
+	it('reports the connection attempt, then the unreachable host and the reason', () => {
 		expect(plainText(verdictOf(undefined, context).line)).toBe('Asking longbow-07:9090…');
 		const silence = { forMs: 1_000, nextTryMs: 0, reason: '16 pages already watch this node.' };
 		const refused = verdictOf(undefined, { ...context, silence });
@@ -124,7 +124,7 @@ describe('the verdict', () => {
 		);
 	});
 
-	it('tells of a restart for a minute', () => {
+	it('reports a restart for a minute', () => {
 		const snapshot = liveSnapshot(alive(3), { mesh: { changedAt: OLD } });
 		const detailAfter = (ms: number): string =>
 			plainText(verdictOf(snapshot, { ...context, restartedAt: NOW - ms }).detail);
@@ -132,7 +132,7 @@ describe('the verdict', () => {
 		expect(detailAfter(61_000)).toMatch(/^Nothing has changed/);
 	});
 
-	it('takes a view that differed in a single hearing for news on its way', () => {
+	it('ignores a view that differed only once', () => {
 		const young = { ...odd, since: odd.heardAt };
 		expect(verdictOf(liveSnapshot(alive(3), { views: { differing: [young] } }), context).kind).toBe('well');
 	});

@@ -1,4 +1,4 @@
-// Is the cluster well? One sentence, and a second one that says what happens next: the same in the dashboard and in the monitor.
+// The two-sentence summary of cluster health shown by the dashboard and the monitor.
 
 import { State } from '../../swim/index.ts';
 import type { Clock } from '../format/clock.ts';
@@ -7,7 +7,7 @@ import { lostTogether } from '../why/outage.ts';
 import type { LiveMember, LiveSnapshot } from './live.ts';
 import { problems } from './problems.ts';
 
-/** A piece of a sentence: plain, or with what it means beside it. */
+/** A text fragment, optionally with a style. */
 export type Part = string | { readonly text: string; readonly tone: 'suspect' | 'dead' | 'strong' | 'member' };
 
 /** Which rule the verdict comes from. */
@@ -22,19 +22,19 @@ export type VerdictKind =
 	| 'slow'
 	| 'well';
 
-/** The answer, in pieces that a view can colour. */
+/** A summary of cluster health, in fragments that a view can colour. */
 export interface Verdict {
 	readonly kind: VerdictKind;
 	readonly line: readonly Part[];
 	readonly detail: readonly Part[];
 }
 
-/** What the viewer knows besides the snapshot. */
+/** Client state that the verdict needs in addition to the snapshot. */
 export interface VerdictContext {
-	/** By the node's clock. */
+	/** The current time on the node's clock. */
 	readonly now: number;
 	readonly times: Pick<Clock, 'second' | 'full'>;
-	/** The address that is asked while no snapshot has come yet. */
+	/** The address to show until the first snapshot arrives. */
 	readonly host: string;
 	/** Set while the connection is lost: for how long, and when the next attempt starts (0 = now). */
 	readonly silence?: { readonly forMs: number; readonly nextTryMs: number; readonly reason: string | undefined };
@@ -46,17 +46,17 @@ type Rule = (snapshot: LiveSnapshot, context: VerdictContext) => Verdict | undef
 
 const RULES: readonly Rule[] = [disconnected, split, starting, alone, notAlive, viewsDiffer, slow, well];
 
-/** The first rule that applies, worst news first. */
+/** Returns the verdict of the most severe rule that applies. */
 export function verdictOf(snapshot: LiveSnapshot | undefined, context: VerdictContext): Verdict {
 	if (snapshot === undefined) return loading(context);
 	for (const rule of RULES) {
 		const verdict = rule(snapshot, context);
 		if (verdict) return withRestart(verdict, snapshot, context);
 	}
-	throw new Error('The last rule fits always.');
+	throw new Error('The last rule must always match.');
 }
 
-/** The sentence without its tones: for the page's title and for tests. */
+/** The text without styles, for the page's title and for tests. */
 export function plainText(parts: readonly Part[]): string {
 	return parts.map((part) => (typeof part === 'string' ? part : part.text)).join('');
 }
@@ -71,8 +71,8 @@ function disconnected({ at, node }: LiveSnapshot, { silence, times }: VerdictCon
 	if (!silence) return undefined;
 	return {
 		kind: 'disconnected',
-		line: ['No news from ', member(node.name), ` for ${Math.round(silence.forMs / 1_000)} s.`],
-		detail: [`What you see is from ${times.second(at)}. `, nextTry(silence.nextTryMs), reasonText(silence.reason)],
+		line: ['No updates from ', member(node.name), ` for ${Math.round(silence.forMs / 1_000)} s.`],
+		detail: [`Showing data from ${times.second(at)}. `, nextTry(silence.nextTryMs), reasonText(silence.reason)],
 	};
 }
 
@@ -86,7 +86,7 @@ function split(snapshot: LiveSnapshot, context: VerdictContext): Verdict | undef
 		line: ['The cluster is ', dead('split'), `: ${countText(here)} here, ${countText(elsewhere)} elsewhere.`],
 		detail: [
 			...nextVerdict(snapshot, context),
-			`${where}The first was lost at ${context.times.second(since)}. Both sides merge by themselves once they reach each other again.`,
+			`${where}The first was lost at ${context.times.second(since)}. Both sides merge automatically once they reach each other again.`,
 		],
 	};
 }
@@ -96,7 +96,7 @@ const STARTING_MS = 10_000;
 function starting(snapshot: LiveSnapshot, { now }: VerdictContext): Verdict | undefined {
 	const ageMs = now - snapshot.node.startedAt;
 	if (!isAlone(snapshot) || ageMs >= STARTING_MS) return undefined;
-	const line = [member(snapshot.node.name), ' has just started and looks for the others.'];
+	const line = [member(snapshot.node.name), ' has just started and is looking for peers.'];
 	return { kind: 'starting', line, detail: [`It started ${agoText(ageMs)}.`] };
 }
 
@@ -110,7 +110,7 @@ function alone(snapshot: LiveSnapshot, _context: VerdictContext): Verdict | unde
 		return { kind: 'alone', line: ['This node is alone.'], detail };
 	}
 	const line = [`This node is alone. Discovery found ${plural(found, 'address', 'addresses')}.`];
-	return { kind: 'alone', line, detail: [problem ? `${problem} ` : 'Nobody else has answered yet. '] };
+	return { kind: 'alone', line, detail: [problem ? `${problem} ` : 'No peer has responded yet. '] };
 }
 
 function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | undefined {
@@ -119,7 +119,7 @@ function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | un
 	return {
 		kind: 'not-alive',
 		line: [...headCount(snapshot), ...zoneOrRest(snapshot)],
-		// Two of them fill the line.
+		// Only two details fit on the line.
 		detail: [nextVerdict(snapshot, context), oddView(snapshot), outage(snapshot) ?? newestDeath(snapshot, context)]
 			.filter((parts) => parts.length > 0)
 			.slice(0, 2)
@@ -146,14 +146,14 @@ function headCount({ mesh, members }: LiveSnapshot): Part[] {
 	return [...parts, members.length < LARGE ? '. ' : `${of}. `];
 }
 
-/** In a large mesh where it is, if it is one place; else that the others see the same. */
+/** Names the affected zone in a large mesh, if there is one; otherwise summarises the other members. */
 function zoneOrRest(snapshot: LiveSnapshot): Part[] {
 	const { members, mesh } = snapshot;
 	const zone = members.length < LARGE ? undefined : commonZone(members);
 	if (zone) return [zone];
 	const rest = mesh.counts.alive;
 	if (rest === 0) return [];
-	// Who has not been heard of yet may see anything.
+	// Members whose digest is still unknown do not count as agreeing.
 	const agree = snapshot.views.agree >= rest;
 	if (rest === 1) return ['Only this node is alive.'];
 	return [`The other ${countText(rest)} ${agree ? 'agree' : 'are alive'}.`];
@@ -180,7 +180,7 @@ function nextVerdict({ members }: LiveSnapshot, { now }: VerdictContext): Part[]
 	return [member(first.ID), ' is declared dead in ', left, ' unless it refutes. '];
 }
 
-/** Silence does not tell a crash from a cut network, so neither is claimed. */
+/** A crash and a partition look the same here, so the text names both. */
 function outage({ members }: LiveSnapshot): Part[] | undefined {
 	const dead = problems(members).filter(({ Status }) => Status === State.dead);
 	const lost = lostTogether(dead, ({ since }) => since, members.length);
@@ -190,7 +190,7 @@ function outage({ members }: LiveSnapshot): Part[] | undefined {
 	return [`${countText(lost.length)} died within ${within}: they crashed together, or the network to them is cut. `];
 }
 
-/** `, all in eu-1c`, where others are elsewhere. */
+/** `, all in eu-1c` if the lost members share a zone and the cluster has other zones. */
 function zoneOfAll(lost: readonly LiveMember[], members: readonly LiveMember[]): string {
 	const zone = lost[0]?.zone ?? null;
 	const isShared = zone !== null && lost.every((each) => each.zone === zone);
@@ -204,10 +204,10 @@ function newestDeath({ members, ring }: LiveSnapshot, { now }: VerdictContext): 
 	return [member(newest.ID), ` died ${agoText(wholeSecond(now) - newest.since)}${keys}. `];
 }
 
-/** News takes a moment to travel: a view that differs for less than this is no problem. */
+/** Updates take time to spread, so shorter differences between views are ignored. */
 const NEWS_MS = 2_000;
 
-/** Views that really differ: they did when they were heard of again. */
+/** Views that differed in repeated comparisons. */
 export function oddViews({ views }: LiveSnapshot): LiveSnapshot['views']['differing'] {
 	return views.differing.filter(({ since, heardAt }) => heardAt - since >= NEWS_MS);
 }
@@ -229,7 +229,7 @@ function viewsDiffer(snapshot: LiveSnapshot, { now }: VerdictContext): Verdict |
 	return {
 		kind: 'views-differ',
 		line: [`All ${countText(alive)} are alive, but `, { text: views, tone: 'suspect' }, '.'],
-		detail: [member(first.member), ` has seen it otherwise for ${spanText(now - first.since)}.`],
+		detail: [member(first.member), ` has had a different view for ${spanText(now - first.since)}.`],
 	};
 }
 
@@ -241,7 +241,7 @@ function slow({ health }: LiveSnapshot): Verdict | undefined {
 	return {
 		kind: 'slow',
 		line: [{ text: 'This node is slow', tone: 'suspect' }, '; do not trust its suspicions.'],
-		detail: [`Local health is ${health.word}, ${health.score} of ${health.worst}.${loop} Look at its CPU limit.`],
+		detail: [`Local health is ${health.word}, ${health.score} of ${health.worst}.${loop} Check its CPU limit.`],
 	};
 }
 
@@ -251,7 +251,7 @@ function well({ mesh, node }: LiveSnapshot, { now, times }: VerdictContext): Ver
 	const quietMs = now - since;
 	const day = 86_400_000;
 	const when = quietMs < day ? times.second(since) : times.full(since).slice(0, 16);
-	const gone = left > 0 ? `${countText(left)} left in good order. ` : '';
+	const gone = left > 0 ? `${countText(left)} left gracefully. ` : '';
 	return {
 		kind: 'well',
 		line: [`All ${countText(alive)} members are alive.`],

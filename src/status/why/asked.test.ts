@@ -1,4 +1,4 @@
-// `why` of a time before: which trouble it chooses, and what it knew by then.
+// Tests `why --at`: which incident it selects and which evidence it uses.
 
 import { describe, expect, it } from 'vitest';
 import { type TestSource, testMember, testSource, WALL_OFFSET_MS } from '../../../test/support/status-source.ts';
@@ -8,7 +8,7 @@ import { EVIDENCE_LIMITS } from './evidence.ts';
 
 type Word = 'alive' | 'suspect' | 'dead' | 'left' | 'none';
 
-/** Of b, as a sees it. */
+/** The events about member b, as recorded by node a. */
 class Record {
 	readonly source: TestSource = testSource([testMember('a'), testMember('b'), testMember('c')]);
 	#seq = 0;
@@ -33,7 +33,7 @@ class Record {
 		return whyDocument(this.source, 'b', WALL_OFFSET_MS + at);
 	}
 
-	/** States of the trouble that is told of, each with its instant. */
+	/** The state changes of the selected incident, with their times. */
 	turns(at: number): unknown[] {
 		return this.why(at)!.asked!.turns.map((turn) => [turn.state, Date.parse(turn.at) - WALL_OFFSET_MS]);
 	}
@@ -59,8 +59,8 @@ function twice(): Record {
 		.turn(61_000, 'suspect', 'alive', { code: 'refuted' });
 }
 
-describe('the trouble of a time', () => {
-	it('is that in which it was, from the probe that led to it, or the latest one before', () => {
+describe('the incident at a given time', () => {
+	it('is the one in progress, counted from the failed probe, or else the previous one', () => {
 		const record = twice();
 		for (const at of [19_500, 20_000, 24_000, 29_999, 30_000, 59_000]) expect(record.turns(at)).toEqual(FIRST);
 		for (const at of [60_000, 61_000, 99_000, 500_000]) expect(record.turns(at)).toEqual(SECOND);
@@ -74,7 +74,7 @@ describe('the trouble of a time', () => {
 		expect(record.turns(24_000)).toEqual(FIRST);
 	});
 
-	it('is told as it was at its end: nothing of later, no countdown, and the observer of now', () => {
+	it('is reported as of its end, without later events or a countdown, but with the current observer', () => {
 		const record = twice();
 		const then = record.why(22_000)!;
 		expect(then).toMatchObject({
@@ -89,7 +89,7 @@ describe('the trouble of a time', () => {
 		expect(then.since).toBe(then.asked!.turns.at(-1)!.at);
 	});
 
-	it('is judged by what was recent then', () => {
+	it('is explained by the evidence that was recent at that time', () => {
 		const record = new Record();
 		for (const at of [200_000, 300_000, 400_000]) {
 			record.turn(at, 'alive', 'suspect').turn(at + 1_000, 'suspect', 'alive', { code: 'refuted' });
@@ -100,7 +100,7 @@ describe('the trouble of a time', () => {
 		expect(record.why(400_000)!.likely.code).toBe('flapping');
 	});
 
-	it('ends where it was forgotten', () => {
+	it('ends when the member is removed', () => {
 		const record = new Record()
 			.turn(20_000, 'alive', 'suspect')
 			.turn(25_000, 'suspect', 'dead', { code: 'not-refuted', suspectedAt: 20_000, confirmedBy: ['c'] })
@@ -113,7 +113,7 @@ describe('the trouble of a time', () => {
 		expect(record.why(21_000)).toMatchObject({ state: 'forgotten', likely: { code: 'forgotten' } });
 	});
 
-	it('is the present one while it goes on', () => {
+	it('is reported as current while it continues', () => {
 		const record = twice().turn(90_000, 'alive', 'suspect');
 		Object.assign(record.source, { deadAt: () => 105_000 });
 		const { asked, ...document } = record.why(95_000)!;
@@ -123,8 +123,8 @@ describe('the trouble of a time', () => {
 	});
 });
 
-describe('a time without a trouble', () => {
-	it('has nothing to explain, as far as the record goes', () => {
+describe('a time without an incident', () => {
+	it('reports that no problem was recorded', () => {
 		expect(twice().why(10_000)).toMatchObject({
 			state: 'alive',
 			likely: {
@@ -137,7 +137,7 @@ describe('a time without a trouble', () => {
 		});
 	});
 
-	it('has the probes that were lost by then', () => {
+	it('lists the probes that had failed by then', () => {
 		const record = new Record().lostProbe(50_000).lostProbe(80_000);
 		record.source.members = [testMember('a'), testMember('b', { changedAt: 1_000 })];
 		expect(record.why(70_000)).toMatchObject({
@@ -148,7 +148,7 @@ describe('a time without a trouble', () => {
 		expect(record.why(70_000)!.timeline.map(({ title }) => title)).toEqual(['probe #1', 'asked 1 helper']);
 	});
 
-	it('is refused when it was before the member came, or before what is kept', () => {
+	it("is rejected if it precedes the member's join or the retained history", () => {
 		const early = 'nothing is recorded about "b" before';
 		expect(() => new Record().why(80_000)).toThrow(new RangeError(`${early} 2026-11-22T14:02:22.000Z`));
 		expect(() => new Record().turn(40_000, 'none', 'dead').why(39_000)).toThrow(`${early} 2026-11-22T14:01:32.000Z`);
@@ -163,7 +163,7 @@ describe('a time without a trouble', () => {
 		expect(() => full.why(500)).toThrow(`${early} 2026-11-22T14:00:53.000Z`);
 	});
 
-	it('is refused before the node began', () => {
+	it('is rejected if it precedes the start of the node', () => {
 		const record = twice();
 		const member = testMember('a');
 		record.source.emit({
@@ -179,7 +179,7 @@ describe('a time without a trouble', () => {
 		expect(record.why(15_000)!.likely.code).toBe('healthy');
 	});
 
-	it('of the node itself has its own trouble by then', () => {
+	it("reports the local node's own problems up to that time", () => {
 		const { source } = new Record();
 		source.members = [testMember('a', { changedAt: 0 })];
 		source.emit({ type: 'health', seq: 1, at: 30_000, from: 0, to: 3 });
@@ -193,7 +193,7 @@ describe('a time without a trouble', () => {
 		expect(told(35_000).likely.text).toContain('3 of 7');
 	});
 
-	it('of nobody is that of nobody', () => {
+	it('yields no document for an unknown member', () => {
 		expect(whyDocument(new Record().source, 'nobody', WALL_OFFSET_MS)).toBeUndefined();
 	});
 });

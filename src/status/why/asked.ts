@@ -10,8 +10,8 @@ import { lastPicture, type StateEvent, troubleBy } from './episode.ts';
 export interface Asked {
 	readonly at: string;
 	/**
-	 * Its state changes, oldest first. The last one is alive or forgotten if the problem is over. Empty if nobody had suspected
-	 * it by then.
+	 * Its state changes, oldest first. The last one is alive or forgotten if the problem is over. Empty if no member had
+	 * suspected it by then.
 	 */
 	readonly turns: readonly { readonly state: MemberState | 'forgotten'; readonly at: string }[];
 }

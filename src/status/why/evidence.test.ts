@@ -1,4 +1,4 @@
-// The fold behind `why`: what it keeps of each member, and that it stays within its caps.
+// Tests the evidence that `why` records per member, and its limits.
 
 import { describe, expect, it } from 'vitest';
 import { testMember, testSource } from '../../../test/support/status-source.ts';
@@ -15,7 +15,7 @@ function suspected(name: string, by: string, at = 0): MeshEvent {
 }
 
 describe('Evidence', () => {
-	it('has nothing to keep of a member that came and is well', () => {
+	it('records nothing for a member that joined and stays healthy', () => {
 		const evidence = new Evidence();
 		const member = testMember('b');
 		evidence.note({ type: 'state', seq: 1, at: 0, member, from: 'none', to: 'alive', why: { code: 'heard' } });
@@ -23,7 +23,7 @@ describe('Evidence', () => {
 		expect(evidence.about('nobody')).toEqual([]);
 	});
 
-	it('keeps the latest of a member, and of all members those that were heard of last', () => {
+	it('keeps the latest events per member and evicts the least recently active members', () => {
 		const evidence = new Evidence();
 		for (let at = 0; at < 100; at++) evidence.note(suspected('b', 'c', at));
 		expect(evidence.about('b').map(({ at }) => at)).toEqual(
@@ -37,7 +37,7 @@ describe('Evidence', () => {
 		expect(evidence.accusations).toHaveLength(EVIDENCE_LIMITS.accusations);
 	});
 
-	it('keeps the latest of its own condition', () => {
+	it('keeps the latest events about the local node', () => {
 		const evidence = new Evidence();
 		for (let at = 0; at < 200; at++) evidence.note({ type: 'stall', seq: ++seq, at, lateMs: 300 });
 		expect(evidence.own).toHaveLength(EVIDENCE_LIMITS.own);
@@ -46,11 +46,11 @@ describe('Evidence', () => {
 });
 
 describe('whyDocument', () => {
-	it('knows nobody of whom nothing was heard', () => {
+	it('returns nothing for an unknown member', () => {
 		expect(whyDocument(testSource(), 'nobody')).toBeUndefined();
 	});
 
-	it('says so when nothing on record tells why', () => {
+	it('reports an unknown cause when there is no evidence', () => {
 		const source = testSource([testMember('a'), testMember('b', { state: 'dead', address: ELSEWHERE })]);
 		expect(whyDocument(source, 'b')?.likely).toEqual({
 			code: 'unknown',
@@ -79,7 +79,7 @@ describe('whyDocument', () => {
 		]);
 	});
 
-	it('says so when nothing tells why', () => {
+	it('reports an unknown cause when there is no evidence', () => {
 		const source = testSource([testMember('a'), testMember('b', { state: 'dead', address: ELSEWHERE })]);
 		expect(whyDocument(source, 'b')!.likely).toEqual({
 			code: 'unknown',

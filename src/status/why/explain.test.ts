@@ -1,4 +1,4 @@
-// The sentences of every kind of evidence, and durations.
+// Tests the texts for state changes and durations.
 import { describe, expect, it } from 'vitest';
 import type { Why } from '../../swim/index.ts';
 import { durationText, explainWhy } from '../index.ts';
@@ -52,7 +52,7 @@ describe('explainWhy', () => {
 		expect(explainWhy(why, { at: 6_000, ackTimeoutMs: 100 })).toBe(text);
 	});
 
-	it('says no duration that it was not told', () => {
+	it('omits durations that the context does not provide', () => {
 		expect(explainWhy(probeFailed(['b', 'c'], 1))).toBe('no ack; 1 of 2 helpers could not reach it either');
 		expect(explainWhy({ code: 'not-refuted', suspectedAt: 0, confirmedBy: ['a', 'b'] })).toBe(
 			'not refuted in time, confirmed by b',

@@ -1,18 +1,18 @@
-// Notices that other members do not accept this node: it sees them, and none of them ever asks it anything.
+// Detects that other members do not accept this node: they respond to it but never ping it.
 
 import { isLive } from '../../swim/index.ts';
 import type { StatusSource } from '../source.ts';
 
-/** Every member pings each other one; of several, one does so within seconds. */
+/** An accepted node is normally pinged within seconds. */
 const REFUSED_AFTER_MS = 30_000;
 
-/** What is said of a node that is `refused`. */
+/** The explanation shown when `ignored` returns `refused`. */
 export const REFUSAL =
-	'The members answer this node, but none of them has ever pinged it. They refuse it, as Consul agents do without the right tags, or a firewall drops what they send.';
+	'The members answer this node, but none of them has ever pinged it. They reject it, as Consul agents do without the right tags, or a firewall drops what they send.';
 
 /**
- * `not-yet`: no member has pinged this node since it met the first one; `refused`: for too long. Members with our
- * extensions tell by their view whom they accept, so it is `no` as soon as there is one.
+ * Whether the cluster ignores this node. `not-yet`: no member has pinged it since it joined. `refused`: that has lasted
+ * too long. Always `no` if there is a longbow-mesh peer, whose digest shows whether it accepts this node.
  */
 export function ignored(
 	source: Pick<StatusSource, 'self' | 'members' | 'counters' | 'now'>,

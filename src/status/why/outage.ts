@@ -1,4 +1,4 @@
-// Whether members were lost together, and whether that was a network split: the one judgement behind dashboard, monitor, doctor and `why`.
+// Detects correlated failures and partitions for the dashboard, the monitor, the doctor and `why`.
 
 import type { Member } from '../../swim/index.ts';
 import type { StatusSource } from '../source.ts';
@@ -8,7 +8,7 @@ const OUTAGE_GAP_MS = 10_000;
 /** Fewer are separate crashes, unless they are half of the cluster. */
 const OUTAGE_MEMBERS = 3;
 
-/** Whether so many members that were lost at the same time have one cause. `of`: members in all. */
+/** Whether `lost` simultaneous failures among `of` members indicate a common cause. */
 export function isOutage(lost: number, of: number): boolean {
 	return lost >= OUTAGE_MEMBERS || (lost > 1 && lost * 2 >= of);
 }
@@ -34,18 +34,18 @@ function diedTogether<M>(dead: readonly M[], diedAt: (member: M) => number): rea
 }
 
 /**
- * Members that this node holds dead while something shows that they run: the network between is split. Silence alone
- * never shows that, since a crash looks the same from here.
+ * Dead members for which there is evidence of a partition. A lack of responses is not enough, because a crash looks the
+ * same.
  */
 export function splitOff(dead: readonly Member[], source: StatusSource): readonly Member[] {
 	const together = diedTogether(dead, ({ changedAt }) => changedAt);
 	return together.length > 1 && together.some((member) => isRunning(member, source)) ? together : [];
 }
 
-/** News that a member sent before it crashed may still arrive for so many gossip intervals. */
+/** Updates that a member sent before it crashed may still arrive for this many gossip intervals. */
 const LATE_NEWS_INTERVALS = 10;
 
-/** It accused somebody, or a helper reached it, after it had stopped answering this node. */
+/** Whether it suspected another member, or a helper reached it, after it had stopped answering this node. */
 export function isRunning({ name }: Member, { evidence, config }: StatusSource): boolean {
 	const events = evidence.about(name);
 	const suspected = events.findLast((event) => event.type === 'state' && event.to === 'suspect');

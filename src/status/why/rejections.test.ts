@@ -1,4 +1,4 @@
-// The record of refused packets: counted by sender and reason, forgotten after ten minutes, bounded.
+// The record of rejected packets: counted by sender and reason, forgotten after ten minutes, bounded.
 
 import { describe, expect, it } from 'vitest';
 import type { MeshEvent, RejectCode } from '../../swim/index.ts';
@@ -30,7 +30,7 @@ describe('Rejections', () => {
 		expect(rejections.recent(60 * MINUTE_MS)).toEqual([]);
 	});
 
-	it('keeps 256 senders at most, those that were quiet for longest give way', () => {
+	it('keeps at most 256 senders and evicts the least recently active', () => {
 		const rejections = new Rejections();
 		for (let i = 0; i < 300; i++) rejections.note(rejected(i, `10.0.${i >> 8}.${i & 255}`));
 		const hosts = rejections.recent(300).map(({ host }) => host);
@@ -39,7 +39,7 @@ describe('Rejections', () => {
 		expect(hosts).toContain('10.0.0.44');
 	});
 
-	it('takes no notice of anything else', () => {
+	it('ignores other events', () => {
 		const rejections = new Rejections();
 		rejections.note({ type: 'leaving', seq: 1, at: 1 });
 		expect(rejections.recent(1)).toEqual([]);

@@ -12,7 +12,10 @@ import { type TimelineEntry, type TimelineKind, timelineOf } from './timeline.ts
 
 const SCHEMA = 1;
 
-/** Times are RFC 3339 in UTC. For a past time, everything except `observer` is as it was at the end of the explained problem. */
+/**
+ * The explanation of a member's state. Times are RFC 3339 in UTC. For a past time, everything except `observer` is as
+ * it was at the end of the explained problem.
+ */
 export interface WhyDocument {
 	readonly schema: number;
 	readonly member: string;

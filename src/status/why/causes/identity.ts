@@ -74,7 +74,7 @@ function rivalClaim({ recorded, member }: Episode, source: StatusSource): Confli
 	return claims.find(({ claimed }) => sameAddress(claimed, last.claimed));
 }
 
-/** Both processes live: the one that this node accepts has answered since the other one appeared. */
+/** Both processes are running: the one that this node accepts has answered since the other one appeared. */
 export const nameConflict: Rule = (episode, source) => {
 	const { member } = episode;
 	const claim = rivalClaim(episode, source);
@@ -134,7 +134,7 @@ const REFUSALS: Partial<Record<RejectCode, Refusal>> = {
 	'original-longbow': {
 		code: 'version',
 		because: 'they are of the original Longbow, which speaks another protocol',
-		next: [settingStep({ setting: 'port' }, 'another port than that of the original, on every member'), CHECK],
+		next: [settingStep({ setting: 'port' }, 'a different port from the original Longbow, on every member'), CHECK],
 	},
 	'bad-version': {
 		code: 'version',
@@ -180,7 +180,7 @@ export const restarted: Rule = (episode, source) => {
 	return conclusion('restarted', `It restarted at ${started.text}${moves}.`);
 };
 
-/** When the process of a member started, which was first heard of at `heardAt`. */
+/** Estimates the start time of a member's process that was first seen at `heardAt`. */
 function startOf(
 	{ incarnation }: Member,
 	heardAt: Instant,

@@ -1,4 +1,4 @@
-// What a conclusion is, and the words that several of them share.
+// The type of a conclusion, and helpers shared by the rules.
 
 import type { Instant, Member } from '../../../swim/index.ts';
 import { durationText } from '../../format/duration.ts';
@@ -7,7 +7,7 @@ import { asVariable, type Setting } from '../../format/settings.ts';
 import type { StatusSource } from '../../source.ts';
 import { type Episode, RECENT_MS, type StateEvent } from '../episode.ts';
 
-/** One for each kind of cause; programs switch on it. */
+/** Stable codes for the causes that `why` can report. */
 export const LIKELY_CODES = [
 	'left',
 	'forgotten',
@@ -41,15 +41,15 @@ export type LikelyCode = (typeof LIKELY_CODES)[number];
 export interface Likely {
 	readonly code: LikelyCode;
 	readonly text: string;
-	/** What to try, a command or a setting each. */
+	/** Suggested commands or settings. */
 	readonly next: readonly NextStep[];
 }
 
-/** What to try. */
+/** A suggested action. */
 export interface NextStep {
 	/** A command, or a setting with its value. */
 	readonly command: string;
-	/** What it tells or does, in a few words. */
+	/** A short description of its purpose. */
 	readonly about: string;
 	/** The setting in `command`, such as `ackTimeout`; absent for a shell command. */
 	readonly setting?: string;
@@ -62,7 +62,7 @@ export function settingStep(setting: Setting, about: string): NextStep {
 	return { command: asVariable(setting), about, ...setting };
 }
 
-/** Undefined where the evidence does not speak of this cause. */
+/** Checks for one cause. Returns undefined if the evidence does not indicate it. */
 export type Rule = (episode: Episode, source: StatusSource) => Likely | undefined;
 
 export function conclusion(code: LikelyCode, text: string, next: readonly NextStep[] = []): Likely {
@@ -73,17 +73,17 @@ export function inspect({ member }: Episode): NextStep {
 	return { command: `longbow-mesh info ${member.name}`, about: 'its addresses and tags' };
 }
 
-/** An instant of the node's clock as texts have it. */
+/** Formats an instant of the node's clock as RFC 3339. */
 export function timeText(at: Instant, source: StatusSource): string {
 	return rfc3339(source.wallMs(at));
 }
 
-/** The beginning of the time that still counts as lately. */
+/** Start of the window in which evidence counts as recent. */
 export function recentSince(source: StatusSource): Instant {
 	return source.now() - RECENT_MS;
 }
 
-/** This node itself has had an ack since the accusation. */
+/** Whether this node has received an ack since the suspicion. */
 export function heardSince(member: Member, suspected: StateEvent | undefined, source: StatusSource): boolean {
 	return member.name !== source.config.name && suspected !== undefined && member.seenAt > suspected.at;
 }
@@ -93,15 +93,15 @@ export function list(names: readonly string[]): string {
 	return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
-/** `0.9ms`, `140ms`: round trips need the decimal that other durations do without. */
+/** Formats a round-trip time, with a decimal for small values: `0.9ms`, `140ms`. */
 export function shortMs(ms: number): string {
 	return ms < 10 ? `${ms.toFixed(1)}ms` : durationText(ms);
 }
 
-/** Acks this near to the timeout are slow. */
+/** An ack is slow if it takes this fraction of the timeout. */
 export const SLOW_PART = 0.7;
 
-/** The round trips of the member that are on record: those of its troubled probes, and the last one. */
+/** The member's recorded round-trip times: those of late probes, and the latest one. */
 export function ackTimes(
 	recorded: Episode['recorded'],
 	last: number | undefined,

@@ -22,7 +22,8 @@ import {
 export const udpBlocked: Rule = ({ probes, member, recovered }) => {
 	const last = probes.at(-1);
 	if (last?.answer !== 'stream') return undefined;
-	// A later ack came by UDP. And in a probe from before its return, the pings are lost while the stream waits.
+	// UDP is not blocked if a later ack arrived by UDP. A probe sent before the recovery proves nothing, because TCP
+	// retries while pings are lost.
 	if (member.seenAt > last.at || (recovered && last.sentAt < recovered.at)) return undefined;
 	const text = `UDP to it is blocked: it answers on TCP ${member.address.port} but not on UDP.`;
 	return conclusion('udp-blocked', text, [
@@ -40,7 +41,7 @@ export const mtu: Rule = ({ state, member, probes }, source) => {
 	const text = `Likely large packets are lost on the way: it answers pings, but none of ${failed.requests} state requests of ${failed.requestBytes} bytes.`;
 	return conclusion('mtu', text, [
 		{ command: 'longbow-mesh doctor --only mtu', about: 'find the largest packet size that arrives' },
-		settingStep({ setting: 'packetBytes' }, 'set that size on every member; the least is 1100'),
+		settingStep({ setting: 'packetBytes' }, 'set that size on every member; the minimum is 1100'),
 	]);
 };
 
@@ -70,12 +71,12 @@ function neededHelp(name: string, source: StatusSource): boolean {
 	return evidence.about(name).some((event) => event.type === 'probe' && event.answer === 'helper' && event.at >= since);
 }
 
-/** Members that stop answering within so many periods have one cause. */
+/** Failures within this many periods are assumed to have a common cause. */
 const TOGETHER_PERIODS = 20;
-/** Who is back sooner has lost packets: a refutation takes some periods. */
+/** A shorter absence indicates packet loss, because a refutation alone takes several periods. */
 const AWAY_PERIODS = 10;
 
-/** Several members lost at the same time: the network, or what they have in common. */
+/** Several members failed at the same time: a partition or a shared dependency. */
 export const lostTogether: Rule = (episode, source) => {
 	const { state, member, suspected, recovered } = episode;
 	if (!suspected || (state === 'alive' && !recovered) || wasReached(episode, suspected)) return undefined;
@@ -86,7 +87,7 @@ export const lostTogether: Rule = (episode, source) => {
 		back: state === 'alive' ? recovered : undefined,
 	};
 	const names = source.members.filter((each) => isBehind(each, cut, source)).map(({ name }) => name);
-	// One accuser that hears badly accuses many as well; and whoever hears nobody is cut off itself.
+	// Many suspicions can also come from one accuser with packet loss, or from a node that is isolated itself.
 	if (
 		!isOutage(names.length, source.members.length) ||
 		!names.includes(member.name) ||
@@ -97,7 +98,8 @@ export const lostTogether: Rule = (episode, source) => {
 	const others = source.members.filter((each) => isAlive(each) && !apart.includes(each.name));
 	const troubled = others.filter(({ name }) => isTroubled(name, cut, source));
 	const answering = others.filter((each) => each.seenAt > suspected.at && !troubled.includes(each));
-	// Where packets are lost everywhere, those who are not accused need help as well. In a large mesh most have not been asked yet.
+	// With general packet loss, unsuspected members need indirect probes too. In a large mesh, most have not been probed
+	// yet.
 	if (answering.length === 0 || (others.length > 2 && answering.length <= troubled.length)) return undefined;
 	const group = `${list(names.filter((name) => name !== member.name))} stopped answering within ${durationText(span)} of it`;
 	const rest = `${answering.length} other${answering.length === 1 ? '' : 's'}`;
@@ -107,29 +109,35 @@ export const lostTogether: Rule = (episode, source) => {
 		return conclusion('partition', text);
 	}
 	const split = names.some((name) => isRunning(source.member(name) as Member, source));
-	const cause = split ? 'the network is cut' : 'they crashed together, or the network to them is cut';
+	const cause = split ? 'the network is partitioned' : 'they crashed together, or the network to them is cut';
 	const text = `Likely ${cause}: ${group}; ${rest} ${answering.length === 1 ? 'has' : 'have'} answered since.`;
 	return conclusion(split ? 'partition' : 'outage', text, [
 		{ command: 'longbow-mesh doctor --only views,udp-out', about: 'which members answer, and what the others see' },
-		{ command: 'longbow-mesh members -w', about: 'after a cut, both sides merge by themselves' },
+		{ command: 'longbow-mesh members -w', about: 'after a partition, both sides merge automatically' },
 	]);
 };
 
-/** When members stopped answering, and how it ended for the one that is asked about. */
+/** When members became unreachable, and the outcome for the queried member. */
 interface Cut {
 	readonly from: Instant;
 	readonly to: Instant;
 	readonly back: StateEvent | undefined;
 }
 
-/** A helper got an ack while it was away. The last probe before it was back may have been under way when the cut ended. */
+/**
+ * Whether a helper got an ack during the outage. The last probe before the recovery may have been in flight when the
+ * partition healed.
+ */
 function wasReached({ state, probes, recovered }: Episode, suspected: StateEvent): boolean {
 	const away = probes.filter(({ at }) => at >= suspected.at && (!recovered || at <= recovered.at));
 	const cut = state === 'suspect' ? away : away.slice(0, -1);
 	return cut.some(({ helpers }) => helpers.some(({ answer }) => answer === 'ack'));
 }
 
-/** Accused at that time, and not heard since; or, after the cut, back when the others were. */
+/**
+ * Whether the member was behind the partition: suspected at that time, and either silent since or recovered with the
+ * others.
+ */
 function isBehind({ name, state, seenAt }: Member, cut: Cut, { evidence, config }: StatusSource): boolean {
 	const states = evidence.about(name).filter((event): event is StateEvent => event.type === 'state');
 	const accused = states.findLast(({ to, at }) => to === 'suspect' && at >= cut.from && at <= cut.to);
@@ -138,7 +146,7 @@ function isBehind({ name, state, seenAt }: Member, cut: Cut, { evidence, config 
 	if (!back) return (state === 'suspect' || state === 'dead') && seenAt <= accused.at;
 	const [away, span] = [AWAY_PERIODS * config.protocolPeriodMs, TOGETHER_PERIODS * config.protocolPeriodMs];
 	const died = states.find(({ to, at }) => to === 'dead' && at >= accused.at);
-	// Accusations fall as the turns of probes do, so the last one accused may be back soon.
+	// Suspicions follow the probe order, so the member that was suspected last may recover soon afterwards.
 	const goneAt = Math.min(accused.at + away, died?.at ?? Number.POSITIVE_INFINITY);
 	return states.some(({ to, at }) => to === 'alive' && at >= goneAt && Math.abs(at - back.at) <= span);
 }

@@ -111,11 +111,11 @@ export const refuted: Rule = ({ state, suspected, recovered, probes }, source) =
 	return conclusion('stalled', text);
 };
 
-/** What the host of a silent member answers on TCP tells a process that has ended from one that is stuck (X18, X19). */
+/** The result of a TCP ping distinguishes a crashed process from a stuck one. */
 export const hostAnswers: Rule = (episode) => {
 	const { state, probes, member } = episode;
 	const answer = probes.findLast(({ streamAnswer }) => streamAnswer !== undefined)?.streamAnswer;
-	// A firewall may refuse what the member has never answered: that leaves the cause open.
+	// If the member never accepted a connection, a refusal may come from a firewall and proves nothing.
 	if (state === 'alive' || answer === undefined || answer === 'refused') return undefined;
 	const port = `TCP ${member.address.port}`;
 	const next = [inspect(episode), checkPod(member)];

@@ -38,13 +38,11 @@ function nameLost({ evidence, config, self }: StatusSource): AboutSelf | undefin
 	return {
 		code: 'self-name-lost',
 		text,
-		next: [
-			settingStep({ setting: 'name' }, 'a name of its own for each process; or stop this one, if it was replaced'),
-		],
+		next: [settingStep({ setting: 'name' }, 'a unique name for each process; or stop this one, if it was replaced')],
 	};
 }
 
-/** The other process tells this node once that it gave way; whether it still runs is not known. */
+/** The other process reports once that it lost the name; whether it still runs is not known. */
 function nameShared(source: StatusSource): AboutSelf | undefined {
 	const kept = source.evidence
 		.about(source.config.name)
@@ -53,7 +51,7 @@ function nameShared(source: StatusSource): AboutSelf | undefined {
 	return {
 		code: 'self-name-shared',
 		text: `Another process at ${formatAddress(kept.claimed)} has its name too. This node keeps the name, and the other one is not a member.`,
-		next: [settingStep({ setting: 'name' }, 'a name of its own for each process')],
+		next: [settingStep({ setting: 'name' }, 'a unique name for each process')],
 	};
 }
 
