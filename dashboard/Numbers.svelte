@@ -1,6 +1,6 @@
 <!-- Five key figures: alive members, agreeing views, round-trip time, detection time and local health. -->
 <script lang="ts">
-import { countText, msText, oddViews, probeFigures } from '../src/status/index.ts';
+import { countText, msText, oddViews, probeFigures, roughPercent } from '../src/status/index.ts';
 import { fingerprintText } from './draw/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
 
@@ -18,7 +18,7 @@ const others = $derived.by(() => {
 const [trip, unit] = $derived(figures?.p50Ms == null ? [] : msText(figures.p50Ms).split(' '));
 const counted = (count: number | undefined): string | undefined => (count === undefined ? undefined : countText(count));
 /** Formats a fraction with two significant digits: 0.7 %, 0.04 %, 12 %. */
-const lostText = (share: number): string => `${Number((share * 100).toPrecision(2))} %`;
+const lostText = (share: number): string => roughPercent(share).replace('%', ' %');
 const cells = $derived(Array.from({ length: snapshot?.health.worst ?? 0 }, (_, at) => at));
 const seconds1 = (ms: number): string => (ms / 1_000).toFixed(1);
 const measured = $derived.by(() => {
