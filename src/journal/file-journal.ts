@@ -33,7 +33,7 @@ const FILES = 4;
 /** A crash loses at most the events of this interval. */
 const FLUSH_MS = 250;
 /** Limit of the records that wait for the disk: hours of a quiet node. */
-const PENDING_BYTES_MAX = 16 * 1024 * 1024;
+export const PENDING_BYTES_MAX: number = 16 * 1024 * 1024;
 /** Reserved in each file for the end record. */
 const END_BYTES = 256;
 /** Errors that a retry cannot fix. */

@@ -3,7 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { HANDLER_LIMITS } from '../../agent/handlers/queue.ts';
+import { PENDING_BYTES_MAX } from '../../src/journal/file-journal.ts';
 import { MAX_LAG } from '../../src/mesh/event-stream.ts';
+import { WAITING_MAX, WINDOW } from '../../src/mesh/messages/event-window.ts';
 import { STREAM_DEFAULTS } from '../../src/net/streams.ts';
 import { MAX_VIEWERS as FLIGHT_VIEWERS } from '../../src/serve/flight/flight-service.ts';
 import { SERVER_OPTIONS as FLIGHT_OPTIONS } from '../../src/serve/flight/grpc-server.ts';
@@ -27,6 +29,9 @@ const LIMITS: Readonly<Record<string, number>> = {
 	...prefixed('handlers', HANDLER_LIMITS),
 	'events.kept': EVENT_LOG_LIMIT,
 	'events.lag': MAX_LAG,
+	'serfEvents.inFlight': WINDOW,
+	'serfEvents.queued': WAITING_MAX,
+	'journal.pendingBytes': PENDING_BYTES_MAX,
 	'http.viewers': MAX_VIEWERS,
 	'http.connections': MAX_CONNECTIONS,
 	'http.headerBytes': SERVER_OPTIONS.maxHeaderSize,

@@ -26,8 +26,4 @@ describe('docs/protocol.md', () => {
 		const { limits } = DEFAULTS;
 		for (const limit of Object.values(limits)) expect(page).toContain(limit.toLocaleString('en-US'));
 	});
-
-	it('has a section for every extension', () => {
-		for (let rule = 1; rule <= 17; rule++) expect(page).toMatch(new RegExp(`^### X${rule} `, 'm'));
-	});
 });

@@ -1,8 +1,8 @@
 // `why` about a name that appears at a second address: a restart there, or two processes.
 
 import { describe, expect, it } from 'vitest';
-import { whyDocument } from '../../src/status/index.ts';
 import { bench } from '../support/why-bench.ts';
+import { expectExamples, recordedWhy } from '../support/why-examples.ts';
 
 describe('why, about a name at two addresses', () => {
 	it.each([
@@ -70,7 +70,7 @@ describe('why, about a name at two addresses', () => {
 			},
 			next: [{ command: 'LONGBOW_NODE_ID' }],
 		});
-		expect(whyDocument(rig.source(later), 'n4')?.likely).toMatchObject({
+		expect(recordedWhy(rig.source(later), 'n4')?.likely).toMatchObject({
 			code: 'self-name-shared',
 			text: expect.stringContaining(`Another process at ${former.address.host}:7946 has its name too.`),
 		});
@@ -99,3 +99,5 @@ describe('why, about a name at two addresses', () => {
 		);
 	});
 });
+
+it('the tests above produce the examples in docs/why.md', () => expectExamples('Names and addresses'));

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { CALM } from '../../src/sim/index.ts';
 import { Injector } from '../support/injector.ts';
 import { bench, untilState } from '../support/why-bench.ts';
+import { expectExamples } from '../support/why-examples.ts';
 
 describe('why, with network faults', () => {
 	it('blames the path when the link to one member is blocked in one direction', () => {
@@ -179,3 +180,5 @@ describe('why, with network faults', () => {
 		expect(share('partition')).toBeLessThan(0.02);
 	});
 });
+
+it('the tests above produce the examples in docs/why.md', () => expectExamples('Network'));

@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { Keyring } from '../../src/wire/index.ts';
 import { bench, kinds, untilState } from '../support/why-bench.ts';
+import { expectExamples } from '../support/why-examples.ts';
 import type { HostOptions } from '../support/world.ts';
 
 describe('why, with process faults', () => {
@@ -373,3 +374,5 @@ function wireOf({
 		...(label !== undefined && { label }),
 	};
 }
+
+it('the tests above produce the examples in docs/why.md', () => expectExamples('Processes and configuration'));

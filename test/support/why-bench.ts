@@ -1,7 +1,8 @@
 // A simulated cluster for testing the diagnoses of `why`.
 
-import { type StatusSource, type WhyDocument, whyDocument } from '../../src/status/index.ts';
+import type { StatusSource, WhyDocument } from '../../src/status/index.ts';
 import { followStatus } from './sim-status.ts';
+import { recordedWhy } from './why-examples.ts';
 import { type Host, type HostOptions, World } from './world.ts';
 
 export interface Bench {
@@ -26,7 +27,7 @@ export function bench(
 	world.until(() => world.complete, 10_000);
 	world.run(5_000);
 	const why = (observer: number, member: number | string, at?: number): WhyDocument =>
-		whyDocument(source(hosts[observer]!), typeof member === 'string' ? member : `n${member}`, at)!;
+		recordedWhy(source(hosts[observer]!), typeof member === 'string' ? member : `n${member}`, at)!;
 	return { world, hosts, source, why };
 }
 

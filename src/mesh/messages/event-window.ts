@@ -4,8 +4,8 @@ import { MeshError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
 
 /** Events in flight. Far below 512, because gossip sends the newest first and other members publish too. */
-const WINDOW = 64;
-const WAITING_MAX = 1_024;
+export const WINDOW = 64;
+export const WAITING_MAX = 1_024;
 const POLL_MS = 20;
 /** The broadcast queue also holds the events of other members, so it may never be empty. */
 const POLLS_MAX = 250;
