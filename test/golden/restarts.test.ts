@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { decodeState, encodeState } from '../../src/serf/messages.ts';
 import { IdentityPool, ipBytes, State, utf8 } from '../../src/swim/index.ts';
 import { PROCESS_ID_REQUEST } from '../../src/swim/members/restarts.ts';
-import { createCodec, decodeTags, encodeTags } from '../../src/wire/index.ts';
+import { createCodec, decodeTags, encodeTags, WIRE_LIMITS } from '../../src/wire/index.ts';
 import { streamPushPull } from '../../src/wire/stream-writer.ts';
 import { bytes, hex } from './vectors.ts';
 
@@ -32,7 +32,10 @@ it.each([
 
 it('encodes the process id in a push/pull entry', () => {
 	const nodes = [{ ...member, incarnation: INCARNATION, state: State.alive }];
-	expect(hex(streamPushPull({}, 'dialer', { join: true, nodes, userState: new Uint8Array(0) }))).toBe(VECTORS.pushPull);
+	const options = { verifyIncoming: true, verifyOutgoing: true, compress: false, limits: WIRE_LIMITS };
+	expect(hex(streamPushPull(options, 'dialer', { join: true, nodes, userState: new Uint8Array(0) }))).toBe(
+		VECTORS.pushPull,
+	);
 });
 
 it("encodes and decodes the event ages in Serf's state", () => {
