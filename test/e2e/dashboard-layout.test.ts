@@ -47,7 +47,7 @@ describe.runIf(hasChromium).each<[number, Story, RegExp]>([
 			await until('a member is selected', isSelected, DRAWN_MS);
 			const state = story === 'healthy' ? /this node/ : /suspect|dead/;
 			expect((await page.locator('.inspector .who').allInnerTexts()).join('')).toMatch(state);
-			const cause = story === 'split' ? /^Likely they crashed together, or the network to them is cut/ : /./;
+			const cause = story === 'split' ? /^Likely they crashed together, or the network is partitioned/ : /./;
 			const isTold = async (): Promise<boolean> =>
 				cause.test((await page.locator('.inspector .cause').allInnerTexts()).join(''));
 			await until('the explanation is shown', isTold, DRAWN_MS);

@@ -160,7 +160,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		const views = checkOf(report, 'views');
 		expect(views.result).toBe('warn');
 		expect(views.text).toMatch(/^2 members died within [\d.]+m?s, [\d.]+m?s ago: (a3, a4|a4, a3)$/);
-		expect(views.why).toContain('or the network to them is cut');
+		expect(views.why).toContain('or the network is partitioned');
 		expect(checkOf(report, 'udp-out').why).toMatch(/ died [\d.]+m?s ago\. It answers neither on UDP nor on TCP/);
 	});
 

@@ -46,13 +46,15 @@ describeInNamespaces('why, on six hosts', () => {
 		await switchboard.part(network.hosts.slice(0, 3), network.hosts.slice(3));
 		const during = await concludes(agents[0]!, 'a5', 'outage');
 		expect(during.likely.text).toMatch(
-			/^Likely they crashed together, or the network to them is cut: a4 and a6 stopped answering within /,
+			/^Likely they crashed together, or the network is partitioned: a4 and a6 stopped answering within /,
 		);
 		expect(during.likely.text).toMatch(/ within 4\.0s of it; (1 other has|2 others have) answered since\.$/);
 		await until('each half is dead to the other', () => agents[0]!.those('dead').length === 3, 20_000);
 		await cluster.mend();
 		const after = await concludes(agents[0]!, 'a5', 'partition');
-		expect(after.likely.text).toMatch(/^Likely the network was cut: a4 and a6 stopped answering within 4\.0s of it, /);
+		expect(after.likely.text).toMatch(
+			/^Likely the network was partitioned: a4 and a6 stopped answering within 4\.0s of it, /,
+		);
 	});
 
 	it('reports a crash, and then rejected packets after a restart with another key', async () => {

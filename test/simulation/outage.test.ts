@@ -45,7 +45,7 @@ describe('the cluster health summary', () => {
 		kill(rig, 2, 5, 8);
 		expect(summary(rig)).toMatchObject({ kind: 'not-alive', split: null });
 		expect(summary(rig).text).toMatch(
-			/^3 dead\. The other 6 agree\. 3 died within [\d.]+ s, all in eu-1c: they crashed together, or the network to them is cut\. $/,
+			/^3 dead\. The other 6 agree\. 3 died within [\d.]+ s, all in eu-1c: they crashed together, or the network is partitioned\. $/,
 		);
 		expect(rig.why(0, 2).likely.code).toBe('outage');
 	});
@@ -55,14 +55,14 @@ describe('the cluster health summary', () => {
 		const isAway = (name: string): boolean => Number(name.slice(1)) >= 5;
 		rig.world.passes = (from, to) => isAway(from) === isAway(to);
 		for (const member of [5, 6, 7]) untilState(rig, 0, member, 'dead');
-		expect(summary(rig).text).toContain('they crashed together, or the network to them is cut');
+		expect(summary(rig).text).toContain('they crashed together, or the network is partitioned');
 		expect(rig.why(0, 6).likely.code).toBe('outage');
 		rig.world.passes = () => true;
 		rig.world.until(() => rig.world.complete, 60_000, 'healed');
 		expect(summary(rig).kind).toBe('well');
 		expect(rig.why(0, 6).likely).toMatchObject({
 			code: 'partition',
-			text: expect.stringContaining('the network was cut'),
+			text: expect.stringContaining('the network was partitioned'),
 		});
 	});
 

@@ -74,7 +74,7 @@ describe('why, with network faults', () => {
 			const others = ['n4', 'n5', 'n6', 'n7'].filter((name) => name !== `n${member}`);
 			expect(rig.why(0, member).likely).toEqual({
 				code: 'outage',
-				text: `Likely they crashed together, or the network to them is cut: ${others[0]}, ${others[1]} and ${others[2]} stopped answering within 4.0s of it; 3 others have answered since.`,
+				text: `Likely they crashed together, or the network is partitioned: ${others[0]}, ${others[1]} and ${others[2]} stopped answering within 4.0s of it; 3 others have answered since.`,
 			});
 		}
 		rig.world.passes = () => true;
@@ -82,7 +82,7 @@ describe('why, with network faults', () => {
 		expect(rig.why(0, 5).likely).toMatchObject({
 			code: 'partition',
 			text: expect.stringMatching(
-				/^Likely the network was cut: n4, n6 and n7 stopped answering within 4\.0s of it, and it was back after [\d.]+s; 3 others answered all the time\.$/,
+				/^Likely the network was partitioned: n4, n6 and n7 stopped answering within 4\.0s of it, and it was back after [\d.]+s; 3 others answered all the time\.$/,
 			),
 		});
 	});
@@ -156,7 +156,7 @@ describe('why, with network faults', () => {
 		rig.world.until(() => rig.why(5, 0).likely.code === 'mtu', 20_000, 'the size blamed');
 		const { likely, next, timeline } = rig.why(5, 0);
 		expect(likely.text).toMatch(
-			/^Likely large packets are lost on the way: it answers pings, but none of 4 state requests of 1390 bytes\.$/,
+			/^Likely large packets are lost in transit: it answers pings, but none of 4 state requests of 1390 bytes\.$/,
 		);
 		expect(next[0]!.command).toBe('longbow-mesh doctor --only mtu');
 		expect(timeline.map(({ kind }) => kind)).toContain('transfer');

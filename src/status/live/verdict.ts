@@ -187,7 +187,7 @@ function outage({ members }: LiveSnapshot): Part[] | undefined {
 	const [first, last] = [lost[0], lost.at(-1)];
 	if (!first || !last) return undefined;
 	const within = `${spanText(Math.max(1_000, last.since - first.since))}${zoneOfAll(lost, members)}`;
-	return [`${countText(lost.length)} died within ${within}: they crashed together, or the network to them is cut. `];
+	return [`${countText(lost.length)} died within ${within}: they crashed together, or the network is partitioned. `];
 }
 
 /** `, all in eu-1c` if the lost members share a zone and the cluster has other zones. */

@@ -133,7 +133,7 @@ const REFUSALS: Partial<Record<RejectCode, Refusal>> = {
 	'unknown-type': OTHER_KEY,
 	'original-longbow': {
 		code: 'version',
-		because: 'they are of the original Longbow, which speaks another protocol',
+		because: 'they come from the original Longbow, which uses a different protocol',
 		next: [settingStep({ setting: 'port' }, 'a different port from the original Longbow, on every member'), CHECK],
 	},
 	'bad-version': {

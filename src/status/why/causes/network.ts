@@ -38,7 +38,7 @@ export const mtu: Rule = ({ state, member, probes }, source) => {
 	if (state !== 'alive' || !failed || member.seenAt <= failed.at) return undefined;
 	// If pings are lost too, the failed transfer says nothing about packet sizes.
 	if (probes.some(({ answer }) => answer === 'none')) return undefined;
-	const text = `Likely large packets are lost on the way: it answers pings, but none of ${failed.requests} state requests of ${failed.requestBytes} bytes.`;
+	const text = `Likely large packets are lost in transit: it answers pings, but none of ${failed.requests} state requests of ${failed.requestBytes} bytes.`;
 	return conclusion('mtu', text, [
 		{ command: 'longbow-mesh doctor --only mtu', about: 'find the largest packet size that arrives' },
 		settingStep({ setting: 'packetBytes' }, 'set that size on every member; the minimum is 1100'),
@@ -105,11 +105,11 @@ export const lostTogether: Rule = (episode, source) => {
 	const rest = `${answering.length} other${answering.length === 1 ? '' : 's'}`;
 	if (cut.back) {
 		const took = durationText(cut.back.at - suspected.at);
-		const text = `Likely the network was cut: ${group}, and it was back after ${took}; ${rest} answered all the time.`;
+		const text = `Likely the network was partitioned: ${group}, and it was back after ${took}; ${rest} answered all the time.`;
 		return conclusion('partition', text);
 	}
 	const split = names.some((name) => isRunning(source.member(name) as Member, source));
-	const cause = split ? 'the network is partitioned' : 'they crashed together, or the network to them is cut';
+	const cause = split ? 'the network is partitioned' : 'they crashed together, or the network is partitioned';
 	const text = `Likely ${cause}: ${group}; ${rest} ${answering.length === 1 ? 'has' : 'have'} answered since.`;
 	return conclusion(split ? 'partition' : 'outage', text, [
 		{ command: 'longbow-mesh doctor --only views,udp-out', about: 'which members answer, and what the others see' },

@@ -38,7 +38,7 @@ export const flapping: Rule = ({ state, recorded, probes }, source) => {
 	// A stall causes one slow ack, a slow path many.
 	if (!acks || acks.typical < SLOW_PART * timeoutMs) {
 		const cause =
-			probes.length > 0 ? 'Likely packets are lost on the way, or its process stalls.' : 'Other members suspect it.';
+			probes.length > 0 ? 'Likely packets are lost in transit, or its process stalls.' : 'Other members suspect it.';
 		return conclusion('flapping', `${text} ${cause}`);
 	}
 	const wanted = Math.ceil((acks.slowest * ROOM) / STEP_MS) * STEP_MS;
