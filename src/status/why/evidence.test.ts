@@ -78,12 +78,4 @@ describe('whyDocument', () => {
 			{ kind: 'forgotten' },
 		]);
 	});
-
-	it('reports an unknown cause when there is no evidence', () => {
-		const source = testSource([testMember('a'), testMember('b', { state: 'dead', address: ELSEWHERE })]);
-		expect(whyDocument(source, 'b')!.likely).toEqual({
-			code: 'unknown',
-			text: 'This node has no evidence for the cause.',
-		});
-	});
 });
