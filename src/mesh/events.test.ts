@@ -32,7 +32,7 @@ function change(name: string, from: MemberState | 'none', to: MemberState | 'non
 		member: member(name, to === 'none' ? 'dead' : to),
 		from,
 		to,
-		why: { code: 'received' },
+		why: { code: 'heard' },
 	};
 }
 

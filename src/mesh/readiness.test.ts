@@ -211,7 +211,7 @@ describe('a node that is alone', () => {
 	);
 
 	it.each(['unreachable', 'forbidden', 'unauthorized', 'failed'] as const)(
-		'takes %s for none, and says why',
+		'keeps waiting after the discovery problem %s, and reports it',
 		(code) => {
 			const node = new Node({ ...SILENT, errors: 1, problem: { code, text: 'so it is' } });
 			node.passes(60_000);
