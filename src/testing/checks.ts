@@ -7,7 +7,7 @@ import type { LinkOptions, NodeOptions } from './test-cluster.ts';
 /** @throws {RangeError} with the name and the value. */
 export function checkNumber(name: string, value: unknown, max: number = Number.MAX_SAFE_INTEGER): void {
 	if (typeof value === 'number' && value >= 0 && value <= max) return;
-	const range = max === Number.MAX_SAFE_INTEGER ? 'a finite number from 0' : `a number from 0 to ${max}`;
+	const range = max === Number.MAX_SAFE_INTEGER ? 'a finite number of at least 0' : `a number from 0 to ${max}`;
 	throw new RangeError(`${name}: ${inspect(value)} is not ${range}`);
 }
 
@@ -17,6 +17,11 @@ export function checkKeys(method: string, options: unknown, known: readonly stri
 		throw new TypeError(`${method}: ${inspect(options)} is not an object with the options ${known.join(', ')}`);
 	const unknown = Object.keys(options).find((key) => !known.includes(key));
 	if (unknown !== undefined) throw new TypeError(`${method}: unknown option ${unknown}; use ${known.join(', ')}`);
+}
+
+/** @throws {TypeError} with an example of the correct use. */
+export function checkFunction(name: string, value: unknown, example: string): void {
+	if (typeof value !== 'function') throw new TypeError(`${name}: ${inspect(value)} is not a function; use ${example}`);
 }
 
 export function checkLink(method: string, options: LinkOptions, ...moreKeys: readonly string[]): void {

@@ -1,7 +1,7 @@
 // Runs one test on a simulated cluster, and adds what is needed to reproduce and understand a failure.
 
 import { inspect, types } from 'node:util';
-import { checkKeys, checkLink, checkNumber } from './checks.ts';
+import { checkFunction, checkKeys, checkLink, checkNumber } from './checks.ts';
 import { Scheduler } from './scheduler.ts';
 import { SimCluster } from './sim-cluster.ts';
 import type { RunOptions, TestCluster } from './test-cluster.ts';
@@ -15,13 +15,13 @@ const REPORT_LINES = 20;
  * @throws the error of the test, with the seed, the state of the nodes and the last events added to its message.
  */
 export async function runCluster<T>(options: RunOptions, test: (cluster: TestCluster) => T | Promise<T>): Promise<T> {
-	if (typeof test !== 'function')
-		throw new TypeError(`runCluster: ${inspect(test)} is not a function; call runCluster({}, async (cluster) => …)`);
+	checkFunction('runCluster', test, 'runCluster({}, async (cluster) => …)');
 	checkKeys('runCluster', options, ['seed', 'network', 'timeoutMs', 'onWarning']);
 	const { seed = 1, timeoutMs = TIMEOUT_MS, network = {} } = options;
 	if (!Number.isSafeInteger(seed)) throw new TypeError(`seed: ${inspect(seed)} is not a whole number`);
 	checkNumber('timeoutMs', timeoutMs);
 	checkLink('network', network);
+	if (options.onWarning !== undefined) checkFunction('onWarning', options.onWarning, '({ code }) => …');
 	const scheduler = new Scheduler();
 	const cluster = new SimCluster(scheduler, seed, options);
 	scheduler.time.at(timeoutMs, () => scheduler.fail(timeoutError(timeoutMs, scheduler.conditions)));
@@ -50,6 +50,6 @@ function withReport(thrown: unknown, report: string): Error {
 	const { message, stack = '' } = error;
 	const extended = `${message}\n\n${report}`;
 	Object.defineProperty(error, 'message', { value: extended, writable: true, configurable: true });
-	error.stack = stack.replace(message, () => extended);
+	error.stack = message && stack.includes(message) ? stack.replace(message, () => extended) : `${stack}\n\n${report}`;
 	return error;
 }

@@ -4,7 +4,7 @@ import { parsePeer } from '../discovery/index.ts';
 import { DEFAULT_PORT, type Mesh, type MeshEvent, startNode } from '../mesh/index.ts';
 import { isWildcard } from '../net/index.ts';
 import { type Address, formatAddress, ipBytes, ipText, type Random, seededRandom } from '../swim/index.ts';
-import { checkKeys, checkLink, checkNode, checkNumber } from './checks.ts';
+import { checkFunction, checkKeys, checkLink, checkNode, checkNumber } from './checks.ts';
 import type { Scheduler } from './scheduler.ts';
 import { SimProcess } from './sim-process.ts';
 import { type Socket, Sockets } from './sockets.ts';
@@ -70,6 +70,7 @@ export class SimCluster implements TestCluster {
 
 	async start(options: NodeOptions, setup?: Setup): Promise<Mesh> {
 		checkNode(options);
+		if (setup !== undefined) checkFunction('start', setup, 'start(options, (mesh) => …)');
 		const previous = this.#entries.get(options.name);
 		if (previous && isRunning(previous))
 			throw new Error(`start: ${options.name} is running; use restart, or another name`);
@@ -81,7 +82,8 @@ export class SimCluster implements TestCluster {
 		const unpinned = newAddress && { ip: undefined, bindHost: undefined, advertise: undefined };
 		const options = { ...before, ...unpinned, ...changes, name };
 		checkNode(options);
-		return this.#spawn(options, setup, this.#addressOf(options, newAddress ? undefined : process.address));
+		const address = newAddress ? { host: this.#unusedIp(process.address.host.includes(':')) } : process.address;
+		return this.#spawn(options, setup, this.#addressOf(options, address));
 	}
 
 	kill(name: string): void {
@@ -122,6 +124,7 @@ export class SimCluster implements TestCluster {
 	}
 
 	async until<T>(condition: () => T, options: Parameters<TestCluster['until']>[1] = {}): Promise<NonNullable<T>> {
+		checkFunction('until', condition, 'until(() => …)');
 		checkKeys('until', options, ['timeoutMs']);
 		const { timeoutMs = UNTIL_TIMEOUT_MS } = options;
 		checkNumber('timeoutMs', timeoutMs);
@@ -167,18 +170,18 @@ export class SimCluster implements TestCluster {
 		return mesh;
 	}
 
-	#addressOf({ ip, bindHost = '', advertise, port = DEFAULT_PORT }: NodeOptions, previous?: Address): Address {
+	#addressOf({ ip, bindHost = '', advertise, port = DEFAULT_PORT }: NodeOptions, fallback?: Partial<Address>): Address {
 		const given = ip ?? (isWildcard(bindHost) ? advertise && parsePeer(advertise, DEFAULT_PORT).host : bindHost);
 		const bytes = given === undefined ? undefined : ipBytes(given);
 		return {
-			host: (bytes && ipText(bytes)) ?? previous?.host ?? this.#unusedIp(),
-			port: port || (previous?.port ?? this.#nextPort++),
+			host: (bytes && ipText(bytes)) ?? fallback?.host ?? this.#unusedIp(),
+			port: port || (fallback?.port ?? this.#nextPort++),
 		};
 	}
 
-	#unusedIp(): string {
+	#unusedIp(isIpv6 = false): string {
 		for (let n = this.#usedIps.size + 1; ; n++) {
-			const ip = `10.${n >> 16}.${(n >> 8) & 255}.${n & 255}`;
+			const ip = isIpv6 ? `fd00::${n.toString(16)}` : `10.${n >> 16}.${(n >> 8) & 255}.${n & 255}`;
 			if (!this.#usedIps.has(ip)) return ip;
 		}
 	}
