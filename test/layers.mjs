@@ -46,6 +46,7 @@ export const LAYERS = [
 	{ name: 'golden', suite: 'quick', files: testsIn('test/golden') },
 	{ name: 'scenarios', suite: 'quick', files: testsIn('test/scenarios') },
 	{ name: 'simulation', suite: 'quick', files: testsIn('test/simulation') },
+	{ name: 'mesh', suite: 'quick', files: testsIn('test/mesh') },
 	{ name: 'api', suite: 'quick', files: testsIn('test/api') },
 	{ name: 'slow', suite: 'slow', files: ['test/simulation', 'test/api'].flatMap(testsIn).filter(hasSlowCases) },
 	{ name: 'integration', suite: 'real', files: colocated.filter(usesRealTime) },

@@ -52,29 +52,6 @@ describe('routing', () => {
 		expect(a.route(42)).toEqual(a.route('42'));
 	});
 
-	it('avoids a crashed owner as soon as it is suspect, long before the ring does', async () => {
-		const a = await start('a', { suspicionTimeoutMs: 60_000 });
-		const b = await start('b', { seeds: [at(a)] });
-		await a.ready({ members: 2 });
-		const key = KEYS.find((each) => a.route(each)[0].name === 'b')!;
-		await b.close();
-		await until('a answers for b', () => a.owns(key));
-		expect(a.ring.owner(key)).toBe('b');
-		expect(a.route(key, 2).map(({ name, state }) => `${name} ${state}`)).toEqual(['a alive', 'b suspect']);
-	});
-
-	it('always returns a member, but a node that is leaving or has weight 0 owns no key', async () => {
-		const a = await start('a', { weight: 0 });
-		expect([a.route('x').map(({ name }) => name), a.owns('x')]).toEqual([['a'], false]);
-		const b = await start('b');
-		expect(b.owns('x')).toBe(true);
-		const leaving = b.leave();
-		expect([b.route('x').map(({ name }) => name), b.owns('x')]).toEqual([['b'], false]);
-		await leaving;
-		expect(() => a.route('x', 0)).toThrow(new RangeError('count: 0 is not a number of at least 1'));
-		expect(() => a.owns(undefined as unknown as string)).toThrow(TypeError);
-	});
-
 	it('skips the local node while another process holds its name', async () => {
 		const a = await start('a');
 		const first = await start('b', { seeds: [at(a)] });
@@ -114,56 +91,13 @@ describe('ownership', () => {
 			return now() === name;
 		};
 		await until('the owner works', only(line[0]!));
-		const goodbye = first!.leave();
+		const leaving = first!.leave();
 		expect(now()).toBe('');
-		await goodbye;
+		await leaving;
 		await until('the next one works', only(line[1]!));
 		await second!.close();
 		expect(now()).toBe('');
 		await until('the last one works', only(line[2]!));
 		expect(Math.max(...most)).toBe(1);
-	});
-
-	it('is released before the leave is announced', async () => {
-		const a = await start('a');
-		const b = await start('b', { seeds: [at(a)] });
-		await b.ready({ members: 2 });
-		const key = KEYS.find((each) => b.owns(each))!;
-		const log: string[] = [];
-		b.own(key, async (signal) => {
-			log.push('work has begun');
-			await new Promise((resolve) => signal.addEventListener('abort', resolve));
-			await new Promise((resolve) => setTimeout(resolve, 50));
-			log.push('work has ended');
-		});
-		a.on('leave', ({ name }) => log.push(`${name} has left`));
-		await until('b works', () => log.length > 0);
-		await b.leave();
-		await until('a sees the leave', () => log.length > 2);
-		expect(log).toEqual(['work has begun', 'work has ended', 'b has left']);
-	});
-
-	it('does not block a leave when the task never ends', async () => {
-		const a = await start('a', { leaveTimeoutMs: 100 });
-		let working = false;
-		a.own('k', () => {
-			working = true;
-			return new Promise(() => undefined);
-		});
-		await until('a works', () => working);
-		expect(await a.leave()).toMatchObject({ told: 0, of: 0 });
-	});
-
-	it('emits rebalance with the old and the new ring', async () => {
-		const a = await start('a');
-		await a.ready();
-		const moved: string[] = [];
-		a.on('rebalance', (ring, before) => {
-			moved.push(...KEYS.filter((key) => before.owner(key) === 'a' && ring.owner(key) !== 'a'));
-		});
-		const b = await start('b', { seeds: [at(a)] });
-		await b.ready({ members: 2 });
-		await until('a knows b', () => a.members.length === 2);
-		expect(moved).toEqual(KEYS.filter((key) => b.ring.owner(key) === 'b'));
 	});
 });

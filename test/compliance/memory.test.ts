@@ -41,19 +41,6 @@ describe('a node with a state directory', () => {
 		expect(again.self.incarnation).toBeGreaterThan(a.self.incarnation);
 	});
 
-	it('does not join an unrelated node at a saved address', async () => {
-		const a = await start('a', { stateDir: stateDir('a') });
-		const b = await start('b', { seeds: [at(a)] });
-		await agree([a, b], 'a b');
-		const { port } = b.address;
-		await Promise.all([a.close(), b.close()]);
-		const stranger = await start('stranger', { port });
-		const again = await start('a', { stateDir: stateDir('a') });
-		await again.ready();
-		expect([again.members, stranger.members].map((members) => members.length)).toEqual([1, 1]);
-		expect(stranger.status.counters.rejected['not-for-us']).toBeGreaterThan(0);
-	});
-
 	it('keeps keys changed at run time until the configured keys change', async () => {
 		const keysAfter = async (...configured: Uint8Array[]): Promise<(number | undefined)[]> => {
 			const mesh = await start('a', { stateDir: stateDir('a'), keys: configured });

@@ -1,9 +1,10 @@
 // The contract of a mesh with its host program: error codes and clean shutdown.
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
@@ -17,9 +18,9 @@ const run = promisify(execFile);
 describe('errors', () => {
 	it('MESH_JOIN_FAILED lists every peer with the reason', async () => {
 		const a = await start('a', { streams: false });
-		const nobody = await start('nobody');
-		const gone = at(nobody);
-		await nobody.close();
+		const closed = await start('closed');
+		const gone = at(closed);
+		await closed.close();
 		const failure = a.join([gone, 'no-such-host.invalid']);
 		await expect(failure).rejects.toMatchObject({ code: 'MESH_JOIN_FAILED' });
 		await expect(failure).rejects.toThrow(gone);
@@ -52,13 +53,6 @@ describe('errors', () => {
 		await agree([a, b], 'a b');
 	});
 
-	it('MESH_JOIN_FAILED when the labels differ', async () => {
-		const a = await start('a', { label: 'blue' });
-		const b = await start('b', { label: 'green' });
-		await expect(b.join([at(a)])).rejects.toMatchObject({ code: 'MESH_JOIN_FAILED' });
-		expect([names(a), names(b)]).toEqual(['a', 'b']);
-	});
-
 	it('MESH_START_FAILED when the port is taken, and nothing is left open', async () => {
 		const a = await start('a');
 		const options = { port: a.address.port };
@@ -82,8 +76,8 @@ describe('errors', () => {
 
 	it('MESH_STOPPED for pending and later calls after close()', async () => {
 		const a = await start('a');
-		const under = [a.join(['127.0.0.1:9']), a.join(['no-such-host.invalid'])];
-		const stopped = Promise.all(under.map((each) => expect(each).rejects.toMatchObject({ code: 'MESH_STOPPED' })));
+		const pending = [a.join(['127.0.0.1:9']), a.join(['no-such-host.invalid'])];
+		const stopped = Promise.all(pending.map((each) => expect(each).rejects.toMatchObject({ code: 'MESH_STOPPED' })));
 		await a.close();
 		await stopped;
 		await expect(a.setTags({})).rejects.toMatchObject({ code: 'MESH_STOPPED' });
@@ -167,11 +161,64 @@ describe('fake timers in the host program', () => {
 	});
 });
 
+describe("a caller's AsyncLocalStorage store", () => {
+	it('does not reach jobs, listeners or handlers through the shared timer or the sockets', async () => {
+		const storage = new AsyncLocalStorage<string>();
+		onTestFinished(() => storage.disable());
+		const stores = new Set<string>();
+		const record = (what: string) => () => void stores.add(`${what}: ${storage.getStore()}`);
+		await storage.run('request', async () => {
+			const a = await start('a');
+			a.on('join', record('listener'));
+			const b = await start('b', { seeds: [at(a)] });
+			for (const mesh of [a, b]) {
+				mesh.own('k', record('job'));
+				mesh.handle('t', record('handler'));
+			}
+			// ready() polls, so it sets the shared timer from this context.
+			await a.ready({ members: 2 });
+			await a.query('t');
+			await until('all three have run', () => stores.size >= 3);
+			expect(storage.getStore()).toBe('request');
+		});
+		expect([...stores].sort()).toEqual(['handler: undefined', 'job: undefined', 'listener: undefined']);
+	});
+});
+
+describe('a host process without free file descriptors', () => {
+	it('keeps running and handling requests, and stores its state after it recovers', async () => {
+		const script = await bundle(`
+			import { closeSync, openSync, readFileSync } from 'node:fs';
+			import { setTimeout as wait } from 'node:timers/promises';
+			import { createMesh } from './src/mesh/index.ts';
+			const warnings = new Set();
+			process.on('warning', ({ code }) => warnings.add(code));
+			// A node on the wildcard address lists the network interfaces periodically. It has no peers, so it sends nothing.
+			const wildcard = await createMesh({ name: 'wildcard', port: 0 });
+			const a = await createMesh({ name: 'a', port: 0, bindHost: '127.0.0.1', stateDir: 'state' });
+			const b = await createMesh({ name: 'b', port: 0, bindHost: '127.0.0.1' });
+			b.handle('ping', () => 'pong');
+			const held = [];
+			const exhaust = () => { try { for (;;) held.push(openSync('/dev/null')); } catch {} };
+			exhaust();
+			await a.join(['127.0.0.1:' + b.address.port]);
+			for (; !warnings.has('MESH_STATE_FAILED') || !warnings.has('NET_INTERFACES_FAILED'); await wait(20)) exhaust();
+			const reply = await a.request('b', 'ping');
+			for (const descriptor of held) closeSync(descriptor);
+			await Promise.all([a.close(), b.close(), wildcard.close()]);
+			console.log(reply.text(), JSON.parse(readFileSync('state/state.json', 'utf8')).members[0].name);
+		`);
+		const args = ['-c', 'ulimit -n 64 && exec "$0" "$1"', process.execPath, script];
+		const { stdout } = await run('sh', args, { cwd: dirname(script), timeout: 60_000 });
+		expect(stdout).toBe('pong b\n');
+	});
+});
+
 /** Bundles a program with the sources it imports, and returns the path of the bundle. */
 async function bundle(contents: string): Promise<string> {
-	const folder = await mkdtemp(join(tmpdir(), 'mesh-'));
-	onTestFinished(() => rm(folder, { recursive: true }));
-	const outfile = join(folder, 'program.mjs');
+	const directory = await mkdtemp(join(tmpdir(), 'mesh-'));
+	onTestFinished(() => rm(directory, { recursive: true }));
+	const outfile = join(directory, 'program.mjs');
 	const resolveDir = fileURLToPath(new URL('../..', import.meta.url));
 	await build({
 		stdin: { contents, resolveDir, loader: 'ts' },

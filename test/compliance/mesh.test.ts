@@ -1,16 +1,12 @@
-// The mesh on real loopback sockets and in memory: views, tags, leaves, crashes, restarts, ring and delegates.
+// The mesh on real loopback sockets and in memory: views, tags, leaves, crashes, restarts and seeds.
 
-import { afterEach, describe, expect, it, vi } from 'vitest';
-import { createHashRing, type Mesh, type MeshOptions } from '../../src/mesh/index.ts';
+import { describe, expect, it } from 'vitest';
+import type { Mesh, MeshOptions } from '../../src/mesh/index.ts';
 import { MemoryNetwork } from '../../src/net/index.ts';
-import { agree, at, log, names, start, states } from '../support/mesh.ts';
+import { agree, at, log, start, states } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 
 const KEYS = Array.from({ length: 200 }, (_, i) => `key-${i}`);
-
-afterEach(() => {
-	vi.restoreAllMocks();
-});
 
 const network = new MemoryNetwork();
 const WAYS: readonly (readonly [string, () => MeshOptions])[] = [
@@ -105,128 +101,15 @@ describe('a member that restarts under the same name is readmitted', () => {
 		return { a, b, port };
 	}
 
-	it('at the same port with new tags, before its crash is detected', async () => {
+	it('at the same port with new tags, before its crash is detected, and emits restart', async () => {
 		const { a, port } = await pairThenCrash();
-		const again = await start('b', { port, seeds: [at(a)], tags: { life: 'second' } });
-		await until('the new instance is seen', () => a.member('b')?.tags.life === 'second');
+		const restarts: string[] = [];
+		a.on('restart', ({ name }) => restarts.push(name));
+		const again = await start('b', { port, seeds: [at(a)], tags: { run: 'second' } });
+		await until('the new instance is seen', () => a.member('b')?.tags.run === 'second');
 		await agree([a, again], 'a b');
-	});
-
-	it('at the same port, after its death', async () => {
-		const { a, port } = await pairThenCrash();
-		await until('b is dead', () => a.member('b')?.state === 'dead');
-		const events = log(a);
-		const again = await start('b', { port, seeds: [at(a)] });
-		await agree([a, again], 'a b');
-		expect(states(events, 'b')).toContain('dead>alive');
-	});
-
-	it('at a new port, after its death', async () => {
-		const { a, port } = await pairThenCrash();
-		await until('b is dead', () => a.member('b')?.state === 'dead');
-		const again = await start('b', { seeds: [at(a)] });
-		expect(again.address.port).not.toBe(port);
-		await agree([a, again], 'a b');
-		expect(a.member('b')?.address).toEqual(again.address);
-	});
-
-	it('at the same port without seeds, because the survivor reconnects', async () => {
-		const a = await start('a');
-		const b = await start('b', { seeds: [at(a)] });
-		await agree([a, b], 'a b');
-		await until('a has received a packet from b', () => (a.member('b')?.seenAt ?? 0) > 0);
-		await b.close();
-		await until('b is dead', () => a.member('b')?.state === 'dead');
-		const again = await start('b', { port: b.address.port });
-		await agree([a, again], 'a b');
-	});
-
-	it('after a leave', async () => {
-		const a = await start('a');
-		const b = await start('b', { seeds: [at(a)] });
-		await agree([a, b], 'a b');
-		await b.leave();
-		await until('b has left', () => a.member('b')?.state === 'left');
-		const again = await start('b', { port: b.address.port, seeds: [at(a)] });
-		await agree([a, again], 'a b');
-	});
-});
-
-describe('an EventDelegate drives a ring', () => {
-	it('moves keys when a member dies, and back when it returns', async () => {
-		const ring = createHashRing();
-		const calls: string[] = [];
-		const a = await start('a', {
-			events: {
-				notifyJoin(member) {
-					calls.push(`join ${member.name}`);
-					ring.add(member.name);
-				},
-				notifyLeave(member) {
-					calls.push(`leave ${member.name}`);
-					ring.remove(member.name);
-				},
-			},
-		});
-		const b = await start('b', { seeds: [at(a)] });
-		await agree([a, b], 'a b');
-		const key = KEYS.find((each) => a.ring.owner(each) === 'b') as string;
-		expect(ring.owner(key)).toBe('b');
-		await b.close();
-		await until('b is dead', () => a.member('b')?.state === 'dead');
-		expect(ring.owner(key)).toBe('a');
-		expect(a.ring.owner(key)).toBe('a');
-		const again = await start('b', { port: b.address.port, seeds: [at(a)] });
-		await agree([a, again], 'a b');
-		expect(ring.owner(key)).toBe('b');
-		expect(ring.fingerprint).toBe(a.ring.fingerprint);
-		await a.leave();
-		expect(calls).toEqual(['join a', 'join b', 'leave b', 'join b', 'leave a']);
-		// A leaving node removes itself from the ring first.
-		expect(a.ring.has('a')).toBe(false);
-	});
-
-	it('can call mesh methods from a callback', async () => {
-		const seen: string[] = [];
-		const asked: Promise<unknown>[] = [];
-		let mesh: Mesh | undefined;
-		const a = await start('a', {
-			events: {
-				notifyJoin(member) {
-					if (!mesh) return;
-					seen.push(
-						`${member.name} of ${names(mesh)}, owner ${mesh.ring.owner('key') !== undefined}, ${mesh.member(member.name)?.state}`,
-					);
-					expect(mesh.status.members.length).toBe(mesh.members.length);
-					asked.push(mesh.setTags({ seen: member.name }), mesh.leave());
-				},
-			},
-		});
-		mesh = a;
-		const events = log(a);
-		const b = await start('b', { seeds: [at(a)] });
-		await until('a has left', () => b.member('a')?.state === 'left');
-		await Promise.all(asked);
-		expect(seen).toEqual(['b of a b, owner true, alive']);
-		expect(events.map((event) => event.seq)).toEqual(events.map((event) => event.seq).toSorted((x, y) => x - y));
-		expect(a.self.tags.seen).toBe('b');
-	});
-
-	it('does not stop the node by throwing', async () => {
-		const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-		const a = await start('a', {
-			events: {
-				notifyJoin() {
-					throw new Error('broken delegate');
-				},
-			},
-		});
-		a.on('event', () => {
-			throw new Error('broken listener');
-		});
-		const b = await start('b', { seeds: [at(a)] });
-		await agree([a, b], 'a b');
-		expect(warnings).toHaveBeenCalled();
+		await until('the restart event', () => restarts.length > 0);
+		expect(restarts).toEqual(['b']);
 	});
 });
 

@@ -1,7 +1,7 @@
 // Messages between running nodes: publish, request and query over real sockets.
 
 import { expect, it } from 'vitest';
-import type { Mesh, Message } from '../../src/mesh/index.ts';
+import type { Mesh } from '../../src/mesh/index.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 
@@ -47,52 +47,18 @@ it('a query returns a result for each member', async () => {
 	expect(one).toMatchObject({ from: 'n1', status: 'fulfilled' });
 });
 
-it('a request fails when the recipient dies or this node closes', async () => {
-	const [a, b] = (await cluster(2)) as [Mesh, Mesh];
-	b.handle('never', () => new Promise(() => undefined));
-	const toTheDead = a.request('n1', 'never', undefined, { timeoutMs: 60_000 });
-	await b.close();
-	await expect(toTheDead).rejects.toMatchObject({ code: 'MESH_NO_ANSWER' });
-	a.handle('never', () => new Promise(() => undefined));
-	const toItself = a.request('n0', 'never', undefined, { timeoutMs: 60_000 });
-	await a.close();
-	await expect(toItself).rejects.toMatchObject({ code: 'MESH_STOPPED' });
-	await expect(a.request('n0', 'never')).rejects.toMatchObject({ code: 'MESH_STOPPED' });
-	expect(await a.publish('late')).toEqual({ told: 0, of: 0 });
-});
-
-it('a member with slow subscribers defers messages and rejects requests as busy', async () => {
-	const [a, b] = (await cluster(2)) as [Mesh, Mesh];
-	let finish = (): void => undefined;
-	const slow = new Promise<void>((resolve) => {
-		finish = resolve;
-	});
-	const received: Message[] = [];
-	b.subscribe('work', (message) => {
-		received.push(message);
-		return slow;
-	});
-	b.handle('ask', () => 1);
-	await Promise.all(Array.from({ length: 1_024 }, () => a.publish('work')));
-	const late = a.publish('work', 'late');
-	await expect(a.request('n1', 'ask')).rejects.toMatchObject({ code: 'MESH_BUSY' });
-	expect(received).toHaveLength(1_024);
-	finish();
-	expect(await late).toEqual({ told: 1, of: 1 });
-	await until('the last one is received', () => received.length === 1_025);
-	expect((await a.request('n1', 'ask')).json()).toBe(1);
-});
-
-it('a large message needs streams', async () => {
-	const [a] = await cluster(2, { streams: false });
-	await expect(a.publish('t', 'x'.repeat(1_400))).rejects.toThrow(/^data of 1400 bytes does not fit a packet/);
-	expect(await a.publish('t', 'x'.repeat(1_000))).toEqual({ told: 1, of: 1 });
-});
-
-it('members without the message extension are skipped by publish() and fail request()', async () => {
-	const a = await start('a');
-	const b = await start('b', { seeds: [at(a)], extensions: false });
-	await until('both see two', () => a.members.length === 2 && b.members.length === 2);
-	expect(await a.publish('t')).toEqual({ told: 0, of: 0 });
-	await expect(a.request('b', 't')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
+it('leave() lets running handlers reply and delivers queued messages', async () => {
+	const [a, b] = (await cluster(2, { leaveTimeoutMs: 30_000 })) as [Mesh, Mesh];
+	const sizes: number[] = [];
+	a.subscribe('handover', ({ bytes }) => sizes.push(bytes.length));
+	const accepted = new Promise<(reply: string) => void>((resolve) => b.handle('work', () => new Promise(resolve)));
+	const reply = a.request(b.name, 'work', undefined, { timeoutMs: 30_000 });
+	const finish = await accepted;
+	const leaving = b.leave();
+	const { probes } = b.status.counters;
+	await until('the leaving node has run for two more periods', () => b.status.counters.probes >= probes + 2);
+	void b.publish('handover', new Uint8Array(500_000));
+	finish('done');
+	await leaving;
+	expect([(await reply).text(), sizes]).toEqual(['done', [500_000]]);
 });

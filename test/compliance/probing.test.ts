@@ -1,4 +1,4 @@
-// Probe and join timing on real sockets, with the default options.
+// Probe timing on real sockets, with the default options.
 import { expect, it } from 'vitest';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
@@ -23,19 +23,4 @@ it('a node pings one member every protocol period of 200 ms, on real sockets', a
 		expect(probes - before[i]!).toBeLessThanOrEqual(Math.ceil(periods) + 1);
 		expect(probes - before[i]!).toBeGreaterThan(periods / 2);
 	}
-});
-
-it('a node joins over UDP although its five seeds start 4 s after it', async () => {
-	const places = await Promise.all(Array.from({ length: 5 }, (_, i) => start(`later-${i}`, { streams: false })));
-	const seeds = places.map(at);
-	const ports = places.map((mesh) => mesh.address.port);
-	await Promise.all(places.map((mesh) => mesh.close()));
-	const early = await start('early', { ...DEFAULT_TIMING, seeds });
-	const begun = performance.now();
-	await until('four seconds alone', () => performance.now() - begun > 4_000);
-	expect(early.members).toHaveLength(1);
-	const later = await Promise.all(
-		ports.map((port, i) => start(`later-${i}`, { ...DEFAULT_TIMING, port, seeds: i === 0 ? [] : [seeds[0]!] })),
-	);
-	await agree([early, ...later], 'early later-0 later-1 later-2 later-3 later-4');
 });

@@ -1,11 +1,9 @@
-// Access control on real sockets: migration from plaintext to encryption, and allow lists.
+// Allow lists on real sockets.
 
 import { describe, expect, it } from 'vitest';
-import { createMesh, type Mesh, type MeshEvent, type MeshOptions } from '../../src/mesh/index.ts';
-import { agree, at, log, names, start } from '../support/mesh.ts';
+import { createMesh, type Mesh, type MeshOptions } from '../../src/mesh/index.ts';
+import { agree, at, log, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
-
-const KEY = new Uint8Array(32).fill(7);
 
 /** Long timeouts, so that a loaded machine causes no suspicions. */
 const PATIENT: MeshOptions = {
@@ -14,61 +12,6 @@ const PATIENT: MeshOptions = {
 	suspicionTimeoutMs: 20_000,
 	gossipIntervalMs: 50,
 };
-
-/** Rejection codes of an encryption mismatch. Others can occur when a restarted node receives late responses. */
-const UNREADABLE: readonly string[] = [
-	'cannot-decrypt',
-	'bad-msgpack',
-	'bad-field',
-	'unknown-type',
-	'truncated',
-	'empty',
-];
-
-function trouble(events: readonly MeshEvent[]): readonly MeshEvent[] {
-	return events.filter((event) => {
-		if (event.type === 'state') return event.to === 'suspect' || event.to === 'dead';
-		return event.type === 'rejected' && UNREADABLE.includes(event.code);
-	});
-}
-
-describe('migration from plaintext to encryption', () => {
-	it.each([true, false])(
-		'in three rollouts causes no suspicions or rejections (streams: %s)',
-		async (streams) => {
-			const members = ['a', 'b', 'c', 'd'];
-			const events: MeshEvent[][] = [];
-			const running = new Map<string, Mesh>();
-			const begin = async (name: string, options: MeshOptions): Promise<void> => {
-				const seeds = [...running.values()].map(at);
-				const mesh = await start(name, { ...PATIENT, streams, seeds, ...options });
-				events.push(log(mesh));
-				running.set(name, mesh);
-			};
-			for (const name of members) await begin(name, {});
-			await agree([...running.values()], 'a b c d');
-			for (const [verifyIncoming, verifyOutgoing] of [
-				[false, false],
-				[false, true],
-				[true, true],
-			] as const) {
-				for (const name of members) {
-					const old = running.get(name)!;
-					const { port } = old.address;
-					await old.leave();
-					running.delete(name);
-					await begin(name, { port, keys: [KEY], verifyIncoming, verifyOutgoing });
-					await agree([...running.values()], 'a b c d');
-				}
-				expect(events.flatMap(trouble)).toEqual([]);
-			}
-			const late = await start('late', { streams });
-			await expect(late.join([at(running.get('a')!)])).rejects.toMatchObject({ code: 'MESH_JOIN_FAILED' });
-			for (const mesh of running.values()) expect(names(mesh)).toBe('a b c d');
-		},
-		90_000,
-	);
-});
 
 describe('an allow list', () => {
 	const LIST: MeshOptions = { ...PATIENT, allowCidrs: ['127.0.0.1/32', '::1'], allowNames: ['longbow-*'] };
@@ -84,9 +27,9 @@ describe('an allow list', () => {
 
 			const outside = await start('longbow-2', { ...PATIENT, streams, bindHost: '127.0.0.2' });
 			await expect(joins(outside, first)).rejects.toMatchObject({ code: 'MESH_JOIN_FAILED' });
-			const stranger = await start('stranger', { ...PATIENT, streams });
+			const unlisted = await start('unlisted', { ...PATIENT, streams });
 			// Its pings are answered, but it is not admitted.
-			await joins(stranger, first).catch((error: unknown) => expect(error).toMatchObject({ code: 'MESH_JOIN_FAILED' }));
+			await joins(unlisted, first).catch((error: unknown) => expect(error).toMatchObject({ code: 'MESH_JOIN_FAILED' }));
 			const refused = (mesh: Mesh, code: 'address-not-allowed' | 'name-not-allowed'): number =>
 				mesh.status.counters.rejected[code] ?? 0;
 			await until('the name to be refused', () => refused(first, 'name-not-allowed') > 0);
@@ -96,21 +39,11 @@ describe('an allow list', () => {
 			const third = await start('longbow-3', { ...LIST, streams, seeds: [at(first)] });
 			await agree([first, second, third], 'longbow-0 longbow-1 longbow-3');
 			for (const mesh of [first, second, third])
-				expect(mesh.member('stranger') ?? mesh.member('longbow-2')).toBeUndefined();
+				expect(mesh.member('unlisted') ?? mesh.member('longbow-2')).toBeUndefined();
 			expect(events.flat().filter((event) => event.type === 'state' && event.to !== 'alive')).toEqual([]);
 		},
 		40_000,
 	);
-
-	it('on memberlist peers keeps an excluded node unready, although it sees them', async () => {
-		const foreign = { extensions: false, allowNames: ['a', 'b'] };
-		const a = await start('a', foreign);
-		const b = await start('b', { ...foreign, seeds: [at(a)] });
-		const refused = await start('refused', { seeds: [at(a)] });
-		await until('it sees them, and they have answered it often', () => refused.status.counters.probes > 20);
-		expect([refused, a, b].map(names)).toEqual(['a b refused', 'a b', 'a b']);
-		expect(refused.readiness).toEqual({ ready: false, reasons: ['No member has pinged this node yet.'] });
-	});
 
 	it('fails at start if it is invalid or excludes the node itself', async () => {
 		const options = { bindHost: '127.0.0.1', port: 0 };
