@@ -1,4 +1,4 @@
-// A cache in each process. Who changes a value tells all others to forget it.
+// A cache in each process. A write publishes the key, so that all members evict it.
 //
 //   npm run example -- cache-invalidation
 
@@ -28,7 +28,7 @@ await Promise.all([first, second].map(({ mesh }) => mesh.ready({ members: 2 })))
 
 console.log(`api-2 reads ${second.read('user:42')}`);
 const { told, of } = await first.write('user:42', 'Grace');
-console.log(`api-1 writes Grace, and tells ${told} of ${of}`);
+console.log(`api-1 writes Grace, acknowledged by ${told} of ${of}`);
 console.log(`api-2 reads ${second.read('user:42')}`);
 
 await Promise.all([first.mesh.leave(), second.mesh.leave()]);

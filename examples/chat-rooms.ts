@@ -1,8 +1,8 @@
-// A WebSocket service whose rooms span processes: all in a room hear each other, whichever process they are connected to.
+// A WebSocket chat whose rooms span processes: a message reaches every client in the room, on any process.
 //
-//   npm run example -- chat-rooms                          two of them in this process, and somebody at each
-//   npm run example -- chat-rooms chat-1                   one of them; it prints where it serves and gossips
-//   npm run example -- chat-rooms chat-2 127.0.0.1:40001   another one, which joins there; Ctrl-C says goodbye
+//   npm run example -- chat-rooms                          a demo with two servers in this process
+//   npm run example -- chat-rooms chat-1                   one server; prints its URL and gossip address
+//   npm run example -- chat-rooms chat-2 127.0.0.1:40001   another server, which joins that address; Ctrl-C leaves
 //
 // In a browser:
 //   const lobby = new WebSocket('ws://127.0.0.1:40002/lobby')
@@ -14,7 +14,7 @@ import type { AddressInfo } from 'node:net';
 import { createMesh, type Mesh } from 'longbow-mesh';
 import { WebSocket, WebSocketServer } from 'ws';
 
-interface Said {
+interface ChatMessage {
 	readonly room: string;
 	readonly text: string;
 }
@@ -26,19 +26,19 @@ interface Chat {
 }
 
 async function startChat(name: string, seeds: readonly string[]): Promise<Chat> {
-	// On a real host leave out `bindHost`, and give a fixed `port`, or none for 7946.
+	// In production, omit `bindHost` and use a fixed `port` (default 7946).
 	const mesh = await createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0 });
 	const server = new WebSocketServer({ host: '127.0.0.1', port: 0, maxPayload: 16_384 });
-	/** Who is connected here. */
+	/** The clients of this process, by room. */
 	const rooms = new Map<string, Set<WebSocket>>();
-	mesh.subscribe('said', (message) => {
-		const { room, text } = message.json<Said>();
+	mesh.subscribe('chat', (message) => {
+		const { room, text } = message.json<ChatMessage>();
 		for (const socket of rooms.get(room) ?? []) socket.send(text);
 	});
 	server.on('connection', (socket, { url: room = '/' }) => {
 		const sockets = rooms.get(room) ?? new Set();
 		rooms.set(room, sockets.add(socket));
-		socket.on('message', (data) => void mesh.publish('said', { room, text: String(data) } satisfies Said));
+		socket.on('message', (data) => void mesh.publish('chat', { room, text: String(data) } satisfies ChatMessage));
 		socket.on('error', console.error);
 		socket.on('close', () => {
 			sockets.delete(socket);
@@ -49,7 +49,7 @@ async function startChat(name: string, seeds: readonly string[]): Promise<Chat> 
 	const stop = async (): Promise<void> => {
 		await mesh.leave();
 		server.close();
-		for (const socket of server.clients) socket.close(1001, 'connect to another one');
+		for (const socket of server.clients) socket.close(1001, 'connect to another server');
 	};
 	return { mesh, url: `ws://127.0.0.1:${(server.address() as AddressInfo).port}`, stop };
 }
@@ -76,11 +76,11 @@ async function demonstrate(): Promise<void> {
 		await enter(first, 'lobby'),
 		await enter(chats[1], 'lobby'),
 	];
-	const heard = once(elsewhere, 'message');
+	const received = once(elsewhere, 'message');
 	kitchen.send('Coffee?');
 	lobby.send('Hello!');
-	const [text] = await heard;
-	console.log(`in the lobby of chat-2 one hears what was said in that of chat-1: ${text}`);
+	const [text] = await received;
+	console.log(`a client of chat-2 received from the lobby of chat-1: ${text}`);
 	await Promise.all(chats.map(({ stop }) => stop()));
 }
 

@@ -9,12 +9,12 @@ import type { AddressInfo } from 'node:net';
 import { createMesh } from 'longbow-mesh';
 
 const WORKERS = 3;
-/** Requests that a user may make. A real limiter would also forget them after a while. */
+/** Requests allowed per user. A real limiter would also reset the counts periodically. */
 const LIMIT = 10;
 
 async function work(instance: string, seeds: readonly string[]): Promise<void> {
-	// A worker that is replaced keeps its name, and with it its users. `cluster.worker.id` would be a new one.
-	// On a real host leave out `bindHost`, and give each worker a fixed `port`, such as 7946 + instance.
+	// A replacement worker keeps the name, and so owns the same users. `cluster.worker.id` would change.
+	// In production, omit `bindHost`, and give each worker a fixed `port`, such as 7946 + instance.
 	const mesh = await createMesh({ name: `worker-${instance}`, seeds, bindHost: '127.0.0.1', port: 0 });
 	const requests = new Map<string, number>();
 	mesh.handle('count', (message) => {
@@ -26,7 +26,7 @@ async function work(instance: string, seeds: readonly string[]): Promise<void> {
 	const server = createServer(async (request, response) => {
 		const user = request.url ?? '';
 		const [owner = mesh.self] = mesh.route(user);
-		// Whoever cannot be counted, because the owner has just died, is let through.
+		// Fail open: if the owner has just died, allow the request.
 		const answer = await mesh.request(owner, 'count', user).catch(() => undefined);
 		const count = (answer?.json() ?? 0) as number;
 		response.writeHead(count <= LIMIT ? 200 : 429).end(mesh.name);
@@ -46,8 +46,8 @@ interface Started {
 async function start(instance: number, others: readonly Started[]): Promise<Started> {
 	const seeds = others.map(({ gossip }) => gossip).join();
 	const worker = cluster.fork({ INSTANCE: instance, SEEDS: seeds });
-	const [told] = await once(worker, 'message');
-	return { worker, ...told };
+	const [addresses] = await once(worker, 'message');
+	return { worker, ...addresses };
 }
 
 async function demonstrate(): Promise<void> {

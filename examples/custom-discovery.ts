@@ -1,4 +1,4 @@
-// A discovery provider of one's own: the first peers stand in a file that something else writes.
+// A custom discovery provider that reads seeds from a file written by another program.
 //
 //   npm run example -- custom-discovery
 
@@ -11,7 +11,7 @@ import { parsePeer } from 'longbow-mesh/discovery';
 
 const DEFAULT_PORT = 7946;
 
-/** One `host:port` a line. Addresses only: a provider resolves names itself. */
+/** Reads one `ip:port` per line. Providers must yield IP addresses, not host names. */
 class FileDiscovery implements Discovery {
 	readonly name = 'file';
 	readonly #path: string;
@@ -29,18 +29,18 @@ class FileDiscovery implements Discovery {
 		this.#everyMs = everyMs;
 	}
 
-	/** What `doctor`, metrics and `mesh.discovery` show. */
+	/** Shown by `doctor`, the metrics and `mesh.discovery`. */
 	get health(): DiscoveryHealth {
 		return this.#health;
 	}
 
-	/** Yields the whole list whenever it changes. It never throws: what goes wrong is told by `health`, and tried again. */
+	/** Yields the whole list whenever it changes. Failures are reported through `health`, and retried. */
 	async *watch(signal: AbortSignal): AsyncGenerator<readonly Address[]> {
 		let last = '';
 		while (!signal.aborted) {
 			const addresses = await this.#read();
 			const text = JSON.stringify(addresses);
-			// An empty answer would do no harm either: discovery is never an authority, and removes nobody.
+			// An empty list is harmless: discovery never removes members.
 			if (addresses && text !== last) yield addresses;
 			last = text ?? last;
 			await wait(this.#everyMs, undefined, { signal }).catch(() => undefined);
@@ -52,7 +52,7 @@ class FileDiscovery implements Discovery {
 			const lines = (await readFile(this.#path, 'utf8')).split('\n').filter((line) => line.trim() !== '');
 			const addresses = lines.map((line) => {
 				const { host, port, literal } = parsePeer(line, DEFAULT_PORT);
-				if (!literal) throw new Error(`${host} is a name, and an address is needed`);
+				if (!literal) throw new Error(`${host} is not an IP address`);
 				return { host, port };
 			});
 			this.#health = { ...this.#health, addresses, answeredAtMs: Date.now(), problem: undefined };
@@ -65,23 +65,23 @@ class FileDiscovery implements Discovery {
 	}
 }
 
-const folder = await mkdtemp(join(tmpdir(), 'longbow-example-'));
-const path = join(folder, 'peers');
+const directory = await mkdtemp(join(tmpdir(), 'longbow-example-'));
+const path = join(directory, 'peers');
 const options = { bindHost: '127.0.0.1', port: 0 };
 
 const known = await createMesh({ ...options, name: 'known' });
-const seeker = await createMesh({ ...options, name: 'seeker', discovery: [new FileDiscovery(path, 50)] });
+const joiner = await createMesh({ ...options, name: 'joiner', discovery: [new FileDiscovery(path, 50)] });
 const joined = new Promise<string>((resolve) => {
-	seeker.on('join', (member) => {
-		if (member.name !== seeker.name) resolve(member.name);
+	joiner.on('join', (member) => {
+		if (member.name !== joiner.name) resolve(member.name);
 	});
 });
 
-while (seeker.discovery[0]?.errors === 0) await wait(20);
-console.log(`no file yet: ${seeker.discovery[0]?.problem?.text.split(',')[0]}; ${seeker.members.length} member`);
+while (joiner.discovery[0]?.errors === 0) await wait(20);
+console.log(`no file yet: ${joiner.discovery[0]?.problem?.text.split(',')[0]}; ${joiner.members.length} member`);
 
 await writeFile(path, `${known.address.host}:${known.address.port}\n`);
-console.log(`the file names one peer: joined ${await joined}; ${seeker.members.length} members`);
+console.log(`the file names one peer: joined ${await joined}; ${joiner.members.length} members`);
 
-await Promise.all([known.close(), seeker.close()]);
-await rm(folder, { recursive: true });
+await Promise.all([known.close(), joiner.close()]);
+await rm(directory, { recursive: true });

@@ -1,23 +1,23 @@
-// An HTTP service that answers for the keys it owns and passes the others on to their owner: one hop at most.
+// An HTTP service that serves the keys it owns and forwards other requests to their owner, with at most one hop.
 //
-//   npm run example -- http-service                         three of them in this process; one dies; all requests are answered
-//   npm run example -- http-service api-1                   one of them; it prints where it serves and gossips
-//   npm run example -- http-service api-2 127.0.0.1:40001   another one, which joins there; Ctrl-C says goodbye
+//   npm run example -- http-service                         a demo with three servers in this process, one of which crashes
+//   npm run example -- http-service api-1                   one server; prints its URL and gossip address
+//   npm run example -- http-service api-2 127.0.0.1:40001   another server, which joins that address; Ctrl-C leaves
 
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createMesh, type Member, type Mesh } from 'longbow-mesh';
 
-/** The owner, and the next in line for the moment in which nobody knows yet that the owner is gone. */
-const IN_LINE = 2;
+/** The owner, and its successor as a fallback until a crash of the owner is detected. */
+const CANDIDATES = 2;
 const HOP_MS = 500;
 
 interface Service {
 	readonly mesh: Mesh;
 	readonly server: Server;
 	readonly url: string;
-	/** Ends it at once, without a goodbye. */
+	/** Stops immediately without leaving, like a crash. */
 	stop(): Promise<void>;
 }
 
@@ -26,9 +26,9 @@ async function startService(name: string, seeds: readonly string[]): Promise<Ser
 	server.listen(0, '127.0.0.1');
 	await once(server, 'listening');
 	const { port } = server.address() as AddressInfo;
-	// Tags travel with the membership: whoever knows this member knows where it serves.
+	// Tags are gossiped, so every member learns this HTTP address.
 	const tags = { http: `127.0.0.1:${port}` };
-	// On a real host leave out `bindHost`, and give a fixed `port`, or none for 7946.
+	// In production, omit `bindHost` and use a fixed `port` (default 7946).
 	const mesh = await createMesh({ name, seeds, tags, bindHost: '127.0.0.1', port: 0 });
 	server.on('request', (request, response) => {
 		handle(mesh, request, response).catch((error: Error) => response.destroy(error));
@@ -44,12 +44,14 @@ async function startService(name: string, seeds: readonly string[]): Promise<Ser
 async function handle(mesh: Mesh, request: IncomingMessage, response: ServerResponse): Promise<void> {
 	const key = decodeURIComponent((request.url ?? '/').slice(1));
 	response.setHeader('content-type', 'application/json');
-	// Two members can disagree on an owner for a moment, so what was passed on is never passed on again.
-	const passedOn = request.headers['x-passed-on'] !== undefined;
-	for (const member of passedOn ? [mesh.self] : mesh.route(key, IN_LINE)) {
-		// The work of the service would be here.
+	// Members can briefly disagree on an owner, so a forwarded request is never forwarded again.
+	const isForwarded = request.headers['x-forwarded-by-member'] !== undefined;
+	for (const member of isForwarded ? [mesh.self] : mesh.route(key, CANDIDATES)) {
+		// A real service would do its work here.
 		const isOurs = member.name === mesh.name;
-		const body = isOurs ? JSON.stringify({ key, by: mesh.name, hops: passedOn ? 1 : 0 }) : await passOn(member, key);
+		const body = isOurs
+			? JSON.stringify({ key, by: mesh.name, hops: isForwarded ? 1 : 0 })
+			: await forward(member, key);
 		if (body !== undefined) {
 			response.end(body);
 			return;
@@ -59,8 +61,8 @@ async function handle(mesh: Mesh, request: IncomingMessage, response: ServerResp
 }
 
 /** Undefined when the member does not answer. */
-async function passOn({ tags }: Member, key: string): Promise<string | undefined> {
-	const options = { headers: { 'x-passed-on': '1' }, signal: AbortSignal.timeout(HOP_MS) };
+async function forward({ tags }: Member, key: string): Promise<string | undefined> {
+	const options = { headers: { 'x-forwarded-by-member': '1' }, signal: AbortSignal.timeout(HOP_MS) };
 	const reply = await fetch(`http://${tags.http}/${encodeURIComponent(key)}`, options).catch(() => undefined);
 	return reply?.ok ? reply.text() : undefined;
 }
@@ -69,7 +71,7 @@ async function serve(name: string, seeds: readonly string[]): Promise<void> {
 	const { mesh, server, url } = await startService(name, seeds);
 	console.log(JSON.stringify({ name, url, gossip: `${mesh.address.host}:${mesh.address.port}` }));
 	await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
-	await mesh.leave(); // the others pass nothing on to us from here on
+	await mesh.leave(); // the other members stop forwarding requests to this one
 	server.close(); // the process ends when the last request is answered
 }
 
@@ -79,16 +81,16 @@ async function demonstrate(): Promise<void> {
 	const services = [first, await startService('api-2', seeds), await startService('api-3', seeds)];
 	await Promise.all(services.map(({ mesh }) => mesh.ready({ members: 3 })));
 	const hops = [0, 0];
-	const ask = async (through: Service): Promise<void> => {
+	const sendRequests = async (through: Service): Promise<void> => {
 		for (let i = 0; i < 300; i++) {
 			const reply = await fetch(`${through.url}/user:${i}`);
 			const { hops: took } = (await reply.json()) as { hops: number };
 			hops[took] = (hops[took] ?? 0) + 1;
 		}
 	};
-	await ask(first);
-	await services[2]?.stop(); // without a goodbye: at first the others pass requests on to it
-	await ask(first);
+	await sendRequests(first);
+	await services[2]?.stop(); // a crash: the others keep forwarding to it until they detect it
+	await sendRequests(first);
 	console.log(`600 requests through api-1: ${hops[0]} answered there, ${hops[1]} with one hop, though api-3 died`);
 	await Promise.all(services.map(({ stop }) => stop()));
 }

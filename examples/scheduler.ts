@@ -2,38 +2,31 @@
 //
 //   npm run example -- scheduler
 
-import { setInterval, setTimeout as wait } from 'node:timers/promises';
+import { setTimeout as wait } from 'node:timers/promises';
 import { createMesh, type Mesh } from 'longbow-mesh';
+import { schedule } from './services/scheduler.ts';
 
 const JOBS = ['backup', 'invoices', 'mail', 'reports', 'sync', 'thumbnails'];
 const EVERY_MS = 50;
-// Short times, so that the example ends soon. With the defaults a job moves about 2 s after its owner's crash.
-const TIMES = { protocolPeriodMs: 100, ackTimeoutMs: 50, suspicionTimeoutMs: 1_000 };
 
 const runs: { readonly job: string; readonly by: string }[] = [];
-
-function schedule(mesh: Mesh): void {
-	for (const job of JOBS) {
-		// Gossip does not agree: both sides of a partition run a job. One that must never run twice takes a lock as well.
-		mesh.own(job, async (signal) => {
-			for await (const _ of setInterval(EVERY_MS, undefined, { signal })) runs.push({ job, by: mesh.name });
-		});
-	}
-}
 
 const meshes: Mesh[] = [];
 for (const name of ['node-1', 'node-2', 'node-3', 'node-4']) {
 	const seeds = meshes.slice(0, 1).map(({ address }) => `${address.host}:${address.port}`);
-	meshes.push(await createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0, ...TIMES }));
+	meshes.push(await createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0 }));
 }
 await Promise.all(meshes.map((mesh) => mesh.ready({ members: meshes.length })));
-meshes.forEach(schedule);
+for (const mesh of meshes) {
+	for (const job of JOBS)
+		schedule(mesh, { name: job, everyMs: EVERY_MS, run: () => runs.push({ job, by: mesh.name }) });
+}
 
 const runnersOf = (job: string): string[] => [...new Set(runs.filter((run) => run.job === job).map(({ by }) => by))];
 while (JOBS.some((job) => runnersOf(job).length === 0)) await wait(20);
 for (const job of JOBS) console.log(`${job} runs on ${runnersOf(job).join(' and ')}`);
 
-// The owner of the first job ends without a word, as a process does that is killed.
+// close() without leave() looks like a crash to the others. The job moves about 2 s later.
 const [job = ''] = JOBS;
 const [victim] = runnersOf(job);
 await meshes.find(({ name }) => name === victim)?.close();

@@ -1,11 +1,11 @@
-// A test of one's own cluster before it is built: its size, its network and its timeouts, under simulated time.
+// Evaluates a planned cluster in the simulator: its size, network and timeouts.
 //
 //   npm run example -- simulate
 
 import assert from 'node:assert/strict';
 import { type Cluster, Statistics, simulate, WEATHERS } from 'longbow-mesh/sim';
 
-// What we are going to run: 24 nodes in two regions, 60 ms apart and back, with 2 % loss on a bad day.
+// 24 nodes, with a round-trip time of 60 ms and 2 % packet loss.
 const nodes = 24;
 const link = { ...WEATHERS.calm.link, delayMs: 30, jitterMs: 3, loss: 0.02 };
 const weather = { ...WEATHERS.calm, nodes, link };
@@ -13,11 +13,11 @@ const weather = { ...WEATHERS.calm, nodes, link };
 function run(host: { ackTimeoutMs: number; protocolPeriodMs: number; suspicionTimeoutMs: number }, seed: number) {
 	let statistics: Statistics | undefined;
 	const report = simulate({
-		seed, // the same seed is the same run, byte for byte, on any machine
+		seed, // the same seed gives the same run, byte for byte, on any machine
 		durationMs: 60_000,
 		weather,
 		host,
-		// What happens is given here; without it, it would be drawn from weather and seed.
+		// The faults to inject. Without `history`, they are generated from the fault profile and the seed.
 		history: [
 			{ type: 'crash', at: 20_000, host: 'n7' },
 			{ type: 'partition', at: 35_000, forMs: 10_000, side: ['n0', 'n1', 'n2', 'n3'], flapMs: 0 },
@@ -41,7 +41,7 @@ for (const [name, times] of Object.entries({ LAN, WAN })) {
 	const dead = Math.max(...runs.map(({ detection }) => detection.deadAll.maxMs ?? 0));
 	const healed = Math.max(...runs.map(({ convergedMs }) => convergedMs));
 	console.log(
-		`${name} (ackTimeout ${times.ackTimeoutMs} ms): ${suspicions} wrong suspicions in three runs, ` +
+		`${name} (ackTimeout ${times.ackTimeoutMs} ms): ${suspicions} false suspicions in three runs, ` +
 			`a crash is dead in every view after ${(dead / 1_000).toFixed(1)} s, views equal ${(healed / 1_000).toFixed(1)} s after the last fault`,
 	);
 }

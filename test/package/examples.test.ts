@@ -1,10 +1,10 @@
 // Compiles and runs the examples against the installed package, and checks their output.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { transformSync } from 'esbuild';
+import { buildSync } from 'esbuild';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { until } from '../support/until.ts';
@@ -13,8 +13,12 @@ import { type InstalledPackage, installPackage, repository } from './installed.t
 
 const directory = join(repository, 'examples');
 const files = readdirSync(directory).filter((name) => name.endsWith('.ts'));
-const source = (name: string): string => readFileSync(join(directory, `${name}.ts`), 'utf8');
-const asModule = (name: string): string => transformSync(source(name), { loader: 'ts', target: 'node20.19' }).code;
+
+/** The example and its services as one JavaScript module. */
+function asModule(name: string): string {
+	const options = { bundle: true, packages: 'external', format: 'esm', platform: 'node', target: 'node20.19' } as const;
+	return buildSync({ ...options, entryPoints: [join(directory, `${name}.ts`)], write: false }).outputFiles[0]!.text;
+}
 
 let installed: InstalledPackage;
 
@@ -44,28 +48,35 @@ const EXPECTED_OUTPUT: Readonly<Record<string, readonly RegExp[]>> = {
 		/^since then \d+ runs, 0 of them of a job that ran on two members$/,
 	],
 	'cluster-workers': [/^3 users made 60 requests to 3 workers, and 30 were allowed$/],
-	'cache-invalidation': [/^api-2 reads Ada$/, /^api-1 writes Grace, and tells 1 of 1$/, /^api-2 reads Grace$/],
-	'chat-rooms': [/^in the lobby of chat-2 one hears what was said in that of chat-1: Hello!$/],
+	'cache-invalidation': [/^api-2 reads Ada$/, /^api-1 writes Grace, acknowledged by 1 of 1$/, /^api-2 reads Grace$/],
+	'chat-rooms': [/^a client of chat-2 received from the lobby of chat-1: Hello!$/],
 	'custom-discovery': [
 		/^no file yet: ENOENT: no such file or directory; 1 member$/,
 		/^the file names one peer: joined known; 2 members$/,
 	],
 	simulate: [
-		/^LAN \(ackTimeout 100 ms\): \d+ wrong suspicions in three runs, a crash is dead in every view after [\d.]+ s, /,
-		/^WAN \(ackTimeout 250 ms\): \d+ wrong suspicions in three runs, a crash is dead in every view after [\d.]+ s, /,
+		/^LAN \(ackTimeout 100 ms\): \d+ false suspicions in three runs, a crash is dead in every view after [\d.]+ s, /,
+		/^WAN \(ackTimeout 250 ms\): \d+ false suspicions in three runs, a crash is dead in every view after [\d.]+ s, /,
 	],
 };
 
 describe('examples', () => {
 	it('compile in strict mode', () => {
 		const sources = files.map((file) => [file, readFileSync(join(directory, file), 'utf8')]);
-		expect(installed.compile(Object.fromEntries(sources))).toBe('');
+		cpSync(join(directory, 'services'), join(installed.project, 'services'), { recursive: true });
+		expect(installed.compile(Object.fromEntries(sources), ['--allowImportingTsExtensions'])).toBe('');
 	}, 120_000);
 
 	it('all have an expected output and are listed in the manual', () => {
-		expect(Object.keys(EXPECTED_OUTPUT).sort()).toEqual(files.map((file) => file.replace(/\.ts$/, '')).sort());
+		expect([...Object.keys(EXPECTED_OUTPUT), 'testing'].sort()).toEqual(
+			files.map((file) => file.replace(/\.ts$/, '')).sort(),
+		);
 		const index = readFileSync(join(repository, 'docs/library.md'), 'utf8');
 		expect(files.filter((file) => !index.includes(`(../examples/${file})`))).toEqual([]);
+	});
+
+	it('testing passes its tests', () => {
+		expect(installed.run('testing.mjs', asModule('testing'))).toMatch(/ pass 3\b/);
 	});
 
 	it.each(Object.entries(EXPECTED_OUTPUT))(
@@ -162,7 +173,7 @@ describe('http-service in separate processes', () => {
 	it('never forwards a request twice', async () => {
 		const [first] = await startThree();
 		const keys = Array.from({ length: 60 }, (_, i) => `key:${i}`);
-		const replies = keys.map((key) => fetch(`${first.url}/${key}`, { headers: { 'x-passed-on': '1' } }));
+		const replies = keys.map((key) => fetch(`${first.url}/${key}`, { headers: { 'x-forwarded-by-member': '1' } }));
 		const answers = await Promise.all(replies.map(async (reply) => (await (await reply).json()) as Answer));
 		expect(new Set(answers.map(({ by, hops }) => `${by} ${hops}`))).toEqual(new Set(['api-1 1']));
 	}, 90_000);

@@ -42,7 +42,7 @@ export function createConsumer(release: string): Consumer {
 
 const STRICT = [
 	...'--strict --noEmit --module nodenext --target es2023 --lib es2023,esnext.disposable'.split(' '),
-	...['--types', 'node', '--typeRoots', join(repository, 'node_modules/@types')],
+	...['--allowImportingTsExtensions', '--types', 'node', '--typeRoots', join(repository, 'node_modules/@types')],
 ];
 
 /** Copies the library, without agent, dashboard and CommonJS build, and renames the package. */

@@ -1,10 +1,10 @@
 // Programs written for a release compile and run with the current build.
 
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { transformSync } from 'esbuild';
+import { buildSync } from 'esbuild';
 import { afterAll, expect, it } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { createConsumer } from './consumer.ts';
@@ -39,14 +39,16 @@ await describeReleases(({ directory }) => {
 			`all${subpath.replace('/', '-')}.ts`,
 			programOf(subpath, all),
 		]);
+		// Examples can import files from subdirectories.
+		cpSync(join(directory, 'examples'), consumer.directory, { recursive: true });
 		const written = examples.map((name) => [name, readFileSync(join(directory, 'examples', name), 'utf8')]);
 		expect(await consumer.compile(Object.fromEntries([...programs, ...written]))).toBe('');
 	}, 120_000);
 
 	it.each(examples)('the released example %s runs to completion', async (name) => {
-		const code = transformSync(readFileSync(join(directory, 'examples', name), 'utf8'), { loader: 'ts' }).code;
 		const file = name.replace(/\.ts$/, '.mjs');
-		writeFileSync(join(consumer.directory, file), code);
+		const paths = { entryPoints: [join(directory, 'examples', name)], outfile: join(consumer.directory, file) };
+		buildSync({ ...paths, bundle: true, packages: 'external', format: 'esm', platform: 'node' });
 		const { stdout } = await run(process.execPath, [file], { cwd: consumer.directory, timeout: 50_000 });
 		expect(stdout).not.toBe('');
 	});
