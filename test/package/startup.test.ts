@@ -91,11 +91,11 @@ describe('the load measurement', () => {
 });
 
 describe('longbow-mesh, imported by a program', () => {
-	it('loads no third-party code, and nothing of the entry points for metrics and HTTP', async () => {
+	it('loads no third-party code, and nothing of the entry points for metrics, HTTP, simulation and testing', async () => {
 		const { files, bytes, origins } = await loadedBy('', join(repository, 'dist/esm/mesh.js'));
 		expect(origins).toContain('src/mesh');
 		expect(files.length).toBeLessThanOrEqual(6);
 		expect(bytes).toBeLessThanOrEqual(600_000);
-		expect([...origins].filter((origin) => !/^src\/(?!serve|sim)/.test(origin))).toEqual([]);
+		expect([...origins].filter((origin) => !/^src\/(?!serve|sim|testing)/.test(origin))).toEqual([]);
 	});
 });
