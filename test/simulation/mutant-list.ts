@@ -362,7 +362,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a repeated message is delivered twice',
 		by: 'messages',
-		edits: [["if ((heard[word]! & bit) !== 0) return 'repeated';", '']],
+		edits: [["if ((seen[word]! & bit) !== 0) return 'repeated';", '']],
 		run: { durationMs: 10_000, weather: { ...WEATHERS.calm, nodes: 6, link: LOSSY, messages: 60 } },
 		seeds: 20,
 	},
