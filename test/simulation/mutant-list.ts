@@ -59,10 +59,7 @@ export const MUTANTS: readonly Mutant[] = [
 		name: 'a state transfer revives dead members',
 		by: 'incarnations',
 		edits: [
-			[
-				"if (newer === 0) return context.table.isAlive(slot) ? 'known' : 'stale';",
-				"if (newer === 0 && via === 'gossip') return context.table.isAlive(slot) ? 'known' : 'stale';",
-			],
+			['if (newer === 0) {', "if (newer === 0 && via === 'gossip') {"],
 			[
 				'if (!context.table.isAlive(slot) && incarnation <= knownIncarnation) {',
 				"if (via === 'gossip' && !context.table.isAlive(slot) && incarnation <= knownIncarnation) {",
