@@ -172,7 +172,7 @@ function callFailure(error: FlightError, addr: string, timeoutMs: number, comman
 			});
 		case 'PERMISSION_DENIED':
 		case 'UNAUTHENTICATED':
-			return new CliError(`the agent at ${addr} refused the request`, {
+			return new CliError(`the agent at ${addr} rejected the request`, {
 				code: 'DENIED',
 				cause: error,
 				why: error.message,

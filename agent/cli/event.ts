@@ -15,12 +15,12 @@ export const event: Command = {
 	summary: 'send an event to all members, or listen to events',
 	args: '<name> [payload]',
 	examples: [
-		['longbow-mesh event deploy v2', 'run the event handlers of user:deploy everywhere'],
+		['longbow-mesh event deploy v2', 'run the user:deploy event handlers on all members'],
 		['longbow-mesh event deploy --listen', 'print each event named deploy until Ctrl-C'],
 		["longbow-mesh event '*' --listen", 'print every event'],
 	],
 	options: [{ flags: '-l, --listen', about: 'print events with this name instead of sending one' }],
-	exitOne: 'no agent answers, or the agent refuses',
+	exitOne: 'no agent answers, or the agent rejects the request',
 	async run(invocation) {
 		const { args, json, options, terminal } = invocation;
 		const [topic, data] = args;
@@ -35,9 +35,9 @@ export const event: Command = {
 
 /** The agent hears its own event as well; the counts are those of the others. */
 function sentText({ told, of }: PublishAnswer): string {
-	if (of === 0) return 'told this agent, which is alone';
+	if (of === 0) return 'delivered to this agent; there are no other members';
 	if (told === null) return `sent to ${plural(of, 'other member')}; Serf does not confirm events`;
-	return `told this agent and ${told} of ${plural(of, 'other member')}`;
+	return `delivered to this agent and ${told} of ${plural(of, 'other member')}`;
 }
 
 async function listen(invocation: Invocation): Promise<number> {

@@ -115,7 +115,7 @@ async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
 }
 
 function strange(cause: unknown): FlightError {
-	return new FlightError('UNIMPLEMENTED', 'something else than JSON', { cause });
+	return new FlightError('UNIMPLEMENTED', 'a response that is not JSON', { cause });
 }
 
 function parsed(line: string): unknown {

@@ -38,7 +38,7 @@ function ownRows(info: InfoObject, node: NodeInfo, terminal: Terminal): Row[] {
 	const { lostLogLines = 0 } = node;
 	return [
 		['gossip address', member.Addr, reachText(info, node)],
-		['incarnation', String(member.Incarnation), accused ?? 'never accused'],
+		['incarnation', String(member.Incarnation), accused ?? 'never suspected'],
 		...memberRows(info),
 		clusterRow(info),
 		ringRow(info, 'this node'),
@@ -50,9 +50,7 @@ function ownRows(info: InfoObject, node: NodeInfo, terminal: Terminal): Row[] {
 		],
 		['security', securityText(security)],
 		...discoveryRows(node.discovery, Date.parse(at), addressBook),
-		...(lostLogLines > 0
-			? [['log', `${lostLogLines} lines lost`, 'its reader or disk did not take them'] as const]
-			: []),
+		...(lostLogLines > 0 ? [['log', `${lostLogLines} lines lost`, 'slow log reader or failed write'] as const] : []),
 		['version', version.agent, `memberlist protocol ${version.protocol}, Node ${version.node}`],
 	];
 }
@@ -60,8 +58,7 @@ function ownRows(info: InfoObject, node: NodeInfo, terminal: Terminal): Row[] {
 function otherRows(info: InfoObject, terminal: Terminal): Row[] {
 	const { member, view, deadAt, self } = info;
 	const way = view.path === 'udp' ? 'udp' : 'tcp only';
-	const seen =
-		member.LastSeen === null ? 'never heard from' : `last heard ${terminal.time(Date.parse(member.LastSeen))}`;
+	const seen = member.LastSeen === null ? 'never seen' : `last seen ${terminal.time(Date.parse(member.LastSeen))}`;
 	const since = terminal.time(Date.parse(view.since));
 	const state = STATE_NAMES[member.Status] ?? 'dead';
 	const verdict = deadAt === null ? '' : `, dead at ${terminal.time(Date.parse(deadAt))} unless it refutes`;

@@ -16,7 +16,7 @@ export const join: Command = {
 		['longbow-mesh join 10.42.0.11:7946', 'contact one peer'],
 		['longbow-mesh join 10.42.0.11:7946 longbow-2:7946', 'contact several peers; one that answers is enough'],
 	],
-	exitOne: 'no agent answers, the agent refuses, or no peer answers',
+	exitOne: 'no agent answers, the agent rejects the request, or no peer answers',
 	async run(invocation) {
 		const { args, json, terminal } = invocation;
 		const client = await agentClient(invocation);

@@ -22,7 +22,7 @@ export const leave: Command = {
 		{ flags: '-y, --yes', about: 'do not ask for confirmation' },
 		{ flags: '--remove <name>', about: 'remove this dead member instead; the agent keeps running', values: 'member' },
 	],
-	exitOne: 'no agent answers, the agent refuses, you declined, or the member is alive or unknown',
+	exitOne: 'no agent answers, the agent rejects the request, you declined, or the member is alive or unknown',
 	async run(invocation) {
 		const { json, options, terminal } = invocation;
 		const client = await agentClient(invocation);

@@ -17,17 +17,17 @@ type Answer = QueryAnswer['answers'][number];
 export const query: Command = {
 	name: 'query',
 	group: 'change',
-	summary: 'ask members a question and print their answers',
+	summary: 'send a query to members and print their responses',
 	args: '<name> [payload]',
 	examples: [
-		['longbow-mesh query load', 'ask all members that have a handler for load'],
-		['longbow-mesh query load --to longbow-2 --wait 1s', 'ask one member, for at most a second'],
+		['longbow-mesh query load', 'query all members that have a handler for load'],
+		['longbow-mesh query load --to longbow-2 --wait 1s', 'query one member and wait up to 1s'],
 	],
 	options: [
-		{ flags: '--to <name>', about: 'ask only this member; can be repeated', values: 'member', repeated: true },
-		{ flags: '--wait <duration>', about: 'how long to wait for answers (default 5s)' },
+		{ flags: '--to <name>', about: 'query only this member; can be repeated', values: 'member', repeated: true },
+		{ flags: '--wait <duration>', about: 'how long to wait for responses (default 5s)' },
 	],
-	exitOne: 'no agent answers, the agent refuses, or no member answers',
+	exitOne: 'no agent answers, the agent rejects the request, or no member answers',
 	async run(invocation) {
 		const { args, json, options, terminal } = invocation;
 		const [topic, data] = args;

@@ -35,10 +35,10 @@ export function serviceFailure(error: FlightError, addr: string, command: string
 		});
 	}
 	if (code === 'PERMISSION_DENIED') {
-		return new CliError(`the node at ${addr} refused the request`, {
+		return new CliError(`the node at ${addr} rejected the request`, {
 			code: 'DENIED',
 			cause: error,
-			why: 'Over HTTP, a node cannot be changed or asked for its keys.',
+			why: 'The HTTP API is read-only and does not list keys.',
 			hints: [`longbow-mesh ${command} --addr <host>:3001        if it is an agent`],
 		});
 	}

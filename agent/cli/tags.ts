@@ -21,13 +21,13 @@ export const tags: Command = {
 		['longbow-mesh tags set zone-', 'remove a tag'],
 		['longbow-mesh tags set w=0', 'take this member off the hash ring; its usual weight, such as w=1, puts it back'],
 	],
-	exitOne: 'no agent answers, or the agent refuses, for example because all tags exceed 512 bytes',
+	exitOne: 'no agent answers, or the agent rejects the request, for example because all tags exceed 512 bytes',
 	async run(invocation) {
 		const { args, json, terminal } = invocation;
 		const [verb, ...words] = args;
 		if (verb !== undefined && verb !== 'set') {
 			throw usageError(
-				`tags has no ${JSON.stringify(verb)}`,
+				`tags has no subcommand ${JSON.stringify(verb)}`,
 				`longbow-mesh tags set ${verb.includes('=') ? verb : 'role=db'}`,
 			);
 		}

@@ -3,7 +3,7 @@
 import type { LeaveAnswer } from '../../src/serve/actions/index.ts';
 import { durationText, plural } from '../../src/status/index.ts';
 
-/** `told 3 of 3 members in 4ms`, `told 1 of 1 member in 2ms`. */
+/** `notified 3 of 3 members in 4ms`, `notified 1 of 1 member in 2ms`. */
 export function toldText({ told, of, tookMs }: LeaveAnswer): string {
-	return `told ${told} of ${plural(of, 'member')} in ${durationText(tookMs)}`;
+	return `notified ${told} of ${plural(of, 'member')} in ${durationText(tookMs)}`;
 }

@@ -211,7 +211,7 @@ export const GOSSIP_OPTIONS: Options<Extract<OptionName, `gossip.${string}`>> = 
 		flag: '--gossip-dns-servers',
 		kind: servers(),
 		default: [],
-		defaultText: 'those of the system',
+		defaultText: 'the system name servers',
 		about: 'For provider dns: name servers to query.',
 	},
 	'gossip.discovery.namespace': {

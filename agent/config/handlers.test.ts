@@ -32,9 +32,9 @@ describe('an event handler', () => {
 	});
 
 	it.each([
-		['member-joined=a.sh', '"member-joined" is none; a command that contains "=" needs "*=" before it'],
-		['ROLE=web run.sh', '"ROLE" is none; a command that contains "=" needs "*=" before it'],
-		['user:=a.sh', '"user:" is none'],
+		['member-joined=a.sh', '"member-joined" is not an event; a command that contains "=" needs "*=" before it'],
+		['ROLE=web run.sh', '"ROLE" is not an event; a command that contains "=" needs "*=" before it'],
+		['user:=a.sh', '"user:" is not an event'],
 		['user=', 'must be a handler per line, for example'],
 		['a.sh\u0000', 'without control characters'],
 	])('is refused with the cure: %j', (text, problem) => {

@@ -49,7 +49,8 @@ export const OPTIONS: Options<OptionName> = {
 		flag: '--admin-token-for-all',
 		kind: boolean(),
 		default: false,
-		about: 'Callers on this host need the admin token too, for a sidecar that forwards strangers from 127.0.0.1.',
+		about:
+			'Require the admin token from local callers too. Use this if a sidecar proxies remote requests through 127.0.0.1.',
 	},
 	metaTlsCert: {
 		env: 'LONGBOW_META_TLS_CERT',
@@ -120,7 +121,7 @@ export const OPTIONS: Options<OptionName> = {
 		kind: bytes(65_536, 1_000_000_000_000),
 		default: 67_108_864,
 		about:
-			'Maximum size of the journal in bytes, with its older files. The newest data stays; a day takes about 55 MB.',
+			'Maximum size of the journal in bytes, including rotated files. The newest data is kept; a day takes about 55 MB.',
 	},
 	stateDir: {
 		env: 'LONGBOW_STATE_DIR',
@@ -128,7 +129,8 @@ export const OPTIONS: Options<OptionName> = {
 		kind: text(1, 4_096),
 		default: undefined,
 		defaultText: 'none',
-		about: 'Folder of this node alone, in which it remembers members and changed keys over restarts. Contains secrets.',
+		about:
+			'Directory that persists members and key changes across restarts. Each node needs its own. Contains secrets.',
 	},
 	eventHandlers: {
 		env: 'LONGBOW_EVENT_HANDLERS',

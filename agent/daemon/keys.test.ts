@@ -131,7 +131,7 @@ describe('while the agent runs', () => {
 		await until('a check of the file', () => performance.now() - startedAt > 1_200);
 		expect(keyring.keys).toEqual([NEW]);
 		expect(reasons(records)).toEqual([
-			`the keys are those that commands have left, not the configured ones; 1 key, ${keyId(NEW)}… encrypts`,
+			`using the keys from the state directory instead of the configured ones; 1 key, ${keyId(NEW)}… encrypts`,
 		]);
 	});
 
@@ -159,7 +159,7 @@ describe('while the agent runs', () => {
 		await put(text(OLD));
 		const keyring = new Keyring([OLD]);
 		const records = follow(keyring);
-		const stay = `; the keys stay as they are: 1 key, ${keyId(OLD)}… encrypts`;
+		const stay = `; keeping the current keys: 1 key, ${keyId(OLD)}… encrypts`;
 		await put('c2VjcmV0');
 		await until('a complaint', () => records.length === 1);
 		await unlink(path);

@@ -63,7 +63,7 @@ export function followKeys(mesh: Pick<Mesh, 'keyring'>, { configured, file }: Ke
 		log.write({ level, event: 'keys', component: 'security', reason });
 	keyring.onChange = (change) => tell('info', `${changeText(change)}; ${ringText(keyring)}`);
 	if (!sameKeys(keyring.keys, configured)) {
-		tell('info', `the keys are those that commands have left, not the configured ones; ${ringText(keyring)}`);
+		tell('info', `using the keys from the state directory instead of the configured ones; ${ringText(keyring)}`);
 	}
 	const follower = file === undefined ? undefined : new KeysFileFollower(file, configured, keyring, tell);
 	return () => {
@@ -154,7 +154,7 @@ class KeysFileFollower {
 	#complain(problem: string): void {
 		if (problem === this.#problem) return;
 		this.#problem = problem;
-		this.#tell('error', `${VARIABLE} ${this.#path} ${problem}; the keys stay as they are: ${ringText(this.#keyring)}`);
+		this.#tell('error', `${VARIABLE} ${this.#path} ${problem}; keeping the current keys: ${ringText(this.#keyring)}`);
 	}
 }
 

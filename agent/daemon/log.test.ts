@@ -107,8 +107,8 @@ describe('lines of events', () => {
 	});
 
 	it('say goodbye in one line', () => {
-		const record: LogRecord = { level: 'info', event: 'leaving', reason: 'told 23 of 23 members in 0.3s' };
-		expect(textLine(record, AT, terminal)).toBe('leaving … told 23 of 23 members in 0.3s');
+		const record: LogRecord = { level: 'info', event: 'leaving', reason: 'notified 23 of 23 members in 0.3s' };
+		expect(textLine(record, AT, terminal)).toBe('leaving … notified 23 of 23 members in 0.3s');
 	});
 });
 

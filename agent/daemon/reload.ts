@@ -82,7 +82,7 @@ export class Reload {
 			if (taken.length + restart.length === 0) this.#tell('info', 'nothing has changed');
 			this.#tellChanges(taken, restart);
 		} catch (error) {
-			this.#tell('error', `the configuration stays as it is: ${reasonOf(error)}`);
+			this.#tell('error', `keeping the current configuration: ${reasonOf(error)}`);
 		}
 	}
 
@@ -95,7 +95,7 @@ export class Reload {
 		} catch (error) {
 			const problem = reasonOf(error);
 			if (problem !== this.#renewalProblem)
-				this.#tell('error', `certificates and admin token stay as they are: ${problem}`);
+				this.#tell('error', `keeping the current certificates and admin token: ${problem}`);
 			this.#renewalProblem = problem;
 		}
 	}
@@ -115,7 +115,7 @@ export class Reload {
 					taken.push(name);
 				} else restart.push(name);
 			} catch (error) {
-				this.#tell('error', `${name} stays as it is: ${(error as Error).message}`);
+				this.#tell('error', `${name} was not changed: ${(error as Error).message}`);
 			}
 		}
 	}

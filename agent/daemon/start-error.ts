@@ -65,11 +65,11 @@ function journalError(error: Error): CliError {
 }
 
 function stateError(error: Error): CliError {
-	return new CliError('the state folder is in use', {
+	return new CliError('the state directory is in use', {
 		code: 'STATE_IN_USE',
 		cause: error,
 		why: `${error.message}.`,
-		hints: ['set --state-dir or LONGBOW_STATE_DIR to another folder for each agent of this host'],
+		hints: ['set --state-dir or LONGBOW_STATE_DIR to a separate directory for each agent on this host'],
 	});
 }
 

@@ -50,7 +50,7 @@ export async function clientTls(files: ClientTlsFiles): Promise<ClientTls | unde
 	if (!ca && !cert && !key && serverName === undefined) return undefined;
 	const half = cert ?? key;
 	if (half && !(cert && key)) {
-		throw unusable(half, 'A certificate needs its private key and the reverse; set both.');
+		throw unusable(half, 'The certificate and its private key must be set together.');
 	}
 	const tls: { -readonly [K in keyof ClientTls]: ClientTls[K] } = { serverName };
 	if (ca) tls.ca = await authority(ca);
@@ -67,7 +67,7 @@ export function certificateProblem({ cert }: ServerTls): string | undefined {
 	const isEarly = Date.now() < Date.parse(validFrom);
 	if (!isEarly && Date.now() <= Date.parse(validTo)) return undefined;
 	const when = isEarly ? `is not valid before ${validFrom}` : `expired on ${validTo}`;
-	return `LONGBOW_META_TLS_CERT: the certificate ${when}; clients will refuse it`;
+	return `LONGBOW_META_TLS_CERT: the certificate ${when}; clients will reject it`;
 }
 
 async function contents(file: NamedFile): Promise<Buffer> {
@@ -104,15 +104,10 @@ function checkPair(certFile: NamedFile, cert: Buffer, keyFile: NamedFile, key: B
 
 function checkKey(file: NamedFile, key: Buffer): void {
 	if (/ENCRYPTED/.test(key.toString('latin1'))) {
-		throw unusable(
-			file,
-			'The private key is protected by a passphrase, and nobody can type it at a start.',
-			undefined,
-			[
-				`(umask 077; openssl pkey -in ${file.path} -out <new file>)        write the key without a passphrase`,
-				`${file.label}=<new file>`,
-			],
-		);
+		throw unusable(file, 'The private key is protected by a passphrase, which is not supported.', undefined, [
+			`(umask 077; openssl pkey -in ${file.path} -out <new file>)        write the key without a passphrase`,
+			`${file.label}=<new file>`,
+		]);
 	}
 	try {
 		createPrivateKey(key);

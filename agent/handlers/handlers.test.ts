@@ -95,11 +95,11 @@ describe('event handlers', () => {
 			code: 'MESH_HANDLER_FAILED',
 			message: 'its event handler failed: exit code 1: no',
 		});
-		await expect(a.request('b', 'long')).rejects.toThrow('it printed 48894 bytes, and an answer has 8192 at most');
+		await expect(a.request('b', 'long')).rejects.toThrow('it printed 48894 bytes, but a response is limited to 8192');
 		expect(handlers.counts).toEqual({ ok: 2, failed: 2, overdue: 0, dropped: 0 });
 		expect(log.map(({ level, reason }) => `${level} ${reason}`)).toEqual([
 			'warn echo no; exit 1 failed for query:broken: exit code 1: no',
-			'warn seq 1 10000 failed for query:long: it printed 48894 bytes, and an answer has 8192 at most',
+			'warn seq 1 10000 failed for query:long: it printed 48894 bytes, but a response is limited to 8192',
 		]);
 	});
 

@@ -102,7 +102,7 @@ export class EventHandlers {
 	}
 
 	async #attempt({ handler, event }: Call): Promise<Outcome> {
-		if (this.#stopping.signal.aborted) return { result: 'dropped', reason: 'the agent stops' };
+		if (this.#stopping.signal.aborted) return { result: 'dropped', reason: 'the agent is stopping' };
 		const outcome = await runScript(handler.command, {
 			env: scriptVariables(event, this.#mesh.self, this.#env),
 			input: scriptInput(event),
@@ -110,7 +110,7 @@ export class EventHandlers {
 			signal: this.#stopping.signal,
 		});
 		if (event.type !== 'query' || outcome.result !== 'ok' || outcome.outputBytes <= OUTPUT_BYTES_MAX) return outcome;
-		const reason = `it printed ${outcome.outputBytes} bytes, and an answer has ${OUTPUT_BYTES_MAX} at most`;
+		const reason = `it printed ${outcome.outputBytes} bytes, but a response is limited to ${OUTPUT_BYTES_MAX}`;
 		return { result: 'failed', reason };
 	}
 

@@ -72,7 +72,7 @@ describe('handlers', () => {
 		const { queue, ended } = rig();
 		const a = handler('a');
 		const calls = Array.from({ length: 66 }, (_, index) => queue.add({ handler: a, event: user(String(index)) }));
-		expect(await calls.at(-1)).toEqual({ result: 'dropped', reason: '64 others wait' });
+		expect(await calls.at(-1)).toEqual({ result: 'dropped', reason: '64 calls are already queued' });
 		expect(ended).toEqual(['a 65 dropped']);
 	});
 });

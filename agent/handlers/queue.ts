@@ -53,7 +53,7 @@ export class HandlerQueue {
 		this.#startNext();
 		if (this.#waiting.length > HANDLER_LIMITS.waiting) {
 			this.#waiting.pop();
-			this.#end(entry, { result: 'dropped', reason: `${HANDLER_LIMITS.waiting} others wait` });
+			this.#end(entry, { result: 'dropped', reason: `${HANDLER_LIMITS.waiting} calls are already queued` });
 		}
 		return promise;
 	}

@@ -73,6 +73,6 @@ describe('a script', () => {
 		const stopping = new AbortController();
 		const ending = run('sleep 60', { signal: stopping.signal });
 		stopping.abort();
-		expect(await ending).toMatchObject({ result: 'overdue', reason: 'killed, because the agent stops' });
+		expect(await ending).toMatchObject({ result: 'overdue', reason: 'killed because the agent is stopping' });
 	});
 });

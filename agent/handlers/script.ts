@@ -55,7 +55,7 @@ export async function runScript(command: string, { env, input, timeoutMs, signal
 			endGroup(child);
 			end({ result: 'overdue', reason });
 		};
-		const aborted = (): void => stop('killed, because the agent stops');
+		const aborted = (): void => stop('killed because the agent is stopping');
 		const timer = setTimeout(() => stop(`killed after ${timeoutMs / 1_000} s`), timeoutMs);
 		signal.addEventListener('abort', aborted);
 		child.once('error', ({ message }) => end(failed(message)));

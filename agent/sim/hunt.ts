@@ -35,7 +35,7 @@ export async function runHunt(
 	const elapsed = (): number => performance.now() - startedAt;
 	const ticker = new Ticker(terminal);
 	let soFar: HuntReport | undefined;
-	const where = weather ? weatherText(weather, []) : 'random weather';
+	const where = weather ? weatherText(weather, []) : 'random fault profiles';
 	terminal.note(`seeds from ${seed}, ${durationText(durationMs)} each, ${where}, for ${durationText(huntMs)}`);
 	const steps = hunting({
 		seed,
@@ -77,7 +77,7 @@ function print(total: HuntReport, request: SimRequest, wallMs: number, terminal:
 	terminal.out('');
 	for (const failure of failures) for (const line of failureLines(failure, request, terminal)) terminal.out(line);
 	const verdict = failures.length === 0 ? 'No invariant was broken.' : 'An invariant was broken.';
-	terminal.out(`${verdict}   ${durationText(wallMs)}   the same hunt: ${request.again}`);
+	terminal.out(`${verdict}   ${durationText(wallMs)}   repeat the search: ${request.again}`);
 }
 
 function classText({ runs, falseDeaths, falseSuspicions }: HuntClass): string {

@@ -54,7 +54,7 @@ function phaseLines({ report, wallMs }: Measured): string[] {
 				? 'members still disagree'
 				: `healed: all members agreed after ${durationText(convergedMs)}`;
 		lines.push(`liveness ${bar(1)}  ${healed} (bound ${durationText(boundMs)})`);
-	} else lines.push('liveness not checked: the run was stopped before');
+	} else lines.push('liveness not checked: the run was stopped early');
 	return lines;
 }
 

@@ -54,7 +54,7 @@ describe('a run', () => {
 	it('--until ends early and says so', async () => {
 		const { code, out } = await run('sim --nodes 4 --for 1m --until 3s --seed 1');
 		expect(code).toBe(0);
-		expect(out).toContain('liveness not checked: the run was stopped before');
+		expect(out).toContain('liveness not checked: the run was stopped early');
 		expect(out).toContain('4 nodes behaved until 3.000s');
 	});
 
@@ -168,7 +168,7 @@ describe('a hunt', () => {
 		expect(err).toBe('seeds from 5, 1.0s each, no loss, delay 0.2ms +0.1ms, for 1.0s\n');
 		expect(out).toMatch(/^\d+ runs? {3}.* simulated {3}/);
 		expect(out).toMatch(/^mild weather +\d+ runs? +0 false deaths /m);
-		expect(out).toMatch(/the same hunt: longbow-mesh sim .*--hunt 1s --seed 5\n$/);
+		expect(out).toMatch(/repeat the search: longbow-mesh sim .*--hunt 1s --seed 5\n$/);
 	});
 
 	it('--json counts the same', async () => {

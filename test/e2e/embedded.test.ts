@@ -96,7 +96,7 @@ describe('the commands', () => {
 			/no agent answers(.*\n)*.*--addr http:\/\/<host>\/<path> +a node inside a service/,
 		],
 		['info nobody', () => addr, /^error: no member "nobody"\n {2}Known members: api-1, api-2\./],
-		['leave --yes', () => addr, /cannot be changed/],
+		['leave --yes', () => addr, /is read-only/],
 	])('%s: an error that says what to do (%#)', async (line, to, expected) => {
 		const { code, err } = await ask(line, to());
 		expect([err, code]).toEqual([expect.stringMatching(expected), 1]);

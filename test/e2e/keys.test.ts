@@ -95,7 +95,7 @@ describe('keys', () => {
 
 		const installed = await keysOf(a, 'install --all', next);
 		expect([installed.code, installed.err]).toEqual([0, '']);
-		expect(installed.out).toMatch(new RegExp(`^told 3 of 3 members in [\\d.]+m?s: key ${id}… installed\n$`));
+		expect(installed.out).toMatch(new RegExp(`^notified 3 of 3 members in [\\d.]+m?s: key ${id}… installed\n$`));
 		const listed = await keysOf(b, 'list --all');
 		expect(listed.out).toMatch(new RegExp(`^KEY +HELD BY +PRIMARY ON\n[0-9a-f]{4}… +3 of 3 +3\n${id}… +3 of 3 +0\n$`));
 		const before = /^([0-9a-f]{4})… +3 of 3 +3$/m.exec(listed.out)?.[1] ?? '';
@@ -107,7 +107,7 @@ describe('keys', () => {
 				`  try: longbow-mesh keys use ${id} --all\n`,
 		]);
 		expect((await keysOf(b, `use ${id} --all`)).out).toMatch(
-			/^told 3 of 3 members in [\d.]+m?s: key [0-9a-f]{4}… used\n$/,
+			/^notified 3 of 3 members in [\d.]+m?s: key [0-9a-f]{4}… used\n$/,
 		);
 		const removed = await keysOf(a, `remove ${before}… --all --json`);
 		expect(JSON.parse(removed.out)).toMatchObject({ schema: 1, op: 'remove', key: before, told: 3, of: 3, silent: [] });
@@ -128,7 +128,7 @@ describe('keys', () => {
 		try {
 			const installed = await keysOf(a, 'install --all --wait 1s --timeout 1s', next);
 			expect(installed.code).toBe(1);
-			expect(installed.out).toMatch(/^told 2 of 3 members in [\d.]+s: key [0-9a-f]{4}… installed\n$/);
+			expect(installed.out).toMatch(/^notified 2 of 3 members in [\d.]+s: key [0-9a-f]{4}… installed\n$/);
 			expect(installed.err).toBe('not changed on c (no answer)\n');
 			const id = idIn(installed.out);
 			const used = await keysOf(a, `use ${id} --all --wait 0s --timeout 1s`);
@@ -145,7 +145,7 @@ describe('keys', () => {
 		}
 		await eventually('the member that was away', async () => {
 			const { code, out } = await keysOf(a, 'install --all', next);
-			return code === 0 && out.startsWith('told 3 of 3 ') ? true : undefined;
+			return code === 0 && out.startsWith('notified 3 of 3 ') ? true : undefined;
 		});
 	});
 
@@ -164,7 +164,7 @@ describe('keys', () => {
 			for (const agent of [a, b]) expect((await keysOf(agent, step)).code, step).toBe(0);
 			const { code, out, err } = await keysOf(a, `${step} --all`);
 			expect([code, err], step).toEqual([0, '']);
-			expect(out).toMatch(/^told 5 of 5 members in /);
+			expect(out).toMatch(/^notified 5 of 5 members in /);
 		}
 		const { keys } = JSON.parse((await keysOf(a, 'list --all --json')).out);
 		expect(keys).toMatchObject([{ heldBy: 5, primaryOn: ['a', 'b', 'c', 'd', 'e'], missing: [] }]);

@@ -69,7 +69,7 @@ describe.runIf(hasTools('leave at a terminal', 'tmux'))('leave at a terminal', (
 			await second.shows(/Continue\? \[y\/N\]/);
 			await second.type('y');
 			await second.press('Enter');
-			await second.shows(/told 2 of 2 members in \d+ms\s+exit 0/);
+			await second.shows(/notified 2 of 2 members in \d+ms\s+exit 0/);
 		} finally {
 			second.close();
 			await c.end();

@@ -136,7 +136,7 @@ describe('secret leaks', () => {
 
 	it('makes the agent log the reload of an invalid and a valid key file', async () => {
 		await writeFile(file('keys'), `${FIRST}\n${SECOND}x${THIRD}\n`);
-		await eventually('the complaint', () => agents[0].log.find((line) => line.includes('the keys stay as they are')));
+		await eventually('the complaint', () => agents[0].log.find((line) => line.includes('keeping the current keys')));
 		await writeFile(file('keys'), `${SECOND}\n${FIRST}\n`);
 		await eventually('the new order', () => agents[0].log.find((line) => line.includes('keys reloaded from the file')));
 	});

@@ -66,7 +66,7 @@ describe('SIGHUP', () => {
 		});
 
 		await write('gossip:\n  weight: many\n');
-		expect(await reload(agent, 'stays')).toEqual([expect.stringContaining('gossip.weight="many"')]);
+		expect(await reload(agent, 'keeping the current')).toEqual([expect.stringContaining('gossip.weight="many"')]);
 		await write(`eventHandlers: ["query:load=echo 0.5"]\ngossip:\n  tags: { zone: b, role: store }\n${peers}`);
 		expect(await reload(agent, 'effect')).toEqual(['now in effect: logLevel, eventHandlers, gossip.weight']);
 		expect(await cli(['query', 'load', '--to', 'one', '--addr', other.status])).toMatchObject({ out: '● one  0.5\n' });
@@ -85,7 +85,7 @@ describe('SIGHUP', () => {
 		expect(await reload(agent, 'token')).toEqual(['now in effect: admin token']);
 		expect((await change(env)).err).not.toContain('needs the admin token');
 		await writeFile(token, '');
-		expect(await reload(agent, 'stays')).toEqual([expect.stringContaining('is empty')]);
+		expect(await reload(agent, 'keeping the current')).toEqual([expect.stringContaining('is empty')]);
 	});
 
 	it('makes an agent leave when its terminal closes', async () => {

@@ -124,7 +124,7 @@ describe('a running agent', () => {
 		}
 		expect(records().at(-1)).toMatchObject({
 			event: 'leaving',
-			reason: expect.stringMatching(/^told 0 of 0 members in /),
+			reason: expect.stringMatching(/^notified 0 of 0 members in /),
 		});
 	});
 

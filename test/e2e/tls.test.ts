@@ -175,7 +175,7 @@ describe('a status API with mutual TLS', () => {
 	it('warns at start-up about an expired certificate', async () => {
 		await eventually('the warning', () =>
 			expired.log.find((line) =>
-				/LONGBOW_META_TLS_CERT: the certificate expired on .*clients will refuse it/.test(line),
+				/LONGBOW_META_TLS_CERT: the certificate expired on .*clients will reject it/.test(line),
 			),
 		);
 	});

@@ -53,19 +53,19 @@ describeInNamespaces('keys --all', () => {
 
 	it('changes local agents without a token, and reports that remote ones need it', async () => {
 		const { code, out, err } = await type(`keys install --key-file ${file('new.key')} --all`);
-		expect([code, out]).toEqual([1, expect.stringMatching(/^told 3 of 5 members in /)]);
+		expect([code, out]).toEqual([1, expect.stringMatching(/^notified 3 of 5 members in /)]);
 		expect(err).toMatch(/^not changed on d \(.*admin token.*\)\nnot changed on e \(.*\)\n {2}try: start every agent/);
 	});
 
 	it('changes all agents with a token from --token-file or LONGBOW_ADMIN_TOKEN_FILE', async () => {
 		const env = { LONGBOW_ADMIN_TOKEN_FILE: file('token') };
 		const installed = await type(`keys install --key-file ${file('new.key')} --all --token-file ${file('token')}`);
-		expect([installed.err, installed.out]).toEqual(['', expect.stringMatching(/^told 5 of 5 members in /)]);
+		expect([installed.err, installed.out]).toEqual(['', expect.stringMatching(/^notified 5 of 5 members in /)]);
 		const used = await type(`keys use --key-file ${file('new.key')} --all`, env);
-		expect([used.err, used.out]).toEqual(['', expect.stringMatching(/^told 5 of 5 members in /)]);
+		expect([used.err, used.out]).toEqual(['', expect.stringMatching(/^notified 5 of 5 members in /)]);
 		const { keys } = JSON.parse((await type('keys list --all --json')).out);
 		const removed = await type(`keys remove ${keys[1].key} --all`, env);
-		expect([removed.err, removed.out]).toEqual(['', expect.stringMatching(/^told 5 of 5 members in /)]);
+		expect([removed.err, removed.out]).toEqual(['', expect.stringMatching(/^notified 5 of 5 members in /)]);
 		expect(JSON.parse((await type('keys list --all --json')).out).keys).toHaveLength(1);
 	});
 });

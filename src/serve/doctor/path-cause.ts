@@ -20,7 +20,7 @@ export function pathCause(path: Path, refused: readonly Rejection[] = []): PathC
 		return {
 			code: 'not-ours',
 			why: `${host} runs a node of the original Longbow, which speaks another protocol.`,
-			try: ['name members of longbow-mesh as peers; docs/longbow.md'],
+			try: ['use only longbow-mesh members as peers; docs/longbow.md'],
 		};
 	}
 	if (tcp === 'answered') {

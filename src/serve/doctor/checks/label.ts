@@ -77,7 +77,7 @@ function otherVersion(version: readonly Rejection[], context: DoctorContext): Fi
 function otherProgram(packets: readonly Rejection[], context: DoctorContext): Finding {
 	return warn(`${refused(packets, context)}: ${packets[0]?.detail}`, {
 		why: 'The two programs cannot form a cluster. Nothing was merged.',
-		try: [[{ setting: 'port' }, ': another port than that of the original; docs/longbow.md']],
+		try: [[{ setting: 'port' }, ': use a different port from the original Longbow; docs/longbow.md']],
 	});
 }
 
@@ -85,7 +85,7 @@ function notAllowed(rejections: readonly Rejection[], context: DoctorContext): F
 	const { allowCidrs, allowNames } = context.source.config;
 	const lists = [...allowCidrs, ...allowNames].join(', ');
 	return warn(`${refused(rejections, context)}: ${rejections[0]?.detail}, which is not on the allow lists`, {
-		why: `A foreign host sends packets to this port, or a member is missing on the lists: ${lists}.`,
+		why: `A non-member sends packets to this port, or a member is missing from the lists: ${lists}.`,
 		try: [
 			[
 				'if it is a member, add it to ',
