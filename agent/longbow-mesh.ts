@@ -7,7 +7,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 	if (error.code === 'EPIPE') process.exit(0);
 	crash(error);
 });
-// If nobody reads our errors, nobody can be told so.
+// A failed write to stderr cannot be reported anywhere.
 process.stderr.on('error', () => undefined);
 process.on('uncaughtException', crash);
 

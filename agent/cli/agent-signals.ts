@@ -1,14 +1,14 @@
-// What signals do to an agent: SIGTERM and SIGINT end it, SIGHUP reloads its configuration.
+// Signal handling of the agent: SIGTERM and SIGINT stop it, SIGHUP reloads its configuration.
 
 import { isatty } from 'node:tty';
 import { deferred } from '../daemon/deferred.ts';
 
 export interface AgentSignals {
-	/** Resolves at the first signal that ends the agent, or when the process that forked it has ended. */
+	/** Resolves on the first termination signal, or when the parent process that forked the agent exits. */
 	readonly stop: Promise<'signal' | 'orphaned'>;
-	/** From now on others know the node, so the first signal only resolves `stop`. Before, it ends the process. */
+	/** After this call, the first signal resolves `stop` for a graceful leave instead of exiting immediately. */
 	sayGoodbye(): void;
-	/** Calls `reload` at each SIGHUP, and now if there was one already. */
+	/** Calls `reload` on each SIGHUP, and immediately if one was already received. */
 	onReload(reload: () => void): void;
 	/** Removes the handlers. */
 	off(): void;
@@ -19,7 +19,8 @@ const STREAMS = [0, 1, 2];
 /** Called first, because process 1 of a container has no default handlers and would ignore a signal until the container is killed. */
 export function agentSignals(): AgentSignals {
 	const stop = deferred<'signal' | 'orphaned'>();
-	// An agent at a terminal ends with it. The shell and the kernel can both report the end of the terminal, so it never counts as a second signal.
+	// On a terminal, SIGHUP stops the agent. Both the shell and the kernel can send it, so it never counts as a second
+	// signal.
 	const hasTerminal = STREAMS.some((fd) => isatty(fd));
 	let [isKnown, signals, hangups] = [false, 0, 0];
 	let reload: (() => void) | undefined;

@@ -17,7 +17,7 @@ import type { Command, CommandOption, Invocation } from './command.ts';
 import { warn } from './errors.ts';
 import { type Column, tableLines } from './table.ts';
 
-/** Value types with several values, and what separates these: their flags can be repeated. */
+/** Separators of the list types, whose flags can be repeated. */
 const MANY: ReadonlyMap<string, string> = new Map([
 	['list', ','],
 	['tags', ','],

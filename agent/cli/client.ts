@@ -11,13 +11,13 @@ import { serviceFailure } from './service-failure.ts';
 import { tlsFailure } from './tls-failure.ts';
 import { readToken } from './token.ts';
 
-/** The commands that can ask a node inside a service. */
+/** The commands that can query an embedded node. */
 const OVER_HTTP: readonly string[] = ['members', 'info', 'why', 'ring', 'doctor', 'monitor'];
 const DEFAULT_ADDR = 'localhost:3001';
 export const DEFAULT_TIMEOUT_MS = 5_000;
 
 export interface AgentClient {
-	/** `host:port` of the agent's status API, or the URL of a node inside a service. */
+	/** `host:port` of the agent's status API, or the URL of an embedded node. */
 	readonly addr: string;
 	/** TLS settings; `undefined` = no TLS. */
 	readonly tls: ClientTls | undefined;
@@ -33,7 +33,7 @@ export interface AgentClient {
 }
 
 /**
- * A client of the agent or the node inside a service given by `--addr` or LONGBOW_ADDR.
+ * Creates a client for the agent or embedded node given by `--addr` or LONGBOW_ADDR.
  * @throws {ConfigError} if a flag or the variable is invalid.
  */
 export async function agentClient(invocation: Invocation): Promise<AgentClient> {
@@ -89,7 +89,7 @@ export function flagValue<V>({ options }: Invocation, name: string, kind: Kind<V
 	return typeof text === 'string' ? readValue(`--${name}`, text, kind) : undefined;
 }
 
-/** `url`: only for a node inside a service. `addr` is for messages, so it contains no password. */
+/** `url` is set only for an embedded node. `addr` appears in messages, so it contains no password. */
 function targetOf({ options, env }: Invocation): { readonly addr: string; readonly url?: URL } {
 	const [label, text] =
 		typeof options.addr === 'string' ? ['--addr', options.addr] : ['LONGBOW_ADDR', env.LONGBOW_ADDR];
@@ -114,7 +114,10 @@ export async function tokenOf({ options }: Invocation): Promise<string | undefin
 	return typeof options.tokenFile === 'string' ? readToken('--token-file', options.tokenFile) : undefined;
 }
 
-/** An agent on this host can ask for the token too. Its variable is often set here, but its file may be for the agent alone. */
+/**
+ * A local agent can require the token too. Its variable is often set here, but only the agent may be able to read the
+ * file.
+ */
 async function tokenFor(addr: string, invocation: Invocation): Promise<string | undefined> {
 	const given = await tokenOf(invocation);
 	const { LONGBOW_ADMIN_TOKEN_FILE: path } = invocation.env;
@@ -154,7 +157,7 @@ function callFailure(error: FlightError, addr: string, timeoutMs: number, comman
 				cause: error,
 				why: unavailable(error.message),
 				hints: [
-					// An agent here is no cure for one elsewhere.
+					// Suggest starting an agent only for the default address.
 					...(addr === DEFAULT_ADDR ? ['longbow-mesh agent        start an agent here'] : []),
 					`longbow-mesh ${command} --addr <host>:3001, or set LONGBOW_ADDR`,
 					...(OVER_HTTP.includes(command)

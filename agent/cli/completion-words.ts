@@ -4,9 +4,9 @@ import { Option } from 'commander';
 import { COMMON_OPTIONS, type Command, type CommandOption, type Values } from './command.ts';
 
 export interface FlagWords {
-	/** `--state`. */
+	/** Long form, such as `--state`. */
 	readonly long: string;
-	/** `-w`. */
+	/** Short form, such as `-w`. */
 	readonly short: string | undefined;
 	readonly about: string;
 	/** Whether the flag is followed by a value. */

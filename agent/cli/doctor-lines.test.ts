@@ -1,4 +1,4 @@
-// How the doctor's report looks: the lines of a healthy node, of one in trouble, and the last line.
+// Formatting of the doctor's report: passed checks, failed checks and the summary.
 
 import { describe, expect, it } from 'vitest';
 import type { CheckReport, DoctorReport } from '../../src/serve/doctor/index.ts';
@@ -17,14 +17,14 @@ function report(...checks: CheckReport[]): DoctorReport {
 }
 
 describe('doctorLines', () => {
-	it('gives a check that passes one line', () => {
+	it('prints one line for a passed check', () => {
 		expect(doctorLines(report(check('mtu', 'pass'), check('dns', 'skip', { text: 'not used' })), terminal)).toEqual([
 			'● mtu         text',
 			'○ dns         not used',
 		]);
 	});
 
-	it('gives one that does not its reason and what to try, indented', () => {
+	it('prints the reason and hints of a failed check, indented', () => {
 		const failing = check('udp-in', 'fail', { why: 'One way only.', try: ['an ingress rule', 'or NAT'] });
 		expect(doctorLines(report(failing), terminal)).toEqual([
 			'✕ udp-in      text',
@@ -34,7 +34,7 @@ describe('doctorLines', () => {
 		]);
 	});
 
-	it('shows times as everywhere, and lets no control character of the network through', () => {
+	it('formats timestamps and escapes control characters', () => {
 		const text = 'stalled until 2026-11-22T14:02:32.004Z, says \x1b[2Jlongbow';
 		expect(doctorLines(report(check('clock', 'warn', { text })), terminal)).toEqual([
 			'◐ clock       stalled until 14:02:32.004, says \\x1b[2Jlongbow',
@@ -43,13 +43,13 @@ describe('doctorLines', () => {
 });
 
 describe('doctorSummary', () => {
-	it('counts what passed', () => {
+	it('counts the passed checks', () => {
 		expect(doctorSummary(report(check('mtu', 'pass'), check('tcp', 'pass'), check('dns', 'skip')))).toBe(
 			'All 2 checks pass. 3.2s',
 		);
 	});
 
-	it('names what did not, failures first', () => {
+	it('lists failures before warnings', () => {
 		const checks = [check('timing', 'warn'), check('udp-in', 'fail'), check('k8s', 'fail'), check('mtu', 'pass')];
 		expect(doctorSummary(report(...checks))).toBe('2 fail, 1 warns: udp-in, k8s; timing. 3.2s');
 	});

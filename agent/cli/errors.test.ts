@@ -1,4 +1,4 @@
-// Errors in the words of the user: three parts for people, one line of JSON for scripts.
+// Formatting of CLI errors as text and as JSON.
 
 import { describe, expect, it } from 'vitest';
 import { captured } from '../../test/support/captured-terminal.ts';
@@ -14,7 +14,7 @@ describe('reportError', () => {
 		hints: ['longbow-mesh agent', 'longbow-mesh members --addr <host>:3001'],
 	});
 
-	it('says what happened, why, and what next', () => {
+	it('prints the message, the cause and hints', () => {
 		const { terminal, out, err } = captured();
 		expect(reportError(failure, terminal, PLAIN)).toBe(1);
 		expect(out()).toBe('');
@@ -25,7 +25,7 @@ describe('reportError', () => {
 `);
 	});
 
-	it('is one line of JSON on stderr', () => {
+	it('prints one line of JSON on stderr with --json', () => {
 		const { terminal, out, err } = captured();
 		reportError(failure, terminal, { json: true, debug: false });
 		expect(out()).toBe('');
@@ -39,20 +39,20 @@ describe('reportError', () => {
 		});
 	});
 
-	it('used wrongly is 2', () => {
+	it('returns exit code 2 for invalid usage', () => {
 		const { terminal, err } = captured();
 		expect(reportError(usageError('unknown command "member"', 'longbow-mesh members'), terminal, PLAIN)).toBe(2);
 		expect(err()).toBe('error: unknown command "member"\n  try: longbow-mesh members\n');
 	});
 
-	it('tells every problem of a configuration in a line, warnings first', () => {
+	it('prints one line per configuration problem, warnings first', () => {
 		const { terminal, err } = captured();
 		const error = new ConfigError(['A="1": bad', 'B="2": worse'], { warnings: ['C is not known'] });
 		expect(reportError(error, terminal, PLAIN)).toBe(2);
 		expect(err()).toBe('warning: C is not known\nerror: A="1": bad\nerror: B="2": worse\n');
 	});
 
-	it('calls a bug a bug, without a stack unless asked', () => {
+	it('reports an unexpected error as a bug, with a stack trace only in debug mode', () => {
 		const bug = new TypeError('undefined is not a function', { cause: new Error('deeper') });
 		const quiet = captured();
 		expect(reportError(bug, quiet.terminal, PLAIN)).toBe(1);
@@ -65,7 +65,7 @@ describe('reportError', () => {
 		expect(loud.err()).toContain('caused by Error: deeper');
 	});
 
-	it('paints the label alone', () => {
+	it('colours only the label', () => {
 		const { terminal, err } = captured({ isTTY: true });
 		reportError(failure, terminal, PLAIN);
 		expect(err().startsWith('\x1b[1;31merror:\x1b[0m no agent')).toBe(true);

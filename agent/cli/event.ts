@@ -1,4 +1,4 @@
-// The `event` command: sends a message to all members, or prints those that they send.
+// The `event` command: broadcasts a user event, or prints the events that members send.
 
 import type { HeardMessage, PublishAnswer } from '../../src/serve/actions/index.ts';
 import { plural } from '../../src/status/index.ts';
@@ -33,7 +33,7 @@ export const event: Command = {
 	},
 };
 
-/** The agent hears its own event as well; the counts are those of the others. */
+/** The agent also receives its own event; the counts cover only the other members. */
 function sentText({ told, of }: PublishAnswer): string {
 	if (of === 0) return 'delivered to this agent; there are no other members';
 	if (told === null) return `sent to ${plural(of, 'other member')}; Serf does not confirm events`;

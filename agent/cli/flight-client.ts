@@ -1,3 +1,3 @@
-// The client for the status API of an agent, in a file of its own: so a command loads it without the server.
+// Re-exports the status API client, so that commands can load it without the server.
 
 export { FlightClient } from '../../src/serve/flight/index.ts';

@@ -1,4 +1,4 @@
-// Asks a node that runs inside a service, through the HTTP server of that service.
+// Queries an embedded node through the HTTP server of its host service.
 
 import { once } from 'node:events';
 import { type ClientRequest, type IncomingMessage, request as overHttp } from 'node:http';
@@ -9,7 +9,7 @@ import { type ClientTls, expectedName, type FlightClient, withTlsTrouble } from 
 type CallOptions = Parameters<FlightClient['call']>[2];
 type FollowOptions = Parameters<FlightClient['follow']>[2];
 
-/** A stream says something every 5 s, so after this time the node is gone. */
+/** Streams send a heartbeat every 5 s, so the node is considered down after this much silence. */
 const SILENCE_MS = 10_000;
 
 /** Has the methods of `FlightClient` that the commands use, and throws the same errors. */
@@ -17,7 +17,7 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 	readonly #base: URL;
 	readonly #tls: ClientTls;
 
-	/** `base`: where the service has mounted the pages of the node. */
+	/** `base`: the URL at which the service mounts the node's HTTP handler. */
 	constructor(base: URL, tls: ClientTls = {}) {
 		this.#base = base;
 		this.#tls = tls;
@@ -62,7 +62,7 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 		if (body) url.searchParams.set('body', JSON.stringify(body));
 		const { ca, cert, key, serverName } = this.#tls;
 		const request = (url.protocol === 'https:' ? overHttps : overHttp)(url, {
-			// The node refuses what a page of another site could have sent; this header cannot come from a page.
+			// The node rejects possible cross-site requests; a web page cannot set this header.
 			headers: {
 				accept: 'application/x-ndjson',
 				'sec-fetch-site': 'none',
@@ -73,7 +73,7 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 			...(cert && key && { cert, key }),
 			...expectedName(serverName),
 		});
-		// `once` and the response pass errors on; one after the answer does not matter.
+		// Errors are reported through `once` and the response stream. Later ones can be ignored.
 		return request.on('error', () => undefined).end();
 	}
 

@@ -1,4 +1,4 @@
-// What `info` says of discovery, and of rates.
+// Formatting of `info`: discovery, views, refutations and traffic rates.
 
 import { describe, expect, it } from 'vitest';
 import { discoveryObject, infoObject } from '../../src/status/index.ts';
@@ -10,7 +10,7 @@ import { discoveryRows, infoLines, rateText } from './info-lines.ts';
 describe('discoveryRows', () => {
 	const now = Date.parse('2026-11-22T14:02:34.000Z');
 
-	it('tells what each provider found, how long ago, and what is wrong', () => {
+	it('shows the result, age and problem of each provider', () => {
 		const text = 'a.example does not exist (ENOTFOUND); check with: getent ahosts a.example';
 		const rows = discoveryRows(
 			{
@@ -37,7 +37,7 @@ describe('discoveryRows', () => {
 		]);
 	});
 
-	it('says that nobody is looked for', () => {
+	it('reports that no discovery is configured', () => {
 		const none = { provider: 'none', peers: [], providers: [] };
 		const text = 'waits for other nodes to join; 0 known addresses';
 		expect(discoveryRows(none, now, 0)).toEqual([['discovery', 'none', text]]);
@@ -76,7 +76,7 @@ describe('the last refutation of this node', () => {
 		['b', ', suspected by b'],
 		['', ''],
 		['a', ''],
-	])('names its accuser, or nobody: "%s"', (by, clause) => {
+	])('names the suspecting member if known: "%s"', (by, clause) => {
 		const source = testSource([testMember('a')]);
 		source.emit({ type: 'refuted', by, incarnation: 2, at: 0, seq: 1 });
 		const info = infoObject(source, 'a', facts);
@@ -94,6 +94,6 @@ it.each([
 	[1_940, '1.9 KB/s'],
 	[12_000_000, '12 MB/s'],
 	[3e9, '3.0 GB/s'],
-])('%d bytes a second are %s', (bytes, text) => {
+])('formats %d bytes per second as %s', (bytes, text) => {
 	expect(rateText(bytes)).toBe(text);
 });

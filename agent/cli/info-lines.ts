@@ -81,7 +81,7 @@ function memberRows({ member }: InfoObject): Row[] {
 	return rows;
 }
 
-/** `reaches 22 members on udp, 1 on tcp only; 21 others have this address`. */
+/** Summarizes reachability, such as `reaches 22 members on udp, 1 on tcp only`. */
 function reachText({ cluster }: InfoObject, { reaches, streams }: NodeInfo): string {
 	const { udp, tcpOnly } = reaches;
 	if (udp + tcpOnly === 0) return `no member answers yet${streams ? '' : '; tcp is off'}`;
@@ -101,7 +101,7 @@ function clusterText({ cluster }: InfoObject): string {
 	return `${counts.join(', ')}; ${agree} of ${of} view${of === 1 ? ' agrees' : 's agree'} (${shortHash(digest)})`;
 }
 
-/** `4.45% (1.07x fair)`. */
+/** Formats a ring share: `4.45% (1.07x fair)`. */
 function ringRow({ ring }: InfoObject, whose: string): Row {
 	const { fingerprint, owners, share, fair } = ring;
 	const part = share === 0 ? 'owns no keys' : `${percent(share)} (${fair.toFixed(2)}x fair)`;
@@ -119,7 +119,7 @@ function probeText({ p50Ms, p99Ms, lost }: NodeInfo['health']['probes']): string
 
 const KILO = 1_000;
 
-/** `640 B/s`, `1.9 KB/s`, `12 MB/s`. */
+/** Formats a data rate: `640 B/s`, `1.9 KB/s`, `12 MB/s`. */
 export function rateText(bytesPerS: number): string {
 	let value = bytesPerS;
 	for (const unit of ['B/s', 'KB/s', 'MB/s']) {

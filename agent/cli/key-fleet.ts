@@ -29,7 +29,7 @@ export interface Round {
 	readonly silent: readonly Silent[];
 	/** All members by name, including dead ones, without those that have left. */
 	readonly members: ReadonlyMap<string, MemberObject>;
-	/** Whether a member on another host refused the change without a valid admin token. */
+	/** Whether a remote member rejected the change for lack of a valid admin token. */
 	readonly needsToken: boolean;
 }
 
@@ -52,7 +52,7 @@ export class Fleet {
 		return new Fleet(options, (await options.client.identity()).ID);
 	}
 
-	/** Asks every live member, except those whose answers are in `known`. */
+	/** Sends the request to every live member that has no response in `known`. */
 	async ask(request: KeysRequest, known: ReadonlyMap<string, KeysResult> = new Map()): Promise<Round> {
 		const { client, waitMs, progress } = this.#options;
 		const until = performance.now() + waitMs;
@@ -84,7 +84,7 @@ export class Fleet {
 		}
 	}
 
-	/** Stores the answer and returns undefined, or returns why there is none. */
+	/** Stores the response and returns undefined, or returns the reason for the failure. */
 	async #askOne(
 		member: MemberObject,
 		request: KeysRequest,

@@ -1,4 +1,4 @@
-// Tables of keys: the example of the help texts, and who is missing where.
+// The rows of `keys list`.
 
 import { describe, expect, it } from 'vitest';
 import type { KeysResult } from '../../src/serve/actions/index.ts';
@@ -27,7 +27,7 @@ function example(): { answers: Map<string, KeysResult>; holders: KeyHolder[] } {
 }
 
 describe('keys', () => {
-	it('come with who holds them, who sends with them, and on whom they are missing', () => {
+	it('list the members on which they are installed, primary or missing', () => {
 		const { answers, holders } = example();
 		const { terminal } = captured({ env: { LANG: 'C.UTF-8' } });
 		expect(keyLines(keyRows(answers, holders), 24, terminal)).toEqual([
@@ -37,7 +37,7 @@ describe('keys', () => {
 		]);
 	});
 
-	it('stand in the order of how many send with them, then of how many hold them', () => {
+	it('are sorted by primary count, then by installed count', () => {
 		const answers = new Map<string, KeysResult>([
 			['a', { member: 'a', keys: [held('cccc', true, 70), held('aaaa', false)] }],
 			['b', { member: 'b', keys: [held('cccc', true, 30), held('bbbb', false), held('aaaa', false)] }],

@@ -57,7 +57,7 @@ export function keyLines(rows: readonly KeyRow[], of: number, terminal: Terminal
 	return tableLines(columns, rows, terminal);
 }
 
-/** `longbow-09 (dead), longbow-17 (suspect)`. */
+/** Formats members with their notes: `longbow-09 (dead), longbow-17 (suspect)`. */
 export function holdersText(holders: readonly KeyHolder[]): string {
 	return holders.map(({ member, note }) => `${printable(member)}${note === '' ? '' : ` (${note})`}`).join(', ');
 }

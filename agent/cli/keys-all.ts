@@ -15,7 +15,10 @@ import type { Terminal } from './terminal.ts';
 import { readToken } from './token.ts';
 import { toldText } from './told.ts';
 
-/** Any member that encrypts with a key is heard by another one within this time, even slow Serf or memberlist members. */
+/**
+ * Every member, including slow Serf or memberlist peers, sends a packet within this time, so a key unseen for this long
+ * is unused.
+ */
 const QUIET_MS = 5_000;
 const LOOK_AGAIN_MS = 500;
 
@@ -107,13 +110,13 @@ function refuseUse(round: Round, id: string): void {
 	});
 }
 
-/** Nobody could decrypt the packets of members that still encrypt with the removed key. */
+/** After the removal, packets from members that still encrypt with the key could not be decrypted. */
 async function refuseRemove(fleet: Fleet, id: string, until: number, terminal: Terminal): Promise<Round> {
 	for (;;) {
 		const round = await fleet.ask({ op: 'list' });
 		const row = rowOf(round, id);
 		if (row !== undefined && row.primaryOn.length > 0) throw isPrimary(round, row);
-		// A member that cannot be asked may still use the key, and recent traffic proves that somebody does.
+		// An unreachable member may still use the key, and recent traffic proves that it is in use.
 		const heard = row?.heardMsAgo ?? Number.POSITIVE_INFINITY;
 		const { silent } = round;
 		if (silent.length === 0 && heard >= QUIET_MS) return round;
@@ -163,7 +166,7 @@ function stillHeard(round: Round, id: string, heard: number): CliError {
 	});
 }
 
-/** `serf keys` reaches members without a status address, and ours with compat=serf. */
+/** `serf keys` reaches members without a status address, and longbow-mesh nodes with compat=serf. */
 function foreignHint({ silent }: Round, verb: string): string[] {
 	const foreign = silent.some(({ reason }) => reason === 'no status address');
 	return foreign

@@ -12,11 +12,11 @@ export interface MemberRow {
 	readonly share: number;
 	/** Measurements of the agent, if there are any. */
 	readonly view: MemberView | undefined;
-	/** 0 = worst. */
+	/** Sort rank of the state; 0 is listed first. */
 	readonly rank: number;
 }
 
-// Suspects come first because they can still be saved. Members that left come last because they are no problem.
+// Suspects come first because they can still recover. Members that left come last because they need no attention.
 export const RANK: Readonly<Record<MemberState, number>> = { suspect: 0, dead: 1, alive: 2, left: 3 };
 
 export function memberRows(view: {

@@ -14,7 +14,7 @@ const OUTPUTS = ['wide', 'name', 'json'] as const;
 const SORTS = ['name', 'rtt', 'keys'] as const;
 const POLL_MS = 200;
 const DEFAULT_WITHIN_MS = 30_000;
-/** Codes of errors that pass once the node has started. */
+/** Error codes that are expected while the node is starting. */
 const ABSENT: readonly string[] = ['NO_AGENT', 'NO_NODE'];
 
 export const members: Command = {
@@ -96,7 +96,7 @@ function tagFilter(text: string): readonly [string, string] {
 	return [text.slice(0, at), text.slice(at + 1)];
 }
 
-// No answer counts as no live member, because init containers wait for agents that have not started yet.
+// A failed request counts as zero live members, because init containers wait for agents that have not started yet.
 async function expectAlive(client: AgentClient, expected: number, withinMs: number): Promise<AgentView> {
 	const end = performance.now() + withinMs;
 	for (;;) {

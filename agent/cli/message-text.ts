@@ -3,7 +3,7 @@
 import type { MessageData } from '../../src/serve/actions/index.ts';
 import { printable } from './terminal.ts';
 
-/** Without the last line break, which commands put at the end of what they print. */
+/** Strips the trailing newline, which command output usually has. */
 export function dataText(data: MessageData): string {
 	if ('base64' in data) return `base64:${data.base64}`;
 	return printable(data.text.replace(/\r?\n$/, ''));

@@ -1,4 +1,4 @@
-// Times gone by as users write them.
+// Parsing of past times: times of day, timestamps and ages.
 
 import { describe, expect, it } from 'vitest';
 import { pastTime } from './past-time.ts';
@@ -25,12 +25,12 @@ describe('pastTime', () => {
 		['2026-11-22T14:02:32Z', '2026-11-22T14:02:32.500Z'],
 		['10m', '2026-11-22T13:52:32.500Z'],
 		['0s', '2026-11-22T14:02:32.500Z'],
-	])('%s is %s', (text, expected) => {
+	])('parses %s as %s', (text, expected) => {
 		expect(read(text)).toBe(expected);
 	});
 
 	it.each(['', 'noon', '24:00', '14:60', '14:02:31.1234', '2026-11-22', '2026-11-22T14:02:33Z', '-10m', '10'])(
-		'%j is none',
+		'rejects %j',
 		(text) => {
 			expect(pastTime(NOW_MS, true).parse(text)).toEqual({
 				allowed: 'a time in the past, for example 14:02:31, 2026-11-22T14:02:31Z, or 10m for ten minutes ago',
@@ -38,7 +38,7 @@ describe('pastTime', () => {
 		},
 	);
 
-	it('reads a time of day as the clock on the wall here shows it', () => {
+	it('parses a time of day in the local time zone', () => {
 		const here = new Date(NOW_MS - 3_600_000);
 		const clock = here.toTimeString().slice(0, 8);
 		expect(read(clock, false)).toBe(new Date(Math.floor(here.getTime() / 1_000) * 1_000 + 999).toISOString());

@@ -1,4 +1,4 @@
-// The command line as a table: what is typed, what comes out, and the exit code.
+// Output and exit codes of command lines.
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -70,14 +70,14 @@ describe('exit codes and first lines of errors', () => {
 		'join 10.0.0.1:7946',
 		'leave --yes',
 		'members --expect 1 --within 1ms',
-	])('%s without an agent is 1', async (line) => {
+	])('%s exits with code 1 without an agent', async (line) => {
 		const addr = `127.0.0.1:${await freePort()}`;
 		const result = await run(`${line} --addr ${addr}`);
 		expect(result.err).toContain(`error: no agent answers at ${addr}\n  The connection was refused.`);
 		expect([result.code, result.out]).toEqual([1, '']);
 	});
 
-	it('says so when what answers is another port of the agent', async () => {
+	it('detects an address that is another port of the agent', async () => {
 		const metrics = createServer((_, reply) => reply.end('not gRPC'));
 		await once(metrics.listen(0, '127.0.0.1'), 'listening');
 		const addr = `127.0.0.1:${(metrics.address() as AddressInfo).port}`;
@@ -99,7 +99,7 @@ describe('exit codes and first lines of errors', () => {
 		expect(JSON.parse((await run('membrs --json')).err).error.hint).toBe('longbow-mesh members');
 	});
 
-	it('leave asks nobody where nobody can answer', async () => {
+	it('leave does not prompt without a terminal', async () => {
 		const result = await run(`leave --addr 127.0.0.1:${await freePort()}`);
 		expect([result.code, result.err.split('\n')[0]]).toEqual([
 			2,
@@ -107,7 +107,7 @@ describe('exit codes and first lines of errors', () => {
 		]);
 	});
 
-	it('LONGBOW_ADDR names the agent, and is named when it is wrong', async () => {
+	it('uses LONGBOW_ADDR, and names the variable if it is invalid', async () => {
 		expect((await run('members', { env: { LONGBOW_ADDR: 'nowhere' } })).err).toBe(
 			'error: LONGBOW_ADDR="nowhere": must be host:port, for example 0.0.0.0:3001 or [::]:3001\n',
 		);
@@ -115,7 +115,7 @@ describe('exit codes and first lines of errors', () => {
 });
 
 describe('the configuration of the agent', () => {
-	it('a bad value is one line that names variable, value and what is allowed; exit 2', async () => {
+	it('reports an invalid value with its variable and allowed values, and exits with code 2', async () => {
 		expect(await run('agent', { env: { LONGBOW_GOSSIP_ACK_TIMEOUT: '100' } })).toEqual({
 			code: 2,
 			out: '',
@@ -145,7 +145,7 @@ describe('the configuration of the agent', () => {
 });
 
 describe('help', () => {
-	it('is one screen that names every command', async () => {
+	it('lists every command on one screen', async () => {
 		const { out } = await run('');
 		for (const { name } of COMMANDS) expect(out).toMatch(new RegExp(`^  ${name} `, 'm'));
 		expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(34);
@@ -159,14 +159,14 @@ describe('help', () => {
 		expect((await run(`help ${name}`)).out).toBe(out);
 	});
 
-	it('speaks ASCII where nothing else is understood', async () => {
+	it('prints only ASCII in a locale without UTF-8', async () => {
 		const { out } = await run('', { env: { LANG: 'C' } });
 		expect(out).toMatch(/^\p{ASCII}*$/u);
 	});
 });
 
 describe('version', () => {
-	it('names itself, Node and the platform', async () => {
+	it('prints the package version, the Node.js version and the platform', async () => {
 		expect((await run('version --addr 127.0.0.1:1')).out).toMatch(
 			/^longbow-mesh \d+\.\d+\.\d+ \(Node \d+\.\d+\.\d+, \w+ \w+\)\n$/,
 		);

@@ -1,4 +1,4 @@
-// The `query` command: asks members a question and prints their answers.
+// The `query` command: sends a query to members and prints their responses.
 
 import type { QueryAnswer } from '../../src/serve/actions/index.ts';
 import { duration, formatDuration } from '../config/index.ts';
@@ -9,7 +9,7 @@ import { type Column, tableLines } from './table.ts';
 import { printable } from './terminal.ts';
 
 const WAIT_MS = 5_000;
-/** How long the answer of the agent itself may take beyond that. */
+/** Extra time for the agent to respond after the query timeout. */
 const MARGIN_MS = 5_000;
 
 type Answer = QueryAnswer['answers'][number];

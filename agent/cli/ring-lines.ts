@@ -10,12 +10,12 @@ export function shortHash(text: string): string {
 	return text.slice(0, SHOWN_DIGITS);
 }
 
-/** `ring c41f08d2, 23 owners, same on 22 of 22`. */
+/** Summarizes the ring: `ring c41f08d2, 23 owners, same on 22 of 22`. */
 export function ringLine({ fingerprint, size, agree, of }: RingObject): string {
 	return `ring ${shortHash(fingerprint)}, ${size} owner${size === 1 ? '' : 's'}, same on ${agree} of ${of}`;
 }
 
-/** `longbow-437  ring 9a01be77, without longbow-12; differs for 40s`. */
+/** Describes a differing ring: `longbow-437  ring 9a01be77, without longbow-12; differs for 40s`. */
 export function differenceLine(difference: RingDifference, nowMs: number): string {
 	const { member, fingerprint, lacks, adds, digest, since, problem } = difference;
 	const known =

@@ -1,4 +1,4 @@
-// Errors of commands that ask a node inside a service, where they differ from those of an agent.
+// Connection errors that are specific to embedded nodes.
 
 import type { FlightError } from '../../src/serve/actions/index.ts';
 import { CliError } from './errors.ts';
@@ -6,7 +6,7 @@ import { CliError } from './errors.ts';
 const DOCS = 'docs/observability.md';
 const MOUNTED = `the service has to mount createHandler(mesh) of longbow-mesh/http under this path (${DOCS})`;
 
-/** `undefined`: the same as for an agent. */
+/** Returns `undefined` if the error for an agent applies. */
 export function serviceFailure(error: FlightError, addr: string, command: string): CliError | undefined {
 	const { code, message, tls } = error;
 	if (code === 'UNAVAILABLE' && tls === undefined) {

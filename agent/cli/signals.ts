@@ -13,7 +13,9 @@ export function interrupted(): AbortSignal {
 	return controller.signal;
 }
 
-/** Runs work that the first SIGINT or SIGTERM asks to end early; the next one, or one after the work, ends the process. */
+/**
+ * Runs work that the first SIGINT or SIGTERM aborts. A second signal, or one after the work, terminates the process.
+ */
 export async function interruptible<T>(work: (stop: AbortSignal) => Promise<T>): Promise<T> {
 	const controller = new AbortController();
 	const stop = (): void => {

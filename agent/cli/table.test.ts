@@ -1,4 +1,4 @@
-// Tables: aligned, uncut in a pipe, cut on a terminal.
+// Table alignment and truncation.
 
 import { describe, expect, it } from 'vitest';
 import { captured } from '../../test/support/captured-terminal.ts';
@@ -20,7 +20,7 @@ const ROWS: readonly Row[] = [
 ];
 
 describe('tableLines', () => {
-	it('aligns columns and leaves no space at the end', () => {
+	it('aligns columns without trailing spaces', () => {
 		expect(tableLines(COLUMNS, ROWS, captured().terminal)).toEqual([
 			'NAME       N  TEXT',
 			'a          5  short',
@@ -28,22 +28,22 @@ describe('tableLines', () => {
 		]);
 	});
 
-	it('cuts the last column on a terminal', () => {
+	it('truncates the last column on a terminal', () => {
 		const lines = tableLines(COLUMNS, ROWS, captured({ isTTY: true, columns: 30, color: 'never' }).terminal);
 		expect(lines[2]).toBe(`longer  1234  ${'x'.repeat(15)}…`);
 		expect(lines.every((line) => line.length <= 30)).toBe(true);
 	});
 
-	it('has no header when none is wanted, and then no width for it', () => {
+	it('ignores the width of an omitted header', () => {
 		expect(tableLines(COLUMNS, ROWS.slice(0, 1), captured().terminal, { header: false })).toEqual(['a  5  short']);
 	});
 
-	it('aligns what is painted by what is seen', () => {
+	it('aligns coloured cells by their visible width', () => {
 		const [, first] = tableLines(COLUMNS, ROWS, captured({ color: 'always' }).terminal);
 		expect(first).toBe('\x1b[31ma\x1b[0m          5  short');
 	});
 
-	it('shows control characters of a name as text', () => {
+	it('escapes control characters in a name', () => {
 		const [, first] = tableLines(COLUMNS, [{ name: 'a', count: 1, text: '\x1b[31mred' }], captured().terminal);
 		expect(first).toContain('\\x1b[31mred');
 	});
@@ -55,7 +55,7 @@ describe('cut', () => {
 		['abcd', 3, 'ab…'],
 		['abcd', 1, '…'],
 		['abcd', 0, ''],
-	])('%s to %d columns', (text, columns, expected) => {
+	])('truncates %s to %d columns', (text, columns, expected) => {
 		expect(cut(text, columns)).toBe(expected);
 	});
 });

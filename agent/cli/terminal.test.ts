@@ -1,4 +1,4 @@
-// What a terminal shows, and what is left where it is none.
+// Output to terminals and pipes: colours, symbols, escaping and progress.
 
 import { describe, expect, it } from 'vitest';
 import { captured } from '../../test/support/captured-terminal.ts';
@@ -41,12 +41,12 @@ describe('glyphs', () => {
 		expect(out()).toBe(`${text}\n`);
 	});
 
-	it('have ASCII forms that nothing else has', () => {
+	it('have distinct ASCII forms', () => {
 		expect(asciiText('● ◐ ✕ ○ … × →')).toBe('+ ? x - ... x ->');
 		expect(asciiText('Müller 😀')).toBe('M\\u{fc}ller \\u{1f600}');
 	});
 
-	it('change nothing in JSON', () => {
+	it('do not alter JSON data', () => {
 		const { terminal, out } = captured({ env: { LANG: 'C' } });
 		const tags = { zone: 'Zürich → 😀 …' };
 		terminal.json(tags);
@@ -54,7 +54,7 @@ describe('glyphs', () => {
 		expect(JSON.parse(out())).toEqual(tags);
 	});
 
-	it('--ascii forces them', () => {
+	it('are ASCII with --ascii', () => {
 		const { terminal, out } = captured({ env: UTF8, ascii: true });
 		terminal.out('◐ suspect …');
 		expect(out()).toBe('? suspect ...\n');
@@ -62,14 +62,14 @@ describe('glyphs', () => {
 });
 
 describe('printable', () => {
-	it('lets nobody move the cursor, ring the bell or fake a line', () => {
+	it('escapes cursor movements, bells and newlines', () => {
 		expect(printable('evil\x1b[2J\x07\nname\x9b')).toBe('evil\\x1b[2J\\x07\\x0aname\\x9b');
 		expect(printable('zone=eu-1a Ω')).toBe('zone=eu-1a Ω');
 	});
 });
 
 describe('time', () => {
-	it('has milliseconds, and is UTC when asked', () => {
+	it('includes milliseconds, and uses UTC with --utc', () => {
 		const { terminal } = captured({ utc: true });
 		expect(terminal.time(Date.UTC(2026, 10, 22, 14, 2, 32, 4))).toBe('14:02:32.004');
 		expect(captured({}).terminal.time(0)).toMatch(/^\d\d:\d\d:\d\d\.\d{3}$/);
@@ -77,7 +77,7 @@ describe('time', () => {
 });
 
 describe('streams', () => {
-	it('data goes to stdout, talk to stderr, and --quiet silences talk alone', () => {
+	it('writes data to stdout and notes to stderr; --quiet suppresses only notes', () => {
 		const { terminal, out, err } = captured({ quiet: true });
 		terminal.out('data');
 		terminal.note('talk');
@@ -86,8 +86,8 @@ describe('streams', () => {
 	});
 });
 
-describe('the line of progress', () => {
-	it('is rewritten, and gives way to any other line', () => {
+describe('the progress line', () => {
+	it('is updated in place and cleared by other output', () => {
 		const { terminal, err } = captured({ isTTY: true, env: UTF8 });
 		terminal.status('1 of 9');
 		terminal.status('2 of 9');
@@ -100,7 +100,7 @@ describe('the line of progress', () => {
 		['a pipe', {}],
 		['TERM=dumb', { isTTY: true, env: { TERM: 'dumb' } }],
 		['--quiet', { isTTY: true, quiet: true }],
-	])('is nothing for %s', (_, options) => {
+	])('is not shown for %s', (_, options) => {
 		const { terminal, err } = captured(options);
 		terminal.status('1 of 9');
 		expect(err()).toBe('');

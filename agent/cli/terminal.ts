@@ -86,12 +86,12 @@ export class Terminal {
 		this.#write(this.#options.stdout, line);
 	}
 
-	/** Prints a document as a line of JSON on stdout. Where only ASCII is printed, it still is the same data. */
+	/** Prints a document as one line of JSON on stdout. In ASCII mode, other characters become JSON escapes. */
 	json(document: unknown): void {
 		this.out(this.#jsonLine(document));
 	}
 
-	/** The same on stderr, for an error. */
+	/** Prints an error document as one line of JSON on stderr. */
 	jsonErr(document: unknown): void {
 		this.err(this.#jsonLine(document));
 	}
@@ -123,7 +123,7 @@ export class Terminal {
 		return painted(text, paint, this.#colours(this.#options.stderr));
 	}
 
-	/** `◐ suspect` for stdout. */
+	/** Symbol and name of a state for stdout: `◐ suspect`. */
 	state(state: MemberState): string {
 		return `${this.glyph(state)} ${this.word(state)}`;
 	}
@@ -203,7 +203,7 @@ export function asciiText(text: string): string {
 	);
 }
 
-/** Escapes as JSON has them. */
+/** Uses JSON escape sequences. */
 function asciiJson(text: string): string {
 	return text.replace(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

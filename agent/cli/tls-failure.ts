@@ -1,4 +1,4 @@
-// Errors for TLS settings of a command that do not fit those of the agent, with the cure for each.
+// Errors for TLS settings that do not match those of the agent, each with a suggested fix.
 
 import type { FlightError, TlsTrouble } from '../../src/serve/actions/index.ts';
 import { CliError } from './errors.ts';
@@ -8,7 +8,7 @@ const RENEW = 'renew the certificate of the agent (LONGBOW_META_TLS_CERT) and re
 const CLIENT_CERTIFICATE =
 	'--tls-cert <file> --tls-key <file>, signed by a CA in LONGBOW_META_TLS_CLIENT_CA of the agent';
 
-/** What to do, after `longbow-mesh <command> ` if it starts with a flag. */
+/** Suggested fixes. Those that start with a flag are prefixed with `longbow-mesh <command> `. */
 const CURES: Readonly<Record<TlsTrouble, readonly string[]>> = {
 	'server-uses-tls': ['--tls-ca <CA file>, or set LONGBOW_META_TLS_CA'],
 	'server-has-no-tls': [

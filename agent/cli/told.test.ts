@@ -1,4 +1,4 @@
-// One member is told in the singular.
+// Pluralization of the number of notified members.
 
 import { expect, it } from 'vitest';
 import { toldText } from './told.ts';
@@ -7,6 +7,6 @@ it.each([
 	[0, 0, 'notified 0 of 0 members in 4ms'],
 	[1, 1, 'notified 1 of 1 member in 4ms'],
 	[1, 2, 'notified 1 of 2 members in 4ms'],
-])('%d of %d', (told, of, text) => {
+])('formats %d of %d notified members', (told, of, text) => {
 	expect(toldText({ told, of, tookMs: 4 })).toBe(text);
 });

@@ -53,7 +53,7 @@ const names = (query: Partial<ViewQuery>): string[] =>
 	select(VIEW, { ...QUERY, ...query }).map(({ member }) => member.ID);
 
 describe('select', () => {
-	it('puts the worst first, then goes by name', () => {
+	it('sorts by severity of the state, then by name', () => {
 		expect(names({})).toEqual(['d', 'c', 'a', 'b', 'e']);
 	});
 
@@ -73,7 +73,7 @@ describe('the table', () => {
 	const lines = (view: AgentView, query = QUERY): string[] =>
 		tableLines(columnsOf(query), select(view, query), captured({ env: { LANG: 'C.UTF-8' } }).terminal);
 
-	it('names states by shape and word', () => {
+	it('shows each state as a symbol and a word', () => {
 		expect(lines(VIEW)).toEqual([
 			'NAME  STATE      ADDRESS          RTT    SEEN  KEYS   TAGS',
 			'd     ◐ suspect  10.42.0.11:7946  140ms  -     40.0%  zone=x',
@@ -88,7 +88,7 @@ describe('the table', () => {
 		expect(lines(VIEW, { ...QUERY, output: 'wide' })[0]).toMatch(/INCARNATION +UP +PROTOCOL +PATH +GRPC +META +TAGS$/);
 	});
 
-	it.each([3, 24, 600])('is aligned and whole with %d members', (count) => {
+	it.each([3, 24, 600])('is aligned and complete with %d members', (count) => {
 		const members = Array.from({ length: count }, (_, i) => member(`longbow-${i}`, i % 7 === 0 ? 1 : 0));
 		const [header, ...rows] = lines({ ...VIEW, members });
 		expect(rows).toHaveLength(count);
@@ -99,7 +99,7 @@ describe('the table', () => {
 });
 
 describe('summary', () => {
-	it('counts the states that there are, and says whose view it is', () => {
+	it('counts members by state and names the observing node', () => {
 		expect(summary(VIEW)).toBe('5 members: 2 alive, 1 suspect, 1 dead, 1 left. Seen from b; 2 of 3 views agree.');
 		const alone = { agree: 1, of: 1, digest: '7f3a91c2000000ff' };
 		const text = '1 member: 1 alive. Seen from b; 1 of 1 view agrees.';
@@ -108,7 +108,7 @@ describe('summary', () => {
 });
 
 describe('JSON', () => {
-	it('leaves the Flight objects as they are and adds what is measured', () => {
+	it('adds measurements to the unchanged Flight objects', () => {
 		const [row] = select(VIEW, { ...QUERY, state: 'suspect' });
 		expect(jsonDocument(VIEW, row ? [row] : [])).toEqual({
 			schema: 1,
@@ -127,7 +127,7 @@ describe('percent', () => {
 		[0.333, '33.3%'],
 		[0.9999, '100%'],
 		[1, '100%'],
-	])('%d', (share, text) => {
+	])('formats %d', (share, text) => {
 		expect(percent(share)).toBe(text);
 	});
 });

@@ -1,4 +1,4 @@
-// The explanation of a suspect, line by line.
+// Formatting of the `why` output.
 
 import { expect, it } from 'vitest';
 import type { WhyDocument } from '../../src/status/index.ts';
@@ -32,7 +32,7 @@ const SUSPECT: WhyDocument = {
 	next: [{ command: 'longbow-mesh info longbow-17', about: 'its addresses and tags' }],
 };
 
-it('says the sentence, the evidence oldest first, and what next', () => {
+it('prints the conclusion, the evidence oldest first, and next steps', () => {
 	const { terminal } = captured({ utc: true });
 	expect(
 		whyLines(SUSPECT, terminal).join('\n'),
@@ -49,7 +49,7 @@ this node: a, local health 0 of 7, stalled 1 time, 2 of 24 probes failed since i
 next: longbow-mesh info longbow-17   its addresses and tags`);
 });
 
-it('leaves out what is older than asked for', () => {
+it('omits evidence older than --since', () => {
 	expect(newest(SUSPECT, { sinceMs: 2_000, all: true }).timeline.map(({ kind }) => kind)).toEqual([
 		'suspect',
 		'now',
@@ -67,7 +67,7 @@ it.each([
 	['left,alive', 'longbow-17 was gone from 14:02:10.000 to 14:02:11.000.'],
 	['alive', 'longbow-17 came back at 14:02:10.000.'],
 	['', 'longbow-17 was alive at 14:02:11.999.'],
-] as const)('speaks of then: %s', (states, sentence) => {
+] as const)('uses the past tense: %s', (states, sentence) => {
 	const turns =
 		states === '' ? [] : states.split(',').map((state, i) => ({ state: state as 'alive', at: at(`${10 + i}.000`) }));
 	const past: WhyDocument = { ...SUSPECT, state: 'alive', deadAt: null, asked: { at: at('11.999'), turns } };
@@ -76,13 +76,13 @@ it.each([
 	expect(lines.join('\n')).toContain('\nthis node now: a, ');
 });
 
-it('speaks of now when the trouble of then goes on', () => {
+it('uses the present tense for an ongoing incident', () => {
 	const asked = { at: at('32.500'), turns: [{ state: 'suspect', at: at('32.004') }] } as const;
 	const { terminal } = captured({ utc: true });
 	expect(whyLines({ ...SUSPECT, asked }, terminal)).toEqual(whyLines(SUSPECT, terminal));
 });
 
-it('counts back from the time that was asked for', () => {
+it('measures --since from the requested time', () => {
 	const asked = { at: at('32.004'), turns: [] };
 	expect(newest({ ...SUSPECT, asked }, { sinceMs: 300, all: true }).timeline[0]!.kind).toBe('probe');
 });

@@ -10,7 +10,7 @@ describe('the label selector of provider k8s', () => {
 			env: { LONGBOW_GOSSIP_DISCOVERY_PROVIDER: provider, LONGBOW_GOSSIP_LABEL_SELECTOR: 'app=longbow,' },
 		});
 
-	it('must be one that the API server can read, and the error says what to write', () => {
+	it('is rejected with a suggested fix if its syntax is invalid', () => {
 		expect(() => load('k8s')).toThrow(
 			'LONGBOW_GOSSIP_LABEL_SELECTOR="app=longbow,": it has an extra comma; write app=longbow',
 		);

@@ -80,7 +80,7 @@ function checkSecurity({ gossip }: AgentConfig, label: (name: OptionName) => str
 	return { problems, warnings };
 }
 
-/** All members should have the same allow lists, so a node that its own lists exclude would be rejected by everybody. */
+/** All members should have the same allow lists, so every peer would reject a node that its own lists exclude. */
 function selfRefused({ nodeId, gossip }: AgentConfig, label: (name: OptionName) => string): string[] {
 	const { allowCidrs, allowNames, advertiseAddr } = gossip;
 	const admission = new Admission(allowCidrs, allowNames);

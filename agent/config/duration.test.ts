@@ -1,4 +1,4 @@
-// Durations read as people write them, and written as Go does.
+// Parsing of durations, and formatting in Go's style.
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -26,12 +26,12 @@ describe('parseDuration', () => {
 		['1m 30s', 90_000],
 		['1 hour 30 minutes', 5_400_000],
 		['2 days', 172_800_000],
-	])('reads %s', (text, ms) => {
+	])('parses %s', (text, ms) => {
 		expect(parseDuration(text)).toBe(ms);
 	});
 
 	it.each(['', '100', '0', '-5s', '5', 's', '1e3ms', '1..5s', 'auto', '5M', '1,5s', '5 s 3', '5 seks'])(
-		'refuses %j',
+		'rejects %j',
 		(text) => {
 			expect(parseDuration(text)).toBeUndefined();
 		},
@@ -48,11 +48,11 @@ describe('formatDuration', () => {
 		[90_000, '1m30s'],
 		[5_400_000, '1h30m'],
 		[86_400_000, '1d'],
-	])('writes %d ms', (ms, text) => {
+	])('formats %d ms', (ms, text) => {
 		expect(formatDuration(ms)).toBe(text);
 	});
 
-	it('is read back to the same number', () => {
+	it('round-trips through parseDuration', () => {
 		fc.assert(
 			fc.property(fc.integer({ min: 0, max: 1_000_000_000 }), (ms) => {
 				expect(parseDuration(formatDuration(ms))).toBe(ms);

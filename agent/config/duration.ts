@@ -19,7 +19,7 @@ export function parseDuration(text: string): number | undefined {
 	TERM.lastIndex = 0;
 	while (TERM.lastIndex < text.length) {
 		const [, amount, unit = ''] = TERM.exec(text) ?? [];
-		// A capital M alone is a month to some and a minute to others.
+		// A bare capital M is ambiguous: month or minute.
 		const unitMs = unit === 'M' ? undefined : UNIT_MS.get(unit.toLowerCase());
 		if (amount === undefined || unitMs === undefined) return undefined;
 		totalMs += Number(amount) * unitMs;

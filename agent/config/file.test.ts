@@ -1,4 +1,4 @@
-// The configuration file as it lies on a disk.
+// Reading configuration files from disk.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,7 @@ async function loadText(name: string, text: string) {
 }
 
 describe('readConfigFile', () => {
-	it('reads the values of the Helm chart as they stand', async () => {
+	it('reads the unmodified values of the Helm chart', async () => {
 		const { config, warnings } = await loadText(
 			'values.yaml',
 			`gossip:
@@ -46,21 +46,21 @@ describe('readConfigFile', () => {
 		expect((await loadText('mesh.json', '{"gossip":{"port":7000}}')).config.gossip.port).toBe(7_000);
 	});
 
-	it('reads comments as no values, and warns of a file without even those', async () => {
+	it('accepts a file with only comments, and warns about an empty file', async () => {
 		const comments = await loadText('comments.yaml', '# nothing yet\n');
 		expect([comments.config.gossip.port, comments.warnings]).toEqual([7_946, []]);
 		const { warnings } = await loadText('empty.yaml', '\n');
 		expect(warnings).toEqual([expect.stringMatching(/^--config ".*empty.yaml": is empty$/)]);
 	});
 
-	it('says which file cannot be read, and why', async () => {
+	it('reports the path and the cause for an unreadable file', async () => {
 		await expect(readConfigFile(join(folder, 'absent.yaml'))).rejects.toThrow(
 			/^--config ".*absent.yaml": cannot be read as YAML or JSON \(ENOENT/,
 		);
 		await expect(loadText('broken.yaml', 'a: [1,')).rejects.toThrow(/broken.yaml": cannot be read as YAML or JSON \(/);
 	});
 
-	it('refuses a value that contains itself', async () => {
+	it('rejects a circular value', async () => {
 		await expect(loadText('loop.yaml', 'gossip: {ackTimeout: &a [*a]}')).rejects.toThrow(
 			/loop.yaml": cannot be read as YAML or JSON \(gossip.ackTimeout contains itself\)/,
 		);

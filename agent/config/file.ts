@@ -13,7 +13,7 @@ import type { OptionName } from './types.ts';
 export interface ConfigFile {
 	readonly path: string;
 	/**
-	 * Texts, lists and mappings of texts, nested or by dotted name. `null`: the file has only comments; undefined: it is
+	 * Strings, lists and mappings, nested or by dotted name. `null` if the file has only comments; undefined if it is
 	 * empty, perhaps after a failed export.
 	 */
 	readonly values: unknown;
@@ -36,7 +36,8 @@ let yaml: typeof import('./yaml.ts') | undefined;
  */
 export async function readConfigFile(path: string): Promise<ConfigFile> {
 	try {
-		// For every format: the file may have become YAML by the next reload, and a running agent loads no code.
+		// Load the YAML parser for every format: the file may be YAML at the next reload, and a running agent loads no
+		// code.
 		yaml ??= await import('./yaml.ts');
 		const text = await readTextFile(path);
 		if (text.trim() === '') return { path, values: undefined };
@@ -89,7 +90,7 @@ export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValu
 	return { values, warnings };
 }
 
-/** `mesh.yaml:3`. */
+/** Formats a file position: `mesh.yaml:3`. */
 export function placeText(path: string, line: number | undefined): string {
 	return line === undefined ? path : `${path}:${line}`;
 }
@@ -107,7 +108,7 @@ function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
 	return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** An empty text means not set: Helm renders unset values like that. */
+/** An empty string means unset, because Helm renders unset values that way. */
 function givenOf(value: unknown, label: string): Given {
 	if (typeof value !== 'object' || value === null) return textOf(value, label).trim();
 	if (Array.isArray(value)) return value.map((each) => textOf(each, label));

@@ -1,4 +1,4 @@
-// What a user writes as an event handler, and what runs then.
+// Parsing of event handler specifications.
 
 import { describe, expect, it } from 'vitest';
 import { loadConfig } from './load.ts';
@@ -16,11 +16,11 @@ describe('an event handler', () => {
 		['*=ROLE=web run.sh', ['*'], 'ROLE=web run.sh'],
 		[`"/opt/my scripts/a.sh"`, ['*'], `"/opt/my scripts/a.sh"`],
 		[`'a.sh' && 'b.sh'`, ['*'], `'a.sh' && 'b.sh'`],
-	])('is written as for Serf: %s', (text, events, command) => {
+	])('uses the syntax of Serf: %s', (text, events, command) => {
 		expect(ofVariable(text)).toEqual([{ events, command }]);
 	});
 
-	it('stands on a line of its own, or in a list, and is printed so', () => {
+	it('is parsed from a line or a list item, and formatted as one line', () => {
 		const handlers = [
 			{ events: ['user'], command: 'a.sh' },
 			{ events: ['query'], command: 'b.sh' },
@@ -37,11 +37,11 @@ describe('an event handler', () => {
 		['user:=a.sh', '"user:" is not an event'],
 		['user=', 'must be a handler per line, for example'],
 		['a.sh\u0000', 'without control characters'],
-	])('is refused with the cure: %j', (text, problem) => {
+	])('is rejected with a suggested fix: %j', (text, problem) => {
 		expect(() => ofVariable(text)).toThrow(problem);
 	});
 
-	it('has one line in a list too, so that no second line becomes a command for all events', () => {
+	it('is rejected if a list item has several lines', () => {
 		const file = { path: 'mesh.yaml', values: { eventHandlers: ['user=a.sh\nb.sh'] } };
 		expect(() => loadConfig({ env: {}, hostName: 'h', file })).toThrow('commands of one line');
 	});

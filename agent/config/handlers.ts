@@ -6,7 +6,7 @@ import type { Kind, Parsed } from './kinds.ts';
 export interface EventHandler {
 	/** `member-join`, `user`, `user:deploy`, `*`, … At least one. */
 	readonly events: readonly string[];
-	/** For the shell. */
+	/** The shell command. */
 	readonly command: string;
 }
 

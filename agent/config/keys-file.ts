@@ -7,7 +7,7 @@ import { unquoted } from './text-file.ts';
 /** Key files have a few lines; a longer file is something else. */
 export const KEYS_FILE_BYTES_MAX = 65_536;
 
-/** The keys, the encrypting one first; or what is wrong with the file. */
+/** The keys, primary first, or the problem with the file. */
 export type KeysFile = { readonly keys: readonly Uint8Array[] } | { readonly problem: string };
 
 /** `#` starts a comment. Problems name an entry by its number and never quote it, because it may be a key. */

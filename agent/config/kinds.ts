@@ -3,7 +3,7 @@
 import { Admission, EMPTY, ipBytes } from '../../src/swim/index.ts';
 import { formatDuration, parseDuration } from './duration.ts';
 
-/** What a user has set: a text, or in a file also a list or a mapping of texts. */
+/** A raw value: a string or, in a file, also a list or mapping of strings. */
 export type Given = string | readonly string[] | Readonly<Record<string, string>>;
 
 /** The parsed value, or a description of the allowed values. */
@@ -16,9 +16,9 @@ export interface Kind<V> {
 	readonly allowed: string;
 	/** All allowed words, if the type is an enumeration. */
 	readonly words?: readonly string[];
-	/** Values are for the shell, so quotes around a whole value belong to it. */
+	/** Values are shell commands, so surrounding quotes are preserved. */
 	readonly isCommand?: true;
-	/** A text must be trimmed and not empty. */
+	/** A string argument must be trimmed and non-empty. */
 	parse(given: Given): Parsed<V>;
 	/** Text that `parse` reads back to an equal value. For secrets only the number of values. */
 	format(value: V): string;
@@ -125,7 +125,7 @@ export function durationOrAuto(lowMs: number, highMs: number): Kind<number | 'au
 	};
 }
 
-/** One of some words; `synonyms` are read as one of them. */
+/** An enumeration; `synonyms` maps alternative spellings to its values. */
 export function oneOf<const W extends string>(words: readonly W[], synonyms: Synonyms<W> = {}): Kind<W> {
 	const allowed = words.length === 1 ? `${words[0]}` : `one of ${words.join(', ')}`;
 	return { ...kind('word', allowed, (given) => wordOf(given, words, synonyms)), words };
@@ -138,7 +138,7 @@ function wordOf<W extends string>(given: string, words: readonly W[], synonyms: 
 	return words.find((word) => word === wanted) ?? (Object.hasOwn(synonyms, wanted) ? synonyms[wanted] : undefined);
 }
 
-/** One or more of some words, separated by commas; each is taken once. */
+/** A comma-separated list of enumeration values, deduplicated. */
 export function someOf<const W extends string>(words: readonly W[], synonyms: Synonyms<W> = {}): Kind<readonly W[]> {
 	const allowed = `one or more of ${words.join(', ')}, separated by commas`;
 	return {
@@ -187,7 +187,7 @@ export function recordName(): Kind<string> {
 	return kind('name', allowed, (given) => (isHost(given) && !ipBytes(given) ? given : undefined));
 }
 
-/** `ip,ip:port,[v6]:port`. */
+/** A list of IP addresses with optional ports: `ip,ip:port,[v6]:port`. */
 export function servers(): Kind<readonly string[]> {
 	const allowed = 'IP addresses with or without a port, separated by commas, for example 10.0.0.10,10.0.0.11:5353';
 	return {
@@ -197,7 +197,7 @@ export function servers(): Kind<readonly string[]> {
 	};
 }
 
-/** `host:port`, `:port` or `port`. Port 0 (any free port) only where nobody needs to know the port in advance. */
+/** `host:port`, `:port` or `port`. Port 0 (any free port) is allowed only if the port need not be known in advance. */
 export function hostPort(options: { readonly anyPort?: boolean; readonly host?: string } = {}): Kind<HostPort> {
 	const { anyPort = false, host = '0.0.0.0' } = options;
 	const allowed = 'host:port, for example 0.0.0.0:3001 or [::]:3001';
@@ -218,7 +218,7 @@ export function peers(): Kind<readonly string[]> {
 	};
 }
 
-/** Base64 keys of 16, 24 or 32 bytes, the first one encrypts. Never written back. */
+/** Base64 keys of 16, 24 or 32 bytes, primary first. They are never printed. */
 export function keys(): Kind<readonly Uint8Array[]> {
 	const allowed = 'base64 keys of 16, 24 or 32 bytes, separated by commas (the value is not shown)';
 	return {
@@ -291,7 +291,7 @@ export function keyBytes(item: string): Uint8Array | undefined {
 
 const LIST_SEPARATOR = /[\s,;]+/;
 
-/** The items of a text, or those of a list in a file, which may themselves be written so. */
+/** Splits a string, or each string of a list, into items. */
 export function splitList(given: string | readonly string[], separator = LIST_SEPARATOR): string[] {
 	const texts = typeof given === 'string' ? [given] : given;
 	return texts.flatMap((text) => text.split(separator).map((item) => item.trim())).filter((item) => item !== '');
@@ -318,7 +318,7 @@ function listOf<T>(
 	};
 }
 
-/** One value. A list of one in a file is that one. */
+/** A single value. A one-element list in a file is unwrapped. */
 function kind<V>(name: string, allowed: string, parse: (given: string) => V | undefined): Kind<V> {
 	return {
 		name,

@@ -1,4 +1,4 @@
-// Environment, flags and files, and every sentence that a bad value earns.
+// Loading the configuration from environment, flags and files, and the errors for invalid values.
 
 import { describe, expect, it } from 'vitest';
 import { ConfigError } from './config-error.ts';
@@ -60,7 +60,7 @@ describe('the environment', () => {
 });
 
 describe('discovery by DNS', () => {
-	it('needs a record, and may name its servers', () => {
+	it('requires a record and accepts optional name servers', () => {
 		const env = { LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns' };
 		expect(problems({ env })).toEqual([
 			'LONGBOW_GOSSIP_DNS_RECORD is not set: provider dns needs a record, for example _gossip._udp.longbow.example',
@@ -85,7 +85,7 @@ describe('the advertised address', () => {
 	const from = (name: string) => ({ source: 'environment', name });
 	const downward = { POD_IP: '10.42.0.11', NODE_IP: '192.168.7.2' };
 
-	it('is the one that was set, else that of the pod, else that of its node', () => {
+	it('falls back to the pod IP, then to the node IP', () => {
 		expect(address({ ...downward, LONGBOW_GOSSIP_ADVERTISE_ADDR: '203.0.113.5:9999' })).toEqual([
 			'203.0.113.5:9999',
 			from('LONGBOW_GOSSIP_ADVERTISE_ADDR'),
@@ -95,12 +95,12 @@ describe('the advertised address', () => {
 		expect(address({})).toEqual([undefined, { source: 'default' }]);
 	});
 
-	it('is the bound one where the port is bound to one address', () => {
+	it('is the bind address if that is not a wildcard', () => {
 		expect(address({ ...downward, LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1' })).toEqual([undefined, { source: 'default' }]);
 		expect(address({ ...downward, LONGBOW_GOSSIP_BIND_ADDR: '::0' })).toEqual(['10.42.0.11', from('POD_IP')]);
 	});
 
-	it('is refused by the name of its variable', () => {
+	it('is rejected with the name of its variable if invalid', () => {
 		expect(problems({ env: { POD_IP: '0.0.0.0' } })).toEqual([
 			'POD_IP="0.0.0.0": must be an address or name with or without a port, for example 10.0.0.5 or node-1.example:7946',
 		]);
@@ -116,7 +116,7 @@ describe('static peers', () => {
 	});
 });
 
-describe('bad values', () => {
+describe('invalid values', () => {
 	it.each([
 		['LONGBOW_GOSSIP_ACK_TIMEOUT', '100', 'a duration with a unit, for example 100ms, 5s, 1m30s'],
 		['LONGBOW_GOSSIP_ACK_TIMEOUT', '2h', 'a duration from 1ms to 30s'],
@@ -163,7 +163,7 @@ describe('bad values', () => {
 		expect(problems({ env: { [name]: text } })).toEqual([`${name}="${text}": must be ${allowed}`]);
 	});
 
-	it('are told all at once', () => {
+	it('are all reported at once', () => {
 		const found = problems({
 			env: { LONGBOW_GOSSIP_ACK_TIMEOUT: '100', LONGBOW_GOSSIP_PORT: 'x' },
 			flags: { metaAddr: 'nowhere' },
@@ -177,13 +177,13 @@ describe('bad values', () => {
 		]);
 	});
 
-	it('of secrets are not shown', () => {
+	it('are not shown if they are secret', () => {
 		const [line] = problems({ env: { LONGBOW_GOSSIP_KEYS: 'c2VjcmV0' } });
 		expect(line).toMatch(/^LONGBOW_GOSSIP_KEYS: must be base64 keys of 16, 24 or 32 bytes/);
 		expect(line).not.toContain('c2VjcmV0');
 	});
 
-	it('contradict each other', () => {
+	it('include settings that conflict', () => {
 		expect(problems({ env: { LONGBOW_GOSSIP_ACK_TIMEOUT: '300ms', LONGBOW_GOSSIP_PROTOCOL_PERIOD: '200ms' } })).toEqual(
 			[
 				'LONGBOW_GOSSIP_ACK_TIMEOUT="300ms": must be shorter than the protocol period, which is 200ms (LONGBOW_GOSSIP_PROTOCOL_PERIOD)',
@@ -198,7 +198,7 @@ describe('bad values', () => {
 });
 
 describe('warnings', () => {
-	it('name the nearest variable', () => {
+	it('suggest the closest name for an unknown variable', () => {
 		const { warnings } = load({
 			env: {
 				LONGBOW_GOSSIP_SUSPECT_TIMEOUT: '5s',
@@ -219,7 +219,7 @@ describe('warnings', () => {
 		]);
 	});
 
-	it('speak of harmless contradictions', () => {
+	it('report harmless conflicts between settings', () => {
 		const { warnings } = load({ env: { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '500ms' } });
 		expect(warnings).toEqual([
 			'LONGBOW_GOSSIP_SUSPICION_TIMEOUT="500ms" is less than 5 protocol periods, so slow but healthy members will be declared dead',
@@ -234,7 +234,7 @@ describe('sources', () => {
 		values: { nodeId: 'from-file', gossip: { port: 1, ackTimeout: '50ms', weight: 3 } },
 	};
 
-	it('go before each other: flag, environment, file, default', () => {
+	it('have the precedence flag, environment, file, default', () => {
 		const { config, origins } = load({
 			flags: { nodeId: 'from-flag' },
 			env: { LONGBOW_NODE_ID: 'from-env', LONGBOW_GOSSIP_PORT: '2' },
@@ -252,14 +252,14 @@ describe('sources', () => {
 		expect(origins['gossip.packetBytes']).toEqual({ source: 'default' });
 	});
 
-	it('an empty text is no value, as Helm renders it', () => {
+	it('an empty string, as Helm renders it, counts as unset', () => {
 		const { config, origins } = load({ env: { LONGBOW_GOSSIP_NAMESPACE: '', LONGBOW_NODE_ID: ' ' } });
 		expect(config.gossip.discovery.namespace).toBeUndefined();
 		expect(config.nodeId).toBe('host-1');
 		expect(origins['gossip.discovery.namespace'].source).toBe('default');
 	});
 
-	it('a file may write lists, maps and numbers', () => {
+	it('a file can contain lists, maps and numbers', () => {
 		const values = {
 			gossip: {
 				enabled: false,
@@ -274,7 +274,7 @@ describe('sources', () => {
 		expect(warnings).toEqual([]);
 	});
 
-	it('a file with a name that nobody knows is warned about', () => {
+	it('an unknown name in a file causes a warning', () => {
 		const values = { gossip: { ackTimout: '1s', discovery: { staticPeer: 'a' } }, colour: 'blue' };
 		expect(load({ file: { path: 'x.yaml', values } }).warnings).toEqual([
 			'x.yaml: gossip.ackTimout is unknown; did you mean gossip.ackTimeout?',
@@ -283,7 +283,7 @@ describe('sources', () => {
 		]);
 	});
 
-	it('a file that is no mapping is refused', () => {
+	it('a file that is not a mapping is rejected', () => {
 		expect(problems({ file: { path: 'x.yaml', values: ['a'] } })).toEqual([
 			'--config "x.yaml": must contain a mapping of names to values, such as gossip.port',
 		]);
@@ -316,10 +316,10 @@ describe('tags and keys', () => {
 	});
 });
 
-describe('keys and lists together', () => {
+describe('encryption and allow list settings', () => {
 	const key = Buffer.alloc(16, 7).toString('base64');
 
-	it('has the keys in one place', () => {
+	it('rejects keys set both directly and by file', () => {
 		const env = { LONGBOW_GOSSIP_KEYS: key, LONGBOW_GOSSIP_KEYS_FILE: '/etc/keys' };
 		expect(problems({ env })).toEqual([
 			'LONGBOW_GOSSIP_KEYS_FILE: keys are also set in LONGBOW_GOSSIP_KEYS; set only one of the two',
@@ -327,7 +327,7 @@ describe('keys and lists together', () => {
 		expect(load({ env: { LONGBOW_GOSSIP_KEYS_FILE: '/etc/keys' } }).config.gossip.keysFile).toBe('/etc/keys');
 	});
 
-	it('warns of switches that mean nothing, and of those that shut this node out', () => {
+	it('warns about verify settings that have no effect or isolate this node', () => {
 		const off = { LONGBOW_GOSSIP_VERIFY_INCOMING: 'false', LONGBOW_GOSSIP_VERIFY_OUTGOING: 'false' };
 		expect(load({ env: off }).warnings).toEqual([
 			'LONGBOW_GOSSIP_VERIFY_INCOMING="false" has no effect without keys',
@@ -341,7 +341,7 @@ describe('keys and lists together', () => {
 		]);
 	});
 
-	it('reads allow lists, and refuses those that keep this node out', () => {
+	it('parses allow lists and rejects those that exclude this node', () => {
 		const env = { LONGBOW_GOSSIP_ALLOW_CIDRS: '10.0.0.0/8, fd00::/8', LONGBOW_GOSSIP_ALLOW_NAMES: 'longbow-*,db' };
 		const { gossip } = load({ env: { ...env, LONGBOW_NODE_ID: 'longbow-1' } }).config;
 		expect(gossip.allowCidrs).toEqual(['10.0.0.0/8', 'fd00::/8']);
@@ -357,15 +357,15 @@ describe('keys and lists together', () => {
 	});
 });
 
-describe('the table', () => {
-	it('derives no name twice', () => {
+describe('the option table', () => {
+	it('has no duplicate names', () => {
 		const envs = OPTION_NAMES.map((name) => OPTIONS[name].env);
 		const flags = OPTION_NAMES.map((name) => OPTIONS[name].flag).filter((flag) => flag !== undefined);
 		expect(new Set(envs).size).toBe(envs.length);
 		expect(new Set(flags).size).toBe(flags.length);
 	});
 
-	it('has no flag for a secret and a sentence for everything', () => {
+	it('describes every option and has no flags for secrets', () => {
 		for (const name of OPTION_NAMES) {
 			const option = OPTIONS[name];
 			if (option.secret) expect(option.flag, name).toBeUndefined();
@@ -373,7 +373,7 @@ describe('the table', () => {
 		}
 	});
 
-	it('explains the values in force without telling secrets', () => {
+	it('lists the effective values without revealing secrets', () => {
 		const secret = Buffer.alloc(16, 9).toString('base64');
 		const loaded = load({
 			env: { LONGBOW_GOSSIP_KEYS: secret, LONGBOW_GOSSIP_TAGS: 'a=b' },

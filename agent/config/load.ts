@@ -127,7 +127,10 @@ function findValue(
 	return { given, origin: { source: 'file', name: sources.file?.path ?? '', ...(line !== undefined && { line }) } };
 }
 
-/** Value of a fallback variable. Only used if the gossip port is bound to all addresses: a user who binds one address wants that one. */
+/**
+ * Value of a fallback variable. Used only with a wildcard bind address, because a specific bind address takes
+ * precedence.
+ */
 function fallbackValue(
 	{ fallback = [] }: Option<unknown>,
 	{ env }: ConfigSources,
@@ -146,7 +149,7 @@ function fromText(text: string | undefined, origin: Found['origin'], isCommand =
 	return given === '' ? undefined : { given, origin, ...(given !== quoted && { quoted }) };
 }
 
-/** Members with different labels never meet, so a label or name that loses its quotes causes a warning. */
+/** Members with different labels cannot communicate, so stripping quotes from a label or name causes a warning. */
 function quotesTaken(name: OptionName, { given, origin, quoted }: Found): string[] {
 	if (quoted === undefined || (name !== 'gossip.label' && name !== 'nodeId')) return [];
 	return [

@@ -6,8 +6,8 @@ import type { OptionName, OptionValue } from './types.ts';
 export interface Option<V> {
 	readonly env: string;
 	/**
-	 * Common variables, such as POD_IP from the Kubernetes downward API, that are read if the option is not set
-	 * and the gossip port is bound to all addresses. A user who binds one address wants that one.
+	 * Fallback variables, such as POD_IP from the Kubernetes downward API. They apply only if the option is unset and the
+	 * gossip port has a wildcard bind address.
 	 */
 	readonly fallback?: readonly string[];
 	/** Absent for secrets, because every user of the host can read a command line. */

@@ -1,4 +1,4 @@
-// The same text in each encoding and with each line end that editors write, and bytes that are no text.
+// Decoding of text files: encodings, line endings and binary content.
 
 import { describe, expect, it } from 'vitest';
 import { decodeText, unquoted } from './text-file.ts';
@@ -20,17 +20,17 @@ describe('decodeText', () => {
 		expect(decodeText(bytes)).toBe(TEXT);
 	});
 
-	it('leaves out the fence of a copied Markdown block, and keeps the line numbers', () => {
+	it('strips a Markdown code fence and preserves line numbers', () => {
 		expect(decodeText(Buffer.from(`\`\`\`yaml\n${TEXT}\`\`\`\n`))).toBe(`\n${TEXT}\n`);
 	});
 
-	it('names the line that another encoding has spoilt, and the cure', () => {
+	it('reports the line with invalid UTF-8 and suggests a fix', () => {
 		expect(() => decodeText(Buffer.from('role: db\r\nzone: Zürich\r\n', 'latin1'))).toThrow(
 			'line 2 is not UTF-8, perhaps Windows-1252; save the file as UTF-8',
 		);
 	});
 
-	it('takes no binary file for text', () => {
+	it('rejects a binary file', () => {
 		expect(() => decodeText(Uint8Array.of(0x30, 0x0a, 0x00, 0x41, 0x42))).toThrow('line 2 contains a zero byte');
 	});
 });

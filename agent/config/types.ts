@@ -14,7 +14,7 @@ export interface AgentConfig {
 	readonly metricsAddr: HostPort;
 	/** File with the token that callers on other hosts need to make changes; `undefined` = they cannot. */
 	readonly adminTokenFile: string | undefined;
-	/** Callers on this host need that token too. */
+	/** Whether local callers need the admin token too. */
 	readonly adminTokenForAll: boolean;
 	/** PEM files with the certificate and private key of the status API. Set both or neither; `undefined` = no TLS. */
 	readonly metaTlsCert: string | undefined;
@@ -33,7 +33,7 @@ export interface AgentConfig {
 	readonly journal: string | undefined;
 	/** Maximum size of the journal. */
 	readonly journalBytes: number;
-	/** Folder in which this node remembers members and changed keys over restarts; `undefined` = it does not. */
+	/** Directory that persists members and key changes across restarts; `undefined` = no persistence. */
 	readonly stateDir: string | undefined;
 	/** Commands that run on events. */
 	readonly eventHandlers: readonly EventHandler[];
@@ -59,7 +59,7 @@ export interface GossipConfig {
 	readonly tags: Readonly<Record<string, string>>;
 	readonly weight: number;
 	readonly label: string | undefined;
-	/** Secret. */
+	/** Gossip encryption keys. Never printed. */
 	readonly keys: readonly Uint8Array[];
 	/** File with the keys, instead of `keys`. Reloaded when it changes. */
 	readonly keysFile: string | undefined;
@@ -77,7 +77,7 @@ export type ProviderName = 'static' | 'dns' | 'k8s';
 export interface DiscoveryConfig {
 	/** At least one, without duplicates. */
 	readonly provider: readonly ProviderName[];
-	/** Contacted with any provider. */
+	/** Static peers, contacted regardless of the provider. */
 	readonly staticPeers: readonly string[];
 	readonly dnsRecord: string | undefined;
 	/** `ip` or `ip:port`; empty = the name servers of the system. */

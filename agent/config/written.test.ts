@@ -1,4 +1,4 @@
-// What a user has written means that, in files and variables alike: no value changes on its way, and no ordinary form is refused.
+// Values in files and variables are preserved as written, and common notations are accepted.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -34,7 +34,7 @@ async function problemOf(load: () => LoadedConfig | Promise<LoadedConfig>): Prom
 }
 
 describe('a value in YAML', () => {
-	it('stays the text that was written, whatever YAML would make of it', async () => {
+	it('is not subject to YAML type coercion', async () => {
 		const { config } = await ofFile(`nodeId: 007
 gossip:
   label: 6478e18
@@ -51,7 +51,7 @@ gossip:
 		});
 	});
 
-	it('is a number where a number is wanted, in each of its spellings', async () => {
+	it('can use any number notation for a numeric option', async () => {
 		const ports = ['7000', '"7000"', '7000.0', '7e3', '0x1b58'];
 		for (const text of ports) expect((await ofFile(`gossip: { port: ${text} }`)).config.gossip.port, text).toBe(7_000);
 	});
@@ -67,7 +67,7 @@ gossip:
 		expect(config.gossip.discovery.staticPeers).toEqual(['[fd00::1]:7946']);
 	});
 
-	it('is named by file and line when it cannot be used', async () => {
+	it('is reported with file and line if invalid', async () => {
 		expect(await problemOf(() => ofFile('gossip:\n  port: 7946\n  ackTimeout: 5000\n'))).toBe(
 			`${join(folder, 'mesh.yaml')}:3: gossip.ackTimeout="5000": must be a duration with a unit, for example 100ms, 5s, 1m30s`,
 		);
@@ -89,7 +89,7 @@ describe('a file', () => {
 		expect([config.gossip.port, config.gossip.label, warnings]).toEqual([7_000, 'http://x', []]);
 	});
 
-	it('tells of an unknown variable in it', async () => {
+	it('causes a warning if it contains an unknown variable', async () => {
 		const { warnings } = await ofFile('LONGBOW_GOSSIP_PORT=7000\nLONGBOW_GOSIP_LABEL=x\n');
 		expect(warnings).toEqual([expect.stringMatching(/mesh\.yaml:2: LONGBOW_GOSIP_LABEL is unknown/)]);
 	});
@@ -98,7 +98,7 @@ describe('a file', () => {
 describe('tags', () => {
 	const tags = (text: string) => ofEnv({ LONGBOW_GOSSIP_TAGS: text }).config.gossip.tags;
 
-	it('may have any value as JSON, and are printed so that they can be read back', () => {
+	it('accept any value as JSON, and round-trip through formatting', () => {
 		const given = { motto: 'fast,role=admin', zone: 'a' };
 		expect(tags(JSON.stringify(given))).toEqual(given);
 		const [row] = explainConfig(ofEnv({ LONGBOW_GOSSIP_TAGS: JSON.stringify(given) })).filter(
@@ -113,13 +113,13 @@ describe('tags', () => {
 		['zone=a;role=b', 'commas separate tags, not ";"'],
 		['zone=a role=b', 'commas separate tags, not " "'],
 		['motto=fast,cheap', 'commas separate tags, and "cheap" has no "="'],
-	])('%s is refused, since it may mean two things: %s', async (text, problem) => {
+	])('%s is rejected as ambiguous: %s', async (text, problem) => {
 		expect(await problemOf(() => ofEnv({ LONGBOW_GOSSIP_TAGS: text }))).toContain(problem);
 	});
 });
 
 describe('quotes around a whole variable', () => {
-	it('are taken off, and told where others must have the same value', () => {
+	it('are stripped, with a warning if peers must have the same value', () => {
 		const { config, warnings } = ofEnv({ LONGBOW_GOSSIP_LABEL: '"prod"', LONGBOW_GOSSIP_PORT: "'7000'" });
 		expect([config.gossip.label, config.gossip.port]).toEqual(['prod', 7_000]);
 		expect(warnings).toEqual([
@@ -129,7 +129,7 @@ describe('quotes around a whole variable', () => {
 	});
 });
 
-describe('ordinary forms', () => {
+describe('common notations', () => {
 	it.each([
 		['LONGBOW_METRICS_ADDR', [':9191', '9191', '0.0.0.0:9191'], 'metricsAddr', '0.0.0.0:9191'],
 		['LONGBOW_JOURNAL_BYTES', ['64MB', '64 mb', '64M', '64000kB', '64000000'], 'journalBytes', '64000000'],
@@ -159,7 +159,7 @@ describe('names and defaults of the original Longbow', () => {
 		]);
 	});
 
-	it('variables without our prefix are read, and told; those of a Service are not', () => {
+	it('reads unprefixed variables with a warning, and ignores those of a Kubernetes Service', () => {
 		const { config, warnings } = ofEnv({
 			GOSSIP_PORT: 'tcp://10.0.0.1:7946',
 			GOSSIP_LABEL: 'prod',
@@ -170,7 +170,7 @@ describe('names and defaults of the original Longbow', () => {
 		expect(ofEnv({ GOSSIP_LABEL: 'x', LONGBOW_GOSSIP_LABEL: 'y' }).config.gossip.label).toBe('y');
 	});
 
-	it('log format and level, provider none, gossip.interval and an advertised name', async () => {
+	it('accepts its log format and level, provider none, gossip.interval and an advertised host name', async () => {
 		const env = {
 			LONGBOW_LOG_FORMAT: 'console',
 			LONGBOW_LOG_LEVEL: 'WARNING',

@@ -4,7 +4,7 @@ import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, type Pair, par
 import { withoutJsonComments } from './json.ts';
 import { withoutTypographicQuotes } from './text-file.ts';
 
-/** Texts, lists and mappings; `null` for empty values. */
+/** Strings, lists and mappings; `null` for empty values. */
 export type Written = string | null | readonly Written[] | { readonly [key: string]: Written };
 
 export interface WrittenFile {
@@ -13,7 +13,7 @@ export interface WrittenFile {
 	readonly lines: ReadonlyMap<string, number>;
 }
 
-/** Configurations are never nested so deeply, but an alias can contain itself. */
+/** Nesting limit, which detects circular YAML aliases. */
 const DEPTH_MAX = 16;
 
 /** Also parses JSON, with comments. @throws {Error} if `text` is not valid YAML. */

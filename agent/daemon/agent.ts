@@ -30,9 +30,9 @@ export interface Agent {
 	/** The actual `host:port`, also if the configured port is 0. */
 	readonly statusAddr: string;
 	readonly metricsAddr: string;
-	/** Uses other credentials for new connections. Whether TLS is used cannot change. */
+	/** Replaces the credentials for new connections. TLS cannot be enabled or disabled this way. */
 	renew(credentials: Credentials): void;
-	/** Runs other commands on events from now on. */
+	/** Replaces the event handlers. */
 	handle(handlers: readonly EventHandler[]): void;
 	/** Resolves when the node has left because of a request to the status API. */
 	readonly left: Promise<LeaveAnswer>;
@@ -149,7 +149,7 @@ async function opened<T>(door: Door, open: () => Promise<T>): Promise<T> {
 
 function gossipDoor({ gossip }: AgentConfig): Door {
 	const { bindAddr: host, port } = gossip;
-	// Peers without a port are looked for at the port of this node.
+	// Peers without a port default to this node's gossip port.
 	const otherPort = `LONGBOW_GOSSIP_PORT=${port + 1}, with a port for each peer: <host>:${port}`;
 	return { protocol: 'udp', host, port, otherPort, anyAddress: 'LONGBOW_GOSSIP_BIND_ADDR=0.0.0.0' };
 }
@@ -196,12 +196,12 @@ function meshOptions(config: AgentConfig, log: Log): MeshOptions {
 /** The discovery options; none if gossip is disabled. */
 async function surroundings(gossip: AgentConfig['gossip']): Promise<MeshOptions> {
 	if (!gossip.enabled) return { transport: nullTransport(await aloneAddress(gossip)) };
-	// A running agent loads no code. If the client is missing, the provider reports it.
+	// Preloaded, because a running agent loads no code. If the client is missing, the provider reports it.
 	if (gossip.discovery.provider.includes('k8s')) await loadKubernetesClient().catch(() => undefined);
 	return { seeds: gossip.discovery.staticPeers, discovery: namedProviders(gossip) };
 }
 
-/** The commands of this program that a script runs ask this agent. */
+/** Points CLI commands in handler scripts at this agent. */
 function scriptEnv({ metaAddr: { host, port } }: AgentConfig): NodeJS.ProcessEnv {
 	return { ...process.env, LONGBOW_ADDR: formatHostPort({ host: isWildcard(host) ? 'localhost' : host, port }) };
 }
@@ -233,7 +233,7 @@ function follow(
 		followSilence(mesh, log),
 		followKeys(mesh, { configured: configuredKeys, file: keysFile }, log),
 		followUndecryptable(mesh, keysFile, log),
-		// The log tells a conflict, so a process warning is not needed.
+		// Name conflicts are logged, so no process warning is needed.
 		mesh.on('conflict', () => undefined),
 	];
 	return async () => {

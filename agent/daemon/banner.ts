@@ -39,7 +39,7 @@ export function bannerLines(agent: Agent, config: AgentConfig, terminal: Termina
 	];
 }
 
-/** The same as one JSON record. */
+/** The banner as one JSON log record. */
 export function readyRecord(agent: Agent): LogRecord {
 	const { mesh } = agent;
 	return {

@@ -1,4 +1,4 @@
-// What the log hears of discovery: news, once.
+// Logging of discovery results and problems.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { DiscoveryHealth } from '../../src/discovery/index.ts';
@@ -13,7 +13,7 @@ afterEach(() => {
 });
 
 describe('followDiscovery', () => {
-	it('tells each change once, failures as warnings, all as component discovery', () => {
+	it('logs each change once under component discovery, and failures as warnings', () => {
 		const health = (change: Partial<DiscoveryHealth>): DiscoveryHealth => ({
 			provider: 'static',
 			addresses: [],
@@ -42,7 +42,7 @@ describe('followDiscovery', () => {
 		]);
 	});
 
-	it('tells that peers elsewhere cannot reach what is advertised', () => {
+	it('logs that remote peers cannot reach the advertised address', () => {
 		const records: LogRecord[] = [];
 		const remote = { host: '10.255.255.1', port: 7946 };
 		const health = { provider: 'dns', answeredAtMs: 1, errors: 0, problem: undefined };
@@ -64,7 +64,7 @@ describe('followDiscovery', () => {
 		]);
 	});
 
-	it('tells that no address is of a family that this node can send to', () => {
+	it('logs that no peer has a reachable address family', () => {
 		const records: LogRecord[] = [];
 		const health = { provider: 'dns', answeredAtMs: 1, errors: 0, problem: undefined };
 		const mesh = {

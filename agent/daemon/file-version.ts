@@ -1,4 +1,4 @@
-// Notices that files have changed, also those that are replaced or reached through symlinks.
+// Detects file changes, including replaced files and changed symlinks.
 
 import { stat } from 'node:fs/promises';
 

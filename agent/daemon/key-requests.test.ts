@@ -1,4 +1,4 @@
-// What an agent does to its keyring when it is asked, and that its answers and refusals hold no key.
+// Keyring requests to an agent. Responses and errors never contain a key.
 
 import { describe, expect, it } from 'vitest';
 import type { KeysRequest, KeysResult } from '../../src/serve/actions/index.ts';
@@ -14,7 +14,7 @@ const status = testSource([testMember('a')]);
 const ask = (keyring: Keyring | undefined, request: KeysRequest): KeysResult =>
 	answerKeys({ keyring, name: 'a', status }, request);
 
-/** Code and message of the refusal, in which no key may stand. */
+/** Returns the code and message of the error, which must not contain a key. */
 function refusal(keyring: Keyring | undefined, request: KeysRequest): string {
 	try {
 		ask(keyring, request);
@@ -26,8 +26,8 @@ function refusal(keyring: Keyring | undefined, request: KeysRequest): string {
 	return 'done';
 }
 
-describe('one after the other', () => {
-	it('a key is installed, used, and the old one removed', () => {
+describe('key rotation', () => {
+	it('installs a key, makes it primary and removes the old one', () => {
 		const ring = new Keyring([OLD]);
 		const installed = ask(ring, { op: 'install', key: base64(NEW) });
 		expect(installed).toMatchObject({
@@ -45,7 +45,7 @@ describe('one after the other', () => {
 		expect(ring.keys).toEqual([NEW]);
 	});
 
-	it('tells when each key was last heard', () => {
+	it('reports when each key last decrypted a packet', () => {
 		const now = status.now();
 		const ring = new Keyring([OLD], { now: () => now - 40 });
 		const none = new Uint8Array(0);
@@ -55,7 +55,7 @@ describe('one after the other', () => {
 });
 
 describe('a sealed key', () => {
-	it('is one that any holder of the same ring can open, and nobody else', () => {
+	it('can be decrypted only with the same keyring', () => {
 		const { sealed = '' } = ask(new Keyring([OLD]), { op: 'install', key: base64(NEW) });
 		expect(Buffer.from(sealed, 'base64').includes(Buffer.from(NEW))).toBe(false);
 		const other = new Keyring([OTHER, OLD]);
@@ -68,26 +68,26 @@ describe('a sealed key', () => {
 		expect(stranger.keys).toEqual([OTHER]);
 	});
 
-	it('is no packet of the mesh', () => {
+	it('is not interchangeable with a gossip packet', () => {
 		const ring = new Keyring([OLD]);
 		const packet = base64(ring.seal(NEW, new Uint8Array(0)));
 		expect(refusal(ring, { op: 'install', sealed: packet })).toContain('MESH_CANNOT_OPEN');
 	});
 });
 
-describe('refusals', () => {
+describe('invalid key requests', () => {
 	it.each<[KeysRequest, string]>([
 		[{ op: 'use', key: base64(NEW) }, `MESH_NO_SUCH_KEY: key ${keyId(NEW)}… is not installed on this node`],
 		[{ op: 'use', key: keyId(NEW) }, `MESH_NO_SUCH_KEY: key ${keyId(NEW)}… is not installed on this node`],
 		[{ op: 'remove', key: keyId(OLD) }, `MESH_KEY_IN_USE: this node encrypts with key ${keyId(OLD)}…`],
 		[{ op: 'remove', key: base64(OLD) }, `MESH_KEY_IN_USE: this node encrypts with key ${keyId(OLD)}…`],
-	])('%j', (request, message) => {
+	])('rejects %j', (request, message) => {
 		const ring = new Keyring([OLD]);
 		expect(refusal(ring, request)).toContain(`FAILED_PRECONDITION ${message}`);
 		expect(ring.keys).toEqual([OLD]);
 	});
 
-	it('of what is no key, which is not repeated', () => {
+	it('rejects an invalid key without quoting it', () => {
 		for (const text of ['c2VjcmV0', 'not a key', `${base64(OLD)},${base64(NEW)}`, keyId(OLD)]) {
 			const told = refusal(new Keyring([OLD]), { op: 'install', key: text });
 			expect(told).toBe(
@@ -96,7 +96,7 @@ describe('refusals', () => {
 		}
 	});
 
-	it('of a seventeenth key, of an id that two keys have, and of all where nothing is encrypted', () => {
+	it('rejects a 17th key, an ambiguous id, and requests to an unencrypted node', () => {
 		const full = new Keyring(Array.from({ length: 16 }, (_, fill) => key(fill + 50)));
 		expect(refusal(full, { op: 'install', key: base64(NEW) })).toContain('MESH_TOO_MANY_KEYS: keys: 17; at most 16');
 		const ring = new Keyring(twins());
@@ -108,7 +108,7 @@ describe('refusals', () => {
 	});
 });
 
-/** Two keys of one id: they are found soon, since an id has 16 bits. */
+/** Ids have 16 bits, so a collision is found quickly. */
 function twins(): Uint8Array[] {
 	const seen = new Map<string, Uint8Array>();
 	for (let n = 0; ; n++) {

@@ -1,4 +1,4 @@
-// The keys of a file: read at the start, followed through every way in which files change, never lost to a bad one.
+// Loading and reloading the keys file. An invalid file never discards the current keys.
 
 import { mkdir, mkdtemp, rename, rm, symlink, unlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -28,7 +28,7 @@ afterEach(async () => {
 	await rm(folder, { recursive: true, force: true });
 });
 
-/** As editors do it: there is never half a file. */
+/** Replaces the file atomically, as editors do. */
 async function put(content: string): Promise<void> {
 	await writeFile(`${path}.new`, content);
 	await rename(`${path}.new`, path);
@@ -46,7 +46,7 @@ function follow(keyring: Keyring, configured: readonly Uint8Array[] = keyring.ke
 
 const reasons = (records: readonly LogRecord[]): readonly string[] => records.map(({ reason }) => reason ?? '');
 
-describe('at the start', () => {
+describe('keys at startup', () => {
 	it('come from the environment or from the file', async () => {
 		expect(await initialKeys(gossip({ LONGBOW_GOSSIP_KEYS: text(OLD) }))).toEqual([OLD]);
 		expect(await initialKeys(gossip({}))).toEqual([]);
@@ -55,10 +55,10 @@ describe('at the start', () => {
 	});
 
 	it.each([
-		['a file that is not there', undefined, 'cannot be read (ENOENT)'],
+		['a missing file', undefined, 'cannot be read (ENOENT)'],
 		['nonsense', 'c2VjcmV0', 'entry 1 is not a base64 key of 16, 24 or 32 bytes'],
 		['too much', `# ${'x'.repeat(70_000)}`, 'is longer than 65536 bytes'],
-	])('%s is an error of use that repeats nothing of it', async (_, content, problem) => {
+	])('%s is a usage error that does not quote the content', async (_, content, problem) => {
 		if (content !== undefined) await writeFile(path, content);
 		const failure = await initialKeys(gossip({ LONGBOW_GOSSIP_KEYS_FILE: path })).catch((error: unknown) => error);
 		expect(failure).toMatchObject({ code: 'KEYS_FILE', exitCode: 2 });
@@ -79,28 +79,28 @@ describe('the advice for a keys file that cannot be used', () => {
 		['half a JSON list', '["'],
 		['not text', 'key\0'],
 		['too long', `# ${'x'.repeat(70_000)}`],
-	])('keeps one that exists: %s', async (_, content) => {
+	])('preserves an existing file: %s', async (_, content) => {
 		await writeFile(path, content);
 		const hints = await hintsFor(path);
 		expect(hints).toContain('keep this file');
 		expect(hints).not.toMatch(/keygen|create|>/);
 	});
 
-	it('keeps one that exists: not readable', async () => {
-		// A folder, because tests may run as root, who can read every file.
+	it('preserves an existing file: not readable', async () => {
+		// Uses a directory, because tests may run as root, which can read every file.
 		expect(await hintsFor(folder)).toContain(`ls -l ${JSON.stringify(folder)} `);
 		expect(await hintsFor(folder)).toContain('keep this file');
 		await symlink(join(folder, 'not-mounted'), path);
 		expect(await hintsFor(path)).toContain('keep this file');
 	});
 
-	it('creates one only where there is none', async () => {
+	it('suggests creating the file only if it is missing', async () => {
 		expect(await hintsFor(path)).toContain('for a new cluster: create it');
 	});
 });
 
-describe('while the agent runs', () => {
-	it('are taken when the file is written anew, and told of by their ids', async () => {
+describe('keys of a running agent', () => {
+	it('are reloaded when the file changes, and logged by id', async () => {
 		await put(text(OLD));
 		const keyring = new Keyring([OLD]);
 		const records = follow(keyring);
@@ -111,7 +111,7 @@ describe('while the agent runs', () => {
 		expect(records[0]).toMatchObject({ level: 'info', event: 'keys', component: 'security' });
 	});
 
-	it('stay as commands left them when the same file is written again', async () => {
+	it('keep changes made by commands when the file is rewritten unchanged', async () => {
 		await put(text(OLD));
 		const keyring = new Keyring([OLD]);
 		follow(keyring);
@@ -123,7 +123,7 @@ describe('while the agent runs', () => {
 		expect(keyring.keys).toEqual([NEW, OLD]);
 	});
 
-	it('stay as commands left them before a restart, and the log says so', async () => {
+	it('keep changes made by commands across a restart, which is logged', async () => {
 		await put(text(OLD));
 		const keyring = new Keyring([NEW]);
 		const records = follow(keyring, [OLD]);
@@ -135,7 +135,7 @@ describe('while the agent runs', () => {
 		]);
 	});
 
-	it('are taken through the symlinks of a mounted Secret, as kubelet swaps them', async () => {
+	it('are reloaded when kubelet swaps the symlinks of a mounted Secret', async () => {
 		const version = async (name: string, content: string): Promise<void> => {
 			await mkdir(join(folder, name));
 			await writeFile(join(folder, name, 'keys'), content);
@@ -155,7 +155,7 @@ describe('while the agent runs', () => {
 		expect(keyring.keys).toEqual([NEW]);
 	});
 
-	it('stay when the file is bad or gone, which is told once each', async () => {
+	it('are kept if the file is invalid or missing, and each problem is logged once', async () => {
 		await put(text(OLD));
 		const keyring = new Keyring([OLD]);
 		const records = follow(keyring);
@@ -179,7 +179,7 @@ describe('while the agent runs', () => {
 		await until('the good file', () => keyring.keys[0]?.[0] === NEW[0]);
 	});
 
-	it('change by command too, and the log tells', () => {
+	it('are logged when a command changes them', () => {
 		const keyring = new Keyring([OLD]);
 		const records = follow(keyring);
 		keyring.add(NEW);

@@ -50,7 +50,7 @@ async function advice(path: string): Promise<readonly string[]> {
 }
 
 export interface KeySource {
-	/** The keys of the configuration. A node with a state folder can have started with others. */
+	/** The configured keys. A node with a state directory may have started with different ones. */
 	readonly configured: readonly Uint8Array[];
 	readonly file: string | undefined;
 }
@@ -72,7 +72,7 @@ export function followKeys(mesh: Pick<Mesh, 'keyring'>, { configured, file }: Ke
 	};
 }
 
-/** `2 keys, b7f0… encrypts`. */
+/** Summarizes the keyring: `2 keys, b7f0… encrypts`. */
 export function ringText({ infos }: Pick<Keyring, 'infos'>): string {
 	return `${infos.length} key${infos.length === 1 ? '' : 's'}, ${infos[0]?.id}… encrypts`;
 }

@@ -1,4 +1,4 @@
-// The log goes on when its reader or disk does not.
+// Logging with a slow reader or a full disk.
 
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-it('counts the lines that a full disk does not take', () => {
+it('counts the lines dropped on a full disk', () => {
 	const fd = openSync('/dev/full', 'w');
 	const sink = new LineSink(fd);
 	sink.write('one\n');
@@ -25,7 +25,7 @@ it('counts the lines that a full disk does not take', () => {
 	expect(sink.reason).toMatch(/^ENOSPC/);
 });
 
-it('tells how many were lost as soon as a line can be written again', () => {
+it('reports the number of lost lines once writing succeeds again', () => {
 	const lines: string[] = [];
 	const sink = { lost: 0, reason: '', broken: true, write: (line: string) => void lines.push(line) };
 	const log = tellingLosses(
@@ -49,7 +49,7 @@ it('tells how many were lost as soon as a line can be written again', () => {
 	]);
 });
 
-it('keeps every line whole for a reader that pauses, and never waits for it', async () => {
+it('buffers complete lines for a paused reader without blocking', async () => {
 	const path = join(folder, 'pipe');
 	execFileSync('mkfifo', [path]);
 	const fd = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
@@ -62,7 +62,7 @@ it('keeps every line whole for a reader that pauses, and never waits for it', as
 	expect(sink.lost).toBe(0);
 });
 
-it('begins a new line after one that was cut', async () => {
+it('starts a new line after a partial write', async () => {
 	const path = join(folder, 'pipe');
 	execFileSync('mkfifo', [path]);
 	const first = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);

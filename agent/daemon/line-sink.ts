@@ -1,15 +1,15 @@
-// Writes the lines of the log. Those that the reader or the disk does not take are dropped and counted, and the agent goes on.
+// Writes log lines without blocking the agent. Lines that cannot be written are dropped and counted.
 
 import { writeSync } from 'node:fs';
 
-/** Lines that wait for a slow reader. */
+/** Maximum number of lines buffered for a slow reader. */
 const WAITING_MAX = 10_000;
 const RETRY_MS = 100;
 const NEWLINE = 0x0a;
 
 export class LineSink {
 	readonly #fd: number;
-	/** The first one can be the rest of a line. */
+	/** Buffered lines. The first one may be partially written. */
 	readonly #waiting: Buffer[] = [];
 	/** Whether the output ends in the middle of a line. */
 	#cut = false;
@@ -34,7 +34,7 @@ export class LineSink {
 	/** Writes synchronously, so that a crash loses nothing. Never throws. */
 	write(line: string): void {
 		if (this.#waiting.length >= WAITING_MAX) this.#lose(1, 'the reader of the log is too slow');
-		// After a failure the output can end in the middle of a line, which this one must not continue.
+		// A failed write can leave a partial line, so start a new one.
 		else this.#waiting.push(Buffer.from(this.#cut && this.#waiting.length === 0 ? `\n${line}` : line));
 		this.#flush();
 	}

@@ -1,4 +1,4 @@
-// The agent's log lines for people, and the records that both kinds of lines are made of.
+// The agent's log records and their text and JSON formats.
 
 import { describe, expect, it } from 'vitest';
 import type { Member, MeshEvent } from '../../src/swim/index.ts';
@@ -32,7 +32,7 @@ function state(name: string, from: string, to: string, why: object): MeshEvent {
 const REFUTED = '14:02:32.004    me  refuted  refuted with incarnation 7';
 const probeFailed = { code: 'probe-failed', sentAt: 1, helpers: ['a', 'b', 'c'], nacks: 2, stream: false };
 
-describe('lines of events', () => {
+describe('event log lines', () => {
 	it.each<[MeshEvent, string | undefined]>([
 		[
 			state('longbow-2', 'alive', 'suspect', probeFailed),
@@ -53,7 +53,7 @@ describe('lines of events', () => {
 			{ type: 'refuted', seq: 2, at: 1, by: 'x', incarnation: 7 },
 			'14:02:32.004    me  refuted  suspected by x, refuted with incarnation 7',
 		],
-		// Without a clause where the accuser is unknown, or was a previous run of this node.
+		// The suspecting member is omitted if it is unknown or a previous instance of this node.
 		[{ type: 'refuted', seq: 2, at: 1, by: '', incarnation: 7 }, REFUTED],
 		[{ type: 'refuted', seq: 2, at: 1, by: 'me', incarnation: 7 }, REFUTED],
 		[{ type: 'health', seq: 2, at: 1, from: 0, to: 2 }, '14:02:32.004    this node  health   0 → 2'],
@@ -90,7 +90,7 @@ describe('lines of events', () => {
 		expect(record && textLine(record, AT, terminal)).toBe(line);
 	});
 
-	it('are warnings when somebody is missing, and carry the component of discovery', () => {
+	it('use level warn for member failures, and component discovery for discovery events', () => {
 		expect(recordOf(state('x', 'alive', 'suspect', probeFailed), 'me', 100)).toMatchObject({
 			level: 'warn',
 			event: 'state',
@@ -106,14 +106,14 @@ describe('lines of events', () => {
 		expect(joined?.component).toBe('discovery');
 	});
 
-	it('say goodbye in one line', () => {
+	it('report a leave in one line', () => {
 		const record: LogRecord = { level: 'info', event: 'leaving', reason: 'notified 23 of 23 members in 0.3s' };
 		expect(textLine(record, AT, terminal)).toBe('leaving … notified 23 of 23 members in 0.3s');
 	});
 });
 
 describe('jsonLog', () => {
-	it('writes one object a line, without the keys that do not apply', () => {
+	it('writes one object per line and omits keys that do not apply', () => {
 		const lines: string[] = [];
 		const log = jsonLog('me', { write: (line) => void lines.push(line) });
 		log.write({ level: 'info', event: 'ready', details: { port: 7946 } }, AT);
@@ -127,7 +127,7 @@ describe('jsonLog', () => {
 });
 
 describe('heldLog', () => {
-	it('keeps lines and their times until it is released', () => {
+	it('buffers lines with their timestamps until released', () => {
 		const { terminal: screen, out } = captured({ utc: true });
 		const log = heldLog(textLog(screen));
 		log.write({ level: 'info', event: 'first' }, AT);

@@ -1,4 +1,4 @@
-// An agent whose host has no address yet: whom it waits for, and how it gives up.
+// Startup on a host that has no network address yet.
 
 import { describe, expect, it } from 'vitest';
 import { type LoadedConfig, loadConfig } from '../config/index.ts';
@@ -11,7 +11,7 @@ function config(env: Record<string, string>): LoadedConfig {
 	return loadConfig({ env, hostName: 'host-1' });
 }
 
-/** A host whose address comes at the given look, counted from 1. */
+/** Simulates a host that gets its address at the given poll, counted from 1. */
 async function start(
 	env: Record<string, string>,
 	addressAt: number,
@@ -25,11 +25,11 @@ async function start(
 }
 
 describe('networkReady', () => {
-	it('goes on at once where there is an address', async () => {
+	it('resolves immediately if the host has an address', async () => {
 		expect(await start(REMOTE, 1)).toEqual({ looks: 1, log: [] });
 	});
 
-	it('waits for one, and says so once', async () => {
+	it('waits for an address and logs that once', async () => {
 		const { looks, log } = await start(REMOTE, 4);
 		expect(looks).toBe(4);
 		expect(log.map(({ level, reason }) => [level, reason])).toEqual([
@@ -37,7 +37,7 @@ describe('networkReady', () => {
 		]);
 	});
 
-	it('gives up in three lines', async () => {
+	it('times out with a message, a cause and a hint', async () => {
 		await expect(start(REMOTE, Number.POSITIVE_INFINITY, 50)).rejects.toMatchObject({
 			code: 'NO_NETWORK',
 			exitCode: 1,
@@ -53,7 +53,7 @@ describe('networkReady', () => {
 		['an address of the pod', { ...REMOTE, POD_IP: '10.0.0.9' }],
 		['one bound address', { ...REMOTE, LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1' }],
 		['gossip off', { ...REMOTE, LONGBOW_GOSSIP_ENABLED: 'false' }],
-	])('does not look with %s', async (_, env) => {
+	])('does not wait for an address with %s', async (_, env) => {
 		expect((await start(env, 9)).looks).toBe(0);
 	});
 
@@ -61,7 +61,7 @@ describe('networkReady', () => {
 		['a peer with a name', { LONGBOW_GOSSIP_STATIC_PEERS: 'longbow-0.longbow' }],
 		['dns', { LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns', LONGBOW_GOSSIP_DNS_RECORD: '_gossip._udp.mesh.example' }],
 		['k8s', { LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'static,k8s' }],
-	])('looks with %s', async (_, env) => {
+	])('waits for an address with %s', async (_, env) => {
 		expect((await start(env, 2)).looks).toBe(2);
 	});
 });

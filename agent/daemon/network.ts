@@ -1,4 +1,4 @@
-// Fits the agent to the network of its host: waits for an address at boot, and binds `::` where IPv6 is needed.
+// Adapts the agent to the host's network: waits for an address at boot, and binds `::` if IPv6 is needed.
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
@@ -26,9 +26,8 @@ export interface Patience {
 }
 
 /**
- * Resolves at once, unless peers on other hosts need an address of this host and there is none yet; then as soon
- * as there is one.
- * @throws {CliError} `NO_NETWORK` if there is none after 10 s.
+ * Waits until this host has a network address, if remote peers need one.
+ * @throws {CliError} `NO_NETWORK` after 10 s.
  */
 export async function networkReady(
 	{ config: { gossip }, origins }: Pick<LoadedConfig, 'config' | 'origins'>,
@@ -61,7 +60,7 @@ export function withBindAddresses(
 ): AgentConfig {
 	const { discovery, advertiseAddr } = config.gossip;
 	const named = [...discovery.staticPeers, advertiseAddr ?? ''].map((text) => splitHostPort(text, 0)?.host ?? text);
-	// Not `isIP`: its regular expression takes a fiftieth of the start to compile.
+	// Avoids `isIP`, whose regular expression takes 2% of the startup time to compile.
 	const host = find(named.filter((each) => ipBytes(each) !== undefined));
 	const isUnset = (name: OptionName): boolean => origins[name].source === 'default';
 	return {
@@ -73,7 +72,7 @@ export function withBindAddresses(
 }
 
 /**
- * Resolves an advertised name, because members are told an address.
+ * Resolves an advertised host name, because gossip carries only IP addresses.
  * @throws {CliError} `ADVERTISE_NAME` if the name has no address of the bound family.
  */
 export async function withAdvertisedAddress(config: AgentConfig): Promise<AgentConfig> {

@@ -1,4 +1,4 @@
-// From the configuration to providers, and to the line of the banner.
+// Creation of discovery providers from the configuration, and their description in the banner.
 
 import { describe, expect, it } from 'vitest';
 import { type AgentConfig, loadConfig } from '../config/index.ts';
@@ -11,7 +11,7 @@ function config(env: Record<string, string>): AgentConfig {
 const names = (env: Record<string, string>) => discoveryProviders(config(env)).map(({ name }) => name);
 
 describe('discovery providers', () => {
-	it('are several at once, and static peers count whatever the provider is', () => {
+	it('can be combined, and always include the static peers', () => {
 		const dns = { LONGBOW_GOSSIP_DNS_RECORD: '_gossip._udp.mesh.example' };
 		const peers = { LONGBOW_GOSSIP_STATIC_PEERS: 'a:1,b:2' };
 		expect(names({})).toEqual([]);
@@ -38,7 +38,7 @@ describe('discovery providers', () => {
 			{ LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns', LONGBOW_GOSSIP_DNS_RECORD: '_gossip._udp.mesh.example' },
 			'_gossip._udp.mesh.example',
 		],
-	])('tells where it looks: %j', (env, text) => {
+	])('are described in the banner: %j', (env, text) => {
 		expect(discoveryText(config(env).gossip)).toBe(text);
 	});
 });

@@ -31,8 +31,8 @@ const FILES: ReadonlySet<OptionName> = new Set([
 ]);
 
 /**
- * Compares with what was read before, not with the state of the node, so that a reload undoes no command. A setting
- * that could not be applied is tried or named again at the next reload.
+ * Compares with the previous configuration rather than the node's state, so that a reload does not undo changes made by
+ * commands. A setting that could not be applied is retried or reported again at the next reload.
  */
 export class Reload {
 	readonly #parts: ReloadParts;
@@ -43,7 +43,7 @@ export class Reload {
 	/** Why the last renewal of the credentials failed; undefined if it succeeded. */
 	#renewalProblem: string | undefined;
 
-	/** `config` and `credentials` are those of the start. */
+	/** `config` and `credentials` are the values at startup. */
 	constructor(parts: ReloadParts) {
 		this.#parts = parts;
 		this.#config = parts.config;
@@ -51,7 +51,7 @@ export class Reload {
 		this.#applied = new Map(OPTION_NAMES.map((name) => [name, optionValue(parts.config, name)]));
 	}
 
-	/** Reads everything again. Never rejects. */
+	/** Reloads the configuration and the credentials. Never rejects. */
 	run(): Promise<void> {
 		this.#running = this.#running.then(() => this.#run());
 		return this.#running;
@@ -63,7 +63,7 @@ export class Reload {
 		return [adminTokenFile, metaTlsCert, metaTlsKey, metaTlsClientCa, metaTlsCa].filter((path) => path !== undefined);
 	}
 
-	/** Reads only those files again, and resolves to whether that succeeded. Never rejects. */
+	/** Reloads only the credential files, and resolves to whether that succeeded. Never rejects. */
 	async renewCredentials(): Promise<boolean> {
 		this.#running = this.#running.then(() => this.#renewCredentials());
 		await this.#running;

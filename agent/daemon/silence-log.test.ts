@@ -1,4 +1,4 @@
-// How often an agent tells that no peer answers.
+// Backoff of the warning that no peer responds.
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Readiness } from '../../src/mesh/index.ts';
@@ -12,7 +12,7 @@ afterEach(() => {
 	vi.useRealTimers();
 });
 
-it('warns with growing pauses, until a peer has answered', () => {
+it('warns at increasing intervals until a peer responds', () => {
 	let readiness: Readiness = { ready: false, reasons: ['No known peer has answered yet.'] };
 	const log: LogRecord[] = [];
 	const at: number[] = [];

@@ -1,13 +1,13 @@
-// Warns again and again, with growing pauses, while this node is alone because no peer answers.
+// Logs warnings with exponential backoff while this node is alone because no peer responds.
 
 import type { Mesh } from '../../src/mesh/index.ts';
 import type { Log } from './log.ts';
 
 const LOOK_MS = 1_000;
-/** Looks between two warnings: 10 s at first, then three times as long each time, up to an hour. */
+/** Polls between two warnings: 10 s at first, tripling each time up to an hour. */
 const PAUSE = { first: 10, factor: 3, most: 3_600 } as const;
 
-/** The returned function stops it. */
+/** Starts the warnings and returns a function that stops them. */
 export function followSilence(mesh: Pick<Mesh, 'readiness'>, log: Log): () => void {
 	let pause: number = PAUSE.first;
 	let left = 0;

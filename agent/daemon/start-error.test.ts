@@ -1,4 +1,4 @@
-// The words for a door that cannot be opened.
+// Error messages for a port that cannot be bound.
 
 import { createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
@@ -22,7 +22,7 @@ const TCP = {
 } as const;
 
 describe('startError', () => {
-	it('names the port, who may hold it, and what to do', () => {
+	it('names the port in use, the likely cause and a fix', () => {
 		const cause = new TransportError('NET_ADDRESS_IN_USE', 'in use');
 		const error = startError(new Error('mesh', { cause }), UDP) as CliError;
 		expect(error).toBeInstanceOf(CliError);
@@ -34,7 +34,7 @@ describe('startError', () => {
 		});
 	});
 
-	it('knows the codes of the system', async () => {
+	it('maps system error codes', async () => {
 		const server = createServer();
 		const other = createServer();
 		try {
@@ -61,7 +61,7 @@ describe('startError', () => {
 		});
 	});
 
-	it('explains an address that the others cannot reach, in three lines', () => {
+	it('explains an advertised address that peers cannot reach', () => {
 		const text = '127.0.0.1:7946 would be advertised, and 10.0.0.2:7946 is on another host, which cannot reach it';
 		expect(startError(Object.assign(new Error(text), { code: 'MESH_NOT_REACHABLE' }), UDP)).toMatchObject({
 			code: 'NOT_REACHABLE',
@@ -72,7 +72,7 @@ describe('startError', () => {
 		});
 	});
 
-	it('gives any other error back', () => {
+	it('returns other errors unchanged', () => {
 		const error = new TypeError('bug');
 		expect(startError(error, TCP)).toBe(error);
 	});

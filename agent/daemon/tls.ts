@@ -61,7 +61,7 @@ export async function clientTls(files: ClientTlsFiles): Promise<ClientTls | unde
 	return tls;
 }
 
-/** What clients will complain about, although the agent can start. */
+/** A warning for a certificate that is expired or not yet valid. The agent can still start. */
 export function certificateProblem({ cert }: ServerTls): string | undefined {
 	const { validFrom, validTo } = new X509Certificate(cert);
 	const isEarly = Date.now() < Date.parse(validFrom);

@@ -1,4 +1,4 @@
-// The one line a minute about packets that no key opens.
+// Rate-limited logging of packets that cannot be decrypted.
 
 import { expect, it } from 'vitest';
 import type { MeshEvent, RejectCode } from '../../src/swim/index.ts';
@@ -9,7 +9,7 @@ import { followUndecryptable } from './undecryptable.ts';
 
 const KEY = new Uint8Array(16).fill(3);
 
-it('tells at once, then once a minute, who sent how many and which keys are here', () => {
+it('logs senders, packet counts and local key ids immediately, then once a minute', () => {
 	const status = testSource([testMember('a')]);
 	let listener: (event: MeshEvent) => void = () => undefined;
 	let subscribed = true;
@@ -46,7 +46,7 @@ it('tells at once, then once a minute, who sent how many and which keys are here
 	expect(subscribed).toBe(false);
 });
 
-it('names the file, where the keys come from one', () => {
+it('names the keys file if one is configured', () => {
 	const status = testSource([testMember('a')]);
 	const records: LogRecord[] = [];
 	const write = (record: LogRecord) => void records.push(record);
@@ -62,7 +62,7 @@ it('names the file, where the keys come from one', () => {
 	expect(records[0]?.reason).toMatch(/give it the new ones: LONGBOW_GOSSIP_KEYS_FILE \(\/etc\/longbow\/gossip.keys\)$/);
 });
 
-it('suspects a key where this node has none and hears nonsense', () => {
+it('suggests a missing key when an unencrypted node receives malformed packets', () => {
 	const status = testSource([testMember('a')]);
 	const records: LogRecord[] = [];
 	const write = (record: LogRecord) => void records.push(record);
@@ -77,7 +77,7 @@ it('suspects a key where this node has none and hears nonsense', () => {
 	);
 });
 
-it('names the original Longbow, and no key, where its packets arrive', () => {
+it('attributes packets of the original Longbow to it and not to a missing key', () => {
 	const status = testSource([testMember('a')]);
 	const records: LogRecord[] = [];
 	const write = (record: LogRecord) => void records.push(record);

@@ -61,7 +61,7 @@ export class DemoCluster {
 		return this.nodes.find((node) => node.running && !node.frozen);
 	}
 
-	/** The node for keys without a number: demo-2, otherwise the last running one. Never the only running one. */
+	/** The target of non-digit key presses: demo-2, otherwise the last running node. Never the only running node. */
 	get victim(): DemoNode | undefined {
 		const running = this.nodes.filter((node) => node.running && !node.frozen);
 		if (running.length < 2) return undefined;

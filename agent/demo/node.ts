@@ -26,7 +26,7 @@ export interface LogLine {
 
 export interface NodeListeners {
 	readonly onLog: (node: DemoNode, line: LogLine) => void;
-	/** Called when the agent exits. `expected`: whether the demo stopped it. `said`: the end of its stderr. */
+	/** Called when the agent exits. `expected`: whether the demo stopped it. `stderr`: the tail of its error output. */
 	readonly onExit: (node: DemoNode, expected: boolean, said: string) => void;
 }
 
@@ -177,7 +177,7 @@ export class DemoNode {
 			LONGBOW_GOSSIP_TAGS: this.#tags,
 			LONGBOW_META_ADDR: `127.0.0.1:${this.ports.status}`,
 			LONGBOW_METRICS_ADDR: `127.0.0.1:${this.ports.metrics}`,
-			// That of the user would be shared by all members.
+			// Do not inherit the user's setting, which all members would share.
 			LONGBOW_STATE_DIR: '',
 		};
 	}

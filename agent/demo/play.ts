@@ -17,7 +17,7 @@ const FREEZE_SECONDS = 3;
 const INDENT = '      ';
 
 export interface DemoOptions {
-	/** The script of the agents. */
+	/** Entry script of the agent processes. */
 	readonly binary: string;
 	/** Prints the log lines of the agents unchanged. */
 	readonly json: boolean;

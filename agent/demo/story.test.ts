@@ -1,4 +1,4 @@
-// The demo's sentences.
+// The event descriptions of the demo.
 
 import { describe, expect, it } from 'vitest';
 import { captured } from '../../test/support/captured-terminal.ts';
@@ -26,14 +26,14 @@ describe('eventText', () => {
 describe('movedText', () => {
 	const shares = (...entries: [string, number][]) => new Map(entries);
 
-	it('says how much moved and to whom', () => {
+	it('reports the share of keys that moved and their new owners', () => {
 		const before = shares(['demo-0', 0.33], ['demo-1', 0.33], ['demo-2', 0.34]);
 		expect(movedText(before, shares(['demo-0', 0.5], ['demo-1', 0.5]))).toBe(
 			'34.0% of keys move: demo-0 +17.0%, demo-1 +17.0%; every key has an owner',
 		);
 	});
 
-	it('says nothing when nothing moved', () => {
+	it('reports nothing if no keys moved', () => {
 		const same = shares(['demo-0', 1]);
 		expect(movedText(same, same)).toBeUndefined();
 	});

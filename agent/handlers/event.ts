@@ -1,4 +1,4 @@
-// The events for which commands run, under Serf's names.
+// The events that trigger handlers, named as in Serf.
 
 import type { Member } from '../../src/mesh/index.ts';
 import type { EventHandler } from '../config/index.ts';
@@ -11,7 +11,7 @@ export type HandledEvent =
 	| {
 			readonly type: 'user' | 'query';
 			readonly name: string;
-			/** Serf's Lamport time, or what rises like one. */
+			/** Serf's Lamport time, or a monotonically increasing substitute. */
 			readonly time: number;
 			readonly payload: Uint8Array;
 	  };
@@ -21,7 +21,7 @@ export function isFor({ events }: EventHandler, event: HandledEvent): boolean {
 	return ['*', event.type, ...ofName].some((each) => events.includes(each));
 }
 
-/** Both events as one, as if they had come together; undefined if they are of different types. */
+/** Coalesces two member events; undefined if their types differ. */
 export function merged(earlier: HandledEvent, later: HandledEvent): HandledEvent | undefined {
 	if (!('members' in earlier && 'members' in later) || earlier.type !== later.type) return undefined;
 	const members = new Map([...earlier.members, ...later.members].map((member) => [member.name, member]));

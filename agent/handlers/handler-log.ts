@@ -1,4 +1,4 @@
-// Logs handlers that fail, are overdue or are dropped: at most one line a minute for each.
+// Logs handler calls that fail, time out or are dropped: at most one line a minute per handler and result.
 
 import type { EventHandler } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';
@@ -9,7 +9,7 @@ const TELL_MS = 60_000;
 
 export class HandlerLog {
 	readonly #log: Log;
-	/** By what has happened to which handler. */
+	/** Rate limit state by handler and result. */
 	readonly #told = new WeakMap<EventHandler, Map<string, { readonly nextAt: number; untold: number }>>();
 
 	constructor(log: Log) {

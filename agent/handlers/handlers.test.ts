@@ -1,4 +1,4 @@
-// Event handlers of a node among others: which events run them, and how their output answers queries.
+// Event handlers in a cluster: which events trigger them, and how their output becomes a query response.
 
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -26,7 +26,7 @@ const parsed = (...texts: string[]): readonly EventHandler[] => {
 	return result.value;
 };
 
-/** A script that writes down the event and the first columns of its input, and the lines so far. */
+/** Returns a script that records each event and the first columns of its input, and a reader for the recorded lines. */
 function recorder(): { readonly script: string; readonly lines: () => Promise<readonly string[]> } {
 	const file = join(folder, String(++files));
 	const lines = async (): Promise<readonly string[]> =>
@@ -43,7 +43,7 @@ function handle(mesh: Mesh, ...handlers: string[]): { readonly handlers: EventHa
 }
 
 describe('event handlers', () => {
-	it('run for all that happens to members, this node included, up to its own leave', async () => {
+	it('run for all member events, including the join and leave of this node', async () => {
 		const { script, lines } = recorder();
 		const a = await start('a', { tags: { role: 'web' } });
 		const { handlers, log } = handle(a, script);
@@ -64,7 +64,7 @@ describe('event handlers', () => {
 		expect([handlers.counts.failed, handlers.counts.dropped, log]).toEqual([0, 0, []]);
 	});
 
-	it('hear the events that they name, or all', async () => {
+	it('receive the events that match their filter', async () => {
 		const [one, all] = [recorder(), recorder()];
 		const a = await start('a');
 		const b = await start('b', { seeds: [at(a)] });
@@ -77,7 +77,7 @@ describe('event handlers', () => {
 		expect((await all.lines()).toSorted()).toEqual(['user deploy v2', 'user mine', 'user other v2']);
 	});
 
-	it('answer queries with what they print, and only then', async () => {
+	it('respond to a query only if they print output', async () => {
 		const a = await start('a');
 		const b = await start('b', { seeds: [at(a)] });
 		await agree([a, b], 'a b');
@@ -103,7 +103,7 @@ describe('event handlers', () => {
 		]);
 	});
 
-	it('are logged once a minute when they fail again and again', async () => {
+	it('are logged once a minute when they fail repeatedly', async () => {
 		const a = await start('a');
 		const { handlers, log } = handle(a, 'user=exit 1');
 		for (const topic of ['1', '2', '3']) await a.publish(topic);

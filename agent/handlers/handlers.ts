@@ -1,4 +1,4 @@
-// Runs the configured commands on what happens in the mesh, as `serf agent -event-handler` does.
+// Runs the configured commands on cluster events, as `serf agent -event-handler` does.
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Member, type Mesh, MeshError, type Message } from '../../src/mesh/index.ts';
@@ -18,13 +18,13 @@ const STOP_MS = 5_000;
 export interface EventHandlersParts {
 	readonly mesh: Mesh;
 	readonly handlers: readonly EventHandler[];
-	/** Variables of the agent. */
+	/** The agent's environment. */
 	readonly env: Readonly<Record<string, string | undefined>>;
 	readonly log: Log;
 }
 
 export class EventHandlers {
-	/** Calls since the start by how they ended. */
+	/** Number of calls since startup, by result. */
 	readonly counts: Readonly<Record<Outcome['result'], number>>;
 	readonly #counts = { ok: 0, failed: 0, overdue: 0, dropped: 0 };
 	readonly #mesh: Mesh;
@@ -39,11 +39,11 @@ export class EventHandlers {
 	});
 	readonly #stopping = new AbortController();
 	#handlers: readonly EventHandler[] = [];
-	/** End the subscriptions to messages. */
+	/** Functions that cancel the message subscriptions. */
 	#unsubscribe: readonly (() => void)[] = [];
 	#lastTime = 0;
 
-	/** Begins with the join of this node, as Serf does. */
+	/** The first event is this node's own join, as in Serf. */
 	constructor({ mesh, handlers, env, log }: EventHandlersParts) {
 		this.counts = this.#counts;
 		this.#mesh = mesh;
@@ -63,7 +63,7 @@ export class EventHandlers {
 		process.once('exit', this.#stop);
 	}
 
-	/** Takes other handlers from now on. Calls that wait are still made. */
+	/** Replaces the handlers. Calls that are already queued still run. */
 	replace(handlers: readonly EventHandler[]): void {
 		for (const end of this.#unsubscribe) end();
 		this.#handlers = handlers;
@@ -75,7 +75,7 @@ export class EventHandlers {
 		];
 	}
 
-	/** Call it when the mesh is closed. Scripts that run then, such as those for the leave of this node, get a few seconds more. */
+	/** Call after the mesh is closed. Running scripts, such as those for this node's leave, get a short grace period. */
 	async close(): Promise<void> {
 		const timer = setTimeout(this.#stop, STOP_MS);
 		await this.#queue.idle();
@@ -114,7 +114,10 @@ export class EventHandlers {
 		return { result: 'failed', reason };
 	}
 
-	/** The first output answers. @throws {MeshError} if there is none, so that others do not take silence for an answer. */
+	/**
+	 * Responds with the first output.
+	 * @throws {MeshError} if there is no output, so that the sender does not receive an empty response.
+	 */
 	async #answer(message: Message): Promise<Uint8Array> {
 		const outputs = this.#dispatch(this.#eventOf('query', message)).map(async (ending) => {
 			const outcome = await ending;
@@ -127,12 +130,12 @@ export class EventHandlers {
 		} catch (error) {
 			const [first] = (error as AggregateError).errors as readonly Error[];
 			const reason = first ?? noAnswer(`it has no event handler for ${JSON.stringify(message.topic)}`);
-			// Serf agents are silent then.
+			// A Serf agent sends no response in this case.
 			throw this.#mesh.options.compat === 'serf' ? noAnswer(reason.message) : reason;
 		}
 	}
 
-	/** Names of the messages for which there are handlers. */
+	/** The topics that have a handler. */
 	#namesOf(type: 'user' | 'query'): readonly string[] {
 		const events = this.#handlers.flatMap((handler) => handler.events);
 		if (events.includes('*') || events.includes(type)) return ['*'];
@@ -144,7 +147,7 @@ export class EventHandlers {
 		return { type, name: topic, time, payload: bytes };
 	}
 
-	/** Scripts compare times, also with those from before a restart. */
+	/** Scripts compare these timestamps, so they must increase across restarts. */
 	#nextTime(): number {
 		this.#lastTime = Math.max(this.#lastTime + 1, Date.now());
 		return this.#lastTime;

@@ -1,4 +1,4 @@
-// The order in which handlers run, and what happens when there is too much to do.
+// Ordering, concurrency and overflow of the handler queue.
 
 import { describe, expect, it } from 'vitest';
 import { testMember } from '../../test/support/status-source.ts';
@@ -47,7 +47,7 @@ describe('handlers', () => {
 		expect(started.slice(4)).toEqual(['e x']);
 	});
 
-	it('get their events in order, one after the other, but answer queries at once', async () => {
+	it('process events sequentially, but run queries immediately', async () => {
 		const { queue, started, finish } = rig();
 		const [a, b] = [handler('a'), handler('b')];
 		for (const event of [user('1'), user('2'), query('load'), user('3')]) void queue.add({ handler: a, event });
@@ -58,7 +58,7 @@ describe('handlers', () => {
 		expect(started.slice(3)).toEqual(['a 2', 'a 3']);
 	});
 
-	it('get members that came while they were busy together, in the order of what happened', async () => {
+	it('receive queued member events coalesced and in order', async () => {
 		const { queue, started, finish } = rig();
 		const a = handler('a');
 		const events = ['1', '2', '3', '3'].map((name) => member('member-join', name));
@@ -68,7 +68,7 @@ describe('handlers', () => {
 		expect(started).toEqual(['a member-join 1', 'a member-join 2 3', 'a member-failed 2', 'a member-join 2']);
 	});
 
-	it('are dropped when 64 others wait', async () => {
+	it('are dropped when 64 calls are queued', async () => {
 		const { queue, ended } = rig();
 		const a = handler('a');
 		const calls = Array.from({ length: 66 }, (_, index) => queue.add({ handler: a, event: user(String(index)) }));

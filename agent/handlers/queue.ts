@@ -1,4 +1,4 @@
-// Runs the commands of event handlers, a few at a time, and never makes the node wait.
+// Runs event handlers with limited concurrency, without blocking the node.
 
 import type { EventHandler } from '../config/index.ts';
 import { deferred } from '../daemon/deferred.ts';
@@ -27,8 +27,8 @@ interface Entry {
 }
 
 /**
- * As with Serf, each handler gets its events one after the other, so a script can rely on their order. Queries do not
- * wait for that: somebody waits for their answers.
+ * As in Serf, each handler processes its events sequentially, so a script can rely on their order. Queries are exempt,
+ * because their sender is waiting for a response.
  */
 export class HandlerQueue {
 	readonly #parts: HandlerQueueParts;
@@ -39,7 +39,7 @@ export class HandlerQueue {
 		this.#parts = parts;
 	}
 
-	/** Resolves when the call has ended, or was dropped. Members that wait for the same command go to one call. */
+	/** Resolves when the call finishes or is dropped. Queued member events for the same handler are coalesced. */
 	add({ handler, event }: Call): Promise<Outcome> {
 		const last = this.#waiting.findLast((entry) => entry.handler === handler);
 		const both = last && merged(last.event, event);
@@ -58,7 +58,7 @@ export class HandlerQueue {
 		return promise;
 	}
 
-	/** Resolves when nothing runs or waits. */
+	/** Resolves when no call is running or queued. */
 	async idle(): Promise<void> {
 		while (this.#running.size > 0) await Promise.all(Array.from(this.#running, ({ ended }) => ended));
 	}

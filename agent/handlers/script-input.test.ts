@@ -1,4 +1,4 @@
-// What scripts are told, in the form that Serf gives it.
+// The Serf-compatible environment and stdin of handler scripts.
 
 import { describe, expect, it } from 'vitest';
 import { testMember } from '../../test/support/status-source.ts';
@@ -7,8 +7,8 @@ import { scriptInput, scriptVariables } from './script-input.ts';
 const self = testMember('web-1', { tags: { role: 'web', 'app.version': '1=2', é: 'x' } });
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-describe('the variables', () => {
-	it('tell the event, this node and its tags', () => {
+describe('the environment variables of a script', () => {
+	it('contain the event, the node name and its tags', () => {
 		expect(scriptVariables({ type: 'member-join', members: [] }, self, { PATH: '/bin' })).toEqual({
 			PATH: '/bin',
 			SERF_EVENT: 'member-join',
@@ -23,13 +23,13 @@ describe('the variables', () => {
 	it.each([
 		['user', { SERF_USER_EVENT: 'deploy', SERF_USER_LTIME: '7' }],
 		['query', { SERF_QUERY_NAME: 'deploy', SERF_QUERY_LTIME: '7' }],
-	] as const)('tell name and time of a %s event', (type, expected) => {
+	] as const)('contain the name and Lamport time of a %s event', (type, expected) => {
 		const event = { type, name: 'deploy', time: 7, payload: bytes('') };
 		const { SERF_EVENT, SERF_SELF_NAME: _, SERF_SELF_ROLE, ...rest } = scriptVariables(event, testMember('a'), {});
 		expect([SERF_EVENT, SERF_SELF_ROLE, rest]).toEqual([type, '', expected]);
 	});
 
-	it('have no settings of the agent, so no secrets, but the address for its commands', () => {
+	it('exclude agent settings, which can be secret, but include LONGBOW_ADDR', () => {
 		const env = {
 			LONGBOW_GOSSIP_KEYS: 'secret',
 			GOSSIP_KEYS: 'secret',
@@ -41,7 +41,7 @@ describe('the variables', () => {
 	});
 });
 
-describe('the input', () => {
+describe('the stdin of a script', () => {
 	it('has a line for each member, with escaped tabs and line breaks', () => {
 		const members = [self, testMember('a\tb', { tags: { role: 'x\ny', zone: 'z' } }), testMember('c')];
 		expect(scriptInput({ type: 'member-failed', members })).toBe(
@@ -55,7 +55,7 @@ describe('the input', () => {
 		['', ''],
 		['v2', 'v2\n'],
 		['v2\n', 'v2\n'],
-	])('is the payload %j of an event with one line break at the end', (payload, input) => {
+	])('is the event payload %j with one trailing newline', (payload, input) => {
 		const event = { type: 'user', name: 'deploy', time: 1, payload: bytes(payload) } as const;
 		expect(Buffer.from(scriptInput(event)).toString()).toBe(input);
 	});

@@ -1,14 +1,14 @@
-// What a script gets to know of an event: the variables and the standard input of Serf's event handlers.
+// Builds the environment and stdin of a handler script, in Serf's format.
 
 import type { Member } from '../../src/mesh/index.ts';
 import type { HandledEvent } from './event.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
-/** The settings of the agent, among them secrets; not the one for its commands. */
+/** Matches the agent's settings, which include secrets, but not the address that CLI commands need. */
 const SETTINGS = /^(LONGBOW|GOSSIP)_(?!ADDR$)/;
 
-/** `env`: that of the agent. */
+/** `env` is the agent's own environment. */
 export function scriptVariables(event: HandledEvent, self: Member, env: Variables): Variables {
 	const inherited = Object.entries(env).filter(([name]) => !SETTINGS.test(name));
 	const tags = Object.entries(self.tags).map(([name, value]) => [`SERF_TAG_${variableName(name)}`, value]);
@@ -23,7 +23,7 @@ export function scriptVariables(event: HandledEvent, self: Member, env: Variable
 	};
 }
 
-/** One line for each member; of events and queries the payload, always with a line break, which `read` needs. */
+/** One line per member, or the payload of a user event or query. Always ends with a newline, which `read` needs. */
 export function scriptInput(event: HandledEvent): string | Uint8Array {
 	if ('members' in event) return event.members.map(memberLine).join('');
 	const { payload } = event;

@@ -1,4 +1,4 @@
-// Scripts in real shells: what they print, how they end, and that nothing of them is left behind.
+// Handler scripts in a real shell: output, exit status and process cleanup.
 
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,7 +22,7 @@ async function outputOf(command: string, options?: Partial<ScriptOptions>): Prom
 }
 
 describe('a script', () => {
-	it('gets input and variables, and its errors are part of the output', async () => {
+	it('receives stdin and variables, and its stderr is merged into the output', async () => {
 		const options = { input: 'v2\n', env: { PATH: process.env.PATH, SERF_EVENT: 'user; exit 1' } };
 		expect(await outputOf('read v; echo "$SERF_EVENT" "$v"; echo oops >&2', options)).toBe('user; exit 1 v2\noops\n');
 	});
@@ -31,7 +31,7 @@ describe('a script', () => {
 		expect(await outputOf('exec <&-; echo done', { input: 'x'.repeat(1_000_000) })).toBe('done\n');
 	});
 
-	it('keeps the end of a long output', async () => {
+	it('has long output truncated to its tail', async () => {
 		expect(await run('seq 1 10000; printf end')).toMatchObject({ output: { length: 8_192 }, outputBytes: 48_897 });
 	});
 
@@ -39,18 +39,18 @@ describe('a script', () => {
 		['echo "no disk"; exit 3', 'exit code 3: no disk'],
 		['kill -TERM $$', 'SIGTERM'],
 		['no-such-program', expect.stringMatching(/^exit code 127: .*not found/)],
-	])('that fails says how: %s', async (command, reason) => {
+	])('reports the reason for a failure: %s', async (command, reason) => {
 		expect(await run(command)).toEqual({ result: 'failed', reason });
 	});
 
-	it('fails where a variable cannot be passed', async () => {
+	it('fails if a variable cannot be passed', async () => {
 		expect(await run('true', { env: { SERF_USER_EVENT: 'a\0b' } })).toMatchObject({ result: 'failed' });
 	});
 
 	it.each([
 		['while it runs', 'sleep 60 & echo $! >&3; wait'],
-		['although only what it started still runs', 'sleep 60 & echo $! >&3'],
-	])('ends with all that it has started when its time is over, %s', async (_, command) => {
+		['even if only a child still runs', 'sleep 60 & echo $! >&3'],
+	])('is killed with its child processes on timeout, %s', async (_, command) => {
 		const folder = await mkdtemp(join(tmpdir(), 'longbow-script-'));
 		try {
 			const outcome = await run(`exec 3>${folder}/pid; ${command}`, { timeoutMs: 500 });
@@ -63,13 +63,13 @@ describe('a script', () => {
 		}
 	});
 
-	it('can leave a server behind that has closed its output', async () => {
+	it('can start a background process that has closed its output', async () => {
 		const pid = Number(await outputOf('sleep 60 >/dev/null 2>&1 & echo $!'));
 		expect(isRunning(pid)).toBe(true);
 		process.kill(pid);
 	});
 
-	it('ends when the agent stops', async () => {
+	it('is killed when the agent stops', async () => {
 		const stopping = new AbortController();
 		const ending = run('sleep 60', { signal: stopping.signal });
 		stopping.abort();

@@ -1,11 +1,11 @@
-// Runs a command of the configuration in a process group of its own, for a limited time.
+// Runs a handler command in its own process group, with a timeout.
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
 
 export type Outcome =
-	/** `output`: its end, if it was longer than `OUTPUT_BYTES_MAX`. */
+	/** `output` is truncated to its last `OUTPUT_BYTES_MAX` bytes. */
 	| { readonly result: 'ok'; readonly output: Uint8Array; readonly outputBytes: number }
 	/** `retryable`: the script was not started, because the system was short of a resource. */
 	| { readonly result: 'failed' | 'overdue' | 'dropped'; readonly reason: string; readonly retryable?: true };
@@ -14,22 +14,22 @@ export interface ScriptOptions {
 	readonly env: Readonly<Record<string, string | undefined>>;
 	readonly input: string | Uint8Array;
 	readonly timeoutMs: number;
-	/** Ends the script earlier. */
+	/** Kills the script before its timeout. */
 	readonly signal: AbortSignal;
 }
 
 type Child = ChildProcessByStdio<Writable, Readable, null>;
 
-/** Serf keeps so much of the output. */
+/** The same output limit as in Serf. */
 export const OUTPUT_BYTES_MAX = 8_192;
-/** Text of a failure in the log. */
+/** Limit of the output that is logged for a failure. */
 const LAST_WORDS_MAX = 200;
-/** Errors are part of the output, as for Serf. The command is an argument, so this line is always the same. */
+/** Merges stderr into stdout, as Serf does. The command is passed as an argument and never interpolated. */
 const RUN = 'exec /bin/sh -c "$1" 2>&1';
 /** Errors of `spawn` that mean a lack of file descriptors, processes or memory. */
 const SHORTAGES: readonly (string | undefined)[] = ['EMFILE', 'ENFILE', 'EAGAIN', 'ENOMEM'];
 
-/** Resolves when the output is closed: a script can leave a server behind that has closed it. Never rejects. */
+/** Resolves when the output closes, so a background process that closes its output can keep running. Never rejects. */
 export async function runScript(command: string, { env, input, timeoutMs, signal }: ScriptOptions): Promise<Outcome> {
 	let child: Child;
 	try {
@@ -47,7 +47,7 @@ export async function runScript(command: string, { env, input, timeoutMs, signal
 		const end = (outcome: Outcome): void => {
 			clearTimeout(timer);
 			signal.removeEventListener('abort', aborted);
-			// Something outside the group can still hold it open.
+			// A process outside the group may still hold the pipe open.
 			child.stdout.destroy();
 			resolve(outcome);
 		};
@@ -70,7 +70,7 @@ function failed(reason: string): Outcome {
 	return { result: 'failed', reason };
 }
 
-/** The end of the output, which changes while the script runs. */
+/** Collects the tail of the output while the script runs. */
 function outputOf({ stdout }: Child): { readonly output: Buffer; readonly outputBytes: number } {
 	const collected = { output: Buffer.alloc(0), outputBytes: 0 };
 	stdout.on('data', (chunk: Buffer) => {
@@ -85,16 +85,16 @@ function lastWords(output: Buffer): string {
 	return line === '' ? '' : `: ${line.slice(-LAST_WORDS_MAX)}`;
 }
 
-/** Ends the shell and all that it has started, unless that has left its group. */
+/** Kills the shell and all other processes of its group. */
 function endGroup({ pid, exitCode, signalCode }: Child): void {
 	if (pid === undefined) return;
 	const isCollected = exitCode !== null || signalCode !== null;
-	// While members of the group live, no new process gets its number. Who has it is a stranger.
+	// A pid is not reused while its process group exists, so a new process with this pid is unrelated.
 	if (isCollected && isRunning(pid)) return;
 	try {
 		process.kill(-pid, 'SIGKILL');
 	} catch {
-		// Nobody is left.
+		// The process group has already exited.
 	}
 }
 

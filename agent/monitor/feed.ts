@@ -14,8 +14,8 @@ const FIRST_PAUSE_MS = 500;
 const LAST_PAUSE_MS = 4_000;
 
 /**
- * Follows the action until `stop`. Calls `body` at each start, so that a stream can continue where it ended.
- * @throws {CliError} if the first attempt fails or the agent refuses.
+ * Follows the action until `stop`. Calls `body` on each connection, so that a stream can resume.
+ * @throws {CliError} if the first attempt fails or the agent rejects the request.
  */
 export async function feed<T>(
 	client: AgentClient,

@@ -1,4 +1,4 @@
-// Frames and keys of the monitor, without a terminal: what fits, what stands still, and what a key changes.
+// Rendering and key handling of the monitor, without a terminal.
 
 import { describe, expect, it } from 'vitest';
 import { clock as clockOf, type LiveSnapshot } from '../../src/status/index.ts';
@@ -49,7 +49,7 @@ describe('a frame', () => {
 		['why', { ...having(['return']), answer: { about: 'a', lines: ['word '.repeat(90), '  indented'] } }],
 	];
 
-	it.each(states)('of %s fits into every terminal', (_name, state) => {
+	it.each(states)('of %s fits every terminal size', (_name, state) => {
 		for (const columns of [1, 2, 10, 40, 59, 60, 79, 80, 100, 240]) {
 			for (const rows of [1, 2, 3, 5, 10, 24, 60]) {
 				const lines = text(state, columns, rows);
@@ -59,7 +59,7 @@ describe('a frame', () => {
 		}
 	});
 
-	it('lists the worst first, the chosen one with a mark, and says how many there are more', () => {
+	it('lists unhealthy members first, marks the selection and counts hidden rows', () => {
 		const lines = text(firstState(mesh(), NOW));
 		expect(lines[1]).toBe(' 1 suspect, 1 dead. The other 22 agree.');
 		expect(lines[5]).toMatch(/^ > longbow-17 {2}◐ suspect .* {2}3s +█+░+ {2}3\.1s *$/);
@@ -68,7 +68,7 @@ describe('a frame', () => {
 		expect(lines.some((each) => /^ {3}… {2}\d+ more$/.test(each))).toBe(true);
 	});
 
-	it('counts down by the clock of the node, and stands still when the agent is lost', () => {
+	it('counts down in node time, and freezes when the connection is lost', () => {
 		const state = firstState(mesh(), NOW);
 		expect(text(state, 80, 24, NOW + 1_000)[2]).toContain('dead in 2.1 s');
 		const lost = { ...state, lost: true };
@@ -80,19 +80,19 @@ describe('a frame', () => {
 		expect(text(found, 80, 24, NOW + 40_000)[0]).toMatch(/Live 14:03:14 $/);
 	});
 
-	it('is dim all over while nothing is new', () => {
+	it('is dimmed while no updates arrive', () => {
 		const [, ...rest] = frame({ ...firstState(mesh(), NOW), lost: true }, { columns: 80, rows: 24 }, NOW, clock);
 		expect(new Set(rest.flatMap((pieces) => pieces.map(({ paint }) => paint)))).toEqual(new Set(['dim']));
 	});
 
-	it('below 60 columns is name, state and the last event', () => {
+	it('shows only name, state and the last event below 60 columns', () => {
 		const lines = text(firstState(mesh(), NOW), 40, 10);
 		expect(lines).toHaveLength(10);
 		expect(lines[2]?.trimEnd()).toBe(' > longbow-17  ◐ suspect');
 		expect(lines[8]).toMatch(/^ 14:01:36\.008 {2}● → ◐ {2}longbow-17/);
 	});
 
-	it('above 500 members is the ones not alive, then a field', () => {
+	it('lists only non-alive members and a grid above 500 members', () => {
 		const lines = text(firstState(large, NOW), 100, 30);
 		expect(lines[4]).toContain('◐ suspect');
 		expect(lines.join('\n')).toMatch(/3,000 members by zone and name, 2 per mark \(worst shown\)/);
@@ -103,7 +103,7 @@ describe('a frame', () => {
 		expect(wide.join('').replaceAll(' ', '').length).toBe(3_000);
 	});
 
-	it('held stands still, and counts what comes', () => {
+	it('freezes while paused and counts new events', () => {
 		const held = having([' ']);
 		const next = heard(
 			held,
@@ -117,8 +117,8 @@ describe('a frame', () => {
 	});
 });
 
-describe('keys', () => {
-	it('choose another member, and scroll with it', () => {
+describe('key presses', () => {
+	it('move the selection and scroll to it', () => {
 		expect(chosen(having([]))?.ID).toBe('longbow-17');
 		expect(chosen(having(['down', 'j']))?.ID).toBe('longbow-00');
 		expect(chosen(having(['down', 'up', 'k']))?.ID).toBe('longbow-17');
@@ -127,7 +127,7 @@ describe('keys', () => {
 		expect(text(last).some((each) => each.startsWith(' > longbow-23'))).toBe(true);
 	});
 
-	it('find by a part of the name', () => {
+	it('filter members by a substring of the name', () => {
 		const typing = having(['/', '0', '9', 'q']);
 		expect([typing.isTyping, typing.find]).toEqual([true, '09q']);
 		const found = having(['backspace', 'return'], typing);
@@ -138,7 +138,7 @@ describe('keys', () => {
 		expect(having(['escape'], found).find).toBe('');
 	});
 
-	it('ask why the chosen member is what it is, and the doctor', () => {
+	it('request the explanation of the selected member, or the doctor report', () => {
 		expect(press(having(['down']), 'return', NOW)).toMatchObject({
 			effect: { type: 'why', member: 'longbow-09' },
 			state: { panel: 'why', answer: { about: 'longbow-09', lines: undefined } },
@@ -147,31 +147,31 @@ describe('keys', () => {
 		expect(having(['r', 'm']).panel).toBe('members');
 	});
 
-	it.each(['q', 'ctrl-c'])('%s ends', (key) => {
+	it.each(['q', 'ctrl-c'])('%s quits', (key) => {
 		expect(press(having([]), key, NOW).effect).toEqual({ type: 'quit' });
 	});
 
-	it('that mean nothing change nothing', () => {
+	it('are ignored if unbound', () => {
 		const state = having([]);
 		for (const key of ['x', 'f1', 'left', 'tab']) expect(press(state, key, NOW)).toEqual({ state });
 	});
 });
 
-describe('the verdict', () => {
-	it("is the dashboard's, with what happens next on a line of its own", () => {
+describe('the health summary', () => {
+	it('matches the dashboard, with the next expected change on a separate line', () => {
 		const [, said, next] = text(firstState(mesh(), AT), 100, 24, AT);
 		expect(said).toBe(' 1 suspect, 1 dead. The other 22 agree.');
 		expect(next).toMatch(/^ longbow-17 is declared dead in 3\.1 s unless it refutes\. longbow-09 died /);
 	});
 
-	it('says what was last known, and nothing of the future, when the agent does not answer', () => {
+	it('shows the last known state without a prediction when the agent is unreachable', () => {
 		const [, said, next] = text({ ...firstState(mesh(), AT), lost: true }, 100, 24, AT + 9_000);
 		expect([said, next]).toEqual([expect.stringContaining('1 suspect, 1 dead.'), '']);
 	});
 });
 
-describe('the line of probes', () => {
-	it('is higher for slower ones, full for unanswered ones, and shows the newest', () => {
+describe('the probe sparkline', () => {
+	it('shows the newest probes, with higher bars for slower ones and full bars for timeouts', () => {
 		expect(probeLine('')).toBe(' '.repeat(14));
 		expect(probeLine('!#$')).toBe(`█▅▅${' '.repeat(11)}`);
 		expect(probeLine(`${'!'.repeat(30)}#`)).toBe(`${'█'.repeat(13)}▅`);
@@ -179,7 +179,7 @@ describe('the line of probes', () => {
 });
 
 describe('wrapped', () => {
-	it('breaks between words, indents, and loses nothing', () => {
+	it('breaks between words and indents without losing text', () => {
 		expect(wrapped('  one two three', 9)).toEqual(['  one two', '    three']);
 		expect(wrapped('x'.repeat(25), 10).join('').replaceAll(' ', '')).toBe('x'.repeat(25));
 	});

@@ -76,7 +76,7 @@ function liveText(state: MonitorState, now: number, clock: Clock): string {
 	return `Paused ${ageText(now - held.since - 500)}, ${news} new event${news === 1 ? '' : 's'}`;
 }
 
-/** The answer, and below it what happens next: a line of its own, so that the table stands still. */
+/** The health summary and the next expected change. Always two lines, so that the table does not shift. */
 function verdictRows(state: MonitorState, snapshot: LiveSnapshot, now: number, clock: Clock): Line[] {
 	const { line: said, detail } = verdictLines(snapshot, nodeTime(state, now), clock);
 	return [[piece(' '), ...said], state.lost ? [] : [piece(' '), ...detail]];

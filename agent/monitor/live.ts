@@ -20,7 +20,7 @@ const FRAME_MS = 250;
 /** Interval while only the time changes. */
 const CLOCK_MS = 1_000;
 
-/** Runs until a key, Ctrl-C or SIGTERM ends it; resolves to the exit code. `examiner` has a longer timeout, for the doctor. */
+/** Runs until a key, Ctrl-C or SIGTERM stops it; resolves to the exit code. `doctorClient` has a longer timeout. */
 export async function watchLive(
 	{ terminal, env }: Invocation,
 	client: AgentClient,

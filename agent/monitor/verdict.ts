@@ -1,4 +1,4 @@
-// Whether the cluster is well, as one line of pieces: the sentences are the dashboard's.
+// The cluster health summary as styled text, with the same wording as the dashboard.
 
 import { type Clock, type LiveSnapshot, type Part, verdictOf } from '../../src/status/index.ts';
 import { type Paint, STATE_PAINT } from '../cli/terminal.ts';
@@ -11,7 +11,7 @@ const TONE_PAINT: Readonly<Record<Exclude<Part, string>['tone'], Paint | undefin
 	member: 'bold',
 };
 
-/** The answer, and what happens next. `now`: milliseconds since 1970 by the node's clock. */
+/** The summary and the next expected change. `now`: Unix time in milliseconds on the node's clock. */
 export function verdictLines(snapshot: LiveSnapshot, now: number, times: Clock): { line: Line; detail: Line } {
 	const { line, detail } = verdictOf(snapshot, { now, times, host: snapshot.node.name });
 	return { line: line.map((part) => painted(part, 'bold')), detail: detail.map((part) => painted(part, undefined)) };

@@ -5,7 +5,7 @@ import { type Journal, JournalPlayer } from './journal-player.ts';
 import { isVerdict, Marks } from './marks.ts';
 import type { Pass, Playable } from './playable.ts';
 
-/** Number of steps that take a few milliseconds. */
+/** Steps per batch, chosen so that a batch takes a few milliseconds. */
 const STEPS_AT_ONCE = 200;
 
 /**

@@ -62,7 +62,7 @@ class SimPass implements Pass {
 	ended = false;
 	readonly #steps: Generator<SimProgress, SimReport, boolean | undefined>;
 	readonly #durationMs: number;
-	/** Undefined = all. */
+	/** The only node whose view is tracked; undefined = all nodes. */
 	readonly #only: string | undefined;
 	/** The latest process of each node. */
 	readonly #followed = new Map<string, Followed>();

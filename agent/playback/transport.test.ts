@@ -1,4 +1,4 @@
-// The transport over a simulated run and over a journal: forward, back, to the next change of state, from any view.
+// Playback controls for simulated runs and journals: play, seek, step and switch views.
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { readJournal } from '../../src/journal/index.ts';
@@ -54,7 +54,7 @@ describe.each([
 	['a simulated run', () => simulated()],
 	['a journal', recorded],
 ])('%s', (_, make) => {
-	it('begins shortly before its first change of state, and waits', async () => {
+	it('starts paused shortly before the first state change', async () => {
 		const playable = make();
 		const [first, second] = playable.marks;
 		expect(first).toMatchObject({ member: 'n2', to: 'suspect' });
@@ -67,7 +67,7 @@ describe.each([
 		expect(stateOf(transport, 'n2')).toBe('0');
 	});
 
-	it('steps from one change of state to the next, and then to its end', async () => {
+	it('steps through the state changes, then to the end', async () => {
 		const transport = await started(make());
 		const seen: (string | undefined)[] = [];
 		for (let step = 0; step < 2; step++) {
@@ -81,7 +81,7 @@ describe.each([
 		expect(transport.state.positionMs).toBe(transport.state.durationMs);
 	});
 
-	it('goes back to what was then', async () => {
+	it('restores the earlier state when seeking backwards', async () => {
 		const transport = await started(make(), { startMs: 18_000 });
 		expect(stateOf(transport, 'n2')).toBe('2');
 		const later = transport.source;
@@ -93,7 +93,7 @@ describe.each([
 		expect(transport.state.positionMs).toBeLessThan(7_500);
 	});
 
-	it('plays at its speed to the end, stops there, and begins again when played once more', async () => {
+	it('plays at the set speed, stops at the end, and restarts on the next play', async () => {
 		const transport = await started(make(), { startMs: 15_000, speed: 100 });
 		transport.command({ play: true });
 		expect(transport.state.playing).toBe(true);
@@ -107,7 +107,7 @@ describe.each([
 		expect(transport.state.positionMs).toBe(positionMs);
 	});
 
-	it('refuses what makes no sense, and changes nothing', async () => {
+	it('rejects invalid commands without changing state', async () => {
 		const transport = await started(make());
 		const before = transport.state;
 		for (const command of [
@@ -126,8 +126,8 @@ describe.each([
 	});
 });
 
-describe('a simulated run, seen from', () => {
-	it('any of its nodes', async () => {
+describe('playback of a simulated run', () => {
+	it('shows the view of any node', async () => {
 		const transport = await started(simulated(), { startMs: 7_000 });
 		expect(transport.source.config.name).toBe('n0');
 		transport.command({ seenFrom: 'n4' });
@@ -135,13 +135,13 @@ describe('a simulated run, seen from', () => {
 		expect(transport.source.members).toHaveLength(6);
 	});
 
-	it('everyone, tells of whom views differ, and of nobody once they agree', async () => {
+	it('lists the members on which views differ, until they converge', async () => {
 		const transport = await started(simulated(), { startMs: 7_000 });
 		transport.command({ everyone: true });
 		expect(transport.state.differing).toEqual([]);
 		transport.command({ step: true });
 		await arrived(transport);
-		// The first node may hear of a suspicion before or after others; going on by small steps shows them apart.
+		// Nodes receive a suspicion at different times; small steps expose the difference.
 		transport.command({ seekMs: 8_000 });
 		await arrived(transport);
 		const seen = new Set<string>();
@@ -158,7 +158,7 @@ describe('a simulated run, seen from', () => {
 		expect(transport.state.differing).toEqual([]);
 	});
 
-	it('a node of a large run by a pass of its own, at the same moment', async () => {
+	it('replays a large run to the same position when switching views', async () => {
 		const transport = await started(simulated(5), { startMs: 14_000 });
 		expect(transport.source.config.name).toBe('n0');
 		transport.command({ seenFrom: 'n5' });
@@ -170,7 +170,7 @@ describe('a simulated run, seen from', () => {
 });
 
 describe('a run in small steps and without checkers', () => {
-	it('is byte for byte the run that was checked', () => {
+	it('is byte-identical to the checked run', () => {
 		for (const seed of [3, 11]) {
 			const options = { seed, durationMs: 5_000 };
 			expect(simulate({ ...options, checks: [], stepMs: 100 }).stateHash).toBe(simulate(options).stateHash);

@@ -97,7 +97,7 @@ export class Transport {
 			this.#playing = false;
 			this.#go({ type: 'step', after: this.#pass.verdicts(this.#seenFrom) });
 		} else if (seekMs !== undefined) this.#go({ type: 'seek', toMs: seekMs });
-		// Whoever plays at the end wants to see it again.
+		// Playing at the end restarts from the beginning.
 		else if (play && this.#pass.ended && !this.#goal) this.#go({ type: 'seek', toMs: 0 });
 		this.#anchorHere();
 		this.#wake();

@@ -1,4 +1,4 @@
-// The flags of `sim` as a table: what is typed, what it asks for, and what is refused in which words.
+// Parsing and validation of the `sim` flags.
 
 import { describe, expect, it } from 'vitest';
 import { drawRun } from '../../src/sim/index.ts';
@@ -10,15 +10,15 @@ function request(options: Record<string, unknown>): SimRequest {
 	return readRequest({ name: 'sim', args: [], options, terminal, json: false, env: {} });
 }
 
-describe('what is asked for', () => {
-	it('by nothing: 64 nodes for ten minutes on a LAN, and a seed that is told', () => {
+describe('sim flags', () => {
+	it('default to 64 nodes for ten minutes on a LAN, with a reported seed', () => {
 		const { weather, durationMs, seed, again, faults } = request({});
 		expect([weather.nodes, weather.link.loss, durationMs, faults]).toEqual([64, 0.001, 600_000, []]);
 		expect(seed).toBeGreaterThanOrEqual(0);
 		expect(again).toBe(`longbow-mesh sim --seed ${seed}`);
 	});
 
-	it('by numbers: weather and knobs', () => {
+	it('set network conditions and protocol settings', () => {
 		const { weather, host } = request({
 			nodes: '10',
 			loss: '0.03',
@@ -33,14 +33,14 @@ describe('what is asked for', () => {
 		expect(host).toEqual({ protocolPeriodMs: 1_000, ackTimeoutMs: 500, suspicionTimeoutMs: 10_000 });
 	});
 
-	it('by a switch: whether refused connections are evidence of a death', () => {
+	it('control whether refused connections count as evidence of a crash', () => {
 		const { host, again } = request({ ignoreRefusals: true, seed: '3' });
 		expect(host).toEqual({ deadOnRefusal: false });
 		expect(again).toBe('longbow-mesh sim --ignore-refusals --seed 3');
 		expect(request({}).host).toEqual({});
 	});
 
-	it('by faults: halves and hosts', () => {
+	it('schedule partitions and crashes', () => {
 		const { faults } = request({ nodes: '5', partition: ['30s@2m'], crash: ['n3@1m30s', '4@1s'] });
 		expect(faults).toEqual([
 			{ type: 'partition', at: 120_000, forMs: 30_000, side: ['n3', 'n4'], flapMs: 0 },
@@ -49,7 +49,7 @@ describe('what is asked for', () => {
 		]);
 	});
 
-	it('by a sweep: values in equal steps, and crashes to detect unless other faults are asked for', () => {
+	it('sweep in equal steps, and add crashes unless other faults are given', () => {
 		const { sweep, steadyCrashes, durationMs, weather } = request({ sweep: 'loss=0..0.3' });
 		expect(sweep?.values).toEqual([0, 0.05, 0.1, 0.15, 0.2, 0.25, 0.3]);
 		expect([steadyCrashes, durationMs, weather.crashes]).toEqual([true, 120_000, 0]);
@@ -59,13 +59,13 @@ describe('what is asked for', () => {
 		expect(times.values.map(times.text)).toEqual(['1s', '2s', '3s']);
 	});
 
-	it('by drawn weather: all of it from the seed, as the hunt draws it', () => {
+	it('derive the fault profile from the seed with --weather drawn, as --hunt does', () => {
 		const drawn = request({ weather: 'drawn', seed: '12', for: '30s' });
 		expect(drawn.weather).toEqual(drawRun({ seed: 12 }).weather);
 		expect(request({ weather: 'drawn', seed: '12', nodes: '5' }).weather).toEqual({ ...drawn.weather, nodes: 5 });
 	});
 
-	it('by a hunt: every seed in its own weather unless it is said, and the command for one of its runs', () => {
+	it('use a random fault profile per seed with --hunt unless one is given, and provide a command per run', () => {
 		const hunt = request({ hunt: '5m', seed: '3' });
 		expect([hunt.huntMs, hunt.huntWeather, hunt.durationMs]).toEqual([300_000, undefined, 30_000]);
 		expect(hunt.commandFor(17)).toBe('longbow-mesh sim --for 30s --weather drawn --seed 17');
@@ -74,13 +74,13 @@ describe('what is asked for', () => {
 		expect(stormy.commandFor(17)).toBe('longbow-mesh sim --for 30s --weather storm --seed 17');
 	});
 
-	it('again: the same words and the seed', () => {
+	it('are repeated with the seed in the command that reproduces the run', () => {
 		const { again } = request({ weather: 'storm', nodes: '8', crash: ['3@2s'], for: '1m', html: 'x.html', seed: '7' });
 		expect(again).toBe('longbow-mesh sim --nodes 8 --for 1m --weather storm --crash 3@2s --seed 7');
 	});
 });
 
-it('a step of a sweep changes its number and nothing else', () => {
+it('a sweep step changes only the swept value', () => {
 	const before = request({ seed: '1' });
 	expect(applyNumbers(before, { loss: 0.5 })).toEqual({
 		...before,
@@ -88,7 +88,7 @@ it('a step of a sweep changes its number and nothing else', () => {
 	});
 });
 
-describe('what is refused', () => {
+describe('invalid sim flags', () => {
 	it.each([
 		[{ loss: '30' }, '--loss 30: must be a share between 0 and 1, for example 0.03'],
 		[{ loss: '3%' }, '--loss 3%: must be a share between 0 and 1, for example 0.03'],
@@ -120,7 +120,7 @@ describe('what is refused', () => {
 		[{ out: 'run.lbj', view: 'n64' }, '--view n64: must be a node of this run, for example n0'],
 		[{ scenario: 'none.json' }, '--scenario none.json: cannot be read as JSON (ENOENT'],
 		[{ weather: 'a b' }, '--weather "a b": must be one of'],
-	])('%j', (options, message) => {
+	])('rejects %j', (options, message) => {
 		expect(() => request(options)).toThrow(message);
 	});
 });

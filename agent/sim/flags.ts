@@ -36,21 +36,21 @@ export interface SimRequest {
 	readonly weather: Weather;
 	/** As given by the user. */
 	readonly weatherName: string;
-	/** Faults from a scenario file; undefined = random, from weather and seed. */
+	/** Faults from a scenario file; undefined = generated from the fault profile and the seed. */
 	readonly history: readonly Fault[] | undefined;
-	/** Faults from single flags, in addition to those of the weather or scenario. */
+	/** Faults from individual flags, in addition to those of the fault profile or scenario. */
 	readonly faults: readonly Fault[];
 	readonly host: HostOptions;
-	/** Undefined = all. */
+	/** The invariants to check; undefined = all. */
 	readonly checks: readonly string[] | undefined;
 	/** Simulated time at which the run stops, without the healing phase. */
 	readonly untilMs: number | undefined;
 	/** Real time to spend on runs with different seeds. */
 	readonly huntMs: number | undefined;
-	/** Network conditions for all runs of a hunt; undefined = random for each run. */
+	/** Network conditions for all runs of a seed search; undefined = random for each run. */
 	readonly huntWeather: Weather | undefined;
 	readonly sweep: Sweep | undefined;
-	/** Whether a sweep adds crashes, because without weather or faults there would be nothing to detect. */
+	/** Whether a sweep adds crashes, because without any faults there would be nothing to detect. */
 	readonly steadyCrashes: boolean;
 	readonly html: string | undefined;
 	/** The journal file to write, and its node. */
@@ -60,7 +60,7 @@ export interface SimRequest {
 	readonly open: boolean;
 	/** A command line that repeats the run. */
 	readonly again: string;
-	/** A command line for the single run of a hunt with that seed. */
+	/** The command line that reproduces one run of a seed search. */
 	commandFor(seed: number): string;
 }
 
@@ -148,7 +148,7 @@ function setsWeather({ options }: Invocation, { nodes, loss, duplication, rtt, j
 
 const DEFAULT_NODES = 64;
 const WEATHER_NAMES = ['calm', 'lan', 'cloud', 'storm', 'drawn'] as const;
-/** Calm, except for the swept value and some tag updates to spread. */
+/** The `calm` profile, plus the swept value and some tag updates to disseminate. */
 const SWEEP_WEATHER: Weather = { ...WEATHERS.calm, tagUpdates: 12 };
 
 interface WeatherSource {
@@ -158,7 +158,7 @@ interface WeatherSource {
 	readonly seed: number;
 }
 
-/** `drawn`: random from the seed, as in a hunt, including the number of nodes. */
+/** `drawn` derives the profile and the number of nodes from the seed, as a seed search does. */
 function baseWeather({ options }: Invocation, { name, scenario, isSweep, seed }: WeatherSource): Weather {
 	const udpOnly = options.udpOnly === true && { streams: false };
 	if (scenario) return { ...scenario.weather, ...udpOnly };
@@ -220,7 +220,7 @@ function partitions(invocation: Invocation, { weather, durationMs }: Run): Fault
 	});
 }
 
-/** `n3@2m` or `3@2m`. */
+/** Parses a crash: `n3@2m` or `3@2m`. */
 function crashes(invocation: Invocation, { weather, durationMs }: Run): Fault[] {
 	const allowed = `a node from ${hostName(0)} to ${hostName(weather.nodes - 1)} and a time, for example ${hostName(0)}@2m`;
 	return list(invocation, 'crash').map((given) => {

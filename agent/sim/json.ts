@@ -26,7 +26,7 @@ export function jsonDocument({ report, statistics, summary, wallMs }: Measured):
 		promisesNoFalseDeath: report.promisesNoFalseDeath,
 		convergedMs: report.convergedMs ?? null,
 		boundMs: report.boundMs,
-		// From seconds without faults, if there were any.
+		// Measured over the fault-free seconds, if there were any.
 		...(quietLoad.bytesPerNodePerS === null ? load : quietLoad),
 		load: { quiet: quietLoad, overall: load },
 		packets: statistics.packets,

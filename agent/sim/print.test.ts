@@ -1,4 +1,4 @@
-// What is printed of a run that broke an invariant: what, the facts, and the command that shows it again.
+// The output for an invariant violation.
 
 import { expect, it } from 'vitest';
 import { summarize, type Violation } from '../../src/sim/index.ts';
@@ -16,7 +16,7 @@ const violation: Violation = {
 	evidence: ['246.102s n7: suspected n41', ...Array.from({ length: 25 }, (_, i) => `fact ${i}`)],
 };
 
-it('a broken invariant is told with its facts and a command that stops right after it', async () => {
+it('prints a violation with its evidence and a command that stops right after it', async () => {
 	const { terminal, out } = captured({ env: { LANG: 'C.UTF-8' } });
 	const options = { nodes: '3', for: '1s', seed: '7', weather: 'calm' };
 	const request = readRequest({ name: 'sim', args: [], options, terminal, json: false, env: {} });

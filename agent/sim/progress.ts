@@ -70,13 +70,13 @@ export function bar(share: number): string {
 	return '█'.repeat(full) + '░'.repeat(BAR - full);
 }
 
-/** `412x real time`. */
+/** Formats the simulation speed: `412x real time`. */
 export function speedText(simulatedMs: number, wallMs: number): string {
 	const speed = simulatedMs / Math.max(1, wallMs);
 	return `${speed >= 10 ? Math.round(speed) : speed.toFixed(1)}x real time`;
 }
 
-/** `31.2 M packets`. */
+/** Formats a packet count: `31.2 M packets`. */
 export function packetsText(packets: number): string {
 	return packets < 1_000_000 ? countText(packets, 'packet') : `${(packets / 1_000_000).toFixed(1)} M packets`;
 }

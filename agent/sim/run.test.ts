@@ -20,7 +20,7 @@ async function run(line: string, options: { isTTY?: boolean; columns?: number } 
 }
 
 describe('a run', () => {
-	it('says the seed before and after, the phases and the figures; nothing on stderr that is so short', async () => {
+	it('prints the seed, phases and measurements, and no progress if it is short', async () => {
 		const { code, out, err } = await run('sim --nodes 8 --for 20s --crash n5@3s --weather calm --seed 7');
 		expect([code, err]).toEqual([0, '']);
 		const lines = out.split('\n');
@@ -33,7 +33,7 @@ describe('a run', () => {
 		expect(lines.at(-2)).toMatch(/^8 nodes behaved\. .* --weather calm --crash n5@3s --seed 7$/);
 	});
 
-	it('--json is one document with what scripts need', async () => {
+	it('--json prints the results as one document', async () => {
 		const { code, out, err } = await run('sim --nodes 6 --for 5s --seed 3 --json');
 		const document = JSON.parse(out);
 		expect([code, err]).toEqual([0, 'seed 3\n']);
@@ -43,7 +43,7 @@ describe('a run', () => {
 		expect(document.checks[0]).toMatchObject({ ok: true, violations: 0 });
 	});
 
-	it('is the same again with the same seed, and another with another', async () => {
+	it('is identical for the same seed and differs for another seed', async () => {
 		const hash = async (seed: number): Promise<string> =>
 			JSON.parse((await run(`sim --nodes 6 --for 5s --weather storm --seed ${seed} --json`)).out).stateHash;
 		const first = await hash(5);
@@ -51,7 +51,7 @@ describe('a run', () => {
 		expect(await hash(6)).not.toBe(first);
 	});
 
-	it('--until ends early and says so', async () => {
+	it('--until stops early and reports that', async () => {
 		const { code, out } = await run('sim --nodes 4 --for 1m --until 3s --seed 1');
 		expect(code).toBe(0);
 		expect(out).toContain('liveness not checked: the run was stopped early');
@@ -65,7 +65,7 @@ describe('a run', () => {
 		expect(readFileSync(path, 'utf8')).toContain('<h1>6 nodes behaved.</h1>');
 	});
 
-	it.each(['--out', '--html'])('%s replaces its own earlier output, and nothing else', async (flag) => {
+	it.each(['--out', '--html'])('%s overwrites only its own earlier output', async (flag) => {
 		const line = `sim --nodes 3 --for 2s --seed 2 ${flag}`;
 		const [own, data, link] = [join(folder, `own${flag}`), join(folder, `data${flag}`), join(folder, `link${flag}`)];
 		writeFileSync(own, '');
@@ -79,7 +79,7 @@ describe('a run', () => {
 		expect(readFileSync(data, 'utf8')).toBe('<!doctype html>');
 	});
 
-	it('--scenario runs again what --json told of a run', async () => {
+	it('--scenario reproduces a run from its --json output', async () => {
 		const { out } = await run('sim --nodes 6 --for 8s --weather storm --seed 4 --json');
 		const path = join(folder, 'scenario.json');
 		writeFileSync(path, out);
@@ -90,7 +90,7 @@ describe('a run', () => {
 		expect(text.out).toContain(`longbow-mesh sim --scenario ${path} --loss 0.2 --crash n5@1s --seed 5`);
 	});
 
-	it('--out records one host, changes nothing, and is the same file again', async () => {
+	it('--out writes a deterministic journal of one host without affecting the run', async () => {
 		const [first, second] = [join(folder, 'first.lbj'), join(folder, 'second.lbj')];
 		const line = 'sim --nodes 5 --for 12s --weather cloud --crash n3@2s --seed 4 --json';
 		const unrecorded = await run(line);
@@ -106,7 +106,7 @@ describe('a run', () => {
 		expect(end).toMatchObject({ cut: false, ended: 'closed: the run is over', checkedInputs: end.inputs });
 	});
 
-	it('--out of a host that crashes ends with it; of one that never starts it is refused', async () => {
+	it('--out stops when the host crashes, and fails for a host that never starts', async () => {
 		const path = join(folder, 'crashed.lbj');
 		await run(`sim --nodes 3 --for 6s --weather calm --crash n2@3s --seed 4 --out ${path} --view n2`);
 		const { out } = await run(`replay ${path} --json`);
@@ -117,13 +117,13 @@ describe('a run', () => {
 		expect([late.code, late.err]).toEqual([1, 'error: --view j0: this node did not start during the run\n']);
 	});
 
-	it('says which file it could not write', async () => {
+	it('reports the file that could not be written', async () => {
 		const { code, err } = await run(`sim --nodes 2 --for 1s --html ${join(folder, 'no', 'report.html')}`);
 		expect(code).toBe(1);
 		expect(err).toContain('report.html: cannot be written\n  ENOENT');
 	});
 
-	it('rewrites one line of progress on a terminal, never wider than it, and leaves nothing of it', async () => {
+	it('updates one progress line within the terminal width and clears it at the end', async () => {
 		const { err } = await run('sim --nodes 6 --for 30s --seed 2', { isTTY: true, columns: 60 });
 		const drawn = err.split('\r\x1b[K').map((line) => line.trimEnd());
 		expect(drawn.length).toBeGreaterThan(1);
@@ -134,7 +134,7 @@ describe('a run', () => {
 });
 
 describe('a sweep', () => {
-	it('is a table with a row a value, and draws curves', async () => {
+	it('prints one row per value and draws charts', async () => {
 		const path = join(folder, 'curves.html');
 		const { code, out, err } = await run(`sim --nodes 6 --for 40s --sweep loss=0..0.2:2 --seed 1 --html ${path}`);
 		expect(code).toBe(0);
@@ -148,7 +148,7 @@ describe('a sweep', () => {
 		expect(readFileSync(path, 'utf8')).toContain('<h1>Effect of loss</h1>');
 	});
 
-	it('--json has every run', async () => {
+	it('--json includes every run', async () => {
 		const { out } = await run('sim --for 5s --sweep nodes=3..4:2 --seed 1 --json');
 		const { sweep, runs } = JSON.parse(out);
 		expect([sweep, runs.map((each: { value: number; nodes: number }) => [each.value, each.nodes])]).toEqual([
@@ -161,8 +161,8 @@ describe('a sweep', () => {
 	});
 });
 
-describe('a hunt', () => {
-	it('runs seed after seed until the time is up, and says how to do it again', async () => {
+describe('a seed search', () => {
+	it('runs seeds until the time limit and prints the command to repeat it', async () => {
 		const { code, out, err } = await run('sim --hunt 1s --weather calm --nodes 2 --for 1s --seed 5');
 		expect(code).toBe(0);
 		expect(err).toBe('seeds from 5, 1.0s each, no loss, delay 0.2ms +0.1ms, for 1.0s\n');
@@ -171,7 +171,7 @@ describe('a hunt', () => {
 		expect(out).toMatch(/repeat the search: longbow-mesh sim .*--hunt 1s --seed 5\n$/);
 	});
 
-	it('--json counts the same', async () => {
+	it('--json reports the totals', async () => {
 		const { out } = await run('sim --hunt 500ms --weather calm --nodes 2 --for 1s --seed 5 --json');
 		const document = JSON.parse(out);
 		expect(document).toMatchObject({ schema: 1, seed: 5, ok: true, failures: [], classes: { rough: { runs: 0 } } });
@@ -183,7 +183,7 @@ describe('a hunt', () => {
 describe('progress', () => {
 	const at = { phase: 'safety', now: 60_000, until: 600_000, packets: 3_100_000, violations: 1 } as const;
 
-	it('estimates the rest after three seconds', () => {
+	it('estimates the remaining time after three seconds', () => {
 		expect(progressLine(at, 2_000)).toBe(
 			'safety   ██░░░░░░░░░░░░░░░░░░░░░░░░░░  1m of 10m   30x real time   3.1 M packets   1 violation',
 		);

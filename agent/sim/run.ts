@@ -1,4 +1,4 @@
-// Runs `sim`: a single run, a sweep or a hunt.
+// Runs `sim`: a single run, a sweep or a seed search.
 
 import { simReportHtml, weatherText } from '../../src/sim/index.ts';
 import type { Invocation } from '../cli/command.ts';
@@ -17,7 +17,7 @@ import { ViewJournal } from './view-journal.ts';
 /** Resolves to the exit code. */
 export async function runSim(invocation: Invocation): Promise<number> {
 	const request = readRequest(invocation);
-	// Also before the run, which can take minutes.
+	// Check the output paths early, because the run can take minutes.
 	if (request.out !== undefined) await checkOutput('--out', request.out);
 	if (request.html !== undefined) await checkOutput('--html', request.html);
 	return interruptible((stop) => {

@@ -1,4 +1,4 @@
-// Scenarios from files: what is taken, what is filled in, and each wrong value named by its path.
+// Scenario files: accepted fields, defaults and validation errors.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ function read(content: unknown): Scenario {
 }
 
 describe('a scenario', () => {
-	it('needs not say anything: what it leaves out is calm', () => {
+	it('defaults to the calm profile for omitted fields', () => {
 		expect(read({})).toEqual({ weather: WEATHERS.calm, history: undefined, seed: undefined, durationMs: undefined });
 		expect(read({ weather: { nodes: 5, link: { loss: 0.1 } } }).weather).toEqual({
 			...WEATHERS.calm,
@@ -26,7 +26,7 @@ describe('a scenario', () => {
 		});
 	});
 
-	it.each([3, 5, 22, 41])('takes what was drawn, and the whole document of a run: seed %i', (seed) => {
+	it.each([3, 5, 22, 41])('accepts generated faults and the full JSON output of a run: seed %i', (seed) => {
 		const drawn = drawRun({ seed });
 		expect(read(drawn)).toMatchObject(drawn);
 		expect(read({ schema: 1, seed, durationMs: 30_000, stateHash: 'abc', drawn })).toEqual({
@@ -38,7 +38,7 @@ describe('a scenario', () => {
 	});
 });
 
-describe('what is refused', () => {
+describe('invalid scenarios', () => {
 	const stall = { type: 'stall', at: 1_000, forMs: 500, host: 'n1' };
 	it.each([
 		['{', /^--scenario .*s\.json: cannot be read as JSON \(/],
@@ -70,11 +70,11 @@ describe('what is refused', () => {
 		],
 		[{ history: [{ type: 'tags', at: 5, host: 'n1', tags: { v: 1 } }] }, 's.json: history[0].tags.v 1: must be a text'],
 		[{ seed: 1.5 }, 's.json: seed 1.5: must be a whole number from 0 to 4294967295'],
-	])('%j', (content, message) => {
+	])('rejects %j', (content, message) => {
 		expect(() => read(content)).toThrow(message);
 	});
 
-	it('all at once', () => {
+	it('reports all problems at once', () => {
 		const problems = {
 			weather: { nodes: 'many', streams: 1 },
 			history: [{ type: 'stall', at: -1, forMs: 1, host: 'n1' }],
@@ -82,7 +82,7 @@ describe('what is refused', () => {
 		expect(() => read(problems)).toThrow(/weather\.nodes "many".*\n.*weather\.streams 1.*\n.*history\[0\]\.at -1/);
 	});
 
-	it('hosts that this run cannot have', () => {
+	it('rejects hosts that are not part of the run', () => {
 		const { weather, history } = read({ weather: { nodes: 3 }, history: [{ ...stall, host: 'n7' }] });
 		expect(() => checkHosts(path, weather, history ?? [])).toThrow(
 			'history[0].host "n7": must be a node of this run, for example n0',

@@ -20,7 +20,7 @@ import {
 
 export interface Scenario {
 	readonly weather: Weather;
-	/** Absent = random, from weather and seed. */
+	/** If absent, faults are generated from the fault profile and the seed. */
 	readonly history: readonly Fault[] | undefined;
 	readonly seed: number | undefined;
 	readonly durationMs: number | undefined;

@@ -56,7 +56,7 @@ const AWAY_MS = 25_000;
 const FIRST_CRASH_MS = 10_000;
 const HOSTS_AWAY_SHARE = 1 / 16;
 
-/** Adds crashes if neither weather nor faults are given, so that there is something to detect. */
+/** Adds crashes if neither a fault profile nor faults are given, so that there is something to detect. */
 function faultsOf({ weather, durationMs, faults, steadyCrashes }: SimRequest): readonly Fault[] {
 	if (!steadyCrashes) return faults;
 	const apartMs = crashesApartMs(weather.nodes);

@@ -1,4 +1,5 @@
-// Converts a journal of format 1 or 2 to format 3 records: the frozen engine executes its inputs, and is recorded.
+// Converts a journal of format 1 or 2 to format 3 by running its inputs through the frozen engine and recording the
+// results.
 
 import {
 	type Header,

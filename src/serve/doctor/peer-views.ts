@@ -16,7 +16,7 @@ export interface PeerView {
 export interface SeenByPeer {
 	/** Sorted names of the members that it considers alive or suspect, including itself. */
 	readonly live: readonly string[];
-	/** The gossip address that it has for this node; undefined if this node is not alive for it. */
+	/** The gossip address that it has for this node; undefined if it does not consider this node alive. */
 	readonly selfAddress: string | undefined;
 	readonly fingerprint: string;
 	/** The view of this node when the answer arrived, because only views of the same time can be compared. */

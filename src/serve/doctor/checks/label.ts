@@ -5,7 +5,7 @@ import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { someOf } from '../text.ts';
 
-/** Rejection codes of packets that cannot be parsed, as encrypted packets cannot without a key. */
+/** Rejection codes for unparsable packets, which include encrypted packets if this node has no key. */
 export const MALFORMED: readonly string[] = [
 	'bad-msgpack',
 	'bad-field',

@@ -8,7 +8,9 @@ import { someOf } from '../text.ts';
 
 const MOST_ASKED = 3;
 const TRIES = 2;
-/** Minimum of every IPv4 network; minimum of `packetBytes`; a common overlay network; Ethernet without IP and UDP headers. */
+/**
+ * Sizes to test: the IPv4 minimum, the `packetBytes` minimum, a common overlay MTU, and the UDP payload of Ethernet.
+ */
 const SIZES = [508, 1_100, 1_200, 1_472];
 /** Minimum of `packetBytes`. */
 const LEAST_PACKET_BYTES = 1_100;

@@ -70,7 +70,7 @@ interface Rival {
 	readonly name: string;
 	readonly held: Address;
 	readonly claimed: Address;
-	/** Whether the name is that of this node, and the other process has it. */
+	/** Whether the other process has taken over this node's name. */
 	readonly lost: boolean;
 }
 
