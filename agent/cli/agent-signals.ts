@@ -7,7 +7,7 @@ export interface AgentSignals {
 	/** Resolves on the first termination signal, or when the parent process that forked the agent exits. */
 	readonly stop: Promise<'signal' | 'orphaned'>;
 	/** After this call, the first signal resolves `stop` for a graceful leave instead of exiting immediately. */
-	sayGoodbye(): void;
+	leaveOnSignal(): void;
 	/** Calls `reload` on each SIGHUP, and immediately if one was already received. */
 	onReload(reload: () => void): void;
 	/** Removes the handlers. */
@@ -46,7 +46,7 @@ export function agentSignals(): AgentSignals {
 	if (process.connected) process.once('disconnect', orphaned);
 	return {
 		stop: stop.promise,
-		sayGoodbye() {
+		leaveOnSignal() {
 			isKnown = true;
 		},
 		onReload(run) {

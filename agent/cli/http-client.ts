@@ -114,7 +114,7 @@ async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
 	if (rest !== '') yield rest;
 }
 
-function strange(cause: unknown): FlightError {
+function notJson(cause: unknown): FlightError {
 	return new FlightError('UNIMPLEMENTED', 'a response that is not JSON', { cause });
 }
 
@@ -122,6 +122,6 @@ function parsed(line: string): unknown {
 	try {
 		return JSON.parse(line);
 	} catch (cause) {
-		throw strange(cause);
+		throw notJson(cause);
 	}
 }

@@ -33,12 +33,12 @@ function ownRows(info: InfoObject, node: NodeInfo, terminal: Terminal): Row[] {
 	const { health, loop, refuted, security, addressBook, version } = node;
 	const accuser = refuted && accuserOf(refuted, member.ID);
 	const by = accuser === undefined ? '' : `, suspected by ${accuser}`;
-	const accused = refuted && `last refuted ${terminal.time(Date.parse(refuted.at))}${by}`;
+	const refutation = refuted && `last refuted ${terminal.time(Date.parse(refuted.at))}${by}`;
 	const { probes, traffic, rejected } = health;
 	const { lostLogLines = 0 } = node;
 	return [
 		['gossip address', member.Addr, reachText(info, node)],
-		['incarnation', String(member.Incarnation), accused ?? 'never suspected'],
+		['incarnation', String(member.Incarnation), refutation ?? 'never suspected'],
 		...memberRows(info),
 		clusterRow(info),
 		ringRow(info, 'this node'),

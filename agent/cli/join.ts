@@ -30,7 +30,7 @@ export const join: Command = {
 			name: members.find(({ Addr }) => Addr === formatAddress(answer.address))?.ID,
 		}));
 		if (json) {
-			const told = rows.map(({ peer, name = null, ok, via = null, members: learnt = null, reason = null }) => ({
+			const results = rows.map(({ peer, name = null, ok, via = null, members: learnt = null, reason = null }) => ({
 				peer,
 				name,
 				ok,
@@ -38,7 +38,7 @@ export const join: Command = {
 				members: learnt,
 				reason,
 			}));
-			terminal.json({ schema: 1, answers: told, members: members.length, tookMs: Math.round(tookMs) });
+			terminal.json({ schema: 1, answers: results, members: members.length, tookMs: Math.round(tookMs) });
 			return 0;
 		}
 		for (const line of tableLines(COLUMNS, rows, terminal, { header: false })) terminal.out(line);

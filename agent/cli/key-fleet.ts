@@ -15,7 +15,7 @@ export interface FleetOptions {
 	readonly callMs: number;
 	/** Timeout of all calls together. Members that do not answer are retried unless they die meanwhile. */
 	readonly waitMs: number;
-	readonly progress: (told: number, of: number) => void;
+	readonly progress: (completed: number, of: number) => void;
 }
 
 /** A live member that did not answer, and why. */
@@ -33,10 +33,10 @@ export interface Round {
 	readonly needsToken: boolean;
 }
 
-const AT_ONCE = 16;
+const CONCURRENCY = 16;
 const RETRY_MS = 500;
 /** Errors that are worth a retry. */
-const PASSING: readonly string[] = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED'];
+const TRANSIENT: readonly string[] = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED'];
 const NO_ADDRESS = 'no status address';
 
 export class Fleet {
@@ -62,15 +62,15 @@ export class Fleet {
 		for (;;) {
 			const members = new Map((await client.members()).filter(({ Status }) => Status !== 3).map((m) => [m.ID, m]));
 			const live = [...members.values()].filter(({ Status }) => isLive({ state: STATE_NAMES[Status]! }));
-			const told = (): number => live.filter(({ ID }) => answers.has(ID)).length;
+			const completed = (): number => live.filter(({ ID }) => answers.has(ID)).length;
 			const missing = live.filter(({ ID }) => !answers.has(ID) && !refused.has(ID));
 			const passing = new Map<string, string>();
-			progress(told(), live.length);
+			progress(completed(), live.length);
 			await pooled(missing, async (member) => {
 				const failure = await this.#askOne(member, request, answers);
 				if (failure !== undefined) (failure.passing ? passing : refused).set(member.ID, failure.reason);
 				needsToken ||= failure?.needsToken === true;
-				progress(told(), live.length);
+				progress(completed(), live.length);
 			});
 			if (passing.size > 0 && performance.now() + RETRY_MS < until) {
 				await setTimeout(RETRY_MS);
@@ -102,7 +102,7 @@ export class Fleet {
 			return undefined;
 		} catch (error) {
 			if (!(error instanceof FlightError)) throw error;
-			const passing = PASSING.includes(error.code) && error.tls === undefined;
+			const passing = TRANSIENT.includes(error.code) && error.tls === undefined;
 			const reason = passing ? 'no answer' : error.message.replace(/^MESH_[A-Z_]+: /, '');
 			return { reason, passing, needsToken: error.code === 'PERMISSION_DENIED' };
 		}
@@ -114,5 +114,5 @@ async function pooled<T>(items: readonly T[], work: (item: T) => Promise<void>):
 	const worker = async (): Promise<void> => {
 		for (let item = waiting.shift(); item !== undefined; item = waiting.shift()) await work(item);
 	};
-	await Promise.all(Array.from({ length: AT_ONCE }, worker));
+	await Promise.all(Array.from({ length: CONCURRENCY }, worker));
 }

@@ -24,24 +24,24 @@ export interface KeyHolder {
 
 /** Sorted by the number of members that encrypt with the key. `holders` are all members that should have it. */
 export function keyRows(answers: ReadonlyMap<string, KeysResult>, holders: readonly KeyHolder[]): KeyRow[] {
-	const rows = new Map<string, { bits: number; held: Set<string>; primaryOn: string[]; heard: number[] }>();
+	const rows = new Map<string, { bits: number; held: Set<string>; primaryOn: string[]; ages: number[] }>();
 	for (const [member, { keys }] of answers) {
 		for (const { key, bits, primary, heardMsAgo } of keys) {
-			const row = rows.get(key) ?? { bits, held: new Set(), primaryOn: [], heard: [] };
+			const row = rows.get(key) ?? { bits, held: new Set(), primaryOn: [], ages: [] };
 			row.held.add(member);
 			if (primary) row.primaryOn.push(member);
-			if (heardMsAgo !== null) row.heard.push(heardMsAgo);
+			if (heardMsAgo !== null) row.ages.push(heardMsAgo);
 			rows.set(key, row);
 		}
 	}
 	return [...rows]
-		.map(([key, { bits, held, primaryOn, heard }]) => ({
+		.map(([key, { bits, held, primaryOn, ages }]) => ({
 			key,
 			bits,
 			heldBy: held.size,
 			primaryOn: primaryOn.sort(),
 			missing: holders.filter(({ member }) => !held.has(member)),
-			heardMsAgo: heard.length === 0 ? null : Math.min(...heard),
+			heardMsAgo: ages.length === 0 ? null : Math.min(...ages),
 		}))
 		.sort((a, b) => b.primaryOn.length - a.primaryOn.length || b.heldBy - a.heldBy || (a.key < b.key ? -1 : 1));
 }

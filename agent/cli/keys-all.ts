@@ -11,16 +11,16 @@ import { CliError } from './errors.ts';
 import { asked, DONE, holds, lookUp } from './key-answer.ts';
 import { Fleet, type Round } from './key-fleet.ts';
 import { holdersText, type KeyHolder, type KeyRow, keyLines, keyRows } from './key-rows.ts';
+import { notifiedText } from './notified.ts';
 import type { Terminal } from './terminal.ts';
 import { readToken } from './token.ts';
-import { toldText } from './told.ts';
 
 /**
  * Every member, including slow Serf or memberlist peers, sends a packet within this time, so a key unseen for this long
  * is unused.
  */
 const QUIET_MS = 5_000;
-const LOOK_AGAIN_MS = 500;
+const POLL_MS = 500;
 
 export async function everyMember(
 	op: KeyOperation,
@@ -40,7 +40,7 @@ export async function everyMember(
 	});
 	if (op === 'list') return list(await fleet.ask({ op }), fleet.self, invocation);
 	const send = async (id: string, request: KeysRequest, done: Round['answers']): Promise<number> =>
-		told(op, id, await fleet.ask(request, done), performance.now() - startedAt, invocation);
+		printResult(op, id, await fleet.ask(request, done), performance.now() - startedAt, invocation);
 	if (op === 'install') {
 		// Only the first agent gets the key itself. The others get it encrypted with the current key.
 		const first = await asked(client.call<KeysResult>('MeshKeys', { op, key }));
@@ -117,9 +117,9 @@ async function refuseRemove(fleet: Fleet, id: string, until: number, terminal: T
 		const row = rowOf(round, id);
 		if (row !== undefined && row.primaryOn.length > 0) throw isPrimary(round, row);
 		// An unreachable member may still use the key, and recent traffic proves that it is in use.
-		const heard = row?.heardMsAgo ?? Number.POSITIVE_INFINITY;
+		const idleMs = row?.heardMsAgo ?? Number.POSITIVE_INFINITY;
 		const { silent } = round;
-		if (silent.length === 0 && heard >= QUIET_MS) return round;
+		if (silent.length === 0 && idleMs >= QUIET_MS) return round;
 		if (silent.length > 0) {
 			throw new CliError(
 				`key ${id}… may still be in use on ${holdersText(silent.map(({ member, reason }) => ({ member, note: reason })))}`,
@@ -130,11 +130,11 @@ async function refuseRemove(fleet: Fleet, id: string, until: number, terminal: T
 				},
 			);
 		}
-		if (performance.now() + LOOK_AGAIN_MS >= until) throw stillHeard(round, id, heard);
+		if (performance.now() + POLL_MS >= until) throw stillInUse(round, id, idleMs);
 		terminal.status(
-			`key ${id}… was last used ${durationText(heard)} ago; waiting until it is unused for ${durationText(QUIET_MS)}`,
+			`key ${id}… was last used ${durationText(idleMs)} ago; waiting until it is unused for ${durationText(QUIET_MS)}`,
 		);
-		await setTimeout(LOOK_AGAIN_MS);
+		await setTimeout(POLL_MS);
 	}
 }
 
@@ -152,13 +152,13 @@ function isPrimary(round: Round, row: KeyRow): CliError {
 	});
 }
 
-function stillHeard(round: Round, id: string, heard: number): CliError {
-	const hearers = [...round.answers].filter(([, { keys }]) =>
+function stillInUse(round: Round, id: string, idleMs: number): CliError {
+	const receivers = [...round.answers].filter(([, { keys }]) =>
 		keys.some(({ key, heardMsAgo }) => key === id && heardMsAgo !== null && heardMsAgo < QUIET_MS),
 	);
-	return new CliError(`key ${id}… is still in use: last seen ${durationText(heard)} ago`, {
+	return new CliError(`key ${id}… is still in use: last seen ${durationText(idleMs)} ago`, {
 		code: 'KEY_HEARD',
-		why: `Packets encrypted with it still reach ${holdersText(hearers.map(([member]) => ({ member, note: '' })))}. They come from a member that is not known here yet, or are replayed.`,
+		why: `Packets encrypted with it still reach ${holdersText(receivers.map(([member]) => ({ member, note: '' })))}. They come from a member that is not known here yet, or are replayed.`,
 		hints: [
 			'longbow-mesh keys list --all',
 			`longbow-mesh keys remove ${id}        on each agent, if the sender may be cut off`,
@@ -174,7 +174,7 @@ function foreignHint({ silent }: Round, verb: string): string[] {
 		: [];
 }
 
-function told(
+function printResult(
 	op: Exclude<KeyOperation, 'list'>,
 	id: string,
 	round: Round,
@@ -190,7 +190,7 @@ function told(
 		);
 		return silent.length === 0 ? 0 : 1;
 	}
-	terminal.out(`${toldText({ told: answers.size, of, tookMs })}: key ${id}… ${DONE[op]}`);
+	terminal.out(`${notifiedText({ told: answers.size, of, tookMs })}: key ${id}… ${DONE[op]}`);
 	for (const { member, reason } of silent) terminal.err(`not changed on ${holdersText([{ member, note: reason }])}`);
 	if (round.needsToken) for (const line of TOKEN_HINTS) terminal.err(line);
 	if (silent.length > 0) return 1;

@@ -6,8 +6,8 @@ import type { Command, Invocation } from './command.ts';
 import { CliError, usageError } from './errors.ts';
 import { percent } from './member-rows.ts';
 import { noMember } from './no-member.ts';
+import { notifiedText } from './notified.ts';
 import { printable } from './terminal.ts';
-import { toldText } from './told.ts';
 
 export const leave: Command = {
 	name: 'leave',
@@ -30,7 +30,7 @@ export const leave: Command = {
 		if (options.yes !== true && !(await confirmed(client, invocation))) return 1;
 		const answer = await client.call<LeaveAnswer>('MeshLeave');
 		if (json) terminal.json({ schema: 1, ...answer });
-		else terminal.out(toldText(answer));
+		else terminal.out(notifiedText(answer));
 		return 0;
 	},
 };

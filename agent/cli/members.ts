@@ -106,12 +106,12 @@ async function expectAlive(client: AgentClient, expected: number, withinMs: numb
 		});
 		const rows = view ? memberRows(view) : [];
 		if (view && rows.filter(({ state }) => state === 'alive').length >= expected) return view;
-		if (performance.now() >= end) throw notMet(expected, rows, withinMs);
+		if (performance.now() >= end) throw tooFewMembers(expected, rows, withinMs);
 		await delay(Math.min(POLL_MS, Math.max(1, end - performance.now())));
 	}
 }
 
-function notMet(expected: number, rows: readonly MemberRow[], withinMs: number): CliError {
+function tooFewMembers(expected: number, rows: readonly MemberRow[], withinMs: number): CliError {
 	const alive = rows.filter(({ state }) => state === 'alive').length;
 	const others = rows
 		.toSorted((a, b) => a.rank - b.rank)

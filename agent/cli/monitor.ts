@@ -6,7 +6,7 @@ import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 
 /** The doctor takes up to 10 s. */
-const EXAMINE_TIMEOUT = '15s';
+const DOCTOR_TIMEOUT = '15s';
 const LONGEST_MS = 365 * 86_400_000;
 
 export const monitor: Command = {
@@ -35,9 +35,9 @@ export const monitor: Command = {
 			const { printEvents } = await import('../monitor/plain.ts');
 			return printEvents(invocation, client, since);
 		}
-		const examiner = await agentClient({ ...invocation, options: { timeout: EXAMINE_TIMEOUT, ...options } });
+		const doctorClient = await agentClient({ ...invocation, options: { timeout: DOCTOR_TIMEOUT, ...options } });
 		const { watchLive } = await import('../monitor/live.ts');
-		return watchLive(invocation, client, examiner);
+		return watchLive(invocation, client, doctorClient);
 	},
 };
 

@@ -88,10 +88,10 @@ const SHARE_COLUMNS: readonly Column<RingOwner>[] = [
 	{ title: 'OWNER', text: ({ member }) => member },
 	{ title: 'SHARE', text: ({ share }) => percent(share) },
 	{ title: 'FAIR', text: ({ fair }) => `${fair.toFixed(2)}x` },
-	{ title: 'IF IT DIES', text: ifItDies },
+	{ title: 'IF IT DIES', text: failoverText },
 ];
 
-function ifItDies({ share, heirs, most }: RingOwner): string {
+function failoverText({ share, heirs, most }: RingOwner): string {
 	if (share === 0) return 'no keys move';
 	if (heirs === 0) return 'no member is left to take over';
 	return heirs === 1

@@ -7,13 +7,13 @@ import { bannerLines, readyRecord } from '../daemon/banner.ts';
 import { readCredentials } from '../daemon/credentials.ts';
 import { followFiles } from '../daemon/file-version.ts';
 import { LineSink } from '../daemon/line-sink.ts';
-import { atLeast, heldLog, jsonLog, type Log, logWarnings, tellingLosses, textLog } from '../daemon/log.ts';
+import { atLeast, heldLog, jsonLog, type Log, logWarnings, reportingLosses, textLog } from '../daemon/log.ts';
 import { networkReady, withAdvertisedAddress, withBindAddresses } from '../daemon/network.ts';
 import { Reload } from '../daemon/reload.ts';
 import type { AgentSignals } from './agent-signals.ts';
 import type { Invocation } from './command.ts';
 import { warn } from './errors.ts';
-import { toldText } from './told.ts';
+import { notifiedText } from './notified.ts';
 
 /** Resolves to the exit code. `load` reads the configuration, again at each reload. */
 export async function runAgent(
@@ -29,7 +29,7 @@ export async function runAgent(
 	const terminal = invocation.terminal.withOutput((text) => sink.write(text));
 	const asJson = json || format === 'json' || (format === 'auto' && !terminal.isTTY);
 	const level = { least: logLevel };
-	const log = atLeast(level, tellingLosses(asJson ? jsonLog(nodeId, sink) : textLog(terminal), sink));
+	const log = atLeast(level, reportingLosses(asJson ? jsonLog(nodeId, sink) : textLog(terminal), sink));
 	if (asJson) for (const reason of warnings) log.write({ level: 'warn', event: 'config', reason });
 	else warn(warnings, terminal);
 	logWarnings(log);
@@ -37,7 +37,7 @@ export async function runAgent(
 	const credentials = await readCredentials(loaded.config);
 	await networkReady(loaded, log);
 	const config = await withAdvertisedAddress(withBindAddresses(loaded));
-	signals.sayGoodbye();
+	signals.leaveOnSignal();
 	const running = await startAgent(config, held, { credentials, lostLogLines: () => sink.lost });
 	if (asJson) log.write(readyRecord(running));
 	else for (const line of bannerLines(running, config, terminal)) terminal.out(line);
@@ -68,7 +68,12 @@ async function untilLeft(running: Agent, log: Log, { stop }: AgentSignals): Prom
 		return 1;
 	}
 	const { told, of, tookMs } = why === 'left' ? await running.left : await running.leave();
-	log.write({ level: 'info', event: 'leaving', reason: toldText({ told, of, tookMs }), details: { told, of, tookMs } });
+	log.write({
+		level: 'info',
+		event: 'leaving',
+		reason: notifiedText({ told, of, tookMs }),
+		details: { told, of, tookMs },
+	});
 	await running.close();
 	// As PID 1 of a container, our exit would kill the `leave` command before it can report success.
 	if (why === 'left') await setTimeout(CALLER_EXIT_MS);

@@ -69,7 +69,7 @@ export class Terminal {
 		this.utc = options.utc === true;
 		this.clock = clock(this.utc);
 		this.quiet = options.quiet === true;
-		this.ascii = options.ascii === true || !speaksUtf8(options.env);
+		this.ascii = options.ascii === true || !supportsUtf8(options.env);
 		const { stderr, env } = options;
 		this.canRedraw = this.isTTY && env.TERM !== 'dumb';
 		this.statusWidth = stderr.isTTY === true && env.TERM !== 'dumb' ? (stderr.columns ?? 80) : undefined;
@@ -165,7 +165,7 @@ function painted(text: string, paint: Paint | undefined, colours: boolean): stri
 	return colours && paint !== undefined && text !== '' ? `\x1b[${CODES[paint]}m${text}\x1b[0m` : text;
 }
 
-function speaksUtf8(env: Readonly<Record<string, string | undefined>>): boolean {
+function supportsUtf8(env: Readonly<Record<string, string | undefined>>): boolean {
 	if (env.TERM === 'linux' || env.TERM === 'dumb') return false;
 	return /utf-?8/i.test(env.LC_ALL || env.LC_CTYPE || env.LANG || '');
 }

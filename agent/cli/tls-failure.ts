@@ -9,7 +9,7 @@ const CLIENT_CERTIFICATE =
 	'--tls-cert <file> --tls-key <file>, signed by a CA in LONGBOW_META_TLS_CLIENT_CA of the agent';
 
 /** Suggested fixes. Those that start with a flag are prefixed with `longbow-mesh <command> `. */
-const CURES: Readonly<Record<TlsTrouble, readonly string[]>> = {
+const FIXES: Readonly<Record<TlsTrouble, readonly string[]>> = {
 	'server-uses-tls': ['--tls-ca <CA file>, or set LONGBOW_META_TLS_CA'],
 	'server-has-no-tls': [
 		`give the agent a certificate (${DOCS})`,
@@ -32,6 +32,6 @@ export function tlsFailure(error: FlightError, trouble: TlsTrouble, addr: string
 		code: 'TLS',
 		cause: error,
 		why: text,
-		hints: CURES[trouble].map((cure) => (cure.startsWith('--') ? `longbow-mesh ${command} ${cure}` : cure)),
+		hints: FIXES[trouble].map((fix) => (fix.startsWith('--') ? `longbow-mesh ${command} ${fix}` : fix)),
 	});
 }

@@ -8,7 +8,7 @@ import { CliError, warn } from './errors.ts';
 import { printable } from './terminal.ts';
 
 /** Short, so that the command is fast without an agent. */
-const LOOK_TIMEOUT = '300ms';
+const AGENT_TIMEOUT = '300ms';
 
 export const version: Command = {
 	name: 'version',
@@ -41,7 +41,7 @@ export const version: Command = {
 async function agentVersion(
 	invocation: Invocation,
 ): Promise<{ readonly addr: string; readonly version: string; readonly protocol: number } | undefined> {
-	const client = await agentClient({ ...invocation, options: { timeout: LOOK_TIMEOUT, ...invocation.options } });
+	const client = await agentClient({ ...invocation, options: { timeout: AGENT_TIMEOUT, ...invocation.options } });
 	const info = await client.call<InfoObject>('MeshInfo').catch((error: unknown) => {
 		if (error instanceof CliError) return undefined;
 		throw error;

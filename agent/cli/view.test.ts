@@ -25,8 +25,8 @@ function member(ID: string, Status: MemberObject['Status'], Tags: Record<string,
 
 function measured(name: string, rttMs: number): MemberView {
 	const since = '2026-11-22T14:00:00.000Z';
-	const told = { digest: null, heardAt: null, agrees: null, differsSince: null };
-	return { member: name, ...told, rttMs, path: 'udp', since, startedAt: since, protocol: 2, own: true };
+	const unknownView = { digest: null, heardAt: null, agrees: null, differsSince: null };
+	return { member: name, ...unknownView, rttMs, path: 'udp', since, startedAt: since, protocol: 2, own: true };
 }
 
 const VIEW: AgentView = {

@@ -25,7 +25,7 @@ export function whyLines(document: WhyDocument, terminal: Terminal): string[] {
 		printable(localTimes(likely.text, terminal)),
 	];
 	if (timeline.length > 0) lines.push('', ...evidenceLines(timeline, terminal));
-	lines.push('', meanwhile(document));
+	lines.push('', localHealthLine(document));
 	const width = Math.max(0, ...next.map(({ command }) => command.length)) + 3;
 	for (const [index, { command, about }] of next.entries()) {
 		lines.push(printable(`${index === 0 ? 'next: ' : '      '}${command.padEnd(width)}${about}`));
@@ -86,7 +86,7 @@ const STATE_OF: Partial<Record<TimelineKind, MemberState>> = {
 	left: 'left',
 };
 
-function meanwhile(document: WhyDocument): string {
+function localHealthLine(document: WhyDocument): string {
 	const { observer } = document;
 	const { name, health, healthMax, stalls, probes, probesFailed } = observer;
 	const stalled = stalls === 0 ? 'never stalled' : `stalled ${stalls} time${stalls === 1 ? '' : 's'}`;

@@ -42,7 +42,7 @@ export function crossChecks(config: AgentConfig, label: (name: OptionName) => st
 	if (selectorProblem)
 		problems.push(`${label('gossip.discovery.labelSelector')}="${labelSelector}": ${selectorProblem}`);
 	problems.push(...sharedPorts(config, label), ...selfRefused(config, label));
-	problems.push(...tlsHalves(config, label));
+	problems.push(...incompleteTls(config, label));
 	if (config.adminTokenForAll && config.adminTokenFile === undefined) {
 		problems.push(`${label('adminTokenForAll')}="true": also needs ${label('adminTokenFile')}, which is not set`);
 	}
@@ -52,7 +52,7 @@ export function crossChecks(config: AgentConfig, label: (name: OptionName) => st
 	return { problems, warnings };
 }
 
-function tlsHalves(config: AgentConfig, label: (name: OptionName) => string): string[] {
+function incompleteTls(config: AgentConfig, label: (name: OptionName) => string): string[] {
 	const { metaTlsCert: cert, metaTlsKey: key, metaTlsClientCa: clientCa } = config;
 	const needs = (name: OptionName, value: string, other: OptionName): string =>
 		`${label(name)}="${value}": also needs ${label(other)}, which is not set`;

@@ -7,14 +7,14 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readConfigFile } from './file.ts';
 import { loadConfig } from './load.ts';
 
-let folder: string;
+let directory: string;
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-config-'));
+	directory = await mkdtemp(join(tmpdir(), 'longbow-config-'));
 });
-afterAll(() => rm(folder, { recursive: true }));
+afterAll(() => rm(directory, { recursive: true }));
 
 async function loadText(name: string, text: string) {
-	const path = join(folder, name);
+	const path = join(directory, name);
 	await writeFile(path, text);
 	return loadConfig({ env: {}, hostName: 'h', file: await readConfigFile(path) });
 }
@@ -54,7 +54,7 @@ describe('readConfigFile', () => {
 	});
 
 	it('reports the path and the cause for an unreadable file', async () => {
-		await expect(readConfigFile(join(folder, 'absent.yaml'))).rejects.toThrow(
+		await expect(readConfigFile(join(directory, 'absent.yaml'))).rejects.toThrow(
 			/^--config ".*absent.yaml": cannot be read as YAML or JSON \(ENOENT/,
 		);
 		await expect(loadText('broken.yaml', 'a: [1,')).rejects.toThrow(/broken.yaml": cannot be read as YAML or JSON \(/);

@@ -44,8 +44,8 @@ function handlerOf(line: string): Parsed<EventHandler> {
 	const events = filter === undefined ? ['*'] : filter.split(',').map((event) => event.trim());
 	const unknown = events.find((event) => !EVENT.test(event));
 	if (unknown !== undefined) {
-		const cure = `${JSON.stringify(unknown)} is not an event; a command that contains "=" needs "*=" before it`;
-		return { allowed: `${ALLOWED}; ${cure}` };
+		const fix = `${JSON.stringify(unknown)} is not an event; a command that contains "=" needs "*=" before it`;
+		return { allowed: `${ALLOWED}; ${fix}` };
 	}
 	const command = rest.trim();
 	return command === '' ? { allowed: ALLOWED } : { value: { events, command } };

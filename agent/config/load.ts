@@ -54,12 +54,12 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 			values.set(name, name === 'nodeId' ? sources.hostName : option.default);
 			continue;
 		}
-		quotes.push(...quotesTaken(name, found));
+		quotes.push(...quoteWarnings(name, found));
 		const parsed = option.kind.parse(found.given);
 		if ('value' in parsed) values.set(name, parsed.value);
 		else problems.push(`${labelled(name, option, found)}: must be ${parsed.allowed}`);
 	}
-	const warnings = [...file.warnings, ...quotes, ...borrowedNames(origins), ...unknownVariables(sources.env)];
+	const warnings = [...file.warnings, ...quotes, ...unprefixedWarnings(origins), ...unknownVariables(sources.env)];
 	if (problems.length > 0) throw new ConfigError(problems, { warnings });
 	const period = periodFor(values, origins);
 	if (period) {
@@ -150,7 +150,7 @@ function fromText(text: string | undefined, origin: Found['origin'], isCommand =
 }
 
 /** Members with different labels cannot communicate, so stripping quotes from a label or name causes a warning. */
-function quotesTaken(name: OptionName, { given, origin, quoted }: Found): string[] {
+function quoteWarnings(name: OptionName, { given, origin, quoted }: Found): string[] {
 	if (quoted === undefined || (name !== 'gossip.label' && name !== 'nodeId')) return [];
 	return [
 		`${labelOf(name, origin)}: the quotes around ${quoted} are not part of the value, which is ${JSON.stringify(given)}; to keep them, as earlier versions did, write "${quoted}"`,
@@ -182,7 +182,7 @@ function isServiceLink(name: string, value = ''): boolean {
 }
 
 /** Variables without the LONGBOW_ prefix could belong to another program, so their use causes a warning. */
-function borrowedNames(origins: LoadedConfig['origins']): string[] {
+function unprefixedWarnings(origins: LoadedConfig['origins']): string[] {
 	return OPTION_NAMES.flatMap((name) => {
 		const origin = origins[name];
 		const isBorrowed = origin.source === 'environment' && origin.name.startsWith('GOSSIP_');

@@ -29,14 +29,14 @@ function tagEntries(given: string | readonly string[]): TagEntries {
 	for (const item of splitList(given, /[,\n]/)) {
 		const [, name, value] = /^([^=]*[^=\s])\s*=\s*(.*)$/s.exec(item) ?? [];
 		if (name === undefined || value === undefined) {
-			const cure = 'a value with a comma needs a mapping in the file, or JSON: {"name":"a,b"}';
-			return { problem: `commas separate tags, and ${JSON.stringify(item)} has no "="; ${cure}` };
+			const fix = 'a value with a comma needs a mapping in the file, or JSON: {"name":"a,b"}';
+			return { problem: `commas separate tags, and ${JSON.stringify(item)} has no "="; ${fix}` };
 		}
 		// This could be two tags with another separator, or one value that contains "=".
 		const [separator] = /[;\s]+(?=[^\s=;]+=)/.exec(value) ?? [];
 		if (separator !== undefined) {
-			const cure = `a value with ${JSON.stringify(separator)} and "=" needs a mapping in the file, or JSON`;
-			return { problem: `commas separate tags, not ${JSON.stringify(separator)}; ${cure}` };
+			const fix = `a value with ${JSON.stringify(separator)} and "=" needs a mapping in the file, or JSON`;
+			return { problem: `commas separate tags, not ${JSON.stringify(separator)}; ${fix}` };
 		}
 		entries.push([name, value]);
 	}

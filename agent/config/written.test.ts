@@ -9,14 +9,14 @@ import { explainConfig } from './explain.ts';
 import { readConfigFile } from './file.ts';
 import { type LoadedConfig, loadConfig } from './load.ts';
 
-let folder: string;
+let directory: string;
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-written-'));
+	directory = await mkdtemp(join(tmpdir(), 'longbow-written-'));
 });
-afterAll(() => rm(folder, { recursive: true }));
+afterAll(() => rm(directory, { recursive: true }));
 
 async function ofFile(text: string, name = 'mesh.yaml'): Promise<LoadedConfig> {
-	const path = join(folder, name);
+	const path = join(directory, name);
 	await writeFile(path, text);
 	return loadConfig({ env: {}, hostName: 'h', file: await readConfigFile(path) });
 }
@@ -69,7 +69,7 @@ gossip:
 
 	it('is reported with file and line if invalid', async () => {
 		expect(await problemOf(() => ofFile('gossip:\n  port: 7946\n  ackTimeout: 5000\n'))).toBe(
-			`${join(folder, 'mesh.yaml')}:3: gossip.ackTimeout="5000": must be a duration with a unit, for example 100ms, 5s, 1m30s`,
+			`${join(directory, 'mesh.yaml')}:3: gossip.ackTimeout="5000": must be a duration with a unit, for example 100ms, 5s, 1m30s`,
 		);
 	});
 });

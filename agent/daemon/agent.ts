@@ -21,7 +21,7 @@ import { recordOf } from './log-record.ts';
 import { nullTransport } from './null-transport.ts';
 import { namedProviders } from './providers.ts';
 import { followSilence } from './silence-log.ts';
-import { type Door, startError } from './start-error.ts';
+import { type Endpoint, startError } from './start-error.ts';
 import { certificateProblem } from './tls.ts';
 import { followUndecryptable } from './undecryptable.ts';
 
@@ -60,20 +60,20 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 	};
 	try {
 		const keys = await initialKeys(config.gossip);
-		const node = { ...meshOptions(config, log), keys, ...(await surroundings(config.gossip)) };
-		const mesh = await opened(gossipDoor(config), () => createMesh(node));
+		const node = { ...meshOptions(config, log), keys, ...(await discoveryOptions(config.gossip)) };
+		const mesh = await opened(gossipEndpoint(config), () => createMesh(node));
 		const handlers = new EventHandlers({ mesh, handlers: config.eventHandlers, env: scriptEnv(config), log });
 		closers.push(() => handlers.close());
 		closers.push(() => mesh.close());
 		closers.push(follow(mesh, config.gossip, keys, log));
 		let closing = false;
-		tellCertificate(credentials, log);
+		logCertificateProblem(credentials, log);
 		const queries = agentQueries(config, { mesh, tls: () => credentials.peers });
 		const metrics = metricsOf(mesh, { handlers: handlers.counts });
 		closers.push(async () => metrics.loop.stop());
 		const facts = processFacts(mesh, metrics.loop, options.lostLogLines);
 		const departure = deferred<LeaveAnswer>();
-		const flight = await opened(tcpDoor(config.metaAddr, 'LONGBOW_META_ADDR'), () =>
+		const flight = await opened(tcpEndpoint(config.metaAddr, 'LONGBOW_META_ADDR'), () =>
 			createFlightServer({
 				source: mesh.status,
 				discovery: () => mesh.discovery,
@@ -90,7 +90,7 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 			}),
 		);
 		closers.push(() => flight.close());
-		const http = await opened(tcpDoor(config.metricsAddr, 'LONGBOW_METRICS_ADDR'), () =>
+		const http = await opened(tcpEndpoint(config.metricsAddr, 'LONGBOW_METRICS_ADDR'), () =>
 			createHttpServer({
 				source: mesh.status,
 				metrics,
@@ -123,7 +123,7 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 			renew(next) {
 				credentials = next;
 				if (next.server) flight.renew(next.server);
-				tellCertificate(next, log);
+				logCertificateProblem(next, log);
 			},
 		};
 	} catch (error) {
@@ -134,27 +134,27 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 
 const CLOSING: Readiness = { ready: false, reasons: ['This node is shutting down.'] };
 
-function tellCertificate({ server }: Credentials, log: Log): void {
+function logCertificateProblem({ server }: Credentials, log: Log): void {
 	const problem = server && certificateProblem(server);
 	if (problem) log.write({ level: 'warn', event: 'config', component: 'security', reason: problem });
 }
 
-async function opened<T>(door: Door, open: () => Promise<T>): Promise<T> {
+async function opened<T>(endpoint: Endpoint, open: () => Promise<T>): Promise<T> {
 	try {
 		return await open();
 	} catch (error) {
-		throw startError(error, door);
+		throw startError(error, endpoint);
 	}
 }
 
-function gossipDoor({ gossip }: AgentConfig): Door {
+function gossipEndpoint({ gossip }: AgentConfig): Endpoint {
 	const { bindAddr: host, port } = gossip;
 	// Peers without a port default to this node's gossip port.
 	const otherPort = `LONGBOW_GOSSIP_PORT=${port + 1}, with a port for each peer: <host>:${port}`;
 	return { protocol: 'udp', host, port, otherPort, anyAddress: 'LONGBOW_GOSSIP_BIND_ADDR=0.0.0.0' };
 }
 
-function tcpDoor({ host, port }: HostPort, variable: string): Door {
+function tcpEndpoint({ host, port }: HostPort, variable: string): Endpoint {
 	const otherPort = `${variable}=${formatHostPort({ host, port: port + 1 })}`;
 	return { protocol: 'tcp', host, port, otherPort, anyAddress: `${variable}=0.0.0.0:${port}` };
 }
@@ -194,8 +194,8 @@ function meshOptions(config: AgentConfig, log: Log): MeshOptions {
 }
 
 /** The discovery options; none if gossip is disabled. */
-async function surroundings(gossip: AgentConfig['gossip']): Promise<MeshOptions> {
-	if (!gossip.enabled) return { transport: nullTransport(await aloneAddress(gossip)) };
+async function discoveryOptions(gossip: AgentConfig['gossip']): Promise<MeshOptions> {
+	if (!gossip.enabled) return { transport: nullTransport(await standaloneAddress(gossip)) };
 	// Preloaded, because a running agent loads no code. If the client is missing, the provider reports it.
 	if (gossip.discovery.provider.includes('k8s')) await loadKubernetesClient().catch(() => undefined);
 	return { seeds: gossip.discovery.staticPeers, discovery: namedProviders(gossip) };
@@ -213,7 +213,7 @@ function journalOptions(path: string, maxBytes: number, log: Log): NonNullable<M
 	return { path, maxBytes, onStopped: (reason) => write('warn', `recording to ${path} has ended: ${reason}`) };
 }
 
-async function aloneAddress({ bindAddr, port }: AgentConfig['gossip']): Promise<{ host: string; port: number }> {
+async function standaloneAddress({ bindAddr, port }: AgentConfig['gossip']): Promise<{ host: string; port: number }> {
 	return { host: isWildcard(bindAddr) ? ((await defaultAdvertiseHost(bindAddr)) ?? '127.0.0.1') : bindAddr, port };
 }
 
@@ -259,8 +259,8 @@ function meshCommands(mesh: Mesh): Omit<NodeCommands, keyof NodeQueries | 'leave
 	};
 }
 
-async function leaveFor(mesh: Mesh, told: (answer: LeaveAnswer) => void): Promise<LeaveAnswer> {
+async function leaveFor(mesh: Mesh, onLeft: (answer: LeaveAnswer) => void): Promise<LeaveAnswer> {
 	const answer = await mesh.leave();
-	told(answer);
+	onLeft(answer);
 	return answer;
 }

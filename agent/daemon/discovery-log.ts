@@ -5,15 +5,15 @@ import { canReach, isLoopback, isOwnHost } from '../../src/net/index.ts';
 import { type Address, formatAddress } from '../../src/swim/index.ts';
 import type { Log } from './log.ts';
 
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 /**
  * Checks the health of each provider once a second; the returned function stops it. Also logs if peers cannot reach
  * the advertised address or are not reachable from the bind address: at the start, the peers were not known yet.
  */
 export function followDiscovery(mesh: Pick<Mesh, 'discovery' | 'address'>, bindHost: string, log: Log): () => void {
-	const told = new Map<string, string>();
-	const look = (): void => {
+	const logged = new Map<string, string>();
+	const poll = (): void => {
 		for (const health of mesh.discovery) {
 			const { provider, answeredAtMs, problem } = health;
 			if (answeredAtMs === undefined && problem === undefined) continue;
@@ -21,13 +21,13 @@ export function followDiscovery(mesh: Pick<Mesh, 'discovery' | 'address'>, bindH
 			const reason = [`${provider}: ${healthText(health)}`, ...(unreachable === undefined ? [] : [unreachable])].join(
 				'; ',
 			);
-			if (told.get(provider) === reason) continue;
-			told.set(provider, reason);
+			if (logged.get(provider) === reason) continue;
+			logged.set(provider, reason);
 			const level = unreachable !== undefined ? 'error' : problem !== undefined ? 'warn' : 'info';
 			log.write({ level, event: 'discovery', component: 'discovery', reason });
 		}
 	};
-	const timer = setInterval(look, LOOK_MS);
+	const timer = setInterval(poll, POLL_MS);
 	timer.unref();
 	return () => clearInterval(timer);
 }

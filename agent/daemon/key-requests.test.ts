@@ -15,7 +15,7 @@ const ask = (keyring: Keyring | undefined, request: KeysRequest): KeysResult =>
 	answerKeys({ keyring, name: 'a', status }, request);
 
 /** Returns the code and message of the error, which must not contain a key. */
-function refusal(keyring: Keyring | undefined, request: KeysRequest): string {
+function rejection(keyring: Keyring | undefined, request: KeysRequest): string {
 	try {
 		ask(keyring, request);
 	} catch (error) {
@@ -61,17 +61,17 @@ describe('a sealed key', () => {
 		const other = new Keyring([OTHER, OLD]);
 		expect(ask(other, { op: 'install', sealed }).key).toBe(keyId(NEW));
 		expect(other.keys).toEqual([OTHER, OLD, NEW]);
-		const stranger = new Keyring([OTHER]);
-		expect(refusal(stranger, { op: 'install', sealed })).toBe(
+		const otherKeyring = new Keyring([OTHER]);
+		expect(rejection(otherKeyring, { op: 'install', sealed })).toBe(
 			'FAILED_PRECONDITION MESH_CANNOT_OPEN: the new key was encrypted with a key that this node does not have',
 		);
-		expect(stranger.keys).toEqual([OTHER]);
+		expect(otherKeyring.keys).toEqual([OTHER]);
 	});
 
 	it('is not interchangeable with a gossip packet', () => {
 		const ring = new Keyring([OLD]);
 		const packet = base64(ring.seal(NEW, new Uint8Array(0)));
-		expect(refusal(ring, { op: 'install', sealed: packet })).toContain('MESH_CANNOT_OPEN');
+		expect(rejection(ring, { op: 'install', sealed: packet })).toContain('MESH_CANNOT_OPEN');
 	});
 });
 
@@ -83,14 +83,14 @@ describe('invalid key requests', () => {
 		[{ op: 'remove', key: base64(OLD) }, `MESH_KEY_IN_USE: this node encrypts with key ${keyId(OLD)}…`],
 	])('rejects %j', (request, message) => {
 		const ring = new Keyring([OLD]);
-		expect(refusal(ring, request)).toContain(`FAILED_PRECONDITION ${message}`);
+		expect(rejection(ring, request)).toContain(`FAILED_PRECONDITION ${message}`);
 		expect(ring.keys).toEqual([OLD]);
 	});
 
 	it('rejects an invalid key without quoting it', () => {
 		for (const text of ['c2VjcmV0', 'not a key', `${base64(OLD)},${base64(NEW)}`, keyId(OLD)]) {
-			const told = refusal(new Keyring([OLD]), { op: 'install', key: text });
-			expect(told).toBe(
+			const error = rejection(new Keyring([OLD]), { op: 'install', key: text });
+			expect(error).toBe(
 				'INVALID_ARGUMENT body.key: must be one base64 key of 16, 24 or 32 bytes (the value is not shown)',
 			);
 		}
@@ -98,18 +98,18 @@ describe('invalid key requests', () => {
 
 	it('rejects a 17th key, an ambiguous id, and requests to an unencrypted node', () => {
 		const full = new Keyring(Array.from({ length: 16 }, (_, fill) => key(fill + 50)));
-		expect(refusal(full, { op: 'install', key: base64(NEW) })).toContain('MESH_TOO_MANY_KEYS: keys: 17; at most 16');
-		const ring = new Keyring(twins());
-		expect(refusal(ring, { op: 'use', key: ring.infos[0]!.id })).toContain('2 keys have the id');
+		expect(rejection(full, { op: 'install', key: base64(NEW) })).toContain('MESH_TOO_MANY_KEYS: keys: 17; at most 16');
+		const ring = new Keyring(collidingKeys());
+		expect(rejection(ring, { op: 'use', key: ring.infos[0]!.id })).toContain('2 keys have the id');
 		expect(ask(ring, { op: 'use', key: base64(ring.keys[1]!) }).keys).toHaveLength(2);
-		expect(refusal(undefined, { op: 'list' })).toContain(
+		expect(rejection(undefined, { op: 'list' })).toContain(
 			'FAILED_PRECONDITION MESH_NOT_ENCRYPTED: this node was started without keys',
 		);
 	});
 });
 
 /** Ids have 16 bits, so a collision is found quickly. */
-function twins(): Uint8Array[] {
+function collidingKeys(): Uint8Array[] {
 	const seen = new Map<string, Uint8Array>();
 	for (let n = 0; ; n++) {
 		const candidate = new Uint8Array(16);

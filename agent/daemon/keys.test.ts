@@ -16,16 +16,16 @@ const text = (...keys: readonly Uint8Array[]): string =>
 	keys.map((each) => Buffer.from(each).toString('base64')).join('\n');
 const [OLD, NEW] = [key(1), key(2)];
 
-let folder = '';
+let directory = '';
 let path = '';
 const closers: (() => void)[] = [];
 beforeEach(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-keys-'));
-	path = join(folder, 'keys');
+	directory = await mkdtemp(join(tmpdir(), 'longbow-keys-'));
+	path = join(directory, 'keys');
 });
 afterEach(async () => {
 	for (const close of closers.splice(0)) close();
-	await rm(folder, { recursive: true, force: true });
+	await rm(directory, { recursive: true, force: true });
 });
 
 /** Replaces the file atomically, as editors do. */
@@ -88,9 +88,9 @@ describe('the advice for a keys file that cannot be used', () => {
 
 	it('preserves an existing file: not readable', async () => {
 		// Uses a directory, because tests may run as root, which can read every file.
-		expect(await hintsFor(folder)).toContain(`ls -l ${JSON.stringify(folder)} `);
-		expect(await hintsFor(folder)).toContain('keep this file');
-		await symlink(join(folder, 'not-mounted'), path);
+		expect(await hintsFor(directory)).toContain(`ls -l ${JSON.stringify(directory)} `);
+		expect(await hintsFor(directory)).toContain('keep this file');
+		await symlink(join(directory, 'not-mounted'), path);
 		expect(await hintsFor(path)).toContain('keep this file');
 	});
 
@@ -137,10 +137,10 @@ describe('keys of a running agent', () => {
 
 	it('are reloaded when kubelet swaps the symlinks of a mounted Secret', async () => {
 		const version = async (name: string, content: string): Promise<void> => {
-			await mkdir(join(folder, name));
-			await writeFile(join(folder, name, 'keys'), content);
-			await symlink(name, join(folder, '..data_tmp'));
-			await rename(join(folder, '..data_tmp'), join(folder, '..data'));
+			await mkdir(join(directory, name));
+			await writeFile(join(directory, name, 'keys'), content);
+			await symlink(name, join(directory, '..data_tmp'));
+			await rename(join(directory, '..data_tmp'), join(directory, '..data'));
 		};
 		await version('..2026_01', text(OLD));
 		await symlink(join('..data', 'keys'), path);
@@ -149,7 +149,7 @@ describe('keys of a running agent', () => {
 		follow(keyring);
 		await version('..2026_02', text(OLD, NEW));
 		await until('the second version', () => keyring.keys.length === 2);
-		await rm(join(folder, '..2026_01'), { recursive: true });
+		await rm(join(directory, '..2026_01'), { recursive: true });
 		await version('..2026_03', text(NEW));
 		await until('the third version', () => keyring.keys.length === 1);
 		expect(keyring.keys).toEqual([NEW]);

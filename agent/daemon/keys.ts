@@ -59,13 +59,13 @@ export interface KeySource {
 export function followKeys(mesh: Pick<Mesh, 'keyring'>, { configured, file }: KeySource, log: Log): () => void {
 	const { keyring } = mesh;
 	if (keyring === undefined) return () => undefined;
-	const tell = (level: LogLevel, reason: string): void =>
+	const report = (level: LogLevel, reason: string): void =>
 		log.write({ level, event: 'keys', component: 'security', reason });
-	keyring.onChange = (change) => tell('info', `${changeText(change)}; ${ringText(keyring)}`);
+	keyring.onChange = (change) => report('info', `${changeText(change)}; ${ringText(keyring)}`);
 	if (!sameKeys(keyring.keys, configured)) {
-		tell('info', `using the keys from the state directory instead of the configured ones; ${ringText(keyring)}`);
+		report('info', `using the keys from the state directory instead of the configured ones; ${ringText(keyring)}`);
 	}
-	const follower = file === undefined ? undefined : new KeysFileFollower(file, configured, keyring, tell);
+	const follower = file === undefined ? undefined : new KeysFileFollower(file, configured, keyring, report);
 	return () => {
 		follower?.stop();
 		keyring.onChange = undefined;
@@ -95,7 +95,7 @@ function changeText({ type, id }: KeyChange): string {
 class KeysFileFollower {
 	readonly #path: string;
 	readonly #keyring: Keyring;
-	readonly #tell: (level: LogLevel, reason: string) => void;
+	readonly #report: (level: LogLevel, reason: string) => void;
 	readonly #timer: NodeJS.Timeout;
 	/** Version of the file that was read last. Undefined before the first check, which finds changes since the start. */
 	#seen: string | undefined;
@@ -108,12 +108,12 @@ class KeysFileFollower {
 		path: string,
 		keys: readonly Uint8Array[],
 		keyring: Keyring,
-		tell: (level: LogLevel, reason: string) => void,
+		report: (level: LogLevel, reason: string) => void,
 	) {
 		this.#path = path;
 		this.#keyring = keyring;
 		this.#keys = keys;
-		this.#tell = tell;
+		this.#report = report;
 		this.#timer = setInterval(() => void this.#check(), CHECK_MS).unref();
 	}
 
@@ -146,15 +146,15 @@ class KeysFileFollower {
 				this.#keys = read.keys;
 				this.#problem = undefined;
 			} catch (error) {
-				this.#complain((error as RangeError).message);
+				this.#reportProblem((error as RangeError).message);
 			}
-		} else this.#complain(read.problem);
+		} else this.#reportProblem(read.problem);
 	}
 
-	#complain(problem: string): void {
+	#reportProblem(problem: string): void {
 		if (problem === this.#problem) return;
 		this.#problem = problem;
-		this.#tell('error', `${VARIABLE} ${this.#path} ${problem}; keeping the current keys: ${ringText(this.#keyring)}`);
+		this.#report('error', `${VARIABLE} ${this.#path} ${problem}; keeping the current keys: ${ringText(this.#keyring)}`);
 	}
 }
 

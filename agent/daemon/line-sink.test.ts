@@ -7,13 +7,13 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../../test/support/until.ts';
 import { LineSink } from './line-sink.ts';
-import { jsonLog, tellingLosses } from './log.ts';
+import { jsonLog, reportingLosses } from './log.ts';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-	folder = mkdtempSync(join(tmpdir(), 'longbow-log-'));
+	directory = mkdtempSync(join(tmpdir(), 'longbow-log-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 it('counts the lines dropped on a full disk', () => {
 	const fd = openSync('/dev/full', 'w');
@@ -28,7 +28,7 @@ it('counts the lines dropped on a full disk', () => {
 it('reports the number of lost lines once writing succeeds again', () => {
 	const lines: string[] = [];
 	const sink = { lost: 0, reason: '', broken: true, write: (line: string) => void lines.push(line) };
-	const log = tellingLosses(
+	const log = reportingLosses(
 		jsonLog('a', {
 			write(line) {
 				if (!sink.broken) sink.write(line);
@@ -50,7 +50,7 @@ it('reports the number of lost lines once writing succeeds again', () => {
 });
 
 it('buffers complete lines for a paused reader without blocking', async () => {
-	const path = join(folder, 'pipe');
+	const path = join(directory, 'pipe');
 	execFileSync('mkfifo', [path]);
 	const fd = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
 	const sink = new LineSink(fd);
@@ -63,7 +63,7 @@ it('buffers complete lines for a paused reader without blocking', async () => {
 });
 
 it('starts a new line after a partial write', async () => {
-	const path = join(folder, 'pipe');
+	const path = join(directory, 'pipe');
 	execFileSync('mkfifo', [path]);
 	const first = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
 	const fd = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);

@@ -23,15 +23,15 @@ export interface LogRecord {
 
 /** The record of an event, or `undefined` if it is not logged. `self` is the node that logs. */
 export function recordOf(event: MeshEvent, self: string, ackTimeoutMs: number): LogRecord | undefined {
-	if (isOwnStory(event, self)) return undefined;
-	const told = tellEvent(event, { self, ackTimeoutMs });
-	if (!told) return undefined;
+	if (isAlreadyReported(event, self)) return undefined;
+	const description = tellEvent(event, { self, ackTimeoutMs });
+	if (!description) return undefined;
 	const component = event.type === 'joined' ? { component: 'discovery' } : {};
-	return { level: levelOf(event), event: event.type, ...component, ...told };
+	return { level: levelOf(event), event: event.type, ...component, ...description };
 }
 
 /** Events of this node that the banner or the final "leaving" line already report. */
-function isOwnStory(event: MeshEvent, self: string): boolean {
+function isAlreadyReported(event: MeshEvent, self: string): boolean {
 	if (event.type === 'leaving') return true;
 	if (event.type !== 'state' || event.member.name !== self) return false;
 	return event.why.code === 'started' || event.why.code === 'left';

@@ -32,16 +32,16 @@ export function textLog(terminal: Terminal): Log {
 }
 
 /** Adds a line about lost lines as soon as the log can be written again. */
-export function tellingLosses(log: Log, sink: Pick<LineSink, 'lost' | 'reason'>): Log {
-	let told = 0;
+export function reportingLosses(log: Log, sink: Pick<LineSink, 'lost' | 'reason'>): Log {
+	let reported = 0;
 	return {
 		write(record, wallMs) {
 			const before = sink.lost;
 			log.write(record, wallMs);
-			if (sink.lost !== before || before === told) return;
-			const reason = `${before - told} lines could not be written: ${sink.reason}`;
+			if (sink.lost !== before || before === reported) return;
+			const reason = `${before - reported} lines could not be written: ${sink.reason}`;
 			log.write({ level: 'warn', event: 'lost', component: 'log', reason });
-			if (sink.lost === before) told = before;
+			if (sink.lost === before) reported = before;
 		},
 	};
 }

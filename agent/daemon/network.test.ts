@@ -16,22 +16,22 @@ async function start(
 	env: Record<string, string>,
 	addressAt: number,
 	waitMs = 30_000,
-): Promise<{ looks: number; log: LogRecord[] }> {
-	let looks = 0;
+): Promise<{ polls: number; log: LogRecord[] }> {
+	let polls = 0;
 	const log: LogRecord[] = [];
-	const find = async (): Promise<string | undefined> => (++looks >= addressAt ? '10.0.0.5' : undefined);
-	await networkReady(config(env), { write: (record) => log.push(record) }, { find, waitMs, lookMs: 5 });
-	return { looks, log };
+	const find = async (): Promise<string | undefined> => (++polls >= addressAt ? '10.0.0.5' : undefined);
+	await networkReady(config(env), { write: (record) => log.push(record) }, { find, waitMs, pollMs: 5 });
+	return { polls, log };
 }
 
 describe('networkReady', () => {
 	it('resolves immediately if the host has an address', async () => {
-		expect(await start(REMOTE, 1)).toEqual({ looks: 1, log: [] });
+		expect(await start(REMOTE, 1)).toEqual({ polls: 1, log: [] });
 	});
 
 	it('waits for an address and logs that once', async () => {
-		const { looks, log } = await start(REMOTE, 4);
-		expect(looks).toBe(4);
+		const { polls, log } = await start(REMOTE, 4);
+		expect(polls).toBe(4);
 		expect(log.map(({ level, reason }) => [level, reason])).toEqual([
 			['warn', 'no network interface has an address yet; waiting up to 30 s'],
 		]);
@@ -54,7 +54,7 @@ describe('networkReady', () => {
 		['one bound address', { ...REMOTE, LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1' }],
 		['gossip off', { ...REMOTE, LONGBOW_GOSSIP_ENABLED: 'false' }],
 	])('does not wait for an address with %s', async (_, env) => {
-		expect((await start(env, 9)).looks).toBe(0);
+		expect((await start(env, 9)).polls).toBe(0);
 	});
 
 	it.each([
@@ -62,6 +62,6 @@ describe('networkReady', () => {
 		['dns', { LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns', LONGBOW_GOSSIP_DNS_RECORD: '_gossip._udp.mesh.example' }],
 		['k8s', { LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'static,k8s' }],
 	])('waits for an address with %s', async (_, env) => {
-		expect((await start(env, 2)).looks).toBe(2);
+		expect((await start(env, 2)).polls).toBe(2);
 	});
 });

@@ -16,13 +16,13 @@ import {
 import type { Log } from './log.ts';
 
 const WAIT_MS = 10_000;
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
-export interface Patience {
+export interface WaitOptions {
 	/** The address to advertise; `undefined` while there is none. */
 	readonly find: (bindHost: string) => Promise<string | undefined>;
 	readonly waitMs: number;
-	readonly lookMs: number;
+	readonly pollMs: number;
 }
 
 /**
@@ -32,18 +32,18 @@ export interface Patience {
 export async function networkReady(
 	{ config: { gossip }, origins }: Pick<LoadedConfig, 'config' | 'origins'>,
 	log: Log,
-	{ find, waitMs, lookMs }: Patience = { find: defaultAdvertiseHost, waitMs: WAIT_MS, lookMs: LOOK_MS },
+	{ find, waitMs, pollMs }: WaitOptions = { find: defaultAdvertiseHost, waitMs: WAIT_MS, pollMs: POLL_MS },
 ): Promise<void> {
 	const { enabled, advertiseAddr } = gossip;
 	// Without a setting, an IPv6 address is enough.
 	const bindAddr = origins['gossip.bindAddr'].source === 'default' ? '::' : gossip.bindAddr;
-	if (!enabled || advertiseAddr !== undefined || !isWildcard(bindAddr) || !expectsOthers(gossip)) return;
+	if (!enabled || advertiseAddr !== undefined || !isWildcard(bindAddr) || !expectsRemotePeers(gossip)) return;
 	if ((await find(bindAddr)) !== undefined) return;
 	const reason = `no network interface has an address yet; waiting up to ${waitMs / 1_000} s`;
 	log.write({ level: 'warn', event: 'network', component: 'discovery', reason });
 	const end = performance.now() + waitMs;
 	while (performance.now() < end) {
-		await delay(lookMs);
+		await delay(pollMs);
 		if ((await find(bindAddr)) !== undefined) return;
 	}
 	throw new CliError('this host has no address that other hosts can reach', {
@@ -94,7 +94,7 @@ export async function withAdvertisedAddress(config: AgentConfig): Promise<AgentC
 }
 
 /** Whether a configured peer can be on another host. */
-function expectsOthers({ discovery }: AgentConfig['gossip']): boolean {
+function expectsRemotePeers({ discovery }: AgentConfig['gossip']): boolean {
 	if (discovery.provider.some((name) => name !== 'static')) return true;
 	return discovery.staticPeers.some((peer) => !isLoopback(splitHostPort(peer, 0)?.host ?? peer));
 }

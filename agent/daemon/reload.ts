@@ -74,15 +74,15 @@ export class Reload {
 		try {
 			const { config, warnings } = await this.#parts.load();
 			const credentials = await readCredentials(config);
-			for (const warning of warnings) this.#tell('warn', warning);
+			for (const warning of warnings) this.#report('warn', warning);
 			const [taken, restart]: [string[], string[]] = [[], []];
 			await this.#applySettings(config, taken, restart);
 			this.#applyCredentials(credentials, taken, restart);
 			this.#config = config;
-			if (taken.length + restart.length === 0) this.#tell('info', 'nothing has changed');
-			this.#tellChanges(taken, restart);
+			if (taken.length + restart.length === 0) this.#report('info', 'nothing has changed');
+			this.#logChanges(taken, restart);
 		} catch (error) {
-			this.#tell('error', `keeping the current configuration: ${reasonOf(error)}`);
+			this.#report('error', `keeping the current configuration: ${reasonOf(error)}`);
 		}
 	}
 
@@ -90,19 +90,19 @@ export class Reload {
 		try {
 			const [taken, restart]: [string[], string[]] = [[], []];
 			this.#applyCredentials(await readCredentials(this.#config), taken, restart);
-			this.#tellChanges(taken, restart);
+			this.#logChanges(taken, restart);
 			this.#renewalProblem = undefined;
 		} catch (error) {
 			const problem = reasonOf(error);
 			if (problem !== this.#renewalProblem)
-				this.#tell('error', `keeping the current certificates and admin token: ${problem}`);
+				this.#report('error', `keeping the current certificates and admin token: ${problem}`);
 			this.#renewalProblem = problem;
 		}
 	}
 
-	#tellChanges(taken: readonly string[], restart: readonly string[]): void {
-		if (taken.length > 0) this.#tell('info', `now in effect: ${taken.join(', ')}`);
-		if (restart.length > 0) this.#tell('warn', `changed, but needs a restart: ${restart.join(', ')}`);
+	#logChanges(taken: readonly string[], restart: readonly string[]): void {
+		if (taken.length > 0) this.#report('info', `now in effect: ${taken.join(', ')}`);
+		if (restart.length > 0) this.#report('warn', `changed, but needs a restart: ${restart.join(', ')}`);
 	}
 
 	async #applySettings(config: AgentConfig, taken: string[], restart: string[]): Promise<void> {
@@ -115,7 +115,7 @@ export class Reload {
 					taken.push(name);
 				} else restart.push(name);
 			} catch (error) {
-				this.#tell('error', `${name} was not changed: ${(error as Error).message}`);
+				this.#report('error', `${name} was not changed: ${(error as Error).message}`);
 			}
 		}
 	}
@@ -164,7 +164,7 @@ export class Reload {
 		if (hasOther || adminToken !== next.adminToken) this.#parts.agent.renew(this.#credentials);
 	}
 
-	#tell(level: LogLevel, reason: string): void {
+	#report(level: LogLevel, reason: string): void {
 		this.#parts.log.write({ level, event: 'reload', component: 'config', reason });
 	}
 }

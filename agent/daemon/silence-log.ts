@@ -3,7 +3,7 @@
 import type { Mesh } from '../../src/mesh/index.ts';
 import type { Log } from './log.ts';
 
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 /** Polls between two warnings: 10 s at first, tripling each time up to an hour. */
 const PAUSE = { first: 10, factor: 3, most: 3_600 } as const;
 
@@ -11,7 +11,7 @@ const PAUSE = { first: 10, factor: 3, most: 3_600 } as const;
 export function followSilence(mesh: Pick<Mesh, 'readiness'>, log: Log): () => void {
 	let pause: number = PAUSE.first;
 	let left = 0;
-	const look = (): void => {
+	const poll = (): void => {
 		const reason = mesh.readiness.warning;
 		if (reason === undefined) [pause, left] = [PAUSE.first, 0];
 		if (reason === undefined || left-- > 0) return;
@@ -19,6 +19,6 @@ export function followSilence(mesh: Pick<Mesh, 'readiness'>, log: Log): () => vo
 		left = pause - 1;
 		pause = Math.min(pause * PAUSE.factor, PAUSE.most);
 	};
-	const timer = setInterval(look, LOOK_MS).unref();
+	const timer = setInterval(poll, POLL_MS).unref();
 	return () => clearInterval(timer);
 }

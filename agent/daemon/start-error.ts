@@ -2,7 +2,7 @@
 
 import { CliError } from '../cli/errors.ts';
 
-export interface Door {
+export interface Endpoint {
 	readonly protocol: 'udp' | 'tcp';
 	readonly host: string;
 	readonly port: number;
@@ -13,42 +13,44 @@ export interface Door {
 }
 
 /** Explains known errors; returns any other error unchanged. */
-export function startError(error: unknown, door: Door): unknown {
+export function startError(error: unknown, endpoint: Endpoint): unknown {
 	if (error instanceof Error && 'code' in error) {
 		if (error.code === 'MESH_JOURNAL_FAILED') return journalError(error);
 		if (error.code === 'MESH_STATE_IN_USE') return stateError(error);
 		if (error.code === 'MESH_NOT_ALLOWED') return allowError(error);
-		if (error.code === 'MESH_NOT_REACHABLE') return reachError(error, door);
+		if (error.code === 'MESH_NOT_REACHABLE') return reachError(error, endpoint);
 	}
 	const code = systemCode(error);
-	const where = `${door.protocol.toUpperCase()} ${door.port}`;
+	const where = `${endpoint.protocol.toUpperCase()} ${endpoint.port}`;
 	switch (code) {
 		case 'EADDRINUSE':
 		case 'NET_ADDRESS_IN_USE':
-			return new CliError(`${where} is in use on ${door.host}`, {
+			return new CliError(`${where} is in use on ${endpoint.host}`, {
 				code: 'PORT_IN_USE',
 				cause: error,
 				why: 'Another process uses it, perhaps a second agent or Serf.',
-				hints: [`ss -l${door.protocol === 'udp' ? 'u' : 't'}np 'sport = :${door.port}', or ${door.otherPort}`],
+				hints: [
+					`ss -l${endpoint.protocol === 'udp' ? 'u' : 't'}np 'sport = :${endpoint.port}', or ${endpoint.otherPort}`,
+				],
 			});
 		case 'EADDRNOTAVAIL':
 		case 'NET_ADDRESS_UNAVAILABLE':
-			return new CliError(`${where} cannot be opened on ${door.host}`, {
+			return new CliError(`${where} cannot be opened on ${endpoint.host}`, {
 				code: 'ADDRESS_UNAVAILABLE',
 				cause: error,
 				why: 'This host does not have this address.',
 				hints: [
 					'ip address        shows the addresses of this host',
-					`${door.anyAddress} uses all of them, also public ones`,
+					`${endpoint.anyAddress} uses all of them, also public ones`,
 				],
 			});
 		case 'EACCES':
 		case 'NET_DENIED':
-			return new CliError(`no permission to open ${where} on ${door.host}`, {
+			return new CliError(`no permission to open ${where} on ${endpoint.host}`, {
 				code: 'PORT_DENIED',
 				cause: error,
 				why: 'On most systems only root can open ports below 1024.',
-				hints: [door.otherPort],
+				hints: [endpoint.otherPort],
 			});
 		default:
 			return error;
@@ -84,12 +86,12 @@ function allowError(error: Error): CliError {
 	});
 }
 
-function reachError(error: Error, door: Door): CliError {
+function reachError(error: Error, endpoint: Endpoint): CliError {
 	return new CliError(error.message, {
 		code: 'NOT_REACHABLE',
 		cause: error,
 		why: 'Peers on other hosts cannot use a loopback address.',
-		hints: [`${door.anyAddress}, or LONGBOW_GOSSIP_ADVERTISE_ADDR=<address of this host>`],
+		hints: [`${endpoint.anyAddress}, or LONGBOW_GOSSIP_ADVERTISE_ADDR=<address of this host>`],
 	});
 }
 

@@ -17,8 +17,8 @@ it('logs senders, packet counts and local key ids immediately, then once a minut
 	const source = {
 		...status,
 		evidence: { ...status.evidence, rejections: { recent: () => recent } },
-		onEvent: (hear: typeof listener) => {
-			listener = hear;
+		onEvent: (callback: typeof listener) => {
+			listener = callback;
 			return () => {
 				subscribed = false;
 			};

@@ -8,7 +8,7 @@ import { ringText } from './keys.ts';
 import type { Log } from './log.ts';
 
 /** At most one line of each kind per minute, because such packets keep arriving. */
-const TELL_MS = 60_000;
+const LOG_INTERVAL_MS = 60_000;
 
 interface Kind {
 	readonly codes: readonly string[];
@@ -38,7 +38,7 @@ export function followUndecryptable(
 		if (event.type !== 'rejected') return;
 		const kind = kinds.find(({ codes }) => codes.includes(event.code));
 		if (kind === undefined || event.at < kind.nextAt) return;
-		kind.nextAt = event.at + TELL_MS;
+		kind.nextAt = event.at + LOG_INTERVAL_MS;
 		const recent = status.evidence.rejections.recent(event.at).filter(({ code }) => kind.codes.includes(code));
 		const count = recent.reduce((sum, each) => sum + each.count, 0);
 		log.write({

@@ -27,7 +27,7 @@ export interface LogLine {
 export interface NodeListeners {
 	readonly onLog: (node: DemoNode, line: LogLine) => void;
 	/** Called when the agent exits. `expected`: whether the demo stopped it. `stderr`: the tail of its error output. */
-	readonly onExit: (node: DemoNode, expected: boolean, said: string) => void;
+	readonly onExit: (node: DemoNode, expected: boolean, stderr: string) => void;
 }
 
 export interface DemoNodeOptions {
@@ -100,16 +100,16 @@ export class DemoNode {
 		if (child.pid === undefined) await once(child, 'spawn');
 		this.#child = child;
 		this.#ending = false;
-		let said = '';
+		let stderr = '';
 		child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-			said = (said + text).slice(-KEPT_STDERR);
+			stderr = (stderr + text).slice(-KEPT_STDERR);
 		});
 		await new Promise<void>((resolve, reject) => {
 			child.once('error', reject);
 			child.once('exit', () => {
 				this.#child = undefined;
-				reject(new Error(said.trim() || `${this.name} exited`));
-				this.#listeners.onExit(this, this.#ending, said.trim());
+				reject(new Error(stderr.trim() || `${this.name} exited`));
+				this.#listeners.onExit(this, this.#ending, stderr.trim());
 			});
 			createInterface({ input: child.stdout as NodeJS.ReadableStream }).on('line', (text) => {
 				const line = parseLine(text);

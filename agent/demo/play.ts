@@ -12,7 +12,7 @@ import { eventText, movedText, type Shares, sharesOf } from './story.ts';
 
 const NODES = 3;
 const CONVERGE_MS = 20_000;
-const LOOK_MS = 500;
+const POLL_MS = 500;
 const FREEZE_SECONDS = 3;
 const INDENT = '      ';
 
@@ -43,23 +43,23 @@ export class Demo {
 		this.#stop = options.stop;
 		this.#cluster = new DemoCluster(options.binary, {
 			onLog: (node, line) => this.#onLog(node, line),
-			onExit: (node, expected, said) => this.#onExit(node, expected, said),
+			onExit: (node, expected, stderr) => this.#onExit(node, expected, stderr),
 		});
 	}
 
 	/** Runs until stopped, and always stops the agents at the end. @throws {CliError} if an agent does not start. */
 	async run(): Promise<void> {
 		try {
-			this.#say('', `${INDENT}longbow-mesh demo: three agents on this host`, '');
+			this.#print('', `${INDENT}longbow-mesh demo: three agents on this host`, '');
 			await this.#startAll();
-			if (!this.#stop.aborted) await this.#meet();
+			if (!this.#stop.aborted) await this.#awaitConvergence();
 			this.#active = true;
 			await this.#watch();
 		} finally {
 			this.#active = false;
 			const stopped = await this.#cluster.stop();
 			this.#screen.end();
-			this.#say(`stopped ${stopped} agent${stopped === 1 ? '' : 's'}`);
+			this.#print(`stopped ${stopped} agent${stopped === 1 ? '' : 's'}`);
 		}
 	}
 
@@ -71,17 +71,17 @@ export class Demo {
 		else if (key === 's') this.#withVictim((node) => this.#freeze(node));
 		else if (key === 'g') this.#withVictim((node) => this.#leave(node));
 		else if (key === 'n') this.#do(async () => this.#start(await this.#cluster.add(), 'added'));
-		else if (key === '?' || key === 'h') this.#say(...this.#help());
+		else if (key === '?' || key === 'h') this.#print(...this.#help());
 	}
 
 	async #startAll(): Promise<void> {
 		for (let i = 0; i < NODES; i++) await this.#cluster.add();
-		for (const line of this.#cluster.replacedPorts) this.#say(`${INDENT}${line}`);
+		for (const line of this.#cluster.replacedPorts) this.#print(`${INDENT}${line}`);
 		await Promise.all(this.#cluster.nodes.map((node) => this.#start(node, undefined)));
 	}
 
 	async #start(node: DemoNode, verb: string | undefined): Promise<void> {
-		if (verb) this.#say(`${INDENT}${verb} ${node.name}`);
+		if (verb) this.#print(`${INDENT}${verb} ${node.name}`);
 		try {
 			await node.start();
 		} catch (error) {
@@ -91,10 +91,10 @@ export class Demo {
 		}
 		const { gossip } = node.ports;
 		const line = `${this.#terminal.glyph('alive')} ${node.name}   gossip ${gossip}   status ${node.ports.status}   metrics ${node.metricsUrl}   pid ${node.pid}`;
-		this.#say(`${this.#clock()} ${line}`);
+		this.#print(`${this.#clock()} ${line}`);
 	}
 
-	async #meet(): Promise<void> {
+	async #awaitConvergence(): Promise<void> {
 		const started = performance.now();
 		const fingerprint = await this.#cluster.converged(CONVERGE_MS);
 		if (fingerprint === undefined) {
@@ -104,11 +104,11 @@ export class Demo {
 			});
 		}
 		const took = ((performance.now() - started) / 1_000).toFixed(1);
-		this.#say(`${this.#clock()} All ${NODES} see each other (${took}s). One ring, fingerprint ${fingerprint}.`, '');
+		this.#print(`${this.#clock()} All ${NODES} see each other (${took}s). One ring, fingerprint ${fingerprint}.`, '');
 		const view = await this.#cluster.view();
 		if (view) this.#shares = sharesOf(view.ring);
-		if (view && !this.#terminal.isTTY) this.#say(...this.#table(view), '');
-		this.#say(...this.#help());
+		if (view && !this.#terminal.isTTY) this.#print(...this.#table(view), '');
+		this.#print(...this.#help());
 	}
 
 	#help(): string[] {
@@ -152,7 +152,7 @@ export class Demo {
 			const view = await this.#cluster.view();
 			if (view && !this.#json) this.#screen.show(['', ...this.#table(view)]);
 			// The wait rejects when the signal aborts, which is the normal end.
-			await delay(LOOK_MS, undefined, { signal: this.#stop }).catch(() => undefined);
+			await delay(POLL_MS, undefined, { signal: this.#stop }).catch(() => undefined);
 		}
 	}
 
@@ -164,30 +164,30 @@ export class Demo {
 	}
 
 	async #kill(node: DemoNode): Promise<void> {
-		this.#say(`${INDENT}killed ${node.name} (pid ${node.pid})`);
+		this.#print(`${INDENT}killed ${node.name} (pid ${node.pid})`);
 		node.kill();
 	}
 
 	async #freeze(node: DemoNode): Promise<void> {
-		this.#say(`${INDENT}froze ${node.name} (pid ${node.pid}) for ${FREEZE_SECONDS}s`);
+		this.#print(`${INDENT}froze ${node.name} (pid ${node.pid}) for ${FREEZE_SECONDS}s`);
 		await node.freeze(FREEZE_SECONDS);
 	}
 
 	async #leave(node: DemoNode): Promise<void> {
-		this.#say(`${INDENT}${node.name} was asked to leave`);
+		this.#print(`${INDENT}${node.name} was asked to leave`);
 		node.leave();
 	}
 
 	#withVictim(act: (node: DemoNode) => Promise<void>): void {
 		const { victim } = this.#cluster;
 		if (victim) this.#do(() => act(victim));
-		else this.#say(`${INDENT}only one agent is left; press n to start another one`);
+		else this.#print(`${INDENT}only one agent is left; press n to start another one`);
 	}
 
 	#do(act: () => Promise<void>): void {
 		this.#since = performance.now();
 		this.#keyed = true;
-		act().catch((error: unknown) => this.#say(`${INDENT}${error instanceof Error ? error.message : String(error)}`));
+		act().catch((error: unknown) => this.#print(`${INDENT}${error instanceof Error ? error.message : String(error)}`));
 	}
 
 	#onLog(node: DemoNode, line: LogLine): void {
@@ -195,34 +195,34 @@ export class Demo {
 		if (!this.#active || node !== this.#cluster.observer) return;
 		const text = eventText(line, this.#terminal);
 		if (text === undefined) return;
-		this.#say(`${this.#clock()} ${text}`);
-		if (line.event === 'state') this.#tellMoves(line);
+		this.#print(`${this.#clock()} ${text}`);
+		if (line.event === 'state') this.#printMoves(line);
 	}
 
 	// The view already contains the key ranges after the event.
-	#tellMoves(line: LogLine): void {
-		const tell = async (): Promise<void> => {
+	#printMoves(line: LogLine): void {
+		const report = async (): Promise<void> => {
 			const view = await this.#cluster.view();
 			if (!view) return;
 			const after = sharesOf(view.ring);
 			const moved = movedText(this.#shares, after);
 			this.#shares = after;
-			if (moved) this.#say(`${INDENT}  ${moved}`);
+			if (moved) this.#print(`${INDENT}  ${moved}`);
 			if (line.to === 'dead' && line.member) {
 				const story = `Explanation: npx longbow-mesh why ${line.member}${this.#addr()}`;
-				this.#say(`${INDENT}  ${story}       Press ${line.member.replace(/\D/g, '')} to restart it.`);
+				this.#print(`${INDENT}  ${story}       Press ${line.member.replace(/\D/g, '')} to restart it.`);
 			}
 		};
-		tell().catch((error: unknown) => this.#say(`${INDENT}${String(error)}`));
+		report().catch((error: unknown) => this.#print(`${INDENT}${String(error)}`));
 	}
 
-	#onExit(node: DemoNode, expected: boolean, said: string): void {
+	#onExit(node: DemoNode, expected: boolean, stderr: string): void {
 		if (expected || !this.#active) return;
-		this.#say(`${INDENT}${node.name} exited unexpectedly${said ? `: ${said}` : ''}`);
+		this.#print(`${INDENT}${node.name} exited unexpectedly${stderr ? `: ${stderr}` : ''}`);
 	}
 
-	#say(...lines: readonly string[]): void {
-		if (!this.#json) this.#screen.say(...lines);
+	#print(...lines: readonly string[]): void {
+		if (!this.#json) this.#screen.print(...lines);
 	}
 
 	#clock(): string {

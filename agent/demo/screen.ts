@@ -11,7 +11,7 @@ export class Screen {
 	}
 
 	/** Prints lines above the table. */
-	say(...lines: readonly string[]): void {
+	print(...lines: readonly string[]): void {
 		this.#draw(lines, this.#block);
 	}
 

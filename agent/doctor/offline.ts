@@ -36,7 +36,7 @@ export const OFFLINE_IDS: readonly CheckId[] = CHECK_IDS.filter((id) => CHECKS[i
 
 /** How long to wait for the first answer or problem of a provider. */
 const ANSWER_MS = 9_000;
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 export interface OfflineParts {
 	/** The configuration, or its error. */
@@ -76,7 +76,7 @@ async function firstAnswers(providers: readonly Discovery[]): Promise<readonly D
 	const isWaiting = ({ health }: Discovery): boolean =>
 		health.answeredAtMs === undefined && health.problem === undefined;
 	while (providers.some(isWaiting) && performance.now() < end) {
-		await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+		await new Promise((resolve) => setTimeout(resolve, POLL_MS));
 	}
 	const health = providers.map((provider) => provider.health);
 	stop.abort();

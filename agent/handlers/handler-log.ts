@@ -5,12 +5,12 @@ import type { Log } from '../daemon/log.ts';
 import type { HandledEvent } from './event.ts';
 import type { Outcome } from './script.ts';
 
-const TELL_MS = 60_000;
+const LOG_INTERVAL_MS = 60_000;
 
 export class HandlerLog {
 	readonly #log: Log;
 	/** Rate limit state by handler and result. */
-	readonly #told = new WeakMap<EventHandler, Map<string, { readonly nextAt: number; untold: number }>>();
+	readonly #logged = new WeakMap<EventHandler, Map<string, { readonly nextAt: number; suppressed: number }>>();
 
 	constructor(log: Log) {
 		this.#log = log;
@@ -18,22 +18,22 @@ export class HandlerLog {
 
 	note(handler: EventHandler, event: HandledEvent, outcome: Outcome): void {
 		if (outcome.result === 'ok') return;
-		const results = this.#told.get(handler) ?? new Map();
-		this.#told.set(handler, results);
-		const told = results.get(outcome.result);
+		const results = this.#logged.get(handler) ?? new Map();
+		this.#logged.set(handler, results);
+		const logged = results.get(outcome.result);
 		const now = performance.now();
-		if (told && now < told.nextAt) {
-			told.untold++;
+		if (logged && now < logged.nextAt) {
+			logged.suppressed++;
 			return;
 		}
 		const name = 'name' in event ? `${event.type}:${event.name}` : event.type;
-		const more = told && told.untold > 0 ? `; ${told.untold} more since the last such line` : '';
+		const more = logged && logged.suppressed > 0 ? `; ${logged.suppressed} more since the last such line` : '';
 		this.#log.write({
 			level: 'warn',
 			event: 'handler',
 			component: 'handlers',
 			reason: `${handler.command} ${outcome.result} for ${name}: ${outcome.reason}${more}`,
 		});
-		results.set(outcome.result, { nextAt: now + TELL_MS, untold: 0 });
+		results.set(outcome.result, { nextAt: now + LOG_INTERVAL_MS, suppressed: 0 });
 	}
 }

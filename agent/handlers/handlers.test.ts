@@ -12,8 +12,8 @@ import type { EventHandler } from '../config/index.ts';
 import type { LogRecord } from '../daemon/log-record.ts';
 import { EventHandlers } from './handlers.ts';
 
-const folder = await mkdtemp(join(tmpdir(), 'longbow-handlers-'));
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const directory = await mkdtemp(join(tmpdir(), 'longbow-handlers-'));
+afterAll(() => rm(directory, { recursive: true, force: true }));
 const running: EventHandlers[] = [];
 afterEach(async () => {
 	await Promise.all(running.splice(0).map((handlers) => handlers.close()));
@@ -28,7 +28,7 @@ const parsed = (...texts: string[]): readonly EventHandler[] => {
 
 /** Returns a script that records each event and the first columns of its input, and a reader for the recorded lines. */
 function recorder(): { readonly script: string; readonly lines: () => Promise<readonly string[]> } {
-	const file = join(folder, String(++files));
+	const file = join(directory, String(++files));
 	const lines = async (): Promise<readonly string[]> =>
 		(await readFile(file, 'utf8').catch(() => '')).split('\n').slice(0, -1);
 	return { script: `echo "$SERF_EVENT" $SERF_USER_EVENT $(cut -f1,3) >> ${file}`, lines };

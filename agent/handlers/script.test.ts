@@ -51,15 +51,15 @@ describe('a script', () => {
 		['while it runs', 'sleep 60 & echo $! >&3; wait'],
 		['even if only a child still runs', 'sleep 60 & echo $! >&3'],
 	])('is killed with its child processes on timeout, %s', async (_, command) => {
-		const folder = await mkdtemp(join(tmpdir(), 'longbow-script-'));
+		const directory = await mkdtemp(join(tmpdir(), 'longbow-script-'));
 		try {
-			const outcome = await run(`exec 3>${folder}/pid; ${command}`, { timeoutMs: 500 });
+			const outcome = await run(`exec 3>${directory}/pid; ${command}`, { timeoutMs: 500 });
 			expect(outcome).toEqual({ result: 'overdue', reason: 'killed after 0.5 s' });
-			const pid = Number(await readFile(`${folder}/pid`, 'utf8'));
+			const pid = Number(await readFile(`${directory}/pid`, 'utf8'));
 			expect(pid).toBeGreaterThan(1);
 			await eventually('the end of the sleep', () => (isRunning(pid) ? undefined : true), 20_000);
 		} finally {
-			await rm(folder, { recursive: true });
+			await rm(directory, { recursive: true });
 		}
 	});
 

@@ -23,7 +23,7 @@ type Child = ChildProcessByStdio<Writable, Readable, null>;
 /** The same output limit as in Serf. */
 export const OUTPUT_BYTES_MAX = 8_192;
 /** Limit of the output that is logged for a failure. */
-const LAST_WORDS_MAX = 200;
+const LOGGED_OUTPUT_MAX = 200;
 /** Merges stderr into stdout, as Serf does. The command is passed as an argument and never interpolated. */
 const RUN = 'exec /bin/sh -c "$1" 2>&1';
 /** Errors of `spawn` that mean a lack of file descriptors, processes or memory. */
@@ -52,7 +52,7 @@ export async function runScript(command: string, { env, input, timeoutMs, signal
 			resolve(outcome);
 		};
 		const stop = (reason: string): void => {
-			endGroup(child);
+			killGroup(child);
 			end({ result: 'overdue', reason });
 		};
 		const aborted = (): void => stop('killed because the agent is stopping');
@@ -61,7 +61,7 @@ export async function runScript(command: string, { env, input, timeoutMs, signal
 		child.once('error', ({ message }) => end(failed(message)));
 		child.once('close', (code, killed) => {
 			const how = killed ?? `exit code ${code}`;
-			end(code === 0 ? { result: 'ok', ...output } : failed(`${how}${lastWords(output.output)}`));
+			end(code === 0 ? { result: 'ok', ...output } : failed(`${how}${outputTail(output.output)}`));
 		});
 	});
 }
@@ -80,17 +80,17 @@ function outputOf({ stdout }: Child): { readonly output: Buffer; readonly output
 	return collected;
 }
 
-function lastWords(output: Buffer): string {
+function outputTail(output: Buffer): string {
 	const line = output.toString().trimEnd().split('\n').at(-1) ?? '';
-	return line === '' ? '' : `: ${line.slice(-LAST_WORDS_MAX)}`;
+	return line === '' ? '' : `: ${line.slice(-LOGGED_OUTPUT_MAX)}`;
 }
 
 /** Kills the shell and all other processes of its group. */
-function endGroup({ pid, exitCode, signalCode }: Child): void {
+function killGroup({ pid, exitCode, signalCode }: Child): void {
 	if (pid === undefined) return;
-	const isCollected = exitCode !== null || signalCode !== null;
+	const isReaped = exitCode !== null || signalCode !== null;
 	// A pid is not reused while its process group exists, so a new process with this pid is unrelated.
-	if (isCollected && isRunning(pid)) return;
+	if (isReaped && isRunning(pid)) return;
 	try {
 		process.kill(-pid, 'SIGKILL');
 	} catch {

@@ -34,7 +34,7 @@ export async function feed<T>(
 				take(answer);
 			}
 		} catch (error) {
-			if (!began || !isPassing(error)) throw error;
+			if (!began || !isTransient(error)) throw error;
 		}
 		if (stop.aborted) return;
 		lost();
@@ -45,6 +45,6 @@ export async function feed<T>(
 }
 
 /** Whether a retry can help: no answer, a timeout, or too many viewers. */
-function isPassing(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
 	return error instanceof CliError && ['NO_AGENT', 'NO_NODE', 'TIMEOUT', 'RESOURCE_EXHAUSTED'].includes(error.code);
 }

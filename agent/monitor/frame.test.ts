@@ -5,7 +5,7 @@ import { clock as clockOf, type LiveSnapshot } from '../../src/status/index.ts';
 import { AT, liveMember, liveSnapshot, stateEvent, suspect } from '../../test/support/live-snapshot.ts';
 import { frame } from './frame.ts';
 import { probeLine } from './members.ts';
-import { chosen, firstState, heard, type MonitorState, press } from './state.ts';
+import { applyUpdate, chosen, firstState, type MonitorState, press } from './state.ts';
 import { wrapped } from './text.ts';
 
 const NOW = 1_000_000;
@@ -76,7 +76,7 @@ describe('a frame', () => {
 		expect(first).toBe(' No update from longbow-00 for 38s. This is the state at 14:02:34.');
 		expect(second).toBe(' 1 suspect, 1 dead. The other 22 agree.');
 		expect(text(lost, 80, 24, NOW + 38_400)[5]).toContain('3.1s');
-		const found = heard(lost, { beat: { at: AT + 40_000, seq: 100 } }, NOW + 40_000);
+		const found = applyUpdate(lost, { beat: { at: AT + 40_000, seq: 100 } }, NOW + 40_000);
 		expect(text(found, 80, 24, NOW + 40_000)[0]).toMatch(/Live 14:03:14 $/);
 	});
 
@@ -105,7 +105,7 @@ describe('a frame', () => {
 
 	it('freezes while paused and counts new events', () => {
 		const held = having([' ']);
-		const next = heard(
+		const next = applyUpdate(
 			held,
 			{ delta: { at: AT + 12_000, seq: 103, events: [stateEvent(103, 'x', 'alive', 'suspect', 'y')] } },
 			NOW + 12_000,
@@ -159,14 +159,14 @@ describe('key presses', () => {
 
 describe('the health summary', () => {
 	it('matches the dashboard, with the next expected change on a separate line', () => {
-		const [, said, next] = text(firstState(mesh(), AT), 100, 24, AT);
-		expect(said).toBe(' 1 suspect, 1 dead. The other 22 agree.');
+		const [, summary, next] = text(firstState(mesh(), AT), 100, 24, AT);
+		expect(summary).toBe(' 1 suspect, 1 dead. The other 22 agree.');
 		expect(next).toMatch(/^ longbow-17 is declared dead in 3\.1 s unless it refutes\. longbow-09 died /);
 	});
 
 	it('shows the last known state without a prediction when the agent is unreachable', () => {
-		const [, said, next] = text({ ...firstState(mesh(), AT), lost: true }, 100, 24, AT + 9_000);
-		expect([said, next]).toEqual([expect.stringContaining('1 suspect, 1 dead.'), '']);
+		const [, summary, next] = text({ ...firstState(mesh(), AT), lost: true }, 100, 24, AT + 9_000);
+		expect([summary, next]).toEqual([expect.stringContaining('1 suspect, 1 dead.'), '']);
 	});
 });
 

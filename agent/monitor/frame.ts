@@ -2,7 +2,7 @@
 
 import type { Clock, LiveSnapshot } from '../../src/status/index.ts';
 import { ageText } from '../cli/member-rows.ts';
-import { fieldLines, headerRow, inOrder, memberRow, rowLayout, STATE_COLUMNS, stateOf } from './members.ts';
+import { gridLines, headerRow, inOrder, memberRow, rowLayout, STATE_COLUMNS, stateOf } from './members.ts';
 import { eventLines, panelLines } from './panels.ts';
 import { chosen, type MonitorState, nodeTime, shown } from './state.ts';
 import { cutLine, fitted, type Line, line, painted, piece, spread, stateWord } from './text.ts';
@@ -16,9 +16,9 @@ export interface Size {
 /** Below this width, only the most important information is shown. */
 const NARROW = 60;
 /** Larger clusters are shown as a grid instead of one row per member. */
-const FIELD_ABOVE = 500;
+const GRID_ABOVE = 500;
 const EVENTS_MOST = 6;
-const FIELD_EVENTS = 2;
+const GRID_EVENTS = 2;
 const RULE = '─';
 
 /** At most `size.rows` lines that fit the width. `now`: local time in milliseconds since 1970. */
@@ -34,9 +34,9 @@ export function frame(state: MonitorState, size: Size, now: number, clock: Clock
 	return [lostLine(state, size, now, clock), ...rest.map((each) => painted(each, 'dim', 0))];
 }
 
-function lostLine({ snapshot, newsAt }: MonitorState, { columns }: Size, now: number, clock: Clock): Line {
+function lostLine({ snapshot, updatedAt }: MonitorState, { columns }: Size, now: number, clock: Clock): Line {
 	const when = clock.second(snapshot.at);
-	const text = ` No update from ${snapshot.node.name} for ${ageText(now - newsAt - 500)}. This is the state at ${when}.`;
+	const text = ` No update from ${snapshot.node.name} for ${ageText(now - updatedAt - 500)}. This is the state at ${when}.`;
 	return [piece(fitted(text, columns).trimEnd(), 'boldYellow')];
 }
 
@@ -50,8 +50,8 @@ function wideFrame(state: MonitorState, snapshot: LiveSnapshot, size: Size, now:
 		const all = panelLines(state, snapshot, columns, clock);
 		return [...top, ...filled(scrolled(all, state.scroll, room), room), foot];
 	}
-	const isLarge = snapshot.members.length > FIELD_ABOVE;
-	const most = isLarge ? FIELD_EVENTS : EVENTS_MOST;
+	const isLarge = snapshot.members.length > GRID_ABOVE;
+	const most = isLarge ? GRID_EVENTS : EVENTS_MOST;
 	const events = Math.max(0, Math.min(most, Math.floor(rows / 4), snapshot.events.length));
 	const body = room - (events > 0 ? events + 1 : 0);
 	const table = isLarge ? field(state, snapshot, columns, body, now) : memberTable(state, snapshot, columns, body, now);
@@ -72,14 +72,14 @@ function titleLine(state: MonitorState, { node }: LiveSnapshot, columns: number,
 function liveText(state: MonitorState, now: number, clock: Clock): string {
 	const { held, snapshot } = state;
 	if (!held) return `Live ${clock.second(nodeTime(state, now))}`;
-	const news = snapshot.events.filter(({ seq }) => seq > held.snapshot.seq).length;
-	return `Paused ${ageText(now - held.since - 500)}, ${news} new event${news === 1 ? '' : 's'}`;
+	const newEvents = snapshot.events.filter(({ seq }) => seq > held.snapshot.seq).length;
+	return `Paused ${ageText(now - held.since - 500)}, ${newEvents} new event${newEvents === 1 ? '' : 's'}`;
 }
 
 /** The health summary and the next expected change. Always two lines, so that the table does not shift. */
 function verdictRows(state: MonitorState, snapshot: LiveSnapshot, now: number, clock: Clock): Line[] {
-	const { line: said, detail } = verdictLines(snapshot, nodeTime(state, now), clock);
-	return [[piece(' '), ...said], state.lost ? [] : [piece(' '), ...detail]];
+	const { line: summary, detail } = verdictLines(snapshot, nodeTime(state, now), clock);
+	return [[piece(' '), ...summary], state.lost ? [] : [piece(' '), ...detail]];
 }
 
 function footLine({ isTyping, find, panel }: MonitorState): Line {
@@ -134,7 +134,7 @@ function field(state: MonitorState, snapshot: LiveSnapshot, columns: number, row
 	const layout = rowLayout(listed.slice(0, room), columns);
 	const table = listed.length === 0 ? [] : selectable(state, snapshot, listed, layout, { columns, rows: room, now });
 	const space = rows - table.length - 1;
-	const { lines, shared } = fieldLines(snapshot.members, columns - 2, space);
+	const { lines, shared } = gridLines(snapshot.members, columns - 2, space);
 	const marks = shared === 1 ? 'one mark each' : `${shared} per mark (worst shown)`;
 	const count = snapshot.members.length.toLocaleString('en');
 	return [...table, line(` ${count} members by zone and name, ${marks}: · alive  ? suspect  x dead  - left`), ...lines];
@@ -148,11 +148,11 @@ function narrowFrame(
 	clock: Clock,
 ): Line[] {
 	const head = spread(line(` ${snapshot.node.name}`), [piece(`${liveText(state, now, clock)} `)], columns);
-	const said: Line = [piece(' '), ...verdictLines(snapshot, nodeTime(state, now), clock).line];
+	const summary: Line = [piece(' '), ...verdictLines(snapshot, nodeTime(state, now), clock).line];
 	const room = Math.max(0, rows - 4);
 	if (state.panel !== 'members') {
 		const text = scrolled(panelLines(state, snapshot, columns, clock), state.scroll, room + 1);
-		return [head, said, ...filled(text, room + 1), line(' Esc back  ? keys  q')];
+		return [head, summary, ...filled(text, room + 1), line(' Esc back  ? keys  q')];
 	}
 	const all = inOrder(snapshot.members, state.find);
 	const at = Math.max(
@@ -173,7 +173,7 @@ function narrowFrame(
 		);
 	return [
 		head,
-		said,
+		summary,
 		...filled(members, room),
 		...eventLines(snapshot, clock, 1),
 		line(' ↑↓ select  Enter why  ? keys  q'),

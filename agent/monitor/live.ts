@@ -13,7 +13,7 @@ import { whyLines } from '../cli/why-lines.ts';
 import { feed } from './feed.ts';
 import { frame } from './frame.ts';
 import { Screen } from './screen.ts';
-import { type Effect, firstState, heard, type MonitorState, press } from './state.ts';
+import { applyUpdate, type Effect, firstState, type MonitorState, press } from './state.ts';
 
 /** At most four frames per second. */
 const FRAME_MS = 250;
@@ -24,12 +24,12 @@ const CLOCK_MS = 1_000;
 export async function watchLive(
 	{ terminal, env }: Invocation,
 	client: AgentClient,
-	examiner: AgentClient,
+	doctorClient: AgentClient,
 ): Promise<number> {
 	return interruptible(async (signal) => {
 		const stop = new AbortController();
 		signal.addEventListener('abort', () => stop.abort(), { once: true });
-		const view = new LiveMonitor(terminal, plainTerminal(terminal, env), { client, examiner, stop });
+		const view = new LiveMonitor(terminal, plainTerminal(terminal, env), { client, doctorClient, stop });
 		try {
 			await feed<LiveDocument>(client, 'MeshLive', () => ({}), view, stop.signal);
 		} finally {
@@ -45,30 +45,30 @@ function plainTerminal({ utc, ascii }: Terminal, env: Invocation['env']): Termin
 	return new Terminal({ env, stdout: sink, stderr: sink, color: 'never', utc, ascii });
 }
 
-interface Surroundings {
+interface Dependencies {
 	readonly client: AgentClient;
-	readonly examiner: AgentClient;
+	readonly doctorClient: AgentClient;
 	readonly stop: AbortController;
 }
 
 class LiveMonitor {
 	readonly #terminal: Terminal;
 	readonly #plain: Terminal;
-	readonly #surroundings: Surroundings;
+	readonly #dependencies: Dependencies;
 	#screen: Screen | undefined;
 	#state: MonitorState | undefined;
 	#timer: NodeJS.Timeout | undefined;
 	#drawnAt = Number.NEGATIVE_INFINITY;
 
-	constructor(terminal: Terminal, plain: Terminal, surroundings: Surroundings) {
+	constructor(terminal: Terminal, plain: Terminal, dependencies: Dependencies) {
 		this.#terminal = terminal;
 		this.#plain = plain;
-		this.#surroundings = surroundings;
+		this.#dependencies = dependencies;
 	}
 
 	readonly take = (document: LiveDocument): void => {
 		const now = Date.now();
-		if (this.#state) this.#state = heard(this.#state, document, now);
+		if (this.#state) this.#state = applyUpdate(this.#state, document, now);
 		else if ('snapshot' in document) this.#state = firstState(document.snapshot, now);
 		// Switches to the alternate screen only when there is something to show.
 		this.#screen ??= new Screen(this.#terminal, {
@@ -99,19 +99,19 @@ class LiveMonitor {
 	#do(effect: Effect): void {
 		switch (effect.type) {
 			case 'quit':
-				this.#surroundings.stop.abort();
+				this.#dependencies.stop.abort();
 				return;
 			case 'why':
 				void this.#answer(effect.member, async () =>
 					whyLines(
-						await this.#surroundings.client.call<WhyDocument>('MeshWhy', { member: effect.member }),
+						await this.#dependencies.client.call<WhyDocument>('MeshWhy', { member: effect.member }),
 						this.#plain,
 					),
 				);
 				return;
 			case 'doctor':
 				void this.#answer('doctor', async () => {
-					const report = await this.#surroundings.examiner.call<DoctorReport>('MeshDoctor');
+					const report = await this.#dependencies.doctorClient.call<DoctorReport>('MeshDoctor');
 					return [...doctorLines(report, this.#plain), '', doctorSummary(report)];
 				});
 				return;

@@ -8,9 +8,9 @@ import { countdown, fitted, type Line, type Piece, piece, right, stateWord } fro
 export const STATE_COLUMNS = 9;
 const PROBES = 14;
 const RTT_COLUMNS = 7;
-const FUSE_MOST = 17;
-const FUSE_LEAST = 6;
-const FUSE_TEXT = 7;
+const COUNTDOWN_MAX = 17;
+const COUNTDOWN_MIN = 6;
+const COUNTDOWN_TEXT = 7;
 const NAME_MOST = 32;
 
 export function stateOf({ Status }: LiveMember): MemberState {
@@ -29,7 +29,7 @@ export interface RowLayout {
 	readonly name: number;
 	readonly probes: boolean;
 	/** Width of the countdown bar of suspects; 0 = no room. */
-	readonly fuse: number;
+	readonly countdownWidth: number;
 }
 
 /** The columns that fit into the width. */
@@ -37,8 +37,8 @@ export function rowLayout(members: readonly LiveMember[], columns: number): RowL
 	const name = Math.min(NAME_MOST, Math.max(4, ...members.map(({ ID }) => [...ID].length)));
 	const fixed = 3 + name + 2 + STATE_COLUMNS + 2 + RTT_COLUMNS + 2 + 6 + 2 + 5;
 	const probes = columns - fixed >= PROBES + 2;
-	const left = columns - fixed - (probes ? PROBES + 2 : 0) - 2 - FUSE_TEXT;
-	return { name, probes, fuse: left < FUSE_LEAST ? 0 : Math.min(FUSE_MOST, left) };
+	const left = columns - fixed - (probes ? PROBES + 2 : 0) - 2 - COUNTDOWN_TEXT;
+	return { name, probes, countdownWidth: left < COUNTDOWN_MIN ? 0 : Math.min(COUNTDOWN_MAX, left) };
 }
 
 export function headerRow({ name, probes }: RowLayout): Line {
@@ -60,7 +60,7 @@ export function memberRow(member: LiveMember, layout: RowLayout, { now, self }: 
 		piece(
 			`  ${layout.probes ? `${probeLine(probes)}  ` : ''}${right(rtt, RTT_COLUMNS)}  ${right(percent(share), 6)}  ${fitted(seen, 5)}`,
 		),
-		...fusePieces(member, layout.fuse, now),
+		...countdownPieces(member, layout.countdownWidth, now),
 	];
 }
 
@@ -69,7 +69,7 @@ function rttText(ms: number): string {
 	return ms < 10 ? `${ms.toFixed(1)}ms` : durationText(ms);
 }
 
-function fusePieces({ deadAt, since }: LiveMember, columns: number, now: number): Piece[] {
+function countdownPieces({ deadAt, since }: LiveMember, columns: number, now: number): Piece[] {
 	if (deadAt === null) return [];
 	const left = Math.max(0, deadAt - now);
 	const text = `  ${countdown(left)}`;
@@ -79,7 +79,7 @@ function fusePieces({ deadAt, since }: LiveMember, columns: number, now: number)
 }
 
 const BARS = '▁▂▃▄▅▆▇';
-const NOBODY = '█';
+const TIMEOUT_BAR = '█';
 const INDIRECT = '▅';
 /** Upper limits of the round-trip times, in milliseconds, for each bar height. */
 const BAR_BOUNDS = [1, 3, 10, 30, 100, 300];
@@ -87,7 +87,7 @@ const BAR_BOUNDS = [1, 3, 10, 30, 100, 300];
 /** The last probes as bars, oldest first. Higher means slower, full height means no answer. */
 export function probeLine(probes: string): string {
 	const marks = [...probes].slice(-PROBES).map((mark) => {
-		if (mark === MARKS.none) return NOBODY;
+		if (mark === MARKS.none) return TIMEOUT_BAR;
 		const rttMs = markRttMs(mark);
 		if (rttMs === null) return INDIRECT;
 		const level = BAR_BOUNDS.findIndex((bound) => rttMs <= bound);
@@ -96,11 +96,11 @@ export function probeLine(probes: string): string {
 	return marks.join('').padEnd(PROBES);
 }
 
-const FIELD_MARKS: Readonly<Record<MemberState, string>> = { alive: '·', suspect: '?', dead: 'x', left: '-' };
-const FIELD_PAINT = { alive: undefined, suspect: 'boldYellow', dead: 'boldRed', left: 'dim' } as const;
+const GRID_MARKS: Readonly<Record<MemberState, string>> = { alive: '·', suspect: '?', dead: 'x', left: '-' };
+const GRID_PAINT = { alive: undefined, suspect: 'boldYellow', dead: 'boldRed', left: 'dim' } as const;
 
 /** One mark per member. If they do not fit, several members share a mark that shows the worst state. */
-export function fieldLines(
+export function gridLines(
 	members: readonly LiveMember[],
 	columns: number,
 	rows: number,
@@ -121,10 +121,10 @@ export function fieldLines(
 function markLine(marks: readonly MemberState[]): Line {
 	const pieces: { text: string; paint: Piece['paint'] }[] = [{ text: ' ', paint: undefined }];
 	for (const state of marks) {
-		const paint = FIELD_PAINT[state];
+		const paint = GRID_PAINT[state];
 		const last = pieces.at(-1) as { text: string; paint: Piece['paint'] };
-		if (last.paint === paint) last.text += FIELD_MARKS[state];
-		else pieces.push({ text: FIELD_MARKS[state], paint });
+		if (last.paint === paint) last.text += GRID_MARKS[state];
+		else pieces.push({ text: GRID_MARKS[state], paint });
 	}
 	return pieces;
 }

@@ -18,7 +18,7 @@ export function printEvents({ terminal, json }: Invocation, client: AgentClient,
 	const take = ({ self, events, last: newest, missed }: EventsObject): void => {
 		if (isLost) terminal.note(`${self} answers again.`);
 		isLost = false;
-		const wanted = last === undefined ? firstOnes(events, since) : events;
+		const wanted = last === undefined ? initialEvents(events, since) : events;
 		// A restarted agent numbers its events from the beginning, so all of them are new.
 		if (missed && last !== undefined)
 			terminal.note(`Some events are missing: ${self} keeps only the newest ones, or has restarted.`);
@@ -40,7 +40,7 @@ export function printEvents({ terminal, json }: Invocation, client: AgentClient,
 	});
 }
 
-function firstOnes(events: readonly EventObject[], since: Since): readonly EventObject[] {
+function initialEvents(events: readonly EventObject[], since: Since): readonly EventObject[] {
 	if (since === undefined || !('ms' in since)) return [];
 	const from = Date.now() - since.ms;
 	return events.filter(({ at }) => Date.parse(at) >= from);

@@ -10,7 +10,7 @@ export interface MonitorState {
 	/** The last snapshot from the node. */
 	readonly snapshot: LiveSnapshot;
 	/** Local time at which it arrived. */
-	readonly newsAt: number;
+	readonly updatedAt: number;
 	/** Whether the agent has stopped answering. */
 	readonly lost: boolean;
 	/** The snapshot that is shown while paused, and the local time of the pause. */
@@ -29,7 +29,7 @@ export interface MonitorState {
 export function firstState(snapshot: LiveSnapshot, now: number): MonitorState {
 	return {
 		snapshot,
-		newsAt: now,
+		updatedAt: now,
 		lost: false,
 		held: undefined,
 		panel: 'members',
@@ -41,8 +41,8 @@ export function firstState(snapshot: LiveSnapshot, now: number): MonitorState {
 	};
 }
 
-export function heard(state: MonitorState, document: LiveDocument, now: number): MonitorState {
-	const known = { ...state, newsAt: now, lost: false };
+export function applyUpdate(state: MonitorState, document: LiveDocument, now: number): MonitorState {
+	const known = { ...state, updatedAt: now, lost: false };
 	if ('snapshot' in document) return { ...known, snapshot: document.snapshot };
 	if ('delta' in document) return { ...known, snapshot: fold(state.snapshot, document.delta) };
 	return { ...known, snapshot: { ...state.snapshot, at: document.beat.at } };
@@ -56,7 +56,7 @@ export function shown({ held, snapshot }: MonitorState): LiveSnapshot {
 /** The time of the node, for countdowns. Stops while paused. */
 export function nodeTime(state: MonitorState, now: number): number {
 	if (state.held) return state.held.snapshot.at;
-	return state.snapshot.at + (state.lost ? 0 : now - state.newsAt);
+	return state.snapshot.at + (state.lost ? 0 : now - state.updatedAt);
 }
 
 /** An action that a key triggers outside the monitor's state. */

@@ -6,7 +6,7 @@ import { isVerdict, Marks } from './marks.ts';
 import type { Pass, Playable } from './playable.ts';
 
 /** Steps per batch, chosen so that a batch takes a few milliseconds. */
-const STEPS_AT_ONCE = 200;
+const BATCH_STEPS = 200;
 
 /**
  * Replays the whole journal once, to verify it and to collect its marks.
@@ -54,7 +54,7 @@ class JournalPass implements Pass {
 	advance(untilMs: number): void {
 		// Stops at each state change, so that the user can step through them.
 		const verdicts = this.#verdicts;
-		for (let steps = 0; steps < STEPS_AT_ONCE && this.#verdicts === verdicts; steps++) {
+		for (let steps = 0; steps < BATCH_STEPS && this.#verdicts === verdicts; steps++) {
 			if (this.ended || this.elapsedMs >= untilMs) return;
 			this.#step();
 		}

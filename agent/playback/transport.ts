@@ -15,7 +15,7 @@ const BEAT_MS = 40;
 /** Time slice of a long seek, so that the server can still answer viewers. */
 const SLICE_MS = 12;
 /** If the replay is slower than the playback speed, it falls behind by at most this time. */
-const CHASE_MS = 1_000;
+const LAG_MAX_MS = 1_000;
 
 export interface TransportOptions {
 	/** Start position. Default: shortly before the first state change. */
@@ -90,7 +90,7 @@ export class Transport {
 		const { play, speed, seekMs, step, seenFrom, everyone } = command;
 		if (everyone !== undefined) this.#everyone = everyone;
 		if (speed !== undefined) this.#speed = speed;
-		if (seenFrom !== undefined) this.#look(seenFrom);
+		if (seenFrom !== undefined) this.#selectView(seenFrom);
 		if (play !== undefined)
 			this.#playing = play && !(this.#pass.ended && this.#goal === undefined && seekMs === undefined);
 		if (step) {
@@ -108,7 +108,7 @@ export class Transport {
 		await this.#running;
 	}
 
-	#look(seenFrom: string): void {
+	#selectView(seenFrom: string): void {
 		this.#seenFrom = seenFrom;
 		if (this.#pass.follows(seenFrom)) return;
 		const toMs = this.#goal?.type === 'seek' ? this.#goal.toMs : this.#pass.elapsedMs;
@@ -161,7 +161,7 @@ export class Transport {
 		if (this.#pass.ended && !this.#goal) this.#playing = false;
 		if (this.#goal) return true;
 		const lagMs = (this.#dueMs() - this.#pass.elapsedMs) / this.#speed;
-		if (lagMs > CHASE_MS) this.#anchorHere();
+		if (lagMs > LAG_MAX_MS) this.#anchorHere();
 		return this.#playing && lagMs > 0;
 	}
 

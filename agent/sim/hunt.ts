@@ -15,7 +15,7 @@ import type { Invocation } from '../cli/command.ts';
 import { cut } from '../cli/table.ts';
 import type { Terminal } from '../cli/terminal.ts';
 import type { SimRequest } from './flags.ts';
-import { inTurns } from './measure.ts';
+import { runInSlices } from './measure.ts';
 import { violationLines } from './print.ts';
 import { bar, countText, packetsText, Ticker } from './progress.ts';
 import { INTERRUPTED } from './report-file.ts';
@@ -48,7 +48,7 @@ export async function runHunt(
 			soFar = total;
 		},
 	});
-	const total = await inTurns(steps, () => {
+	const total = await runInSlices(steps, () => {
 		if (ticker.isDue) ticker.show(progressLine(soFar, elapsed(), huntMs));
 		return !stop.aborted && elapsed() < huntMs;
 	});

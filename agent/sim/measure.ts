@@ -67,7 +67,7 @@ export async function measure(
 			return observer;
 		},
 	});
-	const report = await inTurns(steps, (progress) => {
+	const report = await runInSlices(steps, (progress) => {
 		show(progress);
 		return !stop.aborted && progress.now < untilMs;
 	});
@@ -81,7 +81,7 @@ export async function measure(
 }
 
 /** Runs a generator and yields to the event loop after each step; `step` decides whether to continue. */
-export async function inTurns<P, R>(
+export async function runInSlices<P, R>(
 	steps: Generator<P, R, boolean | undefined>,
 	step: (progress: P) => boolean,
 ): Promise<R> {

@@ -94,18 +94,18 @@ export function violationLines(
 		...shown,
 		...(evidence.length > shown.length ? [`  and ${evidence.length - shown.length} more lines`] : []),
 		`  repeat: ${again} --until ${until}s`,
-		...lookLines(hosts, `${again} --until ${until}s`),
+		...replayLines(hosts, `${again} --until ${until}s`),
 		'',
 	];
 }
 
 /** The affected node comes first, the member that it is about second. */
-function lookLines([view, member]: readonly string[], again: string): string[] {
+function replayLines([view, member]: readonly string[], again: string): string[] {
 	if (view === undefined) return [];
 	return [`  replay: ${again} --out run.lbj --view ${view} && longbow-mesh replay run.lbj --why ${member ?? view}`];
 }
 
 function verdictLine({ ok, verdict }: SimSummary, wallMs: number, again: string): string {
-	const said = ok ? verdict : 'The run failed.';
-	return `${said}   ${durationText(wallMs)}   same seed, same run: ${again}`;
+	const outcome = ok ? verdict : 'The run failed.';
+	return `${outcome}   ${durationText(wallMs)}   same seed, same run: ${again}`;
 }

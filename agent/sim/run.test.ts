@@ -10,8 +10,8 @@ import { replay } from '../cli/replay.ts';
 import { sim } from '../cli/sim.ts';
 import { progressLine } from './progress.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'longbow-sim-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'longbow-sim-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 async function run(line: string, options: { isTTY?: boolean; columns?: number } = {}) {
 	const streams = capturedStreams(options);
@@ -59,7 +59,7 @@ describe('a run', () => {
 	});
 
 	it('--html writes a report', async () => {
-		const path = join(folder, 'report.html');
+		const path = join(directory, 'report.html');
 		const { err } = await run(`sim --nodes 6 --for 5s --seed 2 --html ${path}`);
 		expect(err).toBe(`report   ${path}\n`);
 		expect(readFileSync(path, 'utf8')).toContain('<h1>6 nodes behaved.</h1>');
@@ -67,12 +67,16 @@ describe('a run', () => {
 
 	it.each(['--out', '--html'])('%s overwrites only its own earlier output', async (flag) => {
 		const line = `sim --nodes 3 --for 2s --seed 2 ${flag}`;
-		const [own, data, link] = [join(folder, `own${flag}`), join(folder, `data${flag}`), join(folder, `link${flag}`)];
+		const [own, data, link] = [
+			join(directory, `own${flag}`),
+			join(directory, `data${flag}`),
+			join(directory, `link${flag}`),
+		];
 		writeFileSync(own, '');
 		for (let i = 0; i < 2; i++) expect((await run(`${line} ${own}`)).code).toBe(0);
 		writeFileSync(data, '<!doctype html>');
 		symlinkSync(data, link);
-		for (const path of [data, link, folder]) {
+		for (const path of [data, link, directory]) {
 			const err = expect.stringContaining(`${flag} ${path}: exists and is not a longbow-mesh`);
 			expect(await run(`${line} ${path}`)).toMatchObject({ code: 1, out: '', err });
 		}
@@ -81,7 +85,7 @@ describe('a run', () => {
 
 	it('--scenario reproduces a run from its --json output', async () => {
 		const { out } = await run('sim --nodes 6 --for 8s --weather storm --seed 4 --json');
-		const path = join(folder, 'scenario.json');
+		const path = join(directory, 'scenario.json');
 		writeFileSync(path, out);
 		const again = await run(`sim --scenario ${path} --json`);
 		expect(JSON.parse(again.out).stateHash).toBe(JSON.parse(out).stateHash);
@@ -91,7 +95,7 @@ describe('a run', () => {
 	});
 
 	it('--out writes a deterministic journal of one host without affecting the run', async () => {
-		const [first, second] = [join(folder, 'first.lbj'), join(folder, 'second.lbj')];
+		const [first, second] = [join(directory, 'first.lbj'), join(directory, 'second.lbj')];
 		const line = 'sim --nodes 5 --for 12s --weather cloud --crash n3@2s --seed 4 --json';
 		const unrecorded = await run(line);
 		const { code, out, err } = await run(`${line} --out ${first} --view n4`);
@@ -107,18 +111,18 @@ describe('a run', () => {
 	});
 
 	it('--out stops when the host crashes, and fails for a host that never starts', async () => {
-		const path = join(folder, 'crashed.lbj');
+		const path = join(directory, 'crashed.lbj');
 		await run(`sim --nodes 3 --for 6s --weather calm --crash n2@3s --seed 4 --out ${path} --view n2`);
 		const { out } = await run(`replay ${path} --json`);
 		expect(JSON.parse(out)).toMatchObject({ self: 'n2', ended: 'closed: n2 has stopped' });
-		const scenario = join(folder, 'late.json');
+		const scenario = join(directory, 'late.json');
 		writeFileSync(scenario, '{"weather":{"nodes":2},"history":[{"type":"join","at":4000,"hosts":["j0"]}]}');
 		const late = await run(`sim --scenario ${scenario} --for 5s --until 2s --out ${path} --view j0`);
 		expect([late.code, late.err]).toEqual([1, 'error: --view j0: this node did not start during the run\n']);
 	});
 
 	it('reports the file that could not be written', async () => {
-		const { code, err } = await run(`sim --nodes 2 --for 1s --html ${join(folder, 'no', 'report.html')}`);
+		const { code, err } = await run(`sim --nodes 2 --for 1s --html ${join(directory, 'no', 'report.html')}`);
 		expect(code).toBe(1);
 		expect(err).toContain('report.html: cannot be written\n  ENOENT');
 	});
@@ -135,7 +139,7 @@ describe('a run', () => {
 
 describe('a sweep', () => {
 	it('prints one row per value and draws charts', async () => {
-		const path = join(folder, 'curves.html');
+		const path = join(directory, 'curves.html');
 		const { code, out, err } = await run(`sim --nodes 6 --for 40s --sweep loss=0..0.2:2 --seed 1 --html ${path}`);
 		expect(code).toBe(0);
 		const lines = out.trimEnd().split('\n');

@@ -7,9 +7,9 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { drawRun, WEATHERS } from '../../src/sim/index.ts';
 import { checkHosts, readScenario, type Scenario } from './scenario.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'longbow-scenario-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-const path = join(folder, 's.json');
+const directory = mkdtempSync(join(tmpdir(), 'longbow-scenario-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+const path = join(directory, 's.json');
 
 function read(content: unknown): Scenario {
 	writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));

@@ -52,25 +52,25 @@ export async function runSweep(
 }
 
 /** Time that a crashed process stays down, long enough for all members to learn of its death. */
-const AWAY_MS = 25_000;
+const DOWNTIME_MS = 25_000;
 const FIRST_CRASH_MS = 10_000;
-const HOSTS_AWAY_SHARE = 1 / 16;
+const HOSTS_DOWN_SHARE = 1 / 16;
 
 /** Adds crashes if neither a fault profile nor faults are given, so that there is something to detect. */
 function faultsOf({ weather, durationMs, faults, steadyCrashes }: SimRequest): readonly Fault[] {
 	if (!steadyCrashes) return faults;
 	const apartMs = crashesApartMs(weather.nodes);
-	const count = Math.floor((durationMs - AWAY_MS - FIRST_CRASH_MS) / apartMs) + 1;
+	const count = Math.floor((durationMs - DOWNTIME_MS - FIRST_CRASH_MS) / apartMs) + 1;
 	return Array.from({ length: Math.max(0, count) }, (_, i) => ({
 		type: 'crash',
 		at: FIRST_CRASH_MS + i * apartMs,
 		host: hostName(weather.nodes - 1 - (i % weather.nodes)),
-		back: { afterMs: AWAY_MS, moves: false },
+		back: { afterMs: DOWNTIME_MS, moves: false },
 	}));
 }
 
 function crashesApartMs(nodes: number): number {
-	return Math.round(AWAY_MS / Math.max(1, Math.floor(nodes * HOSTS_AWAY_SHARE)));
+	return Math.round(DOWNTIME_MS / Math.max(1, Math.floor(nodes * HOSTS_DOWN_SHARE)));
 }
 
 /** The settings that all runs share. */

@@ -21,10 +21,10 @@ it('lists the missing and extra members of a ring, and reports unreachable peers
 	]);
 	const differs = (member: string) => ({ member, digest: DIGEST, heardAt: 99_000, differsSince: 90_000 });
 	ours.views = { of: 4, agree: 1, digest: '7f3a91c2000000ff', others: ['b', 'c', 'e'].map(differs) };
-	const told = { digest: DIGEST, since: '2026-11-22T14:02:22.000Z' };
-	const silent = { ...told, fingerprint: null, lacks: [], adds: [] };
+	const common = { digest: DIGEST, since: '2026-11-22T14:02:22.000Z' };
+	const silent = { ...common, fingerprint: null, lacks: [], adds: [] };
 	expect(await ringDifferences(ours)).toEqual([
-		{ member: 'b', ...told, fingerprint: '9a01be77000000bb', lacks: ['c', 'e'], adds: ['d'], problem: null },
+		{ member: 'b', ...common, fingerprint: '9a01be77000000bb', lacks: ['c', 'e'], adds: ['d'], problem: null },
 		{ member: 'c', ...silent, problem: expect.stringMatching(/^no status address; .* --addr http:/) },
 		{ member: 'e', ...silent, problem: 'no answer from 127.0.0.1:1' },
 	]);

@@ -21,11 +21,11 @@ export async function ringDifferences(source: StatusSource, tls?: ClientTls): Pr
 }
 
 function difference(source: StatusSource, other: OtherView, { seen, problem }: PeerView): RingDifference | undefined {
-	const told = { member: other.member, digest: other.digest, since: rfc3339(source.wallMs(other.differsSince)) };
-	if (!seen) return { ...told, fingerprint: null, lacks: [], adds: [], problem: problem ?? null };
+	const common = { member: other.member, digest: other.digest, since: rfc3339(source.wallMs(other.differsSince)) };
+	if (!seen) return { ...common, fingerprint: null, lacks: [], adds: [], problem: problem ?? null };
 	const { live, ours, fingerprint } = seen;
 	if (fingerprint === ours.fingerprint) return undefined;
 	const lacks = ours.live.filter((name) => !live.includes(name));
 	const adds = live.filter((name) => !ours.live.includes(name));
-	return { ...told, fingerprint, lacks, adds, problem: null };
+	return { ...common, fingerprint, lacks, adds, problem: null };
 }

@@ -62,9 +62,9 @@ function about(first: Path, silent: readonly Path[], { source }: DoctorContext):
 
 /** Send errors of the operating system, such as EPERM from a local firewall. */
 function sendFaults(faults: Readonly<Record<string, number>>): string {
-	const told = Object.entries(faults).filter(([code]) => code !== 'RECEIVE_BUFFER' && code !== 'ECONNREFUSED');
-	if (told.length === 0) return '';
-	return ` This host could not send: ${told.map(([code, count]) => `${code} ${count} times`).join(', ')}.`;
+	const sendErrors = Object.entries(faults).filter(([code]) => code !== 'RECEIVE_BUFFER' && code !== 'ECONNREFUSED');
+	if (sendErrors.length === 0) return '';
+	return ` This host could not send: ${sendErrors.map(([code, count]) => `${code} ${count} times`).join(', ')}.`;
 }
 
 function pathData({ target, sent, rttsMs, tcp, helpers }: Path): object {

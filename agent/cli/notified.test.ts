@@ -1,12 +1,12 @@
 // Pluralization of the number of notified members.
 
 import { expect, it } from 'vitest';
-import { toldText } from './told.ts';
+import { notifiedText } from './notified.ts';
 
 it.each([
 	[0, 0, 'notified 0 of 0 members in 4ms'],
 	[1, 1, 'notified 1 of 1 member in 4ms'],
 	[1, 2, 'notified 1 of 2 members in 4ms'],
 ])('formats %d of %d notified members', (told, of, text) => {
-	expect(toldText({ told, of, tookMs: 4 })).toBe(text);
+	expect(notifiedText({ told, of, tookMs: 4 })).toBe(text);
 });

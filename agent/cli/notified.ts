@@ -4,6 +4,6 @@ import type { LeaveAnswer } from '../../src/serve/actions/index.ts';
 import { durationText, plural } from '../../src/status/index.ts';
 
 /** `notified 3 of 3 members in 4ms`, `notified 1 of 1 member in 2ms`. */
-export function toldText({ told, of, tookMs }: LeaveAnswer): string {
+export function notifiedText({ told, of, tookMs }: LeaveAnswer): string {
 	return `notified ${told} of ${plural(of, 'member')} in ${durationText(tookMs)}`;
 }
