@@ -55,3 +55,11 @@ export interface Discovery {
 	 */
 	watch(signal: AbortSignal, family?: 4 | 6, members?: () => number): AsyncIterable<readonly Address[]>;
 }
+
+/** The key of an optional method that loads the code a provider needs. It never rejects. */
+export const PRELOAD: unique symbol = Symbol('preload');
+
+/** Called before a node starts, because Node.js never retries an import that has failed, for example with EMFILE. */
+export async function preload(provider: Discovery & { [PRELOAD]?(): Promise<unknown> }): Promise<void> {
+	await provider[PRELOAD]?.();
+}

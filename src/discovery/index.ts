@@ -1,5 +1,6 @@
 // discovery: providers that find the first peers.
 export type { Discovery, DiscoveryHealth, DiscoveryProblem, DiscoveryProblemCode } from './discovery.ts';
+export { preload } from './discovery.ts';
 export { createDnsDiscovery, type DnsDiscoveryOptions } from './dns.ts';
 export { createKubernetesDiscovery, type KubernetesDiscoveryOptions } from './kubernetes.ts';
 export { loadKubernetesClient } from './kubernetes-api.ts';

@@ -3,8 +3,8 @@
 import type { Address, Random } from '../swim/index.ts';
 import { monotonicMs } from '../timers/index.ts';
 import { changes } from './changes.ts';
-import type { Discovery, DiscoveryHealth, DiscoveryProblem } from './discovery.ts';
-import { KubernetesApi, type WatchEvent } from './kubernetes-api.ts';
+import { type Discovery, type DiscoveryHealth, type DiscoveryProblem, PRELOAD } from './discovery.ts';
+import { KubernetesApi, loadKubernetesClient, type WatchEvent } from './kubernetes-api.ts';
 import { ApiError, kubernetesProblem } from './kubernetes-error.ts';
 import { PodTable } from './kubernetes-pods.ts';
 import { labelSelectorProblem } from './label-selector.ts';
@@ -32,7 +32,7 @@ export interface KubernetesDiscoveryOptions {
 
 /**
  * Finds running pods that have an IP address and are not terminating. Needs the official client,
- * `npm install @kubernetes/client-node`, which is loaded when `watch` starts, and a Role with the verbs list and
+ * `npm install @kubernetes/client-node`, which is loaded when the node starts, and a Role with the verbs list and
  * watch on pods; with list only, it lists again every 30 s. If a request fails or matches nothing, the known addresses stay.
  * @throws {RangeError} for an invalid label selector.
  */
@@ -77,6 +77,11 @@ class KubernetesDiscovery implements Discovery {
 			errors: this.#errors,
 			problem: this.#failure ?? this.#noMatch(),
 		};
+	}
+
+	/** If the client is missing, `watch` reports it. */
+	[PRELOAD](): Promise<void> {
+		return loadKubernetesClient().catch(() => undefined);
 	}
 
 	watch(signal: AbortSignal, family?: 4 | 6): AsyncIterable<readonly Address[]> {

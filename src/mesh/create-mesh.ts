@@ -1,6 +1,6 @@
 // Creates a running node from its options.
 
-import { type Peer, parsePeer } from '../discovery/index.ts';
+import { type Peer, parsePeer, preload } from '../discovery/index.ts';
 import { createFileJournal, type FileJournal } from '../journal/index.ts';
 import {
 	defaultBindHost,
@@ -65,6 +65,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 	options.signal?.throwIfAborted();
 	const { keys = [], ...given } = options;
 	const { label, stateDir: directory, verifyIncoming, verifyOutgoing } = given;
+	for (const provider of options.discovery ?? []) await preload(provider);
 	const scope = new Scope(runtime);
 	const store = directory === undefined ? undefined : await StateStore.open({ scope, directory, label, keys });
 	let node: MeshNode | undefined;
