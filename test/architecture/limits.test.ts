@@ -21,7 +21,7 @@ const page = readFileSync(new URL('../../SECURITY.md', import.meta.url), 'utf8')
 /** Rows of the table: the constant's name, then its value. */
 const rows = new Map([...page.matchAll(/^\| `([\w.]+)` \| ([^|]+?) \|/gm)].map(([, name, value]) => [name!, value!]));
 
-const LIMITS: Readonly<Record<string, number>> = {
+const LIMITS: Readonly<Record<string, number | undefined>> = {
 	...prefixed('limits', DEFAULTS.limits),
 	...prefixed('wire', WIRE_LIMITS),
 	...prefixed('streams', STREAM_DEFAULTS),
