@@ -1,8 +1,7 @@
 // Restart events, draining on leave, and recovery from failures of discovery and storage.
 
 import { describe, expect, it } from 'vitest';
-import { createStaticDiscovery } from '../../src/discovery/index.ts';
-import type { Discovery } from '../../src/mesh/index.ts';
+import { createStaticDiscovery, type Discovery } from '../../src/discovery/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { converged, simulated, startNodes } from '../support/simulated.ts';
