@@ -47,7 +47,7 @@ function prefixed(prefix: string, limits: object): Record<string, number> {
 
 describe('the limits in SECURITY.md', () => {
 	it.each(Object.entries(LIMITS))('%s is %i', (name, value) => {
-		expect(rows.get(name)).toBe(value.toLocaleString('en-US'));
+		expect(rows.get(name)).toBe(value?.toLocaleString('en-US'));
 	});
 
 	it('include no limit that the code lacks', () => {
