@@ -8,7 +8,7 @@ const REFUSED_AFTER_MS = 30_000;
 
 /** The explanation shown when `ignored` returns `refused`. */
 export const REFUSAL =
-	'The members answer this node, but none of them has ever pinged it. They reject it, as Consul agents do without the right tags, or a firewall drops what they send.';
+	'The members answer this node, but none of them has ever pinged it. They refuse it, as Consul agents do without the right tags, or a firewall drops what they send.';
 
 /**
  * Whether the cluster ignores this node. `not-yet`: no member has pinged it since it joined. `refused`: that has lasted
