@@ -1,6 +1,5 @@
 // Starts the agent: creates the mesh from the configuration, then the status API, metrics and health checks.
 
-import { loadKubernetesClient } from '../../src/discovery/index.ts';
 import { createMesh, type Mesh, type MeshOptions, type Readiness } from '../../src/mesh/index.ts';
 import { defaultAdvertiseHost, isWildcard } from '../../src/net/index.ts';
 import type { KeysRequest, KeysResult, LeaveAnswer, NodeCommands, NodeQueries } from '../../src/serve/actions/index.ts';
@@ -196,8 +195,6 @@ function meshOptions(config: AgentConfig, log: Log): MeshOptions {
 /** The discovery options; none if gossip is disabled. */
 async function discoveryOptions(gossip: AgentConfig['gossip']): Promise<MeshOptions> {
 	if (!gossip.enabled) return { transport: nullTransport(await standaloneAddress(gossip)) };
-	// Preloaded, because a running agent loads no code. If the client is missing, the provider reports it.
-	if (gossip.discovery.provider.includes('k8s')) await loadKubernetesClient().catch(() => undefined);
 	return { seeds: gossip.discovery.staticPeers, discovery: namedProviders(gossip) };
 }
 

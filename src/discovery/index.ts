@@ -3,7 +3,6 @@ export type { Discovery, DiscoveryHealth, DiscoveryProblem, DiscoveryProblemCode
 export { preload } from './discovery.ts';
 export { createDnsDiscovery, type DnsDiscoveryOptions } from './dns.ts';
 export { createKubernetesDiscovery, type KubernetesDiscoveryOptions } from './kubernetes.ts';
-export { loadKubernetesClient } from './kubernetes-api.ts';
 export { labelSelectorProblem } from './label-selector.ts';
 export { type Peer, parsePeer } from './parse-peer.ts';
 export {
