@@ -39,7 +39,7 @@ describe('messages', () => {
 	});
 
 	it('returns query responses as text, as base64 if binary, or as an error', async () => {
-		const reason = new MeshError('MESH_NO_HANDLER', 'nobody handles it');
+		const reason = new MeshError('MESH_NO_HANDLER', 'the member has no handler');
 		const results = [
 			{ from: 'a', status: 'fulfilled', value: message(Buffer.from('0.5')) },
 			{ from: 'b', status: 'fulfilled', value: message(Uint8Array.of(255, 0)) },
@@ -49,7 +49,7 @@ describe('messages', () => {
 			answers: [
 				{ from: 'a', text: '0.5' },
 				{ from: 'b', base64: '/wA=' },
-				{ from: 'c', code: 'MESH_NO_HANDLER', reason: 'nobody handles it' },
+				{ from: 'c', code: 'MESH_NO_HANDLER', reason: 'the member has no handler' },
 			],
 		});
 	});

@@ -157,7 +157,9 @@ const COMMANDS: FlightServerOptions['commands'] = {
 			Array.from(to, (name, at) => {
 				const from = String(name);
 				if (topic === 'load' && at < 2) return { from, status: 'fulfilled', value: message(topic, from, `0.${at}1\n`) };
-				const reason = Object.assign(new Error(`nobody handles "${topic}" there`), { code: 'MESH_NO_HANDLER' });
+				const reason = Object.assign(new Error(`the member has no handler for "${topic}"`), {
+					code: 'MESH_NO_HANDLER',
+				});
 				return { from, status: 'rejected', reason };
 			}),
 		subscribe: (topic, listener) => {
