@@ -8,26 +8,26 @@ export const EVENT_LOG_LIMIT = 2_000;
 export interface LoggedEvents {
 	/** Events, oldest first, without rejected input and probes. */
 	readonly events: readonly MeshEvent[];
-	/** Number of the newest event, to continue from. */
+	/** Sequence number of the newest event; the cursor for the next request. */
 	readonly last: number;
 	/** Whether events after the requested number are missing because they were already dropped. */
 	readonly missed: boolean;
 }
 
 export interface EventLogView {
-	/** Number of the node's newest event. */
+	/** Sequence number of the node's newest event. */
 	readonly last: number;
-	/** Events with a number above `since`. A number above the newest event, for example from before a restart, counts as 0. */
+	/** Events after sequence number `since`. A `since` in the future, such as one from before a restart, counts as 0. */
 	after(since: number): LoggedEvents;
 }
 
-/** A ring of the latest 2,000 events. */
+/** A ring buffer of the latest 2,000 events. */
 export class EventLog implements EventLogView {
 	readonly #events: MeshEvent[] = [];
 	/** Position of the oldest event when the ring is full. */
 	#start = 0;
 	#last = 0;
-	/** Number of the newest event that was dropped. */
+	/** Sequence number of the newest dropped event. */
 	#dropped = 0;
 
 	/** Processes the next event of the node. */

@@ -36,7 +36,7 @@ export interface NodeStatusParts {
 	onProbe?: Memberlist['onProbe'];
 }
 
-/** One per node; listens to its received digests and its probes. */
+/** Collects a node's status from its events, probe results and received digests. */
 export class NodeStatus {
 	readonly source: StatusSource;
 	readonly #follower = createRingFollower();
@@ -71,7 +71,7 @@ export class NodeStatus {
 		if (event.type === 'state' && event.to === 'none') this.#views.forget(event.member.name);
 	}
 
-	/** A journal can begin with a node that has been running. */
+	/** Adds the existing members to the ring, because a journal file can start in the middle of a run. */
 	#followFrom(machine: NodeStatusParts['machine']): void {
 		for (const member of machine.members()) {
 			const why = { code: member.name === machine.config.name ? 'started' : 'heard' } as const;
@@ -87,7 +87,7 @@ export class NodeStatus {
 		}
 	}
 
-	#sourceOf({ machine, now, wallMs, onEvent = nobody }: NodeStatusParts): StatusSource {
+	#sourceOf({ machine, now, wallMs, onEvent = noSubscription }: NodeStatusParts): StatusSource {
 		const views = this.#views;
 		return {
 			get self() {
@@ -121,7 +121,7 @@ export class NodeStatus {
 			now,
 			wallMs,
 			deadAt: (name) => machine.deadAt(name),
-			refusedSources: (most) => machine.refusedSources(most),
+			refusedSources: (limit) => machine.refusedSources(limit),
 			rttMs: (name) => machine.rttMs(name),
 			path: (name) => machine.path(name),
 			heardView: (name) => views.of(name),
@@ -130,6 +130,6 @@ export class NodeStatus {
 	}
 }
 
-function nobody(): () => void {
+function noSubscription(): () => void {
 	return () => undefined;
 }

@@ -1,6 +1,6 @@
 // Quantiles of measured values.
 
-/** The smallest value that at least this share of the sorted values does not exceed (nearest rank); null without values. */
+/** The nearest-rank quantile of sorted values, for `share` from 0 to 1; null if there are none. */
 export function quantile(sorted: readonly number[], share: number): number | null {
 	return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? null;
 }

@@ -14,7 +14,7 @@ function known(...members: Member[]): (name: string) => Member | undefined {
 }
 
 describe('views', () => {
-	it('this node alone agrees with itself', () => {
+	it('counts the local node as agreeing when it is the only member', () => {
 		expect(new Views().summary(OURS, known(testMember('a')))).toEqual({ of: 1, agree: 1, digest: DIGEST, others: [] });
 	});
 

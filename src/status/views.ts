@@ -3,7 +3,7 @@
 import type { Instant, Member, ViewDigest } from '../swim/index.ts';
 import { digestText } from './format/digest-text.ts';
 
-interface Heard {
+interface ReceivedDigest {
 	digest: ViewDigest;
 	at: Instant;
 	differsSince: Instant | undefined;
@@ -27,7 +27,7 @@ export interface OtherView {
 	readonly differsSince: Instant;
 }
 
-/** How many members agree. */
+/** How many members have the same view as this node. */
 export interface ViewsSummary {
 	/** Alive longbow-mesh members with a known view, including this node, and how many agree with it. */
 	readonly of: number;
@@ -38,46 +38,48 @@ export interface ViewsSummary {
 	readonly others: readonly OtherView[];
 }
 
-/** Contains only known members, and reports only alive ones, because the last view of other members is outdated. */
+/** Stores each member's last digest. Summaries include only alive members, because the other digests are stale. */
 export class Views {
-	readonly #heard = new Map<string, Heard>();
+	readonly #received = new Map<string, ReceivedDigest>();
 
 	note(member: string, digest: ViewDigest, agreed: boolean, at: Instant): void {
-		const heard = this.#heard.get(member);
-		const differsSince = agreed ? undefined : (heard?.differsSince ?? at);
-		if (heard === undefined) {
-			this.#heard.set(member, { digest, at, differsSince });
+		const received = this.#received.get(member);
+		const differsSince = agreed ? undefined : (received?.differsSince ?? at);
+		if (received === undefined) {
+			this.#received.set(member, { digest, at, differsSince });
 			return;
 		}
-		heard.digest = digest;
-		heard.at = at;
-		heard.differsSince = differsSince;
+		received.digest = digest;
+		received.at = at;
+		received.differsSince = differsSince;
 	}
 
 	of(member: string): HeardView | undefined {
-		const heard = this.#heard.get(member);
-		return heard && { digest: digestText(heard.digest), heardAt: heard.at, differsSince: heard.differsSince };
+		const received = this.#received.get(member);
+		return (
+			received && { digest: digestText(received.digest), heardAt: received.at, differsSince: received.differsSince }
+		);
 	}
 
 	forget(member: string): void {
-		this.#heard.delete(member);
+		this.#received.delete(member);
 	}
 
-	/** `memberOf` gives a known member by its name. */
+	/** Counts agreeing and differing views. `memberOf` looks up a member by name. */
 	summary(digest: ViewDigest, memberOf: (name: string) => Member | undefined): ViewsSummary {
 		const others: OtherView[] = [];
 		let of = 1;
 		let agree = 1;
 		// Iterate over received digests only: a starting node may know thousands of members and calls this ten times per
 		// second.
-		for (const [name, heard] of this.#heard) {
+		for (const [name, received] of this.#received) {
 			const member = memberOf(name);
 			if (!member?.own || member.state !== 'alive') continue;
 			of++;
-			if (heard.differsSince === undefined) agree++;
+			if (received.differsSince === undefined) agree++;
 			else {
-				const { at: heardAt, differsSince } = heard;
-				others.push({ member: name, digest: digestText(heard.digest), heardAt, differsSince });
+				const { at: heardAt, differsSince } = received;
+				others.push({ member: name, digest: digestText(received.digest), heardAt, differsSince });
 			}
 		}
 		others.sort((a, b) => (a.member < b.member ? -1 : 1));

@@ -1,4 +1,4 @@
-// Settings in advice, as variables and as options.
+// Tests formatting suggested settings as environment variables and as options.
 
 import { expect, it } from 'vitest';
 import { OPTIONS } from '../../../agent/config/index.ts';

@@ -1,6 +1,8 @@
 // The settings that advice refers to, shown as environment variables of an agent or as options of `createMesh`.
 
-/** The variable of each setting. Its option has the name of the setting, plus `Ms` for a duration. */
+/**
+ * The environment variable for each setting. The option is named like the setting, with `Ms` appended for durations.
+ */
 export const SETTING_VARIABLES = {
 	ackTimeout: 'LONGBOW_GOSSIP_ACK_TIMEOUT',
 	advertise: 'LONGBOW_GOSSIP_ADVERTISE_ADDR',

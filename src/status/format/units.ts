@@ -2,7 +2,7 @@
 
 import { MINUTE_MS, SECOND_MS, twoUnits } from './duration.ts';
 
-/** A round trip: one decimal below 10 ms. */
+/** Formats a round-trip time, with one decimal below 10 ms. */
 export function msText(ms: number): string {
 	if (ms >= SECOND_MS) return spanText(ms);
 	return `${ms < 9.95 ? ms.toFixed(1) : Math.round(ms)} ms`;
@@ -10,8 +10,8 @@ export function msText(ms: number): string {
 
 /** Formats a countdown, with tenths of a second below one minute. */
 export function leftText(ms: number): string {
-	const most = Math.max(0, ms);
-	return most < MINUTE_MS ? `${(most / SECOND_MS).toFixed(1)} s` : spanText(most);
+	const remainingMs = Math.max(0, ms);
+	return remainingMs < MINUTE_MS ? `${(remainingMs / SECOND_MS).toFixed(1)} s` : spanText(remainingMs);
 }
 
 /** Rounds a time down to a whole second, so that all displayed ages change together. */
@@ -19,7 +19,7 @@ export function wholeSecond(nowMs: number): number {
 	return Math.floor(nowMs / SECOND_MS) * SECOND_MS;
 }
 
-/** How old something is, in whole seconds or more: *41 s*, *2 d 7 h*. */
+/** Formats an age, rounded down to seconds: *41 s*, *2 d 7 h*. */
 export function ageText(ms: number): string {
 	return ms < MINUTE_MS ? `${Math.max(0, Math.floor(ms / SECOND_MS))} s` : spanText(ms);
 }
@@ -29,7 +29,7 @@ export function agoText(ms: number): string {
 	return ms < SECOND_MS ? 'just now' : `${ageText(ms)} ago`;
 }
 
-/** How long something lasted: two units at most. */
+/** Formats a duration with at most two units. */
 export function spanText(durationMs: number): string {
 	const ms = Math.max(0, durationMs);
 	if (ms < 10 * SECOND_MS) return `${(Math.floor(ms / 100) / 10).toFixed(1)} s`;
@@ -62,7 +62,7 @@ export function percentText(share: number): string {
 	return `${percent.toFixed(decimals)} %`;
 }
 
-/** A share with two significant digits: `3%`, `0.25%`. */
+/** Formats a fraction as a percentage with two significant digits: `3%`, `0.25%`. */
 export function roughPercent(share: number): string {
 	return `${Number((share * 100).toPrecision(2))}%`;
 }

@@ -12,13 +12,13 @@ export interface ToldEvent {
 	/** A state, `none`, or a health score. */
 	readonly from?: string;
 	readonly to?: string;
-	/** The reason, without the member's name, capital letter and full stop. */
+	/** The reason as a lowercase phrase, without the member's name. */
 	readonly reason?: string;
 }
 
 /** One event as JSON. */
 export interface EventObject extends ToldEvent {
-	/** Increases with every event of the node. Gaps are events that are only counted. */
+	/** The event's sequence number. Rejections and probes are not logged and leave gaps. */
 	readonly seq: number;
 	/** RFC 3339 in UTC. */
 	readonly at: string;
@@ -37,7 +37,7 @@ export interface EventPage {
 	readonly missed: boolean;
 }
 
-/** The node of the log, and its ack timeout. */
+/** The local node's name and ack timeout. */
 export interface TellContext {
 	readonly self: string;
 	readonly ackTimeoutMs: number;
@@ -64,8 +64,8 @@ export function tellEvent(event: MeshEvent, { self, ackTimeoutMs }: TellContext)
 			return { member: self, reason: by === undefined ? reason : `suspected by ${by}, ${reason}` };
 		}
 		case 'joined': {
-			const way = event.via === 'stream' ? 'tcp' : 'udp';
-			return { reason: `through ${formatAddress(event.through)} by ${way}, ${event.members} members known` };
+			const transport = event.via === 'stream' ? 'tcp' : 'udp';
+			return { reason: `through ${formatAddress(event.through)} by ${transport}, ${event.members} members known` };
 		}
 		case 'transfer': {
 			const { peer, requests, requestBytes } = event;
@@ -87,24 +87,24 @@ export function tellEvent(event: MeshEvent, { self, ackTimeoutMs }: TellContext)
 	return event satisfies never;
 }
 
-/** Converts an event to JSON; `undefined` for events that are only counted. */
+/** Converts an event to JSON; `undefined` for rejections and probes. */
 export function eventObject(event: MeshEvent, source: StatusSource): EventObject | undefined {
 	const { name: self, ackTimeoutMs } = source.config;
-	const told = tellEvent(event, { self, ackTimeoutMs });
-	if (!told) return undefined;
+	const description = tellEvent(event, { self, ackTimeoutMs });
+	if (!description) return undefined;
 	const { seq, type } = event;
 	const at = rfc3339(source.wallMs(event.at));
 	const deadAt = 'deadAt' in event && event.deadAt !== undefined ? rfc3339(source.wallMs(event.deadAt)) : undefined;
-	return { seq, at, type, ...told, ...(deadAt === undefined ? {} : { deadAt }) };
+	return { seq, at, type, ...description, ...(deadAt === undefined ? {} : { deadAt }) };
 }
 
-/** Events with a number above `since`. Texts are created on request, not while the node works. */
+/** Returns the events after sequence number `since`. Their texts are formatted lazily, here. */
 export function eventPage(source: StatusSource, since: number): EventPage {
 	const { events, last, missed } = source.events.after(since);
 	return { events: events.flatMap((event) => eventObject(event, source) ?? []), last, missed };
 }
 
-/** Text for a state transfer without an answer, in the log and `why`. */
+/** Describes an unanswered state transfer, for the log and `why`. */
 export function transferText(peer: Address, requests: number, requestBytes: number): string {
 	return `${formatAddress(peer)} answers pings, but none of ${requests} state requests (${requestBytes} bytes each)`;
 }

@@ -9,7 +9,7 @@ export interface NodeHealth {
 	readonly score: number;
 	/** The worst possible score. */
 	readonly worst: number;
-	/** Good 0, Fair 1 and 2, Poor above. */
+	/** `Good` for a score of 0, `Fair` for 1 or 2, otherwise `Poor`. */
 	readonly word: 'Good' | 'Fair' | 'Poor';
 	readonly upMs: number;
 	readonly stalls: number;
@@ -36,7 +36,7 @@ export interface NodeHealth {
 	readonly queue: { readonly updates: number; readonly oldestMs: number };
 }
 
-/** Number of listed hosts. */
+/** Maximum length of `rejectedFrom`. */
 const WORST_SOURCES = 5;
 
 /** The current health. */
@@ -71,7 +71,7 @@ export function nodeHealth(source: StatusSource): NodeHealth {
 	};
 }
 
-/** The word for a local health score. */
+/** Maps a local health score to its label. */
 export function healthWord(score: number): NodeHealth['word'] {
 	if (score === 0) return 'Good';
 	return score <= 2 ? 'Fair' : 'Poor';

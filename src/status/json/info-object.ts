@@ -16,7 +16,7 @@ export interface ProcessFacts {
 	/** Versions of longbow-mesh and Node.js. */
 	readonly version: string;
 	readonly node: string;
-	/** Delay of the event loop in the last seconds or minutes. */
+	/** Recent event loop delay. */
 	readonly loop: { readonly p99Ms: number; readonly maxMs: number };
 	/** Number of encryption keys; 0 = not encrypted. The first one encrypts, all decrypt. */
 	readonly keys: number;
@@ -30,11 +30,11 @@ export interface ProcessFacts {
 /** This node's information about one member. Times are RFC 3339 in UTC. */
 export interface InfoObject {
 	readonly schema: number;
-	/** The node whose view this is, and the time. */
+	/** Name of the reporting node. */
 	readonly self: string;
 	readonly at: string;
 	readonly member: MemberObject;
-	/** Measurements of this node. */
+	/** The reporting node's measurements of the member. */
 	readonly view: MemberView;
 	/** For a suspect: when it will be declared dead unless it refutes; otherwise `null`. */
 	readonly deadAt: string | null;
@@ -46,14 +46,14 @@ export interface InfoObject {
 		readonly of: number;
 		readonly agree: number;
 	};
-	/** `share` of the member, and its ratio to the fair share; both 0 if it owns no keys. */
+	/** The member's ring `share` and its ratio to the fair share (`fair`); both are 0 if it owns no keys. */
 	readonly ring: {
 		readonly fingerprint: string;
 		readonly owners: number;
 		readonly share: number;
 		readonly fair: number;
 	};
-	/** Only for the node that answers. */
+	/** Present only if the member is the reporting node. */
 	readonly node?: NodeInfo;
 }
 

@@ -33,7 +33,7 @@ export function memberObject(source: StatusSource, member: Member): MemberObject
 	};
 }
 
-/** The fields that are the same on all nodes. */
+/** The gossiped fields of a member, which do not depend on the observer. */
 export function memberFacts(member: Member): Omit<MemberObject, 'LastSeen' | 'SuspectAt'> {
 	return {
 		ID: member.name,

@@ -5,19 +5,19 @@ import type { StatusSource } from '../source.ts';
 
 const SCHEMA = 1;
 
-/** The request: owners of a key, details of a member, or, without both, all members. */
-export interface RingQuestion {
+/** A ring query: a key's owners, one member's details or, if neither is given, all members. */
+export interface RingQuery {
 	readonly key?: string | undefined;
 	/** Number of owners of the key, default 1. */
 	readonly count?: number | undefined;
 	readonly member?: string | undefined;
 }
 
-/** The share of a member. */
+/** A member's share of the ring. */
 export interface RingOwner extends RingShare {
 	/** Ratio of its share to its fair share by weight; 0 for weight 0. */
 	readonly fair: number;
-	/** If it dies: the number of members that take over, and the largest gain. */
+	/** Number of members that would inherit its keys; `most` is the largest share that one of them would gain. */
 	readonly heirs: number;
 	readonly most: number;
 }
@@ -31,7 +31,7 @@ export interface RingDifference {
 	/** Its ring fingerprint, from its status API; `null` if it could not be asked, with the reason in `problem`. */
 	readonly fingerprint: string | null;
 	readonly problem: string | null;
-	/** Live members that only we have, and live members that only it has. */
+	/** Live members missing from that member's view. `adds` lists those missing from the local view. */
 	readonly lacks: readonly string[];
 	readonly adds: readonly string[];
 }
@@ -53,14 +53,14 @@ export interface RingObject {
 	readonly owners?: readonly string[];
 	/** Shares of all members sorted by name, or of the requested member; absent for a key. */
 	readonly shares?: readonly RingOwner[];
-	/** For a requested member: who gains what if it dies, largest first. */
+	/** The members that would inherit the requested member's keys, largest share first. */
 	readonly takeover?: readonly RingHeir[];
 	/** Members with a different ring, sorted by name, if requested. */
 	readonly differing?: readonly RingDifference[];
 }
 
 /** Answers a request with the current ring. */
-export function ringObject(source: StatusSource, { key, count = 1, member }: RingQuestion): RingObject {
+export function ringObject(source: StatusSource, { key, count = 1, member }: RingQuery): RingObject {
 	const { ring, self, views } = source;
 	const { fingerprint, size } = ring;
 	const { of, agree } = views;

@@ -4,7 +4,7 @@ import { testMember, testSource } from '../../../test/support/status-source.ts';
 import { digestText, meshSummary } from '../index.ts';
 
 describe('meshSummary', () => {
-	it('counts by state; active members are the alive and the suspect, self included', () => {
+	it('counts members by state, with alive and suspect ones (including the local node) as active', () => {
 		const source = testSource([
 			testMember('a'),
 			testMember('b', { state: 'suspect' }),
@@ -23,7 +23,7 @@ describe('meshSummary', () => {
 		});
 	});
 
-	it('writes a digest as 16 digits, whatever the sign of its words', () => {
+	it('formats a digest as 16 hex digits, even with negative 32-bit words', () => {
 		expect(digestText({ a: -1, b: 0 })).toBe('ffffffff00000000');
 	});
 });

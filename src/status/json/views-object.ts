@@ -9,19 +9,19 @@ import { startedAtMs } from '../started-at.ts';
 /** This node's information about one member. Times are RFC 3339 in UTC. */
 export interface MemberView {
 	readonly member: string;
-	/** Its last received view digest, 16 hex digits, and the time; `null` if none, as for Serf members. */
+	/** The last view digest received from the member, as 16 hex digits; `null` if none, as for Serf members. */
 	readonly digest: string | null;
 	readonly heardAt: string | null;
-	/** Whether it agreed with ours when it was received, and since when it has not. */
+	/** Whether that digest matched the local one on receipt. */
 	readonly agrees: boolean | null;
 	readonly differsSince: string | null;
-	/** Round trip of its last direct ack; `null` before the first. */
+	/** Round-trip time of its last direct ack; `null` before the first. */
 	readonly rttMs: number | null;
 	/** How this node reaches it. */
 	readonly path: 'udp' | 'tcp only';
 	/** Time of its last state change. */
 	readonly since: string;
-	/** Start time from its incarnation, plus a second per refutation; `null` for Serf and memberlist members. */
+	/** Start time, derived from the incarnation; `null` for memberlist peers. Each refutation adds a second. */
 	readonly startedAt: string | null;
 	/** Its memberlist protocol version, and whether it is a longbow-mesh member. */
 	readonly protocol: number;
@@ -53,15 +53,15 @@ export function viewsObject(source: StatusSource): ViewsObject {
 /** One member as `MeshViews` shows it. */
 export function memberView(source: StatusSource, { name, changedAt, protocol, own, incarnation }: Member): MemberView {
 	const self = name === source.self.name;
-	const heard = self ? undefined : source.heardView(name);
+	const received = self ? undefined : source.heardView(name);
 	const time = (instant: Instant | undefined): string | null =>
 		instant === undefined ? null : rfc3339(source.wallMs(instant));
 	return {
 		member: name,
-		digest: self ? digestText(source.digest) : (heard?.digest ?? null),
-		heardAt: time(self ? source.now() : heard?.heardAt),
-		agrees: self || (heard ? heard.differsSince === undefined : null),
-		differsSince: time(heard?.differsSince),
+		digest: self ? digestText(source.digest) : (received?.digest ?? null),
+		heardAt: time(self ? source.now() : received?.heardAt),
+		agrees: self || (received ? received.differsSince === undefined : null),
+		differsSince: time(received?.differsSince),
 		rttMs: self ? null : (source.rttMs(name) ?? null),
 		path: source.path(name) === 'stream' ? 'tcp only' : 'udp',
 		since: rfc3339(source.wallMs(changedAt)),

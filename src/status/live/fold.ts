@@ -33,7 +33,7 @@ export function fold(snapshot: LiveSnapshot, delta: LiveDelta): LiveSnapshot {
 	};
 }
 
-/** The state change of an event, or undefined for other events. */
+/** The event's state transition as a one-element list; empty for other event types. */
 export function changeOf({ seq, at, type, member, from, to }: EventObject): LiveChange[] {
 	if (type !== 'state' || member === undefined) return [];
 	return [[seq, Date.parse(at), member, from as LiveChange[3], to as LiveChange[4]]];
@@ -44,27 +44,27 @@ function foldMembers(before: readonly LiveMember[], delta: LiveDelta): readonly 
 	if (members.length + gone.length + probed.length + shares.length === 0) return before;
 	const after = before.slice();
 	for (const member of members) {
-		const place = placeOf(after, member.ID);
-		after.splice(place, after[place]?.ID === member.ID ? 1 : 0, member);
+		const index = indexOf(after, member.ID);
+		after.splice(index, after[index]?.ID === member.ID ? 1 : 0, member);
 	}
 	for (const [id, rttMs, seenAt, probes] of probed) change(after, id, { rttMs, seenAt, probes });
 	for (const [id, share] of shares) change(after, id, { share });
 	for (const id of gone) {
-		const place = placeOf(after, id);
-		if (after[place]?.ID === id) after.splice(place, 1);
+		const index = indexOf(after, id);
+		if (after[index]?.ID === id) after.splice(index, 1);
 	}
 	return after;
 }
 
-/** Ignores changes of unknown members, because new members are always sent completely. */
+/** Updates fields of a member. Unknown IDs are ignored, because new members are always sent in full. */
 function change(members: LiveMember[], id: string, fields: Partial<LiveMember>): void {
-	const place = placeOf(members, id);
-	const member = members[place];
-	if (member?.ID === id) members[place] = { ...member, ...fields };
+	const index = indexOf(members, id);
+	const member = members[index];
+	if (member?.ID === id) members[index] = { ...member, ...fields };
 }
 
 /** Position of the ID, or where to insert it. */
-function placeOf(members: readonly LiveMember[], id: string): number {
+function indexOf(members: readonly LiveMember[], id: string): number {
 	let low = 0;
 	let high = members.length;
 	while (low < high) {
@@ -84,6 +84,6 @@ function foldChanges(
 	return { changes: latest(changes, more, LIVE_LIMITS.changes), changesSince: last?.[1] ?? changesSince };
 }
 
-function latest<T>(before: readonly T[], more: readonly T[], most: number): readonly T[] {
-	return more.length === 0 ? before : [...before, ...more].slice(-most);
+function latest<T>(before: readonly T[], more: readonly T[], limit: number): readonly T[] {
+	return more.length === 0 ? before : [...before, ...more].slice(-limit);
 }

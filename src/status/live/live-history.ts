@@ -30,7 +30,7 @@ export interface StateChange {
 	readonly to: MemberState | 'none';
 }
 
-/** One second; `at` is its beginning. */
+/** The probes and traffic of the second that starts at `at`. */
 export interface HistorySecond extends SecondTraffic {
 	readonly at: Instant;
 	readonly marks: string;
@@ -58,7 +58,7 @@ export interface LiveHistoryView {
 const SECOND_MS = 1_000;
 const VERDICTS = 64;
 /** Maximum probe marks per second: twenty times the default probe rate. */
-const MARKS_A_SECOND = 100;
+const MAX_MARKS_PER_SECOND = 100;
 
 /** Records the history without a timer: a second is closed by the next event or read. */
 export class LiveHistory implements LiveHistoryView {
@@ -83,11 +83,11 @@ export class LiveHistory implements LiveHistoryView {
 		for (let figure = 0; figure < FIGURES; figure++) this.#counted[figure] = count(counters, figure);
 	}
 
-	/** A probe has ended. */
+	/** Records the result of a probe. */
 	noteProbe(member: string, answer: ProbeAnswer, rttMs: number, now: Instant): void {
 		this.#roll(now);
 		const mark = probeMark(answer, rttMs);
-		if (this.#marks.length < MARKS_A_SECOND) this.#marks += mark;
+		if (this.#marks.length < MAX_MARKS_PER_SECOND) this.#marks += mark;
 		const probes = this.#probes.get(member);
 		if (probes === undefined) {
 			this.#probes.set(member, { marks: mark, ended: 1 });
@@ -118,9 +118,9 @@ export class LiveHistory implements LiveHistoryView {
 		const newer: HistorySecond[] = [];
 		const { length } = this.#seconds;
 		const first = (this.#second ?? 0) - length * SECOND_MS;
-		for (let place = Math.max(0, Math.floor((after - first) / SECOND_MS) + 1); place < length; place++) {
-			const [marks, traffic] = [this.#seconds.marks(place), this.#seconds.traffic(place)];
-			newer.push({ at: first + place * SECOND_MS, marks, ...traffic });
+		for (let index = Math.max(0, Math.floor((after - first) / SECOND_MS) + 1); index < length; index++) {
+			const [marks, traffic] = [this.#seconds.marks(index), this.#seconds.traffic(index)];
+			newer.push({ at: first + index * SECOND_MS, marks, ...traffic });
 		}
 		return newer;
 	}
@@ -171,7 +171,7 @@ function share(counted: number, part: number, parts: number): number {
 	return Math.floor((counted * part) / parts);
 }
 
-function push<T>(list: T[], item: T, most: number): void {
+function push<T>(list: T[], item: T, limit: number): void {
 	list.push(item);
-	if (list.length > most) list.shift();
+	if (list.length > limit) list.shift();
 }

@@ -24,7 +24,7 @@ interface Entry {
 type Changed = Pick<LiveDelta, 'members' | 'gone' | 'probed' | 'shares'>;
 
 /** Number of removals that are retained. A client that is further behind gets a snapshot. */
-const GONE_KEPT = 1_000;
+const MAX_REMOVALS = 1_000;
 /** The shares of larger rings are recomputed less often. */
 const LARGE_RING = 50;
 const MEASURE_MS = 2_000;
@@ -34,7 +34,7 @@ export class LiveMembers {
 	readonly #entries = new Map<string, Entry>();
 	readonly #gone: { readonly id: string; readonly version: number }[] = [];
 	/** Version of the newest removal that is no longer retained. */
-	#goneLost = 0;
+	#droppedRemovalVersion = 0;
 	#refreshes = 0;
 	#fingerprint = '';
 	#measuredAt: Instant = Number.NEGATIVE_INFINITY;
@@ -57,7 +57,7 @@ export class LiveMembers {
 		return (measured && this.#refreshShares(version)) || changed;
 	}
 
-	/** In order of their IDs. */
+	/** All members, sorted by ID. */
 	all(): LiveMember[] {
 		const members = [...this.#entries.values()].map(({ live }) => live);
 		return members.sort((a, b) => (a.ID < b.ID ? -1 : 1));
@@ -65,7 +65,7 @@ export class LiveMembers {
 
 	/** The changes after `version`; undefined if they are no longer retained. */
 	since(version: number): Changed | undefined {
-		if (version < this.#goneLost) return undefined;
+		if (version < this.#droppedRemovalVersion) return undefined;
 		const members: LiveMember[] = [];
 		const probed: NonNullable<LiveDelta['probed']>[number][] = [];
 		const shares: NonNullable<LiveDelta['shares']>[number][] = [];
@@ -95,13 +95,13 @@ export class LiveMembers {
 		const deadAt = member.state === 'suspect' ? source.deadAt(name) : undefined;
 		if (entry === undefined) {
 			const live = liveMember(source, member, this.#shareOf(name));
-			const told = { whole: version, probed: 0, shared: 0 };
-			this.#entries.set(name, { live, member, deadAt, probesEnded, refreshed: this.#refreshes, ...told });
+			const versions = { whole: version, probed: 0, shared: 0 };
+			this.#entries.set(name, { live, member, deadAt, probesEnded, refreshed: this.#refreshes, ...versions });
 			return true;
 		}
 		const probed = probesEnded !== entry.probesEnded || member.seenAt !== entry.member.seenAt;
 		const moved = probed && source.path(name) !== entry.live.path;
-		const whole = moved || deadAt !== entry.deadAt || !sameWords(member, entry.member);
+		const whole = moved || deadAt !== entry.deadAt || !sameGossipedFields(member, entry.member);
 		if (whole) entry.live = liveMember(source, member, entry.live.share);
 		else if (probed) entry.live = { ...entry.live, ...probedFields(source, member) };
 		if (whole) entry.whole = version;
@@ -119,8 +119,8 @@ export class LiveMembers {
 			this.#entries.delete(id);
 			this.#gone.push({ id, version });
 		}
-		const lost = this.#gone.splice(0, this.#gone.length - GONE_KEPT);
-		this.#goneLost = lost.at(-1)?.version ?? this.#goneLost;
+		const lost = this.#gone.splice(0, this.#gone.length - MAX_REMOVALS);
+		this.#droppedRemovalVersion = lost.at(-1)?.version ?? this.#droppedRemovalVersion;
 	}
 
 	/** Whether the shares may have changed. */
@@ -167,7 +167,7 @@ export class LiveMembers {
 }
 
 /** Whether two snapshots of a member have the same gossiped fields. */
-function sameWords(a: Member, b: Member): boolean {
+function sameGossipedFields(a: Member, b: Member): boolean {
 	return (
 		a.state === b.state &&
 		a.incarnation === b.incarnation &&

@@ -152,7 +152,7 @@ export function liveMember(source: StatusSource, member: Member, share: number):
 	const { ID, Addr, GRPCAddr, MetaAddr, Tags, Status, Incarnation } = memberFacts(member);
 	const { rttMs, seenAt, probes } = probedFields(source, member);
 	const deadAt = member.state === 'suspect' ? source.deadAt(member.name) : undefined;
-	// Field by field: thousands of these are made for the first viewer, and a spread costs ten times as much.
+	// Avoids object spread, which is ten times slower: the first client needs thousands of these objects.
 	return {
 		ID,
 		Addr,

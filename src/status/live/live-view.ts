@@ -32,12 +32,12 @@ export interface LiveCursor {
 export type LiveNews = { readonly snapshot: LiveSnapshot } | { readonly delta: LiveDelta };
 
 /** Number of fields in an empty delta. */
-const BARE_FIELDS = 2;
+const EMPTY_DELTA_FIELDS = 2;
 
 /** The fields that are replaced as a whole. */
 type Parts = Pick<LiveSnapshot, 'node' | 'mesh' | 'views' | 'ring' | 'health' | 'detection' | 'discovery' | 'playback'>;
 
-interface Told {
+interface VersionedPart {
 	readonly text: string;
 	readonly value: unknown;
 	readonly version: number;
@@ -51,13 +51,13 @@ export class LiveView {
 	readonly #source: StatusSource;
 	readonly #about: LiveAbout;
 	readonly #turn: number;
-	readonly #parts = new Map<string, Told>();
+	readonly #parts = new Map<string, VersionedPart>();
 	#members: LiveMembers;
-	/** Rises with every refresh that found something new. */
+	/** Incremented by each refresh that finds a change. */
 	#version = 0;
 	/** Clients with an older version need a snapshot. */
 	#base = 1;
-	#life = '';
+	#instanceId = '';
 	#wallOffset: number | undefined;
 	#loop: LiveHealth['loop'] = null;
 	#loopAt: Instant = Number.NEGATIVE_INFINITY;
@@ -80,22 +80,22 @@ export class LiveView {
 		const changed = this.#members.refresh(members, version);
 		if (this.#refreshParts(members, version) || changed) this.#version = version;
 		const second = source.history.seconds(source.now(), Number.NEGATIVE_INFINITY).at(-1)?.at ?? -1;
-		return { seq: source.events.last, version: this.#version, second, life: this.#life };
+		return { seq: source.events.last, version: this.#version, second, life: this.#instanceId };
 	}
 
 	/** The complete state, for a new client. */
 	snapshot(): LiveSnapshot {
 		const source = this.#source;
 		const { wallMs, history } = source;
-		const told = eventPage(source, 0);
+		const page = eventPage(source, 0);
 		const parts = Object.fromEntries([...this.#parts].map(([name, { value }]) => [name, value])) as unknown as Parts;
 		return {
 			schema: SCHEMA,
 			at: wallMs(source.now()),
-			seq: told.last,
+			seq: page.last,
 			...parts,
 			members: this.#members.all(),
-			events: told.events.slice(-LIVE_LIMITS.events),
+			events: page.events.slice(-LIVE_LIMITS.events),
 			changes: history.changes.map((each): LiveChange => [each.seq, wallMs(each.at), each.member, each.from, each.to]),
 			changesSince: wallMs(history.changesLostAt ?? history.startedAt ?? source.self.changedAt),
 			seconds: this.#secondsAfter(Number.NEGATIVE_INFINITY),
@@ -106,7 +106,7 @@ export class LiveView {
 	next(cursor: LiveCursor | undefined): LiveNews | undefined {
 		const delta = cursor && this.since(cursor);
 		if (delta === undefined) return { snapshot: this.snapshot() };
-		return Object.keys(delta).length > BARE_FIELDS ? { delta } : undefined;
+		return Object.keys(delta).length > EMPTY_DELTA_FIELDS ? { delta } : undefined;
 	}
 
 	/** Creates a heartbeat. */
@@ -118,11 +118,11 @@ export class LiveView {
 	/** The changes since the cursor; undefined if a snapshot is needed. */
 	since({ seq, version, second, life }: LiveCursor): LiveDelta | undefined {
 		const source = this.#source;
-		if (life !== this.#life || version < this.#base || version > this.#version) return undefined;
+		if (life !== this.#instanceId || version < this.#base || version > this.#version) return undefined;
 		const changed = this.#members.since(version);
 		const { events, last, missed } = eventPage(source, seq);
 		if (missed || changed === undefined) return undefined;
-		const parts = [...this.#parts].flatMap(([name, told]) => (told.version > version ? [[name, told.value]] : []));
+		const parts = [...this.#parts].flatMap(([name, part]) => (part.version > version ? [[name, part.value]] : []));
 		const seconds = this.#secondsAfter(second);
 		return {
 			at: source.wallMs(source.now()),
@@ -139,7 +139,7 @@ export class LiveView {
 		this.#wallOffset = wallMs(0);
 		this.#base = version;
 		const life = wallMs(history.startedAt ?? self.changedAt).toString(36);
-		this.#life = this.#turn === 0 ? life : `${life}_${this.#turn}`;
+		this.#instanceId = this.#turn === 0 ? life : `${life}_${this.#turn}`;
 		this.#parts.clear();
 		this.#members = new LiveMembers(this.#source);
 	}

@@ -62,7 +62,7 @@ export interface LiveDelta {
 	readonly detection?: LiveDetection;
 	readonly discovery?: readonly LiveProvider[];
 	readonly playback?: LivePlayback;
-	/** New or changed members, whole. */
+	/** Complete records of new or changed members. */
 	readonly members?: readonly LiveMember[];
 	/** IDs of removed members. */
 	readonly gone?: readonly string[];
@@ -104,7 +104,7 @@ export interface LiveNode {
 		/** `auto`: it grows with the number of members. */
 		readonly suspicionTimeoutMs: number | 'auto';
 		readonly indirectProbes: number;
-		/** Whether TCP is used beside UDP. */
+		/** Whether TCP is used in addition to UDP. */
 		readonly streams: boolean;
 	};
 }
@@ -217,7 +217,7 @@ export interface LiveMember {
 	readonly own: boolean;
 	/** Version of memberlist's protocol that it speaks. */
 	readonly protocol: number;
-	/** By its tag `zone` or `topology.kubernetes.io/zone`; null without one. */
+	/** The value of its `zone` or `topology.kubernetes.io/zone` tag; null without one. */
 	readonly zone: string | null;
 	/** When it entered its current state; for a suspect, this equals SuspectAt. */
 	readonly since: WallMs;
@@ -229,7 +229,7 @@ export interface LiveMember {
 	readonly deadAt: WallMs | null;
 	/** Round-trip time of its last direct ack; null before the first. */
 	readonly rttMs: number | null;
-	/** `stream`: packets to it are lost, and it answers over TCP alone. */
+	/** `stream` if the member is reachable only over TCP. */
 	readonly path: 'udp' | 'stream';
 	/** Share of the ring, 0 to 1; 0 when it owns nothing. */
 	readonly share: number;
@@ -250,7 +250,7 @@ export type LiveChange = readonly [
 export interface LiveSecond {
 	/** Start of the second. */
 	readonly at: WallMs;
-	/** A mark for each probe that ended in it, in order; see probe-mark.ts. */
+	/** One character per probe completed in this second, in order; see probe-mark.ts. */
 	readonly probes: string;
 	/** Bytes in packets: probes, gossip, state transfers (sync), application messages (broadcasts). */
 	readonly sent: LiveBytes;

@@ -28,14 +28,14 @@ export interface PlaybackDiffering {
 export interface PlaybackDocument {
 	readonly schema: number;
 	readonly origin: 'simulated' | 'replayed';
-	/** *Simulated, seed 7*, *Recorded by longbow-3*. */
+	/** A display title, such as *Simulated, seed 7* or *Recorded by longbow-3*. */
 	readonly title: string;
 	readonly durationMs: number;
 	/** Start of the recording in milliseconds since 1970. */
 	readonly beganAt: number;
 	/** All nodes whose view can be shown. */
 	readonly nodes: readonly string[];
-	/** State changes sorted by time, each once, when the first node saw it. */
+	/** State changes in order. Each appears once, at the time of its first observation by any node. */
 	readonly marks: readonly PlaybackMark[];
 	/** Number of later state changes that were dropped. */
 	readonly marksDropped: number;

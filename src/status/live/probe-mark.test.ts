@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { MARKS, markRttMs, probeFigures, probeMark } from './probe-mark.ts';
 
 describe('probeMark', () => {
-	it('keeps a round trip within 8 %, from 0.05 ms to 3 s', () => {
+	it('encodes round-trip times from 0.05 ms to 3 s with at most 8 % error', () => {
 		fc.assert(
 			fc.property(fc.double({ min: 0.05, max: 3_000, noNaN: true }), (rttMs) => {
 				const kept = markRttMs(probeMark('direct', rttMs)) as number;
@@ -14,7 +14,7 @@ describe('probeMark', () => {
 		);
 	});
 
-	it('is one character that JSON writes as it is, never one of the other marks', () => {
+	it('encodes a round-trip time as one character that needs no JSON escape and is not reserved', () => {
 		fc.assert(
 			fc.property(fc.double({ min: 0, max: 1e9, noNaN: true }), (rttMs) => {
 				const mark = probeMark('late', rttMs);
@@ -31,7 +31,7 @@ describe('probeMark', () => {
 });
 
 describe('probeFigures', () => {
-	it('reads quantiles from round trips and counts the others', () => {
+	it('computes round-trip time quantiles and counts completed and unanswered probes', () => {
 		const marks = [1, 1, 2, 3, 100].map((rttMs) => probeMark('direct', rttMs)).join('') + MARKS.none + MARKS.helper;
 		const { p50Ms, p99Ms, ...counts } = probeFigures(marks);
 		expect(counts).toEqual({ ended: 7, unanswered: 1 });

@@ -3,21 +3,19 @@
 import type { ProbeAnswer } from '../../swim/index.ts';
 import { quantile } from '../quantile.ts';
 
-/** Round trips are rounded to steps of 15 %, from 0.05 ms to 3 s, which is enough for the drawings. */
+/** Round-trip times from 0.05 ms to 3 s are quantised in steps of 15 %, which is precise enough for charts. */
 const FIRST_MS = 0.05;
 const STEP = 1.15;
 const LOG_STEP = Math.log(STEP);
 const LEVELS = 80;
-/** First character of the levels. The backslash is skipped, because JSON escapes it. */
+/** Character code of the lowest level. The backslash is skipped, because JSON escapes it. */
 const FIRST_CODE = 0x28;
 const BACKSLASH = 0x5c;
 
-/** No ack; ack only through a helper; ack only over TCP. All other marks are round trips. */
+/** The characters for no ack, an indirect ack and a TCP-only ack. All other characters encode round-trip times. */
 export const MARKS = { none: '!', helper: '#', stream: '$' } as const;
 
-/**
- * Encodes a probe result as one character. `rttMs` is used if the member itself answered by packet, in time or late.
- */
+/** Encodes a probe result as one character. `rttMs` applies only to direct UDP acks, including late ones. */
 export function probeMark(answer: ProbeAnswer, rttMs: number): string {
 	if (answer !== 'direct' && answer !== 'late') return MARKS[answer];
 	const level = Math.round(Math.log(Math.max(rttMs, FIRST_MS) / FIRST_MS) / LOG_STEP);
@@ -25,24 +23,24 @@ export function probeMark(answer: ProbeAnswer, rttMs: number): string {
 	return String.fromCharCode(code < BACKSLASH ? code : code + 1);
 }
 
-/** The round trip of a mark, within 8 %; null for other marks. */
+/** Decodes a probe result to its round-trip time, accurate to 8 %; null if the probe had no direct ack. */
 export function markRttMs(mark: string): number | null {
 	const code = mark.charCodeAt(0);
 	if (!(code >= FIRST_CODE)) return null;
 	return FIRST_MS * STEP ** (code - FIRST_CODE - (code > BACKSLASH ? 1 : 0));
 }
 
-/** Statistics of a number of marks. */
+/** Statistics over a series of probe results. */
 export interface ProbeFigures {
 	readonly ended: number;
 	/** Number of probes without any ack. */
 	readonly unanswered: number;
-	/** Round trips of direct acks; null without any. */
+	/** Median round-trip time of direct acks; null if there were none. */
 	readonly p50Ms: number | null;
 	readonly p99Ms: number | null;
 }
 
-/** Calculates the statistics shown next to the drawings. */
+/** Computes statistics from encoded probe results. */
 export function probeFigures(marks: Iterable<string>): ProbeFigures {
 	const rtts: number[] = [];
 	let ended = 0;

@@ -11,7 +11,7 @@ export interface SecondTraffic {
 	readonly packets: readonly [sent: number, received: number];
 }
 
-/** The last seconds, without gaps. */
+/** A ring buffer with one row for each recent second. */
 export class SecondRing {
 	/** Grows up to the maximum number of seconds. */
 	#figures = new Uint32Array(FIRST_ROWS * FIGURES);
@@ -34,12 +34,12 @@ export class SecondRing {
 	}
 
 	/** The probe marks of a second; 0 is the oldest. */
-	marks(place: number): string {
-		return this.#marks[this.#row(place)] as string;
+	marks(index: number): string {
+		return this.#marks[this.#row(index)] as string;
 	}
 
-	traffic(place: number): SecondTraffic {
-		const row = this.#row(place) * FIGURES;
+	traffic(index: number): SecondTraffic {
+		const row = this.#row(index) * FIGURES;
 		const figure = (at: number): number => this.#figures[row + at] as number;
 		return {
 			sent: [figure(0), figure(1), figure(2), figure(3)],
@@ -48,8 +48,8 @@ export class SecondRing {
 		};
 	}
 
-	#row(place: number): number {
-		return (this.#ended - this.length + place) % LIVE_LIMITS.seconds;
+	#row(index: number): number {
+		return (this.#ended - this.length + index) % LIVE_LIMITS.seconds;
 	}
 
 	#grow(): void {

@@ -38,7 +38,7 @@ export interface VerdictContext {
 	readonly host: string;
 	/** Set while the connection is lost: for how long, and when the next attempt starts (0 = now). */
 	readonly silence?: { readonly forMs: number; readonly nextTryMs: number; readonly reason: string | undefined };
-	/** When the node was restarted, if that was while the viewer watched. */
+	/** Time of the node's restart, if the client observed one. */
 	readonly restartedAt?: number | undefined;
 }
 
@@ -205,11 +205,11 @@ function newestDeath({ members, ring }: LiveSnapshot, { now }: VerdictContext): 
 }
 
 /** Updates take time to spread, so shorter differences between views are ignored. */
-const NEWS_MS = 2_000;
+const PROPAGATION_MS = 2_000;
 
 /** Views that differed in repeated comparisons. */
 export function oddViews({ views }: LiveSnapshot): LiveSnapshot['views']['differing'] {
-	return views.differing.filter(({ since, heardAt }) => heardAt - since >= NEWS_MS);
+	return views.differing.filter(({ since, heardAt }) => heardAt - since >= PROPAGATION_MS);
 }
 
 function oddView(snapshot: LiveSnapshot): Part[] {

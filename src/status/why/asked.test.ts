@@ -184,13 +184,13 @@ describe('a time without an incident', () => {
 		source.members = [testMember('a', { changedAt: 0 })];
 		source.emit({ type: 'health', seq: 1, at: 30_000, from: 0, to: 3 });
 		source.emit({ type: 'health', seq: 2, at: 40_000, from: 3, to: 1 });
-		const told = (at: number) => whyDocument(source, 'a', WALL_OFFSET_MS + at)!;
-		expect([20_000, 35_000].map((at) => told(at).likely.code)).toEqual(['self', 'self-doubts']);
-		expect(told(35_000)).toMatchObject({
+		const explanation = (at: number) => whyDocument(source, 'a', WALL_OFFSET_MS + at)!;
+		expect([20_000, 35_000].map((at) => explanation(at).likely.code)).toEqual(['self', 'self-doubts']);
+		expect(explanation(35_000)).toMatchObject({
 			observer: { health: 0 },
 			timeline: [{ title: 'local health', text: 'from 0 to 3' }],
 		});
-		expect(told(35_000).likely.text).toContain('3 of 7');
+		expect(explanation(35_000).likely.text).toContain('3 of 7');
 	});
 
 	it('yields no document for an unknown member', () => {

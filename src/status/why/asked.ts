@@ -1,24 +1,27 @@
-// For `why --at`: finds the problem that a member had at a past time, and what this node knew then.
+// For `why --at`: finds a member's incident at a past time, and the evidence available then.
 
 import type { Instant, Member, MemberState, MeshEvent } from '../../swim/index.ts';
 import { rfc3339 } from '../format/rfc3339.ts';
 import type { StatusSource } from '../source.ts';
 import { timeText } from './causes/likely.ts';
-import { lastPicture, type StateEvent, troubleBy } from './episode.ts';
+import { incidentAt, lastSnapshot, type StateEvent } from './episode.ts';
 
-/** The requested time, and the problem that the member had then, or the last one before. */
+/** The requested time, and the member's incident at or before that time. */
 export interface Asked {
 	readonly at: string;
 	/**
-	 * Its state changes, oldest first. The last one is alive or forgotten if the problem is over. Empty if no member had
-	 * suspected it by then.
+	 * The incident's state changes, oldest first. A finished incident ends with `alive` or `forgotten`. Empty if the
+	 * member had not been suspected by then.
 	 */
 	readonly turns: readonly { readonly state: MemberState | 'forgotten'; readonly at: string }[];
 }
 
-/** A past time, and the evidence for a conclusion. */
+/** The evidence used to explain a member's state at a past time. */
 export interface Moment {
-	/** What was known when the problem ended, or at the requested time if there was none; everything if it is not over. */
+	/**
+	 * The status at the end of the incident, or now if it is ongoing. Without an incident, the status at the requested
+	 * time.
+	 */
 	readonly source: StatusSource;
 	readonly asked: Asked;
 	/** Time since which the record of the member is complete. */
@@ -26,21 +29,21 @@ export interface Moment {
 }
 
 /**
- * `atMs`: milliseconds since 1970; a future time means now. A problem that is not over is explained as of now.
+ * `atMs`: milliseconds since 1970; a future time means now. An ongoing incident is explained as of now.
  * @throws {RangeError} if nothing is recorded for that time.
  */
 export function momentOf(source: StatusSource, name: string, atMs: number): Moment {
 	// Internal times are finer than milliseconds and are rounded for display, so the whole last millisecond is included.
 	const at = Math.min(source.now(), instantOf(source, atMs) + 1);
-	const trouble = troubleBy(source.evidence.about(name), at);
+	const incident = incidentAt(source.evidence.about(name), at);
 	const since = recordedSince(source, name);
-	if (!trouble && at < since) {
+	if (!incident && at < since) {
 		throw new RangeError(`nothing is recorded about ${JSON.stringify(name)} before ${timeText(since, source)}`);
 	}
-	const end = trouble ? trouble.until : at;
-	const turns = (trouble?.turns ?? []).map((turn) => ({
-		state: turn.to === 'none' ? ('forgotten' as const) : turn.to,
-		at: timeText(turn.at, source),
+	const end = incident ? incident.until : at;
+	const turns = (incident?.turns ?? []).map((transition) => ({
+		state: transition.to === 'none' ? ('forgotten' as const) : transition.to,
+		at: timeText(transition.at, source),
 	}));
 	return {
 		source: end === undefined ? source : asOf(source, end),
@@ -49,7 +52,7 @@ export function momentOf(source: StatusSource, name: string, atMs: number): Mome
 	};
 }
 
-/** The reverse of `wallMs`. Before a suspend of the host it adds less than now, which the second step corrects. */
+/** The inverse of `wallMs`. The second step corrects for the clock offset being smaller before a host suspend. */
 function instantOf({ now, wallMs }: StatusSource, atMs: number): Instant {
 	const instant = now() + atMs - wallMs(now());
 	return instant + atMs - wallMs(instant);
@@ -73,9 +76,9 @@ function asOf(source: StatusSource, instant: Instant): StatusSource {
 		const known = source.member(name);
 		const later = recorded.find((event): event is StateEvent => isState(event) && event.at > instant);
 		const state = by(recorded).findLast(isState)?.to ?? later?.from ?? known?.state;
-		const picture = lastPicture(by(recorded)) ?? known ?? later?.member;
-		if (!picture || state === undefined || state === 'none') return undefined;
-		return { ...picture, state, seenAt: Math.min(known?.seenAt ?? picture.seenAt, instant) };
+		const snapshot = lastSnapshot(by(recorded)) ?? known ?? later?.member;
+		if (!snapshot || state === undefined || state === 'none') return undefined;
+		return { ...snapshot, state, seenAt: Math.min(known?.seenAt ?? snapshot.seenAt, instant) };
 	};
 	const health = source.evidence.own.filter((event) => event.type === 'health');
 	return {

@@ -1,7 +1,7 @@
 // Finds the most likely cause of a member's state, with one rule per cause, most specific first.
 
 import type { StatusSource } from '../source.ts';
-import { addressTaken, forgotten, left, moved, nameConflict, refusedPackets, restarted } from './causes/identity.ts';
+import { addressTaken, forgotten, left, moved, nameConflict, rejectedPackets, restarted } from './causes/identity.ts';
 import { conclusion, inspect, type Likely, type Rule } from './causes/likely.ts';
 import { lostTogether, mtu, path, slowAcks, udpBlocked, zone } from './causes/network.ts';
 import { accuserItself, flapping, hostAnswers, nothing, process, refuted } from './causes/process.ts';
@@ -12,7 +12,7 @@ const RULES: readonly Rule[] = [
 	forgotten(conclude),
 	nameConflict,
 	addressTaken,
-	refusedPackets,
+	rejectedPackets,
 	restarted,
 	moved,
 	udpBlocked,

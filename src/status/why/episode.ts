@@ -1,4 +1,4 @@
-// Collects the recorded evidence about the current or last problem of a member.
+// Collects the recorded evidence about a member's current or most recent incident.
 
 import type { Instant, Member, MeshEvent } from '../../swim/index.ts';
 import type { StatusSource } from '../source.ts';
@@ -12,7 +12,7 @@ export interface Episode {
 	readonly state: Member['state'] | 'forgotten';
 	/** All recorded events of the member, oldest first. */
 	readonly recorded: readonly MeshEvent[];
-	/** The events that belong to its current or last problem. */
+	/** The events of its current or most recent incident. */
 	readonly events: readonly MeshEvent[];
 	readonly probes: readonly ProbeEvent[];
 	/** The first suspicion of the episode. */
@@ -21,7 +21,7 @@ export interface Episode {
 	readonly recovered: StateEvent | undefined;
 	/** Names of the members that suspected it, in order, including this node. */
 	readonly accusers: readonly string[];
-	/** Helpers that could not reach it, and helpers that could. */
+	/** Helpers that could not reach the member; `ackers` are those that could. */
 	readonly nackers: readonly string[];
 	readonly ackers: readonly string[];
 }
@@ -29,16 +29,16 @@ export interface Episode {
 /** Probes within this time before a suspicion belong to it. Without a suspicion, probes count for {@link RECENT_MS}. */
 const BEFORE_SUSPICION_MS = 30_000;
 export const RECENT_MS = 600_000;
-/** This number of consecutive probes without a direct ack is a problem, even if helpers reached the member. */
+/** This many consecutive probes without a direct ack are an incident, even if indirect probes succeeded. */
 const IN_A_ROW = 3;
 
 /** `undefined` if the name is unknown. */
 export function episodeOf(source: StatusSource, name: string): Episode | undefined {
 	const recorded = source.evidence.about(name);
 	const known = source.member(name);
-	const member = known ?? lastPicture(recorded);
+	const member = known ?? lastSnapshot(recorded);
 	if (member === undefined) return undefined;
-	const events = latestTrouble(recorded, member.state === 'alive', source);
+	const events = latestIncident(recorded, member.state === 'alive', source);
 	const probes = events.filter((event) => event.type === 'probe');
 	const states = events.filter((event) => event.type === 'state');
 	const helpers = probes.flatMap((probe) => probe.helpers);
@@ -56,25 +56,25 @@ export function episodeOf(source: StatusSource, name: string): Episode | undefin
 	};
 }
 
-/** A past problem of a member, from its first sign to its end. */
-export interface Trouble {
-	/** Time of the first sign: the suspicion, or the probe that led to it. */
+/** A period in which a member was not alive. */
+export interface Incident {
+	/** Time of the suspicion, or of the probe that led to it. */
 	readonly from: Instant;
-	/** State changes, oldest first; the last one is the end, if there is one. */
+	/** State changes, oldest first. */
 	readonly turns: readonly StateEvent[];
-	/** Time at which it recovered or was forgotten; `undefined` if it is not over. */
+	/** Time at which the member recovered or was removed; `undefined` while the incident is ongoing. */
 	readonly until: Instant | undefined;
 }
 
-/** The problem of a member at a time, or the last one before; `undefined` if there was none. */
-export function troubleBy(recorded: readonly MeshEvent[], at: Instant): Trouble | undefined {
+/** The last incident that started at or before `at`, if any. */
+export function incidentAt(recorded: readonly MeshEvent[], at: Instant): Incident | undefined {
 	const ends = recorded.flatMap((event, index) => (isEnd(event) ? [index + 1] : []));
 	return [...ends, recorded.length]
-		.flatMap((end, index) => troubleOf(recorded.slice(ends[index - 1] ?? 0, end)))
+		.flatMap((end, index) => incidentOf(recorded.slice(ends[index - 1] ?? 0, end)))
 		.findLast(({ from }) => from <= at);
 }
 
-function troubleOf(events: readonly MeshEvent[]): Trouble[] {
+function incidentOf(events: readonly MeshEvent[]): Incident[] {
 	const turns = events.filter((event) => event.type === 'state');
 	const [first, last] = [turns[0], turns.at(-1)];
 	if (!first || !last) return [];
@@ -88,30 +88,30 @@ function isEnd(event: MeshEvent): boolean {
 }
 
 /** The member as it was in its last recorded event. */
-export function lastPicture(recorded: readonly MeshEvent[]): Member | undefined {
+export function lastSnapshot(recorded: readonly MeshEvent[]): Member | undefined {
 	const last = recorded.findLast((event) => event.type === 'state' || event.type === 'update');
 	return last && 'member' in last && typeof last.member === 'object' ? last.member : undefined;
 }
 
-function latestTrouble(recorded: readonly MeshEvent[], isWell: boolean, source: StatusSource): readonly MeshEvent[] {
+function latestIncident(recorded: readonly MeshEvent[], isAlive: boolean, source: StatusSource): readonly MeshEvent[] {
 	const recentAt = source.now() - RECENT_MS;
 	const recoveries = recorded.flatMap((event, index) =>
 		event.type === 'state' && event.to === 'alive' ? [index] : [],
 	);
-	const unaccused = isWell ? probesIn(recorded.slice((recoveries.at(-1) ?? -1) + 1), recentAt) : [];
-	if (areInARow(unaccused, source)) return unaccused;
+	const failedProbes = isAlive ? probesIn(recorded.slice((recoveries.at(-1) ?? -1) + 1), recentAt) : [];
+	if (areInARow(failedProbes, source)) return failedProbes;
 	// For an alive member, the last recovery ends the episode; otherwise the episode starts after it.
-	const before = (isWell ? recoveries.at(-2) : recoveries.at(-1)) ?? -1;
+	const before = (isAlive ? recoveries.at(-2) : recoveries.at(-1)) ?? -1;
 	const since = recorded.slice(before + 1);
-	const turn = since.find((event) => event.type === 'state');
-	const from = turn ? turn.at - BEFORE_SUSPICION_MS : recentAt;
+	const transition = since.find((event) => event.type === 'state');
+	const from = transition ? transition.at - BEFORE_SUSPICION_MS : recentAt;
 	return since.filter((event) => event.type !== 'probe' || event.at >= from);
 }
 
-/** Each member is probed once per round, and successful probes are not recorded. */
-function areInARow(unaccused: readonly ProbeEvent[], { members, config }: StatusSource): boolean {
+/** Whether the last failed probes were consecutive. Successes are not recorded, so this assumes one probe per round. */
+function areInARow(failedProbes: readonly ProbeEvent[], { members, config }: StatusSource): boolean {
 	const roundMs = members.length * config.protocolPeriodMs;
-	const [first, last] = [unaccused.at(-IN_A_ROW), unaccused.at(-1)];
+	const [first, last] = [failedProbes.at(-IN_A_ROW), failedProbes.at(-1)];
 	return first !== undefined && last !== undefined && last.at - first.at <= IN_A_ROW * roundMs;
 }
 

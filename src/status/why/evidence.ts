@@ -31,7 +31,7 @@ export interface EvidenceView {
 /** Maximum numbers of events: per member, for all members, for this node, suspicions, failed transfers. */
 export const EVIDENCE_LIMITS = { member: 64, total: 20_000, own: 64, accusations: 256, transfers: 64 } as const;
 
-/** Members without problems have no entry, so this costs nothing in normal operation. */
+/** Stores the evidence. Healthy members have no entry, so it uses almost no memory in normal operation. */
 export class Evidence implements EvidenceView {
 	readonly #members = new Map<string, MeshEvent[]>();
 	readonly #own: MeshEvent[] = [];
@@ -40,14 +40,14 @@ export class Evidence implements EvidenceView {
 	readonly rejections: Rejections = new Rejections();
 	#total = 0;
 	#self = '';
-	/** Start of the node, or the last event of a member whose record was dropped. */
-	#wholeSince: Instant = 0;
+	/** Records are complete since this time: the node's start, or the last event of an evicted record. */
+	#completeSince: Instant = 0;
 
 	/** Processes the next event of the node. */
 	note(event: MeshEvent): void {
 		switch (event.type) {
 			case 'state':
-				if (event.why.code === 'started') this.#began(event);
+				if (event.why.code === 'started') this.#noteStart(event);
 				else if (event.from !== 'none' || event.to !== 'alive') this.#keep(event.member.name, event);
 				this.#noteAccuser(event);
 				break;
@@ -90,7 +90,7 @@ export class Evidence implements EvidenceView {
 
 	since(name: string): Instant {
 		const events = name === this.#self ? this.#own : this.about(name);
-		return events.length < EVIDENCE_LIMITS.member ? this.#wholeSince : events[0]!.at;
+		return events.length < EVIDENCE_LIMITS.member ? this.#completeSince : events[0]!.at;
 	}
 
 	get own(): readonly MeshEvent[] {
@@ -105,9 +105,9 @@ export class Evidence implements EvidenceView {
 		return this.#transfers;
 	}
 
-	#began({ at, member }: Extract<MeshEvent, { type: 'state' }>): void {
+	#noteStart({ at, member }: Extract<MeshEvent, { type: 'state' }>): void {
 		this.#self = member.name;
-		this.#wholeSince = at;
+		this.#completeSince = at;
 	}
 
 	#noteAccuser({ at, member, to, why }: Extract<MeshEvent, { type: 'state' }>): void {
@@ -124,24 +124,24 @@ export class Evidence implements EvidenceView {
 		const events = this.#members.get(name) ?? [];
 		const before = events.length;
 		push(events, event, EVIDENCE_LIMITS.member);
-		// Moved to the end, so that the record of the longest inactive member is dropped first.
+		// Reinsert to keep the map in least-recently-updated order.
 		this.#members.delete(name);
 		this.#members.set(name, events);
 		this.#total += events.length - before;
-		while (this.#total > EVIDENCE_LIMITS.total) this.#forgetQuietest();
+		while (this.#total > EVIDENCE_LIMITS.total) this.#evictOldest();
 	}
 
-	#forgetQuietest(): void {
+	#evictOldest(): void {
 		for (const [name, events] of this.#members) {
 			this.#members.delete(name);
 			this.#total -= events.length;
-			this.#wholeSince = events.at(-1)!.at;
+			this.#completeSince = events.at(-1)!.at;
 			return;
 		}
 	}
 }
 
-function push<T>(list: T[], item: T, most: number): void {
+function push<T>(list: T[], item: T, limit: number): void {
 	list.push(item);
-	if (list.length > most) list.shift();
+	if (list.length > limit) list.shift();
 }

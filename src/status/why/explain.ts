@@ -4,14 +4,14 @@ import type { Instant, StreamAnswer, Why } from '../../swim/index.ts';
 import { durationText } from '../format/duration.ts';
 import { list } from './causes/likely.ts';
 
-/** Optional times, with which the text also says how long the node waited. */
+/** Optional timing information, used to include durations in the text. */
 export interface ExplainContext {
 	/** Time of the event. */
 	readonly at?: Instant;
 	readonly ackTimeoutMs?: number;
 }
 
-/** The reason, without the member's name, capital letter and full stop. */
+/** Formats the reason as a lowercase phrase, without the member's name. */
 export function explainWhy(why: Why, context: ExplainContext = {}): string {
 	switch (why.code) {
 		case 'started':
@@ -48,7 +48,7 @@ function probeFailed(why: Extract<Why, { code: 'probe-failed' }>, { ackTimeoutMs
 	return `${direct}${stream}; ${helperVerdict(why.helpers, why.nacks)}`;
 }
 
-/** What a stream ping to a silent member says about its process. */
+/** Describes the result of a TCP ping to an unresponsive member. */
 export function streamText(answer: StreamAnswer | undefined): string {
 	switch (answer) {
 		case 'closed':

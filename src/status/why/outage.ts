@@ -5,7 +5,7 @@ import type { StatusSource } from '../source.ts';
 
 /** Deaths that follow each other within this time may have one cause. */
 const OUTAGE_GAP_MS = 10_000;
-/** Fewer are separate crashes, unless they are half of the cluster. */
+/** Minimum number of deaths in an outage, unless they make up half of the cluster. */
 const OUTAGE_MEMBERS = 3;
 
 /** Whether `lost` simultaneous failures among `of` members indicate a common cause. */
@@ -13,7 +13,7 @@ export function isOutage(lost: number, of: number): boolean {
 	return lost >= OUTAGE_MEMBERS || (lost > 1 && lost * 2 >= of);
 }
 
-/** The members of an outage, in the order in which they died; none where there were only separate crashes. */
+/** The members lost in an outage, in order of death; empty if the failures were unrelated. */
 export function lostTogether<M>(dead: readonly M[], diedAt: (member: M) => number, of: number): readonly M[] {
 	const together = diedTogether(dead, diedAt);
 	return isOutage(together.length, of) ? together : [];
@@ -43,14 +43,14 @@ export function splitOff(dead: readonly Member[], source: StatusSource): readonl
 }
 
 /** Updates that a member sent before it crashed may still arrive for this many gossip intervals. */
-const LATE_NEWS_INTERVALS = 10;
+const LATE_UPDATE_INTERVALS = 10;
 
-/** Whether it suspected another member, or a helper reached it, after it had stopped answering this node. */
+/** Whether a member showed activity after it became suspect: it suspected another member or acked an indirect probe. */
 export function isRunning({ name }: Member, { evidence, config }: StatusSource): boolean {
 	const events = evidence.about(name);
 	const suspected = events.findLast((event) => event.type === 'state' && event.to === 'suspect');
 	if (suspected === undefined) return false;
-	const after = suspected.at + LATE_NEWS_INTERVALS * config.gossipIntervalMs;
+	const after = suspected.at + LATE_UPDATE_INTERVALS * config.gossipIntervalMs;
 	return (
 		evidence.accusations.some(({ by, at }) => by === name && at > after) ||
 		evidence.own.some((event) => event.type === 'refuted' && event.by === name && event.at > after) ||

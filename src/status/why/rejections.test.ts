@@ -22,7 +22,7 @@ describe('Rejections', () => {
 		]);
 	});
 
-	it('forgets each minute ten minutes later', () => {
+	it('expires counts after ten minutes, one minute at a time', () => {
 		const rejections = new Rejections();
 		for (let minute = 0; minute < 12; minute++) rejections.note(rejected(minute * MINUTE_MS, '10.0.0.1'));
 		expect(rejections.recent(11 * MINUTE_MS)[0]?.count).toBe(10);

@@ -2,21 +2,21 @@
 
 import type { Instant, MeshEvent, RejectCode } from '../../swim/index.ts';
 
-/** One sender and one reason. */
+/** The packets rejected from one host with the same error code. */
 export interface Rejection {
 	readonly code: RejectCode;
 	/** Host of the sender; empty if unknown. */
 	readonly host: string;
-	/** Number in the last ten minutes. */
+	/** Number of rejections in the last ten minutes. */
 	readonly count: number;
-	/** Details of the last one. */
+	/** Detail text of the most recent rejection. */
 	readonly detail: string;
 }
 
 const MINUTE_MS = 60_000;
 const MINUTES = 10;
-/** Maximum number of pairs of reason and host; the longest inactive one is dropped. */
-const MOST_ENTRIES = 256;
+/** Maximum number of (code, host) pairs; the least recently updated one is evicted. */
+const MAX_ENTRIES = 256;
 
 interface Entry {
 	readonly code: RejectCode;
@@ -48,7 +48,7 @@ export class Rejections implements RejectionsView {
 		entry.detail = detail;
 		this.#entries.delete(key);
 		this.#entries.set(key, entry);
-		if (this.#entries.size > MOST_ENTRIES) this.#entries.delete(this.#entries.keys().next().value as string);
+		if (this.#entries.size > MAX_ENTRIES) this.#entries.delete(this.#entries.keys().next().value as string);
 	}
 
 	recent(now: Instant): readonly Rejection[] {

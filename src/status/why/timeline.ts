@@ -8,7 +8,7 @@ import { shortMs } from './causes/likely.ts';
 import type { Episode, ProbeEvent, StateEvent } from './episode.ts';
 import { accuserOf, explainWhy, streamText } from './explain.ts';
 
-/** The kind of a line. */
+/** The type of a timeline entry. */
 export type TimelineKind =
 	| 'ack'
 	| 'probe'
@@ -39,7 +39,7 @@ export interface TimelineEntry {
 	readonly text: string;
 }
 
-/** Oldest first. */
+/** Builds a member's timeline, oldest entry first. */
 export function timelineOf(episode: Episode, source: StatusSource): TimelineEntry[] {
 	const self = source.config.name;
 	const events = episode.member.name === self ? source.evidence.own : episode.recorded;
@@ -52,21 +52,21 @@ export function timelineOf(episode: Episode, source: StatusSource): TimelineEntr
 			again.push(event);
 			continue;
 		}
-		entries.push(...againEntry(again));
+		entries.push(...repeatedProbesEntry(again));
 		again = [];
-		lost = isLoss(event) || (lost && event.type !== 'probe' && !isTurn(event));
+		lost = isLoss(event) || (lost && event.type !== 'probe' && !endsFailureRun(event));
 		if (event.type === 'probe') {
 			if (event.lastAckAt > lastAckAt) entries.push(ackEntry(event));
 			lastAckAt = Math.max(lastAckAt, event.lastAckAt);
 			entries.push(...probeEntries(event, episode, source));
 		} else entries.push(...entryOf(event, events, source));
 	}
-	entries.push(...againEntry(again), ...transferEntries(episode, source), ...outlook(episode, source));
+	entries.push(...repeatedProbesEntry(again), ...transferEntries(episode, source), ...outlook(episode, source));
 	// Probe events arrive at the end of the probe, so they must be sorted by their start.
 	return entries.sort((a, b) => a.at - b.at);
 }
 
-/** State requests to its address without an answer. */
+/** Entries for unanswered state transfer requests to the member's address. */
 function transferEntries({ member }: Episode, { evidence }: StatusSource): TimelineEntry[] {
 	return evidence.transfers.flatMap(({ at, peer, requests, requestBytes }) => {
 		if (!sameAddress(peer, member.address)) return [];
@@ -80,12 +80,12 @@ function isLoss(event: MeshEvent): boolean {
 }
 
 /** After this event, failed probes are shown in full again. */
-function isTurn(event: MeshEvent): boolean {
+function endsFailureRun(event: MeshEvent): boolean {
 	return event.type === 'state' && event.to !== 'suspect';
 }
 
 /** Combines repeated failed probes into one line. */
-function againEntry(probes: readonly ProbeEvent[]): TimelineEntry[] {
+function repeatedProbesEntry(probes: readonly ProbeEvent[]): TimelineEntry[] {
 	const last = probes.at(-1);
 	if (!last) return [];
 	const times = probes.length === 1 ? 'once more' : `${probes.length} times more`;

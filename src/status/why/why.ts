@@ -14,13 +14,13 @@ const SCHEMA = 1;
 
 /**
  * The explanation of a member's state. Times are RFC 3339 in UTC. For a past time, everything except `observer` is as
- * it was at the end of the explained problem.
+ * it was at the end of the explained incident.
  */
 export interface WhyDocument {
 	readonly schema: number;
 	readonly member: string;
 	readonly state: Episode['state'];
-	/** Start of this state. */
+	/** When the member entered this state. */
 	readonly since: string;
 	/** For a suspect: when it will be declared dead unless it refutes; otherwise `null`. */
 	readonly deadAt: string | null;
@@ -31,7 +31,7 @@ export interface WhyDocument {
 	readonly probe: LostProbe | null;
 	readonly observer: Observer;
 	readonly next: readonly NextStep[];
-	/** Only if a time was requested. */
+	/** Present only if the query specified a time. */
 	readonly asked?: Asked;
 }
 
@@ -71,7 +71,7 @@ export interface Observer {
 }
 
 /**
- * Explains the current or last problem; with `atMs` (milliseconds since 1970), the problem at that time or the last one before it.
+ * Explains the current or last incident; with `atMs` (milliseconds since 1970), the incident at that time or the last one before it.
  * `undefined` if the name is unknown.
  * @throws {RangeError} if nothing is recorded for that time.
  */
@@ -143,7 +143,7 @@ function observerOf(source: StatusSource): Observer {
 	};
 }
 
-/** The document with the settings of its next steps in another format. */
+/** Reformats the suggested settings in a document, for example as `createMesh` options. */
 export function withSettingsAs(document: WhyDocument, format: SettingFormat = asVariable): WhyDocument {
 	const next = document.next.map((step) => (step.setting ? { ...step, command: format(step as Setting) } : step));
 	return { ...document, next };

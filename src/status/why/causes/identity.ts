@@ -63,8 +63,8 @@ export function forgotten(before: Rule): Rule {
 type ConflictEvent = Extract<MeshEvent, { type: 'conflict' }>;
 
 /**
- * The first claim to its name by a process at another address, which this node does not accept. It may have restarted
- * there, since a member of another implementation keeps its address until it is declared dead.
+ * The first rejected claim to the member's name from another address. This may be a restart, because a memberlist peer
+ * keeps its old address until it is declared dead.
  */
 function rivalClaim({ recorded, member }: Episode, source: StatusSource): ConflictEvent | undefined {
 	const since = recentSince(source);
@@ -74,7 +74,7 @@ function rivalClaim({ recorded, member }: Episode, source: StatusSource): Confli
 	return claims.find(({ claimed }) => sameAddress(claimed, last.claimed));
 }
 
-/** Both processes are running: the one that this node accepts has answered since the other one appeared. */
+/** Detects two running processes with one name: the accepted one has responded since the conflicting claim. */
 export const nameConflict: Rule = (episode, source) => {
 	const { member } = episode;
 	const claim = rivalClaim(episode, source);
@@ -97,14 +97,14 @@ export const addressTaken: Rule = ({ state, member }, source) => {
 	]);
 };
 
-interface Refusal {
+interface RejectionCause {
 	readonly code: LikelyCode;
 	readonly because: string;
 	readonly next: readonly NextStep[];
 }
 
 const CHECK: NextStep = { command: 'longbow-mesh doctor --only label', about: 'which senders are rejected, and why' };
-const OTHER_KEY: Refusal = {
+const OTHER_KEY: RejectionCause = {
 	code: 'key',
 	because: 'likely the two nodes have different keys, or one of them has none',
 	next: [
@@ -115,7 +115,7 @@ const OTHER_KEY: Refusal = {
 		CHECK,
 	],
 };
-const REFUSALS: Partial<Record<RejectCode, Refusal>> = {
+const REJECTION_CAUSES: Partial<Record<RejectCode, RejectionCause>> = {
 	'bad-label': {
 		code: 'label',
 		because: 'its label differs from that of this node',
@@ -144,28 +144,28 @@ const REFUSALS: Partial<Record<RejectCode, Refusal>> = {
 };
 
 /** Packets from the member arrive, but this node rejects them. */
-export const refusedPackets: Rule = ({ state, member }, source) => {
+export const rejectedPackets: Rule = ({ state, member }, source) => {
 	if (state === 'alive' || state === 'left') return undefined;
 	const { host } = member.address;
 	// Rejected packets are recorded by host, so they prove nothing if several members share it.
 	if (source.members.some((other) => other.name !== member.name && isLive(other) && other.address.host === host)) {
 		return undefined;
 	}
-	const refused = source.evidence.rejections.recent(source.now()).filter((each) => each.host === host);
-	for (const { code, count } of refused) {
-		const refusal = REFUSALS[code];
-		if (!refusal) continue;
+	const rejections = source.evidence.rejections.recent(source.now()).filter((each) => each.host === host);
+	for (const { code, count } of rejections) {
+		const diagnosis = REJECTION_CAUSES[code];
+		if (!diagnosis) continue;
 		const packets = `${count} packet${count === 1 ? '' : 's'}`;
-		const text = `It sends packets, but this node rejected ${packets} from ${host} in the last ${durationText(RECENT_MS)} (${code}): ${refusal.because}.`;
-		return conclusion(refusal.code, text, refusal.next);
+		const text = `It sends packets, but this node rejected ${packets} from ${host} in the last ${durationText(RECENT_MS)} (${code}): ${diagnosis.because}.`;
+		return conclusion(diagnosis.code, text, diagnosis.next);
 	}
 	return undefined;
 };
 
-const CLOCKS_APART_MS = 60_000;
+const MAX_CLOCK_SKEW_MS = 60_000;
 /** If refutations are lost, the incarnation can rise by this number without a restart. */
-const UNHEARD_REFUTATIONS = 3;
-/** The same limit if the start time does not match our clock. */
+const MISSED_REFUTATIONS = 3;
+/** The threshold used instead if the start time derived from the incarnation does not match the local clock. */
 const MANY_REFUTATIONS = 60;
 
 export const restarted: Rule = (episode, source) => {
@@ -174,21 +174,21 @@ export const restarted: Rule = (episode, source) => {
 	const before = events.slice(0, events.indexOf(recovered)).findLast((event) => event.type === 'state');
 	const rise = before ? recovered.member.incarnation - before.member.incarnation : 0;
 	const started = startOf(member, recovered.at, source);
-	if (rise <= (started.isExact ? UNHEARD_REFUTATIONS : MANY_REFUTATIONS)) return undefined;
+	if (rise <= (started.isExact ? MISSED_REFUTATIONS : MANY_REFUTATIONS)) return undefined;
 	const move = lastMove(episode, source);
 	const moves = move && move.at >= recovered.at ? ` and ${moveText(move)}` : '';
 	return conclusion('restarted', `It restarted at ${started.text}${moves}.`);
 };
 
-/** Estimates the start time of a member's process that was first seen at `heardAt`. */
+/** Estimates the start time of a member's process that was first seen at `firstSeenAt`. */
 function startOf(
 	{ incarnation }: Member,
-	heardAt: Instant,
+	firstSeenAt: Instant,
 	source: StatusSource,
 ): { readonly text: string; readonly isExact: boolean } {
 	const startedMs = startedAtMs(incarnation);
-	const isExact = Math.abs(startedMs - source.wallMs(heardAt)) < CLOCKS_APART_MS;
-	return { text: isExact ? rfc3339(startedMs) : timeText(heardAt, source), isExact };
+	const isExact = Math.abs(startedMs - source.wallMs(firstSeenAt)) < MAX_CLOCK_SKEW_MS;
+	return { text: isExact ? rfc3339(startedMs) : timeText(firstSeenAt, source), isExact };
 }
 
 type UpdateEvent = Extract<MeshEvent, { type: 'update' }>;
@@ -211,7 +211,7 @@ const EARLIER: NextStep = {
 	about: 'check whether the earlier process still runs',
 };
 
-/** A newer process has its name at another address. Without an unanswered probe, the earlier one may still run. */
+/** Detects a restart at another address. Unless a probe failed, the previous process may still be running. */
 export const moved: Rule = (episode, source): Likely | undefined => {
 	const { state, recorded, member } = episode;
 	const claim = rivalClaim(episode, source);
@@ -223,15 +223,15 @@ export const moved: Rule = (episode, source): Likely | undefined => {
 	const move = lastMove(episode, source);
 	if (state !== 'alive' || !move || !isNewProcess(move)) return undefined;
 	const since = move.at - BEFORE_MOVE_MS;
-	const stopped = recorded.some((event) => event.at >= since && event.at <= move.at && isSilence(event));
+	const stopped = recorded.some((event) => event.at >= since && event.at <= move.at && isFailure(event));
 	const text = `${stopped ? 'It' : 'Likely it'} restarted at ${startOf(move.member, move.at, source).text} and ${moveText(move)}.`;
 	return conclusion('moved', text, stopped ? [] : [EARLIER]);
 };
 
-/** A probe without an answer counts for a move within this time. */
+/** A failed probe within this time before an address change indicates that the previous process stopped. */
 const BEFORE_MOVE_MS = 30_000;
 
-function isSilence(event: MeshEvent): boolean {
+function isFailure(event: MeshEvent): boolean {
 	if (event.type === 'probe') return event.answer === 'none';
 	return event.type === 'state' && (event.to === 'suspect' || event.to === 'dead');
 }

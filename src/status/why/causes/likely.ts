@@ -84,7 +84,7 @@ export function recentSince(source: StatusSource): Instant {
 }
 
 /** Whether this node has received an ack since the suspicion. */
-export function heardSince(member: Member, suspected: StateEvent | undefined, source: StatusSource): boolean {
+export function ackedSince(member: Member, suspected: StateEvent | undefined, source: StatusSource): boolean {
 	return member.name !== source.config.name && suspected !== undefined && member.seenAt > suspected.at;
 }
 

@@ -7,9 +7,9 @@ import { zoneOf } from '../../zone.ts';
 import type { Episode, StateEvent } from '../episode.ts';
 import { isOutage, isRunning } from '../outage.ts';
 import {
+	ackedSince,
 	ackTimes,
 	conclusion,
-	heardSince,
 	inspect,
 	list,
 	type Rule,
@@ -47,7 +47,7 @@ export const mtu: Rule = ({ state, member, probes }, source) => {
 
 export const zone: Rule = (episode, source) => {
 	const there = zoneOf(episode.member);
-	const here = there === undefined ? undefined : blindZone(episode, there, source);
+	const here = there === undefined ? undefined : disconnectedZone(episode, there, source);
 	if (here === undefined || here === there) return undefined;
 	return conclusion('zone', `Likely cause: the network between ${here} and ${there}. Other members reach it.`, [
 		inspect(episode),
@@ -55,17 +55,21 @@ export const zone: Rule = (episode, source) => {
 };
 
 /** The only zone whose members cannot reach the zone of this member, as far as this node knows. */
-function blindZone({ member, accusers, suspected }: Episode, there: string, source: StatusSource): string | undefined {
+function disconnectedZone(
+	{ member, accusers, suspected }: Episode,
+	there: string,
+	source: StatusSource,
+): string | undefined {
 	const self = source.config.name;
-	const troubled = source.members.filter(({ name }) => neededHelp(name, source)).map(zoneOf);
-	if (troubled.length > 1 && troubled.every((each) => each === there)) return zoneOf(source.self);
+	const failing = source.members.filter(({ name }) => neededIndirectProbe(name, source)).map(zoneOf);
+	if (failing.length > 1 && failing.every((each) => each === there)) return zoneOf(source.self);
 	const accusing = new Set(accusers.map((name) => zoneOf(source.member(name))));
 	const several = accusers.length > 1 && accusing.size === 1 && !accusers.includes(self);
-	return several && heardSince(member, suspected, source) ? [...accusing][0] : undefined;
+	return several && ackedSince(member, suspected, source) ? [...accusing][0] : undefined;
 }
 
 /** Whether recent pings from this node failed while those of other members arrived. */
-function neededHelp(name: string, source: StatusSource): boolean {
+function neededIndirectProbe(name: string, source: StatusSource): boolean {
 	const since = recentSince(source);
 	const { evidence } = source;
 	return evidence.about(name).some((event) => event.type === 'probe' && event.answer === 'helper' && event.at >= since);
@@ -81,30 +85,30 @@ export const lostTogether: Rule = (episode, source) => {
 	const { state, member, suspected, recovered } = episode;
 	if (!suspected || (state === 'alive' && !recovered) || wasReached(episode, suspected)) return undefined;
 	const span = TOGETHER_PERIODS * source.config.protocolPeriodMs;
-	const cut: Cut = {
+	const partition: Partition = {
 		from: suspected.at - span,
 		to: suspected.at + span,
 		back: state === 'alive' ? recovered : undefined,
 	};
-	const names = source.members.filter((each) => isBehind(each, cut, source)).map(({ name }) => name);
+	const names = source.members.filter((each) => isPartitioned(each, partition, source)).map(({ name }) => name);
 	// Many suspicions can also come from one accuser with packet loss, or from a node that is isolated itself.
 	if (
 		!isOutage(names.length, source.members.length) ||
 		!names.includes(member.name) ||
-		!isWitnessed(names, cut, source)
+		!isWitnessed(names, partition, source)
 	)
 		return undefined;
 	const apart = [source.config.name, ...names];
 	const others = source.members.filter((each) => isAlive(each) && !apart.includes(each.name));
-	const troubled = others.filter(({ name }) => isTroubled(name, cut, source));
-	const answering = others.filter((each) => each.seenAt > suspected.at && !troubled.includes(each));
+	const failing = others.filter(({ name }) => hadFailedProbe(name, partition, source));
+	const answering = others.filter((each) => each.seenAt > suspected.at && !failing.includes(each));
 	// With general packet loss, unsuspected members need indirect probes too. In a large mesh, most have not been probed
 	// yet.
-	if (answering.length === 0 || (others.length > 2 && answering.length <= troubled.length)) return undefined;
+	if (answering.length === 0 || (others.length > 2 && answering.length <= failing.length)) return undefined;
 	const group = `${list(names.filter((name) => name !== member.name))} stopped answering within ${durationText(span)} of it`;
 	const rest = `${answering.length} other${answering.length === 1 ? '' : 's'}`;
-	if (cut.back) {
-		const took = durationText(cut.back.at - suspected.at);
+	if (partition.back) {
+		const took = durationText(partition.back.at - suspected.at);
 		const text = `Likely the network was partitioned: ${group}, and it was back after ${took}; ${rest} answered all the time.`;
 		return conclusion('partition', text);
 	}
@@ -118,7 +122,7 @@ export const lostTogether: Rule = (episode, source) => {
 };
 
 /** When members became unreachable, and the outcome for the queried member. */
-interface Cut {
+interface Partition {
 	readonly from: Instant;
 	readonly to: Instant;
 	readonly back: StateEvent | undefined;
@@ -130,19 +134,23 @@ interface Cut {
  */
 function wasReached({ state, probes, recovered }: Episode, suspected: StateEvent): boolean {
 	const away = probes.filter(({ at }) => at >= suspected.at && (!recovered || at <= recovered.at));
-	const cut = state === 'suspect' ? away : away.slice(0, -1);
-	return cut.some(({ helpers }) => helpers.some(({ answer }) => answer === 'ack'));
+	const during = state === 'suspect' ? away : away.slice(0, -1);
+	return during.some(({ helpers }) => helpers.some(({ answer }) => answer === 'ack'));
 }
 
 /**
  * Whether the member was behind the partition: suspected at that time, and either silent since or recovered with the
  * others.
  */
-function isBehind({ name, state, seenAt }: Member, cut: Cut, { evidence, config }: StatusSource): boolean {
+function isPartitioned(
+	{ name, state, seenAt }: Member,
+	partition: Partition,
+	{ evidence, config }: StatusSource,
+): boolean {
 	const states = evidence.about(name).filter((event): event is StateEvent => event.type === 'state');
-	const accused = states.findLast(({ to, at }) => to === 'suspect' && at >= cut.from && at <= cut.to);
+	const accused = states.findLast(({ to, at }) => to === 'suspect' && at >= partition.from && at <= partition.to);
 	if (!accused) return false;
-	const { back } = cut;
+	const { back } = partition;
 	if (!back) return (state === 'suspect' || state === 'dead') && seenAt <= accused.at;
 	const [away, span] = [AWAY_PERIODS * config.protocolPeriodMs, TOGETHER_PERIODS * config.protocolPeriodMs];
 	const died = states.find(({ to, at }) => to === 'dead' && at >= accused.at);
@@ -155,16 +163,16 @@ function isAlive({ state }: Member): boolean {
 	return state === 'alive';
 }
 
-function isTroubled(name: string, { from, back }: Cut, { evidence }: StatusSource): boolean {
+function hadFailedProbe(name: string, { from, back }: Partition, { evidence }: StatusSource): boolean {
 	const until = back?.at ?? Number.POSITIVE_INFINITY;
 	return evidence
 		.about(name)
 		.some((event) => event.type === 'probe' && event.at >= from && event.at <= until && event.answer !== 'late');
 }
 
-function isWitnessed(names: readonly string[], cut: Cut, { evidence }: StatusSource): boolean {
+function isWitnessed(names: readonly string[], partition: Partition, { evidence }: StatusSource): boolean {
 	const near = evidence.accusations.filter(
-		({ at, by, member }) => at >= cut.from && at <= cut.to && names.includes(member) && !names.includes(by),
+		({ at, by, member }) => at >= partition.from && at <= partition.to && names.includes(member) && !names.includes(by),
 	);
 	return new Set(near.map(({ by }) => by)).size > 1;
 }
@@ -179,7 +187,7 @@ export const path: Rule = (episode, source) => {
 	}
 	const [accuser] = accusers;
 	if (state !== 'suspect' || accuser === undefined || accusers.length > 1 || accuser === self) return undefined;
-	if (!heardSince(member, episode.suspected, source)) return undefined;
+	if (!ackedSince(member, episode.suspected, source)) return undefined;
 	return conclusion('path', `Likely cause: the network path from ${accuser} to it. This node reaches it.`, [
 		inspect(episode),
 	]);

@@ -18,8 +18,8 @@ import {
 } from './likely.ts';
 
 const FLAPS = 3;
-/** Safety factor of a suggested timeout above the slowest ack, and its rounding. */
-const ROOM = 1.4;
+/** A suggested timeout is the slowest ack times this factor, rounded up to `STEP_MS`. */
+const SAFETY_FACTOR = 1.4;
 const STEP_MS = 50;
 
 export const flapping: Rule = ({ state, recorded, probes }, source) => {
@@ -41,7 +41,7 @@ export const flapping: Rule = ({ state, recorded, probes }, source) => {
 			probes.length > 0 ? 'Likely packets are lost in transit, or its process stalls.' : 'Other members suspect it.';
 		return conclusion('flapping', `${text} ${cause}`);
 	}
-	const wanted = Math.ceil((acks.slowest * ROOM) / STEP_MS) * STEP_MS;
+	const wanted = Math.ceil((acks.slowest * SAFETY_FACTOR) / STEP_MS) * STEP_MS;
 	const advice = `Acks take ${range}, but ackTimeout is ${durationText(timeoutMs)}. Raise it to ${durationText(wanted)}.`;
 	const next = [settingStep({ setting: 'ackTimeout', value: wanted }, 'on every member')];
 	// An agent does not start with an ack timeout that is not shorter than the protocol period.
@@ -61,7 +61,7 @@ export const accuserItself: Rule = ({ suspected, accusers, nackers, ackers }, so
 	if (!suspected || accuser === undefined || accusers.length > 1 || nackers.length > 0) return undefined;
 	const accused = accusedBy(accuser, suspected.at, source);
 	const own = accuser === source.config.name;
-	const signs = own ? ownWeakness(suspected.at, source) : [];
+	const signs = own ? localSymptoms(suspected.at, source) : [];
 	if (accused >= MANY_ACCUSED) signs.push(`it suspected ${accused} members within a minute`);
 	if (signs.length === 0 || (own && ackers.length > 0 && accused < MANY_ACCUSED)) return undefined;
 	const who = own ? `this node (${accuser})` : accuser;
@@ -82,7 +82,7 @@ function accusedBy(accuser: string, at: Instant, source: StatusSource): number {
 }
 
 /** Signs that this node itself had a problem before it suspected the member, apart from the failed probe. */
-function ownWeakness(at: Instant, source: StatusSource): string[] {
+function localSymptoms(at: Instant, source: StatusSource): string[] {
 	const { own } = source.evidence;
 	const signs: string[] = [];
 	const stall = own.findLast((event) => event.type === 'stall' && Math.abs(event.at - at) <= ACCUSING_MS);
@@ -139,10 +139,11 @@ export const process: Rule = (episode, source) => {
 	const others = witnesses.filter((name) => accusesOthers(name, member.name, source));
 	const who = only === source.config.name ? 'this node' : only;
 	const count = witnesses.length === 1 ? who : `${witnesses.length} members`;
-	const nobodyElse = witnesses.length === 1 ? 'it suspects no other member' : 'none of them suspects another member';
+	const noOtherSuspects =
+		witnesses.length === 1 ? 'it suspects no other member' : 'none of them suspects another member';
 	const also = `${list(others)} also suspected other members`;
-	const whoElse = others.length === 0 ? nobodyElse : also;
-	const text = `Likely cause: its process or host, because ${count} could not reach it and nobody else could; ${whoElse}.`;
+	const otherSuspects = others.length === 0 ? noOtherSuspects : also;
+	const text = `Likely cause: its process or host, because ${count} could not reach it and nobody else could; ${otherSuspects}.`;
 	return conclusion('process', text, [inspect(episode), checkPod(member)]);
 };
 

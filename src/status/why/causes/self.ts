@@ -6,7 +6,7 @@ import { healthWord } from '../../json/health.ts';
 import type { StatusSource } from '../../source.ts';
 import { type NextStep, recentSince, settingStep } from './likely.ts';
 
-/** Conclusions of a node about itself, for programs. */
+/** Stable codes for the causes that `why` can report about the local node. */
 export const SELF_CODES = ['self', 'self-overloaded', 'self-name-lost', 'self-name-shared', 'self-doubts'] as const;
 /** One of {@link SELF_CODES}. */
 export type SelfCode = (typeof SELF_CODES)[number];
@@ -21,7 +21,7 @@ export function aboutSelf(source: StatusSource): AboutSelf {
 	const about = nameLost(source) ??
 		nameShared(source) ??
 		overloaded(source) ??
-		doubts(source) ?? { code: 'self', text: '', next: [] };
+		degradedHealth(source) ?? { code: 'self', text: '', next: [] };
 	const text = ['This is the node that you are asking.', about.text, accusations(source)].filter((part) => part !== '');
 	return { ...about, text: text.join(' ') };
 }
@@ -71,7 +71,7 @@ function overloaded(source: StatusSource): AboutSelf | undefined {
 	};
 }
 
-function doubts({ health, config }: StatusSource): AboutSelf | undefined {
+function degradedHealth({ health, config }: StatusSource): AboutSelf | undefined {
 	if (health === 0) return undefined;
 	const text = `Its local health is ${healthWord(health)} (${health} of ${config.awarenessMax - 1}). Likely cause: its own host or network, because its direct and indirect probes get no answers.`;
 	return {
