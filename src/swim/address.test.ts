@@ -43,7 +43,7 @@ describe('ipText and ipBytes', () => {
 		expect(ipBytes(text)).toEqual(hex(bytes));
 	});
 
-	it('shows an IPv4-mapped address as IPv4, and reads it in 16 bytes', () => {
+	it('formats an IPv4-mapped address as IPv4 and parses it to 16 bytes', () => {
 		const mapped = hex('00000000 00000000 0000ffff 0a000001');
 		expect(ipText(mapped)).toBe('10.0.0.1');
 		expect(ipBytes('::ffff:10.0.0.1')).toEqual(mapped);
@@ -85,7 +85,7 @@ describe('ipText and ipBytes', () => {
 		expect(ipBytes(text)).toBeUndefined();
 	});
 
-	it.each([0, 1, 3, 5, 15, 17])('has no text for %i bytes', (length) => {
+	it.each([0, 1, 3, 5, 15, 17])('returns undefined for an address of %i bytes', (length) => {
 		expect(ipText(new Uint8Array(length))).toBeUndefined();
 	});
 
@@ -137,7 +137,7 @@ describe('addresses', () => {
 		expect(formatAddress({ host: 'fd00::1', port: 7946 })).toBe('[fd00::1]:7946');
 	});
 
-	it('are the same when host and port are', () => {
+	it('are equal when host and port match', () => {
 		const address = { host: '10.0.0.1', port: 1 };
 		expect(sameAddress(address, { ...address })).toBe(true);
 		expect(sameAddress(address, { ...address, port: 2 })).toBe(false);

@@ -59,7 +59,7 @@ describe('comparison', () => {
 		expect(sameBytes(utf8(a), utf8(b))).toBe(order === 0);
 	});
 
-	it('is the byte order of Buffer.compare', () => {
+	it('orders byte arrays like Buffer.compare', () => {
 		fc.assert(
 			fc.property(fc.uint8Array({ maxLength: 6 }), fc.uint8Array({ maxLength: 6 }), (a, b) => {
 				expect(Math.sign(compareBytes(a, b))).toBe(Buffer.compare(a, b));
@@ -70,7 +70,7 @@ describe('comparison', () => {
 });
 
 describe('text', () => {
-	it('is UTF-8 in both directions', () => {
+	it('encodes and decodes UTF-8', () => {
 		expect([...utf8('é')]).toEqual([0xc3, 0xa9]);
 		expect(utf8Text(utf8('\ufeffa'))).toBe('\ufeffa');
 		fc.assert(

@@ -28,7 +28,7 @@ export function utf8Text(bytes: Uint8Array): string {
 	return decoder.decode(bytes);
 }
 
-/** A copy with its own memory. `slice` would not do: on Node's Buffers, which sockets deliver, it shares memory. */
+/** Copies bytes. Avoids `slice`, which shares memory for the Buffers that sockets deliver. */
 export function copyBytes(bytes: Uint8Array): OwnBytes {
 	return new Uint8Array(bytes);
 }
@@ -40,7 +40,7 @@ export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
 	return true;
 }
 
-/** Byte order, shorter first among prefixes: negative, 0 or positive. */
+/** Compares byte arrays lexicographically and returns a negative number, 0 or a positive number. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
 	const length = Math.min(a.length, b.length);
 	for (let i = 0; i < length; i++) {
@@ -76,7 +76,7 @@ export class ByteRange {
 		this.set(EMPTY, 0, 0);
 	}
 
-	/** Whether it holds these bytes. */
+	/** Whether the range has the same content as `other`. */
 	equals(other: Uint8Array): boolean {
 		const length = this.end - this.start;
 		if (length !== other.length) return false;
@@ -89,12 +89,12 @@ export class ByteRange {
 		return this.bytes.subarray(this.start, this.end);
 	}
 
-	/** A copy that may be kept. */
+	/** Copies the bytes, so that the caller can retain them. */
 	copy(): OwnBytes {
 		return copyBytes(this.view());
 	}
 
-	/** As text for display; see {@link utf8Text}. */
+	/** Decodes the range as UTF-8 for display; see {@link utf8Text}. */
 	text(): string {
 		return utf8Text(this.view());
 	}

@@ -62,13 +62,13 @@ export class WireError extends Error {
 
 /** Receives the messages of one packet, in order. Arguments are valid only during the call. */
 export interface PacketHandler {
-	/** A ping to the node that it names. */
+	/** Handles a ping, which may be addressed to another node. */
 	ping(message: Ping): void;
 	/** A request to ping another member. */
 	indirectPing(message: IndirectPing): void;
-	/** The answer to a ping. */
+	/** Handles the response to a ping. */
 	ack(message: Ack): void;
-	/** A helper got no ack either. */
+	/** Handles a helper's report that its indirect ping timed out. */
 	nack(message: Nack): void;
 	/** A member's own address, versions and Meta. */
 	alive(message: Alive): void;
@@ -76,7 +76,7 @@ export interface PacketHandler {
 	suspect(message: Accusation): void;
 	/** A member was declared dead, or announces that it leaves. */
 	dead(message: Accusation): void;
-	/** An application message (memberlist type 8, without our mark). */
+	/** Handles an application message: memberlist type 8 without the extension prefix 0xfe. */
 	user(body: ByteRange): void;
 	/** A request for the records in buckets that differ (X3: state transfer). */
 	syncRequest(message: SyncRequest): void;
@@ -86,19 +86,19 @@ export interface PacketHandler {
 	syncPageEnd(message: SyncPage): void;
 	/** A beacon, which measures how long updates take to spread. */
 	beacon(message: BeaconMessage): void;
-	/** An application message that a member sent directly to this node (X20: direct messages). It may be kept. */
+	/** Handles a direct message (X20: direct messages). The handler may retain the argument. */
 	directMessage?(message: DirectMessage): void;
-	/** The acknowledgement of such a message. */
+	/** Handles the acknowledgement of a direct message. */
 	directAck?(ack: DirectAck): void;
 	/** Part of the packet, or all of it, was rejected. Messages before it have been delivered. */
 	rejected(code: RejectCode, detail: string): void;
 }
 
-/** Receives the messages of one stream. Arguments may be kept. */
+/** Receives the messages of one stream. Handlers may retain their arguments. */
 export interface StreamHandler {
-	/** A ping to the node of that name. */
+	/** Handles a TCP ping addressed to `node`. */
 	streamPing(seqNo: number, node: Uint8Array): void;
-	/** The answer to a ping. */
+	/** Handles the response to a TCP ping. */
 	streamAck(seqNo: number): void;
 	/** The peer's whole state. */
 	pushPull(message: PushPull): void;
@@ -151,13 +151,13 @@ export interface PacketWriter {
 	/** Adds an encoded message (alive, suspect, dead or `user`) of at most `room` bytes. */
 	message(encoded: Uint8Array): void;
 	/**
-	 * A request for the records that differ from these sums, from the cursor on. It is padded, because no packet of the
-	 * answer may be longer than the request.
+	 * Adds a state transfer request for the buckets whose checksums differ from `sums`, starting at `cursor`. The request
+	 * is padded, because no response packet may be longer than it.
 	 */
 	syncRequest(nonce: number, cursor: SyncCursor, sums: Uint32Array): void;
 	/**
-	 * Starts a page, which is alone in its packet; add its records with `record`. `differs`: 16 bytes, see SyncPage.
-	 * `mostBytes`: a lower limit for this packet's length.
+	 * Starts a state transfer page, which takes the whole packet; add its records with `record`. `differs` is the 16-byte
+	 * bitmap described in SyncPage. `mostBytes` further restricts the maximum packet length.
 	 */
 	syncPage(nonce: number, differs: Uint8Array, mostBytes?: number): void;
 	/** Adds all messages of one record. Returns false and adds nothing when they do not fit. */
@@ -185,24 +185,24 @@ export interface Codec {
 	dead(node: Uint8Array, incarnation: number, from: Uint8Array): Uint8Array;
 	/** An encoded application message. */
 	user(body: Uint8Array): Uint8Array;
-	/** Encodes a direct message (rule X20). */
+	/** Encodes a direct message (X20: direct messages). */
 	directMessage(message: DirectMessage): Uint8Array;
 	/** Encodes the acknowledgement of a direct message. */
 	directAck(ack: DirectAck): Uint8Array;
-	/** An encoded beacon of that age (rule X17). */
+	/** Encodes a propagation beacon. */
 	beacon(number: number, ageMs: number): Uint8Array;
 
-	/** `dialer`: this side opened the stream. Only the dialer writes the label header. */
+	/** Creates a stream decoder. The `dialer` is the side that opened the stream; only it writes the label header. */
 	streamDecoder(role: 'dialer' | 'listener', handler: StreamHandler): StreamDecoder;
-	/** A complete stream message: a ping. */
+	/** Encodes a ping for a stream. */
 	streamPing(role: 'dialer' | 'listener', seqNo: number, node: Uint8Array): Uint8Array;
-	/** A complete stream message: the answer to a ping. */
+	/** Encodes an ack for a stream. */
 	streamAck(role: 'dialer' | 'listener', seqNo: number): Uint8Array;
-	/** A complete stream message: this node's whole state. */
+	/** Encodes this node's full state for a push/pull. */
 	streamPushPull(role: 'dialer' | 'listener', message: PushPull): Uint8Array;
-	/** A complete stream message from one that is encoded for a packet: `user`, `directMessage` or `directAck`. */
+	/** Frames the output of `user`, `directMessage` or `directAck` for a stream. */
 	streamUser(role: 'dialer' | 'listener', encoded: Uint8Array): Uint8Array;
-	/** A complete stream message: why the peer's message was rejected. */
+	/** Encodes an error response for a stream. */
 	streamError(role: 'dialer' | 'listener', text: string): Uint8Array;
 
 	/** Decodes the tags in a member's Meta, in Serf's encoding; anything else becomes one tag `role`, as in Serf. */

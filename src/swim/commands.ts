@@ -70,7 +70,7 @@ export class Commands {
 		}
 	}
 
-	/** Answers a command given before the start or after the node has stopped. */
+	/** Fails a command issued before the node started or after it stopped. */
 	reject(input: Exclude<Input, { type: 'start' }> | MessageCommand): void {
 		if (!('id' in input)) return;
 		if (input.type === 'tell') {

@@ -137,7 +137,7 @@ export class Components {
 		this.gossip.schedule();
 	}
 
-	/** Postpones or drops pending timeouts after a stall (rule X9). */
+	/** Postpones or drops pending timeouts after a stall (X9: stalls). */
 	#noticeStall(lastStepAt: Instant): void {
 		const lateMs = this.stalls.notice(lastStepAt);
 		if (lateMs === 0) return;

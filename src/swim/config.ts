@@ -16,7 +16,7 @@ export interface Config {
 	readonly ackTimeoutMs: number;
 	/** Number of helpers for an indirect probe (k in SWIM §3.1). */
 	readonly indirectProbes: number;
-	/** Timeout of a confirmed suspicion (rule X7); `auto`: memberlist's 4 × log10(n) × period. */
+	/** Timeout of a confirmed suspicion (X7: suspicion); `auto`: memberlist's 4 × log10(n) × period. */
 	readonly suspicionTimeoutMs: number | 'auto';
 	/**
 	 * Whether this node declares a member dead as soon as its host refuses connections and others confirm it (X18:
@@ -96,11 +96,11 @@ export interface Limits {
 	readonly relays: number;
 	/** Indirect pings on behalf of others per second: 1,000. */
 	readonly relaysPerSecond: number;
-	/** Open streams: separately for those that this node opened and those that peers opened (shares: streams.ts). */
+	/** Maximum open streams, counted separately for inbound and outbound ones. See streams.ts for finer quotas. */
 	readonly streams: number;
 	/** Memory for incomplete messages on streams that peers opened, in bytes. */
 	readonly streamBytes: number;
-	/** Hosts for which rejected input is counted. */
+	/** Maximum number of hosts tracked for rejected input. */
 	readonly sources: number;
 	/**
 	 * Invalid packets per second from one host. Beyond this, its packets are ignored for a second, except from a known
@@ -157,7 +157,7 @@ export const DEFAULTS: Omit<VersionedConfig, 'name'> = {
 		// Three times memberlist's largest state (20 MiB).
 		streamBytes: 64 * 1024 * 1024,
 		sources: 1_024,
-		// A member with a wrong key or label sends some tens per second.
+		// A member with the wrong key or label sends only tens of packets per second.
 		nonsensePerSecond: 200,
 		userBroadcasts: 1_024,
 	},
@@ -170,7 +170,7 @@ type NumberName = {
 	[Name in keyof VersionedConfig]: Extract<VersionedConfig[Name], number> extends never ? never : Name;
 }[keyof VersionedConfig];
 
-/** The lowest and the highest value of each number. */
+/** The valid range of each numeric setting. */
 export const RANGES: { readonly [Name in NumberName]: readonly [low: number, high: number] } = {
 	protocolPeriodMs: [10, 60_000],
 	ackTimeoutMs: [1, 30_000],
@@ -183,7 +183,7 @@ export const RANGES: { readonly [Name in NumberName]: readonly [low: number, hig
 	retransmitMult: [1, 64],
 	gossipToTheDeadMs: [0, DAY_MS],
 	updatesPerPacket: [1, 126],
-	// A state transfer request has 1,035 bytes plus encryption and label (rule X3).
+	// A state transfer request has 1,035 bytes plus encryption and label (X3: state transfer).
 	packetBytes: [1_100, 65_000],
 	beaconIntervalMs: [0, DAY_MS],
 	extensionVersion: [1, RULES_VERSION],
@@ -229,7 +229,7 @@ export function resolveConfig(options: Partial<VersionedConfig> & { readonly nam
 	return config;
 }
 
-/** A node whose own name is not allowed has a mistake in its list. */
+/** Validates the allow lists, which must permit the node's own name. */
 function checkAdmission({ name, allowCidrs, allowNames }: Config): void {
 	try {
 		if (new Admission(allowCidrs, allowNames).allowsName(utf8(name))) return;

@@ -33,7 +33,7 @@ export interface DelegateHost {
  * All methods are optional. They must not throw, whatever bytes they are given: invalid messages are to be ignored.
  */
 export interface Delegate {
-	/** Called once, before the node starts, with the interface to keep. */
+	/** Called once at startup. The delegate may retain `host`. */
 	attach?(host: DelegateHost): void;
 	/** An application message has arrived, by packet (`from` is its source) or by stream (`from` is undefined). */
 	userMessage?(body: Uint8Array, from: Address | undefined): void;
@@ -46,8 +46,8 @@ export interface Delegate {
 	/** The application has removed a dead member by a command. */
 	removed?(name: string): void;
 	/**
-	 * The node begins to leave. Broadcast last messages now: the leave follows when they have been sent as often as the
-	 * retransmit limit says, or after 500 ms.
+	 * Called when the node starts to leave. Messages broadcast here delay the leave until they reach the retransmit
+	 * limit, but by at most 500 ms.
 	 */
 	leaving?(): void;
 }

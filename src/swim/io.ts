@@ -47,8 +47,8 @@ export type Command =
 	 */
 	| { readonly type: 'broadcast'; readonly body: Uint8Array; readonly key?: string }
 	/**
-	 * Pass a message of this node to its own delegate, as if it had arrived from its own address. A delegate that forwards
-	 * what is new then sends it to all.
+	 * Deliver a message to the local delegate as if it came from this node's address. A delegate that rebroadcasts new
+	 * messages then gossips it.
 	 */
 	| { readonly type: 'receive'; readonly body: Uint8Array }
 	/** Send an application message to one address, without acknowledgement. */
@@ -72,12 +72,15 @@ export type Input =
 			 * complete cluster. No events are emitted for them.
 			 */
 			readonly known?: KnownMembers;
-			/** Members of a previous run, the likeliest first. Each is contacted under its name: another mesh may have its address. */
+			/**
+			 * Members from a previous run, most likely reachable first. Pings include the name, because another cluster may
+			 * have reused the address.
+			 */
 			readonly remembered?: readonly { readonly name: string; readonly address: Address }[];
 	  }
 	| NetworkInput
 	| Command
-	/** The deadline has come. */
+	/** The machine's `deadline` has been reached. */
 	| { readonly type: 'timeout' };
 
 /** An action for the transport. The bytes do not change after they have been handed out. */
@@ -106,7 +109,7 @@ export interface JoinAnswer {
 /** The result of a command. */
 export type CommandResult =
 	| { readonly type: 'join'; readonly answers: readonly JoinAnswer[] }
-	/** `told` of `of` members acknowledged the announcement. */
+	/** `told` is the number of members that acknowledged the leave; `of` is the number notified. */
 	| { readonly type: 'leave'; readonly told: number; readonly of: number; readonly tookMs: number }
 	| { readonly type: 'set-tags' }
 	| { readonly type: 'remove' }
@@ -192,9 +195,7 @@ export type MeshEvent = Stamped &
 		| { readonly type: 'update'; readonly member: Member; readonly previous: Member }
 		/** A live member has restarted and lost its in-memory state. */
 		| { readonly type: 'restart'; readonly member: Member }
-		/**
-		 * A probe that the direct ping did not settle within `ackTimeoutMs`. There are no events for successful probes.
-		 */
+		/** A probe received no direct ack within `ackTimeoutMs`. Probes acked in time emit no event. */
 		| {
 				readonly type: 'probe';
 				/** Name of the probed member. */

@@ -39,7 +39,7 @@ describe('SWIM §4.2', () => {
 });
 
 describe('update precedence', () => {
-	const news = [4, 5, 6].flatMap((incarnation) => STATES.map((state) => ({ incarnation, state })));
+	const updates = [4, 5, 6].flatMap((incarnation) => STATES.map((state) => ({ incarnation, state })));
 
 	it.each(
 		STATES.flatMap((next) => STATES.map((known) => [STATE_NAMES[next]!, STATE_NAMES[known]!, next, known] as const)),
@@ -48,8 +48,8 @@ describe('update precedence', () => {
 	});
 
 	it('is a total order: exactly one of two different updates supersedes the other', () => {
-		for (const a of news)
-			for (const b of news) {
+		for (const a of updates)
+			for (const b of updates) {
 				const forth = supersedes(a.incarnation, a.state, b.incarnation, b.state);
 				const back = supersedes(b.incarnation, b.state, a.incarnation, a.state);
 				expect(forth !== back).toBe(a !== b);

@@ -40,7 +40,7 @@ const ACK_TIMERS: readonly Timer[] = [
 	Timer.message,
 	Timer.rival,
 ];
-/** Room for a ping, or an indirect ping, to a member with the longest name (255 bytes), with the name of this node (128). */
+/** Space for a ping or indirect ping with the longest target name (255 bytes) and source name (128 bytes). */
 const SMALLEST_ROOM_BYTES = 550;
 
 /**
@@ -53,7 +53,7 @@ export class Memberlist {
 	readonly #components: Components;
 	/**
 	 * Called with the view digest in each direct ack of a member that speaks our extensions, and whether it equals ours
-	 * (rule X2). It must not call `step`.
+	 * (X2: view digest). It must not call `step`.
 	 */
 	onDigest?: (member: string, digest: ViewDigest, agrees: boolean) => void;
 	/** Called when a probe ends, with the round trip if the member itself answered by packet. It must not call `step`. */
@@ -90,7 +90,7 @@ export class Memberlist {
 		return context.outbox.outputs;
 	}
 
-	/** The direct messages and delivery results of the last step (rule X20). */
+	/** The direct messages and delivery results of the last step (X20: direct messages). */
 	get messages(): readonly MessageOutput[] {
 		return this.#context.outbox.messages;
 	}
@@ -106,8 +106,8 @@ export class Memberlist {
 	}
 
 	/**
-	 * Whether a `timeout` at that instant would count a missing answer against a member: its ack may lie unread in a
-	 * socket.
+	 * Whether a `timeout` at `at` would expire a response timer. If so, drain the sockets first: the response may already
+	 * have arrived.
 	 */
 	countsSilence(at: Instant): boolean {
 		const { timers } = this.#context;

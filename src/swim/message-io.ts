@@ -1,4 +1,4 @@
-// Commands and outputs for direct messages between members (rule X20).
+// Commands and outputs for direct messages between members (X20: direct messages).
 
 /** The kind of a direct message. Backpressure applies only to published messages. */
 export const MessageKind = { published: 0, question: 1, answer: 2, delegate: 3 } as const;
@@ -6,7 +6,10 @@ export type MessageKind = (typeof MessageKind)[keyof typeof MessageKind];
 
 /** An application command for direct messages. */
 export type MessageCommand =
-	/** Send a message to these members, by name, or to all others. Its `id` returns once, in a {@link MessageOutput}. */
+	/**
+	 * Send a message to the named members, or to all others. Exactly one {@link MessageOutput} reports the result for
+	 * `id`.
+	 */
 	| {
 			readonly type: 'tell';
 			readonly id: number;
@@ -21,7 +24,7 @@ export type MessageCommand =
 export type MessageOutput =
 	/** A message from the member `from`, delivered once. */
 	| { readonly type: 'message'; readonly from: string; readonly kind: MessageKind; readonly body: Uint8Array }
-	/** Delivery has finished: `told` receivers acknowledged the message, out of `of` that support direct messages. */
+	/** Delivery has finished. `told` counts acknowledgements; `of` counts the receivers that support direct messages. */
 	| { readonly type: 'told'; readonly id: number; readonly told: number; readonly of: number }
 	/**
 	 * The message of that command was not sent. `busy`: too many are in flight. `too-large`: it does not fit a packet,

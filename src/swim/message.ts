@@ -126,24 +126,25 @@ export interface PushPull {
 
 /**
  * Position in a state transfer, which goes through members in the order of their name hashes: the first hash still
- * wanted (rule X3). Its top 7 bits are the bucket.
+ * wanted (X3: state transfer). Its top 7 bits are the bucket.
  */
 export type SyncCursor = number;
 
 /**
- * State transfer request (rule X3): the sender's bucket sums, to be answered with the records of buckets that differ.
+ * State transfer request (X3: state transfer): the sender's bucket sums, to be answered with the records of buckets
+ * that differ.
  */
 export class SyncRequest {
 	nonce = 0;
-	/** First name hash that is wanted, see {@link SyncCursor}. */
+	/** The name hash at which the transfer resumes; see {@link SyncCursor}. */
 	cursor = 0;
 	/** 128 pairs of sums: sums[2 i] and sums[2 i + 1] belong to bucket i. */
 	readonly sums: Uint32Array = new Uint32Array(256);
-	/** Length of the packet that carried it: no packet of the answer may be longer. */
+	/** Length of the request packet. No response packet may be longer. */
 	packetBytes = 0;
 }
 
-/** A beacon, which measures how long updates take to spread (rule X17). */
+/** A beacon, which measures how long updates take to spread (X17: beacons). */
 export class BeaconMessage {
 	/** Number of the interval in which it was created. */
 	number = 0;
@@ -166,7 +167,7 @@ export interface DirectMessage {
 /** The acknowledgement of a {@link DirectMessage}; `from` is the name of its receiver. */
 export type DirectAck = Pick<DirectMessage, 'life' | 'number' | 'from'>;
 
-/** One packet of a state transfer (rule X3). Its records follow as alive, suspect and dead messages. */
+/** One packet of a state transfer (X3: state transfer). Its records follow as alive, suspect and dead messages. */
 export class SyncPage {
 	nonce = 0;
 	/** 16 bytes: bit i (the lowest bit of byte 0 first) is set when bucket i of the two views differs. */
@@ -175,6 +176,6 @@ export class SyncPage {
 	end = false;
 	/** Whether the page was sent without a request, to give the receiver records that it lacks. */
 	push = false;
-	/** Length of the packet that carried it: it limits the length of an answer. */
+	/** Length of the page's packet, which limits the size of the response. */
 	packetBytes = 0;
 }

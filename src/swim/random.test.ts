@@ -12,7 +12,7 @@ describe('seededRandom', () => {
 		expect(draw(seededRandom(7), 20)).not.toEqual(draw(seededRandom(8), 20));
 	});
 
-	it('draws unsigned 32-bit integers with every bit set about half of the time, from seed 0 too', () => {
+	it('sets each of the 32 bits about half of the time, even with seed 0', () => {
 		for (const seed of [0, 1, 2 ** 32 - 1]) {
 			const draws = draw(seededRandom(seed), 4_000);
 			for (let bit = 0; bit < 32; bit++) {
@@ -38,7 +38,7 @@ describe('randomBelow', () => {
 });
 
 describe('shuffle', () => {
-	it('makes all orders of three equally likely', () => {
+	it('produces all permutations of three items with equal probability', () => {
 		const random = seededRandom(3);
 		const seen = new Map<string, number>();
 		for (let i = 0; i < 6_000; i++) {

@@ -16,7 +16,7 @@ describe('xxHash32', () => {
 		expect(xxHash32(utf8(text), seed)).toBe(hash);
 	});
 
-	// The generator of the buffer is that of the reference implementation's own sanity check.
+	// The buffer is generated as in the reference implementation's sanity check.
 	it.each([
 		[1, 0, 0xcf65b03e],
 		[1, SEED, 0xb4545aa4],
@@ -24,7 +24,7 @@ describe('xxHash32', () => {
 		[14, SEED, 0x6af1d1fe],
 		[222, 0, 0x5bd11dbd],
 		[222, SEED, 0x58803c5f],
-	])("of the first %i bytes of the reference's sanity buffer with seed %i", (length, seed, hash) => {
+	])('hashes the first %i bytes of the reference sanity buffer with seed %i', (length, seed, hash) => {
 		const buffer = new Uint8Array(222);
 		let generator = 2654435761n;
 		for (let i = 0; i < buffer.length; i++) {

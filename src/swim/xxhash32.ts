@@ -1,4 +1,4 @@
-// xxHash32, used by the view digest (rule X2), the member table and the ring.
+// xxHash32, used by the view digest (X2: view digest), the member table and the ring.
 
 const P1 = 0x9e3779b1;
 const P2 = 0x85ebca77;

@@ -1,4 +1,4 @@
-// Waiting for bytes, and finding the end of a msgpack value in pieces.
+// Tests stream buffering and incremental scanning of msgpack values.
 
 import { describe, expect, it } from 'vitest';
 import { WireError } from '../swim/index.ts';
@@ -73,7 +73,7 @@ describe('ByteSource', () => {
 		expect(source.length).toBe(0);
 	});
 
-	it('takes no more memory than the message that is read, however long it is', () => {
+	it('does not grow its buffer beyond the size of a large message', () => {
 		const source = new ByteSource();
 		const reading = source.take(1_000_000);
 		for (let at = 0; at < 1_000_000; at += 64_000) {

@@ -8,7 +8,7 @@ export type Reading<T> = Generator<void, T, void>;
 
 const FIRST_CAPACITY = 1024;
 
-/** Views that it returns are valid until the next `append`. */
+/** A growable read buffer. Returned views are valid until the next `append`. */
 export class ByteSource {
 	#bytes: Uint8Array;
 	#start = 0;
@@ -69,8 +69,8 @@ export class ByteSource {
 	}
 
 	/**
-	 * Moves unread bytes to the front if they fill less than half of the buffer, otherwise doubles it: O(1) per byte on
-	 * average. It does not grow beyond what a reader waits for, so that a large message takes its own length.
+	 * Compacts the buffer if it is less than half full, and otherwise doubles it: amortised O(1) per byte. Growth is
+	 * capped at the awaited length, to avoid over-allocating for a large message.
 	 */
 	#makeRoom(count: number): void {
 		const waiting = this.#bytes.subarray(this.#start, this.#end);

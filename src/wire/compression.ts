@@ -42,6 +42,6 @@ export function unwrapCompressed(wrapper: Uint8Array, maxBytes: number): Uint8Ar
 	if (algorithm !== LZW) throw new WireError('bad-compression', `unknown compression algorithm ${algorithm}`);
 	if (compressed === undefined) throw new WireError('bad-compression', 'the compressed bytes are missing');
 	const message = decompress(compressed, maxBytes);
-	if (message.length === 0) throw new WireError('empty', 'nothing was compressed');
+	if (message.length === 0) throw new WireError('empty', 'the decompressed message is empty');
 	return message;
 }

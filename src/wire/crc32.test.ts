@@ -1,4 +1,4 @@
-// CRC-32 against zlib's, for every length of the last step.
+// Tests CRC-32 against zlib, including lengths that are not a multiple of four.
 
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';

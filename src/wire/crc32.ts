@@ -1,6 +1,6 @@
 // CRC-32/IEEE, as in zlib, over a range of bytes, four bytes at a time.
 
-// Not `zlib.crc32`: Node 22.0 and 22.1 lack it, and a call costs more than a short packet.
+// `zlib.crc32` is missing in Node.js 22.0 and 22.1, and its call overhead exceeds the cost of a short packet.
 const POLYNOMIAL = 0xedb88320;
 
 /** Four tables of 256 entries: table k is for a byte that is k bytes before the end of a step. */

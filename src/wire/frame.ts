@@ -33,11 +33,13 @@ export function envelopeBytes(header: Uint8Array, maxBytes: number): number {
 export function openFrame(frame: Uint8Array, keyring: Keyring, label: Uint8Array): Uint8Array {
 	const aad = additionalData(frame.subarray(0, FRAME_HEADER_BYTES), label);
 	const plain = keyring.open(frame.subarray(FRAME_HEADER_BYTES), aad);
-	if (plain.length === 0) throw new WireError('empty', 'nothing was encrypted');
+	if (plain.length === 0) throw new WireError('empty', 'the decrypted message is empty');
 	return plain;
 }
 
-/** The header and the label are authenticated too, also in an answer, which has no label header. */
+/**
+ * Builds the additional authenticated data from header and label. Responses use it too, although they send no label.
+ */
 function additionalData(header: Uint8Array, label: Uint8Array): Uint8Array {
 	const aad = new Uint8Array(header.length + label.length);
 	aad.set(header);

@@ -19,7 +19,7 @@ const reasonOf = (read: () => unknown): string => {
 	return 'accepted';
 };
 
-/** An envelope of version 0 whose plaintext, padding included, is given. */
+/** Encrypts already padded plaintext in the version 0 format. */
 function envelopeV0(padded: Uint8Array): Uint8Array {
 	const nonce = new Uint8Array(12);
 	const cipher = createCipheriv('aes-128-gcm', key(1), nonce);
@@ -49,7 +49,7 @@ describe('Keyring', () => {
 		expect(opened.slice().buffer).not.toBe(opened.buffer);
 	});
 
-	it('rejects every envelope with one flipped bit, other additional data and other keys', () => {
+	it('rejects a flipped bit, wrong additional data or a wrong key', () => {
 		const ring = new Keyring([key(1)]);
 		const envelope = ring.seal(plain, aad);
 		for (let bit = 0; bit < envelope.length * 8; bit++) {
@@ -85,7 +85,7 @@ describe('Keyring', () => {
 		expect(new Keyring([key(1)]).open(both.seal(plain, aad), aad)).toEqual(plain);
 	});
 
-	it('is rotated as serf does it: install, use, remove', () => {
+	it("supports Serf's key rotation steps: install, use, remove", () => {
 		const ring = new Keyring([key(1)]);
 		ring.add(key(2));
 		ring.add(key(2));

@@ -61,7 +61,7 @@ export interface KeyringOptions {
 	readonly store?: ((keys: readonly Uint8Array[], change: KeyChange) => Promise<void>) | undefined;
 }
 
-/** The first four hex digits of a key's SHA-256, to tell keys apart. Nothing else of a key is ever shown. */
+/** Identifies a key without revealing it: the first four hex digits of its SHA-256 hash. */
 export function keyId(key: Uint8Array): string {
 	return createHash('sha256').update(key).digest('hex').slice(0, ID_DIGITS);
 }
@@ -167,10 +167,10 @@ export class Keyring {
 	 */
 	open(envelope: Uint8Array, aad: Uint8Array): Uint8Array {
 		const version = envelope[0];
-		if (version === undefined) throw cannot('Cannot decrypt empty payload');
-		if (version > 1) throw cannot(`Unsupported encryption version ${version}`);
+		if (version === undefined) throw decryptionError('Cannot decrypt empty payload');
+		if (version > 1) throw decryptionError(`Unsupported encryption version ${version}`);
 		if (envelope.length < (version === 0 ? V0_MIN_BYTES : OVERHEAD_BYTES)) {
-			throw cannot(`Payload is too small to decrypt: ${envelope.length}`);
+			throw decryptionError(`Payload is too small to decrypt: ${envelope.length}`);
 		}
 		for (const key of this.#keys) {
 			const plain = decrypted(key, envelope, aad);
@@ -178,7 +178,7 @@ export class Keyring {
 			key.openedAt = this.#now();
 			return version === 0 ? withoutPadding(plain) : plain;
 		}
-		throw cannot('No installed keys could decrypt the message');
+		throw decryptionError('No installed keys could decrypt the message');
 	}
 
 	#indexOf(key: Uint8Array): number {
@@ -230,10 +230,10 @@ function decrypted(key: Key, envelope: Uint8Array, aad: Uint8Array): Uint8Array 
 	try {
 		decipher.final();
 	} catch {
-		// Here `final` fails only when the tag does not match. Another key may.
+		// `final` throws only on an authentication tag mismatch; the caller then tries the next key.
 		return undefined;
 	}
-	// Not a Buffer: its `slice` shares memory, that of Uint8Array copies.
+	// Return a plain Uint8Array, because `Buffer.slice` shares memory instead of copying.
 	return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
 }
 
@@ -246,10 +246,10 @@ function withoutPadding(plain: Uint8Array): Uint8Array {
 		padding >= 1 &&
 		padding <= BLOCK_BYTES &&
 		plain.subarray(end).every((byte) => byte === padding);
-	if (!valid) throw cannot('The padding of the message is invalid');
+	if (!valid) throw decryptionError('The padding of the message is invalid');
 	return plain.subarray(0, end);
 }
 
-function cannot(reason: string): WireError {
+function decryptionError(reason: string): WireError {
 	return new WireError('cannot-decrypt', reason);
 }

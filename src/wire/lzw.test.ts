@@ -1,4 +1,4 @@
-// LZW against what Go's compress/lzw writes and reads.
+// Tests LZW compatibility with Go's compress/lzw.
 
 import { describe, expect, it } from 'vitest';
 import { sameBytes, WireError } from '../swim/index.ts';
@@ -25,7 +25,7 @@ function pack(codes: readonly (readonly [code: number, width: number])[]): Uint8
 	return bytes;
 }
 
-/** A full table (each code the previous one's entry, so entries grow by one), then its longest entry again and again. */
+/** Builds a decompression bomb: fills the table with ever longer entries, then repeats the longest. */
 function bomb(repeats: number): Uint8Array {
 	const codes: [number, number][] = [[0, 9]];
 	let width = 9;
@@ -69,7 +69,7 @@ describe('lzw', () => {
 		expect(codeOf(hex(text), 100)).toBe('bad-compression');
 	});
 
-	it('keeps the table as it is once it is full', () => {
+	it('stops adding entries when the table is full', () => {
 		const longest = 4095 - 258 + 2;
 		const full = decompress(bomb(2), 1 << 24);
 		expect(full.length).toBe((longest * (longest + 1)) / 2 + 2 * longest);
@@ -85,7 +85,7 @@ describe('lzw', () => {
 		expect(codeOf(compress(hex('08')), 0)).toBe('too-large');
 	});
 
-	it('reads a long run of short messages without mixing their tables', () => {
+	it('resets the table between messages', () => {
 		for (let i = 0; i < 300; i++) {
 			const input = Uint8Array.from({ length: i }, (_, at) => (at * i) & 7);
 			expect(decompress(compress(input), i)).toEqual(input);

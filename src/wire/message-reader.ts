@@ -192,8 +192,7 @@ export class MessageReader {
 	}
 }
 
-// Does not replace the buffer as `clear` does, because storing a reference costs more. The old one is kept until the
-// next message.
+// Cheaper than `clear`, which also replaces the buffer reference. The old buffer is retained until the next message.
 function empty(range: ByteRange): void {
 	range.start = range.end = 0;
 }

@@ -46,7 +46,7 @@ export function writePing(
 	w.raw(PING_SEQ_NO);
 	w.uint(seqNo);
 	if (source) writeSource(w, PING_SOURCE_NODE, source);
-	if (digest === 'wanted') writeWish(w, PING_LB);
+	if (digest === 'wanted') writeDigestRequest(w, PING_LB);
 	else if (digest) writeExtension(w, PING_LB, digest);
 }
 
@@ -169,7 +169,7 @@ export function writeAlive(w: MsgpackWriter, identity: Identity, incarnation: nu
 /** Length of the value of `lb`: the version and the two sums of the digest. */
 export const EXTENSION_BYTES = 9;
 
-function writeWish(w: MsgpackWriter, name: Uint8Array): void {
+function writeDigestRequest(w: MsgpackWriter, name: Uint8Array): void {
 	w.raw(name);
 	w.byte(0xa1);
 	w.byte(EXTENSION_VERSION);

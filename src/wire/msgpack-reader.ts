@@ -16,7 +16,7 @@ export class MsgpackReader {
 	at = 0;
 	end = 0;
 
-	/** Starts reading other bytes. */
+	/** Points the reader at a new byte range. */
 	reset(bytes: Uint8Array, start = 0, end: number = bytes.length): void {
 		this.bytes = bytes;
 		this.at = start;
@@ -28,9 +28,7 @@ export class MsgpackReader {
 		return this.at >= this.end;
 	}
 
-	/**
-	 * Reads the number of key-value pairs that follow. Nothing is allocated for them, so a false number does no harm.
-	 */
+	/** Reads a map's entry count. Nothing is preallocated, so a forged count is harmless. */
 	mapHeader(): number {
 		const tag = this.byte();
 		if (tag >= 0x80 && tag <= 0x8f) return tag & 0x0f;
@@ -137,7 +135,7 @@ export class MsgpackReader {
 
 	/** Reads a string or byte string: sets `into` to its range in the bytes being read. */
 	range(into: ByteRange): void {
-		// Fast path for strings below 32 bytes, which are most; short enough for V8 to inline.
+		// Fast path for the common case of strings under 32 bytes; small enough for V8 to inline.
 		const at = this.at;
 		if (at < this.end) {
 			const tag = this.bytes[at] as number;
@@ -262,7 +260,7 @@ function positive(value: number, signBit: number): number {
 }
 
 function truncated(): WireError {
-	return new WireError('truncated', 'the bytes end inside a value');
+	return new WireError('truncated', 'unexpected end of msgpack data');
 }
 
 function unexpected(wanted: string, tag: number): WireError {

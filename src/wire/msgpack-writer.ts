@@ -23,7 +23,7 @@ export class MsgpackWriter {
 		this.bytes = new Uint8Array(initialBytes);
 	}
 
-	/** Starts again in the same buffer. */
+	/** Discards the output and reuses the buffer. */
 	reset(): void {
 		this.at = 0;
 	}

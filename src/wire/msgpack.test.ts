@@ -53,7 +53,7 @@ describe('MsgpackReader', () => {
 		},
 	);
 
-	it('bounds integers to the width asked for', () => {
+	it('rejects integers that exceed the requested width', () => {
 		expect(reader('ceffffffff').uint32()).toBe(0xffff_ffff);
 		expect(codeOf(() => reader('cf0000000100000000').uint32())).toBe('bad-field');
 		expect(reader('cdffff').uint16()).toBe(0xffff);
@@ -108,7 +108,7 @@ describe('MsgpackReader', () => {
 		expect(codeOf(() => reader('01').key(names, 0))).toBe('bad-field');
 	});
 
-	it('skips a value of every tag, exactly', () => {
+	it('skips exactly one value of each type', () => {
 		const values = [
 			'00 7f e0 ff c0 c2 c3',
 			'a0 a161 bf61616161616161616161616161616161616161616161616161616161616161',

@@ -33,20 +33,22 @@ function beginsCompressed(bytes: Uint8Array, start: number): boolean {
 	return beginsWithMember(bytes, first, Math.min(first + length, bytes.length));
 }
 
-/** Name and address of a member, each after its length, up to `end`. */
+/** Whether the range starts with a length-prefixed member name and address. */
 function beginsWithMember(bytes: Uint8Array, start: number, end: number): boolean {
 	const address = start + 1 + (bytes[start] ?? 0);
 	const addressEnd = Math.min(address + 1 + (bytes[address] ?? 0), end);
 	const name = bytes.subarray(start + 1, address);
 	const host = bytes.subarray(address + 1, addressEnd);
-	return address < end && name.length > 0 && name.length + host.length >= LEAST_TEXT && isText(name) && isText(host);
+	return (
+		address < end && name.length > 0 && name.length + host.length >= MIN_TEXT_BYTES && isText(name) && isText(host)
+	);
 }
 
 /**
- * Minimum length of name and address together: random bytes of an encrypted packet are practically never so much text.
- * A node with a very short name may be recognised only when it sends a packet without updates.
+ * Minimum combined length of name and address. Ciphertext is very unlikely to contain this much printable text. A node
+ * with a very short name may be recognised only by its packets without updates.
  */
-const LEAST_TEXT = 8;
+const MIN_TEXT_BYTES = 8;
 
 function isText(bytes: Uint8Array): boolean {
 	return bytes.every((byte) => byte > 0x20 && byte < 0x7f);

@@ -4,7 +4,7 @@
 const WORDS = 3;
 const SHORTEST = 4;
 const LONGEST = 12;
-/** Longer than any input, so that such a name is compared byte by byte. */
+/** Sentinel length for names that cannot be packed. It exceeds any input, which forces a bytewise comparison. */
 const NEVER = 0x7fff_ffff;
 
 /**

@@ -29,7 +29,7 @@ const SEQ_NO = 'a55365714e6f';
 const LB = 'a26c62';
 
 describe('messages', () => {
-	it('accepts any key order, repeated keys, unknown keys, any encoding of a value, and bytes behind the map', () => {
+	it('accepts reordered, repeated and unknown keys, alternative encodings and trailing bytes', () => {
 		const keys = `${SEQ_NO} d1012c a55a6f6e6573 92c0a0 d9044e6f6465 d903616263 a34e6f64 c3 ${NODE} c403646566`;
 		const fields = only(read(`00 85 ${keys} ffff`));
 		expect(fields).toMatchObject({ Node: 'def', SeqNo: 300 });
@@ -90,7 +90,7 @@ describe('containers', () => {
 		expect(record.codes).toEqual(['bad-msgpack', 'empty', 'unknown-type']);
 	});
 
-	it('reads compound in compound and compress in compound, up to 8 layers', () => {
+	it('reads nested compound and compressed messages up to 8 layers deep', () => {
 		const nested = (layers: number): Uint8Array => (layers === 0 ? NACK : compound(nested(layers - 1)));
 		expect(read(nested(8)).messages.length).toBe(1);
 		expect(read(nested(9)).codes).toEqual(['too-deep']);
@@ -103,7 +103,7 @@ describe('containers', () => {
 		expect(read(compound(...new Array(255).fill(NACK))).messages.length).toBe(255);
 	});
 
-	it('inflates at most 64 KiB of a packet, all its parts together', () => {
+	it('limits the total decompressed size of a packet to 64 KiB', () => {
 		const big = (bytes: number): Uint8Array => {
 			const message = new Uint8Array(bytes);
 			message[0] = 8;
@@ -112,7 +112,7 @@ describe('containers', () => {
 		expect(read(big(65_536)).messages.length).toBe(1);
 		expect(read(big(65_537)).codes).toEqual(['too-large']);
 		expect(read(compound(big(40_000), big(20_000))).messages.length).toBe(2);
-		// Once one was too large, nothing more of the packet is inflated.
+		// After one oversized part, no further parts are decompressed.
 		const record = read(compound(big(40_000), big(40_000), big(20_000)));
 		expect(record.messages.length).toBe(1);
 		expect(record.codes).toEqual(['too-large', 'too-large']);
@@ -186,7 +186,7 @@ describe('state transfer', () => {
 		return packet.finish({ crc: false });
 	};
 
-	it('reads a request back, with the length of the packet that carried it', () => {
+	it('decodes a request and reports its packet length', () => {
 		const bytes = request();
 		expect(bytes.length).toBe(1_390);
 		const fields = { nonce: 0xfedc_ba98, cursor: 0x8000_0001, sums: [...sums] };

@@ -185,8 +185,7 @@ export class PacketReader {
 		try {
 			inflated = unwrapCompressed(bytes.subarray(start, end), this.#inflatable);
 		} catch (error) {
-			// The data may have been decompressed almost completely before the error showed, so a packet gets only one such
-			// attempt.
+			// A failed attempt may have done most of the work, so allow only one per packet.
 			this.#inflatable = 0;
 			this.#rejectError(handler, error);
 			return;
@@ -245,10 +244,10 @@ export class PacketReader {
 			return;
 		}
 		// Outside the `try`: an error of the handler is a bug, not invalid input.
-		this.#handOver(type, handler);
+		this.#dispatch(type, handler);
 	}
 
-	#handOver(type: number, handler: PacketHandler): void {
+	#dispatch(type: number, handler: PacketHandler): void {
 		const messages = this.#messages;
 		switch (type) {
 			case MessageType.ping:
@@ -317,7 +316,7 @@ export class PacketReader {
 	#readSyncRequest(bytes: Uint8Array, start: number, end: number, handler: PacketHandler): void {
 		const message = this.#syncRequest;
 		try {
-			this.#onlyOne();
+			this.#checkSingleSync();
 			readSyncRequest(bytes, start, end, message);
 		} catch (error) {
 			this.#rejectError(handler, error);
@@ -327,8 +326,10 @@ export class PacketReader {
 		handler.syncRequest(message);
 	}
 
-	/** Such a message can cause an answer of three times the packet's length, so only one per packet is accepted. */
-	#onlyOne(): void {
+	/**
+	 * Allows one state transfer message per packet, because each can trigger a response three times the packet's size.
+	 */
+	#checkSingleSync(): void {
 		if (this.#syncSeen) throw new WireError('bad-sync', 'a second request or page in one packet');
 		this.#syncSeen = true;
 	}
@@ -337,7 +338,7 @@ export class PacketReader {
 		const page = this.#syncPage;
 		let table = 0;
 		try {
-			this.#onlyOne();
+			this.#checkSingleSync();
 			table = readSyncPageHead(bytes, start, end, page);
 		} catch (error) {
 			this.#rejectError(handler, error);

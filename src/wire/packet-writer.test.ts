@@ -16,7 +16,7 @@ describe.each<[string, Partial<CodecOptions>]>([
 	['encrypted', { keyring }],
 	['labelled, encrypted and compressed', { label: 'blue', keyring, compress: true }],
 ])('%s', (_, options) => {
-	it.each([508, 1_400, 9_000, 65_000])('fills a packet of %d bytes to the last byte and not beyond', (packetBytes) => {
+	it.each([508, 1_400, 9_000, 65_000])('fills a packet exactly to its limit of %d bytes', (packetBytes) => {
 		const codec = createCodec({ packetBytes, ...options });
 		const packet = codec.packet();
 		expect(packet.room).toBe(codec.packetRoom);
@@ -48,7 +48,7 @@ describe.each<[string, Partial<CodecOptions>]>([
 
 const codec = createCodec({ packetBytes: 1_400 });
 
-it('writes one part bare and more as a compound', () => {
+it('uses a compound message only for two or more parts', () => {
 	const packet = codec.packet();
 	packet.nack(1);
 	expect(hex(packet.finish(NO_CRC))).toBe('0b81a55365714e6f01');
@@ -123,7 +123,7 @@ describe('state transfer', () => {
 		const record = [new Uint8Array(200), new Uint8Array(40)];
 		let records = 0;
 		while (packet.record(record)) records++;
-		// 1395 bytes less 25 of head; a record is 240 bytes and two lengths.
+		// 1395 bytes minus a 25-byte header; each record takes 240 bytes plus two length fields.
 		expect(records).toBe(5);
 		expect(packet.parts).toBe(10);
 		expect(packet.record([new Uint8Array(packet.room)])).toBe(true);

@@ -140,12 +140,11 @@ export class SlabPacketWriter implements PacketWriter {
 	}
 
 	/**
-	 * If `packetBytes` is too small for the 128 buckets, the request is written completely nevertheless: 1,035 bytes,
-	 * at most 1,100 with encryption and a label of up to 29 bytes. Splitting it would need another kind of message for
-	 * a rare configuration.
+	 * Writes the whole request even if it exceeds `packetBytes`: 1,035 bytes, or up to 1,100 with encryption and a
+	 * 29-byte label. Such configurations are too rare to justify fragmentation.
 	 */
 	syncRequest(nonce: number, cursor: SyncCursor, sums: Uint32Array): void {
-		if (this.#parts > 0) throw new RangeError('a sync request stands alone in its packet');
+		if (this.#parts > 0) throw new RangeError('a sync request must be the only message in its packet');
 		const start = this.#out.at;
 		writeSyncRequest(this.#out, nonce, cursor, sums, Math.min(SYNC_REQUEST_PADDED_BYTES, this.#capacity));
 		this.#isRequest = true;
@@ -154,7 +153,7 @@ export class SlabPacketWriter implements PacketWriter {
 
 	syncPage(nonce: number, differs: Uint8Array, mostBytes: number = this.#options.packetBytes): void {
 		if (differs.length !== this.#pageDiffers.length) throw new RangeError(`differs: ${differs.length} bytes`);
-		if (this.#parts > 0) throw new RangeError('a sync page stands alone in its packet');
+		if (this.#parts > 0) throw new RangeError('a sync page must be the only message in its packet');
 		this.#isPage = true;
 		// Pages have no checksum.
 		this.#pageCapacity = Math.min(this.#capacity, mostBytes - this.#sealBytes);
@@ -177,7 +176,7 @@ export class SlabPacketWriter implements PacketWriter {
 	finish(options: { readonly crc: boolean }): Uint8Array {
 		if (this.#parts === 0 && !this.#isPage) throw new RangeError('a packet needs at least one part');
 		if (this.#parts > 1 || this.#isPage) this.#frame();
-		// A request is padded on purpose.
+		// Compression would remove the padding of a request.
 		if (this.#options.compress && !this.#isRequest) this.#compress();
 		const packet = this.#seal(options.crc ? this.#checksum() : this.#first);
 		this.reset();
@@ -205,7 +204,7 @@ export class SlabPacketWriter implements PacketWriter {
 		const head = isBare ? 0 : LENGTH_BYTES * parts + (this.#isPage ? SYNC_PAGE_HEAD_BYTES : COMPOUND_HEAD_BYTES);
 		if (this.#isRequest || parts > MAX_PARTS || out.at - this.#first + head > this.#capacity) {
 			out.at = start;
-			throw new RangeError(`a part of ${length} bytes does not fit as number ${parts} of its packet`);
+			throw new RangeError(`part ${parts} (${length} bytes) does not fit in the packet`);
 		}
 		this.#lengths[parts - 1] = length;
 		this.#parts = parts;

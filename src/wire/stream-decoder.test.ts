@@ -27,7 +27,7 @@ const listen = (options: StreamOptions) => {
 };
 
 /** Decodes the bytes as a listener and returns the outcome; `waiting` for an incomplete message. */
-function refusal(options: StreamOptions, bytes: Uint8Array): [RejectCode, string] | 'accepted' | 'waiting' {
+function outcomeOf(options: StreamOptions, bytes: Uint8Array): [RejectCode, string] | 'accepted' | 'waiting' {
 	const { decoder } = listen(options);
 	try {
 		decoder.push(bytes);
@@ -39,7 +39,7 @@ function refusal(options: StreamOptions, bytes: Uint8Array): [RejectCode, string
 }
 
 function codeOf(options: StreamOptions, bytes: Uint8Array): string {
-	const outcome = refusal(options, bytes);
+	const outcome = outcomeOf(options, bytes);
 	return typeof outcome === 'string' ? outcome : outcome[0];
 }
 
@@ -105,7 +105,7 @@ describe('stream decoder', () => {
 		expect(recorded.messages).toEqual([]);
 	});
 
-	it('is pending inside a message and inside the label, and nowhere else', () => {
+	it('reports pending only while a message or label is incomplete', () => {
 		const { decoder } = listen({ ...plain, label: 'blue' });
 		const stream = streamAck({ ...plain, label: 'blue' }, 'dialer', 1);
 		const pending = Array.from(stream, (_, i) => {
@@ -168,11 +168,11 @@ describe('encryption of streams', () => {
 	const ack = (options: StreamOptions) => streamAck(options, 'dialer', 1);
 
 	it("rejects an encryption mismatch in either direction with memberlist's error messages", () => {
-		expect(refusal(encrypted, ack(plain))).toEqual([
+		expect(outcomeOf(encrypted, ack(plain))).toEqual([
 			'cannot-decrypt',
 			'Encryption is configured but remote state is not encrypted',
 		]);
-		expect(refusal(plain, ack(encrypted))).toEqual([
+		expect(outcomeOf(plain, ack(encrypted))).toEqual([
 			'cannot-decrypt',
 			'Remote state is encrypted and encryption is not configured',
 		]);

@@ -5,7 +5,7 @@ import { ByteSource, type Reading } from './byte-source.ts';
 import { unwrapCompressed } from './compression.ts';
 import { envelopeBytes, FRAME_HEADER_BYTES, openFrame } from './frame.ts';
 import { afterLabel, labelBytes } from './label.ts';
-import { type Kept, readBody } from './stream-messages.ts';
+import { type Retained, readBody } from './stream-messages.ts';
 import type { StreamOptions, StreamRole } from './stream-options.ts';
 
 /** Decodes what the peer sends. `role` is this side's: only a listener receives a label header. */
@@ -20,8 +20,8 @@ class LayeredDecoder implements StreamDecoder {
 	#source: ByteSource = new ByteSource();
 	readonly #reading: Reading<never>;
 	#insideMessage = false;
-	/** Memory of the entries of an incomplete message. */
-	readonly #kept: Kept = { bytes: 0 };
+	/** Memory used by the entries decoded so far from an incomplete message. */
+	readonly #retained: Retained = { bytes: 0 };
 	#failure: unknown;
 
 	constructor(options: StreamOptions, role: StreamRole, handler: StreamHandler) {
@@ -36,7 +36,7 @@ class LayeredDecoder implements StreamDecoder {
 	}
 
 	get held(): number {
-		return this.#source.capacity + this.#kept.bytes;
+		return this.#source.capacity + this.#retained.bytes;
 	}
 
 	push(bytes: Uint8Array): void {
@@ -48,7 +48,7 @@ class LayeredDecoder implements StreamDecoder {
 			this.#failure = error;
 			this.#insideMessage = false;
 			this.#source = new ByteSource();
-			this.#kept.bytes = 0;
+			this.#retained.bytes = 0;
 			throw error;
 		}
 	}
@@ -96,16 +96,16 @@ class LayeredDecoder implements StreamDecoder {
 		const { limits } = this.#options;
 		const type = (yield* source.take(1))[0]!;
 		if (type !== MessageType.compress) {
-			yield* readBody(type, source, limits, this.#handler, this.#kept);
+			yield* readBody(type, source, limits, this.#handler, this.#retained);
 			return;
 		}
 		const wrapper = yield* source.takeValue(limits.frameBytes);
 		const message = unwrapCompressed(wrapper, limits.messageBytes);
-		complete(readBody(message[0]!, new ByteSource(message.subarray(1)), limits, this.#handler, this.#kept));
+		complete(readBody(message[0]!, new ByteSource(message.subarray(1)), limits, this.#handler, this.#retained));
 	}
 }
 
 /** Reads a complete layer to its end. Bytes after the message are ignored, as in memberlist. */
 function complete(reading: Reading<void>): void {
-	if (!reading.next().done) throw new WireError('truncated', 'the layer ends inside its message');
+	if (!reading.next().done) throw new WireError('truncated', 'incomplete message after decryption or decompression');
 }

@@ -11,8 +11,8 @@ const SLAB_BYTES = 8 * 1024;
 /** Memory of a push/pull entry in addition to its bytes: the object and the views in its fields. */
 const ENTRY_BYTES = 512;
 
-/** Memory of the entries of an incomplete message, in bytes. */
-export interface Kept {
+/** Memory used by the entries decoded so far from an incomplete message. */
+export interface Retained {
 	bytes: number;
 }
 
@@ -28,7 +28,7 @@ export function* readBody(
 	source: ByteSource,
 	limits: WireLimits,
 	handler: StreamHandler,
-	kept: Kept,
+	retained: Retained,
 ): Reading<void> {
 	switch (type) {
 		case MessageType.ping: {
@@ -38,7 +38,7 @@ export function* readBody(
 		case MessageType.ack:
 			return handler.streamAck(parseAck(yield* source.takeValue(limits.mapBytes)));
 		case MessageType.pushPull:
-			return yield* readPushPull(source, limits, handler, kept);
+			return yield* readPushPull(source, limits, handler, retained);
 		case MessageType.user:
 			return yield* readUser(source, limits, handler);
 		case MessageType.error:
@@ -48,7 +48,12 @@ export function* readBody(
 	}
 }
 
-function* readPushPull(source: ByteSource, limits: WireLimits, handler: StreamHandler, kept: Kept): Reading<void> {
+function* readPushPull(
+	source: ByteSource,
+	limits: WireLimits,
+	handler: StreamHandler,
+	retained: Retained,
+): Reading<void> {
 	const header = parsePushPullHeader(yield* source.takeValue(limits.mapBytes));
 	atMost(header.nodes, limits.nodes, 'entries in a push/pull');
 	atMost(header.userStateBytes, limits.userStateBytes, 'bytes of user state');
@@ -60,10 +65,10 @@ function* readPushPull(source: ByteSource, limits: WireLimits, handler: StreamHa
 		bytes += entry.length;
 		atMost(bytes, limits.messageBytes, 'bytes of push/pull');
 		nodes.push(parseNode(slab.copy(entry)));
-		kept.bytes += entry.length + ENTRY_BYTES;
+		retained.bytes += entry.length + ENTRY_BYTES;
 	}
 	const userState = new Uint8Array(yield* source.take(header.userStateBytes));
-	kept.bytes = 0;
+	retained.bytes = 0;
 	handler.pushPull({ join: header.join, nodes, userState });
 }
 

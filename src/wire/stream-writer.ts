@@ -55,7 +55,7 @@ export function streamUser(options: StreamOptions, role: StreamRole, body: Uint8
 	return layered(options, role, writer);
 }
 
-/** Tells the peer why its message was rejected. */
+/** Encodes an error response. */
 export function streamError(options: StreamOptions, role: StreamRole, text: string): Uint8Array {
 	const writer = message(MessageType.error);
 	writer.mapHeader(1);

@@ -13,7 +13,7 @@ describe('encodeTags', () => {
 	});
 
 	it('accepts 512 bytes and no more', () => {
-		// ff, a map of one, a key of one byte, and a value with a header of three.
+		// Overhead: the ff marker, the map header, a one-byte key with its header, and a three-byte value header.
 		const room = 512 - 1 - 1 - 2 - 3;
 		expect(encodeTags({ k: 'x'.repeat(room) })).toHaveLength(512);
 		const tooLong = () => encodeTags({ k: 'x'.repeat(room + 1) });
@@ -22,7 +22,7 @@ describe('encodeTags', () => {
 });
 
 describe('decodeTags', () => {
-	it('returns what was encoded, whatever the names', () => {
+	it('round-trips tags, including unusual names', () => {
 		const many = Object.fromEntries(Array.from({ length: 40 }, (_, i) => [`key${i}`, `${i}`]));
 		const odd = Object.fromEntries([['__proto__', 'x'], ['constructor', 'y'], ['', ''], ['ключ', '値']]); // biome-ignore format: pairs
 		for (const tags of [{}, { role: 'web' }, many, odd]) {
@@ -30,7 +30,7 @@ describe('decodeTags', () => {
 		}
 	});
 
-	it('reads a Meta of another application as its role, as serf does', () => {
+	it('decodes Meta in an unknown format as the role tag, like Serf', () => {
 		expect(decodeTags(utf8('gometa'))).toEqual({ role: 'gometa' });
 		expect(decodeTags(new Uint8Array(0))).toEqual({});
 	});

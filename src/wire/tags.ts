@@ -50,6 +50,6 @@ function readTags(meta: Uint8Array): Readonly<Record<string, string>> {
 	// The number of pairs needs no limit, because reading stops at the end of the bytes.
 	const pairs: [string, string][] = [];
 	for (let left = reader.mapHeader(); left > 0; left--) pairs.push([utf8Text(reader.view()), utf8Text(reader.view())]);
-	// Not by assignment: a peer may send a tag named `__proto__`.
+	// Assignment would mishandle a tag named `__proto__`.
 	return Object.fromEntries(pairs);
 }

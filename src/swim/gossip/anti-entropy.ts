@@ -17,7 +17,7 @@ interface Exchange {
 	readonly peer: Address;
 	readonly nonce: number;
 	readonly done: ((ok: boolean, reason: string) => void) | undefined;
-	/** The first name hash still wanted. */
+	/** The name hash at which the transfer resumes. */
 	cursor: SyncCursor;
 	/** Pages received since the last request. */
 	pages: number;
@@ -38,23 +38,23 @@ interface OpenPage {
 	readonly packetBytes: number;
 	readonly from: Address;
 	readonly exchange: Exchange | undefined;
-	/** Members for which the sender has an old record. It is answered with ours (X5: tombstones). */
+	/** Members for which the sender's record is stale. This node replies with its own records (X5: tombstones). */
 	readonly outdated: Set<Slot>;
 	lastHash: number;
 }
 
 /**
- * Packets per answer, each no longer than its request: a forged source address cannot be used to amplify traffic much
- * (X3: state transfer).
+ * Maximum packets per response. Each is no longer than the request, which limits amplification attacks (X3: state
+ * transfer).
  */
-const ANSWER_PACKETS = 3;
+const RESPONSE_PACKETS = 3;
 const TRIES = 4;
 /** Packets in which missing records are sent at once; the rest follows in the next exchange. */
 const PUSH_PACKETS = 16;
 /** Number of remembered exchanges, and so of nodes that can join through one seed at the same time. */
-const NONCES_KEPT = 4_096;
-/** After this many dissemination times, a difference is acted on even if the view keeps changing. */
-const CHURN_PATIENCE = 4;
+const MAX_NONCES = 4_096;
+/** A digest mismatch that lasts this many dissemination times starts an exchange, even under churn. */
+const MAX_CHURN_WAITS = 4;
 const DIFFERS_BYTES = BUCKETS / 8;
 
 export class AntiEntropy {
@@ -66,14 +66,14 @@ export class AntiEntropy {
 	/** Version of the view at the last comparison, and since when it has not changed. */
 	#version = -1;
 	#unchangedSince: Instant = 0;
-	/** Since when digests have differed while this view did not change. */
+	/** Time of the first digest mismatch since the view last changed. */
 	#mismatchSince: Instant | undefined;
-	/** Since when no equal digest has been received. */
+	/** Time of the first digest mismatch since the last match or exchange. */
 	#differsSince: Instant | undefined;
 	#startedAt: Instant = Number.NEGATIVE_INFINITY;
 	/**
-	 * Whether this view, unchanged for a dissemination time, has ever equalled another one. Until then this node counts
-	 * as joining.
+	 * Whether a peer's digest has ever matched after this view was stable for one dissemination time. Until then, the
+	 * node counts as joining.
 	 */
 	agreed = false;
 
@@ -117,7 +117,7 @@ export class AntiEntropy {
 		const context = this.#context;
 		const { now, sums } = context;
 		if (context.phase !== 'running') return;
-		const patienceMs = disseminationMs(context.config, context.table.live);
+		const waitMs = disseminationMs(context.config, context.table.live);
 		if (this.#version !== sums.version) {
 			this.#version = sums.version;
 			this.#unchangedSince = now;
@@ -127,17 +127,17 @@ export class AntiEntropy {
 		if (sums.equals(a, b)) {
 			// Two nodes that lack the same members have equal digests too, so equality counts only once updates have
 			// stopped arriving.
-			if (now - this.#unchangedSince >= patienceMs) this.agreed = true;
+			if (now - this.#unchangedSince >= waitMs) this.agreed = true;
 			this.#differsSince = undefined;
 			return;
 		}
 		context.counters.digestMismatches++;
 		this.#mismatchSince ??= now;
 		this.#differsSince ??= now;
-		const settled = now - this.#mismatchSince >= patienceMs;
+		const settled = now - this.#mismatchSince >= waitMs;
 		// Under constant changes a view never settles, but a difference that lasts for several dissemination times is not
 		// just gossip in progress.
-		const overdue = now - this.#differsSince >= CHURN_PATIENCE * patienceMs;
+		const overdue = now - this.#differsSince >= MAX_CHURN_WAITS * waitMs;
 		// A joining node does not wait: what it lacks was gossiped before it joined.
 		if (this.agreed && !settled && !overdue) return;
 		if (this.busy || now - this.#startedAt < context.config.protocolPeriodMs) return;
@@ -161,7 +161,7 @@ export class AntiEntropy {
 		const differs = differingBuckets(context.sums.sums, message.sums);
 		const slots = context.table.inHashOrder();
 		let at = firstAtOrAfter(slots, message.cursor, (slot) => context.table.identity(slot).nameHash);
-		for (let packets = 0; packets < ANSWER_PACKETS; packets++) {
+		for (let packets = 0; packets < RESPONSE_PACKETS; packets++) {
 			const packet = context.codec.packet();
 			packet.syncPage(message.nonce, differs, message.packetBytes);
 			at = this.#fill(packet, slots, at, (slot) => this.#isWanted(slot, differs));
@@ -175,7 +175,7 @@ export class AntiEntropy {
 	/** Starts reading a page. Returns false when it belongs to no current exchange; its records are then ignored. */
 	openPage(page: SyncPage, from: Address): boolean {
 		if (!this.#nonces.has(page.nonce)) {
-			this.#context.reject('bad-sync', 'a page of no exchange of ours', from);
+			this.#context.reject('bad-sync', 'state transfer page with an unknown nonce', from);
 			return false;
 		}
 		const exchange = !page.push && this.#exchange?.nonce === page.nonce ? this.#exchange : undefined;
@@ -210,14 +210,14 @@ export class AntiEntropy {
 		this.#page = undefined;
 		if (!open) return;
 		if (open.page.push)
-			this.#sendRecords(open.from, open.page.nonce, [...open.outdated], ANSWER_PACKETS * open.packetBytes);
+			this.#sendRecords(open.from, open.page.nonce, [...open.outdated], RESPONSE_PACKETS * open.packetBytes);
 		const { exchange } = open;
 		if (!exchange || exchange !== this.#exchange) return;
 		exchange.pages++;
 		exchange.tries = 0;
 		exchange.cursor = Math.max(exchange.cursor, open.lastHash + 1);
 		if (open.page.end) this.#complete(exchange);
-		else if (exchange.pages === ANSWER_PACKETS) this.#request(exchange);
+		else if (exchange.pages === RESPONSE_PACKETS) this.#request(exchange);
 	}
 
 	/** Sends our records of these members, as part of an exchange that the peer knows. */
@@ -249,7 +249,7 @@ export class AntiEntropy {
 		context.timers.set(Timer.sync, context.now + 2 * context.config.ackTimeoutMs);
 	}
 
-	/** Digests do not cover process ids. A wrong sum makes the peer send its record of this node, with the id. */
+	/** Digests exclude process ids, so a deliberately wrong checksum is used to fetch the peer's record of this node. */
 	#requestSums(): Uint32Array {
 		const { sums, selfIdentity, mayEqualPredecessor } = this.#context;
 		const at = 2 * bucketOf(selfIdentity.nameHash);
@@ -274,10 +274,10 @@ export class AntiEntropy {
 		exchange.done?.(ok, reason);
 	}
 
-	#sendRecords(to: Address, nonce: number, slots: readonly Slot[], mostBytes = Number.POSITIVE_INFINITY): void {
+	#sendRecords(to: Address, nonce: number, slots: readonly Slot[], maxBytes = Number.POSITIVE_INFINITY): void {
 		const context = this.#context;
 		const known = slots.filter((slot) => context.table.isKnown(slot));
-		let bytesLeft = mostBytes;
+		let bytesLeft = maxBytes;
 		for (let at = 0, packets = 0; at < known.length && packets < PUSH_PACKETS; packets++) {
 			const packet = context.codec.packet();
 			packet.syncPage(nonce, NO_BUCKETS);
@@ -305,13 +305,13 @@ export class AntiEntropy {
 		return slots.length;
 	}
 
-	/** The messages that give a peer the same record of a member. */
+	/** Encodes a member's record as alive, suspect or dead messages. */
 	#record(slot: Slot): Uint8Array[] {
 		const { table, codec, nameBytes } = this.#context;
 		const identity = table.identity(slot);
 		const incarnation = table.incarnation[slot]!;
-		const told = this.#context.recordOf(slot);
-		const alive = codec.alive(told.identity, told.incarnation);
+		const advertised = this.#context.recordOf(slot);
+		const alive = codec.alive(advertised.identity, advertised.incarnation);
 		switch (table.state(slot)) {
 			case State.alive:
 				return [alive];
@@ -332,7 +332,7 @@ export class AntiEntropy {
 	#keepNonce(nonce: number): void {
 		this.#nonces.delete(nonce);
 		this.#nonces.add(nonce);
-		if (this.#nonces.size > NONCES_KEPT) {
+		if (this.#nonces.size > MAX_NONCES) {
 			for (const oldest of this.#nonces) {
 				this.#nonces.delete(oldest);
 				break;

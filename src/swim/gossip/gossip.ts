@@ -9,7 +9,7 @@ import { Timer } from '../state/timers.ts';
 const PMAX_CRC = 5;
 /** New updates wait this long, so that several can share a packet (X10: batching). */
 const BATCH_MS = 5;
-/** Fraction of the gossip interval at which a few new updates are sent (X10: batching). */
+/** Factor that shortens the gossip interval while only a few new updates are queued (X10: batching). */
 const FRESH_PACE = 1 / 8;
 
 export class Gossip {
@@ -41,9 +41,9 @@ export class Gossip {
 		const { config, outbox, isFirstRelease } = this.#context;
 		const { queue, beacon, retransmitLimit } = outbox;
 		const isSteady = isFirstRelease && retransmitLimit <= config.retransmitMult;
-		const isLittle = queue.size <= config.updatesPerPacket && !isSteady;
+		const isSmallBatch = queue.size <= config.updatesPerPacket && !isSteady;
 		const leastSent = Math.min(queue.leastSent, beacon.transmits);
-		return isLittle && leastSent * 2 < retransmitLimit ? FRESH_PACE : 1;
+		return isSmallBatch && leastSent * 2 < retransmitLimit ? FRESH_PACE : 1;
 	}
 
 	/** Called by the gossip timer. */

@@ -1,4 +1,4 @@
-// Measures how long updates take to reach this node: one member per interval starts a beacon, and each node records its age when it first arrives (rule X17).
+// Measures how long updates take to reach this node: one member per interval starts a beacon, and each node records its age when it first arrives (X17: beacons).
 
 import type { Address } from '../address.ts';
 import type { BeaconMessage } from '../message.ts';
@@ -7,9 +7,9 @@ import { countPropagation } from '../state/counters.ts';
 import type { Rotation } from '../state/rotation.ts';
 import { Timer } from '../state/timers.ts';
 
-/** Interval by which a node that starts no beacons itself checks their numbers; agents use the same. */
+/** The beacon interval assumed when this node originates no beacons. Matches the agent's default. */
 const DEFAULT_INTERVAL_MS = 60_000;
-/** Accepted difference in numbers, because clocks differ. A much higher number would suppress all later beacons. */
+/** Tolerated clock skew, in beacon intervals. A beacon numbered far in the future would suppress all later ones. */
 const MAX_DIFFERENCE = 2;
 
 export class PropagationMeter {
@@ -33,7 +33,7 @@ export class PropagationMeter {
 		this.#schedule();
 		const number = this.#rotation.current(config.beaconIntervalMs);
 		if (phase !== 'running' || !this.#rotation.isOurs(config.beaconIntervalMs) || !beacon.isNew(number)) return;
-		if (this.#hasOwn()) beacon.hold(number, 0);
+		if (this.#hasExtensionPeer()) beacon.hold(number, 0);
 	}
 
 	/** Accepts beacons only from members with our extensions (X1: extension carrier). Only the first copy is counted. */
@@ -57,7 +57,7 @@ export class PropagationMeter {
 	}
 
 	/** Whether any live member has our extensions. */
-	#hasOwn(): boolean {
+	#hasExtensionPeer(): boolean {
 		const { table, self } = this.#context;
 		for (let slot = 0; slot < table.slots; slot++) {
 			if (slot !== self && table.isKnown(slot) && table.isLive(slot) && table.identity(slot).extension > 0) return true;

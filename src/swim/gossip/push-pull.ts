@@ -8,7 +8,7 @@ import type { Context } from '../state/context.ts';
 import { fieldsOf, type Identity, sameIdentity } from '../state/identity.ts';
 import type { Slot } from '../state/member-table.ts';
 
-/** memberlist reads no more (net.go: maxPushStateBytes). */
+/** The largest state that memberlist accepts (net.go: maxPushStateBytes). */
 const USER_STATE_BYTES_MAX = 20 * 1024 * 1024;
 
 /** This node's whole view, with dead and left members and itself. */
@@ -17,24 +17,24 @@ export function localState(context: Context, join: boolean): PushPull {
 	const nodes: PushPullNode[] = [];
 	for (let slot = 0; slot < table.slots; slot++) {
 		if (!table.isKnown(slot)) continue;
-		const told = context.recordOf(slot);
-		const incarnation = slot === context.self ? told.incarnation : table.incarnation[slot]!;
-		nodes.push({ ...fieldsOf(told.identity), incarnation, state: table.state(slot) });
+		const record = context.recordOf(slot);
+		const incarnation = slot === context.self ? record.incarnation : table.incarnation[slot]!;
+		nodes.push({ ...fieldsOf(record.identity), incarnation, state: table.state(slot) });
 	}
 	return { join, nodes, userState: userState(context, join) };
 }
 
-/** A state that is too large is left out: with it, the peer would reject the members too. */
+/** The delegate's state. An oversized one is omitted, because the peer would reject the whole push/pull. */
 function userState(context: Context, join: boolean): Uint8Array {
 	const state = context.delegate.localState?.(join) ?? EMPTY;
 	if (state.length <= USER_STATE_BYTES_MAX) return state;
-	context.reject('too-large', `a state of ${state.length} bytes of the delegate, which is not sent`, undefined);
+	context.reject('too-large', `delegate state of ${state.length} bytes was omitted from a push/pull`, undefined);
 	return EMPTY;
 }
 
 /**
  * Whether longbow-mesh nodes exchange delegate state. Only push/pulls carry it, so they are then needed in addition to
- * state transfers over UDP (rule X3). Always false for extension version 1.
+ * state transfers over UDP (X3: state transfer). Always false for extension version 1.
  */
 export function hasUserState({ delegate, extensionVersion }: Context): boolean {
 	return extensionVersion > 1 && (delegate.localState !== undefined || delegate.remoteState !== undefined);
@@ -53,8 +53,8 @@ export function pushPullPartner(context: Context): Identity | undefined {
 }
 
 /**
- * Merges a peer's whole state, or nothing if the versions are incompatible. `asked`: it is the answer to our own state.
- * Returns the reason for a rejection, or undefined.
+ * Merges a peer's full state, unless the versions are incompatible. `asked` is true if this node initiated the
+ * push/pull. Returns the reason for a rejection, or undefined.
  */
 export function mergeRemoteState(
 	context: Context,
@@ -72,7 +72,7 @@ export function mergeRemoteState(
 	return undefined;
 }
 
-/** Takes the place of a digest comparison for a node that packets do not reach. */
+/** Approximates a digest comparison, for nodes that cannot receive UDP. */
 function agreesWith({ table, selfIdentity }: Context, { nodes }: PushPull): boolean {
 	const live = nodes.filter(({ state }) => state <= State.suspect);
 	return live.length === table.live && live.some((node) => sameIdentity(selfIdentity, node));
@@ -120,16 +120,16 @@ type Range = {
 function checkVersions(context: Context, remote: readonly PushPullNode[]): string | undefined {
 	const { table } = context;
 	const all: { name: Uint8Array; vsn: Uint8Array }[] = [...remote];
-	const living: Uint8Array[] = remote
+	const aliveVersions: Uint8Array[] = remote
 		.filter((entry) => entry.state === State.alive && entry.vsn.length >= 6)
 		.map((entry) => entry.vsn);
 	for (let slot = 0; slot < table.slots; slot++) {
 		if (!table.isKnown(slot)) continue;
 		const { nameBytes, vsn } = table.identity(slot);
 		all.push({ name: nameBytes, vsn });
-		if (context.table.isAlive(slot)) living.push(vsn);
+		if (context.table.isAlive(slot)) aliveVersions.push(vsn);
 	}
-	const range = understoodByAll(living);
+	const range = commonRange(aliveVersions);
 	for (const { vsn } of all) {
 		const protocol = vsn[2] ?? 0;
 		const delegate = vsn[5] ?? 0;
@@ -143,9 +143,9 @@ function checkVersions(context: Context, remote: readonly PushPullNode[]): strin
 	return undefined;
 }
 
-function understoodByAll(living: readonly Uint8Array[]): Range {
-	const most = (at: number): number => Math.max(0, ...living.map((vsn) => vsn[at]!));
-	const least = (at: number): number => Math.min(255, ...living.map((vsn) => vsn[at]!));
+function commonRange(aliveVersions: readonly Uint8Array[]): Range {
+	const most = (at: number): number => Math.max(0, ...aliveVersions.map((vsn) => vsn[at]!));
+	const least = (at: number): number => Math.min(255, ...aliveVersions.map((vsn) => vsn[at]!));
 	return { protocolMin: most(0), protocolMax: least(1), delegateMin: most(3), delegateMax: least(4) };
 }
 

@@ -25,11 +25,11 @@ interface JoinAttempt {
 	readonly deadline: Instant;
 	/** The first retry follows after `ackTimeoutMs`; the interval then doubles. */
 	nextTryAt: Instant;
-	/** It has answered. */
+	/** Whether the peer has acked a ping. */
 	answered: boolean;
-	/** It has answered with our extensions, so the state is transferred over packets. */
+	/** Whether the peer supports our extensions, so that state is transferred over UDP. */
 	own: boolean;
-	/** This node has joined through it and contacts it once more. */
+	/** Whether this is the follow-up request to a seed after a successful join. */
 	readonly again: boolean;
 	/** The members have been transferred, and only the delegate's state is missing. */
 	hasMembers: boolean;
@@ -44,7 +44,7 @@ interface JoinCommand {
 
 const ATTEMPT_TIMEOUT_MS = 2_000;
 /** Maximum number of concurrent background join attempts. */
-const ATTEMPTS_AT_ONCE = 8;
+const MAX_CONCURRENT_ATTEMPTS = 8;
 /**
  * While this node is alone it retries the address book at this interval, which doubles up to a fifth of the reconnect
  * interval.
@@ -168,7 +168,7 @@ export class Joiner {
 
 	#tryBook(): void {
 		const { book, now, config } = this.#context;
-		for (let i = 0; i < ATTEMPTS_AT_ONCE; i++) {
+		for (let i = 0; i < MAX_CONCURRENT_ATTEMPTS; i++) {
 			const address = book.next(
 				(candidate) => !this.#isSelf(candidate) && !this.#attempts.has(formatAddress(candidate)),
 			);
@@ -202,8 +202,8 @@ export class Joiner {
 	}
 
 	/**
-	 * Sends a ping without updates, and without a name unless the address is only remembered. Any node answers it then,
-	 * and the ack tells whether it has our extensions (X3: state transfer).
+	 * Pings the address, without piggybacked updates. The ping names no target, so any node acks it, unless the address
+	 * is known only from a previous run. The ack shows whether the peer supports our extensions (X3: state transfer).
 	 */
 	#retry(attempt: JoinAttempt): void {
 		const context = this.#context;

@@ -1,4 +1,4 @@
-// Reconnect: contacts addresses in the address book that are not live members', so that partitions heal (X11: reconnection).
+// Heals partitions by contacting known addresses that belong to no live member (X11: reconnection).
 
 import { type Address, formatAddress, sameAddress } from '../address.ts';
 import type { AntiEntropy } from '../gossip/anti-entropy.ts';
@@ -34,20 +34,21 @@ export class Reconnector {
 	/** Called by the reconnect timer. */
 	tick(): void {
 		this.start();
-		if (this.#context.phase === 'conflicted') this.#askWhoHoldsOurName();
+		if (this.#context.phase === 'conflicted') this.#checkNameHolder();
 		if (this.#joiner.tryBookIfAlone()) return;
 		if (!this.#rotation.isOurs(this.#turnMs)) return;
 		const { book, random } = this.#context;
 		// In random order: otherwise all members would first try the same unreachable address.
-		for (const address of book.pick(ADDRESSES_PER_TURN, random, this.#isAway())) this.#joiner.tryAddress(address);
+		for (const address of book.pick(ADDRESSES_PER_TURN, random, this.#isDisconnected()))
+			this.#joiner.tryAddress(address);
 	}
 
 	get #turnMs(): number {
 		return this.#context.config.reconnectIntervalMs / TURNS_PER_INTERVAL;
 	}
 
-	/** Returns a test whether an address is neither this node's nor a live member's. */
-	#isAway(): (address: Address) => boolean {
+	/** Returns a predicate for addresses that belong to neither this node nor a live member. */
+	#isDisconnected(): (address: Address) => boolean {
 		const { table, selfIdentity } = this.#context;
 		const live = new Set<string>();
 		for (let slot = 0; slot < table.slots; slot++) {
@@ -58,7 +59,7 @@ export class Reconnector {
 
 	// While another process uses our name, this node does not compare digests. Only a state transfer shows when that
 	// process is gone (X6: name conflicts).
-	#askWhoHoldsOurName(): void {
+	#checkNameHolder(): void {
 		const { table, claim } = this.#context;
 		if (claim && table.live <= 1) this.#joiner.tryAddress(claim.identity.address);
 		const isLive = (slot: Slot): boolean => table.isLive(slot);
@@ -67,7 +68,7 @@ export class Reconnector {
 			if (!this.#antiEntropy.busy) this.#antiEntropy.start(table.identity(own).address);
 			return;
 		}
-		const [foreign] = this.#context.randomMembers(1, isLive);
-		if (foreign !== undefined) this.#joiner.tryAddress(table.identity(foreign).address);
+		const [peer] = this.#context.randomMembers(1, isLive);
+		if (peer !== undefined) this.#joiner.tryAddress(table.identity(peer).address);
 	}
 }

@@ -22,12 +22,12 @@ interface Verdict {
 }
 
 const META_BYTES_MAX = 512;
-/** So that a ping to any member fits the smallest packet. */
+/** Ensures that a ping to any member fits in the smallest packet. */
 const NAME_BYTES_MAX = 255;
 /**
- * How far an incarnation may be above our start incarnation. A higher one is rejected, because no member could refute
- * it (X4: merge and admission). Nodes start at different times, so the accused itself accepts more than others, and its
- * refutation may be higher still.
+ * How far a received incarnation may exceed this node's start incarnation. The limit leaves room for a refutation (X4:
+ * merge and admission). Start incarnations differ between nodes, so the limit is higher for suspicions of the local
+ * node, and higher again for alive messages.
  */
 const HEADROOM = { accused: 2 ** 30, accusedOurselves: 1.5 * 2 ** 30, alive: 2 ** 31 } as const;
 
@@ -191,7 +191,7 @@ export class Membership {
 		context.outbox.queue.update(context.self, context.codec.alive(context.selfIdentity, context.incarnation));
 	}
 
-	/** Raises this node's incarnation above `above` and announces it, with what has changed. */
+	/** Raises this node's incarnation past `above`, applies any new address or Meta, and broadcasts the result. */
 	renewSelf(above: number, changed?: Pick<IdentityFields, 'addr' | 'meta'>): void {
 		const context = this.#context;
 		const { table } = context;

@@ -1,4 +1,4 @@
-// Resolves name conflicts between this node and another process (rule X6).
+// Resolves name conflicts between this node and another process (X6: name conflicts).
 
 import { type Address, sameAddress } from '../address.ts';
 import { State } from '../member.ts';
@@ -42,12 +42,12 @@ export class OwnName {
 		if (context.phase === 'leaving' || order === 0) return 'known';
 		if (context.phase === 'conflicted') return this.#claimed(fields, incarnation);
 		if (elsewhere && incarnation === context.incarnation && incarnation === context.startIncarnation) {
-			// Two starts within one second, usually a restart at another port. Raise the incarnation once: the previous
-			// process no longer answers. If it does run, it does the same, and the tie is broken as for any other member.
+			// Two processes started in the same second, usually a restart on another port. Raise the incarnation once to
+			// supersede the other one. If it is still running, it does the same and the normal tie-break applies.
 			this.#announcer.renewSelf(incarnation);
 			return 'new';
 		}
-		if (elsewhere && asked && this.#isForeign(fields)) {
+		if (elsewhere && asked && this.#isMemberlistPeer(fields)) {
 			// The other process joined first, and memberlist rejects a second address for a name at any incarnation.
 			this.#lose(fields, incarnation);
 			// A Serf agent starts a conflict query and shuts down if it gets no votes. Contact it soon to receive that query.
@@ -88,23 +88,23 @@ export class OwnName {
 		else this.#announcer.renewSelf(incarnation);
 	}
 
-	/** An accusation of the other process that uses our name. If it is dead or has left, this node takes the name back. */
+	/** Handles a suspect or dead message about the process holding our name, and reclaims the name if it is gone. */
 	accused(incarnation: number, state: State, by: string): Merged {
 		const holder = this.#context.claim?.incarnation ?? 0;
 		if (incarnation < holder) return 'stale';
 		if (state === State.suspect) return 'known';
-		this.#takeBack(incarnation, by);
+		this.#reclaimName(incarnation, by);
 		return 'new';
 	}
 
 	/** Called when a memberlist peer's state no longer contains our name. */
 	isFree(): void {
 		const { phase, claim } = this.#context;
-		if (phase === 'conflicted' && claim?.identity.extension === 0) this.#takeBack(claim.incarnation, '');
+		if (phase === 'conflicted' && claim?.identity.extension === 0) this.#reclaimName(claim.incarnation, '');
 	}
 
 	/** Without our extensions, the record of an earlier run of this node looks like a memberlist peer's. */
-	#isForeign(fields: IdentityFields): boolean {
+	#isMemberlistPeer(fields: IdentityFields): boolean {
 		const { config, identities } = this.#context;
 		return config.extensions && identities.identity(fields).extension === 0;
 	}
@@ -113,12 +113,12 @@ export class OwnName {
 		const context = this.#context;
 		const { name, address: held } = context.selfIdentity;
 		context.phase = 'conflicted';
-		this.#giveWay(fields, incarnation);
+		this.#yieldName(fields, incarnation);
 		context.outbox.queue.forget(context.self);
 		context.outbox.emit({ type: 'conflict', name, held, claimed: addressOf(fields), lost: true });
 	}
 
-	#takeBack(accusedAt: number, by: string): void {
+	#reclaimName(accusedAt: number, by: string): void {
 		this.#context.phase = 'running';
 		this.#announcer.refute(accusedAt, by);
 	}
@@ -129,21 +129,23 @@ export class OwnName {
 		const { claim } = context;
 		const order = claim ? incarnation - claim.incarnation || comparePayload(fields, claim.identity) : 1;
 		if (order < 0) return 'stale';
-		if (order > 0) this.#giveWay(fields, incarnation);
+		if (order > 0) this.#yieldName(fields, incarnation);
 		return 'known';
 	}
 
 	/**
 	 * Notifies the winning process of the conflict. It would otherwise mistake our records for those of its previous run.
 	 */
-	#giveWay(fields: IdentityFields, incarnation: number): void {
+	#yieldName(fields: IdentityFields, incarnation: number): void {
 		const { codec, identities, outbox, selfIdentity, incarnation: ours } = this.#context;
 		const identity = identities.identity(fields);
 		this.#context.claim = { identity, incarnation };
 		if (identity.extension > 0) outbox.sendUpdate(identity.address, codec.alive(selfIdentity, ours));
 	}
 
-	/** Only a running process sends its own record from its own address. */
+	/**
+	 * Reports a name conflict if the record came from its own address, which proves that the other process is running.
+	 */
 	#noteRival(claimed: Address, source: Address): void {
 		if (!sameAddress(claimed, source) || (this.#rival && sameAddress(this.#rival, claimed))) return;
 		this.#rival = claimed;
@@ -159,6 +161,6 @@ export class OwnName {
 		const context = this.#context;
 		if (context.phase !== 'conflicted' || context.table.live > 1) return;
 		if (!context.claim || !sameAddress(context.claim.identity.address, address)) return;
-		this.#takeBack(context.claim.incarnation, '');
+		this.#reclaimName(context.claim.incarnation, '');
 	}
 }

@@ -6,7 +6,7 @@ import type { Slot } from '../state/member-table.ts';
 import { suspicionMinMs } from './suspicion.ts';
 
 /** More missing members than this indicate a partition at any cluster size. */
-const MOST_MISSING = 8;
+const MAX_MISSING = 8;
 /** Share of the live members that may be missing. */
 const MISSING_SHARE = 1 / 8;
 
@@ -15,7 +15,7 @@ const MISSING_SHARE = 1 / 8;
  * died within the suspicion timeout.
  */
 export function looksLikePartition({ table, config, now }: Context, besides: Slot): boolean {
-	const most = Math.min(MOST_MISSING, Math.floor(table.live * MISSING_SHARE));
+	const most = Math.min(MAX_MISSING, Math.floor(table.live * MISSING_SHARE));
 	const since = now - suspicionMinMs(config, table.live);
 	let missing = 0;
 	for (let slot = 0; slot < table.slots && missing <= most; slot++) {

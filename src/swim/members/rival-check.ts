@@ -36,7 +36,7 @@ export class RivalCheck {
 		return this.#check !== undefined;
 	}
 
-	/** Of several records, only the highest is checked. */
+	/** Starts a check, unless one with the same or a higher incarnation is in progress. */
 	start(rival: Identity, incarnation: number): void {
 		const check = this.#check;
 		if (check && incarnation <= check.incarnation) return;
@@ -48,7 +48,7 @@ export class RivalCheck {
 		}
 	}
 
-	/** Called by the rival timer. The ping has the name, so another member at that address does not answer it. */
+	/** Called by the rival timer. The ping names its target, so an unrelated member at that address does not ack it. */
 	tick(): void {
 		const context = this.#context;
 		const check = this.#check;

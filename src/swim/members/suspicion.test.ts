@@ -20,7 +20,7 @@ const formulas: Formulas = JSON.parse(
 
 const config: Config = resolveConfig({ name: 'a' });
 
-describe('Lifeguard §IV-B: the timeout shrinks along a logarithm with each confirmation', () => {
+describe('Lifeguard §IV-B: the timeout decreases logarithmically with confirmations', () => {
 	it.each(formulas.suspicion)(
 		'$confirmations of $k confirmations between $min_ms and $max_ms ms: $timeout_ms ms',
 		({ confirmations, k, min_ms, max_ms, timeout_ms }) => {
@@ -83,7 +83,7 @@ describe('an unconfirmed suspicion lasts longer when enough members could confir
 });
 
 describe('a running suspicion', () => {
-	it('counts each accuser once, the first one too, and no more than it needs', () => {
+	it('counts each suspecting member once, up to the required number of confirmations', () => {
 		const suspicion = new Suspicion(7, 'first', 0, 10, config);
 		expect(suspicion.confirm('first')).toBe(false);
 		expect(suspicion.confirm('second')).toBe(true);

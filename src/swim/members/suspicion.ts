@@ -12,14 +12,14 @@ export function confirmationsNeeded(liveMembers: number): number {
 }
 
 /**
- * Timeout of a confirmed suspicion. `auto` is memberlist's formula, 4 × max(1, log10 n) × period. A `foreign` member
- * gets at least the time that memberlist gives it with its default period: programs on memberlist may pause that long.
+ * Timeout of a confirmed suspicion. `auto` is memberlist's formula, 4 × max(1, log10 n) × period. A memberlist peer
+ * gets at least memberlist's default timeout, because applications built on memberlist may pause that long.
  */
-export function suspicionMinMs(config: Config, liveMembers: number, foreign = false): number {
+export function suspicionMinMs(config: Config, liveMembers: number, isMemberlistPeer = false): number {
 	const nodeScale = Math.max(1, Math.log10(Math.max(1, liveMembers)));
 	const autoMs = (periodMs: number): number => (AUTO_SUSPICION_MULT * Math.floor(nodeScale * 1000) * periodMs) / 1000;
 	const ms = config.suspicionTimeoutMs === 'auto' ? autoMs(config.protocolPeriodMs) : config.suspicionTimeoutMs;
-	return foreign ? Math.max(ms, autoMs(MEMBERLIST_PERIOD_MS)) : ms;
+	return isMemberlistPeer ? Math.max(ms, autoMs(MEMBERLIST_PERIOD_MS)) : ms;
 }
 
 const AUTO_SUSPICION_MULT = 4;
@@ -62,13 +62,13 @@ export class Suspicion {
 		now: Instant,
 		liveMembers: number,
 		config: Config,
-		foreign: boolean = false,
+		isMemberlistPeer: boolean = false,
 	) {
 		this.incarnation = incarnation;
 		this.accusers = [accuser];
 		this.startedAt = now;
 		this.#needed = confirmationsNeeded(liveMembers);
-		this.#minMs = suspicionMinMs(config, liveMembers, foreign);
+		this.#minMs = suspicionMinMs(config, liveMembers, isMemberlistPeer);
 		this.#maxMs = this.#minMs * config.suspicionMaxTimeoutMult;
 		this.#finalPingLeadMs = Math.min(config.ackTimeoutMs, this.#minMs / (2 * FINAL_PINGS));
 		this.remindAt = now + this.#minMs;
@@ -101,13 +101,13 @@ export class Suspicion {
 		this.#hastenedTo = deadAt;
 	}
 
-	/** The ordinary timeout applies again. */
+	/** Restores the normal timeout. */
 	unhasten(): void {
 		this.refusedBy = undefined;
 		this.#hastenedTo = Number.POSITIVE_INFINITY;
 	}
 
-	/** Extends the timeout after a stall, during which a refutation may have been missed (rule X9). */
+	/** Extends the timeout after a stall, during which a refutation may have been missed (X9: stalls). */
 	delay(lateMs: number): void {
 		this.startedAt += lateMs;
 		this.unhasten();
@@ -121,7 +121,7 @@ export class Suspicion {
 		this.reminded(now);
 	}
 
-	/** Whether to send a final ping now (rule X16). */
+	/** Whether to send a final ping now (X16: last check before a death). */
 	isFinalPingDue(now: Instant): boolean {
 		return this.#finalPings < FINAL_PINGS && now >= this.#finalPingAt;
 	}
@@ -159,5 +159,5 @@ export class Suspicion {
 	}
 }
 
-/** Two, because with 20 % packet loss one in three exchanges fails. */
+/** One ping is not enough: at 20 % packet loss, a third of all round trips fail. */
 const FINAL_PINGS = 2;

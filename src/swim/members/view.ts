@@ -15,7 +15,8 @@ import { Restarts } from './restarts.ts';
 import { Suspicion } from './suspicion.ts';
 
 /**
- * How an update arrived. Updates from a state transfer are not broadcast: nodes that lack them request them (rule X3).
+ * How an update arrived. Updates from a state transfer are not broadcast: nodes that lack them request them (X3: state
+ * transfer).
  */
 export type Via = 'gossip' | 'transfer';
 
@@ -33,7 +34,10 @@ export interface Accused {
 	readonly why: Why;
 }
 
-/** With more suspects than this, members get no final ping before they are declared dead (rule X16). */
+/**
+ * With more suspects than this, members get no final ping before they are declared dead (X16: last check before a
+ * death).
+ */
 const SUSPECTS_ASKED = 32;
 
 /** Applies changes to the view. `Membership` decides which updates are accepted. */
@@ -117,10 +121,10 @@ export class View {
 		const { table } = context;
 		const { incarnation } = accused;
 		this.#raiseIncarnation(slot, incarnation);
-		// The suspect itself counts, also one that was dead or had left before.
+		// Include the suspect in the count, even if it was dead or had left.
 		const live = table.live + (table.isLive(slot) ? 0 : 1);
-		const foreign = context.isForeign(table.identity(slot));
-		const suspicion = new Suspicion(incarnation, accused.accuser, context.now, live, context.config, foreign);
+		const isMemberlistPeer = context.isForeign(table.identity(slot));
+		const suspicion = new Suspicion(incarnation, accused.accuser, context.now, live, context.config, isMemberlistPeer);
 		this.#suspicions.set(slot, suspicion);
 		if (accused.why.code === 'probe-failed' && accused.why.refusedBy) this.hasten(slot, accused.why.refusedBy);
 		context.timers.setEarlier(Timer.suspicion, suspicion.nextAt);
@@ -158,8 +162,8 @@ export class View {
 	}
 
 	/**
-	 * A suspect's process is gone, as refused streams prove (rule X18). One ack timeout is left to refute, unless a
-	 * partition is more likely.
+	 * Shortens a suspicion to one ack timeout after refused connections indicate a crash, unless a partition is more
+	 * likely (X18: refused streams).
 	 */
 	hasten(slot: Slot, refusedBy: readonly string[]): void {
 		const { now, config, timers } = this.#context;
@@ -212,7 +216,7 @@ export class View {
 		}
 	}
 
-	/** After this process was stalled, running suspicions are extended by that time (rule X9). */
+	/** After this process was stalled, running suspicions are extended by that time (X9: stalls). */
 	delaySuspicions(lateMs: number): void {
 		const { timers } = this.#context;
 		timers.clear(Timer.suspicion);
@@ -240,7 +244,7 @@ export class View {
 		return this.#suspicions.get(slot)?.deadAt;
 	}
 
-	/** Called by the reap timer: removes dead and left members whose tombstones have expired (rule X5). */
+	/** Called by the reap timer: removes dead and left members whose tombstones have expired (X5: tombstones). */
 	reap(): void {
 		const { table, now, config, self } = this.#context;
 		if (table.size === table.live) return;
@@ -297,9 +301,8 @@ export class View {
 		this.#emitState(slot, from, why);
 	}
 
-	// A broadcast accusation can be lost, or ignored because its accuser was suspected itself (X4: merge and admission).
-	// Then no member
-	// confirms it, and the suspect may not learn of it until a member that knows of the suspicion probes it.
+	// Resends the suspicion to the suspect. The broadcast may have been lost, or ignored because its sender was suspect
+	// too (X4: merge and admission); the suspect would then learn of it only from a later probe.
 	#remindAgain(slot: Slot, suspicion: Suspicion, remind: (slot: Slot) => void): void {
 		if (suspicion.remindAt > this.#context.now) return;
 		suspicion.reminded(this.#context.now);
@@ -319,11 +322,11 @@ export class View {
 	/** Whether this node is an accuser, or no accuser is alive any more. */
 	#isUpToUs({ accusers }: Suspicion): boolean {
 		const { config, table } = this.#context;
-		const isThere = (name: string): boolean => {
+		const isAlive = (name: string): boolean => {
 			const slot = table.findName(utf8(name));
 			return slot !== NO_SLOT && this.#context.table.isAlive(slot);
 		};
-		return accusers.includes(config.name) || !accusers.some(isThere);
+		return accusers.includes(config.name) || !accusers.some(isAlive);
 	}
 
 	/** Raises the incarnation and keeps the payload: an accusation does not contain one. */

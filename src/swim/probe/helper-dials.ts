@@ -7,7 +7,7 @@ import type { Context } from '../state/context.ts';
 import { Contact, type Slot } from '../state/member-table.ts';
 
 /** Limits concurrent pings, so that requests cannot exhaust this node's outgoing streams. */
-const MOST_DIALS = 32;
+const MAX_DIALS = 32;
 
 const HAS_ANSWERED = Contact.acked | Contact.listens;
 
@@ -28,18 +28,18 @@ export class HelperDials {
 	}
 
 	/**
-	 * Sends a stream ping to a member that has answered a ping of this node at that address and incarnation: requests cannot
-	 * be abused to scan ports. Returns undefined if it does not. Calls `refused` when the member's host refuses it.
+	 * Starts a TCP ping and calls `refused` on ECONNREFUSED. To prevent port scanning, the member must have responded to
+	 * this node at its current address and incarnation. Returns undefined if no ping is sent.
 	 */
 	start(slot: Slot, refused: () => void): HelperDial | undefined {
 		const { table, config } = this.#context;
 		const contact = table.contact[slot]!;
-		if (!config.extensions || (contact & HAS_ANSWERED) === 0 || this.#open.size >= MOST_DIALS) return undefined;
-		const met = (result: PingResult): void => {
+		if (!config.extensions || (contact & HAS_ANSWERED) === 0 || this.#open.size >= MAX_DIALS) return undefined;
+		const onResult = (result: PingResult): void => {
 			dial.result = result === 'refused' && (contact & Contact.listens) !== 0 ? 'closed' : result;
 			if (result === 'refused') refused();
 		};
-		const stream = this.#streams.ping(table.identity(slot), this.#context.nextSeqNo(), met);
+		const stream = this.#streams.ping(table.identity(slot), this.#context.nextSeqNo(), onResult);
 		if (stream === undefined) return undefined;
 		const dial: HelperDial = { stream, result: undefined };
 		this.#open.add(dial);

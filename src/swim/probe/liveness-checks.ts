@@ -23,13 +23,13 @@ interface LivenessCheck {
 	askAgainAt: Instant;
 }
 
-/** More than one, so that a lost packet does not spread the death of a live member. */
+/** Pings per check. Retrying prevents one lost packet from spreading a false death. */
 const TRIES = 2;
 /**
  * Maximum number of checks that wait for an answer. Further members are pinged too, and followed up in a later
  * exchange.
  */
-const OPEN_MOST = 1_024;
+const MAX_PENDING = 1_024;
 /**
  * Maximum number of pings per second. A peer chooses whom this node pings by the records that it sends, so the rate
  * is limited.
@@ -39,7 +39,7 @@ const PER_SECOND = 1_000;
 export class LivenessChecks {
 	readonly #context: Context;
 	readonly #antiEntropy: AntiEntropy;
-	/** By the sequence number of the ping. */
+	/** Pending checks, keyed by ping sequence number. */
 	readonly #open = new Map<number, LivenessCheck>();
 	readonly #rateLimiter: RateLimiter = new RateLimiter(PER_SECOND);
 
@@ -66,7 +66,7 @@ export class LivenessChecks {
 			askAgainAt: context.now,
 		};
 		const seqNo = context.nextSeqNo();
-		if (this.#open.size < OPEN_MOST) {
+		if (this.#open.size < MAX_PENDING) {
 			this.#open.set(seqNo, check);
 			context.timers.setEarlier(Timer.liveness, context.now + context.config.protocolPeriodMs);
 		}
@@ -84,7 +84,7 @@ export class LivenessChecks {
 	 */
 	expire(): void {
 		const { now, timers } = this.#context;
-		const silent = new Map<number, { readonly peer: Address; readonly slots: Slot[] }>();
+		const unresponsive = new Map<number, { readonly peer: Address; readonly slots: Slot[] }>();
 		for (const [seqNo, check] of this.#open) {
 			const { name, deadIncarnation, peer, nonce, tries, askAgainAt } = check;
 			const slot = this.#deadAt(name, deadIncarnation);
@@ -95,15 +95,15 @@ export class LivenessChecks {
 			}
 			this.#open.delete(seqNo);
 			if (slot === NO_SLOT) continue;
-			const group = silent.get(nonce) ?? { peer, slots: [] };
+			const group = unresponsive.get(nonce) ?? { peer, slots: [] };
 			group.slots.push(slot);
-			silent.set(nonce, group);
+			unresponsive.set(nonce, group);
 		}
 		for (const { askAgainAt } of this.#open.values()) timers.setEarlier(Timer.liveness, askAgainAt);
-		for (const [nonce, { peer, slots }] of silent) this.#antiEntropy.push(peer, nonce, slots);
+		for (const [nonce, { peer, slots }] of unresponsive) this.#antiEntropy.push(peer, nonce, slots);
 	}
 
-	/** Drops all checks after a stall, because acks may have been missed (rule X9). */
+	/** Drops all checks after a stall, because acks may have been missed (X9: stalls). */
 	drop(): void {
 		this.#open.clear();
 		this.#context.timers.clear(Timer.liveness);

@@ -56,7 +56,7 @@ export class Prober {
 	#settledByHelper: Probe | undefined;
 	readonly #isKnown = (slot: Slot): boolean => this.#context.table.isKnown(slot);
 	readonly #isOther = (slot: Slot): boolean => slot !== this.#context.self && this.#context.table.isLive(slot);
-	/** A node that was contacted by the cluster, and never joined it, also needs the delegate's state. */
+	/** Fetches the delegate's state, which a node lacks if the cluster contacted it first. */
 	readonly #exchangeUserState = (peer: Address): void => {
 		if (hasUserState(this.#context)) this.#streams.pushPull(peer, true);
 	};
@@ -116,11 +116,11 @@ export class Prober {
 			if (nack && this.#nackCounts(helper, probe)) probe.nacksExpected++;
 		}
 		if (context.config.streams && probe.target.vsn[1]! >= PMAX_STREAM_PING) {
-			probe.stream = this.#streams.ping(probe.target, probe.seqNo, (result) => this.#streamMet(probe, result));
+			probe.stream = this.#streams.ping(probe.target, probe.seqNo, (result) => this.#onStreamResult(probe, result));
 		}
 	}
 
-	#streamMet(probe: Probe, result: PingResult): void {
+	#onStreamResult(probe: Probe, result: PingResult): void {
 		probe.streamResult = result;
 		if (result === 'answered') this.#reachability.listens(probe.slot, probe.target, probe.payloadIncarnation);
 		if (result !== 'refused' || probe !== this.#probe) return;
@@ -128,7 +128,7 @@ export class Prober {
 		this.#endIfRefused(probe);
 	}
 
-	/** Ends a probe early if refused streams prove that the member's process is gone (rule X18). */
+	/** Ends a probe early if refused streams prove that the member's process is gone (X18: refused streams). */
 	#endIfRefused(probe: Probe): void {
 		if (!this.#refusals.refusedBy(probe)) return;
 		this.#fail(probe);
@@ -172,7 +172,7 @@ export class Prober {
 		this.#endIfRefused(probe);
 	}
 
-	/** Drops the running probe after a stall, because its ack may have been missed (rule X9). */
+	/** Drops the running probe after a stall, because its ack may have been missed (X9: stalls). */
 	abandon(): void {
 		if (!this.#probe) return;
 		this.#probe = undefined;
@@ -266,8 +266,8 @@ export class Prober {
 	}
 
 	/**
-	 * An ack that arrives after a helper's. It only gives the round trip; without it, round trips of slow paths would
-	 * be recorded only when they happen to be fast.
+	 * Records the round-trip time of a direct ack that arrives after an indirect one. Ignoring these would bias the
+	 * measurements towards fast acks.
 	 */
 	#lateAck({ seqNo }: Ack, from: Address): boolean {
 		const probe = this.#settledByHelper;
@@ -348,7 +348,7 @@ export class Prober {
 	/** Emits the event of a probe that was not answered in time. */
 	#emitProbe(probe: Probe, answer: Settled, rttMs?: number): void {
 		const context = this.#context;
-		const isStill = this.#isSameMember(probe);
+		const isSameMember = this.#isSameMember(probe);
 		context.outbox.emit({
 			type: 'probe',
 			member: probe.target.name,
@@ -359,8 +359,8 @@ export class Prober {
 			stream: probe.stream !== undefined,
 			...(answer === 'none' && this.#refusals.streamAnswer(probe)),
 			...(rttMs !== undefined && { rttMs }),
-			lastAckAt: isStill ? context.table.seenAt[probe.slot]! : 0,
-			lastRttMs: (isStill && context.table.rttMs[probe.slot]) || undefined,
+			lastAckAt: isSameMember ? context.table.seenAt[probe.slot]! : 0,
+			lastRttMs: (isSameMember && context.table.rttMs[probe.slot]) || undefined,
 		});
 	}
 

@@ -21,13 +21,13 @@ export class Refusals {
 	}
 
 	/**
-	 * The stream ping of the probe was refused: asks the helpers to try one as well. If this node has never dialed the
-	 * member itself, those that know whether it listens are asked too.
+	 * Asks the helpers to confirm a refused TCP ping. If this node has never connected to the member, it also asks the
+	 * witnesses that track the member's TCP port.
 	 */
 	askWitnesses(probe: Probe): void {
 		if (!this.#appliesTo(probe)) return;
 		const contact = this.#contactOf(probe);
-		if ((contact & Contact.dialed) === 0) this.#addAcquaintances(probe);
+		if ((contact & Contact.dialed) === 0) this.#addWitnesses(probe);
 		else if ((contact & Contact.listens) === 0) return;
 		const { codec, outbox } = this.#context;
 		for (const helper of probe.helpers) {
@@ -39,7 +39,7 @@ export class Refusals {
 		}
 	}
 
-	#addAcquaintances(probe: Probe): void {
+	#addWitnesses(probe: Probe): void {
 		const { table, self, verified } = this.#context;
 		const more = this.#reachability
 			.witnessesOf(probe.slot)
@@ -79,8 +79,8 @@ export class Refusals {
 	}
 
 	/**
-	 * Whether the member's host has refused a stream, although the member has answered one since its last alive message:
-	 * to this node or to a witness.
+	 * Whether the connection was refused although this node or a witness has completed a TCP ping since the member's last
+	 * alive message.
 	 */
 	#isClosed(probe: Probe): boolean {
 		if (probe.streamResult !== 'refused') return false;

@@ -28,13 +28,13 @@ interface Relay {
  */
 const NACK_AFTER = 0.8;
 /**
- * After a refused stream ping, an ack that is still on its way gets two round trips, and at least this long (rule X18).
+ * After a refused TCP ping, wait two round trips for an in-flight ack, but at least this long (X18: refused streams).
  */
 const LAST_ACK_MS = 10;
 
 export class Relays {
 	readonly #context: Context;
-	/** By the sequence number of our ping. */
+	/** Pending requests, keyed by the sequence number of the relayed ping. */
 	readonly #pending = new Map<number, Relay>();
 	readonly #rateLimiter: RateLimiter;
 	readonly #dials: HelperDials;
@@ -121,13 +121,13 @@ export class Relays {
 		}
 	}
 
-	/** Drops all requests after a stall: the probes that they belong to have ended (rule X9). */
+	/** Drops all requests after a stall: the probes that they belong to have ended (X9: stalls). */
 	drop(): void {
 		for (const [seqNo, relay] of this.#pending) this.#end(seqNo, relay);
 		this.#context.timers.clear(Timer.relay);
 	}
 
-	/** Tries a stream for the requester. A refusal says that no ack will come, so the nack does not wait for one any longer. */
+	/** Sends a TCP ping for the requester. If it is refused, the nack is sent early. */
 	#dial(slot: Slot, relay: Relay): HelperDial | 'none' {
 		const { table, timers } = this.#context;
 		const refused = (): void => {

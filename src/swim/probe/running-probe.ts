@@ -1,4 +1,4 @@
-// A probe while it runs: its pings, its helpers and their answers.
+// The state of an in-flight probe: its pings, helpers and responses.
 
 import { type Address, sameAddress } from '../address.ts';
 import type { PingResult } from '../gossip/streams.ts';
@@ -12,7 +12,7 @@ import type { Slot } from '../state/member-table.ts';
 export interface Probe {
 	readonly seqNo: number;
 	readonly slot: Slot;
-	/** The member at the start. If the slot belongs to another member by now, the probe has no effect. */
+	/** The target when the probe started. If its slot is reused meanwhile, the probe has no effect. */
 	readonly target: Identity;
 	/** Incarnation of its last alive message at the start. */
 	readonly payloadIncarnation: number;

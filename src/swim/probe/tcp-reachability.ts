@@ -30,8 +30,8 @@ export class TcpReachability {
 	}
 
 	/**
-	 * Sends the first stream pings, before the members have their turn to be probed. A busy process does so later: if a
-	 * hundred nodes start in one, each sees a small mesh at first.
+	 * Sends an initial TCP ping to new members. A busy process defers this: when a hundred nodes start in one process,
+	 * each initially sees a small mesh and would check every member.
 	 */
 	checkNewMembers(): void {
 		const { table, sums, self } = this.#context;
@@ -41,7 +41,7 @@ export class TcpReachability {
 			if (table.isAlive(slot) && (table.contact[slot]! & Contact.dialed) === 0) this.#dial(slot);
 	}
 
-	/** A member has acked a ping itself. A stream ping that it has not answered may have been too early, and is repeated. */
+	/** Records a direct ack. An earlier unanswered TCP ping is retried, because the member may not have been ready. */
 	acked(slot: Slot): void {
 		const { contact } = this.#context.table;
 		const before = contact[slot]!;
@@ -51,7 +51,7 @@ export class TcpReachability {
 		if (isUnanswered) this.#doneAt = -1;
 	}
 
-	/** The member has answered a stream ping. It may have been replaced by another process since. */
+	/** Records a successful TCP ping, unless the member's record has changed since it was sent. */
 	listens(slot: Slot, target: Identity, incarnation: number): void {
 		const { table } = this.#context;
 		if (table.identities[slot] === target && table.payloadIncarnation[slot] === incarnation)
@@ -79,20 +79,18 @@ export class TcpReachability {
 		if (stream !== undefined) table.contact[slot]! |= Contact.dialed;
 	}
 
-	/**
-	 * In a small mesh all longbow-mesh nodes; otherwise those next to this one in the ring of name hashes, on one side.
-	 */
+	/** All other longbow-mesh nodes in a small mesh; otherwise the member's successors or predecessors by name hash. */
 	#closest(slot: Slot, side: 1 | -1): Slot[] {
 		const { table } = this.#context;
 		const { nameHash } = table.identity(slot);
 		const distance = (other: Slot): number => ((table.identity(other).nameHash - nameHash) * side) >>> 0;
-		const most = table.live > SMALL_MESH ? WITNESSES : SMALL_MESH;
+		const limit = table.live > SMALL_MESH ? WITNESSES : SMALL_MESH;
 		const closest: Slot[] = [];
 		for (let other = 0; other < table.slots; other++) {
 			if (other === slot || !table.isLive(other) || table.identity(other).extension === 0) continue;
-			if (closest.length === most && distance(other) >= distance(closest[most - 1]!)) continue;
+			if (closest.length === limit && distance(other) >= distance(closest[limit - 1]!)) continue;
 			closest.push(other);
-			closest.sort((a, b) => distance(a) - distance(b)).splice(most);
+			closest.sort((a, b) => distance(a) - distance(b)).splice(limit);
 		}
 		return closest;
 	}

@@ -36,7 +36,7 @@ export class AddressBook {
 		return [...this.#entries.values()].map((entry) => entry.address);
 	}
 
-	/** Adds an address from configuration or discovery. Returns whether there is now more to contact. */
+	/** Adds a configured or discovered address. Returns true if it is new or was restricted to one member name. */
 	addConfigured(address: Address): boolean {
 		const key = formatAddress(address);
 		const known = this.#entries.get(key);
@@ -44,10 +44,10 @@ export class AddressBook {
 			this.#insert(key, { address, configured: true });
 			return true;
 		}
-		const isWider = known.name !== undefined;
+		const wasRestricted = known.name !== undefined;
 		known.configured = true;
 		known.name = undefined;
-		return isWider;
+		return wasRestricted;
 	}
 
 	/** Adds an address that a member had before this node was started. */

@@ -1,4 +1,4 @@
-// The allow lists: networks of both families, mapped addresses, patterns of names.
+// Tests the allow lists: IPv4 and IPv6 networks, IPv4-mapped addresses and name patterns.
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -4,7 +4,7 @@ import { ipBytes } from '../address.ts';
 import { utf8Text } from '../bytes.ts';
 
 /** Cached results, by host: every packet is checked, and most come from the same few hosts. */
-const REMEMBERED_HOSTS = 4_096;
+const MAX_CACHED_HOSTS = 4_096;
 const MAPPED_PREFIX_BITS = 96;
 
 interface Network {
@@ -32,11 +32,11 @@ export class Admission {
 	/** Whether to accept packets and streams from this host, and members at it. `host` is an IP literal. */
 	allowsHost(host: string): boolean {
 		if (this.#networks.length === 0) return true;
-		const remembered = this.#verdicts.get(host);
-		if (remembered !== undefined) return remembered;
+		const cached = this.#verdicts.get(host);
+		if (cached !== undefined) return cached;
 		const bytes = ipBytes(host);
 		const verdict = bytes !== undefined && this.allowsAddress(bytes);
-		if (this.#verdicts.size >= REMEMBERED_HOSTS) this.#verdicts.clear();
+		if (this.#verdicts.size >= MAX_CACHED_HOSTS) this.#verdicts.clear();
 		this.#verdicts.set(host, verdict);
 		return verdict;
 	}

@@ -1,4 +1,4 @@
-// Local health (Lifeguard §IV-A), against the numbers of memberlist's own function.
+// Tests the local health score (Lifeguard §IV-A) against values computed by memberlist.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Awareness } from './awareness.ts';
@@ -20,7 +20,7 @@ describe('Lifeguard §IV-A: local health', () => {
 		}
 	});
 
-	it('is healthy at first, and never leaves 0 to max - 1', () => {
+	it('starts at 0 and stays between 0 and max - 1', () => {
 		const awareness = new Awareness(3);
 		expect(awareness.score).toBe(0);
 		awareness.apply(-1);

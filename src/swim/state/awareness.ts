@@ -1,4 +1,4 @@
-// Local health score (Lifeguard §IV-A, memberlist awareness.go): a node that misses acks doubts itself first and
+// Local health score (Lifeguard §IV-A, memberlist awareness.go): a node that misses acks may be slow itself, so it
 // waits longer.
 
 /** 0 is best. A score of s multiplies the probe timeout by s + 1. */

@@ -1,4 +1,4 @@
-// A beacon: a numbered message with an age, gossiped like an update, by which members measure how long updates take (rule X17).
+// A beacon: a numbered message with an age, gossiped like an update, by which members measure how long updates take (X17: beacons).
 
 import type { Codec, PacketWriter } from '../codec.ts';
 import type { Instant } from '../member.ts';
@@ -18,7 +18,7 @@ export interface BeaconOptions {
 
 interface Held {
 	readonly number: number;
-	/** Its age when it arrived, and when that was. */
+	/** The beacon's age when it was received, at time `at`. */
 	readonly ageMs: number;
 	readonly at: Instant;
 	transmits: number;
@@ -45,7 +45,7 @@ export class Beacon {
 		this.#held = { number, ageMs, at: this.#clock.now, transmits: 0 };
 	}
 
-	/** How often it has been sent; Infinity when there is nothing to send. */
+	/** Number of transmissions so far; Infinity if there is nothing to send. */
 	get transmits(): number {
 		const held = this.#held;
 		return held && this.#isSpreading(held) ? held.transmits : Number.POSITIVE_INFINITY;

@@ -78,16 +78,16 @@ export class Context {
 	startIncarnation = 0;
 	/** Whether a state transfer or push/pull that this node requested has completed. */
 	hasSynced = false;
-	/** Whether a push/pull has shown a member that knows this node and the same number of live members. */
+	/** Whether a push/pull showed that a peer has this node's record and the same live member count. */
 	hasAgreedOverStream = false;
-	readonly #outside: Pick<ContextOptions, 'codec' | 'identities' | 'observer'>;
+	readonly #dependencies: Pick<ContextOptions, 'codec' | 'identities' | 'observer'>;
 	#seqNo: number;
 	readonly #rejectionEvents = new RateLimiter(REJECTION_EVENTS_PER_SECOND);
 
 	constructor(options: ContextOptions) {
 		this.config = options.config;
 		this.extensionVersion = (options.config as Partial<VersionedConfig>).extensionVersion ?? RULES_VERSION;
-		this.#outside = options;
+		this.#dependencies = options;
 		this.random = options.random;
 		this.delegate = options.delegate;
 		this.nameBytes = utf8(options.config.name);
@@ -103,15 +103,15 @@ export class Context {
 	}
 
 	get codec(): Codec {
-		return this.#outside.codec;
+		return this.#dependencies.codec;
 	}
 
 	get identities(): IdentityPool {
-		return this.#outside.identities;
+		return this.#dependencies.identities;
 	}
 
 	get observer(): Observer {
-		return this.#outside.observer;
+		return this.#dependencies.observer;
 	}
 
 	get selfIdentity(): Identity {
@@ -129,7 +129,7 @@ export class Context {
 
 	/**
 	 * The record to send for a member. During a name conflict, this node sends the winner's record in place of its own,
-	 * so that competing processes discover each other (rule X6).
+	 * so that competing processes discover each other (X6: name conflicts).
 	 */
 	recordOf(slot: Slot): { readonly identity: Identity; readonly incarnation: number } {
 		if (slot === this.self && this.phase === 'conflicted' && this.claim) return this.claim;
@@ -179,12 +179,12 @@ export class Context {
 		if (this.#rejectionEvents.allows(this.now)) this.outbox.emit({ type: 'rejected', code, detail, from });
 	}
 
-	/** Counts rejected input without an event: it occurs in any healthy cluster. */
+	/** Counts a rejection without emitting an event, for input that is normal in a healthy cluster. */
 	ignore(code: RejectCode): void {
 		this.counters.rejected[code] = (this.counters.rejected[code] ?? 0) + 1;
 	}
 
-	/** Changes the local health score, with an event when it has moved. */
+	/** Adjusts the local health score and emits an event if it changed. */
 	adjustHealth(delta: number): void {
 		const before = this.awareness.score;
 		this.awareness.apply(delta);
@@ -239,5 +239,5 @@ const UNDECODABLE: ReadonlySet<RejectCode> = new Set<RejectCode>([
 /** During a flood only some rejections are reported as events, because an event costs more than the packet. */
 const REJECTION_EVENTS_PER_SECOND = 100;
 
-/** In smaller tables, random tries could miss the few members that fit. */
+/** Tables up to this size are shuffled, because random sampling could miss the few eligible members. */
 const FEW_SLOTS = 32;

@@ -16,7 +16,7 @@ export const TRAFFIC_KINDS: readonly Traffic[] = ['probe', 'gossip', 'sync', 'us
 export interface TrafficCounters {
 	packetsSent: number;
 	packetsReceived: number;
-	/** Without IP and UDP headers, label and encryption included. */
+	/** UDP payload bytes, including label and encryption overhead. */
 	bytesSent: number;
 	bytesReceived: number;
 }
@@ -38,19 +38,19 @@ export interface Counters {
 	/** Ping messages in packets, including those sent for indirect probes. */
 	pingsSent: number;
 	pingsReceived: number;
-	/** Probes begun. */
+	/** Number of probes started. */
 	probes: number;
 	/** Finished probes by answer. */
 	readonly probeAnswers: Record<ProbeAnswer, number>;
 	/** Round trips of direct acks: count per bucket of {@link RTT_BOUNDS_MS}, and their sum in milliseconds. */
 	readonly rtt: { readonly classes: Uint32Array; sumMs: number };
 	/**
-	 * Ages of beacons at their first arrival (rule X17): count per bucket of {@link PROPAGATION_BOUNDS_MS}, and their
+	 * Ages of beacons at their first arrival (X17: beacons): count per bucket of {@link PROPAGATION_BOUNDS_MS}, and their
 	 * sum.
 	 */
 	readonly propagation: { readonly classes: Uint32Array; sumMs: number };
 	readonly traffic: Readonly<Record<Traffic, TrafficCounters>>;
-	/** Member updates sent for the first time, and sent again. */
+	/** First transmissions of member updates; `updatesResent` counts retransmissions. */
 	updatesSent: number;
 	updatesResent: number;
 	/** Suspicions started by failed probes of this node. */
@@ -61,7 +61,7 @@ export interface Counters {
 	stalls: number;
 	streamsOpened: number;
 	streamsAccepted: number;
-	/** Bytes on streams, label and encryption included. */
+	/** TCP payload bytes, including label and encryption overhead. */
 	streamBytesSent: number;
 	streamBytesReceived: number;
 	/** Digests compared with ours (X2: view digest), and how many differed. */
@@ -70,10 +70,7 @@ export interface Counters {
 	syncsStarted: number;
 	syncsCompleted: number;
 	pushPulls: number;
-	/**
-	 * Messages between members (X20: direct messages): received; sent and acknowledged, and not acknowledged, each
-	 * receiver counted.
-	 */
+	/** Direct messages. `delivered` and `lost` count acknowledged and unacknowledged sends, once per receiver. */
 	readonly messages: { received: number; delivered: number; lost: number };
 	/** State changes of other members by `from>to` (the pairs of STATE_CHANGES); absent = 0. */
 	readonly stateChanges: Partial<Record<`${MemberState}>${MemberState}`, number>>;

@@ -1,4 +1,4 @@
-// What an alive message says about a member, stored once per process for all views that hold it.
+// A member's name, address and metadata, interned so that all nodes in a process share one copy.
 
 import { type Address, formatAddress, ipText } from '../address.ts';
 import { compareBytes, copyBytes, sameBytes, utf8Text } from '../bytes.ts';
@@ -19,7 +19,7 @@ export interface Identity {
 	readonly meta: Uint8Array;
 	/** pmin, pmax, pcur, dmin, dmax, dcur. */
 	readonly vsn: Uint8Array;
-	/** The same as an array, for member snapshots. */
+	/** `vsn` as a plain array, for member snapshots. */
 	readonly protocol: readonly number[];
 	readonly tags: Readonly<Record<string, string>>;
 	/** Version of our extensions that the member supports (tag `lb`); 0 for another memberlist implementation. */
@@ -50,7 +50,7 @@ export const WEIGHT_TAG = 'w';
 /** Tags that this software sets itself (X14: tags in Meta); applications cannot set them. */
 export const RESERVED_TAGS: readonly string[] = [EXTENSION_TAG, GRPC_TAG, META_TAG, WEIGHT_TAG];
 
-/** The version in the value of `lb` in packets (X1: extension carrier). It stays while the value has this form. */
+/** Format version of the `lb` field in packets (X1: extension carrier). It changes only with the field's layout. */
 export const EXTENSION_VERSION = 1;
 
 /**
@@ -130,7 +130,7 @@ export function sameIdentity(identity: Identity, fields: IdentityFields): boolea
 	);
 }
 
-/** Byte order of everything but the name: breaks ties between equal incarnations in the same way on all nodes. */
+/** Compares payloads bytewise, so that all nodes break ties between equal incarnations in the same way. */
 export function comparePayload(fields: IdentityFields, identity: Identity): number {
 	return (
 		compareBytes(fields.addr, identity.addressBytes) ||
@@ -140,7 +140,7 @@ export function comparePayload(fields: IdentityFields, identity: Identity): numb
 	);
 }
 
-/** The fields must have been checked. */
+/** The address in already validated fields. */
 export function addressOf(fields: IdentityFields): Address {
 	return { host: ipText(fields.addr) ?? '', port: fields.port };
 }

@@ -60,7 +60,7 @@ const names = fc.uniqueArray(
 const name = fc.integer({ min: 0, max: 99 }).map((i) => `n${i}`);
 
 describe('preloaded members', () => {
-	it('are held as if each had been inserted, whether the node itself is among them or not', () => {
+	it('match individually inserted members, with or without the local node among them', () => {
 		fc.assert(
 			fc.property(names, name, (all, self) => {
 				expectSame(takenOver(self, all), inserted(self, all), [...all, self, 'nobody']);

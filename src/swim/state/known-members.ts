@@ -6,8 +6,8 @@ import { MemberTable } from './member-table.ts';
 import { DigestSums } from './view-digest.ts';
 
 /**
- * Each node copies it column by column. In a cluster of 10,000 nodes that know each other there are 100,000,000 table
- * entries, too many to insert one by one.
+ * A member table that nodes copy in bulk. A cluster of 10,000 nodes has 100,000,000 table entries, too many to insert
+ * individually.
  */
 export class KnownMembers {
 	readonly table: MemberTable = new MemberTable();

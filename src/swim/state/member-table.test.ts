@@ -26,7 +26,7 @@ function range(name: string): ByteRange {
 	return view;
 }
 
-/** Names of which many share their place in an index of up to 64 entries, so that runs of collisions form. */
+/** Names that collide frequently in a hash index of up to 64 entries. */
 const CROWDED = Array.from({ length: 4_000 }, (_, i) => `m${i}`)
 	.filter((name) => (xxHash32(utf8(name)) & 63) >= 61 || (xxHash32(utf8(name)) & 63) <= 1)
 	.slice(0, 40);

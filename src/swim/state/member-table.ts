@@ -19,7 +19,7 @@ export const Contact = { none: 0, acked: 1, dialed: 2, listens: 4 } as const;
 const FREE = 255;
 const INITIAL_CAPACITY = 16;
 
-/** More than any table has. A 32-bit hash and a slot below this number fit together into a double exactly. */
+/** Upper bound on slots, chosen so that a slot and a 32-bit hash fit in the 53 bits of a double. */
 const SLOTS_MAX = 2 ** 21;
 
 /** Maximum load of the hash index; above it linear probing becomes slow. */
@@ -113,7 +113,7 @@ export class MemberTable {
 	/** Adds a member. Its name must be new. */
 	insert(identity: Identity, incarnation: number, state: State, now: Instant): Slot {
 		const slot = this.#free.pop() ?? this.identities.length;
-		if (slot === this.incarnation.length) this.#widen(Math.ceil(slot * 1.25));
+		if (slot === this.incarnation.length) this.#grow(Math.ceil(slot * 1.25));
 		this.identities[slot] = identity;
 		this.incarnation[slot] = incarnation;
 		this.payloadIncarnation[slot] = incarnation;
@@ -130,8 +130,8 @@ export class MemberTable {
 	}
 
 	/**
-	 * Copies all members of a table in which all are alive, to follow the only member of this one; that member is
-	 * skipped if the other table has it too. Equivalent to inserting them one by one.
+	 * Bulk-inserts the members of `other`, which must all be alive. This table must contain only the local node, which is
+	 * skipped if `other` also has it.
 	 */
 	takeOver(other: MemberTable, now: Instant): void {
 		const found = other.findName(this.identity(0).nameBytes);
@@ -144,7 +144,7 @@ export class MemberTable {
 			to.set(from.subarray(own + 1, other.slots), own + 1);
 		};
 		this.identities = this.identities.concat(other.identities.slice(0, own), other.identities.slice(own + 1));
-		this.#widen(Math.max(this.slots, INITIAL_CAPACITY));
+		this.#grow(Math.max(this.slots, INITIAL_CAPACITY));
 		copy(this.incarnation, other.incarnation);
 		copy(this.payloadIncarnation, other.payloadIncarnation);
 		this.changedAt.fill(now, 1, this.slots);
@@ -172,8 +172,8 @@ export class MemberTable {
 	}
 
 	/**
-	 * Known slots sorted by name hash, then by slot: the order of state transfers (rule X3). Valid until a member is
-	 * added or removed.
+	 * Known slots sorted by name hash, then by slot: the order of state transfers (X3: state transfer). Valid until a
+	 * member is added or removed.
 	 */
 	inHashOrder(): Uint32Array {
 		if (!this.#order) {
@@ -202,7 +202,7 @@ export class MemberTable {
 		};
 	}
 
-	#widen(capacity: number): void {
+	#grow(capacity: number): void {
 		const widen = <T extends { set(from: T): void }>(from: T, to: T): T => {
 			to.set(from);
 			return to;

@@ -52,7 +52,7 @@ export class Outbox {
 		return this.#outputs;
 	}
 
-	/** Starts the list of a new step. */
+	/** Clears the outputs at the start of a step. */
 	clear(): void {
 		this.#outputs = NO_OUTPUTS;
 		this.#messages = NO_MESSAGES;
@@ -92,28 +92,28 @@ export class Outbox {
 	}
 
 	/**
-	 * Piggybacks updates on the packet of a probe and sends it. `own`: the receiver speaks our extensions (X1: extension
-	 * carrier).
+	 * Piggybacks updates on the packet of a probe and sends it. `hasExtensions`: the receiver speaks our extensions (X1:
+	 * extension carrier).
 	 */
-	sendWithUpdates(to: Address, packet: PacketWriter, own = false): void {
-		this.piggyback(packet, own);
+	sendWithUpdates(to: Address, packet: PacketWriter, hasExtensions = false): void {
+		this.piggyback(packet, hasExtensions);
 		this.send(to, packet.finish({ crc: false }), 'probe');
 	}
 
 	/**
-	 * Answers a packet that came from `from`. Where the sender named another address to answer to, the answer carries no
-	 * updates: it must not be larger than the request, or it could be used to amplify traffic to a third party.
+	 * Sends a response. If the reply address differs from the source address, no updates are piggybacked, to prevent
+	 * amplification attacks on a third party.
 	 */
-	answer(to: Address, from: Address, packet: PacketWriter, own = false): void {
-		if (sameAddress(to, from)) this.sendWithUpdates(to, packet, own);
+	answer(to: Address, from: Address, packet: PacketWriter, hasExtensions = false): void {
+		if (sameAddress(to, from)) this.sendWithUpdates(to, packet, hasExtensions);
 		else this.send(to, packet.finish({ crc: false }), 'probe');
 	}
 
 	/** Adds queued updates to a packet while they fit; the beacon only for a receiver that speaks our extensions. */
-	piggyback(packet: PacketWriter, own: boolean): void {
+	piggyback(packet: PacketWriter, hasExtensions: boolean): void {
 		const { config } = this.#context;
 		if (this.queue.size > 0) this.queue.drain(packet, config.updatesPerPacket, this.retransmitLimit);
-		if (own) this.beacon.piggyback(packet);
+		if (hasExtensions) this.beacon.piggyback(packet);
 	}
 
 	/** How often each update is sent, for the current number of live members. */

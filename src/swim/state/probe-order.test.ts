@@ -16,7 +16,7 @@ function take(order: ProbeOrder, count: number, known = all, wanted = all): (num
 	return Array.from({ length: count }, () => order.next(known, wanted));
 }
 
-/** Six rounds, begun anywhere in a round. */
+/** Asserts round-robin order over six rounds of probes, which may start mid-round. */
 function expectRoundRobin(probes: readonly (number | undefined)[], slots: readonly number[]): void {
 	for (const slot of slots) {
 		const times = probes.flatMap((probed, i) => (probed === slot ? [i] : []));

@@ -34,7 +34,7 @@ export class ProbeOrder {
 	}
 
 	/**
-	 * The next member for which `wanted` is true; undefined when there is none. `known` tells which slots are still in
+	 * The next member for which `wanted` is true; undefined when there is none. `known` reports which slots are still in
 	 * use; others are dropped at the end of a round.
 	 */
 	next(known: (slot: Slot) => boolean, wanted: (slot: Slot) => boolean): Slot | undefined {

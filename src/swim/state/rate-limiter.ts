@@ -1,4 +1,4 @@
-// Limits how often something may happen per second.
+// A fixed-window limiter of events per second.
 
 import type { Instant } from '../member.ts';
 

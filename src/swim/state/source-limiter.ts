@@ -7,7 +7,7 @@ import type { MemberTable } from './member-table.ts';
 /** Rejected input of one host. */
 export interface RejectedSource {
 	readonly host: string;
-	/** Packets, messages and streams, including ignored packets. */
+	/** Number of rejected packets, messages and streams, including packets dropped while the host was muted. */
 	readonly refused: number;
 }
 
@@ -31,17 +31,17 @@ export class SourceLimiter {
 	readonly #table: MemberTable;
 	/** A number that changes with the view. */
 	readonly #version: () => number;
-	readonly #most: number;
+	readonly #capacity: number;
 	readonly #undecodablePerSecond: number;
-	/** By host; the one whose last rejection is longest ago comes first. */
+	/** Sources by host, least recently rejected first. */
 	readonly #byHost = new Map<string, Source>();
 	/** True until the first rejection: the fast path of most nodes. */
 	#isEmpty = true;
 
-	constructor(table: MemberTable, version: () => number, most: number, undecodablePerSecond: number) {
+	constructor(table: MemberTable, version: () => number, limit: number, undecodablePerSecond: number) {
 		this.#table = table;
 		this.#version = version;
-		this.#most = most;
+		this.#capacity = limit;
 		this.#undecodablePerSecond = undecodablePerSecond;
 	}
 
@@ -50,12 +50,12 @@ export class SourceLimiter {
 	}
 
 	/** The hosts with the most rejections, the worst first. */
-	worst(most: number): RejectedSource[] {
+	worst(limit: number): RejectedSource[] {
 		const all = [...this.#byHost].map(([host, { rejected }]) => ({ host, refused: rejected }));
-		return all.sort((a, b) => b.refused - a.refused).slice(0, most);
+		return all.sort((a, b) => b.refused - a.refused).slice(0, limit);
 	}
 
-	/** Counts rejected input. `undecodable`: it could not be decoded. */
+	/** Counts rejected input. Only `undecodable` input can cause a host to be muted. */
 	count({ host }: Address, undecodable: boolean, now: Instant): void {
 		const source = this.#touch(host);
 		source.rejected++;
@@ -94,7 +94,7 @@ export class SourceLimiter {
 		// Move the host to the end, so that the first entry is the one to evict.
 		if (known) this.#byHost.delete(host);
 		this.#byHost.set(host, source);
-		if (this.#byHost.size > this.#most) {
+		if (this.#byHost.size > this.#capacity) {
 			for (const [oldest] of this.#byHost) {
 				this.#byHost.delete(oldest);
 				break;

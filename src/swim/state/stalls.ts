@@ -1,4 +1,4 @@
-// Notices that this process was not running for a time (X9: stalls).
+// Detects event loop stalls and suspensions of this process (X9: stalls).
 
 import type { Instant } from '../member.ts';
 import type { Context } from './context.ts';
@@ -13,7 +13,7 @@ export class Stalls {
 	#startedAt: Instant = 0;
 	/** Stalls that begin before this time count as startup. */
 	#startedUpAt: Instant = 0;
-	/** How long the first timer had been due before this step. */
+	/** How overdue the earliest timer was at the start of this step. */
 	timersLateMs = 0;
 
 	constructor(context: Context) {
@@ -23,7 +23,7 @@ export class Stalls {
 	start(): void {
 		const { now, extensionVersion } = this.#context;
 		this.#startedAt = now;
-		// The first release reported stalls from the start on.
+		// Extension version 1 has no startup grace period.
 		this.#startedUpAt = now + (extensionVersion > 1 ? SETTLED_MS : 0);
 	}
 

@@ -1,4 +1,4 @@
-// Tombstones of members that are no longer in the table. They reject old updates, which would bring the members back (rule X5).
+// Tombstones of members that are no longer in the table. They reject old updates, which would bring the members back (X5: tombstones).
 
 import { type Instant, State, supersedes } from '../member.ts';
 import { xxHash32 } from '../xxhash32.ts';
@@ -17,12 +17,12 @@ const SECOND_SEED = 0x9e3779b9;
  */
 export class Tombstones {
 	readonly #byName = new Map<number, Tombstone>();
-	readonly #most: number;
-	readonly #keepMs: number;
+	readonly #capacity: number;
+	readonly #ttlMs: number;
 
-	constructor(most: number, keepMs: number) {
-		this.#most = most;
-		this.#keepMs = keepMs;
+	constructor(capacity: number, ttlMs: number) {
+		this.#capacity = capacity;
+		this.#ttlMs = ttlMs;
 	}
 
 	get size(): number {
@@ -35,7 +35,7 @@ export class Tombstones {
 		const known = this.#byName.get(key);
 		if (known && !supersedes(incarnation, state, known.incarnation, known.state)) return;
 		this.#byName.delete(key);
-		this.#byName.set(key, { incarnation, state, until: now + this.#keepMs });
+		this.#byName.set(key, { incarnation, state, until: now + this.#ttlMs });
 		this.#prune(now);
 	}
 
@@ -54,7 +54,7 @@ export class Tombstones {
 
 	#prune(now: Instant): void {
 		for (const [key, tombstone] of this.#byName) {
-			if (this.#byName.size <= this.#most && tombstone.until > now) return;
+			if (this.#byName.size <= this.#capacity && tombstone.until > now) return;
 			this.#byName.delete(key);
 		}
 	}

@@ -2,10 +2,7 @@
 
 import type { MemberTable, Slot } from './member-table.ts';
 
-/**
- * Failed probes of members that never answered, minus successful ones, that count as an attack and not as an
- * accident.
- */
+/** Flood threshold: the number of failed probes of unverified members, minus successful ones. */
 const FAILURES = 4;
 /** Number of members per verified member from which the table counts as flooded. */
 const FLOODED_FACTOR = 4;
@@ -18,8 +15,8 @@ const FLOODED_FACTOR = 4;
  */
 export class VerifiedMembers {
 	readonly #table: MemberTable;
-	/** In the order of their first acks. */
-	#answerers: Slot[] = [];
+	/** Verified members, in order of their first ack. */
+	#verified: Slot[] = [];
 	#at = 0;
 	#turn = false;
 	#failures = 0;
@@ -33,7 +30,7 @@ export class VerifiedMembers {
 	 * members answer.
 	 */
 	get isFlooded(): boolean {
-		return this.#failures >= FAILURES && this.#answerers.length * FLOODED_FACTOR < this.#table.live;
+		return this.#failures >= FAILURES && this.#verified.length * FLOODED_FACTOR < this.#table.live;
 	}
 
 	/**
@@ -47,7 +44,7 @@ export class VerifiedMembers {
 	/** A probe of the member succeeded. Must be called before `seenAt` is updated in the table. */
 	answered(slot: Slot): void {
 		if (this.#hasAnswered(slot)) return;
-		this.#answerers.push(slot);
+		this.#verified.push(slot);
 		this.#failures = Math.max(0, this.#failures - 1);
 	}
 
@@ -65,12 +62,12 @@ export class VerifiedMembers {
 
 	#nextAnswered(): Slot | undefined {
 		for (let round = 0; round < 2; round++) {
-			while (this.#at < this.#answerers.length) {
-				const slot = this.#answerers[this.#at++]!;
+			while (this.#at < this.#verified.length) {
+				const slot = this.#verified[this.#at++]!;
 				if (this.#hasAnswered(slot) && this.#table.isLive(slot)) return slot;
 			}
 			// Drops slots that now belong to other members, and duplicates.
-			this.#answerers = [...new Set(this.#answerers)].filter((slot) => this.#hasAnswered(slot));
+			this.#verified = [...new Set(this.#verified)].filter((slot) => this.#hasAnswered(slot));
 			this.#at = 0;
 		}
 		return undefined;

@@ -73,7 +73,7 @@ describe('the view digest', () => {
 		);
 	});
 
-	it('counts an IPv4 address alike in 4 and in 16 bytes', () => {
+	it('hashes the 4-byte and 16-byte forms of an IPv4 address identically', () => {
 		const [short, long] = [new DigestSums(), new DigestSums()];
 		short.add(identity('a', '10.0.0.1'), 5);
 		long.add(identity('a', '::ffff:10.0.0.1'), 5);
@@ -93,7 +93,7 @@ describe('the view digest', () => {
 		expect(two.digest).not.toEqual(one.digest);
 	});
 
-	it('is the sum of its buckets, each of which holds the members of its range of hashes', () => {
+	it('equals the sum of its buckets, which partition members by name hash', () => {
 		const sums = new DigestSums();
 		const alone = new Map<number, DigestSums>();
 		for (let i = 0; i < 500; i++) {

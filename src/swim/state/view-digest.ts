@@ -1,4 +1,4 @@
-// The view digest (rule X2): two sums over the live members, by which two nodes can tell whether their views are equal.
+// The view digest: two checksums over the live members, used to compare views between nodes.
 
 import type { ViewDigest } from '../message.ts';
 import { xxHash32 } from '../xxhash32.ts';
@@ -69,10 +69,7 @@ interface RecordHashes extends ViewDigest {
 	readonly incarnation: number;
 }
 
-/**
- * The latest hashes of each identity. A record is added and later removed, and all nodes of a process add the same
- * records.
- */
+/** Caches each identity's latest hashes, which are needed again on removal and by other nodes in the process. */
 const recordHashes = new WeakMap<Identity, RecordHashes>();
 
 function hashesOf(identity: Identity, incarnation: number): RecordHashes {
@@ -85,7 +82,7 @@ function hashesOf(identity: Identity, incarnation: number): RecordHashes {
 	return made;
 }
 
-// Names of this software have at most 128 bytes, but those of other implementations may be longer.
+// longbow-mesh limits names to 128 bytes, but other implementations allow longer ones.
 let scratch: Uint8Array = new Uint8Array(1024);
 
 /** Writes name, 0, incarnation (u32 BE), address (16-byte form), port (u16 BE) and Meta. Returns the length. */
