@@ -14,7 +14,7 @@ if (CHROMIUM === undefined) {
 	console.error('error: no chromium here\n  try: apt-get install chromium');
 	process.exit(1);
 }
-const { folder, url } = await buildDrawings();
+const { directory, url } = await buildDrawings();
 const browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] });
 try {
 	console.log(`${browser.version()}, ${REDRAWS} redraws each, pixels read back; 720 x 235 CSS pixels`);
@@ -31,5 +31,5 @@ try {
 	}
 } finally {
 	await browser.close();
-	await rm(folder, { recursive: true });
+	await rm(directory, { recursive: true });
 }

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scratchFolder, start, stop } from '../../test/support/peers/contender.ts';
+import { scratchDirectory, start, stop } from '../../test/support/peers/contender.ts';
 import { type Found, packageVersion } from '../../test/support/peers/found.ts';
 import { cpuSeconds, rssBytes } from '../../test/support/peers/usage.ts';
 import { freePort } from '../../test/support/ports.ts';
@@ -18,15 +18,15 @@ export function findAlertmanager(): Found {
 
 /** Resolves once the process is spawned. It is ready when `members()` is greater than 0. */
 export async function startAlertmanager(_name: string, seeds: readonly string[]): Promise<OneNode> {
-	const folder = scratchFolder();
-	const config = join(folder, 'config.yml');
+	const directory = scratchDirectory();
+	const config = join(directory, 'config.yml');
 	writeFileSync(config, CONFIG);
 	const [address, web] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
 	const child = start({
 		command: PACKAGE,
 		args: [
 			`--config.file=${config}`,
-			`--storage.path=${folder}`,
+			`--storage.path=${directory}`,
 			`--web.listen-address=${web}`,
 			`--cluster.listen-address=${address}`,
 			'--cluster.gossip-interval=200ms',

@@ -29,7 +29,7 @@ function setup() {
 	return { disk, file };
 }
 
-it('writes everything in order, also what is queued during a flush', async () => {
+it('writes all data in order, including data queued during a flush', async () => {
 	const { disk, file } = setup();
 	const flushed = file.flush();
 	file.write(Buffer.from(' five'));

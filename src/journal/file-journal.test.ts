@@ -83,7 +83,7 @@ it('writes files that replay independently, and together contain every event onc
 	expect(second!.source.ring.shares().map(({ member }) => member)).toEqual(['n0', 'n1', 'n2']);
 });
 
-it('writes a record while the node takes no step, and follows a change of the wall clock', async () => {
+it('writes records while the node is idle, and tracks wall clock changes', async () => {
 	const journal = await createFileJournal({ path });
 	let [now, offset] = [0, 1_000_000];
 	journal.start(new World().add('n0').machine, { now: () => now, wallMs: (at) => at + offset });
@@ -120,7 +120,7 @@ it('stops, and leaves the file alone, if another file takes its path', async () 
 	expect((await files()).map(String)).toEqual(['precious']);
 });
 
-it('stops once, with the size that it needs, if the member list leaves too little room', async () => {
+it('stops and reports the required size once if the member list does not fit', async () => {
 	const { journal, reasons } = await start({ maxBytes: 16_384 }, 20);
 	await journal.close();
 	expect(reasons).toEqual([expect.stringMatching(/^full: .* needs at least [\d,]+ bytes, .* 16,384$/)]);

@@ -32,7 +32,7 @@ export const DEFAULT_JOURNAL_BYTES: number = 64 * 1024 * 1024;
 const FILES = 4;
 /** A crash loses at most the events of this interval. */
 const FLUSH_MS = 250;
-/** Limit of the records that wait for the disk: hours of a quiet node. */
+/** Maximum size of unwritten records; enough for several hours on an idle node. */
 export const PENDING_BYTES_MAX: number = 16 * 1024 * 1024;
 /** Reserved in each file for the end record. */
 const END_BYTES = 256;

@@ -27,7 +27,7 @@ export interface Gauges {
 	readonly rejectedSources: readonly RejectedSource[];
 }
 
-/** Contains only what changed. */
+/** A status update. Unchanged fields are omitted. */
 export interface Status extends Partial<Gauges> {
 	readonly sizes?: Readonly<Record<string, number>> | undefined;
 	readonly counters?: Increments | undefined;
@@ -67,7 +67,7 @@ const BINARY_SIGNATURES = ['LBMJ\x01\n', 'LBMJ\x02\n'];
 /** How much of a file {@link startsLikeJournal} needs. */
 export const SIGNATURE_BYTES: number = SIGNATURE.length;
 
-/** Whether a file is a journal of any format. So is an empty file or part of a signature, which a crash can leave. */
+/** Whether a file starts with a journal signature. Also true for an empty file or partial signature left by a crash. */
 export function startsLikeJournal(file: Uint8Array): boolean {
 	const start = startOf(file);
 	return [SIGNATURE, ...BINARY_SIGNATURES].some((signature) => signature.startsWith(start.slice(0, signature.length)));
@@ -82,7 +82,7 @@ function startOf(file: Uint8Array): string {
 	return String.fromCharCode(...file.subarray(0, SIGNATURE_BYTES));
 }
 
-/** One line. Measurements in the periodic records are rounded to microseconds. */
+/** Encodes a record as one JSON line. Measurements in periodic records are rounded to microseconds. */
 export function encodeRecord(record: Header | JournalRecord): Uint8Array {
 	const version = typeof __LONGBOW_VERSION__ === 'string' ? __LONGBOW_VERSION__ : undefined;
 	const fields = record.type === 'header' ? { journal: 'longbow-mesh', format: FORMAT, version, ...record } : record;

@@ -17,11 +17,11 @@ export function incrementsOf(current: object, previous: object = {}): Increments
 	return increments;
 }
 
-/** Skips groups of counters that this version does not have. */
+/** Adds increments in place, skipping counter groups that this version does not know. */
 export function addIncrements(counters: object, increments: Increments): void {
 	const tree = counters as Tree;
 	for (const [name, increment] of Object.entries(increments)) {
-		// Names come from a file: `__proto__` and `length` are no counters.
+		// The names are untrusted: skip inherited properties such as `__proto__` and `length`.
 		if (name in tree && !Object.hasOwn(tree, name)) continue;
 		const value = tree[name] ?? 0;
 		if (typeof value === 'number' && typeof increment === 'number') tree[name] = value + increment;

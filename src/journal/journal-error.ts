@@ -8,7 +8,7 @@ export type JournalErrorCode = 'NOT_A_JOURNAL' | 'DAMAGED' | 'DIFFERS' | 'OTHER_
 
 export class JournalError extends Error {
 	readonly code: JournalErrorCode;
-	/** With `OTHER_VERSION`: that version. */
+	/** For `OTHER_VERSION`: the version that wrote the journal. */
 	readonly version: string | undefined;
 
 	constructor(

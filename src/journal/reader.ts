@@ -39,7 +39,7 @@ function headerOf(line: Readonly<Record<string, unknown>>): Header {
 	if (typeof format !== 'number') rejectField('format', 1);
 	if (format !== FORMAT) {
 		const message = `the journal has format ${format}, but this version reads formats 1 to ${FORMAT}`;
-		// It becomes part of a suggested command.
+		// Validate the version, because it is inserted into a suggested shell command.
 		const isVersion = typeof version === 'string' && /^\d[\w.+-]{0,40}$/.test(version);
 		throw new JournalError('OTHER_VERSION', message, { version: isVersion ? version : undefined });
 	}

@@ -15,7 +15,9 @@ import type { Gauges, Header, JournalRecord, MemberEntry, ProbeResult, Status } 
 import { addIncrements, incrementsOf } from './increments.ts';
 import { JournalError } from './journal-error.ts';
 
-/** A replay shows it. The recorder keeps one too, and writes whatever differs from the running node. */
+/**
+ * Node state rebuilt from records. Replay displays it; the recorder compares it with the running node to find changes.
+ */
 export class RecordedNode {
 	readonly config: Config;
 	readonly counters: Counters = newCounters();
@@ -36,7 +38,7 @@ export class RecordedNode {
 		return this.#now;
 	}
 
-	/** The header of a file that continues from here. */
+	/** Creates a header with the current state, for the next file. */
 	header(): Header {
 		const { config, gauges, sizes, now: at } = this;
 		const counters = incrementsOf(this.counters);
@@ -51,7 +53,7 @@ export class RecordedNode {
 		this.#now = Math.max(this.#now, record.at);
 	}
 
-	/** Applies one probe of a record with that time. */
+	/** Applies one probe result from the record written at `recordAt`. */
 	applyProbe([name, agoMs, rttMs, , answer]: ProbeResult, recordAt: Instant): void {
 		const seenAt = recordAt - agoMs;
 		this.#now = Math.max(this.#now, seenAt);
@@ -98,8 +100,8 @@ export class RecordedNode {
 		return this.member(name)?.path ?? 'udp';
 	}
 
-	refusedSources(most: number): RejectedSource[] {
-		return this.gauges.rejectedSources.slice(0, most);
+	refusedSources(limit: number): RejectedSource[] {
+		return this.gauges.rejectedSources.slice(0, limit);
 	}
 
 	#applyEvent(event: MeshEvent): void {

@@ -6,7 +6,10 @@ import type { Gauges, Header, JournalRecord, MemberEntry, ProbeResult, Status } 
 import { incrementsOf } from './increments.ts';
 import { RecordedNode } from './recorded-node.ts';
 
-/** What the recorder reads. The frozen engine for formats 1 and 2 has exactly this, so additions must be optional. */
+/**
+ * The getters that the recorder uses. New ones must be optional, because the frozen engine for formats 1 and 2 lacks
+ * them.
+ */
 export type RecordableMachine = Pick<
 	Memberlist,
 	| 'config'
@@ -47,7 +50,7 @@ const PROBES_MAX = 16;
 /** Incarnations and measurements can change without an event, so each sample also checks this many members in turn. */
 const SWEEP = { periodic: 256, event: 16 } as const;
 const REJECTED_SOURCES = 10;
-/** A smaller change of the wall-clock offset is rounding. */
+/** Smaller changes of the wall clock offset are ignored as rounding noise. */
 const WALL_CLOCK_STEP_MS = 2;
 const RESOLUTION_MS = 0.001;
 
@@ -60,7 +63,7 @@ export class Recorder {
 	#unswept: string[] = [];
 	#nextSampleAt: Instant = Number.NEGATIVE_INFINITY;
 
-	/** Create it after the machine's other listeners are set: it calls them. */
+	/** Wraps the machine's `onProbe` and `onDigest` listeners, so set those first. */
 	constructor(options: RecorderOptions) {
 		this.#options = options;
 		const { machine } = options;

@@ -7,7 +7,7 @@ import { JournalError } from './journal-error.ts';
 
 /** High, so that a crash loop does not push out the journal of its first crash within minutes. */
 const OLDER_FILES_MAX = 1_000;
-/** A journal contains all addresses and tags. */
+/** Journals are private because they contain all member addresses and tags. */
 const OWNER_ONLY = 0o600;
 
 /**

@@ -1,4 +1,4 @@
-// Validates the records of a journal file. Stored files keep opening, so a field that is added later must be optional.
+// Validates journal records. New fields must be optional, so that existing files remain readable.
 
 import { type MeshEventType, STATE_NAMES } from '../swim/index.ts';
 import type { JournalRecord } from './format.ts';

@@ -136,7 +136,7 @@ describe('user events', () => {
 	const event = (name: string, time = 1, payload = ''): UserEvent => ({ time, name, payload: utf8(payload) });
 
 	it('are delivered once per Lamport time, whether or not they can be coalesced', () => {
-		const { serf, heard } = rig();
+		const { serf, delivered } = rig();
 		const combinable = Buffer.from(
 			'0384a24343c3a54c54696d6503a44e616d65a66465706c6f79a75061796c6f6164a476312e32',
 			'hex',
@@ -144,23 +144,23 @@ describe('user events', () => {
 		serf.userMessage(combinable, undefined);
 		serf.userMessage(encodeUserEvent(event('deploy', 3, 'v1.2')), undefined);
 		serf.userMessage(encodeUserEvent(event('deploy', 4, 'v1.2')), undefined);
-		expect(heard).toEqual([event('deploy', 3, 'v1.2'), event('deploy', 4, 'v1.2')]);
+		expect(delivered).toEqual([event('deploy', 3, 'v1.2'), event('deploy', 4, 'v1.2')]);
 	});
 
 	it('are broadcast but not delivered locally when this node sends them', () => {
-		const { serf, heard, broadcasts } = rig();
+		const { serf, delivered, broadcasts } = rig();
 		serf.userMessage(encodeUserEvent(event('deploy')), { host: '10.0.0.1', port: 7_946 });
-		expect([heard, broadcasts.length]).toEqual([[], 1]);
+		expect([delivered, broadcasts.length]).toEqual([[], 1]);
 		expect(decodeState(serf.localState(false))).toMatchObject({ eventTime: 2, events: [event('deploy')] });
 	});
 
 	it('in a push/pull are only forwarded if they predate the join, and delivered otherwise', () => {
-		const { serf, heard, broadcasts } = rig();
+		const { serf, delivered, broadcasts } = rig();
 		serf.remoteState(state({ eventTime: 6, events: [event('a', 5)] }), true);
 		serf.userMessage(encodeUserEvent(event('a', 5)), undefined);
-		expect(heard).toEqual([]);
+		expect(delivered).toEqual([]);
 		serf.remoteState(state({ eventTime: 7, events: [event('a', 5), event('b', 6)] }), false);
-		expect(heard).toEqual([event('b', 6)]);
+		expect(delivered).toEqual([event('b', 6)]);
 		expect(broadcasts.map(({ key }) => key)).toEqual(['serf-intent']);
 		expect(decodeState(serf.localState(true)).events).toEqual([event('a', 5), event('b', 6)]);
 	});

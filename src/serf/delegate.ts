@@ -45,7 +45,7 @@ export interface SerfOptions {
 	readonly expectsState?: boolean;
 }
 
-/** Gossip can still carry events from before the start. For this time, a node leaves events to its first push/pull. */
+/** A starting node ignores gossiped events until its first push/pull, for at most this long: they may predate it. */
 const FIRST_STATE_MS = 2_000;
 
 /**
@@ -146,7 +146,10 @@ class NodeSerfDelegate implements SerfDelegate {
 		this.#intents.removed(name);
 	}
 
-	/** Events from before the start are passed on, but not delivered. Without ages, those are the events of the first state. */
+	/**
+	 * Stores a peer's events and delivers those published since this node started. If the peer sends no ages, all events
+	 * in the first push/pull are assumed to be older.
+	 */
 	#mergeEvents({ events, agesMs }: SerfState, isFirstJoin: boolean): void {
 		const uptimeMs = this.#uptimeMs?.();
 		const isFirst = uptimeMs === undefined ? isFirstJoin : !this.#hasStateWithoutAges;
@@ -193,7 +196,7 @@ export function createSerfDelegate(options: SerfOptions = {}): SerfDelegate {
 	return new NodeSerfDelegate(options);
 }
 
-/** Creates the delegate for the replay of a journal: it answers as the release with that version of the extensions did. */
+/** Creates a delegate for journal replay that behaves like the release with the given extension version. */
 export function createReplayDelegate(extensionVersion: number): Delegate {
 	return extensionVersion === 1 ? new FirstReleaseDelegate() : createSerfDelegate();
 }

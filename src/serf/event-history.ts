@@ -4,14 +4,14 @@ import type { UserEvent } from './messages.ts';
 
 /** Serf's EventBuffer: members reject events that are more than this many Lamport ticks old. */
 const TIMES = 512;
-/** Every push/pull contains them all. Serf allows 512 bytes for each event. */
+/** Size limit of the history, which is sent in every push/pull. Serf allows 512 bytes per event. */
 const BYTES_MAX = 256 * 1024;
 
-/** The age of an event that is older than any process. */
+/** Sentinel age for an event that predates every running process. */
 export const AGE_MS_MAX = 0xffff_ffff;
 
 export class EventHistory {
-	/** Oldest first, each with the uptime of this node at which it was published; negative if that was before its start. */
+	/** Maps events, oldest first, to their publication time relative to this node's start. */
 	readonly #events = new Map<UserEvent, number>();
 	#bytes = 0;
 

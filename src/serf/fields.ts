@@ -50,7 +50,7 @@ export function readTime(reader: MsgpackReader): number {
 	return time;
 }
 
-/** A message with these fields; each of `values` writes one. */
+/** Encodes a message. Each function in `values` writes the field at the same index in `names`. */
 export function encode(
 	type: number,
 	names: readonly Uint8Array[],

@@ -1,4 +1,4 @@
-// Join and leave intents: of this node, of others, and about members that an operator removes.
+// Sends and handles Serf's join and leave intents, including forced leaves.
 
 import { xxHash32 } from '../swim/index.ts';
 import { SerfType } from './fields.ts';
@@ -61,8 +61,8 @@ export class Intents {
 	}
 
 	/**
-	 * Removes members that a Serf agent has pruned. It announces that a few times only, perhaps to members that have
-	 * crashed too. Then it no longer lists the member, but still passes it on as `dead`, until memberlist forgets it.
+	 * Removes members that a Serf agent has pruned, in case its broadcast was missed. A pruned member is absent from the
+	 * agent's Serf state but still `dead` in its memberlist state.
 	 */
 	prune({ statusTimes }: SerfState, dead: readonly string[]): void {
 		const { clocks, host, self } = this.#node;

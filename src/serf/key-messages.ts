@@ -1,4 +1,4 @@
-// Requests about encryption keys and their responses, inside queries and their responses.
+// Decodes Serf's key requests and encodes the responses; both are carried as query payloads.
 
 import { utf8, WireError } from '../swim/index.ts';
 import { fieldNames } from '../wire/index.ts';

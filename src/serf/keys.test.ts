@@ -49,7 +49,7 @@ const DONE: Answer = { done: true, message: '', keys: [], primary: '' };
 const refused = (message: string): Answer => ({ ...DONE, done: false, message });
 
 describe('with keys', () => {
-	it('installs, uses, lists and removes', () => {
+	it('installs, activates, lists and removes keys', () => {
 		const ring = new Keyring([key(1)]);
 		expect(ask('_serf_install-key', request(key(2, 32)), ring)).toEqual(DONE);
 		expect(ask('_serf_install-key', request(key(2, 32)), ring)).toEqual(DONE);

@@ -19,7 +19,7 @@ export function answerKeyQuery(
 ): Uint8Array | undefined {
 	switch (name) {
 		case '_serf_list-keys':
-			return keyring === undefined ? refusal(NO_KEYS) : keyList(keyring);
+			return keyring === undefined ? errorResponse(NO_KEYS) : keyList(keyring);
 		case '_serf_install-key':
 			return changed(payload, keyring, install);
 		case '_serf_use-key':
@@ -35,11 +35,11 @@ export function answerKeyQuery(
 type Change = (keyring: Keyring, key: Uint8Array) => string | undefined;
 
 function changed(payload: Uint8Array, keyring: Keyring | undefined, change: Change): Uint8Array {
-	if (keyring === undefined) return refusal(NOT_ENCRYPTED);
+	if (keyring === undefined) return errorResponse(NOT_ENCRYPTED);
 	const message = change(keyring, decodeKeyRequest(payload));
 	return message === undefined
 		? encodeKeyResponse({ keys: [], message: '', primary: EMPTY, done: true })
-		: refusal(message);
+		: errorResponse(message);
 }
 
 function install(keyring: Keyring, key: Uint8Array): string | undefined {
@@ -73,6 +73,6 @@ function keyList({ keys }: Keyring): Uint8Array {
 	return encodeKeyResponse({ keys, message: '', primary: keys[0]!, done: true });
 }
 
-function refusal(message: string): Uint8Array {
+function errorResponse(message: string): Uint8Array {
 	return encodeKeyResponse({ keys: [], message, primary: EMPTY, done: false });
 }

@@ -5,7 +5,7 @@ import { LamportClock, MAX_LAMPORT_TIME } from './lamport.ts';
 import { RecentMessages } from './recent.ts';
 
 describe('LamportClock', () => {
-	it('starts at 1 and moves past what it witnesses', () => {
+	it('starts at 1 and advances past each witnessed time', () => {
 		const clock = new LamportClock();
 		expect(clock.time).toBe(1);
 		clock.witness(5);
@@ -16,7 +16,7 @@ describe('LamportClock', () => {
 		expect(clock.time).toBe(7);
 	});
 
-	it('counts exactly up to its limit and stays there', () => {
+	it('saturates at its maximum without losing precision', () => {
 		const clock = new LamportClock();
 		for (const nonsense of [2 ** 53, 2 ** 63, Number.POSITIVE_INFINITY, Number.NaN, -1]) clock.witness(nonsense);
 		expect(clock.time).toBe(1);
@@ -41,7 +41,7 @@ describe('RecentMessages', () => {
 		expect(recent.note(1_000, 1, 1_001)).toBe(true);
 		expect(recent.note(489, 2, 1_001)).toBe(true);
 		expect(recent.note(488, 2, 1_001)).toBe(false);
-		// The same slot, taken by a later time.
+		// A later Lamport time reuses the slot.
 		expect(recent.note(1_001, 3, 1_002)).toBe(true);
 		expect(recent.note(489, 4, 1_001)).toBe(false);
 	});

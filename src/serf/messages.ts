@@ -118,7 +118,7 @@ export function decodeState(message: Uint8Array): SerfState {
 	return { ...state, statusTimes, left, events, ...(agesMs && { agesMs }) };
 }
 
-/** One slot of Serf's event buffer, which has the events of one time; nil if it is empty. */
+/** Reads one slot of Serf's event buffer: the events with one Lamport time, or nil. */
 function readEvents(reader: MsgpackReader, events: UserEvent[]): void {
 	const found: { name: string; payload: Uint8Array }[] = [];
 	let time = 0;

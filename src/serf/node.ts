@@ -18,7 +18,7 @@ export interface SerfCounters {
 	keyAnswersSent: number;
 	/** Leave messages about this node that were refuted. */
 	leavesRefuted: number;
-	/** Responses between other members that were passed on. */
+	/** Query responses relayed for other members. */
 	relayed: number;
 	/** Ignored messages by reason. */
 	ignored: Record<SerfIgnored, number>;

@@ -1,4 +1,4 @@
-// Queries: those that this node answers, the responses to its own, and responses that it relays between others.
+// Answers Serf queries, receives responses, and relays responses for other members.
 
 import { type Address, ipText, type Member, utf8Text } from '../swim/index.ts';
 import type { Keyring } from '../wire/index.ts';
@@ -20,10 +20,10 @@ import {
 
 /** Serf's QuerySizeLimit and QueryResponseSizeLimit, for the encoded message. */
 export const QUERY_BYTES_MAX = 1_024;
-/** Names of queries that Serf answers itself. */
+/** Name prefix of Serf's internal queries. */
 export const INTERNAL_PREFIX = '_serf_';
 
-/** A packet for an address. */
+/** An outgoing packet and its destination. */
 export interface Packet {
 	readonly to: Address;
 	readonly body: Uint8Array;
@@ -67,16 +67,16 @@ export class Queries {
 		if (verdict !== 'match') return;
 		const host = ipText(query.addr) ?? '';
 		// An attacker could otherwise make this node send packets to any address.
-		const asker = node.host.memberAt({ host, port: query.port });
-		if (asker === undefined) node.ignore('bad-address');
-		else this.#answer(query, asker);
+		const requester = node.host.memberAt({ host, port: query.port });
+		if (requester === undefined) node.ignore('bad-address');
+		else this.#answer(query, requester);
 	}
 
 	respond(body: Uint8Array): void {
 		if (!this.#listener?.answered(decodeQueryResponse(body))) this.#node.ignore('query-response');
 	}
 
-	/** Passes a response on that another member sends through this one (`serf query -relay-factor`). */
+	/** Relays another member's response (`serf query -relay-factor`). */
 	relay(body: Uint8Array): void {
 		const node = this.#node;
 		const { to, message } = decodeRelay(body);
@@ -88,11 +88,11 @@ export class Queries {
 		node.host.send(to, message);
 	}
 
-	#answer(query: Query, asker: Member): void {
+	#answer(query: Query, requester: Member): void {
 		const { counters, host, self } = this.#node;
-		const relays = query.relayFactor > 0 ? host.others(query.relayFactor, asker.name) : [];
+		const relays = query.relayFactor > 0 ? host.others(query.relayFactor, requester.name) : [];
 		const packets = (flags: number, payload: Uint8Array | undefined): readonly Packet[] =>
-			answerPackets({ time: query.time, id: query.id, from: self.name, flags, payload }, asker, relays);
+			responsePackets({ time: query.time, id: query.id, from: self.name, flags, payload }, requester, relays);
 		const send = (all: readonly Packet[]): void => {
 			for (const { to, body } of all) host.send(to, body);
 		};
@@ -107,7 +107,7 @@ export class Queries {
 			return;
 		}
 		const answer = (response: Uint8Array): readonly Packet[] => packets(0, response);
-		this.#listener?.asked({ name, payload, time, timeoutMs, from: asker.name, answer });
+		this.#listener?.asked({ name, payload, time, timeoutMs, from: requester.name, answer });
 	}
 
 	/** The response to an internal Serf query. */
@@ -136,12 +136,12 @@ export class Queries {
 const CONFLICT = `${INTERNAL_PREFIX}conflict`;
 
 /** The response, and a copy of it through each relay unless that would be too long. */
-function answerPackets(response: QueryResponse, asker: Member, relays: readonly Member[]): readonly Packet[] {
+function responsePackets(response: QueryResponse, requester: Member, relays: readonly Member[]): readonly Packet[] {
 	const message = encodeQueryResponse(response);
 	if (message.length > QUERY_BYTES_MAX) {
 		throw new RangeError(`an answer of ${message.length} bytes is longer than the ${QUERY_BYTES_MAX} that Serf allows`);
 	}
-	const body = encodeRelay({ to: asker.address, name: asker.name, message });
+	const body = encodeRelay({ to: requester.address, name: requester.name, message });
 	const copies = body.length > QUERY_BYTES_MAX ? [] : relays.map(({ address }) => ({ to: address, body }));
-	return [{ to: asker.address, body: message }, ...copies];
+	return [{ to: requester.address, body: message }, ...copies];
 }

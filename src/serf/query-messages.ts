@@ -214,7 +214,7 @@ export function encodeRelay({ to, name, message }: Relayed): Uint8Array {
 /** Serf's MemberStatus numbers. Serf has no suspect status. */
 const MEMBER_STATUS = { alive: 1, suspect: 1, left: 3, dead: 4 } as const satisfies Record<MemberState, number>;
 
-/** A member as the answer to `_serf_conflict` describes it. */
+/** Encodes a member as the response to a `_serf_conflict` query. */
 export function encodeConflictResponse(member: Member): Uint8Array {
 	const [pmin = 0, pmax = 0, pcur = 0, dmin = 0, dmax = 0, dcur = 0] = member.protocol;
 	return encode(SerfType.conflictResponse, MEMBER, [

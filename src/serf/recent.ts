@@ -15,8 +15,8 @@ export class RecentMessages {
 	readonly #slots: (Slot | undefined)[] = new Array(SLOTS);
 
 	/**
-	 * Records a message. Returns true if it is new: not seen before, not too old to know
-	 * (compared with the clock `now`), and not above the limit for its time.
+	 * Records a message and returns whether it is new. Returns false for a duplicate, for a message too far behind the
+	 * clock `now` to deduplicate, and when its Lamport time has too many messages.
 	 */
 	note(time: number, hash: number, now: number): boolean {
 		if (time + SLOTS < now) return false;

@@ -17,7 +17,7 @@ async function start(name: string, join: readonly string[] = [], env: NodeJS.Pro
 	return agent;
 }
 
-/** `a alive, b dead`, as this agent sees it. */
+/** The agent's member list, formatted as `a alive, b dead`. */
 async function view(agent: AgentProcess): Promise<string> {
 	const members = (await callAction(agent.status, 'MeshStatus', undefined, { timeoutMs: 5_000 })) as MemberObject[];
 	return members.map(({ ID, Status }) => `${ID} ${STATES[Status]}`).join(', ');
@@ -51,11 +51,11 @@ afterAll(async () => {
 });
 
 describe('three agents', () => {
-	it('configured by the environment alone, see each other', async () => {
+	it('form a cluster when configured only by environment variables', async () => {
 		await sees([a, b, c], 'a alive, b alive, c alive');
 	});
 
-	it('have one ring, though only one of the static peers answered', async () => {
+	it('agree on the ring even if only one static peer is reachable', async () => {
 		await eventually('one ring', async () => {
 			const rings = await Promise.all([a, b, c].map(fingerprint));
 			return new Set(rings).size === 1 || undefined;

@@ -54,7 +54,7 @@ describe('members', () => {
 		expect(await ask(`${line} -q`)).toEqual({ code: 0, out: expected, err: '' });
 	});
 
-	it('--expect waits, and says what is missing', async () => {
+	it('--expect waits for the expected members and reports a shortfall', async () => {
 		expect((await ask('members --expect 2 --within 5s')).code).toBe(0);
 		const { code, out, err } = await ask('members --expect 3 --within 300ms');
 		expect([code, out]).toEqual([1, '']);
@@ -223,7 +223,7 @@ describe('MeshTags', () => {
 		return members.find(({ ID }) => ID === 'a')?.Tags;
 	};
 
-	it('changes the tags of a node, which all the others see', async () => {
+	it("changes a node's tags and propagates them to all members", async () => {
 		const options = { timeoutMs: 10_000 };
 		const change = { set: { role: 'cache', für: 'alle' }, remove: ['none'] };
 		expect(await callAction(a.status, 'MeshTags', change, options)).toEqual({ tags: change.set });

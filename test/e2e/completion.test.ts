@@ -17,17 +17,17 @@ const run = promisify(execFile);
 /** A member name that attempts shell injection. */
 const EVIL = 'b$(touch pwned)`touch pwned`';
 
-let folder: string;
+let directory: string;
 let agent: AgentProcess;
 let second: AgentProcess;
 
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-completion-'));
-	await symlink(BINARY, join(folder, 'longbow-mesh'));
+	directory = await mkdtemp(join(tmpdir(), 'longbow-completion-'));
+	await symlink(BINARY, join(directory, 'longbow-mesh'));
 	await chmod(BINARY, 0o755);
 	for (const shell of ['bash', 'zsh', 'fish'])
-		await writeFile(join(folder, shell), (await cli(['completion', shell])).out);
-	await writeFile(join(folder, 'node.lbj'), '');
+		await writeFile(join(directory, shell), (await cli(['completion', shell])).out);
+	await writeFile(join(directory, 'node.lbj'), '');
 	agent = await startAgentProcess('longbow-00');
 	second = await startAgentProcess(EVIL, { join: [agent.gossip] });
 	await eventually('both are alive', async () => {
@@ -38,11 +38,11 @@ beforeAll(async () => {
 
 afterAll(async () => {
 	await Promise.all([agent?.end(), second?.end()]);
-	await rm(folder, { recursive: true, force: true });
+	await rm(directory, { recursive: true, force: true });
 });
 
 function environment(addr: string): Record<string, string> {
-	return { PATH: `${folder}:${process.env.PATH}`, LANG: 'C.UTF-8', HOME: folder, LONGBOW_ADDR: addr };
+	return { PATH: `${directory}:${process.env.PATH}`, LANG: 'C.UTF-8', HOME: directory, LONGBOW_ADDR: addr };
 }
 
 const BASH = `
@@ -56,11 +56,13 @@ printf '%s\\n' "\${COMPREPLY[@]}"`;
 const offers = {
 	async bash(line: string, addr: string): Promise<string[]> {
 		const words = line.split(/ |(?==)|(?<==)/);
-		return lines((await run('bash', ['-c', BASH, 'bash', ...words], { cwd: folder, env: environment(addr) })).stdout);
+		return lines(
+			(await run('bash', ['-c', BASH, 'bash', ...words], { cwd: directory, env: environment(addr) })).stdout,
+		);
 	},
 	async fish(line: string, addr: string): Promise<string[]> {
 		const code = `source ./fish; complete -C '${line}'`;
-		const { stdout } = await run('fish', ['--no-config', '-c', code], { cwd: folder, env: environment(addr) });
+		const { stdout } = await run('fish', ['--no-config', '-c', code], { cwd: directory, env: environment(addr) });
 		return lines(stdout).map((each) => each.split('\t')[0] as string);
 	},
 };
@@ -72,7 +74,7 @@ function lines(text: string): string[] {
 const SHELLS = (['bash', 'fish'] as const).filter((shell) => hasTools(`completion in ${shell}`, shell));
 
 describe.each(SHELLS)('%s', (shell) => {
-	const nobody = '127.0.0.1:1';
+	const noAgent = '127.0.0.1:1';
 
 	it.each([
 		['longbow-mesh me', ['members']],
@@ -89,14 +91,14 @@ describe.each(SHELLS)('%s', (shell) => {
 		['longbow-mesh version --js', ['--json']],
 		['longbow-mesh members --expect ', []],
 	])('%s', async (line, expected) => {
-		const offered = await offers[shell](line, nobody);
+		const offered = await offers[shell](line, noAgent);
 		// fish includes the `--flag=` prefix in its completions.
 		expect(offered.map((word) => word.replace(/^--\w+=/, '')).sort()).toEqual(expected);
 	});
 
 	it('completes every command', async () => {
 		const { out } = await cli(['help']);
-		const offered = await offers[shell]('longbow-mesh ', nobody);
+		const offered = await offers[shell]('longbow-mesh ', noAgent);
 		for (const name of offered.filter((each) => each !== 'help')) expect(out).toMatch(new RegExp(`^  ${name} `, 'm'));
 		expect(offered).toEqual(expect.arrayContaining(['members', 'agent', 'sim', 'completion', 'version', 'help']));
 	});
@@ -112,14 +114,14 @@ describe.each(SHELLS)('%s', (shell) => {
 		},
 	);
 
-	it('never runs a name that looks like code', async () => {
+	it('does not execute shell code in a member name', async () => {
 		const offered = await eventually('the member is offered', async () => {
 			const words = await offers[shell]('longbow-mesh why b', agent.status);
 			return words.length > 0 ? words : undefined;
 		});
 		expect(offered).toHaveLength(1);
 		expect(offered[0]?.replaceAll('\\', '')).toBe(EVIL);
-		expect(await readdir(folder)).not.toContain('pwned');
+		expect(await readdir(directory)).not.toContain('pwned');
 		if (shell === 'bash') expect(offered[0]).toContain('\\$\\(');
 	});
 
@@ -141,7 +143,7 @@ describe.runIf(hasTools('completion in zsh', 'zsh', 'tmux'))('zsh', () => {
 	let screen: Screen | undefined;
 	const open = async (addr: string): Promise<Screen> => {
 		screen = openScreen(['zsh', '-f', '-i'], { columns: 120, rows: 40, env: environment(addr) });
-		await screen.type(`cd ${folder}; autoload -Uz compinit; compinit -u -D; source ./zsh; PS1='> '; clear\n`);
+		await screen.type(`cd ${directory}; autoload -Uz compinit; compinit -u -D; source ./zsh; PS1='> '; clear\n`);
 		await screen.shows(/^> $|^>$/m);
 		return screen;
 	};
@@ -180,7 +182,7 @@ describe.runIf(hasTools('completion in zsh', 'zsh', 'tmux'))('zsh', () => {
 				await shell.press('Tab');
 				return (await shell.rows()).some((row) => row.includes('b\\$\\(touch')) || undefined;
 			});
-			expect(await readdir(folder)).not.toContain('pwned');
+			expect(await readdir(directory)).not.toContain('pwned');
 		} finally {
 			close();
 		}
@@ -203,7 +205,7 @@ describe.runIf(hasTools('completion at a prompt of bash', 'bash', 'tmux'))('bash
 	it('completes a flag value on Tab', async () => {
 		const screen = openScreen(['bash', '--norc', '-i'], { columns: 120, env: environment('127.0.0.1:1') });
 		try {
-			await screen.type(`cd ${folder}; source ./bash; PS1='> '; clear\n`);
+			await screen.type(`cd ${directory}; source ./bash; PS1='> '; clear\n`);
 			await screen.shows(/^>$/m);
 			await screen.type('longbow-mesh members --state=s');
 			await screen.press('Tab');

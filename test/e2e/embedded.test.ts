@@ -18,7 +18,7 @@ import { until } from '../support/until.ts';
 
 const PATH = '/a/b/mesh';
 const closers: (() => unknown)[] = [];
-let folder: string;
+let directory: string;
 let addr: string;
 let secure: string;
 
@@ -29,7 +29,7 @@ async function node(name: string, seeds: readonly string[] = []): Promise<Mesh> 
 }
 
 beforeAll(async () => {
-	folder = mkdtempSync(join(tmpdir(), 'longbow-embedded-'));
+	directory = mkdtempSync(join(tmpdir(), 'longbow-embedded-'));
 	const mesh = await node('api-1');
 	await (await node('api-2', [`127.0.0.1:${mesh.address.port}`])).ready({ members: 2 });
 	const handler = createHandler(mesh);
@@ -41,8 +41,8 @@ beforeAll(async () => {
 	};
 	const names = ['-subj', '/CN=service', '-addext', 'subjectAltName=IP:127.0.0.1'];
 	const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', 'key.pem'];
-	execFileSync('openssl', ['req', '-x509', ...key, ...names, '-out', 'cert.pem'], { cwd: folder, stdio: 'ignore' });
-	const [cert, secret] = ['cert.pem', 'key.pem'].map((name) => readFileSync(join(folder, name)));
+	execFileSync('openssl', ['req', '-x509', ...key, ...names, '-out', 'cert.pem'], { cwd: directory, stdio: 'ignore' });
+	const [cert, secret] = ['cert.pem', 'key.pem'].map((name) => readFileSync(join(directory, name)));
 	const servers = [createServer(service), createSecureServer({ cert, key: secret }, service)] as const;
 	for (const server of servers) closers.push(() => server.close());
 	addr = `${await listen(servers[0])}${PATH}`;
@@ -51,7 +51,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
 	for (const close of closers) await close();
-	if (folder) rmSync(folder, { recursive: true });
+	if (directory) rmSync(directory, { recursive: true });
 });
 
 const ask = (line: string, to = addr) => cli([...line.split(' '), '--addr', to]);
@@ -81,7 +81,7 @@ describe('the commands', () => {
 	it('support TLS, and report when the service requires a login', async () => {
 		const untrusted = await ask('members', secure);
 		expect(untrusted.err).toContain('--tls-ca');
-		expect((await ask(`members --tls-ca ${join(folder, 'cert.pem')}`, secure)).out).toContain('api-2');
+		expect((await ask(`members --tls-ca ${join(directory, 'cert.pem')}`, secure)).out).toContain('api-2');
 		const locked = addr.replace(PATH, `/locked${PATH}`);
 		expect((await ask('members', locked)).err).toMatch(/requires a login\n.*401 Unauthorized/);
 	});

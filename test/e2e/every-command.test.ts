@@ -13,21 +13,21 @@ import { freePort } from '../support/ports.ts';
 
 let a: AgentProcess;
 let b: AgentProcess;
-let folder: string;
+let directory: string;
 
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-commands-'));
+	directory = await mkdtemp(join(tmpdir(), 'longbow-commands-'));
 	const env = { LONGBOW_GOSSIP_KEYS: Buffer.alloc(32, 7).toString('base64') };
 	a = await startAgentProcess('node-a', { env });
 	b = await startAgentProcess('node-b', { join: [a.gossip], env });
 	await eventually('both are alive', async () => (await run('members --expect 2')).code === 0 || undefined);
-	await writeFile(join(folder, 'agent.yaml'), 'gossip:\n  enabled: true\n');
-	await run(`sim --nodes 4 --for 5s --seed 1 --out ${folder}/run.lbj`);
+	await writeFile(join(directory, 'agent.yaml'), 'gossip:\n  enabled: true\n');
+	await run(`sim --nodes 4 --for 5s --seed 1 --out ${directory}/run.lbj`);
 });
 
 afterAll(async () => {
 	await Promise.all([a?.end(), b?.end()]);
-	await rm(folder, { recursive: true, force: true });
+	await rm(directory, { recursive: true, force: true });
 });
 
 interface Options {
@@ -36,7 +36,7 @@ interface Options {
 	readonly addr?: string;
 }
 
-/** Runs a command in this process against `node-a`. `<folder>` and `<peer>` are replaced by their run-time values. */
+/** Runs a command in this process against `node-a`. `<directory>` and `<peer>` are replaced by their run-time values. */
 async function run(line: string, { env = {}, isTTY = false, addr = a.status }: Options = {}) {
 	const streams = capturedStreams({ isTTY });
 	const code = await runCli(wordsOf(line), COMMANDS, {
@@ -47,7 +47,7 @@ async function run(line: string, { env = {}, isTTY = false, addr = a.status }: O
 }
 
 function wordsOf(line: string): string[] {
-	return line.replaceAll('<folder>', folder).replaceAll('<peer>', b.gossip).split(' ').filter(Boolean);
+	return line.replaceAll('<directory>', directory).replaceAll('<peer>', b.gossip).split(' ').filter(Boolean);
 }
 
 /** Successful invocations of every command that exits by itself. */
@@ -66,9 +66,9 @@ const WORKING: readonly string[] = [
 	'keys list',
 	'keygen',
 	'agent --print-config',
-	'agent --print-config --config <folder>/agent.yaml',
+	'agent --print-config --config <directory>/agent.yaml',
 	'sim --nodes 3 --for 2s --seed 1',
-	'replay <folder>/run.lbj',
+	'replay <directory>/run.lbj',
 	'completion bash',
 	'version',
 ];
@@ -80,7 +80,7 @@ describe('each command', () => {
 		expect(others.sort()).toEqual(['demo', 'leave', 'monitor', 'query']);
 	});
 
-	it.each(WORKING)('%s --json is one document with a schema, and nothing else', async (line) => {
+	it.each(WORKING)('%s --json prints exactly one document with a schema version', async (line) => {
 		const { code, out } = await run(`${line} --json`);
 		expect(code).toBe(0);
 		expect(out.trimEnd().split('\n')).toHaveLength(1);

@@ -20,7 +20,7 @@ async function files(): Promise<string[]> {
 	return names.map((name) => join(directory, name)).toSorted();
 }
 
-/** The files can be renamed meanwhile. */
+/** Measures the journal's files, tolerating concurrent rotation. */
 async function sizes(): Promise<number> {
 	const found = await Promise.allSettled((await files()).map((file) => stat(file)));
 	return found.reduce((sum, each) => sum + (each.status === 'fulfilled' ? each.value.size : 0), 0);
@@ -66,7 +66,7 @@ afterAll(async () => {
 	await rm(directory, { recursive: true, force: true });
 });
 
-it('replays each file, holds no key, and never stopped', async () => {
+it('records without interruption into replayable files that contain no key', async () => {
 	expect(reasons).toEqual([]);
 	const all = await files();
 	expect(all.length).toBeGreaterThan(3);

@@ -8,7 +8,7 @@ import { type AgentProcess, startAgentProcess } from '../support/agent-process.t
 import { type CliResult, cli, eventually } from '../support/cli.ts';
 
 /** Long timeouts, so that neither machine load nor a suspended member causes a death. */
-const UNHURRIED = {
+const LONG_TIMEOUTS = {
 	LONGBOW_GOSSIP_PROTOCOL_PERIOD: '2s',
 	LONGBOW_GOSSIP_ACK_TIMEOUT: '1s',
 	LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '60s',
@@ -44,7 +44,7 @@ async function mesh(key: string, names = ['a', 'b', 'c']): Promise<[AgentProcess
 	const agents: AgentProcess[] = [];
 	for (const name of names) {
 		const joined = agents[0] === undefined ? [] : [agents[0].gossip];
-		const agent = await startAgentProcess(name, { env: { ...UNHURRIED, LONGBOW_GOSSIP_KEYS: key }, join: joined });
+		const agent = await startAgentProcess(name, { env: { ...LONG_TIMEOUTS, LONGBOW_GOSSIP_KEYS: key }, join: joined });
 		closers.push(() => agent.end());
 		agents.push(agent);
 	}
@@ -150,9 +150,9 @@ describe('keys', () => {
 	});
 
 	it('follows the documented rotation, and resumes an interrupted step', async () => {
-		const folder = await mkdtemp(join(tmpdir(), 'longbow-key-'));
-		closers.push(() => rm(folder, { recursive: true, force: true }));
-		const file = join(folder, 'new.key');
+		const directory = await mkdtemp(join(tmpdir(), 'longbow-key-'));
+		closers.push(() => rm(directory, { recursive: true, force: true }));
+		const file = join(directory, 'new.key');
 		await writeFile(file, await fresh());
 		const agents = await mesh(await fresh(), ['a', 'b', 'c', 'd', 'e']);
 		const [a, b] = agents;
@@ -178,10 +178,10 @@ describe('keys', () => {
 	});
 
 	it('changes one agent without --all, and reads keys only from a file or stdin', async () => {
-		const folder = await mkdtemp(join(tmpdir(), 'longbow-key-'));
-		closers.push(() => rm(folder, { recursive: true, force: true }));
+		const directory = await mkdtemp(join(tmpdir(), 'longbow-key-'));
+		closers.push(() => rm(directory, { recursive: true, force: true }));
 		const [old, next] = [await fresh(), await fresh()];
-		const file = join(folder, 'new.key');
+		const file = join(directory, 'new.key');
 		await writeFile(file, `# the next one\n${next}\n`);
 		const [a, b] = await mesh(old);
 		const installed = await keysOf(a, `install --key-file ${file}`);
@@ -204,7 +204,7 @@ describe('keys', () => {
 			const { code, err } = await keysOf(a, 'install', bad);
 			expect([code, err.startsWith('error: stdin ')], err).toEqual([2, true]);
 		}
-		expect((await keysOf(a, `install --key-file ${join(folder, 'none')}`)).code).toBe(2);
+		expect((await keysOf(a, `install --key-file ${join(directory, 'none')}`)).code).toBe(2);
 		for (const secret of [old, next]) expect(written).not.toContain(secret.slice(0, 10));
 	});
 

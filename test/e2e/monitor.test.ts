@@ -127,9 +127,9 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 
 	it('restores the terminal after a crash', async () => {
 		const agent = await startAgent('node-a');
-		const folder = await mkdtemp(join(tmpdir(), 'longbow-crash-'));
-		closers.push(() => rm(folder, { recursive: true, force: true }));
-		const preload = join(folder, 'crash.mjs');
+		const directory = await mkdtemp(join(tmpdir(), 'longbow-crash-'));
+		closers.push(() => rm(directory, { recursive: true, force: true }));
+		const preload = join(directory, 'crash.mjs');
 		await writeFile(preload, "process.on('SIGUSR2', () => { throw new Error('broken'); });");
 		const screen = await openMonitor(agent.status, { env: { NODE_OPTIONS: `--import=${preload}` } });
 		await screen.shows(/^ > node-a +● alive/m);
@@ -223,7 +223,7 @@ describe('monitor without a terminal', () => {
 		await startAgent('node-a', { env });
 		await eventually('it has reconnected', () => monitor.err().includes('node-a answers again') || undefined);
 		expect(await monitor.end()).toBe(0);
-		const nobody = watch([], `127.0.0.1:${await freePort()}`);
-		await eventually('it gives up', () => nobody.err().includes('error: no agent answers') || undefined);
+		const noAgent = watch([], `127.0.0.1:${await freePort()}`);
+		await eventually('it gives up', () => noAgent.err().includes('error: no agent answers') || undefined);
 	});
 });

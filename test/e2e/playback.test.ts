@@ -28,7 +28,7 @@ const RUN = [
 	'6s@18s',
 ];
 
-let folder: string;
+let directory: string;
 let simulated: PlaybackProcess;
 const running: PlaybackProcess[] = [];
 
@@ -39,13 +39,13 @@ async function started(...args: string[]): Promise<PlaybackProcess> {
 }
 
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-playback-'));
+	directory = await mkdtemp(join(tmpdir(), 'longbow-playback-'));
 	simulated = await started(...RUN, '--open');
 }, 90_000);
 
 afterAll(async () => {
 	for (const playback of running) await playback.end();
-	await rm(folder, { recursive: true, force: true });
+	await rm(directory, { recursive: true, force: true });
 });
 
 const read = async <T>(url: string): Promise<T> => (await (await fetch(url)).json()) as T;
@@ -107,7 +107,7 @@ describe('sim --open', () => {
 
 describe('replay --open', () => {
 	it('serves the journal of a node, and ends with Ctrl-C', async () => {
-		const journal = join(folder, 'n1.lbj');
+		const journal = join(directory, 'n1.lbj');
 		expect((await cli([...RUN, '--out', journal, '--view', 'n1'])).code).toBe(0);
 		const playback = await startPlayback([
 			'replay',

@@ -41,12 +41,12 @@ function found(text: string | Uint8Array): string[] {
 	return FORMS.filter(([, bytes]) => haystack.includes(bytes)).map(([form]) => form);
 }
 
-let folder = '';
+let directory = '';
 let agents: readonly [AgentProcess, AgentProcess];
 /** The collected output, by source. */
 const shown = new Map<string, string>();
 
-const file = (name: string): string => join(folder, name);
+const file = (name: string): string => join(directory, name);
 
 async function start(name: string, peer?: AgentProcess): Promise<AgentProcess> {
 	const env = {
@@ -60,7 +60,7 @@ async function start(name: string, peer?: AgentProcess): Promise<AgentProcess> {
 }
 
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-secrets-'));
+	directory = await mkdtemp(join(tmpdir(), 'longbow-secrets-'));
 	await writeFile(file('keys'), FIRST);
 	await writeFile(file('token'), TOKEN);
 	const first = await start('a');
@@ -70,7 +70,7 @@ beforeAll(async () => {
 }, 60_000);
 afterAll(async () => {
 	await Promise.all((agents ?? []).map((agent) => agent.end()));
-	await rm(folder, { recursive: true, force: true });
+	await rm(directory, { recursive: true, force: true });
 });
 
 /** Runs a command and keeps what it wrote. */

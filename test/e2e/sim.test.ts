@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BINARY, cli } from '../support/cli.ts';
 
-let folder: string;
+let directory: string;
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-sim-'));
+	directory = await mkdtemp(join(tmpdir(), 'longbow-sim-'));
 });
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(directory, { recursive: true, force: true }));
 
 describe('sim', () => {
 	it('needs no agent and is reproducible by seed', async () => {
@@ -44,7 +44,7 @@ describe('sim', () => {
 	it('prints JSON that can be edited and run as a scenario', async () => {
 		const line = 'sim --nodes 8 --for 10s --weather cloud --seed 11 --json'.split(' ');
 		const first = JSON.parse((await cli(line)).out);
-		const path = join(folder, 'run.json');
+		const path = join(directory, 'run.json');
 		await writeFile(path, JSON.stringify(first));
 		const again = JSON.parse((await cli(['sim', '--scenario', path, '--json'])).out);
 		expect(again.stateHash).toBe(first.stateHash);
@@ -58,7 +58,7 @@ describe('sim', () => {
 	});
 
 	it('--out records the view of a host, and replay explains it', async () => {
-		const path = join(folder, 'run.lbj');
+		const path = join(directory, 'run.lbj');
 		const line = `sim --nodes 6 --for 15s --weather calm --crash n4@3s --seed 2 --out ${path} --view n1`;
 		const { code, err } = await cli(line.split(' '));
 		expect([code, err]).toEqual([0, `journal  ${path}, the view of n1: longbow-mesh replay ${path} --why <member>\n`]);

@@ -215,9 +215,9 @@ describe('a running agent', () => {
 	});
 
 	it('logs a failure to write its journal', async () => {
-		const folder = await mkdtemp(join(tmpdir(), 'longbow-journal-'));
+		const directory = await mkdtemp(join(tmpdir(), 'longbow-journal-'));
 		// With this file size limit, the first write is partial and later ones fail.
-		const agent = [process.execPath, BINARY, 'agent', '--log', 'json', '--journal', join(folder, 'a.lbj')];
+		const agent = [process.execPath, BINARY, 'agent', '--log', 'json', '--journal', join(directory, 'a.lbj')];
 		const child = spawn('sh', ['-c', 'ulimit -f 1; exec "$0" "$@"', ...agent], {
 			env: { PATH: process.env.PATH, ...LOOPBACK },
 			stdio: ['ignore', 'pipe', 'pipe'],
@@ -240,11 +240,11 @@ describe('a running agent', () => {
 			expect(err).toBe('');
 		} finally {
 			child.kill('SIGKILL');
-			await rm(folder, { recursive: true, force: true });
+			await rm(directory, { recursive: true, force: true });
 		}
 	});
 
-	it('ends with the process that forked it', async () => {
+	it('exits when its parent process exits', async () => {
 		const child = fork(BINARY, ['agent'], {
 			env: { PATH: process.env.PATH, ...LOOPBACK },
 			execArgv: [],

@@ -206,13 +206,13 @@ it('reloads a changed certificate, and keeps the old one if the new one is inval
 	const env = { LONGBOW_META_TLS_CERT: file('live.pem'), LONGBOW_META_TLS_KEY: file('live.key') };
 	const agent = await startAgentProcess('renewed', { env });
 	agents.push(agent);
-	const tells = (told: string) => eventually(told, () => agent.log.find((line) => line.includes(told)));
+	const waitForLog = (message: string) => eventually(message, () => agent.log.find((line) => line.includes(message)));
 	const members = () => ask('members', { ...secured(), LONGBOW_ADDR: agent.status });
 	await copyFile(file('other.key'), file('live.key'));
-	await tells('does not contain the private key');
+	await waitForLog('does not contain the private key');
 	expect((await members()).code).toBe(0);
 	await put('expired');
-	await tells('now in effect: certificates');
+	await waitForLog('now in effect: certificates');
 	expect((await members()).err).toContain('The certificate of the server has expired');
 });
 

@@ -44,11 +44,11 @@ describe('why --at', () => {
 	});
 
 	it('is the same document through the CLI, Flight and HTTP', async () => {
-		const told = JSON.parse((await ask(`why b --json --at ${then}`)).out);
-		expect(told.asked).toMatchObject({ at: then, turns: [{ state: 'suspect' }, { state: 'alive' }] });
-		const [from, to] = told.asked.turns.map((turn: { at: string }) => turn.at);
+		const explanation = JSON.parse((await ask(`why b --json --at ${then}`)).out);
+		expect(explanation.asked).toMatchObject({ at: then, turns: [{ state: 'suspect' }, { state: 'alive' }] });
+		const [from, to] = explanation.asked.turns.map((turn: { at: string }) => turn.at);
 		expect(from < then && then < to).toBe(true);
-		const { timeline, asked } = told;
+		const { timeline, asked } = explanation;
 		const flight = await callAction(a.status, 'MeshWhy', { member: 'b', at: then }, { timeoutMs: 5_000 });
 		expect(flight).toMatchObject({ timeline, asked });
 		const page = await fetch(`http://${a.metrics}/api/v1/why?member=b&at=${then}`);

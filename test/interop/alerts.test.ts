@@ -14,12 +14,12 @@ interface Rule {
 	readonly annotations: { readonly summary: string; readonly description: string };
 }
 
-const folder = fileURLToPath(new URL('../../deploy/prometheus/', import.meta.url));
-const rules: readonly Rule[] = parse(readFileSync(`${folder}rules.yml`, 'utf8')).groups[0].rules;
-const cases = readFileSync(`${folder}rules.test.yml`, 'utf8');
+const directory = fileURLToPath(new URL('../../deploy/prometheus/', import.meta.url));
+const rules: readonly Rule[] = parse(readFileSync(`${directory}rules.yml`, 'utf8')).groups[0].rules;
+const cases = readFileSync(`${directory}rules.test.yml`, 'utf8');
 
 function promtool(...args: string[]): { status: number | null; output: string } {
-	const { status, stdout, stderr } = spawnSync('promtool', args, { cwd: folder, encoding: 'utf8' });
+	const { status, stdout, stderr } = spawnSync('promtool', args, { cwd: directory, encoding: 'utf8' });
 	return { status, output: stdout + stderr };
 }
 
@@ -48,8 +48,11 @@ describeWith('promtool', 'alerts', () => {
 		expect(names.length).toBeGreaterThan(0);
 	});
 
-	it.each(rules.map((rule) => [rule.alert, rule] as const))('%s says what to do next', (_, { annotations }) => {
-		expect(annotations.summary).toMatch(/\.$/);
-		expect(annotations.description).toMatch(/longbow-mesh [a-z]|raise|does something/);
-	});
+	it.each(rules.map((rule) => [rule.alert, rule] as const))(
+		'%s has an annotation with a suggested action',
+		(_, { annotations }) => {
+			expect(annotations.summary).toMatch(/\.$/);
+			expect(annotations.description).toMatch(/longbow-mesh [a-z]|raise|does something/);
+		},
+	);
 });

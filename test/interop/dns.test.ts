@@ -41,7 +41,7 @@ async function view(agent: AgentProcess): Promise<string> {
 }
 
 /** Waits until every agent sees all agents alive. */
-async function whole(): Promise<void> {
+async function converged(): Promise<void> {
 	const names = agents
 		.map(({ name }) => name)
 		.sort()
@@ -70,21 +70,21 @@ describeWith('named', 'discovery by DNS', () => {
 		// No records exist yet, so the result is empty.
 		expect(await discovery()).toMatchObject({ provider: 'dns', peers: [], providers: [{ provider: 'dns' }] });
 		await bind.add(...five.flatMap(({ records }) => records));
-		await whole();
+		await converged();
 		await eventually('dns is well', async () => (await discovery()).providers[0]?.problem === null || undefined);
 		await eventually('the first has read of all', async () => (await discovery()).peers.length === 5 || undefined);
 
 		// A sixth agent without discovery: the others find its record and join it.
 		const sixth = await start('n6', {});
 		await bind.add(...sixth.records);
-		await whole();
+		await converged();
 		await eventually('the first reads of it too', async () => (await discovery()).peers.length === 6 || undefined);
 
 		await bind.stop();
 		await staysFor(OUTAGE_MS, async () => {
 			expect(await view(first)).not.toMatch(/=[23]/);
 		});
-		await whole();
+		await converged();
 		const { peers, providers } = await discovery();
 		expect(peers).toHaveLength(6);
 		expect(providers[0]?.problem).toMatchObject({ code: 'unreachable', text: expect.stringContaining('ECONNREFUSED') });
@@ -92,11 +92,11 @@ describeWith('named', 'discovery by DNS', () => {
 		await bind.resume();
 		const seventh = await start('n7', {});
 		await bind.add(...seventh.records);
-		await whole();
+		await converged();
 		// The retry delay has grown during the outage.
-		const isWell = async (): Promise<true | undefined> =>
+		const isHealthy = async (): Promise<true | undefined> =>
 			(await discovery()).providers[0]?.problem === null || undefined;
-		await eventually('dns is well again', isWell, 60_000);
+		await eventually('dns is well again', isHealthy, 60_000);
 	}, 240_000);
 
 	it('interprets the records and error responses of BIND', async () => {

@@ -9,7 +9,7 @@ import { freePort } from '../support/ports.ts';
 import { type DelayingProxy, startDelayingProxy } from './support/delaying-proxy.ts';
 
 /** Long timeouts, so that a loaded machine causes no findings. */
-const UNHURRIED = {
+const LONG_TIMEOUTS = {
 	LONGBOW_GOSSIP_PROTOCOL_PERIOD: '2s',
 	LONGBOW_GOSSIP_ACK_TIMEOUT: '1s',
 	LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '20s',
@@ -43,7 +43,7 @@ const ask = ({ status }: AgentProcess, ...args: string[]) => examine(['--addr', 
 
 describe('a healthy mesh', () => {
 	it('passes every check', async () => {
-		const [a, b] = (await mesh(['a', 'b', 'c'], UNHURRIED)) as [AgentProcess, AgentProcess];
+		const [a, b] = (await mesh(['a', 'b', 'c'], LONG_TIMEOUTS)) as [AgentProcess, AgentProcess];
 		for (const agent of [a, b]) {
 			const report = await eventually('a moment without a stall', async () => {
 				const found = await ask(agent);

@@ -71,7 +71,7 @@ describe.each(names.filter((name) => present || name === 'node:http' || name ===
 		expect(await statuses()).toEqual([503, 503, 503]);
 	});
 
-	it.each(['live', 'actions/MeshLive'])('forbids middleware to compress the stream %s', async (path) => {
+	it.each(['live', 'actions/MeshLive'])('prevents middleware from compressing the stream %s', async (path) => {
 		server = await SERVERS[name](createHandler(await start('a')));
 		const { headers, body } = await fetch(`${await listen(server)}${PATH}/api/v1/${path}`);
 		await body?.cancel();
@@ -121,8 +121,8 @@ it.runIf(hasTools('the metrics of a node inside a service', 'prometheus'))(
 		const prometheus = await startPrometheus([target], `${PATH}/metrics`);
 		try {
 			// Prometheus starts scraping 5 s after its start.
-			const patience = { timeout: 25_000, interval: 250 };
-			await expect.poll(() => prometheus.query('gossip_active_members'), patience).toEqual({ [target]: 2 });
+			const pollOptions = { timeout: 25_000, interval: 250 };
+			await expect.poll(() => prometheus.query('gossip_active_members'), pollOptions).toEqual({ [target]: 2 });
 			expect(await prometheus.query('up')).toEqual({ [target]: 1 });
 		} finally {
 			await prometheus.end();

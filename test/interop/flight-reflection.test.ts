@@ -169,7 +169,7 @@ describe.runIf(present).each(REFLECTION)('over reflection %s', (reflection) => {
 		);
 	});
 
-	it('says SERVING to a health check', async () => {
+	it('returns SERVING for a health check', async () => {
 		const url = `http://${agents[0]?.status}/grpc.health.v1.Health/Check`;
 		expect(JSON.parse(await curl('--reflect-protocol', reflection, '-d', '{}', url))).toEqual({ status: 'SERVING' });
 	});
@@ -188,19 +188,19 @@ describe.runIf(present).each(REFLECTION)('every action, over reflection %s', (re
 	});
 
 	it('MeshHear streams published messages', async () => {
-		let heard: unknown;
+		let received: unknown;
 		const first = firstOf('MeshHear', reflection, { topic: 'evict' }).then((message) => {
-			heard = message;
+			received = message;
 		});
 		await until('the message is received', async () => {
 			await action('MeshPublish', reflection, { topic: 'evict', data: 'user:42' }, agents[1]);
-			return heard !== undefined;
+			return received !== undefined;
 		});
 		await first;
-		expect(heard).toEqual({ topic: 'evict', from: 'longbow-1', text: 'user:42' });
+		expect(received).toEqual({ topic: 'evict', from: 'longbow-1', text: 'user:42' });
 	});
 
-	it('MeshJoin and MeshLeave', async () => {
+	it('MeshJoin adds an agent to the cluster and MeshLeave removes it', async () => {
 		const guest = await startAgentProcess(`guest-${reflection}`, { env: { LONGBOW_GOSSIP_KEYS: KEY } });
 		try {
 			const joined = await action('MeshJoin', reflection, { addresses: [agents[0]?.gossip] }, guest);

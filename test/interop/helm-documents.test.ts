@@ -25,7 +25,7 @@ function leaves(values: object, prefix = ''): readonly (readonly [path: string, 
 	});
 }
 
-/** The groups are the objects with closed properties in the schema. */
+/** Paths of the schema objects that allow no additional properties. */
 const GROUPS = closedObjects(JSON.parse(read(CHART, 'values.schema.json')), '');
 
 // biome-ignore lint/suspicious/noExplicitAny: a JSON schema
@@ -146,16 +146,16 @@ describe('monitoring', () => {
 	};
 
 	it.runIf(present)('the packaged chart contains the targets of its symlinks', async () => {
-		const folder = mkdtempSync(join(tmpdir(), 'longbow-chart-'));
+		const directory = mkdtempSync(join(tmpdir(), 'longbow-chart-'));
 		try {
-			await helm(['package', CHART, '--destination', folder]);
-			const [archive = ''] = readdirSync(folder);
-			expect(spawnSync('tar', ['xzf', archive], { cwd: folder }).status).toBe(0);
-			const files = join(folder, 'longbow/files');
+			await helm(['package', CHART, '--destination', directory]);
+			const [archive = ''] = readdirSync(directory);
+			expect(spawnSync('tar', ['xzf', archive], { cwd: directory }).status).toBe(0);
+			const files = join(directory, 'longbow/files');
 			expect(readdirSync(files).sort()).toEqual(Object.keys(originals).sort());
 			for (const [name, original] of Object.entries(originals)) expect(read(files, name)).toBe(read(original));
 		} finally {
-			rmSync(folder, { recursive: true, force: true });
+			rmSync(directory, { recursive: true, force: true });
 		}
 	});
 

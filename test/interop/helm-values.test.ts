@@ -29,7 +29,7 @@ gossip:
 const KEY = 'MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=';
 
 /** Each value with the environment variable and text that it renders to. */
-const BECOMES: readonly (readonly [path: string, value: unknown, variable: string, text: string])[] = [
+const MAPPINGS: readonly (readonly [path: string, value: unknown, variable: string, text: string])[] = [
 	['gossip.enabled', false, 'LONGBOW_GOSSIP_ENABLED', 'false'],
 	['gossip.port', 7950, 'LONGBOW_GOSSIP_PORT', '7950'],
 	['gossip.protocolPeriod', '1s', 'LONGBOW_GOSSIP_PROTOCOL_PERIOD', '1s'],
@@ -70,7 +70,7 @@ const BECOMES: readonly (readonly [path: string, value: unknown, variable: strin
 	['eventHandlers', ['/all.sh', 'query:load=echo "1"'], 'LONGBOW_EVENT_HANDLERS', '/all.sh\nquery:load=echo "1"'],
 ];
 /** Variables that come from the pod, and those that only `extraEnv` sets. */
-const OTHERWISE = ['LONGBOW_NODE_ID'];
+const UNMAPPED = ['LONGBOW_NODE_ID'];
 const EXTRA = [
 	'LONGBOW_GOSSIP_KEYS',
 	'LONGBOW_JOURNAL',
@@ -139,7 +139,7 @@ describe.runIf(present)('values', () => {
 		});
 	});
 
-	it.each(BECOMES)('%s = %j becomes %s', async (path, value, variable, text) => {
+	it.each(MAPPINGS)('%s = %j becomes %s', async (path, value, variable, text) => {
 		expect((await environment({ values: nested(path, value) }))[variable]).toBe(text);
 	});
 
@@ -158,7 +158,7 @@ describe.runIf(present)('values', () => {
 	});
 
 	it('cover every option of the agent', () => {
-		const covered = new Set([...BECOMES.map(([, , variable]) => variable), ...OTHERWISE, ...EXTRA]);
+		const covered = new Set([...MAPPINGS.map(([, , variable]) => variable), ...UNMAPPED, ...EXTRA]);
 		expect(OPTION_NAMES.map((name) => OPTIONS[name].env).filter((name) => !covered.has(name))).toEqual([]);
 	});
 

@@ -10,26 +10,26 @@ import { CHART, helm, only, type Release, render, renderNotes, renderText } from
 import { typeProblems } from './support/helm-types.ts';
 import { restrictedProblems } from './support/pod-security.ts';
 
-const FOLDER = fileURLToPath(new URL('../golden/helm', import.meta.url));
-const SETS = readdirSync(FOLDER).flatMap((file) => /^(.+)\.values\.yaml$/.exec(file)?.[1] ?? []);
+const DIRECTORY = fileURLToPath(new URL('../golden/helm', import.meta.url));
+const SETS = readdirSync(DIRECTORY).flatMap((file) => /^(.+)\.values\.yaml$/.exec(file)?.[1] ?? []);
 /** These sets use the default release name and namespace; all others use custom ones. */
 const PLAIN_RELEASE = ['defaults', 'single', 'ordered'];
 const present = kubeToolsPresent('the Helm chart');
 
 function release(set: string): Release {
 	const place = PLAIN_RELEASE.includes(set) ? {} : { name: 'blue', namespace: 'prod' };
-	return { ...place, file: join(FOLDER, `${set}.values.yaml`) };
+	return { ...place, file: join(DIRECTORY, `${set}.values.yaml`) };
 }
 
 describe.runIf(present)('the chart', () => {
 	it('passes helm lint --strict with every set of values', async () => {
 		expect(SETS.length).toBeGreaterThanOrEqual(8);
-		const files = SETS.map((set) => join(FOLDER, `${set}.values.yaml`));
+		const files = SETS.map((set) => join(DIRECTORY, `${set}.values.yaml`));
 		await Promise.all(files.map((file) => helm(['lint', '--strict', '--quiet', CHART, '--values', file])));
 	});
 
 	it.each(SETS)('renders %s to match its golden file', async (set) => {
-		await expect(await renderText(release(set))).toMatchFileSnapshot(join(FOLDER, `${set}.golden.txt`));
+		await expect(await renderText(release(set))).toMatchFileSnapshot(join(DIRECTORY, `${set}.golden.txt`));
 	});
 
 	it.each(SETS)('renders %s as valid Kubernetes objects without unknown fields', async (set) => {

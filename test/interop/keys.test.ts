@@ -14,7 +14,7 @@ import { staysFor } from './support/quiet.ts';
 import { SerfAgent } from './support/serf-agent.ts';
 
 /** Serf's timing, so that a loaded machine causes no suspicions. */
-const UNHURRIED = {
+const LONG_TIMEOUTS = {
 	protocolPeriodMs: 1_000,
 	ackTimeoutMs: 500,
 	suspicionTimeoutMs: 20_000,
@@ -41,13 +41,13 @@ interface Cluster {
 	readonly agent: AgentProcess;
 	readonly serfs: readonly [SerfAgent, SerfAgent];
 	/** Suspicions, deaths and decryption failures seen by our nodes. */
-	readonly trouble: MeshEvent[];
+	readonly failures: MeshEvent[];
 	readonly keys: readonly [old: Uint8Array, fresh: Uint8Array];
 }
 
 const base64 = (key: Uint8Array): string => Buffer.from(key).toString('base64');
 
-function isTrouble(event: MeshEvent): boolean {
+function isFailure(event: MeshEvent): boolean {
 	if (event.type === 'rejected') return event.code === 'cannot-decrypt';
 	return event.type === 'state' && (event.to === 'suspect' || event.to === 'dead');
 }
@@ -58,17 +58,17 @@ async function tenMembers(): Promise<Cluster> {
 	const encrypt = base64(keys[0]);
 	const serf1 = await SerfAgent.start({ name: 'serf-1', encrypt, profile: 'lan' });
 	const serf2 = await SerfAgent.start({ name: 'serf-2', encrypt, profile: 'lan', join: serf1.address });
-	const trouble: MeshEvent[] = [];
+	const failures: MeshEvent[] = [];
 	const meshes: Mesh[] = [];
 	for (let i = 0; i < OURS; i++) {
-		const mesh = await start(`mesh-${i}`, { ...UNHURRIED, keys: [keys[0]], seeds: [serf1.address] });
+		const mesh = await start(`mesh-${i}`, { ...LONG_TIMEOUTS, keys: [keys[0]], seeds: [serf1.address] });
 		mesh.on('event', (event) => {
-			if (isTrouble(event)) trouble.push(event);
+			if (isFailure(event)) failures.push(event);
 		});
 		meshes.push(mesh);
 	}
 	const agent = await agentWith('mesh-7', keys[0], at(meshes[0]!));
-	const cluster: Cluster = { meshes, agent, serfs: [serf1, serf2], trouble, keys };
+	const cluster: Cluster = { meshes, agent, serfs: [serf1, serf2], failures, keys };
 	await eventually('ten members', async () => ((await sees(cluster, 10)) ? true : undefined), 40_000);
 	return cluster;
 }
@@ -91,10 +91,10 @@ async function sees({ meshes, agent, serfs }: Cluster, count: number): Promise<b
 }
 
 /** Asserts that there are no suspicions or rejected packets for one step. */
-async function staysWell(cluster: Cluster): Promise<void> {
-	const { agent, serfs, trouble } = cluster;
+async function staysHealthy(cluster: Cluster): Promise<void> {
+	const { agent, serfs, failures } = cluster;
 	await staysFor(STEP_MS, async () => {
-		expect(trouble).toEqual([]);
+		expect(failures).toEqual([]);
 		for (const serf of serfs) expect(serf.complaints).toEqual([]);
 		expect(await sees(cluster, 10)).toBe(true);
 	});
@@ -122,13 +122,13 @@ describeWith('serf', 'keys', () => {
 
 		expect(await serfs[0].command('keys', '-install', base64(fresh))).toContain('Successfully installed key');
 		for (const { keyring } of meshes) expect(keyring?.keys).toEqual([old, fresh]);
-		await staysWell(cluster);
+		await staysHealthy(cluster);
 		expect(await serfs[1].command('keys', '-use', base64(fresh))).toContain('Successfully changed primary key');
 		for (const { keyring } of meshes) expect(keyring?.keys).toEqual([fresh, old]);
-		await staysWell(cluster);
+		await staysHealthy(cluster);
 		expect(await serfs[0].command('keys', '-remove', base64(old))).toContain('Successfully removed key');
 		for (const { keyring } of meshes) expect(keyring?.keys).toEqual([fresh]);
-		await staysWell(cluster);
+		await staysHealthy(cluster);
 		expect(await serfs[1].command('keys', '-list')).toMatch(new RegExp(`${escaped(base64(fresh))}\\s+\\[10/10\\]`));
 		const listed = JSON.parse((await keysOf('list', '--json')).out);
 		expect(listed.keys).toMatchObject([{ key: keyId(fresh), bits: 128, heldBy: 1 }]);
@@ -148,7 +148,7 @@ describeWith('serf', 'keys', () => {
 		await missed.end();
 		await agentWith('late', fresh, at(meshes[0]!));
 		await eventually('the one that was given the new key', async () => ((await sees(cluster, 11)) ? true : undefined));
-		expect(cluster.trouble.filter(({ type }) => type === 'state')).toEqual([]);
+		expect(cluster.failures.filter(({ type }) => type === 'state')).toEqual([]);
 	});
 
 	it('are not changed by keys --all while some members have no status API', { timeout: 90_000 }, async () => {

@@ -10,14 +10,14 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-let folder = '';
+let directory = '';
 
 beforeAll(async () => {
-	folder = await mkdtemp(join(tmpdir(), 'longbow-no-client-'));
+	directory = await mkdtemp(join(tmpdir(), 'longbow-no-client-'));
 	await build({
 		absWorkingDir: root,
 		entryPoints: ['src/discovery/index.ts'],
-		outfile: join(folder, 'discovery.mjs'),
+		outfile: join(directory, 'discovery.mjs'),
 		bundle: true,
 		packages: 'external',
 		format: 'esm',
@@ -26,7 +26,7 @@ beforeAll(async () => {
 	});
 });
 
-afterAll(() => rm(folder, { recursive: true, force: true }));
+afterAll(() => rm(directory, { recursive: true, force: true }));
 
 const PROGRAM = `
 import { createKubernetesDiscovery } from './discovery.mjs';
@@ -39,8 +39,11 @@ console.log(JSON.stringify({ before, done, after: discovery.health.problem }));
 
 describe('without @kubernetes/client-node', () => {
 	it('the provider does not throw, and reports the install command when started', async () => {
-		await writeFile(join(folder, 'program.mjs'), PROGRAM);
-		const { stdout } = await promisify(execFile)(process.execPath, ['program.mjs'], { cwd: folder, timeout: 20_000 });
+		await writeFile(join(directory, 'program.mjs'), PROGRAM);
+		const { stdout } = await promisify(execFile)(process.execPath, ['program.mjs'], {
+			cwd: directory,
+			timeout: 20_000,
+		});
 		expect(JSON.parse(stdout)).toEqual({
 			before: null,
 			done: true,

@@ -13,14 +13,14 @@ import { podsMissing, runInPod } from './support/kube-pod.ts';
 import type { Running } from './support/processes.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const FOLDER = join(ROOT, 'deploy/embedded');
+const DIRECTORY = join(ROOT, 'deploy/embedded');
 const SOON = { timeout: 60_000, interval: 100 };
 const namespace = 'cache';
-const objects = objectsOf(readFileSync(join(FOLDER, 'service.yaml'), 'utf8'));
+const objects = objectsOf(readFileSync(join(DIRECTORY, 'service.yaml'), 'utf8'));
 const { spec: deployment } = only(objects, 'Deployment');
 const pod: KubeObject = deployment.template;
 const [container] = pod.spec.containers;
-const program = readFileSync(join(FOLDER, 'service.mjs'), 'utf8');
+const program = readFileSync(join(DIRECTORY, 'service.mjs'), 'utf8');
 
 it('the README quotes the program', () => {
 	const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
@@ -82,10 +82,10 @@ describe.runIf(missing === undefined && kubeToolsPresent('an embedded service on
 	afterEach(() => cluster.close());
 
 	/** Installs the program and the package in a directory, with another gossip port, since 7946 may be in use. */
-	function install(folder: string, gossipPort: number): string {
-		mkdirSync(join(folder, 'node_modules'));
-		symlinkSync(ROOT, join(folder, 'node_modules/longbow-mesh'));
-		const file = join(folder, 'service.mjs');
+	function install(directory: string, gossipPort: number): string {
+		mkdirSync(join(directory, 'node_modules'));
+		symlinkSync(ROOT, join(directory, 'node_modules/longbow-mesh'));
+		const file = join(directory, 'service.mjs');
 		writeFileSync(file, program.replace('bindHost: POD_IP,', `bindHost: POD_IP, port: ${gossipPort},`));
 		return file;
 	}
@@ -105,7 +105,7 @@ describe.runIf(missing === undefined && kubeToolsPresent('an embedded service on
 		for (const kind of ['Role', 'RoleBinding']) await cluster.create(only(objects, kind));
 		const account = cluster.serviceAccount(pod.spec.serviceAccountName, namespace);
 		const gossipPort = await freePort();
-		const file = install(cluster.api.folder, gossipPort);
+		const file = install(cluster.api.directory, gossipPort);
 		const start = async (name: string, ip: string): Promise<Service> => {
 			const port = await freePort();
 			const env = { POD_IP: ip, PORT: `${port}` };

@@ -95,7 +95,9 @@ describe.runIf(kubeToolsPresent('the API stand-in by kubectl'))('kubectl', () =>
 		await expect(cluster.create(manifest('longbow-0'))).rejects.toThrow(
 			/AlreadyExists.*pods "longbow-0" already exists/,
 		);
-		const stranger = cluster.api.kubeconfig('stranger', { token: 'unknown' }, 'default');
-		expect(await refusal('get', 'pods', '--kubeconfig', stranger)).toMatch(/You must be logged in to the server/);
+		const unauthenticated = cluster.api.kubeconfig('unauthenticated', { token: 'unknown' }, 'default');
+		expect(await refusal('get', 'pods', '--kubeconfig', unauthenticated)).toMatch(
+			/You must be logged in to the server/,
+		);
 	});
 });

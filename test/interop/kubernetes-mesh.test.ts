@@ -10,7 +10,7 @@ import { QUIET_MS, staysFor } from './support/quiet.ts';
 
 const SOON = { timeout: 30_000, interval: 50 };
 /** The retry delay grows to 30 s ± 20 %. */
-const BACK_AGAIN = { timeout: 45_000, interval: 100 };
+const RECOVERY = { timeout: 45_000, interval: 100 };
 const RELEASE = 'default/longbow';
 const FIVE = 'longbow-0 longbow-1 longbow-2 longbow-3 longbow-4';
 
@@ -100,7 +100,7 @@ describe('a cluster with Kubernetes discovery', () => {
 		await meshes[4]?.close();
 		cluster.gone('longbow-4');
 		const heir = await startPod('longbow-4', places[4] as Place, 'default/other');
-		const heard = log(heir);
+		const received = log(heir);
 		await agree(others, 'longbow-0 longbow-1 longbow-2 longbow-3');
 		await staysFor(2_000, async () => {
 			expect(names(heir)).toBe('longbow-4');
@@ -108,7 +108,7 @@ describe('a cluster with Kubernetes discovery', () => {
 		});
 		expect(heir.discovery[0]?.addresses).toHaveLength(5);
 		expect(states(events, 'longbow-4').at(-1)).toBe('suspect>dead');
-		expect(heard.filter(({ type }) => type === 'state')).toEqual([]);
+		expect(received.filter(({ type }) => type === 'state')).toEqual([]);
 	});
 
 	it(
@@ -130,9 +130,9 @@ describe('a cluster with Kubernetes discovery', () => {
 			}
 			for (const events of logs) expect(events.filter(({ type }) => type === 'state')).toEqual([]);
 			await cluster.api.up();
-			await expect.poll(() => names(late), BACK_AGAIN).toBe(`${FIVE} longbow-5`);
+			await expect.poll(() => names(late), RECOVERY).toBe(`${FIVE} longbow-5`);
 			await agree([...meshes, late], `${FIVE} longbow-5`);
-			await expect.poll(() => cluster.api.watches, BACK_AGAIN).toBe(6);
+			await expect.poll(() => cluster.api.watches, RECOVERY).toBe(6);
 			expect(meshes.map((mesh) => mesh.discovery[0]?.problem)).toEqual(meshes.map(() => undefined));
 			// Existing nodes resume their watch from the last resource version instead of listing again.
 			expect(requestCounts().list).toBe(6);

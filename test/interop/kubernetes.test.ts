@@ -95,7 +95,7 @@ describe('Kubernetes discovery finds', () => {
 		await any.waitForList('[fd00::1]:7946 [fd00::2]:7946');
 	});
 
-	it('all of many pods, page by page', async () => {
+	it('all pods of a paginated list', async () => {
 		for (let i = 0; i < 1_201; i++) cluster.run({ name: `longbow-${i}`, ip: `10.1.${i >> 8}.${i & 255}` });
 		const reader = readDiscovery({ kubeconfig });
 		await expect.poll(() => reader.discovery.health.addresses.length, SOON).toBe(1_201);
@@ -272,7 +272,7 @@ describe('credentials and permissions', () => {
 		vi.stubEnv('KUBERNETES_SERVICE_HOST', '');
 		vi.stubEnv('KUBECONFIG', kubeconfig);
 		await readDiscovery({}).waitForList('10.0.0.1:7946');
-		const empty = join(cluster.api.folder, 'empty');
+		const empty = join(cluster.api.directory, 'empty');
 		writeFileSync(empty, '{}');
 		vi.stubEnv('KUBECONFIG', empty);
 		expect(await readDiscovery({}).waitForProblem('failed')).toMatch(/^no Kubernetes cluster is configured/);

@@ -25,23 +25,23 @@ async function startNginx(origin: string): Promise<string> {
 	const manual = readFileSync(join(import.meta.dirname, '../../docs/monitoring.md'), 'utf8');
 	const [, location = ''] = /^```nginx\n(.*?)^```$/ms.exec(manual) ?? [];
 	expect(location).toContain('http://127.0.0.1:9090/');
-	const folder = mkdtempSync(join(tmpdir(), 'longbow-nginx-'));
+	const directory = mkdtempSync(join(tmpdir(), 'longbow-nginx-'));
 	const port = await freePort();
 	const config = `
-		daemon off; master_process off; pid ${folder}/pid; error_log stderr;
+		daemon off; master_process off; pid ${directory}/pid; error_log stderr;
 		events {}
 		http {
 			access_log off;
-			client_body_temp_path ${folder}/body; proxy_temp_path ${folder}/proxy;
+			client_body_temp_path ${directory}/body; proxy_temp_path ${directory}/proxy;
 			server { listen 127.0.0.1:${port}; ${location.replace('http://127.0.0.1:9090', origin)} }
 		}`;
-	writeFileSync(join(folder, 'nginx.conf'), config);
-	const args = ['-p', folder, '-e', 'stderr', '-c', join(folder, 'nginx.conf')];
+	writeFileSync(join(directory, 'nginx.conf'), config);
+	const args = ['-p', directory, '-e', 'stderr', '-c', join(directory, 'nginx.conf')];
 	const nginx: ChildProcess = spawn('nginx', args, { stdio: ['ignore', 'ignore', 'inherit'] });
 	closers.push(async () => {
 		const ended = once(nginx, 'exit');
 		if (nginx.exitCode === null && nginx.kill()) await ended;
-		rmSync(folder, { recursive: true });
+		rmSync(directory, { recursive: true });
 	});
 	const address = `http://127.0.0.1:${port}`;
 	await until('nginx answers', () =>

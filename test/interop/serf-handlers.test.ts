@@ -1,4 +1,4 @@
-// One script as event handler of a real Serf agent and of ours: both run it for the same events, with the same variables and input.
+// Tests that Serf and our agent run the same handler script for the same events, with the same environment and input.
 
 import { chmod, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,8 +9,8 @@ import { eventually } from '../support/cli.ts';
 import { describeWith } from './support/programs.ts';
 import { SerfAgent } from './support/serf-agent.ts';
 
-const folder = await mkdtemp(join(tmpdir(), 'longbow-serf-handlers-'));
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const directory = await mkdtemp(join(tmpdir(), 'longbow-serf-handlers-'));
+afterAll(() => rm(directory, { recursive: true, force: true }));
 
 /** Records its environment and input in one file per event, without our agent's reserved tags. */
 const RECORDER = `#!/bin/sh
@@ -49,7 +49,7 @@ interface Recorded {
 
 /** Writes the handler scripts for the member `self`, a Serf or longbow-mesh agent. */
 async function scripts(kind: string) {
-	const own = await mkdtemp(join(folder, `${kind}-`));
+	const own = await mkdtemp(join(directory, `${kind}-`));
 	for (const [name, text] of Object.entries({ recorder: RECORDER, balancer: BALANCER })) {
 		await writeFile(join(own, name), text);
 		await chmod(join(own, name), 0o755);

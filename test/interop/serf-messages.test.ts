@@ -13,13 +13,13 @@ import { staysFor } from './support/quiet.ts';
 import { SerfAgent, type SerfOptions } from './support/serf-agent.ts';
 import { describeWithSerfs } from './support/serf-versions.ts';
 
-const folder = await mkdtemp(join(tmpdir(), 'longbow-serf-'));
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const directory = await mkdtemp(join(tmpdir(), 'longbow-serf-'));
+afterAll(() => rm(directory, { recursive: true, force: true }));
 let files = 0;
 
 /** A Serf event handler that appends its input to a file. */
 function recorder(event: string): { readonly handler: string; readonly lines: () => Promise<readonly string[]> } {
-	const file = join(folder, String(++files));
+	const file = join(directory, String(++files));
 	const lines = async (): Promise<readonly string[]> =>
 		(await readFile(file, 'utf8').catch(() => '')).split('\n').slice(0, -1);
 	return {
@@ -45,26 +45,31 @@ async function pair(
 
 describeWithSerfs('events', () => {
 	it('from Serf are received once each, without a sender', async () => {
-		const { serf, mesh } = await pair({}, { hears: ['deploy'] });
+		const { serf, mesh } = await pair({}, { subscriptions: ['deploy'] });
 		await serf.command('event', 'deploy', 'v2');
 		await serf.command('event', 'other', 'v2');
 		await serf.command('event', 'deploy', 'v3');
-		await vi.waitFor(async () => expect(await mesh.heard()).toHaveLength(2), { timeout: 20_000 });
+		await vi.waitFor(async () => expect(await mesh.received()).toHaveLength(2), { timeout: 20_000 });
 		// Gossip does not preserve order.
-		expect((await mesh.heard()).map(({ text }) => text).toSorted()).toEqual(['v2', 'v3']);
-		expect((await mesh.heard())[0]).toEqual({ topic: 'deploy', text: expect.any(String) });
+		expect((await mesh.received()).map(({ text }) => text).toSorted()).toEqual(['v2', 'v3']);
+		expect((await mesh.received())[0]).toEqual({ topic: 'deploy', text: expect.any(String) });
 		expect(serf.complaints).toEqual([]);
 	});
 
 	it('that we publish run Serf handlers and reach all our nodes', async () => {
 		const deploy = recorder('user:deploy');
-		const { serf, mesh } = await pair({ handlers: [deploy.handler] }, { hears: ['deploy'] });
-		const other = await MeshProcess.start({ name: 'mesh-2', compat: 'serf', seeds: [mesh.address], hears: ['deploy'] });
+		const { serf, mesh } = await pair({ handlers: [deploy.handler] }, { subscriptions: ['deploy'] });
+		const other = await MeshProcess.start({
+			name: 'mesh-2',
+			compat: 'serf',
+			seeds: [mesh.address],
+			subscriptions: ['deploy'],
+		});
 		await serf.willShow('mesh-2', { status: 'alive' });
 		expect(await mesh.publish('deploy', 'v2')).toEqual({ of: 2 });
 		await vi.waitFor(async () => expect(await deploy.lines()).toEqual(['deploy:v2']), { timeout: 20_000 });
-		await vi.waitFor(async () => expect(await other.heard()).toEqual([{ topic: 'deploy', text: 'v2' }]), 20_000);
-		expect(await mesh.heard()).toEqual([{ topic: 'deploy', from: 'mesh-1', text: 'v2' }]);
+		await vi.waitFor(async () => expect(await other.received()).toEqual([{ topic: 'deploy', text: 'v2' }]), 20_000);
+		expect(await mesh.received()).toEqual([{ topic: 'deploy', from: 'mesh-1', text: 'v2' }]);
 		expect(serf.complaints).toEqual([]);
 	});
 
@@ -81,16 +86,21 @@ describeWithSerfs('events', () => {
 	});
 
 	it('from before a join are not delivered to the joining node', async () => {
-		const { serf, mesh } = await pair({}, { hears: ['deploy'] });
+		const { serf, mesh } = await pair({}, { subscriptions: ['deploy'] });
 		await serf.command('event', 'deploy', 'v1');
-		await vi.waitFor(async () => expect(await mesh.heard()).toHaveLength(1), 20_000);
+		await vi.waitFor(async () => expect(await mesh.received()).toHaveLength(1), 20_000);
 		// Wait until retransmissions end, since they would reach a new member too.
-		await staysFor(2_000, async () => expect(await mesh.heard()).toHaveLength(1));
-		const late = await MeshProcess.start({ name: 'mesh-2', compat: 'serf', seeds: [mesh.address], hears: ['deploy'] });
+		await staysFor(2_000, async () => expect(await mesh.received()).toHaveLength(1));
+		const late = await MeshProcess.start({
+			name: 'mesh-2',
+			compat: 'serf',
+			seeds: [mesh.address],
+			subscriptions: ['deploy'],
+		});
 		await late.join(serf.address);
 		await serf.willShow('mesh-2', { status: 'alive' });
 		await serf.command('event', 'deploy', 'v2');
-		await vi.waitFor(async () => expect((await late.heard()).map(({ text }) => text)).toEqual(['v2']), 20_000);
+		await vi.waitFor(async () => expect((await late.received()).map(({ text }) => text)).toEqual(['v2']), 20_000);
 	});
 
 	it('that Serf would reject are rejected when sent', async () => {

@@ -34,7 +34,7 @@ const EXAMPLE_ENVIRONMENT = {
 };
 
 const present = imageToolsPresent() && kubeToolsPresent('the image under the environment of the chart');
-const folder = mkdtempSync(join(tmpdir(), 'longbow-image-'));
+const directory = mkdtempSync(join(tmpdir(), 'longbow-image-'));
 const build = new AbortController();
 const pods: Pod[] = [];
 let image: Image;
@@ -51,7 +51,7 @@ describe.runIf(present)('soak: the image', () => {
 		beforeAll(async () => {
 			const values = { gossip: { discovery: { provider: 'dns' } } };
 			[image, network, container] = await Promise.all([
-				buildImage(folder, build.signal),
+				buildImage(directory, build.signal),
 				Network.create({ hosts: MEMBERS + 1 }),
 				render({ values }).then((objects) => only(objects, 'StatefulSet').spec.template.spec.containers[0]),
 			]);
@@ -64,7 +64,7 @@ describe.runIf(present)('soak: the image', () => {
 			names?.kill();
 			network?.close();
 			build.abort();
-			removeBuild(folder);
+			removeBuild(directory);
 		}, BUILD_MS);
 
 		it('is small, exposes its ports, and has a non-root user, a health check and OCI labels', () => {
@@ -170,7 +170,7 @@ describe.runIf(present)('soak: the image', () => {
 				name: 'alone',
 				env: EXAMPLE_ENVIRONMENT,
 				nameServer: NAME_SERVER,
-				folder,
+				directory,
 			});
 			expect(await page('/healthz', host)).toBe('ok\n');
 			expect(await page('/metrics', host)).toMatch(/^gossip_active_members 1$/m);
@@ -193,7 +193,7 @@ async function startPod(index: number): Promise<void> {
 	const host = network.hosts[index]!;
 	const name = `longbow-${index}`;
 	const env = environmentOf(container, name, host);
-	pods[index] = await Pod.start({ image, host, name, env, nameServer: NAME_SERVER, folder });
+	pods[index] = await Pod.start({ image, host, name, env, nameServer: NAME_SERVER, directory });
 }
 
 interface Departure {
@@ -255,7 +255,7 @@ function nameServer({ hub, hosts }: Network): ChildProcess {
 		'local=/cluster.local/',
 		'local-ttl=5',
 	];
-	const file = join(folder, 'dnsmasq.conf');
+	const file = join(directory, 'dnsmasq.conf');
 	writeFileSync(file, [`listen-address=${NAME_SERVER}`, ...options, ...records, ''].join('\n'));
 	return spawn('ip', ['netns', 'exec', hub, 'dnsmasq', '-C', file, '--keep-in-foreground'], {
 		stdio: ['ignore', 'inherit', 'inherit'],

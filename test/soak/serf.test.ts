@@ -12,7 +12,7 @@ const NAMES = ['mesh-1', 'mesh-2', 'serf-1', 'serf-2'];
 describeWith('serf', 'soak: messages in a Serf cluster', () => {
 	it('are all delivered without warnings from Serf', { timeout: MS + 120_000 }, async () => {
 		const handlers = ['query:load=cat; echo -n 1'];
-		const options = { compat: 'serf', hears: ['deploy'], handles: { load: '1' } } as const;
+		const options = { compat: 'serf', subscriptions: ['deploy'], handles: { load: '1' } } as const;
 		const serf = await SerfAgent.start({ name: 'serf-1', handlers });
 		const mesh = await MeshProcess.start({ name: 'mesh-1', seeds: [serf.address], ...options });
 		const others = [
@@ -37,8 +37,8 @@ describeWith('serf', 'soak: messages in a Serf cluster', () => {
 		const sent = Array.from({ length: rounds }, (_, i) => [`mesh ${i + 1}`, `serf ${i + 1}`]).flat();
 		for (const node of [mesh, others[1] as MeshProcess]) {
 			await vi.waitFor(async () => {
-				const heard = (await node.heard()).map(({ text }) => text);
-				expect(heard.toSorted()).toEqual(sent.toSorted());
+				const received = (await node.received()).map(({ text }) => text);
+				expect(received.toSorted()).toEqual(sent.toSorted());
 			}, 30_000);
 		}
 		for (const agent of [serf, others[0] as SerfAgent]) {

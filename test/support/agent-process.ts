@@ -1,4 +1,4 @@
-// A real agent: the built binary in a process of its own, on free ports of loopback.
+// Runs the built agent in a child process, on free loopback ports.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

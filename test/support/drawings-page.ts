@@ -18,13 +18,13 @@ const ORDER: Readonly<Record<string, string>> = {
 };
 
 /** Returns the page's URL, which takes a query such as `?n=24&theme=dark`. The caller removes the directory. */
-export async function buildDrawings(): Promise<{ readonly folder: string; readonly url: string }> {
-	const folder = await mkdtemp(join(tmpdir(), 'longbow-drawings-'));
+export async function buildDrawings(): Promise<{ readonly directory: string; readonly url: string }> {
+	const directory = await mkdtemp(join(tmpdir(), 'longbow-drawings-'));
 	const { outputFiles } = await build({
 		entryPoints: ['test/support/drawings/page.ts'], // relative to the repository root
 		bundle: true,
 		format: 'esm',
-		outdir: folder,
+		outdir: directory,
 		write: false,
 		loader: { '.woff2': 'dataurl' },
 		logLevel: 'silent',
@@ -42,7 +42,7 @@ export async function buildDrawings(): Promise<{ readonly folder: string; readon
 		`<style>${textOf('.css')}</style><body>${columns.join('')}`,
 		`<script type="module">${textOf('.js').replaceAll('</script', '<\\/script')}</script></body>`,
 	];
-	const page = join(folder, 'index.html');
+	const page = join(directory, 'index.html');
 	await writeFile(page, parts.join('\n'));
-	return { folder, url: pathToFileURL(page).href };
+	return { directory, url: pathToFileURL(page).href };
 }

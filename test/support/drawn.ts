@@ -4,9 +4,9 @@ import { drawWeather, type SimulateOptions } from '../../src/sim/index.ts';
 import { seededRandom } from '../../src/swim/index.ts';
 
 /** Small enough for hundreds of runs; `npm run bench -- hunt` draws up to 64 hosts. */
-const MOST_NODES = 24;
+const MAX_NODES = 24;
 const DURATION_MS = 12_000;
 
 export function drawn(seed: number): SimulateOptions {
-	return { seed, durationMs: DURATION_MS, weather: drawWeather(seededRandom(seed), MOST_NODES) };
+	return { seed, durationMs: DURATION_MS, weather: drawWeather(seededRandom(seed), MAX_NODES) };
 }

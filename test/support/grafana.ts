@@ -16,7 +16,7 @@ export const BOARD: Board = JSON.parse(
 	readFileSync(new URL('../../deploy/grafana/longbow-mesh.json', import.meta.url), 'utf8'),
 );
 
-/** As Grafana would send them for all jobs and a scrape interval of 15 s. */
+/** The dashboard's queries, with variables expanded for all jobs and a 15 s scrape interval. */
 export function boardExpressions(): string[] {
 	return BOARD.panels.flatMap(({ targets }) =>
 		targets.map(({ expr }) => expr.replaceAll('$job', '.+').replaceAll('$__rate_interval', '1m')),

@@ -6,7 +6,7 @@ import { testFacts, testMember, testSource } from './status-source.ts';
 
 const opened: HttpServer[] = [];
 
-/** A node `b` that suspects `a`, unless the options say otherwise. */
+/** Starts a server. By default it shows a node `b` that suspects `a`. */
 export async function serve(options: Partial<HttpServerOptions> = {}): Promise<HttpServer> {
 	const source = testSource([testMember('b'), testMember('a', { state: 'suspect' })]);
 	const server = await createHttpServer({

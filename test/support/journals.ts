@@ -23,7 +23,7 @@ export function recordHost(cluster: Cluster, name: string, journal: FileJournal)
 	});
 }
 
-/** For format 3. */
+/** Creates a player for a format 3 journal. */
 export function playerOf(file: Uint8Array): JournalPlayer {
 	return new JournalPlayer({ unit: 'record', read: () => readJournal(file) });
 }

@@ -13,7 +13,7 @@ type RecordType = NameRecord['type'];
 export interface NameServer {
 	/** `ip:port`. */
 	readonly address: string;
-	/** By name. A name without an entry does not exist (NXDOMAIN); one with an empty list has no record. */
+	/** Records by name. A missing name yields NXDOMAIN; an empty list yields an empty response. */
 	readonly zone: Map<string, readonly NameRecord[]>;
 	/** Record types whose queries fail with SERVFAIL or get no response. */
 	readonly broken: Map<RecordType, 'silence' | 'SERVFAIL'>;
@@ -31,7 +31,7 @@ const HEADER_BYTES = 12;
 /** A compression pointer to the name in the question section. */
 const SAME_NAME = 0xc000 | HEADER_BYTES;
 
-/** Opens on a free port of loopback. */
+/** Starts the server on a free loopback port. */
 export async function startNameServer(): Promise<NameServer> {
 	const socket = createSocket('udp4');
 	const zone: NameServer['zone'] = new Map();

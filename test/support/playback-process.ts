@@ -1,4 +1,4 @@
-// A playback in a process of its own: `sim --open` or `replay --open`, as a user starts it.
+// Runs `sim --open` or `replay --open` in a child process.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ export interface PlaybackProcess {
 	readonly url: string;
 	/** stdout and stderr so far. */
 	output(): string;
-	/** Ctrl-C. Resolves to the exit code. */
+	/** Interrupts the process as Ctrl-C does, and resolves to its exit code. */
 	end(): Promise<number | null>;
 }
 

@@ -17,17 +17,17 @@ export interface Prometheus {
 
 /** Starts Prometheus with scrape targets given as `host:port`. */
 export async function startPrometheus(targets: readonly string[], metricsPath = '/metrics'): Promise<Prometheus> {
-	const folder = await mkdtemp(join(tmpdir(), 'longbow-prometheus-'));
+	const directory = await mkdtemp(join(tmpdir(), 'longbow-prometheus-'));
 	const job = { job_name: 'longbow', metrics_path: metricsPath, static_configs: [{ targets }] };
 	const config = { global: { scrape_interval: '500ms' }, scrape_configs: [job] };
-	await writeFile(join(folder, 'prometheus.yml'), JSON.stringify(config)); // JSON is YAML
+	await writeFile(join(directory, 'prometheus.yml'), JSON.stringify(config)); // JSON is YAML
 	const address = `127.0.0.1:${await freePort()}`;
 	const api = `http://${address}/api/v1/query`;
 	const child = spawn(
 		'prometheus',
 		[
-			`--config.file=${join(folder, 'prometheus.yml')}`,
-			`--storage.tsdb.path=${join(folder, 'data')}`,
+			`--config.file=${join(directory, 'prometheus.yml')}`,
+			`--storage.tsdb.path=${join(directory, 'data')}`,
 			`--web.listen-address=${address}`,
 		],
 		{ stdio: 'ignore' },
@@ -46,7 +46,7 @@ export async function startPrometheus(targets: readonly string[], metricsPath = 
 		async end() {
 			child.kill('SIGKILL');
 			await once(child, 'exit');
-			await rm(folder, { recursive: true, force: true });
+			await rm(directory, { recursive: true, force: true });
 		},
 	};
 }

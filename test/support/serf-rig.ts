@@ -26,17 +26,17 @@ export interface Rig {
 	readonly sent: { readonly to: Address; readonly body: Uint8Array }[];
 	/** Names of the members that the delegate removed, marked with `!` if pruned. */
 	readonly removed: string[];
-	readonly heard: UserEvent[];
+	readonly delivered: UserEvent[];
 	readonly asked: AskedQuery[];
 	readonly answered: QueryResponse[];
 }
 
 /** A delegate named `us` that knows the members `other`, `third` and `crashed`. */
 export function rig({ nameHolder }: { readonly nameHolder?: Member } = {}): Rig {
-	const all: Omit<Rig, 'serf'> = { broadcasts: [], sent: [], removed: [], heard: [], asked: [], answered: [] };
+	const all: Omit<Rig, 'serf'> = { broadcasts: [], sent: [], removed: [], delivered: [], asked: [], answered: [] };
 	const serf = createSerfDelegate({
 		listener: {
-			heard: (event) => all.heard.push(event),
+			heard: (event) => all.delivered.push(event),
 			asked: (asked) => all.asked.push(asked),
 			answered: (response) => all.answered.push(response) > 0,
 		},

@@ -3,7 +3,7 @@
 import type { Mesh } from '../../src/mesh/index.ts';
 import { type NodeOptions, type RunOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 
-/** A test function for `it`. */
+/** Wraps a test body for `it`, running it on a new simulated cluster. */
 export function simulated(test: (cluster: TestCluster) => unknown, options: RunOptions = {}): () => Promise<unknown> {
 	return () => runCluster(options, test);
 }

@@ -23,15 +23,15 @@ export interface Kills {
 
 /** @throws {Error} if a state file is corrupt. */
 export async function killWriters(count: number, seed: number): Promise<Kills> {
-	const folder = await mkdtemp(join(tmpdir(), 'longbow-kills-'));
+	const directory = await mkdtemp(join(tmpdir(), 'longbow-kills-'));
 	const random = seededRandom(seed);
 	const found = { more: 0, less: 0 };
 	let unfinished = 0;
 	try {
 		for (let kill = 0; kill < count; kill++) {
-			const next = join(folder, 'state.json.new');
+			const next = join(directory, 'state.json.new');
 			await rm(next, { force: true });
-			const child = spawn(process.execPath, [WRITER, folder], { stdio: ['ignore', 'pipe', 'inherit'] });
+			const child = spawn(process.execPath, [WRITER, directory], { stdio: ['ignore', 'pipe', 'inherit'] });
 			await once(child.stdout, 'data');
 			const at = performance.now() + randomBelow(random, LONGEST_MS);
 			// Kill every second writer mid-write. Busy-wait, because that window is short.
@@ -40,13 +40,13 @@ export async function killWriters(count: number, seed: number): Promise<Kills> {
 			child.kill('SIGKILL');
 			await once(child, 'exit');
 			if (existsSync(next)) unfinished++;
-			const { keys } = decodeState(await readFile(join(folder, 'state.json'), 'utf8'));
+			const { keys } = decodeState(await readFile(join(directory, 'state.json'), 'utf8'));
 			if (keys === undefined) found.less++;
 			else if (keys.installed.length === 2) found.more++;
 			else throw new Error(`kill ${kill} of seed ${seed}: ${keys.installed.length} keys`);
 		}
 	} finally {
-		await rm(folder, { recursive: true, force: true });
+		await rm(directory, { recursive: true, force: true });
 	}
 	return { unfinished, found };
 }

@@ -33,11 +33,11 @@ export interface ScreenOptions {
 /** Opens a terminal that runs `command` with a minimal environment plus `env`. */
 export function openScreen(command: readonly string[], options: ScreenOptions = {}): Screen {
 	const { columns = 80, rows = 24, env = {} } = options;
-	const folder = mkdtempSync(join(tmpdir(), 'longbow-tmux-'));
-	const socket = join(folder, 'socket');
+	const directory = mkdtempSync(join(tmpdir(), 'longbow-tmux-'));
+	const socket = join(directory, 'socket');
 	const base = ['-u', '-f', '/dev/null', '-S', socket];
 	// Disable shell history, which would be written while the directory is being removed.
-	const serverEnv = { PATH: process.env.PATH, LANG: 'C.UTF-8', HOME: folder, HISTFILE: '/dev/null', ...env };
+	const serverEnv = { PATH: process.env.PATH, LANG: 'C.UTF-8', HOME: directory, HISTFILE: '/dev/null', ...env };
 	const tmux = async (...args: string[]): Promise<string> =>
 		(await run('tmux', [...base, ...args], { env: serverEnv })).stdout;
 	const size = ['-x', String(columns), '-y', String(rows)];
@@ -51,7 +51,7 @@ export function openScreen(command: readonly string[], options: ScreenOptions = 
 		} catch {
 			// tmux has already exited with its program.
 		}
-		rmSync(folder, { recursive: true, force: true });
+		rmSync(directory, { recursive: true, force: true });
 	}
 	const read = async (): Promise<string[]> =>
 		(await tmux('capture-pane', '-p')).split('\n').map((row) => row.trimEnd());

@@ -11,9 +11,9 @@ export function hasTools(what: string, ...names: readonly string[]): boolean {
 }
 
 function isInPath(name: string): boolean {
-	return (process.env.PATH ?? '').split(delimiter).some((folder) => {
+	return (process.env.PATH ?? '').split(delimiter).some((directory) => {
 		try {
-			accessSync(join(folder, name), constants.X_OK);
+			accessSync(join(directory, name), constants.X_OK);
 			return true;
 		} catch {
 			return false;

@@ -10,7 +10,7 @@ export interface Bench {
 	readonly hosts: Host[];
 	/** The status source of a host. */
 	source(host: Host): StatusSource;
-	/** `at` in milliseconds of the wall clock since 1970. */
+	/** Explains a member's state, optionally at the time `at` (milliseconds since 1970). */
 	why(observer: number, member: number | string, at?: number): WhyDocument;
 }
 

@@ -27,9 +27,9 @@ export async function clusterWith(edits: readonly Edit[]): Promise<typeof Cluste
  * @throws {Error} if a `find` text does not occur exactly once; update the edit to match the source.
  */
 export async function importEdited<Module>(entry: string, edits: readonly Edit[]): Promise<Module> {
-	const folder = mkdtempSync(join(tmpdir(), 'longbow-edited-'));
+	const directory = mkdtempSync(join(tmpdir(), 'longbow-edited-'));
 	try {
-		const outfile = join(folder, 'edited.mjs');
+		const outfile = join(directory, 'edited.mjs');
 		await build({
 			entryPoints: [join(SOURCE, entry)],
 			outfile,
@@ -41,7 +41,7 @@ export async function importEdited<Module>(entry: string, edits: readonly Edit[]
 		});
 		return (await import(pathToFileURL(outfile).href)) as Module;
 	} finally {
-		rmSync(folder, { recursive: true, force: true });
+		rmSync(directory, { recursive: true, force: true });
 	}
 }
 

@@ -26,7 +26,7 @@ export class Host {
 		return this.sim.machine;
 	}
 
-	/** `name:state` of every member, itself too, in name order. */
+	/** `name:state` for every member, including this host, sorted by name. */
 	get view(): string {
 		return this.machine
 			.members()
@@ -55,7 +55,7 @@ export class World {
 	readonly sent: Sent[] = [];
 	/** Keep every packet in `sent`. */
 	recording = false;
-	/** Packets and streams from → to pass only while this holds. */
+	/** Link filter: traffic is delivered only if this returns true. */
 	passes: (from: string, to: string, packet: boolean) => boolean = () => true;
 	readonly #hostOf = new Map<SimHost, Host>();
 

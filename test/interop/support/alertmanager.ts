@@ -29,15 +29,15 @@ export class Alertmanager {
 
 	/** Starts with a 200 ms probe interval and a 100 ms timeout, and joins `peer` if given. Resolves when ready. */
 	static async start(options: { readonly peer?: string } = {}): Promise<Alertmanager> {
-		const folder = mkdtempSync(join(tmpdir(), 'alertmanager-'));
-		onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-		const config = join(folder, 'config.yml');
+		const directory = mkdtempSync(join(tmpdir(), 'alertmanager-'));
+		onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+		const config = join(directory, 'config.yml');
 		writeFileSync(config, CONFIG);
 		const address = `127.0.0.1:${await freePort()}`;
 		const web = `127.0.0.1:${await freePort()}`;
 		const args = [
 			`--config.file=${config}`,
-			`--storage.path=${folder}`,
+			`--storage.path=${directory}`,
 			`--web.listen-address=${web}`,
 			`--cluster.listen-address=${address}`,
 			'--cluster.probe-interval=200ms',

@@ -16,30 +16,30 @@ export const ZONE = 'mesh.test';
 export class Bind {
 	/** `ip:port`. */
 	readonly address: string;
-	readonly #folder: string;
+	readonly #directory: string;
 	readonly #port: number;
 	#process: Running | undefined;
 
-	private constructor(folder: string, port: number) {
-		this.#folder = folder;
+	private constructor(directory: string, port: number) {
+		this.#directory = directory;
 		this.#port = port;
 		this.address = `127.0.0.1:${port}`;
 	}
 
 	/** Resolves when the server responds. The server and its files are removed when the test ends. */
 	static async start(): Promise<Bind> {
-		const folder = await mkdtemp(join(tmpdir(), 'bind-'));
-		onTestFinished(() => rm(folder, { recursive: true }));
-		const bind = new Bind(folder, await freePort());
-		await writeFile(join(folder, 'named.conf'), configuration(folder, bind.#port));
-		await writeFile(join(folder, 'zone'), EMPTY_ZONE);
+		const directory = await mkdtemp(join(tmpdir(), 'bind-'));
+		onTestFinished(() => rm(directory, { recursive: true }));
+		const bind = new Bind(directory, await freePort());
+		await writeFile(join(directory, 'named.conf'), configuration(directory, bind.#port));
+		await writeFile(join(directory, 'zone'), EMPTY_ZONE);
 		await bind.resume();
 		return bind;
 	}
 
-	/** Starts the server again, with the records that it had. */
+	/** Restarts the server with its existing records. */
 	async resume(): Promise<void> {
-		this.#process = Running.spawn('named', 'named', ['-g', '-c', join(this.#folder, 'named.conf')]);
+		this.#process = Running.spawn('named', 'named', ['-g', '-c', join(this.#directory, 'named.conf')]);
 		await vi.waitFor(() => this.#dig('SOA', ZONE), { timeout: 20_000, interval: 100 });
 	}
 
@@ -60,7 +60,7 @@ export class Bind {
 	}
 
 	async #update(lines: readonly string[]): Promise<void> {
-		const file = join(this.#folder, 'update');
+		const file = join(this.#directory, 'update');
 		await writeFile(file, [`server 127.0.0.1 ${this.#port}`, `zone ${ZONE}`, ...lines, 'send', ''].join('\n'));
 		await run('nsupdate', [file], { timeout: 20_000 });
 	}
@@ -78,9 +78,9 @@ const EMPTY_ZONE = `$TTL 1
 ns A 127.0.0.1
 `;
 
-function configuration(folder: string, port: number): string {
+function configuration(directory: string, port: number): string {
 	return `options {
-	directory "${folder}";
+	directory "${directory}";
 	listen-on port ${port} { 127.0.0.1; };
 	listen-on-v6 { none; };
 	recursion no;

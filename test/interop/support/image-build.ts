@@ -49,16 +49,16 @@ export function imageToolsPresent(): boolean {
 	return false;
 }
 
-/** Builds deploy/image/Dockerfile and unpacks it under `folder`. Aborting kills the running tool. */
-export async function buildImage(folder: string, signal: AbortSignal): Promise<Image> {
-	const path = (name: string): string => join(folder, name);
+/** Builds deploy/image/Dockerfile and unpacks it under `directory`. Aborting kills the running tool. */
+export async function buildImage(directory: string, signal: AbortSignal): Promise<Image> {
+	const path = (name: string): string => join(directory, name);
 	const buildah = (...args: readonly string[]): Promise<string> =>
 		program('buildah', ['--root', path('storage'), '--runroot', path('run'), ...args], signal);
 	const build = (...args: readonly string[]): Promise<string> =>
 		buildah('bud', '--quiet', '--pull=never', '--format', 'docker', ...args);
 	makeBase(path('base'));
 	writeFileSync(path('Dockerfile.base'), 'FROM scratch\nCOPY base /\nENV PATH=/usr/local/bin:/usr/bin:/bin\n');
-	await build('--tag', BASE, '--file', path('Dockerfile.base'), folder);
+	await build('--tag', BASE, '--file', path('Dockerfile.base'), directory);
 	// With npm's own cache, a build after `npm ci` needs no network.
 	const cache = `${npmSetting('cache')}:/npm-cache`;
 	await build('--volume', cache, '--tag', TAG, '--file', join(CONTEXT, 'deploy/image/Dockerfile'), CONTEXT);
@@ -74,14 +74,14 @@ export async function buildImage(folder: string, signal: AbortSignal): Promise<I
 }
 
 /** Removes the files of a finished or aborted build. */
-export function removeBuild(folder: string): void {
+export function removeBuild(directory: string): void {
 	// Only an aborted build leaves its storage mounted; otherwise this does nothing.
-	spawnSync('umount', [join(folder, 'storage/overlay')]);
-	rmSync(folder, { recursive: true, force: true });
+	spawnSync('umount', [join(directory, 'storage/overlay')]);
+	rmSync(directory, { recursive: true, force: true });
 }
 
 /** Assembles Node.js, npm, shared libraries, a shell and the user "node" at the paths of the official image. */
-function makeBase(folder: string): void {
+function makeBase(directory: string): void {
 	for (const path of [
 		'etc/ssl/certs',
 		'usr/local/bin',
@@ -92,32 +92,32 @@ function makeBase(folder: string): void {
 		'tmp',
 		'root',
 	]) {
-		mkdirSync(join(folder, path), { recursive: true });
+		mkdirSync(join(directory, path), { recursive: true });
 	}
 	const put = (source: string, target = source): void =>
-		cpSync(realpathSync(source), join(folder, target), { recursive: true });
+		cpSync(realpathSync(source), join(directory, target), { recursive: true });
 	put(NODE, 'usr/local/bin/node');
 	put(join(output('npm', ['root', '--global']).trim(), 'npm'), 'usr/local/lib/node_modules/npm');
-	symlinkSync('../lib/node_modules/npm/bin/npm-cli.js', join(folder, 'usr/local/bin/npm'));
+	symlinkSync('../lib/node_modules/npm/bin/npm-cli.js', join(directory, 'usr/local/bin/npm'));
 	// Node's own libraries, and those of the native code that bundles the dashboard.
 	const bundler = join(CONTEXT, 'node_modules/@rolldown');
 	const bindings = readdirSync(bundler, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.node'));
 	const native = bindings.map((path) => join(bundler, path));
 	for (const [library] of output('ldd', [NODE, ...native]).matchAll(/(?<=\s)\/\S+(?=\s\()/g)) {
-		mkdirSync(join(folder, dirname(library)), { recursive: true });
+		mkdirSync(join(directory, dirname(library)), { recursive: true });
 		put(library);
 	}
 	put(BUSYBOX);
 	for (const applet of output(BUSYBOX, ['--list']).split('\n').filter(Boolean)) {
-		const path = join(folder, applet === 'env' ? 'usr/bin' : 'bin', applet);
+		const path = join(directory, applet === 'env' ? 'usr/bin' : 'bin', applet);
 		if (!existsSync(path)) symlinkSync('/bin/busybox', path);
 	}
-	writeFileSync(join(folder, 'etc/passwd'), 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/:/bin/sh\n');
-	writeFileSync(join(folder, 'etc/group'), 'root:x:0:\nnode:x:1000:\n');
-	writeFileSync(join(folder, 'usr/local/etc/npmrc'), npmSettings(folder));
+	writeFileSync(join(directory, 'etc/passwd'), 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/:/bin/sh\n');
+	writeFileSync(join(directory, 'etc/group'), 'root:x:0:\nnode:x:1000:\n');
+	writeFileSync(join(directory, 'usr/local/etc/npmrc'), npmSettings(directory));
 }
 
-/** An npmrc with the host's registry and CA certificates. */
+/** Creates an npmrc with the host's registry and CA certificates. */
 function npmSettings(base: string): string {
 	const certificates = npmSetting('cafile');
 	if (existsSync(certificates)) cpSync(certificates, join(base, 'etc/ssl/certs/npm.crt'));

@@ -8,7 +8,7 @@ import type { Observer } from '../../netns/support/observer.ts';
 export interface Lookup {
 	/** Response time, in milliseconds since the epoch. */
 	readonly at: number;
-	/** `undefined`: no member answered, or the one that did knew of no owner. */
+	/** `undefined` if no member responded or the key had no owner. */
 	readonly owner: string | undefined;
 }
 

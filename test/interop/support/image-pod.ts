@@ -1,4 +1,4 @@
-// A pod of the chart as the kubelet would run it, but by runc, in the network namespace of a host.
+// Runs one of the chart's pods with runc in a test host's network namespace, emulating the kubelet.
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -30,7 +30,7 @@ export interface PodOptions {
 	/** IP address of the name server. */
 	readonly nameServer: string;
 	/** Directory for runc's bundle and state. */
-	readonly folder: string;
+	readonly directory: string;
 }
 
 const READY_MS = 30_000;
@@ -53,11 +53,11 @@ export class Pod {
 	#code: number | null | undefined;
 
 	private constructor(options: PodOptions) {
-		const { name, host, folder } = options;
+		const { name, host, directory } = options;
 		this.name = name;
 		this.host = host;
-		this.#state = join(folder, 'state');
-		const bundle = join(folder, name);
+		this.#state = join(directory, 'state');
+		const bundle = join(directory, name);
 		mkdirSync(bundle, { recursive: true });
 		writeFileSync(join(bundle, 'config.json'), JSON.stringify(runtimeConfig(options, bundle)));
 		const args = ['--root', this.#state, 'run', '--bundle', bundle, name];
@@ -101,7 +101,7 @@ export class Pod {
 		await once(hook, 'exit');
 	}
 
-	/** SIGKILL is a crash, SIGTERM the way in which containers are stopped. Returns the exit code. */
+	/** Sends SIGKILL to simulate a crash, or SIGTERM for a normal stop. Returns the exit code. */
 	async end(signal: 'KILL' | 'TERM'): Promise<number | null> {
 		await run('runc', ['--root', this.#state, 'kill', this.name, signal]);
 		return this.exited;
@@ -138,11 +138,11 @@ export function environmentOf({ env }: KubeObject, name: string, { address }: Ho
 	);
 }
 
-/** The image's own configuration with the security context of the chart, and in the namespace of the host. */
+/** Combines the image's runtime configuration with the chart's security context and the host's network namespace. */
 function runtimeConfig({ image, host, name, env, nameServer }: PodOptions, bundle: string): object {
 	const config = JSON.parse(image.runtimeConfig);
 	const { linux } = config;
-	// As the kubelet does, which gives every container these two files.
+	// The kubelet mounts these two files into every container.
 	const files = { 'resolv.conf': `nameserver ${nameServer}\n`, hosts: HOSTS };
 	const mounts = Object.entries(files).map(([file, text]) => {
 		const source = join(bundle, file);

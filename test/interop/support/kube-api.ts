@@ -37,7 +37,7 @@ export class KubeApi {
 	/** Called before each resource request is handled. Throw a StatusError to respond with an error. */
 	beforeAnswer: ((request: SeenRequest) => void) | undefined;
 	/** Holds the certificate and the kubeconfigs. */
-	readonly folder: string;
+	readonly directory: string;
 	readonly #server: Server;
 	readonly #verbs = new KubeVerbs(this.store);
 	readonly #sockets = new Set<Socket>();
@@ -45,8 +45,8 @@ export class KubeApi {
 	#port = 0;
 
 	private constructor() {
-		this.folder = mkdtempSync(join(tmpdir(), 'longbow-kube-'));
-		this.#server = createServer(makeCertificate(this.folder), (request, response) => {
+		this.directory = mkdtempSync(join(tmpdir(), 'longbow-kube-'));
+		this.#server = createServer(makeCertificate(this.directory), (request, response) => {
 			void this.#serve(request, response);
 		});
 		this.#server.on('connection', (socket: Socket) => {
@@ -61,7 +61,7 @@ export class KubeApi {
 		return api;
 	}
 
-	/** Listens again, on the port that it had. */
+	/** Resumes listening on the same port. */
 	async up(): Promise<void> {
 		this.#server.listen(this.#port, '127.0.0.1');
 		await once(this.#server, 'listening');
@@ -78,7 +78,7 @@ export class KubeApi {
 
 	async close(): Promise<void> {
 		if (this.#server.listening) await this.down();
-		rmSync(this.folder, { recursive: true, force: true });
+		rmSync(this.directory, { recursive: true, force: true });
 	}
 
 	get url(): string {
@@ -107,8 +107,8 @@ export class KubeApi {
 
 	/** Writes a kubeconfig for `user` and returns its path. */
 	kubeconfig(name: string, user: unknown, namespace: string): string {
-		const path = join(this.folder, `${name}.kubeconfig`);
-		const cluster = { server: this.url, 'certificate-authority': join(this.folder, 'cert.pem') };
+		const path = join(this.directory, `${name}.kubeconfig`);
+		const cluster = { server: this.url, 'certificate-authority': join(this.directory, 'cert.pem') };
 		const config = {
 			apiVersion: 'v1',
 			kind: 'Config',

@@ -11,8 +11,8 @@ export interface Certificate {
 }
 
 /** Writes `key.pem` and `cert.pem` into the directory. @throws when openssl is missing */
-export function makeCertificate(folder: string): Certificate {
-	const [keyFile, certFile] = [join(folder, 'key.pem'), join(folder, 'cert.pem')];
+export function makeCertificate(directory: string): Certificate {
+	const [keyFile, certFile] = [join(directory, 'key.pem'), join(directory, 'cert.pem')];
 	const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '2'];
 	const name = ['-subj', '/CN=kube-apiserver', '-addext', 'subjectAltName=IP:127.0.0.1,DNS:localhost'];
 	execFileSync('openssl', ['req', '-x509', ...kind, ...name, '-keyout', keyFile, '-out', certFile], { stdio: 'pipe' });

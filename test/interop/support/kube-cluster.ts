@@ -29,7 +29,7 @@ export interface PodOptions {
 export interface ServiceAccount {
 	readonly user: string;
 	/** What the kubelet mounts into a pod: `token`, `ca.crt` and `namespace`. */
-	readonly folder: string;
+	readonly directory: string;
 	/** Path of a kubeconfig that uses the token file. */
 	readonly kubeconfig: string;
 	/** Replaces the token file, as the kubelet does, and revokes the old token. */
@@ -57,14 +57,14 @@ export class KubeCluster {
 	/** Runs kubectl as an administrator and returns its output. @throws with its stderr when it fails */
 	async kubectl(...args: readonly string[]): Promise<string> {
 		// Set HOME to keep kubectl's discovery cache out of the user's home directory.
-		const env = { KUBECONFIG: this.adminConfig, HOME: this.api.folder };
+		const env = { KUBECONFIG: this.adminConfig, HOME: this.api.directory };
 		const { stdout } = await promisify(execFile)(toolPath('kubectl'), args, { env, timeout: 20_000 });
 		return stdout.trimEnd();
 	}
 
 	/** Creates an object with `kubectl create -f`. */
 	async create(object: unknown): Promise<void> {
-		const file = join(this.api.folder, 'object.json');
+		const file = join(this.api.directory, 'object.json');
 		writeFileSync(file, typeof object === 'string' ? object : JSON.stringify(object));
 		await this.kubectl('create', '--validate=false', '-f', file);
 	}
@@ -94,11 +94,11 @@ export class KubeCluster {
 	/** Creates a service account with a token file and no permissions. */
 	serviceAccount(name: string, namespace: string = NAMESPACE): ServiceAccount {
 		const user = `system:serviceaccount:${namespace}:${name}`;
-		const folder = join(this.api.folder, `${namespace}-${name}`);
-		const tokenFile = join(folder, 'token');
-		mkdirSync(folder);
-		copyFileSync(join(this.api.folder, 'cert.pem'), join(folder, 'ca.crt'));
-		writeFileSync(join(folder, 'namespace'), namespace);
+		const directory = join(this.api.directory, `${namespace}-${name}`);
+		const tokenFile = join(directory, 'token');
+		mkdirSync(directory);
+		copyFileSync(join(this.api.directory, 'cert.pem'), join(directory, 'ca.crt'));
+		writeFileSync(join(directory, 'namespace'), namespace);
 		let token = '';
 		const rotate = (): void => {
 			this.api.access.revokeToken(token);
@@ -109,10 +109,10 @@ export class KubeCluster {
 		};
 		rotate();
 		const provider = { 'auth-provider': { name: 'tokenFile', config: { tokenFile } } };
-		return { user, folder, rotate, kubeconfig: this.api.kubeconfig(`${namespace}-${name}`, provider, namespace) };
+		return { user, directory, rotate, kubeconfig: this.api.kubeconfig(`${namespace}-${name}`, provider, namespace) };
 	}
 
-	/** Gives the account a Role with these verbs on pods. Replaces what it had in the namespace. */
+	/** Grants the account these verbs on pods, replacing its previous Role in the namespace. */
 	allow(user: string, verbs: readonly string[], namespace: string = NAMESPACE): void {
 		const metadata = { name: user.replaceAll(':', '-'), namespace };
 		const rules = [{ apiGroups: [''], resources: ['pods'], verbs }];

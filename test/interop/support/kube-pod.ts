@@ -38,5 +38,5 @@ export function runInPod(
 	};
 	const variables = Object.entries(environment).map(([key, value]) => `${key}=${value}`);
 	const command = ['env', '-i', ...variables, process.execPath, ...program];
-	return Running.spawn(`pod ${name}`, 'unshare', [...ENTER, IN_A_POD, 'pod', account.folder, name, ...command]);
+	return Running.spawn(`pod ${name}`, 'unshare', [...ENTER, IN_A_POD, 'pod', account.directory, name, ...command]);
 }

@@ -23,7 +23,7 @@ export interface Reader {
 	stop(): Promise<void>;
 }
 
-/** A provider for pods of the tests' label on port 7946. */
+/** Starts a provider that discovers pods with the test label, on port 7946. */
 export function readDiscovery(options: Partial<KubernetesDiscoveryOptions>, family?: 4 | 6): Reader {
 	const labelSelector = 'app.kubernetes.io/name=longbow';
 	const discovery = createKubernetesDiscovery({ labelSelector, defaultPort: 7946, ...options });

@@ -12,13 +12,13 @@ export type NodeOptions = Omit<
 	/** Base64. */
 	readonly keys?: readonly string[];
 	/** Topics whose messages are recorded. */
-	readonly hears?: readonly string[];
+	readonly subscriptions?: readonly string[];
 	/** Responses by topic. */
 	readonly handles?: Readonly<Record<string, string>>;
 };
 
 /** A received message. */
-export type Heard = Pick<Message, 'topic' | 'from'> & { readonly text: string };
+export type Received = Pick<Message, 'topic' | 'from'> & { readonly text: string };
 /** The text of an answer, or the code of its error. */
 export type Answered = { readonly from: string; readonly answer: string };
 
@@ -29,7 +29,7 @@ export type NodeRequest =
 	| { readonly id: number; readonly type: 'remove'; readonly name: string }
 	| { readonly id: number; readonly type: 'owner'; readonly key: string }
 	| { readonly id: number; readonly type: 'publish'; readonly topic: string; readonly data: string }
-	| { readonly id: number; readonly type: 'heard' }
+	| { readonly id: number; readonly type: 'received' }
 	| {
 			readonly id: number;
 			readonly type: 'query';
@@ -47,7 +47,12 @@ export type NodeReply =
 // Exit with the parent, to avoid an orphan process.
 process.once('disconnect', () => process.exit());
 
-const { keys = [], hears = [], handles = {}, ...options } = JSON.parse(process.argv[2] as string) as NodeOptions;
+const {
+	keys = [],
+	subscriptions = [],
+	handles = {},
+	...options
+} = JSON.parse(process.argv[2] as string) as NodeOptions;
 const mesh = await createMesh({
 	bindHost: '127.0.0.1',
 	port: 0,
@@ -55,9 +60,9 @@ const mesh = await createMesh({
 	keys: keys.map((key) => new Uint8Array(Buffer.from(key, 'base64'))),
 });
 mesh.on('event', (event) => console.log(JSON.stringify(event)));
-const heard: Heard[] = [];
-for (const each of hears) {
-	mesh.subscribe(each, (message) => heard.push({ topic: message.topic, from: message.from, text: message.text() }));
+const received: Received[] = [];
+for (const each of subscriptions) {
+	mesh.subscribe(each, (message) => received.push({ topic: message.topic, from: message.from, text: message.text() }));
 }
 for (const [topic, answer] of Object.entries(handles)) mesh.handle(topic, (message) => answer + message.text());
 
@@ -77,8 +82,8 @@ async function handle(request: NodeRequest): Promise<unknown> {
 			return mesh.ring.owner(request.key);
 		case 'publish':
 			return mesh.publish(request.topic, request.data);
-		case 'heard':
-			return heard;
+		case 'received':
+			return received;
 		case 'query':
 			return (await mesh.query(request.topic, request.data, request.options)).map(
 				(each): Answered => ({

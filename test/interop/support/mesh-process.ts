@@ -7,7 +7,7 @@ import { build } from 'esbuild';
 import { expect, vi } from 'vitest';
 import type { JoinAnswer, Member } from '../../../src/mesh/index.ts';
 import { formatAddress } from '../../../src/swim/index.ts';
-import type { Answered, Heard, NodeOptions, NodeReply, NodeRequest } from './mesh-node.ts';
+import type { Answered, NodeOptions, NodeReply, NodeRequest, Received } from './mesh-node.ts';
 import { Running } from './processes.ts';
 import { PROPAGATION_MS } from './quiet.ts';
 
@@ -68,9 +68,9 @@ export class MeshProcess {
 		return this.#ask({ type: 'publish', topic, data });
 	}
 
-	/** Received messages of the topics in `hears`, in arrival order. */
-	heard(): Promise<readonly Heard[]> {
-		return this.#ask({ type: 'heard' }) as Promise<readonly Heard[]>;
+	/** Received messages of the topics in `subscriptions`, in arrival order. */
+	received(): Promise<readonly Received[]> {
+		return this.#ask({ type: 'received' }) as Promise<readonly Received[]>;
 	}
 
 	query(topic: string, options?: { readonly to?: readonly string[]; readonly timeoutMs?: number }, data?: string) {

@@ -1,4 +1,4 @@
-// Processes of a test: their output is kept, and none of them outlives the test.
+// Starts child processes, captures their output and kills them when the test ends.
 
 import { type ChildProcess, type ForkOptions, fork, spawn } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
@@ -58,7 +58,7 @@ export class Running {
 		return `--- ${this.#title} (${this.pid})\n${this.#output}`;
 	}
 
-	/** SIGKILL is a crash, SIGSTOP a stall, SIGCONT its end. */
+	/** Sends a signal: SIGKILL simulates a crash; SIGSTOP and SIGCONT simulate a stall. */
 	signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT' | 'SIGTERM'): void {
 		this.child.kill(signal);
 	}

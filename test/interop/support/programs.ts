@@ -42,9 +42,9 @@ export function describeUnless(missing: string | undefined, title: string, body:
 }
 
 function isInstalled(program: Program): boolean {
-	return (process.env.PATH ?? '').split(delimiter).some((folder) => {
+	return (process.env.PATH ?? '').split(delimiter).some((directory) => {
 		try {
-			accessSync(join(folder, program), constants.X_OK);
+			accessSync(join(directory, program), constants.X_OK);
 			return true;
 		} catch {
 			return false;

@@ -7,7 +7,7 @@ import { afterAll, beforeAll } from 'vitest';
 import { describeUnless, describeWith } from './programs.ts';
 import { DEBIAN_SERF, useSerf } from './serf-agent.ts';
 
-/** Its go.mod names the version. */
+/** The Go module whose go.mod pins the Serf version. */
 const MODULE = fileURLToPath(new URL('../peers', import.meta.url));
 
 /** Path of the binary that Go builds and caches. Undefined if Go is missing or too old. */

@@ -59,7 +59,7 @@ export function tableMesh(count: number, story: Story): SimMesh {
  */
 function degraded(at: (member: number) => number): Step[] {
 	const of = (member: number, to: MemberState, why: Why) => (mesh: Table) => mesh.turn(at(member), to, why);
-	const heard = (by: number): Why => ({ code: 'heard', by: nameOf(at(by)) });
+	const reportedBy = (by: number): Why => ({ code: 'heard', by: nameOf(at(by)) });
 	const dead = (by: number, suspectedMs: number): Why => ({
 		code: 'not-refuted',
 		suspectedAt: BEGAN + suspectedMs,
@@ -70,19 +70,19 @@ function degraded(at: (member: number) => number): Step[] {
 		[195_000, of(4, 'alive', { code: 'returned' })],
 		[260_000, of(5, 'left', { code: 'left' })],
 		[275_000, of(5, 'alive', { code: 'returned' })],
-		[420_000, of(20, 'suspect', heard(311))],
+		[420_000, of(20, 'suspect', reportedBy(311))],
 		[421_900, of(20, 'alive', { code: 'refuted' })],
-		[500_000, of(2_312, 'suspect', heard(90))],
+		[500_000, of(2_312, 'suspect', reportedBy(90))],
 		[505_000, of(2_312, 'dead', dead(90, 500_000))],
 		[610_000, of(1_209, 'left', { code: 'left' })],
-		[654_000, of(209, 'suspect', heard(1_300))],
+		[654_000, of(209, 'suspect', reportedBy(1_300))],
 		[659_000, of(209, 'dead', dead(1_300, 654_000))],
-		[695_200, of(1_433, 'suspect', heard(39))],
-		[696_100, of(1_286, 'suspect', heard(144))],
-		[697_300, of(2_435, 'suspect', heard(273))],
-		[697_800, of(2_138, 'suspect', heard(810))],
+		[695_200, of(1_433, 'suspect', reportedBy(39))],
+		[696_100, of(1_286, 'suspect', reportedBy(144))],
+		[697_300, of(2_435, 'suspect', reportedBy(273))],
+		[697_800, of(2_138, 'suspect', reportedBy(810))],
 		[698_000, (mesh) => mesh.accuse(at(ACCUSED), [at(39), at(143), at(273)])],
-		[698_900, of(1_841, 'suspect', heard(143))],
+		[698_900, of(1_841, 'suspect', reportedBy(143))],
 	];
 }
 

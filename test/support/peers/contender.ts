@@ -16,19 +16,19 @@ export interface Program {
 }
 
 const running = new Set<ChildProcess>();
-const folders: string[] = [];
+const directories: string[] = [];
 // Clean up child processes and temporary directories on exit.
 process.once('exit', () => {
 	for (const child of running) child.kill('SIGKILL');
-	for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+	for (const directory of directories) rmSync(directory, { recursive: true, force: true });
 });
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(130));
 
 /** Creates a temporary directory that is removed on exit. */
-export function scratchFolder(): string {
-	const folder = mkdtempSync(join(tmpdir(), 'bench-peers-'));
-	folders.push(folder);
-	return folder;
+export function scratchDirectory(): string {
+	const directory = mkdtempSync(join(tmpdir(), 'bench-peers-'));
+	directories.push(directory);
+	return directory;
 }
 
 /** Spawns a process that is killed on exit. Its stdin and stdout are pipes; stderr is inherited. */

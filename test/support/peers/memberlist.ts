@@ -2,7 +2,7 @@
 
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { type Program, scratchFolder } from './contender.ts';
+import { type Program, scratchDirectory } from './contender.ts';
 import type { Found } from './found.ts';
 
 const MODULE = 'github.com/hashicorp/memberlist';
@@ -16,7 +16,7 @@ export function findMemberlist(): Found {
 
 /** @throws {Error} with the compiler output if the build fails. */
 export function buildMemberlist(): Program {
-	const command = join(scratchFolder(), 'memberlist-nodes');
+	const command = join(scratchDirectory(), 'memberlist-nodes');
 	const built = go('build', '-o', command, '.');
 	if (built.status !== 0) throw new Error(`go build failed\n${built.stderr}`);
 	return { command, args: [] };
