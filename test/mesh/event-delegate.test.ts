@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { createHashRing, type EventDelegate, type Mesh } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
-import { at, log, names } from '../support/mesh.ts';
+import { at, log, names } from '../support/mesh-views.ts';
 import { converged, simulated, startNodes } from '../support/simulated.ts';
 
 const KEYS = Array.from({ length: 200 }, (_, i) => `user:${i}`);

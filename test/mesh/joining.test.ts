@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { runCluster } from '../../src/testing/index.ts';
-import { at, log, names, states } from '../support/mesh.ts';
+import { at, log, names, states } from '../support/mesh-views.ts';
 import { converged, simulated, startNodes } from '../support/simulated.ts';
 
 it.each([

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { MeshEvent } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
-import { log, names } from '../support/mesh.ts';
+import { log, names } from '../support/mesh-views.ts';
 import { converged, simulated } from '../support/simulated.ts';
 
 /** Rejection codes of an encryption mismatch. Others can occur when a restarted node receives late responses. */

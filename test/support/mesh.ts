@@ -1,8 +1,11 @@
 // Starts test nodes with short timeouts, closes them after each test, and waits for convergence.
 
 import { afterEach } from 'vitest';
-import { createMesh, type Mesh, type MeshEvent, type MeshOptions } from '../../src/mesh/index.ts';
+import { createMesh, type Mesh, type MeshOptions } from '../../src/mesh/index.ts';
+import { names } from './mesh-views.ts';
 import { until } from './until.ts';
+
+export * from './mesh-views.ts';
 
 /** Short timeouts, so that a death takes about a second. */
 export const QUICK: MeshOptions = {
@@ -28,14 +31,6 @@ export async function start(name: string, options: MeshOptions = {}, create = cr
 	return mesh;
 }
 
-export function at(mesh: Mesh): string {
-	return `${mesh.address.host}:${mesh.address.port}`;
-}
-
-export function names(mesh: Mesh): string {
-	return mesh.members.map((member) => member.name).join(' ');
-}
-
 /** Waits until all nodes have the expected member names, and the same digest and ring. */
 export async function agree(meshes: readonly Mesh[], expected: string): Promise<void> {
 	const [first] = meshes as [Mesh];
@@ -47,18 +42,5 @@ export async function agree(meshes: readonly Mesh[], expected: string): Promise<
 				mesh.status.digest.b === first.status.digest.b &&
 				mesh.ring.fingerprint === first.ring.fingerprint,
 		),
-	);
-}
-
-/** Collects all future events of `mesh`. */
-export function log(mesh: Mesh): MeshEvent[] {
-	const events: MeshEvent[] = [];
-	mesh.on('event', (event) => events.push(event));
-	return events;
-}
-
-export function states(events: readonly MeshEvent[], name: string): string[] {
-	return events.flatMap((event) =>
-		event.type === 'state' && event.member.name === name ? [`${event.from}>${event.to}`] : [],
 	);
 }
