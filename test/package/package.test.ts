@@ -86,8 +86,10 @@ describe('every entry point', () => {
 		expect(installed.run('open.cjs', code)).toBe('true\n');
 	});
 
-	// The main, sim and http entry points contain most of the library, so the budget does not apply to them.
-	const light = entryPoints.filter((entryPoint) => entryPoint !== manifest.name && !/\/(sim|http)$/.test(entryPoint));
+	// The main, sim, testing and http entry points contain most of the library, so the budget does not apply to them.
+	const light = entryPoints.filter(
+		(entryPoint) => entryPoint !== manifest.name && !/\/(sim|testing|http)$/.test(entryPoint),
+	);
 	it.each(light)('%s is at most 60 KB when bundled, minified and gzipped', (entryPoint) => {
 		const { outputFiles } = buildSync({
 			stdin: { contents: `export * from '${entryPoint}';`, resolveDir: installed.project },
