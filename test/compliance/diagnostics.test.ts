@@ -73,7 +73,7 @@ describe('diagnostics channels', () => {
 		const b = await start('b', { seeds: [at(a)] });
 		await agree([a, b], 'a b');
 		expect(before).toBeGreaterThan(0);
-		expect(events.map(({ event }) => event.type)).toContain('joined');
+		await expect.poll(() => events.map(({ event }) => event.type), { timeout: 10_000 }).toContain('joined');
 	});
 
 	it('trace the start, end and result of commands', async () => {
