@@ -1,14 +1,14 @@
-// Parses the common syntax of RE2 into a tree for regexp.ts.
+// Parses the syntax of Go's regular expressions (regexp/syntax) into a tree for regexp.ts.
+
+import { type CharTest, ignoringCase, PERL_CLASSES, POSIX_CLASSES, unicodeClass, WORD } from './regexp-classes.ts';
 
 /** Maximum length of a pattern in code points. */
 const MAX_PATTERN = 256;
 
-/** The pattern is invalid, too large, or uses unsupported syntax (`\p{…}`, `[[:alpha:]]`, flags other than a leading `(?i)`). */
+/** The pattern is invalid or too large. */
 export class UnsupportedPattern extends Error {
 	override name = 'UnsupportedPattern';
 }
-
-type CharTest = (char: string) => boolean;
 
 export type Node =
 	| { readonly kind: 'char'; readonly test: CharTest }
@@ -23,17 +23,6 @@ export function parsePattern(pattern: string): Node {
 	return new Parser(pattern).parse();
 }
 
-const DIGIT: CharTest = (c) => c >= '0' && c <= '9';
-const WORD: CharTest = (c) => /^[0-9A-Za-z_]$/.test(c);
-const SPACE: CharTest = (c) => '\t\n\f\r '.includes(c);
-const CLASSES: Readonly<Record<string, CharTest>> = {
-	d: DIGIT,
-	w: WORD,
-	s: SPACE,
-	D: (c) => !DIGIT(c),
-	W: (c) => !WORD(c),
-	S: (c) => !SPACE(c),
-};
 const CONTROLS: Readonly<Record<string, string>> = { a: '\x07', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 
 const atStart = (before: string): boolean => before === '';
@@ -46,156 +35,133 @@ const ASSERTIONS: Readonly<Record<string, (before: string, after: string) => boo
 	B: (before, after) => !atWordEdge(before, after),
 };
 
+/** A brace that does not start a count is a literal. Laziness does not change whether a text matches. */
+const QUANTIFIER = /(?:([*+?])|\{(0|[1-9]\d*)(?:,(0|[1-9]\d*|))?\})\??/y;
+const MAX_COUNT = 1_000;
+
 class Parser {
-	readonly #chars: readonly string[];
+	readonly #pattern: string;
 	#at = 0;
-	#ignoreCase = false;
+	/** The letters of the flags in effect. */
+	#flags = '';
 
 	constructor(pattern: string) {
-		this.#chars = [...pattern];
-		if (this.#chars.length > MAX_PATTERN) throw new UnsupportedPattern('too long');
+		this.#pattern = pattern;
+		if ([...pattern].length > MAX_PATTERN) throw new UnsupportedPattern('too long');
 	}
 
 	parse(): Node {
-		this.#ignoreCase = this.#take('(?i)');
 		const tree = this.#choice();
-		if (this.#at < this.#chars.length) throw new UnsupportedPattern('unexpected )');
+		if (this.#at < this.#pattern.length) throw new UnsupportedPattern('unexpected )');
 		return tree;
 	}
 
 	#choice(): Node {
 		const options = [this.#sequence()];
-		while (this.#take('|')) options.push(this.#sequence());
+		while (this.#take(/\|/y)) options.push(this.#sequence());
 		return options.length === 1 ? (options[0] as Node) : { kind: 'choice', options };
 	}
 
 	#sequence(): Node {
 		const parts: Node[] = [];
-		while (this.#at < this.#chars.length && !this.#sees('|') && !this.#sees(')')) parts.push(this.#repeated());
+		while (!this.#take(/(?=[|)]|$)/y)) {
+			const quantifier = this.#take(QUANTIFIER);
+			if (quantifier) parts.push(this.#repeat(parts.pop(), quantifier));
+			else parts.push(...this.#atoms());
+		}
 		return { kind: 'sequence', parts };
 	}
 
-	#repeated(): Node {
-		const part = this.#atom();
-		const count = this.#quantifier();
-		if (count === undefined) return part;
-		this.#take('?'); // lazy quantifiers do not change whether the text matches
-		if (this.#quantifier() !== undefined) throw new UnsupportedPattern('quantifier after a quantifier');
-		return { kind: 'repeat', part, ...count };
+	#repeat(part: Node | undefined, [, sign, low, high = low]: RegExpExecArray): Node {
+		if (part === undefined || this.#take(QUANTIFIER)) throw new UnsupportedPattern('misplaced quantifier');
+		const min = Number(low ?? sign === '+');
+		const max = sign === '?' ? 1 : Number(high || Number.POSITIVE_INFINITY);
+		if (min > max || Number(high || low) > MAX_COUNT) throw new UnsupportedPattern('invalid count');
+		return { kind: 'repeat', part, min, max };
 	}
 
-	#quantifier(): { readonly min: number; readonly max: number } | undefined {
-		if (this.#take('*')) return { min: 0, max: Number.POSITIVE_INFINITY };
-		if (this.#take('+')) return { min: 1, max: Number.POSITIVE_INFINITY };
-		if (this.#take('?')) return { min: 0, max: 1 };
-		// A brace that does not start a count is a literal, in Go as in JavaScript.
-		const count = /^\{(\d{1,4})(?:(,)(\d{0,4}))?\}/.exec(this.#chars.slice(this.#at, this.#at + 11).join(''));
-		if (count === null) return undefined;
-		this.#at += count[0].length;
-		const min = Number(count[1]);
-		const max = count[2] === undefined ? min : count[3] === '' ? Number.POSITIVE_INFINITY : Number(count[3]);
-		if (min > max) throw new UnsupportedPattern('repetition out of order');
-		return { min, max };
+	/** A quotation yields any number of nodes, and a change of flags none. */
+	#atoms(): Node[] {
+		const quoted = this.#take(/\\Q(.*?)(?:\\E|$)/sy);
+		if (quoted) return Array.from(quoted[1]!, (char) => ({ kind: 'char', test: this.#range(codePoint(char)) }));
+		if (this.#take(/\(/y)) return this.#group();
+		const assertion = this.#take(/\\([AzbB])/y);
+		if (assertion) return [{ kind: 'assert', test: ASSERTIONS[assertion[1]!]! }];
+		const newline = this.#flags.includes('m') ? '\n' : '';
+		if (this.#take(/\^/y)) return [{ kind: 'assert', test: (before) => before === '' || before === newline }];
+		if (this.#take(/\$/y)) return [{ kind: 'assert', test: (_, after) => after === '' || after === newline }];
+		const isDotAll = this.#flags.includes('s');
+		if (this.#take(/\./y)) return [{ kind: 'char', test: (char) => isDotAll || char !== '\n' }];
+		return [
+			{ kind: 'char', test: this.#take(/\[/y) ? this.#class() : (this.#escapedClass() ?? this.#range(this.#char())) },
+		];
 	}
 
-	#atom(): Node {
-		const char = this.#next();
-		switch (char) {
-			case '(':
-				return this.#group();
-			case '[':
-				return { kind: 'char', test: this.#class() };
-			case '.':
-				return { kind: 'char', test: (c) => c !== '\n' };
-			case '^':
-				return { kind: 'assert', test: atStart };
-			case '$':
-				return { kind: 'assert', test: atEnd };
-			case '*':
-			case '+':
-			case '?':
-				throw new UnsupportedPattern('quantifier after nothing');
-			case '\\': {
-				const escaped = this.#next();
-				const test = ASSERTIONS[escaped];
-				if (test !== undefined) return { kind: 'assert', test };
-				return { kind: 'char', test: CLASSES[escaped] ?? this.#oneOf(literalEscape(escaped)) };
-			}
-			default:
-				return { kind: 'char', test: this.#oneOf(char) };
-		}
-	}
-
-	#group(): Node {
-		if (this.#take('?P<')) while (this.#next() !== '>');
-		else if (this.#sees('?') && !this.#take('?:')) throw new UnsupportedPattern('flags of a group');
+	/** Any other `(?` fails as a misplaced quantifier. */
+	#group(): Node[] {
+		const outer = this.#flags;
+		const [, set = '', cleared = '', end] = this.#take(/\?P?<\w+>|\?([imsU]*)(-[imsU]+)?([:)])/y) ?? [];
+		this.#flags = [...outer, ...set].filter((flag) => !cleared.includes(flag)).join('');
+		if (end === ')') return [];
 		const inner = this.#choice();
-		if (!this.#take(')')) throw new UnsupportedPattern('missing )');
-		return inner;
+		if (!this.#take(/\)/y)) throw new UnsupportedPattern('missing )');
+		this.#flags = outer;
+		return [inner];
 	}
 
 	#class(): CharTest {
-		const negated = this.#take('^');
-		const tests: CharTest[] = [];
+		const isNegated = this.#take(/\^/y) !== null;
 		// A closing bracket in first position is part of the class.
-		while (tests.length === 0 || !this.#sees(']')) {
-			if (this.#sees('[:')) throw new UnsupportedPattern('POSIX class');
-			tests.push(this.#classMember());
-		}
-		this.#at++;
-		return (c) => tests.some((test) => test(c)) !== negated;
+		const tests = [this.#classMember()];
+		while (!this.#take(/]/y)) tests.push(this.#classMember());
+		return (char) => tests.some((test) => test(char)) !== isNegated;
 	}
 
 	#classMember(): CharTest {
-		const named = this.#sees('\\') ? CLASSES[this.#chars[this.#at + 1] ?? ''] : undefined;
-		if (named !== undefined) {
-			this.#at += 2;
-			return named;
-		}
-		const low = this.#classChar();
-		if (!this.#sees('-') || this.#sees('-]')) return this.#oneOf(low);
-		this.#at++;
-		const high = this.#classChar();
-		if (codePoint(low) > codePoint(high)) throw new UnsupportedPattern('range out of order');
-		return this.#folded((c) => codePoint(c) >= codePoint(low) && codePoint(c) <= codePoint(high));
+		const posix = this.#take(/\[:(\^?)(.*?):]/sy);
+		const named = posix ? this.#set(POSIX_CLASSES.get(posix[2]!), posix[1] === '^') : this.#escapedClass();
+		if (named) return named;
+		const low = this.#char();
+		return this.#range(low, this.#take(/-(?!])/y) ? this.#char() : low);
 	}
 
-	#classChar(): string {
-		const char = this.#next();
-		return char === '\\' ? literalEscape(this.#next()) : char;
+	#escapedClass(): CharTest | undefined {
+		const [, perl] = this.#take(/\\([dsw])/iy) ?? [];
+		if (perl) return this.#set(PERL_CLASSES.get(perl.toLowerCase()), perl !== perl.toLowerCase());
+		const [, p, caret, name, letter = ''] = this.#take(/\\(p)(?:\{(\^?)(.*?)\}|(.))/iy) ?? [];
+		return p ? this.#set(unicodeClass(name ?? letter), (p === 'P') !== (caret === '^')) : undefined;
 	}
 
-	#oneOf(char: string): CharTest {
-		return this.#folded((c) => c === char);
+	/** Reads a literal or escaped character, and returns its code point. */
+	#char(): number {
+		const [, octal, short, long] = this.#take(/\\(?:([0-7]{2,3}|0)|x([\dA-Fa-f]{2})|x\{([\dA-Fa-f]+)\})/y) ?? [];
+		const digits = octal ?? short ?? long;
+		if (digits) return Number.parseInt(digits, octal ? 8 : 16);
+		const [, literal, escaped = ''] = this.#take(/([^\\])|\\(.)/suy) ?? [];
+		const char = literal ?? CONTROLS[escaped] ?? (/[^\dA-Za-z\x80-\uffff]/.test(escaped) ? escaped : undefined);
+		if (char === undefined) throw new UnsupportedPattern(escaped ? `escape \\${escaped}` : 'ends too early');
+		return codePoint(char);
 	}
 
-	#folded(test: CharTest): CharTest {
-		return this.#ignoreCase ? (c) => test(c) || test(c.toLowerCase()) || test(c.toUpperCase()) : test;
+	#range(low: number, high = low): CharTest {
+		if (low > high || high > 0x10ffff) throw new UnsupportedPattern('invalid range');
+		return this.#set((char) => codePoint(char) >= low && codePoint(char) <= high, false);
 	}
 
-	#next(): string {
-		const char = this.#chars[this.#at++];
-		if (char === undefined) throw new UnsupportedPattern('ends too early');
-		return char;
+	/** As in Go, case folding comes before negation. */
+	#set(test: CharTest | undefined, isNegated: boolean): CharTest {
+		if (test === undefined) throw new UnsupportedPattern('unknown class');
+		const folded = this.#flags.includes('i') ? ignoringCase(test) : test;
+		return isNegated ? (char) => !folded(char) : folded;
 	}
 
-	#sees(text: string): boolean {
-		for (let i = 0; i < text.length; i++) if (this.#chars[this.#at + i] !== text[i]) return false;
-		return true;
+	/** Consumes the token if it comes next. It must have the flag `y`. */
+	#take(token: RegExp): RegExpExecArray | null {
+		token.lastIndex = this.#at;
+		const match = token.exec(this.#pattern);
+		if (match) this.#at = token.lastIndex;
+		return match;
 	}
-
-	#take(text: string): boolean {
-		if (!this.#sees(text)) return false;
-		this.#at += text.length;
-		return true;
-	}
-}
-
-function literalEscape(char: string): string {
-	const control = CONTROLS[char];
-	if (control !== undefined) return control;
-	if (WORD(char) || codePoint(char) > 0x7f) throw new UnsupportedPattern(`escape \\${char}`);
-	return char;
 }
 
 function codePoint(char: string): number {

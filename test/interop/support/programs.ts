@@ -8,6 +8,7 @@ import { describe, it } from 'vitest';
 const PACKAGES = {
 	serf: 'serf',
 	'prometheus-alertmanager': 'prometheus-alertmanager',
+	go: 'golang-go',
 	named: 'bind9',
 	nginx: 'nginx-light',
 	nsupdate: 'dnsutils',
