@@ -143,3 +143,15 @@ describe('an open stream', () => {
 		}
 	});
 });
+
+it('what is written after a partition does not overtake data that waits for retransmission', () => {
+	const { cluster, a, listenerInputs, net, impose, dial } = pair();
+	dial();
+	const heal = impose(a, CUT);
+	net.perform(a, { type: 'write', stream: 1, bytes: Uint8Array.of(8) });
+	cluster.run(50);
+	heal();
+	net.perform(a, { type: 'end', stream: 1 });
+	cluster.run(500);
+	expect(listenerInputs).toEqual(['accept', 'data', 'data', 'end']);
+});

@@ -21,6 +21,8 @@ interface End<Host> {
 	/** The last scheduled arrival time, used to preserve the order. */
 	lastArrival: SimTime;
 	open: boolean;
+	/** Messages that have not left this host, oldest first. */
+	readonly queue: Message[];
 	/** Data written while connecting; undefined afterwards. */
 	unsent: Message[] | undefined;
 }
@@ -92,7 +94,7 @@ export class StreamNet<Host extends Endpoint> {
 	/** Retries until the connection is accepted, is refused or times out. A response needs a working return path. */
 	#dial(host: Host, id: StreamId, to: Address): void {
 		const { time, network, at, listens } = this.#options;
-		const dialer: End<Host> = { host, id, peer: undefined, lastArrival: time.now, open: true, unsent: [] };
+		const dialer: End<Host> = { host, id, peer: undefined, lastArrival: time.now, open: true, queue: [], unsent: [] };
 		this.#register(dialer);
 		const begun = time.now;
 		const connect = (): void => {
@@ -127,7 +129,15 @@ export class StreamNet<Host extends Endpoint> {
 		const { time, deliver } = this.#options;
 		const id = this.#nextAccepted;
 		this.#nextAccepted += 2;
-		const accepted: End<Host> = { host, id, peer: dialer, lastArrival: time.now, open: true, unsent: undefined };
+		const accepted: End<Host> = {
+			host,
+			id,
+			peer: dialer,
+			lastArrival: time.now,
+			open: true,
+			queue: [],
+			unsent: undefined,
+		};
 		this.#register(accepted);
 		this.#send(accepted, CONNECTED);
 		const unsent = dialer.unsent ?? [];
@@ -154,6 +164,7 @@ export class StreamNet<Host extends Endpoint> {
 		const { time, network } = this.#options;
 		const { peer } = end;
 		if (!peer) return;
+		end.queue.push(message);
 		const begun = time.now;
 		const attempt = (): void => {
 			const delay = network.streamDelay(end.host, peer.host);
@@ -163,7 +174,9 @@ export class StreamNet<Host extends Endpoint> {
 				return;
 			}
 			end.lastArrival = Math.max(end.lastArrival, time.now + delay);
-			time.at(end.lastArrival, () => this.#deliver(peer, message));
+			// Attempts can succeed in any order, so each one takes the oldest message.
+			const oldest = end.queue.shift()!;
+			time.at(end.lastArrival, () => this.#deliver(peer, oldest));
 		};
 		// Queue behind the data that is still in flight.
 		time.at(Math.max(time.now, end.lastArrival), attempt);
