@@ -84,7 +84,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 		const watch = isGiven ? undefined : new AddressWatch(scope, bound.host, options.allowCidrs ?? []);
 		const members = (): number => node?.members.length ?? 1;
 		const topics = new Topics(scope);
-		const serf = { scope, receiver: topics, node: () => node };
+		const serf = { scope, topics, node: () => node };
 		const messenger = options.compat === 'serf' ? new SerfMessenger(serf) : undefined;
 		checkTagSize(codec, config.tags);
 		journal = await openJournal(options);
@@ -101,7 +101,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 			hub: new EventHub(scope, options.events ?? {}, config.ackTimeoutMs, config.name),
 			address,
 			options: given,
-			keyring,
+			security: wire,
 			discovery: providersOf(options, scope).map((provider) => reachableOnly(provider, bound.host, members, watch)),
 			expectsPeers: expectsPeers(options, (peer) => isItself(peer, bound, address, runtime.routes)),
 		});
@@ -122,7 +122,7 @@ function delegateOf(delegate: Delegate, scope: Scope, codec: Codec, node: () => 
 		scope,
 		// A message has one more byte, its type.
 		roomBytes: codec.packetRoom - 1,
-		broadcast: (body, key) => node()?.messenger.broadcast(body, key),
+		broadcast: (body, key) => node()?.messenger.unordered.broadcast(body, key),
 		send: (to, body) => node()?.perform({ type: 'send', to, body }),
 	});
 }

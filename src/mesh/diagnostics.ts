@@ -1,6 +1,7 @@
 // Publishes packets, probes, events and commands of a node on channels of node:diagnostics_channel, for tracing.
 
 import { type Channel, channel, type TracingChannel, tracingChannel } from 'node:diagnostics_channel';
+import type { Transport } from '../net/index.ts';
 import type { Address, MeshEvent, NetworkInput, NetworkOutput, ProbeAnswer } from '../swim/index.ts';
 
 /**
@@ -56,8 +57,13 @@ export class Diagnostics {
 		if (PACKET.hasSubscribers && input.type === 'packet') this.#packet('received', input.from, input.bytes);
 	}
 
-	sent(output: NetworkOutput): void {
-		if (PACKET.hasSubscribers && output.type === 'packet') this.#packet('sent', output.to, output.bytes);
+	/** The sending side of the transport, with its packets published. */
+	observe(transport: Transport): Pick<Transport, 'perform' | 'retain'> {
+		const perform = (output: NetworkOutput): void => {
+			if (PACKET.hasSubscribers && output.type === 'packet') this.#packet('sent', output.to, output.bytes);
+			transport.perform(output);
+		};
+		return { perform, ...(transport.retain && { retain: transport.retain.bind(transport) }) };
 	}
 
 	probe(member: string, answer: ProbeAnswer, tookMs: number): void {

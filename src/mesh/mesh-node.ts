@@ -17,7 +17,7 @@ import type {
 	Output,
 } from '../swim/index.ts';
 import { isLive } from '../swim/index.ts';
-import type { Keyring } from '../wire/index.ts';
+import type { Keyring, LinkSecurity } from '../wire/index.ts';
 import { startIncarnation } from './clock.ts';
 import { type AsyncCommand, Commands } from './commands.ts';
 import { Diagnostics } from './diagnostics.ts';
@@ -48,7 +48,7 @@ export interface MeshNodeParts {
 	readonly discovery: readonly Discovery[];
 	/** Whether discovery can find other nodes. */
 	readonly expectsPeers: boolean;
-	readonly keyring: Keyring | undefined;
+	readonly security: LinkSecurity;
 	/** Subscribers and handlers of messages. */
 	readonly topics: Topics;
 	readonly delegate: Delegate | undefined;
@@ -72,11 +72,12 @@ export class MeshNode implements Mesh {
 	readonly #ownership: Ownership;
 	readonly #messages: Messages;
 	readonly #commands: Commands;
+	#otherNames: ReadonlySet<string> | undefined;
 	#leaving: ReturnType<Mesh['leave']> | undefined;
 	#closed: Promise<void> | undefined;
 
 	constructor(parts: MeshNodeParts) {
-		const { machine, transport, scope, hub, options } = parts;
+		const { machine, scope, hub, options } = parts;
 		const { clock } = scope.runtime;
 		this.#parts = parts;
 		this.options = options;
@@ -105,34 +106,29 @@ export class MeshNode implements Mesh {
 			onReady: () => this.#ownership.update(),
 		});
 		this.#ownership = new Ownership(scope, (key) => this.ring.owner(key) === this.name && this.readiness.ready);
+		const transport = diagnostics.observe(parts.transport);
+		const others = (): ReadonlySet<string> => this.#others();
 		this.messenger = new DirectMessenger({
-			scope,
-			receiver: parts.topics,
-			delegate: parts.delegate,
-			members: () => this.members,
-			understands: (member) => machine.understandsMessages(member),
+			...parts,
+			transport,
+			others,
 			command: (command) => this.#driver.input(command),
 		});
+		if (!parts.messenger) machine.attachChannels(this.messenger);
 		this.#messages = new Messages({
 			name: machine.config.name,
-			receiver: parts.topics,
 			messenger: parts.messenger ?? this.messenger,
 			scope,
-			members: () => this.members,
+			others,
 			member: (name) => this.member(name),
 		});
 		this.#driver = new Driver({
 			machine,
-			transport: {
-				perform: (output) => {
-					diagnostics.sent(output);
-					transport.perform(output);
-				},
-			},
+			transport,
 			runtime: scope.runtime,
 			journal: parts.journal,
 			note: (output) => this.#note(output),
-			noteMessage: (output) => this.messenger.note(output),
+			noteMessage: (output) => this.messenger.unordered.note(output),
 			publish: () => {
 				if (hub.hasEvents) this.#ownership.update();
 				hub.publish();
@@ -161,7 +157,7 @@ export class MeshNode implements Mesh {
 	}
 
 	get keyring(): Keyring | undefined {
-		return this.#parts.keyring;
+		return this.#parts.security.keyring;
 	}
 
 	get discovery(): readonly DiscoveryHealth[] {
@@ -197,6 +193,10 @@ export class MeshNode implements Mesh {
 
 	publish(topic: string, data?: unknown): ReturnType<Mesh['publish']> {
 		return this.#messages.publish(topic, data);
+	}
+
+	send(to: To, topic: string, data?: unknown): ReturnType<Mesh['send']> {
+		return this.#messages.send(to, topic, data);
 	}
 
 	subscribe(topic: string, listener: (message: Message) => unknown): () => void {
@@ -255,7 +255,7 @@ export class MeshNode implements Mesh {
 
 	deliver(input: NetworkInput): void {
 		this.#diagnostics.received(input);
-		this.#driver.deliver(input);
+		if (!this.messenger.input(input)) this.#driver.deliver(input);
 	}
 
 	join(peers: readonly string[]): Promise<readonly JoinAnswer[]> {
@@ -273,6 +273,12 @@ export class MeshNode implements Mesh {
 	leave(): ReturnType<Mesh['leave']> {
 		this.#leaving ??= this.#diagnostics.command('leave', () => this.#leave());
 		return this.#leaving;
+	}
+
+	/** Cached, because every message needs it. */
+	#others(): ReadonlySet<string> {
+		this.#otherNames ??= new Set(this.members.map(({ name }) => name).filter((name) => name !== this.name));
+		return this.#otherNames;
 	}
 
 	#responsible(key: RingKey, count: number): Member[] {
@@ -322,6 +328,7 @@ export class MeshNode implements Mesh {
 		this.#driver.stop();
 		const { scope, transport, journal, store, hub } = this.#parts;
 		scope.close();
+		this.messenger.close();
 		await Promise.all([transport.close(), journal?.close(), store?.close()]);
 		hub.close();
 	}
@@ -339,6 +346,7 @@ export class MeshNode implements Mesh {
 			return;
 		}
 		const { event } = output;
+		if (event.type === 'state') this.#otherNames = undefined;
 		const member = subject(event, this.#parts.machine);
 		const { ring } = this.#status;
 		const { hub } = this.#parts;
@@ -347,7 +355,7 @@ export class MeshNode implements Mesh {
 		this.#status.note(event);
 		this.#readiness.note(event);
 		this.#diagnostics.event(event);
-		if (event.type === 'state' && !isLive({ state: event.to })) this.messenger.gone(event.member.name);
+		this.messenger.note(event);
 		hub.note(event, member && ownerChange(member, before, ring.has(member.name)));
 	}
 }

@@ -176,18 +176,24 @@ export interface Mesh extends AsyncDisposable {
 	own(key: RingKey, run: (signal: AbortSignal) => unknown): () => void;
 	/**
 	 * Sends a message to all members, including this one. Strings and `Uint8Array`s are sent unchanged, `undefined` as an
-	 * empty payload, and anything else as JSON; the limit is 1 MiB. Delivery is at most once and unordered.
+	 * empty payload, and anything else as JSON; the limit is 8 MiB. Delivery is at most once, in the sender's order.
 	 *
-	 * Resolves when all recipients have acknowledged it, or after 5 s. `of` counts the other members that support messages,
-	 * and `told` those that acknowledged. Serf clusters have no acknowledgements, so `told` is absent there.
+	 * Resolves when all recipients have acknowledged it, died, or made no progress for 5 s. `of` counts the other members
+	 * that support messages, and `told` those that have called their subscribers; it is absent in a Serf cluster.
 	 *
-	 * Network failures never reject the promise, so it need not be awaited. With more than 1,024 messages or 16 MiB in
-	 * flight, the message is dropped (`told: 0`, process warning `MESH_MESSAGES_DROPPED`).
+	 * Network failures never reject the promise, so it need not be awaited. A member for which 16 MiB are queued does
+	 * not get the message (process warning `MESH_MESSAGES_DROPPED`).
 	 * @throws {TypeError | RangeError} if the topic or the data cannot be sent.
 	 */
 	publish(topic: string, data?: unknown): Promise<{ readonly told?: number; readonly of: number }>;
 	/**
-	 * Calls the listener for each message that a member publishes under the topic; `*` matches all topics. If it
+	 * Like `publish`, but to the subscribers of one member, which may be this one. `of` is 1, and `told` is 0 if the member
+	 * is unknown or dead, or has not acknowledged the message.
+	 * @throws {TypeError | RangeError} as `publish` does, and in a Serf cluster.
+	 */
+	send(to: To, topic: string, data?: unknown): Promise<{ readonly told: number; readonly of: number }>;
+	/**
+	 * Calls the listener for each message that a member sends under the topic; `*` matches all topics. If it
 	 * throws, a process warning is emitted (`MESH_LISTENER_FAILED`).
 	 * @returns a function that unsubscribes. @throws {TypeError | RangeError} if the topic or the listener is invalid.
 	 */
@@ -200,7 +206,8 @@ export interface Mesh extends AsyncDisposable {
 	 */
 	handle(topic: string, handler: (message: Message) => unknown): () => void;
 	/**
-	 * Sends a request to one member, and resolves to its reply. `timeoutMs` is 5,000 by default.
+	 * Sends a request to one member, and resolves to its reply. `timeoutMs` is 5,000 by default. When `signal` aborts,
+	 * the call rejects with its reason; the handler may still run.
 	 * @throws {MeshError} `MESH_NO_ANSWER`, `MESH_NO_HANDLER`, `MESH_HANDLER_FAILED`, `MESH_NO_MEMBER`, `MESH_BUSY`,
 	 * `MESH_STOPPED`. @throws {TypeError | RangeError} as `publish` does.
 	 */
@@ -208,17 +215,22 @@ export interface Mesh extends AsyncDisposable {
 		to: To,
 		topic: string,
 		data?: unknown,
-		options?: { readonly timeoutMs?: number | undefined },
+		options?: { readonly timeoutMs?: number | undefined; readonly signal?: AbortSignal | undefined },
 	): Promise<Message>;
 	/**
 	 * Sends a request to all members including this one, or to those in `to`. Resolves to one result per member, like
-	 * `Promise.allSettled`, when all have replied or after `timeoutMs`.
+	 * `Promise.allSettled`, when all have replied or after `timeoutMs`. A string in `to` is one name. `signal` works as
+	 * in `request`.
 	 * @throws {MeshError} `MESH_BUSY`, `MESH_STOPPED`. @throws {TypeError | RangeError} as `publish` does.
 	 */
 	query(
 		topic: string,
 		data?: unknown,
-		options?: { readonly to?: Iterable<To> | undefined; readonly timeoutMs?: number | undefined },
+		options?: {
+			readonly to?: Iterable<To> | undefined;
+			readonly timeoutMs?: number | undefined;
+			readonly signal?: AbortSignal | undefined;
+		},
 	): Promise<readonly ({ readonly from: string } & PromiseSettledResult<Message>)[]>;
 	/**
 	 * Adds an event listener, and returns a function that removes it.

@@ -6,9 +6,13 @@ import type { Runtime } from './runtime.ts';
 
 export class Scope {
 	readonly runtime: Runtime;
+	isClosed = false;
 	readonly #abort = new AbortController();
-	/** Not listeners of the signal: adding one takes time in proportion to their number, and each request needs one. */
-	readonly #onClose = new Set<() => void>();
+	/**
+	 * Each request adds one. Not listeners of the signal, where adding takes linear time, and not a `Set`, whose discarded
+	 * tables keep finished requests alive until a full garbage collection.
+	 */
+	readonly #onClose: { readonly callback: () => void; index: number }[] = [];
 	readonly #work = new Set<Promise<unknown>>();
 
 	constructor(runtime: Runtime) {
@@ -36,24 +40,26 @@ export class Scope {
 	}
 
 	close(): void {
+		this.isClosed = true;
 		this.#abort.abort();
-		for (const callback of this.#onClose) callback();
-		this.#onClose.clear();
+		for (const { callback } of this.#onClose.splice(0)) callback();
 	}
 
-	/** Calls back after `ms`, unless the node closes first. Returns a function that cancels the call. */
-	after(ms: number, callback: () => void): () => void {
+	/** Calls back after `ms`, or calls `onClose` if the node closes first. Returns a function that cancels the call. */
+	after(ms: number, callback: () => void, onClose?: () => void): () => void {
 		const timer = this.runtime.timer(() => {
-			this.#onClose.delete(cancel);
+			forget();
 			callback();
 		});
-		const cancel = (): void => {
-			this.#onClose.delete(cancel);
+		timer.set(this.runtime.clock.now() + ms);
+		const forget = this.#atClose(() => {
+			timer.set(Number.POSITIVE_INFINITY);
+			onClose?.();
+		});
+		return () => {
+			forget();
 			timer.set(Number.POSITIVE_INFINITY);
 		};
-		timer.set(this.runtime.clock.now() + ms);
-		this.#atClose(cancel);
-		return cancel;
 	}
 
 	/** Resolves after `ms`, or when the node closes. */
@@ -64,23 +70,15 @@ export class Scope {
 	/** Settles like the promise, or resolves to undefined after `ms` or when the node closes. */
 	within<T>(ms: number, promise: Promise<T>): Promise<T | undefined> {
 		return new Promise((resolve, reject) => {
-			const end = (): void => {
-				cancel();
-				this.#onClose.delete(end);
-				resolve(undefined);
-			};
-			const cancel = this.after(ms, end);
-			this.#atClose(end);
-			void promise.then(resolve, reject).then(end);
+			const end = (): void => resolve(undefined);
+			void promise.then(resolve, reject).then(this.after(ms, end, end));
 		});
 	}
 
 	/** Settles like the promise, or rejects with `MESH_STOPPED` if the node closes first. */
 	beforeClose<T>(promise: Promise<T>): Promise<T> {
 		return new Promise((resolve, reject) => {
-			const stop = (): void => reject(stoppedError());
-			this.#atClose(stop);
-			void promise.then(resolve, reject).then(() => this.#onClose.delete(stop));
+			void promise.then(resolve, reject).then(this.#atClose(() => reject(stoppedError())));
 		});
 	}
 
@@ -95,8 +93,17 @@ export class Scope {
 		this.warn('MESH_LISTENER_FAILED', `${what} failed`, error);
 	}
 
-	#atClose(callback: () => void): void {
-		if (this.closing.aborted) callback();
-		else this.#onClose.add(callback);
+	/** Returns a function that removes the callback. */
+	#atClose(callback: () => void): () => void {
+		const entries = this.#onClose;
+		const entry = { callback, index: entries.length };
+		if (this.isClosed) callback();
+		else entries.push(entry);
+		return () => {
+			if (entries[entry.index] !== entry) return;
+			const last = entries.pop()!;
+			last.index = entry.index;
+			if (last !== entry) entries[last.index] = last;
+		};
 	}
 }

@@ -1,7 +1,7 @@
 // Transport over UDP, and TCP on the same port number.
 
 import { isIP } from 'node:net';
-import { type Address, formatAddress, type NetworkInput, type NetworkOutput } from '../swim/index.ts';
+import { type Address, formatAddress, type NetworkInput, type NetworkOutput, type StreamId } from '../swim/index.ts';
 import { errorCode, type Faults } from './faults.ts';
 import { NoStreams, type StreamOptions, type Streams } from './streams.ts';
 import { TcpStreams } from './tcp.ts';
@@ -75,6 +75,10 @@ class NodeTransport implements Transport {
 		if (!this.#sockets) return;
 		if (output.type === 'packet') this.#sockets.udp.send(output.to, output.bytes);
 		else this.#sockets.streams.perform(output);
+	}
+
+	retain(stream: StreamId): void {
+		this.#sockets?.streams.retain?.(stream);
 	}
 
 	close(): Promise<void> {

@@ -38,6 +38,7 @@ export function streamFailure(stream: StreamId, reason: string): NetworkInput {
 export interface Streams {
 	/** See `Transport.perform`. */
 	perform(output: StreamOutput): void;
+	retain?(stream: StreamId): void;
 	close(): Promise<void>;
 }
 

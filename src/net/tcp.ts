@@ -11,6 +11,8 @@ import { STREAM_DEFAULTS, type StreamOptions, type StreamOutput, type Streams, s
 
 /** How long `close` waits for unsent data. */
 const CLOSE_TIMEOUT_MS = 500;
+/** A write of this size is usually followed by more, and they can share one system call. */
+const CORK_BYTES = 60_000;
 
 interface Stream {
 	readonly id: StreamId;
@@ -19,6 +21,8 @@ interface Stream {
 	ended: boolean;
 	/** The peer has finished writing. */
 	peerEnded: boolean;
+	/** The host towards whose limit an accepted stream counts. */
+	countsFor?: string | undefined;
 }
 
 export class TcpStreams implements Streams {
@@ -91,6 +95,11 @@ export class TcpStreams implements Streams {
 		}
 	}
 
+	retain(id: StreamId): void {
+		const stream = this.#streams.get(id);
+		if (stream) this.#uncount(stream);
+	}
+
 	/** Waits a short time for unsent data, then frees the port. Nothing is delivered any more. */
 	async close(): Promise<void> {
 		this.#streams.clear();
@@ -134,6 +143,10 @@ export class TcpStreams implements Streams {
 
 	#write({ socket, ended }: Stream, bytes: Uint8Array): void {
 		if (ended) return;
+		if (bytes.length >= CORK_BYTES && socket.writableCorked === 0) {
+			socket.cork();
+			void Promise.resolve().then(() => socket.uncork());
+		}
 		// `writableLength` is all data that the socket buffers, including data written before the connection is
 		// established.
 		if (socket.writableLength + bytes.length > this.#options.maxBufferedBytes) socket.destroy(codedError('ENOBUFS'));
@@ -168,11 +181,15 @@ export class TcpStreams implements Streams {
 			return;
 		}
 		this.#countAccepted(remoteAddress, +1);
-		socket.once('close', () => this.#countAccepted(remoteAddress, -1));
 		this.#lastAccepted += 2;
-		this.#add(this.#lastAccepted, socket);
+		this.#add(this.#lastAccepted, socket).countsFor = remoteAddress;
 		const from = { host: unmapHost(remoteAddress), port: remotePort };
 		this.#deliver({ type: 'accept', stream: this.#lastAccepted, from });
+	}
+
+	#uncount(stream: Stream): void {
+		if (stream.countsFor !== undefined) this.#countAccepted(stream.countsFor, -1);
+		stream.countsFor = undefined;
 	}
 
 	#countAccepted(host: string, change: 1 | -1): void {
@@ -192,6 +209,7 @@ export class TcpStreams implements Streams {
 		socket.on('end', () => this.#peerEnded(stream));
 		socket.on('error', (error) => this.#fail(stream, errorCode(error)));
 		socket.on('close', () => {
+			this.#uncount(stream);
 			this.#sockets.delete(socket);
 			this.#fail(stream, 'ECONNRESET');
 		});

@@ -1,6 +1,6 @@
 // Interface of a transport, which carries packets and streams for one node.
 
-import type { Address, NetworkInput, NetworkOutput } from '../swim/index.ts';
+import type { Address, NetworkInput, NetworkOutput, StreamId } from '../swim/index.ts';
 
 /** A transport. Pass your own to `createMesh({ transport })` to replace UDP and TCP. */
 export interface Transport {
@@ -14,6 +14,11 @@ export interface Transport {
 	 * later as `fail`.
 	 */
 	perform(output: NetworkOutput): void;
+	/**
+	 * An accepted stream has become a long-lived link to a member, and must no longer count towards any limit of incoming
+	 * connections. Without this method, a node keeps at most 32 links instead of 128.
+	 */
+	retain?(stream: StreamId): void;
 	/**
 	 * Stops delivering, allows a short time for sending what was written, and frees the address. May be called more
 	 * than once.

@@ -69,6 +69,7 @@ export {
 	type ViewDigest,
 } from './message.ts';
 export { type MessageCommand, MessageKind, type MessageOutput } from './message-io.ts';
+export { ChannelKind, type ChannelListener, type ChannelPort, type Route } from './messages/channel-port.ts';
 export { Load, MESSAGE_BYTES_MAX, MESSAGES_MAX } from './messages/load.ts';
 export { type Random, randomBelow, seededRandom, shuffle } from './random.ts';
 export { Admission } from './state/admission.ts';
@@ -99,5 +100,4 @@ export {
 } from './state/identity.ts';
 export { KnownMembers } from './state/known-members.ts';
 export type { RefusedSource, RejectedSource } from './state/source-limiter.ts';
-
 export { xxHash32, xxHash32Words } from './xxhash32.ts';

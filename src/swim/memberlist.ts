@@ -9,6 +9,7 @@ import type { Input, Output } from './io.ts';
 import type { Instant, Member } from './member.ts';
 import type { ViewDigest } from './message.ts';
 import type { MessageCommand, MessageOutput } from './message-io.ts';
+import { CHANNELS_VERSION, type ChannelListener, ChannelPort } from './messages/channel-port.ts';
 import type { Random } from './random.ts';
 import { Context } from './state/context.ts';
 import type { Counters, ProbeAnswer } from './state/counters.ts';
@@ -100,6 +101,17 @@ export class Memberlist {
 		return this.#components.outgoing.understands(this.#context.table.findName(utf8(name)));
 	}
 
+	/** @internal Announces ordered channels, and passes their input to the listener. Call it before the start. */
+	attachChannels(listener: ChannelListener): void {
+		if (this.config.extensions) this.#context.extensionVersion = CHANNELS_VERSION;
+		this.#components.incoming.channels = listener;
+	}
+
+	/** @internal Call it after the start. */
+	channelPort(): ChannelPort {
+		return new ChannelPort(this.#context, () => this.#components.streams.nextId());
+	}
+
 	/** When to call `step` with `timeout` if nothing happens before; Infinity when there is nothing to wait for. */
 	get deadline(): Instant {
 		return this.#context.timers.deadline;
@@ -160,9 +172,21 @@ export class Memberlist {
 
 	/** Current sizes of the tables that input from the network can fill; their limits are in `config.limits`. */
 	get sizes(): Readonly<
-		Omit<Limits, 'relaysPerSecond' | 'nonsensePerSecond'> & { updates: number; messages: number; messageBytes: number }
+		Omit<Limits, 'relaysPerSecond' | 'nonsensePerSecond'> & {
+			updates: number;
+			messages: number;
+			messageBytes: number;
+			/** Unacknowledged messages, once per recipient. Absent without ordered channels, like the next two. */
+			queuedMessages?: number;
+			/** Memory of all send queues. */
+			queuedBytes?: number;
+			/** Long-lived TCP connections for messages. */
+			links?: number;
+		}
 	> {
 		const { table, tombstones, book, outbox, sourceLimiter } = this.#context;
+		const { incoming, outgoing } = this.#components;
+		const channels = incoming.channels?.sizes;
 		return {
 			members: table.size,
 			silentTombstones: tombstones.size,
@@ -173,8 +197,12 @@ export class Memberlist {
 			sources: sourceLimiter.size,
 			userBroadcasts: outbox.queue.userMessages,
 			updates: outbox.queue.updates,
-			messages: this.#components.outgoing.load.messages,
-			messageBytes: this.#components.outgoing.load.bytes,
+			...outgoing.backlogs.largest,
+			...(channels && {
+				queuedMessages: channels.queuedMessages + outgoing.deliveries,
+				queuedBytes: channels.queuedBytes + outgoing.bytes,
+				links: channels.links,
+			}),
 		};
 	}
 

@@ -247,14 +247,15 @@ describe('network faults', () => {
 	);
 
 	it(
-		'tcp: false blocks only messages that need a stream',
+		'tcp: false blocks streams, but not packets',
 		simulated(async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			b.handle('size', ({ bytes }) => bytes.length);
 			expect((await a.request('b', 'size', new Uint8Array(100_000))).json()).toBe(100_000);
 			cluster.link('a', 'b', { tcp: false });
-			expect((await a.request('b', 'size', 'x')).json()).toBe(1);
-			await expect(a.request('b', 'size', new Uint8Array(100_000))).rejects.toMatchObject({ code: 'MESH_NO_ANSWER' });
+			const { streamBytesReceived } = b.status.counters;
+			expect((await a.request('b', 'size', new Uint8Array(100_000))).json()).toBe(100_000);
+			expect(b.status.counters).toMatchObject({ streamBytesReceived });
 		}),
 	);
 });

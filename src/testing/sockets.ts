@@ -58,6 +58,8 @@ export class Sockets {
 				return isWildcard(host) ? { host, port: address.port } : address;
 			},
 			perform: (output) => loop.run('io', () => this.#perform(socket, output)),
+			// Simulated hosts do not limit incoming connections.
+			retain: () => undefined,
 			close: async () => this.close(owner, 'process'),
 		};
 	}

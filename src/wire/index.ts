@@ -1,7 +1,18 @@
 // wire: memberlist's wire format, for packets and streams.
+
+export {
+	BATCH_HEADER_BYTES,
+	type Batch,
+	BatchFlag,
+	readBatch,
+	writeBatchHeader,
+} from './batch.ts';
+export { allocate, Chunks, readUint32, writeUint32 } from './chunks.ts';
 export { type CodecOptions, createCodec, type MemberlistCodec } from './codec.ts';
+export { Fifo } from './fifo.ts';
 export { type KeyChange, type KeyInfo, Keyring, type KeyringOptions, keyId } from './keyring.ts';
 export { WIRE_LIMITS, type WireLimits } from './limits.ts';
+export { LINK_HEADROOM_BYTES, LINK_NONCE_BYTES, LinkCodec, type LinkSecurity } from './link-codec.ts';
 export { MsgpackReader } from './msgpack-reader.ts';
 export { fieldNames, MsgpackWriter } from './msgpack-writer.ts';
 export type { PacketTap } from './packet-tap.ts';

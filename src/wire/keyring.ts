@@ -15,7 +15,7 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const BLOCK_BYTES = 16;
 /** Length that version 1 adds to a message: version, nonce, tag. */
-const OVERHEAD_BYTES = 1 + NONCE_BYTES + TAG_BYTES;
+export const OVERHEAD_BYTES: number = 1 + NONCE_BYTES + TAG_BYTES;
 /** Version 0 pads messages to full blocks, at least one. */
 const V0_MIN_BYTES = OVERHEAD_BYTES + BLOCK_BYTES;
 
@@ -80,7 +80,7 @@ export class Keyring {
 
 	/** @throws {RangeError} without a key, with more than 16 keys, or if a key does not have 16, 24 or 32 bytes. */
 	constructor(keys: readonly Uint8Array[], options: KeyringOptions = {}) {
-		const { nonce = () => randomBytes(NONCE_BYTES), now = () => undefined } = options;
+		const { nonce = randomNonce, now = () => undefined } = options;
 		this.#keys = importKeys(keys);
 		this.#nonce = nonce;
 		this.#now = now;
@@ -146,18 +146,23 @@ export class Keyring {
 
 	/** Encrypts a message with version 1 of memberlist's format. `aad` is authenticated but not included. */
 	seal(plain: Uint8Array, aad: Uint8Array): OwnBytes {
+		const envelope = new Uint8Array(plain.length + OVERHEAD_BYTES);
+		this.sealInto(envelope, plain, aad);
+		return envelope;
+	}
+
+	/** @internal Like `seal`. `envelope` must have the exact length, and may overlap `plain` from its 14th byte on. */
+	sealInto(envelope: Uint8Array, plain: Uint8Array, aad: Uint8Array): void {
 		const key = this.#keys[0]!;
 		const nonce = this.#nonce();
 		const cipher = createCipheriv(key.cipher, key.secret, nonce);
 		cipher.setAAD(aad);
-		const envelope = new Uint8Array(plain.length + OVERHEAD_BYTES);
 		envelope[0] = 1;
 		envelope.set(nonce, 1);
 		// In GCM, `update` returns all bytes and `final` none.
 		envelope.set(cipher.update(plain), 1 + NONCE_BYTES);
 		cipher.final();
 		envelope.set(cipher.getAuthTag(), envelope.length - TAG_BYTES);
-		return envelope;
 	}
 
 	/**
@@ -190,6 +195,16 @@ export class Keyring {
 		if (this.#store) this.#stored = this.#store(this.keys, change);
 		this.onChange?.(change);
 	}
+}
+
+let unusedNonces: Uint8Array = new Uint8Array(0);
+
+/** Draws many nonces at a time, because the call costs as much as encrypting a small message. */
+function randomNonce(): Uint8Array {
+	if (unusedNonces.length === 0) unusedNonces = new Uint8Array(randomBytes(256 * NONCE_BYTES));
+	const nonce = unusedNonces.subarray(0, NONCE_BYTES);
+	unusedNonces = unusedNonces.subarray(NONCE_BYTES);
+	return nonce;
 }
 
 /** Imports each key once, in this order. Keys in `known` keep their state. */

@@ -19,9 +19,10 @@
 
 import {
 	type BeaconMessage,
+	ChannelKind,
 	type DirectAck,
 	type DirectMessage,
-	MessageKind,
+	type MessageKind,
 	MessageType,
 	type SyncCursor,
 	type SyncPage,
@@ -150,7 +151,7 @@ export function readDirectAck(bytes: Uint8Array, start: number, end: number): Di
 }
 
 function isMessageKind(kind: number | undefined): kind is MessageKind {
-	return kind !== undefined && kind <= MessageKind.delegate;
+	return kind !== undefined && kind <= ChannelKind.hello;
 }
 
 function writeMark(w: MsgpackWriter, kind: number): void {

@@ -99,6 +99,8 @@ export class World {
 			loop.activeTimers === 0 && !isListening,
 			`${instance.id} has ${loop.activeTimers} timers`,
 		);
+		const { links = 0 } = instance.mesh.status.sizes;
+		this.check('leave-releases-all', links === 0, `${instance.id} has ${links} links`);
 	}
 
 	/** Repeats an action at random intervals until the instance ends. */

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { HANDLER_LIMITS } from '../../agent/handlers/queue.ts';
 import { PENDING_BYTES_MAX } from '../../src/journal/file-journal.ts';
+import { CHANNEL_LIMITS } from '../../src/mesh/channels/limits.ts';
 import { MAX_LAG } from '../../src/mesh/event-stream.ts';
 import { WAITING_MAX, WINDOW } from '../../src/mesh/messages/event-window.ts';
 import { STREAM_DEFAULTS } from '../../src/net/streams.ts';
@@ -15,6 +16,7 @@ import { EVENT_LOG_LIMIT } from '../../src/status/event-log.ts';
 import { EVIDENCE_LIMITS } from '../../src/status/why/evidence.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
 import { WIRE_LIMITS } from '../../src/wire/index.ts';
+import { LINK_FRAME_BYTES_MAX } from '../../src/wire/link-codec.ts';
 
 const page = readFileSync(new URL('../../SECURITY.md', import.meta.url), 'utf8');
 
@@ -27,6 +29,8 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	...prefixed('streams', STREAM_DEFAULTS),
 	...prefixed('evidence', EVIDENCE_LIMITS),
 	...prefixed('handlers', HANDLER_LIMITS),
+	...prefixed('channels', CHANNEL_LIMITS),
+	'channels.frameBytes': LINK_FRAME_BYTES_MAX,
 	'events.kept': EVENT_LOG_LIMIT,
 	'events.lag': MAX_LAG,
 	'serfEvents.inFlight': WINDOW,

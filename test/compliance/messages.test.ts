@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
+import { createNodeTransport, type Transport } from '../../src/net/index.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 
@@ -28,8 +29,8 @@ it("a request returns the small or large response of the recipient's handler", a
 	b.handle('repeat', (message) => message.text().repeat(1_000));
 	expect((await a.request(b.self, 'repeat', 'x')).text()).toHaveLength(1_000);
 	expect((await a.request('n1', 'repeat', 'x'.repeat(1_000))).text()).toHaveLength(1_000_000);
-	const failure = { code: 'MESH_HANDLER_FAILED', message: expect.stringContaining('1048576') };
-	await expect(a.request('n1', 'repeat', 'x'.repeat(1_100))).rejects.toMatchObject(failure);
+	const failure = { code: 'MESH_HANDLER_FAILED', message: expect.stringContaining('8388608') };
+	await expect(a.request('n1', 'repeat', 'x'.repeat(8_400))).rejects.toMatchObject(failure);
 	await expect(a.request('n1', 'other')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
 });
 
@@ -61,4 +62,37 @@ it('leave() lets running handlers reply and delivers queued messages', async () 
 	finish('done');
 	await leaving;
 	expect([(await reply).text(), sizes]).toEqual(['done', [500_000]]);
+});
+
+it('links do not count towards the limit of incoming connections', async () => {
+	const transport = createNodeTransport({ host: '127.0.0.1', port: 0, streams: true, maxAcceptedPerHost: 2 });
+	const hub = await start('hub', { transport, suspicionTimeoutMs: 30_000 });
+	for (const count of [1, 2, 3]) {
+		const mesh = await start(`n${count}`, { seeds: [at(hub)], suspicionTimeoutMs: 30_000 });
+		await until(`the hub has ${count} links`, async () => {
+			await mesh.send('hub', 't', new Uint8Array(2_000));
+			return hub.status.sizes.links === count;
+		});
+	}
+	expect(hub.status.sizes.links).toBe(3);
+});
+
+it("a link that goes silent on an application's own transport loses no message", async () => {
+	const real = createNodeTransport({ host: '127.0.0.1', port: 0, streams: true });
+	let silent: number | undefined;
+	const transport: Transport = {
+		faults: real.faults,
+		open: (deliver) => real.open(deliver),
+		close: () => real.close(),
+		perform(output) {
+			if (output.type === 'write' && output.bytes.length > 2_000) silent ??= output.stream;
+			if (!('stream' in output) || output.stream !== silent) real.perform(output);
+		},
+	};
+	const a = await start('a', { transport, suspicionTimeoutMs: 30_000 });
+	await agree([a, await start('b', { seeds: [at(a)], suspicionTimeoutMs: 30_000 })], 'a b');
+	await until('a link has gone silent', async () => {
+		expect(await a.publish('t', new Uint8Array(4_000))).toEqual({ told: 1, of: 1 });
+		return silent !== undefined;
+	});
 });

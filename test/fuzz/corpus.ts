@@ -1,6 +1,7 @@
 // The seed corpus of the fuzzer: golden vectors from real peers, and valid text inputs.
 
 import captured from '../golden/vectors/captured.json' with { type: 'json' };
+import channels from '../golden/vectors/channels.json' with { type: 'json' };
 import compound from '../golden/vectors/compound.json' with { type: 'json' };
 import compress from '../golden/vectors/compress.json' with { type: 'json' };
 import crc from '../golden/vectors/crc.json' with { type: 'json' };
@@ -37,9 +38,10 @@ function texts(...lines: readonly string[]): Uint8Array[] {
 export const VECTOR_KEY: Uint8Array = Uint8Array.from({ length: 16 }, (_, i) => i);
 
 export const CORPUS = {
-	packets: hexOf(messages, compound, crc, compress, label, extensions, captured, reject),
+	packets: hexOf(messages, compound, crc, compress, label, extensions, captured, reject, channels.packet),
 	sealed: hexOf(encrypt, label),
-	streams: hexOf(stream, captured),
+	streams: hexOf(stream, captured, channels.hello),
+	links: hexOf(channels.plainFrame, channels.encryptedFrames),
 	compressed: hexOf(compress),
 	serf: hexOf(serf),
 	config: texts(

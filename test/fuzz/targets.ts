@@ -2,13 +2,16 @@
 
 import { parse } from 'yaml';
 import { ConfigError, loadConfig } from '../../agent/config/index.ts';
+import { ReceiveQueue } from '../../src/mesh/channels/receive-queue.ts';
+import { RECORD_HEADER_BYTES } from '../../src/mesh/channels/record.ts';
+import { decodeMessage, decodeReply } from '../../src/mesh/messages/envelope.ts';
 import { decodeKeyRequest } from '../../src/serf/key-messages.ts';
 import { decodeIntent, decodeState, decodeUserEvent } from '../../src/serf/messages.ts';
 import { decodeQuery, decodeQueryResponse, decodeRelay } from '../../src/serf/query-messages.ts';
 import { ACTIONS, FlightError, parseBody, runAction } from '../../src/serve/actions/index.ts';
 import { createApp } from '../../src/serve/http/app.ts';
 import { type Random, randomBelow, WireError } from '../../src/swim/index.ts';
-import { createCodec, decodeTags, Keyring, MsgpackReader } from '../../src/wire/index.ts';
+import { createCodec, decodeTags, Keyring, LinkCodec, MsgpackReader } from '../../src/wire/index.ts';
 import { decompress } from '../../src/wire/lzw.ts';
 import { MsgpackScanner } from '../../src/wire/msgpack-scanner.ts';
 import { COMMANDS } from '../support/flight-server.ts';
@@ -60,6 +63,32 @@ function streams(name: string, seeds: readonly Uint8Array[], wire: object): Targ
 		},
 	};
 }
+
+/** Frames, their batches, and the records in those. The nonces are those of the vectors. */
+const link: Target = {
+	name: 'link',
+	seeds: CORPUS.links,
+	run(bytes, random) {
+		const codec = new LinkCodec(
+			{ keyring, verifyIncoming: false },
+			new Uint8Array(12).fill(0x11),
+			new Uint8Array(12).fill(0xdd),
+		);
+		const queue = new ReceiveQueue();
+		const split = randomBelow(random, bytes.length + 1);
+		ignoringWireErrors(() => {
+			for (const batch of [bytes.slice(0, split), bytes.slice(split)].flatMap((chunk) => codec.decode(chunk))) {
+				queue.add(batch);
+				queue.skipTo(randomBelow(random, 2) ? batch.oldest : batch.offset);
+			}
+		});
+		for (let record = queue.next(split % 2 === 0); record; record = queue.next(false)) {
+			decodeMessage('a', record, RECORD_HEADER_BYTES);
+			decodeReply(record, RECORD_HEADER_BYTES);
+		}
+		if (queue.bytes > 32 * bytes.length) throw new Error(`holds ${queue.bytes} bytes`);
+	},
+};
 
 const msgpack: Target = {
 	name: 'msgpack',
@@ -182,6 +211,7 @@ export const TARGETS: readonly Target[] = [
 		seeds: CORPUS.sealed,
 		run: (bytes) => ignoringWireErrors(() => void keyring.open(bytes, EMPTY)),
 	},
+	link,
 	msgpack,
 	lzw,
 	{ name: 'tags', seeds: CORPUS.serf, run: (bytes) => void decodeTags(bytes) },

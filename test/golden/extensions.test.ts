@@ -2,8 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { RECORD_HEADER_BYTES } from '../../src/mesh/channels/record.ts';
 import { MeshError } from '../../src/mesh/errors.ts';
-import { encodePublished, encodeReply, encodeRequest } from '../../src/mesh/messages/envelope.ts';
+import { encodeMessage, encodeReply } from '../../src/mesh/messages/envelope.ts';
 import { createHashRing } from '../../src/ring/index.ts';
 import { type Identity, IdentityPool, ipBytes, MessageKind, type PacketWriter, utf8 } from '../../src/swim/index.ts';
 import { bucketOf, DigestSums } from '../../src/swim/state/view-digest.ts';
@@ -58,8 +59,10 @@ function written(fill: (packet: PacketWriter) => void): string {
 	return hex(packet.finish({ crc: false }));
 }
 
-function direct(from: string, number: number, kind: MessageKind, body: Uint8Array): string {
-	return hex(codec.directMessage({ kind, life: LIFE, number, from: utf8(from), body }));
+function direct(from: string, number: number, kind: MessageKind, record: Uint8Array): string {
+	return hex(
+		codec.directMessage({ kind, life: LIFE, number, from: utf8(from), body: record.subarray(RECORD_HEADER_BYTES) }),
+	);
 }
 
 /** One bit for each bucket that holds a member. */
@@ -98,9 +101,8 @@ const WRITTEN: Readonly<Record<string, () => string>> = {
 	'nack, the stream was accepted': () => written((packet) => packet.nack(0x01020304, 'accepted')),
 	'nack, the stream ping was answered': () => written((packet) => packet.nack(0x01020304, 'answered')),
 	'message 7 of a: evict, with the text user:42': () =>
-		direct('a', 7, MessageKind.published, encodePublished({ topic: 'evict', bytes: utf8('user:42') })),
-	'message 8 of a: question 3, load': () =>
-		direct('a', 8, MessageKind.question, encodeRequest({ requestId: 3, topic: 'load', bytes: NOBODY })),
+		direct('a', 7, MessageKind.published, encodeMessage('evict', utf8('user:42'))),
+	'message 8 of a: question 3, load': () => direct('a', 8, MessageKind.question, encodeMessage('load', NOBODY, 3)),
 	'message 1 of b: the answer to question 3, 0.5': () =>
 		direct('b', 1, MessageKind.answer, encodeReply(3, utf8('0.5'))),
 	'message 2 of b: question 3 has no handler': () =>

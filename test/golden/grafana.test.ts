@@ -96,6 +96,10 @@ describe('deploy/grafana/longbow-mesh.json', () => {
 			'gossip_updates_total',
 			'gossip_digests_compared_total',
 			'gossip_messages_total',
+			'gossip_messages_sent_total',
+			'gossip_messages_queued',
+			'gossip_messages_queued_bytes',
+			'gossip_links',
 			'gossip_event_handlers_total',
 		]);
 	});

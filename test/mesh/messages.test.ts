@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { Message } from '../../src/mesh/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { converged, simulated, startNodes } from '../support/simulated.ts';
 
 it(
 	'a request fails when the recipient dies or this node closes',
@@ -47,9 +47,11 @@ it(
 );
 
 it(
-	'a large message needs streams',
+	'a large message to a member without channels needs streams',
 	simulated(async (cluster) => {
-		const [a] = await startNodes(cluster, ['a', 'b'], { streams: false });
+		const a = await cluster.start({ name: 'a', streams: false });
+		await cluster.start({ name: 'b', streams: false, compat: 'serf' });
+		await converged(cluster);
 		await expect(a.publish('t', 'x'.repeat(1_400))).rejects.toThrow(/^data of 1400 bytes does not fit a packet/);
 		expect(await a.publish('t', 'x'.repeat(1_000))).toEqual({ told: 1, of: 1 });
 	}),

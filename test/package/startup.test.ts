@@ -95,7 +95,7 @@ describe('longbow-mesh, imported by a program', () => {
 		const { files, bytes, origins } = await loadedBy('', join(repository, 'dist/esm/mesh.js'));
 		expect(origins).toContain('src/mesh');
 		expect(files.length).toBeLessThanOrEqual(6);
-		expect(bytes).toBeLessThanOrEqual(600_000);
+		expect(bytes).toBeLessThanOrEqual(660_000);
 		expect([...origins].filter((origin) => !/^src\/(?!serve|sim|testing)/.test(origin))).toEqual([]);
 	});
 });

@@ -37,6 +37,16 @@ await describeReleases(({ directory }) => {
 			for (const { status } of [sender, receiver]) expect(status.counters.rejected).toEqual({});
 		});
 
+		it('publishes and sends from a current member to both versions', async () => {
+			const third = await start('third', { ...OPTIONS, seeds: [at(sender)] });
+			await agree([sender, receiver, third], 'receiver sender third');
+			const received: string[] = [];
+			receiver.subscribe('update', (message) => received.push(message.text()));
+			expect(await third.publish('update', 'all')).toEqual({ told: 2, of: 2 });
+			expect(await third.send('receiver', 'update', 'one')).toEqual({ told: 1, of: 1 });
+			expect(received).toEqual(['all', 'one']);
+		});
+
 		it('matches each response to its request', async () => {
 			receiver.handle('upper', (message) => message.text().toUpperCase());
 			const responses = await Promise.all(PAYLOADS.map((payload) => sender.request('receiver', 'upper', payload)));

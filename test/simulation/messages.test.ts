@@ -207,6 +207,31 @@ describe('a sender', () => {
 		expect(sender.machine.sizes.messageBytes).toBe(0);
 	});
 
+	it('keeps sending to other members when the queue of one is full', () => {
+		const post = new MessagingCluster(3);
+		post.world.passes = (from, to) => from !== 'n0' || to !== 'n2';
+		for (let i = 0; i < 2_000; i++) {
+			post.tell(post.hosts[0]!, String(i));
+			if (i % 100 === 0) post.world.run(10);
+		}
+		post.settle();
+		expect(post.received.get('n1')).toHaveLength(2_000);
+	});
+
+	it('holds back messages that would make a retransmission too old for the receiver', () => {
+		const post = new MessagingCluster(2);
+		post.world.passes = () => false;
+		post.tell(post.hosts[0]!, 'lost');
+		post.world.passes = () => true;
+		for (let i = 0; i < 4_500; i++) {
+			post.tell(post.hosts[0]!, String(i));
+			if (i % 100 === 0) post.world.run(3);
+		}
+		post.settle();
+		expect(post.received.get('n1')?.indexOf('n0: lost')).toBe(4_095);
+		expect(post.received.get('n1')).toHaveLength(4_501);
+	});
+
 	it('reports the results of in-flight messages when it leaves', () => {
 		const post = new MessagingCluster(3);
 		post.world.kill(post.hosts[2]!);

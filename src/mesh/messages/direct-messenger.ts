@@ -1,194 +1,204 @@
-// Direct messages between longbow-mesh nodes: each is sent to its recipients, not gossiped.
+// Messages between longbow-mesh nodes: over ordered channels, and as unordered direct messages to older members.
 
 import {
-	type Command,
-	type Delegate,
-	type Member,
-	type MessageCommand,
+	type ChannelListener,
+	type DirectMessage,
+	isLive,
+	type Memberlist,
+	type MeshEvent,
 	MessageKind,
-	type MessageOutput,
+	type NetworkInput,
+	type StreamId,
 } from '../../swim/index.ts';
-import { MeshError, stoppedError } from '../errors.ts';
-import type { Scope } from '../scope.ts';
-import {
-	decodePublished,
-	decodeReply,
-	decodeRequest,
-	encodePublished,
-	encodeReply,
-	encodeRequest,
-} from './envelope.ts';
-import type { Messenger, OutgoingRequest, Receiver, Reply } from './messenger.ts';
+import { readUint32 } from '../../wire/index.ts';
+import type { Channel } from '../channels/channel.ts';
+import { Channels, type ChannelsParts } from '../channels/channels.ts';
+import type { Outgoing } from '../channels/outgoing.ts';
+import { kindOf, RECORD_HEADER_BYTES } from '../channels/record.ts';
+import { MeshError } from '../errors.ts';
+import { decodeMessage, decodeReply, encodeMessage, encodeReply, REQUEST_ID_BYTES } from './envelope.ts';
+import type { Messenger, OutgoingRequest, Receipt, Reply } from './messenger.ts';
+import type { Topics } from './topics.ts';
+import { Unordered, type UnorderedParts } from './unordered.ts';
 
-type Result = Exclude<MessageOutput, { type: 'message' }>;
-
-export interface DirectMessengerParts {
-	readonly scope: Scope;
-	readonly receiver: Receiver;
-	/** Receives the broadcasts of other members' delegates. */
-	readonly delegate: Delegate | undefined;
-	/** Alive and suspect members, this one included. */
-	readonly members: () => readonly Member[];
-	/** Whether the member supports direct messages. */
-	readonly understands: (member: string) => boolean;
-	/** Passes a command to the state machine. */
-	readonly command: (command: MessageCommand | Extract<Command, { type: 'broadcast' }>) => void;
+export interface DirectMessengerParts
+	extends Pick<ChannelsParts, 'transport' | 'security'>,
+		Omit<UnorderedParts, 'receive'> {
+	readonly machine: Memberlist;
+	readonly topics: Topics;
 }
 
-/** A request with outstanding replies. */
-interface PendingRequest {
-	readonly waitsFor: Set<string>;
-	readonly onReply: OutgoingRequest['onReply'];
-	readonly finish: () => void;
+interface Recipients {
+	readonly channels: Channel[];
+	/** Members that support messages, but not channels. */
+	readonly older: string[];
 }
 
-export class DirectMessenger implements Messenger {
+export class DirectMessenger implements Messenger, ChannelListener {
+	readonly unordered: Unordered;
 	readonly #parts: DirectMessengerParts;
-	readonly #results = new Map<number, (result: Result) => void>();
-	readonly #pending = new Map<number, PendingRequest>();
-	#commands = 0;
+	/** By id. Not a `Map`, whose discarded tables keep finished requests alive until a full garbage collection. */
+	readonly #pending: Record<number, OutgoingRequest> = {};
+	/** Created by the first message. */
+	#openChannels: Channels | undefined;
 	/** Starts at random: a reply to the previous process with this name must not match a request of this one. */
 	#lastRequest: number;
-	#isOpen = true;
 
 	constructor(parts: DirectMessengerParts) {
 		this.#parts = parts;
 		this.#lastRequest = parts.scope.runtime.random.uint32();
+		this.unordered = new Unordered({ ...parts, receive: (from, kind, body) => this.#receive(from, kind, body) });
+		parts.topics.onBusyChange = (isBusy) => {
+			parts.command({ type: 'listen', isOpen: !isBusy });
+			if (!isBusy) this.#openChannels?.scheduler.resume();
+		};
 	}
 
-	async publish(topic: string, bytes: Uint8Array): Promise<{ readonly told: number; readonly of: number }> {
-		const result = await this.#send(MessageKind.published, encodePublished({ topic, bytes }));
-		if (result.type === 'refused') throw sendError(result, bytes);
-		return { told: result.told, of: result.of };
+	get sizes(): ChannelListener['sizes'] {
+		return this.#openChannels?.sizes ?? { queuedMessages: 0, queuedBytes: 0, links: 0 };
 	}
 
-	async request({ topic, bytes, to, timeoutMs, onReply }: OutgoingRequest): Promise<void> {
-		const targets = to.filter((name) => this.#parts.understands(name));
-		for (const name of to) if (!targets.includes(name)) onReply(name, unsupportedError(name));
-		if (targets.length === 0) return;
-		const requestId = ++this.#lastRequest >>> 0;
-		const finished = new Promise<void>((finish, reject) => {
-			this.#pending.set(requestId, { waitsFor: new Set(targets), onReply, finish });
-			void this.#send(MessageKind.question, encodeRequest({ requestId, topic, bytes }), targets).then((result) => {
-				if (result.type === 'refused') reject(sendError(result, bytes));
+	get #channels(): Channels {
+		this.#openChannels ??= new Channels({
+			...this.#parts,
+			port: this.#parts.machine.channelPort(),
+			isBusy: () => this.#parts.topics.isBusy,
+			deliver: (channel, record) => {
+				if (!channel.isLocal) this.#parts.machine.counters.messages.received++;
+				this.#receive(channel.name, kindOf(record), record, channel);
+			},
+			restarted: (name) => this.#failRequests(name, 'restarted'),
+		});
+		return this.#openChannels;
+	}
+
+	publish(topic: string, bytes: Uint8Array): Promise<Receipt> {
+		const { channels, older } = this.#recipients(this.#parts.others());
+		const of = channels.length + older.length;
+		// Without any channel the promise could resolve in this turn, and a loop that awaits it would block the process.
+		if (channels.length === 0 || this.#parts.topics.hasSubscribers(topic)) channels.push(this.#channels.local);
+		return this.#sendOneWay({ channels, older }, topic, bytes, of, false);
+	}
+
+	send(to: string, topic: string, bytes: Uint8Array): Promise<Receipt> {
+		return this.#sendOneWay(this.#recipients([to]), topic, bytes, 1, true);
+	}
+
+	request(request: OutgoingRequest): () => void {
+		const { topic, bytes, waitsFor, onReply } = request;
+		// Small integers are the fastest keys.
+		const id = ++this.#lastRequest & 0x3fff_ffff;
+		const record = encodeMessage(topic, bytes, id);
+		const { channels, older } = this.#recipients(waitsFor, (name) => onReply(name, unsupportedError(name)));
+		if (older.length > 0) {
+			this.unordered.send(older, record, bytes.length).catch((error) => {
+				if (error instanceof MeshError) for (const name of older) onReply(name, error);
+				else request.onError(error);
 			});
+		}
+		if (channels.length > 0)
+			for (const { name } of this.#channels.send(channels, record)) onReply(name, fullError(name));
+		this.#pending[id] = request;
+		return () => delete this.#pending[id];
+	}
+
+	batch(from: string, bytes: Uint8Array): void {
+		this.#channels.batch(from, bytes);
+	}
+
+	hello(from: string, message: DirectMessage, stream: StreamId): void {
+		this.#channels.hello(from, message, stream);
+	}
+
+	/** Returns whether the input belongs to a link. */
+	input(input: NetworkInput): boolean {
+		return this.#openChannels?.links.input(input) ?? false;
+	}
+
+	note(event: MeshEvent): void {
+		if (event.type !== 'state' && event.type !== 'update' && event.type !== 'restart') return;
+		const { name } = event.member;
+		this.#openChannels?.update(name, event.type === 'restart');
+		if (event.type === 'state' && !isLive({ state: event.to })) this.#failRequests(name, 'died or left');
+	}
+
+	close(): void {
+		this.#openChannels?.close();
+	}
+
+	#recipients(names: Iterable<string>, unsupported?: (name: string) => void): Recipients {
+		const recipients: Recipients = { channels: [], older: [] };
+		for (const name of names) {
+			const channel = this.#channels.to(name);
+			if (channel) recipients.channels.push(channel);
+			else if (this.#parts.machine.understandsMessages(name)) recipients.older.push(name);
+			else unsupported?.(name);
+		}
+		return recipients;
+	}
+
+	#sendOneWay(to: Recipients, topic: string, bytes: Uint8Array, of: number, countsSelf: boolean): Promise<Receipt> {
+		const { scope, topics } = this.#parts;
+		const { channels, older } = to;
+		const record = encodeMessage(topic, bytes);
+		const ordered = new Promise<Receipt>((resolve) => {
+			const done = ({
+				pending,
+				local,
+				acknowledgements,
+			}: Pick<Outgoing, 'pending' | 'local' | 'acknowledgements'>): void => {
+				// `publish` does not wait for busy local subscribers, because they may be waiting for it.
+				if (pending > Number(local === 'blocked' && !countsSelf)) return;
+				const receipt = { told: acknowledgements + Number(local === 'delivered' && countsSelf), of };
+				// Without any response, this may still be the caller's turn of the event loop.
+				if (acknowledgements > 0 || local !== 'none') resolve(receipt);
+				else void scope.sleep(1).then(() => resolve(receipt));
+			};
+			if (channels.length === 0) done({ pending: 0, local: 'none', acknowledgements: 0 });
+			else for (const { name } of this.#channels.send(channels, record, done)) topics.warnOfLoss(topic, fullText(name));
 		});
-		try {
-			await this.#parts.scope.within(timeoutMs, finished);
-		} finally {
-			this.#pending.delete(requestId);
+		if (older.length === 0) return ordered;
+		const unordered = this.unordered.send(older, record, bytes.length).catch((error) => topics.absorb(topic, error));
+		return Promise.all([ordered, unordered]).then(([{ told }, more = 0]) => ({ told: told + more, of }));
+	}
+
+	/** With a channel, `bytes` is a record. Without one, it is the body of a direct message, and a step is running. */
+	#receive(from: string, kind: MessageKind, bytes: Uint8Array, channel?: Channel): void {
+		const { topics, scope } = this.#parts;
+		const at = channel ? RECORD_HEADER_BYTES : 0;
+		if (kind === MessageKind.published) {
+			const message = decodeMessage(from, bytes, at);
+			if (message && channel) topics.deliver(message);
+			else if (message) topics.deliverSoon(message);
+		} else if (kind === MessageKind.answer) {
+			const reply = decodeReply(bytes, at + REQUEST_ID_BYTES);
+			if (reply) this.#pending[readUint32(bytes, at)]?.onReply(from, reply);
+		} else if (kind === MessageKind.question) {
+			const message = decodeMessage(from, bytes, at + REQUEST_ID_BYTES);
+			if (message === undefined) return;
+			const id = readUint32(bytes, at);
+			const reply = channel ? topics.respond(message) : topics.respondSoon(message);
+			if (reply instanceof Promise) void scope.track(reply.then((given) => this.#reply(channel ?? from, id, given)));
+			else this.#reply(channel ?? from, id, reply);
 		}
 	}
 
-	/**
-	 * Sends a delegate's message to all members. It is also gossiped if a member does not support direct messages, or if
-	 * this node is still alone, so that the first members to join receive it.
-	 * @throws {MeshError} `MESH_BUSY`
-	 */
-	broadcast(body: Uint8Array, key: string | undefined): void {
-		const { members, understands, command } = this.#parts;
-		const understanding = members().filter(({ name }) => understands(name)).length;
-		if (understanding === 0 || understanding < members().length - 1) {
-			command({ type: 'broadcast', body, ...(key !== undefined && { key }) });
-		}
-		let result: Result | undefined;
-		void this.#send(MessageKind.delegate, body, undefined, (given) => {
-			result = given;
-		});
-		if (result?.type === 'refused') throw sendError(result, body);
-	}
-
-	/** Processes a message output of the state machine. */
-	note(output: MessageOutput): void {
-		if (output.type === 'message') {
-			this.#receive(output);
-			return;
-		}
-		this.#results.get(output.id)?.(output);
-		this.#results.delete(output.id);
-	}
-
-	/** Fails the pending requests to a member that has died or left. */
-	gone(member: string): void {
-		const error = new MeshError('MESH_NO_ANSWER', `${member} died or left before it replied`);
-		for (const pending of this.#pending.values()) settle(pending, member, error);
-	}
-
-	#receive({ from, kind, body }: Extract<MessageOutput, { type: 'message' }>): void {
-		switch (kind) {
-			case MessageKind.published:
-				this.#receivePublished(from, body);
-				break;
-			case MessageKind.question:
-				void this.#parts.scope.track(this.#receiveRequest(from, body));
-				break;
-			case MessageKind.answer:
-				this.#receiveReply(from, body);
-				break;
-			case MessageKind.delegate:
-				this.#parts.delegate?.userMessage?.(body, this.#parts.members().find(({ name }) => name === from)?.address);
-				break;
+	/** A reply takes the way of its request, so it reaches the process that sent it. */
+	#reply(to: Channel | string, id: number, reply: Reply): void {
+		const record = encodeReply(id, reply);
+		if (typeof to !== 'string') this.#channels.send([to], record);
+		else if (reply instanceof MeshError) this.unordered.send([to], record, 0).catch(() => undefined);
+		else {
+			const fail = ({ message }: Error): void => this.#reply(to, id, new MeshError('MESH_HANDLER_FAILED', message));
+			this.unordered.send([to], record, reply.length).catch(fail);
 		}
 	}
 
-	#receiveReply(from: string, body: Uint8Array): void {
-		const { requestId, reply } = decodeReply(body) ?? {};
-		const pending = requestId === undefined ? undefined : this.#pending.get(requestId);
-		if (pending && reply) settle(pending, from, reply);
+	#failRequests(name: string, what: string): void {
+		for (const { waitsFor, onReply } of Object.values(this.#pending)) {
+			if (waitsFor.has(name)) onReply(name, new MeshError('MESH_NO_ANSWER', `${name} ${what} before it replied`));
+		}
 	}
-
-	#receivePublished(from: string, body: Uint8Array): void {
-		const message = decodePublished(body);
-		if (message === undefined) return;
-		void this.#parts.receiver.published({ from, ...message })?.then(() => this.#updateBackPressure());
-		this.#updateBackPressure();
-	}
-
-	async #receiveRequest(to: string, body: Uint8Array): Promise<void> {
-		const request = decodeRequest(body);
-		if (request === undefined) return;
-		const handling = this.#parts.receiver.handleRequest({ from: to, ...request });
-		this.#updateBackPressure();
-		const reply = await handling;
-		this.#updateBackPressure();
-		const result = await this.#send(MessageKind.answer, encodeReply(request.requestId, reply), [to]);
-		if (result.type !== 'refused' || !(reply instanceof Uint8Array)) return;
-		const failure = new MeshError('MESH_HANDLER_FAILED', sendError(result, reply).message);
-		await this.#send(MessageKind.answer, encodeReply(request.requestId, failure), [to]);
-	}
-
-	/** Back pressure: while subscribers and handlers are at their limit, senders must retry published messages later. */
-	#updateBackPressure(): void {
-		const isOpen = !this.#parts.receiver.isFull;
-		if (isOpen === this.#isOpen) return;
-		this.#isOpen = isOpen;
-		this.#parts.command({ type: 'listen', isOpen });
-	}
-
-	/** `onResult` receives the result synchronously. */
-	#send(
-		kind: MessageKind,
-		body: Uint8Array,
-		to?: readonly string[],
-		onResult?: (result: Result) => void,
-	): Promise<Result> {
-		const id = ++this.#commands;
-		const sent = new Promise<Result>((resolve) => {
-			this.#results.set(id, (result) => {
-				onResult?.(result);
-				resolve(result);
-			});
-			this.#parts.command({ type: 'tell', id, kind, body, ...(to && { to }) });
-		});
-		// A leaving node does not wait for its own requests.
-		return kind === MessageKind.question ? sent : this.#parts.scope.track(sent);
-	}
-}
-
-function settle(pending: PendingRequest, from: string, reply: Reply): void {
-	if (!pending.waitsFor.delete(from)) return;
-	pending.onReply(from, reply);
-	if (pending.waitsFor.size === 0) pending.finish();
 }
 
 function unsupportedError(name: string): MeshError {
@@ -198,8 +208,10 @@ function unsupportedError(name: string): MeshError {
 	);
 }
 
-function sendError({ code }: Extract<Result, { type: 'refused' }>, { length }: Uint8Array): Error {
-	if (code === 'stopped') return stoppedError();
-	if (code === 'busy') return new MeshError('MESH_BUSY', 'too many messages are in flight');
-	return new RangeError(`data of ${length} bytes does not fit a packet, and streams are disabled`);
+function fullText(name: string): string {
+	return `the send queue for ${name} is full; await earlier messages`;
+}
+
+function fullError(name: string): MeshError {
+	return new MeshError('MESH_BUSY', fullText(name));
 }

@@ -1,74 +1,71 @@
-// Encodes the bodies of direct messages between longbow-mesh nodes.
+// Encodes the bodies of messages between longbow-mesh nodes.
 //
-//   published  length u8 | topic | data
-//   request    request id u32 | length u8 | topic | data
-//   reply      request id u32 | status u8 | data, or the error message
+//   one-way  length u8 | topic | data
+//   request  request id u32 | length u8 | topic | data
+//   reply    request id u32 | status u8 | data, or the error message
 //
-// Bodies from peers are untrusted: the decoders return undefined for malformed ones.
+// The encoders return whole records. The decoders read a body from `at`, and return undefined for malformed ones.
 
-import { utf8, utf8Text } from '../../swim/index.ts';
+import { EMPTY, MessageKind, utf8, utf8Text } from '../../swim/index.ts';
+import { writeUint32 } from '../../wire/index.ts';
+import { allocateRecord, RECORD_HEADER_BYTES } from '../channels/record.ts';
 import { MeshError } from '../errors.ts';
+import { type Message, ReceivedMessage } from './message.ts';
 import type { Reply } from './messenger.ts';
 
+export const REQUEST_ID_BYTES = 4;
 const STATUS = ['', 'MESH_HANDLER_FAILED', 'MESH_NO_HANDLER', 'MESH_BUSY'] as const;
+/** Error messages are cut, so that they always fit a record. */
+const ERROR_LENGTH_MAX = 65_536;
 
-export interface Published {
-	readonly topic: string;
-	readonly bytes: Uint8Array;
+/** Topics repeat, and converting one costs more than the rest of a small message. */
+let lastEncoded = { topic: '', bytes: EMPTY };
+let lastDecoded = lastEncoded;
+
+/** A request if it has an id, otherwise a one-way message. */
+export function encodeMessage(topic: string, data: Uint8Array, requestId?: number): Uint8Array {
+	if (topic !== lastEncoded.topic) lastEncoded = { topic, bytes: utf8(topic) };
+	const name = lastEncoded.bytes;
+	const idBytes = requestId === undefined ? 0 : REQUEST_ID_BYTES;
+	const kind = requestId === undefined ? MessageKind.published : MessageKind.question;
+	const record = allocateRecord(kind, idBytes + 1 + name.length + data.length);
+	if (requestId !== undefined) writeUint32(record, RECORD_HEADER_BYTES, requestId);
+	const at = RECORD_HEADER_BYTES + idBytes;
+	record[at] = name.length;
+	record.set(name, at + 1);
+	record.set(data, at + 1 + name.length);
+	return record;
 }
 
-export interface RequestBody extends Published {
-	readonly requestId: number;
-}
-
-export function encodePublished({ topic, bytes }: Published): Uint8Array {
-	const name = utf8(topic);
-	return concat(Uint8Array.of(name.length), name, bytes);
-}
-
-export function decodePublished(body: Uint8Array): Published | undefined {
-	const start = 1 + (body[0] ?? 0);
-	if (body.length < start) return undefined;
-	return { topic: utf8Text(body.subarray(1, start)), bytes: body.subarray(start) };
-}
-
-export function encodeRequest({ requestId, ...published }: RequestBody): Uint8Array {
-	return concat(uint32(requestId), encodePublished(published));
-}
-
-export function decodeRequest(body: Uint8Array): RequestBody | undefined {
-	const published = decodePublished(body.subarray(4));
-	return published && { requestId: uint32At(body), ...published };
+/** For a request, `at` is the position after its id. */
+export function decodeMessage(from: string, bytes: Uint8Array, at: number): Message | undefined {
+	const length = bytes[at] ?? 0;
+	const start = at + 1;
+	if (bytes.length < start + length) return undefined;
+	let isSame = length === lastDecoded.bytes.length;
+	for (let i = 0; isSame && i < length; i++) isSame = bytes[start + i] === lastDecoded.bytes[i];
+	if (!isSame) {
+		const name = new Uint8Array(bytes.subarray(start, start + length));
+		lastDecoded = { topic: utf8Text(name), bytes: name };
+	}
+	return new ReceivedMessage({ topic: lastDecoded.topic, from, bytes: bytes.subarray(start + length) });
 }
 
 export function encodeReply(requestId: number, reply: Reply): Uint8Array {
-	if (reply instanceof Uint8Array) return concat(uint32(requestId), Uint8Array.of(0), reply);
-	const status = Math.max(1, (STATUS as readonly string[]).indexOf(reply.code));
-	return concat(uint32(requestId), Uint8Array.of(status), utf8(reply.message));
+	const isError = reply instanceof MeshError;
+	const data = isError ? utf8(reply.message.slice(0, ERROR_LENGTH_MAX)) : reply;
+	const record = allocateRecord(MessageKind.answer, REQUEST_ID_BYTES + 1 + data.length);
+	const at = RECORD_HEADER_BYTES + REQUEST_ID_BYTES;
+	writeUint32(record, RECORD_HEADER_BYTES, requestId);
+	record[at] = isError ? Math.max(1, (STATUS as readonly string[]).indexOf(reply.code)) : 0;
+	record.set(data, at + 1);
+	return record;
 }
 
-export function decodeReply(body: Uint8Array): { readonly requestId: number; readonly reply: Reply } | undefined {
-	if (body.length < 5) return undefined;
-	const bytes = body.subarray(5);
-	const status = STATUS[body[4]!];
-	const reply = status === '' ? bytes : new MeshError(status ?? 'MESH_HANDLER_FAILED', utf8Text(bytes));
-	return { requestId: uint32At(body), reply };
-}
-
-function uint32(value: number): Uint8Array {
-	return Uint8Array.of(value >>> 24, value >>> 16, value >>> 8, value);
-}
-
-function uint32At(bytes: Uint8Array): number {
-	return new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
-}
-
-function concat(...parts: readonly Uint8Array[]): Uint8Array {
-	const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-	let at = 0;
-	for (const part of parts) {
-		whole.set(part, at);
-		at += part.length;
-	}
-	return whole;
+/** `at` is the position after the request id. */
+export function decodeReply(bytes: Uint8Array, at: number): Reply | undefined {
+	if (bytes.length <= at) return undefined;
+	const data = bytes.subarray(at + 1);
+	const status = STATUS[bytes[at]!];
+	return status === '' ? data : new MeshError(status ?? 'MESH_HANDLER_FAILED', utf8Text(data));
 }

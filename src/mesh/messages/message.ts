@@ -1,13 +1,17 @@
 // The message type, and the validation and encoding of topics and data.
 
-import { EMPTY, type Member, utf8, utf8Text } from '../../swim/index.ts';
+import { Buffer } from 'node:buffer';
+import { isUint8Array } from 'node:util/types';
+import { EMPTY, type Member, utf8Text } from '../../swim/index.ts';
+import { allocate } from '../../wire/index.ts';
+import { CHANNEL_LIMITS } from '../channels/limits.ts';
 
 /** A received message, request or reply. */
 export interface Message {
 	readonly topic: string;
 	/** Name of the sender. Undefined for user events of a Serf cluster, which do not include it. */
 	readonly from: string | undefined;
-	/** The data as sent. All subscribers get the same array: do not write to it. */
+	/** The data as sent. A view of a shared buffer: do not write to it, and `slice()` it to keep it for long. */
 	readonly bytes: Uint8Array;
 	/** Lamport time of the event or query in a Serf cluster; undefined in others. */
 	readonly time: number | undefined;
@@ -23,7 +27,7 @@ export type To = string | Member;
 /** Matches every topic in `subscribe` and `handle`. */
 export const ALL_TOPICS = '*';
 export const TOPIC_BYTES_MAX = 128;
-export const DATA_BYTES_MAX = 1_048_576;
+const DATA_BYTES_MAX = CHANNEL_LIMITS.dataBytes;
 
 export class ReceivedMessage implements Message {
 	readonly topic: string;
@@ -50,24 +54,33 @@ export class ReceivedMessage implements Message {
 /** @throws {TypeError | RangeError} with the name of the method and the topic. */
 export function checkTopic(method: string, topic: unknown): asserts topic is string {
 	if (typeof topic !== 'string') throw new TypeError(`${method}: the topic ${String(topic)} is not a string`);
-	const { length } = utf8(topic);
+	// A UTF-16 code unit takes at most three bytes.
+	const length = 3 * topic.length <= TOPIC_BYTES_MAX ? topic.length : Buffer.byteLength(topic);
 	if (length === 0 || length > TOPIC_BYTES_MAX) {
 		throw new RangeError(`${method}: the topic ${JSON.stringify(topic)} is not 1 to ${TOPIC_BYTES_MAX} bytes long`);
 	}
 }
 
 /**
- * Encodes data as described at `Mesh.publish`. The result shares no memory with the argument.
+ * Encodes data as described at `Mesh.publish`. A byte array is not copied.
  * @throws {TypeError} for data that JSON cannot represent. @throws {RangeError} if it is too large.
  */
 export function encodeData(data: unknown): Uint8Array {
-	const bytes = data instanceof Uint8Array ? new Uint8Array(data) : data === undefined ? EMPTY : utf8(textOf(data));
+	const bytes = isUint8Array(data) ? data : data === undefined ? EMPTY : Buffer.from(textOf(data));
 	if (bytes.length > DATA_BYTES_MAX) {
 		throw new RangeError(
 			`data of ${bytes.length} bytes exceeds the limit of ${DATA_BYTES_MAX}; send a reference to it instead`,
 		);
 	}
 	return bytes;
+}
+
+/** Like {@link encodeData}, but the result shares no bytes with the argument. */
+export function copyData(data: unknown): Uint8Array {
+	const bytes = encodeData(data);
+	const copy = allocate(bytes.length);
+	copy.set(bytes);
+	return copy;
 }
 
 function textOf(data: unknown): string {

@@ -1,36 +1,35 @@
-// Implements `publish`, `request` and `query`: encodes the data, delivers locally, and collects the replies.
+// Implements `publish`, `send`, `request` and `query`: validates the arguments, and collects replies until the timeout.
 
-import { isLive, type Member } from '../../swim/index.ts';
-import { detached } from '../async-context.ts';
-import { MeshError } from '../errors.ts';
+import type { Member } from '../../swim/index.ts';
+import { MeshError, stoppedError } from '../errors.ts';
 import type { Mesh } from '../mesh.ts';
 import type { Scope } from '../scope.ts';
 import { checkTopic, encodeData, type Message, ReceivedMessage, type To } from './message.ts';
-import type { Messenger, Receiver, Reply } from './messenger.ts';
+import type { Messenger, Receipt, Reply } from './messenger.ts';
 
-type PublishResult = Awaited<ReturnType<Mesh['publish']>>;
-type QueryOptions = NonNullable<Parameters<Mesh['query']>[2]>;
+type RequestOptions = Parameters<Mesh['request']>[3];
+type QueryOptions = Parameters<Mesh['query']>[2];
 type QueryResult = Awaited<ReturnType<Mesh['query']>>[number];
 
 export interface MessagesParts {
 	/** Name of this node. */
 	readonly name: string;
-	/** Receives the messages that this node sends to itself. */
-	readonly receiver: Receiver;
 	readonly messenger: Messenger;
 	readonly scope: Scope;
-	/** Alive and suspect members, this one included. */
-	members(): readonly Member[];
+	/** Names of the other alive and suspect members. */
+	others(): ReadonlySet<string>;
 	member(name: string): Member | undefined;
 }
 
-interface RequestCall {
-	readonly method: 'request' | 'query';
+interface Call {
 	readonly topic: string;
 	readonly data: unknown;
-	readonly to: readonly string[];
+	/** A member is removed when it replies. */
+	readonly waitsFor: Set<string>;
 	readonly isForAll: boolean;
-	readonly timeoutMs: number | undefined;
+	/** Called once per member, unless the call fails. */
+	onReply(from: string, reply: Message | MeshError): void;
+	reject(error: unknown): void;
 }
 
 const TIMEOUT_MS = 5_000;
@@ -39,102 +38,127 @@ const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 export class Messages {
 	readonly #parts: MessagesParts;
-	#hasWarned = false;
+	/** The calls that each signal aborts. They share one listener, because Node.js warns about more than ten. */
+	readonly #abortable = new Map<AbortSignal, Set<Call['reject']>>();
 
 	constructor(parts: MessagesParts) {
 		this.#parts = parts;
 	}
 
-	async publish(topic: string, data?: unknown): Promise<PublishResult> {
-		const { name, receiver, messenger, scope, members } = this.#parts;
-		checkTopic('publish', topic);
-		const bytes = encodeData(data);
-		const notSent = { told: 0, of: members().length - 1 };
-		if (scope.closing.aborted) return notSent;
-		const send = (): Promise<PublishResult> => {
-			const incoming = { topic, bytes, from: name, ...timeOf(messenger.clocks?.events) };
-			const sending = messenger.publish(topic, bytes);
-			void detached(() => receiver.published(incoming));
-			return sending;
-		};
+	// Not `async`, which would add two promises to each message.
+	publish(topic: string, data?: unknown): ReturnType<Mesh['publish']> {
+		const { messenger, scope, others } = this.#parts;
 		try {
-			return await scope.beforeClose(messenger.window?.admit(send) ?? send());
+			checkTopic('publish', topic);
+			const bytes = encodeData(data);
+			return scope.isClosed ? Promise.resolve({ told: 0, of: others().size }) : messenger.publish(topic, bytes);
 		} catch (error) {
-			// Overload and shutdown do not reject, so that a publish without `await` never ends the process.
-			if (!(error instanceof MeshError)) throw error;
-			if (error.code === 'MESH_BUSY') this.#warnOfLoss(topic);
-			return notSent;
+			return Promise.reject(error);
 		}
 	}
 
-	async request(to: To, topic: string, data?: unknown, options?: Parameters<Mesh['request']>[3]): Promise<Message> {
-		const name = nameOf('request', to);
-		const { timeoutMs } = options ?? {};
-		const replies = await this.#send({ method: 'request', topic, data, to: [name], isForAll: false, timeoutMs });
-		return received(topic, name, replies);
+	async send(to: To, topic: string, data?: unknown): Promise<Receipt> {
+		const name = nameOf('send', to);
+		checkTopic('send', topic);
+		const bytes = encodeData(data);
+		return this.#parts.scope.isClosed ? { told: 0, of: 1 } : await this.#parts.messenger.send(name, topic, bytes);
 	}
 
-	async query(topic: string, data?: unknown, { to, timeoutMs }: QueryOptions = {}): Promise<readonly QueryResult[]> {
-		const names = Array.from(to ?? this.#parts.members(), (each) => nameOf('query', each));
-		const unique = [...new Set(names)];
-		const isForAll = to === undefined;
-		const replies = await this.#send({ method: 'query', topic, data, to: unique, isForAll, timeoutMs });
-		return unique.map((from) => {
-			try {
-				return { from, status: 'fulfilled', value: received(topic, from, replies) };
-			} catch (reason) {
-				return { from, status: 'rejected', reason };
-			}
+	request(to: To, topic: string, data?: unknown, options?: RequestOptions): Promise<Message> {
+		return new Promise((resolve, reject) => {
+			const waitsFor = new Set<string>().add(nameOf('request', to));
+			checkTopic('request', topic);
+			const onReply: Call['onReply'] = (_, reply) => (reply instanceof MeshError ? reject(reply) : resolve(reply));
+			this.#start({ topic, data, waitsFor, isForAll: false, onReply, reject }, options);
 		});
 	}
 
-	async #send(call: RequestCall): Promise<ReadonlyMap<string, Reply>> {
-		const { method, topic, data, to, isForAll, timeoutMs = TIMEOUT_MS } = call;
-		const { name, receiver, messenger, scope } = this.#parts;
-		checkTopic(method, topic);
-		if (!(timeoutMs >= 1 && timeoutMs <= TIMEOUT_MS_MAX)) {
-			throw new RangeError(`timeoutMs: ${String(timeoutMs)} is not a number from 1 to ${TIMEOUT_MS_MAX}`);
-		}
-		const bytes = encodeData(data);
-		const replies = new Map<string, Reply>(to.flatMap((each) => this.#absent(each)));
-		const onReply = (from: string, reply: Reply): void => void replies.set(from, reply);
-		const others = to.filter((each) => each !== name && !replies.has(each));
-		const incoming = { topic, bytes, from: name, ...timeOf(messenger.clocks?.queries) };
-		const pending: Promise<unknown>[] = [];
-		if (others.length > 0) pending.push(messenger.request({ topic, bytes, to: others, isForAll, timeoutMs, onReply }));
-		if (to.includes(name)) {
-			const own = detached(() => receiver.handleRequest(incoming)).then((reply) => onReply(name, reply));
-			pending.push(scope.within(timeoutMs, scope.track(own)));
-		}
-		await scope.beforeClose(Promise.all(pending));
-		return replies;
+	query(topic: string, data?: unknown, options?: QueryOptions): Promise<readonly QueryResult[]> {
+		return new Promise((resolve, reject) => {
+			const to = options?.to ?? [this.#parts.name, ...this.#parts.others()].sort();
+			const list = typeof to === 'object' && Symbol.iterator in to ? to : [to];
+			const waitsFor = new Set(Array.from(list, (each) => nameOf('query', each)));
+			checkTopic('query', topic);
+			const names = [...waitsFor];
+			const results = new Map<string, QueryResult>();
+			const onReply: Call['onReply'] = (from, reply) => {
+				if (reply instanceof MeshError) results.set(from, { from, status: 'rejected', reason: reply });
+				else results.set(from, { from, status: 'fulfilled', value: reply });
+				if (waitsFor.size === 0) resolve(names.map((name) => results.get(name)!));
+			};
+			this.#start({ topic, data, waitsFor, isForAll: options?.to === undefined, onReply, reject }, options);
+			if (names.length === 0) resolve([]);
+		});
 	}
 
-	/** The error for a member that is unknown, dead or has left. */
-	#absent(name: string): (readonly [string, MeshError])[] {
+	#start(call: Call, options: RequestOptions): void {
+		const { name: self, messenger, scope, others } = this.#parts;
+		const { topic, waitsFor, isForAll } = call;
+		const { timeoutMs = TIMEOUT_MS, signal } = options ?? {};
+		checkOptions(timeoutMs, signal);
+		const bytes = encodeData(call.data);
+		if (scope.isClosed) throw stoppedError();
+		let cleanUp: (() => void) | undefined;
+		const onReply = (from: string, reply: Reply): void => {
+			if (!waitsFor.delete(from)) return;
+			call.onReply(from, reply instanceof MeshError ? reply : new ReceivedMessage({ topic, from, bytes: reply }));
+			if (waitsFor.size === 0) cleanUp?.();
+		};
+		const onError = (error: unknown): void => {
+			call.reject(error);
+			cleanUp?.();
+		};
+		for (const name of waitsFor) if (name !== self && !others().has(name)) onReply(name, this.#absenceOf(name));
+		if (waitsFor.size === 0) return;
+		const end = messenger.request({ topic, bytes, waitsFor, isForAll, timeoutMs, onReply, onError });
+		const expire = (): void => {
+			cleanUp?.();
+			for (const name of waitsFor)
+				onReply(name, new MeshError('MESH_NO_ANSWER', `${name} did not reply to ${JSON.stringify(topic)} in time`));
+		};
+		const cancel = scope.after(timeoutMs, expire, () => onError(stoppedError()));
+		const unwatch = signal && this.#watch(signal, onError);
+		cleanUp = () => {
+			cleanUp = undefined;
+			cancel();
+			unwatch?.();
+			end();
+		};
+		if (waitsFor.size === 0) cleanUp();
+	}
+
+	#watch(signal: AbortSignal, abort: Call['reject']): () => void {
+		const calls = this.#abortable.get(signal) ?? new Set();
+		if (calls.size === 0) signal.addEventListener('abort', this.#onAbort);
+		this.#abortable.set(signal, calls.add(abort));
+		return () => {
+			calls.delete(abort);
+			if (calls.size > 0) return;
+			this.#abortable.delete(signal);
+			signal.removeEventListener('abort', this.#onAbort);
+		};
+	}
+
+	readonly #onAbort = ({ target }: Event): void => {
+		const signal = target as AbortSignal;
+		for (const abort of this.#abortable.get(signal) ?? []) abort(signal.reason);
+	};
+
+	#absenceOf(name: string): MeshError {
 		const member = this.#parts.member(name);
-		if (member === undefined) return [[name, new MeshError('MESH_NO_MEMBER', `no member ${JSON.stringify(name)}`)]];
-		return isLive(member) ? [] : [[name, new MeshError('MESH_NO_ANSWER', `${name} is ${member.state}`)]];
-	}
-
-	#warnOfLoss(topic: string): void {
-		if (this.#hasWarned) return;
-		this.#hasWarned = true;
-		const message = `a message for ${JSON.stringify(topic)} was not sent, because too many are in flight; await publish`;
-		this.#parts.scope.warn('MESH_MESSAGES_DROPPED', message);
+		if (member === undefined) return new MeshError('MESH_NO_MEMBER', `no member ${JSON.stringify(name)}`);
+		return new MeshError('MESH_NO_ANSWER', `${name} is ${member.state}`);
 	}
 }
 
-/** @throws {MeshError} if there is no reply. */
-function received(topic: string, from: string, replies: ReadonlyMap<string, Reply>): Message {
-	const reply = replies.get(from);
-	if (reply instanceof Uint8Array) return new ReceivedMessage({ topic, from, bytes: reply });
-	throw reply ?? new MeshError('MESH_NO_ANSWER', `${from} did not reply to ${JSON.stringify(topic)} in time`);
-}
-
-/** The Lamport time of the next message, in a Serf cluster. */
-function timeOf(clock: { readonly time: number } | undefined): { readonly time?: number } {
-	return clock === undefined ? {} : { time: clock.time };
+function checkOptions(timeoutMs: number, signal: AbortSignal | undefined): void {
+	if (!(timeoutMs >= 1 && timeoutMs <= TIMEOUT_MS_MAX)) {
+		throw new RangeError(`timeoutMs: ${String(timeoutMs)} is not a number from 1 to ${TIMEOUT_MS_MAX}`);
+	}
+	if (signal !== undefined && typeof signal?.throwIfAborted !== 'function') {
+		throw new TypeError(`signal: ${String(signal)} is not an AbortSignal; pass controller.signal`);
+	}
+	signal?.throwIfAborted();
 }
 
 function nameOf(method: string, to: To): string {

@@ -1,12 +1,13 @@
 // Retransmission of Serf queries that gossip does not deliver to every member.
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { testScope } from '../../../test/support/scope.ts';
 import { testMember } from '../../../test/support/status-source.ts';
 import { QueryFlag } from '../../serf/index.ts';
 import { EMPTY, seededRandom, utf8 } from '../../swim/index.ts';
 import { Scope } from '../scope.ts';
 import { SerfMessenger, type SerfMessengerNode } from './serf-messenger.ts';
+import { Topics } from './topics.ts';
 
 const MEMBERS = ['a', 'b', 'c'].map((name, i) => testMember(name, { address: { host: '10.0.0.1', port: i + 1 } }));
 
@@ -28,13 +29,21 @@ it('sends a query again to members that have not acknowledged it', async () => {
 	};
 	const id = seededRandom(1).uint32();
 	const messenger = new SerfMessenger({
-		receiver: { published: () => undefined, handleRequest: () => Promise.reject(new Error()), isFull: false },
+		topics: new Topics(testScope()),
 		scope: new Scope({ ...testScope().runtime, random: seededRandom(1) }),
 		node: () => node,
 	});
 	answer = (from, flags) => messenger.answered({ time: 1, id, from, flags, payload: utf8(from) });
 	const answers: string[] = [];
 	const onReply = (from: string): unknown => answers.push(from);
-	await messenger.request({ topic: 't', bytes: EMPTY, to: ['b', 'c'], isForAll: true, timeoutMs: 10_000, onReply });
-	expect([sent, answers]).toEqual([[3], ['b', 'c']]);
+	const end = messenger.request({
+		topic: 't',
+		bytes: EMPTY,
+		waitsFor: new Set(['b', 'c']),
+		isForAll: true,
+		timeoutMs: 10_000,
+		onReply,
+		onError: vi.fn(),
+	});
+	await vi.waitFor(() => expect([sent, answers]).toEqual([[3], ['b', 'c']]), 10_000).finally(end);
 });

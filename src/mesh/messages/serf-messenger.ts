@@ -17,7 +17,9 @@ import { type Command, EMPTY, ipBytes, isLive, type Member } from '../../swim/in
 import { MeshError, stoppedError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
 import { EventWindow } from './event-window.ts';
-import type { Messenger, OutgoingRequest, Receiver } from './messenger.ts';
+import { copyData, ReceivedMessage } from './message.ts';
+import type { Messenger, OutgoingRequest } from './messenger.ts';
+import type { Topics } from './topics.ts';
 
 /** Serf's UserEventSizeLimit, for the encoded event. */
 const EVENT_BYTES_MAX = 512;
@@ -36,7 +38,7 @@ export interface SerfMessengerNode {
 }
 
 export interface SerfMessengerParts {
-	readonly receiver: Receiver;
+	readonly topics: Topics;
 	readonly scope: Scope;
 	/** Undefined until the node is created; nothing is sent or received before that. */
 	node(): SerfMessengerNode | undefined;
@@ -44,41 +46,66 @@ export interface SerfMessengerParts {
 
 interface PendingQuery {
 	readonly request: OutgoingRequest;
-	/** Members that have not replied. */
-	readonly waitsFor: Set<string>;
 	/** Members that have received the request. */
 	readonly acked: Set<string>;
-	/** Called when all have replied. */
-	readonly done: () => void;
 }
 
 export class SerfMessenger implements Messenger, SerfListener {
 	/** Advanced by the Serf delegate. */
 	readonly clocks: SerfClocks = new SerfClocks();
-	readonly window: EventWindow;
+	readonly #window: EventWindow;
 	readonly #parts: SerfMessengerParts;
 	/** By query id. */
 	readonly #pending = new Map<number, PendingQuery>();
 
 	constructor(parts: SerfMessengerParts) {
 		this.#parts = parts;
-		this.window = new EventWindow(parts.scope, () => {
+		this.#window = new EventWindow(parts.scope, () => {
 			const status = parts.node()?.status;
 			return status !== undefined && status.sizes.userBroadcasts > 0 && status.ring.size > 1;
 		});
 	}
 
-	async publish(topic: string, bytes: Uint8Array): Promise<{ readonly of: number }> {
-		const body = encodeUserEvent({ time: this.clocks.events.time, name: topic, payload: bytes });
-		checkForSerf('publish', topic, body, EVENT_BYTES_MAX);
-		const node = this.#running();
-		node.perform({ type: 'receive', body });
-		return { of: node.members.length - 1 };
+	async publish(topic: string, data: Uint8Array): ReturnType<Messenger['publish']> {
+		const { scope, topics } = this.#parts;
+		const bytes = copyData(data);
+		const send = async (): Promise<{ readonly of: number }> => {
+			const { time } = this.clocks.events;
+			const body = encodeUserEvent({ time, name: topic, payload: bytes });
+			checkForSerf('publish', topic, body, EVENT_BYTES_MAX);
+			const node = this.#running();
+			node.perform({ type: 'receive', body });
+			topics.deliverSoon(new ReceivedMessage({ topic, from: node.self.name, bytes, time }));
+			return { of: node.members.length - 1 };
+		};
+		try {
+			return await scope.beforeClose(this.#window.admit(send));
+		} catch (error) {
+			topics.absorb(topic, error);
+			return { told: 0, of: (this.#parts.node()?.members.length ?? 1) - 1 };
+		}
 	}
 
-	async request(request: OutgoingRequest): Promise<void> {
+	send(): never {
+		throw new TypeError("send: with compat: 'serf' there are no one-way messages to one member; use request");
+	}
+
+	request(request: OutgoingRequest): () => void {
+		const { scope, topics, node } = this.#parts;
+		const { topic, bytes, waitsFor, onReply } = request;
+		const from = node()?.self.name ?? '';
+		const { time } = this.clocks.queries;
+		const end = [...waitsFor].some((name) => name !== from) ? this.#query(request) : () => undefined;
+		if (waitsFor.has(from)) {
+			const handling = topics.respondSoon(new ReceivedMessage({ topic, from, bytes: copyData(bytes), time }));
+			void scope.track(handling.then((reply) => onReply(from, reply)));
+		}
+		return end;
+	}
+
+	#query(request: OutgoingRequest): () => void {
 		const node = this.#running();
-		const { topic, bytes, to, isForAll, timeoutMs } = request;
+		const { topic, bytes, waitsFor, isForAll, timeoutMs } = request;
 		const { address, name } = node.self;
 		const { scope } = this.#parts;
 		const id = scope.runtime.random.uint32();
@@ -96,14 +123,14 @@ export class SerfMessenger implements Messenger, SerfListener {
 			timeoutMs,
 		});
 		checkForSerf('query', topic, body, QUERY_BYTES_MAX);
-		const waitsFor = new Set(to);
 		const acked = new Set<string>();
-		const allReplied = new Promise<void>((done) => this.#pending.set(id, { request, waitsFor, acked, done }));
+		this.#pending.set(id, { request, acked });
 		node.perform({ type: 'receive', body });
 		const send = (): void => {
 			for (const each of waitsFor) {
 				const member = node.member(each);
-				if (!acked.has(each) && member && isLive(member)) node.perform({ type: 'send', to: member.address, body });
+				if (each !== name && !acked.has(each) && member && isLive(member))
+					node.perform({ type: 'send', to: member.address, body });
 			}
 		};
 		if (!isForAll) send();
@@ -112,14 +139,15 @@ export class SerfMessenger implements Messenger, SerfListener {
 			cancelRepeat = scope.after(REPEAT_MS, repeat);
 		};
 		let cancelRepeat = scope.after(REPEAT_MS, repeat);
-		await scope.within(timeoutMs, allReplied);
-		cancelRepeat();
-		this.#pending.delete(id);
-		for (const each of acked) if (waitsFor.has(each)) request.onReply(each, noReplyError(each, topic));
+		return () => {
+			cancelRepeat();
+			this.#pending.delete(id);
+			for (const each of acked) if (waitsFor.has(each)) request.onReply(each, noReplyError(each, topic));
+		};
 	}
 
 	heard({ name, payload, time }: UserEvent): void {
-		void this.#parts.receiver.published({ topic: name, from: undefined, bytes: payload, time });
+		this.#parts.topics.deliverSoon(new ReceivedMessage({ topic: name, from: undefined, bytes: payload, time }));
 	}
 
 	asked(query: AskedQuery): void {
@@ -130,8 +158,7 @@ export class SerfMessenger implements Messenger, SerfListener {
 		const pending = this.#pending.get(id);
 		if (pending === undefined) return false;
 		if ((flags & QueryFlag.ack) !== 0) pending.acked.add(from);
-		else if (pending.waitsFor.delete(from)) pending.request.onReply(from, payload);
-		if (pending.waitsFor.size === 0) pending.done();
+		else pending.request.onReply(from, payload);
 		return true;
 	}
 
@@ -147,7 +174,7 @@ export class SerfMessenger implements Messenger, SerfListener {
 
 	/** Serf has no error replies, so a failed handler sends nothing and emits a local warning. */
 	async #reply({ name, payload, from, time, timeoutMs, answer }: AskedQuery): Promise<void> {
-		const handling = this.#parts.receiver.handleRequest({ topic: name, from, bytes: payload, time });
+		const handling = this.#parts.topics.respondSoon(new ReceivedMessage({ topic: name, from, bytes: payload, time }));
 		// Undefined after the sender's timeout, because Serf agents log a warning for late replies.
 		const reply = await this.#parts.scope.within(timeoutMs, handling);
 		try {

@@ -1,21 +1,27 @@
 // Dispatches messages to subscribers and handlers by topic, and limits how many run at once.
 
-import { Load } from '../../swim/index.ts';
+import { MESSAGE_BYTES_MAX, MESSAGES_MAX } from '../../swim/index.ts';
+import { detached } from '../async-context.ts';
 import { errorText, MeshError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
-import { ALL_TOPICS, checkTopic, encodeData, type Message, ReceivedMessage } from './message.ts';
-import type { IncomingMessage, Receiver, Reply } from './messenger.ts';
+import { ALL_TOPICS, checkTopic, copyData, encodeData, type Message } from './message.ts';
+import type { Reply } from './messenger.ts';
 
 type Listener = (message: Message) => unknown;
-/** Wrapper objects, so that the same function can subscribe several times. */
-type Subscribers = Set<{ readonly listener: Listener }>;
+/** Replaced on each change, so that a subscriber added during delivery receives only later messages. */
+type Subscribers = readonly { readonly listener: Listener; isActive: boolean }[];
 
-export class Topics implements Receiver {
+const NONE: Subscribers = [];
+
+export class Topics {
+	/** Called when `isBusy` changes. */
+	onBusyChange: ((isBusy: boolean) => void) | undefined;
 	readonly #scope: Scope;
 	readonly #subscribers = new Map<string, Subscribers>();
 	readonly #handlers = new Map<string, Listener>();
 	/** Messages in handlers and subscribers that have not finished. */
-	readonly #running = new Load();
+	#running = 0;
+	#runningBytes = 0;
 	#hasWarned = false;
 	#isLeaving = false;
 
@@ -26,13 +32,13 @@ export class Topics implements Receiver {
 	subscribe(topic: string, listener: Listener): () => void {
 		checkTopic('subscribe', topic);
 		checkFunction('subscribe', listener);
-		const subscribers = this.#subscribers.get(topic) ?? new Set();
-		this.#subscribers.set(topic, subscribers);
-		const subscriber = { listener };
-		subscribers.add(subscriber);
+		const subscriber = { listener, isActive: true };
+		this.#subscribers.set(topic, [...this.#subscribersOf(topic), subscriber]);
 		return () => {
-			subscribers.delete(subscriber);
-			if (subscribers.size === 0 && this.#subscribers.get(topic) === subscribers) this.#subscribers.delete(topic);
+			subscriber.isActive = false;
+			const remaining = this.#subscribersOf(topic).filter(({ isActive }) => isActive);
+			if (remaining.length > 0) this.#subscribers.set(topic, remaining);
+			else this.#subscribers.delete(topic);
 		};
 	}
 
@@ -57,62 +63,116 @@ export class Topics implements Receiver {
 		this.#isLeaving = true;
 	}
 
-	get isFull(): boolean {
-		return this.#running.isFull;
+	/** Whether subscribers and handlers are at their limit. */
+	get isBusy(): boolean {
+		return this.#running >= MESSAGES_MAX || this.#runningBytes >= MESSAGE_BYTES_MAX;
 	}
 
-	published(incoming: IncomingMessage): Promise<void> | undefined {
-		const { topic, bytes } = incoming;
-		const topics = new Set([topic, ALL_TOPICS]);
-		const interested = [...topics].flatMap((each) => this.#subscribers.get(each) ?? []);
-		if (interested.length === 0) return undefined;
-		if (this.#running.take(bytes.length)) return this.#deliver(interested, new ReceivedMessage(incoming));
-		this.#warnOfLoss(topic);
-		return undefined;
+	hasSubscribers(topic: string): boolean {
+		return this.#subscribers.has(topic) || this.#subscribers.has(ALL_TOPICS);
 	}
 
-	async handleRequest(incoming: IncomingMessage): Promise<Reply> {
-		const { topic, bytes } = incoming;
-		const handler = this.#handlers.get(topic) ?? this.#handlers.get(ALL_TOPICS);
+	/** Calls the subscribers. Never throws. */
+	deliver(message: Message): void {
+		const named = this.#subscribersOf(message.topic);
+		const wildcard = message.topic === ALL_TOPICS ? NONE : this.#subscribersOf(ALL_TOPICS);
+		let unfinished: Promise<unknown> | undefined;
+		for (const { listener, isActive } of wildcard === NONE ? named : named.concat(wildcard)) {
+			try {
+				const result = isActive && listener(message);
+				if (!isThenable(result)) continue;
+				const call = Promise.resolve(result).catch((error) => this.#warnOfFailure(message, error));
+				unfinished = unfinished?.then(() => call) ?? call;
+			} catch (error) {
+				this.#warnOfFailure(message, error);
+			}
+		}
+		if (unfinished) this.#countUntil(unfinished, message);
+	}
+
+	/** Delivers after the current step of the state machine. Such messages cannot wait, so they may exceed the limit. */
+	deliverSoon(message: Message): void {
+		if (!this.hasSubscribers(message.topic)) return;
+		if (this.#running >= 2 * MESSAGES_MAX || this.#runningBytes >= 2 * MESSAGE_BYTES_MAX)
+			this.warnOfLoss(message.topic, 'subscribers have not finished with earlier ones');
+		else
+			this.#countUntil(
+				soon(() => this.deliver(message)),
+				message,
+			);
+	}
+
+	/** Calls the handler. Never throws or rejects. A synchronous reply may share memory with the handler's result. */
+	respond(message: Message): Reply | Promise<Reply> {
+		const handler = this.#handlers.get(message.topic) ?? this.#handlers.get(ALL_TOPICS);
 		if (handler === undefined)
-			return new MeshError('MESH_NO_HANDLER', `the member has no handler for ${JSON.stringify(topic)}`);
+			return new MeshError('MESH_NO_HANDLER', `the member has no handler for ${JSON.stringify(message.topic)}`);
 		if (this.#isLeaving) return new MeshError('MESH_BUSY', 'the member is leaving');
-		if (!this.#running.take(bytes.length))
-			return new MeshError('MESH_BUSY', 'the member is handling too many messages');
+		if (this.isBusy) return new MeshError('MESH_BUSY', 'the member is handling too many messages');
 		try {
-			// Lets the current step of the state machine finish first.
-			await undefined;
-			return encodeData(await handler(new ReceivedMessage(incoming)));
+			const result = handler(message);
+			if (!isThenable(result)) return encodeData(result);
+			const reply = Promise.resolve(result).then(copyData).catch(handlerError);
+			this.#countUntil(reply, message);
+			return reply;
 		} catch (error) {
-			if (error instanceof MeshError && error.code === 'MESH_NO_HANDLER') return error;
-			return new MeshError('MESH_HANDLER_FAILED', errorText(error));
-		} finally {
-			this.#running.release(bytes.length);
+			return handlerError(error);
 		}
 	}
 
-	async #deliver(interested: readonly Subscribers[], message: Message): Promise<void> {
-		await undefined;
-		// A copy, so that a subscriber added during delivery receives only later messages.
-		const calls = interested.flatMap((subscribers) =>
-			Array.from(subscribers, async (subscriber) => {
-				try {
-					if (subscribers.has(subscriber)) await subscriber.listener(message);
-				} catch (error) {
-					this.#scope.warnOfFailure(`a subscriber of ${JSON.stringify(message.topic)}`, error);
-				}
-			}),
-		);
-		await Promise.all(calls);
-		this.#running.release(message.bytes.length);
+	/** Responds after the current step of the state machine. */
+	respondSoon(message: Message): Promise<Reply> {
+		return soon(() => {
+			const reply = this.respond(message);
+			return reply instanceof Promise || reply instanceof MeshError ? reply : copyData(reply);
+		});
 	}
 
-	#warnOfLoss(topic: string): void {
+	/** Warns once per node. */
+	warnOfLoss(topic: string, reason: string): void {
 		if (this.#hasWarned) return;
 		this.#hasWarned = true;
-		const message = `a message for ${JSON.stringify(topic)} was dropped, because subscribers have not finished with earlier ones`;
-		this.#scope.warn('MESH_MESSAGES_DROPPED', message);
+		this.#scope.warn('MESH_MESSAGES_DROPPED', `a message for ${JSON.stringify(topic)} was dropped, because ${reason}`);
 	}
+
+	/** Rethrows all errors but overload and shutdown, so that a `publish` without `await` never ends the process. */
+	absorb(topic: string, error: unknown): undefined {
+		if (!(error instanceof MeshError)) throw error;
+		if (error.code === 'MESH_BUSY') this.warnOfLoss(topic, 'too many are in flight; await publish');
+	}
+
+	#subscribersOf(topic: string): Subscribers {
+		return this.#subscribers.get(topic) ?? NONE;
+	}
+
+	#countUntil(finished: Promise<unknown>, { bytes: { length } }: Message): void {
+		this.#count(1, length);
+		void finished.then(() => this.#count(-1, -length));
+	}
+
+	#count(messages: number, bytes: number): void {
+		const wasBusy = this.isBusy;
+		this.#running += messages;
+		this.#runningBytes += bytes;
+		if (this.isBusy !== wasBusy) this.onBusyChange?.(this.isBusy);
+	}
+
+	#warnOfFailure({ topic }: Message, error: unknown): void {
+		this.#scope.warnOfFailure(`a subscriber of ${JSON.stringify(topic)}`, error);
+	}
+}
+
+function soon<T>(call: () => T | Promise<T>): Promise<T> {
+	return detached(() => Promise.resolve().then(call));
+}
+
+function isThenable(value: unknown): value is PromiseLike<unknown> {
+	return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === 'function';
+}
+
+function handlerError(error: unknown): MeshError {
+	const isDeclined = error instanceof MeshError && error.code === 'MESH_NO_HANDLER';
+	return isDeclined ? error : new MeshError('MESH_HANDLER_FAILED', errorText(error));
 }
 
 function checkFunction(method: string, value: unknown): void {

@@ -62,7 +62,7 @@ export const TRAFFIC_METRICS: readonly Metric[] = [
 	{
 		name: 'gossip_stream_bytes_total',
 		type: 'counter',
-		help: 'Bytes on TCP connections: push/pull state exchanges and TCP pings.',
+		help: 'Bytes on TCP connections: push/pull state exchanges, TCP pings and messages.',
 		labels: ['direction'],
 		read: ({ status: { counters } }) => bothWays(counters.streamBytesSent, counters.streamBytesReceived),
 	},
@@ -127,13 +127,42 @@ export const TRAFFIC_METRICS: readonly Metric[] = [
 	{
 		name: 'gossip_messages_total',
 		type: 'counter',
-		help: 'Messages between members: received, sent and lost. Sent (delivered) and lost messages count once per receiver.',
+		help: 'Messages between members: received, delivered (acknowledged) and lost (dropped or expired), once per recipient.',
 		labels: ['result'],
 		read: ({ status: { counters } }) =>
 			(['received', 'delivered', 'lost'] as const).map((result) => ({
 				labels: { result },
 				value: counters.messages[result],
 			})),
+	},
+	{
+		name: 'gossip_messages_sent_total',
+		type: 'counter',
+		help: 'Messages sent to other members, once per recipient: delivered, lost or still queued.',
+		labels: [],
+		read: ({ status: { counters, sizes } }) =>
+			one(counters.messages.delivered + counters.messages.lost + (sizes.queuedMessages ?? 0)),
+	},
+	{
+		name: 'gossip_messages_queued',
+		type: 'gauge',
+		help: 'Messages that wait for an acknowledgement, once per recipient.',
+		labels: [],
+		read: ({ status }) => one(status.sizes.queuedMessages ?? 0),
+	},
+	{
+		name: 'gossip_messages_queued_bytes',
+		type: 'gauge',
+		help: 'Memory of the messages that wait for an acknowledgement.',
+		labels: [],
+		read: ({ status }) => one(status.sizes.queuedBytes ?? 0),
+	},
+	{
+		name: 'gossip_links',
+		type: 'gauge',
+		help: 'Long-lived TCP connections that carry messages.',
+		labels: [],
+		read: ({ status }) => one(status.sizes.links ?? 0),
 	},
 	{
 		name: 'gossip_event_handlers_total',

@@ -53,6 +53,8 @@ const UNKNOWN_HOSTS_BYTES_SHARE = 1 / 2;
 interface MessageReceiver {
 	/** Returns the acknowledgement to send; undefined if the message was not accepted. */
 	take(message: DirectMessage): DirectAck | undefined;
+	/** Returns whether the message has turned the stream into a link, which the machine no longer reads. */
+	handOver(message: DirectMessage, stream: StreamId): boolean;
 }
 
 export class Streams {
@@ -60,7 +62,7 @@ export class Streams {
 	readonly #membership: Membership;
 	readonly #messages: MessageReceiver;
 	readonly #streams = new Map<StreamId, Stream>();
-	#nextId: StreamId = 1;
+	#lastId: StreamId = -1;
 	#dialed = 0;
 	/** Memory of incomplete messages that counts towards `limits.streamBytes`. */
 	heldBytes = 0;
@@ -74,6 +76,12 @@ export class Streams {
 	/** Number of streams opened by this node or by peers, whichever is larger. */
 	get most(): number {
 		return Math.max(this.#dialed, this.#streams.size - this.#dialed);
+	}
+
+	/** Reserves the id of a stream that this node opens. */
+	nextId(): StreamId {
+		this.#lastId += 2;
+		return this.#lastId;
 	}
 
 	/** Sends a ping over a stream. Returns undefined when streams are off or too many are open. */
@@ -150,8 +158,7 @@ export class Streams {
 	#dial(to: Address, request: Uint8Array, callbacks: Callbacks): StreamId | undefined {
 		const context = this.#context;
 		if (!this.#canDial) return undefined;
-		const id = this.#nextId;
-		this.#nextId += 2;
+		const id = this.nextId();
 		this.#register(id, 'dialer', to, callbacks);
 		context.counters.streamsOpened++;
 		context.counters.streamBytesSent += request.length;
@@ -270,14 +277,7 @@ export class Streams {
 			},
 			directMessage: (message) => {
 				const stream = current();
-				if (stream?.role !== 'listener') return;
-				const ack = this.#messages.take(message);
-				if (ack === undefined) {
-					this.#abort(stream, 'a message that was not taken');
-					return;
-				}
-				this.#write(stream, context.codec.streamUser('listener', context.codec.directAck(ack)));
-				this.#answered(stream);
+				if (stream?.role === 'listener') this.#receiveMessage(stream, message);
 			},
 			directAck: (ack) => {
 				const stream = current();
@@ -290,6 +290,21 @@ export class Streams {
 				if (stream) this.#close(stream, `rejected by the peer: ${text}`);
 			},
 		};
+	}
+
+	#receiveMessage(stream: Stream, message: DirectMessage): void {
+		if (this.#messages.handOver(message, stream.id)) {
+			this.#forget(stream, undefined);
+			return;
+		}
+		const ack = this.#messages.take(message);
+		if (ack === undefined) {
+			this.#abort(stream, 'a message that was not accepted');
+			return;
+		}
+		const { codec } = this.#context;
+		this.#write(stream, codec.streamUser('listener', codec.directAck(ack)));
+		this.#answered(stream);
 	}
 
 	#write(stream: Stream, bytes: Uint8Array): void {

@@ -1,7 +1,7 @@
 // Deduplicates direct messages by their sequence numbers.
 
 /** Size of the deduplication window. Older numbers are rejected, because they may be duplicates. */
-const WINDOW = 4_096;
+export const WINDOW = 4_096;
 
 export type Novelty = 'new' | 'repeated' | 'too-old';
 

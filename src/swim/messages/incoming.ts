@@ -1,10 +1,12 @@
 // Receives direct messages, delivers each to the application once, and acknowledges it (rule X20).
 
 import { utf8 } from '../bytes.ts';
+import type { StreamId } from '../io.ts';
 import type { DirectAck, DirectMessage } from '../message.ts';
 import { MessageKind } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
+import { ChannelKind, type ChannelListener } from './channel-port.ts';
 import { Deduplicator } from './deduplicator.ts';
 
 interface Pending {
@@ -18,6 +20,7 @@ export class IncomingMessages {
 	readonly #acks: Pending[] = [];
 	/** Whether the application is ready for published messages (backpressure). */
 	isOpen = true;
+	channels: ChannelListener | undefined;
 
 	constructor(context: Context) {
 		this.#context = context;
@@ -47,15 +50,19 @@ export class IncomingMessages {
 
 	/** Delivers a message and returns its acknowledgement; undefined if the message was not accepted. */
 	take(message: DirectMessage): DirectAck | undefined {
-		const { table, self, config, nameBytes, outbox, counters } = this.#context;
+		const { nameBytes, outbox, counters } = this.#context;
 		const { kind, life, number, body } = message;
-		const slot = table.findName(message.from);
-		if (!config.extensions || slot === NO_SLOT || slot === self || !table.isLive(slot)) {
+		const from = this.#senderOf(message);
+		if (from === undefined) {
 			this.#context.ignore('unknown-member');
 			return undefined;
 		}
+		if (kind > MessageKind.delegate) {
+			if (this.channels && (kind as number) === ChannelKind.batch) this.channels.batch(from, body);
+			else this.#context.ignore('not-for-us');
+			return undefined;
+		}
 		if (kind === MessageKind.published && !this.isOpen) return undefined;
-		const { name: from } = table.identity(slot);
 		const novelty = this.#seen.note(from, life, number);
 		if (novelty === 'too-old') return undefined;
 		if (novelty === 'new') {
@@ -63,6 +70,23 @@ export class IncomingMessages {
 			outbox.report({ type: 'message', from, kind, body });
 		}
 		return { life, number, from: nameBytes };
+	}
+
+	/** Passes the stream to the channels if the message is a member's hello. */
+	handOver(message: DirectMessage, stream: StreamId): boolean {
+		const from = (message.kind as number) === ChannelKind.hello ? this.#senderOf(message) : undefined;
+		if (from === undefined || this.channels === undefined) return false;
+		this.channels.hello(from, message, stream);
+		return true;
+	}
+
+	/** Undefined unless the sender is another live member. */
+	#senderOf({ from }: DirectMessage): string | undefined {
+		const { table, self, config } = this.#context;
+		const slot = table.findName(from);
+		return config.extensions && slot !== NO_SLOT && slot !== self && table.isLive(slot)
+			? table.identity(slot).name
+			: undefined;
 	}
 
 	/** Drops the deduplication state of former members. */

@@ -8,8 +8,8 @@ import type { MessageCommand } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { Timer } from '../state/timers.ts';
+import { Backlogs } from './backlogs.ts';
 import { Lane, type Queue } from './lane.ts';
-import { Load } from './load.ts';
 
 type Tell = Extract<MessageCommand, { type: 'tell' }>;
 
@@ -30,6 +30,8 @@ const BATCH_MAX = 16;
 const MOST_PACKETS = 6;
 /** Approximate memory for each receiver of a message. */
 const RECEIVER_BYTES = 128;
+/** Memory of all messages in flight. Each member has its own, lower limit. */
+const TOTAL_BYTES_MAX = 128 * 1_048_576;
 
 /** A message of this node, for all its receivers. */
 interface Message {
@@ -38,6 +40,7 @@ interface Message {
 	readonly number: number;
 	readonly encoded: Uint8Array;
 	readonly heldBytes: number;
+	deliveries: readonly Delivery[];
 	until: Instant;
 	readonly of: number;
 	told: number;
@@ -67,8 +70,10 @@ interface Batch {
 export class OutgoingMessages {
 	readonly #context: Context;
 	readonly #streams: Streams;
-	/** The messages in flight. */
-	readonly load: Load = new Load();
+	readonly backlogs: Backlogs<Delivery> = new Backlogs((each) => this.#laneOf(each).add(each.to, each, false));
+	/** The recipients and the memory of all messages in flight. */
+	deliveries = 0;
+	bytes = 0;
 	/** Ordered by deadline. */
 	readonly #messages = new Set<Message>();
 	/** Deliveries without an acknowledgement, by receiver and number. */
@@ -106,18 +111,22 @@ export class OutgoingMessages {
 		const encoded = codec.directMessage({ kind, life: this.#life, number, from: nameBytes, body });
 		const heldBytes = encoded.length + of * RECEIVER_BYTES;
 		const isTooLarge = encoded.length > codec.packetRoom && !config.streams;
-		if (isTooLarge || !this.load.take(heldBytes)) {
+		const until = now + GIVE_UP_MS;
+		const message: Message = { id, number, encoded, heldBytes, deliveries: [], until, of, told: 0, open: 0 };
+		if (!isTooLarge && this.bytes + heldBytes <= TOTAL_BYTES_MAX) {
+			const wanted = receivers.map((slot) => ({ message, to: slot, tries: 0, batch: undefined }));
+			message.deliveries = wanted.filter((delivery) => this.backlogs.add(delivery));
+		}
+		message.open = message.deliveries.length;
+		if (message.open === 0) {
 			outbox.report({ type: 'refused', id, code: isTooLarge ? 'too-large' : 'busy' });
 			return;
 		}
 		this.#number = number;
-		const message: Message = { id, number, encoded, heldBytes, until: now + GIVE_UP_MS, of, told: 0, open: of };
 		this.#messages.add(message);
-		for (const slot of receivers) {
-			const delivery = { message, to: slot, tries: 0, batch: undefined };
-			this.#open.set(keyOf(delivery), delivery);
-			this.#laneOf(delivery).add(slot, delivery, false);
-		}
+		this.deliveries += of;
+		this.bytes += heldBytes;
+		for (const delivery of message.deliveries) this.#open.set(keyOf(delivery), delivery);
 		timers.setEarlier(Timer.message, message.until);
 		this.#send();
 	}
@@ -257,6 +266,7 @@ export class OutgoingMessages {
 	#close(delivery: Delivery): void {
 		const { message, batch } = delivery;
 		this.#open.delete(keyOf(delivery));
+		this.backlogs.remove(delivery);
 		if (batch && --batch.open === 0) this.#endBatch(batch);
 		if (message.open > 0 && --message.open === 0) this.#settle(message);
 	}
@@ -275,7 +285,9 @@ export class OutgoingMessages {
 		const { id, told, of, heldBytes } = message;
 		message.open = 0;
 		this.#messages.delete(message);
-		this.load.release(heldBytes);
+		for (const delivery of message.deliveries) this.backlogs.remove(delivery);
+		this.deliveries -= of;
+		this.bytes -= heldBytes;
 		const { outbox, counters } = this.#context;
 		counters.messages.delivered += told;
 		counters.messages.lost += of - told;

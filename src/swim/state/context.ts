@@ -51,7 +51,7 @@ export type Phase = 'new' | 'running' | 'conflicted' | 'leaving' | 'stopped';
 export class Context {
 	readonly config: Config;
 	/** The version of the extensions that this node announces. */
-	readonly extensionVersion: number;
+	extensionVersion: number;
 	readonly random: Random;
 	readonly delegate: Delegate;
 	readonly nameBytes: Uint8Array;

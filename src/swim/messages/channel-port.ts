@@ -1,0 +1,99 @@
+// Connects the machine to ordered channels, which run beside it and share its port, codec and members.
+
+import type { Address } from '../address.ts';
+import { EMPTY, utf8 } from '../bytes.ts';
+import type { RejectCode } from '../codec.ts';
+import type { StreamId } from '../io.ts';
+import type { DirectMessage } from '../message.ts';
+import type { MessageKind } from '../message-io.ts';
+import type { Context } from '../state/context.ts';
+import type { Counters } from '../state/counters.ts';
+import { NO_SLOT } from '../state/member-table.ts';
+
+/** The extension version of a node with channels. A machine without them must not announce it. */
+export const CHANNELS_VERSION = 5;
+
+/** Kinds of direct messages that the machine passes on without acknowledging or deduplicating them. */
+export const ChannelKind = { batch: 4, hello: 5 } as const;
+
+/** Receives input from live members, during a step. */
+export interface ChannelListener {
+	batch(from: string, bytes: Uint8Array): void;
+	/** Takes over the stream. */
+	hello(from: string, message: DirectMessage, stream: StreamId): void;
+	readonly sizes: ChannelSizes;
+}
+
+/** The send queues and links of a node. */
+interface ChannelSizes {
+	readonly queuedMessages: number;
+	readonly queuedBytes: number;
+	readonly links: number;
+}
+
+/** How to reach a member. */
+export interface Route {
+	readonly address: Address;
+	readonly processId: number | undefined;
+	/** 0 before the first measurement. */
+	readonly rttMs: number;
+	readonly isStreamOnly: boolean;
+}
+
+export class ChannelPort {
+	readonly #context: Context;
+	readonly nextStreamId: () => StreamId;
+	readonly name: string;
+	readonly processId: number;
+	readonly hasStreams: boolean;
+	readonly counters: Counters;
+
+	constructor(context: Context, nextStreamId: () => StreamId) {
+		this.#context = context;
+		this.nextStreamId = nextStreamId;
+		this.name = context.config.name;
+		// A node without extensions has no id, and a channel only to itself.
+		this.processId = context.selfIdentity.processId ?? 1;
+		this.hasStreams = context.config.streams;
+		this.counters = context.counters;
+	}
+
+	/** The largest batch that fits a packet. */
+	get packetRoom(): number {
+		return this.#context.codec.packetRoom - this.#encode(ChannelKind.batch, 0, EMPTY).length;
+	}
+
+	/** Undefined unless the member is live, and both nodes have channels. */
+	route(name: string): Route | undefined {
+		const { table, extensionVersion } = this.#context;
+		const slot = table.findName(utf8(name));
+		if (slot === NO_SLOT || !table.isLive(slot)) return undefined;
+		const { address, processId, extension } = table.identity(slot);
+		if (Math.min(extension, extensionVersion) < CHANNELS_VERSION) return undefined;
+		return { address, processId, rttMs: table.rttMs[slot]!, isStreamOnly: table.streamOnly[slot] !== 0 };
+	}
+
+	/** Encodes and counts a packet. */
+	packet(batch: Uint8Array): Uint8Array {
+		const packet = this.#context.codec.packet();
+		packet.message(this.#encode(ChannelKind.batch, 0, batch));
+		const bytes = packet.finish({ crc: false });
+		this.counters.traffic.user.packetsSent++;
+		this.counters.traffic.user.bytesSent += bytes.length;
+		return bytes;
+	}
+
+	/** The first bytes on a link to the process `to`. */
+	hello(to: number, body: Uint8Array): Uint8Array {
+		return this.#context.codec.streamUser('dialer', this.#encode(ChannelKind.hello, to, body));
+	}
+
+	countRejected(code: RejectCode): void {
+		this.#context.ignore(code);
+	}
+
+	#encode(kind: number, number: number, body: Uint8Array): Uint8Array {
+		const { codec, nameBytes } = this.#context;
+		return codec.directMessage({ kind: kind as MessageKind, life: this.processId, number, from: nameBytes, body });
+	}
+}

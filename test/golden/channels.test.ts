@@ -1,0 +1,72 @@
+// The wire format of ordered channels, against vectors that were built from the specification.
+
+import { expect, it } from 'vitest';
+import { encodeMessage, encodeReply } from '../../src/mesh/messages/envelope.ts';
+import { Memberlist, resolveConfig, seededRandom, utf8, WireError } from '../../src/swim/index.ts';
+import {
+	BATCH_HEADER_BYTES,
+	createCodec,
+	Keyring,
+	LINK_HEADROOM_BYTES,
+	LinkCodec,
+	type LinkSecurity,
+	writeBatchHeader,
+} from '../../src/wire/index.ts';
+import vectors from './vectors/channels.json' with { type: 'json' };
+
+const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));
+const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');
+const [DIALER, LISTENER] = [bytes(vectors.dialerNonce), bytes(vectors.listenerNonce)];
+const [FIRST = '', SECOND = ''] = vectors.encryptedFrames.map((frame) => frame.hex);
+const PLAIN = vectors.plainFrame.hex;
+const BATCH = { ...vectors.header, data: bytes(vectors.records.oneWay) };
+
+function keys(): LinkSecurity {
+	let count = 0;
+	return { keyring: new Keyring([bytes(vectors.key)], { nonce: () => new Uint8Array(12).fill(count++) }) };
+}
+
+it('encodes records and the batch header', () => {
+	const data = utf8('hi');
+	expect([encodeMessage('t', data), encodeMessage('t', data, 9), encodeReply(9, data)].map(hex)).toEqual(
+		Object.values(vectors.records),
+	);
+	const header = new Uint8Array(BATCH_HEADER_BYTES);
+	writeBatchHeader(header, 0, vectors.header);
+	expect(hex(header) + vectors.records.oneWay).toBe(vectors.batch);
+});
+
+it('encodes a packet and a hello', () => {
+	const machine = new Memberlist({
+		config: resolveConfig({ name: 'a' }),
+		codec: createCodec({ packetBytes: 1_400 }),
+		random: seededRandom(1),
+	});
+	machine.step(0, { type: 'start', advertise: { host: '127.0.0.1', port: 1 }, incarnation: 1, processId: BATCH.from });
+	const port = machine.channelPort();
+	expect(hex(port.packet(bytes(vectors.batch)))).toBe(vectors.packet.hex);
+	expect(hex(port.hello(BATCH.to, Uint8Array.of(...DIALER, ...utf8('b'))))).toBe(vectors.hello.hex);
+});
+
+it.each([
+	['without keys', {}, [PLAIN, PLAIN]],
+	['with keys', keys(), [FIRST, SECOND]],
+	['while encryption is introduced', { ...keys(), verifyIncoming: false, verifyOutgoing: false }, [PLAIN, PLAIN]],
+])('encodes frames %s, and decodes them byte by byte', (_, security, frames) => {
+	const dialer = new LinkCodec(security, DIALER, LISTENER);
+	expect(frames.map(() => hex(dialer.encode(bytes('00'.repeat(LINK_HEADROOM_BYTES) + vectors.batch))))).toEqual(frames);
+	const listener = new LinkCodec(security, LISTENER, DIALER);
+	expect([...bytes(frames.join(''))].flatMap((byte) => listener.decode(Uint8Array.of(byte)))).toEqual([BATCH, BATCH]);
+});
+
+it.each([
+	['a repeated frame', FIRST + FIRST, LISTENER, DIALER],
+	['a skipped frame', SECOND, LISTENER, DIALER],
+	['a frame of the other direction', FIRST, DIALER, LISTENER],
+	['a frame of another link', FIRST, new Uint8Array(12), DIALER],
+	['an unencrypted frame', PLAIN, LISTENER, DIALER],
+	['a length above the limit', '00010001', LISTENER, DIALER],
+	['a length of zero', '00000000', LISTENER, DIALER],
+])('a link with keys rejects %s', (_, frames, nonce, peerNonce) => {
+	expect(() => new LinkCodec(keys(), nonce, peerNonce).decode(bytes(frames))).toThrow(WireError);
+});
