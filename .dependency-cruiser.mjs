@@ -24,6 +24,7 @@ const mayImport = {
 
 	'src/mesh': VIEWS,
 	'src/sim': VIEWS,
+	'src/socket-io': [...PROTOCOL, 'src/mesh'],
 	'src/testing': [...SERVED, 'src/sim'],
 
 	'src/serve/metrics': SERVED,
@@ -33,7 +34,7 @@ const mayImport = {
 	'src/serve/doctor': [...SERVED, ...serve('metrics', 'actions', 'flight')],
 	'src/serve/http': [...SERVED, ...serve('metrics', 'actions', 'process', 'doctor')],
 
-	'src/exports': [...LIBRARY, 'src/testing'],
+	'src/exports': [...LIBRARY, 'src/testing', 'src/socket-io'],
 
 	dashboard: ['src/swim', 'src/ring', 'src/status'], // runs in a browser, so only platform-independent code
 	'agent/config': ['src/swim', 'src/status', 'src/net', 'src/discovery'],
@@ -49,6 +50,7 @@ const owner = {
 	hono: 'src/serve/http',
 	'@hono/node-server': 'src/serve/http',
 	'@kubernetes/client-node': 'src/discovery',
+	'socket.io-adapter': 'src/socket-io',
 	svelte: 'dashboard',
 	'@fontsource/ibm-plex-mono': 'dashboard',
 	'@fontsource/ibm-plex-sans-condensed': 'dashboard',

@@ -48,6 +48,7 @@ export function installPackage(): InstalledPackage {
 	const [{ filename, files }] = JSON.parse(packed);
 	const tarball = join(directory, filename);
 	npm(['install', '--offline', '--no-audit', '--no-fund', tarball], project);
+	borrow(directory, 'socket.io-adapter');
 	return {
 		project,
 		tarball,
@@ -58,7 +59,7 @@ export function installPackage(): InstalledPackage {
 		},
 		compile(sources, flags = [], compiler = 'node_modules/typescript/bin/tsc') {
 			for (const [name, code] of Object.entries(sources)) writeFileSync(join(project, name), code);
-			borrowNodeTypes(directory);
+			borrow(directory, '@types', 'undici-types');
 			const args = [join(repository, compiler), ...STRICT, ...flags, ...Object.keys(sources)];
 			return spawnSync(process.execPath, args, { cwd: project, encoding: 'utf8' }).stdout;
 		},
@@ -71,13 +72,13 @@ const STRICT =
 		' ',
 	);
 
-/** Links this repository's Node.js types into the project's parent directory, so that no download is needed. */
-function borrowNodeTypes(directory: string): void {
-	const types = join(directory, 'node_modules');
-	mkdirSync(types, { recursive: true });
-	for (const name of ['@types', 'undici-types']) {
-		rmSync(join(types, name), { force: true });
-		symlinkSync(join(repository, 'node_modules', name), join(types, name));
+/** Links packages of this repository into the project's parent directory, so that no download is needed. */
+function borrow(directory: string, ...names: readonly string[]): void {
+	const modules = join(directory, 'node_modules');
+	mkdirSync(modules, { recursive: true });
+	for (const name of names) {
+		rmSync(join(modules, name), { force: true });
+		symlinkSync(join(repository, 'node_modules', name), join(modules, name));
 	}
 }
 

@@ -75,9 +75,10 @@ async function build(commit: string): Promise<string> {
 	return directory;
 }
 
-/** Installs the dependencies of the release, or links the current ones if the lockfiles match. */
+/** Installs the dependencies of the release, or links the current ones if they include them all. */
 async function install(tree: string): Promise<void> {
-	if (isDeepStrictEqual(lockedPackages(tree), lockedPackages(repository)))
+	const current = lockedPackages(repository);
+	if (isDeepStrictEqual({ ...current, ...lockedPackages(tree) }, current))
 		symlinkSync(join(repository, 'node_modules'), join(tree, 'node_modules'));
 	else await run('npm', ['ci'], { cwd: tree, timeout: BUILD_TIMEOUT_MS });
 }
