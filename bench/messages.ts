@@ -1,229 +1,217 @@
-// Measures `publish`. Target: delivery to 16 nodes within 5 ms, and exactly once even at 10 % packet loss.
-//   npm run bench -- messages [latency] [burst] [loss] [minute] [simulated] [--rate 200]
+// Compares the CPU time of messages with NATS and bare TCP, in separate processes. Needs Linux, nats-server and openssl.
+//   npm run bench -- messages [plain] [keys] [minute] [--only <regular expression>] [--cpu-ms 300]
 
-import { setTimeout } from 'node:timers/promises';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { createNodeTransport, type Transport } from '../src/net/index.ts';
-import { Cluster as SimCluster } from '../src/sim/index.ts';
-import { MessageKind, seededRandom, totalTraffic, utf8 } from '../src/swim/index.ts';
-import { Cluster } from './support/cluster.ts';
-import { Report, type Row, round, spread } from './support/report.ts';
+import { until } from '../test/support/until.ts';
+import { end, forkRole, role, sendToParent } from './support/fork.ts';
+import { type Counts, type Endpoint, HOST, type Setup, SYSTEMS } from './support/message-systems.ts';
+import { Report, round } from './support/report.ts';
 
-const { values, positionals } = parseArgs({
-	options: { json: { type: 'boolean', default: false }, rate: { type: 'string', default: '200' } },
-	allowPositionals: true,
-});
+interface Work {
+	readonly method: 'request' | 'publish';
+	/** Requests in flight, or messages in a burst. */
+	readonly atOnce: number;
+	readonly bytes: number;
+	/** Highest acceptable ratio to NATS. */
+	readonly target: number;
+}
 
-const DATA = 'x'.repeat(100);
-const TOPIC = 'bench';
+/** A round lasts for a CPU time of the sender, so that code warms up equally on a busy machine; or for a real time. */
+type Round = Work & { readonly ms: number; readonly clock: 'cpu' | 'real' };
+type Response = Counts & { readonly sent: number; readonly rss: number; readonly heldBytes: number };
+type Result = { readonly us: number; readonly perSecond: number };
 
-/** A cluster whose nodes count the messages that they receive. */
-class Audience {
-	readonly cluster: Cluster;
-	/** Delivery counts, indexed by node and message number. */
-	readonly #received: readonly Uint8Array[];
-	total = 0;
+const RECEIVERS = 2;
+const WORKS: readonly Work[] = [100, 4_096].flatMap((bytes): Work[] => [
+	{ method: 'request', atOnce: 64, bytes, target: 0.4 },
+	{ method: 'request', atOnce: 1, bytes, target: 0.6 },
+	{ method: 'publish', atOnce: 64, bytes, target: 1 },
+]);
 
-	private constructor(cluster: Cluster, messages: number) {
-		this.cluster = cluster;
-		this.#received = cluster.nodes.map((mesh) => {
-			const own = new Uint8Array(messages);
-			mesh.subscribe(TOPIC, (message) => {
-				own[Number.parseInt(message.text(), 10)]!++;
-				this.total++;
-			});
-			return own;
+function titleOf({ method, atOnce, bytes }: Work): string {
+	return `${method === 'request' ? `requests, ${atOnce} in flight` : `publish to ${RECEIVERS}`}, ${bytes} B`;
+}
+
+async function generate(
+	{ request, publish, flush }: Endpoint,
+	{ method, atOnce, bytes, ms, clock }: Round,
+): Promise<number> {
+	const data = Buffer.alloc(bytes, 'x');
+	const now = (): number =>
+		clock === 'cpu' ? (process.cpuUsage().user + process.cpuUsage().system) / 1_000 : performance.now();
+	const deadline = now() + ms;
+	let isRunning = true;
+	let sent = 0;
+	const watch = setInterval(() => {
+		isRunning = now() < deadline;
+	}, 50);
+	const requester = async (): Promise<void> => {
+		for (; isRunning; sent++) await request(data);
+	};
+	if (method === 'request') await Promise.all(Array.from({ length: atOnce }, requester));
+	for (; isRunning; sent += atOnce * RECEIVERS) {
+		const burst = Array.from({ length: atOnce }, () => publish(data));
+		await (flush?.() ?? Promise.all(burst));
+	}
+	clearInterval(watch);
+	return sent;
+}
+
+async function child(setup: Setup): Promise<void> {
+	const counts = { received: 0, suspicions: 0 };
+	const endpoint = await SYSTEMS[setup.system](setup, counts);
+	process.on('message', async (command: Round | 'count' | 'collect') => {
+		const sent = typeof command === 'object' ? await generate(endpoint, command) : 0;
+		// The second collection waits until the first has freed its buffers.
+		if (command === 'collect') for (let i = 0; i < 2; i++) globalThis.gc?.();
+		const { rss, heapUsed, arrayBuffers } = process.memoryUsage();
+		sendToParent({ ...counts, sent, rss, heldBytes: heapUsed + arrayBuffers });
+	});
+	sendToParent({ port: endpoint.port });
+}
+
+/** Of all threads, from the scheduler, which is more precise than clock ticks. */
+function cpuMicroseconds({ pid }: ChildProcess): number {
+	const read = (task: string): number =>
+		Number.parseInt(readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8'), 10);
+	return readdirSync(`/proc/${pid}/task`).reduce((sum, task) => sum + read(task) / 1_000, 0);
+}
+
+/** The processes of one system. */
+class Group {
+	/** The sender is the last. */
+	readonly #nodes: ChildProcess[] = [];
+	readonly #all: ChildProcess[] = [];
+
+	async start(system: Setup['system'], certificate?: string): Promise<this> {
+		const ports = system === 'nats' ? [await this.#startBroker(certificate)] : [];
+		for (let index = RECEIVERS; index >= 0; index--) {
+			const node = forkRole({ system, index, ports, certificate }, () => undefined);
+			node.once('exit', (code) => code && process.exit(code));
+			this.#nodes.push(node);
+			this.#all.push(node);
+			ports.push((await once(node, 'message'))[0].port);
+		}
+		return this;
+	}
+
+	/** Runs a round, and rejects unless every message arrives. */
+	async measure(work: Round): Promise<Result> {
+		const cpu = (): number => this.#all.reduce((sum, each) => sum + cpuMicroseconds(each), 0);
+		const [before, cpuBefore, startedAt] = [await this.total('received'), cpu(), performance.now()];
+		const { sent } = await call(this.#nodes.at(-1)!, work);
+		await until('all messages arrive', async () => (await this.total('received')) === before + sent);
+		return { us: (cpu() - cpuBefore) / sent, perSecond: (1_000 * sent) / (performance.now() - startedAt) };
+	}
+
+	async total(field: keyof Response): Promise<number> {
+		const responses = await Promise.all(
+			this.#nodes.map((node) => call(node, field === 'heldBytes' ? 'collect' : 'count')),
+		);
+		return responses.reduce((sum, response) => sum + response[field], 0);
+	}
+
+	async stop(): Promise<void> {
+		await Promise.all(this.#all.map(end));
+	}
+
+	async #startBroker(certificate: string | undefined): Promise<number> {
+		const tls = certificate ? ['--tls', '--tlscert', certificate, '--tlskey', `${certificate}.key`] : [];
+		const broker = spawn('nats-server', ['--addr', HOST, '--port', '-1', ...tls]);
+		process.once('exit', () => broker.kill());
+		this.#all.push(broker);
+		let log = '';
+		broker.stderr.on('data', (text) => {
+			log += text;
+		});
+		await until('nats-server is ready', () => log.includes('Server is ready'));
+		return Number(/client connections on .*:(\d+)/.exec(log)![1]);
+	}
+}
+
+async function call(node: ChildProcess, command: Round | 'count' | 'collect'): Promise<Response> {
+	node.send(command);
+	return (await once(node, 'message'))[0];
+}
+
+function createCertificate(): string {
+	const directory = mkdtempSync(join(tmpdir(), 'longbow-bench-'));
+	process.once('exit', () => rmSync(directory, { recursive: true }));
+	const args = `req -x509 -newkey rsa:2048 -nodes -out cert -keyout cert.key -subj /CN=localhost -addext subjectAltName=DNS:localhost,IP:${HOST}`;
+	execFileSync('openssl', args.split(' '), { cwd: directory, stdio: 'ignore' });
+	return join(directory, 'cert');
+}
+
+async function compare(report: Report, works: readonly Work[], ms: number, certificate?: string): Promise<void> {
+	const systems: Setup['system'][] = certificate ? ['mesh', 'nats'] : ['mesh', 'nats', 'tcp'];
+	const groups = await Promise.all(systems.map((system) => new Group().start(system, certificate)));
+	for (const work of works) {
+		const what = titleOf(work) + (certificate ? ', encrypted' : '');
+		report.progress(what);
+		// After a warm-up the systems take turns, so that they see the same load. The median round counts.
+		for (const group of groups) await group.measure({ ...work, ms: 6 * ms, clock: 'cpu' });
+		const rounds = groups.map((): Result[] => []);
+		for (let turn = 0; turn < 3; turn++)
+			for (const [i, group] of groups.entries()) rounds[i]!.push(await group.measure({ ...work, ms, clock: 'cpu' }));
+		const [mesh, nats, tcp] = rounds.map((results) => results.sort((a, b) => a.us - b.us)[1]);
+		report.add({
+			what,
+			'mesh µs': round(mesh!.us),
+			'NATS µs': round(nats!.us),
+			...(tcp && { 'TCP µs': round(tcp.us) }),
+			ratio: Number((mesh!.us / nats!.us).toFixed(2)),
+			target: certificate && work.atOnce === 1 ? 0.9 : work.target,
+			'mesh per s': round(mesh!.perSecond),
+			'NATS per s': round(nats!.perSecond),
 		});
 	}
-
-	/** Starts a cluster that can count up to `messages` messages. */
-	static async of(nodes: number, messages: number, loss = 0): Promise<Audience> {
-		const cluster = new Cluster({});
-		const options = () => (loss > 0 ? { transport: lossy(loss) } : {});
-		await cluster.add('node-1', options());
-		await Promise.all(Array.from({ length: nodes - 1 }, (_, i) => cluster.add(`node-${i + 2}`, options())));
-		await cluster.complete(nodes);
-		await setTimeout(2_000);
-		return new Audience(cluster, messages);
-	}
-
-	/** Publishes round-robin with up to `atOnce` messages in flight. Returns how many were not acknowledged by all. */
-	async publish(count: number, atOnce: number): Promise<number> {
-		const { nodes } = this.cluster;
-		let next = 0;
-		let unacknowledged = 0;
-		const publisher = async (): Promise<void> => {
-			while (next < count) {
-				const number = next++;
-				const { told, of } = await nodes[number % nodes.length]!.publish(TOPIC, `${number} ${DATA}`);
-				if (told !== of) unacknowledged++;
-			}
-		};
-		await Promise.all(Array.from({ length: atOnce }, publisher));
-		return unacknowledged;
-	}
-
-	/** Counts the (node, message) pairs that were not delivered exactly once. */
-	wrong(count: number): number {
-		let wrong = 0;
-		for (const own of this.#received) for (const times of own.subarray(0, count)) if (times !== 1) wrong++;
-		return wrong;
-	}
+	await Promise.all(groups.map((group) => group.stop()));
 }
 
-/** A real transport that drops the given fraction of UDP packets. */
-function lossy(loss: number): Transport {
-	const inner = createNodeTransport({ host: '127.0.0.1', port: 0, streams: true });
-	const random = seededRandom(1);
-	return {
-		faults: inner.faults,
-		open: (deliver) => inner.open(deliver),
-		close: () => inner.close(),
-		perform(output) {
-			if (output.type !== 'packet' || random.uint32() >= loss * 2 ** 32) inner.perform(output);
+/** A minute at full rate. Memory is the sum of the three processes; "held" is after garbage collection. */
+async function minute(report: Report): Promise<void> {
+	const group = await new Group().start('mesh');
+	const works = WORKS.filter(({ atOnce }) => atOnce > 1);
+	for (const work of [...works, ...works, ...works]) {
+		const { perSecond } = await group.measure({ ...work, ms: 5_000, clock: 'real' });
+		report.add({
+			what: `5 s of ${titleOf(work)}`,
+			'mesh per s': round(perSecond),
+			suspicions: await group.total('suspicions'),
+			'RSS MB': round((await group.total('rss')) / 1e6),
+			'held MB': round((await group.total('heldBytes')) / 1e6),
+		});
+	}
+	await group.stop();
+}
+
+async function main(): Promise<void> {
+	const { values, positionals } = parseArgs({
+		options: {
+			json: { type: 'boolean', default: false },
+			only: { type: 'string', default: '' },
+			'cpu-ms': { type: 'string', default: '300' },
 		},
-	};
-}
-
-async function latency(): Promise<Row> {
-	const audience = await Audience.of(16, 500);
-	const { nodes } = audience.cluster;
-	const times: number[] = [];
-	for (let i = 0; i < 500; i++) {
-		audience.total = 0;
-		const begin = performance.now();
-		const published = nodes[i % nodes.length]!.publish(TOPIC, `${i} ${DATA}`);
-		while (audience.total < nodes.length) await new Promise(setImmediate);
-		times.push(performance.now() - begin);
-		await published;
-		await setTimeout(5);
-	}
-	await audience.cluster.close();
-	const { median, min, max } = spread(times);
-	const p99 = times.toSorted((a, b) => a - b)[Math.floor(times.length * 0.99)]!;
-	return {
-		what: '16 nodes, one at a time',
-		messages: 500,
-		'median ms': round(median),
-		'min ms': round(min),
-		'p99 ms': round(p99),
-		'max ms': round(max),
-	};
-}
-
-async function burst(): Promise<Row> {
-	const audience = await Audience.of(16, 500);
-	const begin = performance.now();
-	const unacknowledged = await audience.publish(500, 500);
-	const took = performance.now() - begin;
-	const row = {
-		what: '16 nodes, 500 at once',
-		messages: 500,
-		'not once': audience.wrong(500),
-		unacknowledged,
-		'all ms': round(took),
-	};
-	await audience.cluster.close();
-	return row;
-}
-
-async function loss(): Promise<Row> {
-	const audience = await Audience.of(16, 10_000, 0.1);
-	const begin = performance.now();
-	const unacknowledged = await audience.publish(10_000, 200);
-	const took = performance.now() - begin;
-	const row = {
-		what: '16 nodes, 10 % lost',
-		messages: 10_000,
-		'not once': audience.wrong(10_000),
-		unacknowledged,
-		'all ms': round(took),
-	};
-	await audience.cluster.close();
-	return row;
-}
-
-/** Publishes for a minute. At most one second's worth of messages is in flight, so a slow machine publishes fewer. */
-async function minute(): Promise<Row> {
-	const [size, perSecond, seconds] = [100, Number(values.rate), 60];
-	const audience = await Audience.of(size, perSecond * seconds);
-	const { nodes } = audience.cluster;
-	const bytes = (): number => nodes.reduce((sum, { status }) => sum + totalTraffic(status.counters, 'bytesSent'), 0);
-	let [published, inFlight, unacknowledged, suspicions] = [0, 0, 0, 0];
-	for (const mesh of nodes) mesh.on('suspect', () => suspicions++);
-	const publish = async (number: number): Promise<void> => {
-		inFlight++;
-		const { told, of } = await nodes[number % size]!.publish(TOPIC, `${number} ${DATA}`);
-		if (told !== of) unacknowledged++;
-		inFlight--;
-	};
-	const [sentBefore, cpuBefore, begin] = [bytes(), process.cpuUsage(), performance.now()];
-	const elapsed = (): number => (performance.now() - begin) / 1_000;
-	while (elapsed() < seconds) {
-		while (published < Math.min(elapsed(), seconds) * perSecond && inFlight < perSecond) void publish(published++);
-		report.progress(`minute: ${published} messages in ${Math.floor(elapsed())} s, ${inFlight} in flight`);
-		await setTimeout(5);
-	}
-	const { user, system } = process.cpuUsage(cpuBefore);
-	const sent = bytes() - sentBefore;
-	while (inFlight > 0) await setTimeout(5);
-	const row = {
-		what: `${size} nodes, ${perSecond} a second`,
-		messages: published,
-		'not once': audience.wrong(published),
-		unacknowledged,
-		'CPU % per node': round((user + system) / 1e4 / seconds / size),
-		'bytes/s per node': round(sent / seconds / size),
-		suspicions,
-	};
-	await audience.cluster.close();
-	return row;
-}
-
-/** Runs the same load in the simulator, where the traffic does not depend on the speed of the machine. */
-async function simulated(): Promise<Row> {
-	const [size, perSecond, seconds] = [100, Number(values.rate), 60];
-	const cluster = new SimCluster({ seed: 1 });
-	const hosts = cluster.addAcquainted(Array.from({ length: size }, (_, i) => `node-${i + 1}`));
-	cluster.run(5_000);
-	const bytes = (): number => hosts.reduce((sum, { machine }) => sum + totalTraffic(machine.counters, 'bytesSent'), 0);
-	let [received, unacknowledged] = [0, 0];
-	cluster.observe({
-		stepped({ machine }) {
-			for (const output of machine.messages) {
-				if (output.type === 'message') received++;
-				else if (output.type !== 'told' || output.told !== size - 1) unacknowledged++;
-			}
-		},
+		allowPositionals: true,
 	});
-	const [sentBefore, cpuBefore, messages] = [bytes(), process.cpuUsage(), perSecond * seconds];
-	for (let id = 0; id < messages; id++) {
-		const body = utf8(`${id} ${DATA}`);
-		cluster.input(hosts[id % size]!, { type: 'tell', id, kind: MessageKind.published, body });
-		cluster.run(1_000 / perSecond);
+	const report = new Report(
+		'CPU time per delivered message or answered request, in all processes and the broker.',
+		values.json,
+	);
+	const works = WORKS.filter((work) => new RegExp(values.only).test(titleOf(work)));
+	for (const part of positionals.length > 0 ? positionals : ['plain', 'keys']) {
+		if (part === 'minute') await minute(report);
+		else if (part === 'plain') await compare(report, works, Number(values['cpu-ms']));
+		else if (part === 'keys') await compare(report, works, Number(values['cpu-ms']), createCertificate());
+		else throw new RangeError(`${part}: unknown part; one of plain, keys, minute`);
 	}
-	cluster.run(5_000);
-	const { user, system } = process.cpuUsage(cpuBefore);
-	return {
-		what: `${size} nodes, ${perSecond} a second, simulated`,
-		messages,
-		'not once': Math.abs(messages * (size - 1) - received),
-		unacknowledged,
-		'CPU % per node': round((user + system) / 1e4 / seconds / size),
-		'bytes/s per node': round((bytes() - sentBefore) / seconds / size),
-	};
+	report.print();
 }
 
-const PARTS: Readonly<Record<string, () => Promise<Row>>> = { latency, burst, loss, minute, simulated };
-
-const report = new Report(
-	'Target: a published message reaches 16 nodes within 5 ms, and every live node receives it exactly once.',
-	values.json,
-);
-for (const name of positionals.length > 0 ? positionals : Object.keys(PARTS)) {
-	report.progress(name);
-	const part = PARTS[name];
-	if (part === undefined) throw new RangeError(`${name}: unknown part; one of ${Object.keys(PARTS).join(', ')}`);
-	report.add(await part());
-}
-report.print();
+const setup = role<Setup>();
+await (setup ? child(setup) : main());

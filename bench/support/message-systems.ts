@@ -1,0 +1,122 @@
+// The systems that the message benchmark compares, behind one interface. Process 0 sends; the others count and echo.
+
+import { once } from 'node:events';
+import { createRequire } from 'node:module';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { resolve } from 'node:path';
+import { createMesh } from '../../src/mesh/index.ts';
+import { Chunks, Fifo } from '../../src/wire/index.ts';
+
+export const HOST = '127.0.0.1';
+
+export interface Setup {
+	readonly system: 'mesh' | 'nats' | 'tcp';
+	readonly index: number;
+	/** The port of the broker, or of the receivers that have started. */
+	readonly ports: readonly number[];
+	/** The broker's certificate. If set, NATS uses TLS and the mesh a key. */
+	readonly certificate: string | undefined;
+}
+
+export interface Counts {
+	received: number;
+	suspicions: number;
+}
+
+export interface Endpoint {
+	readonly port: number;
+	request(data: Uint8Array): Promise<unknown>;
+	publish(data: Uint8Array): unknown;
+	/** Waits for a burst if `publish` returns no promise. NATS waits only for the broker, which favours it. */
+	flush?(): Promise<unknown>;
+}
+
+async function mesh({ index, ports, certificate }: Setup, counts: Counts): Promise<Endpoint> {
+	const keys = certificate ? [new Uint8Array(16).fill(7)] : [];
+	const seeds = ports.map((port) => `${HOST}:${port}`);
+	const node = await createMesh({ name: `n${index}`, bindHost: HOST, port: 0, seeds, keys });
+	if (index > 0) node.subscribe('event', () => counts.received++);
+	node.handle('echo', ({ bytes }) => {
+		counts.received++;
+		return bytes;
+	});
+	node.on('suspect', () => counts.suspicions++);
+	await node.ready({ members: ports.length + 1 });
+	return {
+		port: node.address.port,
+		request: (data) => node.request('n1', 'echo', data),
+		publish: (data) => node.publish('event', data),
+	};
+}
+
+async function nats({ index, ports: [port = 0], certificate }: Setup, counts: Counts): Promise<Endpoint> {
+	const client = createRequire(resolve('test/tools/package.json'))('nats');
+	const tls = certificate && { tls: { caFile: certificate } };
+	const connection = await client.connect({ servers: `${HOST}:${port}`, noAsyncTraces: true, ...tls });
+	if (index > 0) connection.subscribe('event', { callback: () => counts.received++ });
+	connection.subscribe(`echo${index}`, {
+		callback(_: unknown, message: { data: Uint8Array; respond(data: Uint8Array): void }) {
+			counts.received++;
+			message.respond(message.data);
+		},
+	});
+	await connection.flush();
+	return {
+		port,
+		request: (data) => connection.request('echo1', data, { timeout: 5_000 }),
+		publish: (data) => connection.publish('event', data),
+		flush: () => connection.flush(),
+	};
+}
+
+const Kind = { event: 0, echo: 1, flush: 2 } as const;
+type Send = (kind: number, data: Uint8Array) => void;
+
+/** Length-prefixed frames, written once per tick: a lower bound without topics, timeouts or reconnection. */
+function framed(socket: Socket, receive: Send): Send {
+	const chunks = new Chunks();
+	const pending: Uint8Array[] = [];
+	socket.setNoDelay().on('error', () => socket.destroy());
+	socket.on('data', (chunk) => {
+		chunks.push(chunk);
+		for (let length = chunks.peekUint32(); length && length <= chunks.length; length = chunks.peekUint32()) {
+			const frame = chunks.take(length);
+			receive(frame[4]!, frame.subarray(5));
+		}
+	});
+	return (kind, data) => {
+		const head = Buffer.allocUnsafe(5);
+		head.writeUInt32BE(5 + data.length);
+		head[4] = kind;
+		if (pending.push(head, data) === 2) process.nextTick(() => socket.write(Buffer.concat(pending.splice(0))));
+	};
+}
+
+async function tcp({ index, ports }: Setup, counts: Counts): Promise<Endpoint> {
+	const server = createServer((socket) => {
+		const send = framed(socket, (kind, data) => {
+			if (kind !== Kind.flush) counts.received++;
+			if (kind !== Kind.event) send(kind, data);
+		});
+	});
+	await once(server.listen(0, HOST), 'listening');
+	const peers = (index === 0 ? ports : []).map((port) => {
+		const waiting = new Fifo<() => void>();
+		const send = framed(connect(port, HOST), () => waiting.shift()());
+		const call = (kind: number, data: Uint8Array): Promise<void> => {
+			send(kind, data);
+			return new Promise((done) => waiting.push(done));
+		};
+		return { send, call };
+	});
+	return {
+		port: (server.address() as AddressInfo).port,
+		request: (data) => peers[0]!.call(Kind.echo, data),
+		publish(data) {
+			for (const { send } of peers) send(Kind.event, data);
+		},
+		flush: () => Promise.all(peers.map(({ call }) => call(Kind.flush, new Uint8Array(0)))),
+	};
+}
+
+export const SYSTEMS: Readonly<Record<Setup['system'], typeof mesh>> = { mesh, nats, tcp };
