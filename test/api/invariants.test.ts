@@ -6,6 +6,9 @@ import { runSeed } from './run-seed.ts';
 
 const SEEDS = Array.from({ length: IS_SLOW_SUITE ? 120 : 6 }, (_, i) => i + 1);
 
-it.each(SEEDS)('seed %i breaks no invariant of the API', async (seed) => {
+/** A burst of Serf events that gossip alone did not deliver to every member. */
+const REGRESSIONS = [1033];
+
+it.each([...SEEDS, ...REGRESSIONS])('seed %i breaks no invariant of the API', async (seed) => {
 	await expect(runSeed(seed)).resolves.toBeUndefined();
 });

@@ -23,6 +23,11 @@ import type { Topics } from './topics.ts';
 
 /** Serf's UserEventSizeLimit, for the encoded event. */
 const EVENT_BYTES_MAX = 512;
+/**
+ * Up to this many members also receive each event directly. A small cluster gossips it only four times per node, which
+ * can miss a member, and in a burst the event leaves Serf's window before a push/pull repairs that.
+ */
+const DIRECT_MEMBERS_MAX = 16;
 /** Retransmission interval: packets can be lost, and gossip can miss a member. Serf ignores duplicate queries. */
 const REPEAT_MS = 500;
 /** Maximum number of queries in flight. */
@@ -75,8 +80,12 @@ export class SerfMessenger implements Messenger, SerfListener {
 			checkForSerf('publish', topic, body, EVENT_BYTES_MAX);
 			const node = this.#running();
 			node.perform({ type: 'receive', body });
-			topics.deliverSoon(new ReceivedMessage({ topic, from: node.self.name, bytes, time }));
-			return { of: node.members.length - 1 };
+			const { name: from } = node.self;
+			const others = node.members.filter(({ name }) => name !== from);
+			if (others.length <= DIRECT_MEMBERS_MAX)
+				for (const { address: to } of others) node.perform({ type: 'send', to, body });
+			topics.deliverSoon(new ReceivedMessage({ topic, from, bytes, time }));
+			return { of: others.length };
 		};
 		try {
 			return await scope.beforeClose(this.#window.admit(send));
