@@ -159,6 +159,7 @@ describeWith('serf', 'a mixed cluster', () => {
 			await SerfAgent.start({ name: 'serf-2', join: mesh.address }),
 		];
 		for (const { name } of [ours, theirs]) await serf.willShow(name, { status: 'alive' });
+		for (const { name } of [ours, theirs]) await mesh.willShow(name, { state: 'alive' });
 		for (const { process } of [ours, theirs]) process.signal('SIGKILL');
 		for (const { name } of [ours, theirs]) {
 			await serf.willShow(name, { status: 'failed' });
