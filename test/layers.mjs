@@ -28,6 +28,27 @@ function testsIn(directory) {
 		.map((path) => `${directory}/${path.replaceAll('\\', '/')}`);
 }
 
+/** Expensive floods and searches. Only `npm run test:slow` runs them. */
+const SLOW_FILES = [
+	'test/property/fuzz.test.ts',
+	'test/property/journal.test.ts',
+	'test/property/machine-bytes.test.ts',
+	'test/property/ring.test.ts',
+	'test/property/wire-packet.test.ts',
+	'test/simulation/anti-entropy.test.ts',
+	'test/simulation/attacks-members.test.ts',
+	'test/simulation/attacks-streams.test.ts',
+	'test/simulation/dissemination.test.ts',
+	'test/simulation/messages.test.ts',
+	'test/simulation/refusals.test.ts',
+	'test/simulation/regressions.test.ts',
+	'test/simulation/rejecting-firewall.test.ts',
+	'test/simulation/why-network.test.ts',
+];
+
+/** @param {string} file path relative to the repository */
+const isQuick = (file) => !SLOW_FILES.includes(file);
+
 const colocated = [...testsIn('src'), ...testsIn('agent')];
 
 /**
@@ -42,13 +63,17 @@ const colocated = [...testsIn('src'), ...testsIn('agent')];
 export const LAYERS = [
 	{ name: 'unit', suite: 'quick', files: colocated.filter((file) => !usesRealTime(file)) },
 	{ name: 'dashboard', suite: 'quick', files: testsIn('dashboard') },
-	{ name: 'property', suite: 'quick', files: testsIn('test/property') },
+	{ name: 'property', suite: 'quick', files: testsIn('test/property').filter(isQuick) },
 	{ name: 'golden', suite: 'quick', files: testsIn('test/golden') },
 	{ name: 'scenarios', suite: 'quick', files: testsIn('test/scenarios') },
-	{ name: 'simulation', suite: 'quick', files: testsIn('test/simulation') },
+	{ name: 'simulation', suite: 'quick', files: testsIn('test/simulation').filter(isQuick) },
 	{ name: 'mesh', suite: 'quick', files: testsIn('test/mesh') },
 	{ name: 'api', suite: 'quick', files: testsIn('test/api') },
-	{ name: 'slow', suite: 'slow', files: ['test/simulation', 'test/api'].flatMap(testsIn).filter(hasSlowCases) },
+	{
+		name: 'slow',
+		suite: 'slow',
+		files: ['test/simulation', 'test/api'].flatMap(testsIn).filter(hasSlowCases).concat(SLOW_FILES),
+	},
 	{ name: 'integration', suite: 'real', files: colocated.filter(usesRealTime) },
 	{ name: 'hunt', suite: 'real', files: testsIn('test/hunt') },
 	{ name: 'architecture', suite: 'real', files: testsIn('test/architecture') },
