@@ -42,7 +42,7 @@ export function crossChecks(config: AgentConfig, label: (name: OptionName) => st
 	if (selectorProblem)
 		problems.push(`${label('gossip.discovery.labelSelector')}="${labelSelector}": ${selectorProblem}`);
 	problems.push(...sharedPorts(config, label), ...selfRefused(config, label));
-	problems.push(...incompleteTls(config, label));
+	problems.push(...incompleteTls(config, label), ...healthCheckConflicts(config, label));
 	if (config.adminTokenForAll && config.adminTokenFile === undefined) {
 		problems.push(`${label('adminTokenForAll')}="true": also needs ${label('adminTokenFile')}, which is not set`);
 	}
@@ -50,6 +50,11 @@ export function crossChecks(config: AgentConfig, label: (name: OptionName) => st
 	problems.push(...security.problems);
 	warnings.push(...security.warnings);
 	return { problems, warnings };
+}
+
+function healthCheckConflicts({ healthCheck }: AgentConfig, label: (name: OptionName) => string): string[] {
+	if (healthCheck.http === undefined || healthCheck.tcp === undefined) return [];
+	return [`${label('healthCheck.tcp')}: a check is also set in ${label('healthCheck.http')}; set only one of the two`];
 }
 
 function incompleteTls(config: AgentConfig, label: (name: OptionName) => string): string[] {

@@ -2,6 +2,7 @@
 
 import { GOSSIP_OPTIONS } from './gossip-options.ts';
 import { eventHandlers } from './handlers.ts';
+import { HEALTH_OPTIONS } from './health-options.ts';
 import { boolean, bytes, hostPort, oneOf, text } from './kinds.ts';
 import type { Options } from './option.ts';
 import type { OptionName } from './types.ts';
@@ -140,6 +141,7 @@ export const OPTIONS: Options<OptionName> = {
 		defaultText: 'none',
 		about: 'Commands to run on events, as serf agent -event-handler does: EVENT[,EVENT]=COMMAND, or COMMAND for all.',
 	},
+	...HEALTH_OPTIONS,
 	...GOSSIP_OPTIONS,
 };
 

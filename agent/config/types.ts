@@ -37,7 +37,19 @@ export interface AgentConfig {
 	readonly stateDir: string | undefined;
 	/** Commands that run on events. */
 	readonly eventHandlers: readonly EventHandler[];
+	readonly healthCheck: HealthCheckConfig;
 	readonly gossip: GossipConfig;
+}
+
+/** The check of the local service. At most one of `http` and `tcp` is set; neither = no check. */
+export interface HealthCheckConfig {
+	readonly http: string | undefined;
+	readonly tcp: HostPort | undefined;
+	readonly interval: number;
+	/** `undefined` = the interval. */
+	readonly timeout: number | undefined;
+	readonly failureThreshold: number;
+	readonly successThreshold: number;
 }
 
 export interface GossipConfig {
@@ -87,7 +99,7 @@ export interface DiscoveryConfig {
 	readonly labelSelector: string;
 }
 
-type Group = GossipConfig | DiscoveryConfig;
+type Group = HealthCheckConfig | GossipConfig | DiscoveryConfig;
 
 /** `gossip.discovery.provider` and all other dotted names of values in the configuration. */
 export type OptionName<T = AgentConfig> = {
