@@ -10,8 +10,10 @@ import type { Context } from '../state/context.ts';
 import type { Counters } from '../state/counters.ts';
 import { NO_SLOT } from '../state/member-table.ts';
 
-/** The extension version of a node with channels. A machine without them must not announce it. */
-export const CHANNELS_VERSION = 5;
+/** The first extension version with channels. */
+const CHANNELS_VERSION = 5;
+/** The extension version of a mesh node. A machine without channels must not announce it. */
+export const MESH_VERSION = 6;
 
 /** Kinds of direct messages that the machine passes on without acknowledging or deduplicating them. */
 export const ChannelKind = { batch: 4, hello: 5 } as const;
