@@ -8,6 +8,8 @@ export {
 	type DiagnosticMessages,
 	type EventDelegate,
 	type ExplainedWhy,
+	type Group,
+	type GroupOptions,
 	type Mesh,
 	MeshError,
 	type MeshErrorCode,

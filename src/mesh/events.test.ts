@@ -2,7 +2,8 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { testScope } from '../../test/support/scope.ts';
-import { createHashRing, type RingView } from '../ring/index.ts';
+import { createHashRing, placementOf, type RingView } from '../ring/index.ts';
+import { EventLog } from '../status/index.ts';
 import type { Member, MemberState, MeshEvent } from '../swim/index.ts';
 import { MAX_LAG } from './event-stream.ts';
 import { EventHub, type OwnerChange } from './events.ts';
@@ -134,9 +135,10 @@ it('emits a warning for a name conflict if there is no listener', () => {
 
 describe('rebalance', () => {
 	const ring = createHashRing();
+	const placement = placementOf({ ring, members: [], member: () => undefined, events: new EventLog() });
 	/** Copies the ring before changing it, as the node does. */
 	function changes(hub: EventHub, act: () => void): void {
-		if (hub.needsRing) hub.noteRing(ring, ring.clone());
+		hub.notePlacements();
 		act();
 		hub.note({ seq: ++seq, at: 0, type: 'leaving' });
 	}
@@ -147,7 +149,7 @@ describe('rebalance', () => {
 		const sizes = (now: RingView, before: RingView): number => calls.push(`${before.size} to ${now.size}`);
 		changes(hub, () => ring.add('unheard'));
 		hub.publish();
-		hub.on('rebalance', sizes);
+		hub.onRebalance(placement, sizes);
 		hub.on('event', ({ type }) => calls.push(type));
 		changes(hub, () => ring.add('a'));
 		changes(hub, () => ring.add('b'));
@@ -160,7 +162,7 @@ describe('rebalance', () => {
 	it('is emitted again for changes that its listeners cause', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const calls: string[] = [];
-		hub.on('rebalance', (now, before) => {
+		hub.onRebalance(placement, (now, before) => {
 			calls.push(`${before.size} to ${now.size}`);
 			if (now.has('c')) changes(hub, () => ring.remove('c'));
 			hub.publish();

@@ -1,6 +1,6 @@
 // Collects events during a step and publishes them to the listeners in order after it.
 
-import type { RingView } from '../ring/index.ts';
+import type { Placement, PlacementSnapshot } from '../ring/index.ts';
 import { explainWhy } from '../status/index.ts';
 import type { Member, Memberlist, MeshEvent } from '../swim/index.ts';
 import { nameLostError, sharedNameText } from './errors.ts';
@@ -49,8 +49,10 @@ export class EventHub {
 	readonly #streams = new Set<EventStream>();
 	readonly #log: Entry[] = [];
 	#publishing = false;
-	/** The ring before the first change that is not published yet, and the current one. */
-	#rings: { readonly ring: RingView; readonly before: RingView } | undefined;
+	/** The listeners of `rebalance`. Placements without listeners have no entry. */
+	readonly #watched = new Map<Placement, Set<AnyListener>>();
+	/** Each watched placement before the first change that is not published yet. */
+	readonly #before = new Map<Placement, PlacementSnapshot>();
 
 	/** `name` is the name of this node. */
 	constructor(scope: Scope, delegate: EventDelegate, ackTimeoutMs: number, name: string) {
@@ -65,15 +67,15 @@ export class EventHub {
 		if (!Object.hasOwn(NAMES, name)) {
 			throw new TypeError(`on: ${JSON.stringify(name)} is not one of ${Object.keys(NAMES).join(', ')}`);
 		}
-		if (typeof listener !== 'function') {
-			throw new TypeError(`on: ${String(listener)} is not a listener, for example on('${name}', console.log)`);
-		}
-		const listeners = this.#listeners.get(name) ?? new Set();
-		this.#listeners.set(name, listeners);
-		// A wrapper object, so that the same function can be registered several times.
-		const own: AnyListener = (...args) => (listener as AnyListener)(...args);
-		listeners.add(own);
-		return () => void listeners.delete(own);
+		return addListener(this.#listeners, name, name, listener);
+	}
+
+	/** @throws {TypeError} if the listener is not a function. */
+	onRebalance(placement: Placement, listener: MeshListeners['rebalance']): () => void {
+		const remove = addListener(this.#watched, placement, 'rebalance', listener);
+		// A placement is updated when it is read, and the next snapshot must not contain the next change.
+		void placement.ring.size;
+		return remove;
 	}
 
 	stream(signal: AbortSignal | undefined): EventStream {
@@ -92,13 +94,11 @@ export class EventHub {
 		this.#log.push({ event, change });
 	}
 
-	/** Whether the ring must be copied before it changes, for `noteRing`. */
-	get needsRing(): boolean {
-		return this.#rings === undefined && this.#hasListeners('rebalance');
-	}
-
-	noteRing(ring: RingView, before: RingView): void {
-		this.#rings = { ring, before };
+	/** Copies the watched placements; called before each event is applied to the ring. */
+	notePlacements(): void {
+		for (const placement of this.#watched.keys()) {
+			if (!this.#before.has(placement)) this.#before.set(placement, placement.snapshot());
+		}
 	}
 
 	/** Whether listeners will be called at the next `publish`. */
@@ -147,15 +147,17 @@ export class EventHub {
 
 	/** Without a listener, a conflict over this node's name becomes a warning, so that it is not missed. */
 	#emitConflict(event: Extract<MeshEvent, { type: 'conflict' }>): void {
-		if (this.#hasListeners('conflict')) this.#emit('conflict', event);
+		if (this.#listeners.has('conflict')) this.#emit('conflict', event);
 		else if (event.lost) this.#scope.warn('MESH_NAME_LOST', nameLostError(event).message);
 		else if (event.name === this.#name) this.#scope.warn('MESH_NAME_SHARED', sharedNameText(event));
 	}
 
 	#emitRebalance(): void {
-		const rings = this.#rings;
-		this.#rings = undefined;
-		if (rings && rings.ring.fingerprint !== rings.before.fingerprint) this.#emit('rebalance', rings.ring, rings.before);
+		for (const [placement, before] of [...this.#before]) {
+			const listeners = this.#watched.get(placement);
+			this.#before.delete(placement);
+			if (listeners && !before.isCurrent()) this.#call(listeners, [placement.ring, before.ring]);
+		}
 	}
 
 	#guard(call: () => unknown): void {
@@ -169,18 +171,31 @@ export class EventHub {
 		}
 	}
 
-	#hasListeners(name: keyof MeshListeners): boolean {
-		return (this.#listeners.get(name)?.size ?? 0) > 0;
-	}
-
 	#emit<E extends keyof MeshListeners>(name: E, ...args: Parameters<MeshListeners[E]>): void {
 		const listeners = this.#listeners.get(name);
-		if (listeners === undefined || listeners.size === 0) return;
+		if (listeners) this.#call(listeners, args);
+	}
+
+	#call(listeners: ReadonlySet<AnyListener>, args: readonly unknown[]): void {
 		// A copy, so that a listener added during an event gets only the next one.
 		for (const listener of [...listeners]) {
 			if (listeners.has(listener)) this.#guard(() => listener(...args));
 		}
 	}
+}
+
+/** Returns a function that removes the listener, and the entry of `key` with its last listener. */
+function addListener<K>(table: Map<K, Set<AnyListener>>, key: K, name: string, listener: unknown): () => void {
+	if (typeof listener !== 'function') {
+		throw new TypeError(`on: ${String(listener)} is not a listener, for example on('${name}', console.log)`);
+	}
+	const listeners = table.get(key) ?? new Set();
+	// A wrapper object, so that the same function can be registered several times.
+	const own: AnyListener = (...args) => listener(...args);
+	table.set(key, listeners.add(own));
+	return () => {
+		if (listeners.delete(own) && listeners.size === 0) table.delete(key);
+	};
 }
 
 /** The member that an event can add to or remove from the ring. */

@@ -14,6 +14,7 @@ export type {
 export { createMesh, startNode } from './create-mesh.ts';
 export type { CommandMessage, DiagnosticMessages } from './diagnostics.ts';
 export { MeshError, type MeshErrorCode } from './errors.ts';
+export type { Group, GroupOptions } from './group.ts';
 export type { EventDelegate, ExplainedWhy, Mesh, MeshListeners, MeshOptions, Readiness } from './mesh.ts';
 export type { Message, To } from './messages/message.ts';
 export { DEFAULT_PORT } from './options.ts';

@@ -3,7 +3,7 @@
 import type { Discovery, DiscoveryHealth } from '../discovery/index.ts';
 import type { FileJournal } from '../journal/index.ts';
 import type { Transport } from '../net/index.ts';
-import type { RingKey, RingView } from '../ring/index.ts';
+import { placementOf, type RingKey, type RingView } from '../ring/index.ts';
 import { NodeStatus, type StatusSource } from '../status/index.ts';
 import type {
 	Address,
@@ -16,7 +16,6 @@ import type {
 	NetworkInput,
 	Output,
 } from '../swim/index.ts';
-import { isLive } from '../swim/index.ts';
 import type { Keyring, LinkSecurity } from '../wire/index.ts';
 import { startIncarnation } from './clock.ts';
 import { type AsyncCommand, Commands } from './commands.ts';
@@ -24,16 +23,17 @@ import { Diagnostics } from './diagnostics.ts';
 import { follow } from './discovery.ts';
 import { Driver } from './driver.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
+import type { Group, GroupOptions } from './group.ts';
+import { type GroupHost, MemberGroup } from './member-group.ts';
 import type { Mesh, MeshListeners, Readiness } from './mesh.ts';
 import { DirectMessenger } from './messages/direct-messenger.ts';
 import type { Message, To } from './messages/message.ts';
 import { Messages } from './messages/messages.ts';
 import type { Messenger } from './messages/messenger.ts';
 import type { Topics } from './messages/topics.ts';
-import { checkCount } from './options.ts';
+import { checkGroup } from './options.ts';
 import { Ownership } from './ownership.ts';
 import { ReadinessWatch } from './readiness.ts';
-import { responsible } from './routing.ts';
 import type { Scope } from './scope.ts';
 import type { StateStore } from './state/state-store.ts';
 
@@ -70,6 +70,9 @@ export class MeshNode implements Mesh {
 	readonly #diagnostics: Diagnostics;
 	readonly #readiness: ReadinessWatch;
 	readonly #ownership: Ownership;
+	readonly #groupHost: GroupHost;
+	/** The group of all members. */
+	readonly #all: Group;
 	readonly #messages: Messages;
 	readonly #commands: Commands;
 	#otherNames: ReadonlySet<string> | undefined;
@@ -106,6 +109,15 @@ export class MeshNode implements Mesh {
 			onReady: () => this.#ownership.update(),
 		});
 		this.#ownership = new Ownership(scope, (key) => this.ring.owner(key) === this.name && this.readiness.ready);
+		this.#groupHost = {
+			name: this.name,
+			hub,
+			member: (name) => machine.member(name),
+			isMember: () => this.#readiness.isMember,
+			own: ({ ring }, key, run) =>
+				this.#ownership.add(key, run, () => ring.owner(key) === this.name && this.readiness.ready),
+		};
+		this.#all = this.group({});
 		const transport = diagnostics.observe(parts.transport);
 		const others = (): ReadonlySet<string> => this.#others();
 		this.messenger = new DirectMessenger({
@@ -149,7 +161,7 @@ export class MeshNode implements Mesh {
 	}
 
 	get members(): readonly Member[] {
-		return this.#parts.machine.members().filter(isLive);
+		return this.#all.members;
 	}
 
 	get ring(): RingView {
@@ -176,19 +188,26 @@ export class MeshNode implements Mesh {
 		return this.#parts.machine.member(name);
 	}
 
-	route(key: RingKey, count = 1): readonly [Member, ...Member[]] {
-		checkCount('count', count);
-		const [first = this.self, ...others] = this.#responsible(key, count);
+	group(tags: Member['tags'], options: GroupOptions = {}): Group {
+		checkGroup(tags, options);
+		return new MemberGroup(this.#groupHost, placementOf(this.status, tags, options.spread));
+	}
+
+	route(key: RingKey, count?: number): readonly [Member, ...Member[]] {
+		const [first = this.self, ...others] = this.#all.route(key, count);
 		return [first, ...others];
 	}
 
-	owns(key: RingKey): boolean {
-		const [first] = this.#responsible(key, 1);
-		return this.#readiness.isMember && first?.name === this.name;
+	replicas(key: RingKey, count: number): readonly Member[] {
+		return this.#all.replicas(key, count);
 	}
 
-	own(key: RingKey, run: (signal: AbortSignal) => unknown): () => void {
-		return this.#ownership.add(key, run);
+	owns(key: RingKey): boolean {
+		return this.#all.owns(key);
+	}
+
+	own(...job: Parameters<Group['own']>): () => void {
+		return this.#all.own(...job);
 	}
 
 	publish(topic: string, data?: unknown): ReturnType<Mesh['publish']> {
@@ -216,6 +235,7 @@ export class MeshNode implements Mesh {
 	}
 
 	on<E extends keyof MeshListeners>(event: E, listener: MeshListeners[E]): () => void {
+		if (event === 'rebalance') return this.#all.on(event, listener as MeshListeners['rebalance']);
 		return this.#parts.hub.on(event, listener);
 	}
 
@@ -281,13 +301,6 @@ export class MeshNode implements Mesh {
 		return this.#otherNames;
 	}
 
-	#responsible(key: RingKey, count: number): Member[] {
-		// While another process uses the name of this node, its place on the ring belongs to that process.
-		const isAvailable = ({ name, state }: Member): boolean =>
-			state === 'alive' && (name !== this.name || this.#readiness.isMember);
-		return responsible(this.ring, key, count, (name) => this.member(name), isAvailable);
-	}
-
 	moveTo(host: string): Promise<void> {
 		return this.#commands.moveTo(host);
 	}
@@ -351,7 +364,7 @@ export class MeshNode implements Mesh {
 		const { ring } = this.#status;
 		const { hub } = this.#parts;
 		const before = member !== undefined && ring.has(member.name);
-		if (hub.needsRing) hub.noteRing(ring, ring.clone());
+		hub.notePlacements();
 		this.#status.note(event);
 		this.#readiness.note(event);
 		this.#diagnostics.event(event);

@@ -7,6 +7,7 @@ import type { RingKey, RingView } from '../ring/index.ts';
 import type { StatusSource } from '../status/index.ts';
 import type { Address, Config, Delegate, JoinAnswer, Member, MeshEvent, Why } from '../swim/index.ts';
 import type { Keyring } from '../wire/index.ts';
+import type { Group, GroupOptions } from './group.ts';
 import type { Message, To } from './messages/message.ts';
 
 /**
@@ -121,7 +122,7 @@ export interface Readiness {
 }
 
 /** A running node. Its properties are always current; events report changes in order. */
-export interface Mesh extends AsyncDisposable {
+export interface Mesh extends Group, AsyncDisposable {
 	/** Unique in the cluster. */
 	readonly name: string;
 	/** The advertised address. It follows changes of the host's address, unless `advertise` or `bindHost` fixes it. */
@@ -158,22 +159,11 @@ export interface Mesh extends AsyncDisposable {
 	 */
 	route(key: RingKey, count?: number): readonly [Member, ...Member[]];
 	/**
-	 * Whether this node owns keys and is the first in `route(key)`. False with weight 0, while another process uses its
-	 * name, and once `leave` is called.
-	 * @throws {TypeError} as `route` does.
+	 * The group of the members that have all these tags; this node need not be one of them. Equal calls share one ring,
+	 * and a group needs no cleanup.
+	 * @throws {TypeError} if a tag is not a string, or an option is invalid.
 	 */
-	owns(key: RingKey): boolean;
-	/**
-	 * Calls `run` on the member that owns the key, once it has owned it for a second and is ready. The signal aborts when
-	 * the key moves, when another process takes the name of this node, and when it leaves or closes. `run` is called again
-	 * only after the key was lost and came back. If it throws, a process warning is emitted (`MESH_LISTENER_FAILED`).
-	 *
-	 * Two members can run it at the same time, for example both sides of a partition. Work that must never run twice also
-	 * needs a lock.
-	 * @returns a function that aborts and removes the job.
-	 * @throws {TypeError} as `route` does, or if `run` is not a function.
-	 */
-	own(key: RingKey, run: (signal: AbortSignal) => unknown): () => void;
+	group(tags: Readonly<Record<string, string>>, options?: GroupOptions): Group;
 	/**
 	 * Sends a message to all members, including this one. Strings and `Uint8Array`s are sent unchanged, `undefined` as an
 	 * empty payload, and anything else as JSON; the limit is 8 MiB. Delivery is at most once, in the sender's order.

@@ -5,6 +5,7 @@ import { type Discovery, parsePeer } from '../discovery/index.ts';
 import { MAX_WEIGHT } from '../ring/index.ts';
 import { closestMatch } from '../status/index.ts';
 import { type Config, DEFAULTS, ipBytes, resolveConfig, type VersionedConfig, VSN_PRESETS } from '../swim/index.ts';
+import type { GroupOptions } from './group.ts';
 import type { MeshOptions } from './mesh.ts';
 import { checkUserTags, parseServiceAddress } from './tags.ts';
 
@@ -117,6 +118,22 @@ export function checkPeers(option: string, value: unknown): void {
 export function checkCount(name: string, value: unknown): void {
 	type(name, value, typeof value === 'number', 'a number');
 	if (!((value as number) >= 1)) throw new RangeError(`${name}: ${show(value)} is not a number of at least 1`);
+}
+
+/** Checks the arguments of `Mesh.group`. A mistake would otherwise select other members, or disable the spread. */
+export function checkGroup(tags: Readonly<Record<string, string>>, options: GroupOptions): void {
+	type('group', tags, isRecord(tags), "an object of tags, for example { role: 'worker' }");
+	for (const [name, value] of Object.entries(tags)) type(`tags.${name}`, value, typeof value === 'string', 'a string');
+	type('options', options, isRecord(options), "an object, for example { spread: 'zone' }");
+	for (const [name, value] of Object.entries(options)) {
+		type('options', name, name === 'spread', 'spread, the only option of a group');
+		type(name, value, value === undefined || (typeof value === 'string' && value !== ''), 'the name of a tag');
+	}
+}
+
+/** False for arrays, maps and promises. */
+function isRecord(value: unknown): boolean {
+	return Object.prototype.toString.call(value) === '[object Object]';
 }
 
 function isProvider(value: unknown): boolean {

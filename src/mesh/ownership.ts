@@ -10,6 +10,7 @@ const SETTLE_MS = 1_000;
 interface Job {
 	readonly key: RingKey;
 	readonly run: (signal: AbortSignal) => unknown;
+	readonly holds: (key: RingKey) => boolean;
 	/** Set while this node holds the key; aborts when it no longer does. */
 	held?: AbortController | undefined;
 }
@@ -35,12 +36,12 @@ export class Ownership {
 	}
 
 	/** Returns a function that aborts and removes the job. @throws {TypeError} if the key or `run` has another type. */
-	add(key: RingKey, run: Job['run']): () => void {
+	add(key: RingKey, run: Job['run'], holds: Job['holds'] = this.#holds): () => void {
 		if (typeof run !== 'function') {
 			throw new TypeError(`own: ${String(run)} is not a function, for example own('report', (signal) => …)`);
 		}
-		const job: Job = { key, run };
-		this.#hold(job, this.#holds(key));
+		const job: Job = { key, run, holds };
+		this.#hold(job, holds(key));
 		this.#jobs.add(job);
 		return () => {
 			this.#jobs.delete(job);
@@ -50,7 +51,7 @@ export class Ownership {
 
 	/** Starts and aborts jobs; called whenever keys may have moved. */
 	update(): void {
-		for (const job of this.#jobs) this.#hold(job, this.#holds(job.key));
+		for (const job of this.#jobs) this.#hold(job, job.holds(job.key));
 	}
 
 	#hold(job: Job, isHeld: boolean): void {

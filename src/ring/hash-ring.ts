@@ -1,7 +1,7 @@
 // The consistent-hash ring. The owner of a key depends only on the set of members and their weights.
 
 import { utf8, xxHash32 } from '../swim/index.ts';
-import { Circle } from './circle.ts';
+import { Circle, type Walk } from './circle.ts';
 import { type Layers, layersOf } from './layers.ts';
 import { type Points, SEED_HIGH, SEED_LOW, shareBySlot, thinningFor } from './points.ts';
 import { heirsOf, takeovers } from './succession.ts';
@@ -83,7 +83,7 @@ export function createHashRing(): HashRing {
 	return new Ring();
 }
 
-class Ring implements HashRing {
+export class Ring implements HashRing {
 	readonly #weights: Map<string, number>;
 	#sumHigh = 0;
 	#sumLow = 0;
@@ -102,6 +102,10 @@ class Ring implements HashRing {
 
 	get size(): number {
 		return this.#weights.size;
+	}
+
+	get weights(): ReadonlyMap<string, number> {
+		return this.#weights;
 	}
 
 	get fingerprint(): string {
@@ -129,7 +133,7 @@ class Ring implements HashRing {
 		this.#follow(member, 0);
 	}
 
-	clone(): HashRing {
+	clone(): Ring {
 		const copy = new Ring(this.#weights);
 		copy.#sumHigh = this.#sumHigh;
 		copy.#sumLow = this.#sumLow;
@@ -161,6 +165,11 @@ class Ring implements HashRing {
 		const names = new Set<string>();
 		for (const walk = layout.from(high, low); names.size < wanted; walk.advance()) names.add(walk.member);
 		return [...names];
+	}
+
+	/** Iterates over the points from a position. At least one member must own keys. */
+	from({ high, low }: Position): Pick<Walk, 'member' | 'advance'> {
+		return this.#layout().from(high, low);
 	}
 
 	shares(): readonly RingShare[] {
@@ -240,7 +249,13 @@ class Ring implements HashRing {
 }
 
 /** The low half is calculated only if it is needed, which is rare. */
-function positionOf(key: RingKey): { readonly high: number; readonly low: () => number } {
+export interface Position {
+	readonly high: number;
+	readonly low: () => number;
+}
+
+/** The result is valid until the next lookup, because it shares a buffer. */
+export function positionOf(key: RingKey): Position {
 	if (typeof key === 'string') {
 		const length = asciiInto(scratch, key);
 		if (length < 0) return positionOf(utf8(key));

@@ -11,5 +11,6 @@ export {
 	type RingTakeover,
 	type RingView,
 } from './hash-ring.ts';
+export { type Placement, type PlacementSnapshot, placementOf } from './placement.ts';
 export { createRingFollower, type RingFollower, weightOf } from './ring-follower.ts';
 export { type RingSteps, ringSteps, ringTakeover, type Takeover } from './ring-map.ts';

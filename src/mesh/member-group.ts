@@ -1,0 +1,69 @@
+// Implements the `Group` interface, for `Mesh.group` and for the node itself.
+
+import type { Placement, RingKey, RingView } from '../ring/index.ts';
+import type { Member } from '../swim/index.ts';
+import type { EventHub } from './events.ts';
+import type { Group } from './group.ts';
+import type { MeshListeners } from './mesh.ts';
+import { checkCount } from './options.ts';
+import { responsible } from './routing.ts';
+
+/** What all groups of a node need from it. */
+export interface GroupHost {
+	readonly name: string;
+	readonly hub: EventHub;
+	readonly member: (name: string) => Member | undefined;
+	/** False once the node leaves or closes, and while another process uses its name. */
+	isMember(): boolean;
+	own(placement: Placement, ...job: Parameters<Group['own']>): () => void;
+}
+
+/** Has no state of its own, so a program can create one for each request. */
+export class MemberGroup implements Group {
+	readonly #host: GroupHost;
+	readonly #placement: Placement;
+
+	constructor(host: GroupHost, placement: Placement) {
+		this.#host = host;
+		this.#placement = placement;
+	}
+
+	get members(): readonly Member[] {
+		return this.#placement.members;
+	}
+
+	get ring(): RingView {
+		return this.#placement.ring;
+	}
+
+	route(key: RingKey, count = 1): readonly Member[] {
+		checkCount('count', count);
+		return responsible(this.ring, key, count, this.#host.member, this.#isAvailable);
+	}
+
+	replicas(key: RingKey, count: number): readonly Member[] {
+		checkCount('count', count);
+		const members = this.ring.owners(key, Math.floor(count)).flatMap((name) => this.#host.member(name) ?? []);
+		if (members.every(this.#isAvailable)) return members;
+		return [...members.filter(this.#isAvailable), ...members.filter((member) => !this.#isAvailable(member))];
+	}
+
+	owns(key: RingKey): boolean {
+		return this.route(key)[0]?.name === this.#host.name && this.#host.isMember();
+	}
+
+	own(...job: Parameters<Group['own']>): () => void {
+		return this.#host.own(this.#placement, ...job);
+	}
+
+	on(event: 'rebalance', listener: MeshListeners['rebalance']): () => void {
+		if (event !== 'rebalance') {
+			throw new TypeError(`on: ${JSON.stringify(event)} is not rebalance, the only event of a group; use mesh.on`);
+		}
+		return this.#host.hub.onRebalance(this.#placement, listener);
+	}
+
+	/** While another process uses the name of this node, its place on the ring belongs to that process. */
+	readonly #isAvailable = ({ name, state }: Member): boolean =>
+		state === 'alive' && (name !== this.#host.name || this.#host.isMember());
+}

@@ -1,0 +1,151 @@
+// The members and the ring of a group. They are updated when they are read, so an unused group costs nothing.
+
+import { isLive, type Member } from '../swim/index.ts';
+import { Ring, type RingView } from './hash-ring.ts';
+import { weightOf } from './ring-follower.ts';
+import { Zones } from './zones.ts';
+
+/** A node keeps this many placements, the most recently used ones. */
+const MAX_CACHED = 256;
+
+/** The part of a node's status from which placements are derived. */
+export interface PlacementSource {
+	readonly members: readonly Member[];
+	readonly ring: RingView;
+	/** Every change of the members or the ring is logged. `last` also counts events that are not, such as probes. */
+	readonly events: { readonly last: number; after(since: number): { readonly events: readonly unknown[] } };
+	member(name: string): Member | undefined;
+}
+
+/** A placement at one moment. */
+export interface PlacementSnapshot {
+	readonly ring: RingView;
+	/** Whether the members, weights and zones are still the same. */
+	isCurrent(): boolean;
+}
+
+interface Layout {
+	readonly ring: Ring;
+	readonly zones?: Zones;
+}
+
+export interface Placement {
+	/** Identifies the tags, in whatever order they were given. Empty for the group of all members. */
+	readonly selector: string;
+	readonly tags: Member['tags'];
+	/** The alive and suspect members that have all tags, sorted by name. */
+	readonly members: readonly Member[];
+	/** Always current. With a spread tag, `owners` is in spread order. */
+	readonly ring: RingView;
+	snapshot(): PlacementSnapshot;
+}
+
+type Entry = Placement & { readonly layout: () => Layout };
+
+const caches = new WeakMap<PlacementSource, Map<string, Entry>>();
+
+/** The placement of the members that have all `tags`. It keeps working after it has been evicted from the cache. */
+export function placementOf(source: PlacementSource, tags: Member['tags'] = {}, spread?: string): Placement {
+	return cached(source, tags, spread);
+}
+
+function cached(source: PlacementSource, tags: Member['tags'], spread: string | undefined): Entry {
+	const pairs = Object.entries(tags).sort(([a], [b]) => (a < b ? -1 : 1));
+	const selector = pairs.length === 0 ? '' : JSON.stringify(pairs);
+	const id = spread === undefined ? selector : `${selector}\n${spread}`;
+	const cache = caches.get(source) ?? new Map<string, Entry>();
+	caches.set(source, cache);
+	const entry = cache.get(id) ?? create(source, selector, Object.fromEntries(pairs), spread);
+	cache.delete(id);
+	cache.set(id, entry);
+	if (cache.size > MAX_CACHED) cache.delete(cache.keys().next().value as string);
+	return entry;
+}
+
+function create(source: PlacementSource, selector: string, tags: Member['tags'], spread: string | undefined): Entry {
+	const layout =
+		spread === undefined
+			? selectedLayout(source, tags)
+			: spreadLayout(source, cached(source, tags, undefined).layout, spread);
+	return {
+		selector,
+		tags,
+		layout,
+		ring: selector === '' && spread === undefined ? source.ring : viewOf(layout),
+		get members() {
+			return select(source, tags);
+		},
+		snapshot() {
+			const before = { ...layout(), ring: layout().ring.clone() };
+			const isCurrent = (): boolean => {
+				const { ring, zones } = layout();
+				if (ring.fingerprint !== before.ring.fingerprint) return false;
+				return zones === before.zones || (zones as Zones).equals(before.zones as Zones);
+			};
+			return { ring: before.zones ? viewOf(() => before) : before.ring, isCurrent };
+		},
+	};
+}
+
+function select(source: PlacementSource, tags: Member['tags']): Member[] {
+	const pairs = Object.entries(tags);
+	return source.members.filter((member) => isLive(member) && pairs.every(([tag, value]) => member.tags[tag] === value));
+}
+
+/** Follows the members that have all tags. The result is a new object after each change. */
+function selectedLayout(source: PlacementSource, tags: Member['tags']): () => Layout {
+	const ring = Object.keys(tags).length === 0 && source.ring instanceof Ring ? source.ring : new Ring();
+	let layout: Layout | undefined;
+	let seen = 0;
+	return () => {
+		const since = seen;
+		seen = source.events.last;
+		if (layout && (seen === since || source.events.after(since).events.length === 0)) return layout;
+		if (ring !== source.ring) {
+			// The node's ring decides who is on a ring: not this node while it leaves, for example.
+			const owners = select(source, tags).filter(({ name }) => source.ring.has(name));
+			const names = new Set(owners.map(({ name }) => name));
+			for (const name of ring.weights.keys()) if (!names.has(name)) ring.remove(name);
+			for (const member of owners) ring.add(member.name, weightOf(member));
+		}
+		layout = { ring };
+		return layout;
+	};
+}
+
+/** Adds zones to a layout, and shares its ring. */
+function spreadLayout(source: PlacementSource, selected: () => Layout, spread: string): () => Layout {
+	let base: Layout | undefined;
+	let layout: Layout | undefined;
+	return () => {
+		if (layout && selected() === base) return layout;
+		base = selected();
+		const members = Array.from(base.ring.weights, ([name, weight]) => ({
+			name,
+			weight,
+			zone: source.member(name)?.tags[spread],
+		}));
+		layout = { ...base, zones: new Zones(members, layout?.zones) };
+		return layout;
+	};
+}
+
+function viewOf(layout: () => Layout): RingView {
+	return {
+		get size() {
+			return layout().ring.size;
+		},
+		get fingerprint() {
+			return layout().ring.fingerprint;
+		},
+		owner: (key) => layout().ring.owner(key),
+		owners(key, count) {
+			const { ring, zones } = layout();
+			return zones ? zones.owners(ring, key, count) : ring.owners(key, count);
+		},
+		has: (member) => layout().ring.has(member),
+		shares: () => layout().ring.shares(),
+		heirs: (member) => layout().ring.heirs(member),
+		takeovers: () => layout().ring.takeovers(),
+	};
+}
