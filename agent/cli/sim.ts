@@ -45,6 +45,11 @@ export const sim: Command = {
 		{ flags: '--duplication <share>', about: 'share of packets that are duplicated, 0 to 1' },
 		{ flags: '--rtt <duration>', about: 'round-trip time of all links, without jitter' },
 		{ flags: '--jitter <duration>', about: 'mean random delay added per packet, with a long tail' },
+		{
+			flags: '--region-rtt <duration>',
+			about: 'spread the nodes over three regions with this round trip between them',
+		},
+		{ flags: '--pause <duration>', about: 'pause every node for this long, a tenth of the time' },
 		{ flags: '--udp-only', about: 'block TCP, so that probes have no fallback' },
 		{
 			flags: '--partition <for@at>',

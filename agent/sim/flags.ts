@@ -142,8 +142,9 @@ function readView(invocation: Invocation, run: Run, scenario: Scenario | undefin
 }
 
 /** Whether a flag sets the network conditions. */
-function setsWeather({ options }: Invocation, { nodes, loss, duplication, rtt, jitter }: Numbers): boolean {
-	return options.udpOnly === true || [nodes, loss, duplication, rtt, jitter].some((value) => value !== undefined);
+function setsWeather({ options }: Invocation, numbers: Numbers): boolean {
+	const flags = ['nodes', 'loss', 'duplication', 'rtt', 'jitter', 'region-rtt', 'pause'] as const;
+	return options.udpOnly === true || flags.some((flag) => numbers[flag] !== undefined);
 }
 
 const DEFAULT_NODES = 64;
@@ -171,13 +172,15 @@ type Run = Pick<SimRequest, 'seed' | 'durationMs' | 'weather' | 'host'>;
 
 /** The same run with other values; used for flags and for the steps of a sweep. */
 export function applyNumbers<R extends Run>(run: R, numbers: Numbers): R {
-	const { nodes, loss, duplication, rtt, jitter, period } = numbers;
+	const { nodes, loss, duplication, rtt, jitter, period, 'region-rtt': regionRttMs, pause: pauseMs } = numbers;
 	const { link } = run.weather;
 	return {
 		...run,
 		weather: {
 			...run.weather,
 			...(nodes !== undefined && { nodes }),
+			...(regionRttMs !== undefined && { regionRttMs }),
+			...(pauseMs !== undefined && { pauseMs }),
 			link: {
 				...link,
 				...(loss !== undefined && { loss }),

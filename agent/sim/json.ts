@@ -29,6 +29,7 @@ export function jsonDocument({ report, statistics, summary, wallMs }: Measured):
 		// Measured over the fault-free seconds, if there were any.
 		...(quietLoad.bytesPerNodePerS === null ? load : quietLoad),
 		load: { quiet: quietLoad, overall: load },
+		routes: statistics.routes,
 		packets: statistics.packets,
 		bytes: statistics.bytes,
 		wallMs: Math.round(wallMs),

@@ -66,6 +66,8 @@ const WEATHER: Fields<Omit<Weather, 'link'>> = {
 	streamCuts: RATE,
 	machineCrashes: SHARE,
 	proxies: SHARE,
+	regionRttMs: DURATION,
+	pauseMs: DURATION,
 	messages: {
 		allowed: 'a number of messages per second, from 0 to 1000',
 		fits: (value) => typeof value === 'number' && value >= 0 && value <= 1_000,

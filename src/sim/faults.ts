@@ -1,7 +1,8 @@
 // Applies a fault history to a simulated cluster: starts the hosts and schedules each fault.
 
-import { type Address, utf8, xxHash32 } from '../swim/index.ts';
+import { type Address, type Random, seededRandom, utf8, xxHash32 } from '../swim/index.ts';
 import type { Cluster, HostOptions } from './cluster.ts';
+import { pauseRegularly, regionsRule } from './conditions.ts';
 import { type Fault, hostName, type Return, SEED_HOSTS } from './history.ts';
 import type { SimHost } from './host.ts';
 import type { JournalSink } from './input-sink/sink.ts';
@@ -21,6 +22,7 @@ interface FaultsOptions {
 	readonly weather: Weather;
 	readonly history: readonly Fault[];
 	readonly seed: number;
+	readonly durationMs: number;
 	readonly record: RecordedHost | undefined;
 }
 
@@ -29,15 +31,17 @@ export class Faults {
 	readonly #weather: Weather;
 	readonly #history: readonly Fault[];
 	readonly #seed: number;
+	readonly #durationMs: number;
 	readonly #seeds: { readonly address: Address }[] = [];
 	/** Leaves in progress, by command ID. */
 	readonly #leaving = new Map<number, SimHost>();
 	readonly #badLinks: (() => void)[] = [];
 	#recorded: RecordedHost | undefined;
 
-	constructor(cluster: Cluster, { seed, weather, history, record }: FaultsOptions) {
+	constructor(cluster: Cluster, { seed, durationMs, weather, history, record }: FaultsOptions) {
 		this.#cluster = cluster;
 		this.#seed = seed;
+		this.#durationMs = durationMs;
 		this.#weather = weather;
 		this.#history = history;
 		this.#recorded = record;
@@ -52,6 +56,9 @@ export class Faults {
 		this.#imposeOnShare(packetlessLinks, 'packetless', { packetLoss: 1, streams: true });
 		this.#imposeOnShare(streamlessLinks, 'streamless', { packetLoss: 0, streams: false });
 		this.#imposeOnShare(refusingLinks, 'refusing', { packetLoss: 0, streams: false, refuses: true });
+		const { regionRttMs } = this.#weather;
+		if (regionRttMs)
+			this.#badLinks.push(this.#cluster.network.impose(regionsRule(regionRttMs, this.#randomFor('regions'))));
 		const hosts = Array.from({ length: nodes }, (_, i) => this.#add(hostName(i)));
 		this.#seeds.push(...hosts.slice(0, SEED_HOSTS));
 		for (const host of hosts) this.#cluster.discover(host, this.#seeds);
@@ -142,7 +149,14 @@ export class Faults {
 	#add(name: string, address?: Address): SimHost {
 		const journal = this.#recorded?.host === name ? this.#recorded.sink : undefined;
 		if (journal) this.#recorded = undefined;
-		return this.#cluster.add(name, { ...this.#traits(name), ...(address && { address }), ...(journal && { journal }) });
+		const host = this.#cluster.add(name, {
+			...this.#traits(name),
+			...(address && { address }),
+			...(journal && { journal }),
+		});
+		const { pauseMs = 0 } = this.#weather;
+		if (pauseMs >= 1) pauseRegularly(this.#cluster, host, pauseMs, this.#randomFor(`pauses ${name}`), this.#durationMs);
+		return host;
 	}
 
 	/** Derives a host's options from its name and the seed only, so that shrinking a run does not change them. */
@@ -177,6 +191,10 @@ export class Faults {
 			return isChosen;
 		};
 		this.#badLinks.push(this.#cluster.network.impose({ ...effect, applies }));
+	}
+
+	#randomFor(text: string): Random {
+		return seededRandom(xxHash32(utf8(text), this.#seed));
 	}
 
 	/** A number in [0, 1) that depends on the text and the seed alone. */

@@ -30,6 +30,8 @@ const CALMED = [
 	'clockSkew',
 	'foreign',
 	'messages',
+	'regionRttMs',
+	'pauseMs',
 ] as const;
 const LINK_CALMED = ['loss', 'burstStart', 'jitterMs', 'reorder', 'duplication'] as const;
 

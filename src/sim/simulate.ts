@@ -166,7 +166,13 @@ class Simulation {
 		});
 		for (const kind of CHECKERS) if (!options.checks || options.checks.includes(kind.name)) this.#watch(kind);
 		if (options.observe) cluster.observe(options.observe(cluster));
-		this.#faults = new Faults(cluster, { weather, history, seed, record: options.record });
+		this.#faults = new Faults(cluster, {
+			weather,
+			history,
+			seed,
+			durationMs: this.#durationMs,
+			record: options.record,
+		});
 	}
 
 	*run(): Steps<SimReport> {

@@ -22,6 +22,13 @@ export interface RunStatistics {
 		/** Crashed members that were neither dead in all views nor restarted when the run ended. */
 		readonly open: number;
 	};
+	/** The stability of `route`, which returns only alive members. */
+	readonly routes: {
+		/** Time from a crash until no running host considers the member alive. */
+		readonly avoidedAll: Quantiles;
+		/** How often a view stops routing to a running member, per node and minute. */
+		readonly falseFailovers: number;
+	};
 	/** Time until a tag change reaches every host that considered the member live. */
 	readonly dissemination: Quantiles;
 	/** Time from a process start until all running hosts consider it alive or suspect. */
@@ -43,12 +50,16 @@ export class Statistics implements Observer {
 	readonly #subjects = new Map<string, Subject>();
 	readonly #joining = new Set<Subject>();
 	readonly #firstSuspect = new Sample();
+	readonly #avoidedAll = new Sample();
 	readonly #deadAll = new Sample();
 	readonly #dissemination = new Sample();
 	readonly #join = new Sample();
 	readonly #load = new LoadMeter();
 	readonly #timeline: TimelineRecorder;
 	#crashes = 0;
+	#falseFailovers = 0;
+	/** Total running time of the hosts that have stopped. */
+	#stoppedHostMs = 0;
 
 	constructor(cluster: Cluster) {
 		this.#cluster = cluster;
@@ -74,6 +85,7 @@ export class Statistics implements Observer {
 	/** Removes the host's view from the totals and, after a crash, starts measuring the detection time. */
 	stopped(host: SimHost): void {
 		const now = this.#now();
+		this.#stoppedHostMs += now - host.startedAt;
 		this.#load.population(-1);
 		this.#timeline.population(-1, now);
 		const subject = this.#subject(host.name);
@@ -83,7 +95,7 @@ export class Statistics implements Observer {
 		for (const other of this.#joining) this.#joinedIfAll(other, now);
 		if (!crashed || subject.holders === 0) return;
 		this.#crashes++;
-		subject.crash = { at: now, suspected: subject.views.suspect > 0 };
+		subject.crash = { at: now, suspected: subject.views.suspect > 0, avoided: subject.views.alive === 0 };
 	}
 
 	/** Updates the measurements with a host's event. */
@@ -125,7 +137,13 @@ export class Statistics implements Observer {
 	/** Returns the measurements. Call it once, at the end of the run. */
 	finish(): RunStatistics {
 		const now = this.#now();
+		let hostMs = this.#stoppedHostMs;
+		for (const { startedAt } of this.#cluster.hosts.values()) hostMs += now - startedAt;
 		return {
+			routes: {
+				avoidedAll: this.#avoidedAll.quantiles,
+				falseFailovers: (this.#falseFailovers * 60_000) / (hostMs || 1),
+			},
 			detection: {
 				crashes: this.#crashes,
 				firstSuspect: this.#firstSuspect.quantiles,
@@ -147,12 +165,14 @@ export class Statistics implements Observer {
 		const subject = this.#subject(member.name);
 		if (from !== 'none') this.#count(subject, from, -1, now);
 		if (to !== 'none') this.#count(subject, to, 1, now);
+		if (from === 'alive' && to !== 'left' && !subject.leaving && this.#cluster.hosts.has(member.name))
+			this.#falseFailovers++;
 		const { crash } = subject;
 		if (crash && !crash.suspected && (to === 'suspect' || to === 'dead')) {
 			crash.suspected = true;
 			this.#firstSuspect.add(now - crash.at);
 		}
-		this.#deadIfAll(subject, now);
+		this.#trackCrash(subject, now);
 		this.#joinedIfAll(subject, now);
 		// A host that marks the member dead no longer needs its tags, and one that marks it alive may have just got them.
 		if (to !== 'suspect') this.#updated(host, member.name, member.incarnation, now, to !== 'alive');
@@ -168,8 +188,11 @@ export class Statistics implements Observer {
 		this.#dissemination.add(now - update.at);
 	}
 
-	#deadIfAll(subject: Subject, now: SimTime): void {
-		if (!subject.crash || subject.holders > 0) return;
+	#trackCrash(subject: Subject, now: SimTime): void {
+		if (!subject.crash || subject.views.alive > 0) return;
+		if (!subject.crash.avoided) this.#avoidedAll.add(now - subject.crash.at);
+		subject.crash.avoided = true;
+		if (subject.holders > 0) return;
 		this.#deadAll.add(now - subject.crash.at);
 		subject.crash = undefined;
 	}
@@ -186,7 +209,7 @@ export class Statistics implements Observer {
 		for (const { name, state, incarnation } of host.machine.members()) {
 			const subject = this.#subject(name);
 			this.#count(subject, state, -1, now);
-			this.#deadIfAll(subject, now);
+			this.#trackCrash(subject, now);
 			this.#updated(host, name, incarnation, now, true);
 		}
 	}

@@ -47,6 +47,15 @@ describe('a TCP connection attempt', () => {
 		expect(listenerInputs).toEqual(['accept', 'data']);
 	});
 
+	it('takes a round trip before any data is sent', () => {
+		const { cluster, listenerInputs, dial } = pair();
+		cluster.network.impose({ applies: () => true, packetLoss: 0, streams: true, delayMs: 100 });
+		expect(dial(290)).toEqual(['connected']);
+		expect(listenerInputs).toEqual([]);
+		cluster.run(20);
+		expect(listenerInputs).toEqual(['accept', 'data']);
+	});
+
 	it('is refused after the process has exited', () => {
 		const { cluster, b, dial } = pair();
 		cluster.kill(b);

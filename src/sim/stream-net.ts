@@ -114,7 +114,7 @@ export class StreamNet<Host extends Endpoint> {
 			const answer = answerAt(place, listens(place));
 			const backMs = answer && network.streamDelay(place, host);
 			if (answer === undefined || backMs === undefined) retry();
-			else if (answer === 'accepts') this.#accept(dialer, place);
+			else if (answer === 'accepts') this.#accept(dialer, place, backMs);
 			else time.after(backMs, () => this.#unaccepted(dialer, answer));
 		};
 		const retry = (): void => {
@@ -124,28 +124,30 @@ export class StreamNet<Host extends Endpoint> {
 		time.after(0, connect);
 	}
 
-	/** Accepts a connection, as a kernel does even for a stalled process, and delivers the buffered data. */
-	#accept(dialer: End<Host>, host: Host): void {
-		const { time, deliver } = this.#options;
+	/** Completes the handshake, as a kernel does even for a stalled process. The dialer can send after `backMs`. */
+	#accept(dialer: End<Host>, host: Host, backMs: number): void {
+		const { time } = this.#options;
 		const id = this.#nextAccepted;
 		this.#nextAccepted += 2;
 		const accepted: End<Host> = {
 			host,
 			id,
 			peer: dialer,
-			lastArrival: time.now,
+			lastArrival: time.now + backMs,
 			open: true,
 			queue: [],
 			unsent: undefined,
 		};
 		this.#register(accepted);
-		this.#send(accepted, CONNECTED);
-		const unsent = dialer.unsent ?? [];
-		dialer.peer = accepted;
-		dialer.lastArrival = time.now;
-		dialer.unsent = undefined;
-		deliver(host, { type: 'accept', stream: id, from: dialer.host.address });
-		for (const message of unsent) this.#deliver(accepted, message);
+		time.after(backMs, () => {
+			if (!dialer.open) return;
+			const unsent = dialer.unsent ?? [];
+			dialer.peer = accepted;
+			dialer.unsent = undefined;
+			this.#send(dialer, (stream) => ({ type: 'accept', stream, from: dialer.host.address }));
+			for (const message of unsent) this.#send(dialer, message);
+			this.#deliver(dialer, CONNECTED);
+		});
 	}
 
 	/** Handles a connection that was refused, or accepted only by a proxy. */

@@ -31,7 +31,7 @@ export interface SimSummary {
 /** Compares the measurements of a run with the bounds for its configuration and fault profile. */
 export function summarize(report: SimReport, statistics: RunStatistics, host: HostOptions = {}): SimSummary {
 	const bounds = detectionBounds(resolveConfig({ ...host, name: 'bounds' }), report.weather.nodes);
-	const { detection, dissemination, join, quietLoad, load } = statistics;
+	const { detection, routes, dissemination, join, quietLoad, load } = statistics;
 	const measured = (name: string, quantiles: Quantiles, boundMs?: number): SummaryRow => {
 		const within = boundMs === undefined || quantiles.maxMs === null ? null : quantiles.maxMs <= boundMs;
 		return {
@@ -43,10 +43,12 @@ export function summarize(report: SimReport, statistics: RunStatistics, host: Ho
 	};
 	const rows: SummaryRow[] = [
 		measured('crash to first suspect', detection.firstSuspect, bounds.firstSuspectMs),
+		measured('crash to avoided, all', routes.avoidedAll),
 		measured('crash to dead, all', detection.deadAll, bounds.deadAllMs),
 		measured('new tags to all', dissemination),
 		measured('start to known by all', join),
 		{ name: 'false suspicions', text: String(report.falseSuspicions), ok: null },
+		{ name: 'false failovers', text: `${Number(routes.falseFailovers.toPrecision(3))} per node and minute`, ok: null },
 		{ name: 'false deaths', text: String(report.falseDeaths), ok: falseDeathsOk(report) },
 		{ name: 'load per node', text: loadText(quietLoad.bytesPerNodePerS === null ? load : quietLoad), ok: null },
 	];

@@ -19,6 +19,7 @@ function linkParts(weather: Weather): string[] {
 			? `bursts of ${Math.round(link.burstPackets)} packets with loss ${roughPercent(link.burstLoss)}`
 			: '',
 		`delay ${fineDuration(link.delayMs)}${jitter}`,
+		weather.regionRttMs ? `3 regions with a round trip of ${fineDuration(weather.regionRttMs)}` : '',
 		link.reorder > 0 ? `reordering ${roughPercent(link.reorder)}` : '',
 		link.duplication > 0 ? `duplication ${roughPercent(link.duplication)}` : '',
 		link.mtuBytes < 65_507 ? `MTU ${Math.round(link.mtuBytes)} bytes` : '',
@@ -30,8 +31,9 @@ function linkParts(weather: Weather): string[] {
 	].filter((part) => part !== '');
 }
 
-function hostParts({ clockSkew, foreign, proxies = 0, messages = 0 }: Weather): string[] {
+function hostParts({ clockSkew, foreign, proxies = 0, messages = 0, pauseMs = 0 }: Weather): string[] {
 	return [
+		pauseMs > 0 ? `regular pauses of ${fineDuration(pauseMs)}` : '',
 		clockSkew > 0 ? `clocks ±${roughPercent(clockSkew)}` : '',
 		foreign > 0 ? `${foreign} plain memberlist ${foreign === 1 ? 'node' : 'nodes'}` : '',
 		proxies > 0 ? `${roughPercent(proxies)} of hosts behind a TCP proxy` : '',

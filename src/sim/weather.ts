@@ -55,6 +55,10 @@ export interface Weather {
 	readonly proxies?: number;
 	/** Application messages published per second in the whole cluster. Default 0. */
 	readonly messages?: number;
+	/** Spreads the hosts over three regions with this additional round trip, plus up to 20 % jitter. Default 0. */
+	readonly regionRttMs?: number;
+	/** Every host pauses for this long at random intervals, for a tenth of the time. Default 0. */
+	readonly pauseMs?: number;
 }
 
 const LAN: Weather = {
@@ -86,6 +90,8 @@ const LAN: Weather = {
 	machineCrashes: 0,
 	proxies: 0,
 	messages: 0,
+	regionRttMs: 0,
+	pauseMs: 0,
 };
 
 /** The name of a preset fault profile in {@link WEATHERS}. */
@@ -178,7 +184,8 @@ export function drawWeather(random: Random, mostNodes = 64): Weather {
 		proxies: streams ? maybe(() => maybe(() => within(0, 1))) : 0,
 	};
 	const weather = randomBelow(random, 4) === 0 ? toMild(drawn) : drawn;
-	return { ...weather, messages: maybe(() => within(1, 20)) };
+	const seldom = (low: number, high: number): number => (randomBelow(random, 6) === 0 ? whole(low, high) : 0);
+	return { ...weather, messages: maybe(() => within(1, 20)), regionRttMs: seldom(20, 300), pauseMs: seldom(50, 500) };
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { type Config, disseminationMs, pushPullIntervalMs, resolveConfig, suspicionMinMs } from '../../swim/index.ts';
 import type { HostOptions } from '../cluster.ts';
+import { REGION_JITTER } from '../conditions.ts';
 import type { Fault } from '../history.ts';
 import type { Weather } from '../weather.ts';
 
@@ -10,6 +11,9 @@ const ROUND_TRIP_PART = 0.8;
 /** The largest simulated jitter is 3.47 times the mean. */
 const JITTER_MAX = 3.5;
 const LOSS_MAX = 0.05;
+/** The longest mild round trip between regions and regular pause, in ack timeouts. */
+const REGION_RTT_MAX = 3;
+const PAUSE_MAX = 5;
 
 /**
  * The fault classes, which determine whether false deaths violate an invariant.
@@ -29,11 +33,14 @@ export class Guarantees {
 	readonly troubled: ReadonlySet<string>;
 	/** The largest total stall time of any host. The detection bounds are extended by it. */
 	readonly stoppedMs: number;
+	/** The longest delay that regions and one regular pause add to a response. */
+	readonly #lagMs: number;
 
 	constructor(weather: Weather, history: readonly Fault[], host: HostOptions) {
 		this.config = resolveConfig({ ...host, name: 'promises' });
+		this.#lagMs = (weather.regionRttMs ?? 0) * (1 + REGION_JITTER) + (weather.pauseMs ?? 0);
 		const faults = joinStalls(history);
-		this.troubled = new Set(faults.flatMap((fault) => impairedBy(fault, this.config)));
+		this.troubled = new Set(faults.flatMap((fault) => impairedBy(fault, this.config, this.#lagMs)));
 		const stopped = new Map<string, number>();
 		for (const fault of faults) {
 			if (fault.type === 'stall') stopped.set(fault.host, (stopped.get(fault.host) ?? 0) + fault.forMs);
@@ -65,7 +72,7 @@ export class Guarantees {
 
 	/** Upper bound for an update to reach all `live` members, by gossip or else by anti-entropy. */
 	disseminationMs(live: number): number {
-		return DISSEMINATIONS * disseminationMs(this.config, live);
+		return DISSEMINATIONS * (disseminationMs(this.config, live) + this.#lagMs);
 	}
 }
 
@@ -110,7 +117,7 @@ function joinStalls(history: readonly Fault[]): Fault[] {
 	return joined;
 }
 
-function impairedBy(fault: Fault, config: Config): string[] {
+function impairedBy(fault: Fault, config: Config, lagMs: number): string[] {
 	const patienceMs = config.suspicionTimeoutMs === 'auto' ? 0 : config.suspicionTimeoutMs;
 	switch (fault.type) {
 		case 'cut':
@@ -119,7 +126,7 @@ function impairedBy(fault: Fault, config: Config): string[] {
 			// Either end of a one-way partition may be affected, so count both.
 			return [fault.from, fault.to].filter((name) => name !== undefined);
 		case 'stall':
-			return fault.forMs >= patienceMs ? [fault.host] : [];
+			return fault.forMs + 2 * lagMs >= patienceMs ? [fault.host] : [];
 		case 'slow':
 			return [fault.host];
 		default:
@@ -127,14 +134,19 @@ function impairedBy(fault: Fault, config: Config): string[] {
 	}
 }
 
-/** Whether the network has uniform loss of at most 5 %, no bursts, and short round trips. */
-function isMildLink({ link, badLinks, packetlessLinks, foreign }: Weather, config: Config): boolean {
+/** Whether the network has uniform loss of at most 5 %, no bursts, and limited round trips and pauses. */
+function isMildLink(
+	{ link, badLinks, packetlessLinks, foreign, regionRttMs = 0, pauseMs = 0 }: Weather,
+	config: Config,
+): boolean {
 	const oneWayMs = link.delayMs + JITTER_MAX * link.jitterMs + (link.reorder > 0 ? link.reorderMs : 0);
 	return (
 		link.loss <= LOSS_MAX &&
 		link.burstStart === 0 &&
 		link.mtuBytes >= config.packetBytes &&
 		2 * oneWayMs <= ROUND_TRIP_PART * config.ackTimeoutMs &&
+		regionRttMs <= REGION_RTT_MAX * config.ackTimeoutMs &&
+		pauseMs <= PAUSE_MAX * config.ackTimeoutMs &&
 		badLinks === 0 &&
 		packetlessLinks === 0 &&
 		foreign === 0

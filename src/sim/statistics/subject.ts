@@ -24,7 +24,7 @@ export class Subject {
 	/** Its start time, until all hosts know it. Not set for a restart that went unnoticed. */
 	joiningSince: SimTime | undefined;
 	/** Its crash, tracked until it is dead in all views or restarts. */
-	crash: { readonly at: SimTime; suspected: boolean } | undefined;
+	crash: { readonly at: SimTime; suspected: boolean; avoided: boolean } | undefined;
 	/** Its latest tag change, tracked until all hosts have it. */
 	update: { readonly at: SimTime; readonly incarnation: number; readonly lacking: Set<object> } | undefined;
 
