@@ -1,12 +1,11 @@
 // Implements the `Group` interface, for `Mesh.group` and for the node itself.
 
-import type { Placement, RingKey, RingView } from '../ring/index.ts';
+import { type Placement, type RingKey, type RingView, replicasOf, responsible } from '../ring/index.ts';
 import type { Member } from '../swim/index.ts';
 import type { EventHub } from './events.ts';
 import type { Group } from './group.ts';
 import type { MeshListeners } from './mesh.ts';
 import { checkCount } from './options.ts';
-import { responsible } from './routing.ts';
 
 /** What all groups of a node need from it. */
 export interface GroupHost {
@@ -43,9 +42,7 @@ export class MemberGroup implements Group {
 
 	replicas(key: RingKey, count: number): readonly Member[] {
 		checkCount('count', count);
-		const members = this.ring.owners(key, Math.floor(count)).flatMap((name) => this.#host.member(name) ?? []);
-		if (members.every(this.#isAvailable)) return members;
-		return [...members.filter(this.#isAvailable), ...members.filter((member) => !this.#isAvailable(member))];
+		return replicasOf(this.ring, key, count, this.#host.member, this.#isAvailable);
 	}
 
 	owns(key: RingKey): boolean {

@@ -14,3 +14,4 @@ export {
 export { type Placement, type PlacementSnapshot, placementOf } from './placement.ts';
 export { createRingFollower, type RingFollower, weightOf } from './ring-follower.ts';
 export { type RingSteps, ringSteps, ringTakeover, type Takeover } from './ring-map.ts';
+export { replicasOf, responsible } from './routing.ts';

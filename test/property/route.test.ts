@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { responsible } from '../../src/mesh/routing.ts';
 import { createHashRing } from '../../src/ring/index.ts';
+import { responsible } from '../../src/ring/routing.ts';
 import type { Member } from '../../src/swim/index.ts';
 import { testMember } from '../support/status-source.ts';
 

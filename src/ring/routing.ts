@@ -1,7 +1,7 @@
 // Selects the members that a key is routed to, preferring those that are not suspect.
 
-import type { RingKey, RingView } from '../ring/index.ts';
 import type { Member } from '../swim/index.ts';
+import type { RingKey, RingView } from './hash-ring.ts';
 
 /**
  * The owner of the key and the next members on the ring, `count` in total: first those that `isAvailable` accepts, then
@@ -21,4 +21,18 @@ export function responsible(
 		if (first.length >= count) return first.slice(0, count);
 		if (limit >= ring.size) return [...first, ...owners.filter((each) => !isAvailable(each))].slice(0, count);
 	}
+}
+
+/** Like `responsible`, but an unavailable member is not replaced: it only moves to the end. */
+export function replicasOf(
+	ring: RingView,
+	key: RingKey,
+	count: number,
+	member: (name: string) => Member | undefined,
+	isAvailable: (member: Member) => boolean,
+): Member[] {
+	const owners = ring.owners(key, Math.floor(count)).flatMap((name) => member(name) ?? []);
+	return owners.every(isAvailable)
+		? owners
+		: [...owners.filter(isAvailable), ...owners.filter((each) => !isAvailable(each))];
 }
