@@ -1,16 +1,14 @@
 // The `agent` command: runs a node, or shows its configuration.
 
-import { hostname } from 'node:os';
 import {
 	ALIASES,
 	type ConfigRow,
 	explainConfig,
 	type LoadedConfig,
-	loadConfig,
 	OPTION_NAMES,
 	OPTIONS,
 	type OptionName,
-	readConfigFile,
+	readConfig,
 } from '../config/index.ts';
 import { agentSignals } from './agent-signals.ts';
 import type { Command, CommandOption, Invocation } from './command.ts';
@@ -40,6 +38,7 @@ export const agent: Command = {
 			flags: '--config <file>',
 			about: 'YAML or JSON file; flags and environment variables override it',
 			values: 'file',
+			repeated: true,
 		},
 		{ flags: '--print-config', about: 'show the configuration and exit' },
 		...configFlags(),
@@ -76,7 +75,7 @@ function configFlags(): CommandOption[] {
 	return options;
 }
 
-async function load({ options, env }: Invocation): Promise<LoadedConfig> {
+function load({ options, env }: Invocation): Promise<LoadedConfig> {
 	const flags: Partial<Record<OptionName, string>> = {};
 	for (const name of OPTION_NAMES) {
 		const { flag, kind } = OPTIONS[name];
@@ -84,8 +83,7 @@ async function load({ options, env }: Invocation): Promise<LoadedConfig> {
 		const given = [flag ?? '', ...others].map((each) => options[camelCase(each)]).find((value) => value !== undefined);
 		if (given !== undefined) flags[name] = Array.isArray(given) ? given.join(MANY.get(kind.name)) : String(given);
 	}
-	const file = typeof options.config === 'string' ? await readConfigFile(options.config) : undefined;
-	return loadConfig({ env, flags, file, hostName: hostname() });
+	return readConfig((options.config ?? []) as string[], { env, flags });
 }
 
 function camelCase(flag: string): string {

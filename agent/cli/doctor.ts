@@ -1,8 +1,7 @@
 // The `doctor` command: lets an agent diagnose itself and its network, and prints the findings.
 
-import { hostname } from 'node:os';
 import { CHECK_IDS, type CheckId, type DoctorReport } from '../../src/serve/doctor/index.ts';
-import { ConfigError, loadConfig, readConfigFile } from '../config/index.ts';
+import { ConfigError, readConfig } from '../config/index.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { doctorLines, doctorSummary } from './doctor-lines.ts';
@@ -27,7 +26,12 @@ export const doctor: Command = {
 		{ flags: '--peer <member>', about: 'check only this member', values: 'member' },
 		{ flags: '--only <checks>', about: 'run only these checks, separated by commas' },
 		{ flags: '--offline', about: 'run the checks that need no running agent' },
-		{ flags: '--config <file>', about: 'with --offline: configuration file of the agent', values: 'file' },
+		{
+			flags: '--config <file>',
+			about: 'with --offline: configuration file of the agent',
+			values: 'file',
+			repeated: true,
+		},
 		{ flags: '--strict', about: 'exit with code 1 for warnings too' },
 	],
 	exitOne: 'a check fails (with --strict also if one warns), or no agent answers',
@@ -82,16 +86,14 @@ async function examineHere(invocation: Invocation): Promise<DoctorReport> {
 		import('../doctor/offline.ts'),
 		import('../daemon/providers.ts'),
 	]);
-	const file = typeof options.config === 'string' ? await readConfigFile(options.config) : undefined;
-	const read = (): ReturnType<typeof loadConfig>['config'] | ConfigError => {
-		try {
-			return loadConfig({ env, file, hostName: hostname() }).config;
-		} catch (error) {
+	const config = await readConfig((options.config ?? []) as string[], { env }).then(
+		({ config }) => config,
+		(error: unknown) => {
 			if (error instanceof ConfigError) return error;
 			throw error;
-		}
-	};
-	return examineOffline(only ?? OFFLINE_IDS, { config: read(), env, providers: discoveryProviders });
+		},
+	);
+	return examineOffline(only ?? OFFLINE_IDS, { config, env, providers: discoveryProviders });
 }
 
 function onlyOf({ options }: Invocation): readonly CheckId[] | undefined {

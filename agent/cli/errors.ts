@@ -1,6 +1,6 @@
 // Errors of the CLI: what happened, why, and what to try next.
 
-import { ConfigError } from '../config/index.ts';
+import { abbreviated, ConfigError } from '../config/index.ts';
 import type { Terminal } from './terminal.ts';
 
 /** `1`: the command failed or found a problem. `2`: invalid usage. */
@@ -22,11 +22,14 @@ export class CliError extends Error {
 			readonly exitCode?: FailureCode;
 		},
 	) {
-		super(message, options);
+		super(
+			message.replace(/.+/g, (line) => abbreviated(line)),
+			options,
+		);
 		this.name = 'CliError';
 		this.code = options.code;
-		this.why = options.why;
-		this.hints = options.hints ?? [];
+		this.why = options.why && abbreviated(options.why);
+		this.hints = options.hints?.map((hint) => abbreviated(hint)) ?? [];
 		this.exitCode = options.exitCode ?? 1;
 	}
 }

@@ -20,7 +20,14 @@ export function otherVariables(name: OptionName): readonly string[] {
 	return GOSSIP.test(env) ? [...named, env.replace(GOSSIP, '')] : named;
 }
 
-/** The option with this name or alternative name in a file. */
+/** The option with this name, alternative name or variable in a file. */
 export function optionOf(name: string): OptionName | undefined {
-	return OPTION_NAMES.find((known) => known === name) ?? ALIASES[name];
+	return BY_NAME.get(name);
 }
+
+const BY_NAME: ReadonlyMap<string, OptionName> = new Map([
+	...Object.entries(ALIASES),
+	...OPTION_NAMES.flatMap((name) =>
+		[name, OPTIONS[name].env, ...otherVariables(name)].map((each) => [each, name] as const),
+	),
+]);

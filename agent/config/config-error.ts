@@ -1,5 +1,13 @@
 // The error for an invalid configuration.
 
+const PROBLEMS_MAX = 50;
+
+/** Omits the middle of a long text, so that no message repeats a huge input. */
+export function abbreviated(text: string, lengthMax = 1_000): string {
+	if (text.length <= lengthMax) return text;
+	return `${text.slice(0, lengthMax / 2)}…(${text.length - lengthMax} more characters)…${text.slice(-lengthMax / 2)}`;
+}
+
 /** The configuration is invalid and nothing was started. `problems` has one line for each invalid value. */
 export class ConfigError extends Error {
 	readonly code = 'CONFIG_INVALID';
@@ -7,9 +15,11 @@ export class ConfigError extends Error {
 	readonly problems: readonly string[];
 	readonly warnings: readonly string[];
 	constructor(problems: readonly string[], options?: ErrorOptions & { readonly warnings?: readonly string[] }) {
-		super(problems.join('\n'), options);
+		const lines = problems.slice(0, PROBLEMS_MAX).map((line) => abbreviated(line));
+		if (problems.length > PROBLEMS_MAX) lines.push(`and ${problems.length - PROBLEMS_MAX} more problems`);
+		super(lines.join('\n'), options);
 		this.name = 'ConfigError';
-		this.problems = problems;
+		this.problems = lines;
 		this.warnings = options?.warnings ?? [];
 	}
 }

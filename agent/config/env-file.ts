@@ -2,7 +2,7 @@
 
 import { unquoted } from './text-file.ts';
 
-const LINE = /^\s*(?:export\s+)?([A-Za-z_][A-Za-z0-9_]*)=(.*)$/;
+const LINE = /^\s*(?:export\s+)?([A-Za-z_][\w.]*)\s*=(.*)$/;
 
 export interface Variable {
 	readonly value: string;
@@ -16,13 +16,13 @@ export function parseEnvFile(text: string): ReadonlyMap<string, Variable> | unde
 		if (/^\s*(#|$)/.test(line)) continue;
 		const [, name, rest] = LINE.exec(line) ?? [];
 		if (name === undefined || rest === undefined) return undefined;
-		variables.set(name, { value: assignedText(rest.trim()), line: index + 1 });
+		variables.set(name, { value: assignedText(rest), line: index + 1 });
 	}
 	return variables.size === 0 ? undefined : variables;
 }
 
 /** The quoted value, or everything before a comment. */
 function assignedText(rest: string): string {
-	const [quoted] = /^(["'])(?:(?!\1).)*\1(?=\s+#|$)/.exec(rest) ?? [];
-	return unquoted(quoted ?? rest.replace(/\s+#.*$/, ''));
+	const [quoted] = /^(["'])(?:(?!\1).)*\1(?=\s+#|$)/.exec(rest.trim()) ?? [];
+	return unquoted(quoted ?? rest.replace(/\s#.*$/, '').trim());
 }

@@ -1,13 +1,15 @@
 // Reads the configuration file: YAML or JSON with the same names and nesting as the Helm values, or a file of variables.
 
-import { closestMatch } from '../../src/status/index.ts';
 import { optionOf } from './aliases.ts';
 import { ConfigError } from './config-error.ts';
 import { parseEnvFile } from './env-file.ts';
 import type { Given } from './kinds.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';
+import { type Ignored, misplacedProtection } from './protections.ts';
+import { serfSettingAdvice } from './serf-settings.ts';
 import { readTextFile } from './text-file.ts';
 import type { OptionName } from './types.ts';
+import { swallowedEntries, unknownEntry } from './unknown-names.ts';
 
 /** A parsed file; `path` is for messages. */
 export interface ConfigFile {
@@ -28,6 +30,10 @@ export interface FileValue {
 	readonly line: number | undefined;
 }
 
+const BYTES_MAX = 262_144;
+/** A file with more unknown names is not a configuration of the agent. */
+const UNKNOWN_MAX = 500;
+
 let yaml: typeof import('./yaml.ts') | undefined;
 
 /**
@@ -39,7 +45,7 @@ export async function readConfigFile(path: string): Promise<ConfigFile> {
 		// Load the YAML parser for every format: the file may be YAML at the next reload, and a running agent loads no
 		// code.
 		yaml ??= await import('./yaml.ts');
-		const text = await readTextFile(path);
+		const text = await readTextFile(path, BYTES_MAX);
 		if (text.trim() === '') return { path, values: undefined };
 		const variables = parseEnvFile(text);
 		if (variables) return ofVariables(path, variables);
@@ -61,43 +67,65 @@ function ofVariables(path: string, variables: NonNullable<ReturnType<typeof pars
 	};
 }
 
-/** Flattens the file to values by option name. Unknown names become warnings. */
-export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValue>; warnings: string[] } {
+/**
+ * Flattens the file to values by option name.
+ * @throws {ConfigError} if it is not a configuration of this agent.
+ */
+export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValue>; ignored: Ignored[] } {
 	const values = new Map<OptionName, FileValue>();
-	const warnings: string[] = [];
-	const lineOf = (name: string): number | undefined => file.lines?.get(name);
-	const placeOf = (name: string): string => placeText(file.path, lineOf(name));
-	if (file.values === undefined) return { values, warnings: [`--config ${JSON.stringify(file.path)}: is empty`] };
-	if (file.values === null) return { values, warnings };
+	const ignored: Ignored[] = [];
+	const label = `--config ${JSON.stringify(file.path)}`;
+	const placeOf = (name: string): string => placeText(file.path, file.lines?.get(name));
+	if (file.values === undefined) return { values, ignored: [{ message: `${label}: is empty` }] };
+	if (file.values === null) return { values, ignored };
 	if (!isMapping(file.values)) {
-		throw new ConfigError([
-			`--config ${JSON.stringify(file.path)}: must contain a mapping of names to values, such as gossip.port`,
-		]);
+		throw new ConfigError([`${label}: must contain a mapping of names to values, such as gossip.port`]);
 	}
-	const visit = (mapping: Readonly<Record<string, unknown>>, prefix: string): void => {
-		for (const [key, value] of Object.entries(mapping)) {
-			const name = `${prefix}${key}`;
-			const option = optionOf(name);
-			if (option) {
-				const given = givenOf(value, `${placeOf(name)}: ${name}`);
-				// If an alternative name is set too, the option's own name wins.
-				if (given !== '' && (option === name || !values.has(option))) values.set(option, { given, line: lineOf(name) });
-			} else if (isGroup(name) && isMapping(value)) visit(value, `${name}.`);
-			else if (!(isGroup(name) && value === null)) warnings.push(unknownEntry(placeOf(name), name));
-		}
-	};
-	visit(file.values, '');
-	return { values, warnings };
+	const entries = flattened(file.values, '');
+	for (const [name, value] of entries) {
+		const option = optionOf(name);
+		if (option) {
+			const given = givenOf(value, `${placeOf(name)}: ${name}`);
+			if (!OPTIONS[option].kind.isCommand) ignored.push(...swallowedEntries(name, given, placeOf));
+			// If an alternative name is set too, the option's own name wins.
+			if (given !== '' && (option === name || !values.has(option)))
+				values.set(option, { given, line: file.lines?.get(name) });
+		} else ignored.push(...unknownEntry(name, value, placeOf));
+		if (ignored.length > UNKNOWN_MAX)
+			throw new ConfigError([`${label}: has more than ${UNKNOWN_MAX} unknown names; check the path`]);
+	}
+	if (entries.some(([name]) => serfSettingAdvice(name)) && !entries.some(([name]) => optionOf(name))) {
+		const summary = `${label}: looks like a Serf configuration; see docs/coming-from-serf.md`;
+		throw new ConfigError([summary, ...ignored.map(({ message }) => message)]);
+	}
+	return { values, ignored };
+}
+
+/** Reports a file that a later `--config` replaces, and each protection in it. Its errors do not matter otherwise. */
+export function replacedFile({ path, values }: ConfigFile): Ignored[] {
+	const message = `--config ${JSON.stringify(path)} is ignored, because only the last --config is read`;
+	const protections = flattened(isMapping(values) ? values : {}, '').flatMap(([name, value]) =>
+		optionOf(name)
+			? [misplacedProtection(name, String(value ?? ''))]
+			: unknownEntry(name, value, String).map(({ protection }) => protection),
+	);
+	const found = [...new Set(protections)].filter((protection) => protection !== undefined);
+	if (found.length === 0) return [{ message }];
+	return found.map((protection) => ({ message: `${message}; set ${protection} in the last file`, protection }));
+}
+
+/** The entries of all groups by dotted name. As in Compose files, `x-` sections only hold anchors. */
+function flattened(mapping: Readonly<Record<string, unknown>>, prefix: string): (readonly [string, unknown])[] {
+	return Object.entries(mapping).flatMap(([key, value]) => {
+		const name = `${prefix}${key}`;
+		if (name.startsWith('x-') || (isGroup(name) && value === null)) return [];
+		return isGroup(name) && isMapping(value) ? flattened(value, `${name}.`) : [[name, value] as const];
+	});
 }
 
 /** Formats a file position: `mesh.yaml:3`. */
 export function placeText(path: string, line: number | undefined): string {
 	return line === undefined ? path : `${path}:${line}`;
-}
-
-function unknownEntry(place: string, name: string): string {
-	const near = closestMatch(name, OPTION_NAMES, Math.max(2, Math.floor((name.length - name.lastIndexOf('.')) / 3)));
-	return `${place}: ${name} is unknown${near ? `; did you mean ${near}?` : ''}`;
 }
 
 function isGroup(name: string): boolean {

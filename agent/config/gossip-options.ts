@@ -13,6 +13,7 @@ import {
 	namePatterns,
 	networks,
 	oneOf,
+	path,
 	peers,
 	port,
 	recordName,
@@ -147,7 +148,7 @@ export const GOSSIP_OPTIONS: Options<Extract<OptionName, `gossip.${string}`>> = 
 	'gossip.keysFile': {
 		env: 'LONGBOW_GOSSIP_KEYS_FILE',
 		flag: '--gossip-keys-file',
-		kind: text(1, 4_096),
+		kind: path(),
 		default: undefined,
 		defaultText: 'none',
 		about: 'File with the gossip encryption keys, one per line or as a Serf keyring file. Reloaded when it changes.',

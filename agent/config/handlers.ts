@@ -1,5 +1,6 @@
 // Event handlers as an option, written as for `serf agent -event-handler`.
 
+import { parseJsonStrings } from './json.ts';
 import type { Kind, Parsed } from './kinds.ts';
 
 /** A command to run on events. */
@@ -22,7 +23,8 @@ export function eventHandlers(): Kind<readonly EventHandler[]> {
 		isCommand: true,
 		parse(given) {
 			if (typeof given !== 'string' && !Array.isArray(given)) return { allowed: ALLOWED };
-			const lines: readonly string[] = typeof given === 'string' ? given.split('\n') : given;
+			const lines: readonly string[] =
+				typeof given === 'string' ? (parseJsonStrings(given) ?? given.split('\n')) : given;
 			const handlers: EventHandler[] = [];
 			for (const line of lines) {
 				if (line.trim() === '') continue;

@@ -2,10 +2,9 @@
 
 export { ALIASES } from './aliases.ts';
 export { CLI_ENVIRONMENT } from './cli-environment.ts';
-export { ConfigError } from './config-error.ts';
+export { abbreviated, ConfigError } from './config-error.ts';
 export { formatDuration } from './duration.ts';
 export { type ConfigRow, explainConfig, optionValue } from './explain.ts';
-export { readConfigFile } from './file.ts';
 export type { EventHandler } from './handlers.ts';
 export { parseJson } from './json.ts';
 export { KEYS_FILE_BYTES_MAX, type KeysFile, parseKeysFile } from './keys-file.ts';
@@ -21,5 +20,7 @@ export {
 } from './kinds.ts';
 export { type LoadedConfig, loadConfig, readValue } from './load.ts';
 export { OPTION_NAMES, OPTIONS } from './options.ts';
+export { readConfig } from './read.ts';
+export { serfSettingAdvice } from './serf-settings.ts';
 export { decodeText, readTextFile, TextFileError, unquoted } from './text-file.ts';
 export type { AgentConfig, OptionName, ProviderName } from './types.ts';

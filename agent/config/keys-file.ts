@@ -1,6 +1,6 @@
 // Parses a file of gossip keys: base64 keys separated by lines or commas, or the JSON list of a Serf keyring file.
 
-import { parseJson, withoutJsonComments } from './json.ts';
+import { parseJsonStrings, withoutJsonComments } from './json.ts';
 import { keyBytes } from './kinds.ts';
 import { unquoted } from './text-file.ts';
 
@@ -12,7 +12,7 @@ export type KeysFile = { readonly keys: readonly Uint8Array[] } | { readonly pro
 
 /** `#` starts a comment. Problems name an entry by its number and never quote it, because it may be a key. */
 export function parseKeysFile(text: string): KeysFile {
-	const entries = withoutJsonComments(text).trimStart().startsWith('[') ? jsonEntries(text) : plainEntries(text);
+	const entries = withoutJsonComments(text).trimStart().startsWith('[') ? parseJsonStrings(text) : plainEntries(text);
 	if (entries === undefined) return { problem: 'starts like a JSON list but is not a valid list of strings' };
 	if (entries.length === 0) return { problem: 'contains no key' };
 	const keys: Uint8Array[] = [];
@@ -27,15 +27,4 @@ export function parseKeysFile(text: string): KeysFile {
 function plainEntries(text: string): readonly string[] {
 	const lines = text.split('\n').map((line) => line.replace(/#.*/, ''));
 	return lines.flatMap((line) => line.split(/[\s,;]+/).map(unquoted)).filter((entry) => entry !== '');
-}
-
-function jsonEntries(text: string): readonly string[] | undefined {
-	let value: unknown;
-	try {
-		value = parseJson(text);
-	} catch {
-		// The error is dropped because the message of JSON.parse quotes its input, which may be a key.
-		return undefined;
-	}
-	return Array.isArray(value) && value.every((entry) => typeof entry === 'string') ? value : undefined;
 }

@@ -1,7 +1,9 @@
 // The value types of options: how each is parsed, formatted and described.
 
-import { Admission, EMPTY, ipBytes } from '../../src/swim/index.ts';
+import { parsePeer } from '../../src/discovery/index.ts';
+import { Admission, ipBytes } from '../../src/swim/index.ts';
 import { formatDuration, parseDuration } from './duration.ts';
+import { unquoted } from './text-file.ts';
 
 /** A raw value: a string or, in a file, also a list or mapping of strings. */
 export type Given = string | readonly string[] | Readonly<Record<string, string>>;
@@ -18,6 +20,8 @@ export interface Kind<V> {
 	readonly words?: readonly string[];
 	/** Values are shell commands, so surrounding quotes are preserved. */
 	readonly isCommand?: true;
+	/** Values are paths, in which a leading `~` means the home directory. */
+	readonly isPath?: true;
 	/** A string argument must be trimmed and non-empty. */
 	parse(given: Given): Parsed<V>;
 	/** Text that `parse` reads back to an equal value. For secrets only the number of values. */
@@ -42,7 +46,8 @@ export function boolean(): Kind<boolean> {
 
 export function integer(low: number, high: number, name = 'integer'): Kind<number> {
 	const allowed = `a whole number from ${low} to ${high}`;
-	return kind(name, allowed, (text) => {
+	return kind(name, allowed, (given) => {
+		const text = given.replace(/^\+|(?<=\d)_(?=\d)/g, '');
 		// YAML and JSON write whole numbers also as 1400.0, 1.4e3 and 0x578.
 		const value = /^(\d+(\.\d*)?(e\+?\d{1,2})?|0x[\da-f]+|0o[0-7]+)$/i.test(text) ? Number(text) : Number.NaN;
 		return Number.isInteger(value) && value >= low && value <= high ? value : undefined;
@@ -66,9 +71,9 @@ export function bytes(low: number, high: number): Kind<number> {
 	const allowed = `a size from ${low} to ${high} bytes, for example 1400, 64MB or 64MiB`;
 	const numbers = integer(low, high);
 	return kind('bytes', allowed, (text) => {
-		const [, amount, unit = ''] = /^([\d.]+)\s*([kmgt]i?)?b?$/i.exec(text) ?? [];
-		const size = amount === undefined ? text : String(Number(amount) * (BYTE_UNITS[unit.toLowerCase()] as number));
-		const parsed = numbers.parse(size);
+		const [, amount, unit = ''] = /^([\d.]+)\s*([kmgt]i?)?(?:b|bytes?)?$/i.exec(text) ?? [];
+		const size = Number(amount) * (BYTE_UNITS[unit.toLowerCase()] as number);
+		const parsed = numbers.parse(unit === '' ? (amount ?? text) : String(Math.round(size)));
 		return 'value' in parsed ? parsed.value : undefined;
 	});
 }
@@ -167,18 +172,22 @@ export function text(low: number, high: number): Kind<string> {
 	};
 }
 
-/** An IP address without a port. */
+export function path(): Kind<string> {
+	return { ...text(1, 4_096), isPath: true };
+}
+
+/** An IP address without a port, or `localhost`. */
 export function ip(): Kind<string> {
-	return kind('ip', 'an IP address, for example 0.0.0.0 or ::', (given) => (ipBytes(given) ? given : undefined));
+	return kind('ip', 'an IP address without a port, for example 0.0.0.0 or ::', (given) => {
+		const host = given.toLowerCase() === 'localhost' ? '127.0.0.1' : given.replace(/^\[(.*)\]$/, '$1');
+		return ipBytes(host) ? host : undefined;
+	});
 }
 
 /** `host`, `host:port` or `[v6]:port` for other members, so not a wildcard address. */
 export function advertised(): Kind<string> {
 	const allowed = 'an address or name with or without a port, for example 10.0.0.5 or node-1.example:7946';
-	return kind('host[:port]', allowed, (given) => {
-		const host = splitHostPort(given, 0)?.host;
-		return host !== undefined && (ipBytes(host)?.some((byte) => byte !== 0) ?? true) ? given : undefined;
-	});
+	return kind('host[:port]', allowed, (given) => (isPeer(given) ? given : undefined));
 }
 
 /** A DNS name, not an IP address, without a port. */
@@ -192,7 +201,12 @@ export function servers(): Kind<readonly string[]> {
 	const allowed = 'IP addresses with or without a port, separated by commas, for example 10.0.0.10,10.0.0.11:5353';
 	return {
 		...listOf(allowed, (items) =>
-			items.every((item) => ipBytes(splitHostPort(item, 0)?.host ?? '')) ? items : undefined,
+			items.every((item) => {
+				const server = splitHostPort(item, 53);
+				return server !== undefined && server.port > 0 && ipBytes(server.host);
+			})
+				? items
+				: undefined,
 		),
 	};
 }
@@ -214,7 +228,7 @@ export function hostPort(options: { readonly anyPort?: boolean; readonly host?: 
 export function peers(): Kind<readonly string[]> {
 	const allowed = 'host:port,host:port, for example longbow-0.longbow:7946,10.0.0.2:7946';
 	return {
-		...listOf(allowed, (items) => (items.every((item) => splitHostPort(item, 0)) ? items : undefined)),
+		...listOf(allowed, (items) => (items.every(isPeer) ? items : undefined)),
 	};
 }
 
@@ -270,9 +284,19 @@ function isHost(host: string): boolean {
 	);
 }
 
+function isPeer(item: string): boolean {
+	return isAccepted(() => parsePeer(item, 1));
+}
+
 function isNetwork(item: string): boolean {
+	return isAccepted(() => new Admission([item], []));
+}
+
+/** Whether a parser of the library accepts its input. */
+function isAccepted(parse: () => unknown): boolean {
 	try {
-		return new Admission([item], []).allowsName(EMPTY);
+		parse();
+		return true;
 	} catch (error) {
 		if (error instanceof RangeError) return false;
 		throw error;
@@ -291,10 +315,17 @@ export function keyBytes(item: string): Uint8Array | undefined {
 
 const LIST_SEPARATOR = /[\s,;]+/;
 
-/** Splits a string, or each string of a list, into items. */
+/** Splits a string, or each string of a list, into items. A string can be written as a JSON or YAML list. */
 export function splitList(given: string | readonly string[], separator = LIST_SEPARATOR): string[] {
-	const texts = typeof given === 'string' ? [given] : given;
-	return texts.flatMap((text) => text.split(separator).map((item) => item.trim())).filter((item) => item !== '');
+	const texts = typeof given === 'string' ? [withoutListBrackets(given)] : given;
+	return texts
+		.flatMap((text) => text.split(separator).map((item) => unquoted(item.trim())))
+		.filter((item) => item !== '');
+}
+
+function withoutListBrackets(text: string): string {
+	const startsWithIpv6 = ipBytes(text.slice(1, text.indexOf(']')))?.length === 16;
+	return text.startsWith('[') && text.endsWith(']') && !startsWithIpv6 ? text.slice(1, -1) : text;
 }
 
 export function isMapping(value: unknown): value is Readonly<Record<string, string>> {

@@ -1,24 +1,29 @@
 // Combines flags, environment, file and defaults (in this order of precedence) into one configuration, or reports all problems at once.
 
 import { isWildcard } from '../../src/net/index.ts';
-import { closestMatch } from '../../src/status/index.ts';
-import { ALIASES, otherVariables } from './aliases.ts';
+import { otherVariables } from './aliases.ts';
 import { crossChecks } from './checks.ts';
-import { CLI_ENVIRONMENT } from './cli-environment.ts';
-import { ConfigError } from './config-error.ts';
+import { abbreviated, ConfigError } from './config-error.ts';
 import { formatDuration } from './duration.ts';
-import { type ConfigFile, type FileValue, fileValues, placeText } from './file.ts';
+import { type ConfigFile, type FileValue, fileValues, placeText, replacedFile } from './file.ts';
 import type { Given, Kind } from './kinds.ts';
 import type { Option } from './option.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';
+import { classifyIgnored } from './protections.ts';
+import { literalSyntax, withHome } from './shell-syntax.ts';
 import { unquoted } from './text-file.ts';
 import type { AgentConfig, OptionName } from './types.ts';
+import { isServiceLink, unknownVariables } from './unknown-names.ts';
 
 export interface ConfigSources {
 	readonly env: Readonly<Record<string, string | undefined>>;
 	/** Values of flags by dotted option name. */
 	readonly flags?: Partial<Readonly<Record<OptionName, string>>>;
 	readonly file?: ConfigFile | undefined;
+	/** The files of earlier `--config` flags. */
+	readonly replaced?: readonly ConfigFile[];
+	/** The meaning of `~` in paths. */
+	readonly home?: string | undefined;
 	/** Default of `nodeId`. */
 	readonly hostName: string;
 }
@@ -34,6 +39,8 @@ export interface LoadedConfig {
 	readonly origins: Readonly<Record<OptionName, Origin>>;
 	/** One line each: unknown names, and values that work but do not fit together. */
 	readonly warnings: readonly string[];
+	/** Whether there is a file, and it contains at most comments. */
+	readonly isFileEmpty: boolean;
 }
 
 /**
@@ -41,8 +48,8 @@ export interface LoadedConfig {
  * @throws {ConfigError} with all problems of all values.
  */
 export function loadConfig(sources: ConfigSources): LoadedConfig {
-	const file = sources.file ? fileValues(sources.file) : { values: new Map(), warnings: [] };
-	const quotes: string[] = [];
+	const file = sources.file ? fileValues(sources.file) : { values: new Map(), ignored: [] };
+	const notes: string[] = [];
 	const origins = {} as Record<OptionName, Origin>;
 	const values = new Map<OptionName, unknown>();
 	const problems: string[] = [];
@@ -54,12 +61,18 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 			values.set(name, name === 'nodeId' ? sources.hostName : option.default);
 			continue;
 		}
-		quotes.push(...quoteWarnings(name, found));
-		const parsed = option.kind.parse(found.given);
+		const given = withHome(found.given, option.kind, sources.home);
+		const literal = literalSyntax(given, option.kind, found.origin.source === 'environment');
+		if (literal) notes.push(`${labelled(name, option, found)}: ${literal}`);
+		notes.push(...quoteWarnings(name, found));
+		const parsed = option.kind.parse(given);
 		if ('value' in parsed) values.set(name, parsed.value);
 		else problems.push(`${labelled(name, option, found)}: must be ${parsed.allowed}`);
 	}
-	const warnings = [...file.warnings, ...quotes, ...unprefixedWarnings(origins), ...unknownVariables(sources.env)];
+	const replaced = sources.replaced?.flatMap(replacedFile) ?? [];
+	const ignored = classifyIgnored([...replaced, ...file.ignored, ...unknownVariables(sources.env)], values);
+	problems.push(...ignored.problems);
+	const warnings = [...ignored.warnings, ...notes, ...unprefixedWarnings(origins)].map((line) => abbreviated(line));
 	if (problems.length > 0) throw new ConfigError(problems, { warnings });
 	const period = periodFor(values, origins);
 	if (period) {
@@ -70,7 +83,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 	const checked = crossChecks(config, (name) => labelOf(name, origins[name]));
 	warnings.push(...checked.warnings);
 	if (checked.problems.length > 0) throw new ConfigError(checked.problems, { warnings });
-	return { config, origins, warnings };
+	return { config, origins, warnings, isFileEmpty: sources.file !== undefined && !sources.file.values };
 }
 
 /** If only the ack timeout is set and does not fit into the default period, the period becomes longer. */
@@ -169,16 +182,7 @@ function labelled(name: OptionName, option: Option<unknown>, { origin, given }: 
 }
 
 function assigned(label: string, given: Given): string {
-	return label.startsWith('--') ? `${label} ${JSON.stringify(given)}` : `${label}=${JSON.stringify(given)}`;
-}
-
-// Kubernetes sets variables for every Service in the namespace; those of a Service "longbow-gossip" look like ours.
-const SERVICE_LINK = /_SERVICE_(HOST|PORT)(_|$)|_PORT_\d+_(TCP|UDP)(_|$)/;
-const PREFIX = 'LONGBOW_GOSSIP_';
-
-/** Whether Kubernetes set the variable: a Service named gossip sets GOSSIP_PORT. */
-function isServiceLink(name: string, value = ''): boolean {
-	return SERVICE_LINK.test(name) || /^(tcp|udp):\/\//.test(value);
+	return `${label}${label.startsWith('--') ? ' ' : '='}${abbreviated(JSON.stringify(given), 200)}`;
 }
 
 /** Variables without the LONGBOW_ prefix could belong to another program, so their use causes a warning. */
@@ -188,28 +192,6 @@ function unprefixedWarnings(origins: LoadedConfig['origins']): string[] {
 		const isBorrowed = origin.source === 'environment' && origin.name.startsWith('GOSSIP_');
 		return isBorrowed ? [`${origin.name} is read as ${OPTIONS[name].env}`] : [];
 	});
-}
-
-function unknownVariables(env: ConfigSources['env']): string[] {
-	const known = [
-		...OPTION_NAMES.map((name) => OPTIONS[name].env),
-		...Object.keys(ALIASES),
-		...Object.keys(CLI_ENVIRONMENT),
-	];
-	const warnings: string[] = [];
-	for (const name of Object.keys(env).sort()) {
-		if (known.includes(name) || SERVICE_LINK.test(name) || !name.startsWith('LONGBOW_')) continue;
-		const near = closestVariable(name, known);
-		// Other Longbow components have their own LONGBOW_* variables, so outside our prefix only likely typos are reported.
-		if (name.startsWith(PREFIX) || near) warnings.push(`${name} is unknown${near ? `; did you mean ${near}?` : ''}`);
-	}
-	return warnings;
-}
-
-// Allows two edits, or in long names one per three letters after the prefix, so that SUSPECT_TIMEOUT matches SUSPICION_TIMEOUT.
-function closestVariable(name: string, known: readonly string[]): string | undefined {
-	if (!name.startsWith(PREFIX)) return closestMatch(name, known, 2);
-	return closestMatch(name, known, Math.max(2, Math.floor((name.length - PREFIX.length) / 3)));
 }
 
 function nested(values: ReadonlyMap<OptionName, unknown>): AgentConfig {

@@ -3,7 +3,7 @@
 import { GOSSIP_OPTIONS } from './gossip-options.ts';
 import { eventHandlers } from './handlers.ts';
 import { HEALTH_OPTIONS } from './health-options.ts';
-import { boolean, bytes, hostPort, oneOf, text } from './kinds.ts';
+import { boolean, bytes, hostPort, oneOf, path, text } from './kinds.ts';
 import type { Options } from './option.ts';
 import type { OptionName } from './types.ts';
 
@@ -40,7 +40,7 @@ export const OPTIONS: Options<OptionName> = {
 	adminTokenFile: {
 		env: 'LONGBOW_ADMIN_TOKEN_FILE',
 		flag: '--admin-token-file',
-		kind: text(1, 4_096),
+		kind: path(),
 		default: undefined,
 		defaultText: 'none: only callers on this host may make changes',
 		about: 'File with the admin token. Callers on other hosts need it for join, leave, tags and keys.',
@@ -56,7 +56,7 @@ export const OPTIONS: Options<OptionName> = {
 	metaTlsCert: {
 		env: 'LONGBOW_META_TLS_CERT',
 		flag: '--meta-tls-cert',
-		kind: text(1, 4_096),
+		kind: path(),
 		default: undefined,
 		defaultText: 'none: no TLS',
 		about: 'PEM file with the TLS certificate of the status API, followed by any intermediate certificates.',
@@ -64,7 +64,7 @@ export const OPTIONS: Options<OptionName> = {
 	metaTlsKey: {
 		env: 'LONGBOW_META_TLS_KEY',
 		flag: '--meta-tls-key',
-		kind: text(1, 4_096),
+		kind: path(),
 		default: undefined,
 		defaultText: 'none',
 		about: 'PEM file with the private key of that certificate.',
@@ -72,7 +72,7 @@ export const OPTIONS: Options<OptionName> = {
 	metaTlsClientCa: {
 		env: 'LONGBOW_META_TLS_CLIENT_CA',
 		flag: '--meta-tls-client-ca',
-		kind: text(1, 4_096),
+		kind: path(),
 		default: undefined,
 		defaultText: 'none: clients need no certificate',
 		about: 'CA file (PEM) for client certificates; clients without a valid certificate are rejected (mTLS).',
@@ -80,7 +80,7 @@ export const OPTIONS: Options<OptionName> = {
 	metaTlsCa: {
 		env: 'LONGBOW_META_TLS_CA',
 		flag: '--meta-tls-ca',
-		kind: text(1, 4_096),
+		kind: path(),
 		default: undefined,
 		defaultText: 'the CAs that Node.js trusts',
 		about: 'CA file (PEM) that verifies the status APIs of other members. The CLI commands use it too.',
@@ -103,14 +103,20 @@ export const OPTIONS: Options<OptionName> = {
 	logLevel: {
 		env: 'LONGBOW_LOG_LEVEL',
 		flag: '--log-level',
-		kind: oneOf(['info', 'warn', 'error'], { debug: 'info', trace: 'info', warning: 'warn', fatal: 'error' }),
+		kind: oneOf(['info', 'warn', 'error'], {
+			debug: 'info',
+			trace: 'info',
+			warning: 'warn',
+			err: 'error',
+			fatal: 'error',
+		}),
 		default: 'info',
 		about: 'Lowest level of log lines to write. info is the most detailed.',
 	},
 	journal: {
 		env: 'LONGBOW_JOURNAL',
 		flag: '--journal',
-		kind: text(1, 4_096),
+		kind: path(),
 		default: undefined,
 		defaultText: 'none',
 		about:
@@ -127,7 +133,7 @@ export const OPTIONS: Options<OptionName> = {
 	stateDir: {
 		env: 'LONGBOW_STATE_DIR',
 		flag: '--state-dir',
-		kind: text(1, 4_096),
+		kind: path(),
 		default: undefined,
 		defaultText: 'none',
 		about:

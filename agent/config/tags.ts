@@ -1,6 +1,7 @@
 // Tags of a member as an option: `zone=eu-1a,role=store`, a mapping in a file, or JSON.
 
 import { isMapping, type Kind, splitList } from './kinds.ts';
+import { unquoted } from './text-file.ts';
 
 /** `k=v,k=v`, a mapping, or a mapping as JSON. The library uses the names in `reserved` itself. */
 export function tags(reserved: readonly string[]): Kind<Readonly<Record<string, string>>> {
@@ -25,27 +26,32 @@ type TagEntries = { readonly entries: readonly (readonly [string, string])[] } |
 function tagEntries(given: string | readonly string[]): TagEntries {
 	const json = typeof given === 'string' && given.startsWith('{') ? jsonMapping(given) : undefined;
 	if (json) return { entries: Object.entries(json) };
+	const pairs = typeof given === 'string' ? given.replace(/^\{([^:]*=.*)\}$/s, '$1') : given;
 	const entries: [string, string][] = [];
-	for (const item of splitList(given, /[,\n]/)) {
+	for (const item of splitList(pairs, /[,\n]/)) {
 		const [, name, value] = /^([^=]*[^=\s])\s*=\s*(.*)$/s.exec(item) ?? [];
 		if (name === undefined || value === undefined) {
 			const fix = 'a value with a comma needs a mapping in the file, or JSON: {"name":"a,b"}';
 			return { problem: `commas separate tags, and ${JSON.stringify(item)} has no "="; ${fix}` };
 		}
 		// This could be two tags with another separator, or one value that contains "=".
-		const [separator] = /[;\s]+(?=[^\s=;]+=)/.exec(value) ?? [];
+		const [separator] = /(?<![;\s])[;\s]+(?=[^\s=;]+=)/.exec(value) ?? [];
 		if (separator !== undefined) {
 			const fix = `a value with ${JSON.stringify(separator)} and "=" needs a mapping in the file, or JSON`;
 			return { problem: `commas separate tags, not ${JSON.stringify(separator)}; ${fix}` };
 		}
-		entries.push([name, value]);
+		entries.push([unquoted(name), unquoted(value)]);
 	}
 	return { entries };
 }
 
 function jsonMapping(text: string): Readonly<Record<string, string>> | undefined {
 	try {
-		const value: unknown = JSON.parse(text);
+		// Numbers and booleans are quoted first, so that 1.10 stays as written.
+		const quoted = text.replace(/"(?:[^"\\]|\\.)*"?|(-?\d[\d.e+-]*|true|false)/g, (all, bare) =>
+			bare ? `"${all}"` : all,
+		);
+		const value: unknown = JSON.parse(quoted);
 		if (!isMapping(value)) return undefined;
 		return Object.values(value).every((each) => typeof each === 'string') ? value : undefined;
 	} catch {

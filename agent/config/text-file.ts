@@ -1,15 +1,20 @@
 // Decodes all text files that users provide, in the encodings that editors write.
 
-import { readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
 
-/** The file is not text. The message says why and what to do, and never quotes the file. */
+/** The file is not text, or too large. The message says why and what to do, and never quotes the file. */
 export class TextFileError extends Error {
 	override readonly name = 'TextFileError';
 }
 
-/** @throws {TextFileError} if the file is not text, or the system's error if it cannot be read. */
-export async function readTextFile(path: string): Promise<string> {
-	return decodeText(await readFile(path));
+/**
+ * Reads no further than the limit, because the size of a pipe or device is unknown.
+ * @throws {TextFileError} if the file is not text or too large, or the system's error if it cannot be read.
+ */
+export async function readTextFile(path: string, bytesMax = 4_194_304): Promise<string> {
+	const bytes = Buffer.concat(await createReadStream(path, { end: bytesMax }).toArray());
+	if (bytes.length <= bytesMax) return decodeText(bytes);
+	throw new TextFileError(`the file is larger than the limit of ${bytesMax / 1_024} KiB; check the path`);
 }
 
 /**
@@ -88,5 +93,7 @@ export function withoutTypographicQuotes(text: string): string {
 
 function withoutPair(text: string, pairs: typeof PAIRS): string {
 	const isQuoted = pairs.some(([open, close]) => text.length > 1 && text.startsWith(open) && text.endsWith(close));
-	return isQuoted ? text.slice(1, -1) : text;
+	// In `"a","b"` the outer quotes are not a pair.
+	const isListOfQuoted = /^(?:"[^"]+"|'[^']+'|“[^”]+”)[\s,;]+["'“]/.test(text);
+	return isQuoted && !isListOfQuoted ? text.slice(1, -1) : text;
 }

@@ -1,8 +1,21 @@
 // Parses YAML and JSON and keeps each value as written, so that 007, 1.10 or a date mean the same as in a variable.
 
-import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocument, Scalar } from 'yaml';
-import { withoutJsonComments } from './json.ts';
-import { withoutTypographicQuotes } from './text-file.ts';
+import {
+	type Alias,
+	type Document,
+	isAlias,
+	isMap,
+	isScalar,
+	isSeq,
+	LineCounter,
+	type Node,
+	type Pair,
+	parseDocument,
+	Scalar,
+	visit,
+} from 'yaml';
+import { DEPTH_MAX, withoutJsonComments } from './json.ts';
+import { unquoted, withoutTypographicQuotes } from './text-file.ts';
 
 /** Strings, lists and mappings; `null` for empty values. */
 export type Written = string | null | readonly Written[] | { readonly [key: string]: Written };
@@ -13,30 +26,115 @@ export interface WrittenFile {
 	readonly lines: ReadonlyMap<string, number>;
 }
 
-/** Nesting limit, which detects circular YAML aliases. */
-const DEPTH_MAX = 16;
+type Entry = readonly [name: string, value: Written];
 
-/** Also parses JSON, with comments. @throws {Error} if `text` is not valid YAML. */
+/** Limits after the expansion of aliases, which can grow exponentially. */
+const VALUES_MAX = 20_000;
+const CHARACTERS_MAX = 1_048_576;
+const TOO_DEEP = `values are nested deeper than the limit of ${DEPTH_MAX} levels`;
+
+/** Also parses JSON, with comments. @throws {Error} if `text` is not valid YAML, or exceeds a limit. */
 export function parseYaml(text: string): WrittenFile {
 	const lineCounter = new LineCounter();
-	const document = parseDocument(tidied(withoutJsonComments(text)), { lineCounter });
-	const [error] = document.errors;
-	if (error) throw error;
-	const lines = new Map<string, number>();
-	const written = (node: Node | null | undefined, path: string, depth: number): Written => {
-		if (depth > DEPTH_MAX) throw new Error(`${path.replace(/\[.*/, '')} contains itself`);
-		if (isAlias(node)) return written(node.resolve(document) as Node | undefined, path, depth + 1);
-		if (isSeq<Node>(node)) return node.items.map((item, i) => written(item, `${path}[${i}]`, depth + 1));
-		if (!isMap<Node, Node>(node)) return isScalar(node) ? scalarText(node) : null;
-		const entry = ({ key, value }: Pair<Node, Node>): [string, Written] => {
-			const name = scalarText(key as Scalar) ?? '';
-			const inner = path === '' ? name : `${path}.${name}`;
-			lines.set(inner, lineCounter.linePos(key.range?.[0] ?? 0).line);
-			return [name, written(value, inner, depth + 1)];
-		};
-		return Object.fromEntries(node.items.map(entry));
-	};
-	return { values: written(document.contents, '', 0), lines };
+	// The parser's own check for duplicate keys takes quadratic time.
+	const options = { lineCounter, uniqueKeys: false, prettyErrors: false };
+	const document = parseDocument(tidied(withoutJsonComments(text)), options);
+	// The parser drops an unknown tag such as `!env`, which changes the value.
+	const error = document.errors[0] ?? document.warnings.find(({ code }) => code === 'TAG_RESOLVE_FAILED');
+	if (error) {
+		const { line, col } = lineCounter.linePos(error.pos[0]);
+		throw new Error(
+			error.code === 'RESOURCE_EXHAUSTION' ? TOO_DEEP : `${error.message} at line ${line}, column ${col}`,
+		);
+	}
+	const reader = new NodeReader(document, lineCounter);
+	return { values: reader.read(document.contents, '', []), lines: reader.lines };
+}
+
+class NodeReader {
+	readonly lines = new Map<string, number>();
+	readonly #targets = new Map<Alias, Node | undefined>();
+	readonly #lineCounter: LineCounter;
+	#values = 0;
+	#characters = 0;
+
+	constructor(document: Document, lineCounter: LineCounter) {
+		this.#lineCounter = lineCounter;
+		const anchors = new Map<string, Node>();
+		visit(document, {
+			Node: (_, node) => {
+				if (isAlias(node)) this.#targets.set(node, anchors.get(node.source));
+				else if (node.anchor) anchors.set(node.anchor, node);
+			},
+		});
+	}
+
+	read(node: Node | null, path: string, parents: readonly Node[]): Written {
+		if (node === null) return null;
+		if (isAlias(node)) return this.#alias(node, path, parents);
+		if (parents.includes(node)) throw new Error(`${path.replace(/\[.*/, '')} contains itself`);
+		if (parents.length > DEPTH_MAX) throw new Error(TOO_DEEP);
+		const text = isScalar(node) ? scalarText(node) : null;
+		this.#count(path.length + (text?.length ?? 0));
+		if (isSeq<Node>(node)) return node.items.map((item, i) => this.read(item, `${path}[${i}]`, [...parents, node]));
+		return isMap<Node, Node>(node) ? this.#mapping(node.items, path, [...parents, node]) : text;
+	}
+
+	#alias(alias: Alias, path: string, parents: readonly Node[]): Written {
+		const target = this.#targets.get(alias);
+		if (target) return this.read(target, path, parents);
+		const { source } = alias;
+		this.#count(source.length);
+		if (path.includes('allowNames') || source.startsWith('=')) return `*${source}`;
+		throw this.#error(alias, `*${source} is an alias, but there is no anchor &${source} before it; put text in quotes`);
+	}
+
+	/** With the merge key `<<`, own entries take precedence over merged ones, and earlier mappings over later ones. */
+	#mapping(pairs: readonly Pair<Node, Node>[], path: string, parents: readonly Node[]): Written {
+		const merges = pairs.filter(isMerge).flatMap(({ key, value }) =>
+			[this.read(value, path, parents)].flat().map((merged) => {
+				if (typeof merged === 'object' && merged !== null) return Object.entries(merged);
+				throw this.#error(key, '<< needs a mapping, for example <<: *base');
+			}),
+		);
+		const own = new Map<string, Written>();
+		for (const pair of pairs.filter((each) => !isMerge(each))) {
+			const [name, value] = this.#entry(pair, path, parents);
+			if (own.has(name)) throw this.#error(pair.key, `${name} appears twice; combine the two entries`);
+			own.set(name, value);
+		}
+		return Object.fromEntries([...merges.reverse().flat(), ...own]);
+	}
+
+	#entry({ key, value }: Pair<Node, Node>, path: string, parents: readonly Node[]): Entry {
+		const text = this.read(key, path, parents) ?? '';
+		if (typeof text !== 'string')
+			throw this.#error(key, 'a name must be text; templates such as {{ x }} are not expanded');
+		// To YAML, `{zone=a}` and `{zone:a}` are names without a value.
+		const [, name = text, inline] = (value === null && /^([^\s=:]+)\s*[=:]\s*(.+)$/.exec(text)) || [];
+		if (inline && /[\s;][^\s;=]+=/.test(inline)) throw this.#error(key, 'separate the entries with commas');
+		const inner = path === '' ? name : `${path}.${name}`;
+		this.lines.set(inner, this.#lineOf(key));
+		return [name, inline === undefined ? this.read(value, inner, parents) : unquoted(inline)];
+	}
+
+	#count(characters: number): void {
+		this.#characters += characters;
+		if (++this.#values <= VALUES_MAX && this.#characters <= CHARACTERS_MAX) return;
+		throw new Error(`with its aliases expanded, the file exceeds the limit of ${VALUES_MAX} values or 1 MiB`);
+	}
+
+	#error(node: Node, problem: string): Error {
+		return new Error(`line ${this.#lineOf(node)}: ${problem}`);
+	}
+
+	#lineOf(node: Node): number {
+		return this.#lineCounter.linePos(node.range?.[0] ?? 0).line;
+	}
+}
+
+function isMerge({ key }: Pair<Node, Node>): boolean {
+	return isScalar(key) && key.type === Scalar.PLAIN && key.source === '<<';
 }
 
 function scalarText({ value, source, type }: Scalar): string | null {
@@ -44,13 +142,23 @@ function scalarText({ value, source, type }: Scalar): string | null {
 	return value === null ? null : withoutTypographicQuotes(source ?? String(value));
 }
 
-/**
- * Replaces no-break spaces around names, which copying from a web page adds. Also quotes addresses such as `[::]:9090`,
- * which YAML would parse as a list.
- */
+/** Values that YAML would parse as something other than text, each after the start of its line. */
+const NEEDS_QUOTES: readonly RegExp[] = [
+	// `[::]:9090`, `[::]` and `::` would be lists or mappings.
+	/^( *(?:- *)?(?:[\w.-]+: +)?)(\[[\da-f.]*:[\da-f:.]*\]:\d+(?:, *[^\s,]+)*)(?=[ \t]*(?:#.*)?$)/gim,
+	/^( *(?:- +|[\w.]+Addr: +))(\[[\da-f.]*:[\da-f:.]*\]|::)(?=[ \t]*(?:#.*)?$)/gim,
+	// `*-prod` and `*=./all.sh` would be aliases.
+	/^( *(?:- +|(?:gossip\.)?allowNames: +|eventHandlers: +))(\*(?:[-.=,?].*?)?)(?=[ \t]#|$)/gm,
+];
+
+/** Adds missing quotes, and replaces the no-break spaces around names that copying from a web page adds. */
 function tidied(text: string): string {
 	const plain = text.replace(/^[ \u00A0]*(?:-[ \u00A0]+)?(?:[\w.-]+:[ \u00A0]+)?/gm, (start) =>
 		start.replaceAll('\u00A0', ' '),
 	);
-	return plain.replace(/^(\s*(?:- *)?(?:[\w.-]+: +)?)(\[[\da-f:.]*:[\da-f:.]*\]:\d+)(?=\s*(?:#.*)?$)/gim, '$1"$2"');
+	const quote = (_: string, start: string, value: string): string => {
+		const isAliasName = value.length > 1 && value.startsWith('*') && text.includes(`&${value.slice(1).trim()}`);
+		return start + (isAliasName ? value : JSON.stringify(value.trim()));
+	};
+	return NEEDS_QUOTES.reduce((result, pattern) => result.replace(pattern, quote), plain);
 }

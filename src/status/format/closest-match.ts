@@ -27,6 +27,7 @@ export function closestMatch(word: string, candidates: Iterable<string>, limit =
 	let best: string | undefined;
 	let bestDistance = limit + 1;
 	for (const candidate of candidates) {
+		if (Math.abs(word.length - candidate.length) >= bestDistance) continue;
 		const distance = editDistance(word, candidate);
 		if (distance < bestDistance) {
 			best = candidate;

@@ -1,0 +1,141 @@
+// A configuration is read as meant, or rejected with its cause; keys, allow lists, token and TLS are never lost silently.
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { explainConfig } from './explain.ts';
+import type { LoadedConfig } from './load.ts';
+import { readConfig } from './read.ts';
+
+const KEY = Buffer.alloc(32, 7).toString('base64');
+const directory = mkdtempSync(join(tmpdir(), 'longbow-read-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** The text of a file, the texts of several, or variables. */
+type Input = string | string[] | Record<string, string>;
+
+function read(input: Input): Promise<LoadedConfig> {
+	const [texts, env] = typeof input === 'string' || Array.isArray(input) ? [[input].flat(), {}] : [[], input];
+	const paths = texts.map((text, index) => {
+		const path = join(directory, `${index}.yaml`);
+		writeFileSync(path, text);
+		return path;
+	});
+	return readConfig(paths, { env: { HOME: '/home/mesh', LONGBOW_NODE_ID: 'a-prod', ...env } });
+}
+
+function errorOf(input: Input): Promise<string> {
+	return read(input).then(
+		() => 'accepted',
+		({ name, message }: Error) => (name === 'ConfigError' ? message : name),
+	);
+}
+
+it.each<[Input, string, string]>([
+	['gossip:\n  allowNames: *-prod, db # ours', 'allowNames', '*-prod,db'],
+	['gossip: {allowNames: [*prod, *.example]}', 'allowNames', '*prod,*.example'],
+	['gossip:\n  allowNames:\n    - *', 'allowNames', '*'],
+	['x-names: &prod [a-*]\ngossip:\n  allowNames: *prod', 'allowNames', 'a-*'],
+	['eventHandlers:\n  - *=./all.sh "a b"', 'eventHandlers', '*=./all.sh "a b"'],
+	['x-a: &a {keysFile: a}\nx-b: &b {keysFile: b}\ngossip:\n  <<: [*a, *b]', 'keysFile', 'a'],
+	['x-a: &a {keysFile: a}\ngossip:\n  keysFile: own\n  <<: *a', 'keysFile', 'own'],
+	['gossip: {keysFile:k}', 'keysFile', 'k'],
+	['LONGBOW_GOSSIP_KEYS_FILE: k', 'keysFile', 'k'],
+	['GOSSIP_KEYS_FILE = k', 'keysFile', 'k'],
+	['LONGBOW_GOSSIP_LABEL= # none', 'label', ''],
+	['LONGBOW_GOSSIP_LABEL=#1', 'label', '#1'],
+	['gossip:\n  tags: {zone=a, role:b, keys: many}', 'tags', 'zone=a,role=b,keys=many'],
+	[{ LONGBOW_GOSSIP_TAGS: '{zone=a, role="b"}' }, 'tags', 'zone=a,role=b'],
+	[{ LONGBOW_GOSSIP_TAGS: '"zone=a","role=b"' }, 'tags', 'zone=a,role=b'],
+	[{ LONGBOW_GOSSIP_TAGS: '{"version": 1.10}' }, 'tags', 'version=1.10'],
+	[{ LONGBOW_GOSSIP_TAGS: `'{"zone":"a","role":"b"}'` }, 'tags', 'zone=a,role=b'],
+	['stateDir: ~/mesh', 'stateDir', '/home/mesh/mesh'],
+	['journalBytes: 4.1MB', 'journalBytes', '4100000'],
+	['journalBytes: 0.1 MiB', 'journalBytes', '104858'],
+	['gossip:\n  bindAddr: [::]', 'bindAddr', '::'],
+	['gossip:\n  bindAddr: ::', 'bindAddr', '::'],
+	[{ LONGBOW_GOSSIP_BIND_ADDR: 'localhost' }, 'bindAddr', '127.0.0.1'],
+	[{ LONGBOW_GOSSIP_STATIC_PEERS: '["a:1", "[::1]:2"]' }, 'staticPeers', 'a:1,[::1]:2'],
+	[{ LONGBOW_GOSSIP_STATIC_PEERS: '[::1]:2,[::2]' }, 'staticPeers', '[::1]:2,[::2]'],
+	[{ LONGBOW_EVENT_HANDLERS: '["user=a", "b"]' }, 'eventHandlers', 'user=a\n*=b'],
+	[{ LONGBOW_S3_SECRET_KEY: KEY, LONGBOW_API_KEYS: KEY }, 'keys', ''],
+])('%j sets %s to %j', async (input, name, value) => {
+	const loaded = await read(input);
+	expect(explainConfig(loaded).find((row) => row.name.split('.').at(-1) === name)?.value).toBe(value);
+	expect(loaded.warnings).toEqual([]);
+});
+
+it.each<[Input, string]>([
+	[
+		'gossip:\nkeysFile: k',
+		'0.yaml:2: keysFile is unknown; did you mean gossip.keysFile? The agent would run without encryption',
+	],
+	['gossip:\n  discovery:\n    keysFile: k', 'did you mean gossip.keysFile?'],
+	[`gossip:\n  tags:\n    keys: ${KEY}`, 'keys is part of the value of gossip.tags'],
+	['gossip:\n  - keysFile: k', 'did you mean gossip.keysFile?'],
+	['gossip:\n  keysFile:k', 'did you mean gossip.keysFile?'],
+	['gosip:\n  allowNames: [a-*]', 'did you mean gossip.allowNames?'],
+	['gossip:\n  allowed_cidrs: [127.0.0.0/8]', 'did you mean gossip.allowCidrs?'],
+	[`gossip:\n  key: ${KEY}`, 'did you mean gossip.keys?'],
+	['gossip:\n  keysSecret: {name: mesh}', 'did you mean gossip.keysFile?'],
+	['gossip:\n  adminTokenFile: t', 'did you mean adminTokenFile?'],
+	['tls: {cert: c, key: k}', 'did you mean metaTlsCert?'],
+	['Environment=LONGBOW_GOSSIP_KEYS_FILE=k', 'without encryption'],
+	['LONGBOW_GOSSIP_LABEL=a LONGBOW_GOSSIP_KEYS_FILE=k', 'without encryption'],
+	[{ LONGBOW_KEYS_FILE: 'k' }, 'did you mean LONGBOW_GOSSIP_KEYS_FILE?'],
+	[{ LONGBOW_GOSIP_KEYS_FILE: 'k' }, 'did you mean LONGBOW_GOSSIP_KEYS_FILE?'],
+	[{ longbow_gossip_keys: KEY }, 'did you mean LONGBOW_GOSSIP_KEYS?'],
+	[{ LONGBOW_ADMIN_TOKEN: KEY }, 'did you mean LONGBOW_ADMIN_TOKEN_FILE?'],
+	[['gossip: {keysFile: k}', 'log: text'], 'only the last --config is read; set gossip.keysFile in the last file'],
+	[`log: text\nencrypt_key: ${KEY}`, 'encrypt_key is a Serf setting; use gossip.keys'],
+	['{"node_name": "a"}', 'node_name is a Serf setting; use nodeId'],
+	['gossip:\n  keysFile: *file', 'line 2: *file is an alias, but there is no anchor'],
+	['gossip:\n  allowNames: !test', 'Unresolved tag: !test at line 2'],
+	['gossip: {keysFile: k}\ngossip: {port: 1}', 'line 2: gossip appears twice'],
+	['nodeId: {{ name }}', 'templates such as {{ x }} are not expanded'],
+])('%j is rejected: %s', async (input, problem) => {
+	const message = await errorOf(input);
+	expect(message).toContain(problem);
+	expect(message).not.toContain(KEY);
+});
+
+it.each<[Input, string]>([
+	['defaults: &d {keysFile: k}\ngossip: *d', 'defaults.keysFile is unknown'],
+	['ingress: {tls: {cert: c}}', 'ingress is unknown'],
+	['tls: false', 'tls is unknown'],
+	['log: text\nprofile: wan', 'profile is a Serf setting'],
+	[{ LONGBOW_STATIC_PEERS: 'a' }, 'did you mean LONGBOW_GOSSIP_STATIC_PEERS?'],
+	[{ LONGBOW_KEYS_FILE: 'k', LONGBOW_GOSSIP_KEYS: KEY }, 'LONGBOW_KEYS_FILE is unknown'],
+	[['log: [', 'log: text'], 'only the last --config is read'],
+	[['gossip: {keysFile: a}', 'gossip: {keysFile: b}'], 'only the last --config is read'],
+	[`stateDir: /var/\${HOSTNAME}`, `\${HOSTNAME} is not expanded`],
+	['gossip: {tags: {host: $(hostname)}}', '$(hostname) is not expanded'],
+	['stateDir: ~mesh/state', '~ is read as the name of a directory'],
+	[{ LONGBOW_GOSSIP_LABEL: ' # none' }, 'the text after # is part of the value'],
+])('%j causes a warning: %s', async (input, warning) => {
+	expect((await read(input)).warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it('accepts the whole values file of the Helm chart', async () => {
+	const values = readFileSync(new URL('../../deploy/helm/longbow/values.yaml', import.meta.url), 'utf8');
+	expect(await errorOf(values)).toBe('accepted');
+});
+
+describe('oversized input', () => {
+	const lines = (length: number, line: (i: number) => string): string =>
+		Array.from({ length }, (_, i) => line(i)).join('\n');
+
+	it.each<[string, Input]>([
+		['20000 values or 1 MiB', `a0: &a0 x\n${lines(12, (i) => `a${i + 1}: &a${i + 1} [${`*a${i},`.repeat(9)}]`)}`],
+		['20000 values or 1 MiB', `a: &a ${'x'.repeat(50_000)}\nb: [${'*a,'.repeat(50)}]`],
+		['limit of 256 KiB', 'a line of a log\n'.repeat(20_000)],
+		['limit of 32 levels', `a: ${'['.repeat(50)}${']'.repeat(50)}`],
+		['more than 500 unknown names', lines(501, (i) => `A${i}=1`)],
+		['must be text of 1 to 255 bytes', { LONGBOW_GOSSIP_LABEL: 'x'.repeat(2_000_000) }],
+	])('is rejected with a short message: %s', async (problem, input) => {
+		const message = await errorOf(input);
+		expect(message).toContain(problem);
+		expect(message.length).toBeLessThan(400);
+	});
+});
