@@ -7,6 +7,7 @@ import { oneOf, readValue } from '../config/index.ts';
 import { COMMON_OPTIONS, type Command, type CommandOption } from './command.ts';
 import { type CliError, reportError, usageError } from './errors.ts';
 import { commandHelp, overview } from './help.ts';
+import { serfCommandError, serfFlagError } from './serf-usage.ts';
 import { COLOURS, type Sink, Terminal } from './terminal.ts';
 
 export interface CliEnvironment {
@@ -109,7 +110,8 @@ function mistyped(error: CommanderError, argv: readonly string[], commands: read
 		case 'commander.unknownCommand':
 			return unknownCommand(quoted, commands);
 		case 'commander.unknownOption':
-			return unknownFlag(quoted, command);
+			// The value is omitted, because it may be a key.
+			return unknownFlag(quoted.replace(/=.*/s, ''), command);
 		case 'commander.optionMissingArgument':
 			return usageError(`${longFlag(quoted)} needs a value`, help);
 		case 'commander.missingArgument':
@@ -126,10 +128,14 @@ function unknownCommand(word: string, commands: readonly Command[]): CliError {
 		word,
 		commands.map(({ name }) => name),
 	);
-	return usageError(`unknown command ${JSON.stringify(word)}`, `longbow-mesh ${near ?? 'help'}`);
+	return (
+		serfCommandError(word) ?? usageError(`unknown command ${JSON.stringify(word)}`, `longbow-mesh ${near ?? 'help'}`)
+	);
 }
 
 function unknownFlag(flag: string, command: Command | undefined): CliError {
+	const serf = command && serfFlagError(flag, command.name);
+	if (serf) return serf;
 	const known = [...(command?.options ?? []), ...COMMON_OPTIONS].map(({ flags }) => longFlag(flags));
 	const near = closestMatch(flag, [...known, '--help']);
 	const prefix = command ? `longbow-mesh ${command.name}` : 'longbow-mesh';
