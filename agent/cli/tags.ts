@@ -4,7 +4,7 @@ import type { TagsAnswer } from '../../src/serve/actions/index.ts';
 import { RESERVED_TAGS, WEIGHT_TAG } from '../../src/swim/index.ts';
 import { agentClient } from './client.ts';
 import type { Command } from './command.ts';
-import { usageError } from './errors.ts';
+import { usageError, warn } from './errors.ts';
 import { printable } from './terminal.ts';
 
 type Tags = TagsAnswer['tags'];
@@ -32,6 +32,7 @@ export const tags: Command = {
 			);
 		}
 		const change = verb === undefined ? undefined : changeIn(words);
+		warn(Object.entries(change?.set ?? {}).flatMap(separatorWarning), terminal);
 		const client = await agentClient(invocation);
 		const now = change ? (await client.call<TagsAnswer>('MeshTags', change)).tags : (await client.identity()).Tags;
 		if (json) terminal.json({ schema: 1, tags: now });
@@ -45,6 +46,14 @@ export const tags: Command = {
 		return 0;
 	},
 };
+
+/** The configuration separates tags by commas, but here each argument is one tag. */
+function separatorWarning([name, value]: readonly [string, string]): string[] {
+	if (!/[,;\s][^,;\s=]+(=|-$)/.test(value) && !name.includes(',')) return [];
+	return [
+		`this sets one tag, ${JSON.stringify(name)}, to ${JSON.stringify(value)}; pass several tags as separate arguments: tags set role=db zone=a`,
+	];
+}
 
 /** `name=value` sets a tag, `name-` removes one. */
 function changeIn(words: readonly string[]): { readonly set: Tags; readonly remove?: readonly string[] } {
