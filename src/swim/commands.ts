@@ -57,7 +57,7 @@ export class Commands {
 				this.#send(command.to, command.body);
 				break;
 			case 'discovered':
-				joiner.discovered(command.addresses);
+				joiner.discovered(command);
 				break;
 			case 'tell':
 				outgoing.tell(command);

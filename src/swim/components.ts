@@ -23,6 +23,7 @@ import { LivenessChecks } from './probe/liveness-checks.ts';
 import { Prober } from './probe/probe.ts';
 import { Relays } from './probe/relay.ts';
 import { randomBelow } from './random.ts';
+import { targetAt } from './state/address-book.ts';
 import type { Context } from './state/context.ts';
 import { PROCESS_ID_VERSION } from './state/identity.ts';
 import { ProbeOrder } from './state/probe-order.ts';
@@ -59,9 +60,9 @@ export class Components {
 		this.#context = context;
 		this.view = new View(context, order);
 		this.membership = new Membership(context, this.view);
-		this.antiEntropy = new AntiEntropy(context);
 		this.incoming = new IncomingMessages(context);
 		this.streams = new Streams(context, this.membership, this.incoming);
+		this.antiEntropy = new AntiEntropy(context);
 		this.outgoing = new OutgoingMessages(context, this.streams);
 		this.stalls = new Stalls(context);
 		const { membership, antiEntropy, incoming, streams, outgoing, stalls } = this;
@@ -112,15 +113,12 @@ export class Components {
 		};
 		this.membership.insertSelf(fields, incarnation);
 		if (known) this.view.takeOver(known);
-		for (const { name, address } of remembered) {
-			if (context.admission.allowsHost(address.host)) context.book.addRemembered(address, utf8(name));
-		}
 		const soon = (withinMs: number): Instant => context.now + randomBelow(context.random, Math.max(1, withinMs));
 		context.timers.set(Timer.probe, soon(context.config.protocolPeriodMs));
 		context.timers.set(Timer.reap, context.now + REAP_INTERVAL_MS);
 		if (context.config.streams) context.timers.set(Timer.pushPull, soon(context.config.pushPullIntervalMs));
 		this.rotation.start();
-		this.joiner.start();
+		this.joiner.start(remembered.map(({ name, address }) => targetAt(address, utf8(name))));
 		this.reconnector.start();
 		this.propagationMeter.start();
 	}

@@ -59,6 +59,8 @@ export class Inbox implements PacketHandler {
 	#isPush = false;
 	/** Address of the sender of a pushed page. */
 	#pusher: Uint8Array | undefined;
+	/** The current packet is for a previous user of this address. Its updates may come from another cluster. */
+	#isMisdirected = false;
 	/** Kind of the current packet, for the traffic counters. A packet of updates alone is gossip. */
 	#traffic: Traffic = 'gossip';
 
@@ -78,6 +80,7 @@ export class Inbox implements PacketHandler {
 			return;
 		}
 		this.#from = from;
+		this.#isMisdirected = false;
 		this.#traffic = 'gossip';
 		codec.readPacket(bytes, this);
 		this.#parts.incoming.flush();
@@ -93,6 +96,7 @@ export class Inbox implements PacketHandler {
 		this.#traffic = 'probe';
 		if (message.node.length > 0 && !message.node.equals(context.nameBytes)) {
 			context.ignore('not-for-us');
+			this.#isMisdirected = true;
 			return;
 		}
 		const extended = message.extension > 0;
@@ -120,7 +124,7 @@ export class Inbox implements PacketHandler {
 	}
 
 	alive(message: Alive): void {
-		if (this.#page === 'unwanted') return;
+		if (this.#page === 'unwanted' || this.#isMisdirected) return;
 		const via = this.#page === 'wanted' && !(this.#isPush && this.#isOwnRecord(message)) ? 'transfer' : 'gossip';
 		const merged = this.#parts.membership.applyAlive(message, via, this.#from);
 		if (this.#page !== 'wanted') return;
@@ -139,7 +143,7 @@ export class Inbox implements PacketHandler {
 
 	user(body: ByteRange): void {
 		this.#traffic = 'user';
-		this.#context.delegate.userMessage?.(body.copy(), this.#from);
+		if (!this.#isMisdirected) this.#context.delegate.userMessage?.(body.copy(), this.#from);
 	}
 
 	syncRequest(message: SyncRequest): void {
@@ -163,7 +167,8 @@ export class Inbox implements PacketHandler {
 	}
 
 	beacon(message: BeaconMessage): void {
-		if (this.#context.config.extensions) this.#parts.propagationMeter.receive(message, this.#from);
+		if (this.#context.config.extensions && !this.#isMisdirected)
+			this.#parts.propagationMeter.receive(message, this.#from);
 	}
 
 	directMessage(message: DirectMessage): void {
@@ -181,7 +186,7 @@ export class Inbox implements PacketHandler {
 	}
 
 	#accusation(message: Accusation, kind: 'suspect' | 'dead'): void {
-		if (this.#page === 'unwanted') return;
+		if (this.#page === 'unwanted' || this.#isMisdirected) return;
 		const via = this.#page === 'wanted' ? 'transfer' : 'gossip';
 		const { membership } = this.#parts;
 		const merged = membership[kind](message.node.view(), message.incarnation, message.from.view(), via, this.#from);

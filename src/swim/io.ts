@@ -54,9 +54,15 @@ export type Command =
 	/** Send an application message to one address, without acknowledgement. */
 	| { readonly type: 'send'; readonly to: Address; readonly body: Uint8Array }
 	/**
-	 * Addresses from discovery or configuration, to be contacted while this node is alone. They are not added as members.
+	 * Addresses from discovery or configuration. They are contacted, but not added as members. With `replace`, the
+	 * previous addresses of that `source` are dropped.
 	 */
-	| { readonly type: 'discovered'; readonly source: string; readonly addresses: readonly Address[] };
+	| {
+			readonly type: 'discovered';
+			readonly source: string;
+			readonly addresses: readonly Address[];
+			readonly replace?: boolean;
+	  };
 
 /** Everything that `step` accepts. */
 export type Input =
@@ -230,7 +236,7 @@ export type MeshEvent = Stamped &
 		| {
 				readonly type: 'transfer';
 				readonly peer: Address;
-				/** Number of requests, and the length of each in bytes. */
+				/** Number of requests, and the length of the shortest in bytes. */
 				readonly requests: number;
 				readonly requestBytes: number;
 		  }

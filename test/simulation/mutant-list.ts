@@ -341,11 +341,12 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'the address book is unbounded',
 		by: 'caps',
-		edits: [['if (this.#entries.size >= this.#most) this.#evict();', '']],
+		edits: [['if (this.size <= this.#most) return;', 'return;']],
 		run: {
 			durationMs: 10_000,
 			weather: { ...WEATHERS.calm, nodes: 12 },
-			host: { limits: { ...DEFAULTS.limits, bookAddresses: 6 } },
+			history: ['n9', 'n10', 'n11'].map((host, i) => ({ type: 'crash', at: 1_000 + 2_000 * i, host })),
+			host: { limits: { ...DEFAULTS.limits, bookAddresses: 2 } },
 		},
 		seeds: 20,
 	},

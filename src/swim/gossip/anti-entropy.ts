@@ -152,9 +152,7 @@ export class AntiEntropy {
 		const context = this.#context;
 		if (this.#exchange?.nonce === message.nonce) {
 			// The peer is this node itself under another address.
-			const { peer } = this.#exchange;
 			this.#finish(this.#exchange, false, 'it is this node itself');
-			context.book.remove(peer);
 			return;
 		}
 		this.#keepNonce(message.nonce);

@@ -54,8 +54,13 @@ export class Gossip {
 		for (const slot of targets) {
 			const packet = context.codec.packet();
 			const identity = context.table.identity(slot);
+			// Another cluster may have reused the address. A node ignores what follows a ping for another name.
+			if (!context.table.isAlive(slot))
+				packet.ping(context.nextSeqNo(), identity.nameBytes, undefined, context.sourceFor(identity));
+			const pings = packet.parts;
 			context.outbox.piggyback(packet, identity.extension > 0);
-			if (packet.parts === 0) continue;
+			if (packet.parts === pings) continue;
+			context.counters.pingsSent += pings;
 			const crc = identity.extension === 0 && identity.vsn[1]! >= PMAX_CRC;
 			context.outbox.send(identity.address, packet.finish({ crc }), 'gossip');
 		}

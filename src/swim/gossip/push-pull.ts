@@ -11,6 +11,9 @@ import type { Slot } from '../state/member-table.ts';
 /** The largest state that memberlist accepts (net.go: maxPushStateBytes). */
 const USER_STATE_BYTES_MAX = 20 * 1024 * 1024;
 
+/** The failure of an exchange with an address that leads back to this node. */
+export const REACHED_ITSELF = 'it is this node itself';
+
 /** This node's whole view, with dead and left members and itself. */
 export function localState(context: Context, join: boolean): PushPull {
 	const { table } = context;
@@ -70,6 +73,13 @@ export function mergeRemoteState(
 	context.hasAgreedOverStream ||= agreesWith(context, remote);
 	if (remote.userState.length > 0) context.delegate.remoteState?.(remote.userState, remote.join, deadOf(remote));
 	return undefined;
+}
+
+/** Whether a node that is alone has received its own state. Merging it would count as agreement with a peer. */
+export function isOwnState({ table, selfIdentity }: Context, { nodes }: PushPull): boolean {
+	if (table.live > 1 || nodes.length !== table.size) return false;
+	const live = nodes.filter(({ state }) => state <= State.suspect);
+	return live.length === 1 && sameIdentity(selfIdentity, live[0]!);
 }
 
 /** Approximates a digest comparison, for nodes that cannot receive UDP. */

@@ -6,12 +6,12 @@ import { type StreamDecoder, type StreamHandler, WireError } from '../codec.ts';
 import type { NetworkInput, StreamId } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { Membership } from '../members/membership.ts';
-import type { DialResult, DirectAck, DirectMessage } from '../message.ts';
+import type { DialResult, DirectAck, DirectMessage, PushPull } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';
 import { memberPorts } from '../state/source-limiter.ts';
 import { Timer } from '../state/timers.ts';
-import { localState, mergeRemoteState } from './push-pull.ts';
+import { isOwnState, localState, mergeRemoteState, REACHED_ITSELF } from './push-pull.ts';
 
 interface Stream {
 	readonly id: StreamId;
@@ -260,14 +260,7 @@ export class Streams {
 			},
 			pushPull: (remote) => {
 				const stream = current();
-				if (!stream) return;
-				// As in memberlist, this side answers before it checks the peer's state.
-				if (stream.role === 'listener')
-					this.#write(stream, context.codec.streamPushPull('listener', localState(context, remote.join)));
-				const reason = mergeRemoteState(context, this.#membership, remote, stream.role === 'dialer');
-				if (reason !== undefined) context.reject('bad-version', reason, stream.peer);
-				if (stream.role === 'listener') this.#answered(stream);
-				else this.#close(stream, reason);
+				if (stream) this.#receiveState(stream, remote);
 			},
 			streamUser: (body) => {
 				const stream = current();
@@ -290,6 +283,18 @@ export class Streams {
 				if (stream) this.#close(stream, `rejected by the peer: ${text}`);
 			},
 		};
+	}
+
+	#receiveState(stream: Stream, remote: PushPull): void {
+		const context = this.#context;
+		const asked = stream.role === 'dialer';
+		// As in memberlist, this side answers before it checks the peer's state.
+		if (!asked) this.#write(stream, context.codec.streamPushPull('listener', localState(context, remote.join)));
+		const isItself = isOwnState(context, remote);
+		const reason = isItself ? undefined : mergeRemoteState(context, this.#membership, remote, asked);
+		if (reason !== undefined) context.reject('bad-version', reason, stream.peer);
+		if (asked) this.#close(stream, isItself ? REACHED_ITSELF : reason);
+		else this.#answered(stream);
 	}
 
 	#receiveMessage(stream: Stream, message: DirectMessage): void {

@@ -1,14 +1,15 @@
 // Contacts addresses to join a cluster, to heal partitions, and while this node is alone (X3: state transfer, X11: reconnection).
 
-import { type Address, formatAddress, sameAddress } from '../address.ts';
+import { type Address, sameAddress } from '../address.ts';
 import type { AntiEntropy } from '../gossip/anti-entropy.ts';
-import { hasUserState } from '../gossip/push-pull.ts';
+import { hasUserState, REACHED_ITSELF } from '../gossip/push-pull.ts';
 import type { Streams } from '../gossip/streams.ts';
-import type { JoinAnswer } from '../io.ts';
+import type { Command, JoinAnswer, StreamId } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { Membership } from '../members/membership.ts';
 import type { Ack } from '../message.ts';
 import { randomBelow } from '../random.ts';
+import { type Target, targetAt } from '../state/address-book.ts';
 import type { Context } from '../state/context.ts';
 import { Timer } from '../state/timers.ts';
 
@@ -16,8 +17,7 @@ import { Timer } from '../state/timers.ts';
  * One address being contacted: first by a ping, then by a state transfer over packets, with a push/pull over a stream
  * as fallback.
  */
-interface JoinAttempt {
-	readonly address: Address;
+interface JoinAttempt extends Target {
 	readonly seqNo: number;
 	/** The join commands that wait for it. */
 	readonly commands: readonly number[];
@@ -25,16 +25,25 @@ interface JoinAttempt {
 	readonly deadline: Instant;
 	/** The first retry follows after `ackTimeoutMs`; the interval then doubles. */
 	nextTryAt: Instant;
+	pingsLeft: number;
 	/** Whether the peer has acked a ping. */
 	answered: boolean;
 	/** Whether the peer supports our extensions, so that state is transferred over UDP. */
 	own: boolean;
 	/** Whether this is the follow-up request to a seed after a successful join. */
 	readonly again: boolean;
-	/** The members have been transferred, and only the delegate's state is missing. */
+	/** The members have been transferred, so the attempt succeeds even if a push/pull that follows fails. */
 	hasMembers: boolean;
 	streamTried: boolean;
+	/** The TCP ping that checks the name of a lost member. */
+	streamPing: StreamId | undefined;
 	reason: string;
+}
+
+interface AttemptOptions {
+	readonly commands?: readonly number[];
+	readonly againInMs?: number;
+	readonly pings?: number;
 }
 
 interface JoinCommand {
@@ -43,8 +52,11 @@ interface JoinCommand {
 }
 
 const ATTEMPT_TIMEOUT_MS = 2_000;
-/** Maximum number of concurrent background join attempts. */
-const MAX_CONCURRENT_ATTEMPTS = 8;
+/** Addresses that a node contacts at once while it is alone. Seeds come first, but never displace all lost members. */
+const ADDRESSES_PER_ROUND = 8;
+const MIN_LOST_PER_ROUND = 2;
+/** Connections that a join command opens while a load balancer returns them to this node. */
+const BALANCER_TRIES = 8;
 /**
  * While this node is alone it retries the address book at this interval, which doubles up to a fifth of the reconnect
  * interval.
@@ -59,6 +71,8 @@ export class Joiner {
 	readonly #streams: Streams;
 	readonly #attempts = new Map<string, JoinAttempt>();
 	readonly #commands = new Map<number, JoinCommand>();
+	/** Members of the previous run that have not been contacted yet. */
+	#remembered: Target[] = [];
 	#joined = false;
 	#aloneRetryMs = ALONE_RETRY_MS;
 	#aloneRetryAt: Instant = 0;
@@ -72,11 +86,16 @@ export class Joiner {
 
 	/** Whether the first join is waiting for the delegate's state. */
 	get awaitsUserState(): boolean {
-		return !this.#joined && [...this.#attempts.values()].some(({ hasMembers }) => hasMembers);
+		return (
+			!this.#joined && hasUserState(this.#context) && [...this.#attempts.values()].some(({ hasMembers }) => hasMembers)
+		);
 	}
 
-	start(): void {
-		const { now, timers } = this.#context;
+	/** `remembered`: the members of the previous run, most likely reachable first. */
+	start(remembered: readonly Target[]): void {
+		const { now, timers, book } = this.#context;
+		this.#remembered = remembered.filter(({ address }) => this.#mayContact(address));
+		for (const target of this.#remembered.toReversed()) book.addLost(target);
 		this.#aloneRetryAt = now;
 		timers.set(Timer.join, now);
 	}
@@ -85,7 +104,7 @@ export class Joiner {
 	join(id: number, addresses: readonly Address[]): void {
 		const { admission } = this.#context;
 		const rejected = addresses.filter(({ host }) => !admission.allowsHost(host));
-		const wanted = addresses.filter((address) => admission.allowsHost(address.host) && !this.#isSelf(address));
+		const wanted = addresses.filter((address) => this.#mayContact(address));
 		const answers: JoinAnswer[] = rejected.map((address) => ({
 			address,
 			ok: false,
@@ -98,22 +117,19 @@ export class Joiner {
 			return;
 		}
 		this.#commands.set(id, { pending: wanted.length, answers });
+		this.#context.book.addSeeds('join', wanted);
 		for (const address of wanted) {
-			this.#context.book.addConfigured(address);
-			const waiting = this.#attempts.get(formatAddress(address))?.commands ?? [];
-			this.#attempts.delete(formatAddress(address));
-			this.#startAttempt(address, [...waiting, id]);
+			const target = targetAt(address);
+			const waiting = this.#attempts.get(target.addressText)?.commands ?? [];
+			this.#startAttempt(target, { commands: [...waiting, id] });
 		}
 	}
 
-	/** Adds discovered addresses to the address book. If this node is alone, it contacts them at once. */
-	discovered(addresses: readonly Address[]): void {
-		const { admission, book, timers, now } = this.#context;
-		let fresh = false;
-		for (const address of addresses) {
-			// Skip hosts whose answers would be rejected.
-			if (admission.allowsHost(address.host) && !this.#isSelf(address) && book.addConfigured(address)) fresh = true;
-		}
+	/** Updates the seeds of a source. If this node is alone, it contacts new ones at once. */
+	discovered({ source, addresses, replace }: Extract<Command, { type: 'discovered' }>): void {
+		const { book, timers, now } = this.#context;
+		const wanted = addresses.filter((address) => this.#mayContact(address));
+		const fresh = replace ? book.setSeeds(source, wanted) : book.addSeeds(source, wanted);
 		if (!fresh || !this.#isAlone()) return;
 		this.#aloneRetryMs = ALONE_RETRY_MS;
 		this.#aloneRetryAt = now;
@@ -126,10 +142,10 @@ export class Joiner {
 			if (attempt.seqNo !== message.seqNo) continue;
 			if (attempt.hasMembers) return true;
 			attempt.answered = true;
-			this.#context.book.addVerified(attempt.address);
 			if (message.extension === 0 || !this.#context.config.extensions) this.#joinOverStream(attempt);
-			else if (this.#context.sums.equals(message.digestA, message.digestB)) this.#finishTransfer(attempt, from);
-			else this.#transfer(attempt, from);
+			else if (!this.#context.sums.equals(message.digestA, message.digestB)) this.#transfer(attempt, from);
+			else if (this.#mayBeBalancer(attempt)) this.#tryOtherBackend(attempt);
+			else this.#finishTransfer(attempt, from);
 			return true;
 		}
 		return false;
@@ -147,8 +163,8 @@ export class Joiner {
 	}
 
 	/** Contacts an address unless that is in progress. */
-	tryAddress(address: Address): void {
-		if (!this.#attempts.has(formatAddress(address))) this.#startAttempt(address, []);
+	contact(target: Target, pings: number = Number.POSITIVE_INFINITY): void {
+		if (!this.#attempts.has(target.addressText)) this.#startAttempt(target, { pings });
 	}
 
 	/** Makes sure that the address book is being tried if this node is alone, and returns whether it is. */
@@ -162,57 +178,67 @@ export class Joiner {
 		return this.#context.table.live <= 1;
 	}
 
-	#isSelf(address: Address): boolean {
-		return sameAddress(address, this.#context.selfIdentity.address);
+	/** Excludes this node, and hosts whose responses would be rejected. */
+	#mayContact(address: Address): boolean {
+		const { admission, selfIdentity } = this.#context;
+		return admission.allowsHost(address.host) && !sameAddress(address, selfIdentity.address);
 	}
 
 	#tryBook(): void {
-		const { book, now, config } = this.#context;
-		for (let i = 0; i < MAX_CONCURRENT_ATTEMPTS; i++) {
-			const address = book.next(
-				(candidate) => !this.#isSelf(candidate) && !this.#attempts.has(formatAddress(candidate)),
-			);
-			if (!address) break;
-			this.#startAttempt(address, []);
-		}
+		const { book, now, config, random } = this.#context;
+		const isIdle = ({ address, addressText }: Target): boolean =>
+			!this.#attempts.has(addressText) && this.#mayContact(address);
+		const seeds = book.nextSeeds(ADDRESSES_PER_ROUND, isIdle);
+		for (const seed of seeds) this.contact(seed);
+		const count = Math.max(MIN_LOST_PER_ROUND, ADDRESSES_PER_ROUND - seeds.length);
+		const isFirstPass = this.#remembered.length > 0;
+		const lost = isFirstPass ? this.#remembered.splice(0, count) : book.pickLost(count, random, isIdle);
+		for (const member of lost) this.contact(member);
 		this.#aloneRetryAt = now + this.#aloneRetryMs;
+		// No backoff during the first pass: a node that finds no member soon becomes ready alone.
+		if (this.#remembered.length > 0) return;
 		this.#aloneRetryMs = Math.min(this.#aloneRetryMs * 2, config.reconnectIntervalMs / ALONE_RETRY_MAX_PART);
 	}
 
-	#startAttempt(address: Address, commands: readonly number[], againInMs = 0): void {
+	#startAttempt({ address, addressText, nameBytes }: Target, options: AttemptOptions): void {
+		const { commands = [], againInMs = 0, pings = Number.POSITIVE_INFINITY } = options;
 		const context = this.#context;
 		const startedAt = context.now + againInMs;
 		const attempt: JoinAttempt = {
 			address,
+			addressText,
+			nameBytes,
 			again: againInMs > 0,
 			seqNo: context.nextSeqNo(),
 			commands,
 			startedAt,
 			deadline: startedAt + ATTEMPT_TIMEOUT_MS,
 			nextTryAt: startedAt,
+			pingsLeft: pings,
 			answered: false,
 			own: false,
 			hasMembers: false,
 			streamTried: false,
+			streamPing: undefined,
 			reason: `no answer in ${ATTEMPT_TIMEOUT_MS / 1000}s on udp${context.config.streams ? ' or tcp' : ''}`,
 		};
-		this.#attempts.set(formatAddress(address), attempt);
+		this.#attempts.set(addressText, attempt);
 		if (againInMs === 0) this.#retry(attempt);
 		this.#schedule();
 	}
 
 	/**
 	 * Pings the address, without piggybacked updates. The ping names no target, so any node acks it, unless the address
-	 * is known only from a previous run. The ack shows whether the peer supports our extensions (X3: state transfer).
+	 * is that of a lost member. The ack shows whether the peer supports our extensions (X3: state transfer).
 	 */
 	#retry(attempt: JoinAttempt): void {
 		const context = this.#context;
 		if (attempt.own) {
 			this.#transfer(attempt, attempt.address);
-		} else {
+		} else if (attempt.pingsLeft-- > 0) {
 			if (context.now > attempt.startedAt) this.#tryStream(attempt);
 			const packet = context.codec.packet();
-			packet.ping(attempt.seqNo, context.book.nameAt(attempt.address), context.digestRequest, context.sourceFor());
+			packet.ping(attempt.seqNo, attempt.nameBytes, context.digestRequest, context.sourceFor());
 			context.counters.pingsSent++;
 			context.outbox.send(attempt.address, packet.finish({ crc: false }), 'sync');
 		}
@@ -245,15 +271,29 @@ export class Joiner {
 		if (attempt.again || !hasUserState(this.#context) || !this.#streams.pushPull(peer, true, end)) end();
 	}
 
+	#mayBeBalancer({ address, nameBytes, again }: JoinAttempt): boolean {
+		return !again && nameBytes.length === 0 && this.#context.liveAt(address) === undefined;
+	}
+
+	/**
+	 * A load balancer keeps a UDP flow on one backend, here this node or one with the same view. Each new connection
+	 * can reach another one (X29: load balancers).
+	 */
+	#tryOtherBackend(attempt: JoinAttempt): void {
+		attempt.hasMembers = true;
+		attempt.nextTryAt = attempt.deadline;
+		if (!this.#pushPull(attempt)) this.#end(attempt, true, 'udp', '');
+	}
+
 	/**
 	 * Nodes that start at the same time announce themselves to the same seed. Ask it again a little later to learn of
 	 * them.
 	 */
-	#repeat({ address, again }: JoinAttempt): void {
-		if (again || this.#antiEntropy.agreed || this.#attempts.has(formatAddress(address))) return;
+	#repeat(attempt: JoinAttempt): void {
+		if (attempt.again || this.#antiEntropy.agreed || this.#attempts.has(attempt.addressText)) return;
 		const { random, config } = this.#context;
 		const halfMs = config.ackTimeoutMs / 2;
-		this.#startAttempt(address, [], halfMs + randomBelow(random, Math.max(1, halfMs)));
+		this.#startAttempt(attempt, { againInMs: halfMs + randomBelow(random, Math.max(1, halfMs)) });
 	}
 
 	/** A node without our extensions can transfer its state over a stream only. */
@@ -265,34 +305,37 @@ export class Joiner {
 	#tryStream(attempt: JoinAttempt): void {
 		if (attempt.streamTried) return;
 		attempt.streamTried = true;
-		const { address, seqNo } = attempt;
-		const nameBytes = this.#context.book.nameAt(address);
-		if (nameBytes.length === 0) this.#pushPull(attempt);
+		if (attempt.answered || attempt.nameBytes.length === 0) this.#pushPull(attempt);
 		else {
-			this.#streams.ping({ address, nameBytes }, seqNo, (result) => {
+			attempt.streamPing = this.#streams.ping(attempt, attempt.seqNo, (result) => {
 				if (result === 'answered') this.#pushPull(attempt);
 			});
 		}
 	}
 
-	#pushPull(attempt: JoinAttempt): void {
-		this.#streams.pushPull(attempt.address, true, (failure) => {
-			if (failure === undefined) this.#end(attempt, true, 'stream', '');
+	/** Returns false when streams are off or too many are open. */
+	#pushPull(attempt: JoinAttempt, tries = 1): boolean {
+		return this.#streams.pushPull(attempt.address, true, (failure) => {
+			const isItself = failure === REACHED_ITSELF;
+			if (isItself && attempt.commands.length > 0 && tries < BALANCER_TRIES) this.#pushPull(attempt, tries + 1);
+			else if (failure === undefined || isItself) this.#end(attempt, true, 'stream', '');
+			else if (attempt.hasMembers) this.#end(attempt, true, 'udp', '');
 			else attempt.reason = `no answer in ${ATTEMPT_TIMEOUT_MS / 1000}s on udp; tcp: ${failure}`;
 		});
 	}
 
 	#giveUp(attempt: JoinAttempt): void {
+		// Otherwise connections to stale addresses would use up the limit of streams.
+		if (attempt.streamPing !== undefined) this.#streams.drop(attempt.streamPing);
 		this.#end(attempt, attempt.hasMembers, 'udp', attempt.reason);
 		if (!attempt.answered) this.#membership.ownName.unreachable(attempt.address);
 	}
 
 	#end(attempt: JoinAttempt, ok: boolean, via: 'udp' | 'stream', reason: string): void {
 		const context = this.#context;
-		const key = formatAddress(attempt.address);
-		if (this.#attempts.get(key) !== attempt) return;
-		this.#attempts.delete(key);
-		const { address } = attempt;
+		const { address, addressText } = attempt;
+		if (this.#attempts.get(addressText) !== attempt) return;
+		this.#attempts.delete(addressText);
 		if (ok && !attempt.again) this.#hasJoined(address, via);
 		for (const id of attempt.commands) {
 			const command = this.#commands.get(id)!;
@@ -305,11 +348,11 @@ export class Joiner {
 
 	#hasJoined(through: Address, via: 'udp' | 'stream'): void {
 		const context = this.#context;
-		context.book.addVerified(through);
 		// Announce this node again: earlier broadcasts may have had no receivers.
 		this.#membership.announceSelf();
 		if (this.#joined || this.#isAlone()) return;
 		this.#joined = true;
+		this.#remembered = [];
 		this.#aloneRetryMs = ALONE_RETRY_MS;
 		context.outbox.emit({ type: 'joined', through, via, members: context.table.live });
 	}

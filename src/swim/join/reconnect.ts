@@ -1,17 +1,20 @@
 // Heals partitions by contacting known addresses that belong to no live member (X11: reconnection).
 
-import { type Address, formatAddress, sameAddress } from '../address.ts';
 import type { AntiEntropy } from '../gossip/anti-entropy.ts';
+import { type Target, targetAt } from '../state/address-book.ts';
 import type { Context } from '../state/context.ts';
-import type { Slot } from '../state/member-table.ts';
+import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import type { Rotation } from '../state/rotation.ts';
 import { Timer } from '../state/timers.ts';
 import type { Joiner } from './joiner.ts';
 
 /** Turns per reconnect interval. The second half of an interval is left for the state transfer that may follow. */
 const TURNS_PER_INTERVAL = 2;
-/** Addresses contacted per turn; one of them may belong to a crashed host. */
-const ADDRESSES_PER_TURN = 2;
+/** Addresses contacted per turn, and how many of them can be seeds. The others are lost members. */
+const ADDRESSES_PER_TURN = 6;
+const SEEDS_PER_TURN = 2;
+/** The addresses of a turn share this many pings. */
+const PINGS_PER_TURN = 12;
 
 /** Only one member acts in each turn, so the cost does not grow with the cluster. */
 export class Reconnector {
@@ -39,29 +42,36 @@ export class Reconnector {
 		if (!this.#rotation.isOurs(this.#turnMs)) return;
 		const { book, random } = this.#context;
 		// In random order: otherwise all members would first try the same unreachable address.
-		for (const address of book.pick(ADDRESSES_PER_TURN, random, this.#isDisconnected()))
-			this.#joiner.tryAddress(address);
+		const isDisconnected = this.#isDisconnected();
+		const seeds = book.pickSeeds(SEEDS_PER_TURN, random, isDisconnected);
+		const isOther = (target: Target): boolean =>
+			isDisconnected(target) && !seeds.some(({ addressText }) => addressText === target.addressText);
+		const targets = [...seeds, ...book.pickLost(ADDRESSES_PER_TURN - seeds.length, random, isOther)];
+		for (const target of targets) this.#joiner.contact(target, Math.floor(PINGS_PER_TURN / targets.length));
 	}
 
 	get #turnMs(): number {
 		return this.#context.config.reconnectIntervalMs / TURNS_PER_INTERVAL;
 	}
 
-	/** Returns a predicate for addresses that belong to neither this node nor a live member. */
-	#isDisconnected(): (address: Address) => boolean {
+	/** Returns a predicate for targets whose address and name belong to neither this node nor a live member. */
+	#isDisconnected(): (target: Target) => boolean {
 		const { table, selfIdentity } = this.#context;
-		const live = new Set<string>();
+		const live = new Set([selfIdentity.addressText]);
 		for (let slot = 0; slot < table.slots; slot++) {
 			if (table.isKnown(slot) && table.isLive(slot)) live.add(table.identity(slot).addressText);
 		}
-		return (address) => !live.has(formatAddress(address)) && !sameAddress(address, selfIdentity.address);
+		return ({ addressText, nameBytes }) => {
+			const slot = table.findName(nameBytes);
+			return !live.has(addressText) && (slot === NO_SLOT || !table.isLive(slot));
+		};
 	}
 
 	// While another process uses our name, this node does not compare digests. Only a state transfer shows when that
 	// process is gone (X6: name conflicts).
 	#checkNameHolder(): void {
 		const { table, claim } = this.#context;
-		if (claim && table.live <= 1) this.#joiner.tryAddress(claim.identity.address);
+		if (claim && table.live <= 1) this.#joiner.contact(targetAt(claim.identity.address));
 		const isLive = (slot: Slot): boolean => table.isLive(slot);
 		const [own] = this.#context.randomMembers(1, (slot) => isLive(slot) && table.identity(slot).extension > 0);
 		if (own !== undefined) {
@@ -69,6 +79,6 @@ export class Reconnector {
 			return;
 		}
 		const [peer] = this.#context.randomMembers(1, isLive);
-		if (peer !== undefined) this.#joiner.tryAddress(table.identity(peer).address);
+		if (peer !== undefined) this.#joiner.contact(table.identity(peer));
 	}
 }

@@ -185,8 +185,8 @@ export class View {
 			context.codec.dead(table.identity(slot).nameBytes, accused.incarnation, accused.from),
 		);
 		// A dead member may come back at its last address (X11: reconnection).
-		if (state === State.dead) context.book.addVerified(table.identity(slot).address);
-		else context.book.forget(table.identity(slot).address);
+		if (state === State.dead) context.book.addLost(table.identity(slot));
+		else context.book.forget(table.identity(slot).name);
 		this.setState(slot, state, accused.why);
 	}
 
@@ -275,7 +275,7 @@ export class View {
 		const before = table.identity(slot);
 		if (live) sums.remove(before, table.incarnation[slot]!);
 		// Do not contact addresses from which a member has moved (X11: reconnection).
-		if (before !== identity && !sameAddress(before.address, identity.address)) book.forget(before.address);
+		if (before !== identity && !sameAddress(before.address, identity.address)) book.forget(before.name);
 		if (before !== identity || table.payloadIncarnation[slot] !== payloadIncarnation)
 			table.contact[slot] = Contact.none;
 		table.identities[slot] = identity;

@@ -148,7 +148,6 @@ export class Prober {
 		const sentAt = probe && sentAtOf(probe, message.seqNo);
 		if (!probe || sentAt === undefined) return this.#lateAck(message, from);
 		this.#acked(probe, sentAt, from);
-		this.#context.book.addVerified(probe.target.address, probe.target.addressText);
 		this.#compareDigest(probe.target, message, from);
 		return true;
 	}

@@ -3,101 +3,67 @@ import { describe, expect, it } from 'vitest';
 import type { Address } from '../address.ts';
 import { utf8 } from '../bytes.ts';
 import { seededRandom } from '../random.ts';
-import { AddressBook } from './address-book.ts';
+import { AddressBook, type Target, targetAt } from './address-book.ts';
 
-function at(n: number): Address {
-	return { host: `10.0.0.${n}`, port: 7946 };
-}
-
+const at = (port: number): Address => ({ host: '10.0.0.1', port });
+const member = (port: number): Target => targetAt(at(port), utf8(`n${port}`));
+const ports = (targets: readonly Target[]): number[] => targets.map(({ address }) => address.port);
+const range = (length: number): number[] => Array.from({ length }, (_, i) => i + 1);
 const all = (): boolean => true;
 
 describe('AddressBook', () => {
-	it('reports whether a configured address is new', () => {
+	it('replaces the seeds of one source, and reports whether one is new', () => {
 		const book = new AddressBook(10);
-		expect(book.addConfigured(at(1))).toBe(true);
-		expect(book.addConfigured({ ...at(1) })).toBe(false);
-		book.addVerified(at(2));
-		expect(book.addConfigured(at(2))).toBe(false);
-		expect(book.size).toBe(2);
-		expect(book.addresses).toEqual([at(1), at(2)]);
+		book.setSeeds('static', [at(1)]);
+		const lists = [[2, 3], [3], [3, 4]];
+		expect(lists.map((list) => book.setSeeds('dns', list.map(at)))).toEqual([true, false, true]);
+		expect(ports(book.nextSeeds(9, all))).toEqual([1, 3, 4]);
 	});
 
-	it('expects the previous member name at a remembered address until it is verified or configured', () => {
-		const book = new AddressBook(10);
-		const name = utf8('b');
-		for (const n of [1, 2, 3]) book.addRemembered(at(n), name);
-		expect(book.nameAt(at(1))).toBe(name);
-		book.addVerified(at(1));
-		expect([book.addConfigured(at(2)), book.addConfigured(at(2))]).toEqual([true, false]);
-		expect([1, 2, 3, 4].map((n) => book.nameAt(at(n)).length)).toEqual([0, 0, 1, 0]);
-		book.addRemembered(at(1), name);
-		expect(book.nameAt(at(1))).toHaveLength(0);
+	it('keeps the latest of the added seeds, each once', () => {
+		const book = new AddressBook(6);
+		for (const port of [1, 2, 3, 4, 4]) book.addSeeds('join', [at(port)]);
+		expect(ports(book.nextSeeds(9, all))).toEqual([4, 3, 2]);
 	});
 
-	it('iterates round-robin over matching addresses', () => {
+	it('iterates round-robin over wanted seeds', () => {
 		const book = new AddressBook(10);
-		for (const n of [1, 2, 3, 4]) book.addConfigured(at(n));
-		const hosts = Array.from({ length: 5 }, () => book.next(all)!.host.slice(-1));
-		expect(hosts.join('')).toBe('12341');
-		expect(book.next((address) => address.host === '10.0.0.4')).toEqual(at(4));
-		expect(book.next(all)).toEqual(at(1));
-		expect(book.next(() => false)).toBeUndefined();
-		expect(new AddressBook(1).next(all)).toBeUndefined();
+		expect(book.nextSeeds(3, all)).toEqual([]);
+		book.setSeeds('static', range(4).map(at));
+		expect(ports(book.nextSeeds(3, all))).toEqual([1, 2, 3]);
+		expect(ports(book.nextSeeds(2, ({ address }) => address.port !== 1))).toEqual([4, 2]);
 	});
 
-	it('picks random matching addresses', () => {
-		const book = new AddressBook(10);
-		for (const n of [1, 2, 3, 4]) book.addConfigured(at(n));
-		const notTwo = (address: Address): boolean => address.host !== '10.0.0.2';
+	it('picks the seed of a short list beside a long one', () => {
+		const book = new AddressBook(1_000);
+		book.setSeeds('dns', range(300).map(at));
+		book.setSeeds('static', [at(999)]);
+		for (const seed of range(10)) expect(ports(book.pickSeeds(2, seededRandom(seed), all))).toContain(999);
+	});
+
+	it('always picks a recently lost member, and eventually every one', () => {
+		const book = new AddressBook(1_000);
+		for (const port of range(100)) book.addLost(member(port));
 		const random = seededRandom(1);
-		const seen = new Set<string>();
-		for (let i = 0; i < 50; i++) {
-			const picked = book.pick(2, random, notTwo).map(({ host }) => host);
-			expect(new Set(picked).size).toBe(2);
-			for (const host of picked) seen.add(host);
-		}
-		expect([...seen].sort()).toEqual(['10.0.0.1', '10.0.0.3', '10.0.0.4']);
-		expect(book.pick(9, random, notTwo)).toHaveLength(3);
-		expect(book.pick(2, random, () => false)).toEqual([]);
+		const turns = range(1_000).map(() => ports(book.pickLost(4, random, all)));
+		expect(turns.every((turn) => new Set(turn).size === 4 && Math.max(...turn) >= 99)).toBe(true);
+		expect(new Set(turns.flat()).size).toBe(100);
 	});
 
-	it('evicts verified addresses before seeds, oldest first', () => {
-		const book = new AddressBook(3);
-		book.addVerified(at(1));
-		book.addConfigured(at(2));
-		book.addVerified(at(3));
-		book.addVerified(at(4));
-		expect(book.addresses).toEqual([at(2), at(3), at(4)]);
-		book.addConfigured(at(5));
-		book.addConfigured(at(6));
-		expect(book.addresses).toEqual([at(2), at(5), at(6)]);
-		book.addConfigured(at(7));
-		expect(book.addresses).toEqual([at(5), at(6), at(7)]);
+	it('keeps two lost members of one address apart', () => {
+		const book = new AddressBook(10);
+		book.addLost(member(1));
+		book.addLost(targetAt(at(1), utf8('successor')));
+		book.forget('successor');
+		expect(book.pickLost(9, seededRandom(1), all)).toEqual([member(1)]);
 	});
 
-	it('treats a verified address as a seed once it is discovered', () => {
-		const book = new AddressBook(2);
-		book.addVerified(at(1));
-		book.addVerified(at(2));
-		book.addConfigured(at(1));
-		book.addVerified(at(3));
-		expect(book.addresses).toEqual([at(1), at(3)]);
-	});
-
-	it('never exceeds its size limit', () => {
-		const book = new AddressBook(5);
-		for (let n = 0; n < 100; n++) {
-			if (n % 2) book.addConfigured(at(n));
-			else book.addVerified(at(n));
-		}
-		expect(book.size).toBe(5);
-	});
-
-	it('forgets an address that turned out to be our own', () => {
-		const book = new AddressBook(5);
-		book.addConfigured(at(1));
-		book.remove(at(1));
-		expect(book.size).toBe(0);
-		expect(book.next(all)).toBeUndefined();
+	it('evicts the members that were lost first, and never exceeds its limit', () => {
+		const book = new AddressBook(4);
+		for (const port of [1, 2, 3, 4, 1]) book.addLost(member(port));
+		book.setSeeds('a', range(9).map(at));
+		expect(ports(book.pickLost(9, seededRandom(1), all)).sort()).toEqual([1, 4]);
+		for (const source of ['b', 'c']) book.setSeeds(source, range(9).map(at));
+		expect(book.size).toBe(4);
 	});
 });

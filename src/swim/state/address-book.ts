@@ -1,27 +1,39 @@
 // Addresses where members may be found, kept apart from the member table so that partitions of any length can heal (X11: reconnection).
 
 import { type Address, formatAddress } from '../address.ts';
-import { EMPTY } from '../bytes.ts';
-import { type Random, shuffle } from '../random.ts';
+import { EMPTY, utf8Text } from '../bytes.ts';
+import { type Random, randomBelow, shuffle } from '../random.ts';
 
-interface Entry {
+/** An address to contact. */
+export interface Target {
 	readonly address: Address;
-	/** It came from the configuration or from discovery. */
-	configured: boolean;
-	/**
-	 * The member at this address before the restart. Only that name is accepted, because another mesh may now use the
-	 * address.
-	 */
-	name?: Uint8Array | undefined;
+	readonly addressText: string;
+	/** The only member that is accepted there, because another cluster may have reused the address; empty = any. */
+	readonly nameBytes: Uint8Array;
+}
+
+type Filter = (target: Target) => boolean;
+
+/**
+ * Successive picks are random among this many of the most recently lost members. Old entries therefore do not delay
+ * recent ones, and every entry is eventually picked.
+ */
+const RECENCY_WINDOWS = [2, Number.POSITIVE_INFINITY, 8, 64] as const;
+
+export function targetAt(address: Address, nameBytes: Uint8Array = EMPTY): Target {
+	return { address, addressText: formatAddress(address), nameBytes };
 }
 
 /**
- * Configured and discovered addresses, and every address at which a node has answered. Entries are evicted only when
- * the book is full, never by age, and configured ones last.
+ * The seeds, which are the current addresses of each source, and the lost members. These never expire; the oldest are
+ * evicted when the book is full.
  */
 export class AddressBook {
-	readonly #entries = new Map<string, Entry>();
+	readonly #seeds = new Map<string, readonly Target[]>();
+	/** By name, oldest first. */
+	readonly #lost = new Map<string, Target>();
 	readonly #most: number;
+	#seedCount = 0;
 	#cursor = 0;
 
 	constructor(most: number) {
@@ -29,93 +41,83 @@ export class AddressBook {
 	}
 
 	get size(): number {
-		return this.#entries.size;
+		return this.#seedCount + this.#lost.size;
 	}
 
-	get addresses(): Address[] {
-		return [...this.#entries.values()].map((entry) => entry.address);
+	/** Replaces the seeds of a source, which can use half of the book. Returns whether one of them is new. */
+	setSeeds(source: string, addresses: readonly Address[]): boolean {
+		const before = this.#seeds.get(source) ?? [];
+		const room = Math.min(Math.ceil(this.#most / 2), this.#most - this.#seedCount + before.length);
+		const seeds = distinct(addresses.map((address) => targetAt(address))).slice(0, room);
+		this.#seeds.set(source, seeds);
+		this.#seedCount += seeds.length - before.length;
+		this.#evict();
+		const known = new Set(before.map(({ addressText }) => addressText));
+		return seeds.some(({ addressText }) => !known.has(addressText));
 	}
 
-	/** Adds a configured or discovered address. Returns true if it is new or was restricted to one member name. */
-	addConfigured(address: Address): boolean {
-		const key = formatAddress(address);
-		const known = this.#entries.get(key);
-		if (!known) {
-			this.#insert(key, { address, configured: true });
-			return true;
+	/** Like `setSeeds`, but keeps the previous seeds while they fit. */
+	addSeeds(source: string, addresses: readonly Address[]): boolean {
+		return this.setSeeds(source, [...addresses, ...(this.#seeds.get(source) ?? []).map(({ address }) => address)]);
+	}
+
+	/** Adds a member that has died, or that this node knew before its restart. */
+	addLost({ address, addressText, nameBytes }: Target): void {
+		const name = utf8Text(nameBytes);
+		this.#lost.delete(name);
+		this.#lost.set(name, { address, addressText, nameBytes });
+		this.#evict();
+	}
+
+	/** Removes a member that has moved or left. */
+	forget(name: string): void {
+		this.#lost.delete(name);
+	}
+
+	/** The next `count` wanted seeds, round-robin. */
+	nextSeeds(count: number, wanted: Filter): Target[] {
+		const seeds = distinct([...this.#seeds.values()].flat());
+		const next: Target[] = [];
+		for (let i = 0; i < seeds.length && next.length < count; i++) {
+			this.#cursor %= seeds.length;
+			const seed = seeds[this.#cursor++]!;
+			if (wanted(seed)) next.push(seed);
 		}
-		const wasRestricted = known.name !== undefined;
-		known.configured = true;
-		known.name = undefined;
-		return wasRestricted;
+		return next;
 	}
 
-	/** Adds an address that a member had before this node was started. */
-	addRemembered(address: Address, name: Uint8Array): void {
-		const key = formatAddress(address);
-		if (!this.#entries.has(key)) this.#insert(key, { address, configured: false, name });
-	}
-
-	/** The name of the only node that is accepted at the address; empty = any. */
-	nameAt(address: Address): Uint8Array {
-		return this.#entries.get(formatAddress(address))?.name ?? EMPTY;
-	}
-
-	/**
-	 * Adds an address at which a node has answered. `text` is the formatted address, for callers that have it already.
-	 */
-	addVerified(address: Address, text: string = formatAddress(address)): void {
-		const known = this.#entries.get(text);
-		if (known) known.name = undefined;
-		else this.#insert(text, { address, configured: false });
-	}
-
-	/** Removes the address of a member that has moved or left. Configured addresses stay. */
-	forget(address: Address): void {
-		const key = formatAddress(address);
-		if (this.#entries.get(key)?.configured === false) this.#entries.delete(key);
-	}
-
-	/** Removes an address that turned out to be this node's own. */
-	remove(address: Address): void {
-		this.#entries.delete(formatAddress(address));
-	}
-
-	/** The next address for which `wanted` is true, round-robin; undefined when there is none. */
-	next(wanted: (address: Address) => boolean): Address | undefined {
-		const entries = [...this.#entries.values()];
-		for (let i = 0; i < entries.length; i++) {
-			const entry = entries[(this.#cursor + i) % entries.length]!;
-			if (wanted(entry.address)) {
-				this.#cursor = (this.#cursor + i + 1) % entries.length;
-				return entry.address;
-			}
+	/** Up to `count` random wanted seeds. The sources take turns, so that a long list does not hide a short one. */
+	pickSeeds(count: number, random: Random, wanted: Filter): Target[] {
+		const sources = [...this.#seeds.values()].map((seeds) => seeds.filter(wanted)).filter(({ length }) => length > 0);
+		shuffle(random, sources, sources.length);
+		const picked: Target[] = [];
+		while (picked.length < count && sources.length > 0) {
+			const seeds = sources.shift()!;
+			picked.push(...seeds.splice(randomBelow(random, seeds.length), 1));
+			if (seeds.length > 0) sources.push(seeds);
 		}
-		return undefined;
+		return distinct(picked);
 	}
 
-	/** Up to `count` random addresses for which `wanted` is true. */
-	pick(count: number, random: Random, wanted: (address: Address) => boolean): Address[] {
-		const candidates = this.addresses.filter(wanted);
-		shuffle(random, candidates, candidates.length);
-		return candidates.slice(0, count);
+	/** Up to `count` random wanted lost members, preferring recent ones. */
+	pickLost(count: number, random: Random, wanted: Filter): Target[] {
+		const lost = [...this.#lost.values()].filter(wanted).reverse();
+		const picked: Target[] = [];
+		while (picked.length < count && lost.length > 0) {
+			const window = RECENCY_WINDOWS[picked.length % RECENCY_WINDOWS.length]!;
+			picked.push(...lost.splice(randomBelow(random, Math.min(window, lost.length)), 1));
+		}
+		return picked;
 	}
 
-	#insert(key: string, entry: Entry): void {
-		if (this.#entries.size >= this.#most) this.#evict();
-		this.#entries.set(key, entry);
-	}
-
-	// Evicts the oldest entry that was not configured, or the oldest of all.
 	#evict(): void {
-		let victim: string | undefined;
-		for (const [key, entry] of this.#entries) {
-			victim ??= key;
-			if (!entry.configured) {
-				victim = key;
-				break;
-			}
+		for (const name of this.#lost.keys()) {
+			if (this.size <= this.#most) return;
+			this.#lost.delete(name);
 		}
-		if (victim !== undefined) this.#entries.delete(victim);
 	}
+}
+
+function distinct(targets: readonly Target[]): Target[] {
+	return [...new Map(targets.map((target) => [target.addressText, target])).values()];
 }
