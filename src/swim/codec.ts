@@ -152,9 +152,9 @@ export interface PacketWriter {
 	message(encoded: Uint8Array): void;
 	/**
 	 * Adds a state transfer request for the buckets whose checksums differ from `sums`, starting at `cursor`. The request
-	 * is padded, because no response packet may be longer than it.
+	 * is padded, because no response packet may be longer than it. `mostBytes` restricts the padded packet length.
 	 */
-	syncRequest(nonce: number, cursor: SyncCursor, sums: Uint32Array): void;
+	syncRequest(nonce: number, cursor: SyncCursor, sums: Uint32Array, mostBytes?: number): void;
 	/**
 	 * Starts a state transfer page, which takes the whole packet; add its records with `record`. `differs` is the 16-byte
 	 * bitmap described in SyncPage. `mostBytes` further restricts the maximum packet length.

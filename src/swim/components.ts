@@ -62,7 +62,7 @@ export class Components {
 		this.membership = new Membership(context, this.view);
 		this.incoming = new IncomingMessages(context);
 		this.streams = new Streams(context, this.membership, this.incoming);
-		this.antiEntropy = new AntiEntropy(context);
+		this.antiEntropy = new AntiEntropy(context, this.streams);
 		this.outgoing = new OutgoingMessages(context, this.streams);
 		this.stalls = new Stalls(context);
 		const { membership, antiEntropy, incoming, streams, outgoing, stalls } = this;

@@ -143,10 +143,16 @@ export class SlabPacketWriter implements PacketWriter {
 	 * Writes the whole request even if it exceeds `packetBytes`: 1,035 bytes, or up to 1,100 with encryption and a
 	 * 29-byte label. Such configurations are too rare to justify fragmentation.
 	 */
-	syncRequest(nonce: number, cursor: SyncCursor, sums: Uint32Array): void {
+	syncRequest(
+		nonce: number,
+		cursor: SyncCursor,
+		sums: Uint32Array,
+		mostBytes: number = this.#options.packetBytes,
+	): void {
 		if (this.#parts > 0) throw new RangeError('a sync request must be the only message in its packet');
 		const start = this.#out.at;
-		writeSyncRequest(this.#out, nonce, cursor, sums, Math.min(SYNC_REQUEST_PADDED_BYTES, this.#capacity));
+		const paddedBytes = Math.min(SYNC_REQUEST_PADDED_BYTES, this.#capacity, mostBytes - this.#sealBytes);
+		writeSyncRequest(this.#out, nonce, cursor, sums, paddedBytes);
 		this.#isRequest = true;
 		this.#lengths[this.#parts++] = this.#out.at - start;
 	}

@@ -148,7 +148,7 @@ describe('why, with network faults', () => {
 
 	it('reports an MTU problem when pings pass but state transfers do not', () => {
 		const rig = bench(5, { streams: true });
-		rig.world.sim.network.weather = { ...rig.world.sim.network.weather, mtuBytes: 1_200 };
+		rig.world.sim.network.weather = { ...rig.world.sim.network.weather, mtuBytes: 1_000 };
 		const newcomer = rig.world.add('n5', { streams: true });
 		rig.hosts.push(newcomer);
 		rig.world.discover(newcomer, [rig.hosts[0]!]);
@@ -156,7 +156,7 @@ describe('why, with network faults', () => {
 		rig.world.until(() => rig.why(5, 0).likely.code === 'mtu', 20_000, 'the size blamed');
 		const { likely, next, timeline } = rig.why(5, 0);
 		expect(likely.text).toMatch(
-			/^Likely large packets are lost in transit: it answers pings, but none of 4 state requests of 1390 bytes\.$/,
+			/^Likely large packets are lost in transit: it answers pings, but none of 4 state requests of 1100 bytes\.$/,
 		);
 		expect(next[0]!.command).toBe('longbow-mesh doctor --only mtu');
 		expect(timeline.map(({ kind }) => kind)).toContain('transfer');

@@ -9,8 +9,11 @@ import type { SyncCursor, SyncPage, SyncRequest } from '../message.ts';
 import { disseminationMs } from '../state/broadcast-queue.ts';
 import type { Context } from '../state/context.ts';
 import type { Slot } from '../state/member-table.ts';
+import { SMALL_PACKET_BYTES } from '../state/packet-limit.ts';
 import { Timer } from '../state/timers.ts';
 import { BUCKETS, bucketOf } from '../state/view-digest.ts';
+import { REACHED_ITSELF } from './push-pull.ts';
+import type { Streams } from './streams.ts';
 
 /** An exchange started by this node. There is one at a time. */
 interface Exchange {
@@ -49,6 +52,8 @@ interface OpenPage {
  */
 const RESPONSE_PACKETS = 3;
 const TRIES = 4;
+/** Requests after this many unanswered ones are short (X28: small MTUs). */
+const LONG_TRIES = 2;
 /** Packets in which missing records are sent at once; the rest follows in the next exchange. */
 const PUSH_PACKETS = 16;
 /** Number of remembered exchanges, and so of nodes that can join through one seed at the same time. */
@@ -59,6 +64,7 @@ const DIFFERS_BYTES = BUCKETS / 8;
 
 export class AntiEntropy {
 	readonly #context: Context;
+	readonly #streams: Streams;
 	#exchange: Exchange | undefined;
 	#page: OpenPage | undefined;
 	/** Nonces of current exchanges, oldest first. Pages of other exchanges are rejected. */
@@ -77,8 +83,9 @@ export class AntiEntropy {
 	 */
 	agreed = false;
 
-	constructor(context: Context) {
+	constructor(context: Context, streams: Streams) {
 		this.#context = context;
+		this.#streams = streams;
 	}
 
 	get busy(): boolean {
@@ -106,6 +113,13 @@ export class AntiEntropy {
 		this.#differsSince = undefined;
 		context.counters.syncsStarted++;
 		this.#request(this.#exchange);
+	}
+
+	/** Starts an exchange with a member, and falls back to a push/pull if its packets are lost (X28: small MTUs). */
+	repair(peer: Address, done?: () => void): void {
+		this.start(peer, (ok) => {
+			if (ok || !this.#streams.pushPull(peer, false)) done?.();
+		});
 	}
 
 	/**
@@ -142,7 +156,7 @@ export class AntiEntropy {
 		if (this.agreed && !settled && !overdue) return;
 		if (this.busy || now - this.#startedAt < context.config.protocolPeriodMs) return;
 		const { size } = context.table;
-		this.start(from, () => {
+		this.repair(from, () => {
 			if (context.table.size > size) foundMembers(from);
 		});
 	}
@@ -152,7 +166,7 @@ export class AntiEntropy {
 		const context = this.#context;
 		if (this.#exchange?.nonce === message.nonce) {
 			// The peer is this node itself under another address.
-			this.#finish(this.#exchange, false, 'it is this node itself');
+			this.#finish(this.#exchange, false, REACHED_ITSELF);
 			return;
 		}
 		this.#keepNonce(message.nonce);
@@ -161,7 +175,7 @@ export class AntiEntropy {
 		let at = firstAtOrAfter(slots, message.cursor, (slot) => context.table.identity(slot).nameHash);
 		for (let packets = 0; packets < RESPONSE_PACKETS; packets++) {
 			const packet = context.codec.packet();
-			packet.syncPage(message.nonce, differs, message.packetBytes);
+			packet.syncPage(message.nonce, differs, Math.min(message.packetBytes, context.outbox.packetLimit.bytes));
 			at = this.#fill(packet, slots, at, (slot) => this.#isWanted(slot, differs));
 			const end = at === slots.length;
 			packet.endPage({ end, push: false });
@@ -211,6 +225,9 @@ export class AntiEntropy {
 			this.#sendRecords(open.from, open.page.nonce, [...open.outdated], RESPONSE_PACKETS * open.packetBytes);
 		const { exchange } = open;
 		if (!exchange || exchange !== this.#exchange) return;
+		const { outbox, now } = this.#context;
+		if (Math.max(exchange.requestBytes, open.packetBytes) > SMALL_PACKET_BYTES) outbox.packetLimit.restore();
+		else if (exchange.tries > LONG_TRIES) outbox.packetLimit.reduce(now);
 		exchange.pages++;
 		exchange.tries = 0;
 		exchange.cursor = Math.max(exchange.cursor, open.lastHash + 1);
@@ -240,7 +257,9 @@ export class AntiEntropy {
 		exchange.tries++;
 		exchange.pages = 0;
 		const packet = context.codec.packet();
-		packet.syncRequest(exchange.nonce, exchange.cursor, this.#requestSums());
+		const mostBytes =
+			exchange.tries > LONG_TRIES ? SMALL_PACKET_BYTES : context.outbox.packetLimit.requestBytes(context.now);
+		packet.syncRequest(exchange.nonce, exchange.cursor, this.#requestSums(), mostBytes);
 		const bytes = packet.finish({ crc: false });
 		exchange.requestBytes = bytes.length;
 		context.outbox.send(exchange.peer, bytes, 'sync');
@@ -278,7 +297,7 @@ export class AntiEntropy {
 		let bytesLeft = maxBytes;
 		for (let at = 0, packets = 0; at < known.length && packets < PUSH_PACKETS; packets++) {
 			const packet = context.codec.packet();
-			packet.syncPage(nonce, NO_BUCKETS);
+			packet.syncPage(nonce, NO_BUCKETS, context.outbox.packetLimit.bytes);
 			at = this.#fill(packet, known, at, () => true);
 			packet.endPage({ end: at === known.length, push: true });
 			const bytes = packet.finish({ crc: false });

@@ -75,7 +75,7 @@ export class Reconnector {
 		const isLive = (slot: Slot): boolean => table.isLive(slot);
 		const [own] = this.#context.randomMembers(1, (slot) => isLive(slot) && table.identity(slot).extension > 0);
 		if (own !== undefined) {
-			if (!this.#antiEntropy.busy) this.#antiEntropy.start(table.identity(own).address);
+			if (!this.#antiEntropy.busy) this.#antiEntropy.repair(table.identity(own).address);
 			return;
 		}
 		const [peer] = this.#context.randomMembers(1, isLive);

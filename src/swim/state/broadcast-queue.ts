@@ -80,13 +80,13 @@ class Tiers<Key> {
 	}
 
 	/** Adds up to `most` messages to the packet, those with the fewest transmissions first. */
-	drain(packet: PacketWriter, most: number, limit: number): number {
+	drain(packet: PacketWriter, most: number, limit: number, spareBytes: number): number {
 		let taken = 0;
 		const sent: [Key, Broadcast][] = [];
 		for (const tier of this.#tiers) {
 			for (const [key, broadcast] of tier) {
 				if (taken === most) break;
-				if (broadcast.bytes.length > packet.room) continue;
+				if (broadcast.bytes.length > packet.room - (packet.parts > 0 ? spareBytes : 0)) continue;
 				packet.message(broadcast.bytes);
 				sent.push([key, broadcast]);
 				taken++;
@@ -184,9 +184,12 @@ export class BroadcastQueue {
 		return true;
 	}
 
-	/** Adds at most `mostUpdates` member updates, then application messages while they fit. */
-	drain(packet: PacketWriter, mostUpdates: number, limit: number): void {
-		if (this.#updateTiers.size > 0) this.#updateTiers.drain(packet, mostUpdates, limit);
-		if (this.#userTiers.size > 0) this.#userTiers.drain(packet, Number.POSITIVE_INFINITY, limit);
+	/**
+	 * Adds at most `mostUpdates` member updates, then application messages while they fit. Only the first message of a
+	 * packet can use its last `spareBytes`.
+	 */
+	drain(packet: PacketWriter, mostUpdates: number, limit: number, spareBytes = 0): void {
+		if (this.#updateTiers.size > 0) this.#updateTiers.drain(packet, mostUpdates, limit, spareBytes);
+		if (this.#userTiers.size > 0) this.#userTiers.drain(packet, Number.POSITIVE_INFINITY, limit, spareBytes);
 	}
 }

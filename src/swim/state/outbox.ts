@@ -10,6 +10,7 @@ import { Beacon } from './beacon.ts';
 import { BroadcastQueue, retransmitLimit } from './broadcast-queue.ts';
 import type { Counters, Traffic } from './counters.ts';
 import type { MemberTable } from './member-table.ts';
+import { PacketLimit } from './packet-limit.ts';
 
 /** An event before it gets its number and its time. */
 type EventBody = MeshEvent extends infer E ? (E extends MeshEvent ? Omit<E, 'seq' | 'at'> : never) : never;
@@ -30,6 +31,7 @@ const NO_MESSAGES: MessageOutput[] = [];
 export class Outbox {
 	readonly queue: BroadcastQueue;
 	readonly beacon: Beacon;
+	readonly packetLimit: PacketLimit;
 	readonly #context: OutboxContext;
 	#outputs: Output[] = NO_OUTPUTS;
 	#messages: MessageOutput[] = NO_MESSAGES;
@@ -44,6 +46,7 @@ export class Outbox {
 			clock: context,
 			counters,
 		});
+		this.packetLimit = new PacketLimit(config.packetBytes);
 		this.beacon = new Beacon({ codec, clock: context, outbox: this });
 	}
 
@@ -112,7 +115,13 @@ export class Outbox {
 	/** Adds queued updates to a packet while they fit; the beacon only for a receiver that speaks our extensions. */
 	piggyback(packet: PacketWriter, hasExtensions: boolean): void {
 		const { config } = this.#context;
-		if (this.queue.size > 0) this.queue.drain(packet, config.updatesPerPacket, this.retransmitLimit);
+		if (this.queue.size > 0)
+			this.queue.drain(
+				packet,
+				config.updatesPerPacket,
+				this.retransmitLimit,
+				config.packetBytes - this.packetLimit.bytes,
+			);
 		if (hasExtensions) this.beacon.piggyback(packet);
 	}
 
