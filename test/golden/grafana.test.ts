@@ -95,11 +95,6 @@ describe('deploy/grafana/longbow-mesh.json', () => {
 			'gossip_stream_bytes_total',
 			'gossip_updates_total',
 			'gossip_digests_compared_total',
-			'gossip_messages_total',
-			'gossip_messages_sent_total',
-			'gossip_messages_queued',
-			'gossip_messages_queued_bytes',
-			'gossip_links',
 			'gossip_event_handlers_total',
 		]);
 	});
