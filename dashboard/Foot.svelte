@@ -9,7 +9,7 @@ const node = $derived(dashboard.snapshot?.node);
 const discovery = $derived.by(() => {
 	const { snapshot, second } = dashboard;
 	if (!snapshot) return '';
-	if (snapshot.discovery.length === 0) return 'no discovery';
+	if (snapshot.discovery.length === 0) return 'off';
 	return snapshot.discovery
 		.map(({ provider, addresses, answeredAt }) => {
 			const age = answeredAt === null ? 'no answer yet' : agoText(second - answeredAt);

@@ -3,6 +3,7 @@
 import { countText, msText, oddViews, probeFigures, roughPercent } from '../src/status/index.ts';
 import { fingerprintText } from './draw/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
+import { probeLoss } from './state/seconds.ts';
 
 const snapshot = $derived(dashboard.snapshot);
 const seconds = $derived(snapshot?.seconds);
@@ -21,10 +22,17 @@ const counted = (count: number | undefined): string | undefined => (count === un
 const lostText = (share: number): string => roughPercent(share).replace('%', ' %');
 const cells = $derived(Array.from({ length: snapshot?.health.worst ?? 0 }, (_, at) => at));
 const seconds1 = (ms: number): string => (ms / 1_000).toFixed(1);
-const measured = $derived.by(() => {
-	const of = snapshot?.detection.measured;
-	if (!of || of.deadMs === null) return 'Expected by configuration and size; no death was seen yet.';
-	return `Expected by configuration and size. Seen here: ${seconds1(of.deadMs)} s from suspect to dead, the median of ${of.deaths}.`;
+const loss = $derived(snapshot && probeLoss(snapshot.seconds, snapshot.changes));
+const verdict = $derived.by(() => {
+	if (!snapshot) return undefined;
+	const { suspectMs, deadMs, measured } = snapshot.detection;
+	const timeout = `timeout ${seconds1(deadMs - suspectMs)} s`;
+	const title = `Estimated for a host that stops answering. Suspicion ${timeout}; refused connections can end it sooner.`;
+	if (measured.deadMs === null) return { text: timeout, title };
+	return {
+		text: `then dead in ${measured.deadMs < 100 ? '<0.1' : seconds1(measured.deadMs)} s`,
+		title: `${title} The time from suspect to dead is the median of ${measured.deaths} measured here.`,
+	};
 });
 </script>
 
@@ -56,12 +64,12 @@ const measured = $derived.by(() => {
 		<dd class="more">
 			{figures?.p99Ms == null
 				? 'no answer yet'
-				: `p99 ${msText(figures.p99Ms)} · lost ${lostText(figures.unanswered / figures.ended)}`}
+				: `p99 ${msText(figures.p99Ms)}${loss === undefined ? '' : ` · lost ${lostText(loss)}`}`}
 		</dd>
 	</div>
-	<div class="detection" title={measured}>
-		{@render number('Crash to suspect', snapshot && seconds1(snapshot.detection.suspectMs), 's mean')}
-		<dd class="more">{snapshot ? `to dead ${seconds1(snapshot.detection.deadMs)} s` : ''}</dd>
+	<div class="detection" title={verdict?.title}>
+		{@render number('Time to suspect', snapshot && seconds1(snapshot.detection.suspectMs), 's expected')}
+		<dd class="more">{verdict?.text}</dd>
 	</div>
 	<div>
 		{@render number('Local health', snapshot?.health.word, '')}

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { type LiveSecond, MARKS, probeMark } from '../../src/status/index.ts';
-import { HEAT_EDGES, heatBucket, trafficOf } from './seconds.ts';
+import { HEAT_EDGES, heatBucket, probeLoss, trafficOf } from './seconds.ts';
 
 const second = (at: number, fields: Partial<LiveSecond> = {}): LiveSecond => ({
 	at,
@@ -32,5 +32,26 @@ describe('per-second samples', () => {
 
 	it('yield a share of zero when there is no traffic', () => {
 		expect(trafficOf([]).kinds.probes).toBe(0);
+	});
+});
+
+describe('probe loss', () => {
+	const seconds = Array.from({ length: 20 }, (_, i) =>
+		second(i * 1_000, { probes: i === 10 ? MARKS.none : probeMark('direct', 1) }),
+	);
+	const suspected = [1, 10_500, 'b', 'alive', 'suspect'] as const;
+
+	it('counts the failed probes of a member that refuted', () => {
+		expect(probeLoss(seconds, [suspected, [2, 11_000, 'b', 'suspect', 'alive']])).toBe(0.05);
+	});
+
+	it('excludes the probes of a member that died or is still suspect', () => {
+		expect(probeLoss(seconds, [suspected, [2, 15_500, 'b', 'suspect', 'dead']])).toBe(0);
+		expect(probeLoss(seconds, [[1, 9_900, 'b', 'alive', 'dead']])).toBe(0);
+		expect(probeLoss(seconds, [suspected])).toBe(0);
+	});
+
+	it('counts failed probes at other times than a death', () => {
+		expect(probeLoss(seconds, [[1, 3_500, 'c', 'alive', 'dead']])).toBe(1 / 16);
 	});
 });

@@ -1,6 +1,6 @@
 // Builds the RTT and traffic chart data from the node's per-second samples.
 
-import { type LiveBytes, type LiveSecond, MARKS, markRttMs } from '../../src/status/index.ts';
+import { type LiveBytes, type LiveChange, type LiveSecond, MARKS, markRttMs } from '../../src/status/index.ts';
 import type { HeatBucket, TrafficData, TrafficPoint } from '../draw/index.ts';
 
 const DECADES = 3;
@@ -37,6 +37,33 @@ function rowOf(rttMs: number): number {
 
 export function secondsIn(seconds: readonly LiveSecond[], from: number, to: number): readonly LiveSecond[] {
 	return seconds.filter(({ at }) => at >= from && at < to);
+}
+
+/** Probes of a failed member end up to this long before its suspicion arrives, and after its death. */
+const FAILURE_MARGIN_MS = 2_000;
+
+/**
+ * The share of probes that running members did not answer; undefined without any. Seconds in which a member was failing
+ * are excluded, and so are those of a suspicion until it is refuted.
+ */
+export function probeLoss(seconds: readonly LiveSecond[], changes: readonly LiveChange[]): number | undefined {
+	const suspectedAt = new Map<string, number>();
+	const failures: [from: number, until: number][] = [];
+	for (const [, at, id, from, to] of changes) {
+		const wasLive = from === 'alive' || from === 'suspect';
+		if (wasLive && (to === 'dead' || to === 'left')) failures.push([suspectedAt.get(id) ?? at, at]);
+		if (to === 'suspect') suspectedAt.set(id, suspectedAt.get(id) ?? at);
+		else suspectedAt.delete(id);
+	}
+	for (const at of suspectedAt.values()) failures.push([at, Number.POSITIVE_INFINITY]);
+	failures.sort(([a], [b]) => a - b);
+	let marks = '';
+	let next = 0;
+	for (const { at, probes } of seconds) {
+		while (next < failures.length && failures[next]![1] + FAILURE_MARGIN_MS < at) next++;
+		if (next === failures.length || at < failures[next]![0] - FAILURE_MARGIN_MS) marks += probes;
+	}
+	return marks === '' ? undefined : (marks.split(MARKS.none).length - 1) / marks.length;
 }
 
 /** Window of the moving average in seconds, which smooths the spikes of single packets. */

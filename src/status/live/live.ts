@@ -186,7 +186,7 @@ export interface LiveHealth {
 export interface LiveDetection {
 	/** Mean time from a crash to the first suspicion (SWIM §3.1, plus the probe itself). */
 	readonly suspectMs: number;
-	/** Time from a crash until the member is declared dead, if the suspicion is confirmed. */
+	/** Time from a crash until the member is declared dead, if the suspicion is confirmed and times out. */
 	readonly deadMs: number;
 	/** Median times from suspicion to death and to refutation, over the last 64 outcomes; null without any. */
 	readonly measured: {
