@@ -4,10 +4,12 @@ import { closestMatch } from '../../src/status/index.ts';
 import { CliError } from './errors.ts';
 
 /** `names` must be sorted. Suggests `command` with the closest name; without `command`, only the list of members. */
-export function noMember(name: string, names: readonly string[], command?: string): CliError {
+export function noMember(name: string, names: readonly string[], command?: string, answer?: string): CliError {
 	const known = names.length <= 3 ? names.join(', ') : `${names[0]} to ${names.at(-1)}, ${names.length} in all`;
 	const near = command === undefined ? undefined : closestMatch(name, names, 3);
-	return new CliError(`no member ${JSON.stringify(name)}`, {
+	const message = `no member ${JSON.stringify(name)}`;
+	// The agent's answer continues with the cause, if it knows one.
+	return new CliError(answer?.startsWith(message) ? answer : message, {
 		code: 'NO_MEMBER',
 		why: `Known members: ${known}.`,
 		hints: [near === undefined ? 'longbow-mesh members' : `longbow-mesh ${command} ${near}`],

@@ -47,6 +47,7 @@ export const why: Command = {
 				name,
 				members.map(({ ID }) => ID),
 				'why',
+				error.why,
 			);
 		});
 		const shown = newest(document, { sinceMs, all: options.all === true || sinceMs !== undefined });

@@ -82,6 +82,7 @@ export { ignored, REFUSAL } from './why/ignored.ts';
 export { lostTogether } from './why/outage.ts';
 export type { Rejection, RejectionsView } from './why/rejections.ts';
 export type { TimelineKind } from './why/timeline.ts';
+export { isNameExcluded, noMemberText } from './why/unknown-member.ts';
 export {
 	type LostProbe,
 	type Observer,

@@ -118,7 +118,7 @@ describeInNamespaces('failure detection among five agents', () => {
 		figure(`SIGSTOP for 3 s: no death, ${cluster.suspicionsSince(at).length} suspicions`);
 		const own = cluster.suspicionsSince(at).filter(({ reason }) => reason.startsWith('no ack'));
 		expect(own.length).toBeGreaterThan(0);
-		for (const { reason } of own) expect(reason).toContain('stuck, not gone');
+		for (const { reason } of own) expect(reason).toContain('TCP accepted without an answer');
 	});
 
 	it.each([

@@ -6,6 +6,7 @@ import {
 	type InfoObject,
 	infoObject,
 	type LiveAbout,
+	noMemberText,
 	type RingObject,
 	ringObject,
 	type StatusSource,
@@ -86,7 +87,7 @@ export function why({ source, formatSetting }: ActionContext, body: Body): WhyDo
 	const name = requiredText(body, 'member', MAX_NAME_BYTES);
 	const document = explained(source, name, optionalTime(body, 'at'));
 	if (document) return withSettingsAs(document, formatSetting);
-	throw noMember(name);
+	throw new FlightError('NOT_FOUND', noMemberText(source, name));
 }
 
 function explained(source: StatusSource, name: string, atMs: number | undefined): WhyDocument | undefined {

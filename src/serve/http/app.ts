@@ -4,6 +4,7 @@ import { type Context, Hono } from 'hono';
 import { secureHeaders } from 'hono/secure-headers';
 import {
 	type LiveAbout,
+	noMemberText,
 	parseRfc3339,
 	ringObject,
 	type StatusSource,
@@ -92,7 +93,8 @@ const ROUTES: readonly Route[] = [
 			const count = wholeNumber(context, 'count', 1, MAX_OWNERS);
 			if (typeof count === 'string') return context.json({ error: count }, 400);
 			const [key, member] = [context.req.query('key'), context.req.query('member')];
-			if (member !== undefined && !source.member(member)) return noMember(context, member);
+			if (member !== undefined && !source.member(member))
+				return context.json({ error: noMemberText(source, member) }, 404);
 			return context.json(ringObject(source, { key, count, member }));
 		},
 	},
@@ -162,7 +164,7 @@ function explanation(context: Context, { source, formatSetting }: HttpViews): Re
 	}
 	try {
 		const document = whyDocument(source, name, atMs);
-		if (!document) return noMember(context, name);
+		if (!document) return context.json({ error: noMemberText(source, name) }, 404);
 		return context.json(withSettingsAs(document, formatSetting));
 	} catch (error) {
 		if (error instanceof RangeError) return context.json({ error: error.message }, 404);
@@ -171,10 +173,6 @@ function explanation(context: Context, { source, formatSetting }: HttpViews): Re
 }
 
 const MAX_OWNERS = 256;
-
-function noMember(context: Context, name: string): Response {
-	return context.json({ error: `no member ${JSON.stringify(name)}` }, 404);
-}
 
 /** A query parameter, or an error message. */
 function wholeNumber(context: Context, name: string, fallback: number, most: number): number | string {

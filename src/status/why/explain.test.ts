@@ -25,7 +25,7 @@ describe('explainWhy', () => {
 		],
 		[
 			{ ...probeFailed(['b'], 1, true), streamAnswer: 'accepted' } as Why,
-			'no ack in 100ms, TCP accepted without an answer, so it is stuck, not gone; b could not reach it either',
+			'no ack in 100ms, TCP accepted without an answer; b could not reach it either',
 		],
 		[
 			{ code: 'not-refuted', suspectedAt: 5_900, confirmedBy: ['a'], refusedBy: ['a', 'b', 'c'] },

@@ -56,7 +56,7 @@ export function streamText(answer: StreamAnswer | undefined): string {
 		case 'refused':
 			return 'TCP refused, perhaps by a firewall';
 		case 'accepted':
-			return 'TCP accepted without an answer, so it is stuck, not gone';
+			return 'TCP accepted without an answer';
 		default:
 			return 'no answer on TCP';
 	}

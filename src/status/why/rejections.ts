@@ -17,6 +17,14 @@ const MINUTE_MS = 60_000;
 const MINUTES = 10;
 /** Maximum number of (code, host) pairs; the least recently updated one is evicted. */
 const MAX_ENTRIES = 256;
+const MAX_PORTS = 16;
+
+type Sender = NonNullable<Parameters<RejectionsView['recent']>[1]>;
+
+/** Selects the rejections of a host, or of one of its ports, that continued after `since`. */
+function isFrom({ host, lastAt }: Entry, sender: Sender): boolean {
+	return host === sender.host && [...lastAt].some(([port, at]) => at >= sender.since && port === (sender.port ?? port));
+}
 
 interface Entry {
 	readonly code: RejectCode;
@@ -25,12 +33,14 @@ interface Entry {
 	counts: number[];
 	minute: number;
 	detail: string;
+	/** Time of the last rejection by source port, oldest first. */
+	readonly lastAt: Map<number, Instant>;
 }
 
 /** The recently rejected senders. */
 export interface RejectionsView {
-	/** Rejections in the ten minutes before `now`, most frequent first. */
-	recent(now: Instant): readonly Rejection[];
+	/** Rejections in the ten minutes before `now`, most frequent first; optionally only those of one sender. */
+	recent(now: Instant, sender?: { host: string; port?: number; since: Instant }): readonly Rejection[];
 }
 
 export class Rejections implements RejectionsView {
@@ -42,24 +52,37 @@ export class Rejections implements RejectionsView {
 		const { code, detail, at } = event;
 		const host = event.from?.host ?? '';
 		const key = `${code} ${host}`;
-		const entry = this.#entries.get(key) ?? { code, host, counts: [0], minute: minuteOf(at), detail };
+		const entry = this.#entries.get(key) ?? {
+			code,
+			host,
+			counts: [0],
+			minute: minuteOf(at),
+			detail,
+			lastAt: new Map(),
+		};
 		advance(entry, minuteOf(at));
 		entry.counts[entry.counts.length - 1]! += 1;
 		entry.detail = detail;
-		this.#entries.delete(key);
-		this.#entries.set(key, entry);
-		if (this.#entries.size > MAX_ENTRIES) this.#entries.delete(this.#entries.keys().next().value as string);
+		setNewest(entry.lastAt, event.from?.port ?? 0, at, MAX_PORTS);
+		setNewest(this.#entries, key, entry, MAX_ENTRIES);
 	}
 
-	recent(now: Instant): readonly Rejection[] {
+	recent(now: Instant, sender?: Sender): readonly Rejection[] {
 		const recent: Rejection[] = [];
 		for (const entry of this.#entries.values()) {
+			if (sender && !isFrom(entry, sender)) continue;
 			advance(entry, minuteOf(now));
 			const count = entry.counts.reduce((sum, each) => sum + each, 0);
 			if (count > 0) recent.push({ code: entry.code, host: entry.host, count, detail: entry.detail });
 		}
 		return recent.sort((a, b) => b.count - a.count);
 	}
+}
+
+function setNewest<K, V>(map: Map<K, V>, key: K, value: V, limit: number): void {
+	map.delete(key);
+	map.set(key, value);
+	if (map.size > limit) map.delete(map.keys().next().value as K);
 }
 
 function minuteOf(at: Instant): number {

@@ -109,8 +109,8 @@ function probeEntries(event: ProbeEvent, { member }: Episode, { config }: Status
 		entries.push({ at: asked, kind: 'helpers', title: 'no helpers', text: 'there was no other member to ask' });
 	}
 	if (event.stream && event.answer !== 'late' && event.answer !== 'helper') {
-		const text = event.answer === 'stream' ? 'answered, so it is alive' : streamText(event.streamAnswer);
-		entries.push({ at: event.at, kind: 'stream', title: 'pinged on TCP', text });
+		const text = event.answer === 'stream' ? 'TCP answered, so it is alive' : streamText(event.streamAnswer);
+		entries.push({ at: event.at, kind: 'stream', title: 'fallback ping', text });
 	}
 	if (event.answer === 'late') {
 		const text = `after ${shortMs(event.at - event.sentAt)}`;

@@ -1,7 +1,7 @@
 // Check `views`: whether other members have the same member list and ring as this node.
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { durationText, lostTogether, plural } from '../../../status/index.ts';
+import { durationText, isNameExcluded, lostTogether, plural } from '../../../status/index.ts';
 import { formatAddress, isLive, type Member } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
@@ -84,16 +84,27 @@ function split(
 		...(lacks.length > 0 ? [`${other.member.name} does not see ${someOf(lacks)}`] : []),
 		...(adds.length > 0 ? [`it sees ${someOf(adds)}, which this node does not`] : []),
 	];
+	const summary = `${groups.size} views: ${sides.join('; ')} members`;
+	const excluded = adds.filter((name) => isNameExcluded(source.config, name));
+	if (excluded.length > 0) {
+		return fail(summary, {
+			why: `${missing.join('; ')}. This node rejects ${someOf(excluded)}, because it allows only ${source.config.allowNames.join(', ')}.`,
+			try: [['set the same ', { setting: 'allowNames' }, ' on every member']],
+			data,
+		});
+	}
 	const mutual = other.member.state !== 'alive' || adds.length > 0;
 	const meaning =
 		mutual && lacks.includes(source.self.name)
 			? 'A partition. It heals by itself when the path is back.'
-			: 'It is repaired by itself within seconds; if it lasts, packets between the two are lost.';
-	return fail(`${groups.size} views: ${sides.join('; ')} members`, {
+			: 'It is repaired by itself within seconds; if it lasts, an allow list rejects the missing members, or packets are lost.';
+	return fail(summary, {
 		why: `${missing.join('; ')}. ${meaning}`,
 		try: [
 			`longbow-mesh doctor --peer ${other.member.name}`,
-			`check the network between ${source.self.address.host} and ${other.member.address.host}: NetworkPolicies, zones, routes`,
+			other.member.state === 'alive'
+				? `longbow-mesh doctor --only label, here and on ${other.member.name}        what each node rejects`
+				: `check the network between ${source.self.address.host} and ${other.member.address.host}: NetworkPolicies, zones, routes`,
 		],
 		data,
 	});

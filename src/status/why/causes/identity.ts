@@ -26,7 +26,8 @@ import {
 	timeText,
 } from './likely.ts';
 
-export const left: Rule = ({ state, member, events }, source) => {
+export const left: Rule = (episode, source) => {
+	const { state, member, events } = episode;
 	if (state !== 'left') return undefined;
 	const at = timeText(member.changedAt, source);
 	const last = events.findLast((event) => event.type === 'state');
@@ -34,7 +35,13 @@ export const left: Rule = ({ state, member, events }, source) => {
 	const how = removed
 		? `It was dead and was marked as left at ${at}, by a command or by its own late leave message.`
 		: `It left gracefully at ${at}. This is not a failure.`;
-	return conclusion('left', how);
+	const rejected = rejectedPackets(episode, source);
+	if (!rejected) return conclusion('left', how);
+	return conclusion(
+		'left',
+		`It left at ${at}, and a process runs at its address again. ${rejected.text}`,
+		rejected.next,
+	);
 };
 
 /** Explains a forgotten member; `before` finds the cause of its last state from the same evidence. */
@@ -144,14 +151,17 @@ const REJECTION_CAUSES: Partial<Record<RejectCode, RejectionCause>> = {
 };
 
 /** Packets from the member arrive, but this node rejects them. */
-export const rejectedPackets: Rule = ({ state, member }, source) => {
-	if (state === 'alive' || state === 'left') return undefined;
-	const { host } = member.address;
-	// Rejected packets are recorded by host, so they prove nothing if several members share it.
-	if (source.members.some((other) => other.name !== member.name && isLive(other) && other.address.host === host)) {
-		return undefined;
-	}
-	const rejections = source.evidence.rejections.recent(source.now()).filter((each) => each.host === host);
+export const rejectedPackets: Rule = ({ state, member, recorded }, source) => {
+	if (state === 'alive') return undefined;
+	const { host, port } = member.address;
+	// Connections come from any port, so the port is compared only if several members share the host.
+	const isShared = source.members.some(({ address }) => address.host === host && address.port !== port);
+	// A mismatch from before its last ack, refutation or leave has been corrected.
+	const announced = recorded.findLast(
+		(event) => event.type === 'state' && (event.to === 'alive' || event.to === 'left'),
+	);
+	const since = Math.max(member.seenAt, announced?.at ?? 0);
+	const rejections = source.evidence.rejections.recent(source.now(), { host, since, ...(isShared && { port }) });
 	for (const { code, count } of rejections) {
 		const diagnosis = REJECTION_CAUSES[code];
 		if (!diagnosis) continue;

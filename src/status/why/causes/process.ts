@@ -1,9 +1,9 @@
 // Causes in a process: that of the member, or that of the member that suspects it.
 
-import type { Instant, Member } from '../../../swim/index.ts';
+import { type Instant, type Member, suspicionMinMs } from '../../../swim/index.ts';
 import { durationText } from '../../format/duration.ts';
 import type { StatusSource } from '../../source.ts';
-import type { StateEvent } from '../episode.ts';
+import type { Episode, StateEvent } from '../episode.ts';
 import {
 	ackTimes,
 	conclusion,
@@ -111,21 +111,46 @@ export const refuted: Rule = ({ state, suspected, recovered, probes }, source) =
 	return conclusion('stalled', text);
 };
 
-/** The result of a TCP ping distinguishes a crashed process from a stuck one. */
-export const hostAnswers: Rule = (episode) => {
+/** The result of a TCP ping, by this node or another, distinguishes an ended process from other failures. */
+export const hostAnswers: Rule = (episode, source) => {
 	const { state, probes, member } = episode;
+	if (state === 'alive') return undefined;
 	const answer = probes.findLast(({ streamAnswer }) => streamAnswer !== undefined)?.streamAnswer;
-	// If the member never accepted a connection, a refusal may come from a firewall and proves nothing.
-	if (state === 'alive' || answer === undefined || answer === 'refused') return undefined;
 	const port = `TCP ${member.address.port}`;
 	const next = [inspect(episode), checkPod(member)];
 	if (answer === 'closed') {
 		const text = `Likely its process has ended: its host refuses connections to ${port}.`;
 		return conclusion('process', text, next);
 	}
-	const text = `Likely its process is stuck, not gone: its host accepts connections to ${port}, but nothing answers. Check CPU limits and long synchronous work.`;
+	const declarer = declaredDeadEarlyBy(episode, source);
+	if (declarer !== undefined) {
+		const text = `Likely its process has ended: ${declarer} declared it dead before the suspicion timeout, which happens when its host refuses connections to ${port}.`;
+		return conclusion('process', text, next);
+	}
+	// If the member never accepted a connection, a refusal may come from a firewall and proves nothing.
+	if (answer !== 'accepted') return undefined;
+	const text = `Its host accepts connections to ${port}, but no ack follows. Likely its process is stuck (check CPU limits and long synchronous work), has ended behind a proxy such as a sidecar, or lacks this node's key or label.`;
 	return conclusion('stalled', text, next);
 };
+
+/** A dead message carries no reason, but only refused connections end a suspicion long before its timeout. */
+function declaredDeadEarlyBy({ member, events, suspected }: Episode, source: StatusSource): string | undefined {
+	const { config, evidence } = source;
+	const death = events.findLast((event): event is StateEvent => event.type === 'state' && event.to === 'dead');
+	const by = death?.why.code === 'heard' ? death.why.by : undefined;
+	if (!death || by === undefined || !config.streams || !config.deadOnRefusal) return undefined;
+	if (!member.own || source.member(by)?.own === false) return undefined;
+	const timeoutMs = suspicionMinMs(config, source.ring.size);
+	if (suspected && death.at - suspected.at > timeoutMs / 2) return undefined;
+	const since = death.at - timeoutMs;
+	// A node that had not joined, was stalled or was partitioned may have missed most of an ordinary suspicion.
+	const disturbances = evidence.own.filter(({ at }) => Math.abs(at - death.at) < timeoutMs);
+	const wasListening = evidence.since(member.name) < since && disturbances.length === 0;
+	const ackedRecently = member.seenAt > since && member.seenAt <= death.at && source.rttMs(member.name) !== undefined;
+	// After a long stall, an old ack is read together with the dead message.
+	const hasStalled = disturbances.some((event) => event.type === 'stall' && event.lateMs > timeoutMs / 2);
+	return wasListening || (ackedRecently && !hasStalled) ? by : undefined;
+}
 
 function checkPod({ name }: Member): NextStep {
 	return { command: `kubectl get pod ${name} -o wide`, about: 'check whether the pod runs' };

@@ -1,0 +1,76 @@
+// `why` reports the true cause in every view that has evidence, and claims no more than the evidence shows.
+
+import { describe, expect, it } from 'vitest';
+import { noMemberText } from '../../src/status/index.ts';
+import { Keyring } from '../../src/wire/index.ts';
+import { type Bench, bench, untilState } from '../support/why-bench.ts';
+
+const keyed = (byte: number) => ({ keyring: new Keyring([new Uint8Array(16).fill(byte)]) });
+const oneHost = (i: number) => ({ address: { host: '10.0.0.1', port: 7946 + i } });
+
+/** The conclusions of all other members about the last one, once it is dead. */
+function conclusions(rig: Bench): string[] {
+	const last = rig.hosts.length - 1;
+	return rig.hosts.slice(0, last).map((_, i) => {
+		untilState(rig, i, last, 'dead');
+		return rig.why(i, last).likely.text;
+	});
+}
+
+describe('why, about a dead member', () => {
+	it.each([3, 8, 40])('reports an ended process in every view of %i members', (size) => {
+		const rig = bench(size, {});
+		rig.world.run(10_000);
+		rig.world.kill(rig.hosts.at(-1)!);
+		for (const text of conclusions(rig)) expect(text).toMatch(/^Likely its process has ended/);
+	});
+
+	it('does not report an ended process for a lost host, even on a node that missed the suspicion', () => {
+		const rig = bench(8, {});
+		rig.world.stall(rig.hosts[0]!, 4_500);
+		rig.world.sim.network.impose({
+			applies: (from, to) => from.name === 'n7' || to.name === 'n7',
+			packetLoss: 1,
+			streams: false,
+		});
+		for (const text of conclusions(rig)) expect(text).not.toContain('has ended');
+	});
+
+	it('does not take an accepted connection as proof that the process exists', () => {
+		const rig = bench(4, {});
+		rig.world.stall(rig.hosts[3]!, 60_000);
+		for (const text of conclusions(rig)) expect(text).toMatch(/is stuck .* has ended behind a proxy/);
+	});
+});
+
+describe('why, with rejected input', () => {
+	it('attributes a wrong key to the right member of a shared host, in every view', () => {
+		const rig = bench(5, { wire: keyed(1) }, oneHost);
+		rig.world.kill(rig.hosts[4]!);
+		rig.world.add('n4', { ...oneHost(4), wire: keyed(2) });
+		for (const text of conclusions(rig)) expect(text).toContain('different keys');
+		rig.world.kill(rig.hosts[3]!);
+		untilState(rig, 0, 3, 'dead');
+		expect(rig.why(0, 3).likely.code).toBe('process');
+	});
+
+	it('reports a wrong key after a graceful restart, but not once it is corrected', () => {
+		const rig = bench(4, { wire: keyed(1) });
+		const { world, hosts } = rig;
+		const runWithKey = (byte: number): void => {
+			const host = world.add('n3', { address: hosts[3]!.address, wire: keyed(byte) });
+			world.discover(host, [hosts[0]!]);
+			world.run(5_000);
+			world.kill(host);
+		};
+		world.leave(hosts[3]!);
+		world.run(3_000);
+		world.kill(hosts[3]!);
+		runWithKey(2);
+		expect(rig.why(0, 3).likely.text).toMatch(/^It left at .* different keys/);
+		expect(noMemberText(rig.source(hosts[0]!), 'new')).toMatch(/runs on 10.0.0.4, .* a different key$/);
+		runWithKey(1);
+		untilState(rig, 0, 3, 'dead');
+		expect(rig.why(0, 3).likely.code).toBe('process');
+	});
+});
