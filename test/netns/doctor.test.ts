@@ -110,7 +110,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 	it('reports that packets over 1,300 bytes are dropped', async () => {
 		await firewall(hosts[0], { output: ['udp dport 7946 meta length > 1300 drop'] });
 		const check = checkOf(await examine(hosts[0], '--only', 'mtu'), 'mtu');
-		expect(check.result).toBe('fail');
+		expect(check.result).toBe('warn');
 		expect(check.text).toMatch(/^packets of 1200 bytes arrive, but packets of 1400 bytes do not \(to /);
 		expect(check.try[0]).toBe('LONGBOW_GOSSIP_PACKET_BYTES=1200 on every member, as a quick fix');
 	});

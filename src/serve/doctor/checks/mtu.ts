@@ -41,16 +41,21 @@ export async function checkMtu(context: DoctorContext): Promise<Finding> {
 			why: 'The network loses packets.',
 			data,
 		});
-	return fail(`packets of ${least} bytes arrive, but packets of ${next} bytes do not (to ${someOf(narrow)})`, {
-		why: 'Large packets are dropped, usually by an overlay network with a smaller MTU that drops fragments.',
-		try: [
-			...(least >= LEAST_PACKET_BYTES
-				? [[{ setting: 'packetBytes', value: least }, ' on every member, as a quick fix'] as const]
-				: []),
-			'set the MTU of the interface to that of the overlay network, or allow fragments',
-		],
-		data,
-	});
+	const adapts = least >= LEAST_PACKET_BYTES;
+	const effect = adapts
+		? 'Membership falls back to smaller packets, but a longer broadcast is lost.'
+		: 'State transfers work only over TCP.';
+	return (adapts ? warn : fail)(
+		`packets of ${least} bytes arrive, but packets of ${next} bytes do not (to ${someOf(narrow)})`,
+		{
+			why: `Large packets are dropped, usually by an overlay network with a smaller MTU that drops fragments. ${effect}`,
+			try: [
+				...(adapts ? [[{ setting: 'packetBytes', value: least }, ' on every member, as a quick fix'] as const] : []),
+				'set the MTU of the interface to that of the overlay network, or allow fragments',
+			],
+			data,
+		},
+	);
 }
 
 async function largest(context: DoctorContext, { target }: Path, packetBytes: number): Promise<number> {

@@ -15,7 +15,6 @@ import {
 	type Rule,
 	recentSince,
 	SLOW_PART,
-	settingStep,
 	shortMs,
 } from './likely.ts';
 
@@ -41,7 +40,7 @@ export const mtu: Rule = ({ state, member, probes }, source) => {
 	const text = `Likely large packets are lost in transit: it answers pings, but none of ${failed.requests} state requests of ${failed.requestBytes} bytes.`;
 	return conclusion('mtu', text, [
 		{ command: 'longbow-mesh doctor --only mtu', about: 'find the largest packet size that arrives' },
-		settingStep({ setting: 'packetBytes' }, 'set that size on every member; the minimum is 1100'),
+		{ command: 'ip link', about: 'compare the MTU of the interface with that of the overlay network' },
 	]);
 };
 
