@@ -68,13 +68,40 @@ export async function runHistory(world: World): Promise<void> {
 	await Promise.all(Array.from({ length: 2 + world.below(6) }, strike));
 }
 
-/** Replaces hundreds of pods, each with a new name and address. */
+/** Replaces hundreds of pods, each with a new name and address, and then partitions the cluster. */
 export async function runRollouts(world: World): Promise<void> {
+	while (world.running.length < 4) await world.add();
 	for (let pods = 0; pods < 200; pods++) {
 		const { mesh } = await world.add();
 		await mesh.ready();
-		await world.leave(world.running.find(({ name }) => !SEED_NAMES.includes(name))!);
+		const old = world.running.find(({ name }) => !SEED_NAMES.includes(name))!;
+		await world.leave(old);
+		if (world.chance(0.5)) await crashingPod(world);
 	}
+	await longPartition(world);
+}
+
+/** Leaves the address of a dead member behind. */
+async function crashingPod(world: World): Promise<void> {
+	const { mesh, name } = await world.add();
+	await mesh.ready();
+	world.cluster.kill(name);
+	await world.cluster.until(() => !world.running[0]!.mesh.ring.has(name));
+}
+
+/** Outlasts the gossip to dead members, so that only reconnection can heal it. */
+async function longPartition(world: World): Promise<void> {
+	const { running, cluster } = world;
+	const others = running.map(({ name }) => name).filter((name) => !SEED_NAMES.includes(name));
+	const end = cluster.partition(SEED_NAMES, others);
+	await cluster.sleep(90_000);
+	end();
+	// Nodes without extensions need several push/pull intervals.
+	if (world.shares.extensions < 1) return;
+	await world.eventually('partitions-heal', 15_000, () => {
+		const split = running.find(({ mesh }) => mesh.members.length < running.length);
+		return split && `${split.id} has ${split.mesh.members.length} of ${running.length} members`;
+	});
 }
 
 async function restart(world: World, name: string, stop: () => unknown): Promise<void> {
