@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { loadConfig, OPTION_NAMES, OPTIONS } from '../../agent/config/index.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
-import { CHART, helm, type KubeObject, only, type Release, render, renderText } from './support/helm.ts';
+import { CHART, helm, type KubeObject, only, type Release, render, renderNotes, renderText } from './support/helm.ts';
 
 const present = kubeToolsPresent('the values of the Helm chart');
 
@@ -75,6 +75,7 @@ const EXTRA = [
 	'LONGBOW_GOSSIP_KEYS',
 	'LONGBOW_JOURNAL',
 	'LONGBOW_JOURNAL_BYTES',
+	...OPTION_NAMES.filter((name) => name.startsWith('healthCheck.')).map((name) => OPTIONS[name].env),
 	// Their files are mounted through extraVolumes.
 	'LONGBOW_META_TLS_CERT',
 	'LONGBOW_META_TLS_KEY',
@@ -84,6 +85,7 @@ const EXTRA = [
 ];
 
 const REJECTED: readonly (readonly [path: string, value: unknown, says: string])[] = [
+	['gossip.protocolPeriod', '50ms', 'must be shorter than gossip.protocolPeriod'],
 	['gossip.ackTimeout', '100', 'does not match pattern'],
 	['gossip.protocolPeriod', 200, 'got number, want string'],
 	['gossip.suspicionTimeout', 'soon', 'does not match pattern'],
@@ -170,6 +172,30 @@ describe.runIf(present)('values', () => {
 		expect(label).toBe('default/longbow');
 		expect({ ...config, gossip: { ...gossip, label: undefined, discovery: bare.gossip.discovery } }).toEqual(bare);
 		expect(discovery).toMatchObject({ staticPeers: [], namespace: undefined });
+	});
+
+	it.each([
+		[{ ackTimeout: '150ms' }, 200],
+		[{ ackTimeout: '200ms' }, 400],
+		[{ ackTimeout: '0.5s' }, 1_000],
+		[{ ackTimeout: '200ms', protocolPeriod: '300ms' }, 300],
+	])('%j give the agent a period of %d ms', async (gossip, periodMs) => {
+		const env = await environment({ values: { gossip } });
+		expect(loadConfig({ env, hostName: 'longbow-0' }).config.gossip.protocolPeriod).toBe(periodMs);
+	});
+
+	it.each([20_260_304, 1.1, false, 'host=db port=5432', 'a;b=c', '"quoted"', ' padded '])(
+		'give the agent the tag %j',
+		async (tag) => {
+			const env = await environment({ values: { gossip: { tags: { tag } } } });
+			expect(loadConfig({ env, hostName: 'longbow-0' }).config.gossip.tags).toEqual({ tag: String(tag) });
+		},
+	);
+
+	it('cause a warning in the notes for tags whose text Helm may have changed', async () => {
+		const tags = { build: 20_260_304, country: false, quoted: '1.10', version: 1.1 };
+		const notes = await renderNotes({ values: { gossip: { tags } } });
+		expect(notes.match(/(?<=WARNING: the tag )\S+/g)).toEqual(['country=false', 'version=1.1']);
 	});
 
 	it.each(REJECTED)('reject %s = %j', async (path, value, says) => {

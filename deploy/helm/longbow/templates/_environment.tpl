@@ -18,15 +18,43 @@ _gossip._udp.{{ include "longbow.fullname" . }}.{{ .Release.Namespace }}.svc.{{ 
 {{- end -}}
 {{- end -}}
 
-{{- /* `name=value,name=value`, or JSON where a value has a comma itself. */ -}}
+{{- /* Helm reads numbers in a values file as floats, and would print 20260304 with an exponent. */ -}}
+{{- define "longbow.tagText" -}}
+{{- if and (kindIs "float64" .) (eq (float64 .) (floor .)) -}}
+{{- printf "%.0f" . -}}
+{{- else -}}
+{{- toString . -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* `name=value,name=value`, or JSON if the agent would read part of a value as a separator, quote or padding. */ -}}
 {{- define "longbow.tags" -}}
 {{- $pairs := list -}}
 {{- $texts := dict -}}
+{{- $needsJson := false -}}
 {{- range $name, $value := .Values.gossip.tags -}}
-{{- $pairs = append $pairs (printf "%s=%v" $name $value) -}}
-{{- $_ := set $texts $name (printf "%v" $value) -}}
+{{- $text := include "longbow.tagText" $value -}}
+{{- $pairs = append $pairs (printf "%s=%s" $name $text) -}}
+{{- $_ := set $texts $name $text -}}
+{{- $needsJson = or $needsJson (regexMatch `[,\n]|[;\s][^;\s=]+=|^[\s"'“‘„«]|\s$` $text) -}}
 {{- end -}}
-{{- ternary (toRawJson $texts) (join "," $pairs) (contains "," (values $texts | join "")) -}}
+{{- ternary (toRawJson $texts) (join "," $pairs) $needsJson -}}
+{{- end -}}
+
+{{- /*
+Empty if the default period is too short for the ack timeout; the agent then uses twice the timeout. The default is
+recognized by its value, because --reuse-values keeps the defaults of the installed chart.
+*/ -}}
+{{- define "longbow.protocolPeriod" -}}
+{{- $period := .Values.gossip.interval | default .Values.gossip.protocolPeriod | default "" -}}
+{{- $ackTimeout := .Values.gossip.ackTimeout | default "100ms" -}}
+{{- /* Templates can compare durations only by adding them to a date. */ -}}
+{{- $date := toDate "2006" "2000" -}}
+{{- if or (not $period) ((dateModify $ackTimeout $date).Before (dateModify $period $date)) -}}
+{{- $period -}}
+{{- else if ne $period "200ms" -}}
+{{- fail (printf "gossip.ackTimeout (%s) must be shorter than gossip.protocolPeriod (%s)" $ackTimeout $period) -}}
+{{- end -}}
 {{- end -}}
 
 {{- define "longbow.environment" -}}
@@ -67,7 +95,7 @@ _gossip._udp.{{ include "longbow.fullname" . }}.{{ .Release.Namespace }}.svc.{{ 
   (list "LONGBOW_GOSSIP_PORT" $gossip.port)
   (list "LONGBOW_GOSSIP_BIND_ADDR" $gossip.bindAddr)
   (list "LONGBOW_GOSSIP_ADVERTISE_ADDR" $gossip.advertiseAddr)
-  (list "LONGBOW_GOSSIP_PROTOCOL_PERIOD" ($gossip.interval | default $gossip.protocolPeriod))
+  (list "LONGBOW_GOSSIP_PROTOCOL_PERIOD" (include "longbow.protocolPeriod" .))
   (list "LONGBOW_GOSSIP_ACK_TIMEOUT" $gossip.ackTimeout)
   (list "LONGBOW_GOSSIP_SUSPICION_TIMEOUT" $gossip.suspicionTimeout)
   (list "LONGBOW_GOSSIP_DEAD_ON_REFUSAL" $gossip.deadOnRefusal)
