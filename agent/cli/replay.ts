@@ -1,7 +1,7 @@
 // The `replay` command: replays the journal of a node and shows what it knew at any point in time.
 
 import { readFile } from 'node:fs/promises';
-import { durationText, PLAYBACK_SPEEDS } from '../../src/status/index.ts';
+import { durationText, PLAYBACK_SPEEDS, rfc3339 } from '../../src/status/index.ts';
 import { type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import { duration, integer, readValue } from '../config/index.ts';
 import type { Journal } from '../playback/journal-player.ts';
@@ -10,6 +10,7 @@ import type { Command, Invocation } from './command.ts';
 import { CliError, usageError, warn } from './errors.ts';
 import { memberColumns } from './member-rows.ts';
 import { noMember } from './no-member.ts';
+import { pastTime } from './past-time.ts';
 import { interruptible } from './signals.ts';
 import { tableLines } from './table.ts';
 import { select, type View } from './view.ts';
@@ -31,7 +32,10 @@ export const replay: Command = {
 		['longbow-mesh agent --journal node.lbj', 'record a journal'],
 	],
 	options: [
-		{ flags: '--until <point>', about: 'stop at a time since the start (4m12s), or at an event (suspect:longbow-17)' },
+		{
+			flags: '--until <point>',
+			about: 'stop at a time since the start (4m12s), a time of day (23:31:06), or an event (suspect:longbow-17)',
+		},
 		{ flags: '--why <member>', about: 'explain the state of this member at the end point' },
 		{ flags: '--open', about: 'show it in the dashboard, on a free port of localhost, until Ctrl-C' },
 		{ flags: '--speed <n>', about: 'with --open: playback speed, 1 to 100 times (default 1)' },
@@ -41,12 +45,13 @@ export const replay: Command = {
 	async run(invocation) {
 		const { args, options, terminal, json } = invocation;
 		const path = args[0] ?? '';
-		const until = typeof options.until === 'string' ? untilOf(options.until) : undefined;
 		const why = typeof options.why === 'string' ? options.why : undefined;
 		if (options.speed !== undefined && options.open !== true)
 			throw usageError('--speed needs --open', 'longbow-mesh replay node.lbj --open --speed 10');
 		const { loadJournal } = await import('../playback/journal-player.ts');
 		const journal = await loadJournal(await contents(path));
+		const until =
+			typeof options.until === 'string' ? await untilOf(options.until, journal, options.utc === true) : undefined;
 		if (options.open === true) return openJournal(journal, until, why, invocation);
 		const { playJournal } = await import('../playback/play-journal.ts');
 		const playback = playJournal(journal, {
@@ -96,17 +101,33 @@ async function openJournal(
 	return 0;
 }
 
-function untilOf(text: string): Until {
+async function untilOf(text: string, journal: Journal, utc: boolean): Promise<Until> {
 	const [word, name] = [text.slice(0, text.indexOf(':')), text.slice(text.indexOf(':') + 1)];
 	const state = STATE_NAMES.find((each: MemberState) => each === word);
 	if (state && name !== '') return { text: `before ${name} was ${state}`, point: { member: name, state } };
-	if (text.includes(':'))
+	if (/^\D.*:/.test(text))
 		throw usageError(
 			`--until ${JSON.stringify(text)}: must be a time, or a state (${STATE_NAMES.join(', ')}) and a member`,
 			'longbow-mesh replay node.lbj --until suspect:longbow-17',
 		);
-	const elapsedMs = readValue('--until', text, duration(0, LONGEST_MS));
+	const elapsedMs = text.includes(':')
+		? await elapsedAt(text, journal, utc)
+		: readValue('--until', text, duration(0, LONGEST_MS));
 	return { text: `before --until ${text}`, point: { elapsedMs } };
+}
+
+/** Converts a timestamp, or the last occurrence of a time of day, to the time since the start of the journal. */
+async function elapsedAt(text: string, journal: Journal, utc: boolean): Promise<number> {
+	const { playJournal } = await import('../playback/play-journal.ts');
+	const end = playJournal(journal, { onLine: () => undefined });
+	const endMs = Date.parse(end.at);
+	const startMs = endMs - Math.floor(end.elapsedMs);
+	const time = pastTime(endMs, utc).parse(text);
+	if ('value' in time && time.value >= startMs) return time.value - startMs;
+	throw usageError(
+		`--until ${JSON.stringify(text)}: must be a time within the journal, from ${rfc3339(startMs)} to ${end.at}; a time of day is local unless --utc is given`,
+		`longbow-mesh replay <file> --until ${end.at}`,
+	);
 }
 
 async function contents(path: string): Promise<Uint8Array> {

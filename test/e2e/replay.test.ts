@@ -53,6 +53,15 @@ describe('the journal of an agent', () => {
 		expect(out).toMatch(/\n\nNAME +STATE.*\nb +✕ dead .*\na +○ left /);
 	});
 
+	it('stops at a time of day or a timestamp', async () => {
+		const { at } = JSON.parse((await replay('--until', 'suspect:b', '--json')).out);
+		for (const time of [at, at.slice(11, -1)]) {
+			const stopped = JSON.parse((await replay('--until', time, '--utc', '--json')).out);
+			expect(Math.abs(Date.parse(stopped.at) - Date.parse(at))).toBeLessThan(1_000);
+		}
+		expect((await replay('--until', '2001-01-01T00:00:00Z')).err).toContain('must be a time within the journal');
+	});
+
 	it('stops at --until, and explains the state at that point', async () => {
 		const { code, out } = await replay('--until', 'suspect:b', '--why', 'b');
 		expect(code).toBe(0);
