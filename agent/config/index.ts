@@ -22,5 +22,5 @@ export { type LoadedConfig, loadConfig, readValue } from './load.ts';
 export { OPTION_NAMES, OPTIONS } from './options.ts';
 export { readConfig } from './read.ts';
 export { serfSettingAdvice } from './serf-settings.ts';
-export { decodeText, readTextFile, TextFileError, unquoted } from './text-file.ts';
+export { decodeText, readTextFile, readTextFileSync, TextFileError, unquoted } from './text-file.ts';
 export type { AgentConfig, OptionName, ProviderName } from './types.ts';

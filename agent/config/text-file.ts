@@ -1,6 +1,6 @@
 // Decodes all text files that users provide, in the encodings that editors write.
 
-import { createReadStream } from 'node:fs';
+import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 
 /** The file is not text, or too large. The message says why and what to do, and never quotes the file. */
 export class TextFileError extends Error {
@@ -12,7 +12,23 @@ export class TextFileError extends Error {
  * @throws {TextFileError} if the file is not text or too large, or the system's error if it cannot be read.
  */
 export async function readTextFile(path: string, bytesMax = 4_194_304): Promise<string> {
-	const bytes = Buffer.concat(await createReadStream(path, { end: bytesMax }).toArray());
+	return decodeLimited(Buffer.concat(await createReadStream(path, { end: bytesMax }).toArray()), bytesMax);
+}
+
+/** Like {@link readTextFile}. */
+export function readTextFileSync(path: string, bytesMax: number): string {
+	const buffer = Buffer.allocUnsafe(bytesMax + 1);
+	const file = openSync(path, 'r');
+	try {
+		let length = 0;
+		for (let read = 1; read > 0; length += read) read = readSync(file, buffer, length, buffer.length - length, null);
+		return decodeLimited(buffer.subarray(0, length), bytesMax);
+	} finally {
+		closeSync(file);
+	}
+}
+
+function decodeLimited(bytes: Uint8Array, bytesMax: number): string {
 	if (bytes.length <= bytesMax) return decodeText(bytes);
 	throw new TextFileError(`the file is larger than the limit of ${bytesMax / 1_024} KiB; check the path`);
 }

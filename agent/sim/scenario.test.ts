@@ -17,6 +17,11 @@ function read(content: unknown): Scenario {
 }
 
 describe('a scenario', () => {
+	it('is rejected if it is too deeply nested or too large', () => {
+		expect(() => read(`{"seed":${'['.repeat(50_000)}${']'.repeat(50_000)}}`)).toThrow('limit of 32 levels');
+		expect(() => read(' '.repeat(17_000_000))).toThrow('limit of 16384 KiB');
+	});
+
 	it('defaults to the calm profile for omitted fields', () => {
 		expect(read({})).toEqual({ weather: WEATHERS.calm, history: undefined, seed: undefined, durationMs: undefined });
 		expect(read({ weather: { nodes: 5, link: { loss: 0.1 } } }).weather).toEqual({

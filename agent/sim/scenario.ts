@@ -1,9 +1,8 @@
 // `sim --scenario`: reads network conditions and faults from a file in the format of `sim --json`.
 
-import { readFileSync } from 'node:fs';
 import { type Fault, hostNames, type LinkWeather, WEATHERS, type Weather } from '../../src/sim/index.ts';
 import { closestMatch } from '../../src/status/index.ts';
-import { ConfigError, decodeText, parseJson } from '../config/index.ts';
+import { ConfigError, parseJson, readTextFileSync } from '../config/index.ts';
 import {
 	COUNT,
 	DURATION,
@@ -25,6 +24,8 @@ export interface Scenario {
 	readonly seed: number | undefined;
 	readonly durationMs: number | undefined;
 }
+
+const BYTES_MAX = 16_777_216;
 
 const LINK: Fields<LinkWeather> = {
 	loss: SHARE,
@@ -165,7 +166,7 @@ function checkTags(reader: Reader, value: unknown, path: string): void {
 
 function parsed(path: string): unknown {
 	try {
-		return parseJson(decodeText(readFileSync(path)));
+		return parseJson(readTextFileSync(path, BYTES_MAX));
 	} catch (error) {
 		const reason = error instanceof Error ? error.message.split('\n', 1)[0] : String(error);
 		throw new ConfigError([`--scenario ${path}: cannot be read as JSON (${reason})`], { cause: error });
