@@ -4,7 +4,7 @@ import type { HeardMessage, PublishAnswer } from '../../src/serve/actions/index.
 import { plural } from '../../src/status/index.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
-import { usageError } from './errors.ts';
+import { usageError, warn } from './errors.ts';
 import { dataText } from './message-text.ts';
 import { interrupted } from './signals.ts';
 import { printable } from './terminal.ts';
@@ -47,12 +47,15 @@ async function listen(invocation: Invocation): Promise<number> {
 	const client = await agentClient(invocation);
 	const stop = interrupted();
 	for await (const message of client.follow<HeardMessage>('MeshHear', { topic }, stop)) {
+		if (message.dropped)
+			warn([`the agent dropped ${plural(message.dropped, 'event')}, because this output is read too slowly`], terminal);
 		if (json) terminal.json({ schema: 1, name: message.topic, ...withoutTopic(message) });
 		else {
 			const name = topic === '*' ? [printable(message.topic)] : [];
 			const from = message.from === null ? [] : [printable(message.from)];
 			terminal.out([...name, ...from, dataText(message)].join('  '));
 		}
+		await terminal.drained();
 	}
 	return 0;
 }

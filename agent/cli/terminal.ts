@@ -10,7 +10,9 @@ export const COLOURS = ['auto', 'always', 'never'] as const;
 export interface Sink {
 	readonly isTTY?: boolean;
 	readonly columns?: number;
+	readonly writableNeedDrain?: boolean;
 	write(text: string): unknown;
+	once?(event: 'drain', listener: () => void): unknown;
 }
 
 export interface TerminalOptions {
@@ -84,6 +86,12 @@ export class Terminal {
 	/** Prints a line of data to stdout. */
 	out(line: string): void {
 		this.#write(this.#options.stdout, line);
+	}
+
+	/** Waits for a slow reader of stdout, so that a stream does not accumulate in memory. */
+	async drained(): Promise<void> {
+		const { stdout } = this.#options;
+		if (stdout.writableNeedDrain) await new Promise<void>((resolve) => stdout.once?.('drain', resolve));
 	}
 
 	/** Prints a document as one line of JSON on stdout. In ASCII mode, other characters become JSON escapes. */

@@ -54,6 +54,16 @@ describe('messages', () => {
 		});
 	});
 
+	it('keeps the newest 16 MiB for a slow reader, and reports how many messages were dropped', async () => {
+		const subscribe = (_topic: string, listener: (message: Message) => unknown) => {
+			for (let i = 0; i < 20; i++) listener(message(Buffer.alloc(1_048_576, 'x'), `n${i}`));
+			return () => undefined;
+		};
+		const stream = hear(context({ subscribe }), { topic: 'load' }, new AbortController().signal);
+		expect((await stream.next()).value).toMatchObject({ from: 'n4', dropped: 4 });
+		expect((await stream.next()).value).not.toHaveProperty('dropped');
+	});
+
 	it('streams published messages until the subscriber aborts', async () => {
 		const listeners = new Set<(message: Message) => unknown>();
 		const stop = new AbortController();

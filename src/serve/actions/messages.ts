@@ -12,6 +12,7 @@ const MAX_NAME_BYTES = 255;
 const MAX_TIMEOUT_MS = 600_000;
 /** Maximum number of messages queued for a slow reader; the oldest are dropped. */
 const MAX_BEHIND = 1_000;
+const MAX_BEHIND_BYTES = 16_777_216;
 
 /** The data of a message. */
 export type MessageData = { readonly text: string } | { readonly base64: string };
@@ -31,7 +32,12 @@ export interface QueryAnswer {
 }
 
 /** `from` is null for Serf user events, which do not identify their sender. */
-export type HeardMessage = { readonly topic: string; readonly from: string | null } & MessageData;
+export type HeardMessage = {
+	readonly topic: string;
+	readonly from: string | null;
+	/** The number of messages before this one that were dropped because the reader was too slow; absent if none. */
+	readonly dropped?: number;
+} & MessageData;
 
 export async function publish({ commands }: ActionContext, body: Body): Promise<PublishAnswer> {
 	const { told = null, of } = await commands.messages.publish(
@@ -59,19 +65,31 @@ export async function query({ commands }: ActionContext, body: Body): Promise<Qu
 
 /** The messages of a topic from now on, until `stop` aborts. */
 export async function* hear({ commands }: ActionContext, body: Body, stop: AbortSignal): AsyncGenerator<HeardMessage> {
-	const waiting: Message[] = [];
+	const waiting: { readonly message: HeardMessage; readonly bytes: number }[] = [];
+	let [waitingBytes, dropped] = [0, 0];
 	let wake = (): void => undefined;
 	const end = commands.messages.subscribe(topicOf(body), (message) => {
-		waiting.push(message);
-		if (waiting.length > MAX_BEHIND) waiting.shift();
+		// Converted now, because a small message can share a large buffer with others.
+		const bytes = message.bytes.length;
+		waiting.push({ message: { topic: message.topic, from: message.from ?? null, ...dataOf(message) }, bytes });
+		waitingBytes += bytes;
+		while (waiting.length > MAX_BEHIND || waitingBytes > MAX_BEHIND_BYTES) {
+			waitingBytes -= waiting.shift()!.bytes;
+			dropped++;
+		}
 		wake();
 	});
 	stop.addEventListener('abort', () => wake());
 	try {
 		while (!stop.aborted) {
-			for (const message of waiting.splice(0))
-				yield { topic: message.topic, from: message.from ?? null, ...dataOf(message) };
-			if (waiting.length > 0) continue;
+			const next = waiting.shift();
+			if (next) {
+				const message = { ...next.message, ...(dropped > 0 && { dropped }) };
+				waitingBytes -= next.bytes;
+				dropped = 0;
+				yield message;
+				continue;
+			}
 			await new Promise<void>((resolve) => {
 				wake = resolve;
 				if (stop.aborted) resolve();
