@@ -30,7 +30,7 @@ function packageAliases() {
 
 /** Bundles the program into one file, leaving npm packages external. */
 async function compile(file) {
-	const outfile = join(root, 'node_modules/.cache/run-ts', directory, file.replace(/\.ts$/, '.mjs'));
+	const outfile = join(root, '.cache/run-ts', directory, file.replace(/\.ts$/, '.mjs'));
 	await build({
 		absWorkingDir: root,
 		entryPoints: [join(directory, file)],
