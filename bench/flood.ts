@@ -1,4 +1,4 @@
-// Floods ten nodes with 20,000 invalid packets per second, with and without encryption. Target: no false deaths.
+// Floods ten nodes with 20,000 invalid packets per second, with and without encryption.
 
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
@@ -136,10 +136,7 @@ async function runBench(): Promise<void> {
 			json: { type: 'boolean', default: false },
 		},
 	});
-	const report = new Report(
-		`Invalid packets from 127.0.0.2 to ten nodes in one process. Target: no false deaths.`,
-		values.json,
-	);
+	const report = new Report(`Invalid packets from 127.0.0.2 to ten nodes in one process.`, values.json);
 	const seconds = Number(values.seconds);
 	let deaths = 0;
 	for (const encrypted of [false, true]) {
@@ -151,6 +148,7 @@ async function runBench(): Promise<void> {
 			report.add(rowOf(given, outcome, seconds));
 		}
 	}
+	report.atMost('no false deaths', 'false deaths', 0);
 	report.print();
 	if (deaths > 0) process.exitCode = 1;
 }

@@ -1,4 +1,4 @@
-// Simulates gray failures: 1 % of members have lossy or one-way links. Target: no healthy member is evicted.
+// Simulates gray failures: 1 % of members have lossy or one-way links.
 
 import { parseArgs } from 'node:util';
 import { type Cluster, hostName, type LinkRule } from '../src/sim/index.ts';
@@ -196,7 +196,7 @@ async function runBench(): Promise<void> {
 	if (!variant) throw new RangeError(`--variant is one of: ${VARIANTS.map(({ name }) => name).join(', ')}`);
 	const Kind = await clusterWith(editsOf(variant));
 	const report = new Report(
-		`${nodes} nodes at the defaults, 1 % with gray failures. Target: no healthy member is evicted. ${variant.name}, ${values.seconds} s, seeds ${first} to ${first + seeds - 1}.`,
+		`${nodes} nodes at the defaults, 1 % with gray failures. ${variant.name}, ${values.seconds} s, seeds ${first} to ${first + seeds - 1}.`,
 		values.json,
 	);
 	for (const gray of GRAYS.filter(({ key }) => values.faults.split(',').includes(key))) {
@@ -207,6 +207,7 @@ async function runBench(): Promise<void> {
 		}
 		report.add(rowOf(gray, runs));
 	}
+	report.atMost('no healthy member is evicted', 'healthy evicted', 0);
 	report.print();
 }
 

@@ -1,7 +1,7 @@
 // Compares the CPU time of messages with NATS and bare TCP, in separate processes. Needs Linux, nats-server and openssl.
 //   npm run bench -- messages [plain] [keys] [minute] [--only <regular expression>] [--cpu-ms 300]
 
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -203,6 +203,8 @@ async function main(): Promise<void> {
 		'CPU time per delivered message or answered request, in all processes and the broker.',
 		values.json,
 	);
+	const version = spawnSync('nats-server', ['--version'], { encoding: 'utf8' }).stdout?.trim().split(' ').at(-1);
+	report.note('NATS', version ?? 'missing: apt-get install nats-server');
 	const works = WORKS.filter((work) => new RegExp(values.only).test(titleOf(work)));
 	for (const part of positionals.length > 0 ? positionals : ['plain', 'keys']) {
 		if (part === 'minute') await minute(report);
@@ -210,6 +212,10 @@ async function main(): Promise<void> {
 		else if (part === 'keys') await compare(report, works, Number(values['cpu-ms']), createCertificate());
 		else throw new RangeError(`${part}: unknown part; one of plain, keys, minute`);
 	}
+	const compared = report.rows.filter((row) => 'ratio' in row);
+	const met = compared.filter(({ ratio, target }) => Number(ratio) <= Number(target)).length;
+	if (compared.length > 0)
+		report.target('every ratio within its target', `${met} of ${compared.length}`, met === compared.length);
 	report.print();
 }
 

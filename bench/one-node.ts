@@ -208,7 +208,10 @@ function rowOf(what: string, starts: readonly Start[], rests: readonly Rest[], m
 		'min–max': `${round(ready.min)}–${round(ready.max)}`,
 		'CPU ms until then': round(spread(starts.map(({ cpuMs }) => cpuMs)).median),
 		...Object.fromEntries(
-			minutes.map((minute, i) => [`CPU % after ${minute} min`, round(median(({ cpu }) => cpu[i]!))]),
+			minutes.map((minute, i) => [
+				i === 0 ? 'idle CPU %' : `CPU % after ${minute} min`,
+				round(median(({ cpu }) => cpu[i]!)),
+			]),
 		),
 		'memory MB': round(median(({ bytes }) => bytes) / MB),
 		'after requests MB': used === 0 ? '–' : round(used),
@@ -227,7 +230,7 @@ const { values } = parseArgs({
 });
 const minutes = values.minutes.split(',').map(Number);
 const report = new Report(
-	`One process per program: started alternately, then idle together in one cluster of ${values.members}, all with a period of ${PERIOD_MS} ms. Medians; MB are 10⁶ bytes, resident.`,
+	`One process per program: started alternately, then idle together in one cluster of ${values.members}, all with a period of ${PERIOD_MS} ms. CPU use is measured after ${minutes[0]} min. Medians; MB are 10⁶ bytes, resident.`,
 	values.json,
 );
 const found = findMemberlist();

@@ -13,7 +13,7 @@ interface Contender {
 
 const MEMBERS = 100;
 const KEYS = 100_000;
-const BALANCE_KEYS = 1_000_000;
+const BALANCE_KEYS = 500_000;
 const MOVED_CHANGES = 20;
 
 const peers = createRequire(new URL('peers/', `file://${process.cwd()}/bench/`));
@@ -144,7 +144,7 @@ for (const contender of all) {
 		'M owners/s': round(median),
 		'min–max': `${round(min)}–${round(max)}`,
 		'ours is faster by': isOurs ? '' : round(ours / median),
-		'most loaded / mean': round(imbalance(contender, isOurs ? BALANCE_KEYS : BALANCE_KEYS / 10)),
+		'most loaded / mean': round(imbalance(contender, BALANCE_KEYS)),
 	});
 }
 report.note('keys moved / keys that must move, mean of 20 changes', round(moved()));

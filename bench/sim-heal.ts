@@ -36,7 +36,7 @@ const [nodes, seeds, from, loss] = [values.nodes, values.seeds, values.from, val
 ];
 
 const report = new Report(
-	'A partition in which both sides set tags, and one joins, one leaves and one crashes on each. Target: after it heals, all views, digests and rings are equal within two reconnect intervals (p99), and nothing is lost.',
+	'A partition in which both sides set tags, and one joins, one leaves and one crashes on each.',
 	values.json,
 );
 for (const name of values.lengths.split(',')) {
@@ -46,6 +46,8 @@ for (const name of values.lengths.split(',')) {
 		for (const transport of values.transports.split(',')) measure(name, length, minority, transport);
 	}
 }
+report.atMost('equal views, digests and rings within 2 reconnect intervals (p99)', 'p99', 2);
+report.atMost('no run loses a change', 'lost something', 0);
 report.print();
 
 function measure(name: string, length: Length, minority: number, transport: string): void {

@@ -1,4 +1,4 @@
-// Simulates a simultaneous start. Target p99 for complete views: 2 s (64 nodes), 3 s (200), 5 s (1,000 and 2,000).
+// Simulates a simultaneous start, and measures the time until all views are complete.
 
 import { parseArgs } from 'node:util';
 import { Cluster, quantile } from '../src/sim/index.ts';
@@ -71,7 +71,7 @@ const { values } = parseArgs({
 	},
 });
 const report = new Report(
-	`All start at once and know ${values.through} of them; packets only (no TCP), no faults, the defaults otherwise. Target: complete views at the 99th percentile within 2 s (64 nodes), 3 s (200), 5 s (1,000 and 2,000), and no tail.`,
+	`All start at once and know ${values.through} of them; packets only (no TCP), no faults, the defaults otherwise.`,
 	values.json,
 );
 const [runs, from, through] = [Number(values.runs), Number(values.from), Number(values.through)];
@@ -86,4 +86,5 @@ for (const nodes of values.nodes.split(',').map(Number)) {
 	}
 	report.add(rowOf(nodes, joins));
 }
+report.atMost('complete views within 2000 ms (p99)', 'p99 ms', 2_000);
 report.print();

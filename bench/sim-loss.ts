@@ -85,7 +85,7 @@ const { values } = parseArgs({
 });
 const timing = values.suspicion === 'auto' ? 'auto' : Number(values.suspicion || DEFAULTS.suspicionTimeoutMs);
 const report = new Report(
-	`Packet loss in a healthy cluster. Target: no false deaths. Simulated, ${values.seconds} s, 200 ms, suspicionTimeout ${timing}; means of the runs, rates per node.`,
+	`Packet loss in a healthy cluster. Simulated, ${values.seconds} s, suspicionTimeout ${timing}; means of the runs, rates per node.`,
 	values.json,
 );
 for (const nodes of values.nodes.split(',').map(Number)) {
@@ -100,4 +100,5 @@ for (const nodes of values.nodes.split(',').map(Number)) {
 		}
 	}
 }
+report.atMost('no false deaths', 'views dead, all runs', 0);
 report.print();

@@ -89,7 +89,7 @@ const { values } = parseArgs({
 	},
 });
 const report = new Report(
-	'Target: one process simulates 10,000 nodes for 60 s within 8 GiB, at most 60 bytes a view of a member; an idle node sends the same at any size, at most 1 KB/s at 200 ms. Packets only (no TCP), the defaults otherwise; the first 10 s are not measured.',
+	'Packets only (no TCP), the defaults otherwise; the first 10 s are not measured.',
 	values.json,
 );
 const weather = { ...CALM, loss: Number(values.loss) };
@@ -99,4 +99,5 @@ for (const nodes of values.nodes.split(',').map(Number)) {
 	const seconds = Number(values.seconds ?? Math.max(LEAST_SECONDS, LEAST_NODE_SECONDS / nodes));
 	report.add(measure(report, { nodes, seconds, weather, crash: values.crash }));
 }
+report.atMost('an idle node sends at most 1000 bytes/s at any size', 'bytes/s per node', 1_000);
 report.print();

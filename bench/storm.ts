@@ -3,6 +3,7 @@
 
 import { openBrowser, visit } from '../test/support/dashboard/browser.ts';
 import { serveStorm } from '../test/support/dashboard/storm.ts';
+import { targetLine } from './support/report.ts';
 
 const [members = 600, changes = 60, seconds = 15] = process.argv.slice(2, 5).map(Number);
 /** Path of the optional screenshot. */
@@ -51,6 +52,7 @@ function printFrameTimes(what: string, events: readonly TraceEvent[], counts: (t
 	const late = frames.filter((ms) => ms > 8).length;
 	const figures = `p50 ${at(0.5)} ms   p90 ${at(0.9)}   p99 ${at(0.99)}   max ${at(1)}   above 8 ms: ${late} of ${frames.length}`;
 	console.log(`${what.padEnd(37)} ${figures}`);
+	console.log(targetLine({ target: 'no frame above 8 ms', result: `${late} frames`, met: late === 0 }));
 }
 
 /** Whether the task was queued by the JavaScript or DOM garbage collector. */

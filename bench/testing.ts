@@ -2,7 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import { runCluster } from '../src/testing/index.ts';
-import { Report, round } from './support/report.ts';
+import { Report, round, timing } from './support/report.ts';
 
 const NODES = 5;
 const RUNS = 10;
@@ -20,12 +20,10 @@ async function cpuMs(seed: number): Promise<number> {
 }
 
 const { values } = parseArgs({ options: { json: { type: 'boolean', default: false } } });
-const report = new Report(`${NODES} nodes join and run for a simulated minute; the first run is cold`, values.json);
-let slowest = 0;
-for (let seed = 1; seed <= RUNS; seed++) {
-	const ms = await cpuMs(seed);
-	report.add({ seed, 'CPU ms': ms });
-	slowest = Math.max(slowest, ms);
-}
+const report = new Report(`${NODES} nodes join and run for a simulated minute; the first run is cold.`, values.json);
+const times: number[] = [];
+for (let seed = 1; seed <= RUNS; seed++) times.push(await cpuMs(seed));
+report.add(timing('CPU time', times));
+const slowest = Math.max(...times);
 report.target(`at most ${TARGET_MS} ms of CPU time`, `${slowest} ms in the slowest run`, slowest <= TARGET_MS);
 report.print();

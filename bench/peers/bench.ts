@@ -7,7 +7,7 @@ import type { Report } from '../support/report.ts';
 /** The report and the options that a scenario receives. */
 export interface Bench {
 	readonly report: Report;
-	/** longbow-mesh first, then the peer implementation if it is installed. */
+	/** longbow-mesh first, then the peer implementation if it is installed, then the baseline. */
 	readonly sides: readonly Side[];
 	readonly quick: boolean;
 	/** Overrides the scenario's default cluster sizes. */
@@ -61,16 +61,18 @@ export async function startIdle(contenders: readonly Contender[], nodes: number,
 	await setTimeout(Math.max(MIN_SETTLE_MS, nodes * SETTLE_MS_PER_NODE));
 }
 
-/** Alternates between running contenders. For measurements that an idle contender does not disturb. */
+/** Alternates between running contenders. For measurements that an idle contender does not disturb. Each round begins with a pause. */
 export async function askInTurns<T>(
 	contenders: readonly Contender[],
 	runs: number,
 	what: string,
 	ask: (contender: Contender) => Promise<T>,
+	pauseMs = 0,
 ): Promise<T[][]> {
 	const answers = contenders.map((): T[] => []);
 	for (let run = 0; run < runs; run++) {
 		logProgress(`${what}: ${run + 1} of ${runs}`);
+		await setTimeout(pauseMs);
 		for (const [i, contender] of contenders.entries()) answers[i]!.push(await ask(contender));
 	}
 	return answers;

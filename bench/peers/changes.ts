@@ -13,16 +13,19 @@ const PERIOD_MS = 200;
 export async function crash(bench: Bench): Promise<void> {
 	const beside = new Comparison(bench.report, 'crash', bench.sides);
 	for (const nodes of bench.nodes ?? [100]) {
-		const times = bench.runs ?? (bench.quick ? 5 : 8);
+		const times = bench.runs ?? (bench.quick ? 3 : 9);
 		await inClusters(bench, nodes, async (clusters) => {
-			const took = await askInTurns(clusters, times, `crash, ${nodes} nodes`, (cluster) =>
-				stopAndRestart(cluster, 'kill'),
+			const took = await askInTurns(
+				clusters,
+				times,
+				`crash, ${nodes} nodes`,
+				(cluster) => stopAndRestart(cluster, 'kill'),
+				SETTLE_MS,
 			);
-			beside.addWithTails(nodes, took, {
-				'first suspicion, ms': ({ suspectMs }) => suspectMs || null,
-				'first dead, ms': ({ firstMs }) => firstMs || null,
-				'all dead, ms': ({ ms }) => ms,
-				'first dead to all dead, ms': ({ ms, firstMs }) => ms && ms - firstMs,
+			beside.add(nodes, took, {
+				'crash to first suspicion, ms': ({ suspectMs }) => suspectMs || null,
+				'crash to first declared dead, ms': ({ firstMs }) => firstMs || null,
+				'crash to dead in every view, ms': ({ ms }) => ms,
 			});
 		});
 	}
@@ -31,23 +34,33 @@ export async function crash(bench: Bench): Promise<void> {
 export async function news(bench: Bench): Promise<void> {
 	const beside = new Comparison(bench.report, 'news', bench.sides);
 	for (const nodes of bench.nodes ?? [100]) {
-		const times = bench.runs ?? (bench.quick ? 5 : 20);
+		const times = bench.runs ?? (bench.quick ? 3 : 7);
 		await inClusters(bench, nodes, async (clusters) => {
-			const tags = await askInTurns(clusters, times, `tag, ${nodes} nodes`, async (cluster) => {
-				await settle();
-				return cluster.ask('tag', {});
-			});
-			const leaves = await askInTurns(clusters, times, `leave, ${nodes} nodes`, (cluster) =>
-				stopAndRestart(cluster, 'leave'),
+			const tags = await askInTurns(
+				clusters,
+				times,
+				`tag, ${nodes} nodes`,
+				async (cluster) => {
+					await randomPhase();
+					return cluster.ask('tag', {});
+				},
+				SETTLE_MS,
 			);
-			beside.addWithTails(nodes, tags, { 'new tag, ms': ({ ms }) => ms });
-			beside.addWithTails(nodes, leaves, { 'leave, ms': ({ ms }) => ms });
+			const leaves = await askInTurns(
+				clusters,
+				times,
+				`leave, ${nodes} nodes`,
+				(cluster) => stopAndRestart(cluster, 'leave'),
+				SETTLE_MS,
+			);
+			beside.add(nodes, tags, { 'new tag in every view, ms': ({ ms }) => ms });
+			beside.add(nodes, leaves, { 'leave in every view, ms': ({ ms }) => ms });
 		});
 	}
 }
 
 async function stopAndRestart(cluster: Contender, how: 'kill' | 'leave'): Promise<Timing> {
-	await settle();
+	await randomPhase();
 	const took = await cluster.ask(how, {});
 	const { ms } = await cluster.ask('return', {});
 	if (ms === null)
@@ -55,9 +68,9 @@ async function stopAndRestart(cluster: Contender, how: 'kill' | 'leave'): Promis
 	return took;
 }
 
-/** Waits for the cluster to settle, plus a random fraction of the probe period. */
-function settle(): Promise<void> {
-	return setTimeout(SETTLE_MS + Math.random() * PERIOD_MS);
+/** Waits for a random fraction of the probe period. */
+function randomPhase(): Promise<void> {
+	return setTimeout(Math.random() * PERIOD_MS);
 }
 
 /** Calls `use` with one idle cluster per side. */

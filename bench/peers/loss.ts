@@ -3,37 +3,34 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Contender } from '../../test/support/peers/contender.ts';
 import type { Traffic } from '../../test/support/peers/protocol.ts';
-import { type Bench, inTurns, startIdle } from './bench.ts';
+import { type Bench, startIdle, withAll } from './bench.ts';
 import { Comparison } from './comparison.ts';
 
 const HEADER_BYTES = 28;
+const RATE = 0.2;
 
-export async function loss({ report, sides, quick, nodes, runs }: Bench): Promise<void> {
-	const seconds = quick ? 20 : 60;
-	const beside = new Comparison(report, 'loss', sides);
+export async function loss({ report, sides, quick, nodes }: Bench): Promise<void> {
+	const seconds = quick ? 5 : 40;
+	const what = `${RATE * 100} % loss, UDP only`;
 	for (const size of nodes ?? [30]) {
-		for (const rate of quick ? [0.2] : [0, 0.05, 0.2]) {
-			const what = `${rate * 100} % lost`;
-			const harms = await inTurns(sides, runs ?? 1, `loss, ${size} nodes, ${what}`, (contender) =>
-				measure(contender, size, rate, seconds),
-			);
+		await withAll(sides, async (contenders) => {
+			await startIdle(contenders, size, false);
+			const runs = await Promise.all(contenders.map(async (contender) => [await measure(contender, seconds)]));
 			const perNode = (total: number): number => total / size / seconds;
-			beside.add(size, harms, {
-				[`${what}: suspicions in ${seconds} s`]: ({ suspicions }) => suspicions,
-				[`${what}: members declared dead`]: ({ deadMembers }) => deadMembers,
-				[`${what}: views of a death`]: ({ deadViews }) => deadViews,
+			new Comparison(report, 'loss', sides).add(size, runs, {
+				[`${what}: false suspicions per minute`]: ({ suspicions }) => (60 * suspicions) / seconds,
+				[`${what}: members declared dead in ${seconds} s`]: ({ deadMembers }) => deadMembers,
 				[`${what}: packets/s per node`]: ({ packets }) => perNode(packets),
 				[`${what}: bytes/s per node, with headers`]: ({ bytes, packets }) => perNode(bytes + HEADER_BYTES * packets),
 			});
-		}
+		});
 	}
 }
 
 /** Returns the traffic and the false positives during a period of packet loss. */
-async function measure(contender: Contender, nodes: number, rate: number, seconds: number): Promise<Traffic> {
-	await startIdle([contender], nodes, false);
+async function measure(contender: Contender, seconds: number): Promise<Traffic> {
 	const before = await contender.ask('traffic', {});
-	await contender.ask('loss', { rate });
+	await contender.ask('loss', { rate: RATE });
 	await setTimeout(seconds * 1_000);
 	const after = await contender.ask('traffic', {});
 	return { ...after, packets: after.packets - before.packets, bytes: after.bytes - before.bytes };

@@ -9,7 +9,7 @@ const PACKETS = [
 	'memberlist ping + 5 known alives → ack',
 	'gossip of 10 known alives',
 ] as const satisfies readonly (keyof typeof packets)[];
-const TIMES = 50_000;
+const TIMES = 20_000;
 
 export function micro({ report, sides, quick, runs }: Bench): Promise<void> {
 	const beside = new Comparison(report, 'micro', sides);
@@ -22,16 +22,14 @@ export function micro({ report, sides, quick, runs }: Bench): Promise<void> {
 		for (const what of PACKETS) {
 			const asked = { packet: toBase64(packets[what]), times: TIMES };
 			for (const contender of contenders) await contender.ask('handle', asked);
-			const times = runs ?? (quick ? 3 : 9);
+			const times = runs ?? (quick ? 3 : 5);
 			const costs = await askInTurns(contenders, times, `micro, ${what}`, (each) => each.ask('handle', asked));
 			const expected = what.endsWith('ack') ? 1 : 0;
 			if (costs.flat().some(({ answers }) => answers !== expected))
 				throw new Error(`${what}: unexpected number of responses`);
 			beside.add(1, costs, {
-				[`${what}: thousand packets/s`]: ({ us }) => 1e3 / us,
+				[`${what}: µs`]: ({ us }) => us,
 				[`${what}: bytes allocated`]: ({ bytes }) => bytes,
-				// Only the Go side can count objects.
-				[`${what}: objects allocated`]: ({ objects }) => objects ?? undefined,
 			});
 		}
 	});

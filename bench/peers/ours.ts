@@ -4,31 +4,18 @@ import { createMesh, type Mesh } from '../../src/mesh/index.ts';
 import type { Program } from '../../test/support/peers/contender.ts';
 import type { Commands, Cost } from '../../test/support/peers/protocol.ts';
 import { addressOf } from '../support/cluster.ts';
-import { type Echo, startEcho } from '../support/echo.ts';
 import { roleEnvironment } from '../support/fork.ts';
 import { startHandling } from '../support/handling.ts';
 import { MeshNodes } from './mesh-nodes.ts';
 import { type Answers, serve } from './serve.ts';
 
-/** `nodes` executes the commands of the control protocol. `echo` is the bare UDP baseline. */
-export type OurRole = { readonly kind: 'nodes' } | ({ readonly kind: 'echo' } & Echo);
-
-export function ourProgram(given: OurRole): Program {
-	const args = ['--expose-gc', process.argv[1]!];
-	return { command: process.execPath, args, env: roleEnvironment(given) };
+export function ourProgram(script = process.argv[1]!): Program {
+	return { command: process.execPath, args: ['--expose-gc', script], env: roleEnvironment({}) };
 }
 
-export async function runRole(given: OurRole): Promise<void> {
-	await serve(given.kind === 'echo' ? await echoAnswers(given) : nodeAnswers());
-}
-
-async function echoAnswers(given: Echo): Promise<Answers> {
-	const echo = await startEcho(given);
-	const nothing = { suspicions: 0, deadViews: 0, deadMembers: 0 };
-	return {
-		start: () => ({ ms: 0, firstMs: 0, suspectMs: 0, views: 0 }),
-		traffic: () => ({ packets: echo.packets, bytes: echo.packets * given.packetBytes, ...nothing }),
-	};
+/** Executes the commands of the control protocol. */
+export function serveNodes(): Promise<void> {
+	return serve(nodeAnswers());
 }
 
 function nodeAnswers(): Answers {

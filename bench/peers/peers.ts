@@ -1,18 +1,20 @@
 // Compares longbow-mesh with Go memberlist and Alertmanager on the same workloads.
-//   npm run bench:peers -- [SCENARIO…] [--quick] [--nodes N,…] [--runs N] [--json]
+//   npm run bench:peers -- [SCENARIO…] [--quick] [--nodes N,…] [--runs N] [--against COMMIT] [--json]
 
 import { parseArgs } from 'node:util';
 import type { Side } from '../../test/support/peers/contender.ts';
 import { buildMemberlist, findMemberlist } from '../../test/support/peers/memberlist.ts';
+import { buildBaseline } from '../support/baseline.ts';
 import { role } from '../support/fork.ts';
 import { Report } from '../support/report.ts';
 import { findAlertmanager } from './alertmanager.ts';
 import { type Bench, logProgress } from './bench.ts';
 import { crash, news } from './changes.ts';
+import { BASELINE } from './comparison.ts';
 import { join } from './join.ts';
 import { loss } from './loss.ts';
 import { micro } from './micro.ts';
-import { type OurRole, ourProgram, runRole } from './ours.ts';
+import { ourProgram, serveNodes } from './ours.ts';
 import { processes } from './processes.ts';
 import { steady } from './steady.ts';
 
@@ -35,6 +37,7 @@ async function runBench(): Promise<void> {
 			quick: { type: 'boolean', default: false },
 			nodes: { type: 'string' },
 			runs: { type: 'string' },
+			against: { type: 'string' },
 			json: { type: 'boolean', default: false },
 		},
 	});
@@ -44,15 +47,17 @@ async function runBench(): Promise<void> {
 		process.exit(2);
 	}
 	const report = new Report(
-		'The same workload, measured alternately: nodes of one process on loopback, each with its own sockets, 200 / 100 ms, 32 bytes of metadata, `suspicionTimeout: auto`, memberlist without compression. Medians; a ratio below 1 is less than the peer (of packets/s in micro: above 1 is more).',
+		'The same workload: nodes of one process on loopback, each with its own sockets, 200 / 100 ms, 32 bytes of metadata, `suspicionTimeout: auto`, memberlist without compression. Medians; a ratio below 1 is less than the peer.',
 		values.json,
 	);
 	const found = { memberlist: findMemberlist(), Alertmanager: findAlertmanager() };
 	for (const [peer, each] of Object.entries(found)) {
 		report.note(peer, 'version' in each ? each.version : `missing: ${each.missing}`);
 	}
-	const sides: Side[] = [{ name: 'longbow-mesh', program: ourProgram({ kind: 'nodes' }) }];
+	const sides: Side[] = [{ name: 'longbow-mesh', program: ourProgram() }];
 	if ('version' in found.memberlist) sides.push({ name: 'memberlist', program: buildMemberlist() });
+	if (values.against)
+		sides.push({ name: BASELINE, program: ourProgram(await buildBaseline('bench/peers/peers.ts', values.against)) });
 	const bench: Bench = {
 		report,
 		sides,
@@ -72,5 +77,4 @@ async function runBench(): Promise<void> {
 	process.exit();
 }
 
-const given = role<OurRole>();
-await (given === undefined ? runBench() : runRole(given));
+await (role() === undefined ? runBench() : serveNodes());

@@ -1,12 +1,12 @@
 // Compares longbow-mesh with Alertmanager at one process per node, by polling their member counts.
 
 import { setTimeout } from 'node:timers/promises';
-import { Contender } from '../../test/support/peers/contender.ts';
+import { Contender, type Program } from '../../test/support/peers/contender.ts';
 import type { Found } from '../../test/support/peers/found.ts';
 import { TIMEOUT_MS } from '../../test/support/peers/protocol.ts';
 import { startAlertmanager } from './alertmanager.ts';
 import { type Bench, logProgress } from './bench.ts';
-import { Comparison, type Figures } from './comparison.ts';
+import { BASELINE, Comparison, type Figures } from './comparison.ts';
 import type { OneNode } from './one-node.ts';
 import { ourProgram } from './ours.ts';
 
@@ -17,7 +17,7 @@ interface Run {
 	readonly upMs: number | null;
 	readonly joinMs: number | null;
 	readonly cpu: number;
-	readonly rssMiB: number;
+	readonly rssMB: number;
 	/** Time from each kill until the first and the last survivor has removed the member. */
 	readonly firstMs: readonly (number | null)[];
 	readonly allMs: readonly (number | null)[];
@@ -25,7 +25,7 @@ interface Run {
 
 const ROWS: Figures<Run> = {
 	'CPU % per node': ({ cpu }) => cpu,
-	'RSS MiB per node': ({ rssMiB }) => rssMiB,
+	'memory per node, MB': ({ rssMB }) => rssMB,
 	'all start at once: all answer, ms': ({ upMs }) => upMs,
 	'all start at once: complete, ms': ({ joinMs }) => joinMs,
 	'crash: gone from the first view, ms': ({ firstMs }) => firstMs,
@@ -33,16 +33,18 @@ const ROWS: Figures<Run> = {
 };
 /** The polling interval, and so the timing resolution. Faster polling would load the nodes. */
 const POLL_MS = 50;
-const SETTLE_MS = 10_000;
-const MIB = 2 ** 20;
+const SETTLE_MS = 5_000;
+const MB = 1e6;
 
-export async function processes({ report, quick, nodes, runs }: Bench, alertmanager: Found): Promise<void> {
-	const kinds = [{ name: 'longbow-mesh', start: startOurs }];
+export async function processes({ report, sides, quick, nodes, runs }: Bench, alertmanager: Found): Promise<void> {
+	const kinds: { name: string; start: Start }[] = [{ name: 'longbow-mesh', start: startOurs.bind(null, ourProgram()) }];
 	if ('version' in alertmanager) kinds.push({ name: 'Alertmanager', start: startAlertmanager });
+	const baseline = sides.find(({ name }) => name === BASELINE);
+	if (baseline) kinds.push({ name: BASELINE, start: startOurs.bind(null, baseline.program) });
 	const beside = new Comparison(report, 'processes', kinds);
 	for (const size of nodes ?? [quick ? 5 : 10]) {
 		const measured = kinds.map((): Run[] => []);
-		for (let run = 0; run < (runs ?? (quick ? 1 : 3)); run++) {
+		for (let run = 0; run < (runs ?? 1); run++) {
 			for (const [i, { name, start }] of kinds.entries()) {
 				logProgress(`processes, ${size} nodes: run ${run + 1}, ${name}`);
 				measured[i]!.push(await measure(start, size, quick));
@@ -53,7 +55,7 @@ export async function processes({ report, quick, nodes, runs }: Bench, alertmana
 }
 
 async function measure(start: Start, size: number, quick: boolean): Promise<Run> {
-	const seconds = quick ? 10 : 20;
+	const seconds = quick ? 3 : 10;
 	const nodes: OneNode[] = [];
 	try {
 		const seed = await start('node-0', []);
@@ -68,22 +70,23 @@ async function measure(start: Start, size: number, quick: boolean): Promise<Run>
 		const before = used();
 		await setTimeout(seconds * 1_000);
 		const cpu = (100 * (used() - before)) / seconds / size;
-		const rssMiB = nodes.reduce((sum, node) => sum + node.rssBytes, 0) / size / MIB;
+		const rssMB = nodes.reduce((sum, node) => sum + node.rssBytes, 0) / size / MB;
 		const kills: Awaited<ReturnType<typeof eachHolds>>[] = [];
-		for (let i = 1; i <= (quick ? 2 : 5); i++) {
+		for (let i = 1; i <= (quick ? 1 : 2); i++) {
+			// Crashes in quick succession would look like a partition.
+			if (i > 1) await setTimeout(SETTLE_MS);
 			const [victim] = nodes.splice(1, 1);
 			const killedAt = performance.now();
 			await victim![Symbol.asyncDispose]();
 			kills.push(await eachHolds(nodes, size - 1, killedAt));
 			nodes.push(await start(`again-${i}`, [seed.address]));
 			await eachHolds(nodes, size);
-			await setTimeout(SETTLE_MS / 5);
 		}
 		return {
 			upMs,
 			joinMs,
 			cpu,
-			rssMiB,
+			rssMB,
 			firstMs: kills.map(({ firstMs }) => firstMs),
 			allMs: kills.map(({ allMs }) => allMs),
 		};
@@ -111,8 +114,8 @@ async function eachHolds(
 	return { upMs, firstMs, allMs: null };
 }
 
-async function startOurs(name: string, seeds: readonly string[]): Promise<OneNode> {
-	const contender = new Contender({ name, program: ourProgram({ kind: 'nodes' }) });
+async function startOurs(program: Program, name: string, seeds: readonly string[]): Promise<OneNode> {
+	const contender = new Contender({ name, program });
 	const { address } = await contender.ask('member', { name, seeds });
 	return {
 		address,

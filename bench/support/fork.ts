@@ -33,8 +33,9 @@ process.once('exit', () => {
 export function forkRole<ChildMessage extends object>(
 	given: object,
 	receive: (message: ChildMessage) => void,
+	script = process.argv[1] as string,
 ): ChildProcess {
-	const child = fork(process.argv[1] as string, { env: roleEnvironment(given) });
+	const child = fork(script, { env: roleEnvironment(given) });
 	forks.add(child);
 	child.once('exit', () => forks.delete(child));
 	child.on('message', (message) => receive(message as ChildMessage));

@@ -33,14 +33,39 @@ export function round(value: number): number {
 	return value >= 100 ? Math.round(value) : Number(value.toPrecision(3));
 }
 
+export interface Target {
+	readonly target: string;
+	readonly result: string;
+	readonly met: boolean;
+}
+
+/** The output of `--json`. */
+export interface ReportData {
+	readonly claim: string;
+	readonly command: string;
+	readonly machine: string;
+	readonly load: { readonly before: number; readonly after: number };
+	readonly rows: readonly Row[];
+	readonly notes: Row;
+	readonly targets: readonly Target[];
+	/** The comparison with the commit of `--against`. */
+	readonly baseline: readonly Row[];
+}
+
+export function targetLine({ target, result, met }: Target): string {
+	return `Target: ${target}. Result: ${result} (${met ? 'met' : 'missed'}).`;
+}
+
 export class Report {
 	readonly #claim: string;
 	readonly #json: boolean;
 	readonly #loadBefore: number = load();
-	readonly #rows: Row[] = [];
+	readonly rows: Row[] = [];
+	readonly #targets: Target[] = [];
+	readonly #baseline: Row[] = [];
 	readonly #notes: Record<string, string | number> = {};
 
-	/** `claim` describes the measurement and its target. */
+	/** `claim` describes the measurement. Targets are added with `target`. */
 	constructor(claim: string, json: boolean) {
 		this.#claim = claim;
 		this.#json = json;
@@ -50,7 +75,7 @@ export class Report {
 	}
 
 	add(row: Row): void {
-		this.#rows.push(row);
+		this.rows.push(row);
 	}
 
 	/** Shows progress if stderr is a terminal. */
@@ -65,22 +90,57 @@ export class Report {
 
 	/** Adds a target below the table, with the measured result and whether it was met. */
 	target(target: string, result: string, met: boolean): void {
-		this.note('target', target);
-		this.note('result', `${result} (${met ? 'met' : 'missed'})`);
+		this.#targets.push({ target, result, met });
+	}
+
+	/** Adds the target that no value in a column exceeds `limit`. */
+	atMost(target: string, column: string, limit: number): void {
+		const worst = Math.max(...this.rows.map((row) => Number(row[column])));
+		this.target(target, `${worst} at worst`, worst <= limit);
+	}
+
+	/** Compares a cost with that of an earlier commit. `limit` is the highest acceptable ratio. */
+	against(what: string, current: number, baseline: number, limit = 1.1): void {
+		const ratio = current === baseline ? 1 : current / baseline;
+		const [shown, result] = [ratio.toFixed(2), ratio <= limit ? 'met' : 'missed'];
+		this.#baseline.push({
+			what,
+			current: round(current),
+			baseline: round(baseline),
+			ratio: shown,
+			target: limit,
+			result,
+		});
 	}
 
 	print(): void {
 		this.progress('');
-		const loadAverage = { before: this.#loadBefore, after: load() };
+		const data: ReportData = {
+			claim: this.#claim,
+			command: command(),
+			machine: describeMachine(),
+			load: { before: this.#loadBefore, after: load() },
+			rows: this.rows,
+			notes: this.#notes,
+			targets: this.#targets,
+			baseline: this.#baseline,
+		};
 		if (this.#json) {
-			const machine = { cpu: cpuModel(), cores: availableParallelism(), node: process.version, loadAverage };
-			const report = { claim: this.#claim, command: command(), machine, rows: this.#rows, notes: this.#notes };
-			console.log(JSON.stringify(report, null, 2));
+			// JSON would turn Infinity and NaN into null.
+			console.log(
+				JSON.stringify(
+					data,
+					(_, value) => (typeof value === 'number' && !Number.isFinite(value) ? `${value}` : value),
+					2,
+				),
+			);
 			return;
 		}
-		for (const line of table(this.#rows)) console.log(line);
-		for (const [what, value] of Object.entries(this.#notes)) console.log(`${what}: ${value}`);
-		console.log(`load average: ${loadAverage.before} before, ${loadAverage.after} after`);
+		for (const line of table(data.rows)) console.log(line);
+		for (const [what, value] of Object.entries(data.notes)) console.log(`${what}: ${value}`);
+		for (const target of data.targets) console.log(targetLine(target));
+		if (data.baseline.length > 0) console.log(['', ...table(data.baseline)].join('\n'));
+		console.log(`load average: ${data.load.before} before, ${data.load.after} after`);
 	}
 }
 
@@ -94,12 +154,12 @@ export function table(rows: readonly Row[]): string[] {
 		const padded = line.map((cell, i) => (isNumber[i] ? cell.padStart(widths[i] ?? 0) : cell.padEnd(widths[i] ?? 0)));
 		return `| ${padded.join(' | ')} |`;
 	});
-	const rule = widths.map((width, i) => (isNumber[i] ? `${'-'.repeat(width - 1)}:` : '-'.repeat(width)));
+	const rule = widths.map((width, i) => (isNumber[i] ? `${'-'.repeat(Math.max(1, width - 1))}:` : '-'.repeat(width)));
 	return [lines[0] as string, `| ${rule.join(' | ')} |`, ...lines.slice(1)];
 }
 
 function describeMachine(): string {
-	return `${availableParallelism()} cores of ${cpuModel()}, Node ${process.version}, ${process.platform}`;
+	return `${availableParallelism()} cores of ${cpuModel()}, Node.js ${process.version}, ${process.platform}`;
 }
 
 function cpuModel(): string {

@@ -10,7 +10,7 @@ const NEVER = 0x7fff_ffff;
 /**
  * The field names of one message (made by `fieldNames`) for `MsgpackReader.field`. Names of up to 12 encoded bytes
  * are covered by their first, last and second word, which may overlap. This makes decoding a packet with five updates
- * about a sixth faster (bench/micro.ts).
+ * about a sixth faster.
  */
 export class PackedNames {
 	readonly names: readonly Uint8Array[];

@@ -77,20 +77,6 @@ function contextOf(id: string, { width, height }: Size): CanvasRenderingContext2
 	return context;
 }
 
-/** Returns the duration in milliseconds of each redraw of the member grid, including rasterization. */
-function measureField(redraws: number): number[] {
-	const at = (PANELS[0] as Panel).size;
-	const pen = contextOf('field', at);
-	const layout = fieldLayout(scene.field, at);
-	return Array.from({ length: redraws }, () => {
-		const began = performance.now();
-		drawField(pen, scene.field, at, tokens, layout);
-		pen.getImageData(0, 0, 1, 1);
-		return performance.now() - began;
-	});
-}
-
-Object.assign(globalThis, { measureField });
 await Promise.all(['400 12px', '600 12px'].map((face) => document.fonts.load(`${face} ${tokens.sans}`)));
 await document.fonts.load(`400 12px ${tokens.mono}`);
 for (const { id, size: at, draw } of PANELS) draw(contextOf(id, at), scene, at, tokens);

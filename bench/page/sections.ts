@@ -1,0 +1,84 @@
+// The measurements on the results page, in the order in which they run.
+
+export interface Section {
+	/** Selects it on the command line, and marks its place on the page. */
+	readonly name: string;
+	/** A program of `bench` or `peers`, and its arguments. */
+	readonly args: readonly string[];
+	/** Further arguments that make it small, for `--smoke`. */
+	readonly smoke?: string;
+	/** Expected duration on two slow cores, with `--against`. */
+	readonly seconds: number;
+	/** Its figures do not depend on the machine or its load, so it can run beside others. */
+	readonly isSimulated?: boolean;
+	/** Whether it accepts `--against`. */
+	readonly hasBaseline?: boolean;
+	/** The columns on the page; by default all. */
+	readonly columns?: readonly string[];
+}
+
+function bench(line: string, seconds: number, more: Partial<Section> = {}): Section {
+	const args = line.split(' ');
+	return { name: args[0]!, args, seconds, ...more };
+}
+
+function peers(name: string, seconds: number): Section {
+	return bench(`peers ${name}`, seconds, { name, smoke: '--quick --nodes 4 --runs 1', hasBaseline: true });
+}
+
+function simulated(line: string, seconds: number, more: Partial<Section>): Section {
+	return bench(line, seconds, { ...more, isSimulated: true });
+}
+
+export const SECTIONS: readonly Section[] = [
+	bench('detection', 100, { smoke: '--runs 1', hasBaseline: true }),
+	bench('one-node --starts 7 --minutes 0.5 --members 20', 75, {
+		smoke: '--starts 1 --minutes 0 --members 4',
+		columns: ['what', 'ready ms', 'idle CPU %', 'memory MB'],
+	}),
+	peers('crash', 100),
+	peers('steady', 60),
+	peers('loss', 60),
+	peers('join', 55),
+	peers('news', 85),
+	bench('messages --only 100', 75, {
+		smoke: '--cpu-ms 10',
+		columns: ['what', 'mesh µs', 'NATS µs', 'TCP µs', 'ratio', 'target'],
+	}),
+	peers('processes', 90),
+	peers('micro', 30),
+	bench('restart --runs 1', 35, { columns: ['routing', 'failed in restarts', 'failed after SIGKILL'] }),
+	bench('churn --seconds 5', 25, {
+		smoke: '--members 200 --seconds 1',
+		columns: ['what', 'changes', 'turns', 'at most 5 ms', 'longest ms'],
+	}),
+	bench('ring --runs 3', 30, { smoke: '--runs 1' }),
+	bench('groups', 20),
+	bench('testing', 5),
+	bench('package-size', 5),
+	simulated('sim-networks', 90, {}),
+	simulated('lifeguard', 40, {
+		args: ['lifeguard', '--variants', 'all on,plain', '--for', '32768'],
+		smoke: '--stalled 1 --for 128',
+	}),
+	simulated('sim-heal --lengths 10s,1m --transports udp --seeds 3', 30, {
+		smoke: '--nodes 24 --minorities 12 --seeds 1',
+		columns: ['partition, split', 'p50, intervals', 'worst', 'own side declared dead', 'bytes per node'],
+	}),
+	simulated('sim-loss --nodes 200 --runs 1', 25, {
+		smoke: '--nodes 10',
+		columns: ['nodes', 'lost, %', 'streams', 'suspicions', 'views dead, all runs', 'bytes/s with headers'],
+	}),
+	simulated('sim-join --nodes 100,500 --runs 3', 25, {
+		smoke: '--nodes 10',
+		columns: ['nodes', 'p50 ms', 'worst ms', 'packets per node', 'kB per node'],
+	}),
+	simulated('gray --seconds 60 --seeds 1', 15, {
+		smoke: '--seconds 10',
+		columns: ['faulty', 'healthy evicted', 'dead in half of views, s', 'suspect later, %'],
+	}),
+	simulated('sim-scale --seconds 20', 10, {
+		smoke: '--nodes 10',
+		columns: ['nodes', 'packets/s per node', 'bytes/s per node'],
+	}),
+];

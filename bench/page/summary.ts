@@ -1,0 +1,93 @@
+// Selects the headline figures: the first table of the results page, and the list in the README.
+
+import { type ReportData, type Row, round } from '../support/report.ts';
+
+/** The latest report of each section, by name. */
+export type Results = Readonly<Record<string, Omit<ReportData, 'baseline'>>>;
+
+/** A figure of longbow-mesh and of another system, from one run. */
+export interface Headline {
+	readonly what: string;
+	readonly section: string;
+	readonly ours: number;
+	readonly peer: string;
+	readonly theirs: number;
+	/** Our cost divided by theirs: below 1 is better. */
+	readonly ratio: number;
+	/** The rows that this figure replaces in the table of its section. */
+	readonly replaces: readonly Row[];
+}
+
+function rowOf(results: Results, section: string, what: string): Row | undefined {
+	const rows = results[section]?.rows;
+	const row = rows?.find((each) => String(each.what).includes(what));
+	if (rows && !row) throw new Error(`${section} has no row "${what}"`);
+	return row;
+}
+
+function compared(what: string, section: string, values: readonly unknown[], replaces: readonly Row[]): Headline {
+	const [ours, theirs] = [Number(values[0]), Number(values[1])];
+	return {
+		what,
+		section,
+		ours,
+		peer: 'memberlist',
+		theirs,
+		ratio: ours === theirs ? 1 : round(ours / theirs),
+		replaces,
+	};
+}
+
+function figures(results: Results) {
+	const cluster = (section: string, what: string): Headline | undefined => {
+		const row = rowOf(results, section, what);
+		return row && compared(`${row.nodes} nodes: ${row.what}`, section, [row['longbow-mesh'], row.memberlist], [row]);
+	};
+	const [library, go] = [rowOf(results, 'one-node', 'library'), rowOf(results, 'one-node', 'memberlist')];
+	const oneNode = (what: string, column: string): Headline | undefined =>
+		library && go && compared(`one process: ${what}`, 'one-node', [library[column], go[column]], [library, go]);
+	const throughput = (what: string): Headline | undefined => {
+		const row = rowOf(results, 'messages', what);
+		const rate = row && compared(`${row.what}, per second`, 'messages', [row['mesh per s'], row['NATS per s']], []);
+		return rate && { ...rate, peer: 'NATS', ratio: round(rate.theirs / rate.ours) };
+	};
+	return {
+		crash: cluster('crash', 'dead in every view'),
+		suspicions: cluster('loss', 'false suspicions'),
+		bytes: cluster('steady', 'bytes/s'),
+		requests: throughput('requests, 64 in flight'),
+		publishes: throughput('publish'),
+		cpu: oneNode('idle CPU, % of a core', 'idle CPU %'),
+		memory: oneNode('memory, MB', 'memory MB'),
+		start: oneNode('start-up time, ms', 'ready ms'),
+	};
+}
+
+/** Omits the figures of sections that have not run. */
+export function headlines(results: Results): Headline[] {
+	return Object.values(figures(results)).filter((each) => each !== undefined);
+}
+
+export function numberText(value: string | number): string {
+	return value.toLocaleString('en', { maximumFractionDigits: 6 });
+}
+
+export function readmeLines(results: Results): string[] {
+	const { crash, suspicions, bytes, requests, memory, start } = figures(results);
+	const [avoided, dead] = ['avoided', 'dead'].map((what) => rowOf(results, 'detection', what)?.['median ms']);
+	const nodes = ({ replaces }: Headline): unknown => replaces[0]?.nodes;
+	return [
+		dead &&
+			`\`route\` avoids a killed process after ${avoided} ms, and it is dead in every view after ${dead} ms (medians, five processes).`,
+		crash &&
+			`Among ${nodes(crash)} nodes, a crashed one is dead in every view after ${numberText(crash.ours)} ms; memberlist in Go takes ${numberText(crash.theirs)} ms.`,
+		suspicions &&
+			`With 20 % packet loss and only UDP, ${nodes(suspicions)} nodes raise ${suspicions.ours} false suspicions a minute; memberlist raises ${suspicions.theirs}.`,
+		bytes && `An idle node sends about ${bytes.ours} bytes a second, regardless of cluster size.`,
+		requests &&
+			`One node completes ${numberText(requests.ours)} small requests a second; through NATS, ${numberText(requests.theirs)}.`,
+		start &&
+			memory &&
+			`A process with one node is ready in ${start.ours} ms and uses ${memory.ours} MB. memberlist needs only ${start.theirs} ms and ${memory.theirs} MB.`,
+	].flatMap((line) => (line ? [`- ${line}`] : []));
+}

@@ -1,0 +1,30 @@
+// Builds a benchmark with the library of an earlier commit, so that both versions run the same measuring code.
+
+import { execFileSync } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { scratchDirectory } from '../../test/support/peers/contender.ts';
+
+/** Returns the path of the bundled `program`. It is removed on exit. */
+export async function buildBaseline(program: string, commit: string): Promise<string> {
+	const tree = scratchDirectory();
+	const [archive, outfile] = [join(tree, 'src.tar'), join(tree, 'baseline.mjs')];
+	execFileSync('git', ['archive', '--output', archive, commit, 'src', 'package.json']);
+	execFileSync('tar', ['-xf', archive, '-C', tree]);
+	for (const directory of ['bench', 'test/support'])
+		cpSync(directory, join(tree, directory), { recursive: true, filter: (path) => !path.endsWith('node_modules') });
+	// Imported here, because the measured child processes load this file too.
+	const { build } = await import('esbuild');
+	// The options of scripts/run-ts.mjs.
+	await build({
+		entryPoints: [join(tree, program)],
+		outfile,
+		bundle: true,
+		packages: 'external',
+		format: 'esm',
+		platform: 'node',
+		target: 'node20.19',
+		sourcemap: 'inline',
+	});
+	return outfile;
+}
