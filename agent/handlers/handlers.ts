@@ -1,10 +1,11 @@
 // Runs the configured commands on cluster events, as `serf agent -event-handler` does.
 
+import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Member, type Mesh, MeshError, type Message } from '../../src/mesh/index.ts';
 import type { EventHandler } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';
-import { type HandledEvent, isFor } from './event.ts';
+import { type HandledEvent, isFor, type MemberEvent, type MessageEvent } from './event.ts';
 import { HandlerLog } from './handler-log.ts';
 import { type Call, HandlerQueue } from './queue.ts';
 import { OUTPUT_BYTES_MAX, type Outcome, runScript } from './script.ts';
@@ -49,9 +50,11 @@ export class EventHandlers {
 		this.#mesh = mesh;
 		this.#env = env;
 		this.#log = new HandlerLog(log);
+		// Each running script has a listener.
+		setMaxListeners(0, this.#stopping.signal);
 		this.replace(handlers);
-		const member = (type: Extract<HandledEvent, { members: unknown }>['type']) => (subject: Member) =>
-			void this.#dispatch({ type, members: [subject] });
+		const member = (type: MemberEvent['type']) => (subject: Member) =>
+			this.#queue.addMember(this.#handlersFor({ type, members: [subject] }), type, subject);
 		mesh.on('join', member('member-join'));
 		mesh.on('leave', member('member-leave'));
 		mesh.on('dead', member('member-failed'));
@@ -85,10 +88,12 @@ export class EventHandlers {
 
 	readonly #stop = (): void => this.#stopping.abort();
 
-	#dispatch(event: HandledEvent): Promise<Outcome>[] {
-		return this.#handlers
-			.filter((handler) => isFor(handler, event))
-			.map((handler) => this.#queue.add({ handler, event }));
+	#dispatch(event: MessageEvent): Promise<Outcome>[] {
+		return this.#handlersFor(event).map((handler) => this.#queue.addMessage(handler, event));
+	}
+
+	#handlersFor(event: HandledEvent): readonly EventHandler[] {
+		return this.#handlers.filter((handler) => isFor(handler, event));
 	}
 
 	/** Retries a script that could not be started, except for a query, whose sender is waiting. */
@@ -143,7 +148,7 @@ export class EventHandlers {
 		return [...new Set(names)];
 	}
 
-	#eventOf(type: 'user' | 'query', { topic, time = this.#nextTime(), bytes }: Message): HandledEvent {
+	#eventOf(type: 'user' | 'query', { topic, time = this.#nextTime(), bytes }: Message): MessageEvent {
 		return { type, name: topic, time, payload: bytes };
 	}
 

@@ -1,19 +1,16 @@
 // Ordering, concurrency and overflow of the handler queue.
 
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { testMember } from '../../test/support/status-source.ts';
 import type { EventHandler } from '../config/index.ts';
-import type { HandledEvent } from './event.ts';
+import type { MessageEvent } from './event.ts';
 import { type Call, HandlerQueue } from './queue.ts';
 import type { Outcome } from './script.ts';
 
 const handler = (command: string): EventHandler => ({ events: ['*'], command });
-const user = (name: string): HandledEvent => ({ type: 'user', name, time: 1, payload: Buffer.alloc(0) });
-const query = (name: string): HandledEvent => ({ ...user(name), type: 'query' }) as HandledEvent;
-const member = (type: 'member-join' | 'member-failed', name: string): HandledEvent => ({
-	type,
-	members: [testMember(name)],
-});
+const user = (name: string): MessageEvent => ({ type: 'user', name, time: 1, payload: Buffer.alloc(0) });
+const query = (name: string): MessageEvent => ({ ...user(name), type: 'query' });
 const textOf = ({ handler: { command }, event }: Call): string =>
 	`${command} ${'members' in event ? `${event.type} ${event.members.map(({ name }) => name).join(' ')}` : event.name}`;
 
@@ -37,42 +34,81 @@ function rig() {
 	return { queue, started, ended, finish };
 }
 
-describe('handlers', () => {
-	it('run four at a time', async () => {
+describe('user events and queries', () => {
+	it('run in order per command, also if a reload has replaced the handler', async () => {
 		const { queue, started, finish } = rig();
-		for (const command of ['a', 'b', 'c', 'd', 'e', 'f'])
-			void queue.add({ handler: handler(command), event: user('x') });
-		expect(started).toEqual(['a x', 'b x', 'c x', 'd x']);
-		await finish('b x');
-		expect(started.slice(4)).toEqual(['e x']);
-	});
-
-	it('process events sequentially, but run queries immediately', async () => {
-		const { queue, started, finish } = rig();
-		const [a, b] = [handler('a'), handler('b')];
-		for (const event of [user('1'), user('2'), query('load'), user('3')]) void queue.add({ handler: a, event });
-		void queue.add({ handler: b, event: user('1') });
+		for (const event of [user('1'), user('2'), query('load'), user('3')]) void queue.addMessage(handler('a'), event);
+		void queue.addMessage(handler('b'), user('1'));
 		expect(started).toEqual(['a 1', 'a load', 'b 1']);
 		await finish('a 1');
 		await finish('a 2');
 		expect(started.slice(3)).toEqual(['a 2', 'a 3']);
 	});
 
-	it('receive queued member events coalesced and in order', async () => {
+	it.each([
+		[user, 1],
+		[query, 4],
+	])('are dropped when 64 are queued, without affecting other handlers (%#)', (event, concurrent) => {
+		const { queue, started, ended } = rig();
+		const busy = ['a', 'b', 'c', 'd'];
+		for (const command of busy)
+			for (let i = 0; i <= 64 + concurrent; i++) void queue.addMessage(handler(command), event(String(i)));
+		expect(ended).toEqual(busy.map((command) => `${command} ${64 + concurrent} dropped`));
+		void queue.addMessage(handler('e'), query('load'));
+		void queue.addMessage(handler('e'), user('deploy'));
+		expect(started.slice(4 * concurrent)).toEqual(['e load', 'e deploy']);
+	});
+});
+
+describe('member events', () => {
+	it('run in order across handlers, in batches', async () => {
 		const { queue, started, finish } = rig();
-		const a = handler('a');
-		const events = ['1', '2', '3', '3'].map((name) => member('member-join', name));
-		for (const event of [...events, member('member-failed', '2'), member('member-join', '2')])
-			void queue.add({ handler: a, event });
-		for (const text of ['a member-join 1', 'a member-join 2 3', 'a member-failed 2']) await finish(text);
-		expect(started).toEqual(['a member-join 1', 'a member-join 2 3', 'a member-failed 2', 'a member-join 2']);
+		for (const name of ['1', '2', '3', '3']) queue.addMember([handler('add')], 'member-join', testMember(name));
+		queue.addMember([handler('drop'), handler('log')], 'member-failed', testMember('2'));
+		queue.addMember([handler('add')], 'member-join', testMember('2'));
+		const calls = [
+			'add member-join 1',
+			'add member-join 2 3',
+			'drop member-failed 2',
+			'log member-failed 2',
+			'add member-join 2',
+		];
+		for (const [index, call] of calls.entries()) {
+			expect(started.slice(index)).toEqual([call]);
+			await finish(call);
+		}
 	});
 
-	it('are dropped when 64 calls are queued', async () => {
-		const { queue, ended } = rig();
-		const a = handler('a');
-		const calls = Array.from({ length: 66 }, (_, index) => queue.add({ handler: a, event: user(String(index)) }));
-		expect(await calls.at(-1)).toEqual({ result: 'dropped', reason: '64 calls are already queued' });
-		expect(ended).toEqual(['a 65 dropped']);
+	it('reach a handler whose queue is full of user events', async () => {
+		const { queue, started, finish } = rig();
+		for (let i = 0; i < 70; i++) void queue.addMessage(handler('a'), user(String(i)));
+		queue.addMember([handler('a')], 'member-leave', testMember('b'));
+		for (let i = 0; i < 65; i++) await finish(`a ${i}`);
+		expect(started.slice(64)).toEqual(['a 64', 'a member-leave b']);
+	});
+
+	it('leave a script with the true state of each name and address after any backlog, in a bounded number of calls', async () => {
+		const change = fc.tuple(fc.constantFrom('member-join', 'member-leave', 'member-failed'), fc.nat(5), fc.nat(2));
+		const property = fc.asyncProperty(fc.array(change, { minLength: 500, maxLength: 600 }), async (changes) => {
+			const [expected, seen] = [new Map<unknown, string>(), new Map<unknown, string>()];
+			let calls = 0;
+			const queue = new HandlerQueue({
+				run: async ({ event }) => {
+					for (const { name, address } of 'members' in event ? event.members : [])
+						seen.set(name, `${event.type} ${address.port}`).set(address.port, `${event.type} ${name}`);
+					return { result: 'ok', output: Buffer.alloc(0), outputBytes: 0 };
+				},
+				ended: () => calls++,
+			});
+			for (const [type, index, offset] of changes) {
+				const [name, port] = [`n${index}`, index + offset];
+				queue.addMember([handler(type)], type, { ...testMember(name), address: { host: '127.0.0.1', port } });
+				expected.set(name, `${type} ${port}`).set(port, `${type} ${name}`);
+			}
+			await queue.idle();
+			expect(seen).toEqual(expected);
+			expect(calls).toBeLessThan(128);
+		});
+		await fc.assert(property, { seed: 1, numRuns: 20 });
 	});
 });
