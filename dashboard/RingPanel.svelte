@@ -1,6 +1,6 @@
 <!-- The ring panel: key ownership, balance, and the keys that would move if the selected member died. -->
 <script lang="ts">
-import { countText, percentText, plural } from '../src/status/index.ts';
+import { checkFailureOf, checkFailureText, countText, percentText, plural } from '../src/status/index.ts';
 import Panel from './Panel.svelte';
 import RingCircle from './RingCircle.svelte';
 import RingShares from './RingShares.svelte';
@@ -11,6 +11,8 @@ import { RingModel } from './state/ring.svelte.ts';
 const model = new RingModel(dashboard);
 const snapshot = $derived.by(later(() => dashboard.snapshot, 2));
 const member = $derived(dashboard.selectedMember);
+const failure = $derived(member && checkFailureOf(member.Tags));
+const noWeight = $derived(failure ? `health check: ${checkFailureText(failure)}` : 'its weight is 0');
 const owners = $derived(snapshot?.ring.owners ?? 0);
 const measured = $derived(snapshot?.ring.measured ?? true);
 const takeover = $derived(model.takeover);
@@ -41,7 +43,7 @@ const about = $derived(owners === 0 ? '' : plural(owners, 'owner') + points);
 						{/if}
 					{:else}
 						<dd><b>owns nothing</b></dd>
-						<dd class="small">{member.Status === 0 ? 'its weight is 0' : 'its keys have moved'}</dd>
+						<dd class="small">{member.Status === 0 ? noWeight : 'its keys have moved'}</dd>
 					{/if}
 				</dl>
 			{/if}

@@ -10,6 +10,8 @@ import { DASHBOARD, processFacts } from '../../src/serve/process/index.ts';
 import { type AgentConfig, type EventHandler, formatHostPort, type HostPort } from '../config/index.ts';
 import { agentQueries } from '../doctor/running.ts';
 import { EventHandlers } from '../handlers/handlers.ts';
+import { AnnouncedTags, failureOf } from '../health/announced-tags.ts';
+import { HealthCheck, initialWeight } from '../health/health-check.ts';
 import type { Credentials } from './credentials.ts';
 import { deferred } from './deferred.ts';
 import { followDiscovery } from './discovery-log.ts';
@@ -33,6 +35,10 @@ export interface Agent {
 	renew(credentials: Credentials): void;
 	/** Replaces the event handlers. */
 	handle(handlers: readonly EventHandler[]): void;
+	/** Use this instead of `mesh.setTags`, which would override a failing health check. */
+	readonly setTags: Mesh['setTags'];
+	/** Replaces the health check of the local service. */
+	checkHealth(settings: AgentConfig['healthCheck']): void;
 	/** Resolves when the node has left because of a request to the status API. */
 	readonly left: Promise<LeaveAnswer>;
 	/** Leaves the cluster gracefully, then closes all servers. */
@@ -53,22 +59,17 @@ export interface AgentOptions {
  */
 export async function startAgent(config: AgentConfig, log: Log, options: AgentOptions): Promise<Agent> {
 	let { credentials } = options;
-	const closers: (() => Promise<void>)[] = [];
+	const closers: Closer[] = [];
 	const close = async (): Promise<void> => {
 		for (const closer of closers.splice(0).reverse()) await closer();
 	};
 	try {
-		const keys = await initialKeys(config.gossip);
-		const node = { ...meshOptions(config, log), keys, ...(await discoveryOptions(config.gossip)) };
-		const mesh = await opened(gossipEndpoint(config), () => createMesh(node));
-		const handlers = new EventHandlers({ mesh, handlers: config.eventHandlers, env: scriptEnv(config), log });
-		closers.push(() => handlers.close());
-		closers.push(() => mesh.close());
-		closers.push(follow(mesh, config.gossip, keys, log));
+		const { mesh, tags, health, handlers } = await startMember(config, log, closers);
+		const setTags: Agent['setTags'] = (next) => tags.set(next);
 		let closing = false;
 		logCertificateProblem(credentials, log);
 		const queries = agentQueries(config, { mesh, tls: () => credentials.peers });
-		const metrics = metricsOf(mesh, { handlers: handlers.counts });
+		const metrics = metricsOf(mesh, { handlers: handlers.counts, checkFailure: () => failureOf(tags.state) });
 		closers.push(async () => metrics.loop.stop());
 		const facts = processFacts(mesh, metrics.loop, options.lostLogLines);
 		const departure = deferred<LeaveAnswer>();
@@ -80,6 +81,7 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 				commands: {
 					...meshCommands(mesh),
 					...queries,
+					setTags,
 					leave: () => leaveFor(mesh, departure.resolve),
 				},
 				address: formatHostPort(config.metaAddr),
@@ -118,6 +120,8 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 			left: departure.promise,
 			leave,
 			close,
+			setTags,
+			checkHealth: (next) => health.configure(next),
 			handle: (next) => handlers.replace(next),
 			renew(next) {
 				credentials = next;
@@ -129,6 +133,23 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 		await close();
 		throw error;
 	}
+}
+
+type Closer = () => Promise<void>;
+
+/** Starts the mesh and the parts that follow it. */
+async function startMember(config: AgentConfig, log: Log, closers: Closer[]) {
+	const keys = await initialKeys(config.gossip);
+	const node = { ...meshOptions(config, log), keys, ...(await discoveryOptions(config.gossip)) };
+	const mesh = await opened(gossipEndpoint(config), () => createMesh(node));
+	const tags = new AnnouncedTags(mesh, config.gossip.weight);
+	const health = new HealthCheck(config.healthCheck, tags, log);
+	const handlers = new EventHandlers({ mesh, handlers: config.eventHandlers, env: scriptEnv(config), log });
+	closers.push(() => handlers.close());
+	closers.push(() => mesh.close());
+	closers.push(async () => health.stop());
+	closers.push(follow(mesh, config.gossip, keys, log));
+	return { mesh, tags, health, handlers };
 }
 
 const CLOSING: Readiness = { ready: false, reasons: ['This node is shutting down.'] };
@@ -178,7 +199,7 @@ function meshOptions(config: AgentConfig, log: Log): MeshOptions {
 		streams: gossip.streams,
 		compat: gossip.compat,
 		tags: gossip.tags,
-		weight: gossip.weight,
+		weight: initialWeight(config),
 		verifyIncoming: gossip.verifyIncoming,
 		verifyOutgoing: gossip.verifyOutgoing,
 		allowCidrs: gossip.allowCidrs,
@@ -246,12 +267,11 @@ async function keysOf(mesh: Mesh, request: KeysRequest): Promise<KeysResult> {
 	return answer;
 }
 
-function meshCommands(mesh: Mesh): Omit<NodeCommands, keyof NodeQueries | 'leave'> {
+function meshCommands(mesh: Mesh): Omit<NodeCommands, keyof NodeQueries | 'leave' | 'setTags'> {
 	return {
 		join: (peers) => mesh.join(peers),
 		keys: (request) => keysOf(mesh, request),
 		remove: (member) => mesh.remove(member),
-		setTags: (tags) => mesh.setTags(tags),
 		messages: mesh,
 	};
 }

@@ -11,7 +11,7 @@ import type { Level, Log } from './log.ts';
 import type { LogLevel } from './log-record.ts';
 
 export interface ReloadParts {
-	readonly agent: Pick<Agent, 'mesh' | 'renew' | 'handle'>;
+	readonly agent: Pick<Agent, 'mesh' | 'renew' | 'handle' | 'setTags' | 'checkHealth'>;
 	readonly config: AgentConfig;
 	readonly credentials: Credentials;
 	readonly level: Level;
@@ -121,9 +121,13 @@ export class Reload {
 	}
 
 	/** Returns false if the setting needs a restart. */
-	async #apply(name: OptionName, { eventHandlers, gossip, logLevel }: AgentConfig): Promise<boolean> {
+	async #apply(name: OptionName, { eventHandlers, gossip, healthCheck, logLevel }: AgentConfig): Promise<boolean> {
 		const { agent, level } = this.#parts;
 		const { mesh } = agent;
+		if (name.startsWith('healthCheck.')) {
+			agent.checkHealth(healthCheck);
+			return true;
+		}
 		switch (name) {
 			case 'logLevel':
 				level.least = logLevel;
@@ -133,11 +137,11 @@ export class Reload {
 				return true;
 			case 'gossip.tags': {
 				const before = this.#applied.get(name) as AgentConfig['gossip']['tags'];
-				await mesh.setTags(changedTags(userTags(mesh.self), before, gossip.tags));
+				await agent.setTags(changedTags(userTags(mesh.self), before, gossip.tags));
 				return true;
 			}
 			case 'gossip.weight':
-				await mesh.setTags({ ...userTags(mesh.self), [WEIGHT_TAG]: String(gossip.weight) });
+				await agent.setTags({ ...userTags(mesh.self), [WEIGHT_TAG]: String(gossip.weight) });
 				return true;
 			case 'gossip.discovery.staticPeers': {
 				const before = this.#applied.get(name) as readonly string[];

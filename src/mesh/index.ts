@@ -19,3 +19,4 @@ export type { EventDelegate, ExplainedWhy, Mesh, MeshListeners, MeshOptions, Rea
 export type { Message, To } from './messages/message.ts';
 export { DEFAULT_PORT } from './options.ts';
 export type { Runtime, StateStorage, Timer } from './runtime.ts';
+export { splitWeight } from './tags.ts';

@@ -23,6 +23,7 @@ export {
 export { type DiscoveryObject, discoveryObject, type ProviderHealth } from './json/discovery-object.ts';
 export { type EventObject, type EventPage, eventObject, eventPage, tellEvent } from './json/event-object.ts';
 export { healthWord, type NodeHealth, nodeHealth } from './json/health.ts';
+export { type CheckFailure, checkFailureOf, checkFailureText, HEALTH_CHECK_TAG } from './json/health-check.ts';
 export { type InfoObject, infoObject, type ProcessFacts } from './json/info-object.ts';
 export { changeableTags, type MemberObject, memberObject, memberObjects, userTags } from './json/member-object.ts';
 export { type RingDifference, type RingObject, type RingOwner, ringObject } from './json/ring-object.ts';

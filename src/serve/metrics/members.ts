@@ -75,6 +75,17 @@ export const MEMBER_METRICS: readonly Metric[] = [
 		read: ({ status: { views } }) => each('verdict', { agree: views.agree, differ: views.of - views.agree }),
 	},
 	{
+		name: 'gossip_health_check_failing',
+		type: 'gauge',
+		help: 'Whether this agent has weight 0 because the health check of its service fails, by reason: pending (no success yet), refused, timeout, http (an error status) or error.',
+		labels: ['reason'],
+		read: ({ checkFailure }) =>
+			['pending', 'refused', 'timeout', 'http', 'error'].map((reason) => ({
+				labels: { reason },
+				value: checkFailure?.()?.startsWith(reason) ? 1 : 0,
+			})),
+	},
+	{
 		name: 'gossip_ring_owners',
 		type: 'gauge',
 		help: 'Members on the hash ring of this node.',

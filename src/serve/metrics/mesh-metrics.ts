@@ -16,7 +16,10 @@ interface MeshMetrics extends Metrics {
 /** One object per mesh, because some values count from its creation. */
 const known = new WeakMap<Observable, MeshMetrics>();
 
-export function metricsOf(mesh: Observable, options: Pick<MetricsOptions, 'handlers'> = {}): MeshMetrics {
+export function metricsOf(
+	mesh: Observable,
+	options: Pick<MetricsOptions, 'handlers' | 'checkFailure'> = {},
+): MeshMetrics {
 	const before = known.get(mesh);
 	if (before) return before;
 	const loop = watchLoopDelay();

@@ -1,7 +1,7 @@
 // The definition of a metric: name, help text and source of its values.
 
 import type { DiscoveryHealth } from '../../discovery/index.ts';
-import type { StatusSource } from '../../status/index.ts';
+import type { CheckFailure, StatusSource } from '../../status/index.ts';
 
 export interface Sample {
 	readonly labels: Readonly<Record<string, string>>;
@@ -30,6 +30,8 @@ export interface Observed {
 	readonly loop: LoopDelay | undefined;
 	/** Calls of event handlers by how they ended. Undefined if the process runs none. */
 	readonly handlers: Readonly<Record<string, number>> | undefined;
+	/** Why the health check of the local service fails, if it does. */
+	readonly checkFailure?: (() => CheckFailure | undefined) | undefined;
 	/** Number of changes of the ring's fingerprint. */
 	readonly fingerprintChanges: number;
 }

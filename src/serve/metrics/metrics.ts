@@ -22,13 +22,19 @@ export interface MetricsOptions {
 	readonly loop?: () => LoopDelay;
 	/** Counts the calls of event handlers. */
 	readonly handlers?: Observed['handlers'];
+	/** Why the health check of the local service fails, if it does. */
+	readonly checkFailure?: Observed['checkFailure'];
 }
 
-export function createMetrics(status: StatusSource, { discovery, loop, handlers }: MetricsOptions = {}): Metrics {
+export function createMetrics(
+	status: StatusSource,
+	{ discovery, loop, handlers, checkFailure }: MetricsOptions = {},
+): Metrics {
 	const ring = fingerprintChanges(status);
 	const observed: Observed = {
 		status,
 		handlers,
+		checkFailure,
 		get discovery() {
 			return discovery?.() ?? [];
 		},

@@ -3,6 +3,7 @@
 import { State } from '../../swim/index.ts';
 import type { Clock } from '../format/clock.ts';
 import { agoText, countText, leftText, plural, spanText, wholeSecond } from '../format/units.ts';
+import { checkFailureOf, checkFailureText } from '../json/health-check.ts';
 import { lostTogether } from '../why/outage.ts';
 import type { LiveMember, LiveSnapshot } from './live.ts';
 import { problems } from './problems.ts';
@@ -18,6 +19,7 @@ export type VerdictKind =
 	| 'starting'
 	| 'alone'
 	| 'not-alive'
+	| 'health-check'
 	| 'views-differ'
 	| 'slow'
 	| 'well';
@@ -44,7 +46,7 @@ export interface VerdictContext {
 
 type Rule = (snapshot: LiveSnapshot, context: VerdictContext) => Verdict | undefined;
 
-const RULES: readonly Rule[] = [disconnected, split, starting, alone, notAlive, viewsDiffer, slow, well];
+const RULES: readonly Rule[] = [disconnected, split, starting, alone, notAlive, checkFails, viewsDiffer, slow, well];
 
 /** Returns the verdict of the most severe rule that applies. */
 export function verdictOf(snapshot: LiveSnapshot | undefined, context: VerdictContext): Verdict {
@@ -124,6 +126,19 @@ function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | un
 			.filter((parts) => parts.length > 0)
 			.slice(0, 2)
 			.flat(),
+	};
+}
+
+function checkFails({ members, mesh }: LiveSnapshot): Verdict | undefined {
+	const failing = members.filter(({ Status, Tags }) => Status === State.alive && checkFailureOf(Tags));
+	const [first] = failing;
+	const failure = first && checkFailureOf(first.Tags);
+	if (!first || !failure) return undefined;
+	const text = plural(failing.length, 'health check fails', 'health checks fail');
+	return {
+		kind: 'health-check',
+		line: [`All ${countText(mesh.counts.alive)} are alive, but `, { text, tone: 'suspect' }, '.'],
+		detail: [member(first.ID), ` owns no keys while the check of its service fails: ${checkFailureText(failure)}.`],
 	};
 }
 

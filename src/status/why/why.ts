@@ -6,6 +6,7 @@ import type { StatusSource } from '../source.ts';
 import { type Asked, momentOf } from './asked.ts';
 import type { LikelyCode, NextStep } from './causes/likely.ts';
 import { aboutSelf, type SelfCode } from './causes/self.ts';
+import { withHealthCheck } from './causes/service.ts';
 import { conclude } from './conclude.ts';
 import { type Episode, episodeOf } from './episode.ts';
 import { type TimelineEntry, type TimelineKind, timelineOf } from './timeline.ts';
@@ -77,9 +78,9 @@ export interface Observer {
  */
 export function whyDocument(source: StatusSource, name: string, atMs?: number): WhyDocument | undefined {
 	if (episodeOf(source, name) === undefined) return undefined;
-	if (atMs === undefined) return documentOf(source, name);
+	if (atMs === undefined) return documentOf(source, name, 'present');
 	const moment = momentOf(source, name, atMs);
-	const document = documentOf(moment.source, name);
+	const document = documentOf(moment.source, name, 'past');
 	if (document === undefined) return undefined;
 	const { code, text } = document.likely;
 	const since = rfc3339(source.wallMs(moment.recordedSince));
@@ -92,11 +93,13 @@ export function whyDocument(source: StatusSource, name: string, atMs?: number): 
 	};
 }
 
-function documentOf(source: StatusSource, name: string): WhyDocument | undefined {
+function documentOf(source: StatusSource, name: string, time: 'present' | 'past'): WhyDocument | undefined {
 	const episode = episodeOf(source, name);
 	if (episode === undefined) return undefined;
 	const { member, state } = episode;
-	const likely = name === source.config.name ? aboutSelf(source) : conclude(episode, source);
+	const cause = name === source.config.name ? aboutSelf(source) : conclude(episode, source);
+	// The evidence has no history of tags.
+	const likely = time === 'present' ? withHealthCheck(cause, episode) : cause;
 	const deadAt = source.deadAt(name);
 	return {
 		schema: SCHEMA,

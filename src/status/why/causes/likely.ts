@@ -34,8 +34,8 @@ export const LIKELY_CODES = [
 	'healthy',
 	'unknown',
 ] as const;
-/** One of {@link LIKELY_CODES}. */
-export type LikelyCode = (typeof LIKELY_CODES)[number];
+/** One of {@link LIKELY_CODES}, or `health-check` for a member that is alive while its service is down. */
+export type LikelyCode = (typeof LIKELY_CODES)[number] | 'health-check';
 
 /** A conclusion. Its text is one or two sentences; a guess says `likely`; times in it are RFC 3339. */
 export interface Likely {
