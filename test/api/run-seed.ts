@@ -3,6 +3,7 @@
 import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { events } from './areas/events.ts';
+import { groups } from './areas/groups.ts';
 import { jobs } from './areas/jobs.ts';
 import { leave } from './areas/leave.ts';
 import { messages } from './areas/messages.ts';
@@ -12,7 +13,7 @@ import { serfEvents } from './areas/serf-events.ts';
 import { runHistory, runRollouts } from './histories.ts';
 import { World } from './world.ts';
 
-const AREAS = [requests, readiness, jobs, events, leave, serfEvents, messages];
+const AREAS = [requests, readiness, jobs, events, leave, serfEvents, messages, groups];
 const KEYS = Array.from({ length: 8 }, (_, i) => `user:${i}`);
 /** An unconfirmed suspicion lasts 30 s, and so do the intervals of name resolution and push/pull. */
 const RECOVERY_MS = 150_000;

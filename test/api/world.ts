@@ -81,8 +81,9 @@ export class World {
 	/** Starts a node with a new name. */
 	async add(options: Omit<NodeOptions, 'name'> = {}): Promise<Instance> {
 		const drawn = { streams: this.chance(this.shares.streams), extensions: this.chance(this.shares.extensions) };
+		const tags = { service: this.#names % 4 === 1 ? 'api' : 'store', zone: `${this.#names % 3}` };
 		const name = `n${this.#names++}`;
-		await this.cluster.start({ ...this.options, ...drawn, ...options, name }, (mesh) => this.#started(mesh));
+		await this.cluster.start({ ...this.options, ...drawn, tags, ...options, name }, (mesh) => this.#started(mesh));
 		return this.latest(name);
 	}
 
