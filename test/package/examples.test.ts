@@ -1,12 +1,14 @@
 // Compiles and runs the examples against the installed package, and checks their output.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 import { buildSync } from 'esbuild';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
+import { runStoreHistory, type StoreCluster } from '../support/store-history.ts';
 import { until } from '../support/until.ts';
 import { Children } from './children.ts';
 import { type InstalledPackage, installPackage, repository } from './installed.ts';
@@ -38,6 +40,11 @@ const EXPECTED_OUTPUT: Readonly<Record<string, readonly RegExp[]>> = {
 		/^read again: 0 loaded; /,
 		/^a fourth joined: (\d+) loaded; cache-1 \d+, cache-2 \d+, cache-3 \d+, cache-4 \1$/,
 		/^the fourth left: \d+ loaded; cache-1 \d+, cache-2 \d+, cache-3 \d+$/,
+	],
+	'replicated-store': [
+		/^100 keys written: 300 copies$/,
+		/^zone c lost: 200 copies, 100 keys readable$/,
+		/^refilled in zones a and b: 300 copies$/,
 	],
 	scheduler: [
 		...['backup', 'invoices', 'mail', 'reports', 'sync', 'thumbnails'].map(
@@ -102,7 +109,8 @@ afterEach(() => children.end());
 
 /** Starts an example service in a child process. */
 async function start(example: string, name: string, seeds: readonly string[]): Promise<Started> {
-	writeFileSync(join(installed.project, `${example}.mjs`), asModule(example));
+	const file = join(installed.project, `${example}.mjs`);
+	if (!existsSync(file)) writeFileSync(file, asModule(example));
 	const child = children.add(
 		spawn(process.execPath, [`${example}.mjs`, name, ...seeds], {
 			cwd: installed.project,
@@ -223,3 +231,35 @@ describe('chat-rooms in separate processes', () => {
 		ada.socket.close();
 	}, 90_000);
 });
+
+it('replicated-store in separate processes loses no acknowledged key', async () => {
+	const stores = new Map<string, Started>();
+	const request = async (name: string, key: string, init?: RequestInit): Promise<string> => {
+		const response = await fetch(`${stores.get(name)!.url}/${key}`, init);
+		const text = await response.text();
+		expect(response.status, text).toBe(200);
+		return text;
+	};
+	const cluster: StoreCluster = {
+		async start(name) {
+			cluster.kill(name);
+			const seeds = Array.from(stores.values(), ({ gossip }) => gossip);
+			stores.set(name, await start('replicated-store', name, seeds));
+		},
+		async drain(name) {
+			const child = stores.get(name)!.process;
+			stores.delete(name);
+			child.kill('SIGTERM');
+			expect(await once(child, 'exit')).toEqual([0, null]);
+		},
+		kill(name) {
+			stores.get(name)?.process.kill('SIGKILL');
+			stores.delete(name);
+		},
+		put: async (name, key, body) => void (await request(name, key, { method: 'PUT', body })),
+		get: request,
+		state: async (name) => JSON.parse(await request(name, '')),
+		sleep: setTimeout,
+	};
+	await runStoreHistory(cluster, 1, ['a-1', 'a-2', 'b-1', 'c-1']);
+}, 300_000);
