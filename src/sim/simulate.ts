@@ -211,7 +211,8 @@ class Simulation {
 		this.#boundMs = convergenceBoundMs(promises.config, weather, cluster.hosts.size, lives.deserted);
 		const until = healedAt + this.#boundMs;
 		// A ping lost just before the faults ended can still fail up to one probe window later.
-		const settledAt = healedAt + promises.probeWindowMs;
+		const distances = [...cluster.hosts.values()].map(({ machine }) => machine.longestDistanceMs);
+		const settledAt = healedAt + promises.probeWindowMs(Math.max(0, ...distances));
 		let reachedAt = this.#convergence.isReached() ? healedAt : undefined;
 		const isOver = (): boolean => reachedAt !== undefined && cluster.now >= settledAt;
 		while (!isOver() && cluster.now < until && !this.#ended) {

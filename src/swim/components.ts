@@ -22,6 +22,8 @@ import { OutgoingMessages } from './messages/outgoing.ts';
 import { LivenessChecks } from './probe/liveness-checks.ts';
 import { Prober } from './probe/probe.ts';
 import { Relays } from './probe/relay.ts';
+import { TcpReachability } from './probe/tcp-reachability.ts';
+import { Watches } from './probe/watches.ts';
 import { randomBelow } from './random.ts';
 import { targetAt } from './state/address-book.ts';
 import type { Context } from './state/context.ts';
@@ -38,6 +40,7 @@ export class Components {
 	readonly view: View;
 	readonly membership: Membership;
 	readonly prober: Prober;
+	readonly #watches: Watches;
 	readonly relays: Relays;
 	readonly gossip: Gossip;
 	readonly antiEntropy: AntiEntropy;
@@ -66,13 +69,14 @@ export class Components {
 		this.outgoing = new OutgoingMessages(context, this.streams);
 		this.stalls = new Stalls(context);
 		const { membership, antiEntropy, incoming, streams, outgoing, stalls } = this;
+		this.#watches = new Watches(context, streams, (slot) => this.prober.connectionLost(slot));
 		this.prober = new Prober(context, {
 			order,
 			membership,
 			restarts: this.view.restarts,
 			antiEntropy,
 			streams,
-			stalls,
+			reachability: new TcpReachability(context, streams, stalls, this.#watches),
 		});
 		this.rotation = new Rotation(context);
 		this.joiner = new Joiner(context, membership, antiEntropy, streams);
@@ -133,6 +137,7 @@ export class Components {
 		this.#noticeStall(lastStepAt);
 		this.#dispatch(input);
 		this.gossip.schedule();
+		if (this.#context.phase === 'stopped') this.streams.watchers.releaseAll();
 	}
 
 	/** Postpones or drops pending timeouts after a stall (X9: stalls). */
@@ -156,7 +161,7 @@ export class Components {
 			case 'data':
 			case 'end':
 			case 'fail':
-				this.streams.input(input);
+				if (!this.#watches.input(input)) this.streams.input(input);
 				break;
 			case 'timeout':
 				for (let due = this.#takeDue(); due !== undefined; due = this.#takeDue()) this.#onTimer[due]();
@@ -192,7 +197,7 @@ export class Components {
 	#timerHandlers(): Readonly<Record<Timer, () => void>> {
 		return {
 			[Timer.relay]: () => this.relays.expire(),
-			[Timer.ack]: () => this.prober.escalate(),
+			[Timer.ack]: () => this.prober.expire(),
 			[Timer.probe]: () => this.prober.tick(),
 			[Timer.suspicion]: () => this.view.expireSuspicions((slot) => this.prober.remind(slot)),
 			[Timer.join]: () => this.joiner.tick(),

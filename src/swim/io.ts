@@ -27,6 +27,9 @@ export type NetworkInput =
 	 */
 	| { readonly type: 'fail'; readonly stream: StreamId; readonly reason: string; readonly refused?: true };
 
+/** Input about a stream. */
+export type StreamInput = Exclude<NetworkInput, { type: 'packet' }>;
+
 /** A command of the application. Its `id` returns once, in a `settled` output. */
 export type Command =
 	/** Contact these addresses and merge the state of those that answer. */
@@ -136,6 +139,10 @@ export type Why =
 			readonly sentAt: Instant;
 			readonly helpers: readonly string[];
 			readonly nacks: number;
+			/** The ack timeout, if the member's distance made it longer than the configured one. */
+			readonly ackTimeoutMs?: number;
+			/** The probe started because an idle TCP connection to the member closed. */
+			readonly connectionLost?: true;
 			/** Whether a stream ping was tried as well. */
 			readonly stream: boolean;
 			readonly streamAnswer?: StreamAnswer;
@@ -149,6 +156,8 @@ export type Why =
 			readonly code: 'not-refuted';
 			readonly suspectedAt: Instant;
 			readonly confirmedBy: readonly string[];
+			/** The shortest timeout applied because the only two alive members both suspected it. */
+			readonly unanimous?: true;
 			/**
 			 * The nodes whose TCP connections the member's host refused, if that proves that its process has ended (X18:
 			 * refused streams).
@@ -208,6 +217,10 @@ export type MeshEvent = Stamped &
 				readonly member: string;
 				readonly seqNo: number;
 				readonly sentAt: Instant;
+				/** The ack timeout, if the member's distance made it longer than the configured one. */
+				readonly ackTimeoutMs?: number;
+				/** The probe started because an idle TCP connection to the member closed. */
+				readonly connectionLost?: true;
 				/** How the ack arrived: directly but late, through a helper, over TCP, or not at all. */
 				readonly answer: 'late' | 'helper' | 'stream' | 'none';
 				readonly helpers: readonly HelperAnswer[];

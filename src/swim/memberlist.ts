@@ -28,7 +28,7 @@ export interface MemberlistOptions {
 	readonly identities?: IdentityPool;
 }
 
-/** Timers that expire because an expected answer did not come. `probe` is one too while a probe waits for its ack. */
+/** Timers that expire because an expected answer did not come. */
 const ACK_TIMERS: readonly Timer[] = [
 	Timer.relay,
 	Timer.ack,
@@ -124,7 +124,7 @@ export class Memberlist {
 	countsSilence(at: Instant): boolean {
 		const { timers } = this.#context;
 		for (const timer of ACK_TIMERS) if (timers.at(timer) <= at) return true;
-		return this.#components.prober.isWaiting && timers.at(Timer.probe) <= at;
+		return false;
 	}
 
 	/**
@@ -148,6 +148,11 @@ export class Memberlist {
 		const isPending =
 			this.#components.joiner.awaitsUserState || this.#components.membership.ownName.rivalCheck.isPending;
 		return { isPending, hasAgreedOverStream: this.#context.hasAgreedOverStream };
+	}
+
+	/** @internal The largest distance since the start, from which the simulator derives the deadlines of probes. */
+	get longestDistanceMs(): number {
+		return this.#context.distances.longestMs;
 	}
 
 	/** The configuration, with defaults filled in. */

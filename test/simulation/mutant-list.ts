@@ -196,7 +196,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'any ack answers the probe in flight',
 		by: 'detection',
-		edits: [['if (!probe || sentAt === undefined) return this.#lateAck(message, from);', 'if (!probe) return false;']],
+		edits: [['if (probe.seqNo === seqNo) return probe.startedAt;', 'return probe.startedAt;']],
 		// Three blocked links cause constant indirect probes, and so acks with unrelated sequence numbers.
 		run: {
 			durationMs: 30_000,
@@ -240,6 +240,30 @@ export const MUTANTS: readonly Mutant[] = [
 		seeds: 20,
 	},
 	{
+		name: 'two accusers are enough among three survivors',
+		by: 'suspicion-terms',
+		edits: [['suspicion.isUnanimous = alive === 2 &&', 'suspicion.isUnanimous =']],
+		run: {
+			durationMs: 15_000,
+			weather: { ...WEATHERS.calm, nodes: 4 },
+			history: [
+				{ type: 'crash', at: 3_000, host: 'n3', machine: true },
+				...Array.from(
+					{ length: 20 },
+					(_, i) => ({ type: 'stall', at: 3_000 + 400 * i, forMs: 390, host: 'n2' }) as const,
+				),
+			],
+		},
+		seeds: 20,
+	},
+	{
+		name: 'a busy member is awaited for too long',
+		by: 'stalls',
+		edits: [['probe.verdictAt = until;', 'probe.verdictAt = until + 100;']],
+		run: { ...CRASH, history: [{ type: 'stall', at: 5_000, forMs: 3_000, host: 'n5' }] },
+		seeds: 20,
+	},
+	{
 		name: 'one refusal is enough',
 		by: 'refusals',
 		edits: [['if (table.live === 2) return [config.name];', 'if (table.live >= 2) return [config.name];']],
@@ -249,7 +273,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a refusal leaves no time to refute',
 		by: 'refusals',
-		edits: [['suspicion.hasten(now + config.ackTimeoutMs, refusedBy);', 'suspicion.hasten(now, refusedBy);']],
+		edits: [['suspicion.hasten(now + distances.responseMs(slot), refusedBy);', 'suspicion.hasten(now, refusedBy);']],
 		run: CRASH,
 		seeds: 20,
 	},
@@ -262,7 +286,7 @@ export const MUTANTS: readonly Mutant[] = [
 			weather: { ...WEATHERS.calm, nodes: 6 },
 			history: [
 				{ type: 'crash', at: 10_000, host: 'n5' },
-				...[0, 1, 2, 3, 4].map((n) => ({ type: 'stall', at: 10_500, forMs: 1_000, host: hostName(n) }) as const),
+				...[0, 1, 2, 3, 4].map((n) => ({ type: 'stall', at: 10_050, forMs: 1_000, host: hostName(n) }) as const),
 			],
 		},
 		seeds: 60,

@@ -90,7 +90,7 @@ export const PARTS: readonly Part[] = [
 	{
 		name: 'X15',
 		instead: 'one ping a probe, then helpers',
-		edits: [{ find: 'if (this.#isSameMember(probe)) this.#pingAgain(probe);', replace: '' }],
+		edits: [{ find: 'if (isTargetLive(table, probe)) this.#pingAgain(probe);', replace: '' }],
 	},
 	{
 		name: 'X16',

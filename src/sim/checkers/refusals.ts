@@ -11,6 +11,7 @@ import {
 import type { SimHost } from '../host.ts';
 import type { SimTime } from '../time-queue.ts';
 import { type CheckerKind, line } from './checker.ts';
+import { responseMs } from './deadlines.ts';
 
 type Death = Extract<MeshEvent, { type: 'state' }>;
 
@@ -19,8 +20,8 @@ interface HostRecord {
 	readonly dials: Map<StreamId, string>;
 	readonly acceptedAt: Map<string, SimTime>;
 	readonly refusedAt: Map<string, SimTime>;
-	/** Its last failed probe of each member. */
-	readonly verdicts: Map<string, Verdict>;
+	/** Its refused probes of each member since that last became alive. Probes can overlap. */
+	readonly verdicts: Map<string, readonly Verdict[]>;
 	/** When it last detected a stall, on its own clock. */
 	stalledAt: Instant;
 }
@@ -70,8 +71,11 @@ export const refusals: CheckerKind = {
 			// The death may refer to an earlier process with this name.
 			const isRunning = lives.isAboutRunning(member.name, member.incarnation);
 			const startedAt = isRunning ? lives.running(member.name)!.startedAt : 0;
-			const { at: decidedAt, isPair } = verdicts.get(member.name) ?? { at, isPair: false };
-			const probedAt = cluster.now - promises.probeWindowMs - ackTimeoutMs;
+			const all = verdicts.get(member.name) ?? [];
+			const decidedAt = (all.findLast((verdict) => at - verdict.at >= ackTimeoutMs - 1) ?? all[0])?.at ?? at;
+			const isPair = all.some((verdict) => verdict.isPair);
+			const rttMs = host.machine.longestDistanceMs;
+			const probedAt = cluster.now - promises.probeWindowMs(rttMs) - responseMs(promises.config, rttMs);
 			const unrefused = refusedBy.filter((name) => !met('refusedAt', name, address, probedAt));
 			return [
 				refusedBy.some((name) => met('acceptedAt', name, address, startedAt))
@@ -89,10 +93,11 @@ export const refusals: CheckerKind = {
 			event(host, event) {
 				const past = recordOf(host);
 				if (event.type === 'stall') past.stalledAt = event.at;
-				if (event.type === 'probe' && event.answer === 'none') {
+				if (event.type === 'probe' && event.streamAnswer === 'closed') {
 					const isPair = host.machine.members().filter(isLive).length === 2;
-					past.verdicts.set(event.member, { at: event.at, isPair });
+					past.verdicts.set(event.member, [...(past.verdicts.get(event.member) ?? []), { at: event.at, isPair }]);
 				}
+				if (event.type === 'state' && event.to === 'alive') past.verdicts.delete(event.member.name);
 				if (event.type !== 'state' || event.why.code !== 'not-refuted' || !event.why.refusedBy) return;
 				const { refusedBy, suspectedAt } = event.why;
 				// A death after the full suspicion timeout does not depend on refusals.

@@ -1,45 +1,74 @@
-// Checks that a stalled process does not suspect members because of acks that it missed during the stall.
+// Checks that probes keep their deadlines, and that a stalled process suspects no member for acks that it missed.
 
-import type { Instant } from '../../swim/index.ts';
+import type { Instant, MeshEvent } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
 import { type CheckerKind, line } from './checker.ts';
+import { probeMs } from './deadlines.ts';
 
-/** A process's local health changes and last stall, on its own clock. */
+type FailedProbe = Extract<Extract<MeshEvent, { type: 'state' }>['why'], { code: 'probe-failed' }>;
+
+/** A process's local health changes, late timers and last stall, on its own clock. */
 interface HostRecord {
 	readonly health: { readonly at: Instant; readonly to: number }[];
+	/** Its recent late steps, whether it detected them or not. */
+	late: readonly { readonly at: Instant; readonly ms: number }[];
+	/** When its next step is due. */
+	dueAt: Instant;
 	/** When it last detected a stall. */
 	stalledAt: Instant;
 }
 
+const LATE_STEPS_KEPT = 64;
+
 export const stalls: CheckerKind = {
 	name: 'stalls',
 	invariant: 3,
-	holds: 'no suspicion results from a probe that overlapped a stall or ended more than a period late',
-	create({ history, promises }, report) {
-		const { protocolPeriodMs } = promises.config;
+	holds: 'no suspicion results from a probe that overlapped a stall or outlasted its deadline',
+	create({ history, promises: { config } }, report) {
 		// Exempt slow processes: their timers are late too, but they keep reading their input.
 		const slow = new Set(history.flatMap((fault) => (fault.type === 'slow' ? [fault.host] : [])));
 		const records = new Map<SimHost, HostRecord>();
 
-		function healthAt({ health }: HostRecord, at: Instant): number {
-			return health.findLast((change) => change.at <= at)?.to ?? 0;
+		function recordAt(host: SimHost, at: Instant): HostRecord {
+			if (!records.has(host)) records.set(host, { health: [], late: [], dueAt: at, stalledAt: 0 });
+			const past = records.get(host)!;
+			if (at - past.dueAt > 0.01) past.late = [...past.late, { at, ms: at - past.dueAt }].slice(-LATE_STEPS_KEPT);
+			past.dueAt = Math.max(at, host.deadline);
+			return past;
+		}
+
+		function faultOf(
+			host: SimHost,
+			past: HostRecord,
+			{ sentAt, streamAnswer }: FailedProbe,
+			at: Instant,
+		): string | undefined {
+			const late = past.late.filter((step) => step.at > sentAt + 0.01).map(({ ms }) => ms);
+			if (past.stalledAt > sentAt || Math.max(...late) > config.protocolPeriodMs + 1) return 'overlapped its own stall';
+			const before = past.health.findLast((change) => change.at < sentAt)?.to ?? 0;
+			const health = Math.max(before, ...past.health.filter((change) => change.at === sentAt).map(({ to }) => to));
+			const stream = streamAnswer === 'closed' ? 'refused' : streamAnswer;
+			const allowedMs = probeMs(config, { health, rttMs: host.machine.longestDistanceMs, stream });
+			const overMs = at - sentAt - late.reduce((sum, ms) => sum + ms, allowedMs);
+			return overMs > 1 ? `outlasted its deadline by ${Math.round(overMs)} ms` : undefined;
 		}
 
 		return {
 			event(host, event) {
-				const past = records.get(host) ?? { health: [], stalledAt: 0 };
-				records.set(host, past);
+				const past = recordAt(host, event.at);
 				if (event.type === 'stall') past.stalledAt = event.at;
 				if (event.type === 'health') past.health.push({ at: event.at, to: event.to });
-				if (event.type !== 'state' || event.to !== 'suspect' || event.why.code !== 'probe-failed') return;
-				const { sentAt } = event.why;
-				const lateMs = event.at - sentAt - (healthAt(past, sentAt) + 1) * protocolPeriodMs;
-				if (slow.has(host.name) || (lateMs <= protocolPeriodMs + 1 && past.stalledAt <= sentAt)) return;
+				if (event.type !== 'state' || event.why.code !== 'probe-failed' || slow.has(host.name)) return;
+				const fault = faultOf(host, past, event.why, event.at);
+				if (fault === undefined) return;
 				const { name } = event.member;
-				report([host.name, name], `${host.name} suspects ${name} after a probe that overlapped its own stall`, [
-					line(host.timeOf(sentAt), host.name, `pinged ${name}`),
-					line(host.timeOf(event.at), host.name, `the probe failed, ${Math.round(lateMs)} ms late`),
+				report([host.name, name], `${host.name} suspects ${name} after a probe that ${fault}`, [
+					line(host.timeOf(event.why.sentAt), host.name, `pinged ${name}`),
+					line(host.timeOf(event.at), host.name, 'the probe failed'),
 				]);
+			},
+			stepped(host, _, at) {
+				recordAt(host, host.clock(at));
 			},
 			stopped(host) {
 				records.delete(host);

@@ -38,7 +38,10 @@ export const suspicionTerms: CheckerKind = {
 			const began = open.get(host)?.get(name);
 			const accusers = new Set(confirmedBy).size;
 			const waitedMs = event.at - (began?.since ?? event.at);
-			const termOf = (live: number): number => (refusedBy ? ackTimeoutMs : termMs(live, accusers));
+			const alive = host.machine.members().filter(({ state }) => state === 'alive');
+			const isUnanimous = alive.length === 2 && alive.every((member) => confirmedBy.includes(member.name));
+			const termOf = (live: number): number =>
+				refusedBy ? ackTimeoutMs : isUnanimous ? minMs : termMs(live, accusers);
 			const neededMs = began ? termOf(began.live) : 0;
 			if (accusers === confirmedBy.length && began && waitedMs >= neededMs - 1) return;
 			report(

@@ -3,7 +3,7 @@
 import type { Address } from '../address.ts';
 import { sameBytes } from '../bytes.ts';
 import { type StreamDecoder, type StreamHandler, WireError } from '../codec.ts';
-import type { NetworkInput, StreamId } from '../io.ts';
+import type { StreamId, StreamInput } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { Membership } from '../members/membership.ts';
 import type { DialResult, DirectAck, DirectMessage, PushPull } from '../message.ts';
@@ -11,6 +11,7 @@ import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';
 import { memberPorts } from '../state/source-limiter.ts';
 import { Timer } from '../state/timers.ts';
+import { HeldStreams } from './held-streams.ts';
 import { isOwnState, localState, mergeRemoteState, REACHED_ITSELF } from './push-pull.ts';
 
 interface Stream {
@@ -21,8 +22,8 @@ interface Stream {
 	readonly deadline: Instant;
 	/** Called once when a stream that this node opened has ended: undefined = successfully, otherwise the reason. */
 	readonly done: ((reason: string | undefined) => void) | undefined;
-	/** The ping that this node sent over it; `met` is called with each answer. */
-	readonly ping: { readonly seqNo: number; readonly met: (result: PingResult) => void } | undefined;
+	/** The ping that this node sent over it; `met` is called with each answer, and is absent for a watch. */
+	readonly ping: { readonly seqNo: number; readonly met?: (result: PingResult) => void } | undefined;
 	/** Called with the acknowledgement of the message that this node sent over it (X20: direct messages). */
 	readonly acked: ((ack: DirectAck) => void) | undefined;
 	/** Memory of its incomplete message, beyond what every stream may use. */
@@ -58,6 +59,7 @@ interface MessageReceiver {
 }
 
 export class Streams {
+	readonly watchers: HeldStreams;
 	readonly #context: Context;
 	readonly #membership: Membership;
 	readonly #messages: MessageReceiver;
@@ -71,6 +73,7 @@ export class Streams {
 		this.#context = context;
 		this.#membership = membership;
 		this.#messages = messages;
+		this.watchers = new HeldStreams(context);
 	}
 
 	/** Number of streams opened by this node or by peers, whichever is larger. */
@@ -89,9 +92,18 @@ export class Streams {
 		target: Pick<Identity, 'address' | 'nameBytes'>,
 		seqNo: number,
 		met: (result: PingResult) => void,
+		done?: Stream['done'],
 	): StreamId | undefined {
 		const { codec } = this.#context;
-		return this.#dial(target.address, codec.streamPing('dialer', seqNo, target.nameBytes), { ping: { seqNo, met } });
+		return this.#dial(target.address, codec.streamPing('dialer', seqNo, target.nameBytes), {
+			ping: { seqNo, met },
+			done,
+		});
+	}
+
+	/** Asks a member to keep a stream open. After a success, the stream belongs to the caller (X27: watches). */
+	watch({ address, nameBytes, processId: seqNo = 0 }: Identity, done: Stream['done']): StreamId | undefined {
+		return this.#dial(address, this.#context.codec.streamPing('dialer', seqNo, nameBytes), { ping: { seqNo }, done });
 	}
 
 	/** Resets a stream whose response is no longer needed. */
@@ -115,7 +127,8 @@ export class Streams {
 		return true;
 	}
 
-	input(input: Exclude<NetworkInput, { type: 'packet' }>): void {
+	input(input: StreamInput): void {
+		if (this.watchers.input(input)) return;
 		if (input.type === 'accept') {
 			this.#accept(input.stream, input.from);
 			return;
@@ -124,7 +137,7 @@ export class Streams {
 		if (!stream) return;
 		switch (input.type) {
 			case 'connected':
-				stream.ping?.met('accepted');
+				stream.ping?.met?.('accepted');
 				break;
 			case 'data':
 				this.#read(stream, input.bytes);
@@ -135,7 +148,7 @@ export class Streams {
 				break;
 			case 'fail':
 				this.#forget(stream, stream.complete ? undefined : input.reason);
-				if (input.refused) stream.ping?.met('refused');
+				if (input.refused) stream.ping?.met?.('refused');
 				break;
 			default:
 				input satisfies never;
@@ -244,19 +257,11 @@ export class Streams {
 		return {
 			streamPing: (seqNo, name) => {
 				const stream = current();
-				if (stream?.role !== 'listener') return;
-				if (name.length > 0 && !sameBytes(name, context.nameBytes)) {
-					this.#abort(stream, 'a ping for another member');
-					return;
-				}
-				this.#write(stream, context.codec.streamAck('listener', seqNo));
-				this.#answered(stream);
+				if (stream?.role === 'listener') this.#receivePing(stream, seqNo, name);
 			},
 			streamAck: (seqNo) => {
 				const stream = current();
-				if (stream?.role !== 'dialer') return;
-				this.#close(stream, undefined);
-				if (seqNo === stream.ping?.seqNo) stream.ping.met('answered');
+				if (stream?.role === 'dialer') this.#receiveAck(stream, seqNo);
 			},
 			pushPull: (remote) => {
 				const stream = current();
@@ -295,6 +300,28 @@ export class Streams {
 		if (reason !== undefined) context.reject('bad-version', reason, stream.peer);
 		if (asked) this.#close(stream, isItself ? REACHED_ITSELF : reason);
 		else this.#answered(stream);
+	}
+
+	#receivePing(stream: Stream, seqNo: number, name: Uint8Array): void {
+		const { nameBytes, codec, selfIdentity } = this.#context;
+		if (name.length > 0 && !sameBytes(name, nameBytes)) {
+			this.#abort(stream, 'a ping for another member');
+			return;
+		}
+		this.#write(stream, codec.streamAck('listener', seqNo));
+		if (seqNo === selfIdentity.processId) {
+			this.#forget(stream, undefined);
+			this.watchers.hold(stream.id);
+		} else this.#answered(stream);
+	}
+
+	#receiveAck(stream: Stream, seqNo: number): void {
+		const { ping } = stream;
+		if (seqNo !== ping?.seqNo) this.#close(stream, 'an unexpected ack');
+		else if (ping.met) {
+			this.#close(stream, undefined);
+			ping.met('answered');
+		} else this.#forget(stream, undefined);
 	}
 
 	#receiveMessage(stream: Stream, message: DirectMessage): void {

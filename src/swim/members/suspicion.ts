@@ -46,6 +46,8 @@ export class Suspicion {
 	remindAt: Instant;
 	/** Set while the timeout is shorter because of refused streams. */
 	refusedBy: readonly string[] | undefined;
+	/** Whether only two members are alive and both accuse, so that no third can confirm (X26: two survivors). */
+	isUnanimous = false;
 	#hastenedTo: Instant = Number.POSITIVE_INFINITY;
 	/** Number of final pings sent. */
 	#finalPings = 0;
@@ -63,6 +65,7 @@ export class Suspicion {
 		liveMembers: number,
 		config: Config,
 		isMemberlistPeer: boolean = false,
+		responseMs: number = config.ackTimeoutMs,
 	) {
 		this.incarnation = incarnation;
 		this.accusers = [accuser];
@@ -70,7 +73,7 @@ export class Suspicion {
 		this.#needed = confirmationsNeeded(liveMembers);
 		this.#minMs = suspicionMinMs(config, liveMembers, isMemberlistPeer);
 		this.#maxMs = this.#minMs * config.suspicionMaxTimeoutMult;
-		this.#finalPingLeadMs = Math.min(config.ackTimeoutMs, this.#minMs / (2 * FINAL_PINGS));
+		this.#finalPingLeadMs = Math.min(responseMs, this.#minMs / (2 * FINAL_PINGS));
 		this.remindAt = now + this.#minMs;
 	}
 
@@ -84,9 +87,14 @@ export class Suspicion {
 		return true;
 	}
 
+	/** Whether a further accuser would shorten the timeout. */
+	get needsConfirmation(): boolean {
+		return this.accusers.length <= this.#needed;
+	}
+
 	/** Counts a confirmation. Returns false when this member has accused before or no more confirmations are needed. */
 	confirm(accuser: string): boolean {
-		if (this.accusers.length > this.#needed || this.accusers.includes(accuser)) return false;
+		if (!this.needsConfirmation || this.accusers.includes(accuser)) return false;
 		this.accusers.push(accuser);
 		return true;
 	}
@@ -155,6 +163,7 @@ export class Suspicion {
 	}
 
 	get #timeoutAt(): Instant {
+		if (this.isUnanimous) return this.startedAt + this.#minMs;
 		return this.startedAt + suspicionTimeoutMs(this.accusers.length - 1, this.#needed, this.#minMs, this.#maxMs);
 	}
 }

@@ -5,7 +5,7 @@ import { utf8 } from '../bytes.ts';
 import type { Why } from '../io.ts';
 import { type Instant, type Member, STATE_NAMES, State } from '../member.ts';
 import type { Context } from '../state/context.ts';
-import { fieldsOf, type Identity, sameIdentity } from '../state/identity.ts';
+import { fieldsOf, type Identity, isTagChange, sameIdentity } from '../state/identity.ts';
 import type { KnownMembers } from '../state/known-members.ts';
 import { Contact, NO_SLOT, type Slot } from '../state/member-table.ts';
 import type { ProbeOrder } from '../state/probe-order.ts';
@@ -61,6 +61,7 @@ export class View {
 		context.sums.add(identity, incarnation);
 		if (via === 'gossip') context.outbox.queue.update(slot, context.codec.alive(identity, incarnation));
 		this.#probeOrder.insert(slot);
+		this.#countSurvivors();
 		if (why) this.#emitState(slot, 'none', why);
 		return slot;
 	}
@@ -118,13 +119,14 @@ export class View {
 	/** Starts a suspicion. */
 	suspect(slot: Slot, accused: Accused): void {
 		const context = this.#context;
-		const { table } = context;
+		const { table, now, config } = context;
 		const { incarnation } = accused;
 		this.#raiseIncarnation(slot, incarnation);
 		// Include the suspect in the count, even if it was dead or had left.
 		const live = table.live + (table.isLive(slot) ? 0 : 1);
 		const isMemberlistPeer = context.isForeign(table.identity(slot));
-		const suspicion = new Suspicion(incarnation, accused.accuser, context.now, live, context.config, isMemberlistPeer);
+		const responseMs = context.distances.responseMs(slot);
+		const suspicion = new Suspicion(incarnation, accused.accuser, now, live, config, isMemberlistPeer, responseMs);
 		this.#suspicions.set(slot, suspicion);
 		if (accused.why.code === 'probe-failed' && accused.why.refusedBy) this.hasten(slot, accused.why.refusedBy);
 		context.timers.setEarlier(Timer.suspicion, suspicion.nextAt);
@@ -148,6 +150,7 @@ export class View {
 		}
 		if (!suspicion?.confirm(accuser)) return;
 		context.counters.confirmations++;
+		this.#countSurvivors();
 		context.timers.setEarlier(Timer.suspicion, Math.max(context.now, suspicion.nextAt));
 		context.outbox.queue.update(
 			slot,
@@ -166,10 +169,10 @@ export class View {
 	 * likely (X18: refused streams).
 	 */
 	hasten(slot: Slot, refusedBy: readonly string[]): void {
-		const { now, config, timers } = this.#context;
+		const { now, distances, timers } = this.#context;
 		const suspicion = this.#suspicions.get(slot);
 		if (!suspicion || looksLikePartition(this.#context, slot)) return;
-		suspicion.hasten(now + config.ackTimeoutMs, refusedBy);
+		suspicion.hasten(now + distances.responseMs(slot), refusedBy);
 		timers.setEarlier(Timer.suspicion, suspicion.nextAt);
 	}
 
@@ -205,13 +208,18 @@ export class View {
 				timers.setEarlier(Timer.suspicion, suspicion.nextAt);
 				continue;
 			}
-			const { startedAt: suspectedAt, accusers: confirmedBy, refusedBy } = suspicion;
+			const { startedAt: suspectedAt, accusers: confirmedBy, refusedBy, isUnanimous } = suspicion;
 			this.markGone(slot, State.dead, {
 				incarnation: suspicion.incarnation,
 				from: nameBytes,
 				accuser: config.name,
 				via: 'gossip',
-				why: { code: 'not-refuted', suspectedAt, confirmedBy, ...(refusedBy && { refusedBy }) },
+				why: {
+					code: 'not-refuted',
+					suspectedAt,
+					confirmedBy,
+					...(refusedBy ? { refusedBy } : isUnanimous && { unanimous: true }),
+				},
 			});
 		}
 	}
@@ -276,8 +284,8 @@ export class View {
 		if (live) sums.remove(before, table.incarnation[slot]!);
 		// Do not contact addresses from which a member has moved (X11: reconnection).
 		if (before !== identity && !sameAddress(before.address, identity.address)) book.forget(before.name);
-		if (before !== identity || table.payloadIncarnation[slot] !== payloadIncarnation)
-			table.contact[slot] = Contact.none;
+		const isNew = before !== identity || table.payloadIncarnation[slot] !== payloadIncarnation;
+		if (isNew && !isTagChange(before, identity)) table.contact[slot] = Contact.none;
 		table.identities[slot] = identity;
 		table.incarnation[slot] = incarnation;
 		table.payloadIncarnation[slot] = payloadIncarnation;
@@ -290,6 +298,7 @@ export class View {
 		const from = STATE_NAMES[table.state(slot)]!;
 		const wasLive = table.isLive(slot);
 		table.setState(slot, to, now);
+		this.#countSurvivors();
 		if (wasLive !== table.isLive(slot)) {
 			if (wasLive) sums.remove(table.identity(slot), table.incarnation[slot]!);
 			else sums.add(table.identity(slot), table.incarnation[slot]!);
@@ -321,12 +330,23 @@ export class View {
 
 	/** Whether this node is an accuser, or no accuser is alive any more. */
 	#isUpToUs({ accusers }: Suspicion): boolean {
-		const { config, table } = this.#context;
-		const isAlive = (name: string): boolean => {
-			const slot = table.findName(utf8(name));
-			return slot !== NO_SLOT && this.#context.table.isAlive(slot);
-		};
-		return accusers.includes(config.name) || !accusers.some(isAlive);
+		return accusers.includes(this.#context.config.name) || this.#countAlive(accusers) === 0;
+	}
+
+	#countAlive(names: readonly string[]): number {
+		const { table } = this.#context;
+		return names.filter((name) => table.isAlive(table.findName(utf8(name)))).length;
+	}
+
+	/** Called when the number of alive members or accusers has changed by one (X26: two survivors). */
+	#countSurvivors(): void {
+		const { table, timers, now } = this.#context;
+		const alive = table.count(State.alive);
+		if (alive > 3) return;
+		for (const suspicion of this.#suspicions.values()) {
+			suspicion.isUnanimous = alive === 2 && suspicion.needsConfirmation && this.#countAlive(suspicion.accusers) === 2;
+			timers.setEarlier(Timer.suspicion, Math.max(now, suspicion.nextAt));
+		}
 	}
 
 	/** Raises the incarnation and keeps the payload: an accusation does not contain one. */

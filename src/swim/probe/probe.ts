@@ -1,168 +1,93 @@
 // The failure detector: in each period one member is pinged, first directly, then through helpers (SWIM §3.1,
 // Lifeguard §IV-A).
 
-import { type Address, sameAddress } from '../address.ts';
-import type { AntiEntropy } from '../gossip/anti-entropy.ts';
-import { hasUserState } from '../gossip/push-pull.ts';
-import type { PingResult, Streams } from '../gossip/streams.ts';
-import type { MeshEvent } from '../io.ts';
+import type { Address } from '../address.ts';
+import type { PingResult } from '../gossip/streams.ts';
 import { type Instant, State } from '../member.ts';
-import type { Membership } from '../members/membership.ts';
-import type { Restarts } from '../members/restarts.ts';
 import type { Ack, Nack } from '../message.ts';
 import type { Context } from '../state/context.ts';
-import { countRtt } from '../state/counters.ts';
 import type { Identity } from '../state/identity.ts';
 import type { Slot } from '../state/member-table.ts';
 import type { ProbeOrder } from '../state/probe-order.ts';
-import type { Stalls } from '../state/stalls.ts';
 import { Timer } from '../state/timers.ts';
+import { type OutcomeParts, ProbeOutcomes } from './outcomes.ts';
 import { Refusals } from './refusals.ts';
-import { helperAt, newHelper, type Probe, sentAtOf } from './running-probe.ts';
-import { TcpReachability } from './tcp-reachability.ts';
-
-type Settled = Extract<MeshEvent, { type: 'probe' }>['answer'];
+import { deadlineOf, helperAt, isTargetLive, newHelper, newProbe, type Probe, sentAtOf } from './running-probe.ts';
 
 /** Protocol versions from which memberlist supports these messages. */
 const PMAX_STREAM_PING = 3;
 const PMAX_NACK = 4;
+/** Allowance for the round trip to a helper without our extensions, on top of both timeouts. */
+const NACK_ALLOWANCE_MS = 10;
+/** Periods after the first ping within which a member that has accepted a stream must respond (X25: busy members). */
+export const BUSY_PERIODS = 3;
 
-/** Periods between two push/pulls with members that are reached over streams only (X12: TCP-only members). */
-const STREAM_EXCHANGE_PERIODS = 5;
-
-export interface ProberParts {
+export interface ProberParts extends OutcomeParts {
 	readonly order: ProbeOrder;
-	readonly membership: Membership;
-	readonly restarts: Restarts;
-	readonly antiEntropy: AntiEntropy;
-	readonly streams: Streams;
-	readonly stalls: Stalls;
 }
 
+/** Probes of distant or busy members outlast their period. They overlap, so that the rate of probes stays the same. */
 export class Prober {
 	readonly #context: Context;
-	readonly #order: ProbeOrder;
-	readonly #membership: Membership;
-	readonly #restarts: Restarts;
-	readonly #antiEntropy: AntiEntropy;
-	readonly #streams: Streams;
-	readonly #reachability: TcpReachability;
+	readonly #parts: ProberParts;
 	readonly #refusals: Refusals;
-	#streamExchangeAt: Instant = Number.NEGATIVE_INFINITY;
-	#probe: Probe | undefined;
-	/**
-	 * The last probe that was answered through a helper. The target's own ack may still arrive and give its round trip.
-	 */
-	#settledByHelper: Probe | undefined;
+	readonly #outcomes: ProbeOutcomes;
+	/** The running probes, oldest first. */
+	#probes: readonly Probe[] = [];
+	/** The last probe of the probe order. With poor local health, the next one waits for it. */
+	#scheduled: Probe | undefined;
 	readonly #isKnown = (slot: Slot): boolean => this.#context.table.isKnown(slot);
 	readonly #isOther = (slot: Slot): boolean => slot !== this.#context.self && this.#context.table.isLive(slot);
-	/** Fetches the delegate's state, which a node lacks if the cluster contacted it first. */
-	readonly #exchangeUserState = (peer: Address): void => {
-		if (hasUserState(this.#context)) this.#streams.pushPull(peer, true);
-	};
 
-	constructor(context: Context, { order, membership, restarts, antiEntropy, streams, stalls }: ProberParts) {
+	constructor(context: Context, parts: ProberParts) {
 		this.#context = context;
-		this.#order = order;
-		this.#membership = membership;
-		this.#restarts = restarts;
-		this.#antiEntropy = antiEntropy;
-		this.#streams = streams;
-		this.#reachability = new TcpReachability(context, streams, stalls);
-		this.#refusals = new Refusals(context, this.#reachability);
+		this.#parts = parts;
+		this.#refusals = new Refusals(context, parts.reachability);
+		this.#outcomes = new ProbeOutcomes(context, parts, this.#refusals);
 	}
 
-	/** Whether a probe is waiting for an ack. */
-	get isWaiting(): boolean {
-		return this.#probe !== undefined;
-	}
-
-	/** Called by the probe timer: ends the last probe as failed if there was no ack, and starts the next one. */
+	/** Called by the probe timer: starts the next probe. */
 	tick(): void {
-		if (this.#probe) this.#fail(this.#probe);
-		this.#probe = undefined;
-		this.#start();
+		const { verified, phase, timers, now, config } = this.#context;
+		const slot = verified.nextToProbe() ?? this.#parts.order.next(this.#isKnown, this.#isOther);
+		this.#scheduled = slot === undefined || phase === 'leaving' ? undefined : this.#start(slot, false);
+		timers.set(Timer.probe, this.#scheduled?.verdictAt ?? now + config.protocolPeriodMs);
+		if (phase !== 'leaving') this.#parts.reachability.checkMembers();
 	}
 
-	/**
-	 * Called by the ack timer when no ack has arrived. The ping is repeated after half of `ackTimeoutMs`, because a lost
-	 * packet is more likely than a failed member, and again when helpers are asked, after `ackTimeoutMs` (SWIM §3.1, X15:
-	 * repeated pings).
-	 */
-	escalate(): void {
-		const probe = this.#probe;
-		if (!probe) return;
-		const helpersAt = probe.startedAt + this.#context.config.ackTimeoutMs;
-		if (this.#isSameMember(probe)) this.#pingAgain(probe);
-		if (this.#context.now < helpersAt) this.#context.timers.set(Timer.ack, helpersAt);
-		else this.#askHelpers(probe);
+	/** Probes a member at once, over TCP too. The lost connection alone is no evidence of a crash (X27: watches). */
+	connectionLost(slot: Slot): void {
+		if (this.#context.phase === 'leaving') return;
+		this.#context.counters.connectionsLost++;
+		const probe = this.#start(slot, true);
+		this.#context.table.markListener(slot, probe.target, probe.payloadIncarnation);
+		this.#pingOverStream(probe);
 	}
 
-	#pingAgain(probe: Probe): void {
-		const repeat = { seqNo: this.#context.nextSeqNo(), sentAt: this.#context.now };
-		probe.repeats = [...probe.repeats, repeat];
-		this.#ping(probe.slot, probe.target, repeat.seqNo);
-	}
-
-	#askHelpers(probe: Probe): void {
-		const context = this.#context;
-		const slots = context.randomMembers(context.config.indirectProbes, (slot) => this.#mayHelp(slot, probe));
-		probe.helpers = slots.map((slot) => newHelper(context.table.identity(slot)));
-		for (const { identity: helper } of probe.helpers) {
-			const nack = helper.vsn[1]! >= PMAX_NACK;
-			const packet = context.codec.packet();
-			packet.indirectPing(probe.seqNo, probe.target, nack, context.sourceFor(helper));
-			context.outbox.sendWithUpdates(helper.address, packet);
-			if (nack && this.#nackCounts(helper, probe)) probe.nacksExpected++;
+	/** Called by the ack timer: advances the probes whose deadline has passed. */
+	expire(): void {
+		for (const probe of this.#probes) {
+			if (deadlineOf(probe) > this.#context.now) continue;
+			if (probe.phase === 'direct') this.#escalate(probe);
+			else if (!this.#waitIfBusy(probe)) this.#endUnacked(probe);
 		}
-		if (context.config.streams && probe.target.vsn[1]! >= PMAX_STREAM_PING) {
-			probe.stream = this.#streams.ping(probe.target, probe.seqNo, (result) => this.#onStreamResult(probe, result));
-		}
-	}
-
-	#onStreamResult(probe: Probe, result: PingResult): void {
-		probe.streamResult = result;
-		if (result === 'answered') this.#reachability.listens(probe.slot, probe.target, probe.payloadIncarnation);
-		if (result !== 'refused' || probe !== this.#probe) return;
-		this.#refusals.askWitnesses(probe);
-		this.#endIfRefused(probe);
-	}
-
-	/** Ends a probe early if refused streams prove that the member's process is gone (X18: refused streams). */
-	#endIfRefused(probe: Probe): void {
-		if (!this.#refusals.refusedBy(probe)) return;
-		this.#fail(probe);
-		this.#probe = undefined;
-		const { timers, now, config } = this.#context;
-		timers.set(Timer.probe, Math.max(now, probe.startedAt + config.protocolPeriodMs));
-	}
-
-	#mayHelp(slot: Slot, probe: Probe): boolean {
-		const { verified } = this.#context;
-		return slot !== probe.slot && this.#context.table.isAlive(slot) && verified.trusts(slot);
+		this.#setTimer();
 	}
 
 	/** Returns whether the ack belongs to a probe. */
 	ack(message: Ack, from: Address): boolean {
-		const probe = this.#probe;
-		const sentAt = probe && sentAtOf(probe, message.seqNo);
-		if (!probe || sentAt === undefined) return this.#lateAck(message, from);
-		this.#acked(probe, sentAt, from);
-		this.#compareDigest(probe.target, message, from);
+		const probe = this.#probes.find((each) => sentAtOf(each, message.seqNo) !== undefined);
+		if (!probe) return this.#outcomes.lateAck(message, from);
+		this.#end(probe);
+		for (const other of this.#probes)
+			if (other.slot === probe.slot && other.startedAt < probe.startedAt) other.isSuperseded = true;
+		this.#outcomes.acked(probe, message, from);
 		return true;
 	}
 
-	/** Only a direct ack of a member with our extensions carries a digest (X2: view digest). */
-	#compareDigest({ name }: Identity, { extension, digestA: a, digestB: b }: Ack, from: Address): void {
-		const { config, observer, sums } = this.#context;
-		if (extension === 0 || !config.extensions) return;
-		observer.onDigest?.(name, { a, b }, sums.equals(a, b));
-		this.#antiEntropy.compare(from, a, b, this.#exchangeUserState);
-	}
-
 	nack(message: Nack, from: Address): void {
-		const probe = this.#probe;
-		if (probe?.seqNo !== message.seqNo) return;
+		const probe = this.#probes.find(({ seqNo }) => seqNo === message.seqNo);
+		if (!probe) return;
 		probe.nacks++;
 		const helper = helperAt(probe, from);
 		if (!helper) return;
@@ -171,12 +96,13 @@ export class Prober {
 		this.#endIfRefused(probe);
 	}
 
-	/** Drops the running probe after a stall, because its ack may have been missed (X9: stalls). */
+	/** Drops the running probes after a stall, because their acks may have been missed (X9: stalls). */
 	abandon(): void {
-		if (!this.#probe) return;
-		this.#probe = undefined;
-		this.#context.timers.clear(Timer.ack);
-		this.#context.timers.set(Timer.probe, this.#context.now);
+		if (this.#scheduled) this.#context.timers.set(Timer.probe, this.#context.now);
+		this.#probes = [];
+		this.#scheduled = undefined;
+		this.#outcomes.ignoreLateAcks();
+		this.#setTimer();
 	}
 
 	/**
@@ -187,47 +113,13 @@ export class Prober {
 		this.#ping(slot, this.#context.table.identity(slot), this.#context.nextSeqNo());
 	}
 
-	/**
-	 * Whether a nack can arrive before the probe ends: members with our extensions send it early enough (X8: short
-	 * Lifeguard timeouts), others only if the probe's timeout is long.
-	 */
-	#nackCounts(helper: Identity, probe: Probe): boolean {
-		const windowMs = probe.verdictAt - probe.startedAt;
-		return helper.extension > 0 || windowMs > 2 * this.#context.config.ackTimeoutMs + NACK_ALLOWANCE_MS;
-	}
-
-	#start(): void {
-		const context = this.#context;
-		const { table, timers, config, now } = context;
-		const slot = context.verified.nextToProbe() ?? this.#order.next(this.#isKnown, this.#isOther);
-		if (slot === undefined || context.phase === 'leaving') {
-			timers.set(Timer.probe, now + config.protocolPeriodMs);
-			return;
-		}
-		const verdictAt = now + context.awareness.scale(config.protocolPeriodMs);
-		const target = table.identity(slot);
-		const seqNo = context.nextSeqNo();
-		this.#probe = {
-			seqNo,
-			slot,
-			target,
-			payloadIncarnation: table.payloadIncarnation[slot]!,
-			startedAt: now,
-			verdictAt,
-			repeats: NONE,
-			helpers: NONE,
-			nacksExpected: 0,
-			nacks: 0,
-			stream: undefined,
-			streamResult: undefined,
-		};
-		context.counters.probes++;
-		timers.set(Timer.probe, verdictAt);
-		// For members with longer round trips, the first ack may still be on its way after half the timeout.
-		const isNear = table.rttMs[slot]! <= config.ackTimeoutMs / 4;
-		timers.set(Timer.ack, now + (isNear ? config.ackTimeoutMs / 2 : config.ackTimeoutMs));
-		this.#ping(slot, target, seqNo);
-		this.#reachability.checkNewMembers();
+	#start(slot: Slot, connectionLost: boolean): Probe {
+		const probe = newProbe(this.#context, slot, connectionLost);
+		this.#probes = [...this.#probes, probe];
+		this.#context.counters.probes++;
+		this.#setTimer();
+		this.#ping(slot, probe.target, probe.seqNo);
+		return probe;
 	}
 
 	#ping(slot: Slot, target: Identity, seqNo: number): void {
@@ -245,133 +137,129 @@ export class Prober {
 		else context.outbox.sendWithUpdates(target.address, packet, target.extension > 0);
 	}
 
-	/** An ack from the member itself, or forwarded by a helper. */
-	#acked(probe: Probe, sentAt: Instant, from: Address): void {
-		const helper = sameAddress(from, probe.target.address) ? undefined : helperAt(probe, from);
-		const tookMs = this.#context.now - probe.startedAt;
-		const { counters, config } = this.#context;
-		const answer = helper ? 'helper' : tookMs > config.ackTimeoutMs ? 'late' : 'direct';
-		counters.probeAnswers[answer]++;
-		if (helper) helper.answer = 'ack';
-		if (answer !== 'direct') this.#emitProbe(probe, answer, answer === 'late' ? this.#context.now - sentAt : undefined);
-		if (helper) this.#settledByHelper = probe;
-		else {
-			this.#noteRtt(probe, sentAt);
-			this.#context.table.streamOnly[probe.slot] = 0;
-			if (this.#isSameMember(probe)) this.#reachability.acked(probe.slot);
+	/**
+	 * Repeats the ping after half of the ack timeout, because a lost packet is more likely than a failed member, and again
+	 * when helpers are asked, after the ack timeout (SWIM §3.1, X15: repeated pings).
+	 */
+	#escalate(probe: Probe): void {
+		const { table, now, config } = this.#context;
+		if (isTargetLive(table, probe)) this.#pingAgain(probe);
+		// An exiting process can accept a connection just before it closes its port.
+		if (probe.stream === 'failed' && probe.streamResult !== 'refused') this.#pingOverStream(probe);
+		probe.repeatAt = probe.startedAt + probe.ackTimeoutMs;
+		if (now < probe.repeatAt) return;
+		probe.phase = 'indirect';
+		if (probe.helpers.length > 0) return;
+		this.#askHelpers(probe);
+		// Helpers get their full time, even if distance or a late timer has delayed the request.
+		probe.verdictAt += now - (probe.startedAt + config.ackTimeoutMs);
+		this.#waitForHelpers(probe);
+		if (probe.stream === 'none') this.#pingOverStream(probe);
+	}
+
+	#pingAgain(probe: Probe): void {
+		const repeat = { seqNo: this.#context.nextSeqNo(), sentAt: this.#context.now };
+		probe.repeats = [...probe.repeats, repeat];
+		this.#ping(probe.slot, probe.target, repeat.seqNo);
+	}
+
+	#askHelpers(probe: Probe): void {
+		const context = this.#context;
+		const slots = context.randomMembers(context.config.indirectProbes, (slot) => this.#mayHelp(slot, probe));
+		probe.helpers = slots.map((slot) => newHelper(context.table, slot));
+		for (const { identity: helper } of probe.helpers) {
+			const nack = helper.vsn[1]! >= PMAX_NACK;
+			const packet = context.codec.packet();
+			packet.indirectPing(probe.seqNo, probe.target, nack, context.sourceFor(helper));
+			context.outbox.sendWithUpdates(helper.address, packet);
+			if (nack && this.#nackCounts(helper, probe)) probe.nacksExpected++;
 		}
-		this.#context.observer.onProbe?.(probe.target.name, answer, tookMs);
-		this.#succeed(probe);
+	}
+
+	#mayHelp(slot: Slot, probe: Probe): boolean {
+		const { table, verified } = this.#context;
+		const isBusy = this.#probes.some((other) => other.slot === slot && other.phase === 'busy');
+		return slot !== probe.slot && table.isAlive(slot) && verified.trusts(slot) && !isBusy;
 	}
 
 	/**
-	 * Records the round-trip time of a direct ack that arrives after an indirect one. Ignoring these would bias the
-	 * measurements towards fast acks.
+	 * Whether a nack can arrive before the probe ends: members with our extensions send it early enough (X8: short
+	 * Lifeguard timeouts), others only if the probe's timeout is long.
 	 */
-	#lateAck({ seqNo }: Ack, from: Address): boolean {
-		const probe = this.#settledByHelper;
-		const sentAt = probe && sentAtOf(probe, seqNo);
-		if (!probe || sentAt === undefined) return false;
-		if (sameAddress(from, probe.target.address)) {
-			this.#settledByHelper = undefined;
-			this.#noteRtt(probe, sentAt);
+	#nackCounts(helper: Identity, probe: Probe): boolean {
+		const windowMs = probe.verdictAt - probe.startedAt;
+		return helper.extension > 0 || windowMs > 2 * this.#context.config.ackTimeoutMs + NACK_ALLOWANCE_MS;
+	}
+
+	#waitForHelpers(probe: Probe): void {
+		const { now, distances } = this.#context;
+		const slots = [probe, ...probe.helpers].map(({ slot }) => slot);
+		probe.verdictAt = Math.max(probe.verdictAt, now + distances.indirectMs(slots));
+		this.#setTimer();
+	}
+
+	#pingOverStream(probe: Probe): void {
+		if (probe.target.vsn[1]! < PMAX_STREAM_PING) return;
+		const sentAt = this.#context.now;
+		const onResult = (result: PingResult): void => this.#onStreamResult(probe, result, sentAt);
+		const stream = this.#parts.streams.ping(probe.target, probe.seqNo, onResult, (failure) => {
+			if (failure === undefined) return;
+			probe.stream = 'failed';
+			if (probe.phase === 'busy' && this.#probes.includes(probe)) this.#endUnacked(probe);
+		});
+		if (stream !== undefined) probe.stream = 'sent';
+	}
+
+	#onStreamResult(probe: Probe, result: PingResult, sentAt: Instant): void {
+		const { table, distances, now } = this.#context;
+		const { slot } = probe;
+		probe.streamResult = result;
+		if (result === 'answered') {
+			table.markListener(slot, probe.target, probe.payloadIncarnation);
+			// Without UDP, the distance comes from the two round trips of a TCP ping.
+			if (isTargetLive(table, probe) && table.rttMs[slot] === 0) distances.set(slot, (now - sentAt) / 2);
 		}
+		if (result !== 'refused' || !this.#probes.includes(probe)) return;
+		this.#refusals.askWitnesses(probe);
+		this.#waitForHelpers(probe);
+		this.#endIfRefused(probe);
+	}
+
+	/** Ends a probe early if refused streams prove that the member's process is gone (X18: refused streams). */
+	#endIfRefused(probe: Probe): void {
+		if (this.#refusals.refusedBy(probe)) this.#endUnacked(probe);
+	}
+
+	/** Postpones the verdict if the member's kernel keeps the stream open: its process exists (X25: busy members). */
+	#waitIfBusy(probe: Probe): boolean {
+		const { config, now, table, counters } = this.#context;
+		const until = probe.startedAt + BUSY_PERIODS * config.protocolPeriodMs + (probe.ackTimeoutMs - config.ackTimeoutMs);
+		const isOpen = probe.stream === 'sent' && probe.streamResult === 'accepted';
+		if (!isOpen || now >= until || !table.isAlive(probe.slot)) return false;
+		counters.busyProbes++;
+		probe.phase = 'busy';
+		probe.verdictAt = until;
 		return true;
 	}
 
-	#noteRtt(probe: Probe, sentAt: Instant): void {
-		const tookMs = this.#context.now - sentAt;
-		countRtt(this.#context.counters, tookMs);
-		if (this.#isSameMember(probe)) this.#context.table.rttMs[probe.slot] = tookMs;
+	#endUnacked(probe: Probe): void {
+		this.#end(probe);
+		if (this.#outcomes.unacked(probe)) this.remind(probe.slot);
 	}
 
-	#succeed(probe: Probe): void {
-		const context = this.#context;
-		this.#probe = undefined;
-		context.timers.clear(Timer.ack);
+	#end(probe: Probe): void {
+		const { timers, now, config } = this.#context;
+		this.#probes = this.#probes.filter((each) => each !== probe);
+		this.#setTimer();
+		if (probe !== this.#scheduled) return;
+		this.#scheduled = undefined;
 		// The next probe starts one period after this one, however long its timeout was.
-		context.timers.set(Timer.probe, Math.max(context.now, probe.startedAt + context.config.protocolPeriodMs));
-		if (this.#isSameMember(probe)) {
-			context.verified.answered(probe.slot);
-			this.#restarts.requestId(probe.slot);
-			context.table.seenAt[probe.slot] = context.now;
-			if (probe.streamResult === 'refused') this.#reachability.contradicted(probe.slot);
-		}
-		context.adjustHealth(-1);
+		timers.set(Timer.probe, Math.max(now, probe.startedAt + config.protocolPeriodMs));
 	}
 
-	#fail(probe: Probe): void {
-		const context = this.#context;
-		const answer = probe.streamResult === 'answered' ? 'stream' : 'none';
-		context.counters.probeAnswers[answer]++;
-		context.observer.onProbe?.(probe.target.name, answer, 0);
-		this.#emitProbe(probe, answer);
-		if (answer === 'stream') {
-			this.#succeed(probe);
-			if (this.#isSameMember(probe)) context.table.streamOnly[probe.slot] = 1;
-			this.#exchangeOverStream(probe.target.address);
-			return;
-		}
-		context.timers.clear(Timer.ack);
-		context.verified.failed(probe.slot);
-		// Missing nacks lower the local health, because this node may be the one that cannot receive (Lifeguard §IV-A).
-		if (context.verified.trusts(probe.slot))
-			context.adjustHealth(probe.nacksExpected > 0 ? Math.max(0, probe.nacksExpected - probe.nacks) : 1);
-		// A member that has sent an alive message since the start, such as a refutation, is not suspected for this probe
-		// (memberlist state.go: probeNode).
-		if (!this.#isSameMember(probe) || context.table.payloadIncarnation[probe.slot]! > probe.payloadIncarnation) return;
-		const refusedBy = this.#refusals.refusedBy(probe);
-		this.#membership.suspectByProbe(probe.slot, {
-			code: 'probe-failed',
-			sentAt: probe.startedAt,
-			helpers: probe.helpers.map(({ identity }) => identity.name),
-			nacks: probe.nacks,
-			stream: probe.stream !== undefined,
-			...this.#refusals.streamAnswer(probe),
-			...(refusedBy && { refusedBy }),
-		});
-		if (refusedBy) this.remind(probe.slot);
-	}
-
-	/**
-	 * Without packets, gossip and anti-entropy do not reach the member, so push/pull over a stream keeps the views equal
-	 * (X12: TCP-only members).
-	 */
-	#exchangeOverStream(target: Address): void {
-		const { now, config } = this.#context;
-		if (now - this.#streamExchangeAt < STREAM_EXCHANGE_PERIODS * config.protocolPeriodMs) return;
-		this.#streamExchangeAt = now;
-		this.#streams.pushPull(target, false);
-	}
-
-	/** Emits the event of a probe that was not answered in time. */
-	#emitProbe(probe: Probe, answer: Settled, rttMs?: number): void {
-		const context = this.#context;
-		const isSameMember = this.#isSameMember(probe);
-		context.outbox.emit({
-			type: 'probe',
-			member: probe.target.name,
-			seqNo: probe.seqNo,
-			sentAt: probe.startedAt,
-			answer,
-			helpers: probe.helpers.map(({ identity, answer: given }) => ({ name: identity.name, answer: given })),
-			stream: probe.stream !== undefined,
-			...(answer === 'none' && this.#refusals.streamAnswer(probe)),
-			...(rttMs !== undefined && { rttMs }),
-			lastAckAt: isSameMember ? context.table.seenAt[probe.slot]! : 0,
-			lastRttMs: (isSameMember && context.table.rttMs[probe.slot]) || undefined,
-		});
-	}
-
-	#isSameMember(probe: Probe): boolean {
-		const { table } = this.#context;
-		return (
-			table.isKnown(probe.slot) && table.isLive(probe.slot) && table.identity(probe.slot).name === probe.target.name
-		);
+	#setTimer(): void {
+		let deadline = Number.POSITIVE_INFINITY;
+		for (const probe of this.#probes) deadline = Math.min(deadline, deadlineOf(probe));
+		this.#context.timers.set(Timer.ack, deadline);
 	}
 }
-
-const NONE: readonly never[] = [];
-
-/** Allowance for the round trip to a helper without our extensions, on top of both timeouts. */
-const NACK_ALLOWANCE_MS = 10;

@@ -21,13 +21,14 @@ export class Refusals {
 	}
 
 	/**
-	 * Asks the helpers to confirm a refused TCP ping. If this node has never connected to the member, it also asks the
-	 * witnesses that track the member's TCP port.
+	 * Asks the helpers to confirm a refused TCP ping. If there are none yet, or this node has never connected to the
+	 * member, it asks the witnesses that track the member's TCP port.
 	 */
 	askWitnesses(probe: Probe): void {
 		if (!this.#appliesTo(probe)) return;
 		const contact = this.#contactOf(probe);
-		if ((contact & Contact.dialed) === 0) this.#addWitnesses(probe);
+		if (probe.phase === 'direct') this.#addWitnesses(probe, this.#context.config.indirectProbes);
+		else if ((contact & Contact.dialed) === 0) this.#addWitnesses(probe);
 		else if ((contact & Contact.listens) === 0) return;
 		const { codec, outbox } = this.#context;
 		for (const helper of probe.helpers) {
@@ -39,15 +40,15 @@ export class Refusals {
 		}
 	}
 
-	#addWitnesses(probe: Probe): void {
+	#addWitnesses(probe: Probe, most?: number): void {
 		const { table, self, verified } = this.#context;
 		const more = this.#reachability
 			.witnessesOf(probe.slot)
 			.filter((slot) => slot !== self && table.isAlive(slot) && verified.trusts(slot))
-			.map((slot) => table.identity(slot))
-			.filter(({ extension }) => extension >= WITNESS_VERSION)
-			.filter((identity) => !probe.helpers.some((helper) => helper.identity === identity));
-		probe.helpers = [...probe.helpers, ...more.map(newHelper)];
+			.filter((slot) => table.identity(slot).extension >= WITNESS_VERSION)
+			.filter((slot) => !probe.helpers.some((helper) => helper.slot === slot))
+			.slice(0, most);
+		probe.helpers = [...probe.helpers, ...more.map((slot) => newHelper(table, slot))];
 		probe.nacksExpected += more.length;
 	}
 

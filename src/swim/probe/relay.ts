@@ -23,11 +23,6 @@ interface Relay {
 }
 
 /**
- * The nack is sent after this fraction of the ack timeout, so that it arrives before the requester's probe ends (X8:
- * short Lifeguard timeouts).
- */
-const NACK_AFTER = 0.8;
-/**
  * After a refused TCP ping, wait two round trips for an in-flight ack, but at least this long (X18: refused streams).
  */
 const LAST_ACK_MS = 10;
@@ -57,7 +52,7 @@ export class Relays {
 	 */
 	request(message: IndirectPing, from: Address): void {
 		const context = this.#context;
-		const { table, config, now, codec } = context;
+		const { table, distances, now, codec } = context;
 		const slot = table.find(message.node);
 		const target: Address = { host: ipText(message.target.view()) ?? '', port: message.port };
 		if (slot === NO_SLOT || !sameAddress(table.identity(slot).address, target)) {
@@ -66,6 +61,7 @@ export class Relays {
 		}
 		const running = message.dial ? this.#find(message.seqNo, from) : undefined;
 		if (running) {
+			if (!running.dial) running.answerBy = Math.max(running.answerBy, now + distances.responseMs(slot, 0));
 			running.dial ??= this.#dial(slot, running);
 			return;
 		}
@@ -80,7 +76,7 @@ export class Relays {
 			from,
 			requesterSeqNo: message.seqNo,
 			nack: message.nack,
-			answerBy: now + NACK_AFTER * config.ackTimeoutMs,
+			answerBy: now + distances.nackMs(slot),
 			dial: undefined,
 		};
 		this.#pending.set(seqNo, relay);
@@ -131,7 +127,7 @@ export class Relays {
 	#dial(slot: Slot, relay: Relay): HelperDial | 'none' {
 		const { table, timers } = this.#context;
 		const refused = (): void => {
-			const lastAckMs = Math.max(LAST_ACK_MS, 2 * table.rttMs[slot]!);
+			const lastAckMs = Math.max(LAST_ACK_MS, 2 * table.distanceMs[slot]!);
 			relay.answerBy = Math.min(relay.answerBy, this.#context.now + lastAckMs);
 			timers.setEarlier(Timer.relay, relay.answerBy);
 		};

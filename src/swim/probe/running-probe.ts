@@ -1,12 +1,13 @@
-// The state of an in-flight probe: its pings, helpers and responses.
+// The state of an in-flight probe: its pings, helpers, responses and deadlines.
 
 import { type Address, sameAddress } from '../address.ts';
 import type { PingResult } from '../gossip/streams.ts';
-import type { HelperAnswer, StreamId } from '../io.ts';
+import type { HelperAnswer } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { DialResult } from '../message.ts';
+import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';
-import type { Slot } from '../state/member-table.ts';
+import type { MemberTable, Slot } from '../state/member-table.ts';
 
 /** A running probe. */
 export interface Probe {
@@ -16,28 +17,77 @@ export interface Probe {
 	readonly target: Identity;
 	/** Incarnation of its last alive message at the start. */
 	readonly payloadIncarnation: number;
+	/** Whether a lost connection started it, outside the probe order (X27: watches). */
+	readonly connectionLost: boolean;
 	readonly startedAt: Instant;
-	readonly verdictAt: Instant;
+	/** The ack timeout for this member (X24: distance). */
+	readonly ackTimeoutMs: number;
+	/** What it waits for: a direct ack, helpers too, or a member that has accepted its stream (X25: busy members). */
+	phase: 'direct' | 'indirect' | 'busy';
+	/** When to repeat the ping, in the direct phase. */
+	repeatAt: Instant;
+	verdictAt: Instant;
+	/** Whether a later probe of the member has succeeded. */
+	isSuperseded: boolean;
 	/** Repeated pings. Each has its own sequence number, so that every ack gives a round trip. */
 	repeats: readonly { readonly seqNo: number; readonly sentAt: Instant }[];
 	helpers: readonly Helper[];
 	nacksExpected: number;
 	nacks: number;
-	stream: StreamId | undefined;
+	/** Whether a TCP ping was sent, and whether its stream has ended without an ack. */
+	stream: 'none' | 'sent' | 'failed';
 	/** Result of the TCP ping. `answered`: the member is alive, but packets do not get through. */
 	streamResult: PingResult | undefined;
 }
 
 export interface Helper {
+	readonly slot: Slot;
 	readonly identity: Identity;
 	answer: HelperAnswer['answer'];
 	/** Result of the helper's TCP ping; `asked` while it is pending (X18: refused streams). */
 	dialed: DialResult | 'asked' | undefined;
 }
 
+const NONE: readonly never[] = [];
+
+export function newProbe(context: Context, slot: Slot, connectionLost: boolean): Probe {
+	const { table, config, now, distances, awareness } = context;
+	const ackTimeoutMs = distances.responseMs(slot);
+	// For members with longer round trips, the first ack may still be on its way after half the timeout.
+	const isNear = distances.of(slot) <= config.ackTimeoutMs / 4;
+	return {
+		seqNo: context.nextSeqNo(),
+		slot,
+		target: table.identity(slot),
+		payloadIncarnation: table.payloadIncarnation[slot]!,
+		connectionLost,
+		startedAt: now,
+		ackTimeoutMs,
+		phase: 'direct',
+		repeatAt: now + (isNear ? ackTimeoutMs / 2 : ackTimeoutMs),
+		verdictAt: now + awareness.scale(config.protocolPeriodMs),
+		isSuperseded: false,
+		repeats: NONE,
+		helpers: NONE,
+		nacksExpected: 0,
+		nacks: 0,
+		stream: 'none',
+		streamResult: undefined,
+	};
+}
+
 /** Creates the initial state of a helper. */
-export function newHelper(identity: Identity): Helper {
-	return { identity, answer: undefined, dialed: undefined };
+export function newHelper(table: MemberTable, slot: Slot): Helper {
+	return { slot, identity: table.identity(slot), answer: undefined, dialed: undefined };
+}
+
+export function deadlineOf(probe: Probe): Instant {
+	return probe.phase === 'direct' ? probe.repeatAt : probe.verdictAt;
+}
+
+/** Whether the probed member still has its slot, and is alive or suspect. */
+export function isTargetLive(table: MemberTable, { slot, target }: Probe): boolean {
+	return table.isLive(slot) && table.identity(slot).name === target.name;
 }
 
 export function helperAt(probe: Probe, from: Address): Helper | undefined {

@@ -2,9 +2,9 @@
 
 import type { Streams } from '../gossip/streams.ts';
 import type { Context } from '../state/context.ts';
-import type { Identity } from '../state/identity.ts';
 import { Contact, type Slot } from '../state/member-table.ts';
 import type { Stalls } from '../state/stalls.ts';
+import type { Watches } from './watches.ts';
 
 /** Up to this size, every node checks every member. With 100 nodes that would take 10,000 connections. */
 const SMALL_MESH = 8;
@@ -17,27 +17,33 @@ export class TcpReachability {
 	readonly #context: Context;
 	readonly #streams: Streams;
 	readonly #stalls: Stalls;
+	readonly #watches: Watches;
 	readonly #isOn: boolean;
 	/** The last view version for which this node dialed all members assigned to it. */
 	#doneAt = -1;
+	#watched: readonly Slot[] = [];
 
-	constructor(context: Context, streams: Streams, stalls: Stalls) {
+	constructor(context: Context, streams: Streams, stalls: Stalls, watches: Watches) {
 		const { config } = context;
 		this.#context = context;
 		this.#streams = streams;
 		this.#stalls = stalls;
+		this.#watches = watches;
 		this.#isOn = config.extensions && config.deadOnRefusal && config.streams;
 	}
 
 	/**
-	 * Sends an initial TCP ping to new members. A busy process defers this: when a hundred nodes start in one process,
-	 * each initially sees a small mesh and would check every member.
+	 * Sends an initial TCP ping to new members, and watches the closest. A busy process defers this: when a hundred nodes
+	 * start in one process, each initially sees a small mesh and would check every member.
 	 */
-	checkNewMembers(): void {
+	checkMembers(): void {
 		const { table, sums, self } = this.#context;
-		if (!this.#isOn || this.#doneAt === sums.version || this.#stalls.timersLateMs > BUSY_MS) return;
+		if (!this.#isOn || this.#stalls.timersLateMs > BUSY_MS) return;
+		const assigned = this.#doneAt === sums.version ? undefined : this.#closest(self, -1);
 		this.#doneAt = sums.version;
-		for (const slot of this.#closest(self, -1))
+		if (assigned) this.#watched = assigned.slice(0, WITNESSES);
+		this.#watches.update(this.#watched);
+		for (const slot of assigned ?? [])
 			if (table.isAlive(slot) && (table.contact[slot]! & Contact.dialed) === 0) this.#dial(slot);
 	}
 
@@ -49,13 +55,6 @@ export class TcpReachability {
 		const isUnanswered = before === Contact.dialed;
 		contact[slot] = isUnanswered ? Contact.acked : before | Contact.acked;
 		if (isUnanswered) this.#doneAt = -1;
-	}
-
-	/** Records a successful TCP ping, unless the member's record has changed since it was sent. */
-	listens(slot: Slot, target: Identity, incarnation: number): void {
-		const { table } = this.#context;
-		if (table.identities[slot] === target && table.payloadIncarnation[slot] === incarnation)
-			table.contact[slot]! |= Contact.dialed | Contact.listens;
 	}
 
 	/** A member is alive although its host refuses streams: its refusals are not evidence of a crash. */
@@ -74,7 +73,7 @@ export class TcpReachability {
 		const target = table.identity(slot);
 		const incarnation = table.payloadIncarnation[slot]!;
 		const stream = this.#streams.ping(target, this.#context.nextSeqNo(), (result) => {
-			if (result === 'answered') this.listens(slot, target, incarnation);
+			if (result === 'answered') table.markListener(slot, target, incarnation);
 		});
 		if (stream !== undefined) table.contact[slot]! |= Contact.dialed;
 	}

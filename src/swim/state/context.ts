@@ -12,6 +12,7 @@ import { AddressBook } from './address-book.ts';
 import { Admission } from './admission.ts';
 import { Awareness } from './awareness.ts';
 import { type Counters, newCounters, type ProbeAnswer } from './counters.ts';
+import { Distances } from './distances.ts';
 import { type Identity, type IdentityPool, RULES_VERSION } from './identity.ts';
 import { MemberTable, NO_SLOT, type Slot } from './member-table.ts';
 import { Outbox } from './outbox.ts';
@@ -63,6 +64,7 @@ export class Context {
 	readonly tombstones: Tombstones;
 	readonly admission: Admission;
 	readonly awareness: Awareness;
+	readonly distances: Distances;
 	readonly sourceLimiter: SourceLimiter;
 	readonly timers: Timers = new Timers();
 	readonly counters: Counters = newCounters();
@@ -98,6 +100,7 @@ export class Context {
 		const { sources, nonsensePerSecond } = options.config.limits;
 		this.sourceLimiter = new SourceLimiter(this.table, () => this.sums.version, sources, nonsensePerSecond);
 		this.awareness = new Awareness(options.config.awarenessMax);
+		this.distances = new Distances(this.table, options.config);
 		// Sequence numbers start at a random value, so that acks to a previous run of this node match nothing.
 		this.#seqNo = options.random.uint32();
 	}

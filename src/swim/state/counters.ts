@@ -40,6 +40,10 @@ export interface Counters {
 	pingsReceived: number;
 	/** Number of probes started. */
 	probes: number;
+	/** Probes that a lost TCP connection started. */
+	connectionsLost: number;
+	/** Probes that waited longer because the member had accepted their TCP connection. */
+	busyProbes: number;
 	/** Finished probes by answer. */
 	readonly probeAnswers: Record<ProbeAnswer, number>;
 	/** Round trips of direct acks: count per bucket of {@link RTT_BOUNDS_MS}, and their sum in milliseconds. */
@@ -84,6 +88,8 @@ export function newCounters(): Counters {
 		pingsSent: 0,
 		pingsReceived: 0,
 		probes: 0,
+		connectionsLost: 0,
+		busyProbes: 0,
 		probeAnswers: { direct: 0, late: 0, helper: 0, stream: 0, none: 0 },
 		rtt: { classes: new Uint32Array(RTT_BOUNDS_MS.length + 1), sumMs: 0 },
 		propagation: { classes: new Uint32Array(PROPAGATION_BOUNDS_MS.length + 1), sumMs: 0 },

@@ -149,3 +149,9 @@ function extensionOf(tags: Readonly<Record<string, string>>): number {
 	const text = tags[EXTENSION_TAG];
 	return text !== undefined && /^[1-9]\d?$/.test(text) ? Number(text) : 0;
 }
+
+/** Whether the same process has announced other tags at the same address. */
+export function isTagChange(before: Identity, after: Identity): boolean {
+	const isSameProcess = before.processId !== undefined && before.processId === after.processId;
+	return isSameProcess && before.addressText === after.addressText && !sameBytes(before.meta, after.meta);
+}

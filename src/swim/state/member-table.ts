@@ -43,6 +43,8 @@ export class MemberTable {
 	seenAt: Float64Array = new Float64Array(INITIAL_CAPACITY);
 	/** Round trip of the last direct ack in milliseconds; 0 before the first. */
 	rttMs: Float32Array = new Float32Array(INITIAL_CAPACITY);
+	/** The round trip that timeouts follow; 0 before the first measurement (X24: distance). */
+	distanceMs: Float32Array = new Float32Array(INITIAL_CAPACITY);
 	/** 1 if the last probe was answered over a stream only: packets do not get through (X12: TCP-only members). */
 	streamOnly: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
 	/** The {@link Contact} flags of the member's current process (X18: refused streams). */
@@ -121,6 +123,7 @@ export class MemberTable {
 		this.changedAt[slot] = now;
 		this.seenAt[slot] = 0;
 		this.rttMs[slot] = 0;
+		this.distanceMs[slot] = 0;
 		this.streamOnly[slot] = 0;
 		this.contact[slot] = Contact.none;
 		this.#counts[state]++;
@@ -153,6 +156,12 @@ export class MemberTable {
 		this.#order = undefined;
 		this.#index = other.#index.map((slot) => (slot === own ? 0 : slot === NO_SLOT || slot > own ? slot : slot + 1));
 		if (found === NO_SLOT) this.#addToIndex(0);
+	}
+
+	/** Records a successful TCP ping, unless the member's record has changed since it was sent. */
+	markListener(slot: Slot, target: Identity, payloadIncarnation: number): void {
+		if (this.identities[slot] === target && this.payloadIncarnation[slot] === payloadIncarnation)
+			this.contact[slot]! |= Contact.dialed | Contact.listens;
 	}
 
 	remove(slot: Slot): void {
@@ -212,6 +221,7 @@ export class MemberTable {
 		this.changedAt = widen(this.changedAt, new Float64Array(capacity));
 		this.seenAt = widen(this.seenAt, new Float64Array(capacity));
 		this.rttMs = widen(this.rttMs, new Float32Array(capacity));
+		this.distanceMs = widen(this.distanceMs, new Float32Array(capacity));
 		this.streamOnly = widen(this.streamOnly, new Uint8Array(capacity));
 		this.contact = widen(this.contact, new Uint8Array(capacity));
 		this.#states = widen(this.#states, new Uint8Array(capacity).fill(FREE));
