@@ -67,6 +67,17 @@ const MAPPINGS: readonly (readonly [path: string, value: unknown, variable: stri
 	['stateVolume', { emptyDir: {} }, 'LONGBOW_STATE_DIR', '/var/lib/longbow-mesh/$(POD_NAME)'],
 	['adminToken.secretName', 'admin', 'LONGBOW_ADMIN_TOKEN_FILE', '/etc/longbow/admin-token/token'],
 	['adminToken', { secretName: 'admin', forAll: true }, 'LONGBOW_ADMIN_TOKEN_FOR_ALL', 'true'],
+	[
+		'healthCheck',
+		{ http: 'http://localhost:3000/healthz' },
+		'LONGBOW_HEALTH_CHECK_HTTP',
+		'http://localhost:3000/healthz',
+	],
+	['healthCheck', { tcp: 3000 }, 'LONGBOW_HEALTH_CHECK_TCP', '3000'],
+	['healthCheck', { tcp: 3000, interval: '2s' }, 'LONGBOW_HEALTH_CHECK_INTERVAL', '2s'],
+	['healthCheck', { tcp: 3000, timeout: '500ms' }, 'LONGBOW_HEALTH_CHECK_TIMEOUT', '500ms'],
+	['healthCheck', { tcp: 3000, failureThreshold: 2 }, 'LONGBOW_HEALTH_CHECK_FAILURE_THRESHOLD', '2'],
+	['healthCheck', { tcp: 3000, successThreshold: 4 }, 'LONGBOW_HEALTH_CHECK_SUCCESS_THRESHOLD', '4'],
 	['eventHandlers', ['/all.sh', 'query:load=echo "1"'], 'LONGBOW_EVENT_HANDLERS', '/all.sh\nquery:load=echo "1"'],
 ];
 /** Variables that come from the pod, and those that only `extraEnv` sets. */
@@ -75,7 +86,6 @@ const EXTRA = [
 	'LONGBOW_GOSSIP_KEYS',
 	'LONGBOW_JOURNAL',
 	'LONGBOW_JOURNAL_BYTES',
-	...OPTION_NAMES.filter((name) => name.startsWith('healthCheck.')).map((name) => OPTIONS[name].env),
 	// Their files are mounted through extraVolumes.
 	'LONGBOW_META_TLS_CERT',
 	'LONGBOW_META_TLS_KEY',

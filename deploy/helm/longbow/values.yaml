@@ -73,6 +73,17 @@ adminToken:
 # Commands to run on events, for example ["member-join,member-failed=/scripts/members.sh", "query:load=uptime"].
 eventHandlers: []
 
+# A check of the service in extraContainers. While it fails, the member has weight 0 and owns no keys.
+healthCheck:
+  # Either a URL, such as http://localhost:3000/healthz, or a TCP port or address. Both empty: no check.
+  http: ""
+  tcp: ""
+  interval: "1s"
+  # Empty: the interval.
+  timeout: ""
+  failureThreshold: 3
+  successThreshold: 1
+
 # A volume that persists known members and changed keys across restarts: {emptyDir: {}}, or one that outlives the pod,
 # such as {persistentVolumeClaim: {claimName: mesh-state}}. Each pod has its own directory. Empty: none.
 stateVolume: {}

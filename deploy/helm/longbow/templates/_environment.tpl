@@ -60,6 +60,13 @@ recognized by its value, because --reuse-values keeps the defaults of the instal
 {{- define "longbow.environment" -}}
 {{- $gossip := .Values.gossip -}}
 {{- $discovery := $gossip.discovery -}}
+{{- /* Absent after an upgrade with --reuse-values. */ -}}
+{{- $check := .Values.healthCheck | default dict -}}
+{{- if and $check.http $check.tcp -}}
+{{- fail "healthCheck.http and healthCheck.tcp are both set; set only one of the two" -}}
+{{- else if not (or $check.http $check.tcp) -}}
+{{- $check = dict -}}
+{{- end -}}
 - name: POD_NAME
   valueFrom:
     fieldRef:
@@ -85,6 +92,12 @@ recognized by its value, because --reuse-values keeps the defaults of the instal
   (list "LONGBOW_ADMIN_TOKEN_FILE" (ternary "/etc/longbow/admin-token/token" "" (not (empty .Values.adminToken.secretName))))
   (list "LONGBOW_ADMIN_TOKEN_FOR_ALL" (ternary "true" "" (eq (toString .Values.adminToken.forAll) "true")))
   (list "LONGBOW_EVENT_HANDLERS" (join "\n" .Values.eventHandlers))
+  (list "LONGBOW_HEALTH_CHECK_HTTP" $check.http)
+  (list "LONGBOW_HEALTH_CHECK_TCP" $check.tcp)
+  (list "LONGBOW_HEALTH_CHECK_INTERVAL" $check.interval)
+  (list "LONGBOW_HEALTH_CHECK_TIMEOUT" $check.timeout)
+  (list "LONGBOW_HEALTH_CHECK_FAILURE_THRESHOLD" $check.failureThreshold)
+  (list "LONGBOW_HEALTH_CHECK_SUCCESS_THRESHOLD" $check.successThreshold)
   (list "LONGBOW_STATE_DIR" (ternary "/var/lib/longbow-mesh/$(POD_NAME)" "" (not (empty .Values.stateVolume))))
   (list "LONGBOW_GOSSIP_KEYS_FILE" (ternary "/etc/longbow/keys/keys" "" (not (empty (include "longbow.keysSecretName" .)))))
   (list "LONGBOW_GOSSIP_VERIFY_INCOMING" (ternary "false" "" (eq (toString $gossip.verifyIncoming) "false")))
