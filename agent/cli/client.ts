@@ -2,7 +2,7 @@
 
 import type { FlightError } from '../../src/serve/actions/index.ts';
 import type { ClientTls, FlightClient } from '../../src/serve/flight/index.ts';
-import type { MemberObject, RingObject } from '../../src/status/index.ts';
+import type { MemberObject, RingObject, RingQuery } from '../../src/status/index.ts';
 import { duration, formatDuration, formatHostPort, hostPort, type Kind, readValue } from '../config/index.ts';
 import type { Invocation } from './command.ts';
 import { CliError } from './errors.ts';
@@ -27,9 +27,7 @@ export interface AgentClient {
 	follow<T>(action: string, body: object, signal: AbortSignal): AsyncIterable<T>;
 	identity(): Promise<MemberObject>;
 	members(): Promise<MemberObject[]>;
-	ring(
-		request?: { readonly key: string; readonly count: number } | { readonly member: string } | { readonly diff: true },
-	): Promise<RingObject>;
+	ring(request?: RingQuery | { readonly diff: true }): Promise<RingObject>;
 }
 
 /**

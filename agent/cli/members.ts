@@ -7,6 +7,7 @@ import { type AgentClient, agentClient, flagValue } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError, usageError } from './errors.ts';
 import { type MemberRow, memberRows } from './member-rows.ts';
+import { tagFilters } from './tag-filters.ts';
 import { type AgentView, jsonDocument, readView, select, summary, type ViewQuery, viewLines } from './view.ts';
 import { watchMembers } from './watch.ts';
 
@@ -76,7 +77,7 @@ function readQuery(invocation: Invocation): MembersQuery {
 	}
 	return {
 		state: flagValue(invocation, 'state', oneOf(STATE_NAMES)),
-		tags: ((options.tag as string[] | undefined) ?? []).map(tagFilter),
+		tags: tagFilters(invocation, 'members'),
 		output: flagValue(invocation, 'output', oneOf(OUTPUTS)) ?? 'usual',
 		sort: flagValue(invocation, 'sort', oneOf(SORTS)) ?? 'worst',
 		header: options.headers !== false,
@@ -84,16 +85,6 @@ function readQuery(invocation: Invocation): MembersQuery {
 		expected,
 		withinMs: withinMs ?? DEFAULT_WITHIN_MS,
 	};
-}
-
-function tagFilter(text: string): readonly [string, string] {
-	const at = text.indexOf('=');
-	if (at < 1)
-		throw usageError(
-			`--tag ${JSON.stringify(text)}: must be a tag and its value`,
-			'longbow-mesh members --tag zone=eu-1a',
-		);
-	return [text.slice(0, at), text.slice(at + 1)];
 }
 
 // A failed request counts as zero live members, because init containers wait for agents that have not started yet.

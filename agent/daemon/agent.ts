@@ -76,6 +76,7 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 		const flight = await opened(tcpEndpoint(config.metaAddr, 'LONGBOW_META_ADDR'), () =>
 			createFlightServer({
 				source: mesh.status,
+				ready: () => mesh.readiness,
 				discovery: () => mesh.discovery,
 				facts,
 				commands: {

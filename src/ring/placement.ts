@@ -3,7 +3,7 @@
 import { isLive, type Member } from '../swim/index.ts';
 import { Ring, type RingView } from './hash-ring.ts';
 import { weightOf } from './ring-follower.ts';
-import { Zones } from './zones.ts';
+import { type ZoneMember, Zones } from './zones.ts';
 
 /** A node keeps this many placements, the most recently used ones. */
 const MAX_CACHED = 256;
@@ -67,11 +67,14 @@ function create(source: PlacementSource, selector: string, tags: Member['tags'],
 		spread === undefined
 			? selectedLayout(source, tags)
 			: spreadLayout(source, cached(source, tags, undefined).layout, spread);
+	const view = selector === '' && spread === undefined ? undefined : viewOf(layout);
 	return {
 		selector,
 		tags,
 		layout,
-		ring: selector === '' && spread === undefined ? source.ring : viewOf(layout),
+		get ring() {
+			return view ?? source.ring;
+		},
 		get members() {
 			return select(source, tags);
 		},
@@ -128,6 +131,13 @@ function spreadLayout(source: PlacementSource, selected: () => Layout, spread: s
 		layout = { ...base, zones: new Zones(members, layout?.zones) };
 		return layout;
 	};
+}
+
+/** A ring in spread order for a fixed list of members. */
+export function spreadRing(members: readonly ZoneMember[]): RingView {
+	const layout = { ring: new Ring(), zones: new Zones(members) };
+	for (const { name, weight } of members) layout.ring.add(name, weight);
+	return viewOf(() => layout);
 }
 
 function viewOf(layout: () => Layout): RingView {

@@ -26,6 +26,7 @@ export { healthWord, type NodeHealth, nodeHealth } from './json/health.ts';
 export { type CheckFailure, checkFailureOf, checkFailureText, HEALTH_CHECK_TAG } from './json/health-check.ts';
 export { type InfoObject, infoObject, type ProcessFacts } from './json/info-object.ts';
 export { changeableTags, type MemberObject, memberObject, memberObjects, userTags } from './json/member-object.ts';
+export type { RingQuery } from './json/ring-object.ts';
 export { type RingDifference, type RingObject, type RingOwner, ringObject } from './json/ring-object.ts';
 export { countStates, type MeshSummary, meshSummary } from './json/summary.ts';
 export { type MemberView, memberView, type ViewsObject, viewsObject } from './json/views-object.ts';

@@ -23,7 +23,7 @@ let addr: string;
 let secure: string;
 
 async function node(name: string, seeds: readonly string[] = []): Promise<Mesh> {
-	const mesh = await createMesh({ name, bindHost: '127.0.0.1', port: 0, seeds });
+	const mesh = await createMesh({ name, bindHost: '127.0.0.1', port: 0, seeds, tags: { rack: name } });
 	closers.push(() => mesh.leave());
 	return mesh;
 }
@@ -63,6 +63,7 @@ describe('the commands', () => {
 		['info', /^api-1 .* alive/],
 		['why api-2', /^api-2 is alive\./],
 		['ring user:4711 --count 2', /^user:4711 {2}api-\d, api-\d\n/],
+		['ring --tag rack=api-2 --spread rack', /^OWNER +ZONE .*\napi-2 +api-2 +100.*\n$/],
 		['ring --diff --json', /"differing":\[\]/],
 		['doctor --peer api-2 --only udp-out,config', /udp-out +1 of 1 answer/],
 		['doctor --only views', /views .*not asked: api-2 \(no status address; .* --addr http:/],

@@ -184,7 +184,12 @@ const http: Target = {
 	},
 };
 
-const context = { source, commands: COMMANDS, facts: () => ({ ...testFacts(), loop: { p99Ms: 1, maxMs: 2 } }) };
+const context = {
+	source,
+	commands: COMMANDS,
+	ready: () => ({ ready: true, reasons: [] }),
+	facts: () => ({ ...testFacts(), loop: { p99Ms: 1, maxMs: 2 } }),
+};
 const answering = ACTIONS.filter((action) => !('stream' in action));
 
 const flight: Target = {

@@ -101,6 +101,8 @@ const EVERY_ACTION: Readonly<Record<string, Case>> = {
 		body: { key: 'user:4711', count: 2 },
 		answer: expect.objectContaining({ key: 'user:4711', owners: expect.arrayContaining(['longbow-0', 'longbow-1']) }),
 	},
+	MeshRoute: { body: { key: 42 }, answer: expect.objectContaining({ routes: [named('42', 'key')] }) },
+	MeshReplicas: { body: { keys: ['a'], count: 2 }, answer: expect.objectContaining({ routes: [named('a', 'key')] }) },
 	MeshWhy: { body: { member: 'longbow-1' }, answer: named('longbow-1', 'member') },
 	MeshDoctor: { body: { only: ['ports'] }, answer: expect.objectContaining({ checks: [named('ports', 'id')] }) },
 	DiscoveryStatus: { answer: { provider: 'none', peers: [], providers: [] } },

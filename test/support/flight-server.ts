@@ -49,7 +49,13 @@ export async function closeAll(): Promise<void> {
 /** Starts a Flight server on a free loopback port. */
 export async function serveFlight(options: Partial<FlightServerOptions> = {}): Promise<FlightServer> {
 	const source = testSource([testMember('b'), testMember('a', { state: 'suspect' }), testMember('zoë')]);
-	const defaults = { source, commands: COMMANDS, facts: () => FACTS, address: '127.0.0.1:0' };
+	const defaults = {
+		source,
+		ready: () => ({ ready: true, reasons: [] }),
+		commands: COMMANDS,
+		facts: () => FACTS,
+		address: '127.0.0.1:0',
+	};
 	const server = await createFlightServer({ ...defaults, ...options });
 	opens(() => server.close());
 	return server;

@@ -20,6 +20,7 @@ import { eventPages } from './follow.ts';
 import { changesKeys, type KeysResult, keysRequest } from './keys.ts';
 import { liveDocuments } from './live.ts';
 import { hear, type PublishAnswer, publish, type QueryAnswer, query } from './messages.ts';
+import { type RoutesDocument, routes } from './routes.ts';
 
 export type Action = AnsweringAction | StreamingAction;
 
@@ -102,10 +103,26 @@ export const ACTIONS: readonly Action[] = [
 	{
 		type: 'MeshRing',
 		description:
-			'The first {"count"} (default 1) owners of {"key"}; without a key, the share of every member. {"member"}: details of one member. {"diff": true}: members with a different ring.',
+			'The first {"count"} (default 1) owners of {"key"}; without a key, the share of every member. {"member"}: details of one member. {"diff": true}: members with a different ring. {"tags"} and {"spread"}: the ring of a group.',
 		mutating: false,
-		keys: ['key', 'count', 'member', 'diff'],
+		keys: ['key', 'count', 'member', 'diff', 'tags', 'spread'],
 		run: (context, body): Promise<RingObject> => ring(context, body),
+	},
+	{
+		type: 'MeshRoute',
+		description:
+			'Up to {"count"} (default 1) members to send a request to, for {"key"} or each of {"keys"}. Avoids suspects. {"tags": {"k": "v"}} and {"spread"} define a group. Fails until this node is ready.',
+		mutating: false,
+		keys: ['key', 'keys', 'count', 'tags', 'spread'],
+		run: (context, body): RoutesDocument => routes('route', context, body),
+	},
+	{
+		type: 'MeshReplicas',
+		description:
+			'Like MeshRoute, but the {"count"} members that store each key: a suspect is last, and is not replaced.',
+		mutating: false,
+		keys: ['key', 'keys', 'count', 'tags', 'spread'],
+		run: (context, body): RoutesDocument => routes('replicas', context, body),
 	},
 	{
 		type: 'MeshWhy',

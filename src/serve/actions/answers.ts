@@ -19,15 +19,12 @@ import { WEIGHT_TAG } from '../../swim/index.ts';
 import { type Body, flag, optionalCount, optionalText, optionalTime, requiredText, textList, textMap } from './body.ts';
 import type { ActionContext, JoinResult, LeaveAnswer, NodeCommands, RemoveAnswer, TagsAnswer } from './context.ts';
 import { FlightError } from './error.ts';
+import { groupRequest, MAX_KEY_BYTES, MAX_OWNERS, MAX_TAG_BYTES } from './routes.ts';
 
-const MAX_KEY_BYTES = 4_096;
 const MAX_NAME_BYTES = 255;
-const MAX_OWNERS = 256;
 const MAX_JOIN_ADDRESSES = 64;
 const MAX_ADDRESS_BYTES = 300;
 const MAX_TAGS = 64;
-/** Maximum size of all tags. */
-const MAX_TAG_BYTES = 512;
 const MAX_CHECKS = 64;
 const MAX_CHECK_BYTES = 40;
 
@@ -47,8 +44,12 @@ export async function ring({ source, commands }: ActionContext, body: Body): Pro
 	const count = optionalCount(body, 'count', MAX_OWNERS);
 	const member = optionalText(body, 'member', MAX_NAME_BYTES);
 	if (member !== undefined && !source.member(member)) throw noMember(member);
+	const group = groupRequest(body);
+	if (flag(body, 'diff') && (body.tags ?? body.spread) !== undefined) {
+		throw new FlightError('INVALID_ARGUMENT', 'body.diff compares the rings of all members; omit tags and spread');
+	}
 	const differing = flag(body, 'diff') ? await commands.compareRings() : undefined;
-	return { ...ringObject(source, { key, count, member }), ...(differing && { differing }) };
+	return { ...ringObject(source, { key, count, member, ...group }), ...(differing && { differing }) };
 }
 
 export async function join({ commands }: ActionContext, body: Body): Promise<JoinResult> {

@@ -87,6 +87,20 @@ export function textMap(body: Body, key: string, maxBytes: number): Readonly<Rec
 	return value as Readonly<Record<string, string>>;
 }
 
+/** The ring key in `key`, or those in `keys`. As in the library, a number means its decimal text. */
+export function ringKeys({ key, keys }: Body, maxBytes: number): string[] {
+	if ((key === undefined) === (keys === undefined)) throw invalid('body: needs either key or keys');
+	if (keys === undefined) return [ringKey(key, 'body.key', maxBytes)];
+	if (!Array.isArray(keys)) throw invalid(`body.keys: ${describe(keys)} is not a list`);
+	return keys.map((each, index) => ringKey(each, `body.keys[${index}]`, maxBytes));
+}
+
+function ringKey(value: unknown, where: string, maxBytes: number): string {
+	if (typeof value !== 'number') return value === '' ? value : text(value, where, maxBytes);
+	if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return String(value);
+	throw invalid(`${where}: ${value} is too large to be exact as a number; send it as a text`);
+}
+
 function text(value: unknown, where: string, maxBytes: number): string {
 	if (typeof value !== 'string' || value === '') throw invalid(`${where}: ${describe(value)} is not a text`);
 	if (Buffer.byteLength(value) > maxBytes) throw invalid(`${where} is longer than ${maxBytes} bytes`);

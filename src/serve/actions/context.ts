@@ -1,7 +1,7 @@
 // The interface between the actions and the node: its status, its commands and their results.
 
 import type { DiscoveryHealth } from '../../discovery/index.ts';
-import type { Mesh } from '../../mesh/index.ts';
+import type { Mesh, Readiness } from '../../mesh/index.ts';
 import type { MemberObject, ProcessFacts, RingDifference, SettingFormat, StatusSource } from '../../status/index.ts';
 import type { JoinAnswer } from '../../swim/index.ts';
 import type { KeysRequest, KeysResult } from './keys.ts';
@@ -35,6 +35,7 @@ export interface NodeCommands extends NodeQueries {
 export interface ActionContext {
 	readonly source: StatusSource;
 	readonly commands: NodeCommands;
+	readonly ready: () => Readiness;
 	/** Health of each discovery provider. Default: none. */
 	readonly discovery?: () => readonly DiscoveryHealth[];
 	/** Current information about the process. */

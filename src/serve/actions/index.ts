@@ -22,3 +22,4 @@ export type { EventsObject } from './follow.ts';
 export type { KeyOperation, KeysRequest, KeysResult } from './keys.ts';
 export type { LiveDocument } from './live.ts';
 export type { HeardMessage, MessageData, PublishAnswer, QueryAnswer } from './messages.ts';
+export { groupRequest, MAX_OWNERS, routes } from './routes.ts';

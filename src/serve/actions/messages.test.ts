@@ -18,7 +18,12 @@ const message = (bytes: Uint8Array, from?: string): Message => ({
 
 function context(messages: Partial<ActionContext['commands']['messages']>): ActionContext {
 	const commands = { ...COMMANDS, messages: { ...COMMANDS.messages, ...messages } };
-	return { source: testSource([testMember('a')]), commands, facts: () => ({}) as never };
+	return {
+		source: testSource([testMember('a')]),
+		commands,
+		ready: () => ({ ready: true, reasons: [] }),
+		facts: () => ({}) as never,
+	};
 }
 
 describe('messages', () => {

@@ -214,9 +214,9 @@ describe('actions', () => {
 			'an unknown action',
 			'Mesh"Foo',
 			undefined,
-			'unknown action "Mesh\\"Foo"; known: MeshStatus, MeshIdentity, cluster-status, MeshInfo, MeshViews, MeshEvents, MeshLive, MeshRing, MeshWhy, MeshDoctor, DiscoveryStatus, MeshJoin, MeshKeys, MeshLeave, MeshPublish, MeshQuery, MeshHear, MeshTags',
+			'unknown action "Mesh\\"Foo"; known: MeshStatus, MeshIdentity, cluster-status, MeshInfo, MeshViews, MeshEvents, MeshLive, MeshRing, MeshRoute, MeshReplicas, MeshWhy, MeshDoctor, DiscoveryStatus, MeshJoin, MeshKeys, MeshLeave, MeshPublish, MeshQuery, MeshHear, MeshTags',
 		],
-		['an unknown key', 'MeshRing', { kéy: 1 }, 'body.kéy is unknown; known: key, count, member, diff'],
+		['an unknown key', 'MeshRing', { kéy: 1 }, 'body.kéy is unknown; known: key, count, member, diff, tags, spread'],
 		['a wrong value', 'MeshJoin', { addresses: 'x:1' }, 'body.addresses: "x:1" is not a list of 1 to 64 texts'],
 	])('rejects %s', async (_case, type, body, message) => {
 		await expect(call(await serve(), type, body)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT', message });

@@ -48,8 +48,7 @@ export class HttpActions {
 			const lines = await this.#run(context.req.param('name') ?? '', context.req.query('body') ?? '');
 			return context.body(lines, 200, { 'Content-Type': 'application/x-ndjson', ...STREAM_HEADERS });
 		} catch (error) {
-			const { code, message } = toFlightError(error);
-			return context.json({ error: message, code }, STATUS[code] ?? 500);
+			return errorResponse(context, toFlightError(error));
 		}
 	}
 
@@ -88,16 +87,21 @@ export class HttpActions {
 	}
 
 	#context(): ActionContext {
-		const { source, discovery, facts, formatSetting } = this.#views;
+		const { source, ready, discovery, facts, formatSetting } = this.#views;
 		const { loop, ...process } = facts();
 		return {
 			source,
+			ready,
 			...(discovery && { discovery }),
 			...(formatSetting && { formatSetting }),
 			facts: () => ({ ...process, loop: loop ?? { p99Ms: 0, maxMs: 0 } }),
 			commands: { ...NO_CHANGES, compareRings: missing, examine: missing, ...this.#queries },
 		};
 	}
+}
+
+export function errorResponse(context: Context, { code, message }: FlightError): Response {
+	return context.json({ error: message, code }, STATUS[code] ?? 500);
 }
 
 function missing(): never {

@@ -11,7 +11,7 @@ import {
 	whyDocument,
 	withSettingsAs,
 } from '../../status/index.ts';
-import type { NodeQueries } from '../actions/index.ts';
+import { MAX_OWNERS, type NodeQueries } from '../actions/index.ts';
 import { HttpActions } from './actions.ts';
 import { discoveryDocument, eventsDocument, healthDocument, identityDocument, membersDocument } from './api.ts';
 import { busy, oneAtATime, serveDoctor } from './doctor.ts';
@@ -19,6 +19,7 @@ import { BuiltFiles } from './files.ts';
 import { LiveHub, MAX_VIEWERS, STREAM_HEADERS } from './live.ts';
 import { routeFinder, suffixesOf } from './mounted.ts';
 import { PLAYBACK_PATH, servePlayback } from './playback.ts';
+import { serveRoutes, withGroup } from './routing.ts';
 import type { HttpViews } from './views.ts';
 
 /** State that lives as long as the service. */
@@ -88,15 +89,25 @@ const ROUTES: readonly Route[] = [
 	{
 		path: '/api/v1/ring',
 		description:
-			'shares of all members; with ?key= the owners of a key (?count= of them, default 1), with ?member= details of one member',
+			'shares of all members; with ?key= the owners of a key (?count= of them, default 1), with ?member= details of one member; ?tag=k=v and ?spread= define a group',
 		handle: (context, { source }) => {
 			const count = wholeNumber(context, 'count', 1, MAX_OWNERS);
 			if (typeof count === 'string') return context.json({ error: count }, 400);
 			const [key, member] = [context.req.query('key'), context.req.query('member')];
 			if (member !== undefined && !source.member(member))
 				return context.json({ error: noMemberText(source, member) }, 404);
-			return context.json(ringObject(source, { key, count, member }));
+			return withGroup(context, (group) => context.json(ringObject(source, { key, count, member, ...group })));
 		},
+	},
+	{
+		path: '/api/v1/route',
+		description: 'the members to send a request to, for each ?key=; takes ?count=, ?tag=k=v and ?spread=',
+		handle: (context, views) => serveRoutes('route', context, views),
+	},
+	{
+		path: '/api/v1/replicas',
+		description: 'the ?count= members that store each ?key=; takes ?tag=k=v and ?spread=',
+		handle: (context, views) => serveRoutes('replicas', context, views),
 	},
 	{
 		path: '/api/v1/events',
@@ -171,8 +182,6 @@ function explanation(context: Context, { source, formatSetting }: HttpViews): Re
 		throw error;
 	}
 }
-
-const MAX_OWNERS = 256;
 
 /** A query parameter, or an error message. */
 function wholeNumber(context: Context, name: string, fallback: number, most: number): number | string {

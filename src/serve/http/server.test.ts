@@ -165,6 +165,8 @@ describe('routes', () => {
 				'/api/v1/members',
 				'/api/v1/identity',
 				'/api/v1/ring',
+				'/api/v1/route',
+				'/api/v1/replicas',
 				'/api/v1/events',
 				'/api/v1/health',
 				'/api/v1/discovery',

@@ -14,7 +14,7 @@ export interface HttpViews {
 	/** Results of the discovery providers. Default: none. */
 	readonly discovery?: () => readonly DiscoveryHealth[];
 	/** Whether the node is ready, and if not, the reasons, one sentence each. */
-	readonly ready: () => { readonly ready: boolean; readonly reasons: readonly string[] };
+	readonly ready: ActionContext['ready'];
 	/** Information about the process. */
 	readonly facts: LiveAbout['facts'];
 	/** Whether this is a real, recorded or simulated node. Default: a real one. */

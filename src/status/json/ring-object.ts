@@ -1,6 +1,6 @@
 // The JSON objects of the ring: owners of a key, and the share and takeover of each member.
 
-import type { RingHeir, RingShare, RingView } from '../../ring/index.ts';
+import { placementOf, type RingHeir, type RingShare, type RingView } from '../../ring/index.ts';
 import type { StatusSource } from '../source.ts';
 
 const SCHEMA = 1;
@@ -11,6 +11,9 @@ export interface RingQuery {
 	/** Number of owners of the key, default 1. */
 	readonly count?: number | undefined;
 	readonly member?: string | undefined;
+	/** The tags and the spread tag of a group, as in `Mesh.group`. Default: all members, without spread. */
+	readonly tags?: Readonly<Record<string, string>> | undefined;
+	readonly spread?: string | undefined;
 }
 
 /** A member's share of the ring. */
@@ -20,6 +23,8 @@ export interface RingOwner extends RingShare {
 	/** Number of members that would inherit its keys; `most` is the largest share that one of them would gain. */
 	readonly heirs: number;
 	readonly most: number;
+	/** Its value of the requested spread tag, if it has one. */
+	readonly zone?: string;
 }
 
 /** A member whose view, and therefore ring, differs from ours. */
@@ -60,13 +65,17 @@ export interface RingObject {
 }
 
 /** Answers a request with the current ring. */
-export function ringObject(source: StatusSource, { key, count = 1, member }: RingQuery): RingObject {
-	const { ring, self, views } = source;
+export function ringObject(source: StatusSource, { key, count = 1, member, tags = {}, spread }: RingQuery): RingObject {
+	const { self, views } = source;
+	const { ring } = placementOf(source, tags, spread);
 	const { fingerprint, size } = ring;
 	const { of, agree } = views;
 	const head = { schema: SCHEMA, self: self.name, fingerprint, size, of, agree };
 	if (key !== undefined) return { ...head, key, owners: ring.owners(key, count) };
-	const shares = owners(ring);
+	const shares = owners(ring).map((owner) => {
+		const zone = spread === undefined ? undefined : source.member(owner.member)?.tags[spread];
+		return typeof zone === 'string' ? { ...owner, zone } : owner;
+	});
 	if (member === undefined) return { ...head, shares };
 	return {
 		...head,

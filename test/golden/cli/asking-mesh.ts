@@ -203,6 +203,7 @@ export function openMesh(): Promise<FlightServer> {
 		port: 7946,
 	}));
 	return createFlightServer({
+		ready: () => ({ ready: true, reasons: [] }),
 		source: mesh(),
 		commands: COMMANDS,
 		facts: () => FACTS,
