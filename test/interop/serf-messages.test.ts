@@ -31,6 +31,9 @@ function recorder(event: string): { readonly handler: string; readonly lines: ()
 /** A handler must read the query payload, or Serf logs an error. */
 const ANSWER = 'query:load=cat; echo -n 1.5';
 
+/** With the profile `local`, each agent sends a query only twice, so gossip sometimes misses one of three members. */
+const LAN = { profile: 'lan' } as const;
+
 /** One agent and one node that know each other. */
 async function pair(
 	agent: Partial<SerfOptions> = {},
@@ -115,7 +118,7 @@ describeWithSerfs('events', () => {
 
 describeWithSerfs('queries', () => {
 	it('from Serf are answered only by our nodes that have a handler', async () => {
-		const { serf, mesh } = await pair({}, { handles: { load: '0.5' } });
+		const { serf, mesh } = await pair(LAN, { handles: { load: '0.5' } });
 		await MeshProcess.start({ name: 'mesh-2', compat: 'serf', seeds: [mesh.address] });
 		await serf.willShow('mesh-2', { status: 'alive' });
 		const { Acks, Responses } = await serf.query('load', ' now');
@@ -150,9 +153,9 @@ describeWithSerfs('queries', () => {
 	});
 
 	it('have their responses relayed in both directions', async () => {
-		const { serf, mesh } = await pair({}, { handles: { load: '0.5' } });
+		const { serf, mesh } = await pair(LAN, { handles: { load: '0.5' } });
 		const others = await Promise.all(
-			['serf-2', 'serf-3'].map((name) => SerfAgent.start({ name, join: serf.address, handlers: [ANSWER] })),
+			['serf-2', 'serf-3'].map((name) => SerfAgent.start({ ...LAN, name, join: serf.address, handlers: [ANSWER] })),
 		);
 		for (const agent of [serf, ...others]) await agent.willShow('mesh-1', { status: 'alive' });
 		for (const { name } of others) await mesh.willShow(name, { state: 'alive' });

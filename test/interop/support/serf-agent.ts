@@ -105,9 +105,10 @@ export class SerfAgent {
 		return this.process.output.replace(/^.*agent\.ipc.*\n/gm, '');
 	}
 
-	/** Warnings and errors in the log. */
+	/** Warnings and errors in the log, except that Serf's own CLI disconnected while the agent was still writing. */
 	get complaints(): readonly string[] {
-		return this.process.lines.filter((line) => /\[(WARN|ERR)\]/.test(line));
+		const disconnect = /agent\.ipc: .*(connection reset by peer|use of closed network connection|broken pipe)/;
+		return this.process.lines.filter((line) => /\[(WARN|ERR)\]/.test(line) && !disconnect.test(line));
 	}
 
 	/** The distinct log lines, with times, names and numbers removed. Excludes RPC lines. */
