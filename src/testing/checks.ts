@@ -29,7 +29,8 @@ export function checkLink(method: string, options: LinkOptions, ...moreKeys: rea
 	checkNumber('loss', options.loss ?? 0, 1);
 	checkNumber('delayMs', options.delayMs ?? 0);
 	checkNumber('mtuBytes', options.mtuBytes ?? 0);
-	if (typeof (options.tcp ?? true) !== 'boolean') throw new TypeError(`tcp: ${inspect(options.tcp)} is not a boolean`);
+	if (typeof (options.tcp ?? true) !== 'boolean' && options.tcp !== 'refuse')
+		throw new TypeError(`tcp: ${inspect(options.tcp)} is not a boolean or 'refuse'`);
 }
 
 /** The node checks the options of `createMesh` itself. */
@@ -40,7 +41,9 @@ export function checkNode(options: NodeOptions): void {
 		if (Reflect.get(options, option) !== undefined)
 			throw new TypeError(`${option}: a simulated node has no real files or sockets; omit this option in tests`);
 	}
-	const { ip, clockOffsetMs = 0 } = options;
+	const { ip, clockOffsetMs = 0, clockRate = 1 } = options;
+	if (!Number.isFinite(clockRate) || clockRate <= 0)
+		throw new RangeError(`clockRate: ${inspect(clockRate)} is not a number above 0; 1.01 is 1 % fast`);
 	if (ip !== undefined && ipBytes(String(ip)) === undefined)
 		throw new TypeError(`ip: ${inspect(ip)} is not an IP address`);
 	if (!Number.isFinite(clockOffsetMs))

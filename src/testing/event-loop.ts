@@ -14,17 +14,19 @@ export class EventLoop {
 	activeTimers = 0;
 	readonly #time: TimeQueue;
 	readonly #startedAt: SimTime;
+	readonly #clockRate: number;
 	/** Callbacks that became due during a pause, in the order of the phases of Node.js. */
 	#backlog: Record<Phase, (() => void)[]> | undefined;
 
-	constructor(time: TimeQueue) {
+	constructor(time: TimeQueue, clockRate: number) {
+		this.#clockRate = clockRate;
 		this.#time = time;
 		this.#startedAt = Math.floor(time.now);
 	}
 
 	/** The monotonic clock of the process. */
 	get now(): Instant {
-		return this.#time.now - this.#startedAt;
+		return (this.#time.now - this.#startedAt) * this.#clockRate;
 	}
 
 	get isPaused(): boolean {
@@ -54,7 +56,7 @@ export class EventLoop {
 	}
 
 	after(ms: number, phase: Phase, callback: () => void): void {
-		this.#time.after(ms, () => this.run(phase, callback));
+		this.#time.after(ms / this.#clockRate, () => this.run(phase, callback));
 	}
 
 	/** Fires on whole milliseconds, like the timers of Node.js. So no rounding error can make it early. */
@@ -66,7 +68,8 @@ export class EventLoop {
 			dueAt = Math.ceil(at);
 			if (dueAt >= wakeAt) return;
 			wakeAt = dueAt;
-			this.#time.plan(this.#startedAt + wakeAt, task);
+			const elapsedMs = Math.ceil(wakeAt / this.#clockRate);
+			this.#time.plan(this.#startedAt + elapsedMs + Number(elapsedMs * this.#clockRate < wakeAt), task);
 		};
 		const wake = (): void => {
 			if (wakeAt > this.now) return;

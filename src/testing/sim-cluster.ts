@@ -136,7 +136,7 @@ export class SimCluster implements TestCluster {
 	}
 
 	async #spawn(options: NodeOptions, setup: Setup, address: Address): Promise<Mesh> {
-		const { name, ip: _, clockOffsetMs = 0, ...meshOptions } = options;
+		const { name, ip: _, clockOffsetMs = 0, clockRate = 1, ...meshOptions } = options;
 		const previous = this.#entries.get(name);
 		previous?.process.kill('process');
 		const peers = options.discovery ? [] : this.#running().map(({ process }) => formatAddress(process.address));
@@ -145,6 +145,7 @@ export class SimCluster implements TestCluster {
 			name,
 			address,
 			clockOffsetMs,
+			clockRate,
 			disk,
 			time: this.#scheduler.time,
 			sockets: this.#sockets,
@@ -203,7 +204,14 @@ export class SimCluster implements TestCluster {
 
 	#impose(options: LinkOptions, applies: (from: Socket, to: Socket) => boolean): () => void {
 		const { loss = 0, tcp = true, delayMs = 0, mtuBytes = Number.POSITIVE_INFINITY } = options;
-		return this.#sockets.network.impose({ applies, packetLoss: loss, streams: tcp, delayMs, mtuBytes });
+		return this.#sockets.network.impose({
+			applies,
+			packetLoss: loss,
+			streams: tcp === true,
+			refuses: tcp === 'refuse',
+			delayMs,
+			mtuBytes,
+		});
 	}
 
 	#warn(node: string, code: string, message: string): void {

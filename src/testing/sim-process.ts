@@ -18,6 +18,7 @@ export interface SimProcessParts {
 	readonly name: string;
 	readonly address: Address;
 	readonly clockOffsetMs: number;
+	readonly clockRate: number;
 	readonly time: TimeQueue;
 	readonly sockets: Sockets;
 	readonly random: Random;
@@ -45,7 +46,7 @@ export class SimProcess implements Runtime, SocketOwner, NodeProcess {
 		this.address = parts.address;
 		this.random = parts.random;
 		this.warn = parts.warn;
-		this.loop = new EventLoop(parts.time);
+		this.loop = new EventLoop(parts.time, parts.clockRate);
 		const startedAtMs = EPOCH_MS + parts.clockOffsetMs + parts.time.now - this.loop.now;
 		this.clock = { now: () => this.loop.now, wallMs: (instant) => Math.round(startedAtMs + instant) };
 		this.routes = {

@@ -25,8 +25,8 @@ export interface LinkOptions {
 	readonly delayMs?: number | undefined;
 	/** UDP packets with a longer payload are dropped. */
 	readonly mtuBytes?: number | undefined;
-	/** `false` blocks TCP, like a firewall that drops it. */
-	readonly tcp?: boolean | undefined;
+	/** `false` blocks TCP, like a firewall that drops it. `'refuse'` also refuses connections, which looks like a crash. */
+	readonly tcp?: boolean | 'refuse' | undefined;
 }
 
 /** The options of `createMesh`, and the properties of the simulated host. */
@@ -37,6 +37,8 @@ export interface NodeOptions extends Omit<MeshOptions, 'journal' | 'transport'> 
 	readonly ip?: string | undefined;
 	/** Offset of the host's wall clock; negative if it is behind. Default 0. */
 	readonly clockOffsetMs?: number | undefined;
+	/** Speed of the host's clocks and timers: 1.01 is 1 % fast. Default 1. */
+	readonly clockRate?: number | undefined;
 }
 
 /** The simulated process of a node. */
