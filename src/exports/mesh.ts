@@ -20,7 +20,7 @@ export {
 	type To,
 } from '../mesh/index.ts';
 export { createHashRing, type HashRing, type RingKey, type RingShare, type RingView } from '../ring/index.ts';
-export type { StatusSource } from '../status/index.ts';
+export type { JobStatus, StatusSource } from '../status/index.ts';
 export type {
 	Address,
 	Delegate,

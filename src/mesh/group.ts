@@ -12,6 +12,25 @@ export interface GroupOptions {
 	readonly spread?: string | undefined;
 }
 
+/** Options of `Group.own`. Pass the same ones on every member. */
+export interface JobOptions {
+	/**
+	 * The job runs only while this many members of the group vote for it. It then never starts beside another run, provided
+	 * that the group has at most `2 * quorum - 1` processes, clocks drift by at most 1 %, and the other run is not suspended
+	 * and ends within 2 s of an unplanned abort.
+	 */
+	readonly quorum?: number | undefined;
+	/** Restarts a job that throws, after 1 s, doubling up to 30 s. Default false. */
+	readonly retry?: boolean | undefined;
+}
+
+/** The arguments of both forms of `Group.own`. */
+export type JobArguments = [
+	key: RingKey,
+	run: (signal: AbortSignal, held: () => boolean) => unknown,
+	options?: JobOptions,
+];
+
 /** The members that have certain tags, with a ring of their own. Always current. A `Mesh` is the group of all members. */
 export interface Group {
 	/** The alive and suspect members of the group, sorted by name. */
@@ -37,16 +56,26 @@ export interface Group {
 	 */
 	owns(key: RingKey): boolean;
 	/**
-	 * Calls `run` on the member that owns the key, once it has owned it for a second and is ready. The signal aborts when
-	 * the key moves, when another process takes the name of this node, and when it leaves or closes. `run` is called again
-	 * only after the key was lost and came back. If it throws, a process warning is emitted (`MESH_LISTENER_FAILED`).
-	 *
-	 * Two members can run it at the same time, for example both sides of a partition. Work that must never run twice also
-	 * needs a lock.
+	 * Calls `run` on the member that owns the key, once it has the votes of a quorum. The signal also aborts 3 s after the
+	 * votes were last renewed. `held` reads the clock, so it is false after a stall even before the signal aborts.
 	 * @returns a function that aborts and removes the job.
-	 * @throws {TypeError} as `route` does, or if `run` is not a function.
+	 * @throws {TypeError | RangeError} for an invalid argument, in a Serf cluster, and with `extensions: false`.
 	 */
-	own(key: RingKey, run: (signal: AbortSignal) => unknown): () => void;
+	own(
+		key: RingKey,
+		run: (signal: AbortSignal, held: () => boolean) => unknown,
+		options: JobOptions & { readonly quorum: number },
+	): () => void;
+	/**
+	 * Calls `run` on the member that owns the key, once it is ready and the previous owner's run has ended: after 1 to 5 s.
+	 * The signal aborts when the key moves, when another process takes the name of this node, and when it leaves or closes.
+	 * `run` is called again only after an abort. If it throws, a process warning is emitted (`MESH_LISTENER_FAILED`).
+	 *
+	 * Without a `quorum`, two members can run it at the same time, for example both sides of a partition.
+	 * @returns a function that aborts and removes the job.
+	 * @throws {TypeError} as `route` does, if `run` is not a function, or for an invalid option.
+	 */
+	own(key: RingKey, run: (signal: AbortSignal) => unknown, options?: JobOptions): () => void;
 	/**
 	 * Adds a listener for changes of the group's members, weights or `spread` values, and returns a function that removes
 	 * it. `ring` is `Group.ring`; `before` keeps the placement from before the change.

@@ -3,7 +3,7 @@
 import { type Placement, type RingKey, type RingView, replicasOf, responsible } from '../ring/index.ts';
 import type { Member } from '../swim/index.ts';
 import type { EventHub } from './events.ts';
-import type { Group } from './group.ts';
+import type { Group, JobArguments } from './group.ts';
 import type { MeshListeners } from './mesh.ts';
 import { checkCount } from './options.ts';
 
@@ -14,7 +14,7 @@ export interface GroupHost {
 	readonly member: (name: string) => Member | undefined;
 	/** False once the node leaves or closes, and while another process uses its name. */
 	isMember(): boolean;
-	own(placement: Placement, ...job: Parameters<Group['own']>): () => void;
+	own(placement: Placement, ...job: JobArguments): () => void;
 }
 
 /** Has no state of its own, so a program can create one for each request. */
@@ -49,7 +49,7 @@ export class MemberGroup implements Group {
 		return this.route(key)[0]?.name === this.#host.name && this.#host.isMember();
 	}
 
-	own(...job: Parameters<Group['own']>): () => void {
+	own(...job: JobArguments): () => void {
 		return this.#host.own(this.#placement, ...job);
 	}
 

@@ -23,7 +23,8 @@ import { Diagnostics } from './diagnostics.ts';
 import { follow } from './discovery.ts';
 import { Driver } from './driver.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
-import type { Group, GroupOptions } from './group.ts';
+import type { Group, GroupOptions, JobArguments } from './group.ts';
+import { Jobs } from './jobs/jobs.ts';
 import { type GroupHost, MemberGroup } from './member-group.ts';
 import type { Mesh, MeshListeners, Readiness } from './mesh.ts';
 import { DirectMessenger } from './messages/direct-messenger.ts';
@@ -32,7 +33,6 @@ import { Messages } from './messages/messages.ts';
 import type { Messenger } from './messages/messenger.ts';
 import type { Topics } from './messages/topics.ts';
 import { checkGroup } from './options.ts';
-import { Ownership } from './ownership.ts';
 import { ReadinessWatch } from './readiness.ts';
 import type { Scope } from './scope.ts';
 import type { StateStore } from './state/state-store.ts';
@@ -69,10 +69,10 @@ export class MeshNode implements Mesh {
 	readonly #status: NodeStatus;
 	readonly #diagnostics: Diagnostics;
 	readonly #readiness: ReadinessWatch;
-	readonly #ownership: Ownership;
+	readonly #jobs: Jobs;
 	readonly #groupHost: GroupHost;
 	/** The group of all members. */
-	readonly #all: Group;
+	readonly #all: MemberGroup;
 	readonly #messages: Messages;
 	readonly #commands: Commands;
 	#otherNames: ReadonlySet<string> | undefined;
@@ -97,6 +97,7 @@ export class MeshNode implements Mesh {
 			now: () => clock.now(),
 			wallMs: (instant) => clock.wallMs(instant),
 			onEvent: (listener) => hub.on('event', listener),
+			jobs: () => this.#jobs.status,
 			onProbe: (member, answer, tookMs) => diagnostics.probe(member, answer, tookMs),
 		});
 		this.status = this.#status.source;
@@ -106,24 +107,29 @@ export class MeshNode implements Mesh {
 			discovery: () => (parts.expectsPeers ? this.discovery : []),
 			joinProgress: () => machine.joinProgress,
 			hasStoredPeers: (parts.store?.members.length ?? 0) > 0,
-			onReady: () => this.#ownership.update(),
+			onReady: () => this.#jobs.update(),
 		});
-		this.#ownership = new Ownership(scope, (key) => this.ring.owner(key) === this.name && this.readiness.ready);
+		this.#jobs = new Jobs({
+			scope,
+			machine,
+			readiness: this.#readiness,
+			send: (to, body) => this.messenger.sendJobMessage(to, body),
+		});
 		this.#groupHost = {
 			name: this.name,
 			hub,
 			member: (name) => machine.member(name),
 			isMember: () => this.#readiness.isMember,
-			own: ({ ring }, key, run) =>
-				this.#ownership.add(key, run, () => ring.owner(key) === this.name && this.readiness.ready),
+			own: (placement, ...job) => this.#jobs.add(placement, ...job),
 		};
-		this.#all = this.group({});
+		this.#all = new MemberGroup(this.#groupHost, placementOf(this.status));
 		const transport = diagnostics.observe(parts.transport);
 		const others = (): ReadonlySet<string> => this.#others();
 		this.messenger = new DirectMessenger({
 			...parts,
 			transport,
 			others,
+			onJobMessage: (from, body) => this.#jobs.receive(from, body),
 			command: (command) => this.#driver.input(command),
 		});
 		if (!parts.messenger) machine.attachChannels(this.messenger);
@@ -142,7 +148,7 @@ export class MeshNode implements Mesh {
 			note: (output) => this.#note(output),
 			noteMessage: (output) => this.messenger.unordered.note(output),
 			publish: () => {
-				if (hub.hasEvents) this.#ownership.update();
+				if (hub.hasEvents) this.#jobs.update();
 				hub.publish();
 			},
 		});
@@ -206,7 +212,7 @@ export class MeshNode implements Mesh {
 		return this.#all.owns(key);
 	}
 
-	own(...job: Parameters<Group['own']>): () => void {
+	own(...job: JobArguments): () => void {
 		return this.#all.own(...job);
 	}
 
@@ -349,7 +355,7 @@ export class MeshNode implements Mesh {
 	/** Ends readiness, which aborts the jobs of `own`. */
 	#end(reason: string): void {
 		this.#readiness.end(reason);
-		this.#ownership.update();
+		this.#jobs.update();
 	}
 
 	// The ring is updated at once together with the state; listeners are called after the step.
@@ -369,6 +375,7 @@ export class MeshNode implements Mesh {
 		this.#readiness.note(event);
 		this.#diagnostics.event(event);
 		this.messenger.note(event);
+		this.#jobs.note(event);
 		hub.note(event, member && ownerChange(member, before, ring.has(member.name)));
 	}
 }

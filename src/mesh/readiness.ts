@@ -3,7 +3,15 @@
 import type { DiscoveryHealth, DiscoveryProblemCode } from '../discovery/index.ts';
 import { isOwnHost } from '../net/index.ts';
 import { ignored, REFUSAL, type StatusSource } from '../status/index.ts';
-import { formatAddress, isLive, type Member, type Memberlist, type MeshEvent, sameAddress } from '../swim/index.ts';
+import {
+	formatAddress,
+	type Instant,
+	isLive,
+	type Member,
+	type Memberlist,
+	type MeshEvent,
+	sameAddress,
+} from '../swim/index.ts';
 import { nameLostError, stoppedError } from './errors.ts';
 import type { Mesh, Readiness } from './mesh.ts';
 import { checkCount } from './options.ts';
@@ -19,7 +27,7 @@ export interface ReadinessParts {
 	joinProgress(): Memberlist['joinProgress'];
 	/** Whether the state file lists peers. */
 	readonly hasStoredPeers?: boolean;
-	/** Called when the node becomes ready, unless it was ready from the start. */
+	/** Called when `hasJoined` becomes true, unless it was from the start. */
 	onReady(): void;
 }
 
@@ -47,6 +55,7 @@ export class ReadinessWatch {
 	#waiting: string | undefined = 'This node is starting.';
 	#nameLost: NameLost | undefined;
 	#ended: string | undefined;
+	#delay: { readonly until: Instant; readonly reason: string } | undefined;
 	#cancelCheck: (() => void) | undefined;
 
 	constructor(parts: ReadinessParts) {
@@ -73,6 +82,21 @@ export class ReadinessWatch {
 		if (event.type === 'refuted') this.#nameLost = undefined;
 	}
 
+	/** Postpones readiness, unless the node is ready already; `reason` is a sentence. */
+	delay(until: Instant, reason: string): void {
+		if (this.#waiting !== undefined) this.#delay = { until: Math.max(until, this.#delay?.until ?? until), reason };
+	}
+
+	/** Whether the node is ready, apart from a `delay`. */
+	get hasJoined(): boolean {
+		return this.isMember && this.#waiting === undefined;
+	}
+
+	get #pending(): string | undefined {
+		const delay = this.#delay;
+		return this.#waiting ?? (delay && this.#parts.scope.runtime.clock.now() < delay.until ? delay.reason : undefined);
+	}
+
 	/** Ends readiness permanently; `reason` is a sentence. */
 	end(reason: string): void {
 		this.#cancelCheck?.();
@@ -83,7 +107,7 @@ export class ReadinessWatch {
 		const lost =
 			this.#nameLost &&
 			`Another process at ${formatAddress(this.#nameLost.claimed)} uses the name ${this.#nameLost.name}.`;
-		const reasons = [this.#ended, lost, this.#waiting].filter((reason) => reason !== undefined);
+		const reasons = [this.#ended, lost, this.#pending].filter((reason) => reason !== undefined);
 		const refusal = ignored(this.#parts.status) === 'refused' ? REFUSAL : undefined;
 		const warning = reasons.length === 0 ? this.#unanswered() : refusal;
 		return { ready: reasons.length === 0, reasons, ...(warning !== undefined && { warning }) };
@@ -121,7 +145,7 @@ export class ReadinessWatch {
 			signal?.throwIfAborted();
 			if (this.#ended !== undefined) throw stoppedError();
 			if (this.#nameLost) throw nameLostError(this.#nameLost);
-			if (this.#waiting === undefined && this.#parts.status.members.filter(isLive).length >= members) return;
+			if (this.#pending === undefined && this.#parts.status.members.filter(isLive).length >= members) return;
 			await this.#parts.scope.sleep(POLL_MS);
 		}
 	}

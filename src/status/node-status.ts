@@ -32,6 +32,7 @@ export interface NodeStatusParts {
 	wallMs(instant: Instant): number;
 	/** Lets views subscribe to events; absent in a replay. */
 	onEvent?(listener: (event: MeshEvent) => void): () => void;
+	jobs?(): StatusSource['jobs'];
 	/** Also called at the end of each probe. */
 	onProbe?: Memberlist['onProbe'];
 }
@@ -87,7 +88,7 @@ export class NodeStatus {
 		}
 	}
 
-	#sourceOf({ machine, now, wallMs, onEvent = noSubscription }: NodeStatusParts): StatusSource {
+	#sourceOf({ machine, now, wallMs, jobs, onEvent = noSubscription }: NodeStatusParts): StatusSource {
 		const views = this.#views;
 		return {
 			get self() {
@@ -104,6 +105,9 @@ export class NodeStatus {
 			},
 			get views() {
 				return views.summary(machine.digest, (name) => machine.member(name));
+			},
+			get jobs() {
+				return jobs?.();
 			},
 			get sizes() {
 				return machine.sizes;

@@ -1,6 +1,8 @@
 // Searches seeds for a broken invariant of the API: `npm run search -- --from 1 --count 5000`, or `--seed 7` for one trace.
+// `--jobs` selects the shorter histories that check the exclusion of jobs.
 
 import { parseArgs } from 'node:util';
+import { runJobSeed } from './job-seed.ts';
 import { runSeed } from './run-seed.ts';
 
 const { values } = parseArgs({
@@ -8,6 +10,7 @@ const { values } = parseArgs({
 		from: { type: 'string', default: '1' },
 		count: { type: 'string', default: '200' },
 		seed: { type: 'string' },
+		jobs: { type: 'boolean' },
 		bail: { type: 'boolean' },
 	},
 });
@@ -15,6 +18,7 @@ const first = Number(values.seed ?? values.from);
 const count = values.seed === undefined ? Number(values.count) : 1;
 if (!Number.isInteger(first) || !(count >= 1)) throw new RangeError('--from, --count and --seed take whole numbers');
 
+const run = values.jobs ? runJobSeed : runSeed;
 let seed = first;
 let failures = 0;
 
@@ -27,7 +31,7 @@ function report(error: unknown): void {
 
 process.on('unhandledRejection', (error) => report(new Error(`[no-uncaught-error] ${error}`)));
 for (; seed < first + count && !(values.bail && failures > 0); seed++) {
-	await runSeed(seed, (trace) => values.seed && console.log(trace.join('\n'))).catch(report);
+	await run(seed, (trace) => values.seed && console.log(trace.join('\n'))).catch(report);
 	if (process.stderr.isTTY) process.stderr.write(`seed ${seed}\r`);
 }
 console.log(`${seed - first} seeds, ${failures} failed`);

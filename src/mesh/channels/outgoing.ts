@@ -2,12 +2,13 @@
 
 import type { ChannelPort } from '../../swim/index.ts';
 import { OVERHEAD_BYTES } from './limits.ts';
+import { isJobMessage } from './record.ts';
 
 /** The totals of a node. */
 export interface Sender {
 	readonly port: Pick<ChannelPort, 'counters'>;
 	readonly time: number;
-	/** Once per recipient, without this node. */
+	/** Once per recipient, without this node and without job messages. */
 	queuedMessages: number;
 	queuedBytes: number;
 }
@@ -37,14 +38,14 @@ export class Outgoing {
 		this.#bytes = record.length + to.length * OVERHEAD_BYTES;
 		this.#onChange = onChange;
 		sender.queuedBytes += this.#bytes;
-		for (const { isLocal } of to) if (!isLocal) sender.queuedMessages++;
+		for (const { isLocal } of to) if (!isLocal && !isJobMessage(record)) sender.queuedMessages++;
 	}
 
 	/** Called once for each recipient. */
 	settle(isLocal: boolean, isAcknowledged: boolean): void {
 		const sender = this.#sender;
 		if (isLocal) this.local = isAcknowledged ? 'delivered' : 'none';
-		else {
+		else if (!isJobMessage(this.record)) {
 			sender.queuedMessages--;
 			if (isAcknowledged) sender.port.counters.messages.delivered++;
 			else sender.port.counters.messages.lost++;

@@ -8,8 +8,11 @@ export const RECORD_HEADER_BYTES = 5;
 /** With room for the topic and a request id. */
 export const RECORD_BYTES_MAX: number = CHANNEL_LIMITS.dataBytes + 1_024;
 
+/** The kind of job messages. They exist only in channels, and never reach the application. */
+export const JOB_KIND = 6;
+
 /** The caller must write the whole body. */
-export function allocateRecord(kind: MessageKind, bodyBytes: number): Uint8Array {
+export function allocateRecord(kind: MessageKind | typeof JOB_KIND, bodyBytes: number): Uint8Array {
 	const record = allocate(RECORD_HEADER_BYTES + bodyBytes);
 	writeUint32(record, 0, record.length);
 	record[4] = kind;
@@ -18,6 +21,10 @@ export function allocateRecord(kind: MessageKind, bodyBytes: number): Uint8Array
 
 export function kindOf(record: Uint8Array): MessageKind {
 	return record[4] as MessageKind;
+}
+
+export function isJobMessage(record: Uint8Array): boolean {
+	return record[4] === JOB_KIND;
 }
 
 /** One-way messages wait for busy subscribers. Requests and replies never wait, because subscribers may await them. */

@@ -4,7 +4,7 @@ import { MessageKind } from '../../swim/index.ts';
 import { Fifo } from '../../wire/index.ts';
 import { CHANNEL_LIMITS, OVERHEAD_BYTES } from './limits.ts';
 import type { Outgoing } from './outgoing.ts';
-import { isOneWay, kindOf } from './record.ts';
+import { isJobMessage, isOneWay, kindOf } from './record.ts';
 
 /** A message expires when it has waited this long, and the queue has made no progress in that time. */
 const EXPIRY_MS = 5_000;
@@ -40,9 +40,11 @@ export class SendQueue {
 		return (this.#undelivered.at(0) ?? this.#unread.at(0))?.start ?? this.end;
 	}
 
-	/** Replies have extra room, because their handlers have already run. */
+	/** Replies have extra room, because their handlers have already run. So do job messages, whose loss aborts jobs. */
 	accepts(record: Uint8Array): boolean {
-		return this.bytes < CHANNEL_LIMITS.queueBytes * (kindOf(record) === MessageKind.answer ? 2 : 1);
+		return (
+			this.bytes < CHANNEL_LIMITS.queueBytes * (kindOf(record) === MessageKind.answer || isJobMessage(record) ? 2 : 1)
+		);
 	}
 
 	push(message: Outgoing): void {

@@ -14,7 +14,7 @@ import { readUint32 } from '../../wire/index.ts';
 import type { Channel } from '../channels/channel.ts';
 import { Channels, type ChannelsParts } from '../channels/channels.ts';
 import type { Outgoing } from '../channels/outgoing.ts';
-import { kindOf, RECORD_HEADER_BYTES } from '../channels/record.ts';
+import { allocateRecord, isJobMessage, JOB_KIND, kindOf, RECORD_HEADER_BYTES } from '../channels/record.ts';
 import { MeshError } from '../errors.ts';
 import { decodeMessage, decodeReply, encodeMessage, encodeReply, REQUEST_ID_BYTES } from './envelope.ts';
 import type { Messenger, OutgoingRequest, Receipt, Reply } from './messenger.ts';
@@ -26,6 +26,7 @@ export interface DirectMessengerParts
 		Omit<UnorderedParts, 'receive'> {
 	readonly machine: Memberlist;
 	readonly topics: Topics;
+	onJobMessage(from: Channel, body: Uint8Array): void;
 }
 
 interface Recipients {
@@ -64,6 +65,7 @@ export class DirectMessenger implements Messenger, ChannelListener {
 			port: this.#parts.machine.channelPort(),
 			isBusy: () => this.#parts.topics.isBusy,
 			deliver: (channel, record) => {
+				if (isJobMessage(record)) return this.#parts.onJobMessage(channel, record.subarray(RECORD_HEADER_BYTES));
 				if (!channel.isLocal) this.#parts.machine.counters.messages.received++;
 				this.#receive(channel.name, kindOf(record), record, channel);
 			},
@@ -100,6 +102,17 @@ export class DirectMessenger implements Messenger, ChannelListener {
 			for (const { name } of this.#channels.send(channels, record)) onReply(name, fullError(name));
 		this.#pending[id] = request;
 		return () => delete this.#pending[id];
+	}
+
+	/** Resolves when all recipients have acknowledged or lost the message. */
+	sendJobMessage(to: readonly (string | Channel)[], body: Uint8Array): Promise<void> {
+		const channels = to.flatMap((each) => (typeof each === 'string' ? (this.#channels.to(each) ?? []) : each));
+		const record = allocateRecord(JOB_KIND, body.length);
+		record.set(body, RECORD_HEADER_BYTES);
+		return new Promise((resolve) => {
+			if (channels.length === 0) resolve();
+			else this.#channels.send(channels, record, ({ pending }) => pending === 0 && resolve());
+		});
 	}
 
 	batch(from: string, bytes: Uint8Array): void {

@@ -1,6 +1,7 @@
 // All metrics in the order in which /metrics and docs/reference.md list them.
 
 import { DISCOVERY_METRICS } from './discovery.ts';
+import { JOB_METRICS } from './jobs.ts';
 import { MEMBER_METRICS } from './members.ts';
 import type { Metric } from './metric.ts';
 import { PROBE_METRICS } from './probes.ts';
@@ -11,4 +12,5 @@ export const METRICS: readonly Metric[] = [
 	...PROBE_METRICS,
 	...TRAFFIC_METRICS,
 	...DISCOVERY_METRICS,
+	...JOB_METRICS,
 ];

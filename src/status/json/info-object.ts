@@ -1,6 +1,7 @@
 // The details of one member. For the node itself also health, traffic, security and versions.
 
 import { rfc3339 } from '../format/rfc3339.ts';
+import type { JobStatus } from '../job-status.ts';
 import type { StatusSource } from '../source.ts';
 import type { DiscoveryObject } from './discovery-object.ts';
 import { type NodeHealth, nodeHealth } from './health.ts';
@@ -69,6 +70,8 @@ export interface NodeInfo {
 	readonly security: { readonly encrypted: boolean; readonly keys: number; readonly label: string | null };
 	readonly lostLogLines?: number;
 	readonly discovery: DiscoveryObject;
+	/** Absent if the node has never registered a job. */
+	readonly jobs?: readonly JobStatus[];
 	/** Number of known addresses. */
 	readonly addressBook: number;
 	/** Versions of longbow-mesh, of the newest supported memberlist protocol, and of Node.js. */
@@ -107,7 +110,7 @@ function ringOf({ ring }: StatusSource, name: string): InfoObject['ring'] {
 const NEWEST = 1;
 
 function nodeInfo(source: StatusSource, facts: ProcessFacts): NodeInfo {
-	const { evidence, config, sizes } = source;
+	const { evidence, config, sizes, jobs } = source;
 	const refuted = evidence.own.findLast((event) => event.type === 'refuted');
 	const { version, node, loop, keys, label, lostLogLines, discovery } = facts;
 	return {
@@ -119,6 +122,7 @@ function nodeInfo(source: StatusSource, facts: ProcessFacts): NodeInfo {
 		security: { encrypted: keys > 0, keys, label },
 		...(lostLogLines !== undefined && { lostLogLines }),
 		discovery,
+		...(jobs && { jobs }),
 		addressBook: sizes.bookAddresses,
 		version: { agent: version, protocol: config.vsn[NEWEST], node },
 	};

@@ -1,0 +1,48 @@
+// Job ids, the validation of job messages, and the votes that a claim receives.
+
+import { expect, it } from 'vitest';
+import { decodeJobMessage, encodeJobMessage, IDS_MAX, type JobMessage, jobId, VOTE_MS } from './protocol.ts';
+import { Voter } from './voter.ts';
+
+const ID = 'z1xeZ53frLD0uKYA';
+const CLAIM: JobMessage = { type: 'claim', group: {}, round: 7, ids: [ID] };
+const A = { name: 'a', processId: 1 };
+const RESTARTED = { name: 'a', processId: 2 };
+
+it('derives the id from the sorted tags and the key', () => {
+	expect(jobId({ zone: 'a', role: 'worker' }, 'report')).toBe(ID);
+});
+
+it('decodes what it encodes, but no truncated message', () => {
+	expect(decodeJobMessage(encodeJobMessage(CLAIM))).toEqual(CLAIM);
+	expect(decodeJobMessage(encodeJobMessage(CLAIM).subarray(0, -1))).toBeUndefined();
+});
+
+it.each([
+	{ type: 'x' },
+	{ group: null },
+	{ group: { a: 1 } },
+	{ round: '7' },
+	{ ids: ID },
+	{ ids: ['x'] },
+	{ x: 'x'.repeat(2 ** 21) },
+])('ignores invalid message %#', (fields) => {
+	expect(decodeJobMessage(Buffer.from(JSON.stringify({ ...CLAIM, ...fields })))).toBeUndefined();
+});
+
+it('binds a vote to one process until a later round returns it', () => {
+	const voter = new Voter(-VOTE_MS, () => ({}));
+	expect(voter.vote(0, A, CLAIM)).toEqual([ID]);
+	voter.vote(1, A, { ...CLAIM, round: 6, ids: [] });
+	expect(voter.vote(2, RESTARTED, { ...CLAIM, round: 9 })).toEqual([]);
+	voter.vote(3, A, { ...CLAIM, round: 8, ids: [] });
+	expect(voter.vote(4, RESTARTED, CLAIM)).toEqual([ID]);
+});
+
+it('gives a limited number of votes', () => {
+	const voter = new Voter(-VOTE_MS, () => ({}));
+	const ids = Array.from({ length: IDS_MAX + 1 }, (_, i) => `${i}`);
+	expect(voter.vote(0, A, { ...CLAIM, ids })).toHaveLength(IDS_MAX);
+	expect(voter.vote(VOTE_MS - 1, RESTARTED, CLAIM)).toEqual([]);
+	expect(voter.vote(VOTE_MS, RESTARTED, CLAIM)).toEqual([ID]);
+});

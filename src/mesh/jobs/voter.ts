@@ -1,0 +1,58 @@
+// The votes that this node has given. Every member of a group votes, whether or not it has jobs.
+
+import type { Instant } from '../../swim/index.ts';
+import { groupId, IDS_MAX, type JobMessage, type Tags, VOTE_MS } from './protocol.ts';
+
+interface Vote {
+	readonly name: string;
+	readonly processId: number;
+	readonly group: string;
+	readonly round: number;
+	readonly until: Instant;
+}
+
+export class Voter {
+	readonly #tags: () => Tags;
+	readonly #startedAt: Instant;
+	/** When each tag of this node got its value, if that was after the start. */
+	readonly #changedAt = new Map<string, Instant>();
+	/** By job id. */
+	readonly #votes = new Map<string, Vote>();
+
+	constructor(now: Instant, tags: () => Tags) {
+		this.#startedAt = now;
+		this.#tags = tags;
+	}
+
+	noteTags(now: Instant, before: Tags, after: Tags): void {
+		for (const tag of this.#changedAt.keys()) if (!Object.hasOwn(after, tag)) this.#changedAt.delete(tag);
+		for (const [tag, value] of Object.entries(after)) if (before[tag] !== value) this.#changedAt.set(tag, now);
+	}
+
+	/**
+	 * When this node may first vote in the group; undefined if it is not a member. A new member may replace a process
+	 * whose votes still count.
+	 */
+	votesFrom(group: Tags): Instant | undefined {
+		const tags = this.#tags();
+		if (Object.entries(group).some(([tag, value]) => tags[tag] !== value)) return undefined;
+		const changes = Object.keys(group).flatMap((tag) => this.#changedAt.get(tag) ?? []);
+		return Math.max(this.#startedAt, ...changes) + VOTE_MS;
+	}
+
+	/** Returns the granted ids. A claim lists all that its sender needs in the group, and so returns the other votes. */
+	vote(now: Instant, { name, processId }: Pick<Vote, 'name' | 'processId'>, claim: JobMessage): string[] {
+		const votes = this.#votes;
+		const from = this.votesFrom(claim.group);
+		if (from === undefined || now < from) return [];
+		const given: Vote = { name, processId, group: groupId(claim.group), round: claim.round, until: now + VOTE_MS };
+		for (const [id, vote] of votes) {
+			const isReplaced = vote.processId === processId && vote.name === name && vote.group === given.group;
+			// The death of the holder frees nothing: it may only be unreachable.
+			if (vote.until <= now || (isReplaced && vote.round < given.round)) votes.delete(id);
+		}
+		const granted = claim.ids.filter((id) => !votes.has(id)).slice(0, IDS_MAX - votes.size);
+		for (const id of granted) votes.set(id, given);
+		return granted;
+	}
+}

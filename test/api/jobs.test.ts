@@ -1,0 +1,54 @@
+// The first seeds of the job search, and proof that it fails when a safety rule is removed.
+
+import { expect, it } from 'vitest';
+import { IS_SLOW_SUITE } from '../support/slow.ts';
+import { type Edit, importEdited } from '../support/without.ts';
+import { runJobSeed } from './job-seed.ts';
+
+const SEEDS = Array.from({ length: IS_SLOW_SUITE ? 60 : 4 }, (_, i) => i + 1);
+const MUTANT_SEEDS_MAX = 400;
+
+const MUTANTS: readonly [rule: string, invariant: string, edits: Edit[]][] = [
+	[
+		'a vote outlives the death of its holder',
+		'quorum-job-starts-alone',
+		[
+			{
+				find: 'export class Voter {',
+				replace:
+					'export class Voter { free(name) { for (const [id, vote] of this.#votes) if (vote.name === name) this.#votes.delete(id); }',
+			},
+			{
+				find: 'if (this.#groups.size === 0) return;',
+				replace: "if (event.to === 'dead') this.#voter.free(event.member.name);",
+			},
+		],
+	],
+	[
+		'a new process does not vote',
+		'quorum-job-starts-alone',
+		[{ find: '...changes) + VOTE_MS;', replace: '...changes);' }],
+	],
+	[
+		'an aborted job keeps its votes',
+		'quorum-job-starts-alone',
+		[{ find: 'job.isStarted || job.isActive ||', replace: 'job.isStarted ||' }],
+	],
+	[
+		'a new owner waits for the aborted run',
+		'planned-changes-never-overlap',
+		[{ find: 'if (term || isActive) idle', replace: 'if (term) idle' }],
+	],
+];
+
+it.each(SEEDS)('seed %i breaks no invariant of jobs', async (seed) => {
+	await expect(runJobSeed(seed)).resolves.toBeUndefined();
+});
+
+it.runIf(IS_SLOW_SUITE).each(MUTANTS)('without the rule that %s, the search breaks %s', async (_, invariant, edits) => {
+	const mutant = await importEdited<{ runJobSeed: typeof runJobSeed }>('../test/api/job-seed.ts', edits);
+	const search = async (): Promise<void> => {
+		for (let seed = 1; seed <= MUTANT_SEEDS_MAX; seed++) await mutant.runJobSeed(seed);
+	};
+	await expect(search()).rejects.toThrow(`[${invariant}]`);
+});
