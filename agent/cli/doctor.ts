@@ -1,7 +1,7 @@
 // The `doctor` command: lets an agent diagnose itself and its network, and prints the findings.
 
 import { CHECK_IDS, type CheckId, type DoctorReport } from '../../src/serve/doctor/index.ts';
-import { ConfigError, readConfig } from '../config/index.ts';
+import { readConfig } from '../config/index.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { doctorLines, doctorSummary } from './doctor-lines.ts';
@@ -82,18 +82,8 @@ async function examineHere(invocation: Invocation): Promise<DoctorReport> {
 			'longbow-mesh doctor --offline',
 		);
 	const only = onlyOf(invocation);
-	const [{ examineOffline, OFFLINE_IDS }, { discoveryProviders }] = await Promise.all([
-		import('../doctor/offline.ts'),
-		import('../daemon/providers.ts'),
-	]);
-	const config = await readConfig((options.config ?? []) as string[], { env }).then(
-		({ config }) => config,
-		(error: unknown) => {
-			if (error instanceof ConfigError) return error;
-			throw error;
-		},
-	);
-	return examineOffline(only ?? OFFLINE_IDS, { config, env, providers: discoveryProviders });
+	const { examineOffline, OFFLINE_IDS } = await import('../doctor/offline.ts');
+	return examineOffline(only ?? OFFLINE_IDS, env, () => readConfig((options.config ?? []) as string[], { env }));
 }
 
 function onlyOf({ options }: Invocation): readonly CheckId[] | undefined {

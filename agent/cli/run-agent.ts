@@ -4,12 +4,12 @@ import { setTimeout } from 'node:timers/promises';
 import type { LoadedConfig } from '../config/index.ts';
 import { type Agent, startAgent } from '../daemon/agent.ts';
 import { bannerLines, readyRecord } from '../daemon/banner.ts';
-import { readCredentials } from '../daemon/credentials.ts';
 import { followFiles } from '../daemon/file-version.ts';
 import { LineSink } from '../daemon/line-sink.ts';
 import { atLeast, heldLog, jsonLog, type Log, logWarnings, reportingLosses, textLog } from '../daemon/log.ts';
-import { networkReady, withAdvertisedAddress, withBindAddresses } from '../daemon/network.ts';
+import { networkReady } from '../daemon/network.ts';
 import { Reload } from '../daemon/reload.ts';
+import { validate } from '../daemon/validate.ts';
 import type { AgentSignals } from './agent-signals.ts';
 import type { Invocation } from './command.ts';
 import { warn } from './errors.ts';
@@ -34,17 +34,17 @@ export async function runAgent(
 	else warn(warnings, terminal);
 	logWarnings(log);
 	const held = heldLog(log);
-	const credentials = await readCredentials(loaded.config);
 	await networkReady(loaded, log);
-	const config = await withAdvertisedAddress(withBindAddresses(loaded));
+	const validated = await validate(loaded);
+	const { config, credentials } = validated;
 	signals.leaveOnSignal();
-	const running = await startAgent(config, held, { credentials, lostLogLines: () => sink.lost });
+	const running = await startAgent(validated, held, () => sink.lost);
 	if (asJson) log.write(readyRecord(running));
 	else for (const line of bannerLines(running, config, terminal)) terminal.out(line);
 	held.release();
 	const reload = new Reload({
 		agent: running,
-		config: loaded.config,
+		loaded,
 		credentials,
 		level,
 		log,

@@ -129,5 +129,6 @@ function sharedPorts(config: AgentConfig, label: (name: OptionName) => string): 
 
 function overlap(a: HostPort, b: HostPort): boolean {
 	if (a.port !== b.port || a.port === 0) return false;
-	return a.host === b.host || isWildcard(a.host) || isWildcard(b.host);
+	const [first, second] = [a, b].map(({ host }) => (host === 'localhost' ? '127.0.0.1' : host));
+	return first === second || isWildcard(a.host) || isWildcard(b.host);
 }

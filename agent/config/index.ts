@@ -18,7 +18,7 @@ export {
 	oneOf,
 	splitHostPort,
 } from './kinds.ts';
-export { type LoadedConfig, loadConfig, readValue } from './load.ts';
+export { type LoadedConfig, labelOf, loadConfig, readValue } from './load.ts';
 export { OPTION_NAMES, OPTIONS } from './options.ts';
 export { readConfig } from './read.ts';
 export { serfSettingAdvice } from './serf-settings.ts';

@@ -39,6 +39,8 @@ export interface LoadedConfig {
 	readonly origins: Readonly<Record<OptionName, Origin>>;
 	/** One line each: unknown names, and values that work but do not fit together. */
 	readonly warnings: readonly string[];
+	/** Those of the warnings that report ignored or possibly misread input. */
+	readonly inputWarnings: readonly string[];
 	/** Whether there is a file, and it contains at most comments. */
 	readonly isFileEmpty: boolean;
 }
@@ -72,7 +74,8 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 	const replaced = sources.replaced?.flatMap(replacedFile) ?? [];
 	const ignored = classifyIgnored([...replaced, ...file.ignored, ...unknownVariables(sources.env)], values);
 	problems.push(...ignored.problems);
-	const warnings = [...ignored.warnings, ...notes, ...unprefixedWarnings(origins)].map((line) => abbreviated(line));
+	const inputWarnings = [...ignored.warnings, ...notes].map((line) => abbreviated(line));
+	const warnings = [...inputWarnings, ...unprefixedWarnings(origins)];
 	if (problems.length > 0) throw new ConfigError(problems, { warnings });
 	const period = periodFor(values, origins);
 	if (period) {
@@ -83,7 +86,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 	const checked = crossChecks(config, (name) => labelOf(name, origins[name]));
 	warnings.push(...checked.warnings);
 	if (checked.problems.length > 0) throw new ConfigError(checked.problems, { warnings });
-	return { config, origins, warnings, isFileEmpty: sources.file !== undefined && !sources.file.values };
+	return { config, origins, warnings, inputWarnings, isFileEmpty: sources.file !== undefined && !sources.file.values };
 }
 
 /** If only the ack timeout is set and does not fit into the default period, the period becomes longer. */
@@ -171,7 +174,7 @@ function quoteWarnings(name: OptionName, { given, origin, quoted }: Found): stri
 }
 
 /** The flag, variable or file entry that set the option; if it is not set, its variable. */
-function labelOf(name: OptionName, origin: Origin): string {
+export function labelOf(name: OptionName, origin: Origin): string {
 	if (origin.source === 'flag' || origin.source === 'environment') return origin.name;
 	return origin.source === 'file' ? `${placeText(origin.name, origin.line)}: ${name}` : OPTIONS[name].env;
 }

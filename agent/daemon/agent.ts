@@ -1,30 +1,29 @@
 // Starts the agent: creates the mesh from the configuration, then the status API, metrics and health checks.
 
 import { createMesh, type Mesh, type MeshOptions, type Readiness } from '../../src/mesh/index.ts';
-import { defaultAdvertiseHost, isWildcard } from '../../src/net/index.ts';
+import { isWildcard } from '../../src/net/index.ts';
 import type { KeysRequest, KeysResult, LeaveAnswer, NodeCommands, NodeQueries } from '../../src/serve/actions/index.ts';
 import { createFlightServer } from '../../src/serve/flight/index.ts';
 import { createHttpServer } from '../../src/serve/http/index.ts';
 import { metricsOf } from '../../src/serve/metrics/index.ts';
 import { DASHBOARD, processFacts } from '../../src/serve/process/index.ts';
-import { type AgentConfig, type EventHandler, formatHostPort, type HostPort } from '../config/index.ts';
+import { type AgentConfig, type EventHandler, formatHostPort } from '../config/index.ts';
 import { agentQueries } from '../doctor/running.ts';
 import { EventHandlers } from '../handlers/handlers.ts';
 import { AnnouncedTags, failureOf } from '../health/announced-tags.ts';
-import { HealthCheck, initialWeight } from '../health/health-check.ts';
+import { HealthCheck } from '../health/health-check.ts';
 import type { Credentials } from './credentials.ts';
 import { deferred } from './deferred.ts';
 import { followDiscovery } from './discovery-log.ts';
 import { answerKeys } from './key-requests.ts';
-import { followKeys, initialKeys } from './keys.ts';
+import { followKeys } from './keys.ts';
 import type { Log } from './log.ts';
 import { recordOf } from './log-record.ts';
-import { nullTransport } from './null-transport.ts';
-import { namedProviders } from './providers.ts';
 import { followSilence } from './silence-log.ts';
-import { type Endpoint, startError } from './start-error.ts';
+import { gossipEndpoint, opened, tcpEndpoint } from './start-error.ts';
 import { certificateProblem } from './tls.ts';
 import { followUndecryptable } from './undecryptable.ts';
+import type { Validated } from './validate.ts';
 
 export interface Agent {
 	readonly mesh: Mesh;
@@ -47,31 +46,26 @@ export interface Agent {
 	close(): Promise<void>;
 }
 
-export interface AgentOptions {
-	readonly credentials: Credentials;
-	/** Number of log lines that could not be written. */
-	readonly lostLogLines: () => number;
-}
-
 /**
  * Opens gossip, then the status API, then HTTP. If one of them fails, the previous ones are closed again.
  * @throws {CliError} if a port is in use or an address is not available.
  */
-export async function startAgent(config: AgentConfig, log: Log, options: AgentOptions): Promise<Agent> {
-	let { credentials } = options;
+export async function startAgent(validated: Validated, log: Log, lostLogLines: () => number): Promise<Agent> {
+	const { config } = validated;
+	let { credentials } = validated;
 	const closers: Closer[] = [];
 	const close = async (): Promise<void> => {
 		for (const closer of closers.splice(0).reverse()) await closer();
 	};
 	try {
-		const { mesh, tags, health, handlers } = await startMember(config, log, closers);
+		const { mesh, tags, health, handlers } = await startMember(validated, log, closers);
 		const setTags: Agent['setTags'] = (next) => tags.set(next);
 		let closing = false;
 		logCertificateProblem(credentials, log);
 		const queries = agentQueries(config, { mesh, tls: () => credentials.peers });
 		const metrics = metricsOf(mesh, { handlers: handlers.counts, checkFailure: () => failureOf(tags.state) });
 		closers.push(async () => metrics.loop.stop());
-		const facts = processFacts(mesh, metrics.loop, options.lostLogLines);
+		const facts = processFacts(mesh, metrics.loop, lostLogLines);
 		const departure = deferred<LeaveAnswer>();
 		const flight = await opened(tcpEndpoint(config.metaAddr, 'LONGBOW_META_ADDR'), () =>
 			createFlightServer({
@@ -139,10 +133,8 @@ export async function startAgent(config: AgentConfig, log: Log, options: AgentOp
 type Closer = () => Promise<void>;
 
 /** Starts the mesh and the parts that follow it. */
-async function startMember(config: AgentConfig, log: Log, closers: Closer[]) {
-	const keys = await initialKeys(config.gossip);
-	const node = { ...meshOptions(config, log), keys, ...(await discoveryOptions(config.gossip)) };
-	const mesh = await opened(gossipEndpoint(config), () => createMesh(node));
+async function startMember({ config, keys, node }: Validated, log: Log, closers: Closer[]) {
+	const mesh = await opened(gossipEndpoint(config), () => createMesh({ ...node, ...loggedJournal(node, log) }));
 	const tags = new AnnouncedTags(mesh, config.gossip.weight);
 	const health = new HealthCheck(config.healthCheck, tags, log);
 	const handlers = new EventHandlers({ mesh, handlers: config.eventHandlers, env: scriptEnv(config), log });
@@ -160,80 +152,9 @@ function logCertificateProblem({ server }: Credentials, log: Log): void {
 	if (problem) log.write({ level: 'warn', event: 'config', component: 'security', reason: problem });
 }
 
-async function opened<T>(endpoint: Endpoint, open: () => Promise<T>): Promise<T> {
-	try {
-		return await open();
-	} catch (error) {
-		throw startError(error, endpoint);
-	}
-}
-
-function gossipEndpoint({ gossip }: AgentConfig): Endpoint {
-	const { bindAddr: host, port } = gossip;
-	// Peers without a port default to this node's gossip port.
-	const otherPort = `LONGBOW_GOSSIP_PORT=${port + 1}, with a port for each peer: <host>:${port}`;
-	return { protocol: 'udp', host, port, otherPort, anyAddress: 'LONGBOW_GOSSIP_BIND_ADDR=0.0.0.0' };
-}
-
-function tcpEndpoint({ host, port }: HostPort, variable: string): Endpoint {
-	const otherPort = `${variable}=${formatHostPort({ host, port: port + 1 })}`;
-	return { protocol: 'tcp', host, port, otherPort, anyAddress: `${variable}=0.0.0.0:${port}` };
-}
-
-/** All agents must use the same interval, because a beacon carries the number of its interval. */
-const BEACON_INTERVAL_MS = 60_000;
-
-function meshOptions(config: AgentConfig, log: Log): MeshOptions {
-	const { gossip, journal, stateDir } = config;
-	const { advertiseAddr, label } = gossip;
-	return {
-		name: config.nodeId,
-		bindHost: gossip.bindAddr,
-		port: gossip.port,
-		protocolPeriodMs: gossip.protocolPeriod,
-		ackTimeoutMs: gossip.ackTimeout,
-		suspicionTimeoutMs: gossip.suspicionTimeout,
-		deadOnRefusal: gossip.deadOnRefusal,
-		indirectProbes: gossip.indirectProbes,
-		packetBytes: gossip.packetBytes,
-		beaconIntervalMs: BEACON_INTERVAL_MS,
-		streams: gossip.streams,
-		compat: gossip.compat,
-		tags: gossip.tags,
-		weight: initialWeight(config),
-		verifyIncoming: gossip.verifyIncoming,
-		verifyOutgoing: gossip.verifyOutgoing,
-		allowCidrs: gossip.allowCidrs,
-		allowNames: gossip.allowNames,
-		grpcAddress: formatHostPort(config.listenAddr),
-		metaAddress: formatHostPort(config.metaAddr),
-		...(advertiseAddr === undefined ? {} : { advertise: advertiseAddr }),
-		...(label === undefined ? {} : { label }),
-		...(stateDir === undefined || !gossip.enabled ? {} : { stateDir }),
-		...(journal === undefined ? {} : { journal: journalOptions(journal, config.journalBytes, log) }),
-	};
-}
-
-/** The discovery options; none if gossip is disabled. */
-async function discoveryOptions(gossip: AgentConfig['gossip']): Promise<MeshOptions> {
-	if (!gossip.enabled) return { transport: nullTransport(await standaloneAddress(gossip)) };
-	return { seeds: gossip.discovery.staticPeers, discovery: namedProviders(gossip) };
-}
-
 /** Points CLI commands in handler scripts at this agent. */
 function scriptEnv({ metaAddr: { host, port } }: AgentConfig): NodeJS.ProcessEnv {
 	return { ...process.env, LONGBOW_ADDR: formatHostPort({ host: isWildcard(host) ? 'localhost' : host, port }) };
-}
-
-function journalOptions(path: string, maxBytes: number, log: Log): NonNullable<MeshOptions['journal']> {
-	const write = (level: 'info' | 'warn', reason: string): void =>
-		log.write({ level, event: 'journal', component: 'journal', reason });
-	write('info', `recording to ${path}, up to ${maxBytes.toLocaleString('en-US')} bytes`);
-	return { path, maxBytes, onStopped: (reason) => write('warn', `recording to ${path} has ended: ${reason}`) };
-}
-
-async function standaloneAddress({ bindAddr, port }: AgentConfig['gossip']): Promise<{ host: string; port: number }> {
-	return { host: isWildcard(bindAddr) ? ((await defaultAdvertiseHost(bindAddr)) ?? '127.0.0.1') : bindAddr, port };
 }
 
 function follow(
@@ -281,4 +202,14 @@ async function leaveFor(mesh: Mesh, onLeft: (answer: LeaveAnswer) => void): Prom
 	const answer = await mesh.leave();
 	onLeft(answer);
 	return answer;
+}
+
+/** Logs the start of the recording, and its end. */
+function loggedJournal({ journal }: MeshOptions, log: Log): MeshOptions {
+	if (journal === undefined) return {};
+	const { path, maxBytes } = journal;
+	const write = (level: 'info' | 'warn', reason: string): void =>
+		log.write({ level, event: 'journal', component: 'journal', reason });
+	write('info', `recording to ${path}, up to ${maxBytes?.toLocaleString('en-US')} bytes`);
+	return { journal: { ...journal, onStopped: (reason) => write('warn', `recording to ${path} has ended: ${reason}`) } };
 }

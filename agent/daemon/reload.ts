@@ -9,15 +9,16 @@ import type { Agent } from './agent.ts';
 import { type Credentials, readCredentials } from './credentials.ts';
 import type { Level, Log } from './log.ts';
 import type { LogLevel } from './log-record.ts';
+import { validate } from './validate.ts';
 
 export interface ReloadParts {
 	readonly agent: Pick<Agent, 'mesh' | 'renew' | 'handle' | 'setTags' | 'checkHealth'>;
-	readonly config: AgentConfig;
+	readonly loaded: LoadedConfig;
 	readonly credentials: Credentials;
 	readonly level: Level;
 	readonly log: Log;
 	/** Reads the configuration again. */
-	readonly load: () => Promise<Pick<LoadedConfig, 'config' | 'warnings'>>;
+	readonly load: () => Promise<LoadedConfig>;
 }
 
 /** Settings that name files. The content of the files is compared. */
@@ -32,23 +33,23 @@ const FILES: ReadonlySet<OptionName> = new Set([
 
 /**
  * Compares with the previous configuration rather than the node's state, so that a reload does not undo changes made by
- * commands. A setting that could not be applied is retried or reported again at the next reload.
+ * commands. A reload that is rejected changes nothing. A setting that needs a restart is reported at every reload.
  */
 export class Reload {
 	readonly #parts: ReloadParts;
 	readonly #applied: Map<OptionName, unknown>;
-	#config: AgentConfig;
+	#loaded: LoadedConfig;
 	#credentials: Credentials;
 	#running: Promise<void> = Promise.resolve();
 	/** Why the last renewal of the credentials failed; undefined if it succeeded. */
 	#renewalProblem: string | undefined;
 
-	/** `config` and `credentials` are the values at startup. */
+	/** `loaded` and `credentials` are the values at startup. */
 	constructor(parts: ReloadParts) {
 		this.#parts = parts;
-		this.#config = parts.config;
+		this.#loaded = parts.loaded;
 		this.#credentials = parts.credentials;
-		this.#applied = new Map(OPTION_NAMES.map((name) => [name, optionValue(parts.config, name)]));
+		this.#applied = new Map(OPTION_NAMES.map((name) => [name, optionValue(parts.loaded.config, name)]));
 	}
 
 	/** Reloads the configuration and the credentials. Never rejects. */
@@ -59,7 +60,7 @@ export class Reload {
 
 	/** Files with certificates and the admin token. */
 	get credentialFiles(): readonly string[] {
-		const { adminTokenFile, metaTlsCert, metaTlsKey, metaTlsClientCa, metaTlsCa } = this.#config;
+		const { adminTokenFile, metaTlsCert, metaTlsKey, metaTlsClientCa, metaTlsCa } = this.#loaded.config;
 		return [adminTokenFile, metaTlsCert, metaTlsKey, metaTlsClientCa, metaTlsCa].filter((path) => path !== undefined);
 	}
 
@@ -72,13 +73,18 @@ export class Reload {
 
 	async #run(): Promise<void> {
 		try {
-			const { config, warnings } = await this.#parts.load();
-			const credentials = await readCredentials(config);
+			const loaded = await this.#parts.load();
+			const { config, warnings } = loaded;
+			// An editor or a failed deployment can leave the file truncated.
+			if (loaded.isFileEmpty && !this.#loaded.isFileEmpty)
+				throw new Error('the --config file is empty; write {} to remove all its settings');
+			const { credentials } = await validate(loaded);
+			await this.#applyTags(loaded);
 			for (const warning of warnings) this.#report('warn', warning);
 			const [taken, restart]: [string[], string[]] = [[], []];
-			await this.#applySettings(config, taken, restart);
+			this.#applySettings(config, taken, restart);
 			this.#applyCredentials(credentials, taken, restart);
-			this.#config = config;
+			this.#loaded = loaded;
 			if (taken.length + restart.length === 0) this.#report('info', 'nothing has changed');
 			this.#logChanges(taken, restart);
 		} catch (error) {
@@ -89,7 +95,7 @@ export class Reload {
 	async #renewCredentials(): Promise<void> {
 		try {
 			const [taken, restart]: [string[], string[]] = [[], []];
-			this.#applyCredentials(await readCredentials(this.#config), taken, restart);
+			this.#applyCredentials(await readCredentials(this.#loaded.config), taken, restart);
 			this.#logChanges(taken, restart);
 			this.#renewalProblem = undefined;
 		} catch (error) {
@@ -105,23 +111,36 @@ export class Reload {
 		if (restart.length > 0) this.#report('warn', `changed, but needs a restart: ${restart.join(', ')}`);
 	}
 
-	async #applySettings(config: AgentConfig, taken: string[], restart: string[]): Promise<void> {
+	/** The only change that can still fail, because tags set by command need room too. So it comes first. */
+	async #applyTags({ config, origins }: LoadedConfig): Promise<void> {
+		const { agent } = this.#parts;
+		const [before, after] = [this.#loaded.config.gossip, config.gossip];
+		const tags = changedTags(userTags(agent.mesh.self), before.tags, after.tags);
+		// A new health check needs room for the tag of weight 0.
+		if (
+			!this.#loaded.config.healthCheck.http &&
+			!this.#loaded.config.healthCheck.tcp &&
+			!isDeepStrictEqual(tags, after.tags)
+		) {
+			await validate({ config: { ...config, gossip: { ...after, tags } }, origins });
+		}
+		if (before.weight !== after.weight) await agent.setTags({ ...tags, [WEIGHT_TAG]: String(after.weight) });
+		else if (!isDeepStrictEqual(before.tags, after.tags)) await agent.setTags(tags);
+	}
+
+	#applySettings(config: AgentConfig, taken: string[], restart: string[]): void {
 		for (const name of OPTION_NAMES) {
 			const value = optionValue(config, name);
 			if (FILES.has(name) || isDeepStrictEqual(value, this.#applied.get(name))) continue;
-			try {
-				if (await this.#apply(name, config)) {
-					this.#applied.set(name, value);
-					taken.push(name);
-				} else restart.push(name);
-			} catch (error) {
-				this.#report('error', `${name} was not changed: ${(error as Error).message}`);
-			}
+			if (this.#apply(name, config)) {
+				this.#applied.set(name, value);
+				taken.push(name);
+			} else restart.push(name);
 		}
 	}
 
 	/** Returns false if the setting needs a restart. */
-	async #apply(name: OptionName, { eventHandlers, gossip, healthCheck, logLevel }: AgentConfig): Promise<boolean> {
+	#apply(name: OptionName, { eventHandlers, gossip, healthCheck, logLevel }: AgentConfig): boolean {
 		const { agent, level } = this.#parts;
 		const { mesh } = agent;
 		if (name.startsWith('healthCheck.')) {
@@ -135,18 +154,15 @@ export class Reload {
 			case 'eventHandlers':
 				agent.handle(eventHandlers);
 				return true;
-			case 'gossip.tags': {
-				const before = this.#applied.get(name) as AgentConfig['gossip']['tags'];
-				await agent.setTags(changedTags(userTags(mesh.self), before, gossip.tags));
-				return true;
-			}
+			case 'gossip.tags':
 			case 'gossip.weight':
-				await agent.setTags({ ...userTags(mesh.self), [WEIGHT_TAG]: String(gossip.weight) });
+				// Applied by #applyTags.
 				return true;
 			case 'gossip.discovery.staticPeers': {
 				const before = this.#applied.get(name) as readonly string[];
 				const added = gossip.discovery.staticPeers.filter((peer) => !before.includes(peer));
-				if (added.length > 0) await mesh.join(added);
+				// Joining contacts them at once. A failure is harmless, because seeds are retried.
+				if (added.length > 0) mesh.join(added).catch(() => undefined);
 				return true;
 			}
 			case 'gossip.keys':

@@ -1,6 +1,7 @@
 // Explains to the user why an agent cannot start, such as a port that is in use.
 
 import { CliError } from '../cli/errors.ts';
+import { type AgentConfig, formatHostPort, type HostPort } from '../config/index.ts';
 
 export interface Endpoint {
 	readonly protocol: 'udp' | 'tcp';
@@ -10,6 +11,26 @@ export interface Endpoint {
 	readonly otherPort: string;
 	/** The setting that binds to all addresses of the host. */
 	readonly anyAddress: string;
+}
+
+export async function opened<T>(endpoint: Endpoint, open: () => Promise<T>): Promise<T> {
+	try {
+		return await open();
+	} catch (error) {
+		throw startError(error, endpoint);
+	}
+}
+
+export function gossipEndpoint({ gossip }: AgentConfig): Endpoint {
+	const { bindAddr: host, port } = gossip;
+	// Peers without a port default to this node's gossip port.
+	const otherPort = `LONGBOW_GOSSIP_PORT=${port + 1}, with a port for each peer: <host>:${port}`;
+	return { protocol: 'udp', host, port, otherPort, anyAddress: 'LONGBOW_GOSSIP_BIND_ADDR=0.0.0.0' };
+}
+
+export function tcpEndpoint({ host, port }: HostPort, variable: string): Endpoint {
+	const otherPort = `${variable}=${formatHostPort({ host, port: port + 1 })}`;
+	return { protocol: 'tcp', host, port, otherPort, anyAddress: `${variable}=0.0.0.0:${port}` };
 }
 
 /** Explains known errors; returns any other error unchanged. */
@@ -52,8 +73,16 @@ export function startError(error: unknown, endpoint: Endpoint): unknown {
 				why: 'On most systems only root can open ports below 1024.',
 				hints: [endpoint.otherPort],
 			});
-		default:
+		case undefined:
 			return error;
+		default:
+			if (!/^(E(?!RR_)|NET_)/.test(code)) return error;
+			return new CliError(`${where} cannot be opened on ${endpoint.host}`, {
+				code: 'ADDRESS_UNAVAILABLE',
+				cause: error,
+				why: (error as Error).message,
+				hints: ['longbow-mesh doctor --offline'],
+			});
 	}
 }
 

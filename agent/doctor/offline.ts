@@ -13,17 +13,19 @@ import {
 	skip,
 } from '../../src/serve/doctor/index.ts';
 import { asVariable } from '../../src/status/index.ts';
-import type { AgentConfig, ConfigError } from '../config/index.ts';
+import type { LoadedConfig } from '../config/index.ts';
+import { withBindAddresses } from '../daemon/network.ts';
+import { discoveryProviders } from '../daemon/providers.ts';
 import { type AgentContext, noNetwork } from './agent-context.ts';
-import { badConfig, checkConfig } from './checks/config.ts';
+import { badConfig, checkConfigOffline } from './checks/config.ts';
 import { checkDns } from './checks/dns.ts';
 import { checkK8s } from './checks/k8s.ts';
 import { checkPortsOffline } from './checks/ports.ts';
 
-type OfflineCheck = (context: AgentContext) => Finding | Promise<Finding>;
+type OfflineCheck = (context: AgentContext, loaded: LoadedConfig) => Finding | Promise<Finding>;
 
 const CHECKS: Readonly<Partial<Record<CheckId, OfflineCheck>>> = {
-	config: checkConfig,
+	config: checkConfigOffline,
 	addr: (context) => checkAddrOffline(context, context.config.gossip),
 	ports: checkPortsOffline,
 	discovery: checkDiscoveryOffline,
@@ -38,32 +40,28 @@ export const OFFLINE_IDS: readonly CheckId[] = CHECK_IDS.filter((id) => CHECKS[i
 const ANSWER_MS = 9_000;
 const POLL_MS = 50;
 
-export interface OfflineParts {
-	/** The configuration, or its error. */
-	readonly config: AgentConfig | ConfigError;
-	readonly env: AgentContext['env'];
-	/** The discovery providers that an agent with this configuration would use. */
-	providers(config: AgentConfig): readonly Discovery[];
-}
-
 /** Checks whether an agent could start on this host. */
 export async function examineOffline(
 	ids: readonly CheckId[],
-	{ config, env, providers }: OfflineParts,
+	env: AgentContext['env'],
+	load: () => Promise<LoadedConfig>,
 ): Promise<DoctorReport> {
 	const startedAt = performance.now();
 	const wanted = CHECK_IDS.filter((id) => ids.includes(id) && CHECKS[id] !== undefined);
-	if (config instanceof Error) {
-		const checks = wanted.map((id) =>
-			checkReport(id, id === 'config' ? badConfig(config) : skip('the configuration is invalid'), asVariable),
+	const loaded = await load().catch((error: Error) => error);
+	if (loaded instanceof Error) {
+		// Reported even if it was not requested, because no other check can run.
+		const checks = [...new Set(['config' as const, ...wanted])].map((id) =>
+			checkReport(id, id === 'config' ? badConfig(loaded) : skip('the configuration is invalid'), asVariable),
 		);
 		return doctorReport(null, checks, startedAt);
 	}
+	const config = withBindAddresses(loaded);
 	const asks = wanted.some((id) => id !== 'config' && id !== 'ports') && config.gossip.enabled;
-	const discovery = asks ? await firstAnswers(providers(config)) : [];
+	const discovery = asks ? await firstAnswers(discoveryProviders(config)) : [];
 	const context: AgentContext = { config, env, discovery, noNetwork: noNetwork(config) };
 	const checks = await Promise.all(
-		wanted.map(async (id) => checkReport(id, await (CHECKS[id] as OfflineCheck)(context), asVariable)),
+		wanted.map(async (id) => checkReport(id, await (CHECKS[id] as OfflineCheck)(context, loaded), asVariable)),
 	);
 	return doctorReport(null, checks, startedAt);
 }

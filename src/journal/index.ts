@@ -12,3 +12,4 @@ export { JournalError } from './journal-error.ts';
 export { type JournalReader, readJournal } from './reader.ts';
 export { RecordedNode } from './recorded-node.ts';
 export { type RecordableMachine, Recorder } from './recorder.ts';
+export { checkJournalPath } from './rotation.ts';

@@ -1,7 +1,8 @@
 // Rotates the files of a journal. It never renames, replaces or deletes anything that is not a journal.
 
 import type { Stats } from 'node:fs';
-import { type FileHandle, lstat, open, rename, rm } from 'node:fs/promises';
+import { access, constants, type FileHandle, lstat, open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { SIGNATURE_BYTES, startsLikeJournal } from './format.ts';
 import { JournalError } from './journal-error.ts';
 
@@ -16,12 +17,7 @@ const OWNER_ONLY = 0o600;
  * @throws {JournalError} `NOT_A_JOURNAL` if something else is at `path`; or the error of the file system.
  */
 export async function rotate(path: string, olderBytes: number): Promise<FileHandle> {
-	const current = await statsOf(path);
-	if (current && !(await isJournal(path, current))) {
-		const message = `${path} is ${kindOf(current)}, so it is left unchanged; choose another path for the journal`;
-		throw new JournalError('NOT_A_JOURNAL', message);
-	}
-	if (current) {
+	if (await hasJournal(path)) {
 		const { files, unused } = await olderFiles(path);
 		const names = [path, ...files.map(({ name }) => name), unused];
 		for (let age = names.length - 1; age > 0; age--) await rename(names[age - 1]!, names[age]!);
@@ -32,6 +28,21 @@ export async function rotate(path: string, olderBytes: number): Promise<FileHand
 		if ((age > 0 && bytes > olderBytes) || age >= OLDER_FILES_MAX) await rm(name, { force: true });
 	}
 	return open(path, 'wx', OWNER_ONLY);
+}
+
+/** Rejects if {@link rotate} could not use the path. Changes nothing. */
+export async function checkJournalPath(path: string): Promise<void> {
+	await hasJournal(path);
+	await access(dirname(path), constants.W_OK | constants.X_OK);
+}
+
+/** False if the path is unused. @throws {JournalError} `NOT_A_JOURNAL` */
+async function hasJournal(path: string): Promise<boolean> {
+	const current = await statsOf(path);
+	if (current === undefined) return false;
+	if (await isJournal(path, current)) return true;
+	const message = `${path} is ${kindOf(current)}, so it is left unchanged; choose another path for the journal`;
+	throw new JournalError('NOT_A_JOURNAL', message);
 }
 
 /** The older journals, newest first, up to the first unused name. Skips names that something else occupies. */

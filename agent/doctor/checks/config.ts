@@ -2,22 +2,32 @@
 
 import { type Finding, fail, pass, warn } from '../../../src/serve/doctor/index.ts';
 import { durationText } from '../../../src/status/index.ts';
-import { type AgentConfig, ConfigError, loadConfig, OPTION_NAMES, OPTIONS } from '../../config/index.ts';
+import { CliError } from '../../cli/errors.ts';
+import {
+	type AgentConfig,
+	ConfigError,
+	type LoadedConfig,
+	loadConfig,
+	OPTION_NAMES,
+	OPTIONS,
+} from '../../config/index.ts';
+import { validate } from '../../daemon/validate.ts';
 import type { AgentContext } from '../agent-context.ts';
 
 /** With fewer periods, slow but healthy members are declared dead. */
 const LEAST_PERIODS = 5;
 
 export function checkConfig({ config, env }: AgentContext): Finding {
-	const { suspicionTimeout, protocolPeriod, ackTimeout } = config.gossip;
-	if (ackTimeout >= protocolPeriod) {
-		return fail(
-			`ackTimeout ${durationText(ackTimeout)} is not shorter than protocolPeriod ${durationText(protocolPeriod)}`,
-			{
-				try: [`LONGBOW_GOSSIP_PROTOCOL_PERIOD=${2 * ackTimeout}ms on every member`],
-			},
-		);
-	}
+	return validConfig(config, unknownNames(env));
+}
+
+/** Fails exactly if the start or a reload would reject the configuration. */
+export function checkConfigOffline(_: AgentContext, loaded: LoadedConfig): Promise<Finding> {
+	return validate(loaded).then(() => validConfig(loaded.config, loaded.inputWarnings), badConfig);
+}
+
+function validConfig(config: AgentConfig, inputWarnings: readonly string[]): Finding {
+	const { suspicionTimeout, protocolPeriod } = config.gossip;
 	if (suspicionTimeout !== 'auto' && suspicionTimeout < LEAST_PERIODS * protocolPeriod) {
 		return warn(
 			`suspicionTimeout ${durationText(suspicionTimeout)} is less than ${LEAST_PERIODS} periods of ${durationText(protocolPeriod)}`,
@@ -27,10 +37,10 @@ export function checkConfig({ config, env }: AgentContext): Finding {
 			},
 		);
 	}
-	const [typo, ...more] = unknownNames(env);
+	const [typo, ...more] = inputWarnings;
 	if (typo !== undefined) {
 		return warn(typo, {
-			why: 'This variable has no effect.',
+			why: 'This setting probably does not have the intended effect.',
 			...(more.length > 0 && { try: more.map((each) => `also: ${each}`) }),
 		});
 	}
@@ -39,7 +49,9 @@ export function checkConfig({ config, env }: AgentContext): Finding {
 }
 
 /** The finding for an invalid configuration, with `--offline`. */
-export function badConfig(error: ConfigError): Finding {
+export function badConfig(error: unknown): Finding {
+	if (error instanceof CliError) return fail(error.message, { ...(error.why && { why: error.why }), try: error.hints });
+	if (!(error instanceof ConfigError)) throw error;
 	const [first = '', ...more] = error.problems;
 	return fail(first, more.length > 0 ? { why: more.join('; ') } : {});
 }

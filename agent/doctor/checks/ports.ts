@@ -1,5 +1,6 @@
 // Check `ports`: whether the ports of this node are open, or free for an agent to start.
 
+import { dryRun, MeshError } from '../../../src/mesh/index.ts';
 import { createNodeTransport, TransportError } from '../../../src/net/index.ts';
 import { type DoctorContext, type Finding, fail, pass } from '../../../src/serve/doctor/index.ts';
 import type { HostPort } from '../../config/index.ts';
@@ -22,7 +23,7 @@ function portText({ port }: HostPort): string {
 	return port === 0 ? 'any free port' : String(port);
 }
 
-/** Without an agent: binds each port briefly. */
+/** Without an agent: binds each port briefly, and checks that no other agent uses the state directory. */
 export async function checkPortsOffline({ config }: AgentContext): Promise<Finding> {
 	const { gossip, metaAddr, metricsAddr } = config;
 	if (gossip.enabled) {
@@ -36,7 +37,19 @@ export async function checkPortsOffline({ config }: AgentContext): Promise<Findi
 		const code = await listenProblem(host, port);
 		if (code !== undefined) return refused('TCP', host, port, code, `${variable}=${host}:${port + 1}`);
 	}
+	const inUse = gossip.enabled && config.stateDir !== undefined && (await stateInUse(config.stateDir));
+	if (inUse) return inUse;
 	return pass(`${gossip.enabled ? `${gossip.port}, ` : ''}${metaAddr.port} and ${metricsAddr.port} are free`);
+}
+
+async function stateInUse(stateDir: string): Promise<Finding | undefined> {
+	try {
+		await dryRun({ name: 'doctor', bindHost: '127.0.0.1', stateDir });
+		return undefined;
+	} catch (error) {
+		if (!(error instanceof MeshError) || error.code !== 'MESH_STATE_IN_USE') throw error;
+		return fail('the state directory is in use', { why: `${error.message}.` });
+	}
 }
 
 async function gossipTaken(host: string, port: number, streams: boolean): Promise<Finding | undefined> {

@@ -1,0 +1,50 @@
+// The validation that the start, a reload and `doctor --offline` share: reads all configured files and dry-runs the node.
+
+import { dryRun, MeshError, type MeshOptions } from '../../src/mesh/index.ts';
+import { type AgentConfig, ConfigError, type LoadedConfig, labelOf, type OptionName } from '../config/index.ts';
+import { type Credentials, readCredentials } from './credentials.ts';
+import { initialKeys } from './keys.ts';
+import { withAdvertisedAddress, withBindAddresses } from './network.ts';
+import { nodeOptions } from './node-options.ts';
+import { gossipEndpoint, startError } from './start-error.ts';
+
+/** Everything that an agent needs to start. */
+export interface Validated {
+	/** With the addresses to bind and advertise on this host. */
+	readonly config: AgentConfig;
+	readonly credentials: Credentials;
+	readonly keys: readonly Uint8Array[];
+	readonly node: MeshOptions;
+}
+
+/**
+ * Changes nothing. Ports and the state directory are not checked, because a running agent holds them.
+ * @throws {CliError | ConfigError}
+ */
+export async function validate(loaded: Pick<LoadedConfig, 'config' | 'origins'>): Promise<Validated> {
+	const credentials = await readCredentials(loaded.config);
+	const keys = await initialKeys(loaded.config.gossip);
+	const config = await withAdvertisedAddress(withBindAddresses(loaded));
+	try {
+		const node = await nodeOptions(config, keys);
+		// With a health check the weight alternates with 0. The longer of the two tags must fit.
+		const weight = config.gossip.weight > 1 ? config.gossip.weight : node.weight;
+		await dryRun({ ...node, weight, stateDir: undefined });
+		return { config, credentials, keys, node };
+	} catch (error) {
+		const problem = problemOf(error, config, (name) => labelOf(name, loaded.origins[name]));
+		throw problem === undefined
+			? startError(error, gossipEndpoint(config))
+			: new ConfigError([problem], { cause: error });
+	}
+}
+
+/** The library rejects values with a RangeError that begins with its own name for the option. */
+function problemOf(error: unknown, { gossip }: AgentConfig, label: (name: OptionName) => string): string | undefined {
+	if (error instanceof MeshError && error.code === 'MESH_TAGS_TOO_LARGE') {
+		return `${label('gossip.tags')}: ${error.message}; this includes the agent's own tags, so shorten or remove one of yours`;
+	}
+	if (!(error instanceof RangeError)) return undefined;
+	if (!error.message.startsWith('keys:')) return error.message;
+	return `${label(gossip.keysFile === undefined ? 'gossip.keys' : 'gossip.keysFile')}: ${error.message}`;
+}

@@ -1,0 +1,44 @@
+// Validates options by starting a node that has no sockets and writes no files.
+
+import { resolve } from 'node:path';
+import { checkJournalPath } from '../journal/index.ts';
+import { startNode } from './create-mesh.ts';
+import { causedBy } from './errors.ts';
+import type { MeshOptions } from './mesh.ts';
+import { nullTransport } from './null-transport.ts';
+import type { StateStorage } from './runtime.ts';
+import { createSystemRuntime } from './system-runtime.ts';
+
+/** Rejects as `createMesh` would, except for an address that cannot be bound. */
+export async function dryRun({ journal, ...options }: MeshOptions): Promise<void> {
+	const system = createSystemRuntime();
+	const node = await startNode(
+		{ ...options, discovery: [] },
+		{
+			...system,
+			transport: ({ host, port }) => nullTransport({ host, port: port || 65_535 }),
+			resolve: async () => [],
+			stateStorage: (directory) => readOnly(system.stateStorage(directory)),
+			warn: () => undefined,
+		},
+	);
+	await node.close();
+	try {
+		if (journal) await checkJournalPath(resolve(journal.path));
+	} catch (error) {
+		throw causedBy('MESH_JOURNAL_FAILED', error as Error);
+	}
+}
+
+function readOnly(storage: StateStorage): StateStorage {
+	return {
+		path: storage.path,
+		processId: storage.processId,
+		isRunning: (processId) => storage.isRunning(processId),
+		read: () => storage.read(),
+		lock: async () => true,
+		unlock: () => undefined,
+		write: async () => undefined,
+		setAside: async () => storage.path,
+	};
+}
