@@ -41,6 +41,7 @@ export class JobGroup implements GroupContext {
 	#peers: ReadonlySet<string> | undefined;
 	#stepAt: Instant = NEVER;
 	#cancelStep: (() => void) | undefined;
+	#nextStep: Promise<void> | undefined;
 
 	constructor(host: JobHost, placement: Placement) {
 		const { tags } = placement;
@@ -140,9 +141,18 @@ export class JobGroup implements GroupContext {
 			if (!term || job.isStarted) continue;
 			if (now < term.retryAt) this.wakeAt(term.retryAt);
 			if (this.#wait(now, job, term, stopping)) continue;
-			void this.scope.track(detached(() => job.start(term).then(() => this.step())));
+			void this.scope.track(detached(() => job.start(term).then(() => this.#stepSoon())));
 		}
 		if (this.jobs.size === 0) this.#host.drop(this);
+	}
+
+	/** One step for all runs that end together. `leave` waits for it, because it returns their votes. */
+	#stepSoon(): Promise<void> {
+		this.#nextStep ??= this.scope.sleep(0).then(() => {
+			this.#nextStep = undefined;
+			this.step();
+		});
+		return this.#nextStep;
 	}
 
 	#followRing(): void {
