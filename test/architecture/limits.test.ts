@@ -6,6 +6,7 @@ import { HANDLER_LIMITS } from '../../agent/handlers/queue.ts';
 import { PENDING_BYTES_MAX } from '../../src/journal/file-journal.ts';
 import { CHANNEL_LIMITS } from '../../src/mesh/channels/limits.ts';
 import { MAX_LAG } from '../../src/mesh/event-stream.ts';
+import { BODY_BYTES_MAX, IDS_MAX } from '../../src/mesh/jobs/protocol.ts';
 import { WAITING_MAX, WINDOW } from '../../src/mesh/messages/event-window.ts';
 import { STREAM_DEFAULTS } from '../../src/net/streams.ts';
 import { MAX_VIEWERS as FLIGHT_VIEWERS } from '../../src/serve/flight/flight-service.ts';
@@ -31,6 +32,8 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	...prefixed('handlers', HANDLER_LIMITS),
 	...prefixed('channels', CHANNEL_LIMITS),
 	'channels.frameBytes': LINK_FRAME_BYTES_MAX,
+	'jobs.votes': IDS_MAX,
+	'jobs.messageBytes': BODY_BYTES_MAX,
 	'events.kept': EVENT_LOG_LIMIT,
 	'events.lag': MAX_LAG,
 	'serfEvents.inFlight': WINDOW,

@@ -12,10 +12,10 @@ export const LEASE_MS = 3_000;
 export const VOTE_MS = 5_110;
 /** The most jobs in one message, and the most votes of one node. */
 export const IDS_MAX = 65_536;
+export const BODY_BYTES_MAX = 2_097_152;
 
 const JOBS_VERSION = 6;
 const ID_LENGTH = 16;
-const BODY_BYTES_MAX = 2_097_152;
 const TYPES = ['claim', 'granted', 'check', 'idle', 'find', 'missing', 'yielded', 'stopping'] as const;
 
 export type Tags = Member['tags'];
