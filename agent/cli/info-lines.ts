@@ -42,6 +42,7 @@ function ownRows(info: InfoObject, node: NodeInfo, terminal: Terminal): Row[] {
 		...memberRows(info),
 		clusterRow(info),
 		ringRow(info, 'this node'),
+		...(node.jobs ?? []).map(jobRow),
 		['local health', `${health.word}, ${health.score} of ${health.worst}`, loopText(loop, health.stalls)],
 		['probes', `${probes.perS.toFixed(1)}/s`, probeText(probes)],
 		[
@@ -88,6 +89,11 @@ function reachText({ cluster }: InfoObject, { reaches, streams }: NodeInfo): str
 	const tcp = tcpOnly > 0 ? `, ${tcpOnly} on tcp only` : streams ? '' : '; tcp is off';
 	const others = cluster.agree - 1;
 	return `reaches ${udp} member${udp === 1 ? '' : 's'} on udp${tcp}; ${others} other${others === 1 ? ' agrees' : 's agree'}`;
+}
+
+function jobRow({ key, state, owner, detail }: NonNullable<NodeInfo['jobs']>[number]): Row {
+	const why = state === 'standby' ? `owned by ${owner}` : detail;
+	return ['job', key, why === null ? state : `${state}: ${why}`];
 }
 
 function clusterRow(info: InfoObject): Row {
