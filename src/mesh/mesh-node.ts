@@ -260,9 +260,9 @@ export class MeshNode implements Mesh {
 		this.#parts.journal?.start(this.#parts.machine, clock);
 		this.#driver.input({ type: 'start', advertise: address, incarnation, ...remembered });
 		store?.begin(this);
-		for (const provider of this.#parts.discovery) {
+		for (const [i, provider] of this.#parts.discovery.entries()) {
 			void follow(provider, scope, (addresses) =>
-				this.perform({ type: 'discovered', source: provider.name, addresses }),
+				this.perform({ type: 'discovered', source: `${provider.name} ${i}`, addresses, replace: true }),
 			);
 		}
 		this.#readiness.begin();
