@@ -8,7 +8,7 @@ import { IdentityPool, utf8 } from '../src/swim/index.ts';
 import { createCodec } from '../src/wire/index.ts';
 import { Report, round, spread } from './support/report.ts';
 
-const KEYS = Array.from({ length: 10_000 }, (_, i) => `user:${i * 7_919}`);
+const KEYS = Array.from({ length: 4_000 }, (_, i) => `user:${i * 7_919}`);
 const ROUNDS = 7;
 
 /** The zone of each member. */
