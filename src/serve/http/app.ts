@@ -36,7 +36,7 @@ interface Route {
 	handle(context: Context, views: HttpViews, parts: Parts): Response | Promise<Response>;
 }
 
-const ROUTES: readonly Route[] = [
+export const ROUTES: readonly Route[] = [
 	{
 		path: '/metrics',
 		description: 'Prometheus metrics',
