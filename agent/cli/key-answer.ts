@@ -21,6 +21,11 @@ const REFUSALS: Readonly<Record<string, readonly [message: string, ...hints: str
 		'longbow-mesh keys list --all        show the installed keys',
 	],
 	MESH_KEY_IN_USE: ['the key is the primary key of this node', 'longbow-mesh keys use <another key> --all'],
+	MESH_STATE_FAILED: [
+		'this node cannot write to its state directory',
+		'free disk space or make the directory writable, then run this command again',
+		'or change the keys file on every host, as described in docs/encryption.md',
+	],
 	MESH_TOO_MANY_KEYS: ['the keyring is full', 'longbow-mesh keys remove <old key> --all'],
 };
 

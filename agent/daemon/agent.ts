@@ -2,7 +2,7 @@
 
 import { createMesh, type Mesh, type MeshOptions, type Readiness } from '../../src/mesh/index.ts';
 import { isWildcard } from '../../src/net/index.ts';
-import type { KeysRequest, KeysResult, LeaveAnswer, NodeCommands, NodeQueries } from '../../src/serve/actions/index.ts';
+import type { LeaveAnswer, NodeCommands, NodeQueries } from '../../src/serve/actions/index.ts';
 import { createFlightServer } from '../../src/serve/flight/index.ts';
 import { createHttpServer } from '../../src/serve/http/index.ts';
 import { metricsOf } from '../../src/serve/metrics/index.ts';
@@ -15,7 +15,7 @@ import { HealthCheck } from '../health/health-check.ts';
 import type { Credentials } from './credentials.ts';
 import { deferred } from './deferred.ts';
 import { followDiscovery } from './discovery-log.ts';
-import { answerKeys } from './key-requests.ts';
+import { commitKeys } from './key-requests.ts';
 import { followKeys } from './keys.ts';
 import type { Log } from './log.ts';
 import { recordOf } from './log-record.ts';
@@ -141,7 +141,7 @@ async function startMember({ config, keys, node }: Validated, log: Log, closers:
 	closers.push(() => handlers.close());
 	closers.push(() => mesh.close());
 	closers.push(async () => health.stop());
-	closers.push(follow(mesh, config.gossip, keys, log));
+	closers.push(follow(mesh, config.gossip, log));
 	return { mesh, tags, health, handlers };
 }
 
@@ -157,12 +157,7 @@ function scriptEnv({ metaAddr: { host, port } }: AgentConfig): NodeJS.ProcessEnv
 	return { ...process.env, LONGBOW_ADDR: formatHostPort({ host: isWildcard(host) ? 'localhost' : host, port }) };
 }
 
-function follow(
-	mesh: Mesh,
-	{ bindAddr, keysFile }: AgentConfig['gossip'],
-	configuredKeys: readonly Uint8Array[],
-	log: Log,
-): () => Promise<void> {
+function follow(mesh: Mesh, { bindAddr, keysFile }: AgentConfig['gossip'], log: Log): () => Promise<void> {
 	const { status } = mesh;
 	const unsubscribe = status.onEvent((event) => {
 		const record = recordOf(event, mesh.name, status.config.ackTimeoutMs);
@@ -171,7 +166,7 @@ function follow(
 	const others = [
 		followDiscovery(mesh, bindAddr, log),
 		followSilence(mesh, log),
-		followKeys(mesh, { configured: configuredKeys, file: keysFile }, log),
+		followKeys(mesh, keysFile, log),
 		followUndecryptable(mesh, keysFile, log),
 		// Name conflicts are logged, so no process warning is needed.
 		mesh.on('conflict', () => undefined),
@@ -182,17 +177,10 @@ function follow(
 	};
 }
 
-/** The caller may restart the agent as soon as it has the answer. */
-async function keysOf(mesh: Mesh, request: KeysRequest): Promise<KeysResult> {
-	const answer = answerKeys(mesh, request);
-	await mesh.keyring?.stored;
-	return answer;
-}
-
 function meshCommands(mesh: Mesh): Omit<NodeCommands, keyof NodeQueries | 'leave' | 'setTags'> {
 	return {
 		join: (peers) => mesh.join(peers),
-		keys: (request) => keysOf(mesh, request),
+		keys: (request) => commitKeys(mesh, request),
 		remove: (member) => mesh.remove(member),
 		messages: mesh,
 	};

@@ -5,6 +5,7 @@ import { FlightError, type KeysRequest, type KeysResult } from '../../src/serve/
 import { utf8, WireError } from '../../src/swim/index.ts';
 import { type Keyring, keyId } from '../../src/wire/index.ts';
 import { parseKeysFile } from '../config/index.ts';
+import { keyringOf } from './keys.ts';
 
 /** Additional authenticated data, so that an encrypted key cannot be replayed as a packet or the reverse. */
 const SEALED_FOR = utf8('longbow-mesh MeshKeys install');
@@ -36,6 +37,18 @@ export function answerKeys(mesh: Pick<Mesh, 'keyring' | 'name' | 'status'>, requ
 		})),
 		...(key !== undefined && request.op === 'install' && { sealed: base64(keyring.seal(key, SEALED_FOR)) }),
 	};
+}
+
+/**
+ * Like `answerKeys`, but a change is stored first, because the caller may restart the agent as soon as it has the answer.
+ * @throws {FlightError} also with `MESH_STATE_FAILED`; then the keys are unchanged.
+ */
+export async function commitKeys(mesh: Parameters<typeof answerKeys>[0], request: KeysRequest): Promise<KeysResult> {
+	const keyring = keyringOf(mesh);
+	if (keyring === undefined || request.op === 'list') return answerKeys(mesh, request);
+	const { result, problem } = await keyring.commit(() => answerKeys(mesh, request));
+	if (problem === undefined) return result;
+	throw cannot('MESH_STATE_FAILED', `the change cannot be stored and was undone (${problem})`);
 }
 
 function perform(keyring: Keyring, op: KeysRequest['op'], key: Uint8Array): void {

@@ -4,7 +4,8 @@ import { mkdir, mkdtemp, rename, rm, symlink, unlink, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Keyring, keyId } from '../../src/wire/index.ts';
+import { NodeKeyring } from '../../src/mesh/index.ts';
+import { keyId } from '../../src/wire/index.ts';
 import { until } from '../../test/support/until.ts';
 import type { CliError } from '../cli/errors.ts';
 import { type AgentConfig, loadConfig } from '../config/index.ts';
@@ -38,9 +39,9 @@ function gossip(env: Record<string, string>): AgentConfig['gossip'] {
 	return loadConfig({ env, hostName: 'a' }).config.gossip;
 }
 
-function follow(keyring: Keyring, configured: readonly Uint8Array[] = keyring.keys): LogRecord[] {
+function follow(keyring: NodeKeyring): LogRecord[] {
 	const records: LogRecord[] = [];
-	closers.push(followKeys({ keyring }, { configured, file: path }, { write: (record) => void records.push(record) }));
+	closers.push(followKeys({ keyring }, path, { write: (record) => void records.push(record) }));
 	return records;
 }
 
@@ -102,18 +103,18 @@ describe('the advice for a keys file that cannot be used', () => {
 describe('keys of a running agent', () => {
 	it('are reloaded when the file changes, and logged by id', async () => {
 		await put(text(OLD));
-		const keyring = new Keyring([OLD]);
+		const keyring = new NodeKeyring([OLD], Date.now);
 		const records = follow(keyring);
 		await writeFile(path, text(NEW, OLD));
 		await until('the new key', () => keyring.keys.length === 2);
 		expect(keyring.keys).toEqual([NEW, OLD]);
-		expect(reasons(records)).toEqual([`keys reloaded from the file; 2 keys, ${keyId(NEW)}… encrypts`]);
+		expect(reasons(records)).toEqual([`keys reloaded; 2 keys, ${keyId(NEW)}… encrypts`]);
 		expect(records[0]).toMatchObject({ level: 'info', event: 'keys', component: 'security' });
 	});
 
 	it('keep changes made by commands when the file is rewritten unchanged', async () => {
 		await put(text(OLD));
-		const keyring = new Keyring([OLD]);
+		const keyring = new NodeKeyring([OLD], Date.now);
 		follow(keyring);
 		keyring.add(NEW);
 		keyring.use(NEW);
@@ -125,8 +126,11 @@ describe('keys of a running agent', () => {
 
 	it('keep changes made by commands across a restart, which is logged', async () => {
 		await put(text(OLD));
-		const keyring = new Keyring([NEW]);
-		const records = follow(keyring, [OLD]);
+		const keyring = new NodeKeyring([OLD], Date.now);
+		keyring.add(NEW);
+		keyring.use(NEW);
+		keyring.remove(OLD);
+		const records = follow(keyring);
 		const startedAt = performance.now();
 		await until('a check of the file', () => performance.now() - startedAt > 1_200);
 		expect(keyring.keys).toEqual([NEW]);
@@ -145,7 +149,7 @@ describe('keys of a running agent', () => {
 		await version('..2026_01', text(OLD));
 		await symlink(join('..data', 'keys'), path);
 		expect(await initialKeys(gossip({ LONGBOW_GOSSIP_KEYS_FILE: path }))).toEqual([OLD]);
-		const keyring = new Keyring([OLD]);
+		const keyring = new NodeKeyring([OLD], Date.now);
 		follow(keyring);
 		await version('..2026_02', text(OLD, NEW));
 		await until('the second version', () => keyring.keys.length === 2);
@@ -157,7 +161,7 @@ describe('keys of a running agent', () => {
 
 	it('are kept if the file is invalid or missing, and each problem is logged once', async () => {
 		await put(text(OLD));
-		const keyring = new Keyring([OLD]);
+		const keyring = new NodeKeyring([OLD], Date.now);
 		const records = follow(keyring);
 		const stay = `; keeping the current keys: 1 key, ${keyId(OLD)}… encrypts`;
 		await put('c2VjcmV0');
@@ -180,7 +184,7 @@ describe('keys of a running agent', () => {
 	});
 
 	it('are logged when a command changes them', () => {
-		const keyring = new Keyring([OLD]);
+		const keyring = new NodeKeyring([OLD], Date.now);
 		const records = follow(keyring);
 		keyring.add(NEW);
 		keyring.use(NEW);

@@ -1,8 +1,8 @@
 // Reads the gossip keys from the environment or a file, follows changes of the file, and logs changes of the keyring.
 
 import { lstat, open } from 'node:fs/promises';
-import type { Mesh } from '../../src/mesh/index.ts';
-import type { KeyChange, Keyring } from '../../src/wire/index.ts';
+import { type Mesh, NodeKeyring } from '../../src/mesh/index.ts';
+import { type KeyChange, type Keyring, keyId } from '../../src/wire/index.ts';
 import { CliError } from '../cli/errors.ts';
 import {
 	type AgentConfig,
@@ -49,23 +49,25 @@ async function advice(path: string): Promise<readonly string[]> {
 	];
 }
 
-export interface KeySource {
-	/** The configured keys. A node with a state directory may have started with different ones. */
-	readonly configured: readonly Uint8Array[];
-	readonly file: string | undefined;
+/** Undefined without encryption. */
+export function keyringOf({ keyring }: Pick<Mesh, 'keyring'>): NodeKeyring | undefined {
+	return keyring instanceof NodeKeyring ? keyring : undefined;
 }
 
 /** Logs each change of the keys, and reloads the keys file when it changes. The returned function stops it. */
-export function followKeys(mesh: Pick<Mesh, 'keyring'>, { configured, file }: KeySource, log: Log): () => void {
-	const { keyring } = mesh;
+export function followKeys(mesh: Pick<Mesh, 'keyring'>, file: string | undefined, log: Log): () => void {
+	const keyring = keyringOf(mesh);
 	if (keyring === undefined) return () => undefined;
 	const report = (level: LogLevel, reason: string): void =>
 		log.write({ level, event: 'keys', component: 'security', reason });
-	keyring.onChange = (change) => report('info', `${changeText(change)}; ${ringText(keyring)}`);
-	if (!sameKeys(keyring.keys, configured)) {
+	keyring.onChange = (change) => {
+		report('info', `${changeText(change)}; ${ringText(keyring)}`);
+		if (change.type === 'replace') for (const text of differences(keyring)) report('warn', text);
+	};
+	if (!sameKeys(keyring.keys, keyring.configured)) {
 		report('info', `using the keys from the state directory instead of the configured ones; ${ringText(keyring)}`);
 	}
-	const follower = file === undefined ? undefined : new KeysFileFollower(file, configured, keyring, report);
+	const follower = file === undefined ? undefined : new KeysFileFollower(file, keyring, report);
 	return () => {
 		follower?.stop();
 		keyring.onChange = undefined;
@@ -77,6 +79,21 @@ export function ringText({ infos }: Pick<Keyring, 'infos'>): string {
 	return `${infos.length} key${infos.length === 1 ? '' : 's'}, ${infos[0]?.id}… encrypts`;
 }
 
+function differences({ keys, configured }: NodeKeyring): readonly string[] {
+	const only = (these: typeof keys, others: typeof keys): readonly string[] =>
+		these.filter((key) => !others.some((other) => Buffer.compare(key, other) === 0)).map(keyId);
+	return [
+		...only(configured, keys).map(
+			(id) =>
+				`key ${id}… is configured but not installed; delete it from the configuration, or run longbow-mesh keys install`,
+		),
+		...only(keys, configured).map(
+			(id) =>
+				`key ${id}… is installed but not configured; add it to the configuration, or run longbow-mesh keys remove ${id}`,
+		),
+	];
+}
+
 function changeText({ type, id }: KeyChange): string {
 	switch (type) {
 		case 'install':
@@ -86,7 +103,7 @@ function changeText({ type, id }: KeyChange): string {
 		case 'remove':
 			return `key ${id}… removed`;
 		case 'replace':
-			return 'keys reloaded from the file';
+			return 'keys reloaded';
 	}
 	return type satisfies never;
 }
@@ -94,25 +111,17 @@ function changeText({ type, id }: KeyChange): string {
 /** If the file is missing or invalid, the keys stay the same and the problem is logged once. */
 class KeysFileFollower {
 	readonly #path: string;
-	readonly #keyring: Keyring;
+	readonly #keyring: NodeKeyring;
 	readonly #report: (level: LogLevel, reason: string) => void;
 	readonly #timer: NodeJS.Timeout;
 	/** Version of the file that was read last. Undefined before the first check, which finds changes since the start. */
 	#seen: string | undefined;
-	/** The keys of the file when it was read last. The keyring can have others, installed by command. */
-	#keys: readonly Uint8Array[];
 	#problem: string | undefined;
 	#checking = false;
 
-	constructor(
-		path: string,
-		keys: readonly Uint8Array[],
-		keyring: Keyring,
-		report: (level: LogLevel, reason: string) => void,
-	) {
+	constructor(path: string, keyring: NodeKeyring, report: (level: LogLevel, reason: string) => void) {
 		this.#path = path;
 		this.#keyring = keyring;
-		this.#keys = keys;
 		this.#report = report;
 		this.#timer = setInterval(() => void this.#check(), CHECK_MS).unref();
 	}
@@ -139,11 +148,7 @@ class KeysFileFollower {
 	#take(read: KeysFile): void {
 		if ('keys' in read) {
 			try {
-				// A file that was only written again, with the same keys, must not undo a rotation in progress.
-				if (!sameKeys(read.keys, this.#keys) && !sameKeys(read.keys, this.#keyring.keys)) {
-					this.#keyring.replace(read.keys);
-				}
-				this.#keys = read.keys;
+				this.#keyring.configure(read.keys);
 				this.#problem = undefined;
 			} catch (error) {
 				this.#reportProblem((error as RangeError).message);

@@ -7,6 +7,7 @@ import { CliError } from '../cli/errors.ts';
 import { type AgentConfig, type LoadedConfig, OPTION_NAMES, type OptionName, optionValue } from '../config/index.ts';
 import type { Agent } from './agent.ts';
 import { type Credentials, readCredentials } from './credentials.ts';
+import { keyringOf } from './keys.ts';
 import type { Level, Log } from './log.ts';
 import type { LogLevel } from './log-record.ts';
 import { validate } from './validate.ts';
@@ -167,7 +168,7 @@ export class Reload {
 			}
 			case 'gossip.keys':
 				if (mesh.keyring === undefined || gossip.keys.length === 0) return false;
-				mesh.keyring.replace(gossip.keys);
+				keyringOf(mesh)?.configure(gossip.keys);
 				return true;
 			default:
 				return false;

@@ -20,7 +20,7 @@ import {
 	Memberlist,
 	RULES_VERSION,
 } from '../swim/index.ts';
-import { type CodecOptions, createCodec, decodeTags, Keyring } from '../wire/index.ts';
+import { type CodecOptions, createCodec, decodeTags } from '../wire/index.ts';
 import { AddressWatch } from './address-watch.ts';
 import { advertisedAddress, literalHosts } from './advertise.ts';
 import { createAppDelegate } from './app-delegate.ts';
@@ -36,6 +36,7 @@ import { checkOptions, DEFAULT_PORT } from './options.ts';
 import { isItself } from './peers.ts';
 import type { Runtime } from './runtime.ts';
 import { Scope } from './scope.ts';
+import { NodeKeyring } from './state/node-keyring.ts';
 import { StateStore } from './state/state-store.ts';
 import { createSystemRuntime } from './system-runtime.ts';
 import { ownTags } from './tags.ts';
@@ -67,12 +68,12 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 	const { label, stateDir: directory, verifyIncoming, verifyOutgoing } = given;
 	for (const provider of options.discovery ?? []) await preload(provider);
 	const scope = new Scope(runtime);
-	const store = directory === undefined ? undefined : await StateStore.open({ scope, directory, label, keys });
+	const store = directory === undefined ? undefined : await StateStore.open({ scope, directory, label });
 	let node: MeshNode | undefined;
 	let opened: Transport | undefined;
 	let journal: FileJournal | undefined;
 	try {
-		const keyring = keyringOf(keys, store, runtime);
+		const keyring = keys.length === 0 ? undefined : new NodeKeyring(keys, runtime.clock.now, store);
 		const wire = { label, keyring, verifyIncoming, verifyOutgoing };
 		const codec = codecOf(options, { ...wire, packetBytes: checked.packetBytes });
 		const transport = options.transport ?? runtime.transport(transportOptions(options, checked, runtime));
@@ -125,16 +126,6 @@ function delegateOf(delegate: Delegate, scope: Scope, codec: Codec, node: () => 
 		broadcast: (body, key) => node()?.messenger.unordered.broadcast(body, key),
 		send: (to, body) => node()?.perform({ type: 'send', to, body }),
 	});
-}
-
-function keyringOf(
-	configured: readonly Uint8Array[],
-	store: StateStore | undefined,
-	{ clock }: Runtime,
-): Keyring | undefined {
-	if (configured.length === 0) return undefined;
-	if (store === undefined) return new Keyring(configured, { now: clock.now });
-	return new Keyring(store.keys, { now: clock.now, store: (keys, change) => store.keysChanged(keys, change) });
 }
 
 /** The last codec that was created for a node without keys. */

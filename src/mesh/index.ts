@@ -21,4 +21,5 @@ export type { Message, To } from './messages/message.ts';
 export { nullTransport } from './null-transport.ts';
 export { DEFAULT_PORT } from './options.ts';
 export type { Runtime, StateStorage, Timer } from './runtime.ts';
+export { NodeKeyring } from './state/node-keyring.ts';
 export { splitWeight } from './tags.ts';

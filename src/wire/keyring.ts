@@ -92,7 +92,10 @@ export class Keyring {
 		return this.#keys.map((key) => key.bytes);
 	}
 
-	/** Resolves when the last change would survive a restart; at once if this node has no `stateDir`. Never rejects. */
+	/**
+	 * Resolves when the last change is stored; at once if this node has no `stateDir`. Never rejects: a failed write is a
+	 * process warning (`MESH_STATE_FAILED`), and is retried.
+	 */
 	get stored(): Promise<void> {
 		return this.#stored;
 	}

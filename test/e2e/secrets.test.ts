@@ -138,7 +138,7 @@ describe('secret leaks', () => {
 		await writeFile(file('keys'), `${FIRST}\n${SECOND}x${THIRD}\n`);
 		await eventually('the complaint', () => agents[0].log.find((line) => line.includes('keeping the current keys')));
 		await writeFile(file('keys'), `${SECOND}\n${FIRST}\n`);
-		await eventually('the new order', () => agents[0].log.find((line) => line.includes('keys reloaded from the file')));
+		await eventually('the new order', () => agents[0].log.find((line) => line.includes('keys reloaded')));
 	});
 
 	it('collects start-up errors for invalid keys, and the printed configuration', async () => {

@@ -13,12 +13,17 @@ export class GuardedStorage {
 	/** What the file may contain if only this node writes it: a write that failed may have replaced it nevertheless. */
 	#expected: readonly (string | undefined)[] | undefined;
 	#written: string | undefined;
-	#isFailing = false;
-	#isDisabled = false;
+	#failure: string | undefined;
+	#disabledBy: string | undefined;
 
 	constructor(scope: Scope, directory: string) {
 		this.#scope = scope;
 		this.#storage = scope.runtime.stateStorage(directory);
+	}
+
+	/** Why the last state was not written; undefined if it was. */
+	get problem(): string | undefined {
+		return this.#disabledBy ?? this.#failure;
 	}
 
 	/** Resolves to the state of the previous process, if it can be read. @throws {MeshError} `MESH_STATE_IN_USE` */
@@ -39,14 +44,14 @@ export class GuardedStorage {
 	/** Never rejects. Resolves to false if the write should be retried. Calls must not overlap. */
 	async write(state: State): Promise<boolean> {
 		const text = encodeState({ process: this.#scope.closing.aborted ? undefined : this.#storage.processId, ...state });
-		if (this.#isDisabled || text === this.#written) return true;
+		if (this.#disabledBy !== undefined) return true;
 		try {
-			await this.#replace(text);
-			this.#isFailing = false;
+			if (text !== this.#written) await this.#replace(text);
+			this.#failure = undefined;
 		} catch (error) {
 			this.#fail('cannot be written, so a restart may find old members and keys', error);
 		}
-		return !this.#isFailing;
+		return this.#failure === undefined;
 	}
 
 	close(lastWrite: Promise<void>): void {
@@ -96,12 +101,12 @@ export class GuardedStorage {
 	#fail(problem: string, cause: unknown): void {
 		const { path } = this.#storage;
 		if (cause instanceof ForeignFileError) this.#disable(`${path}: ${cause.message}; move it, or ${OWN_DIRECTORY}`);
-		else if (!this.#isFailing) this.#warn(`${path} ${problem}`, errorText(cause));
-		this.#isFailing = true;
+		else if (this.#failure === undefined) this.#warn(`${path} ${problem}`, errorText(cause));
+		this.#failure = `${path}: ${errorText(cause)}`;
 	}
 
 	#disable(reason: string): void {
-		this.#isDisabled = true;
+		this.#disabledBy = reason;
 		this.#warn(`this node does not store its state: ${reason}`);
 	}
 

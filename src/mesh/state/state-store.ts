@@ -1,12 +1,10 @@
 // Persists a node's state across restarts: member addresses, its incarnation, and keys that were changed at run time.
 
-import { createHash } from 'node:crypto';
 import { isLive, type Member, type MeshEvent, utf8, xxHash32 } from '../../swim/index.ts';
-import type { KeyChange } from '../../wire/index.ts';
 import type { Mesh } from '../mesh.ts';
 import type { Scope } from '../scope.ts';
 import { GuardedStorage } from './guarded-storage.ts';
-import type { State, StoredMember } from './state.ts';
+import type { State, StoredKeys, StoredMember } from './state.ts';
 
 /** In a large cluster each node stores a different subset, so that any two groups of nodes can still find each other. */
 const MEMBERS_MAX = 256;
@@ -19,8 +17,6 @@ export interface StateStoreOptions {
 	readonly scope: Scope;
 	readonly directory: string;
 	readonly label: string | undefined;
-	/** The configured keys. */
-	readonly keys: readonly Uint8Array[];
 }
 
 type StoredNode = Pick<Mesh, 'name' | 'self' | 'status' | 'on'>;
@@ -34,26 +30,23 @@ export class StateStore {
 	readonly #storage: GuardedStorage;
 	readonly #label: string | undefined;
 	readonly #openedAt: number;
-	#configured: readonly Uint8Array[];
-	#keys: readonly Uint8Array[];
+	#keys: StoredKeys | undefined;
 	#node: StoredNode | undefined;
 	/** The members when this node began to leave. A later list would omit those that leave at the same time. */
 	#lastSeen: readonly Member[] | undefined;
 	#isSaveDue = false;
 	#writing: Promise<void> = Promise.resolve();
 
-	private constructor(storage: GuardedStorage, before: State | undefined, { scope, label, keys }: StateStoreOptions) {
+	private constructor(storage: GuardedStorage, before: State | undefined, { scope, label }: StateStoreOptions) {
 		this.#scope = scope;
 		this.#storage = storage;
 		this.#label = label;
 		this.#openedAt = scope.runtime.clock.now();
-		const { incarnation, members, label: labelBefore, keys: changed } = before ?? NOTHING;
+		const { incarnation, members, label: labelBefore, keys } = before ?? NOTHING;
 		this.incarnation = incarnation;
 		// Members with another label would reject every packet.
 		this.members = labelBefore === label ? members : [];
-		this.#configured = keys;
-		const isCurrent = changed?.configured === digestOf(keys);
-		this.#keys = isCurrent ? changed.installed.map((key) => new Uint8Array(Buffer.from(key, 'base64'))) : keys;
+		this.#keys = keys;
 	}
 
 	/**
@@ -65,8 +58,8 @@ export class StateStore {
 		return new StateStore(storage, await storage.open(), options);
 	}
 
-	/** The keys to start with: the configured ones, or the stored ones if they were changed at run time. */
-	get keys(): readonly Uint8Array[] {
+	/** The key changes of the previous run, until `saveKeys` replaces them. */
+	get keys(): StoredKeys | undefined {
 		return this.#keys;
 	}
 
@@ -77,11 +70,11 @@ export class StateStore {
 		void this.#save();
 	}
 
-	/** Resolves when the write has succeeded or failed. A `replace` comes from the configuration; other changes do not. */
-	keysChanged(keys: readonly Uint8Array[], { type }: KeyChange): Promise<void> {
+	/** Resolves when the write has ended, to the reason if it failed. Before `begin`, nothing is written. */
+	async saveKeys(keys: StoredKeys | undefined): Promise<string | undefined> {
 		this.#keys = keys;
-		if (type === 'replace') this.#configured = keys;
-		return this.#save();
+		await this.#save();
+		return this.#storage.problem;
 	}
 
 	/** Writes for the last time, after the scope has closed. Never rejects. */
@@ -115,17 +108,11 @@ export class StateStore {
 	}
 
 	#state(node: StoredNode): State {
-		const isChanged = digestOf(this.#keys) !== digestOf(this.#configured);
 		return {
 			label: this.#label,
 			incarnation: node.self.incarnation,
 			members: this.#membersToStore(node),
-			keys: isChanged
-				? {
-						configured: digestOf(this.#configured),
-						installed: this.#keys.map((key) => Buffer.from(key).toString('base64')),
-					}
-				: undefined,
+			keys: this.#keys,
 		};
 	}
 
@@ -150,10 +137,4 @@ export class StateStore {
 function shuffled(members: readonly StoredMember[], seed: number): readonly StoredMember[] {
 	const keyed = members.map((member) => ({ member, hash: xxHash32(utf8(member.name), seed) }));
 	return keyed.sort((a, b) => a.hash - b.hash).map(({ member }) => member);
-}
-
-function digestOf(keys: readonly Uint8Array[]): string {
-	const hash = createHash('sha256');
-	for (const key of keys) hash.update(Uint8Array.of(key.length)).update(key);
-	return hash.digest('hex');
 }

@@ -27,6 +27,9 @@ export interface StoredKeys {
 	readonly configured: string;
 	/** In base64, the primary key first. */
 	readonly installed: readonly string[];
+	/** See `KeyState`. Earlier versions neither write nor read these two. */
+	readonly listed?: readonly string[];
+	readonly removed?: readonly string[];
 }
 
 const FORMAT = 'longbow-mesh state';
@@ -34,7 +37,7 @@ const VERSION = 1;
 const MAX_INCARNATION = 2 ** 32 - 1;
 const MAX_NAME_BYTES = 255;
 /** The limit of `Keyring`. */
-const MAX_KEYS = 16;
+export const MAX_KEYS = 16;
 
 export function encodeState({ members, ...state }: State): string {
 	const entries = members.map(({ name, address }) => ({ name, ...address }));
@@ -87,7 +90,8 @@ function isEntry(value: unknown): value is Address & { readonly name: string } {
 
 function isKeys(value: unknown): value is StoredKeys {
 	if (!isObject(value)) return false;
-	const { configured, installed } = value;
+	const { configured, installed, listed = [], removed = [] } = value;
+	if (!Array.isArray(listed) || !Array.isArray(removed)) return false;
 	if (typeof configured !== 'string' || !Array.isArray(installed)) return false;
 	return isWhole(installed.length, MAX_KEYS) && installed.every(isKey);
 }
