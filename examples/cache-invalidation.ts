@@ -3,6 +3,7 @@
 //   npm run example -- cache-invalidation
 
 import { createMesh } from 'longbow-mesh';
+import { formatAddress } from 'longbow-mesh/swim';
 
 const database = new Map([['user:42', 'Ada']]);
 
@@ -22,8 +23,7 @@ async function start(name: string, seeds: readonly string[] = []) {
 }
 
 const first = await start('api-1');
-const { host, port } = first.mesh.address;
-const second = await start('api-2', [`${host}:${port}`]);
+const second = await start('api-2', [formatAddress(first.mesh.address)]);
 await Promise.all([first, second].map(({ mesh }) => mesh.ready({ members: 2 })));
 
 console.log(`api-2 reads ${second.read('user:42')}`);

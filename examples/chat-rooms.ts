@@ -12,6 +12,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createMesh, type Mesh } from 'longbow-mesh';
+import { formatAddress } from 'longbow-mesh/swim';
 import { WebSocket, WebSocketServer } from 'ws';
 
 interface ChatMessage {
@@ -56,7 +57,7 @@ async function startChat(name: string, seeds: readonly string[]): Promise<Chat> 
 
 async function serve(name: string, seeds: readonly string[]): Promise<void> {
 	const { mesh, url, stop } = await startChat(name, seeds);
-	console.log(JSON.stringify({ name, url, gossip: `${mesh.address.host}:${mesh.address.port}` }));
+	console.log(JSON.stringify({ name, url, gossip: formatAddress(mesh.address) }));
 	await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
 	await stop();
 }

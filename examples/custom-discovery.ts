@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Address, createMesh, type Discovery, type DiscoveryHealth } from 'longbow-mesh';
 import { parsePeer } from 'longbow-mesh/discovery';
+import { formatAddress } from 'longbow-mesh/swim';
 
 const DEFAULT_PORT = 7946;
 
@@ -80,7 +81,7 @@ const joined = new Promise<string>((resolve) => {
 while (joiner.discovery[0]?.errors === 0) await wait(20);
 console.log(`no file yet: ${joiner.discovery[0]?.problem?.text.split(',')[0]}; ${joiner.members.length} member`);
 
-await writeFile(path, `${known.address.host}:${known.address.port}\n`);
+await writeFile(path, `${formatAddress(known.address)}\n`);
 console.log(`the file names one peer: joined ${await joined}; ${joiner.members.length} members`);
 
 await Promise.all([known.close(), joiner.close()]);

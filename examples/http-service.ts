@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createMesh, type Member, type Mesh } from 'longbow-mesh';
+import { formatAddress } from 'longbow-mesh/swim';
 
 /** The owner, and its successor as a fallback until a crash of the owner is detected. */
 const CANDIDATES = 2;
@@ -69,7 +70,7 @@ async function forward({ tags }: Member, key: string): Promise<string | undefine
 
 async function serve(name: string, seeds: readonly string[]): Promise<void> {
 	const { mesh, server, url } = await startService(name, seeds);
-	console.log(JSON.stringify({ name, url, gossip: `${mesh.address.host}:${mesh.address.port}` }));
+	console.log(JSON.stringify({ name, url, gossip: formatAddress(mesh.address) }));
 	await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
 	await mesh.leave(); // the other members stop forwarding requests to this one
 	server.close(); // the process ends when the last request is answered

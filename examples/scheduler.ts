@@ -4,6 +4,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { createMesh, type Mesh } from 'longbow-mesh';
+import { formatAddress } from 'longbow-mesh/swim';
 import { schedule } from './services/scheduler.ts';
 
 const JOBS = ['backup', 'invoices', 'mail', 'reports', 'sync', 'thumbnails'];
@@ -13,7 +14,7 @@ const runs: { readonly job: string; readonly by: string }[] = [];
 
 const meshes: Mesh[] = [];
 for (const name of ['node-1', 'node-2', 'node-3', 'node-4']) {
-	const seeds = meshes.slice(0, 1).map(({ address }) => `${address.host}:${address.port}`);
+	const seeds = meshes.slice(0, 1).map(({ address }) => formatAddress(address));
 	meshes.push(await createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0 }));
 }
 await Promise.all(meshes.map((mesh) => mesh.ready({ members: meshes.length })));

@@ -3,6 +3,7 @@
 //   npm run example -- sharded-cache
 
 import { createMesh, type Mesh } from 'longbow-mesh';
+import { formatAddress } from 'longbow-mesh/swim';
 import { ShardedCache } from './services/sharded-cache.ts';
 
 const KEYS = Array.from({ length: 3_000 }, (_, i) => `user:${i}`);
@@ -16,7 +17,7 @@ function load(key: string): string {
 }
 
 async function start(name: string): Promise<void> {
-	const seeds = meshes.slice(0, 1).map(({ address }) => `${address.host}:${address.port}`);
+	const seeds = meshes.slice(0, 1).map(({ address }) => formatAddress(address));
 	const mesh = await createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0 });
 	meshes.push(mesh);
 	caches.set(name, new ShardedCache(mesh, load));

@@ -8,7 +8,7 @@ const { POD_IP, PORT = '3000' } = process.env;
 const mesh = await createMesh({
 	bindHost: POD_IP,
 	label: 'cache', // keeps other clusters out, even if one of their pods inherits an address
-	tags: { http: `${POD_IP}:${PORT}` },
+	tags: { http: POD_IP.includes(':') ? `[${POD_IP}]:${PORT}` : `${POD_IP}:${PORT}` },
 	discovery: [createKubernetesDiscovery({ labelSelector: 'app=cache', defaultPort: 7946 })],
 });
 const pages = createHandler(mesh);

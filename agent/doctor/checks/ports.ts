@@ -4,6 +4,7 @@ import { dryRun, MeshError } from '../../../src/mesh/index.ts';
 import { createNodeTransport, TransportError } from '../../../src/net/index.ts';
 import { type DoctorContext, type Finding, fail, pass } from '../../../src/serve/doctor/index.ts';
 import type { HostPort } from '../../config/index.ts';
+import { formatHostPort } from '../../config/index.ts';
 import type { AgentContext } from '../agent-context.ts';
 import { listenProblem, portHolder } from '../port-holder.ts';
 
@@ -35,7 +36,8 @@ export async function checkPortsOffline({ config }: AgentContext): Promise<Findi
 		[metricsAddr, 'LONGBOW_METRICS_ADDR'],
 	] as const) {
 		const code = await listenProblem(host, port);
-		if (code !== undefined) return refused('TCP', host, port, code, `${variable}=${host}:${port + 1}`);
+		if (code !== undefined)
+			return refused('TCP', host, port, code, `${variable}=${formatHostPort({ host, port: port + 1 })}`);
 	}
 	const inUse = gossip.enabled && config.stateDir !== undefined && (await stateInUse(config.stateDir));
 	if (inUse) return inUse;

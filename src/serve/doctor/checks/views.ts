@@ -123,7 +123,7 @@ function lostSide(
 		{
 			why: 'None of them answers. They crashed together, or the network is partitioned. After a partition, both sides merge automatically.',
 			try: [
-				`longbow-mesh members --addr ${gone[0]?.tags.meta ?? `${gone[0]?.address.host}:3001`}, from a host on their side`,
+				`longbow-mesh members --addr ${gone[0]?.tags.meta ?? formatAddress({ host: gone[0]!.address.host, port: 3001 })}, from a host on their side`,
 				`longbow-mesh why ${gone[0]?.name}`,
 			],
 			data,
