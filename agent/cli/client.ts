@@ -13,12 +13,16 @@ import { readToken } from './token.ts';
 
 /** The commands that can query an embedded node. */
 const OVER_HTTP: readonly string[] = ['members', 'info', 'why', 'ring', 'doctor', 'monitor'];
+/** The actions that are not safe to repeat. */
+const RUNS_HANDLERS: readonly string[] = ['MeshPublish', 'MeshQuery'];
 const DEFAULT_ADDR = 'localhost:3001';
 export const DEFAULT_TIMEOUT_MS = 5_000;
 
 export interface AgentClient {
 	/** `host:port` of the agent's status API, or the URL of an embedded node. */
 	readonly addr: string;
+	/** Time limit of each call. */
+	readonly timeoutMs: number;
 	/** TLS settings; `undefined` = no TLS. */
 	readonly tls: ClientTls | undefined;
 	/** @throws {CliError} with an explanation for the user. */
@@ -51,27 +55,30 @@ export async function agentClient(invocation: Invocation): Promise<AgentClient> 
 		client ??= new Client(addr, tls);
 		return client;
 	};
-	const explained = (error: unknown): unknown => {
+	const explained = (error: unknown, action: string): unknown => {
 		if (!isFlightError(error)) return error;
 		const { name } = invocation;
+		if (error.code === 'DEADLINE_EXCEEDED' && RUNS_HANDLERS.includes(action))
+			return unknownOutcome(error, addr, timeoutMs, name);
 		return (url && serviceFailure(error, addr, name)) ?? callFailure(error, addr, timeoutMs, name);
 	};
 	const call = async <T>(action: string, body?: object): Promise<T> => {
 		try {
 			return (await (await connected()).call(action, body, options)) as T;
 		} catch (error) {
-			throw explained(error);
+			throw explained(error, action);
 		}
 	};
 	async function* follow<T>(action: string, body: object, signal: AbortSignal): AsyncGenerator<T> {
 		try {
 			for await (const answer of (await connected()).follow(action, body, { ...options, signal })) yield answer as T;
 		} catch (error) {
-			throw explained(error);
+			throw explained(error, action);
 		}
 	}
 	return {
 		addr,
+		timeoutMs,
 		tls,
 		call,
 		follow,
@@ -192,6 +199,15 @@ function callFailure(error: FlightError, addr: string, timeoutMs: number, comman
 				why: error.message,
 			});
 	}
+}
+
+function unknownOutcome(error: FlightError, addr: string, timeoutMs: number, command: string): CliError {
+	return new CliError(`the agent at ${addr} did not confirm the ${command} within ${formatDuration(timeoutMs)}`, {
+		code: 'TIMEOUT',
+		cause: error,
+		why: `Members may have received the ${command}. Sending it again would run their handlers twice.`,
+		hints: ['longbow-mesh members        look for suspect members'],
+	});
 }
 
 /** The address belongs to something other than a status API, often to another port of the same agent. */

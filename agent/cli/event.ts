@@ -2,9 +2,9 @@
 
 import type { HeardMessage, PublishAnswer } from '../../src/serve/actions/index.ts';
 import { plural } from '../../src/status/index.ts';
-import { agentClient } from './client.ts';
+import { type AgentClient, agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
-import { usageError, warn } from './errors.ts';
+import { CliError, usageError, warn } from './errors.ts';
 import { dataText } from './message-text.ts';
 import { interrupted } from './signals.ts';
 import { printable } from './terminal.ts';
@@ -26,12 +26,33 @@ export const event: Command = {
 		const [topic, data] = args;
 		if (options.listen === true) return listen(invocation);
 		const client = await agentClient(invocation);
-		const answer = await client.call<PublishAnswer>('MeshPublish', { topic, ...(data && { data }) });
+		const answer = await publish(client, { topic, ...(data && { data }) });
 		if (json) terminal.json({ schema: 1, name: topic, ...answer });
-		else terminal.out(sentText(answer));
+		else for (const line of [sentText(answer), ...recipientLines(answer)]) terminal.out(printable(line));
 		return 0;
 	},
 };
+
+/** The agent stops waiting for silent members before this command stops waiting for the agent. */
+async function publish(client: AgentClient, body: object): Promise<PublishAnswer> {
+	const timeoutMs = Math.min(Math.ceil(client.timeoutMs * 0.6), 600_000);
+	try {
+		return await client.call('MeshPublish', { ...body, timeoutMs });
+	} catch (error) {
+		// An older agent rejects the field before it sends anything.
+		if (!(error instanceof CliError && error.why?.startsWith('body.timeoutMs is unknown'))) throw error;
+		return client.call('MeshPublish', body);
+	}
+}
+
+function recipientLines({ received = [], unconfirmed = [] }: PublishAnswer): readonly string[] {
+	if (unconfirmed.length === 0) return [];
+	return [
+		`received by: ${['this agent', ...received].join(', ')}`,
+		`not confirmed by: ${unconfirmed.join(', ')}`,
+		'The event may still arrive there. Sending it again would run the handlers of the others twice.',
+	];
+}
 
 /** The agent also receives its own event; the counts cover only the other members. */
 function sentText({ told, of }: PublishAnswer): string {

@@ -19,6 +19,7 @@ import { commitKeys } from './key-requests.ts';
 import { followKeys } from './keys.ts';
 import type { Log } from './log.ts';
 import { recordOf } from './log-record.ts';
+import { publishWithin } from './publish.ts';
 import { followSilence } from './silence-log.ts';
 import { gossipEndpoint, opened, tcpEndpoint } from './start-error.ts';
 import { certificateProblem } from './tls.ts';
@@ -183,6 +184,7 @@ function meshCommands(mesh: Mesh): Omit<NodeCommands, keyof NodeQueries | 'leave
 		keys: (request) => commitKeys(mesh, request),
 		remove: (member) => mesh.remove(member),
 		messages: mesh,
+		publishWithin: (topic, data, timeoutMs) => publishWithin(mesh, topic, data, timeoutMs),
 	};
 }
 

@@ -71,6 +71,7 @@ export {
 export { type MessageCommand, MessageKind, type MessageOutput } from './message-io.ts';
 export { ChannelKind, type ChannelListener, type ChannelPort, type Route } from './messages/channel-port.ts';
 export { Load, MESSAGE_BYTES_MAX, MESSAGES_MAX } from './messages/load.ts';
+export { UNDERSTANDS_MESSAGES } from './messages/outgoing.ts';
 export { BUSY_PERIODS } from './probe/probe.ts';
 export { type Random, randomBelow, seededRandom, shuffle } from './random.ts';
 export { Admission } from './state/admission.ts';

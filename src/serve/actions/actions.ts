@@ -14,12 +14,20 @@ import {
 } from '../../status/index.ts';
 import { doctorRequest, info, join, leave, liveAbout, ring, tag, why } from './answers.ts';
 import { type Body, flag, optionalNumber } from './body.ts';
-import type { ActionContext, ClusterStatus, JoinResult, LeaveAnswer, RemoveAnswer, TagsAnswer } from './context.ts';
+import type {
+	ActionContext,
+	ClusterStatus,
+	JoinResult,
+	LeaveAnswer,
+	PublishAnswer,
+	RemoveAnswer,
+	TagsAnswer,
+} from './context.ts';
 import { FlightError } from './error.ts';
 import { eventPages } from './follow.ts';
 import { changesKeys, type KeysResult, keysRequest } from './keys.ts';
 import { liveDocuments } from './live.ts';
-import { hear, type PublishAnswer, publish, type QueryAnswer, query } from './messages.ts';
+import { hear, publish, type QueryAnswer, query } from './messages.ts';
 import { type RoutesDocument, routes } from './routes.ts';
 
 export type Action = AnsweringAction | StreamingAction;
@@ -173,9 +181,9 @@ export const ACTIONS: readonly Action[] = [
 	{
 		type: 'MeshPublish',
 		description:
-			'Sends the text {"data"} to all members that listen to {"topic"}; in a Serf cluster, as a user event. Counts as a change.',
+			'Sends the text {"data"} to all members that listen to {"topic"}; in a Serf cluster, as a user event. With {"timeoutMs"}, waits at most that long and names the members as received or unconfirmed. Counts as a change.',
 		mutating: true,
-		keys: ['topic', 'data'],
+		keys: ['topic', 'data', 'timeoutMs'],
 		run: (context, body): Promise<PublishAnswer> => publish(context, body),
 	},
 	{

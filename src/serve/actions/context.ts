@@ -28,6 +28,8 @@ export interface NodeCommands extends NodeQueries {
 	remove(member: string): Promise<void>;
 	/** Messages between members. */
 	readonly messages: Pick<Mesh, 'publish' | 'query' | 'subscribe'>;
+	/** Like `messages.publish`, but waits at most `timeoutMs` and names the recipients. */
+	publishWithin?(topic: string, data: string | undefined, timeoutMs: number): Promise<PublishAnswer>;
 	/** Replaces the user's tags, and the weight if `w` is among them. */
 	setTags(tags: Tags): Promise<void>;
 }
@@ -55,6 +57,15 @@ export interface LeaveAnswer {
 	readonly told: number;
 	readonly of: number;
 	readonly tookMs: number;
+}
+
+/** `told` counts the acknowledgements from the `of` other members. It is null in a Serf cluster, which sends none. */
+export interface PublishAnswer {
+	readonly told: number | null;
+	readonly of: number;
+	/** With `timeoutMs`, except in a Serf cluster: the other members that have acknowledged, and those that have not. */
+	readonly received?: readonly string[];
+	readonly unconfirmed?: readonly string[];
 }
 
 export interface RemoveAnswer {

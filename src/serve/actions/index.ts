@@ -7,6 +7,7 @@ export type {
 	LeaveAnswer,
 	NodeCommands,
 	NodeQueries,
+	PublishAnswer,
 	RemoveAnswer,
 	TagsAnswer,
 } from './context.ts';
@@ -21,5 +22,5 @@ export {
 export type { EventsObject } from './follow.ts';
 export type { KeyOperation, KeysRequest, KeysResult } from './keys.ts';
 export type { LiveDocument } from './live.ts';
-export type { HeardMessage, MessageData, PublishAnswer, QueryAnswer } from './messages.ts';
+export type { HeardMessage, MessageData, QueryAnswer } from './messages.ts';
 export { groupRequest, MAX_OWNERS, routes } from './routes.ts';

@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { Message } from '../../mesh/index.ts';
 import { type Body, optionalCount, optionalText, requiredText, textList } from './body.ts';
-import type { ActionContext } from './context.ts';
+import type { ActionContext, PublishAnswer } from './context.ts';
 
 const MAX_TOPIC_BYTES = 128;
 const MAX_DATA_BYTES = 1_048_576;
@@ -16,12 +16,6 @@ const MAX_BEHIND_BYTES = 16_777_216;
 
 /** The data of a message. */
 export type MessageData = { readonly text: string } | { readonly base64: string };
-
-/** `told` counts the acknowledgements from the `of` other members. It is null in a Serf cluster, which sends none. */
-export interface PublishAnswer {
-	readonly told: number | null;
-	readonly of: number;
-}
 
 /** The response or error of each member. */
 export interface QueryAnswer {
@@ -40,10 +34,10 @@ export type HeardMessage = {
 } & MessageData;
 
 export async function publish({ commands }: ActionContext, body: Body): Promise<PublishAnswer> {
-	const { told = null, of } = await commands.messages.publish(
-		topicOf(body),
-		optionalText(body, 'data', MAX_DATA_BYTES),
-	);
+	const [topic, data] = [topicOf(body), optionalText(body, 'data', MAX_DATA_BYTES)];
+	const timeoutMs = optionalCount(body, 'timeoutMs', MAX_TIMEOUT_MS);
+	if (timeoutMs !== undefined && commands.publishWithin) return commands.publishWithin(topic, data, timeoutMs);
+	const { told = null, of } = await commands.messages.publish(topic, data);
 	return { told, of };
 }
 

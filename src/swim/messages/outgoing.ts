@@ -14,7 +14,7 @@ import { Lane, type Queue } from './lane.ts';
 type Tell = Extract<MessageCommand, { type: 'tell' }>;
 
 /** Extension version from which a node understands messages. */
-const UNDERSTANDS_MESSAGES = 3;
+export const UNDERSTANDS_MESSAGES = 3;
 /** Delivery timeout of a message. */
 const GIVE_UP_MS = 5_000;
 /** Delays before the first and later retransmissions. Both are at least two round trips. */
