@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import {
+	Metadata,
 	type ServerUnaryCall,
 	type ServerWritableStream,
 	type ServiceDefinition,
@@ -62,7 +63,11 @@ async function answer(
 	const mutating = typeof action.mutating === 'function' ? action.mutating(body) : action.mutating;
 	const caller = { peer: call.getPeer(), metadata: call.metadata };
 	if (mutating) authorize(action.type, caller, adminToken(), adminTokenForAll);
-	if ('stream' in action) admit(gone, viewers);
+	if ('stream' in action) {
+		admit(gone, viewers);
+		// The first answer may take any time, so the headers confirm the call.
+		call.sendMetadata(new Metadata());
+	}
 	for await (const result of runAction(action, context, body, gone.signal)) {
 		if (call.cancelled) return;
 		// Waits for slow readers instead of buffering answers for them.

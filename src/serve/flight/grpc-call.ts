@@ -14,9 +14,9 @@ import { type ClientTls, expectedName, withTlsTrouble } from './client-tls.ts';
 import { endpointOf, localLookup, localSource } from './endpoint.ts';
 
 export interface GrpcCallOptions {
-	/** Timeout of the whole call including the connection; for streams, until the first answer. */
+	/** Timeout of the whole call including the connection; for streams, until the response headers. */
 	readonly timeoutMs: number;
-	/** The call is an endless stream. After the first answer it ends only if the server stops responding to pings. */
+	/** The call is an endless stream. After the response headers it ends only if the server stops responding to pings. */
 	readonly streaming?: boolean;
 	/** Interval and timeout of the HTTP/2 pings that check the server during a stream. */
 	readonly keepAliveMs?: number;
@@ -142,10 +142,7 @@ class Call {
 		const reader = new FrameReader();
 		try {
 			for await (const chunk of this.#stream) {
-				for (const answer of reader.take(chunk as Buffer)) {
-					this.#answered();
-					yield answer;
-				}
+				yield* reader.take(chunk as Buffer);
 			}
 		} catch (error) {
 			// An aborted stream also arrives here; the reason is handled below.
@@ -196,6 +193,7 @@ class Call {
 		else if (http !== 200) this.#fail(httpError(http));
 		else if (!headers['content-type']?.startsWith('application/grpc'))
 			this.#fail(new FlightError('UNIMPLEMENTED', 'the response is not from a gRPC server'));
+		else this.#answered();
 	}
 
 	#end(trailers: IncomingHttpHeaders): void {
