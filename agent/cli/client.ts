@@ -7,6 +7,7 @@ import { duration, formatDuration, formatHostPort, hostPort, type Kind, readValu
 import type { Invocation } from './command.ts';
 import { CliError } from './errors.ts';
 import type { HttpClient } from './http-client.ts';
+import { reachable } from './reachable.ts';
 import { serviceFailure } from './service-failure.ts';
 import { tlsFailure } from './tls-failure.ts';
 import { readToken } from './token.ts';
@@ -35,7 +36,7 @@ export interface AgentClient {
 }
 
 /**
- * Creates a client for the agent or embedded node given by `--addr` or LONGBOW_ADDR.
+ * Creates a client for the agent or embedded node given by `--addr`, LONGBOW_ADDR or LONGBOW_META_ADDR.
  * @throws {ConfigError} if a flag or the variable is invalid.
  */
 export async function agentClient(invocation: Invocation): Promise<AgentClient> {
@@ -98,10 +99,15 @@ export function flagValue<V>({ options }: Invocation, name: string, kind: Kind<V
 function targetOf({ options, env }: Invocation): { readonly addr: string; readonly url?: URL } {
 	const [label, text] =
 		typeof options.addr === 'string' ? ['--addr', options.addr] : ['LONGBOW_ADDR', env.LONGBOW_ADDR];
-	if (!text) return { addr: DEFAULT_ADDR };
+	if (!text) return { addr: localAddr(env) };
 	if (!/^https?:/i.test(text)) return { addr: formatHostPort(readValue(label, text, hostPort({ host: 'localhost' }))) };
 	const url = readValue(label, text, SERVICE_URL);
 	return { addr: SERVICE_URL.format(url), url };
+}
+
+/** The address of an agent that was started in this environment. */
+function localAddr({ LONGBOW_META_ADDR: text }: Invocation['env']): string {
+	return text?.trim() ? formatHostPort(reachable(readValue('LONGBOW_META_ADDR', text, hostPort()))) : DEFAULT_ADDR;
 }
 
 const SERVICE_URL: Kind<URL> = {
@@ -126,7 +132,9 @@ export async function tokenOf({ options }: Invocation): Promise<string | undefin
 async function tokenFor(addr: string, invocation: Invocation): Promise<string | undefined> {
 	const given = await tokenOf(invocation);
 	const { LONGBOW_ADMIN_TOKEN_FILE: path } = invocation.env;
-	if (given !== undefined || !path || !/^(localhost|127\.0\.0\.1|\[::1\]):\d+$/.test(addr)) return given;
+	if (given !== undefined || !path) return given;
+	if (!/^(localhost|127\.0\.0\.1|\[::1\]):\d+$/.test(addr) && addr !== invocation.env.LONGBOW_META_ADDR)
+		return undefined;
 	return readToken('LONGBOW_ADMIN_TOKEN_FILE', path).catch(() => undefined);
 }
 

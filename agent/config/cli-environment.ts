@@ -5,7 +5,7 @@ export const CLI_ENVIRONMENT: Readonly<Record<string, { readonly flag?: string; 
 	LONGBOW_ADDR: {
 		flag: '--addr',
 		about:
-			'Status API of the agent to query, as host:port, or the URL of a node inside a service. Default: localhost:3001.',
+			'Status API of the agent to query, as host:port, or the URL of a node inside a service. Default: LONGBOW_META_ADDR, or else localhost:3001.',
 	},
 	LONGBOW_DEBUG: { about: 'Set to 1 or true to print a stack trace with each error, for bug reports.' },
 };

@@ -10,8 +10,10 @@ import { DASHBOARD, processFacts } from '../../src/serve/process/index.ts';
 import { type AgentConfig, type EventHandler, formatHostPort } from '../config/index.ts';
 import { agentQueries } from '../doctor/running.ts';
 import { EventHandlers } from '../handlers/handlers.ts';
+import { withoutSettings } from '../handlers/script-input.ts';
 import { AnnouncedTags, failureOf } from '../health/announced-tags.ts';
 import { HealthCheck } from '../health/health-check.ts';
+import { addressVariables, type Variables } from './client-variables.ts';
 import type { Credentials } from './credentials.ts';
 import { deferred } from './deferred.ts';
 import { followDiscovery } from './discovery-log.ts';
@@ -59,7 +61,7 @@ export async function startAgent(validated: Validated, log: Log, lostLogLines: (
 		for (const closer of closers.splice(0).reverse()) await closer();
 	};
 	try {
-		const { mesh, tags, health, handlers } = await startMember(validated, log, closers);
+		const { mesh, tags, health, handlers } = await startMember(validated, log, closers, () => credentials);
 		const setTags: Agent['setTags'] = (next) => tags.set(next);
 		let closing = false;
 		logCertificateProblem(credentials, log);
@@ -134,11 +136,21 @@ export async function startAgent(validated: Validated, log: Log, lostLogLines: (
 type Closer = () => Promise<void>;
 
 /** Starts the mesh and the parts that follow it. */
-async function startMember({ config, keys, node }: Validated, log: Log, closers: Closer[]) {
+async function startMember(
+	{ config, keys, node }: Validated,
+	log: Log,
+	closers: Closer[],
+	credentials: () => Credentials,
+) {
 	const mesh = await opened(gossipEndpoint(config), () => createMesh({ ...node, ...loggedJournal(node, log) }));
 	const tags = new AnnouncedTags(mesh, config.gossip.weight);
 	const health = new HealthCheck(config.healthCheck, tags, log);
-	const handlers = new EventHandlers({ mesh, handlers: config.eventHandlers, env: scriptEnv(config), log });
+	const env = (): Variables => ({
+		...withoutSettings(process.env),
+		...addressVariables(config),
+		...credentials().variables,
+	});
+	const handlers = new EventHandlers({ mesh, handlers: config.eventHandlers, env, log });
 	closers.push(() => handlers.close());
 	closers.push(() => mesh.close());
 	closers.push(async () => health.stop());
@@ -153,7 +165,6 @@ function logCertificateProblem({ server }: Credentials, log: Log): void {
 	if (problem) log.write({ level: 'warn', event: 'config', component: 'security', reason: problem });
 }
 
-/** Points CLI commands in handler scripts at this agent. */
 function scriptEnv({ metaAddr: { host, port } }: AgentConfig): NodeJS.ProcessEnv {
 	return { ...process.env, LONGBOW_ADDR: formatHostPort({ host: isWildcard(host) ? 'localhost' : host, port }) };
 }

@@ -3,6 +3,7 @@
 import type { ClientTls, ServerTls } from '../../src/serve/flight/index.ts';
 import { readToken } from '../cli/token.ts';
 import type { AgentConfig } from '../config/index.ts';
+import { credentialVariables, type Variables } from './client-variables.ts';
 import { peerTls, serverTls } from './tls.ts';
 
 export interface Credentials {
@@ -12,6 +13,8 @@ export interface Credentials {
 	readonly peers: ClientTls | undefined;
 	/** Allows callers on other hosts to make changes. */
 	readonly adminToken: string | undefined;
+	/** Lets CLI commands in event handlers use these credentials. */
+	readonly variables: Variables;
 }
 
 /** @throws {CliError} if a file cannot be used. */
@@ -22,5 +25,5 @@ export async function readCredentials(config: AgentConfig): Promise<Credentials>
 	const peers = await peerTls(config);
 	const adminToken =
 		adminTokenFile === undefined ? undefined : await readToken('LONGBOW_ADMIN_TOKEN_FILE', adminTokenFile);
-	return { server, peers, adminToken };
+	return { server, peers, adminToken, variables: credentialVariables(config, server) };
 }

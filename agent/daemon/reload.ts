@@ -176,13 +176,14 @@ export class Reload {
 	}
 
 	#applyCredentials(next: Credentials, taken: string[], restart: string[]): void {
-		const { server, peers, adminToken } = this.#credentials;
+		const before = this.#credentials;
+		const { server, peers, adminToken } = before;
 		if (adminToken !== next.adminToken) taken.push('admin token');
 		const hasOther = !isDeepStrictEqual([server, peers], [next.server, next.peers]);
 		const isSameKind = !server === !next.server && !server?.clientCa === !next.server?.clientCa;
 		if (hasOther) (isSameKind ? taken : restart).push('certificates');
-		this.#credentials = isSameKind ? next : { server, peers, adminToken: next.adminToken };
-		if (hasOther || adminToken !== next.adminToken) this.#parts.agent.renew(this.#credentials);
+		this.#credentials = isSameKind ? next : { ...this.#credentials, adminToken: next.adminToken };
+		if (!isDeepStrictEqual(this.#credentials, before)) this.#parts.agent.renew(this.#credentials);
 	}
 
 	#report(level: LogLevel, reason: string): void {

@@ -37,7 +37,7 @@ function recorder(): { readonly script: string; readonly lines: () => Promise<re
 function handle(mesh: Mesh, ...handlers: string[]): { readonly handlers: EventHandlers; readonly log: LogRecord[] } {
 	const log: LogRecord[] = [];
 	const sink = { write: (record: LogRecord) => void log.push(record) };
-	const handling = new EventHandlers({ mesh, handlers: parsed(...handlers), env: process.env, log: sink });
+	const handling = new EventHandlers({ mesh, handlers: parsed(...handlers), env: () => process.env, log: sink });
 	running.push(handling);
 	return { handlers: handling, log };
 }

@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Member, type Mesh, MeshError, type Message } from '../../src/mesh/index.ts';
 import type { EventHandler } from '../config/index.ts';
+import type { Variables } from '../daemon/client-variables.ts';
 import type { Log } from '../daemon/log.ts';
 import { type HandledEvent, isFor, type MemberEvent, type MessageEvent } from './event.ts';
 import { HandlerLog } from './handler-log.ts';
@@ -19,8 +20,8 @@ const STOP_MS = 5_000;
 export interface EventHandlersParts {
 	readonly mesh: Mesh;
 	readonly handlers: readonly EventHandler[];
-	/** The agent's environment. */
-	readonly env: Readonly<Record<string, string | undefined>>;
+	/** The variables that a script inherits. */
+	readonly env: () => Variables;
 	readonly log: Log;
 }
 
@@ -109,7 +110,7 @@ export class EventHandlers {
 	async #attempt({ handler, event }: Call): Promise<Outcome> {
 		if (this.#stopping.signal.aborted) return { result: 'dropped', reason: 'the agent is stopping' };
 		const outcome = await runScript(handler.command, {
-			env: scriptVariables(event, this.#mesh.self, this.#env),
+			env: scriptVariables(event, this.#mesh.self, this.#env()),
 			input: scriptInput(event),
 			timeoutMs: TIMEOUT_MS,
 			signal: this.#stopping.signal,

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { testMember } from '../../test/support/status-source.ts';
-import { scriptInput, scriptVariables } from './script-input.ts';
+import { scriptInput, scriptVariables, withoutSettings } from './script-input.ts';
 
 const self = testMember('web-1', { tags: { role: 'web', 'app.version': '1=2', é: 'x' } });
 const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -29,15 +29,14 @@ describe('the environment variables of a script', () => {
 		expect([SERF_EVENT, SERF_SELF_ROLE, rest]).toEqual([type, '', expected]);
 	});
 
-	it('exclude agent settings, which can be secret, but include LONGBOW_ADDR', () => {
+	it('exclude agent settings, which can be secret', () => {
 		const env = {
 			LONGBOW_GOSSIP_KEYS: 'secret',
 			GOSSIP_KEYS: 'secret',
 			LONGBOW_ADMIN_TOKEN: 'secret',
-			LONGBOW_ADDR: 'localhost:3001',
+			PATH: '/bin',
 		};
-		const variables = scriptVariables({ type: 'member-join', members: [] }, testMember('a'), env);
-		expect(Object.keys(variables)).toEqual(['LONGBOW_ADDR', 'SERF_EVENT', 'SERF_SELF_NAME', 'SERF_SELF_ROLE']);
+		expect(withoutSettings(env)).toEqual({ PATH: '/bin' });
 	});
 });
 

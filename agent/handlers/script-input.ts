@@ -1,19 +1,18 @@
 // Builds the environment and stdin of a handler script, in Serf's format.
 
 import type { Member } from '../../src/mesh/index.ts';
+import type { Variables } from '../daemon/client-variables.ts';
 import type { HandledEvent } from './event.ts';
 
-type Variables = Readonly<Record<string, string | undefined>>;
+/** Removes the agent's settings, which include secrets. */
+export function withoutSettings(env: Variables): Variables {
+	return Object.fromEntries(Object.entries(env).filter(([name]) => !/^(LONGBOW|GOSSIP)_/.test(name)));
+}
 
-/** Matches the agent's settings, which include secrets, but not the address that CLI commands need. */
-const SETTINGS = /^(LONGBOW|GOSSIP)_(?!ADDR$)/;
-
-/** `env` is the agent's own environment. */
 export function scriptVariables(event: HandledEvent, self: Member, env: Variables): Variables {
-	const inherited = Object.entries(env).filter(([name]) => !SETTINGS.test(name));
 	const tags = Object.entries(self.tags).map(([name, value]) => [`SERF_TAG_${variableName(name)}`, value]);
 	return {
-		...Object.fromEntries(inherited),
+		...env,
 		...Object.fromEntries(tags),
 		SERF_EVENT: event.type,
 		SERF_SELF_NAME: self.name,

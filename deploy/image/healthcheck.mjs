@@ -1,6 +1,8 @@
 // Container health check: requests the agent's /healthz at LONGBOW_METRICS_ADDR.
 
-const [, host = '', port = '9090'] = /^(.*):(\d+)$/.exec(process.env.LONGBOW_METRICS_ADDR?.trim() ?? '') ?? [];
+// As the agent reads it: `host:port`, `:port` or `port`, possibly in quotes.
+const address = (process.env.LONGBOW_METRICS_ADDR ?? '').replace(/[\s\p{Quotation_Mark}]/gu, '');
+const [, host = '', port = '9090'] = /^(?:(.*):)?(\d+)$/.exec(address) ?? [];
 const everywhere = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '[::]': '[::1]' };
 
 try {
