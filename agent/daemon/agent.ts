@@ -1,7 +1,6 @@
 // Starts the agent: creates the mesh from the configuration, then the status API, metrics and health checks.
 
 import { createMesh, type Mesh, type MeshOptions, type Readiness } from '../../src/mesh/index.ts';
-import { isWildcard } from '../../src/net/index.ts';
 import type { LeaveAnswer, NodeCommands, NodeQueries } from '../../src/serve/actions/index.ts';
 import { createFlightServer } from '../../src/serve/flight/index.ts';
 import { createHttpServer } from '../../src/serve/http/index.ts';
@@ -136,12 +135,7 @@ export async function startAgent(validated: Validated, log: Log, lostLogLines: (
 type Closer = () => Promise<void>;
 
 /** Starts the mesh and the parts that follow it. */
-async function startMember(
-	{ config, keys, node }: Validated,
-	log: Log,
-	closers: Closer[],
-	credentials: () => Credentials,
-) {
+async function startMember({ config, node }: Validated, log: Log, closers: Closer[], credentials: () => Credentials) {
 	const mesh = await opened(gossipEndpoint(config), () => createMesh({ ...node, ...loggedJournal(node, log) }));
 	const tags = new AnnouncedTags(mesh, config.gossip.weight);
 	const health = new HealthCheck(config.healthCheck, tags, log);
@@ -163,10 +157,6 @@ const CLOSING: Readiness = { ready: false, reasons: ['This node is shutting down
 function logCertificateProblem({ server }: Credentials, log: Log): void {
 	const problem = server && certificateProblem(server);
 	if (problem) log.write({ level: 'warn', event: 'config', component: 'security', reason: problem });
-}
-
-function scriptEnv({ metaAddr: { host, port } }: AgentConfig): NodeJS.ProcessEnv {
-	return { ...process.env, LONGBOW_ADDR: formatHostPort({ host: isWildcard(host) ? 'localhost' : host, port }) };
 }
 
 function follow(mesh: Mesh, { bindAddr, keysFile }: AgentConfig['gossip'], log: Log): () => Promise<void> {

@@ -6,10 +6,12 @@ import { deferred } from '../daemon/deferred.ts';
 import type { HandledEvent, MemberEvent, MessageEvent } from './event.ts';
 import type { Outcome } from './script.ts';
 
-/** Per lane. Beyond it, user events and queries are dropped, and member events are merged. */
-const WAITING_MAX = 64;
-/** Per handler. */
-const CONCURRENT_QUERIES = 4;
+export const HANDLER_LIMITS = {
+	/** Concurrent queries per handler. */
+	running: 4,
+	/** Per lane. Beyond it, user events and queries are dropped, and member events are merged. */
+	waiting: 64,
+} as const;
 const MEMBER_LANE = 'members';
 
 export interface Call {
@@ -60,11 +62,11 @@ export class HandlerQueue {
 		const isQuery = event.type === 'query';
 		const lanes = [isQuery ? `query ${handler.events}=${handler.command}` : laneOf(handler)];
 		const { promise, resolve } = deferred<Outcome>();
-		if (this.#waitingIn(lanes).filter((entry) => !isBatch(entry)).length < WAITING_MAX) {
+		if (this.#waitingIn(lanes).filter((entry) => !isBatch(entry)).length < HANDLER_LIMITS.waiting) {
 			const run = (): Promise<void> => this.#call({ handler, event }).then(resolve);
-			this.#add({ lanes, concurrency: isQuery ? CONCURRENT_QUERIES : 1, run });
+			this.#add({ lanes, concurrency: isQuery ? HANDLER_LIMITS.running : 1, run });
 		} else {
-			const outcome: Outcome = { result: 'dropped', reason: `${WAITING_MAX} calls are already queued` };
+			const outcome: Outcome = { result: 'dropped', reason: `${HANDLER_LIMITS.waiting} calls are already queued` };
 			this.#parts.ended({ handler, event }, outcome);
 			resolve(outcome);
 		}
@@ -107,7 +109,8 @@ export class HandlerQueue {
 	#batchToJoin(lanes: readonly string[], kind: string, subjects: readonly string[], id: string): Batch | undefined {
 		const waiting = this.#waitingIn(lanes);
 		const batches = waiting.filter(isBatch);
-		if (batches.length < WAITING_MAX) return batches.find((batch) => batch === waiting.at(-1) && batch.kind === kind);
+		if (batches.length < HANDLER_LIMITS.waiting)
+			return batches.find((batch) => batch === waiting.at(-1) && batch.kind === kind);
 		for (const batch of batches) {
 			if (batch.kind === kind) batch.members.delete(id);
 			if (batch.members.size === 0) this.#entries.delete(batch);

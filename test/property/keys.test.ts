@@ -42,7 +42,7 @@ class Operator {
 		} else if ('op' in step) await this.#command(step.op, step.id, step.diskFails);
 		else if ('edit' in step) {
 			const files = { copy: before, append: [...new Set([...this.#file, ...before])] };
-			await this.#edit(typeof step.edit === 'string' ? files[step.edit] : step.edit, step.whileDown);
+			await this.#edit(Array.isArray(step.edit) ? step.edit : files[step.edit], step.whileDown);
 		} else {
 			await this.#command('install', step.rotateTo);
 			await this.#command('use', step.rotateTo);
