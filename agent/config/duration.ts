@@ -11,7 +11,7 @@ const UNITS: readonly (readonly [ms: number, names: readonly string[]])[] = [
 ];
 const UNIT_MS: ReadonlyMap<string, number> = new Map(UNITS.flatMap(([ms, names]) => names.map((name) => [name, ms])));
 
-const TERM = /(\d+\.?\d*|\.\d+)\s*([a-zµμ]+)\s*/iy;
+const TERM = /(\d+(?:\.\d*)?|\.\d+)\s*([a-zµμ]+)\s*/iy;
 
 /** Milliseconds of a duration, or `undefined` if the text is not valid. A number needs a unit, even `0`. */
 export function parseDuration(text: string): number | undefined {

@@ -132,6 +132,7 @@ describe('oversized input', () => {
 		['limit of 256 KiB', 'a line of a log\n'.repeat(20_000)],
 		['limit of 32 levels', `a: ${'['.repeat(50)}${']'.repeat(50)}`],
 		['more than 500 unknown names', lines(501, (i) => `A${i}=1`)],
+		['must be a duration', { LONGBOW_GOSSIP_ACK_TIMEOUT: '1'.repeat(2_000_000) }],
 		['must be text of 1 to 255 bytes', { LONGBOW_GOSSIP_LABEL: 'x'.repeat(2_000_000) }],
 	])('is rejected with a short message: %s', async (problem, input) => {
 		const message = await errorOf(input);

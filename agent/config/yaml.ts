@@ -7,6 +7,7 @@ import {
 	isMap,
 	isScalar,
 	isSeq,
+	Lexer,
 	LineCounter,
 	type Node,
 	type Pair,
@@ -31,14 +32,21 @@ type Entry = readonly [name: string, value: Written];
 /** Limits after the expansion of aliases, which can grow exponentially. */
 const VALUES_MAX = 20_000;
 const CHARACTERS_MAX = 1_048_576;
+const TOO_MANY = `the file exceeds the limit of ${VALUES_MAX} values or 1 MiB, counting each use of an alias`;
 const TOO_DEEP = `values are nested deeper than the limit of ${DEPTH_MAX} levels`;
 
 /** Also parses JSON, with comments. @throws {Error} if `text` is not valid YAML, or exceeds a limit. */
 export function parseYaml(text: string): WrittenFile {
+	const source = tidied(withoutJsonComments(text));
+	// Counted first, because the parser needs about a kilobyte for each value.
+	let values = 0;
+	for (const token of new Lexer().lex(source)) {
+		if (/^[[{,:?-]$/.test(token) && ++values > VALUES_MAX) throw new Error(TOO_MANY);
+	}
 	const lineCounter = new LineCounter();
 	// The parser's own check for duplicate keys takes quadratic time.
 	const options = { lineCounter, uniqueKeys: false, prettyErrors: false };
-	const document = parseDocument(tidied(withoutJsonComments(text)), options);
+	const document = parseDocument(source, options);
 	// The parser drops an unknown tag such as `!env`, which changes the value.
 	const error = document.errors[0] ?? document.warnings.find(({ code }) => code === 'TAG_RESOLVE_FAILED');
 	if (error) {
@@ -121,7 +129,7 @@ class NodeReader {
 	#count(characters: number): void {
 		this.#characters += characters;
 		if (++this.#values <= VALUES_MAX && this.#characters <= CHARACTERS_MAX) return;
-		throw new Error(`with its aliases expanded, the file exceeds the limit of ${VALUES_MAX} values or 1 MiB`);
+		throw new Error(TOO_MANY);
 	}
 
 	#error(node: Node, problem: string): Error {
