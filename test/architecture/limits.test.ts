@@ -9,6 +9,7 @@ import { MAX_LAG } from '../../src/mesh/event-stream.ts';
 import { BODY_BYTES_MAX, IDS_MAX } from '../../src/mesh/jobs/protocol.ts';
 import { WAITING_MAX, WINDOW } from '../../src/mesh/messages/event-window.ts';
 import { STREAM_DEFAULTS } from '../../src/net/streams.ts';
+import { LISTENER_LIMITS } from '../../src/serve/actions/messages.ts';
 import { MAX_VIEWERS as FLIGHT_VIEWERS } from '../../src/serve/flight/flight-service.ts';
 import { SERVER_OPTIONS as FLIGHT_OPTIONS } from '../../src/serve/flight/grpc-server.ts';
 import { MAX_VIEWERS } from '../../src/serve/http/live.ts';
@@ -30,6 +31,7 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	...prefixed('streams', STREAM_DEFAULTS),
 	...prefixed('evidence', EVIDENCE_LIMITS),
 	...prefixed('handlers', HANDLER_LIMITS),
+	...prefixed('listener', LISTENER_LIMITS),
 	...prefixed('channels', CHANNEL_LIMITS),
 	'channels.frameBytes': LINK_FRAME_BYTES_MAX,
 	'jobs.votes': IDS_MAX,

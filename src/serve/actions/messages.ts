@@ -10,9 +10,8 @@ const MAX_DATA_BYTES = 1_048_576;
 const MAX_MEMBERS = 1_024;
 const MAX_NAME_BYTES = 255;
 const MAX_TIMEOUT_MS = 600_000;
-/** Maximum number of messages queued for a slow reader; the oldest are dropped. */
-const MAX_BEHIND = 1_000;
-const MAX_BEHIND_BYTES = 16_777_216;
+/** Limits of the queue for a slow reader; the oldest messages are dropped. */
+export const LISTENER_LIMITS = { messages: 1_000, bytes: 16_777_216 } as const;
 
 /** The data of a message. */
 export type MessageData = { readonly text: string } | { readonly base64: string };
@@ -67,7 +66,7 @@ export async function* hear({ commands }: ActionContext, body: Body, stop: Abort
 		const bytes = message.bytes.length;
 		waiting.push({ message: { topic: message.topic, from: message.from ?? null, ...dataOf(message) }, bytes });
 		waitingBytes += bytes;
-		while (waiting.length > MAX_BEHIND || waitingBytes > MAX_BEHIND_BYTES) {
+		while (waiting.length > LISTENER_LIMITS.messages || waitingBytes > LISTENER_LIMITS.bytes) {
 			waitingBytes -= waiting.shift()!.bytes;
 			dropped++;
 		}
