@@ -52,7 +52,7 @@ function measure(...lookups: readonly ((key: string) => unknown)[]): number[] {
 }
 
 const { values } = parseArgs({ options: { json: { type: 'boolean', default: false } } });
-const report = new Report('CPU time of group.replicas(key, 3) with spread, and of mesh.route(key, 3)', values.json);
+const report = new Report('CPU time of group.replicas(key, 3) with spread, and of mesh.route(key, 3).', values.json);
 let worst = 0;
 for (const members of [100, 1_000]) {
 	const transport = new MemoryNetwork().transport({ host: '127.0.0.1', port: 1 });

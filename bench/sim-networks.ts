@@ -27,7 +27,7 @@ const CASES: readonly (Conditions & { readonly name: string; readonly killed?: n
 ];
 
 const report = new Report(
-	`Default options: ${minutes} simulated minutes without a failure, and medians of ${runs} kills`,
+	`Default options: ${minutes} simulated minutes without a failure, and medians of ${runs} kills.`,
 	values.json,
 );
 let unexpected = 0;

@@ -53,10 +53,10 @@ export const SECTIONS: readonly Section[] = [
 		columns: ['what', 'changes', 'turns', 'at most 5 ms', 'longest ms'],
 	}),
 	bench('ring --runs 3', 30, { smoke: '--runs 1' }),
-	bench('groups', 20),
+	bench('groups', 15, { columns: ['members', 'zones', 'route µs', 'replicas µs', 'ratio'] }),
 	bench('testing', 5),
 	bench('package-size', 5),
-	simulated('sim-networks', 90, {}),
+	simulated('sim-networks', 90, { smoke: '--minutes 0.1 --runs 1' }),
 	simulated('lifeguard', 40, {
 		args: ['lifeguard', '--variants', 'all on,plain', '--for', '32768'],
 		smoke: '--stalled 1 --for 128',

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const GENERATED = new Set(['node_modules', 'dist', '.git', 'THIRD-PARTY.md', 'package-lock.json']);
+const GENERATED = new Set(['node_modules', 'dist', '.git', '.cache', 'THIRD-PARTY.md', 'package-lock.json']);
 const GENERATED_PAGES = join(root, 'docs/api');
 
 function filesIn(folder: string): readonly string[] {
