@@ -53,6 +53,20 @@ const facts = {
 	discovery: discoveryObject([]),
 };
 
+it('shows each job of the node, and why it does not run', () => {
+	const job = { group: {}, quorum: 2, owner: 'b', reason: null, detail: null };
+	const jobs = [
+		{ ...job, key: 'mail', state: 'standby' },
+		{ ...job, key: 'report', state: 'waiting', reason: 'votes', detail: 'it has 1 of 2 votes' },
+	] as const;
+	const source = Object.assign(testSource([testMember('a')]), { jobs });
+	const lines = infoLines(infoObject(source, 'a', facts)!, captured().terminal);
+	expect(lines.filter((line) => line.startsWith('  job'))).toEqual([
+		'  job              mail               standby: owned by b',
+		'  job              report             waiting: it has 1 of 2 votes',
+	]);
+});
+
 describe('the view of another member', () => {
 	const viewOf = (state: MemberState): string | undefined => {
 		const source = testSource([testMember('a'), testMember('b', { state })]);

@@ -15,7 +15,7 @@ function realSleep(ms: number, options: { signal: AbortSignal }): Promise<void> 
 
 /** `sleep` is a parameter, so that tests can pass a simulated one. */
 export function schedule(mesh: Mesh, job: Job, sleep = realSleep): void {
-	// There is no consensus: both sides of a partition run the job. A job that must never run twice also needs a lock.
+	// Both sides of a partition run the job. The option `quorum` prevents that; see docs/jobs.md.
 	mesh.own(job.name, async (signal) => {
 		while (!signal.aborted) {
 			await job.run();

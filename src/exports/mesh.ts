@@ -10,6 +10,7 @@ export {
 	type ExplainedWhy,
 	type Group,
 	type GroupOptions,
+	type JobOptions,
 	type Mesh,
 	MeshError,
 	type MeshErrorCode,

@@ -15,7 +15,7 @@ export { createMesh, startNode } from './create-mesh.ts';
 export type { CommandMessage, DiagnosticMessages } from './diagnostics.ts';
 export { dryRun } from './dry-run.ts';
 export { MeshError, type MeshErrorCode } from './errors.ts';
-export type { Group, GroupOptions } from './group.ts';
+export type { Group, GroupOptions, JobOptions } from './group.ts';
 export type { EventDelegate, ExplainedWhy, Mesh, MeshListeners, MeshOptions, Readiness } from './mesh.ts';
 export type { Message, To } from './messages/message.ts';
 export { nullTransport } from './null-transport.ts';
