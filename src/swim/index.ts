@@ -72,7 +72,6 @@ export { type MessageCommand, MessageKind, type MessageOutput } from './message-
 export { ChannelKind, type ChannelListener, type ChannelPort, type Route } from './messages/channel-port.ts';
 export { Load, MESSAGE_BYTES_MAX, MESSAGES_MAX } from './messages/load.ts';
 export { UNDERSTANDS_MESSAGES } from './messages/outgoing.ts';
-export { BUSY_PERIODS } from './probe/probe.ts';
 export { type Random, randomBelow, seededRandom, shuffle } from './random.ts';
 export { Admission } from './state/admission.ts';
 export { disseminationMs } from './state/broadcast-queue.ts';
@@ -87,7 +86,7 @@ export {
 	type TrafficCounters,
 	totalTraffic,
 } from './state/counters.ts';
-export { DISTANCE_MAX } from './state/distances.ts';
+export { adaptedTimeoutMs, DISTANCE_MAX, hasFixedTimeouts } from './state/distances.ts';
 export {
 	EXTENSION_TAG,
 	EXTENSION_VERSION,

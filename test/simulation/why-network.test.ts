@@ -54,7 +54,7 @@ describe('why, with network faults', () => {
 		const { likely } = rig.why(0, 3);
 		expect(likely).toMatchObject({
 			code: 'slow-acks',
-			text: 'It answers slowly: acks take up to 120ms, ackTimeout is 100ms.',
+			text: 'It answers slowly: acks take up to 120ms, ackTimeout is 100ms. At this distance, the timeout adapts to 180ms.',
 		});
 	});
 
@@ -139,7 +139,7 @@ describe('why, with network faults', () => {
 			likely: {
 				code: 'slow-acks',
 				text: expect.stringMatching(
-					/^The path from this node to it is slow: acks take up to 120ms, ackTimeout is 100ms; n\d.* got answers sooner\.$/,
+					/^The path from this node to it is slow: acks take up to 120ms, ackTimeout is 100ms; n\d.* got answers sooner\. .* 180ms\.$/,
 				),
 			},
 		});

@@ -59,6 +59,7 @@ export interface DoctorContext extends Surroundings {
 export type Check = (context: DoctorContext) => Finding | Promise<Finding>;
 
 /** How long to wait for an answer to a ping: long enough for slow networks, short enough for the 10 s that the doctor may take. */
-export function pingWaitMs({ config }: StatusSource): number {
-	return Math.min(1_200, Math.max(500, 2 * config.ackTimeoutMs));
+export function pingWaitMs(source: StatusSource): number {
+	const slowestMs = source.members.reduce((ms, { name }) => Math.max(ms, source.rttMs(name) ?? 0), 0);
+	return Math.min(1_200, Math.max(500, 2 * source.config.ackTimeoutMs, 3 * slowestMs));
 }

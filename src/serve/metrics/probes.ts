@@ -55,6 +55,20 @@ export const PROBE_METRICS: readonly Metric[] = [
 		read: ({ status }) => one(status.health),
 	},
 	{
+		name: 'gossip_probes_busy_total',
+		type: 'counter',
+		help: 'Probes that waited longer because the member had accepted their TCP connection.',
+		labels: [],
+		read: ({ status }) => one(status.counters.busyProbes),
+	},
+	{
+		name: 'gossip_connections_lost_total',
+		type: 'counter',
+		help: 'Idle TCP connections that a crash or a proxy closed. Each starts a probe.',
+		labels: [],
+		read: ({ status }) => one(status.counters.connectionsLost),
+	},
+	{
 		name: 'gossip_stalls_total',
 		type: 'counter',
 		help: 'Stalls of this process that were too long to trust its failure detection.',

@@ -42,10 +42,20 @@ export function accuserOf({ by }: { readonly by: string }, self: string): string
 	return by === '' || by === self ? undefined : by;
 }
 
-function probeFailed(why: Extract<Why, { code: 'probe-failed' }>, { ackTimeoutMs }: ExplainContext): string {
-	const direct = ackTimeoutMs === undefined ? 'no ack' : `no ack in ${durationText(ackTimeoutMs)}`;
+function probeFailed(why: Extract<Why, { code: 'probe-failed' }>, context: ExplainContext): string {
+	const direct = noAckText(why, context.ackTimeoutMs);
 	const stream = why.stream ? `, ${streamText(why.streamAnswer)}` : '';
 	return `${direct}${stream}; ${helperVerdict(why.helpers, why.nacks)}`;
+}
+
+/** Describes the unanswered ping of a probe. After a lost connection, a probe can end before its timeout. */
+export function noAckText(
+	probe: { readonly ackTimeoutMs?: number; readonly connectionLost?: true },
+	configuredMs: number | undefined,
+): string {
+	if (probe.connectionLost) return 'no ack after its TCP connection closed';
+	const timeoutMs = probe.ackTimeoutMs ?? configuredMs;
+	return timeoutMs === undefined ? 'no ack' : `no ack in ${durationText(timeoutMs)}`;
 }
 
 /** Describes the result of a TCP ping to an unresponsive member. */
@@ -76,6 +86,7 @@ function helperVerdict(helpers: readonly string[], nacks: number): string {
 function notRefuted(why: Extract<Why, { code: 'not-refuted' }>, { at }: ExplainContext): string {
 	const waited = at === undefined ? 'not refuted in time' : `not refuted in ${durationText(at - why.suspectedAt)}`;
 	if (why.refusedBy) return `${waited}; its host refused TCP to ${list(why.refusedBy)}`;
+	if (why.unanimous) return `${waited}, suspected by both remaining members`;
 	// The first one started the suspicion, the others confirmed it.
 	const [, ...confirmers] = why.confirmedBy;
 	if (confirmers.length === 0) return `${waited}, not confirmed by other members`;

@@ -6,7 +6,7 @@ import { MEASURED_OWNERS } from '../live/live-limits.ts';
 import type { StatusSource } from '../source.ts';
 import { shortMs } from './causes/likely.ts';
 import type { Episode, ProbeEvent, StateEvent } from './episode.ts';
-import { accuserOf, explainWhy, streamText } from './explain.ts';
+import { accuserOf, explainWhy, noAckText, streamText } from './explain.ts';
 
 /** The type of a timeline entry. */
 export type TimelineKind =
@@ -97,10 +97,9 @@ function ackEntry({ lastAckAt: at, lastRttMs }: ProbeEvent): TimelineEntry {
 }
 
 function probeEntries(event: ProbeEvent, { member }: Episode, { config }: StatusSource): TimelineEntry[] {
-	const timeout = durationText(config.ackTimeoutMs);
-	const ping = `ping to ${formatAddress(member.address)}, no ack in ${timeout}`;
+	const ping = `ping to ${formatAddress(member.address)}, ${noAckText(event, config.ackTimeoutMs)}`;
 	const entries: TimelineEntry[] = [{ at: event.sentAt, kind: 'probe', title: `probe #${event.seqNo}`, text: ping }];
-	const asked = event.sentAt + config.ackTimeoutMs;
+	const asked = Math.min(event.at, event.sentAt + (event.ackTimeoutMs ?? config.ackTimeoutMs));
 	if (event.helpers.length > 0) {
 		const answers = event.helpers.map(({ name, answer }) => `${name} ${answer ?? 'silent'}`).join(', ');
 		const title = `asked ${event.helpers.length} helper${event.helpers.length === 1 ? '' : 's'}`;

@@ -127,7 +127,7 @@ function lostProbe({ probes, suspected }: Episode, source: StatusSource): LostPr
 	return {
 		number: seqNo,
 		at: rfc3339(source.wallMs(sentAt)),
-		ackTimeoutMs: source.config.ackTimeoutMs,
+		ackTimeoutMs: Math.round(Math.min(probe.at - sentAt, probe.ackTimeoutMs ?? source.config.ackTimeoutMs)),
 		helpers: helpers.map(({ name, answer }) => ({ name, answer: answer ?? null })),
 		stream,
 	};

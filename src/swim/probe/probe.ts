@@ -20,7 +20,7 @@ const PMAX_NACK = 4;
 /** Allowance for the round trip to a helper without our extensions, on top of both timeouts. */
 const NACK_ALLOWANCE_MS = 10;
 /** Periods after the first ping within which a member that has accepted a stream must respond (X25: busy members). */
-export const BUSY_PERIODS = 3;
+const BUSY_PERIODS = 3;
 
 export interface ProberParts extends OutcomeParts {
 	readonly order: ProbeOrder;

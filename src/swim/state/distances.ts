@@ -1,7 +1,8 @@
 // Timeouts that follow the measured round trip to a member. The configured values are the floor (X24: distance).
 
 import type { Config } from '../config.ts';
-import type { Instant } from '../member.ts';
+import type { Instant, Member } from '../member.ts';
+import { EXTENSION_TAG } from './identity.ts';
 import { type MemberTable, NO_SLOT, type Slot } from './member-table.ts';
 
 /** The largest distance, in ack timeouts. */
@@ -14,6 +15,19 @@ const HELPER = 1.25;
 const NACK_AFTER = 0.8;
 /** Number of recent distances from which that of an unmeasured member is estimated. */
 const RECENT = 16;
+
+/** The first version of the extensions whose nodes follow distance. */
+const DISTANCE_VERSION = 4;
+
+/** Whether the member runs an earlier release, which suspects members that are farther than its ack timeout. */
+export function hasFixedTimeouts({ own, tags }: Member): boolean {
+	return own && Number(tags[EXTENSION_TAG]) < DISTANCE_VERSION;
+}
+
+/** The ack timeout for a member with this steady round trip. */
+export function adaptedTimeoutMs(ackTimeoutMs: number, rttMs: number): number {
+	return Math.max(ackTimeoutMs, RESPONSE * Math.min(rttMs, DISTANCE_MAX * ackTimeoutMs));
+}
 
 export class Distances {
 	readonly #table: MemberTable;

@@ -40,7 +40,7 @@ export async function checkClock(context: DoctorContext): Promise<Finding> {
 		return warn(`${loop}${throttledText(throttling)}`, { why, try: [CPU], data });
 	}
 	if (p99Ms > Math.max(SLOW_LOOP_MS, source.config.ackTimeoutMs / 2)) {
-		const why = `A slow event loop delays acks, and other members wait only for ackTimeout (${durationText(source.config.ackTimeoutMs)}).`;
+		const why = `A slow event loop delays acks, so other members need indirect probes after ackTimeout (${durationText(source.config.ackTimeoutMs)}).`;
 		return warn(`${loop}, no stalls`, { why, try: [CPU], data });
 	}
 	if (Math.abs(wallJumpMs) > JUMP_MS) {

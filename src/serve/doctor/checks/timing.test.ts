@@ -9,7 +9,7 @@ import { judgeTiming, type Timing } from './timing.ts';
 const DEFAULTS = { ackTimeoutMs: 100, protocolPeriodMs: 200, suspicionTimeoutMs: 5_000 };
 
 function timing(rttMs: number, fields: Partial<Timing> = {}): Timing {
-	return { rttsMs: [rttMs, rttMs], suspicions: 0, refuted: 0, lost: 0, ...fields };
+	return { rttsMs: [rttMs, rttMs], suspicions: 0, refuted: 0, lost: 0, adapts: false, ...fields };
 }
 
 function judge(...args: Parameters<typeof judgeTiming>): CheckReport {
@@ -24,7 +24,15 @@ describe('the timing check', () => {
 		});
 	});
 
-	it('proposes an ack timeout of 200ms, a period of 400ms and a suspicion of 10s for round trips of 140ms', () => {
+	it('needs no tuning for round trips that the timeouts follow', () => {
+		expect(judge(timing(300, { adapts: true }), DEFAULTS)).toMatchObject({
+			result: 'pass',
+			text: expect.stringContaining('the adapted timeout 450ms'),
+		});
+		expect(judge(timing(900, { adapts: true }), DEFAULTS).result).toBe('warn');
+	});
+
+	it('proposes longer timeouts for round trips of 140ms if a member has fixed timeouts', () => {
 		const found = judge(timing(140, { suspicions: 31, refuted: 31 }), DEFAULTS);
 		expect(found.result).toBe('warn');
 		expect(found.text).toBe('rtt p99 140ms is above ackTimeout 100ms; 31 suspicions in 10m, all refuted');

@@ -1,7 +1,14 @@
 // Check `timing`: compares round-trip times with `ackTimeout`, counts false suspicions, and suggests settings.
 
 import { durationText, exactDuration, plural, quantile, roughPercent, type Setting } from '../../../status/index.ts';
-import { type Config, isLive, type MeshEvent } from '../../../swim/index.ts';
+import {
+	adaptedTimeoutMs,
+	type Config,
+	DISTANCE_MAX,
+	hasFixedTimeouts,
+	isLive,
+	type MeshEvent,
+} from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, pass, skip, type Text, warn } from '../finding.ts';
 import { rttText } from '../text.ts';
@@ -20,6 +27,8 @@ export interface Timing {
 	readonly refuted: number;
 	/** Share of probes without a direct ack, since the start. */
 	readonly lost: number;
+	/** Whether the timeouts of all longbow-mesh nodes follow the round trip. */
+	readonly adapts: boolean;
 }
 
 type Periods = Pick<Config, 'ackTimeoutMs' | 'protocolPeriodMs' | 'suspicionTimeoutMs'>;
@@ -32,7 +41,7 @@ export async function checkTiming(context: DoctorContext): Promise<Finding> {
 }
 
 export function judgeTiming(timing: Timing, config: Periods): Finding {
-	const { suspicions, refuted, lost } = timing;
+	const { suspicions, refuted, lost, adapts } = timing;
 	const rttsMs = timing.rttsMs.toSorted((a, b) => a - b);
 	const p99Ms = quantile(rttsMs, 0.99) ?? 0;
 	const wrong =
@@ -41,15 +50,16 @@ export function judgeTiming(timing: Timing, config: Periods): Finding {
 			: '';
 	const against = `rtt p99 ${rttText(p99Ms)}`;
 	const data = { rttP50Ms: round(quantile(rttsMs, 0.5)), rttP99Ms: round(p99Ms), suspicions, refuted, lost };
-	const limit = `ackTimeout ${durationText(config.ackTimeoutMs)}`;
-	if (p99Ms > NEAR * config.ackTimeoutMs) {
+	const configured = `ackTimeout ${durationText(config.ackTimeoutMs)}`;
+	if (p99Ms > NEAR * config.ackTimeoutMs * (adapts ? DISTANCE_MAX : 1)) {
 		const relation = p99Ms > config.ackTimeoutMs ? 'above' : 'close to';
-		return warn(`${against} is ${relation} ${limit}${wrong}`, {
-			why: 'Acks arrive after the timeout of direct pings, so every probe needs indirect pings and healthy members get suspected.',
+		return warn(`${against} is ${relation} ${configured}${wrong}`, {
+			why: adapts ? TOO_FAR : FIXED_TIMEOUTS,
 			try: advice(p99Ms, config),
 			data,
 		});
 	}
+	const limit = timeoutText(config.ackTimeoutMs, p99Ms);
 	if (refuted >= MANY_SUSPICIONS) {
 		const suspicionMs = typeof config.suspicionTimeoutMs === 'number' ? config.suspicionTimeoutMs : 5_000;
 		return warn(`${against} is well below ${limit}, but ${wrong.slice(2)}`, {
@@ -62,6 +72,15 @@ export function judgeTiming(timing: Timing, config: Periods): Finding {
 		});
 	}
 	return pass(`${against} against ${limit}; lost ${roughPercent(lost)}${wrong}`, data);
+}
+
+const TOO_FAR = `Timeouts follow round trips of up to ${DISTANCE_MAX} times ackTimeout. Beyond that, healthy members get suspected.`;
+const FIXED_TIMEOUTS =
+	'Members of version 0.1.0 do not adapt their timeouts, so they suspect healthy members. Upgrade them, or raise the timeouts.';
+
+function timeoutText(ackTimeoutMs: number, rttMs: number): string {
+	const adaptedMs = adaptedTimeoutMs(ackTimeoutMs, rttMs);
+	return `${adaptedMs > ackTimeoutMs ? 'the adapted timeout' : 'ackTimeout'} ${durationText(adaptedMs)}`;
 }
 
 const STEP_MS = 50;
@@ -104,6 +123,7 @@ async function measured(context: DoctorContext): Promise<Timing> {
 		rttsMs,
 		suspicions: recent.filter((event) => isStep(event, 'suspect')).length,
 		refuted: recent.filter((event) => isStep(event, 'alive') && event.from === 'suspect').length,
+		adapts: !others.some(hasFixedTimeouts),
 		lost: probes > 0 ? unanswered / probes : 0,
 	};
 }

@@ -1,7 +1,7 @@
 // Check `udp-in`: asks members to ping the advertised address of this node, as in an indirect probe.
 
 import { plural } from '../../../status/index.ts';
-import { formatAddress } from '../../../swim/index.ts';
+import { formatAddress, hasFixedTimeouts } from '../../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { answers, type Path } from '../paths.ts';
@@ -11,7 +11,7 @@ import { someOf } from '../text.ts';
 const MOST_ASKED = 3;
 /** Attempts per helper, to tolerate packet loss. */
 const TRIES = 4;
-/** A helper sends a nack after this share of `ackTimeout`. */
+/** A helper of version 0.1.0 sends a nack after this share of `ackTimeout`. */
 const NACK_SHARE = 0.8;
 
 export async function checkUdpIn(context: DoctorContext): Promise<Finding> {
@@ -47,7 +47,10 @@ function conclude(
 	const reachedBy = `${count} of ${plural(replies.length, 'member')} ${count === 1 ? 'reaches' : 'reach'}`;
 	if (count === replies.length) return pass(`${reachedBy} this node`, data);
 	const { ackTimeoutMs } = source.config;
-	if (asked.some(({ rttsMs }) => Math.min(...rttsMs) > NACK_SHARE * ackTimeoutMs)) {
+	if (
+		source.members.some(hasFixedTimeouts) &&
+		asked.some(({ rttsMs }) => Math.min(...rttsMs) > NACK_SHARE * ackTimeoutMs)
+	) {
 		return skip(`round trips are longer than members wait for an answer (${NACK_SHARE * ackTimeoutMs}ms): see timing`);
 	}
 	const failed = asked.filter((_, i) => replies[i] !== 'ack').map(({ target }) => target.name);

@@ -1,6 +1,6 @@
 // The type of a conclusion, and helpers shared by the rules.
 
-import type { Instant, Member } from '../../../swim/index.ts';
+import { adaptedTimeoutMs, type Instant, type Member } from '../../../swim/index.ts';
 import { durationText } from '../../format/duration.ts';
 import { rfc3339 } from '../../format/rfc3339.ts';
 import { asVariable, type Setting } from '../../format/settings.ts';
@@ -116,4 +116,10 @@ export function ackTimes(
 	const [fastest, typical, slowest] = [times[0], times[times.length >> 1], times.at(-1)];
 	if (fastest === undefined || typical === undefined || slowest === undefined) return undefined;
 	return { fastest, typical, slowest };
+}
+
+/** A sentence about the timeout for a member with this round trip; empty if that is the configured one. */
+export function adaptedText(rttMs: number | undefined, { config }: StatusSource): string {
+	const timeoutMs = adaptedTimeoutMs(config.ackTimeoutMs, rttMs ?? 0);
+	return timeoutMs > config.ackTimeoutMs ? ` At this distance, the timeout adapts to ${shortMs(timeoutMs)}.` : '';
 }

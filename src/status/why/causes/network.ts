@@ -9,6 +9,7 @@ import { isOutage, isRunning } from '../outage.ts';
 import {
 	ackedSince,
 	ackTimes,
+	adaptedText,
 	conclusion,
 	inspect,
 	list,
@@ -197,14 +198,15 @@ export const slowAcks: Rule = ({ state, probes, recorded, member, ackers, recove
 	if (state !== 'alive' || recovered || probes.length === 0 || !acks) return undefined;
 	const timeoutMs = source.config.ackTimeoutMs;
 	if (acks.slowest < SLOW_PART * timeoutMs) return undefined;
+	const adapted = adaptedText(source.rttMs(member.name), source);
 	const times = `acks take up to ${shortMs(acks.slowest)}, ackTimeout is ${durationText(timeoutMs)}`;
 	const next = [{ command: 'longbow-mesh doctor --only timing', about: 'compare round trips with the timeouts' }];
 	if (ackers.length > 0) {
 		return conclusion(
 			'slow-acks',
-			`The path from this node to it is slow: ${times}; ${list(ackers)} got answers sooner.`,
+			`The path from this node to it is slow: ${times}; ${list(ackers)} got answers sooner.${adapted}`,
 			next,
 		);
 	}
-	return conclusion('slow-acks', `It answers slowly: ${times}.`, next);
+	return conclusion('slow-acks', `It answers slowly: ${times}.${adapted}`, next);
 };

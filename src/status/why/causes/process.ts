@@ -1,11 +1,12 @@
 // Causes in a process: that of the member, or that of the member that suspects it.
 
-import { type Instant, type Member, suspicionMinMs } from '../../../swim/index.ts';
+import { DISTANCE_MAX, hasFixedTimeouts, type Instant, type Member, suspicionMinMs } from '../../../swim/index.ts';
 import { durationText } from '../../format/duration.ts';
 import type { StatusSource } from '../../source.ts';
 import type { Episode, StateEvent } from '../episode.ts';
 import {
 	ackTimes,
+	adaptedText,
 	conclusion,
 	inspect,
 	list,
@@ -35,8 +36,9 @@ export const flapping: Rule = ({ state, recorded, probes }, source) => {
 	const acks = ackTimes(recorded, source.rttMs(last.member.name));
 	const range = acks && `${shortMs(acks.fastest)} to ${shortMs(acks.slowest)}`;
 	const text = `It flaps: suspected ${suspicions.length} times, every ${every} on average, and refuted each time.`;
+	const toleratedMs = source.members.some(hasFixedTimeouts) ? timeoutMs : DISTANCE_MAX * timeoutMs;
 	// A stall causes one slow ack, a slow path many.
-	if (!acks || acks.typical < SLOW_PART * timeoutMs) {
+	if (!acks || acks.typical < SLOW_PART * toleratedMs) {
 		const cause =
 			probes.length > 0 ? 'Likely packets are lost in transit, or its process stalls.' : 'Other members suspect it.';
 		return conclusion('flapping', `${text} ${cause}`);
@@ -184,5 +186,5 @@ export const nothing: Rule = ({ state, probes, member }, source) => {
 	}
 	const rtt = source.rttMs(member.name);
 	const last = rtt === undefined ? '' : `, the last one in ${shortMs(rtt)}`;
-	return conclusion('healthy', `Nothing to explain: it answers every probe${last}.`);
+	return conclusion('healthy', `Nothing to explain: it answers every probe${last}.${adaptedText(rtt, source)}`);
 };
