@@ -196,7 +196,7 @@ async function runBench(): Promise<void> {
 	if (!variant) throw new RangeError(`--variant is one of: ${VARIANTS.map(({ name }) => name).join(', ')}`);
 	const Kind = await clusterWith(editsOf(variant));
 	const report = new Report(
-		`${nodes} nodes at the defaults, 1 % with gray failures. ${variant.name}, ${values.seconds} s, seeds ${first} to ${first + seeds - 1}.`,
+		`${nodes} nodes at the defaults, 1 % with gray failures. Rules: ${variant.name}; ${values.seconds} s, seeds ${first} to ${first + seeds - 1}.`,
 		values.json,
 	);
 	for (const gray of GRAYS.filter(({ key }) => values.faults.split(',').includes(key))) {

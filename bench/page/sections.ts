@@ -46,26 +46,26 @@ export const SECTIONS: readonly Section[] = [
 		columns: ['what', 'mesh µs', 'NATS µs', 'TCP µs', 'ratio', 'target'],
 	}),
 	peers('processes', 90),
-	peers('micro', 30),
+	peers('micro', 35),
 	bench('restart --runs 1', 35, { columns: ['routing', 'failed in restarts', 'failed after SIGKILL'] }),
 	bench('churn --seconds 5', 25, {
 		smoke: '--members 200 --seconds 1',
 		columns: ['what', 'changes', 'turns', 'at most 5 ms', 'longest ms'],
 	}),
-	bench('ring --runs 3', 30, { smoke: '--runs 1' }),
+	bench('ring --runs 3', 20, { smoke: '--runs 1' }),
 	bench('groups', 15, { columns: ['members', 'zones', 'route µs', 'replicas µs', 'ratio'] }),
 	bench('testing', 5),
 	bench('package-size', 5),
-	simulated('sim-networks', 90, { smoke: '--minutes 0.1 --runs 1' }),
+	simulated('sim-networks', 25, { smoke: '--minutes 0.1 --runs 1' }),
 	simulated('lifeguard', 40, {
 		args: ['lifeguard', '--variants', 'all on,plain', '--for', '32768'],
 		smoke: '--stalled 1 --for 128',
 	}),
-	simulated('sim-heal --lengths 10s,1m --transports udp --seeds 3', 30, {
+	simulated('sim-heal --lengths 1m --transports udp --seeds 3', 30, {
 		smoke: '--nodes 24 --minorities 12 --seeds 1',
 		columns: ['partition, split', 'p50, intervals', 'worst', 'own side declared dead', 'bytes per node'],
 	}),
-	simulated('sim-loss --nodes 200 --runs 1', 25, {
+	simulated('sim-loss --nodes 100 --runs 1', 25, {
 		smoke: '--nodes 10',
 		columns: ['nodes', 'lost, %', 'streams', 'suspicions', 'views dead, all runs', 'bytes/s with headers'],
 	}),

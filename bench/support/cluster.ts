@@ -40,13 +40,6 @@ export class Cluster {
 		await Promise.all(Array.from({ length: size - 1 }, (_, i) => this.add(`node-${i + 2}`)));
 	}
 
-	/** Stops a node without a leave message, like a crash. */
-	async crash(mesh: Mesh): Promise<void> {
-		this.nodes.splice(this.nodes.indexOf(mesh), 1);
-		await mesh.close();
-		this.#known.delete(mesh.name);
-	}
-
 	/** Resolves to the `performance.now()` at which all views reached `size` members. Rejects after a minute. */
 	async complete(size: number): Promise<number> {
 		this.#complete.size = size;
