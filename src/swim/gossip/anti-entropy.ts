@@ -22,6 +22,8 @@ interface Exchange {
 	readonly done: ((ok: boolean, reason: string) => void) | undefined;
 	/** The name hash at which the transfer resumes. */
 	cursor: SyncCursor;
+	/** The cursor of the last request. */
+	requested: SyncCursor;
 	/** Pages received since the last request. */
 	pages: number;
 	tries: number;
@@ -101,6 +103,7 @@ export class AntiEntropy {
 			nonce,
 			done,
 			cursor: 0,
+			requested: 0,
 			pages: 0,
 			tries: 0,
 			requestBytes: 0,
@@ -225,6 +228,8 @@ export class AntiEntropy {
 			this.#sendRecords(open.from, open.page.nonce, [...open.outdated], RESPONSE_PACKETS * open.packetBytes);
 		const { exchange } = open;
 		if (!exchange || exchange !== this.#exchange) return;
+		// A second response to a repeated request. Counting its pages would duplicate every further request too.
+		if (!open.page.end && open.lastHash < exchange.requested) return;
 		const { outbox, now } = this.#context;
 		if (Math.max(exchange.requestBytes, open.packetBytes) > SMALL_PACKET_BYTES) outbox.packetLimit.restore();
 		else if (exchange.tries > LONG_TRIES) outbox.packetLimit.reduce(now);
@@ -254,6 +259,7 @@ export class AntiEntropy {
 
 	#request(exchange: Exchange): void {
 		const context = this.#context;
+		exchange.requested = exchange.cursor;
 		exchange.tries++;
 		exchange.pages = 0;
 		const packet = context.codec.packet();
