@@ -175,9 +175,10 @@ class Start {
 		const hasAgreed = hasAgreedOverStream || status.views.agree > 1;
 		if (isPending || (!hasAgreed && !this.joined && syncsStarted > 0 && syncsCompleted === 0))
 			return 'This node is still receiving the cluster state.';
-		const view = ignored(status);
+		const expectsDigests = this.#expectsDigests();
+		const view = expectsDigests ? 'no' : ignored(status);
 		if (view !== 'no') return view === 'refused' ? REFUSAL : 'No member has pinged this node yet.';
-		return hasAgreed || !status.config.extensions || !this.#expectsDigests()
+		return hasAgreed || !status.config.extensions || !expectsDigests
 			? undefined
 			: 'This node has not agreed with another member on the cluster state yet.';
 	}

@@ -136,7 +136,8 @@ export class Components {
 		}
 		this.#noticeStall(lastStepAt);
 		this.#dispatch(input);
-		this.gossip.schedule();
+		if (this.#yieldsToJoin) this.#context.timers.clear(Timer.gossip);
+		else this.gossip.schedule();
 		if (this.#context.phase === 'stopped') this.streams.watchers.releaseAll();
 	}
 
@@ -175,6 +176,20 @@ export class Components {
 		return this.#context.timers.takeDue(this.#context.now);
 	}
 
+	/**
+	 * Nodes that start together would send their first probes and gossip to the seed, and delay the state transfers that
+	 * make this gossip unnecessary (X30: busy joins).
+	 */
+	get #yieldsToJoin(): boolean {
+		return this.stalls.wasRecentlyBusy && !this.antiEntropy.agreed && this.joiner.isJoining;
+	}
+
+	#probe(): void {
+		const { timers, now, config } = this.#context;
+		if (this.#yieldsToJoin) timers.set(Timer.probe, now + config.protocolPeriodMs);
+		else this.prober.tick();
+	}
+
 	#pushPull(): void {
 		const context = this.#context;
 		const { table, config } = context;
@@ -198,7 +213,7 @@ export class Components {
 		return {
 			[Timer.relay]: () => this.relays.expire(),
 			[Timer.ack]: () => this.prober.expire(),
-			[Timer.probe]: () => this.prober.tick(),
+			[Timer.probe]: () => this.#probe(),
 			[Timer.suspicion]: () => this.view.expireSuspicions((slot) => this.prober.remind(slot)),
 			[Timer.join]: () => this.joiner.tick(),
 			[Timer.sync]: () => this.antiEntropy.retry(),

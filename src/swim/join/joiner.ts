@@ -73,6 +73,7 @@ export class Joiner {
 	readonly #commands = new Map<number, JoinCommand>();
 	/** Members of the previous run that have not been contacted yet. */
 	#remembered: Target[] = [];
+	#firstAckAt: Instant | undefined;
 	#joined = false;
 	#aloneRetryMs = ALONE_RETRY_MS;
 	#aloneRetryAt: Instant = 0;
@@ -89,6 +90,14 @@ export class Joiner {
 		return (
 			!this.#joined && hasUserState(this.#context) && [...this.#attempts.values()].some(({ hasMembers }) => hasMembers)
 		);
+	}
+
+	/** Whether the first state transfer or its follow-up is in progress, for at most the time that the two can take. */
+	get isJoining(): boolean {
+		if (this.#firstAckAt === undefined || this.#context.now - this.#firstAckAt > 2 * ATTEMPT_TIMEOUT_MS) return false;
+		for (const { again, own, hasMembers } of this.#attempts.values())
+			if (again || (own && !hasMembers && !this.#joined)) return true;
+		return false;
 	}
 
 	/** `remembered`: the members of the previous run, most likely reachable first. */
@@ -142,6 +151,7 @@ export class Joiner {
 			if (attempt.seqNo !== message.seqNo) continue;
 			if (attempt.hasMembers) return true;
 			attempt.answered = true;
+			this.#firstAckAt ??= this.#context.now;
 			if (message.extension === 0 || !this.#context.config.extensions) this.#joinOverStream(attempt);
 			else if (!this.#context.sums.equals(message.digestA, message.digestB)) this.#transfer(attempt, from);
 			else if (this.#mayBeBalancer(attempt)) this.#tryOtherBackend(attempt);
@@ -236,7 +246,8 @@ export class Joiner {
 		if (attempt.own) {
 			this.#transfer(attempt, attempt.address);
 		} else if (attempt.pingsLeft-- > 0) {
-			if (context.now > attempt.startedAt) this.#tryStream(attempt);
+			// Before a follow-up, UDP has just worked: a late ack means a busy seed, which a push/pull would slow down.
+			if (!attempt.again && context.now > attempt.startedAt) this.#tryStream(attempt);
 			const packet = context.codec.packet();
 			packet.ping(attempt.seqNo, attempt.nameBytes, context.digestRequest, context.sourceFor());
 			context.counters.pingsSent++;

@@ -10,8 +10,6 @@ import type { Watches } from './watches.ts';
 const SMALL_MESH = 8;
 /** Number of nodes that check each member of a larger mesh. */
 const WITNESSES = 3;
-/** A process whose timers are later than this is busy. */
-const BUSY_MS = 20;
 
 export class TcpReachability {
 	readonly #context: Context;
@@ -38,7 +36,7 @@ export class TcpReachability {
 	 */
 	checkMembers(): void {
 		const { table, sums, self } = this.#context;
-		if (!this.#isOn || this.#stalls.timersLateMs > BUSY_MS) return;
+		if (!this.#isOn || this.#stalls.isBusy) return;
 		const assigned = this.#doneAt === sums.version ? undefined : this.#closest(self, -1);
 		this.#doneAt = sums.version;
 		if (assigned) this.#watched = assigned.slice(0, WITNESSES);

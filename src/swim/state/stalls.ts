@@ -7,17 +7,24 @@ import type { Context } from './context.ts';
 const SETTLED_MS = 1_000;
 /** A process that is still late after this time is overloaded, not starting. */
 const LONGEST_START_MS = 30_000;
+/** A process whose timers are later than this is busy. */
+const BUSY_MS = 20;
 
 export class Stalls {
 	readonly #context: Context;
 	#startedAt: Instant = 0;
 	/** Stalls that begin before this time count as startup. */
 	#startedUpAt: Instant = 0;
-	/** How overdue the earliest timer was at the start of this step. */
-	timersLateMs = 0;
+	#busyAt: Instant = Number.NEGATIVE_INFINITY;
+	/** Whether a timer was overdue at the start of this step. */
+	isBusy = false;
 
 	constructor(context: Context) {
 		this.#context = context;
+	}
+
+	get wasRecentlyBusy(): boolean {
+		return this.#context.now - this.#busyAt < SETTLED_MS;
 	}
 
 	start(): void {
@@ -34,7 +41,8 @@ export class Stalls {
 	notice(lastStepAt: Instant): number {
 		const { now, timers, config, counters, outbox } = this.#context;
 		const lateMs = now - Math.max(timers.deadline, lastStepAt);
-		this.timersLateMs = now - timers.deadline;
+		this.isBusy = now - timers.deadline > BUSY_MS;
+		if (this.isBusy) this.#busyAt = now;
 		if (lateMs <= config.protocolPeriodMs) return 0;
 		if (now - lateMs < this.#startedUpAt) {
 			this.#startedUpAt = Math.min(now + SETTLED_MS, this.#startedAt + LONGEST_START_MS);
