@@ -1,6 +1,7 @@
 // Applies a changed configuration to a running agent, as far as that is possible without a restart.
 
 import { isDeepStrictEqual } from 'node:util';
+import { replaceSeeds } from '../../src/mesh/index.ts';
 import { userTags } from '../../src/status/index.ts';
 import { WEIGHT_TAG } from '../../src/swim/index.ts';
 import { CliError } from '../cli/errors.ts';
@@ -162,6 +163,8 @@ export class Reload {
 			case 'gossip.discovery.staticPeers': {
 				const before = this.#applied.get(name) as readonly string[];
 				const added = gossip.discovery.staticPeers.filter((peer) => !before.includes(peer));
+				if (this.#applied.get('gossip.enabled') === false) return false;
+				replaceSeeds(mesh, gossip.discovery.staticPeers);
 				// Joining contacts them at once. A failure is harmless, because seeds are retried.
 				if (added.length > 0) mesh.join(added).catch(() => undefined);
 				return true;

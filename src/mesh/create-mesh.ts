@@ -25,7 +25,7 @@ import { AddressWatch } from './address-watch.ts';
 import { advertisedAddress, literalHosts } from './advertise.ts';
 import { createAppDelegate } from './app-delegate.ts';
 import { detached } from './async-context.ts';
-import { providersOf, reachableOnly } from './discovery.ts';
+import { Providers, reachableOnly } from './discovery.ts';
 import { causedBy } from './errors.ts';
 import { EventHub } from './events.ts';
 import type { Mesh, MeshOptions } from './mesh.ts';
@@ -103,7 +103,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 			address,
 			options: given,
 			security: wire,
-			discovery: providersOf(options, scope).map((provider) => reachableOnly(provider, bound.host, members, watch)),
+			discovery: new Providers(options, scope, (provider) => reachableOnly(provider, bound.host, members, watch)),
 			expectsPeers: expectsPeers(options, (peer) => isItself(peer, bound, address, runtime.routes)),
 		});
 		// The signal can abort while the address is being bound.
@@ -116,6 +116,11 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 		await (node?.close() ?? Promise.all([opened?.close(), journal?.close(), store?.close()]));
 		throw error;
 	}
+}
+
+/** Replaces the `seeds` of a running node. Not public: the agent calls it at a reload. */
+export function replaceSeeds(mesh: Mesh, seeds: readonly string[]): void {
+	(mesh as MeshNode).providers.replaceSeeds(seeds);
 }
 
 function delegateOf(delegate: Delegate, scope: Scope, codec: Codec, node: () => MeshNode | undefined): Delegate {

@@ -1,6 +1,6 @@
 // Connects discovery providers to a node: creates the provider for `seeds`, filters addresses, and restarts failed providers.
 
-import { type Discovery, StaticDiscovery } from '../discovery/index.ts';
+import { type Discovery, type DiscoveryHealth, StaticDiscovery } from '../discovery/index.ts';
 import { canReach } from '../net/index.ts';
 import type { Address } from '../swim/index.ts';
 import type { MeshOptions } from './mesh.ts';
@@ -10,31 +10,73 @@ import type { Scope } from './scope.ts';
 /** Delay before a failed provider is restarted. It doubles with each failure. */
 const RESTART_MS = { first: 1_000, max: 30_000 } as const;
 
-export function providersOf({ seeds = [], discovery = [], port }: MeshOptions, scope: Scope): readonly Discovery[] {
-	if (seeds.length === 0) return discovery;
-	const { clock, random, resolve } = scope.runtime;
-	const time = { wallMs: () => clock.wallMs(clock.now()), pause: (ms: number) => scope.sleep(ms) };
-	return [
-		new StaticDiscovery({ peers: seeds, defaultPort: port || DEFAULT_PORT, random, resolve }, time),
-		...discovery,
-	];
-}
+/** Receives the current addresses of the provider at `index`; the seeds have index 0. */
+type Found = (index: number, addresses: readonly Address[]) => void;
 
-/** Passes on each address list until the node closes. Never rejects: a provider that throws is reported once, and restarted. */
-export async function follow(
-	provider: Discovery,
-	scope: Scope,
-	found: (addresses: readonly Address[]) => void,
-): Promise<void> {
-	for (let failures = 0; !scope.closing.aborted; failures++) {
-		try {
-			for await (const addresses of provider.watch(scope.closing)) found(addresses);
-			return;
-		} catch (error) {
-			if (scope.closing.aborted) return;
-			if (failures === 0)
-				scope.warn('MESH_DISCOVERY_FAILED', `discovery by ${provider.name} has failed; retrying`, error);
-			await scope.sleep(Math.min(RESTART_MS.first * 2 ** failures, RESTART_MS.max));
+/** The providers of one node. */
+export class Providers {
+	readonly #scope: Scope;
+	readonly #defaultPort: number;
+	readonly #filtered: (provider: Discovery) => Discovery;
+	readonly #others: readonly Discovery[];
+	#seeds: Discovery | undefined;
+	#seedsReplaced = new AbortController();
+	#found: Found = () => undefined;
+
+	constructor(
+		{ seeds = [], discovery = [], port }: MeshOptions,
+		scope: Scope,
+		filtered: (provider: Discovery) => Discovery,
+	) {
+		this.#scope = scope;
+		this.#defaultPort = port || DEFAULT_PORT;
+		this.#filtered = filtered;
+		this.#others = discovery.map(filtered);
+		this.#seeds = this.#providerOf(seeds);
+	}
+
+	get health(): readonly DiscoveryHealth[] {
+		return [this.#seeds ?? [], this.#others].flat().map((provider) => provider.health);
+	}
+
+	begin(found: Found): void {
+		this.#found = found;
+		this.#followSeeds();
+		for (const [index, provider] of this.#others.entries()) void this.#follow(provider, index + 1, this.#scope.closing);
+	}
+
+	replaceSeeds(seeds: readonly string[]): void {
+		this.#seeds = this.#providerOf(seeds);
+		this.#seedsReplaced.abort();
+		this.#seedsReplaced = new AbortController();
+		this.#found(0, []);
+		this.#followSeeds();
+	}
+
+	#providerOf(peers: readonly string[]): Discovery | undefined {
+		if (peers.length === 0) return undefined;
+		const { clock, random, resolve } = this.#scope.runtime;
+		const time = { wallMs: () => clock.wallMs(clock.now()), pause: (ms: number) => this.#scope.sleep(ms) };
+		return this.#filtered(new StaticDiscovery({ peers, defaultPort: this.#defaultPort, random, resolve }, time));
+	}
+
+	#followSeeds(): void {
+		if (this.#seeds)
+			void this.#follow(this.#seeds, 0, AbortSignal.any([this.#scope.closing, this.#seedsReplaced.signal]));
+	}
+
+	/** Never rejects: a provider that throws is reported once, and restarted. */
+	async #follow(provider: Discovery, index: number, signal: AbortSignal): Promise<void> {
+		for (let failures = 0; !signal.aborted; failures++) {
+			try {
+				for await (const addresses of provider.watch(signal)) if (!signal.aborted) this.#found(index, addresses);
+				return;
+			} catch (error) {
+				if (signal.aborted) return;
+				if (failures === 0)
+					this.#scope.warn('MESH_DISCOVERY_FAILED', `discovery by ${provider.name} has failed; retrying`, error);
+				await this.#scope.sleep(Math.min(RESTART_MS.first * 2 ** failures, RESTART_MS.max));
+			}
 		}
 	}
 }

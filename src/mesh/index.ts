@@ -11,7 +11,7 @@ export type {
 	MemberState,
 	MeshEvent,
 } from '../swim/index.ts';
-export { createMesh, startNode } from './create-mesh.ts';
+export { createMesh, replaceSeeds, startNode } from './create-mesh.ts';
 export type { CommandMessage, DiagnosticMessages } from './diagnostics.ts';
 export { dryRun } from './dry-run.ts';
 export { MeshError, type MeshErrorCode } from './errors.ts';

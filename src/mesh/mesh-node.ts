@@ -1,6 +1,6 @@
 // Implements the `Mesh` interface with the protocol state machine, its driver, the ring and the listeners.
 
-import type { Discovery, DiscoveryHealth } from '../discovery/index.ts';
+import type { DiscoveryHealth } from '../discovery/index.ts';
 import type { FileJournal } from '../journal/index.ts';
 import type { Transport } from '../net/index.ts';
 import { placementOf, type RingKey, type RingView } from '../ring/index.ts';
@@ -20,7 +20,7 @@ import type { Keyring, LinkSecurity } from '../wire/index.ts';
 import { startIncarnation } from './clock.ts';
 import { type AsyncCommand, Commands } from './commands.ts';
 import { Diagnostics } from './diagnostics.ts';
-import { follow } from './discovery.ts';
+import type { Providers } from './discovery.ts';
 import { Driver } from './driver.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
 import type { Group, GroupOptions, JobArguments } from './group.ts';
@@ -45,7 +45,7 @@ export interface MeshNodeParts {
 	/** The address to advertise at the start. */
 	readonly address: Address;
 	readonly options: Mesh['options'];
-	readonly discovery: readonly Discovery[];
+	readonly discovery: Providers;
 	/** Whether discovery can find other nodes. */
 	readonly expectsPeers: boolean;
 	readonly security: LinkSecurity;
@@ -179,7 +179,11 @@ export class MeshNode implements Mesh {
 	}
 
 	get discovery(): readonly DiscoveryHealth[] {
-		return this.#parts.discovery.map((provider) => provider.health);
+		return this.providers.health;
+	}
+
+	get providers(): Providers {
+		return this.#parts.discovery;
 	}
 
 	get readiness(): Readiness {
@@ -260,11 +264,9 @@ export class MeshNode implements Mesh {
 		this.#parts.journal?.start(this.#parts.machine, clock);
 		this.#driver.input({ type: 'start', advertise: address, incarnation, ...remembered });
 		store?.begin(this);
-		for (const [i, provider] of this.#parts.discovery.entries()) {
-			void follow(provider, scope, (addresses) =>
-				this.perform({ type: 'discovered', source: `${provider.name} ${i}`, addresses, replace: true }),
-			);
-		}
+		this.providers.begin((index, addresses) =>
+			this.perform({ type: 'discovered', source: String(index), addresses, replace: true }),
+		);
 		this.#readiness.begin();
 	}
 
