@@ -6,7 +6,7 @@ import { weightOf } from './ring-follower.ts';
 import { type ZoneMember, Zones } from './zones.ts';
 
 /** A node keeps this many placements, the most recently used ones. */
-const MAX_CACHED = 256;
+export const MAX_CACHED = 256;
 
 /** The part of a node's status from which placements are derived. */
 export interface PlacementSource {

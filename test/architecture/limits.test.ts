@@ -10,6 +10,8 @@ import { BODY_BYTES_MAX, IDS_MAX } from '../../src/mesh/jobs/protocol.ts';
 import { WAITING_MAX, WINDOW } from '../../src/mesh/messages/event-window.ts';
 import { STREAM_DEFAULTS } from '../../src/net/streams.ts';
 import { LISTENER_LIMITS } from '../../src/serve/actions/messages.ts';
+import { MAX_CACHED } from '../../src/ring/placement.ts';
+import { MAX_ENTRIES } from '../../src/serve/actions/routes.ts';
 import { MAX_VIEWERS as FLIGHT_VIEWERS } from '../../src/serve/flight/flight-service.ts';
 import { SERVER_OPTIONS as FLIGHT_OPTIONS } from '../../src/serve/flight/grpc-server.ts';
 import { MAX_VIEWERS } from '../../src/serve/http/live.ts';
@@ -36,6 +38,8 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	'channels.frameBytes': LINK_FRAME_BYTES_MAX,
 	'jobs.votes': IDS_MAX,
 	'jobs.messageBytes': BODY_BYTES_MAX,
+	'groups.cached': MAX_CACHED,
+	'routes.entries': MAX_ENTRIES,
 	'events.kept': EVENT_LOG_LIMIT,
 	'events.lag': MAX_LAG,
 	'serfEvents.inFlight': WINDOW,

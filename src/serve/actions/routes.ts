@@ -13,7 +13,7 @@ export const MAX_OWNERS = 256;
 /** Maximum size of all tags. */
 export const MAX_TAG_BYTES = 512;
 /** Maximum of keys × count, which keeps a response below the 4 MiB that gRPC clients accept by default. */
-const MAX_ENTRIES = 3_000;
+export const MAX_ENTRIES = 3_000;
 
 /** Response of `MeshRoute` and `MeshReplicas`. */
 export interface RoutesDocument {
