@@ -30,8 +30,6 @@ interface Layout {
 }
 
 export interface Placement {
-	/** Identifies the tags, in whatever order they were given. Empty for the group of all members. */
-	readonly selector: string;
 	readonly tags: Member['tags'];
 	/** The alive and suspect members that have all tags, sorted by name. */
 	readonly members: readonly Member[];
@@ -51,25 +49,23 @@ export function placementOf(source: PlacementSource, tags: Member['tags'] = {}, 
 
 function cached(source: PlacementSource, tags: Member['tags'], spread: string | undefined): Entry {
 	const pairs = Object.entries(tags).sort(([a], [b]) => (a < b ? -1 : 1));
-	const selector = pairs.length === 0 ? '' : JSON.stringify(pairs);
-	const id = spread === undefined ? selector : `${selector}\n${spread}`;
+	const id = JSON.stringify([pairs, spread]);
 	const cache = caches.get(source) ?? new Map<string, Entry>();
 	caches.set(source, cache);
-	const entry = cache.get(id) ?? create(source, selector, Object.fromEntries(pairs), spread);
+	const entry = cache.get(id) ?? create(source, Object.fromEntries(pairs), spread);
 	cache.delete(id);
 	cache.set(id, entry);
 	if (cache.size > MAX_CACHED) cache.delete(cache.keys().next().value as string);
 	return entry;
 }
 
-function create(source: PlacementSource, selector: string, tags: Member['tags'], spread: string | undefined): Entry {
+function create(source: PlacementSource, tags: Member['tags'], spread: string | undefined): Entry {
 	const layout =
 		spread === undefined
 			? selectedLayout(source, tags)
 			: spreadLayout(source, cached(source, tags, undefined).layout, spread);
-	const view = selector === '' && spread === undefined ? undefined : viewOf(layout);
+	const view = Object.keys(tags).length === 0 && spread === undefined ? undefined : viewOf(layout);
 	return {
-		selector,
 		tags,
 		layout,
 		get ring() {
