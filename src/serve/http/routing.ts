@@ -58,7 +58,7 @@ function checkEncoding(search: string): void {
 	try {
 		decodeURIComponent(search);
 	} catch (cause) {
-		throw new FlightError('INVALID_ARGUMENT', `the query ${quote(search)} is not percent-encoded UTF-8`, { cause });
+		throw invalid(`the query ${quote(search)} is not percent-encoded UTF-8`, { cause });
 	}
 }
 
@@ -66,6 +66,6 @@ function quote(text: string): string {
 	return JSON.stringify(text.slice(0, 40));
 }
 
-function invalid(message: string): FlightError {
-	return new FlightError('INVALID_ARGUMENT', message);
+function invalid(message: string, options?: ErrorOptions): FlightError {
+	return new FlightError('INVALID_ARGUMENT', message, options);
 }
