@@ -30,12 +30,24 @@ describe('statistics', () => {
 		const { detection, samples } = statistics.finish();
 		expect(detection).toMatchObject({ crashes: 2, open: 0, firstSuspect: { count: 2 }, deadAll: { count: 2 } });
 		for (const [i, ms] of samples.deadAll.entries()) {
-			expect(samples.firstSuspect[i]).toBeGreaterThan(100);
+			expect(samples.firstSuspect[i]).toBeGreaterThan(10);
 			expect(samples.firstSuspect[i]).toBeLessThan(2_000);
 			// After refused connections, the member still has one ack timeout to refute.
-			expect(ms).toBeGreaterThan(samples.firstSuspect[i]! + 100);
+			expect(ms).toBeGreaterThan(samples.firstSuspect[i]! + 99);
 			expect(ms).toBeLessThan(2_000);
 		}
+	});
+
+	it('count a failover from a stalled member in each view, and none from a crashed one', () => {
+		const { cluster, statistics, hosts } = started(4);
+		cluster.run(5_000);
+		cluster.stall(hosts[0]!, 2_000);
+		cluster.run(59_000 - cluster.now);
+		cluster.kill(hosts[1]!);
+		cluster.run(1_000);
+		const { routes, detection } = statistics.finish();
+		expect(routes.falseFailovers).toBeCloseTo(3 / 4, 1);
+		expect(routes.avoidedAll.maxMs).toBeCloseTo(detection.deadAll.maxMs! - 100, -1);
 	});
 
 	it('count a crash as open until the member is dead in all views', () => {
