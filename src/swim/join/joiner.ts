@@ -138,6 +138,8 @@ export class Joiner {
 	discovered({ source, addresses, replace }: Extract<Command, { type: 'discovered' }>): void {
 		const { book, timers, now } = this.#context;
 		const wanted = addresses.filter((address) => this.#mayContact(address));
+		// An address that its source has withdrawn does not remain a seed because it was once joined.
+		if (replace) book.withdraw('join', source, wanted);
 		const fresh = replace ? book.setSeeds(source, wanted) : book.addSeeds(source, wanted);
 		if (!fresh || !this.#isAlone()) return;
 		this.#aloneRetryMs = ALONE_RETRY_MS;

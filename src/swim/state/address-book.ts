@@ -56,6 +56,18 @@ export class AddressBook {
 		return seeds.some(({ addressText }) => !known.has(addressText));
 	}
 
+	/** Removes from `source` the seeds of `other` that are not among its `next` ones. */
+	withdraw(source: string, other: string, next: readonly Address[]): void {
+		const seeds = this.#seeds.get(source);
+		if (seeds === undefined) return;
+		const withdrawn = new Set(this.#seeds.get(other)?.map(({ addressText }) => addressText));
+		for (const address of next) withdrawn.delete(formatAddress(address));
+		this.setSeeds(
+			source,
+			seeds.flatMap(({ address, addressText }) => (withdrawn.has(addressText) ? [] : [address])),
+		);
+	}
+
 	/** Like `setSeeds`, but keeps the previous seeds while they fit. */
 	addSeeds(source: string, addresses: readonly Address[]): boolean {
 		return this.setSeeds(source, [...addresses, ...(this.#seeds.get(source) ?? []).map(({ address }) => address)]);
