@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { runInNewContext } from 'node:vm';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { freePort } from '../support/ports.ts';
@@ -27,6 +28,14 @@ it('the README quotes the program', () => {
 	const [, quoted = ''] = /^## Kubernetes\n.*?^```js\n(.*?)^```$/ms.exec(readme) ?? [];
 	expect(quoted).toContain('createKubernetesDiscovery');
 	expect(program.replaceAll('\t', '  ').replaceAll(';', '')).toContain(quoted);
+});
+
+it.each([
+	['127.0.0.1', '127.0.0.1:3000'],
+	['::1', '[::1]:3000'],
+])('on a pod at %s the program announces %s', (ip, http) => {
+	const [, tags] = /^\ttags: (.*),$/m.exec(program) ?? [];
+	expect(runInNewContext(`(${tags})`, { POD_IP: ip, PORT: '3000' })).toEqual({ http });
 });
 
 describe('the manifest', () => {
