@@ -13,7 +13,6 @@ export interface Validated {
 	/** With the addresses to bind and advertise on this host. */
 	readonly config: AgentConfig;
 	readonly credentials: Credentials;
-	readonly keys: readonly Uint8Array[];
 	readonly node: MeshOptions;
 }
 
@@ -30,7 +29,7 @@ export async function validate(loaded: Pick<LoadedConfig, 'config' | 'origins'>)
 		// With a health check the weight alternates with 0. The longer of the two tags must fit.
 		const weight = config.gossip.weight > 1 ? config.gossip.weight : node.weight;
 		await dryRun({ ...node, weight, stateDir: undefined });
-		return { config, credentials, keys, node };
+		return { config, credentials, node };
 	} catch (error) {
 		const problem = problemOf(error, config, (name) => labelOf(name, loaded.origins[name]));
 		throw problem === undefined
