@@ -178,7 +178,7 @@ export class Components {
 
 	/**
 	 * Nodes that start together would send their first probes and gossip to the seed, and delay the state transfers that
-	 * make this gossip unnecessary (X30: busy joins).
+	 * make this gossip unnecessary (X31: busy joins).
 	 */
 	get #yieldsToJoin(): boolean {
 		return this.stalls.wasRecentlyBusy && !this.antiEntropy.agreed && this.joiner.isJoining;
