@@ -75,18 +75,16 @@ export async function runRollouts(world: World): Promise<void> {
 		const { mesh } = await world.add();
 		await mesh.ready();
 		const old = world.running.find(({ name }) => !SEED_NAMES.includes(name))!;
-		await world.leave(old);
-		if (world.chance(0.5)) await crashingPod(world);
+		await (world.chance(0.7) ? world.leave(old) : crash(world, old));
 	}
 	await longPartition(world);
 }
 
 /** Leaves the address of a dead member behind. */
-async function crashingPod(world: World): Promise<void> {
-	const { mesh, name } = await world.add();
-	await mesh.ready();
-	world.cluster.kill(name);
-	await world.cluster.until(() => !world.running[0]!.mesh.ring.has(name));
+async function crash({ cluster }: World, { name }: Instance): Promise<void> {
+	const { ring } = cluster.node(SEED_NAMES[0]!);
+	cluster.kill(name);
+	await cluster.until(() => !ring.has(name));
 }
 
 /** Outlasts the gossip to dead members, so that only reconnection can heal it. */
