@@ -74,3 +74,14 @@ describe('why, with rejected input', () => {
 		expect(rig.why(0, 3).likely.code).toBe('process');
 	});
 });
+
+it('why reports a blocked path although earlier acks were slow', () => {
+	const rig = bench(6);
+	const applies = (from: { name: string }, to: { name: string }): boolean => from.name === 'n0' && to.name === 'n3';
+	rig.world.sim.network.impose({ applies, packetLoss: 0, streams: true, delayMs: 120 });
+	rig.world.run(10_000);
+	expect(rig.why(0, 3).likely.code).toBe('slow-acks');
+	rig.world.sim.network.impose({ applies, packetLoss: 1, streams: false });
+	rig.world.run(10_000);
+	expect(rig.why(0, 3).likely.code).toBe('path');
+});

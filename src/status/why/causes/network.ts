@@ -193,11 +193,16 @@ export const path: Rule = (episode, source) => {
 	]);
 };
 
+/** Timeouts adapt to a slow path, so this many probes in a row that need helpers outweigh earlier slow acks. */
+const BROKEN_PATH_PROBES = 5;
+
 export const slowAcks: Rule = ({ state, probes, recorded, member, ackers, recovered }, source) => {
 	const acks = ackTimes(recorded, source.rttMs(member.name));
 	if (state !== 'alive' || recovered || probes.length === 0 || !acks) return undefined;
 	const timeoutMs = source.config.ackTimeoutMs;
 	if (acks.slowest < SLOW_PART * timeoutMs) return undefined;
+	const indirect = probes.slice(-BROKEN_PATH_PROBES).filter(({ answer }) => answer === 'helper');
+	if (indirect.length === BROKEN_PATH_PROBES) return undefined;
 	const adapted = adaptedText(source.rttMs(member.name), source);
 	const times = `acks take up to ${shortMs(acks.slowest)}, ackTimeout is ${durationText(timeoutMs)}`;
 	const next = [{ command: 'longbow-mesh doctor --only timing', about: 'compare round trips with the timeouts' }];
