@@ -78,12 +78,13 @@ async function build(commit: string): Promise<string> {
 /** Installs the dependencies of the release, or links the current ones if they include them all. */
 async function install(tree: string): Promise<void> {
 	const current = lockedPackages(repository);
-	if (isDeepStrictEqual({ ...current, ...lockedPackages(tree) }, current))
+	const { 'node_modules/tinybench': _onlyForBenchmarks, ...needed } = lockedPackages(tree);
+	if (isDeepStrictEqual({ ...current, ...needed }, current))
 		symlinkSync(join(repository, 'node_modules'), join(tree, 'node_modules'));
 	else await run('npm', ['ci'], { cwd: tree, timeout: BUILD_TIMEOUT_MS });
 }
 
-function lockedPackages(directory: string): object {
+function lockedPackages(directory: string): Record<string, unknown> {
 	const { '': _itself, ...packages } = JSON.parse(readFileSync(join(directory, 'package-lock.json'), 'utf8')).packages;
 	return packages;
 }
