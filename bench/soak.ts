@@ -1,4 +1,4 @@
-// Checks for leaks during 30 minutes of churn among 20 processes. `--plot bench/plots/soak.svg` plots the samples.
+// Checks for leaks during 30 minutes of churn among 20 processes. `--plot soak.svg` plots the samples.
 
 import { writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
