@@ -228,6 +228,8 @@ export type MeshEvent = Stamped &
 				readonly stream: boolean;
 				/** Result of the TCP ping, if the probe failed. */
 				readonly streamAnswer?: StreamAnswer;
+				/** The accepted connection was closed without an ack, which a stuck process cannot do. */
+				readonly streamClosed?: true;
 				/**
 				 * For a late answer: the round trip of the ping that was answered; there may have been several (X15: repeated
 				 * pings).

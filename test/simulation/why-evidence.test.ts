@@ -36,6 +36,12 @@ describe('why, about a dead member', () => {
 		for (const text of conclusions(rig)) expect(text).not.toContain('has ended');
 	});
 
+	it('does not call a process stuck if a proxy closes its connections', () => {
+		const rig = bench(4, {}, () => ({ proxy: 'closes' }));
+		rig.world.kill(rig.hosts[3]!);
+		for (const text of conclusions(rig)) expect(text).toMatch(/Likely its process has ended behind a proxy/);
+	});
+
 	it('does not take an accepted connection as proof that the process exists', () => {
 		const rig = bench(4, {});
 		rig.world.stall(rig.hosts[3]!, 60_000);

@@ -180,6 +180,7 @@ export class ProbeOutcomes {
 			stream: probe.stream !== 'none',
 			...this.#timing(probe),
 			...(answer === 'none' && this.#refusals.streamAnswer(probe)),
+			...(probe.streamResult === 'accepted' && probe.stream === 'failed' && { streamClosed: true }),
 			...(rttMs !== undefined && { rttMs }),
 			lastAckAt: isLive ? context.table.seenAt[probe.slot]! : 0,
 			lastRttMs: (isLive && context.table.rttMs[probe.slot]) || undefined,

@@ -117,7 +117,8 @@ export const refuted: Rule = ({ state, suspected, recovered, probes }, source) =
 export const hostAnswers: Rule = (episode, source) => {
 	const { state, probes, member } = episode;
 	if (state === 'alive') return undefined;
-	const answer = probes.findLast(({ streamAnswer }) => streamAnswer !== undefined)?.streamAnswer;
+	const last = probes.findLast(({ streamAnswer }) => streamAnswer !== undefined);
+	const answer = last?.streamAnswer;
 	const port = `TCP ${member.address.port}`;
 	const next = [inspect(episode), checkPod(member)];
 	if (answer === 'closed') {
@@ -131,7 +132,11 @@ export const hostAnswers: Rule = (episode, source) => {
 	}
 	// If the member never accepted a connection, a refusal may come from a firewall and proves nothing.
 	if (answer !== 'accepted') return undefined;
-	const text = `Its host accepts connections to ${port}, but no ack follows. Likely its process is stuck (check CPU limits and long synchronous work), has ended behind a proxy such as a sidecar, or lacks this node's key or label.`;
+	if (last?.streamClosed) {
+		const text = `Its host accepts connections to ${port} and closes them without an ack. Likely its process has ended behind a proxy such as a sidecar, or has another key or label.`;
+		return conclusion('process', text, next);
+	}
+	const text = `Its host accepts connections to ${port}, but no ack follows. Likely its process is stuck (check CPU limits and long synchronous work), or has ended behind a proxy that keeps connections open.`;
 	return conclusion('stalled', text, next);
 };
 
