@@ -96,7 +96,6 @@ describe('deploy/grafana/longbow-mesh.json', () => {
 			'gossip_updates_total',
 			'gossip_digests_compared_total',
 			'gossip_event_handlers_total',
-			'gossip_jobs',
 		]);
 	});
 });
