@@ -2,7 +2,7 @@
 
 import { isLive, type Member } from '../swim/index.ts';
 import { Ring, type RingView } from './hash-ring.ts';
-import { weightOf } from './ring-follower.ts';
+import { weightOf } from './weight.ts';
 import { type ZoneMember, Zones } from './zones.ts';
 
 /** A node keeps this many placements, the most recently used ones. */

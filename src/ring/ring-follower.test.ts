@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Member, MemberState, MeshEvent, Why } from '../swim/index.ts';
-import { createRingFollower, weightOf } from './ring-follower.ts';
+import { createRingFollower } from './ring-follower.ts';
+import { weightOf } from './weight.ts';
 
 let seq = 0;
 

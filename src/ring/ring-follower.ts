@@ -1,7 +1,8 @@
 // Updates a ring from the events of a node.
 
-import { type Member, type MeshEvent, WEIGHT_TAG } from '../swim/index.ts';
-import { createHashRing, type HashRing, MAX_WEIGHT } from './hash-ring.ts';
+import type { Member, MeshEvent } from '../swim/index.ts';
+import { createHashRing, type HashRing } from './hash-ring.ts';
+import { weightOf } from './weight.ts';
 
 /** A ring that follows the events of one node. */
 export interface RingFollower {
@@ -58,12 +59,4 @@ export function createRingFollower(): RingFollower {
 	}
 
 	return { ring, follow };
-}
-
-/** Weight of a member from its tag, a whole number from 0 to 1,000; 1 if absent or invalid. */
-export function weightOf(member: Pick<Member, 'tags'>): number {
-	const text = member.tags[WEIGHT_TAG];
-	if (text === undefined || !/^\d{1,4}$/.test(text)) return 1;
-	const weight = Number(text);
-	return weight <= MAX_WEIGHT ? weight : 1;
 }
