@@ -79,6 +79,11 @@ describe('few survivors', () => {
 		expect(world.events).toContainEqual(expect.objectContaining({ why: expect.objectContaining({ unanimous: true }) }));
 	});
 
+	it('two that are less than a third of the members wait for confirmations', () => {
+		expect(new MeasuredCluster({ nodes: 6 }).crash(4, 'machine').deadMs).toBeLessThan(12_000);
+		expect(new MeasuredCluster({ nodes: 7 }).crash(5, 'machine').deadMs).toBeGreaterThan(14_000);
+	});
+
 	it('one waits for the longest timeout', () => {
 		expect(new MeasuredCluster({ nodes: 4 }).crash(3, 'machine').deadMs).toBeGreaterThan(30_000);
 	});

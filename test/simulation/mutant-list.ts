@@ -242,7 +242,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'two accusers are enough among three survivors',
 		by: 'suspicion-terms',
-		edits: [['suspicion.isUnanimous = alive === 2 &&', 'suspicion.isUnanimous =']],
+		edits: [['suspicion.isUnanimous = areTwoLeft &&', 'suspicion.isUnanimous =']],
 		run: {
 			durationMs: 15_000,
 			weather: { ...WEATHERS.calm, nodes: 4 },

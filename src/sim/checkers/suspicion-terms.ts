@@ -39,7 +39,8 @@ export const suspicionTerms: CheckerKind = {
 			const accusers = new Set(confirmedBy).size;
 			const waitedMs = event.at - (began?.since ?? event.at);
 			const alive = host.machine.members().filter(({ state }) => state === 'alive');
-			const isUnanimous = alive.length === 2 && alive.every((member) => confirmedBy.includes(member.name));
+			const isUnanimous =
+				alive.length === 2 && liveOf.get(host)! < 6 && alive.every((member) => confirmedBy.includes(member.name));
 			const termOf = (live: number): number =>
 				refusedBy ? ackTimeoutMs : isUnanimous ? minMs : termMs(live, accusers);
 			const neededMs = began ? termOf(began.live) : 0;

@@ -39,6 +39,8 @@ export interface Accused {
  * death).
  */
 const SUSPECTS_ASKED = 32;
+/** Two survivors of more members than this are probably the ones that are partitioned (X26: two survivors). */
+const SURVIVORS_AMONG = 6;
 
 /** Applies changes to the view. `Membership` decides which updates are accepted. */
 export class View {
@@ -343,8 +345,9 @@ export class View {
 		const { table, timers, now } = this.#context;
 		const alive = table.count(State.alive);
 		if (alive > 3) return;
+		const areTwoLeft = alive === 2 && table.live <= SURVIVORS_AMONG;
 		for (const suspicion of this.#suspicions.values()) {
-			suspicion.isUnanimous = alive === 2 && suspicion.needsConfirmation && this.#countAlive(suspicion.accusers) === 2;
+			suspicion.isUnanimous = areTwoLeft && suspicion.needsConfirmation && this.#countAlive(suspicion.accusers) === 2;
 			timers.setEarlier(Timer.suspicion, Math.max(now, suspicion.nextAt));
 		}
 	}
