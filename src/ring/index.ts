@@ -13,6 +13,6 @@ export {
 } from './hash-ring.ts';
 export { type Placement, type PlacementSnapshot, placementOf, spreadRing } from './placement.ts';
 export { createRingFollower, type RingFollower } from './ring-follower.ts';
-export { weightOf } from './weight.ts';
 export { type RingSteps, ringSteps, ringTakeover, type Takeover } from './ring-map.ts';
 export { replicasOf, responsible } from './routing.ts';
+export { weightOf } from './weight.ts';

@@ -48,13 +48,7 @@ export const refusals: CheckerKind = {
 		const records = new Map<SimHost, HostRecord>();
 
 		function recordOf(host: SimHost): HostRecord {
-			const past = records.get(host) ?? {
-				dials: new Map(),
-				acceptedAt: new Map(),
-				refusedAt: new Map(),
-				verdicts: new Map(),
-				stalledAt: 0,
-			};
+			const past = records.get(host) ?? newRecord();
 			records.set(host, past);
 			return past;
 		}
@@ -126,6 +120,10 @@ export const refusals: CheckerKind = {
 		};
 	},
 };
+
+function newRecord(): HostRecord {
+	return { dials: new Map(), acceptedAt: new Map(), refusedAt: new Map(), verdicts: new Map(), stalledAt: 0 };
+}
 
 /** Whether so many members are suspect or recently dead that a partition is likelier than a crash. */
 function isCut({ machine }: SimHost, { member: { name }, at }: Death, recentMs: number): boolean {

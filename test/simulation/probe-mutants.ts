@@ -1,0 +1,106 @@
+// Deliberate bugs in the deadlines and verdicts of probes.
+import { hostName, WEATHERS } from '../../src/sim/index.ts';
+import type { Mutant } from './mutant-list.ts';
+
+/** One process crashes in a converged cluster. */
+const CRASH: Mutant['run'] = {
+	durationMs: 15_000,
+	weather: { ...WEATHERS.calm, nodes: 6 },
+	history: [{ type: 'crash', at: 10_000, host: 'n5' }],
+};
+
+export const PROBE_MUTANTS: readonly Mutant[] = [
+	{
+		name: 'a stall goes unnoticed',
+		by: 'stalls',
+		edits: [['if (lateMs <= config.protocolPeriodMs) return 0;', 'return 0;']],
+		run: {
+			durationMs: 20_000,
+			weather: { ...WEATHERS.calm, nodes: 6 },
+			history: [
+				{ type: 'stall', at: 5_050, forMs: 4_000, host: 'n4' },
+				{ type: 'cut', at: 5_000, forMs: 4_000, to: 'n4' },
+			],
+		},
+		seeds: 60,
+	},
+	{
+		name: 'a refusal counts although the member never accepted a connection',
+		by: 'false-deaths',
+		edits: [
+			['else if ((contact & Contact.listens) === 0) return;', ''],
+			['return (this.#contactOf(probe) & Contact.listens) !== 0 ||', 'return true ||'],
+		],
+		run: {
+			durationMs: 15_000,
+			weather: { ...WEATHERS.calm, nodes: 6, refusingLinks: 1 },
+			history: [3, 4, 5].map((n) => ({ type: 'stall', at: 2_000 * n, forMs: 2_000, host: hostName(n) })),
+		},
+		seeds: 20,
+	},
+	{
+		name: 'two accusers are enough among three survivors',
+		by: 'suspicion-terms',
+		edits: [['suspicion.isUnanimous = areTwoLeft &&', 'suspicion.isUnanimous =']],
+		run: {
+			durationMs: 15_000,
+			weather: { ...WEATHERS.calm, nodes: 4 },
+			history: [
+				{ type: 'crash', at: 3_000, host: 'n3', machine: true },
+				...Array.from(
+					{ length: 20 },
+					(_, i) => ({ type: 'stall', at: 3_000 + 400 * i, forMs: 390, host: 'n2' }) as const,
+				),
+			],
+		},
+		seeds: 20,
+	},
+	{
+		name: 'a busy member is awaited for too long',
+		by: 'stalls',
+		edits: [['probe.verdictAt = until;', 'probe.verdictAt = until + 100;']],
+		run: { ...CRASH, history: [{ type: 'stall', at: 5_000, forMs: 3_000, host: 'n5' }] },
+		seeds: 20,
+	},
+	{
+		name: 'one refusal is enough',
+		by: 'refusals',
+		edits: [['if (table.live === 2) return [config.name];', 'if (table.live >= 2) return [config.name];']],
+		run: CRASH,
+		seeds: 20,
+	},
+	{
+		name: 'a refusal leaves no time to refute',
+		by: 'refusals',
+		edits: [['suspicion.hasten(now + distances.responseMs(slot), refusedBy);', 'suspicion.hasten(now, refusedBy);']],
+		run: CRASH,
+		seeds: 20,
+	},
+	{
+		name: 'refusals before a stall still count after it',
+		by: 'refusals',
+		edits: [['this.startedAt += lateMs;\n\t\tthis.unhasten();', 'this.startedAt += lateMs;']],
+		run: {
+			durationMs: 20_000,
+			weather: { ...WEATHERS.calm, nodes: 6 },
+			history: [
+				{ type: 'crash', at: 10_000, host: 'n5' },
+				...[0, 1, 2, 3, 4].map((n) => ({ type: 'stall', at: 10_050, forMs: 1_000, host: hostName(n) }) as const),
+			],
+		},
+		seeds: 60,
+	},
+	{
+		name: 'a rejecting firewall is mistaken for crashes',
+		by: 'refusals',
+		edits: [['return missing > most;', 'return false;']],
+		run: {
+			durationMs: 20_000,
+			weather: { ...WEATHERS.calm, nodes: 8 },
+			history: [
+				{ type: 'partition', at: 10_000, forMs: 2_000, side: [4, 5, 6, 7].map(hostName), flapMs: 0, refuses: true },
+			],
+		},
+		seeds: 20,
+	},
+];
