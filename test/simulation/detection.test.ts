@@ -190,7 +190,7 @@ describe('suspicion', () => {
 		}
 		// The suspect's replies were dropped. It resends the same refutation instead of creating a new one.
 		expect(mute.machine.counters.refutations).toBe(1);
-		const before = pings.length;
+		const before = sentMessages(world.sent, 'ping').filter(({ from }) => from === observer).length;
 		world.passes = () => true;
 		world.until(() => world.complete, 2_000, 'the refutation');
 		const after = sentMessages(world.sent, 'ping').filter(({ from }) => from === observer).length;

@@ -35,15 +35,14 @@ describe('probe schedule', () => {
 			injector.dead(a, `ghost${i}`, 7, b.name);
 		}
 		expect(a.machine.members().filter(({ state }) => state === 'dead')).toHaveLength(198);
+		const probed = new Set<string>();
+		a.machine.onProbe = (name) => probed.add(name);
 		world.recording = true;
 		world.run(20_000);
 		const pings = pingsOf(world, a, b.name);
 		expect(pings.length).toBeGreaterThanOrEqual(99);
 		expect(longestGap(pings)).toBeLessThanOrEqual(PERIOD_MS);
-		// Pings without a target name are reconnection attempts to dead members, not probes.
-		const probes = sentMessages(world.sent, 'ping').filter((ping) => ping.from === a && ping.fields.Node !== '');
-		const others = probes.filter((ping) => ping.fields.Node !== b.name);
-		expect(others).toEqual([]);
+		expect([...probed]).toEqual([b.name]);
 		world.kill(b);
 		world.until(() => a.view.includes('n1:suspect'), 1_000, 'a crash is noticed all the same');
 	});

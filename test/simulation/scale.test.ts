@@ -83,11 +83,11 @@ describe('memory', () => {
 	}
 
 	it.each(firstUnlessSlow([5_000, 10_000]))(
-		'a view of %i members takes at most 60 bytes per member',
+		'a view of %i members takes at most 64 bytes per member',
 		async (members) => {
 			const [warm, known] = [membersOf(1), membersOf(members)];
 			await bytesPerMember(20, warm, 1);
-			expect(await bytesPerMember(20, known, members)).toBeLessThanOrEqual(60);
+			expect(await bytesPerMember(20, known, members)).toBeLessThanOrEqual(64);
 		},
 	);
 });

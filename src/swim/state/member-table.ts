@@ -27,7 +27,7 @@ const INDEX_LOAD_MAX = 0.7;
 
 /**
  * The index uses open addressing with linear probing, so a lookup compares bytes and allocates nothing. A member
- * takes about 50 bytes, so that 10,000 nodes that know each other fit into one process; arrays grow by a quarter for
+ * takes about 55 bytes, so that 10,000 nodes that know each other fit into one process; arrays grow by a quarter for
  * the same reason.
  */
 export class MemberTable {
