@@ -96,7 +96,9 @@ export class LiveView {
 			...parts,
 			members: this.#members.all(),
 			events: page.events.slice(-LIVE_LIMITS.events),
-			changes: history.changes.map((each): LiveChange => [each.seq, wallMs(each.at), each.member, each.from, each.to]),
+			changes: history.changes.map(
+				(each): LiveChange => [each.seq, Math.floor(wallMs(each.at)), each.member, each.from, each.to],
+			),
 			changesSince: wallMs(history.changesLostAt ?? history.startedAt ?? source.self.changedAt),
 			seconds: this.#secondsAfter(Number.NEGATIVE_INFINITY),
 		};
