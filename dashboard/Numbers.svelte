@@ -68,7 +68,7 @@ const verdict = $derived.by(() => {
 		</dd>
 	</div>
 	<div class="detection" title={verdict?.title}>
-		{@render number('Time to suspect', snapshot && seconds1(snapshot.detection.suspectMs), 's expected')}
+		{@render number('Time to suspect', snapshot && seconds1(snapshot.detection.suspectMs), 's, lost host')}
 		<dd class="more">{verdict?.text}</dd>
 	</div>
 	<div>
