@@ -19,7 +19,7 @@ export interface Machine {
 export interface DriverOptions {
 	readonly machine: Machine;
 	readonly journal?: FileJournal | undefined;
-	readonly transport: Pick<Transport, 'perform'>;
+	readonly transport: Pick<Transport, 'perform' | 'retain'>;
 	readonly runtime: Runtime;
 	/** Called in order for each event and each settled command while a step is still running, so it must only record them. */
 	note(output: Extract<Output, { type: 'event' | 'settled' }>): void;
@@ -89,6 +89,7 @@ export class Driver {
 			for (const output of outputs) {
 				if (output.type === 'event' || output.type === 'settled') note(output);
 				else transport.perform(output);
+				if (output.type === 'write' && output.retain) transport.retain?.(output.stream);
 			}
 			for (const output of machine.messages) noteMessage(output);
 		} finally {

@@ -96,8 +96,11 @@ export type Input =
 export type NetworkOutput =
 	| { readonly type: 'packet'; readonly to: Address; readonly bytes: Uint8Array }
 	| { readonly type: 'open'; readonly stream: StreamId; readonly to: Address }
-	/** May come before the stream is established: the transport buffers the bytes until then. */
-	| { readonly type: 'write'; readonly stream: StreamId; readonly bytes: Uint8Array }
+	/**
+	 * May come before the stream is established: the transport buffers the bytes until then. `retain`: the accepted stream
+	 * stays open, and should not count towards the transport's limits.
+	 */
+	| { readonly type: 'write'; readonly stream: StreamId; readonly bytes: Uint8Array; readonly retain?: true }
 	/** This node has finished writing; what was written is still sent. */
 	| { readonly type: 'end'; readonly stream: StreamId }
 	/** Close the stream at once. */

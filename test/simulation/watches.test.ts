@@ -57,6 +57,26 @@ it.each([50, 15_000])('a proxy that resets connections after %d ms causes no sus
 	expect(total(hosts, 'connectionsLost') / 12).toSatisfy((each: number) => each >= 3 && each <= 6);
 });
 
+it('a member holds at most eight watches', () => {
+	const { cluster, hosts } = new MeasuredCluster({ nodes: 2 });
+	const held = new Set<number>();
+	cluster.observe({
+		stream(host, output) {
+			if (host !== hosts[0]) return;
+			if (output.type === 'write' && output.retain) held.add(output.stream);
+			else held.delete(output.stream);
+		},
+	});
+	// A failed host closes none of its connections.
+	for (let i = 0; i < 12; i++) {
+		const watcher = cluster.add('watcher');
+		cluster.discover(watcher, hosts);
+		cluster.run(2_000);
+		cluster.kill(watcher, 'machine');
+	}
+	expect(held.size).toBe(8);
+});
+
 it('a member without a process id is not watched', () => {
 	const { cluster, hosts } = new MeasuredCluster({ nodes: 2 });
 	const old = cluster.add('old', { extensionVersion: 3 });

@@ -4,7 +4,7 @@ import type { StreamId, StreamInput } from '../io.ts';
 import type { Context } from '../state/context.ts';
 
 /**
- * Three members watch each process; the rest is for views that differ. Beyond the limit the oldest connection is closed,
+ * Three members watch each process; the rest is for views that differ. Beyond the limit the oldest connection is reset,
  * because its host may have failed.
  */
 const HELD_MAX = 8;
@@ -17,9 +17,15 @@ export class HeldStreams {
 		this.#context = context;
 	}
 
-	hold(stream: StreamId): void {
+	hold(stream: StreamId, ack: Uint8Array): void {
+		const { outbox, counters } = this.#context;
+		counters.streamBytesSent += ack.length;
+		outbox.push({ type: 'write', stream, bytes: ack, retain: true });
 		this.#streams.add(stream);
-		for (const oldest of this.#streams) if (this.#streams.size > HELD_MAX) this.#release(oldest);
+		if (this.#streams.size <= HELD_MAX) return;
+		const [oldest = stream] = this.#streams;
+		this.#streams.delete(oldest);
+		outbox.push({ type: 'reset', stream: oldest });
 	}
 
 	/** Returns whether the input belongs to a held stream, which it ends. */

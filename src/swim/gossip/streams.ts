@@ -308,11 +308,14 @@ export class Streams {
 			this.#abort(stream, 'a ping for another member');
 			return;
 		}
-		this.#write(stream, codec.streamAck('listener', seqNo));
+		const ack = codec.streamAck('listener', seqNo);
 		if (seqNo === selfIdentity.processId) {
 			this.#forget(stream, undefined);
-			this.watchers.hold(stream.id);
-		} else this.#answered(stream);
+			this.watchers.hold(stream.id, ack);
+			return;
+		}
+		this.#write(stream, ack);
+		this.#answered(stream);
 	}
 
 	#receiveAck(stream: Stream, seqNo: number): void {
