@@ -222,18 +222,18 @@ const STALL_MS = 2_000;
 const START_MS = 1_500;
 
 describe('a slow network', () => {
-	it('with acks slower than ackTimeout gets suggested values and a command to simulate them', async () => {
+	it('with acks too slow for adapted timeouts gets suggested values and a command to simulate them', async () => {
 		const port = await freePort();
 		const proxy: DelayingProxy = await startDelayingProxy(port, 75);
 		closers.push(() => proxy.close());
 		const far = { LONGBOW_GOSSIP_PORT: String(port), LONGBOW_GOSSIP_ADVERTISE_ADDR: `127.0.0.1:${proxy.port}` };
-		const a = await start('a');
+		const a = await start('a', { env: { LONGBOW_GOSSIP_ACK_TIMEOUT: '20ms' } });
 		await start('far', { join: [a.gossip], env: far });
 		const timing = await eventually('far is a member, and was pinged', async () => {
 			const found = checkOf(await ask(a, '--only', 'timing'), 'timing');
 			return found.result === 'warn' ? found : undefined;
 		});
-		expect(timing.text).toMatch(/^rtt p99 \d{3}ms is above ackTimeout 100ms/);
+		expect(timing.text).toMatch(/^rtt p99 \d{3}ms is above ackTimeout 20ms/);
 		const [settings, trial] = timing.try as [string, string];
 		const [, ack, period, suspicion] =
 			/^LONGBOW_GOSSIP_ACK_TIMEOUT=(\d+)ms LONGBOW_GOSSIP_PROTOCOL_PERIOD=(\d+)ms LONGBOW_GOSSIP_SUSPICION_TIMEOUT=(\d+)s on every member/.exec(

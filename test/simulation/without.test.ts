@@ -110,12 +110,14 @@ const IS_ENABLED: Readonly<Record<PartName, (Cluster: ClusterClass) => boolean>>
 	},
 	X9: (Cluster) => {
 		const run = acquainted(Cluster, 8);
-		// Stall the node right after a ping: the ack stays queued until long after the probe deadline.
+		// Stall the node right after it asks helpers: their acks stay queued until long after the probe deadline.
+		const heal = run.cluster.network.impose(dropIncoming('n1'));
 		const pinged = (): boolean => {
 			const last = run.packets.at(-1)!;
-			return last.from === run.hosts[1] && last.types.includes('ping');
+			return last.from === run.hosts[1] && last.types.includes('indirectPing');
 		};
 		expect(run.cluster.runUntil(pinged, 1_000)).toBeDefined();
+		heal();
 		run.cluster.stall(run.hosts[1]!, 2_000);
 		run.cluster.run(2_100);
 		return !suspicions(run).some(({ by }) => by === 'n1');
