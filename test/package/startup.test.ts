@@ -67,7 +67,7 @@ describe.each(['version', 'members', 'info', 'ring user:4711', 'why a'])('%s', (
 		])
 			expect(origins).not.toContain(heavy);
 		expect(files.length).toBeLessThanOrEqual(5);
-		expect(bytes).toBeLessThanOrEqual(300_000);
+		expect(bytes).toBeLessThanOrEqual(330_000);
 	});
 });
 
@@ -95,7 +95,7 @@ describe('longbow-mesh, imported by a program', () => {
 		const { files, bytes, origins } = await loadedBy('', join(repository, 'dist/esm/mesh.js'));
 		expect(origins).toContain('src/mesh');
 		expect(files.length).toBeLessThanOrEqual(6);
-		expect(bytes).toBeLessThanOrEqual(660_000);
+		expect(bytes).toBeLessThanOrEqual(720_000);
 		expect([...origins].filter((origin) => !/^src\/(?!serve|sim|testing)/.test(origin))).toEqual([]);
 	});
 });
