@@ -8,6 +8,7 @@ import {
 	Convergence,
 	convergenceBoundMs,
 	Guarantees,
+	longestProbeMs,
 	ProcessHistory,
 	RunAborted,
 	type Trial,
@@ -212,7 +213,7 @@ class Simulation {
 		const until = healedAt + this.#boundMs;
 		// A ping lost just before the faults ended can still fail up to one probe window later.
 		const distances = [...cluster.hosts.values()].map(({ machine }) => machine.longestDistanceMs);
-		const settledAt = healedAt + promises.probeWindowMs(Math.max(0, ...distances));
+		const settledAt = healedAt + longestProbeMs(promises.config, Math.max(0, ...distances));
 		let reachedAt = this.#convergence.isReached() ? healedAt : undefined;
 		const isOver = (): boolean => reachedAt !== undefined && cluster.now >= settledAt;
 		while (!isOver() && cluster.now < until && !this.#ended) {

@@ -25,3 +25,9 @@ export function probeMs(config: Config, { health, rttMs, stream }: ProbeConditio
 	// After a refusal, the helpers are asked a second time.
 	return responseMs(config, rttMs) + indirectMs + (stream === 'refused' ? helpersMs : 0);
 }
+
+/** The longest time that a probe takes to fail, at the worst local health and with distances up to `rttMs`. */
+export function longestProbeMs(config: Config, rttMs: number): number {
+	const streams = ['accepted', 'refused'] as const;
+	return Math.max(...streams.map((stream) => probeMs(config, { health: config.awarenessMax, rttMs, stream })));
+}

@@ -5,7 +5,7 @@ import type { HostOptions } from '../cluster.ts';
 import { REGION_JITTER } from '../conditions.ts';
 import type { Fault } from '../history.ts';
 import type { Weather } from '../weather.ts';
-import { probeMs } from './deadlines.ts';
+import { longestProbeMs } from './deadlines.ts';
 
 /** Round trips must stay well below the ack timeout, or probes fail even without faults. */
 const ROUND_TRIP_PART = 0.8;
@@ -57,21 +57,16 @@ export class Guarantees {
 		return this.weatherClass === 'mild' || this.weatherClass === 'gray';
 	}
 
-	/** The longest time that a probe takes to fail, at the worst local health and with distances up to `rttMs`. */
-	probeWindowMs(rttMs: number): number {
-		const { config } = this;
-		const health = config.awarenessMax;
-		return Math.max(
-			probeMs(config, { health, rttMs, stream: 'refused' }),
-			probeMs(config, { health, rttMs, stream: 'accepted' }),
-		);
+	/** The longest time that a probe takes to fail, at the worst local health and with the delay of regions and pauses. */
+	get probeWindowMs(): number {
+		return longestProbeMs(this.config, this.#lagMs);
 	}
 
 	/** Upper bounds for the time from a crash to the first suspicion, and to its death in all views. */
 	detectionBounds(live: number): { readonly suspectMs: number; readonly deadMs: number } {
 		const { protocolPeriodMs } = this.config;
 		// Each node probes each member at least once in two rounds; poor local health extends the last probe.
-		const roundsMs = (2 * live + 1) * protocolPeriodMs + this.probeWindowMs(this.#lagMs);
+		const roundsMs = (2 * live + 1) * protocolPeriodMs + this.probeWindowMs;
 		const deadMs = 2 * roundsMs + suspicionMs(this.config) + this.disseminationMs(live);
 		return { suspectMs: roundsMs + this.stoppedMs, deadMs: deadMs + this.stoppedMs };
 	}

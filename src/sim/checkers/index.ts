@@ -21,6 +21,7 @@ import { verdicts } from './verdicts.ts';
 
 export { type Checker, type CheckerKind, RunAborted, type Trial, type Violation } from './checker.ts';
 export { Convergence } from './convergence.ts';
+export { longestProbeMs } from './deadlines.ts';
 export { convergenceBoundMs, Guarantees, WEATHER_CLASSES, type WeatherClass } from './guarantees.ts';
 export { ProcessHistory } from './process-history.ts';
 

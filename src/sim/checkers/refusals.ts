@@ -11,7 +11,7 @@ import {
 import type { SimHost } from '../host.ts';
 import type { SimTime } from '../time-queue.ts';
 import { type CheckerKind, line } from './checker.ts';
-import { responseMs } from './deadlines.ts';
+import { longestProbeMs, responseMs } from './deadlines.ts';
 
 type Death = Extract<MeshEvent, { type: 'state' }>;
 
@@ -69,7 +69,7 @@ export const refusals: CheckerKind = {
 			const decidedAt = (all.findLast((verdict) => at - verdict.at >= ackTimeoutMs - 1) ?? all[0])?.at ?? at;
 			const isPair = all.some((verdict) => verdict.isPair);
 			const rttMs = host.machine.longestDistanceMs;
-			const probedAt = cluster.now - promises.probeWindowMs(rttMs) - responseMs(promises.config, rttMs);
+			const probedAt = cluster.now - longestProbeMs(promises.config, rttMs) - responseMs(promises.config, rttMs);
 			const unrefused = refusedBy.filter((name) => !met('refusedAt', name, address, probedAt));
 			return [
 				refusedBy.some((name) => met('acceptedAt', name, address, startedAt))
