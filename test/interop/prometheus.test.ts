@@ -69,6 +69,8 @@ describe.runIf(present)('a real Prometheus', () => {
 
 	it('scrapes every documented metric', async () => {
 		for (const { name, type } of METRICS) {
+			// Agents have no jobs.
+			if (name === 'gossip_jobs') continue;
 			const series = type === 'histogram' ? `${name}_count` : name;
 			const asked = name.startsWith('gossip_discovery') ? agents.slice(1) : agents;
 			await expect
