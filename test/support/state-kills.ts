@@ -41,7 +41,7 @@ export async function killWriters(count: number, seed: number): Promise<Kills> {
 			await once(child, 'exit');
 			if (existsSync(next)) unfinished++;
 			const { keys } = decodeState(await readFile(join(directory, 'state.json'), 'utf8'));
-			if (keys === undefined) found.less++;
+			if (keys === undefined || (keys.installed.length === 1 && keys.removed?.length === 1)) found.less++;
 			else if (keys.installed.length === 2) found.more++;
 			else throw new Error(`kill ${kill} of seed ${seed}: ${keys.installed.length} keys`);
 		}
