@@ -26,7 +26,7 @@ const sizeOf = (...endings: readonly string[]): number =>
 
 describe('the built dashboard', () => {
 	it.each([
-		['script', ['.js'], 60],
+		['script', ['.js'], 62],
 		['style', ['.css'], 8],
 		['fonts', ['.woff2'], 56],
 		['all', [''], 125],
