@@ -25,7 +25,7 @@ const TABLE: readonly (readonly [
 	detail: string,
 ])[] = [
 	[
-		'health-check',
+		'not-alive',
 		liveSnapshot([...alive(2), liveMember('api', { Tags: { w: '0', 'health-check': 'http-503' } })]),
 		'All 3 are alive, but 1 health check fails.',
 		'api owns no keys while the check of its service fails: HTTP status 503.',

@@ -19,7 +19,6 @@ export type VerdictKind =
 	| 'starting'
 	| 'alone'
 	| 'not-alive'
-	| 'health-check'
 	| 'views-differ'
 	| 'slow'
 	| 'well';
@@ -136,7 +135,8 @@ function checkFails({ members, mesh }: LiveSnapshot): Verdict | undefined {
 	if (!first || !failure) return undefined;
 	const text = plural(failing.length, 'health check fails', 'health checks fail');
 	return {
-		kind: 'health-check',
+		// The released kinds are a closed set, and a failed service is closest to a failed member.
+		kind: 'not-alive',
 		line: [`All ${countText(mesh.counts.alive)} are alive, but `, { text, tone: 'suspect' }, '.'],
 		detail: [member(first.ID), ` owns no keys while the check of its service fails: ${checkFailureText(failure)}.`],
 	};
