@@ -69,7 +69,8 @@ async function tenMembers(): Promise<Cluster> {
 	}
 	const agent = await agentWith('mesh-7', keys[0], at(meshes[0]!));
 	const cluster: Cluster = { meshes, agent, serfs: [serf1, serf2], failures, keys };
-	await eventually('ten members', async () => ((await sees(cluster, 10)) ? true : undefined), 40_000);
+	// A Serf agent that misses the gossip waits for its first push/pull, for up to a minute.
+	await eventually('ten members', async () => ((await sees(cluster, 10)) ? true : undefined), 70_000);
 	return cluster;
 }
 
