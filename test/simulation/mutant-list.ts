@@ -183,7 +183,7 @@ export const MUTANTS: readonly Mutant[] = [
 			weather: { ...WEATHERS.calm, nodes: 8 },
 			history: [
 				{ type: 'join', at: 2_000, hosts: ['j0'] },
-				{ type: 'crash', at: 8_000, host: 'j0' },
+				{ type: 'crash', at: 8_000, host: 'j0', machine: true },
 			],
 		},
 		seeds: 20,
@@ -251,7 +251,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a packet carries as many updates as fit',
 		by: 'packets',
-		edits: [['config.updatesPerPacket, this.retransmitLimit', '126, this.retransmitLimit']],
+		edits: [['\tconfig.updatesPerPacket,\n', '126,']],
 		seeds: 20,
 	},
 	{

@@ -19,7 +19,7 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 			weather: { ...WEATHERS.calm, nodes: 6 },
 			history: [
 				{ type: 'stall', at: 5_050, forMs: 4_000, host: 'n4' },
-				{ type: 'cut', at: 5_000, forMs: 4_000, to: 'n4' },
+				{ type: 'cut', at: 5_000, forMs: 5_000, to: 'n4' },
 			],
 		},
 		seeds: 60,
