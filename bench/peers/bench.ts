@@ -16,10 +16,11 @@ export interface Bench {
 }
 
 /** Delay between node starts. Simultaneous joins are a separate scenario. */
-const GAP_MS = 20;
-/** Wait for the startup gossip to finish before measuring. It takes longer in larger clusters. */
-const SETTLE_MS_PER_NODE = 150;
-const MIN_SETTLE_MS = 10_000;
+const GAP_MS = 120;
+/** An idle node sends 10 packets per second. */
+const IDLE_PACKETS_PER_S = 11;
+const IDLE_WINDOW_S = 3;
+const IDLE_WINDOWS = 20;
 
 /** Measures the sides alternately, with a new process for each run. Returns one list of results per side. */
 export async function inTurns<T>(
@@ -57,8 +58,19 @@ export async function startIdle(contenders: readonly Contender[], nodes: number,
 	for (const contender of contenders) {
 		const { ms, views } = await contender.ask('start', { nodes, gapMs: GAP_MS, streams });
 		if (ms === null) logProgress(`${contender.name}: only ${views} of ${nodes} views are complete`);
+		await untilIdle(contender, nodes);
 	}
-	await setTimeout(Math.max(MIN_SETTLE_MS, nodes * SETTLE_MS_PER_NODE));
+}
+
+/** @throws {Error} if the startup gossip does not end. An overloaded cluster can keep suspecting its members. */
+async function untilIdle(contender: Contender, nodes: number): Promise<void> {
+	for (let window = 0; window < IDLE_WINDOWS; window++) {
+		const before = await contender.ask('traffic', {});
+		await setTimeout(IDLE_WINDOW_S * 1_000);
+		const { packets } = await contender.ask('traffic', {});
+		if (packets - before.packets <= IDLE_PACKETS_PER_S * IDLE_WINDOW_S * nodes) return;
+	}
+	throw new Error(`${contender.name}: ${nodes} nodes do not become idle; use a quiet machine or fewer --nodes`);
 }
 
 /** Alternates between running contenders. For measurements that an idle contender does not disturb. Each round begins with a pause. */
