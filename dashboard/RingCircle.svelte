@@ -5,7 +5,7 @@ import { STATE_NAMES } from '../src/swim/index.ts';
 import Canvas from './Canvas.svelte';
 import { drawRing, type RingHits, ringBinAt, ringText, type Size } from './draw/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
-import type { RingModel } from './state/ring.svelte.ts';
+import { owns, type RingModel } from './state/ring.svelte.ts';
 
 const { snapshot, model }: { snapshot: LiveSnapshot | undefined; model: RingModel } = $props();
 const member = $derived(dashboard.selectedMember);
@@ -25,7 +25,7 @@ const data = $derived({
 });
 const text = $derived(
 	ringText({
-		owners: snapshot?.ring.owners ?? 0,
+		owners: snapshot?.members.filter(owns).length ?? 0,
 		fingerprint,
 		agreement,
 		selected: member ? { name: member.ID, share: member.share } : null,

@@ -6,14 +6,14 @@ import RingCircle from './RingCircle.svelte';
 import RingShares from './RingShares.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { later } from './state/later.svelte.ts';
-import { RingModel } from './state/ring.svelte.ts';
+import { owns, RingModel } from './state/ring.svelte.ts';
 
 const model = new RingModel(dashboard);
 const snapshot = $derived.by(later(() => dashboard.snapshot, 2));
 const member = $derived(dashboard.selectedMember);
 const failure = $derived(member && checkFailureOf(member.Tags));
 const noWeight = $derived(failure ? `health check: ${checkFailureText(failure)}` : 'its weight is 0');
-const owners = $derived(snapshot?.ring.owners ?? 0);
+const owners = $derived(snapshot?.members.filter(owns).length ?? 0);
 const measured = $derived(snapshot?.ring.measured ?? true);
 const takeover = $derived(model.takeover);
 // The number of points is unknown until the worker has computed the ring.

@@ -67,9 +67,10 @@ export function owns({ share }: LiveMember): boolean {
 	return share > 0;
 }
 
-export function sharesData({ members, ring }: LiveSnapshot, selected: LiveMember | undefined): SharesData {
+export function sharesData({ members }: LiveSnapshot, selected: LiveMember | undefined): SharesData {
+	const owners = members.filter(owns);
 	return {
-		shares: members.filter(owns).map(({ ID, share }) => ({ name: ID, ratio: share * ring.owners })),
+		shares: owners.map(({ ID, share }) => ({ name: ID, ratio: share * owners.length })),
 		selected: selected?.ID ?? null,
 		selectedSuspect: selected?.Status === 1,
 	};
