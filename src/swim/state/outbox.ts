@@ -27,6 +27,8 @@ export interface OutboxContext {
 /** Shared result for the common case of a step without outputs. */
 const NO_OUTPUTS: Output[] = [];
 const NO_MESSAGES: MessageOutput[] = [];
+/** Shared, so that an ack allocates no options. */
+const NO_CRC = { crc: false } as const;
 
 export class Outbox {
 	readonly queue: BroadcastQueue;
@@ -91,7 +93,7 @@ export class Outbox {
 		const packet = this.#context.codec.packet();
 		if (encoded.length > packet.room) return;
 		packet.message(encoded);
-		this.send(to, packet.finish({ crc: false }), 'gossip');
+		this.send(to, packet.finish(NO_CRC), 'gossip');
 	}
 
 	/**
@@ -100,7 +102,7 @@ export class Outbox {
 	 */
 	sendWithUpdates(to: Address, packet: PacketWriter, hasExtensions = false): void {
 		this.piggyback(packet, hasExtensions);
-		this.send(to, packet.finish({ crc: false }), 'probe');
+		this.send(to, packet.finish(NO_CRC), 'probe');
 	}
 
 	/**
@@ -109,7 +111,7 @@ export class Outbox {
 	 */
 	answer(to: Address, from: Address, packet: PacketWriter, hasExtensions = false): void {
 		if (sameAddress(to, from)) this.sendWithUpdates(to, packet, hasExtensions);
-		else this.send(to, packet.finish({ crc: false }), 'probe');
+		else this.send(to, packet.finish(NO_CRC), 'probe');
 	}
 
 	/** Adds queued updates to a packet while they fit; the beacon only for a receiver that speaks our extensions. */
