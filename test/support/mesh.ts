@@ -1,6 +1,6 @@
 // Starts test nodes with short timeouts, closes them after each test, and waits for convergence.
 
-import { afterEach } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { createMesh, type Mesh, type MeshOptions } from '../../src/mesh/index.ts';
 import { names } from './mesh-views.ts';
 import { until } from './until.ts';
@@ -18,16 +18,11 @@ export const QUICK: MeshOptions = {
 	leaveTimeoutMs: 1_000,
 };
 
-const running: Mesh[] = [];
-
-afterEach(async () => {
-	await Promise.all(running.splice(0).map((mesh) => mesh.close()));
-});
-
 /** Starts a node on loopback. Pass `create` to use another build. */
 export async function start(name: string, options: MeshOptions = {}, create = createMesh): Promise<Mesh> {
 	const mesh = await create({ ...QUICK, name, bindHost: '127.0.0.1', port: 0, ...options });
-	running.push(mesh);
+	// Not `afterEach`: test files that share a process load this module only once.
+	onTestFinished(() => mesh.close());
 	return mesh;
 }
 
