@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { startNameServer } from '../../test/support/name-server.ts';
 import { seededRandom } from '../swim/index.ts';
 import { createDnsDiscovery } from './dns.ts';
+import * as retry from './retry.ts';
 
 const SERVICE = '_gossip._udp.mesh.test';
 /** The number of targets that fit into a UDP response. */
@@ -11,7 +12,7 @@ const TARGETS = 50;
 const ROUNDS = 50;
 
 afterEach(() => {
-	vi.unstubAllGlobals();
+	vi.restoreAllMocks();
 });
 
 it.each([
@@ -30,10 +31,9 @@ it.each([
 		for (const [i, host] of hosts.entries()) server.zone.set(host, [{ type: 'A', address: `10.0.1.${i}`, ttl }]);
 		const abort = new AbortController();
 		let [rounds, waitedMs] = [0, 0];
-		vi.stubGlobal('setTimeout', (done: () => void, ms: number) => {
+		vi.spyOn(retry, 'pause').mockImplementation(async (ms) => {
 			waitedMs += ms;
 			if (++rounds === ROUNDS) abort.abort();
-			setImmediate(done);
 		});
 		const random = seededRandom(1);
 		const discovery = createDnsDiscovery({ record: SERVICE, defaultPort: 7946, servers: [server.address], random });
