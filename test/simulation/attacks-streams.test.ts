@@ -1,10 +1,9 @@
 // Attacks through streams: the memory and connections that unauthenticated peers can occupy in the state machine.
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import type { Address, StreamId } from '../../src/swim/index.ts';
 import { type CodecOptions, createCodec, Keyring, WIRE_LIMITS } from '../../src/wire/index.ts';
 import { MsgpackWriter } from '../../src/wire/msgpack-writer.ts';
+import { collectGarbage } from '../support/garbage.ts';
 import { type Host, World } from '../support/world.ts';
 
 const MIB = 2 ** 20;
@@ -48,9 +47,6 @@ function mesh(wire: Partial<CodecOptions> = {}): { world: World; node: Host; mem
 	world.until(() => world.complete, 5_000);
 	return { world, node, member, streams: new Streams(world, node) };
 }
-
-setFlagsFromString('--expose-gc');
-const collectGarbage = runInNewContext('gc') as () => void;
 
 /** Live ArrayBuffer bytes. Collects garbage first, so that the result does not depend on GC timing. */
 function memory(): number {

@@ -1,10 +1,9 @@
 // Scalability: idle load, memory per member and detection time stay constant, and simultaneous joins converge quickly.
 import { setImmediate } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { Cluster, quantile, type SimHost } from '../../src/sim/index.ts';
 import { IdentityPool, KnownMembers, utf8 } from '../../src/swim/index.ts';
+import { collectGarbage } from '../support/garbage.ts';
 import { firstUnlessSlow } from '../support/slow.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -45,15 +44,11 @@ describe('idle load', () => {
 });
 
 describe('memory', () => {
-	setFlagsFromString('--expose-gc');
-	const collect = runInNewContext('gc') as () => void;
-	setFlagsFromString('--no-expose-gc');
-
 	/** Buffers are freed some time after a garbage collection, so this collects until memory stops shrinking. */
 	async function heldBytes(): Promise<number> {
 		let held = Number.POSITIVE_INFINITY;
 		for (let round = 0; round < 20; round++) {
-			collect();
+			collectGarbage();
 			await setImmediate();
 			const { heapUsed, arrayBuffers } = process.memoryUsage();
 			if (heapUsed + arrayBuffers >= held) break;

@@ -1,0 +1,8 @@
+// Garbage collection on demand, for tests of memory use.
+
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+setFlagsFromString('--expose-gc');
+export const collectGarbage = runInNewContext('gc') as () => void;
+setFlagsFromString('--no-expose-gc');
