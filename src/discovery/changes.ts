@@ -2,6 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { type Address, formatAddress } from '../swim/index.ts';
+import { childController } from './child-controller.ts';
 import { Latest } from './latest.ts';
 
 /**
@@ -13,8 +14,8 @@ export async function* changes(
 	addresses: () => readonly Address[],
 	begin: (signal: AbortSignal, changed: () => void) => void,
 ): AsyncGenerator<readonly Address[], void, undefined> {
-	const stop = new AbortController();
-	const ends = AbortSignal.any([signal, stop.signal]);
+	const stop = childController(signal);
+	const ends = stop.signal;
 	// Every peer with a host name adds a listener.
 	setMaxListeners(0, ends);
 	const lists = new Latest<readonly Address[]>();

@@ -1,4 +1,6 @@
 // discovery: providers that find the first peers.
+
+export { childController } from './child-controller.ts';
 export type { Discovery, DiscoveryHealth, DiscoveryProblem, DiscoveryProblemCode } from './discovery.ts';
 export { preload } from './discovery.ts';
 export { createDnsDiscovery, type DnsDiscoveryOptions } from './dns.ts';

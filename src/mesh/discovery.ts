@@ -1,6 +1,6 @@
 // Connects discovery providers to a node: creates the provider for `seeds`, filters addresses, and restarts failed providers.
 
-import { type Discovery, type DiscoveryHealth, StaticDiscovery } from '../discovery/index.ts';
+import { childController, type Discovery, type DiscoveryHealth, StaticDiscovery } from '../discovery/index.ts';
 import { canReach } from '../net/index.ts';
 import type { Address } from '../swim/index.ts';
 import type { MeshOptions } from './mesh.ts';
@@ -20,7 +20,7 @@ export class Providers {
 	readonly #filtered: (provider: Discovery) => Discovery;
 	readonly #others: readonly Discovery[];
 	#seeds: Discovery | undefined;
-	#seedsReplaced = new AbortController();
+	#seedsWatch: AbortController | undefined;
 	#found: Found = () => undefined;
 
 	constructor(
@@ -47,8 +47,7 @@ export class Providers {
 
 	replaceSeeds(seeds: readonly string[]): void {
 		this.#seeds = this.#providerOf(seeds);
-		this.#seedsReplaced.abort();
-		this.#seedsReplaced = new AbortController();
+		this.#seedsWatch?.abort();
 		this.#found(0, []);
 		this.#followSeeds();
 	}
@@ -61,8 +60,9 @@ export class Providers {
 	}
 
 	#followSeeds(): void {
-		if (this.#seeds)
-			void this.#follow(this.#seeds, 0, AbortSignal.any([this.#scope.closing, this.#seedsReplaced.signal]));
+		if (!this.#seeds) return;
+		this.#seedsWatch = childController(this.#scope.closing);
+		void this.#follow(this.#seeds, 0, this.#seedsWatch.signal);
 	}
 
 	/** Never rejects: a provider that throws is reported once, and restarted. */

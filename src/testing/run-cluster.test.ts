@@ -2,6 +2,7 @@
 
 import { createHook } from 'node:async_hooks';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { collectGarbage } from '../../test/support/garbage.ts';
 import { converged, simulated, startNodes } from '../../test/support/simulated.ts';
 import { runCluster, type TestCluster } from './index.ts';
 
@@ -23,6 +24,20 @@ function traceOf(seed?: number): Promise<readonly string[]> {
 }
 
 describe('a run', () => {
+	it('releases its memory when it ends, although its nodes were not closed', async () => {
+		const reference = await runCluster({}, async (cluster) => {
+			await cluster.start({ name: 'a' });
+			await startNodes(cluster, ['b', 'c'], { seeds: ['a'] });
+			cluster.kill('c');
+			return new WeakRef(cluster);
+		});
+		const isCollected = (): boolean => {
+			collectGarbage();
+			return reference.deref() === undefined;
+		};
+		await expect.poll(isCollected, { timeout: 20_000 }).toBe(true);
+	});
+
 	it('depends only on its seed, which is 1 by default, even while other clusters run', async () => {
 		const alone = [await traceOf(), await traceOf(2)];
 		expect(alone[0]).not.toEqual(alone[1]);
