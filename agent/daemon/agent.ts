@@ -101,6 +101,7 @@ export async function startAgent(validated: Validated, log: Log, lostLogLines: (
 			}),
 		);
 		closers.push(() => http.close());
+		handlers.start();
 		// First, so that readiness checks fail while the servers shut down.
 		closers.push(async () => {
 			closing = true;

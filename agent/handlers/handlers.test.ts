@@ -38,6 +38,7 @@ function handle(mesh: Mesh, ...handlers: string[]): { readonly handlers: EventHa
 	const log: LogRecord[] = [];
 	const sink = { write: (record: LogRecord) => void log.push(record) };
 	const handling = new EventHandlers({ mesh, handlers: parsed(...handlers), env: () => process.env, log: sink });
+	handling.start();
 	running.push(handling);
 	return { handlers: handling, log };
 }

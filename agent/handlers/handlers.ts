@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Member, type Mesh, MeshError, type Message } from '../../src/mesh/index.ts';
 import type { EventHandler } from '../config/index.ts';
 import type { Variables } from '../daemon/client-variables.ts';
+import { deferred } from '../daemon/deferred.ts';
 import type { Log } from '../daemon/log.ts';
 import { type HandledEvent, isFor, type MemberEvent, type MessageEvent } from './event.ts';
 import { HandlerLog } from './handler-log.ts';
@@ -39,6 +40,8 @@ export class EventHandlers {
 			this.#log.note(handler, event, outcome);
 		},
 	});
+	/** False if the agent has failed to start. */
+	readonly #started = deferred<boolean>();
 	readonly #stopping = new AbortController();
 	#handlers: readonly EventHandler[] = [];
 	/** Functions that cancel the message subscriptions. */
@@ -67,6 +70,11 @@ export class EventHandlers {
 		process.once('exit', this.#stop);
 	}
 
+	/** Events are only queued until this call, because scripts may use the agent's servers. */
+	start(): void {
+		this.#started.resolve(true);
+	}
+
 	/** Replaces the handlers. Calls that are already queued still run. */
 	replace(handlers: readonly EventHandler[]): void {
 		for (const end of this.#unsubscribe) end();
@@ -81,6 +89,7 @@ export class EventHandlers {
 
 	/** Call after the mesh is closed. Running scripts, such as those for this node's leave, get a short grace period. */
 	async close(): Promise<void> {
+		this.#started.resolve(false);
 		const timer = setTimeout(this.#stop, STOP_MS);
 		await this.#queue.idle();
 		clearTimeout(timer);
@@ -99,6 +108,7 @@ export class EventHandlers {
 
 	/** Retries a script that could not be started, except for a query, whose sender is waiting. */
 	async #run(call: Call): Promise<Outcome> {
+		if (!(await this.#started.promise)) return { result: 'dropped', reason: 'the agent has not started' };
 		for (;;) {
 			const outcome = await this.#attempt(call);
 			if (outcome.result === 'ok' || !outcome.retryable || call.event.type === 'query') return outcome;

@@ -50,6 +50,13 @@ it('an event handler can change its agent through mutual TLS and the admin token
 	await expect.poll(() => readFile(file('out'), 'utf8'), SOON).toBe('role=db\n');
 });
 
+it('an agent whose status port is in use runs no handler, which would reach the other agent', async () => {
+	const { status } = await start('a');
+	const env = { LONGBOW_META_ADDR: status, LONGBOW_EVENT_HANDLERS: `: > "${file('ran')}"` };
+	await expect(start('b', { env })).rejects.toThrow('the agent ended with');
+	await expect(readFile(file('ran'))).rejects.toMatchObject({ code: 'ENOENT' });
+});
+
 it('a listener outlasts its timeout, and an event names the member that is silent', async () => {
 	const env = { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '1m' };
 	const a = await start('a', { env });
