@@ -53,7 +53,7 @@ it('an event handler can change its agent through mutual TLS and the admin token
 it('an agent whose status port is in use runs no handler, which would reach the other agent', async () => {
 	const { status } = await start('a');
 	const env = { LONGBOW_META_ADDR: status, LONGBOW_EVENT_HANDLERS: `: > "${file('ran')}"` };
-	await expect(start('b', { env })).rejects.toThrow('the agent ended with');
+	await expect(start('b', { env })).rejects.toThrow(/in use.*LONGBOW_META_ADDR/s);
 	await expect(readFile(file('ran'))).rejects.toMatchObject({ code: 'ENOENT' });
 });
 
