@@ -11,6 +11,7 @@ export const FIRST_RELEASE: Release = { version: '0.1.0', commit: 'a5ab40d1d6299
 
 export const LATER_RELEASES: readonly Release[] = [
 	{ version: '0.1.0', commit: '5dd105c3c698e75ff2a61f277345b552498b89fa' },
+	{ version: '0.2.0', commit: '5463beee3983add1f75c22106de8eb58cb50cbd8' },
 ];
 
 /** Oldest first. */
