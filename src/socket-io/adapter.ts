@@ -60,6 +60,11 @@ class MeshAdapter extends ClusterAdapterWithHeartbeat {
 			mesh.on('restart', announce),
 			mesh.on('join', announce),
 		];
+		super.init();
+	}
+
+	override init(): void {
+		// The constructor announces the adapter, because Socket.IO up to 4.8.1 never calls this method.
 	}
 
 	override close(): void {
