@@ -83,7 +83,7 @@ const owners = Object.entries(owner).map(([name, directory]) => ({
 }));
 
 /** Each directory of src/swim may import those listed before it. Its root holds shared types and the state machine. */
-const PROTOCOL_FOLDERS = ['state', 'members', 'gossip', 'messages', 'probe', 'join'];
+const PROTOCOL_FOLDERS = ['state', 'members', 'streams', 'gossip', 'messages', 'probe', 'join'];
 const protocol = PROTOCOL_FOLDERS.map((directory, at) => ({
 	name: `protocol-${directory}`,
 	comment: `src/swim/${directory} imports no directory of src/swim that comes after it (${PROTOCOL_FOLDERS.join(', ')}).`,

@@ -6,8 +6,6 @@ import { Commands, ownMeta } from './commands.ts';
 import { AntiEntropy } from './gossip/anti-entropy.ts';
 import { Gossip } from './gossip/gossip.ts';
 import { PropagationMeter } from './gossip/propagation-meter.ts';
-import { pushPullIntervalMs, pushPullPartner } from './gossip/push-pull.ts';
-import { Streams } from './gossip/streams.ts';
 import { Inbox } from './inbox.ts';
 import type { Input } from './io.ts';
 import { GracefulLeave } from './join/graceful-leave.ts';
@@ -32,6 +30,8 @@ import { ProbeOrder } from './state/probe-order.ts';
 import { Rotation } from './state/rotation.ts';
 import { Stalls } from './state/stalls.ts';
 import { Timer } from './state/timers.ts';
+import { pushPullIntervalMs, pushPullPartner } from './streams/push-pull.ts';
+import { Streams } from './streams/streams.ts';
 
 const REAP_INTERVAL_MS = 10_000;
 

@@ -21,7 +21,6 @@ export {
 	VSN_PRESETS,
 } from './config.ts';
 export type { Delegate, DelegateHost } from './delegate.ts';
-export { pushPullIntervalMs } from './gossip/push-pull.ts';
 export type {
 	Command,
 	CommandResult,
@@ -102,4 +101,5 @@ export {
 } from './state/identity.ts';
 export { KnownMembers } from './state/known-members.ts';
 export type { RefusedSource, RejectedSource } from './state/source-limiter.ts';
+export { pushPullIntervalMs } from './streams/push-pull.ts';
 export { xxHash32, xxHash32Words } from './xxhash32.ts';

@@ -12,8 +12,8 @@ import type { Slot } from '../state/member-table.ts';
 import { SMALL_PACKET_BYTES } from '../state/packet-limit.ts';
 import { Timer } from '../state/timers.ts';
 import { BUCKETS, bucketOf } from '../state/view-digest.ts';
-import { REACHED_ITSELF } from './push-pull.ts';
-import type { Streams } from './streams.ts';
+import { REACHED_ITSELF } from '../streams/push-pull.ts';
+import type { Streams } from '../streams/streams.ts';
 
 /** An exchange started by this node. There is one at a time. */
 interface Exchange {

@@ -2,8 +2,6 @@
 
 import { type Address, sameAddress } from '../address.ts';
 import type { AntiEntropy } from '../gossip/anti-entropy.ts';
-import { hasUserState, REACHED_ITSELF } from '../gossip/push-pull.ts';
-import type { Streams } from '../gossip/streams.ts';
 import type { Command, JoinAnswer, StreamId } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { Membership } from '../members/membership.ts';
@@ -12,6 +10,8 @@ import { randomBelow } from '../random.ts';
 import { type Target, targetAt } from '../state/address-book.ts';
 import type { Context } from '../state/context.ts';
 import { Timer } from '../state/timers.ts';
+import { hasUserState, REACHED_ITSELF } from '../streams/push-pull.ts';
+import type { Streams } from '../streams/streams.ts';
 
 /**
  * One address being contacted: first by a ping, then by a state transfer over packets, with a push/pull over a stream

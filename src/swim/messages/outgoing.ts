@@ -1,13 +1,13 @@
 // Sends direct messages and retransmits them until they are acknowledged (rule X20).
 
 import { utf8 } from '../bytes.ts';
-import type { Streams } from '../gossip/streams.ts';
 import type { Instant } from '../member.ts';
 import type { DirectAck } from '../message.ts';
 import type { MessageCommand } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { Timer } from '../state/timers.ts';
+import type { Streams } from '../streams/streams.ts';
 import { Backlogs } from './backlogs.ts';
 import { Lane, type Queue } from './lane.ts';
 

@@ -1,10 +1,10 @@
 // TCP pings that a helper sends to confirm another node's refused connection (X18: refused streams).
 
-import type { PingResult, Streams } from '../gossip/streams.ts';
 import type { StreamId } from '../io.ts';
 import type { DialResult } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import { Contact, type Slot } from '../state/member-table.ts';
+import type { PingResult, Streams } from '../streams/streams.ts';
 
 /** Limits concurrent pings, so that requests cannot exhaust this node's outgoing streams. */
 const MAX_DIALS = 32;

@@ -2,8 +2,6 @@
 
 import { type Address, sameAddress } from '../address.ts';
 import type { AntiEntropy } from '../gossip/anti-entropy.ts';
-import { hasUserState } from '../gossip/push-pull.ts';
-import type { Streams } from '../gossip/streams.ts';
 import type { MeshEvent } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { Membership } from '../members/membership.ts';
@@ -12,6 +10,8 @@ import type { Ack } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import { countRtt } from '../state/counters.ts';
 import type { Identity } from '../state/identity.ts';
+import { hasUserState } from '../streams/push-pull.ts';
+import type { Streams } from '../streams/streams.ts';
 import type { Refusals } from './refusals.ts';
 import { helperAt, isTargetLive, type Probe, sentAtOf } from './running-probe.ts';
 import type { TcpReachability } from './tcp-reachability.ts';

@@ -2,7 +2,6 @@
 // Lifeguard §IV-A).
 
 import type { Address } from '../address.ts';
-import type { PingResult } from '../gossip/streams.ts';
 import { type Instant, State } from '../member.ts';
 import type { Ack, Nack } from '../message.ts';
 import type { Context } from '../state/context.ts';
@@ -10,6 +9,7 @@ import type { Identity } from '../state/identity.ts';
 import type { Slot } from '../state/member-table.ts';
 import type { ProbeOrder } from '../state/probe-order.ts';
 import { Timer } from '../state/timers.ts';
+import type { PingResult } from '../streams/streams.ts';
 import { type OutcomeParts, ProbeOutcomes } from './outcomes.ts';
 import { Refusals } from './refusals.ts';
 import { deadlineOf, helperAt, isTargetLive, newHelper, newProbe, type Probe, sentAtOf } from './running-probe.ts';

@@ -2,13 +2,13 @@
 
 import { type Address, ipText, sameAddress } from '../address.ts';
 import { utf8Text } from '../bytes.ts';
-import type { Streams } from '../gossip/streams.ts';
 import type { Instant } from '../member.ts';
 import type { Ack, IndirectPing } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { RateLimiter } from '../state/rate-limiter.ts';
 import { Timer } from '../state/timers.ts';
+import type { Streams } from '../streams/streams.ts';
 import { type HelperDial, HelperDials } from './helper-dials.ts';
 
 interface Relay {

@@ -1,13 +1,13 @@
 // The state of an in-flight probe: its pings, helpers, responses and deadlines.
 
 import { type Address, sameAddress } from '../address.ts';
-import type { PingResult } from '../gossip/streams.ts';
 import type { HelperAnswer } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { DialResult } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';
 import type { MemberTable, Slot } from '../state/member-table.ts';
+import type { PingResult } from '../streams/streams.ts';
 
 /** A running probe. */
 export interface Probe {

@@ -1,9 +1,9 @@
 // Tracks which members accept TCP connections. Only for those does a later refusal indicate a crash (X18: refused streams).
 
-import type { Streams } from '../gossip/streams.ts';
 import type { Context } from '../state/context.ts';
 import { Contact, type Slot } from '../state/member-table.ts';
 import type { Stalls } from '../state/stalls.ts';
+import type { Streams } from '../streams/streams.ts';
 import type { Watches } from './watches.ts';
 
 /** Up to this size, every node checks every member. With 100 nodes that would take 10,000 connections. */

@@ -1,12 +1,12 @@
 // Keeps idle TCP connections to a few members. The kernel closes them when a process ends (X27: watches).
 
 import { sameAddress } from '../address.ts';
-import type { Streams } from '../gossip/streams.ts';
 import type { StreamId, StreamInput } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';
 import { Contact, type Slot } from '../state/member-table.ts';
+import type { Streams } from '../streams/streams.ts';
 
 /** A connection is replaced at this age, because a NAT may silently drop it after four idle minutes. */
 const RENEW_MS = 180_000;
