@@ -2,7 +2,7 @@
 
 import type { Mesh } from '../../src/mesh/index.ts';
 import type { PublishAnswer } from '../../src/serve/actions/index.ts';
-import { EXTENSION_TAG, isLive, UNDERSTANDS_MESSAGES } from '../../src/swim/index.ts';
+import { isLive, supports } from '../../src/swim/index.ts';
 import { deferred } from './deferred.ts';
 
 /** Delivery continues after the time limit. Rejects only if nothing was sent. */
@@ -20,9 +20,7 @@ export async function publishWithin(
 			const receipt = await Promise.race([mesh.publish(topic, data), expiry.promise]);
 			return { told: null, of: receipt?.of ?? others.length };
 		}
-		const names = others
-			.filter(({ tags }) => Number(tags[EXTENSION_TAG]) >= UNDERSTANDS_MESSAGES)
-			.map(({ name }) => name);
+		const names = others.filter((member) => supports(member, 'directMessages')).map(({ name }) => name);
 		const acknowledged = new Set<string>();
 		// `publish` only counts acknowledgements, and waits for a silent member until it is declared dead.
 		const deliveries = names.map(async (name) => {

@@ -12,8 +12,8 @@ import type { MessageCommand } from './message-io.ts';
 import type { IncomingMessages } from './messages/incoming.ts';
 import type { OutgoingMessages } from './messages/outgoing.ts';
 import type { Context } from './state/context.ts';
-import { EXTENSION_TAG } from './state/identity.ts';
 import { NO_SLOT, type Slot } from './state/member-table.ts';
+import { EXTENSION_TAG } from './versions.ts';
 
 export interface CommandParts {
 	readonly membership: Membership;
@@ -186,10 +186,7 @@ export class Commands {
  * Encodes this node's Meta: its tags and the tag that announces our extensions.
  * @throws {RangeError} when it is too large.
  */
-export function ownMeta(
-	{ codec, config, extensionVersion }: Context,
-	tags: Readonly<Record<string, string>>,
-): Uint8Array {
-	const ours = config.extensions ? { [EXTENSION_TAG]: String(extensionVersion) } : {};
+export function ownMeta({ codec, config, extension }: Context, tags: Readonly<Record<string, string>>): Uint8Array {
+	const ours = config.extensions ? { [EXTENSION_TAG]: String(extension) } : {};
 	return codec.encodeTags({ ...ours, ...tags });
 }

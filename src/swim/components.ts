@@ -25,13 +25,13 @@ import { Watches } from './probe/watches.ts';
 import { randomBelow } from './random.ts';
 import { targetAt } from './state/address-book.ts';
 import type { Context } from './state/context.ts';
-import { PROCESS_ID_VERSION } from './state/identity.ts';
 import { ProbeOrder } from './state/probe-order.ts';
 import { Rotation } from './state/rotation.ts';
 import { Stalls } from './state/stalls.ts';
 import { Timer } from './state/timers.ts';
 import { pushPullIntervalMs, pushPullPartner } from './streams/push-pull.ts';
 import { Streams } from './streams/streams.ts';
+import { supports } from './versions.ts';
 
 const REAP_INTERVAL_MS = 10_000;
 
@@ -106,7 +106,7 @@ export class Components {
 		}
 		context.phase = 'running';
 		this.stalls.start();
-		const hasId = context.config.extensions && context.extensionVersion >= PROCESS_ID_VERSION;
+		const hasId = context.config.extensions && supports(context, 'processIds');
 		const fields = {
 			processId: hasId ? (processId ?? (context.random.uint32() || 1)) : undefined,
 			name: context.nameBytes,

@@ -1,7 +1,7 @@
 // Tests configuration defaults and validation errors.
 import { describe, expect, it } from 'vitest';
 import { DEFAULTS, resolveConfig, type VersionedConfig, VSN_PRESETS } from './config.ts';
-import { RULES_VERSION } from './state/identity.ts';
+import { RULES_VERSION } from './versions.ts';
 
 const RANGES: readonly (readonly [keyof VersionedConfig, number, number])[] = [
 	['protocolPeriodMs', 10, 60_000],

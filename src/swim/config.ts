@@ -2,7 +2,7 @@
 
 import { utf8 } from './bytes.ts';
 import { Admission } from './state/admission.ts';
-import { RULES_VERSION } from './state/identity.ts';
+import { RULES_VERSION } from './versions.ts';
 
 /** The protocol settings of a node. All durations are in milliseconds. */
 export interface Config {
@@ -80,7 +80,7 @@ export interface Config {
 
 /** A configuration with the version of the protocol extensions. */
 export interface VersionedConfig extends Config {
-	/** The version of the extensions that the tag `lb` announces. The simulator can run older ones. */
+	/** The version of the extensions that the tag `lb` announces. A lower one makes members treat the node as older. */
 	readonly extensionVersion: number;
 }
 

@@ -70,7 +70,6 @@ export {
 export { type MessageCommand, MessageKind, type MessageOutput } from './message-io.ts';
 export { ChannelKind, type ChannelListener, type ChannelPort, type Route } from './messages/channel-port.ts';
 export { Load, MESSAGE_BYTES_MAX, MESSAGES_MAX } from './messages/load.ts';
-export { UNDERSTANDS_MESSAGES } from './messages/outgoing.ts';
 export { type Random, randomBelow, seededRandom, shuffle } from './random.ts';
 export { Admission } from './state/admission.ts';
 export { disseminationMs } from './state/broadcast-queue.ts';
@@ -87,19 +86,17 @@ export {
 } from './state/counters.ts';
 export { adaptedTimeoutMs, DISTANCE_MAX, hasFixedTimeouts } from './state/distances.ts';
 export {
-	EXTENSION_TAG,
-	EXTENSION_VERSION,
 	GRPC_TAG,
 	type Identity,
 	type IdentityFields,
 	IdentityPool,
 	META_TAG,
 	RESERVED_TAGS,
-	RULES_VERSION,
 	sameIdentity,
 	WEIGHT_TAG,
 } from './state/identity.ts';
 export { KnownMembers } from './state/known-members.ts';
 export type { RefusedSource, RejectedSource } from './state/source-limiter.ts';
 export { pushPullIntervalMs } from './streams/push-pull.ts';
+export { EXTENSION_TAG, EXTENSION_VERSION, RULES_VERSION, supports } from './versions.ts';
 export { xxHash32, xxHash32Words } from './xxhash32.ts';

@@ -9,7 +9,7 @@ import type { Input, Output } from './io.ts';
 import type { Instant, Member } from './member.ts';
 import type { ViewDigest } from './message.ts';
 import type { MessageCommand, MessageOutput } from './message-io.ts';
-import { type ChannelListener, ChannelPort, MESH_VERSION } from './messages/channel-port.ts';
+import { type ChannelListener, ChannelPort } from './messages/channel-port.ts';
 import type { Random } from './random.ts';
 import { Context } from './state/context.ts';
 import type { Counters, ProbeAnswer } from './state/counters.ts';
@@ -17,6 +17,7 @@ import { IdentityPool } from './state/identity.ts';
 import { NO_SLOT } from './state/member-table.ts';
 import type { RejectedSource } from './state/source-limiter.ts';
 import { Timer } from './state/timers.ts';
+import { MESH_VERSION } from './versions.ts';
 
 /** The dependencies of a `Memberlist`. It uses no sockets or clock, and `random` is its only source of randomness. */
 export interface MemberlistOptions {
@@ -103,7 +104,7 @@ export class Memberlist {
 
 	/** @internal Announces ordered channels, and passes their input to the listener. Call it before the start. */
 	attachChannels(listener: ChannelListener): void {
-		if (this.config.extensions) this.#context.extensionVersion = MESH_VERSION;
+		if (this.config.extensions) this.#context.extension = MESH_VERSION;
 		this.#components.incoming.channels = listener;
 	}
 

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { RingKey } from '../../ring/index.ts';
-import { EXTENSION_TAG, type Member, utf8, utf8Text } from '../../swim/index.ts';
+import { type Member, supports, utf8, utf8Text } from '../../swim/index.ts';
 
 /** Interval of requests while a job waits. */
 export const POLL_MS = 250;
@@ -14,7 +14,6 @@ export const VOTE_MS = 5_110;
 export const IDS_MAX = 65_536;
 export const BODY_BYTES_MAX = 2_097_152;
 
-const JOBS_VERSION = 6;
 const ID_LENGTH = 16;
 const TYPES = ['claim', 'granted', 'check', 'idle', 'find', 'missing', 'yielded', 'stopping'] as const;
 
@@ -28,8 +27,8 @@ export interface JobMessage {
 	readonly ids: readonly string[];
 }
 
-export function supportsJobs({ tags }: Member): boolean {
-	return Number(tags[EXTENSION_TAG]) >= JOBS_VERSION;
+export function supportsJobs(member: Member): boolean {
+	return supports(member, 'jobs');
 }
 
 /** Equal for equal tags in any order. */

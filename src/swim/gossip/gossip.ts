@@ -25,9 +25,8 @@ export class Gossip {
 	 * suspicion has just been sent. Without updates there are no wake-ups.
 	 */
 	schedule(): void {
-		const { timers, outbox, now, config, phase, isFirstRelease } = this.#context;
+		const { timers, outbox, now, config, phase } = this.#context;
 		if (phase === 'stopped') return;
-		if (isFirstRelease && timers.at(Timer.gossip) !== Number.POSITIVE_INFINITY) return;
 		if (outbox.queue.size === 0 && outbox.beacon.transmits === Number.POSITIVE_INFINITY) return;
 		timers.setEarlier(Timer.gossip, Math.max(now + BATCH_MS, this.#lastAt + config.gossipIntervalMs * this.#pace()));
 	}
@@ -35,13 +34,12 @@ export class Gossip {
 	/**
 	 * While all updates fit one packet, the first half of their transmissions is sent at shorter intervals. The other
 	 * half keeps the normal interval, to reach members that missed the first ones in a burst of packet loss. With many
-	 * updates, the normal interval applies throughout. Extension version 1 also uses it below ten members.
+	 * updates, the normal interval applies throughout.
 	 */
 	#pace(): number {
-		const { config, outbox, isFirstRelease } = this.#context;
+		const { config, outbox } = this.#context;
 		const { queue, beacon, retransmitLimit } = outbox;
-		const isSteady = isFirstRelease && retransmitLimit <= config.retransmitMult;
-		const isSmallBatch = queue.size <= config.updatesPerPacket && !isSteady;
+		const isSmallBatch = queue.size <= config.updatesPerPacket;
 		const leastSent = Math.min(queue.leastSent, beacon.transmits);
 		return isSmallBatch && leastSent * 2 < retransmitLimit ? FRESH_PACE : 1;
 	}

@@ -1,8 +1,9 @@
 // Detects restarts by the process ids in alive messages. By its incarnation alone, a restart looks like a refutation.
 
 import type { Context } from '../state/context.ts';
-import { fieldsOf, type Identity, PROCESS_ID_VERSION } from '../state/identity.ts';
+import { fieldsOf, type Identity } from '../state/identity.ts';
 import type { Slot } from '../state/member-table.ts';
+import { supports } from '../versions.ts';
 
 /** A member that receives its own record with this id replies with its real one. */
 export const PROCESS_ID_REQUEST = 0;
@@ -61,7 +62,7 @@ export class Restarts {
 	#sendRecord(slot: Slot, processId: number): void {
 		const { table, codec, outbox } = this.#context;
 		const identity = table.identity(slot);
-		if (identity.extension < PROCESS_ID_VERSION) return;
+		if (!supports(identity, 'processIds')) return;
 		outbox.sendUpdate(identity.address, codec.alive({ ...identity, processId }, table.payloadIncarnation[slot]!));
 	}
 }

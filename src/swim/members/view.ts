@@ -126,7 +126,7 @@ export class View {
 		this.#raiseIncarnation(slot, incarnation);
 		// Include the suspect in the count, even if it was dead or had left.
 		const live = table.live + (table.isLive(slot) ? 0 : 1);
-		const isMemberlistPeer = context.isForeign(table.identity(slot));
+		const isMemberlistPeer = table.identity(slot).extension === 0;
 		const responseMs = context.distances.responseMs(slot);
 		const suspicion = new Suspicion(incarnation, accused.accuser, now, live, config, isMemberlistPeer, responseMs);
 		this.#suspicions.set(slot, suspicion);

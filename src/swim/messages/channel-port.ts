@@ -9,11 +9,7 @@ import type { MessageKind } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import type { Counters } from '../state/counters.ts';
 import { NO_SLOT } from '../state/member-table.ts';
-
-/** The first extension version with channels. */
-const CHANNELS_VERSION = 5;
-/** The extension version of a mesh node. A machine without channels must not announce it. */
-export const MESH_VERSION = 6;
+import { supports } from '../versions.ts';
 
 /** Kinds of direct messages that the machine passes on without acknowledging or deduplicating them. */
 export const ChannelKind = { batch: 4, hello: 5 } as const;
@@ -67,11 +63,12 @@ export class ChannelPort {
 
 	/** Undefined unless the member is live, and both nodes have channels. */
 	route(name: string): Route | undefined {
-		const { table, extensionVersion } = this.#context;
+		const { table } = this.#context;
 		const slot = table.findName(utf8(name));
 		if (slot === NO_SLOT || !table.isLive(slot)) return undefined;
-		const { address, processId, extension } = table.identity(slot);
-		if (Math.min(extension, extensionVersion) < CHANNELS_VERSION) return undefined;
+		const identity = table.identity(slot);
+		if (!supports(identity, 'channels') || !supports(this.#context, 'channels')) return undefined;
+		const { address, processId } = identity;
 		return { address, processId, rttMs: table.rttMs[slot]!, isStreamOnly: table.streamOnly[slot] !== 0 };
 	}
 

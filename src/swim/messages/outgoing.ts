@@ -8,13 +8,12 @@ import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { Timer } from '../state/timers.ts';
 import type { Streams } from '../streams/streams.ts';
+import { supports } from '../versions.ts';
 import { Backlogs } from './backlogs.ts';
 import { Lane, type Queue } from './lane.ts';
 
 type Tell = Extract<MessageCommand, { type: 'tell' }>;
 
-/** Extension version from which a node understands messages. */
-export const UNDERSTANDS_MESSAGES = 3;
 /** Delivery timeout of a message. */
 const GIVE_UP_MS = 5_000;
 /** Delays before the first and later retransmissions. Both are at least two round trips. */
@@ -95,7 +94,7 @@ export class OutgoingMessages {
 	understands(slot: Slot): boolean {
 		const { table, self, config } = this.#context;
 		if (!config.extensions || slot === NO_SLOT || slot === self || !table.isLive(slot)) return false;
-		return table.identity(slot).extension >= UNDERSTANDS_MESSAGES;
+		return supports(table.identity(slot), 'directMessages');
 	}
 
 	tell({ id, to, kind, body }: Tell): void {

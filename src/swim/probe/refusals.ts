@@ -3,11 +3,9 @@
 import type { StreamAnswer } from '../io.ts';
 import type { Context } from '../state/context.ts';
 import { Contact } from '../state/member-table.ts';
+import { supports } from '../versions.ts';
 import { newHelper, type Probe } from './running-probe.ts';
 import type { TcpReachability } from './tcp-reachability.ts';
-
-/** The first version of the extensions whose helpers open streams on request. */
-const WITNESS_VERSION = 2;
 
 export class Refusals {
 	readonly #context: Context;
@@ -32,7 +30,7 @@ export class Refusals {
 		else if ((contact & Contact.listens) === 0) return;
 		const { codec, outbox } = this.#context;
 		for (const helper of probe.helpers) {
-			if (helper.identity.extension < WITNESS_VERSION) continue;
+			if (!supports(helper.identity, 'witnesses')) continue;
 			helper.dialed = 'asked';
 			const packet = codec.packet();
 			packet.dialRequest(probe.seqNo, probe.target);
@@ -45,7 +43,7 @@ export class Refusals {
 		const more = this.#reachability
 			.witnessesOf(probe.slot)
 			.filter((slot) => slot !== self && table.isAlive(slot) && verified.trusts(slot))
-			.filter((slot) => table.identity(slot).extension >= WITNESS_VERSION)
+			.filter((slot) => supports(table.identity(slot), 'witnesses'))
 			.filter((slot) => !probe.helpers.some((helper) => helper.slot === slot))
 			.slice(0, most);
 		probe.helpers = [...probe.helpers, ...more.map((slot) => newHelper(table, slot))];

@@ -8,12 +8,13 @@ import type { Delegate } from '../delegate.ts';
 import type { Instant } from '../member.ts';
 import type { ViewDigest } from '../message.ts';
 import { type Random, randomBelow, shuffle } from '../random.ts';
+import { RULES_VERSION } from '../versions.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission } from './admission.ts';
 import { Awareness } from './awareness.ts';
 import { type Counters, newCounters, type ProbeAnswer } from './counters.ts';
 import { Distances } from './distances.ts';
-import { type Identity, type IdentityPool, RULES_VERSION } from './identity.ts';
+import type { Identity, IdentityPool } from './identity.ts';
 import { MemberTable, NO_SLOT, type Slot } from './member-table.ts';
 import { Outbox } from './outbox.ts';
 import { RateLimiter } from './rate-limiter.ts';
@@ -52,7 +53,7 @@ export type Phase = 'new' | 'running' | 'conflicted' | 'leaving' | 'stopped';
 export class Context {
 	readonly config: Config;
 	/** The version of the extensions that this node announces. */
-	extensionVersion: number;
+	extension: number;
 	readonly random: Random;
 	readonly delegate: Delegate;
 	readonly nameBytes: Uint8Array;
@@ -88,7 +89,7 @@ export class Context {
 
 	constructor(options: ContextOptions) {
 		this.config = options.config;
-		this.extensionVersion = (options.config as Partial<VersionedConfig>).extensionVersion ?? RULES_VERSION;
+		this.extension = (options.config as Partial<VersionedConfig>).extensionVersion ?? RULES_VERSION;
 		this.#dependencies = options;
 		this.random = options.random;
 		this.delegate = options.delegate;
@@ -150,11 +151,9 @@ export class Context {
 		return this.phase === 'conflicted' || !this.config.extensions ? undefined : this.sums;
 	}
 
-	/**
-	 * The digest field of a ping, which requests the receiver's digest. Extension version 1 sends its own digest instead.
-	 */
-	get digestRequest(): ViewDigest | 'wanted' | undefined {
-		return this.digest && (this.isFirstRelease ? this.digest : 'wanted');
+	/** The digest field of a ping, which requests the receiver's digest. */
+	get digestRequest(): 'wanted' | undefined {
+		return this.digest && 'wanted';
 	}
 
 	/**
@@ -162,17 +161,7 @@ export class Context {
 	 * without one. longbow-mesh nodes do not need it.
 	 */
 	sourceFor(receiver?: Identity): Uint8Array | undefined {
-		return this.isFirstRelease || (receiver && receiver.extension > 0) ? undefined : this.nameBytes;
-	}
-
-	/** Whether the member is a memberlist peer, to which memberlist's timeouts apply. */
-	isForeign({ extension }: Identity): boolean {
-		return extension === 0 && !this.isFirstRelease;
-	}
-
-	/** Whether this node emulates the first release (`extensionVersion: 1`), as simulated hosts can. */
-	get isFirstRelease(): boolean {
-		return this.extensionVersion === 1;
+		return receiver && receiver.extension > 0 ? undefined : this.nameBytes;
 	}
 
 	/** Counts rejected input by reason and source, and emits an event unless there are too many. */

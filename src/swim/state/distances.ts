@@ -2,7 +2,7 @@
 
 import type { Config } from '../config.ts';
 import type { Instant, Member } from '../member.ts';
-import { EXTENSION_TAG } from './identity.ts';
+import { supports } from '../versions.ts';
 import { type MemberTable, NO_SLOT, type Slot } from './member-table.ts';
 
 /** The largest distance, in ack timeouts. */
@@ -16,12 +16,9 @@ const NACK_AFTER = 0.8;
 /** Number of recent distances from which that of an unmeasured member is estimated. */
 const RECENT = 16;
 
-/** The first version of the extensions whose nodes follow distance. */
-const DISTANCE_VERSION = 4;
-
 /** Whether the member runs an earlier release, which suspects members that are farther than its ack timeout. */
-export function hasFixedTimeouts({ own, tags }: Member): boolean {
-	return own && Number(tags[EXTENSION_TAG]) < DISTANCE_VERSION;
+export function hasFixedTimeouts(member: Member): boolean {
+	return member.own && !supports(member, 'distance');
 }
 
 /** The ack timeout for a member with this steady round trip. */

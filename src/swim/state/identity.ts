@@ -2,6 +2,7 @@
 
 import { type Address, formatAddress, ipText } from '../address.ts';
 import { compareBytes, copyBytes, sameBytes, utf8Text } from '../bytes.ts';
+import { EXTENSION_TAG, extensionOf } from '../versions.ts';
 import { xxHash32 } from '../xxhash32.ts';
 
 /** A member's name, address, Meta and versions. Immutable: never write to its byte arrays. */
@@ -39,8 +40,6 @@ export interface IdentityFields {
 	readonly processId?: number | undefined;
 }
 
-/** The tag in Meta that announces our extensions (X14: tags in Meta). */
-export const EXTENSION_TAG = 'lb';
 /** The tag with the address of a member's data service. */
 export const GRPC_TAG = 'grpc';
 /** The tag with the address of a member's status API. */
@@ -49,17 +48,6 @@ export const META_TAG = 'meta';
 export const WEIGHT_TAG = 'w';
 /** Tags that this software sets itself (X14: tags in Meta); applications cannot set them. */
 export const RESERVED_TAGS: readonly string[] = [EXTENSION_TAG, GRPC_TAG, META_TAG, WEIGHT_TAG];
-
-/** Format version of the `lb` field in packets (X1: extension carrier). It changes only with the field's layout. */
-export const EXTENSION_VERSION = 1;
-
-/**
- * The version of the extensions that this software implements: 2 adds crash detection by refused connections, 3 adds
- * direct messages, 4 adds process ids.
- */
-export const RULES_VERSION = 4;
-/** The first version with process ids. */
-export const PROCESS_ID_VERSION = 4;
 
 const POOL_SLOTS = 1 << 15;
 
@@ -143,11 +131,6 @@ export function comparePayload(fields: IdentityFields, identity: Identity): numb
 /** The address in already validated fields. */
 export function addressOf(fields: IdentityFields): Address {
 	return { host: ipText(fields.addr) ?? '', port: fields.port };
-}
-
-function extensionOf(tags: Readonly<Record<string, string>>): number {
-	const text = tags[EXTENSION_TAG];
-	return text !== undefined && /^[1-9]\d?$/.test(text) ? Number(text) : 0;
 }
 
 /** Whether the same process has announced other tags at the same address. */

@@ -28,10 +28,9 @@ export class Stalls {
 	}
 
 	start(): void {
-		const { now, extensionVersion } = this.#context;
+		const { now } = this.#context;
 		this.#startedAt = now;
-		// Extension version 1 has no startup grace period.
-		this.#startedUpAt = now + (extensionVersion > 1 ? SETTLED_MS : 0);
+		this.#startedUpAt = now + SETTLED_MS;
 	}
 
 	/**

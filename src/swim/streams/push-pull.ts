@@ -37,10 +37,10 @@ function userState(context: Context, join: boolean): Uint8Array {
 
 /**
  * Whether longbow-mesh nodes exchange delegate state. Only push/pulls carry it, so they are then needed in addition to
- * state transfers over UDP (X3: state transfer). Always false for extension version 1.
+ * state transfers over UDP (X3: state transfer).
  */
-export function hasUserState({ delegate, extensionVersion }: Context): boolean {
-	return extensionVersion > 1 && (delegate.localState !== undefined || delegate.remoteState !== undefined);
+export function hasUserState({ delegate }: Context): boolean {
+	return delegate.localState !== undefined || delegate.remoteState !== undefined;
 }
 
 /**
