@@ -125,7 +125,7 @@ describe('README.md', () => {
 describe('docs/routing.md', () => {
 	it('has a hash ring example that compiles in strict mode and runs', () => {
 		const page = readFileSync(join(repository, 'docs/routing.md'), 'utf8');
-		const code = /^```ts\n(.*?)^```$/ms.exec(page)?.[1] as string;
+		const code = /^```ts\n(import .*?)^```$/ms.exec(page)?.[1] as string;
 		expect(installed.compile({ 'ring.ts': code })).toBe('');
 		expect(installed.run('ring.mjs', code)).toMatch(/^\[ '\w+', '\w+' \]\n$/);
 	}, 120_000);

@@ -1,0 +1,75 @@
+// Every code block of the manual compiles in strict mode, or is an excerpt of a file that compiles and that a test runs.
+
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { repository } from '../package/installed.ts';
+import { read, readAll } from '../support/manual.ts';
+import { hasPackages } from '../support/test-packages.ts';
+import { blocksIn, missingPart } from './blocks.ts';
+import { compile } from './compile.ts';
+
+function filesIn(directory: string, extension: string): string[] {
+	const path = join(repository, directory);
+	const names = existsSync(path) ? readdirSync(path) : [];
+	return names.filter((name) => name.endsWith(extension)).map((name) => `${directory}/${name}`);
+}
+
+const blocks = ['README.md', ...filesIn('docs', '.md')].flatMap((page) => blocksIn(page, read(page)));
+const excerpts = blocks.filter(({ excerptOf }) => excerptOf !== undefined);
+const recipes = [...new Set([...filesIn('examples/recipes', '.ts'), ...excerpts.map(({ excerptOf }) => excerptOf!)])];
+const fenced = (language: string, ...lines: string[]): string => ['```'.concat(language), ...lines, '```\n'].join('\n');
+
+describe.runIf(hasPackages('compiling the manual', 'fastify', 'socket.io'))('the compiler', () => {
+	it('accepts all blocks and recipes', () => {
+		const snippets = blocks.filter((block) => !excerpts.includes(block));
+		expect(snippets.length).toBeGreaterThan(15);
+		expect(compile(snippets, recipes)).toEqual([]);
+	});
+
+	it('reports a wrong type, an unknown name and TypeScript in a JavaScript block, each with its line', () => {
+		const page = [
+			'<!-- declare const count: string -->',
+			fenced('ts', "mesh.route('key', 2)", "mesh.route('key', count)"),
+			fenced('js', 'mesh.route(key)'),
+			fenced('js', 'const count: number = 2'),
+		].join('\n');
+		expect(compile(blocksIn('page.md', page)).sort()).toEqual([
+			'page.md:12: Type annotations can only be used in TypeScript files.',
+			"page.md:4: Argument of type 'string' is not assignable to parameter of type 'number'.",
+			"page.md:8: Cannot find name 'key'.",
+		]);
+	});
+});
+
+describe('excerpts', () => {
+	it('equal their files', () => {
+		const differences = excerpts.flatMap(({ page, line, code, excerptOf }) => {
+			const part = missingPart(code, read(excerptOf!));
+			return part === undefined ? [] : [`${page}:${line}: ${excerptOf} lacks these lines:\n${part}`];
+		});
+		expect(differences).toEqual([]);
+	});
+
+	it('come from files that a test runs', () => {
+		const tests = readdirSync(join(repository, 'test'), { withFileTypes: true })
+			.filter((entry) => entry.isDirectory() && entry.name !== 'tools')
+			.map(({ name }) => readAll(`test/${name}`, /\.ts$/))
+			.join('\n');
+		// test/package/examples.test.ts runs the examples outside this directory.
+		const unnamed = recipes.filter((path) => path.startsWith('examples/recipes/') && !tests.includes(`${path}'`));
+		expect(unnamed).toEqual([]);
+	});
+
+	it.each([
+		['b()\nc()\n', undefined],
+		['a()\n// …\n  d()\n', undefined],
+		['// …\nb()\n// …\nc()\n// …\n', undefined],
+		['c()\nb()\n', 'c()\nb()'],
+		['a()\nc()\n', 'a()\nc()'],
+		['c()\n// …\nb()\n', 'b()'],
+		['b(\n', 'b('],
+	])('%j of a() b() c() d() lacks %j', (excerpt, part) => {
+		expect(missingPart(excerpt, 'a()\n\tb()\n\n\tc()\nd()')).toBe(part);
+	});
+});

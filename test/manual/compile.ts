@@ -1,0 +1,68 @@
+// Compiles blocks of the manual and files of the repository in strict mode, against the built package.
+
+import { join, relative } from 'node:path';
+import ts from 'typescript';
+import { repository } from '../package/installed.ts';
+import type { Block } from './blocks.ts';
+
+const OPTIONS: ts.CompilerOptions = {
+	strict: true,
+	noEmit: true,
+	module: ts.ModuleKind.NodeNext,
+	target: ts.ScriptTarget.ES2023,
+	lib: ['lib.es2023.d.ts', 'lib.esnext.disposable.d.ts'],
+	types: ['node'],
+	typeRoots: [join(repository, 'node_modules/@types')],
+	allowJs: true,
+	allowImportingTsExtensions: true,
+	experimentalDecorators: true,
+	skipLibCheck: true,
+};
+
+/** The names that every block may use. */
+const COMMON = `
+declare const createMesh: typeof import('longbow-mesh').createMesh
+declare const mesh: import('longbow-mesh').Mesh
+declare const cache: Map<string, string>
+declare const server: import('node:http').Server
+`;
+
+/** Returns the errors as `path:line: message`. */
+export function compile(blocks: readonly Block[], files: readonly string[] = []): string[] {
+	const sources = new Map([[join(repository, 'common.d.ts'), COMMON]]);
+	for (const { page, line, language, code, declarations } of blocks) {
+		const name = join(repository, `${page}@${line}`);
+		const atItsLine = '\n'.repeat(line - 1) + code;
+		sources.set(`${name}.mts`, [atItsLine, ...declarations].join(';\n'));
+		// As JavaScript, it is only parsed: this finds TypeScript syntax in a `js` block.
+		if (language === 'js') sources.set(`${name}.mjs`, atItsLine);
+	}
+	const roots = [...sources.keys(), ...files.map((file) => join(repository, file))];
+	const program = ts.createProgram(roots, OPTIONS, hostWith(sources));
+	return ts.getPreEmitDiagnostics(program).map(describe);
+}
+
+function hostWith(sources: ReadonlyMap<string, string>): ts.CompilerHost {
+	const host = ts.createCompilerHost(OPTIONS);
+	const cache = ts.createModuleResolutionCache(repository, (name) => name, OPTIONS);
+	host.readFile = (path) => sources.get(path) ?? ts.sys.readFile(path);
+	host.resolveModuleNameLiterals = (literals, importer, _, options, file) =>
+		literals.map((literal) => {
+			const mode = ts.getModeForUsageLocation(file, literal, options);
+			return ts.resolveModuleName(literal.text, origin(literal.text, importer), options, host, cache, undefined, mode);
+		});
+	return host;
+}
+
+/** The file from which an import is resolved. Packages are those of test/tools, whichever page or recipe names them. */
+function origin(name: string, importer: string): string {
+	if (name.startsWith('.') || importer.includes('/node_modules/')) return importer;
+	return join(repository, name.startsWith('longbow-mesh') ? '' : 'test/tools', 'importer.ts');
+}
+
+function describe({ file, start = 0, messageText }: ts.Diagnostic): string {
+	const message = ts.flattenDiagnosticMessageText(messageText, '\n');
+	if (file === undefined) return message;
+	const path = relative(repository, file.fileName).replace(/@\d+\.m[jt]s$/, '');
+	return `${path}:${file.getLineAndCharacterOfPosition(start).line + 1}: ${message}`;
+}
