@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { recordHost, replayAll } from '../../test/support/journals.ts';
 import { until } from '../../test/support/until.ts';
-import { World } from '../../test/support/world.ts';
+import { MachineWorld } from '../../test/support/world.ts';
 import { memberObjects, whyDocument } from '../status/index.ts';
 import { MessageKind } from '../swim/index.ts';
 import { createFileJournal, type FileJournalOptions } from './file-journal.ts';
@@ -28,7 +28,7 @@ afterEach(async () => {
 async function start(options: Omit<FileJournalOptions, 'path'>, members = 4) {
 	const reasons: string[] = [];
 	const journal = await createFileJournal({ path, onStopped: (reason) => reasons.push(reason), ...options });
-	const world = new World();
+	const world = new MachineWorld();
 	recordHost(world.sim, 'n0', journal);
 	const hosts = Array.from({ length: members }, (_, i) => world.add(`n${i}`));
 	const host = hosts[0]!;
@@ -86,7 +86,7 @@ it('writes files that replay independently, and together contain every event onc
 it('writes records while the node is idle, and tracks wall clock changes', async () => {
 	const journal = await createFileJournal({ path });
 	let [now, offset] = [0, 1_000_000];
-	journal.start(new World().add('n0').machine, { now: () => now, wallMs: (at) => at + offset });
+	journal.start(new MachineWorld().add('n0').machine, { now: () => now, wallMs: (at) => at + offset });
 	journal.step(now, []);
 	[now, offset] = [1_000, 5_000_000];
 	await until('the record is written', async () => (await readFile(path)).includes('"at":1000'));

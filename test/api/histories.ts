@@ -1,9 +1,9 @@
 // The faults that long-lived clusters see. Each one strikes a process, lasts for a random time, and ends.
 
 import type { LinkOptions } from '../../src/testing/index.ts';
-import { type Instance, SEED_NAMES, type World } from './world.ts';
+import { type Instance, type NodeWorld, SEED_NAMES } from './world.ts';
 
-type Fault = (world: World, target: Instance) => Promise<unknown>;
+type Fault = (world: NodeWorld, target: Instance) => Promise<unknown>;
 
 const DURATIONS_MS = [0, 3, 40, 300, 1_500, 4_000, 9_000];
 
@@ -53,7 +53,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 };
 
 /** Runs overlapping faults, at most one on each name at a time, and resolves when all have ended. */
-export async function runHistory(world: World): Promise<void> {
+export async function runHistory(world: NodeWorld): Promise<void> {
 	const busy = new Set<string>();
 	const strike = async (): Promise<void> => {
 		await world.cluster.sleep(world.below(4_000));
@@ -69,7 +69,7 @@ export async function runHistory(world: World): Promise<void> {
 }
 
 /** Replaces hundreds of pods, each with a new name and address, and then partitions the cluster. */
-export async function runRollouts(world: World): Promise<void> {
+export async function runRollouts(world: NodeWorld): Promise<void> {
 	while (world.running.length < 4) await world.add();
 	for (let pods = 0; pods < 200; pods++) {
 		const { mesh } = await world.add();
@@ -81,14 +81,14 @@ export async function runRollouts(world: World): Promise<void> {
 }
 
 /** Leaves the address of a dead member behind. */
-async function crash({ cluster }: World, { name }: Instance): Promise<void> {
+async function crash({ cluster }: NodeWorld, { name }: Instance): Promise<void> {
 	const { ring } = cluster.node(SEED_NAMES[0]!);
 	cluster.kill(name);
 	await cluster.until(() => !ring.has(name));
 }
 
 /** Outlasts the gossip to dead members, so that only reconnection can heal it. */
-async function longPartition(world: World): Promise<void> {
+async function longPartition(world: NodeWorld): Promise<void> {
 	const { running, cluster } = world;
 	const others = running.map(({ name }) => name).filter((name) => !SEED_NAMES.includes(name));
 	const end = cluster.partition(SEED_NAMES, others);
@@ -102,13 +102,13 @@ async function longPartition(world: World): Promise<void> {
 	});
 }
 
-async function restart(world: World, name: string, stop: () => unknown): Promise<void> {
+async function restart(world: NodeWorld, name: string, stop: () => unknown): Promise<void> {
 	await stop();
 	await wait(world);
 	await world.cluster.restart(name, { newAddress: world.chance(0.5), clockOffsetMs: world.pick([0, 0, -60_000]) });
 }
 
-async function pause({ cluster }: World, target: Instance, ms: number): Promise<void> {
+async function pause({ cluster }: NodeWorld, target: Instance, ms: number): Promise<void> {
 	cluster.pause(target.name);
 	await cluster.sleep(ms);
 	cluster.resume(target.name);
@@ -127,6 +127,6 @@ function linkFault(options: LinkOptions): Fault {
 	};
 }
 
-function wait(world: World): Promise<void> {
+function wait(world: NodeWorld): Promise<void> {
 	return world.cluster.sleep(world.pick(DURATIONS_MS));
 }

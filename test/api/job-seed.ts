@@ -3,9 +3,9 @@
 import { type LinkOptions, type NodeOptions, runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { ExclusiveJobs, WORKER } from './areas/exclusive-jobs.ts';
-import { type Instance, World } from './world.ts';
+import { type Instance, NodeWorld } from './world.ts';
 
-type Change = (world: World, target: Instance, jobs: ExclusiveJobs) => unknown;
+type Change = (world: NodeWorld, target: Instance, jobs: ExclusiveJobs) => unknown;
 
 const GAPS_MS = [0, 40, 300, 1_500, 3_100];
 /** Around the lifetimes of a lease and of a vote. */
@@ -52,16 +52,16 @@ export async function runJobSeed(seed: number, onTrace?: (trace: readonly string
 	let trace: readonly string[] = [];
 	await runCluster({ seed }, async (cluster) => {
 		trace = cluster.trace;
-		await runFaults(new World(cluster as SimCluster, seed));
+		await runFaults(new NodeWorld(cluster as SimCluster, seed));
 	}).finally(() => onTrace?.(trace));
 	if (seed % 4 > 0) return;
 	await runCluster({ seed }, async (cluster) => {
 		trace = cluster.trace;
-		await runPlannedChanges(new World(cluster as SimCluster, seed));
+		await runPlannedChanges(new NodeWorld(cluster as SimCluster, seed));
 	}).finally(() => onTrace?.(trace));
 }
 
-async function runFaults(world: World): Promise<void> {
+async function runFaults(world: NodeWorld): Promise<void> {
 	const size = world.chance(0.03) ? 7 : world.pick([3, 3, 3, 3, 4, 5]);
 	// Early deaths move keys while leases are still valid. Slow probes save CPU time.
 	const timing = {
@@ -81,7 +81,7 @@ async function runFaults(world: World): Promise<void> {
 	await jobs.settle(RECOVERY_MS);
 }
 
-async function runPlannedChanges(world: World): Promise<void> {
+async function runPlannedChanges(world: NodeWorld): Promise<void> {
 	const jobs = new ExclusiveJobs(world, undefined);
 	for (let i = 0; i < 3; i++) await addWorker(world);
 	await jobs.settle(10_000);
@@ -95,7 +95,7 @@ async function runPlannedChanges(world: World): Promise<void> {
 	await jobs.settle(10_000);
 }
 
-function apply(world: World, changes: typeof FAULTS, jobs: ExclusiveJobs): unknown {
+function apply(world: NodeWorld, changes: typeof FAULTS, jobs: ExclusiveJobs): unknown {
 	const target = world.pick(world.running.filter(({ process }) => !process.loop.isPaused));
 	if (!target) return undefined;
 	const [kind, change] = world.pick(Object.entries(changes));
@@ -104,12 +104,12 @@ function apply(world: World, changes: typeof FAULTS, jobs: ExclusiveJobs): unkno
 }
 
 /** Overrides the random options that rule out a quorum or only cost time. */
-function addWorker(world: World, options?: Omit<NodeOptions, 'name'>): Promise<Instance> {
+function addWorker(world: NodeWorld, options?: Omit<NodeOptions, 'name'>): Promise<Instance> {
 	const unset = { compat: undefined, keys: undefined, stateDir: undefined, seeds: undefined };
 	return world.add({ ...unset, extensions: true, tags: WORKER, ...options });
 }
 
-async function replace(world: World, { name }: Instance, how: 'kill' | 'vanish'): Promise<void> {
+async function replace(world: NodeWorld, { name }: Instance, how: 'kill' | 'vanish'): Promise<void> {
 	world.cluster[how](name);
 	await world.cluster.sleep(world.pick(GAPS_MS));
 	await world.cluster.restart(name, { newAddress: world.chance(0.3) });

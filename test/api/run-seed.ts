@@ -11,7 +11,7 @@ import { readiness } from './areas/readiness.ts';
 import { requests } from './areas/requests.ts';
 import { serfEvents } from './areas/serf-events.ts';
 import { runHistory, runRollouts } from './histories.ts';
-import { World } from './world.ts';
+import { NodeWorld } from './world.ts';
 
 const AREAS = [requests, readiness, jobs, events, leave, serfEvents, messages, groups];
 const KEYS = Array.from({ length: 8 }, (_, i) => `user:${i}`);
@@ -23,7 +23,7 @@ export async function runSeed(seed: number, onTrace?: (trace: readonly string[])
 	let trace: readonly string[] = [];
 	await runCluster({ seed, timeoutMs: 1_800_000 }, async (cluster) => {
 		trace = cluster.trace;
-		const world = new World(cluster as SimCluster, seed);
+		const world = new NodeWorld(cluster as SimCluster, seed);
 		world.cluster.log(JSON.stringify({ ...world.options, keys: world.options.keys?.length, ...world.shares }));
 		world.areas.push(...AREAS.map((area) => area(world)));
 		for (let count = 3 + world.below(3); count > 0; count--) await world.add();
@@ -40,7 +40,7 @@ export async function runSeed(seed: number, onTrace?: (trace: readonly string[])
 	}).finally(() => onTrace?.(trace));
 }
 
-async function recover(world: World): Promise<void> {
+async function recover(world: NodeWorld): Promise<void> {
 	const converge = (): Promise<void> => world.eventually('routes-agree', RECOVERY_MS, () => disagreement(world));
 	await converge();
 	// A probe that began during a fault can still fail.
@@ -50,7 +50,7 @@ async function recover(world: World): Promise<void> {
 	world.cluster.log('recovered');
 }
 
-function disagreement({ running }: World): string | undefined {
+function disagreement({ running }: NodeWorld): string | undefined {
 	for (const { id, mesh } of running) {
 		if (mesh.members.length !== running.length) return `${id} has the members ${mesh.members.map(({ name }) => name)}`;
 		for (const { name, mesh: other } of running) {

@@ -32,7 +32,7 @@ export const SEED_NAMES: readonly string[] = ['n0', 'n1'];
 
 const SHARES = [1, 1, 1, 1, 0.6, 0];
 
-export class World {
+export class NodeWorld {
 	readonly cluster: SimCluster;
 	readonly instances: Instance[] = [];
 	readonly areas: Area[] = [];

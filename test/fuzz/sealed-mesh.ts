@@ -2,7 +2,7 @@
 
 import { type Address, DEFAULTS, type Input, type Random, randomBelow, type StreamId } from '../../src/swim/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 import { fuzzedBytes, oneOf } from './mutate.ts';
 
 const OUTSIDER: Address = { host: '10.66.6.6', port: 6_666 };
@@ -11,7 +11,7 @@ const BATCH = 1_000;
 const BATCH_MS = 50;
 
 export class SealedMesh {
-	readonly #world: World;
+	readonly #world: MachineWorld;
 	readonly #hosts: readonly Host[];
 	/** Captured encrypted packets of the members, used as seeds. */
 	readonly #captured: readonly Uint8Array[];
@@ -22,7 +22,7 @@ export class SealedMesh {
 	constructor() {
 		// Disable muting, so that every input is parsed.
 		const limits = { ...DEFAULTS.limits, nonsensePerSecond: Number.POSITIVE_INFINITY };
-		this.#world = new World({ limits, wire: { keyring: new Keyring([new Uint8Array(32).fill(3)]) } });
+		this.#world = new MachineWorld({ limits, wire: { keyring: new Keyring([new Uint8Array(32).fill(3)]) } });
 		this.#world.recording = true;
 		this.#hosts = this.#world.cluster(3);
 		this.#world.until(() => this.#world.complete, 5_000);

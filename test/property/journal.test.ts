@@ -10,7 +10,7 @@ import { eventPage, memberObjects, type NodeStatus, type StatusSource, whyDocume
 import { MessageKind } from '../../src/swim/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
 import { playerOf, replayAll } from '../support/journals.ts';
-import { World } from '../support/world.ts';
+import { MachineWorld } from '../support/world.ts';
 
 const KEY = Buffer.from('a key that is easy to search for');
 const LABEL = 'a-label-that-is-easy-to-find';
@@ -31,7 +31,7 @@ function shown(source: StatusSource): unknown {
 /** Records n0 through messages, packet loss, a crash, a stall, a partition, invalid packets, a restart and its leave. */
 function record(seed: number, streams = true, maxBytes?: number) {
 	const wire = { label: LABEL, keyring: new Keyring([KEY]) };
-	const world = new World({ seed, streams, wire, pushPullIntervalMs: 2_000, reconnectIntervalMs: 500 });
+	const world = new MachineWorld({ seed, streams, wire, pushPullIntervalMs: 2_000, reconnectIntervalMs: 500 });
 	const journal = new ViewJournal('n0', maxBytes);
 	/** By the number of the last event of a step. */
 	const states = new Map<number, unknown>();
@@ -190,7 +190,7 @@ describe('a journal', () => {
 	});
 
 	it.each([3, 50])('of the default size holds at least 18 hours with %i members and some packet loss', (count) => {
-		const world = new World();
+		const world = new MachineWorld();
 		world.sim.network.weather = { ...world.sim.network.weather, jitterMs: 2, loss: 0.01 };
 		const names = Array.from({ length: count }, (_, i) => `checkout-service-7d9f8b6c5d-${10_000 + i}`);
 		const journal = new ViewJournal(names[0]!);

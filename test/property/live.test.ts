@@ -11,7 +11,7 @@ import {
 	type StatusSource,
 } from '../../src/status/index.ts';
 import { followStatus } from '../support/sim-status.ts';
-import { World } from '../support/world.ts';
+import { MachineWorld } from '../support/world.ts';
 
 const ABOUT: LiveAbout = {
 	origin: 'simulated',
@@ -62,7 +62,7 @@ class Reader {
 	}
 }
 
-function perform({ what }: Act, world: World, step: number): void {
+function perform({ what }: Act, world: MachineWorld, step: number): void {
 	const others = [...world.hosts.values()].slice(1);
 	const one = others[step % Math.max(1, others.length)];
 	if (what === 'add') world.discover(world.add(`x${step}`), [world.hosts.get('n0')!]);
@@ -76,8 +76,8 @@ function perform({ what }: Act, world: World, step: number): void {
 	else if (what === 'stall') world.stall(one, 1_500);
 }
 
-function watched(seed: number): { world: World; source: StatusSource } {
-	const world = new World({ seed, suspicionTimeoutMs: 500, tombstoneMs: 4_000 });
+function watched(seed: number): { world: MachineWorld; source: StatusSource } {
+	const world = new MachineWorld({ seed, suspicionTimeoutMs: 500, tombstoneMs: 4_000 });
 	const follow = followStatus(world);
 	const [first] = world.cluster(5);
 	world.run(500);

@@ -4,7 +4,7 @@ import { type Codec, DEFAULTS, type Input, type Random, randomBelow, seededRando
 import { createCodec } from '../../src/wire/index.ts';
 import { INJECTOR_ADDRESS } from '../support/injector.ts';
 import { RecordedPacket } from '../support/recorded-packet.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const PACKETS = 60_000;
 const BATCH = 1_000;
@@ -15,7 +15,7 @@ let valid: readonly Uint8Array[] = [];
 
 /** Packets of every kind, from a cluster in which members come, go, die and change. */
 function capture(): Uint8Array[] {
-	const world = new World({ streams: false, seed: 5 });
+	const world = new MachineWorld({ streams: false, seed: 5 });
 	world.recording = true;
 	const hosts = world.cluster(8);
 	world.run(2_000);
@@ -28,8 +28,8 @@ function capture(): Uint8Array[] {
 	return world.sent.map(({ bytes }) => bytes);
 }
 
-function running(): { world: World; target: Host } {
-	const world = new World({ seed: 6 });
+function running(): { world: MachineWorld; target: Host } {
+	const world = new MachineWorld({ seed: 6 });
 	const first = world.add('n0', { limits: { ...DEFAULTS.limits, members: MEMBERS_MOST, nonsensePerSecond: Infinity } });
 	for (const name of ['n1', 'n2', 'n3', 'n4']) world.discover(world.add(name), [first]);
 	world.until(() => world.complete, 3_000);
@@ -83,7 +83,7 @@ function rejected(host: Host): number {
 	return Object.values(host.machine.counters.rejected).reduce((sum, count) => sum + count, 0);
 }
 
-function feed(world: World, host: Host, input: Input, bytes: Uint8Array): void {
+function feed(world: MachineWorld, host: Host, input: Input, bytes: Uint8Array): void {
 	try {
 		world.input(host, input);
 	} catch (cause) {
@@ -92,7 +92,7 @@ function feed(world: World, host: Host, input: Input, bytes: Uint8Array): void {
 }
 
 /** Delivers a packet and checks that everything the codec rejects is counted. */
-function deliver(world: World, host: Host, bytes: Uint8Array): void {
+function deliver(world: MachineWorld, host: Host, bytes: Uint8Array): void {
 	const read = new RecordedPacket();
 	codec.readPacket(bytes, read);
 	const before = rejected(host);
@@ -102,7 +102,7 @@ function deliver(world: World, host: Host, bytes: Uint8Array): void {
 	}
 }
 
-function views(world: World): unknown {
+function views(world: MachineWorld): unknown {
 	return [...world.hosts.values()].map(({ machine }) =>
 		machine
 			.members()

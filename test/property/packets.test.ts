@@ -1,13 +1,13 @@
 // Size and update limits of outgoing packets under churn.
 import { describe, expect, it } from 'vitest';
 import { messagesOf } from '../support/injector.ts';
-import { type Host, type Sent, World } from '../support/world.ts';
+import { type Host, MachineWorld, type Sent } from '../support/world.ts';
 
 const UPDATES = new Set(['alive', 'suspect', 'dead']);
 
 /** 40 nodes among whom some crash, leave, return and change their tags, over a network that loses packets. */
 function churn(seed: number, packetBytes: number): readonly Sent[] {
-	const world = new World({ streams: false, seed, packetBytes });
+	const world = new MachineWorld({ streams: false, seed, packetBytes });
 	world.recording = true;
 	const hosts = world.cluster(40, { tags: { zone: 'a'.repeat(40) } });
 	world.run(3_000);

@@ -2,15 +2,15 @@
 import { describe, expect, it } from 'vitest';
 import { formatAddress, ipBytes, isLive, type MeshEvent, State, utf8 } from '../../src/swim/index.ts';
 import { Injector, sentMessages } from '../support/injector.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 
 function complete(
 	count: number,
-	options: ConstructorParameters<typeof World>[0] = {},
-): { world: World; hosts: Host[] } {
-	const world = new World({ ...UDP_ONLY, ...options });
+	options: ConstructorParameters<typeof MachineWorld>[0] = {},
+): { world: MachineWorld; hosts: Host[] } {
+	const world = new MachineWorld({ ...UDP_ONLY, ...options });
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	world.run(2_000);
@@ -50,7 +50,7 @@ describe('suspicions are accepted only from alive members', () => {
 
 describe('a suspicion received in a push/pull', () => {
 	/** Delivers the peer's full state, with `accused` marked as suspect. */
-	function pushPull(world: World, to: Host, peer: Host, accused: Host): void {
+	function pushPull(world: MachineWorld, to: Host, peer: Host, accused: Host): void {
 		const { codec } = new Injector(world);
 		const nodes = [...world.hosts.values()].map(({ name, machine, address }) => ({
 			name: utf8(name),
@@ -67,7 +67,7 @@ describe('a suspicion received in a push/pull', () => {
 	}
 
 	/** The `From` fields of the suspect messages about `accused` that were sent to other members. */
-	function gossipedAccusers(world: World, accused: Host): string[] {
+	function gossipedAccusers(world: MachineWorld, accused: Host): string[] {
 		const others = world.sent.filter(({ to }) => to.host !== accused.address.host);
 		const accusations = sentMessages(others, 'suspect').filter(({ fields }) => fields.Node === accused.name);
 		return accusations.map(({ fields }) => String(fields.From));
@@ -113,7 +113,7 @@ describe('a suspicion received in a push/pull', () => {
 
 describe('name conflict between two live nodes', () => {
 	/** The addresses that the other members have for the name. */
-	function holders(world: World, name: string): Set<string> {
+	function holders(world: MachineWorld, name: string): Set<string> {
 		const others = [...world.hosts.values()].filter((host) => host.name !== name);
 		return new Set(others.map((host) => formatAddress(host.machine.member(name)!.address)));
 	}
@@ -181,7 +181,7 @@ describe('reaped members', () => {
 
 describe('after a name conflict', () => {
 	it.each([1, 2, 3, 4, 5, 6])('the loser reclaims the name once the winner is gone (seed %i)', (seed) => {
-		const world = new World({ streams: false, seed });
+		const world = new MachineWorld({ streams: false, seed });
 		world.cluster(8);
 		world.until(() => world.complete, 3_000);
 		const loser = world.hosts.get('n2')!;
@@ -201,7 +201,7 @@ describe('after a name conflict', () => {
 });
 
 describe('three nodes with the same name and seed', () => {
-	const clones = (world: World, gapMs: number, seed?: Host): Host[] => {
+	const clones = (world: MachineWorld, gapMs: number, seed?: Host): Host[] => {
 		const first = world.add('clone', { address: { host: '10.0.0.201', port: 7946 } });
 		const all = [first];
 		for (const host of ['10.0.0.202', '10.0.0.203']) {
@@ -221,7 +221,7 @@ describe('three nodes with the same name and seed', () => {
 		['one of them, started one by one', 2_000, false],
 		['another member', 0, true],
 	])('one keeps the name and the others detect the conflict within 10 s, if the seed is %s', (_, gapMs, other) => {
-		const world = new World({ streams: true });
+		const world = new MachineWorld({ streams: true });
 		const all = clones(world, gapMs, other ? world.add('seed') : undefined);
 		world.until(() => all.filter(isLost).length === 2, 10_000, 'two have lost the name');
 		world.run(30_000);
@@ -234,7 +234,7 @@ describe('name conflict without other members', () => {
 		['UDP only', false],
 		['UDP and TCP', true],
 	])('the loser reclaims the name only when the winner stops responding (%s)', (_, streams) => {
-		const world = new World({ streams });
+		const world = new MachineWorld({ streams });
 		const loser = world.add('n0');
 		world.run(2_000);
 		const winner = world.add('n0', { address: { host: '10.0.0.250', port: 7946 } });
@@ -256,7 +256,7 @@ describe('a restart within the same second', () => {
 	it.each([1, 2, 3, 4, 5, 6, 7, 8])(
 		'at a new address supersedes the previous instance immediately (seed %i)',
 		(seed) => {
-			const world = new World({ streams: false, seed });
+			const world = new MachineWorld({ streams: false, seed });
 			world.cluster(5);
 			world.until(() => world.complete, 3_000);
 			const former = world.hosts.get('n2')!;

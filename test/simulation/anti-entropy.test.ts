@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { agreeingRound, type Difference, differingRound } from '../support/exchange.ts';
 import { sentMessages } from '../support/injector.ts';
-import { World } from '../support/world.ts';
+import { MachineWorld } from '../support/world.ts';
 
 /** Size of the largest member record in a page, including its compound framing. */
 const RECORD_BYTES = 86;
@@ -63,7 +63,7 @@ describe('state transfer between differing views of 100 members', () => {
 describe('a large state transfer', () => {
 	// With 27 bytes, greedily filled pages would have 1,393 bytes and be larger than the request.
 	it.each([0, 15, 27, 35])('returns three pages per request with tags of %i bytes', (length) => {
-		const world = new World({ streams: false });
+		const world = new MachineWorld({ streams: false });
 		const names = Array.from({ length: 200 }, (_, i) => `member-${String(i).padStart(3, '0')}`);
 		world.sim.addAcquainted(names, { tags: { note: 'x'.repeat(length) } });
 		world.run(300);

@@ -3,14 +3,14 @@ import { describe, expect, it } from 'vitest';
 import { type MeshEvent, utf8 } from '../../src/swim/index.ts';
 import { MsgpackWriter } from '../../src/wire/msgpack-writer.ts';
 import { Injector } from '../support/injector.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 /** Six times the capacity of the member table. */
 const FAKES = 100_000;
 const REAL = 5;
 
-function mesh(count: number): { world: World; hosts: Host[]; node: Host; injector: Injector } {
-	const world = new World({ streams: false });
+function mesh(count: number): { world: MachineWorld; hosts: Host[]; node: Host; injector: Injector } {
+	const world = new MachineWorld({ streams: false });
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	world.run(3_000);

@@ -3,13 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { ipBytes, type MeshEvent, utf8 } from '../../src/swim/index.ts';
 import { Keyring, WIRE_LIMITS } from '../../src/wire/index.ts';
 import { INJECTOR_ADDRESS, Injector, NOWHERE, sentMessages } from '../support/injector.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const KEY = new Uint8Array(32).fill(7);
 
-function mesh(count: number, options = {}): { world: World; hosts: Host[]; node: Host; injector: Injector } {
-	const world = new World({ ...UDP_ONLY, ...options });
+function mesh(count: number, options = {}): { world: MachineWorld; hosts: Host[]; node: Host; injector: Injector } {
+	const world = new MachineWorld({ ...UDP_ONLY, ...options });
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	world.run(2_000);
@@ -21,7 +21,7 @@ function codes(events: readonly MeshEvent[]): Set<string> {
 }
 
 /** The views of all nodes, without timestamps. */
-function views(world: World): unknown {
+function views(world: MachineWorld): unknown {
 	return [...world.hosts.values()].map(({ machine }) =>
 		machine.members().map(({ name, state, incarnation, address, tags }) => [name, state, incarnation, address, tags]),
 	);
@@ -157,8 +157,8 @@ describe('attack: spoofed member updates', () => {
 
 describe('attack: replayed packets', () => {
 	/** Records all packets of a cluster in which members join, change tags, die and leave. */
-	function recorded(wire: { keyring?: Keyring }): { world: World; hosts: Host[] } {
-		const world = new World({ ...UDP_ONLY, wire });
+	function recorded(wire: { keyring?: Keyring }): { world: MachineWorld; hosts: Host[] } {
+		const world = new MachineWorld({ ...UDP_ONLY, wire });
 		world.recording = true;
 		const hosts = world.cluster(6);
 		world.until(() => world.complete, 5_000);
@@ -197,7 +197,7 @@ describe('attack: replayed packets', () => {
 describe('attack: reflection', () => {
 	const VICTIM = { host: '10.77.0.1', port: 53 } as const;
 
-	function toVictim(world: World): number {
+	function toVictim(world: MachineWorld): number {
 		return world.sent.filter(({ to }) => to.host === VICTIM.host).reduce((sum, { bytes }) => sum + bytes.length, 0);
 	}
 

@@ -4,7 +4,7 @@ import type { Address, StreamId } from '../../src/swim/index.ts';
 import { type CodecOptions, createCodec, Keyring, WIRE_LIMITS } from '../../src/wire/index.ts';
 import { MsgpackWriter } from '../../src/wire/msgpack-writer.ts';
 import { collectGarbage } from '../support/garbage.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const MIB = 2 ** 20;
 const CHUNK = new Uint8Array(64 * 1024);
@@ -12,11 +12,11 @@ const KEYRING = new Keyring([new Uint8Array(32).fill(5)]);
 const stranger = (i: number): Address => ({ host: `10.66.${i >> 8}.${i & 255}`, port: 40_000 });
 
 class Streams {
-	readonly #world: World;
+	readonly #world: MachineWorld;
 	readonly #host: Host;
 	#last: StreamId = 1_000_000;
 
-	constructor(world: World, host: Host) {
+	constructor(world: MachineWorld, host: Host) {
 		this.#world = world;
 		this.#host = host;
 	}
@@ -41,8 +41,8 @@ class Streams {
 	}
 }
 
-function mesh(wire: Partial<CodecOptions> = {}): { world: World; node: Host; member: Host; streams: Streams } {
-	const world = new World({ wire });
+function mesh(wire: Partial<CodecOptions> = {}): { world: MachineWorld; node: Host; member: Host; streams: Streams } {
+	const world = new MachineWorld({ wire });
 	const [node, member] = world.cluster(2) as [Host, Host];
 	world.until(() => world.complete, 5_000);
 	return { world, node, member, streams: new Streams(world, node) };

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { createCodec } from '../../src/wire/index.ts';
 import { RecordedPacket } from '../support/recorded-packet.ts';
-import { type HostOptions, World } from '../support/world.ts';
+import { type HostOptions, MachineWorld } from '../support/world.ts';
 
 const INTERVAL_MS = 4_000;
 const RUN_MS = 60_000;
@@ -19,13 +19,13 @@ interface SentBeacon {
 }
 
 interface Run {
-	readonly world: World;
+	readonly world: MachineWorld;
 	/** Every beacon sent, in order. */
 	readonly beacons: readonly SentBeacon[];
 }
 
 function run(count: number, options: (i: number) => HostOptions): Run {
-	const world = new World({ seed: 5, streams: true });
+	const world = new MachineWorld({ seed: 5, streams: true });
 	const beacons: SentBeacon[] = [];
 	const hosts = Array.from({ length: count }, (_, i) => world.add(`n${i}`, options(i)));
 	const names = new Map(hosts.map(({ address, name }) => [address.host, name]));

@@ -1,19 +1,19 @@
 // Simulated clusters: joins, crashes, leaves, restarts, partitions and stalls.
 import { describe, expect, it } from 'vitest';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 
 describe('joining', () => {
 	it('ten nodes with one static seed converge over UDP only', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		world.cluster(10);
 		const took = world.until(() => world.complete, 3_000, 'ten complete views');
 		expect(took).toBeLessThan(2_000);
 	});
 
 	it('a late joiner learns all members immediately over UDP only', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		world.cluster(10);
 		world.until(() => world.complete, 3_000);
 		world.run(30_000);
@@ -24,7 +24,7 @@ describe('joining', () => {
 	});
 
 	it('a node joins although its five seeds start 4 s after it', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const early = world.add('early');
 		const places = Array.from({ length: 5 }, (_, i) => ({ host: `10.9.0.${i + 1}`, port: 7946 }));
 		world.input(early, { type: 'discovered', source: 'test', addresses: places });
@@ -35,7 +35,7 @@ describe('joining', () => {
 	});
 
 	it('falls back to TCP when state transfer requests exceed the path MTU', () => {
-		const world = new World();
+		const world = new MachineWorld();
 		const [a] = world.cluster(4);
 		world.until(() => world.complete, 2_000);
 		world.sim.network.weather = { ...world.sim.network.weather, mtuBytes: 1_000 };
@@ -47,7 +47,7 @@ describe('joining', () => {
 	});
 
 	it('joins through a stream when packets are blocked', () => {
-		const world = new World();
+		const world = new MachineWorld();
 		const [a] = world.cluster(3);
 		world.until(() => world.complete, 3_000);
 		const b = world.add('b');
@@ -58,7 +58,7 @@ describe('joining', () => {
 	});
 
 	it('reports seeds that did not respond', () => {
-		const world = new World();
+		const world = new MachineWorld();
 		const a = world.add('a');
 		const id = world.join(a, [{ host: '10.9.9.9', port: 1 }]);
 		world.until(() => a.settled.has(id), 3_000);
@@ -72,7 +72,7 @@ describe('crashes', () => {
 	it.each([2, 3, 4, 5, 10, 32])(
 		'in a cluster of %i, a crashed member becomes suspect and then dead in every view',
 		(count) => {
-			const world = new World(UDP_ONLY);
+			const world = new MachineWorld(UDP_ONLY);
 			const hosts = world.cluster(count);
 			world.until(() => world.complete, 5_000);
 			world.run(2_000);
@@ -93,7 +93,7 @@ describe('crashes', () => {
 	);
 
 	it('a refutation clears a suspicion', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, b] = world.cluster(5) as [Host, Host];
 		world.until(() => world.complete, 3_000);
 		world.passes = (from) => from !== 'n1';
@@ -106,7 +106,7 @@ describe('crashes', () => {
 	});
 
 	it('new nodes can join through any member after the seed has died', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [seed] = world.cluster(5);
 		world.until(() => world.complete, 3_000);
 		world.kill(seed!);
@@ -118,7 +118,7 @@ describe('crashes', () => {
 
 describe('leaving', () => {
 	it('notifies all members, is not reported as a death, and stops the node', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = world.cluster(10);
 		world.until(() => world.complete, 3_000);
 		const leaver = hosts[4]!;
@@ -132,7 +132,7 @@ describe('leaving', () => {
 	});
 
 	it('is not cancelled by a concurrent tag change or join', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = world.cluster(5);
 		world.until(() => world.complete, 3_000);
 		const [seed, leaver, deaf] = hosts as [Host, Host, Host];
@@ -156,7 +156,7 @@ describe('restarts', () => {
 		['the same address', true],
 		['a new address', false],
 	])('a restart under the same name at %s is readmitted at once', (_, same) => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = world.cluster(5);
 		world.until(() => world.complete, 3_000);
 		const old = hosts[2]!;
@@ -170,7 +170,7 @@ describe('restarts', () => {
 	});
 
 	it('a restart at a new address is accepted before the crash is detected', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = world.cluster(5);
 		world.until(() => world.complete, 3_000);
 		world.run(2_000);
@@ -187,7 +187,7 @@ describe('restarts', () => {
 	});
 
 	it('a node that restarts with an earlier clock refutes its death', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = world.cluster(5);
 		world.until(() => world.complete, 3_000);
 		const old = hosts[2]!;
@@ -205,7 +205,7 @@ describe('partitions', () => {
 		['after the other side was declared dead', 60, 3_600_000],
 		['after the tombstones expired', 100, 30_000],
 	])('a partition heals by itself, %s', (_, seconds, tombstoneMs) => {
-		const world = new World({ ...UDP_ONLY, tombstoneMs });
+		const world = new MachineWorld({ ...UDP_ONLY, tombstoneMs });
 		world.cluster(8);
 		world.until(() => world.complete, 3_000);
 		world.passes = (from, to) => from < 'n4' === to < 'n4';
@@ -226,7 +226,7 @@ describe('partitions', () => {
 
 describe('stalls', () => {
 	it('a stalled node suspects no member when it resumes, and is readmitted', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = world.cluster(6);
 		world.until(() => world.complete, 3_000);
 		world.run(1_000);
@@ -245,7 +245,7 @@ describe('stalls', () => {
 	});
 
 	it('delays during start-up are not counted as stalls', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [, starter] = world.cluster(3) as [Host, Host, Host];
 		const stalls = (): number => starter.events.filter(({ type }) => type === 'stall').length;
 		for (const durationMs of [1_500, 400, 3_000, 800]) {
@@ -261,7 +261,7 @@ describe('stalls', () => {
 	});
 
 	it('continuous delays are eventually counted as stalls, even from start-up', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [, overloaded] = world.cluster(3) as [Host, Host, Host];
 		for (let i = 0; i < 40; i++) {
 			world.run(300);
@@ -274,7 +274,7 @@ describe('stalls', () => {
 
 describe('a member that is unreachable over UDP', () => {
 	it('stays alive and in sync over TCP', () => {
-		const world = new World();
+		const world = new MachineWorld();
 		const hosts = world.cluster(5);
 		world.until(() => world.complete, 3_000);
 		world.passes = (from, to, packet) => !packet || (from !== 'n1' && to !== 'n1');

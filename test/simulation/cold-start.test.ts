@@ -1,14 +1,14 @@
 // The work of joins when the seed or the joining process is slow.
 
 import { expect, it } from 'vitest';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 function total(hosts: readonly Host[], count: (counters: Host['machine']['counters']) => number): number {
 	return hosts.reduce((sum, { machine }) => sum + count(machine.counters), 0);
 }
 
 it('busy nodes that start together join without push/pulls and with little gossip', () => {
-	const world = new World();
+	const world = new MachineWorld();
 	const [seed, ...hosts] = world.cluster(40);
 	seed!.sim.costMs = 2;
 	for (const host of hosts) world.stall(host, 30);
@@ -18,7 +18,7 @@ it('busy nodes that start together join without push/pulls and with little gossi
 });
 
 it('a busy node detects a seed that fails during the join', () => {
-	const world = new World();
+	const world = new MachineWorld();
 	const [seed, host] = world.cluster(2);
 	world.stall(host!, 30);
 	world.until(() => world.complete, 100);
@@ -28,7 +28,7 @@ it('a busy node detects a seed that fails during the join', () => {
 
 it('one repeated request does not duplicate the rest of a state transfer', () => {
 	const pagesAfterStall = (stallMs: number): number => {
-		const world = new World({ streams: false, tags: { padding: 'x'.repeat(450) } });
+		const world = new MachineWorld({ streams: false, tags: { padding: 'x'.repeat(450) } });
 		const [seed] = world.cluster(30);
 		world.run(10_000);
 		const late = world.add('late');

@@ -1,10 +1,10 @@
 // Compares the counters of the state machine with independent observations of the same run.
 
 import { expect, it } from 'vitest';
-import { World } from '../support/world.ts';
+import { MachineWorld } from '../support/world.ts';
 
 it('counts suspicions raised by local probes, and the same stream bytes at both ends', () => {
-	const world = new World({ seed: 3, streams: true });
+	const world = new MachineWorld({ seed: 3, streams: true });
 	const hosts = world.cluster(6, { extensions: false }); // memberlist peers sync over TCP
 	world.join(hosts[5]!, [hosts[0]!.address]);
 	world.until(() => world.complete, 20_000);

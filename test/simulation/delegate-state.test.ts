@@ -1,7 +1,7 @@
 // Delegate state is exchanged on join and periodically, up to memberlist's size limit.
 import { describe, expect, it } from 'vitest';
 import type { Delegate } from '../../src/swim/index.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const MIB = 2 ** 20;
 
@@ -11,7 +11,7 @@ interface Stateful {
 	readonly received: number[];
 }
 
-function stateful(world: World, name: string, bytes: number): Stateful {
+function stateful(world: MachineWorld, name: string, bytes: number): Stateful {
 	const received: number[] = [];
 	const delegate: Delegate = {
 		localState: () => new Uint8Array(bytes),
@@ -22,7 +22,7 @@ function stateful(world: World, name: string, bytes: number): Stateful {
 
 describe('the state of a delegate', () => {
 	it.each([10, 19 * MIB])('of %i bytes reaches both sides of a join between longbow-mesh nodes', (bytes) => {
-		const world = new World();
+		const world = new MachineWorld();
 		const first = stateful(world, 'a', bytes);
 		const second = stateful(world, 'b', bytes);
 		world.discover(second.host, [first.host]);
@@ -32,7 +32,7 @@ describe('the state of a delegate', () => {
 	});
 
 	it('is exchanged again every pushPullIntervalMs', () => {
-		const world = new World({ pushPullIntervalMs: 1_000 });
+		const world = new MachineWorld({ pushPullIntervalMs: 1_000 });
 		const [first, second] = [stateful(world, 'a', 10), stateful(world, 'b', 10)];
 		world.discover(second.host, [first.host]);
 		world.run(10_000);
@@ -40,7 +40,7 @@ describe('the state of a delegate', () => {
 	});
 
 	it('is omitted when it exceeds the size limit, and the join still succeeds', () => {
-		const world = new World();
+		const world = new MachineWorld();
 		const first = stateful(world, 'a', 10);
 		const second = stateful(world, 'b', 20 * MIB + 1);
 		world.discover(second.host, [first.host]);

@@ -2,15 +2,15 @@
 import { describe, expect, it } from 'vitest';
 import { formatAddress, randomBelow, seededRandom } from '../../src/swim/index.ts';
 import { Injector, messagesOf, sentMessages } from '../support/injector.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const PERIOD_MS = 200;
 const ACK_TIMEOUT_MS = 100;
 
 /** A converged cluster with no updates in flight. */
-function settled(count: number, seed = 1, options: { loss?: number } = {}): { world: World; hosts: Host[] } {
-	const world = new World({ ...UDP_ONLY, seed });
+function settled(count: number, seed = 1, options: { loss?: number } = {}): { world: MachineWorld; hosts: Host[] } {
+	const world = new MachineWorld({ ...UDP_ONLY, seed });
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	world.run(5_000);
@@ -18,7 +18,7 @@ function settled(count: number, seed = 1, options: { loss?: number } = {}): { wo
 	return { world, hosts };
 }
 
-function deaths(world: World): string[] {
+function deaths(world: MachineWorld): string[] {
 	return [...world.hosts.values()].flatMap((host) =>
 		host.events.flatMap((event) =>
 			event.type === 'state' && event.to === 'dead' ? [`${event.member.name} at ${host.name}`] : [],
@@ -27,7 +27,7 @@ function deaths(world: World): string[] {
 }
 
 /** Kills the member and returns the time until the first suspicion. */
-function timeToSuspicion(world: World, victim: Host): number {
+function timeToSuspicion(world: MachineWorld, victim: Host): number {
 	world.kill(victim);
 	const isSuspect = (host: Host): boolean => host.machine.member(victim.name)?.state === 'suspect';
 	return world.until(() => [...world.hosts.values()].some(isSuspect), 20_000, 'a suspicion');
@@ -215,7 +215,7 @@ describe('suspicion', () => {
 
 describe('memberlist peers', () => {
 	it('receive SourceNode in direct and indirect pings, since some require it', () => {
-		const world = new World({ streams: true });
+		const world = new MachineWorld({ streams: true });
 		const own = world.cluster(2);
 		const [helper, victim] = [world.add('f0', { extensions: false }), world.add('f1', { extensions: false })];
 		for (const foreign of [helper, victim]) world.discover(foreign, [own[0]!]);
@@ -234,7 +234,7 @@ describe('memberlist peers', () => {
 
 	it('survive a 2 s pause, although the local protocol period is shorter than theirs', () => {
 		const auto = { streams: true, suspicionTimeoutMs: 'auto' } as const;
-		const world = new World({ ...auto, seed: 5 });
+		const world = new MachineWorld({ ...auto, seed: 5 });
 		const own = world.cluster(2);
 		const foreign = world.add('f', { extensions: false, protocolPeriodMs: 1_000, ackTimeoutMs: 500 });
 		world.discover(foreign, [own[0]!]);

@@ -6,20 +6,20 @@ import { memberObject } from '../../src/status/index.ts';
 import type { MeshEvent } from '../../src/swim/index.ts';
 import { Injector } from '../support/injector.ts';
 import { type TestSource, testSource } from '../support/status-source.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const KEYS = Array.from({ length: 2_000 }, (_, i) => `key-${i}`);
 
-function complete(world: World, count: number): Host[] {
+function complete(world: MachineWorld, count: number): Host[] {
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	return hosts;
 }
 
 /** A crash, a restart, a partition, tag changes and a leave, with 10 % packet loss. */
-function eventful(seed: number): World {
-	const world = new World({ ...UDP_ONLY, seed, tombstoneMs: 20_000 });
+function eventful(seed: number): MachineWorld {
+	const world = new MachineWorld({ ...UDP_ONLY, seed, tombstoneMs: 20_000 });
 	const hosts = complete(world, 8);
 	world.loss = 0.1;
 	world.kill(hosts[1]!);
@@ -52,7 +52,7 @@ function ringOf(events: readonly MeshEvent[]): { ring: RingView; orphans: number
 }
 
 /** Adapts a state machine to the source that the metrics and the status API read. */
-function sourceOf(world: World, host: Host): TestSource {
+function sourceOf(world: MachineWorld, host: Host): TestSource {
 	const { machine } = host;
 	const live = {
 		self: { get: () => machine.self },
@@ -65,7 +65,7 @@ function sourceOf(world: World, host: Host): TestSource {
 	return Object.defineProperties(testSource(), live);
 }
 
-async function activeMembers(world: World, host: Host): Promise<number> {
+async function activeMembers(world: MachineWorld, host: Host): Promise<number> {
 	const page = await createMetrics(sourceOf(world, host)).page();
 	return Number(/^gossip_active_members (\d+)$/m.exec(page)?.[1]);
 }
@@ -127,7 +127,7 @@ describe.each([1, 2, 3])('events under churn (seed %i)', (seed) => {
 
 describe('metrics and status', () => {
 	it('gossip_active_members is correct after every kind of state change', async () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const a = world.add('a');
 		const injector = new Injector(world);
 		expect(await activeMembers(world, a)).toBe(1);
@@ -151,7 +151,7 @@ describe('metrics and status', () => {
 	});
 
 	it('LastSeen is recent for a responsive member, and null for one that never responded', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, b] = complete(world, 2) as [Host, Host];
 		for (let i = 0; i < 20; i++) {
 			world.run(500);
@@ -168,7 +168,7 @@ describe('metrics and status', () => {
 
 describe('ring', () => {
 	it('has an owner for every key after a member flaps three times and dies', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, , c] = complete(world, 3) as [Host, Host, Host];
 		const injector = new Injector(world);
 		for (let flap = 0; flap < 3; flap++) {
@@ -184,7 +184,7 @@ describe('ring', () => {
 	});
 
 	it('returns no stale owner after a member has left', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, , c] = complete(world, 3) as [Host, Host, Host];
 		const follower = createRingFollower();
 		for (const event of a.events) follower.follow(event);

@@ -1,7 +1,7 @@
 // A member that cannot send, receive or both for minutes causes no false deaths of other members.
 import { describe, expect, it } from 'vitest';
 import { firstUnlessSlow } from '../support/slow.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const FIVE_MINUTES_MS = 300_000;
 
@@ -23,7 +23,7 @@ describe.each(firstUnlessSlow(FAULTS))('one of 32 members %s for five minutes (s
 	it.each(firstUnlessSlow([1, 2]))(
 		'only that member is declared dead, and it is readmitted afterwards (seed %i)',
 		(seed) => {
-			const world = new World({ streams, seed });
+			const world = new MachineWorld({ streams, seed });
 			const hosts = world.cluster(32);
 			world.until(() => world.complete, 5_000, 'complete views');
 			world.run(5_000 + 317 * seed);

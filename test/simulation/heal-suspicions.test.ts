@@ -1,6 +1,6 @@
 // Suspicions that did not spread, because they were raised during a partition or by a suspect member.
 import { describe, expect, it } from 'vitest';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 
@@ -10,7 +10,7 @@ describe('suspicions raised by an isolated member', () => {
 	it.each([1, 2, 3, 4, 5, 6])(
 		'are resent after it has refuted, so that the suspects can refute too (seed %i)',
 		(seed) => {
-			const world = new World({ ...UDP_ONLY, seed });
+			const world = new MachineWorld({ ...UDP_ONLY, seed });
 			const [cut, ...others] = world.cluster(32);
 			world.until(() => world.complete, 5_000);
 			world.run(8_000);
@@ -33,7 +33,7 @@ describe('suspicions raised by an isolated member', () => {
 describe('Lifeguard §IV-C: a suspicion with few confirmations', () => {
 	/** A host receives a suspicion during a partition, and the accuser crashes before the other side receives it. */
 	it.each([1, 2, 3])('is resent to the suspect by another member after the accuser has crashed (seed %i)', (seed) => {
-		const world = new World({ ...UDP_ONLY, seed });
+		const world = new MachineWorld({ ...UDP_ONLY, seed });
 		const hosts = world.cluster(32);
 		world.until(() => world.complete, 5_000);
 		world.run(8_000);
@@ -60,7 +60,7 @@ describe('Lifeguard §IV-C: a suspicion with few confirmations', () => {
 
 describe('a death that one node missed', () => {
 	it.each([1, 2, 3, 4])('is merged once the dead member has failed a direct ping (seed %i)', (seed) => {
-		const world = new World({ ...UDP_ONLY, seed });
+		const world = new MachineWorld({ ...UDP_ONLY, seed });
 		const hosts = world.cluster(32);
 		world.until(() => world.complete, 5_000);
 		world.run(8_000);

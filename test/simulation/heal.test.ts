@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { DEFAULTS } from '../../src/swim/index.ts';
 import { type HealOutcome, type PartitionOptions, partitionAndHeal } from '../support/partition.ts';
 import { firstUnlessSlow, IS_SLOW_SUITE } from '../support/slow.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 /** During the partition, each side has a tag change, a join, a leave and a crash. */
 function heal(options: Partial<PartitionOptions> & Pick<PartitionOptions, 'seed' | 'lastsMs'>): HealOutcome {
@@ -68,7 +68,7 @@ describe('a member that is suspect on its own side when a partition heals', () =
 		]),
 	)('is not declared dead by its own side (isolated for %i ms, streams: %s, 20 seeds)', (aloneMs, streams) => {
 		for (let seed = 1; seed <= 20; seed++) {
-			const world = new World({ streams, seed });
+			const world = new MachineWorld({ streams, seed });
 			const hosts = world.cluster(10);
 			world.until(() => world.complete, 5_000, 'complete views');
 			world.run(2_000);

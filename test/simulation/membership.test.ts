@@ -2,20 +2,20 @@
 import { describe, expect, it } from 'vitest';
 import type { Address } from '../../src/swim/index.ts';
 import { Injector, NOWHERE, sentMessages } from '../support/injector.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const HEADROOM = 2 ** 30;
 
-function complete(world: World, count: number): Host[] {
+function complete(world: MachineWorld, count: number): Host[] {
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	return hosts;
 }
 
 /** A node with fake members, alive at incarnation 7. They answer no probes, so do not advance time. */
-function nodeWithMembers(...names: string[]): { world: World; node: Host; injector: Injector } {
-	const world = new World(UDP_ONLY);
+function nodeWithMembers(...names: string[]): { world: MachineWorld; node: Host; injector: Injector } {
+	const world = new MachineWorld(UDP_ONLY);
 	const node = world.add('node');
 	const injector = new Injector(world);
 	for (const name of names) injector.alive(node, { name, incarnation: 7 });
@@ -24,7 +24,7 @@ function nodeWithMembers(...names: string[]): { world: World; node: Host; inject
 
 describe('joining', () => {
 	it('a node that joins a long-idle cluster learns all members', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [first] = complete(world, 3) as [Host];
 		world.run(60_000);
 		const late = world.add('late');
@@ -34,7 +34,7 @@ describe('joining', () => {
 	});
 
 	it('a node keeps retrying seeds that do not respond', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const early = world.add('early');
 		const places: Address[] = [1, 2, 3, 4, 5].map((i) => ({ host: `10.9.0.${i}`, port: 7_946 }));
 		world.input(early, { type: 'discovered', source: 'test', addresses: places });
@@ -49,7 +49,7 @@ describe('restart', () => {
 		['counting from 1 again', 1],
 		['with the time of its start', undefined],
 	])('a dead member that restarts %s at another address is readmitted', (_, incarnation) => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, , c] = complete(world, 3) as [Host, Host, Host];
 		world.kill(world.hosts.get('n1')!);
 		world.until(() => [a, c].every((host) => host.view.includes('n1:dead')), 15_000, 'its death');
@@ -59,7 +59,7 @@ describe('restart', () => {
 	});
 
 	it('a member that restarts at a new address is pinged only there after a second', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, old] = complete(world, 4) as [Host, Host];
 		world.run(2_000);
 		world.kill(old);
@@ -89,7 +89,7 @@ describe('suspicions and deaths', () => {
 	});
 
 	it('a member that is first seen as suspect is declared dead unless it refutes', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, , , victim] = complete(world, 4) as [Host, Host, Host, Host];
 		world.kill(victim);
 		world.until(() => a.view.includes('n3:suspect'), 5_000, 'a suspicion');
@@ -102,7 +102,7 @@ describe('suspicions and deaths', () => {
 	});
 
 	it('incarnations that could overflow are rejected, so the suspect can still refute', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const node = world.add('node');
 		const injector = new Injector(world);
 		const before = node.machine.self.incarnation;
@@ -119,7 +119,7 @@ describe('suspicions and deaths', () => {
 	});
 
 	it('any accepted death can be refuted, even if the nodes started years apart', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const starts = [0, 5, 10, 15].map((years) => 200_000_000 + years * 31_536_000);
 		const hosts = starts.map((incarnation, i) => world.add(`n${i}`, { incarnation }));
 		for (const host of hosts.slice(1)) world.discover(host, [hosts[0]!]);
@@ -151,7 +151,7 @@ describe('suspicions and deaths', () => {
 	});
 
 	it('a suspect is declared dead exactly at its deadline', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a] = complete(world, 2) as [Host];
 		world.run(1_000);
 		world.kill(world.hosts.get('n1')!);
@@ -162,7 +162,7 @@ describe('suspicions and deaths', () => {
 	});
 
 	it('a node that receives nothing for 20 s causes no death of another member', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = complete(world, 8);
 		world.passes = (_, to) => to !== 'n0';
 		world.run(20_000);
@@ -176,7 +176,7 @@ describe('suspicions and deaths', () => {
 
 describe('leaving and reaping', () => {
 	it('dead members are reaped after tombstoneMs, and stale updates do not revive them', () => {
-		const world = new World({ ...UDP_ONLY, tombstoneMs: 60_000 });
+		const world = new MachineWorld({ ...UDP_ONLY, tombstoneMs: 60_000 });
 		const hosts = complete(world, 10);
 		for (const host of hosts.slice(5)) world.kill(host);
 		world.until(() => hosts.slice(0, 5).every((host) => host.view.includes('n9:dead')), 30_000);
@@ -188,7 +188,7 @@ describe('leaving and reaping', () => {
 	});
 
 	it('a leave reaches all members within a period and causes no suspicion', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = complete(world, 8);
 		const leaver = hosts[3]!;
 		const id = world.leave(leaver);
@@ -208,7 +208,7 @@ describe('clusters', () => {
 		['the two of a pair', 2, (name: string) => name],
 		['every node isolated', 5, (name: string) => name],
 	])('a partition heals automatically after the sides have declared each other dead: %s', (_, count, side) => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = complete(world, count);
 		const parted = (a: Host, b: Host): boolean => side(a.name) !== side(b.name);
 		world.passes = (from, to) => side(from) === side(to);
@@ -222,7 +222,7 @@ describe('clusters', () => {
 	});
 
 	it('the newer of two processes with the same name wins, and the older one emits a conflict event', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, older, c] = complete(world, 3) as [Host, Host, Host];
 		world.run(2_000);
 		const younger = world.add('n1');
@@ -237,7 +237,7 @@ describe('clusters', () => {
 	});
 
 	it('clusters with different labels do not merge', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [red] = world.cluster(3, { wire: { label: 'red' } }, 'red') as [Host];
 		const blues = world.cluster(3, { wire: { label: 'blue' } }, 'blue');
 		const plain = world.add('plain');

@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 import type { HostOptions } from '../../src/sim/index.ts';
 import { type MessageCommand, MessageKind, utf8, utf8Text } from '../../src/swim/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 /** A cluster that records received messages and send results. */
 class MessagingCluster {
-	readonly world: World;
+	readonly world: MachineWorld;
 	readonly hosts: readonly Host[];
 	/** Received messages by host, as `sender: text`. */
 	readonly received = new Map<string, string[]>();
@@ -16,8 +16,8 @@ class MessagingCluster {
 	readonly results: string[] = [];
 	#commands = 0;
 
-	constructor(count: number, options: ConstructorParameters<typeof World>[0] = {}, each: HostOptions = {}) {
-		this.world = new World(options);
+	constructor(count: number, options: ConstructorParameters<typeof MachineWorld>[0] = {}, each: HostOptions = {}) {
+		this.world = new MachineWorld(options);
 		this.world.sim.observe({
 			stepped: ({ name, machine }) => {
 				for (const output of machine.messages) {

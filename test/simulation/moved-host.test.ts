@@ -2,10 +2,10 @@
 
 import { expect, it } from 'vitest';
 import { formatAddress } from '../../src/swim/index.ts';
-import { World } from '../support/world.ts';
+import { MachineWorld } from '../support/world.ts';
 
 it('gossips a changed address and its tags to all members as one update', () => {
-	const world = new World();
+	const world = new MachineWorld();
 	const hosts = world.cluster(20);
 	world.until(() => world.complete, 5_000);
 	const moved = hosts[7]!;
@@ -26,7 +26,7 @@ it('gossips a changed address and its tags to all members as one update', () => 
 });
 
 it.each([1, 2, 3, 4])('hosts that restart with swapped addresses cause no name conflict (seed %i)', (seed) => {
-	const world = new World({ streams: false, seed });
+	const world = new MachineWorld({ streams: false, seed });
 	const hosts = world.cluster(8);
 	world.until(() => world.complete, 5_000);
 	const moving = hosts.slice(2, 5);

@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { type Delegate, type MeshEvent, utf8 } from '../../src/swim/index.ts';
 import { type CodecOptions, Keyring } from '../../src/wire/index.ts';
 import { INJECTOR_ADDRESS, Injector, NOWHERE, sentMessages } from '../support/injector.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const MIB = 2 ** 20;
 
-function complete(world: World, count: number): Host[] {
+function complete(world: MachineWorld, count: number): Host[] {
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	return hosts;
@@ -18,8 +18,8 @@ function complete(world: World, count: number): Host[] {
 function alone(
 	wire: Partial<CodecOptions> = {},
 	delegate: Delegate = {},
-): { node: Host; injector: Injector; world: World } {
-	const world = new World(UDP_ONLY);
+): { node: Host; injector: Injector; world: MachineWorld } {
+	const world = new MachineWorld(UDP_ONLY);
 	const node = world.add('node', { delegate });
 	new Injector(world).alive(node, { name: 'member', incarnation: 7 });
 	return { world, node, injector: new Injector(world, wire) };
@@ -60,8 +60,8 @@ describe('resources', () => {
 	});
 
 	it('the member table is capped, ignores deaths of unknown members, and evicts dead members first', () => {
-		const { limits } = new World().add('any').machine.config;
-		const world = new World({ ...UDP_ONLY, limits: { ...limits, members: 100 } });
+		const { limits } = new MachineWorld().add('any').machine.config;
+		const world = new MachineWorld({ ...UDP_ONLY, limits: { ...limits, members: 100 } });
 		const node = world.add('node');
 		const injector = new Injector(world);
 		injector.alive(node, { name: 'm0', incarnation: 7 });
@@ -77,7 +77,7 @@ describe('resources', () => {
 	});
 
 	it('oversized tags fail with MESH_TAGS_TOO_LARGE, and the largest accepted tags propagate', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, b] = complete(world, 2) as [Host, Host];
 		const refused = world.setTags(a, { note: 'x'.repeat(600) });
 		expect(a.settled.get(refused)).toMatchObject({ type: 'error', code: 'MESH_TAGS_TOO_LARGE' });
@@ -88,7 +88,7 @@ describe('resources', () => {
 	});
 
 	it('tag changes reach every member, and their encoding does not depend on key order', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = complete(world, 5);
 		world.setTags(hosts[1]!, { role: 'db', zone: 'b' });
 		const tagged = (tags: Record<string, string>) => () =>
@@ -110,7 +110,7 @@ describe('security', () => {
 		['a leave', 'n1', 0],
 	])('without encryption, %s forged by a non-member is refuted within a second', (_, by, ahead) => {
 		for (const receivers of [['n0'], ['n0', 'n2', 'n3', 'n4'], ['n0', 'n1', 'n2', 'n3', 'n4']]) {
-			const world = new World(UDP_ONLY);
+			const world = new MachineWorld(UDP_ONLY);
 			const hosts = complete(world, 5);
 			const { incarnation } = hosts[1]!.machine.self;
 			const injector = new Injector(world);
@@ -126,7 +126,7 @@ describe('security', () => {
 
 	it('with encryption, packets without the right key change nothing', () => {
 		const key = new Uint8Array(32).fill(1);
-		const world = new World({ ...UDP_ONLY, wire: { keyring: new Keyring([key]) } });
+		const world = new MachineWorld({ ...UDP_ONLY, wire: { keyring: new Keyring([key]) } });
 		const hosts = complete(world, 5);
 		const before = hosts.map(({ view }) => view);
 		const injectors = [new Injector(world), new Injector(world, { keyring: new Keyring([new Uint8Array(32)]) })];
@@ -175,7 +175,7 @@ describe('security', () => {
 	});
 
 	it('a packet with a wrong or missing label is rejected before it is parsed', () => {
-		const world = new World({ ...UDP_ONLY, wire: { label: 'ours' } });
+		const world = new MachineWorld({ ...UDP_ONLY, wire: { label: 'ours' } });
 		const node = world.add('node');
 		const ours = new Injector(world, { label: 'ours' });
 		for (const label of [undefined, 'theirs', 'our', 'oursandmore']) {

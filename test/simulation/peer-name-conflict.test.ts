@@ -1,7 +1,7 @@
 // Name conflicts with memberlist peers: the first holder keeps the name, and the newcomer gets it once it is free.
 import { describe, expect, it } from 'vitest';
 import type { MeshEvent } from '../../src/swim/index.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const FOREIGN = { extensions: false } as const;
 
@@ -10,8 +10,8 @@ const last = ({ events }: Host, type: MeshEvent['type']): number =>
 	events.findLastIndex((event) => event.type === type);
 
 /** A memberlist peer `a`, a member `b` of either kind, and a longbow-mesh node, also `a`, that joins through `b`. */
-function contested(isOwn: boolean): { world: World; holder: Host; peer: Host; newcomer: Host } {
-	const world = new World({ streams: true, seed: 3 });
+function contested(isOwn: boolean): { world: MachineWorld; holder: Host; peer: Host; newcomer: Host } {
+	const world = new MachineWorld({ streams: true, seed: 3 });
 	const holder = world.add('a', { ...FOREIGN, incarnation: 1 });
 	const peer = world.add('b', isOwn ? {} : { ...FOREIGN, incarnation: 1 });
 	world.discover(peer, [holder]);
@@ -46,7 +46,7 @@ describe.each([
 
 describe('a memberlist peer that joins with the name of a member', () => {
 	it('does not displace that member', () => {
-		const world = new World({ streams: true, seed: 3 });
+		const world = new MachineWorld({ streams: true, seed: 3 });
 		const [holder, peer] = world.cluster(2) as [Host, Host];
 		world.until(() => world.complete, 5_000, 'complete views');
 		const rival = world.add(holder.name, { ...FOREIGN, incarnation: 1 });

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { MeshEvent } from '../../src/swim/index.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 type ProbeEvent = Extract<MeshEvent, { type: 'probe' }>;
 
@@ -10,8 +10,8 @@ function probesOf(host: Host, member: string): ProbeEvent[] {
 	return host.events.filter((event) => event.type === 'probe').filter((event) => event.member === member);
 }
 
-function cluster(count: number, streams = false): { world: World; hosts: Host[] } {
-	const world = new World({ streams });
+function cluster(count: number, streams = false): { world: MachineWorld; hosts: Host[] } {
+	const world = new MachineWorld({ streams });
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000);
 	world.run(5_000);

@@ -2,12 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { EMPTY, utf8 } from '../../src/swim/index.ts';
 import { INJECTOR_ADDRESS, Injector, messagesOf, NOWHERE, sentMessages } from '../support/injector.ts';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
 const PERIOD_MS = 200;
 
-function complete(world: World, count: number): Host[] {
+function complete(world: MachineWorld, count: number): Host[] {
 	const hosts = world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	world.run(5_000);
@@ -15,7 +15,7 @@ function complete(world: World, count: number): Host[] {
 }
 
 /** Times at which `from` pinged the named member. */
-function pingsOf(world: World, from: Host, name: string): number[] {
+function pingsOf(world: MachineWorld, from: Host, name: string): number[] {
 	return sentMessages(world.sent, 'ping').flatMap((ping) =>
 		ping.from === from && ping.fields.Node === name ? [ping.at] : [],
 	);
@@ -27,7 +27,7 @@ function longestGap(instants: readonly number[]): number {
 
 describe('probe schedule', () => {
 	it('probes the only live peer every period and skips 198 dead members', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, b] = complete(world, 2) as [Host, Host];
 		const injector = new Injector(world);
 		for (let i = 0; i < 198; i++) {
@@ -48,7 +48,7 @@ describe('probe schedule', () => {
 	});
 
 	it('probes every member at least once in 2n - 1 periods', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const [a, ...others] = complete(world, 12) as [Host, ...Host[]];
 		world.recording = true;
 		world.run(60_000);
@@ -61,7 +61,7 @@ describe('probe schedule', () => {
 	});
 
 	it.each([50, 200, 1_000, 5_000])('uses a configured period of %i ms', (protocolPeriodMs) => {
-		const world = new World({ ...UDP_ONLY, protocolPeriodMs, ackTimeoutMs: protocolPeriodMs / 2 });
+		const world = new MachineWorld({ ...UDP_ONLY, protocolPeriodMs, ackTimeoutMs: protocolPeriodMs / 2 });
 		const [a] = complete(world, 2) as [Host];
 		const before = a.machine.counters.probes;
 		world.run(20 * protocolPeriodMs);
@@ -69,7 +69,7 @@ describe('probe schedule', () => {
 	});
 
 	it.each([50, 1_000])('fails a probe at the end of a configured period of %i ms', (protocolPeriodMs) => {
-		const world = new World({ ...UDP_ONLY, protocolPeriodMs, ackTimeoutMs: protocolPeriodMs / 2 });
+		const world = new MachineWorld({ ...UDP_ONLY, protocolPeriodMs, ackTimeoutMs: protocolPeriodMs / 2 });
 		const [a, b] = complete(world, 2) as [Host, Host];
 		world.kill(b);
 		world.until(() => a.view.includes('n1:suspect'), 3 * protocolPeriodMs);
@@ -77,7 +77,7 @@ describe('probe schedule', () => {
 	});
 
 	it.each([20, 90])('uses a configured ack timeout of %i ms', (ackTimeoutMs) => {
-		const world = new World({ ...UDP_ONLY, ackTimeoutMs });
+		const world = new MachineWorld({ ...UDP_ONLY, ackTimeoutMs });
 		const hosts = complete(world, 4);
 		world.recording = true;
 		world.kill(hosts[3]!);
@@ -90,7 +90,7 @@ describe('probe schedule', () => {
 	});
 
 	it('needs one ping and one ack per successful probe', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = complete(world, 5);
 		const probes = (): number => hosts.reduce((sum, host) => sum + host.machine.counters.probes, 0);
 		const before = probes();
@@ -105,7 +105,7 @@ describe('probe schedule', () => {
 	});
 
 	it('is not blocked by an unresponsive target', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = complete(world, 6);
 		world.kill(hosts[5]!);
 		const before = hosts.map((host) => host.machine.counters.probes);
@@ -117,7 +117,7 @@ describe('probe schedule', () => {
 	});
 
 	it('answers pings while a probe is pending', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const node = world.add('node');
 		const injector = new Injector(world);
 		injector.alive(node, { name: 'silent', incarnation: 7 });
@@ -134,8 +134,8 @@ describe('indirect probes', () => {
 	const BOB = { host: '10.66.0.2', port: 7_946 };
 
 	/** A helper node with two fake members, whose packets the test injects. */
-	function helper(): { world: World; node: Host; injector: Injector; lastPing: (name: string) => number } {
-		const world = new World(UDP_ONLY);
+	function helper(): { world: MachineWorld; node: Host; injector: Injector; lastPing: (name: string) => number } {
+		const world = new MachineWorld(UDP_ONLY);
 		const node = world.add('helper');
 		const injector = new Injector(world);
 		for (const name of ['x', 'y']) injector.alive(node, { name, incarnation: 7 });
@@ -185,7 +185,7 @@ describe('indirect probes', () => {
 		}
 		world.until(() => node.machine.member(probed.Node as string)!.state === 'suspect', 400, 'the verdict');
 		const sequenceNumbers = [1, 2, 3].map((seed) => {
-			const again = new World({ ...UDP_ONLY, seed });
+			const again = new MachineWorld({ ...UDP_ONLY, seed });
 			const [a] = complete(again, 2) as [Host];
 			again.recording = true;
 			again.run(300);
@@ -195,7 +195,7 @@ describe('indirect probes', () => {
 	});
 
 	it('a helper sends its nack before the probe of the requester ends', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const hosts = complete(world, 6);
 		world.recording = true;
 		world.kill(hosts[5]!);
@@ -226,7 +226,7 @@ describe('indirect probes', () => {
 
 describe('piggybacking', () => {
 	it('adds updates to acks as well as pings', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const node = world.add('node');
 		const injector = new Injector(world);
 		injector.alive(node, { name: 'member', incarnation: 7 });
@@ -240,7 +240,7 @@ describe('piggybacking', () => {
 	});
 
 	it('delivers an update within one period when gossip packets are disabled', () => {
-		const world = new World({ ...UDP_ONLY, gossipNodes: 0 });
+		const world = new MachineWorld({ ...UDP_ONLY, gossipNodes: 0 });
 		const [a, b] = complete(world, 2) as [Host, Host];
 		world.setTags(b, { role: 'db' });
 		world.recording = true;
@@ -249,7 +249,7 @@ describe('piggybacking', () => {
 	});
 
 	it('sends the least transmitted updates first', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		const node = world.add('node');
 		const injector = new Injector(world);
 		world.recording = true;
@@ -266,7 +266,7 @@ describe('piggybacking', () => {
 	});
 
 	it('adds the suspicion to a ping to the suspect', () => {
-		const world = new World(UDP_ONLY);
+		const world = new MachineWorld(UDP_ONLY);
 		// Without helpers all pings are probes.
 		const hosts = complete(world, 2);
 		world.passes = (from) => from !== 'n1';

@@ -2,7 +2,7 @@
 // positives.
 import { describe, expect, it } from 'vitest';
 import type { Why } from '../../src/swim/index.ts';
-import { type Host, type HostOptions, World } from '../support/world.ts';
+import { type Host, type HostOptions, MachineWorld } from '../support/world.ts';
 
 const PERIOD_MS = 200;
 const ACK_TIMEOUT_MS = 100;
@@ -13,20 +13,20 @@ const ORDINARY_MS = 5_000;
 type Death = Extract<Why, { code: 'not-refuted' }>;
 
 /** A converged cluster whose initial TCP reachability checks have finished. */
-function settled(count: number, options: HostOptions & { readonly seed?: number } = {}): World {
-	const world = new World(options);
+function settled(count: number, options: HostOptions & { readonly seed?: number } = {}): MachineWorld {
+	const world = new MachineWorld(options);
 	world.cluster(count);
 	world.until(() => world.complete, 5_000, 'complete views');
 	world.run(count * 500);
 	return world;
 }
 
-function isDeadEverywhere(world: World, name: string): boolean {
+function isDeadEverywhere(world: MachineWorld, name: string): boolean {
 	return [...world.hosts.values()].every((host) => host.machine.member(name)?.state === 'dead');
 }
 
 /** Kills a member and returns the time until it is dead in every view. */
-function timeToDeath(world: World, victim: Host, end: 'process' | 'machine' = 'process'): number {
+function timeToDeath(world: MachineWorld, victim: Host, end: 'process' | 'machine' = 'process'): number {
 	world.sim.kill(victim.sim, end);
 	return world.until(() => isDeadEverywhere(world, victim.name), 40_000, `the death of ${victim.name}`);
 }
@@ -43,7 +43,7 @@ function verdicts(hosts: Iterable<Host>): (Death & { readonly of: string; readon
 }
 
 /** Refuses TCP connections on the matching links. UDP passes if `packets` is true. */
-function reject(world: World, applies: (from: string, to: string) => boolean, packets: boolean): () => void {
+function reject(world: MachineWorld, applies: (from: string, to: string) => boolean, packets: boolean): () => void {
 	return world.sim.network.impose({
 		applies: (from, to) => applies(from.name, to.name),
 		packetLoss: packets ? 0 : 1,
@@ -66,7 +66,7 @@ describe('a crashed process', () => {
 
 	it('is detected quickly in a new large cluster, where only three members have connected to it', () => {
 		for (const seed of seeds) {
-			const world = new World({ seed });
+			const world = new MachineWorld({ seed });
 			world.cluster(30);
 			world.until(() => world.complete, 5_000, 'complete views');
 			world.run(2 * PERIOD_MS);
@@ -80,7 +80,7 @@ describe('a crashed process', () => {
 
 	it('is detected quickly although half of the members run the first release and cannot be witnesses', () => {
 		const took = seeds.map((seed) => {
-			const world = new World({ seed });
+			const world = new MachineWorld({ seed });
 			const [first] = world.cluster(25) as [Host];
 			for (let i = 0; i < 25; i++) {
 				world.discover(world.add(`old${i}`, { extensionVersion: 1, deadOnRefusal: false }), [first]);
@@ -164,7 +164,7 @@ describe('a crashed process', () => {
 	});
 
 	it('is quickly dead on a node with deadOnRefusal disabled, through gossip from the others', () => {
-		const world = new World();
+		const world = new MachineWorld();
 		world.cluster(4);
 		const last = world.add('off', { deadOnRefusal: false });
 		world.discover(last, [world.hosts.get('n0')!]);
@@ -177,7 +177,7 @@ describe('a crashed process', () => {
 describe('a running member', () => {
 	it('survives a stall if its TCP port has always refused connections', () => {
 		for (const seed of seeds) {
-			const world = new World({ seed });
+			const world = new MachineWorld({ seed });
 			reject(world, (_, to) => to === 'n1', true);
 			world.cluster(5);
 			world.run(8_000);

@@ -1,14 +1,14 @@
 // Nodes that restart without seeds, using the members saved from their previous run.
 
 import { describe, expect, it } from 'vitest';
-import { type Host, type HostOptions, World } from '../support/world.ts';
+import { type Host, type HostOptions, MachineWorld } from '../support/world.ts';
 
 const COUNT = 12;
 const SOON_MS = 5_000;
 
 /** Crashes all nodes of a converged cluster, and returns the members that each one knew. */
 function outage(options: HostOptions = {}) {
-	const world = new World(options);
+	const world = new MachineWorld(options);
 	const hosts = world.cluster(COUNT, options);
 	world.until(() => world.complete, 30_000);
 	const knownTo = (host: Host) =>

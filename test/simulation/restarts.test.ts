@@ -1,7 +1,7 @@
 // Process ids and name takeovers in the protocol, also beside nodes that drop the id.
 
 import { describe, expect, it } from 'vitest';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const restartsAt = ({ events }: Host): string[] =>
 	events.flatMap((event) => (event.type === 'restart' ? event.member.name : []));
@@ -12,7 +12,7 @@ describe.each([
 	['memberlist peers', { extensions: false }],
 ])('among %s', (_, options) => {
 	function cluster(seed: number) {
-		const world = new World({ seed });
+		const world = new MachineWorld({ seed });
 		const others = world.cluster(6, options, 'other');
 		const [observer, subject] = [world.add('observer'), world.add('subject')];
 		world.run(1_000);
@@ -46,7 +46,7 @@ describe.each([
 });
 
 it('two live processes with one name that cannot reach each other stop taking it in turns', () => {
-	const world = new World();
+	const world = new MachineWorld();
 	const [seed, , first] = world.cluster(3) as [Host, Host, Host];
 	world.run(5_000);
 	world.passes = (from, to) => from !== to;

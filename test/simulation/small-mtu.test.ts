@@ -1,7 +1,7 @@
 // Views converge on networks that silently drop long packets.
 
 import { describe, expect, it } from 'vitest';
-import { type Host, World } from '../support/world.ts';
+import { type Host, MachineWorld } from '../support/world.ts';
 
 const tags = { padding: 'x'.repeat(230) };
 
@@ -10,7 +10,7 @@ function agree(hosts: readonly Host[]): boolean {
 }
 
 /** Changes the tags of all hosts while the gossip about it cannot reach the last one. */
-function missUpdates(world: World, hosts: readonly Host[]): void {
+function missUpdates(world: MachineWorld, hosts: readonly Host[]): void {
 	const { name } = hosts.at(-1)!;
 	world.passes = (_from, to) => to !== name;
 	for (const host of hosts) world.setTags(host, { ...tags, at: `${world.now}` });
@@ -30,7 +30,7 @@ describe.each([
 		[1_100, false],
 		[548, true],
 	])('nodes join and repair missed updates (%i bytes pass, streams: %s)', (mtuBytes, streams) => {
-		const world = new World({ streams, tags });
+		const world = new MachineWorld({ streams, tags });
 		world.sim.network.impose({ applies: (from, to) => isNarrow(from.name, to.name), packetLoss: 0, streams, mtuBytes });
 		const hosts = world.cluster(12);
 		world.until(() => world.complete && agree(hosts), 10_000, 'the join');
@@ -40,7 +40,7 @@ describe.each([
 });
 
 it('a node shortens its gossip too, and returns to long packets when they pass again', () => {
-	const world = new World({ streams: false, tags });
+	const world = new MachineWorld({ streams: false, tags });
 	const end = world.sim.network.impose({ applies: () => true, packetLoss: 0, streams: false, mtuBytes: 1_232 });
 	const hosts = world.cluster(6);
 	const longest = (): number => {

@@ -12,7 +12,7 @@ import {
 } from '../../src/swim/index.ts';
 import { type CodecOptions, createCodec } from '../../src/wire/index.ts';
 import { type PacketMessage, RecordedPacket } from './recorded-packet.ts';
-import type { Host, Sent, World } from './world.ts';
+import type { Host, MachineWorld, Sent } from './world.ts';
 
 export interface Claim {
 	readonly name: string;
@@ -29,10 +29,10 @@ export const NOWHERE: Address = { host: '10.99.0.1', port: 7_946 };
 
 export class Injector {
 	readonly codec: Codec;
-	readonly #world: World;
+	readonly #world: MachineWorld;
 	readonly #identities: IdentityPool;
 
-	constructor(world: World, wire: Partial<CodecOptions> = {}) {
+	constructor(world: MachineWorld, wire: Partial<CodecOptions> = {}) {
 		this.#world = world;
 		this.codec = createCodec({ packetBytes: 1_400, ...wire });
 		this.#identities = new IdentityPool((meta) => this.codec.decodeTags(meta));

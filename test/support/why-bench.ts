@@ -3,10 +3,10 @@
 import type { StatusSource, WhyDocument } from '../../src/status/index.ts';
 import { followStatus } from './sim-status.ts';
 import { recordedWhy } from './why-examples.ts';
-import { type Host, type HostOptions, World } from './world.ts';
+import { type Host, type HostOptions, MachineWorld } from './world.ts';
 
 export interface Bench {
-	readonly world: World;
+	readonly world: MachineWorld;
 	readonly hosts: Host[];
 	/** The status source of a host. */
 	source(host: Host): StatusSource;
@@ -17,10 +17,10 @@ export interface Bench {
 /** A converged, healthy cluster of the hosts n0, n1, … */
 export function bench(
 	count: number,
-	options: ConstructorParameters<typeof World>[0] = { streams: false },
+	options: ConstructorParameters<typeof MachineWorld>[0] = { streams: false },
 	each: (i: number) => HostOptions = () => ({}),
 ): Bench {
-	const world = new World(options);
+	const world = new MachineWorld(options);
 	const source = followStatus(world);
 	const hosts = Array.from({ length: count }, (_, i) => world.add(`n${i}`, each(i)));
 	for (const host of hosts.slice(1)) world.discover(host, [hosts[0]!]);

@@ -48,7 +48,7 @@ export interface Sent {
 	readonly bytes: Uint8Array;
 }
 
-export class World {
+export class MachineWorld {
 	readonly sim: Cluster;
 	/** The running hosts, by name. */
 	readonly hosts = new Map<string, Host>();

@@ -1,7 +1,7 @@
 // The deprecated option `HostOptions.journal` still receives the inputs of a host.
 
 import { expect, it } from 'vitest';
-import { World } from '../../../test/support/world.ts';
+import { MachineWorld } from '../../../test/support/world.ts';
 import type { Entry, JournalHeader, JournalSink } from './sink.ts';
 
 function run(broadcast: string, isRecorded = true) {
@@ -11,7 +11,7 @@ function run(broadcast: string, isRecorded = true) {
 		add: (entry) => got.entries.push(entry),
 		end: (reason) => got.reasons.push(reason),
 	};
-	const world = new World();
+	const world = new MachineWorld();
 	world.sim.observe({ stepped: ({ name }) => name === 'n0' && got.steps++ });
 	const host = world.add('n0', isRecorded ? { journal } : {});
 	const other = world.add('n1', { extensions: false });

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { INJECTOR_ADDRESS, Injector } from '../../../test/support/injector.ts';
-import { World } from '../../../test/support/world.ts';
+import { MachineWorld } from '../../../test/support/world.ts';
 import { utf8 } from '../bytes.ts';
 import { State } from '../member.ts';
 import { IdentityPool } from './identity.ts';
@@ -71,7 +71,7 @@ describe('sources of rejected input', () => {
 
 describe('a node under a flood', () => {
 	it('counts every packet, limits events, and still accepts packets from the spoofed member', () => {
-		const world = new World({ streams: false });
+		const world = new MachineWorld({ streams: false });
 		const [node, member] = world.cluster(2);
 		world.until(() => world.complete, 5_000);
 		const injector = new Injector(world);

@@ -2,9 +2,9 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Member } from '../../../src/mesh/index.ts';
-import type { Area, Instance, World } from '../world.ts';
+import type { Area, Instance, NodeWorld } from '../world.ts';
 
-export function events(world: World): Area {
+export function events(world: NodeWorld): Area {
 	/** For each observer, the names in its `restart` events since the last recovery. */
 	const reported = new Map<Instance, Set<string>>();
 	let atLastRecovery: readonly Instance[] = [];
@@ -61,7 +61,7 @@ function listText(members: readonly Member[]): string {
 		.join();
 }
 
-async function callInContext(world: World): Promise<void> {
+async function callInContext(world: NodeWorld): Promise<void> {
 	const storage = new AsyncLocalStorage<string>();
 	const { id, mesh } = world.pick(world.running);
 	const stores: unknown[] = [];
@@ -84,7 +84,7 @@ async function callInContext(world: World): Promise<void> {
 }
 
 /** Both processes start with the same incarnation, address and tags. */
-async function restartWithinOneSecond(world: World): Promise<void> {
+async function restartWithinOneSecond(world: NodeWorld): Promise<void> {
 	const { cluster } = world;
 	if (world.shares.extensions < 1) return;
 	await cluster.sleep(1_000 - (cluster.now % 1_000));

@@ -1,6 +1,6 @@
 // Jobs that must not overlap: every start is compared with the runs of all other processes.
 
-import type { Area, Instance, World } from '../world.ts';
+import type { Area, Instance, NodeWorld } from '../world.ts';
 
 export const WORKER = { role: 'worker' } as const;
 
@@ -17,12 +17,12 @@ interface Run {
 }
 
 export class ExclusiveJobs implements Area {
-	readonly #world: World;
+	readonly #world: NodeWorld;
 	readonly #quorum: number | undefined;
 	readonly #runs = new Set<Run>();
 	readonly #stops = new Map<Instance, (() => void)[]>();
 
-	constructor(world: World, quorum: number | undefined) {
+	constructor(world: NodeWorld, quorum: number | undefined) {
 		this.#world = world;
 		this.#quorum = quorum;
 		world.areas.push(this);

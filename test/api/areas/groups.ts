@@ -3,7 +3,7 @@
 import type { Group } from '../../../src/mesh/index.ts';
 import type { RingView } from '../../../src/ring/index.ts';
 import { spreadOrder } from '../../support/placements.ts';
-import type { Area, Instance, World } from '../world.ts';
+import type { Area, Instance, NodeWorld } from '../world.ts';
 
 const KEYS = ['a', 'b', 'c', 'd'];
 
@@ -18,7 +18,7 @@ function specified({ mesh }: Instance): string {
 	}).join(' ');
 }
 
-export function groups(world: World): Area {
+export function groups(world: NodeWorld): Area {
 	const reported = new Map<Instance, string>();
 	const check = (instance: Instance, before: RingView): void => {
 		const [now, expected] = [placementOn(groupOf(instance).ring), specified(instance)];

@@ -1,10 +1,10 @@
 // Jobs: every process registers the same ones, and sometimes stops one and registers it again.
 
-import type { Area, Instance, World } from '../world.ts';
+import type { Area, Instance, NodeWorld } from '../world.ts';
 
 const JOBS = ['backup', 'invoices', 'mail'];
 
-export function jobs(world: World): Area {
+export function jobs(world: NodeWorld): Area {
 	const active = new Set<string>();
 	const register = ({ id, mesh, process }: Instance, job: string): (() => void) =>
 		mesh.own(job, async (signal) => {

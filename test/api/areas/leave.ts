@@ -1,8 +1,8 @@
 // Leave: on a healthy network, the work that a node has accepted finishes before it closes.
 
-import type { Area, Instance, World } from '../world.ts';
+import type { Area, Instance, NodeWorld } from '../world.ts';
 
-export function leave(world: World): Area {
+export function leave(world: NodeWorld): Area {
 	const scene = (run: (leaver: Instance, peer: Instance) => Promise<void>) => async () => {
 		const [leaver, peer] = world.running as [Instance, Instance];
 		await run(leaver, peer);

@@ -2,7 +2,7 @@
 
 import { CHANNEL_LIMITS } from '../../../src/mesh/channels/limits.ts';
 import type { Message } from '../../../src/mesh/index.ts';
-import type { Area, Instance, World } from '../world.ts';
+import type { Area, Instance, NodeWorld } from '../world.ts';
 
 const TOPIC = 'numbered';
 const MIB = 1_048_576;
@@ -16,12 +16,12 @@ interface Sent {
 }
 
 class Traffic {
-	readonly #world: World;
+	readonly #world: NodeWorld;
 	readonly #sent: Sent[] = [];
 	/** The last number by sender and receiver. */
 	readonly #last = new Map<string, number>();
 
-	constructor(world: World) {
+	constructor(world: NodeWorld) {
 		this.#world = world;
 	}
 
@@ -78,7 +78,7 @@ class Traffic {
 	}
 }
 
-export function messages(world: World): Area {
+export function messages(world: NodeWorld): Area {
 	if (!world.hasMessages || world.options.compat === 'serf') return {};
 	const traffic = new Traffic(world);
 	return {
@@ -104,7 +104,7 @@ export function messages(world: World): Area {
 	};
 }
 
-async function stalledThirdMember(world: World, traffic: Traffic): Promise<void> {
+async function stalledThirdMember(world: NodeWorld, traffic: Traffic): Promise<void> {
 	const { cluster } = world;
 	const [sender, healthy, stalled] = world.running as [Instance, Instance, Instance];
 	cluster.pause(stalled.name);

@@ -1,8 +1,8 @@
 // Readiness and names. No run has two live processes with one name, so no node may lose its name.
 
-import type { Area, Instance, World } from '../world.ts';
+import type { Area, Instance, NodeWorld } from '../world.ts';
 
-export function readiness(world: World): Area {
+export function readiness(world: NodeWorld): Area {
 	const becomesReady = ({ id, mesh }: Instance): Promise<void> =>
 		world.eventually('owner-becomes-ready', 15_000, () => !mesh.readiness.ready && `${id}: ${mesh.readiness.reasons}`);
 	return {

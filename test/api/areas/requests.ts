@@ -1,9 +1,9 @@
 // Requests: each process sends unique requests to random members, whose handlers take a random time.
 
 import { MeshError } from '../../../src/mesh/index.ts';
-import type { Area, Instance, World } from '../world.ts';
+import type { Area, Instance, NodeWorld } from '../world.ts';
 
-export function requests(world: World): Area {
+export function requests(world: NodeWorld): Area {
 	const { cluster } = world;
 	let count = 0;
 	const request = async (instance: Instance): Promise<void> => {

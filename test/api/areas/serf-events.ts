@@ -1,11 +1,11 @@
 // User events in Serf mode: new ones arrive, and those from before the start of a process do not.
 
-import { type Area, type Instance, SEED_NAMES, type World } from '../world.ts';
+import { type Area, type Instance, type NodeWorld, SEED_NAMES } from '../world.ts';
 
 /** Gossip can miss a member; the periodic push/pull repairs that. */
 const REPAIR_MS = 65_000;
 
-export function serfEvents(world: World): Area {
+export function serfEvents(world: NodeWorld): Area {
 	// Serf's clocks and history travel over TCP.
 	if (world.options.compat !== 'serf' || world.shares.streams < 1) return {};
 	const { cluster } = world;
