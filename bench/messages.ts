@@ -105,7 +105,7 @@ class Group {
 		const cpu = (): number => this.#all.reduce((sum, each) => sum + cpuMicroseconds(each), 0);
 		const [before, cpuBefore, startedAt] = [await this.total('received'), cpu(), performance.now()];
 		const { sent } = await call(this.#nodes.at(-1)!, work);
-		await until('all messages arrive', async () => (await this.total('received')) === before + sent);
+		await until('all messages arrive', async () => (await this.total('received')) === before + sent, 20_000, 10);
 		return { us: (cpu() - cpuBefore) / sent, perSecond: (1_000 * sent) / (performance.now() - startedAt) };
 	}
 

@@ -4,7 +4,8 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { eventually, isRunning } from '../../test/support/cli.ts';
+import { isRunning } from '../../test/support/cli.ts';
+import { until } from '../../test/support/until.ts';
 import { runScript, type ScriptOptions } from './script.ts';
 
 const run = (command: string, options: Partial<ScriptOptions> = {}) =>
@@ -57,7 +58,7 @@ describe('a script', () => {
 			expect(outcome).toEqual({ result: 'overdue', reason: 'killed after 0.5 s' });
 			const pid = Number(await readFile(`${directory}/pid`, 'utf8'));
 			expect(pid).toBeGreaterThan(1);
-			await eventually('the end of the sleep', () => (isRunning(pid) ? undefined : true), 20_000);
+			await until('the end of the sleep', () => !isRunning(pid), 20_000);
 		} finally {
 			await rm(directory, { recursive: true });
 		}

@@ -43,7 +43,7 @@ async function started(playable: Playable, options?: TransportOptions): Promise<
 	return transport;
 }
 
-const arrived = (transport: Transport): Promise<void> => until('it has arrived', () => !transport.state.seeking);
+const arrived = (transport: Transport): Promise<boolean> => until('it has arrived', () => !transport.state.seeking);
 
 const stateOf = ({ source }: Transport, name: string): string | undefined =>
 	memberObjects(source)

@@ -37,7 +37,7 @@ describe.each(worlds)('provider %s', (name, open) => {
 	}
 
 	/** Waits until the latest list contains exactly these hosts. */
-	function lastIs(...hosts: readonly string[]): Promise<void> {
+	function lastIs(...hosts: readonly string[]): Promise<boolean> {
 		return until(`the last list is ${hosts}`, () => lists.at(-1) === at(...hosts));
 	}
 

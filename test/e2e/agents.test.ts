@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../src/status/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { eventually } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 
 const SHORT = { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '1s' };
 const STATES = ['alive', 'suspect', 'dead', 'left'];
@@ -24,9 +24,9 @@ async function view(agent: AgentProcess): Promise<string> {
 }
 
 function sees(agents: readonly AgentProcess[], expected: string): Promise<true> {
-	return eventually(`${agents.map(({ name }) => name).join(' and ')} see ${expected}`, async () => {
+	return until(`${agents.map(({ name }) => name).join(' and ')} see ${expected}`, async () => {
 		const views = await Promise.all(agents.map(view));
-		return views.every((text) => text === expected) || undefined;
+		return views.every((text) => text === expected);
 	});
 }
 
@@ -56,9 +56,9 @@ describe('three agents', () => {
 	});
 
 	it('agree on the ring even if only one static peer is reachable', async () => {
-		await eventually('one ring', async () => {
+		await until('one ring', async () => {
 			const rings = await Promise.all([a, b, c].map(fingerprint));
-			return new Set(rings).size === 1 || undefined;
+			return new Set(rings).size === 1;
 		});
 	});
 

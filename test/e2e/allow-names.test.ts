@@ -2,7 +2,8 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 
 it('blames the allow list instead of the network', async () => {
 	const start: typeof startAgentProcess = async (...args) => {
@@ -21,7 +22,7 @@ it('blames the allow list instead of the network', async () => {
 		[strict, 'This node rejects db-1'],
 		[excluded, 'an allow list rejects'],
 	] as const) {
-		const report = await eventually(cause, async () => {
+		const report = await until(cause, async () => {
 			const { out } = await cli(['doctor', '--only', 'views', '--json', '--addr', agent.status]);
 			return out.includes(cause) ? out : undefined;
 		});

@@ -5,8 +5,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../src/status/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 
 let a: AgentProcess;
 let b: AgentProcess;
@@ -20,7 +21,7 @@ beforeAll(async () => {
 		join: [a.gossip],
 		env: { LONGBOW_GOSSIP_TAGS: 'role=web', LONGBOW_GOSSIP_WEIGHT: '3' },
 	});
-	await eventually('both are alive', async () => (await ask('members --expect 2')).code === 0 || undefined);
+	await until('both are alive', async () => (await ask('members --expect 2')).code === 0);
 });
 
 afterAll(async () => {
@@ -187,7 +188,7 @@ describe('leave', () => {
 
 	it('makes the agent leave and exit with 0', async () => {
 		const c = await startAgentProcess('c', { join: [a.gossip] });
-		await eventually('c is known', async () => (await ask('members --expect 3')).code === 0 || undefined);
+		await until('c is known', async () => (await ask('members --expect 3')).code === 0);
 		const ended = once(c.child, 'exit');
 		const { code, out } = await cli(['leave', '--yes', '--json', '--addr', c.status]);
 		expect(code).toBe(0);
@@ -203,12 +204,12 @@ describe('why, after a crash', () => {
 		const c = await startAgentProcess('crashed', { join: [a.gossip] });
 		// Refused connections count as evidence only if the member has responded before.
 		for (const { status } of [a, b]) {
-			const isMet = async () => / rtt \d/.test((await cli(['info', 'crashed', '--addr', status])).out) || undefined;
-			await eventually('it has been met', isMet);
+			const isMet = async () => / rtt \d/.test((await cli(['info', 'crashed', '--addr', status])).out);
+			await until('it has been met', isMet);
 		}
 		await c.end();
-		const isDead = async () => ((await ask('members --state dead -o name -q')).out === 'crashed\n' ? true : undefined);
-		await eventually('it is dead', isDead);
+		const isDead = async () => (await ask('members --state dead -o name -q')).out === 'crashed\n';
+		await until('it is dead', isDead);
 		const { out } = await ask('why crashed');
 		expect(out).toMatch(/^crashed has been dead since \d\d:\d\d:\d\d\.\d{3}\.\nLikely its process has ended: /);
 		expect(out).toMatch(/· asked 1 helper +b nack\n|· asked 1 helper +b silent\n|◐ suspected +by /);
@@ -227,7 +228,7 @@ describe('MeshTags', () => {
 		const options = { timeoutMs: 10_000 };
 		const change = { set: { role: 'cache', für: 'alle' }, remove: ['none'] };
 		expect(await callAction(a.status, 'MeshTags', change, options)).toEqual({ tags: change.set });
-		await eventually('b sees them', async () => ((await tagsSeenBy(b))?.für === 'alle' ? true : undefined));
+		await until('b sees them', async () => (await tagsSeenBy(b))?.für === 'alle');
 		const tooLarge = callAction(a.status, 'MeshTags', { set: { x: 'x'.repeat(510) } }, options);
 		await expect(tooLarge).rejects.toMatchObject({
 			code: 'INVALID_ARGUMENT',
@@ -240,7 +241,7 @@ describe('MeshTags', () => {
 		});
 		const { out } = await cli(['tags', 'set', 'role=store', 'für-', '--addr', a.status]);
 		expect(out).toBe('role=store\n');
-		await eventually('b sees the old ones', async () => ((await tagsSeenBy(b))?.für === undefined ? true : undefined));
+		await until('b sees the old ones', async () => (await tagsSeenBy(b))?.für === undefined);
 		expect(await tagsSeenBy(b)).toEqual({ role: 'store' });
 	});
 });

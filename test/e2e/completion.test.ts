@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { BINARY, cli, eventually } from '../support/cli.ts';
+import { BINARY, cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
 import { openScreen, type Screen } from '../support/tmux.ts';
 import { hasTools } from '../support/tools.ts';
+import { until } from '../support/until.ts';
 
 const run = promisify(execFile);
 /** A member name that attempts shell injection. */
@@ -30,9 +31,9 @@ beforeAll(async () => {
 	await writeFile(join(directory, 'node.lbj'), '');
 	agent = await startAgentProcess('longbow-00');
 	second = await startAgentProcess(EVIL, { join: [agent.gossip] });
-	await eventually('both are alive', async () => {
+	await until('both are alive', async () => {
 		const { code } = await cli(['members', '--expect', '2', '--addr', agent.status]);
-		return code === 0 || undefined;
+		return code === 0;
 	});
 });
 
@@ -106,7 +107,7 @@ describe.each(SHELLS)('%s', (shell) => {
 	it.each(['why long', 'info long', 'ring --member long', 'doctor --peer long'])(
 		'%s completes member names from the agent',
 		async (line) => {
-			const offered = await eventually('a member is offered', async () => {
+			const offered = await until('a member is offered', async () => {
 				const words = await offers[shell](`longbow-mesh ${line}`, agent.status);
 				return words.length > 0 ? words : undefined;
 			});
@@ -115,7 +116,7 @@ describe.each(SHELLS)('%s', (shell) => {
 	);
 
 	it('does not execute shell code in a member name', async () => {
-		const offered = await eventually('the member is offered', async () => {
+		const offered = await until('the member is offered', async () => {
 			const words = await offers[shell]('longbow-mesh why b', agent.status);
 			return words.length > 0 ? words : undefined;
 		});
@@ -129,7 +130,7 @@ describe.each(SHELLS)('%s', (shell) => {
 		expect(await offers[shell]('longbow-mesh why ', `127.0.0.1:${await freePort()}`)).toEqual([]);
 		const mute = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1');
 		try {
-			await eventually('it listens', () => mute.listening || undefined);
+			await until('it listens', () => mute.listening);
 			const address = mute.address();
 			const port = typeof address === 'object' ? address?.port : undefined;
 			expect(await offers[shell]('longbow-mesh why ', `127.0.0.1:${port}`)).toEqual([]);
@@ -172,15 +173,15 @@ describe.runIf(hasTools('completion in zsh', 'zsh', 'tmux'))('zsh', () => {
 		try {
 			const shell = await open(agent.status);
 			await shell.type('longbow-mesh why long');
-			await eventually('the name is completed', async () => {
+			await until('the name is completed', async () => {
 				await shell.press('Tab');
-				return (await shell.rows()).some((row) => row.startsWith('> longbow-mesh why longbow-00')) || undefined;
+				return (await shell.rows()).some((row) => row.startsWith('> longbow-mesh why longbow-00'));
 			});
 			await shell.press('C-u');
 			await shell.type('longbow-mesh why b');
-			await eventually('the name is completed', async () => {
+			await until('the name is completed', async () => {
 				await shell.press('Tab');
-				return (await shell.rows()).some((row) => row.includes('b\\$\\(touch')) || undefined;
+				return (await shell.rows()).some((row) => row.includes('b\\$\\(touch'));
 			});
 			expect(await readdir(directory)).not.toContain('pwned');
 		} finally {

@@ -38,11 +38,11 @@ async function verdict(): Promise<string> {
 	return parts.join(' ').replace(/\s+/g, ' ');
 }
 
-function says(what: RegExp, withinMs = 30_000): Promise<void> {
+function says(what: RegExp, withinMs = 30_000): Promise<boolean> {
 	return until(`the verdict is ${what}`, async () => what.test(await verdict()), withinMs);
 }
 
-function shows(selector: string, what: RegExp, withinMs = 20_000): Promise<void> {
+function shows(selector: string, what: RegExp, withinMs = 20_000): Promise<boolean> {
 	return until(
 		`${selector} shows ${what}`,
 		async () => what.test((await page.locator(selector).allInnerTexts()).join(' ')),
@@ -50,7 +50,7 @@ function shows(selector: string, what: RegExp, withinMs = 20_000): Promise<void>
 	);
 }
 
-function at(hash: RegExp): Promise<void> {
+function at(hash: RegExp): Promise<boolean> {
 	return until(`the address is ${hash}`, () => hash.test(new URL(page.url()).hash));
 }
 

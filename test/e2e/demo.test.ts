@@ -5,7 +5,8 @@ import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Demo } from '../../agent/demo/play.ts';
 import { captured } from '../support/captured-terminal.ts';
-import { BINARY, eventually, isRunning } from '../support/cli.ts';
+import { BINARY, isRunning } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 
 const ENV = { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '1s', LANG: 'C.UTF-8' };
 let demo: ChildProcess | undefined;
@@ -34,7 +35,7 @@ function pids(text: string): number[] {
 describe('demo without a terminal', () => {
 	it('converges, suggests commands, and leaves no process after SIGTERM', async () => {
 		const { child, out } = startDemo();
-		await eventually('the agents meet', () => out().includes('Ctrl-C stops everything.') || undefined);
+		await until('the agents meet', () => out().includes('Ctrl-C stops everything.'));
 		expect(out()).toMatch(/All 3 see each other \(\d+\.\ds\)\. One ring, fingerprint [0-9a-f]{16}\./);
 		expect(out()).toMatch(/^ +demo-1 +● alive +127\.0\.0\.1:\d+ +\d+ +\d+\.\d+% +zone=b$/m);
 		expect(out()).toContain('npx longbow-mesh members');
@@ -55,15 +56,15 @@ describe('demo without a terminal', () => {
 
 	it('leaves no process when it is killed itself', async () => {
 		const { child, out } = startDemo();
-		await eventually('three agents run', () => pids(out()).length === 3 || undefined);
+		await until('three agents run', () => pids(out()).length === 3);
 		const agents = pids(out());
 		child.kill('SIGKILL');
-		await eventually('they end too', () => !agents.some(isRunning) || undefined);
+		await until('they end too', () => !agents.some(isRunning));
 	});
 
 	it('--json prints the logs of the agents as JSON lines', async () => {
 		const { child, out } = startDemo('--json');
-		await eventually('three are ready', () => out().match(/"event":"ready"/g)?.length === 3 || undefined);
+		await until('three are ready', () => out().match(/"event":"ready"/g)?.length === 3);
 		const ended = once(child, 'exit');
 		child.kill('SIGTERM');
 		await ended;
@@ -78,8 +79,7 @@ describe('demo keys', () => {
 		const { terminal, out } = captured({ env: { LANG: 'C.UTF-8' } });
 		const play = new Demo(terminal, { binary: BINARY, json: false, stop: stop.signal });
 		const ended = play.run();
-		const printed = (pattern: RegExp): Promise<true> =>
-			eventually(`${pattern} in ${out()}`, () => pattern.test(out()) || undefined);
+		const printed = (pattern: RegExp): Promise<true> => until(`${pattern} in ${out()}`, () => pattern.test(out()));
 		try {
 			await printed(/All 3 see each other.*Ctrl-C/s);
 			play.press('2');

@@ -8,8 +8,9 @@ import { COMMANDS } from '../../agent/cli/main.ts';
 import { runCli } from '../../agent/cli/program.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { capturedStreams } from '../support/captured-terminal.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 
 let a: AgentProcess;
 let b: AgentProcess;
@@ -20,7 +21,7 @@ beforeAll(async () => {
 	const env = { LONGBOW_GOSSIP_KEYS: Buffer.alloc(32, 7).toString('base64') };
 	a = await startAgentProcess('node-a', { env });
 	b = await startAgentProcess('node-b', { join: [a.gossip], env });
-	await eventually('both are alive', async () => (await run('members --expect 2')).code === 0 || undefined);
+	await until('both are alive', async () => (await run('members --expect 2')).code === 0);
 	await writeFile(join(directory, 'agent.yaml'), 'gossip:\n  enabled: true\n');
 	await run(`sim --nodes 4 --for 5s --seed 1 --out ${directory}/run.lbj`);
 });
@@ -132,7 +133,7 @@ describe('output streams', () => {
 
 describe('version', () => {
 	it('also prints the version of a responsive agent', async () => {
-		await eventually('the agent answers in time', async () => {
+		await until('the agent answers in time', async () => {
 			const { out, err } = await run('version');
 			const [own, agent] = out.split('\n');
 			if (agent === '') return undefined;

@@ -5,8 +5,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterEach, it } from 'vitest';
 import { expectGolden } from '../golden/cli/golden.ts';
-import { BINARY, eventually } from '../support/cli.ts';
+import { BINARY } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 
 let child: ChildProcess | undefined;
 afterEach(() => {
@@ -27,7 +28,7 @@ async function printed(args: readonly string[], env: NodeJS.ProcessEnv, enough: 
 			text += more;
 		});
 	}
-	await eventually(`${enough} in the output`, () => enough.test(text) || undefined);
+	await until(`${enough} in the output`, () => enough.test(text));
 	const ended = once(started, 'close');
 	started.kill('SIGTERM');
 	await ended;

@@ -6,8 +6,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { IdentityPool } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
 import { hasChromium, openBrowser, visit } from '../support/dashboard/browser.ts';
+import { until } from '../support/until.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -58,9 +59,9 @@ interface Listed {
 beforeAll(async () => {
 	agent = await startAgentProcess('a', { env: { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '5m' } });
 	await introduce();
-	await eventually('all are known', async () => {
+	await until('all are known', async () => {
 		const { members } = (await (await get('/api/v1/members')).json()) as Listed;
-		return members.length === NAMES.length + 1 || undefined;
+		return members.length === NAMES.length + 1;
 	});
 }, 60_000);
 

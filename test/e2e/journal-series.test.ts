@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 
 const MAX_BYTES = 48 * 1024;
 const KEY = Buffer.alloc(32, 7);
@@ -45,19 +46,19 @@ beforeAll(async () => {
 	for (const name of ['b', 'c']) meshes.push(await createMesh({ ...shared, name, seeds }));
 	await a.ready({ members: 3 });
 	let [most, changes] = [0, 0];
-	await eventually(
+	await until(
 		'the first file is deleted',
 		async () => {
 			most = Math.max(most, await sizes());
 			await a.setTags({ changes: String(changes++) });
 			const oldest = await readFile(`${journal}.old.3`).catch(() => undefined);
-			return oldest?.includes('"code":"started"') === false || undefined;
+			return oldest?.includes('"code":"started"') === false;
 		},
 		60_000,
 	);
 	expect(most).toBeLessThanOrEqual(MAX_BYTES);
 	await meshes[2]!.close();
-	await eventually('c is dead', () => a.members.length === 2 || undefined);
+	await until('c is dead', () => a.members.length === 2);
 	await a.leave();
 }, 120_000);
 

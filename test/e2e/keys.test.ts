@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { type CliResult, cli, eventually } from '../support/cli.ts';
+import { type CliResult, cli } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 
 /** Long timeouts, so that neither machine load nor a suspended member causes a death. */
 const LONG_TIMEOUTS = {
@@ -57,10 +58,10 @@ async function mesh(key: string, names = ['a', 'b', 'c']): Promise<[AgentProcess
 
 /** Waits until the key has been unused long enough for `remove --all`. */
 async function unused(agent: AgentProcess, id: string): Promise<void> {
-	await eventually(`${id} is unused`, async () => {
+	await until(`${id} is unused`, async () => {
 		const { keys } = JSON.parse((await keysOf(agent, 'list --all --json')).out);
 		const { heardMsAgo } = keys.find(({ key }: { key: string }) => key === id);
-		return heardMsAgo === null || heardMsAgo > 1_000 || undefined;
+		return heardMsAgo === null || heardMsAgo > 1_000;
 	});
 }
 
@@ -143,9 +144,9 @@ describe('keys', () => {
 		} finally {
 			c.child.kill('SIGCONT');
 		}
-		await eventually('the member that was away', async () => {
+		await until('the member that was away', async () => {
 			const { code, out } = await keysOf(a, 'install --all', next);
-			return code === 0 && out.startsWith('notified 3 of 3 ') ? true : undefined;
+			return code === 0 && out.startsWith('notified 3 of 3 ');
 		});
 	});
 
@@ -224,7 +225,7 @@ describe('keys', () => {
 		closers.push(() => bare.end());
 		// The encrypted member sends it nothing until an explicit join.
 		await cli(['join', bare.gossip, '--addr', member.status, '--timeout', '10s']);
-		const line = await eventually('the line of its log', () => bare.log.find((each) => each.includes('"unreadable"')));
+		const line = await until('the line of its log', () => bare.log.find((each) => each.includes('"unreadable"')));
 		expect(JSON.parse(line)).toMatchObject({ level: 'warn', event: 'unreadable', component: 'security' });
 		expect(line).toContain('start this node with its keys');
 	});

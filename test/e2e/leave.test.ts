@@ -2,9 +2,10 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { BINARY, cli, eventually } from '../support/cli.ts';
+import { BINARY, cli } from '../support/cli.ts';
 import { openScreen, type Screen } from '../support/tmux.ts';
 import { hasTools } from '../support/tools.ts';
+import { until } from '../support/until.ts';
 
 const SHORT = { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '1s' };
 let a: AgentProcess;
@@ -17,7 +18,7 @@ const states = async (agent: AgentProcess, state: string): Promise<string> =>
 beforeAll(async () => {
 	a = await startAgentProcess('a', { env: SHORT });
 	b = await startAgentProcess('b', { join: [a.gossip], env: SHORT });
-	await eventually('both are alive', async () => (await ask(a, 'members --expect 2')).code === 0 || undefined);
+	await until('both are alive', async () => (await ask(a, 'members --expect 2')).code === 0);
 });
 
 afterAll(async () => {
@@ -27,7 +28,7 @@ afterAll(async () => {
 describe('leave --remove', () => {
 	it('marks a dead member as left on every node, and rejects a live one', async () => {
 		const c = await startAgentProcess('c', { join: [a.gossip], env: SHORT });
-		await eventually('c is known', async () => (await ask(b, 'members --expect 3')).code === 0 || undefined);
+		await until('c is known', async () => (await ask(b, 'members --expect 3')).code === 0);
 		const live = await ask(a, 'leave --remove c');
 		expect([live.code, live.out]).toEqual([1, '']);
 		expect(live.err).toBe(
@@ -35,13 +36,13 @@ describe('leave --remove', () => {
 				'  try: run longbow-mesh leave on that host, or stop the process first\n',
 		);
 		await c.end();
-		await eventually('both hold it dead', async () => {
+		await until('both hold it dead', async () => {
 			const dead = await Promise.all([a, b].map((agent) => states(agent, 'dead')));
-			return dead.every((names) => names === 'c\n') || undefined;
+			return dead.every((names) => names === 'c\n');
 		});
 		const removed = await ask(a, 'leave --remove c');
 		expect(removed).toEqual({ code: 0, out: 'c is now marked as left on all members\n', err: '' });
-		await eventually('b holds it left', async () => (await states(b, 'left')) === 'c\n' || undefined);
+		await until('b holds it left', async () => (await states(b, 'left')) === 'c\n');
 		expect((await ask(b, 'why c')).out).toMatch(/^c has left\.\nIt was dead and was marked as left at /);
 	});
 });
@@ -54,7 +55,7 @@ describe.runIf(hasTools('leave at a terminal', 'tmux'))('leave at a terminal', (
 
 	it('shows the share of keys that would move, and leaves only after confirmation', async () => {
 		const c = await startAgentProcess('d', { join: [a.gossip], env: SHORT });
-		await eventually('d is known', async () => (await ask(c, 'members --expect 3')).code === 0 || undefined);
+		await until('d is known', async () => (await ask(c, 'members --expect 3')).code === 0);
 		const first = open(c);
 		try {
 			await first.shows(/d will leave the cluster; its keys \(\d+\.\d+%\) move to 2 members\. Continue\? \[y\/N\]/);

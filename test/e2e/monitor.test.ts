@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { BINARY, eventually } from '../support/cli.ts';
+import { BINARY } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
 import { openScreen, type Screen, type ScreenOptions } from '../support/tmux.ts';
 import { hasTools } from '../support/tools.ts';
+import { until } from '../support/until.ts';
 
 const closers: (() => Promise<void> | void)[] = [];
 afterEach(async () => {
@@ -155,7 +156,7 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 /** The process ID of the shell's foreground child. */
 async function childOf(screen: Screen): Promise<number> {
 	const shell = await screen.fact('pane_pid');
-	return eventually('the monitor runs', async () => {
+	return until('the monitor runs', async () => {
 		const ps = spawn('ps', ['-o', 'pid=', '--ppid', shell]);
 		let out = '';
 		ps.stdout.on('data', (text: Buffer) => {
@@ -180,7 +181,7 @@ describe('monitor without a terminal', () => {
 			err += text.toString();
 		});
 		const sees = (pattern: RegExp): Promise<string> =>
-			eventually(`${pattern}`, () => lines.find((line) => pattern.test(line)));
+			until(`${pattern}`, () => lines.find((line) => pattern.test(line)));
 		const end = async (): Promise<unknown> => {
 			const ended = once(child, 'close');
 			child.kill('SIGINT');
@@ -219,11 +220,11 @@ describe('monitor without a terminal', () => {
 		const monitor = watch(['--since', '0'], metaAddr);
 		await monitor.sees(/node-a {2}alive/);
 		await agent.end();
-		await eventually('it says so', () => monitor.err().includes(`Connection to ${metaAddr} lost`) || undefined);
+		await until('it says so', () => monitor.err().includes(`Connection to ${metaAddr} lost`));
 		await startAgent('node-a', { env });
-		await eventually('it has reconnected', () => monitor.err().includes('node-a answers again') || undefined);
+		await until('it has reconnected', () => monitor.err().includes('node-a answers again'));
 		expect(await monitor.end()).toBe(0);
 		const noAgent = watch([], `127.0.0.1:${await freePort()}`);
-		await eventually('it gives up', () => noAgent.err().includes('error: no agent answers') || undefined);
+		await until('it gives up', () => noAgent.err().includes('error: no agent answers'));
 	});
 });

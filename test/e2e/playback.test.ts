@@ -157,7 +157,7 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 		await browser?.close();
 	});
 
-	const shows = (selector: string, what: RegExp): Promise<void> =>
+	const shows = (selector: string, what: RegExp): Promise<boolean> =>
 		until(`${selector} shows ${what}`, async () => what.test((await page.locator(selector).allInnerTexts()).join(' ')));
 
 	it('is marked by a frame and a title, and never says Live', async () => {

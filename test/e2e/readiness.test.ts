@@ -3,8 +3,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { eventually } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 
 const agents: AgentProcess[] = [];
 
@@ -33,10 +33,10 @@ async function readiness({ metrics }: AgentProcess): Promise<Readiness> {
 /** Waits until the agent is ready, and returns the reasons that it reported meanwhile. */
 async function untilReady(agent: AgentProcess): Promise<ReadonlySet<string>> {
 	const reasons = new Set<string>();
-	await eventually(`${agent.name} is ready`, async () => {
+	await until(`${agent.name} is ready`, async () => {
 		const answer = await readiness(agent);
 		for (const reason of answer.reasons) reasons.add(reason);
-		return answer.ready || undefined;
+		return answer.ready;
 	});
 	return reasons;
 }
@@ -65,7 +65,7 @@ describe('/readyz', () => {
 			LONGBOW_GOSSIP_DNS_RECORD: '_gossip._udp.mesh.test',
 			LONGBOW_GOSSIP_DNS_SERVERS: `127.0.0.1:${await freePort()}`,
 		});
-		const { reasons } = await eventually('it knows why', async () => {
+		const { reasons } = await until('it knows why', async () => {
 			const answer = await readiness(a);
 			return answer.reasons.some((reason) => reason.includes('ECONNREFUSED')) ? answer : undefined;
 		});

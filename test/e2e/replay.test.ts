@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 
 const KEY = Buffer.from('a key that is easy to search for').toString('base64');
 const SECRETS = { LONGBOW_GOSSIP_KEYS: KEY, LONGBOW_GOSSIP_LABEL: 'a-label-to-search-for' };
@@ -19,12 +20,12 @@ beforeAll(async () => {
 	const a = await startAgentProcess('a', { env: { ...SECRETS, LONGBOW_JOURNAL: journal } });
 	const b = await startAgentProcess('b', { join: [a.gossip], env: SECRETS });
 	const alive = (count: number) => async () =>
-		(await cli(['members', '--addr', a.status, '--expect', String(count)])).code === 0 || undefined;
-	await eventually('both are alive', alive(2));
+		(await cli(['members', '--addr', a.status, '--expect', String(count)])).code === 0;
+	await until('both are alive', alive(2));
 	await b.end();
-	await eventually('b is dead', async () => {
+	await until('b is dead', async () => {
 		const { out } = await cli(['members', '--addr', a.status, '--state', 'dead', '-o', 'name', '-q']);
-		return out === 'b\n' || undefined;
+		return out === 'b\n';
 	});
 	await a.end('SIGTERM');
 }, 60_000);

@@ -9,8 +9,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ACTIONS } from '../../src/serve/actions/index.ts';
 import { FlightClient } from '../../src/serve/flight/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { BINARY, cli, eventually } from '../support/cli.ts';
+import { BINARY, cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 
 /** The initial key, one that is installed later, and one that is never installed. */
 const KEYS = [randomBytes(32), randomBytes(16), randomBytes(24)] as const;
@@ -136,9 +137,9 @@ describe('secret leaks', () => {
 
 	it('makes the agent log the reload of an invalid and a valid key file', async () => {
 		await writeFile(file('keys'), `${FIRST}\n${SECOND}x${THIRD}\n`);
-		await eventually('the complaint', () => agents[0].log.find((line) => line.includes('keeping the current keys')));
+		await until('the complaint', () => agents[0].log.find((line) => line.includes('keeping the current keys')));
 		await writeFile(file('keys'), `${SECOND}\n${FIRST}\n`);
-		await eventually('the new order', () => agents[0].log.find((line) => line.includes('keys reloaded')));
+		await until('the new order', () => agents[0].log.find((line) => line.includes('keys reloaded')));
 	});
 
 	it('collects start-up errors for invalid keys, and the printed configuration', async () => {
@@ -201,9 +202,9 @@ async function banner(): Promise<string> {
 	let text = '';
 	for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (text += chunk.toString()));
 	try {
-		await eventually('the banner', () => (text.includes('security') ? true : undefined));
+		await until('the banner', () => text.includes('security'));
 		child.kill('SIGTERM');
-		await eventually('its end', () => (child.exitCode === null ? undefined : true));
+		await until('its end', () => child.exitCode !== null);
 	} finally {
 		child.kill('SIGKILL');
 	}

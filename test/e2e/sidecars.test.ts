@@ -57,7 +57,7 @@ async function replicas({ agent }: Pod, query: string): Promise<string[][] | und
 	return ((await response.json()) as Partial<RoutesDocument>).routes?.map(({ members }) => members.map(({ ID }) => ID));
 }
 
-function untilOwners(pods: readonly Pod[], names: string, withinMs?: number): Promise<void> {
+function untilOwners(pods: readonly Pod[], names: string, withinMs?: number): Promise<boolean> {
 	const agrees = async (pod: Pod): Promise<boolean> => (await replicas(pod, 'count=3'))?.[0]?.sort().join() === names;
 	return until(
 		`all rings have [${names}]`,

@@ -8,8 +8,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import { type AgentProcess, type AgentProcessOptions, startAgentProcess } from '../support/agent-process.ts';
-import { BINARY, cli, eventually, isRunning } from '../support/cli.ts';
+import { BINARY, cli, isRunning } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 
 let dir: string;
 const agents: AgentProcess[] = [];
@@ -35,7 +36,7 @@ const records = ({ log }: AgentProcess) => log.map((line) => JSON.parse(line));
 async function reload(agent: AgentProcess, last: string): Promise<readonly string[]> {
 	const before = agent.log.length;
 	agent.child.kill('SIGHUP');
-	return eventually(`it tells: ${last}`, () => {
+	return until(`it tells: ${last}`, () => {
 		const reasons = records(agent)
 			.slice(before)
 			.flatMap(({ event, reason }): string[] => (event === 'reload' ? [reason] : []));
@@ -60,9 +61,9 @@ describe('SIGHUP', () => {
 		expect(await tag({ set: { seen: 'yes' } })).toEqual({
 			tags: { zone: 'b', role: 'spare', by: 'hand', seen: 'yes', w: '3' },
 		});
-		await eventually('both see each other', async () => {
+		await until('both see each other', async () => {
 			const { out } = await cli(['members', '-o', 'name', '--addr', agent.status]);
-			return out === 'one\nother\n' || undefined;
+			return out === 'one\nother\n';
 		});
 
 		await write('gossip:\n  weight: many\n');
@@ -93,15 +94,9 @@ describe('SIGHUP', () => {
 		const run = `${process.execPath} ${BINARY} agent --node-id typed --gossip-bind-addr 127.0.0.1 --gossip-port 0 --meta-addr 127.0.0.1:${await freePort()} --metrics-addr 127.0.0.1:0 --join ${peer.gossip}`;
 		// `script` gives the agent a terminal, which ends with `script`.
 		const terminal = spawn('script', ['-qfec', run, '/dev/null'], { stdio: ['pipe', 'pipe', 'pipe'] });
-		await eventually(
-			'it has joined',
-			() => records(peer).some(({ member, to }) => member === 'typed' && to === 'alive') || undefined,
-		);
+		await until('it has joined', () => records(peer).some(({ member, to }) => member === 'typed' && to === 'alive'));
 		terminal.kill('SIGKILL');
-		await eventually(
-			'it has left',
-			() => records(peer).some(({ member, to }) => member === 'typed' && to === 'left') || undefined,
-		);
+		await until('it has left', () => records(peer).some(({ member, to }) => member === 'typed' && to === 'left'));
 	});
 });
 

@@ -9,8 +9,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
-import { BINARY, cli, eventually, isRunning } from '../support/cli.ts';
+import { BINARY, cli, isRunning } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 
 const LOOPBACK = {
 	LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1',
@@ -108,10 +109,7 @@ describe('a running agent', () => {
 				.slice(0, -1)
 				.map((line) => JSON.parse(line));
 		try {
-			await eventually(
-				'a line about discovery',
-				() => records().some(({ component }) => component === 'discovery') || undefined,
-			);
+			await until('a line about discovery', () => records().some(({ component }) => component === 'discovery'));
 			const ready = records().find(({ event }) => event === 'ready');
 			expect(ready).toMatchObject({ level: 'info', node: 'one', status: expect.any(String) });
 			expect(new Date(ready.time).toISOString()).toBe(ready.time);
@@ -165,17 +163,14 @@ describe('a running agent', () => {
 		const frozen = await startAgentProcess('frozen');
 		const agent = await startAgentProcess('hasty', { join: [frozen.gossip] });
 		try {
-			await eventually('both see each other', async () => {
+			await until('both see each other', async () => {
 				const { out } = await cli(['members', '-o', 'name', '--addr', agent.status]);
-				return out === 'frozen\nhasty\n' || undefined;
+				return out === 'frozen\nhasty\n';
 			});
 			frozen.child.kill('SIGSTOP');
 			const ended = once(agent.child, 'exit');
 			agent.child.kill('SIGTERM');
-			await eventually(
-				'it is leaving',
-				async () => (await fetch(`http://${agent.metrics}/readyz`)).status === 503 || undefined,
-			);
+			await until('it is leaving', async () => (await fetch(`http://${agent.metrics}/readyz`)).status === 503);
 			agent.child.kill('SIGINT');
 			expect(await ended).toEqual([1, null]);
 		} finally {
@@ -195,14 +190,14 @@ describe('a running agent', () => {
 			child.stdout.destroy();
 			child.stderr.destroy();
 			const status = LOOPBACK.LONGBOW_META_ADDR;
-			await eventually('both see each other', async () => {
+			await until('both see each other', async () => {
 				const { out } = await cli(['members', '-o', 'name', '--addr', status]);
-				return out === 'peer\nunread\n' || undefined;
+				return out === 'peer\nunread\n';
 			});
 			await peer.end('SIGTERM');
-			const lost = await eventually('a line is lost', async () => {
+			const lost = await until('a line is lost', async () => {
 				const { out } = await cli(['info', '--json', '--addr', status]);
-				return JSON.parse(out).node.lostLogLines || undefined;
+				return JSON.parse(out).node.lostLogLines;
 			});
 			expect(lost).toBeGreaterThan(0);
 			const ended = once(child, 'exit');
@@ -230,10 +225,7 @@ describe('a running agent', () => {
 			err += chunk.toString();
 		});
 		try {
-			await eventually(
-				'the log line',
-				() => /recording to .* has ended: stopped: EFBIG: file too large/.exec(out)?.[0],
-			);
+			await until('the log line', () => /recording to .* has ended: stopped: EFBIG: file too large/.exec(out)?.[0]);
 			const ended = once(child, 'exit');
 			child.kill('SIGTERM');
 			expect(await ended).toEqual([0, null]);

@@ -36,7 +36,7 @@ function linesWith({ log }: AgentProcess, text: string): readonly string[] {
 	return log.filter((line) => line.includes(text));
 }
 
-function logged(agent: AgentProcess, text: string): Promise<void> {
+function logged(agent: AgentProcess, text: string): Promise<boolean> {
 	return until(`the log contains "${text}"`, () => linesWith(agent, text).length > 0);
 }
 

@@ -9,7 +9,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { BINARY, cli, eventually } from '../support/cli.ts';
+import { BINARY, cli } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 
 let dir: string;
 const agents: AgentProcess[] = [];
@@ -107,10 +108,7 @@ const ask = (line: string, env: NodeJS.ProcessEnv = {}) =>
 
 describe('a status API with mutual TLS', () => {
 	it('serves a client whose certificates are set by variables or flags', async () => {
-		await eventually(
-			'both are alive',
-			async () => (await ask('members --expect 2', secured())).code === 0 || undefined,
-		);
+		await until('both are alive', async () => (await ask('members --expect 2', secured())).code === 0);
 		const flags = `--tls-ca ${file('ca.pem')} --tls-cert ${file('mesh.pem')} --tls-key ${file('mesh.key')} --tls-server-name longbow`;
 		expect(await ask(`members -o name -q ${flags}`)).toEqual({ code: 0, out: 'a\nb\n', err: '' });
 	});
@@ -173,7 +171,7 @@ describe('a status API with mutual TLS', () => {
 	});
 
 	it('warns at start-up about an expired certificate', async () => {
-		await eventually('the warning', () =>
+		await until('the warning', () =>
 			expired.log.find((line) =>
 				/LONGBOW_META_TLS_CERT: the certificate expired on .*clients will reject it/.test(line),
 			),
@@ -182,9 +180,7 @@ describe('a status API with mutual TLS', () => {
 
 	it('allows requests between agents', async () => {
 		const views = async () => JSON.parse((await ask('doctor --only views --json', secured())).out).checks[0];
-		await eventually('a could ask b', async () =>
-			(await views()).text === '1 of 1 agree, one ring' ? true : undefined,
-		);
+		await until('a could ask b', async () => (await views()).text === '1 of 1 agree, one ring');
 		expect((await ask('ring --diff -q', secured())).code).toBe(0);
 	});
 });
@@ -206,7 +202,7 @@ it('reloads a changed certificate, and keeps the old one if the new one is inval
 	const env = { LONGBOW_META_TLS_CERT: file('live.pem'), LONGBOW_META_TLS_KEY: file('live.key') };
 	const agent = await startAgentProcess('renewed', { env });
 	agents.push(agent);
-	const waitForLog = (message: string) => eventually(message, () => agent.log.find((line) => line.includes(message)));
+	const waitForLog = (message: string) => until(message, () => agent.log.find((line) => line.includes(message)));
 	const members = () => ask('members', { ...secured(), LONGBOW_ADDR: agent.status });
 	await copyFile(file('other.key'), file('live.key'));
 	await waitForLog('does not contain the private key');

@@ -3,7 +3,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 
 let a: AgentProcess;
 let b: AgentProcess;
@@ -13,9 +14,9 @@ let then: string;
 const ask = (line: string) => cli(line.split(' '), { env: { LONGBOW_ADDR: a.status } });
 
 async function untilState(state: string): Promise<void> {
-	await eventually(`b is ${state}`, async () => {
+	await until(`b is ${state}`, async () => {
 		const { code, out } = await ask('why b --json');
-		return (code === 0 && JSON.parse(out).state === state) || undefined;
+		return code === 0 && JSON.parse(out).state === state;
 	});
 }
 

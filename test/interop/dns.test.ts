@@ -6,7 +6,6 @@ import { callAction } from '../../src/serve/flight/index.ts';
 import type { DiscoveryObject, MemberObject } from '../../src/status/index.ts';
 import { formatAddress, State } from '../../src/swim/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { eventually } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 import { Bind, ZONE } from './support/bind.ts';
@@ -46,11 +45,11 @@ async function converged(): Promise<void> {
 		.map(({ name }) => name)
 		.sort()
 		.join(' ');
-	await eventually(
+	await until(
 		`all see ${names}`,
 		async () => {
 			const views = await Promise.all(agents.map(view));
-			return views.every((text) => text === names) || undefined;
+			return views.every((text) => text === names);
 		},
 		60_000,
 	);
@@ -71,14 +70,14 @@ describeWith('named', 'discovery by DNS', () => {
 		expect(await discovery()).toMatchObject({ provider: 'dns', peers: [], providers: [{ provider: 'dns' }] });
 		await bind.add(...five.flatMap(({ records }) => records));
 		await converged();
-		await eventually('dns is well', async () => (await discovery()).providers[0]?.problem === null || undefined);
-		await eventually('the first has read of all', async () => (await discovery()).peers.length === 5 || undefined);
+		await until('dns is well', async () => (await discovery()).providers[0]?.problem === null);
+		await until('the first has read of all', async () => (await discovery()).peers.length === 5);
 
 		// A sixth agent without discovery: the others find its record and join it.
 		const sixth = await start('n6', {});
 		await bind.add(...sixth.records);
 		await converged();
-		await eventually('the first reads of it too', async () => (await discovery()).peers.length === 6 || undefined);
+		await until('the first reads of it too', async () => (await discovery()).peers.length === 6);
 
 		await bind.stop();
 		await staysFor(OUTAGE_MS, async () => {
@@ -94,9 +93,8 @@ describeWith('named', 'discovery by DNS', () => {
 		await bind.add(...seventh.records);
 		await converged();
 		// The retry delay has grown during the outage.
-		const isHealthy = async (): Promise<true | undefined> =>
-			(await discovery()).providers[0]?.problem === null || undefined;
-		await eventually('dns is well again', isHealthy, 60_000);
+		const isHealthy = async (): Promise<boolean> => (await discovery()).providers[0]?.problem === null;
+		await until('dns is well again', isHealthy, 60_000);
 	}, 240_000);
 
 	it('interprets the records and error responses of BIND', async () => {

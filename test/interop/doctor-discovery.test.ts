@@ -3,17 +3,17 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
-import { eventually } from '../support/cli.ts';
 import { checkOf, examine, those } from '../support/doctor.ts';
 import { type NameServer, startNameServer } from '../support/name-server.ts';
 import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 import { KubeCluster, type ServiceAccount } from './support/kube-cluster.ts';
 
 const RECORD = '_gossip._udp.longbow.test';
 
 /** Runs the offline checks with this environment. Retries, because the Kubernetes client can be slow to load. */
 function offline(env: NodeJS.ProcessEnv): ReturnType<typeof examine> {
-	return eventually('the provider has answered, or failed', async () => {
+	return until('the provider has answered, or failed', async () => {
 		const report = await examine(['--offline', '--only', 'discovery,dns,k8s'], env);
 		const { result, data } = checkOf(report, 'discovery');
 		return result === 'pass' || data.code !== undefined ? report : undefined;
@@ -80,7 +80,7 @@ describe('dns', () => {
 		server.broken.set('SRV', 'SERVFAIL');
 		const agent = await startAgentProcess('a', { env });
 		try {
-			const report = await eventually('the record has been asked for', async () => {
+			const report = await until('the record has been asked for', async () => {
 				const found = await examine(['--addr', agent.status, '--only', 'discovery,dns']);
 				return checkOf(found, 'dns').data.code === undefined ? undefined : found;
 			});
@@ -112,7 +112,7 @@ describe('k8s', () => {
 		cluster.run({ name: 'longbow-1', ip: '127.0.0.1', port: await freePort() });
 		const agent = await startAgentProcess('longbow-0', { env: { ...env, LONGBOW_GOSSIP_PORT: String(port) } });
 		try {
-			const report = await eventually('the API server has answered', async () => {
+			const report = await until('the API server has answered', async () => {
 				const found = await examine(['--addr', agent.status, '--only', 'discovery,k8s']);
 				return those(found, 'fail').length === 0 ? found : undefined;
 			});

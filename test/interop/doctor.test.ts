@@ -3,9 +3,10 @@
 import { createSocket } from 'node:dgram';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
 import { checkOf, examine, those } from '../support/doctor.ts';
 import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 import { type DelayingProxy, startDelayingProxy } from './support/delaying-proxy.ts';
 
 /** Long timeouts, so that a loaded machine causes no findings. */
@@ -45,7 +46,7 @@ describe('a healthy mesh', () => {
 	it('passes every check', async () => {
 		const [a, b] = (await mesh(['a', 'b', 'c'], LONG_TIMEOUTS)) as [AgentProcess, AgentProcess];
 		for (const agent of [a, b]) {
-			const report = await eventually('a moment without a stall', async () => {
+			const report = await until('a moment without a stall', async () => {
 				const found = await ask(agent);
 				return checkOf(found, 'clock').result === 'pass' ? found : undefined;
 			});
@@ -81,7 +82,7 @@ describe('connection problems', () => {
 	it('reports a label mismatch on both sides', async () => {
 		const a = await start('a', { env: { LONGBOW_GOSSIP_LABEL: 'prod' } });
 		const b = await start('b', { join: [a.gossip], env: { LONGBOW_GOSSIP_LABEL: 'staging' } });
-		const label = await eventually('a has refused b', async () => {
+		const label = await until('a has refused b', async () => {
 			const found = checkOf(await ask(a, '--only', 'label'), 'label');
 			return found.result === 'fail' ? found : undefined;
 		});
@@ -95,7 +96,7 @@ describe('connection problems', () => {
 	it('reports a key mismatch on both sides', async () => {
 		const a = await start('a', { env: { LONGBOW_GOSSIP_KEYS: KEYS[0] } });
 		const b = await start('b', { join: [a.gossip], env: { LONGBOW_GOSSIP_KEYS: KEYS[1] } });
-		const label = await eventually('a has refused b', async () => {
+		const label = await until('a has refused b', async () => {
 			const found = checkOf(await ask(a, '--only', 'label'), 'label');
 			return found.result === 'fail' ? found : undefined;
 		});
@@ -107,7 +108,7 @@ describe('connection problems', () => {
 	it('reports an encrypted peer of an unencrypted node', async () => {
 		const a = await start('a');
 		await start('b', { join: [a.gossip], env: { LONGBOW_GOSSIP_KEYS: KEYS[1] } });
-		const label = await eventually('a has refused b', async () => {
+		const label = await until('a has refused b', async () => {
 			const found = checkOf(await ask(a, '--only', 'label'), 'label');
 			return found.result !== 'pass' ? found : undefined;
 		});
@@ -120,7 +121,7 @@ describe('connection problems', () => {
 		await new Promise<void>((bound) => original.bind(0, '127.0.0.1', bound));
 		const a = await start('a', { join: [`127.0.0.1:${original.address().port}`] });
 		original.send(Uint8Array.of(1, 0, 0, 0, 0, 7, 0), Number(a.gossip.split(':')[1]), '127.0.0.1');
-		const label = await eventually('a has refused its ping', async () => {
+		const label = await until('a has refused its ping', async () => {
 			const found = checkOf(await ask(a, '--only', 'label'), 'label');
 			return found.result !== 'pass' ? found : undefined;
 		});
@@ -135,7 +136,7 @@ describe('connection problems', () => {
 
 	it('reports a peer whose name does not resolve', async () => {
 		const a = await start('a', { join: ['longbow-0.nowhere.invalid:7946'] });
-		const report = await eventually('the name has been asked for', async () => {
+		const report = await until('the name has been asked for', async () => {
 			const found = await ask(a, '--only', 'discovery,dns');
 			return checkOf(found, 'discovery').data.code === undefined ? undefined : found;
 		});
@@ -176,7 +177,7 @@ describe('member problems', () => {
 		const a = await start('a');
 		await start('twin', { join: [a.gossip] });
 		await start('twin', { join: [a.gossip] });
-		const peers = await eventually('the second twin is known', async () => {
+		const peers = await until('the second twin is known', async () => {
 			const found = checkOf(await ask(a, '--only', 'peers'), 'peers');
 			return found.result === 'fail' ? found : undefined;
 		});
@@ -187,10 +188,10 @@ describe('member problems', () => {
 	it('does not report a restart on another port as a name conflict', async () => {
 		const a = await start('a');
 		const former = await start('b', { join: [a.gossip] });
-		await eventually('b is known', async () => (await ask(a, '--only', 'views')).ok || undefined);
+		await until('b is known', async () => (await ask(a, '--only', 'views')).ok);
 		await former.end();
 		const later = await start('b', { join: [a.gossip] });
-		const why = await eventually('the new address', async () => {
+		const why = await until('the new address', async () => {
 			const { out } = await cli(['why', 'b', '--addr', a.status]);
 			return out.includes(later.gossip) ? out : undefined;
 		});
@@ -202,7 +203,7 @@ describe('member problems', () => {
 	it('reports a stall of the local process', async () => {
 		const [a] = (await mesh(['a', 'b'])) as [AgentProcess];
 		const pause = (ms: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, ms));
-		const clock = await eventually('the stall is noticed', async () => {
+		const clock = await until('the stall is noticed', async () => {
 			// Stalls are not counted during start-up, which ends after a second without delays.
 			await pause(START_MS);
 			a.child.kill('SIGSTOP');
@@ -229,7 +230,7 @@ describe('a slow network', () => {
 		const far = { LONGBOW_GOSSIP_PORT: String(port), LONGBOW_GOSSIP_ADVERTISE_ADDR: `127.0.0.1:${proxy.port}` };
 		const a = await start('a', { env: { LONGBOW_GOSSIP_ACK_TIMEOUT: '20ms' } });
 		await start('far', { join: [a.gossip], env: far });
-		const timing = await eventually('far is a member, and was pinged', async () => {
+		const timing = await until('far is a member, and was pinged', async () => {
 			const found = checkOf(await ask(a, '--only', 'timing'), 'timing');
 			return found.result === 'warn' ? found : undefined;
 		});

@@ -6,9 +6,10 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { Mesh, MeshEvent } from '../../src/mesh/index.ts';
 import { keyId } from '../../src/wire/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { type CliResult, cli, eventually } from '../support/cli.ts';
+import { type CliResult, cli } from '../support/cli.ts';
 import { checkOf, examine } from '../support/doctor.ts';
 import { at, start } from '../support/mesh.ts';
+import { until } from '../support/until.ts';
 import { describeWith } from './support/programs.ts';
 import { staysFor } from './support/quiet.ts';
 import { SerfAgent } from './support/serf-agent.ts';
@@ -70,7 +71,7 @@ async function tenMembers(): Promise<Cluster> {
 	const agent = await agentWith('mesh-7', keys[0], at(meshes[0]!));
 	const cluster: Cluster = { meshes, agent, serfs: [serf1, serf2], failures, keys };
 	// A Serf agent that misses the gossip waits for its first push/pull, for up to a minute.
-	await eventually('ten members', async () => ((await sees(cluster, 10)) ? true : undefined), 70_000);
+	await until('ten members', async () => await sees(cluster, 10), 70_000);
 	return cluster;
 }
 
@@ -117,9 +118,9 @@ describeWith('serf', 'keys', () => {
 		const { serfs, meshes, keys } = cluster;
 		const [old, fresh] = keys;
 		const late = await agentWith('late', old, at(meshes[0]!));
-		await eventually('the eleventh', async () => ((await sees(cluster, 11)) ? true : undefined));
+		await until('the eleventh', async () => await sees(cluster, 11));
 		await late.end('SIGTERM');
-		await eventually('its leave', async () => ((await sees(cluster, 10)) ? true : undefined));
+		await until('its leave', async () => await sees(cluster, 10));
 
 		expect(await serfs[0].command('keys', '-install', base64(fresh))).toContain('Successfully installed key');
 		for (const { keyring } of meshes) expect(keyring?.keys).toEqual([old, fresh]);
@@ -135,7 +136,7 @@ describeWith('serf', 'keys', () => {
 		expect(listed.keys).toMatchObject([{ key: keyId(fresh), bits: 128, heldBy: 1 }]);
 
 		const missed = await agentWith('late', old, at(meshes[0]!));
-		const line = await eventually('word of what it missed', () =>
+		const line = await until('word of what it missed', () =>
 			missed.log.find((each) => each.includes('"event":"unreadable"')),
 		);
 		expect(JSON.parse(line)).toMatchObject({ level: 'error', component: 'security', keys: [keyId(old)] });
@@ -148,7 +149,7 @@ describeWith('serf', 'keys', () => {
 		expect(await sees(cluster, 10)).toBe(true);
 		await missed.end();
 		await agentWith('late', fresh, at(meshes[0]!));
-		await eventually('the one that was given the new key', async () => ((await sees(cluster, 11)) ? true : undefined));
+		await until('the one that was given the new key', async () => await sees(cluster, 11));
 		expect(cluster.failures.filter(({ type }) => type === 'state')).toEqual([]);
 	});
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
-import { eventually } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 import { describeWith } from './support/programs.ts';
 import { SerfAgent } from './support/serf-agent.ts';
 
@@ -62,13 +62,10 @@ async function scripts(kind: string) {
 async function live(own: string, address: string): Promise<Recorded> {
 	const read = (name: string) => readFile(join(own, name), 'utf8').catch(() => '');
 	const recorded = (name: string, text = '') =>
-		eventually(
-			name,
-			async () => ((await readdir(own)).includes(name) && (await read(name)).includes(text)) || undefined,
-		);
+		until(name, async () => (await readdir(own)).includes(name) && (await read(name)).includes(text));
 	const other = await SerfAgent.start({ name: 'other', tags: { role: 'web' }, join: address });
 	await recorded('member-join-', '1');
-	await eventually('the server', async () => (await read('servers')) || undefined);
+	await until('the server', () => read('servers'));
 	const servers = [await read('servers')];
 	await other.command('event', 'deploy', 'v2');
 	await recorded('user-deploy');
@@ -86,7 +83,7 @@ async function live(own: string, address: string): Promise<Recorded> {
 	await recorded('member-join-', 'l   a   t   e');
 	await late.command('leave');
 	await recorded('member-leave-');
-	await eventually('the end of the server', async () => ((await read('servers')) === '' ? true : undefined));
+	await until('the end of the server', async () => (await read('servers')) === '');
 	servers.push(await read('servers'));
 	const names = (await readdir(own)).filter((name) => name.includes('-')).toSorted();
 	const files = Object.fromEntries(await Promise.all(names.map(async (name) => [name, await read(name)])));

@@ -3,7 +3,8 @@
 import { afterEach, expect, it } from 'vitest';
 import type { Readiness } from '../../src/mesh/index.ts';
 import type { MemberObject } from '../../src/status/index.ts';
-import { BINARY, eventually } from '../support/cli.ts';
+import { BINARY } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 import { Agent } from './support/agent.ts';
 import { describeInNamespaces } from './support/describe.ts';
 import { type Host, Network, type NetworkOptions, run } from './support/namespaces.ts';
@@ -72,18 +73,18 @@ describeInNamespaces('an unintentionally isolated node', () => {
 		const clones = [first, second, third];
 		await Promise.all(clones.map((host) => Agent.start(host, { name: 'clone', seeds: [first.address] })));
 		await Agent.start(other, { name: 'other', seeds: ['10.77.0.99'] });
-		await eventually(
+		await until(
 			'two clones have lost their name',
 			async () => {
 				const pages = await Promise.all(clones.map(readinessOf));
 				const lost = pages.filter(({ reasons }) => reasons.join().includes('uses the name clone'));
-				return lost.length === 2 || undefined;
+				return lost.length === 2;
 			},
 			WITHIN_MS,
 		);
-		await eventually(
+		await until(
 			'the silent peer is named',
-			async () => (await readinessOf(other)).warning?.includes('10.77.0.99:7946') || undefined,
+			async () => (await readinessOf(other)).warning?.includes('10.77.0.99:7946'),
 			WITHIN_MS,
 		);
 	});
@@ -102,11 +103,11 @@ async function ip(namespace: string, command: string): Promise<void> {
 async function allAgree(hosts: readonly Host[], names: readonly string[]): Promise<void> {
 	const expected = names.map((name, i) => `${name} ${gossipOf(hosts[i]!)} 0`).join();
 	let views: string[] = [];
-	const look = async (): Promise<true | undefined> => {
+	const look = async (): Promise<boolean> => {
 		views = await Promise.all(hosts.map(viewOf));
-		return views.every((view) => view === expected) || undefined;
+		return views.every((view) => view === expected);
 	};
-	await eventually(expected, look, WITHIN_MS).catch((cause: Error) => {
+	await until(expected, look, WITHIN_MS).catch((cause: Error) => {
 		throw new Error(`${cause.message}\n${views.join('\n')}`, { cause });
 	});
 }

@@ -2,8 +2,9 @@
 
 import { execFile } from 'node:child_process';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { BINARY, eventually } from '../support/cli.ts';
+import { BINARY } from '../support/cli.ts';
 import { type CheckReport, checkOf, reportOf, those } from '../support/doctor.ts';
+import { until } from '../support/until.ts';
 import { Agent } from './support/agent.ts';
 import { Cluster } from './support/cluster.ts';
 import { describeInNamespaces } from './support/describe.ts';
@@ -54,14 +55,14 @@ describeInNamespaces('the doctor on four hosts', () => {
 
 	/** Repeats a check until it warns or fails. */
 	function complaint(host: Host, id: string, ...args: string[]): Promise<CheckReport> {
-		return eventually(`${id} complains`, async () => {
+		return until(`${id} complains`, async () => {
 			const check = checkOf(await examine(host, '--only', id, ...args), id);
 			return check.result === 'fail' || check.result === 'warn' ? check : undefined;
 		});
 	}
 
 	it('finds no problem in a healthy cluster', async () => {
-		const report = await eventually('nothing is wrong', async () => {
+		const report = await until('nothing is wrong', async () => {
 			const found = await examine(hosts[0]);
 			// These two checks may warn on a loaded machine.
 			const wrong = [...those(found, 'fail'), ...those(found, 'warn')].filter(
@@ -123,17 +124,9 @@ describeInNamespaces('the doctor on four hosts', () => {
 		};
 		await Promise.all([a, b].map((host) => firewall(host, without(c, d))));
 		await Promise.all([c, d].map((host) => firewall(host, without(a, b))));
-		await eventually(
-			'both sides are apart',
-			async () => `${cluster.agents[0]?.those('alive')}` === 'a2' || undefined,
-			60_000,
-		);
-		await eventually(
-			'on the other side too',
-			async () => `${cluster.agents[3]?.those('alive')}` === 'a3' || undefined,
-			60_000,
-		);
-		const check = await eventually('the doctor sees two sides', async () => {
+		await until('both sides are apart', async () => `${cluster.agents[0]?.those('alive')}` === 'a2', 60_000);
+		await until('on the other side too', async () => `${cluster.agents[3]?.those('alive')}` === 'a3', 60_000);
+		const check = await until('the doctor sees two sides', async () => {
 			const found = checkOf(await examine(a, '--only', 'views'), 'views');
 			return found.text === '2 views: a1, a2 see 2; a3, a4 see 2 members' ? found : undefined;
 		});
@@ -142,20 +135,16 @@ describeInNamespaces('the doctor on four hosts', () => {
 		expect(check.try[0]).toMatch(/^longbow-mesh doctor --peer a[34]$/);
 		await Promise.all(hosts.map((host) => firewall(host, {})));
 		await cluster.isWhole(60_000);
-		await eventually('all agree again', async () => {
+		await until('all agree again', async () => {
 			const { text } = checkOf(await examine(a, '--only', 'views'), 'views');
-			return text === '3 of 3 agree, one ring' || undefined;
+			return text === '3 of 3 agree, one ring';
 		});
 	});
 
 	it('warns about a complete partition', async () => {
 		const [a, b, c, d] = hosts;
 		await cluster.switchboard.part([a, b], [c, d]);
-		await eventually(
-			'the other side is dead',
-			async () => `${cluster.agents[0]?.those('dead')}` === 'a3,a4' || undefined,
-			60_000,
-		);
+		await until('the other side is dead', async () => `${cluster.agents[0]?.those('dead')}` === 'a3,a4', 60_000);
 		const report = await examine(a, '--only', 'udp-out,views');
 		const views = checkOf(report, 'views');
 		expect(views.result).toBe('warn');

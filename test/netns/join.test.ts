@@ -1,7 +1,6 @@
 // Joins, address changes and crashes over UDP only, with eight agents and one static seed.
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { eventually } from '../support/cli.ts';
 import { until } from '../support/until.ts';
 import { Cluster, DEAD_MS, figure, fingerprintOf, SOON_MS } from './support/cluster.ts';
 import { describeInNamespaces } from './support/describe.ts';
@@ -24,8 +23,8 @@ describeInNamespaces('eight agents with one static seed and without TCP', () => 
 	it('converge on the same members and ring', async () => {
 		expect(await cluster.agree()).toBe(fingerprintOf(cluster.agents.map(({ name }) => name)));
 		const expected = cluster.agents.map(({ name, gossip }) => `${name} ${gossip} 0`).join(', ');
-		const all = async () => (await addresses()).every((view) => view === expected) || undefined;
-		await eventually('all are alive in every view', all, SOON_MS);
+		const all = async () => (await addresses()).every((view) => view === expected);
+		await until('all are alive in every view', all, SOON_MS);
 	});
 
 	it('admit a ninth agent', async () => {
@@ -42,8 +41,8 @@ describeInNamespaces('eight agents with one static seed and without TCP', () => 
 		await cluster.kill(cluster.agents[7]!);
 		const moved = await cluster.startAgent(9, { name: 'a8' });
 		const expected = cluster.agents.map(({ name, gossip }) => `${name} ${gossip} 0`).join(', ');
-		const all = async () => (await addresses()).every((view) => view === expected) || undefined;
-		await eventually('a8 at its new address in every view', all, SOON_MS);
+		const all = async () => (await addresses()).every((view) => view === expected);
+		await until('a8 at its new address in every view', all, SOON_MS);
 		figure(
 			`an agent at another address is alive there for all ${Date.now() - moved.readyAt} ms after it began listening`,
 		);

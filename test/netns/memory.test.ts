@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { BINARY, cli, eventually } from '../support/cli.ts';
+import { BINARY, cli } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 import { Cluster, figure, fingerprintOf } from './support/cluster.ts';
 import { describeInNamespaces } from './support/describe.ts';
 
@@ -38,8 +39,8 @@ describeInNamespaces('eight agents with state directories', () => {
 			const stored = (members as { name: string }[]).map((member) => member.name);
 			return names.every((other) => other === name || stored.includes(other));
 		};
-		const areStored = async () => (await Promise.all(names.map(isStored))).every(Boolean) || undefined;
-		await eventually('all have stored all', areStored);
+		const areStored = async () => (await Promise.all(names.map(isStored))).every(Boolean);
+		await until('all have stored all', areStored);
 		await cluster.kill(...cluster.agents);
 		await Promise.all([1, 2, 3, 4, 5, 6].map((host) => cluster.startAgent(host)));
 		const { readyAt } = await cluster.startAgent(a8, { name: 'a8' });

@@ -3,8 +3,8 @@
 import { afterEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { type KubeObject, type Release, render, renderNotes } from '../interop/support/helm.ts';
-import { eventually } from '../support/cli.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
+import { until } from '../support/until.ts';
 import { Agent } from './support/agent.ts';
 import { describeInNamespaces } from './support/describe.ts';
 import { Network } from './support/namespaces.ts';
@@ -48,12 +48,12 @@ describeInNamespaces('network policies', () => {
 				),
 			);
 			const views = (): string => agents.map((agent) => agent.those('alive').join()).join(' ');
-			await eventually('each release is a mesh', () => views() === 'blue-2 green-3 blue-0 green-1' || undefined);
+			await until('each release is a mesh', () => views() === 'blue-2 green-3 blue-0 green-1');
 
 			const green = { namespace: 'green', values: valuesIn(await renderNotes(blue)) };
 			await enforce([...(await policiesOf(blue)), ...(await policiesOf(green))], pods);
 			const met = (): boolean => agents.every((agent) => agent.those('alive').length === 3);
-			await eventually('all are one mesh', () => met() || undefined, MEET_MS);
+			await until('all are one mesh', () => met(), MEET_MS);
 		},
 		120_000,
 	);

@@ -2,7 +2,6 @@
 
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { WhyDocument } from '../../src/status/index.ts';
-import { eventually } from '../support/cli.ts';
 import { until } from '../support/until.ts';
 import { Agent } from './support/agent.ts';
 import { Cluster } from './support/cluster.ts';
@@ -21,7 +20,7 @@ describeInNamespaces('why, on six hosts', () => {
 	async function concludes(agent: Agent, member: string, ...codes: readonly string[]): Promise<WhyDocument> {
 		let last: WhyDocument | undefined;
 		try {
-			return await eventually(`${agent.name} concludes ${codes} of ${member}`, async () => {
+			return await until(`${agent.name} concludes ${codes} of ${member}`, async () => {
 				last = await cluster.why(agent, member);
 				return codes.includes(last.likely.code) ? last : undefined;
 			});

@@ -4,7 +4,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
+import { until } from '../support/until.ts';
 import type { BuiltRelease } from './release-build.ts';
 
 const KEYS = [7, 8].map((byte) => Buffer.alloc(32, byte).toString('base64'));
@@ -34,9 +35,9 @@ export async function startMixedMesh({ binary }: BuiltRelease, keys: 'lines' | '
 		const current = await startAgentProcess('current', { env, join: [released.gossip] });
 		agents.push(current);
 		for (const { name, status } of agents)
-			await eventually(`${name} sees both`, async () => {
+			await until(`${name} sees both`, async () => {
 				const { code } = await cli(['members', '--addr', status, '--expect', '2']);
-				return code === 0 || undefined;
+				return code === 0;
 			});
 		return { released, current, journal, end };
 	} catch (error) {

@@ -2,7 +2,7 @@
 
 import { afterEach, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { cli, eventually } from '../support/cli.ts';
+import { cli } from '../support/cli.ts';
 import { until } from '../support/until.ts';
 import { describeReleases } from './release-build.ts';
 import { FIRST_RELEASE } from './releases.ts';
@@ -32,9 +32,9 @@ await describeReleases(({ binary, commit }) => {
 			agents.push(await startAgentProcess(name, isNew ? { join } : { join, binary }));
 		}
 		for (const { name, status } of agents) {
-			await eventually(`${name} sees all`, async () => {
+			await until(`${name} sees all`, async () => {
 				const { code } = await cli(['members', '--addr', status, '--expect', `${agents.length}`]);
-				return code === 0 || undefined;
+				return code === 0;
 			});
 		}
 		const dying = agents.find(({ name }) => name === victim)!;

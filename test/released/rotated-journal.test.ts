@@ -20,7 +20,7 @@ async function record(release: string, path: string): Promise<void> {
 	const crashing = await start('crashing', { seeds: [at(recorder)] }, createMesh);
 	await agree([recorder, peer, crashing], 'crashing peer recorder');
 	let updates = 0;
-	const fillUntil = (file: string): Promise<void> =>
+	const fillUntil = (file: string): Promise<boolean> =>
 		until(
 			`${file} exists`,
 			async () => {

@@ -13,7 +13,6 @@ import { environmentOf, type LogLine, Pod } from '../interop/support/image-pod.t
 import { describeInNamespaces } from '../netns/support/describe.ts';
 import { type Host, Network } from '../netns/support/namespaces.ts';
 import { Observer } from '../netns/support/observer.ts';
-import { eventually } from '../support/cli.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { until } from '../support/until.ts';
 
@@ -175,9 +174,7 @@ describe.runIf(present)('soak: the image', () => {
 			expect(await page('/healthz', host)).toBe('ok\n');
 			expect(await page('/metrics', host)).toMatch(/^gossip_active_members 1$/m);
 			expect(await pod.exec(['longbow-mesh', 'members'])).toContain('alone');
-			await eventually('says why it finds nobody', () =>
-				pod.log.some(({ component }) => component === 'discovery') ? true : undefined,
-			);
+			await until('says why it finds nobody', () => pod.log.some(({ component }) => component === 'discovery'));
 		});
 	});
 });
@@ -225,15 +222,15 @@ function since(at: number): (line: LogLine) => boolean {
 
 /** Waits until the readiness probe would pass. */
 async function isReady({ name, host }: Pod): Promise<void> {
-	await eventually(`${name} is ready`, async () => JSON.parse(await page('/readyz', host)).ready || undefined);
+	await until(`${name} is ready`, async () => JSON.parse(await page('/readyz', host)).ready);
 }
 
 async function isWhole(): Promise<void> {
 	await Promise.all(pods.map(isReady));
-	await eventually('one view', async () => {
+	await until('one view', async () => {
 		const all = await Promise.all(pods.map(async ({ host }) => JSON.parse(await page('/api/v1/status', host))));
 		const views = new Set(all.map(({ mesh, ring }) => `${mesh.digest} ${ring.fingerprint} ${ring.owners}`));
-		return (views.size === 1 && all[0].ring.owners === MEMBERS) || undefined;
+		return views.size === 1 && all[0].ring.owners === MEMBERS;
 	});
 }
 

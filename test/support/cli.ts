@@ -36,21 +36,6 @@ export function cli(args: readonly string[], options: CliOptions = {}): Promise<
 	});
 }
 
-/** Polls until `look` returns a value. @throws {Error} with `what` on timeout. */
-export async function eventually<T>(
-	what: string,
-	look: () => T | undefined | Promise<T | undefined>,
-	withinMs = 20_000,
-): Promise<T> {
-	const end = performance.now() + withinMs;
-	for (;;) {
-		const found = await look();
-		if (found !== undefined) return found;
-		if (performance.now() > end) throw new Error(`${what}: not within ${withinMs} ms`);
-		await new Promise((resolve) => setTimeout(resolve, 50));
-	}
-}
-
 /** Whether the process is running. Excludes zombies, which stay listed in a container without an init process. */
 export function isRunning(pid: number): boolean {
 	try {

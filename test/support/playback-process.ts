@@ -2,7 +2,8 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { BINARY, eventually } from './cli.ts';
+import { BINARY } from './cli.ts';
+import { until } from './until.ts';
 
 export interface PlaybackProcess {
 	/** The dashboard URL. */
@@ -26,7 +27,7 @@ export async function startPlayback(args: readonly string[], env: NodeJS.Process
 		});
 	}
 	try {
-		const url = await eventually(
+		const url = await until(
 			`${args.join(' ')} serves`,
 			() => {
 				if (child.exitCode !== null) throw new Error(`it ended with ${child.exitCode}:\n${output}`);

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { eventually } from './cli.ts';
+import { until } from './until.ts';
 
 const run = promisify(execFile);
 
@@ -60,7 +60,7 @@ export function openScreen(command: readonly string[], options: ScreenOptions = 
 		close,
 		shows: (pattern, withinMs = 30_000) => {
 			let last = '';
-			return eventually(
+			return until(
 				`${pattern} on the screen`,
 				async () => {
 					last = (await read()).join('\n');

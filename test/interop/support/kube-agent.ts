@@ -2,8 +2,9 @@
 
 import { callAction } from '../../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../../src/status/index.ts';
-import { BINARY, eventually } from '../../support/cli.ts';
+import { BINARY } from '../../support/cli.ts';
 import { freePort } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
 import type { KubeCluster, ServiceAccount } from './kube-cluster.ts';
 import { runInPod } from './kube-pod.ts';
 import type { Running } from './processes.ts';
@@ -35,7 +36,7 @@ export async function startPodAgent(
 	};
 	const running = runInPod(cluster, account, name, env, [BINARY, 'agent', '--log', 'json']);
 	const ready = (): string | undefined => running.lines.find((line) => line.includes('"event":"ready"'));
-	const { status } = JSON.parse(await eventually(`${name} is ready`, ready, READY_MS)) as { status: string };
+	const { status } = JSON.parse(await until(`${name} is ready`, ready, READY_MS)) as { status: string };
 	cluster.run(pod);
 	return { name, process: running, status };
 }

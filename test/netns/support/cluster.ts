@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { createHashRing } from '../../../src/ring/index.ts';
 import type { LiveSnapshot, MemberObject, WhyDocument } from '../../../src/status/index.ts';
-import { eventually } from '../../support/cli.ts';
 import { until } from '../../support/until.ts';
 import { Agent, type Step } from './agent.ts';
 import { type Host, Network, type NetworkOptions } from './namespaces.ts';
@@ -104,7 +103,7 @@ export class Cluster {
 
 	/** Waits until the agents report the same digest and ring, and returns the ring's fingerprint. */
 	async agree(agents: readonly Agent[] = this.agents, withinMs = 20_000): Promise<string> {
-		return eventually(
+		return until(
 			`one view of ${agents.map(({ name }) => name)}`,
 			async () => {
 				const all = await Promise.all(agents.map((agent) => this.status(agent)));

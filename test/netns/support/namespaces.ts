@@ -2,7 +2,7 @@
 
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { eventually } from '../../support/cli.ts';
+import { until } from '../../support/until.ts';
 
 export interface Host {
 	/** Name of its namespace. */
@@ -129,11 +129,11 @@ async function batch(args: readonly string[], lines: readonly string[]): Promise
 // The kernel reports the carrier with a delay, and until then the interface is not a candidate for the advertised
 // address.
 async function isUp({ namespace }: Host): Promise<void> {
-	await eventually(`the link of ${namespace} is up`, async () => {
+	await until(`the link of ${namespace} is up`, async () => {
 		const [link]: { operstate: string }[] = JSON.parse(
 			await run('ip', ['-n', namespace, '-j', 'link', 'show', 'eth0']),
 		);
-		return link?.operstate === 'UP' || undefined;
+		return link?.operstate === 'UP';
 	});
 }
 
