@@ -69,6 +69,10 @@ const WEATHER: Fields<Omit<Weather, 'link'>> = {
 	proxies: SHARE,
 	regionRttMs: DURATION,
 	pauseMs: DURATION,
+	resets: SHARE,
+	streamResets: RATE,
+	massCrash: SHARE,
+	hostLoss: SHARE,
 	messages: {
 		allowed: 'a number of messages per second, from 0 to 1000',
 		fits: (value) => typeof value === 'number' && value >= 0 && value <= 1_000,
@@ -77,8 +81,16 @@ const WEATHER: Fields<Omit<Weather, 'link'>> = {
 
 /** Fields of each fault besides `type` and `at`; a question mark means optional. */
 const FAULTS: Readonly<Record<Fault['type'], Readonly<Record<string, Field>>>> = {
-	partition: { forMs: DURATION, side: TEXTS, flapMs: DURATION, 'refuses?': FLAG },
-	cut: { forMs: DURATION, 'from?': TEXT, 'to?': TEXT, 'refuses?': FLAG, 'streamsOnly?': FLAG },
+	partition: { forMs: DURATION, side: TEXTS, flapMs: DURATION, 'refuses?': FLAG, 'resets?': FLAG },
+	cut: {
+		forMs: DURATION,
+		'from?': TEXT,
+		'to?': TEXT,
+		'refuses?': FLAG,
+		'resets?': FLAG,
+		'streamsOnly?': FLAG,
+		'loss?': SHARE,
+	},
 	stall: { forMs: DURATION, host: TEXT },
 	slow: { forMs: DURATION, host: TEXT, costMs: DURATION },
 	crash: { host: TEXT, 'machine?': FLAG },

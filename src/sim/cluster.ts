@@ -243,6 +243,11 @@ export class Cluster {
 		for (const observer of this.#observers.stopped) observer.stopped?.(host);
 	}
 
+	/** Resets the open TCP connections that cross these links, at both ends. */
+	resetStreams(isLink: (from: SimHost, to: SimHost) => boolean): void {
+		this.#streams.reset(isLink);
+	}
+
 	/** Suspends a host. When it resumes, it handles its queued inputs and then its overdue timer. */
 	stall(host: SimHost, durationMs: number): void {
 		host.busyUntil = Math.max(host.busyUntil, this.now + durationMs);

@@ -11,12 +11,15 @@ export interface FaultKind {
 
 /** In display order. */
 export const FAULT_KINDS: readonly FaultKind[] = [
-	kind('partition', 'partitions', (fault) => fault.type === 'partition' && !fault.refuses),
-	kind('refusing partition', 'refusing partitions', (fault) => fault.type === 'partition' && !!fault.refuses),
+	kind('partition', 'partitions', (fault) => isPartition(fault, false) && !fault.refuses),
+	kind('refusing partition', 'refusing partitions', (fault) => isPartition(fault, false) && !!fault.refuses),
+	kind('resetting partition', 'resetting partitions', (fault) => isPartition(fault, true)),
 	kind('one-way cut', 'one-way cuts', (fault) => isCut(fault, false) && !fault.refuses),
 	kind('refusing cut', 'refusing cuts', (fault) => isCut(fault, false) && !!fault.refuses),
 	kind('full accept queue', 'full accept queues', (fault) => isCut(fault, true) && !fault.refuses),
 	kind('closed TCP port', 'closed TCP ports', (fault) => isCut(fault, true) && !!fault.refuses),
+	kind('connection reset', 'connection resets', (fault) => fault.type === 'cut' && !!fault.resets),
+	kind('lossy link', 'lossy links', (fault) => fault.type === 'cut' && !fault.resets && fault.loss !== undefined),
 	kind('stall', 'stalls', ({ type }) => type === 'stall'),
 	kind('slow process', 'slow processes', ({ type }) => type === 'slow'),
 	kind('crash', 'crashes', (fault) => fault.type === 'crash' && !fault.machine),
@@ -30,6 +33,10 @@ function kind(one: string, many: string, includes: FaultKind['includes']): Fault
 	return { one, many, includes };
 }
 
+function isPartition(fault: Fault, resets: boolean): fault is Extract<Fault, { type: 'partition' }> {
+	return fault.type === 'partition' && !!fault.resets === resets;
+}
+
 function isCut(fault: Fault, streamsOnly: boolean): fault is Extract<Fault, { type: 'cut' }> {
-	return fault.type === 'cut' && !!fault.streamsOnly === streamsOnly;
+	return fault.type === 'cut' && !fault.resets && fault.loss === undefined && !!fault.streamsOnly === streamsOnly;
 }

@@ -75,15 +75,10 @@ export class Faults {
 		const cluster = this.#cluster;
 		switch (fault.type) {
 			case 'partition':
-				this.#impose(fault.forMs, partitionRule(fault, cluster));
+				this.#impose(fault, partitionRule(fault, cluster));
 				break;
 			case 'cut':
-				this.#impose(fault.forMs, {
-					applies: (from, to) => isEnd(from, fault.from) && isEnd(to, fault.to),
-					packetLoss: fault.streamsOnly ? 0 : 1,
-					streams: false,
-					refuses: fault.refuses,
-				});
+				this.#impose(fault, cutRule(fault));
 				break;
 			case 'stall':
 				this.#with(fault.host, (host) => cluster.stall(host, fault.forMs));
@@ -173,7 +168,8 @@ export class Faults {
 		};
 	}
 
-	#impose(forMs: number, rule: LinkRule): void {
+	#impose({ forMs, resets }: Extract<Fault, { type: 'partition' | 'cut' }>, rule: LinkRule): void {
+		if (resets) this.#cluster.resetStreams(rule.applies);
 		const end = this.#cluster.network.impose(rule);
 		this.#cluster.time.after(forMs, end);
 	}
@@ -213,6 +209,17 @@ function partitionRule(
 		applies: (from, to) => inside.has(from.name) !== inside.has(to.name) && isOn(),
 		packetLoss: 1,
 		streams: false,
+		refuses,
+	};
+}
+
+function cutRule(fault: Extract<Fault, { type: 'cut' }>): LinkRule {
+	const { loss = 1, streamsOnly, refuses } = fault;
+	return {
+		applies: (from, to) => isEnd(from, fault.from) && isEnd(to, fault.to),
+		packetLoss: streamsOnly ? 0 : loss,
+		streamLoss: loss < 1 ? loss : 0,
+		streams: loss < 1 && !refuses,
 		refuses,
 	};
 }

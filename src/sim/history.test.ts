@@ -28,6 +28,16 @@ describe('drawHistory', () => {
 		for (const words of ['refusing partition', 'refusing cut', 'closed TCP port', 'machine crash'])
 			expect(text).toContain(words);
 	});
+
+	it('adds resets, a mass crash and a lossy host to the other faults, which stay the same', () => {
+		const weather = { ...WEATHERS.storm, resets: 1, streamResets: 2, massCrash: 0.5, hostLoss: 0.4 };
+		const history = drawHistory(weather, seededRandom(5), 60_000);
+		const others = drawHistory(WEATHERS.storm, seededRandom(5), 60_000);
+		expect(history).toEqual(expect.arrayContaining(others.map((fault) => expect.objectContaining(fault))));
+		expect(weatherText(weather, history)).toMatch(/2 resetting partitions.* 4 connection resets.* 2 lossy links/);
+		const crashedAt = history.filter(({ type }) => type === 'crash').map(({ at }) => at);
+		expect(Math.max(...crashedAt.map((at) => crashedAt.filter((other) => other === at).length))).toBe(8);
+	});
 });
 
 describe('weatherText', () => {

@@ -15,7 +15,8 @@ export interface Return {
 
 /**
  * A scheduled fault. `at` and `forMs` are simulated milliseconds. A fault has no effect on a host that is not running.
- * With `refuses`, a firewall refuses TCP connections immediately instead of dropping them silently.
+ * With `refuses`, a firewall refuses TCP connections immediately instead of dropping them silently. With `resets`, the
+ * open ones are reset when the fault begins.
  */
 export type Fault =
 	/** Separates `side` from all other hosts. If `flapMs` is not 0, the partition toggles at that interval. */
@@ -26,10 +27,11 @@ export type Fault =
 			readonly side: readonly string[];
 			readonly flapMs: number;
 			readonly refuses?: boolean;
+			readonly resets?: boolean;
 	  }
 	/**
 	 * A one-way partition. An omitted `from` or `to` means all hosts. With `streamsOnly`, only TCP is blocked, like a
-	 * full accept queue or, with `refuses`, a closed port.
+	 * full accept queue or, with `refuses`, a closed port. With `loss`, only that share of the traffic is lost.
 	 */
 	| {
 			readonly type: 'cut';
@@ -38,7 +40,9 @@ export type Fault =
 			readonly from?: string;
 			readonly to?: string;
 			readonly refuses?: boolean;
+			readonly resets?: boolean;
 			readonly streamsOnly?: boolean;
+			readonly loss?: number;
 	  }
 	/** Suspends the process for `forMs`. */
 	| { readonly type: 'stall'; readonly at: SimTime; readonly forMs: number; readonly host: string }
@@ -124,7 +128,7 @@ class HistoryDraw {
 
 	faults(): Fault[] {
 		const weather = this.#weather;
-		return [
+		const faults: Fault[] = [
 			...this.#burst(weather.burstJoin),
 			...this.#many(weather.partitions, () => this.#partition()),
 			...this.#many(weather.cuts, () => this.#cut()),
@@ -139,6 +143,12 @@ class HistoryDraw {
 			}),
 			...(weather.rollingRestart > 0 ? this.#rollingRestart() : []),
 			...(weather.streamCuts ? this.#many(weather.streamCuts, () => this.#streamCut()) : []),
+		];
+		return [
+			...faults.map((fault) => this.#maybeResetting(fault)),
+			...(weather.streamResets ? this.#many(weather.streamResets, () => this.#streamReset()) : []),
+			...(weather.massCrash ? this.#massCrash(weather.massCrash) : []),
+			...(weather.hostLoss ? this.#lossyHost(weather.hostLoss) : []),
 		];
 	}
 
@@ -156,10 +166,8 @@ class HistoryDraw {
 	}
 
 	#partition(): Fault {
-		const order = this.#names.map((_, i) => i);
-		shuffle(this.#random, order, order.length);
-		const some = order.slice(0, 1 + randomBelow(this.#random, Math.max(1, order.length >> 1)));
-		const side = some.map((i) => this.#names[i]!);
+		const order = this.#shuffledHosts();
+		const side = order.slice(0, 1 + randomBelow(this.#random, Math.max(1, order.length >> 1)));
 		const flapMs = randomBelow(this.#random, 3) === 0 ? this.#within(100, 3_000) : 0;
 		return { type: 'partition', ...this.#cutTime(), side, flapMs, ...this.#refuses() };
 	}
@@ -173,6 +181,32 @@ class HistoryDraw {
 
 	#streamCut(): Fault {
 		return { type: 'cut', ...this.#cutTime(), to: this.#host(), streamsOnly: true, ...this.#refuses() };
+	}
+
+	/** The connections of one host or of all are reset, and new ones succeed at once. */
+	#streamReset(): Fault {
+		const ends = this.#happens(0.5) ? { to: this.#host() } : {};
+		return { type: 'cut', at: this.#time(), forMs: 0, ...ends, streamsOnly: true, resets: true };
+	}
+
+	#maybeResetting(fault: Fault): Fault {
+		const isLinkFault = fault.type === 'partition' || fault.type === 'cut';
+		return isLinkFault && this.#happens(this.#weather.resets) ? { ...fault, resets: true } : fault;
+	}
+
+	#lossyHost(loss: number): Fault[] {
+		const host = this.#host();
+		const fault = { type: 'cut', at: this.#time(), forMs: this.#within(1_000, this.#durationMs), loss } as const;
+		return [
+			{ ...fault, from: host },
+			{ ...fault, to: host },
+		];
+	}
+
+	#massCrash(share: number): Fault[] {
+		const at = this.#time();
+		const hosts = this.#shuffledHosts().slice(0, Math.round(share * this.#weather.nodes));
+		return hosts.map((host) => ({ type: 'crash', ...this.#stop(host, at) }));
 	}
 
 	#cutTime(): { readonly at: SimTime; readonly forMs: number } {
@@ -194,9 +228,10 @@ class HistoryDraw {
 	}
 
 	/** Picks a host, the time at which it stops, and whether and how it restarts. */
-	#stop(): { readonly at: SimTime; readonly host: string; readonly back?: Return } {
-		const host = this.#host();
-		const at = this.#time();
+	#stop(
+		host: string = this.#host(),
+		at: SimTime = this.#time(),
+	): { readonly at: SimTime; readonly host: string; readonly back?: Return } {
 		if (this.#isSeed(host)) return { at, host, back: { afterMs: this.#within(10, 10_000), moves: false } };
 		if (this.#random.uint32() >= this.#weather.restarts * 0x1_0000_0000) return { at, host };
 		const back = { afterMs: this.#within(10, 10_000), moves: randomBelow(this.#random, 3) === 0 };
@@ -233,6 +268,12 @@ class HistoryDraw {
 
 	#host(): string {
 		return this.#names[randomBelow(this.#random, this.#names.length)]!;
+	}
+
+	#shuffledHosts(): string[] {
+		const order = this.#names.map((_, i) => i);
+		shuffle(this.#random, order, order.length);
+		return order.map((i) => this.#names[i]!);
 	}
 
 	/** Consumes no random number if `share` is 0, so that profiles without these faults keep their histories. */

@@ -49,6 +49,8 @@ export interface LinkRule<Host = SimHost> {
 	readonly streams: boolean;
 	/** If TCP is blocked, refuse connections immediately instead of dropping them silently. */
 	readonly refuses?: boolean | undefined;
+	/** Loss rate of TCP segments, 0 to 1. Each loss delays the data by a retransmission timeout. */
+	readonly streamLoss?: number;
 	/** Additional one-way delay. */
 	readonly delayMs?: number;
 	/** Longer packets are dropped. */
@@ -61,6 +63,9 @@ const EXPONENTIAL: readonly number[] = [
 	0.6579, 0.7191, 0.7841, 0.8534, 0.9275, 1.0072, 1.0934, 1.1872, 1.2901, 1.404, 1.5315, 1.6767, 1.8452, 2.0459, 2.2941,
 	2.6205, 3.4657,
 ];
+
+/** The shortest and the longest retransmission timeout of Linux. It doubles with each loss of a segment. */
+const RTO_MS = { min: 200, max: 120_000 } as const;
 
 /** The network between simulated hosts. Its `weather` can be changed at any time. */
 export class Network<Host extends { inBurst: boolean } = SimHost> {
@@ -92,7 +97,7 @@ export class Network<Host extends { inBurst: boolean } = SimHost> {
 	/** Returns the delay of a stream chunk, or undefined while TCP is blocked. Stream data is delayed, never lost. */
 	streamDelay(from: Host, to: Host): number | undefined {
 		for (const rule of this.#rules) if (!rule.streams && rule.applies(from, to)) return undefined;
-		return this.#delay(from, to);
+		return this.#retransmissionsMs(from, to) + this.#delay(from, to);
 	}
 
 	/** Whether a firewall refuses connections in this direction. A rule that drops silently takes precedence. */
@@ -104,6 +109,15 @@ export class Network<Host extends { inBurst: boolean } = SimHost> {
 			refuses = true;
 		}
 		return refuses;
+	}
+
+	#retransmissionsMs(from: Host, to: Host): number {
+		let totalMs = 0;
+		for (const rule of this.#rules) {
+			if (!rule.streamLoss || !rule.applies(from, to)) continue;
+			for (let ms = RTO_MS.min; ms < RTO_MS.max && this.#happens(rule.streamLoss); ms *= 2) totalMs += ms;
+		}
+		return totalMs;
 	}
 
 	#isLost(from: Host, to: Host, bytes: number): boolean {

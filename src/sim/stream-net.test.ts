@@ -39,6 +39,27 @@ function pair(options: HostOptions = {}) {
 const CUT = { packetLoss: 1, streams: false };
 const REJECTED = { ...CUT, refuses: true };
 
+describe('an open TCP connection', () => {
+	it('is reset at both ends, also across a partition, but not by a reset of other links', () => {
+		const { cluster, a, b, net, impose, dial, dialerInputs, listenerInputs } = pair();
+		dial();
+		net.reset(() => false);
+		cluster.run(100);
+		expect(dialerInputs).toEqual(['connected']);
+		impose(a, CUT);
+		net.reset((from) => from === b);
+		cluster.run(100);
+		expect([dialerInputs.at(-1), listenerInputs.at(-1)]).toEqual(['ECONNRESET', 'fail']);
+	});
+
+	it('is delayed by 200 ms for a lost segment, and by twice as much for each further loss', () => {
+		const { cluster, a, b, impose } = pair();
+		impose(a, { packetLoss: 0, streams: true, streamLoss: 0.5 });
+		const delays = Array.from({ length: 100 }, () => Math.floor(cluster.network.streamDelay(a, b)!));
+		expect([...new Set(delays)].sort((x, y) => x - y).slice(0, 4)).toEqual([0, 200, 600, 1_400]);
+	});
+});
+
 describe('a TCP connection attempt', () => {
 	it('is accepted and delivers data even if the process is stalled', () => {
 		const { cluster, b, listenerInputs, dial } = pair();

@@ -91,6 +91,17 @@ export class StreamNet<Host extends Endpoint> {
 		this.#ends.delete(host);
 	}
 
+	/** Resets both ends of the open connections that cross these links, as a proxy does when it exits. */
+	reset(isLink: (from: Host, to: Host) => boolean): void {
+		for (const ends of this.#ends.values()) {
+			for (const end of ends.values()) {
+				const { host, peer } = end;
+				if (end.open && peer && (isLink(host, peer.host) || isLink(peer.host, host)))
+					this.#options.time.after(REFUSAL_MS, () => this.#deliver(end, RESET));
+			}
+		}
+	}
+
 	/** Retries until the connection is accepted, is refused or times out. A response needs a working return path. */
 	#dial(host: Host, id: StreamId, to: Address): void {
 		const { time, network, at, listens } = this.#options;

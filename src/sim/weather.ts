@@ -59,6 +59,14 @@ export interface Weather {
 	readonly regionRttMs?: number;
 	/** Every host pauses for this long at random intervals, for a tenth of the time. Default 0. */
 	readonly pauseMs?: number;
+	/** Fraction of partitions and TCP-only outages, 0 to 1, that also reset the open connections. Default 0. */
+	readonly resets?: number;
+	/** Resets of the open connections of one host or all per minute, without an outage. Default 0. */
+	readonly streamResets?: number;
+	/** Fraction of hosts, 0 to 1, whose processes are killed at the same instant, once per run. Default 0. */
+	readonly massCrash?: number;
+	/** One host loses this fraction of its traffic, 0 to 1, for a part of the run. Default 0. */
+	readonly hostLoss?: number;
 }
 
 const LAN: Weather = {
@@ -92,6 +100,10 @@ const LAN: Weather = {
 	messages: 0,
 	regionRttMs: 0,
 	pauseMs: 0,
+	resets: 0,
+	streamResets: 0,
+	massCrash: 0,
+	hostLoss: 0,
 };
 
 /** The name of a preset fault profile in {@link WEATHERS}. */
@@ -185,7 +197,16 @@ export function drawWeather(random: Random, mostNodes = 64): Weather {
 	};
 	const weather = randomBelow(random, 4) === 0 ? toMild(drawn) : drawn;
 	const seldom = (low: number, high: number): number => (randomBelow(random, 6) === 0 ? whole(low, high) : 0);
-	return { ...weather, messages: maybe(() => within(1, 20)), regionRttMs: seldom(20, 300), pauseMs: seldom(50, 500) };
+	return {
+		...weather,
+		messages: maybe(() => within(1, 20)),
+		regionRttMs: seldom(20, 300),
+		pauseMs: seldom(50, 500),
+		resets: streams ? seldom(30, 100) / 100 : 0,
+		streamResets: streams ? seldom(2, 12) : 0,
+		massCrash: seldom(20, 50) / 100,
+		hostLoss: seldom(30, 80) / 100,
+	};
 }
 
 /**

@@ -25,12 +25,13 @@ export function checkFunction(name: string, value: unknown, example: string): vo
 }
 
 export function checkLink(method: string, options: LinkOptions, ...moreKeys: readonly string[]): void {
-	checkKeys(method, options, ['loss', 'delayMs', 'mtuBytes', 'tcp', ...moreKeys]);
+	checkKeys(method, options, ['loss', 'delayMs', 'mtuBytes', 'tcp', 'tcpLoss', ...moreKeys]);
 	checkNumber('loss', options.loss ?? 0, 1);
+	checkNumber('tcpLoss', options.tcpLoss ?? 0, 1);
 	checkNumber('delayMs', options.delayMs ?? 0);
 	checkNumber('mtuBytes', options.mtuBytes ?? 0);
-	if (typeof (options.tcp ?? true) !== 'boolean' && options.tcp !== 'refuse')
-		throw new TypeError(`tcp: ${inspect(options.tcp)} is not a boolean or 'refuse'`);
+	if (typeof (options.tcp ?? true) !== 'boolean' && options.tcp !== 'refuse' && options.tcp !== 'reset')
+		throw new TypeError(`tcp: ${inspect(options.tcp)} is not a boolean, 'refuse' or 'reset'`);
 }
 
 /** The node checks the options of `createMesh` itself. */

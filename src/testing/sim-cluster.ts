@@ -203,12 +203,14 @@ export class SimCluster implements TestCluster {
 	}
 
 	#impose(options: LinkOptions, applies: (from: Socket, to: Socket) => boolean): () => void {
-		const { loss = 0, tcp = true, delayMs = 0, mtuBytes = Number.POSITIVE_INFINITY } = options;
+		const { loss = 0, tcpLoss = 0, tcp = true, delayMs = 0, mtuBytes = Number.POSITIVE_INFINITY } = options;
+		if (tcp === 'reset') this.#sockets.resetStreams(applies);
 		return this.#sockets.network.impose({
 			applies,
 			packetLoss: loss,
+			streamLoss: tcpLoss,
 			streams: tcp === true,
-			refuses: tcp === 'refuse',
+			refuses: tcp === 'refuse' || tcp === 'reset',
 			delayMs,
 			mtuBytes,
 		});

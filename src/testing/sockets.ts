@@ -78,6 +78,10 @@ export class Sockets {
 		this.#streams.drop(socket);
 	}
 
+	resetStreams(isLink: (from: Socket, to: Socket) => boolean): void {
+		this.#streams.reset(isLink);
+	}
+
 	#perform(from: Socket, output: NetworkOutput): void {
 		if (!from.up) return;
 		if (output.type === 'packet') this.#send(from, output.to, output.bytes);

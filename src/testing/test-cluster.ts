@@ -19,14 +19,19 @@ export interface RunOptions {
 
 /** Faults of a network link. */
 export interface LinkOptions {
-	/** Share of UDP packets that are dropped, 0 to 1. TCP loses nothing. */
+	/** Share of UDP packets that are dropped, 0 to 1. */
 	readonly loss?: number | undefined;
+	/** Share of TCP segments that are lost, 0 to 1. They are retransmitted after 200 ms, then 400 ms, and so on. */
+	readonly tcpLoss?: number | undefined;
 	/** Additional one-way delay of UDP and TCP. */
 	readonly delayMs?: number | undefined;
 	/** UDP packets with a longer payload are dropped. */
 	readonly mtuBytes?: number | undefined;
-	/** `false` blocks TCP, like a firewall that drops it. `'refuse'` also refuses connections, which looks like a crash. */
-	readonly tcp?: boolean | 'refuse' | undefined;
+	/**
+	 * `false` blocks TCP, like a firewall that drops it. `'refuse'` also refuses new connections. `'reset'` also resets the
+	 * open ones, like a proxy that exits; without UDP, that looks like a crash.
+	 */
+	readonly tcp?: boolean | 'refuse' | 'reset' | undefined;
 }
 
 /** The options of `createMesh`, and the properties of the simulated host. */

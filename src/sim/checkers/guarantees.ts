@@ -122,7 +122,7 @@ function impairedBy(fault: Fault, config: Config, lagMs: number): string[] {
 	const patienceMs = config.suspicionTimeoutMs === 'auto' ? 0 : config.suspicionTimeoutMs;
 	switch (fault.type) {
 		case 'cut':
-			// Dropping TCP alone is harmless. Refusing it is not: a late UDP ack then makes the member look crashed.
+			// Dropping or resetting TCP alone is harmless. Refusing it is not: a late UDP ack then makes the member look crashed.
 			if (fault.streamsOnly && !fault.refuses) return [];
 			// Either end of a one-way partition may be affected, so count both.
 			return [fault.from, fault.to].filter((name) => name !== undefined);
