@@ -120,7 +120,8 @@ export class TcpStreams implements Streams {
 			countFault(this.#faults, 'STREAM_IN_USE');
 			return;
 		}
-		const socket = new Socket({ allowHalfOpen: true });
+		// `connect` ignores the option `noDelay`. Without it, a small write waits for the peer's delayed ACK.
+		const socket = new Socket({ allowHalfOpen: true }).setNoDelay(true);
 		const stream = this.#add(id, socket);
 		// `destroy` reports the error asynchronously, as a failed connection does.
 		if (isIP(to.host) === 0) {
@@ -130,7 +131,7 @@ export class TcpStreams implements Streams {
 		socket.setTimeout(this.#options.connectTimeoutMs, () => socket.destroy(codedError('ETIMEDOUT')));
 		socket.once('connect', () => this.#connected(stream));
 		try {
-			socket.connect({ host: to.host, port: to.port, noDelay: true, ...this.#from });
+			socket.connect({ host: to.host, port: to.port, ...this.#from });
 		} catch (error) {
 			socket.destroy(error as Error);
 		}
