@@ -1,4 +1,4 @@
-// Creates a running node from its options.
+// Creates a running node from its options: opens its resources, and assembles its parts.
 
 import { type Peer, parsePeer, preload } from '../discovery/index.ts';
 import { createFileJournal, type FileJournal } from '../journal/index.ts';
@@ -10,6 +10,7 @@ import {
 	TransportError,
 } from '../net/index.ts';
 import { createSerfDelegate } from '../serf/index.ts';
+import { NodeStatus } from '../status/index.ts';
 import {
 	type Address,
 	type Codec,
@@ -17,6 +18,8 @@ import {
 	type Delegate,
 	EXTENSION_TAG,
 	IdentityPool,
+	Kind,
+	type Member,
 	Memberlist,
 	RULES_VERSION,
 } from '../swim/index.ts';
@@ -25,15 +28,26 @@ import { AddressWatch } from './address-watch.ts';
 import { advertisedAddress, literalHosts } from './advertise.ts';
 import { createAppDelegate } from './app-delegate.ts';
 import { detached } from './async-context.ts';
+import { ChannelHub } from './channels/channel-hub.ts';
+import { RECORD_HEADER_BYTES } from './channels/record.ts';
+import { Commands } from './commands.ts';
+import { Diagnostics } from './diagnostics.ts';
 import { Providers, reachableOnly } from './discovery.ts';
+import { Driver } from './driver.ts';
 import { causedBy } from './errors.ts';
 import { EventHub } from './events.ts';
+import { Jobs } from './jobs/jobs.ts';
+import type { GroupHost } from './member-group.ts';
 import type { Mesh, MeshOptions } from './mesh.ts';
-import { MeshNode } from './mesh-node.ts';
+import { MeshNode, type MeshNodeParts } from './mesh-node.ts';
+import { ChannelMessenger } from './messages/channel-messenger.ts';
+import { DirectMessages } from './messages/direct-messages.ts';
+import { Messages } from './messages/messages.ts';
 import { SerfMessenger } from './messages/serf-messenger.ts';
 import { Topics } from './messages/topics.ts';
 import { checkOptions, DEFAULT_PORT } from './options.ts';
 import { isItself } from './peers.ts';
+import { ReadinessWatch } from './readiness.ts';
 import type { Runtime } from './runtime.ts';
 import { Scope } from './scope.ts';
 import { NodeKeyring } from './state/node-keyring.ts';
@@ -90,7 +104,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 		checkTagSize(codec, config.tags);
 		journal = await openJournal(options);
 		const delegate = options.delegate && delegateOf(options.delegate, scope, codec, () => node);
-		node = new MeshNode({
+		node = assemble({
 			machine: machineOf({ options: { ...options, delegate }, config, codec, wire, runtime, messenger }),
 			transport,
 			scope,
@@ -98,7 +112,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 			store,
 			topics,
 			delegate,
-			...(messenger && { messenger }),
+			serf: messenger,
 			hub: new EventHub(scope, options.events ?? {}, config.ackTimeoutMs, config.name),
 			address,
 			options: given,
@@ -118,6 +132,83 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 	}
 }
 
+type Opened = 'transport' | 'journal' | 'store' | 'address';
+type Created = 'machine' | 'scope' | 'hub' | 'options' | 'discovery' | 'security' | 'topics';
+
+interface Foundation extends Pick<MeshNodeParts, Opened | Created> {
+	/** Whether discovery can find other nodes. */
+	readonly expectsPeers: boolean;
+	readonly delegate: Delegate | undefined;
+	/** Replaces the messenger of the channels in a Serf cluster. */
+	readonly serf: SerfMessenger | undefined;
+}
+
+/** Creates the remaining parts and connects them. None of them calls another before the node starts. */
+function assemble(base: Foundation): MeshNode {
+	const { machine, scope, hub, options, topics } = base;
+	const { runtime } = scope;
+	const { name } = machine.config;
+	const input: Driver['input'] = (command) => driver.input(command);
+	const others = (): ReadonlySet<string> => node.others();
+	const member = (each: string): Member | undefined => machine.member(each);
+
+	const diagnostics = new Diagnostics(name);
+	const transport = diagnostics.observe(base.transport);
+	const commands = new Commands({ scope, options, self: () => machine.self, input });
+	const status = new NodeStatus({
+		machine,
+		now: () => runtime.clock.now(),
+		wallMs: (instant) => runtime.clock.wallMs(instant),
+		onEvent: (listener) => hub.on('event', listener),
+		jobs: () => jobs.status,
+		onProbe: (target, answer, tookMs) => diagnostics.probe(target, answer, tookMs),
+	});
+	const readiness: ReadinessWatch = new ReadinessWatch({
+		scope,
+		status: status.source,
+		discovery: () => (base.expectsPeers ? base.discovery.health : []),
+		joinProgress: () => machine.joinProgress,
+		hasStoredPeers: (base.store?.members.length ?? 0) > 0,
+		onReady: () => jobs.update(),
+	});
+
+	const channelHub = new ChannelHub({ ...base, transport, isBusy: () => topics.isBusy });
+	if (!base.serf) machine.attachChannels(channelHub);
+	const jobs: Jobs = new Jobs({ scope, machine, readiness, send: (to, body) => channelHub.send(Kind.job, to, body) });
+	channelHub.on(Kind.job, (from, record) => jobs.receive(from, record.subarray(RECORD_HEADER_BYTES)));
+	const groupHost: GroupHost = {
+		name,
+		hub,
+		member,
+		isMember: () => readiness.isMember,
+		own: (placement, ...job) => jobs.add(placement, ...job),
+	};
+
+	const direct = new DirectMessages({ ...base, others, command: input });
+	const messenger = base.serf ?? new ChannelMessenger({ ...base, channelHub, direct, others });
+	const messages = new Messages({ name, messenger, scope, others, member });
+	topics.onBusyChange = (isBusy) => {
+		input({ type: 'listen', isOpen: !isBusy });
+		if (!isBusy) channelHub.resume();
+	};
+
+	const driver: Driver = new Driver({
+		machine,
+		transport,
+		runtime,
+		journal: base.journal,
+		note: (output) => (output.type === 'event' ? node.note(output.event) : commands.settle(output.id, output.result)),
+		noteMessage: (output) => direct.note(output),
+		publish: () => {
+			if (hub.hasEvents) jobs.update();
+			hub.publish();
+		},
+	});
+	const features = { commands, diagnostics, status, readiness, groupHost, jobs };
+	const node: MeshNode = new MeshNode({ ...base, ...features, driver, channelHub, direct, messenger, messages });
+	return node;
+}
+
 /** Replaces the `seeds` of a running node. Not public: the agent calls it at a reload. */
 export function replaceSeeds(mesh: Mesh, seeds: readonly string[]): void {
 	(mesh as MeshNode).providers.replaceSeeds(seeds);
@@ -128,7 +219,7 @@ function delegateOf(delegate: Delegate, scope: Scope, codec: Codec, node: () => 
 		scope,
 		// A message has one more byte, its type.
 		roomBytes: codec.packetRoom - 1,
-		broadcast: (body, key) => node()?.messenger.unordered.broadcast(body, key),
+		broadcast: (body, key) => node()?.broadcast(body, key),
 		send: (to, body) => node()?.perform({ type: 'send', to, body }),
 	});
 }

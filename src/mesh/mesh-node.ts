@@ -4,41 +4,34 @@ import type { DiscoveryHealth } from '../discovery/index.ts';
 import type { FileJournal } from '../journal/index.ts';
 import type { Transport } from '../net/index.ts';
 import { placementOf, type RingKey, type RingView } from '../ring/index.ts';
-import { NodeStatus, type StatusSource } from '../status/index.ts';
-import type {
-	Address,
-	Command,
-	Delegate,
-	JoinAnswer,
-	Member,
-	Memberlist,
-	MeshEvent,
-	NetworkInput,
-	Output,
-} from '../swim/index.ts';
+import type { NodeStatus, StatusSource } from '../status/index.ts';
+import type { Address, Command, JoinAnswer, Member, Memberlist, MeshEvent, NetworkInput } from '../swim/index.ts';
 import type { Keyring, LinkSecurity } from '../wire/index.ts';
+import type { ChannelHub } from './channels/channel-hub.ts';
 import { startIncarnation } from './clock.ts';
-import { type AsyncCommand, Commands } from './commands.ts';
-import { Diagnostics } from './diagnostics.ts';
+import type { AsyncCommand, Commands } from './commands.ts';
+import type { Diagnostics } from './diagnostics.ts';
 import type { Providers } from './discovery.ts';
-import { Driver } from './driver.ts';
+import type { Driver } from './driver.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
 import type { Group, GroupOptions, JobArguments } from './group.ts';
-import { Jobs } from './jobs/jobs.ts';
+import type { Jobs } from './jobs/jobs.ts';
 import { type GroupHost, MemberGroup } from './member-group.ts';
 import type { Mesh, MeshListeners, Readiness } from './mesh.ts';
-import { DirectMessenger } from './messages/direct-messenger.ts';
+import type { DirectMessages } from './messages/direct-messages.ts';
 import type { Message, To } from './messages/message.ts';
-import { Messages } from './messages/messages.ts';
+import type { Messages } from './messages/messages.ts';
 import type { Messenger } from './messages/messenger.ts';
 import type { Topics } from './messages/topics.ts';
 import { checkGroup } from './options.ts';
-import { ReadinessWatch } from './readiness.ts';
+import type { ReadinessWatch } from './readiness.ts';
 import type { Scope } from './scope.ts';
 import type { StateStore } from './state/state-store.ts';
 
+/** What a node consists of. create-mesh.ts connects them. */
 export interface MeshNodeParts {
 	readonly machine: Memberlist;
+	readonly driver: Driver;
 	readonly transport: Transport;
 	readonly scope: Scope;
 	readonly hub: EventHub;
@@ -46,112 +39,40 @@ export interface MeshNodeParts {
 	readonly address: Address;
 	readonly options: Mesh['options'];
 	readonly discovery: Providers;
-	/** Whether discovery can find other nodes. */
-	readonly expectsPeers: boolean;
 	readonly security: LinkSecurity;
+	readonly commands: Commands;
+	readonly diagnostics: Diagnostics;
+	readonly status: NodeStatus;
+	readonly readiness: ReadinessWatch;
+	readonly groupHost: GroupHost;
+	readonly jobs: Jobs;
+	readonly channelHub: ChannelHub;
+	readonly direct: DirectMessages;
+	readonly messenger: Messenger;
+	readonly messages: Messages;
 	/** Subscribers and handlers of messages. */
 	readonly topics: Topics;
-	readonly delegate: Delegate | undefined;
-	/** Replaces the direct messenger in a Serf cluster. */
-	readonly messenger?: Messenger;
 	/** The journal, closed together with the node. */
 	readonly journal: FileJournal | undefined;
 	/** State that persists across restarts. */
-	readonly store?: StateStore | undefined;
+	readonly store: StateStore | undefined;
 }
 
 export class MeshNode implements Mesh {
 	readonly options: Mesh['options'];
 	readonly status: StatusSource;
-	readonly messenger: DirectMessenger;
 	readonly #parts: MeshNodeParts;
-	readonly #driver: Driver;
-	readonly #status: NodeStatus;
-	readonly #diagnostics: Diagnostics;
-	readonly #readiness: ReadinessWatch;
-	readonly #jobs: Jobs;
-	readonly #groupHost: GroupHost;
 	/** The group of all members. */
 	readonly #all: MemberGroup;
-	readonly #messages: Messages;
-	readonly #commands: Commands;
 	#otherNames: ReadonlySet<string> | undefined;
 	#leaving: ReturnType<Mesh['leave']> | undefined;
 	#closed: Promise<void> | undefined;
 
 	constructor(parts: MeshNodeParts) {
-		const { machine, scope, hub, options } = parts;
-		const { clock } = scope.runtime;
 		this.#parts = parts;
-		this.options = options;
-		this.#commands = new Commands({
-			scope,
-			options,
-			self: () => this.self,
-			input: (command) => this.#driver.input(command),
-		});
-		const diagnostics = new Diagnostics(machine.config.name);
-		this.#diagnostics = diagnostics;
-		this.#status = new NodeStatus({
-			machine,
-			now: () => clock.now(),
-			wallMs: (instant) => clock.wallMs(instant),
-			onEvent: (listener) => hub.on('event', listener),
-			jobs: () => this.#jobs.status,
-			onProbe: (member, answer, tookMs) => diagnostics.probe(member, answer, tookMs),
-		});
-		this.status = this.#status.source;
-		this.#readiness = new ReadinessWatch({
-			scope,
-			status: this.status,
-			discovery: () => (parts.expectsPeers ? this.discovery : []),
-			joinProgress: () => machine.joinProgress,
-			hasStoredPeers: (parts.store?.members.length ?? 0) > 0,
-			onReady: () => this.#jobs.update(),
-		});
-		this.#jobs = new Jobs({
-			scope,
-			machine,
-			readiness: this.#readiness,
-			send: (to, body) => this.messenger.sendJobMessage(to, body),
-		});
-		this.#groupHost = {
-			name: this.name,
-			hub,
-			member: (name) => machine.member(name),
-			isMember: () => this.#readiness.isMember,
-			own: (placement, ...job) => this.#jobs.add(placement, ...job),
-		};
-		this.#all = new MemberGroup(this.#groupHost, placementOf(this.status));
-		const transport = diagnostics.observe(parts.transport);
-		const others = (): ReadonlySet<string> => this.#others();
-		this.messenger = new DirectMessenger({
-			...parts,
-			transport,
-			others,
-			onJobMessage: (from, body) => this.#jobs.receive(from, body),
-			command: (command) => this.#driver.input(command),
-		});
-		if (!parts.messenger) machine.attachChannels(this.messenger);
-		this.#messages = new Messages({
-			name: machine.config.name,
-			messenger: parts.messenger ?? this.messenger,
-			scope,
-			others,
-			member: (name) => this.member(name),
-		});
-		this.#driver = new Driver({
-			machine,
-			transport,
-			runtime: scope.runtime,
-			journal: parts.journal,
-			note: (output) => this.#note(output),
-			noteMessage: (output) => this.messenger.unordered.note(output),
-			publish: () => {
-				if (hub.hasEvents) this.#jobs.update();
-				hub.publish();
-			},
-		});
+		this.options = parts.options;
+		this.status = parts.status.source;
+		this.#all = new MemberGroup(parts.groupHost, placementOf(this.status));
 	}
 
 	get name(): string {
@@ -171,7 +92,7 @@ export class MeshNode implements Mesh {
 	}
 
 	get ring(): RingView {
-		return this.#status.ring;
+		return this.#parts.status.ring;
 	}
 
 	get keyring(): Keyring | undefined {
@@ -187,11 +108,11 @@ export class MeshNode implements Mesh {
 	}
 
 	get readiness(): Readiness {
-		return this.#readiness.readiness;
+		return this.#parts.readiness.readiness;
 	}
 
 	ready(options?: Parameters<Mesh['ready']>[0]): Promise<void> {
-		return this.#readiness.wait(options);
+		return this.#parts.readiness.wait(options);
 	}
 
 	member(name: string): Member | undefined {
@@ -200,7 +121,7 @@ export class MeshNode implements Mesh {
 
 	group(tags: Member['tags'], options: GroupOptions = {}): Group {
 		checkGroup(tags, options);
-		return new MemberGroup(this.#groupHost, placementOf(this.status, tags, options.spread));
+		return new MemberGroup(this.#parts.groupHost, placementOf(this.status, tags, options.spread));
 	}
 
 	route(key: RingKey, count?: number): readonly [Member, ...Member[]] {
@@ -221,11 +142,11 @@ export class MeshNode implements Mesh {
 	}
 
 	publish(topic: string, data?: unknown): ReturnType<Mesh['publish']> {
-		return this.#messages.publish(topic, data);
+		return this.#parts.messages.publish(topic, data);
 	}
 
 	send(to: To, topic: string, data?: unknown): ReturnType<Mesh['send']> {
-		return this.#messages.send(to, topic, data);
+		return this.#parts.messages.send(to, topic, data);
 	}
 
 	subscribe(topic: string, listener: (message: Message) => unknown): () => void {
@@ -237,11 +158,11 @@ export class MeshNode implements Mesh {
 	}
 
 	request(to: To, topic: string, data?: unknown, options?: Parameters<Mesh['request']>[3]): Promise<Message> {
-		return this.#messages.request(to, topic, data, options);
+		return this.#parts.messages.request(to, topic, data, options);
 	}
 
 	query(topic: string, data?: unknown, options?: Parameters<Mesh['query']>[2]): ReturnType<Mesh['query']> {
-		return this.#messages.query(topic, data, options);
+		return this.#parts.messages.query(topic, data, options);
 	}
 
 	on<E extends keyof MeshListeners>(event: E, listener: MeshListeners[E]): () => void {
@@ -262,12 +183,12 @@ export class MeshNode implements Mesh {
 		const incarnation = startIncarnation(clock.wallMs(clock.now()), store?.incarnation);
 		const remembered = store && { remembered: store.members };
 		this.#parts.journal?.start(this.#parts.machine, clock);
-		this.#driver.input({ type: 'start', advertise: address, incarnation, ...remembered });
+		this.#parts.driver.input({ type: 'start', advertise: address, incarnation, ...remembered });
 		store?.begin(this);
 		this.providers.begin((index, addresses) =>
 			this.perform({ type: 'discovered', source: String(index), addresses, replace: true }),
 		);
-		this.#readiness.begin();
+		this.#parts.readiness.begin();
 	}
 
 	/** Closes without leaving the cluster when the signal aborts. */
@@ -278,39 +199,61 @@ export class MeshNode implements Mesh {
 	}
 
 	perform(command: Exclude<Command, AsyncCommand>): void {
-		this.#driver.input(command);
+		this.#parts.driver.input(command);
 	}
 
 	deliver(input: NetworkInput): void {
-		this.#diagnostics.received(input);
-		if (!this.messenger.input(input)) this.#driver.deliver(input);
+		this.#parts.diagnostics.received(input);
+		if (!this.#parts.channelHub.input(input)) this.#parts.driver.deliver(input);
+	}
+
+	/** Follows an event during a step. The ring changes together with the state; listeners are called after the step. */
+	note(event: MeshEvent): void {
+		const { machine, hub, status, readiness, diagnostics, channelHub, messenger, jobs } = this.#parts;
+		if (event.type === 'state') this.#otherNames = undefined;
+		const member = subject(event, machine);
+		const { ring } = status;
+		const before = member !== undefined && ring.has(member.name);
+		hub.notePlacements();
+		status.note(event);
+		readiness.note(event);
+		diagnostics.event(event);
+		channelHub.note(event);
+		messenger.note?.(event);
+		jobs.note(event);
+		hub.note(event, member && ownerChange(member, before, ring.has(member.name)));
 	}
 
 	join(peers: readonly string[]): Promise<readonly JoinAnswer[]> {
-		return this.#diagnostics.command('join', () => this.#commands.join(peers));
+		return this.#parts.diagnostics.command('join', () => this.#parts.commands.join(peers));
 	}
 
 	setTags(tags: Member['tags']): Promise<void> {
-		return this.#diagnostics.command('set-tags', () => this.#commands.setTags(tags));
+		return this.#parts.diagnostics.command('set-tags', () => this.#parts.commands.setTags(tags));
 	}
 
 	remove(name: string): Promise<void> {
-		return this.#diagnostics.command('remove', () => this.#commands.remove(name));
+		return this.#parts.diagnostics.command('remove', () => this.#parts.commands.remove(name));
 	}
 
 	leave(): ReturnType<Mesh['leave']> {
-		this.#leaving ??= this.#diagnostics.command('leave', () => this.#leave());
+		this.#leaving ??= this.#parts.diagnostics.command('leave', () => this.#leave());
 		return this.#leaving;
 	}
 
-	/** Cached, because every message needs it. */
-	#others(): ReadonlySet<string> {
+	/** Names of the other alive and suspect members. Cached, because every message needs them. */
+	others(): ReadonlySet<string> {
 		this.#otherNames ??= new Set(this.members.map(({ name }) => name).filter((name) => name !== this.name));
 		return this.#otherNames;
 	}
 
+	/** Sends a delegate's message to all members. */
+	broadcast(body: Uint8Array, key: string | undefined): void {
+		this.#parts.direct.broadcast(body, key);
+	}
+
 	moveTo(host: string): Promise<void> {
-		return this.#commands.moveTo(host);
+		return this.#parts.commands.moveTo(host);
 	}
 
 	close(): Promise<void> {
@@ -328,7 +271,7 @@ export class MeshNode implements Mesh {
 		const { scope, machine, topics } = this.#parts;
 		if (scope.work.size > 0) await scope.within(machine.config.leaveTimeoutMs, this.#drain());
 		topics.rejectRequests();
-		const result = await this.#commands.leave();
+		const result = await this.#parts.commands.leave();
 		await this.close();
 		return result;
 	}
@@ -346,38 +289,17 @@ export class MeshNode implements Mesh {
 
 	async #close(): Promise<void> {
 		this.#end('This node is closed.');
-		this.#driver.stop();
-		const { scope, transport, journal, store, hub } = this.#parts;
+		const { driver, scope, channelHub, transport, journal, store, hub } = this.#parts;
+		driver.stop();
 		scope.close();
-		this.messenger.close();
+		channelHub.close();
 		await Promise.all([transport.close(), journal?.close(), store?.close()]);
 		hub.close();
 	}
 
 	/** Ends readiness, which aborts the jobs of `own`. */
 	#end(reason: string): void {
-		this.#readiness.end(reason);
-		this.#jobs.update();
-	}
-
-	// The ring is updated at once together with the state; listeners are called after the step.
-	#note(output: Extract<Output, { type: 'event' | 'settled' }>): void {
-		if (output.type === 'settled') {
-			this.#commands.settle(output.id, output.result);
-			return;
-		}
-		const { event } = output;
-		if (event.type === 'state') this.#otherNames = undefined;
-		const member = subject(event, this.#parts.machine);
-		const { ring } = this.#status;
-		const { hub } = this.#parts;
-		const before = member !== undefined && ring.has(member.name);
-		hub.notePlacements();
-		this.#status.note(event);
-		this.#readiness.note(event);
-		this.#diagnostics.event(event);
-		this.messenger.note(event);
-		this.#jobs.note(event);
-		hub.note(event, member && ownerChange(member, before, ring.has(member.name)));
+		this.#parts.readiness.end(reason);
+		this.#parts.jobs.update();
 	}
 }

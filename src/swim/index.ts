@@ -67,8 +67,8 @@ export {
 	SyncRequest,
 	type ViewDigest,
 } from './message.ts';
-export { type MessageCommand, MessageKind, type MessageOutput } from './message-io.ts';
-export { ChannelKind, type ChannelListener, type ChannelPort, type Route } from './messages/channel-port.ts';
+export { Kind, type MessageCommand, MessageKind, type MessageOutput } from './message-io.ts';
+export type { ChannelListener, ChannelPort, Route } from './messages/channel-port.ts';
 export { Load, MESSAGE_BYTES_MAX, MESSAGES_MAX } from './messages/load.ts';
 export { type Random, randomBelow, seededRandom, shuffle } from './random.ts';
 export { Admission } from './state/admission.ts';

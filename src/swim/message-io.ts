@@ -1,7 +1,19 @@
 // Commands and outputs for direct messages between members (X20: direct messages).
 
+/**
+ * The kind byte of direct messages (X20) and channel records (X23). `batch` and `hello` are the direct messages that
+ * carry a channel; later kinds exist only as records.
+ */
+export const Kind = { oneWay: 0, request: 1, reply: 2, delegate: 3, batch: 4, hello: 5, job: 6 } as const;
+export type Kind = (typeof Kind)[keyof typeof Kind];
+
 /** The kind of a direct message. Backpressure applies only to published messages. */
-export const MessageKind = { published: 0, question: 1, answer: 2, delegate: 3 } as const;
+export const MessageKind: { readonly published: 0; readonly question: 1; readonly answer: 2; readonly delegate: 3 } = {
+	published: Kind.oneWay,
+	question: Kind.request,
+	answer: Kind.reply,
+	delegate: Kind.delegate,
+};
 export type MessageKind = (typeof MessageKind)[keyof typeof MessageKind];
 
 /** An application command for direct messages. */

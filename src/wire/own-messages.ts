@@ -19,9 +19,9 @@
 
 import {
 	type BeaconMessage,
-	ChannelKind,
 	type DirectAck,
 	type DirectMessage,
+	Kind,
 	type MessageKind,
 	MessageType,
 	type SyncCursor,
@@ -151,7 +151,7 @@ export function readDirectAck(bytes: Uint8Array, start: number, end: number): Di
 }
 
 function isMessageKind(kind: number | undefined): kind is MessageKind {
-	return kind !== undefined && kind <= ChannelKind.hello;
+	return kind !== undefined && kind <= Kind.hello;
 }
 
 function writeMark(w: MsgpackWriter, kind: number): void {

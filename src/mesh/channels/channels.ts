@@ -6,7 +6,6 @@ import {
 	type ChannelPort,
 	type DirectMessage,
 	type Instant,
-	MessageKind,
 	type StreamId,
 	WireError,
 } from '../../swim/index.ts';
@@ -17,7 +16,7 @@ import { Channel, type ChannelHost, RETRANSMIT_MS, UNKNOWN_PROCESS } from './cha
 import { CHANNEL_LIMITS } from './limits.ts';
 import { Links, type LinksParts } from './links.ts';
 import { Outgoing, type Sender } from './outgoing.ts';
-import { isJobMessage, kindOf } from './record.ts';
+import { rulesOf } from './record.ts';
 import { type Consumer, Scheduler, STALL_MS_MAX } from './scheduler.ts';
 
 const SWEEP_MS = 15_000;
@@ -82,9 +81,9 @@ export class Channels implements ChannelHost, ChannelListener, Sender {
 
 	/** Queues a record for at least one channel, and returns those that had no room for it. */
 	send(to: readonly Channel[], record: Uint8Array, onChange?: (message: Outgoing) => void): Channel[] {
-		// A leaving node does not wait for its requests to others, or for job messages.
-		const isWork = kindOf(record) !== MessageKind.question || (to.length === 1 && to[0] === this.local);
-		const release = isWork && !isJobMessage(record) ? this.scheduler.hold() : undefined;
+		const { delaysLeave } = rulesOf(record);
+		const isWork = delaysLeave === 'local' ? to.length === 1 && to[0] === this.local : delaysLeave;
+		const release = isWork ? this.scheduler.hold() : undefined;
 		const message = new Outgoing(this, record, to, () => {
 			if (message.pending === 0) release?.();
 			onChange?.(message);

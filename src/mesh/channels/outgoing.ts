@@ -2,13 +2,13 @@
 
 import type { ChannelPort } from '../../swim/index.ts';
 import { OVERHEAD_BYTES } from './limits.ts';
-import { isJobMessage } from './record.ts';
+import { rulesOf } from './record.ts';
 
 /** The totals of a node. */
 export interface Sender {
 	readonly port: Pick<ChannelPort, 'counters'>;
 	readonly time: number;
-	/** Once per recipient, without this node and without job messages. */
+	/** Once per recipient, without this node, and only for the kinds that are counted. */
 	queuedMessages: number;
 	queuedBytes: number;
 }
@@ -38,18 +38,18 @@ export class Outgoing {
 		this.#bytes = record.length + to.length * OVERHEAD_BYTES;
 		this.#onChange = onChange;
 		sender.queuedBytes += this.#bytes;
-		for (const { isLocal } of to) if (!isLocal && !isJobMessage(record)) sender.queuedMessages++;
+		if (rulesOf(record).isCounted) for (const { isLocal } of to) if (!isLocal) sender.queuedMessages++;
 	}
 
 	/** Called once for each recipient. */
 	settle(isLocal: boolean, isAcknowledged: boolean): void {
 		const sender = this.#sender;
 		if (isLocal) this.local = isAcknowledged ? 'delivered' : 'none';
-		else if (!isJobMessage(this.record)) {
+		else if (rulesOf(this.record).isCounted) {
 			sender.queuedMessages--;
 			if (isAcknowledged) sender.port.counters.messages.delivered++;
 			else sender.port.counters.messages.lost++;
-			this.acknowledgements += Number(isAcknowledged);
+			if (isAcknowledged) this.acknowledgements++;
 		}
 		if (--this.pending === 0) sender.queuedBytes -= this.#bytes;
 		this.#onChange(this);

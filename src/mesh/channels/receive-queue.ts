@@ -2,7 +2,7 @@
 
 import { type Batch, Chunks, Fifo } from '../../wire/index.ts';
 import { CHANNEL_LIMITS, OVERHEAD_BYTES } from './limits.ts';
-import { isOneWay, RECORD_BYTES_MAX, RECORD_HEADER_BYTES } from './record.ts';
+import { RECORD_BYTES_MAX, RECORD_HEADER_BYTES, rulesOf } from './record.ts';
 
 type Segment = Pick<Batch, 'offset' | 'data'>;
 
@@ -74,7 +74,7 @@ export class ReceiveQueue {
 			if (!isValid(length) || length > this.#chunks.length) return undefined;
 			const record = this.#chunks.take(length);
 			this.#position += length;
-			if (!isBusy || !isOneWay(record)) return record;
+			if (!isBusy || !rulesOf(record).waitsForSubscribers) return record;
 			// A copy, because a view would keep its whole batch in memory.
 			this.#waiting.push({ offset: this.#position - length, data: new Uint8Array(record) });
 			this.#waitingBytes += length;

@@ -4,7 +4,7 @@ import type { Instant } from '../../swim/index.ts';
 import { detached } from '../async-context.ts';
 import type { Scope } from '../scope.ts';
 import type { Channel } from './channel.ts';
-import { isOneWay } from './record.ts';
+import { rulesOf } from './record.ts';
 
 /** Time per turn for delivering, and again for sending. Longer turns would delay the acks of probes. */
 const TURN_MS = 5;
@@ -93,7 +93,7 @@ export class Scheduler {
 			while (budget > 0) {
 				const record = channel.incoming.next(this.#consumer.isBusy());
 				if (record === undefined) break;
-				if (isOneWay(record)) {
+				if (rulesOf(record).waitsForSubscribers) {
 					channel.isAckDue = true;
 					this.#blocked.delete(channel);
 				}

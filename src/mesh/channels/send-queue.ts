@@ -1,10 +1,9 @@
 // The sending half of a channel: messages as one byte stream, kept until they are acknowledged or expire.
 
-import { MessageKind } from '../../swim/index.ts';
 import { Fifo } from '../../wire/index.ts';
 import { CHANNEL_LIMITS, OVERHEAD_BYTES } from './limits.ts';
 import type { Outgoing } from './outgoing.ts';
-import { isJobMessage, isOneWay, kindOf } from './record.ts';
+import { rulesOf } from './record.ts';
 
 /** A message expires when it has waited this long, and the queue has made no progress in that time. */
 const EXPIRY_MS = 5_000;
@@ -40,11 +39,8 @@ export class SendQueue {
 		return (this.#undelivered.at(0) ?? this.#unread.at(0))?.start ?? this.end;
 	}
 
-	/** Replies have extra room, because their handlers have already run. So do job messages, whose loss aborts jobs. */
 	accepts(record: Uint8Array): boolean {
-		return (
-			this.bytes < CHANNEL_LIMITS.queueBytes * (kindOf(record) === MessageKind.answer || isJobMessage(record) ? 2 : 1)
-		);
+		return this.bytes < CHANNEL_LIMITS.queueBytes * rulesOf(record).queueFactor;
 	}
 
 	push(message: Outgoing): void {
@@ -74,7 +70,7 @@ export class SendQueue {
 		while (endsBy(this.#undelivered, delivered)) this.#settle(this.#undelivered.shift(), true);
 		while (endsBy(this.#unread, read)) {
 			const entry = this.#unread.shift();
-			if (entry.end <= delivered || !isOneWay(entry.message.record)) this.#settle(entry, true);
+			if (entry.end <= delivered || !rulesOf(entry.message.record).waitsForSubscribers) this.#settle(entry, true);
 			else {
 				this.#undelivered.push(entry);
 				if (this.#isLocal && this.bytes < CHANNEL_LIMITS.queueBytes / 2) entry.message.blockLocally();

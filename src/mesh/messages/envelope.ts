@@ -6,7 +6,7 @@
 //
 // The encoders return whole records. The decoders read a body from `at`, and return undefined for malformed ones.
 
-import { EMPTY, MessageKind, utf8, utf8Text } from '../../swim/index.ts';
+import { EMPTY, Kind, utf8, utf8Text } from '../../swim/index.ts';
 import { writeUint32 } from '../../wire/index.ts';
 import { allocateRecord, RECORD_HEADER_BYTES } from '../channels/record.ts';
 import { MeshError } from '../errors.ts';
@@ -27,7 +27,7 @@ export function encodeMessage(topic: string, data: Uint8Array, requestId?: numbe
 	if (topic !== lastEncoded.topic) lastEncoded = { topic, bytes: utf8(topic) };
 	const name = lastEncoded.bytes;
 	const idBytes = requestId === undefined ? 0 : REQUEST_ID_BYTES;
-	const kind = requestId === undefined ? MessageKind.published : MessageKind.question;
+	const kind = requestId === undefined ? Kind.oneWay : Kind.request;
 	const record = allocateRecord(kind, idBytes + 1 + name.length + data.length);
 	if (requestId !== undefined) writeUint32(record, RECORD_HEADER_BYTES, requestId);
 	const at = RECORD_HEADER_BYTES + idBytes;
@@ -54,7 +54,7 @@ export function decodeMessage(from: string, bytes: Uint8Array, at: number): Mess
 export function encodeReply(requestId: number, reply: Reply): Uint8Array {
 	const isError = reply instanceof MeshError;
 	const data = isError ? utf8(reply.message.slice(0, ERROR_LENGTH_MAX)) : reply;
-	const record = allocateRecord(MessageKind.answer, REQUEST_ID_BYTES + 1 + data.length);
+	const record = allocateRecord(Kind.reply, REQUEST_ID_BYTES + 1 + data.length);
 	const at = RECORD_HEADER_BYTES + REQUEST_ID_BYTES;
 	writeUint32(record, RECORD_HEADER_BYTES, requestId);
 	record[at] = isError ? Math.max(1, (STATUS as readonly string[]).indexOf(reply.code)) : 0;

@@ -1,5 +1,6 @@
 // The interface for message delivery, which differs between longbow-mesh clusters and Serf clusters.
 
+import type { MeshEvent } from '../../swim/index.ts';
 import type { MeshError } from '../errors.ts';
 
 /** The data of a reply, or an error: `MESH_NO_ANSWER`, `MESH_NO_HANDLER`, `MESH_HANDLER_FAILED` or `MESH_BUSY`. */
@@ -34,4 +35,6 @@ export interface Messenger {
 	send(to: string, topic: string, bytes: Uint8Array): Promise<Receipt>;
 	/** Returns a function that the caller must call when it stops waiting. */
 	request(request: OutgoingRequest): () => void;
+	/** Follows the events of the state machine. */
+	note?(event: MeshEvent): void;
 }

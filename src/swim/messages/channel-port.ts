@@ -5,14 +5,11 @@ import { EMPTY, utf8 } from '../bytes.ts';
 import type { RejectCode } from '../codec.ts';
 import type { StreamId } from '../io.ts';
 import type { DirectMessage } from '../message.ts';
-import type { MessageKind } from '../message-io.ts';
+import { Kind, type MessageKind } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import type { Counters } from '../state/counters.ts';
 import { NO_SLOT } from '../state/member-table.ts';
 import { supports } from '../versions.ts';
-
-/** Kinds of direct messages that the machine passes on without acknowledging or deduplicating them. */
-export const ChannelKind = { batch: 4, hello: 5 } as const;
 
 /** Receives input from live members, during a step. */
 export interface ChannelListener {
@@ -58,7 +55,7 @@ export class ChannelPort {
 
 	/** The largest batch that fits a packet. */
 	get packetRoom(): number {
-		return this.#context.codec.packetRoom - this.#encode(ChannelKind.batch, 0, EMPTY).length;
+		return this.#context.codec.packetRoom - this.#encode(Kind.batch, 0, EMPTY).length;
 	}
 
 	/** Undefined unless the member is live, and both nodes have channels. */
@@ -75,7 +72,7 @@ export class ChannelPort {
 	/** Encodes and counts a packet. */
 	packet(batch: Uint8Array): Uint8Array {
 		const packet = this.#context.codec.packet();
-		packet.message(this.#encode(ChannelKind.batch, 0, batch));
+		packet.message(this.#encode(Kind.batch, 0, batch));
 		const bytes = packet.finish({ crc: false });
 		this.counters.traffic.user.packetsSent++;
 		this.counters.traffic.user.bytesSent += bytes.length;
@@ -84,14 +81,14 @@ export class ChannelPort {
 
 	/** The first bytes on a link to the process `to`. */
 	hello(to: number, body: Uint8Array): Uint8Array {
-		return this.#context.codec.streamUser('dialer', this.#encode(ChannelKind.hello, to, body));
+		return this.#context.codec.streamUser('dialer', this.#encode(Kind.hello, to, body));
 	}
 
 	countRejected(code: RejectCode): void {
 		this.#context.ignore(code);
 	}
 
-	#encode(kind: number, number: number, body: Uint8Array): Uint8Array {
+	#encode(kind: Kind, number: number, body: Uint8Array): Uint8Array {
 		const { codec, nameBytes } = this.#context;
 		return codec.directMessage({ kind: kind as MessageKind, life: this.processId, number, from: nameBytes, body });
 	}

@@ -3,10 +3,10 @@
 import { utf8 } from '../bytes.ts';
 import type { StreamId } from '../io.ts';
 import type { DirectAck, DirectMessage } from '../message.ts';
-import { MessageKind } from '../message-io.ts';
+import { Kind } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
-import { ChannelKind, type ChannelListener } from './channel-port.ts';
+import type { ChannelListener } from './channel-port.ts';
 import { Deduplicator } from './deduplicator.ts';
 
 interface Pending {
@@ -57,12 +57,12 @@ export class IncomingMessages {
 			this.#context.ignore('unknown-member');
 			return undefined;
 		}
-		if (kind > MessageKind.delegate) {
-			if (this.channels && (kind as number) === ChannelKind.batch) this.channels.batch(from, body);
+		if (kind > Kind.delegate) {
+			if (this.channels && (kind as Kind) === Kind.batch) this.channels.batch(from, body);
 			else this.#context.ignore('not-for-us');
 			return undefined;
 		}
-		if (kind === MessageKind.published && !this.isOpen) return undefined;
+		if (kind === Kind.oneWay && !this.isOpen) return undefined;
 		const novelty = this.#seen.note(from, life, number);
 		if (novelty === 'too-old') return undefined;
 		if (novelty === 'new') {
@@ -74,7 +74,7 @@ export class IncomingMessages {
 
 	/** Passes the stream to the channels if the message is a member's hello. */
 	handOver(message: DirectMessage, stream: StreamId): boolean {
-		const from = (message.kind as number) === ChannelKind.hello ? this.#senderOf(message) : undefined;
+		const from = (message.kind as Kind) === Kind.hello ? this.#senderOf(message) : undefined;
 		if (from === undefined || this.channels === undefined) return false;
 		this.channels.hello(from, message, stream);
 		return true;

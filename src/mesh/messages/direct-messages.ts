@@ -1,43 +1,50 @@
-// The direct messages of the state machine (rule X20), for members without channels and for delegates.
+// The unordered direct messages of the state machine (X20: direct messages), for members without channels and for delegates.
 
 import {
 	type Command,
 	type Delegate,
+	Kind,
 	type Memberlist,
 	type MessageCommand,
-	MessageKind,
+	type MessageKind,
 	type MessageOutput,
 } from '../../swim/index.ts';
+import { readUint32 } from '../../wire/index.ts';
 import { kindOf, RECORD_HEADER_BYTES } from '../channels/record.ts';
 import { MeshError, stoppedError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
+import { decodeMessage, decodeReply, encodeReply, REQUEST_ID_BYTES } from './envelope.ts';
+import type { Reply } from './messenger.ts';
+import type { Topics } from './topics.ts';
 
 type Result = Exclude<MessageOutput, { type: 'message' }>;
 
-export interface UnorderedParts {
+export interface DirectMessagesParts {
 	readonly scope: Scope;
 	readonly machine: Memberlist;
+	readonly topics: Topics;
 	/** Receives the broadcasts of other members' delegates. */
 	readonly delegate: Delegate | undefined;
 	/** Names of the other alive and suspect members. */
 	others(): ReadonlySet<string>;
 	/** Passes a command to the state machine. */
 	command(command: MessageCommand | Extract<Command, { type: 'broadcast' }>): void;
-	receive(from: string, kind: MessageKind, body: Uint8Array): void;
 }
 
-export class Unordered {
-	readonly #parts: UnorderedParts;
+export class DirectMessages {
+	/** Receives the replies to this node's requests. */
+	onReply: ((from: string, id: number, reply: Reply) => void) | undefined;
+	readonly #parts: DirectMessagesParts;
 	readonly #results = new Map<number, (result: Result) => void>();
 	#commands = 0;
 
-	constructor(parts: UnorderedParts) {
+	constructor(parts: DirectMessagesParts) {
 		this.#parts = parts;
 	}
 
 	/** Resolves to the number of acknowledgements. @throws {RangeError | MeshError} if nothing was sent. */
 	async send(to: readonly string[], record: Uint8Array, dataBytes: number): Promise<number> {
-		const sent = this.#send(kindOf(record), record.subarray(RECORD_HEADER_BYTES), to);
+		const sent = this.#send(kindOf(record) as MessageKind, record.subarray(RECORD_HEADER_BYTES), to);
 		const result = await this.#parts.scope.beforeClose(sent);
 		if (result.type === 'refused') throw sendError(result, dataBytes);
 		return result.told;
@@ -54,7 +61,7 @@ export class Unordered {
 			command({ type: 'broadcast', body, ...(key !== undefined && { key }) });
 		}
 		let result: Result | undefined;
-		void this.#send(MessageKind.delegate, body, undefined, (given) => {
+		void this.#send(Kind.delegate, body, undefined, (given) => {
 			result = given;
 		});
 		if (result?.type === 'refused') throw sendError(result, body.length);
@@ -62,13 +69,36 @@ export class Unordered {
 
 	/** Processes a message output of the state machine. */
 	note(output: MessageOutput): void {
-		const { delegate, machine, receive } = this.#parts;
-		if (output.type !== 'message') {
+		if (output.type === 'message') this.#receive(output.from, output.kind, output.body);
+		else {
 			this.#results.get(output.id)?.(output);
 			this.#results.delete(output.id);
-		} else if (output.kind === MessageKind.delegate)
-			delegate?.userMessage?.(output.body, machine.member(output.from)?.address);
-		else receive(output.from, output.kind, output.body);
+		}
+	}
+
+	/** A step is running, so subscribers and handlers are called after it. */
+	#receive(from: string, kind: MessageKind, body: Uint8Array): void {
+		const { delegate, machine, topics, scope } = this.#parts;
+		if (kind === Kind.delegate) delegate?.userMessage?.(body, machine.member(from)?.address);
+		else if (kind === Kind.reply) {
+			const reply = decodeReply(body, REQUEST_ID_BYTES);
+			if (reply) this.onReply?.(from, readUint32(body, 0), reply);
+		} else if (kind === Kind.request) {
+			const message = decodeMessage(from, body, REQUEST_ID_BYTES);
+			const id = readUint32(body, 0);
+			if (message) void scope.track(topics.respondSoon(message).then((reply) => this.#reply(from, id, reply)));
+		} else {
+			const message = decodeMessage(from, body, 0);
+			if (message) topics.deliverSoon(message);
+		}
+	}
+
+	/** If the data cannot be sent, the caller gets the reason instead. */
+	#reply(to: string, id: number, reply: Reply): void {
+		const isError = reply instanceof MeshError;
+		this.send([to], encodeReply(id, reply), isError ? 0 : reply.length).catch(({ message }: Error) => {
+			if (!isError) this.#reply(to, id, new MeshError('MESH_HANDLER_FAILED', message));
+		});
 	}
 
 	/** `onResult` receives the result synchronously. */
@@ -87,7 +117,7 @@ export class Unordered {
 			this.#parts.command({ type: 'tell', id, kind, body, ...(to && { to }) });
 		});
 		// A leaving node does not wait for its own requests.
-		return kind === MessageKind.question ? sent : this.#parts.scope.track(sent);
+		return kind === Kind.request ? sent : this.#parts.scope.track(sent);
 	}
 }
 

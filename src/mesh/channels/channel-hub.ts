@@ -1,0 +1,94 @@
+// Shares the channels of a node among its features: creates them on first use, and passes each record on by its kind.
+
+import type {
+	ChannelListener,
+	DirectMessage,
+	Kind,
+	Memberlist,
+	MeshEvent,
+	NetworkInput,
+	StreamId,
+} from '../../swim/index.ts';
+import type { Channel } from './channel.ts';
+import { Channels, type ChannelsParts } from './channels.ts';
+import { allocateRecord, kindOf, RECORD_HEADER_BYTES, rulesOf } from './record.ts';
+
+export interface ChannelHubParts extends Pick<ChannelsParts, 'scope' | 'transport' | 'security' | 'isBusy'> {
+	readonly machine: Memberlist;
+}
+
+/** The body of the record starts at `RECORD_HEADER_BYTES`. */
+type Receiver = (from: Channel, record: Uint8Array) => void;
+
+export class ChannelHub implements ChannelListener {
+	/** Called when a channel finds that the process behind a name has ended. */
+	onRestart: ((name: string) => void) | undefined;
+	readonly #parts: ChannelHubParts;
+	readonly #receivers: (Receiver | undefined)[] = [];
+	#channels: Channels | undefined;
+
+	constructor(parts: ChannelHubParts) {
+		this.#parts = parts;
+	}
+
+	get sizes(): ChannelListener['sizes'] {
+		return this.#channels?.sizes ?? { queuedMessages: 0, queuedBytes: 0, links: 0 };
+	}
+
+	/** Creates the channels, so a node without messages has none. Only for a node that has started. */
+	get channels(): Channels {
+		this.#channels ??= new Channels({
+			...this.#parts,
+			port: this.#parts.machine.channelPort(),
+			deliver: (channel, record) => {
+				if (!channel.isLocal && rulesOf(record).isCounted) this.#parts.machine.counters.messages.received++;
+				this.#receivers[kindOf(record)]?.(channel, record);
+			},
+			restarted: (name) => this.onRestart?.(name),
+		});
+		return this.#channels;
+	}
+
+	/** Sets the receiver of a kind. */
+	on(kind: Kind, receiver: Receiver): void {
+		this.#receivers[kind] = receiver;
+	}
+
+	/** Skips members without channels. Resolves when all others have acknowledged or lost the message. */
+	send(kind: Kind, to: readonly (string | Channel)[], body: Uint8Array): Promise<void> {
+		const channels = to.flatMap((each) => (typeof each === 'string' ? (this.channels.to(each) ?? []) : each));
+		const record = allocateRecord(kind, body.length);
+		record.set(body, RECORD_HEADER_BYTES);
+		return new Promise((resolve) => {
+			if (channels.length === 0) resolve();
+			else this.channels.send(channels, record, ({ pending }) => pending === 0 && resolve());
+		});
+	}
+
+	batch(from: string, bytes: Uint8Array): void {
+		this.channels.batch(from, bytes);
+	}
+
+	hello(from: string, message: DirectMessage, stream: StreamId): void {
+		this.channels.hello(from, message, stream);
+	}
+
+	/** Returns whether the input belongs to a link. */
+	input(input: NetworkInput): boolean {
+		return this.#channels?.links.input(input) ?? false;
+	}
+
+	note(event: MeshEvent): void {
+		if (event.type === 'state' || event.type === 'update' || event.type === 'restart')
+			this.#channels?.update(event.member.name, event.type === 'restart');
+	}
+
+	/** Continues with the records that wait for subscribers. */
+	resume(): void {
+		this.#channels?.scheduler.resume();
+	}
+
+	close(): void {
+		this.#channels?.close();
+	}
+}
