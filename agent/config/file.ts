@@ -9,7 +9,7 @@ import { type Ignored, misplacedProtection } from './protections.ts';
 import { serfSettingAdvice } from './serf-settings.ts';
 import { readTextFile } from './text-file.ts';
 import type { OptionName } from './types.ts';
-import { swallowedEntries, unknownEntry } from './unknown-names.ts';
+import { type FileContext, swallowedEntries, unknownEntry } from './unknown-names.ts';
 
 /** A parsed file; `path` is for messages. */
 export interface ConfigFile {
@@ -21,6 +21,8 @@ export interface ConfigFile {
 	readonly values: unknown;
 	/** Line numbers by dotted name, if known. */
 	readonly lines?: ReadonlyMap<string, number>;
+	/** Whether the file consists of `NAME=value` lines. */
+	readonly hasVariables?: true;
 }
 
 /** A value in a file. */
@@ -64,6 +66,7 @@ function ofVariables(path: string, variables: NonNullable<ReturnType<typeof pars
 		path,
 		values: Object.fromEntries(entries.map(({ name, value }) => [name, value])),
 		lines: new Map(entries.map(({ name, line }) => [name, line])),
+		hasVariables: true,
 	};
 }
 
@@ -75,7 +78,7 @@ export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValu
 	const values = new Map<OptionName, FileValue>();
 	const ignored: Ignored[] = [];
 	const label = `--config ${JSON.stringify(file.path)}`;
-	const placeOf = (name: string): string => placeText(file.path, file.lines?.get(name));
+	const context = contextOf(file);
 	if (file.values === undefined) return { values, ignored: [{ message: `${label}: is empty` }] };
 	if (file.values === null) return { values, ignored };
 	if (!isMapping(file.values)) {
@@ -85,16 +88,18 @@ export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValu
 	for (const [name, value] of entries) {
 		const option = optionOf(name);
 		if (option) {
-			const given = givenOf(value, `${placeOf(name)}: ${name}`);
-			if (!OPTIONS[option].kind.isCommand) ignored.push(...swallowedEntries(name, given, placeOf));
+			const given = givenOf(value, `${context.placeOf(name)}: ${name}`);
+			if (!OPTIONS[option].kind.isCommand) ignored.push(...swallowedEntries(name, given, context));
 			// If an alternative name is set too, the option's own name wins.
 			if (given !== '' && (option === name || !values.has(option)))
 				values.set(option, { given, line: file.lines?.get(name) });
-		} else ignored.push(...unknownEntry(name, value, placeOf));
+		} else ignored.push(...unknownEntry(name, value, context));
 		if (ignored.length > UNKNOWN_MAX)
 			throw new ConfigError([`${label}: has more than ${UNKNOWN_MAX} unknown names; check the path`]);
 	}
-	if (entries.some(([name]) => serfSettingAdvice(name)) && !entries.some(([name]) => optionOf(name))) {
+	const hasOnlySerfSettings =
+		!entries.some(([name]) => optionOf(name)) && entries.some(([name]) => serfSettingAdvice(name));
+	if (hasOnlySerfSettings && !file.hasVariables) {
 		const summary = `${label}: looks like a Serf configuration; see docs/coming-from-serf.md`;
 		throw new ConfigError([summary, ...ignored.map(({ message }) => message)]);
 	}
@@ -102,16 +107,21 @@ export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValu
 }
 
 /** Reports a file that a later `--config` replaces, and each protection in it. Its errors do not matter otherwise. */
-export function replacedFile({ path, values }: ConfigFile): Ignored[] {
+export function replacedFile(file: ConfigFile): Ignored[] {
+	const { path, values } = file;
 	const message = `--config ${JSON.stringify(path)} is ignored, because only the last --config is read`;
 	const protections = flattened(isMapping(values) ? values : {}, '').flatMap(([name, value]) =>
 		optionOf(name)
 			? [misplacedProtection(name, String(value ?? ''))]
-			: unknownEntry(name, value, String).map(({ protection }) => protection),
+			: unknownEntry(name, value, contextOf(file)).map(({ protection }) => protection),
 	);
 	const found = [...new Set(protections)].filter((protection) => protection !== undefined);
 	if (found.length === 0) return [{ message }];
 	return found.map((protection) => ({ message: `${message}; set ${protection} in the last file`, protection }));
+}
+
+function contextOf({ path, lines, hasVariables }: ConfigFile): FileContext {
+	return { hasVariables: hasVariables === true, placeOf: (name) => placeText(path, lines?.get(name)) };
 }
 
 /** The entries of all groups by dotted name. As in Compose files, `x-` sections only hold anchors. */

@@ -24,3 +24,4 @@ export { readConfig } from './read.ts';
 export { serfSettingAdvice } from './serf-settings.ts';
 export { decodeText, readTextFile, readTextFileSync, TextFileError, unquoted } from './text-file.ts';
 export type { AgentConfig, OptionName, ProviderName } from './types.ts';
+export { unknownVariables } from './unknown-names.ts';

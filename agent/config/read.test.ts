@@ -87,6 +87,11 @@ it.each<[Input, string]>([
 	[{ LONGBOW_GOSIP_KEYS_FILE: 'k' }, 'did you mean LONGBOW_GOSSIP_KEYS_FILE?'],
 	[{ longbow_gossip_keys: KEY }, 'did you mean LONGBOW_GOSSIP_KEYS?'],
 	[{ LONGBOW_ADMIN_TOKEN: KEY }, 'did you mean LONGBOW_ADMIN_TOKEN_FILE?'],
+	[{ LONGBOW_TLS_CERT: 'c' }, 'did you mean LONGBOW_META_TLS_CERT?'],
+	['SSL_CERT_FILE=c\nLONGBOW_ENCRYPTION_KEY=k', 'did you mean LONGBOW_GOSSIP_KEYS?'],
+	['LONGBOW_GOSSIP_TAGS=LONGBOW_GOSSIP_KEYS_FILE=k', 'without encryption'],
+	['gossip.keys_file=k', 'did you mean gossip.keysFile?'],
+	['gossip:\n  tags:\n    zone: a\n    allowCidrs: 10.0.0.0/8', 'allowCidrs is part of the value of gossip.tags'],
 	[['gossip: {keysFile: k}', 'log: text'], 'only the last --config is read; set gossip.keysFile in the last file'],
 	[`log: text\nencrypt_key: ${KEY}`, 'encrypt_key is a Serf setting; use gossip.keys'],
 	['{"node_name": "a"}', 'node_name is a Serf setting; use nodeId'],
@@ -115,6 +120,30 @@ it.each<[Input, string]>([
 	[{ LONGBOW_GOSSIP_LABEL: ' # none' }, 'the text after # is part of the value'],
 ])('%j causes a warning: %s', async (input, warning) => {
 	expect((await read(input)).warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it.each<Input>([
+	...['SSL_CERT_FILE', 'ENCRYPTION_KEY', 'SECRET_KEY', 'TLS_KEY', 'ADMIN_TOKEN', 'ALLOWED_IPS', 'keys_file'].map(
+		(name) => `LONGBOW_LOG=json\n${name}=${KEY}`,
+	),
+	...['CERT_FILE', 'KEY_FILE', 'CA_FILE'].flatMap((name) => [
+		{ [`LONGBOW_TLS_${name}`]: 'f' },
+		`LONGBOW_TLS_${name}=f`,
+		`LONGBOW_TLS_${name}: f`,
+	]),
+	...['allow_cidrs', 'allow-names', 'keys_file', 'ADMIN_TOKEN_FILE'].map((name) => `gossip: {tags: {${name}: x}}`),
+	'gossip: {tags: "allowCidrs=x"}',
+	'LONGBOW_GOSSIP_TAGS=allowCidrs=x',
+	'APP_FLAGS=--port=80 keysFile=k',
+	'role=web',
+	'SSL_CERT_FILE: c',
+	'environment: {KEYS_FILE: k}',
+])('%j may be meant for another program, and only causes a warning', async (input) => {
+	expect((await read(input)).warnings).toHaveLength(1);
+});
+
+it('ignores the variables of another program in a file that a later --config replaces', async () => {
+	expect(await errorOf(['SSL_CERT_FILE=c', 'log: text'])).toBe('accepted');
 });
 
 it('accepts the whole values file of the Helm chart', async () => {

@@ -1,9 +1,10 @@
 // Explains unknown variables and unknown names in a file, with the spelling that was probably meant.
 
 import { closestMatch } from '../../src/status/index.ts';
-import { ALIASES } from './aliases.ts';
+import { ALIASES, optionOf } from './aliases.ts';
 import { CLI_ENVIRONMENT } from './cli-environment.ts';
 import { abbreviated } from './config-error.ts';
+import { type Given, isMapping } from './kinds.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';
 import { type Ignored, misplacedProtection, resembledProtection, simplified } from './protections.ts';
 import { serfSettingAdvice } from './serf-settings.ts';
@@ -11,15 +12,28 @@ import type { OptionName } from './types.ts';
 
 // Kubernetes sets variables for every Service in the namespace; those of a Service "longbow-gossip" look like ours.
 const SERVICE_LINK = /_SERVICE_(HOST|PORT)(_|$)|_PORT_\d+_(TCP|UDP)(_|$)/;
+const VARIABLE = /^[A-Z\d_]+$/;
 const PREFIX = 'LONGBOW_GOSSIP_';
 const VARIABLES = [
 	...OPTION_NAMES.map((name) => OPTIONS[name].env),
 	...Object.keys(ALIASES),
 	...Object.keys(CLI_ENVIRONMENT),
 ];
+const SIMPLE_NAMES = OPTION_NAMES.map((option) => ({
+	option,
+	spellings: [option, OPTIONS[option].flag ?? option].map(simplified),
+}));
 
-/** Returns the file and line of a dotted name. */
-type PlaceOf = (name: string) => string;
+/** Variables of the Longbow store that resemble our protections. The store often shares the agent's environment. */
+const STORE_VARIABLE = /^LONGBOW_TLS_(CERT|KEY|CA)_FILE$/;
+
+/** What the reports need to know about a file. */
+export interface FileContext {
+	/** Whether it consists of `NAME=value` lines. */
+	readonly hasVariables: boolean;
+	/** Returns the file and line of a dotted name. */
+	placeOf(name: string): string;
+}
 
 /** Whether Kubernetes set the variable: a Service named gossip sets GOSSIP_PORT. */
 export function isServiceLink(name: string, value = ''): boolean {
@@ -27,23 +41,23 @@ export function isServiceLink(name: string, value = ''): boolean {
 }
 
 export function unknownVariables(env: Readonly<Record<string, string | undefined>>): Ignored[] {
-	const isOurs = (name: string): boolean => closestMatch(name.split('_', 1)[0] ?? '', ['LONGBOW'], 1) !== undefined;
 	const names = Object.keys(env).filter(
-		(name) => isOurs(name) && !VARIABLES.includes(name) && !isServiceLink(name, env[name]),
+		(name) => hasOurPrefix(name) && !VARIABLES.includes(name) && !isServiceLink(name, env[name]),
 	);
 	return names.sort().flatMap((name) => {
 		const protection = resembledProtection(name.slice(name.indexOf('_') + 1), env[name] ?? '');
 		const near = protection ? OPTIONS[protection].env : closestVariable(name);
 		// Other Longbow components have their own LONGBOW_* variables, so outside our prefix only likely typos are reported.
-		return near || name.startsWith(PREFIX) ? [{ message: unknown(name, near), protection }] : [];
+		if (near === undefined && !name.startsWith(PREFIX)) return [];
+		return [{ message: unknown(name, near), protection: isOurVariable(name) ? protection : undefined }];
 	});
 }
 
 /** Reports the protections in an unknown entry of a file or, if it has none, the entry itself. */
-export function unknownEntry(name: string, value: unknown, placeOf: PlaceOf): Ignored[] {
+export function unknownEntry(name: string, value: unknown, file: FileContext): Ignored[] {
 	const report = (path: string, protection?: OptionName): Ignored => ({
-		message: `${placeOf(path)}: ${explanation(path, protection)}`,
-		protection,
+		message: `${file.placeOf(path)}: ${explanation(path, protection)}`,
+		protection: isOfOtherProgram(path, file) ? undefined : protection,
 	});
 	const found = leaves(name, value).flatMap(([path, text]) => {
 		const protection = resembledProtection(path, text) ?? misplacedProtection(lastPart(path), text);
@@ -53,13 +67,32 @@ export function unknownEntry(name: string, value: unknown, placeOf: PlaceOf): Ig
 }
 
 /** Reports protections that became part of an option's value, such as a line that is indented like a tag. */
-export function swallowedEntries(name: string, value: unknown, placeOf: PlaceOf): Ignored[] {
+export function swallowedEntries(name: string, value: Given, file: FileContext): Ignored[] {
 	return leaves(name, value).flatMap(([path, text]) => {
-		const protection = path === name ? undefined : misplacedProtection(lastPart(path), text);
+		const key = lastPart(path);
+		const protection = path === name ? undefined : misplacedProtection(key, text);
 		if (protection === undefined) return [];
-		const message = `${placeOf(path)}: ${lastPart(path)} is part of the value of ${name}; did you mean ${protection}?`;
-		return [{ message, protection }];
+		const message = `${file.placeOf(path)}: ${key} is part of the value of ${name}; did you mean ${protection}?`;
+		// Tags can have any name, so only a setting's exact name in a mapping is taken for a wrong indentation.
+		const isMisindented = isMapping(value) && key === lastPart(protection);
+		const isTag = optionOf(name) === 'gossip.tags' && !isMisindented && !isOurVariable(key);
+		return [{ message, protection: isTag || isOfOtherProgram(key, file) ? undefined : protection }];
 	});
+}
+
+/** All programs share one namespace for variables, so there only our prefix shows that a name is meant for the agent. */
+function isOfOtherProgram(path: string, { hasVariables }: FileContext): boolean {
+	const name = lastPart(path);
+	const isVariable = hasVariables ? !path.startsWith('gossip.') : VARIABLE.test(name);
+	return isVariable && !isOurVariable(name);
+}
+
+function isOurVariable(name: string): boolean {
+	return hasOurPrefix(name) && !STORE_VARIABLE.test(name);
+}
+
+function hasOurPrefix(name: string): boolean {
+	return closestMatch(name.split('_', 1)[0] ?? '', ['LONGBOW'], 1) !== undefined;
 }
 
 /** Each text in a value with its dotted path, including assignments inside a text. */
@@ -74,7 +107,7 @@ function leaves(path: string, value: unknown): (readonly [path: string, text: st
 function explanation(name: string, protection: OptionName | undefined): string {
 	const advice = serfSettingAdvice(name);
 	if (advice) return `${name} is a Serf setting; ${advice}`;
-	if (/^[A-Z\d_]+$/.test(name)) return unknown(name, protection ? OPTIONS[protection].env : closestVariable(name));
+	if (VARIABLE.test(name)) return unknown(name, protection ? OPTIONS[protection].env : closestVariable(name));
 	const edits = Math.max(2, Math.floor((lastPart(name).length + 1) / 3));
 	return unknown(
 		name,
@@ -93,7 +126,7 @@ function closestVariable(name: string): string | undefined {
 /** The option whose name or flag differs only in case, punctuation or section. */
 function respelled(name: string): OptionName | undefined {
 	const simple = simplified(name);
-	return OPTION_NAMES.find((known) => [known, OPTIONS[known].flag ?? known].map(simplified).includes(simple));
+	return SIMPLE_NAMES.find(({ spellings }) => spellings.includes(simple))?.option;
 }
 
 function unknown(name: string, near: string | undefined): string {

@@ -7,9 +7,9 @@ import {
 	type AgentConfig,
 	ConfigError,
 	type LoadedConfig,
-	loadConfig,
 	OPTION_NAMES,
 	OPTIONS,
+	unknownVariables,
 } from '../../config/index.ts';
 import { validate } from '../../daemon/validate.ts';
 import type { AgentContext } from '../agent-context.ts';
@@ -18,7 +18,8 @@ import type { AgentContext } from '../agent-context.ts';
 const LEAST_PERIODS = 5;
 
 export function checkConfig({ config, env }: AgentContext): Finding {
-	return validConfig(config, unknownNames(env));
+	const warnings = unknownVariables(env).map(({ message }) => message);
+	return validConfig(config, warnings);
 }
 
 /** Fails exactly if the start or a reload would reject the configuration. */
@@ -54,19 +55,6 @@ export function badConfig(error: unknown): Finding {
 	if (!(error instanceof ConfigError)) throw error;
 	const [first = '', ...more] = error.problems;
 	return fail(first, more.length > 0 ? { why: more.join('; ') } : {});
-}
-
-/** Warnings about unknown variables. Invalid values are ignored here, because a running agent has valid ones. */
-function unknownNames(env: AgentContext['env']): readonly string[] {
-	const warnings = (): readonly string[] => {
-		try {
-			return loadConfig({ env, hostName: 'doctor' }).warnings;
-		} catch (error) {
-			if (error instanceof ConfigError) return error.warnings;
-			throw error;
-		}
-	};
-	return warnings().filter((each) => each.includes(' is unknown'));
 }
 
 function changedValues(config: AgentConfig): number {
