@@ -54,7 +54,7 @@ export class Reader {
 	wrong(path: string, value: unknown, allowed: string): void {
 		const given = value === undefined ? 'is missing' : JSON.stringify(value);
 		const short = given.length > SHOWN_MAX ? `${given.slice(0, SHOWN_MAX)}…` : given;
-		this.#problems.push(`--scenario ${this.#file}: ${path} ${short}: must be ${allowed}`);
+		this.#report(`${path} ${short}: must be ${allowed}`);
 	}
 
 	mapping(value: unknown, path: string): Readonly<Record<string, unknown>> {
@@ -90,9 +90,7 @@ export class Reader {
 		for (const key of Object.keys(values)) {
 			if (keys.includes(key)) continue;
 			const near = closestMatch(key, keys);
-			this.#problems.push(
-				`--scenario ${this.#file}: ${prefix + key} is unknown${near === undefined ? '' : `; did you mean ${near}?`}`,
-			);
+			this.#report(`${prefix + key} is unknown${near === undefined ? '' : `; did you mean ${near}?`}`);
 		}
 	}
 
@@ -100,9 +98,17 @@ export class Reader {
 	end(): void {
 		if (this.#problems.length > 0) throw new ConfigError(this.#problems);
 	}
+
+	/** @throws {ConfigError} once there are enough problems, because a large file can have millions. */
+	#report(problem: string): void {
+		this.#problems.push(`--scenario ${this.#file}: ${problem}`);
+		if (this.#problems.length === PROBLEMS_MAX)
+			throw new ConfigError([...this.#problems, `--scenario ${this.#file}: the rest of the file was not checked`]);
+	}
 }
 
 const SHOWN_MAX = 40;
+const PROBLEMS_MAX = 40;
 
 function plain(name: string): string {
 	return name.endsWith('?') ? name.slice(0, -1) : name;
