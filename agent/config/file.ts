@@ -32,9 +32,9 @@ export interface FileValue {
 	readonly line: number | undefined;
 }
 
-const BYTES_MAX = 262_144;
 /** A file with more unknown names is not a configuration of the agent. */
-const UNKNOWN_MAX = 500;
+const UNKNOWN_MAX = 20_000;
+const NAME_PARTS_MAX = Math.max(...OPTION_NAMES.map((name) => name.split('.').length));
 
 let yaml: typeof import('./yaml.ts') | undefined;
 
@@ -47,11 +47,11 @@ export async function readConfigFile(path: string): Promise<ConfigFile> {
 		// Load the YAML parser for every format: the file may be YAML at the next reload, and a running agent loads no
 		// code.
 		yaml ??= await import('./yaml.ts');
-		const text = await readTextFile(path, BYTES_MAX);
+		const text = await readTextFile(path);
 		if (text.trim() === '') return { path, values: undefined };
 		const variables = parseEnvFile(text);
 		if (variables) return ofVariables(path, variables);
-		return { path, ...yaml.parseYaml(text) };
+		return { path, ...yaml.parseYaml(text, isRead) };
 	} catch (error) {
 		const reason = error instanceof Error ? error.message.split('\n', 1)[0] : String(error);
 		const problem = `--config ${JSON.stringify(path)}: cannot be read as YAML or JSON (${reason})`;
@@ -60,8 +60,8 @@ export async function readConfigFile(path: string): Promise<ConfigFile> {
 }
 
 function ofVariables(path: string, variables: NonNullable<ReturnType<typeof parseEnvFile>>): ConfigFile {
-	const nameOf = (variable: string): string => OPTION_NAMES.find((name) => OPTIONS[name].env === variable) ?? variable;
-	const entries = [...variables].map(([name, { value, line }]) => ({ name: nameOf(name), value, line }));
+	const names = new Map(OPTION_NAMES.map((name) => [OPTIONS[name].env, name]));
+	const entries = [...variables].map(([name, { value, line }]) => ({ name: names.get(name) ?? name, value, line }));
 	return {
 		path,
 		values: Object.fromEntries(entries.map(({ name, value }) => [name, value])),
@@ -76,29 +76,27 @@ function ofVariables(path: string, variables: NonNullable<ReturnType<typeof pars
  */
 export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValue>; ignored: Ignored[] } {
 	const values = new Map<OptionName, FileValue>();
-	const ignored: Ignored[] = [];
 	const label = `--config ${JSON.stringify(file.path)}`;
 	const context = contextOf(file);
 	if (file.values === undefined) return { values, ignored: [{ message: `${label}: is empty` }] };
-	if (file.values === null) return { values, ignored };
+	if (file.values === null) return { values, ignored: [] };
 	if (!isMapping(file.values)) {
 		throw new ConfigError([`${label}: must contain a mapping of names to values, such as gossip.port`]);
 	}
 	const entries = flattened(file.values, '');
-	for (const [name, value] of entries) {
+	const unknown = entries.filter(([name]) => optionOf(name) === undefined);
+	if (unknown.length > UNKNOWN_MAX)
+		throw new ConfigError([`${label}: has more than ${UNKNOWN_MAX} unknown names; check the path`]);
+	const ignored = entries.flatMap(([name, value]) => {
 		const option = optionOf(name);
-		if (option) {
-			const given = givenOf(value, `${context.placeOf(name)}: ${name}`);
-			if (!OPTIONS[option].kind.isCommand) ignored.push(...swallowedEntries(name, given, context));
-			// If an alternative name is set too, the option's own name wins.
-			if (given !== '' && (option === name || !values.has(option)))
-				values.set(option, { given, line: file.lines?.get(name) });
-		} else ignored.push(...unknownEntry(name, value, context));
-		if (ignored.length > UNKNOWN_MAX)
-			throw new ConfigError([`${label}: has more than ${UNKNOWN_MAX} unknown names; check the path`]);
-	}
-	const hasOnlySerfSettings =
-		!entries.some(([name]) => optionOf(name)) && entries.some(([name]) => serfSettingAdvice(name));
+		if (option === undefined) return unknownEntry(name, value, context);
+		const given = givenOf(value, `${context.placeOf(name)}: ${name}`);
+		// If an alternative name is set too, the option's own name wins.
+		if (given !== '' && (option === name || !values.has(option)))
+			values.set(option, { given, line: file.lines?.get(name) });
+		return OPTIONS[option].kind.isCommand ? [] : swallowedEntries(name, given, context);
+	});
+	const hasOnlySerfSettings = unknown.length === entries.length && unknown.some(([name]) => serfSettingAdvice(name));
 	if (hasOnlySerfSettings && !file.hasVariables) {
 		const summary = `${label}: looks like a Serf configuration; see docs/coming-from-serf.md`;
 		throw new ConfigError([summary, ...ignored.map(({ message }) => message)]);
@@ -140,6 +138,12 @@ export function placeText(path: string, line: number | undefined): string {
 
 function isGroup(name: string): boolean {
 	return OPTION_NAMES.some((known) => known.startsWith(`${name}.`));
+}
+
+/** Whether the agent reads the value at a path such as `gossip.tags.zone` or `eventHandlers[0]`. */
+function isRead(path: string): boolean {
+	const parts = path.split(/[.[]/, NAME_PARTS_MAX);
+	return path === '' || isGroup(path) || parts.some((_, i) => optionOf(parts.slice(0, i + 1).join('.')));
 }
 
 function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {

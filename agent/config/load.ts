@@ -73,7 +73,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 	}
 	const replaced = sources.replaced?.flatMap(replacedFile) ?? [];
 	const ignored = classifyIgnored([...replaced, ...file.ignored, ...unknownVariables(sources.env)], values);
-	problems.push(...ignored.problems);
+	for (const problem of ignored.problems) problems.push(problem);
 	const inputWarnings = [...ignored.warnings, ...notes].map((line) => abbreviated(line));
 	const warnings = [...inputWarnings, ...unprefixedWarnings(origins)];
 	if (problems.length > 0) throw new ConfigError(problems, { warnings });

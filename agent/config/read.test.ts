@@ -96,7 +96,8 @@ it.each<[Input, string]>([
 	[`log: text\nencrypt_key: ${KEY}`, 'encrypt_key is a Serf setting; use gossip.keys'],
 	['{"node_name": "a"}', 'node_name is a Serf setting; use nodeId'],
 	['gossip:\n  keysFile: *file', 'line 2: *file is an alias, but there is no anchor'],
-	['gossip:\n  allowNames: !test', 'Unresolved tag: !test at line 2'],
+	['gossip:\n  allowNames: !test', 'line 2: the tag !test is not supported'],
+	['x-a: &a {label: !env A}\ngossip: *a', 'line 1: the tag !env is not supported'],
 	['gossip: {keysFile: k}\ngossip: {port: 1}', 'line 2: gossip appears twice'],
 	['nodeId: {{ name }}', 'templates such as {{ x }} are not expanded'],
 ])('%j is rejected: %s', async (input, problem) => {
@@ -138,6 +139,8 @@ it.each<Input>([
 	'role=web',
 	'SSL_CERT_FILE: c',
 	'environment: {KEYS_FILE: k}',
+	'app: {password: !vault x, class: !!python/name:a.b }',
+	'app: {host: {{ name }}, hosts: *all, flags: {a=1 b=2}, <<: x}',
 ])('%j may be meant for another program, and only causes a warning', async (input) => {
 	expect((await read(input)).warnings).toHaveLength(1);
 });
@@ -151,16 +154,31 @@ it('accepts the whole values file of the Helm chart', async () => {
 	expect(await errorOf(values)).toBe('accepted');
 });
 
-describe('oversized input', () => {
-	const lines = (length: number, line: (i: number) => string): string =>
-		Array.from({ length }, (_, i) => line(i)).join('\n');
+function lines(length: number, line: (i: number) => string): string {
+	return Array.from({ length }, (_, i) => line(i)).join('\n');
+}
 
+describe('a generated file', () => {
+	it('can list 25,000 peers', async () => {
+		const peers = lines(25_000, (i) => `      - longbow-${i}.longbow.production.svc.cluster.local:7946`);
+		const { config } = await read(`gossip:\n  discovery:\n    staticPeers:\n${peers}`);
+		expect(config.gossip.discovery.staticPeers).toHaveLength(25_000);
+	}, 30_000);
+
+	it('can have 2,000 variables of other programs', async () => {
+		const { config } = await read(`${lines(2_000, (i) => `APP_${i}=1`)}\nLONGBOW_GOSSIP_LABEL=a`);
+		expect(config.gossip.label).toBe('a');
+	}, 30_000);
+});
+
+describe('oversized input', { timeout: 30_000 }, () => {
 	it.each<[string, Input]>([
-		['20000 values or 1 MiB', `a0: &a0 x\n${lines(12, (i) => `a${i + 1}: &a${i + 1} [${`*a${i},`.repeat(9)}]`)}`],
-		['20000 values or 1 MiB', `a: &a ${'x'.repeat(50_000)}\nb: [${'*a,'.repeat(50)}]`],
-		['limit of 256 KiB', 'a line of a log\n'.repeat(20_000)],
+		['200000 values or 16 MiB', `a0: &a0 x\n${lines(12, (i) => `a${i + 1}: &a${i + 1} [${`*a${i},`.repeat(9)}]`)}`],
+		['200000 values or 16 MiB', `a: &a ${'x'.repeat(500_000)}\nb: [${'*a,'.repeat(50)}]`],
+		['limit of 4 MiB', 'a line of a log\n'.repeat(300_000)],
+		['200000 values or 16 MiB', '"a" '.repeat(900_000)],
 		['limit of 32 levels', `a: ${'['.repeat(50)}${']'.repeat(50)}`],
-		['more than 500 unknown names', lines(501, (i) => `A${i}=1`)],
+		['more than 20000 unknown names', lines(20_001, (i) => `A${i}=1`)],
 		['must be a duration', { LONGBOW_GOSSIP_ACK_TIMEOUT: '1'.repeat(2_000_000) }],
 		['must be text of 1 to 255 bytes', { LONGBOW_GOSSIP_LABEL: 'x'.repeat(2_000_000) }],
 	])('is rejected with a short message: %s', async (problem, input) => {

@@ -30,7 +30,7 @@ export function readTextFileSync(path: string, bytesMax: number): string {
 
 function decodeLimited(bytes: Uint8Array, bytesMax: number): string {
 	if (bytes.length <= bytesMax) return decodeText(bytes);
-	throw new TextFileError(`the file is larger than the limit of ${bytesMax / 1_024} KiB; check the path`);
+	throw new TextFileError(`the file is larger than the limit of ${bytesMax / 1_048_576} MiB; check the path`);
 }
 
 /**

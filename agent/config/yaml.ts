@@ -30,46 +30,67 @@ export interface WrittenFile {
 type Entry = readonly [name: string, value: Written];
 
 /** Limits after the expansion of aliases, which can grow exponentially. */
-const VALUES_MAX = 20_000;
-const CHARACTERS_MAX = 1_048_576;
-const TOO_MANY = `the file exceeds the limit of ${VALUES_MAX} values or 1 MiB, counting each use of an alias`;
+const VALUES_MAX = 200_000;
+const CHARACTERS_MAX = 16_777_216;
+/** An item of an indented list has six tokens. */
+const TOKENS_MAX = 6 * VALUES_MAX;
+const TOO_MANY = `the file exceeds the limit of ${VALUES_MAX} values or 16 MiB, counting each use of an alias`;
 const TOO_DEEP = `values are nested deeper than the limit of ${DEPTH_MAX} levels`;
 
-/** Also parses JSON, with comments. @throws {Error} if `text` is not valid YAML, or exceeds a limit. */
-export function parseYaml(text: string): WrittenFile {
+/**
+ * Also parses JSON, with comments. Templates and custom tags are rejected only at the paths that `isRead` accepts,
+ * because other sections may belong to a program that understands them.
+ * @throws {Error} if `text` is not valid YAML, or exceeds a limit.
+ */
+export function parseYaml(text: string, isRead: (path: string) => boolean): WrittenFile {
 	const source = tidied(withoutJsonComments(text));
-	// Counted first, because the parser needs about a kilobyte for each value.
-	let values = 0;
-	for (const token of new Lexer().lex(source)) {
-		if (/^[[{,:?-]$/.test(token) && ++values > VALUES_MAX) throw new Error(TOO_MANY);
-	}
+	checkSize(source);
 	const lineCounter = new LineCounter();
 	// The parser's own check for duplicate keys takes quadratic time.
 	const options = { lineCounter, uniqueKeys: false, prettyErrors: false };
 	const document = parseDocument(source, options);
-	// The parser drops an unknown tag such as `!env`, which changes the value.
-	const error = document.errors[0] ?? document.warnings.find(({ code }) => code === 'TAG_RESOLVE_FAILED');
+	const [error] = document.errors;
 	if (error) {
 		const { line, col } = lineCounter.linePos(error.pos[0]);
 		throw new Error(
 			error.code === 'RESOURCE_EXHAUSTION' ? TOO_DEEP : `${error.message} at line ${line}, column ${col}`,
 		);
 	}
-	const reader = new NodeReader(document, lineCounter);
+	const unresolved = document.warnings.filter(({ code }) => code === 'TAG_RESOLVE_FAILED');
+	const unknownTags = new Set(unresolved.map(({ pos }) => source.slice(...pos)));
+	const reader = new NodeReader({ document, lineCounter, unknownTags, isRead });
 	return { values: reader.read(document.contents, '', []), lines: reader.lines };
+}
+
+/** Runs before the parser, which needs about a kilobyte for each value, and also keeps comments and white space. */
+function checkSize(source: string): void {
+	let [tokens, values] = [0, 0];
+	for (const token of new Lexer().lex(source)) {
+		tokens++;
+		if (/^[[{,:?-]$/.test(token)) values++;
+		if (values > VALUES_MAX || tokens > TOKENS_MAX) throw new Error(TOO_MANY);
+	}
+}
+
+interface Source {
+	readonly document: Document;
+	readonly lineCounter: LineCounter;
+	/** Tags such as `!env`. The parser drops them, which changes the value. */
+	readonly unknownTags: ReadonlySet<string>;
+	readonly isRead: (path: string) => boolean;
 }
 
 class NodeReader {
 	readonly lines = new Map<string, number>();
 	readonly #targets = new Map<Alias, Node | undefined>();
-	readonly #lineCounter: LineCounter;
+	readonly #source: Source;
 	#values = 0;
 	#characters = 0;
 
-	constructor(document: Document, lineCounter: LineCounter) {
-		this.#lineCounter = lineCounter;
+	constructor(source: Source) {
+		this.#source = source;
 		const anchors = new Map<string, Node>();
-		visit(document, {
+		visit(source.document, {
 			Node: (_, node) => {
 				if (isAlias(node)) this.#targets.set(node, anchors.get(node.source));
 				else if (node.anchor) anchors.set(node.anchor, node);
@@ -82,6 +103,9 @@ class NodeReader {
 		if (isAlias(node)) return this.#alias(node, path, parents);
 		if (parents.includes(node)) throw new Error(`${path.replace(/\[.*/, '')} contains itself`);
 		if (parents.length > DEPTH_MAX) throw new Error(TOO_DEEP);
+		const tag = node.tag && this.#source.document.directives?.tagString(node.tag);
+		if (tag && this.#source.unknownTags.has(tag))
+			this.#rejectIfRead(node, path, `the tag ${tag} is not supported; write the value itself, or put it in quotes`);
 		const text = isScalar(node) ? scalarText(node) : null;
 		this.#count(path.length + (text?.length ?? 0));
 		if (isSeq<Node>(node)) return node.items.map((item, i) => this.read(item, `${path}[${i}]`, [...parents, node]));
@@ -93,8 +117,10 @@ class NodeReader {
 		if (target) return this.read(target, path, parents);
 		const { source } = alias;
 		this.#count(source.length);
-		if (path.includes('allowNames') || source.startsWith('=')) return `*${source}`;
-		throw this.#error(alias, `*${source} is an alias, but there is no anchor &${source} before it; put text in quotes`);
+		const isPattern = path.includes('allowNames') || source.startsWith('=');
+		const problem = `*${source} is an alias, but there is no anchor &${source} before it; put text in quotes`;
+		if (!isPattern) this.#rejectIfRead(alias, path, problem);
+		return `*${source}`;
 	}
 
 	/** With the merge key `<<`, own entries take precedence over merged ones, and earlier mappings over later ones. */
@@ -102,7 +128,8 @@ class NodeReader {
 		const merges = pairs.filter(isMerge).flatMap(({ key, value }) =>
 			[this.read(value, path, parents)].flat().map((merged) => {
 				if (typeof merged === 'object' && merged !== null) return Object.entries(merged);
-				throw this.#error(key, '<< needs a mapping, for example <<: *base');
+				this.#rejectIfRead(key, path, '<< needs a mapping, for example <<: *base');
+				return [];
 			}),
 		);
 		const own = new Map<string, Written>();
@@ -116,11 +143,13 @@ class NodeReader {
 
 	#entry({ key, value }: Pair<Node, Node>, path: string, parents: readonly Node[]): Entry {
 		const text = this.read(key, path, parents) ?? '';
-		if (typeof text !== 'string')
-			throw this.#error(key, 'a name must be text; templates such as {{ x }} are not expanded');
+		if (typeof text !== 'string') {
+			this.#rejectIfRead(key, path, 'a name must be text; templates such as {{ x }} are not expanded');
+			return [JSON.stringify(text), null];
+		}
 		// To YAML, `{zone=a}` and `{zone:a}` are names without a value.
 		const [, name = text, inline] = (value === null && /^([^\s=:]+)\s*[=:]\s*(.+)$/.exec(text)) || [];
-		if (inline && /[\s;][^\s;=]+=/.test(inline)) throw this.#error(key, 'separate the entries with commas');
+		if (inline && /[\s;][^\s;=]+=/.test(inline)) this.#rejectIfRead(key, path, 'separate the entries with commas');
 		const inner = path === '' ? name : `${path}.${name}`;
 		this.lines.set(inner, this.#lineOf(key));
 		return [name, inline === undefined ? this.read(value, inner, parents) : unquoted(inline)];
@@ -132,12 +161,16 @@ class NodeReader {
 		throw new Error(TOO_MANY);
 	}
 
+	#rejectIfRead(node: Node, path: string, problem: string): void {
+		if (this.#source.isRead(path)) throw this.#error(node, problem);
+	}
+
 	#error(node: Node, problem: string): Error {
 		return new Error(`line ${this.#lineOf(node)}: ${problem}`);
 	}
 
 	#lineOf(node: Node): number {
-		return this.#lineCounter.linePos(node.range?.[0] ?? 0).line;
+		return this.#source.lineCounter.linePos(node.range?.[0] ?? 0).line;
 	}
 }
 
@@ -164,9 +197,8 @@ function tidied(text: string): string {
 	const plain = text.replace(/^[ \u00A0]*(?:-[ \u00A0]+)?(?:[\w.-]+:[ \u00A0]+)?/gm, (start) =>
 		start.replaceAll('\u00A0', ' '),
 	);
-	const quote = (_: string, start: string, value: string): string => {
-		const isAliasName = value.length > 1 && value.startsWith('*') && text.includes(`&${value.slice(1).trim()}`);
-		return start + (isAliasName ? value : JSON.stringify(value.trim()));
-	};
+	const anchors = new Set(Array.from(text.matchAll(/&([^\s,[\]{}]+)/g), ([, name]) => `*${name}`));
+	const quote = (_: string, start: string, value: string): string =>
+		start + (anchors.has(value.trim()) ? value : JSON.stringify(value.trim()));
 	return NEEDS_QUOTES.reduce((result, pattern) => result.replace(pattern, quote), plain);
 }
