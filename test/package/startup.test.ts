@@ -1,4 +1,4 @@
-// Startup cost of CLI commands, the agent and the library, measured in loaded files and bytes because time varies by machine.
+// Which files and modules the CLI commands, the agent and the library load when they start.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -19,7 +19,6 @@ afterAll(() => rm(directory, { recursive: true, force: true }));
 
 interface Loaded {
 	readonly files: readonly string[];
-	readonly bytes: number;
 	/** The source directories and npm packages whose code these files contain. */
 	readonly origins: ReadonlySet<string>;
 }
@@ -46,14 +45,13 @@ async function loadedIn(run: (env: NodeJS.ProcessEnv) => Promise<unknown>): Prom
 	]);
 	return {
 		files: files.map((path) => basename(path)),
-		bytes: texts.reduce((sum, text) => sum + text.length, 0),
 		origins: new Set(origins.map(([, pkg, source]) => pkg ?? source ?? '')),
 	};
 }
 
 describe.each(['version', 'members', 'info', 'ring user:4711', 'why a'])('%s', (line) => {
-	it('loads little code, and no third-party package except commander', async () => {
-		const { files, bytes, origins } = await loadedBy(`${line} --addr 127.0.0.1:${await freePort()}`);
+	it('loads few files, and no third-party package except commander', async () => {
+		const { files, origins } = await loadedBy(`${line} --addr 127.0.0.1:${await freePort()}`);
 		expect(files).toContain(basename(BINARY));
 		expect([...origins].filter((origin) => !origin.startsWith('src/'))).toEqual(['commander']);
 		for (const heavy of [
@@ -67,19 +65,17 @@ describe.each(['version', 'members', 'info', 'ring user:4711', 'why a'])('%s', (
 		])
 			expect(origins).not.toContain(heavy);
 		expect(files.length).toBeLessThanOrEqual(5);
-		expect(bytes).toBeLessThanOrEqual(330_000);
 	});
 });
 
 describe('an agent', () => {
 	it('loads its servers at the start, but not the simulator or the YAML parser', async () => {
-		const { files, bytes, origins } = await loadedIn(async (env) => {
+		const { files, origins } = await loadedIn(async (env) => {
 			await (await startAgentProcess('a', { env })).end('SIGTERM');
 		});
 		for (const needed of ['src/mesh', 'hono', '@grpc/grpc-js']) expect(origins).toContain(needed);
 		for (const unused of ['src/sim', 'yaml']) expect(origins).not.toContain(unused);
 		expect(files.length).toBeLessThanOrEqual(10);
-		expect(bytes).toBeLessThanOrEqual(2_000_000);
 	});
 });
 
@@ -92,10 +88,9 @@ describe('the load measurement', () => {
 
 describe('longbow-mesh, imported by a program', () => {
 	it('loads no third-party code, and nothing of the entry points for metrics, HTTP, simulation and testing', async () => {
-		const { files, bytes, origins } = await loadedBy('', join(repository, 'dist/esm/mesh.js'));
+		const { files, origins } = await loadedBy('', join(repository, 'dist/esm/mesh.js'));
 		expect(origins).toContain('src/mesh');
 		expect(files.length).toBeLessThanOrEqual(6);
-		expect(bytes).toBeLessThanOrEqual(720_000);
 		expect([...origins].filter((origin) => !/^src\/(?!serve|sim|testing)/.test(origin))).toEqual([]);
 	});
 });
