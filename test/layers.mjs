@@ -6,7 +6,7 @@ const root = new URL('..', import.meta.url);
 
 /** Imports that open sockets, start processes or wait in real time. `isIP` of node:net does none of these. */
 const REAL_TIME_IMPORT =
-	/(?<!\{ isIP \}) from '(node:(net|tls|dgram|http2?|https|dns(\/promises)?|child_process|worker_threads)|.*\/support\/(until|cli|mesh|ports|agent-process|http-server|flight-server|name-server)\.ts)'/;
+	/(?<!\{ isIP \}) from '(node:(net|tls|dgram|http2?|https|dns(\/promises)?|child_process|worker_threads)|.*\/support\/(until|running|run-in-test|cli|mesh|ports|agent-process|http-server|flight-server|name-server)\.ts)'/;
 
 /** Tests that open sockets only through the code under test, which their imports do not show. */
 const INDIRECTLY_REAL_TIME = ['src/net/routes.test.ts'];

@@ -1,31 +1,17 @@
 // The demo with real agents: start-up, keyboard commands, and clean-up on every kind of exit.
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Demo } from '../../agent/demo/play.ts';
 import { captured } from '../support/captured-terminal.ts';
-import { BINARY, isRunning } from '../support/cli.ts';
+import { BINARY, cliEnv, isRunning } from '../support/cli.ts';
+import { runInTest } from '../support/run-in-test.ts';
+import type { Running } from '../support/running.ts';
 import { until } from '../support/until.ts';
 
 const ENV = { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '1s', LANG: 'C.UTF-8' };
-let demo: ChildProcess | undefined;
-afterEach(() => {
-	demo?.kill('SIGKILL');
-	demo = undefined;
-});
 
-function startDemo(...args: string[]): { child: ChildProcess; out: () => string } {
-	const child = spawn(process.execPath, [BINARY, 'demo', ...args], {
-		env: { PATH: process.env.PATH, ...ENV },
-		stdio: ['ignore', 'pipe', 'inherit'],
-	});
-	demo = child;
-	let out = '';
-	child.stdout?.setEncoding('utf8').on('data', (text: string) => {
-		out += text;
-	});
-	return { child, out: () => out };
+function startDemo(...args: string[]): Running {
+	return runInTest(process.execPath, [BINARY, 'demo', ...args], { env: cliEnv(ENV) });
 }
 
 function pids(text: string): number[] {
@@ -34,41 +20,39 @@ function pids(text: string): number[] {
 
 describe('demo without a terminal', () => {
 	it('converges, suggests commands, and leaves no process after SIGTERM', async () => {
-		const { child, out } = startDemo();
-		await until('the agents meet', () => out().includes('Ctrl-C stops everything.'));
-		expect(out()).toMatch(/All 3 see each other \(\d+\.\ds\)\. One ring, fingerprint [0-9a-f]{16}\./);
-		expect(out()).toMatch(/^ +demo-1 +● alive +127\.0\.0\.1:\d+ +\d+ +\d+\.\d+% +zone=b$/m);
-		expect(out()).toContain('npx longbow-mesh members');
-		expect(out()).toContain('"type":"MeshStatus"');
-		expect(out()).not.toContain('\x1b');
-		const agents = pids(out());
+		const demo = startDemo();
+		await demo.until('the agents meet', () => demo.stdout.includes('Ctrl-C stops everything.'));
+		expect(demo.stdout).toMatch(/All 3 see each other \(\d+\.\ds\)\. One ring, fingerprint [0-9a-f]{16}\./);
+		expect(demo.stdout).toMatch(/^ +demo-1 +● alive +127\.0\.0\.1:\d+ +\d+ +\d+\.\d+% +zone=b$/m);
+		expect(demo.stdout).toContain('npx longbow-mesh members');
+		expect(demo.stdout).toContain('"type":"MeshStatus"');
+		expect(demo.stdout).not.toContain('\x1b');
+		const agents = pids(demo.stdout);
 		expect(agents).toHaveLength(3);
-		const [, dashboard = ''] = /dashboard.* (http:\S+)/.exec(out()) ?? [];
+		const [, dashboard = ''] = /dashboard.* (http:\S+)/.exec(demo.stdout) ?? [];
 		expect(await (await fetch(dashboard, { headers: { accept: 'text/html' } })).text()).toContain('<html');
-		const [metrics] = /http:\S+\/metrics/.exec(out()) ?? [];
+		const [metrics] = /http:\S+\/metrics/.exec(demo.stdout) ?? [];
 		expect(await (await fetch(metrics as string)).text()).toMatch(/^gossip_active_members 3$/m);
-		const ended = once(child, 'exit');
-		child.kill('SIGTERM');
-		expect(await ended).toEqual([0, null]);
-		expect(out().trimEnd()).toMatch(/stopped 3 agents$/);
+		demo.signal('SIGTERM');
+		expect(await demo.closed).toBe(0);
+		expect(demo.stdout.trimEnd()).toMatch(/stopped 3 agents$/);
 		expect(agents.filter(isRunning)).toEqual([]);
 	});
 
 	it('leaves no process when it is killed itself', async () => {
-		const { child, out } = startDemo();
-		await until('three agents run', () => pids(out()).length === 3);
-		const agents = pids(out());
-		child.kill('SIGKILL');
+		const demo = startDemo();
+		await demo.until('three agents run', () => pids(demo.stdout).length === 3);
+		const agents = pids(demo.stdout);
+		demo.signal('SIGKILL');
 		await until('they end too', () => !agents.some(isRunning));
 	});
 
 	it('--json prints the logs of the agents as JSON lines', async () => {
-		const { child, out } = startDemo('--json');
-		await until('three are ready', () => out().match(/"event":"ready"/g)?.length === 3);
-		const ended = once(child, 'exit');
-		child.kill('SIGTERM');
-		await ended;
-		for (const line of out().trimEnd().split('\n')) expect(JSON.parse(line)).toHaveProperty('event');
+		const demo = startDemo('--json');
+		await demo.until('three are ready', () => demo.stdout.match(/"event":"ready"/g)?.length === 3);
+		demo.signal('SIGTERM');
+		await demo.closed;
+		for (const line of demo.stdout.trimEnd().split('\n')) expect(JSON.parse(line)).toHaveProperty('event');
 	});
 });
 

@@ -1,38 +1,19 @@
 // Compares a real agent's output with test/golden/cli (`npx vitest run --project e2e test/e2e/golden.test.ts -u`
 // updates it).
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { afterEach, it } from 'vitest';
+import { it } from 'vitest';
 import { expectGolden } from '../golden/cli/golden.ts';
-import { BINARY } from '../support/cli.ts';
+import { BINARY, cliEnv } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
-import { until } from '../support/until.ts';
-
-let child: ChildProcess | undefined;
-afterEach(() => {
-	child?.kill('SIGKILL');
-	child = undefined;
-});
+import { runInTest } from '../support/run-in-test.ts';
 
 /** Runs the binary until its output matches `enough`, stops it, and returns all output. */
 async function printed(args: readonly string[], env: NodeJS.ProcessEnv, enough: RegExp): Promise<string> {
-	const started = spawn(process.execPath, [BINARY, ...args], {
-		env: { PATH: process.env.PATH, LANG: 'C.UTF-8', ...env },
-		stdio: ['ignore', 'pipe', 'pipe'],
-	});
-	child = started;
-	let text = '';
-	for (const stream of [started.stdout, started.stderr]) {
-		stream.setEncoding('utf8').on('data', (more: string) => {
-			text += more;
-		});
-	}
-	await until(`${enough} in the output`, () => enough.test(text));
-	const ended = once(started, 'close');
-	started.kill('SIGTERM');
-	await ended;
-	return text;
+	const running = runInTest(process.execPath, [BINARY, ...args], { env: cliEnv(env) });
+	await running.until(`${enough} in the output`, () => enough.test(running.printed));
+	running.signal('SIGTERM');
+	await running.closed;
+	return running.printed;
 }
 
 /** Masks times, ports, numbers, IDs and column widths, and drops the stall warnings of a busy machine. */

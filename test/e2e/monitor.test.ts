@@ -1,15 +1,13 @@
 // `monitor` in a real terminal: drawing, resizing, reconnecting, and restoring the terminal on every exit.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { BINARY } from '../support/cli.ts';
+import { BINARY, cliEnv } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { openScreen, type Screen, type ScreenOptions } from '../support/tmux.ts';
 import { hasTools } from '../support/tools.ts';
 import { until } from '../support/until.ts';
@@ -157,37 +155,20 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 async function childOf(screen: Screen): Promise<number> {
 	const shell = await screen.fact('pane_pid');
 	return until('the monitor runs', async () => {
-		const ps = spawn('ps', ['-o', 'pid=', '--ppid', shell]);
-		let out = '';
-		ps.stdout.on('data', (text: Buffer) => {
-			out += text.toString();
-		});
-		await once(ps, 'close');
-		const pid = Number(out.trim());
-		return pid > 0 ? pid : undefined;
+		const ps = runInTest('ps', ['-o', 'pid=', '--ppid', shell]);
+		await ps.closed;
+		return Number(ps.stdout);
 	});
 }
 
 describe('monitor without a terminal', () => {
 	function watch(args: readonly string[], addr: string) {
-		const child = spawn(process.execPath, [BINARY, 'monitor', ...args], {
-			env: { PATH: process.env.PATH, LANG: 'C.UTF-8', LONGBOW_ADDR: addr },
-		});
-		closers.push(() => void child.kill('SIGKILL'));
+		const running = runInTest(process.execPath, [BINARY, 'monitor', ...args], { env: cliEnv({ LONGBOW_ADDR: addr }) });
 		const lines: string[] = [];
-		createInterface({ input: child.stdout }).on('line', (line) => lines.push(line));
-		let err = '';
-		child.stderr.on('data', (text: Buffer) => {
-			err += text.toString();
-		});
+		running.onLine((line) => lines.push(line));
 		const sees = (pattern: RegExp): Promise<string> =>
 			until(`${pattern}`, () => lines.find((line) => pattern.test(line)));
-		const end = async (): Promise<unknown> => {
-			const ended = once(child, 'close');
-			child.kill('SIGINT');
-			return (await ended)[0];
-		};
-		return { lines, sees, end, err: () => err };
+		return { lines, sees, end: () => running.end('SIGINT'), err: () => running.stderr };
 	}
 
 	it('prints one line per event, including past events with --since', async () => {

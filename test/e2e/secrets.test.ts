@@ -1,6 +1,5 @@
 // Searches all output of a running agent for its keys and token: logs, HTTP, Flight, the CLI and the journal.
 
-import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,6 +10,7 @@ import { FlightClient } from '../../src/serve/flight/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 
 /** The initial key, one that is installed later, and one that is never installed. */
@@ -187,7 +187,7 @@ async function page(url: string): Promise<string> {
 
 /** The stdout and stderr of an agent with the text log. */
 async function banner(): Promise<string> {
-	const child = spawn(process.execPath, [BINARY, 'agent', '--log', 'text'], {
+	const agent = runInTest(process.execPath, [BINARY, 'agent', '--log', 'text'], {
 		env: {
 			PATH: process.env.PATH,
 			LONGBOW_GOSSIP_KEYS: `${FIRST},${SECOND}`,
@@ -197,16 +197,9 @@ async function banner(): Promise<string> {
 			LONGBOW_META_ADDR: `127.0.0.1:${await freePort()}`,
 			LONGBOW_METRICS_ADDR: '127.0.0.1:0',
 		},
-		stdio: ['ignore', 'pipe', 'pipe'],
 	});
-	let text = '';
-	for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (text += chunk.toString()));
-	try {
-		await until('the banner', () => text.includes('security'));
-		child.kill('SIGTERM');
-		await until('its end', () => child.exitCode !== null);
-	} finally {
-		child.kill('SIGKILL');
-	}
-	return text;
+	await agent.until('the banner', () => agent.printed.includes('security'));
+	agent.signal('SIGTERM');
+	await agent.closed;
+	return agent.printed;
 }

@@ -1,7 +1,6 @@
 // An agent on other ports and beside other programs: commands, event handlers, the container's and the service's health check.
 
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -12,6 +11,7 @@ import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { runInTest } from '../support/run-in-test.ts';
 
 const SOON = { timeout: 20_000 };
 const run = promisify(execFile);
@@ -60,8 +60,7 @@ it('an agent whose status port is in use runs no handler, which would reach the 
 it('a listener outlasts its timeout, and an event names the member that is silent', async () => {
 	const env = { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '1m' };
 	const a = await start('a', { env });
-	const listener = spawn(process.execPath, [BINARY, 'event', 'last', '-l', '--timeout', '2s', '--addr', a.status]);
-	onTestFinished(() => void listener.kill());
+	const listener = runInTest(process.execPath, [BINARY, 'event', 'last', '-l', '--timeout', '2s', '--addr', a.status]);
 	const [b] = await Promise.all(['b', 'c'].map((name) => start(name, { env, join: [a.gossip] })));
 	await cli(['members', '--expect', '3', '--addr', a.status]);
 	b!.child.kill('SIGSTOP');
@@ -69,7 +68,7 @@ it('a listener outlasts its timeout, and an event names the member that is silen
 	expect([code, out]).toEqual([0, expect.stringContaining('received by: this agent, c\nnot confirmed by: b\n')]);
 	b!.child.kill('SIGCONT');
 	await cli(['event', 'last', 'v2', '--addr', a.status]);
-	expect(String(await once(listener.stdout, 'data'))).toBe('a  v2\n');
+	expect(await listener.until('the event', () => listener.stdout)).toBe('a  v2\n');
 });
 
 it('neither tags set nor a reload gives keys to an agent whose service is down', async () => {

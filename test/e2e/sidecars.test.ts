@@ -1,14 +1,13 @@
 // Three instances of the Python example, each with an agent that checks its health.
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { afterEach, expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { RoutesDocument } from '../../src/serve/actions/routes.ts';
-import { Children } from '../package/children.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { runInTest } from '../support/run-in-test.ts';
+import type { Running } from '../support/running.ts';
 import { hasTools } from '../support/tools.ts';
 import { until } from '../support/until.ts';
 
@@ -24,9 +23,6 @@ interface Pod {
 	members?: Record<string, string>;
 }
 
-const children = new Children();
-afterEach(() => children.end());
-
 /** The zone is the first letter of the name. */
 async function startPod(name: string, seed?: Pod): Promise<Pod> {
 	const address = `127.0.0.1:${await freePort()}`;
@@ -36,18 +32,16 @@ async function startPod(name: string, seed?: Pod): Promise<Pod> {
 		LONGBOW_HEALTH_CHECK_FAILURE_THRESHOLD: `${FAILURE_THRESHOLD}`,
 	};
 	const agent = await startAgentProcess(name, { join: seed ? [seed.agent.gossip] : [], args: args.split(' '), env });
-	children.add(agent.child);
+	onTestFinished(() => agent.end());
 	return { agent, address };
 }
 
-function startService(pod: Pod): ChildProcess {
-	const child = spawn('python3', ['-I', '-S', SERVICE, pod.address, `http://${pod.agent.metrics}`], {
-		stdio: ['ignore', 'pipe', 'ignore'],
-	});
-	createInterface(child.stdout).on('line', (line) => {
+function startService(pod: Pod): Running {
+	const service = runInTest('python3', ['-I', '-S', SERVICE, pod.address, `http://${pod.agent.metrics}`]);
+	service.onLine((line) => {
 		pod.members = JSON.parse(line);
 	});
-	return children.add(child);
+	return service;
 }
 
 /** The members of each key; undefined while the agent is not ready. */
@@ -95,7 +89,7 @@ it.runIf(hasTools('the Python example', 'python3'))(
 		const { out } = await cli(command.split(' '), { input: KEYS.join('\n') });
 		expect(out.trimEnd().split('\n')).toEqual(placement.map((names) => names.join(', ')));
 
-		services[2]!.kill('SIGKILL');
+		services[2]!.signal('SIGKILL');
 		const [during] = await Promise.all([
 			servedBy(first),
 			untilOwners(pods, 'a1,a2', FAILURE_THRESHOLD * INTERVAL_MS + 1_000),

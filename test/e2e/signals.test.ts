@@ -1,7 +1,6 @@
 // Signal handling of the agent, and reloading of settings.
 
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +9,7 @@ import { callAction } from '../../src/serve/flight/index.ts';
 import { type AgentProcess, type AgentProcessOptions, startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli, isRunning } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 
 let dir: string;
@@ -93,9 +93,9 @@ describe('SIGHUP', () => {
 		const peer = await start('peer');
 		const run = `${process.execPath} ${BINARY} agent --node-id typed --gossip-bind-addr 127.0.0.1 --gossip-port 0 --meta-addr 127.0.0.1:${await freePort()} --metrics-addr 127.0.0.1:0 --join ${peer.gossip}`;
 		// `script` gives the agent a terminal, which ends with `script`.
-		const terminal = spawn('script', ['-qfec', run, '/dev/null'], { stdio: ['pipe', 'pipe', 'pipe'] });
+		const terminal = runInTest('script', ['-qfec', run, '/dev/null'], { stdin: true });
 		await until('it has joined', () => records(peer).some(({ member, to }) => member === 'typed' && to === 'alive'));
-		terminal.kill('SIGKILL');
+		terminal.signal('SIGKILL');
 		await until('it has left', () => records(peer).some(({ member, to }) => member === 'typed' && to === 'left'));
 	});
 });
@@ -115,14 +115,13 @@ it('SIGUSR1 does nothing', async () => {
 it.skipIf(process.getuid?.() !== 0)('an agent that runs as PID 1 exits on a signal during start-up', async () => {
 	// The kernel ignores a signal to process 1 that has no handler. The agent waits 10 s for the network of this namespace.
 	const inside = `${process.execPath} ${BINARY} agent --log json --join 192.0.2.1:7946`;
-	const child = spawn('unshare', ['-n', '-p', '-f', '--mount-proc', 'sh', '-c', `exec ${inside}`], {
+	const unshare = runInTest('unshare', ['-n', '-p', '-f', '--mount-proc', 'sh', '-c', `exec ${inside}`], {
 		env: { PATH: process.env.PATH },
-		stdio: ['ignore', 'pipe', 'inherit'],
 	});
-	const ended = once(child, 'exit');
-	const [line] = await once(child.stdout, 'data');
-	expect(String(line)).toContain('no network interface has an address yet');
-	const { stdout: inner } = spawnSync('ps', ['-o', 'pid=', '--ppid', String(child.pid)], { encoding: 'utf8' });
+	expect(await unshare.until('its first line', () => unshare.stdout)).toContain(
+		'no network interface has an address yet',
+	);
+	const { stdout: inner } = spawnSync('ps', ['-o', 'pid=', '--ppid', String(unshare.pid)], { encoding: 'utf8' });
 	process.kill(Number(inner), 'SIGTERM');
-	expect(await ended).toEqual([0, null]);
+	expect(await unshare.exited).toBe(0);
 });

@@ -1,12 +1,11 @@
 // The `sim` command as a process: output, exit codes and interruption.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { BINARY, cli } from '../support/cli.ts';
+import { BINARY, cli, cliEnv } from '../support/cli.ts';
+import { runInTest } from '../support/run-in-test.ts';
 
 let directory: string;
 beforeAll(async () => {
@@ -71,16 +70,11 @@ describe('sim', () => {
 
 	it.each([[[]], [['--json']]])('Ctrl-C prints what was found so far and exits 130: %j', async (flags) => {
 		const line = ['sim', '--nodes', '200', '--for', '24h', '--seed', '5', ...flags];
-		const child = spawn(process.execPath, [BINARY, ...line], { env: { PATH: process.env.PATH, LANG: 'C.UTF-8' } });
-		let out = '';
-		const seed = Promise.race([once(child.stderr, 'data'), once(child.stdout, 'data')]);
-		child.stdout.setEncoding('utf8').on('data', (text: string) => {
-			out += text;
-		});
-		await seed;
-		child.kill('SIGINT');
-		const [code] = await once(child, 'close');
-		expect(code).toBe(130);
+		const sim = runInTest(process.execPath, [BINARY, ...line], { env: cliEnv() });
+		await sim.until('the seed', () => sim.printed);
+		sim.signal('SIGINT');
+		expect(await sim.closed).toBe(130);
+		const out = sim.stdout;
 		if (flags.length > 0) expect(JSON.parse(out)).toMatchObject({ seed: 5, complete: false });
 		else expect(out).toMatch(/200 nodes behaved until .* --seed 5\n$/);
 	});

@@ -1,6 +1,5 @@
 // Start-up, start-up errors and shutdown of the agent.
 
-import { fork, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -11,6 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli, isRunning } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 
 const LOOPBACK = {
@@ -95,31 +95,21 @@ describe('start-up errors', () => {
 
 describe('a running agent', () => {
 	it('logs JSON lines with the documented fields, including discovery events', async () => {
-		const child = spawn(process.execPath, [BINARY, 'agent'], {
-			env: { PATH: process.env.PATH, ...LOOPBACK, LONGBOW_NODE_ID: 'one', LONGBOW_GOSSIP_STATIC_PEERS: '127.0.0.1:9' },
-			stdio: ['ignore', 'pipe', 'pipe'],
-		});
-		let out = '';
-		child.stdout.setEncoding('utf8').on('data', (text: string) => {
-			out += text;
-		});
-		const records = () =>
-			out
-				.split('\n')
-				.slice(0, -1)
-				.map((line) => JSON.parse(line));
-		try {
-			await until('a line about discovery', () => records().some(({ component }) => component === 'discovery'));
-			const ready = records().find(({ event }) => event === 'ready');
-			expect(ready).toMatchObject({ level: 'info', node: 'one', status: expect.any(String) });
-			expect(new Date(ready.time).toISOString()).toBe(ready.time);
-			expect(out).toContain('"component":"discovery"');
-			const ended = once(child, 'exit');
-			child.kill('SIGTERM');
-			expect(await ended).toEqual([0, null]);
-		} finally {
-			child.kill('SIGKILL');
-		}
+		const env = {
+			PATH: process.env.PATH,
+			...LOOPBACK,
+			LONGBOW_NODE_ID: 'one',
+			LONGBOW_GOSSIP_STATIC_PEERS: '127.0.0.1:9',
+		};
+		const agent = runInTest(process.execPath, [BINARY, 'agent'], { env });
+		const records = () => agent.lines.map((line) => JSON.parse(line));
+		await agent.until('a line about discovery', () => records().some(({ component }) => component === 'discovery'));
+		const ready = records().find(({ event }) => event === 'ready');
+		expect(ready).toMatchObject({ level: 'info', node: 'one', status: expect.any(String) });
+		expect(new Date(ready.time).toISOString()).toBe(ready.time);
+		expect(agent.stdout).toContain('"component":"discovery"');
+		agent.signal('SIGTERM');
+		expect(await agent.closed).toBe(0);
 		expect(records().at(-1)).toMatchObject({
 			event: 'leaving',
 			reason: expect.stringMatching(/^notified 0 of 0 members in /),
@@ -181,14 +171,13 @@ describe('a running agent', () => {
 
 	it.each(['text', 'json'])('survives a closed log pipe (%s), and counts the dropped lines', async (format) => {
 		const peer = await startAgentProcess('peer');
-		const child = spawn(process.execPath, [BINARY, 'agent', '--log', format, '--node-id', 'unread'], {
+		const agent = runInTest(process.execPath, [BINARY, 'agent', '--log', format, '--node-id', 'unread'], {
 			env: { PATH: process.env.PATH, ...LOOPBACK, LONGBOW_GOSSIP_STATIC_PEERS: peer.gossip },
-			stdio: ['ignore', 'pipe', 'pipe'],
 		});
 		try {
-			await once(child.stdout, 'data');
-			child.stdout.destroy();
-			child.stderr.destroy();
+			await agent.until('its first line', () => agent.stdout);
+			agent.child.stdout!.destroy();
+			agent.child.stderr!.destroy();
 			const status = LOOPBACK.LONGBOW_META_ADDR;
 			await until('both see each other', async () => {
 				const { out } = await cli(['members', '-o', 'name', '--addr', status]);
@@ -200,11 +189,8 @@ describe('a running agent', () => {
 				return JSON.parse(out).node.lostLogLines;
 			});
 			expect(lost).toBeGreaterThan(0);
-			const ended = once(child, 'exit');
-			child.kill('SIGTERM');
-			expect(await ended).toEqual([0, null]);
+			expect(await agent.end('SIGTERM')).toBe(0);
 		} finally {
-			child.kill('SIGKILL');
 			await peer.end();
 		}
 	});
@@ -212,41 +198,30 @@ describe('a running agent', () => {
 	it('logs a failure to write its journal', async () => {
 		const directory = await mkdtemp(join(tmpdir(), 'longbow-journal-'));
 		// With this file size limit, the first write is partial and later ones fail.
-		const agent = [process.execPath, BINARY, 'agent', '--log', 'json', '--journal', join(directory, 'a.lbj')];
-		const child = spawn('sh', ['-c', 'ulimit -f 1; exec "$0" "$@"', ...agent], {
+		const command = [process.execPath, BINARY, 'agent', '--log', 'json', '--journal', join(directory, 'a.lbj')];
+		const agent = runInTest('sh', ['-c', 'ulimit -f 1; exec "$0" "$@"', ...command], {
 			env: { PATH: process.env.PATH, ...LOOPBACK },
-			stdio: ['ignore', 'pipe', 'pipe'],
-		});
-		let [out, err] = ['', ''];
-		child.stdout.on('data', (chunk: Buffer) => {
-			out += chunk.toString();
-		});
-		child.stderr.on('data', (chunk: Buffer) => {
-			err += chunk.toString();
 		});
 		try {
-			await until('the log line', () => /recording to .* has ended: stopped: EFBIG: file too large/.exec(out)?.[0]);
-			const ended = once(child, 'exit');
-			child.kill('SIGTERM');
-			expect(await ended).toEqual([0, null]);
-			expect(err).toBe('');
+			await agent.until('the log line', () =>
+				/recording to .* has ended: stopped: EFBIG: file too large/.test(agent.stdout),
+			);
+			expect(await agent.end('SIGTERM')).toBe(0);
+			expect(agent.stderr).toBe('');
 		} finally {
-			child.kill('SIGKILL');
 			await rm(directory, { recursive: true, force: true });
 		}
 	});
 
 	it('exits when its parent process exits', async () => {
-		const child = fork(BINARY, ['agent'], {
+		const agent = runInTest(process.execPath, [BINARY, 'agent'], {
 			env: { PATH: process.env.PATH, ...LOOPBACK },
-			execArgv: [],
-			stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+			ipc: true,
 		});
-		await Promise.race([once(child.stdout as NodeJS.ReadableStream, 'data'), once(child, 'exit')]);
-		expect(child.exitCode).toBeNull();
-		const ended = once(child, 'exit');
-		child.disconnect();
-		await ended;
-		expect(isRunning(child.pid as number)).toBe(false);
+		await agent.until('its first line', () => agent.stdout);
+		expect(agent.child.exitCode).toBeNull();
+		agent.child.disconnect();
+		await agent.exited;
+		expect(isRunning(agent.pid)).toBe(false);
 	});
 });

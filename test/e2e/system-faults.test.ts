@@ -1,6 +1,6 @@
 // Real processes keep working when file descriptors run out, AF_NETLINK is denied, or their package is removed.
 
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { type AgentProcess, type AgentProcessOptions, startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli } from '../support/cli.ts';
 import { startNameServer } from '../support/name-server.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { hasTools } from '../support/tools.ts';
 import { until } from '../support/until.ts';
 
@@ -41,7 +42,7 @@ function logged(agent: AgentProcess, text: string): Promise<boolean> {
 }
 
 /** While `during` runs, every system call of the process that needs a new descriptor fails with EMFILE. */
-async function withoutDescriptors({ pid }: ChildProcess, during: () => Promise<void>): Promise<void> {
+async function withoutDescriptors({ pid }: ChildProcess, during: () => Promise<unknown>): Promise<void> {
 	execFileSync('prlimit', [`--pid=${pid}`, '--nofile=3:']);
 	await during();
 	execFileSync('prlimit', [`--pid=${pid}`, '--nofile=1024:']);
@@ -177,9 +178,8 @@ describe('after the package has been removed', () => {
 			import { createHandler } from 'longbow-mesh/http';
 			const mesh = await createMesh({ name: 'a', bindHost: '127.0.0.1', port: 0 });
 			const server = createServer(createHandler(mesh)).listen(0, '127.0.0.1', () => console.log('%s', server.address().port));`;
-		const service = spawn(process.execPath, [file('service.mjs', program)], { stdio: ['ignore', 'pipe', 'inherit'] });
-		onTestFinished(() => void service.kill('SIGKILL'));
-		const [port] = await once(service.stdout, 'data');
+		const service = runInTest(process.execPath, [file('service.mjs', program)]);
+		const port = await service.until('its port', () => service.stdout);
 		rmSync(installed(), { recursive: true });
 		await expectAllPages(`127.0.0.1:${Number(port)}`);
 	});

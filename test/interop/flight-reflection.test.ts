@@ -1,12 +1,13 @@
 // Calls every action of real agents with a third-party client: `buf curl` over server reflection.
 
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { MemberObject } from '../../src/status/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 
 const BUF = fileURLToPath(new URL('../tools/node_modules/.bin/buf', import.meta.url));
@@ -57,17 +58,10 @@ function resultOf(message: string): unknown {
 
 /** The first response of a streaming action. */
 async function firstOf(type: string, reflection: string, body?: object): Promise<unknown> {
-	const child = spawn(BUF, [...OPTIONS, ...request(type, reflection, body)], { stdio: ['ignore', 'pipe', 'inherit'] });
-	try {
-		let text = '';
-		for await (const chunk of child.stdout.setEncoding('utf8')) {
-			text += chunk;
-			if (/\n\}\s*$|^\{.*\}\s*$/.test(text)) return resultOf(text);
-		}
-		throw new Error(`buf ended without an answer: ${text}`);
-	} finally {
-		child.kill();
-	}
+	const buf = runInTest(BUF, [...OPTIONS, ...request(type, reflection, body)]);
+	const first = await buf.until('an answer', () => /^\{.*\}$|^\{$[\s\S]*?^\}$/m.exec(buf.stdout)?.[0], 60_000);
+	await buf.end();
+	return resultOf(first);
 }
 
 const named = (name: string, key = 'ID') => expect.objectContaining({ [key]: name });

@@ -7,11 +7,11 @@ import { runInNewContext } from 'node:vm';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { freePort } from '../support/ports.ts';
+import type { Running } from '../support/running.ts';
 import { type KubeObject, objectsOf, only } from './support/helm.ts';
 import { typeProblems } from './support/helm-types.ts';
 import { KubeCluster } from './support/kube-cluster.ts';
 import { podsMissing, runInPod } from './support/kube-pod.ts';
-import type { Running } from './support/processes.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const DIRECTORY = join(ROOT, 'deploy/embedded');

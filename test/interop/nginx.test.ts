@@ -1,7 +1,5 @@
 // The dashboard behind a real nginx, with the configuration of the manual.
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -11,6 +9,7 @@ import { createHandler } from '../../src/exports/http.ts';
 import { hasChromium, openBrowser, visit } from '../support/dashboard/browser.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { freePort } from '../support/ports.ts';
+import { Running } from '../support/running.ts';
 import { listen } from '../support/service-servers.ts';
 import { until } from '../support/until.ts';
 import { describeWith } from './support/programs.ts';
@@ -37,10 +36,9 @@ async function startNginx(origin: string): Promise<string> {
 		}`;
 	writeFileSync(join(directory, 'nginx.conf'), config);
 	const args = ['-p', directory, '-e', 'stderr', '-c', join(directory, 'nginx.conf')];
-	const nginx: ChildProcess = spawn('nginx', args, { stdio: ['ignore', 'ignore', 'inherit'] });
+	const nginx = new Running('nginx', args);
 	closers.push(async () => {
-		const ended = once(nginx, 'exit');
-		if (nginx.exitCode === null && nginx.kill()) await ended;
+		await nginx.end('SIGTERM');
 		rmSync(directory, { recursive: true });
 	});
 	const address = `http://127.0.0.1:${port}`;

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli } from '../support/cli.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import type { NodeOptions } from './support/mesh-node.ts';
 import { MeshProcess } from './support/mesh-process.ts';
-import { Running } from './support/processes.ts';
 import { staysFor } from './support/quiet.ts';
 import { SerfAgent, type SerfOptions } from './support/serf-agent.ts';
 import { describeWithSerfs } from './support/serf-versions.ts';
@@ -176,7 +176,7 @@ describeWithSerfs('our agents', () => {
 		const agent = await startAgentProcess('agent-1', { join: [serf.address], env: { LONGBOW_GOSSIP_COMPAT: 'serf' } });
 		try {
 			await serf.willShow('agent-1', { status: 'alive' });
-			const listening = Running.spawn('event --listen', process.execPath, [
+			const listening = runInTest(process.execPath, [
 				BINARY,
 				'event',
 				'deploy',

@@ -1,16 +1,15 @@
 // Compiles and runs the examples against the installed package, and checks their output.
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { buildSync } from 'esbuild';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
+import { runInTest } from '../support/run-in-test.ts';
+import type { Running } from '../support/running.ts';
 import { runStoreHistory, type StoreCluster } from '../support/store-history.ts';
 import { until } from '../support/until.ts';
-import { Children } from './children.ts';
 import { type InstalledPackage, installPackage, repository } from './installed.ts';
 
 const directory = join(repository, 'examples');
@@ -98,27 +97,19 @@ describe('examples', () => {
 });
 
 interface Started {
-	readonly process: ChildProcess;
+	readonly process: Running;
 	readonly name: string;
 	readonly url: string;
 	readonly gossip: string;
 }
 
-const children = new Children();
-afterEach(() => children.end());
-
 /** Starts an example service in a child process. */
 async function start(example: string, name: string, seeds: readonly string[]): Promise<Started> {
 	const file = join(installed.project, `${example}.mjs`);
 	if (!existsSync(file)) writeFileSync(file, asModule(example));
-	const child = children.add(
-		spawn(process.execPath, [`${example}.mjs`, name, ...seeds], {
-			cwd: installed.project,
-			stdio: ['ignore', 'pipe', 'inherit'],
-		}),
-	);
-	for await (const line of createInterface(child.stdout)) return { process: child, ...JSON.parse(line) };
-	throw new Error(`${name} exited without output`);
+	const running = runInTest(process.execPath, [`${example}.mjs`, name, ...seeds], { cwd: installed.project });
+	const line = await running.until(`${name} listens`, () => /^.*\n/.exec(running.stdout)?.[0], 60_000);
+	return { process: running, ...JSON.parse(line) };
 }
 
 interface Answer {
@@ -168,8 +159,7 @@ describe('http-service in separate processes', () => {
 		expect(new Set(before.map(({ hops }) => hops))).toEqual(new Set([0, 1]));
 		expect(before.every(({ by, hops }) => (by === 'api-1') === (hops === 0))).toBe(true);
 
-		third.process.kill('SIGKILL');
-		await once(third.process, 'exit');
+		await third.process.end();
 		const after = await askAll(first);
 		expect(new Set(after.map(({ hops }) => hops))).toEqual(new Set([0, 1]));
 		// Surviving members keep their keys; those of the killed member move to their successors.
@@ -188,8 +178,7 @@ describe('http-service in separate processes', () => {
 
 	it('exits with code 0 on SIGTERM', async () => {
 		const [, , third] = await startThree();
-		third.process.kill('SIGTERM');
-		expect(await once(third.process, 'exit')).toEqual([0, null]);
+		expect(await third.process.end('SIGTERM')).toBe(0);
 	}, 90_000);
 });
 
@@ -223,8 +212,7 @@ describe('chat-rooms in separate processes', () => {
 		for (const each of [ada, bob]) expect(messages(each).toSorted((a, b) => Number(a) - Number(b))).toEqual(sent);
 		expect(eve.received).toEqual([]);
 
-		second.process.kill('SIGTERM');
-		const [[code], [exitCode]] = await Promise.all([once(bob.socket, 'close'), once(second.process, 'exit')]);
+		const [[code], exitCode] = await Promise.all([once(bob.socket, 'close'), second.process.end('SIGTERM')]);
 		expect([code, exitCode]).toEqual([1001, 0]);
 		ada.socket.send('still here');
 		await until('the remaining process still delivers messages', () => ada.received.includes('still here'), 30_000);
@@ -249,11 +237,10 @@ it('replicated-store in separate processes loses no acknowledged key', async () 
 		async drain(name) {
 			const child = stores.get(name)!.process;
 			stores.delete(name);
-			child.kill('SIGTERM');
-			expect(await once(child, 'exit')).toEqual([0, null]);
+			expect(await child.end('SIGTERM')).toBe(0);
 		},
 		kill(name) {
-			stores.get(name)?.process.kill('SIGKILL');
+			stores.get(name)?.process.signal('SIGKILL');
 			stores.delete(name);
 		},
 		put: async (name, key, body) => void (await request(name, key, { method: 'PUT', body })),

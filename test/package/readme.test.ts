@@ -1,24 +1,20 @@
 // Runs the programs in the README and the manual from the packed tarball, and checks their documented behaviour.
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createHashRing } from '../../src/ring/index.ts';
 import { freePort } from '../support/ports.ts';
+import { runInTest } from '../support/run-in-test.ts';
+import type { Running } from '../support/running.ts';
 import { until } from '../support/until.ts';
-import { Children } from './children.ts';
 import { type InstalledPackage, installPackage, repository } from './installed.ts';
 
 const readme = readFileSync(join(repository, 'README.md'), 'utf8');
 const [app = '', service = ''] = [...readme.matchAll(/^```js\n(.*?)^```$/gms)].map(([, code]) => code as string);
-const children = new Children();
 
 interface Started {
-	readonly child: ChildProcess;
+	readonly process: Running;
 	readonly port: number;
-	/** Its stdout and stderr so far. */
-	readonly printed: () => string;
 }
 
 let installed: InstalledPackage;
@@ -27,23 +23,12 @@ beforeAll(() => {
 	installed = installPackage();
 });
 
-afterEach(() => children.end());
 afterAll(() => installed?.[Symbol.dispose]());
 
 /** Runs `PORT=<port> node <program>` in a child process. */
 function start(program: string, port: number): Started {
 	const env = { ...process.env, PORT: String(port) };
-	const child = children.add(spawn(process.execPath, [program], { cwd: installed.project, env }));
-	let text = '';
-	for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (part) => (text += part));
-	return { child, port, printed: () => text };
-}
-
-/** Sends the signal and resolves to the exit code, or to null if the signal killed the process. */
-async function stop({ child }: Started, signal: 'SIGINT' | 'SIGTERM'): Promise<number | null> {
-	child.kill(signal);
-	const [code] = await once(child, 'exit');
-	return code;
+	return { process: runInTest(process.execPath, [program], { cwd: installed.project, env }), port };
 }
 
 /** The owner of the key among three members that are named as in the README. */
@@ -65,19 +50,19 @@ describe('README.md', () => {
 		writeFileSync(join(installed.project, 'app.mjs'), code);
 		writeFileSync(join(installed.project, 'twin.mjs'), code.replace(/\$\{port\}/, String(seed)));
 		const all = [start('app.mjs', seed), start('app.mjs', other), start('app.mjs', await freePort())];
-		const last = ({ printed }: Started): string => printed().trimEnd().split('\n').at(-1)!;
+		const last = (each: Started): string => each.process.printed.trimEnd().split('\n').at(-1)!;
 		const agreeOn = (count: number) => (): boolean =>
 			last(all[0]!).startsWith(`${count} here; user:42 belongs to api-`) &&
 			all.every((each) => last(each) === last(all[0]!));
 		await until('all three agree', agreeOn(3));
 		const leaving = all.pop()!;
-		expect(await stop(leaving, 'SIGINT')).toBe(0);
+		expect(await leaving.process.end('SIGINT')).toBe(0);
 		// A process prints no further updates once it has left.
 		expect(last(leaving)).toMatch(/^3 here; /);
 		await until('the other two agree', agreeOn(2));
 		start('twin.mjs', await freePort());
 		await until('the warning', () =>
-			all[0]!.printed().includes(`[MESH_NAME_LOST] Warning: another process at 127.0.0.1:`),
+			all[0]!.process.printed.includes(`[MESH_NAME_LOST] Warning: another process at 127.0.0.1:`),
 		);
 	}, 60_000);
 
@@ -113,9 +98,9 @@ describe('README.md', () => {
 		expect(await answers(all[1]!)).toEqual(before);
 
 		const leaving = all.pop()!;
-		const [exitCode, ...during] = await Promise.all([stop(leaving, 'SIGTERM'), ...all.map(answers)]);
+		const [exitCode, ...during] = await Promise.all([leaving.process.end('SIGTERM'), ...all.map(answers)]);
 		expect(exitCode).toBe(0);
-		expect(leaving.printed()).toBe('');
+		expect(leaving.process.printed).toBe('');
 		expect(during.flat().filter((answer) => !/^\/user:\d+ from api-\d+\n$/.test(answer))).toEqual([]);
 		const after = await answers(all[0]!);
 		expect(after.filter((answer) => answer.endsWith(`from api-${leaving.port}\n`))).toEqual([]);

@@ -1,15 +1,14 @@
 // On Bun and Deno, the package joins a cluster with Node.js members and serves the same HTTP routes.
 
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
 import { replayAll } from '../support/journals.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';
-import { Children } from './children.ts';
 import { type InstalledPackage, installPackage, repository } from './installed.ts';
 
 const RUNTIMES = [
@@ -48,13 +47,11 @@ await mesh.leave();
 describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each) => each.package)))('a service', () => {
 	let installed: InstalledPackage;
 	let mesh: Mesh;
-	const children = new Children();
 	beforeAll(async () => {
 		installed = installPackage();
 		writeFileSync(join(installed.project, 'service.mjs'), SERVICE);
 		mesh = await createMesh({ name: 'node', bindHost: '127.0.0.1', port: 0 });
 	});
-	afterEach(() => children.end());
 	afterAll(async () => {
 		await mesh?.close();
 		installed?.[Symbol.dispose]();
@@ -75,9 +72,8 @@ describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each)
 			const path = join(repository, 'test/tools/node_modules', directory, program);
 			const start = async () => {
 				const seed = `127.0.0.1:${mesh.address.port}`;
-				const child = spawn(path, [...args, 'service.mjs', name, seed], { cwd: installed.project, stdio: 'inherit' });
-				children.add(child);
-				await until(`${name} is there`, () => stateOf() === 'alive');
+				const child = runInTest(path, [...args, 'service.mjs', name, seed], { cwd: installed.project });
+				await child.until(`${name} is there`, () => stateOf() === 'alive');
 				return child;
 			};
 			const stateOf = () => mesh.status.member(name)?.state;
@@ -89,10 +85,9 @@ describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each)
 			for (const page of ['/', '/metrics', '/readyz', '/api/v1/members']) {
 				await until(`${page} is served`, async () => (await fetch(`http://${http}${page}`)).ok);
 			}
-			leaving.kill('SIGTERM');
-			await once(leaving, 'exit');
+			await leaving.end('SIGTERM');
 			await until('it has left', () => stateOf() === 'left');
-			(await start()).kill('SIGKILL');
+			(await start()).signal('SIGKILL');
 			await until('it is declared dead', () => stateOf() === 'dead');
 		},
 	);

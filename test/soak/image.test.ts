@@ -1,6 +1,5 @@
 // Builds the image and runs it as the chart's pods in network namespaces: DNS SRV discovery and rolling restarts.
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +13,7 @@ import { describeInNamespaces } from '../netns/support/describe.ts';
 import { type Host, Network } from '../netns/support/namespaces.ts';
 import { Observer } from '../netns/support/observer.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
+import { Running } from '../support/running.ts';
 import { until } from '../support/until.ts';
 
 /** The build takes a minute of CPU time, and much longer on a busy machine. */
@@ -39,7 +39,7 @@ const pods: Pod[] = [];
 let image: Image;
 let network: Network;
 let observer: Observer;
-let names: ChildProcess;
+let names: Running;
 /** The chart's container, with provider dns. */
 let container: KubeObject;
 
@@ -60,7 +60,7 @@ describe.runIf(present)('soak: the image', () => {
 		}, BUILD_MS);
 
 		afterAll(() => {
-			names?.kill();
+			names?.signal('SIGTERM');
 			network?.close();
 			build.abort();
 			removeBuild(directory);
@@ -235,7 +235,7 @@ async function isWhole(): Promise<void> {
 }
 
 /** The cluster's DNS for the chart's headless Service: SRV records whose targets are the pods. */
-function nameServer({ hub, hosts }: Network): ChildProcess {
+function nameServer({ hub, hosts }: Network): Running {
 	const service = 'longbow.default.svc.cluster.local';
 	const records = hosts
 		.slice(0, MEMBERS)
@@ -254,9 +254,7 @@ function nameServer({ hub, hosts }: Network): ChildProcess {
 	];
 	const file = join(directory, 'dnsmasq.conf');
 	writeFileSync(file, [`listen-address=${NAME_SERVER}`, ...options, ...records, ''].join('\n'));
-	return spawn('ip', ['netns', 'exec', hub, 'dnsmasq', '-C', file, '--keep-in-foreground'], {
-		stdio: ['ignore', 'inherit', 'inherit'],
-	});
+	return new Running('ip', ['netns', 'exec', hub, 'dnsmasq', '-C', file, '--keep-in-foreground']);
 }
 
 function version(): string {

@@ -1,13 +1,9 @@
 // Runs the built agent in a child process, on free loopback ports.
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
+import type { ChildProcess } from 'node:child_process';
 import { BINARY } from './cli.ts';
 import { freePort } from './ports.ts';
-
-const READY_TIMEOUT_MS = 20_000;
-const KEPT_LINES = 10_000;
+import { Running } from './running.ts';
 
 export interface AgentProcess {
 	readonly name: string;
@@ -33,12 +29,13 @@ export interface AgentProcessOptions {
 	readonly node?: string;
 }
 
-/** Starts an agent and waits until it is listening. @throws {Error} with its stderr if it fails to start. */
+/** Starts an agent and waits until it is listening. @throws {Error} with its output if it fails to start. */
 export async function startAgentProcess(
 	name: string,
 	{ join = [], env = {}, args = [], binary = BINARY, node = process.execPath }: AgentProcessOptions = {},
 ): Promise<AgentProcess> {
-	const child = spawn(node, [binary, 'agent', '--log', 'json', ...args], {
+	const running = new Running(node, [binary, 'agent', '--log', 'json', ...args], {
+		title: `agent ${name}`,
 		env: {
 			PATH: process.env.PATH,
 			LONGBOW_NODE_ID: name,
@@ -49,49 +46,18 @@ export async function startAgentProcess(
 			LONGBOW_GOSSIP_STATIC_PEERS: join.join(','),
 			...env,
 		},
-		stdio: ['ignore', 'pipe', 'pipe'],
 	});
-	const ended = once(child, 'exit');
-	const orphaned = (): void => void child.kill('SIGKILL');
-	process.once('exit', orphaned);
-	const end = async (signal: NodeJS.Signals = 'SIGKILL'): Promise<void> => {
-		child.kill(signal);
-		await ended;
-		process.off('exit', orphaned);
-	};
+	const log: string[] = [];
+	running.onLine((line) => log.push(line));
+	const end = async (signal?: NodeJS.Signals): Promise<void> => void (await running.end(signal));
 	try {
-		const log: string[] = [];
-		const { gossip, status, metrics } = await ready(child, log);
-		return { name, gossip, status, metrics: new URL(metrics).host, child, log, end };
+		const ready = await running.until('the agent is ready', () =>
+			log.find((line) => JSON.parse(line).event === 'ready'),
+		);
+		const { gossip, status, metrics } = JSON.parse(ready);
+		return { name, gossip, status, metrics: new URL(metrics).host, child: running.child, log, end };
 	} catch (error) {
 		await end();
 		throw error;
 	}
-}
-
-interface Ready {
-	readonly gossip: string;
-	readonly status: string;
-	/** A URL. */
-	readonly metrics: string;
-}
-
-/** Resolves at the `ready` log line, and keeps draining the log so that the agent never blocks. */
-function ready(child: ChildProcess, log: string[]): Promise<Ready> {
-	let errors = '';
-	child.stderr?.on('data', (chunk: Buffer) => {
-		errors = (errors + chunk.toString()).slice(-4_000);
-	});
-	return new Promise((resolve, reject) => {
-		const late = setTimeout(() => reject(new Error(`the agent is not ready: ${errors}`)), READY_TIMEOUT_MS);
-		child.once('exit', (code) => reject(new Error(`the agent ended with ${code}: ${errors}`)));
-		createInterface({ input: child.stdout as NodeJS.ReadableStream }).on('line', (line) => {
-			log.push(line);
-			if (log.length > KEPT_LINES) log.shift();
-			const record: { event?: string } & Ready = JSON.parse(line);
-			if (record.event !== 'ready') return;
-			clearTimeout(late);
-			resolve(record);
-		});
-	});
 }

@@ -1,7 +1,8 @@
 // Runs the built binary and returns its exit code, stdout and stderr.
 
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { Running } from './running.ts';
 
 export const BINARY: string = fileURLToPath(new URL('../../dist/agent/longbow-mesh.js', import.meta.url));
 
@@ -18,22 +19,19 @@ export interface CliOptions {
 	readonly binary?: string;
 }
 
+/** The environment of the binary: only what the test sets, so that the variables of this machine change nothing. */
+export function cliEnv(env: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv {
+	return { PATH: process.env.PATH, LANG: 'C.UTF-8', ...env };
+}
+
 /** Runs the binary to its end; `input` goes to stdin. */
-export function cli(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
-	const child = spawn(process.execPath, [options.binary ?? BINARY, ...args], {
-		env: { PATH: process.env.PATH, LANG: 'C.UTF-8', ...options.env },
-	});
-	let [out, err] = ['', ''];
-	child.stdout.setEncoding('utf8').on('data', (text: string) => {
-		out += text;
-	});
-	child.stderr.setEncoding('utf8').on('data', (text: string) => {
-		err += text;
-	});
-	child.stdin.end(options.input ?? '');
-	return new Promise((resolve, reject) => {
-		child.once('error', reject).once('close', (code) => resolve({ code, out, err }));
-	});
+export async function cli(
+	args: readonly string[],
+	{ binary = BINARY, env, input = '' }: CliOptions = {},
+): Promise<CliResult> {
+	const running = new Running(process.execPath, [binary, ...args], { env: cliEnv(env), stdin: true });
+	running.child.stdin!.end(input);
+	return { code: await running.closed, out: running.stdout, err: running.stderr };
 }
 
 /** Whether the process is running. Excludes zombies, which stay listed in a container without an init process. */

@@ -1,9 +1,7 @@
 // Runs `sim --open` or `replay --open` in a child process.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { BINARY } from './cli.ts';
-import { until } from './until.ts';
+import { BINARY, cliEnv } from './cli.ts';
+import { Running } from './running.ts';
 
 export interface PlaybackProcess {
 	/** The dashboard URL. */
@@ -16,36 +14,13 @@ export interface PlaybackProcess {
 
 /** Starts a playback and waits for its URL. Kills the process on failure. */
 export async function startPlayback(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<PlaybackProcess> {
-	const child = spawn(process.execPath, [BINARY, ...args], {
-		env: { PATH: process.env.PATH, LANG: 'C.UTF-8', ...env },
-	});
-	const exit = once(child, 'exit');
-	let output = '';
-	for (const stream of [child.stdout, child.stderr]) {
-		stream.setEncoding('utf8').on('data', (text: string) => {
-			output += text;
-		});
-	}
+	const running = new Running(process.execPath, [BINARY, ...args], { env: cliEnv(env) });
+	const findUrl = (): string | undefined => /http:\/\/127\.0\.0\.1:\d+\/[^\s"]*/.exec(running.printed)?.[0];
 	try {
-		const url = await until(
-			`${args.join(' ')} serves`,
-			() => {
-				if (child.exitCode !== null) throw new Error(`it ended with ${child.exitCode}:\n${output}`);
-				return /(http:\/\/127\.0\.0\.1:\d+\/[^\s"]*)/.exec(output)?.[1];
-			},
-			60_000,
-		);
-		return {
-			url,
-			output: () => output,
-			end: async () => {
-				child.kill('SIGINT');
-				const [code] = await exit;
-				return code;
-			},
-		};
+		const url = await running.until(`${args.join(' ')} serves`, findUrl, 60_000);
+		return { url, output: () => running.printed, end: () => running.end('SIGINT') };
 	} catch (error) {
-		child.kill('SIGKILL');
+		await running.end();
 		throw error;
 	}
 }

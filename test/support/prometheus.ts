@@ -1,11 +1,10 @@
 // Runs a real Prometheus with a short scrape interval and a temporary data directory.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from './ports.ts';
+import { Running } from './running.ts';
 
 export interface Prometheus {
 	/** URL of the query API. */
@@ -23,16 +22,11 @@ export async function startPrometheus(targets: readonly string[], metricsPath = 
 	await writeFile(join(directory, 'prometheus.yml'), JSON.stringify(config)); // JSON is YAML
 	const address = `127.0.0.1:${await freePort()}`;
 	const api = `http://${address}/api/v1/query`;
-	const child = spawn(
-		'prometheus',
-		[
-			`--config.file=${join(directory, 'prometheus.yml')}`,
-			`--storage.tsdb.path=${join(directory, 'data')}`,
-			`--web.listen-address=${address}`,
-		],
-		{ stdio: 'ignore' },
-	);
-	process.once('exit', () => child.kill('SIGKILL'));
+	const running = new Running('prometheus', [
+		`--config.file=${join(directory, 'prometheus.yml')}`,
+		`--storage.tsdb.path=${join(directory, 'data')}`,
+		`--web.listen-address=${address}`,
+	]);
 	return {
 		api,
 		async query(expression) {
@@ -44,8 +38,7 @@ export async function startPrometheus(targets: readonly string[], metricsPath = 
 			return Object.fromEntries(answer.data.result.map(({ metric, value }) => [metric.instance, Number(value[1])]));
 		},
 		async end() {
-			child.kill('SIGKILL');
-			await once(child, 'exit');
+			await running.end();
 			await rm(directory, { recursive: true, force: true });
 		},
 	};

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
 import { freePort } from '../../support/ports.ts';
-import { Running } from './processes.ts';
+import { runInTest } from '../../support/run-in-test.ts';
+import type { Running } from '../../support/running.ts';
 
 const CONFIG = 'route: {receiver: none}\nreceivers: [{name: none}]\n';
 
@@ -48,7 +49,7 @@ export class Alertmanager {
 			'--log.level=debug',
 		];
 		if (options.peer !== undefined) args.push(`--cluster.peer=${options.peer}`);
-		const started = Running.spawn('alertmanager', 'prometheus-alertmanager', args);
+		const started = runInTest('prometheus-alertmanager', args);
 		const alertmanager = new Alertmanager(address, web, started);
 		await vi.waitFor(() => alertmanager.#get('/-/ready'), { timeout: 10_000, interval: 100 });
 		return alertmanager;

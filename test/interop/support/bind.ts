@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished, vi } from 'vitest';
 import { freePort } from '../../support/ports.ts';
-import { Running } from './processes.ts';
+import { runInTest } from '../../support/run-in-test.ts';
+import type { Running } from '../../support/running.ts';
 
 const run = promisify(execFile);
 
@@ -39,7 +40,7 @@ export class Bind {
 
 	/** Restarts the server with its existing records. */
 	async resume(): Promise<void> {
-		this.#process = Running.spawn('named', 'named', ['-g', '-c', join(this.#directory, 'named.conf')]);
+		this.#process = runInTest('named', ['-g', '-c', join(this.#directory, 'named.conf')]);
 		await vi.waitFor(() => this.#dig('SOA', ZONE), { timeout: 20_000, interval: 100 });
 	}
 

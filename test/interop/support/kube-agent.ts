@@ -4,10 +4,10 @@ import { callAction } from '../../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../../src/status/index.ts';
 import { BINARY } from '../../support/cli.ts';
 import { freePort } from '../../support/ports.ts';
+import type { Running } from '../../support/running.ts';
 import { until } from '../../support/until.ts';
 import type { KubeCluster, ServiceAccount } from './kube-cluster.ts';
 import { runInPod } from './kube-pod.ts';
-import type { Running } from './processes.ts';
 
 const READY_MS = 60_000;
 

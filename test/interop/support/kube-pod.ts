@@ -1,8 +1,9 @@
 // Runs a program in a pod-like environment, with a mounted service account and the API server's variables.
 
 import { spawnSync } from 'node:child_process';
+import { runInTest } from '../../support/run-in-test.ts';
+import type { Running } from '../../support/running.ts';
 import type { KubeCluster, ServiceAccount } from './kube-cluster.ts';
-import { Running } from './processes.ts';
 
 /** Mounts the directory $1 as the service account, sets the host name to $2, and executes the remaining arguments. */
 const IN_A_POD = `
@@ -38,5 +39,7 @@ export function runInPod(
 	};
 	const variables = Object.entries(environment).map(([key, value]) => `${key}=${value}`);
 	const command = ['env', '-i', ...variables, process.execPath, ...program];
-	return Running.spawn(`pod ${name}`, 'unshare', [...ENTER, IN_A_POD, 'pod', account.directory, name, ...command]);
+	return runInTest('unshare', [...ENTER, IN_A_POD, 'pod', account.directory, name, ...command], {
+		title: `pod ${name}`,
+	});
 }

@@ -7,8 +7,9 @@ import { build } from 'esbuild';
 import { expect, vi } from 'vitest';
 import type { JoinAnswer, Member } from '../../../src/mesh/index.ts';
 import { formatAddress } from '../../../src/swim/index.ts';
+import { runInTest } from '../../support/run-in-test.ts';
+import type { Running } from '../../support/running.ts';
 import type { Answered, NodeOptions, NodeReply, NodeRequest, Received } from './mesh-node.ts';
-import { Running } from './processes.ts';
 import { PROPAGATION_MS } from './quiet.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -35,7 +36,10 @@ export class MeshProcess {
 	/** Resolves when the node is listening; it may not have joined yet. */
 	static async start(options: NodeOptions): Promise<MeshProcess> {
 		program ??= compile();
-		const running = Running.fork(`mesh ${options.name}`, await program, [JSON.stringify(options)]);
+		const running = runInTest(process.execPath, [await program, JSON.stringify(options)], {
+			title: `mesh ${options.name}`,
+			ipc: true,
+		});
 		const node = new MeshProcess(options.name, running);
 		await Promise.race([once(running.child, 'message'), running.exited]);
 		if (node.address === '') throw new Error(`the node did not start\n${running.output}`);

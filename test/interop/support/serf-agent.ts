@@ -4,7 +4,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, vi } from 'vitest';
 import { freePort } from '../../support/ports.ts';
-import { Running } from './processes.ts';
+import { runInTest } from '../../support/run-in-test.ts';
+import type { Running } from '../../support/running.ts';
 import { PROPAGATION_MS } from './quiet.ts';
 
 const run = promisify(execFile);
@@ -68,7 +69,7 @@ export class SerfAgent {
 		if (encrypt !== undefined) args.push(`-encrypt=${encrypt}`);
 		if (join !== undefined) args.push(`-join=${join}`);
 		for (const handler of handlers) args.push(`-event-handler=${handler}`);
-		const agent = new SerfAgent(name, address, rpc, Running.spawn(`serf ${name}`, serf, args));
+		const agent = new SerfAgent(name, address, rpc, runInTest(serf, args, { title: `serf ${name}` }));
 		await vi.waitFor(() => agent.members(), { timeout: PROPAGATION_MS, interval: 100 });
 		return agent;
 	}

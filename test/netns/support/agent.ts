@@ -1,10 +1,8 @@
 // Runs the built agent in a network namespace, and tracks its view through its log.
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
 import type { MemberState } from '../../../src/swim/index.ts';
 import { BINARY } from '../../support/cli.ts';
-import { until } from '../../support/until.ts';
+import { Running } from '../../support/running.ts';
 import type { Host } from './namespaces.ts';
 
 /** A line of the agent's log. */
@@ -43,42 +41,35 @@ export class Agent {
 	readonly name: string;
 	readonly host: Host;
 	readonly steps: Step[] = [];
-	readonly #child: ChildProcess;
-	readonly #exited: Promise<void>;
+	readonly #process: Running;
 	readonly #view = new Map<string, string>();
 	#readyAt: number | undefined;
-	#running = true;
-	#output = '';
 
 	private constructor(host: Host, { name, seeds = [], env = {} }: AgentOptions) {
 		this.name = name;
 		this.host = host;
 		// No shell, so that signals reach the agent. The IPC channel makes it exit with this process.
-		this.#child = spawn('ip', ['netns', 'exec', host.namespace, process.execPath, BINARY, 'agent', '--log', 'json'], {
-			env: {
-				PATH: process.env.PATH,
-				LONGBOW_NODE_ID: name,
-				LONGBOW_GOSSIP_STATIC_PEERS: seeds.join(','),
-				...env,
+		this.#process = new Running(
+			'ip',
+			['netns', 'exec', host.namespace, process.execPath, BINARY, 'agent', '--log', 'json'],
+			{
+				env: {
+					PATH: process.env.PATH,
+					LONGBOW_NODE_ID: name,
+					LONGBOW_GOSSIP_STATIC_PEERS: seeds.join(','),
+					...env,
+				},
+				title: name,
+				ipc: true,
 			},
-			stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-		});
-		this.#exited = new Promise((resolve) => {
-			this.#child.once('exit', () => {
-				this.#running = false;
-				resolve();
-			});
-		});
-		for (const stream of [this.#child.stdout!, this.#child.stderr!]) {
-			createInterface({ input: stream }).on('line', (line) => this.#read(line));
-		}
+		);
+		this.#process.onLine((line) => this.#read(line));
 	}
 
 	/** Resolves when the agent is listening; it may not have joined yet. */
 	static async start(host: Host, options: AgentOptions): Promise<Agent> {
 		const agent = new Agent(host, options);
-		await until(`${agent.name} is ready`, () => agent.#readyAt !== undefined || !agent.#running, READY_MS);
-		if (agent.#readyAt === undefined) throw new Error(`${agent.name} did not start\n${agent.#output}`);
+		await agent.#process.until(`${agent.name} is ready`, () => agent.#readyAt, READY_MS);
 		return agent;
 	}
 
@@ -104,23 +95,20 @@ export class Agent {
 
 	/** SIGKILL is a crash, SIGSTOP a stall, SIGCONT its end. */
 	signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void {
-		this.#child.kill(signal);
+		this.#process.signal(signal);
 	}
 
 	/** Kills the agent without a leave, and waits for it to exit. */
 	async kill(): Promise<void> {
-		this.signal('SIGKILL');
-		await this.#exited;
+		await this.#process.end();
 	}
 
 	/** Stops the agent gracefully with SIGTERM. */
 	async stop(): Promise<void> {
-		this.#child.kill('SIGTERM');
-		await this.#exited;
+		await this.#process.end('SIGTERM');
 	}
 
 	#read(text: string): void {
-		this.#output = `${this.#output}${text}\n`.slice(-OUTPUT_MAX);
 		if (!text.startsWith('{')) return;
 		const line: LogLine = JSON.parse(text);
 		if (line.event === 'ready') this.#readyAt = Date.parse(line.time);
@@ -131,9 +119,6 @@ export class Agent {
 		else if (member !== this.name) this.#view.set(member, to);
 	}
 }
-
-/** Characters of output kept for failure messages. */
-const OUTPUT_MAX = 20_000;
 
 function hostPort({ address }: Host, port: number): string {
 	return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;

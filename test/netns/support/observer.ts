@@ -1,7 +1,8 @@
 // Fetches the HTTP pages of agents through a process in the bridge's namespace.
 
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { Running } from '../../support/running.ts';
 import type { Network } from './namespaces.ts';
 
 interface Reply {
@@ -19,14 +20,18 @@ export class Observer {
 
 	/** The process is killed when the network closes. */
 	constructor({ hub }: Network) {
-		const stdio = ['ignore', 'inherit', 'inherit', 'ipc'] as const;
-		this.#child = spawn('ip', ['netns', 'exec', hub, process.execPath, PROGRAM], { stdio: [...stdio] });
+		const running = new Running('ip', ['netns', 'exec', hub, process.execPath, PROGRAM], {
+			title: 'observer',
+			ipc: true,
+		});
+		this.#child = running.child;
 		this.#child.on('message', (reply: Reply) => {
 			this.#waiting.get(reply.id)?.(reply);
 			this.#waiting.delete(reply.id);
 		});
 		this.#child.once('exit', (code, signal) => {
-			for (const [id, answer] of this.#waiting) answer({ id, error: `the observer ended with ${code ?? signal}` });
+			for (const [id, answer] of this.#waiting)
+				answer({ id, error: `the observer ended with ${code ?? signal}\n${running.output}` });
 			this.#waiting.clear();
 		});
 	}
