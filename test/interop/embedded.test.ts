@@ -78,20 +78,24 @@ describe.each(names.filter((name) => present || name === 'node:http' || name ===
 		expect(headers.get('cache-control')).toBe('no-store, no-transform');
 	});
 
-	it('ends its streams when the mesh leaves, so that the server can close', async () => {
+	it.each([
+		['after the node has left', true],
+		['while the node runs', false],
+	])('ends its streams and their connections, so that the server can close %s', async (_, leaves) => {
 		const mesh = await start('a');
 		server = await SERVERS[name](createHandler(mesh));
+		server.keepAliveTimeout = 600_000;
 		const origin = await listen(server);
 		const streams = ['live', 'actions/MeshLive', 'actions/MeshEvents?body={"follow":true}'].map(async (path) => {
-			const { body } = await fetch(`${origin}${PATH}/api/v1/${path}`);
+			const { body, headers } = await fetch(`${origin}${PATH}/api/v1/${path}`);
+			expect(headers.get('connection')).toBe('close');
 			return body!.getReader();
 		});
 		const readers = await Promise.all(streams);
 		for (const reader of readers) expect((await reader.read()).done).toBe(false);
-		await mesh.leave();
+		if (leaves) await mesh.leave();
 		const closed = new Promise((resolve) => server?.close(resolve));
 		for (const reader of readers) while (!(await reader.read()).done);
-		server.closeIdleConnections();
 		expect(await closed).toBeUndefined();
 		server = undefined;
 	});

@@ -8,6 +8,7 @@ import { nodeQueries } from '../doctor/index.ts';
 import { metricsOf } from '../metrics/index.ts';
 import { DASHBOARD, processFacts } from '../process/index.ts';
 import { createApp } from './app.ts';
+import { endWithServer } from './host-server.ts';
 import type { HttpViews } from './views.ts';
 
 /** A request listener for `node:http` and frameworks built on it, such as Express and Fastify. */
@@ -19,13 +20,15 @@ export interface Handler {
 
 /**
  * Serves the dashboard, `/metrics`, `/healthz`, `/readyz` and `/api/v1` of a node under any path of an existing server.
- * The routes are read-only, but have no authentication. Open streams end when the mesh closes.
+ * The routes are read-only, but have no authentication. Open streams end when the mesh or the server closes.
  */
 export function createHandler(mesh: Mesh): Handler {
 	const { hono, close } = createApp(viewsOf(mesh), { mounted: true });
 	void closed(mesh).then(close);
-	const fetch: Handler['fetch'] = async (request, env) => hono.fetch(request, env as object);
-	const listener = getRequestListener((request, env) => hono.fetch(request, env), { overrideGlobalObjects: false });
+	// Hono's server for Node.js passes its response as `outgoing`.
+	const fetch: Handler['fetch'] = async (request, env) =>
+		endWithServer(await hono.fetch(request, env as object), (env as { outgoing?: ServerResponse })?.outgoing);
+	const listener = getRequestListener(fetch, { overrideGlobalObjects: false });
 	return Object.assign((...call: Parameters<Handler>) => void listener(...call), { fetch });
 }
 
