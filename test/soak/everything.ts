@@ -7,14 +7,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
-import { randomBelow, seededRandom } from '../../src/swim/index.ts';
-import { type Host, Network } from '../netns/support/namespaces.ts';
+import { Network } from '../netns/support/namespaces.ts';
 import { Switchboard } from '../netns/support/switchboard.ts';
 import { check, Ledger } from './everything/ledger.ts';
 import { JOBS, now, type Snapshot, WORKER, WORKERS } from './everything/protocol.ts';
 import { type Deployment, ServiceProcess } from './everything/service-process.ts';
+import { type Fault, FaultDriver } from './faults.ts';
 
-const DURATIONS_MS = [1_000, 2_800, 6_000, 9_000, 15_000];
 const RECOVERY_MS = 60_000;
 const HEAP_GROWTH_MB_MAX = 16;
 
@@ -25,9 +24,8 @@ if (!(Number(values.minutes) > 0)) throw new RangeError(`--minutes: ${values.min
 if (!/^\d+$/.test(values.seed)) throw new RangeError(`--seed: ${values.seed} is not a whole number`);
 if (process.getuid?.() !== 0) throw new Error('this soak creates network namespaces; run it as root on Linux');
 
-const random = seededRandom(Number(values.seed));
 const network = await Network.create({ hosts: WORKERS + 1 });
-const board = await Switchboard.install(network);
+const driver = new FaultDriver(network, await Switchboard.install(network), Number(values.seed));
 const directory = mkdtempSync(join(tmpdir(), 'longbow-soak-'));
 const ledger = new Ledger();
 const seeds = network.hosts.slice(0, 3).map(({ address }) => address);
@@ -39,15 +37,12 @@ const workers = network.hosts
 	.map((host, i) => new ServiceProcess(deployment, `w${i}`, host, { ...WORKER, zone: `z${i % 3}` }));
 const all = [api, ...workers];
 
-/** Receives the workers in random order. */
-type Fault = (a: ServiceProcess, b: ServiceProcess, ...rest: ServiceProcess[]) => Promise<unknown>;
-
-const PLANNED: Readonly<Record<string, Fault>> = {
+const PLANNED: Readonly<Record<string, Fault<ServiceProcess>>> = {
 	async 'rolling restart'(...order) {
 		for (const worker of order) {
 			await worker.leave();
 			await worker.start();
-			await eventually('owner-becomes-ready', (snapshots) => snapshots.some(({ isReady }) => !isReady) && worker.id);
+			await recovers('owner-becomes-ready', (snapshots) => snapshots.some(({ isReady }) => !isReady) && worker.id);
 		}
 	},
 	async 'key rotation'() {
@@ -58,51 +53,15 @@ const PLANNED: Readonly<Record<string, Fault>> = {
 	},
 };
 
-const FAULTS: Readonly<Record<string, Fault>> = {
-	kill: (a) => crash(a, duration()),
-	'quick restart of two': (a, b) => Promise.all([crash(a, 0), crash(b, 0)]),
-	pause: (a) => a.pause(duration()),
-	'long pause and kill': (a, b) => Promise.all([a.pause(12_000), crash(b, duration())]),
-	partition: (a, b) => board.part(...sides(a, b)).then(() => sleep(10_000 + duration())),
-	'one-way partition': (a) => board.cut(...(shuffled(sides(a)) as [Host[], Host[]])).then(() => sleep(duration())),
-	'blocked UDP': (a) => board.part(...sides(a), ['udp']).then(() => sleep(duration())),
-	'packet loss and kill': (a) => board.lose(20).then(() => crash(a, duration())),
-	async 'partition and restart of the majority'(a, b, ...rest) {
-		await board.part(...sides(a, b));
-		await Promise.all(rest.map((worker) => crash(worker, 0)));
-		await sleep(duration());
-	},
-};
-
 function newKey(): string {
 	return randomBytes(32).toString('hex');
-}
-
-function duration(): number {
-	return DURATIONS_MS[randomBelow(random, DURATIONS_MS.length)]!;
-}
-
-function shuffled<T>(items: readonly T[]): T[] {
-	const rest = [...items];
-	return items.flatMap(() => rest.splice(randomBelow(random, rest.length), 1));
-}
-
-function sides(...inside: ServiceProcess[]): [Host[], Host[]] {
-	const hosts = inside.map(({ host }) => host);
-	return [hosts, network.hosts.filter((host) => !hosts.includes(host))];
-}
-
-async function crash(worker: ServiceProcess, downMs: number): Promise<void> {
-	await worker.kill();
-	await sleep(downMs);
-	await worker.start();
 }
 
 function snapshotAll(): Promise<Snapshot[]> {
 	return Promise.all(all.map((each) => each.request()));
 }
 
-async function eventually(invariant: string, problem: (snapshots: Snapshot[]) => unknown): Promise<void> {
+async function recovers(invariant: string, problem: (snapshots: Snapshot[]) => unknown): Promise<void> {
 	for (const deadline = now() + RECOVERY_MS; ; await sleep(500)) {
 		const found = problem(await snapshotAll());
 		if (!found) return;
@@ -111,17 +70,17 @@ async function eventually(invariant: string, problem: (snapshots: Snapshot[]) =>
 }
 
 async function recover(): Promise<void> {
-	await eventually('routes-agree', (snapshots) =>
+	await recovers('routes-agree', (snapshots) =>
 		snapshots.find(({ alive, replicas }) => alive !== all.length || `${replicas}` !== `${snapshots[0]!.replicas}`),
 	);
-	await eventually('owner-becomes-ready', (snapshots) => snapshots.find(({ isReady }) => !isReady));
-	await eventually('job-runs-on-one-member', (snapshots) =>
+	await recovers('owner-becomes-ready', (snapshots) => snapshots.find(({ isReady }) => !isReady));
+	await recovers('job-runs-on-one-member', (snapshots) =>
 		JOBS.map(({ key }) =>
 			snapshots.flatMap(({ jobs }) => jobs.filter((job) => job.key === key && job.state !== 'standby')),
 		).find((jobs) => jobs.length !== 1 || jobs[0]!.state !== 'running'),
 	);
 	const zoneOf = (name: string): unknown => workers.find((worker) => worker.name === name)?.tags.zone;
-	await eventually('routes-agree', ([first]) => first!.replicas.find((names) => new Set(names.map(zoneOf)).size !== 3));
+	await recovers('routes-agree', ([first]) => first!.replicas.find((names) => new Set(names.map(zoneOf)).size !== 3));
 }
 
 async function heapMb(): Promise<number> {
@@ -143,15 +102,12 @@ await ledger.verify(false, snapshotAll);
 const firstHeapMb = await heapMb();
 const startedAt = now();
 const seconds = (since: number): string => `${((now() - since) / 1_000).toFixed(1)} s`;
-const queue: [string, Fault][] = [];
 let rounds = 0;
-for (; now() - startedAt < Number(values.minutes) * 60_000; rounds++) {
-	if (queue.length === 0) queue.push(...shuffled(Object.entries({ ...PLANNED, ...FAULTS })));
-	const [name, fault] = queue.pop()!;
-	const order = shuffled(workers) as Parameters<Fault>;
+for (const { name, order, run } of driver.rounds({ ...PLANNED, ...driver.faults }, workers)) {
+	if (now() - startedAt >= Number(values.minutes) * 60_000) break;
+	rounds++;
 	process.stdout.write(`${seconds(startedAt).padStart(8)}  ${name} (${order.map(({ id }) => id).join(' ')}): `);
-	await fault(...order);
-	await board.heal();
+	await run();
 	const healedAt = now();
 	await recover();
 	await ledger.verify(name in PLANNED, snapshotAll);
