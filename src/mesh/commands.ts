@@ -2,10 +2,10 @@
 
 import { weightOf } from '../ring/index.ts';
 import { userTags } from '../status/index.ts';
-import type { Command, CommandResult, JoinAnswer, Member } from '../swim/index.ts';
+import { type Command, type CommandResult, type JoinAnswer, type Member, WEIGHT_TAG } from '../swim/index.ts';
 import { joinFailedError, MeshError } from './errors.ts';
 import type { Mesh } from './mesh.ts';
-import { checkPeers, DEFAULT_PORT } from './options.ts';
+import { checkPeers, checkWeight, DEFAULT_PORT } from './options.ts';
 import { resolvePeers } from './peers.ts';
 import type { Scope } from './scope.ts';
 import { ownTags, splitWeight } from './tags.ts';
@@ -46,6 +46,11 @@ export class Commands {
 		const self = this.#parts.self();
 		const { weight = weightOf(self), others } = splitWeight(tags, self.tags);
 		await this.#run({ type: 'set-tags', tags: { ...others, ...this.#reservedTags(self.address.host, weight) } });
+	}
+
+	async setWeight(weight: number): Promise<void> {
+		checkWeight(weight);
+		await this.setTags({ ...userTags(this.#parts.self()), [WEIGHT_TAG]: String(weight) });
 	}
 
 	/** Advertises another address of this host, also in the tags with the addresses of its services. */

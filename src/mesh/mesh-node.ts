@@ -232,6 +232,10 @@ export class MeshNode implements Mesh {
 		return this.#parts.diagnostics.command('set-tags', () => this.#parts.commands.setTags(tags));
 	}
 
+	setWeight(weight: number): Promise<void> {
+		return this.#parts.diagnostics.command('set-tags', () => this.#parts.commands.setWeight(weight));
+	}
+
 	remove(name: string): Promise<void> {
 		return this.#parts.diagnostics.command('remove', () => this.#parts.commands.remove(name));
 	}

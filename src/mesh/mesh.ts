@@ -242,6 +242,13 @@ export interface Mesh extends Group, AsyncDisposable {
 	 */
 	setTags(tags: Readonly<Record<string, string>>): Promise<void>;
 	/**
+	 * Changes this node's share of the ring, and keeps its tags. Start with `weight: 0` and call `setWeight(1)` when the
+	 * service can serve keys; `setWeight(0)` gives them to other members. Resolves when this node's ring has changed.
+	 * @throws {TypeError | RangeError} unless it is a whole number from 0 to 1,000.
+	 * @throws {MeshError} `MESH_TAGS_TOO_LARGE`, `MESH_STOPPED`.
+	 */
+	setWeight(weight: number): Promise<void>;
+	/**
 	 * Marks a dead member as left on all members, so that they no longer try to reconnect to it.
 	 * If it is alive after all, it refutes and returns. Does nothing if it has already left.
 	 * @throws {MeshError} `MESH_NO_MEMBER`, `MESH_MEMBER_ALIVE`.

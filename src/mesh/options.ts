@@ -36,7 +36,7 @@ const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, 
 	},
 	verifyIncoming: (value) => boolean('verifyIncoming', value),
 	verifyOutgoing: (value) => boolean('verifyOutgoing', value),
-	weight: (value) => range('weight', value, MAX_WEIGHT),
+	weight: checkWeight,
 	grpcAddress: (value) => void parseServiceAddress('grpcAddress', value),
 	metaAddress: (value) => void parseServiceAddress('metaAddress', value),
 	compat: (value) => type('compat', value, value === 'none' || value === 'serf', "'none' or 'serf'"),
@@ -118,6 +118,11 @@ export function checkPeers(option: string, value: unknown): void {
 export function checkCount(name: string, value: unknown): void {
 	type(name, value, typeof value === 'number', 'a number');
 	if (!((value as number) >= 1)) throw new RangeError(`${name}: ${show(value)} is not a number of at least 1`);
+}
+
+/** @throws {TypeError | RangeError} if the value is not a weight on the ring. */
+export function checkWeight(value: unknown): void {
+	range('weight', value, MAX_WEIGHT);
 }
 
 /** Checks the arguments of `Mesh.group`. A mistake would otherwise select other members, or disable the spread. */
