@@ -27,7 +27,10 @@ afterEach(async () => {
 
 async function start(options: Omit<FileJournalOptions, 'path'>, members = 4) {
 	const reasons: string[] = [];
-	const journal = await createFileJournal({ path, onStopped: (reason) => reasons.push(reason), ...options });
+	const journal = await createFileJournal(
+		{ path, onStopped: (reason) => reasons.push(reason), ...options },
+		process.emitWarning,
+	);
 	const world = new MachineWorld();
 	recordHost(world.sim, 'n0', journal);
 	const hosts = Array.from({ length: members }, (_, i) => world.add(`n${i}`));
@@ -84,7 +87,7 @@ it('writes files that replay independently, and together contain every event onc
 });
 
 it('writes records while the node is idle, and tracks wall clock changes', async () => {
-	const journal = await createFileJournal({ path });
+	const journal = await createFileJournal({ path }, process.emitWarning);
 	let [now, offset] = [0, 1_000_000];
 	journal.start(new MachineWorld().add('n0').machine, { now: () => now, wallMs: (at) => at + offset });
 	journal.step(now, []);
@@ -148,5 +151,7 @@ it('stops instead of buffering without limit when the disk cannot keep up', asyn
 });
 
 it('rejects with the error of the file system if the file cannot be created', async () => {
-	await expect(createFileJournal({ path: join(directory, 'no', 'such') })).rejects.toThrow(/ENOENT/);
+	await expect(createFileJournal({ path: join(directory, 'no', 'such') }, process.emitWarning)).rejects.toThrow(
+		/ENOENT/,
+	);
 });

@@ -27,6 +27,9 @@ interface NodeClock {
 	wallMs(instant: Instant): number;
 }
 
+/** Like `process.emitWarning`. */
+type Warn = (message: string, options: { readonly code: string; readonly detail: string }) => void;
+
 export const DEFAULT_JOURNAL_BYTES: number = 64 * 1024 * 1024;
 /** The size is divided among this many files, so three quarters of it remain after the oldest is deleted. */
 const FILES = 4;
@@ -40,19 +43,20 @@ const END_BYTES = 256;
 const PERMANENT_ERRORS: readonly unknown[] = ['EFBIG', 'NOT_A_JOURNAL'];
 
 /** @throws if the file cannot be created, or if something other than a journal is at its path. */
-export async function createFileJournal(options: FileJournalOptions): Promise<FileJournal> {
+export async function createFileJournal(options: FileJournalOptions, warn: Warn): Promise<FileJournal> {
 	const { maxBytes = DEFAULT_JOURNAL_BYTES } = options;
 	// The process can change its working directory before the next rotation.
 	const path = resolve(options.path);
 	const fileBytes = Math.floor(maxBytes / FILES);
 	const openNext = (): ReturnType<typeof rotate> => rotate(path, maxBytes - fileBytes);
-	return new FileJournal(new BackgroundFile(await openNext(), openNext), fileBytes, options);
+	return new FileJournal(new BackgroundFile(await openNext(), openNext), fileBytes, options, warn);
 }
 
 export class FileJournal {
 	readonly #file: BackgroundFile;
 	readonly #fileBytes: number;
 	readonly #options: FileJournalOptions;
+	readonly #emitWarning: Warn;
 	#node: { readonly recorder: Recorder; readonly clock: NodeClock } | undefined;
 	#timer: NodeJS.Timeout | undefined;
 	/** Size of the current file, including queued bytes. */
@@ -62,7 +66,8 @@ export class FileJournal {
 	#isStopped = false;
 	#closed: Promise<void> | undefined;
 
-	constructor(file: BackgroundFile, fileBytes: number, options: FileJournalOptions) {
+	constructor(file: BackgroundFile, fileBytes: number, options: FileJournalOptions, warn: Warn) {
+		this.#emitWarning = warn;
 		this.#file = file;
 		this.#fileBytes = fileBytes;
 		this.#options = options;
@@ -164,6 +169,6 @@ export class FileJournal {
 	}
 
 	#warn(problem: string, detail: string): void {
-		process.emitWarning(`the journal ${this.#options.path} ${problem}`, { code: 'JOURNAL_WRITE_FAILED', detail });
+		this.#emitWarning(`the journal ${this.#options.path} ${problem}`, { code: 'JOURNAL_WRITE_FAILED', detail });
 	}
 }

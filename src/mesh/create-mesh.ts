@@ -54,6 +54,7 @@ import { NodeKeyring } from './state/node-keyring.ts';
 import { StateStore } from './state/state-store.ts';
 import { createSystemRuntime } from './system-runtime.ts';
 import { ownTags } from './tags.ts';
+import { warnThrough } from './warnings.ts';
 
 /** Size of the cache for decoded member data: enough for a large cluster, but limited where tags change often. */
 const IDENTITIES = 4_096;
@@ -81,7 +82,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 	const { keys = [], ...given } = options;
 	const { label, stateDir: directory, verifyIncoming, verifyOutgoing } = given;
 	for (const provider of options.discovery ?? []) await preload(provider);
-	const scope = new Scope(runtime);
+	const scope = new Scope(runtime, options.onWarning && warnThrough(options.onWarning, runtime));
 	const store = directory === undefined ? undefined : await StateStore.open({ scope, directory, label });
 	let node: MeshNode | undefined;
 	let opened: Transport | undefined;
@@ -102,7 +103,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 		const serf = { scope, topics, node: () => node };
 		const messenger = options.compat === 'serf' ? new SerfMessenger(serf) : undefined;
 		checkTagSize(codec, config.tags);
-		journal = await openJournal(options);
+		journal = await openJournal(options, scope);
 		const delegate = options.delegate && delegateOf(options.delegate, scope, codec, () => node);
 		node = assemble({
 			machine: machineOf({ options: { ...options, delegate }, config, codec, wire, runtime, messenger }),
@@ -268,9 +269,9 @@ function machineOf({ options, config, codec, wire, runtime, messenger }: Machine
 	return new Memberlist({ config, identities, codec, random: runtime.random, ...(delegate && { delegate }) });
 }
 
-async function openJournal({ journal }: MeshOptions): Promise<FileJournal | undefined> {
+async function openJournal({ journal }: MeshOptions, scope: Scope): Promise<FileJournal | undefined> {
 	try {
-		return journal && (await createFileJournal(journal));
+		return journal && (await createFileJournal(journal, scope.emitWarning));
 	} catch (error) {
 		throw causedBy('MESH_JOURNAL_FAILED', error as Error);
 	}

@@ -67,6 +67,10 @@ export interface MeshOptions extends ProtocolOptions {
 	readonly stateDir?: string | undefined;
 	/** Network transport. Default: UDP and, with `streams`, TCP. */
 	readonly transport?: Transport | undefined;
+	/** Receives this node's warnings, for example to log them. `detail` describes the cause. Default: they are process warnings. */
+	readonly onWarning?:
+		| ((warning: { readonly code: string; readonly message: string; readonly detail?: string }) => unknown)
+		| undefined;
 	/** Closes the mesh without leaving the cluster when it aborts. */
 	readonly signal?: AbortSignal | undefined;
 }

@@ -53,6 +53,8 @@ const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, 
 	},
 	stateDir: (value) => type('stateDir', value, typeof value === 'string' && value !== '', 'the path of a directory'),
 	transport: (value) => object('transport', value),
+	onWarning: (value) =>
+		type('onWarning', value, typeof value === 'function', 'a function, for example (warning) => log.warn(warning)'),
 	signal: (value) => type('signal', value, value instanceof AbortSignal, 'an AbortSignal'),
 };
 

@@ -6,6 +6,8 @@ import type { Runtime } from './runtime.ts';
 
 export class Scope {
 	readonly runtime: Runtime;
+	/** Where the node's warnings go. */
+	readonly emitWarning: Runtime['warn'];
 	isClosed = false;
 	readonly #abort = new AbortController();
 	/**
@@ -15,8 +17,9 @@ export class Scope {
 	readonly #onClose: { readonly callback: () => void; index: number }[] = [];
 	readonly #work = new Set<Promise<unknown>>();
 
-	constructor(runtime: Runtime) {
+	constructor(runtime: Runtime, emitWarning: Runtime['warn'] = runtime.warn) {
 		this.runtime = runtime;
+		this.emitWarning = emitWarning;
 		// Each discovery provider listens.
 		setMaxListeners(0, this.#abort.signal);
 	}
@@ -82,10 +85,9 @@ export class Scope {
 		});
 	}
 
-	/** Emits a process warning. */
 	warn(code: string, message: string, cause?: unknown): void {
 		const stack = cause instanceof Error ? cause.stack : undefined;
-		this.runtime.warn(message, cause === undefined ? { code } : { code, detail: stack ?? errorText(cause) });
+		this.emitWarning(message, cause === undefined ? { code } : { code, detail: stack ?? errorText(cause) });
 	}
 
 	/** Reports an error of application code, which has no caller that could handle it. */

@@ -1,0 +1,39 @@
+// Where the warnings of a node go.
+
+import { expect, it } from 'vitest';
+import type { MeshOptions } from '../../src/mesh/index.ts';
+import { runCluster } from '../../src/testing/index.ts';
+import { startNodes } from '../support/simulated.ts';
+
+/** Makes a subscriber fail, and returns the messages of the process warnings. */
+async function processWarnings(options: MeshOptions): Promise<string[]> {
+	const messages: string[] = [];
+	await runCluster({ onWarning: ({ message }) => messages.push(message) }, async (cluster) => {
+		const [a] = await startNodes(cluster, ['a'], options);
+		a.subscribe('t', () => Promise.reject(new Error('no database')));
+		await a.publish('t');
+		await cluster.advance(10);
+	});
+	return messages;
+}
+
+it('onWarning receives a warning instead of the process', async () => {
+	const received: unknown[] = [];
+	expect(await processWarnings({ onWarning: (warning) => received.push(warning) })).toEqual([]);
+	const detail = expect.stringContaining('no database');
+	expect(received).toEqual([{ code: 'MESH_LISTENER_FAILED', message: 'a subscriber of "t" failed', detail }]);
+});
+
+it.each([
+	['throws', () => JSON.parse('')],
+	['rejects', () => Promise.reject(new Error('the log is closed'))],
+])('if onWarning %s, the process gets the warning and the failure', async (_, onWarning) => {
+	expect(await processWarnings({ onWarning })).toEqual([
+		expect.stringContaining('a subscriber of "t" failed'),
+		expect.stringContaining('onWarning failed'),
+	]);
+});
+
+it('onWarning must be a function', async () => {
+	await expect(processWarnings({ onWarning: 'log' as never })).rejects.toThrow('onWarning: "log" is not a function');
+});
