@@ -45,7 +45,7 @@ import { DirectMessages } from './messages/direct-messages.ts';
 import { Messages } from './messages/messages.ts';
 import { SerfMessenger } from './messages/serf-messenger.ts';
 import { Topics } from './messages/topics.ts';
-import { checkOptions, DEFAULT_PORT } from './options.ts';
+import { checkOptions, DEFAULT_PORT, optionWarnings } from './options.ts';
 import { isItself } from './peers.ts';
 import { ReadinessWatch } from './readiness.ts';
 import type { Runtime } from './runtime.ts';
@@ -83,6 +83,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 	const { label, stateDir: directory, verifyIncoming, verifyOutgoing } = given;
 	for (const provider of options.discovery ?? []) await preload(provider);
 	const scope = new Scope(runtime, options.onWarning && warnThrough(options.onWarning, runtime));
+	for (const message of optionWarnings(options, checked)) scope.warn('MESH_OPTION_TYPE', message);
 	const store = directory === undefined ? undefined : await StateStore.open({ scope, directory, label });
 	let node: MeshNode | undefined;
 	let opened: Transport | undefined;

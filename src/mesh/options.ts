@@ -64,6 +64,11 @@ const MOST_EDITS = 3;
 
 const FIXED_SETTINGS: readonly string[] = ['limits', 'vsn', 'extensionVersion'] satisfies (keyof VersionedConfig)[];
 const MACHINE_OPTIONS = Object.keys(DEFAULTS).filter((name) => !FIXED_SETTINGS.includes(name));
+const BOOLEAN_OPTIONS = Object.entries(DEFAULTS).flatMap(([name, value]) =>
+	typeof value === 'boolean' ? [name as keyof MeshOptions] : [],
+);
+/** Released versions accept any value for these. Only one that gets the opposite meaning is an error. */
+const LENIENT_BOOLEANS: readonly string[] = ['extensions'];
 /** Every option of `createMesh`, in the order of docs/options.md. */
 export const OPTION_NAMES: readonly string[] = [...Object.keys(CHECKS), ...MACHINE_OPTIONS];
 
@@ -83,8 +88,8 @@ export function checkOptions(options: MeshOptions): Config {
 		if (value !== undefined) (check as (value: unknown, options: MeshOptions) => void)(value, options);
 	}
 	if (options.tags !== undefined) checkUserTags(options.tags);
-	for (const name of ['streams', 'deadOnRefusal'] as const) {
-		if (options[name] !== undefined) boolean(name, options[name]);
+	for (const name of wrongBooleans(options)) {
+		if (!LENIENT_BOOLEANS.includes(name) || isFalseText(options[name])) boolean(name, options[name]);
 	}
 	for (const name of ['allowCidrs', 'allowNames'] as const) {
 		const list: unknown = options[name];
@@ -93,6 +98,23 @@ export function checkOptions(options: MeshOptions): Config {
 	}
 	const machine = Object.fromEntries(Object.entries(options).filter(([name]) => MACHINE_OPTIONS.includes(name)));
 	return resolveConfig({ ...machine, name: options.name ?? hostname(), vsn: VSN_PRESETS[options.compat ?? 'none'] });
+}
+
+/** One message for each value that `checkOptions` accepts although it has the wrong type. */
+export function optionWarnings(options: MeshOptions, config: Config): string[] {
+	return wrongBooleans(options).map((name) => {
+		const meaning = Boolean(config[name as keyof Config]);
+		return `${name}: ${show(options[name])} is not a boolean, and counts as ${meaning}; pass true or false`;
+	});
+}
+
+function wrongBooleans(options: MeshOptions): (keyof MeshOptions)[] {
+	return BOOLEAN_OPTIONS.filter((name) => options[name] !== undefined && typeof options[name] !== 'boolean');
+}
+
+/** As read from an environment variable. */
+function isFalseText(value: unknown): boolean {
+	return typeof value === 'string' && value.trim().toLowerCase() === 'false';
 }
 
 /** The closest option name: one edit away, otherwise a name that starts or ends with the given one or the reverse, otherwise the fewest edits. */

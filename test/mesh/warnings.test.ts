@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { MeshOptions } from '../../src/mesh/index.ts';
+import { DEFAULTS } from '../../src/swim/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
 
@@ -12,7 +13,7 @@ async function processWarnings(options: MeshOptions): Promise<string[]> {
 		const [a] = await startNodes(cluster, ['a'], options);
 		a.subscribe('t', () => Promise.reject(new Error('no database')));
 		await a.publish('t');
-		await cluster.advance(10);
+		await cluster.sleep(10);
 	});
 	return messages;
 }
@@ -36,4 +37,20 @@ it.each([
 
 it('onWarning must be a function', async () => {
 	await expect(processWarnings({ onWarning: 'log' as never })).rejects.toThrow('onWarning: "log" is not a function');
+});
+
+const protocolBooleans = Object.entries(DEFAULTS).flatMap(([name, value]) => (typeof value === 'boolean' ? name : []));
+
+it.each([...protocolBooleans, 'verifyIncoming', 'verifyOutgoing'])("%s rejects the text 'false'", async (name) => {
+	for (const text of ['false', 'FALSE'])
+		await expect(processWarnings({ [name]: text })).rejects.toThrow(`${name}: "${text}" is not a boolean`);
+});
+
+it.each([
+	['true', '"true" is not a boolean, and counts as true'],
+	['0', '"0" is not a boolean, and counts as true'],
+	[0, '0 is not a boolean, and counts as false'],
+])('extensions: %j keeps its meaning, with a warning', async (value, message) => {
+	const [first] = await processWarnings({ extensions: value as never });
+	expect(first).toContain(`extensions: ${message}`);
 });
