@@ -10,7 +10,7 @@ import { EMPTY, Kind, utf8, utf8Text } from '../../swim/index.ts';
 import { writeUint32 } from '../../wire/index.ts';
 import { allocateRecord, RECORD_HEADER_BYTES } from '../channels/record.ts';
 import { MeshError } from '../errors.ts';
-import { type Message, ReceivedMessage } from './message.ts';
+import { ReceivedMessage } from './message.ts';
 import type { Reply } from './messenger.ts';
 
 export const REQUEST_ID_BYTES = 4;
@@ -38,7 +38,7 @@ export function encodeMessage(topic: string, data: Uint8Array, requestId?: numbe
 }
 
 /** For a request, `at` is the position after its id. */
-export function decodeMessage(from: string, bytes: Uint8Array, at: number): Message | undefined {
+export function decodeMessage(from: string, bytes: Uint8Array, at: number): ReceivedMessage | undefined {
 	const length = bytes[at] ?? 0;
 	const start = at + 1;
 	if (bytes.length < start + length) return undefined;

@@ -11,7 +11,7 @@ export interface Message {
 	readonly topic: string;
 	/** Name of the sender. Undefined for user events of a Serf cluster, which do not include it. */
 	readonly from: string | undefined;
-	/** The data as sent. A view of a shared buffer: do not write to it, and `slice()` it to keep it for long. */
+	/** The data as sent. The array and its buffer belong to this message, so you may keep or transfer them. */
 	readonly bytes: Uint8Array;
 	/** Lamport time of the event or query in a Serf cluster; undefined in others. */
 	readonly time: number | undefined;
@@ -30,24 +30,48 @@ export const TOPIC_BYTES_MAX = 128;
 const DATA_BYTES_MAX = CHANNEL_LIMITS.dataBytes;
 
 export class ReceivedMessage implements Message {
+	/** An own, enumerable property, so that spreading or cloning a message includes it. */
+	static readonly #BYTES: PropertyDescriptor & ThisType<ReceivedMessage> = {
+		enumerable: true,
+		configurable: true,
+		get(): Uint8Array {
+			if (this.#isShared) this.#data = new Uint8Array(this.#data);
+			this.#isShared = false;
+			return this.#data;
+		},
+		set(bytes: Uint8Array): void {
+			this.#isShared = false;
+			this.#data = bytes;
+		},
+	};
+
 	readonly topic: string;
 	readonly from: string | undefined;
-	readonly bytes: Uint8Array;
+	declare readonly bytes: Uint8Array;
 	readonly time: number | undefined;
+	/** A view of a buffer with other messages until `bytes` is read. `text` and `json` need no copy. */
+	#data: Uint8Array;
+	#isShared = true;
 
 	constructor({ topic, from, bytes, time }: Pick<Message, 'topic' | 'from' | 'bytes'> & { readonly time?: number }) {
 		this.topic = topic;
 		this.from = from;
-		this.bytes = bytes;
 		this.time = time;
+		this.#data = bytes;
+		Object.defineProperty(this, 'bytes', ReceivedMessage.#BYTES);
+	}
+
+	/** Makes no copy. */
+	get byteLength(): number {
+		return this.#data.length;
 	}
 
 	text(): string {
-		return utf8Text(this.bytes);
+		return utf8Text(this.#data);
 	}
 
 	json<T = unknown>(): T {
-		return this.bytes.length === 0 ? (undefined as T) : JSON.parse(this.text());
+		return this.#data.length === 0 ? (undefined as T) : JSON.parse(this.text());
 	}
 }
 
@@ -72,7 +96,8 @@ export function encodeData(data: unknown): Uint8Array {
 			`data of ${bytes.length} bytes exceeds the limit of ${DATA_BYTES_MAX}; send a reference to it instead`,
 		);
 	}
-	return bytes;
+	// A transferred array looks empty. Copying it throws here, where the error reaches the caller.
+	return bytes.length === 0 && bytes !== EMPTY ? new Uint8Array(bytes) : bytes;
 }
 
 /** Like {@link encodeData}, but the result shares no bytes with the argument. */

@@ -4,7 +4,7 @@ import { MESSAGE_BYTES_MAX, MESSAGES_MAX } from '../../swim/index.ts';
 import { detached } from '../async-context.ts';
 import { errorText, MeshError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
-import { ALL_TOPICS, checkTopic, copyData, encodeData, type Message } from './message.ts';
+import { ALL_TOPICS, checkTopic, copyData, encodeData, type Message, type ReceivedMessage } from './message.ts';
 import type { Reply } from './messenger.ts';
 
 type Listener = (message: Message) => unknown;
@@ -73,9 +73,11 @@ export class Topics {
 	}
 
 	/** Calls the subscribers. Never throws. */
-	deliver(message: Message): void {
+	deliver(message: ReceivedMessage): void {
 		const named = this.#subscribersOf(message.topic);
 		const wildcard = message.topic === ALL_TOPICS ? NONE : this.#subscribersOf(ALL_TOPICS);
+		// A subscriber may transfer the bytes, which empties them.
+		const { byteLength } = message;
 		let unfinished: Promise<unknown> | undefined;
 		for (const { listener, isActive } of wildcard === NONE ? named : named.concat(wildcard)) {
 			try {
@@ -87,41 +89,40 @@ export class Topics {
 				this.#warnOfFailure(message, error);
 			}
 		}
-		if (unfinished) this.#countUntil(unfinished, message);
+		if (unfinished) void this.#countUntil(unfinished, byteLength);
 	}
 
 	/** Delivers after the current step of the state machine. Such messages cannot wait, so they may exceed the limit. */
-	deliverSoon(message: Message): void {
+	deliverSoon(message: ReceivedMessage): void {
 		if (!this.hasSubscribers(message.topic)) return;
 		if (this.#running >= 2 * MESSAGES_MAX || this.#runningBytes >= 2 * MESSAGE_BYTES_MAX)
 			this.warnOfLoss(message.topic, 'subscribers have not finished with earlier ones');
 		else
-			this.#countUntil(
+			void this.#countUntil(
 				soon(() => this.deliver(message)),
-				message,
+				message.byteLength,
 			);
 	}
 
 	/** Calls the handler. Never throws or rejects. A synchronous reply may share memory with the handler's result. */
-	respond(message: Message): Reply | Promise<Reply> {
+	respond(message: ReceivedMessage): Reply | Promise<Reply> {
 		const handler = this.#handlers.get(message.topic) ?? this.#handlers.get(ALL_TOPICS);
 		if (handler === undefined)
 			return new MeshError('MESH_NO_HANDLER', `the member has no handler for ${JSON.stringify(message.topic)}`);
 		if (this.#isLeaving) return new MeshError('MESH_BUSY', 'the member is leaving');
 		if (this.isBusy) return new MeshError('MESH_BUSY', 'the member is handling too many messages');
+		const { byteLength } = message;
 		try {
 			const result = handler(message);
 			if (!isThenable(result)) return encodeData(result);
-			const reply = Promise.resolve(result).then(copyData).catch(handlerError);
-			this.#countUntil(reply, message);
-			return reply;
+			return this.#countUntil(Promise.resolve(result).then(copyData).catch(handlerError), byteLength);
 		} catch (error) {
 			return handlerError(error);
 		}
 	}
 
 	/** Responds after the current step of the state machine. */
-	respondSoon(message: Message): Promise<Reply> {
+	respondSoon(message: ReceivedMessage): Promise<Reply> {
 		return soon(() => {
 			const reply = this.respond(message);
 			return reply instanceof Promise || reply instanceof MeshError ? reply : copyData(reply);
@@ -145,9 +146,12 @@ export class Topics {
 		return this.#subscribers.get(topic) ?? NONE;
 	}
 
-	#countUntil(finished: Promise<unknown>, { bytes: { length } }: Message): void {
-		this.#count(1, length);
-		void finished.then(() => this.#count(-1, -length));
+	#countUntil<T>(finished: Promise<T>, bytes: number): Promise<T> {
+		this.#count(1, bytes);
+		return finished.then((result) => {
+			this.#count(-1, -bytes);
+			return result;
+		});
 	}
 
 	#count(messages: number, bytes: number): void {
