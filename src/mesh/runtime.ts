@@ -15,6 +15,8 @@ export interface Runtime {
 	timer(callback: () => void): Timer;
 	/** Calls back after the sockets have been read, like `setImmediate`. Returns a function that cancels the call. */
 	afterIo(callback: () => void): () => void;
+	/** Calls back when the process exits, and nothing asynchronous runs any more. Returns a function that cancels the call. */
+	onExit(callback: () => void): () => void;
 	transport(options: NodeTransportOptions): Transport;
 	stateStorage(directory: string): StateStorage;
 	/** Like `process.emitWarning`. */

@@ -23,8 +23,24 @@ export function createSystemRuntime(): Runtime {
 			const immediate = setImmediate(callback);
 			return () => clearImmediate(immediate);
 		},
+		onExit: exitHook(),
 		transport: createNodeTransport,
 		stateStorage: (directory) => new StateFile(directory),
 		warn: (message, options) => process.emitWarning(message, options),
+	};
+}
+
+/** One listener for all nodes, because Node.js warns about more than ten. */
+function exitHook(): Runtime['onExit'] {
+	const callbacks = new Set<() => void>();
+	const listener = (): void => {
+		for (const callback of callbacks) callback();
+	};
+	return (callback) => {
+		if (callbacks.size === 0) process.on('exit', listener);
+		callbacks.add(callback);
+		return () => {
+			if (callbacks.delete(callback) && callbacks.size === 0) process.off('exit', listener);
+		};
 	};
 }

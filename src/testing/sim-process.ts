@@ -96,6 +96,11 @@ export class SimProcess implements Runtime, SocketOwner, NodeProcess {
 		};
 	}
 
+	/** A simulated process is only ever killed. */
+	onExit(): () => void {
+		return () => undefined;
+	}
+
 	transport(options: NodeTransportOptions): Transport {
 		return this.#parts.sockets.transport(this, options);
 	}

@@ -25,10 +25,16 @@ export class ChannelHub implements ChannelListener {
 	onRestart: ((name: string) => void) | undefined;
 	readonly #parts: ChannelHubParts;
 	readonly #receivers: (Receiver | undefined)[] = [];
+	readonly #cancelExit: () => void;
 	#channels: Channels | undefined;
+	#isExiting = false;
 
 	constructor(parts: ChannelHubParts) {
 		this.#parts = parts;
+		this.#cancelExit = parts.scope.runtime.onExit(() => {
+			this.#isExiting = true;
+			this.#channels?.flushLast();
+		});
 	}
 
 	get sizes(): ChannelListener['sizes'] {
@@ -45,6 +51,7 @@ export class ChannelHub implements ChannelListener {
 				this.#receivers[kindOf(record)]?.(channel, record);
 			},
 			restarted: (name) => this.onRestart?.(name),
+			isExiting: () => this.#isExiting,
 		});
 		return this.#channels;
 	}
@@ -89,6 +96,7 @@ export class ChannelHub implements ChannelListener {
 	}
 
 	close(): void {
+		this.#cancelExit();
 		this.#channels?.close();
 	}
 }

@@ -144,6 +144,14 @@ export class Channel implements LinkOwner {
 		if (!this.isLocal && (!link || this.#isPacketAckDue)) this.#flushPackets();
 	}
 
+	/** Sends without waiting for acknowledgements, because none will be read. */
+	flushLast(): void {
+		// A change of the carrier resets the window, so it comes first.
+		this.flush();
+		this.#window = CHANNEL_LIMITS.lastPackets;
+		this.flush();
+	}
+
 	/** Advances the timeouts. Returns false once the channel is idle. */
 	tick(elapsedMs: number): boolean {
 		const { port, time } = this.#host;

@@ -10,6 +10,7 @@ import {
 	WireError,
 } from '../../swim/index.ts';
 import { BatchFlag, readBatch } from '../../wire/index.ts';
+import { detached } from '../async-context.ts';
 import type { Clock } from '../clock.ts';
 import type { Scope } from '../scope.ts';
 import { Channel, type ChannelHost, RETRANSMIT_MS, UNKNOWN_PROCESS } from './channel.ts';
@@ -27,6 +28,8 @@ export interface ChannelsParts extends Omit<LinksParts, 'runtime'>, Consumer {
 	readonly scope: Scope;
 	/** The process that this member's messages were sent to has ended. */
 	restarted(name: string): void;
+	/** Whether the process is running its `exit` listeners, so that no later turn can send. */
+	isExiting(): boolean;
 }
 
 /** The channels to the processes that have used one name. */
@@ -96,6 +99,7 @@ export class Channels implements ChannelHost, ChannelListener, Sender {
 			this.wake(channel);
 		}
 		for (const channel of full) message.settle(channel.isLocal, false);
+		if (this.#parts.isExiting()) this.flushLast();
 		return full;
 	}
 
@@ -155,12 +159,22 @@ export class Channels implements ChannelHost, ChannelListener, Sender {
 		}
 	}
 
-	/** Sends what it can without waiting, and gives up all messages. */
-	close(): void {
-		const channels = this.#all();
-		for (const channel of channels) channel.flush();
+	/** Sends what it can without waiting. It ends the links, because a socket may hold data until the next microtask. */
+	flushLast(): void {
+		for (const channel of this.#all()) if (!channel.isLocal) channel.flushLast();
 		this.links.closeIdle(0);
-		for (const channel of channels) channel.dispose();
+	}
+
+	/** Gives up all messages after a last attempt. Local subscribers still get theirs, after the caller's code. */
+	close(): void {
+		const { local } = this;
+		const undelivered = local.outgoing.recordsFrom(local.incoming.delivered);
+		this.flushLast();
+		for (const channel of this.#all()) channel.dispose();
+		void detached(async () => {
+			await undefined;
+			for (const record of undelivered) if (rulesOf(record).waitsForSubscribers) this.#parts.deliver(local, record);
+		});
 	}
 
 	/** An unexpected process can be newer or older than the known one, so the next message first requests the id. */

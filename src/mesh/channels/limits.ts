@@ -16,6 +16,8 @@ export const CHANNEL_LIMITS = {
 	windowBytes: (2 * MIB) as number,
 	/** Unacknowledged packets to one process, and packets from it that wait for an earlier one. */
 	windowPackets: 16,
+	/** The same window when this process exits or the node closes, and no acknowledgement can move it. */
+	lastPackets: 128,
 	/** What one process has sent and this node has not delivered. A sender that obeys its limits stays below it. */
 	receiveBytes: (48 * MIB) as number,
 	/** The same for all senders. Beyond it, data is accepted only from those that have nothing waiting. */

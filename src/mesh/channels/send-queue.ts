@@ -91,6 +91,13 @@ export class SendQueue {
 		while (this.bytes > 0) this.#dropOldest();
 	}
 
+	/** The queued records that start at or after the position. */
+	recordsFrom(position: number): Uint8Array[] {
+		return [this.#undelivered, this.#unread]
+			.flatMap((entries) => Array.from({ length: entries.length }, (_, index) => entries.at(index)!))
+			.flatMap(({ start, message }) => (start >= position ? [message.record] : []));
+	}
+
 	/** Only for a queue that has sent nothing. */
 	moveTo(other: SendQueue): void {
 		while (this.#unread.length > 0) other.push(this.#unread.shift().message);
