@@ -273,7 +273,7 @@ export class MeshNode implements Mesh {
 	async #leave(): ReturnType<Mesh['leave']> {
 		this.#end('This node is leaving.');
 		const { scope, machine, topics } = this.#parts;
-		if (scope.work.size > 0) await scope.within(machine.config.leaveTimeoutMs, this.#drain());
+		if (scope.hasWork) await scope.within(machine.config.leaveTimeoutMs, this.#drain());
 		topics.rejectRequests();
 		const result = await this.#parts.commands.leave();
 		await this.close();
@@ -283,12 +283,12 @@ export class MeshNode implements Mesh {
 	/** Comes before the announcement, because members ignore the messages of one that has left. */
 	async #drain(): Promise<void> {
 		const { scope, topics } = this.#parts;
-		await Promise.allSettled(scope.work);
+		await scope.finishWork();
 		// Under steady load the node would never be idle. It finishes the requests that it has accepted meanwhile,
 		// and then the messages that their handlers have sent.
 		topics.rejectRequests();
-		await Promise.allSettled(scope.work);
-		await Promise.allSettled(scope.work);
+		await scope.finishWork();
+		await scope.finishWork();
 	}
 
 	async #close(): Promise<void> {

@@ -260,8 +260,9 @@ export interface Mesh extends Group, AsyncDisposable {
 	remove(name: string): Promise<void>;
 	/**
 	 * Aborts the jobs of `own`, and waits up to `leaveTimeoutMs` for them, for running request handlers and for queued
-	 * messages; not for subscribers or for replies to its own requests. Then announces the leave, waits until the other
-	 * members have acknowledged it, and closes. Idempotent. Called by `await using`.
+	 * messages; not for subscribers, for replies to its own requests, or for a handler or job that awaits this call. Then
+	 * announces the leave, waits until the other members have acknowledged it, and closes.
+	 * Idempotent. Called by `await using`.
 	 */
 	leave(): Promise<{ readonly told: number; readonly of: number; readonly tookMs: number }>;
 	/** Closes without leaving, so other members detect it as a failure. Pending calls reject with `MESH_STOPPED`. Idempotent. */

@@ -1,8 +1,12 @@
 // The lifetime of one node: its timers and waits, which end when it closes, and the work that `leave` waits for.
 
 import { setMaxListeners } from 'node:events';
+import { awaitingNames, createAwaiter } from './awaiters.ts';
 import { errorText, stoppedError } from './errors.ts';
 import type { Runtime } from './runtime.ts';
+
+/** Work can begin to await `leave` at any time. */
+const SELF_WAIT_CHECK_MS = 20;
 
 export class Scope {
 	readonly runtime: Runtime;
@@ -29,17 +33,30 @@ export class Scope {
 		return this.#abort.signal;
 	}
 
-	/** Jobs, request handlers and outgoing messages that have not finished. */
-	get work(): ReadonlySet<Promise<unknown>> {
-		return this.#work;
+	/** Whether jobs, request handlers or outgoing messages have not finished. */
+	get hasWork(): boolean {
+		return this.#work.size > 0;
 	}
 
-	/** Adds the promise to `work` until it settles. */
+	/** Counts the promise as work until it settles. */
 	track<T>(promise: Promise<T>): Promise<T> {
-		const remove = (): void => void this.#work.delete(promise);
-		this.#work.add(promise);
-		promise.then(remove, remove);
+		const remove = (): void => void this.#work.delete(ended);
+		const ended = promise.then(remove, remove);
+		this.#work.add(ended);
 		return promise;
+	}
+
+	/** Waits for the work that is in progress now. Work that itself awaits the caller could never end, and is dropped. */
+	async finishWork(): Promise<void> {
+		const waits = [...this.#work].map((ended) => ({ ended, ...createAwaiter(ended) }));
+		let finished = Promise.all(waits.map(({ done }) => done));
+		while (!(await this.within(SELF_WAIT_CHECK_MS, finished)) && !this.isClosed) {
+			const names = awaitingNames();
+			const own = waits.findIndex(({ name }) => names.includes(name));
+			if (own < 0) continue;
+			this.#work.delete(waits.splice(own, 1)[0]!.ended);
+			finished = Promise.all(waits.map(({ done }) => done));
+		}
 	}
 
 	close(): void {
