@@ -56,6 +56,13 @@ export interface Group {
 	 */
 	owns(key: RingKey): boolean;
 	/**
+	 * Cannot be called. A function that is assigned to `own` gets the union of each parameter's types, and could
+	 * otherwise neither call `run` with one argument nor pass it on.
+	 * @hidden
+	 */
+	// biome-ignore lint/suspicious/noExplicitAny: only `any` absorbs the other types of the union
+	own(key: never, run: any, options?: JobOptions): () => void;
+	/**
 	 * Calls `run` on the member that owns the key, once it has the votes of a quorum. The signal also aborts 3 s after the
 	 * votes were last renewed. `held` reads the clock, so it is false after a stall even before the signal aborts.
 	 * @returns a function that aborts and removes the job.
