@@ -17,11 +17,12 @@ export async function bundleAgent(root) {
 		firstLine: '#!/usr/bin/env node',
 		files: [
 			// Includes the modules shared by the CLI client and the node, so that neither chunk loads the other.
-			['commands', /(agent\/cli\/main|src\/net\/interfaces|src\/serve\/actions\/error)\.ts$/],
+			['commands', /(agent\/cli\/main|src\/net\/interfaces|src\/serve\/(actions\/error|process\/fetch-classes))\.ts$/],
 			['ring', /src\/ring\/index\.ts$/],
 			['status', /(src\/status\/index|agent\/daemon\/log-line)\.ts$/],
 			['client', /src\/serve\/flight\/client\.ts$/],
-			['node', /(src\/mesh\/index|agent\/daemon\/(tls|providers))\.ts$/],
+			// Includes the rest of swim and status, so that `sim`, `replay` and `monitor` do not load the HTTP server.
+			['node', /(src\/mesh\/index|agent\/daemon\/(tls|providers))\.ts$|src\/(swim|status)\//],
 			['http', /src\/serve\/http\/server\.ts$/],
 			['agent', /agent\/cli\/run-agent\.ts$/],
 		],

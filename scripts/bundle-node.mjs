@@ -26,6 +26,8 @@ export async function bundleForNode(root, { input, outdir, files, firstLine = ''
 		transform: { target: 'node20.19', define: { __LONGBOW_VERSION__: JSON.stringify(version) } },
 		// Inlining a constant can leave a bare import, which causes warnings in users' bundlers.
 		optimization: { inlineConst: false },
+		// The only module that is imported for its effect, which `sideEffects` in package.json would drop.
+		treeshake: { moduleSideEffects: [{ test: /http\/preload\.ts$/, sideEffects: true }] },
 		logLevel: 'warn',
 	});
 	const { output } = await bundle.write({
