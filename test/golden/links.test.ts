@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { anchorsOf } from '../support/anchors.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const GENERATED = new Set(['node_modules', 'dist', '.git', '.cache', 'THIRD-PARTY.md', 'package-lock.json']);
@@ -26,23 +27,13 @@ const texts = new Map(
 );
 const pages = [...texts].filter(([path]) => path.endsWith('.md'));
 
-/** The anchors that GitHub generates from the headings of a page. */
-function anchorsOf(page: string): ReadonlySet<string> {
-	const headings = (texts.get(page) ?? '').replace(/^```.*?^```/gms, '').matchAll(/^#+ (.*)$/gm);
-	return new Set(
-		Array.from(headings, ([, title = '']) => {
-			const words = title.toLowerCase().replace(/[^\p{L}\p{N}\s_-]/gu, '');
-			return `#${words.replaceAll(' ', '-')}`;
-		}),
-	);
-}
-
 /** Returns the link if it is broken, otherwise an empty list. */
 function problem(from: string, target: string, base = dirname(from)): readonly string[] {
 	const [path = '', anchor] = target.split('#');
 	const to = path === '' ? from : join(base, path);
 	const leads =
-		existsSync(to) && (anchor === undefined || statSync(to).isDirectory() || anchorsOf(to).has(`#${anchor}`));
+		existsSync(to) &&
+		(anchor === undefined || statSync(to).isDirectory() || anchorsOf(texts.get(to) ?? '').has(`#${anchor}`));
 	return leads ? [] : [`${relative(root, from)}: ${target}`];
 }
 
