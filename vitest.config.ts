@@ -12,8 +12,8 @@ const alias = [
 	{ find: /^.*\/timers\/index\.ts$/, replacement: fileURLToPath(new URL('test/support/timers.ts', import.meta.url)) },
 ];
 
-/** These layers look for rare failures, which a retry would hide. */
-const NEVER_RETRIED = ['hunt', 'soak'];
+/** `hunt` and `soak` look for rare failures, which a retry would hide. `architecture` does not depend on timing. */
+const NEVER_RETRIED = ['hunt', 'soak', 'architecture'];
 
 function project({ name, suite, files }: Layer) {
 	const realTime = suite === 'real' || suite === 'soak';
@@ -28,7 +28,7 @@ function project({ name, suite, files }: Layer) {
 			server: { deps: { external: [/longbow-edited-/] } }, // mutant bundles are already compiled
 			testTimeout: realTime ? TIMEOUT_MS.real : TIMEOUT_MS.simulated,
 			hookTimeout: realTime ? TIMEOUT_MS.real : TIMEOUT_MS.simulated,
-			// A machine can stall for seconds during a real-time test. scripts/test.mjs lists the tests that needed the retry.
+			// A machine can stall for seconds during a real-time test. scripts/test.mjs lists and limits the tests that needed the retry.
 			retry: realTime && !NEVER_RETRIED.includes(name) ? 1 : 0,
 			// Small tests share a process, because loading the code takes longer than running them.
 			isolate: realTime && name !== 'integration',

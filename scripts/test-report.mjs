@@ -21,7 +21,7 @@ export function tally(layer, files) {
 }
 
 /**
- * Tests that passed only on retry. They are listed, but do not fail the run.
+ * Tests that passed only on retry.
  * @param {readonly { name: string, assertionResults: readonly { status: string, fullName: string, failureMessages?: readonly string[] | null }[] }[]} files
  * @returns {string[]} file and name of each, with the first line of its failure
  */
@@ -31,6 +31,19 @@ export function passedOnRetry(files) {
 			.filter(({ status, failureMessages }) => status === 'passed' && failureMessages?.length)
 			.map(({ fullName, failureMessages }) => `${name}: ${fullName}: ${failureMessages[0].split('\n')[0]}`),
 	);
+}
+
+/** A stall of the machine explains a few retries. More than these indicate a defect. */
+const RETRIED_MAX = 3;
+
+/**
+ * @param {readonly string[]} retried the result of `passedOnRetry`
+ * @returns {string[]} one sentence if there are too many
+ */
+export function retryErrors(retried) {
+	return retried.length > RETRIED_MAX
+		? [`${retried.length} tests passed only on retry; at most ${RETRIED_MAX} may`]
+		: [];
 }
 
 /**

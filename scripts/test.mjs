@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LAYERS } from '../test/layers.mjs';
-import { passedOnRetry, runErrors, tally } from './test-report.mjs';
+import { passedOnRetry, retryErrors, runErrors, tally } from './test-report.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const [suite, ...vitestArgs] = process.argv.slice(2); // for example `npm test -- -t partition`
@@ -40,13 +40,14 @@ const { status } = runs.find((each) => each.status !== 0) ?? runs[0];
 const results = runs.flatMap((each) => each.files);
 const files = results.map((file) => ({ ...file, name: relative(root, file.name).replaceAll('\\', '/') }));
 const counts = layers.map((layer) => tally(layer, files));
-const wrong = runErrors(counts, status, Boolean(process.env.CI));
+const retried = passedOnRetry(files);
+const wrong = [...runErrors(counts, status, Boolean(process.env.CI)), ...retryErrors(retried)];
 
 console.log('');
 for (const { name, passed, failed, skipped } of counts) {
 	console.log(`${name.padEnd(14)}${passed} passed, ${failed} failed, ${skipped} skipped`);
 }
-for (const test of passedOnRetry(files)) console.log(`passed on retry: ${test}`);
+for (const test of retried) console.log(`passed on retry: ${test}`);
 for (const sentence of wrong) console.log(`failed: ${sentence}`);
 const sum = (key) => counts.reduce((total, count) => total + count[key], 0);
 const failed = sum('failed') + wrong.length;

@@ -1,6 +1,6 @@
 // The summary line of `npm test` counts every failure, including those outside of a test.
 import { describe, expect, it } from 'vitest';
-import { passedOnRetry, runErrors, tally } from '../../scripts/test-report.mjs';
+import { passedOnRetry, retryErrors, runErrors, tally } from '../../scripts/test-report.mjs';
 
 const unit = { name: 'unit', files: ['src/a.test.ts'] };
 
@@ -44,6 +44,11 @@ it('lists the tests that passed on retry', () => {
 	expect(passedOnRetry([{ name: 'src/a.test.ts', assertionResults }])).toEqual([
 		'src/a.test.ts: second: Error: too late',
 	]);
+});
+
+it('fails a run in which more than three tests passed on retry', () => {
+	expect(retryErrors(['a', 'b', 'c'])).toEqual([]);
+	expect(retryErrors(['a', 'b', 'c', 'd'])).toEqual(['4 tests passed only on retry; at most 3 may']);
 });
 
 describe('runErrors', () => {
