@@ -1,5 +1,5 @@
-// Every test file belongs to a layer, and `npm test` imports nothing that depends on sockets, processes or real time.
-import { readdirSync } from 'node:fs';
+// Every test file belongs to a layer, `npm test` does not depend on real time, and the time limits of CI agree.
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { LAYERS, usesRealTime } from '../layers.mjs';
@@ -31,4 +31,12 @@ it('assigns every test file under test/ to a layer', () => {
 				: [`test/${entry.name}`],
 		);
 	expect(files.filter((file) => file.endsWith('.test.ts') && layersOf(file).length === 0)).toEqual([]);
+});
+
+it('gives the CI job the time limits of all suites, and ten minutes for the other steps', () => {
+	const read = (path: string): string => readFileSync(join(repository, path), 'utf8');
+	const limits = Array.from(read('.ci/run').matchAll(/^suite (\d+)m /gm), ([, minutes]) => Number(minutes));
+	const [, jobMinutes] = /timeout-minutes: (\d+)/.exec(read('.github/workflows/ci.yml'))!;
+	expect(limits.length).toBeGreaterThanOrEqual(3);
+	expect(limits.reduce((sum, minutes) => sum + minutes, 10)).toBeLessThanOrEqual(Number(jobMinutes));
 });
