@@ -1,4 +1,4 @@
-// Real processes with keys, journals, messages, groups and jobs under faults: `--minutes 30 --seed 1`. Needs root.
+// Real processes with all features under faults, checked for invariants and leaks: `--minutes 30 --seed 1`. Needs root.
 
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -9,13 +9,14 @@ import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import { Network } from '../netns/support/namespaces.ts';
 import { Switchboard } from '../netns/support/switchboard.ts';
+import { SoakAgent } from './everything/agent.ts';
+import { Leaks } from './everything/leaks.ts';
 import { check, Ledger } from './everything/ledger.ts';
-import { JOBS, now, type Snapshot, WORKER, WORKERS } from './everything/protocol.ts';
+import { GUESTS, HOSTS, JOBS, now, type Snapshot, WORKER } from './everything/protocol.ts';
 import { type Deployment, ServiceProcess } from './everything/service-process.ts';
 import { type Fault, FaultDriver } from './faults.ts';
 
 const RECOVERY_MS = 60_000;
-const HEAP_GROWTH_MB_MAX = 16;
 
 const { values } = parseArgs({
 	options: { minutes: { type: 'string', default: '30' }, seed: { type: 'string', default: '1' } },
@@ -24,18 +25,23 @@ if (!(Number(values.minutes) > 0)) throw new RangeError(`--minutes: ${values.min
 if (!/^\d+$/.test(values.seed)) throw new RangeError(`--seed: ${values.seed} is not a whole number`);
 if (process.getuid?.() !== 0) throw new Error('this soak creates network namespaces; run it as root on Linux');
 
-const network = await Network.create({ hosts: WORKERS + 1 });
+const network = await Network.create({ hosts: HOSTS });
 const driver = new FaultDriver(network, await Switchboard.install(network), Number(values.seed));
 const directory = mkdtempSync(join(tmpdir(), 'longbow-soak-'));
 const ledger = new Ledger();
-const seeds = network.hosts.slice(0, 3).map(({ address }) => address);
-const deployment: Deployment = { directory, program: join(directory, 'service.mjs'), ledger, seeds, key: newKey() };
-/** Outside the group. It never restarts, so it shows leaks. */
-const api = new ServiceProcess(deployment, 'api', network.hosts[0]!, { role: 'api' });
-const workers = network.hosts
-	.slice(1)
-	.map((host, i) => new ServiceProcess(deployment, `w${i}`, host, { ...WORKER, zone: `z${i % 3}` }));
+const leaks = new Leaks();
+const [agentHost, guestHost, apiHost, ...workerHosts] = network.hosts;
+const seeds = [apiHost!, ...workerHosts].slice(0, 3).map(({ address }) => address);
+const deployment: Deployment = { directory, ledger, seeds, key: newKey() };
+/** Outside the group. Like the agent, it never restarts, so it shows slow leaks. */
+const api = new ServiceProcess(deployment, 'api', apiHost!, { role: 'api' });
+const workers = workerHosts.map(
+	(host, i) => new ServiceProcess(deployment, `w${i}`, host, { ...WORKER, zone: `z${i % 3}` }),
+);
 const all = [api, ...workers];
+/** Including the agent. */
+const MEMBERS = all.length + 1;
+let guests = 0;
 
 const PLANNED: Readonly<Record<string, Fault<ServiceProcess>>> = {
 	async 'rolling restart'(...order) {
@@ -47,9 +53,25 @@ const PLANNED: Readonly<Record<string, Fault<ServiceProcess>>> = {
 	},
 	async 'key rotation'() {
 		const [old, next] = [deployment.key, newKey()];
-		for (const type of ['add', 'use', 'remove'] as const)
-			for (const each of all) await each.request({ type, key: type === 'remove' ? old : next });
+		const steps = [
+			['add', next, [old, next]],
+			['use', next, [next, old]],
+			['remove', old, [next]],
+		] as const;
+		for (const [type, key, keysAfter] of steps) {
+			for (const each of all) await each.request({ type, key });
+			await agent.setKeys(keysAfter);
+		}
 		deployment.key = next;
+	},
+	async guests() {
+		for (let i = 0; i < GUESTS; i++) {
+			const guest = new ServiceProcess(deployment, `guest-${++guests}`, guestHost!, { role: 'guest' });
+			await guest.start();
+			await recovers('routes-agree', (snapshots) => snapshots.find(({ alive }) => alive !== MEMBERS + 1));
+			await (i === 0 ? guest.leave() : guest.kill());
+			await recover();
+		}
 	},
 };
 
@@ -71,7 +93,7 @@ async function recovers(invariant: string, problem: (snapshots: Snapshot[]) => u
 
 async function recover(): Promise<void> {
 	await recovers('routes-agree', (snapshots) =>
-		snapshots.find(({ alive, replicas }) => alive !== all.length || `${replicas}` !== `${snapshots[0]!.replicas}`),
+		snapshots.find(({ alive, replicas }) => alive !== MEMBERS || `${replicas}` !== `${snapshots[0]!.replicas}`),
 	);
 	await recovers('owner-becomes-ready', (snapshots) => snapshots.find(({ isReady }) => !isReady));
 	await recovers('job-runs-on-one-member', (snapshots) =>
@@ -83,23 +105,26 @@ async function recover(): Promise<void> {
 	await recovers('routes-agree', ([first]) => first!.replicas.find((names) => new Set(names.map(zoneOf)).size !== 3));
 }
 
-async function heapMb(): Promise<number> {
-	return Math.round((await api.request({ type: 'collect' })).heapBytes / 1e5) / 10;
+async function checkLeaks(): Promise<void> {
+	for (const each of all) leaks.check(each.id, (await each.request({ type: 'measure' })).usage!, guests);
+	leaks.check('the agent', await agent.usage(), guests);
 }
 
 console.log(`journals and job logs are in ${directory}, which is kept after a failure`);
 await build({
-	entryPoints: ['test/soak/everything/service.ts'],
-	outfile: deployment.program,
+	entryPoints: ['test/soak/everything/service.ts', 'test/soak/everything/agent-probe.ts'],
+	outdir: directory,
+	outExtension: { '.js': '.mjs' },
 	bundle: true,
 	format: 'esm',
 	platform: 'node',
 	packages: 'external',
 });
+const agent = new SoakAgent(deployment, agentHost!);
 await Promise.all(all.map((each) => each.start()));
 await recover();
 await ledger.verify(false, snapshotAll);
-const firstHeapMb = await heapMb();
+await checkLeaks();
 const startedAt = now();
 const seconds = (since: number): string => `${((now() - since) / 1_000).toFixed(1)} s`;
 let rounds = 0;
@@ -112,15 +137,12 @@ for (const { name, order, run } of driver.rounds({ ...PLANNED, ...driver.faults 
 	await recover();
 	await ledger.verify(name in PLANNED, snapshotAll);
 	console.log(`recovered in ${seconds(healedAt)}`);
+	await checkLeaks();
 }
-const lastHeapMb = await heapMb();
-const heap = `the heap of api went from ${firstHeapMb} to ${lastHeapMb} MB`;
-check('memory-within-limits', lastHeapMb - firstHeapMb < HEAP_GROWTH_MB_MAX, heap);
-await Promise.all(all.map((each) => each.leave()));
+await Promise.all([agent, ...all].map((each) => each.leave()));
 await ledger.verify(true, async () => undefined);
 network.close();
 rmSync(directory, { recursive: true });
 const { starts, deliveries, warnings } = ledger.totals;
-console.log(
-	`passed: ${rounds} rounds, ${starts} job starts, ${deliveries} messages, ${warnings} job warnings; ${heap}`,
-);
+console.log(`peaks: ${leaks.summary}`);
+console.log(`passed: ${rounds} rounds, ${starts} job starts, ${deliveries} messages, ${warnings} job warnings`);

@@ -1,9 +1,18 @@
 // The workload of the soak, and the lines that its processes exchange with the controller.
 
-import type { JobStatus, MeshOptions } from '../../../src/exports/mesh.ts';
+import type { JobStatus, Mesh, MeshOptions } from '../../../src/exports/mesh.ts';
+import type { Usage } from './usage.ts';
 
 export const WORKER = { role: 'worker' } as const;
 export const WORKERS = 5;
+/** The name of the agent. */
+export const AGENT = 'agent';
+/** For the workers, the API process, the agent and the guests. */
+export const HOSTS = WORKERS + 3;
+/** Short-lived members per round of guests. Each has a new name. */
+export const GUESTS = 3;
+
+export type Sizes = Mesh['status']['sizes'];
 
 export const JOBS = Array.from({ length: 12 }, (_, i) => ({
 	key: `job-${i}`,
@@ -19,7 +28,7 @@ export interface ServiceOptions extends MeshOptions {
 }
 
 /** Each is answered with a snapshot. */
-export type Command = { type: 'snapshot' } | { type: 'collect' } | { type: 'add' | 'use' | 'remove'; key: string };
+export type Command = { type: 'snapshot' } | { type: 'measure' } | { type: 'add' | 'use' | 'remove'; key: string };
 
 export interface Snapshot {
 	readonly isReady: boolean;
@@ -27,7 +36,8 @@ export interface Snapshot {
 	/** For the key of each job. */
 	readonly replicas: readonly (readonly string[])[];
 	readonly jobs: readonly JobStatus[];
-	readonly heapBytes: number;
+	/** Only in the response to `measure`. */
+	readonly usage?: Usage & Sizes;
 }
 
 export type Report =

@@ -1,25 +1,25 @@
 // Controls the successive processes of one member, in the network namespace of its host.
 
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import type { Readable, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readJournal } from '../../../src/journal/index.ts';
 import type { Host } from '../../netns/support/namespaces.ts';
+import { Running } from '../../support/running.ts';
 import { check, type Ledger } from './ledger.ts';
 import type { Command, Report, ServiceOptions, Snapshot } from './protocol.ts';
 
 const TIMEOUT_MS = 20_000;
 /** Small, so that journals rotate. */
 const JOURNAL_BYTES = 1_048_576;
+/** Short, so that the run shows whether members are forgotten. */
+const TOMBSTONES = { tombstoneMs: 60_000, silentTombstoneMs: 30_000 };
 
 /** What all members share. */
 export interface Deployment {
 	readonly directory: string;
-	readonly program: string;
 	readonly ledger: Ledger;
 	readonly seeds: readonly string[];
 	key: string;
@@ -31,7 +31,7 @@ export class ServiceProcess {
 	readonly tags: Readonly<Record<string, string>>;
 	readonly #deployment: Deployment;
 	readonly #path: string;
-	#child!: ChildProcessByStdio<Writable, Readable, null>;
+	#child!: ChildProcess;
 	#starts = 0;
 
 	constructor(deployment: Deployment, name: string, host: Host, tags: ServiceProcess['tags']) {
@@ -47,19 +47,20 @@ export class ServiceProcess {
 	}
 
 	async start(): Promise<void> {
-		const { program, ledger, seeds, key } = this.#deployment;
+		const { directory, ledger, seeds, key } = this.#deployment;
 		if (this.#starts++ > 0) ledger.restarted.add(this.name);
 		const { id, name, tags } = this;
 		const journal = { path: `${this.#path}.lbj`, maxBytes: JOURNAL_BYTES };
-		const options: ServiceOptions = { id, key, name, tags, seeds, journal, stateDir: this.#path };
+		const options: ServiceOptions = { id, key, name, tags, seeds, journal, stateDir: this.#path, ...TOMBSTONES };
+		const program = join(directory, 'service.mjs');
 		const command = [process.execPath, '--expose-gc', '--no-warnings', program, JSON.stringify(options)];
-		const child = spawn('ip', ['netns', 'exec', this.host.namespace, ...command], {
-			stdio: ['pipe', 'pipe', 'inherit'],
-		});
+		const running = new Running('ip', ['netns', 'exec', this.host.namespace, ...command], { title: id, stdin: true });
+		const { child } = running;
+		child.stderr!.on('data', (text: string) => process.stderr.write(text));
 		this.#child = child;
-		child.stdin.on('error', (error) => ledger.violations.push(`[no-uncaught-error] ${id} has exited: ${error}`));
+		child.stdin!.on('error', (error) => ledger.violations.push(`[no-uncaught-error] ${id} has exited: ${error}`));
 		child.on('close', () => ledger.exited(id));
-		createInterface(child.stdout).on('line', (line) => {
+		running.onLine((line) => {
 			const report: Report = JSON.parse(line);
 			if (report.type === 'snapshot') child.emit('snapshot', report);
 			else ledger.note(id, report);
@@ -69,7 +70,7 @@ export class ServiceProcess {
 	}
 
 	async request(command: Command = { type: 'snapshot' }): Promise<Snapshot> {
-		this.#child.stdin.write(`${JSON.stringify(command)}\n`);
+		this.#child.stdin!.write(`${JSON.stringify(command)}\n`);
 		return (await this.#next('snapshot', 'no-uncaught-error')) as Snapshot;
 	}
 
@@ -87,7 +88,7 @@ export class ServiceProcess {
 	}
 
 	async leave(): Promise<void> {
-		this.#child.stdin.end();
+		this.#child.stdin!.end();
 		const code = await this.#next('close', 'leave-releases-all');
 		check('no-uncaught-error', code === 0, `${this.id} exited with ${code}`);
 		this.#readJournal();

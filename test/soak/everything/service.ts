@@ -3,7 +3,8 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createMesh, MeshError, type Message } from '../../../src/exports/mesh.ts';
-import { type Command, JOBS, now, type Report, type ServiceOptions, type Snapshot, WORKER } from './protocol.ts';
+import { AGENT, type Command, JOBS, now, type Report, type ServiceOptions, type Snapshot, WORKER } from './protocol.ts';
+import { usage } from './usage.ts';
 
 const TRAFFIC_MS = 500;
 const REQUEST_MS = 2_000;
@@ -44,8 +45,10 @@ function receive(message: Message): string {
 
 async function publish(): Promise<void> {
 	const data = payload();
+	// The agent acknowledges messages, but does not report them to the ledger.
+	const unreported = mesh.members.some(({ name }) => name === AGENT) ? 1 : 0;
 	const { told = 0 } = await mesh.publish('update', data);
-	report({ type: 'acknowledged', message: `${id}/${data.number}`, by: told });
+	report({ type: 'acknowledged', message: `${id}/${data.number}`, by: told - unreported });
 }
 
 async function request(to: string): Promise<void> {
@@ -67,7 +70,6 @@ function snapshot(): Snapshot {
 		alive: mesh.members.filter(({ state }) => state === 'alive').length,
 		replicas: JOBS.map((job) => workers.replicas(job.key, 3).map(({ name }) => name)),
 		jobs: mesh.status.jobs ?? [],
-		heapBytes: process.memoryUsage().heapUsed,
 	};
 }
 
@@ -99,10 +101,10 @@ const traffic = setInterval(() => {
 
 for await (const line of createInterface(process.stdin)) {
 	const command: Command = JSON.parse(line);
-	if (command.type === 'collect') globalThis.gc?.();
-	else if (command.type !== 'snapshot') mesh.keyring![command.type](Buffer.from(command.key, 'hex'));
+	if ('key' in command) mesh.keyring![command.type](Buffer.from(command.key, 'hex'));
 	await mesh.keyring!.stored;
-	report({ type: 'snapshot', ...snapshot() });
+	const measured = command.type === 'measure' && { usage: { ...usage(), ...mesh.status.sizes } };
+	report({ type: 'snapshot', ...snapshot(), ...measured });
 }
 // The end of stdin requests a leave, after which the process must exit by itself.
 clearInterval(traffic);

@@ -1,0 +1,24 @@
+// Measures the resources that a process holds.
+
+import { readdirSync } from 'node:fs';
+
+export interface Usage {
+	/** Of the heap and of buffers, after a garbage collection. */
+	readonly memoryBytes: number;
+	readonly descriptors: number;
+	/** What keeps the event loop alive, other than timers. */
+	readonly handles: number;
+	readonly timers: number;
+}
+
+/** Needs `--expose-gc`. */
+export function usage(): Usage {
+	// Buffers are released by the collection after the one that finds them unreachable.
+	globalThis.gc!();
+	globalThis.gc!();
+	const { heapUsed, external } = process.memoryUsage();
+	const resources = process.getActiveResourcesInfo();
+	const timers = resources.filter((kind) => kind === 'Timeout' || kind === 'Immediate').length;
+	const descriptors = readdirSync('/proc/self/fd').length;
+	return { memoryBytes: heapUsed + external, descriptors, handles: resources.length - timers, timers };
+}
