@@ -3,7 +3,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, Socket as TcpSocket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../test/support/until.ts';
@@ -141,6 +141,17 @@ describe('options', () => {
 	it.each([-1, 65_536, 1.5, Number.NaN])('port %d is a RangeError', (port) => {
 		expect(() => createNodeTransport({ host: HOST, port, streams: true })).toThrow(RangeError);
 	});
+});
+
+it("a dialed connection does not use Nagle's algorithm", async () => {
+	const [dialer, listener] = [await open(), await open()];
+	const setNoDelay = vi.spyOn(TcpSocket.prototype, 'setNoDelay');
+	closers.push(async () => setNoDelay.mockRestore());
+	dialer.transport.perform({ type: 'open', stream: 1, to: listener.address });
+	await until('it is connected', () => dialer.inputs.some(({ type }) => type === 'connected'));
+	const sockets = setNoDelay.mock.contexts as TcpSocket[];
+	const dialed = sockets.findIndex(({ remotePort }) => remotePort === listener.address.port);
+	expect(setNoDelay.mock.calls[dialed]).toEqual([true]);
 });
 
 describe('dual stack', () => {
