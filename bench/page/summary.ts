@@ -72,22 +72,27 @@ export function numberText(value: string | number): string {
 	return value.toLocaleString('en', { maximumFractionDigits: 6 });
 }
 
+/** Two digits: a run on another day differs by more than that. */
+function rounded(value: unknown): string {
+	return Number(value).toLocaleString('en', { maximumSignificantDigits: 2 });
+}
+
 export function readmeLines(results: Results): string[] {
 	const { crash, suspicions, bytes, requests, memory, start } = figures(results);
 	const [avoided, dead] = ['avoided', 'dead'].map((what) => rowOf(results, 'detection', what)?.['median ms']);
 	const nodes = ({ replaces }: Headline): unknown => replaces[0]?.nodes;
 	return [
 		dead &&
-			`\`route\` avoids a killed process after ${avoided} ms, and it is dead in every view after ${dead} ms (medians, five processes).`,
+			`\`route\` avoids a killed process after ${rounded(avoided)} ms, and it is dead in every view after ${rounded(dead)} ms (medians, five processes).`,
 		crash &&
-			`Among ${nodes(crash)} nodes, a crashed one is dead in every view after ${numberText(crash.ours)} ms; memberlist in Go takes ${numberText(crash.theirs)} ms.`,
+			`Among ${nodes(crash)} nodes, a crashed one is dead in every view after ${rounded(crash.ours)} ms; memberlist in Go takes ${rounded(crash.theirs)} ms.`,
 		suspicions &&
-			`With 20 % packet loss and only UDP, ${nodes(suspicions)} nodes raise ${suspicions.ours} false suspicions a minute; memberlist raises ${suspicions.theirs}.`,
-		bytes && `An idle node sends about ${bytes.ours} bytes a second, regardless of cluster size.`,
+			`With 20 % packet loss and only UDP, ${nodes(suspicions)} nodes raise ${rounded(suspicions.ours)} false suspicions a minute; memberlist raises ${rounded(suspicions.theirs)}.`,
+		bytes && `An idle node sends about ${rounded(bytes.ours)} bytes a second, regardless of cluster size.`,
 		requests &&
-			`One node completes ${numberText(requests.ours)} small requests a second; through NATS, ${numberText(requests.theirs)}.`,
+			`One node completes ${rounded(requests.ours)} small requests a second; through NATS, ${rounded(requests.theirs)}.`,
 		start &&
 			memory &&
-			`A process with one node is ready in ${start.ours} ms and uses ${memory.ours} MB. memberlist needs only ${start.theirs} ms and ${memory.theirs} MB.`,
+			`A process with one node is ready in ${rounded(start.ours)} ms and uses ${rounded(memory.ours)} MB. memberlist needs only ${rounded(start.theirs)} ms and ${rounded(memory.theirs)} MB.`,
 	].flatMap((line) => (line ? [`- ${line}`] : []));
 }
