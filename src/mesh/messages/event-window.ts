@@ -7,19 +7,19 @@ import type { Scope } from '../scope.ts';
 export const WINDOW = 64;
 export const WAITING_MAX = 1_024;
 const POLL_MS = 20;
-/** The broadcast queue also holds the events of other members, so it may never be empty. */
+/** The broadcast queue also holds the events of other members, so it may stay long. */
 const POLLS_MAX = 250;
 
 export class EventWindow {
 	readonly #scope: Scope;
-	readonly #isGossiping: () => boolean;
+	readonly #queued: () => number;
 	readonly #waiting: (() => void)[] = [];
 	#inFlight = 0;
 
-	/** `isGossiping`: whether broadcasts are still being sent to other members. */
-	constructor(scope: Scope, isGossiping: () => boolean) {
+	/** `queued`: the number of broadcasts that are still being sent to other members. */
+	constructor(scope: Scope, queued: () => number) {
 		this.#scope = scope;
-		this.#isGossiping = isGossiping;
+		this.#queued = queued;
 	}
 
 	/** Calls `send` as soon as the window has room, in order. @throws {MeshError} `MESH_BUSY` */
@@ -36,7 +36,9 @@ export class EventWindow {
 		for (let polls = 0; polls < POLLS_MAX; polls++) {
 			await this.#scope.sleep(POLL_MS);
 			if (this.#scope.closing.aborted) return;
-			if (!this.#isGossiping()) break;
+			// Under steady traffic the queue is never empty, so waiting events need only a short one.
+			const hasRoom = this.#waiting.length > 0 && this.#queued() < WINDOW;
+			if (hasRoom || this.#queued() === 0) break;
 		}
 		this.#inFlight = 0;
 		for (const next of this.#waiting.splice(0, WINDOW)) next();

@@ -67,7 +67,7 @@ export class SerfMessenger implements Messenger, SerfListener {
 		this.#parts = parts;
 		this.#window = new EventWindow(parts.scope, () => {
 			const status = parts.node()?.status;
-			return status !== undefined && status.sizes.userBroadcasts > 0 && status.ring.size > 1;
+			return status !== undefined && status.ring.size > 1 ? status.sizes.userBroadcasts : 0;
 		});
 	}
 

@@ -1,0 +1,33 @@
+// Back pressure of `publish` in a Serf cluster: it slows bursts down, but not steady traffic.
+
+import { expect, it } from 'vitest';
+import { simulated, startNodes } from '../support/simulated.ts';
+
+it(
+	'members that publish 30 events a second each are not delayed, although gossip is never idle',
+	simulated(async (cluster) => {
+		const nodes = await startNodes(cluster, ['a', 'b', 'c'], { compat: 'serf' });
+		const delaysMs: number[] = [];
+		nodes[0].subscribe('tick', (message) => delaysMs.push(cluster.now - message.json<{ at: number }>().at));
+		for (let tick = 0; tick < 300; tick++) {
+			for (const mesh of nodes) void mesh.publish('tick', { at: cluster.now, by: mesh.name });
+			await cluster.sleep(33);
+		}
+		await cluster.sleep(500);
+		expect(delaysMs).toHaveLength(900);
+		expect(Math.max(...delaysMs)).toBeLessThan(500);
+	}),
+);
+
+it(
+	'an awaited burst reaches all members of a cluster that relies on gossip alone',
+	simulated(async (cluster) => {
+		const names = Array.from({ length: 18 }, (_, i) => `n${i}`);
+		const nodes = await startNodes(cluster, names, { compat: 'serf' });
+		let received = 0;
+		for (const mesh of nodes) mesh.subscribe('deploy', () => received++);
+		for (let event = 0; event < 700; event++) await nodes[0]!.publish('deploy', event);
+		await cluster.sleep(5_000);
+		expect(received).toBe(700 * nodes.length);
+	}),
+);
