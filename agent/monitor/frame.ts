@@ -17,7 +17,7 @@ export interface Size {
 const NARROW = 60;
 /** Larger clusters are shown as a grid instead of one row per member. */
 const GRID_ABOVE = 500;
-const EVENTS_MOST = 6;
+const EVENTS_MAX = 6;
 const GRID_EVENTS = 2;
 const RULE = '─';
 
@@ -51,8 +51,8 @@ function wideFrame(state: MonitorState, snapshot: LiveSnapshot, size: Size, now:
 		return [...top, ...filled(scrolled(all, state.scroll, room), room), foot];
 	}
 	const isLarge = snapshot.members.length > GRID_ABOVE;
-	const most = isLarge ? GRID_EVENTS : EVENTS_MOST;
-	const events = Math.max(0, Math.min(most, Math.floor(rows / 4), snapshot.events.length));
+	const max = isLarge ? GRID_EVENTS : EVENTS_MAX;
+	const events = Math.max(0, Math.min(max, Math.floor(rows / 4), snapshot.events.length));
 	const body = room - (events > 0 ? events + 1 : 0);
 	const table = isLarge ? field(state, snapshot, columns, body, now) : memberTable(state, snapshot, columns, body, now);
 	const log = events > 0 ? [rule, ...eventLines(snapshot, clock, events)] : [];

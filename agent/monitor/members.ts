@@ -11,7 +11,7 @@ const RTT_COLUMNS = 7;
 const COUNTDOWN_MAX = 17;
 const COUNTDOWN_MIN = 6;
 const COUNTDOWN_TEXT = 7;
-const NAME_MOST = 32;
+const NAME_MAX = 32;
 
 export function stateOf({ Status }: LiveMember): MemberState {
 	return STATE_NAMES[Status] ?? 'dead';
@@ -34,7 +34,7 @@ export interface RowLayout {
 
 /** The columns that fit into the width. */
 export function rowLayout(members: readonly LiveMember[], columns: number): RowLayout {
-	const name = Math.min(NAME_MOST, Math.max(4, ...members.map(({ ID }) => [...ID].length)));
+	const name = Math.min(NAME_MAX, Math.max(4, ...members.map(({ ID }) => [...ID].length)));
 	const fixed = 3 + name + 2 + STATE_COLUMNS + 2 + RTT_COLUMNS + 2 + 6 + 2 + 5;
 	const probes = columns - fixed >= PROBES + 2;
 	const left = columns - fixed - (probes ? PROBES + 2 : 0) - 2 - COUNTDOWN_TEXT;

@@ -39,21 +39,21 @@ function ringLines({ members, ring }: LiveSnapshot): Line[] {
 	const name = Math.min(32, Math.max(5, ...owners.map(({ ID }) => [...ID].length)));
 	const weights = owners.map(({ Tags }) => Number(Tags.w ?? 1));
 	const total = weights.reduce((sum, weight) => sum + weight, 0);
-	const most = owners[0]?.share ?? 1;
+	const max = owners[0]?.share ?? 1;
 	const head = ` ring ${ring.fingerprint}, ${ring.owners} owner${ring.owners === 1 ? '' : 's'}`;
 	const rows = owners.map(({ ID, share }, i) => {
 		const fair = (share * total) / (weights[i] as number);
-		const bar = '█'.repeat(Math.round((share / most) * SHARE_BAR));
+		const bar = '█'.repeat(Math.round((share / max) * SHARE_BAR));
 		return line(` ${fitted(ID, name)}  ${right(percent(share), 6)}  ${right(`${fair.toFixed(2)}x`, 6)}  ${bar}`);
 	});
 	return [line(head), [piece(` ${'OWNER'.padEnd(name)}  ${right('SHARE', 6)}  ${right('FAIR', 6)}`, 'dim')], ...rows];
 }
 
 /** Newest first. */
-export function eventLines({ events }: LiveSnapshot, clock: Clock, most = events.length): Line[] {
+export function eventLines({ events }: LiveSnapshot, clock: Clock, max = events.length): Line[] {
 	if (events.length === 0) return [line(' No events yet.')];
 	return events
-		.slice(-most)
+		.slice(-max)
 		.reverse()
 		.map((event) => eventLine(event, clock));
 }

@@ -3,7 +3,7 @@
 import type { PlaybackMark } from '../../src/status/index.ts';
 import type { MeshEvent } from '../../src/swim/index.ts';
 
-const MOST = 4_000;
+const MARKS_MAX = 4_000;
 
 /** Whether the event is a state change of a known member. */
 export function isVerdict(event: MeshEvent): event is Extract<MeshEvent, { type: 'state' }> {
@@ -21,7 +21,7 @@ export class Marks {
 		const { name, incarnation } = event.member;
 		const key = `${event.to} ${incarnation} ${name}`;
 		if (this.#seen.has(key)) return;
-		if (this.list.length >= MOST) {
+		if (this.list.length >= MARKS_MAX) {
 			this.dropped++;
 			return;
 		}

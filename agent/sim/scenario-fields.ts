@@ -29,14 +29,14 @@ export const TEXTS: Field = {
 	fits: (value) => Array.isArray(value) && value.every((item) => typeof item === 'string'),
 };
 
-function numberFrom(least: number, most: number, allowed: string): Field {
-	return { allowed, fits: (value) => typeof value === 'number' && value >= least && value <= most };
+function numberFrom(min: number, max: number, allowed: string): Field {
+	return { allowed, fits: (value) => typeof value === 'number' && value >= min && value <= max };
 }
 
-function wholeFrom(least: number, most: number): Field {
-	const { fits } = numberFrom(least, most, '');
+function wholeFrom(min: number, max: number): Field {
+	const { fits } = numberFrom(min, max, '');
 	return {
-		allowed: `a whole number from ${least} to ${most}`,
+		allowed: `a whole number from ${min} to ${max}`,
 		fits: (value) => Number.isInteger(value) && fits(value),
 	};
 }

@@ -46,8 +46,8 @@ export function aliveTints(tokens: Tokens, colourBy: ColourBy): readonly string[
 	// When colouring by state, keep the tints faint, so that suspects stand out by luminance alone in both themes. The
 	// other modes use the whole range.
 	const quiet = luminance(tokens.panel) > 0.5 ? 0.28 : 0.45;
-	const most = colourBy === 'state' ? quiet : 1;
-	return ramp(tokens.aliveField, mix(tokens.aliveField, tokens.alive, most), TINTS);
+	const max = colourBy === 'state' ? quiet : 1;
+	return ramp(tokens.aliveField, mix(tokens.aliveField, tokens.alive, max), TINTS);
 }
 
 /** Returns the tint index. RTT maps logarithmically from 0.3 to 100 ms, shares from 0.7 to 1.3 times the fair share. */

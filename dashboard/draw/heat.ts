@@ -84,7 +84,7 @@ function drawColumns(
 	tokens: Tokens,
 ): void {
 	const levels = ramp(tokens.aliveField, tokens.alive, LEVELS);
-	const most = Math.max(1, ...columns.map(({ counts }) => Math.max(...counts)));
+	const max = Math.max(1, ...columns.map(({ counts }) => Math.max(...counts)));
 	const pitch = plot.width / columns.length;
 	for (const [at, { counts }] of columns.entries()) {
 		const left = Math.round(plot.x + at * pitch);
@@ -94,7 +94,7 @@ function drawColumns(
 			const lower = Math.round(y(edges[row] as number));
 			const upper = Math.round(y(edges[row + 1] as number));
 			// A square-root scale keeps a rare slow probe visible next to thousands of normal ones.
-			pen.fillStyle = levels[Math.round(Math.sqrt(count / most) * (LEVELS - 1))] as string;
+			pen.fillStyle = levels[Math.round(Math.sqrt(count / max) * (LEVELS - 1))] as string;
 			pen.fillRect(left, upper, width, Math.max(1, lower - upper - 1));
 		}
 	}
@@ -121,13 +121,13 @@ function drawUnanswered(pen: Pen, columns: readonly HeatColumn[], plot: Box, tok
 	const base = 12;
 	pen.fillStyle = tokens.line;
 	pen.fillRect(plot.x, base, plot.width, 1);
-	const most = Math.max(3, ...columns.map(({ unanswered }) => unanswered));
+	const max = Math.max(3, ...columns.map(({ unanswered }) => unanswered));
 	const pitch = plot.width / columns.length;
 	pen.fillStyle = tokens.suspectMark;
 	for (const [at, { unanswered }] of columns.entries()) {
 		if (unanswered === 0) continue;
 		const left = Math.round(plot.x + at * pitch);
-		const height = Math.max(4, Math.round((unanswered / most) * (base - 2)));
+		const height = Math.max(4, Math.round((unanswered / max) * (base - 2)));
 		pen.fillRect(left, base - height, Math.max(2, Math.round(plot.x + (at + 1) * pitch) - left - 1), height);
 	}
 }

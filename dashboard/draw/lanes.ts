@@ -81,8 +81,8 @@ function drawStrip(pen: Pen, data: LanesData, x: Scale, plot: Box, tokens: Token
 	pen.textBaseline = 'alphabetic';
 	const base = STRIP - 2;
 	const columns = stripColumns(data, x, plot);
-	const most = columns.reduce((highest, { worst }) => Math.max(highest, worst.suspect + worst.dead), 1);
-	const unit = Math.min(6, (base - 2) / most);
+	const max = columns.reduce((highest, { worst }) => Math.max(highest, worst.suspect + worst.dead), 1);
+	const unit = Math.min(6, (base - 2) / max);
 	const pile = (from: number, to: number, { suspect, dead }: NotAlive): void => {
 		pen.fillStyle = tokens.dead;
 		pen.fillRect(from, base - dead * unit, to - from, dead * unit);

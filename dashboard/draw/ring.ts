@@ -133,13 +133,14 @@ const SAMPLES = 720;
 export function arcsShown(arcs: readonly Arc[]): readonly Arc[] {
 	if (arcs.length <= MAX_ARCS) return arcs;
 	const inOrder = arcs.toSorted((a, b) => a[0] - b[0]);
-	const met: Arc[] = [];
+	const covered: Arc[] = [];
 	for (let sample = 0, at = 0; sample < SAMPLES; sample++) {
 		const place = (sample + 0.5) / SAMPLES;
 		while (at < inOrder.length && (inOrder[at] as Arc)[1] <= place) at++;
-		if (at < inOrder.length && (inOrder[at] as Arc)[0] <= place) met.push([sample / SAMPLES, (sample + 1) / SAMPLES]);
+		if (at < inOrder.length && (inOrder[at] as Arc)[0] <= place)
+			covered.push([sample / SAMPLES, (sample + 1) / SAMPLES]);
 	}
-	if (met.length >= MIN_ARCS) return met;
+	if (covered.length >= MIN_ARCS) return covered;
 	return arcs.toSorted((a, b) => b[1] - b[0] - (a[1] - a[0])).slice(0, MIN_ARCS);
 }
 
@@ -187,6 +188,6 @@ export function ringText({ owners, fingerprint, agreement, selected }: RingSumma
 }
 
 /** Describes how a member's keys would be redistributed: *21 take over, largest gain +0.49 %*. */
-export function takeoverText(members: number, most: number): string {
-	return `${countText(members)} take over, largest gain +${percentText(most)}`;
+export function takeoverText(members: number, max: number): string {
+	return `${countText(members)} take over, largest gain +${percentText(max)}`;
 }

@@ -30,9 +30,9 @@ const STEPS_MS = [
 	1_200_000, 1_800_000, 3_600_000, 7_200_000, 14_400_000, 21_600_000, 43_200_000, 86_400_000, 172_800_000, 604_800_000,
 ];
 
-/** Returns ticks at round times, dividing the span into at most `most` intervals. */
-export function timeTicks(from: number, to: number, most: number): { readonly step: number; readonly at: number[] } {
-	const step = STEPS_MS.find((each) => (to - from) / each <= most) ?? Math.ceil((to - from) / most);
+/** Returns ticks at round times, dividing the span into at most `max` intervals. */
+export function timeTicks(from: number, to: number, max: number): { readonly step: number; readonly at: number[] } {
+	const step = STEPS_MS.find((each) => (to - from) / each <= max) ?? Math.ceil((to - from) / max);
 	const at: number[] = [];
 	for (let tick = Math.ceil(from / step) * step; tick <= to; tick += step) at.push(tick);
 	return { step, at };

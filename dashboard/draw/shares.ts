@@ -37,8 +37,8 @@ export function drawShares(pen: Pen, data: SharesData, size: Size, tokens: Token
 
 /** Returns half the axis range: wide enough for all owners, and at least 0.16 so that noise does not look like skew. */
 function reachOf(shares: readonly ShareDatum[]): number {
-	const most = shares.reduce((widest, { ratio }) => Math.max(widest, Math.abs(ratio - 1)), 0);
-	return Math.max(0.16, Math.ceil((most + 0.001) / 0.04) * 0.04);
+	const max = shares.reduce((widest, { ratio }) => Math.max(widest, Math.abs(ratio - 1)), 0);
+	return Math.max(0.16, Math.ceil((max + 0.001) / 0.04) * 0.04);
 }
 
 function drawAxis(pen: Pen, reach: number, base: number, { width, height }: Size, tokens: Tokens): void {

@@ -24,9 +24,9 @@ export function clockText(atMs: WallMs, utcOffsetMinutes: number, stepMs: number
 	return stepMs < MINUTE_MS ? text.slice(11, 19) : text.slice(11, 16);
 }
 
-export function drawTimeAxis(pen: Pen, span: TimeSpan, x: Scale, plot: Box, tokens: Tokens, most: number): void {
+export function drawTimeAxis(pen: Pen, span: TimeSpan, x: Scale, plot: Box, tokens: Tokens, max: number): void {
 	const { from, to, live, clock } = span;
-	const { step, at } = timeTicks(from, to, most);
+	const { step, at } = timeTicks(from, to, max);
 	const bottom = plot.y + plot.height;
 	pen.font = font(12, tokens.sans);
 	pen.textBaseline = 'alphabetic';

@@ -35,10 +35,10 @@ export function drawTraffic(pen: Pen, data: TrafficData, size: Size, tokens: Tok
 	const plot = { x: 0, y: 0, width, height: height - FOOT };
 	const middle = Math.round(plot.height / 2);
 	const peak = data.points.reduce(
-		(highest, point) => (most(point) > (highest ? most(highest) : 0) ? point : highest),
+		(highest, point) => (max(point) > (highest ? max(highest) : 0) ? point : highest),
 		data.points[0],
 	);
-	const top = niceAbove(peak ? Math.min(most(peak), PEAK_CAP * usual(data.points)) : 0);
+	const top = niceAbove(peak ? Math.min(max(peak), PEAK_CAP * usual(data.points)) : 0);
 	const reach = middle - WORDS;
 	const x = linear([data.span.from, data.span.to], [0, width]);
 	pen.fillStyle = tokens.line;
@@ -56,7 +56,7 @@ export function drawTraffic(pen: Pen, data: TrafficData, size: Size, tokens: Tok
 	pen.fillStyle = tokens.edge;
 	pen.fillRect(0, middle, width, 1);
 	drawWords(pen, data, plot, top, tokens);
-	if (peak && most(peak) > top) drawPeak(pen, x(peak.at), middle - reach, most(peak), width, tokens);
+	if (peak && max(peak) > top) drawPeak(pen, x(peak.at), middle - reach, max(peak), width, tokens);
 	drawKinds(pen, data.kinds, { x: 0, y: height - FOOT + 6, width, height: 6 }, tokens);
 	return { plot };
 }
@@ -64,12 +64,12 @@ export function drawTraffic(pen: Pen, data: TrafficData, size: Size, tokens: Tok
 /** Caps the axis at this multiple of p95, because the initial state transfer would dwarf normal traffic. */
 const PEAK_CAP = 2.5;
 
-function most(point: TrafficPoint): number {
+function max(point: TrafficPoint): number {
 	return Math.max(point.out, point.in);
 }
 
 function usual(points: readonly TrafficPoint[]): number {
-	const sorted = points.map(most).sort((a, b) => a - b);
+	const sorted = points.map(max).sort((a, b) => a - b);
 	return sorted[Math.floor(0.95 * (sorted.length - 1))] ?? 0;
 }
 

@@ -33,14 +33,14 @@ const WORDS: Readonly<Partial<Record<EventObject['type'], string>>> = {
 const LATELY_MS = 1_000;
 
 /**
- * Returns up to `most` events, newest first. If more than that arrive per second, the list advances only at whole
+ * Returns up to `max` events, newest first. If more than that arrive per second, the list advances only at whole
  * seconds, so that it stays readable.
  */
-export function latestEvents(events: readonly EventObject[], most: number, second: WallMs): readonly EventObject[] {
+export function latestEvents(events: readonly EventObject[], max: number, second: WallMs): readonly EventObject[] {
 	const atOf = (event: EventObject | undefined): WallMs => (event ? Date.parse(event.at) : 0);
 	let end = events.length;
-	if (atOf(events[end - most - 1]) > second - LATELY_MS) while (end > most && atOf(events[end - 1]) > second) end--;
-	return events.slice(Math.max(0, end - most), end).reverse();
+	if (atOf(events[end - max - 1]) > second - LATELY_MS) while (end > max && atOf(events[end - 1]) > second) end--;
+	return events.slice(Math.max(0, end - max), end).reverse();
 }
 
 /** Returns a one-word label for an event other than a state change. */

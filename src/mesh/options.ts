@@ -60,7 +60,7 @@ const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, 
 
 /** Limits for suggestions: the shortest prefix or suffix (`bind` suggests `bindHost`), and the largest edit distance. */
 const PART_LENGTH = 3;
-const MOST_EDITS = 3;
+const EDITS_MAX = 3;
 
 const FIXED_SETTINGS: readonly string[] = ['limits', 'vsn', 'extensionVersion'] satisfies (keyof VersionedConfig)[];
 const MACHINE_OPTIONS = Object.keys(DEFAULTS).filter((name) => !FIXED_SETTINGS.includes(name));
@@ -126,7 +126,7 @@ function nearName(given: string): string | undefined {
 		const known = name.toLowerCase();
 		return isPart(word, known) || isPart(known, word);
 	});
-	return closestMatch(given, OPTION_NAMES, 1) ?? whole ?? closestMatch(given, OPTION_NAMES, MOST_EDITS);
+	return closestMatch(given, OPTION_NAMES, 1) ?? whole ?? closestMatch(given, OPTION_NAMES, EDITS_MAX);
 }
 
 /**

@@ -25,7 +25,7 @@ export interface Routes {
 export const systemRoutes: Routes = { sourceOf: sourceHost, interfaces: hostInterfaces };
 const FAMILIES: readonly Family[] = ['IPv4', 'IPv6'];
 /** Routes to look up; more peers would hardly change the result. */
-const MOST_PEERS = 16;
+const PEERS_MAX = 16;
 /** Documentation addresses (RFC 5737, RFC 3849), which are not in use: packets to them take the default route. */
 const DOCUMENTATION_HOSTS = { IPv4: '192.0.2.1', IPv6: '2001:db8::1' } as const;
 
@@ -45,8 +45,8 @@ export async function defaultAdvertiseHost(
 	const interfaces = routes.interfaces();
 	const isHere = current !== undefined && !isLoopback(current) && isOwnHost(current, interfaces);
 	const sources = await sourcesOf(bindHost, peers, routes);
-	const [most = 0] = [...sources.values()].sort((a, b) => b - a);
-	const best = [...sources.keys()].filter((source) => sources.get(source) === most);
+	const [max = 0] = [...sources.values()].sort((a, b) => b - a);
+	const best = [...sources.keys()].filter((source) => sources.get(source) === max);
 	// IPv6 hosts change their source address from time to time. The previous one still works.
 	if (isHere && best.some((source) => shareNetwork(current, source, interfaces))) return current;
 	if (best.length === 1) return best[0];
@@ -76,7 +76,7 @@ async function sourcesOf(
 	peers: readonly string[],
 	{ sourceOf }: Routes,
 ): Promise<ReadonlyMap<string, number>> {
-	const reachable = peers.filter((host) => !isLoopback(host) && canReach(bindHost, host)).slice(0, MOST_PEERS);
+	const reachable = peers.filter((host) => !isLoopback(host) && canReach(bindHost, host)).slice(0, PEERS_MAX);
 	const sources = new Map<string, number>();
 	for (const source of await Promise.all(reachable.map(sourceOf))) {
 		if (source !== undefined && isUsable(source)) sources.set(source, (sources.get(source) ?? 0) + 1);

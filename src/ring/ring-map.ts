@@ -144,8 +144,8 @@ function eachMember(
 	visit: (name: string, high: Uint32Array, length: number) => void,
 	thinning: number = thinningFor(totalOf(weights)),
 ): void {
-	const most = Math.max(0, ...weights.values());
-	const room = most === 0 ? 0 : pointCount(most, thinning);
+	const maxWeight = Math.max(0, ...weights.values());
+	const room = maxWeight === 0 ? 0 : pointCount(maxWeight, thinning);
 	const high = new Uint32Array(room);
 	const low = new Uint32Array(room);
 	for (const [name, weight] of weights) {

@@ -83,8 +83,8 @@ export class Sector {
 		const length = this.#changed;
 		this.#changes = NONE;
 		this.#changed = 0;
-		const most = this.#count + length / STRIDE;
-		if (most > MAX_FILLED * this.#size) this.#resize(sizeFor(most), MIN_SIZE);
+		const max = this.#count + length / STRIDE;
+		if (max > MAX_FILLED * this.#size) this.#resize(sizeFor(max), MIN_SIZE);
 		for (let at = 0; at < length; at += STRIDE) {
 			const high = changes[at] as number;
 			const low = changes[at + 1] as number;

@@ -272,10 +272,10 @@ export class Cluster {
 		this.time.runUntil(this.now + durationMs);
 	}
 
-	/** Runs until the condition holds. Returns the elapsed milliseconds, or undefined after `mostMs`. */
-	runUntil(condition: () => boolean, mostMs: number): number | undefined {
+	/** Runs until the condition holds. Returns the elapsed milliseconds, or undefined after `maxMs`. */
+	runUntil(condition: () => boolean, maxMs: number): number | undefined {
 		const start = this.now;
-		return this.time.runUntil(start + mostMs, condition) ? this.now - start : undefined;
+		return this.time.runUntil(start + maxMs, condition) ? this.now - start : undefined;
 	}
 
 	#step(host: SimHost, input: Input | MessageCommand, clock: number = host.clock(this.now)): void {

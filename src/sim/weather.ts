@@ -154,17 +154,17 @@ export const WEATHERS: Readonly<Record<WeatherName, Weather>> = {
 };
 
 /**
- * Generates a random fault profile for 2 to `mostNodes` hosts. Each kind of fault is disabled in about half of the
+ * Generates a random fault profile for 2 to `maxNodes` hosts. Each kind of fault is disabled in about half of the
  * profiles (swarm testing). One profile in four is made mild, so that the strictest guarantees are tested often.
  */
-export function drawWeather(random: Random, mostNodes = 64): Weather {
+export function drawWeather(random: Random, maxNodes = 64): Weather {
 	const maybe = (draw: () => number): number => (randomBelow(random, 2) === 0 ? 0 : draw());
 	const within = (low: number, high: number): number => low + (high - low) * (random.uint32() / 0x1_0000_0000);
 	const whole = (low: number, high: number): number => low + randomBelow(random, high - low + 1);
 	// Favour small clusters (10 of 16 runs), which are cheap and have special cases. One run in 16 is large.
 	const size = randomBelow(random, 16);
-	const most = size < 10 ? whole(2, 8) : size < 15 ? whole(9, 20) : whole(21, Math.max(21, mostNodes));
-	const nodes = Math.min(mostNodes, most);
+	const max = size < 10 ? whole(2, 8) : size < 15 ? whole(9, 20) : whole(21, Math.max(21, maxNodes));
+	const nodes = Math.min(maxNodes, max);
 	const streams = randomBelow(random, 3) > 0;
 	const drawn: Weather = {
 		nodes,

@@ -152,14 +152,14 @@ export interface PacketWriter {
 	message(encoded: Uint8Array): void;
 	/**
 	 * Adds a state transfer request for the buckets whose checksums differ from `sums`, starting at `cursor`. The request
-	 * is padded, because no response packet may be longer than it. `mostBytes` restricts the padded packet length.
+	 * is padded, because no response packet may be longer than it. `maxBytes` restricts the padded packet length.
 	 */
-	syncRequest(nonce: number, cursor: SyncCursor, sums: Uint32Array, mostBytes?: number): void;
+	syncRequest(nonce: number, cursor: SyncCursor, sums: Uint32Array, maxBytes?: number): void;
 	/**
 	 * Starts a state transfer page, which takes the whole packet; add its records with `record`. `differs` is the 16-byte
-	 * bitmap described in SyncPage. `mostBytes` further restricts the maximum packet length.
+	 * bitmap described in SyncPage. `maxBytes` further restricts the maximum packet length.
 	 */
-	syncPage(nonce: number, differs: Uint8Array, mostBytes?: number): void;
+	syncPage(nonce: number, differs: Uint8Array, maxBytes?: number): void;
 	/** Adds all messages of one record. Returns false and adds nothing when they do not fit. */
 	record(messages: readonly Uint8Array[]): boolean;
 	/** Sets the flags of the page (only after `syncPage`). */

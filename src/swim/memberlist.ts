@@ -198,7 +198,7 @@ export class Memberlist {
 			silentTombstones: tombstones.size,
 			bookAddresses: book.size,
 			relays: this.#components.relays.size,
-			streams: this.#components.streams.most,
+			streams: this.#components.streams.max,
 			streamBytes: this.#components.streams.heldBytes,
 			sources: sourceLimiter.size,
 			userBroadcasts: outbox.queue.userMessages,
@@ -213,8 +213,8 @@ export class Memberlist {
 	}
 
 	/** Hosts whose traffic was rejected most often, the worst first. */
-	refusedSources(most: number): RejectedSource[] {
-		return this.#context.sourceLimiter.worst(most);
+	refusedSources(max: number): RejectedSource[] {
+		return this.#context.sourceLimiter.worst(max);
 	}
 
 	/** This node as a member. Throws before the start. */

@@ -147,22 +147,22 @@ export class SlabPacketWriter implements PacketWriter {
 		nonce: number,
 		cursor: SyncCursor,
 		sums: Uint32Array,
-		mostBytes: number = this.#options.packetBytes,
+		maxBytes: number = this.#options.packetBytes,
 	): void {
 		if (this.#parts > 0) throw new RangeError('a sync request must be the only message in its packet');
 		const start = this.#out.at;
-		const paddedBytes = Math.min(SYNC_REQUEST_PADDED_BYTES, this.#capacity, mostBytes - this.#sealBytes);
+		const paddedBytes = Math.min(SYNC_REQUEST_PADDED_BYTES, this.#capacity, maxBytes - this.#sealBytes);
 		writeSyncRequest(this.#out, nonce, cursor, sums, paddedBytes);
 		this.#isRequest = true;
 		this.#lengths[this.#parts++] = this.#out.at - start;
 	}
 
-	syncPage(nonce: number, differs: Uint8Array, mostBytes: number = this.#options.packetBytes): void {
+	syncPage(nonce: number, differs: Uint8Array, maxBytes: number = this.#options.packetBytes): void {
 		if (differs.length !== this.#pageDiffers.length) throw new RangeError(`differs: ${differs.length} bytes`);
 		if (this.#parts > 0) throw new RangeError('a sync page must be the only message in its packet');
 		this.#isPage = true;
 		// Pages have no checksum.
-		this.#pageCapacity = Math.min(this.#capacity, mostBytes - this.#sealBytes);
+		this.#pageCapacity = Math.min(this.#capacity, maxBytes - this.#sealBytes);
 		this.#pageNonce = nonce;
 		this.#pageDiffers.set(differs);
 	}

@@ -268,7 +268,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'the address book is unbounded',
 		by: 'caps',
-		edits: [['if (this.size <= this.#most) return;', 'return;']],
+		edits: [['if (this.size <= this.#max) return;', 'return;']],
 		run: {
 			durationMs: 10_000,
 			weather: { ...WEATHERS.calm, nodes: 12 },

@@ -202,14 +202,14 @@ function noReplyError(name: string, topic: string): MeshError {
 }
 
 /** @throws {RangeError} for a message that Serf agents would reject, or treat as an internal one. */
-function checkForSerf(method: string, topic: string, { length }: Uint8Array, most: number): void {
+function checkForSerf(method: string, topic: string, { length }: Uint8Array, max: number): void {
 	if (topic.startsWith(INTERNAL_PREFIX)) {
 		throw new RangeError(
 			`${method}: the topic ${JSON.stringify(topic)} is reserved by Serf; choose a name without ${INTERNAL_PREFIX}`,
 		);
 	}
-	if (length > most) {
+	if (length > max) {
 		const what = `${method}: ${JSON.stringify(topic)} with its data is ${length} bytes long in a Serf cluster`;
-		throw new RangeError(`${what}, where ${most} are allowed; send a reference to the data instead`);
+		throw new RangeError(`${what}, where ${max} are allowed; send a reference to the data instead`);
 	}
 }

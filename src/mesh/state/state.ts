@@ -104,8 +104,8 @@ function isOptionalText(value: unknown): value is string | undefined {
 	return value === undefined || typeof value === 'string';
 }
 
-function isWhole(value: unknown, most: number): value is number {
-	return Number.isInteger(value) && (value as number) > 0 && (value as number) <= most;
+function isWhole(value: unknown, max: number): value is number {
+	return Number.isInteger(value) && (value as number) > 0 && (value as number) <= max;
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {

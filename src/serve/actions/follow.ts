@@ -53,9 +53,9 @@ class EventWaiter {
 	}
 
 	/** Waits for an event since the last call, but no longer than this time. */
-	async next(mostMs: number): Promise<void> {
+	async next(maxMs: number): Promise<void> {
 		if (!this.#pending) {
-			await this.#wait(mostMs, (wake) => {
+			await this.#wait(maxMs, (wake) => {
 				this.#wake = wake;
 			});
 		}

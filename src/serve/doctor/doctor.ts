@@ -29,7 +29,7 @@ export interface DoctorParts {
 
 const AGENTS_ONLY = skip('only for agents; an embedded node is configured in code');
 /** Number of members that are asked for their view. */
-const MOST_VIEWS = 20;
+const VIEWS_MAX = 20;
 
 /** Runs only on request. Earlier rejections come from the recorded evidence of the node. */
 export class Doctor {
@@ -131,9 +131,9 @@ function membersToQuery(members: readonly Member[], self: string): readonly Memb
 	const asked = members.filter(({ name, own, state }) => own && name !== self && state !== 'left');
 	const dead = sample(
 		asked.filter(({ state }) => state === 'dead'),
-		MOST_VIEWS / 2,
+		VIEWS_MAX / 2,
 	);
-	return [...dead, ...sample(asked.filter(isLive), MOST_VIEWS - dead.length)];
+	return [...dead, ...sample(asked.filter(isLive), VIEWS_MAX - dead.length)];
 }
 
 /** @throws {RangeError} for an unknown check. */

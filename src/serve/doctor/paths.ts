@@ -24,7 +24,7 @@ export interface PathOptions {
 
 /** Pings per target, to tolerate packet loss. */
 const PINGS = 3;
-const MOST_HELPERS = 2;
+const HELPERS_MAX = 2;
 const TCP_WAIT_MS = 1_500;
 
 /** Takes at most `PINGS` timeouts, plus two if a target does not answer. */
@@ -38,7 +38,7 @@ export async function measurePaths(
 	return Promise.all(
 		paths.map(async (path) => {
 			if (path.rttsMs.length > 0 || path.target.kind === 'address') return path;
-			return { ...path, helpers: await askHelpers(pinger, path.target, helpers.slice(0, MOST_HELPERS), options) };
+			return { ...path, helpers: await askHelpers(pinger, path.target, helpers.slice(0, HELPERS_MAX), options) };
 		}),
 	);
 }

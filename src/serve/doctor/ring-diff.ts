@@ -5,11 +5,11 @@ import type { ClientTls } from '../flight/index.ts';
 import { askPeers, type PeerView } from './peer-views.ts';
 
 /** Number of members to ask; those that have differed the longest come first. */
-const MOST_ASKED = 64;
+const ASKED_MAX = 64;
 
 /** Sorted by name. Members that agree by the time they answer are omitted. */
 export async function ringDifferences(source: StatusSource, tls?: ClientTls): Promise<readonly RingDifference[]> {
-	const others = source.views.others.toSorted((a, b) => a.differsSince - b.differsSince).slice(0, MOST_ASKED);
+	const others = source.views.others.toSorted((a, b) => a.differsSince - b.differsSince).slice(0, ASKED_MAX);
 	const members = others.flatMap(({ member }) => source.member(member) ?? []);
 	const answers = await askPeers(members, source, tls);
 	return others

@@ -14,9 +14,9 @@ export interface Target {
 	readonly member?: Member;
 }
 
-const MOST_MEMBERS = 5;
-const MOST_DEAD = 3;
-const MOST_ADDRESSES = 5;
+const MEMBERS_MAX = 5;
+const DEAD_MAX = 3;
+const ADDRESSES_MAX = 5;
 /** Members that died longer ago are not checked. */
 const DEAD_FOR_MS = 600_000;
 
@@ -31,7 +31,7 @@ export function chooseTargets(
 	const suspects = live.filter(({ state }) => state === 'suspect');
 	const alive = sample(
 		live.filter(({ state }) => state === 'alive'),
-		MOST_MEMBERS,
+		MEMBERS_MAX,
 	);
 	const dead = others
 		.filter(({ state, changedAt }) => state === 'dead' && source.now() - changedAt < DEAD_FOR_MS)
@@ -41,10 +41,10 @@ export function chooseTargets(
 		.flatMap((provider) => provider.addresses)
 		.filter((address) => !known.has(formatAddress(address)));
 	return [
-		...[...suspects, ...alive].slice(0, MOST_MEMBERS).map(ofMember),
-		...dead.slice(0, MOST_DEAD).map(ofMember),
+		...[...suspects, ...alive].slice(0, MEMBERS_MAX).map(ofMember),
+		...dead.slice(0, DEAD_MAX).map(ofMember),
 		...distinct(addresses)
-			.slice(0, MOST_ADDRESSES)
+			.slice(0, ADDRESSES_MAX)
 			.map((address): Target => ({ kind: 'address', name: '', address })),
 	];
 }
@@ -60,10 +60,10 @@ function ofMember(member: Member): Target {
 }
 
 /** A random selection, so that repeated runs cover all members. */
-export function sample<T>(all: readonly T[], most: number): T[] {
+export function sample<T>(all: readonly T[], max: number): T[] {
 	const left = [...all];
 	const chosen: T[] = [];
-	while (chosen.length < most && left.length > 0) chosen.push(...left.splice(randomInt(left.length), 1));
+	while (chosen.length < max && left.length > 0) chosen.push(...left.splice(randomInt(left.length), 1));
 	return chosen;
 }
 

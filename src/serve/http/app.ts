@@ -184,12 +184,12 @@ function explanation(context: Context, { source, formatSetting }: HttpViews): Re
 }
 
 /** A query parameter, or an error message. */
-function wholeNumber(context: Context, name: string, fallback: number, most: number): number | string {
+function wholeNumber(context: Context, name: string, fallback: number, max: number): number | string {
 	const text = context.req.query(name);
 	if (text === undefined) return fallback;
 	const value = Number(text);
-	if (/^\d+$/.test(text) && value <= most) return value;
-	return `${name}: ${JSON.stringify(text.slice(0, 40))} is not a whole number from 0 to ${most}`;
+	if (/^\d+$/.test(text) && value <= max) return value;
+	return `${name}: ${JSON.stringify(text.slice(0, 40))} is not a whole number from 0 to ${max}`;
 }
 
 // The dashboard loads only resources of this service. No HSTS header, because it has no effect without TLS.

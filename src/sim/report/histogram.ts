@@ -16,10 +16,10 @@ export function histogram(title: string, values: readonly number[], boundMs?: nu
 	if (values.length === 0)
 		return `<figure class="half"><figcaption>${title}</figcaption><p class="quiet">Nothing to measure.</p></figure>`;
 	const sorted = [...values].sort((a, b) => a - b);
-	const most = sorted.at(-1)!;
+	const max = sorted.at(-1)!;
 	// Omit the bound if it is so large that it would compress the bars.
-	const bound = boundMs !== undefined && boundMs <= most * 4 ? boundMs : undefined;
-	const end = Math.max(most, bound ?? 0) * 1.04 || 1;
+	const bound = boundMs !== undefined && boundMs <= max * 4 ? boundMs : undefined;
+	const end = Math.max(max, bound ?? 0) * 1.04 || 1;
 	const x = linear(0, end, LEFT, RIGHT);
 	const counts = new Array<number>(BARS).fill(0);
 	for (const value of sorted) counts[Math.min(BARS - 1, Math.floor((value / end) * BARS))]!++;

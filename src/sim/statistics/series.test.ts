@@ -6,12 +6,12 @@ import { Sample } from './sample.ts';
 import { Bins, Level, Series } from './series.ts';
 
 describe('bins', () => {
-	function recorded(most: number) {
+	function recorded(max: number) {
 		const series = new Series('mean');
 		const ends: number[] = [];
 		const bins = new Bins({
 			widthMs: 10,
-			most,
+			max,
 			close(end, lengthMs) {
 				ends.push(end);
 				series.push(lengthMs);

@@ -70,20 +70,20 @@ export class Bins {
 	widthMs: number;
 	/** Number of completed bins. */
 	count = 0;
-	readonly #most: number;
+	readonly #max: number;
 	readonly #onClose: (end: SimTime, lengthMs: number) => void;
 	readonly #onFold: () => void;
 	#start: SimTime = 0;
 
-	/** `most` must be even. */
+	/** `max` must be even. */
 	constructor(options: {
 		readonly widthMs: number;
-		readonly most: number;
+		readonly max: number;
 		close(end: SimTime, lengthMs: number): void;
 		fold(): void;
 	}) {
 		this.widthMs = options.widthMs;
-		this.#most = options.most;
+		this.#max = options.max;
 		this.#onClose = (end, lengthMs) => options.close(end, lengthMs);
 		this.#onFold = () => options.fold();
 	}
@@ -102,7 +102,7 @@ export class Bins {
 	#close(end: SimTime): void {
 		this.#onClose(end, end - this.#start);
 		this.#start = end;
-		if (++this.count < this.#most) return;
+		if (++this.count < this.#max) return;
 		this.#onFold();
 		this.count /= 2;
 		this.widthMs *= 2;

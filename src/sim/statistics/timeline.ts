@@ -68,7 +68,7 @@ export class TimelineRecorder {
 		this.#hosts = hosts;
 		this.#bins = new Bins({
 			widthMs: FIRST_BIN_MS,
-			most: BINS_MAX,
+			max: BINS_MAX,
 			close: (end, lengthMs) => this.#close(end, lengthMs),
 			fold: () => this.#fold(),
 		});
@@ -164,14 +164,14 @@ export class TimelineRecorder {
 /** Returns the fraction of views that equal the most common one, or 1 if no host is running. */
 function agreement(hosts: ReadonlyMap<string, SimHost>): number {
 	const counts = new Map<string, number>();
-	let most = 0;
+	let max = 0;
 	for (const { machine } of hosts.values()) {
 		const { a, b } = machine.digest;
 		const count = (counts.get(`${a} ${b}`) ?? 0) + 1;
 		counts.set(`${a} ${b}`, count);
-		most = Math.max(most, count);
+		max = Math.max(max, count);
 	}
-	return hosts.size === 0 ? 1 : most / hosts.size;
+	return hosts.size === 0 ? 1 : max / hosts.size;
 }
 
 function byState<T>(make: (state: MemberState) => T): Record<MemberState, T> {

@@ -140,8 +140,8 @@ export class LiveView {
 		const { history, self, wallMs } = this.#source;
 		this.#wallOffset = wallMs(0);
 		this.#base = version;
-		const life = wallMs(history.startedAt ?? self.changedAt).toString(36);
-		this.#instanceId = this.#turn === 0 ? life : `${life}_${this.#turn}`;
+		const start = wallMs(history.startedAt ?? self.changedAt).toString(36);
+		this.#instanceId = this.#turn === 0 ? start : `${start}_${this.#turn}`;
 		this.#parts.clear();
 		this.#members = new LiveMembers(this.#source);
 	}

@@ -174,14 +174,15 @@ function zoneOrRest(snapshot: LiveSnapshot): Part[] {
 	return [`The other ${countText(rest)} ${agree ? 'agree' : 'are alive'}.`];
 }
 
-const MOST_SHARE = 2 / 3;
+const MAJORITY_SHARE = 2 / 3;
 
 function commonZone(members: readonly LiveMember[]): string | undefined {
 	const bad = problems(members).filter(({ Status }) => Status !== State.left);
 	const perZone = new Map<string, number>();
 	for (const { zone } of bad) if (zone !== null) perZone.set(zone, (perZone.get(zone) ?? 0) + 1);
 	const [zone, count] = [...perZone].sort((a, b) => b[1] - a[1])[0] ?? [];
-	if (zone === undefined || count === undefined || bad.length < 2 || count < bad.length * MOST_SHARE) return undefined;
+	if (zone === undefined || count === undefined || bad.length < 2 || count < bad.length * MAJORITY_SHARE)
+		return undefined;
 	if (count === bad.length) return `All ${countText(count)} are in ${zone}.`;
 	return `${countText(count)} of the ${countText(bad.length)} ${count === 1 ? 'is' : 'are'} in ${zone}.`;
 }

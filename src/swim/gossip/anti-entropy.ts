@@ -263,9 +263,9 @@ export class AntiEntropy {
 		exchange.tries++;
 		exchange.pages = 0;
 		const packet = context.codec.packet();
-		const mostBytes =
+		const maxBytes =
 			exchange.tries > LONG_TRIES ? SMALL_PACKET_BYTES : context.outbox.packetLimit.requestBytes(context.now);
-		packet.syncRequest(exchange.nonce, exchange.cursor, this.#requestSums(), mostBytes);
+		packet.syncRequest(exchange.nonce, exchange.cursor, this.#requestSums(), maxBytes);
 		const bytes = packet.finish({ crc: false });
 		exchange.requestBytes = bytes.length;
 		context.outbox.send(exchange.peer, bytes, 'sync');

@@ -30,9 +30,9 @@ describe('partition detection', () => {
 		[16, 2],
 		[64, 8],
 		[1_000, 8],
-	])('assumes a partition among %i members when more than %i others are suspect', (size, most) => {
-		expect(looksLikePartition(cluster(size, most, State.suspect), VICTIM)).toBe(false);
-		expect(looksLikePartition(cluster(size, most + 1, State.suspect), VICTIM)).toBe(true);
+	])('assumes a partition among %i members when more than %i others are suspect', (size, max) => {
+		expect(looksLikePartition(cluster(size, max, State.suspect), VICTIM)).toBe(false);
+		expect(looksLikePartition(cluster(size, max + 1, State.suspect), VICTIM)).toBe(true);
 	});
 
 	it('counts deaths within the suspicion timeout, but not earlier deaths or leaves', () => {

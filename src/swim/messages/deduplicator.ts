@@ -13,14 +13,14 @@ interface ProcessWindow {
 	readonly seen: Uint32Array;
 }
 
-function note(life: ProcessWindow, number: number): Novelty {
-	const { latest, seen } = life;
+function note(window: ProcessWindow, number: number): Novelty {
+	const { latest, seen } = window;
 	// Numbers wrap around, so only their distance counts.
 	const ahead = (number - latest) | 0;
 	if (ahead <= -WINDOW) return 'too-old';
 	if (ahead >= WINDOW) seen.fill(0);
-	else for (let passed = 1; passed <= ahead; passed++) forget(life, latest + passed);
-	if (ahead > 0) life.latest = number;
+	else for (let passed = 1; passed <= ahead; passed++) forget(window, latest + passed);
+	if (ahead > 0) window.latest = number;
 	const [word, bit] = placeOf(number);
 	if ((seen[word]! & bit) !== 0) return 'repeated';
 	seen[word]! |= bit;
@@ -42,11 +42,11 @@ export class Deduplicator {
 	readonly #windows = new Map<string, readonly ProcessWindow[]>();
 
 	/** Records a message. `life` distinguishes processes with the same name. */
-	note(sender: string, life: number, number: number): Novelty {
+	note(sender: string, processId: number, number: number): Novelty {
 		const windows = this.#windows.get(sender) ?? [];
-		const known = windows.find(({ id }) => id === life);
+		const known = windows.find(({ id }) => id === processId);
 		if (known) return note(known, number);
-		const begun = { id: life, latest: number - 1, seen: new Uint32Array(WINDOW / 32) };
+		const begun = { id: processId, latest: number - 1, seen: new Uint32Array(WINDOW / 32) };
 		this.#windows.set(sender, [begun, ...windows.slice(0, 1)]);
 		return note(begun, number);
 	}

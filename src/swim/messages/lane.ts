@@ -12,16 +12,16 @@ export interface Queue<T> {
 }
 
 export class Lane<T> {
-	readonly #most: number;
-	readonly #mostToOne: number;
+	readonly #max: number;
+	readonly #maxToOne: number;
 	readonly #queues = new Map<Slot, Queue<T>>();
 	/** Queues that may send; the one that has waited longest comes first. */
 	readonly #ready = new Set<Queue<T>>();
 	#inFlight = 0;
 
-	constructor(most: number, mostToOne: number) {
-		this.#most = most;
-		this.#mostToOne = mostToOne;
+	constructor(max: number, maxToOne: number) {
+		this.#max = max;
+		this.#maxToOne = maxToOne;
 	}
 
 	/** Appends an item to the member's queue, or prepends it if `isFirst`. */
@@ -35,7 +35,7 @@ export class Lane<T> {
 
 	/** The next queue to serve. Take items from it, then call `taken`. */
 	next(): Queue<T> | undefined {
-		if (this.#inFlight >= this.#most) return undefined;
+		if (this.#inFlight >= this.#max) return undefined;
 		for (const queue of this.#ready) return queue;
 		return undefined;
 	}
@@ -57,8 +57,8 @@ export class Lane<T> {
 		this.#inFlight += change;
 		const isWaiting = queue.waiting.length > 0;
 		// Avoid building up a backlog at a stalled member.
-		const most = queue.unanswered < this.#mostToOne ? this.#mostToOne : 1;
-		if (isWaiting && queue.inFlight < most) this.#ready.add(queue);
+		const max = queue.unanswered < this.#maxToOne ? this.#maxToOne : 1;
+		if (isWaiting && queue.inFlight < max) this.#ready.add(queue);
 		else if (!isWaiting && queue.inFlight === 0) this.#queues.delete(queue.to);
 	}
 }

@@ -26,7 +26,7 @@ const STREAMS = 16;
 /** Maximum messages per packet. Halved with each retransmission, because the path may drop large packets. */
 const BATCH_MAX = 16;
 /** After this many unacknowledged packets to an alive member, the message is sent over TCP. */
-const MOST_PACKETS = 6;
+const PACKETS_MAX = 6;
 /** Approximate memory for each receiver of a message. */
 const RECEIVER_BYTES = 128;
 /** Memory of all messages in flight. Each member has its own, lower limit. */
@@ -82,7 +82,7 @@ export class OutgoingMessages {
 	readonly #toSuspects = new Lane<Delivery>(PACKETS, PACKETS_TO_ONE);
 	readonly #overStreams = new Lane<Delivery>(STREAMS, 1);
 	/** The process id. A node of an older version generates it at its first message. */
-	#life: number | undefined;
+	#processId: number | undefined;
 	#number = 0;
 
 	constructor(context: Context, streams: Streams) {
@@ -105,9 +105,9 @@ export class OutgoingMessages {
 			outbox.report({ type: 'told', id, told: 0, of });
 			return;
 		}
-		this.#life ??= this.#context.selfIdentity.processId ?? random.uint32();
+		this.#processId ??= this.#context.selfIdentity.processId ?? random.uint32();
 		const number = (this.#number + 1) >>> 0;
-		const encoded = codec.directMessage({ kind, life: this.#life, number, from: nameBytes, body });
+		const encoded = codec.directMessage({ kind, life: this.#processId, number, from: nameBytes, body });
 		const heldBytes = encoded.length + of * RECEIVER_BYTES;
 		const isTooLarge = encoded.length > codec.packetRoom && !config.streams;
 		const until = now + GIVE_UP_MS;
@@ -163,7 +163,7 @@ export class OutgoingMessages {
 
 	#find({ life, number, from }: DirectAck): Delivery | undefined {
 		const to = this.#context.table.findName(from);
-		return life === this.#life ? this.#open.get(keyOf({ to, message: { number } })) : undefined;
+		return life === this.#processId ? this.#open.get(keyOf({ to, message: { number } })) : undefined;
 	}
 
 	/** Sends as much as the in-flight limits allow. */
@@ -304,7 +304,7 @@ export class OutgoingMessages {
 		const { table, codec, config } = this.#context;
 		if (message.encoded.length > codec.packetRoom || table.streamOnly[to]) return this.#overStreams;
 		if (!table.isAlive(to)) return this.#toSuspects;
-		return tries >= MOST_PACKETS && config.streams ? this.#overStreams : this.#toAlive;
+		return tries >= PACKETS_MAX && config.streams ? this.#overStreams : this.#toAlive;
 	}
 
 	#everybody(): Slot[] {

@@ -32,12 +32,12 @@ export class AddressBook {
 	readonly #seeds = new Map<string, readonly Target[]>();
 	/** By name, oldest first. */
 	readonly #lost = new Map<string, Target>();
-	readonly #most: number;
+	readonly #max: number;
 	#seedCount = 0;
 	#cursor = 0;
 
-	constructor(most: number) {
-		this.#most = most;
+	constructor(max: number) {
+		this.#max = max;
 	}
 
 	get size(): number {
@@ -47,7 +47,7 @@ export class AddressBook {
 	/** Replaces the seeds of a source, which can use half of the book. Returns whether one of them is new. */
 	setSeeds(source: string, addresses: readonly Address[]): boolean {
 		const before = this.#seeds.get(source) ?? [];
-		const room = Math.min(Math.ceil(this.#most / 2), this.#most - this.#seedCount + before.length);
+		const room = Math.min(Math.ceil(this.#max / 2), this.#max - this.#seedCount + before.length);
 		const seeds = distinct(addresses.map((address) => targetAt(address))).slice(0, room);
 		this.#seeds.set(source, seeds);
 		this.#seedCount += seeds.length - before.length;
@@ -124,7 +124,7 @@ export class AddressBook {
 
 	#evict(): void {
 		for (const name of this.#lost.keys()) {
-			if (this.size <= this.#most) return;
+			if (this.size <= this.#max) return;
 			this.#lost.delete(name);
 		}
 	}

@@ -39,9 +39,9 @@ interface Drained {
 	readonly bytes: Uint8Array;
 }
 
-function drain(queue: BroadcastQueue, { most = 5, limit = 4, from = codec } = {}): Drained {
+function drain(queue: BroadcastQueue, { max = 5, limit = 4, from = codec } = {}): Drained {
 	const packet = from.packet();
-	queue.drain(packet, most, limit);
+	queue.drain(packet, max, limit);
 	if (packet.parts === 0) return { names: [], bytes: new Uint8Array(0) };
 	const bytes = packet.finish({ crc: false });
 	const names: string[] = [];
@@ -99,10 +99,10 @@ describe('priority', () => {
 	it('sends the least transmitted update first, and the oldest among equals', () => {
 		const queue = queueOf(10);
 		for (const member of [0, 1, 2]) queue.update(member, encodedUpdate(`m${member}`));
-		expect(drain(queue, { most: 2 }).names).toEqual(['m0', 'm1']);
-		expect(drain(queue, { most: 2 }).names).toEqual(['m2', 'm0']);
+		expect(drain(queue, { max: 2 }).names).toEqual(['m0', 'm1']);
+		expect(drain(queue, { max: 2 }).names).toEqual(['m2', 'm0']);
 		queue.update(3, encodedUpdate('m3'));
-		expect(drain(queue, { most: 2 }).names).toEqual(['m3', 'm1']);
+		expect(drain(queue, { max: 2 }).names).toEqual(['m3', 'm1']);
 	});
 
 	it('reports the lowest transmission count', () => {
@@ -165,7 +165,7 @@ describe('the packet', () => {
 				fc.integer({ min: 508, max: 1_400 }),
 				fc.array(fc.integer({ min: 3, max: 700 }), { maxLength: 40 }),
 				fc.integer({ min: 1, max: 126 }),
-				(packetBytes, sizes, most) => {
+				(packetBytes, sizes, max) => {
 					const small = createCodec({ packetBytes });
 					const queue = queueOf(1_000);
 					for (const [i, size] of sizes.entries()) {
@@ -173,9 +173,9 @@ describe('the packet', () => {
 						else queue.update(i, encodedUpdate(`m${i}`, Math.max(5, size)));
 					}
 					for (let i = 0; i < 3; i++) {
-						const { names, bytes } = drain(queue, { most, from: small });
+						const { names, bytes } = drain(queue, { max, from: small });
 						expect(bytes.length).toBeLessThanOrEqual(packetBytes);
-						expect(names.filter((name) => name.startsWith('m')).length).toBeLessThanOrEqual(most);
+						expect(names.filter((name) => name.startsWith('m')).length).toBeLessThanOrEqual(max);
 					}
 				},
 			),
@@ -221,7 +221,7 @@ describe('bounds', () => {
 		const queue = queueOf(2);
 		for (let i = 0; i < 10_000; i++) queue.update(i % 7, encodedUpdate(`m${i}`));
 		expect(queue.size).toBe(7);
-		expect(drain(queue, { most: 7 }).names).toEqual(
+		expect(drain(queue, { max: 7 }).names).toEqual(
 			['m9995', 'm9996', 'm9997', 'm9998', 'm9999', 'm9993', 'm9994'].sort((a, b) => a.localeCompare(b)),
 		);
 	});

@@ -79,13 +79,13 @@ class Tiers<Key> {
 		this.size--;
 	}
 
-	/** Adds up to `most` messages to the packet, those with the fewest transmissions first. */
-	drain(packet: PacketWriter, most: number, limit: number, spareBytes: number): number {
+	/** Adds up to `max` messages to the packet, those with the fewest transmissions first. */
+	drain(packet: PacketWriter, max: number, limit: number, spareBytes: number): number {
 		let taken = 0;
 		const sent: [Key, Broadcast][] = [];
 		for (const tier of this.#tiers) {
 			for (const [key, broadcast] of tier) {
-				if (taken === most) break;
+				if (taken === max) break;
 				if (broadcast.bytes.length > packet.room - (packet.parts > 0 ? spareBytes : 0)) continue;
 				packet.message(broadcast.bytes);
 				sent.push([key, broadcast]);
@@ -185,11 +185,11 @@ export class BroadcastQueue {
 	}
 
 	/**
-	 * Adds at most `mostUpdates` member updates, then application messages while they fit. Only the first message of a
+	 * Adds at most `maxUpdates` member updates, then application messages while they fit. Only the first message of a
 	 * packet can use its last `spareBytes`.
 	 */
-	drain(packet: PacketWriter, mostUpdates: number, limit: number, spareBytes = 0): void {
-		if (this.#updateTiers.size > 0) this.#updateTiers.drain(packet, mostUpdates, limit, spareBytes);
+	drain(packet: PacketWriter, maxUpdates: number, limit: number, spareBytes = 0): void {
+		if (this.#updateTiers.size > 0) this.#updateTiers.drain(packet, maxUpdates, limit, spareBytes);
 		if (this.#userTiers.size > 0) this.#userTiers.drain(packet, Number.POSITIVE_INFINITY, limit, spareBytes);
 	}
 }

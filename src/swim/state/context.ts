@@ -192,18 +192,18 @@ export class Context {
 		return undefined;
 	}
 
-	/** Up to `most` distinct random members for which `wanted` is true, never this node. */
-	randomMembers(most: number, wanted: (slot: Slot) => boolean): Slot[] {
+	/** Up to `max` distinct random members for which `wanted` is true, never this node. */
+	randomMembers(max: number, wanted: (slot: Slot) => boolean): Slot[] {
 		const { slots } = this.table;
 		const fits = (slot: Slot): boolean => slot !== this.self && this.table.isKnown(slot) && wanted(slot);
 		if (slots <= FEW_SLOTS) {
 			const all = Array.from({ length: slots }, (_, slot) => slot).filter(fits);
 			shuffle(this.random, all, all.length);
-			return all.slice(0, most);
+			return all.slice(0, max);
 		}
 		// As in memberlist's kRandomNodes: in a large table a few random tries are enough and cheaper than a shuffle.
 		const chosen: Slot[] = [];
-		for (let tries = 0; tries < slots * 3 && chosen.length < most; tries++) {
+		for (let tries = 0; tries < slots * 3 && chosen.length < max; tries++) {
 			const slot = randomBelow(this.random, slots);
 			if (!chosen.includes(slot) && fits(slot)) chosen.push(slot);
 		}

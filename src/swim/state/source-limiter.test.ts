@@ -9,10 +9,10 @@ import { IdentityPool } from './identity.ts';
 import { MemberTable } from './member-table.ts';
 import { SourceLimiter } from './source-limiter.ts';
 
-function sources(most = 4, perSecond = 10): { sources: SourceLimiter; table: MemberTable; view: { version: number } } {
+function sources(max = 4, perSecond = 10): { sources: SourceLimiter; table: MemberTable; view: { version: number } } {
 	const table = new MemberTable();
 	const view = { version: 0 };
-	return { table, view, sources: new SourceLimiter(table, () => view.version, most, perSecond) };
+	return { table, view, sources: new SourceLimiter(table, () => view.version, max, perSecond) };
 }
 
 function addMember(table: MemberTable, port: number): void {

@@ -154,9 +154,9 @@ function checkVersions(context: Context, remote: readonly PushPullNode[]): strin
 }
 
 function commonRange(aliveVersions: readonly Uint8Array[]): Range {
-	const most = (at: number): number => Math.max(0, ...aliveVersions.map((vsn) => vsn[at]!));
-	const least = (at: number): number => Math.min(255, ...aliveVersions.map((vsn) => vsn[at]!));
-	return { protocolMin: most(0), protocolMax: least(1), delegateMin: most(3), delegateMax: least(4) };
+	const max = (at: number): number => Math.max(0, ...aliveVersions.map((vsn) => vsn[at]!));
+	const min = (at: number): number => Math.min(255, ...aliveVersions.map((vsn) => vsn[at]!));
+	return { protocolMin: max(0), protocolMax: min(1), delegateMin: max(3), delegateMax: min(4) };
 }
 
 /**

@@ -22,8 +22,8 @@ interface Stream {
 	readonly deadline: Instant;
 	/** Called once when a stream that this node opened has ended: undefined = successfully, otherwise the reason. */
 	readonly done: ((reason: string | undefined) => void) | undefined;
-	/** The ping that this node sent over it; `met` is called with each answer, and is absent for a watch. */
-	readonly ping: { readonly seqNo: number; readonly met?: (result: PingResult) => void } | undefined;
+	/** The ping that this node sent over it; `onResult` is called with each answer, and is absent for a watch. */
+	readonly ping: { readonly seqNo: number; readonly onResult?: (result: PingResult) => void } | undefined;
 	/** Called with the acknowledgement of the message that this node sent over it (X20: direct messages). */
 	readonly acked: ((ack: DirectAck) => void) | undefined;
 	/** Memory of its incomplete message, beyond what every stream may use. */
@@ -77,7 +77,7 @@ export class Streams {
 	}
 
 	/** Number of streams opened by this node or by peers, whichever is larger. */
-	get most(): number {
+	get max(): number {
 		return Math.max(this.#dialed, this.#streams.size - this.#dialed);
 	}
 
@@ -91,12 +91,12 @@ export class Streams {
 	ping(
 		target: Pick<Identity, 'address' | 'nameBytes'>,
 		seqNo: number,
-		met: (result: PingResult) => void,
+		onResult: (result: PingResult) => void,
 		done?: Stream['done'],
 	): StreamId | undefined {
 		const { codec } = this.#context;
 		return this.#dial(target.address, codec.streamPing('dialer', seqNo, target.nameBytes), {
-			ping: { seqNo, met },
+			ping: { seqNo, onResult },
 			done,
 		});
 	}
@@ -137,7 +137,7 @@ export class Streams {
 		if (!stream) return;
 		switch (input.type) {
 			case 'connected':
-				stream.ping?.met?.('accepted');
+				stream.ping?.onResult?.('accepted');
 				break;
 			case 'data':
 				this.#read(stream, input.bytes);
@@ -148,7 +148,7 @@ export class Streams {
 				break;
 			case 'fail':
 				this.#forget(stream, stream.complete ? undefined : input.reason);
-				if (input.refused) stream.ping?.met?.('refused');
+				if (input.refused) stream.ping?.onResult?.('refused');
 				break;
 			default:
 				input satisfies never;
@@ -242,10 +242,10 @@ export class Streams {
 	#limitMemory(stream: Stream): void {
 		if (stream.role === 'dialer') return;
 		const held = Math.max(0, stream.decoder.held - FREE_BYTES);
-		const most = this.#context.config.limits.streamBytes;
+		const max = this.#context.config.limits.streamBytes;
 		const all = this.heldBytes - stream.held + held;
 		const grows = held > stream.held;
-		if (grows && (all > most || (all > most * UNKNOWN_HOSTS_BYTES_SHARE && !this.#isMemberHost(stream.peer))))
+		if (grows && (all > max || (all > max * UNKNOWN_HOSTS_BYTES_SHARE && !this.#isMemberHost(stream.peer))))
 			throw new WireError('too-many', 'bytes of incomplete messages');
 		this.heldBytes = all;
 		stream.held = held;
@@ -321,9 +321,9 @@ export class Streams {
 	#receiveAck(stream: Stream, seqNo: number): void {
 		const { ping } = stream;
 		if (seqNo !== ping?.seqNo) this.#close(stream, 'an unexpected ack');
-		else if (ping.met) {
+		else if (ping.onResult) {
 			this.#close(stream, undefined);
-			ping.met('answered');
+			ping.onResult('answered');
 		} else this.#forget(stream, undefined);
 	}
 

@@ -6,7 +6,7 @@ import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { answers, type Path } from '../paths.ts';
 import { someOf } from '../text.ts';
 
-const MOST_ASKED = 3;
+const ASKED_MAX = 3;
 const TRIES = 2;
 /**
  * Sizes to test: the IPv4 minimum, the `packetBytes` minimum, a common overlay MTU, and the UDP payload of Ethernet.
@@ -22,7 +22,7 @@ export function longestPing(packetBytes: number): number {
 
 export async function checkMtu(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
-	const asked = (await context.paths()).filter(answers).slice(0, MOST_ASKED);
+	const asked = (await context.paths()).filter(answers).slice(0, ASKED_MAX);
 	if (asked.length === 0) return skip('no member answers on UDP: see udp-out');
 	const { packetBytes } = context.source.config;
 	const passed = await Promise.all(asked.map((path) => largest(context, path, packetBytes)));

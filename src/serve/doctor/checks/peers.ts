@@ -8,7 +8,7 @@ import { someOf } from '../text.ts';
 
 const RECENT_MS = 600_000;
 /** Number of addresses to ping. */
-const MOST_RIVALS = 5;
+const RIVALS_MAX = 5;
 
 export async function checkPeers(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
@@ -86,7 +86,7 @@ async function liveRival(context: DoctorContext): Promise<Rival | undefined> {
 		.sort((a, b) => a.event.at - b.event.at)
 		.flatMap(({ event, address }) => rivalIn(event, address) ?? []);
 	const latest = [...new Map(rivals.map((rival) => [rival.name + formatAddress(rival.claimed), rival])).values()];
-	const asked = latest.slice(-MOST_RIVALS);
+	const asked = latest.slice(-RIVALS_MAX);
 	if (asked.length === 0) return undefined;
 	const pinger = await context.pinger();
 	const waitMs = pingWaitMs(source);

@@ -8,7 +8,7 @@ import { answers, type Path } from '../paths.ts';
 import type { RelayAnswer } from '../pinger.ts';
 import { someOf } from '../text.ts';
 
-const MOST_ASKED = 3;
+const ASKED_MAX = 3;
 /** Attempts per helper, to tolerate packet loss. */
 const TRIES = 4;
 /** A helper of version 0.1.0 sends a nack after this share of `ackTimeout`. */
@@ -19,7 +19,7 @@ export async function checkUdpIn(context: DoctorContext): Promise<Finding> {
 	const members = (await context.paths()).filter(({ target }) => target.kind === 'member');
 	const reached = members.filter(answers);
 	if (reached.length === 0) return skip('no member answers this node, so none can be asked to ping it');
-	const asked = reached.slice(0, MOST_ASKED);
+	const asked = reached.slice(0, ASKED_MAX);
 	const replies = await Promise.all(asked.map((path) => askToPingUs(context, path)));
 	return conclude(context, asked, replies, `this node reaches ${reached.length} of ${members.length}`);
 }
