@@ -14,10 +14,11 @@ export type {
 export { createMesh, replaceSeeds, startNode } from './create-mesh.ts';
 export type { CommandMessage, DiagnosticMessages } from './diagnostics.ts';
 export { dryRun } from './dry-run.ts';
-export { MeshError, type MeshErrorCode } from './errors.ts';
+export { errorText, MeshError, type MeshErrorCode } from './errors.ts';
 export type { Group, GroupOptions, JobOptions } from './group.ts';
+export { internalsOf, type NodeInternals } from './internals.ts';
 export type { EventDelegate, ExplainedWhy, Mesh, MeshListeners, MeshOptions, Readiness } from './mesh.ts';
-export type { Message, To } from './messages/message.ts';
+export { DATA_BYTES_MAX, type Message, type To } from './messages/message.ts';
 export { nullTransport } from './null-transport.ts';
 export { DEFAULT_PORT } from './options.ts';
 export type { Runtime, StateStorage, Timer } from './runtime.ts';

@@ -15,6 +15,7 @@ import type { Providers } from './discovery.ts';
 import type { Driver } from './driver.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
 import type { Group, GroupOptions, JobArguments } from './group.ts';
+import type { NodeInternals } from './internals.ts';
 import type { Jobs } from './jobs/jobs.ts';
 import { type GroupHost, MemberGroup } from './member-group.ts';
 import type { Mesh, MeshListeners, Readiness } from './mesh.ts';
@@ -73,6 +74,10 @@ export class MeshNode implements Mesh {
 		this.options = parts.options;
 		this.status = parts.status.source;
 		this.#all = new MemberGroup(parts.groupHost, placementOf(this.status));
+	}
+
+	get internals(): NodeInternals {
+		return this.#parts;
 	}
 
 	get name(): string {

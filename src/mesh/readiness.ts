@@ -87,6 +87,11 @@ export class ReadinessWatch {
 		if (this.#waiting !== undefined) this.#delay = { until: Math.max(until, this.#delay?.until ?? until), reason };
 	}
 
+	/** Whether the node has yet to learn the members. */
+	get isJoining(): boolean {
+		return this.#waiting !== undefined;
+	}
+
 	/** Whether the node is ready, apart from a `delay`. */
 	get hasJoined(): boolean {
 		return this.isMember && this.#waiting === undefined;

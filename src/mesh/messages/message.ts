@@ -27,7 +27,7 @@ export type To = string | Member;
 /** Matches every topic in `subscribe` and `handle`. */
 export const ALL_TOPICS = '*';
 export const TOPIC_BYTES_MAX = 128;
-const DATA_BYTES_MAX = CHANNEL_LIMITS.dataBytes;
+export const DATA_BYTES_MAX: number = CHANNEL_LIMITS.dataBytes;
 
 export class ReceivedMessage implements Message {
 	/** An own, enumerable property, so that spreading or cloning a message includes it. */

@@ -1,0 +1,15 @@
+// What the library's other entry points use of a node beyond its public interface.
+
+import type { Mesh } from './mesh.ts';
+import type { ReadinessWatch } from './readiness.ts';
+import type { Scope } from './scope.ts';
+
+export interface NodeInternals {
+	readonly scope: Scope;
+	readonly readiness: Pick<ReadinessWatch, 'isJoining' | 'isMember'>;
+}
+
+/** Not a private field, because the node may come from another copy of the library. */
+export function internalsOf(mesh: Mesh): NodeInternals {
+	return (mesh as Mesh & { readonly internals: NodeInternals }).internals;
+}
