@@ -1,15 +1,12 @@
-// Socket.IO's cluster adapter over mesh messages. Membership events remove ended servers without a timeout.
+// The Socket.IO adapter: applies each operation to the local sockets at once, and passes it to the other servers.
 
-import {
-	type Adapter,
-	ClusterAdapterWithHeartbeat,
-	type ClusterMessage,
-	type ClusterResponse,
-	MessageType,
-} from 'socket.io-adapter';
-import type { Mesh, Message } from '../mesh/index.ts';
-import { type Member, utf8, xxHash32 } from '../swim/index.ts';
-import { decodePayload, encodePayload } from './payload.ts';
+import { Adapter, type BroadcastOptions, type Room, type SocketId } from 'socket.io-adapter';
+import type { Mesh } from '../mesh/index.ts';
+import { Endpoint, type Respond } from './endpoint.ts';
+import { type Hub, hubOf } from './hub.ts';
+import { type Operation, type Packet, type Selection, Type } from './messages.ts';
+import { eventOf, framesOf, type Parser } from './parser.ts';
+import type { Request } from './request.ts';
 
 /** Options of {@link createAdapter}. */
 export interface AdapterOptions {
@@ -27,95 +24,217 @@ export function createAdapter(mesh: Mesh, { key = 'socket.io' }: AdapterOptions 
 		throw new TypeError(`createAdapter: ${String(mesh)} is not a mesh; pass the result of await createMesh()`);
 	if (mesh.options.compat === 'serf' || mesh.options.extensions === false)
 		throw new TypeError("createAdapter: needs ordered messages; remove compat: 'serf' and extensions: false");
+	const hub = hubOf(mesh, `${key}`);
 	return class extends MeshAdapter {
 		constructor(namespace: Namespace) {
-			super(namespace, mesh, key);
+			super(namespace, hub);
 		}
 	};
 }
 
 interface Namespace {
 	readonly name: string;
+	readonly server: { readonly opts?: { readonly parser?: Parser; readonly connectionStateRecovery?: unknown } };
+	_onServerSideEmit(args: unknown[]): void;
 }
 
-class MeshAdapter extends ClusterAdapterWithHeartbeat {
-	readonly #mesh: Mesh;
-	readonly #topic: string;
-	/** The member of each other adapter, by its uid. */
-	readonly #members = new Map<string, string>();
-	readonly #subscriptions: readonly (() => void)[];
+interface Socket {
+	readonly id: SocketId;
+	readonly handshake: Readonly<Record<string, unknown>>;
+	readonly rooms: ReadonlySet<Room>;
+	readonly data: unknown;
+}
 
-	constructor(namespace: Namespace, mesh: Mesh, key: string) {
-		super(namespace, {});
-		this.#mesh = mesh;
-		// A hash, because the name of a namespace can be longer than a topic.
-		this.#topic = `${key}#${xxHash32(utf8(namespace.name)).toString(16)}`;
-		const announce = ({ name }: Member): void => this.#signal(name, MessageType.INITIAL_HEARTBEAT);
-		const remove = ({ name }: Member): void => this.#remove(name);
-		this.#subscriptions = [
-			mesh.subscribe(this.#topic, (message) => this.#receive(message)),
-			mesh.on('dead', remove),
-			mesh.on('leave', remove),
-			mesh.on('restart', remove),
-			mesh.on('restart', announce),
-			mesh.on('join', announce),
-		];
-		super.init();
-	}
+/** As with the Redis adapter. */
+const TIMEOUT_MS = 5_000;
+const warnedServers = new WeakSet<object>();
 
-	override init(): void {
-		// The constructor announces the adapter, because Socket.IO up to 4.8.1 never calls this method.
+class MeshAdapter extends Adapter {
+	declare readonly nsp: Namespace;
+	/** Identifies this server, as in other adapters. */
+	readonly uid: string;
+	readonly #endpoint: Endpoint;
+	readonly #parser: Parser | undefined;
+	#isClosed = false;
+	/** Socket.IO calls `serverCount` directly after `broadcastWithAck`, and expects as many counts of clients. */
+	#serversOfBroadcast: Promise<number> | undefined;
+
+	// Does the work of `init`, which Socket.IO up to 4.8.1 never calls.
+	constructor(namespace: Namespace, hub: Hub) {
+		super(namespace);
+		const { name, server } = namespace;
+		this.#parser = server.opts?.parser;
+		this.#endpoint = new Endpoint(hub, name, (operation, respond) => this.#apply(operation, respond));
+		this.uid = this.#endpoint.uid;
+		if (!server.opts?.connectionStateRecovery || warnedServers.has(server)) return;
+		warnedServers.add(server);
+		hub.scope.warn(
+			'MESH_RECOVERY_UNSUPPORTED',
+			'the Socket.IO adapter stores no events, so a client that reconnects gets a new session; remove the option connectionStateRecovery',
+		);
 	}
 
 	override close(): void {
-		super.close();
-		for (const unsubscribe of this.#subscriptions) unsubscribe();
+		this.#isClosed = true;
+		this.#followSockets();
 	}
 
-	/** Resolves at once: local clients receive a broadcast only afterwards, and must not wait for the slowest member. */
-	protected override async doPublish(message: ClusterMessage): Promise<string> {
-		void this.#send(message);
-		return '';
+	override addAll(id: SocketId, rooms: Set<Room>): void {
+		void super.addAll(id, rooms);
+		if (this.#isClosed) this.#followSockets();
 	}
 
-	protected override async doPublishResponse(requester: string, response: ClusterResponse): Promise<void> {
-		const member = this.#members.get(requester);
-		if (member !== undefined) await this.#send(response, member);
+	override delAll(id: SocketId): void {
+		super.delAll(id);
+		if (this.#isClosed) this.#followSockets();
 	}
 
-	async #send(message: ClusterMessage | ClusterResponse, to?: string): Promise<void> {
-		try {
-			const bytes = encodePayload(message);
-			await (to === undefined ? this.#mesh.publish(this.#topic, bytes) : this.#mesh.send(to, this.#topic, bytes));
-		} catch (error) {
-			// The base class would hide the error.
-			process.emitWarning(`a Socket.IO message was not sent to other servers: ${error}`, {
-				code: 'MESH_MESSAGES_DROPPED',
-			});
+	override broadcast(packet: Packet, opts: BroadcastOptions): void {
+		if (!opts.flags?.local) this.#endpoint.publish(this.#broadcastOf(packet, opts));
+		super.broadcast(packet, opts);
+	}
+
+	override broadcastWithAck(
+		packet: Packet,
+		opts: BroadcastOptions,
+		onClientCount: (count: number) => void,
+		onAck: (value: unknown) => void,
+	): void {
+		const request = opts.flags?.local
+			? undefined
+			: this.#endpoint.request(this.#broadcastOf(packet, opts), timeoutOf(opts), ({ type, data }) => {
+					if (type === Type.clientCount) onClientCount(data.clientCount);
+					if (type === Type.clientAck) onAck((eventOf(this.#parser, data)?.data ?? ['', data.packet])[1]);
+				});
+		super.broadcastWithAck(packet, opts, onClientCount, onAck);
+		// After a failure no count must match, so that Socket.IO reports a timeout.
+		this.#serversOfBroadcast = request ? countServers(request, () => Number.NaN) : Promise.resolve(1);
+	}
+
+	override serverCount(): Promise<number> {
+		const ofBroadcast = this.#serversOfBroadcast;
+		this.#serversOfBroadcast = undefined;
+		if (ofBroadcast) return ofBroadcast;
+		const nobody = { rooms: [this.uid], except: [] };
+		const request = this.#endpoint.request({ type: Type.fetch, data: { opts: nobody } }, TIMEOUT_MS, () => undefined);
+		return countServers(request, () => 1 + request.responders + request.missing.length);
+	}
+
+	override addSockets(opts: BroadcastOptions, rooms: Room[]): void {
+		if (!opts.flags?.local) this.#endpoint.publish({ type: Type.join, data: { opts: selectionOf(opts), rooms } });
+		super.addSockets(opts, rooms);
+	}
+
+	override delSockets(opts: BroadcastOptions, rooms: Room[]): void {
+		if (!opts.flags?.local) this.#endpoint.publish({ type: Type.leave, data: { opts: selectionOf(opts), rooms } });
+		super.delSockets(opts, rooms);
+	}
+
+	override disconnectSockets(opts: BroadcastOptions, close: boolean): void {
+		if (!opts.flags?.local) this.#endpoint.publish({ type: Type.disconnect, data: { opts: selectionOf(opts), close } });
+		super.disconnectSockets(opts, close);
+	}
+
+	override async fetchSockets(opts: BroadcastOptions): Promise<unknown[]> {
+		const sockets: unknown[] = this.#localSockets(opts);
+		if (opts.flags?.local) return sockets;
+		const operation = { type: Type.fetch, data: { opts: selectionOf(opts) } };
+		await this.#endpoint.request(operation, timeoutOf(opts), ({ type, data }) => {
+			if (type === Type.sockets) for (const socket of data.sockets) sockets.push(socket);
+		}).responded;
+		return sockets;
+	}
+
+	override serverSideEmit(packet: unknown[]): void {
+		const callback = packet.at(-1);
+		if (typeof callback !== 'function') {
+			this.#endpoint.publish({ type: Type.serverEmit, data: { packet } });
+			return;
+		}
+		const responses: unknown[] = [];
+		const operation = { type: Type.serverEmit, data: { packet: packet.slice(0, -1) } };
+		const request = this.#endpoint.request(operation, TIMEOUT_MS, ({ type, data }) => {
+			if (type === Type.serverAck) responses.push(data.packet);
+		});
+		void request.responded.then(
+			() => callback(null, responses),
+			(error) => callback(error, responses),
+		);
+	}
+
+	#apply({ type, data }: Operation, respond: Respond | undefined): void {
+		if (type === Type.serverEmit) {
+			this.nsp._onServerSideEmit(respond ? [...data.packet, acknowledgeOnce(respond)] : [...data.packet]);
+			return;
+		}
+		const opts = optionsOf(data.opts);
+		if (type === Type.join) super.addSockets(opts, data.rooms);
+		else if (type === Type.leave) super.delSockets(opts, data.rooms);
+		else if (type === Type.disconnect) super.disconnectSockets(opts, data.close);
+		else if (type === Type.fetch)
+			respond?.({ type: Type.sockets, data: { sockets: this.#localSockets(opts).map(detailsOf) } });
+		else if (type === Type.broadcast) {
+			const packet = { ...data.packet, ...eventOf(this.#parser, data) };
+			if (respond === undefined) super.broadcast(packet, opts);
+			else {
+				super.broadcastWithAck(
+					packet,
+					opts,
+					(clientCount) => respond({ type: Type.clientCount, data: { clientCount } }),
+					(value) => respond({ type: Type.clientAck, data: { packet: value, ...this.#framesOf(['ack', value]) } }),
+				);
+			}
 		}
 	}
 
-	#signal(to: string, type: MessageType.INITIAL_HEARTBEAT | MessageType.HEARTBEAT): void {
-		void this.#send({ type, uid: this.uid, nsp: this.nsp.name }, to);
+	#broadcastOf(packet: Packet, opts: BroadcastOptions): Operation {
+		return { type: Type.broadcast, data: { packet, opts: selectionOf(opts), ...this.#framesOf(packet.data) } };
 	}
 
-	#receive({ from = '', bytes }: Message): void {
-		const message = decodePayload(bytes, this.uid) as ClusterMessage | undefined;
-		if (message === undefined || message.nsp !== this.nsp.name) return;
-		if (message.type === MessageType.ADAPTER_CLOSE) this.#members.delete(message.uid);
-		else this.#members.set(message.uid, from);
-		if (message.type === MessageType.INITIAL_HEARTBEAT) {
-			// The base class would respond to all members.
-			this.#signal(from, MessageType.HEARTBEAT);
-			this.onMessage({ ...message, type: MessageType.HEARTBEAT });
-		} else this.onMessage(message);
+	#framesOf(event: unknown[]): ReturnType<typeof framesOf> {
+		return framesOf(this.#parser, this.nsp.name, event);
 	}
 
-	#remove(name: string): void {
-		for (const [uid, member] of this.#members) {
-			if (member !== name) continue;
-			this.#members.delete(uid);
-			this.onMessage({ type: MessageType.ADAPTER_CLOSE, uid, nsp: this.nsp.name });
-		}
+	/** The inherited `fetchSockets` is asynchronous, so its result would show the effects of later operations. */
+	#localSockets(opts: BroadcastOptions): Socket[] {
+		const sockets: Socket[] = [];
+		// biome-ignore lint/complexity/useLiteralKeys: the method is private in the types.
+		this['apply'](opts, (socket: Socket) => sockets.push(socket));
+		return sockets;
 	}
+
+	/** Socket.IO closes the adapter of an empty namespace, even if a client is still in its middleware. */
+	#followSockets(): void {
+		this.#endpoint.isOpen = this.sids.size > 0;
+	}
+}
+
+/** Counts this server and those that have responded. */
+function countServers(request: Request, onFailure: () => number): Promise<number> {
+	return request.responded.then(() => 1 + request.responders, onFailure);
+}
+
+function acknowledgeOnce(respond: Respond): (value: unknown) => void {
+	let isCalled = false;
+	return (packet) => {
+		if (!isCalled) respond({ type: Type.serverAck, data: { packet } });
+		isCalled = true;
+	};
+}
+
+/** The store of express-session is left out, because it has cycles. */
+function detailsOf({ id, handshake: { sessionStore: _, ...handshake }, rooms, data }: Socket) {
+	return { id, handshake, rooms: [...rooms], data };
+}
+
+function timeoutOf({ flags }: BroadcastOptions): number {
+	return flags?.timeout || TIMEOUT_MS;
+}
+
+function selectionOf({ rooms, except, flags }: BroadcastOptions): Selection {
+	return { rooms: [...rooms], except: [...(except ?? [])], flags };
+}
+
+function optionsOf({ rooms, except, flags = {} }: Selection): BroadcastOptions {
+	return { rooms: new Set(rooms), except: new Set(except), flags };
 }

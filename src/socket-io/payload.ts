@@ -7,8 +7,23 @@
 
 import { Buffer } from 'node:buffer';
 import { isAnyArrayBuffer } from 'node:util/types';
+import { DATA_BYTES_MAX, errorText } from '../mesh/index.ts';
+import { type Operation, type Received, type Response, type Sender, type Signal, Type } from './messages.ts';
 
-export function encodePayload(message: { readonly uid: string }): Uint8Array {
+/** @throws if JSON cannot represent the data, or the result exceeds the size of a message. */
+export function encodePayload(sender: Sender, body: Operation | Response | Signal, requestId?: string): Uint8Array {
+	const { uid, nsp } = sender;
+	const data = body.data && { ...body.data, requestId };
+	try {
+		return encode({ type: body.type, data, uid, nsp });
+	} catch (error) {
+		if (data === undefined || !('frames' in data)) throw error;
+		// The JSON is only a fallback for servers with another parser.
+		return encode({ type: body.type, data: { ...data, packet: undefined }, uid, nsp });
+	}
+}
+
+function encode(message: Sender & { readonly type: number; readonly data: unknown }): Uint8Array {
 	const attachments: Uint8Array[] = [];
 	let end = 0;
 	const detach = (value: unknown): unknown => {
@@ -27,12 +42,14 @@ export function encodePayload(message: { readonly uid: string }): Uint8Array {
 			: Object.fromEntries(Object.entries(value).map(([key, each]) => [key, detach(each)]));
 	});
 	const head = Buffer.from(`0000${message.uid} ${json}`);
+	if (head.length + end > DATA_BYTES_MAX)
+		throw new RangeError(`its ${head.length + end} bytes exceed the limit of ${DATA_BYTES_MAX}`);
 	head.writeUInt32BE(head.length);
 	return end === 0 ? head : Buffer.concat([head, ...attachments]);
 }
 
 /** Undefined for a message of `ownUid`. @throws if the payload is malformed. */
-export function decodePayload(bytes: Uint8Array, ownUid: string): unknown {
+export function decodePayload(bytes: Uint8Array, ownUid?: string): Received | undefined {
 	const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 	const space = buffer.indexOf(' ', 4);
 	const uid = buffer.toString('utf8', 4, space);
@@ -48,4 +65,25 @@ function bytesOf(value: unknown): Uint8Array | undefined {
 	if (typeof value !== 'object') return undefined;
 	if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
 	return isAnyArrayBuffer(value) ? new Uint8Array(value) : undefined;
+}
+
+/** Names what `encodePayload` has rejected, and why. */
+export function unsendableError(sender: Sender, body: Operation | Response, cause: unknown): Error {
+	const what = `${describe(sender, body)} in the Socket.IO namespace ${JSON.stringify(sender.nsp)}`;
+	return new Error(`${what} cannot be sent to other servers: ${errorText(cause)}`, { cause });
+}
+
+function describe(sender: Sender, { type, data }: Operation | Response): string {
+	if (type === Type.broadcast) return `the event ${JSON.stringify(String(data.packet?.data[0]))}`;
+	if (type === Type.serverEmit) return `the event ${JSON.stringify(String(data.packet[0]))}`;
+	if (type === Type.serverAck || type === Type.clientAck) return 'an acknowledgement';
+	if (type !== Type.sockets) return 'a list of rooms';
+	for (const socket of data.sockets) {
+		try {
+			encodePayload(sender, { type, data: { sockets: [socket] } });
+		} catch {
+			return `the data or handshake of the socket ${socket.id}`;
+		}
+	}
+	return 'the list of sockets';
 }

@@ -3,10 +3,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { build } from 'esbuild';
-import type { Adapter } from 'socket.io-adapter';
-import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createAdapter } from '../../src/socket-io/index.ts';
-import { agree, start } from '../support/mesh.ts';
+import { start } from '../support/mesh.ts';
 import { hasPackages, testPackage } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';
 
@@ -66,21 +65,6 @@ it('createAdapter rejects a promise and a Serf cluster', async () => {
 	expect(() => createAdapter(starting as never)).toThrow(TypeError);
 	expect(() => createAdapter(mesh)).toThrow(TypeError);
 });
-
-it.runIf(hasPackages('the Socket.IO adapter', 'socket.io-4.8.1'))(
-	'servers find each other with a Socket.IO that never calls init',
-	async () => {
-		const { Server } = testPackage<{ Server: new (options: object) => { sockets: { adapter: Adapter } } }>(
-			'socket.io-4.8.1',
-		);
-		const a = await start('a');
-		const meshes = [a, await start('b', { seeds: [`127.0.0.1:${a.address.port}`] })];
-		await agree(meshes, 'a b');
-		const adapters = meshes.map((mesh) => new Server({ adapter: createAdapter(mesh) }).sockets.adapter);
-		for (const adapter of adapters) onTestFinished(() => adapter.close());
-		for (const adapter of adapters) await until('it counts both', async () => (await adapter.serverCount()) === 2);
-	},
-);
 
 describe.runIf(hasPackages('the Socket.IO adapter', 'socket.io', 'socket.io-client'))(
 	'three servers',

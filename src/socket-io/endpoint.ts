@@ -1,0 +1,175 @@
+// Connects the adapter of one namespace to those of the other servers: sends operations, and collects responses.
+
+import type { Message } from '../mesh/index.ts';
+import { utf8, xxHash32 } from '../swim/index.ts';
+import { Heartbeats } from './heartbeats.ts';
+import { type Attached, type Hub, randomUid } from './hub.ts';
+import { isOperation, isResponse, type Operation, type Received, type Response, Type } from './messages.ts';
+import { decodePayload, encodePayload, unsendableError } from './payload.ts';
+import { Request } from './request.ts';
+
+export type Respond = (response: Response) => void;
+/** Applies an operation of another server to the local sockets. `respond` is given if it expects responses. */
+type Apply = (operation: Operation, respond: Respond | undefined) => void;
+
+export class Endpoint implements Attached {
+	readonly uid: string = randomUid();
+	readonly nsp: string;
+	/** Carries operations without responses, and everything from and to 0.2.0. */
+	readonly topic: string;
+	readonly #hub: Hub;
+	readonly #apply: Apply;
+	readonly #heartbeats: Heartbeats;
+	readonly #requests = new Map<string, Request>();
+	#lastRequest = 0;
+	#isOpen = true;
+	#detach: (() => void) | undefined;
+
+	constructor(hub: Hub, nsp: string, apply: Apply) {
+		this.#hub = hub;
+		this.nsp = nsp;
+		this.#apply = apply;
+		// A hash, because the name of a namespace can be longer than a topic.
+		this.topic = hub.topic + xxHash32(utf8(nsp)).toString(16);
+		this.#heartbeats = new Heartbeats(hub, this);
+		this.#updateAttachment();
+	}
+
+	/** A closed endpoint receives no operations, but can still send them. */
+	get isOpen(): boolean {
+		return this.#isOpen;
+	}
+
+	set isOpen(isOpen: boolean) {
+		this.#isOpen = isOpen;
+		this.#updateAttachment();
+	}
+
+	/** Sends the operation as it is now to all other servers. */
+	publish(operation: Operation): void {
+		const { outbox } = this.#hub;
+		const bytes = this.#encode(operation);
+		if (bytes instanceof Error) return;
+		outbox.whenJoined(bytes, () => {
+			outbox.publish(this.topic, bytes);
+			if (this.#detach === undefined) this.#heartbeats.close();
+		});
+	}
+
+	/** Like `publish`, with responses. If the node closes first, the request ends with those that it has. */
+	request(operation: Operation, timeoutMs: number, onResponse: Respond): Request {
+		const { outbox, scope } = this.#hub;
+		const id = `${this.uid}.${++this.#lastRequest}`;
+		let cancelTimer: (() => void) | undefined;
+		const request = new Request(onResponse, () => {
+			cancelTimer?.();
+			this.#requests.delete(id);
+			this.#updateAttachment();
+		});
+		this.#requests.set(id, request);
+		this.#updateAttachment();
+		const bytes = this.#encode(operation, id);
+		if (bytes instanceof Error) request.end(bytes);
+		else outbox.whenJoined(bytes, () => this.#send(request, bytes));
+		const onClose = (): void => {
+			if (request.missing.length > 0) outbox.reportLoss('late');
+			request.end();
+		};
+		if (this.#requests.has(id)) cancelTimer = scope.after(timeoutMs, () => this.#expire(request), onClose);
+		outbox.delayLeave(request.responded);
+		return request;
+	}
+
+	run(from: string, topic: string, operation: Received<Operation>): void {
+		const { requestId } = operation.data;
+		if (requestId !== undefined) this.#apply(operation, (response) => this.#respond(from, topic, requestId, response));
+		else if (this.#isOpen) this.#apply(operation, undefined);
+	}
+
+	collect(from: string, response: Received<Response>): void {
+		this.#requests.get(response.data.requestId ?? '')?.receive(from, response);
+	}
+
+	greet(member: string): void {
+		this.#heartbeats.greet(member);
+	}
+
+	forget(member: string): void {
+		this.#heartbeats.forget(member);
+		for (const request of this.#requests.values()) request.forget(member);
+	}
+
+	#send(request: Request, bytes: Uint8Array): void {
+		const { mesh, rollCall, topic, members, olderMembers } = this.#hub;
+		const servers = members.filter((name) => {
+			const isServer = rollCall.isServer(name);
+			if (typeof isServer === 'object') void isServer.then((reply) => reply === false && request.forget(name));
+			return isServer !== false;
+		});
+		if (this.#hub.respondersTo(this).length > 0) servers.push(mesh.name);
+		request.sentTo([...servers, ...olderMembers]);
+		for (const name of servers) void mesh.send(name, topic, bytes);
+		for (const name of olderMembers) {
+			this.#heartbeats.list(name, (uids) => request.expect(name, uids));
+			void mesh.send(name, this.topic, bytes);
+		}
+		if (this.#detach === undefined) this.#heartbeats.close();
+	}
+
+	#expire(request: Request): void {
+		const { missing } = request;
+		// Their list of adapters may be outdated, if a message was lost.
+		for (const name of missing) if (this.#hub.isOlder(name)) this.#heartbeats.greet(name);
+		const cause = this.#hub.outbox.isWaiting
+			? `this node has not joined the cluster. ${this.#hub.mesh.readiness.reasons.join(' ')}`
+			: `missing ${missing.length} responses, from ${missing.join(', ')}`;
+		request.end(new Error(`timeout reached: ${cause}`));
+	}
+
+	#respond(to: string, topic: string, requestId: string, response: Response): void {
+		let bytes = this.#encode(response, requestId);
+		if (bytes instanceof Error)
+			bytes = encodePayload(this, { type: Type.failure, data: { reason: bytes.message } }, requestId);
+		void this.#hub.mesh.send(to, topic, bytes);
+		if (this.#detach === undefined && topic === this.topic) this.#heartbeats.close();
+	}
+
+	#receive({ from = '', bytes }: Message): void {
+		const message = decodePayload(bytes, this.uid);
+		if (message?.nsp !== this.nsp) return;
+		if (this.#hub.isOlder(from)) this.#heartbeats.note(from, message);
+		else if (from !== this.#hub.mesh.name) this.#hub.rollCall.noteServer(from);
+		if (isResponse(message)) this.collect(from, message);
+		else if (isOperation(message)) this.run(from, this.topic, message);
+		else if (message.type === Type.close) for (const each of this.#requests.values()) each.forget(from, message.uid);
+	}
+
+	/** Reports data that cannot be sent, and returns an error that names the cause. */
+	#encode(body: Operation | Response, requestId?: string): Uint8Array | Error {
+		try {
+			return encodePayload(this, body, requestId);
+		} catch (cause) {
+			const error = unsendableError(this, body, cause);
+			this.#hub.outbox.warn(error.message);
+			return error;
+		}
+	}
+
+	#updateAttachment(): void {
+		const isNeeded = this.#isOpen || this.#requests.size > 0;
+		if (isNeeded === (this.#detach !== undefined)) return;
+		if (isNeeded) {
+			const unsubscribe = this.#hub.mesh.subscribe(this.topic, (message) => this.#receive(message));
+			const detach = this.#hub.attach(this);
+			this.#detach = () => {
+				unsubscribe();
+				detach();
+			};
+			for (const member of this.#hub.olderMembers) this.#heartbeats.greet(member);
+		} else {
+			this.#detach?.();
+			this.#detach = undefined;
+			this.#heartbeats.close();
+		}
+	}
+}

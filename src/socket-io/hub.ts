@@ -1,0 +1,140 @@
+// What all adapters of a node with one key share: who the other servers are, and the topic for requests and responses.
+// The hub responds for namespaces that this node does not have, so no server needs to know the namespaces of another.
+
+import { randomBytes } from 'node:crypto';
+import { internalsOf, type Mesh, type Message, type NodeInternals } from '../mesh/index.ts';
+import { type Member, supports } from '../swim/index.ts';
+import { isOperation, isResponse, type Operation, type Received, type Response, Type } from './messages.ts';
+import { Outbox } from './outbox.ts';
+import { decodePayload, encodePayload } from './payload.ts';
+import { RollCall } from './roll-call.ts';
+
+/** The part of an adapter that the hub calls. */
+export interface Attached {
+	readonly uid: string;
+	readonly nsp: string;
+	/** A closed adapter stays attached until its own requests have ended. */
+	readonly isOpen: boolean;
+	run(from: string, topic: string, operation: Received<Operation>): void;
+	collect(from: string, response: Received<Response>): void;
+	/** The process of a member has ended. */
+	forget(member: string): void;
+	/** A member runs a process that is new to this node. */
+	greet(member: string): void;
+}
+
+/** A global symbol, because a bundler can load this module twice, and a topic has only one handler. */
+const HUBS = Symbol.for('longbow-mesh.socket.io');
+
+/** The hub lives as long as the node. */
+export function hubOf(mesh: Mesh, key: string): Hub {
+	const node: NodeInternals & { [HUBS]?: Map<string, Hub> } = internalsOf(mesh);
+	node[HUBS] ??= new Map();
+	const hub = node[HUBS].get(key) ?? new Hub(mesh, key);
+	node[HUBS].set(key, hub);
+	return hub;
+}
+
+export function randomUid(): string {
+	return randomBytes(8).toString('hex');
+}
+
+export class Hub {
+	readonly mesh: Mesh;
+	readonly scope: NodeInternals['scope'];
+	/** Also the prefix of each namespace's topic. */
+	readonly topic: string;
+	readonly outbox: Outbox;
+	readonly rollCall: RollCall;
+	readonly #uid = randomUid();
+	readonly #namespaces = new Map<string, Set<Attached>>();
+
+	constructor(mesh: Mesh, key: string) {
+		this.mesh = mesh;
+		this.scope = internalsOf(mesh).scope;
+		this.topic = `${key}#`;
+		this.outbox = new Outbox(mesh);
+		this.rollCall = new RollCall(mesh, this.topic);
+		mesh.subscribe(this.topic, (message) => this.#receive(message));
+		let joined: Member | undefined;
+		mesh.on('join', (member) => {
+			joined = member;
+			this.#greet(member);
+		});
+		mesh.on('restart', (member) => {
+			// After `join`, requests already go to the new process.
+			if (member.name === joined?.name && member.incarnation === joined.incarnation) return;
+			this.#forget(member);
+			this.#greet(member);
+		});
+		mesh.on('dead', (member) => this.#forget(member));
+		mesh.on('leave', (member) => this.#forget(member));
+		for (const member of mesh.members) this.#greet(member);
+	}
+
+	/** The other members that can have a hub. */
+	get members(): string[] {
+		return this.mesh.members.filter((member) => this.#canHaveHub(member)).map(({ name }) => name);
+	}
+
+	/** The members that can have the adapter of 0.2.0. */
+	get olderMembers(): string[] {
+		return this.mesh.members.filter(isOlder).map(({ name }) => name);
+	}
+
+	isOlder(name: string): boolean {
+		const member = this.mesh.member(name);
+		return member !== undefined && isOlder(member);
+	}
+
+	/** Returns a function that detaches the adapter. */
+	attach(adapter: Attached): () => void {
+		const adapters = this.#namespaces.get(adapter.nsp) ?? new Set();
+		this.#namespaces.set(adapter.nsp, adapters.add(adapter));
+		return () => {
+			adapters.delete(adapter);
+			if (adapters.size === 0) this.#namespaces.delete(adapter.nsp);
+		};
+	}
+
+	/** The adapters of this node that respond to the sender. One process can have several Socket.IO servers. */
+	respondersTo({ uid, nsp }: Pick<Attached, 'uid' | 'nsp'>): Attached[] {
+		return [...(this.#namespaces.get(nsp) ?? [])].filter((adapter) => adapter.isOpen && adapter.uid !== uid);
+	}
+
+	#receive({ from = '', bytes }: Message): void {
+		const message = decodePayload(bytes)!;
+		const { nsp } = message;
+		if (isResponse(message)) for (const adapter of this.#namespaces.get(nsp) ?? []) adapter.collect(from, message);
+		if (!isOperation(message)) return;
+		this.rollCall.noteServer(from);
+		const adapters = this.respondersTo(message);
+		const roster = { type: Type.roster, data: { uids: adapters.map(({ uid }) => uid) } };
+		void this.mesh.send(from, this.topic, encodePayload({ uid: this.#uid, nsp }, roster, message.data.requestId));
+		for (const adapter of adapters) adapter.run(from, this.topic, message);
+	}
+
+	#greet(member: Member): void {
+		// Its own roll call may have come first, but it still has to learn of this server.
+		this.rollCall.forget(member.name);
+		if (this.#canHaveHub(member)) void this.rollCall.isServer(member.name);
+		else if (isOlder(member)) for (const adapter of this.#adapters()) adapter.greet(member.name);
+	}
+
+	#forget({ name }: Member): void {
+		this.rollCall.forget(name);
+		for (const adapter of this.#adapters()) adapter.forget(name);
+	}
+
+	#adapters(): Attached[] {
+		return [...this.#namespaces.values()].flatMap((adapters) => [...adapters]);
+	}
+
+	#canHaveHub(member: Member): boolean {
+		return member.name !== this.mesh.name && supports(member, 'socketIoHub');
+	}
+}
+
+function isOlder(member: Member): boolean {
+	return supports(member, 'channels') && !supports(member, 'socketIoHub');
+}

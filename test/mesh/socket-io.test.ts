@@ -1,0 +1,283 @@
+// The Socket.IO adapter on a simulated cluster: start, shutdown, faults, other members and idle traffic.
+
+import { describe, expect, it } from 'vitest';
+import type { Mesh } from '../../src/mesh/index.ts';
+import { createAdapter } from '../../src/socket-io/index.ts';
+import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { converged, startNodes } from '../support/simulated.ts';
+import { bindMemoryEngine, connectInMemory } from '../support/socket-io/memory-client.ts';
+import { createServer, type Namespace, namesOf, type Server, type Socket } from '../support/socket-io/packages.ts';
+import { hasPackages, testPackage } from '../support/test-packages.ts';
+
+/** A server with one client, which has the name of the node. */
+interface Chat {
+	readonly mesh: Mesh;
+	readonly server: Server;
+	readonly io: Namespace;
+	readonly socket: Socket;
+	readonly events: unknown[][];
+}
+
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+
+function serverOn(mesh: Mesh, options: object = {}, key?: string): Server {
+	const server = createServer({ adapter: createAdapter(mesh, { key }), ...options });
+	bindMemoryEngine(server);
+	server.sockets.on('name', (done: (name: string) => void) => done(mesh.name));
+	return server;
+}
+
+async function chatOn(mesh: Mesh, options?: object, key?: string): Promise<Chat> {
+	const server = serverOn(mesh, options, key);
+	const events = connectInMemory(server, mesh.name);
+	const socket = await new Promise<Socket>((resolve) => server.sockets.on('connection', resolve));
+	return { mesh, server, io: server.sockets, socket, events };
+}
+
+async function startChats<const Names extends readonly string[]>(
+	cluster: TestCluster,
+	names: Names,
+	options?: Omit<NodeOptions, 'name'>,
+): Promise<{ [I in keyof Names]: Chat }> {
+	const chats: Chat[] = [];
+	for (const name of names) chats.push(await chatOn(await cluster.start({ name, ...options })));
+	await converged(cluster);
+	return chats as { [I in keyof Names]: Chat };
+}
+
+const online = async (io: Namespace): Promise<string> => namesOf(await io.fetchSockets()).join(' ');
+
+/** Runs the test on a simulated cluster. The adapter's warnings must match `warnings`. */
+async function run(test: (cluster: TestCluster) => unknown, { seed = 1, loss = 0, warnings = [] as RegExp[] } = {}) {
+	const seen: string[] = [];
+	const onWarning = ({ code, message }: { code: string; message: string }): void => {
+		if (code === 'MESH_MESSAGES_DROPPED' || code === 'MESH_LISTENER_FAILED') seen.push(message);
+	};
+	await runCluster({ seed, network: { loss }, onWarning }, test);
+	expect(seen).toEqual(warnings.map((warning) => expect.stringMatching(warning)));
+}
+
+describe.runIf(hasPackages('the Socket.IO adapter', 'socket.io', 'socket.io-msgpack-parser'))('Socket.IO', () => {
+	describe('a starting server', () => {
+		it.each(SEEDS)('reaches all servers with its first calls, in order (seed %i)', (seed) =>
+			run(
+				async (cluster) => {
+					const chats = await startChats(cluster, ['a', 'b', 'c', 'd', 'e', 'f']);
+					const io = serverOn(await cluster.start({ name: 'new', seeds: ['a'] })).sockets;
+					io.emit('first');
+					const calls = [online(io), io.timeout(60_000).emitWithAck('second'), io.serverSideEmitWithAck('name')];
+					const [names, ...acknowledgements] = await Promise.all(calls);
+					expect(names).toBe('a b c d e f');
+					for (const each of acknowledgements) expect([...each].sort().join(' ')).toBe(names);
+					for (const { events } of chats) expect(events).toEqual([['first'], ['second']]);
+				},
+				{ seed, loss: seed % 2 === 0 ? 0.05 : 0 },
+			),
+		);
+
+		it('does not wait until a job with a quorum makes the node ready', () =>
+			run(async (cluster) => {
+				await startChats(cluster, ['a']);
+				const mesh = await cluster.start({ name: 'b' });
+				mesh.own('report', () => undefined, { quorum: 2 });
+				expect([await online(serverOn(mesh).sockets), mesh.readiness.ready]).toEqual(['a', false]);
+			}));
+
+		it('serves its own clients at once, and names the cause of a timeout', () =>
+			run(async (cluster) => {
+				const { io, events } = await chatOn(await cluster.start({ name: 'a', seeds: ['10.9.9.9'] }));
+				io.emit('local');
+				expect(events).toEqual([['local']]);
+				await expect(io.timeout(500).fetchSockets()).rejects.toThrow(/has not joined the cluster\. No known peer/);
+				expect(await online(io)).toBe('a');
+			}));
+
+		it('warns when it holds too much, and when it leaves before it has joined', () =>
+			run(
+				async (cluster) => {
+					const mesh = await cluster.start({ name: 'a', seeds: ['10.9.9.9'] });
+					const io = serverOn(mesh).sockets;
+					for (let count = 0; count < 11; count++) io.emit('large', Buffer.alloc(1_000_000));
+					await mesh.leave();
+				},
+				{ warnings: [/too many wait/, /stopped before it had joined/] },
+			));
+
+		it('is found although its node ran without a server at first', () =>
+			run(async (cluster) => {
+				const [late] = await startNodes(cluster, ['late']);
+				const [a] = await startChats(cluster, ['a']);
+				expect(await online(a.io)).toBe('a');
+				await chatOn(late);
+				await cluster.sleep(50);
+				expect(await online(a.io)).toBe('a late');
+			}));
+	});
+
+	describe('shutdown', () => {
+		function reportLeaving({ io, socket }: Chat): void {
+			socket.on('disconnect', async () => io.emit('online', await online(io)));
+		}
+
+		it.each(SEEDS)('leave waits for fetchSockets in a disconnect handler, and for its event (seed %i)', (seed) =>
+			run(
+				async (cluster) => {
+					const [a, b] = await startChats(cluster, ['a', 'b', 'c']);
+					reportLeaving(b);
+					await b.server.close();
+					await b.mesh.leave();
+					expect(a.events).toEqual([['online', 'a c']]);
+				},
+				{ seed, loss: seed % 2 === 0 ? 0.05 : 0 },
+			),
+		);
+
+		it('all servers stop at once without a warning', () =>
+			run(async (cluster) => {
+				const chats = await startChats(cluster, ['a', 'b', 'c']);
+				for (const chat of chats) reportLeaving(chat);
+				await Promise.all(chats.map(({ server, mesh }) => Promise.resolve(server.close()).then(() => mesh.leave())));
+			}));
+
+		it.each(['leave', 'close'] as const)('after %s, calls cover the local server and cause one warning', (stop) =>
+			run(
+				async (cluster) => {
+					const [, { mesh, io }] = await startChats(cluster, ['a', 'b']);
+					await mesh[stop]();
+					const before = cluster.now;
+					io.emit('lost');
+					const calls = [online(io), io.timeout(60_000).emitWithAck('who'), io.serverSideEmitWithAck('name')];
+					expect([await Promise.all(calls), cluster.now]).toEqual([['b', ['b'], []], before]);
+				},
+				{ warnings: [/await io\.close\(\) before mesh\.leave\(\)/] },
+			),
+		);
+
+		it('an event after leave causes a warning', () =>
+			run(
+				async (cluster) => {
+					const [, { mesh, io }] = await startChats(cluster, ['a', 'b']);
+					await mesh.leave();
+					io.emit('lost');
+					await cluster.sleep(1);
+				},
+				{ warnings: [/has left the cluster/] },
+			));
+	});
+
+	describe('faults', () => {
+		it.each(['kill', 'restart'] as const)('calls in flight go on without a server after a %s', (fault) =>
+			run(async (cluster) => {
+				const [{ io }] = await startChats(cluster, ['a', 'b', 'c']);
+				cluster.pause('c');
+				const calls = [online(io), io.timeout(60_000).emitWithAck('who'), io.serverSideEmitWithAck('name')];
+				await cluster.sleep(20);
+				await cluster[fault]('c');
+				expect(await Promise.all(calls)).toEqual(['a b', ['a', 'b'], ['b']]);
+			}),
+		);
+
+		it('a timeout names the server that has not responded', () =>
+			run(async (cluster) => {
+				const [{ io }] = await startChats(cluster, ['a', 'b', 'c']);
+				cluster.pause('c');
+				await expect(io.timeout(500).fetchSockets()).rejects.toThrow('timeout reached: missing 1 responses, from c');
+			}));
+
+		it('servers find each other after a partition, also from a listener of join', () =>
+			run(async (cluster) => {
+				const [a, b] = await startChats(cluster, ['a', 'b']);
+				cluster.partition('a', 'b');
+				await cluster.until(() => a.mesh.members.length + b.mesh.members.length === 2);
+				expect(await online(a.io)).toBe('a');
+				cluster.heal();
+				expect(await new Promise((resolve) => a.mesh.on('join', () => resolve(online(a.io))))).toBe('a b');
+				await converged(cluster);
+				expect(await online(b.io)).toBe('a b');
+			}));
+	});
+
+	describe('other members', () => {
+		it('a stalled member without a server, or with another key, delays no call', () =>
+			run(async (cluster) => {
+				const [wildcard, other] = await startNodes(cluster, ['wildcard', 'other', 'plain']);
+				const requests: string[] = [];
+				wildcard.handle('*', ({ from }) => requests.push(from!));
+				const { events } = await chatOn(other, {}, 'shop');
+				const [{ io }] = await startChats(cluster, ['a', 'b']);
+				io.emit('chat');
+				await cluster.sleep(100);
+				for (const name of ['wildcard', 'other', 'plain']) cluster.pause(name);
+				expect(namesOf(await io.timeout(50).fetchSockets())).toEqual(['a', 'b']);
+				expect([events, requests.sort()]).toEqual([[], ['a', 'b', 'other']]);
+			}));
+
+		it('two servers in one process are two servers for all', () =>
+			run(async (cluster) => {
+				const [a, b] = await startChats(cluster, ['a', 'b']);
+				const second = await chatOn(b.mesh);
+				b.io.emit('chat');
+				for (const { io } of [a, b]) expect([await online(io), await io.adapter.serverCount()]).toEqual(['a b b', 3]);
+				expect(second.events).toEqual([['chat']]);
+			}));
+
+		it('a server with another parser gets the JSON form of an event', () =>
+			run(async (cluster) => {
+				const [a] = await startChats(cluster, ['a']);
+				const mesh = await cluster.start({ name: 'b' });
+				serverOn(mesh, { parser: testPackage('socket.io-msgpack-parser') }).sockets.emit('at', new Date(0));
+				await cluster.until(() => a.events.length > 0);
+				expect(a.events).toEqual([['at', new Date(0).toJSON()]]);
+			}));
+
+		it('2,000 idle namespaces on three servers send nothing', () =>
+			run(async (cluster) => {
+				const chats = await startChats(cluster, ['a', 'b', 'c']);
+				await cluster.sleep(1_000);
+				const sent = () => chats.map(({ mesh }) => ({ ...mesh.status.counters.messages }));
+				const before = sent();
+				for (const { server } of chats) for (let team = 0; team < 2_000; team++) server.of(`/team-${team}`);
+				await cluster.sleep(60_000);
+				expect(sent()).toEqual(before);
+				expect(await chats[0].server.of('/team-7').adapter.serverCount()).toBe(3);
+			}));
+	});
+
+	describe('data that cannot be sent', () => {
+		const cycle: Record<string, unknown> = {};
+		cycle.self = cycle;
+
+		it.each([
+			['a BigInt', 1n, 'BigInt'],
+			['a cycle', cycle, 'circular'],
+			['too many bytes', 'x'.repeat(9_000_000), 'exceed the limit of 8388608'],
+		])('%s fails a call at once, with the cause', (_, data, cause) =>
+			run(
+				async (cluster) => {
+					const [a, b] = await startChats(cluster, ['a', 'b']);
+					b.socket.data = data;
+					b.io.on('value', (done: (value: unknown) => void) => done(data));
+					const before = cluster.now;
+					const socket = `^b cannot respond: the data or handshake of the socket ${b.socket.id} .*${cause}`;
+					await expect(a.io.fetchSockets()).rejects.toThrow(new RegExp(socket));
+					await expect(a.io.serverSideEmitWithAck('value')).rejects.toThrow(cause);
+					await expect(a.io.serverSideEmitWithAck('name', data)).rejects.toThrow(cause);
+					a.io.serverSideEmit('note', data);
+					expect(cluster.now - before).toBeLessThan(100);
+				},
+				{ warnings: [/the socket/, /an acknowledgement/, /the event "name"/, /the event "note"/] },
+			),
+		);
+
+		it('an oversized event reaches only local clients, with a warning', () =>
+			run(
+				async (cluster) => {
+					const [a, b] = await startChats(cluster, ['a', 'b']);
+					a.io.emit('large', 'x'.repeat(9_000_000));
+					await online(a.io);
+					expect([a.events.length, b.events.length]).toEqual([1, 0]);
+				},
+				{ warnings: [/the event "large" in the Socket.IO namespace "\/" cannot be sent/] },
+			));
+	});
+});
