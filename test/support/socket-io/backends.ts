@@ -1,0 +1,84 @@
+// What connects Socket.IO servers in a comparison: a real Redis, or mesh nodes on loopback.
+
+import { onTestFinished } from 'vitest';
+import { createMesh, type Mesh } from '../../../src/mesh/index.ts';
+import { createAdapter } from '../../../src/socket-io/index.ts';
+import { at, start } from '../mesh.ts';
+import { freePort } from '../ports.ts';
+import { Running } from '../running.ts';
+import { testPackage } from '../test-packages.ts';
+
+/** The connection of one server to the others. */
+export interface Link {
+	readonly adapter: unknown;
+	/** Resolves when the other servers reach the namespaces of this one. */
+	ready(): Promise<unknown>;
+	/** The last step of a shutdown. */
+	close(): Promise<unknown>;
+}
+
+/** Connects one more server. The link ends with the test. */
+export type Backend = (name: string) => Promise<Link>;
+
+export interface Build {
+	readonly createMesh: typeof createMesh;
+	readonly createAdapter: typeof createAdapter;
+}
+
+/** `buildOf` selects the release of each server. */
+export function meshBackend(buildOf = (_name: string): Build => ({ createMesh, createAdapter })): Backend {
+	const running = new Set<Mesh>();
+	return async (name) => {
+		const build = buildOf(name);
+		// A busy machine must cause no death.
+		const options = { seeds: [...running].map(at), suspicionTimeoutMs: 30_000, leaveTimeoutMs: 10_000 };
+		const mesh = await start(name, options, build.createMesh);
+		running.add(mesh);
+		return {
+			adapter: build.createAdapter(mesh),
+			ready: () => mesh.ready({ members: running.size }),
+			close() {
+				running.delete(mesh);
+				return mesh.leave();
+			},
+		};
+	};
+}
+
+interface RedisClient {
+	readonly isOpen: boolean;
+	connect(): Promise<unknown>;
+	ping(): Promise<unknown>;
+	close(): Promise<unknown>;
+	on(event: 'error', listener: () => void): RedisClient;
+}
+
+export interface Redis {
+	/** Each backend has its own channels. */
+	backend(): Backend;
+	stop(): Promise<unknown>;
+}
+
+export async function startRedis(): Promise<Redis> {
+	const port = await freePort();
+	const server = new Running('redis-server', ['--bind', '127.0.0.1', '--port', String(port), '--save', '']);
+	await server.until('Redis listens', () => server.stdout.includes('Ready to accept connections'));
+	const { createClient } = testPackage<{ createClient(options: object): RedisClient }>('redis');
+	const redis = testPackage<{ createAdapter(...args: object[]): unknown }>('@socket.io/redis-adapter');
+	let keys = 0;
+	const connect = async (key: string): Promise<Link> => {
+		const clients = [0, 1].map(() => createClient({ url: `redis://127.0.0.1:${port}` }).on('error', () => undefined));
+		const ready = () => Promise.all(clients.map((client) => client.ping()));
+		const close = () => Promise.all(clients.map((client) => client.isOpen && client.close()));
+		await Promise.all(clients.map((client) => client.connect()));
+		onTestFinished(async () => void (await close()));
+		return { adapter: redis.createAdapter(...clients, { key }), ready, close };
+	};
+	return {
+		backend() {
+			const key = `test-${++keys}`;
+			return () => connect(key);
+		},
+		stop: () => server.end(),
+	};
+}
