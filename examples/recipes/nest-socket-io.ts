@@ -1,0 +1,56 @@
+// A NestJS gateway that shares its rooms with those of all members.
+
+import 'reflect-metadata';
+import { type INestApplication, Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { IoAdapter } from '@nestjs/platform-socket.io';
+import { WebSocketGateway, WebSocketServer } from '@nestjs/websockets';
+import { createMesh, type Mesh } from 'longbow-mesh';
+import { createAdapter } from 'longbow-mesh/socket.io';
+import type { Namespace } from 'socket.io';
+
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946 } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+
+@WebSocketGateway({ namespace: 'chat' })
+class ChatGateway {
+	@WebSocketServer() readonly chat!: Namespace;
+
+	handleConnection() {
+		this.announce().catch(console.error);
+	}
+
+	handleDisconnect() {
+		this.announce().catch(console.error);
+	}
+
+	async announce() {
+		this.chat.emit('online', (await this.chat.fetchSockets()).length);
+	}
+}
+
+@Module({ providers: [ChatGateway] })
+class AppModule {}
+
+class MeshIoAdapter extends IoAdapter {
+	readonly #mesh: Mesh;
+
+	constructor(app: INestApplication, mesh: Mesh) {
+		super(app);
+		this.#mesh = mesh;
+	}
+
+	override createIOServer(port: number, options?: object) {
+		return super.createIOServer(port, { ...options, adapter: createAdapter(this.#mesh) });
+	}
+
+	// NestJS calls this after it has closed the Socket.IO servers.
+	override async dispose() {
+		await this.#mesh.leave();
+	}
+}
+
+const app = await NestFactory.create(AppModule, { logger: ['warn', 'error'] });
+app.useWebSocketAdapter(new MeshIoAdapter(app, await createMesh(options)));
+await app.listen(Number(PORT), HOST);
+process.once('SIGTERM', () => app.close());

@@ -1,0 +1,29 @@
+// A Socket.IO server that shares its rooms with those of all members.
+
+import { createServer } from 'node:http';
+import { createMesh } from 'longbow-mesh';
+import { createAdapter } from 'longbow-mesh/socket.io';
+import { Server } from 'socket.io';
+
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946 } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+const server = createServer();
+
+const mesh = await createMesh(options);
+const io = new Server(server, { adapter: createAdapter(mesh) });
+
+async function announce() {
+	const sockets = await io.fetchSockets(); // of all servers
+	io.emit('online', sockets.length); // to the clients of all servers
+}
+
+io.on('connection', (socket) => {
+	announce().catch(console.error);
+	socket.on('disconnect', () => announce().catch(console.error));
+});
+server.listen(Number(PORT), HOST);
+
+process.once('SIGTERM', async () => {
+	await io.close(); // runs the disconnect handlers
+	await mesh.leave(); // waits for what they send
+});
