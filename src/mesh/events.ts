@@ -2,7 +2,7 @@
 
 import type { Placement, PlacementSnapshot } from '../ring/index.ts';
 import { explainWhy } from '../status/index.ts';
-import type { Member, Memberlist, MeshEvent } from '../swim/index.ts';
+import { isLive, type Member, type Memberlist, type MeshEvent } from '../swim/index.ts';
 import { nameLostError, sharedNameText } from './errors.ts';
 import { EventStream } from './event-stream.ts';
 import type { EventDelegate, MeshListeners } from './mesh.ts';
@@ -113,7 +113,7 @@ export class EventHub {
 		while (this.#log.length > 0) {
 			for (let entry = this.#log.shift(); entry !== undefined; entry = this.#log.shift()) {
 				this.#emitDelegate(entry);
-				this.#emitByName(entry);
+				this.#emitByName(entry.event);
 				this.#emit('event', entry.event);
 				for (const stream of this.#streams) stream.push(entry.event);
 			}
@@ -134,12 +134,12 @@ export class EventHub {
 		if (change?.type === 'left') this.#guard(() => delegate.notifyLeave?.(change.member));
 	}
 
-	#emitByName({ event, change }: Entry): void {
+	#emitByName(event: MeshEvent): void {
 		if (event.type === 'update') this.#emit('update', event.member, event.previous);
 		if (event.type === 'restart') this.#emit('restart', event.member);
 		if (event.type === 'conflict') this.#emitConflict(event);
 		if (event.type !== 'state') return;
-		const names = listenerNames(event, change?.type === 'joined').filter((name) => this.#listeners.has(name));
+		const names = listenerNames(event).filter((name) => this.#listeners.has(name));
 		if (names.length === 0) return;
 		const text = explainWhy(event.why, { at: event.at, ackTimeoutMs: this.#ackTimeoutMs });
 		for (const name of names) this.#emit(name, event.member, { ...event.why, text });
@@ -211,8 +211,12 @@ export function ownerChange(member: Member, before: boolean, after: boolean): Ow
 
 type StateListener = 'join' | 'suspect' | 'alive' | 'dead' | 'leave';
 
-/** `join` is always the first event of a member, and the death of a member that never joined is not published. */
-function listenerNames(event: Extract<MeshEvent, { type: 'state' }>, joined: boolean): StateListener[] {
+/**
+ * `join` reports each addition to `mesh.members`, also of a dead member that returns as a suspect and so is not on the
+ * ring yet. The death of a member that never joined is not published.
+ */
+function listenerNames(event: Extract<MeshEvent, { type: 'state' }>): StateListener[] {
+	const joined = !isLive({ state: event.from });
 	switch (event.to) {
 		case 'alive':
 			return [joined ? 'join' : 'alive'];
