@@ -23,7 +23,7 @@ export const admission: CheckerKind = {
 				if (accuser === undefined || accuser === host.name || known.get(accuser) === 'alive') return;
 				report(
 					[host.name, accuser],
-					`${host.name} accepted a suspicion from ${accuser}, which it considers ${known.get(accuser) ?? 'unknown'}`,
+					`${host.name} accepted a suspicion from ${accuser}, which it lists as ${known.get(accuser) ?? 'unknown'}`,
 					[line(cluster.now, host.name, JSON.stringify(event))],
 				);
 			},

@@ -21,7 +21,7 @@ export const caps: CheckerKind = {
 					};
 					for (const [table, size] of Object.entries(sizes)) {
 						if (size <= limits[table]!) continue;
-						report([host.name], `${host.name} keeps ${size} ${table}, ${limits[table]} are allowed`, [
+						report([host.name], `${host.name} has ${size} ${table}, but the limit is ${limits[table]}`, [
 							line(cluster.now, host.name, JSON.stringify(sizes)),
 						]);
 					}

@@ -12,7 +12,7 @@ export const conflicts: CheckerKind = {
 				if (event.type !== 'conflict' || lives.of(event.name).length !== 1) return;
 				report(
 					[host.name, event.name],
-					`${host.name} sees a conflict about ${event.name}, although only one process has used that name`,
+					`${host.name} reported a name conflict for ${event.name}, although only one process has used that name`,
 					[line(cluster.now, host.name, JSON.stringify(event))],
 				);
 			},

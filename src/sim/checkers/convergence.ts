@@ -33,7 +33,7 @@ export class Convergence {
 	}
 
 	/** Describes the remaining differences between the views and the actual state. */
-	differences(most: number = EVIDENCE_MAX): string[] {
+	differences(max: number = EVIDENCE_MAX): string[] {
 		const { cluster, lives } = this.#trial;
 		const found: string[] = [];
 		const names = lives.runningNames;
@@ -45,7 +45,7 @@ export class Convergence {
 			}
 			fingerprints.add(this.#rings.of(host)?.fingerprint);
 			found.push(...this.#differencesOf(host, names));
-			if (found.length >= most) return found.slice(0, most);
+			if (found.length >= max) return found.slice(0, max);
 		}
 		if (found.length === 0 && fingerprints.size > 1) found.push('equal views have different rings');
 		return found;
@@ -59,24 +59,27 @@ export class Convergence {
 		const { cluster } = this.#trial;
 		const found: string[] = [];
 		const { health } = host.machine;
-		if (health !== 0) found.push(`${host.name} has health ${health}`);
+		if (health !== 0) found.push(`${host.name} has the local health score ${health} instead of 0`);
 		const live = new Map(host.machine.members().map((member) => [member.name, member]));
 		for (const name of names) {
 			const held = live.get(name);
 			live.delete(name);
 			const own = cluster.hosts.get(name)!.machine.self;
-			if (!held) found.push(`${host.name} does not know ${name}`);
+			if (!held) found.push(`${host.name} does not list ${name}, but ${name} is running`);
 			else if (held.state !== 'alive')
-				found.push(`${name} is ${held.state} to ${host.name} at ${held.incarnation}, and alive at ${own.incarnation}`);
+				found.push(
+					`${host.name} lists ${name} as ${held.state} at incarnation ${held.incarnation}, but ${name} is running at incarnation ${own.incarnation}`,
+				);
 			else if (held.incarnation !== own.incarnation || JSON.stringify(held.tags) !== JSON.stringify(own.tags)) {
 				found.push(
-					`${host.name} holds ${name} at ${held.incarnation} ${JSON.stringify(held.tags)}, it is at ${own.incarnation} ${JSON.stringify(own.tags)}`,
+					`${host.name} lists ${name} at incarnation ${held.incarnation} with the tags ${JSON.stringify(held.tags)}, but ${name} is at incarnation ${own.incarnation} with ${JSON.stringify(own.tags)}`,
 				);
 			} else if (held.address.host !== own.address.host)
-				found.push(`${host.name} holds ${name} at ${held.address.host}, it is at ${own.address.host}`);
+				found.push(`${host.name} lists ${name} at ${held.address.host}, but ${name} is at ${own.address.host}`);
 		}
 		for (const member of live.values()) {
-			if (isLive(member)) found.push(`${member.name} is ${member.state} to ${host.name}, and does not run`);
+			if (isLive(member))
+				found.push(`${host.name} lists ${member.name} as ${member.state}, but ${member.name} is not running`);
 		}
 		return found;
 	}

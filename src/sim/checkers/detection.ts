@@ -11,7 +11,7 @@ interface Crash {
 	/** Hosts that considered it alive at the crash and have not yet marked it dead. */
 	readonly waiting: Set<SimHost>;
 	suspectedAt: SimTime | undefined;
-	told: boolean;
+	isReported: boolean;
 }
 
 /** The longest that an ack can be in flight or queued at a stalled process under mild faults. */
@@ -51,8 +51,8 @@ export const detection: CheckerKind = {
 			const names = [...waiting].map(({ name }) => name);
 			const evidence = [line(at, host.name, `crashed at incarnation ${crash.incarnation}`)];
 			if (crash.suspectedAt !== undefined) evidence.push(line(crash.suspectedAt, host.name, 'is suspected'));
-			if (crash.suspectedAt === undefined && passedMs > suspectMs && !crash.told) {
-				crash.told = true;
+			if (crash.suspectedAt === undefined && passedMs > suspectMs && !crash.isReported) {
+				crash.isReported = true;
 				report(
 					[host.name, ...names],
 					`no host suspects ${host.name} ${Math.round(suspectMs)} ms after its crash`,
@@ -63,7 +63,7 @@ export const detection: CheckerKind = {
 			open.delete(crash);
 			report(
 				[...names, host.name],
-				`${names.join(', ')} do not hold ${host.name} dead ${Math.round(deadMs)} ms after its crash`,
+				`${host.name} crashed over ${Math.round(deadMs)} ms ago, but is not dead in the view of ${names.join(', ')}`,
 				evidence,
 			);
 		}
@@ -85,7 +85,7 @@ export const detection: CheckerKind = {
 					at: cluster.now,
 					waiting: new Set(waiting),
 					suspectedAt: undefined,
-					told: false,
+					isReported: false,
 				});
 			},
 			event(host, event) {

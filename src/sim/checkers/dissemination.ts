@@ -52,9 +52,13 @@ export const dissemination: CheckerKind = {
 					);
 					if (late.length === 0 || lives.life(host).leavingAt !== undefined) continue;
 					const names = late.map(({ name }) => name);
-					report([host.name, ...names], `${names.join(', ')} have not received the new tags of ${host.name}`, [
+					report([host.name, ...names], `the new tags of ${host.name} have not reached ${names.join(', ')}`, [
 						line(at, host.name, `has new tags at incarnation ${incarnation}`),
-						line(cluster.now, names[0]!, `holds it at ${late[0]!.machine.member(host.name)?.incarnation ?? 'none'}`),
+						line(
+							cluster.now,
+							names[0]!,
+							`lists ${host.name} at incarnation ${late[0]!.machine.member(host.name)?.incarnation ?? 'none'}`,
+						),
 					]);
 				}
 			},

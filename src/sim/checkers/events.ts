@@ -24,10 +24,10 @@ export const events: CheckerKind = {
 			const members = host.machine.members();
 			const wrong = members.find(({ name, state }) => states.get(name) !== state);
 			if (!wrong && members.length === states.size) return;
-			const told = wrong
-				? `${wrong.name} is ${wrong.state}, events say ${states.get(wrong.name) ?? 'nothing'}`
+			const difference = wrong
+				? `${wrong.name} is ${wrong.state} in the view, but ${states.get(wrong.name) ?? 'absent'} in the events`
 				: 'the events contain additional members';
-			report([host.name], `the events of ${host.name} do not add up to its view: ${told}`);
+			report([host.name], `the events of ${host.name} do not add up to its view: ${difference}`);
 		}
 
 		return {
@@ -36,15 +36,20 @@ export const events: CheckerKind = {
 				logs.set(host, log);
 				const wrong = (who: string[], text: string): void =>
 					report(who, text, [line(cluster.now, host.name, JSON.stringify(event))]);
-				if (event.seq !== log.seq + 1) wrong([host.name], `event ${event.seq} follows event ${log.seq}`);
-				if (event.at < log.at) wrong([host.name], 'an event is older than the one before it');
+				if (event.seq !== log.seq + 1)
+					wrong([host.name], `${host.name} emitted event ${event.seq} after event ${log.seq}`);
+				if (event.at < log.at)
+					wrong([host.name], `${host.name} emitted an event with an earlier time than the previous one`);
 				log.seq = event.seq;
 				log.at = event.at;
 				if (event.type !== 'state') return;
 				const { name } = event.member;
 				const before = log.states.get(name) ?? 'none';
 				if (event.from !== before || event.from === event.to) {
-					wrong([host.name, name], `${name} steps from ${event.from} to ${event.to}, but was ${before}`);
+					wrong(
+						[host.name, name],
+						`${host.name} reported that ${name} changed from ${event.from} to ${event.to}, but its previous state was ${before}`,
+					);
 				}
 				if (event.to === 'none') log.states.delete(name);
 				else log.states.set(name, event.to);

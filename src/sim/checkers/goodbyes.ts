@@ -23,7 +23,7 @@ export const goodbyes: CheckerKind = {
 				for (const other of told.get(host.name)!.by) {
 					const held = other.machine.member(host.name);
 					if (held?.state !== 'dead' || held.incarnation !== incarnation) continue;
-					report([other.name, host.name], `${other.name} acknowledged the leave of ${host.name} and holds it dead`);
+					report([other.name, host.name], `${other.name} acknowledged the leave of ${host.name} but lists it as dead`);
 				}
 			},
 			event(host, event) {

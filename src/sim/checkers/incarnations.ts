@@ -27,7 +27,7 @@ export const incarnations: CheckerKind = {
 				if (host.name !== name && (incarnation - before.incarnation || rank - before.rank) < 0) {
 					const was = STATE_NAMES[before.rank];
 					wrong(
-						`${host.name} went back from ${name} ${was} at ${before.incarnation} to ${event.member.state} at ${incarnation}`,
+						`${host.name} listed ${name} as ${was} at incarnation ${before.incarnation}, but then went back to ${event.member.state} at incarnation ${incarnation}`,
 					);
 				}
 				// A member that was removed from the view may return with any incarnation.
@@ -37,7 +37,7 @@ export const incarnations: CheckerKind = {
 				if (host.name === name) return;
 				const own = lives.highestIncarnation(name);
 				if (incarnation > own) {
-					wrong(`${host.name} holds ${name} at incarnation ${incarnation}, which it never had: its own is ${own}`);
+					wrong(`${host.name} lists ${name} at incarnation ${incarnation}, but ${name} has only reached ${own}`);
 				}
 			},
 		};

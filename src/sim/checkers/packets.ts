@@ -35,7 +35,8 @@ export const packets: CheckerKind = {
 				const isShort = bytes.length <= packetBytes && updates <= updatesPerPacket;
 				if (isShort && isNumbered && rejected.length === 0) return;
 				const what = isNumbered ? `${updates} updates` : `a ping numbered ${pings.join(', ')} out of sequence`;
-				report([from.name], `a packet of ${bytes.length} bytes with ${what} ${rejected.join(', ')}`, [
+				const errors = rejected.length > 0 ? `, which cannot be decoded: ${rejected.join(', ')}` : '';
+				report([from.name], `${from.name} sent a packet of ${bytes.length} bytes with ${what}${errors}`, [
 					line(at, from.name, `sent to ${formatAddress(to)}`),
 				]);
 			},

@@ -22,7 +22,7 @@ export class Rings {
 export const rings: CheckerKind = {
 	name: 'rings',
 	invariant: 9,
-	holds: 'hosts of equal views have equal rings, no dead or left member owns a key, and every key has an owner',
+	holds: 'hosts with equal views have equal rings, no dead or left member owns a key, and every key has an owner',
 	create({ cluster, lives }: Trial, report) {
 		const all = new Rings();
 
@@ -33,7 +33,11 @@ export const rings: CheckerKind = {
 				if (!ring || lives.life(host).leavingAt !== undefined) continue;
 				const members = host.machine.members();
 				const gone = members.find(({ name, state }) => (state === 'dead' || state === 'left') && ring.has(name));
-				if (gone) report([host.name, gone.name], `${gone.name} is ${gone.state} to ${host.name} and still in its ring`);
+				if (gone)
+					report(
+						[host.name, gone.name],
+						`${host.name} lists ${gone.name} as ${gone.state}, but still has it in its ring`,
+					);
 				// Skip views with suspects: one that was dead before is not yet back in the ring, which the digest does not
 				// show.
 				if (members.some(({ state }) => state === 'suspect')) continue;

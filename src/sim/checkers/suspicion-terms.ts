@@ -47,7 +47,7 @@ export const suspicionTerms: CheckerKind = {
 			if (accusers === confirmedBy.length && began && waitedMs >= neededMs - 1) return;
 			report(
 				[host.name, name],
-				`${host.name} declared ${name} dead after ${Math.round(waitedMs)} ms, accused by ${confirmedBy.join(', ')}; it had ${Math.round(neededMs)} ms`,
+				`${host.name} declared ${name} dead after ${Math.round(waitedMs)} ms, but the timeout of a suspicion by ${confirmedBy.join(', ')} is ${Math.round(neededMs)} ms`,
 				[
 					line(cluster.now - waitedMs, host.name, `suspected ${name} with ${began?.live ?? 'no'} live members`),
 					line(cluster.now, host.name, `declared ${name} dead`),
