@@ -136,6 +136,7 @@ export class Components {
 		}
 		this.#noticeStall(lastStepAt);
 		this.#dispatch(input);
+		this.prober.probeOrphans();
 		if (this.#yieldsToJoin) this.#context.timers.clear(Timer.gossip);
 		else this.gossip.schedule();
 		if (this.#context.phase === 'stopped') this.streams.watchers.releaseAll();
@@ -147,7 +148,7 @@ export class Components {
 		if (lateMs === 0) return;
 		this.prober.abandon();
 		this.outgoing.delay(lateMs);
-		this.view.delaySuspicions(lateMs);
+		this.view.suspicions.delay(lateMs);
 		this.relays.drop();
 		this.livenessChecks.drop();
 	}

@@ -75,7 +75,7 @@ describe('an accepted connection', () => {
 describe('few survivors', () => {
 	it('two wait for no third', () => {
 		const world = new MeasuredCluster({ nodes: 4 });
-		expect(world.crash(2).deadMs).toSatisfy((ms: number) => ms > 5_000 && ms < 6_000);
+		expect(world.crash(2, 'machine').deadMs).toSatisfy((ms: number) => ms > 5_000 && ms < 6_000);
 		expect(world.events).toContainEqual(expect.objectContaining({ why: expect.objectContaining({ unanimous: true }) }));
 	});
 

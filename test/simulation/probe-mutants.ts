@@ -1,5 +1,5 @@
 // Deliberate bugs in the deadlines and verdicts of probes.
-import { hostName, WEATHERS } from '../../src/sim/index.ts';
+import { type Fault, hostName, WEATHERS } from '../../src/sim/index.ts';
 import type { Mutant } from './mutant-list.ts';
 
 /** One process crashes in a converged cluster. */
@@ -8,6 +8,11 @@ const CRASH: Mutant['run'] = {
 	weather: { ...WEATHERS.calm, nodes: 6 },
 	history: [{ type: 'crash', at: 10_000, host: 'n5' }],
 };
+
+/** A firewall rejects the traffic of one host for a second. */
+function rejection(at: number): Fault {
+	return { type: 'partition', at, forMs: 1_000, side: ['n5'], flapMs: 0, refuses: true };
+}
 
 export const PROBE_MUTANTS: readonly Mutant[] = [
 	{
@@ -28,8 +33,8 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 		name: 'a refusal counts although the member never accepted a connection',
 		by: 'false-deaths',
 		edits: [
-			['else if ((contact & Contact.listens) === 0) return;', ''],
-			['return (this.#contactOf(probe) & Contact.listens) !== 0 ||', 'return true ||'],
+			['else if ((contact & EXPECTED_TO_LISTEN) === 0) return;', ''],
+			['if ((this.#contactOf(probe) & EXPECTED_TO_LISTEN) !== 0) return true;', 'return true;'],
 		],
 		run: {
 			durationMs: 15_000,
@@ -72,8 +77,25 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a refusal leaves no time to refute',
 		by: 'refusals',
-		edits: [['suspicion.hasten(now + distances.responseMs(slot), refusedBy);', 'suspicion.hasten(now, refusedBy);']],
+		edits: [['suspicion.hasten(now, distances.responseMs(slot),', 'suspicion.hasten(now, 0,']],
 		run: CRASH,
+		seeds: 20,
+	},
+	{
+		name: 'a refusal alone is as fatal as one after a closed watch',
+		by: 'refusals',
+		edits: [['(refusal.isLost ? 0 : FIREWALL_GRACE_MS)', '0']],
+		run: { ...CRASH, history: [rejection(10_000)] },
+		seeds: 20,
+	},
+	{
+		name: 'a member stays lost after it has answered',
+		by: 'refusals',
+		edits: [['context.table.contact[probe.slot]! &= ~Contact.lost;', '']],
+		run: {
+			...CRASH,
+			history: [{ type: 'cut', at: 5_000, forMs: 0, streamsOnly: true, resets: true }, rejection(10_000)],
+		},
 		seeds: 20,
 	},
 	{
@@ -98,7 +120,7 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 			durationMs: 20_000,
 			weather: { ...WEATHERS.calm, nodes: 8 },
 			history: [
-				{ type: 'partition', at: 10_000, forMs: 2_000, side: [4, 5, 6, 7].map(hostName), flapMs: 0, refuses: true },
+				{ type: 'partition', at: 10_000, forMs: 4_000, side: [4, 5, 6, 7].map(hostName), flapMs: 0, refuses: true },
 			],
 		},
 		seeds: 20,

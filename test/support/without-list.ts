@@ -60,7 +60,7 @@ export const PARTS: readonly Part[] = [
 		name: 'repetition',
 		instead: 'a suspicion is sent once, even if it was ignored because its sender was suspect',
 		edits: [
-			{ find: 'this.#view.renewAccusations();', replace: '' },
+			{ find: 'this.#view.suspicions.renew();', replace: '' },
 			{ find: 'if (this.#isUpToUs(suspicion)) remind(slot);', replace: '' },
 		],
 	},

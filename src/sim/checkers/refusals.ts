@@ -1,132 +1,132 @@
 // Checks the conditions for declaring a member dead early after refused TCP connections.
 
-import {
-	formatAddress,
-	type Instant,
-	isLive,
-	type MeshEvent,
-	type StreamId,
-	suspicionMinMs,
-} from '../../swim/index.ts';
+import { formatAddress, type Instant, isLive, type MeshEvent, suspicionMinMs } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
 import type { SimTime } from '../time-queue.ts';
-import { type CheckerKind, line } from './checker.ts';
+import { type CheckerKind, line, type Trial } from './checker.ts';
+import { ConnectionHistory, type Loss } from './connection-history.ts';
 import { longestProbeMs, responseMs } from './deadlines.ts';
 
 type Death = Extract<MeshEvent, { type: 'state' }>;
 
-/** A host's record of TCP connection results by address, failed probes and stalls. */
+/** A host's connections, failed probes and stalls. */
 interface HostRecord {
-	readonly dials: Map<StreamId, string>;
-	readonly acceptedAt: Map<string, SimTime>;
-	readonly refusedAt: Map<string, SimTime>;
+	readonly connections: ConnectionHistory;
 	/** Its refused probes of each member since that last became alive. Probes can overlap. */
 	readonly verdicts: Map<string, readonly Verdict[]>;
 	/** When it last detected a stall, on its own clock. */
 	stalledAt: Instant;
 }
 
+type Records = ReadonlyMap<SimHost, HostRecord>;
+
 interface Verdict {
 	/** On the probing host's clock. */
 	readonly at: Instant;
 	/** Whether only two members were live, so that there could be no witness. */
 	readonly isPair: boolean;
+	readonly loss: Loss | undefined;
 }
 
-/** An early death is allowed only while at most one in 8 members, and at most 8 in total, are missing. */
+/** A member that is not lost dies early only while at most one in 8 members, and at most 8 in total, are missing. */
 const MEMBERS_PER_MISSING = 8;
 const MISSING_MAX = 8;
+/** It also has this much longer to refute. */
+const GRACE_MS = 1_400;
 
 export const refusals: CheckerKind = {
 	name: 'refusals',
 	invariant: 3,
 	holds:
-		'refused connections shorten a suspicion only if the member accepted one before, a witness was refused too, an ack timeout has passed, and no partition is likely',
-	create({ cluster, lives, promises }, report) {
-		const { ackTimeoutMs, suspicionTimeoutMs } = promises.config;
-		const recentMs = suspicionTimeoutMs === 'auto' ? 0 : suspicionTimeoutMs;
+		'refused connections shorten a suspicion only if the member accepted one before or its watchers have crashed, a witness was refused too, and an ack timeout has passed; unless the member is lost, 1.4 s more must pass without signs of a partition',
+	create(trial, report) {
+		const { cluster, promises } = trial;
 		const records = new Map<SimHost, HostRecord>();
 
 		function recordOf(host: SimHost): HostRecord {
-			const past = records.get(host) ?? newRecord();
-			records.set(host, past);
-			return past;
+			if (!records.has(host))
+				records.set(host, { connections: new ConnectionHistory(host), verdicts: new Map(), stalledAt: 0 });
+			return records.get(host)!;
 		}
 
-		/** Whether a host with this name had a connection to the address accepted or refused since the given time. */
-		function met(what: 'acceptedAt' | 'refusedAt', name: string, address: string, since: SimTime): boolean {
-			return lives.of(name).some(({ host }) => (records.get(host)?.[what].get(address) ?? -1) >= since);
-		}
-
-		function unmetConditions(host: SimHost, death: Death, refusedBy: readonly string[]): string[] {
-			const { member, at } = death;
-			const { verdicts, stalledAt } = recordOf(host);
-			const address = formatAddress(member.address);
-			// The death may refer to an earlier process with this name.
-			const isRunning = lives.isAboutRunning(member.name, member.incarnation);
-			const startedAt = isRunning ? lives.running(member.name)!.startedAt : 0;
-			const all = verdicts.get(member.name) ?? [];
-			const decidedAt = (all.findLast((verdict) => at - verdict.at >= ackTimeoutMs - 1) ?? all[0])?.at ?? at;
-			const isPair = all.some((verdict) => verdict.isPair);
-			const rttMs = host.machine.longestDistanceMs;
-			const probedAt = cluster.now - longestProbeMs(promises.config, rttMs) - responseMs(promises.config, rttMs);
-			const unrefused = refusedBy.filter((name) => !met('refusedAt', name, address, probedAt));
-			return [
-				refusedBy.some((name) => met('acceptedAt', name, address, startedAt))
-					? ''
-					: 'it has never accepted a stream of any of them',
-				refusedBy.length < 2 && !isPair ? 'there is no witness' : '',
-				unrefused.length > 0 ? `${unrefused.join(', ')} was not refused` : '',
-				at - decidedAt < ackTimeoutMs - 1 ? `it had ${Math.round(at - decidedAt)} ms to refute` : '',
-				stalledAt >= decidedAt ? 'the probing host stalled meanwhile' : '',
-				isCut(host, death, recentMs) ? 'too many others are missing' : '',
-			].filter((text) => text !== '');
+		function judge(host: SimHost, death: Death): void {
+			if (death.why.code !== 'not-refuted' || !death.why.refusedBy) return;
+			const { refusedBy, suspectedAt } = death.why;
+			// A death after the full suspicion timeout does not depend on refusals.
+			const live = host.machine.members().filter(isLive).length;
+			if (death.at - suspectedAt > suspicionMinMs(promises.config, live) - 1) return;
+			const { name } = death.member;
+			const unmet = unmetConditions(trial, records, host, death, refusedBy);
+			if (unmet.length === 0) return;
+			report(
+				[host.name, name],
+				`${host.name} declared ${name} dead after refused connections, although ${unmet.join(', and ')}`,
+				[line(cluster.now, host.name, `reports refused connections of ${refusedBy.join(', ')}`)],
+			);
 		}
 
 		return {
-			event(host, event) {
-				const past = recordOf(host);
-				if (event.type === 'stall') past.stalledAt = event.at;
+			event(host, event, at) {
+				const record = recordOf(host);
+				const { connections, verdicts } = record;
+				if (event.type === 'stall') record.stalledAt = event.at;
 				if (event.type === 'probe' && event.streamAnswer === 'closed') {
 					const isPair = host.machine.members().filter(isLive).length === 2;
-					past.verdicts.set(event.member, [...(past.verdicts.get(event.member) ?? []), { at: event.at, isPair }]);
+					const member = host.machine.member(event.member);
+					const verdict = { at: event.at, isPair, loss: member && connections.lossOf(member) };
+					verdicts.set(event.member, [...(verdicts.get(event.member) ?? []), verdict]);
 				}
-				if (event.type === 'state' && event.to === 'alive') past.verdicts.delete(event.member.name);
-				if (event.type !== 'state' || event.why.code !== 'not-refuted' || !event.why.refusedBy) return;
-				const { refusedBy, suspectedAt } = event.why;
-				// A death after the full suspicion timeout does not depend on refusals.
-				const live = host.machine.members().filter(isLive).length;
-				if (event.at - suspectedAt > suspicionMinMs(promises.config, live) - 1) return;
-				const { name } = event.member;
-				const wrong = unmetConditions(host, event, refusedBy);
-				if (wrong.length === 0) return;
-				report(
-					[host.name, name],
-					`${host.name} declared ${name} dead for refused streams, though ${wrong.join(', ')}`,
-					[line(cluster.now, host.name, `refused were ${refusedBy.join(', ')}`)],
-				);
+				if (event.type !== 'state') return;
+				if (event.to === 'alive') verdicts.delete(event.member.name);
+				if (event.to === 'dead') connections.died(event.member, at);
+				judge(host, event);
 			},
-			stream(host, output) {
-				if (output.type === 'open') recordOf(host).dials.set(output.stream, formatAddress(output.to));
+			stream(host, output, at) {
+				if (output.type === 'open') recordOf(host).connections.dialed(output.stream, formatAddress(output.to), at);
 			},
-			stepped(host, input, at) {
-				if (input.type !== 'connected' && input.type !== 'fail') return;
-				const { dials, acceptedAt, refusedAt } = recordOf(host);
-				const address = dials.get(input.stream);
-				if (address === undefined) return;
-				if (input.type === 'connected') acceptedAt.set(address, at);
-				else if (input.refused) refusedAt.set(address, at);
-			},
+			stepped: (host, input, at) => recordOf(host).connections.stepped(input, at),
 		};
 	},
 };
 
-function newRecord(): HostRecord {
-	return { dials: new Map(), acceptedAt: new Map(), refusedAt: new Map(), verdicts: new Map(), stalledAt: 0 };
+function unmetConditions(
+	{ cluster, lives, promises: { config } }: Trial,
+	records: Records,
+	host: SimHost,
+	death: Death,
+	refusedBy: readonly string[],
+): string[] {
+	const { member, at } = death;
+	const { verdicts, stalledAt } = records.get(host)!;
+	const address = formatAddress(member.address);
+	const hasResult = (result: 'acceptedAt' | 'refusedAt', name: string, since: SimTime): boolean =>
+		lives.of(name).some((each) => (records.get(each.host)?.connections[result].get(address) ?? -1) >= since);
+	// The death may refer to an earlier process with this name.
+	const isRunning = lives.isAboutRunning(member.name, member.incarnation);
+	const startedAt = isRunning ? lives.running(member.name)!.startedAt : 0;
+	const all = verdicts.get(member.name) ?? [];
+	const graceMs = (verdict?: Verdict): number => (verdict?.loss ? 0 : GRACE_MS);
+	const expired = all.filter((verdict) => at - verdict.at >= config.ackTimeoutMs + graceMs(verdict) - 1);
+	const verdict = expired.findLast(({ loss }) => loss) ?? expired.at(-1) ?? all[0];
+	const decidedAt = verdict?.at ?? at;
+	const rttMs = host.machine.longestDistanceMs;
+	const probedAt = cluster.now - graceMs(verdict) - longestProbeMs(config, rttMs) - responseMs(config, rttMs);
+	const unrefused = refusedBy.filter((name) => !hasResult('refusedAt', name, probedAt));
+	const isOrphan = all.some(({ loss }) => loss === 'orphaned');
+	const hasListened = refusedBy.some((name) => hasResult('acceptedAt', name, startedAt));
+	const recentMs = config.suspicionTimeoutMs === 'auto' ? 0 : config.suspicionTimeoutMs;
+	return [
+		hasListened || isOrphan ? '' : `${member.name} has never accepted a connection from these hosts`,
+		refusedBy.length < 2 && !all.some(({ isPair }) => isPair) ? 'there is no witness' : '',
+		unrefused.length > 0 ? `no connection of ${unrefused.join(', ')} was refused` : '',
+		expired.length === 0 ? `${member.name} had only ${Math.round(at - decidedAt)} ms to refute` : '',
+		stalledAt >= decidedAt ? `${host.name} has stalled since its probe` : '',
+		!verdict?.loss && isPartitionLikely(host, death, recentMs) ? 'too many other members are missing' : '',
+	].filter((text) => text !== '');
 }
 
 /** Whether so many members are suspect or recently dead that a partition is likelier than a crash. */
-function isCut({ machine }: SimHost, { member: { name }, at }: Death, recentMs: number): boolean {
+function isPartitionLikely({ machine }: SimHost, { member: { name }, at }: Death, recentMs: number): boolean {
 	const others = machine.members().filter((other) => other.name !== name);
 	const live = others.filter(isLive).length + 1;
 	const missing = others.filter(

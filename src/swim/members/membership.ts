@@ -154,7 +154,7 @@ export class Membership {
 		const { table, config, nameBytes, counters } = this.#context;
 		const incarnation = table.incarnation[slot]!;
 		if (table.state(slot) === State.suspect) {
-			if (why.refusedBy) this.#view.hasten(slot, why.refusedBy);
+			if (why.refusedBy) this.#view.suspicions.hasten(slot, why.refusedBy);
 			this.#view.confirm(slot, nameBytes, config.name);
 		} else if (table.state(slot) === State.alive) {
 			counters.accusations++;
@@ -316,7 +316,7 @@ export class Membership {
 	refute(accusedAt: number, by: string): void {
 		const context = this.#context;
 		this.renewSelf(accusedAt);
-		this.#view.renewAccusations();
+		this.#view.suspicions.renew();
 		context.counters.refutations++;
 		context.adjustHealth(+1);
 		context.outbox.emit({ type: 'refuted', by, incarnation: context.incarnation });

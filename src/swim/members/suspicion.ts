@@ -36,6 +36,14 @@ export function suspicionTimeoutMs(confirmations: number, needed: number, minMs:
 	return Math.max(minMs, Math.floor(maxMs - part * (maxMs - minMs)));
 }
 
+/** The evidence that a suspect's process has ended (X18: refused streams). */
+export interface Refusal {
+	/** The nodes whose connections its host refused. */
+	readonly refusedBy: readonly string[];
+	/** Whether the member was lost as well (X27: watches). */
+	readonly isLost: boolean;
+}
+
 /** One running suspicion. */
 export class Suspicion {
 	readonly incarnation: number;
@@ -45,10 +53,12 @@ export class Suspicion {
 	/** When to remind the suspect of the accusation. Repeated at intervals of the minimum timeout. */
 	remindAt: Instant;
 	/** Set while the timeout is shorter because of refused streams. */
-	refusedBy: readonly string[] | undefined;
+	refusal: Refusal | undefined;
 	/** Whether only two members are alive and both accuse, so that no third can confirm (X26: two survivors). */
 	isUnanimous = false;
 	#hastenedTo: Instant = Number.POSITIVE_INFINITY;
+	/** When the remaining pings before a hastened death are due. */
+	#hastenedPings: readonly Instant[] = [];
 	/** Number of final pings sent. */
 	#finalPings = 0;
 	/** Earliest time of death after a final ping, so that its answer can arrive. */
@@ -99,19 +109,28 @@ export class Suspicion {
 		return true;
 	}
 
-	/**
-	 * Shortens the timeout: the suspect's host refused the streams of these members, so its process is gone (X18: refused
-	 * streams).
-	 */
-	hasten(deadAt: Instant, refusedBy: readonly string[]): void {
-		if (this.refusedBy) return;
-		this.refusedBy = refusedBy;
+	/** Shortens the timeout after refused streams. `responseMs` is how long a refutation may take. */
+	hasten(now: Instant, responseMs: number, refusal: Refusal): void {
+		const waitMs = responseMs + (refusal.isLost ? 0 : FIREWALL_GRACE_MS);
+		const deadAt = now + waitMs;
+		if (deadAt >= this.#hastenedTo) return;
+		this.refusal = refusal;
 		this.#hastenedTo = deadAt;
+		const stepMs = Math.min(responseMs, waitMs / (HASTENED_PINGS + 1));
+		this.#hastenedPings = Array.from({ length: HASTENED_PINGS }, (_, i) => deadAt - (HASTENED_PINGS - i) * stepMs);
+	}
+
+	/** Whether a ping before a hastened death is due. It then counts as sent. */
+	takeHastenedPing(now: Instant): boolean {
+		const isDue = this.#hastenedPings.some((at) => at <= now);
+		if (isDue) this.#hastenedPings = this.#hastenedPings.filter((at) => at > now);
+		return isDue;
 	}
 
 	/** Restores the normal timeout. */
 	unhasten(): void {
-		this.refusedBy = undefined;
+		this.refusal = undefined;
+		this.#hastenedPings = [];
 		this.#hastenedTo = Number.POSITIVE_INFINITY;
 	}
 
@@ -146,7 +165,7 @@ export class Suspicion {
 	/** When the next reminder, final ping or declaration of death is due. */
 	get nextAt(): Instant {
 		const ordinaryAt = this.#finalPings < FINAL_PINGS ? this.#finalPingAt : this.#ordinaryAt;
-		return Math.min(ordinaryAt, this.remindAt, this.#hastenedTo);
+		return Math.min(ordinaryAt, this.remindAt, this.#hastenedPings[0] ?? this.#hastenedTo);
 	}
 
 	/** When the member will be declared dead unless it refutes. */
@@ -170,3 +189,7 @@ export class Suspicion {
 
 /** One ping is not enough: at 20 % packet loss, a third of all round trips fail. */
 const FINAL_PINGS = 2;
+/** A hastened death leaves no time for other members' probes, so this node must get through heavy loss by itself. */
+const HASTENED_PINGS = 7;
+/** The extra time to refute for a member that is not lost: a firewall refuses connections too while it reloads. */
+const FIREWALL_GRACE_MS = 1_400;

@@ -1,7 +1,6 @@
-// Changes to the view: member states, running suspicions, and the events and broadcasts that follow from a change.
+// Changes to the view: member states, and the events and broadcasts that follow from a change.
 
 import { sameAddress } from '../address.ts';
-import { utf8 } from '../bytes.ts';
 import type { Why } from '../io.ts';
 import { type Instant, type Member, STATE_NAMES, State } from '../member.ts';
 import type { Context } from '../state/context.ts';
@@ -10,9 +9,9 @@ import type { KnownMembers } from '../state/known-members.ts';
 import { Contact, NO_SLOT, type Slot } from '../state/member-table.ts';
 import type { ProbeOrder } from '../state/probe-order.ts';
 import { Timer } from '../state/timers.ts';
-import { looksLikePartition } from './partition.ts';
 import { Restarts } from './restarts.ts';
 import { Suspicion } from './suspicion.ts';
+import { type Remind, Suspicions } from './suspicions.ts';
 
 /**
  * How an update arrived. Updates from a state transfer are not broadcast: nodes that lack them request them (X3: state
@@ -34,25 +33,21 @@ export interface Accused {
 	readonly why: Why;
 }
 
-/**
- * With more suspects than this, members get no final ping before they are declared dead (X16: last check before a
- * death).
- */
-const SUSPECTS_ASKED = 32;
-/** Two survivors of more members than this are probably the ones that are partitioned (X26: two survivors). */
-const SURVIVORS_AMONG = 6;
+/** The death of a lost member is sent directly to at most this many members (X27: watches). */
+const DIRECT_RECEIVERS = 32;
 
 /** Applies changes to the view. `Membership` decides which updates are accepted. */
 export class View {
 	readonly restarts: Restarts;
+	readonly suspicions: Suspicions;
 	readonly #context: Context;
 	readonly #probeOrder: ProbeOrder;
-	readonly #suspicions = new Map<Slot, Suspicion>();
 
 	constructor(context: Context, probeOrder: ProbeOrder) {
 		this.#context = context;
 		this.#probeOrder = probeOrder;
 		this.restarts = new Restarts(context);
+		this.suspicions = new Suspicions(context);
 	}
 
 	/** Adds an alive member. Without `why`, no event is emitted. */
@@ -63,7 +58,7 @@ export class View {
 		context.sums.add(identity, incarnation);
 		if (via === 'gossip') context.outbox.queue.update(slot, context.codec.alive(identity, incarnation));
 		this.#probeOrder.insert(slot);
-		this.#countSurvivors();
+		this.suspicions.countSurvivors();
 		if (why) this.#emitState(slot, 'none', why);
 		return slot;
 	}
@@ -89,7 +84,7 @@ export class View {
 		const state = table.state(slot);
 		const previous = table.snapshot(slot);
 		const before = table.identity(slot);
-		this.#suspicions.delete(slot);
+		this.suspicions.delete(slot);
 		this.replace(slot, identity, incarnation, incarnation);
 		if (via === 'gossip') context.outbox.queue.update(slot, context.codec.alive(identity, incarnation));
 		else context.outbox.queue.forget(slot);
@@ -129,9 +124,9 @@ export class View {
 		const isMemberlistPeer = table.identity(slot).extension === 0;
 		const responseMs = context.distances.responseMs(slot);
 		const suspicion = new Suspicion(incarnation, accused.accuser, now, live, config, isMemberlistPeer, responseMs);
-		this.#suspicions.set(slot, suspicion);
-		if (accused.why.code === 'probe-failed' && accused.why.refusedBy) this.hasten(slot, accused.why.refusedBy);
-		context.timers.setEarlier(Timer.suspicion, suspicion.nextAt);
+		this.suspicions.add(slot, suspicion);
+		if (accused.why.code === 'probe-failed' && accused.why.refusedBy)
+			this.suspicions.hasten(slot, accused.why.refusedBy);
 		this.#broadcast(slot, accused, context.codec.suspect(table.identity(slot).nameBytes, incarnation, accused.from));
 		this.setState(slot, State.suspect, accused.why);
 	}
@@ -142,7 +137,7 @@ export class View {
 	 */
 	confirm(slot: Slot, from: Uint8Array, accuser: string): void {
 		const context = this.#context;
-		const suspicion = this.#suspicions.get(slot);
+		const suspicion = this.suspicions.get(slot);
 		if (suspicion?.setFirstAccuser(accuser)) {
 			context.outbox.queue.update(
 				slot,
@@ -152,7 +147,7 @@ export class View {
 		}
 		if (!suspicion?.confirm(accuser)) return;
 		context.counters.confirmations++;
-		this.#countSurvivors();
+		this.suspicions.countSurvivors();
 		context.timers.setEarlier(Timer.suspicion, Math.max(context.now, suspicion.nextAt));
 		context.outbox.queue.update(
 			slot,
@@ -166,23 +161,11 @@ export class View {
 		});
 	}
 
-	/**
-	 * Shortens a suspicion to one ack timeout after refused connections indicate a crash, unless a partition is more
-	 * likely (X18: refused streams).
-	 */
-	hasten(slot: Slot, refusedBy: readonly string[]): void {
-		const { now, distances, timers } = this.#context;
-		const suspicion = this.#suspicions.get(slot);
-		if (!suspicion || looksLikePartition(this.#context, slot)) return;
-		suspicion.hasten(now + distances.responseMs(slot), refusedBy);
-		timers.setEarlier(Timer.suspicion, suspicion.nextAt);
-	}
-
 	/** Marks a member as dead or left. It stays in the member list until its tombstone expires. */
 	markGone(slot: Slot, state: typeof State.dead | typeof State.left, accused: Accused): void {
 		const context = this.#context;
 		const { table } = context;
-		this.#suspicions.delete(slot);
+		this.suspicions.delete(slot);
 		this.#raiseIncarnation(slot, accused.incarnation);
 		this.#broadcast(
 			slot,
@@ -195,63 +178,31 @@ export class View {
 		this.setState(slot, state, accused.why);
 	}
 
-	/**
-	 * Called by the suspicion timer: declares members dead that did not refute in time. `remind` pings a suspect with
-	 * the accusation, so that it can refute.
-	 */
-	expireSuspicions(remind: (slot: Slot) => void): void {
-		const { now, timers, nameBytes, config } = this.#context;
-		for (const [slot, suspicion] of this.#suspicions) {
-			if (suspicion.refusedBy && suspicion.deadAt <= now && looksLikePartition(this.#context, slot))
-				suspicion.unhasten();
-			this.#finalPing(slot, suspicion, remind);
-			if (suspicion.deadAt > now) {
-				this.#remindAgain(slot, suspicion, remind);
-				timers.setEarlier(Timer.suspicion, suspicion.nextAt);
-				continue;
-			}
-			const { startedAt: suspectedAt, accusers: confirmedBy, refusedBy, isUnanimous } = suspicion;
-			this.markGone(slot, State.dead, {
-				incarnation: suspicion.incarnation,
-				from: nameBytes,
-				accuser: config.name,
-				via: 'gossip',
-				why: {
-					code: 'not-refuted',
-					suspectedAt,
-					confirmedBy,
-					...(refusedBy ? { refusedBy } : isUnanimous && { unanimous: true }),
-				},
-			});
-		}
+	/** Called by the suspicion timer: declares members dead that did not refute in time. */
+	expireSuspicions(remind: Remind): void {
+		this.suspicions.expire(remind, (slot, suspicion) => this.#declareDead(slot, suspicion));
 	}
 
-	/** After this process was stalled, running suspicions are extended by that time (X9: stalls). */
-	delaySuspicions(lateMs: number): void {
-		const { timers } = this.#context;
-		timers.clear(Timer.suspicion);
-		for (const suspicion of this.#suspicions.values()) {
-			suspicion.delay(lateMs);
-			timers.setEarlier(Timer.suspicion, suspicion.nextAt);
-		}
-	}
-
-	/**
-	 * While this node was suspected, others ignored its accusations (X4: merge and admission). They are broadcast again,
-	 * and their timeouts start anew.
-	 */
-	renewAccusations(): void {
-		const { timers, outbox, codec, table, nameBytes, config, now } = this.#context;
-		for (const [slot, suspicion] of this.#suspicions) {
-			if (!suspicion.accusers.includes(config.name)) continue;
-			suspicion.renew(now);
-			outbox.queue.update(slot, codec.suspect(table.identity(slot).nameBytes, suspicion.incarnation, nameBytes));
-			timers.setEarlier(Timer.suspicion, suspicion.nextAt);
-		}
+	#declareDead(slot: Slot, suspicion: Suspicion): void {
+		const context = this.#context;
+		const { table, codec, outbox, nameBytes: from, config } = context;
+		const { incarnation, startedAt: suspectedAt, accusers: confirmedBy, refusal, isUnanimous } = suspicion;
+		const why: Why = {
+			code: 'not-refuted',
+			suspectedAt,
+			confirmedBy,
+			...(refusal ? { refusedBy: refusal.refusedBy } : isUnanimous && { unanimous: true }),
+		};
+		this.markGone(slot, State.dead, { incarnation, from, accuser: config.name, via: 'gossip', why });
+		if (!refusal?.isLost) return;
+		// Gossip can miss a member, above all if many of its copies go to others that have crashed too.
+		const death = codec.dead(table.identity(slot).nameBytes, incarnation, from);
+		for (const receiver of context.randomMembers(DIRECT_RECEIVERS, (other) => table.isAlive(other)))
+			outbox.sendUpdate(table.identity(receiver).address, death);
 	}
 
 	deadAt(slot: Slot): Instant | undefined {
-		return this.#suspicions.get(slot)?.deadAt;
+		return this.suspicions.get(slot)?.deadAt;
 	}
 
 	/** Called by the reap timer: removes dead and left members whose tombstones have expired (X5: tombstones). */
@@ -300,7 +251,7 @@ export class View {
 		const from = STATE_NAMES[table.state(slot)]!;
 		const wasLive = table.isLive(slot);
 		table.setState(slot, to, now);
-		this.#countSurvivors();
+		this.suspicions.countSurvivors();
 		if (wasLive !== table.isLive(slot)) {
 			if (wasLive) sums.remove(table.identity(slot), table.incarnation[slot]!);
 			else sums.add(table.identity(slot), table.incarnation[slot]!);
@@ -310,46 +261,6 @@ export class View {
 		const change = `${from}>${STATE_NAMES[to]!}` as const;
 		counters.stateChanges[change] = (counters.stateChanges[change] ?? 0) + 1;
 		this.#emitState(slot, from, why);
-	}
-
-	// Resends the suspicion to the suspect. The broadcast may have been lost, or ignored because its sender was suspect
-	// too (X4: merge and admission); the suspect would then learn of it only from a later probe.
-	#remindAgain(slot: Slot, suspicion: Suspicion, remind: (slot: Slot) => void): void {
-		if (suspicion.remindAt > this.#context.now) return;
-		suspicion.reminded(this.#context.now);
-		if (this.#isUpToUs(suspicion)) remind(slot);
-	}
-
-	// Before a member is declared dead it gets a final ping, because its refutation may have been lost only on the
-	// way to this node. With many suspects at once the cause is not a lost packet, and pinging all of them would cause
-	// a burst of traffic.
-	#finalPing(slot: Slot, suspicion: Suspicion, remind: (slot: Slot) => void): void {
-		const { now } = this.#context;
-		if (!suspicion.isFinalPingDue(now)) return;
-		suspicion.finalPingSent(now);
-		if (this.#suspicions.size <= SUSPECTS_ASKED) remind(slot);
-	}
-
-	/** Whether this node is an accuser, or no accuser is alive any more. */
-	#isUpToUs({ accusers }: Suspicion): boolean {
-		return accusers.includes(this.#context.config.name) || this.#countAlive(accusers) === 0;
-	}
-
-	#countAlive(names: readonly string[]): number {
-		const { table } = this.#context;
-		return names.filter((name) => table.isAlive(table.findName(utf8(name)))).length;
-	}
-
-	/** Called when the number of alive members or accusers has changed by one (X26: two survivors). */
-	#countSurvivors(): void {
-		const { table, timers, now } = this.#context;
-		const alive = table.count(State.alive);
-		if (alive > 3) return;
-		const areTwoLeft = alive === 2 && table.live <= SURVIVORS_AMONG;
-		for (const suspicion of this.#suspicions.values()) {
-			suspicion.isUnanimous = areTwoLeft && suspicion.needsConfirmation && this.#countAlive(suspicion.accusers) === 2;
-			timers.setEarlier(Timer.suspicion, Math.max(now, suspicion.nextAt));
-		}
 	}
 
 	/** Raises the incarnation and keeps the payload: an accusation does not contain one. */

@@ -10,6 +10,7 @@ import type { Ack } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import { countRtt } from '../state/counters.ts';
 import type { Identity } from '../state/identity.ts';
+import { Contact } from '../state/member-table.ts';
 import { hasUserState } from '../streams/push-pull.ts';
 import type { Streams } from '../streams/streams.ts';
 import type { Refusals } from './refusals.ts';
@@ -124,6 +125,7 @@ export class ProbeOutcomes {
 		const context = this.#context;
 		if (isTargetLive(context.table, probe)) {
 			context.verified.answered(probe.slot);
+			context.table.contact[probe.slot]! &= ~Contact.lost;
 			this.#parts.restarts.requestId(probe.slot);
 			context.table.seenAt[probe.slot] = context.now;
 			if (probe.streamResult === 'refused') this.#parts.reachability.contradicted(probe.slot);
@@ -135,7 +137,8 @@ export class ProbeOutcomes {
 		const context = this.#context;
 		context.verified.failed(probe.slot);
 		// Missing nacks lower the local health, because this node may be the one that cannot receive (Lifeguard §IV-A).
-		if (context.verified.trusts(probe.slot))
+		// The helpers of a lost member may have crashed with it.
+		if (context.verified.trusts(probe.slot) && !this.#refusals.isLost(probe))
 			context.adjustHealth(probe.nacksExpected > 0 ? Math.max(0, probe.nacksExpected - probe.nacks) : 1);
 		// A member that has sent an alive message since the start, such as a refutation, is not suspected for this probe
 		// (memberlist state.go: probeNode).

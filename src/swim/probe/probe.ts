@@ -6,7 +6,7 @@ import { type Instant, State } from '../member.ts';
 import type { Ack, Nack } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';
-import type { Slot } from '../state/member-table.ts';
+import { Contact, type Slot } from '../state/member-table.ts';
 import type { ProbeOrder } from '../state/probe-order.ts';
 import { Timer } from '../state/timers.ts';
 import type { PingResult } from '../streams/streams.ts';
@@ -21,6 +21,8 @@ const PMAX_NACK = 4;
 const NACK_ALLOWANCE_MS = 10;
 /** Periods after the first ping within which a member that has accepted a stream must respond (X25: busy members). */
 const BUSY_PERIODS = 3;
+/** In a young cluster, most members cannot be witnesses yet, because they have never probed the lost member. */
+const LOST_RETRIES = 3;
 
 export interface ProberParts extends OutcomeParts {
 	readonly order: ProbeOrder;
@@ -52,6 +54,7 @@ export class Prober {
 		const slot = verified.nextToProbe() ?? this.#parts.order.next(this.#isKnown, this.#isOther);
 		this.#scheduled = slot === undefined || phase === 'leaving' ? undefined : this.#start(slot, false);
 		timers.set(Timer.probe, this.#scheduled?.verdictAt ?? now + config.protocolPeriodMs);
+		this.probeOrphans();
 		if (phase !== 'leaving') this.#parts.reachability.checkMembers();
 	}
 
@@ -61,7 +64,13 @@ export class Prober {
 		this.#context.counters.connectionsLost++;
 		const probe = this.#start(slot, true);
 		this.#context.table.markListener(slot, probe.target, probe.payloadIncarnation);
-		this.#pingOverStream(probe);
+		this.#markLost(probe);
+	}
+
+	/** Probes the members whose watchers have just crashed, because no other node would notice their crash soon. */
+	probeOrphans(): void {
+		if (this.#context.phase !== 'running') return;
+		for (const slot of this.#parts.reachability.takeOrphans()) this.#markLost(this.#start(slot, false));
 	}
 
 	/** Called by the ack timer: advances the probes whose deadline has passed. */
@@ -122,6 +131,12 @@ export class Prober {
 		return probe;
 	}
 
+	#markLost(probe: Probe, retries: number = LOST_RETRIES): void {
+		probe.retries = retries;
+		this.#context.table.contact[probe.slot]! |= Contact.lost;
+		this.#pingOverStream(probe);
+	}
+
 	#ping(slot: Slot, target: Identity, seqNo: number): void {
 		const context = this.#context;
 		const packet = context.codec.packet();
@@ -149,7 +164,11 @@ export class Prober {
 		probe.repeatAt = probe.startedAt + probe.ackTimeoutMs;
 		if (now < probe.repeatAt) return;
 		probe.phase = 'indirect';
-		if (probe.helpers.length > 0) return;
+		if (this.#refusals.askMoreWitnesses(probe)) this.#waitForHelpers(probe);
+		if (probe.helpers.length > 0) {
+			this.#endIfRefused(probe);
+			return;
+		}
 		this.#askHelpers(probe);
 		// Helpers get their full time, even if distance or a late timer has delayed the request.
 		probe.verdictAt += now - (probe.startedAt + config.ackTimeoutMs);
@@ -245,6 +264,8 @@ export class Prober {
 	#endUnacked(probe: Probe): void {
 		this.#end(probe);
 		if (this.#outcomes.unacked(probe)) this.remind(probe.slot);
+		else if (probe.retries > 0 && this.#refusals.isLost(probe) && isTargetLive(this.#context.table, probe))
+			this.#markLost(this.#start(probe.slot, false), probe.retries - 1);
 	}
 
 	#end(probe: Probe): void {

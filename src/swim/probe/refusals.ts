@@ -2,10 +2,14 @@
 
 import type { StreamAnswer } from '../io.ts';
 import type { Context } from '../state/context.ts';
-import { Contact } from '../state/member-table.ts';
+import { Contact, type Slot } from '../state/member-table.ts';
 import { supports } from '../versions.ts';
-import { newHelper, type Probe } from './running-probe.ts';
+import { type Helper, newHelper, type Probe } from './running-probe.ts';
 import type { TcpReachability } from './tcp-reachability.ts';
+
+/** If half of the members have crashed, all of these are among them with a probability of 0.4 %. */
+const MORE_WITNESSES = 8;
+const EXPECTED_TO_LISTEN = Contact.listens | Contact.lost;
 
 export class Refusals {
 	readonly #context: Context;
@@ -27,42 +31,43 @@ export class Refusals {
 		const contact = this.#contactOf(probe);
 		if (probe.phase === 'direct') this.#addWitnesses(probe, this.#context.config.indirectProbes);
 		else if ((contact & Contact.dialed) === 0) this.#addWitnesses(probe);
-		else if ((contact & Contact.listens) === 0) return;
-		const { codec, outbox } = this.#context;
-		for (const helper of probe.helpers) {
-			if (!supports(helper.identity, 'witnesses')) continue;
-			helper.dialed = 'asked';
-			const packet = codec.packet();
-			packet.dialRequest(probe.seqNo, probe.target);
-			outbox.sendWithUpdates(helper.identity.address, packet);
-		}
+		else if ((contact & EXPECTED_TO_LISTEN) === 0) return;
+		this.#ask(probe, probe.helpers);
 	}
 
-	#addWitnesses(probe: Probe, most?: number): void {
-		const { table, self, verified } = this.#context;
-		const more = this.#reachability
-			.witnessesOf(probe.slot)
-			.filter((slot) => slot !== self && table.isAlive(slot) && verified.trusts(slot))
-			.filter((slot) => supports(table.identity(slot), 'witnesses'))
-			.filter((slot) => !probe.helpers.some((helper) => helper.slot === slot))
-			.slice(0, most);
-		probe.helpers = [...probe.helpers, ...more.map((slot) => newHelper(table, slot))];
-		probe.nacksExpected += more.length;
+	/** Asks random members if no witness of a lost member has been refused, because they may have crashed with it. */
+	askMoreWitnesses(probe: Probe): boolean {
+		if (!this.#appliesTo(probe) || !this.isLost(probe) || probe.helpers.some(wasRefused)) return false;
+		const { table } = this.#context;
+		const slots = this.#context.randomMembers(
+			MORE_WITNESSES,
+			(slot) => this.#mayWitness(slot, probe) && !table.isLost(slot),
+		);
+		const more = slots.map((slot) => newHelper(table, slot));
+		probe.helpers = [...probe.helpers, ...more];
+		this.#ask(probe, more);
+		return more.length > 0;
+	}
+
+	/** Whether the member is lost and has refused this probe's connection (X27: watches). */
+	isLost(probe: Probe): boolean {
+		return probe.streamResult === 'refused' && (this.#contactOf(probe) & Contact.lost) !== 0;
 	}
 
 	/**
 	 * Returns the nodes whose connections were refused, if that proves a crash: no helper received an ack, and every
-	 * attempted connection was refused. A cluster of two needs no helper.
+	 * attempted connection was refused. A cluster of two needs no helper. The helpers of a lost member are awaited only
+	 * until the ack timeout.
 	 */
 	refusedBy(probe: Probe): readonly string[] | undefined {
 		const { config, table } = this.#context;
 		if (!this.#appliesTo(probe) || !this.#isClosed(probe)) return undefined;
 		if (table.live === 2) return [config.name];
-		const witnesses = probe.helpers.filter(({ dialed }) => dialed !== undefined && dialed !== 'none');
+		const awaitsAll = probe.phase === 'direct' || !this.isLost(probe);
+		const helpers = awaitsAll ? probe.helpers : probe.helpers.filter(({ answer }) => answer !== undefined);
+		const witnesses = helpers.filter(({ dialed }) => dialed !== undefined && dialed !== 'none');
 		const agree =
-			witnesses.length > 0 &&
-			witnesses.every(({ dialed }) => dialed === 'refused' || dialed === 'closed') &&
-			probe.helpers.every(({ answer }) => answer === 'nack');
+			witnesses.length > 0 && witnesses.every(wasRefused) && helpers.every(({ answer }) => answer === 'nack');
 		return agree ? [config.name, ...witnesses.map(({ identity }) => identity.name)] : undefined;
 	}
 
@@ -73,17 +78,44 @@ export class Refusals {
 		return streamResult === 'refused' || streamResult === 'accepted' ? { streamAnswer: streamResult } : {};
 	}
 
+	#ask(probe: Probe, helpers: readonly Helper[]): void {
+		const { codec, outbox } = this.#context;
+		for (const helper of helpers) {
+			if (!supports(helper.identity, 'witnesses')) continue;
+			helper.dialed = 'asked';
+			const packet = codec.packet();
+			packet.dialRequest(probe.seqNo, probe.target);
+			outbox.sendWithUpdates(helper.identity.address, packet);
+		}
+	}
+
+	#addWitnesses(probe: Probe, max?: number): void {
+		const more = this.#reachability
+			.witnessesOf(probe.slot)
+			.filter((slot) => this.#mayWitness(slot, probe))
+			.slice(0, max);
+		probe.helpers = [...probe.helpers, ...more.map((slot) => newHelper(this.#context.table, slot))];
+		probe.nacksExpected += more.length;
+	}
+
+	#mayWitness(slot: Slot, probe: Probe): boolean {
+		const { table, self, verified } = this.#context;
+		if (slot === self || slot === probe.slot || !table.isAlive(slot) || !verified.trusts(slot)) return false;
+		return supports(table.identity(slot), 'witnesses') && !probe.helpers.some((helper) => helper.slot === slot);
+	}
+
 	#appliesTo({ target }: Probe): boolean {
 		return this.#isOn && target.extension > 0;
 	}
 
 	/**
 	 * Whether the connection was refused although this node or a witness has completed a TCP ping since the member's last
-	 * alive message.
+	 * alive message, or the member is lost.
 	 */
 	#isClosed(probe: Probe): boolean {
 		if (probe.streamResult !== 'refused') return false;
-		return (this.#contactOf(probe) & Contact.listens) !== 0 || probe.helpers.some(({ dialed }) => dialed === 'closed');
+		if ((this.#contactOf(probe) & EXPECTED_TO_LISTEN) !== 0) return true;
+		return probe.helpers.some(({ dialed }) => dialed === 'closed');
 	}
 
 	/** The target's `Contact` flags; none if another process has replaced it. */
@@ -91,4 +123,8 @@ export class Refusals {
 		const { table } = this.#context;
 		return table.identities[slot] === target ? table.contact[slot]! : Contact.none;
 	}
+}
+
+function wasRefused({ dialed }: Helper): boolean {
+	return dialed === 'refused' || dialed === 'closed';
 }

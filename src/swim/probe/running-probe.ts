@@ -27,6 +27,8 @@ export interface Probe {
 	/** When to repeat the ping, in the direct phase. */
 	repeatAt: Instant;
 	verdictAt: Instant;
+	/** How many more probes follow if this one of a lost member finds no witness (X27: watches). */
+	retries: number;
 	/** Whether a later probe of the member has succeeded. */
 	isSuperseded: boolean;
 	/** Repeated pings. Each has its own sequence number, so that every ack gives a round trip. */
@@ -66,6 +68,7 @@ export function newProbe(context: Context, slot: Slot, connectionLost: boolean):
 		phase: 'direct',
 		repeatAt: now + (isNear ? ackTimeoutMs / 2 : ackTimeoutMs),
 		verdictAt: now + awareness.scale(config.protocolPeriodMs),
+		retries: 0,
 		isSuperseded: false,
 		repeats: NONE,
 		helpers: NONE,

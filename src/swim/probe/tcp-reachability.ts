@@ -1,5 +1,6 @@
 // Tracks which members accept TCP connections. Only for those does a later refusal indicate a crash (X18: refused streams).
 
+import { type Instant, State } from '../member.ts';
 import type { Context } from '../state/context.ts';
 import { Contact, type Slot } from '../state/member-table.ts';
 import type { Stalls } from '../state/stalls.ts';
@@ -10,6 +11,9 @@ import type { Watches } from './watches.ts';
 const SMALL_MESH = 8;
 /** Number of nodes that check each member of a larger mesh. */
 const WITNESSES = 3;
+/** Crashes of watched members within this time count as simultaneous. */
+const SIMULTANEOUS_MS = 1_000;
+const NONE: readonly Slot[] = [];
 
 export class TcpReachability {
 	readonly #context: Context;
@@ -20,6 +24,10 @@ export class TcpReachability {
 	/** The last view version for which this node dialed all members assigned to it. */
 	#doneAt = -1;
 	#watched: readonly Slot[] = [];
+	/** When watched members have recently crashed. */
+	#crashedAt: readonly Instant[] = [];
+	readonly #hasCrashed = (slot: Slot): boolean =>
+		this.#context.table.isLost(slot) && this.#context.table.state(slot) === State.dead;
 
 	constructor(context: Context, streams: Streams, stalls: Stalls, watches: Watches) {
 		const { config } = context;
@@ -43,6 +51,20 @@ export class TcpReachability {
 		this.#watches.update(this.#watched);
 		for (const slot of assigned ?? [])
 			if (table.isAlive(slot) && (table.contact[slot]! & Contact.dialed) === 0) this.#dial(slot);
+	}
+
+	/**
+	 * Replaces watched members that have crashed. After three at once, it returns those that took their place: the three
+	 * were all the watchers of the next one (X27: watches).
+	 */
+	takeOrphans(): readonly Slot[] {
+		if (!this.#watched.some(this.#hasCrashed)) return NONE;
+		const { table, now, self } = this.#context;
+		const crashedAt = [...this.#crashedAt, ...this.#watched.filter(this.#hasCrashed).map(() => now)];
+		this.#crashedAt = crashedAt.filter((at) => now - at < SIMULTANEOUS_MS);
+		this.#watched = this.#closest(self, -1).slice(0, WITNESSES);
+		if (this.#crashedAt.length < WITNESSES) return NONE;
+		return this.#watched.filter((slot) => !table.isLost(slot) && table.identity(slot).processId !== undefined);
 	}
 
 	/** Records a direct ack. An earlier unanswered TCP ping is retried, because the member may not have been ready. */

@@ -12,9 +12,9 @@ export const NO_SLOT: Slot = -1;
 
 /**
  * Reachability flags. `acked`: the member has acked a ping. `dialed`: this node has tried a TCP ping. `listens`: the
- * member answered it, so a later refusal indicates a crash.
+ * member answered it, so a later refusal indicates a crash. `lost`: see `MemberTable.isLost`.
  */
-export const Contact = { none: 0, acked: 1, dialed: 2, listens: 4 } as const;
+export const Contact = { none: 0, acked: 1, dialed: 2, listens: 4, lost: 8 } as const;
 
 const FREE = 255;
 const INITIAL_CAPACITY = 16;
@@ -162,6 +162,11 @@ export class MemberTable {
 	markListener(slot: Slot, target: Identity, payloadIncarnation: number): void {
 		if (this.identities[slot] === target && this.payloadIncarnation[slot] === payloadIncarnation)
 			this.contact[slot]! |= Contact.dialed | Contact.listens;
+	}
+
+	/** Whether the member's watch has closed, or all its watchers have crashed, and it has answered no probe since. */
+	isLost(slot: Slot): boolean {
+		return (this.contact[slot]! & Contact.lost) !== 0;
 	}
 
 	remove(slot: Slot): void {

@@ -1,0 +1,57 @@
+// What each host has observed on its TCP connections: which were accepted or refused, and which members it has lost.
+
+import { formatAddress, type Input, type Member, type MessageCommand, type StreamId } from '../../swim/index.ts';
+import type { SimHost } from '../host.ts';
+import type { SimTime } from '../time-queue.ts';
+
+/** How a member was lost: its watch closed, or it was dialed because its watchers had crashed (X27: watches). */
+export type Loss = 'closed' | 'orphaned';
+
+const WATCHERS = 3;
+const SIMULTANEOUS_MS = 1_000;
+
+/** The connections that one host has opened. Times are by address. */
+export class ConnectionHistory {
+	readonly acceptedAt: Map<string, SimTime> = new Map();
+	readonly refusedAt: Map<string, SimTime> = new Map();
+	readonly #host: SimHost;
+	readonly #dials = new Map<StreamId, string>();
+	readonly #losses = new Map<string, { readonly at: SimTime; readonly loss: Loss }>();
+	#connectionsLost = 0;
+	/** When the last lost members died. */
+	#crashedAt: readonly SimTime[] = [];
+
+	constructor(host: SimHost) {
+		this.#host = host;
+	}
+
+	/** How the member was lost, unless it has answered a probe since. */
+	lossOf({ address, seenAt }: Member): Loss | undefined {
+		const last = this.#losses.get(formatAddress(address));
+		return last && this.#host.clock(last.at) >= seenAt ? last.loss : undefined;
+	}
+
+	died(member: Member, at: SimTime): void {
+		if (this.lossOf(member)) this.#crashedAt = [...this.#crashedAt, at].slice(-WATCHERS);
+	}
+
+	dialed(stream: StreamId, address: string, at: SimTime): void {
+		this.#dials.set(stream, address);
+		const [first = at] = this.#crashedAt;
+		const followsCrashes = this.#crashedAt[WATCHERS - 1] === at;
+		if (followsCrashes && this.#host.clock(at) - this.#host.clock(first) <= SIMULTANEOUS_MS)
+			this.#losses.set(address, { at, loss: 'orphaned' });
+	}
+
+	stepped(input: Input | MessageCommand, at: SimTime): void {
+		if (input.type !== 'connected' && input.type !== 'fail' && input.type !== 'end') return;
+		const { connectionsLost } = this.#host.machine.counters;
+		const wasWatch = connectionsLost > this.#connectionsLost;
+		this.#connectionsLost = connectionsLost;
+		const address = this.#dials.get(input.stream);
+		if (address === undefined) return;
+		if (input.type === 'connected') this.acceptedAt.set(address, at);
+		else if (input.type === 'fail' && input.refused) this.refusedAt.set(address, at);
+		else if (wasWatch) this.#losses.set(address, { at, loss: 'closed' });
+	}
+}

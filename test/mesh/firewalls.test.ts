@@ -1,0 +1,89 @@
+// Firewalls and proxies that refuse or reset connections, as the application sees them.
+
+import { describe, expect, it } from 'vitest';
+import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { converged, simulated, startNodes } from '../support/simulated.ts';
+
+const OTHERS = ['a', 'b', 'c', 'd'];
+const ALL = [...OTHERS, 'x'];
+const SEEDS = [1, 2, 3];
+
+/** Starts five nodes. Returns the names of those that any of them declares dead from then on. */
+async function start(cluster: TestCluster): Promise<ReadonlySet<string>> {
+	const dead = new Set<string>();
+	for (const mesh of await startNodes(cluster, ALL)) mesh.on('dead', ({ name }) => dead.add(name));
+	await cluster.sleep(2_000);
+	return dead;
+}
+
+async function pause(cluster: TestCluster, ms: number): Promise<void> {
+	cluster.pause('x');
+	await cluster.sleep(ms);
+	cluster.resume('x');
+}
+
+describe('a live member stays a member and misses no message', () => {
+	it.each<[string, (cluster: TestCluster) => Promise<unknown>]>([
+		...[400, 1_000, 1_400].map((ms): [string, (cluster: TestCluster) => Promise<unknown>] => [
+			`a firewall rejects its traffic for ${ms} ms`,
+			(cluster) => cluster.sleep(ms).then(cluster.link('x', OTHERS, { loss: 1, tcp: 'refuse' })),
+		]),
+		[
+			'it pauses for 400 ms long after its TCP port began to refuse',
+			async (cluster) => {
+				cluster.link('x', OTHERS, { tcp: 'refuse' });
+				await cluster.sleep(5_000);
+				await pause(cluster, 400);
+			},
+		],
+		[
+			'it pauses for 400 ms after it has survived a reset',
+			async (cluster) => {
+				cluster.link('x', OTHERS, { tcp: 'reset' });
+				await cluster.sleep(500);
+				await pause(cluster, 400);
+			},
+		],
+		[
+			'its connections are reset during a pause, and new ones succeed',
+			async (cluster) => {
+				cluster.link('x', OTHERS, { tcp: 'reset' })();
+				await pause(cluster, 1_000);
+			},
+		],
+		['all connections are reset and refused', async (cluster) => cluster.link(ALL, ALL, { tcp: 'reset' })],
+		[
+			'all connections are reset and refused, and 30 % of the packets are lost',
+			(cluster) => cluster.sleep(1_000).then(cluster.link(ALL, ALL, { tcp: 'reset', loss: 0.3 })),
+		],
+	])('if %s', async (_, fault) => {
+		for (const seed of SEEDS) {
+			await runCluster({ seed }, async (cluster) => {
+				const dead = await start(cluster);
+				const received: unknown[] = [];
+				cluster.node('x').subscribe('count', (message) => received.push(message.json()));
+				const sent = Array.from({ length: 20 }, (_, i) => i);
+				for (const i of sent) void cluster.sleep(50 * i).then(() => cluster.node('a').publish('count', i));
+				await fault(cluster);
+				await cluster.sleep(4_000);
+				expect({ seed, dead: [...dead], received }).toEqual({ seed, dead: [], received: sent });
+			});
+		}
+	});
+});
+
+it(
+	'a partition that resets connections looks like a crash: `told` shows the lost messages, and the views heal',
+	simulated(async (cluster) => {
+		const dead = await start(cluster);
+		const end = cluster.link(['a', 'b'], ['c', 'd', 'x'], { loss: 1, tcp: 'reset' });
+		const published = cluster.node('a').publish('evict', 'key');
+		await cluster.sleep(400);
+		end();
+		expect([...dead].sort()).toEqual(ALL);
+		expect(await published).toEqual({ told: 1, of: 4 });
+		const endedAt = cluster.now;
+		await converged(cluster);
+		expect(cluster.now - endedAt).toBeLessThan(3_000);
+	}),
+);
