@@ -1,7 +1,7 @@
 // Formats the doctor's report: one line per check; for problems also the reason and what to try.
 
 import type { CheckReport, DoctorReport } from '../../src/serve/doctor/index.ts';
-import { durationText } from '../../src/status/index.ts';
+import { durationText, plural } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { printable, type Terminal } from './terminal.ts';
 
@@ -39,7 +39,7 @@ function checkLines({ id, result, text, why, try: steps }: CheckReport, terminal
 }
 
 function counted(checks: readonly CheckReport[], one: string, more: string): string {
-	return checks.length === 0 ? '' : `${checks.length} ${checks.length === 1 ? one : more}`;
+	return checks.length === 0 ? '' : plural(checks.length, one, more);
 }
 
 function namesOf(checks: readonly CheckReport[]): string {

@@ -1,6 +1,6 @@
 // Formats the `info` output: the state of a member, then one line per property.
 
-import { accuserOf, type DiscoveryObject, durationText, type InfoObject } from '../../src/status/index.ts';
+import { accuserOf, type DiscoveryObject, durationText, type InfoObject, plural } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
 import { percent, rttText, tagText } from './member-rows.ts';
 import { shortHash } from './ring-lines.ts';
@@ -88,7 +88,7 @@ function reachText({ cluster }: InfoObject, { reaches, streams }: NodeInfo): str
 	if (udp + tcpOnly === 0) return `no member answers yet${streams ? '' : '; tcp is off'}`;
 	const tcp = tcpOnly > 0 ? `, ${tcpOnly} on tcp only` : streams ? '' : '; tcp is off';
 	const others = cluster.agree - 1;
-	return `reaches ${udp} member${udp === 1 ? '' : 's'} on udp${tcp}; ${others} other${others === 1 ? ' agrees' : 's agree'}`;
+	return `reaches ${plural(udp, 'member')} on udp${tcp}; ${plural(others, 'other agrees', 'others agree')}`;
 }
 
 function jobRow({ key, state, owner, detail }: NonNullable<NodeInfo['jobs']>[number]): Row {
@@ -98,24 +98,24 @@ function jobRow({ key, state, owner, detail }: NonNullable<NodeInfo['jobs']>[num
 
 function clusterRow(info: InfoObject): Row {
 	const { members } = info.cluster;
-	return ['cluster', `${members} member${members === 1 ? '' : 's'}`, clusterText(info)];
+	return ['cluster', plural(members, 'member'), clusterText(info)];
 }
 
 function clusterText({ cluster }: InfoObject): string {
 	const { states, agree, of, digest } = cluster;
 	const counts = STATE_NAMES.filter((state) => states[state] > 0).map((state) => `${states[state]} ${state}`);
-	return `${counts.join(', ')}; ${agree} of ${of} view${of === 1 ? ' agrees' : 's agree'} (${shortHash(digest)})`;
+	return `${counts.join(', ')}; ${agree} of ${plural(of, 'view agrees', 'views agree')} (${shortHash(digest)})`;
 }
 
 /** Formats a ring share: `4.45% (1.07x fair)`. */
 function ringRow({ ring }: InfoObject, whose: string): Row {
 	const { fingerprint, owners, share, fair } = ring;
 	const part = share === 0 ? 'owns no keys' : `${percent(share)} (${fair.toFixed(2)}x fair)`;
-	return ['ring', shortHash(fingerprint), `${owners} owner${owners === 1 ? '' : 's'}, ${whose} ${part}`];
+	return ['ring', shortHash(fingerprint), `${plural(owners, 'owner')}, ${whose} ${part}`];
 }
 
 function loopText({ p99Ms }: NodeInfo['loop'], stalls: number): string {
-	return `event loop p99 ${rttText(p99Ms)}, ${stalls === 0 ? 'never stalled' : `stalled ${stalls} time${stalls === 1 ? '' : 's'}`}`;
+	return `event loop p99 ${rttText(p99Ms)}, ${stalls === 0 ? 'never stalled' : `stalled ${plural(stalls, 'time')}`}`;
 }
 
 function probeText({ p50Ms, p99Ms, lost }: NodeInfo['health']['probes']): string {
@@ -151,10 +151,10 @@ function viewText({ member, view, at }: InfoObject): [string, string?] {
 
 /** One row per provider, `k8s`, `24 addresses, 2s ago; 31 known addresses`, and another one for its problem. */
 export function discoveryRows({ providers }: DiscoveryObject, nowMs: number, addressBook: number): Row[] {
-	const book = `${addressBook} known address${addressBook === 1 ? '' : 'es'}`;
+	const book = plural(addressBook, 'known address', 'known addresses');
 	if (providers.length === 0) return [['discovery', 'none', `waits for other nodes to join; ${book}`]];
 	return providers.flatMap(({ provider, peers, answeredAt, problem }, index): Row[] => {
-		const found = `${peers.length} address${peers.length === 1 ? '' : 'es'}`;
+		const found = plural(peers.length, 'address', 'addresses');
 		const age = answeredAt === null ? 'no answer yet' : `${durationText(nowMs - Date.parse(answeredAt))} ago`;
 		const last = index === providers.length - 1 ? `; ${book}` : '';
 		const row: Row = [index === 0 ? 'discovery' : '', provider, `${found}, ${age}${last}`];

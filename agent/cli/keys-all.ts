@@ -141,7 +141,7 @@ async function refuseRemove(fleet: Fleet, id: string, until: number, terminal: T
 function isPrimary(round: Round, row: KeyRow): CliError {
 	const others = keyRows(round.answers, []).filter(({ key }) => key !== row.key);
 	const count = row.primaryOn.length;
-	return new CliError(`key ${row.key}… is primary on ${count} member${count === 1 ? '' : 's'}`, {
+	return new CliError(`key ${row.key}… is primary on ${plural(count, 'member')}`, {
 		code: 'KEY_IN_USE',
 		why: `Removing it would cut off the members that encrypt with it: ${holdersText(row.primaryOn.map((member) => ({ member, note: '' })))}. Nothing was changed.`,
 		hints: [

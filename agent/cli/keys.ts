@@ -1,6 +1,7 @@
 // The `keys` command: lists, installs, activates and removes gossip keys, on one agent or on every live member.
 
 import type { KeyOperation, KeysResult } from '../../src/serve/actions/index.ts';
+import { plural } from '../../src/status/index.ts';
 import { duration } from '../config/index.ts';
 import { agentClient, flagValue } from './client.ts';
 import type { Command, Invocation } from './command.ts';
@@ -79,5 +80,5 @@ function nothingToRemove({ key, keys: held, member }: KeysResult, { json, termin
 }
 
 function heldText(held: KeysResult['keys']): string {
-	return `${held.length} key${held.length === 1 ? '' : 's'}, ${held[0]?.key}… encrypts`;
+	return `${plural(held.length, 'key')}, ${held[0]?.key}… encrypts`;
 }

@@ -1,6 +1,7 @@
 // The `leave` command: makes the agent leave the cluster and exit, or removes a dead member.
 
 import type { LeaveAnswer, RemoveAnswer } from '../../src/serve/actions/index.ts';
+import { plural } from '../../src/status/index.ts';
 import { type AgentClient, agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError, usageError } from './errors.ts';
@@ -80,5 +81,5 @@ async function confirmed(client: AgentClient, { json, terminal }: Invocation): P
 
 function destination(heirs: number): string {
 	if (heirs === 0) return 'will have no owner';
-	return `move to ${heirs} member${heirs === 1 ? '' : 's'}`;
+	return `move to ${plural(heirs, 'member')}`;
 }

@@ -1,6 +1,6 @@
 // Formats the hash ring: how many members have the same ring, and how others differ.
 
-import { durationText, type RingDifference, type RingObject } from '../../src/status/index.ts';
+import { durationText, plural, type RingDifference, type RingObject } from '../../src/status/index.ts';
 import { printable } from './terminal.ts';
 
 /** Number of shown hex digits, of 16. */
@@ -12,7 +12,7 @@ export function shortHash(text: string): string {
 
 /** Summarizes the ring: `ring c41f08d2, 23 owners, same on 22 of 22`. */
 export function ringLine({ fingerprint, size, agree, of }: RingObject): string {
-	return `ring ${shortHash(fingerprint)}, ${size} owner${size === 1 ? '' : 's'}, same on ${agree} of ${of}`;
+	return `ring ${shortHash(fingerprint)}, ${plural(size, 'owner')}, same on ${agree} of ${of}`;
 }
 
 /** Describes a differing ring: `longbow-437  ring 9a01be77, without longbow-12; differs for 40s`. */

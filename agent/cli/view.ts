@@ -1,6 +1,6 @@
 // Reads what one agent knows about the cluster, and selects the rows for the `members` table.
 
-import type { MemberObject, MemberView, ViewsObject } from '../../src/status/index.ts';
+import { type MemberObject, type MemberView, plural, type ViewsObject } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import type { AgentClient } from './client.ts';
 import type { Invocation } from './command.ts';
@@ -81,8 +81,8 @@ export function columnsOf(query: ViewQuery): Column<MemberRow>[] {
 
 /** `24 members: 22 alive, 1 suspect, 1 dead. Seen from longbow-07; 22 of 22 views agree.` */
 export function summary({ members, self, views }: AgentView): string {
-	const count = `${members.length} member${members.length === 1 ? '' : 's'}: ${stateCounts(members)}`;
-	return `${count}. Seen from ${printable(self)}; ${views.agree} of ${views.of} view${views.of === 1 ? ' agrees' : 's agree'}.`;
+	const count = `${plural(members.length, 'member')}: ${stateCounts(members)}`;
+	return `${count}. Seen from ${printable(self)}; ${views.agree} of ${plural(views.of, 'view agrees', 'views agree')}.`;
 }
 
 export function jsonDocument({ self, views }: AgentView, rows: readonly MemberRow[]): object {

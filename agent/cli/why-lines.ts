@@ -1,6 +1,12 @@
 // Formats the `why` output: conclusion, evidence (oldest first), state of this node, next steps.
 
-import { durationText, type TimelineKind, type TimelineLine, type WhyDocument } from '../../src/status/index.ts';
+import {
+	durationText,
+	plural,
+	type TimelineKind,
+	type TimelineLine,
+	type WhyDocument,
+} from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { printable, type Terminal } from './terminal.ts';
 
@@ -89,7 +95,7 @@ const STATE_OF: Partial<Record<TimelineKind, MemberState>> = {
 function localHealthLine(document: WhyDocument): string {
 	const { observer } = document;
 	const { name, health, healthMax, stalls, probes, probesFailed } = observer;
-	const stalled = stalls === 0 ? 'never stalled' : `stalled ${stalls} time${stalls === 1 ? '' : 's'}`;
+	const stalled = stalls === 0 ? 'never stalled' : `stalled ${plural(stalls, 'time')}`;
 	const lost = `${probesFailed} of ${probes} probes failed`;
 	return `${isOver(document) ? 'this node now' : 'this node'}: ${printable(name)}, local health ${health} of ${healthMax}, ${stalled}, ${lost} since its start`;
 }

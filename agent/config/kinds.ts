@@ -1,6 +1,7 @@
 // The value types of options: how each is parsed, formatted and described.
 
 import { parsePeer } from '../../src/discovery/index.ts';
+import { plural } from '../../src/status/index.ts';
 import { Admission, ipBytes } from '../../src/swim/index.ts';
 import { formatDuration, parseDuration } from './duration.ts';
 import { unquoted } from './text-file.ts';
@@ -241,7 +242,7 @@ export function keys(): Kind<readonly Uint8Array[]> {
 			return items.every((item) => item !== undefined) ? items : undefined;
 		}),
 		name: 'keys',
-		format: ({ length }) => (length === 0 ? '' : length === 1 ? '(1 key)' : `(${length} keys)`),
+		format: ({ length }) => (length === 0 ? '' : `(${plural(length, 'key')})`),
 	};
 }
 

@@ -2,6 +2,7 @@
 
 import type { DiscoveryHealth, Mesh } from '../../src/mesh/index.ts';
 import { canReach, isLoopback, isOwnHost } from '../../src/net/index.ts';
+import { plural } from '../../src/status/index.ts';
 import { type Address, formatAddress } from '../../src/swim/index.ts';
 import type { Log } from './log.ts';
 
@@ -33,7 +34,7 @@ export function followDiscovery(mesh: Pick<Mesh, 'discovery' | 'address'>, bindH
 }
 
 function healthText({ addresses, problem }: DiscoveryHealth): string {
-	const found = `${addresses.length} address${addresses.length === 1 ? '' : 'es'}`;
+	const found = plural(addresses.length, 'address', 'addresses');
 	return problem === undefined ? found : `${problem.text}; last successful answer: ${found}`;
 }
 

@@ -2,6 +2,7 @@
 
 import { lstat, open } from 'node:fs/promises';
 import { type Mesh, NodeKeyring } from '../../src/mesh/index.ts';
+import { plural } from '../../src/status/index.ts';
 import { type KeyChange, type Keyring, keyId } from '../../src/wire/index.ts';
 import { CliError } from '../cli/errors.ts';
 import {
@@ -76,7 +77,7 @@ export function followKeys(mesh: Pick<Mesh, 'keyring'>, file: string | undefined
 
 /** Summarizes the keyring: `2 keys, b7f0… encrypts`. */
 export function ringText({ infos }: Pick<Keyring, 'infos'>): string {
-	return `${infos.length} key${infos.length === 1 ? '' : 's'}, ${infos[0]?.id}… encrypts`;
+	return `${plural(infos.length, 'key')}, ${infos[0]?.id}… encrypts`;
 }
 
 function differences({ keys, configured }: NodeKeyring): readonly string[] {

@@ -1,6 +1,7 @@
 // Runs the demo: starts three agents, prints what happens to them, and handles key presses.
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { plural } from '../../src/status/index.ts';
 import { CliError } from '../cli/errors.ts';
 import { memberColumns, memberRows } from '../cli/member-rows.ts';
 import { tableLines } from '../cli/table.ts';
@@ -59,7 +60,7 @@ export class Demo {
 			this.#active = false;
 			const stopped = await this.#cluster.stop();
 			this.#screen.end();
-			this.#print(`stopped ${stopped} agent${stopped === 1 ? '' : 's'}`);
+			this.#print(`stopped ${plural(stopped, 'agent')}`);
 		}
 	}
 

@@ -1,6 +1,6 @@
 // Renders a frame of the monitor. A pure function of the state, the terminal size and the time.
 
-import type { Clock, LiveSnapshot } from '../../src/status/index.ts';
+import { type Clock, type LiveSnapshot, plural } from '../../src/status/index.ts';
 import { ageText } from '../cli/member-rows.ts';
 import { gridLines, headerRow, inOrder, memberRow, rowLayout, STATE_COLUMNS, stateOf } from './members.ts';
 import { eventLines, panelLines } from './panels.ts';
@@ -73,7 +73,7 @@ function liveText(state: MonitorState, now: number, clock: Clock): string {
 	const { held, snapshot } = state;
 	if (!held) return `Live ${clock.second(nodeTime(state, now))}`;
 	const newEvents = snapshot.events.filter(({ seq }) => seq > held.snapshot.seq).length;
-	return `Paused ${ageText(now - held.since - 500)}, ${newEvents} new event${newEvents === 1 ? '' : 's'}`;
+	return `Paused ${ageText(now - held.since - 500)}, ${plural(newEvents, 'new event')}`;
 }
 
 /** The health summary and the next expected change. Always two lines, so that the table does not shift. */

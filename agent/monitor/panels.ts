@@ -1,6 +1,6 @@
 // Text panels of the monitor: ring, events, keys, and answers of the agent.
 
-import type { Clock, EventObject, LiveSnapshot } from '../../src/status/index.ts';
+import { type Clock, type EventObject, type LiveSnapshot, plural } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
 import { percent } from '../cli/member-rows.ts';
 import type { MonitorState } from './state.ts';
@@ -40,7 +40,7 @@ function ringLines({ members, ring }: LiveSnapshot): Line[] {
 	const weights = owners.map(({ Tags }) => Number(Tags.w ?? 1));
 	const total = weights.reduce((sum, weight) => sum + weight, 0);
 	const max = owners[0]?.share ?? 1;
-	const head = ` ring ${ring.fingerprint}, ${ring.owners} owner${ring.owners === 1 ? '' : 's'}`;
+	const head = ` ring ${ring.fingerprint}, ${plural(ring.owners, 'owner')}`;
 	const rows = owners.map(({ ID, share }, i) => {
 		const fair = (share * total) / (weights[i] as number);
 		const bar = '█'.repeat(Math.round((share / max) * SHARE_BAR));

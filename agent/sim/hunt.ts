@@ -10,14 +10,14 @@ import {
 	WEATHER_CLASSES,
 	weatherText,
 } from '../../src/sim/index.ts';
-import { durationText } from '../../src/status/index.ts';
+import { durationText, plural } from '../../src/status/index.ts';
 import type { Invocation } from '../cli/command.ts';
 import { cut } from '../cli/table.ts';
 import type { Terminal } from '../cli/terminal.ts';
 import type { SimRequest } from './flags.ts';
 import { runInSlices } from './measure.ts';
 import { violationLines } from './print.ts';
-import { bar, countText, packetsText, Ticker } from './progress.ts';
+import { bar, packetsText, Ticker } from './progress.ts';
 import { INTERRUPTED } from './report-file.ts';
 
 /** Maximum time to minimize a failing run. */
@@ -62,14 +62,14 @@ export async function runHunt(
 function progressLine(soFar: HuntReport | undefined, elapsedMs: number, huntMs: number): string {
 	const { runs = 0, simulatedMs = 0, packets = 0 } = soFar ?? {};
 	const time = `${durationText(elapsedMs)} of ${durationText(huntMs)}`;
-	const work = `${countText(runs, 'run')}   ${durationText(simulatedMs)} simulated   ${packetsText(packets)}`;
+	const work = `${plural(runs, 'run')}   ${durationText(simulatedMs)} simulated   ${packetsText(packets)}`;
 	return `hunt     ${bar(elapsedMs / huntMs)}  ${time}   ${work}`;
 }
 
 function print(total: HuntReport, request: SimRequest, wallMs: number, terminal: Terminal): void {
 	const { runs, simulatedMs, packets, classes, convergedMs, failures } = total;
 	const healed = (share: number): string => durationText(quantile(convergedMs, share) ?? 0);
-	terminal.out(`${countText(runs, 'run')}   ${durationText(simulatedMs)} simulated   ${packetsText(packets)}`);
+	terminal.out(`${plural(runs, 'run')}   ${durationText(simulatedMs)} simulated   ${packetsText(packets)}`);
 	for (const name of WEATHER_CLASSES)
 		if (classes[name].runs > 0) terminal.out(`${`${name} weather`.padEnd(14)}  ${classText(classes[name])}`);
 	if (convergedMs.length > 0)
@@ -81,7 +81,7 @@ function print(total: HuntReport, request: SimRequest, wallMs: number, terminal:
 }
 
 function classText({ runs, falseDeaths, falseSuspicions }: HuntClass): string {
-	return `${countText(runs, 'run')}   ${countText(falseDeaths, 'false death')}   ${countText(falseSuspicions, 'false suspicion')}`;
+	return `${plural(runs, 'run')}   ${plural(falseDeaths, 'false death')}   ${plural(falseSuspicions, 'false suspicion')}`;
 }
 
 function failureLines({ report, shrunk }: Failure, request: SimRequest, terminal: Terminal): string[] {
@@ -90,8 +90,8 @@ function failureLines({ report, shrunk }: Failure, request: SimRequest, terminal
 	for (const violation of report.violations.slice(0, 1)) lines.push(...violationLines(violation, again, terminal));
 	if (!shrunk) return lines;
 	const { weather, history } = shrunk.options;
-	const size = `${countText(weather.nodes, 'node')}, ${countText(history.length, 'fault')}`;
-	lines.push(`  minimized to ${size} in ${countText(shrunk.tries, 'run')}: ${weatherText(weather, history)}`);
+	const size = `${plural(weather.nodes, 'node')}, ${plural(history.length, 'fault')}`;
+	lines.push(`  minimized to ${size} in ${plural(shrunk.tries, 'run')}: ${weatherText(weather, history)}`);
 	const width = terminal.width ?? Number.POSITIVE_INFINITY;
 	return [...lines, ...history.slice(0, 20).map((fault) => cut(`    ${JSON.stringify(fault)}`, width)), ''];
 }

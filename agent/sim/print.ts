@@ -8,11 +8,11 @@ import {
 	type Violation,
 	weatherText,
 } from '../../src/sim/index.ts';
-import { durationText } from '../../src/status/index.ts';
+import { durationText, plural } from '../../src/status/index.ts';
 import { GLYPHS, type Terminal } from '../cli/terminal.ts';
 import type { SimRequest } from './flags.ts';
 import type { Measured } from './measure.ts';
-import { bar, countText, packetsText, speedText } from './progress.ts';
+import { bar, packetsText, speedText } from './progress.ts';
 
 const EVIDENCE_MAX = 20;
 
@@ -23,7 +23,7 @@ export function printHeader(
 	terminal: Terminal,
 ): void {
 	terminal.out(
-		`seed ${seed}   ${countText(weather.nodes, 'node')}   ${durationText(durationMs)} simulated   ${weatherName}`,
+		`seed ${seed}   ${plural(weather.nodes, 'node')}   ${durationText(durationMs)} simulated   ${weatherName}`,
 	);
 	terminal.out(`network  ${weatherText(weather, history)}`);
 	terminal.out('');
@@ -39,14 +39,14 @@ export function printResult(measured: Measured, request: SimRequest, terminal: T
 		for (const line of violationLines(violation, request.again, terminal)) terminal.out(line);
 	}
 	const more = report.violations.length - 3;
-	if (more > 0) terminal.out(`  and ${countText(more, 'violation')} more; --json has them all`);
+	if (more > 0) terminal.out(`  and ${plural(more, 'violation')} more; --json has them all`);
 	terminal.out(verdictLine(summary, measured.wallMs, request.again));
 }
 
 function phaseLines({ report, wallMs }: Measured): string[] {
 	const { simulatedMs, durationMs, packets, violations, convergedMs, boundMs, complete } = report;
 	const safetyMs = Math.min(simulatedMs, durationMs);
-	const figures = `${speedText(simulatedMs, wallMs)}   ${packetsText(packets)}   ${countText(violations.length, 'violation')}`;
+	const figures = `${speedText(simulatedMs, wallMs)}   ${packetsText(packets)}   ${plural(violations.length, 'violation')}`;
 	const lines = [`safety   ${bar(safetyMs / durationMs)}  ${durationText(safetyMs)}   ${figures}`];
 	if (complete) {
 		const healed =

@@ -1,7 +1,7 @@
 // Shows the progress of a simulation: one updated line on a terminal, a new line every ten seconds elsewhere.
 
 import type { SimProgress } from '../../src/sim/index.ts';
-import { durationText } from '../../src/status/index.ts';
+import { durationText, plural } from '../../src/status/index.ts';
 import { cut } from '../cli/table.ts';
 import type { Terminal } from '../cli/terminal.ts';
 
@@ -57,7 +57,7 @@ export function progressLine({ phase, now, until, packets, violations }: SimProg
 		isSafety
 			? `${durationText(now)} of ${durationText(until)}`
 			: `${durationText(now)}, waiting until all members agree`,
-		`${speedText(now, wallMs)}   ${packetsText(packets)}   ${countText(violations, 'violation')}`,
+		`${speedText(now, wallMs)}   ${packetsText(packets)}   ${plural(violations, 'violation')}`,
 	];
 	if (isSafety && wallMs > ESTIMATE_AFTER_MS && now > 0) {
 		parts.push(`${durationText(((until - now) * wallMs) / now)} to go`);
@@ -78,9 +78,5 @@ export function speedText(simulatedMs: number, wallMs: number): string {
 
 /** Formats a packet count: `31.2 M packets`. */
 export function packetsText(packets: number): string {
-	return packets < 1_000_000 ? countText(packets, 'packet') : `${(packets / 1_000_000).toFixed(1)} M packets`;
-}
-
-export function countText(count: number, what: string): string {
-	return `${count.toLocaleString('en')} ${what}${count === 1 ? '' : 's'}`;
+	return packets < 1_000_000 ? plural(packets, 'packet') : `${(packets / 1_000_000).toFixed(1)} M packets`;
 }

@@ -1,13 +1,13 @@
 // `sim --sweep`: repeats a run with different values of one setting.
 
 import { type Fault, hostName, type SweepPoint, sweepReportHtml, weatherText } from '../../src/sim/index.ts';
-import { durationText } from '../../src/status/index.ts';
+import { durationText, plural } from '../../src/status/index.ts';
 import type { Invocation } from '../cli/command.ts';
 import { type Column, tableLines } from '../cli/table.ts';
 import { applyNumbers, type SimRequest } from './flags.ts';
 import { jsonDocument } from './json.ts';
 import { type Measured, measure } from './measure.ts';
-import { countText, Progress, Ticker } from './progress.ts';
+import { Progress, Ticker } from './progress.ts';
 import { INTERRUPTED, writeOutput } from './report-file.ts';
 import type { Sweep } from './values.ts';
 
@@ -21,7 +21,7 @@ export async function runSweep(
 	stop: AbortSignal,
 ): Promise<number> {
 	const about = aboutRuns(request, sweep);
-	terminal.note(`seed ${request.seed}   ${countText(sweep.values.length, 'run')}: ${about}`);
+	terminal.note(`seed ${request.seed}   ${plural(sweep.values.length, 'run')}: ${about}`);
 	const ticker = new Ticker(terminal);
 	const runs: Measured[] = [];
 	const points: SweepPoint[] = [];
@@ -77,7 +77,7 @@ function crashesApartMs(nodes: number): number {
 function aboutRuns({ weather, durationMs, faults, steadyCrashes }: SimRequest, { flag }: Sweep): string {
 	const parts = weatherText(weather, faults).split(', ');
 	const kept = flag === 'loss' ? parts.slice(1) : flag === 'rtt' || flag === 'jitter' ? parts.slice(0, 1) : parts;
-	if (flag !== 'nodes') kept.unshift(countText(weather.nodes, 'node'));
+	if (flag !== 'nodes') kept.unshift(plural(weather.nodes, 'node'));
 	if (steadyCrashes) kept.push(`a crash every ${durationText(crashesApartMs(weather.nodes))}`);
 	return [`${durationText(durationMs)} each`, ...kept].join(', ');
 }

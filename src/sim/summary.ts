@@ -1,6 +1,6 @@
 // Summarizes a run by comparing its measurements with the expected bounds.
 
-import { durationText } from '../status/index.ts';
+import { durationText, plural } from '../status/index.ts';
 import { type Config, resolveConfig, suspicionMinMs } from '../swim/index.ts';
 import type { HostOptions } from './cluster.ts';
 import type { SimReport } from './simulate.ts';
@@ -86,7 +86,7 @@ function loadText({ bytesPerNodePerS, packetsPerNodePerS }: RunStatistics['load'
 
 function verdictOf(report: SimReport, ok: boolean): string {
 	const { weather, violations, convergedMs, complete } = report;
-	const nodes = `${weather.nodes} node${weather.nodes === 1 ? '' : 's'}`;
+	const nodes = plural(weather.nodes, 'node');
 	const [first] = violations;
 	if (first) return `invariant ${first.invariant} broken at ${simTimeText(first.at)}: ${first.text}`;
 	if (!complete) return `${nodes} behaved until ${simTimeText(report.simulatedMs)}, where the run was ended`;

@@ -1,6 +1,6 @@
 // Describes a fault profile and history in one line, omitting disabled faults.
 
-import { durationText, roughPercent } from '../status/index.ts';
+import { durationText, plural, roughPercent } from '../status/index.ts';
 import { FAULT_KINDS } from './fault-kinds.ts';
 import type { Fault } from './history.ts';
 import type { Weather } from './weather.ts';
@@ -35,7 +35,7 @@ function hostParts({ clockSkew, foreign, proxies = 0, messages = 0, pauseMs = 0 
 	return [
 		pauseMs > 0 ? `regular pauses of ${fineDuration(pauseMs)}` : '',
 		clockSkew > 0 ? `clocks ±${roughPercent(clockSkew)}` : '',
-		foreign > 0 ? `${foreign} plain memberlist ${foreign === 1 ? 'node' : 'nodes'}` : '',
+		foreign > 0 ? plural(foreign, 'plain memberlist node') : '',
 		proxies > 0 ? `${roughPercent(proxies)} of hosts behind a TCP proxy` : '',
 		messages > 0 ? `${Number(messages.toPrecision(2))} messages/s` : '',
 	].filter((part) => part !== '');
@@ -47,7 +47,7 @@ function faultParts(history: readonly Fault[]): string[] {
 		if (faults.length === 0) return [];
 		const longest = Math.max(0, ...faults.map((fault) => ('forMs' in fault ? fault.forMs : 0)));
 		const length = longest > 0 ? ` ≤ ${durationText(longest)}` : '';
-		return [`${faults.length} ${faults.length === 1 ? one : many}${length}`];
+		return [`${plural(faults.length, one, many)}${length}`];
 	});
 }
 

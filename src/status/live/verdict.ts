@@ -240,7 +240,7 @@ function viewsDiffer(snapshot: LiveSnapshot, { now }: VerdictContext): Verdict |
 	const odd = oddViews(snapshot);
 	const [first] = odd;
 	if (!first) return undefined;
-	const views = odd.length === 1 ? '1 view differs' : `${countText(odd.length)} views differ`;
+	const views = plural(odd.length, 'view differs', 'views differ');
 	const { alive } = snapshot.mesh.counts;
 	return {
 		kind: 'views-differ',

@@ -2,6 +2,7 @@
 
 import { formatAddress, type Instant, type MeshEvent, sameAddress } from '../../swim/index.ts';
 import { durationText } from '../format/duration.ts';
+import { plural } from '../format/units.ts';
 import { MEASURED_OWNERS } from '../live/live-limits.ts';
 import type { StatusSource } from '../source.ts';
 import { shortMs } from './causes/likely.ts';
@@ -102,7 +103,7 @@ function probeEntries(event: ProbeEvent, { member }: Episode, { config }: Status
 	const asked = Math.min(event.at, event.sentAt + (event.ackTimeoutMs ?? config.ackTimeoutMs));
 	if (event.helpers.length > 0) {
 		const answers = event.helpers.map(({ name, answer }) => `${name} ${answer ?? 'silent'}`).join(', ');
-		const title = `asked ${event.helpers.length} helper${event.helpers.length === 1 ? '' : 's'}`;
+		const title = `asked ${plural(event.helpers.length, 'helper')}`;
 		entries.push({ at: asked, kind: 'helpers', title, text: answers });
 	} else if (event.answer !== 'late') {
 		entries.push({ at: asked, kind: 'helpers', title: 'no helpers', text: 'there was no other member to ask' });

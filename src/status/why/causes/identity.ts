@@ -11,6 +11,7 @@ import {
 } from '../../../swim/index.ts';
 import { durationText } from '../../format/duration.ts';
 import { rfc3339 } from '../../format/rfc3339.ts';
+import { plural } from '../../format/units.ts';
 import type { StatusSource } from '../../source.ts';
 import { startedAtMs } from '../../started-at.ts';
 import { type Episode, RECENT_MS, type StateEvent } from '../episode.ts';
@@ -165,7 +166,7 @@ export const rejectedPackets: Rule = ({ state, member, recorded }, source) => {
 	for (const { code, count } of rejections) {
 		const diagnosis = REJECTION_CAUSES[code];
 		if (!diagnosis) continue;
-		const packets = `${count} packet${count === 1 ? '' : 's'}`;
+		const packets = plural(count, 'packet');
 		const text = `It sends packets, but this node rejected ${packets} from ${host} in the last ${durationText(RECENT_MS)} (${code}): ${diagnosis.because}.`;
 		return conclusion(diagnosis.code, text, diagnosis.next);
 	}

@@ -2,6 +2,7 @@
 
 import { type Instant, type Member, sameAddress } from '../../../swim/index.ts';
 import { durationText } from '../../format/duration.ts';
+import { plural } from '../../format/units.ts';
 import type { StatusSource } from '../../source.ts';
 import { zoneOf } from '../../zone.ts';
 import type { Episode, StateEvent } from '../episode.ts';
@@ -106,7 +107,7 @@ export const lostTogether: Rule = (episode, source) => {
 	// yet.
 	if (answering.length === 0 || (others.length > 2 && answering.length <= failing.length)) return undefined;
 	const group = `${list(names.filter((name) => name !== member.name))} stopped answering within ${durationText(span)} of it`;
-	const rest = `${answering.length} other${answering.length === 1 ? '' : 's'}`;
+	const rest = plural(answering.length, 'other');
 	if (partition.back) {
 		const took = durationText(partition.back.at - suspected.at);
 		const text = `Likely the network was partitioned: ${group}, and it was back after ${took}; ${rest} answered all the time.`;

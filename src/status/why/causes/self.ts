@@ -2,6 +2,7 @@
 
 import { formatAddress, type MeshEvent } from '../../../swim/index.ts';
 import { durationText } from '../../format/duration.ts';
+import { plural } from '../../format/units.ts';
 import { healthWord } from '../../json/health.ts';
 import type { StatusSource } from '../../source.ts';
 import { type NextStep, recentSince, settingStep } from './likely.ts';
@@ -86,5 +87,5 @@ function degradedHealth({ health, config }: StatusSource): AboutSelf | undefined
 function accusations({ evidence }: StatusSource): string {
 	const refutations = evidence.own.filter(({ type }) => type === 'refuted').length;
 	if (refutations === 0) return '';
-	return `It was suspected ${refutations} time${refutations === 1 ? '' : 's'} and refuted.`;
+	return `It was suspected ${plural(refutations, 'time')} and refuted.`;
 }
