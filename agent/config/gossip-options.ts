@@ -106,7 +106,7 @@ export const GOSSIP_OPTIONS: Options<Extract<OptionName, `gossip.${string}`>> = 
 		flag: '--gossip-streams',
 		kind: boolean(),
 		default: DEFAULTS.streams,
-		about: 'Use TCP in addition to UDP. Serf and memberlist members need it; for others it is a fallback.',
+		about: 'Use TCP in addition to UDP. Fast crash detection needs it, as do Serf and memberlist members.',
 	},
 	'gossip.compat': {
 		env: 'LONGBOW_GOSSIP_COMPAT',
