@@ -167,9 +167,8 @@ function stillInUse(round: Round, id: string, idleMs: number): CliError {
 }
 
 /** `serf keys` reaches members without a status address, and longbow-mesh nodes with compat=serf. */
-function foreignHint({ silent }: Round, verb: string): string[] {
-	const foreign = silent.some(({ reason }) => reason === 'no status address');
-	return foreign
+function foreignHint({ silent, members }: Round, verb: string): string[] {
+	return silent.some(({ member }) => !members.get(member)?.MetaAddr)
 		? [`serf keys -${verb} <key>        on a Serf agent; it also reaches members with LONGBOW_GOSSIP_COMPAT=serf`]
 		: [];
 }

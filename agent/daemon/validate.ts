@@ -1,6 +1,7 @@
 // The validation that the start, a reload and `doctor --offline` share: reads all configured files and dry-runs the node.
 
 import { dryRun, MeshError, type MeshOptions } from '../../src/mesh/index.ts';
+import { Keyring } from '../../src/wire/index.ts';
 import { type AgentConfig, ConfigError, type LoadedConfig, labelOf, type OptionName } from '../config/index.ts';
 import { type Credentials, readCredentials } from './credentials.ts';
 import { initialKeys } from './keys.ts';
@@ -22,7 +23,9 @@ export interface Validated {
  */
 export async function validate(loaded: Pick<LoadedConfig, 'config' | 'origins'>): Promise<Validated> {
 	const credentials = await readCredentials(loaded.config);
+	const label = (name: OptionName): string => labelOf(name, loaded.origins[name]);
 	const keys = await initialKeys(loaded.config.gossip);
+	checkKeys(keys, label(loaded.config.gossip.keysFile === undefined ? 'gossip.keys' : 'gossip.keysFile'));
 	const config = await withAdvertisedAddress(withBindAddresses(loaded));
 	try {
 		const node = await nodeOptions(config, keys);
@@ -31,19 +34,25 @@ export async function validate(loaded: Pick<LoadedConfig, 'config' | 'origins'>)
 		await dryRun({ ...node, weight, stateDir: undefined });
 		return { config, credentials, node };
 	} catch (error) {
-		const problem = problemOf(error, config, (name) => labelOf(name, loaded.origins[name]));
+		const problem = problemOf(error, label);
 		throw problem === undefined
 			? startError(error, gossipEndpoint(config))
 			: new ConfigError([problem], { cause: error });
 	}
 }
 
-/** The library rejects values with a RangeError that begins with its own name for the option. */
-function problemOf(error: unknown, { gossip }: AgentConfig, label: (name: OptionName) => string): string | undefined {
+/** @throws {ConfigError} if the keys do not fit into a keyring. */
+function checkKeys(keys: readonly Uint8Array[], label: string): void {
+	try {
+		if (keys.length > 0) new Keyring(keys);
+	} catch (cause) {
+		throw cause instanceof RangeError ? new ConfigError([`${label}: ${cause.message}`], { cause }) : cause;
+	}
+}
+
+function problemOf(error: unknown, label: (name: OptionName) => string): string | undefined {
 	if (error instanceof MeshError && error.code === 'MESH_TAGS_TOO_LARGE') {
 		return `${label('gossip.tags')}: ${error.message}; this includes the agent's own tags, so shorten or remove one of yours`;
 	}
-	if (!(error instanceof RangeError)) return undefined;
-	if (!error.message.startsWith('keys:')) return error.message;
-	return `${label(gossip.keysFile === undefined ? 'gossip.keys' : 'gossip.keysFile')}: ${error.message}`;
+	return error instanceof RangeError ? error.message : undefined;
 }

@@ -29,6 +29,12 @@ export interface DiscoveryProblem {
 	readonly text: string;
 }
 
+/** Splits a problem at the semicolon that {@link DiscoveryProblem.text} prescribes for all providers. */
+export function verdictAndStep({ text }: DiscoveryProblem): { readonly verdict: string; readonly step?: string } {
+	const end = text.indexOf('; ');
+	return end < 0 ? { verdict: text } : { verdict: text.slice(0, end), step: text.slice(end + 2) };
+}
+
 /** The state of a provider, for status and doctor. */
 export interface DiscoveryHealth {
 	readonly provider: string;

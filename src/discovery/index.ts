@@ -2,7 +2,7 @@
 
 export { childController } from './child-controller.ts';
 export type { Discovery, DiscoveryHealth, DiscoveryProblem, DiscoveryProblemCode } from './discovery.ts';
-export { preload } from './discovery.ts';
+export { preload, verdictAndStep } from './discovery.ts';
 export { createDnsDiscovery, type DnsDiscoveryOptions } from './dns.ts';
 export { createKubernetesDiscovery, type KubernetesDiscoveryOptions } from './kubernetes.ts';
 export { labelSelectorProblem } from './label-selector.ts';

@@ -1,8 +1,8 @@
 // Check `dns`: whether the host names and records used for discovery resolve, and if not, why.
 
 import { Resolver } from 'node:dns/promises';
-import type { DiscoveryHealth, DiscoveryProblem } from '../../../src/discovery/index.ts';
-import { type Finding, fail, pass, skip, someOf, verdictAndStep, warn } from '../../../src/serve/doctor/index.ts';
+import { type DiscoveryHealth, type DiscoveryProblem, verdictAndStep } from '../../../src/discovery/index.ts';
+import { type Finding, fail, pass, skip, someOf, warn } from '../../../src/serve/doctor/index.ts';
 import { plural } from '../../../src/status/index.ts';
 import { ipBytes } from '../../../src/swim/index.ts';
 import type { AgentContext } from '../agent-context.ts';
@@ -12,7 +12,7 @@ export async function checkDns(context: AgentContext): Promise<Finding> {
 	const providers = context.discovery.filter(({ provider }) => provider === 'dns' || provider === 'static');
 	if (names.length === 0 || providers.length === 0) return skip('not used');
 	const troubled = providers.find(({ problem }) => problem !== undefined);
-	if (troubled) return broken(troubled, names, context);
+	if (troubled?.problem) return broken(troubled, troubled.problem, names, context);
 	const waiting = providers.find(({ answeredAtMs }) => answeredAtMs === undefined);
 	if (waiting)
 		return fail(`${someOf(names)}: no answer yet`, {
@@ -22,29 +22,26 @@ export async function checkDns(context: AgentContext): Promise<Finding> {
 }
 
 async function broken(
-	{ provider, problem, errors, addresses }: DiscoveryHealth,
+	{ provider, errors, addresses }: DiscoveryHealth,
+	problem: DiscoveryProblem,
 	names: readonly string[],
 	{ config }: AgentContext,
 ): Promise<Finding> {
-	const { code, text } = problem as DiscoveryProblem;
-	const { verdict, step } = verdictAndStep(text);
+	const { code } = problem;
+	const { verdict, step } = verdictAndStep(problem);
 	const data = { provider, code, errors, names };
 	const variable = provider === 'dns' ? 'LONGBOW_GOSSIP_DNS_RECORD' : 'LONGBOW_GOSSIP_STATIC_PEERS';
 	const steps = step === undefined ? [] : [step];
 	// A static list can contain members that do not exist yet, or no longer exist.
 	const complain = provider === 'static' && addresses.length > 0 ? warn : fail;
-	const service = serviceOf(config.gossip.discovery.dnsRecord);
-	const missing = code === 'unresolved' || code === 'no-record';
-	const plain = missing && service !== undefined && provider === 'dns' && verdict.startsWith('_');
-	if (plain) {
-		const found = await addressesOf(service, config.gossip.discovery.dnsServers);
-		if (found > 0) {
-			return fail(`${verdict}; ${service} has ${plural(found, 'address', 'addresses')}`, {
-				why: 'The Service exists, but Kubernetes creates SRV records only for named ports of a headless Service.',
-				try: [NAMED_PORT, `or ${variable}=${service}, which uses the addresses with the gossip port`],
-				data,
-			});
-		}
+	const isMissing = provider === 'dns' && (code === 'unresolved' || code === 'no-record');
+	const service = isMissing ? await serviceWithoutSrv(config.gossip.discovery) : undefined;
+	if (service) {
+		return fail(`${verdict}; ${service.name} has ${plural(service.addresses, 'address', 'addresses')}`, {
+			why: 'The Service exists, but Kubernetes creates SRV records only for named ports of a headless Service.',
+			try: [NAMED_PORT, `or ${variable}=${service.name}, which uses the addresses with the gossip port`],
+			data,
+		});
 	}
 	switch (code) {
 		case 'unresolved':
@@ -75,17 +72,26 @@ async function broken(
 
 const NAMED_PORT = 'in the Service: clusterIP: None, ports: [{name: gossip, port: 7946, protocol: UDP}]';
 
-/** `longbow.default.svc` for `_gossip._udp.longbow.default.svc`; undefined if the name is not an SRV name. */
-function serviceOf(record: string | undefined): string | undefined {
-	return /^_[^.]+\._[^.]+\.(.+)$/.exec(record ?? '')?.[1];
-}
-
-/** Number of addresses of the name; also 0 if no server answers. */
-async function addressesOf(name: string, servers: readonly string[]): Promise<number> {
+/** Finds `longbow.default.svc` if it has addresses, while `_gossip._udp.longbow.default.svc` has no SRV record. */
+async function serviceWithoutSrv({
+	dnsRecord = '',
+	dnsServers,
+}: AgentContext['config']['gossip']['discovery']): Promise<{ name: string; addresses: number } | undefined> {
+	const [, name] = /^_[^.]+\._[^.]+\.(.+)$/.exec(dnsRecord) ?? [];
+	if (name === undefined) return undefined;
 	const resolver = new Resolver({ timeout: 1_000, tries: 1 });
-	if (servers.length > 0) resolver.setServers(servers);
-	const answers = await Promise.allSettled([resolver.resolve4(name), resolver.resolve6(name)]);
-	return answers.reduce((sum, answer) => sum + (answer.status === 'fulfilled' ? answer.value.length : 0), 0);
+	if (dnsServers.length > 0) resolver.setServers(dnsServers);
+	const count = (query: Promise<unknown[]>): Promise<number> =>
+		query.then(
+			({ length }) => length,
+			() => 0,
+		);
+	const [targets, v4, v6] = await Promise.all([
+		count(resolver.resolveSrv(dnsRecord)),
+		count(resolver.resolve4(name)),
+		count(resolver.resolve6(name)),
+	]);
+	return targets === 0 && v4 + v6 > 0 ? { name, addresses: v4 + v6 } : undefined;
 }
 
 /** All names that discovery must resolve. */

@@ -1,7 +1,7 @@
 // Check `k8s`: whether the API server answers, allows listing pods, and has pods that match the selector.
 
-import type { DiscoveryProblem } from '../../../src/discovery/index.ts';
-import { type Finding, fail, pass, skip, verdictAndStep } from '../../../src/serve/doctor/index.ts';
+import { type DiscoveryProblem, verdictAndStep } from '../../../src/discovery/index.ts';
+import { type Finding, fail, pass, skip } from '../../../src/serve/doctor/index.ts';
 import { plural } from '../../../src/status/index.ts';
 import type { AgentContext } from '../agent-context.ts';
 
@@ -11,7 +11,7 @@ export function checkK8s({ config, discovery }: AgentContext): Finding {
 	const { labelSelector, namespace = 'the namespace of this pod' } = config.gossip.discovery;
 	const { problem, addresses, answeredAtMs } = provider;
 	const data = { labelSelector, namespace, addresses: addresses.length };
-	if (problem) return broken(problem, { labelSelector, namespace }, data);
+	if (problem) return broken(problem, config.gossip.discovery, data);
 	if (answeredAtMs === undefined)
 		return fail('the API server has not answered yet', {
 			try: ['longbow-mesh doctor --only k8s        again in a few seconds'],
@@ -23,13 +23,13 @@ export function checkK8s({ config, discovery }: AgentContext): Finding {
 }
 
 function broken(
-	{ code, text }: DiscoveryProblem,
-	{ labelSelector, namespace }: { readonly labelSelector: string; readonly namespace: string },
+	problem: DiscoveryProblem,
+	{ labelSelector, namespace }: AgentContext['config']['gossip']['discovery'],
 	data: Readonly<Record<string, unknown>>,
 ): Finding {
-	const { verdict, step } = verdictAndStep(text);
+	const { code } = problem;
+	const { verdict, step } = verdictAndStep(problem);
 	const steps = step === undefined ? [] : [step];
-	const inNamespace = namespace.includes(' ') ? '' : ` -n ${namespace}`;
 	const found = (why: string, ...more: readonly string[]): Finding =>
 		fail(verdict, { why, try: [...steps, ...more], data: { ...data, code } });
 	switch (code) {
@@ -46,7 +46,7 @@ function broken(
 		case 'no-match':
 			return found(
 				'The API server answers, but no pod has these labels in this namespace.',
-				`kubectl get pods${inNamespace || ' -A'} -l ${labelSelector}`,
+				`kubectl get pods ${namespace === undefined ? '-A' : `-n ${namespace}`} -l ${labelSelector}`,
 				'set LONGBOW_GOSSIP_LABEL_SELECTOR and LONGBOW_GOSSIP_NAMESPACE to the labels and namespace of the pods',
 			);
 		case 'unreachable':

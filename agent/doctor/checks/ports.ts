@@ -61,7 +61,8 @@ async function gossipTaken(host: string, port: number, streams: boolean): Promis
 		return undefined;
 	} catch (error) {
 		if (!(error instanceof TransportError)) throw error;
-		const protocol = error.message.startsWith('TCP') ? 'TCP' : 'UDP';
+		const { syscall } = (error.cause ?? {}) as NodeJS.ErrnoException;
+		const protocol = syscall === 'listen' ? 'TCP' : 'UDP';
 		const remedy = `LONGBOW_GOSSIP_PORT=${port + 1}, with a port for each peer: <host>:${port}`;
 		const code = error.code === 'NET_ADDRESS_IN_USE' ? 'EADDRINUSE' : error.message;
 		return refused(protocol, host, port, code, remedy);

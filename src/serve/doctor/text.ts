@@ -12,9 +12,3 @@ export function someOf(names: readonly string[], most = 4): string {
 export function rttText(ms: number): string {
 	return ms < 10 ? `${ms.toFixed(1)}ms` : durationText(ms);
 }
-
-/** Splits a discovery problem of the form `what is wrong; what to do`. */
-export function verdictAndStep(text: string): { readonly verdict: string; readonly step: string | undefined } {
-	const end = text.indexOf('; ');
-	return end < 0 ? { verdict: text, step: undefined } : { verdict: text.slice(0, end), step: text.slice(end + 2) };
-}

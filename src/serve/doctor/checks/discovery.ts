@@ -1,11 +1,11 @@
 // Check `discovery`: whether each provider answers and finds addresses.
 
 import type { DiscoveryHealth } from '../../../discovery/index.ts';
+import { verdictAndStep } from '../../../discovery/index.ts';
 import { durationText, plural } from '../../../status/index.ts';
 import { type Address, isLive, sameAddress } from '../../../swim/index.ts';
 import type { DoctorContext, Surroundings } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
-import { verdictAndStep } from '../text.ts';
 
 export function checkDiscovery(context: DoctorContext): Finding {
 	const { source } = context;
@@ -60,7 +60,7 @@ function failing({ provider, problem, answeredAtMs, addresses, errors }: Discove
 				: `has not answered for ${durationText(Date.now() - answeredAtMs)}`;
 	const data = { provider, code: problem?.code, errors, addresses: addresses.length };
 	const hint = [`longbow-mesh doctor --only ${provider === 'k8s' ? 'k8s' : 'dns'}`];
-	const text = `${provider} ${since}: ${verdictAndStep(problem?.text ?? '').verdict}`;
+	const text = `${provider} ${since}: ${problem ? verdictAndStep(problem).verdict : ''}`;
 	if (members === 0 && addresses.length === 0)
 		return fail(text, { why: 'This node cannot find other members.', try: hint, data });
 	const why = 'The cluster keeps working, but this node cannot discover new members by itself.';
