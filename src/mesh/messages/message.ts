@@ -30,24 +30,8 @@ export const TOPIC_BYTES_MAX = 128;
 export const DATA_BYTES_MAX: number = CHANNEL_LIMITS.dataBytes;
 
 export class ReceivedMessage implements Message {
-	/** An own, enumerable property, so that spreading or cloning a message includes it. */
-	static readonly #BYTES: PropertyDescriptor & ThisType<ReceivedMessage> = {
-		enumerable: true,
-		configurable: true,
-		get(): Uint8Array {
-			if (this.#isShared) this.#data = new Uint8Array(this.#data);
-			this.#isShared = false;
-			return this.#data;
-		},
-		set(bytes: Uint8Array): void {
-			this.#isShared = false;
-			this.#data = bytes;
-		},
-	};
-
 	readonly topic: string;
 	readonly from: string | undefined;
-	declare readonly bytes: Uint8Array;
 	readonly time: number | undefined;
 	/** A view of a buffer with other messages until `bytes` is read. `text` and `json` need no copy. */
 	#data: Uint8Array;
@@ -58,7 +42,17 @@ export class ReceivedMessage implements Message {
 		this.from = from;
 		this.time = time;
 		this.#data = bytes;
-		Object.defineProperty(this, 'bytes', ReceivedMessage.#BYTES);
+		Object.defineProperty(this, 'bytes', OWN_BYTES);
+	}
+
+	get bytes(): Uint8Array {
+		if (this.#isShared) this.bytes = new Uint8Array(this.#data);
+		return this.#data;
+	}
+
+	set bytes(bytes: Uint8Array) {
+		this.#data = bytes;
+		this.#isShared = false;
 	}
 
 	/** Makes no copy. */
@@ -74,6 +68,9 @@ export class ReceivedMessage implements Message {
 		return this.#data.length === 0 ? (undefined as T) : JSON.parse(this.text());
 	}
 }
+
+/** `bytes` as an own, enumerable property, so that spreading or cloning a message includes it. */
+const OWN_BYTES = { ...Object.getOwnPropertyDescriptor(ReceivedMessage.prototype, 'bytes'), enumerable: true };
 
 /** @throws {TypeError | RangeError} with the name of the method and the topic. */
 export function checkTopic(method: string, topic: unknown): asserts topic is string {
