@@ -25,7 +25,8 @@ export interface Scenario {
 	readonly durationMs: number | undefined;
 }
 
-const BYTES_MAX = 16_777_216;
+/** Above the output of `sim --json` for large clusters, in which each partition lists thousands of names. */
+const BYTES_MAX = 67_108_864;
 
 const LINK: Fields<LinkWeather> = {
 	loss: SHARE,
