@@ -84,8 +84,7 @@ export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValu
 		throw new ConfigError([`${label}: must contain a mapping of names to values, such as gossip.port`]);
 	}
 	const entries = flattened(file.values, '');
-	const unknown = entries.filter(([name]) => optionOf(name) === undefined);
-	if (unknown.length > UNKNOWN_MAX)
+	if (entries.filter(([name]) => optionOf(name) === undefined).length > UNKNOWN_MAX)
 		throw new ConfigError([`${label}: has more than ${UNKNOWN_MAX} unknown names; check the path`]);
 	const ignored = entries.flatMap(([name, value]) => {
 		const option = optionOf(name);
@@ -96,12 +95,16 @@ export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValu
 			values.set(option, { given, line: file.lines?.get(name) });
 		return OPTIONS[option].kind.isCommand ? [] : swallowedEntries(name, given, context);
 	});
-	const hasOnlySerfSettings = unknown.length === entries.length && unknown.some(([name]) => serfSettingAdvice(name));
-	if (hasOnlySerfSettings && !file.hasVariables) {
+	if (!file.hasVariables && isSerfConfiguration(entries.map(([name]) => name))) {
 		const summary = `${label}: looks like a Serf configuration; see docs/coming-from-serf.md`;
 		throw new ConfigError([summary, ...ignored.map(({ message }) => message)]);
 	}
 	return { values, ignored };
+}
+
+/** Other programs use names such as `role` and `profile` too, so most names must be Serf's, and none ours. */
+function isSerfConfiguration(names: readonly string[]): boolean {
+	return !names.some(optionOf) && names.filter(serfSettingAdvice).length > names.length / 2;
 }
 
 /** Reports a file that a later `--config` replaces, and each protection in it. Its errors do not matter otherwise. */

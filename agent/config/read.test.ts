@@ -137,12 +137,17 @@ it.each<Input>([
 	'LONGBOW_GOSSIP_TAGS=allowCidrs=x',
 	'APP_FLAGS=--port=80 keysFile=k',
 	'role=web',
+	'app: {1: a, "1": b}',
 	'SSL_CERT_FILE: c',
 	'environment: {KEYS_FILE: k}',
 	'app: {password: !vault x, class: !!python/name:a.b }',
 	'app: {host: {{ name }}, hosts: *all, flags: {a=1 b=2}, <<: x}',
 ])('%j may be meant for another program, and only causes a warning', async (input) => {
 	expect((await read(input)).warnings).toHaveLength(1);
+});
+
+it('does not take the file of another program for a Serf configuration because of one name', async () => {
+	expect(await errorOf('role: web\nworkers: 4')).toBe('accepted');
 });
 
 it('ignores the variables of another program in a file that a later --config replaces', async () => {

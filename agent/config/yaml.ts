@@ -135,7 +135,7 @@ class NodeReader {
 		const own = new Map<string, Written>();
 		for (const pair of pairs.filter((each) => !isMerge(each))) {
 			const [name, value] = this.#entry(pair, path, parents);
-			if (own.has(name)) throw this.#error(pair.key, `${name} appears twice; combine the two entries`);
+			if (own.has(name)) this.#rejectIfRead(pair.key, path, `${name} appears twice; combine the two entries`);
 			own.set(name, value);
 		}
 		return Object.fromEntries([...merges.reverse().flat(), ...own]);
@@ -162,11 +162,7 @@ class NodeReader {
 	}
 
 	#rejectIfRead(node: Node, path: string, problem: string): void {
-		if (this.#source.isRead(path)) throw this.#error(node, problem);
-	}
-
-	#error(node: Node, problem: string): Error {
-		return new Error(`line ${this.#lineOf(node)}: ${problem}`);
+		if (this.#source.isRead(path)) throw new Error(`line ${this.#lineOf(node)}: ${problem}`);
 	}
 
 	#lineOf(node: Node): number {
