@@ -1,8 +1,8 @@
 // An in-memory key-value store with three replicas in three zones. Used by ../replicated-store.ts.
 
-import type { Group, Mesh } from 'longbow-mesh';
+import type { Group, Member, Mesh } from 'longbow-mesh';
 
-/** The write with the latest `time` wins, so the clocks of writers must be close. */
+/** The write with the latest `time`, in microseconds, wins. */
 type Entry = { readonly key: string; readonly value: string; readonly time: number };
 type Sleep = (ms: number) => Promise<unknown>;
 
@@ -30,12 +30,24 @@ export class ReplicatedStore {
 
 	/** Resolves if at least two replicas have the value. */
 	async put(key: string, value: string): Promise<void> {
-		this.#time = Math.max(Date.now(), this.#time + 1);
-		await this.#request(2, key, 'store.put', { key, value, time: this.#time });
+		const write = (after: number): Promise<Entry[]> => {
+			this.#time = Math.max(Date.now() * 1_000, this.#time + 1, after + 1);
+			return this.#request(2, key, 'store.put', { key, value, time: this.#time });
+		};
+		// An earlier write can have a later time, because clocks differ. The replicas then return it.
+		const [newer] = await write(0);
+		if (newer) await write(newer.time);
 	}
 
 	async get(key: string): Promise<string | undefined> {
-		return (await this.#request(2, key, 'store.get', key)).sort(newestFirst)[0]?.value;
+		const found = await this.#request(2, key, 'store.get', key);
+		if (found.length >= 2) return found[0]?.value;
+		// New replicas may not have it yet. A former one keeps it until they have, so the replicas are asked last.
+		const { members } = this.#group;
+		const [everywhere, replies] = await this.#query(members, 'store.get', key);
+		const [newest] = [...found, ...everywhere, ...(await this.#request(2, key, 'store.get', key))].sort(newestFirst);
+		if (!newest && replies < members.length) throw new Error(`${key}: a member that may have it did not reply`);
+		return newest?.value;
 	}
 
 	/** Refills replicas until this member has weight 0 and has handed over all keys. Then leaves. */
@@ -53,12 +65,14 @@ export class ReplicatedStore {
 		if (!this.#pending.has(key) && !this.#isReplica(this.#mesh.name, key)) this.entries.delete(key);
 	}
 
-	#merge(entry: Entry): void {
+	/** Returns the stored entry if that is newer. */
+	#merge(entry: Entry): Entry | undefined {
 		const known = this.entries.get(entry.key);
 		const isNewer = !known || newestFirst(entry, known) < 0;
 		if (isNewer) this.entries.set(entry.key, entry);
 		// The sender may have missed a replica, or have another view.
 		if (isNewer || !this.#isReplica(this.#mesh.name, entry.key)) this.#pending.add(entry.key);
+		return known && newestFirst(known, entry) < 0 ? known : undefined;
 	}
 
 	#mark(isAffected: (key: string) => boolean): void {
@@ -70,9 +84,18 @@ export class ReplicatedStore {
 	}
 
 	async #request(needed: number, key: string, topic: string, data: unknown): Promise<Entry[]> {
-		const results = await this.#mesh.query(topic, data, { to: this.#group.replicas(key, 3), timeoutMs: 1_000 });
+		const [entries, replies] = await this.#query(this.#group.replicas(key, 3), topic, data);
+		if (replies < needed) throw new Error(`${key}: ${replies} replicas replied, ${needed} are needed`);
+		return entries;
+	}
+
+	/** The returned entries, the newest first, and the number of replies. */
+	async #query(to: readonly Member[], topic: string, data: unknown): Promise<[Entry[], number]> {
+		const results = await this.#mesh.query(topic, data, { to, timeoutMs: 1_000 });
 		const replies = results.filter((result) => result.status === 'fulfilled');
-		if (replies.length < needed) throw new Error(`${key}: ${replies.length} replicas replied, ${needed} are needed`);
-		return replies.flatMap(({ value }) => (value.json() as Entry | undefined) ?? []);
+		return [
+			replies.flatMap(({ value }) => (value.json() as Entry | undefined) ?? []).sort(newestFirst),
+			replies.length,
+		];
 	}
 }

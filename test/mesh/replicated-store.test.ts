@@ -1,6 +1,6 @@
 // The replicated store of the examples in simulated time. LONGBOW_STORE_SEEDS sets the number of seeds.
 
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { ReplicatedStore } from '../../examples/services/replicated-store.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { runStoreHistory, type StoreCluster } from '../support/store-history.ts';
@@ -54,4 +54,28 @@ it('reads the latest value although one replica has missed it, and rejects write
 		await expect(stores.put('c', 'other', 'value')).rejects.toThrow('1 replicas replied, 2 are needed');
 		cluster.heal();
 		expect([await stores.get('c', 'key'), await stores.get('c', 'unknown')]).toEqual(['new', undefined]);
+	}));
+
+it('keeps the later write, although the clock of its writer is behind', () =>
+	runCluster({}, async (cluster) => {
+		const stores = storesOn(cluster);
+		for (const name of ['a', 'b', 'c']) await stores.start(name);
+		await cluster.until(() => cluster.nodes.every(({ members }) => members.length === 3));
+		const now = vi.spyOn(Date, 'now').mockReturnValue(2e12);
+		onTestFinished(() => now.mockRestore());
+		await stores.put('a', 'key', 'old');
+		now.mockReturnValue(2e12 - 60_000);
+		await stores.put('b', 'key', 'new');
+		expect(await stores.get('c', 'key')).toBe('new');
+	}));
+
+it('finds every key while new members take over its replicas', () =>
+	runCluster({}, async (cluster) => {
+		const stores = storesOn(cluster);
+		for (const name of ['a-1', 'b-1', 'c-1']) await stores.start(name);
+		const keys = Array.from({ length: 600 }, (_, i) => `user:${i}`);
+		await Promise.all(keys.map((key) => stores.put('a-1', key, 'value')));
+		await Promise.all(['a-2', 'b-2', 'c-2'].map(stores.start));
+		const values = await Promise.all(keys.slice(-200).map((key) => stores.get('a-1', key)));
+		expect(new Set(values)).toEqual(new Set(['value']));
 	}));
