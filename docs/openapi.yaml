@@ -958,7 +958,7 @@ components:
           description: The tags of the group; empty for all members.
         quorum:
           anyOf: [ { type: "null" }, { type: number } ]
-          description: The option of `own`, or `null`.
+          description: The option of `own` or `schedule`, or `null`.
         owner:
           anyOf: [ { type: "null" }, { type: string } ]
           description: The member that owns the key; `null` if there is none.
@@ -969,12 +969,27 @@ components:
         reason:
           anyOf:
             - type: string
-              enum: [ group-too-small, hand-over, no-owner, not-ready, not-registered, retry, votes ]
+              enum:
+                - clock
+                - group-too-small
+                - hand-over
+                - no-owner
+                - not-due
+                - not-ready
+                - not-registered
+                - overrun
+                - retry
+                - stuck
+                - unconfirmed
+                - votes
             - { type: "null" }
-          description: Why the job is waiting; `null` in other states.
+          description: "Why the job is waiting. In other states `null`, unless a run takes too long: `overrun` or `stuck`."
         detail:
           anyOf: [ { type: "null" }, { type: string } ]
           description: The reason in words, or the error of a failed job; otherwise `null`. The wording can change.
+        schedule:
+          $ref: "#/components/schemas/ScheduleStatus"
+          description: Present for a job of `schedule`.
     KeyRoute:
       type: object
       required: [ key, members ]
@@ -1790,6 +1805,21 @@ components:
           type: array
           items: { $ref: "#/components/schemas/KeyRoute" }
           description: One entry per requested key, in the same order.
+    ScheduleStatus:
+      type: object
+      required: [ lastDueAt, nextDueAt, onTime, late, skipped ]
+      properties:
+        lastDueAt:
+          anyOf: [ { type: "null" }, { type: string } ]
+          description: The latest due time that any member has started or skipped, in RFC 3339; `null` if there is none.
+        nextDueAt:
+          anyOf: [ { type: "null" }, { type: string } ]
+          description: The due time after that one, which is in the past while it waits; `null` if there is none.
+        onTime: { type: number, description: Runs that started within a second of their due time. }
+        late: { type: number, description: Runs that started later. }
+        skipped:
+          type: number
+          description: Due times that were merged into a later run, exceeded `lateMs`, or were claimed by a member that then failed.
     State: { type: number, enum: [ 0, 1, 2, 3 ] }
     TimelineKind:
       type: string

@@ -18,10 +18,12 @@ export {
 	type MeshOptions,
 	type Message,
 	type Readiness,
+	type ScheduledRun,
+	type ScheduleOptions,
 	type To,
 } from '../mesh/index.ts';
 export { createHashRing, type HashRing, type RingKey, type RingShare, type RingView } from '../ring/index.ts';
-export type { JobStatus, StatusSource } from '../status/index.ts';
+export type { DueTimeCounts, JobStatus, ScheduleStatus, StatusSource } from '../status/index.ts';
 export type {
 	Address,
 	Delegate,

@@ -163,6 +163,7 @@ function assemble(base: Foundation): MeshNode {
 		wallMs: (instant) => runtime.clock.wallMs(instant),
 		onEvent: (listener) => hub.on('event', listener),
 		jobs: () => jobs.status,
+		dueTimes: () => jobs.dueTimes,
 		onProbe: (target, answer, tookMs) => diagnostics.probe(target, answer, tookMs),
 	});
 	const readiness: ReadinessWatch = new ReadinessWatch({
@@ -184,6 +185,7 @@ function assemble(base: Foundation): MeshNode {
 		member,
 		isMember: () => readiness.isMember,
 		own: (placement, ...job) => jobs.add(placement, ...job),
+		schedule: (placement, ...job) => jobs.schedule(placement, ...job),
 	};
 
 	const direct = new DirectMessages({ ...base, others, command: input });

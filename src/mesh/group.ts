@@ -31,6 +31,33 @@ export type JobArguments = [
 	options?: JobOptions,
 ];
 
+/** Options of `Group.schedule`. Pass the same ones on every member. */
+export interface ScheduleOptions {
+	/**
+	 * A due time starts only when this many members of the group have stored its claim, and so on at most one side of a
+	 * partition. The run then needs their votes, as with `JobOptions.quorum`.
+	 */
+	readonly quorum?: number | undefined;
+	/** A due time that cannot start within this many milliseconds is skipped with a warning. Default: no limit. */
+	readonly lateMs?: number | undefined;
+}
+
+/** The argument of a scheduled function. */
+export interface ScheduledRun {
+	/** The time for which it runs. It is the same on every member, so it can serve as an idempotency key. */
+	readonly dueAt: Date;
+	/** Aborts when the schedule is stopped, the node leaves or loses its name, or the votes of a quorum are lost. */
+	readonly signal: AbortSignal;
+}
+
+/** The arguments of both forms of `Group.schedule`. */
+export type ScheduleArguments = [
+	key: RingKey,
+	when: number | ((after: Date) => Date | null),
+	run: (run: ScheduledRun & { readonly held: () => boolean }) => unknown,
+	options?: ScheduleOptions,
+];
+
 /** The members that have certain tags, with a ring of their own. Always current. A `Mesh` is the group of all members. */
 export interface Group {
 	/** The alive and suspect members of the group, sorted by name. */
@@ -83,6 +110,33 @@ export interface Group {
 	 * @throws {TypeError} as `route` does, if `run` is not a function, or for an invalid option.
 	 */
 	own(key: RingKey, run: (signal: AbortSignal) => unknown, options?: JobOptions): () => void;
+	/**
+	 * Calls `run` for each due time on one member, once a quorum has stored the claim. `held` is that of `own`.
+	 * @returns a function that aborts the run and removes the schedule from this node.
+	 * @throws {TypeError | RangeError} for an invalid argument, in a Serf cluster, and with `extensions: false`.
+	 */
+	schedule(
+		key: RingKey,
+		when: number | ((after: Date) => Date | null),
+		run: (run: ScheduledRun & { readonly held: () => boolean }) => unknown,
+		options: ScheduleOptions & { readonly quorum: number },
+	): () => void;
+	/**
+	 * Calls `run` for each due time on one member, usually the owner of the key, also while members are replaced. `when` is
+	 * a period in milliseconds, counted from 1970, or a function that returns the first due time after a date, or `null`.
+	 * Due times wait for the previous run, and those that have passed meanwhile are merged into one run. If `run` throws, a
+	 * process warning is emitted (`MESH_LISTENER_FAILED`), and the due time is not repeated.
+	 *
+	 * Without a `quorum`, both sides of a partition run it.
+	 * @returns a function that aborts the run and removes the schedule from this node.
+	 * @throws {TypeError | RangeError} for an invalid argument, in a Serf cluster, and with `extensions: false`.
+	 */
+	schedule(
+		key: RingKey,
+		when: number | ((after: Date) => Date | null),
+		run: (run: ScheduledRun) => unknown,
+		options?: ScheduleOptions,
+	): () => void;
 	/**
 	 * Adds a listener for changes of the group's members, weights or `spread` values, and returns a function that removes
 	 * it. `ring` is `Group.ring`; `before` keeps the placement from before the change.

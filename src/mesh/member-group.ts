@@ -3,7 +3,7 @@
 import { type Placement, type RingKey, type RingView, replicasOf, responsible } from '../ring/index.ts';
 import type { Member } from '../swim/index.ts';
 import type { EventHub } from './events.ts';
-import type { Group, JobArguments } from './group.ts';
+import type { Group, JobArguments, ScheduleArguments } from './group.ts';
 import type { MeshListeners } from './mesh.ts';
 import { checkCount } from './options.ts';
 
@@ -15,6 +15,7 @@ export interface GroupHost {
 	/** False once the node leaves or closes, and while another process uses its name. */
 	isMember(): boolean;
 	own(placement: Placement, ...job: JobArguments): () => void;
+	schedule(placement: Placement, ...job: ScheduleArguments): () => void;
 }
 
 /** Has no state of its own, so a program can create one for each request. */
@@ -51,6 +52,10 @@ export class MemberGroup implements Group {
 
 	own(...job: JobArguments): () => void {
 		return this.#host.own(this.#placement, ...job);
+	}
+
+	schedule(...job: ScheduleArguments): () => void {
+		return this.#host.schedule(this.#placement, ...job);
 	}
 
 	on(event: 'rebalance', listener: MeshListeners['rebalance']): () => void {

@@ -14,7 +14,7 @@ import type { Diagnostics } from './diagnostics.ts';
 import type { Providers } from './discovery.ts';
 import type { Driver } from './driver.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
-import type { Group, GroupOptions, JobArguments } from './group.ts';
+import type { Group, GroupOptions, JobArguments, ScheduleArguments } from './group.ts';
 import type { NodeInternals } from './internals.ts';
 import type { Jobs } from './jobs/jobs.ts';
 import { type GroupHost, MemberGroup } from './member-group.ts';
@@ -144,6 +144,10 @@ export class MeshNode implements Mesh {
 
 	own(...job: JobArguments): () => void {
 		return this.#all.own(...job);
+	}
+
+	schedule(...job: ScheduleArguments): () => void {
+		return this.#all.schedule(...job);
 	}
 
 	publish(topic: string, data?: unknown): ReturnType<Mesh['publish']> {
@@ -306,7 +310,7 @@ export class MeshNode implements Mesh {
 		hub.close();
 	}
 
-	/** Ends readiness, which aborts the jobs of `own`. */
+	/** Ends readiness, which aborts the jobs. */
 	#end(reason: string): void {
 		this.#parts.readiness.end(reason);
 		this.#parts.jobs.update();

@@ -20,7 +20,7 @@ export {
 	spanText,
 	wholeSecond,
 } from './format/units.ts';
-export { JOB_REASONS, type JobStatus } from './job-status.ts';
+export { type DueTimeCounts, JOB_REASONS, type JobStatus, type ScheduleStatus } from './job-status.ts';
 export { type DiscoveryObject, discoveryObject, type ProviderHealth } from './json/discovery-object.ts';
 export { type EventObject, type EventPage, eventObject, eventPage, tellEvent } from './json/event-object.ts';
 export { healthWord, type NodeHealth, nodeHealth } from './json/health.ts';

@@ -2,12 +2,24 @@
 
 /** Each state with its possible reasons. */
 export const JOB_REASONS: Readonly<Record<JobStatus['state'], readonly JobStatus['reason'][]>> = {
-	running: [null],
-	stopping: [null],
+	running: [null, 'overrun'],
+	stopping: [null, 'stuck'],
 	finished: [null],
 	failed: [null],
 	standby: [null],
-	waiting: ['not-ready', 'hand-over', 'votes', 'group-too-small', 'retry', 'no-owner', 'not-registered'],
+	waiting: [
+		'not-ready',
+		'hand-over',
+		'votes',
+		'group-too-small',
+		'retry',
+		'no-owner',
+		'not-registered',
+		'unconfirmed',
+		'not-due',
+		'overrun',
+		'clock',
+	],
 };
 
 /** One job, as the node that has registered it sees it. */
@@ -16,13 +28,13 @@ export interface JobStatus {
 	readonly key: string;
 	/** The tags of the group; empty for all members. */
 	readonly group: Readonly<Record<string, string>>;
-	/** The option of `own`, or `null`. */
+	/** The option of `own` or `schedule`, or `null`. */
 	readonly quorum: number | null;
 	/** The member that owns the key; `null` if there is none. */
 	readonly owner: string | null;
 	/** `stopping`: aborted, and has not returned. `standby`: another member owns the key. */
 	readonly state: 'running' | 'stopping' | 'finished' | 'failed' | 'standby' | 'waiting';
-	/** Why the job is waiting; `null` in other states. */
+	/** Why the job is waiting. In other states `null`, unless a run takes too long: `overrun` or `stuck`. */
 	readonly reason:
 		| 'not-ready'
 		| 'hand-over'
@@ -31,7 +43,32 @@ export interface JobStatus {
 		| 'retry'
 		| 'no-owner'
 		| 'not-registered'
+		| 'unconfirmed'
+		| 'not-due'
+		| 'overrun'
+		| 'clock'
+		| 'stuck'
 		| null;
 	/** The reason in words, or the error of a failed job; otherwise `null`. The wording can change. */
 	readonly detail: string | null;
+	/** Present for a job of `schedule`. */
+	readonly schedule?: ScheduleStatus;
+}
+
+/** What became of the due times that this node has handled. Add the counts of all members. */
+export interface DueTimeCounts {
+	/** Runs that started within a second of their due time. */
+	readonly onTime: number;
+	/** Runs that started later. */
+	readonly late: number;
+	/** Due times that were merged into a later run, exceeded `lateMs`, or were claimed by a member that then failed. */
+	readonly skipped: number;
+}
+
+/** The due times of one schedule. */
+export interface ScheduleStatus extends DueTimeCounts {
+	/** The latest due time that any member has started or skipped, in RFC 3339; `null` if there is none. */
+	readonly lastDueAt: string | null;
+	/** The due time after that one, which is in the past while it waits; `null` if there is none. */
+	readonly nextDueAt: string | null;
 }

@@ -33,6 +33,7 @@ export interface NodeStatusParts {
 	/** Lets views subscribe to events; absent in a replay. */
 	onEvent?(listener: (event: MeshEvent) => void): () => void;
 	jobs?(): StatusSource['jobs'];
+	dueTimes?(): StatusSource['dueTimes'];
 	/** Also called at the end of each probe. */
 	onProbe?: Memberlist['onProbe'];
 }
@@ -88,7 +89,7 @@ export class NodeStatus {
 		}
 	}
 
-	#sourceOf({ machine, now, wallMs, jobs, onEvent = noSubscription }: NodeStatusParts): StatusSource {
+	#sourceOf({ machine, now, wallMs, jobs, dueTimes, onEvent = noSubscription }: NodeStatusParts): StatusSource {
 		const views = this.#views;
 		return {
 			get self() {
@@ -108,6 +109,9 @@ export class NodeStatus {
 			},
 			get jobs() {
 				return jobs?.();
+			},
+			get dueTimes() {
+				return dueTimes?.();
 			},
 			get sizes() {
 				return machine.sizes;

@@ -12,7 +12,7 @@ import type {
 	ViewDigest,
 } from '../swim/index.ts';
 import type { EventLogView } from './event-log.ts';
-import type { JobStatus } from './job-status.ts';
+import type { DueTimeCounts, JobStatus } from './job-status.ts';
 import type { LiveHistoryView } from './live/live-history.ts';
 import type { HeardView, ViewsSummary } from './views.ts';
 import type { EvidenceView } from './why/evidence.ts';
@@ -34,8 +34,10 @@ export interface StatusSource {
 	/** The last known view of a member; undefined if none was received. */
 	heardView(name: string): HeardView | undefined;
 	readonly ring: RingView;
-	/** The jobs of `own`; undefined if the node has never registered one. */
+	/** The jobs of `own` and `schedule`; undefined if the node has never registered one. */
 	readonly jobs?: readonly JobStatus[] | undefined;
+	/** The totals of all schedules, including stopped ones; undefined if the node has never registered one. */
+	readonly dueTimes?: DueTimeCounts | undefined;
 	/** Sizes of the tables that network input can fill. */
 	readonly sizes: Memberlist['sizes'];
 	/** Hosts with the most rejected input, highest first. */

@@ -14,6 +14,7 @@ export const SINCE = {
 	distance: 4,
 	channels: 5,
 	jobs: 6,
+	schedules: 7,
 	socketIoHub: 7,
 } as const;
 

@@ -104,19 +104,19 @@ function apply(world: NodeWorld, changes: typeof FAULTS, jobs: ExclusiveJobs): u
 }
 
 /** Overrides the random options that rule out a quorum or only cost time. */
-function addWorker(world: NodeWorld, options?: Omit<NodeOptions, 'name'>): Promise<Instance> {
+export function addWorker(world: NodeWorld, options?: Omit<NodeOptions, 'name'>): Promise<Instance> {
 	const unset = { compat: undefined, keys: undefined, stateDir: undefined, seeds: undefined };
 	return world.add({ ...unset, extensions: true, tags: WORKER, ...options });
 }
 
-async function replace(world: NodeWorld, { name }: Instance, how: 'kill' | 'vanish'): Promise<void> {
+export async function replace(world: NodeWorld, { name }: Instance, how: 'kill' | 'vanish'): Promise<void> {
 	world.cluster[how](name);
 	await world.cluster.sleep(world.pick(GAPS_MS));
 	await world.cluster.restart(name, { newAddress: world.chance(0.3) });
 }
 
 /** Between the target, sometimes with other nodes, and most of the rest; in one direction or both. */
-function linkFault(options: LinkOptions): Change {
+export function linkFault(options: LinkOptions): (world: NodeWorld, target: Instance) => Promise<void> {
 	return async (world, target) => {
 		const names = world.running.map(({ name }) => name);
 		const inside = names.filter((name) => name === target.name || world.chance(0.15));

@@ -1,9 +1,10 @@
 // Searches seeds for a broken invariant of the API: `npm run search -- --from 1 --count 5000`, or `--seed 7` for one trace.
-// `--jobs` selects the shorter histories that check the exclusion of jobs.
+// `--jobs` selects the shorter histories that check the exclusion of jobs, and `--schedules` those of due times and idle jobs.
 
 import { parseArgs } from 'node:util';
 import { runJobSeed } from './job-seed.ts';
 import { runSeed } from './run-seed.ts';
+import { runScheduleSeed } from './schedule-seed.ts';
 
 const { values } = parseArgs({
 	options: {
@@ -11,6 +12,7 @@ const { values } = parseArgs({
 		count: { type: 'string', default: '200' },
 		seed: { type: 'string' },
 		jobs: { type: 'boolean' },
+		schedules: { type: 'boolean' },
 		bail: { type: 'boolean' },
 	},
 });
@@ -18,7 +20,7 @@ const first = Number(values.seed ?? values.from);
 const count = values.seed === undefined ? Number(values.count) : 1;
 if (!Number.isInteger(first) || !(count >= 1)) throw new RangeError('--from, --count and --seed take whole numbers');
 
-const run = values.jobs ? runJobSeed : runSeed;
+const run = values.schedules ? runScheduleSeed : values.jobs ? runJobSeed : runSeed;
 let seed = first;
 let failures = 0;
 

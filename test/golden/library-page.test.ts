@@ -46,7 +46,9 @@ it('docs/errors.md lists every MeshError code', () => {
 });
 
 it('docs/errors.md lists every warning code', () => {
-	const codes = namesIn(source, new RegExp(`\\b(?:warn|emitWarning)\\(\\s*(?:.*\\s*code: )?${CODE.source}`, 'g'));
+	const call = '\\b(?:warn|emitWarning)\\(\\s*(?:.*\\s*code: )?';
+	const jobReport = "code: (?='\\w+',\\s*before\\b)";
+	const codes = namesIn(source, new RegExp(`(?:${call}|${jobReport})${CODE.source}`, 'g'));
 	expect(codes.length).toBeGreaterThan(5);
 	expect(listed(read('docs/errors.md'), 'Warnings')).toEqual(codes);
 });

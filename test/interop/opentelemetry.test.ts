@@ -45,8 +45,8 @@ describe.runIf(hasPackages('registerMetrics with OpenTelemetry', NAME))('an Open
 		const remove = registerMetrics(mesh, meter);
 		const metrics = await exported();
 		// Only agents run commands on events, and this node has no jobs.
-		const absent = ['gossip_event_handlers_total', 'gossip_jobs'];
-		const expected = METRICS.filter(({ name, type }) => type !== 'histogram' && !absent.includes(name));
+		const absent = /^gossip_(event_handlers|jobs|schedule)/;
+		const expected = METRICS.filter(({ name, type }) => type !== 'histogram' && !absent.test(name));
 		expect(metrics.map(({ descriptor }) => descriptor.name)).toEqual(expected.map(({ name }) => name));
 		expect(metrics.find(({ descriptor }) => descriptor.name === 'gossip_pings_total')).toMatchObject({
 			descriptor: { type: 'OBSERVABLE_COUNTER', description: expect.stringContaining('Ping messages') },

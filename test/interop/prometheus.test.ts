@@ -70,7 +70,7 @@ describe.runIf(present)('a real Prometheus', () => {
 	it('scrapes every documented metric', async () => {
 		for (const { name, type } of METRICS) {
 			// Agents have no jobs.
-			if (name === 'gossip_jobs') continue;
+			if (/^gossip_(jobs|schedule)/.test(name)) continue;
 			const series = type === 'histogram' ? `${name}_count` : name;
 			const asked = name.startsWith('gossip_discovery') ? agents.slice(1) : agents;
 			await expect

@@ -47,12 +47,12 @@ describe('a job', () => {
 			const a = await cluster.start({ name: 'a' }, (mesh, { sleep }) =>
 				mesh.own('k', (signal) => sleep(1e6, { signal })),
 			);
-			a.own('k', fail);
+			a.own('mail', fail);
 			await cluster.sleep(60_000);
 			expect(a.status.jobs).toMatchObject([{ state: 'running' }, { state: 'failed', detail: 'the database is down' }]);
 			await a.leave();
 			expect(warnings).toEqual([
-				expect.stringMatching(/MESH_LISTENER_FAILED.* k failed and has stopped; .*retry: true/),
+				expect.stringMatching(/MESH_LISTENER_FAILED.* mail failed and has stopped; .*retry: true/),
 			]);
 		}),
 	);

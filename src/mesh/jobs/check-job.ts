@@ -1,27 +1,56 @@
-// Checks the arguments of `own`. A misspelled or unsupported quorum must never be ignored.
+// Checks the arguments of `own` and `schedule`. A misspelled or unsupported quorum must never be ignored.
 
 import { inspect } from 'node:util';
 import type { Member } from '../../swim/index.ts';
-import type { JobOptions } from '../group.ts';
-import { supportsJobs } from './protocol.ts';
+import type { JobOptions, ScheduleArguments } from '../group.ts';
+import { isTime, supportsJobs, supportsSchedules } from './protocol.ts';
+import { nextDue } from './schedules/due-times.ts';
+
+const UNSUPPORTED = "is not supported with compat: 'serf' or extensions: false; remove that option of createMesh";
 
 /** @throws {TypeError | RangeError} with the name and the value. */
 export function checkJob(run: unknown, options: JobOptions, self: Member): void {
 	if (typeof run !== 'function')
 		throw new TypeError(`own: ${String(run)} is not a function, for example own('report', (signal) => …)`);
-	if (typeof options !== 'object' || options === null)
-		throw new TypeError(`own: ${inspect(options)} is not an object of options, for example { quorum: 3, retry: true }`);
-	const { quorum, retry = false, ...rest } = options;
-	const [unknown] = Object.keys(rest);
-	if (unknown !== undefined) throw new TypeError(`own: unknown option ${unknown}; use quorum or retry`);
+	checkOptions('own', options, 'retry', 'true');
+	const { quorum, retry = false } = options;
 	if (typeof retry !== 'boolean') throw new TypeError(`retry: ${inspect(retry)} is not true or false`);
 	if (quorum === undefined) return;
-	if (typeof quorum !== 'number') throw new TypeError(`quorum: ${inspect(quorum)} is not a number`);
-	if (!Number.isInteger(quorum) || quorum < 1)
-		throw new RangeError(`quorum: ${quorum} is not a whole number of at least 1`);
-	if (!supportsJobs(self)) {
+	checkWhole('quorum', quorum);
+	if (!supportsJobs(self)) throw new TypeError(`quorum: ${quorum} ${UNSUPPORTED}, or use a lock in a database`);
+}
+
+/** Calls the function `when` once. @throws {TypeError | RangeError} with the name and the value. */
+export function checkSchedule([, when, run, options = {}]: ScheduleArguments, self: Member, wall: number): void {
+	if (typeof when === 'number') {
+		checkWhole('when', when);
+		if (!isTime(when)) throw new RangeError(`when: ${when} is longer than the range of a Date`);
+	} else if (typeof when !== 'function') {
 		throw new TypeError(
-			`quorum: ${quorum} is not supported with compat: 'serf' or extensions: false; remove that option of createMesh, or use a lock in a database`,
+			`when: ${inspect(when)} is not a period in milliseconds or a function; for a cron expression, pass (after) => new Cron(expression).nextRun(after)`,
 		);
 	}
+	if (typeof run !== 'function')
+		throw new TypeError(`schedule: ${inspect(run)} is not a function, for example schedule('report', 60_000, () => …)`);
+	checkOptions('schedule', options, 'lateMs', '60_000');
+	for (const name of ['quorum', 'lateMs'] as const) if (options[name] !== undefined) checkWhole(name, options[name]);
+	if (!supportsSchedules(self)) throw new TypeError(`schedule ${UNSUPPORTED}`);
+	nextDue(when, wall);
+}
+
+/** Both methods take `quorum` and one other option. */
+function checkOptions(method: string, options: object, other: string, example: string): void {
+	if (typeof options !== 'object' || options === null) {
+		throw new TypeError(
+			`${method}: ${inspect(options)} is not an object of options, for example { quorum: 3, ${other}: ${example} }`,
+		);
+	}
+	const unknown = Object.keys(options).find((name) => name !== 'quorum' && name !== other);
+	if (unknown !== undefined) throw new TypeError(`${method}: unknown option ${unknown}; use quorum or ${other}`);
+}
+
+function checkWhole(name: string, value: unknown): void {
+	if (typeof value !== 'number') throw new TypeError(`${name}: ${inspect(value)} is not a number`);
+	if (!Number.isInteger(value) || value < 1)
+		throw new RangeError(`${name}: ${value} is not a whole number of at least 1`);
 }

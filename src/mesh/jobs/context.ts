@@ -1,4 +1,4 @@
-// What hand-over, leases and the coverage check share about the jobs of one group.
+// What hand-over, leases, schedules and the checks share about the jobs of one group.
 
 import type { JobStatus } from '../../status/index.ts';
 import type { Instant, Member } from '../../swim/index.ts';
@@ -6,12 +6,17 @@ import type { Scope } from '../scope.ts';
 import type { Job } from './job.ts';
 import type { JobMessage } from './protocol.ts';
 
-const LISTED_MAX = 20;
-
 /** Why a job does not run. */
 export interface Wait {
 	readonly reason: NonNullable<JobStatus['reason']>;
 	readonly detail: string;
+}
+
+/** A warning about jobs, whose keys are listed between `before` and `after`. */
+export interface Report {
+	readonly code: string;
+	readonly before: string;
+	readonly after: string;
 }
 
 export interface GroupContext {
@@ -20,17 +25,35 @@ export interface GroupContext {
 	readonly name: string;
 	/** Names the group in warnings. */
 	readonly label: string;
+	/** Whether this node has joined, has its name, and is not leaving. */
+	readonly mayRun: boolean;
 	/** Includes removed jobs until their runs have ended. */
 	readonly jobs: ReadonlySet<Job>;
+	/** The jobs that this node holds or runs. */
+	readonly held: ReadonlySet<Job>;
+	/** The jobs of `own` that this node holds and has not started. */
+	readonly waiting: ReadonlySet<Job>;
 	readonly members: readonly Member[];
 	/** The names of the members that this node can send job messages to, including its own. */
 	readonly peers: ReadonlySet<string>;
+	/** The peers that support schedules. */
+	readonly schedulers: ReadonlySet<string>;
 	/** The round of the latest message. */
 	readonly round: number;
-	/** Sends to those that are peers. Resolves when all have acknowledged or lost the message. */
-	send(to: Iterable<string>, type: JobMessage['type'], jobs: Iterable<Job>): Promise<void>;
+	member(name: string): Member | undefined;
+	/** Sends to those that support the type. Resolves when all have acknowledged or lost the message. */
+	send(
+		to: Iterable<string>,
+		type: JobMessage['type'],
+		jobs: Iterable<Job>,
+		fields?: Pick<JobMessage, 'running' | 'rows'>,
+	): Promise<void>;
 	/** Requests a step no later than this. Each step must repeat its requests. */
 	wakeAt(at: Instant): void;
+	/** Calls the function of a job that this node holds. */
+	start(job: Job): void;
+	/** Equal reports of one step become one warning. */
+	report(job: Job, report: Report): void;
 }
 
 /** Collects jobs by recipient, to send one message to each. */
@@ -44,13 +67,4 @@ export class Batches extends Map<string, Job[]> {
 	send(context: GroupContext, type: JobMessage['type']): void {
 		for (const [name, jobs] of this) void context.send([name], type, jobs);
 	}
-}
-
-export function listText(items: readonly string[]): string {
-	const more = items.length - LISTED_MAX;
-	return items.slice(0, LISTED_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
-}
-
-export function jobsText(jobs: readonly Job[]): string {
-	return `the ${jobs.length === 1 ? 'job' : 'jobs'} ${listText(jobs.map(({ label }) => label))}`;
 }

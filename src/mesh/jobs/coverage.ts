@@ -1,130 +1,164 @@
-// Warns of jobs that run nowhere, and of groups in which a quorum guarantees nothing.
+// Warns of jobs that run nowhere.
 
 import type { Instant } from '../../swim/index.ts';
-import { Batches, type GroupContext, jobsText, listText, type Wait } from './context.ts';
+import { Batches, type GroupContext, type Wait } from './context.ts';
 import type { Job } from './job.ts';
 import type { Leases } from './leases.ts';
 import type { JobMessage } from './protocol.ts';
+import { IDLE_MS, notRunning } from './reports.ts';
+import { Schedule } from './schedules/schedule.ts';
 
+const NEVER = Number.POSITIVE_INFINITY;
 /** Members need time to start and to register their jobs. */
 const GRACE_MS = 5_000;
-/** An owner can remove a job at any time. */
+/** An owner can remove a job at any time, and its message can be lost. */
 const RECHECK_MS = 60_000;
 
-const ADVICE: Partial<Record<Wait['reason'], string>> = {
-	'no-owner': 'check the tags and weights of the members',
-	'not-registered': 'call own on every member, or use mesh.group(tags).own',
-	'group-too-small': 'start more members, or check for a partition',
-};
-
-/** What is known about a job while its owner stays the same. */
+/** What this node knows about a job. */
 interface Entry {
-	readonly owner: string | undefined;
+	owner: string | undefined;
+	/** When the owner or its process last changed. */
+	changedAt: Instant;
 	findAt: Instant;
-	/** The round of the latest `find`. */
-	round?: number;
+	/** The round of the latest `find` to this owner. */
+	round: number | undefined;
 	isMissing: boolean;
+	/** Since when no run is known. It outlasts changes of the owner, which may never stay long enough to start. */
+	idleSince: Instant;
+	/** Since when no member can run the job. */
+	gapSince: Instant;
+	isReported: boolean;
 }
 
 export class Coverage {
 	readonly #context: GroupContext;
 	readonly #leases: Leases;
 	readonly #entries = new WeakMap<Job, Entry>();
-	/** When to report the current problem of a job; infinite once it was reported. */
-	readonly #warnAt = new WeakMap<Job, Instant>();
-	#isUnsafe = false;
 
 	constructor(context: GroupContext, leases: Leases) {
 		this.#context = context;
 		this.#leases = leases;
 	}
 
-	step(now: Instant): void {
-		const jobs = [...this.#context.jobs].filter(({ isRemoved }) => !isRemoved);
-		this.#find(now, jobs);
-		this.#warnOfGaps(now, jobs);
-		this.#warnOfUnsafeQuorum(jobs.filter(({ quorum }) => quorum));
-	}
-
-	missing(now: Instant, { round, ids }: JobMessage): void {
-		const missing = new Set(ids);
-		for (const job of this.#context.jobs) {
-			const entry = this.#entries.get(job);
-			if (entry?.round !== round) continue;
-			entry.isMissing = missing.has(job.id);
-			if (!entry.isMissing) entry.findAt = now + RECHECK_MS;
-			this.#context.wakeAt(now);
-		}
-	}
-
-	/** The new process may have other jobs. */
-	restarted(name: string): void {
-		for (const job of this.#context.jobs) if (job.owner === name) this.#entries.delete(job);
-	}
-
-	/** Defined if no member can run the job. */
-	wait(job: Job): Wait | undefined {
-		if (job.owner === undefined) return { reason: 'no-owner', detail: `no member of ${this.#context.label} owns keys` };
-		const entry = this.#entries.get(job);
-		if (entry?.isMissing && entry.owner === job.owner)
-			return { reason: 'not-registered', detail: `the owner ${job.owner} has not registered the key` };
-		return this.#leases.shortage(job);
-	}
-
-	#find(now: Instant, jobs: readonly Job[]): void {
+	/** Examines all jobs, and returns when to do so again. `explain` says why one of them waits. */
+	survey(now: Instant, explain: (job: Job) => Wait | undefined): Instant {
 		const context = this.#context;
 		const finds = new Batches();
-		for (const job of jobs) {
-			const { owner } = job;
-			const known = this.#entries.get(job);
-			const entry = known && known.owner === owner ? known : { owner, findAt: now + GRACE_MS, isMissing: false };
-			this.#entries.set(job, entry);
-			if (owner === undefined || owner === context.name || !context.peers.has(owner)) continue;
-			if (now >= entry.findAt) {
-				finds.add(owner, job);
-				entry.findAt = now + GRACE_MS;
-			}
-			context.wakeAt(entry.findAt);
+		let nextAt = NEVER;
+		for (const job of context.jobs) {
+			if (job.isRemoved) continue;
+			const entry = this.#entry(now, job);
+			if (job.owner === context.name && !(job instanceof Schedule)) {
+				entry.idleSince = job.isIdle ? Math.min(entry.idleSince, now) : NEVER;
+				if (!job.isStarted) nextAt = Math.min(nextAt, now + GRACE_MS);
+			} else if (this.#canFind(job)) {
+				if (now >= entry.findAt) {
+					finds.add(job.owner!, job);
+					entry.findAt = now + GRACE_MS;
+					entry.idleSince = Math.min(entry.idleSince, now);
+				}
+				nextAt = Math.min(nextAt, entry.findAt);
+			} else entry.idleSince = NEVER;
+			nextAt = Math.min(nextAt, this.#report(now, job, entry, explain));
 		}
 		for (const [owner, batch] of finds) {
 			void context.send([owner], 'find', batch);
 			for (const job of batch) this.#entries.get(job)!.round = context.round;
 		}
+		return nextAt;
 	}
 
-	#warnOfGaps(now: Instant, jobs: readonly Job[]): void {
-		const due = new Batches();
-		for (const job of jobs) {
-			const wait = this.wait(job);
-			if (!wait) {
-				this.#warnAt.delete(job);
-				continue;
-			}
-			// A `find` has already waited for the grace period.
-			const at = this.#warnAt.get(job) ?? (wait.reason === 'not-registered' ? now : now + GRACE_MS);
-			this.#warnAt.set(job, now < at ? at : Number.POSITIVE_INFINITY);
-			if (now < at) this.#context.wakeAt(at);
-			else due.add(`${wait.detail}; ${ADVICE[wait.reason]}`, job);
+	/** Takes the response to a `find`. */
+	missing(now: Instant, { round, ids, idle: idleIds }: JobMessage): void {
+		const missing = new Set(ids);
+		const idle = new Set(idleIds);
+		for (const job of this.#context.jobs) {
+			const entry = this.#entries.get(job);
+			if (entry?.round !== round) continue;
+			entry.isMissing = missing.has(job.id) && now >= entry.changedAt + GRACE_MS;
+			if (missing.has(job.id) || idle.has(job.id)) continue;
+			entry.findAt = now + RECHECK_MS;
+			entry.idleSince = NEVER;
 		}
-		for (const [text, batch] of due)
-			this.#context.scope.warn('MESH_JOB_NOT_RUNNING', `no reachable member runs ${jobsText(batch)}: ${text}`);
 	}
 
-	#warnOfUnsafeQuorum(jobs: readonly Job[]): void {
-		const problem = jobs.length > 0 ? this.#quorumProblem(jobs) : undefined;
-		if (problem && !this.#isUnsafe) this.#context.scope.warn('MESH_QUORUM_UNSAFE', problem);
-		this.#isUnsafe = problem !== undefined;
+	/** The member has restarted, does not respond or has removed these jobs, so its earlier responses mean nothing. */
+	doubt(now: Instant, name: string, ids?: ReadonlySet<string>): void {
+		for (const job of this.#context.jobs)
+			if (job.owner === name && ids?.has(job.id) !== false) reset(now, this.#entry(now, job));
 	}
 
-	#quorumProblem(jobs: readonly Job[]): string | undefined {
-		const { members, peers, label } = this.#context;
-		const outgrown = jobs.filter(({ quorum }) => members.length >= 2 * quorum!);
-		if (outgrown[0]) {
-			const safe = Math.floor(members.length / 2) + 1;
-			return `a partition can run ${jobsText(outgrown)} twice: quorum ${outgrown[0].quorum} is not a majority of the ${members.length} members of ${label}; use a quorum of at least ${safe}`;
-		}
-		if (peers.size === members.length) return undefined;
-		const older = listText(members.map(({ name }) => name).filter((name) => !peers.has(name)));
-		return `${older} cannot vote, and may run ${jobsText(jobs)} without a quorum; upgrade these members, or use a group without them`;
+	/** A run can end again before the next survey. */
+	started(job: Job): void {
+		const entry = this.#entries.get(job);
+		if (entry) entry.idleSince = NEVER;
 	}
+
+	/** Defined if no member can run the job. */
+	gap(job: Job): Wait | undefined {
+		const { label, peers, schedulers } = this.#context;
+		if (job.owner === undefined) return { reason: 'no-owner', detail: `no member of ${label} owns keys` };
+		const entry = this.#entries.get(job);
+		if (entry?.isMissing && entry.owner === job.owner)
+			return { reason: 'not-registered', detail: `the owner ${job.owner} has not registered the key` };
+		const { size } = job instanceof Schedule ? schedulers : peers;
+		if (!job.quorum || size >= this.#leases.needed(job)) return undefined;
+		const detail = `the quorum needs ${this.#leases.needed(job)} voting members, and ${label} has ${size}`;
+		return { reason: 'group-too-small', detail };
+	}
+
+	/** Defined if another member owns the job, and no run has been known for a long time. */
+	silence(now: Instant, job: Job): Wait | undefined {
+		if (now < (this.#entries.get(job)?.idleSince ?? NEVER) + IDLE_MS) return undefined;
+		return { reason: 'unconfirmed', detail: `the owner ${job.owner} does not confirm that it has started` };
+	}
+
+	/** Schedules need no queries: every member notices a due time that is not claimed. */
+	#canFind(job: Job): boolean {
+		const { mayRun, peers } = this.#context;
+		return mayRun && !(job instanceof Schedule) && job.owner !== undefined && peers.has(job.owner);
+	}
+
+	#entry(now: Instant, job: Job): Entry {
+		let entry = this.#entries.get(job);
+		if (entry && entry.owner === job.owner) return entry;
+		entry ??= {
+			owner: undefined,
+			changedAt: now,
+			findAt: NEVER,
+			round: undefined,
+			isMissing: false,
+			idleSince: NEVER,
+			gapSince: NEVER,
+			isReported: false,
+		};
+		entry.owner = job.owner;
+		reset(now, entry);
+		this.#entries.set(job, entry);
+		return entry;
+	}
+
+	/** Reports each outage once. Returns when a warning will be due. */
+	#report(now: Instant, job: Job, entry: Entry, explain: (job: Job) => Wait | undefined): Instant {
+		const gap = this.#context.mayRun && this.gap(job);
+		// A `find` has already waited for the grace period.
+		entry.gapSince = gap ? Math.min(entry.gapSince, entry.isMissing ? now - GRACE_MS : now) : NEVER;
+		const at = Math.min(entry.gapSince + GRACE_MS, entry.idleSince + IDLE_MS);
+		if (at === NEVER) entry.isReported = false;
+		if (entry.isReported) return NEVER;
+		if (now < at) return at;
+		const wait = gap || explain(job);
+		if (wait) this.#context.report(job, notRunning(wait));
+		entry.isReported = wait !== undefined;
+		return NEVER;
+	}
+}
+
+function reset(now: Instant, entry: Entry): void {
+	entry.changedAt = now;
+	entry.findAt =
+		entry.idleSince < NEVER && entry.findAt > now ? Math.min(entry.findAt, now + GRACE_MS) : now + GRACE_MS;
+	entry.round = undefined;
+	entry.isMissing = false;
+	entry.idleSince = Math.min(entry.idleSince, now);
 }

@@ -1,9 +1,10 @@
 // Jobs without a quorum: the new owner waits, for a limited time, until no other member runs the job.
 
 import type { Instant } from '../../swim/index.ts';
-import { Batches, type GroupContext, jobsText, listText, type Wait } from './context.ts';
+import { Batches, type GroupContext, type Wait } from './context.ts';
 import type { Job, Term } from './job.ts';
 import { type JobMessage, POLL_MS } from './protocol.ts';
+import { jobsText, listText } from './reports.ts';
 
 /** How long a key must be held first. Members that join together learn of each other in this time. */
 export const SETTLE_MS = 1_000;
@@ -52,14 +53,14 @@ export class HandOver {
 	/** The ids that this node neither holds nor runs. */
 	check(from: string, ids: readonly string[]): string[] {
 		const idle = new Set(ids);
-		for (const { id, term, isActive } of this.#context.jobs) if (term || isActive) idle.delete(id);
+		for (const { id, term, isActive } of this.#context.held) if (term || isActive) idle.delete(id);
 		for (const [{ id }, { notified }] of this.#departures) if (idle.has(id)) notified.add(from);
 		return [...idle];
 	}
 
 	receive(now: Instant, from: string, { type, round, ids }: JobMessage): void {
 		const named = new Set(ids);
-		for (const job of this.#context.jobs) {
+		for (const job of this.#context.held) {
 			const arrival = job.term && named.has(job.id) && this.#arrivals.get(job.term);
 			if (!arrival) continue;
 			if (type === 'idle' && round > arrival.afterRound) arrival.idle.add(from);
@@ -70,9 +71,12 @@ export class HandOver {
 		}
 	}
 
-	wait(now: Instant, term: Term): Wait | undefined {
+	isDone(term: Term): boolean {
+		return this.#arrivals.get(term)?.isDone === true;
+	}
+
+	wait(now: Instant, term: Term): Wait {
 		const arrival = this.#arrivals.get(term);
-		if (arrival?.isDone) return undefined;
 		const pending = arrival?.polls ? this.#pending(now, arrival) : [];
 		const detail = pending.length > 0 ? `${listText(pending)} may still run it` : 'the key has just moved to this node';
 		return { reason: 'hand-over', detail };
@@ -82,7 +86,7 @@ export class HandOver {
 		const context = this.#context;
 		const checks = new Batches();
 		const overdue = new Batches();
-		for (const job of context.jobs) {
+		for (const job of context.waiting) {
 			if (job.quorum || !job.term) continue;
 			const arrival = this.#arrival(job.term);
 			if (!arrival.isDone && now >= job.term.since + SETTLE_MS) {

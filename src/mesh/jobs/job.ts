@@ -6,14 +6,24 @@ import { detached } from '../async-context.ts';
 import { errorText } from '../errors.ts';
 import type { JobOptions } from '../group.ts';
 import type { Scope } from '../scope.ts';
+import { IDLE_MS, keyText } from './reports.ts';
 
 const RETRY_MS = 1_000;
 /** A run that lasts longer also resets the back-off. */
 const RETRY_MS_MAX = 30_000;
 
 export interface JobDefinition extends JobOptions {
+	readonly id: string;
 	readonly key: RingKey;
 	run(signal: AbortSignal, held?: () => boolean): unknown;
+}
+
+/** The group of a job. */
+export interface JobObserver {
+	readonly scope: Scope;
+	/** The term or the run of the job has begun or ended. */
+	changed(job: Job): void;
+	stuck(job: Job): void;
 }
 
 /** An uninterrupted period in which this node holds the key. */
@@ -39,13 +49,16 @@ export class Job {
 	isRemoved = false;
 	/** Whether a call of the function has not returned. */
 	isActive = false;
-	readonly #scope: Scope;
+	/** Whether it has not returned long after its abort. */
+	isStuck = false;
+	readonly #group: JobObserver;
 	readonly #definition: JobDefinition;
 	#abort: AbortController | undefined;
+	#cancelStuck: (() => void) | undefined;
 
-	constructor(scope: Scope, id: string, definition: JobDefinition) {
-		const { key, quorum } = definition;
-		this.#scope = scope;
+	constructor(group: JobObserver, definition: JobDefinition) {
+		const { id, key, quorum } = definition;
+		this.#group = group;
 		this.#definition = definition;
 		this.id = id;
 		this.key = key;
@@ -62,59 +75,91 @@ export class Job {
 		return this.isActive && !this.isStarted;
 	}
 
+	/** Whether it neither has started nor waits after a failure, which has a warning of its own. */
+	get isIdle(): boolean {
+		return !this.isStarted && (this.term?.error === undefined || this.#now > this.term.retryAt);
+	}
+
+	get #now(): Instant {
+		return this.#group.scope.runtime.clock.now();
+	}
+
 	hold(now: Instant): void {
-		this.term ??= { since: now, hasStarted: false, failures: 0, retryAt: now, error: undefined };
+		if (this.term) return;
+		this.term = { since: now, hasStarted: false, failures: 0, retryAt: now, error: undefined };
+		this.#group.changed(this);
 	}
 
 	release(): void {
+		if (!this.term) return;
 		this.term = undefined;
+		this.#group.changed(this);
 		this.abort();
+	}
+
+	/** Like `release`, but does not abort the signal of a run that has returned. */
+	finish(): void {
+		if (!this.isActive) this.#abort = undefined;
+		this.release();
 	}
 
 	abort(): void {
 		const abort = this.#abort;
+		if (!abort) return;
 		this.#abort = undefined;
-		if (abort) detached(() => abort.abort());
+		this.#group.changed(this);
+		if (this.isActive) {
+			this.#cancelStuck = this.#group.scope.after(IDLE_MS, () => {
+				this.isStuck = true;
+				this.#group.stuck(this);
+			});
+		}
+		detached(() => abort.abort());
 	}
 
 	/** Resolves when the function has returned. Never rejects. */
 	async start(term: Term): Promise<void> {
-		const { clock } = this.#scope.runtime;
 		const { run } = this.#definition;
-		this.#abort = new AbortController();
-		const { signal } = this.#abort;
-		const held = (): boolean => !signal.aborted && (!this.quorum || clock.now() < this.leaseUntil);
-		const startedAt = clock.now();
+		const abort = new AbortController();
+		const { signal } = abort;
+		const held = (): boolean => this.#abort === abort && (!this.quorum || this.#now < this.leaseUntil);
+		const startedAt = this.#now;
+		this.#abort = abort;
 		this.isActive = true;
 		term.hasStarted = true;
 		term.error = undefined;
+		this.#group.changed(this);
 		// The caller tracks the run first, because the job may call `leave` at once.
 		await undefined;
 		try {
 			// A function written without a quorum may have a second parameter of its own.
 			if (held()) await (this.quorum ? run(signal, held) : run(signal));
 		} catch (error) {
-			if (!signal.aborted) this.#fail(term, error, startedAt);
-			else if ((error as Error | undefined)?.name !== 'AbortError') this.#warn('after its abort', error);
+			if (!signal.aborted) this.fail(error, term, startedAt);
+			else if ((error as Error | undefined)?.name !== 'AbortError') this.warn('after its abort', error);
 		}
 		this.isActive = false;
+		this.isStuck = false;
+		this.#cancelStuck?.();
+		this.#group.changed(this);
 	}
 
-	#fail(term: Term, error: unknown, startedAt: Instant): void {
+	protected fail(error: unknown, term: Term, startedAt: Instant): void {
 		term.error = errorText(error);
 		if (!this.#definition.retry) {
-			this.#warn('and has stopped; pass { retry: true } to own to restart it', error);
+			this.warn('and has stopped; pass { retry: true } to own to restart it', error);
 			return;
 		}
-		const now = this.#scope.runtime.clock.now();
+		const now = this.#now;
 		if (now - startedAt > RETRY_MS_MAX) term.failures = 0;
 		const delayMs = Math.min(RETRY_MS * 2 ** term.failures++, RETRY_MS_MAX);
 		term.retryAt = now + delayMs;
 		this.abort();
-		this.#warn(`and restarts in ${delayMs / 1_000} s`, error);
+		this.warn(`and restarts in ${delayMs / 1_000} s`, error);
 	}
 
-	#warn(outcome: string, error: unknown): void {
-		this.#scope.warn('MESH_LISTENER_FAILED', `the job for the key ${this.label} failed ${outcome}`, error);
+	protected warn(outcome: string, error: unknown): void {
+		const message = `the job for the key ${keyText(this.label)} failed ${outcome}`;
+		this.#group.scope.warn('MESH_LISTENER_FAILED', message, error);
 	}
 }

@@ -1,17 +1,29 @@
 // All jobs of one node: registers them by group, and responds to the job messages of other members.
 
-import type { Placement } from '../../ring/index.ts';
-import type { JobStatus } from '../../status/index.ts';
+import type { Placement, RingKey } from '../../ring/index.ts';
+import type { DueTimeCounts, JobStatus } from '../../status/index.ts';
 import type { Instant, Member, Memberlist, MeshEvent } from '../../swim/index.ts';
 import type { Channel } from '../channels/channel.ts';
-import type { JobArguments } from '../group.ts';
+import type { JobArguments, ScheduleArguments } from '../group.ts';
 import type { ReadinessWatch } from '../readiness.ts';
 import type { Scope } from '../scope.ts';
-import { checkJob } from './check-job.ts';
+import { checkJob, checkSchedule } from './check-job.ts';
 import { SETTLE_MS } from './hand-over.ts';
 import { Job } from './job.ts';
 import { JobGroup, type JobHost } from './job-group.ts';
-import { decodeJobMessage, encodeJobMessage, groupId, IDS_MAX, type JobMessage, jobId } from './protocol.ts';
+import {
+	decodeJobMessage,
+	encodeJobMessage,
+	groupId,
+	IDS_MAX,
+	type JobMessage,
+	jobId,
+	SCHEDULES_MAX,
+	supportsJobs,
+	supportsSchedules,
+} from './protocol.ts';
+import { Ledger, momentOf } from './schedules/ledger.ts';
+import { Schedule } from './schedules/schedule.ts';
 import { Voter } from './voter.ts';
 
 /** After a stall, a node learns within this time that it was suspected or declared dead. */
@@ -19,7 +31,7 @@ const ACCUSATION_MS = 5_000;
 
 export interface JobsParts {
 	readonly scope: Scope;
-	readonly machine: Pick<Memberlist, 'self' | 'config'>;
+	readonly machine: Pick<Memberlist, 'self' | 'config' | 'member'>;
 	readonly readiness: ReadinessWatch;
 	/** Resolves when all recipients have acknowledged or lost the message. */
 	send(to: readonly (string | Channel)[], body: Uint8Array): Promise<void>;
@@ -27,11 +39,13 @@ export interface JobsParts {
 
 export class Jobs implements JobHost {
 	readonly scope: Scope;
+	readonly ledger: Ledger;
 	round = 0;
 	readonly #parts: JobsParts;
 	readonly #voter: Voter;
 	readonly #groups = new Map<string, JobGroup>();
 	#hasHadJobs = false;
+	#dueTimes: Record<keyof DueTimeCounts, number> | undefined;
 	/** The end of the last stall that was long enough for a successor to start. */
 	#wokeAt: Instant = Number.NEGATIVE_INFINITY;
 	#mayBeOvertaken = false;
@@ -39,6 +53,7 @@ export class Jobs implements JobHost {
 	constructor(parts: JobsParts) {
 		this.#parts = parts;
 		this.scope = parts.scope;
+		this.ledger = new Ledger(parts.scope);
 		this.#voter = new Voter(parts.scope.runtime.clock.now(), () => this.self.tags);
 	}
 
@@ -55,22 +70,63 @@ export class Jobs implements JobHost {
 		return this.#hasHadJobs ? [...this.#groups.values()].flatMap(({ status }) => status) : undefined;
 	}
 
+	/** Undefined until the first schedule is added. */
+	get dueTimes(): DueTimeCounts | undefined {
+		return this.#dueTimes && { ...this.#dueTimes };
+	}
+
+	member(name: string): Member | undefined {
+		return this.#parts.machine.member(name);
+	}
+
+	count(outcome: keyof DueTimeCounts, count: number): void {
+		this.#dueTimes![outcome] += count;
+	}
+
 	/** Implements `Group.own`. */
 	add(placement: Placement, ...[key, run, options = {}]: JobArguments): () => void {
-		const { tags, ring } = placement;
 		checkJob(run, options, this.self);
-		const owner = ring.owner(key);
 		const { quorum, retry } = options;
-		const group = this.#groups.get(groupId(tags)) ?? new JobGroup(this, placement);
+		const [group, id] = this.#place(placement, key);
 		if (quorum && group.jobs.size >= IDS_MAX)
 			throw new RangeError(`quorum: ${group.label} already has ${IDS_MAX} jobs; let one job handle several keys`);
-		const job = new Job(this.scope, jobId(tags, key), { key, run, quorum, retry });
-		job.owner = owner;
+		return this.#register(group, new Job(group, { id, key, run, quorum, retry }), group.registered(id));
+	}
+
+	/** Implements `Group.schedule`. */
+	schedule(placement: Placement, ...job: ScheduleArguments): () => void {
+		const at = momentOf(this.scope);
+		checkSchedule(job, this.self, at.wall);
+		const [group, id] = this.#place(placement, job[0]);
+		const twins = group.registered(id);
+		if (group.schedules.all.size >= SCHEDULES_MAX)
+			throw new RangeError(`schedule: ${group.label} already has ${SCHEDULES_MAX}; let one handle several keys`);
+		for (const twin of twins) if (twin instanceof Schedule) group.remove(twin);
+		const entry = this.ledger.register(at, id, () => group.changed(schedule));
+		const schedule: Schedule = new Schedule(group, id, entry, job);
+		this.#dueTimes ??= { onTime: 0, late: 0, skipped: 0 };
+		return this.#register(group, schedule, twins);
+	}
+
+	/** @throws {TypeError} for an invalid key. */
+	#place(placement: Placement, key: RingKey): [group: JobGroup, id: string] {
+		const { tags, ring } = placement;
+		ring.owner(key);
+		return [this.#groups.get(groupId(tags)) ?? new JobGroup(this, placement), jobId(tags, key)];
+	}
+
+	/** `twins` are the jobs that had the same key. */
+	#register(group: JobGroup, job: Job, twins: readonly Job[]): () => void {
 		this.#hasHadJobs = true;
-		this.#groups.set(groupId(tags), group);
+		this.#groups.set(groupId(group.tags), group);
 		group.add(job);
+		if (twins.length > 0) {
+			const outcome = twins.every(({ isRemoved }) => isRemoved) ? 'the earlier one is stopped' : 'both will run';
+			const after = ` twice in ${group.label}, and ${outcome}; first call the function that the earlier call returned`;
+			group.report(job, { code: 'MESH_JOB_DUPLICATE', before: 'this node has registered', after });
+		}
 		// A rolling restart that waits for readiness then takes away only one vote at a time.
-		const votesFrom = quorum && this.#voter.votesFrom(tags);
+		const votesFrom = job.quorum && this.#voter.votesFrom(group.tags);
 		if (votesFrom) this.#parts.readiness.delay(votesFrom, 'This node cannot vote for jobs yet.');
 		return () => group.remove(job);
 	}
@@ -101,13 +157,26 @@ export class Jobs implements JobHost {
 		const mayBeOvertaken = this.#mayBeOvertaken;
 		this.#mayBeOvertaken = false;
 		for (const group of this.#groups.values()) {
-			if (mayBeOvertaken) for (const job of group.jobs) if (!job.quorum) job.release();
+			if (mayBeOvertaken) for (const job of group.held) if (!job.quorum && !(job instanceof Schedule)) job.release();
 			group.step();
 		}
 	}
 
-	send(to: readonly (string | Channel)[], message: JobMessage): Promise<void> {
-		return this.#parts.send(to, encodeJobMessage(message));
+	/** Members of 0.2.0 are sent neither the later types nor the optional fields. */
+	async send(to: Iterable<string>, message: JobMessage): Promise<void> {
+		const members = [...to].flatMap((name) => this.member(name) ?? []).filter(supportsJobs);
+		const send = (recipients: readonly Member[], content: JobMessage): Promise<void> | false =>
+			recipients.length > 0 &&
+			this.#parts.send(
+				recipients.map(({ name }) => name),
+				encodeJobMessage(content),
+			);
+		const older =
+			message.rows || message.type === 'removed' ? [] : members.filter((member) => !supportsSchedules(member));
+		await Promise.all([
+			send(members.filter(supportsSchedules), message),
+			send(older, { ...message, running: undefined }),
+		]);
 	}
 
 	/** Ignores an invalid message. */
@@ -115,34 +184,55 @@ export class Jobs implements JobHost {
 		const message = decodeJobMessage(body);
 		if (message === undefined) return;
 		const now = this.scope.runtime.clock.now();
+		const { type, round, ids } = message;
 		const group = this.#groups.get(groupId(message.group));
-		const respond = (type: JobMessage['type'], ids: readonly string[]): void =>
-			void this.send([from], { ...message, type, ids });
-		switch (message.type) {
+		const respond = (response: Omit<JobMessage, 'group' | 'round'> | undefined): void =>
+			void (response && this.#parts.send([from], encodeJobMessage({ group: message.group, round, ...response })));
+		switch (type) {
 			case 'claim':
-				respond('granted', this.#voter.vote(now, from, message));
+				respond({ type: 'granted', ids: this.#voter.vote(now, from, message) });
+				if (from.name !== this.self.name) group?.leases.observe(now, from.name, message);
 				break;
 			case 'check':
-				respond('idle', group?.handOver.check(from.name, message.ids) ?? message.ids);
+				respond({ type: 'idle', ids: group?.handOver.check(from.name, ids) ?? ids });
 				break;
 			case 'find':
 				// A node that is starting or leaving is not expected to have its jobs.
-				if (this.mayRun) respond('missing', unregistered(group, message.ids));
+				if (this.mayRun) respond({ type: 'missing', ...notStarted(group, ids, this.member(from.name)) });
 				break;
 			case 'granted':
 				group?.leases.granted(now, from.name, message);
 				break;
 			case 'missing':
 				group?.coverage.missing(now, message);
+				group?.surveySoon();
+				break;
+			case 'removed':
+				group?.doubt(now, from.name, new Set(ids));
+				break;
+			case 'idle':
+			case 'yielded':
+			case 'stopping':
+				group?.handOver.receive(now, from.name, message);
 				break;
 			default:
-				group?.handOver.receive(now, from.name, message);
+				respond(this.ledger.receive(from, message));
+				if (type === 'reserved') group?.schedules.reserved(now, from.name, message);
 		}
 	}
 }
 
-function unregistered(group: JobGroup | undefined, ids: readonly string[]): string[] {
-	const missing = new Set(ids);
-	for (const { id, isRemoved } of group?.jobs ?? []) if (!isRemoved) missing.delete(id);
-	return [...missing];
+/** The response to a `find`. A schedule does not stand for a job of `own`. */
+function notStarted(
+	group: JobGroup | undefined,
+	ids: readonly string[],
+	asker: Member | undefined,
+): Pick<JobMessage, 'ids' | 'idle'> {
+	const missing: string[] = [];
+	const idle: string[] = [];
+	for (const id of ids) {
+		const jobs = group?.registered(id).filter((job) => !(job instanceof Schedule)) ?? [];
+		if (jobs.every(({ isIdle }) => isIdle)) (jobs.length === 0 ? missing : idle).push(id);
+	}
+	return { ids: missing, idle: asker && supportsSchedules(asker) ? idle : undefined };
 }

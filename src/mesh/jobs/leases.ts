@@ -5,7 +5,10 @@ import type { GroupContext, Wait } from './context.ts';
 import type { Job } from './job.ts';
 import { type JobMessage, LEASE_MS, POLL_MS } from './protocol.ts';
 
+const NEVER = Number.POSITIVE_INFINITY;
 const RENEW_MS = 1_000;
+/** Every claim lists all jobs. Only short ones are repeated early, or an overloaded group would add to its load. */
+const SHORT_CLAIM = 64;
 
 interface Round {
 	readonly beganAt: Instant;
@@ -16,11 +19,17 @@ interface Round {
 
 export class Leases {
 	readonly #context: GroupContext;
-	/** The jobs of the latest round. */
+	/** The jobs of the next round. */
 	readonly #claimed = new Set<Job>();
 	/** The rounds that can still give a lease, by number. */
 	readonly #rounds = new Map<number, Round>();
+	/** Jobs that another member still runs. Claiming them would take the votes of restarted voters from that run. */
+	readonly #rivals = new Map<Job, { readonly name: string; readonly until: Instant }>();
 	#claimedAt: Instant = Number.NEGATIVE_INFINITY;
+	/** No lease or rival expires earlier. */
+	#expiresAt: Instant = NEVER;
+	#hasAdded = false;
+	#hasReturned = false;
 
 	constructor(context: GroupContext) {
 		this.#context = context;
@@ -30,31 +39,35 @@ export class Leases {
 		return Math.floor(this.#context.members.length / 2) + 1;
 	}
 
-	step(now: Instant): void {
-		const context = this.#context;
-		const claimed = this.#claimed;
-		for (const job of claimed) {
-			if (now < job.leaseUntil) context.wakeAt(job.leaseUntil);
-			else job.abort();
+	/** Called whenever the job or the group has changed. */
+	update(job: Job): void {
+		if (!job.term) this.#rivals.delete(job);
+		if (this.#needsVotes(job) === this.#claimed.has(job)) return;
+		if (this.#claimed.delete(job)) {
+			// The next claim returns the votes, so responses that are still in flight must not count.
+			job.leaseUntil = Number.NEGATIVE_INFINITY;
+			for (const { votes } of this.#rounds.values()) votes.delete(job);
+			this.#hasReturned = true;
+		} else {
+			this.#claimed.add(job);
+			this.#hasAdded = true;
 		}
-		const returned = [...claimed].filter((job) => !this.#needsVotes(job));
-		const added = [...context.jobs].filter((job) => !claimed.has(job) && this.#needsVotes(job));
-		for (const job of returned) this.#forget(job);
-		for (const job of added) claimed.add(job);
-		if (claimed.size + returned.length === 0) return;
-		const intervalMs = [...claimed].every((job) => now < job.leaseUntil) ? RENEW_MS : POLL_MS;
-		if (returned.length + added.length > 0 || now >= this.#claimedAt + intervalMs) {
-			const sent = this.#claim(now);
-			// Votes that a leaving node fails to return delay its successor until they expire.
-			if (returned.length > 0) void context.scope.track(context.scope.within(POLL_MS, sent));
-		}
-		context.wakeAt(this.#claimedAt + intervalMs);
+	}
+
+	/** Returns whether this node has votes to renew or return. */
+	step(now: Instant): boolean {
+		if (now >= this.#expiresAt) this.#expire(now);
+		if (now >= this.#nextClaimAt(now)) this.#claim(now);
+		const claimAt = this.#nextClaimAt(now);
+		this.#context.wakeAt(Math.min(this.#expiresAt, claimAt));
+		return claimAt < NEVER;
 	}
 
 	granted(now: Instant, from: string, message: JobMessage): void {
 		const round = this.#rounds.get(message.round);
 		if (!round?.voters.delete(from)) return;
 		const ids = new Set(message.ids);
+		const until = round.beganAt + LEASE_MS;
 		for (const [job, before] of round.votes) {
 			if (!ids.has(job.id)) continue;
 			round.votes.set(job, before + 1);
@@ -64,48 +77,86 @@ export class Leases {
 				job.abort();
 				this.#context.wakeAt(now);
 			}
-			if (round.votes.has(job)) job.leaseUntil = Math.max(job.leaseUntil, round.beganAt + LEASE_MS);
+			if (round.votes.has(job)) job.leaseUntil = Math.max(job.leaseUntil, until);
 		}
+		this.#expireBy(until);
 	}
 
-	wait(now: Instant, job: Job): Wait | undefined {
-		if (now < job.leaseUntil) return undefined;
+	/** Learns from the claim of another member which jobs it still runs. */
+	observe(now: Instant, name: string, { ids, running = 0 }: JobMessage): void {
+		let runs: Set<string> | undefined;
+		for (const job of this.#context.held) {
+			if (!job.quorum || !job.term || job.isStarted) continue;
+			runs ??= new Set(ids.slice(0, running));
+			if (runs.has(job.id)) this.#rivals.set(job, { name, until: now + LEASE_MS });
+			else if (this.#rivals.get(job)?.name === name) this.#rivals.delete(job);
+			this.update(job);
+		}
+		if (runs) this.#expireBy(now + LEASE_MS);
+		if (this.#hasAdded || this.#hasReturned) this.#context.wakeAt(now);
+	}
+
+	/** Why a job that this node holds has no lease. */
+	wait(job: Job): Wait {
+		const rival = this.#rivals.get(job);
+		if (rival) return { reason: 'hand-over', detail: `the previous run on ${rival.name} has not ended` };
 		const votes = Math.max(0, ...Array.from(this.#rounds.values(), (round) => round.votes.get(job) ?? 0));
-		return this.shortage(job) ?? { reason: 'votes', detail: `it has ${votes} of ${this.#needed(job)} votes` };
+		return { reason: 'votes', detail: `it has ${votes} of ${this.needed(job)} votes` };
 	}
 
-	/** Defined if the group has too few voters for the job. */
-	shortage(job: Job): Wait | undefined {
-		const { peers, label } = this.#context;
-		if (!job.quorum || peers.size >= this.#needed(job)) return undefined;
-		const detail = `the quorum needs ${this.#needed(job)} voting members, and ${label} has ${peers.size}`;
-		return { reason: 'group-too-small', detail };
-	}
-
-	#needed(job: Job): number {
+	needed(job: Job): number {
 		return Math.max(job.quorum!, this.#majority);
 	}
 
 	/** An aborted job keeps its votes until its run has ended. */
 	#needsVotes(job: Job): boolean {
 		if (!job.quorum) return false;
-		return job.isStarted || job.isActive || (job.term !== undefined && !this.shortage(job));
+		const mayWin = !this.#rivals.has(job) && this.#context.peers.size >= this.needed(job);
+		return job.isStarted || job.isActive || (job.term !== undefined && mayWin);
 	}
 
-	/** The next claim returns the votes, so responses that are still in flight must not count. */
-	#forget(job: Job): void {
-		this.#claimed.delete(job);
-		job.leaseUntil = Number.NEGATIVE_INFINITY;
-		for (const { votes } of this.#rounds.values()) votes.delete(job);
+	#expireBy(at: Instant): void {
+		this.#expiresAt = Math.min(this.#expiresAt, at);
+		this.#context.wakeAt(at);
 	}
 
-	#claim(now: Instant): Promise<void> {
+	#expire(now: Instant): void {
+		this.#expiresAt = NEVER;
+		for (const [job, { until }] of this.#rivals) {
+			if (now < until) this.#expireBy(until);
+			else this.#rivals.delete(job);
+			this.update(job);
+		}
+		for (const job of this.#claimed) {
+			if (now < job.leaseUntil) this.#expireBy(job.leaseUntil);
+			else job.abort();
+		}
+	}
+
+	#nextClaimAt(now: Instant): Instant {
+		const claimed = this.#claimed;
+		const isShort = claimed.size <= SHORT_CLAIM;
+		if (this.#hasAdded || this.#hasReturned) return isShort ? now : this.#claimedAt + POLL_MS;
+		if (claimed.size === 0) return NEVER;
+		return this.#claimedAt + (isShort && [...claimed].some((job) => now >= job.leaseUntil) ? POLL_MS : RENEW_MS);
+	}
+
+	#claim(now: Instant): void {
 		const context = this.#context;
 		for (const [number, { beganAt }] of this.#rounds) if (beganAt + LEASE_MS <= now) this.#rounds.delete(number);
-		const sent = context.send(context.peers, 'claim', this.#claimed);
-		const votes = new Map(Array.from(this.#claimed, (job) => [job, 0]));
+		const running: Job[] = [];
+		const waiting: Job[] = [];
+		const votes = new Map<Job, number>();
+		for (const job of this.#claimed) {
+			(job.isStarted || job.isActive ? running : waiting).push(job);
+			votes.set(job, 0);
+		}
+		const sent = context.send(context.peers, 'claim', running.concat(waiting), { running: running.length });
 		this.#rounds.set(context.round, { beganAt: now, majority: this.#majority, voters: new Set(context.peers), votes });
+		// Votes that a leaving node fails to return delay its successor until they expire.
+		if (this.#hasReturned) void context.scope.track(context.scope.within(POLL_MS, sent));
 		this.#claimedAt = now;
-		return sent;
+		this.#hasAdded = false;
+		this.#hasReturned = false;
 	}
 }

@@ -12,23 +12,44 @@ export const LEASE_MS = 3_000;
 export const VOTE_MS = 5_110;
 /** The most jobs in one message, and the most votes of one node. */
 export const IDS_MAX = 65_536;
+/** The most schedules of a group, so that their rows fit into one message. */
+export const SCHEDULES_MAX = 25_000;
 export const BODY_BYTES_MAX = 2_097_152;
 
 const ID_LENGTH = 16;
-const TYPES = ['claim', 'granted', 'check', 'idle', 'find', 'missing', 'yielded', 'stopping'] as const;
+const SCHEDULE_TYPES = ['sync', 'synced', 'reserve', 'reserved', 'settle'] as const;
+const OWN_TYPES = ['claim', 'granted', 'check', 'idle', 'find', 'missing', 'yielded', 'stopping', 'removed'] as const;
+const VERDICTS = ['stored', 'taken', 'claimed', 'lost', 'running', 'early'] as const;
 
 export type Tags = Member['tags'];
 
+/** The response to the claim of a due time. */
+export type Verdict = (typeof VERDICTS)[number];
+
+/** What a member knows of a schedule, in milliseconds since 1970; 0 if unknown. */
+export type Row = readonly [since: number, last: number, dueAt?: number, verdict?: Verdict];
+
 export interface JobMessage {
-	readonly type: (typeof TYPES)[number];
+	readonly type: (typeof OWN_TYPES | typeof SCHEDULE_TYPES)[number];
 	readonly group: Tags;
 	/** Increases with each request of a process. A response repeats it. */
 	readonly round: number;
 	readonly ids: readonly string[];
+	/** In a `claim`: this many of the first ids have a run. */
+	readonly running?: number | undefined;
+	/** In `missing`: the registered ids that have not started. */
+	readonly idle?: readonly string[] | undefined;
+	/** In the messages of schedules: one for each id. */
+	readonly rows?: readonly Row[] | undefined;
 }
 
 export function supportsJobs(member: Member): boolean {
 	return supports(member, 'jobs');
+}
+
+/** Also decides on the optional fields of job messages. */
+export function supportsSchedules(member: Member): boolean {
+	return supports(member, 'schedules');
 }
 
 /** Equal for equal tags in any order. */
@@ -45,24 +66,43 @@ export function jobId(tags: Tags, key: RingKey): string {
 		.slice(0, ID_LENGTH);
 }
 
-export function encodeJobMessage({ type, group, round, ids }: JobMessage): Uint8Array {
-	return utf8(JSON.stringify({ type, group, round, ids: ids.slice(0, IDS_MAX) }));
+export function encodeJobMessage(message: JobMessage): Uint8Array {
+	return utf8(JSON.stringify({ ...message, ids: message.ids.slice(0, IDS_MAX) }));
 }
 
 /** Undefined for a malformed message or an unknown type. */
 export function decodeJobMessage(body: Uint8Array): JobMessage | undefined {
 	if (body.length > BODY_BYTES_MAX) return undefined;
 	try {
-		const { type, group, round, ids } = JSON.parse(utf8Text(body));
+		const { type, group, round, ids, running, idle, rows } = JSON.parse(utf8Text(body));
 		const isValid =
-			TYPES.includes(type) &&
+			(OWN_TYPES.includes(type) || SCHEDULE_TYPES.includes(type)) &&
 			Number.isSafeInteger(round) &&
 			typeof group === 'object' &&
 			Object.values(group).every((value) => typeof value === 'string') &&
-			Array.isArray(ids) &&
-			ids.every((id) => typeof id === 'string' && id.length === ID_LENGTH);
-		return isValid ? { type, group, round, ids } : undefined;
+			isIds(ids) &&
+			(running === undefined || isCount(running)) &&
+			(idle === undefined || isIds(idle)) &&
+			(SCHEDULE_TYPES.includes(type) ? rows.length === ids.length && rows.every(isRow) : rows === undefined);
+		return isValid ? { type, group, round, ids, running, idle, rows } : undefined;
 	} catch {
 		return undefined;
 	}
+}
+
+function isIds(ids: unknown): boolean {
+	return Array.isArray(ids) && ids.every((id) => typeof id === 'string' && id.length === ID_LENGTH);
+}
+
+function isCount(value: number): boolean {
+	return Number.isSafeInteger(value) && value >= 0;
+}
+
+function isRow([since, last, dueAt = 0, verdict = 'stored']: Row): boolean {
+	return isTime(since) && isTime(last) && isTime(dueAt) && VERDICTS.includes(verdict);
+}
+
+/** Whether a `Date` can hold it. */
+export function isTime(ms: number): boolean {
+	return isCount(ms) && ms <= 8.64e15;
 }

@@ -1,7 +1,7 @@
 // Metrics of the jobs that a node has registered.
 
 import { JOB_REASONS } from '../../status/index.ts';
-import type { Metric } from './metric.ts';
+import { each, type Metric, type Observed, one, type Sample } from './metric.ts';
 
 export const JOB_METRICS: readonly Metric[] = [
 	{
@@ -19,4 +19,32 @@ export const JOB_METRICS: readonly Metric[] = [
 			);
 		},
 	},
+	{
+		name: 'gossip_schedule_due_times_total',
+		type: 'counter',
+		help: 'Due times that this node has started on time or late, or has skipped. Absent without schedules.',
+		labels: ['outcome'],
+		read: ({ status: { dueTimes } }) =>
+			dueTimes ? each('outcome', { 'on-time': dueTimes.onTime, late: dueTimes.late, skipped: dueTimes.skipped }) : [],
+	},
+	{
+		name: 'gossip_schedule_last_due_timestamp_seconds',
+		type: 'gauge',
+		help: 'The latest due time of all schedules that a member has started or skipped. Absent if there is none.',
+		labels: [],
+		read: (observed) => dueTime(observed, 'lastDueAt', Math.max),
+	},
+	{
+		name: 'gossip_schedule_next_due_timestamp_seconds',
+		type: 'gauge',
+		help: 'The earliest due time of all schedules that has not started; in the past while one waits. Absent if there is none.',
+		labels: [],
+		read: (observed) => dueTime(observed, 'nextDueAt', Math.min),
+	},
 ];
+
+/** One series for all schedules, because there can be any number of keys. */
+function dueTime({ status }: Observed, field: 'lastDueAt' | 'nextDueAt', pick: typeof Math.max): readonly Sample[] {
+	const times = (status.jobs ?? []).flatMap(({ schedule }) => schedule?.[field] ?? []).map(Date.parse);
+	return times.length === 0 ? [] : one(times.reduce((a, b) => pick(a, b)) / 1_000);
+}

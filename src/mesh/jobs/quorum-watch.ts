@@ -1,0 +1,86 @@
+// Warns of groups in which a quorum guarantees nothing, and of members that cannot take part.
+
+import type { Instant } from '../../swim/index.ts';
+import type { GroupContext, Report } from './context.ts';
+import type { Job } from './job.ts';
+import { jobsText, listText } from './reports.ts';
+import { Schedule } from './schedules/schedule.ts';
+
+const NEVER = Number.POSITIVE_INFINITY;
+/** A group that is too large for this long, without losing a member, is not in a rolling update. */
+const SURGE_MS = 60_000;
+
+export class QuorumWatch {
+	readonly #context: GroupContext;
+	#names: readonly string[] = [];
+	#wasOutgrown = false;
+	/** Undefined while the group is small enough; infinite once its size was reported. */
+	#outgrownSince: Instant | undefined;
+	readonly #reported = new Set<string>();
+
+	constructor(context: GroupContext) {
+		this.#context = context;
+	}
+
+	/** Returns when to call it again. */
+	survey(now: Instant): Instant {
+		const { jobs: all, peers, schedulers } = this.#context;
+		const jobs = [...all].filter(({ isRemoved }) => !isRemoved);
+		const voted = jobs.filter(({ quorum }) => quorum);
+		const schedules = jobs.filter((job) => job instanceof Schedule);
+		this.#warnOfOlder(peers, voted, {
+			code: 'MESH_QUORUM_UNSAFE',
+			before: 'cannot vote, and may run',
+			after: ' without a quorum',
+		});
+		this.#warnOfOlder(schedulers, schedules, {
+			code: 'MESH_SCHEDULE_UNSUPPORTED',
+			before: 'cannot run or record the due times of',
+			after: ', so the other members do',
+		});
+		return this.#warnOfSize(now, voted);
+	}
+
+	#warnOfOlder(capable: ReadonlySet<string>, jobs: readonly Job[], { code, before, after }: Report): void {
+		const { members, scope } = this.#context;
+		if (jobs.length === 0 || capable.size === members.length) this.#reported.delete(code);
+		else if (!this.#reported.has(code)) {
+			this.#reported.add(code);
+			const older = listText(members.map(({ name }) => name).filter((name) => !capable.has(name)));
+			scope.warn(
+				code,
+				`${older} ${before} ${jobsText(jobs)}${after}; upgrade these members, or use a group without them`,
+			);
+		}
+	}
+
+	/**
+	 * A rolling update with a surge exceeds the size once for each member. The oldest member reports the first time, and
+	 * the others only an excess that lasts. A new process is never the oldest when it first sees one.
+	 */
+	#warnOfSize(now: Instant, jobs: readonly Job[]): Instant {
+		const { members, label, name, scope } = this.#context;
+		const names = new Set(members.map((member) => member.name));
+		const hasLostMember = this.#names.some((each) => !names.has(each));
+		this.#names = [...names];
+		const outgrown = jobs.filter(({ quorum }) => members.length >= 2 * quorum!);
+		if (!outgrown[0]) {
+			this.#outgrownSince = undefined;
+			return NEVER;
+		}
+		if (this.#outgrownSince !== NEVER && hasLostMember) this.#outgrownSince = now;
+		this.#outgrownSince ??= now;
+		// The first incarnation of a process is its start time.
+		const oldest = members.reduce((a, b) => (b.incarnation < a.incarnation ? b : a));
+		const isFirst = !this.#wasOutgrown && oldest.name === name;
+		this.#wasOutgrown = true;
+		if (!isFirst && now < this.#outgrownSince + SURGE_MS) return this.#outgrownSince + SURGE_MS;
+		this.#outgrownSince = NEVER;
+		const safe = Math.floor(members.length / 2) + 1;
+		scope.warn(
+			'MESH_QUORUM_UNSAFE',
+			`a partition can run ${jobsText(outgrown)} twice: quorum ${outgrown[0].quorum} is not a majority of the ${members.length} members of ${label}; use a quorum of at least ${safe}, or update without a surge`,
+		);
+		return NEVER;
+	}
+}

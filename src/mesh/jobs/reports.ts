@@ -1,0 +1,67 @@
+// The warnings about jobs: one for all jobs with the same problem, and safe to print whatever their keys are.
+
+import type { Scope } from '../scope.ts';
+import type { Report, Wait } from './context.ts';
+
+/** A job that should run is reported after this time, and so is an aborted run that has not returned. */
+export const IDLE_MS = 25_000;
+
+const LISTED_MAX = 20;
+const KEY_LENGTH_MAX = 200;
+
+const ADVICE: Partial<Record<Wait['reason'], string>> = {
+	'no-owner': 'check the tags and weights of the members',
+	'not-registered': 'register it on every member, or use mesh.group(tags)',
+	'group-too-small': 'start more members, or check for a partition',
+	'not-ready': 'see mesh.readiness',
+	'hand-over': 'give its I/O a timeout, and return promptly when the signal aborts',
+	overrun: 'give its I/O a timeout, or use a longer period',
+	votes: 'check the network between this node and the other members',
+	unconfirmed: 'check whether that member is reachable, and whether it keeps restarting',
+	clock: 'synchronize the clocks',
+};
+
+interface Labelled {
+	readonly label: string;
+}
+
+export class Reports {
+	readonly #pending = new Map<string, Report & { readonly jobs: Labelled[] }>();
+
+	add(job: Labelled, report: Report): void {
+		const id = report.code + report.before + report.after;
+		const entry = this.#pending.get(id) ?? { ...report, jobs: [] };
+		entry.jobs.push(job);
+		this.#pending.set(id, entry);
+	}
+
+	flush(scope: Scope): void {
+		for (const [id, { code, before, jobs, after }] of this.#pending) {
+			this.#pending.delete(id);
+			scope.warn(code, `${before} ${jobsText(jobs)}${escaped(after)}`);
+		}
+	}
+}
+
+export function notRunning({ reason, detail }: Wait): Report {
+	const advice = ADVICE[reason] ?? 'see mesh.status.jobs';
+	return { code: 'MESH_JOB_NOT_RUNNING', before: 'no reachable member runs', after: `: ${detail}; ${advice}` };
+}
+
+export function listText(items: readonly string[]): string {
+	const more = items.length - LISTED_MAX;
+	return items.slice(0, LISTED_MAX).map(keyText).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+export function jobsText(jobs: readonly Labelled[]): string {
+	return `the ${jobs.length === 1 ? 'job' : 'jobs'} ${listText(jobs.map(({ label }) => label))}`;
+}
+
+/** Keys often come from users, and must not forge lines of a log or control a terminal. */
+export function keyText(key: string): string {
+	return escaped(key.length > KEY_LENGTH_MAX ? `${key.slice(0, KEY_LENGTH_MAX)}…` : key);
+}
+
+function escaped(text: string): string {
+	return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
+}

@@ -1,0 +1,119 @@
+// Claims due times at the other members, in rounds that end when all have responded or the time is up.
+
+import type { Instant } from '../../../swim/index.ts';
+import type { GroupContext, Wait } from '../context.ts';
+import { type JobMessage, POLL_MS, type Row } from '../protocol.ts';
+import type { Schedule } from './schedule.ts';
+
+/** 2 s. Counts polls, because time in which this process was stalled says nothing about the other members. */
+const POLLS = 8;
+/** A crashed member is suspect for seconds, and would delay every run. */
+const SUSPECT_POLLS = 2;
+
+/** The claim of one due time, and the responses to it. */
+export class Claim {
+	readonly schedule: Schedule;
+	readonly dueAt: number;
+	/** The earlier due times that its run replaces. */
+	readonly merged: number;
+	/** The due time of an earlier claim that was never settled. */
+	lostAt = 0;
+	#responses = 0;
+	#stored = 0;
+	/** The members whose clocks contradict this one. */
+	readonly #dissenters: string[] = [];
+	#obstacle: Wait | undefined;
+
+	constructor(schedule: Schedule, { dueAt, merged }: Pick<Claim, 'dueAt' | 'merged'>) {
+		this.schedule = schedule;
+		this.dueAt = dueAt;
+		this.merged = merged;
+	}
+
+	/** The ledger has merged the row already. */
+	count(name: string, [, , lostAt = 0, verdict]: Row, isVoter: boolean): void {
+		this.#responses++;
+		if (verdict === 'stored') this.#stored += Number(isVoter);
+		else if (verdict === 'lost') this.lostAt = Math.max(this.lostAt, lostAt);
+		else if (verdict === 'running')
+			this.#obstacle = { reason: 'overrun', detail: `the previous run on ${name} has not ended` };
+		else if (verdict === 'claimed')
+			this.#obstacle ??= { reason: 'hand-over', detail: `${name} has stored the claim of another member` };
+		// Otherwise it is too early there, or taken by a run that this node ignores because of its time.
+		else if (this.schedule.entry.last < this.dueAt) this.#dissenters.push(name);
+	}
+
+	/** Undefined if the run may start. */
+	obstacle(needed: number): Wait | undefined {
+		if (this.schedule.entry.last >= this.dueAt || this.lostAt > 0)
+			return { reason: 'hand-over', detail: 'another member has claimed it' };
+		if (2 * this.#dissenters.length >= this.#responses)
+			return { reason: 'clock', detail: `the clock of this node differs from that of ${this.#dissenters[0]}` };
+		if (this.#stored < needed)
+			return (
+				this.#obstacle ?? { reason: 'votes', detail: `${this.#stored} of ${needed} members have stored its claim` }
+			);
+		return this.#obstacle;
+	}
+}
+
+interface Round {
+	readonly claims: ReadonlyMap<string, Claim>;
+	readonly voters: ReadonlySet<string>;
+	readonly pending: Set<string>;
+	polls: number;
+	pollAt: Instant;
+}
+
+export class Claims {
+	readonly #context: GroupContext;
+	readonly #rounds = new Map<number, Round>();
+
+	constructor(context: GroupContext) {
+		this.#context = context;
+	}
+
+	/** Also asks the members that have started the previous runs, which may have left the group since. */
+	begin(now: Instant, claims: readonly Claim[]): void {
+		if (claims.length === 0) return;
+		const context = this.#context;
+		const schedules = claims.map(({ schedule }) => schedule);
+		const pending = new Set([...context.schedulers, ...schedules.flatMap(({ entry }) => entry.runner ?? [])]);
+		pending.delete(context.name);
+		const rows = claims.map(({ schedule: { entry }, dueAt }): Row => [entry.since, entry.last, dueAt]);
+		void context.send(pending, 'reserve', schedules, { rows });
+		const byId = new Map(claims.map((claim) => [claim.schedule.id, claim]));
+		const round = { claims: byId, voters: context.schedulers, pending, polls: 0, pollAt: now + POLL_MS };
+		this.#rounds.set(context.round, round);
+		context.wakeAt(now);
+	}
+
+	receive(now: Instant, from: string, { round: number, ids, rows = [] }: JobMessage): void {
+		const round = this.#rounds.get(number);
+		if (!round?.pending.delete(from)) return;
+		for (const [i, row] of rows.entries()) round.claims.get(ids[i]!)?.count(from, row, round.voters.has(from));
+		this.#context.wakeAt(now);
+	}
+
+	/** Returns the claims of the rounds that have ended. */
+	step(now: Instant): Claim[] {
+		const ended: Round[] = [];
+		for (const [number, round] of this.#rounds) {
+			if (now >= round.pollAt) {
+				round.polls++;
+				round.pollAt = now + POLL_MS;
+			}
+			if ([...round.pending].some((name) => round.polls < this.#patience(name))) this.#context.wakeAt(round.pollAt);
+			else {
+				this.#rounds.delete(number);
+				ended.push(round);
+			}
+		}
+		return ended.flatMap(({ claims }) => [...claims.values()]);
+	}
+
+	#patience(name: string): number {
+		const state = this.#context.member(name)?.state;
+		return state === 'alive' ? POLLS : state === 'suspect' ? SUSPECT_POLLS : 0;
+	}
+}

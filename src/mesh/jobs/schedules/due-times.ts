@@ -1,0 +1,46 @@
+// The due times of a schedule, from a period or from a function of the application.
+
+import { inspect } from 'node:util';
+import type { ScheduleArguments } from '../../group.ts';
+import { isTime } from '../protocol.ts';
+
+/** A function can be slow, and a clock can step over millions of due times. */
+const COUNTED_MAX = 100;
+
+type When = ScheduleArguments[1];
+
+/**
+ * The first due time after `after`, or infinity. Both are milliseconds since 1970.
+ * @throws what the function throws, or a TypeError or RangeError for its result.
+ */
+export function nextDue(when: When, after: number): number {
+	if (typeof when === 'number') return (Math.floor(after / when) + 1) * when;
+	const next: unknown = when(new Date(after));
+	if (next === null) return Number.POSITIVE_INFINITY;
+	if (!(next instanceof Date)) throw new TypeError(`when: the result ${inspect(next)} is not a Date or null`);
+	if (!isTime(+next) || +next <= after)
+		throw new RangeError(`when: the result ${inspect(next)} is not later than ${inspect(new Date(after))}`);
+	return +next;
+}
+
+/** The latest due time from `first` to `now`, and how many come before it; of a function, at most 100 are counted. */
+export function latestDue(when: When, first: number, now: number): { dueAt: number; merged: number } {
+	if (typeof when === 'number') {
+		const merged = Math.floor((now - first) / when);
+		return { dueAt: first + merged * when, merged };
+	}
+	let dueAt = first;
+	for (let merged = 0; merged < COUNTED_MAX; merged++) {
+		const next = nextDue(when, dueAt);
+		if (next > now) return { dueAt, merged };
+		dueAt = next;
+	}
+	// A binary search: no time after `end` is due yet.
+	for (let end = now; dueAt < end; ) {
+		const middle = Math.floor((dueAt + end) / 2);
+		const next = nextDue(when, middle);
+		if (next > now) end = middle;
+		else dueAt = next;
+	}
+	return { dueAt, merged: COUNTED_MAX };
+}

@@ -1,0 +1,115 @@
+// One registered schedule: a job that this node holds only for the run of one due time.
+
+import type { DueTimeCounts, ScheduleStatus } from '../../../status/index.ts';
+import type { Instant } from '../../../swim/index.ts';
+import { detached } from '../../async-context.ts';
+import { errorText } from '../../errors.ts';
+import type { ScheduleArguments } from '../../group.ts';
+import type { Wait } from '../context.ts';
+import { Job, type JobObserver, type Term } from '../job.ts';
+import type { Row } from '../protocol.ts';
+import { latestDue, nextDue } from './due-times.ts';
+import type { Entry } from './ledger.ts';
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** The time from when this node has noticed a due time until a member has claimed it. */
+export interface Backlog {
+	readonly since: Instant;
+	/** When a member that is not the owner steps in. */
+	standInAt: Instant;
+	retryAt: Instant;
+	failures: number;
+	/** Why the latest attempt has failed. */
+	wait: Wait | undefined;
+	isReported: boolean;
+}
+
+export class Schedule extends Job {
+	readonly entry: Entry;
+	readonly lateMs: number;
+	readonly counts: Record<keyof DueTimeCounts, number> = { onTime: 0, late: 0, skipped: 0 };
+	/** The first due time that is not claimed; infinite if there is none. */
+	nextDueAt: number = NEVER;
+	backlog: Backlog | undefined;
+	/** Why the latest run has failed. */
+	runError: string | undefined;
+	/** Why the function `when` gives no due time. */
+	whenError: string | undefined;
+	cancelTimer: (() => void) | undefined;
+	readonly #when: ScheduleArguments[1];
+	/** The argument of the current run. */
+	readonly #current: { dueAt: number };
+	/** The time that `nextDueAt` follows. */
+	#after: number | undefined;
+
+	constructor(group: JobObserver, id: string, entry: Entry, [key, when, run, options = {}]: ScheduleArguments) {
+		const current = { dueAt: 0 };
+		super(group, {
+			id,
+			key,
+			quorum: options.quorum,
+			run: (signal, held) => run({ dueAt: new Date(current.dueAt), signal, ...(held && { held }) } as never),
+		});
+		this.#current = current;
+		this.#when = when;
+		this.entry = entry;
+		this.lateMs = options.lateMs ?? NEVER;
+	}
+
+	get row(): Row {
+		return [this.entry.since, this.entry.last];
+	}
+
+	get status(): ScheduleStatus {
+		const text = (ms: number): string | null => (ms > 0 && ms < NEVER ? new Date(ms).toISOString() : null);
+		return { lastDueAt: text(this.entry.last), nextDueAt: text(this.nextDueAt), ...this.counts };
+	}
+
+	/** Brings `nextDueAt` up to date with the ledger. */
+	plan(): void {
+		const after = Math.max(this.entry.last, this.entry.since);
+		if (after === this.#after) return;
+		this.#after = after;
+		this.backlog = undefined;
+		this.nextDueAt = this.#ask(() => nextDue(this.#when, after)) ?? NEVER;
+	}
+
+	/** The due time to claim. The earlier ones are merged into its run. */
+	latest(wall: number): ReturnType<typeof latestDue> | undefined {
+		const next = Math.min(this.nextDueAt, wall);
+		return this.#ask(() => latestDue(this.#when, next, wall));
+	}
+
+	prepare(dueAt: number): void {
+		this.#current.dueAt = dueAt;
+		this.runError = undefined;
+	}
+
+	override async start(term: Term): Promise<void> {
+		this.entry.isRunning = true;
+		await super.start(term);
+		this.entry.isRunning = false;
+	}
+
+	protected override fail(error: unknown): void {
+		this.runError = errorText(error);
+		this.warn(`for ${new Date(this.#current.dueAt).toISOString()}, and runs again at its next due time`, error);
+	}
+
+	/** After a failure, the next `plan` asks again. */
+	#ask<T>(question: () => T): T | undefined {
+		try {
+			const answer = detached(question);
+			this.whenError = undefined;
+			return answer;
+		} catch (error) {
+			const isNew = this.whenError === undefined;
+			this.whenError = errorText(error);
+			this.#after = undefined;
+			this.nextDueAt = NEVER;
+			if (isNew) this.warn('to compute its next due time, and tries again every minute', error);
+			return undefined;
+		}
+	}
+}

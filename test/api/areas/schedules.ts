@@ -1,0 +1,71 @@
+// Schedules that every process registers, and the record of their runs.
+
+import type { Area, Instance, NodeWorld } from '../world.ts';
+
+/** Longer than a run may be late, so that no due time of a healthy cluster is merged into the next. */
+export const PERIOD_MS = 12_000;
+
+const KEYS = ['backup', 'invoices', 'mail', 'report'];
+/** The due times of all keys together are this far apart. */
+const SPACING_MS = PERIOD_MS / KEYS.length;
+/** The wall clock of a simulated host at the start. */
+const EPOCH_MS = Date.UTC(2026, 0, 1);
+const LATE_MS_MAX = 10_000;
+
+export class Schedules implements Area {
+	/** Called when a due time starts a second time. */
+	onRepeat: ((detail: string) => void) | undefined;
+	readonly #world: NodeWorld;
+	readonly #quorum: number | undefined;
+	/** When each due time of a key has started. Both count from the start of the cluster. */
+	readonly #starts = KEYS.map(() => new Map<number, number>());
+
+	constructor(world: NodeWorld, quorum: number | undefined) {
+		this.#world = world;
+		this.#quorum = quorum;
+		world.areas.push(this);
+	}
+
+	started({ id, mesh, process }: Instance): void {
+		const world = this.#world;
+		for (const [index, key] of KEYS.entries()) {
+			const run = async ({ dueAt }: { dueAt: Date }): Promise<void> => {
+				const due = +dueAt - EPOCH_MS;
+				const starts = this.#starts[index]!;
+				world.cluster.log(`${id} starts ${key} for ${due}`);
+				if (starts.has(due)) this.onRepeat?.(`${key} for ${due} starts again on ${id}`);
+				starts.set(due, world.cluster.now);
+				await process.sleep(world.pick([0, 0, 500, 1_900]));
+			};
+			const when = (after: Date): Date => new Date(EPOCH_MS + dueAfter(index, +after - EPOCH_MS));
+			mesh.schedule(key, when, run, { quorum: this.#quorum });
+		}
+	}
+
+	/** Waits until shortly before or after the next due time by the clock of the instance, where faults hurt most. */
+	nearDueTime({ process: { clock } }: Instance): Promise<void> {
+		const untilMs = SPACING_MS - (clock.wallMs(clock.now()) % SPACING_MS);
+		const offsetMs = this.#world.pick([-1_000, -100, 0, 0, 0]) + this.#world.below(300);
+		return this.#world.cluster.sleep(Math.max(0, untilMs + offsetMs));
+	}
+
+	/** Checks every due time from `from` until now. */
+	async checkAll(invariant: string, from: number): Promise<void> {
+		const world = this.#world;
+		const until = world.cluster.now;
+		await world.eventually(invariant, LATE_MS_MAX, () => {
+			for (const [index, starts] of this.#starts.entries()) {
+				for (let due = dueAfter(index, from); due <= until; due += PERIOD_MS) {
+					const lateMs = (starts.get(due) ?? Number.POSITIVE_INFINITY) - due;
+					if (lateMs > LATE_MS_MAX) return `${KEYS[index]} for ${due} is ${lateMs} ms late`;
+				}
+			}
+			return undefined;
+		});
+	}
+}
+
+function dueAfter(index: number, after: number): number {
+	const phase = index * SPACING_MS;
+	return (Math.floor((after - phase) / PERIOD_MS) + 1) * PERIOD_MS + phase;
+}

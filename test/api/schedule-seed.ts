@@ -1,0 +1,134 @@
+// Runs one seed of the schedule search: due times through rollouts or faults, and for some seeds a job that cannot run.
+
+import { type RunOptions, runCluster } from '../../src/testing/index.ts';
+import type { SimCluster } from '../../src/testing/sim-cluster.ts';
+import { PERIOD_MS, Schedules } from './areas/schedules.ts';
+import { runIdleJobs } from './idle-jobs.ts';
+import { addWorker, linkFault, replace } from './job-seed.ts';
+import { type Instance, NodeWorld } from './world.ts';
+
+type Fault = (world: NodeWorld, target: Instance) => Promise<void>;
+
+const DAY_MS = 86_400_000;
+/** An unconfirmed suspicion lasts 30 s, and so does the interval of push/pull. */
+const RECOVERY_MS = 150_000;
+/** Votes and unsettled claims outlast a fault. */
+const AFTERMATH_MS = 10_000;
+
+/** Processes end, but all others reach each other. */
+const ENDS: Readonly<Record<string, Fault>> = {
+	crash: (world, target) => replace(world, target, 'kill'),
+	hostFailure: (world, target) => replace(world, target, 'vanish'),
+	async crashLoop(world, { name }) {
+		for (let count = 0; count < 4; count++) {
+			await world.cluster.restart(name);
+			await world.cluster.sleep(world.pick([200, 900, 2_500]));
+		}
+	},
+};
+
+/** No process ends. */
+const CUTS: Readonly<Record<string, Fault>> = {
+	partition: linkFault({ loss: 1, tcp: false }),
+	refusingFirewall: linkFault({ loss: 1, tcp: 'refuse' }),
+	async isolation(world, { name }) {
+		const others = world.running.map((each) => each.name).filter((each) => each !== name);
+		const end = world.cluster.partition(name, others);
+		await world.cluster.sleep(world.pick([7_000, 14_000]));
+		end();
+	},
+	async pause(world, { process }) {
+		process.loop.pause();
+		await world.cluster.sleep(world.pick([2_100, 6_500, 11_000]));
+		process.loop.resume();
+	},
+	async clockStep(world, { process: { clock } }) {
+		const { wallMs } = clock;
+		const stepMs = world.pick([-1, 1]) * world.pick([3_000, 15_000, DAY_MS]);
+		world.cluster.log(`by ${stepMs} ms`);
+		clock.wallMs = (instant) => wallMs(instant) + stepMs;
+		await world.cluster.sleep(world.pick([2_000, 7_000]));
+		clock.wallMs = wallMs;
+	},
+};
+
+/** Rejects with `[invariant] …` if one is broken. `onTrace` receives the trace in either case. */
+export async function runScheduleSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
+	const run = (history: (world: NodeWorld) => Promise<void>, options?: RunOptions): Promise<void> => {
+		let trace: readonly string[] = [];
+		// A slow network widens the moments in which two members claim, or a claim is half done.
+		return runCluster({ seed, network: { delayMs: seed % 3 === 0 ? 0 : 40 }, ...options }, async (cluster) => {
+			trace = cluster.trace;
+			await history(new NodeWorld(cluster as SimCluster, seed));
+		}).finally(() => onTrace?.(trace));
+	};
+	await run(seed % 2 === 0 ? runRollouts : runFaults);
+	if (seed % 10 > 1) return;
+	const warnings: string[] = [];
+	await run((world) => runIdleJobs(world, warnings), { onWarning: ({ message }) => warnings.push(message) });
+}
+
+/** Clocks are up to 2 s apart. Slow probes save CPU time. */
+function addMember(world: NodeWorld): Promise<Instance> {
+	const timing = { protocolPeriodMs: 1_500, ackTimeoutMs: 500, suspicionTimeoutMs: 3_000 };
+	return addWorker(world, { ...timing, clockOffsetMs: world.pick([-1_000, 0, 1_000]) });
+}
+
+async function start(world: NodeWorld, size: number): Promise<void> {
+	for (let i = 0; i < size; i++) await addMember(world);
+	await Promise.all(world.running.map(({ mesh }) => mesh.ready({ members: size })));
+}
+
+async function runRollouts(world: NodeWorld): Promise<void> {
+	const quorum = world.chance(0.25) ? 2 : undefined;
+	const size = quorum ? 3 : world.pick([1, 2, 3]);
+	const schedules = new Schedules(world, quorum);
+	await start(world, size);
+	// Members that start together are each alone at first.
+	schedules.onRepeat = (detail) => world.check('due-time-runs-once', false, detail);
+	const from = world.cluster.now + 1_000;
+	for (let count = quorum ? 4 : 7; count > 0; count--) {
+		const old = world.running[0]!;
+		if (world.chance(0.7)) await schedules.nearDueTime(old);
+		const hasSurge = size === 1 || world.chance(0.5);
+		if (hasSurge) await (await addMember(world)).mesh.ready();
+		await world.leave(old);
+		if (hasSurge) continue;
+		const next = world.chance(0.5) ? await world.cluster.restart(old.name) : (await addMember(world)).mesh;
+		await next.ready();
+	}
+	await schedules.checkAll('due-time-runs-once', from);
+}
+
+async function runFaults(world: NodeWorld): Promise<void> {
+	const size = world.pick([3, 3, 3, 3, 4, 5]);
+	const quorum = world.chance(0.7) ? Math.floor(size / 2) + 1 : undefined;
+	const kinds = world.pick([CUTS, CUTS, ENDS, { ...CUTS, ...ENDS }]);
+	const schedules = new Schedules(world, quorum);
+	if (quorum && (kinds === CUTS || kinds === ENDS))
+		schedules.onRepeat = (detail) => world.check('quorum-due-time-runs-at-most-once', false, detail);
+	await start(world, size);
+	const faults: Promise<void>[] = [];
+	const affected = new Set<string>();
+	for (let count = 2 + world.below(3); count > 0; count--) {
+		const target = world.pick(world.running.filter(({ name }) => !affected.has(name)));
+		const [kind, fault] = world.pick(Object.entries(kinds));
+		affected.add(target.name);
+		await schedules.nearDueTime(target);
+		world.cluster.log(`${kind} on ${target.id}`);
+		faults.push(fault(world, target).then(() => void affected.delete(target.name)));
+		// One member is always spared, and at most one clock is wrong.
+		if (affected.size === size - 1 || kind === 'clockStep') await Promise.all(faults);
+	}
+	await Promise.all(faults);
+	const endedAt = world.cluster.now;
+	await world.eventually('schedule-resumes', RECOVERY_MS, () => {
+		const behind = world.running.find(
+			({ mesh }) => mesh.members.filter(({ state }) => state === 'alive').length < size,
+		);
+		return behind && `${behind.id} misses members`;
+	});
+	const from = Math.max(world.cluster.now, endedAt + AFTERMATH_MS);
+	await world.cluster.sleep(from + PERIOD_MS - world.cluster.now);
+	await schedules.checkAll('schedule-resumes', from);
+}

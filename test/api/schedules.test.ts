@@ -1,0 +1,50 @@
+// The first seeds of the schedule search, and proof that it fails when a rule is removed.
+
+import { expect, it } from 'vitest';
+import { IS_SLOW_SUITE } from '../support/slow.ts';
+import { type Edit, importEdited } from '../support/without.ts';
+import { runScheduleSeed } from './schedule-seed.ts';
+
+const SEEDS = Array.from({ length: IS_SLOW_SUITE ? 40 : 4 }, (_, i) => i + 1);
+const MUTANT_SEEDS_MAX = 400;
+
+const MUTANTS: readonly [rule: string, invariant: string, edit: Edit][] = [
+	['a new member learns the schedules', 'due-time-runs-once', { find: '\t\tthis.#sync();\n', replace: '' }],
+	[
+		'a due time that has passed is run late',
+		'due-time-runs-once',
+		{ find: 'this.lateMs = options.lateMs ?? NEVER;', replace: 'this.lateMs = 500;' },
+	],
+	[
+		'a due time is claimed before its run',
+		'due-time-runs-once',
+		{
+			find: 'pending.delete(context.name);',
+			replace: 'if (!schedules[0].quorum) pending.clear(); pending.delete(context.name);',
+		},
+	],
+	[
+		'a quorum stores the claim',
+		'quorum-due-time-runs-at-most-once',
+		{ find: 'if (this.#stored < needed)', replace: 'if (false)' },
+	],
+	[
+		'a job is reported if no run is known',
+		'idle-job-is-reported',
+		{ find: ', entry.idleSince + IDLE_MS);', replace: ');' },
+	],
+];
+
+it.each(SEEDS)('seed %i breaks no invariant of schedules', async (seed) => {
+	await expect(runScheduleSeed(seed)).resolves.toBeUndefined();
+});
+
+it.runIf(IS_SLOW_SUITE).each(MUTANTS)('without the rule that %s, the search breaks %s', async (_, invariant, edit) => {
+	const mutant = await importEdited<{ runScheduleSeed: typeof runScheduleSeed }>('../test/api/schedule-seed.ts', [
+		edit,
+	]);
+	const search = async (): Promise<void> => {
+		for (let seed = 1; seed <= MUTANT_SEEDS_MAX; seed++) await mutant.runScheduleSeed(seed);
+	};
+	await expect(search()).rejects.toThrow(`[${invariant}]`);
+});
