@@ -1,11 +1,10 @@
-// Tests the scheduler and the sharded cache through crashes and partitions, in simulated time.
+// Tests a schedule and the sharded cache through crashes and partitions, in simulated time.
 //
 //   npm run example -- testing
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runCluster, type TestCluster } from 'longbow-mesh/testing';
-import { schedule } from './services/scheduler.ts';
 import { ShardedCache } from './services/sharded-cache.ts';
 
 const NAMES = ['a', 'b', 'c'];
@@ -18,10 +17,8 @@ function converged(cluster: TestCluster): Promise<boolean> {
 /** The returned function resolves to the members that run the job during the next 3 s. */
 async function startSchedulers(cluster: TestCluster): Promise<() => Promise<string[]>> {
 	const runners = new Set<string>();
-	for (const name of NAMES) {
-		const job = { name: 'backup', everyMs: 500, run: () => runners.add(name) };
-		await cluster.start({ name }, (mesh, { sleep }) => schedule(mesh, job, sleep));
-	}
+	for (const name of NAMES)
+		await cluster.start({ name }, (mesh) => mesh.schedule('backup', 500, () => runners.add(name)));
 	return async () => {
 		runners.clear();
 		await cluster.sleep(3_000);
