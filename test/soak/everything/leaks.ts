@@ -18,7 +18,8 @@ const LIMITS = {
 	updates: HOSTS - 1 + RECENT_GUESTS,
 	relays: HOSTS,
 	streams: 2 * HOSTS,
-	links: HOSTS,
+	// One dialed and one accepted link per member.
+	links: 2 * HOSTS,
 	queuedMessages: 100,
 } satisfies Partial<Record<keyof Usage | keyof Sizes, number>>;
 
