@@ -26,6 +26,13 @@ it('is written and read in the format of version 1', () => {
 	});
 });
 
+it('keeps the listed and removed keys, which version 1 may also contain', () => {
+	const file = FILE.replace('=="]}', '=="],"listed":["ab12"],"removed":["cd34"]}');
+	const state = { ...STATE, keys: { ...STATE.keys!, listed: ['ab12'], removed: ['cd34'] } };
+	expect(encodeState(state)).toBe(file);
+	expect(decodeState(file)).toEqual(state);
+});
+
 it('is rejected if truncated', () => {
 	for (let length = 0; length < FILE.trimEnd().length; length++) {
 		expect(() => decodeState(FILE.slice(0, length))).toThrow('it is damaged');
