@@ -21,8 +21,8 @@ export function createConsumer(release: string): Consumer {
 	writeFileSync(join(directory, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
 	install(repository, join(directory, 'node_modules/longbow-mesh'), 'longbow-mesh');
 	install(release, released, 'released');
-	// The examples import ws.
-	for (const name of ['ws', '@types'])
+	// The examples import ws, and longbow-mesh/socket.io imports its peer dependency.
+	for (const name of ['ws', 'socket.io-adapter', '@types'])
 		symlinkSync(join(repository, 'node_modules', name), join(directory, 'node_modules', name));
 	return {
 		directory,

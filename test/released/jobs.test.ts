@@ -1,33 +1,77 @@
 // Jobs in a cluster of released and current members.
 
-import { expect, it } from 'vitest';
+import { once } from 'node:events';
+import { setTimeout } from 'node:timers/promises';
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { Mesh } from '../../src/mesh/index.ts';
+import { repository } from '../package/installed.ts';
 import { keyOf } from '../support/jobs.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES } from './releases.ts';
+import { RELEASES_WITH_CHANNELS, SECOND_RELEASE } from './releases.ts';
 
 const OPTIONS = { suspicionTimeoutMs: 10_000 };
+/** How long an aborted run continues. Longer than an owner waits when no other member runs the job. */
+const CLEAN_UP_MS = 2_500;
+
+await describeReleases(
+	({ directory }) => {
+		it('takes over a job and wins a quorum without any message to the released member', async () => {
+			const old = await start('old', OPTIONS, await createMeshOf(directory));
+			const topics: string[] = [];
+			for (const method of ['subscribe', 'handle'] as const) old[method]('*', ({ topic }) => topics.push(topic));
+			const a = await start('a', { ...OPTIONS, seeds: [at(old)] });
+			const b = await start('b', { ...OPTIONS, seeds: [at(old)] });
+			await agree([old, a, b], 'a b old');
+			const runners: string[] = [];
+			for (const mesh of [old, a, b]) mesh.own(keyOf(old), () => runners.push(mesh.name));
+			await until('the released member runs the job', () => runners.length === 1);
+			await old.setTags({ w: '0' });
+			await until('the job has moved', () => runners.length === 2);
+			await new Promise((resolve) => {
+				for (const mesh of [a, b]) mesh.own('invoices', resolve, { quorum: 2 });
+			});
+			expect(runners).toEqual(['old', expect.stringMatching(/^[ab]$/)]);
+			expect(topics).toEqual([]);
+			expect(old.status.counters.traffic.user.packetsReceived).toBe(0);
+		});
+	},
+	[SECOND_RELEASE],
+);
 
 await describeReleases(({ directory }) => {
-	it('takes over a job and wins a quorum without any message to the released member', async () => {
-		const old = await start('old', OPTIONS, await createMeshOf(directory));
-		const topics: string[] = [];
-		for (const method of ['subscribe', 'handle'] as const) old[method]('*', ({ topic }) => topics.push(topic));
-		const a = await start('a', { ...OPTIONS, seeds: [at(old)] });
-		const b = await start('b', { ...OPTIONS, seeds: [at(old)] });
-		await agree([old, a, b], 'a b old');
-		const runners: string[] = [];
-		for (const mesh of [old, a, b]) mesh.own(keyOf(old), () => runners.push(mesh.name));
-		await until('the released member runs the job', () => runners.length === 1);
-		await old.setTags({ w: '0' });
-		await until('the job has moved', () => runners.length === 2);
-		await new Promise((resolve) => {
-			for (const mesh of [a, b]) mesh.own('invoices', resolve, { quorum: 2 });
+	describe.each([
+		['released to current', directory, repository],
+		['current to released', repository, directory],
+	])('a job that moves from %s', (_, firstBuild, secondBuild) => {
+		let first: Mesh;
+		let second: Mesh;
+		beforeEach(async () => {
+			first = await start('first', OPTIONS, await createMeshOf(firstBuild));
+			second = await start('second', { ...OPTIONS, seeds: [at(first)] }, await createMeshOf(secondBuild));
+			await agree([first, second], 'first second');
 		});
-		expect(runners).toEqual(['old', expect.stringMatching(/^[ab]$/)]);
-		expect(topics).toEqual([]);
-		expect(old.status.counters.traffic.user.packetsReceived).toBe(0);
+
+		// With a quorum of two, each build needs the vote of the other.
+		it('gets the votes of both builds, and starts only after the previous run has ended', async () => {
+			const log: string[] = [];
+			const key = keyOf(first);
+			for (const mesh of [first, second]) {
+				const run = async (signal: AbortSignal): Promise<void> => {
+					log.push(`${mesh.name} starts`);
+					await once(signal, 'abort');
+					await setTimeout(CLEAN_UP_MS);
+					log.push(`${mesh.name} ends`);
+				};
+				mesh.own(key, run, { quorum: 2 });
+			}
+			await until('the first run starts', () => log.length > 0, 40_000);
+			await first.setTags({ w: '0' });
+			await until('the second run starts', () => log.includes('second starts'), 40_000);
+			expect(log).toEqual(['first starts', 'first ends', 'second starts']);
+			for (const { status } of [first, second]) expect(status.counters.rejected).toEqual({});
+		});
 	});
-}, LATER_RELEASES);
+}, RELEASES_WITH_CHANNELS);

@@ -7,13 +7,13 @@ import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES } from './releases.ts';
+import { LATER_RELEASES, SECOND_RELEASE } from './releases.ts';
 
 const OPTIONS = { label: 'prod', keys: [new Uint8Array(32).fill(7)], suspicionTimeoutMs: 10_000 };
 /** The first fits into a UDP packet; the second needs TCP. */
 const PAYLOADS = ['small', 'large'.repeat(20_000)];
 
-await describeReleases(({ directory }) => {
+await describeReleases(({ commit, directory }) => {
 	describe.each([
 		['released to current', directory, repository],
 		['current to released', repository, directory],
@@ -36,6 +36,19 @@ await describeReleases(({ directory }) => {
 			);
 			for (const { status } of [sender, receiver]) expect(status.counters.rejected).toEqual({});
 		});
+
+		it.runIf(commit !== SECOND_RELEASE.commit)(
+			'delivers a burst of all sizes once and in order, over a link',
+			async () => {
+				const received: number[] = [];
+				receiver.subscribe('burst', (message) => received.push(Number.parseInt(message.text(), 10)));
+				const numbers = Array.from({ length: 500 }, (_, i) => i);
+				const sent = numbers.map((i) => sender.send('receiver', 'burst', `${i} ${PAYLOADS[i % 50 === 25 ? 1 : 0]}`));
+				expect(await Promise.all(sent)).toEqual(numbers.map(() => ({ told: 1, of: 1 })));
+				expect(received).toEqual(numbers);
+				for (const { status } of [sender, receiver]) expect(status.sizes.links).toBeGreaterThan(0);
+			},
+		);
 
 		it('publishes and sends from a current member to both versions', async () => {
 			const third = await start('third', { ...OPTIONS, seeds: [at(sender)] });

@@ -9,10 +9,15 @@ export interface Release {
 /** Has no application messages, state directory, journal rotation or fast crash detection. */
 export const FIRST_RELEASE: Release = { version: '0.1.0', commit: 'a5ab40d1d6299aa976f04a6bc0758a7b314446b8' };
 
-export const LATER_RELEASES: readonly Release[] = [
-	{ version: '0.1.0', commit: '5dd105c3c698e75ff2a61f277345b552498b89fa' },
+/** Sends direct messages, and writes journals in formats 1 and 2. Its jobs have no hand-over and no quorum. */
+export const SECOND_RELEASE: Release = { version: '0.1.0', commit: '5dd105c3c698e75ff2a61f277345b552498b89fa' };
+
+/** These also have the job protocol and journal format 3. */
+export const RELEASES_WITH_CHANNELS: readonly Release[] = [
 	{ version: '0.2.0', commit: '5463beee3983add1f75c22106de8eb58cb50cbd8' },
 ];
+
+export const LATER_RELEASES: readonly Release[] = [SECOND_RELEASE, ...RELEASES_WITH_CHANNELS];
 
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [FIRST_RELEASE, ...LATER_RELEASES];

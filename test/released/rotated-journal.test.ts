@@ -10,12 +10,12 @@ import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES } from './releases.ts';
+import { LATER_RELEASES, SECOND_RELEASE } from './releases.ts';
 
 /** Records at least three files with the release. The member `crashing` fails after the first rotation. */
-async function record(release: string, path: string): Promise<void> {
+async function record(release: string, path: string, maxBytes: number): Promise<void> {
 	const createMesh = await createMeshOf(release);
-	const recorder = await start('recorder', { journal: { path, maxBytes: 400_000 } }, createMesh);
+	const recorder = await start('recorder', { journal: { path, maxBytes } }, createMesh);
 	const peer = await start('peer', { seeds: [at(recorder)] }, createMesh);
 	const crashing = await start('crashing', { seeds: [at(recorder)] }, createMesh);
 	await agree([recorder, peer, crashing], 'crashing peer recorder');
@@ -28,6 +28,7 @@ async function record(release: string, path: string): Promise<void> {
 				return existsSync(file);
 			},
 			45_000,
+			10,
 		);
 	await fillUntil(`${path}.old`);
 	await crashing.close();
@@ -56,11 +57,12 @@ async function replay(file: string, options: CliOptions = {}) {
 	};
 }
 
-await describeReleases(({ binary, directory }) => {
+await describeReleases(({ binary, commit, directory }) => {
 	it('replays each file of a rotated journal as the release does', async () => {
 		const journals = mkdtempSync(join(tmpdir(), 'longbow-released-journal-'));
 		onTestFinished(() => rmSync(journals, { recursive: true, force: true }));
-		await record(directory, join(journals, 'node.lbj'));
+		// Format 3 needs far fewer bytes for the same events.
+		await record(directory, join(journals, 'node.lbj'), commit === SECOND_RELEASE.commit ? 400_000 : 65_536);
 		const states: string[] = [];
 		for (const file of readdirSync(journals)) {
 			const expected = await replay(join(journals, file), { binary });
