@@ -1,7 +1,7 @@
 // Programs written for a release compile and run with the current build.
 
 import { execFile } from 'node:child_process';
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { buildSync } from 'esbuild';
@@ -45,14 +45,30 @@ await describeReleases(({ directory }) => {
 		expect(await consumer.compile(Object.fromEntries([...programs, ...written]))).toBe('');
 	}, 120_000);
 
-	it.each(examples)('the released example %s runs to completion', async (name) => {
+	// The layer `package` runs the current examples.
+	const changed = examples.filter((name) => exampleOf(directory, name) !== exampleOf(repository, name));
+	it.each(changed)('the released example %s runs to completion', async (name) => {
 		const file = name.replace(/\.ts$/, '.mjs');
-		const paths = { entryPoints: [join(directory, 'examples', name)], outfile: join(consumer.directory, file) };
-		buildSync({ ...paths, bundle: true, packages: 'external', format: 'esm', platform: 'node' });
+		writeFileSync(join(consumer.directory, file), exampleOf(directory, name)!);
 		const { stdout } = await run(process.execPath, [file], { cwd: consumer.directory, timeout: 50_000 });
 		expect(stdout).not.toBe('');
 	});
 });
+
+/** The example and the files that it imports, as one module. */
+function exampleOf(tree: string, name: string): string | undefined {
+	if (!existsSync(join(tree, 'examples', name))) return undefined;
+	const paths = { absWorkingDir: tree, entryPoints: [`examples/${name}`], tsconfigRaw: {} };
+	const { outputFiles } = buildSync({
+		...paths,
+		bundle: true,
+		packages: 'external',
+		format: 'esm',
+		platform: 'node',
+		write: false,
+	});
+	return outputFiles[0]!.text;
+}
 
 /** Maps each export name to `class` or to its `typeof`. */
 function kinds(values: Readonly<Record<string, unknown>>): Record<string, string> {

@@ -4,6 +4,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { parseScript, runScript, Script } from '../../src/sim/index.ts';
 import { repository } from '../package/installed.ts';
 import { cli } from '../support/cli.ts';
 import { startMixedMesh } from './agents.ts';
@@ -49,11 +50,6 @@ gossip:
     namespace: longbow
     labelSelector: app=longbow
 `;
-
-interface Sim {
-	parseScript(text: string): unknown;
-	runScript(script: unknown): string;
-}
 
 interface Setting {
 	readonly name: string;
@@ -122,11 +118,20 @@ await describeReleases((release) => {
 	});
 
 	it('passes every released scenario script', async () => {
-		const { parseScript, runScript } = await importEntryPoint<Sim>(repository, '/sim');
-		const scripts = join(release.directory, 'test/scenarios');
-		const files = (await readdir(scripts)).filter((name) => name.endsWith('.txt'));
-		expect(files.length).toBeGreaterThan(20);
-		for (const file of files) runScript(parseScript(await readFile(join(scripts, file), 'utf8')));
+		const sim = await importEntryPoint<{ parseScript: typeof parseScript; runScript: typeof runScript }>(
+			repository,
+			'/sim',
+		);
+		const scriptsOf = async (tree: string): Promise<Script[]> => {
+			const scenarios = join(tree, 'test/scenarios');
+			const files = (await readdir(scenarios)).filter((name) => name.endsWith('.txt'));
+			return Promise.all(files.map(async (file) => sim.parseScript(await readFile(join(scenarios, file), 'utf8'))));
+		};
+		const scripts = await scriptsOf(release.directory);
+		expect(scripts.length).toBeGreaterThan(20);
+		// The layer `scenarios` runs the current scripts.
+		const current = (await scriptsOf(repository)).map(commandsOf);
+		for (const script of scripts) if (!current.includes(commandsOf(script))) sim.runScript(script);
 	});
 
 	it('runs a scenario saved by the released simulator', async () => {
@@ -143,6 +148,13 @@ await describeReleases((release) => {
 		expect(run).toMatchObject({ seed: 4, nodes: 5, durationMs: 20_000, drawn: promised.drawn });
 	});
 });
+
+function commandsOf({ paragraphs }: Script): string {
+	return paragraphs
+		.flat()
+		.flatMap(({ words }) => words)
+		.join(' ');
+}
 
 /** Expects every released setting. Additional settings and fields are allowed. */
 function expectAll(released: readonly Setting[], current: readonly Setting[]): void {
