@@ -18,15 +18,24 @@ export interface Target {
 /** Receives the targets in random order. When it resolves, all of them run; the caller then heals the network. */
 export type Fault<T = Target> = (a: T, b: T, ...rest: T[]) => Promise<unknown>;
 
+interface FaultOptions {
+	/** Each fault lasts for one of these times. */
+	readonly durationsMs?: readonly number[];
+	/** Called with the hosts of one side before the network is divided. */
+	onPartition?(side: readonly Host[]): void;
+}
+
 export class FaultDriver {
-	readonly #network: Network;
+	readonly #network: Pick<Network, 'hosts'>;
 	readonly #board: Switchboard;
 	readonly #random: Random;
+	readonly #options: FaultOptions;
 
-	constructor(network: Network, board: Switchboard, seed: number) {
+	constructor(network: Pick<Network, 'hosts'>, board: Switchboard, seed: number, options: FaultOptions = {}) {
 		this.#network = network;
 		this.#board = board;
 		this.#random = seededRandom(seed);
+		this.#options = options;
 	}
 
 	readonly faults = {
@@ -36,7 +45,7 @@ export class FaultDriver {
 		'long pause and kill': (a, b) => Promise.all([a.pause(12_000), crash(b, this.#duration())]),
 		partition: (a, b) => this.#board.part(...this.#sides(a, b)).then(() => sleep(10_000 + this.#duration())),
 		'one-way partition': async (a) => {
-			const [from, to] = this.#shuffled(this.#sides(a));
+			const [from, to] = this.shuffled(this.#sides(a));
 			await this.#board.cut(from!, to!);
 			await sleep(this.#duration());
 		},
@@ -52,24 +61,26 @@ export class FaultDriver {
 	/** Endless rounds. Every fault occurs once before any is repeated. `run` also heals the network. */
 	*rounds<T>(faults: Readonly<Record<string, Fault<T>>>, targets: readonly T[]): Generator<Round<T>, never> {
 		for (;;) {
-			for (const [name, fault] of this.#shuffled(Object.entries(faults))) {
-				const order = this.#shuffled(targets) as Parameters<Fault<T>>;
+			for (const [name, fault] of this.shuffled(Object.entries(faults))) {
+				const order = this.shuffled(targets) as Parameters<Fault<T>>;
 				yield { name, order, run: () => fault(...order).then(() => this.#board.heal()) };
 			}
 		}
 	}
 
 	#duration(): number {
-		return DURATIONS_MS[randomBelow(this.#random, DURATIONS_MS.length)]!;
+		const { durationsMs = DURATIONS_MS } = this.#options;
+		return durationsMs[randomBelow(this.#random, durationsMs.length)]!;
 	}
 
-	#shuffled<T>(items: readonly T[]): T[] {
+	shuffled<T>(items: readonly T[]): T[] {
 		const rest = [...items];
 		return items.flatMap(() => rest.splice(randomBelow(this.#random, rest.length), 1));
 	}
 
 	#sides(...inside: Target[]): [Host[], Host[]] {
 		const hosts = inside.map(({ host }) => host);
+		this.#options.onPartition?.(hosts);
 		return [hosts, this.#network.hosts.filter((host) => !hosts.includes(host))];
 	}
 }

@@ -29,7 +29,7 @@ export class Switchboard {
 		this.#hub = hub;
 	}
 
-	static async install({ hub }: Network): Promise<Switchboard> {
+	static async install({ hub }: Pick<Network, 'hub'>): Promise<Switchboard> {
 		const board = new Switchboard(hub);
 		await board.#apply(RULES);
 		return board;
