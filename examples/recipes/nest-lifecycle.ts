@@ -1,0 +1,71 @@
+// The start and shutdown order with NestJS. The owner of a product answers every request for its price.
+
+import 'reflect-metadata';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Controller, Get, Inject, Injectable, Module, Param, ServiceUnavailableException } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { createMesh, type Mesh } from 'longbow-mesh';
+import pg from 'pg';
+
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+
+@Injectable()
+class Prices {
+	@Inject('MESH') readonly mesh!: Mesh;
+	readonly database = new pg.Pool();
+	serving = false;
+
+	async onModuleInit() {
+		await this.database.query('SELECT FROM products LIMIT 1');
+		this.mesh.handle('price', (message) => this.load(message.text()));
+	}
+
+	async onApplicationBootstrap() {
+		await this.mesh.ready();
+		await this.mesh.setWeight(1);
+		this.serving = true;
+	}
+
+	async beforeApplicationShutdown() {
+		this.serving = false;
+		await this.mesh.setWeight(0);
+		await sleep(Number(DRAIN_MS));
+	}
+
+	// NestJS has closed its servers before it calls this.
+	async onApplicationShutdown() {
+		await this.mesh.leave();
+		await this.database.end();
+	}
+
+	async load(id: string): Promise<unknown> {
+		return (await this.database.query('SELECT price FROM products WHERE id = $1', [id])).rows[0];
+	}
+}
+
+@Controller()
+class PricesController {
+	@Inject('MESH') readonly mesh!: Mesh;
+	@Inject(Prices) readonly prices!: Prices;
+
+	@Get('readyz')
+	ready(): void {
+		if (!this.prices.serving || !this.mesh.readiness.ready) throw new ServiceUnavailableException();
+	}
+
+	@Get(':id')
+	async price(@Param('id') id: string): Promise<unknown> {
+		return (await this.mesh.request(this.mesh.route(id)[0], 'price', id)).json();
+	}
+}
+
+@Module({
+	providers: [Prices, { provide: 'MESH', useFactory: () => createMesh({ ...options, weight: 0 }) }],
+	controllers: [PricesController],
+})
+class AppModule {}
+
+const app = await NestFactory.create(AppModule, { logger: ['warn', 'error'] });
+await app.listen(Number(PORT), HOST);
+process.once('SIGTERM', () => app.close());

@@ -1,0 +1,62 @@
+// Runs the recipes for the start and shutdown order under load, with PostgreSQL as their database.
+
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { Balancer, DRAIN_MS } from '../support/balancer.ts';
+import { freePort } from '../support/ports.ts';
+import { buildRecipe } from '../support/recipes.ts';
+import { Running } from '../support/running.ts';
+import { hasPackages } from '../support/test-packages.ts';
+import { until } from '../support/until.ts';
+import { failuresOf, underLoad } from './load.ts';
+import { hasPostgres, type Postgres, startPostgres } from './postgres.ts';
+
+describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && hasPostgres())('a replacement', () => {
+	let postgres: Postgres;
+
+	beforeAll(async () => {
+		postgres = await startPostgres();
+		// Each query takes 50 ms, so that requests are in flight at every step. Those of the second process's start
+		// take 2 s.
+		await postgres.pool.query(`
+			CREATE VIEW products AS SELECT id::text, 100 AS price FROM generate_series(0, 49) AS id, pg_sleep(
+				CASE WHEN current_setting('application_name') = 'new' AND current_query() LIKE '%LIMIT 1' THEN 2 ELSE 0.05 END)`);
+	});
+
+	afterAll(() => postgres?.stop());
+
+	it.each(['examples/recipes/node-http.ts', 'examples/recipes/nest-lifecycle.ts'])(
+		'of %s by a process that starts slowly fails no request, and both exit by themselves',
+		async (recipe) => {
+			const program = await buildRecipe(recipe);
+			const seed = await freePort();
+			using balancer = new Balancer<{ url: string }>();
+			async function start(NAME: string, gossipPort: number): Promise<Running> {
+				const port = await freePort();
+				const ports = { PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, SEEDS: `127.0.0.1:${seed}` };
+				const env = { ...postgres.env, ...ports, NAME, PGAPPNAME: NAME, DRAIN_MS: `${DRAIN_MS}` };
+				const running = new Running(process.execPath, [program], { env, title: NAME });
+				onTestFinished(async () => void (await running.end()));
+				await balancer.add({ url: `http://127.0.0.1:${port}` });
+				return running;
+			}
+			async function stop(running: Running): Promise<void> {
+				running.signal('SIGTERM');
+				await until('the process exits', () => running.child.exitCode !== null);
+				expect([await running.closed, running.printed]).toEqual([0, '']);
+			}
+
+			const old = await start('old', seed);
+			let replacement: Running | undefined;
+			const outcomes = await underLoad(
+				() => balancer.next()?.url,
+				async () => {
+					replacement = await start('new', await freePort());
+					await stop(old);
+				},
+			);
+			expect(failuresOf(outcomes)).toEqual({});
+			expect(new Set(outcomes.map(({ text }) => text))).toEqual(new Set(['{"price":100}']));
+			await stop(replacement!);
+		},
+	);
+});
