@@ -82,6 +82,7 @@ export const LAYERS = [
 	{ name: 'netns', suite: 'real', files: testsIn('test/netns'), lane: 'agents' },
 	{ name: 'package', suite: 'real', files: testsIn('test/package') },
 	{ name: 'manual', suite: 'real', files: testsIn('test/manual'), lane: 'peers' },
+	{ name: 'service', suite: 'real', files: testsIn('test/service'), lane: 'peers' },
 	{ name: 'released', suite: 'real', files: testsIn('test/released') },
 	{ name: 'e2e', suite: 'real', files: testsIn('test/e2e'), lane: 'agents' },
 	{ name: 'soak', suite: 'soak', files: testsIn('test/soak') },

@@ -1,11 +1,9 @@
 // Compiles and runs the examples against the installed package, and checks their output.
-import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { WebSocket } from 'ws';
 import { runInTest } from '../support/run-in-test.ts';
 import type { Running } from '../support/running.ts';
 import { runStoreHistory, type StoreCluster } from '../support/store-history.ts';
@@ -25,8 +23,6 @@ let installed: InstalledPackage;
 
 beforeAll(() => {
 	installed = installPackage();
-	// The examples also import ws. Link it, so that the test needs no download.
-	symlinkSync(join(repository, 'node_modules/ws'), join(installed.project, 'node_modules/ws'));
 });
 
 afterAll(() => installed?.[Symbol.dispose]());
@@ -53,9 +49,6 @@ const EXPECTED_OUTPUT: Readonly<Record<string, readonly RegExp[]>> = {
 		/^backup runs on node-\d, [\d.]+ s later$/,
 		/^since then \d+ runs, 0 of them of a job that ran on two members$/,
 	],
-	'cluster-workers': [/^3 users made 60 requests to 3 workers, and 30 were allowed$/],
-	'cache-invalidation': [/^api-2 reads Ada$/, /^api-1 writes Grace, acknowledged by 1 of 1$/, /^api-2 reads Grace$/],
-	'chat-rooms': [/^a client of chat-2 received from the lobby of chat-1: Hello!$/],
 	'custom-discovery': [
 		/^no file yet: ENOENT: no such file or directory; 1 member$/,
 		/^the file names one peer: joined known; 2 members$/,
@@ -179,44 +172,6 @@ describe('http-service in separate processes', () => {
 	it('exits with code 0 on SIGTERM', async () => {
 		const [, , third] = await startThree();
 		expect(await third.process.end('SIGTERM')).toBe(0);
-	}, 90_000);
-});
-
-describe('chat-rooms in separate processes', () => {
-	/** Connects a client to a room and collects the messages that it receives. */
-	async function enter({ url }: Started, room: string) {
-		const socket = new WebSocket(`${url}/${room}`);
-		const received: string[] = [];
-		socket.on('message', (data) => received.push(String(data)));
-		await once(socket, 'open');
-		return { socket, received };
-	}
-
-	it('delivers each message once to every client in the room, and keeps working after a process leaves', async () => {
-		const first = await start('chat-rooms', 'chat-1', []);
-		const second = await start('chat-rooms', 'chat-2', [first.gossip]);
-		const [ada, bob, eve] = [await enter(first, 'lobby'), await enter(second, 'lobby'), await enter(second, 'attic')];
-		const connected = (): boolean => {
-			ada.socket.send('?');
-			return bob.received.length > 0;
-		};
-		await until('the two processes know each other', connected, 30_000);
-		const sent = Array.from({ length: 20 }, (_, i) => `${i}`);
-		for (const text of sent) (Number(text) % 2 === 0 ? ada : bob).socket.send(text);
-		const messages = ({ received: texts }: typeof ada): string[] => texts.filter((text) => text !== '?');
-		await until(
-			'both clients have received all messages',
-			() => [ada, bob].every((each) => messages(each).length >= sent.length),
-			30_000,
-		);
-		for (const each of [ada, bob]) expect(messages(each).toSorted((a, b) => Number(a) - Number(b))).toEqual(sent);
-		expect(eve.received).toEqual([]);
-
-		const [[code], exitCode] = await Promise.all([once(bob.socket, 'close'), second.process.end('SIGTERM')]);
-		expect([code, exitCode]).toEqual([1001, 0]);
-		ada.socket.send('still here');
-		await until('the remaining process still delivers messages', () => ada.received.includes('still here'), 30_000);
-		ada.socket.close();
 	}, 90_000);
 });
 

@@ -1,0 +1,48 @@
+// The HTTP routes: the page, the topics of rooms, and readiness, metrics and the dashboard for operators.
+
+import { createReadStream } from 'node:fs';
+import { type FastifyBaseLogger, type FastifyInstance, fastify, LogController } from 'fastify';
+import type { Mesh } from 'longbow-mesh';
+import { createHandler } from 'longbow-mesh/http';
+import { registerMetrics } from 'longbow-mesh/metrics';
+import { collectDefaultMetrics, register } from 'prom-client';
+import type { Server } from 'socket.io';
+import type { Table } from './cache.ts';
+import type { Limiter } from './limiter.ts';
+
+type Parts = { mesh: Mesh; log: FastifyBaseLogger; io: Server; limit: Limiter; topics: Table; isServing(): boolean };
+type Room = { Params: { room: string }; Body: { topic: string } };
+
+const PAGE = new URL('../page.html', import.meta.url);
+const TOPIC = { type: 'object', required: ['topic'], properties: { topic: { type: 'string', maxLength: 200 } } };
+
+export function createApp({ mesh, log, io, limit, topics, isServing }: Parts): FastifyInstance {
+	const app = fastify({ loggerInstance: log, logController: new LogController({ disableRequestLogging: true }) });
+	io.attach(app.server);
+	app.addHook('onSend', async (_, reply) => {
+		if (!isServing()) reply.header('connection', 'close'); // a connection that is kept alive would delay the exit
+	});
+	app.get('/', (_, reply) => reply.type('text/html; charset=utf-8').send(createReadStream(PAGE)));
+	app.register(async (api) => {
+		api.addHook('onRequest', async (request, reply) => {
+			const { allowed, window, by } = await limit(String(request.headers['x-user'] ?? request.ip));
+			reply.headers({ 'x-window': window, 'x-counted-by': by });
+			if (!allowed) return reply.code(429).header('retry-after', 1).send();
+		});
+		api.get<Room>('/rooms/:room', async ({ params }) => ({ topic: await topics.get(params.room) }));
+		api.put<Room>('/rooms/:room', { schema: { body: TOPIC } }, async ({ params, body: { topic } }) => {
+			await topics.set(params.room, topic);
+			io.to(params.room).emit('topic', topic);
+			return { topic };
+		});
+	});
+
+	// These have no authentication: keep them from the public at your load balancer.
+	collectDefaultMetrics();
+	registerMetrics(mesh, register);
+	const dashboard = createHandler(mesh);
+	app.get('/readyz', (_, reply) => reply.code(isServing() && mesh.readiness.ready ? 200 : 503).send());
+	app.get('/metrics', async (_, reply) => reply.type(register.contentType).send(await register.metrics()));
+	app.get('/mesh/*', (request, reply) => dashboard(request.raw, reply.hijack().raw));
+	return app;
+}

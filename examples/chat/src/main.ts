@@ -1,0 +1,50 @@
+// One process of the chat service: its settings, and the order in which it starts and stops.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createMesh } from 'longbow-mesh';
+import { createAdapter } from 'longbow-mesh/socket.io';
+import { pino } from 'pino';
+import { Server } from 'socket.io';
+import { createApp } from './app.ts';
+import { createCache } from './cache.ts';
+import { serveChat } from './chat.ts';
+import { openDatabase } from './database.ts';
+import { createLimiter } from './limiter.ts';
+
+const { NAME, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DATA = 'data' } = process.env;
+const { DRAIN_MS = 5_000 } = process.env;
+
+const log = pino();
+const mesh = await createMesh({
+	name: NAME,
+	bindHost: HOST,
+	port: Number(GOSSIP_PORT),
+	seeds: SEEDS?.split(','),
+	weight: 0, // a member, but it owns no keys yet
+	onWarning: ({ message, ...fields }) => log.warn(fields, message),
+});
+for (const event of ['join', 'suspect', 'dead', 'leave'] as const)
+	mesh.on(event, (member, why) => log.info({ event, member: member.name }, why.text));
+
+const database = await openDatabase(DATA);
+const limit = createLimiter(mesh, (error) => log.warn(error, 'the owner of a user did not answer'));
+const topics = createCache(mesh, database.topics);
+const io = new Server({ adapter: createAdapter(mesh), transports: ['websocket'] });
+serveChat(io, mesh.name);
+
+let serving = false;
+const app = createApp({ mesh, log, io, limit, topics, isServing: () => serving });
+await mesh.ready();
+await app.listen({ host: HOST, port: Number(PORT) });
+await mesh.setWeight(1);
+serving = true;
+process.send?.('ready');
+
+await new Promise((resolve) => process.on('SIGTERM', resolve).on('SIGINT', resolve));
+serving = false; // `/readyz` fails, so the load balancer stops sending requests
+await mesh.setWeight(0); // the other members take over keys and jobs
+await sleep(Number(DRAIN_MS));
+await io.close(); // its clients reconnect to another process
+await app.close();
+await mesh.leave(); // last, because requests and `disconnect` handlers use the mesh
+log.info('stopped');

@@ -1,0 +1,112 @@
+// Socket.IO clients of the chat service, and what they must receive.
+
+import assert from 'node:assert/strict';
+import { createRequire } from 'node:module';
+import { holdsWithin } from '../../support/until.ts';
+import type { Instance } from './deployment.ts';
+import type { Round } from './plan.ts';
+
+const ROOMS = ['lobby', 'attic'];
+const SAY_MS = 200;
+
+interface Socket {
+	readonly connected: boolean;
+	on<T>(event: string, listener: (value: T) => void): void;
+	emit(event: 'say', text: string, acknowledge: () => void): void;
+	close(): void;
+}
+
+interface Client {
+	readonly user: string;
+	readonly room: string;
+	readonly server: Instance;
+	readonly socket: Socket;
+	/** The numbers of the messages that it has received, by sender. */
+	readonly received: Map<string, number[]>;
+	isInRoom: boolean;
+	said: number;
+}
+
+/** A message that its server has accepted. */
+interface Said {
+	readonly round: Round;
+	readonly from: Client;
+	readonly number: number;
+	/** The clients that were in the room when it was sent. */
+	readonly audience: readonly Client[];
+}
+
+// This file runs as a bundle below test/tools.
+const { io }: { io(url: string, options: object): Socket } = createRequire(import.meta.url)('socket.io-client');
+
+export class Chatters {
+	readonly #clients: Client[] = [];
+	readonly #said: Said[] = [];
+	readonly #timer: NodeJS.Timeout;
+
+	constructor(currentRound: () => Round) {
+		this.#timer = setInterval(() => {
+			for (const client of this.#present) this.#say(client, currentRound());
+		}, SAY_MS);
+	}
+
+	get #present(): Client[] {
+		return this.#clients.filter(({ isInRoom, socket }) => isInRoom && socket.connected);
+	}
+
+	/** Connects one client for each room. They stay until the server ends. */
+	enter(server: Instance): void {
+		for (const room of ROOMS) {
+			const user = `${room}-${this.#clients.length}@${server.name}`;
+			const socket = io(server.url, {
+				transports: ['websocket'],
+				auth: { user, room },
+				reconnection: false,
+				forceNew: true,
+			});
+			const client: Client = { user, room, server, socket, received: new Map(), isInRoom: false, said: 0 };
+			this.#clients.push(client);
+			socket.on('welcome', () => (client.isInRoom = true));
+			socket.on('message', ({ user: from, text }: { user: string; text: string }) => {
+				if (!client.received.has(from)) client.received.set(from, []);
+				client.received.get(from)!.push(Number(text));
+			});
+		}
+	}
+
+	stop(): void {
+		clearInterval(this.#timer);
+		for (const { socket } of this.#clients) socket.close();
+	}
+
+	/** Checks the messages of a round that has ended, and returns the number of deliveries that were required. */
+	async verify(round: Round): Promise<number> {
+		const due = this.#said
+			.filter((said) => said.round === round)
+			.flatMap(({ from, number, audience }) => audience.map((to) => ({ from, number, to })))
+			.filter(({ from, to }) => round.spared(from.server, to.server));
+		const missing = () =>
+			due.filter(({ from, number, to }) => {
+				const received = to.received.get(from.user) ?? [];
+				// A client that was disconnected has missed the last messages, but none before them.
+				return !received.includes(number) && (to.socket.connected || number < (received.at(-1) ?? 0));
+			});
+		const absent = () => this.#clients.filter(({ isInRoom }) => !isInRoom).map(({ user }) => user);
+		await holdsWithin(() => missing().length + absent().length === 0, 15_000, 250);
+		const lost = missing().map(({ from, number, to }) => `${number} of ${from.user} to ${to.user}`);
+		assert.deepEqual(lost, [], '[chat] messages were lost');
+		assert.deepEqual(absent(), [], '[chat] clients could not connect');
+		for (const { user, room, received } of this.#clients)
+			for (const [from, numbers] of received) {
+				const isRight = from.startsWith(room) && numbers.every((number, i) => number > (numbers[i - 1] ?? 0));
+				assert.ok(isRight, `[chat] wrong room or order: ${user} received from ${from}: ${numbers}`);
+			}
+		return due.length;
+	}
+
+	#say(from: Client, round: Round): void {
+		const audience = this.#present.filter(({ room }) => room === from.room);
+		const number = ++from.said;
+		from.socket.emit('say', `${number}`, () => this.#said.push({ round, from, number, audience }));
+	}
+}

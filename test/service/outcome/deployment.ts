@@ -1,0 +1,120 @@
+// The processes of the chat service behind a load balancer: starts, stops and replaces them, and reads their logs.
+
+import assert from 'node:assert/strict';
+import type { Host } from '../../netns/support/namespaces.ts';
+import type { Target } from '../../soak/faults.ts';
+import { Balancer, DRAIN_MS, outcomeOf } from '../../support/balancer.ts';
+import { Running } from '../../support/running.ts';
+import { until } from '../../support/until.ts';
+import { Round, type Setup } from './plan.ts';
+
+export const REPORT_MS = 3_000;
+const WARN_LEVEL = 40;
+/** Makes `openDatabase` take 2 s. */
+const SLOW_DATABASE = `data:text/javascript,
+	import fs from 'node:fs/promises'; import { syncBuiltinESMExports } from 'node:module';
+	import { setTimeout } from 'node:timers/promises';
+	const { mkdir } = fs; fs.mkdir = (...call) => setTimeout(2000).then(() => mkdir(...call)); syncBuiltinESMExports();`;
+
+export interface Instance {
+	readonly name: string;
+	readonly host: Host;
+	readonly url: string;
+	readonly startedAt: number;
+	readonly running: Running;
+}
+
+export class Deployment {
+	readonly balancer: Balancer<Instance> = new Balancer();
+	/** Every process so far. */
+	readonly instances: Instance[] = [];
+	round: Round = new Round();
+	readonly #setup: Setup;
+	readonly #onReady: (instance: Instance) => void;
+	readonly #linesRead = new Map<Instance, number>();
+
+	constructor(setup: Setup, onReady: (instance: Instance) => void) {
+		this.#setup = setup;
+		this.#onReady = onReady;
+	}
+
+	get live(): Instance[] {
+		return this.instances.filter(({ running: { child } }) => (child.exitCode ?? child.signalCode) === null);
+	}
+
+	async start(host: Host, name = `chat-${this.instances.length + 1}`, slowly = false): Promise<void> {
+		const { program, directory, hosts } = this.#setup;
+		const settings = { NAME: name, HOST: host.address, SEEDS: hosts.map(({ address }) => address).join() };
+		const env = {
+			...settings,
+			PATH: process.env.PATH,
+			DATA: directory,
+			DRAIN_MS: `${DRAIN_MS}`,
+			REPORT_MS: `${REPORT_MS}`,
+		};
+		const command = [process.execPath, ...(slowly ? ['--import', SLOW_DATABASE] : []), program];
+		const running = new Running('ip', ['netns', 'exec', host.namespace, ...command], { env, title: name });
+		const instance = { name, host, url: `http://${host.address}:3000`, startedAt: Date.now(), running };
+		this.instances.push(instance);
+		void running.exited.then(() => this.balancer.remove(instance));
+		await this.balancer.add(instance);
+		this.#onReady(instance);
+	}
+
+	/** Sends SIGTERM while the dashboard is open, and requires the process to exit by itself. */
+	async stop({ name, url, running }: Instance): Promise<void> {
+		const dashboard = await fetch(`${url}/mesh/api/v1/live`);
+		assert.equal(dashboard.headers.get('content-type')?.split(';')[0], 'text/event-stream');
+		const reading = dashboard.text().catch(String);
+		running.signal('SIGTERM');
+		await until(`[shutdown] ${name} exits by itself`, () => running.child.exitCode !== null);
+		assert.equal(await running.closed, 0, `[shutdown] ${running.output}`);
+		await reading;
+	}
+
+	/** Without a surge, a successor has the name and host of its predecessor. The first one starts slowly. */
+	async rollingRestart(order: readonly Instance[], surge: boolean): Promise<void> {
+		for (const old of order) {
+			const spare = this.#setup.hosts.find((host) => !this.live.some((each) => each.host === host))!;
+			if (surge) await this.start(spare, undefined, old === order[0]);
+			await this.stop(old);
+			if (!surge) await this.start(old.host, old.name, old === order[0]);
+		}
+	}
+
+	target(instance: Instance): Target {
+		const struck = (): Running => {
+			this.round.struck.add(instance);
+			return instance.running;
+		};
+		return {
+			host: instance.host,
+			start: () => this.start(instance.host, instance.name),
+			kill: async () => void (await struck().end('SIGKILL')),
+			pause: (ms) => struck().stall(ms),
+		};
+	}
+
+	/** Resolves when the metrics of each process show all as alive. */
+	async settled(): Promise<void> {
+		const alive = new RegExp(`^gossip_members\\{.*state="alive".*\\} ${this.#setup.processes}$`, 'm');
+		const seesAll = async ({ url }: Instance) => alive.test((await outcomeOf(`${url}/metrics`)).text);
+		await until(
+			'all see each other',
+			async () => (await Promise.all(this.live.map(seesAll))).every(Boolean),
+			60_000,
+			250,
+		);
+	}
+
+	/** The warnings and errors since the last call. Requires every line to be JSON. */
+	readWarnings(): string[] {
+		return this.instances.flatMap((instance) => {
+			const { lines } = instance.running;
+			const unread = lines.slice(this.#linesRead.get(instance));
+			this.#linesRead.set(instance, lines.length);
+			for (const line of unread) assert.doesNotThrow(() => JSON.parse(line), `[logs] not JSON: ${line}`);
+			return unread.filter((line) => JSON.parse(line).level >= WARN_LEVEL).map((line) => `${instance.name}: ${line}`);
+		});
+	}
+}

@@ -1,0 +1,59 @@
+// The outcome test: runs the chat service under load through the steps of a plan, and checks what its clients see.
+
+import assert from 'node:assert/strict';
+import { Switchboard } from '../../netns/support/switchboard.ts';
+import { type Fault, FaultDriver } from '../../soak/faults.ts';
+import { until } from '../../support/until.ts';
+import { Chatters } from './chatters.ts';
+import { Deployment } from './deployment.ts';
+import { ROLLING, Round, type Setup, SURGE } from './plan.ts';
+import { Requests } from './requests.ts';
+
+const setup: Setup = JSON.parse(process.argv[2]!);
+const board = await Switchboard.install(setup);
+const deployment = new Deployment(setup, (instance) => chatters.enter(instance));
+const chatters = new Chatters(() => deployment.round);
+const driver = new FaultDriver(setup, board, setup.seed, {
+	...setup,
+	onPartition: (side) => (deployment.round.side = side),
+});
+process.on('uncaughtExceptionMonitor', () => {
+	for (const { running } of deployment.instances.slice(-2 * setup.processes)) console.error(running.output);
+});
+
+async function recovered(): Promise<void> {
+	await deployment.settled();
+	await until('[limit] all processes share one limit', () => requests.sharesOneLimit(), 60_000, 100);
+}
+
+await Promise.all(setup.hosts.slice(0, setup.processes).map((host) => deployment.start(host)));
+const requests = new Requests(deployment);
+await recovered();
+assert.deepEqual(deployment.readWarnings(), [], '[logs] warnings at the start');
+deployment.round = new Round(); // the members had not all met before
+
+for (const step of driver.shuffled(setup.steps)) {
+	const { round } = deployment;
+	const order = driver.shuffled(deployment.live);
+	const isPlanned = step === ROLLING || step === SURGE;
+	process.stdout.write(`${step} (${order.map(({ name }) => name).join(' ')}): `);
+	if (isPlanned) await deployment.rollingRestart(order, step === SURGE);
+	else await driver.faults[step](...(order.map((each) => deployment.target(each)) as Parameters<Fault>));
+	await board.heal();
+	await recovered();
+	deployment.round = new Round();
+	const [sent, delivered] = [await requests.verify(round), await chatters.verify(round)];
+	assert.ok(sent > 0 && delivered > 0, 'the clients have sent nothing');
+	const warnings = deployment.readWarnings();
+	if (isPlanned) {
+		assert.deepEqual(warnings, [], '[logs] warnings in a rolling restart');
+	}
+	console.log(`${sent} requests, ${delivered} deliveries, ${warnings.length} warnings`);
+}
+
+requests.stop();
+await requests.verify(deployment.round);
+await Promise.all(deployment.live.map((each) => deployment.stop(each)));
+deployment.readWarnings();
+chatters.stop();
+deployment.balancer[Symbol.dispose]();

@@ -1,0 +1,28 @@
+// The long outcome test of the chat service. LONGBOW_SEED selects the order and duration of the faults.
+
+import { it } from 'vitest';
+import { ROLLING, SURGE } from '../service/outcome/plan.ts';
+import { describeOutcome, expectGoodOutcome } from '../service/run-outcome.ts';
+
+const seed = Number(process.env.LONGBOW_SEED ?? 1);
+const timeout = 3_600_000;
+const FAULTS = [
+	'kill',
+	'quick restart of two',
+	'pause',
+	'long pause and kill',
+	'partition',
+	'one-way partition',
+] as const;
+
+describeOutcome('soak: the clients of the chat service', () => {
+	it.each([ROLLING, SURGE])('notice nothing in a %s, 20 times', { timeout }, async (step) => {
+		await expectGoodOutcome({ processes: 3, steps: Array(20).fill(step), seed });
+	});
+
+	it('are served by five processes through faults and rolling restarts', { timeout }, async () => {
+		const all = [ROLLING, SURGE, ...FAULTS] as const;
+		const steps = [...all, ...all, ...all];
+		await expectGoodOutcome({ processes: 5, steps, durationsMs: [1_000, 2_800, 6_000, 10_000], seed });
+	});
+});
