@@ -1,6 +1,7 @@
 // The doctor with real agents on loopback: a healthy cluster, and the faults that it must diagnose.
 
 import { createSocket } from 'node:dgram';
+import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { cli } from '../support/cli.ts';
@@ -269,6 +270,16 @@ describe('without an agent', () => {
 		const { code, err } = await cli(['doctor', '--addr', `127.0.0.1:${await freePort()}`]);
 		expect(code).toBe(1);
 		expect(err).toContain('longbow-mesh doctor --offline');
+	});
+
+	it('names TCP if only that half of the gossip port is in use', async () => {
+		const port = await freePort();
+		const server = createServer();
+		closers.push(async () => void server.close());
+		await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+		const env = { LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1', LONGBOW_GOSSIP_PORT: String(port) };
+		const ports = checkOf(await examine(['--offline', '--only', 'ports'], env), 'ports');
+		expect(ports).toMatchObject({ result: 'fail', data: { protocol: 'TCP', port } });
 	});
 
 	it('reports inconsistent values and unknown variables', async () => {
