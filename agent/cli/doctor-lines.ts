@@ -31,8 +31,8 @@ const GLYPH_OF: Readonly<Record<CheckReport['result'], MemberState>> = {
 };
 
 function checkLines({ id, result, text, why, try: steps }: CheckReport, terminal: Terminal): string[] {
-	const lines = [`${terminal.glyph(GLYPH_OF[result])} ${id.padEnd(ID_WIDTH)}${localTimes(text, terminal)}`];
-	if (why !== null) lines.push(`${INDENT}${localTimes(why, terminal)}`);
+	const lines = [`${terminal.glyph(GLYPH_OF[result])} ${id.padEnd(ID_WIDTH)}${terminal.localTimes(printable(text))}`];
+	if (why !== null) lines.push(`${INDENT}${terminal.localTimes(printable(why))}`);
 	for (const [index, step] of steps.entries())
 		lines.push(`${INDENT}${index === 0 ? 'try: ' : '     '}${printable(step)}`);
 	return lines;
@@ -44,8 +44,4 @@ function counted(checks: readonly CheckReport[], one: string, more: string): str
 
 function namesOf(checks: readonly CheckReport[]): string {
 	return checks.map(({ id }) => id).join(', ');
-}
-
-function localTimes(text: string, terminal: Terminal): string {
-	return printable(text).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => terminal.time(Date.parse(time)));
 }

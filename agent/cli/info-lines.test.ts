@@ -5,7 +5,7 @@ import { discoveryObject, infoObject } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { captured } from '../../test/support/captured-terminal.ts';
 import { testMember, testSource } from '../../test/support/status-source.ts';
-import { discoveryRows, infoLines, rateText } from './info-lines.ts';
+import { discoveryRows, infoLines } from './info-lines.ts';
 
 describe('discoveryRows', () => {
 	const now = Date.parse('2026-11-22T14:02:34.000Z');
@@ -99,15 +99,4 @@ describe('the last refutation of this node', () => {
 			new RegExp(`last refuted [\\d:.]+${clause}$`),
 		);
 	});
-});
-
-it.each([
-	[0, '0 B/s'],
-	[999.4, '999 B/s'],
-	[999.6, '1.0 KB/s'],
-	[1_940, '1.9 KB/s'],
-	[12_000_000, '12 MB/s'],
-	[3e9, '3.0 GB/s'],
-])('formats %d bytes per second as %s', (bytes, text) => {
-	expect(rateText(bytes)).toBe(text);
 });

@@ -1,8 +1,16 @@
 // Formats the `info` output: the state of a member, then one line per property.
 
-import { accuserOf, type DiscoveryObject, durationText, type InfoObject, plural } from '../../src/status/index.ts';
+import {
+	accuserOf,
+	type DiscoveryObject,
+	durationText,
+	type InfoObject,
+	plural,
+	rateText,
+	rttText,
+} from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
-import { percent, rttText, tagText } from './member-rows.ts';
+import { percent, tagText } from './member-rows.ts';
 import { shortHash } from './ring-lines.ts';
 import { printable, type Terminal } from './terminal.ts';
 
@@ -121,18 +129,6 @@ function loopText({ p99Ms }: NodeInfo['loop'], stalls: number): string {
 function probeText({ p50Ms, p99Ms, lost }: NodeInfo['health']['probes']): string {
 	if (p50Ms === null) return 'no ack yet';
 	return `p50 ${rttText(p50Ms)}, p99 ${rttText(p99Ms)}, lost ${lost === 0 ? '0%' : percent(lost)}`;
-}
-
-const KILO = 1_000;
-
-/** Formats a data rate: `640 B/s`, `1.9 KB/s`, `12 MB/s`. */
-export function rateText(bytesPerS: number): string {
-	let value = bytesPerS;
-	for (const unit of ['B/s', 'KB/s', 'MB/s']) {
-		if (value < KILO - 0.5) return `${unit === 'B/s' || value >= 9.95 ? Math.round(value) : value.toFixed(1)} ${unit}`;
-		value /= KILO;
-	}
-	return `${value.toFixed(1)} GB/s`;
 }
 
 function securityText({ encrypted, keys, label }: NodeInfo['security']): string {

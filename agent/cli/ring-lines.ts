@@ -1,6 +1,6 @@
 // Formats the hash ring: how many members have the same ring, and how others differ.
 
-import { durationText, plural, type RingDifference, type RingObject } from '../../src/status/index.ts';
+import { durationText, listText, plural, type RingDifference, type RingObject } from '../../src/status/index.ts';
 import { printable } from './terminal.ts';
 
 /** Number of shown hex digits, of 16. */
@@ -26,10 +26,8 @@ export function differenceLine(difference: RingDifference, nowMs: number): strin
 	return printable(`${member}  ${parts.join(', ')}; differs for ${durationText(nowMs - Date.parse(since))}`);
 }
 
-const MOST_NAMED = 5;
+const NAMES_MAX = 6;
 
 function named(verb: string, names: readonly string[]): string[] {
-	if (names.length === 0) return [];
-	const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
-	return [`${verb} ${names.slice(0, MOST_NAMED).join(', ')}${more}`];
+	return names.length === 0 ? [] : [`${verb} ${listText(names, NAMES_MAX)}`];
 }

@@ -150,6 +150,11 @@ export class Terminal {
 		return this.clock.milli(wallMs);
 	}
 
+	/** Replaces the timestamps in a text by the result of {@link time}. */
+	localTimes(text: string): string {
+		return text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => this.time(Date.parse(time)));
+	}
+
 	#jsonLine(document: unknown): string {
 		const line = JSON.stringify(document);
 		return this.ascii ? asciiJson(line) : line;

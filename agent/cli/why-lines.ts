@@ -28,7 +28,7 @@ export function whyLines(document: WhyDocument, terminal: Terminal): string[] {
 	const { timeline, next, likely } = document;
 	const lines = [
 		isOver(document) ? pastHeadline(document, terminal) : headline(document, terminal),
-		printable(localTimes(likely.text, terminal)),
+		printable(terminal.localTimes(likely.text)),
 	];
 	if (timeline.length > 0) lines.push('', ...evidenceLines(timeline, terminal));
 	lines.push('', localHealthLine(document));
@@ -98,9 +98,4 @@ function localHealthLine(document: WhyDocument): string {
 	const stalled = stalls === 0 ? 'never stalled' : `stalled ${plural(stalls, 'time')}`;
 	const lost = `${probesFailed} of ${probes} probes failed`;
 	return `${isOver(document) ? 'this node now' : 'this node'}: ${printable(name)}, local health ${health} of ${healthMax}, ${stalled}, ${lost} since its start`;
-}
-
-/** Replaces timestamps in a text by local times. */
-export function localTimes(text: string, terminal: Terminal): string {
-	return text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => terminal.time(Date.parse(time)));
 }

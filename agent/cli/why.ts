@@ -7,7 +7,7 @@ import type { Command } from './command.ts';
 import { CliError } from './errors.ts';
 import { noMember } from './no-member.ts';
 import { pastTime } from './past-time.ts';
-import { localTimes, newest, whyLines } from './why-lines.ts';
+import { newest, whyLines } from './why-lines.ts';
 
 export const why: Command = {
 	name: 'why',
@@ -40,7 +40,7 @@ export const why: Command = {
 		const document = await client.call<WhyDocument>('MeshWhy', asked).catch(async (error: unknown) => {
 			if (!(error instanceof CliError)) throw error;
 			if (error.code === 'OUT_OF_RANGE')
-				throw notRecorded(name, json ? (error.why ?? '') : localTimes(error.why ?? '', terminal), error);
+				throw notRecorded(name, json ? (error.why ?? '') : terminal.localTimes(error.why ?? ''), error);
 			if (error.code !== 'NOT_FOUND') throw error;
 			const members = await client.members();
 			throw noMember(

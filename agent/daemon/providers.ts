@@ -6,6 +6,7 @@ import {
 	createStaticDiscovery,
 	type Discovery,
 } from '../../src/discovery/index.ts';
+import { listText } from '../../src/status/index.ts';
 import type { AgentConfig, ProviderName } from '../config/index.ts';
 
 type GossipConfig = AgentConfig['gossip'];
@@ -49,10 +50,6 @@ export function discoveryText({ discovery }: GossipConfig): string {
 	if (names.includes('dns')) parts.push(`${dnsRecord}`);
 	if (names.includes('k8s'))
 		parts.push(`${namespace === undefined ? 'the namespace of the pod' : `namespace ${namespace}`}, ${labelSelector}`);
-	if (staticPeers.length > 0) parts.push(peersText(staticPeers));
+	if (staticPeers.length > 0) parts.push(listText(staticPeers, 3));
 	return parts.join('; ') || 'no peers configured: waits for other nodes to join';
-}
-
-function peersText(peers: readonly string[]): string {
-	return peers.length <= 3 ? peers.join(', ') : `${peers.slice(0, 2).join(', ')} and ${peers.length - 2} more`;
 }

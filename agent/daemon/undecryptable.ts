@@ -1,8 +1,8 @@
 // Logs packets and streams that this node cannot read: it lacks a key, or another program sends them.
 
 import type { Mesh } from '../../src/mesh/index.ts';
-import { MALFORMED, someOf } from '../../src/serve/doctor/index.ts';
-import { plural } from '../../src/status/index.ts';
+import { MALFORMED } from '../../src/serve/doctor/index.ts';
+import { listText, plural } from '../../src/status/index.ts';
 import type { Keyring } from '../../src/wire/index.ts';
 import { ringText } from './keys.ts';
 import type { Log } from './log.ts';
@@ -45,7 +45,7 @@ export function followUndecryptable(
 			level: kind.level,
 			event: 'unreadable',
 			component: 'security',
-			reason: `${plural(count, 'packet')} from ${someOf(recent.map(({ host }) => host))} ${kind.why()}`,
+			reason: `${plural(count, 'packet')} from ${listText(recent.map(({ host }) => host))} ${kind.why()}`,
 			details: { packets: count, keys: keyring?.infos.map(({ id }) => id) ?? [] },
 		});
 	});

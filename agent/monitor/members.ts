@@ -1,6 +1,6 @@
 // Members in the monitor: one row each, suspects first; in large clusters a grid with one mark each.
 
-import { durationText, type LiveMember, MARKS, markRttMs } from '../../src/status/index.ts';
+import { type LiveMember, MARKS, markRttMs, rttText } from '../../src/status/index.ts';
 import { type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import { ageText, percent, RANK } from '../cli/member-rows.ts';
 import { countdown, fitted, type Line, type Piece, piece, right, stateWord } from './text.ts';
@@ -62,11 +62,6 @@ export function memberRow(member: LiveMember, layout: RowLayout, { now, self }: 
 		),
 		...countdownPieces(member, layout.countdownWidth, now),
 	];
-}
-
-/** `0.6ms`, `12ms`: one decimal below 10. */
-function rttText(ms: number): string {
-	return ms < 10 ? `${ms.toFixed(1)}ms` : durationText(ms);
 }
 
 function countdownPieces({ deadAt, since }: LiveMember, columns: number, now: number): Piece[] {

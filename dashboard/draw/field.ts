@@ -1,6 +1,6 @@
 // Draws the member grid (the "field"), in which each member has a stable position.
 
-import { countText, plural } from '../../src/status/index.ts';
+import { countText, listText, plural } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { drawCells } from './cells.ts';
 import type { FieldData } from './field-data.ts';
@@ -63,9 +63,8 @@ export function fieldText({ groups }: FieldData): string {
 		.filter(({ count }) => count > 0)
 		.map(({ state, count }) => `${countText(count)} ${state}`);
 	const bad = members.filter(({ state }) => state !== 'alive');
-	const named = bad.slice(0, 8).map(({ name, state }) => `${name} ${state}`);
-	const rest = bad.length > named.length ? ` and ${countText(bad.length - named.length)} more` : '';
-	const list = named.length > 0 ? ` Not alive: ${named.join(', ')}${rest}.` : '';
+	const named = bad.map(({ name, state }) => `${name} ${state}`);
+	const list = named.length > 0 ? ` Not alive: ${listText(named, 9)}.` : '';
 	const odd = members.filter(({ views }) => views !== undefined).map(({ name }) => name);
 	const differ =
 		odd.length > 0 ? ` Views differ about ${odd.slice(0, 8).join(', ')}${odd.length > 8 ? ' and others' : ''}.` : '';

@@ -4,7 +4,7 @@ export { EventLog } from './event-log.ts';
 export { type Clock, clock } from './format/clock.ts';
 export { closestMatch } from './format/closest-match.ts';
 export { digestText } from './format/digest-text.ts';
-export { durationText } from './format/duration.ts';
+export { durationText, rttText } from './format/duration.ts';
 export { parseRfc3339, rfc3339 } from './format/rfc3339.ts';
 export { asOption, asVariable, exactDuration, type Setting, type SettingFormat } from './format/settings.ts';
 export {
@@ -12,6 +12,7 @@ export {
 	agoText,
 	countText,
 	leftText,
+	listText,
 	msText,
 	percentText,
 	plural,

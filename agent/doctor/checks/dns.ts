@@ -2,8 +2,8 @@
 
 import { Resolver } from 'node:dns/promises';
 import { type DiscoveryHealth, type DiscoveryProblem, verdictAndStep } from '../../../src/discovery/index.ts';
-import { type Finding, fail, pass, skip, someOf, warn } from '../../../src/serve/doctor/index.ts';
-import { plural } from '../../../src/status/index.ts';
+import { type Finding, fail, pass, skip, warn } from '../../../src/serve/doctor/index.ts';
+import { listText, plural } from '../../../src/status/index.ts';
 import { ipBytes } from '../../../src/swim/index.ts';
 import type { AgentContext } from '../agent-context.ts';
 
@@ -15,10 +15,10 @@ export async function checkDns(context: AgentContext): Promise<Finding> {
 	if (troubled?.problem) return broken(troubled, troubled.problem, names, context);
 	const waiting = providers.find(({ answeredAtMs }) => answeredAtMs === undefined);
 	if (waiting)
-		return fail(`${someOf(names)}: no answer yet`, {
+		return fail(`${listText(names)}: no answer yet`, {
 			try: ['longbow-mesh doctor --only dns        again in a few seconds'],
 		});
-	return pass(`${someOf(names)} ${names.length === 1 ? 'resolves' : 'resolve'}`, { names });
+	return pass(`${listText(names)} ${names.length === 1 ? 'resolves' : 'resolve'}`, { names });
 }
 
 async function broken(

@@ -8,4 +8,3 @@ export type { DoctorParts } from './doctor.ts';
 export { type Finding, fail, pass, skip, warn } from './finding.ts';
 export { nodeQueries } from './queries.ts';
 export { type CheckReport, checkReport, type DoctorReport, doctorReport } from './report.ts';
-export { someOf } from './text.ts';

@@ -13,6 +13,12 @@ export function durationText(durationMs: number): string {
 	return twoUnits(Math.round(ms / SECOND_MS) * SECOND_MS, 'm', '');
 }
 
+/** A round trip, with one decimal below 10 ms: `0.8ms`, `140ms`, `1.9s`; `-` if it was not measured. */
+export function rttText(ms: number | null | undefined): string {
+	if (ms === null || ms === undefined) return '-';
+	return ms < 9.95 ? `${ms.toFixed(1)}ms` : durationText(ms);
+}
+
 /** A duration of at least a minute in its two largest units. `minute` is the symbol for minutes. */
 export function twoUnits(ms: number, minute: string, separator: string): string {
 	const format = (largeMs: number, large: string, smallMs: number, small: string): string => {

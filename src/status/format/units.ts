@@ -77,3 +77,9 @@ export function countText(count: number): string {
 export function plural(count: number, one: string, many = `${one}s`): string {
 	return `${countText(count)} ${count === 1 ? one : many}`;
 }
+
+/** Lists up to `max` items, or else the first ones and the number of the rest: `a, b, c and 7 more`. */
+export function listText(items: readonly string[], max = 4): string {
+	if (items.length <= max) return items.join(', ');
+	return `${items.slice(0, max - 1).join(', ')} and ${countText(items.length - max + 1)} more`;
+}

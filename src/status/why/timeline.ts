@@ -1,11 +1,10 @@
 // Converts the evidence about a member to the lines of a timeline.
 
 import { formatAddress, type Instant, type MeshEvent, sameAddress } from '../../swim/index.ts';
-import { durationText } from '../format/duration.ts';
+import { durationText, rttText } from '../format/duration.ts';
 import { plural } from '../format/units.ts';
 import { MEASURED_OWNERS } from '../live/live-limits.ts';
 import type { StatusSource } from '../source.ts';
-import { shortMs } from './causes/likely.ts';
 import type { Episode, ProbeEvent, StateEvent } from './episode.ts';
 import { accuserOf, explainWhy, noAckText, streamText } from './explain.ts';
 
@@ -94,7 +93,7 @@ function repeatedProbesEntry(probes: readonly ProbeEvent[]): TimelineEntry[] {
 }
 
 function ackEntry({ lastAckAt: at, lastRttMs }: ProbeEvent): TimelineEntry {
-	return { at, kind: 'ack', title: 'last ack', text: lastRttMs === undefined ? '' : shortMs(lastRttMs) };
+	return { at, kind: 'ack', title: 'last ack', text: lastRttMs === undefined ? '' : rttText(lastRttMs) };
 }
 
 function probeEntries(event: ProbeEvent, { member }: Episode, { config }: StatusSource): TimelineEntry[] {
@@ -113,7 +112,7 @@ function probeEntries(event: ProbeEvent, { member }: Episode, { config }: Status
 		entries.push({ at: event.at, kind: 'stream', title: 'fallback ping', text });
 	}
 	if (event.answer === 'late') {
-		const text = `after ${shortMs(event.at - event.sentAt)}`;
+		const text = `after ${rttText(event.at - event.sentAt)}`;
 		entries.push({ at: event.at, kind: 'ack', title: 'late ack', text });
 	}
 	return entries;

@@ -1,11 +1,10 @@
 // Check `addr`: whether other members can reach this node at its advertised address.
 
 import { hostInterfaces, isLoopback, isWildcard } from '../../../net/index.ts';
-import { plural } from '../../../status/index.ts';
+import { listText, plural } from '../../../status/index.ts';
 import { type Address, formatAddress, ipBytes, isLive, sameAddress } from '../../../swim/index.ts';
 import type { DoctorContext, Surroundings } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
-import { someOf } from '../text.ts';
 
 export async function checkAddr(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
@@ -26,8 +25,8 @@ export async function checkAddr(context: DoctorContext): Promise<Finding> {
 	const asked = views.filter(({ seen }) => seen?.selfAddress !== undefined);
 	const strays = asked.filter(({ seen }) => seen?.selfAddress !== formatAddress(own));
 	if (strays.length > 0) {
-		const names = someOf(strays.map(({ member }) => member.name));
-		const where = someOf([...new Set(strays.map(({ seen }) => seen?.selfAddress ?? ''))]);
+		const names = listText(strays.map(({ member }) => member.name));
+		const where = listText([...new Set(strays.map(({ seen }) => seen?.selfAddress ?? ''))]);
 		return warn(
 			`this node advertises ${formatAddress(own)}, but ${names} ${strays.length === 1 ? 'has' : 'have'} ${where} for it`,
 			{
@@ -60,7 +59,7 @@ function unreachableFor(own: Address, others: readonly Address[]): Finding | und
 	const remote = others.filter(({ host }) => !isLoopback(host));
 	if (isLoopback(own.host) && remote.length > 0) {
 		return fail(`this node advertises ${formatAddress(own)}, which no other host can reach`, {
-			why: `Other members are on other hosts (${someOf(remote.map(formatAddress), 3)}), where a loopback address means the host itself.`,
+			why: `Other members are on other hosts (${listText(remote.map(formatAddress), 3)}), where a loopback address means the host itself.`,
 			try: [
 				[
 					{ setting: 'advertise', value: '<address of this host>' },

@@ -1,9 +1,8 @@
 // Check `label`: packets rejected in the last ten minutes because of their label, key, version or sender.
 
-import { plural, type Rejection } from '../../../status/index.ts';
+import { listText, plural, type Rejection } from '../../../status/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
-import { someOf } from '../text.ts';
 
 /** Rejection codes for unparsable packets, which include encrypted packets if this node has no key. */
 export const MALFORMED: readonly string[] = [
@@ -103,7 +102,7 @@ function malformed(packets: readonly Rejection[], context: DoctorContext): Findi
 	const plain = context.keyring === undefined;
 	return warn(`${refused(packets, context)}: ${packets[0]?.detail}`, {
 		why: `${plain ? 'The sender encrypts its packets and this node has no key, or it' : 'The sender'} is not a member, or packets get damaged.`,
-		try: [`find out which program on ${someOf(packets.map(({ host }) => host))} sends to the gossip port`],
+		try: [`find out which program on ${listText(packets.map(({ host }) => host))} sends to the gossip port`],
 	});
 }
 
@@ -115,5 +114,5 @@ function refused(rejections: readonly Rejection[], { source }: DoctorContext): s
 		const [only] = known;
 		return only && known.length === 1 && only.name !== source.self.name ? `${only.name} (${host})` : host || 'a stream';
 	});
-	return `${plural(count, 'packet')} rejected from ${someOf(names)}`;
+	return `${plural(count, 'packet')} rejected from ${listText(names)}`;
 }

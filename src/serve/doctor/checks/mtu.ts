@@ -1,10 +1,9 @@
 // Check `mtu`: the largest packet that the network delivers.
 
-import { plural } from '../../../status/index.ts';
+import { listText, plural } from '../../../status/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { answers, type Path } from '../paths.ts';
-import { someOf } from '../text.ts';
 
 const ASKED_MAX = 3;
 const TRIES = 2;
@@ -37,7 +36,7 @@ export async function checkMtu(context: DoctorContext): Promise<Finding> {
 	const next = sizesFor(packetBytes).find((size) => size > least);
 	// Short pings got through before, so these were lost by chance and not because of their size.
 	if (least === 0)
-		return warn(`no answer to pings of ${next} bytes (from ${someOf(narrow)})`, {
+		return warn(`no answer to pings of ${next} bytes (from ${listText(narrow)})`, {
 			why: 'The network loses packets.',
 			data,
 		});
@@ -46,7 +45,7 @@ export async function checkMtu(context: DoctorContext): Promise<Finding> {
 		? 'Membership falls back to smaller packets, but a longer broadcast is lost.'
 		: 'State transfers work only over TCP.';
 	return (adapts ? warn : fail)(
-		`packets of ${least} bytes arrive, but packets of ${next} bytes do not (to ${someOf(narrow)})`,
+		`packets of ${least} bytes arrive, but packets of ${next} bytes do not (to ${listText(narrow)})`,
 		{
 			why: `Large packets are dropped, usually by an overlay network with a smaller MTU that drops fragments. ${effect}`,
 			try: [

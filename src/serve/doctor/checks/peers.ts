@@ -1,10 +1,9 @@
 // Check `peers`: duplicate names, duplicate addresses, and incompatible protocol versions.
 
-import { ignored, plural, REFUSAL } from '../../../status/index.ts';
+import { ignored, listText, plural, REFUSAL } from '../../../status/index.ts';
 import { type Address, formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
-import { someOf } from '../text.ts';
 
 const RECENT_MS = 600_000;
 /** Number of addresses to ping. */
@@ -36,10 +35,13 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 	}
 	const twins = sameAddresses(live);
 	if (twins.length > 1) {
-		return fail(`${someOf(twins.map(({ name }) => name))} have the same address, ${formatAddress(twins[0]!.address)}`, {
-			why: 'A new process reused the address before the old member was declared dead, or one node advertises the address of another.',
-			try: twins.map(({ name }) => `longbow-mesh why ${name}`),
-		});
+		return fail(
+			`${listText(twins.map(({ name }) => name))} have the same address, ${formatAddress(twins[0]!.address)}`,
+			{
+				why: 'A new process reused the address before the old member was declared dead, or one node advertises the address of another.',
+				try: twins.map(({ name }) => `longbow-mesh why ${name}`),
+			},
+		);
 	}
 	const versions = new Map<string, string[]>();
 	for (const { protocol, name } of live) {
@@ -53,11 +55,11 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 		({ protocol }) => (protocol[0] ?? 0) > (own[1] ?? 0) || (protocol[1] ?? 0) < (own[0] ?? 0),
 	);
 	if (incompatible.length > 0) {
-		return warn(`${someOf(incompatible.map(({ name }) => name))} and this node have no protocol version in common`, {
+		return warn(`${listText(incompatible.map(({ name }) => name))} and this node have no protocol version in common`, {
 			try: ['compare longbow-mesh version on both'],
 		});
 	}
-	const mixed = versions.size > 1 ? `, ${versions.size} versions (${someOf(rarest ?? [])})` : `, protocol ${own[1]}`;
+	const mixed = versions.size > 1 ? `, ${versions.size} versions (${listText(rarest ?? [])})` : `, protocol ${own[1]}`;
 	const others = foreign > 0 ? `, ${foreign} of them Serf or memberlist` : '';
 	return pass(`${plural(live.length, 'member')}${others}${mixed}, no duplicate names`, {
 		members: live.length,

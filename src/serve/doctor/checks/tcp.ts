@@ -1,10 +1,9 @@
 // Check `tcp`: whether members answer on TCP, which Serf and memberlist members need and probes use as a fallback.
 
-import { plural } from '../../../status/index.ts';
+import { listText, plural } from '../../../status/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { answers, type Path } from '../paths.ts';
-import { someOf } from '../text.ts';
 
 export async function checkTcp(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
@@ -24,12 +23,12 @@ export async function checkTcp(context: DoctorContext): Promise<Finding> {
 	const ports = [...new Set(judged.map(({ target }) => target.address.port))];
 	const where = ports.length === 1 ? `TCP ${ports[0]}` : 'TCP';
 	const only =
-		blocked.length < judged.length ? `; no answer from ${someOf(blocked.map(({ target }) => target.name))}` : '';
+		blocked.length < judged.length ? `; no answer from ${listText(blocked.map(({ target }) => target.name))}` : '';
 	const text = `${judged.length - blocked.length} of ${judged.length} answer on ${where}${only}; UDP works`;
 	const foreign = blocked.filter(isForeign);
 	if (foreign.length > 0) {
 		return fail(text, {
-			why: `${someOf(foreign.map(({ target }) => target.name))} are Serf or memberlist members, which need TCP for their full state sync. Without it they get tag changes late and may not recover from a partition.`,
+			why: `${listText(foreign.map(({ target }) => target.name))} are Serf or memberlist members, which need TCP for their full state sync. Without it they get tag changes late and may not recover from a partition.`,
 			try: ['allow TCP in addition to UDP on the gossip port'],
 			data,
 		});

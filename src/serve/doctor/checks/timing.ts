@@ -1,6 +1,14 @@
 // Check `timing`: compares round-trip times with `ackTimeout`, counts false suspicions, and suggests settings.
 
-import { durationText, exactDuration, plural, quantile, roughPercent, type Setting } from '../../../status/index.ts';
+import {
+	durationText,
+	exactDuration,
+	plural,
+	quantile,
+	roughPercent,
+	rttText,
+	type Setting,
+} from '../../../status/index.ts';
 import {
 	adaptedTimeoutMs,
 	type Config,
@@ -11,7 +19,6 @@ import {
 } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, pass, skip, type Text, warn } from '../finding.ts';
-import { rttText } from '../text.ts';
 
 const RECENT_MS = 600_000;
 /** Number of false suspicions in ten minutes that causes a warning. */

@@ -1,12 +1,11 @@
 // Check `udp-in`: asks members to ping the advertised address of this node, as in an indirect probe.
 
-import { plural } from '../../../status/index.ts';
+import { listText, plural } from '../../../status/index.ts';
 import { formatAddress, hasFixedTimeouts } from '../../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { answers, type Path } from '../paths.ts';
 import type { RelayAnswer } from '../pinger.ts';
-import { someOf } from '../text.ts';
 
 const ASKED_MAX = 3;
 /** Attempts per helper, to tolerate packet loss. */
@@ -58,7 +57,7 @@ function conclude(
 	const noReplies = replies.every((reply) => reply === undefined);
 	if (noReplies) {
 		return warn(text, {
-			why: `${someOf(failed)} answer pings but did not forward one: they have another address for ${source.self.name}.`,
+			why: `${listText(failed)} answer pings but did not forward one: they have another address for ${source.self.name}.`,
 			try: ['longbow-mesh doctor --only addr,peers,views'],
 			data,
 		});
@@ -72,8 +71,8 @@ function conclude(
 		data,
 	};
 	if (count === 0) return fail(text, more);
-	return warn(`${text}; not reached by ${someOf(failed)}`, {
+	return warn(`${text}; not reached by ${listText(failed)}`, {
 		...more,
-		why: `Packets from ${someOf(failed)} do not reach this node. It stays alive because other members reach it.`,
+		why: `Packets from ${listText(failed)} do not reach this node. It stays alive because other members reach it.`,
 	});
 }

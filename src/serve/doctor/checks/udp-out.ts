@@ -1,13 +1,12 @@
 // Check `udp-out`: pings members, recently dead members and discovered addresses over UDP.
 
-import { durationText, median, plural } from '../../../status/index.ts';
+import { durationText, listText, median, plural, rttText } from '../../../status/index.ts';
 import { formatAddress } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { pathCause } from '../path-cause.ts';
 import { answers, type Path } from '../paths.ts';
 import { targetText } from '../targets.ts';
-import { rttText, someOf } from '../text.ts';
 
 export async function checkUdpOut(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
@@ -45,7 +44,7 @@ function verdict(paths: readonly Path[], silent: readonly Path[]): string {
 	const end = tcp === silent.length ? `; ${tcp === paths.length ? `${tcp} of ${tcp}` : 'they'} answer on TCP` : '';
 	const names =
 		answering > 0 || paths.length <= 2
-			? `; no answer from ${someOf(silent.map(({ target }) => targetText(target)))}`
+			? `; no answer from ${listText(silent.map(({ target }) => targetText(target)))}`
 			: '';
 	return `${answering} of ${total} answer on ${where}${names}${end}`;
 }

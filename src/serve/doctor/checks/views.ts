@@ -1,13 +1,12 @@
 // Check `views`: whether other members have the same member list and ring as this node.
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { durationText, isNameExcluded, lostTogether, plural } from '../../../status/index.ts';
+import { durationText, isNameExcluded, listText, lostTogether, plural } from '../../../status/index.ts';
 import { formatAddress, isLive, type Member } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { answers } from '../paths.ts';
 import { liveNames, type PeerView, type SeenByPeer } from '../peer-views.ts';
-import { someOf } from '../text.ts';
 
 /** Time for updates in flight to arrive before a differing member is queried again. */
 const RECHECK_MS = 1_500;
@@ -32,7 +31,7 @@ export async function checkViews(context: DoctorContext): Promise<Finding> {
 	const strays = await notMembers(context);
 	if (strays.length > 0) {
 		return warn(
-			`${someOf(strays)} ${strays.length === 1 ? 'answers' : 'answer'} pings, and ${strays.length === 1 ? 'is' : 'are'} not listed as alive here`,
+			`${listText(strays)} ${strays.length === 1 ? 'answers' : 'answer'} pings, and ${strays.length === 1 ? 'is' : 'are'} not listed as alive here`,
 			{
 				why: 'It is about to join or to return, or it belongs to a separate cluster. Contact is retried every few seconds.',
 				try: [
@@ -48,7 +47,7 @@ export async function checkViews(context: DoctorContext): Promise<Finding> {
 	const agree = `${views.length} of ${views.length} agree`;
 	const otherRings = views.filter(ringDiffers).map(({ member }) => member.name);
 	if (otherRings.length > 0) {
-		return warn(`${agree} on the members, but ${someOf(otherRings)} have another ring`, {
+		return warn(`${agree} on the members, but ${listText(otherRings)} have another ring`, {
 			why: 'A weight has changed and the update is still spreading, or versions differ.',
 			try: ['longbow-mesh ring --addr <member>:3001, on both; longbow-mesh version'],
 			data,
@@ -78,17 +77,17 @@ function split(
 		const key = viewKey(seen.live);
 		groups.set(key, [...(groups.get(key) ?? []), member.name]);
 	}
-	const sides = [...groups].map(([key, names]) => `${someOf(names.sort())} see ${JSON.parse(key).length}`);
+	const sides = [...groups].map(([key, names]) => `${listText(names.sort())} see ${JSON.parse(key).length}`);
 	const { lacks, adds } = difference(other.seen);
 	const missing = [
-		...(lacks.length > 0 ? [`${other.member.name} does not see ${someOf(lacks)}`] : []),
-		...(adds.length > 0 ? [`it sees ${someOf(adds)}, which this node does not`] : []),
+		...(lacks.length > 0 ? [`${other.member.name} does not see ${listText(lacks)}`] : []),
+		...(adds.length > 0 ? [`it sees ${listText(adds)}, which this node does not`] : []),
 	];
 	const summary = `${groups.size} views: ${sides.join('; ')} members`;
 	const excluded = adds.filter((name) => isNameExcluded(source.config, name));
 	if (excluded.length > 0) {
 		return fail(summary, {
-			why: `${missing.join('; ')}. This node rejects ${someOf(excluded)}, because it allows only ${source.config.allowNames.join(', ')}.`,
+			why: `${missing.join('; ')}. This node rejects ${listText(excluded)}, because it allows only ${source.config.allowNames.join(', ')}.`,
 			try: [['set the same ', { setting: 'allowNames' }, ' on every member']],
 			data,
 		});
@@ -117,7 +116,7 @@ function lostSide(
 	data: Readonly<Record<string, unknown>>,
 ): Finding {
 	const [first, last] = [gone[0]?.changedAt ?? 0, gone.at(-1)?.changedAt ?? 0];
-	const names = someOf(gone.map(({ name }) => name));
+	const names = listText(gone.map(({ name }) => name));
 	return warn(
 		`${plural(gone.length, 'member')} died within ${durationText(last - first)}, ${durationText(source.now() - last)} ago: ${names}`,
 		{
@@ -176,7 +175,7 @@ function difference({ live, ours }: SeenByPeer): { lacks: string[]; adds: string
 function unreached(views: readonly PeerView[]): string {
 	const missed = views.filter((view) => !isAnswered(view) && view.member.state !== 'dead');
 	if (missed.length === 0) return '';
-	return `; not asked: ${someOf(missed.map(({ member }) => member.name))} (${missed[0]?.problem})`;
+	return `; not asked: ${listText(missed.map(({ member }) => member.name))} (${missed[0]?.problem})`;
 }
 
 function viewData({ member, seen }: Answered): object {

@@ -1,9 +1,10 @@
 // The type of a conclusion, and helpers shared by the rules.
 
 import { adaptedTimeoutMs, type Instant, type Member } from '../../../swim/index.ts';
-import { durationText } from '../../format/duration.ts';
+import { rttText } from '../../format/duration.ts';
 import { rfc3339 } from '../../format/rfc3339.ts';
 import { asVariable, type Setting } from '../../format/settings.ts';
+import { listText } from '../../format/units.ts';
 import type { StatusSource } from '../../source.ts';
 import { type Episode, RECENT_MS, type StateEvent } from '../episode.ts';
 
@@ -89,13 +90,8 @@ export function ackedSince(member: Member, suspected: StateEvent | undefined, so
 }
 
 export function list(names: readonly string[]): string {
-	if (names.length > 4) return `${names.slice(0, 3).join(', ')} and ${names.length - 3} more`;
+	if (names.length > 4) return listText(names);
 	return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-}
-
-/** Formats a round-trip time, with a decimal for small values: `0.9ms`, `140ms`. */
-export function shortMs(ms: number): string {
-	return ms < 10 ? `${ms.toFixed(1)}ms` : durationText(ms);
 }
 
 /** An ack is slow if it takes this fraction of the timeout. */
@@ -121,5 +117,7 @@ export function ackTimes(
 /** A sentence about the timeout for a member with this round trip; empty if that is the configured one. */
 export function adaptedText(rttMs: number | undefined, { config }: StatusSource): string {
 	const timeoutMs = adaptedTimeoutMs(config.ackTimeoutMs, rttMs ?? 0);
-	return timeoutMs > config.ackTimeoutMs ? ` At this distance, the timeout adapts to ${shortMs(timeoutMs)}.` : '';
+	return timeoutMs > config.ackTimeoutMs ? ` At this distance, the timeout adapts to ${rttText(timeoutMs)}.` : '';
 }
+
+export const shortMs: typeof rttText = rttText;

@@ -1,7 +1,7 @@
 // Causes in a process: that of the member, or that of the member that suspects it.
 
 import { DISTANCE_MAX, hasFixedTimeouts, type Instant, type Member, suspicionMinMs } from '../../../swim/index.ts';
-import { durationText } from '../../format/duration.ts';
+import { durationText, rttText } from '../../format/duration.ts';
 import type { StatusSource } from '../../source.ts';
 import type { Episode, StateEvent } from '../episode.ts';
 import {
@@ -15,7 +15,6 @@ import {
 	recentSince,
 	SLOW_PART,
 	settingStep,
-	shortMs,
 } from './likely.ts';
 
 const FLAPS = 3;
@@ -34,7 +33,7 @@ export const flapping: Rule = ({ state, recorded, probes }, source) => {
 	const every = durationText((last.at - first.at) / (suspicions.length - 1));
 	const timeoutMs = source.config.ackTimeoutMs;
 	const acks = ackTimes(recorded, source.rttMs(last.member.name));
-	const range = acks && `${shortMs(acks.fastest)} to ${shortMs(acks.slowest)}`;
+	const range = acks && `${rttText(acks.fastest)} to ${rttText(acks.slowest)}`;
 	const text = `It flaps: suspected ${suspicions.length} times, every ${every} on average, and refuted each time.`;
 	const toleratedMs = source.members.some(hasFixedTimeouts) ? timeoutMs : DISTANCE_MAX * timeoutMs;
 	// A stall causes one slow ack, a slow path many.
@@ -190,6 +189,6 @@ export const nothing: Rule = ({ state, probes, member }, source) => {
 		return conclusion('packets-lost', text);
 	}
 	const rtt = source.rttMs(member.name);
-	const last = rtt === undefined ? '' : `, the last one in ${shortMs(rtt)}`;
+	const last = rtt === undefined ? '' : `, the last one in ${rttText(rtt)}`;
 	return conclusion('healthy', `Nothing to explain: it answers every probe${last}.${adaptedText(rtt, source)}`);
 };
