@@ -12,7 +12,7 @@ import { openDatabase } from './database.ts';
 import { createLimiter } from './limiter.ts';
 
 const { NAME, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DATA = 'data' } = process.env;
-const { DRAIN_MS = 5_000 } = process.env;
+const { DRAIN_MS = 5_000, REPORT_MS = 60_000 } = process.env;
 
 const log = pino();
 const mesh = await createMesh({
@@ -31,6 +31,10 @@ const limit = createLimiter(mesh, (error) => log.warn(error, 'the owner of a use
 const topics = createCache(mesh, database.topics);
 const io = new Server({ adapter: createAdapter(mesh), transports: ['websocket'] });
 serveChat(io, mesh.name);
+mesh.schedule('report', Number(REPORT_MS), async ({ dueAt }) => {
+	const clients = await io.fetchSockets();
+	await database.addReport({ dueAt, by: mesh.name, clients: clients.length });
+});
 
 let serving = false;
 const app = createApp({ mesh, log, io, limit, topics, isServing: () => serving });

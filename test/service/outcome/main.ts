@@ -1,11 +1,13 @@
 // The outcome test: runs the chat service under load through the steps of a plan, and checks what its clients see.
 
 import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Switchboard } from '../../netns/support/switchboard.ts';
 import { type Fault, FaultDriver } from '../../soak/faults.ts';
 import { until } from '../../support/until.ts';
 import { Chatters } from './chatters.ts';
-import { Deployment } from './deployment.ts';
+import { Deployment, REPORT_MS } from './deployment.ts';
 import { ROLLING, Round, type Setup, SURGE } from './plan.ts';
 import { Requests } from './requests.ts';
 
@@ -21,14 +23,24 @@ process.on('uncaughtExceptionMonitor', () => {
 	for (const { running } of deployment.instances.slice(-2 * setup.processes)) console.error(running.output);
 });
 
-async function recovered(): Promise<void> {
+/** The due times of the reports in the database. */
+function reports(): number[] {
+	const path = join(setup.directory, 'reports.jsonl');
+	const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+	return lines.map((line) => Number(new Date(JSON.parse(line).dueAt)));
+}
+
+/** Waits until the service has recovered, and returns the due time of the first report after that. */
+async function recovered(): Promise<number> {
 	await deployment.settled();
+	const now = Date.now();
 	await until('[limit] all processes share one limit', () => requests.sharesOneLimit(), 60_000, 100);
+	return until('[report] the next one runs', () => reports().find((dueAt) => dueAt >= now), 60_000, 100);
 }
 
 await Promise.all(setup.hosts.slice(0, setup.processes).map((host) => deployment.start(host)));
 const requests = new Requests(deployment);
-await recovered();
+let lastReport = await recovered();
 assert.deepEqual(deployment.readWarnings(), [], '[logs] warnings at the start');
 deployment.round = new Round(); // the members had not all met before
 
@@ -40,15 +52,19 @@ for (const step of driver.shuffled(setup.steps)) {
 	if (isPlanned) await deployment.rollingRestart(order, step === SURGE);
 	else await driver.faults[step](...(order.map((each) => deployment.target(each)) as Parameters<Fault>));
 	await board.heal();
-	await recovered();
+	const since = lastReport;
+	lastReport = await recovered();
 	deployment.round = new Round();
 	const [sent, delivered] = [await requests.verify(round), await chatters.verify(round)];
 	assert.ok(sent > 0 && delivered > 0, 'the clients have sent nothing');
 	const warnings = deployment.readWarnings();
+	const ran = reports().filter((dueAt) => dueAt > since && dueAt <= lastReport);
 	if (isPlanned) {
+		const due = Array.from({ length: (lastReport - since) / REPORT_MS }, (_, i) => since + (i + 1) * REPORT_MS);
+		assert.deepEqual(ran.toSorted(), due, '[report] each due time runs once');
 		assert.deepEqual(warnings, [], '[logs] warnings in a rolling restart');
 	}
-	console.log(`${sent} requests, ${delivered} deliveries, ${warnings.length} warnings`);
+	console.log(`${sent} requests, ${delivered} deliveries, ${ran.length} reports, ${warnings.length} warnings`);
 }
 
 requests.stop();

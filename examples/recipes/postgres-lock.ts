@@ -1,0 +1,35 @@
+// A lock with fencing tokens in PostgreSQL, for a job whose late writes would do harm.
+
+import type { Mesh } from 'longbow-mesh';
+import type { Pool } from 'pg';
+
+export const SCHEMA = `
+	CREATE TABLE locks (name text PRIMARY KEY, token bigint NOT NULL, until timestamptz NOT NULL);
+	CREATE FUNCTION fence(job text, held bigint) RETURNS boolean LANGUAGE plpgsql AS $$ BEGIN
+		PERFORM FROM locks WHERE name = job AND token = held FOR SHARE;
+		IF NOT FOUND THEN RAISE 'the lock % has a newer token than %', job, held; END IF;
+		RETURN true;
+	END $$`;
+
+export async function withLock(pool: Pool, name: string, work: (token: string) => Promise<unknown>): Promise<void> {
+	const { rows } = await pool.query(
+		`INSERT INTO locks VALUES ($1, 1, now() + interval '5 minutes')
+		ON CONFLICT (name) DO UPDATE SET token = locks.token + 1, until = excluded.until WHERE locks.until <= now()
+		RETURNING token`,
+		[name],
+	);
+	if (rows.length === 0) throw new Error(`another run holds the lock ${name}`);
+	try {
+		await work(rows[0].token);
+	} finally {
+		await pool.query('UPDATE locks SET until = now() WHERE name = $1 AND token = $2', [name, rows[0].token]);
+	}
+}
+
+export function writeInvoices(pool: Pool, token: string): Promise<unknown> {
+	return pool.query(`UPDATE invoices SET written = true WHERE NOT written AND fence('invoices', $1)`, [token]);
+}
+
+export function scheduleInvoices(mesh: Mesh, pool: Pool, periodMs: number): void {
+	mesh.schedule('invoices', periodMs, () => withLock(pool, 'invoices', (token) => writeInvoices(pool, token)));
+}
