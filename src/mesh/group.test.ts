@@ -6,6 +6,7 @@ import type { Mesh } from './mesh.ts';
 it('own can be wrapped and replaced as a function of a key and a job', () => {
 	const wrap = (mesh: Mesh): Mesh['own'][] => [
 		(key, run) => mesh.own(key, run),
+		(key: string | Uint8Array, run: (signal: AbortSignal) => unknown) => mesh.own(key, run),
 		(key, run, options) => mesh.own(key, run, options),
 		(_, run) => () => run(AbortSignal.abort()),
 	];

@@ -97,7 +97,8 @@ export interface Group {
 	 */
 	own(
 		key: RingKey,
-		run: (signal: AbortSignal, held: () => boolean) => unknown,
+		// TypeScript compares plain callbacks more strictly, and would reject a replacement of `own` typed without `held`.
+		run: ((signal: AbortSignal, held: () => boolean) => unknown) & { readonly length: number },
 		options: JobOptions & { readonly quorum: number },
 	): () => void;
 	/**
