@@ -32,6 +32,15 @@ export function redirectDeclarations(exports: ReadonlyMap<string, readonly Expor
 /** Input types and open unions, which may become wider. All other types are outputs, which may only become narrower. */
 const MAY_GROW = /(Options|Delegate|Discovery|Transport|Command|NetworkInput|Event|EventType|Code)$/;
 
+/** Interfaces that only the library implements. They may gain members, but programs also wrap and replace existing ones. */
+const MAY_GAIN_MEMBERS = ['Mesh', 'Group', 'MeshListeners'];
+
+const HELPERS = [
+	'type Given<Made> = Made extends new (...given: infer Given) => unknown ? Given : never;',
+	'type Same<A, B> = [A, B] extends [B, A] ? true : false;',
+	'type Changed<A, B> = { [K in keyof A]-?: K extends keyof B ? (Same<A[K], B[K]> extends true ? never : K) : K }[keyof A];',
+];
+
 /** A program that checks every export of an entry point. Call {@link redirectDeclarations} first. */
 export function programOf(subpath: string, exports: readonly Export[]): string {
 	const lines = exports.flatMap(({ name, isValue, file }) => {
@@ -45,16 +54,18 @@ export function programOf(subpath: string, exports: readonly Export[]): string {
 				`export const ${name}: typeof ${released} = ${current};`,
 				`export const new${name} = (given: Given<typeof ${released}>): Given<typeof ${current}> => given;`,
 			];
+		if (MAY_GAIN_MEMBERS.includes(name))
+			return [`export const changedIn${name} = (member: Changed<${released}, ${current}>): never => member;`];
+		if (name === 'JobStatus')
+			return [
+				`export const a${name} = (given: ${current}): Omit<${released}, 'reason'> => given;`,
+				`export const reason = (given: ${released}['reason']): ${current}['reason'] => given;`,
+			];
 		const [given, expected] = MAY_GROW.test(name) ? [released, current] : [current, released];
 		return [
 			`export const a${name} = (given: ${given}): ${expected} => given;`,
 			`export const keyOf${name} = (key: keyof ${released}): keyof ${current} => key;`,
 		];
 	});
-	return [
-		`import * as current from 'longbow-mesh${subpath}';`,
-		'type Given<Made> = Made extends new (...given: infer Given) => unknown ? Given : never;',
-		...lines,
-		'',
-	].join('\n');
+	return [`import * as current from 'longbow-mesh${subpath}';`, ...HELPERS, ...lines, ''].join('\n');
 }
