@@ -12,7 +12,7 @@ import { Switchboard } from '../netns/support/switchboard.ts';
 import { SoakAgent } from './everything/agent.ts';
 import { Leaks } from './everything/leaks.ts';
 import { check, Ledger } from './everything/ledger.ts';
-import { GUESTS, HOSTS, JOBS, now, type Snapshot, WORKER } from './everything/protocol.ts';
+import { AGENT, GUESTS, HOSTS, JOBS, now, type Snapshot, WORKER } from './everything/protocol.ts';
 import { type Deployment, ServiceProcess } from './everything/service-process.ts';
 import { type Fault, FaultDriver } from './faults.ts';
 
@@ -107,7 +107,7 @@ async function recover(): Promise<void> {
 
 async function checkLeaks(): Promise<void> {
 	for (const each of all) leaks.check(each.id, (await each.request({ type: 'measure' })).usage!, guests);
-	leaks.check('the agent', await agent.usage(), guests);
+	leaks.check(AGENT, await agent.usage(), guests);
 }
 
 console.log(`journals and job logs are in ${directory}, which is kept after a failure`);
@@ -136,8 +136,9 @@ for (const { name, order, run } of driver.rounds({ ...PLANNED, ...driver.faults 
 	const healedAt = now();
 	await recover();
 	await ledger.verify(name in PLANNED, snapshotAll);
-	console.log(`recovered in ${seconds(healedAt)}`);
+	process.stdout.write(`recovered in ${seconds(healedAt)}; `);
 	await checkLeaks();
+	console.log(`api grew by ${leaks.growthMb(api.id)} MB, the agent by ${leaks.growthMb(AGENT)} MB`);
 }
 await Promise.all([agent, ...all].map((each) => each.leave()));
 await ledger.verify(true, async () => undefined);

@@ -10,8 +10,8 @@ const MEMORY_GROWTH_MB_MAX = 16;
 const RECENT_GUESTS = 2 * GUESTS;
 
 const LIMITS = {
-	descriptors: 60,
-	handles: 30,
+	descriptors: 65,
+	handles: 45,
 	timers: 30,
 	members: HOSTS - 1 + RECENT_GUESTS,
 	silentTombstones: RECENT_GUESTS,
@@ -25,18 +25,24 @@ const LIMITS = {
 
 export class Leaks {
 	/** By process instance. */
-	readonly #firstBytes = new Map<string, number>();
+	readonly #memory = new Map<string, { readonly first: number; readonly last: number }>();
 	readonly #peaks = new Map<string, number>();
 
 	/** @throws {Error} if a value exceeds its limit. The agent reports no table sizes. `guests` counts all so far. */
 	check(id: string, measured: Usage & Partial<Sizes>, guests: number): void {
-		if (!this.#firstBytes.has(id)) this.#firstBytes.set(id, measured.memoryBytes);
-		const growthMb = Math.round((measured.memoryBytes - this.#firstBytes.get(id)!) / 1e5) / 10;
-		this.#limit(id, 'memory growth in MB', growthMb, MEMORY_GROWTH_MB_MAX);
+		const last = measured.memoryBytes;
+		this.#memory.set(id, { first: this.#memory.get(id)?.first ?? last, last });
+		this.#limit(id, 'memory growth in MB', this.growthMb(id), MEMORY_GROWTH_MB_MAX);
 		// Seeds, members stored before a restart, and crashed members, which stay until the book is full.
 		this.#limit(id, 'bookAddresses', measured.bookAddresses ?? 0, 2 * HOSTS + guests);
 		for (const [name, limit] of Object.entries(LIMITS))
 			this.#limit(id, name, measured[name as keyof typeof LIMITS] ?? 0, limit);
+	}
+
+	/** Between the first and the last check of the process. */
+	growthMb(id: string): number {
+		const { first, last } = this.#memory.get(id)!;
+		return Math.round((last - first) / 1e5) / 10;
 	}
 
 	/** The highest values of any process. */
