@@ -57,7 +57,7 @@ async function optionsWith(settings: Partial<Record<Setting, string>>): Promise<
 /** The first addresses that the only provider finds, as `host:port`. */
 async function discovered({ discovery }: MeshOptions): Promise<string[]> {
 	const [provider] = discovery as readonly Discovery[];
-	for await (const addresses of provider!.watch(AbortSignal.timeout(60_000)))
+	for await (const addresses of provider!.watch(AbortSignal.timeout(30_000)))
 		if (addresses.length > 0) return addresses.map(({ host, port }) => `${host}:${port}`);
 	return [];
 }
