@@ -41,6 +41,12 @@ const POLL_MS = 10;
 const ALONE_CHECKS = 30;
 /** Discovery problems that mean that there are no peers. */
 const NO_PEERS: readonly DiscoveryProblemCode[] = ['unresolved', 'no-record', 'no-match'];
+/** What a node among memberlist peers waits for, by whether they ignore it. */
+const WAITING_FOR_PEERS = {
+	no: undefined,
+	'not-yet': 'No member has pinged this node yet.',
+	refused: REFUSAL,
+} as const;
 
 /**
  * Watches the node from its start. It is ready once it has received the state of a peer and agreed with another
@@ -178,14 +184,12 @@ class Start {
 		const { syncsStarted, syncsCompleted } = status.counters;
 		const { isPending, hasAgreedOverStream } = this.#parts.joinProgress();
 		const hasAgreed = hasAgreedOverStream || status.views.agree > 1;
-		if (isPending || (!hasAgreed && !this.joined && syncsStarted > 0 && syncsCompleted === 0))
-			return 'This node is still receiving the cluster state.';
-		const expectsDigests = this.#expectsDigests();
-		const view = expectsDigests ? 'no' : ignored(status);
-		if (view !== 'no') return view === 'refused' ? REFUSAL : 'No member has pinged this node yet.';
-		return hasAgreed || !status.config.extensions || !expectsDigests
-			? undefined
-			: 'This node has not agreed with another member on the cluster state yet.';
+		const hasState = hasAgreed || this.joined || syncsCompleted > 0;
+		const isInFirstTransfer = syncsStarted > 0 && !hasState;
+		if (isPending || isInFirstTransfer) return 'This node is still receiving the cluster state.';
+		if (!this.#expectsDigests()) return WAITING_FOR_PEERS[ignored(status)];
+		const awaitsAgreement = status.config.extensions && !hasAgreed;
+		return awaitsAgreement ? 'This node has not agreed with another member on the cluster state yet.' : undefined;
 	}
 
 	/**
