@@ -41,7 +41,7 @@ export interface StatusSource {
 	/** Sizes of the tables that network input can fill. */
 	readonly sizes: Memberlist['sizes'];
 	/** Hosts with the most rejected input, highest first. */
-	refusedSources(most: number): readonly RejectedSource[];
+	refusedSources(max: number): readonly RejectedSource[];
 	/** Age in milliseconds of the oldest member update that is still being gossiped; 0 = none. */
 	readonly oldestUpdateMs: number;
 	/** The current time of the node's clock, as in `Member.changedAt`. */

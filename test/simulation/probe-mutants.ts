@@ -115,7 +115,7 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a rejecting firewall is mistaken for crashes',
 		by: 'refusals',
-		edits: [['return missing > most;', 'return false;']],
+		edits: [['return missing > max;', 'return false;']],
 		run: {
 			durationMs: 20_000,
 			weather: { ...WEATHERS.calm, nodes: 8 },

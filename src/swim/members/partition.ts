@@ -15,13 +15,13 @@ const MISSING_SHARE = 1 / 8;
  * died within the suspicion timeout.
  */
 export function looksLikePartition({ table, config, now }: Context, besides: Slot): boolean {
-	const most = Math.min(MAX_MISSING, Math.floor(table.live * MISSING_SHARE));
+	const max = Math.min(MAX_MISSING, Math.floor(table.live * MISSING_SHARE));
 	const since = now - suspicionMinMs(config, table.live);
 	let missing = 0;
-	for (let slot = 0; slot < table.slots && missing <= most; slot++) {
+	for (let slot = 0; slot < table.slots && missing <= max; slot++) {
 		if (slot === besides || !table.isKnown(slot)) continue;
 		const state = table.state(slot);
 		if (state === State.suspect || (state === State.dead && table.changedAt[slot]! > since)) missing++;
 	}
-	return missing > most;
+	return missing > max;
 }
