@@ -16,7 +16,7 @@ export type { CommandMessage, DiagnosticMessages } from './diagnostics.ts';
 export { dryRun } from './dry-run.ts';
 export { errorText, MeshError, type MeshErrorCode } from './errors.ts';
 export type { Group, GroupOptions, JobOptions, ScheduledRun, ScheduleOptions } from './group.ts';
-export { internalsOf, type NodeInternals } from './internals.ts';
+export { internalsOf, type NodeInternals, sharedBytesOf } from './internals.ts';
 export type { EventDelegate, ExplainedWhy, Mesh, MeshListeners, MeshOptions, Readiness } from './mesh.ts';
 export { DATA_BYTES_MAX, type Message, type To } from './messages/message.ts';
 export { nullTransport } from './null-transport.ts';

@@ -1,6 +1,7 @@
 // What the library's other entry points use of a node beyond its public interface.
 
 import type { Mesh } from './mesh.ts';
+import type { Message, ReceivedMessage } from './messages/message.ts';
 import type { ReadinessWatch } from './readiness.ts';
 import type { Scope } from './scope.ts';
 
@@ -12,4 +13,9 @@ export interface NodeInternals {
 /** Not a private field, because the node may come from another copy of the library. */
 export function internalsOf(mesh: Mesh): NodeInternals {
 	return (mesh as Mesh & { readonly internals: NodeInternals }).internals;
+}
+
+/** The data of a received message without the copy that `bytes` makes. The caller must not change or keep it. */
+export function sharedBytesOf(message: Message): Uint8Array {
+	return (message as ReceivedMessage).sharedBytes;
 }

@@ -174,24 +174,24 @@ class MeshAdapter extends Adapter {
 		else if (type === Type.fetch)
 			respond?.({ type: Type.sockets, data: { sockets: this.#localSockets(opts).map(detailsOf) } });
 		else if (type === Type.broadcast) {
-			const packet = { ...data.packet, ...eventOf(this.#parser, data) };
+			const packet = eventOf(this.#parser, data) ?? data.packet;
 			if (respond === undefined) super.broadcast(packet, opts);
 			else {
 				super.broadcastWithAck(
 					packet,
 					opts,
 					(clientCount) => respond({ type: Type.clientCount, data: { clientCount } }),
-					(value) => respond({ type: Type.clientAck, data: { packet: value, ...this.#framesOf(['ack', value]) } }),
+					(value) => respond({ type: Type.clientAck, data: { packet: value, frames: this.#framesOf(['ack', value]) } }),
 				);
 			}
 		}
 	}
 
 	#broadcastOf(packet: Packet, opts: BroadcastOptions): Operation {
-		return { type: Type.broadcast, data: { packet, opts: selectionOf(opts), ...this.#framesOf(packet.data) } };
+		return { type: Type.broadcast, data: { packet, opts: selectionOf(opts), frames: this.#framesOf(packet.data) } };
 	}
 
-	#framesOf(event: unknown[]): ReturnType<typeof framesOf> {
+	#framesOf(event: unknown[]): unknown[] | undefined {
 		return framesOf(this.#parser, this.nsp.name, event);
 	}
 

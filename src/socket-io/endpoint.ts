@@ -134,8 +134,9 @@ export class Endpoint implements Attached {
 		if (this.#detach === undefined && topic === this.topic) this.#heartbeats.close();
 	}
 
-	#receive({ from = '', bytes }: Message): void {
-		const message = decodePayload(bytes, this.uid);
+	#receive(received: Message): void {
+		const { from = '' } = received;
+		const message = decodePayload(received, this.uid);
 		if (message?.nsp !== this.nsp) return;
 		if (this.#hub.isOlder(from)) this.#heartbeats.note(from, message);
 		else if (from !== this.#hub.mesh.name) this.#hub.rollCall.noteServer(from);

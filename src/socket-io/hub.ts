@@ -102,8 +102,9 @@ export class Hub {
 		return [...(this.#namespaces.get(nsp) ?? [])].filter((adapter) => adapter.isOpen && adapter.uid !== uid);
 	}
 
-	#receive({ from = '', bytes }: Message): void {
-		const message = decodePayload(bytes)!;
+	#receive(received: Message): void {
+		const { from = '' } = received;
+		const message = decodePayload(received)!;
 		const { nsp } = message;
 		if (isResponse(message)) for (const adapter of this.#namespaces.get(nsp) ?? []) adapter.collect(from, message);
 		if (!isOperation(message)) return;
@@ -136,5 +137,5 @@ export class Hub {
 }
 
 function isOlder(member: Member): boolean {
-	return supports(member, 'channels') && !supports(member, 'socketIoHub');
+	return !supports(member, 'socketIoHub') && supports(member, 'channels');
 }

@@ -34,7 +34,7 @@ export interface Selection {
 /** A value from or for clients. `frames` is its encoding by a custom parser; `packet` is absent if JSON fails. */
 export interface Packed<T> {
 	readonly packet?: T;
-	readonly frames?: readonly unknown[];
+	readonly frames?: readonly unknown[] | undefined;
 }
 
 /** A packet of Socket.IO. `data` is the name of an event and its arguments. */

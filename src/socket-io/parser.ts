@@ -16,13 +16,13 @@ const EVENT = 2;
 /** Also ends the search in a cycle. */
 const DEPTH_MAX = 32;
 
-/** The `frames` of an event, unless JSON is enough or the parser rejects it. */
-export function framesOf(parser: Parser | undefined, nsp: string, data: unknown[]): Pick<Packed<never>, 'frames'> {
-	if (parser === undefined || survivesJson(data, 0)) return {};
+/** The frames of an event, unless JSON is enough or the parser rejects it. */
+export function framesOf(parser: Parser | undefined, nsp: string, data: unknown[]): unknown[] | undefined {
+	if (parser === undefined || survivesJson(data, 0)) return undefined;
 	try {
-		return { frames: new parser.Encoder().encode({ type: EVENT, nsp, data }) };
+		return new parser.Encoder().encode({ type: EVENT, nsp, data });
 	} catch {
-		return {};
+		return undefined;
 	}
 }
 

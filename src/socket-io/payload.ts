@@ -7,17 +7,17 @@
 
 import { Buffer } from 'node:buffer';
 import { isAnyArrayBuffer } from 'node:util/types';
-import { DATA_BYTES_MAX, errorText } from '../mesh/index.ts';
+import { DATA_BYTES_MAX, errorText, type Message, sharedBytesOf } from '../mesh/index.ts';
 import { type Operation, type Received, type Response, type Sender, type Signal, Type } from './messages.ts';
 
 /** @throws if JSON cannot represent the data, or the result exceeds the size of a message. */
 export function encodePayload(sender: Sender, body: Operation | Response | Signal, requestId?: string): Uint8Array {
 	const { uid, nsp } = sender;
-	const data = body.data && { ...body.data, requestId };
+	const data = requestId === undefined ? body.data : { ...body.data, requestId };
 	try {
 		return encode({ type: body.type, data, uid, nsp });
 	} catch (error) {
-		if (data === undefined || !('frames' in data)) throw error;
+		if (!(data && 'frames' in data && data.frames)) throw error;
 		// The JSON is only a fallback for servers with another parser.
 		return encode({ type: body.type, data: { ...data, packet: undefined }, uid, nsp });
 	}
@@ -49,7 +49,8 @@ function encode(message: Sender & { readonly type: number; readonly data: unknow
 }
 
 /** Undefined for a message of `ownUid`. @throws if the payload is malformed. */
-export function decodePayload(bytes: Uint8Array, ownUid?: string): Received | undefined {
+export function decodePayload(message: Message, ownUid?: string): Received | undefined {
+	const bytes = sharedBytesOf(message);
 	const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 	const space = buffer.indexOf(' ', 4);
 	const uid = buffer.toString('utf8', 4, space);

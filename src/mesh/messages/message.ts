@@ -60,6 +60,11 @@ export class ReceivedMessage implements Message {
 		return this.#data.length;
 	}
 
+	/** Makes no copy. Other messages may share the buffer. */
+	get sharedBytes(): Uint8Array {
+		return this.#data;
+	}
+
 	text(): string {
 		return utf8Text(this.#data);
 	}
