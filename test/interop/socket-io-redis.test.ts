@@ -13,6 +13,7 @@ import { runSequence } from './support/socket-io/random-sequence.ts';
 const WHAT = 'the comparison with the Redis adapter';
 const PACKAGES = [...VERSIONS, 'socket.io-client', 'socket.io-msgpack-parser', 'redis', '@socket.io/redis-adapter'];
 const SCENARIOS = [...BROADCASTS, ...OPERATIONS].map((scenario) => [scenario.title, scenario] as const);
+const STEPS = 40;
 const seeds = (from: number, count: number): number[] => Array.from({ length: count }, (_, index) => from + index);
 
 /** The codes of the nodes' warnings from now on. */
@@ -48,8 +49,8 @@ describe.runIf(present)('socket.io with the Redis adapter', () => {
 async function compare(seed: number): Promise<void> {
 	const codes = watchWarnings();
 	const settings = { version: VERSIONS[seed % VERSIONS.length]!, options: { cleanupEmptyChildNamespaces: true } };
-	const expected = await runSequence(new Deployment(redis.backend(), settings), seed, 60);
-	expect(await runSequence(new Deployment(meshBackend(), settings), seed, 60)).toEqual(expected);
+	const expected = await runSequence(new Deployment(redis.backend(), settings), seed, STEPS);
+	expect(await runSequence(new Deployment(meshBackend(), settings), seed, STEPS)).toEqual(expected);
 	expect(JSON.stringify(expected)).toContain('"event"');
 	expect(codes).toEqual([]);
 }

@@ -103,6 +103,16 @@ describe.runIf(hasPackages('the Socket.IO adapter', 'socket.io', 'socket.io-msgp
 				{ warnings: [/too many wait/, /stopped before it had joined/] },
 			));
 
+		it('delivers its event if it leaves as soon as it is ready', () =>
+			run(async (cluster) => {
+				const [{ events }] = await startChats(cluster, ['a']);
+				const mesh = await cluster.start({ name: 'script' });
+				createServer({ adapter: createAdapter(mesh) }).sockets.emit('notice');
+				await mesh.ready();
+				await mesh.leave();
+				expect(events).toEqual([['notice']]);
+			}));
+
 		it('is found although its node ran without a server at first', () =>
 			run(async (cluster) => {
 				const [late] = await startNodes(cluster, ['late']);

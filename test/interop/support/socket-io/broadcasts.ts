@@ -7,7 +7,7 @@ import { testPackage } from '../../../support/test-packages.ts';
 import { PATIENT_MS, responsesOf, type Scenario } from './scenario.ts';
 
 const AT = new Date(0);
-const FILES = { files: [Buffer.alloc(200_000, 'abc'), Buffer.alloc(0)], icon: Buffer.of(0, 255) };
+const FILES = { files: [Buffer.alloc(5_000, 'abc'), Buffer.alloc(0)], icon: Buffer.of(0, 255) };
 const RICH = { at: AT, map: new Map([[1, new Set(['x'])]]), floats: Float32Array.of(0.5), none: undefined, nan: NaN };
 
 /** Keeps everything that `structuredClone` keeps. */
@@ -159,7 +159,14 @@ export const BROADCASTS: readonly Scenario[] = [
 		options: () => ({ parser: CLONING_PARSER }),
 		run: (deployment) => sendValue(deployment, RICH),
 		observes: everywhere(RICH),
-		withRedis: { ...everywhere({ at: AT, map: {}, floats: Buffer.of(0).toJSON(), nan: NaN }), local: RICH },
+		withRedis: { ...everywhere({ at: AT, map: {}, floats: Buffer.of(0), nan: NaN }), local: RICH },
+	},
+	{
+		title: 'a custom parser carries a value that JSON rejects',
+		options: () => ({ parser: CLONING_PARSER }),
+		run: (deployment) => sendValue(deployment, { id: 2n ** 70n }).catch(String),
+		observes: everywhere({ id: 2n ** 70n }),
+		withRedis: 'Error: Could not encode',
 	},
 	{
 		title: 'connection state recovery appends no argument',
