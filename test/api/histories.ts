@@ -3,7 +3,8 @@
 import type { LinkOptions } from '../../src/testing/index.ts';
 import { type Instance, type NodeWorld, SEED_NAMES } from './world.ts';
 
-type Fault = (world: NodeWorld, target: Instance) => Promise<unknown>;
+/** `busy` holds the names that a fault is acting on. */
+type Fault = (world: NodeWorld, target: Instance, busy: Set<string>) => Promise<unknown>;
 
 const DURATIONS_MS = [0, 3, 40, 300, 1_500, 4_000, 9_000];
 
@@ -50,6 +51,24 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 	packetLoss: linkFault({ loss: 0.3 }),
 	smallMtu: linkFault({ mtuBytes: 1_252 }),
 	regions: linkFault({ delayMs: 75 }),
+	rejectingFirewall: linkFault({ loss: 1, tcp: 'refuse' }),
+	resettingPartition: linkFault({ loss: 1, tcp: 'reset' }),
+	async connectionReset({ cluster, running }, { name }) {
+		cluster.link(name, namesOf(running), { tcp: 'reset' })();
+	},
+	async massCrash(world, target, busy) {
+		const others = namesOf(world.running).filter((name) => !busy.has(name) && world.chance(0.4));
+		for (const name of others) busy.add(name);
+		await Promise.all([target.name, ...others].map((name) => restart(world, name, () => world.cluster.kill(name))));
+		for (const name of others) busy.delete(name);
+	},
+	// Long enough for it to become degraded.
+	async lossyMember(world, { name }) {
+		const loss = world.pick([0.3, 0.5, 0.8]);
+		const end = world.cluster.link(name, namesOf(world.running), { loss, tcpLoss: loss });
+		await world.cluster.sleep(12_000);
+		end();
+	},
 };
 
 /** Runs overlapping faults, at most one on each name at a time, and resolves when all have ended. */
@@ -62,7 +81,7 @@ export async function runHistory(world: NodeWorld): Promise<void> {
 		const [kind, fault] = world.pick(Object.entries(FAULTS));
 		world.cluster.log(`fault ${kind} on ${target.id}`);
 		busy.add(target.name);
-		await fault(world, target);
+		await fault(world, target, busy);
 		busy.delete(target.name);
 	};
 	await Promise.all(Array.from({ length: 2 + world.below(6) }, strike));
@@ -117,7 +136,7 @@ async function pause({ cluster }: NodeWorld, target: Instance, ms: number): Prom
 /** Between a random group around the target and all other nodes, in one direction or both. */
 function linkFault(options: LinkOptions): Fault {
 	return async (world, target) => {
-		const names = world.running.map(({ name }) => name);
+		const names = namesOf(world.running);
 		const inside = names.filter((name) => name === target.name || world.chance(0.25));
 		const outside = names.filter((name) => !inside.includes(name));
 		const [from, to] = world.chance(0.5) ? [inside, outside] : [outside, inside];
@@ -125,6 +144,10 @@ function linkFault(options: LinkOptions): Fault {
 		await world.cluster.sleep(world.pick(DURATIONS_MS.slice(3)));
 		end();
 	};
+}
+
+function namesOf(instances: readonly Instance[]): string[] {
+	return instances.map(({ name }) => name);
 }
 
 function wait(world: NodeWorld): Promise<void> {
