@@ -8,7 +8,7 @@ import Facts from './Facts.svelte';
 import Glyph from './Glyph.svelte';
 import ProbePaths from './ProbePaths.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
-import { prefixOf } from './state/field.ts';
+import { prefixOf, stateText } from './state/field.ts';
 import { Resource } from './state/resource.svelte.ts';
 import { pathsOf, stepsOf } from './state/why.ts';
 import { pageText } from './state/words.ts';
@@ -20,11 +20,12 @@ const name = $derived(dashboard.selected);
 const member = $derived(dashboard.selectedMember);
 const self = $derived(dashboard.snapshot?.node.name ?? '');
 const state = $derived(member ? STATE_NAMES[member.Status]! : undefined);
+const stateWords = $derived(member && stateText(member));
 // Reload the explanation when the selection or the member's state changes, or the local node restarts.
 const reloadKey = $derived(
 	name === undefined
 		? ''
-		: [name, member?.Status, member?.since, member?.deadAt, dashboard.snapshot?.node.startedAt].join(' '),
+		: [name, stateWords, member?.since, member?.deadAt, dashboard.snapshot?.node.startedAt].join(' '),
 );
 const document = $derived(why.data?.member === name ? why.data : undefined);
 const paths = $derived.by(() => {
@@ -68,7 +69,7 @@ const count = $derived.by(() => {
 		<div class="who">
 			<h2 id="inspected">{name ?? 'No member is selected'}</h2>
 			<p class={state}>
-				{state ?? (name === undefined ? '' : 'not known here')}{name === self && name !== undefined
+				{stateWords ?? (name === undefined ? '' : 'not known here')}{name === self && name !== undefined
 					? ', this node'
 					: ''}
 			</p>

@@ -8,7 +8,7 @@ import ListHead from './ListHead.svelte';
 import MemberTable from './MemberTable.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { download, membersCsv } from './state/export.ts';
-import { tripText } from './state/field.ts';
+import { stateText, tripText } from './state/field.ts';
 import { matching } from './state/matching.ts';
 import { COLUMNS, type Column, sorted } from './state/table.ts';
 
@@ -74,7 +74,7 @@ function seen({ ID, seenAt, Status, deadAt }: LiveMember): string {
 			{/snippet}
 			{#snippet row(member)}
 				<td class={STATE_NAMES[member.Status]}>
-					<Glyph state={STATE_NAMES[member.Status]!} /> {STATE_NAMES[member.Status]}
+					<Glyph state={STATE_NAMES[member.Status]!} /> {stateText(member)}
 				</td>
 				<td class="mono">{member.Addr}</td>
 				<td>{member.zone ?? '–'}</td>

@@ -1164,6 +1164,10 @@ components:
           type: string
           enum: [ stream, udp ]
           description: "`stream` if the member is reachable only over TCP."
+        Degraded:
+          type: boolean
+          enum: [ true ]
+          description: Present while it loses far more packets than the other members, so that routing prefers those.
         share: { type: number, description: "Share of the ring, 0 to 1; 0 when it owns nothing." }
         probes:
           type: string
@@ -1420,6 +1424,10 @@ components:
         SuspectAt:
           anyOf: [ { type: "null" }, { type: string } ]
           description: Time at which it became suspect, RFC 3339 in UTC; `null` in any other state.
+        Degraded:
+          type: boolean
+          enum: [ true ]
+          description: Present while it loses far more packets than the other members, so that routing prefers those.
         rttMs:
           anyOf: [ { type: "null" }, { type: number } ]
           description: Round-trip time of its last direct ack; `null` before the first.
@@ -1449,6 +1457,10 @@ components:
         SuspectAt:
           anyOf: [ { type: "null" }, { type: string } ]
           description: Time at which it became suspect, RFC 3339 in UTC; `null` in any other state.
+        Degraded:
+          type: boolean
+          enum: [ true ]
+          description: Present while it loses far more packets than the other members, so that routing prefers those.
     MemberState: { type: string, enum: [ alive, dead, left, suspect ] }
     MemberView:
       type: object

@@ -101,9 +101,13 @@ function wideColumns(now: number): Column<MemberRow>[] {
 
 const STATE_COLUMN: Column<MemberRow> = {
 	title: 'STATE',
-	text: ({ state }) => `${GLYPHS[state]} ${state}`,
-	painted: ({ state }, terminal) => terminal.state(state),
+	text: ({ state, member }) => `${GLYPHS[state]} ${state}${degradedText(member)}`,
+	painted: ({ state, member }, terminal) => terminal.state(state) + degradedText(member),
 };
+
+function degradedText({ Degraded }: MemberObject): string {
+	return Degraded ? ', degraded' : '';
+}
 
 /** `0s`, `41s`, `2m30s`: whole seconds, for a column. */
 function age(seen: string | null, now: number): string {

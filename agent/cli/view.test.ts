@@ -131,3 +131,9 @@ describe('percent', () => {
 		expect(percent(share)).toBe(text);
 	});
 });
+
+it('shows a degraded member in the state column', () => {
+	const view = { ...VIEW, members: [{ ...member('a', 0), Degraded: true } as const, member('b', 0)] };
+	const lines = tableLines(columnsOf(QUERY), select(view, QUERY), captured().terminal);
+	expect(lines.map((line) => line.includes('alive, degraded'))).toEqual([false, true, false]);
+});

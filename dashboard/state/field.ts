@@ -86,8 +86,12 @@ function probesOf(member: LiveMember): readonly (number | null)[] {
 
 /** Describes a member for screen readers and tooltips: *longbow-17, suspect, 3.1 s left*. */
 export function memberText(member: LiveMember, self: string, { now, stale }: Pick<FieldView, 'now' | 'stale'>): string {
-	const state = STATE_NAMES[member.Status]!;
-	return [member.ID, state, ...factOf(member, self, now, stale)].join(', ');
+	return [member.ID, stateText(member), ...factOf(member, self, now, stale)].join(', ');
+}
+
+/** *suspect*, or *alive, degraded*. */
+export function stateText({ Status, Degraded }: LiveMember): string {
+	return `${STATE_NAMES[Status]}${Degraded ? ', degraded' : ''}`;
 }
 
 function factOf({ ID, Status, since, deadAt, rttMs }: LiveMember, self: string, now: number, stale: boolean): string[] {

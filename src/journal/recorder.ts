@@ -127,7 +127,7 @@ export class Recorder {
 		const { machine } = this.#options;
 		const { name } = member;
 		const path = machine.path(name) === 'stream' ? 'stream' : undefined;
-		return { ...member, rttMs: machine.rttMs(name), deadAt: machine.deadAt(name), path };
+		return { ...member, degraded: member.degraded, rttMs: machine.rttMs(name), deadAt: machine.deadAt(name), path };
 	}
 
 	#status(at: Instant, recorded?: RecordedNode): Status {

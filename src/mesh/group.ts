@@ -66,7 +66,7 @@ export interface Group {
 	readonly ring: RingView;
 	/**
 	 * Up to `count` members (default 1) to send a request for the key to: alive ones in the order of `ring.owners`, then
-	 * suspects. Empty if no member of the group owns keys.
+	 * degraded ones, then suspects. Empty if no member of the group owns keys.
 	 * @throws {TypeError} if the key has an unsupported type, or is an inexact number. @throws {RangeError} if `count` is below 1.
 	 */
 	route(key: RingKey, count?: number): readonly Member[];

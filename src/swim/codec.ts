@@ -10,6 +10,7 @@ import type {
 	DirectAck,
 	DirectMessage,
 	IndirectPing,
+	LossReport,
 	Nack,
 	Ping,
 	PushPull,
@@ -90,6 +91,8 @@ export interface PacketHandler {
 	directMessage?(message: DirectMessage): void;
 	/** Handles the acknowledgement of a direct message. */
 	directAck?(ack: DirectAck): void;
+	/** @internal */
+	lossReport?(report: LossReport): void;
 	/** Part of the packet, or all of it, was rejected. Messages before it have been delivered. */
 	rejected(code: RejectCode, detail: string): void;
 }
@@ -191,6 +194,8 @@ export interface Codec {
 	directAck(ack: DirectAck): Uint8Array;
 	/** Encodes a propagation beacon. */
 	beacon(number: number, ageMs: number): Uint8Array;
+	/** @internal Only nodes with channels send one (X32: degraded members). */
+	lossReport?(report: LossReport): Uint8Array;
 
 	/** Creates a stream decoder. The `dialer` is the side that opened the stream; only it writes the label header. */
 	streamDecoder(role: 'dialer' | 'listener', handler: StreamHandler): StreamDecoder;

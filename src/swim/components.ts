@@ -17,6 +17,7 @@ import { View } from './members/view.ts';
 import type { MessageCommand } from './message-io.ts';
 import { IncomingMessages } from './messages/incoming.ts';
 import { OutgoingMessages } from './messages/outgoing.ts';
+import { Degradation } from './probe/degradation.ts';
 import { LivenessChecks } from './probe/liveness-checks.ts';
 import { Prober } from './probe/probe.ts';
 import { Relays } from './probe/relay.ts';
@@ -70,8 +71,10 @@ export class Components {
 		this.stalls = new Stalls(context);
 		const { membership, antiEntropy, incoming, streams, outgoing, stalls } = this;
 		this.#watches = new Watches(context, streams, (slot) => this.prober.connectionLost(slot));
+		const degradation = new Degradation(context);
 		this.prober = new Prober(context, {
 			order,
+			degradation,
 			membership,
 			restarts: this.view.restarts,
 			antiEntropy,
@@ -89,7 +92,15 @@ export class Components {
 		const { prober, joiner, relays, livenessChecks, propagationMeter, gracefulLeave } = this;
 		const parts = { membership, joiner, gracefulLeave, incoming, outgoing };
 		this.commands = new Commands(context, parts);
-		this.inbox = new Inbox(context, { ...parts, prober, relays, antiEntropy, livenessChecks, propagationMeter });
+		this.inbox = new Inbox(context, {
+			...parts,
+			prober,
+			degradation,
+			relays,
+			antiEntropy,
+			livenessChecks,
+			propagationMeter,
+		});
 		this.#onTimer = this.#timerHandlers();
 	}
 

@@ -1,6 +1,6 @@
 // Receives packets and passes each message in them to the part that handles it.
 
-import { type Address, ipBytes, ipText } from './address.ts';
+import { type Address, ipBytes, ipText, sameAddress } from './address.ts';
 import type { ByteRange } from './bytes.ts';
 import type { PacketHandler, RejectCode } from './codec.ts';
 import type { AntiEntropy } from './gossip/anti-entropy.ts';
@@ -17,6 +17,7 @@ import type {
 	DirectAck,
 	DirectMessage,
 	IndirectPing,
+	LossReport,
 	Nack,
 	Ping,
 	SyncPage,
@@ -24,6 +25,7 @@ import type {
 } from './message.ts';
 import type { IncomingMessages } from './messages/incoming.ts';
 import type { OutgoingMessages } from './messages/outgoing.ts';
+import type { Degradation } from './probe/degradation.ts';
 import type { LivenessChecks } from './probe/liveness-checks.ts';
 import type { Prober } from './probe/probe.ts';
 import { type Relays, replyAddress } from './probe/relay.ts';
@@ -34,6 +36,7 @@ import { xxHash32 } from './xxhash32.ts';
 export interface InboxParts {
 	readonly membership: Membership;
 	readonly prober: Prober;
+	readonly degradation: Degradation;
 	readonly relays: Relays;
 	readonly antiEntropy: AntiEntropy;
 	readonly livenessChecks: LivenessChecks;
@@ -61,6 +64,8 @@ export class Inbox implements PacketHandler {
 	#pusher: Uint8Array | undefined;
 	/** The current packet is for a previous user of this address. Its updates may come from another cluster. */
 	#isMisdirected = false;
+	/** The current packet has a loss report that its ping's ack must answer. */
+	#owesReport = false;
 	/** Kind of the current packet, for the traffic counters. A packet of updates alone is gossip. */
 	#traffic: Traffic = 'gossip';
 
@@ -81,6 +86,7 @@ export class Inbox implements PacketHandler {
 		}
 		this.#from = from;
 		this.#isMisdirected = false;
+		this.#owesReport = false;
 		this.#traffic = 'gossip';
 		codec.readPacket(bytes, this);
 		this.#parts.incoming.flush();
@@ -102,7 +108,10 @@ export class Inbox implements PacketHandler {
 		const extended = message.extension > 0;
 		const packet = context.codec.packet();
 		packet.ack(message.seqNo, context.delegate.ackPayload?.(), extended ? context.digest : undefined);
-		context.outbox.answer(replyAddress(message, this.#from), this.#from, packet, extended);
+		const to = replyAddress(message, this.#from);
+		if (this.#owesReport && sameAddress(to, this.#from)) this.#parts.degradation.reply(packet);
+		this.#owesReport = false;
+		context.outbox.answer(to, this.#from, packet, extended);
 	}
 
 	indirectPing(message: IndirectPing): void {
@@ -169,6 +178,11 @@ export class Inbox implements PacketHandler {
 	beacon(message: BeaconMessage): void {
 		if (this.#context.config.extensions && !this.#isMisdirected)
 			this.#parts.propagationMeter.receive(message, this.#from);
+	}
+
+	lossReport(report: LossReport): void {
+		this.#owesReport = !report.isReply;
+		this.#parts.degradation.receive(report);
 	}
 
 	directMessage(message: DirectMessage): void {

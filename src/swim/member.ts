@@ -32,6 +32,8 @@ export interface Member {
 	readonly changedAt: Instant;
 	/** When it last answered this node directly; 0 = never. */
 	readonly seenAt: Instant;
+	/** Set while it loses far more packets than the other members, so that `route` prefers those. */
+	readonly degraded?: true | undefined;
 }
 
 /** Whether a member counts as present: alive or suspect. */

@@ -167,6 +167,22 @@ export interface DirectMessage {
 /** The acknowledgement of a {@link DirectMessage}; `from` is the name of its receiver. */
 export type DirectAck = Pick<DirectMessage, 'life' | 'number' | 'from'>;
 
+/** The claim of a process that it is degraded. Each renewal has a higher `serial`. */
+export interface DegradedMark {
+	readonly name: Uint8Array;
+	readonly processId: number;
+	readonly serial: number;
+	readonly remainingMs: number;
+}
+
+/** The sender's packet loss, and the degraded members that it knows (X32: degraded members). */
+export interface LossReport {
+	/** A report in front of a ping is answered by one in the ack. */
+	readonly isReply: boolean;
+	readonly lossPercent: number;
+	readonly marks: readonly DegradedMark[];
+}
+
 /** One packet of a state transfer (X3: state transfer). Its records follow as alive, suspect and dead messages. */
 export class SyncPage {
 	nonce = 0;

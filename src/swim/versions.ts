@@ -16,6 +16,7 @@ export const SINCE = {
 	jobs: 6,
 	schedules: 7,
 	socketIoHub: 7,
+	degradedMembers: 7,
 } as const;
 
 /** What a node with channels announces. */

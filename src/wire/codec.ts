@@ -5,6 +5,7 @@ import {
 	type DirectAck,
 	type DirectMessage,
 	type Identity,
+	type LossReport,
 	MessageType,
 	type PacketHandler,
 	type PacketWriter,
@@ -15,6 +16,7 @@ import {
 import type { Keyring } from './keyring.ts';
 import { labelBytes, labelHeader } from './label.ts';
 import { WIRE_LIMITS, type WireLimits } from './limits.ts';
+import { writeLossReport } from './loss-report.ts';
 import { writeAccusation, writeAlive } from './message-writer.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
 import { OWN_USER_MESSAGE, writeBeacon, writeDirectAck, writeDirectMessage } from './own-messages.ts';
@@ -167,6 +169,12 @@ class LayeredCodec implements MemberlistCodec {
 	beacon(number: number, ageMs: number): Uint8Array {
 		this.#scratch.reset();
 		writeBeacon(this.#scratch, number, ageMs);
+		return this.#scratch.copy();
+	}
+
+	lossReport(report: LossReport): Uint8Array {
+		this.#scratch.reset();
+		writeLossReport(this.#scratch, report);
 		return this.#scratch.copy();
 	}
 

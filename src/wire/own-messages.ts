@@ -38,6 +38,8 @@ export const SYNC_PAGE = 2;
 export const BEACON = 3;
 export const DIRECT_MESSAGE = 4;
 export const DIRECT_ACK = 5;
+/** See loss-report.ts. */
+export const LOSS_REPORT = 6;
 
 /** One bit for each of the 128 buckets. */
 export const SYNC_DIFFERS_BYTES = 16;
@@ -154,7 +156,7 @@ function isMessageKind(kind: number | undefined): kind is MessageKind {
 	return kind !== undefined && kind <= Kind.hello;
 }
 
-function writeMark(w: MsgpackWriter, kind: number): void {
+export function writeMark(w: MsgpackWriter, kind: number): void {
 	w.byte(MessageType.user);
 	w.byte(OWN_USER_MESSAGE);
 	w.byte(kind);
@@ -192,7 +194,7 @@ export function readSyncPageHead(bytes: Uint8Array, start: number, end: number, 
 	return table;
 }
 
-function uint32(bytes: Uint8Array, at: number): number {
+export function uint32(bytes: Uint8Array, at: number): number {
 	return (
 		(((bytes[at] as number) << 24) |
 			((bytes[at + 1] as number) << 16) |

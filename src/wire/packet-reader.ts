@@ -5,6 +5,7 @@ import {
 	ByteRange,
 	type DirectAck,
 	type DirectMessage,
+	type LossReport,
 	MessageType,
 	type PacketHandler,
 	type RejectCode,
@@ -17,12 +18,14 @@ import { crc32 } from './crc32.ts';
 import type { Keyring } from './keyring.ts';
 import { afterLabel } from './label.ts';
 import type { WireLimits } from './limits.ts';
+import { readLossReport } from './loss-report.ts';
 import { MessageReader } from './message-reader.ts';
 import { isOriginalLongbow, ORIGINAL_LONGBOW } from './original-longbow.ts';
 import {
 	BEACON,
 	DIRECT_ACK,
 	DIRECT_MESSAGE,
+	LOSS_REPORT,
 	OWN_USER_MESSAGE,
 	readBeacon,
 	readDirectAck,
@@ -286,6 +289,7 @@ export class PacketReader {
 		else if (kind === SYNC_PAGE) this.#readSyncPage(bytes, start + 2, end, handler);
 		else if (kind === BEACON) this.#readBeacon(bytes, start + 2, end, handler);
 		else if (kind === DIRECT_MESSAGE || kind === DIRECT_ACK) this.#readDirect(kind, bytes, start + 2, end, handler);
+		else if (kind === LOSS_REPORT) this.#readLossReport(bytes, start + 2, end, handler);
 		else this.#reject(handler, 'bad-sync', `kind ${kind}`);
 	}
 
@@ -297,6 +301,17 @@ export class PacketReader {
 			return;
 		}
 		handler.beacon(this.#beacon);
+	}
+
+	#readLossReport(bytes: Uint8Array, start: number, end: number, handler: PacketHandler): void {
+		let report: LossReport;
+		try {
+			report = readLossReport(bytes, start, end);
+		} catch (error) {
+			this.#rejectError(handler, error);
+			return;
+		}
+		handler.lossReport?.(report);
 	}
 
 	#readDirect(kind: number, bytes: Uint8Array, start: number, end: number, handler: PacketHandler): void {

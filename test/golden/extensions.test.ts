@@ -94,6 +94,14 @@ const WRITTEN: Readonly<Record<string, () => string>> = {
 			packet.endPage({ end: true, push: true });
 		}),
 	'beacon 3489123, on its way for 48.2 ms': () => hex(codec.beacon(3_489_123, 48.2)),
+	'loss report: a reply with 12 %, b is degraded for 29 s': () =>
+		hex(
+			codec.lossReport!({
+				isReply: true,
+				lossPercent: 12,
+				marks: [{ name: utf8('b'), processId: LIFE, serial: 7, remainingMs: 29_000 }],
+			}),
+		),
 	'indirect ping of b, with a stream ping': () => written((packet) => packet.dialRequest(0x01020304, b)),
 	'nack, no stream ping was sent': () => written((packet) => packet.nack(0x01020304, 'none')),
 	'nack, the stream was refused': () => written((packet) => packet.nack(0x01020304, 'refused')),
@@ -152,6 +160,7 @@ const TYPES: Readonly<Record<string, readonly string[]>> = {
 	'page: a alive, b suspect, the end': ['syncPage', 'alive', 'alive', 'suspect', 'syncPageEnd'],
 	'page that was not asked for: ünïcode dead, b left': ['syncPage', 'dead', 'dead', 'syncPageEnd'],
 	'beacon 3489123, on its way for 48.2 ms': ['beacon'],
+	'loss report: a reply with 12 %, b is degraded for 29 s': ['lossReport'],
 	'indirect ping of b, with a stream ping': ['indirectPing'],
 	'nack, no stream ping was sent': ['nackResp'],
 	'nack, the stream was refused': ['nackResp'],

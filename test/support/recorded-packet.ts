@@ -9,6 +9,7 @@ import type {
 	DirectAck,
 	DirectMessage,
 	IndirectPing,
+	LossReport,
 	Nack,
 	PacketHandler,
 	Ping,
@@ -107,6 +108,10 @@ export class RecordedPacket implements PacketHandler {
 
 	beacon({ number, ageMs }: BeaconMessage): void {
 		this.#add('beacon', { number, ageMs });
+	}
+
+	lossReport({ isReply, lossPercent, marks }: LossReport): void {
+		this.#add('lossReport', { isReply, lossPercent, marks: marks.length });
 	}
 
 	rejected(code: RejectCode, detail: string): void {

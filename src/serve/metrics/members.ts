@@ -23,6 +23,13 @@ export const MEMBER_METRICS: readonly Metric[] = [
 		read: ({ status }) => each('state', countStates(status)),
 	},
 	{
+		name: 'gossip_degraded_members',
+		type: 'gauge',
+		help: 'Members, including this node, that routing avoids because they lose far more packets than the others.',
+		labels: [],
+		read: ({ status }) => one(status.members.filter(({ degraded }) => degraded).length),
+	},
+	{
 		name: 'gossip_members_by_path',
 		type: 'gauge',
 		help: 'Other alive and suspect members by how this node reaches them: udp, or stream (TCP) if UDP packets do not arrive.',

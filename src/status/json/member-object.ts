@@ -22,6 +22,8 @@ export interface MemberObject {
 	readonly LastSeen: string | null;
 	/** Time at which it became suspect, RFC 3339 in UTC; `null` in any other state. */
 	readonly SuspectAt: string | null;
+	/** Present while it loses far more packets than the other members, so that routing prefers those. */
+	readonly Degraded?: true;
 }
 
 /** Creates the object of a member. */
@@ -30,6 +32,7 @@ export function memberObject(source: StatusSource, member: Member): MemberObject
 		...memberFacts(member),
 		LastSeen: lastSeen(source, member),
 		SuspectAt: member.state === 'suspect' ? rfc3339(source.wallMs(member.changedAt)) : null,
+		...(member.degraded && { Degraded: true }),
 	};
 }
 

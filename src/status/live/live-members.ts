@@ -173,6 +173,7 @@ function sameGossipedFields(a: Member, b: Member): boolean {
 		a.incarnation === b.incarnation &&
 		a.changedAt === b.changedAt &&
 		a.own === b.own &&
+		a.degraded === b.degraded &&
 		a.protocol[2] === b.protocol[2] &&
 		a.address.port === b.address.port &&
 		a.address.host === b.address.host &&

@@ -153,7 +153,7 @@ export function liveMember(source: StatusSource, member: Member, share: number):
 	const { rttMs, seenAt, probes } = probedFields(source, member);
 	const deadAt = member.state === 'suspect' ? source.deadAt(member.name) : undefined;
 	// Avoids object spread, which is ten times slower: the first client needs thousands of these objects.
-	return {
+	const live: LiveMember = {
 		ID,
 		Addr,
 		GRPCAddr,
@@ -173,6 +173,7 @@ export function liveMember(source: StatusSource, member: Member, share: number):
 		seenAt,
 		probes,
 	};
+	return member.degraded ? { ...live, Degraded: true } : live;
 }
 
 /** The member fields that a probe updates. */

@@ -231,6 +231,8 @@ export interface LiveMember {
 	readonly rttMs: number | null;
 	/** `stream` if the member is reachable only over TCP. */
 	readonly path: 'udp' | 'stream';
+	/** Present while it loses far more packets than the other members, so that routing prefers those. */
+	readonly Degraded?: true;
 	/** Share of the ring, 0 to 1; 0 when it owns nothing. */
 	readonly share: number;
 	/** Its last probes by this node, oldest first, at most LIVE_LIMITS.probes; see probe-mark.ts. */

@@ -31,6 +31,12 @@ const TABLE: readonly (readonly [
 		'api owns no keys while the check of its service fails: HTTP status 503.',
 	],
 	[
+		'not-alive',
+		liveSnapshot([...alive(2), liveMember('api', { Degraded: true })]),
+		'All 3 are alive, but 1 is degraded.',
+		'api loses many packets, so requests are routed to other members.',
+	],
+	[
 		'well',
 		liveSnapshot(alive(24), { mesh: { changedAt: OLD } }),
 		'All 24 members are alive.',

@@ -45,7 +45,18 @@ export interface VerdictContext {
 
 type Rule = (snapshot: LiveSnapshot, context: VerdictContext) => Verdict | undefined;
 
-const RULES: readonly Rule[] = [disconnected, split, starting, alone, notAlive, checkFails, viewsDiffer, slow, well];
+const RULES: readonly Rule[] = [
+	disconnected,
+	split,
+	starting,
+	alone,
+	notAlive,
+	checkFails,
+	degraded,
+	viewsDiffer,
+	slow,
+	well,
+];
 
 /** Returns the verdict of the most severe rule that applies. */
 export function verdictOf(snapshot: LiveSnapshot | undefined, context: VerdictContext): Verdict {
@@ -125,6 +136,18 @@ function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | un
 			.filter((parts) => parts.length > 0)
 			.slice(0, 2)
 			.flat(),
+	};
+}
+
+function degraded({ members, mesh }: LiveSnapshot): Verdict | undefined {
+	const lossy = members.filter(({ Degraded }) => Degraded);
+	const [first] = lossy;
+	if (!first) return undefined;
+	const text = plural(lossy.length, 'is degraded', 'are degraded');
+	return {
+		kind: 'not-alive',
+		line: [`All ${countText(mesh.counts.alive)} are alive, but `, { text, tone: 'suspect' }, '.'],
+		detail: [member(first.ID), ' loses many packets, so requests are routed to other members.'],
 	};
 }
 

@@ -3,7 +3,7 @@
 import type { StatusSource } from '../source.ts';
 import { addressTaken, forgotten, left, moved, nameConflict, rejectedPackets, restarted } from './causes/identity.ts';
 import { conclusion, inspect, type Likely, type Rule } from './causes/likely.ts';
-import { lostTogether, mtu, path, slowAcks, udpBlocked, zone } from './causes/network.ts';
+import { degraded, lostTogether, mtu, path, slowAcks, udpBlocked, zone } from './causes/network.ts';
 import { accuserItself, flapping, hostAnswers, nothing, process, refuted } from './causes/process.ts';
 import type { Episode } from './episode.ts';
 
@@ -15,6 +15,7 @@ const RULES: readonly Rule[] = [
 	rejectedPackets,
 	restarted,
 	moved,
+	degraded,
 	udpBlocked,
 	zone,
 	lostTogether,

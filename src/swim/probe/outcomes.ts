@@ -13,6 +13,7 @@ import type { Identity } from '../state/identity.ts';
 import { Contact } from '../state/member-table.ts';
 import { hasUserState } from '../streams/push-pull.ts';
 import type { Streams } from '../streams/streams.ts';
+import type { Degradation } from './degradation.ts';
 import type { Refusals } from './refusals.ts';
 import { helperAt, isTargetLive, type Probe, sentAtOf } from './running-probe.ts';
 import type { TcpReachability } from './tcp-reachability.ts';
@@ -29,6 +30,7 @@ export interface OutcomeParts {
 	readonly antiEntropy: AntiEntropy;
 	readonly streams: Streams;
 	readonly reachability: TcpReachability;
+	readonly degradation: Degradation;
 }
 
 export class ProbeOutcomes {
@@ -58,6 +60,7 @@ export class ProbeOutcomes {
 		const answer = helper ? 'helper' : tookMs > probe.ackTimeoutMs ? 'late' : 'direct';
 		counters.probeAnswers[answer]++;
 		if (helper) helper.answer = 'ack';
+		if (helper || message.seqNo !== probe.seqNo) this.#parts.degradation.missed(probe);
 		if (answer !== 'direct') this.#emitProbe(probe, answer, answer === 'late' ? now - sentAt : undefined);
 		if (helper) this.#awaitLateAck(probe);
 		else this.#noteDirectAck(probe, sentAt);
@@ -92,6 +95,7 @@ export class ProbeOutcomes {
 		counters.probeAnswers[answer]++;
 		observer.onProbe?.(probe.target.name, answer, 0);
 		this.#emitProbe(probe, answer);
+		this.#parts.degradation.missed(probe);
 		this.#awaitLateAck(probe);
 		if (probe.isSuperseded) return false;
 		if (answer === 'none') return this.#fail(probe);

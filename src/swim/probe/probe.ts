@@ -51,6 +51,7 @@ export class Prober {
 	/** Called by the probe timer: starts the next probe. */
 	tick(): void {
 		const { verified, phase, timers, now, config } = this.#context;
+		this.#parts.degradation.tick();
 		const slot = verified.nextToProbe() ?? this.#parts.order.next(this.#isKnown, this.#isOther);
 		this.#scheduled = slot === undefined || phase === 'leaving' ? undefined : this.#start(slot, false);
 		timers.set(Timer.probe, this.#scheduled?.verdictAt ?? now + config.protocolPeriodMs);
@@ -145,6 +146,7 @@ export class Prober {
 		// can carry the refutation.
 		if (suspect)
 			packet.message(context.codec.suspect(target.nameBytes, context.table.incarnation[slot]!, context.nameBytes));
+		this.#parts.degradation.report(packet, target);
 		const digest = target.extension > 0 ? context.digestRequest : undefined;
 		packet.ping(seqNo, target.nameBytes, digest, context.sourceFor(target));
 		context.counters.pingsSent++;

@@ -49,6 +49,8 @@ export class MemberTable {
 	streamOnly: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
 	/** The {@link Contact} flags of the member's current process (X18: refused streams). */
 	contact: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
+	/** The process ids of the degraded members (X32: degraded members). */
+	readonly degraded: Map<Slot, number> = new Map();
 	#states: Uint8Array = new Uint8Array(INITIAL_CAPACITY).fill(FREE);
 	#index: Int32Array = new Int32Array(INITIAL_CAPACITY * 2).fill(NO_SLOT);
 	#free: Slot[] = [];
@@ -203,7 +205,7 @@ export class MemberTable {
 
 	snapshot(slot: Slot): Member {
 		const identity = this.identity(slot);
-		return {
+		const member: Member = {
 			name: identity.name,
 			address: identity.address,
 			state: STATE_NAMES[this.state(slot)]!,
@@ -214,6 +216,8 @@ export class MemberTable {
 			changedAt: this.changedAt[slot]!,
 			seenAt: this.seenAt[slot]!,
 		};
+		const isDegraded = this.degraded.has(slot) && this.degraded.get(slot) === identity.processId && this.isLive(slot);
+		return isDegraded ? { ...member, degraded: true } : member;
 	}
 
 	#grow(capacity: number): void {

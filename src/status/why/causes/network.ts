@@ -20,6 +20,14 @@ import {
 	shortMs,
 } from './likely.ts';
 
+export const degraded: Rule = ({ state, member }) => {
+	if (state !== 'alive' || !member.degraded) return undefined;
+	const text = 'It is degraded: it reports far more packet loss than other members, so requests are routed to those.';
+	return conclusion('packets-lost', text, [
+		{ command: 'ip -s link', about: 'on its host: look for dropped packets and errors' },
+	]);
+};
+
 export const udpBlocked: Rule = ({ probes, member, recovered }) => {
 	const last = probes.at(-1);
 	if (last?.answer !== 'stream') return undefined;

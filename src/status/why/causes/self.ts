@@ -22,7 +22,8 @@ export function aboutSelf(source: StatusSource): AboutSelf {
 	const about = nameLost(source) ??
 		nameShared(source) ??
 		overloaded(source) ??
-		degradedHealth(source) ?? { code: 'self', text: '', next: [] };
+		degraded(source) ??
+		poorHealth(source) ?? { code: 'self', text: '', next: [] };
 	const text = ['This is the node that you are asking.', about.text, accusations(source)].filter((part) => part !== '');
 	return { ...about, text: text.join(' ') };
 }
@@ -72,16 +73,21 @@ function overloaded(source: StatusSource): AboutSelf | undefined {
 	};
 }
 
-function degradedHealth({ health, config }: StatusSource): AboutSelf | undefined {
+const CHECK_NETWORK: NextStep = {
+	command: 'longbow-mesh doctor --only udp-out,udp-in,clock',
+	about: 'check its network paths and event loop',
+};
+
+function degraded({ self }: StatusSource): AboutSelf | undefined {
+	if (!self.degraded) return undefined;
+	const text = 'It is degraded: it loses far more packets than other members, so requests are routed to those.';
+	return { code: 'self-doubts', text, next: [CHECK_NETWORK] };
+}
+
+function poorHealth({ health, config }: StatusSource): AboutSelf | undefined {
 	if (health === 0) return undefined;
 	const text = `Its local health is ${healthWord(health)} (${health} of ${config.awarenessMax - 1}). Likely cause: its own host or network, because its direct and indirect probes get no answers.`;
-	return {
-		code: 'self-doubts',
-		text,
-		next: [
-			{ command: 'longbow-mesh doctor --only udp-out,udp-in,clock', about: 'check its network paths and event loop' },
-		],
-	};
+	return { code: 'self-doubts', text, next: [CHECK_NETWORK] };
 }
 
 function accusations({ evidence }: StatusSource): string {

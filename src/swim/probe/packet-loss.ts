@@ -1,0 +1,86 @@
+// Estimates the packet loss of this node's own link from its probes, and that of others from their replies (X32: degraded members).
+
+import type { Instant } from '../member.ts';
+import type { Context } from '../state/context.ts';
+import type { Slot } from '../state/member-table.ts';
+import type { Probe } from './running-probe.ts';
+
+/** Probes and replies count for this many periods. */
+const WINDOW_PERIODS = 50;
+/** A node that has received no ping for this many periods is cut off, which suspicions deal with. */
+const SILENT_PERIODS = 5;
+/** After this many periods, loss on all links shows in the replies of others too. */
+const LASTING_PERIODS = 20;
+const REPLIES_KEPT = 5;
+
+interface Miss {
+	readonly at: Instant;
+	readonly slot: Slot;
+	/** How long the probe kept the next one waiting: with poor local health, there are fewer probes. */
+	readonly periods: number;
+}
+
+export class PacketLoss {
+	/** The percentage of recent probes whose first ping got no direct ack, without those of the worst member. */
+	own = 0;
+	readonly #context: Context;
+	#misses: readonly Miss[] = [];
+	#replies: readonly { readonly at: Instant; readonly percent: number }[] = [];
+	#pingsReceived = 0;
+	#pingedAt: Instant = Number.NEGATIVE_INFINITY;
+
+	constructor(context: Context) {
+		this.#context = context;
+	}
+
+	/** The highest of the latest percentages that others have replied with; 0 if no reply gets through. */
+	get ofOthers(): number {
+		return Math.max(0, ...this.#recent(this.#replies).map(({ percent }) => percent));
+	}
+
+	get isLasting(): boolean {
+		const { now, config } = this.#context;
+		return now - (this.#misses[0]?.at ?? now) >= LASTING_PERIODS * config.protocolPeriodMs;
+	}
+
+	replied(percent: number): void {
+		this.#replies = [...this.#replies, { at: this.#context.now, percent }].slice(-REPLIES_KEPT);
+	}
+
+	/** Records a probe that has ended without a direct ack of its first ping. */
+	missed({ slot, startedAt }: Probe): void {
+		const { now, config, awareness } = this.#context;
+		this.#notePings();
+		if (now - this.#pingedAt > SILENT_PERIODS * config.protocolPeriodMs) return;
+		const tookMs = Math.min(now - startedAt, awareness.scale(config.protocolPeriodMs));
+		this.#misses = [...this.#misses, { at: now, slot, periods: Math.max(1, tookMs / config.protocolPeriodMs) }];
+		this.update();
+	}
+
+	/** Called in each period. */
+	update(): void {
+		const { table } = this.#context;
+		this.#notePings();
+		if (this.#misses.length === 0) return;
+		this.#misses = this.#recent(this.#misses);
+		const byMember = new Map<Slot, number>();
+		for (const { slot, periods } of this.#misses)
+			if (table.isAlive(slot)) byMember.set(slot, (byMember.get(slot) ?? 0) + periods);
+		// One bad member says nothing about this node.
+		const [, ...others] = [...byMember.values()].sort((a, b) => b - a);
+		const missed = others.reduce((sum, periods) => sum + periods, 0);
+		const peers = table.live - 1;
+		this.own = peers < 2 ? 0 : Math.min(100, Math.round((100 * missed * peers) / (peers - 1) / WINDOW_PERIODS));
+	}
+
+	#notePings(): void {
+		const { counters, now } = this.#context;
+		if (counters.pingsReceived > this.#pingsReceived) this.#pingedAt = now;
+		this.#pingsReceived = counters.pingsReceived;
+	}
+
+	#recent<T extends { readonly at: Instant }>(samples: readonly T[]): T[] {
+		const { now, config } = this.#context;
+		return samples.filter(({ at }) => now - at < WINDOW_PERIODS * config.protocolPeriodMs);
+	}
+}
