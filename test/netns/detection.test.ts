@@ -8,7 +8,8 @@ import { until } from '../support/until.ts';
 import type { Agent } from './support/agent.ts';
 import { Cluster, DEAD_MS, figure } from './support/cluster.ts';
 import { describeInNamespaces } from './support/describe.ts';
-import { type Host, run } from './support/namespaces.ts';
+import { losePackets, rejectTraffic } from './support/host-faults.ts';
+import type { Host } from './support/namespaces.ts';
 
 const SUSPICION_MS = 5_000;
 /**
@@ -16,22 +17,6 @@ const SUSPICION_MS = 5_000;
  * partition.
  */
 const CALM_MS = 6_000;
-
-/** Rejects traffic in both directions. Uses TCP resets, because the kernel rate-limits ICMP. */
-const REJECT = `
-table inet firewall {
-	chain input {
-		type filter hook input priority 0
-		iifname "eth0" meta l4proto tcp reject with tcp reset
-		iifname "eth0" meta l4proto udp reject
-	}
-	chain output {
-		type filter hook output priority 0
-		oifname "eth0" tcp flags & rst == 0 reject with tcp reset
-		oifname "eth0" meta l4proto udp reject
-	}
-}
-`;
 
 /** Fills the accept backlog of the suspended process. */
 const FILL_QUEUE = `
@@ -74,10 +59,6 @@ describeInNamespaces('failure detection among five agents', () => {
 		return { first, last };
 	}
 
-	function nft({ namespace }: Host, commands: string): Promise<string> {
-		return run('ip', ['netns', 'exec', namespace, 'nft', '-f', '-'], commands);
-	}
-
 	it('detects kill -9 before the suspicion timeout, through refused connections', async () => {
 		const lost = cluster.agents[2]!;
 		const { last } = await death('kill -9', lost, () => cluster.kill(lost));
@@ -98,13 +79,17 @@ describeInNamespaces('failure detection among five agents', () => {
 		await cluster.startAgent(3);
 	});
 
-	it('treats a rejecting firewall as a crash, and recovers when it is removed', async () => {
+	it('gives a member behind a rejecting firewall 1.5 s, then treats it as crashed, and readmits it', async () => {
 		const lost = cluster.agents[1]!;
-		const { last } = await death('REJECT both ways', lost, () => nft(lost.host, REJECT));
-		await nft(lost.host, 'delete table inet firewall');
+		let repair: (() => unknown) | undefined;
+		const { first, last } = await death('REJECT both ways', lost, async () => {
+			repair = await rejectTraffic(lost.host);
+		});
+		await repair?.();
 		const at = Date.now();
 		await cluster.isWhole();
 		figure(`REJECT both ways: all alive for all ${Date.now() - at} ms after its end`);
+		expect(first).toBeGreaterThan(1_500);
 		expect(last).toBeLessThan(SUSPICION_MS);
 	});
 
@@ -160,6 +145,20 @@ describeInNamespaces('failure detection among five agents', () => {
 			await cluster.agree();
 		},
 	);
+
+	it('marks a member that loses 40 % of its packets as degraded', async () => {
+		const [observer, , lossy] = cluster.agents as [Agent, Agent, Agent];
+		const at = Date.now();
+		const repair = await losePackets(cluster.network, lossy.host, 40);
+		const isMarked = async (agent: Agent): Promise<boolean> =>
+			(await cluster.members(agent)).some(({ ID, Degraded }) => ID === lossy.name && Degraded);
+		for (const agent of others(lossy)) await until(`${agent.name} has the mark`, () => isMarked(agent), DEAD_MS);
+		figure(`40 % loss: degraded in all views after ${Date.now() - at} ms`);
+		await repair();
+		await cluster.isWhole();
+		expect(await cluster.metric(observer, 'gossip_degraded_members')).toBe(1);
+		expect((await cluster.why(observer, lossy.name)).likely.text).toMatch(/^It is degraded/);
+	});
 });
 
 async function fillQueue(from: Host, to: Host): Promise<ChildProcess> {
