@@ -157,9 +157,9 @@ export interface Mesh extends Group, AsyncDisposable {
 	/** Current readiness, for health checks. A ready node stays ready, even in a partition, until it leaves, closes or loses its name. */
 	readonly readiness: Readiness;
 	/**
-	 * Up to `count` members (default 1) to send a request for the key to: alive ones in ring order, then suspects. So the
-	 * first is the owner, or its successor while the owner is suspect or degraded. If no member owns keys, the result is
-	 * this node.
+	 * Up to `count` members (default 1) to send a request for the key to: alive ones in ring order, then degraded ones,
+	 * then suspects. So the first is the owner, or its successor while the owner is degraded or suspect. If no member owns
+	 * keys, the result is this node.
 	 * @throws {TypeError} if the key has an unsupported type, or is an inexact number. @throws {RangeError} if `count` is below 1.
 	 */
 	route(key: RingKey, count?: number): readonly [Member, ...Member[]];
