@@ -1,30 +1,23 @@
 // The Socket.IO adapter with real servers in separate processes, and real clients.
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createAdapter } from '../../src/socket-io/index.ts';
 import { start } from '../support/mesh.ts';
-import { hasPackages, testPackage } from '../support/test-packages.ts';
+import { Running } from '../support/running.ts';
+import { type ClientSocket, connectClient } from '../support/socket-io/packages.ts';
+import { hasPackages } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';
 
 const PROGRAM = 'node_modules/.cache/socket-io-server.mjs';
 
-interface Socket {
-	readonly connected: boolean;
-	on(event: string, listener: (value: never) => unknown): void;
-	emitWithAck(...args: unknown[]): Promise<unknown>;
-	close(): void;
-}
-
-const servers = new Map<string, { readonly child: ChildProcess; readonly seed: string; readonly url: string }>();
-const sockets: Socket[] = [];
+const servers = new Map<string, { readonly child: Running; readonly seed: string; readonly url: string }>();
+const sockets: ClientSocket[] = [];
 
 async function startServer(name: string): Promise<void> {
 	const seeds = Array.from(servers.values(), ({ seed }) => seed);
-	const child = spawn(process.execPath, [PROGRAM, name, ...seeds], { stdio: ['ignore', 'pipe', 'inherit'] });
-	const [meshPort, httpPort] = String(await once(child.stdout, 'data')).split(/\s/);
+	const child = new Running(process.execPath, [PROGRAM, name, ...seeds]);
+	const [meshPort, httpPort] = (await child.until('it prints its ports', () => child.stdout, 60_000)).split(/\s/);
 	servers.set(name, { child, seed: `127.0.0.1:${meshPort}`, url: `http://127.0.0.1:${httpPort}` });
 	await allServersKnown();
 }
@@ -32,8 +25,7 @@ async function startServer(name: string): Promise<void> {
 async function stopServer(name: string, signal: NodeJS.Signals): Promise<unknown> {
 	const { child } = servers.get(name)!;
 	servers.delete(name);
-	child.kill(signal);
-	return (await once(child, 'exit'))[0];
+	return child.end(signal);
 }
 
 async function allServersKnown(): Promise<void> {
@@ -45,9 +37,7 @@ async function allServersKnown(): Promise<void> {
 }
 
 async function connect(name: string, room: string, { namespace = '/', bytes = 0 } = {}) {
-	const { io } = testPackage<{ io(url: string, options: object): Socket }>('socket.io-client');
-	const options = { auth: { room, bytes }, transports: ['websocket'], forceNew: true, reconnection: false };
-	const socket = io(servers.get(name)!.url + namespace, options);
+	const socket = connectClient(servers.get(name)!.url + namespace, { auth: { room, bytes } });
 	const events: unknown[] = [];
 	sockets.push(socket);
 	socket.on('event', (data) => events.push(data));
