@@ -1,6 +1,6 @@
 // Table rows for members: sorted by state, with the columns that all member tables share.
 
-import { durationText, type MemberObject, type MemberView } from '../../src/status/index.ts';
+import { durationText, type MemberObject, type MemberView, rttText } from '../../src/status/index.ts';
 import { isLive, type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import type { Column } from './table.ts';
 import { GLYPHS } from './terminal.ts';
@@ -59,12 +59,6 @@ export function percent(share: number): string {
 export function tagText(tags: Readonly<Record<string, string>>): string {
 	const entries = Object.entries(tags);
 	return entries.length === 0 ? '-' : entries.map(([name, value]) => `${name}=${value}`).join(',');
-}
-
-/** `0.8ms`, `140ms`, `1.9s`; `-` if not measured. */
-export function rttText(ms: number | null | undefined): string {
-	if (ms === null || ms === undefined) return '-';
-	return ms < 9.95 ? `${ms.toFixed(1)}ms` : durationText(ms);
 }
 
 /** `past`: the members come from a journal, without measurements. `now`: milliseconds since 1970, to calculate ages. */

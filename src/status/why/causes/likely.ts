@@ -119,5 +119,3 @@ export function adaptedText(rttMs: number | undefined, { config }: StatusSource)
 	const timeoutMs = adaptedTimeoutMs(config.ackTimeoutMs, rttMs ?? 0);
 	return timeoutMs > config.ackTimeoutMs ? ` At this distance, the timeout adapts to ${rttText(timeoutMs)}.` : '';
 }
-
-export const shortMs: typeof rttText = rttText;

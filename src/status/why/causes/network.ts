@@ -1,7 +1,7 @@
 // Causes in the network: blocked ports, lost packets, partitions and slow links.
 
 import { type Instant, type Member, sameAddress } from '../../../swim/index.ts';
-import { durationText } from '../../format/duration.ts';
+import { durationText, rttText } from '../../format/duration.ts';
 import { plural } from '../../format/units.ts';
 import type { StatusSource } from '../../source.ts';
 import { zoneOf } from '../../zone.ts';
@@ -17,7 +17,6 @@ import {
 	type Rule,
 	recentSince,
 	SLOW_PART,
-	shortMs,
 } from './likely.ts';
 
 export const degraded: Rule = ({ state, member }) => {
@@ -213,7 +212,7 @@ export const slowAcks: Rule = ({ state, probes, recorded, member, ackers, recove
 	const indirect = probes.slice(-BROKEN_PATH_PROBES).filter(({ answer }) => answer === 'helper');
 	if (indirect.length === BROKEN_PATH_PROBES) return undefined;
 	const adapted = adaptedText(source.rttMs(member.name), source);
-	const times = `acks take up to ${shortMs(acks.slowest)}, ackTimeout is ${durationText(timeoutMs)}`;
+	const times = `acks take up to ${rttText(acks.slowest)}, ackTimeout is ${durationText(timeoutMs)}`;
 	const next = [{ command: 'longbow-mesh doctor --only timing', about: 'compare round trips with the timeouts' }];
 	if (ackers.length > 0) {
 		return conclusion(
