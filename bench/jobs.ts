@@ -1,5 +1,5 @@
 // Measures 10,000 jobs on three processes that share one core: their start, their idle cost, and a tag update. Needs Linux.
-//   npm run bench -- jobs [--count 10000] [--json]
+//   npm run bench -- jobs [--count 10000] [--only <regular expression>] [--json]
 
 import { type ChildProcess, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -93,7 +93,13 @@ async function measure(report: Report, kind: Setup['kind'], count: number): Prom
 }
 
 async function main(): Promise<void> {
-	const { values } = parseArgs({ options: { count: { type: 'string', default: '10000' }, json: { type: 'boolean' } } });
+	const { values } = parseArgs({
+		options: {
+			count: { type: 'string', default: '10000' },
+			only: { type: 'string', default: '' },
+			json: { type: 'boolean' },
+		},
+	});
 	const report = new Report(
 		`${values.count} jobs on three processes that share one core; costs per process.`,
 		!!values.json,
@@ -101,7 +107,7 @@ async function main(): Promise<void> {
 	// The children inherit the core.
 	const [, core] = /Cpus_allowed_list:\s*(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))!;
 	execFileSync('taskset', ['--cpu-list', '--pid', core!, `${process.pid}`]);
-	for (const kind of KINDS) await measure(report, kind, Number(values.count));
+	for (const kind of KINDS) if (new RegExp(values.only).test(kind)) await measure(report, kind, Number(values.count));
 	report.print();
 }
 

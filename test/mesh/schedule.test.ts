@@ -165,6 +165,30 @@ describe('a schedule', () => {
 	);
 
 	it(
+		'runs more due times than fit into one round, each once and on its owner',
+		withJobs(async ({ cluster, start, warnings }) => {
+			const nodes = await start(['a', 'b']);
+			const runs: boolean[] = [];
+			for (const mesh of nodes)
+				for (let key = 0; key < 1_500; key++)
+					mesh.schedule(key, 10_000, () => runs.push(mesh.owns(key)), { quorum: 2 });
+			await cluster.sleep(19_000);
+			expect([runs.length, runs.includes(false), warnings]).toEqual([1_500, false, []]);
+		}),
+	);
+
+	it(
+		'can await leave in its run',
+		withJobs(async ({ cluster, start, log }) => {
+			const [a, b] = await start(['a', 'b']);
+			for (const mesh of [a, b])
+				mesh.schedule(keyOf(a), 10_000, async (due) => (mesh === a ? await a.leave() : logTo(log, b)(due)));
+			await cluster.until(() => b.member('a')?.state === 'left', { timeoutMs: 10_500 });
+			expect(await cluster.until(() => log[0])).toBe('b 20');
+		}),
+	);
+
+	it(
 		'sends nothing while it is not due',
 		withJobs(async ({ cluster, start, log }) => {
 			const nodes = await start(['a', 'b', 'c']);

@@ -1,23 +1,10 @@
 // What hand-over, leases, schedules and the checks share about the jobs of one group.
 
-import type { JobStatus } from '../../status/index.ts';
 import type { Instant, Member } from '../../swim/index.ts';
 import type { Scope } from '../scope.ts';
 import type { Job } from './job.ts';
 import type { JobMessage } from './protocol.ts';
-
-/** Why a job does not run. */
-export interface Wait {
-	readonly reason: NonNullable<JobStatus['reason']>;
-	readonly detail: string;
-}
-
-/** A warning about jobs, whose keys are listed between `before` and `after`. */
-export interface Report {
-	readonly code: string;
-	readonly before: string;
-	readonly after: string;
-}
+import type { Report } from './reports.ts';
 
 export interface GroupContext {
 	readonly scope: Scope;

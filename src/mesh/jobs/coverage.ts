@@ -1,11 +1,11 @@
 // Warns of jobs that run nowhere.
 
 import type { Instant } from '../../swim/index.ts';
-import { Batches, type GroupContext, type Wait } from './context.ts';
+import { Batches, type GroupContext } from './context.ts';
 import type { Job } from './job.ts';
 import type { Leases } from './leases.ts';
 import type { JobMessage } from './protocol.ts';
-import { IDLE_MS, notRunning } from './reports.ts';
+import { IDLE_MS, notRunning, type Wait } from './reports.ts';
 import { Schedule } from './schedules/schedule.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;

@@ -1,10 +1,10 @@
 // Jobs without a quorum: the new owner waits, for a limited time, until no other member runs the job.
 
 import type { Instant } from '../../swim/index.ts';
-import { Batches, type GroupContext, type Wait } from './context.ts';
+import { Batches, type GroupContext } from './context.ts';
 import type { Job, Term } from './job.ts';
 import { type JobMessage, POLL_MS } from './protocol.ts';
-import { jobsText, listText } from './reports.ts';
+import { jobsText, namesText, type Wait } from './reports.ts';
 
 /** How long a key must be held first. Members that join together learn of each other in this time. */
 export const SETTLE_MS = 1_000;
@@ -78,7 +78,8 @@ export class HandOver {
 	wait(now: Instant, term: Term): Wait {
 		const arrival = this.#arrivals.get(term);
 		const pending = arrival?.polls ? this.#pending(now, arrival) : [];
-		const detail = pending.length > 0 ? `${listText(pending)} may still run it` : 'the key has just moved to this node';
+		const detail =
+			pending.length > 0 ? `${namesText(pending)} may still run it` : 'the key has just moved to this node';
 		return { reason: 'hand-over', detail };
 	}
 
@@ -93,7 +94,7 @@ export class HandOver {
 				const pending = this.#pending(now, arrival);
 				const timeoutAt = job.term.since + TIMEOUT_MS;
 				arrival.isDone = pending.length === 0 || (now >= timeoutAt && arrival.polls >= POLLS_MIN);
-				if (arrival.isDone && pending.length > 0) overdue.add(listText(pending), job);
+				if (arrival.isDone && pending.length > 0) overdue.add(namesText(pending), job);
 				else if (now >= arrival.pollAt) {
 					for (const name of pending) checks.add(name, job);
 					arrival.polls++;

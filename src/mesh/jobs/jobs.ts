@@ -217,7 +217,7 @@ export class Jobs implements JobHost {
 				break;
 			default:
 				respond(this.ledger.receive(from, message));
-				if (type === 'reserved') group?.schedules.reserved(now, from.name, message);
+				group?.schedules.receive(now, from.name, message);
 		}
 	}
 }

@@ -1,26 +1,38 @@
 // Jobs with a quorum: claims votes in numbered rounds, and aborts a job whose lease has expired.
 
 import type { Instant } from '../../swim/index.ts';
-import type { GroupContext, Wait } from './context.ts';
+import type { GroupContext } from './context.ts';
 import type { Job } from './job.ts';
 import { type JobMessage, LEASE_MS, POLL_MS } from './protocol.ts';
+import type { Wait } from './reports.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
 const RENEW_MS = 1_000;
 /** Every claim lists all jobs. Only short ones are repeated early, or an overloaded group would add to its load. */
 const SHORT_CLAIM = 64;
 
+/** A job from its first claim until its votes are returned. */
+interface Candidate {
+	readonly job: Job;
+	isReturned: boolean;
+	/** The votes received since the latest claim, and between the two latest. Only for the status. */
+	votes: number;
+	earlierVotes: number;
+}
+
 interface Round {
 	readonly beganAt: Instant;
 	readonly majority: number;
 	readonly voters: Set<string>;
-	readonly votes: Map<Job, number>;
+	/** In the order of the claim, which the responses keep. */
+	readonly candidates: readonly Candidate[];
+	readonly votes: Uint32Array;
 }
 
 export class Leases {
 	readonly #context: GroupContext;
 	/** The jobs of the next round. */
-	readonly #claimed = new Set<Job>();
+	readonly #claimed = new Map<Job, Candidate>();
 	/** The rounds that can still give a lease, by number. */
 	readonly #rounds = new Map<number, Round>();
 	/** Jobs that another member still runs. Claiming them would take the votes of restarted voters from that run. */
@@ -42,14 +54,16 @@ export class Leases {
 	/** Called whenever the job or the group has changed. */
 	update(job: Job): void {
 		if (!job.term) this.#rivals.delete(job);
-		if (this.#needsVotes(job) === this.#claimed.has(job)) return;
-		if (this.#claimed.delete(job)) {
+		const candidate = this.#claimed.get(job);
+		if (this.#needsVotes(job) === (candidate !== undefined)) return;
+		if (candidate) {
+			this.#claimed.delete(job);
 			// The next claim returns the votes, so responses that are still in flight must not count.
 			job.leaseUntil = Number.NEGATIVE_INFINITY;
-			for (const { votes } of this.#rounds.values()) votes.delete(job);
+			candidate.isReturned = true;
 			this.#hasReturned = true;
 		} else {
-			this.#claimed.add(job);
+			this.#claimed.set(job, { job, isReturned: false, votes: 0, earlierVotes: 0 });
 			this.#hasAdded = true;
 		}
 	}
@@ -66,18 +80,22 @@ export class Leases {
 	granted(now: Instant, from: string, message: JobMessage): void {
 		const round = this.#rounds.get(message.round);
 		if (!round?.voters.delete(from)) return;
-		const ids = new Set(message.ids);
+		const { candidates, votes, majority } = round;
 		const until = round.beganAt + LEASE_MS;
-		for (const [job, before] of round.votes) {
-			if (!ids.has(job.id)) continue;
-			round.votes.set(job, before + 1);
-			if (before + 1 !== Math.max(job.quorum!, round.majority)) continue;
+		for (let i = 0, next = 0; i < candidates.length && next < message.ids.length; i++) {
+			const candidate = candidates[i]!;
+			const { job } = candidate;
+			if (job.id !== message.ids[next]) continue;
+			next++;
+			const count = ++votes[i]!;
+			candidate.votes = Math.max(candidate.votes, count);
+			if (candidate.isReturned || count !== Math.max(job.quorum!, majority)) continue;
 			if (now >= job.leaseUntil) {
 				// After a stall, this can come before the timer. Once `held` was false, it must stay false.
 				job.abort();
 				this.#context.wakeAt(now);
 			}
-			if (round.votes.has(job)) job.leaseUntil = Math.max(job.leaseUntil, until);
+			if (!candidate.isReturned) job.leaseUntil = Math.max(job.leaseUntil, until);
 		}
 		this.#expireBy(until);
 	}
@@ -86,7 +104,7 @@ export class Leases {
 	observe(now: Instant, name: string, { ids, running = 0 }: JobMessage): void {
 		let runs: Set<string> | undefined;
 		for (const job of this.#context.held) {
-			if (!job.quorum || !job.term || job.isStarted) continue;
+			if (!job.quorum || !job.term || job.isStarted || (running === 0 && !this.#rivals.has(job))) continue;
 			runs ??= new Set(ids.slice(0, running));
 			if (runs.has(job.id)) this.#rivals.set(job, { name, until: now + LEASE_MS });
 			else if (this.#rivals.get(job)?.name === name) this.#rivals.delete(job);
@@ -100,8 +118,8 @@ export class Leases {
 	wait(job: Job): Wait {
 		const rival = this.#rivals.get(job);
 		if (rival) return { reason: 'hand-over', detail: `the previous run on ${rival.name} has not ended` };
-		const votes = Math.max(0, ...Array.from(this.#rounds.values(), (round) => round.votes.get(job) ?? 0));
-		return { reason: 'votes', detail: `it has ${votes} of ${this.needed(job)} votes` };
+		const { votes = 0, earlierVotes = 0 } = this.#claimed.get(job) ?? {};
+		return { reason: 'votes', detail: `it has ${Math.max(votes, earlierVotes)} of ${this.needed(job)} votes` };
 	}
 
 	needed(job: Job): number {
@@ -127,7 +145,7 @@ export class Leases {
 			else this.#rivals.delete(job);
 			this.update(job);
 		}
-		for (const job of this.#claimed) {
+		for (const job of this.#claimed.keys()) {
 			if (now < job.leaseUntil) this.#expireBy(job.leaseUntil);
 			else job.abort();
 		}
@@ -138,21 +156,34 @@ export class Leases {
 		const isShort = claimed.size <= SHORT_CLAIM;
 		if (this.#hasAdded || this.#hasReturned) return isShort ? now : this.#claimedAt + POLL_MS;
 		if (claimed.size === 0) return NEVER;
-		return this.#claimedAt + (isShort && [...claimed].some((job) => now >= job.leaseUntil) ? POLL_MS : RENEW_MS);
+		return this.#claimedAt + (isShort && [...claimed.keys()].some((job) => now >= job.leaseUntil) ? POLL_MS : RENEW_MS);
 	}
 
 	#claim(now: Instant): void {
 		const context = this.#context;
 		for (const [number, { beganAt }] of this.#rounds) if (beganAt + LEASE_MS <= now) this.#rounds.delete(number);
-		const running: Job[] = [];
-		const waiting: Job[] = [];
-		const votes = new Map<Job, number>();
-		for (const job of this.#claimed) {
-			(job.isStarted || job.isActive ? running : waiting).push(job);
-			votes.set(job, 0);
+		const running: Candidate[] = [];
+		const waiting: Candidate[] = [];
+		for (const candidate of this.#claimed.values()) {
+			(candidate.job.isStarted || candidate.job.isActive ? running : waiting).push(candidate);
+			candidate.earlierVotes = candidate.votes;
+			candidate.votes = 0;
 		}
-		const sent = context.send(context.peers, 'claim', running.concat(waiting), { running: running.length });
-		this.#rounds.set(context.round, { beganAt: now, majority: this.#majority, voters: new Set(context.peers), votes });
+		const candidates = running.concat(waiting);
+		const sent = context.send(
+			context.peers,
+			'claim',
+			candidates.map(({ job }) => job),
+			{ running: running.length },
+		);
+		const votes = new Uint32Array(candidates.length);
+		this.#rounds.set(context.round, {
+			beganAt: now,
+			majority: this.#majority,
+			voters: new Set(context.peers),
+			candidates,
+			votes,
+		});
 		// Votes that a leaving node fails to return delay its successor until they expire.
 		if (this.#hasReturned) void context.scope.track(context.scope.within(POLL_MS, sent));
 		this.#claimedAt = now;

@@ -25,6 +25,13 @@ it.each([
 	{ round: '7' },
 	{ ids: ID },
 	{ ids: ['x'] },
+	{ running: -1 },
+	{ idle: [7] },
+	{ type: 'sync' },
+	{ type: 'sync', rows: [] },
+	{ type: 'sync', rows: [[0]] },
+	{ type: 'sync', rows: [[0, 9e15]] },
+	{ type: 'reserved', rows: [[0, 0, 0, 'x']] },
 	{ x: 'x'.repeat(2 ** 21) },
 ])('ignores invalid message %#', (fields) => {
 	expect(decodeJobMessage(Buffer.from(JSON.stringify({ ...CLAIM, ...fields })))).toBeUndefined();
@@ -37,6 +44,15 @@ it('binds a vote to one process until a later round returns it', () => {
 	expect(voter.vote(2, RESTARTED, { ...CLAIM, round: 9 })).toEqual([]);
 	voter.vote(3, A, { ...CLAIM, round: 8, ids: [] });
 	expect(voter.vote(4, RESTARTED, CLAIM)).toEqual([ID]);
+});
+
+it('renews the votes of a repeated claim, and returns those that a claim of equal length omits', () => {
+	const voter = new Voter(-VOTE_MS, () => ({}));
+	voter.vote(0, A, { ...CLAIM, ids: [ID, 'b'] });
+	expect(voter.vote(1_000, A, { ...CLAIM, round: 8, ids: [ID, 'b'] })).toEqual([ID, 'b']);
+	expect(voter.vote(VOTE_MS, RESTARTED, CLAIM)).toEqual([]);
+	expect(voter.vote(VOTE_MS, A, { ...CLAIM, round: 9, ids: [ID, 'c'] })).toEqual([ID, 'c']);
+	expect(voter.vote(VOTE_MS, RESTARTED, { ...CLAIM, ids: ['b', 'c'] })).toEqual(['b']);
 });
 
 it('gives a limited number of votes', () => {

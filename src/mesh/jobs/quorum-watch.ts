@@ -1,9 +1,9 @@
 // Warns of groups in which a quorum guarantees nothing, and of members that cannot take part.
 
 import type { Instant } from '../../swim/index.ts';
-import type { GroupContext, Report } from './context.ts';
+import type { GroupContext } from './context.ts';
 import type { Job } from './job.ts';
-import { jobsText, listText } from './reports.ts';
+import { jobsText, namesText, type Report } from './reports.ts';
 import { Schedule } from './schedules/schedule.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -46,7 +46,7 @@ export class QuorumWatch {
 		if (jobs.length === 0 || capable.size === members.length) this.#reported.delete(code);
 		else if (!this.#reported.has(code)) {
 			this.#reported.add(code);
-			const older = listText(members.map(({ name }) => name).filter((name) => !capable.has(name)));
+			const older = namesText(members.map(({ name }) => name).filter((name) => !capable.has(name)));
 			scope.warn(
 				code,
 				`${older} ${before} ${jobsText(jobs)}${after}; upgrade these members, or use a group without them`,

@@ -1,13 +1,26 @@
 // The warnings about jobs: one for all jobs with the same problem, and safe to print whatever their keys are.
 
+import { type JobStatus, listText } from '../../status/index.ts';
 import type { Scope } from '../scope.ts';
-import type { Report, Wait } from './context.ts';
 
 /** A job that should run is reported after this time, and so is an aborted run that has not returned. */
 export const IDLE_MS = 25_000;
 
 const LISTED_MAX = 20;
 const KEY_LENGTH_MAX = 200;
+
+/** Why a job does not run. */
+export interface Wait {
+	readonly reason: NonNullable<JobStatus['reason']>;
+	readonly detail: string;
+}
+
+/** A warning about jobs, whose keys are listed between `before` and `after`. */
+export interface Report {
+	readonly code: string;
+	readonly before: string;
+	readonly after: string;
+}
 
 const ADVICE: Partial<Record<Wait['reason'], string>> = {
 	'no-owner': 'check the tags and weights of the members',
@@ -48,13 +61,12 @@ export function notRunning({ reason, detail }: Wait): Report {
 	return { code: 'MESH_JOB_NOT_RUNNING', before: 'no reachable member runs', after: `: ${detail}; ${advice}` };
 }
 
-export function listText(items: readonly string[]): string {
-	const more = items.length - LISTED_MAX;
-	return items.slice(0, LISTED_MAX).map(keyText).join(', ') + (more > 0 ? ` and ${more} more` : '');
+export function namesText(names: readonly string[]): string {
+	return listText(names.map(keyText), LISTED_MAX);
 }
 
 export function jobsText(jobs: readonly Labelled[]): string {
-	return `the ${jobs.length === 1 ? 'job' : 'jobs'} ${listText(jobs.map(({ label }) => label))}`;
+	return `the ${jobs.length === 1 ? 'job' : 'jobs'} ${namesText(jobs.map(({ label }) => label))}`;
 }
 
 /** Keys often come from users, and must not forge lines of a log or control a terminal. */

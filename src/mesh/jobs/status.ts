@@ -1,9 +1,9 @@
 // The entry of one job in `status.jobs`.
 
 import type { JobStatus } from '../../status/index.ts';
-import type { Wait } from './context.ts';
 import type { Job } from './job.ts';
 import type { Tags } from './protocol.ts';
+import type { Wait } from './reports.ts';
 import { Schedule } from './schedules/schedule.ts';
 
 type Condition = Pick<JobStatus, 'state' | 'reason' | 'detail'>;

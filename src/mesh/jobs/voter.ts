@@ -3,12 +3,14 @@
 import type { Instant } from '../../swim/index.ts';
 import { groupId, IDS_MAX, type JobMessage, type Tags, VOTE_MS } from './protocol.ts';
 
+/** Shared by all ids that one claim was granted. */
 interface Vote {
 	readonly name: string;
 	readonly processId: number;
 	readonly group: string;
-	readonly round: number;
-	readonly until: Instant;
+	readonly ids: readonly string[];
+	round: number;
+	until: Instant;
 }
 
 export class Voter {
@@ -41,17 +43,27 @@ export class Voter {
 	}
 
 	/** Returns the granted ids. A claim lists all that its sender needs in the group, and so returns the other votes. */
-	vote(now: Instant, { name, processId }: Pick<Vote, 'name' | 'processId'>, claim: JobMessage): string[] {
+	vote(now: Instant, { name, processId }: Pick<Vote, 'name' | 'processId'>, claim: JobMessage): readonly string[] {
 		const votes = this.#votes;
 		const from = this.votesFrom(claim.group);
 		if (from === undefined || now < from) return [];
-		const given: Vote = { name, processId, group: groupId(claim.group), round: claim.round, until: now + VOTE_MS };
-		for (const [id, vote] of votes) {
-			const isReplaced = vote.processId === processId && vote.name === name && vote.group === given.group;
-			// The death of the holder frees nothing: it may only be unreachable.
-			if (vote.until <= now || (isReplaced && vote.round < given.round)) votes.delete(id);
-		}
-		const granted = claim.ids.filter((id) => !votes.has(id)).slice(0, IDS_MAX - votes.size);
+		const { ids, round } = claim;
+		const group = groupId(claim.group);
+		const isReplaced = (vote: Vote): boolean =>
+			vote.processId === processId && vote.name === name && vote.group === group && vote.round < round;
+		// Most claims repeat the previous one, and need not touch the table.
+		const previous = votes.get(ids[0]!);
+		if (
+			previous &&
+			isReplaced(previous) &&
+			previous.ids.length === ids.length &&
+			previous.ids.every((id, i) => id === ids[i])
+		)
+			return Object.assign(previous, { round, until: now + VOTE_MS }).ids;
+		// The death of the holder frees nothing: it may only be unreachable.
+		for (const [id, vote] of votes) if (vote.until <= now || isReplaced(vote)) votes.delete(id);
+		const granted = ids.filter((id) => !votes.has(id)).slice(0, IDS_MAX - votes.size);
+		const given: Vote = { name, processId, group, ids: granted, round, until: now + VOTE_MS };
 		for (const id of granted) votes.set(id, given);
 		return granted;
 	}

@@ -1,8 +1,9 @@
 // Claims due times at the other members, in rounds that end when all have responded or the time is up.
 
 import type { Instant } from '../../../swim/index.ts';
-import type { GroupContext, Wait } from '../context.ts';
+import type { GroupContext } from '../context.ts';
 import { type JobMessage, POLL_MS, type Row } from '../protocol.ts';
+import type { Wait } from '../reports.ts';
 import type { Schedule } from './schedule.ts';
 
 /** 2 s. Counts polls, because time in which this process was stalled says nothing about the other members. */

@@ -5,9 +5,9 @@ import type { Instant } from '../../../swim/index.ts';
 import { detached } from '../../async-context.ts';
 import { errorText } from '../../errors.ts';
 import type { ScheduleArguments } from '../../group.ts';
-import type { Wait } from '../context.ts';
 import { Job, type JobObserver, type Term } from '../job.ts';
 import type { Row } from '../protocol.ts';
+import type { Wait } from '../reports.ts';
 import { latestDue, nextDue } from './due-times.ts';
 import type { Entry } from './ledger.ts';
 

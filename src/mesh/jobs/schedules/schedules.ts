@@ -3,10 +3,10 @@
 import { weightOf } from '../../../ring/index.ts';
 import type { DueTimeCounts } from '../../../status/index.ts';
 import type { Instant } from '../../../swim/index.ts';
-import type { GroupContext, Wait } from '../context.ts';
+import type { GroupContext } from '../context.ts';
 import type { Leases } from '../leases.ts';
 import { type JobMessage, LEASE_MS, POLL_MS, type Row } from '../protocol.ts';
-import { IDLE_MS, notRunning } from '../reports.ts';
+import { IDLE_MS, notRunning, type Wait } from '../reports.ts';
 import { Claim, Claims } from './claims.ts';
 import { AHEAD_MS, type Ledger, type Moment, momentOf, SELF } from './ledger.ts';
 import type { Backlog, Schedule } from './schedule.ts';
@@ -16,6 +16,8 @@ const WALL_CHECK_MS = 60_000;
 /** If the owner has not claimed a due time by then, the other members do. */
 const STAND_IN_MS = 5_000;
 const RETRY_MS_MAX = 2_000;
+/** More due times wait for their turn. In longer rounds, a busy member would miss its timeouts and start again. */
+const ATTEMPTS_MAX = 500;
 /** A run that starts later than this counts as late. */
 const ON_TIME_MS = 1_000;
 /** How long `leave` waits for the members to learn what this node knows. */
@@ -45,6 +47,9 @@ export class Schedules {
 	/** Schedules that wait for their lease, or for the responses to their claim. */
 	readonly #leasing = new Set<Schedule>();
 	readonly #claiming = new Map<Schedule, Claim>();
+	readonly #queued = new Set<Schedule>();
+	/** Until then a member works through its own due times, and stand-ins would only compete with it. */
+	#busyUntil: Instant = Number.NEGATIVE_INFINITY;
 	/** Schedules that the members have not been sent yet, and the members that have been sent all others. */
 	readonly #added = new Set<Schedule>();
 	#synced = new Set<string>();
@@ -54,6 +59,10 @@ export class Schedules {
 		this.#parts = parts;
 		this.#context = parts.context;
 		this.#claims = new Claims(parts.context);
+	}
+
+	get #isFull(): boolean {
+		return this.#leasing.size + this.#claiming.size >= ATTEMPTS_MAX;
 	}
 
 	add(schedule: Schedule): void {
@@ -71,8 +80,10 @@ export class Schedules {
 		this.#synced.delete(name);
 	}
 
-	reserved(now: Instant, from: string, message: JobMessage): void {
-		this.#claims.receive(now, from, message);
+	/** The ledger has taken the message already. */
+	receive(now: Instant, from: string, message: JobMessage): void {
+		if (message.type === 'reserved') this.#claims.receive(now, from, message);
+		if (message.type === 'reserve' && 2 * message.ids.length >= ATTEMPTS_MAX) this.#busyUntil = now + STAND_IN_MS;
 	}
 
 	/** Why a due time has not started, or why none is near. */
@@ -99,6 +110,11 @@ export class Schedules {
 		for (const schedule of this.#leasing) if (step.now < schedule.leaseUntil) this.#woken.add(schedule);
 		for (const schedule of this.#woken) {
 			this.#woken.delete(schedule);
+			this.#advance(step, schedule);
+		}
+		for (const schedule of this.#queued) {
+			if (this.#isFull) break;
+			this.#queued.delete(schedule);
 			this.#advance(step, schedule);
 		}
 		this.#send(this.#context.schedulers, 'settle', [...step.settled.keys()], [...step.settled.values()]);
@@ -139,6 +155,7 @@ export class Schedules {
 		}
 		if (schedule.isRemoved) {
 			this.all.delete(schedule);
+			this.#queued.delete(schedule);
 			return;
 		}
 		this.#parts.ledger.correct(step, schedule.entry);
@@ -166,7 +183,11 @@ export class Schedules {
 		const standInAt = now + STAND_IN_MS * (1 + jitter / 5);
 		schedule.backlog ??= { since: now, standInAt, retryAt: now, failures: 0, wait: undefined, isReported: false };
 		const { backlog } = schedule;
-		const turnAt = (): Instant => Math.max(backlog.retryAt, schedule.owner === name ? now : backlog.standInAt);
+		const turnAt = (): Instant =>
+			Math.max(
+				backlog.retryAt,
+				schedule.owner === name ? now : Math.max(backlog.standInAt, this.#busyUntil + 1_000 * jitter),
+			);
 		if (!mayRun) backlog.wait = { reason: 'not-ready', detail: 'this node is not ready' };
 		else if (this.#leasing.has(schedule)) this.#lease(step, schedule);
 		else if (!this.#claiming.has(schedule) && now >= turnAt()) this.#attempt(step, schedule, backlog);
@@ -189,7 +210,8 @@ export class Schedules {
 			step.queries.push(schedule);
 			backlog.wait = undefined;
 			backlog.retryAt = step.now + STAND_IN_MS;
-		} else {
+		} else if (this.#isFull) this.#queued.add(schedule);
+		else {
 			schedule.hold(step.now);
 			if (schedule.quorum) this.#leasing.add(schedule);
 			else this.#claim(step, schedule);
