@@ -60,7 +60,8 @@ export async function runIdleJobs(world: NodeWorld, warnings: string[]): Promise
 			stops.set(instance, isScheduled ? schedule() : mesh.own(KEY, run, options));
 		},
 	});
-	const timing = { protocolPeriodMs: 1_500, suspicionTimeoutMs: world.pick([3_000, 60_000]) };
+	// The time to suspect a paused owner counts too, so probes are not much slower than by default.
+	const timing = { protocolPeriodMs: 400, suspicionTimeoutMs: world.pick([3_000, 60_000]) };
 	for (let i = 0; i < size; i++) await addWorker(world, timing);
 	await cluster.sleep(7_000);
 	const owner = world.latest(world.running[0]!.mesh.ring.owner(KEY)!);

@@ -63,7 +63,7 @@ export async function runScheduleSeed(seed: number, onTrace?: (trace: readonly s
 		}).finally(() => onTrace?.(trace));
 	};
 	await run(seed % 2 === 0 ? runRollouts : runFaults);
-	if (seed % 10 > 1) return;
+	if (seed % 5 !== 3) return;
 	const warnings: string[] = [];
 	await run((world) => runIdleJobs(world, warnings), { onWarning: ({ message }) => warnings.push(message) });
 }
@@ -90,6 +90,8 @@ async function runRollouts(world: NodeWorld): Promise<void> {
 	for (let count = quorum ? 4 : 7; count > 0; count--) {
 		const old = world.running[0]!;
 		if (world.chance(0.7)) await schedules.nearDueTime(old);
+		// The member takes over keys at once, while the others still own them in their views.
+		if (world.chance(0.5)) await world.running.at(-1)!.mesh.setWeight(world.pick([2, 8]));
 		const hasSurge = size === 1 || world.chance(0.5);
 		if (hasSurge) await (await addMember(world)).mesh.ready();
 		await world.leave(old);

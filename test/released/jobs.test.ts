@@ -74,4 +74,16 @@ await describeReleases(({ directory }) => {
 			for (const { status } of [first, second]) expect(status.counters.rejected).toEqual({});
 		});
 	});
+
+	it('runs a schedule whose key the released member owns, with a warning and without a message to it', async () => {
+		const warnings: string[] = [];
+		const old = await start('old', OPTIONS, await createMeshOf(directory));
+		const a = await start('a', { ...OPTIONS, seeds: [at(old)], onWarning: ({ code }) => warnings.push(code) });
+		await agree([old, a], 'a old');
+		let runs = 0;
+		a.schedule(keyOf(old), 100, () => runs++);
+		await until('it has run and warned', () => runs >= 3 && warnings.length > 0);
+		expect(warnings).toEqual(['MESH_SCHEDULE_UNSUPPORTED']);
+		expect(old.status.counters.traffic.user.packetsReceived).toBe(0);
+	});
 }, RELEASES_WITH_CHANNELS);
