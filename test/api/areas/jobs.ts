@@ -26,9 +26,8 @@ export function jobs(world: NodeWorld): Area {
 			for (const job of JOBS) {
 				await world.eventually('job-runs-on-one-member', 10_000, () => {
 					const runners = world.running.filter(({ id }) => active.has(`${job} on ${id}`));
-					return (
-						!(runners.length === 1 && runners[0]?.mesh.owns(job)) && `${job} runs on [${runners.map(({ id }) => id)}]`
-					);
+					const isOnOwner = runners.length === 1 && runners[0]!.mesh.ring.owner(job) === runners[0]!.name;
+					return !isOnOwner && `${job} runs on [${runners.map(({ id }) => id)}]`;
 				});
 			}
 		},

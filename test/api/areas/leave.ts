@@ -45,7 +45,7 @@ export function leave(world: NodeWorld): Area {
 			leaveAfterStoppingJob: scene(async (leaver) => {
 				const { id, mesh, process } = leaver;
 				let key = 0;
-				while (!mesh.owns(key)) key++;
+				while (mesh.ring.owner(key) !== mesh.name) key++;
 				let state = 'waiting';
 				const stop = mesh.own(key, async () => {
 					state = 'running';
