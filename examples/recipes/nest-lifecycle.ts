@@ -1,6 +1,7 @@
 // The start and shutdown order with NestJS. The owner of a product answers every request for its price.
 
 import 'reflect-metadata';
+import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Controller, Get, Inject, Injectable, Module, Param, ServiceUnavailableException } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
@@ -67,5 +68,9 @@ class PricesController {
 class AppModule {}
 
 const app = await NestFactory.create(AppModule, { logger: ['warn', 'error'] });
+app.use((_: unknown, response: ServerResponse, next: () => void) => {
+	if (!app.get(Prices).serving) response.setHeader('connection', 'close');
+	next();
+});
 await app.listen(Number(PORT), HOST);
 process.once('SIGTERM', () => app.close());

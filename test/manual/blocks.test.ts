@@ -51,6 +51,11 @@ describe('excerpts', () => {
 		expect(differences).toEqual([]);
 	});
 
+	it('include every block that shuts a service down, apart from the programs that test/package runs from the README', () => {
+		const others = blocks.filter((block) => block.page !== 'README.md' && !excerpts.includes(block));
+		expect(others.filter(({ code }) => /SIGTERM|SIGINT|\.leave\(/.test(code))).toEqual([]);
+	});
+
 	it('come from files that a test runs', () => {
 		const tests = readdirSync(join(repository, 'test'), { withFileTypes: true })
 			.filter((entry) => entry.isDirectory() && entry.name !== 'tools')

@@ -1,7 +1,7 @@
 // Runs the recipes for the start and shutdown order under load, with PostgreSQL as their database.
 
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { Balancer, DRAIN_MS } from '../support/balancer.ts';
+import { Balancer, DRAIN_MS, outcomeOf } from '../support/balancer.ts';
 import { freePort } from '../support/ports.ts';
 import { buildRecipe } from '../support/recipes.ts';
 import { Running } from '../support/running.ts';
@@ -15,11 +15,13 @@ describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && has
 
 	beforeAll(async () => {
 		postgres = await startPostgres();
-		// Each query takes 50 ms, so that requests are in flight at every step. Those of the second process's start
-		// take 2 s.
+		// A price takes 50 ms, so that requests are in flight at every step. Those from 50 on take 2 s, which is longer
+		// than the drain, and so does the first query of the new process.
 		await postgres.pool.query(`
-			CREATE VIEW products AS SELECT id::text, 100 AS price FROM generate_series(0, 49) AS id, pg_sleep(
-				CASE WHEN current_setting('application_name') = 'new' AND current_query() LIKE '%LIMIT 1' THEN 2 ELSE 0.05 END)`);
+			CREATE VIEW products AS SELECT id::text, 100 + length(pg_sleep(CASE
+				WHEN id >= 50 OR current_setting('application_name') = 'new' AND current_query() LIKE '%LIMIT 1' THEN 2
+				ELSE 0.05 END)::text) AS price
+			FROM generate_series(0, 55) AS id`);
 	});
 
 	afterAll(() => postgres?.stop());
@@ -28,10 +30,9 @@ describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && has
 		'of %s by a process that starts slowly fails no request, and both exit by themselves',
 		async (recipe) => {
 			const program = await buildRecipe(recipe);
-			const seed = await freePort();
+			const [oldPort, seed] = [await freePort(), await freePort()];
 			using balancer = new Balancer<{ url: string }>();
-			async function start(NAME: string, gossipPort: number): Promise<Running> {
-				const port = await freePort();
+			async function start(NAME: string, port: number, gossipPort: number): Promise<Running> {
 				const ports = { PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, SEEDS: `127.0.0.1:${seed}` };
 				const env = { ...postgres.env, ...ports, NAME, PGAPPNAME: NAME, DRAIN_MS: `${DRAIN_MS}` };
 				const running = new Running(process.execPath, [program], { env, title: NAME });
@@ -45,13 +46,15 @@ describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && has
 				expect([await running.closed, running.printed]).toEqual([0, '']);
 			}
 
-			const old = await start('old', seed);
+			const old = await start('old', oldPort, seed);
 			let replacement: Running | undefined;
 			const outcomes = await underLoad(
 				() => balancer.next()?.url,
 				async () => {
-					replacement = await start('new', await freePort());
+					replacement = await start('new', await freePort(), await freePort());
+					const slow = [50, 51, 52, 53, 54, 55].map((id) => outcomeOf(`http://127.0.0.1:${oldPort}/${id}`));
 					await stop(old);
+					expect(failuresOf(await Promise.all(slow))).toEqual({});
 				},
 			);
 			expect(failuresOf(outcomes)).toEqual({});
