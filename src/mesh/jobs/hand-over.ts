@@ -90,16 +90,23 @@ export class HandOver {
 		for (const job of context.waiting) {
 			if (job.quorum || !job.term) continue;
 			const arrival = this.#arrival(job.term);
-			if (!arrival.isDone && now >= job.term.since + SETTLE_MS) {
-				const pending = this.#pending(now, arrival);
-				const timeoutAt = job.term.since + TIMEOUT_MS;
-				arrival.isDone = pending.length === 0 || (now >= timeoutAt && arrival.polls >= POLLS_MIN);
-				if (arrival.isDone && pending.length > 0) overdue.add(namesText(pending), job);
-				else if (now >= arrival.pollAt) {
-					for (const name of pending) checks.add(name, job);
-					arrival.polls++;
-					arrival.pollAt = now < timeoutAt ? Math.min(now + POLL_MS, timeoutAt) : now + POLL_MS;
-				}
+			if (arrival.isDone) continue;
+			const isSettled = now >= job.term.since + SETTLE_MS;
+			if (!isSettled) {
+				context.wakeAt(arrival.pollAt);
+				continue;
+			}
+			const pending = this.#pending(now, arrival);
+			const timeoutAt = job.term.since + TIMEOUT_MS;
+			const hasTimedOut = now >= timeoutAt && arrival.polls >= POLLS_MIN;
+			if (pending.length === 0) arrival.isDone = true;
+			else if (hasTimedOut) {
+				arrival.isDone = true;
+				overdue.add(namesText(pending), job);
+			} else if (now >= arrival.pollAt) {
+				for (const name of pending) checks.add(name, job);
+				arrival.polls++;
+				arrival.pollAt = now < timeoutAt ? Math.min(now + POLL_MS, timeoutAt) : now + POLL_MS;
 			}
 			if (!arrival.isDone) context.wakeAt(arrival.pollAt);
 		}
