@@ -89,9 +89,13 @@ async function runRollouts(world: NodeWorld): Promise<void> {
 	const from = world.cluster.now + 1_000;
 	for (let count = quorum ? 4 : 7; count > 0; count--) {
 		const old = world.running[0]!;
-		if (world.chance(0.7)) await schedules.nearDueTime(old);
-		// The member takes over keys at once, while the others still own them in their views.
-		if (world.chance(0.5)) await world.running.at(-1)!.mesh.setWeight(world.pick([2, 8]));
+		if (size > 1 && world.chance(0.25)) {
+			// The member takes over keys at once, while the others still own them in their views.
+			const newest = world.running.at(-1)!;
+			await schedules.nearDueTime(newest, -10);
+			await newest.mesh.setWeight(4);
+		}
+		if (world.chance(0.6)) await schedules.nearDueTime(old);
 		const hasSurge = size === 1 || world.chance(0.5);
 		if (hasSurge) await (await addMember(world)).mesh.ready();
 		await world.leave(old);

@@ -43,10 +43,13 @@ export class Schedules implements Area {
 	}
 
 	/** Waits until shortly before or after the next due time by the clock of the instance, where faults hurt most. */
-	nearDueTime({ process: { clock } }: Instance): Promise<void> {
+	nearDueTime({ process: { clock } }: Instance, offsetMs: number = this.#offsetMs()): Promise<void> {
 		const untilMs = SPACING_MS - (clock.wallMs(clock.now()) % SPACING_MS);
-		const offsetMs = this.#world.pick([-1_000, -300, -300, 0, 0]) + this.#world.below(300);
 		return this.#world.cluster.sleep(Math.max(0, untilMs + offsetMs));
+	}
+
+	#offsetMs(): number {
+		return this.#world.pick([-1_000, -100, 0, 0, 0]) + this.#world.below(300);
 	}
 
 	/** Checks every due time from `from` until now. */
