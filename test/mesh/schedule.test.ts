@@ -96,6 +96,37 @@ describe('a schedule', () => {
 		})(),
 	);
 
+	it.each([0, 300, 600, 900])('runs once when a slow member takes the key %i ms before a due time', (earlyMs) =>
+		withJobs(async ({ cluster, start, log }) => {
+			const nodes = await start(['a', 'b', 'c']);
+			const key = keyOf(nodes[0]);
+			await nodes[0].setWeight(0);
+			for (const mesh of nodes) mesh.schedule(key, 10_000, logTo(log, mesh));
+			await cluster.sleep(9_990 - earlyMs - cluster.now);
+			const heal = cluster.link('a', ['b', 'c'], { delayMs: 1_100 });
+			await nodes[0].setWeight(1);
+			await cluster.sleep(4_000);
+			heal();
+			await cluster.sleep(5_000);
+			expect(log).toEqual([expect.stringMatching(/ 10$/)]);
+		})(),
+	);
+
+	it.each([
+		[undefined, 700],
+		[2, 700],
+		[2, 3_000],
+	])('keeps running with quorum %s while its owner crashes every %i ms', (quorum, upMs) =>
+		withJobs(async ({ cluster, log }) => {
+			for (const name of ['a', 'b', 'c'])
+				await cluster.start({ name }, (mesh) => mesh.schedule('k', 15_000, logTo(log, mesh), { quorum }));
+			await cluster.sleep(6_000);
+			const owner = cluster.node('a').ring.owner('k')!;
+			while (cluster.now < 58_000) await cluster.restart(owner).then(() => cluster.sleep(upMs));
+			expect(log.map((line) => line.slice(2))).toEqual(['15', '30', '45']);
+		})(),
+	);
+
 	it(
 		'skips a due time that is later than lateMs, with one warning',
 		withJobs(async ({ cluster, start, log, warnings }) => {

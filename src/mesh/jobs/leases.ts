@@ -15,6 +15,8 @@ const SHORT_CLAIM = 64;
 interface Candidate {
 	readonly job: Job;
 	isReturned: boolean;
+	/** Whether all voters have responded to a round, and some but too few have voted for it. */
+	isSplit: boolean;
 	/** The votes received since the latest claim, and between the two latest. Only for the status. */
 	votes: number;
 	earlierVotes: number;
@@ -63,7 +65,7 @@ export class Leases {
 			candidate.isReturned = true;
 			this.#hasReturned = true;
 		} else {
-			this.#claimed.set(job, { job, isReturned: false, votes: 0, earlierVotes: 0 });
+			this.#claimed.set(job, { job, isReturned: false, isSplit: false, votes: 0, earlierVotes: 0 });
 			this.#hasAdded = true;
 		}
 	}
@@ -97,7 +99,13 @@ export class Leases {
 			}
 			if (!candidate.isReturned) job.leaseUntil = Math.max(job.leaseUntil, until);
 		}
+		if (round.voters.size === 0) this.#noteSplits(now, round);
 		this.#expireBy(until);
+	}
+
+	/** Whether the job has votes that are of no use to it, and that another member may lack. */
+	isSplit(job: Job): boolean {
+		return this.#claimed.get(job)?.isSplit === true;
 	}
 
 	/** Learns from the claim of another member which jobs it still runs. */
@@ -131,6 +139,13 @@ export class Leases {
 		if (!job.quorum) return false;
 		const mayWin = !this.#rivals.has(job) && this.#context.peers.size >= this.needed(job);
 		return job.isStarted || job.isActive || (job.term !== undefined && mayWin);
+	}
+
+	#noteSplits(now: Instant, { candidates, votes }: Round): void {
+		for (const [i, candidate] of candidates.entries()) {
+			candidate.isSplit = votes[i]! > 0 && now >= candidate.job.leaseUntil;
+			if (candidate.isSplit) this.#context.wakeAt(now);
+		}
 	}
 
 	#expireBy(at: Instant): void {

@@ -1,6 +1,6 @@
 // Claims due times at the other members, in rounds that end when all have responded or the time is up.
 
-import type { Instant } from '../../../swim/index.ts';
+import { type Instant, isLive } from '../../../swim/index.ts';
 import type { GroupContext } from '../context.ts';
 import { type JobMessage, POLL_MS, type Row } from '../protocol.ts';
 import type { Wait } from '../reports.ts';
@@ -10,6 +10,8 @@ import type { Schedule } from './schedule.ts';
 const POLLS = 8;
 /** A crashed member is suspect for seconds, and would delay every run. */
 const SUSPECT_POLLS = 2;
+/** 7 s. Two claimants that each have the responses of a majority have met at some member; others may only be slow. */
+const MINORITY_POLLS = 28;
 
 /** The claim of one due time, and the responses to it. */
 export class Claim {
@@ -62,6 +64,8 @@ interface Round {
 	readonly claims: ReadonlyMap<string, Claim>;
 	readonly voters: ReadonlySet<string>;
 	readonly pending: Set<string>;
+	/** Including that of this node. */
+	responses: number;
 	polls: number;
 	pollAt: Instant;
 }
@@ -84,7 +88,7 @@ export class Claims {
 		const rows = claims.map(({ schedule: { entry }, dueAt }): Row => [entry.since, entry.last, dueAt]);
 		void context.send(pending, 'reserve', schedules, { rows });
 		const byId = new Map(claims.map((claim) => [claim.schedule.id, claim]));
-		const round = { claims: byId, voters: context.schedulers, pending, polls: 0, pollAt: now + POLL_MS };
+		const round = { claims: byId, voters: context.schedulers, pending, responses: 1, polls: 0, pollAt: now + POLL_MS };
 		this.#rounds.set(context.round, round);
 		context.wakeAt(now);
 	}
@@ -92,6 +96,7 @@ export class Claims {
 	receive(now: Instant, from: string, { round: number, ids, rows = [] }: JobMessage): void {
 		const round = this.#rounds.get(number);
 		if (!round?.pending.delete(from)) return;
+		round.responses++;
 		for (const [i, row] of rows.entries()) round.claims.get(ids[i]!)?.count(from, row, round.voters.has(from));
 		this.#context.wakeAt(now);
 	}
@@ -104,7 +109,7 @@ export class Claims {
 				round.polls++;
 				round.pollAt = now + POLL_MS;
 			}
-			if ([...round.pending].some((name) => round.polls < this.#patience(name))) this.#context.wakeAt(round.pollAt);
+			if (round.polls < this.#patience(round)) this.#context.wakeAt(round.pollAt);
 			else {
 				this.#rounds.delete(number);
 				ended.push(round);
@@ -113,8 +118,10 @@ export class Claims {
 		return ended.flatMap(({ claims }) => [...claims.values()]);
 	}
 
-	#patience(name: string): number {
-		const state = this.#context.member(name)?.state;
-		return state === 'alive' ? POLLS : state === 'suspect' ? SUSPECT_POLLS : 0;
+	#patience({ pending, responses }: Round): number {
+		const silent = [...pending].flatMap((name) => this.#context.member(name) ?? []).filter(isLive);
+		if (silent.length === 0) return 0;
+		if (silent.length >= responses) return MINORITY_POLLS;
+		return silent.some(({ state }) => state === 'alive') ? POLLS : SUSPECT_POLLS;
 	}
 }

@@ -107,7 +107,8 @@ export class Schedules {
 		const step: Step = { ...momentOf(scope), jitter, claims: [], queries: [], settled: new Map() };
 		this.#sync();
 		for (const claim of this.#claims.step(step.now)) this.#decide(step, claim);
-		for (const schedule of this.#leasing) if (step.now < schedule.leaseUntil) this.#woken.add(schedule);
+		for (const schedule of this.#leasing)
+			if (step.now < schedule.leaseUntil || this.#parts.leases.isSplit(schedule)) this.#woken.add(schedule);
 		for (const schedule of this.#woken) {
 			this.#woken.delete(schedule);
 			this.#advance(step, schedule);
@@ -220,7 +221,8 @@ export class Schedules {
 
 	#lease(step: Step, schedule: Schedule): void {
 		const hasLease = step.now < schedule.leaseUntil;
-		if (!hasLease && step.now < schedule.term!.since + LEASE_MS) return;
+		// Votes that a process holds when it crashes block all others for seconds, so useless ones are returned at once.
+		if (!hasLease && !this.#parts.leases.isSplit(schedule) && step.now < schedule.term!.since + LEASE_MS) return;
 		this.#leasing.delete(schedule);
 		if (hasLease) this.#claim(step, schedule);
 		else {
