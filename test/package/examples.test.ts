@@ -119,13 +119,20 @@ describe('http-service in separate processes', () => {
 		return (await reply.json()) as Answer;
 	}
 
+	/** Sequentially: on a busy machine, many concurrent requests would exceed the forwarding timeout. */
+	async function askAll(through: Started, keys: readonly string[]): Promise<Answer[]> {
+		const answers: Answer[] = [];
+		for (const key of keys) answers.push(await ask(through, key));
+		return answers;
+	}
+
 	/** Starts three services and waits until each has all three in its ring. */
 	async function startThree(): Promise<readonly [Started, Started, Started]> {
 		const first = await startApi('api-1', []);
 		const services = [first, await startApi('api-2', [first.gossip]), await startApi('api-3', [first.gossip])] as const;
 		const keys = Array.from({ length: 40 }, (_, i) => `probe:${i}`);
 		const owners = async (through: Started): Promise<string> =>
-			[...new Set((await Promise.all(keys.map((key) => ask(through, key)))).map(({ by }) => by))].sort().join();
+			[...new Set((await askAll(through, keys)).map(({ by }) => by))].sort().join();
 		for (const service of services) {
 			await until('all own keys', async () => (await owners(service)) === 'api-1,api-2,api-3', 30_000);
 		}
@@ -135,17 +142,11 @@ describe('http-service in separate processes', () => {
 	it('answers every request with one hop at most, also when a process is killed', async () => {
 		const [first, second, third] = await startThree();
 		const keys = Array.from({ length: 200 }, (_, i) => `user:${i}`);
-		// Send sequentially: on a busy machine, hundreds of concurrent requests would exceed the forwarding timeout.
-		const askAll = async (through: Started): Promise<Answer[]> => {
-			const answers: Answer[] = [];
-			for (const key of keys) answers.push(await ask(through, key));
-			return answers;
-		};
 		let before: Answer[] = [];
 		// On a busy machine a member may be briefly suspected, and routing skips it meanwhile.
 		const agree = async (): Promise<boolean> => {
-			before = await askAll(first);
-			const elsewhere = await askAll(second);
+			before = await askAll(first, keys);
+			const elsewhere = await askAll(second, keys);
 			return elsewhere.every(({ by }, i) => by === before[i]!.by);
 		};
 		await until('both services route to the same owners', agree, 30_000);
@@ -153,7 +154,7 @@ describe('http-service in separate processes', () => {
 		expect(before.every(({ by, hops }) => (by === 'api-1') === (hops === 0))).toBe(true);
 
 		await third.process.end();
-		const after = await askAll(first);
+		const after = await askAll(first, keys);
 		expect(new Set(after.map(({ hops }) => hops))).toEqual(new Set([0, 1]));
 		// Surviving members keep their keys; those of the killed member move to their successors.
 		const kept = after.filter((_, i) => before[i]!.by !== 'api-3').map(({ by }) => by);
