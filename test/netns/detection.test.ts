@@ -1,9 +1,11 @@
 // Detection of crashed and stuck processes on real kernels: fast with refused connections, otherwise by suspicion
 // timeout.
 
-import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { staysFor } from '../interop/support/quiet.ts';
+import { runInTest } from '../support/run-in-test.ts';
+import type { Running } from '../support/running.ts';
 import { until } from '../support/until.ts';
 import type { Agent } from './support/agent.ts';
 import { Cluster, DEAD_MS, figure } from './support/cluster.ts';
@@ -112,7 +114,7 @@ describeInNamespaces('failure detection among five agents', () => {
 	])('%s: declares the agent dead after the suspicion timeout, then readmits it', async (what, full) => {
 		const stuck = cluster.agents[4]!;
 		const at = Date.now();
-		let crowd: ChildProcess | undefined;
+		let crowd: Running | undefined;
 		const { first } = await death(what, stuck, async () => {
 			stuck.signal('SIGSTOP');
 			if (full) crowd = await fillQueue(cluster.agents[0]!.host, stuck.host);
@@ -121,7 +123,7 @@ describeInNamespaces('failure detection among five agents', () => {
 		await staysFor(9_000 - (Date.now() - at), async () => {
 			for (const agent of others(stuck)) expect(`${agent.those('dead')}`).toBe(stuck.name);
 		});
-		crowd?.kill();
+		await crowd?.end();
 		stuck.signal('SIGCONT');
 		await cluster.isWhole();
 	});
@@ -161,11 +163,9 @@ describeInNamespaces('failure detection among five agents', () => {
 	});
 });
 
-async function fillQueue(from: Host, to: Host): Promise<ChildProcess> {
+async function fillQueue(from: Host, to: Host): Promise<Running> {
 	const program = [process.execPath, '-e', FILL_QUEUE, to.address];
-	const child = spawn('ip', ['netns', 'exec', from.namespace, ...program], {
-		stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-	});
-	await new Promise((resolve) => child.once('message', resolve));
-	return child;
+	const crowd = runInTest('ip', ['netns', 'exec', from.namespace, ...program], { ipc: true });
+	await once(crowd.child, 'message');
+	return crowd;
 }
