@@ -14,7 +14,6 @@ const LIMITS = {
 	handles: 45,
 	timers: 30,
 	members: HOSTS - 1 + RECENT_GUESTS,
-	silentTombstones: RECENT_GUESTS,
 	updates: HOSTS - 1 + RECENT_GUESTS,
 	relays: HOSTS,
 	streams: 2 * HOSTS,
@@ -35,6 +34,8 @@ export class Leaks {
 		this.#limit(id, 'memory growth in MB', this.growthMb(id), MEMORY_GROWTH_MB_MAX);
 		// Seeds, members stored before a restart, and crashed members, which stay until the book is full.
 		this.#limit(id, 'bookAddresses', measured.bookAddresses ?? 0, 2 * HOSTS + guests);
+		// The agent lists every guest for an hour, and each state exchange with it can restore their tombstones.
+		this.#limit(id, 'silentTombstones', measured.silentTombstones ?? 0, HOSTS + guests);
 		for (const [name, limit] of Object.entries(LIMITS))
 			this.#limit(id, name, measured[name as keyof typeof LIMITS] ?? 0, limit);
 	}
