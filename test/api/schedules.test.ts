@@ -6,6 +6,8 @@ import { type Edit, importEdited } from '../support/without.ts';
 import { runScheduleSeed } from './schedule-seed.ts';
 
 const SEEDS = Array.from({ length: IS_SLOW_SUITE ? 40 : 4 }, (_, i) => i + 1);
+/** An owner in a crash loop, whose lost claims kept a schedule from being reported. */
+const REGRESSIONS = [248];
 const MUTANT_SEEDS_MAX = 400;
 
 const MUTANTS: readonly [rule: string, invariant: string, edit: Edit][] = [
@@ -35,7 +37,7 @@ const MUTANTS: readonly [rule: string, invariant: string, edit: Edit][] = [
 	],
 ];
 
-it.each(SEEDS)('seed %i breaks no invariant of schedules', async (seed) => {
+it.each([...SEEDS, ...REGRESSIONS])('seed %i breaks no invariant of schedules', async (seed) => {
 	await expect(runScheduleSeed(seed)).resolves.toBeUndefined();
 });
 

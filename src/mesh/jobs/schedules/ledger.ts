@@ -30,6 +30,8 @@ export interface Entry {
 	since: number;
 	/** The latest due time that was started or skipped. */
 	last: number;
+	/** The latest due time that was given up after a lost claim. */
+	lost: number;
 	/** A claim whose outcome is not known. */
 	claim: (Process & { readonly dueAt: number; readonly at: Instant }) | undefined;
 	/** The member that has started the latest run. */
@@ -122,10 +124,12 @@ export class Ledger {
 		for (const [i, row] of rows.entries()) {
 			const id = ids[i]!;
 			const [since, last, dueAt = 0] = row;
+			const known = this.#entries.get(id)?.last ?? 0;
 			const entry = this.merge(at, id, row);
 			if (type === 'settle') {
 				this.settle(entry, from);
 				if (dueAt > 0 && dueAt === entry.last) entry.runner = from.name;
+				else if (entry.last > known) entry.lost = entry.last;
 			} else if (type === 'reserve' || (type === 'sync' && (entry.since < since || entry.last > last))) {
 				response.ids.push(id);
 				response.rows.push(type === 'sync' ? [entry.since, entry.last] : this.reserve(at, entry, from, dueAt));
@@ -158,7 +162,7 @@ export class Ledger {
 				this.#entries.delete(oldest);
 			}
 			const unset = { claim: undefined, runner: undefined, onChange: undefined };
-			entry = { since: 0, last: 0, isRunning: false, usedAt: at.now, ...unset };
+			entry = { since: 0, last: 0, lost: 0, isRunning: false, usedAt: at.now, ...unset };
 			this.#entries.set(id, entry);
 			this.#foreign.add(id);
 		}

@@ -262,7 +262,7 @@ export class Schedules {
 		if (wait?.reason === 'clock') ledger.warnOfClock(`${wait.detail}, so this node does not run its schedules`);
 		if (lostAt > schedule.entry.last) {
 			this.#skip(schedule, lostAt, 1, 'the member that claimed it has stopped responding, and may not have run it');
-			ledger.merge(step, schedule.id, [0, lostAt]);
+			ledger.merge(step, schedule.id, [0, lostAt]).lost = lostAt;
 		}
 		ledger.settle(schedule.entry, SELF);
 		if (!wait) ledger.merge(step, schedule.id, [0, dueAt]);
