@@ -63,6 +63,7 @@ export async function runScheduleSeed(seed: number, onTrace?: (trace: readonly s
 		}).finally(() => onTrace?.(trace));
 	};
 	await run(seed % 2 === 0 ? runRollouts : runFaults);
+	if (seed % 15 === 5) await run(runCutClaim);
 	if (seed % 5 !== 3) return;
 	const warnings: string[] = [];
 	await run((world) => runIdleJobs(world, warnings), { onWarning: ({ message }) => warnings.push(message) });
@@ -104,6 +105,17 @@ async function runRollouts(world: NodeWorld): Promise<void> {
 		await next.ready();
 	}
 	await schedules.checkAll('due-time-runs-once', from);
+}
+
+/** The owner is cut off between its lease and the responses to its claim, which random faults rarely hit. */
+async function runCutClaim(world: NodeWorld): Promise<void> {
+	const schedules = new Schedules(world, 2);
+	schedules.onRepeat = (detail) => world.check('quorum-due-time-runs-at-most-once', false, detail);
+	await start(world, 3);
+	await world.cluster.sleep(3_000);
+	const owner = await schedules.nextOwner();
+	await world.cluster.sleep(45 + world.below(40));
+	await CUTS.isolation!(world, owner);
 }
 
 async function runFaults(world: NodeWorld): Promise<void> {

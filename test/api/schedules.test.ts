@@ -10,7 +10,7 @@ const SEEDS = Array.from({ length: IS_SLOW_SUITE ? 40 : 4 }, (_, i) => i + 1);
 const REGRESSIONS = [248];
 const MUTANT_SEEDS_MAX = 400;
 
-const MUTANTS: readonly [rule: string, invariant: string, edit: Edit][] = [
+const MUTANTS: readonly [rule: string, invariant: string, ...edits: Edit[]][] = [
 	['a new member learns the schedules', 'due-time-runs-once', { find: '\t\tthis.#sync();\n', replace: '' }],
 	[
 		'a due time that has passed is run late',
@@ -29,6 +29,8 @@ const MUTANTS: readonly [rule: string, invariant: string, edit: Edit][] = [
 		'a quorum stores the claim',
 		'quorum-due-time-runs-at-most-once',
 		{ find: 'if (this.#stored < needed)', replace: 'if (false)' },
+		// Waiting for a majority would otherwise outlast the lease, and hide the missing rule.
+		{ find: 'return MINORITY_POLLS;', replace: 'return POLLS;' },
 	],
 	[
 		'a job is reported if no run is known',
@@ -41,12 +43,16 @@ it.each([...SEEDS, ...REGRESSIONS])('seed %i breaks no invariant of schedules', 
 	await expect(runScheduleSeed(seed)).resolves.toBeUndefined();
 });
 
-it.runIf(IS_SLOW_SUITE).each(MUTANTS)('without the rule that %s, the search breaks %s', async (_, invariant, edit) => {
-	const mutant = await importEdited<{ runScheduleSeed: typeof runScheduleSeed }>('../test/api/schedule-seed.ts', [
-		edit,
-	]);
-	const search = async (): Promise<void> => {
-		for (let seed = 1; seed <= MUTANT_SEEDS_MAX; seed++) await mutant.runScheduleSeed(seed);
-	};
-	await expect(search()).rejects.toThrow(`[${invariant}]`);
-});
+it.runIf(IS_SLOW_SUITE).each(MUTANTS)(
+	'without the rule that %s, the search breaks %s',
+	async (_, invariant, ...edits) => {
+		const mutant = await importEdited<{ runScheduleSeed: typeof runScheduleSeed }>(
+			'../test/api/schedule-seed.ts',
+			edits,
+		);
+		const search = async (): Promise<void> => {
+			for (let seed = 1; seed <= MUTANT_SEEDS_MAX; seed++) await mutant.runScheduleSeed(seed);
+		};
+		await expect(search()).rejects.toThrow(`[${invariant}]`);
+	},
+);

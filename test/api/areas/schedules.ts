@@ -48,6 +48,17 @@ export class Schedules implements Area {
 		return this.#world.cluster.sleep(Math.max(0, untilMs + offsetMs));
 	}
 
+	/** Waits until a key is due by the clock of its owner, and resolves to that owner. */
+	async nextOwner(): Promise<Instance> {
+		const world = this.#world;
+		const index = Math.ceil((world.cluster.now + 2_000) / SPACING_MS) % KEYS.length;
+		const owner = world.latest(world.running[0]!.mesh.ring.owner(KEYS[index]!)!);
+		const { clock } = owner.process;
+		const now = clock.wallMs(clock.now()) - EPOCH_MS;
+		await world.cluster.sleep(dueAfter(index, now) - now);
+		return owner;
+	}
+
 	#offsetMs(): number {
 		return this.#world.pick([-1_000, -100, 0, 0, 0]) + this.#world.below(300);
 	}
