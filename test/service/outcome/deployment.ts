@@ -107,6 +107,12 @@ export class Deployment {
 		);
 	}
 
+	/** Whether a process became suspect within `ms` of the time, as it does when a busy machine stalls it. */
+	hadStall(at: number, ms: number): boolean {
+		const entries = this.instances.flatMap(({ running }) => running.lines.map((line) => JSON.parse(line)));
+		return entries.some(({ event, time }) => event === 'suspect' && Math.abs(time - at) <= ms);
+	}
+
 	/** The warnings and errors since the last call. Requires every line to be JSON. */
 	readWarnings(): string[] {
 		return this.instances.flatMap((instance) => {

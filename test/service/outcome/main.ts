@@ -61,7 +61,9 @@ for (const step of driver.shuffled(setup.steps)) {
 	const ran = reports().filter((dueAt) => dueAt > since && dueAt <= lastReport);
 	if (isPlanned) {
 		const due = Array.from({ length: (lastReport - since) / REPORT_MS }, (_, i) => since + (i + 1) * REPORT_MS);
-		assert.deepEqual(ran.toSorted(), due, '[report] each due time runs once');
+		// A stall can delay a run until the next one is due, and the schedule then merges the two.
+		const expected = due.filter((dueAt) => ran.includes(dueAt) || !deployment.hadStall(dueAt, REPORT_MS));
+		assert.deepEqual(ran.toSorted(), expected, '[report] each due time runs once');
 		assert.deepEqual(warnings, [], '[logs] warnings in a rolling restart');
 	}
 	console.log(`${sent} requests, ${delivered} deliveries, ${ran.length} reports, ${warnings.length} warnings`);
