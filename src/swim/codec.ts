@@ -91,7 +91,7 @@ export interface PacketHandler {
 	directMessage?(message: DirectMessage): void;
 	/** Handles the acknowledgement of a direct message. */
 	directAck?(ack: DirectAck): void;
-	/** @internal */
+	/** Handles a report of packet loss (X32: degraded members). @internal */
 	lossReport?(report: LossReport): void;
 	/** Part of the packet, or all of it, was rejected. Messages before it have been delivered. */
 	rejected(code: RejectCode, detail: string): void;
@@ -194,7 +194,7 @@ export interface Codec {
 	directAck(ack: DirectAck): Uint8Array;
 	/** Encodes a propagation beacon. */
 	beacon(number: number, ageMs: number): Uint8Array;
-	/** @internal Only nodes with channels send one (X32: degraded members). */
+	/** Encodes a report of packet loss; only nodes with channels send one. @internal */
 	lossReport?(report: LossReport): Uint8Array;
 
 	/** Creates a stream decoder. The `dialer` is the side that opened the stream; only it writes the label header. */
