@@ -82,7 +82,10 @@ describe('memory', () => {
 		async (members) => {
 			const [warm, known] = [membersOf(1), membersOf(members)];
 			await bytesPerMember(20, warm, 1);
-			expect(await bytesPerMember(20, known, members)).toBeLessThanOrEqual(64);
+			// Code that is compiled or discarded meanwhile moves a single sample by up to 3 bytes.
+			const samples: number[] = [];
+			while (samples.length < 5) samples.push(await bytesPerMember(20, known, members));
+			expect(samples.sort((a, b) => a - b)[2]).toBeLessThanOrEqual(64);
 		},
 	);
 });
