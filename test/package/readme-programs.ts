@@ -31,17 +31,16 @@ export async function checkFirstProgram(project: string, app: string): Promise<v
 	const code = app.replaceAll('7946', `${seed}`).replaceAll('7947', `${other}`);
 	writeFileSync(join(project, 'app.mjs'), code);
 	writeFileSync(join(project, 'twin.mjs'), code.replace(/\$\{port\}/, String(seed)));
-	const all = [
-		start(project, 'app.mjs', seed),
-		start(project, 'app.mjs', other),
-		start(project, 'app.mjs', await freePort()),
-	];
+	const all = [start(project, 'app.mjs', seed), start(project, 'app.mjs', other)];
 	const last = (each: Started): string => each.process.printed.trimEnd().split('\n').at(-1)!;
 	const agreeOn = (count: number) => (): boolean =>
 		last(all[0]!).startsWith(`${count} here; user:42 belongs to api-`) &&
 		all.every((each) => last(each) === last(all[0]!));
+	// The program prints its first line before it handles signals, so the process that leaves must have printed two.
+	await until('the seeds agree', agreeOn(2));
+	all.push(start(project, 'app.mjs', await freePort()));
 	await until('all three agree', agreeOn(3));
-	const leaving = all.pop()!;
+	const leaving = all.splice(1, 1)[0]!;
 	expect(await leaving.process.end('SIGINT')).toBe(0);
 	// A process prints no further updates once it has left.
 	expect(last(leaving)).toMatch(/^3 here; /);
