@@ -18,7 +18,7 @@ export interface MixedMesh {
 	end(): Promise<void>;
 }
 
-/** Resolves when the agents see each other. `keys` is the key file format: one key per line, or Serf's JSON array. */
+/** Resolves when the agents see each other and are ready. `keys` is the key file format: one key per line, or Serf's JSON array. */
 export async function startMixedMesh({ binary }: BuiltRelease, keys: 'lines' | 'serf' = 'lines'): Promise<MixedMesh> {
 	const directory = await mkdtemp(join(tmpdir(), 'longbow-mixed-'));
 	const [keysFile, journal] = [join(directory, 'keys'), join(directory, 'released.lbj')];
@@ -39,6 +39,8 @@ export async function startMixedMesh({ binary }: BuiltRelease, keys: 'lines' | '
 				const { code } = await cli(['members', '--addr', status, '--expect', '2']);
 				return code === 0;
 			});
+		for (const { name, metrics } of agents)
+			await until(`${name} is ready`, async () => (await fetch(`http://${metrics}/readyz`)).ok);
 		return { released, current, journal, end };
 	} catch (error) {
 		await end();
