@@ -32,6 +32,7 @@ const NAMES: Readonly<Record<keyof MeshListeners, true>> = {
 	restart: true,
 	conflict: true,
 	rebalance: true,
+	missed: true,
 	event: true,
 };
 

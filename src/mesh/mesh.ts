@@ -109,6 +109,11 @@ export interface MeshListeners {
 	 * `ring` is `Mesh.ring`; `before` keeps the owners from before the change.
 	 */
 	rebalance: (ring: RingView, before: RingView) => void;
+	/**
+	 * This node may have lost one-way messages, so state that they keep current, such as a cache, may be stale. `from` is
+	 * their sender, if there is one and it is known. Losses in quick succession cause one event.
+	 */
+	missed: (event: { readonly from: string | undefined }) => void;
 	/** All events in order. */
 	event: (event: MeshEvent) => void;
 }

@@ -73,6 +73,7 @@ export {
 	type VerdictKind,
 	verdictOf,
 } from './live/verdict.ts';
+export type { MessagesStatus } from './messages-status.ts';
 export { NodeStatus } from './node-status.ts';
 export { median, quantile } from './quantile.ts';
 export type { StatusSource } from './source.ts';

@@ -34,6 +34,7 @@ export interface NodeStatusParts {
 	onEvent?(listener: (event: MeshEvent) => void): () => void;
 	jobs?(): StatusSource['jobs'];
 	dueTimes?(): StatusSource['dueTimes'];
+	messages?(): StatusSource['messages'];
 	/** Also called at the end of each probe. */
 	onProbe?: Memberlist['onProbe'];
 }
@@ -89,7 +90,15 @@ export class NodeStatus {
 		}
 	}
 
-	#sourceOf({ machine, now, wallMs, jobs, dueTimes, onEvent = noSubscription }: NodeStatusParts): StatusSource {
+	#sourceOf({
+		machine,
+		now,
+		wallMs,
+		jobs,
+		dueTimes,
+		messages,
+		onEvent = noSubscription,
+	}: NodeStatusParts): StatusSource {
 		const views = this.#views;
 		return {
 			get self() {
@@ -112,6 +121,9 @@ export class NodeStatus {
 			},
 			get dueTimes() {
 				return dueTimes?.();
+			},
+			get messages() {
+				return messages?.();
 			},
 			get sizes() {
 				return machine.sizes;

@@ -14,6 +14,7 @@ import type {
 import type { EventLogView } from './event-log.ts';
 import type { DueTimeCounts, JobStatus } from './job-status.ts';
 import type { LiveHistoryView } from './live/live-history.ts';
+import type { MessagesStatus } from './messages-status.ts';
 import type { HeardView, ViewsSummary } from './views.ts';
 import type { EvidenceView } from './why/evidence.ts';
 
@@ -38,6 +39,8 @@ export interface StatusSource {
 	readonly jobs?: readonly JobStatus[] | undefined;
 	/** The totals of all schedules, including stopped ones; undefined if the node has never registered one. */
 	readonly dueTimes?: DueTimeCounts | undefined;
+	/** Traffic and losses; undefined if the node has never sent or received a message. */
+	readonly messages?: MessagesStatus | undefined;
 	/** Sizes of the tables that network input can fill. */
 	readonly sizes: Memberlist['sizes'];
 	/** Hosts with the most rejected input, highest first. */

@@ -17,6 +17,8 @@ export const SINCE = {
 	schedules: 7,
 	socketIoHub: 7,
 	degradedMembers: 7,
+	registries: 7,
+	flowControl: 7,
 } as const;
 
 /** What a node with channels announces. */

@@ -25,6 +25,7 @@ export class ChannelHub implements ChannelListener {
 	onRestart: ((name: string) => void) | undefined;
 	readonly #parts: ChannelHubParts;
 	readonly #receivers: (Receiver | undefined)[] = [];
+	readonly #dropListeners: (Receiver | undefined)[] = [];
 	readonly #cancelExit: () => void;
 	#channels: Channels | undefined;
 	#isExiting = false;
@@ -50,6 +51,7 @@ export class ChannelHub implements ChannelListener {
 				if (!channel.isLocal && rulesOf(record).isCounted) this.#parts.machine.counters.messages.received++;
 				this.#receivers[kindOf(record)]?.(channel, record);
 			},
+			dropped: (channel, record) => this.#dropListeners[kindOf(record)]?.(channel, record),
 			restarted: (name) => this.onRestart?.(name),
 			isExiting: () => this.#isExiting,
 		});
@@ -59,6 +61,11 @@ export class ChannelHub implements ChannelListener {
 	/** Sets the receiver of a kind. */
 	on(kind: Kind, receiver: Receiver): void {
 		this.#receivers[kind] = receiver;
+	}
+
+	/** Sets the listener for each record of a kind that a recipient has not acknowledged. It can run during a step. */
+	onDrop(kind: Kind, listener: Receiver): void {
+		this.#dropListeners[kind] = listener;
 	}
 
 	/** Skips members without channels. Resolves when all others have acknowledged or lost the message. */

@@ -47,6 +47,7 @@ export interface ChannelHost {
 	sendPacket(to: Address, batch: Uint8Array): void;
 	/** Schedules delivery and `flush`, and then `tick` until the channel is idle. */
 	wake(channel: Channel): void;
+	dropped(channel: Channel, record: Uint8Array): void;
 	/** The member is the process `actual`, and has rejected a batch for `addressed`. */
 	redirect(name: string, addressed: number, actual: number): void;
 }
@@ -86,7 +87,7 @@ export class Channel implements LinkOwner {
 		this.name = name;
 		this.processId = processId;
 		this.isLocal = name === host.port.name;
-		this.outgoing = new SendQueue(this.isLocal, start);
+		this.outgoing = new SendQueue(this.isLocal, start, (record) => host.dropped(this, record));
 	}
 
 	wake(): void {

@@ -26,6 +26,7 @@ const RETENTION_MS = 2 * STALL_MS_MAX;
 
 export interface ChannelsParts extends Omit<LinksParts, 'runtime'>, Consumer {
 	readonly scope: Scope;
+	dropped(channel: Channel, record: Uint8Array): void;
 	/** The process that this member's messages were sent to has ended. */
 	restarted(name: string): void;
 	/** Whether the process is running its `exit` listeners, so that no later turn can send. */
@@ -98,7 +99,10 @@ export class Channels implements ChannelHost, ChannelListener, Sender {
 			else full.push(channel);
 			this.wake(channel);
 		}
-		for (const channel of full) message.settle(channel.isLocal, false);
+		for (const channel of full) {
+			message.settle(channel.isLocal, false);
+			this.dropped(channel, record);
+		}
 		if (this.#parts.isExiting()) this.flushLast();
 		return full;
 	}
@@ -129,6 +133,10 @@ export class Channels implements ChannelHost, ChannelListener, Sender {
 
 	wake(channel: Channel): void {
 		this.scheduler.wake(channel);
+	}
+
+	dropped(channel: Channel, record: Uint8Array): void {
+		this.#parts.dropped(channel, record);
 	}
 
 	redirect(name: string, addressed: number, actual: number): void {

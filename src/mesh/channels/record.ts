@@ -26,6 +26,7 @@ const RULES: Readonly<Record<number, Rules>> = {
 	[Kind.request]: { queueFactor: 1, isCounted: true, delaysLeave: 'local', waitsForSubscribers: false },
 	[Kind.reply]: { queueFactor: 2, isCounted: true, delaysLeave: true, waitsForSubscribers: false },
 	[Kind.job]: { queueFactor: 2, isCounted: false, delaysLeave: false, waitsForSubscribers: false },
+	[Kind.registry]: { queueFactor: 2, isCounted: false, delaysLeave: false, waitsForSubscribers: false },
 };
 
 /** A received record of another kind is acknowledged and ignored. */

@@ -21,14 +21,16 @@ export class SendQueue {
 	end: number;
 	bytes = 0;
 	readonly #isLocal: boolean;
+	readonly #onDrop: (record: Uint8Array) => void;
 	readonly #unread = new Fifo<Entry>();
 	/** One-way messages that wait for subscribers at the recipient. Counting them here limits its memory. */
 	readonly #undelivered = new Fifo<Entry>();
 	#readAt = 0;
 	#deliveredAt = 0;
 
-	constructor(isLocal: boolean, start: number) {
+	constructor(isLocal: boolean, start: number, onDrop: (record: Uint8Array) => void) {
 		this.#isLocal = isLocal;
+		this.#onDrop = onDrop;
 		this.read = start;
 		this.sent = start;
 		this.end = start;
@@ -109,6 +111,7 @@ export class SendQueue {
 		const entry = (this.#undelivered.length > 0 ? this.#undelivered : this.#unread).shift();
 		this.#advance(entry.end);
 		this.#settle(entry, false);
+		this.#onDrop(entry.message.record);
 	}
 
 	#advance(position: number): void {

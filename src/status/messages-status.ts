@@ -1,0 +1,42 @@
+// The status of a node's messages: traffic by member, stalled topics and losses.
+
+import type { Instant } from '../swim/index.ts';
+
+/** The messages of a node. Requests and replies count as messages. */
+export interface MessagesStatus {
+	/** The other alive and suspect members with which this node has exchanged messages, sorted by name. */
+	readonly members: readonly {
+		readonly name: string;
+		/** Messages that it has acknowledged, and messages received from it. */
+		readonly sent: number;
+		readonly received: number;
+		/** Messages for it that were not acknowledged. */
+		readonly lost: number;
+		/** One-way messages from it that this node is known to have missed. */
+		readonly missed: number;
+		readonly queuedMessages: number;
+		readonly queuedBytes: number;
+	}[];
+	/** The topics whose messages this node drops, because their subscribers or handlers do not finish. */
+	readonly stalledTopics: readonly {
+		readonly topic: string;
+		readonly since: Instant;
+		/** Calls that have not finished. */
+		readonly running: number;
+		/** Messages that were dropped, and requests that were rejected. */
+		readonly dropped: number;
+	}[];
+	/** One-way messages that this node is known to have missed, from all senders and itself. */
+	readonly missed: number;
+	/** The latest loss in either direction; `null` if there was none. A member that leaves or restarts causes none. */
+	readonly lastLoss: {
+		readonly at: Instant;
+		readonly direction: 'outgoing' | 'incoming';
+		/** The recipient or the sender, which can be this node; `null` if it is not known. */
+		readonly member: string | null;
+		/** `null` if it is not known. */
+		readonly topic: string | null;
+		/** `dead`: the sender had declared the recipient dead. `expired`: its queue made no progress. */
+		readonly reason: 'queue-full' | 'expired' | 'stalled-topic' | 'dead';
+	} | null;
+}
