@@ -51,6 +51,13 @@ export interface JobStatus {
 		| null;
 	/** The reason in words, or the error of a failed job; otherwise `null`. The wording can change. */
 	readonly detail: string | null;
+	/** When the current run on this node began, or else when this node learned of the owner; in RFC 3339. */
+	readonly since?: string;
+	/**
+	 * Present while the job should run and does not: after the warning `MESH_JOB_NOT_RUNNING`, in the state `failed`, and
+	 * after three failures in a row. The start of the outage, in RFC 3339.
+	 */
+	readonly downSince?: string;
 	/** Present for a job of `schedule`. */
 	readonly schedule?: ScheduleStatus;
 }

@@ -171,6 +171,7 @@ describe('a node', () => {
 				state: 'standby',
 				reason: null,
 				detail: null,
+				since: expect.any(String),
 			});
 		}),
 	);

@@ -113,6 +113,13 @@ export class Coverage {
 		return { reason: 'unconfirmed', detail: `the owner ${job.owner} does not confirm that it has started` };
 	}
 
+	/** The start of the outage that this node has reported, while it lasts. */
+	reportedSince(job: Job): Instant | undefined {
+		const entry = this.#entries.get(job);
+		const since = entry?.isReported ? Math.min(entry.gapSince, entry.idleSince) : NEVER;
+		return since < NEVER ? since : undefined;
+	}
+
 	/** Schedules need no queries: every member notices a due time that is not claimed. */
 	#canFind(job: Job): boolean {
 		const { mayRun, peers } = this.#context;

@@ -134,7 +134,7 @@ export class JobGroup implements GroupContext, JobObserver {
 	}
 
 	add(job: Job): void {
-		job.owner = this.#ownerOf(job);
+		job.assign(this.#ownerOf(job));
 		this.jobs.add(job);
 		this.#byId.set(job.id, [...(this.#byId.get(job.id) ?? []), job]);
 		if (job instanceof Schedule) this.schedules.add(job);
@@ -239,7 +239,7 @@ export class JobGroup implements GroupContext, JobObserver {
 		if (view === this.#view) return;
 		this.#view = view;
 		for (const job of this.jobs) {
-			job.owner = this.#ownerOf(job);
+			job.assign(this.#ownerOf(job));
 			const isDue = job instanceof Schedule && job.backlog !== undefined;
 			if (isDue || this.held.has(job) || (job.owner === this.name && !(job instanceof Schedule)))
 				this.#changed.add(job);

@@ -43,6 +43,12 @@ export class Job {
 	readonly label: string;
 	readonly quorum: number | undefined;
 	owner: string | undefined;
+	/** When this node learned of the current owner. */
+	ownedAt: Instant;
+	/** When the latest run on this node began. */
+	startedAt: Instant = 0;
+	/** The first of the failures in a row. */
+	failedAt: Instant = 0;
 	term: Term | undefined;
 	/** With a quorum, the job may run until then. */
 	leaseUntil: Instant = Number.NEGATIVE_INFINITY;
@@ -64,6 +70,7 @@ export class Job {
 		this.key = key;
 		this.label = key instanceof Uint8Array ? Buffer.from(key).toString('hex') : String(key);
 		this.quorum = quorum;
+		this.ownedAt = this.#now;
 	}
 
 	/** True until the signal aborts: a function that has returned may have left timers running. */
@@ -82,6 +89,11 @@ export class Job {
 
 	get #now(): Instant {
 		return this.#group.scope.runtime.clock.now();
+	}
+
+	assign(owner: string | undefined): void {
+		if (owner !== this.owner) this.ownedAt = this.#now;
+		this.owner = owner;
 	}
 
 	hold(now: Instant): void {
@@ -123,7 +135,7 @@ export class Job {
 		const abort = new AbortController();
 		const { signal } = abort;
 		const held = (): boolean => this.#abort === abort && (!this.quorum || this.#now < this.leaseUntil);
-		const startedAt = this.#now;
+		this.startedAt = this.#now;
 		this.#abort = abort;
 		this.isActive = true;
 		term.hasStarted = true;
@@ -135,7 +147,7 @@ export class Job {
 			// A function written without a quorum may have a second parameter of its own.
 			if (held()) await (this.quorum ? run(signal, held) : run(signal));
 		} catch (error) {
-			if (!signal.aborted) this.fail(error, term, startedAt);
+			if (!signal.aborted) this.fail(error, term);
 			else if ((error as Error | undefined)?.name !== 'AbortError') this.warn('after its abort', error);
 		}
 		this.isActive = false;
@@ -144,18 +156,23 @@ export class Job {
 		this.#group.changed(this);
 	}
 
-	protected fail(error: unknown, term: Term, startedAt: Instant): void {
+	protected fail(error: unknown, term: Term): void {
+		const now = this.#now;
 		term.error = errorText(error);
+		if (now - this.startedAt > RETRY_MS_MAX) term.failures = 0;
+		if (term.failures === 0) this.noteFailure();
 		if (!this.#definition.retry) {
 			this.warn('and has stopped; pass { retry: true } to own to restart it', error);
 			return;
 		}
-		const now = this.#now;
-		if (now - startedAt > RETRY_MS_MAX) term.failures = 0;
 		const delayMs = Math.min(RETRY_MS * 2 ** term.failures++, RETRY_MS_MAX);
 		term.retryAt = now + delayMs;
 		this.abort();
 		this.warn(`and restarts in ${delayMs / 1_000} s`, error);
+	}
+
+	protected noteFailure(): void {
+		this.failedAt = this.#now;
 	}
 
 	protected warn(outcome: string, error: unknown): void {

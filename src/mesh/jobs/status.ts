@@ -1,22 +1,46 @@
 // The entry of one job in `status.jobs`.
 
-import type { JobStatus } from '../../status/index.ts';
+import { type JobStatus, rfc3339 } from '../../status/index.ts';
+import type { Instant } from '../../swim/index.ts';
+import type { GroupContext } from './context.ts';
+import type { Coverage } from './coverage.ts';
 import type { Job } from './job.ts';
 import type { Tags } from './protocol.ts';
 import type { Wait } from './reports.ts';
 import { Schedule } from './schedules/schedule.ts';
 
 type Condition = Pick<JobStatus, 'state' | 'reason' | 'detail'>;
+type Group = Pick<GroupContext, 'name' | 'scope'> & { readonly tags: Tags; readonly coverage: Coverage };
+
+/** A job with `retry` counts as not running after this many failures in a row. */
+const FAILURES = 3;
 
 /** `explain` says why the job waits, if it does. */
-export function jobStatus(
-	job: Job,
-	{ name, tags }: { readonly name: string; readonly tags: Tags },
-	explain: () => Wait | undefined,
-): JobStatus {
-	const common = { key: job.label, group: { ...tags }, quorum: job.quorum ?? null, owner: job.owner ?? null };
-	if (!(job instanceof Schedule)) return { ...common, ...(active(job) ?? returned(job) ?? waiting(explain())) };
-	return { ...common, ...(overrun(job) ?? active(job) ?? resting(job, name, explain())), schedule: job.status };
+export function jobStatus(job: Job, group: Group, explain: () => Wait | undefined): JobStatus {
+	const time = (at: Instant): string => rfc3339(group.scope.runtime.clock.wallMs(at));
+	const isSchedule = job instanceof Schedule;
+	const condition = isSchedule
+		? (overrun(job) ?? active(job) ?? resting(job, group.name, explain()))
+		: (active(job) ?? returned(job) ?? waiting(explain()));
+	const downAt = downSince(job, condition, group.coverage);
+	return {
+		key: job.label,
+		group: { ...group.tags },
+		quorum: job.quorum ?? null,
+		owner: job.owner ?? null,
+		...condition,
+		since: time(job.isActive ? job.startedAt : job.ownedAt),
+		...(downAt !== undefined && { downSince: time(downAt) }),
+		...(isSchedule && { schedule: job.status }),
+	};
+}
+
+/** Follows the warnings, so that the status and the log agree. */
+function downSince(job: Job, { state, reason }: Condition, coverage: Coverage): Instant | undefined {
+	if (state === 'failed' || (reason === 'retry' && job.term!.failures >= FAILURES)) return job.failedAt;
+	if (state !== 'waiting' || reason === 'not-due') return undefined;
+	const backlog = job instanceof Schedule ? job.backlog : undefined;
+	return coverage.reportedSince(job) ?? (backlog?.isReported ? backlog.since : undefined);
 }
 
 function overrun({ isActive, isStarted, backlog }: Schedule): Condition | undefined {

@@ -50,6 +50,7 @@ export interface InfoObject {
 	/** The member's ring `share` and its ratio to the fair share (`fair`); both are 0 if it owns no keys. */
 	readonly ring: {
 		readonly fingerprint: string;
+		/** Members that own keys; those with weight 0 do not. */
 		readonly owners: number;
 		readonly share: number;
 		readonly fair: number;
@@ -103,7 +104,8 @@ function ringOf({ ring }: StatusSource, name: string): InfoObject['ring'] {
 	const own = shares.find(({ member }) => member === name);
 	const total = shares.reduce((sum, { weight }) => sum + weight, 0);
 	const fair = own ? fairness(own, total) : 0;
-	return { fingerprint: ring.fingerprint, owners: ring.size, share: own?.share ?? 0, fair };
+	const owners = shares.filter(({ weight }) => weight > 0).length;
+	return { fingerprint: ring.fingerprint, owners, share: own?.share ?? 0, fair };
 }
 
 /** Index of the newest supported version in the protocol field of a member. */

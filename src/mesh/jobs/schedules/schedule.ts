@@ -109,6 +109,7 @@ export class Schedule extends Job {
 			this.whenError = errorText(error);
 			this.#after = undefined;
 			this.nextDueAt = NEVER;
+			if (isNew) this.noteFailure();
 			if (isNew) this.warn('to compute its next due time, and tries again every minute', error);
 			return undefined;
 		}
