@@ -940,7 +940,7 @@ components:
           required: [ fingerprint, owners, share, fair ]
           properties:
             fingerprint: { type: string }
-            owners: { type: number }
+            owners: { type: number, description: Members that own keys; those with weight 0 do not. }
             share: { type: number }
             fair: { type: number }
           description: The member's ring `share` and its ratio to the fair share (`fair`); both are 0 if it owns no keys.
@@ -987,6 +987,14 @@ components:
         detail:
           anyOf: [ { type: "null" }, { type: string } ]
           description: The reason in words, or the error of a failed job; otherwise `null`. The wording can change.
+        since:
+          type: string
+          description: When the current run on this node began, or else when this node learned of the owner; in RFC 3339.
+        downSince:
+          type: string
+          description: |-
+            Present while the job should run and does not: after the warning `MESH_JOB_NOT_RUNNING`, in the state `failed`, and
+            after three failures in a row. The start of the outage, in RFC 3339.
         schedule:
           $ref: "#/components/schemas/ScheduleStatus"
           description: Present for a job of `schedule`.
@@ -1266,7 +1274,7 @@ components:
         fingerprint:
           type: string
           description: 16 hex digits; equal exactly when the owners and their weights are.
-        owners: { type: number }
+        owners: { type: number, description: Members that own keys; those with weight 0 do not. }
         measured:
           type: boolean
           description: |-
@@ -1771,6 +1779,9 @@ components:
         size:
           type: number
           description: Number of members on the ring, including those with weight 0.
+        owning:
+          type: number
+          description: Number of members that own keys, which those with weight 0 do not.
         of:
           type: number
           description: Alive longbow-mesh members with a known view, including this node, and how many agree and so have the same ring.

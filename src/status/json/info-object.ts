@@ -6,7 +6,7 @@ import type { StatusSource } from '../source.ts';
 import type { DiscoveryObject } from './discovery-object.ts';
 import { type NodeHealth, nodeHealth } from './health.ts';
 import { type MemberObject, memberObject } from './member-object.ts';
-import { fairness } from './ring-object.ts';
+import { fairness, ownerCount } from './ring-object.ts';
 import { countStates, type MeshSummary } from './summary.ts';
 import { type MemberView, memberView } from './views-object.ts';
 
@@ -99,13 +99,12 @@ export function infoObject(source: StatusSource, name: string, facts: ProcessFac
 	};
 }
 
-function ringOf({ ring }: StatusSource, name: string): InfoObject['ring'] {
+function ringOf({ ring, members }: StatusSource, name: string): InfoObject['ring'] {
 	const shares = ring.shares();
 	const own = shares.find(({ member }) => member === name);
 	const total = shares.reduce((sum, { weight }) => sum + weight, 0);
 	const fair = own ? fairness(own, total) : 0;
-	const owners = shares.filter(({ weight }) => weight > 0).length;
-	return { fingerprint: ring.fingerprint, owners, share: own?.share ?? 0, fair };
+	return { fingerprint: ring.fingerprint, owners: ownerCount(ring, members), share: own?.share ?? 0, fair };
 }
 
 /** Index of the newest supported version in the protocol field of a member. */

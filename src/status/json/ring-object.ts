@@ -1,6 +1,7 @@
 // The JSON objects of the ring: owners of a key, and the share and takeover of each member.
 
-import { placementOf, type RingHeir, type RingShare, type RingView } from '../../ring/index.ts';
+import { placementOf, type RingHeir, type RingShare, type RingView, weightOf } from '../../ring/index.ts';
+import type { Member } from '../../swim/index.ts';
 import type { StatusSource } from '../source.ts';
 
 const SCHEMA = 1;
@@ -50,6 +51,8 @@ export interface RingObject {
 	readonly fingerprint: string;
 	/** Number of members on the ring, including those with weight 0. */
 	readonly size: number;
+	/** Number of members that own keys, which those with weight 0 do not. */
+	readonly owning?: number;
 	/** Alive longbow-mesh members with a known view, including this node, and how many agree and so have the same ring. */
 	readonly of: number;
 	readonly agree: number;
@@ -70,7 +73,15 @@ export function ringObject(source: StatusSource, { key, count = 1, member, tags 
 	const { ring } = placementOf(source, tags, spread);
 	const { fingerprint, size } = ring;
 	const { of, agree } = views;
-	const head = { schema: SCHEMA, self: self.name, fingerprint, size, of, agree };
+	const head = {
+		schema: SCHEMA,
+		self: self.name,
+		fingerprint,
+		size,
+		owning: ownerCount(ring, source.members),
+		of,
+		agree,
+	};
 	if (key !== undefined) return { ...head, key, owners: ring.owners(key, count) };
 	const shares = owners(ring).map((owner) => {
 		const zone = spread === undefined ? undefined : source.member(owner.member)?.tags[spread];
@@ -97,4 +108,9 @@ function owners(ring: RingView): RingOwner[] {
 /** Ratio of `share` to the fair share by weight. */
 export function fairness({ share, weight }: Pick<RingShare, 'share' | 'weight'>, totalWeight: number): number {
 	return weight === 0 ? 0 : (share * totalWeight) / weight;
+}
+
+/** The members of the ring that own keys. Unlike `shares`, it does not lay out the ring. */
+export function ownerCount(ring: RingView, members: readonly Member[]): number {
+	return members.filter((member) => ring.has(member.name) && weightOf(member) > 0).length;
 }

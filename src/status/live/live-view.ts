@@ -2,6 +2,7 @@
 
 import type { Instant } from '../../swim/index.ts';
 import { eventPage } from '../json/event-object.ts';
+import { ownerCount } from '../json/ring-object.ts';
 import type { StatusSource } from '../source.ts';
 import type { LiveBeat, LiveChange, LiveDelta, LiveHealth, LiveSecond, LiveSnapshot, LiveViews } from './live.ts';
 import type { HistorySecond } from './live-history.ts';
@@ -155,7 +156,7 @@ export class LiveView {
 			node: liveNode(source, this.#about),
 			mesh,
 			views,
-			ring: { fingerprint, owners: size, measured: size <= MEASURED_OWNERS },
+			ring: { fingerprint, owners: ownerCount(source.ring, members), measured: size <= MEASURED_OWNERS },
 			health: liveHealth(source, this.#loopNow()),
 			detection: liveDetection(source, mesh.counts.alive + mesh.counts.suspect),
 			discovery: liveProviders(this.#about.discovery()),

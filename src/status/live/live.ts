@@ -154,6 +154,7 @@ export interface LiveViews {
 export interface LiveRing {
 	/** 16 hex digits; equal exactly when the owners and their weights are. */
 	readonly fingerprint: string;
+	/** Members that own keys; those with weight 0 do not. */
 	readonly owners: number;
 	/**
 	 * Whether the shares are exact. Above 150 owners they are estimated from the weights, because building the ring would
