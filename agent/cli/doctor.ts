@@ -1,6 +1,7 @@
 // The `doctor` command: lets an agent diagnose itself and its network, and prints the findings.
 
 import { CHECK_IDS, type CheckId, type DoctorReport } from '../../src/serve/doctor/index.ts';
+import { withAddr } from '../../src/status/index.ts';
 import { readConfig } from '../config/index.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
@@ -58,7 +59,10 @@ async function askAgent(invocation: Invocation): Promise<DoctorReport> {
 		if (!names.includes(peer)) throw noMember(peer, names, 'doctor --peer');
 	}
 	const body = { ...(only && { only }), ...(peer !== undefined && { peer }) };
-	return client.call<DoctorReport>('MeshDoctor', body).catch(offlineHint);
+	const report = await client.call<DoctorReport>('MeshDoctor', body).catch(offlineHint);
+	const addr = options.addr === undefined || invocation.json ? undefined : client.addr;
+	const checks = report.checks.map((check) => ({ ...check, try: check.try.map((step) => withAddr(step, addr)) }));
+	return { ...report, checks };
 }
 
 /** If no agent answers, it may have failed to start, and the offline checks can show why. */

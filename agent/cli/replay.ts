@@ -1,7 +1,7 @@
 // The `replay` command: replays the journal of a node and shows what it knew at any point in time.
 
 import { readFile } from 'node:fs/promises';
-import { durationText, PLAYBACK_SPEEDS, rfc3339 } from '../../src/status/index.ts';
+import { durationText, PLAYBACK_SPEEDS, rfc3339, withoutKubectl } from '../../src/status/index.ts';
 import { type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import { duration, integer, readValue } from '../config/index.ts';
 import type { Journal } from '../playback/journal-player.ts';
@@ -176,7 +176,7 @@ function printEnd(
 	const rows = select(view, { state: undefined, tags: [], output: 'usual', sort: 'worst', header: true });
 	terminal.out('');
 	for (const line of tableLines(memberColumns('past', Date.parse(at)), rows, terminal)) terminal.out(line);
-	if (explained) for (const line of ['', ...whyLines(explained, terminal)]) terminal.out(line);
+	if (explained) for (const line of ['', ...whyLines(withoutKubectl(explained), terminal)]) terminal.out(line);
 	const count = inputs.toLocaleString('en-US');
 	const checked = checkedInputs.toLocaleString('en-US');
 	const verified = unit === 'input' ? `; verified up to input ${checked}, the last checkpoint` : '';

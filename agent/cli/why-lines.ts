@@ -6,6 +6,7 @@ import {
 	type TimelineKind,
 	type TimelineLine,
 	type WhyDocument,
+	withAddr,
 } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { printable, type Terminal } from './terminal.ts';
@@ -24,8 +25,10 @@ export function newest(
 	return { ...document, timeline: all ? recent : recent.slice(-USUAL_LINES) };
 }
 
-export function whyLines(document: WhyDocument, terminal: Terminal): string[] {
-	const { timeline, next, likely } = document;
+/** `addr` is added to the suggested commands. */
+export function whyLines(document: WhyDocument, terminal: Terminal, addr?: string): string[] {
+	const { timeline, likely } = document;
+	const next = document.next.map((step) => ({ ...step, command: withAddr(step.command, addr) }));
 	const lines = [
 		isOver(document) ? pastHeadline(document, terminal) : headline(document, terminal),
 		printable(terminal.localTimes(likely.text)),

@@ -52,7 +52,9 @@ export const why: Command = {
 		});
 		const shown = newest(document, { sinceMs, all: options.all === true || sinceMs !== undefined });
 		if (json) terminal.json(shown);
-		else for (const line of whyLines(shown, terminal)) terminal.out(line);
+		else
+			for (const line of whyLines(shown, terminal, options.addr === undefined ? undefined : client.addr))
+				terminal.out(line);
 		return 0;
 	},
 };

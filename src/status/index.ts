@@ -3,6 +3,7 @@
 export { EventLog } from './event-log.ts';
 export { type Clock, clock } from './format/clock.ts';
 export { closestMatch } from './format/closest-match.ts';
+export { shellWord, withAddr } from './format/command-line.ts';
 export { digestText } from './format/digest-text.ts';
 export { durationText, rttText } from './format/duration.ts';
 export { parseRfc3339, rfc3339 } from './format/rfc3339.ts';
@@ -94,5 +95,6 @@ export {
 	type TimelineLine,
 	type WhyDocument,
 	whyDocument,
+	withoutKubectl,
 	withSettingsAs,
 } from './why/why.ts';

@@ -13,6 +13,7 @@ import {
 	userTags,
 	type WhyDocument,
 	whyDocument,
+	withoutKubectl,
 	withSettingsAs,
 } from '../../status/index.ts';
 import { WEIGHT_TAG } from '../../swim/index.ts';
@@ -84,11 +85,22 @@ export function doctorRequest(body: Body): Parameters<NodeCommands['examine']>[0
 	return { ...(only && { only }), ...(peer !== undefined && { peer }) };
 }
 
-export function why({ source, formatSetting }: ActionContext, body: Body): WhyDocument {
+export function why(context: ActionContext, body: Body): WhyDocument {
+	const { source } = context;
 	const name = requiredText(body, 'member', MAX_NAME_BYTES);
 	const document = explained(source, name, optionalTime(body, 'at'));
-	if (document) return withSettingsAs(document, formatSetting);
+	if (document) return withLocalAdvice(document, context);
 	throw new FlightError('NOT_FOUND', noMemberText(source, name));
+}
+
+/** Fits the next steps to how and where this node runs. */
+export function withLocalAdvice(
+	document: WhyDocument,
+	{ formatSetting, discovery }: { readonly [K in 'formatSetting' | 'discovery']?: ActionContext[K] | undefined },
+): WhyDocument {
+	const usesKubernetes =
+		process.env.KUBERNETES_SERVICE_HOST || discovery?.().some(({ provider }) => provider === 'k8s');
+	return withSettingsAs(usesKubernetes ? document : withoutKubectl(document), formatSetting);
 }
 
 function explained(source: StatusSource, name: string, atMs: number | undefined): WhyDocument | undefined {

@@ -1,5 +1,6 @@
 // actions: the operations of the status API, shared by gRPC and HTTP.
 export { ACTIONS, findAction, runAction } from './actions.ts';
+export { withLocalAdvice } from './answers.ts';
 export { parseBody } from './body.ts';
 export type {
 	ActionContext,

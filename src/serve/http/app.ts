@@ -9,9 +9,8 @@ import {
 	ringObject,
 	type StatusSource,
 	whyDocument,
-	withSettingsAs,
 } from '../../status/index.ts';
-import { MAX_OWNERS, type NodeQueries } from '../actions/index.ts';
+import { MAX_OWNERS, type NodeQueries, withLocalAdvice } from '../actions/index.ts';
 import { HttpActions } from './actions.ts';
 import { discoveryDocument, eventsDocument, healthDocument, identityDocument, membersDocument } from './api.ts';
 import { busy, oneAtATime, serveDoctor } from './doctor.ts';
@@ -165,7 +164,8 @@ function liveStream(context: Context, live: LiveHub): Response {
 	return busy(context, error);
 }
 
-function explanation(context: Context, { source, formatSetting }: HttpViews): Response {
+function explanation(context: Context, views: HttpViews): Response {
+	const { source } = views;
 	const [name = '', at] = [context.req.query('member'), context.req.query('at')];
 	if (name === '') return context.json({ error: 'member: required, for example ?member=longbow-2' }, 400);
 	const atMs = at === undefined ? undefined : parseRfc3339(at);
@@ -176,7 +176,7 @@ function explanation(context: Context, { source, formatSetting }: HttpViews): Re
 	try {
 		const document = whyDocument(source, name, atMs);
 		if (!document) return context.json({ error: noMemberText(source, name) }, 404);
-		return context.json(withSettingsAs(document, formatSetting));
+		return context.json(withLocalAdvice(document, views));
 	} catch (error) {
 		if (error instanceof RangeError) return context.json({ error: error.message }, 404);
 		throw error;

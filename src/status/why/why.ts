@@ -151,3 +151,8 @@ export function withSettingsAs(document: WhyDocument, format: SettingFormat = as
 	const next = document.next.map((step) => (step.setting ? { ...step, command: format(step as Setting) } : step));
 	return { ...document, next };
 }
+
+/** Removes the steps that need Kubernetes. */
+export function withoutKubectl(document: WhyDocument): WhyDocument {
+	return { ...document, next: document.next.filter(({ command }) => !command.startsWith('kubectl ')) };
+}

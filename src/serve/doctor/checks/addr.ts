@@ -1,7 +1,7 @@
 // Check `addr`: whether other members can reach this node at its advertised address.
 
 import { hostInterfaces, isLoopback, isWildcard } from '../../../net/index.ts';
-import { listText, plural } from '../../../status/index.ts';
+import { listText, plural, shellWord } from '../../../status/index.ts';
 import { type Address, formatAddress, ipBytes, isLive, sameAddress } from '../../../swim/index.ts';
 import type { DoctorContext, Surroundings } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
@@ -15,7 +15,7 @@ export async function checkAddr(context: DoctorContext): Promise<Finding> {
 	if (twin) {
 		return fail(`${formatAddress(own)} is also advertised by ${twin.name}`, {
 			why: 'The pod IP was reused, or the same node was started twice. Packets for this node may reach the other one.',
-			try: [`longbow-mesh why ${twin.name}`],
+			try: [`longbow-mesh why ${shellWord(twin.name)}`],
 		});
 	}
 	const elsewhere = [...others.map(({ address }) => address), ...discovery.flatMap(({ addresses }) => addresses)];

@@ -1,6 +1,6 @@
 // Check `peers`: duplicate names, duplicate addresses, and incompatible protocol versions.
 
-import { ignored, listText, plural, REFUSAL } from '../../../status/index.ts';
+import { ignored, listText, plural, REFUSAL, shellWord } from '../../../status/index.ts';
 import { type Address, formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
@@ -39,7 +39,7 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 			`${listText(twins.map(({ name }) => name))} have the same address, ${formatAddress(twins[0]!.address)}`,
 			{
 				why: 'A new process reused the address before the old member was declared dead, or one node advertises the address of another.',
-				try: twins.map(({ name }) => `longbow-mesh why ${name}`),
+				try: twins.map(({ name }) => `longbow-mesh why ${shellWord(name)}`),
 			},
 		);
 	}

@@ -1,7 +1,7 @@
 // Check `views`: whether other members have the same member list and ring as this node.
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { durationText, isNameExcluded, listText, lostTogether, plural } from '../../../status/index.ts';
+import { durationText, isNameExcluded, listText, lostTogether, plural, shellWord } from '../../../status/index.ts';
 import { formatAddress, isLive, type Member } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
@@ -100,7 +100,7 @@ function split(
 	return fail(summary, {
 		why: `${missing.join('; ')}. ${meaning}`,
 		try: [
-			`longbow-mesh doctor --peer ${other.member.name}`,
+			`longbow-mesh doctor --peer ${shellWord(other.member.name)}`,
 			other.member.state === 'alive'
 				? `longbow-mesh doctor --only label, here and on ${other.member.name}        what each node rejects`
 				: `check the network between ${source.self.address.host} and ${other.member.address.host}: NetworkPolicies, zones, routes`,
@@ -123,7 +123,7 @@ function lostSide(
 			why: 'None of them answers. They crashed together, or the network is partitioned. After a partition, both sides merge automatically.',
 			try: [
 				`longbow-mesh members --addr ${gone[0]?.tags.meta ?? formatAddress({ host: gone[0]!.address.host, port: 3001 })}, from a host on their side`,
-				`longbow-mesh why ${gone[0]?.name}`,
+				`longbow-mesh why ${shellWord(gone[0]!.name)}`,
 			],
 			data,
 		},

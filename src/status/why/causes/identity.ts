@@ -9,6 +9,7 @@ import {
 	type RejectCode,
 	sameAddress,
 } from '../../../swim/index.ts';
+import { shellWord } from '../../format/command-line.ts';
 import { durationText } from '../../format/duration.ts';
 import { rfc3339 } from '../../format/rfc3339.ts';
 import { plural } from '../../format/units.ts';
@@ -101,7 +102,7 @@ export const addressTaken: Rule = ({ state, member }, source) => {
 	if (!other || other.name === member.name) return undefined;
 	const text = `Another process now has its address ${formatAddress(member.address)}: ${other.name}.`;
 	return conclusion('address-taken', text, [
-		{ command: `longbow-mesh why ${other.name}`, about: 'the member that has the address now' },
+		{ command: `longbow-mesh why ${shellWord(other.name)}`, about: 'the member that has the address now' },
 	]);
 };
 

@@ -1,6 +1,7 @@
 // The type of a conclusion, and helpers shared by the rules.
 
 import { adaptedTimeoutMs, type Instant, type Member } from '../../../swim/index.ts';
+import { shellWord } from '../../format/command-line.ts';
 import { rttText } from '../../format/duration.ts';
 import { rfc3339 } from '../../format/rfc3339.ts';
 import { asVariable, type Setting } from '../../format/settings.ts';
@@ -71,7 +72,7 @@ export function conclusion(code: LikelyCode, text: string, next: readonly NextSt
 }
 
 export function inspect({ member }: Episode): NextStep {
-	return { command: `longbow-mesh info ${member.name}`, about: 'its addresses and tags' };
+	return { command: `longbow-mesh info ${shellWord(member.name)}`, about: 'its addresses and tags' };
 }
 
 /** Formats an instant of the node's clock as RFC 3339. */

@@ -36,6 +36,7 @@ export const udpBlocked: Rule = ({ probes, member, recovered }) => {
 	const text = `UDP to it is blocked: it answers on TCP ${member.address.port} but not on UDP.`;
 	return conclusion('udp-blocked', text, [
 		{ command: 'kubectl get networkpolicy -A', about: `allow UDP ${member.address.port} between all members` },
+		{ command: 'nft list ruleset', about: 'on both hosts: look for a rule that allows only TCP' },
 	]);
 };
 

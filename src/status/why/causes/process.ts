@@ -1,6 +1,7 @@
 // Causes in a process: that of the member, or that of the member that suspects it.
 
 import { DISTANCE_MAX, hasFixedTimeouts, type Instant, type Member, suspicionMinMs } from '../../../swim/index.ts';
+import { shellWord } from '../../format/command-line.ts';
 import { durationText, rttText } from '../../format/duration.ts';
 import type { StatusSource } from '../../source.ts';
 import type { Episode, StateEvent } from '../episode.ts';
@@ -66,7 +67,9 @@ export const accuserItself: Rule = ({ suspected, accusers, nackers, ackers }, so
 	if (accused >= MANY_ACCUSED) signs.push(`it suspected ${accused} members within a minute`);
 	if (signs.length === 0 || (own && ackers.length > 0 && accused < MANY_ACCUSED)) return undefined;
 	const who = own ? `this node (${accuser})` : accuser;
-	const next = own ? [] : [{ command: `longbow-mesh why ${accuser}`, about: 'what this node knows about that member' }];
+	const next = own
+		? []
+		: [{ command: `longbow-mesh why ${shellWord(accuser)}`, about: 'what this node knows about that member' }];
 	return conclusion(
 		'accuser',
 		`Likely cause: ${who}, which suspects it, is slow or cut off itself (${signs.join('; ')}).`,
@@ -159,7 +162,7 @@ function declaredDeadEarlyBy({ member, events, suspected }: Episode, source: Sta
 }
 
 function checkPod({ name }: Member): NextStep {
-	return { command: `kubectl get pod ${name} -o wide`, about: 'check whether the pod runs' };
+	return { command: `kubectl get pod ${shellWord(name)} -o wide`, about: 'check whether the pod runs' };
 }
 
 export const process: Rule = (episode, source) => {

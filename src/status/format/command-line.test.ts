@@ -1,0 +1,30 @@
+// Suggested commands: quoting, and the address of the node.
+
+import { expect, it } from 'vitest';
+import { shellWord, withAddr } from './command-line.ts';
+
+it.each([
+	['api-1.eu_west', 'api-1.eu_west'],
+	['a; reboot', "'a; reboot'"],
+	['$(id)', "'$(id)'"],
+	["it's", "'it'\\''s'"],
+	['', "''"],
+])('writes the name %j as one word', (name, word) => {
+	expect(shellWord(name)).toBe(word);
+});
+
+it('adds the address to a command that queries the node', () => {
+	expect(withAddr('longbow-mesh why a', 'http://[::1]:3000/mesh')).toBe(
+		"longbow-mesh why a --addr 'http://[::1]:3000/mesh'",
+	);
+	expect(withAddr('longbow-mesh doctor --only addr,peers', 'b:3001')).toMatch(/peers --addr b:3001$/);
+});
+
+it.each([
+	'raise the CPU limit',
+	'longbow-mesh members --addr c:3001',
+	'longbow-mesh doctor --only clock        on the suspected members',
+	'longbow-mesh doctor --only label, here and on c',
+])('leaves %j unchanged', (advice) => {
+	expect(withAddr(advice, 'b:3001')).toBe(advice);
+});
