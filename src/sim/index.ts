@@ -1,5 +1,6 @@
 // The simulator: the production state machines with a simulated clock, network and faults.
 export { quantile } from '../status/index.ts';
+export { Bandwidth } from './bandwidth.ts';
 export { CHECKERS, type CheckerKind, type Violation, WEATHER_CLASSES, type WeatherClass } from './checkers/index.ts';
 export { Cluster, type ClusterOptions, type HostOptions } from './cluster.ts';
 export { drawHistory, type Fault, hostName, hostNames, type Return } from './history.ts';

@@ -8,8 +8,10 @@ import {
 	randomBelow,
 	type StreamId,
 } from '../swim/index.ts';
+import type { Bandwidth } from './bandwidth.ts';
 import type { ProxyKind, SimHost } from './host.ts';
 import type { Network } from './network.ts';
+import { SocketBuffer } from './socket-buffer.ts';
 import type { SimTime, TimeQueue } from './time-queue.ts';
 
 type Endpoint = Pick<SimHost, 'address' | 'up' | 'hasKernel' | 'proxy' | 'inBurst'>;
@@ -24,7 +26,9 @@ interface End<Host> {
 	/** Messages that have not left this host, oldest first. */
 	readonly queue: Message[];
 	/** Data written while connecting; undefined afterwards. */
-	unsent: Message[] | undefined;
+	unsent: (Uint8Array | Message)[] | undefined;
+	/** Exists once the stream has met a limit of bandwidth. */
+	buffer?: SocketBuffer<Message> | undefined;
 }
 
 type StreamOutput = Exclude<NetworkOutput, { type: 'packet' }>;
@@ -35,6 +39,7 @@ type Message = (stream: StreamId) => StreamInput;
 export interface StreamNetOptions<Host extends Endpoint> {
 	readonly time: TimeQueue;
 	readonly network: Network<Host>;
+	readonly bandwidth?: Bandwidth<Host>;
 	readonly random: Random;
 	/** Returns the host that is running at the address, or else the last one that was. */
 	at(address: Address): Host | undefined;
@@ -68,13 +73,14 @@ export class StreamNet<Host extends Endpoint> {
 		if (!end?.open) return;
 		switch (output.type) {
 			case 'write':
-				for (const bytes of this.#chunks(output.bytes)) this.#send(end, (stream) => ({ type: 'data', stream, bytes }));
+				for (const bytes of this.#chunks(output.bytes)) this.#send(end, bytes);
 				break;
 			case 'end':
 				this.#send(end, END);
 				break;
 			case 'reset':
 				end.open = false;
+				end.buffer?.clear();
 				this.#send(end, RESET);
 				break;
 			default:
@@ -85,7 +91,8 @@ export class StreamNet<Host extends Endpoint> {
 	/** Closes a stopped host's streams. The peers get a reset unless the whole machine failed. */
 	drop(host: Host): void {
 		for (const end of this.#ends.get(host)?.values() ?? []) {
-			if (end.open && host.hasKernel) this.#send(end, RESET);
+			if (!host.hasKernel) end.buffer?.clear();
+			else if (end.open) this.#send(end, RESET);
 			end.open = false;
 		}
 		this.#ends.delete(host);
@@ -168,16 +175,31 @@ export class StreamNet<Host extends Endpoint> {
 		if (answer === 'closes') this.#deliver(dialer, END);
 	}
 
-	/** Sends a message in order, or buffers it while connecting. */
-	#send(end: End<Host>, message: Message): void {
-		if (end.unsent) {
-			end.unsent.push(message);
-			return;
+	/** Sends data or a message in order, or buffers it while connecting. */
+	#send(end: End<Host>, item: Uint8Array | Message): void {
+		const { peer, unsent } = end;
+		if (unsent) unsent.push(item);
+		else if (peer) {
+			end.buffer ??= this.#bufferIfLimited(end, peer);
+			if (end.buffer) end.buffer.push(item);
+			else this.#transmit(end, peer, item);
 		}
+	}
+
+	#bufferIfLimited(end: End<Host>, peer: End<Host>): SocketBuffer<Message> | undefined {
+		const { time, network, bandwidth } = this.#options;
+		if (!bandwidth?.isLimited(end.host, peer.host)) return undefined;
+		return new SocketBuffer<Message>({
+			time,
+			segment: (available) => bandwidth.segment(end.host, peer.host, available),
+			backOffMs: () => (network.streamDelay(end.host, peer.host) === undefined ? RETRANSMIT_MS : 0),
+			transmit: (item) => this.#transmit(end, peer, item),
+		});
+	}
+
+	#transmit(end: End<Host>, peer: End<Host>, item: Uint8Array | Message): void {
 		const { time, network } = this.#options;
-		const { peer } = end;
-		if (!peer) return;
-		end.queue.push(message);
+		end.queue.push(typeof item === 'function' ? item : (stream) => ({ type: 'data', stream, bytes: item }));
 		const begun = time.now;
 		const attempt = (): void => {
 			const delay = network.streamDelay(end.host, peer.host);
@@ -198,7 +220,10 @@ export class StreamNet<Host extends Endpoint> {
 	#deliver(end: End<Host>, message: Message): void {
 		if (!end.open || !end.host.up) return;
 		const input = message(end.id);
-		if (input.type === 'fail') end.open = false;
+		if (input.type === 'fail') {
+			end.open = false;
+			end.buffer?.clear();
+		}
 		this.#options.deliver(end.host, input);
 	}
 

@@ -25,11 +25,16 @@ export function checkFunction(name: string, value: unknown, example: string): vo
 }
 
 export function checkLink(method: string, options: LinkOptions, ...moreKeys: readonly string[]): void {
-	checkKeys(method, options, ['loss', 'delayMs', 'mtuBytes', 'tcp', 'tcpLoss', ...moreKeys]);
+	checkKeys(method, options, ['loss', 'delayMs', 'mtuBytes', 'tcp', 'tcpLoss', 'bytesPerSecond', ...moreKeys]);
 	checkNumber('loss', options.loss ?? 0, 1);
 	checkNumber('tcpLoss', options.tcpLoss ?? 0, 1);
 	checkNumber('delayMs', options.delayMs ?? 0);
 	checkNumber('mtuBytes', options.mtuBytes ?? 0);
+	const { bytesPerSecond = 1 } = options;
+	if (!Number.isFinite(bytesPerSecond) || bytesPerSecond < 1)
+		throw new RangeError(
+			`bytesPerSecond: ${inspect(bytesPerSecond)} is not a finite number of at least 1; 100 Mbit/s is 12_500_000`,
+		);
 	if (typeof (options.tcp ?? true) !== 'boolean' && options.tcp !== 'refuse' && options.tcp !== 'reset')
 		throw new TypeError(`tcp: ${inspect(options.tcp)} is not a boolean, 'refuse' or 'reset'`);
 }

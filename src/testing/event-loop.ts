@@ -1,4 +1,4 @@
-// The event loop of one simulated process, which can be paused and killed.
+// The event loop of one simulated process, which can be paused, suspended, blocked and killed.
 
 import type { Timer } from '../mesh/index.ts';
 import type { SimTime, TimeQueue } from '../sim/index.ts';
@@ -15,8 +15,17 @@ export class EventLoop {
 	readonly #time: TimeQueue;
 	readonly #startedAt: SimTime;
 	readonly #clockRate: number;
-	/** Callbacks that became due during a pause, in the order of the phases of Node.js. */
+	/** Callbacks that became due while the process could not run, in the order of the phases of Node.js. */
 	#backlog: Record<Phase, (() => void)[]> | undefined;
+	#isPaused = false;
+	/** `held` are the tasks whose simulated time has come, but which still have to wait for the time that is lost. */
+	#suspension: { readonly since: SimTime; readonly held: (() => void)[] } | undefined;
+	/** Each past suspension: the clock of the process at its start, and its duration. */
+	readonly #suspensions: { readonly at: Instant; readonly ms: number }[] = [];
+	/** Their sum. The host's time is behind the simulated time by this much. */
+	#lostMs = 0;
+	/** In the host's time. */
+	#blockedUntil = 0;
 
 	constructor(time: TimeQueue, clockRate: number) {
 		this.#clockRate = clockRate;
@@ -26,11 +35,15 @@ export class EventLoop {
 
 	/** The monotonic clock of the process. */
 	get now(): Instant {
-		return (this.#time.now - this.#startedAt) * this.#clockRate;
+		return (this.#hostTime - this.#startedAt) * this.#clockRate;
 	}
 
 	get isPaused(): boolean {
-		return this.#backlog !== undefined;
+		return this.#isPaused;
+	}
+
+	get isSuspended(): boolean {
+		return this.#suspension !== undefined && !this.isKilled;
 	}
 
 	/** I/O that waits for the end of a pause. */
@@ -38,14 +51,49 @@ export class EventLoop {
 		return this.#backlog?.io.length ?? 0;
 	}
 
+	get #hostTime(): number {
+		return Math.max((this.#suspension?.since ?? this.#time.now) - this.#lostMs, this.#blockedUntil);
+	}
+
+	get #isBlocked(): boolean {
+		return this.#blockedUntil + this.#lostMs > this.#time.now;
+	}
+
+	/** How long the clock had stood still before it showed this time. */
+	suspendedMsBefore(instant: Instant): number {
+		return this.#suspensions.reduce((sum, { at, ms }) => (at <= instant ? sum + ms : sum), 0);
+	}
+
 	pause(): void {
-		this.#backlog ??= { timers: [], io: [], immediates: [] };
+		this.#isPaused = true;
+		this.#hold();
+	}
+
+	/** A pause that also stops the clock. */
+	suspend(): void {
+		this.pause();
+		this.#suspension ??= { since: this.#time.now, held: [] };
 	}
 
 	resume(): void {
-		const backlog = Object.entries(this.#backlog ?? {}) as [Phase, (() => void)[]][];
-		this.#backlog = undefined;
-		for (const [phase, callbacks] of backlog) for (const callback of callbacks) this.after(0, phase, callback);
+		const suspension = this.#suspension;
+		if (suspension) {
+			// Whole milliseconds, on which timers fire.
+			const ms = Math.floor(this.#time.now - suspension.since);
+			this.#lostMs += ms;
+			this.#suspension = undefined;
+			this.#suspensions.push({ at: this.now, ms });
+		}
+		this.#isPaused = false;
+		this.#release();
+		for (const task of suspension?.held ?? []) task();
+	}
+
+	/** Lets the running callback take time: the clock advances at once, and other callbacks wait. */
+	block(ms: number): void {
+		this.#blockedUntil = this.#hostTime + ms;
+		this.#hold();
+		this.#at(this.#blockedUntil, () => this.#release());
 	}
 
 	/** Calls back now, or when the process resumes. */
@@ -55,8 +103,14 @@ export class EventLoop {
 		else callback();
 	}
 
+	/** Performs a write to the network when the running callback has reached it. */
+	output(write: () => void): void {
+		if (this.#isBlocked) this.#at(this.#blockedUntil, () => this.isKilled || write());
+		else this.run('io', write);
+	}
+
 	after(ms: number, phase: Phase, callback: () => void): void {
-		this.#time.after(ms / this.#clockRate, () => this.run(phase, callback));
+		this.#at(this.#hostTime + ms / this.#clockRate, () => this.run(phase, callback));
 	}
 
 	/** Fires on whole milliseconds, like the timers of Node.js. So no rounding error can make it early. */
@@ -69,7 +123,7 @@ export class EventLoop {
 			if (dueAt >= wakeAt) return;
 			wakeAt = dueAt;
 			const elapsedMs = Math.ceil(wakeAt / this.#clockRate);
-			this.#time.plan(this.#startedAt + elapsedMs + Number(elapsedMs * this.#clockRate < wakeAt), task);
+			this.#at(this.#startedAt + elapsedMs + Number(elapsedMs * this.#clockRate < wakeAt), task);
 		};
 		const wake = (): void => {
 			if (wakeAt > this.now) return;
@@ -78,7 +132,28 @@ export class EventLoop {
 			set(isDue ? NEVER : dueAt);
 			if (isDue) callback();
 		};
-		const task = { run: () => this.run('timers', wake) };
+		const task = (): void => this.run('timers', wake);
 		return { set };
+	}
+
+	#at(hostTime: number, callback: () => void): void {
+		const task = (): void => {
+			if (this.#suspension) this.#suspension.held.push(task);
+			else if (hostTime + this.#lostMs > this.#time.now) this.#time.at(hostTime + this.#lostMs, task);
+			else callback();
+		};
+		this.#time.at(hostTime + this.#lostMs, task);
+	}
+
+	#hold(): void {
+		this.#backlog ??= { timers: [], io: [], immediates: [] };
+	}
+
+	#release(): void {
+		if (this.#isPaused || this.#isBlocked) return;
+		const backlog = Object.entries(this.#backlog ?? {}) as [Phase, (() => void)[]][];
+		this.#backlog = undefined;
+		for (const [phase, callbacks] of backlog)
+			for (const callback of callbacks) this.#time.after(0, () => this.run(phase, callback));
 	}
 }

@@ -196,6 +196,8 @@ describe('invalid arguments', () => {
 		['loss: 5 is not a number from 0 to 1', { network: { loss: 5 } }],
 		['delayMs: -1 is not', { network: { delayMs: -1 } }],
 		['mtuBytes: NaN is not', { network: { mtuBytes: Number.NaN } }],
+		['bytesPerSecond: 0 is not a finite number of at least 1', { network: { bytesPerSecond: 0 } }],
+		["bytesPerSecond: '1mbit' is not", { network: { bytesPerSecond: '1mbit' } }],
 		['tcp: 0 is not a boolean', { network: { tcp: 0 } }],
 	])('of runCluster are rejected with "%s"', (message, options) =>
 		expect(runCluster(options as never, fail)).rejects.toThrow(message),

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { converged, simulated, startNodes } from '../../test/support/simulated.ts';
 import type { DelegateHost } from '../mesh/index.ts';
 import { type NodeProcess, runCluster, type TestCluster } from './index.ts';
+import type { SimCluster } from './sim-cluster.ts';
 
 /** Starts node `a` with a program that records the time every 100 ms. */
 async function startTicker(cluster: TestCluster): Promise<readonly number[]> {
@@ -166,6 +167,50 @@ describe('process faults', () => {
 			const resumedAt = cluster.now;
 			cluster.resume('b');
 			expect((await reply).json()).toBe(resumedAt);
+		}),
+	);
+
+	it(
+		'suspend stops timers and the monotonic clock, but not the wall clock',
+		simulated(async (cluster) => {
+			const ticks = await startTicker(cluster);
+			const { status } = cluster.node('a');
+			await cluster.sleep(130);
+			cluster.suspend('a');
+			await cluster.sleep(1_000);
+			expect(status.now()).toBe(130);
+			cluster.resume('a');
+			await cluster.sleep(200);
+			expect(ticks).toEqual([100, 1_200, 1_300]);
+			expect([100, status.now()].map((at) => status.wallMs(at) - status.wallMs(0))).toEqual([100, 1_330]);
+		}),
+	);
+
+	it.each(['resume', 'restart'] as const)('a suspended host does not respond until %s', (end) =>
+		runCluster({}, async (cluster) => {
+			const [a] = await startNodes(cluster, ['a', 'b', 'c']);
+			await cluster.sleep(2_000.5);
+			cluster.suspend('b');
+			await cluster.until(() => a.member('b')?.state === 'dead');
+			await cluster[end]('b');
+			await converged(cluster);
+		}),
+	);
+
+	it(
+		'a callback that blocks advances the clock, and delays its reply and other timers',
+		simulated(async (cluster) => {
+			const ticks = await startTicker(cluster);
+			const [b] = await startNodes(cluster, ['b']);
+			const { loop } = (cluster as SimCluster).process('a');
+			cluster.node('a').handle('work', () => {
+				const before = loop.now;
+				loop.block(150);
+				return Math.round(loop.now - before);
+			});
+			await cluster.sleep(5_010 - cluster.now);
+			expect((await b.request('a', 'work')).json()).toBe(150);
+			for (const at of [cluster.now, ticks.at(-1)]) expect(at).toBeCloseTo(5_160, -1);
 		}),
 	);
 

@@ -98,6 +98,10 @@ export class SimCluster implements TestCluster {
 		this.#target('pause', name).loop.pause();
 	}
 
+	suspend(name: string): void {
+		this.#target('suspend', name).loop.suspend();
+	}
+
 	resume(name: string): void {
 		this.#target('resume', name).loop.resume();
 	}
@@ -205,7 +209,9 @@ export class SimCluster implements TestCluster {
 	#impose(options: LinkOptions, applies: (from: Socket, to: Socket) => boolean): () => void {
 		const { loss = 0, tcpLoss = 0, tcp = true, delayMs = 0, mtuBytes = Number.POSITIVE_INFINITY } = options;
 		if (tcp === 'reset') this.#sockets.resetStreams(applies);
-		return this.#sockets.network.impose({
+		const { network, bandwidth } = this.#sockets;
+		const unlimit = options.bytesPerSecond === undefined ? undefined : bandwidth.limit(applies, options.bytesPerSecond);
+		const lift = network.impose({
 			applies,
 			packetLoss: loss,
 			streamLoss: tcpLoss,
@@ -214,6 +220,10 @@ export class SimCluster implements TestCluster {
 			delayMs,
 			mtuBytes,
 		});
+		return () => {
+			lift();
+			unlimit?.();
+		};
 	}
 
 	#warn(node: string, code: string, message: string): void {
@@ -250,7 +260,7 @@ function isRunning({ process, mesh }: Entry): boolean {
 
 function stateText({ process, mesh }: Entry): string {
 	if (process.loop.isKilled) return 'killed, so its pending calls never settle';
-	if (process.loop.isPaused) return 'paused';
+	if (process.loop.isPaused) return process.loop.isSuspended ? 'suspended' : 'paused';
 	if (!mesh) return 'starting';
 	const { ready, reasons } = mesh.readiness;
 	return `${ready ? 'ready' : `not ready (${reasons.join(' ')})`}, members ${mesh.members.map(({ name }) => name)}`;

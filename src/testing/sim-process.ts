@@ -48,7 +48,10 @@ export class SimProcess implements Runtime, SocketOwner, NodeProcess {
 		this.warn = parts.warn;
 		this.loop = new EventLoop(parts.time, parts.clockRate);
 		const startedAtMs = EPOCH_MS + parts.clockOffsetMs + parts.time.now - this.loop.now;
-		this.clock = { now: () => this.loop.now, wallMs: (instant) => Math.round(startedAtMs + instant) };
+		this.clock = {
+			now: () => this.loop.now,
+			wallMs: (instant) => Math.round(startedAtMs + instant + this.loop.suspendedMsBefore(instant)),
+		};
 		this.routes = {
 			interfaces: cacheOnFailure(() => this.#interfaces(), this.warn),
 			sourceOf: async () => (this.isOutOfDescriptors ? undefined : this.address.host),

@@ -1,7 +1,7 @@
 // Connects the transports of simulated processes to the network of the simulator.
 
 import { isWildcard, type NodeTransportOptions, type Transport, TransportError } from '../net/index.ts';
-import { Network, StreamNet, type TimeQueue } from '../sim/index.ts';
+import { Bandwidth, Network, StreamNet, type TimeQueue } from '../sim/index.ts';
 import { type Address, formatAddress, type NetworkInput, type NetworkOutput, type Random } from '../swim/index.ts';
 import type { EventLoop } from './event-loop.ts';
 
@@ -26,6 +26,7 @@ export interface Socket extends SocketOwner {
 
 export class Sockets {
 	readonly network: Network<Socket>;
+	readonly bandwidth: Bandwidth<Socket>;
 	readonly #time: TimeQueue;
 	readonly #streams: StreamNet<Socket>;
 	/** The latest socket at each address, open or closed. */
@@ -34,10 +35,17 @@ export class Sockets {
 	constructor(time: TimeQueue, random: Random) {
 		this.#time = time;
 		this.network = new Network(random);
+		this.network.impose({
+			applies: (from, to) => from.loop.isSuspended || to.loop.isSuspended,
+			packetLoss: 1,
+			streams: false,
+		});
+		this.bandwidth = new Bandwidth(time, random);
 		this.#streams = new StreamNet({
 			time,
 			random,
 			network: this.network,
+			bandwidth: this.bandwidth,
 			at: (address) => this.#at(address),
 			listens: ({ streams }) => streams,
 			deliver: receive,
@@ -57,7 +65,7 @@ export class Sockets {
 				this.#byAddress.set(text, socket);
 				return isWildcard(host) ? { host, port: address.port } : address;
 			},
-			perform: (output) => loop.run('io', () => this.#perform(socket, output)),
+			perform: (output) => loop.output(() => this.#perform(socket, output)),
 			// Simulated hosts do not limit incoming connections.
 			retain: () => undefined,
 			close: async () => this.close(owner, 'process'),
@@ -90,13 +98,15 @@ export class Sockets {
 
 	#send(from: Socket, to: Address, bytes: Uint8Array): void {
 		const target = this.#at(to);
-		if (!target) return;
+		const queuedMs = target && this.bandwidth.packet(from, target, bytes.length);
+		if (!target || queuedMs === undefined) return;
 		const arrive = (): void => {
 			const socket = target.up ? target : this.#at(to)!;
 			if (socket.loop.pendingIo < RECEIVE_BUFFER_PACKETS)
 				receive(socket, { type: 'packet', from: from.address, bytes });
 		};
-		for (const delayMs of this.network.deliveries(from, target, bytes.length)) this.#time.after(delayMs, arrive);
+		for (const delayMs of this.network.deliveries(from, target, bytes.length))
+			this.#time.after(queuedMs + delayMs, arrive);
 	}
 
 	#at(address: Address): Socket | undefined {

@@ -25,6 +25,11 @@ export interface LinkOptions {
 	readonly tcpLoss?: number | undefined;
 	/** Additional one-way delay of UDP and TCP. */
 	readonly delayMs?: number | undefined;
+	/**
+	 * The rate at which each node sends over these links together, and at which it receives. TCP fills a queue of 50 ms,
+	 * in which UDP packets wait too, and 2 % of them are then lost. Default: unlimited.
+	 */
+	readonly bytesPerSecond?: number | undefined;
 	/** UDP packets with a longer payload are dropped. */
 	readonly mtuBytes?: number | undefined;
 	/**
@@ -81,7 +86,9 @@ export interface TestCluster {
 	vanish(name: string): void;
 	/** Like SIGSTOP or a blocked event loop: timers and received data wait until `resume`. */
 	pause(name: string): void;
-	/** Continues a paused process. */
+	/** Like a suspended virtual machine: a pause in which the host does not respond, and its monotonic clock stops. */
+	suspend(name: string): void;
+	/** Continues a paused or suspended process. */
 	resume(name: string): void;
 	/** Drops all traffic between two groups of nodes; with `oneWay`, only from the first to the second. Returns a function that ends it. */
 	partition(
