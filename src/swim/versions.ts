@@ -17,6 +17,7 @@ export const SINCE = {
 	schedules: 7,
 	socketIoHub: 7,
 	degradedMembers: 7,
+	linkKeys: 7,
 	registries: 7,
 	flowControl: 7,
 } as const;

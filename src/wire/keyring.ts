@@ -1,18 +1,9 @@
-// AES-GCM encryption and its keys (memberlist security.go, keyring.go).
+// The keys of a cluster, and the envelope that they encrypt (memberlist security.go, keyring.go).
 
-import {
-	type CipherGCMTypes,
-	createCipheriv,
-	createDecipheriv,
-	createHash,
-	createSecretKey,
-	type KeyObject,
-	randomBytes,
-} from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { type OwnBytes, sameBytes, WireError } from '../swim/index.ts';
+import { GcmKey, NONCE_BYTES, TAG_BYTES } from './gcm.ts';
 
-const NONCE_BYTES = 12;
-const TAG_BYTES = 16;
 const BLOCK_BYTES = 16;
 /** Length that version 1 adds to a message: version, nonce, tag. */
 export const OVERHEAD_BYTES: number = 1 + NONCE_BYTES + TAG_BYTES;
@@ -27,8 +18,7 @@ const ID_DIGITS = 4;
 interface Key {
 	readonly id: string;
 	readonly bytes: Uint8Array;
-	readonly cipher: CipherGCMTypes;
-	readonly secret: KeyObject;
+	readonly gcm: GcmKey;
 	openedAt: number | undefined;
 }
 
@@ -156,16 +146,10 @@ export class Keyring {
 
 	/** @internal Like `seal`. `envelope` must have the exact length, and may overlap `plain` from its 14th byte on. */
 	sealInto(envelope: Uint8Array, plain: Uint8Array, aad: Uint8Array): void {
-		const key = this.#keys[0]!;
 		const nonce = this.#nonce();
-		const cipher = createCipheriv(key.cipher, key.secret, nonce);
-		cipher.setAAD(aad);
 		envelope[0] = 1;
 		envelope.set(nonce, 1);
-		// In GCM, `update` returns all bytes and `final` none.
-		envelope.set(cipher.update(plain), 1 + NONCE_BYTES);
-		cipher.final();
-		envelope.set(cipher.getAuthTag(), envelope.length - TAG_BYTES);
+		this.#keys[0]!.gcm.encrypt(envelope, plain, nonce, aad);
 	}
 
 	/**
@@ -180,11 +164,28 @@ export class Keyring {
 		if (envelope.length < (version === 0 ? V0_MIN_BYTES : OVERHEAD_BYTES)) {
 			throw decryptionError(`Payload is too small to decrypt: ${envelope.length}`);
 		}
+		const nonce = envelope.subarray(1, 1 + NONCE_BYTES);
+		const sealed = envelope.subarray(1 + NONCE_BYTES);
+		const plain = this.#tryKeys(({ gcm }) => gcm.decrypt(sealed, nonce, aad));
+		return version === 0 ? withoutPadding(plain) : plain;
+	}
+
+	/** @internal The first of `keys`. A key is the same object for as long as it is installed. */
+	get primary(): Uint8Array {
+		return this.#keys[0]!.bytes;
+	}
+
+	/** @internal Like `open`, for another format. `decrypt` returns undefined for a wrong key. @throws {WireError} */
+	openWith(decrypt: (key: Uint8Array) => Uint8Array | undefined): Uint8Array {
+		return this.#tryKeys(({ bytes }) => decrypt(bytes));
+	}
+
+	#tryKeys(decrypt: (key: Key) => Uint8Array | undefined): Uint8Array {
 		for (const key of this.#keys) {
-			const plain = decrypted(key, envelope, aad);
+			const plain = decrypt(key);
 			if (plain === undefined) continue;
 			key.openedAt = this.#now();
-			return version === 0 ? withoutPadding(plain) : plain;
+			return plain;
 		}
 		throw decryptionError('No installed keys could decrypt the message');
 	}
@@ -223,36 +224,7 @@ function importKeys(keys: readonly Uint8Array[], known: readonly Key[] = []): re
 }
 
 function importKey(bytes: Uint8Array): Key {
-	const bits = bytes.length * 8;
-	if (bits !== 128 && bits !== 192 && bits !== 256) {
-		throw new RangeError(`key: ${bytes.length} bytes long; allowed are 16, 24 and 32 (AES-128, -192, -256)`);
-	}
-	const cipher = `aes-${bits}-gcm` as const;
-	return {
-		id: keyId(bytes),
-		bytes: new Uint8Array(bytes),
-		cipher,
-		secret: createSecretKey(bytes),
-		openedAt: undefined,
-	};
-}
-
-/** Returns undefined when the key or the additional data does not match. */
-function decrypted(key: Key, envelope: Uint8Array, aad: Uint8Array): Uint8Array | undefined {
-	const decipher = createDecipheriv(key.cipher, key.secret, envelope.subarray(1, 1 + NONCE_BYTES), {
-		authTagLength: TAG_BYTES,
-	});
-	decipher.setAAD(aad);
-	decipher.setAuthTag(envelope.subarray(envelope.length - TAG_BYTES));
-	const plain = decipher.update(envelope.subarray(1 + NONCE_BYTES, envelope.length - TAG_BYTES));
-	try {
-		decipher.final();
-	} catch {
-		// `final` throws only on an authentication tag mismatch; the caller then tries the next key.
-		return undefined;
-	}
-	// Return a plain Uint8Array, because `Buffer.slice` shares memory instead of copying.
-	return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
+	return { gcm: new GcmKey(bytes), id: keyId(bytes), bytes: new Uint8Array(bytes), openedAt: undefined };
 }
 
 /** Removes PKCS#7 padding. memberlist trusts the last byte; this checks all of the padding. */

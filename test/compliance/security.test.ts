@@ -1,7 +1,8 @@
-// Allow lists on real sockets.
+// Allow lists and key rotation on real sockets.
 
 import { describe, expect, it } from 'vitest';
 import { createMesh, type Mesh, type MeshOptions } from '../../src/mesh/index.ts';
+import { rotateUnderTraffic } from '../support/key-rotation.ts';
 import { agree, at, log, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 
@@ -60,4 +61,13 @@ describe('an allow list', () => {
 		const wrong = 'allowCidrs: "10.0.0.0/40" is not a network such as 10.0.0.0/8 or fd00::/8';
 		await expect(createMesh({ ...options, allowCidrs: ['10.0.0.0/40'] })).rejects.toThrow(new RangeError(wrong));
 	});
+});
+
+it('a key rotation under traffic loses nothing and keeps the links open', async () => {
+	const [key, nextKey] = [new Uint8Array(16).fill(1), new Uint8Array(32).fill(2)];
+	const first = await start('a', { ...PATIENT, keys: [key] });
+	const meshes = [first];
+	for (const name of ['b', 'c']) meshes.push(await start(name, { ...PATIENT, keys: [key], seeds: [at(first)] }));
+	await agree(meshes, 'a b c');
+	await rotateUnderTraffic(meshes, key, nextKey);
 });

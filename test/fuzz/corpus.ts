@@ -37,11 +37,18 @@ function texts(...lines: readonly string[]): Uint8Array[] {
 /** The key of the encrypted vectors. */
 export const VECTOR_KEY: Uint8Array = Uint8Array.from({ length: 16 }, (_, i) => i);
 
+export const NEXT_VECTOR_KEY: Uint8Array = Uint8Array.from({ length: 32 }, (_, i) => 32 + i);
+
+/** Consecutive frames with link keys; the last follows a change to the next key. */
+const dialerFrames = channels.linkKeyFrames.filter(({ sender }) => sender === 'dialer').map(({ hex }) => hex);
+export const LINK_KEY_FRAME_BYTES: number = dialerFrames[0]!.length / 2;
+
 export const CORPUS = {
 	packets: hexOf(messages, compound, crc, compress, label, extensions, captured, reject, channels.packet),
 	sealed: hexOf(encrypt, label),
 	streams: hexOf(stream, captured, channels.hello),
-	links: hexOf(channels.plainFrame, channels.encryptedFrames),
+	links: hexOf(channels.plainFrame, channels.encryptedFrames, channels.linkKeyFrames),
+	linkKeys: hexOf({ hex: channels.dialerNonce + dialerFrames.join('') }),
 	compressed: hexOf(compress),
 	serf: hexOf(serf),
 	config: texts(

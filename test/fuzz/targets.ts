@@ -10,15 +10,15 @@ import { decodeIntent, decodeState, decodeUserEvent } from '../../src/serf/messa
 import { decodeQuery, decodeQueryResponse, decodeRelay } from '../../src/serf/query-messages.ts';
 import { ACTIONS, FlightError, parseBody, runAction } from '../../src/serve/actions/index.ts';
 import { createApp } from '../../src/serve/http/app.ts';
-import { type Random, randomBelow, WireError } from '../../src/swim/index.ts';
-import { createCodec, decodeTags, Keyring, LinkCodec, MsgpackReader } from '../../src/wire/index.ts';
+import { type Random, randomBelow, sameBytes, WireError } from '../../src/swim/index.ts';
+import { createCodec, decodeTags, Keyring, LINK_NONCE_BYTES, LinkCodec, MsgpackReader } from '../../src/wire/index.ts';
 import { decompress } from '../../src/wire/lzw.ts';
 import { MsgpackScanner } from '../../src/wire/msgpack-scanner.ts';
 import { COMMANDS } from '../support/flight-server.ts';
 import { RecordedPacket } from '../support/recorded-packet.ts';
 import { RecordedStream } from '../support/recorded-stream.ts';
 import { testFacts, testMember, testSource } from '../support/status-source.ts';
-import { CORPUS, VECTOR_KEY } from './corpus.ts';
+import { CORPUS, LINK_KEY_FRAME_BYTES, NEXT_VECTOR_KEY, VECTOR_KEY } from './corpus.ts';
 
 export interface Target {
 	readonly name: string;
@@ -28,6 +28,7 @@ export interface Target {
 }
 
 const keyring = new Keyring([VECTOR_KEY]);
+const rotatingKeyring = new Keyring([VECTOR_KEY, NEXT_VECTOR_KEY]);
 const EMPTY = new Uint8Array(0);
 
 /** Runs a decoder and ignores WireErrors. */
@@ -71,6 +72,7 @@ const link: Target = {
 	run(bytes, random) {
 		const codec = new LinkCodec(
 			{ keyring, verifyIncoming: false },
+			() => true,
 			new Uint8Array(12).fill(0x11),
 			new Uint8Array(12).fill(0xdd),
 		);
@@ -87,6 +89,25 @@ const link: Target = {
 			decodeReply(record, RECORD_HEADER_BYTES);
 		}
 		if (queue.bytes > 32 * bytes.length) throw new Error(`holds ${queue.bytes} bytes`);
+	},
+};
+
+/** A link with link keys. Whatever it accepts of a damaged stream must be the start of what was sent. */
+const linkKeys: Target = {
+	name: 'link-keys',
+	seeds: CORPUS.linkKeys,
+	run(bytes, random) {
+		const codec = new LinkCodec({ keyring: rotatingKeyring }, () => true, new Uint8Array(12).fill(0x11));
+		const [sent] = CORPUS.linkKeys as [Uint8Array];
+		ignoringWireErrors(() => {
+			for (let at = 0, frames = 0; at < bytes.length; ) {
+				const end = at + 1 + randomBelow(random, bytes.length);
+				frames += codec.decode(bytes.slice(at, end)).length;
+				const accepted = frames === 0 ? 0 : LINK_NONCE_BYTES + frames * LINK_KEY_FRAME_BYTES;
+				if (!sameBytes(bytes.subarray(0, accepted), sent.subarray(0, accepted))) throw new Error('accepted a forgery');
+				at = end;
+			}
+		});
 	},
 };
 
@@ -217,6 +238,7 @@ export const TARGETS: readonly Target[] = [
 		run: (bytes) => ignoringWireErrors(() => void keyring.open(bytes, EMPTY)),
 	},
 	link,
+	linkKeys,
 	msgpack,
 	lzw,
 	{ name: 'tags', seeds: CORPUS.serf, run: (bytes) => void decodeTags(bytes) },

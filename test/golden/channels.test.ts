@@ -53,9 +53,9 @@ it.each([
 	['with keys', keys(), [FIRST, SECOND]],
 	['while encryption is introduced', { ...keys(), verifyIncoming: false, verifyOutgoing: false }, [PLAIN, PLAIN]],
 ])('encodes frames %s, and decodes them byte by byte', (_, security, frames) => {
-	const dialer = new LinkCodec(security, DIALER, LISTENER);
+	const dialer = new LinkCodec(security, () => false, DIALER, LISTENER);
 	expect(frames.map(() => hex(dialer.encode(bytes('00'.repeat(LINK_HEADROOM_BYTES) + vectors.batch))))).toEqual(frames);
-	const listener = new LinkCodec(security, LISTENER, DIALER);
+	const listener = new LinkCodec(security, () => false, LISTENER, DIALER);
 	expect([...bytes(frames.join(''))].flatMap((byte) => listener.decode(Uint8Array.of(byte)))).toEqual([BATCH, BATCH]);
 });
 
@@ -68,5 +68,5 @@ it.each([
 	['a length above the limit', '00010001', LISTENER, DIALER],
 	['a length of zero', '00000000', LISTENER, DIALER],
 ])('a link with keys rejects %s', (_, frames, nonce, peerNonce) => {
-	expect(() => new LinkCodec(keys(), nonce, peerNonce).decode(bytes(frames))).toThrow(WireError);
+	expect(() => new LinkCodec(keys(), () => false, nonce, peerNonce).decode(bytes(frames))).toThrow(WireError);
 });

@@ -64,10 +64,10 @@ export class Links {
 
 	/** Does nothing if all links are in use. */
 	dial(owner: LinkOwner, to: Address): void {
-		const { port, transport, security } = this.#parts;
+		const { port, transport } = this.#parts;
 		if (!port.hasStreams || !this.#makeRoom()) return;
 		const nonce = this.#nonce();
-		const link = this.#add(port.nextStreamId(), owner, new LinkCodec(security, nonce), true);
+		const link = this.#add(port.nextStreamId(), owner, nonce);
 		port.counters.streamsOpened++;
 		transport.perform({ type: 'open', stream: link.stream, to });
 		this.#write(link, port.hello(owner.processId, Uint8Array.of(...nonce, ...utf8(owner.name))));
@@ -75,7 +75,7 @@ export class Links {
 
 	/** Resets the stream if the hello is for another member, or all links are in use. */
 	accept(owner: LinkOwner, stream: StreamId, hello: Uint8Array): Link | undefined {
-		const { port, transport, security } = this.#parts;
+		const { port, transport } = this.#parts;
 		const isForUs = sameBytes(hello.subarray(LINK_NONCE_BYTES), utf8(port.name));
 		if (!isForUs) port.countRejected('not-for-us');
 		else for (const link of owner.links) if (!link.isDialed) this.close(link, 'reset');
@@ -84,7 +84,7 @@ export class Links {
 			return undefined;
 		}
 		const nonce = this.#nonce();
-		const link = this.#add(stream, owner, new LinkCodec(security, nonce, hello.slice(0, LINK_NONCE_BYTES)), false);
+		const link = this.#add(stream, owner, nonce, hello.slice(0, LINK_NONCE_BYTES));
 		transport.retain?.(stream);
 		this.#write(link, nonce);
 		return link;
@@ -131,8 +131,16 @@ export class Links {
 		return true;
 	}
 
-	#add(stream: StreamId, owner: LinkOwner, codec: LinkCodec, isDialed: boolean): Link {
-		const link = { stream, owner, codec, isDialed, isEstablished: false, usedAt: this.#parts.runtime.clock.now() };
+	/** A dialer does not have the peer's nonce yet. */
+	#add(stream: StreamId, owner: LinkOwner, nonce: Uint8Array, peerNonce?: Uint8Array): Link {
+		const { port, security, runtime } = this.#parts;
+		const codec = new LinkCodec(
+			security,
+			() => port.supports(owner.name, owner.processId, 'linkKeys'),
+			nonce,
+			peerNonce,
+		);
+		const link = { stream, owner, codec, isDialed: !peerNonce, isEstablished: false, usedAt: runtime.clock.now() };
 		this.#links.set(stream, link);
 		owner.links = [...owner.links, link];
 		owner.wake();

@@ -9,7 +9,7 @@ import { Kind, type MessageKind } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import type { Counters } from '../state/counters.ts';
 import { NO_SLOT } from '../state/member-table.ts';
-import { supports } from '../versions.ts';
+import { type SINCE, supports } from '../versions.ts';
 
 /** Receives input from live members, during a step. */
 export interface ChannelListener {
@@ -67,6 +67,14 @@ export class ChannelPort {
 		if (!supports(identity, 'channels') || !supports(this.#context, 'channels')) return undefined;
 		const { address, processId } = identity;
 		return { address, processId, rttMs: table.rttMs[slot]!, isStreamOnly: table.streamOnly[slot] !== 0 };
+	}
+
+	/** Whether this very process has announced the feature. After an upgrade or rollback, a record can be of another. */
+	supports(name: string, processId: number, feature: keyof typeof SINCE): boolean {
+		const { table } = this.#context;
+		const slot = table.findName(utf8(name));
+		const identity = slot === NO_SLOT ? undefined : table.identity(slot);
+		return identity?.processId === processId && supports(identity, feature) && supports(this.#context, feature);
 	}
 
 	/** Encodes and counts a packet. */
