@@ -1,5 +1,6 @@
 // Errors of a mesh that are caused by its environment and not by a bug.
 
+import { printable } from '../status/index.ts';
 import { formatAddress, type JoinAnswer, type MeshEvent } from '../swim/index.ts';
 
 /**
@@ -40,12 +41,12 @@ export type MeshErrorCode =
 	| 'MESH_HANDLER_FAILED'
 	| 'MESH_LAGGED';
 
-/** An error of a mesh. Check `code`, not the message, which can change. */
+/** An error of a mesh. Check `code`, not the message, which can change. Its control characters are escaped. */
 export class MeshError extends Error {
 	readonly code: MeshErrorCode;
 
 	constructor(code: MeshErrorCode, message: string, options?: ErrorOptions) {
-		super(message, options);
+		super(printable(message), options);
 		this.name = 'MeshError';
 		this.code = code;
 	}

@@ -1,6 +1,7 @@
 // The lifetime of one node: its timers and waits, which end when it closes, and the work that `leave` waits for.
 
 import { setMaxListeners } from 'node:events';
+import { printable } from '../status/index.ts';
 import { awaitingNames, createAwaiter } from './awaiters.ts';
 import { errorText, stoppedError } from './errors.ts';
 import type { Runtime } from './runtime.ts';
@@ -10,7 +11,7 @@ const SELF_WAIT_CHECK_MS = 20;
 
 export class Scope {
 	readonly runtime: Runtime;
-	/** Where the node's warnings go. */
+	/** Where the node's warnings go. It escapes control characters, except the line breaks of `detail`. */
 	readonly emitWarning: Runtime['warn'];
 	isClosed = false;
 	readonly #abort = new AbortController();
@@ -23,7 +24,11 @@ export class Scope {
 
 	constructor(runtime: Runtime, emitWarning: Runtime['warn'] = runtime.warn) {
 		this.runtime = runtime;
-		this.emitWarning = emitWarning;
+		this.emitWarning = (message, { code, detail }) =>
+			emitWarning(printable(message), {
+				code,
+				...(detail !== undefined && { detail: detail.replace(/[^\n]+/g, printable) }),
+			});
 		// Each discovery provider listens.
 		setMaxListeners(0, this.#abort.signal);
 	}
@@ -103,8 +108,7 @@ export class Scope {
 	}
 
 	warn(code: string, message: string, cause?: unknown): void {
-		const stack = cause instanceof Error ? cause.stack : undefined;
-		this.emitWarning(message, cause === undefined ? { code } : { code, detail: stack ?? errorText(cause) });
+		this.emitWarning(message, cause === undefined ? { code } : { code, detail: causeText(cause) });
 	}
 
 	/** Reports an error of application code, which has no caller that could handle it. */
@@ -125,4 +129,11 @@ export class Scope {
 			if (last !== entry) entries[last.index] = last;
 		};
 	}
+}
+
+/** The stack of an error, with its message on one line. */
+function causeText(cause: unknown): string {
+	const text = errorText(cause);
+	const stack = cause instanceof Error ? cause.stack : undefined;
+	return (typeof stack === 'string' ? stack : text).replace(text, printable);
 }

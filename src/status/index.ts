@@ -6,6 +6,7 @@ export { closestMatch } from './format/closest-match.ts';
 export { shellWord, withAddr } from './format/command-line.ts';
 export { digestText } from './format/digest-text.ts';
 export { durationText, rttText } from './format/duration.ts';
+export { printable } from './format/printable.ts';
 export { parseRfc3339, rfc3339 } from './format/rfc3339.ts';
 export { asOption, asVariable, exactDuration, type Setting, type SettingFormat } from './format/settings.ts';
 export {
@@ -22,6 +23,7 @@ export {
 	spanText,
 	wholeSecond,
 } from './format/units.ts';
+export type { Isolation } from './isolation.ts';
 export { type DueTimeCounts, JOB_REASONS, type JobStatus, type ScheduleStatus } from './job-status.ts';
 export { type DiscoveryObject, discoveryObject, type ProviderHealth } from './json/discovery-object.ts';
 export { type EventObject, type EventPage, eventObject, eventPage, tellEvent } from './json/event-object.ts';

@@ -1,6 +1,7 @@
 // Runs one test on a simulated cluster, and adds what is needed to reproduce and understand a failure.
 
 import { inspect, types } from 'node:util';
+import { printable } from '../status/index.ts';
 import { checkFunction, checkKeys, checkLink, checkNumber } from './checks.ts';
 import { Scheduler } from './scheduler.ts';
 import { SimCluster } from './sim-cluster.ts';
@@ -28,7 +29,8 @@ export async function runCluster<T>(options: RunOptions, test: (cluster: TestClu
 	try {
 		return await scheduler.run(() => test(cluster));
 	} catch (error) {
-		const last = (lines: readonly string[]): string[] => lines.slice(-REPORT_LINES).map((line) => `  ${line}`);
+		const last = (lines: readonly string[]): string[] =>
+			lines.slice(-REPORT_LINES).map((line) => `  ${printable(line)}`);
 		const head = `Seed ${seed}, after ${(cluster.now / 1_000).toFixed(3)} s of simulated time. Nodes:`;
 		throw withReport(error, [head, ...last(cluster.states), 'Last events:', ...last(cluster.trace)].join('\n'));
 	}

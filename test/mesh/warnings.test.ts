@@ -54,3 +54,23 @@ it.each([
 	const [first] = await processWarnings({ extensions: value as never });
 	expect(first).toContain(`extensions: ${message}`);
 });
+
+it('errors and warnings escape the control characters of names, topics and remote error texts', async () => {
+	const hostile = 'x\u001b[2J\r\n\u009b\u202e\u2028';
+	const escaped = 'x\\x1b[2J\\x0d\\x0a\\x9b\\u{202e}\\u{2028}';
+	const warnings: { message: string; detail?: string }[] = [];
+	await runCluster({}, async (cluster) => {
+		const [a, b] = await startNodes(cluster, ['a', hostile], { onWarning: (warning) => warnings.push(warning) });
+		const fail = (): Promise<never> => Promise.reject(new Error(hostile));
+		b.handle('fails', fail);
+		a.subscribe(hostile, fail);
+		await expect(a.request(hostile, 'fails')).rejects.toThrow(escaped);
+		await expect(a.request(hostile, hostile)).rejects.toThrow(/^\P{Cc}+u\{202e\}\P{Cc}+$/u);
+		await expect(a.remove(hostile)).rejects.toThrow(escaped);
+		await a.publish(hostile);
+		await cluster.sleep(10);
+	});
+	expect(warnings).toHaveLength(1);
+	expect(warnings[0]?.message).not.toMatch(/[\p{Cc}\u202e\u2028]/u);
+	expect(warnings[0]?.detail).toContain(`Error: ${escaped}\n    at `);
+});

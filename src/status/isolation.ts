@@ -1,0 +1,15 @@
+// The status of a node that is alone although it should be in a cluster.
+
+import type { Instant } from '../swim/index.ts';
+
+/** A node that cannot join its peers. It acts as a cluster of its own: once ready, it owns every key and runs every job. */
+export interface Isolation {
+	/** Since when the node has been alone. */
+	readonly since: Instant;
+	/** The likely cause. Later versions can add values. */
+	readonly cause: 'label' | 'key' | 'version' | 'allow-list' | 'address-family' | 'discovery' | 'refused' | 'no-answer';
+	/** What was observed, as a clause. */
+	readonly problem: string;
+	/** What to do, as a clause. */
+	readonly advice: string;
+}
