@@ -23,7 +23,7 @@ export {
 	type To,
 } from '../mesh/index.ts';
 export { createHashRing, type HashRing, type RingKey, type RingShare, type RingView } from '../ring/index.ts';
-export type { DueTimeCounts, JobStatus, ScheduleStatus, StatusSource } from '../status/index.ts';
+export type { DueTimeCounts, Isolation, JobStatus, ScheduleStatus, StatusSource } from '../status/index.ts';
 export type {
 	Address,
 	Delegate,

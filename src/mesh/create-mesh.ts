@@ -1,6 +1,6 @@
 // Creates a running node from its options: opens its resources, and assembles its parts.
 
-import { type Peer, parsePeer, preload } from '../discovery/index.ts';
+import { parsePeer, preload } from '../discovery/index.ts';
 import { createFileJournal, type FileJournal } from '../journal/index.ts';
 import {
 	defaultBindHost,
@@ -10,7 +10,7 @@ import {
 	TransportError,
 } from '../net/index.ts';
 import { createSerfDelegate } from '../serf/index.ts';
-import { NodeStatus } from '../status/index.ts';
+import { NodeStatus, type StatusSource } from '../status/index.ts';
 import {
 	type Address,
 	type Codec,
@@ -36,6 +36,7 @@ import { Providers, reachableOnly } from './discovery.ts';
 import { Driver } from './driver.ts';
 import { causedBy } from './errors.ts';
 import { EventHub } from './events.ts';
+import { IsolationWatch } from './isolation.ts';
 import { Jobs } from './jobs/jobs.ts';
 import type { GroupHost } from './member-group.ts';
 import type { Mesh, MeshOptions } from './mesh.ts';
@@ -120,7 +121,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 			options: given,
 			security: wire,
 			discovery: new Providers(options, scope, (provider) => reachableOnly(provider, bound.host, members, watch)),
-			expectsPeers: expectsPeers(options, (peer) => isItself(peer, bound, address, runtime.routes)),
+			bound,
 		});
 		// The signal can abort while the address is being bound.
 		options.signal?.throwIfAborted();
@@ -138,8 +139,7 @@ type Opened = 'transport' | 'journal' | 'store' | 'address';
 type Created = 'machine' | 'scope' | 'hub' | 'options' | 'discovery' | 'security' | 'topics';
 
 interface Foundation extends Pick<MeshNodeParts, Opened | Created> {
-	/** Whether discovery can find other nodes. */
-	readonly expectsPeers: boolean;
+	readonly bound: Address;
 	readonly delegate: Delegate | undefined;
 	/** Replaces the messenger of the channels in a Serf cluster. */
 	readonly serf: SerfMessenger | undefined;
@@ -162,18 +162,12 @@ function assemble(base: Foundation): MeshNode {
 		now: () => runtime.clock.now(),
 		wallMs: (instant) => runtime.clock.wallMs(instant),
 		onEvent: (listener) => hub.on('event', listener),
+		isolation: () => isolation.isolation,
 		jobs: () => jobs.status,
 		dueTimes: () => jobs.dueTimes,
 		onProbe: (target, answer, tookMs) => diagnostics.probe(target, answer, tookMs),
 	});
-	const readiness: ReadinessWatch = new ReadinessWatch({
-		scope,
-		status: status.source,
-		discovery: () => (base.expectsPeers ? base.discovery.health : []),
-		joinProgress: () => machine.joinProgress,
-		hasStoredPeers: (base.store?.members.length ?? 0) > 0,
-		onReady: () => jobs.update(),
-	});
+	const { readiness, isolation } = joinWatches(base, status.source, () => jobs.update());
 
 	const channelHub = new ChannelHub({ ...base, transport, isBusy: () => topics.isBusy });
 	if (!base.serf) machine.attachChannels(channelHub);
@@ -208,9 +202,37 @@ function assemble(base: Foundation): MeshNode {
 			hub.publish();
 		},
 	});
-	const features = { commands, diagnostics, status, readiness, groupHost, jobs };
+	const features = { commands, diagnostics, status, readiness, isolation, groupHost, jobs };
 	const node: MeshNode = new MeshNode({ ...base, ...features, driver, channelHub, direct, messenger, messages });
 	return node;
+}
+
+type JoinWatches = Pick<MeshNodeParts, 'readiness' | 'isolation'>;
+
+/** The parts that follow whether the node has found its cluster. */
+function joinWatches(base: Foundation, status: StatusSource, onReady: () => void): JoinWatches {
+	const { machine, scope, bound, discovery } = base;
+	const isSelf = (peer: Address, own = status.self.address): boolean =>
+		isItself(peer, bound, own, scope.runtime.routes);
+	const hasPeers = expectsPeers(base.options, (peer) => isSelf(peer, base.address));
+	const readiness = new ReadinessWatch({
+		scope,
+		status,
+		discovery: () => (hasPeers ? discovery.health : []),
+		joinProgress: () => machine.joinProgress,
+		hasStoredPeers: (base.store?.members.length ?? 0) > 0,
+		onReady,
+	});
+	const isolation = new IsolationWatch({
+		scope,
+		status,
+		discovery: () => discovery.health,
+		boundHost: () => bound.host,
+		isItself: isSelf,
+		isMember: () => readiness.isMember,
+	});
+	machine.onContact = (answer) => isolation.noteContact(answer);
+	return { readiness, isolation };
 }
 
 /** Replaces the `seeds` of a running node. Not public: the agent calls it at a reload. */
@@ -281,7 +303,7 @@ async function openJournal({ journal }: MeshOptions, scope: Scope): Promise<File
 }
 
 /** A first node often has its own address among the seeds, because all nodes have the same configuration. */
-function expectsPeers({ seeds = [], discovery = [], port }: MeshOptions, isSelf: (peer: Peer) => boolean): boolean {
+function expectsPeers({ seeds = [], discovery = [], port }: MeshOptions, isSelf: (peer: Address) => boolean): boolean {
 	return discovery.length > 0 || seeds.some((seed) => !isSelf(parsePeer(seed, port || DEFAULT_PORT)));
 }
 

@@ -16,6 +16,7 @@ import type { Driver } from './driver.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
 import type { Group, GroupOptions, JobArguments, ScheduleArguments } from './group.ts';
 import type { NodeInternals } from './internals.ts';
+import type { IsolationWatch } from './isolation.ts';
 import type { Jobs } from './jobs/jobs.ts';
 import { type GroupHost, MemberGroup } from './member-group.ts';
 import type { Mesh, MeshListeners, Readiness } from './mesh.ts';
@@ -45,6 +46,7 @@ export interface MeshNodeParts {
 	readonly diagnostics: Diagnostics;
 	readonly status: NodeStatus;
 	readonly readiness: ReadinessWatch;
+	readonly isolation: IsolationWatch;
 	readonly groupHost: GroupHost;
 	readonly jobs: Jobs;
 	readonly channelHub: ChannelHub;
@@ -226,6 +228,7 @@ export class MeshNode implements Mesh {
 		hub.notePlacements();
 		status.note(event);
 		readiness.note(event);
+		this.#parts.isolation.note(event);
 		diagnostics.event(event);
 		channelHub.note(event);
 		messenger.note?.(event);

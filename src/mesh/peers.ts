@@ -35,7 +35,7 @@ export async function resolvePeers(
  * Whether the peer is this node itself, by the bound or the advertised address. Names are not resolved, except for
  * `localhost`.
  */
-export function isItself({ host: name, port }: Peer, bound: Address, advertised: Address, routes: Routes): boolean {
+export function isItself({ host: name, port }: Address, bound: Address, advertised: Address, routes: Routes): boolean {
 	const host = name === 'localhost' ? '127.0.0.1' : name;
 	if (sameAddress({ host, port }, advertised)) return true;
 	return port === bound.port && (isWildcard(bound.host) ? isOwnHost(host, routes.interfaces()) : host === bound.host);

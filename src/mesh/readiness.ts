@@ -128,6 +128,7 @@ export class ReadinessWatch {
 	#unanswered(): string | undefined {
 		const { status, discovery, scope } = this.#parts;
 		if (status.ring.size > 1) return undefined;
+		if (status.isolation) return `This node is alone: ${status.isolation.problem}; ${status.isolation.advice}.`;
 		const { address: own } = status.self;
 		const peer = discovery()
 			.flatMap(({ addresses }) => addresses)

@@ -32,6 +32,7 @@ export interface NodeStatusParts {
 	wallMs(instant: Instant): number;
 	/** Lets views subscribe to events; absent in a replay. */
 	onEvent?(listener: (event: MeshEvent) => void): () => void;
+	isolation?(): StatusSource['isolation'];
 	jobs?(): StatusSource['jobs'];
 	dueTimes?(): StatusSource['dueTimes'];
 	messages?(): StatusSource['messages'];
@@ -94,6 +95,7 @@ export class NodeStatus {
 		machine,
 		now,
 		wallMs,
+		isolation,
 		jobs,
 		dueTimes,
 		messages,
@@ -115,6 +117,9 @@ export class NodeStatus {
 			},
 			get views() {
 				return views.summary(machine.digest, (name) => machine.member(name));
+			},
+			get isolation() {
+				return isolation?.();
 			},
 			get jobs() {
 				return jobs?.();

@@ -12,6 +12,7 @@ import type {
 	ViewDigest,
 } from '../swim/index.ts';
 import type { EventLogView } from './event-log.ts';
+import type { Isolation } from './isolation.ts';
 import type { DueTimeCounts, JobStatus } from './job-status.ts';
 import type { LiveHistoryView } from './live/live-history.ts';
 import type { MessagesStatus } from './messages-status.ts';
@@ -35,6 +36,8 @@ export interface StatusSource {
 	/** The last known view of a member; undefined if none was received. */
 	heardView(name: string): HeardView | undefined;
 	readonly ring: RingView;
+	/** Set while this node is alone because it cannot join its peers. */
+	readonly isolation?: Isolation | undefined;
 	/** The jobs of `own` and `schedule`; undefined if the node has never registered one. */
 	readonly jobs?: readonly JobStatus[] | undefined;
 	/** The totals of all schedules, including stopped ones; undefined if the node has never registered one. */

@@ -11,7 +11,7 @@ import type { ViewDigest } from './message.ts';
 import type { MessageCommand, MessageOutput } from './message-io.ts';
 import { type ChannelListener, ChannelPort } from './messages/channel-port.ts';
 import type { Random } from './random.ts';
-import { Context } from './state/context.ts';
+import { Context, type Observer } from './state/context.ts';
 import type { Counters, ProbeAnswer } from './state/counters.ts';
 import { IdentityPool } from './state/identity.ts';
 import { NO_SLOT } from './state/member-table.ts';
@@ -60,6 +60,8 @@ export class Memberlist {
 	onDigest?: (member: string, digest: ViewDigest, agrees: boolean) => void;
 	/** Called when a probe ends, with the round trip if the member itself answered by packet. It must not call `step`. */
 	onProbe?: (member: string, answer: ProbeAnswer, rttMs: number) => void;
+	/** @internal Called when an attempt to join an address ends. It must not call `step`. */
+	onContact?: NonNullable<Observer['onContact']>;
 
 	/** @throws {RangeError} when packets are too short for a member's name and address. */
 	constructor(options: MemberlistOptions) {

@@ -350,9 +350,11 @@ export class Joiner {
 		if (this.#attempts.get(addressText) !== attempt) return;
 		this.#attempts.delete(addressText);
 		if (ok && !attempt.again) this.#hasJoined(address, via);
+		const answer = ok ? { address, ok, via, members: context.table.live } : { address, ok, reason };
+		context.observer.onContact?.(answer);
 		for (const id of attempt.commands) {
 			const command = this.#commands.get(id)!;
-			command.answers.push(ok ? { address, ok, via, members: context.table.live } : { address, ok, reason });
+			command.answers.push(answer);
 			if (--command.pending > 0) continue;
 			this.#commands.delete(id);
 			context.outbox.settle(id, { type: 'join', answers: command.answers });

@@ -5,6 +5,7 @@ import { utf8 } from '../bytes.ts';
 import type { Codec, RejectCode } from '../codec.ts';
 import type { Config, VersionedConfig } from '../config.ts';
 import type { Delegate } from '../delegate.ts';
+import type { JoinAnswer } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { ViewDigest } from '../message.ts';
 import { type Random, randomBelow, shuffle } from '../random.ts';
@@ -33,6 +34,8 @@ export interface Observer {
 	readonly onDigest?: (member: string, digest: ViewDigest, agrees: boolean) => void;
 	/** Called when a probe ends, with the round trip if the member itself answered by packet. */
 	readonly onProbe?: (member: string, answer: ProbeAnswer, rttMs: number) => void;
+	/** Called when an attempt to join an address ends. */
+	readonly onContact?: (answer: JoinAnswer) => void;
 }
 
 export interface ContextOptions {
