@@ -21,6 +21,7 @@ export {
 	type ScheduledRun,
 	type ScheduleOptions,
 	type To,
+	type TypedMessage,
 } from '../mesh/index.ts';
 export { createHashRing, type HashRing, type RingKey, type RingShare, type RingView } from '../ring/index.ts';
 export type { DueTimeCounts, Isolation, JobStatus, ScheduleStatus, StatusSource } from '../status/index.ts';

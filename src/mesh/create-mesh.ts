@@ -55,6 +55,7 @@ import { NodeKeyring } from './state/node-keyring.ts';
 import { StateStore } from './state/state-store.ts';
 import { createSystemRuntime } from './system-runtime.ts';
 import { ownTags } from './tags.ts';
+import type { AnyTopics, OrAnyTopics } from './typed-topics.ts';
 import { warnThrough } from './warnings.ts';
 
 /** Size of the cache for decoded member data: enough for a large cluster, but limited where tags change often. */
@@ -68,11 +69,12 @@ let identities: IdentityPool | undefined;
  * Binds the address, starts the node, and then contacts the seeds in the background. A seed that does
  * not answer is retried forever and is not an error.
  * Errors always reject the promise; the function itself never throws.
+ * @typeParam Topics - The payload and reply of each topic, as described at {@link Mesh}.
  * @throws {TypeError | RangeError} with the invalid option and its value.
  * @throws {MeshError} `MESH_START_FAILED` if the address cannot be bound, `MESH_NOT_REACHABLE` if others could not
  * reach the advertised address, `MESH_NOT_ALLOWED` if the allow list does not contain it, `MESH_TAGS_TOO_LARGE`.
  */
-export function createMesh(options: MeshOptions = {}): Promise<Mesh> {
+export function createMesh<Topics = AnyTopics>(options: MeshOptions = {}): Promise<Mesh<OrAnyTopics<Topics>>> {
 	return detached(() => startNode(options, systemRuntime));
 }
 

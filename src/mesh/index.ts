@@ -24,3 +24,4 @@ export { DEFAULT_PORT } from './options.ts';
 export type { Runtime, StateStorage, Timer } from './runtime.ts';
 export { NodeKeyring } from './state/node-keyring.ts';
 export { splitWeight } from './tags.ts';
+export type { AnyTopics, TypedMessage } from './typed-topics.ts';

@@ -8,7 +8,7 @@ import type { StatusSource } from '../status/index.ts';
 import type { Address, Config, Delegate, JoinAnswer, Member, MeshEvent, Why } from '../swim/index.ts';
 import type { Keyring } from '../wire/index.ts';
 import type { Group, GroupOptions } from './group.ts';
-import type { Message, To } from './messages/message.ts';
+import type { AnyTopics, MessageMethods } from './typed-topics.ts';
 
 /**
  * Notified when a member (including this node) joins or leaves the ring, in order and
@@ -130,8 +130,12 @@ export interface Readiness {
 	readonly warning?: string;
 }
 
-/** A running node. Its properties are always current; events report changes in order. */
-export interface Mesh extends Group, AsyncDisposable {
+/**
+ * A running node. Its properties are always current; events report changes in order.
+ * @typeParam Topics - Declares each topic as a function from its payload to its reply, as in
+ * `{ evict(key: string): void; load(): number }`. Without it, the message methods accept any topic and data.
+ */
+export interface Mesh<out Topics = AnyTopics> extends Group, AsyncDisposable {
 	/** Unique in the cluster. */
 	readonly name: string;
 	/** The advertised address. It follows changes of the host's address, unless `advertise` or `bindHost` fixes it. */
@@ -185,53 +189,40 @@ export interface Mesh extends Group, AsyncDisposable {
 	 * not get the message (process warning `MESH_MESSAGES_DROPPED`).
 	 * @throws {TypeError | RangeError} if the topic or the data cannot be sent.
 	 */
-	publish(topic: string, data?: unknown): Promise<{ readonly told?: number; readonly of: number }>;
+	publish: MessageMethods<Topics>['publish'];
 	/**
 	 * Like `publish`, but to the subscribers of one member, which may be this one. `of` is 1, and `told` is 0 if the member
 	 * is unknown or dead, or has not acknowledged the message.
 	 * @throws {TypeError | RangeError} as `publish` does, and in a Serf cluster.
 	 */
-	send(to: To, topic: string, data?: unknown): Promise<{ readonly told: number; readonly of: number }>;
+	send: MessageMethods<Topics>['send'];
 	/**
 	 * Calls the listener for each message that a member sends under the topic; `*` matches all topics. If it
 	 * throws, a process warning is emitted (`MESH_LISTENER_FAILED`).
 	 * @returns a function that unsubscribes. @throws {TypeError | RangeError} if the topic or the listener is invalid.
 	 */
-	subscribe(topic: string, listener: (message: Message) => unknown): () => void;
+	subscribe: MessageMethods<Topics>['subscribe'];
 	/**
 	 * Registers the handler for requests and queries on a topic. Its result is the reply, encoded as in `publish`. If it
 	 * throws, the sender receives the error message; a `MeshError` with the code `MESH_NO_HANDLER` declines the request.
 	 * The handler for `*` receives all topics that have no handler of their own.
 	 * @returns a function that removes the handler. @throws {TypeError} if the topic already has a handler.
 	 */
-	handle(topic: string, handler: (message: Message) => unknown): () => void;
+	handle: MessageMethods<Topics>['handle'];
 	/**
 	 * Sends a request to one member, and resolves to its reply. `timeoutMs` is 5,000 by default. When `signal` aborts,
 	 * the call rejects with its reason; the handler may still run.
 	 * @throws {MeshError} `MESH_NO_ANSWER`, `MESH_NO_HANDLER`, `MESH_HANDLER_FAILED`, `MESH_NO_MEMBER`, `MESH_BUSY`,
 	 * `MESH_STOPPED`. @throws {TypeError | RangeError} as `publish` does.
 	 */
-	request(
-		to: To,
-		topic: string,
-		data?: unknown,
-		options?: { readonly timeoutMs?: number | undefined; readonly signal?: AbortSignal | undefined },
-	): Promise<Message>;
+	request: MessageMethods<Topics>['request'];
 	/**
 	 * Sends a request to all members including this one, or to those in `to`. Resolves to one result per member, like
 	 * `Promise.allSettled`, when all have replied or after `timeoutMs`. A string in `to` is one name. `signal` works as
 	 * in `request`.
 	 * @throws {MeshError} `MESH_BUSY`, `MESH_STOPPED`. @throws {TypeError | RangeError} as `publish` does.
 	 */
-	query(
-		topic: string,
-		data?: unknown,
-		options?: {
-			readonly to?: Iterable<To> | undefined;
-			readonly timeoutMs?: number | undefined;
-			readonly signal?: AbortSignal | undefined;
-		},
-	): Promise<readonly ({ readonly from: string } & PromiseSettledResult<Message>)[]>;
+	query: MessageMethods<Topics>['query'];
 	/**
 	 * Adds an event listener, and returns a function that removes it.
 	 * @throws {TypeError} if the event name is unknown or the listener is not a function.

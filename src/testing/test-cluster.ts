@@ -1,6 +1,6 @@
 // The public interface of a simulated cluster.
 
-import type { Mesh, MeshOptions } from '../mesh/index.ts';
+import type { AnyTopics, Mesh, MeshOptions } from '../mesh/index.ts';
 
 /** Options of `runCluster`. */
 export interface RunOptions {
@@ -60,26 +60,29 @@ export interface NodeProcess {
 	sleep(ms: number, options?: { readonly signal?: AbortSignal | undefined }): Promise<void>;
 }
 
-/** Nodes on a simulated clock and network. Time advances whenever the test and all nodes are waiting. */
-export interface TestCluster {
+/**
+ * Nodes on a simulated clock and network. Time advances whenever the test and all nodes are waiting.
+ * @typeParam Topics - The topics of its nodes, as in `runCluster({}, async (cluster: TestCluster<Topics>) => …)`.
+ */
+export interface TestCluster<Topics = AnyTopics> {
 	/** Simulated milliseconds since the start of the run. */
 	readonly now: number;
 	/** Faults, membership events and warnings so far, one line each. */
 	readonly trace: readonly string[];
 	/** The nodes that are neither killed nor closed, including paused ones. */
-	readonly nodes: readonly Mesh[];
+	readonly nodes: readonly Mesh<Topics>[];
 	/** The node of the latest process with this name. */
-	node(name: string): Mesh;
+	node(name: string): Mesh<Topics>;
 	/**
 	 * Starts a process with one node. Without `seeds` and `discovery`, the running nodes are its seeds. `setup` is the
 	 * program of the process: it runs again after each `restart`, is not awaited, and fails the test if it throws.
 	 */
-	start(options: NodeOptions, setup?: (mesh: Mesh, process: NodeProcess) => unknown): Promise<Mesh>;
+	start(options: NodeOptions, setup?: (mesh: Mesh<Topics>, process: NodeProcess) => unknown): Promise<Mesh<Topics>>;
 	/** Kills the process if it is running, and starts a new one with the same options, disk and, by default, address. */
 	restart(
 		name: string,
 		changes?: Omit<NodeOptions, 'name'> & { readonly newAddress?: boolean | undefined },
-	): Promise<Mesh>;
+	): Promise<Mesh<Topics>>;
 	/** Like `kill -9`: the process runs no more code, so no signal aborts. Its host refuses connections. */
 	kill(name: string): void;
 	/** Like a power failure: the process is killed, and its host does not respond at all. */

@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { read } from '../support/manual.ts';
 import { entryPoints, type InstalledPackage, installPackage, manifest } from './installed.ts';
 
 let installed: InstalledPackage;
@@ -34,6 +35,20 @@ export const handler: typeof createHandler = createHandler;
 	])('compile with TypeScript %s in %s', (_version, _where, file, module, resolution, compiler) => {
 		const flags = ['--module', module, '--moduleResolution', resolution, '--exactOptionalPropertyTypes'];
 		expect(installed.compile({ [file]: USE }, flags, compiler)).toBe('');
+	});
+
+	it.each([
+		['5.4', OLDEST],
+		['current', undefined],
+	])('follow a map of topics with readable errors, and are unchanged without one, in TypeScript %s', (_, compiler) => {
+		const names = ['typed.ts', 'untyped.ts', 'type-of.ts'];
+		const files = Object.fromEntries(names.map((name) => [name, read(`test/package/types/${name}`)]));
+		const expected = files['typed.ts']!.split('\n').flatMap((line, i) => {
+			const part = line.split('// error: ')[1];
+			return part === undefined ? [] : [{ at: `typed.ts(${i + 2}`, message: expect.stringContaining(part) }];
+		});
+		const errors = installed.compile(files, ['--allowImportingTsExtensions'], compiler).split(/\n(?=\S)/);
+		expect(errors.map((message) => ({ at: message.split(',')[0], message }))).toEqual(expected);
 	});
 
 	it.each(['editor.mts', 'editor.cts'])('make an editor flag deprecated helpers, and only those, in %s', (name) => {

@@ -1,0 +1,53 @@
+// Uses of the types without a map of topics. All of them compile with version 0.2.0.
+
+import { createMesh, type Mesh, type MeshOptions, type Message, type To } from 'longbow-mesh';
+import { runCluster, type TestCluster } from 'longbow-mesh/testing';
+import { typeOf } from './type-of.ts';
+
+declare module 'longbow-mesh' {
+	interface Mesh {
+		region?: string;
+	}
+}
+
+const mesh = await createMesh();
+typeOf(mesh).is<Mesh>(true);
+typeOf(mesh.region).is<string | undefined>(true);
+typeOf(await Promise.all([{}].map(createMesh))).is<Mesh[]>(true);
+typeOf(mesh.subscribe).is<(topic: string, listener: (message: Message) => unknown) => () => void>(true);
+typeOf(mesh.handle).is<Mesh['subscribe']>(true);
+typeOf((await mesh.request('a', 'b')).json<number>()).is<number>(true);
+declare const parameters: Parameters<Mesh['send']>;
+typeOf(parameters).is<[to: To, topic: string, data?: unknown]>(true);
+declare const created: Awaited<ReturnType<typeof createMesh>>;
+typeOf(created).is<Mesh>(true);
+
+export const { publish, query } = mesh;
+mesh.publish = (topic, data) => publish(topic.trim(), data);
+export const copy: Mesh = { ...mesh, request: (...call) => mesh.request(...call) };
+
+interface Narrowed extends Mesh {
+	publish(topic: 'evict', key: string): ReturnType<Mesh['publish']>;
+}
+export const narrowed: Narrowed = mesh;
+
+declare const Rest: new () => Omit<Mesh, 'publish' | 'request'>;
+class Fake extends Rest implements Mesh {
+	async publish(_topic: string, _data?: unknown) {
+		return { told: 0, of: 0 };
+	}
+	request(to: To, topic: string): Promise<Message> {
+		return mesh.request(to, topic);
+	}
+}
+
+export const wrapped: typeof createMesh = (options) => createMesh({ ...options, port: 0 });
+export const stubbed: typeof createMesh = async () => mesh;
+export const faked: typeof createMesh = async () => new Fake();
+export const factory: (options: MeshOptions) => Promise<Mesh> = createMesh;
+
+await runCluster<number>({}, async (cluster) => {
+	typeOf(cluster).is<TestCluster>(true);
+	typeOf(await cluster.start({ name: 'a' }, (node) => typeOf(node).is<Mesh>(true))).is<Mesh>(true);
+	return 1;
+});
