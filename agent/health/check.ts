@@ -2,9 +2,11 @@
 
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
-import { connect } from 'node:net';
+import { connect, type LookupFunction, type TcpSocketConnectOpts } from 'node:net';
+import { VERSION } from '../../src/serve/process/index.ts';
 import { type CheckFailure, checkFailureText } from '../../src/status/index.ts';
 import type { HostPort } from '../config/index.ts';
+import { type Addresses, isLocalhost } from './addresses.ts';
 
 /** A URL or a TCP address. */
 export type Target = string | HostPort;
@@ -12,14 +14,73 @@ export type Target = string | HostPort;
 /** `inconclusive`: the agent itself lacked a resource, which says nothing about the service. */
 export type CheckResult = 'passed' | 'inconclusive' | { readonly failure: CheckFailure; readonly detail: string };
 
-const SHORTAGES: readonly (string | undefined)[] = ['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS'];
+export interface CheckOptions {
+	/** For the whole check, including redirects. */
+	readonly timeoutMs: number;
+	readonly signal: AbortSignal;
+	readonly addresses: Addresses;
+}
 
-/** Uses a new connection, which is closed after `timeoutMs` at the latest. Never rejects. */
-export function check(target: Target, timeoutMs: number, signal: AbortSignal): Promise<CheckResult> {
+interface Response {
+	readonly status: number;
+	readonly location?: string | undefined;
+}
+
+type Outcome = Response | CheckResult;
+type Report = (outcome: Outcome) => void;
+type Connection = NodeJS.EventEmitter & { destroy(): void };
+type Dialing = Pick<TcpSocketConnectOpts, 'lookup' | 'autoSelectFamily' | 'autoSelectFamilyAttemptTimeout'>;
+
+const SHORTAGES: readonly (string | undefined)[] = ['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS'];
+const REDIRECTS = [301, 302, 303, 307, 308];
+const REDIRECTS_MAX = 10;
+const HEADERS = { 'User-Agent': `longbow-mesh/${VERSION}`, Accept: '*/*' };
+
+/** Uses new connections, which are closed after the timeout at the latest. Never rejects. */
+export async function check(target: Target, options: CheckOptions): Promise<CheckResult> {
+	const deadline = performance.now() + options.timeoutMs;
+	const outcome = await attempt(target, options);
+	if (!isResponse(outcome)) return outcome;
+	if (outcome.status < 200 || outcome.status >= 400) return failed(`http-${outcome.status}`);
+	return followed(new URL(target as string), outcome, deadline, options);
+}
+
+/** Only a server error fails the check after a redirect, because a healthy service may redirect to a login page. */
+async function followed(start: URL, first: Response, deadline: number, options: CheckOptions): Promise<CheckResult> {
+	let [url, response] = [start, first];
+	for (let count = 0; count < REDIRECTS_MAX && !options.signal.aborted; count++) {
+		const { status, location } = response;
+		if (!REDIRECTS.includes(status) || location === undefined || !URL.canParse(location, url.href)) break;
+		url = new URL(location, url);
+		if (url.origin !== start.origin) break;
+		const timeoutMs = Math.max(1, deadline - performance.now());
+		const outcome = await attempt(url.origin + url.pathname + url.search, { ...options, timeoutMs });
+		if (!isResponse(outcome)) return outcome === 'inconclusive' ? outcome : 'passed';
+		if (outcome.status >= 500)
+			return failed(`http-${outcome.status}`, `HTTP status ${outcome.status} after a redirect to ${url.pathname}`);
+		response = outcome;
+	}
+	return 'passed';
+}
+
+function attempt(target: Target, { timeoutMs, signal, addresses }: CheckOptions): Promise<Outcome> {
 	return new Promise((resolve) => {
-		const connection = typeof target === 'string' ? request(target, resolve) : open(target, resolve);
+		const host = typeof target === 'string' ? new URL(target).hostname : target.host;
+		let isResolving = false;
+		const lookup: LookupFunction = (name, _, done) => {
+			isResolving = true;
+			const answer = addresses(name).finally(() => (isResolving = false));
+			answer.then(
+				(found) => done(null, [...found]),
+				(error) => done(error, []),
+			);
+		};
+		// Loopback refuses at once. After a stall of the agent, a short attempt would give up the right address.
+		const patience = isLocalhost(host) && { autoSelectFamilyAttemptTimeout: 2 ** 31 - 1 };
+		const dialing: Dialing = { lookup, autoSelectFamily: true, ...patience };
+		const connection = typeof target === 'string' ? request(target, dialing, resolve) : open(target, dialing, resolve);
 		const cancel = (): void => {
-			resolve(failed('timeout'));
+			resolve(isResolving ? failed('error', `the lookup of ${host} timed out`) : failed('timeout'));
 			connection.destroy();
 		};
 		// After a stall of the agent, timers run before the response that has already arrived is read.
@@ -34,26 +95,34 @@ export function check(target: Target, timeoutMs: number, signal: AbortSignal): P
 	});
 }
 
-type Connection = NodeJS.EventEmitter & { destroy(): void };
-type Report = (result: CheckResult) => void;
-
 /** As in a Kubernetes probe, the certificate is not verified: it rarely names localhost, and nothing secret is sent. */
-function request(url: string, report: Report): Connection {
+function request(url: string, dialing: Dialing, report: Report): Connection {
 	const get = /^https/i.test(url) ? httpsGet : httpGet;
-	return get(url, { agent: false, rejectUnauthorized: false }, (response) => {
-		const { statusCode = 0 } = response;
-		report(statusCode >= 200 && statusCode < 400 ? 'passed' : failed(`http-${statusCode}`));
+	const options = { ...dialing, headers: HEADERS, agent: false, rejectUnauthorized: false, insecureHTTPParser: true };
+	const sent = get(url, options, (response) => {
+		report({ status: response.statusCode ?? 0, location: response.headers.location });
 		// Closing before the end of the body would cause an error in the log of the service.
 		response.resume();
 	});
+	// A script may send only a status line, or headers that even the lenient parser rejects. As in curl, the status counts.
+	let start = '';
+	sent.on('socket', (socket) => socket.prependListener('data', (data) => (start += start.length < 64 ? data : '')));
+	return sent.on('error', () => {
+		const [, status] = /^HTTP\/[\d.]+ +([2-5]\d\d)\s/.exec(start) ?? [];
+		if (status !== undefined) report({ status: Number(status) });
+	});
 }
 
-function open({ host, port }: HostPort, report: Report): Connection {
-	const socket = connect(port, host, () => {
+function open({ host, port }: HostPort, dialing: Dialing, report: Report): Connection {
+	const socket = connect({ ...dialing, host, port }, () => {
 		report('passed');
 		socket.resume().end();
 	});
 	return socket;
+}
+
+function isResponse(outcome: Outcome): outcome is Response {
+	return typeof outcome === 'object' && 'status' in outcome;
 }
 
 /** A name with several addresses fails with one error for each. */

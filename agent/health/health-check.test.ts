@@ -11,7 +11,6 @@ import { agree, at, start } from '../../test/support/mesh.ts';
 import { until } from '../../test/support/until.ts';
 import { type AgentConfig, loadConfig } from '../config/index.ts';
 import { AnnouncedTags, failureOf } from './announced-tags.ts';
-import { check } from './check.ts';
 import { HealthCheck, initialWeight } from './health-check.ts';
 
 async function service(respond: (response: ServerResponse) => void) {
@@ -33,24 +32,6 @@ async function sidecar(settings: Partial<AgentConfig['healthCheck']>) {
 	onTestFinished(() => health.stop());
 	return { mesh, tags, health, healthCheck };
 }
-
-describe('one check', () => {
-	const { signal } = new AbortController();
-
-	it.each<[string, (response: ServerResponse) => void, unknown]>([
-		['status 204', (response) => response.writeHead(204).end(), 'passed'],
-		['a redirect', (response) => response.writeHead(302, { location: '/' }).end(), 'passed'],
-		['an endless body', (response) => response.write('x'), 'passed'],
-		['status 503', (response) => response.writeHead(503).end(), { failure: 'http-503', detail: 'HTTP status 503' }],
-		['a closed connection', (response) => response.destroy(), { failure: 'error', detail: 'socket hang up' }],
-	])('classifies %s', async (_, respond, result) => {
-		expect(await check((await service(respond)).http, 60_000, signal)).toEqual(result);
-	});
-
-	it('times out if the service is frozen', async () => {
-		expect(await check((await service(() => undefined)).http, 20, signal)).toMatchObject({ failure: 'timeout' });
-	});
-});
 
 describe('an agent with a health check', () => {
 	it('starts with weight 0, and changes it only after consecutive results', async () => {

@@ -5,6 +5,7 @@ import { MeshError } from '../../src/mesh/index.ts';
 import { type AgentConfig, formatHostPort } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';
 import type { LogLevel } from '../daemon/log-record.ts';
+import { rememberedAddresses } from './addresses.ts';
 import type { AnnouncedTags, CheckState } from './announced-tags.ts';
 import { check, type Target } from './check.ts';
 
@@ -21,6 +22,7 @@ export function initialWeight({ healthCheck, gossip }: AgentConfig): number {
 export class HealthCheck {
 	readonly #tags: AnnouncedTags;
 	readonly #log: Log;
+	readonly #addresses = rememberedAddresses();
 	#running: AbortController | undefined;
 	#problem: string | undefined;
 
@@ -54,7 +56,7 @@ export class HealthCheck {
 		let last: CheckState | undefined;
 		while (!signal.aborted) {
 			const next = delay(interval, undefined, { signal }).catch(() => undefined);
-			const result = await check(target, timeout, signal);
+			const result = await check(target, { timeoutMs: timeout, signal, addresses: this.#addresses });
 			if (signal.aborted) return;
 			if (result === 'inconclusive') this.#reportProblem(`${name} cannot run: no file descriptors or memory`);
 			else {

@@ -1,0 +1,39 @@
+// Resolves the host of the health check, so that the check does not depend on DNS once the name is known.
+
+import type { LookupAddress } from 'node:dns';
+import { lookup } from 'node:dns/promises';
+
+const LOOPBACK: readonly LookupAddress[] = [
+	{ address: '127.0.0.1', family: 4 },
+	{ address: '::1', family: 6 },
+];
+
+export type Addresses = (host: string) => Promise<readonly LookupAddress[]>;
+
+export function isLocalhost(host: string): boolean {
+	return /^localhost\.?$/i.test(host);
+}
+
+/**
+ * Returns the last answer at once, and refreshes it in the background. Node.js runs two lookups at a time, so during a
+ * DNS outage even a name in the hosts file waits behind the seeds.
+ */
+export function rememberedAddresses(resolve: Addresses = (host) => lookup(host, { all: true })): Addresses {
+	const known = new Map<string, readonly LookupAddress[]>();
+	const running = new Map<string, ReturnType<Addresses>>();
+	const refresh = (host: string): ReturnType<Addresses> => {
+		const answer = resolve(host).finally(() => running.delete(host));
+		running.set(host, answer);
+		answer.then(
+			(addresses) => known.set(host, addresses),
+			// The address of a name that no longer exists may belong to another service.
+			({ code }: NodeJS.ErrnoException) => code === 'ENOTFOUND' && known.delete(host),
+		);
+		return answer;
+	};
+	return async (host) => {
+		if (isLocalhost(host)) return LOOPBACK;
+		const answer = running.get(host) ?? refresh(host);
+		return known.get(host) ?? answer;
+	};
+}
