@@ -6,6 +6,7 @@ import { getRequestListener } from '@hono/node-server';
 import { warnOnAcceptErrors } from '../../net/index.ts';
 import { formatAddress } from '../../swim/index.ts';
 import { createApp } from './app.ts';
+import { MAX_HEADER_BYTES, manageConnections } from './connections.ts';
 import type { LiveWork } from './live.ts';
 import type { HttpViews } from './views.ts';
 
@@ -24,14 +25,12 @@ export interface HttpServer {
 }
 
 export const SERVER_OPTIONS = {
-	// As in Node.js, because browsers send the cookies of all services on `localhost`.
-	maxHeaderSize: 16_384,
+	maxHeaderSize: MAX_HEADER_BYTES,
 	headersTimeout: 5_000,
 	requestTimeout: 10_000,
 	keepAliveTimeout: 5_000,
 	connectionsCheckingInterval: 1_000,
 };
-export const MAX_CONNECTIONS = 256;
 const CLOSE_GRACE_MS = 1_000;
 
 /**
@@ -43,8 +42,9 @@ export async function createHttpServer(options: HttpServerOptions): Promise<Http
 	const { host, port } = parseListenAddress(options.address);
 	const app = createApp(options);
 	const listener = getRequestListener(app.hono.fetch, { overrideGlobalObjects: false });
-	const server = createServer(SERVER_OPTIONS, (...call) => void listener(...call));
-	server.maxConnections = MAX_CONNECTIONS;
+	const server = createServer(SERVER_OPTIONS);
+	manageConnections(server);
+	server.on('request', (...call) => void listener(...call));
 	await listen(server, host, port);
 	warnOnAcceptErrors(server, 'the HTTP server');
 	const bound = server.address() as AddressInfo;
