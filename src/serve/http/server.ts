@@ -1,6 +1,6 @@
 // The HTTP server, by default on port 9090, with limits for clients and a graceful shutdown.
 
-import { createServer, type Server } from 'node:http';
+import { createServer, type Server, type ServerOptions } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
 import { warnOnAcceptErrors } from '../../net/index.ts';
@@ -24,7 +24,7 @@ export interface HttpServer {
 	close(): Promise<void>;
 }
 
-export const SERVER_OPTIONS = {
+export const SERVER_OPTIONS: ServerOptions = {
 	maxHeaderSize: MAX_HEADER_BYTES,
 	headersTimeout: 5_000,
 	requestTimeout: 10_000,
