@@ -26,6 +26,17 @@ describe('a scenario', () => {
 		expect(() => read({ history: Array(100_000).fill({}) })).toThrow(/history\[0\].*the rest .* was not checked$/s);
 	});
 
+	it('with very many unknown nodes is rejected after the first ones', () => {
+		const { weather, history = [] } = read({ history: Array(1_000).fill({ type: 'leave', at: 1, host: 'x' }) });
+		expect(() => checkHosts(path, weather, history)).toThrow(/history\[0\].*the rest .* was not checked$/s);
+	});
+
+	it('is rejected before it is parsed if that would exhaust the memory', () => {
+		expect(() => read(`{"history":[${'{},'.repeat(2_500_000)}{}]}`)).toThrow('limit of 2500000 lists and mappings');
+		const names = Array.from({ length: 100_001 }, (_, i) => `"${i}":0`);
+		expect(() => read(`{${names}}`)).toThrow('limit of 100000 different names');
+	});
+
 	it('defaults to the calm profile for omitted fields', () => {
 		expect(read({})).toEqual({ weather: WEATHERS.calm, history: undefined, seed: undefined, durationMs: undefined });
 		expect(read({ weather: { nodes: 5, link: { loss: 0.1 } } }).weather).toEqual({

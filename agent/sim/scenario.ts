@@ -126,23 +126,23 @@ export function readScenario(path: string): Scenario {
 /** @throws {ConfigError} if a fault names a node that does not exist in this run. */
 export function checkHosts(path: string, weather: Weather, history: readonly Fault[]): void {
 	const names = hostNames(weather, history);
-	const problems = history.flatMap((fault, i) =>
-		mentioned(fault)
-			.filter(([, name]) => !names.has(name))
-			.map(([key, name]) => {
-				const near = closestMatch(name, names);
-				return `--scenario ${path}: history[${i}].${key} ${JSON.stringify(name)}: must be a node of this run, for example ${near ?? 'n0'}`;
-			}),
-	);
-	if (problems.length > 0) throw new ConfigError(problems);
+	const reader = new Reader(path);
+	for (const [i, fault] of history.entries()) {
+		for (const [key, name] of mentioned(fault)) {
+			if (names.has(name)) continue;
+			const allowed = `a node of this run, for example ${closestMatch(name, names) ?? 'n0'}`;
+			reader.wrong(`history[${i}].${key}`, name, allowed);
+		}
+	}
+	reader.end();
 }
 
-function mentioned(fault: Fault): readonly (readonly [key: string, name: string])[] {
-	if ('host' in fault) return [['host', fault.host]];
-	if (fault.type === 'partition') return fault.side.map((name, i) => [`side[${i}]`, name]);
-	if (fault.type !== 'cut') return [];
-	const { from, to } = fault;
-	return [...(from === undefined ? [] : [['from', from] as const]), ...(to === undefined ? [] : [['to', to] as const])];
+function* mentioned(fault: Fault): Generator<readonly [key: string, name: string]> {
+	if ('host' in fault) yield ['host', fault.host];
+	if (fault.type === 'partition') for (const [i, name] of fault.side.entries()) yield [`side[${i}]`, name];
+	if (fault.type !== 'cut') return;
+	if (fault.from !== undefined) yield ['from', fault.from];
+	if (fault.to !== undefined) yield ['to', fault.to];
 }
 
 function readWeather(reader: Reader, value: unknown, path: string): Weather {
