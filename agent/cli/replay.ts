@@ -1,9 +1,9 @@
 // The `replay` command: replays the journal of a node and shows what it knew at any point in time.
 
-import { readFile } from 'node:fs/promises';
 import { durationText, PLAYBACK_SPEEDS, rfc3339, withoutKubectl } from '../../src/status/index.ts';
 import { type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import { duration, integer, readValue } from '../config/index.ts';
+import { fileChunks } from '../playback/file-chunks.ts';
 import type { Journal } from '../playback/journal-player.ts';
 import type { EndPoint, Playback } from '../playback/play-journal.ts';
 import type { Command, Invocation } from './command.ts';
@@ -49,7 +49,8 @@ export const replay: Command = {
 		if (options.speed !== undefined && options.open !== true)
 			throw usageError('--speed needs --open', 'longbow-mesh replay node.lbj --open --speed 10');
 		const { loadJournal } = await import('../playback/journal-player.ts');
-		const journal = await loadJournal(await contents(path));
+		const isReread = options.open === true || String(options.until).includes(':');
+		const journal = await loadJournal(fileChunks(path, isReread));
 		const until =
 			typeof options.until === 'string' ? await untilOf(options.until, journal, options.utc === true) : undefined;
 		if (options.open === true) return openJournal(journal, until, why, invocation);
@@ -128,15 +129,6 @@ async function elapsedAt(text: string, journal: Journal, utc: boolean): Promise<
 		`--until ${JSON.stringify(text)}: must be a time within the journal, from ${rfc3339(startMs)} to ${end.at}; a time of day is local unless --utc is given`,
 		`longbow-mesh replay <file> --until ${end.at}`,
 	);
-}
-
-async function contents(path: string): Promise<Uint8Array> {
-	try {
-		return await readFile(path);
-	} catch (error) {
-		const why = error instanceof Error ? error.message : String(error);
-		throw new CliError(`${path} cannot be read`, { code: 'NO_FILE', cause: error, why });
-	}
 }
 
 function notReached({ elapsedMs }: Playback, { text }: Until, given: string): CliError {

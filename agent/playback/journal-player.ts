@@ -20,9 +20,11 @@ export interface Journal {
 	read(stopMs?: number): JournalReader;
 }
 
-/** Loads the frozen engine only for a file that needs it. */
-export async function loadJournal(file: Uint8Array): Promise<Journal> {
-	if (!isBinaryJournal(file)) return { unit: 'record', read: () => readJournal(file) };
+/** Loads the frozen engine only for a file that needs it. That engine needs the whole file in memory. */
+export async function loadJournal(chunks: Iterable<Uint8Array>): Promise<Journal> {
+	const [start = new Uint8Array()] = chunks;
+	if (!isBinaryJournal(start)) return { unit: 'record', read: () => readJournal(chunks) };
+	const file = Buffer.concat([...chunks]);
 	const { convertJournal } = await import('./legacy/convert.ts');
 	return { unit: 'input', read: (stopMs) => convertJournal(file, stopMs) };
 }

@@ -3,6 +3,7 @@
 import { DEFAULTS } from '../swim/index.ts';
 import { FORMAT, type Header, type JournalRecord, startsLikeJournal } from './format.ts';
 import { JournalError } from './journal-error.ts';
+import { linesOf } from './lines.ts';
 import { invalidHeaderField, invalidRecordField, isObject, isUnknown } from './schema.ts';
 
 /** One pass through a journal. */
@@ -14,27 +15,39 @@ export interface JournalReader {
 	readonly progress: { readonly inputs: number; readonly checkedInputs: number };
 }
 
-const LINE_FEED = 0x0a;
+type Fields = Readonly<Record<string, unknown>>;
 
-/** @throws {JournalError} `NOT_A_JOURNAL`, `DAMAGED` or `OTHER_VERSION`. */
-export function readJournal(file: Uint8Array): JournalReader {
-	if (!startsLikeJournal(file)) throw new JournalError('NOT_A_JOURNAL', 'this file is not a longbow-mesh journal');
-	const lines = linesOf(file);
+/**
+ * Reads chunks only as records are needed. The first chunk must contain the signature.
+ * @throws {JournalError} `NOT_A_JOURNAL`, `DAMAGED` or `OTHER_VERSION`.
+ */
+export function readJournal(file: Uint8Array | Iterable<Uint8Array>): JournalReader {
+	const lines = objectsOf(withSignature(file instanceof Uint8Array ? [file] : file));
 	const first = lines.next();
 	if (first.done) throw new JournalError('DAMAGED', 'the journal ends before its header is complete');
 	const progress = { inputs: 1, checkedInputs: 1 };
 	function* records(): Generator<JournalRecord> {
-		for (const line of lines) {
+		for (const [fields, line] of lines) {
 			progress.checkedInputs = ++progress.inputs;
-			if (isUnknown(line)) continue;
-			rejectField(invalidRecordField(line), progress.inputs);
-			yield line as unknown as JournalRecord;
+			if (isUnknown(fields)) continue;
+			rejectField(invalidRecordField(fields), line);
+			yield fields as unknown as JournalRecord;
 		}
 	}
-	return { header: headerOf(first.value), records: records(), progress };
+	return { header: headerOf(first.value[0]), records: records(), progress };
 }
 
-function headerOf(line: Readonly<Record<string, unknown>>): Header {
+function* withSignature(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+	let isFirst = true;
+	for (const chunk of chunks) {
+		if (isFirst && !startsLikeJournal(chunk))
+			throw new JournalError('NOT_A_JOURNAL', 'this file is not a longbow-mesh journal');
+		isFirst = false;
+		yield chunk;
+	}
+}
+
+function headerOf(line: Fields): Header {
 	const { format, version } = line;
 	if (typeof format !== 'number') rejectField('format', 1);
 	if (format !== FORMAT) {
@@ -48,21 +61,20 @@ function headerOf(line: Readonly<Record<string, unknown>>): Header {
 	return { ...header, config: { ...DEFAULTS, ...header.config } };
 }
 
-function* linesOf(file: Uint8Array): Generator<Readonly<Record<string, unknown>>> {
-	const bytes = Buffer.from(file.buffer, file.byteOffset, file.length);
-	for (let start = 0, line = 1; start < bytes.length; line++) {
-		const lineFeed = bytes.indexOf(LINE_FEED, start);
-		const end = lineFeed < 0 ? bytes.length : lineFeed;
-		const value = parsed(bytes.subarray(start, end));
-		if (isObject(value)) yield value;
-		else if (lineFeed >= 0) throw damaged(line, 'it is not a JSON object');
-		start = end + 1;
+/** An editor may have added a line feed to a truncated last record. */
+function* objectsOf(chunks: Iterable<Uint8Array>): Generator<readonly [fields: Fields, line: number]> {
+	const lines = linesOf(chunks);
+	for (const { number, text = '', isTerminated } of lines) {
+		const value = parsed(text);
+		if (isObject(value)) yield [value, number];
+		else if (isTerminated && !(text.startsWith('{') && !text.endsWith('}') && lines.next().done))
+			throw damaged(number, 'it is not a JSON object');
 	}
 }
 
-function parsed(line: Buffer): unknown {
+function parsed(text: string): unknown {
 	try {
-		return JSON.parse(line.toString());
+		return JSON.parse(text);
 	} catch {
 		return undefined;
 	}

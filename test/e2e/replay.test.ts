@@ -1,11 +1,13 @@
 // A real agent's journal: recorded on real sockets with keys and a label, then replayed.
 
+import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
-import { cli } from '../support/cli.ts';
+import { BINARY, cli } from '../support/cli.ts';
 import { until } from '../support/until.ts';
 
 const KEY = Buffer.from('a key that is easy to search for').toString('base64');
@@ -52,6 +54,24 @@ describe('the journal of an agent', () => {
 		expect(out).toMatch(/^\d\d:\d\d:\d\d\.\d{3} {2}● b {2}alive/m);
 		expect(out).toMatch(/^\d\d:\d\d:\d\d\.\d{3} {2}◐ b {2}suspect/m);
 		expect(out).toMatch(/\n\nNAME +STATE.*\nb +✕ dead .*\na +○ left /);
+	});
+
+	it('opens with more than 2 GiB, and a device is rejected by its first bytes', async () => {
+		const large = join(directory, 'large.lbj');
+		await writeFile(large, await readFile(journal));
+		await truncate(large, 2_200 * 2 ** 20); // sparse
+		expect((await cli(['replay', large])).out).toBe((await replay()).out);
+		expect((await cli(['replay', '/dev/zero'])).err).toContain('not a longbow-mesh journal');
+	});
+
+	it('opens from a pipe, also for an end point that needs two passes', async () => {
+		const padded = join(directory, 'padded.lbj');
+		await writeFile(padded, (await readFile(journal, 'utf8')).replace('\n', `${' '.repeat(3 << 20)}\n`));
+		const { at } = JSON.parse((await replay('--until', 'suspect:b', '--json')).out);
+		for (const flags of [['--json'], ['--json', '--until', at]]) {
+			const command = ['cat "$0" | "$@"', padded, process.execPath, BINARY, 'replay', '/dev/stdin', ...flags];
+			expect((await promisify(execFile)('sh', ['-c', ...command])).stdout).toBe((await replay(...flags)).out);
+		}
 	});
 
 	it('stops at a time of day or a timestamp', async () => {

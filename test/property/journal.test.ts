@@ -159,6 +159,24 @@ describe('a journal', () => {
 		expect({}).not.toHaveProperty('polluted');
 	});
 
+	it('has the same records in chunks of any size', () => {
+		const { records } = readJournal(file);
+		const expected = [...records];
+		for (const size of [27, 1_000]) {
+			const chunks = Array.from({ length: Math.ceil(file.length / size) }, (_, i) =>
+				file.subarray(i * size, (i + 1) * size),
+			);
+			expect([...readJournal(chunks).records]).toEqual(expected);
+		}
+	});
+
+	it('opens with blank lines and CRLF, also after a truncated record, and names the true line of a damage', () => {
+		const edited = (content: readonly string[]): Buffer => Buffer.from(`${content.join('\r\n \r\n')}\r\n\n`);
+		expect(replayAll(edited(lines)).events).toEqual(host.events);
+		expect(replayAll(edited([...lines.slice(0, 4), '{"type":"ev'])).player.progress.inputs).toBe(4);
+		expect(() => replayAll(edited(lines.with(4, '{"type":"ev')))).toThrow('line 9');
+	});
+
 	it('shows an unknown reason by its code', () => {
 		const { player } = replayAll(Buffer.from(file.toString().replaceAll('"code":"heard"', '"code":"later"')));
 		expect(eventPage(player.source, 0).events.map(({ reason }) => reason)).toContain('later');

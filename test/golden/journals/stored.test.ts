@@ -19,7 +19,8 @@ const END_POINTS: Readonly<Record<string, EndPoint | undefined>> = {
 const PROSE = ['text', 'title', 'next'];
 
 const read = (name: string): Buffer => readFileSync(join(import.meta.dirname, name));
-const play = async (file: Uint8Array, until?: EndPoint) => playJournal(await loadJournal(file), { until, onLine() {} });
+const play = async (file: Uint8Array, until?: EndPoint) =>
+	playJournal(await loadJournal([file]), { until, onLine() {} });
 
 describe.each(['format-1', 'format-2', 'format-3'])('%s', (name) => {
 	const file = read(`${name}.lbj`);
@@ -31,7 +32,7 @@ describe.each(['format-1', 'format-2', 'format-3'])('%s', (name) => {
 	});
 
 	it('plays in the dashboard', async () => {
-		const playable = journalPlayable(await loadJournal(file));
+		const playable = journalPlayable(await loadJournal([file]));
 		expect(playable.marks).toContainEqual(expect.objectContaining({ member: 'c', to: 'dead' }));
 		const pass = playable.begin('a');
 		while (!pass.ended) pass.advance(Number.POSITIVE_INFINITY);
