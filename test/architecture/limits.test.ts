@@ -15,7 +15,8 @@ import { MAX_ENTRIES } from '../../src/serve/actions/routes.ts';
 import { MAX_VIEWERS as FLIGHT_VIEWERS } from '../../src/serve/flight/flight-service.ts';
 import { SERVER_OPTIONS as FLIGHT_OPTIONS } from '../../src/serve/flight/grpc-server.ts';
 import { MAX_VIEWERS } from '../../src/serve/http/live.ts';
-import { MAX_CONNECTIONS, SERVER_OPTIONS } from '../../src/serve/http/server.ts';
+import { MAX_CONNECTIONS, MAX_KEPT_CONNECTIONS } from '../../src/serve/http/connections.ts';
+import { SERVER_OPTIONS } from '../../src/serve/http/server.ts';
 import { EVENT_LOG_LIMIT } from '../../src/status/event-log.ts';
 import { EVIDENCE_LIMITS } from '../../src/status/why/evidence.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
@@ -47,6 +48,7 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	'journal.pendingBytes': PENDING_BYTES_MAX,
 	'http.viewers': MAX_VIEWERS,
 	'http.connections': MAX_CONNECTIONS,
+	'http.keptConnections': MAX_KEPT_CONNECTIONS,
 	'http.headerBytes': SERVER_OPTIONS.maxHeaderSize,
 	'http.requestMs': SERVER_OPTIONS.requestTimeout,
 	'flight.viewers': FLIGHT_VIEWERS,
