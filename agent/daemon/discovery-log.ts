@@ -18,7 +18,9 @@ export function followDiscovery(mesh: Pick<Mesh, 'discovery' | 'address'>, bindH
 		for (const health of mesh.discovery) {
 			const { provider, answeredAtMs, problem } = health;
 			if (answeredAtMs === undefined && problem === undefined) continue;
-			const unreachable = cannotReachUs(mesh.address, health.addresses) ?? outOfReach(bindHost, health.addresses);
+			// A node that has added IPv6 to its default binding advertises an IPv6 address.
+			const bound = canReach(bindHost, mesh.address.host) || bindHost !== '0.0.0.0' ? bindHost : '::';
+			const unreachable = cannotReachUs(mesh.address, health.addresses) ?? outOfReach(bound, health.addresses);
 			const reason = [`${provider}: ${healthText(health)}`, ...(unreachable === undefined ? [] : [unreachable])].join(
 				'; ',
 			);

@@ -28,7 +28,10 @@ export async function validate(loaded: Pick<LoadedConfig, 'config' | 'origins'>)
 	checkKeys(keys, label(loaded.config.gossip.keysFile === undefined ? 'gossip.keys' : 'gossip.keysFile'));
 	const config = await withAdvertisedAddress(withBindAddresses(loaded));
 	try {
-		const node = await nodeOptions(config, keys);
+		const given = await nodeOptions(config, keys);
+		// Without `bindHost`, a node that is bound to IPv4 adds IPv6 when its peers need it.
+		const isDefault = loaded.origins['gossip.bindAddr'].source === 'default' && given.bindHost === '0.0.0.0';
+		const node = isDefault ? { ...given, bindHost: undefined } : given;
 		// With a health check the weight alternates with 0. The longer of the two tags must fit.
 		const weight = config.gossip.weight > 1 ? config.gossip.weight : node.weight;
 		await dryRun({ ...node, weight, stateDir: undefined });

@@ -2,6 +2,7 @@
 
 import { defaultAdvertiseHost, isOwnHost, type Routes } from '../net/index.ts';
 import { Admission, type MeshEvent, randomBelow } from '../swim/index.ts';
+import type { Binding } from './binding.ts';
 import { errorText } from './errors.ts';
 import type { Mesh } from './mesh.ts';
 import type { Scope } from './scope.ts';
@@ -24,7 +25,7 @@ export interface MovingNode extends Pick<Mesh, 'address' | 'members' | 'name' | 
 export class AddressWatch {
 	readonly #scope: Scope;
 	readonly #routes: Routes;
-	readonly #bindHost: string;
+	readonly #binding: Binding;
 	readonly #admission: Admission;
 	#node: MovingNode | undefined;
 	#cancelCheck: (() => void) | undefined;
@@ -32,10 +33,10 @@ export class AddressWatch {
 	#lookups = 0;
 	#rejectedHost: string | undefined;
 
-	constructor(scope: Scope, bindHost: string, allowCidrs: readonly string[]) {
+	constructor(scope: Scope, binding: Binding, allowCidrs: readonly string[]) {
 		this.#scope = scope;
 		this.#routes = scope.runtime.routes;
-		this.#bindHost = bindHost;
+		this.#binding = binding;
 		this.#admission = new Admission(allowCidrs, []);
 	}
 
@@ -78,7 +79,7 @@ export class AddressWatch {
 	/** Never rejects. */
 	async #lookUp(node: MovingNode, peers: readonly string[]): Promise<void> {
 		const { closing } = this.#scope;
-		const host = await defaultAdvertiseHost(this.#bindHost, peers, node.address.host, this.#routes);
+		const host = await defaultAdvertiseHost(this.#binding.host, peers, node.address.host, this.#routes);
 		if (host === undefined || host === node.address.host || closing.aborted) return;
 		try {
 			if (!this.#admission.allowsHost(host)) throw new Error('the allow list does not contain it');

@@ -2,7 +2,14 @@
 
 import { weightOf } from '../ring/index.ts';
 import { userTags } from '../status/index.ts';
-import { type Command, type CommandResult, type JoinAnswer, type Member, WEIGHT_TAG } from '../swim/index.ts';
+import {
+	type Address,
+	type Command,
+	type CommandResult,
+	type JoinAnswer,
+	type Member,
+	WEIGHT_TAG,
+} from '../swim/index.ts';
 import { joinFailedError, MeshError } from './errors.ts';
 import type { Mesh } from './mesh.ts';
 import { checkPeers, checkWeight, DEFAULT_PORT } from './options.ts';
@@ -18,6 +25,8 @@ export interface CommandsParts {
 	readonly scope: Scope;
 	readonly options: Mesh['options'];
 	self(): Member;
+	/** Prepares the sockets and the advertised address for peers that will be contacted. */
+	beforeJoin(peers: readonly Address[]): Promise<void>;
 	/** Passes a command to the state machine. */
 	input(command: AsyncCommand): void;
 }
@@ -36,6 +45,7 @@ export class Commands {
 		const { scope, options } = this.#parts;
 		const resolving = resolvePeers(peers, options.port || DEFAULT_PORT, scope.runtime.resolve);
 		const { addresses, failed } = await scope.beforeClose(resolving);
+		await this.#parts.beforeJoin(addresses);
 		const contacted = addresses.length === 0 ? [] : (await this.#run({ type: 'join', addresses })).answers;
 		const answers = [...contacted, ...failed];
 		if (!answers.some((answer) => answer.ok)) throw joinFailedError(answers);

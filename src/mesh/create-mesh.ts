@@ -28,9 +28,10 @@ import { AddressWatch } from './address-watch.ts';
 import { advertisedAddress, literalHosts } from './advertise.ts';
 import { createAppDelegate } from './app-delegate.ts';
 import { detached } from './async-context.ts';
+import { Binding } from './binding.ts';
 import { ChannelHub } from './channels/channel-hub.ts';
 import { RECORD_HEADER_BYTES } from './channels/record.ts';
-import { Commands } from './commands.ts';
+import { Commands, type CommandsParts } from './commands.ts';
 import { Diagnostics } from './diagnostics.ts';
 import { Providers, reachableOnly } from './discovery.ts';
 import { Driver } from './driver.ts';
@@ -101,7 +102,8 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 		const address = await advertisedAddress(options, bound, scope);
 		const config: Config = { ...checked, tags: { ...checked.tags, ...ownTags(options, address.host) } };
 		const isGiven = options.advertise !== undefined || !isWildcard(bound.host);
-		const watch = isGiven ? undefined : new AddressWatch(scope, bound.host, options.allowCidrs ?? []);
+		const binding = new Binding(bound, transport, options, scope);
+		const watch = isGiven ? undefined : new AddressWatch(scope, binding, options.allowCidrs ?? []);
 		const members = (): number => node?.members.length ?? 1;
 		const topics = new Topics(scope);
 		const serf = { scope, topics, node: () => node };
@@ -122,8 +124,9 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 			address,
 			options: given,
 			security: wire,
-			discovery: new Providers(options, scope, (provider) => reachableOnly(provider, bound.host, members, watch)),
-			bound,
+			discovery: new Providers(options, scope, (provider) => reachableOnly(provider, binding, members, watch)),
+			binding,
+			watch,
 		});
 		// The signal can abort while the address is being bound.
 		options.signal?.throwIfAborted();
@@ -141,7 +144,9 @@ type Opened = 'transport' | 'journal' | 'store' | 'address';
 type Created = 'machine' | 'scope' | 'hub' | 'options' | 'discovery' | 'security' | 'topics';
 
 interface Foundation extends Pick<MeshNodeParts, Opened | Created> {
-	readonly bound: Address;
+	readonly binding: Binding;
+	/** Absent if the advertised address is fixed. */
+	readonly watch: AddressWatch | undefined;
 	readonly delegate: Delegate | undefined;
 	/** Replaces the messenger of the channels in a Serf cluster. */
 	readonly serf: SerfMessenger | undefined;
@@ -158,7 +163,7 @@ function assemble(base: Foundation): MeshNode {
 
 	const diagnostics = new Diagnostics(name);
 	const transport = diagnostics.observe(base.transport);
-	const commands = new Commands({ scope, options, self: () => machine.self, input });
+	const commands = new Commands({ scope, options, self: () => machine.self, input, beforeJoin: beforeJoin(base) });
 	const status = new NodeStatus({
 		machine,
 		now: () => runtime.clock.now(),
@@ -209,13 +214,21 @@ function assemble(base: Foundation): MeshNode {
 	return node;
 }
 
+function beforeJoin({ binding, watch }: Foundation): CommandsParts['beforeJoin'] {
+	return async (peers) => {
+		const before = binding.host;
+		const reachable = await binding.reach(peers);
+		if (binding.host !== before) await watch?.discovered(reachable.map(({ host }) => host));
+	};
+}
+
 type JoinWatches = Pick<MeshNodeParts, 'readiness' | 'isolation'>;
 
 /** The parts that follow whether the node has found its cluster. */
 function joinWatches(base: Foundation, status: StatusSource, onReady: () => void): JoinWatches {
-	const { machine, scope, bound, discovery } = base;
+	const { machine, scope, binding, discovery } = base;
 	const isSelf = (peer: Address, own = status.self.address): boolean =>
-		isItself(peer, bound, own, scope.runtime.routes);
+		isItself(peer, binding.address, own, scope.runtime.routes);
 	const hasPeers = expectsPeers(base.options, (peer) => isSelf(peer, base.address));
 	const readiness = new ReadinessWatch({
 		scope,
@@ -229,7 +242,7 @@ function joinWatches(base: Foundation, status: StatusSource, onReady: () => void
 		scope,
 		status,
 		discovery: () => discovery.health,
-		boundHost: () => bound.host,
+		boundHost: () => binding.host,
 		isItself: isSelf,
 		isMember: () => readiness.isMember,
 	});

@@ -1,9 +1,17 @@
 // Filtering of discovered addresses by IP family.
 
 import { describe, expect, it } from 'vitest';
+import { testScope } from '../../test/support/scope.ts';
 import { createStaticDiscovery } from '../discovery/index.ts';
 import { type Address, formatAddress } from '../swim/index.ts';
+import { Binding } from './binding.ts';
 import { reachableOnly } from './discovery.ts';
+import { nullTransport } from './null-transport.ts';
+
+function boundTo(host: string): Binding {
+	const address = { host, port: 1 };
+	return new Binding(address, nullTransport(address), { bindHost: host }, testScope());
+}
 
 describe('reachableOnly', () => {
 	it.each([
@@ -12,7 +20,7 @@ describe('reachableOnly', () => {
 		['fd00::9', '[fd00::1]:1'],
 	])('a node bound to %s receives %s', async (boundHost, expected) => {
 		const provider = createStaticDiscovery({ peers: ['10.0.0.1', '[fd00::1]'], defaultPort: 1 });
-		const reachable = reachableOnly(provider, boundHost, () => 1);
+		const reachable = reachableOnly(provider, boundTo(boundHost), () => 1);
 		for await (const list of reachable.watch(new AbortController().signal)) {
 			expect(list.map(formatAddress).join(' ')).toBe(expected);
 			break;
@@ -33,7 +41,7 @@ describe('reachableOnly', () => {
 			families.push(family);
 			yield [];
 		};
-		const reachable = reachableOnly({ name: 'own', health, watch }, boundHost, () => 1);
+		const reachable = reachableOnly({ name: 'own', health, watch }, boundTo(boundHost), () => 1);
 		for await (const _ of reachable.watch(new AbortController().signal));
 		expect(families).toEqual([expected]);
 	});

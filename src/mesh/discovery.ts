@@ -3,6 +3,7 @@
 import { childController, type Discovery, type DiscoveryHealth, StaticDiscovery } from '../discovery/index.ts';
 import { canReach } from '../net/index.ts';
 import type { Address } from '../swim/index.ts';
+import type { Binding } from './binding.ts';
 import type { MeshOptions } from './mesh.ts';
 import { DEFAULT_PORT } from './options.ts';
 import type { Scope } from './scope.ts';
@@ -82,17 +83,17 @@ export class Providers {
 }
 
 /**
- * The same provider without addresses of the IP family that a socket bound to `boundHost` cannot send to. They would
+ * The same provider without addresses of the IP family that the node cannot send to. They would
  * only delay attempts to reachable peers. `health` still contains all addresses. `watch` receives them first. The
  * provider can query the number of `members`.
  */
 export function reachableOnly(
 	provider: Discovery,
-	boundHost: string,
+	binding: Pick<Binding, 'host' | 'reach'>,
 	members: () => number,
 	watch?: { discovered(hosts: readonly string[]): Promise<void> },
 ): Discovery {
-	const [uses4, uses6] = [canReach(boundHost, '0.0.0.0'), canReach(boundHost, '::')];
+	const [uses4, uses6] = [canReach(binding.host, '0.0.0.0'), canReach(binding.host, '::')];
 	const family = uses4 === uses6 ? undefined : uses4 ? 4 : 6;
 	return {
 		name: provider.name,
@@ -101,7 +102,7 @@ export function reachableOnly(
 		},
 		async *watch(signal: AbortSignal): AsyncGenerator<readonly Address[], void, undefined> {
 			for await (const list of provider.watch(signal, family, members)) {
-				const reachable = list.filter(({ host }) => canReach(boundHost, host));
+				const reachable = await binding.reach(list);
 				await watch?.discovered(reachable.map(({ host }) => host));
 				yield reachable;
 			}

@@ -1,7 +1,15 @@
 // net: transports over UDP and TCP, and in memory for tests.
 export { warnOnAcceptErrors } from './accept-errors.ts';
 export type { FaultReason, Faults } from './faults.ts';
-export { cacheOnFailure, canReach, hostInterfaces, isLoopback, isOwnHost, isWildcard } from './interfaces.ts';
+export {
+	cacheOnFailure,
+	canReach,
+	firstExternalHost,
+	hostInterfaces,
+	isLoopback,
+	isOwnHost,
+	isWildcard,
+} from './interfaces.ts';
 export { MemoryNetwork, type MemoryNetworkOptions, type MemoryPacket } from './memory-transport.ts';
 export { createNodeTransport, type NodeTransportOptions } from './node-transport.ts';
 export { defaultAdvertiseHost, defaultBindHost, type Routes, systemRoutes } from './routes.ts';

@@ -39,6 +39,8 @@ export function createNodeTransport(options: NodeTransportOptions): Transport {
 interface Sockets {
 	readonly udp: UdpSocket;
 	readonly streams: Streams;
+	/** A second socket, for IPv6 only. */
+	udp6?: UdpSocket;
 }
 
 class NodeTransport implements Transport {
@@ -47,7 +49,9 @@ class NodeTransport implements Transport {
 	#opening: Promise<Sockets> | undefined;
 	/** Set from the end of `open` to the start of `close`. Nothing is delivered or performed at other times. */
 	#sockets: Sockets | undefined;
+	#addingIPv6: Promise<void> | undefined;
 	#closed: Promise<void> | undefined;
+	#deliver: (input: NetworkInput) => void = () => undefined;
 
 	constructor(options: NodeTransportOptions) {
 		this.#options = options;
@@ -55,9 +59,10 @@ class NodeTransport implements Transport {
 
 	async open(deliver: (input: NetworkInput) => void): Promise<Address> {
 		if (this.#opening || this.#closed) throw new Error('a transport can only be opened once');
-		this.#opening = this.#bind((input) => {
+		this.#deliver = (input) => {
 			if (this.#sockets) deliver(input);
-		});
+		};
+		this.#opening = this.#bind(this.#deliver);
 		let sockets: Sockets;
 		try {
 			sockets = await this.#opening;
@@ -73,8 +78,15 @@ class NodeTransport implements Transport {
 
 	perform(output: NetworkOutput): void {
 		if (!this.#sockets) return;
-		if (output.type === 'packet') this.#sockets.udp.send(output.to, output.bytes);
-		else this.#sockets.streams.perform(output);
+		const { udp, udp6, streams } = this.#sockets;
+		if (output.type === 'packet') (udp6 && output.to.host.includes(':') ? udp6 : udp).send(output.to, output.bytes);
+		else streams.perform(output);
+	}
+
+	async addIPv6(port: number): Promise<void> {
+		if (!this.#sockets) return;
+		this.#addingIPv6 = this.#bindIPv6(this.#sockets, port);
+		await this.#addingIPv6;
 	}
 
 	retain(stream: StreamId): void {
@@ -90,7 +102,19 @@ class NodeTransport implements Transport {
 		this.#sockets = undefined;
 		// If opening fails, its caller gets the error, and there is nothing to close.
 		const sockets = await this.#opening?.catch(() => undefined);
-		if (sockets) await Promise.all([sockets.udp.close(), sockets.streams.close()]);
+		await this.#addingIPv6?.catch(() => undefined);
+		if (sockets) await Promise.all([sockets.udp.close(), sockets.udp6?.close(), sockets.streams.close()]);
+	}
+
+	async #bindIPv6(sockets: Sockets, port: number): Promise<void> {
+		const udp6 = await UdpSocket.bind('::', port, this.faults, this.#deliver, true);
+		try {
+			await sockets.streams.addIPv6?.(port);
+		} catch (error) {
+			await udp6.close();
+			throw error;
+		}
+		sockets.udp6 = udp6;
 	}
 
 	async #bind(deliver: (input: NetworkInput) => void): Promise<Sockets> {

@@ -39,6 +39,8 @@ export interface Streams {
 	/** See `Transport.perform`. */
 	perform(output: StreamOutput): void;
 	retain?(stream: StreamId): void;
+	/** Accepts connections on `::` too. Rejects with Node's error. */
+	addIPv6?(port: number): Promise<void>;
 	close(): Promise<void>;
 }
 

@@ -1,7 +1,7 @@
 // TCP: a server and outgoing connections, identified by stream numbers.
 
 import { once } from 'node:events';
-import { createServer, isIP, type Server, Socket } from 'node:net';
+import { createServer, isIP, type ListenOptions, type Server, Socket } from 'node:net';
 import type { Address, NetworkInput, StreamId } from '../swim/index.ts';
 import { clearTimeout, setTimeout } from '../timers/index.ts';
 import { plainBytes } from './bytes.ts';
@@ -26,7 +26,7 @@ interface Stream {
 }
 
 export class TcpStreams implements Streams {
-	readonly #server: Server;
+	readonly #servers: Server[] = [];
 	readonly #faults: Faults;
 	readonly #deliver: (input: NetworkInput) => void;
 	readonly #options: Required<StreamOptions>;
@@ -40,20 +40,11 @@ export class TcpStreams implements Streams {
 	readonly #acceptedOf = new Map<string, number>();
 	#lastAccepted: StreamId = 0;
 
-	private constructor(
-		server: Server,
-		host: string,
-		options: StreamOptions,
-		faults: Faults,
-		deliver: (input: NetworkInput) => void,
-	) {
-		this.#server = server;
+	private constructor(host: string, options: StreamOptions, faults: Faults, deliver: (input: NetworkInput) => void) {
 		this.#from = isWildcard(host) ? {} : { localAddress: host };
 		this.#faults = faults;
 		this.#deliver = deliver;
 		this.#options = { ...STREAM_DEFAULTS, ...options };
-		server.on('error', (error) => countError(faults, error));
-		server.on('connection', (socket) => this.#accept(socket));
 	}
 
 	/** Starts listening; rejects with Node's error. */
@@ -63,12 +54,13 @@ export class TcpStreams implements Streams {
 		faults: Faults,
 		deliver: (input: NetworkInput) => void,
 	): Promise<TcpStreams> {
-		// memberlist closes its writing side after the request and then reads the answer.
-		const server = createServer({ allowHalfOpen: true, noDelay: true });
-		const listening = once(server, 'listening');
-		server.listen({ host: address.host, port: address.port, exclusive: true });
-		await listening;
-		return new TcpStreams(server, address.host, options, faults, deliver);
+		const streams = new TcpStreams(address.host, options, faults, deliver);
+		await streams.#listen(address);
+		return streams;
+	}
+
+	addIPv6(port: number): Promise<void> {
+		return this.#listen({ host: '::', port, ipv6Only: true });
 	}
 
 	perform(output: StreamOutput): void {
@@ -103,16 +95,26 @@ export class TcpStreams implements Streams {
 	/** Waits a short time for unsent data, then frees the port. Nothing is delivered any more. */
 	async close(): Promise<void> {
 		this.#streams.clear();
-		const closed = once(this.#server, 'close');
-		this.#server.close();
+		const closed = this.#servers.map((server) => once(server.close(), 'close'));
 		const sockets = [...this.#sockets];
 		const allClosed = sockets.map((socket) => new Promise((resolve) => socket.once('close', resolve)));
 		for (const socket of sockets) socket.destroySoon();
 		const timer = setTimeout(() => {
 			for (const socket of sockets) socket.destroy();
 		}, CLOSE_TIMEOUT_MS);
-		await Promise.all([closed, ...allClosed]);
+		await Promise.all([...closed, ...allClosed]);
 		clearTimeout(timer);
+	}
+
+	async #listen(where: ListenOptions): Promise<void> {
+		// memberlist closes its writing side after the request and then reads the answer.
+		const server = createServer({ allowHalfOpen: true, noDelay: true });
+		const listening = once(server, 'listening');
+		server.listen({ ...where, exclusive: true });
+		await listening;
+		server.on('error', (error) => countError(this.#faults, error));
+		server.on('connection', (socket) => this.#accept(socket));
+		this.#servers.push(server);
 	}
 
 	#open(id: StreamId, to: Address): void {

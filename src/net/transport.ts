@@ -19,6 +19,8 @@ export interface Transport {
 	 * connections. Without this method, a node keeps at most 32 links instead of 128.
 	 */
 	retain?(stream: StreamId): void;
+	/** @internal Binds `::` on the port that is bound for IPv4. If it rejects, nothing has changed. */
+	addIPv6?(port: number): Promise<void>;
 	/**
 	 * Stops delivering, allows a short time for sending what was written, and frees the address. May be called more
 	 * than once.

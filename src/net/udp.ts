@@ -1,4 +1,4 @@
-// UDP: one socket for all packets that are sent and received.
+// UDP: a socket that both sends and receives packets.
 
 import { createSocket, type RemoteInfo, type Socket, type SocketOptions } from 'node:dgram';
 import { once } from 'node:events';
@@ -50,16 +50,17 @@ export class UdpSocket {
 		});
 	}
 
-	/** Binds a socket; rejects with Node's error. `::` accepts IPv4 too. Port 0 = any free port. */
+	/** Binds a socket; rejects with Node's error. `::` accepts IPv4 too, unless `ipv6Only` is set. Port 0 = any free port. */
 	static async bind(
 		host: string,
 		port: number,
 		faults: Faults,
 		deliver: (input: NetworkInput) => void,
+		ipv6Only = false,
 	): Promise<UdpSocket> {
 		const family = isIP(host) === 6 ? 6 : 4;
 		const lookup = family === 6 ? lookup6 : lookup4;
-		const socket = createSocket({ type: `udp${family}`, lookup });
+		const socket = createSocket({ type: `udp${family}`, lookup, ipv6Only });
 		try {
 			// `lookup` is synchronous, so the socket is bound before `bind` returns.
 			const listening = once(socket, 'listening');

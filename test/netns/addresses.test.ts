@@ -1,6 +1,9 @@
 // Automatic selection of the advertised address, with only names and seeds configured.
 
-import { afterEach, expect, it } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, expect, it, onTestFinished } from 'vitest';
 import type { Readiness } from '../../src/mesh/index.ts';
 import type { MemberObject } from '../../src/status/index.ts';
 import { BINARY } from '../support/cli.ts';
@@ -47,6 +50,34 @@ describeInNamespaces('the advertised address', () => {
 		await Agent.start(hosts[0]!, { name: 'a1' });
 		await Agent.start(hosts[1]!, { name: 'a2', seeds: [hosts[0]!.address] });
 		await allAgree(hosts, ['a1', 'a2']);
+	});
+
+	/** Starts two agents on hosts that have 10.77.0.n and fd00::n, with a seed name that does not resolve yet. */
+	async function dualStack(family: 'IPv4' | 'IPv6'): Promise<{ hosts: readonly Host[]; hostsFile: string }> {
+		const hosts = await hostsOf({ hosts: 2, family });
+		const directory = mkdtempSync(join(tmpdir(), 'longbow-hosts-'));
+		onTestFinished(() => rmSync(directory, { recursive: true }));
+		const hostsFile = join(directory, 'hosts');
+		writeFileSync(hostsFile, '127.0.0.1 localhost\n');
+		for (const [i, host] of hosts.entries()) {
+			const other = family === 'IPv6' ? `10.77.0.${i + 1}/24` : `fd00::${i + 1}/64 nodad`;
+			await ip(host.namespace, `address add ${other} dev eth0`);
+			await Agent.start(host, { name: `a${i + 1}`, seeds: ['chat.internal:7946'], hostsFile });
+		}
+		return { hosts, hostsFile };
+	}
+
+	it.each([
+		['IPv6', 'only IPv6 addresses', ['fd00::1']],
+		['IPv4', 'addresses of both families', ['10.77.0.1', 'fd00::1']],
+	] as const)('is an %s address on dual-stack hosts, if the seed name gets %s', async (family, _, addresses) => {
+		const { hosts, hostsFile } = await dualStack(family);
+		writeFileSync(hostsFile, addresses.map((address) => `${address} chat.internal\n`).join(''), { flag: 'a' });
+		await allAgree(hosts, ['a1', 'a2']);
+		for (const { namespace } of hosts) {
+			const listening = await run('ip', ['netns', 'exec', namespace, 'ss', '-6', '-Hlntu', 'sport = :7946']);
+			expect(listening.match(/^(tcp|udp)/gm)?.sort() ?? []).toEqual(family === 'IPv6' ? ['tcp', 'udp'] : []);
+		}
 	});
 
 	it('follows an address change of the host without causing deaths', async () => {

@@ -33,6 +33,8 @@ export interface AgentOptions {
 	readonly seeds?: readonly string[];
 	/** Additional environment variables. */
 	readonly env?: NodeJS.ProcessEnv;
+	/** A file that replaces `/etc/hosts` for this agent. */
+	readonly hostsFile?: string;
 }
 
 const READY_MS = 30_000;
@@ -45,13 +47,15 @@ export class Agent {
 	readonly #view = new Map<string, string>();
 	#readyAt: number | undefined;
 
-	private constructor(host: Host, { name, seeds = [], env = {} }: AgentOptions) {
+	private constructor(host: Host, { name, seeds = [], env = {}, hostsFile }: AgentOptions) {
 		this.name = name;
 		this.host = host;
-		// No shell, so that signals reach the agent. The IPC channel makes it exit with this process.
+		// `ip netns exec` gives the command a mount namespace of its own.
+		const mount = hostsFile ? ['sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', hostsFile] : [];
+		// No shell remains, so that signals reach the agent. The IPC channel makes it exit with this process.
 		this.#process = new Running(
 			'ip',
-			['netns', 'exec', host.namespace, process.execPath, BINARY, 'agent', '--log', 'json'],
+			['netns', 'exec', host.namespace, ...mount, process.execPath, BINARY, 'agent', '--log', 'json'],
 			{
 				env: {
 					PATH: process.env.PATH,
