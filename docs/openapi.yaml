@@ -687,8 +687,11 @@ components:
             - config
             - discovery
             - dns
+            - health
+            - jobs
             - k8s
             - label
+            - messages
             - mtu
             - peers
             - ports
@@ -711,6 +714,20 @@ components:
         self: { $ref: "#/components/schemas/MemberObject" }
         members: { type: array, items: { $ref: "#/components/schemas/MemberObject" } }
         count: { type: number }
+    Condition:
+      type: object
+      required: [ code, title, cause, advice, at ]
+      properties:
+        code:
+          type: string
+          enum: [ isolated, job-down, messages-lost, topic-stalled ]
+          description: Later versions can add values.
+        title: { type: string, description: Such as `2 jobs do not run`. }
+        cause: { type: string, description: "The cause; of the oldest case, if there are several." }
+        advice: { type: string }
+        at:
+          type: number
+          description: When it began, or for `messages-lost` when it last occurred; in milliseconds since 1970.
     DiscoveryDocument:
       type: object
       required: [ schema, provider, peers, providers ]
@@ -1033,6 +1050,8 @@ components:
         health: { $ref: "#/components/schemas/LiveHealth" }
         detection: { $ref: "#/components/schemas/LiveDetection" }
         discovery: { type: array, items: { $ref: "#/components/schemas/LiveProvider" } }
+        conditions: { type: array, items: { $ref: "#/components/schemas/Condition" } }
+        service: { $ref: "#/components/schemas/LiveService" }
         playback: { $ref: "#/components/schemas/LivePlayback" }
         members:
           type: array
@@ -1085,6 +1104,15 @@ components:
         - type: object
           required: [ beat ]
           properties: { beat: { $ref: "#/components/schemas/LiveBeat" } }
+    LiveGroup:
+      type: object
+      required: [ tags, spread, members, owners, names ]
+      properties:
+        tags: { type: string, description: Its tags as text; empty for all members. }
+        spread: { anyOf: [ { type: "null" }, { type: string } ] }
+        members: { type: number }
+        owners: { type: number, description: Members that own keys. }
+        names: { type: string, description: The names of its first members. }
     LiveHealth:
       type: object
       required:
@@ -1113,10 +1141,59 @@ components:
           description: Recent event loop delay; null if it is not measured.
         refutations: { type: number }
         rejected: { type: number, description: "Rejected packets, messages and streams since the start." }
+        rejecting:
+          type: object
+          required: [ host, cause ]
+          properties: { host: { type: string }, cause: { type: string, enum: [ key, label ] } }
+          description: Present while a host keeps sending with another key or label.
         updates: { type: number, description: Member updates that are still spreading. }
         bookAddresses:
           type: number
           description: Size of the address book, which is used to heal partitions.
+    LiveJob:
+      type: object
+      required: [ group, down, since, nextDueAt, state, key, owner, reason, detail, quorum ]
+      properties:
+        group: { type: string, description: The tags of its group as text; empty for all members. }
+        down: { type: boolean, description: Whether it should run and does not. }
+        since:
+          anyOf: [ { type: "null" }, { type: number } ]
+          description: When the outage or the run on this node began, or else when this node learned of the owner.
+        nextDueAt:
+          anyOf: [ { type: "null" }, { type: number } ]
+          description: Null unless it is a schedule with another due time.
+        state:
+          type: string
+          enum: [ failed, finished, running, standby, stopping, waiting ]
+          description: "`stopping`: aborted, and has not returned. `standby`: another member owns the key."
+        key: { type: string, description: The key as text; a `Uint8Array` in hexadecimal. }
+        owner:
+          anyOf: [ { type: "null" }, { type: string } ]
+          description: The member that owns the key; `null` if there is none.
+        reason:
+          anyOf:
+            - type: string
+              enum:
+                - clock
+                - group-too-small
+                - hand-over
+                - no-owner
+                - not-due
+                - not-ready
+                - not-registered
+                - overrun
+                - retry
+                - stuck
+                - unconfirmed
+                - votes
+            - { type: "null" }
+          description: "Why the job is waiting. In other states `null`, unless a run takes too long: `overrun` or `stuck`."
+        detail:
+          anyOf: [ { type: "null" }, { type: string } ]
+          description: The reason in words, or the error of a failed job; otherwise `null`. The wording can change.
+        quorum:
+          anyOf: [ { type: "null" }, { type: number } ]
+          description: The option of `own` or `schedule`, or `null`.
     LiveMember:
       type: object
       required:
@@ -1267,6 +1344,18 @@ components:
         problem:
           anyOf: [ { type: "null" }, { $ref: "#/components/schemas/Problem" } ]
           description: Why the last attempt failed; null if it succeeded or there was none yet.
+    LiveRegistry:
+      type: object
+      required: [ name, entries, ownEntries, unsynced ]
+      properties:
+        name: { type: string }
+        entries:
+          anyOf: [ { type: "null" }, { type: number } ]
+          description: Entries of all members; null if this node only writes.
+        ownEntries: { type: number }
+        unsynced:
+          type: string
+          description: The names of the first members whose entries can be incomplete; empty if there is none.
     LiveRing:
       type: object
       required: [ fingerprint, owners, measured ]
@@ -1293,6 +1382,41 @@ components:
           description: "Bytes in packets: probes, gossip, state transfers (sync), application messages (broadcasts)."
         received: { $ref: "#/components/schemas/LiveBytes" }
         packets: { type: array, items: { type: number } }
+    LiveService:
+      type: object
+      required: []
+      properties:
+        jobs:
+          type: object
+          required: [ total, rows ]
+          properties:
+            total: { type: number }
+            rows: { type: array, items: { $ref: "#/components/schemas/LiveJob" } }
+        groups:
+          type: object
+          required: [ total, rows ]
+          properties:
+            total: { type: number }
+            rows: { type: array, items: { $ref: "#/components/schemas/LiveGroup" } }
+        registries:
+          type: object
+          required: [ total, rows ]
+          properties:
+            total: { type: number }
+            rows: { type: array, items: { $ref: "#/components/schemas/LiveRegistry" } }
+        messages:
+          type: object
+          required: [ total, rows ]
+          properties:
+            total: { type: number }
+            rows: { type: array, items: { $ref: "#/components/schemas/LiveTraffic" } }
+          description: The members with which this node has exchanged messages.
+        stalledTopics:
+          type: object
+          required: [ total, rows ]
+          properties:
+            total: { type: number }
+            rows: { type: array, items: { $ref: "#/components/schemas/LiveTopic" } }
     LiveSnapshot:
       type: object
       required:
@@ -1346,6 +1470,13 @@ components:
           type: array
           items: { $ref: "#/components/schemas/LiveSecond" }
           description: The last ten minutes, oldest first, without gaps from the node's start on; excludes the current second.
+        conditions:
+          type: array
+          items: { $ref: "#/components/schemas/Condition" }
+          description: Problems of the service on this node, causes first. Absent or empty in a playback.
+        service:
+          $ref: "#/components/schemas/LiveService"
+          description: Absent on a node without jobs, groups, registries and messages, and in a playback.
         playback:
           $ref: "#/components/schemas/LivePlayback"
           description: The playback state; absent for a live node.
@@ -1361,6 +1492,29 @@ components:
         zone:
           anyOf: [ { type: "null" }, { type: string } ]
           description: The zone shared by all unreachable members; null if there is none.
+    LiveTopic:
+      type: object
+      required: [ topic, since, running, dropped ]
+      properties:
+        topic: { type: string }
+        since: { type: number, description: In milliseconds since 1970. }
+        running: { type: number }
+        dropped: { type: number }
+    LiveTraffic:
+      type: object
+      required: [ member, sentPerS, receivedPerS, queuedMessages, queuedBytes, lost, missed ]
+      properties:
+        member: { type: string }
+        sentPerS:
+          anyOf: [ { type: "null" }, { type: number } ]
+          description: Messages per second since the previous sample; null without a recent one.
+        receivedPerS: { anyOf: [ { type: "null" }, { type: number } ] }
+        queuedMessages: { type: number }
+        queuedBytes: { type: number }
+        lost:
+          type: number
+          description: "Totals: messages for the member that were not acknowledged, and messages from it that this node has missed."
+        missed: { type: number }
     LiveViews:
       type: object
       required: [ of, agree, differing ]
@@ -1631,6 +1785,10 @@ components:
           type: array
           items: { $ref: "#/components/schemas/JobStatus" }
           description: Absent if the node has never registered a job.
+        conditions:
+          type: array
+          items: { $ref: "#/components/schemas/Condition" }
+          description: Problems of the service on this node, causes first; absent if there is none.
         addressBook: { type: number, description: Number of known addresses. }
         version:
           type: object

@@ -2,12 +2,17 @@
 
 import {
 	accuserOf,
+	type Condition,
+	causeText,
 	type DiscoveryObject,
 	durationText,
 	type InfoObject,
+	type JobStatus,
+	jobRank,
 	plural,
 	rateText,
 	rttText,
+	label as shortened,
 } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
 import { percent, tagText } from './member-rows.ts';
@@ -17,6 +22,7 @@ import { printable, type Terminal } from './terminal.ts';
 type Row = readonly [label: string, value: string, detail?: string];
 type NodeInfo = NonNullable<InfoObject['node']>;
 
+const JOBS_MAX = 20;
 const HEAD_WIDTH = 33;
 const LABEL_WIDTH = 17;
 const VALUE_WIDTH = 18;
@@ -45,12 +51,13 @@ function ownRows(info: InfoObject, node: NodeInfo, terminal: Terminal): Row[] {
 	const { probes, traffic, rejected } = health;
 	const { lostLogLines = 0 } = node;
 	return [
+		...(node.conditions ?? []).flatMap((condition) => conditionRows(condition, terminal)),
 		['gossip address', member.Addr, reachText(info, node)],
 		['incarnation', String(member.Incarnation), refutation ?? 'never suspected'],
 		...memberRows(info),
 		clusterRow(info),
 		ringRow(info, 'this node'),
-		...(node.jobs ?? []).map(jobRow),
+		...jobRows(node.jobs ?? []),
 		['local health', `${health.word}, ${health.score} of ${health.worst}`, loopText(loop, health.stalls)],
 		['probes', `${probes.perS.toFixed(1)}/s`, probeText(probes)],
 		[
@@ -99,9 +106,27 @@ function reachText({ cluster }: InfoObject, { reaches, streams }: NodeInfo): str
 	return `reaches ${plural(udp, 'member')} on udp${tcp}; ${plural(others, 'other agrees', 'others agree')}`;
 }
 
-function jobRow({ key, state, owner, detail }: NonNullable<NodeInfo['jobs']>[number]): Row {
+function conditionRows(condition: Condition, terminal: Terminal): Row[] {
+	const cause = causeText(condition, (at) => terminal.time(at));
+	return [
+		['problem', `${condition.title}: ${cause}`],
+		['', `try: ${condition.advice}`],
+	];
+}
+
+/** Those with a problem first. */
+function jobRows(jobs: readonly JobStatus[]): Row[] {
+	const rows = jobs
+		.toSorted((a, b) => jobRank(a) - jobRank(b))
+		.slice(0, JOBS_MAX)
+		.map(jobRow);
+	const more = jobs.length - rows.length;
+	return more > 0 ? [...rows, ['', `and ${plural(more, 'more job')}; --json lists all`]] : rows;
+}
+
+function jobRow({ key, state, owner, detail }: JobStatus): Row {
 	const why = state === 'standby' ? `owned by ${owner}` : detail;
-	return ['job', key, why === null ? state : `${state}: ${why}`];
+	return ['job', shortened(key), why === null ? state : `${state}: ${shortened(why)}`];
 }
 
 function clusterRow(info: InfoObject): Row {

@@ -3,7 +3,7 @@
 import type { DiscoveryHealth } from '../discovery/index.ts';
 import type { FileJournal } from '../journal/index.ts';
 import type { Transport } from '../net/index.ts';
-import { placementOf, type RingKey, type RingView } from '../ring/index.ts';
+import { groupOf, placementOf, type RingKey, type RingView } from '../ring/index.ts';
 import type { NodeStatus, StatusSource } from '../status/index.ts';
 import type { Address, Command, JoinAnswer, Member, Memberlist, MeshEvent, NetworkInput } from '../swim/index.ts';
 import type { Keyring, LinkSecurity } from '../wire/index.ts';
@@ -128,7 +128,7 @@ export class MeshNode implements Mesh {
 
 	group(tags: Member['tags'], options: GroupOptions = {}): Group {
 		checkGroup(tags, options);
-		return new MemberGroup(this.#parts.groupHost, placementOf(this.status, tags, options.spread));
+		return new MemberGroup(this.#parts.groupHost, groupOf(this.status, tags, options.spread));
 	}
 
 	route(key: RingKey, count?: number): readonly [Member, ...Member[]] {

@@ -11,7 +11,7 @@ export {
 	type RingTakeover,
 	type RingView,
 } from './hash-ring.ts';
-export { type Placement, type PlacementSnapshot, placementOf, spreadRing } from './placement.ts';
+export { groupOf, groupsOf, type Placement, type PlacementSnapshot, placementOf, spreadRing } from './placement.ts';
 export { createRingFollower, type RingFollower } from './ring-follower.ts';
 export { type RingSteps, ringSteps, ringTakeover, type Takeover } from './ring-map.ts';
 export { replicasOf, responsible } from './routing.ts';

@@ -31,6 +31,7 @@ interface Layout {
 
 export interface Placement {
 	readonly tags: Member['tags'];
+	readonly spread: string | undefined;
 	/** The alive and suspect members that have all tags, sorted by name. */
 	readonly members: readonly Member[];
 	/** Always current. With a spread tag, `owners` is in spread order. */
@@ -38,13 +39,26 @@ export interface Placement {
 	snapshot(): PlacementSnapshot;
 }
 
-type Entry = Placement & { readonly layout: () => Layout };
+type Entry = Placement & { readonly layout: () => Layout; isGroup?: true };
 
 const caches = new WeakMap<PlacementSource, Map<string, Entry>>();
 
 /** The placement of the members that have all `tags`. It keeps working after it has been evicted from the cache. */
 export function placementOf(source: PlacementSource, tags: Member['tags'] = {}, spread?: string): Placement {
 	return cached(source, tags, spread);
+}
+
+/** Like `placementOf`, for a group that the service uses, as opposed to one that an operator looks at. */
+export function groupOf(source: PlacementSource, tags: Member['tags'] = {}, spread?: string): Placement {
+	const entry = cached(source, tags, spread);
+	if (spread !== undefined || Object.keys(tags).length > 0) entry.isGroup = true;
+	return entry;
+}
+
+/** The cached results of `groupOf`, sorted by their tags. */
+export function groupsOf(source: PlacementSource): Placement[] {
+	const groups = [...(caches.get(source) ?? [])].filter(([, { isGroup }]) => isGroup);
+	return groups.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
 function cached(source: PlacementSource, tags: Member['tags'], spread: string | undefined): Entry {
@@ -67,6 +81,7 @@ function create(source: PlacementSource, tags: Member['tags'], spread: string | 
 	const view = Object.keys(tags).length === 0 && spread === undefined ? undefined : viewOf(layout);
 	return {
 		tags,
+		spread,
 		layout,
 		get ring() {
 			return view ?? source.ring;

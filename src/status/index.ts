@@ -6,6 +6,7 @@ export { closestMatch } from './format/closest-match.ts';
 export { shellWord, withAddr } from './format/command-line.ts';
 export { digestText } from './format/digest-text.ts';
 export { durationText, rttText } from './format/duration.ts';
+export { label } from './format/label.ts';
 export { printable } from './format/printable.ts';
 export { parseRfc3339, rfc3339 } from './format/rfc3339.ts';
 export { asOption, asVariable, exactDuration, type Setting, type SettingFormat } from './format/settings.ts';
@@ -24,7 +25,7 @@ export {
 	wholeSecond,
 } from './format/units.ts';
 export type { Isolation } from './isolation.ts';
-export { type DueTimeCounts, JOB_REASONS, type JobStatus, type ScheduleStatus } from './job-status.ts';
+export { type DueTimeCounts, JOB_REASONS, type JobStatus, jobRank, type ScheduleStatus } from './job-status.ts';
 export { type DiscoveryObject, discoveryObject, type ProviderHealth } from './json/discovery-object.ts';
 export { type EventObject, type EventPage, eventObject, eventPage, tellEvent } from './json/event-object.ts';
 export { healthWord, type NodeHealth, nodeHealth } from './json/health.ts';
@@ -32,7 +33,7 @@ export { type CheckFailure, checkFailureOf, checkFailureText, HEALTH_CHECK_TAG }
 export { type InfoObject, infoObject, type ProcessFacts } from './json/info-object.ts';
 export { changeableTags, type MemberObject, memberObject, memberObjects, userTags } from './json/member-object.ts';
 export type { RingQuery } from './json/ring-object.ts';
-export { type RingDifference, type RingObject, type RingOwner, ringObject } from './json/ring-object.ts';
+export { ownerCount, type RingDifference, type RingObject, type RingOwner, ringObject } from './json/ring-object.ts';
 export { countStates, type MeshSummary, meshSummary } from './json/summary.ts';
 export { type MemberView, memberView, type ViewsObject, viewsObject } from './json/views-object.ts';
 export { changeOf, fold } from './live/fold.ts';
@@ -79,6 +80,9 @@ export {
 export type { MessagesStatus } from './messages-status.ts';
 export { NodeStatus } from './node-status.ts';
 export { median, quantile } from './quantile.ts';
+export { causeText } from './service/condition-text.ts';
+export { type Condition, conditionsOf, jobAdvice } from './service/conditions.ts';
+export type { Excerpt, LiveJob, LiveService } from './service/service.ts';
 export type { StatusSource } from './source.ts';
 export type { OtherView, ViewsSummary } from './views.ts';
 export type { Asked } from './why/asked.ts';

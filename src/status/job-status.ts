@@ -79,3 +79,9 @@ export interface ScheduleStatus extends DueTimeCounts {
 	/** The due time after that one, which is in the past while it waits; `null` if there is none. */
 	readonly nextDueAt: string | null;
 }
+
+/** Orders jobs for display: those that do not run, those that take too long, and the rest. */
+export function jobRank({ downSince, reason }: JobStatus): number {
+	if (downSince !== undefined) return 0;
+	return reason === 'stuck' || reason === 'overrun' ? 1 : 2;
+}

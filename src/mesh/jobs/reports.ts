@@ -1,6 +1,6 @@
 // The warnings about jobs: one for all jobs with the same problem, and safe to print whatever their keys are.
 
-import { type JobStatus, listText } from '../../status/index.ts';
+import { type JobStatus, jobAdvice, listText } from '../../status/index.ts';
 import type { Scope } from '../scope.ts';
 
 /** A job that should run is reported after this time, and so is an aborted run that has not returned. */
@@ -21,18 +21,6 @@ export interface Report {
 	readonly before: string;
 	readonly after: string;
 }
-
-const ADVICE: Partial<Record<Wait['reason'], string>> = {
-	'no-owner': 'check the tags and weights of the members',
-	'not-registered': 'register it on every member, or use mesh.group(tags)',
-	'group-too-small': 'start more members, or check for a partition',
-	'not-ready': 'see mesh.readiness',
-	'hand-over': 'give its I/O a timeout, and return promptly when the signal aborts',
-	overrun: 'give its I/O a timeout, or use a longer period',
-	votes: 'check the network between this node and the other members',
-	unconfirmed: 'check whether that member is reachable, and whether it keeps restarting',
-	clock: 'synchronize the clocks',
-};
 
 interface Labelled {
 	readonly label: string;
@@ -57,7 +45,7 @@ export class Reports {
 }
 
 export function notRunning({ reason, detail }: Wait): Report {
-	const advice = ADVICE[reason] ?? 'see mesh.status.jobs';
+	const advice = jobAdvice(reason);
 	return { code: 'MESH_JOB_NOT_RUNNING', before: 'no reachable member runs', after: `: ${detail}; ${advice}` };
 }
 

@@ -1,6 +1,6 @@
 // `route` and `replicas` for services in other languages: the members for one key or a batch.
 
-import { placementOf, replicasOf, responsible } from '../../ring/index.ts';
+import { groupOf, replicasOf, responsible } from '../../ring/index.ts';
 import { type MemberObject, memberObject } from '../../status/index.ts';
 import type { Member } from '../../swim/index.ts';
 import { type Body, optionalCount, optionalText, ringKeys, textMap } from './body.ts';
@@ -56,7 +56,7 @@ export function routes(
 	// Before it has joined, a node is alone on its ring and would return itself for every key.
 	const { ready: isReady, reasons, warning } = ready();
 	if (!isReady) throw new FlightError('FAILED_PRECONDITION', `this node is not ready: ${reasons.join(' ')}`);
-	const { ring } = placementOf(source, tags, spread);
+	const { ring } = groupOf(source, tags, spread);
 	const select = method === 'route' ? responsible : replicasOf;
 	const membersOf = (key: string): Member[] => select(ring, key, count, (name) => source.member(name), isAlive);
 	return {

@@ -6,6 +6,7 @@ import { checkDiscovery } from './checks/discovery.ts';
 import { checkLabel } from './checks/label.ts';
 import { checkMtu } from './checks/mtu.ts';
 import { checkPeers } from './checks/peers.ts';
+import { checkHealth, checkJobs, checkMessages } from './checks/service.ts';
 import { checkTcp } from './checks/tcp.ts';
 import { checkTiming } from './checks/timing.ts';
 import { checkUdpIn } from './checks/udp-in.ts';
@@ -25,4 +26,7 @@ export const CHECKS: Readonly<Partial<Record<CheckId, Check>>> = {
 	timing: checkTiming,
 	views: checkViews,
 	peers: checkPeers,
+	health: checkHealth,
+	jobs: checkJobs,
+	messages: checkMessages,
 };

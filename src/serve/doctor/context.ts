@@ -27,6 +27,9 @@ export const CHECK_IDS = [
 	'timing',
 	'views',
 	'peers',
+	'health',
+	'jobs',
+	'messages',
 ] as const;
 export type CheckId = (typeof CHECK_IDS)[number];
 

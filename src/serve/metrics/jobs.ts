@@ -20,6 +20,13 @@ export const JOB_METRICS: readonly Metric[] = [
 		},
 	},
 	{
+		name: 'gossip_jobs_down',
+		type: 'gauge',
+		help: 'Jobs that should run and do not, as this node knows. A hand-over does not count. Absent without jobs.',
+		labels: [],
+		read: ({ status: { jobs } }) => (jobs ? one(jobs.filter(({ downSince }) => downSince !== undefined).length) : []),
+	},
+	{
 		name: 'gossip_schedule_due_times_total',
 		type: 'counter',
 		help: 'Due times that this node has started on time or late, or has skipped. Absent without schedules.',

@@ -1,6 +1,6 @@
 // Metrics of the members, the agreement between them, and the ring.
 
-import { countStates } from '../../status/index.ts';
+import { countStates, ownerCount } from '../../status/index.ts';
 import { isLive, STATE_CHANGES } from '../../swim/index.ts';
 import { each, type Metric, one } from './metric.ts';
 
@@ -82,6 +82,13 @@ export const MEMBER_METRICS: readonly Metric[] = [
 		read: ({ status: { views } }) => each('verdict', { agree: views.agree, differ: views.of - views.agree }),
 	},
 	{
+		name: 'gossip_isolated',
+		type: 'gauge',
+		help: 'Whether this node is alone because it cannot join its peers.',
+		labels: [],
+		read: ({ status }) => one(status.isolation ? 1 : 0),
+	},
+	{
 		name: 'gossip_health_check_failing',
 		type: 'gauge',
 		help: 'Whether this agent has weight 0 because the health check of its service fails, by reason: pending (no success yet), refused, timeout, http (an error status) or error.',
@@ -95,9 +102,9 @@ export const MEMBER_METRICS: readonly Metric[] = [
 	{
 		name: 'gossip_ring_owners',
 		type: 'gauge',
-		help: 'Members on the hash ring of this node.',
+		help: 'Members that own keys on the hash ring of this node; those with weight 0 do not.',
 		labels: [],
-		read: ({ status }) => one(status.ring.size),
+		read: ({ status }) => one(ownerCount(status.ring, status.members)),
 	},
 	{
 		name: 'gossip_ring_fingerprint_changes_total',

@@ -158,6 +158,27 @@ export const TRAFFIC_METRICS: readonly Metric[] = [
 		read: ({ status }) => one(status.sizes.queuedBytes ?? 0),
 	},
 	{
+		name: 'gossip_messages_missed_total',
+		type: 'counter',
+		help: 'One-way messages that this node is known to have missed.',
+		labels: [],
+		read: ({ status }) => one(status.messages?.missed ?? 0),
+	},
+	{
+		name: 'gossip_messages_last_loss_timestamp_seconds',
+		type: 'gauge',
+		help: 'When this node last dropped or missed a message; 0 if never. A member that leaves or restarts causes no loss.',
+		labels: [],
+		read: ({ status: { messages, wallMs } }) => one(messages?.lastLoss ? wallMs(messages.lastLoss.at) / 1_000 : 0),
+	},
+	{
+		name: 'gossip_stalled_topics',
+		type: 'gauge',
+		help: 'Topics whose messages this node drops, because their subscribers or handlers do not finish.',
+		labels: [],
+		read: ({ status }) => one(status.messages?.stalledTopics.length ?? 0),
+	},
+	{
 		name: 'gossip_links',
 		type: 'gauge',
 		help: 'Long-lived TCP connections that carry messages.',

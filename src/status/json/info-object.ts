@@ -2,6 +2,7 @@
 
 import { rfc3339 } from '../format/rfc3339.ts';
 import type { JobStatus } from '../job-status.ts';
+import { type Condition, conditionsOf } from '../service/conditions.ts';
 import type { StatusSource } from '../source.ts';
 import type { DiscoveryObject } from './discovery-object.ts';
 import { type NodeHealth, nodeHealth } from './health.ts';
@@ -73,6 +74,8 @@ export interface NodeInfo {
 	readonly discovery: DiscoveryObject;
 	/** Absent if the node has never registered a job. */
 	readonly jobs?: readonly JobStatus[];
+	/** Problems of the service on this node, causes first; absent if there is none. */
+	readonly conditions?: readonly Condition[];
 	/** Number of known addresses. */
 	readonly addressBook: number;
 	/** Versions of longbow-mesh, of the newest supported memberlist protocol, and of Node.js. */
@@ -112,6 +115,7 @@ const NEWEST = 1;
 
 function nodeInfo(source: StatusSource, facts: ProcessFacts): NodeInfo {
 	const { evidence, config, sizes, jobs } = source;
+	const conditions = conditionsOf(source, jobs);
 	const refuted = evidence.own.findLast((event) => event.type === 'refuted');
 	const { version, node, loop, keys, label, lostLogLines, discovery } = facts;
 	return {
@@ -124,6 +128,7 @@ function nodeInfo(source: StatusSource, facts: ProcessFacts): NodeInfo {
 		...(lostLogLines !== undefined && { lostLogLines }),
 		discovery,
 		...(jobs && { jobs }),
+		...(conditions.length > 0 && { conditions }),
 		addressBook: sizes.bookAddresses,
 		version: { agent: version, protocol: config.vsn[NEWEST], node },
 	};

@@ -9,7 +9,7 @@ import { LIVE_LIMITS } from './live-limits.ts';
  * compare by identity.
  */
 export function fold(snapshot: LiveSnapshot, delta: LiveDelta): LiveSnapshot {
-	const { at, seq, node, mesh, views, ring, health, detection, discovery, playback } = delta;
+	const { at, seq, node, mesh, views, ring, health, detection, discovery, conditions, service, playback } = delta;
 	const known = snapshot.events.at(-1)?.seq ?? 0;
 	const events = (delta.events ?? []).filter((event) => event.seq > known);
 	const second = snapshot.seconds.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
@@ -25,6 +25,8 @@ export function fold(snapshot: LiveSnapshot, delta: LiveDelta): LiveSnapshot {
 		...(health && { health }),
 		...(detection && { detection }),
 		...(discovery && { discovery }),
+		...(conditions && { conditions }),
+		...(service && { service }),
 		...(playback && { playback }),
 		members: foldMembers(snapshot.members, delta),
 		events: latest(snapshot.events, events, LIVE_LIMITS.events),

@@ -98,7 +98,9 @@ export function liveViews(source: StatusSource): LiveViews {
 
 export function liveHealth(source: StatusSource, loop: LiveHealth['loop']): LiveHealth {
 	const { health, config, counters, sizes, history, wallMs } = source;
+	const rejecting = rejectedSender(source);
 	return {
+		...(rejecting && { rejecting }),
 		score: health,
 		worst: config.awarenessMax - 1,
 		word: healthWord(health),
@@ -110,6 +112,21 @@ export function liveHealth(source: StatusSource, loop: LiveHealth['loop']): Live
 		updates: sizes.updates,
 		bookAddresses: sizes.bookAddresses,
 	};
+}
+
+/** A port scan sends fewer packets, and a node that tries to join sends them more often. */
+const REJECTED_MIN = 3;
+const REJECTED_MS = 60_000;
+
+function rejectedSender({ evidence: { rejections }, now }: StatusSource): LiveHealth['rejecting'] {
+	const since = now() - REJECTED_MS;
+	const found = rejections
+		.recent(now())
+		.filter(({ code, count }) => (code === 'cannot-decrypt' || code === 'bad-label') && count >= REJECTED_MIN)
+		.find(
+			({ host, code }) => host !== '' && rejections.recent(now(), { host, since }).some((each) => each.code === code),
+		);
+	return found && { host: found.host, cause: found.code === 'bad-label' ? 'label' : 'key' };
 }
 
 /**

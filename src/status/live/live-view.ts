@@ -3,6 +3,7 @@
 import type { Instant } from '../../swim/index.ts';
 import { eventPage } from '../json/event-object.ts';
 import { ownerCount } from '../json/ring-object.ts';
+import { ServiceSampler } from '../service/service-sampler.ts';
 import type { StatusSource } from '../source.ts';
 import type { LiveBeat, LiveChange, LiveDelta, LiveHealth, LiveSecond, LiveSnapshot, LiveViews } from './live.ts';
 import type { HistorySecond } from './live-history.ts';
@@ -36,7 +37,10 @@ export type LiveNews = { readonly snapshot: LiveSnapshot } | { readonly delta: L
 const EMPTY_DELTA_FIELDS = 2;
 
 /** The fields that are replaced as a whole. */
-type Parts = Pick<LiveSnapshot, 'node' | 'mesh' | 'views' | 'ring' | 'health' | 'detection' | 'discovery' | 'playback'>;
+type Parts = Omit<
+	LiveSnapshot,
+	'schema' | 'at' | 'seq' | 'members' | 'events' | 'changes' | 'changesSince' | 'seconds'
+>;
 
 interface VersionedPart {
 	readonly text: string;
@@ -54,6 +58,7 @@ export class LiveView {
 	readonly #turn: number;
 	readonly #parts = new Map<string, VersionedPart>();
 	#members: LiveMembers;
+	#service: ServiceSampler;
 	/** Incremented by each refresh that finds a change. */
 	#version = 0;
 	/** Clients with an older version need a snapshot. */
@@ -69,6 +74,7 @@ export class LiveView {
 		this.#about = about;
 		this.#turn = turn;
 		this.#members = new LiveMembers(source);
+		this.#service = new ServiceSampler(source);
 	}
 
 	/** Reads the node's current state. Call `snapshot` or `next` immediately afterwards, before the node changes. */
@@ -145,6 +151,7 @@ export class LiveView {
 		this.#instanceId = this.#turn === 0 ? start : `${start}_${this.#turn}`;
 		this.#parts.clear();
 		this.#members = new LiveMembers(this.#source);
+		this.#service = new ServiceSampler(this.#source);
 	}
 
 	#refreshParts(members: StatusSource['members'], version: number): boolean {
@@ -160,6 +167,7 @@ export class LiveView {
 			health: liveHealth(source, this.#loopNow()),
 			detection: liveDetection(source, mesh.counts.alive + mesh.counts.suspect),
 			discovery: liveProviders(this.#about.discovery()),
+			...this.#service.sample,
 			...(this.#about.playback && { playback: this.#about.playback() }),
 		};
 		let changed = false;

@@ -4,6 +4,8 @@ import type { MemberState, State } from '../../swim/index.ts';
 import type { ProviderObject } from '../json/discovery-object.ts';
 import type { EventObject } from '../json/event-object.ts';
 import type { NodeHealth } from '../json/health.ts';
+import type { Condition } from '../service/conditions.ts';
+import type { LiveService } from '../service/service.ts';
 import type { LiveBytes } from './live-limits.ts';
 import type { LivePlayback } from './playback.ts';
 
@@ -45,6 +47,10 @@ export interface LiveSnapshot {
 	readonly changesSince: WallMs;
 	/** The last ten minutes, oldest first, without gaps from the node's start on; excludes the current second. */
 	readonly seconds: readonly LiveSecond[];
+	/** Problems of the service on this node, causes first. Absent or empty in a playback. */
+	readonly conditions?: readonly Condition[];
+	/** Absent on a node without jobs, groups, registries and messages, and in a playback. */
+	readonly service?: LiveService;
 	/** The playback state; absent for a live node. */
 	readonly playback?: LivePlayback;
 }
@@ -61,6 +67,8 @@ export interface LiveDelta {
 	readonly health?: LiveHealth;
 	readonly detection?: LiveDetection;
 	readonly discovery?: readonly LiveProvider[];
+	readonly conditions?: readonly Condition[];
+	readonly service?: LiveService;
 	readonly playback?: LivePlayback;
 	/** Complete records of new or changed members. */
 	readonly members?: readonly LiveMember[];
@@ -177,6 +185,8 @@ export interface LiveHealth {
 	readonly refutations: number;
 	/** Rejected packets, messages and streams since the start. */
 	readonly rejected: number;
+	/** Present while a host keeps sending with another key or label. */
+	readonly rejecting?: { readonly host: string; readonly cause: 'key' | 'label' };
 	/** Member updates that are still spreading. */
 	readonly updates: number;
 	/** Size of the address book, which is used to heal partitions. */

@@ -24,7 +24,8 @@ export function worstFirst(a: LiveMember, b: LiveMember): number {
 /** The most urgent member, or the local node if there is no problem. A graceful leave is not a problem. */
 export function worstMember({ members, node }: LiveSnapshot): string {
 	const [worst] = problems(members);
-	return worst && worst.Status !== State.left ? worst.ID : node.name;
+	if (worst && worst.Status !== State.left) return worst.ID;
+	return members.find(({ Degraded }) => Degraded)?.ID ?? node.name;
 }
 
 function byUrgency(a: LiveMember, b: LiveMember): number {

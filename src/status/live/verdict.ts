@@ -1,9 +1,10 @@
-// The two-sentence summary of cluster health shown by the dashboard and the monitor.
+// The two-sentence summary of the cluster and its service, shown by the dashboard and the monitor.
 
 import { State } from '../../swim/index.ts';
 import type { Clock } from '../format/clock.ts';
 import { agoText, countText, leftText, plural, spanText, wholeSecond } from '../format/units.ts';
 import { checkFailureOf, checkFailureText } from '../json/health-check.ts';
+import { causeText, sentence } from '../service/condition-text.ts';
 import { lostTogether } from '../why/outage.ts';
 import type { LiveMember, LiveSnapshot } from './live.ts';
 import { problems } from './problems.ts';
@@ -63,7 +64,7 @@ export function verdictOf(snapshot: LiveSnapshot | undefined, context: VerdictCo
 	if (snapshot === undefined) return loading(context);
 	for (const rule of RULES) {
 		const verdict = rule(snapshot, context);
-		if (verdict) return withRestart(verdict, snapshot, context);
+		if (verdict) return withRestart(withConditions(verdict, snapshot, context), snapshot, context);
 	}
 	throw new Error('The last rule must always match.');
 }
@@ -284,18 +285,37 @@ function slow({ health }: LiveSnapshot): Verdict | undefined {
 	};
 }
 
-function well({ mesh, node }: LiveSnapshot, { now, times }: VerdictContext): Verdict {
+function well({ mesh, node, health }: LiveSnapshot, { now, times }: VerdictContext): Verdict {
 	const { alive, left } = mesh.counts;
 	const since = mesh.changedAt ?? node.startedAt;
 	const quietMs = now - since;
 	const day = 86_400_000;
 	const when = quietMs < day ? times.second(since) : times.full(since).slice(0, 16);
 	const gone = left > 0 ? `${countText(left)} left gracefully. ` : '';
+	const { rejecting } = health;
+	const rejected = rejecting ? `Packets from ${rejecting.host} are rejected: it has another ${rejecting.cause}. ` : '';
 	return {
 		kind: 'well',
 		line: [`All ${countText(alive)} members are alive.`],
-		detail: [gone, `Nothing has changed since ${when}${quietMs >= 60_000 ? `, ${agoText(quietMs)}` : ''}.`],
+		detail: [rejected + gone, `Nothing has changed since ${when}${quietMs >= 60_000 ? `, ${agoText(quietMs)}` : ''}.`],
 	};
+}
+
+/** Adds what is wrong for the service. Its cause comes first, because the panels show only that of a member. */
+function withConditions(verdict: Verdict, { conditions = [], mesh }: LiveSnapshot, { times }: VerdictContext): Verdict {
+	const [first, second] = conditions;
+	if (!first || verdict.kind === 'disconnected') return verdict;
+	const cause = `${sentence(causeText(first, times.second))} `;
+	const alsoWrong = second ? [', and ', dead(second.title), '.'] : ['.'];
+	const detail = [cause, sentence(first.advice)];
+	if (first.code === 'isolated')
+		return { kind: 'alone', line: ['This node is ', dead('isolated'), ...alsoWrong], detail };
+	if (verdict.kind === 'well') {
+		const line = [`All ${countText(mesh.counts.alive)} are alive, but `, dead(first.title), ...alsoWrong];
+		return { kind: 'not-alive', line, detail };
+	}
+	const line = [...verdict.line, ' ', dead(sentence(first.title))];
+	return { kind: verdict.kind, line, detail: [cause, ...verdict.detail] };
 }
 
 const RESTART_SHOWN_MS = 60_000;

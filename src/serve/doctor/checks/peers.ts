@@ -1,9 +1,10 @@
-// Check `peers`: duplicate names, duplicate addresses, and incompatible protocol versions.
+// Check `peers`: duplicate names and addresses, isolation, and incompatible protocol versions.
 
-import { ignored, listText, plural, REFUSAL, shellWord } from '../../../status/index.ts';
+import { conditionsOf, ignored, listText, plural, REFUSAL, shellWord } from '../../../status/index.ts';
 import { type Address, formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
+import { findingOf } from './service.ts';
 
 const RECENT_MS = 600_000;
 /** Number of addresses to ping. */
@@ -33,6 +34,8 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 			],
 		});
 	}
+	const isolated = conditionsOf(source, []).find(({ code }) => code === 'isolated');
+	if (isolated) return findingOf(isolated);
 	const twins = sameAddresses(live);
 	if (twins.length > 1) {
 		return fail(

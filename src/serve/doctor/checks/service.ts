@@ -1,0 +1,75 @@
+// Checks `health`, `jobs` and `messages`: what the service on this node relies on.
+
+import {
+	type Condition,
+	causeText,
+	checkFailureOf,
+	checkFailureText,
+	conditionsOf,
+	countText,
+	label,
+	listText,
+	plural,
+	rfc3339,
+	shellWord,
+} from '../../../status/index.ts';
+import type { DoctorContext } from '../context.ts';
+import { type Finding, fail, pass, skip, warn } from '../finding.ts';
+
+export function checkHealth({ source }: DoctorContext): Finding {
+	const own = checkFailureOf(source.self.tags);
+	if (own !== undefined) {
+		return (own === 'pending' ? warn : fail)(
+			`the health check of this node's service fails: ${checkFailureText(own)}`,
+			{
+				why: 'This node has weight 0 and owns no keys until the check passes.',
+				try: ['check that the service runs, and answers the request of the health check; the log names the last error'],
+				data: { failure: own },
+			},
+		);
+	}
+	// A member that has just started has no result yet.
+	const failing = source.members
+		.filter(({ state, tags }) => state === 'alive' && (checkFailureOf(tags) ?? 'pending') !== 'pending')
+		.map(({ name }) => name);
+	if (failing[0] === undefined) return pass('no member reports a failing health check');
+	return warn(`the health check fails on ${listText(failing)}`, {
+		why: 'A member owns no keys while the check of its service fails.',
+		try: [`longbow-mesh why ${shellWord(failing[0])}`],
+		data: { failing },
+	});
+}
+
+export function checkJobs({ source }: DoctorContext): Finding {
+	const { jobs } = source;
+	if (!jobs?.length) return skip('no job is registered');
+	const down = conditionsOf(source, jobs).find(({ code }) => code === 'job-down');
+	if (down) return findingOf(down);
+	const stuck = jobs.filter(({ reason }) => reason === 'stuck').map(({ key }) => label(key));
+	if (stuck.length > 0) {
+		return warn(`${listText(stuck)}: the run has not returned since its abort`, {
+			why: 'It can block the next run of the job.',
+			try: ['give its I/O a timeout, and return promptly when the signal aborts'],
+		});
+	}
+	const running = jobs.filter(({ state }) => state === 'running').length;
+	return pass(`${plural(jobs.length, 'job')}, ${countText(running)} running on this node`, {
+		jobs: jobs.length,
+		running,
+	});
+}
+
+export function checkMessages({ source }: DoctorContext): Finding {
+	const { messages } = source;
+	if (!messages) return skip('no message was sent or received');
+	const loss = conditionsOf(source, []).find(({ code }) => code === 'topic-stalled' || code === 'messages-lost');
+	if (loss) return findingOf(loss);
+	const queued = messages.members.reduce((sum, { queuedMessages }) => sum + queuedMessages, 0);
+	return pass(`none lost in 5m, ${countText(queued)} queued`, { queued });
+}
+
+/** A past loss is a warning; the other conditions last until they are fixed. */
+export function findingOf(condition: Condition): Finding {
+	const text = `${condition.title}: ${causeText(condition, rfc3339)}`;
+	return (condition.code === 'messages-lost' ? warn : fail)(text, { try: [condition.advice], data: { condition } });
+}

@@ -1,0 +1,111 @@
+// Decides what is wrong for the service on a node. The headline, the doctor and `info` all show this one list.
+
+import { label } from '../format/label.ts';
+import { countText, plural } from '../format/units.ts';
+import type { JobStatus } from '../job-status.ts';
+import type { MessagesStatus } from '../messages-status.ts';
+import type { StatusSource } from '../source.ts';
+
+/** A problem that the states of the members do not show. Its texts are clauses that are safe to print. */
+export interface Condition {
+	/** Later versions can add values. */
+	readonly code: 'isolated' | 'job-down' | 'topic-stalled' | 'messages-lost';
+	/** Such as `2 jobs do not run`. */
+	readonly title: string;
+	/** The cause; of the oldest case, if there are several. */
+	readonly cause: string;
+	readonly advice: string;
+	/** When it began, or for `messages-lost` when it last occurred; in milliseconds since 1970. */
+	readonly at: number;
+}
+
+/** A loss is reported for this long, as by the alert `LongbowMessagesLost`. */
+const LOSS_MS = 300_000;
+/** Leaves room for the cause in the one line below the headline. */
+const NAME_MAX = 32;
+
+/** Causes come before their effects. Pass `jobs` if you have read them, because that is expensive for many. */
+export function conditionsOf(source: StatusSource, jobs: StatusSource['jobs'] = source.jobs): Condition[] {
+	const { messages } = source;
+	const found = [isolated(source), jobDown(jobs ?? []), topicStalled(source, messages) ?? lost(source, messages)];
+	return found.filter((condition) => condition !== undefined);
+}
+
+function isolated({ isolation, wallMs }: StatusSource): Condition | undefined {
+	if (!isolation) return undefined;
+	const { problem, advice, since } = isolation;
+	return { code: 'isolated', title: 'this node is isolated', cause: problem, advice, at: wallMs(since) };
+}
+
+function jobDown(jobs: readonly JobStatus[]): Condition | undefined {
+	const down = jobs.filter(({ downSince }) => downSince !== undefined);
+	if (down.length === 0) return undefined;
+	const oldest = down.reduce((a, b) => (b.downSince! < a.downSince! ? b : a));
+	const failed = oldest.state === 'failed' ? 'failed' : 'waits';
+	return {
+		code: 'job-down',
+		title: plural(down.length, 'job does not run', 'jobs do not run'),
+		cause: `the job ${label(oldest.key, NAME_MAX)} ${failed}: ${label(oldest.detail ?? '')}`,
+		advice: jobAdvice(oldest.reason),
+		at: Date.parse(oldest.downSince!),
+	};
+}
+
+const FIX_THE_ERROR = 'fix the error, which the warning MESH_LISTENER_FAILED has logged';
+
+const JOB_ADVICE: Partial<Record<NonNullable<JobStatus['reason']>, string>> = {
+	'no-owner': 'check the tags and weights of the members',
+	'not-registered': 'register it on every member, or use mesh.group(tags)',
+	'group-too-small': 'start more members, or check for a partition',
+	'not-ready': 'see mesh.readiness',
+	'hand-over': 'give its I/O a timeout, and return promptly when the signal aborts',
+	overrun: 'give its I/O a timeout, or use a longer period',
+	votes: 'check the network between this node and the other members',
+	unconfirmed: 'check whether that member is reachable, and whether it keeps restarting',
+	clock: 'synchronize the clocks',
+	retry: FIX_THE_ERROR,
+};
+
+/** What to do about a job that does not run. One that has failed has no reason. */
+export function jobAdvice(reason: JobStatus['reason']): string {
+	return reason === null ? FIX_THE_ERROR : (JOB_ADVICE[reason] ?? 'see mesh.status.jobs');
+}
+
+const FIX_THE_SUBSCRIBER = 'give the I/O of its subscribers and handlers a timeout';
+
+function topicStalled({ wallMs }: StatusSource, messages: MessagesStatus | undefined): Condition | undefined {
+	const topics = messages?.stalledTopics ?? [];
+	if (topics.length === 0) return undefined;
+	const { topic, since, running } = topics.reduce((a, b) => (b.since < a.since ? b : a));
+	return {
+		code: 'topic-stalled',
+		title: plural(topics.length, 'topic is stalled', 'topics are stalled'),
+		cause: `the messages of ${label(topic, NAME_MAX)} are dropped: ${countText(running)} calls of its subscribers have not finished`,
+		advice: FIX_THE_SUBSCRIBER,
+		at: wallMs(since),
+	};
+}
+
+type Loss = NonNullable<MessagesStatus['lastLoss']>;
+
+const LOSSES: Readonly<Record<Loss['reason'], readonly [cause: string, advice: string]>> = {
+	'queue-full': ['the send queue was full', 'await publish and send, or make the subscribers faster'],
+	expired: ['the send queue made no progress', 'check the recipient for stalls, and the network to it'],
+	'stalled-topic': ['its subscribers did not finish', FIX_THE_SUBSCRIBER],
+	dead: ['the recipient was declared dead', 'find out why the recipient was declared dead'],
+};
+
+function lost({ now, wallMs }: StatusSource, messages: MessagesStatus | undefined): Condition | undefined {
+	const loss = messages?.lastLoss;
+	if (!loss || now() - loss.at >= LOSS_MS) return undefined;
+	const [cause, advice] = LOSSES[loss.reason];
+	const topic = loss.topic === null ? '' : ` of ${label(loss.topic, NAME_MAX)}`;
+	const member = loss.member === null ? '' : ` ${loss.direction === 'outgoing' ? 'to' : 'from'} ${label(loss.member)}`;
+	return {
+		code: 'messages-lost',
+		title: 'messages were lost',
+		cause: `messages${topic}${member} were dropped: ${cause}`,
+		advice,
+		at: wallMs(loss.at),
+	};
+}

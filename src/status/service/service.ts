@@ -1,0 +1,75 @@
+// Types of the part of the live stream that shows the service: jobs, groups, registries and messages.
+
+import type { JobStatus } from '../job-status.ts';
+
+/** What the service uses of this node; unused features are absent. All texts are shortened and safe to print. */
+export interface LiveService {
+	readonly jobs?: Excerpt<LiveJob>;
+	readonly groups?: Excerpt<LiveGroup>;
+	readonly registries?: Excerpt<LiveRegistry>;
+	/** The members with which this node has exchanged messages. */
+	readonly messages?: Excerpt<LiveTraffic>;
+	readonly stalledTopics?: Excerpt<LiveTopic>;
+}
+
+/** At most 50 rows of a list. Those with a problem come first. */
+export interface Excerpt<Row> {
+	readonly total: number;
+	readonly rows: readonly Row[];
+}
+
+/** A job or schedule. Times are milliseconds since 1970. */
+export interface LiveJob extends Pick<JobStatus, 'key' | 'owner' | 'state' | 'reason' | 'detail' | 'quorum'> {
+	/** The tags of its group as text; empty for all members. */
+	readonly group: string;
+	/** Whether it should run and does not. */
+	readonly down: boolean;
+	/** When the outage or the run on this node began, or else when this node learned of the owner. */
+	readonly since: number | null;
+	/** Null unless it is a schedule with another due time. */
+	readonly nextDueAt: number | null;
+}
+
+/** A group that the service has used. */
+export interface LiveGroup {
+	/** Its tags as text; empty for all members. */
+	readonly tags: string;
+	readonly spread: string | null;
+	readonly members: number;
+	/** Members that own keys. */
+	readonly owners: number;
+	/** The names of its first members. */
+	readonly names: string;
+}
+
+/** A registry, as this node holds it. */
+export interface LiveRegistry {
+	readonly name: string;
+	/** Entries of all members; null if this node only writes. */
+	readonly entries: number | null;
+	readonly ownEntries: number;
+	/** The names of the first members whose entries can be incomplete; empty if there is none. */
+	readonly unsynced: string;
+}
+
+/** The messages between this node and one member. */
+export interface LiveTraffic {
+	readonly member: string;
+	/** Messages per second since the previous sample; null without a recent one. */
+	readonly sentPerS: number | null;
+	readonly receivedPerS: number | null;
+	readonly queuedMessages: number;
+	readonly queuedBytes: number;
+	/** Totals: messages for the member that were not acknowledged, and messages from it that this node has missed. */
+	readonly lost: number;
+	readonly missed: number;
+}
+
+/** A topic whose messages this node drops, because its subscribers or handlers do not finish. */
+export interface LiveTopic {
+	readonly topic: string;
+	/** In milliseconds since 1970. */
+	readonly since: number;
+	readonly running: number;
+	readonly dropped: number;
+}

@@ -1,0 +1,191 @@
+// What is wrong for a service reaches the headline, the doctor, `info` and the metrics; a deploy reaches none of them.
+
+import { expect, it } from 'vitest';
+import { infoLines } from '../../agent/cli/info-lines.ts';
+import { metricsText } from '../../src/exports/metrics.ts';
+import type { Mesh } from '../../src/mesh/index.ts';
+import { Doctor } from '../../src/serve/doctor/doctor.ts';
+import {
+	asOption,
+	clock,
+	discoveryObject,
+	infoObject,
+	LiveView,
+	plainText,
+	ringObject,
+	verdictOf,
+} from '../../src/status/index.ts';
+import { captured } from '../support/captured-terminal.ts';
+import { keyOf, withJobs } from '../support/jobs.ts';
+import { testFacts } from '../support/status-source.ts';
+
+const ABOUT = { origin: 'live', facts: testFacts, discovery: () => [] } as const;
+const FACTS = { ...testFacts(), loop: { p99Ms: 1, maxMs: 1 }, discovery: discoveryObject([]) };
+
+function snapshotOf(mesh: Mesh, view = new LiveView(mesh.status, ABOUT)) {
+	view.refresh();
+	return view.snapshot();
+}
+
+function headline(mesh: Mesh): string {
+	const snapshot = snapshotOf(mesh);
+	const { line, detail } = verdictOf(snapshot, { now: snapshot.at, times: clock(true), host: '' });
+	return plainText([...line, ' ', ...detail]).replace(/\d\d:\d\d:\d\d/g, 'TIME');
+}
+
+async function doctor(mesh: Mesh, id: string) {
+	const report = await new Doctor({ mesh, formatSetting: asOption, noNetwork: undefined }).examine({ only: [id] });
+	return report.checks[0];
+}
+
+function info(mesh: Mesh): string {
+	return infoLines(infoObject(mesh.status, mesh.name, FACTS)!, captured().terminal).join('\n');
+}
+
+it(
+	'has no service until the node uses one, and lists only the groups that it uses',
+	withJobs(async ({ start }) => {
+		const [a] = await start(['a'], { tags: { role: 'worker' } });
+		await start(['b'], { tags: { role: 'worker' }, weight: 0 });
+		ringObject(a.status, { tags: { role: 'viewer' } });
+		expect(snapshotOf(a).service).toBeUndefined();
+		a.group({ role: 'worker' });
+		expect(snapshotOf(a).service).toEqual({
+			groups: { total: 1, rows: [{ tags: 'role=worker', spread: null, members: 2, owners: 1, names: 'a, b' }] },
+		});
+	}),
+);
+
+it(
+	'does not count a member with weight 0 as an owner',
+	withJobs(async ({ start }) => {
+		const [a] = await start(['a']);
+		await start(['b'], { weight: 0 });
+		expect(info(a)).toContain(' 1 owner, ');
+		expect([snapshotOf(a).ring.owners, ringObject(a.status, {}).owning]).toEqual([1, 1]);
+		expect(metricsText(a)).toContain('gossip_ring_owners 1');
+	}),
+);
+
+it.each(['own', 'schedule'])('reports a lost quorum of %s everywhere, until it is back', (kind) =>
+	withJobs(async ({ cluster, start, work }) => {
+		const register = (mesh: Mesh): unknown =>
+			kind === 'own'
+				? mesh.own('report', work(mesh.name), { quorum: 3 })
+				: mesh.schedule('report', 5_000, () => undefined, { quorum: 3 });
+		const [a, b, c] = await start(['a', 'b', 'c']);
+		for (const mesh of [a, b, c]) register(mesh);
+		await cluster.sleep(15_000);
+		expect(headline(a)).toMatch(/^All 3 members are alive\./);
+		await c.leave();
+		await cluster.sleep(7_000);
+		const cause = 'job report waits: the quorum needs 3 voting members, and the cluster has 2';
+		for (const mesh of [a, b]) {
+			expect(headline(mesh)).toBe(
+				`All 2 are alive, but 1 job does not run. The ${cause} (since TIME). Start more members, or check for a partition.`,
+			);
+			expect(await doctor(mesh, 'jobs')).toMatchObject({ result: 'fail', text: expect.stringContaining(cause) });
+			expect(info(mesh)).toContain(`1 job does not run: the ${cause}`);
+			expect(metricsText(mesh)).toContain('gossip_jobs_down 1');
+		}
+		register((await start(['d']))[0]);
+		await cluster.sleep(15_000);
+		expect(headline(a)).toMatch(/^All 3 members are alive\./);
+		expect(await doctor(a, 'jobs')).toMatchObject({ result: 'pass' });
+	})(),
+);
+
+it(
+	'reports a job that has failed, and one that keeps failing, but not a single retry',
+	withJobs(async ({ cluster, start }) => {
+		const [a] = await start(['a', 'b']);
+		const fail = (): never => {
+			throw new Error('no database');
+		};
+		const stop = a.own(keyOf(a), fail, { retry: true });
+		await cluster.until(() => a.status.jobs?.[0]?.reason === 'retry');
+		expect(snapshotOf(a).conditions).toEqual([]);
+		await cluster.sleep(5_000);
+		expect(headline(a)).toMatch(/1 job does not run\. .* the last run failed: no database/);
+		stop();
+		a.own(keyOf(a), fail);
+		await cluster.sleep(6_000);
+		expect(headline(a)).toMatch(/1 job does not run\. .* failed: no database .* Fix the error/);
+	}),
+);
+
+it(
+	'names a wrong key on both sides',
+	withJobs(async ({ cluster, start }) => {
+		const [a] = await start(['a', 'b'], { keys: [new Uint8Array(16).fill(1)] });
+		const c = await cluster.start({ name: 'c', keys: [new Uint8Array(16).fill(2)] });
+		await cluster.sleep(60_000);
+		expect(headline(c)).toMatch(/^This node is isolated\. .* has another key .* Give all members the same keys/);
+		expect(await doctor(c, 'peers')).toMatchObject({ result: 'fail', text: expect.stringContaining('another key') });
+		expect(info(c)).toContain('this node is isolated: ');
+		expect(metricsText(c)).toContain('gossip_isolated 1');
+		expect(headline(a)).toContain(`alive. Packets from ${c.address.host} are rejected: it has another key.`);
+	}),
+);
+
+it(
+	'reports nothing during a rolling restart under traffic',
+	withJobs(async ({ cluster, start, work }) => {
+		const serve = (mesh: Mesh): void => {
+			mesh.subscribe('evict', () => undefined);
+			for (let i = 0; i < 6; i++) mesh.own(`job-${i}`, work(mesh.name), { quorum: i % 2 === 0 ? 2 : undefined });
+			mesh.schedule('report', 1_000, () => mesh.publish('evict', 'key'), { quorum: 2 });
+		};
+		const seen: unknown[] = [];
+		const watch = async (ms: number): Promise<void> => {
+			for (let waited = 0; waited < ms; waited += 500) {
+				await cluster.sleep(500);
+				seen.push(...cluster.nodes.flatMap((mesh) => snapshotOf(mesh).conditions));
+			}
+		};
+		for (const mesh of await start(['a', 'b', 'c'])) serve(mesh);
+		for (const name of ['a', 'b', 'c']) {
+			await watch(10_000);
+			await cluster.node(name).leave();
+			await watch(8_000);
+			serve((await start([name]))[0]);
+		}
+		await watch(10_000);
+		expect(seen).toEqual([]);
+	}),
+);
+
+it(
+	'keeps page, terminal and metrics small and free of control characters with 10,000 jobs',
+	withJobs(async ({ cluster, start }) => {
+		const [a] = await start(['a']);
+		a.own('first', () => undefined);
+		const series = metricsText(a).split('\n').length;
+		for (let i = 0; i < 10_000; i++) a.own(`job-${i}`, () => undefined);
+		a.group({ role: '\u202e' }).own(`<b>\x1b[2J\n${'x'.repeat(5_000)}`, () => undefined);
+		await cluster.sleep(7_000);
+		const { service } = snapshotOf(a);
+		expect(service?.jobs).toMatchObject({ total: 10_002, rows: { length: 50, 0: { down: true } } });
+		expect(JSON.stringify(service).length).toBeLessThan(12_000);
+		expect(metricsText(a).split('\n')).toHaveLength(series);
+		expect(info(a)).toContain('and 9,982 more jobs');
+		for (const text of [headline(a), (await doctor(a, 'jobs'))?.text, info(a), service?.jobs?.rows[0]?.key]) {
+			expect(text).toContain('<b>\\x1b[2J\\x0a');
+			expect(text).not.toMatch(/[^\P{Cc}\n]|\u202e|x{201}/u);
+		}
+	}),
+);
+
+it(
+	'lets the doctor fail on a failing health check, and warn on the other members',
+	withJobs(async ({ cluster, start }) => {
+		const [a, b] = await start(['a', 'b']);
+		await a.setTags({ w: '0', 'health-check': 'pending' });
+		await cluster.sleep(1_000);
+		expect([(await doctor(a, 'health'))?.result, (await doctor(b, 'health'))?.result]).toEqual(['warn', 'pass']);
+		await a.setTags({ w: '0', 'health-check': 'http-503' });
+		await cluster.sleep(1_000);
+		expect(await doctor(a, 'health')).toMatchObject({ result: 'fail', text: expect.stringContaining('status 503') });
+		expect(await doctor(b, 'health')).toMatchObject({ result: 'warn', try: ['longbow-mesh why a'] });
+	}),
+);
