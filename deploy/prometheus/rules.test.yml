@@ -112,6 +112,55 @@ tests:
         eval_time: 15m
         exp_samples: [{ labels: '{alertname="LongbowNewsPilesUp",instance="a"}', value: 1 }]
 
+  - name: a node has the wrong key
+    interval: 15s
+    input_series:
+      - { series: 'gossip_isolated{job="longbow",instance="a"}', values: 0x4 1x16 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 2m, exp_samples: [] }
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{ labels: '{alertname="LongbowIsolated",job="longbow"}', value: 1 }]
+
+  - name: a service fails its health check
+    interval: 15s
+    input_series:
+      - { series: 'gossip_health_check_failing{job="longbow",instance="a",reason="refused"}', values: 0x4 1x36 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 5m, exp_samples: [] }
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ labels: '{alertname="LongbowHealthCheckFails",job="longbow"}', value: 1 }]
+
+  - name: a job loses its quorum, and regains it
+    interval: 15s
+    input_series:
+      - { series: 'gossip_jobs_down{job="longbow",instance="a"}', values: 0x4 1x16 0x8 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 3m, exp_samples: [] }
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{ labels: '{alertname="LongbowJobDown",job="longbow"}', value: 1 }]
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 6m, exp_samples: [] }
+
+  - name: a subscriber hangs; its losses have an alert of their own only when it has recovered
+    interval: 15s
+    input_series:
+      - { series: 'gossip_stalled_topics{job="longbow",instance="a"}', values: 0x4 1x11 0x30 }
+      - {
+          series: 'gossip_messages_last_loss_timestamp_seconds{job="longbow",instance="a"}',
+          values: 0x4 75+15x11 240x30,
+        }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 1m, exp_samples: [] }
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{ labels: '{alertname="LongbowTopicStalled",job="longbow"}', value: 1 }]
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ labels: '{alertname="LongbowMessagesLost",job="longbow"}', value: 1 }]
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 9m15s, exp_samples: [] }
+
   # Each of three members leaves, is down for 30 s, and restarts with its counters at 0.
   - name: a rolling restart fires no alert
     interval: 15s
@@ -139,6 +188,13 @@ tests:
       - { series: 'gossip_stalls_total{job="longbow",instance="a"}', values: 1x4 _x2 0x40 }
       - { series: 'gossip_queue_oldest_seconds{job="longbow",instance="b"}', values: 0x4 1x3 0x39 }
       - { series: 'gossip_discovery_errors_total{job="longbow",instance="a",provider="k8s"}', values: 0x4 _x2 1x40 }
+      - { series: 'gossip_isolated{job="longbow",instance="a"}', values: 0x4 _x2 1x1 0x38 }
+      - { series: 'gossip_health_check_failing{job="longbow",instance="a",reason="pending"}', values: 0x4 _x2 1x4 0x35 }
+      # With a quorum of all members, a job is down during each restart.
+      - { series: 'gossip_jobs_down{job="longbow",instance="b"}', values: 0x4 1x2 0x4 _x2 1 0x5 1x2 0x30 }
+      - { series: 'gossip_stalled_topics{job="longbow",instance="a"}', values: 0x4 _x2 1x1 0x38 }
+      - { series: 'gossip_messages_last_loss_timestamp_seconds{job="longbow",instance="b"}', values: 0x46 }
+      - { series: 'gossip_messages_total{job="longbow",instance="b",result="lost"}', values: 0x4 3x16 5x26 }
     promql_expr_test:
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 1m30s, exp_samples: [] }
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 2m, exp_samples: [] }

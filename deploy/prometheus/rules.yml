@@ -94,3 +94,42 @@ groups:
         annotations:
           summary: Updates have been queued for more than 30 seconds.
           description: "More changes in {{ $labels.job }} than packets can carry, seen by {{ $labels.instance }}: does something set tags in a loop, or do members come and go?"
+      - alert: LongbowIsolated
+        expr: gossip_isolated == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A node cannot join its peers, and acts as a cluster of its own.
+          description: "{{ $labels.instance }} of {{ $labels.job }} owns every key and runs every job without a quorum. longbow-mesh doctor --only peers names the likely cause there."
+      - alert: LongbowHealthCheckFails
+        expr: max by (namespace, job, instance) (gossip_health_check_failing) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The health check of a service has failed for 5 minutes.
+          description: "{{ $labels.instance }} of {{ $labels.job }} owns no keys meanwhile. Run there: longbow-mesh doctor --only health."
+      - alert: LongbowJobDown
+        expr: max by (namespace, job) (gossip_jobs_down) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: A job or schedule has not run for 2 minutes, although it should.
+          description: "A job of {{ $labels.job }} lacks its quorum or an owner, or has failed. longbow-mesh doctor --only jobs names it and the cause, on a node whose gossip_jobs_down is above 0."
+      - alert: LongbowTopicStalled
+        expr: gossip_stalled_topics > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A node has dropped the messages of a topic for a minute.
+          description: "Subscribers or handlers on {{ $labels.instance }} do not finish. longbow-mesh doctor --only messages names the topic there."
+      - alert: LongbowMessagesLost
+        expr: time() - (gossip_messages_last_loss_timestamp_seconds > 0) < 300 unless gossip_stalled_topics > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Messages were lost in the last 5 minutes.
+          description: "{{ $labels.instance }} of {{ $labels.job }} has dropped or missed messages. longbow-mesh doctor --only messages names the member, the topic and the cause there."
