@@ -9,6 +9,7 @@ import Help from './Help.svelte';
 import MembersView from './MembersView.svelte';
 import Overview from './Overview.svelte';
 import RingView from './RingView.svelte';
+import ServiceView from './ServiceView.svelte';
 import { Commands } from './state/commands.svelte.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
 import Transport from './Transport.svelte';
@@ -42,6 +43,8 @@ $effect(() => {
 		<Verdict />
 		{#if view === 'overview'}
 			<Overview />
+		{:else if view === 'service'}
+			<ServiceView />
 		{:else if view === 'members'}
 			<MembersView />
 		{:else if view === 'ring'}

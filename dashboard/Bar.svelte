@@ -5,11 +5,12 @@ import Live from './Live.svelte';
 import Mark from './Mark.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { HOME, routeHash, VIEWS } from './state/route.ts';
+import { capital } from './state/words.ts';
 
 const { settings } = dashboard;
 const here = $derived(dashboard.route.view);
 const cluster = $derived(dashboard.snapshot?.node.cluster ?? '');
-const NAMES = { overview: 'Overview', members: 'Members', ring: 'Ring', events: 'Events', doctor: 'Doctor' } as const;
+const views = $derived(VIEWS.filter((view) => view !== 'service' || dashboard.snapshot?.service));
 
 function address(view: (typeof VIEWS)[number]): string {
 	const { member, range } = dashboard.route;
@@ -26,8 +27,8 @@ function address(view: (typeof VIEWS)[number]): string {
 		<span class="cluster">{cluster}</span>
 	{/if}
 	<nav aria-label="Views">
-		{#each VIEWS as view (view)}
-			<a href={address(view)} aria-current={view === here ? 'page' : undefined}>{NAMES[view]}</a>
+		{#each views as view (view)}
+			<a href={address(view)} aria-current={view === here ? 'page' : undefined}>{capital(view)}</a>
 		{/each}
 	</nav>
 	<Find />

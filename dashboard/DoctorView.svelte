@@ -50,7 +50,7 @@ function run(): void {
 						<p class="muted">{words(check.why)}</p>
 					{/if}
 					{#each check.try as command (command)}
-						<CopyLine text={command} />
+						<CopyLine text={dashboard.command(command)} />
 					{/each}
 				</div>
 			</li>

@@ -1,6 +1,6 @@
 <!-- Shows the state, likely cause and evidence for the selected member (by default, the most urgent problem). -->
 <script lang="ts">
-import { ageText, leftText, type WhyDocument } from '../src/status/index.ts';
+import { ageText, leftText, shellWord, type WhyDocument } from '../src/status/index.ts';
 import { STATE_NAMES } from '../src/swim/index.ts';
 import CopyLine from './CopyLine.svelte';
 import { probePathsHeight } from './draw/index.ts';
@@ -35,7 +35,11 @@ const paths = $derived.by(() => {
 });
 const steps = $derived(document ? stepsOf(document, dashboard.times) : []);
 const cause = $derived(document ? pageText(document.likely.text, dashboard.times) : '');
-const next = $derived(name === undefined ? '' : `longbow-mesh why ${name}`);
+const next = $derived(
+	dashboard.snapshot?.playback
+		? `longbow-mesh replay <journal> --why ${shellWord(name ?? '')}`
+		: dashboard.command(`longbow-mesh why ${shellWord(name ?? '')}`),
+);
 
 $effect(() => {
 	if (reloadKey === '' || name === undefined || dashboard.stale) return;

@@ -1,6 +1,6 @@
 <!-- Five key figures: alive members, agreeing views, round-trip time, detection time and local health. -->
 <script lang="ts">
-import { countText, msText, oddViews, probeFigures, roughPercent } from '../src/status/index.ts';
+import { countText, msText, oddViews, probeFigures, roughPercent, spanText } from '../src/status/index.ts';
 import { fingerprintText } from './draw/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { probeLoss } from './state/seconds.ts';
@@ -26,12 +26,11 @@ const loss = $derived(snapshot && probeLoss(snapshot.seconds, snapshot.changes))
 const verdict = $derived.by(() => {
 	if (!snapshot) return undefined;
 	const { suspectMs, deadMs, measured } = snapshot.detection;
-	const timeout = `timeout ${seconds1(deadMs - suspectMs)} s`;
-	const title = `Estimated for a host that stops answering. Suspicion ${timeout}; refused connections can end it sooner.`;
-	if (measured.deadMs === null) return { text: timeout, title };
+	// Both figures are for a lost host. The measured time also covers crashed processes, which are declared dead sooner.
+	const here = measured.deadMs === null ? '' : ` Measured here, for all causes: ${spanText(measured.deadMs)}.`;
 	return {
-		text: `then dead in ${measured.deadMs < 100 ? '<0.1' : seconds1(measured.deadMs)} s`,
-		title: `${title} The time from suspect to dead is the median of ${measured.deaths} measured here.`,
+		text: `dead after ${seconds1(deadMs)} s`,
+		title: `Estimated for a host that stops answering. Time from suspect to dead: ${seconds1(deadMs - suspectMs)} s.${here}`,
 	};
 });
 </script>

@@ -8,6 +8,7 @@ import { dashboard } from './state/dashboard.svelte.ts';
 const ANNOUNCE_MS = 5_000;
 const verdict = $derived(dashboard.verdict);
 const line = $derived(plainText(verdict.line));
+const condition = $derived(verdict.kind === 'disconnected' ? undefined : dashboard.snapshot?.conditions?.[0]);
 let announced = $state.raw('');
 let announcedAt = 0;
 
@@ -29,10 +30,14 @@ $effect(() => {
 <section class="top" aria-label="Verdict">
 	<div class="verdict">
 		<h1><Parts parts={verdict.line} /></h1>
-		<p>
+		<p class:long={condition}>
 			<span><Parts parts={verdict.detail} /></span>
 			{#if verdict.kind === 'disconnected'}
 				<button type="button" class="button" onclick={() => dashboard.tryNow()}>Try now</button>
+			{:else if condition && condition.code !== 'isolated'}
+				{#if dashboard.route.view !== 'service'}
+					<button type="button" class="button" onclick={() => dashboard.show('service')}>Open Service</button>
+				{/if}
 			{:else if verdict.kind === 'alone' || verdict.kind === 'slow' || verdict.kind === 'split'}
 				<button type="button" class="button" onclick={() => dashboard.show('doctor')}>Open Doctor</button>
 			{/if}
@@ -79,6 +84,13 @@ p span {
 	overflow: hidden;
 }
 
+.long span {
+	height: auto;
+	max-height: 38px;
+	line-height: 19px;
+	overflow-wrap: anywhere;
+}
+
 p .button {
 	flex: none;
 	margin-left: 10px;
@@ -102,8 +114,10 @@ p .button {
 		line-height: 1.45;
 	}
 
-	p span {
+	p span,
+	.long span {
 		height: auto;
+		max-height: none;
 	}
 }
 </style>

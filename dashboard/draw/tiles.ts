@@ -38,6 +38,7 @@ export function drawTiles(pen: Pen, data: FieldData, { tier, bands }: FieldLayou
 			if (tier === 'big') drawBig(pen, tile, data.groups[band]?.name ?? '', tokens);
 			else if (tier === 'card') drawCard(pen, tile, tokens);
 			else drawChip(pen, tile, tokens);
+			if (member.degraded) outline(pen, box, tokens.suspectMark, 2);
 			if (member.self) corner(pen, box, tier === 'chip' ? 9 : 12, tokens.ink);
 			if (member.name === data.selected) chosen = box;
 		}
@@ -57,13 +58,17 @@ function tileOf(member: FieldMember, box: Box, data: FieldData, tint: string, to
 	return { ...shape, ink: tokens.ink, ink2: tint === tokens.aliveField ? tokens.ink2 : tokens.ink };
 }
 
-function valueText({ state, self, rttMs, share, leftMs, agoMs, views }: FieldMember, data: FieldData): string {
+function valueText(
+	{ state, self, rttMs, share, leftMs, agoMs, views, degraded }: FieldMember,
+	data: FieldData,
+): string {
 	if (views) {
 		const doubts = views.filter((view) => view.share > 0 && view.state !== 'alive');
 		return doubts.map((view) => `${Math.round(view.share * 100)} % ${view.state}`).join(', ');
 	}
 	if (state === 'suspect') return data.stale ? 'was suspect' : leftMs === null ? 'suspect' : `${leftText(leftMs)} left`;
 	if (state !== 'alive') return agoMs === null || data.stale ? state : agoText(agoMs);
+	if (degraded) return 'degraded';
 	if (data.colourBy === 'share') return share === null ? 'owns nothing' : percentText(share);
 	if (self) return 'this node';
 	return rttMs === null ? 'no ack yet' : msText(rttMs);

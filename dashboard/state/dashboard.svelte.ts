@@ -10,6 +10,7 @@ import {
 	type Verdict,
 	verdictOf,
 	wholeSecond,
+	withAddr,
 	worstMember,
 } from '../../src/status/index.ts';
 import { State } from '../../src/swim/index.ts';
@@ -166,6 +167,11 @@ export class Dashboard {
 
 	get newEvents(): number {
 		return newEvents(this.#board);
+	}
+
+	/** Points a suggested command at this node. */
+	command(advice: string): string {
+		return withAddr(advice, location.origin + location.pathname.replace(/\/[^/]*$/, ''));
 	}
 
 	tryNow(): void {

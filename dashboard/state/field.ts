@@ -61,6 +61,7 @@ function fieldMember(member: LiveMember, self: string, { now, probes }: FieldVie
 		name: ID,
 		state: STATE_NAMES[Status]!,
 		self: ID === self,
+		degraded: member.Degraded === true && Status === 0,
 		rttMs: member.rttMs,
 		share: share > 0 ? share : null,
 		leftMs: deadAt === null ? null : Math.max(0, deadAt - now),

@@ -33,6 +33,7 @@ const KEYS: Readonly<Record<string, Action>> = {
 
 const AFTER_G: Readonly<Record<string, View>> = {
 	o: 'overview',
+	s: 'service',
 	m: 'members',
 	r: 'ring',
 	e: 'events',
@@ -45,7 +46,7 @@ export const KEY_HELP: readonly (readonly [keys: readonly string[], meaning: str
 	[['j', 'k'], 'next, previous problem; all members when there is none'],
 	[['←', '↑', '↓', '→'], 'move within the focused member grid'],
 	[['w'], 'why: show the evidence for the selected member'],
-	[['g', 'o'], 'Overview; m Members, r Ring, e Events, d Doctor'],
+	[['g', 'o'], 'Overview; s Service, m Members, r Ring, e Events, d Doctor'],
 	[['[', ']'], 'longer, shorter time range'],
 	[['Space'], 'pause or resume the display'],
 	[['t'], 'dark or light'],

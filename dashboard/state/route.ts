@@ -1,6 +1,6 @@
 // Stores the view, member, time and range in the URL fragment. Default values are omitted.
 
-export const VIEWS = ['overview', 'members', 'ring', 'events', 'doctor'] as const;
+export const VIEWS = ['overview', 'service', 'members', 'ring', 'events', 'doctor'] as const;
 export type View = (typeof VIEWS)[number];
 
 /** Lengths of the time axis, the shortest first. */
