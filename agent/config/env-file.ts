@@ -3,6 +3,7 @@
 import { unquoted } from './text-file.ts';
 
 const LINE = /^\s*(?:export\s+)?([A-Za-z_][\w.]*)\s*=(.*)$/;
+const NO_CONTENT = /^\s*(#|$)/;
 
 export interface Variable {
 	readonly value: string;
@@ -13,12 +14,17 @@ export interface Variable {
 export function parseEnvFile(text: string): ReadonlyMap<string, Variable> | undefined {
 	const variables = new Map<string, Variable>();
 	for (const [index, line] of text.split('\n').entries()) {
-		if (/^\s*(#|$)/.test(line)) continue;
+		if (NO_CONTENT.test(line)) continue;
 		const [, name, rest] = LINE.exec(line) ?? [];
 		if (name === undefined || rest === undefined) return undefined;
 		variables.set(name, { value: assignedText(rest), line: index + 1 });
 	}
 	return variables.size === 0 ? undefined : variables;
+}
+
+/** The number of the first line that is not an assignment. */
+export function strayLine(text: string): number {
+	return text.split('\n').findIndex((line) => !NO_CONTENT.test(line) && !LINE.test(line)) + 1;
 }
 
 /** The quoted value, or everything before a comment. */

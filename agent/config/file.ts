@@ -2,11 +2,12 @@
 
 import { optionOf } from './aliases.ts';
 import { ConfigError } from './config-error.ts';
-import { parseEnvFile } from './env-file.ts';
+import { parseEnvFile, strayLine } from './env-file.ts';
 import type { Given } from './kinds.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';
 import { type Ignored, misplacedProtection } from './protections.ts';
 import { serfSettingAdvice } from './serf-settings.ts';
+import { SECTIONS } from './suggestions.ts';
 import { readTextFile } from './text-file.ts';
 import type { OptionName } from './types.ts';
 import { type FileContext, swallowedEntries, unknownEntry } from './unknown-names.ts';
@@ -19,7 +20,7 @@ export interface ConfigFile {
 	 * empty, perhaps after a failed export.
 	 */
 	readonly values: unknown;
-	/** Line numbers by dotted name, if known. */
+	/** Line numbers by dotted name, if known. For a file that is one text, `''` has its first invalid line. */
 	readonly lines?: ReadonlyMap<string, number>;
 	/** Whether the file consists of `NAME=value` lines. */
 	readonly hasVariables?: true;
@@ -51,7 +52,8 @@ export async function readConfigFile(path: string): Promise<ConfigFile> {
 		if (text.trim() === '') return { path, values: undefined };
 		const variables = parseEnvFile(text);
 		if (variables) return ofVariables(path, variables);
-		return { path, ...yaml.parseYaml(text, isRead) };
+		const { values, lines } = yaml.parseYaml(text, isRead);
+		return { path, values, lines: typeof values === 'string' ? new Map([['', strayLine(text)]]) : lines };
 	} catch (error) {
 		const reason = error instanceof Error ? error.message.split('\n', 1)[0] : String(error);
 		const problem = `--config ${JSON.stringify(path)}: cannot be read as YAML or JSON (${reason})`;
@@ -81,7 +83,11 @@ export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValu
 	if (file.values === undefined) return { values, ignored: [{ message: `${label}: is empty` }] };
 	if (file.values === null) return { values, ignored: [] };
 	if (!isMapping(file.values)) {
-		throw new ConfigError([`${label}: must contain a mapping of names to values, such as gossip.port`]);
+		const line = file.lines?.get('');
+		const hint = line
+			? `; line ${line} is neither "name: value", with a space after the colon, nor VARIABLE=value`
+			: '';
+		throw new ConfigError([`${label}: must contain a mapping of names to values, such as gossip.port${hint}`]);
 	}
 	const entries = flattened(file.values, '');
 	if (entries.filter(([name]) => optionOf(name) === undefined).length > UNKNOWN_MAX)
@@ -140,7 +146,7 @@ export function placeText(path: string, line: number | undefined): string {
 }
 
 function isGroup(name: string): boolean {
-	return OPTION_NAMES.some((known) => known.startsWith(`${name}.`));
+	return SECTIONS.includes(name);
 }
 
 /** Whether the agent reads the value at a path such as `gossip.tags.zone` or `eventHandlers[0]`. */

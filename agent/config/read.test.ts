@@ -73,8 +73,16 @@ it.each<[Input, string]>([
 	],
 	['gossip:\n  discovery:\n    keysFile: k', 'did you mean gossip.keysFile?'],
 	[`gossip:\n  tags:\n    keys: ${KEY}`, 'keys is part of the value of gossip.tags'],
-	['gossip:\n  - keysFile: k', 'did you mean gossip.keysFile?'],
-	['gossip:\n  keysFile:k', 'did you mean gossip.keysFile?'],
+	['gossip:\n  - keysFile: k', 'remove the "-" before its settings. The agent would run without encryption'],
+	['gossip:\n  keysFile:k', '0.yaml:1: gossip is ignored, because keysFile needs a space after the colon'],
+	[`gossip:\n  keys=${KEY}`, 'keys needs a colon and a space; write "keys: …". The agent would run without encryption'],
+	['gossip:\n  port 1\n  keysFile k', 'without encryption'],
+	['gossip:\n  label: a\n  port:1', 'line 3 needs a colon and a space'],
+	['gossip:\n  port=1\n  label: a', 'line 2 needs a colon and a space'],
+	['nodeId:a', 'line 1 is neither "name: value", with a space after the colon'],
+	['LONGBOW_LOG=text\n\nLONGBOW_GOSSIP_PORT 1', 'line 3 is neither'],
+	['[gossip]\nport = 1', 'TOML and INI are not supported'],
+	['gossip:\n  keysFile\u200B: k', 'because it contains the character U+200B; did you mean gossip.keysFile?'],
 	['gosip:\n  allowNames: [a-*]', 'did you mean gossip.allowNames?'],
 	['gossip:\n  allowed_cidrs: [127.0.0.0/8]', 'did you mean gossip.allowCidrs?'],
 	[`gossip:\n  key: ${KEY}`, 'did you mean gossip.keys?'],
@@ -110,6 +118,16 @@ it.each<[Input, string]>([
 	['defaults: &d {keysFile: k}\ngossip: *d', 'defaults.keysFile is unknown'],
 	['ingress: {tls: {cert: c}}', 'ingress is unknown'],
 	['tls: false', 'tls is unknown'],
+	['healthcheck:\n  http: http://localhost/', 'healthcheck is unknown; did you mean healthCheck?'],
+	['health_check: {tcp: 1}', 'did you mean healthCheck?'],
+	['gosip: {port: 1}', 'did you mean gossip?'],
+	['discovery: {provider: dns}', 'did you mean gossip.discovery?'],
+	['healthCheck: http://localhost/', 'healthCheck is a section, so its value is ignored'],
+	['healthCheck:\n  http:http://localhost/', 'http needs a space after the colon'],
+	['healthCheck:\nhttp: http://localhost/', 'did you mean healthCheck.http?'],
+	['healthCheck: {retries: 3}', 'did you mean healthCheck.failureThreshold?'],
+	['gossip: {seeds: a}', 'did you mean gossip.discovery.staticPeers?'],
+	[{ LONGBOW_HEALTH_CHECK_URL: 'a' }, 'did you mean LONGBOW_HEALTH_CHECK_HTTP?'],
 	['log: text\nprofile: wan', 'profile is a Serf setting'],
 	[{ LONGBOW_STATIC_PEERS: 'a' }, 'did you mean LONGBOW_GOSSIP_STATIC_PEERS?'],
 	[{ LONGBOW_KEYS_FILE: 'k', LONGBOW_GOSSIP_KEYS: KEY }, 'LONGBOW_KEYS_FILE is unknown'],
@@ -192,3 +210,13 @@ describe('oversized input', { timeout: 30_000 }, () => {
 		expect(message.length).toBeLessThan(400);
 	});
 });
+
+it.each<Input>([
+	'gossip: {host: a}',
+	'gossip: {tls: false}',
+	'gossip: {timeout: 1s}',
+	'healthCheck: {udp: 1}',
+	{ LONGBOW_GOSSIP_HOST: 'a' },
+])('%j gets no hint at an unrelated setting', async (input) =>
+	expect((await read(input)).warnings).toEqual([expect.stringMatching(/is unknown$/)]),
+);

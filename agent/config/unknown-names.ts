@@ -1,28 +1,20 @@
 // Explains unknown variables and unknown names in a file, with the spelling that was probably meant.
 
 import { closestMatch } from '../../src/status/index.ts';
-import { ALIASES, optionOf } from './aliases.ts';
-import { CLI_ENVIRONMENT } from './cli-environment.ts';
+import { optionOf } from './aliases.ts';
 import { abbreviated } from './config-error.ts';
 import { type Given, isMapping } from './kinds.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';
-import { type Ignored, misplacedProtection, resembledProtection, simplified } from './protections.ts';
+import { type Ignored, misplacedProtection, resembledProtection } from './protections.ts';
 import { serfSettingAdvice } from './serf-settings.ts';
+import { closestName, closestVariable, lastPart, SECTIONS, sectionOf, VARIABLES } from './suggestions.ts';
 import type { OptionName } from './types.ts';
 
 // Kubernetes sets variables for every Service in the namespace; those of a Service "longbow-gossip" look like ours.
 const SERVICE_LINK = /_SERVICE_(HOST|PORT)(_|$)|_PORT_\d+_(TCP|UDP)(_|$)/;
 const VARIABLE = /^[A-Z\d_]+$/;
-const PREFIX = 'LONGBOW_GOSSIP_';
-const VARIABLES = [
-	...OPTION_NAMES.map((name) => OPTIONS[name].env),
-	...Object.keys(ALIASES),
-	...Object.keys(CLI_ENVIRONMENT),
-];
-const SIMPLE_NAMES = OPTION_NAMES.map((option) => ({
-	option,
-	spellings: [option, OPTIONS[option].flag ?? option].map(simplified),
-}));
+/** Other Longbow components have their own variables, so outside these prefixes only likely typos are reported. */
+const OWN_PREFIX = /^LONGBOW_(GOSSIP_|HEALTH_?CHECK)/;
 
 /** Variables of the Longbow store that resemble our protections. The store often shares the agent's environment. */
 const STORE_VARIABLE = /^LONGBOW_TLS_(CERT|KEY|CA)_FILE$/;
@@ -47,23 +39,40 @@ export function unknownVariables(env: Readonly<Record<string, string | undefined
 	return names.sort().flatMap((name) => {
 		const protection = resembledProtection(name.slice(name.indexOf('_') + 1), env[name] ?? '');
 		const near = protection ? OPTIONS[protection].env : closestVariable(name);
-		// Other Longbow components have their own LONGBOW_* variables, so outside our prefix only likely typos are reported.
-		if (near === undefined && !name.startsWith(PREFIX)) return [];
+		if (near === undefined && !OWN_PREFIX.test(name)) return [];
 		return [{ message: unknown(name, near), protection: isOurVariable(name) ? protection : undefined }];
 	});
 }
 
 /** Reports the protections in an unknown entry of a file or, if it has none, the entry itself. */
 export function unknownEntry(name: string, value: unknown, file: FileContext): Ignored[] {
+	const cause = SECTIONS.includes(name) ? `${file.placeOf(name)}: ${malformedSection(name, value)}` : undefined;
 	const report = (path: string, protection?: OptionName): Ignored => ({
-		message: `${file.placeOf(path)}: ${explanation(path, protection)}`,
+		message: cause ?? `${file.placeOf(path)}: ${explanation(path, protection)}`,
 		protection: isOfOtherProgram(path, file) ? undefined : protection,
 	});
-	const found = leaves(name, value).flatMap(([path, text]) => {
+	// In a section, YAML joins lines such as `keysFile /etc/keys` to one text.
+	const words = cause && typeof value === 'string' ? value.split(/[\s：]+/) : [];
+	const pairs = words.flatMap((word, i) =>
+		optionOf(`${name}.${word}`) ? leaves(`${name}.${word}`, words[i + 1]) : [],
+	);
+	const found = [...leaves(name, value), ...pairs].flatMap(([path, text]) => {
 		const protection = resembledProtection(path, text) ?? misplacedProtection(lastPart(path), text);
 		return protection ? [report(path, protection)] : [];
 	});
-	return found.length > 0 ? found : [report(name)];
+	const distinct = new Map(found.map((each) => [`${each.message} ${each.protection}`, each]));
+	return found.length > 0 ? [...distinct.values()] : [report(name)];
+}
+
+/** Says why a section has no settings. Quotes only known names, because the text may contain a key. */
+function malformedSection(section: string, value: unknown): string {
+	if (Array.isArray(value)) return `${section} is ignored, because it is a list; remove the "-" before its settings`;
+	const names = OPTION_NAMES.filter((name) => sectionOf(name) === section).map(lastPart);
+	const [, word = '', separator] = /^(\w+)(?!:\/\/)\b(.?)/.exec(String(value)) ?? [];
+	if (!names.includes(word))
+		return `${section} is a section, so its value is ignored; write a setting below it, such as "${names[0]}: …"`;
+	const problem = separator === ':' ? 'a space after the colon' : 'a colon and a space';
+	return `${section} is ignored, because ${word} needs ${problem}; write "${word}: …"`;
 }
 
 /** Reports protections that became part of an option's value, such as a line that is indented like a tag. */
@@ -108,31 +117,12 @@ function explanation(name: string, protection: OptionName | undefined): string {
 	const advice = serfSettingAdvice(name);
 	if (advice) return `${name} is a Serf setting; ${advice}`;
 	if (VARIABLE.test(name)) return unknown(name, protection ? OPTIONS[protection].env : closestVariable(name));
-	const edits = Math.max(2, Math.floor((lastPart(name).length + 1) / 3));
-	return unknown(
-		name,
-		protection ?? respelled(name) ?? closestMatch(name, OPTION_NAMES, edits) ?? respelled(lastPart(name)),
-	);
+	return unknown(name, protection ?? closestName(name));
 }
 
-// Allows two edits, or in long names one per three letters after the prefix, so that SUSPECT_TIMEOUT matches SUSPICION_TIMEOUT.
-function closestVariable(name: string): string | undefined {
-	if (/^config(file|path)?$/.test(simplified(name))) return 'the flag --config';
-	const option = respelled(name);
-	const edits = name.startsWith(PREFIX) ? Math.floor((name.length - PREFIX.length) / 3) : 0;
-	return option ? OPTIONS[option].env : closestMatch(name, VARIABLES, Math.max(2, edits));
-}
-
-/** The option whose name or flag differs only in case, punctuation or section. */
-function respelled(name: string): OptionName | undefined {
-	const simple = simplified(name);
-	return SIMPLE_NAMES.find(({ spellings }) => spellings.includes(simple))?.option;
-}
-
+/** Names a character that makes a wrong name look like the right one. */
 function unknown(name: string, near: string | undefined): string {
-	return `${abbreviated(name, 200)} is unknown${near ? `; did you mean ${near}?` : ''}`;
-}
-
-function lastPart(path: string): string {
-	return path.slice(path.lastIndexOf('.') + 1);
+	const code = near && /[^!-~]/u.exec(name)?.[0].codePointAt(0);
+	const cause = code ? `, because it contains the character U+${code.toString(16).toUpperCase().padStart(4, '0')}` : '';
+	return `${abbreviated(name, 200)} is unknown${cause}${near ? `; did you mean ${near}?` : ''}`;
 }

@@ -52,14 +52,22 @@ export function parseYaml(text: string, isRead: (path: string) => boolean): Writ
 	const [error] = document.errors;
 	if (error) {
 		const { line, col } = lineCounter.linePos(error.pos[0]);
-		throw new Error(
-			error.code === 'RESOURCE_EXHAUSTION' ? TOO_DEEP : `${error.message} at line ${line}, column ${col}`,
-		);
+		if (error.code === 'RESOURCE_EXHAUSTION') throw new Error(TOO_DEEP);
+		throw new Error(commonMistake(source, line) ?? `${error.message} at line ${line}, column ${col}`);
 	}
 	const unresolved = document.warnings.filter(({ code }) => code === 'TAG_RESOLVE_FAILED');
 	const unknownTags = new Set(unresolved.map(({ pos }) => source.slice(...pos)));
 	const reader = new NodeReader({ document, lineCounter, unknownTags, isRead });
 	return { values: reader.read(document.contents, '', []), lines: reader.lines };
+}
+
+/** The parser describes these in the terms of its grammar. */
+function commonMistake(source: string, line: number): string | undefined {
+	const lines = source.split('\n', line);
+	if (/^\[[a-z][\w.]*\]$/i.test(lines.find((text) => /^[^#\s]/.test(text))?.trim() ?? ''))
+		return 'TOML and INI are not supported; write a section as "name:", and indent its settings';
+	const lacksSeparator = /^ *[a-z][\w.]*(:\S|：| *=| +[^\s:]+$)/i.test(lines.at(-1) ?? '');
+	return lacksSeparator ? `line ${line} needs a colon and a space after the name, as in "port: 7946"` : undefined;
 }
 
 /** Runs before the parser, which needs about a kilobyte for each value, and also keeps comments and white space. */

@@ -62,6 +62,7 @@ describe('invalid scenarios', () => {
 	const stall = { type: 'stall', at: 1_000, forMs: 500, host: 'n1' };
 	it.each([
 		['{', /^--scenario .*s\.json: cannot be read as JSON \(/],
+		['\r\n', 'the file is empty'],
 		[[], 's.json: the file []: must be a mapping of names to values'],
 		[{ weathr: {} }, 's.json: weathr is unknown; did you mean weather?'],
 		[{ weather: { nodes: 0 } }, 's.json: weather.nodes 0: must be a whole number from 1 to 20000'],

@@ -179,7 +179,9 @@ function checkTags(reader: Reader, value: unknown, path: string): void {
 
 function parsed(path: string): unknown {
 	try {
-		return parseJson(readTextFileSync(path, BYTES_MAX));
+		const text = readTextFileSync(path, BYTES_MAX);
+		if (text.trim() === '') throw new Error('the file is empty');
+		return parseJson(text);
 	} catch (error) {
 		const reason = error instanceof Error ? error.message.split('\n', 1)[0] : String(error);
 		throw new ConfigError([`--scenario ${path}: cannot be read as JSON (${reason})`], { cause: error });
