@@ -46,9 +46,12 @@ export class ApiError extends Error {
 		return this.status === 410;
 	}
 
-	/** Whether a retry can succeed: with a new token, with less load, or when the server is up again. */
+	/**
+	 * Whether the same request can succeed: with a new token, with less load, or when the server is up again. 504 is also
+	 * the response to a resource version that is ahead of the server.
+	 */
 	get transient(): boolean {
-		return this.status === 401 || this.status === 429 || this.status >= 500;
+		return this.status === 401 || this.status === 429 || (this.status >= 500 && this.status !== 504);
 	}
 }
 

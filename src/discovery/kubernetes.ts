@@ -136,7 +136,11 @@ class KubernetesDiscovery implements Discovery {
 	}
 
 	#take(event: WatchEvent): void {
-		if (event.type === 'ERROR') throw new ApiError('watch', event.object.code ?? 0, event.object);
+		if (event.type === 'ERROR') {
+			// The server may never be able to continue from this version, for example after a restore of etcd.
+			this.#version = undefined;
+			throw new ApiError('watch', event.object.code ?? 0, event.object);
+		}
 		const { type, object } = event;
 		if (type === 'ADDED' || type === 'MODIFIED') this.#pods.put(object);
 		if (type === 'DELETED') this.#pods.delete(object);

@@ -165,6 +165,26 @@ describe('the load on the API server', () => {
 		expect(reader.discovery.health).toMatchObject({ errors: 1, problem: undefined });
 	});
 
+	it.each([504, 500])('an ERROR event %d leads to a new list', async (code) => {
+		cluster.run({ name: 'longbow-0', ip: '10.0.0.1' });
+		const reader = readDiscovery({ kubeconfig });
+		await watching();
+		cluster.api.failWatches(new StatusError(code, 'Timeout', 'Too large resource version'));
+		cluster.run({ name: 'longbow-1', ip: '10.0.0.2' });
+		await reader.waitForList('10.0.0.1:7946 10.0.0.2:7946');
+		expect(requestCounts().list).toBe(2);
+	});
+
+	it('a 504 in response to a watch leads to a new list', async () => {
+		cluster.api.beforeAnswer = ({ verb }) => {
+			if (verb === 'watch' && requestCounts().list === 1)
+				throw new StatusError(504, 'Timeout', 'Too large resource version');
+		};
+		readDiscovery({ kubeconfig });
+		await watching();
+		expect(requestCounts()).toEqual({ list: 2, watch: 2 });
+	});
+
 	it('410 between two pages restarts the list', async () => {
 		for (let i = 0; i < 600; i++) cluster.run({ name: `longbow-${i}`, ip: `10.1.${i >> 8}.${i & 255}` });
 		cluster.api.beforeAnswer = ({ query }) => {

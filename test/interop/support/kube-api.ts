@@ -100,6 +100,11 @@ export class KubeApi {
 		for (const watch of this.#watches) watch.end();
 	}
 
+	/** Ends every watch with an `ERROR` event. */
+	failWatches(error: StatusError): void {
+		for (const watch of this.#watches) watch.fail(error);
+	}
+
 	/** Breaks the connection of every watch. */
 	dropWatches(): void {
 		for (const watch of this.#watches) watch.drop();

@@ -19,6 +19,8 @@ export interface WatchOptions {
 export interface RunningWatch {
 	end(): void;
 	drop(): void;
+	/** Ends with an `ERROR` event. */
+	fail(error: StatusError): void;
 }
 
 /** @throws {StatusError} before anything is written */
@@ -38,7 +40,7 @@ export function serveWatch(response: ServerResponse, store: KubeStore, options: 
 	if (first === undefined) {
 		send('ERROR', expired('too old resource version').body);
 		response.end();
-		return { end: () => undefined, drop: () => undefined };
+		return { end: () => undefined, drop: () => undefined, fail: () => undefined };
 	}
 	for (const { type, object } of first) send(type, object);
 	const bookmarks = query.get('allowWatchBookmarks') === 'true';
@@ -56,7 +58,11 @@ export function serveWatch(response: ServerResponse, store: KubeStore, options: 
 		clearInterval(ticking);
 		clearTimeout(ending);
 	});
-	return { end: () => void response.end(), drop: () => void response.destroy() };
+	const fail = ({ body }: StatusError): void => {
+		send('ERROR', body);
+		response.end();
+	};
+	return { end: () => void response.end(), drop: () => void response.destroy(), fail };
 }
 
 interface Event {
