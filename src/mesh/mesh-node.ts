@@ -26,6 +26,7 @@ import type { Messages } from './messages/messages.ts';
 import type { Messenger } from './messages/messenger.ts';
 import type { Topics } from './messages/topics.ts';
 import { checkGroup } from './options.ts';
+import { PlacementWatch } from './placement-watch.ts';
 import type { ReadinessWatch } from './readiness.ts';
 import type { Scope } from './scope.ts';
 import type { StateStore } from './state/state-store.ts';
@@ -67,6 +68,7 @@ export class MeshNode implements Mesh {
 	readonly #parts: MeshNodeParts;
 	/** The group of all members. */
 	readonly #all: MemberGroup;
+	readonly #placements: PlacementWatch;
 	#otherNames: ReadonlySet<string> | undefined;
 	#leaving: ReturnType<Mesh['leave']> | undefined;
 	#closed: Promise<void> | undefined;
@@ -76,6 +78,7 @@ export class MeshNode implements Mesh {
 		this.options = parts.options;
 		this.status = parts.status.source;
 		this.#all = new MemberGroup(parts.groupHost, placementOf(this.status));
+		this.#placements = new PlacementWatch(parts.scope, this.status);
 	}
 
 	get internals(): NodeInternals {
@@ -128,7 +131,9 @@ export class MeshNode implements Mesh {
 
 	group(tags: Member['tags'], options: GroupOptions = {}): Group {
 		checkGroup(tags, options);
-		return new MemberGroup(this.#parts.groupHost, groupOf(this.status, tags, options.spread));
+		const placement = groupOf(this.status, tags, options.spread);
+		this.#placements.noteGroup(placement);
+		return new MemberGroup(this.#parts.groupHost, placement);
 	}
 
 	route(key: RingKey, count?: number): readonly [Member, ...Member[]] {
@@ -229,6 +234,7 @@ export class MeshNode implements Mesh {
 		status.note(event);
 		readiness.note(event);
 		this.#parts.isolation.note(event);
+		this.#placements.note(event);
 		diagnostics.event(event);
 		channelHub.note(event);
 		messenger.note?.(event);

@@ -1,6 +1,7 @@
 // ring: consistent hashing, which assigns keys to members.
 
 export { WEIGHT_TAG } from '../swim/index.ts';
+export { nearWeightStep, overloadedZone } from './advice.ts';
 export {
 	createHashRing,
 	type HashRing,
@@ -16,3 +17,4 @@ export { createRingFollower, type RingFollower } from './ring-follower.ts';
 export { type RingSteps, ringSteps, ringTakeover, type Takeover } from './ring-map.ts';
 export { replicasOf, responsible } from './routing.ts';
 export { weightOf } from './weight.ts';
+export { totalWeight, type ZoneMember } from './zones.ts';

@@ -36,6 +36,8 @@ export interface Placement {
 	readonly members: readonly Member[];
 	/** Always current. With a spread tag, `owners` is in spread order. */
 	readonly ring: RingView;
+	/** The weights of the members on `ring`, by name. */
+	readonly weights: ReadonlyMap<string, number>;
 	snapshot(): PlacementSnapshot;
 }
 
@@ -88,6 +90,9 @@ function create(source: PlacementSource, tags: Member['tags'], spread: string | 
 		},
 		get members() {
 			return select(source, tags);
+		},
+		get weights() {
+			return layout().ring.weights;
 		},
 		snapshot() {
 			const before = { ...layout(), ring: layout().ring.clone() };

@@ -94,8 +94,8 @@ export class Zones {
 	}
 }
 
-function totalWeight(zones: readonly Zone[]): number {
-	return zones.reduce((sum, { weight }) => sum + weight, 0);
+export function totalWeight(weighted: readonly { readonly weight: number }[]): number {
+	return weighted.reduce((sum, { weight }) => sum + weight, 0);
 }
 
 function isSame(zone: Zone, other: Zone | undefined): boolean {
