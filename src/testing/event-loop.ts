@@ -110,7 +110,9 @@ export class EventLoop {
 	}
 
 	after(ms: number, phase: Phase, callback: () => void): void {
-		this.#at(this.#hostTime + ms / this.#clockRate, () => this.run(phase, callback));
+		// Behind the input that arrives meanwhile, which a chain of blocking callbacks would otherwise starve.
+		if (ms === 0 && this.#isBlocked) this.#time.after(0, () => this.run(phase, callback));
+		else this.#at(this.#hostTime + ms / this.#clockRate, () => this.run(phase, callback));
 	}
 
 	/** Fires on whole milliseconds, like the timers of Node.js. So no rounding error can make it early. */

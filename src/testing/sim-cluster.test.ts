@@ -215,6 +215,21 @@ describe('process faults', () => {
 	);
 
 	it(
+		'a process receives between callbacks that block',
+		simulated(async (cluster) => {
+			const [a, b] = await startNodes(cluster, ['a', 'b']);
+			const process = (cluster as SimCluster).process('a');
+			const work = (): void => {
+				process.loop.block(5);
+				process.afterIo(work);
+			};
+			work();
+			a.handle('ping', () => 'pong');
+			expect((await b.request('a', 'ping', undefined, { timeoutMs: 50 })).text()).toBe('pong');
+		}),
+	);
+
+	it(
 		"a process's sleep rejects with the reason of its signal",
 		simulated(async (cluster) => {
 			const { sleep } = await new Promise<NodeProcess>(
