@@ -55,6 +55,8 @@ export interface LinkRule<Host = SimHost> {
 	readonly delayMs?: number;
 	/** Longer packets are dropped. */
 	readonly mtuBytes?: number;
+	/** A stream stalls at a longer write, because its segments are dropped without an ICMP message. */
+	readonly streamMtuBytes?: number | undefined;
 }
 
 /** Quantiles of the unit exponential distribution at (i + ½) / 32. A table gives equal results on all platforms. */
@@ -94,9 +96,15 @@ export class Network<Host extends { inBurst: boolean } = SimHost> {
 		return this.#happens(weather.duplication) ? [first, this.#delay(from, to)] : [first];
 	}
 
-	/** Returns the delay of a stream chunk, or undefined while TCP is blocked. Stream data is delayed, never lost. */
-	streamDelay(from: Host, to: Host): number | undefined {
-		for (const rule of this.#rules) if (!rule.streams && rule.applies(from, to)) return undefined;
+	/**
+	 * Returns the delay of a stream chunk, or undefined while TCP is blocked for a write of this length. Stream data is
+	 * delayed, never lost.
+	 */
+	streamDelay(from: Host, to: Host, writeBytes = 0): number | undefined {
+		for (const rule of this.#rules) {
+			const passes = rule.streams && writeBytes <= (rule.streamMtuBytes ?? writeBytes);
+			if (!passes && rule.applies(from, to)) return undefined;
+		}
 		return this.#retransmissionsMs(from, to) + this.#delay(from, to);
 	}
 

@@ -27,6 +27,8 @@ interface End<Host> {
 	readonly queue: Message[];
 	/** Data written while connecting; undefined afterwards. */
 	unsent: (Uint8Array | Message)[] | undefined;
+	/** The longest write that has not left this host completely. */
+	writeBytes?: number;
 	/** Exists once the stream has met a limit of bandwidth. */
 	buffer?: SocketBuffer<Message> | undefined;
 }
@@ -73,6 +75,7 @@ export class StreamNet<Host extends Endpoint> {
 		if (!end?.open) return;
 		switch (output.type) {
 			case 'write':
+				end.writeBytes = Math.max(end.writeBytes ?? 0, output.bytes.length);
 				for (const bytes of this.#chunks(output.bytes)) this.#send(end, bytes);
 				break;
 			case 'end':
@@ -192,7 +195,7 @@ export class StreamNet<Host extends Endpoint> {
 		return new SocketBuffer<Message>({
 			time,
 			segment: (available) => bandwidth.segment(end.host, peer.host, available),
-			backOffMs: () => (network.streamDelay(end.host, peer.host) === undefined ? RETRANSMIT_MS : 0),
+			backOffMs: () => (network.streamDelay(end.host, peer.host, end.writeBytes) === undefined ? RETRANSMIT_MS : 0),
 			transmit: (item) => this.#transmit(end, peer, item),
 		});
 	}
@@ -202,7 +205,7 @@ export class StreamNet<Host extends Endpoint> {
 		end.queue.push(typeof item === 'function' ? item : (stream) => ({ type: 'data', stream, bytes: item }));
 		const begun = time.now;
 		const attempt = (): void => {
-			const delay = network.streamDelay(end.host, peer.host);
+			const delay = network.streamDelay(end.host, peer.host, end.writeBytes);
 			if (delay === undefined) {
 				if (time.now - begun >= BREAK_MS) this.#deliver(end, TIMED_OUT);
 				else time.after(RETRANSMIT_MS, attempt);
@@ -211,6 +214,7 @@ export class StreamNet<Host extends Endpoint> {
 			end.lastArrival = Math.max(end.lastArrival, time.now + delay);
 			// Attempts can succeed in any order, so each one takes the oldest message.
 			const oldest = end.queue.shift()!;
+			if (end.queue.length === 0) end.writeBytes = 0;
 			time.at(end.lastArrival, () => this.#deliver(peer, oldest));
 		};
 		// Queue behind the data that is still in flight.

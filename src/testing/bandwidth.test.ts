@@ -104,6 +104,17 @@ it('a stream does not catch up on the time of a partition', () => {
 	expect(hosts[1].dataAt).toBeGreaterThan(2_900);
 });
 
+it('a write above the MTU of streams waits until that limit ends', () => {
+	const { time, sockets, hosts } = limitedNetwork();
+	time.at(1_000, sockets.network.impose({ applies: () => true, packetLoss: 0, streams: true, streamMtuBytes: 1_200 }));
+	hosts[0].write(1, new Uint8Array(1_200));
+	hosts[0].write(2, new Uint8Array(1_201));
+	time.runUntil(999);
+	expect(hosts.map(bytesOf)).toEqual([0, 1_200, 0]);
+	time.runUntil(2_000);
+	expect(hosts.map(bytesOf)).toEqual([0, 1_200, 1_201]);
+});
+
 it('packets beside a stream wait in its queue, and a few are lost', () => {
 	const { time, hosts } = limitedNetwork();
 	hosts[0].write(1, new Uint8Array(3 * RATE));

@@ -25,11 +25,21 @@ export function checkFunction(name: string, value: unknown, example: string): vo
 }
 
 export function checkLink(method: string, options: LinkOptions, ...moreKeys: readonly string[]): void {
-	checkKeys(method, options, ['loss', 'delayMs', 'mtuBytes', 'tcp', 'tcpLoss', 'bytesPerSecond', ...moreKeys]);
+	checkKeys(method, options, [
+		'loss',
+		'delayMs',
+		'mtuBytes',
+		'tcp',
+		'tcpLoss',
+		'tcpMtuBytes',
+		'bytesPerSecond',
+		...moreKeys,
+	]);
 	checkNumber('loss', options.loss ?? 0, 1);
 	checkNumber('tcpLoss', options.tcpLoss ?? 0, 1);
 	checkNumber('delayMs', options.delayMs ?? 0);
 	checkNumber('mtuBytes', options.mtuBytes ?? 0);
+	checkNumber('tcpMtuBytes', options.tcpMtuBytes ?? 0);
 	const { bytesPerSecond = 1 } = options;
 	if (!Number.isFinite(bytesPerSecond) || bytesPerSecond < 1)
 		throw new RangeError(

@@ -198,6 +198,7 @@ describe('invalid arguments', () => {
 		['mtuBytes: NaN is not', { network: { mtuBytes: Number.NaN } }],
 		['bytesPerSecond: 0 is not a finite number of at least 1', { network: { bytesPerSecond: 0 } }],
 		["bytesPerSecond: '1mbit' is not", { network: { bytesPerSecond: '1mbit' } }],
+		['tcpMtuBytes: -1 is not', { network: { tcpMtuBytes: -1 } }],
 		['tcp: 0 is not a boolean', { network: { tcp: 0 } }],
 	])('of runCluster are rejected with "%s"', (message, options) =>
 		expect(runCluster(options as never, fail)).rejects.toThrow(message),

@@ -219,6 +219,7 @@ export class SimCluster implements TestCluster {
 			refuses: tcp === 'refuse' || tcp === 'reset',
 			delayMs,
 			mtuBytes,
+			streamMtuBytes: options.tcpMtuBytes,
 		});
 		return () => {
 			lift();

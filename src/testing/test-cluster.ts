@@ -32,6 +32,8 @@ export interface LinkOptions {
 	readonly bytesPerSecond?: number | undefined;
 	/** UDP packets with a longer payload are dropped. */
 	readonly mtuBytes?: number | undefined;
+	/** TCP connections open, but stall at a longer write, as on a path with a small MTU that also drops ICMP. */
+	readonly tcpMtuBytes?: number | undefined;
 	/**
 	 * `false` blocks TCP, like a firewall that drops it. `'refuse'` also refuses new connections. `'reset'` also resets the
 	 * open ones, like a proxy that exits; without UDP, that looks like a crash.
