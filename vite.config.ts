@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { svelte } from '@sveltejs/vite-plugin-svelte';
+import type { CompileOptions } from 'svelte/compiler';
 import { defineConfig, type Plugin } from 'vite';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -30,11 +31,18 @@ const noHydration: Plugin = {
 	},
 };
 
+const compilerOptions: CompileOptions = {
+	// Styles are scoped by the name of the component: shorter than Svelte's hashes, and readable in a browser.
+	cssHash: ({ name }) => name,
+	// A component without state would otherwise bring in the runtime of Svelte 4.
+	runes: true,
+	discloseVersion: false,
+};
+
 export default defineConfig({
 	root: here('dashboard'),
 	base: './',
-	// Styles are scoped by the name of the component: shorter than Svelte's hashes, and readable in a browser.
-	plugins: [svelte({ configFile: false, compilerOptions: { cssHash: ({ name }) => name } }), noHydration, fontLicence],
+	plugins: [svelte({ configFile: false, compilerOptions }), noHydration, fontLicence],
 	build: {
 		outDir: here('dist/dashboard'),
 		emptyOutDir: true,
