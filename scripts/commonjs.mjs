@@ -1,18 +1,17 @@
 // Writes a CommonJS copy of the library to dist/cjs, for Jest, older bundlers and TypeScript in CommonJS packages.
 // Node.js itself loads dist/esm for `require` too (condition `module-sync`), so that a process has one instance.
 
-import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
 /**
- * Run this after the library is bundled and its types are written.
+ * Run this after the library is bundled.
  * @param {string} root the repository
  */
 export async function writeCommonJs(root) {
 	const dist = join(root, 'dist');
 	const target = join(dist, 'cjs');
-	rmSync(target, { recursive: true, force: true });
 	const files = readdirSync(join(dist, 'esm')).filter((name) => name.endsWith('.js'));
 	await build({
 		entryPoints: files.map((name) => join(dist, 'esm', name)),
@@ -25,9 +24,5 @@ export async function writeCommonJs(root) {
 		banner: { js: "const __moduleUrl = require('node:url').pathToFileURL(__filename).href;" },
 		logLevel: 'warning',
 	});
-	// Declarations may be missing: the container image is built without running tsc.
-	for (const directory of readdirSync(join(root, 'src')).filter((name) => existsSync(join(dist, name)))) {
-		cpSync(join(dist, directory), join(target, directory), { recursive: true });
-	}
 	writeFileSync(join(target, 'package.json'), '{ "type": "commonjs" }\n');
 }

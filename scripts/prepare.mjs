@@ -1,11 +1,9 @@
-// Builds the checkout unless it is already built. npm runs this after `npm ci`, and twice when a project installs this
-// package from a git URL.
+// Builds the checkout unless `dist` was built from these sources. npm runs this after `npm ci`, before the scripts that
+// need a build, and twice when a project installs this package from a git URL.
 
-import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { isBuilt } from './build-inputs.mjs';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
-if (!existsSync(new URL('../dist/cjs/package.json', import.meta.url))) {
-	execFileSync('npm', ['run', 'build'], { cwd: root, stdio: 'inherit', shell: process.platform === 'win32' });
-}
+// `npm pack` of npm 10 runs this script in spite of --ignore-scripts.
+const isIgnored = process.env.npm_command === 'pack' && process.env.npm_config_ignore_scripts === 'true';
+if (!isIgnored && !isBuilt(fileURLToPath(new URL('..', import.meta.url)))) await import('./bundle.mjs');

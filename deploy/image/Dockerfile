@@ -12,8 +12,7 @@ COPY scripts scripts
 COPY src src
 COPY agent agent
 COPY dashboard dashboard
-# Bundle without type checking, which CI does.
-RUN node scripts/bundle.mjs
+RUN npm run build
 # Keep only the optional peer dependency, at its locked version, without type declarations and source maps.
 RUN npm pkg delete devDependencies \
 	&& npm pkg set "dependencies[@kubernetes/client-node]=$(node -p "require('./package.json').peerDependencies['@kubernetes/client-node']")" \

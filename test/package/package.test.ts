@@ -40,7 +40,7 @@ describe('the tarball', () => {
 	it('contains only the build output, licence and documents', () => {
 		const outside = installed.files.filter((path) => !path.startsWith('dist/')).sort();
 		expect(outside).toEqual(['CHANGELOG.md', 'LICENSE', 'README.md', 'THIRD-PARTY.md', 'package.json']);
-		expect(installed.files.filter((path) => /\.tsbuildinfo$|\.test\./.test(path))).toEqual([]);
+		expect(installed.files.filter((path) => /\/\.|\.test\./.test(path))).toEqual([]);
 	});
 
 	it('contains declaration files, and none for deleted sources', () => {
@@ -128,10 +128,10 @@ describe('every entry point', () => {
 		expect(code.filter((text) => /new URL\([^)]*import\.meta/.test(text))).toEqual([]);
 	});
 
-	it('compiles in strict mode without skipLibCheck', () => {
+	it('compiles in strict mode without skipLibCheck, as ES module and as CommonJS', () => {
 		const consumer = entryPoints
 			.map((entryPoint, i) => `import * as entryPoint${i} from '${entryPoint}';\nexport { entryPoint${i} };\n`)
 			.join('');
-		expect(installed.compile({ 'consumer.ts': consumer })).toBe('');
+		expect(installed.compile({ 'consumer.mts': consumer, 'consumer.cts': consumer })).toBe('');
 	}, 120_000);
 });

@@ -1,4 +1,4 @@
-// The package from a git URL: npm installs its tools and builds it, which takes a minute.
+// The package from a git URL: npm installs its tools and builds it.
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
