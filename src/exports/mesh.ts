@@ -18,13 +18,25 @@ export {
 	type MeshOptions,
 	type Message,
 	type Readiness,
+	type Registry,
+	type RegistryChange,
+	type RegistryEntry,
+	type RegistryHandle,
+	type RegistryOptions,
 	type ScheduledRun,
 	type ScheduleOptions,
 	type To,
 	type TypedMessage,
 } from '../mesh/index.ts';
 export { createHashRing, type HashRing, type RingKey, type RingShare, type RingView } from '../ring/index.ts';
-export type { DueTimeCounts, Isolation, JobStatus, ScheduleStatus, StatusSource } from '../status/index.ts';
+export type {
+	DueTimeCounts,
+	Isolation,
+	JobStatus,
+	RegistryStatus,
+	ScheduleStatus,
+	StatusSource,
+} from '../status/index.ts';
 export type {
 	Address,
 	Delegate,

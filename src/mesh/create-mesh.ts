@@ -50,6 +50,7 @@ import { Topics } from './messages/topics.ts';
 import { checkOptions, DEFAULT_PORT, optionWarnings } from './options.ts';
 import { isItself } from './peers.ts';
 import { ReadinessWatch } from './readiness.ts';
+import { Registries } from './registries/registries.ts';
 import type { Runtime } from './runtime.ts';
 import { Scope } from './scope.ts';
 import { NodeKeyring } from './state/node-keyring.ts';
@@ -172,6 +173,7 @@ function assemble(base: Foundation): MeshNode {
 		isolation: () => isolation.isolation,
 		jobs: () => jobs.status,
 		dueTimes: () => jobs.dueTimes,
+		registries: () => registries.status,
 		onProbe: (target, answer, tookMs) => diagnostics.probe(target, answer, tookMs),
 	});
 	const { readiness, isolation } = joinWatches(base, status.source, () => jobs.update());
@@ -180,6 +182,7 @@ function assemble(base: Foundation): MeshNode {
 	if (!base.serf) machine.attachChannels(channelHub);
 	const jobs: Jobs = new Jobs({ scope, machine, readiness, send: (to, body) => channelHub.send(Kind.job, to, body) });
 	channelHub.on(Kind.job, (from, record) => jobs.receive(from, record.subarray(RECORD_HEADER_BYTES)));
+	const registries: Registries = new Registries({ scope, machine, channelHub, readiness });
 	const groupHost: GroupHost = {
 		name,
 		hub,
@@ -209,7 +212,7 @@ function assemble(base: Foundation): MeshNode {
 			hub.publish();
 		},
 	});
-	const features = { commands, diagnostics, status, readiness, isolation, groupHost, jobs };
+	const features = { commands, diagnostics, status, readiness, isolation, groupHost, jobs, registries };
 	const node: MeshNode = new MeshNode({ ...base, ...features, driver, channelHub, direct, messenger, messages });
 	return node;
 }

@@ -21,6 +21,7 @@ import { formatAddress, type JoinAnswer, type MeshEvent } from '../swim/index.ts
  * | `MESH_NO_ANSWER` | the target of a `request` or `query` did not reply in time, or is dead | unknown: the handler may have run | retry if the request is idempotent |
  * | `MESH_NO_HANDLER` | the member has no handler for the topic, or does not support messages | no handler ran | call `handle` on that member |
  * | `MESH_HANDLER_FAILED` | the member's handler threw; `message` is the handler's error message | depends on the handler | see the message |
+ * | `MESH_REGISTRY_FULL` | the entries of this process in a registry would exceed 2 MiB | unchanged | remove entries, or store smaller values |
  * | `MESH_LAGGED` | a reader of `events()` is more than 10,000 events behind | the mesh keeps running; this reader has ended | read `status.members`, then call `events()` again |
  */
 export type MeshErrorCode =
@@ -39,6 +40,7 @@ export type MeshErrorCode =
 	| 'MESH_NO_ANSWER'
 	| 'MESH_NO_HANDLER'
 	| 'MESH_HANDLER_FAILED'
+	| 'MESH_REGISTRY_FULL'
 	| 'MESH_LAGGED';
 
 /** An error of a mesh. Check `code`, not the message, which can change. Its control characters are escaped. */

@@ -21,6 +21,13 @@ export type { EventDelegate, ExplainedWhy, Mesh, MeshListeners, MeshOptions, Rea
 export { DATA_BYTES_MAX, type Message, type To } from './messages/message.ts';
 export { nullTransport } from './null-transport.ts';
 export { DEFAULT_PORT } from './options.ts';
+export type {
+	Registry,
+	RegistryChange,
+	RegistryEntry,
+	RegistryHandle,
+	RegistryOptions,
+} from './registries/registry.ts';
 export type { Runtime, StateStorage, Timer } from './runtime.ts';
 export { NodeKeyring } from './state/node-keyring.ts';
 export { splitWeight } from './tags.ts';

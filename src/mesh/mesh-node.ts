@@ -28,6 +28,8 @@ import type { Topics } from './messages/topics.ts';
 import { checkGroup } from './options.ts';
 import { PlacementWatch } from './placement-watch.ts';
 import type { ReadinessWatch } from './readiness.ts';
+import type { Registries } from './registries/registries.ts';
+import type { Registry, RegistryOptions } from './registries/registry.ts';
 import type { Scope } from './scope.ts';
 import type { StateStore } from './state/state-store.ts';
 
@@ -50,6 +52,7 @@ export interface MeshNodeParts {
 	readonly isolation: IsolationWatch;
 	readonly groupHost: GroupHost;
 	readonly jobs: Jobs;
+	readonly registries: Registries;
 	readonly channelHub: ChannelHub;
 	readonly direct: DirectMessages;
 	readonly messenger: Messenger;
@@ -122,7 +125,7 @@ export class MeshNode implements Mesh {
 	}
 
 	ready(options?: Parameters<Mesh['ready']>[0]): Promise<void> {
-		return this.#parts.readiness.wait(options);
+		return this.#parts.registries.ready(options);
 	}
 
 	member(name: string): Member | undefined {
@@ -134,6 +137,10 @@ export class MeshNode implements Mesh {
 		const placement = groupOf(this.status, tags, options.spread);
 		this.#placements.noteGroup(placement);
 		return new MemberGroup(this.#parts.groupHost, placement);
+	}
+
+	registry<Value>(name: string, options?: RegistryOptions): Registry<Value> {
+		return this.#parts.registries.open(name, options) as Registry<Value>;
 	}
 
 	route(key: RingKey, count?: number): readonly [Member, ...Member[]] {
@@ -239,6 +246,7 @@ export class MeshNode implements Mesh {
 		channelHub.note(event);
 		messenger.note?.(event);
 		jobs.note(event);
+		this.#parts.registries.note(event);
 		hub.note(event, member && ownerChange(member, before, ring.has(member.name)));
 	}
 

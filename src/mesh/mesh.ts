@@ -8,6 +8,7 @@ import type { StatusSource } from '../status/index.ts';
 import type { Address, Config, Delegate, JoinAnswer, Member, MeshEvent, Why } from '../swim/index.ts';
 import type { Keyring } from '../wire/index.ts';
 import type { Group, GroupOptions } from './group.ts';
+import type { Registry, RegistryOptions } from './registries/registry.ts';
 import type { AnyTopics, MessageMethods } from './typed-topics.ts';
 
 /**
@@ -159,7 +160,7 @@ export interface Mesh<out Topics = AnyTopics> extends Group, AsyncDisposable {
 	/**
 	 * Resolves when this node has received the cluster state and its view matches that of another member. Also resolves
 	 * if the node is alone: it knows no peer address, or no peer has answered for 3 s. With `members`, it also waits until
-	 * at least that many members are alive or suspect, including this node.
+	 * at least that many members are alive or suspect, including this node. Then it waits up to 5 s for the open registries.
 	 * @throws {MeshError} `MESH_NAME_LOST`, `MESH_STOPPED`. @throws the reason of the signal when it aborts.
 	 */
 	ready(options?: { readonly members?: number | undefined; readonly signal?: AbortSignal | undefined }): Promise<void>;
@@ -178,6 +179,12 @@ export interface Mesh<out Topics = AnyTopics> extends Group, AsyncDisposable {
 	 * @throws {TypeError} if a tag is not a string, or an option is invalid.
 	 */
 	group(tags: Readonly<Record<string, string>>, options?: GroupOptions): Group;
+	/**
+	 * Opens a registry: entries that belong to one process, are listed by key on all members that open it, and disappear
+	 * with their process. Calls with the same name return the same object.
+	 * @throws {TypeError | RangeError} for an invalid name or option, and with `compat: 'serf'` or `extensions: false`.
+	 */
+	registry<Value = unknown>(name: string, options?: RegistryOptions): Registry<Value>;
 	/**
 	 * Sends a message to all members, including this one. Strings and `Uint8Array`s are sent unchanged, `undefined` as an
 	 * empty payload, and anything else as JSON; the limit is 8 MiB. Delivery is at most once, in the sender's order.

@@ -35,6 +35,7 @@ export interface NodeStatusParts {
 	isolation?(): StatusSource['isolation'];
 	jobs?(): StatusSource['jobs'];
 	dueTimes?(): StatusSource['dueTimes'];
+	registries?(): StatusSource['registries'];
 	messages?(): StatusSource['messages'];
 	/** Also called at the end of each probe. */
 	onProbe?: Memberlist['onProbe'];
@@ -98,6 +99,7 @@ export class NodeStatus {
 		isolation,
 		jobs,
 		dueTimes,
+		registries,
 		messages,
 		onEvent = noSubscription,
 	}: NodeStatusParts): StatusSource {
@@ -129,6 +131,9 @@ export class NodeStatus {
 			},
 			get messages() {
 				return messages?.();
+			},
+			get registries() {
+				return registries?.();
 			},
 			get sizes() {
 				return machine.sizes;

@@ -1,0 +1,51 @@
+// The entries of one process in one registry, indexed by id and by key.
+
+import type { Line } from './protocol.ts';
+import type { RegistryEntry } from './registry.ts';
+
+export type Stored = { readonly entry: RegistryEntry; readonly number: number; readonly bytes: number };
+
+export class Entries {
+	readonly member: string;
+	readonly byId: Map<number, Stored> = new Map();
+	/** Most keys have one entry, and a set would double its memory. */
+	readonly byKey: Map<string, RegistryEntry | Set<RegistryEntry>> = new Map();
+	bytes = 0;
+	readonly #idPrefix: string;
+
+	constructor(member: string, processId: number) {
+		this.member = member;
+		this.#idPrefix = `${processId.toString(36)}-`;
+	}
+
+	get(key: string): Iterable<RegistryEntry> {
+		const found = this.byKey.get(key);
+		return found instanceof Set ? found : found ? [found] : [];
+	}
+
+	/** Returns what was removed and added. An entry that `earlier` has too keeps its identity. */
+	apply({ number, id, key, value, bytes }: Line, earlier?: Entries): [Stored[], Stored[]] {
+		const removed = this.byId.has(id) ? [this.#remove(id)] : [];
+		if (key === undefined) return [removed, []];
+		let added = earlier?.byId.get(id);
+		if (added?.number !== number)
+			added = { entry: { id: this.#idPrefix + id.toString(36), member: this.member, key, value }, number, bytes };
+		const { entry } = added;
+		const found = this.byKey.get(entry.key);
+		if (found instanceof Set) found.add(entry);
+		else this.byKey.set(entry.key, found ? new Set([found, entry]) : entry);
+		this.byId.set(id, added);
+		this.bytes += added.bytes;
+		return [removed, [added]];
+	}
+
+	#remove(id: number): Stored {
+		const stored = this.byId.get(id)!;
+		const found = this.byKey.get(stored.entry.key);
+		if (found instanceof Set && found.size > 1) found.delete(stored.entry);
+		else this.byKey.delete(stored.entry.key);
+		this.byId.delete(id);
+		this.bytes -= stored.bytes;
+		return stored;
+	}
+}

@@ -1,0 +1,196 @@
+// Implements `Registry`: keeps the entries of this process, sends their changes, and lists them with the copies.
+
+import { inspect } from 'node:util';
+import type { RegistryStatus } from '../../status/index.ts';
+import { Kind, type Memberlist, supports } from '../../swim/index.ts';
+import type { ChannelHub } from '../channels/channel-hub.ts';
+import { MeshError } from '../errors.ts';
+import { Entries } from './entries.ts';
+import { PATIENCE_MS, Peer, type PeerHost } from './peer.ts';
+import { decodeLine, encodeRecord, REGISTRY_LIMITS } from './protocol.ts';
+import type { Registry, RegistryEntry, RegistryHandle } from './registry.ts';
+import type { Listener, Reporter } from './reporter.ts';
+
+export interface RegistryParts extends Pick<PeerHost, 'scope' | 'held'> {
+	readonly machine: Memberlist;
+	readonly channelHub: ChannelHub;
+	readonly reporter: Reporter;
+	ready(registry: Registry): Promise<void>;
+}
+
+export class OpenRegistry implements Registry {
+	readonly read: boolean;
+	readonly peers: Map<string, Peer> = new Map();
+	readonly #name: string;
+	readonly #parts: RegistryParts;
+	readonly #host: PeerHost;
+	readonly #entries: Entries;
+	readonly #listeners = new Set<Listener>();
+
+	constructor(name: string, read: boolean, parts: RegistryParts) {
+		const { scope, channelHub, machine, reporter } = parts;
+		this.read = read;
+		this.#name = name;
+		this.#parts = parts;
+		this.#entries = new Entries(machine.config.name, channelHub.channels.port.processId);
+		this.#host = {
+			...parts,
+			read,
+			own: { lines: new Map(), number: 0 },
+			send: (to, ...record) =>
+				scope.isClosed ? Promise.resolve() : channelHub.send(Kind.registry, to, encodeRecord(name, ...record)),
+			report: (before, after) => reporter.add(this.#listeners, before, after),
+			follow: (member) => this.follow(member),
+			warn: (problem, member) => this.#warn(problem, member),
+		};
+		this.reset();
+	}
+
+	get unsynced(): readonly string[] {
+		return [...this.peers.values()].flatMap(({ name, isSynced }) => (isSynced ? [] : name)).sort();
+	}
+
+	get status(): RegistryStatus {
+		const lists = this.#lists();
+		return {
+			name: this.#name,
+			read: this.read,
+			entries: lists.reduce((sum, { byId }) => sum + byId.size, 0),
+			bytes: lists.reduce((sum, { bytes }) => sum + bytes, 0),
+			ownEntries: this.#entries.byId.size,
+			ownBytes: this.#entries.bytes,
+			unsynced: this.unsynced,
+		};
+	}
+
+	add(key: string, value?: unknown): RegistryHandle {
+		const keyText = JSON.stringify(checkKey('add', key));
+		// Before the id is chosen, because `toJSON` can run any code.
+		const content = `,${keyText}${valueText('add', value)}`;
+		const id = this.#host.own.number + 1;
+		this.#write(id, content);
+		const change = (next: string): void => void (this.#entries.byId.has(id) && this.#write(id, next));
+		return { update: (next) => change(`,${keyText}${valueText('update', next)}`), remove: () => change('') };
+	}
+
+	get(key: string): RegistryEntry[] {
+		checkKey('get', key);
+		const found: RegistryEntry[] = [];
+		for (const list of this.#lists()) for (const entry of list.get(key)) found.push(entry);
+		return found;
+	}
+
+	members(key: string): string[] {
+		checkKey('members', key);
+		const lists = this.#lists().filter(({ byKey }) => byKey.has(key));
+		return lists.map(({ member }) => member).sort();
+	}
+
+	keys(): string[] {
+		const keys = new Set<string>();
+		for (const { byKey } of this.#lists()) for (const key of byKey.keys()) keys.add(key);
+		return [...keys];
+	}
+
+	on(event: 'change', listener: Listener): () => void {
+		if (event !== 'change') throw new TypeError(`on: ${inspect(event)} is not change, the only event of a registry`);
+		if (typeof listener !== 'function')
+			throw new TypeError(`on: ${inspect(listener)} is not a listener, for example on('change', console.log)`);
+		// A wrapper, so that the same function can be registered several times.
+		const own: Listener = (change) => listener(change);
+		this.#listeners.add(own);
+		return () => void this.#listeners.delete(own);
+	}
+
+	ready(): Promise<void> {
+		return this.#parts.ready(this);
+	}
+
+	/** Removes all copies, and starts an exchange with each member. */
+	reset(): void {
+		for (const peer of this.peers.values()) peer.end();
+		this.peers.clear();
+		for (const { name } of this.#parts.machine.members()) this.follow(name);
+	}
+
+	/** Rule 5: a peer lasts while the member is live and has the same process id. Returns whether that id is known. */
+	follow(name: string, hasEnded = false): boolean {
+		const { machine, channelHub } = this.#parts;
+		const route = hasEnded || name === machine.config.name ? undefined : channelHub.channels.port.route(name);
+		const isPeer = route !== undefined && supports(machine.member(name)!, 'registries');
+		const processId = route?.processId;
+		const known = this.peers.get(name);
+		const hasRestarted = processId !== undefined && processId !== (known?.processId ?? processId);
+		if ((!isPeer || hasRestarted) && this.peers.delete(name)) known!.end();
+		if (!isPeer) return false;
+		const peer = this.peers.get(name) ?? new Peer(this.#host, name);
+		this.peers.set(name, peer);
+		peer.processId ??= processId;
+		if (peer !== known || processId === undefined) void peer.watch(0);
+		return processId !== undefined;
+	}
+
+	#lists(): Entries[] {
+		const lists = [this.#entries];
+		for (const { listed } of this.peers.values()) if (listed) lists.push(listed);
+		return lists;
+	}
+
+	#warn(problem: 'full' | 'unsynced', member: string): void {
+		const { scope } = this.#parts;
+		const subject = `the registry ${JSON.stringify(this.#name)}`;
+		if (problem === 'full') {
+			const advice = `a node holds at most ${REGISTRY_LIMITS.heldBytes} bytes; use fewer entries, or { read: false }`;
+			scope.warn('MESH_REGISTRY_FULL', `${subject} has no room for the entries of ${member}: ${advice}`);
+			return;
+		}
+		// Members that were lost together share one warning.
+		const soon = scope.runtime.clock.now() + 1_000;
+		const overdue = [...this.peers.values()].filter(({ isSynced, warnAt = soon }) => !isSynced && warnAt < soon);
+		for (const peer of overdue) peer.warnAt = Number.POSITIVE_INFINITY;
+		const names = overdue.length > 1 ? `${member} and ${overdue.length - 1} more` : member;
+		const advice = 'entries may be missing or stale; check the network between them with longbow-mesh doctor';
+		scope.warn(
+			'MESH_REGISTRY_UNSYNCED',
+			`${subject} is unsynced with ${names} for ${PATIENCE_MS / 1_000} s: ${advice}`,
+		);
+	}
+
+	/** `content` is the key and the value, each after a comma; empty for a removal. */
+	#write(id: number, content: string): void {
+		const { own, report, send } = this.#host;
+		const before = this.#entries.byId.get(id);
+		if (before && own.lines.get(id) === `[${before.number},${id}${content}]`) return;
+		const text = `[${own.number + 1},${id}${content}]`;
+		// Parsed again, so that this node lists the same value as the others.
+		const line = decodeLine(text);
+		const bytes = this.#entries.bytes - (before?.bytes ?? 0) + line.bytes;
+		if (content && bytes > REGISTRY_LIMITS.ownBytes) {
+			const problem = `the entries of this process in the registry ${JSON.stringify(this.#name)} would take ${bytes} bytes`;
+			const advice = `the limit is ${REGISTRY_LIMITS.ownBytes}; remove entries, or store smaller values`;
+			throw new MeshError('MESH_REGISTRY_FULL', `${problem}, but ${advice}`);
+		}
+		own.number++;
+		if (content) own.lines.set(id, text);
+		else own.lines.delete(id);
+		report(...this.#entries.apply(line));
+		const readers = [...this.peers.values()].filter(({ served }) => served).map(({ name }) => name);
+		// Rule 3: queued at once, so that it precedes the next message of this process.
+		if (readers.length > 0) void send(readers, { type: 'change' }, [text]);
+	}
+}
+
+function checkKey(method: string, key: unknown): string {
+	if (typeof key !== 'string') throw new TypeError(`${method}: the key ${inspect(key)} is not a string`);
+	return key;
+}
+
+function valueText(method: string, value: unknown): string {
+	if (value === undefined) return '';
+	const text: string | undefined = JSON.stringify(value);
+	const kind = Object.prototype.toString.call(value).slice(8, -1);
+	// JSON turns a Map, an error or a promise without `await` into an empty object.
+	if (text === undefined || ArrayBuffer.isView(value) || (text === '{}' && kind !== 'Object'))
+		throw new TypeError(`${method}: a value of type ${kind} cannot be stored; use a JSON value`);
+	return `,${text}`;
+}

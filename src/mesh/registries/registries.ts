@@ -1,0 +1,114 @@
+// The registries of a node: opens them, and passes records and membership events on to them.
+
+import { inspect } from 'node:util';
+import type { RegistryStatus } from '../../status/index.ts';
+import { isLive, Kind, type MeshEvent, supports } from '../../swim/index.ts';
+import type { Channel } from '../channels/channel.ts';
+import { RECORD_HEADER_BYTES } from '../channels/record.ts';
+import type { ReadinessWatch } from '../readiness.ts';
+import { OpenRegistry, type RegistryParts } from './open-registry.ts';
+import { decodeRegistryRecord, encodeRecord, isRegistryName, REGISTRY_LIMITS } from './protocol.ts';
+import type { Registry, RegistryOptions } from './registry.ts';
+import { Reporter } from './reporter.ts';
+
+const READY_MS = 5_000;
+const POLL_MS = 10;
+
+type Parts = Pick<RegistryParts, 'scope' | 'machine' | 'channelHub'> & { readonly readiness: ReadinessWatch };
+
+export class Registries {
+	readonly #parts: Parts;
+	/** Created with the first registry. */
+	#shared: (RegistryParts & { readonly byName: Map<string, OpenRegistry> }) | undefined;
+
+	constructor(parts: Parts) {
+		this.#parts = parts;
+		parts.channelHub.on(Kind.registry, (from, record) => this.#receive(from, record));
+		parts.channelHub.onDrop(Kind.registry, ({ name }, record) => {
+			const { registry = '' } = decodeRegistryRecord(record.subarray(RECORD_HEADER_BYTES), false) ?? {};
+			this.#shared?.byName.get(registry)?.peers.get(name)?.dropped();
+		});
+	}
+
+	get status(): readonly RegistryStatus[] | undefined {
+		return this.#shared && this.#all().map(({ status }) => status);
+	}
+
+	open(name: string, options: RegistryOptions = {}): Registry {
+		const read = checkRegistry(name, options);
+		if (!supports(this.#parts.machine.self, 'registries'))
+			throw new TypeError("registry is not supported with compat: 'serf' or extensions: false; remove that option");
+		this.#shared ??= {
+			...this.#parts,
+			byName: new Map(),
+			held: { bytes: 0 },
+			reporter: new Reporter(this.#parts.scope),
+			ready: (registry) => this.ready({}, registry),
+		};
+		const { byName } = this.#shared;
+		if (!byName.has(name) && byName.size === REGISTRY_LIMITS.open)
+			throw new RangeError(`registry: ${inspect(name)} exceeds the limit of ${byName.size} registries; use keys`);
+		const registry = byName.get(name) ?? new OpenRegistry(name, read, this.#shared);
+		if (registry.read !== read)
+			throw new TypeError(`registry: ${inspect(name)} is open with read: ${!read}; pass the same option each time`);
+		byName.set(name, registry);
+		return registry;
+	}
+
+	/** Waits as described at `Mesh.ready`. */
+	async ready(options: Parameters<ReadinessWatch['wait']>[0], only?: Registry): Promise<void> {
+		const { scope, readiness } = this.#parts;
+		await readiness.wait(options);
+		const until = scope.runtime.clock.now() + READY_MS;
+		const isWaiting = (): boolean => (only ? [only] : this.#all()).some(({ unsynced }) => unsynced.length > 0);
+		while (isWaiting() && scope.runtime.clock.now() < until) {
+			await scope.sleep(POLL_MS);
+			await readiness.wait({ signal: options?.signal });
+		}
+	}
+
+	/** Called during a step, so entries are removed before the listeners of the event run. */
+	note(event: MeshEvent): void {
+		if (this.#shared === undefined) return;
+		for (const registry of this.#all()) {
+			if (event.type === 'state' || event.type === 'update' || event.type === 'restart')
+				registry.follow(event.member.name, !isLive(event.member));
+			// The others send their changes to the process that has won the name.
+			if (event.type === 'conflict' && event.lost) registry.reset();
+		}
+	}
+
+	#all(): OpenRegistry[] {
+		return [...(this.#shared?.byName.values() ?? [])];
+	}
+
+	#receive(from: Channel, bytes: Uint8Array): void {
+		const { channelHub } = this.#parts;
+		const record = decodeRegistryRecord(bytes.subarray(RECORD_HEADER_BYTES));
+		const registry = record && this.#shared?.byName.get(record.registry);
+		const peer = registry?.peers.get(from.name);
+		if (peer) peer.processId ??= from.processId;
+		// Other processes with the name are ignored. A successor repeats its `open` until this node knows of it.
+		if (record === undefined) channelHub.channels.port.countRejected('bad-field');
+		else if (peer?.processId === from.processId) peer.receive(record);
+		else if (!registry && record.type === 'open')
+			void channelHub.send(
+				Kind.registry,
+				[from],
+				encodeRecord(record.registry, { type: 'decline', to: record.session }),
+			);
+		// Before the next record, which may be a message about this change.
+		this.#shared?.reporter.report();
+	}
+}
+
+/** Returns the option `read`. @throws {TypeError | RangeError} with the invalid value. */
+function checkRegistry(name: string, options: RegistryOptions): boolean {
+	if (typeof name !== 'string') throw new TypeError(`registry: the name ${inspect(name)} is not a string`);
+	if (!isRegistryName(name))
+		throw new RangeError(`registry: the name ${inspect(name)} is not 1 to ${REGISTRY_LIMITS.nameBytes} bytes long`);
+	const { read = true, ...others } = options ?? {};
+	if (typeof options !== 'object' || !options || typeof read !== 'boolean' || Object.keys(others).length > 0)
+		throw new TypeError(`registry: the options ${inspect(options)} are invalid; the only one is read, true or false`);
+	return read;
+}
