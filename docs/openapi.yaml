@@ -32,7 +32,8 @@ paths:
   /readyz:
     get:
       operationId: readyz
-      description: "readiness: 200 if the node is ready, otherwise 503 with the reasons"
+      description: "readiness: 200 if the node is ready, otherwise 503 with the reasons; ?owner=true also requires a weight above 0"
+      parameters: [ { name: owner, in: query, schema: { type: boolean } } ]
       responses:
         "200":
           description: Ready.
@@ -49,6 +50,7 @@ paths:
     get:
       operationId: ready
       description: the same as /readyz
+      parameters: [ { name: owner, in: query, schema: { type: boolean } } ]
       responses:
         "200":
           description: Ready.

@@ -25,7 +25,7 @@ gossip:
   advertiseAddr: ""
   # Declare members dead within a second when their hosts refuse connections; false: always after suspicionTimeout.
   deadOnRefusal: true
-  # Use TCP on the gossip port too. Needed for fast crash detection, large messages, and Serf or memberlist peers.
+  # Use TCP on the gossip port too: docs/tuning.md#without-tcp
   streams: true
   # "serf": join a Serf cluster as a full member.
   compat: "none"
@@ -163,7 +163,7 @@ startupProbe:
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
-# The data service, for example.
+# Your service, for example: docs/kubernetes.md#a-service-beside-the-agent
 extraContainers: []
 initContainers: []
 

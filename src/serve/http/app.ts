@@ -18,6 +18,7 @@ import { BuiltFiles } from './files.ts';
 import { LiveHub, MAX_VIEWERS, STREAM_HEADERS } from './live.ts';
 import { routeFinder, suffixesOf } from './mounted.ts';
 import { PLAYBACK_PATH, servePlayback } from './playback.ts';
+import { readiness } from './readiness.ts';
 import { serveRoutes, withGroup } from './routing.ts';
 import type { HttpViews } from './views.ts';
 
@@ -51,7 +52,8 @@ export const ROUTES: readonly Route[] = [
 	},
 	{
 		path: '/readyz',
-		description: 'readiness: 200 if the node is ready, otherwise 503 with the reasons',
+		description:
+			'readiness: 200 if the node is ready, otherwise 503 with the reasons; ?owner=true also requires a weight above 0',
 		handle: readiness,
 	},
 	// Aliases for probes written for the original Longbow.
@@ -146,11 +148,6 @@ export const ROUTES: readonly Route[] = [
 
 function liveness(context: Context): Response {
 	return context.text('ok\n');
-}
-
-function readiness(context: Context, { ready }: HttpViews): Response {
-	const verdict = ready();
-	return context.json(verdict, verdict.ready ? 200 : 503);
 }
 
 function liveStream(context: Context, live: LiveHub): Response {

@@ -20,6 +20,7 @@ const FIELDS: Readonly<Record<string, object>> = {
 	keys: list(KEY),
 	member: TEXT,
 	only: list(TEXT),
+	owner: { type: 'boolean' },
 	peer: TEXT,
 	since: { type: 'integer', minimum: 0 },
 	spread: TEXT,
@@ -51,6 +52,7 @@ function operation(content: object, errors: readonly (keyof typeof ERRORS)[] = [
 const GROUP = [query('tag'), query('spread')];
 const KEYS = query('key', { required: true, schema: list(TEXT) });
 const READINESS = {
+	parameters: [query('owner')],
 	responses: {
 		200: { description: 'Ready.', content: json('Readiness') },
 		503: { description: 'Not ready.', content: json('Readiness') },
