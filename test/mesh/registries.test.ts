@@ -1,6 +1,7 @@
 // Registries on simulated clusters: the API, what membership events do to entries, repairs and limits.
 
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { metricsText } from '../../src/exports/metrics.ts';
 import type { Mesh, Registry, RegistryChange } from '../../src/mesh/index.ts';
 import { REGISTRY_LIMITS } from '../../src/mesh/registries/protocol.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
@@ -251,6 +252,22 @@ describe('faults', () => {
 		}),
 	);
 });
+
+it(
+	'the metrics have four series, whatever the names and the number of registries',
+	simulated(async (cluster) => {
+		const [a] = await startNodes(cluster, ['a', 'b']);
+		const series = (): string[] => metricsText(a).match(/^gossip_registry.*/gm) ?? [];
+		expect(series()).toEqual([]);
+		for (const name of ['<b>"\n', '\x1b[2J', 'online']) a.registry(name).add('k', name.length);
+		expect(series()).toEqual([
+			'gossip_registry_entries 3',
+			'gossip_registry_bytes 33',
+			'gossip_registry_own_bytes_max 11',
+			'gossip_registry_unsynced_members 1',
+		]);
+	}),
+);
 
 describe('limits and arguments', () => {
 	it(

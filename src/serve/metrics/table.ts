@@ -5,6 +5,7 @@ import { JOB_METRICS } from './jobs.ts';
 import { MEMBER_METRICS } from './members.ts';
 import type { Metric } from './metric.ts';
 import { PROBE_METRICS } from './probes.ts';
+import { REGISTRY_METRICS } from './registries.ts';
 import { TRAFFIC_METRICS } from './traffic.ts';
 
 export const METRICS: readonly Metric[] = [
@@ -13,4 +14,5 @@ export const METRICS: readonly Metric[] = [
 	...TRAFFIC_METRICS,
 	...DISCOVERY_METRICS,
 	...JOB_METRICS,
+	...REGISTRY_METRICS,
 ];
