@@ -8,14 +8,15 @@ import { CHANNEL_LIMITS } from '../../src/mesh/channels/limits.ts';
 import { MAX_LAG } from '../../src/mesh/event-stream.ts';
 import { BODY_BYTES_MAX, IDS_MAX } from '../../src/mesh/jobs/protocol.ts';
 import { WAITING_MAX, WINDOW } from '../../src/mesh/messages/event-window.ts';
+import { REGISTRY_LIMITS } from '../../src/mesh/registries/protocol.ts';
 import { STREAM_DEFAULTS } from '../../src/net/streams.ts';
 import { MAX_CACHED } from '../../src/ring/placement.ts';
 import { LISTENER_LIMITS } from '../../src/serve/actions/messages.ts';
 import { MAX_ENTRIES } from '../../src/serve/actions/routes.ts';
 import { MAX_VIEWERS as FLIGHT_VIEWERS } from '../../src/serve/flight/flight-service.ts';
 import { SERVER_OPTIONS as FLIGHT_OPTIONS } from '../../src/serve/flight/grpc-server.ts';
-import { MAX_VIEWERS } from '../../src/serve/http/live.ts';
 import { MAX_CONNECTIONS, MAX_KEPT_CONNECTIONS } from '../../src/serve/http/connections.ts';
+import { MAX_VIEWERS } from '../../src/serve/http/live.ts';
 import { SERVER_OPTIONS } from '../../src/serve/http/server.ts';
 import { EVENT_LOG_LIMIT } from '../../src/status/event-log.ts';
 import { EVIDENCE_LIMITS } from '../../src/status/why/evidence.ts';
@@ -36,6 +37,7 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	...prefixed('handlers', HANDLER_LIMITS),
 	...prefixed('listener', LISTENER_LIMITS),
 	...prefixed('channels', CHANNEL_LIMITS),
+	...prefixed('registries', REGISTRY_LIMITS),
 	'channels.frameBytes': LINK_FRAME_BYTES_MAX,
 	'jobs.votes': IDS_MAX,
 	'jobs.messageBytes': BODY_BYTES_MAX,

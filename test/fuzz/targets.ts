@@ -19,6 +19,7 @@ import { RecordedPacket } from '../support/recorded-packet.ts';
 import { RecordedStream } from '../support/recorded-stream.ts';
 import { testFacts, testMember, testSource } from '../support/status-source.ts';
 import { CORPUS, LINK_KEY_FRAME_BYTES, NEXT_VECTOR_KEY, VECTOR_KEY } from './corpus.ts';
+import { REGISTRY_TARGET } from './registry-target.ts';
 
 export interface Target {
 	readonly name: string;
@@ -239,6 +240,7 @@ export const TARGETS: readonly Target[] = [
 	},
 	link,
 	linkKeys,
+	REGISTRY_TARGET,
 	msgpack,
 	lzw,
 	{ name: 'tags', seeds: CORPUS.serf, run: (bytes) => void decodeTags(bytes) },
