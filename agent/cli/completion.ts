@@ -35,7 +35,7 @@ export function completionOf(commands: () => readonly Command[]): Command {
 			}
 			const script = SCRIPTS[shell](vocabulary(commands()));
 			if (json) terminal.json({ schema: 1, shell, script });
-			else terminal.out(script);
+			else terminal.verbatim(script);
 			return 0;
 		},
 	};

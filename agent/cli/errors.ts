@@ -53,7 +53,7 @@ export function reportError(
 	} else {
 		for (const line of failureLines(failure, terminal)) terminal.err(line);
 	}
-	if (options.debug && error instanceof Error) terminal.err(stackOf(error));
+	if (options.debug && error instanceof Error) for (const line of stackOf(error).split('\n')) terminal.err(line);
 	return failure.exitCode;
 }
 
@@ -61,7 +61,7 @@ export function reportError(
 export function failureLines(failure: CliError, terminal: Terminal): string[] {
 	const label = terminal.paintErr('error:', 'boldRed');
 	const lines = failure.message.split('\n').map((line) => `${label} ${line}`);
-	if (failure.why !== undefined) lines.push(`  ${failure.why}`);
+	for (const line of failure.why?.split('\n') ?? []) lines.push(`  ${line}`);
 	for (const [index, hint] of failure.hints.entries()) lines.push(`${index === 0 ? '  try: ' : '       '}${hint}`);
 	return lines;
 }

@@ -10,7 +10,7 @@ import { noMember } from './no-member.ts';
 import { differenceLine, ringLine } from './ring-lines.ts';
 import { type Column, tableLines } from './table.ts';
 import { tagFilters } from './tag-filters.ts';
-import { printable } from './terminal.ts';
+import { jsonLine, printable } from './terminal.ts';
 
 export const ring: Command = {
 	name: 'ring',
@@ -153,9 +153,9 @@ async function ownersOfLines(
 	for await (const keys of linesOf(process.stdin)) {
 		const lines = keys.map((key) => {
 			const owners = local.owners(key, count);
-			return json ? JSON.stringify({ key, owners }) : owners.map(printable).join(', ');
+			return json ? jsonLine({ key, owners }) : owners.map(printable).join(', ');
 		});
-		terminal.out(lines.join('\n'));
+		terminal.block(lines);
 	}
 	return 0;
 }

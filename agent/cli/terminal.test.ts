@@ -106,3 +106,25 @@ describe('the progress line', () => {
 		expect(err()).toBe('');
 	});
 });
+
+describe('control characters', () => {
+	const hostile = 'a\x1b[2J\r\n\x9b\u202e\u{e0041}';
+	const escaped = 'a\\x1b[2J\\x0d\\x0a\\x9b\\u{202e}\\u{e0041}';
+
+	it('are escaped in every kind of line, also between colours', () => {
+		const { terminal, out, err } = captured({ isTTY: true, env: UTF8 });
+		terminal.out(terminal.paint(hostile, 'red'));
+		terminal.block([hostile, 'می‌خواهم']);
+		terminal.note(hostile);
+		terminal.err(hostile);
+		expect(out()).toBe(`\x1b[31m${escaped}\x1b[0m\n${escaped}\nمی‌خواهم\n`);
+		expect(err()).toBe(`${escaped}\n${escaped}\n`);
+	});
+
+	it('become JSON escapes in JSON', () => {
+		const { terminal, out } = captured({ env: UTF8 });
+		terminal.json({ hostile });
+		expect(out()).toMatch(/^[ -~]+\n$/);
+		expect(JSON.parse(out())).toEqual({ hostile });
+	});
+});

@@ -1,7 +1,9 @@
 // Output of a command to stdout and stderr, with colours, symbols and width that fit each stream.
 
-import { type Clock, clock } from '../../src/status/index.ts';
+import { type Clock, clock, printable } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
+
+export { printable };
 
 /** When to use colours: on a terminal, always, never. */
 export const COLOURS = ['auto', 'always', 'never'] as const;
@@ -37,6 +39,8 @@ const CODES = {
 	boldRed: '1;31',
 	boldYellow: '1;33',
 } as const;
+/** The sequences that `paint` writes. */
+const COLOUR = new RegExp(`(\x1b\\[(?:0|${Object.values(CODES).join('|')})m)`);
 export type Paint = keyof typeof CODES;
 
 /** Each state has a symbol and a word, so that colour is never the only difference. */
@@ -48,6 +52,7 @@ export const STATE_PAINT: Readonly<Record<MemberState, { readonly glyph: Paint; 
 	left: { glyph: 'dim', word: 'dim' },
 };
 
+/** Escapes control characters in every line, so that a command cannot forget to. Only its own colours pass. */
 export class Terminal {
 	readonly isTTY: boolean;
 	/** Columns of the terminal; `undefined` = do not truncate. */
@@ -88,6 +93,18 @@ export class Terminal {
 		this.#write(this.#options.stdout, line);
 	}
 
+	/** Prints lines to stdout in one write, in place of the last `replaced` lines. */
+	block(lines: readonly string[], replaced = 0): void {
+		const erase = replaced > 0 ? `\x1b[${replaced}A\x1b[J` : '';
+		this.verbatim(erase + lines.map((line) => this.#shown(line)).join('\n'));
+	}
+
+	/** Prints text of the program itself to stdout, with its control characters. */
+	verbatim(text: string): void {
+		this.status('');
+		this.#options.stdout.write(`${text}\n`);
+	}
+
 	/** Waits for a slow reader of stdout, so that a stream does not accumulate in memory. */
 	async drained(): Promise<void> {
 		const { stdout } = this.#options;
@@ -112,7 +129,7 @@ export class Terminal {
 	/** Rewrites the progress line on stderr, if there is a `statusWidth`. An empty text or any other line removes it. */
 	status(line: string): void {
 		if (this.quiet || this.statusWidth === undefined || (line === '' && !this.#statusShown)) return;
-		this.#options.stderr.write(`\r\x1b[K${this.ascii ? asciiText(line) : line}`);
+		this.#options.stderr.write(`\r\x1b[K${this.#shown(line)}`);
 		this.#statusShown = line !== '';
 	}
 
@@ -156,13 +173,20 @@ export class Terminal {
 	}
 
 	#jsonLine(document: unknown): string {
-		const line = JSON.stringify(document);
+		const line = jsonLine(document);
 		return this.ascii ? asciiJson(line) : line;
 	}
 
 	#write(sink: Sink, line: string): void {
 		this.status('');
-		sink.write(`${this.ascii ? asciiText(line) : line}\n`);
+		sink.write(`${this.#shown(line)}\n`);
+	}
+
+	#shown(line: string): string {
+		const { stdout, stderr } = this.#options;
+		const parts = this.#colours(stdout) || this.#colours(stderr) ? line.split(COLOUR) : [line];
+		const text = parts.map((part, at) => (at % 2 === 0 ? printable(part) : part)).join('');
+		return this.ascii ? asciiText(text) : text;
 	}
 
 	#colours(sink: Sink): boolean {
@@ -216,12 +240,11 @@ export function asciiText(text: string): string {
 	);
 }
 
-/** Uses JSON escape sequences. */
-function asciiJson(text: string): string {
-	return text.replace(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+/** One line of JSON. It escapes what `printable` does, of which `JSON.stringify` leaves some as they are. */
+export function jsonLine(document: unknown): string {
+	return JSON.stringify(document).replace(/[^ -~]/gu, (each) => (printable(each) === each ? each : asciiJson(each)));
 }
 
-/** Makes text from the network safe to print: escapes control characters, which could move the cursor or change colours. */
-export function printable(text: string): string {
-	return text.replace(/\p{Cc}/gu, (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
+function asciiJson(text: string): string {
+	return text.replace(/[\u007f-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

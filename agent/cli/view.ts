@@ -69,7 +69,7 @@ export function select(view: View, query: ViewQuery): MemberRow[] {
 
 export function viewLines(view: View, query: ViewQuery, { terminal }: Invocation): string[] {
 	const rows = select(view, query);
-	if (query.output === 'name') return rows.map(({ member }) => member.ID);
+	if (query.output === 'name') return rows.map(({ member }) => printable(member.ID));
 	return tableLines(columnsOf(query), rows, terminal, {
 		header: query.header,
 	});

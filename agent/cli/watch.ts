@@ -6,6 +6,7 @@ import type { Invocation } from './command.ts';
 import type { MemberRow } from './member-rows.ts';
 import { interrupted } from './signals.ts';
 import { tableLines } from './table.ts';
+import { printable } from './terminal.ts';
 import {
 	type AgentView,
 	columnsOf,
@@ -37,7 +38,7 @@ function rewriter(query: ViewQuery, invocation: Invocation): (view: AgentView) =
 	let drawn = 0;
 	return (view) => {
 		const lines = [...viewLines(view, query, invocation), summary(view)];
-		terminal.out(`${drawn > 0 ? `\x1b[${drawn}A\x1b[J` : ''}${lines.join('\n')}`);
+		terminal.block(lines, drawn);
 		drawn = lines.length;
 	};
 }
@@ -49,7 +50,7 @@ function appender(query: ViewQuery, invocation: Invocation): (view: AgentView) =
 	return (view) => {
 		const changed = select(view, query).filter((row) => remember(before, row));
 		if (json) for (const row of changed) terminal.json(jsonDocument(view, [row]));
-		else if (query.output === 'name') for (const { member } of changed) terminal.out(member.ID);
+		else if (query.output === 'name') for (const { member } of changed) terminal.out(printable(member.ID));
 		else if (changed.length > 0) {
 			const columns = columnsOf(query);
 			for (const line of tableLines(columns, changed, terminal, { header: query.header && first })) terminal.out(line);

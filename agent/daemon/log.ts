@@ -1,6 +1,6 @@
 // The agent's log, as JSON lines or as text.
 
-import type { Terminal } from '../cli/terminal.ts';
+import { jsonLine, type Terminal } from '../cli/terminal.ts';
 import type { LineSink } from './line-sink.ts';
 import { textLine } from './log-line.ts';
 import type { LogLevel, LogRecord } from './log-record.ts';
@@ -18,7 +18,7 @@ export function jsonLog(node: string, sink: Pick<LineSink, 'write'>): Log {
 	return {
 		write({ level, event, component, member, from, to, reason, details }, wallMs = Date.now()) {
 			const time = new Date(wallMs).toISOString();
-			sink.write(`${JSON.stringify({ level, time, event, component, node, member, from, to, reason, ...details })}\n`);
+			sink.write(`${jsonLine({ level, time, event, component, node, member, from, to, reason, ...details })}\n`);
 		},
 	};
 }

@@ -28,9 +28,8 @@ export class Screen {
 
 	#draw(lines: readonly string[], block: readonly string[]): void {
 		// A single write avoids flicker.
-		const erase = this.#block.length > 0 ? `\x1b[${this.#block.length}A\x1b[J` : '';
-		const text = [...lines, ...block].join('\n');
-		if (text !== '' || erase !== '') this.#terminal.out(erase + text);
+		const all = [...lines, ...block];
+		if (all.length + this.#block.length > 0) this.#terminal.block(all, this.#block.length);
 		this.#block = block;
 	}
 }

@@ -2,6 +2,7 @@
 
 import { isLoopback, isWildcard } from '../net/index.ts';
 import { MAX_WEIGHT } from '../ring/index.ts';
+import { printable } from '../status/index.ts';
 import { formatAddress, GRPC_TAG, META_TAG, RESERVED_TAGS, WEIGHT_TAG } from '../swim/index.ts';
 import type { MeshOptions } from './mesh.ts';
 
@@ -12,7 +13,7 @@ export function checkUserTags(tags: Tags, allowed: readonly string[] = []): void
 	if (typeof tags !== 'object' || tags === null) throw new TypeError(`tags: ${String(tags)} is not an object`);
 	for (const [name, value] of Object.entries(tags)) {
 		if (!allowed.includes(name) && RESERVED_TAGS.includes(name)) throw new TypeError(`tags: ${name} is a reserved tag`);
-		if (typeof value !== 'string') throw new TypeError(`tags: ${name} is ${String(value)}, not a string`);
+		if (typeof value !== 'string') throw new TypeError(printable(`tags: ${name} is ${String(value)}, not a string`));
 	}
 }
 

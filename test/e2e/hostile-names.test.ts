@@ -83,6 +83,23 @@ describe('attack: names with NUL, line breaks, 255 bytes, invalid UTF-8, markup'
 		}
 	});
 
+	it.each([
+		'members -o name',
+		'members --json',
+		'why db-7',
+		'why nul',
+		'why line',
+		'info db-7',
+		'ring',
+		'keys list --all',
+		'doctor --only peers,addr',
+	])('%s prints no control characters and no forged line', async (command) => {
+		const { out, err } = await ask(command.split(' '));
+		expect(out + err).not.toBe('');
+		expect(out + err).not.toMatch(CONTROL);
+		expect(out + err).not.toMatch(/\u202e|^(error: |\s*)break/m);
+	});
+
 	it('JSON is valid and preserves the names', async () => {
 		const printed = JSON.parse((await ask(['members', '--json'])).out) as Listed;
 		const served = (await (await get('/api/v1/members')).json()) as Listed;

@@ -58,7 +58,7 @@ it(
 		for (const key of ['other', 'x\n\u001b[2J', 'x\n\u001b[2J']) a.own(key, work('a'));
 		await cluster.sleep(2_000);
 		expect(log).toHaveLength(3);
-		expect(warnings).toEqual([expect.stringMatching(/^a MESH_JOB_DUPLICATE.* job x\\u\{a\}\\u\{1b\}\[2J twice/)]);
+		expect(warnings).toEqual([expect.stringMatching(/^a MESH_JOB_DUPLICATE.* job x\\x0a\\x1b\[2J twice/)]);
 	}),
 );
 

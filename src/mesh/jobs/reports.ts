@@ -1,6 +1,6 @@
 // The warnings about jobs: one for all jobs with the same problem, and safe to print whatever their keys are.
 
-import { type JobStatus, jobAdvice, listText } from '../../status/index.ts';
+import { type JobStatus, jobAdvice, listText, printable } from '../../status/index.ts';
 import type { Scope } from '../scope.ts';
 
 /** A job that should run is reported after this time, and so is an aborted run that has not returned. */
@@ -39,7 +39,7 @@ export class Reports {
 	flush(scope: Scope): void {
 		for (const [id, { code, before, jobs, after }] of this.#pending) {
 			this.#pending.delete(id);
-			scope.warn(code, `${before} ${jobsText(jobs)}${escaped(after)}`);
+			scope.warn(code, `${before} ${jobsText(jobs)}${after}`);
 		}
 	}
 }
@@ -59,9 +59,5 @@ export function jobsText(jobs: readonly Labelled[]): string {
 
 /** Keys often come from users, and must not forge lines of a log or control a terminal. */
 export function keyText(key: string): string {
-	return escaped(key.length > KEY_LENGTH_MAX ? `${key.slice(0, KEY_LENGTH_MAX)}…` : key);
-}
-
-function escaped(text: string): string {
-	return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
+	return printable(key.length > KEY_LENGTH_MAX ? `${key.slice(0, KEY_LENGTH_MAX)}…` : key);
 }

@@ -1,5 +1,7 @@
 // Errors of Flight actions, on the server and the client.
 
+import { printable } from '../../status/index.ts';
+
 /** gRPC status codes by number. A copy, so that clients need not load the gRPC library. */
 export const STATUS_NAMES = [
 	'OK',
@@ -49,7 +51,7 @@ export class FlightError extends Error {
 	/** With `UNAVAILABLE`: why the TLS settings of client and server do not fit together, if that is the cause. */
 	readonly tls: TlsTrouble | undefined;
 	constructor(code: FlightErrorCode, message: string, options: ErrorOptions & { readonly tls?: TlsTrouble } = {}) {
-		super(message, options);
+		super(printable(message), options);
 		this.name = 'FlightError';
 		this.code = code;
 		this.tls = options.tls;
