@@ -2,6 +2,7 @@
 
 import { type Address, formatAddress, type Random, shuffle } from '../swim/index.ts';
 import { changes, sorted } from './changes.ts';
+import { warnOfUnknown } from './check-options.ts';
 import type { Discovery, DiscoveryHealth, DiscoveryProblem } from './discovery.ts';
 import { nameProblem } from './dns-problem.ts';
 import { DnsQueries, type Target } from './dns-queries.ts';
@@ -44,6 +45,7 @@ const DNS_PORT = 53;
  * @throws {RangeError} for an invalid record name or server.
  */
 export function createDnsDiscovery(options: DnsDiscoveryOptions): Discovery {
+	warnOfUnknown('createDnsDiscovery', options, ['record', 'defaultPort', 'servers', 'refreshMs', 'random']);
 	return new DnsDiscovery(options);
 }
 

@@ -3,6 +3,7 @@
 import type { Address, Random } from '../swim/index.ts';
 import { monotonicMs } from '../timers/index.ts';
 import { changes } from './changes.ts';
+import { warnOfUnknown } from './check-options.ts';
 import { type Discovery, type DiscoveryHealth, type DiscoveryProblem, PRELOAD } from './discovery.ts';
 import { KubernetesApi, loadKubernetesClient, type WatchEvent } from './kubernetes-api.ts';
 import { ApiError, kubernetesProblem } from './kubernetes-error.ts';
@@ -37,6 +38,14 @@ export interface KubernetesDiscoveryOptions {
  * @throws {RangeError} for an invalid label selector.
  */
 export function createKubernetesDiscovery(options: KubernetesDiscoveryOptions): Discovery {
+	warnOfUnknown('createKubernetesDiscovery', options, [
+		'labelSelector',
+		'defaultPort',
+		'namespace',
+		'portName',
+		'kubeconfig',
+		'random',
+	]);
 	return new KubernetesDiscovery(options);
 }
 

@@ -3,6 +3,7 @@
 import { lookup } from 'node:dns/promises';
 import type { Address, Random } from '../swim/index.ts';
 import { changes, distinct } from './changes.ts';
+import { warnOfUnknown } from './check-options.ts';
 import type { Discovery, DiscoveryHealth, DiscoveryProblem } from './discovery.ts';
 import { nameProblem, noRecord } from './dns-problem.ts';
 import { type Peer, parsePeer } from './parse-peer.ts';
@@ -30,6 +31,7 @@ export interface StaticDiscoveryOptions {
  * @throws {RangeError} with the invalid entry.
  */
 export function createStaticDiscovery(options: StaticDiscoveryOptions): Discovery {
+	warnOfUnknown('createStaticDiscovery', options, ['peers', 'defaultPort', 'resolve', 'refreshMs', 'random']);
 	return new StaticDiscovery(options, { wallMs: () => Date.now(), pause });
 }
 

@@ -15,6 +15,7 @@ import type { Providers } from './discovery.ts';
 import type { Driver } from './driver.ts';
 import { type EventHub, ownerChange, subject } from './events.ts';
 import type { Group, GroupOptions, JobArguments, ScheduleArguments } from './group.ts';
+import { Hints } from './hints.ts';
 import type { NodeInternals } from './internals.ts';
 import type { IsolationWatch } from './isolation.ts';
 import type { Jobs } from './jobs/jobs.ts';
@@ -72,6 +73,7 @@ export class MeshNode implements Mesh {
 	/** The group of all members. */
 	readonly #all: MemberGroup;
 	readonly #placements: PlacementWatch;
+	readonly #hints: Hints;
 	#otherNames: ReadonlySet<string> | undefined;
 	#leaving: ReturnType<Mesh['leave']> | undefined;
 	#closed: Promise<void> | undefined;
@@ -82,6 +84,8 @@ export class MeshNode implements Mesh {
 		this.status = parts.status.source;
 		this.#all = new MemberGroup(parts.groupHost, placementOf(this.status));
 		this.#placements = new PlacementWatch(parts.scope, this.status);
+		this.#hints = new Hints(parts.scope);
+		this.#hints.options('journal', parts.options.journal);
 	}
 
 	get internals(): NodeInternals {
@@ -173,18 +177,22 @@ export class MeshNode implements Mesh {
 	}
 
 	subscribe(topic: string, listener: (message: Message) => unknown): () => void {
+		this.#hints.topic('subscribe', topic);
 		return this.#parts.topics.subscribe(topic, listener);
 	}
 
 	handle(topic: string, handler: (message: Message) => unknown): () => void {
+		this.#hints.topic('handle', topic);
 		return this.#parts.topics.handle(topic, handler);
 	}
 
 	request(to: To, topic: string, data?: unknown, options?: Parameters<Mesh['request']>[3]): Promise<Message> {
+		this.#hints.options('request', options);
 		return this.#parts.messages.request(to, topic, data, options);
 	}
 
 	query(topic: string, data?: unknown, options?: Parameters<Mesh['query']>[2]): ReturnType<Mesh['query']> {
+		this.#hints.options('query', options);
 		return this.#parts.messages.query(topic, data, options);
 	}
 

@@ -56,7 +56,7 @@ describe('options', () => {
 		[{ seeds: [7] }, 'TypeError', "seeds: 7 is not a string, for example '10.0.0.2:7946'"],
 		[{ discovery: 'dns' }, 'TypeError', 'discovery: "dns" is not an array of providers'],
 		[{ discovery: [1] }, 'TypeError', 'discovery: 1 is not a provider with name, health and watch, for example'],
-		[{ discovery: [{ name: 'mine' }] }, 'TypeError', 'discovery: [object Object] is not a provider'],
+		[{ discovery: [{ name: 'mine' }] }, 'TypeError', "discovery: { name: 'mine' } is not a provider"],
 		[{ weight: 0.5 }, 'RangeError', 'weight: 0.5 is not a whole number from 0 to 1000'],
 		[{ keys: [new Uint8Array(17)] }, 'TypeError', 'keys: must be an array of Uint8Arrays'],
 		[{ keys: 'secret' }, 'TypeError', 'keys: must be an array of Uint8Arrays'],

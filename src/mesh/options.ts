@@ -1,9 +1,10 @@
 // Checks the options of `createMesh`. Errors contain the option and its value.
 
 import { hostname } from 'node:os';
+import { inspect } from 'node:util';
 import { type Discovery, parsePeer } from '../discovery/index.ts';
 import { MAX_WEIGHT } from '../ring/index.ts';
-import { closestMatch } from '../status/index.ts';
+import { closestMatch, printable } from '../status/index.ts';
 import { type Config, DEFAULTS, ipBytes, resolveConfig, type VersionedConfig, VSN_PRESETS } from '../swim/index.ts';
 import type { GroupOptions } from './group.ts';
 import type { MeshOptions } from './mesh.ts';
@@ -29,11 +30,7 @@ const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, 
 		for (const provider of value) type('discovery', provider, isProvider(provider), wanted);
 	},
 	label: (value) => type('label', value, typeof value === 'string', 'a string'),
-	keys: (value) => {
-		// The value is not shown because it contains keys.
-		const right = Array.isArray(value) && value.every(isKey);
-		if (!right) throw new TypeError('keys: must be an array of Uint8Arrays of 16, 24 or 32 bytes');
-	},
+	keys: checkKeys,
 	verifyIncoming: (value) => boolean('verifyIncoming', value),
 	verifyOutgoing: (value) => boolean('verifyOutgoing', value),
 	weight: checkWeight,
@@ -190,8 +187,20 @@ function object(option: string, value: unknown): void {
 	type(option, value, typeof value === 'object' && value !== null, 'an object');
 }
 
-function isKey(value: unknown): boolean {
-	return value instanceof Uint8Array && [16, 24, 32].includes(value.length);
+/** The errors never contain a key. */
+function checkKeys(value: unknown): void {
+	const keys: readonly unknown[] = Array.isArray(value) ? value : [value];
+	const wrong = keys.findIndex((key) => !(key instanceof Uint8Array && [16, 24, 32].includes(key.length)));
+	if (Array.isArray(value) && wrong < 0) return;
+	const fix = wrong < 0 ? 'pass [key]' : keyFix(keys[wrong]);
+	throw new TypeError(`keys: must be an array of Uint8Arrays of 16, 24 or 32 bytes; ${fix}`);
+}
+
+function keyFix(key: unknown): string {
+	const decode = "pass [Buffer.from(text, 'base64')], or 'hex' for hexadecimal text";
+	if (typeof key === 'string') return `one is text, so ${decode}`;
+	if (key instanceof Uint8Array) return `one has ${key.length} bytes, so if it was read as text, ${decode}`;
+	return `one is ${key === undefined || key === null ? key : `of type ${typeof key}`}`;
 }
 
 /** Parses one peer; errors contain the name of the option. */
@@ -204,6 +213,8 @@ function peerOf(option: string, value: unknown): ReturnType<typeof parsePeer> {
 	}
 }
 
-function show(value: unknown): string {
-	return typeof value === 'string' ? JSON.stringify(value) : String(value);
+/** A value for an error message, on one line. */
+export function show(value: unknown): string {
+	if (typeof value !== 'object') return printable(typeof value === 'string' ? JSON.stringify(value) : String(value));
+	return printable(inspect(value, { depth: 0, breakLength: Number.POSITIVE_INFINITY, maxArrayLength: 5 }));
 }

@@ -13,6 +13,7 @@ import {
 	sameAddress,
 } from '../swim/index.ts';
 import { nameLostError, stoppedError } from './errors.ts';
+import { Hints } from './hints.ts';
 import type { Mesh, Readiness } from './mesh.ts';
 import { checkCount } from './options.ts';
 import type { Scope } from './scope.ts';
@@ -58,6 +59,7 @@ const WAITING_FOR_PEERS = {
 export class ReadinessWatch {
 	readonly #parts: ReadinessParts;
 	readonly #start: Start;
+	readonly #hints: Hints;
 	#waiting: string | undefined = 'This node is starting.';
 	#nameLost: NameLost | undefined;
 	#ended: string | undefined;
@@ -67,6 +69,7 @@ export class ReadinessWatch {
 	constructor(parts: ReadinessParts) {
 		this.#parts = parts;
 		this.#start = new Start(parts);
+		this.#hints = new Hints(parts.scope);
 	}
 
 	/** Called when the node has started. */
@@ -151,7 +154,9 @@ export class ReadinessWatch {
 	}
 
 	/** Waits as described at `Mesh.ready`. */
-	async wait({ members = 1, signal }: NonNullable<Parameters<Mesh['ready']>[0]> = {}): Promise<void> {
+	async wait(options: NonNullable<Parameters<Mesh['ready']>[0]> = {}): Promise<void> {
+		const { members = 1, signal } = options;
+		this.#hints.options('ready', options);
 		checkCount('members', members);
 		for (;;) {
 			signal?.throwIfAborted();

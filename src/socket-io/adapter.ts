@@ -2,6 +2,7 @@
 
 import { Adapter, type BroadcastOptions, type Room, type SocketId } from 'socket.io-adapter';
 import type { Mesh } from '../mesh/index.ts';
+import { unknownOptions } from '../swim/index.ts';
 import { Endpoint, type Respond } from './endpoint.ts';
 import { type Hub, hubOf } from './hub.ts';
 import { type Operation, type Packet, type Selection, Type } from './messages.ts';
@@ -19,12 +20,14 @@ export interface AdapterOptions {
  * the Socket.IO servers of all members. Connection state recovery is not supported.
  * @throws {TypeError} if `mesh` is not a running node, or is in a Serf cluster.
  */
-export function createAdapter(mesh: Mesh, { key = 'socket.io' }: AdapterOptions = {}): typeof Adapter {
+export function createAdapter(mesh: Mesh, options: AdapterOptions = {}): typeof Adapter {
 	if (typeof mesh?.send !== 'function')
 		throw new TypeError(`createAdapter: ${String(mesh)} is not a mesh; pass the result of await createMesh()`);
 	if (mesh.options.compat === 'serf' || mesh.options.extensions === false)
 		throw new TypeError("createAdapter: needs ordered messages; remove compat: 'serf' and extensions: false");
+	const { key = 'socket.io' } = options;
 	const hub = hubOf(mesh, `${key}`);
+	for (const text of unknownOptions('createAdapter', options, ['key'])) hub.scope.warn('MESH_OPTION_UNKNOWN', text);
 	return class extends MeshAdapter {
 		constructor(namespace: Namespace) {
 			super(namespace, hub);

@@ -100,5 +100,6 @@ export {
 export { KnownMembers } from './state/known-members.ts';
 export type { RefusedSource, RejectedSource } from './state/source-limiter.ts';
 export { pushPullIntervalMs } from './streams/push-pull.ts';
+export { unknownOptions } from './unknown-options.ts';
 export { EXTENSION_TAG, EXTENSION_VERSION, RULES_VERSION, supports } from './versions.ts';
 export { xxHash32, xxHash32Words } from './xxhash32.ts';

@@ -191,6 +191,7 @@ export class Keyring {
 	}
 
 	#indexOf(key: Uint8Array): number {
+		checkNotText(key);
 		return this.#keys.findIndex((own) => sameBytes(own.bytes, key));
 	}
 
@@ -215,12 +216,18 @@ function randomNonce(): Uint8Array {
 function importKeys(keys: readonly Uint8Array[], known: readonly Key[] = []): readonly Key[] {
 	const imported: Key[] = [];
 	for (const bytes of keys) {
+		checkNotText(bytes);
 		if (imported.some((key) => sameBytes(key.bytes, bytes))) continue;
 		imported.push(known.find((key) => sameBytes(key.bytes, bytes)) ?? importKey(bytes));
 	}
 	if (imported.length === 0) throw new RangeError('keys: at least one is needed');
 	if (imported.length > MAX_KEYS) throw new RangeError(`keys: ${imported.length}; at most ${MAX_KEYS} are allowed`);
 	return imported;
+}
+
+/** Text would match no installed key, so that its removal would seem to succeed. */
+function checkNotText(key: unknown): void {
+	if (typeof key === 'string') throw new RangeError("key: is text, not bytes; pass Buffer.from(text, 'base64')");
 }
 
 function importKey(bytes: Uint8Array): Key {
