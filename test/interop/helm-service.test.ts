@@ -21,7 +21,7 @@ describe.runIf(kubeToolsPresent('a service beside the agent'))('a service beside
 	it('is a valid, restricted pod, whose service outlasts the leave and has time left to stop', async () => {
 		const statefulSet = only(await render({ file }), 'StatefulSet');
 		const pod = statefulSet.spec.template.spec;
-		expect([...typeProblems(statefulSet), ...restrictedProblems(pod)]).toEqual([]);
+		expect([typeProblems(statefulSet), restrictedProblems(pod)]).toEqual([[], []]);
 		const [agent, service] = pod.containers;
 		const [program, seconds] = service.lifecycle.preStop.exec.command;
 		expect(program).toBe('sleep');
