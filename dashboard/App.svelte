@@ -114,16 +114,15 @@ main {
 	.app {
 		height: auto;
 		min-height: 100dvh;
-		grid-template-rows: 44px auto auto;
+		grid-template-rows: 44px 1fr auto;
 	}
 
 	.played {
-		grid-template-rows: 44px auto auto auto;
+		grid-template-rows: 44px auto 1fr auto;
 	}
 
 	main {
-		grid-template-rows: auto auto;
-		align-content: start;
+		grid-template-rows: auto 1fr;
 	}
 }
 

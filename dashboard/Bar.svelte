@@ -162,6 +162,10 @@ nav a:focus-visible,
 }
 
 @media (max-width: 640px) {
+	.name:not(:has(+ .cluster)) {
+		margin-right: auto;
+	}
+
 	.name b {
 		display: none;
 	}

@@ -22,7 +22,8 @@ function choose(name: string | undefined): void {
 	(document.activeElement as HTMLElement | null)?.blur();
 }
 
-function oninput(): void {
+function oninput(event: { readonly currentTarget: HTMLInputElement }): void {
+	text = event.currentTarget.value;
 	open = true;
 	at = 0;
 }
@@ -51,7 +52,7 @@ function onkeydown(event: KeyboardEvent): void {
 		aria-expanded={open && text !== ''}
 		aria-controls="found"
 		aria-activedescendant={open && active >= 0 ? `found-${active}` : undefined}
-		bind:value={text}
+		value={text}
 		{oninput}
 		onfocus={() => (open = true)}
 		onblur={() => (open = false)}

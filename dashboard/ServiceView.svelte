@@ -75,7 +75,7 @@ const stacks = $derived(
 }
 
 .stack + .stack {
-	flex: 0 0 412px;
+	flex: 0 0 384px;
 }
 
 .stack > :global(*) {
@@ -111,6 +111,12 @@ td {
 	font-weight: 400;
 	text-align: left;
 	vertical-align: baseline;
+}
+
+/* Only the name and the last column can be long. */
+tbody th,
+td:last-child {
+	min-width: 100px;
 	overflow-wrap: anywhere;
 }
 
@@ -121,9 +127,11 @@ thead th {
 	color: var(--ink3);
 }
 
-thead th,
-.figure {
-	white-space: nowrap;
+@media (min-width: 641px) {
+	thead th,
+	td:not(:last-child) {
+		white-space: nowrap;
+	}
 }
 
 .figure {
@@ -150,6 +158,10 @@ tr.dead td {
 	.service .stack {
 		flex: none;
 	}
+
+	.service .stack:last-child {
+		flex-grow: 1;
+	}
 }
 
 /* Each row becomes a paragraph of labelled values. */
@@ -171,6 +183,7 @@ tr.dead td {
 	td {
 		padding: 0;
 		border: 0;
+		overflow-wrap: anywhere;
 	}
 
 	tbody th {

@@ -119,5 +119,11 @@ p .button {
 		height: auto;
 		max-height: none;
 	}
+
+	p .button {
+		display: flex;
+		height: 32px;
+		margin: 6px 0 0;
+	}
 }
 </style>

@@ -1,10 +1,9 @@
 // The dashboard in Chromium with real agents: live updates, agent restarts, keyboard navigation and accessibility.
 
-import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { DESKTOP, hasChromium, openBrowser, PHONE, type Visit, visit } from '../support/dashboard/browser.ts';
+import { axeViolations, DESKTOP, hasChromium, openBrowser, PHONE, type Visit, visit } from '../support/dashboard/browser.ts';
 import { layoutProblems } from '../support/dashboard/layout-problems.mjs';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
@@ -242,11 +241,7 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 			for (const view of ['overview', 'members', 'ring', 'events', 'doctor']) {
 				await own.page.evaluate(`location.hash = '#/${view}'`);
 				await until(`${view} is there`, async () => (await own.page.locator('main section').count()) > 1);
-				await own.page.evaluate(axe.source);
-				const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
-				const options = JSON.stringify({ runOnly: { type: 'tag', values: tags } });
-				const { violations } = (await own.page.evaluate(`axe.run(document, ${options})`)) as axe.AxeResults;
-				for (const { id, nodes } of violations) found.push([view, id, nodes.map(({ html }) => html.slice(0, 160))]);
+				found.push(...(await axeViolations(own.page)).map((violation) => [view, violation]));
 				const layout = await own.page.evaluate(layoutProblems, size === PHONE || view !== 'overview');
 				found.push(...layout.map((problem) => [view, problem]));
 			}

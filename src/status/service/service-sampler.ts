@@ -8,7 +8,7 @@ import { type JobStatus, jobRank } from '../job-status.ts';
 import { ownerCount } from '../json/ring-object.ts';
 import type { MessagesStatus } from '../messages-status.ts';
 import type { StatusSource } from '../source.ts';
-import { type Condition, conditionsOf } from './conditions.ts';
+import { type Condition, conditionsOf, jobAdvice } from './conditions.ts';
 import type { Excerpt, LiveGroup, LiveJob, LiveService, LiveTraffic } from './service.ts';
 
 const ROWS_MAX = 50;
@@ -88,12 +88,12 @@ function liveJob({ key, group, quorum, owner, state, reason, detail, since, down
 	const wallMs = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null);
 	return {
 		key: label(key),
-		group: tagsText(group),
+		group: label(tagsText(group), 40),
 		quorum,
 		owner: owner && label(owner),
 		state,
 		reason,
-		detail: detail && label(detail),
+		detail: detail && label(detail) + (downSince === undefined ? '' : `; ${jobAdvice(reason)}`),
 		down: downSince !== undefined,
 		since: wallMs(downSince ?? since),
 		nextDueAt: wallMs(schedule?.nextDueAt),

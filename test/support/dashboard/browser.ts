@@ -1,6 +1,7 @@
 // Launches Debian's Chromium in headless mode, for tests and screenshots.
 
 import { existsSync } from 'node:fs';
+import axe from 'axe-core';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 
 export const CHROMIUM = '/usr/bin/chromium';
@@ -56,4 +57,13 @@ export async function visit(
 	if (first !== undefined) await page.addInitScript(first);
 	await page.goto(url);
 	return { page, context, problems, foreign };
+}
+
+/** The page's violations of WCAG 2.2 AA and of best practices, with the elements. */
+export async function axeViolations(page: Page): Promise<string[]> {
+	await page.evaluate(axe.source);
+	const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
+	const options = JSON.stringify({ runOnly: { type: 'tag', values: tags } });
+	const { violations } = (await page.evaluate(`axe.run(document, ${options})`)) as axe.AxeResults;
+	return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 160)}`));
 }

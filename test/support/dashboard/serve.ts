@@ -1,5 +1,6 @@
 // Serves the built dashboard and the live stream of a simulated node over real HTTP.
 
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createHttpServer, type HttpServer } from '../../../src/serve/http/index.ts';
 import { createMetrics } from '../../../src/serve/metrics/index.ts';
@@ -7,6 +8,7 @@ import type { SimMesh } from './sim-mesh.ts';
 
 /** Tests and benches run in the root of the repository. */
 const DASHBOARD = resolve('dist/dashboard');
+const VERSION: string = JSON.parse(readFileSync('package.json', 'utf8')).version;
 const STEP_MS = 100;
 
 export interface ServedMesh {
@@ -31,7 +33,7 @@ export async function serveMesh({ source, run }: SimMesh, moving: boolean, port 
 		],
 		ready: () => ({ ready: true, reasons: [] }),
 		facts: () => ({
-			version: '0.9.0',
+			version: VERSION,
 			node: process.versions.node,
 			loop: { p99Ms: 3.1, maxMs: 12 },
 			keys: 2,
