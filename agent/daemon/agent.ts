@@ -11,7 +11,7 @@ import { agentQueries } from '../doctor/running.ts';
 import { EventHandlers } from '../handlers/handlers.ts';
 import { withoutSettings } from '../handlers/script-input.ts';
 import { AnnouncedTags, failureOf } from '../health/announced-tags.ts';
-import { HealthCheck } from '../health/health-check.ts';
+import { HealthCheck, resolveEarly } from '../health/health-check.ts';
 import { addressVariables, type Variables } from './client-variables.ts';
 import type { Credentials } from './credentials.ts';
 import { deferred } from './deferred.ts';
@@ -137,9 +137,10 @@ type Closer = () => Promise<void>;
 
 /** Starts the mesh and the parts that follow it. */
 async function startMember({ config, node }: Validated, log: Log, closers: Closer[], credentials: () => Credentials) {
+	const addresses = resolveEarly(config.healthCheck);
 	const mesh = await opened(gossipEndpoint(config), () => createMesh({ ...node, ...loggedJournal(node, log) }));
 	const tags = new AnnouncedTags(mesh, config.gossip.weight);
-	const health = new HealthCheck(config.healthCheck, tags, log);
+	const health = new HealthCheck(config.healthCheck, tags, log, addresses);
 	const env = (): Variables => ({
 		...withoutSettings(process.env),
 		...addressVariables(config),

@@ -45,6 +45,10 @@ export async function check(target: Target, options: CheckOptions): Promise<Chec
 	return followed(new URL(target as string), outcome, deadline, options);
 }
 
+export function hostOf(target: Target): string {
+	return typeof target === 'string' ? new URL(target).hostname.replace(/^\[|\]$/g, '') : target.host;
+}
+
 /** Only a server error fails the check after a redirect, because a healthy service may redirect to a login page. */
 async function followed(start: URL, first: Response, deadline: number, options: CheckOptions): Promise<CheckResult> {
 	let [url, response] = [start, first];
@@ -65,7 +69,7 @@ async function followed(start: URL, first: Response, deadline: number, options: 
 
 function attempt(target: Target, { timeoutMs, signal, addresses }: CheckOptions): Promise<Outcome> {
 	return new Promise((resolve) => {
-		const host = typeof target === 'string' ? new URL(target).hostname : target.host;
+		const host = hostOf(target);
 		let isResolving = false;
 		const lookup: LookupFunction = (name, _, done) => {
 			isResolving = true;

@@ -11,7 +11,7 @@ import { agree, at, start } from '../../test/support/mesh.ts';
 import { until } from '../../test/support/until.ts';
 import { type AgentConfig, loadConfig } from '../config/index.ts';
 import { AnnouncedTags, failureOf } from './announced-tags.ts';
-import { HealthCheck, initialWeight } from './health-check.ts';
+import { HealthCheck, initialWeight, resolveEarly } from './health-check.ts';
 
 async function service(respond: (response: ServerResponse) => void) {
 	const server = createServer((_, response) => respond(response)).listen(0, '127.0.0.1');
@@ -28,7 +28,7 @@ async function sidecar(settings: Partial<AgentConfig['healthCheck']>) {
 	const healthCheck = { ...config.healthCheck, interval: 10, timeout: 60_000, ...settings };
 	const mesh = await start('a', { weight: initialWeight({ ...config, healthCheck }) });
 	const tags = new AnnouncedTags(mesh, 1);
-	const health = new HealthCheck(healthCheck, tags, { write: () => undefined });
+	const health = new HealthCheck(healthCheck, tags, { write: () => undefined }, resolveEarly(healthCheck));
 	onTestFinished(() => health.stop());
 	return { mesh, tags, health, healthCheck };
 }

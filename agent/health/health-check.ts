@@ -1,13 +1,14 @@
 // Repeats the check of the local service, and changes its state when a threshold is reached.
 
+import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MeshError } from '../../src/mesh/index.ts';
 import { type AgentConfig, formatHostPort } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';
 import type { LogLevel } from '../daemon/log-record.ts';
-import { rememberedAddresses } from './addresses.ts';
+import { type Addresses, rememberedAddresses } from './addresses.ts';
 import type { AnnouncedTags, CheckState } from './announced-tags.ts';
-import { check, type Target } from './check.ts';
+import { check, hostOf, type Target } from './check.ts';
 
 type Settings = AgentConfig['healthCheck'];
 
@@ -19,14 +20,24 @@ export function initialWeight({ healthCheck, gossip }: AgentConfig): number {
 	return targetOf(healthCheck) === undefined ? gossip.weight : 0;
 }
 
+/** Call it before the node starts, so that the first lookup does not wait behind those of the seeds. */
+export function resolveEarly(settings: Settings): Addresses {
+	const addresses = rememberedAddresses();
+	const target = targetOf(settings);
+	// The first check reports a failure.
+	if (target !== undefined && !isIP(hostOf(target))) addresses(hostOf(target)).catch(() => undefined);
+	return addresses;
+}
+
 export class HealthCheck {
 	readonly #tags: AnnouncedTags;
 	readonly #log: Log;
-	readonly #addresses = rememberedAddresses();
+	readonly #addresses: Addresses;
 	#running: AbortController | undefined;
 	#problem: string | undefined;
 
-	constructor(settings: Settings, tags: AnnouncedTags, log: Log) {
+	constructor(settings: Settings, tags: AnnouncedTags, log: Log, addresses: Addresses) {
+		this.#addresses = addresses;
 		this.#tags = tags;
 		this.#log = log;
 		this.configure(settings);
