@@ -1,10 +1,11 @@
 // The consistent-hash ring. The owner of a key depends only on the set of members and their weights.
 
-import { utf8, xxHash32 } from '../swim/index.ts';
+import { asciiInto, utf8, xxHash32 } from '../swim/index.ts';
 import { Circle, type Walk } from './circle.ts';
 import { type Layers, layersOf } from './layers.ts';
 import { type Points, SEED_HIGH, SEED_LOW, shareBySlot, thinningFor } from './points.ts';
 import { heirsOf, takeovers } from './succession.ts';
+import { Weights } from './weights.ts';
 
 /** A string or its UTF-8 bytes. A number or bigint means its decimal text, so `42` has the owner of `'42'`. */
 export type RingKey = string | number | bigint | Uint8Array;
@@ -78,13 +79,16 @@ export interface HashRing extends RingView {
 /** Maximum weight of a member. */
 export const MAX_WEIGHT = 1_000;
 
+/** Searching this many names takes less time than creating a set. */
+const FEW = 16;
+
 /** Creates an empty ring. The same members with the same weights always give the same ring, in whatever order they are added. */
 export function createHashRing(): HashRing {
 	return new Ring();
 }
 
 export class Ring implements HashRing {
-	readonly #weights: Map<string, number>;
+	#weights = new Weights();
 	#sumHigh = 0;
 	#sumLow = 0;
 	#weight = 0;
@@ -96,16 +100,12 @@ export class Ring implements HashRing {
 	#shares: readonly RingShare[] | undefined;
 	#takeovers: readonly RingTakeover[] | undefined;
 
-	constructor(weights?: ReadonlyMap<string, number>) {
-		this.#weights = new Map(weights);
-	}
-
 	get size(): number {
-		return this.#weights.size;
+		return this.weights.size;
 	}
 
 	get weights(): ReadonlyMap<string, number> {
-		return this.#weights;
+		return this.#weights.map;
 	}
 
 	get fingerprint(): string {
@@ -117,7 +117,7 @@ export class Ring implements HashRing {
 		if (!Number.isInteger(weight) || weight < 0 || weight > MAX_WEIGHT) {
 			throw new RangeError(`weight: ${weight} of ${member} is not a whole number from 0 to ${MAX_WEIGHT}`);
 		}
-		const known = this.#weights.get(member);
+		const known = this.weights.get(member);
 		if (known === weight) return;
 		if (known !== undefined) this.#account(member, known, -1);
 		this.#weights.set(member, weight);
@@ -126,15 +126,16 @@ export class Ring implements HashRing {
 	}
 
 	remove(member: string): void {
-		const weight = this.#weights.get(member);
+		const weight = this.weights.get(member);
 		if (weight === undefined) return;
-		this.#weights.delete(member);
+		this.#weights.set(member, undefined);
 		this.#account(member, weight, -1);
 		this.#follow(member, 0);
 	}
 
 	clone(): Ring {
-		const copy = new Ring(this.#weights);
+		const copy = new Ring();
+		copy.#weights = this.#weights.copy();
 		copy.#sumHigh = this.#sumHigh;
 		copy.#sumLow = this.#sumLow;
 		copy.#weight = this.#weight;
@@ -143,7 +144,7 @@ export class Ring implements HashRing {
 	}
 
 	has(member: string): boolean {
-		return this.#weights.has(member);
+		return this.weights.has(member);
 	}
 
 	owner(key: RingKey): string | undefined {
@@ -162,9 +163,18 @@ export class Ring implements HashRing {
 		const layout = this.#layout();
 		const wanted = Math.min(count, layout.owners);
 		if (!(wanted > 0)) return [];
-		const names = new Set<string>();
-		for (const walk = layout.from(high, low); names.size < wanted; walk.advance()) names.add(walk.member);
-		return [...names];
+		const walk = layout.from(high, low);
+		if (wanted > FEW) {
+			const names = new Set<string>();
+			for (; names.size < wanted; walk.advance()) names.add(walk.member);
+			return [...names];
+		}
+		const names = [walk.member];
+		while (names.length < wanted) {
+			walk.advance();
+			if (!names.includes(walk.member)) names.push(walk.member);
+		}
+		return names;
 	}
 
 	/** Iterates over the points from a position. At least one member must own keys. */
@@ -200,7 +210,7 @@ export class Ring implements HashRing {
 	#measure(points: Points): readonly RingShare[] {
 		const bySlot = shareBySlot(points);
 		const byName = new Map(points.names.map((name, slot) => [name, bySlot[slot] as number] as const));
-		return Array.from(this.#weights, ([member, weight]) => ({ member, weight, share: byName.get(member) ?? 0 })).sort(
+		return Array.from(this.weights, ([member, weight]) => ({ member, weight, share: byName.get(member) ?? 0 })).sort(
 			(a, b) => (a.member < b.member ? -1 : 1),
 		);
 	}
@@ -210,13 +220,13 @@ export class Ring implements HashRing {
 		const original = this.#original;
 		if (original === undefined) return this.#laidOut();
 		if (this.#layers?.changes !== original.changes) {
-			this.#layers = layersOf(original, this.#weights, thinningFor(this.#weight));
+			this.#layers = layersOf(original, this.weights, thinningFor(this.#weight));
 		}
 		return this.#layers ?? this.#laidOut();
 	}
 
 	#laidOut(): Circle {
-		this.#circle ??= new Circle(this.#weights, thinningFor(this.#weight));
+		this.#circle ??= new Circle(this.weights, thinningFor(this.#weight));
 		this.#original = undefined;
 		this.#layers = undefined;
 		return this.#circle;
@@ -284,17 +294,6 @@ function told(value: unknown): string {
 // Most keys are short ASCII texts. Writing them into a shared buffer avoids a call of the encoder and an allocation,
 // which would take more than half of the lookup time.
 const scratch = new Uint8Array(256);
-
-/** Number of bytes written; -1 if the text is too long or not ASCII. */
-function asciiInto(target: Uint8Array, text: string): number {
-	if (text.length > target.length) return -1;
-	for (let i = 0; i < text.length; i++) {
-		const code = text.charCodeAt(i);
-		if (code > 0x7f) return -1;
-		target[i] = code;
-	}
-	return text.length;
-}
 
 function hex(word: number): string {
 	return word.toString(16).padStart(8, '0');

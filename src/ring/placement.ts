@@ -108,6 +108,7 @@ function create(source: PlacementSource, tags: Member['tags'], spread: string | 
 
 function select(source: PlacementSource, tags: Member['tags']): Member[] {
 	const pairs = Object.entries(tags);
+	if (pairs.length === 0) return source.members.filter(isLive);
 	return source.members.filter((member) => isLive(member) && pairs.every(([tag, value]) => member.tags[tag] === value));
 }
 

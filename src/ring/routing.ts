@@ -14,10 +14,12 @@ export function responsible(
 	member: (name: string) => Member | undefined,
 	isAvailable: (member: Member) => boolean,
 ): Member[] {
+	const isPreferred = (each: Member): boolean => !each.degraded && isAvailable(each);
 	// Nearly always the first members are available, so only as many as needed are looked up.
 	for (let limit = count; ; limit *= 2) {
-		const owners = ring.owners(key, limit).flatMap((name) => member(name) ?? []);
-		const first = owners.filter((each) => !each.degraded && isAvailable(each));
+		const owners = ownersOf(ring, key, limit, member);
+		if (owners.length === count && owners.every(isPreferred)) return owners;
+		const first = owners.filter(isPreferred);
 		if (first.length >= count) return first.slice(0, count);
 		if (limit < ring.size) continue;
 		const degraded = owners.filter((each) => each.degraded && isAvailable(each));
@@ -33,8 +35,23 @@ export function replicasOf(
 	member: (name: string) => Member | undefined,
 	isAvailable: (member: Member) => boolean,
 ): Member[] {
-	const owners = ring.owners(key, Math.floor(count)).flatMap((name) => member(name) ?? []);
+	const owners = ownersOf(ring, key, Math.floor(count), member);
 	return owners.every(isAvailable)
 		? owners
 		: [...owners.filter(isAvailable), ...owners.filter((each) => !isAvailable(each))];
+}
+
+function ownersOf(ring: RingView, key: RingKey, count: number, member: (name: string) => Member | undefined): Member[] {
+	// `flatMap`, and a walk for one owner, would each take longer than the lookup itself.
+	if (count === 1) {
+		const name = ring.owner(key);
+		const owner = name === undefined ? undefined : member(name);
+		return owner ? [owner] : [];
+	}
+	const owners: Member[] = [];
+	for (const name of ring.owners(key, count)) {
+		const owner = member(name);
+		if (owner) owners.push(owner);
+	}
+	return owners;
 }

@@ -50,10 +50,11 @@ export class EventLog implements EventLogView {
 	after(since: number): LoggedEvents {
 		const from = since > this.#last ? 0 : since;
 		const events: MeshEvent[] = [];
-		for (let i = 0; i < this.#events.length; i++) {
+		for (let i = this.#events.length - 1; i >= 0; i--) {
 			const event = this.#events[(this.#start + i) % this.#events.length]!;
-			if (event.seq > from) events.push(event);
+			if (event.seq <= from) break;
+			events.push(event);
 		}
-		return { events, last: this.#last, missed: since > this.#last || from < this.#dropped };
+		return { events: events.reverse(), last: this.#last, missed: since > this.#last || from < this.#dropped };
 	}
 }

@@ -99,3 +99,14 @@ export class ByteRange {
 		return utf8Text(this.view());
 	}
 }
+
+/** Encodes without the cost of a call of the encoder. Returns the number of bytes; -1 if the text is too long or not ASCII. */
+export function asciiInto(target: Uint8Array, text: string): number {
+	if (text.length > target.length) return -1;
+	for (let i = 0; i < text.length; i++) {
+		const code = text.charCodeAt(i);
+		if (code > 0x7f) return -1;
+		target[i] = code;
+	}
+	return text.length;
+}

@@ -1,7 +1,7 @@
 // swim: membership, failure detection and gossip as one pure state machine.
 
 export { type Address, formatAddress, ipBytes, ipText, sameAddress } from './address.ts';
-export { ByteRange, compareBytes, EMPTY, type OwnBytes, sameBytes, utf8, utf8Text } from './bytes.ts';
+export { asciiInto, ByteRange, compareBytes, EMPTY, type OwnBytes, sameBytes, utf8, utf8Text } from './bytes.ts';
 export {
 	type Codec,
 	type PacketHandler,

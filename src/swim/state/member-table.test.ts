@@ -36,6 +36,7 @@ const step = fc.record({
 	name: fc.oneof(
 		fc.constantFrom(...CROWDED),
 		fc.integer({ min: 0, max: 60 }).map((i) => `n${i}`),
+		fc.constantFrom('é', 'ǩ', '名', 'x'.repeat(255)),
 	),
 	state: fc.constantFrom(...Object.values(State)),
 });
@@ -55,6 +56,7 @@ function expectSame(table: MemberTable, model: ReadonlyMap<string, Known>, names
 	for (const name of names) {
 		const known = model.get(name);
 		expect(table.findName(utf8(name))).toBe(known?.slot ?? NO_SLOT);
+		expect(table.findText(name)).toBe(known?.slot ?? NO_SLOT);
 		expect(table.find(range(name))).toBe(known?.slot ?? NO_SLOT);
 		if (!known) continue;
 		expect(table.isKnown(known.slot)).toBe(true);
@@ -88,6 +90,8 @@ describe('MemberTable', () => {
 						known.state = state;
 						known.changedAt = now;
 					}
+					const names = table.inNameOrder().map((slot) => table.identity(slot).name);
+					expect(names.join()).toBe([...model.keys()].sort().join());
 				}
 				expectSame(table, model, new Set([...steps.map(({ name }) => name), 'never heard of', '']));
 			}),

@@ -1,7 +1,7 @@
 // The member table: typed arrays indexed by slot, with a hash index on the name.
 
 import type { ByteRange } from '../bytes.ts';
-import { sameBytes } from '../bytes.ts';
+import { asciiInto, sameBytes, utf8 } from '../bytes.ts';
 import { type Instant, type Member, STATE_NAMES, State } from '../member.ts';
 import { xxHash32 } from '../xxhash32.ts';
 import type { Identity } from './identity.ts';
@@ -18,6 +18,7 @@ export const Contact = { none: 0, acked: 1, dialed: 2, listens: 4, lost: 8 } as 
 
 const FREE = 255;
 const INITIAL_CAPACITY = 16;
+const scratch = new Uint8Array(255);
 
 /** Upper bound on slots, chosen so that a slot and a 32-bit hash fit in the 53 bits of a double. */
 const SLOTS_MAX = 2 ** 21;
@@ -55,6 +56,7 @@ export class MemberTable {
 	#index: Int32Array = new Int32Array(INITIAL_CAPACITY * 2).fill(NO_SLOT);
 	#free: Slot[] = [];
 	#order: Uint32Array | undefined;
+	#nameOrder: Slot[] | undefined;
 	readonly #counts: [alive: number, suspect: number, dead: number, left: number] = [0, 0, 0, 0];
 
 	/** Number of members in all states, including this node. */
@@ -114,6 +116,17 @@ export class MemberTable {
 		}
 	}
 
+	/** Like `findName`, but allocates nothing for an ASCII name. Every `route` calls it. */
+	findText(name: string): Slot {
+		const length = typeof name === 'string' ? asciiInto(scratch, name) : -1;
+		if (length < 0) return this.findName(utf8(name));
+		const mask = this.#index.length - 1;
+		for (let at = xxHash32(scratch, 0, 0, length) & mask; ; at = (at + 1) & mask) {
+			const slot = this.#index[at]!;
+			if (slot === NO_SLOT || this.identities[slot]!.name === name) return slot;
+		}
+	}
+
 	/** Adds a member. Its name must be new. */
 	insert(identity: Identity, incarnation: number, state: State, now: Instant): Slot {
 		const slot = this.#free.pop() ?? this.identities.length;
@@ -129,7 +142,7 @@ export class MemberTable {
 		this.streamOnly[slot] = 0;
 		this.contact[slot] = Contact.none;
 		this.#counts[state]++;
-		this.#order = undefined;
+		this.#forgetOrders();
 		this.#addToIndex(slot);
 		return slot;
 	}
@@ -155,7 +168,7 @@ export class MemberTable {
 		this.changedAt.fill(now, 1, this.slots);
 		this.#states.fill(State.alive, 1, this.slots);
 		this.#counts[State.alive] += this.slots - 1;
-		this.#order = undefined;
+		this.#forgetOrders();
 		this.#index = other.#index.map((slot) => (slot === own ? 0 : slot === NO_SLOT || slot > own ? slot : slot + 1));
 		if (found === NO_SLOT) this.#addToIndex(0);
 	}
@@ -177,7 +190,7 @@ export class MemberTable {
 		this.identities[slot] = undefined;
 		this.#states[slot] = FREE;
 		this.#free.push(slot);
-		this.#order = undefined;
+		this.#forgetOrders();
 	}
 
 	setState(slot: Slot, state: State, now: Instant): void {
@@ -203,6 +216,17 @@ export class MemberTable {
 		return this.#order;
 	}
 
+	/** Known slots sorted by name. Valid until a member is added or removed. */
+	inNameOrder(): readonly Slot[] {
+		this.#nameOrder ??= [...this.identities.keys()]
+			.filter((slot) => this.isKnown(slot))
+			.sort((a, b) => {
+				const [one, other] = [this.identity(a).name, this.identity(b).name];
+				return one < other ? -1 : one > other ? 1 : 0;
+			});
+		return this.#nameOrder;
+	}
+
 	snapshot(slot: Slot): Member {
 		const identity = this.identity(slot);
 		const member: Member = {
@@ -216,8 +240,14 @@ export class MemberTable {
 			changedAt: this.changedAt[slot]!,
 			seenAt: this.seenAt[slot]!,
 		};
+		if (this.degraded.size === 0) return member;
 		const isDegraded = this.degraded.has(slot) && this.degraded.get(slot) === identity.processId && this.isLive(slot);
 		return isDegraded ? { ...member, degraded: true } : member;
+	}
+
+	#forgetOrders(): void {
+		this.#order = undefined;
+		this.#nameOrder = undefined;
 	}
 
 	#grow(capacity: number): void {
