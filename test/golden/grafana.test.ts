@@ -96,10 +96,6 @@ describe('deploy/grafana/longbow-mesh.json', () => {
 			'gossip_updates_total',
 			'gossip_digests_compared_total',
 			'gossip_event_handlers_total',
-			'gossip_registry_entries',
-			'gossip_registry_bytes',
-			'gossip_registry_own_bytes_max',
-			'gossip_registry_unsynced_members',
 		]);
 	});
 });

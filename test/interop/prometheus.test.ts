@@ -88,8 +88,10 @@ describe.runIf(present)('a real Prometheus', () => {
 				expect(answer, expression).toMatchObject({ status: 'success' });
 				if (!answer.data?.result.length) silent.push(expression);
 			}
-			// Only queries that filter for errors (`> 0`) may be empty, and those of schedules, which agents lack.
-			return silent.filter((expression) => !expression.endsWith('> 0') && !expression.includes('gossip_schedule_'));
+			// Only queries that filter for errors (`> 0`) may be empty, and those of schedules and registries, which agents lack.
+			return silent.filter(
+				(expression) => !expression.endsWith('> 0') && !/gossip_(schedule|registry)_/.test(expression),
+			);
 		};
 		// Rates need at least two scrapes.
 		await expect.poll(silentOnes, VERDICT).toEqual([]);

@@ -7,9 +7,10 @@ import { listText } from '../format/units.ts';
 import { type JobStatus, jobRank } from '../job-status.ts';
 import { ownerCount } from '../json/ring-object.ts';
 import type { MessagesStatus } from '../messages-status.ts';
+import type { RegistryStatus } from '../registry-status.ts';
 import type { StatusSource } from '../source.ts';
 import { type Condition, conditionsOf, jobAdvice } from './conditions.ts';
-import type { Excerpt, LiveGroup, LiveJob, LiveService, LiveTraffic } from './service.ts';
+import type { Excerpt, LiveGroup, LiveJob, LiveRegistry, LiveService, LiveTraffic } from './service.ts';
 
 const ROWS_MAX = 50;
 const LONG_QUEUE = 1_000;
@@ -54,13 +55,14 @@ export class ServiceSampler {
 
 	#service(jobs: StatusSource['jobs'], elapsedMs: number): LiveService {
 		const source = this.#source;
-		const { messages } = source;
+		const { messages, registries } = source;
 		const groups = groupsOf(source);
 		const before = this.#traffic;
 		this.#traffic = new Map(messages?.members.map((each) => [each.name, each]));
 		return {
 			...(jobs && { jobs: excerpt(jobs, jobRank, liveJob) }),
 			...(groups.length > 0 && { groups: excerpt(groups, () => 0, liveGroup) }),
+			...(registries && { registries: excerpt(registries, ({ unsynced }) => (unsynced[0] ? 0 : 1), liveRegistry) }),
 			...(messages && {
 				messages: excerpt(messages.members, trafficRank, (each) => liveTraffic(each, before.get(each.name), elapsedMs)),
 				stalledTopics: excerpt(
@@ -108,6 +110,10 @@ function liveGroup({ tags, spread, members, ring }: Placement): LiveGroup {
 		owners: ownerCount(ring, members),
 		names: label(listText(members.map(({ name }) => name))),
 	};
+}
+
+function liveRegistry({ name, read, entries, ownEntries, unsynced }: RegistryStatus): LiveRegistry {
+	return { name: label(name), entries: read ? entries : null, ownEntries, unsynced: label(listText(unsynced)) };
 }
 
 function trafficRank({ lost, missed, queuedMessages }: Traffic): number {

@@ -1,0 +1,59 @@
+// The sample of a service: rates, bounds, and the conditions of messages.
+
+import { expect, it } from 'vitest';
+import { testSource } from '../../../test/support/status-source.ts';
+import type { MessagesStatus } from '../messages-status.ts';
+import { conditionsOf } from './conditions.ts';
+import { ServiceSampler } from './service-sampler.ts';
+
+const NONE: MessagesStatus = { members: [], stalledTopics: [], missed: 0, lastLoss: null };
+const IDLE = { name: 'b', sent: 0, received: 0, lost: 0, missed: 0, queuedMessages: 0, queuedBytes: 0 };
+
+function sourceWith(messages: Partial<MessagesStatus>) {
+	return Object.assign(testSource(), { messages: { ...NONE, ...messages } });
+}
+
+it('computes rates between samples, also across a restart, but not across a long pause', () => {
+	const source = sourceWith({});
+	const sampler = new ServiceSampler(source);
+	const rateAfter = (ms: number, sent: number): unknown => {
+		source.clock += ms;
+		source.messages = { ...NONE, members: [{ ...IDLE, sent }] };
+		return sampler.sample.service?.messages?.rows[0]?.sentPerS;
+	};
+	expect(rateAfter(0, 100)).toBeNull();
+	expect(rateAfter(2_000, 150)).toBe(25);
+	expect(rateAfter(100, 900)).toBe(25);
+	expect(rateAfter(900, 7)).toBe(7);
+	expect(rateAfter(600_000, 8_000)).toBeNull();
+});
+
+it('selects the members with a loss, and the oldest of 10,000 stalled topics', () => {
+	const members = Array.from({ length: 3_000 }, (_, i) => ({ ...IDLE, name: `m${i}`, lost: i === 2_999 ? 1 : 0 }));
+	const stalledTopics = Array.from({ length: 10_000 }, (_, i) => ({
+		topic: `t\n${i}`,
+		since: -i,
+		running: 2,
+		dropped: 1,
+	}));
+	const { service, conditions } = new ServiceSampler(sourceWith({ members, stalledTopics })).sample;
+	expect(service).toMatchObject({
+		messages: { total: 3_000, rows: { length: 50, 0: { member: 'm2999' }, 1: { member: 'm0' } } },
+		stalledTopics: { total: 10_000, rows: { length: 50, 0: { topic: 't\\x0a9999' } } },
+	});
+	expect(conditions).toMatchObject([
+		{ title: '10,000 topics are stalled', cause: expect.stringContaining('t\\x0a9999') },
+	]);
+});
+
+it.each([
+	['outgoing', 'b', null, 'queue-full', 'messages to b were dropped: the send queue was full'],
+	['incoming', 'b', null, 'dead', 'messages from b were dropped: the recipient was declared dead'],
+	['incoming', null, 'evict', 'stalled-topic', 'messages of evict were dropped: its subscribers did not finish'],
+] as const)('reports an %s loss of %s and %s for five minutes', (direction, member, topic, reason, cause) => {
+	const source = sourceWith({ lastLoss: { at: 100_000, direction, member, topic, reason } });
+	source.clock = 399_999;
+	expect(conditionsOf(source)).toMatchObject([{ code: 'messages-lost', cause, at: source.wallMs(100_000) }]);
+	source.clock++;
+	expect(conditionsOf(source)).toEqual([]);
+});
