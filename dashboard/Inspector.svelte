@@ -35,11 +35,7 @@ const paths = $derived.by(() => {
 });
 const steps = $derived(document ? stepsOf(document, dashboard.times) : []);
 const cause = $derived(document ? pageText(document.likely.text, dashboard.times) : '');
-const next = $derived(
-	dashboard.snapshot?.playback
-		? `longbow-mesh replay <journal> --why ${shellWord(name ?? '')}`
-		: dashboard.command(`longbow-mesh why ${shellWord(name ?? '')}`),
-);
+const next = $derived(dashboard.command(`longbow-mesh why ${shellWord(name ?? '')}`));
 
 $effect(() => {
 	if (reloadKey === '' || name === undefined || dashboard.stale) return;

@@ -15,7 +15,7 @@ const stacks = $derived(
 </script>
 
 {#snippet panel({ title, about, columns, rows }: Table)}
-	<Panel area="" {title} about="{about}, seen from {self}">
+	<Panel area="" {title} {about}>
 		<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 		<!-- biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, and must do so by keyboard -->
 		<div class="rows" role="group" aria-label={title} tabindex="0">

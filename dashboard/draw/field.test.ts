@@ -99,6 +99,16 @@ describe('member grid with labelled tiles', () => {
 		expect(countdownBar?.args[2]).toBeCloseTo((box?.width ?? 0) / 2, 5);
 	});
 
+	it.each([12, 600, 3_000])('outlines a degraded member among %i, and names the state where text fits', (count) => {
+		const marks = (degraded: boolean) => drawn(field(crowd(count, { 1: { degraded, probes: [] } })));
+		const outlines = (degraded: boolean): number =>
+			marks(degraded)
+				.inColour(tokens.suspectMark)
+				.filter(({ call }) => call === 'strokeRect').length;
+		expect([outlines(false), outlines(true)]).toEqual([0, 1]);
+		expect(marks(true).texts().includes('degraded')).toBe(count === 12);
+	});
+
 	it('marks only the local node', () => {
 		const corner = (data: FieldData): number =>
 			drawn(data)

@@ -68,6 +68,15 @@ describe('sim --open', () => {
 		expect(simulated.output()).toMatch(/8 nodes behaved\..*\ndashboard {2}http:\/\/127\.0\.0\.1:\d+\/\n/s);
 	});
 
+	it('has no service, and answers the command that the page offers', async () => {
+		const { service, conditions } = await status(simulated.url);
+		expect([service, conditions]).toEqual([undefined, []]);
+		expect(await cli(['why', 'n0', '--addr', simulated.url])).toMatchObject({
+			code: 0,
+			out: expect.stringMatching(/^n0 /),
+		});
+	});
+
 	it('lists the transitions of the run, and marks it as simulated', async () => {
 		const document = await read<PlaybackDocument>(`${simulated.url}api/v1/playback`);
 		expect(document).toMatchObject({ schema: 1, origin: 'simulated', title: 'Simulated, seed 7' });

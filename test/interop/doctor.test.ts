@@ -53,7 +53,7 @@ describe('a healthy mesh', () => {
 			});
 			expect(those(report, 'fail')).toEqual([]);
 			expect(those(report, 'warn')).toEqual([]);
-			expect(those(report, 'skip')).toEqual(['dns', 'k8s']);
+			expect(those(report, 'skip')).toEqual(['dns', 'k8s', 'jobs', 'messages']);
 			expect(report).toMatchObject({ schema: 1, self: agent.name, ok: true });
 			expect(report.tookMs).toBeLessThan(10_000);
 		}

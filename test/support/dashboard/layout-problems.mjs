@@ -14,7 +14,8 @@ export function layoutProblems(mayScroll) {
 		return `${element.tagName.toLowerCase()}.${element.className} “${text}”`;
 	};
 	const seen = (element) =>
-		element.checkVisibility({ visibilityProperty: true }) && !element.closest('.unseen, [aria-hidden="true"], .scroll');
+		element.checkVisibility({ visibilityProperty: true }) &&
+		!element.closest('.unseen, [aria-hidden="true"], .scroll, .rows');
 	const panels = [...document.querySelectorAll('main section')].filter(seen);
 	for (const [at, one] of panels.entries()) {
 		for (const other of panels.slice(at + 1)) {
