@@ -26,20 +26,20 @@ export class Hints {
 	options(caller: keyof typeof OPTIONS, options: unknown): void {
 		for (const message of unknownOptions(caller, options, OPTIONS[caller])) {
 			const isTimeout = caller === 'ready' && /timeout/i.test(message);
-			this.#give('MESH_OPTION_UNKNOWN', isTimeout ? `${message}; pass signal: AbortSignal.timeout(ms)` : message);
+			this.#warn('MESH_OPTION_UNKNOWN', isTimeout ? `${message}; pass signal: AbortSignal.timeout(ms)` : message);
 		}
 	}
 
 	topic(caller: 'subscribe' | 'handle', topic: string): void {
 		if (topic === '*' || !PATTERN.test(topic)) return;
 		const problem = `${JSON.stringify(topic)} matches only a topic with exactly this name`;
-		this.#give(
+		this.#warn(
 			'MESH_TOPIC_PATTERN',
 			`${caller}: ${problem}; use '*' and check message.topic, or put the variable part in the data`,
 		);
 	}
 
-	#give(code: string, message: string): void {
+	#warn(code: string, message: string): void {
 		if (this.#given.has(message) || this.#given.size >= HINTS_MAX) return;
 		this.#given.add(message);
 		this.#scope.warn(code, message);

@@ -50,7 +50,7 @@ export class PlacementWatch {
 	#check(): void {
 		this.#isScheduled = false;
 		const current = new Set<string>();
-		const report = (code: string, id: string, message: string | undefined): void => {
+		const warn = (code: string, id: string, message: string | undefined): void => {
 			if (message === undefined || current.has(id)) return;
 			current.add(id);
 			if (!this.#reported.has(id)) this.#scope.warn(code, message);
@@ -59,8 +59,8 @@ export class PlacementWatch {
 			const ring = Object.keys(tags).length === 0 ? 'the cluster' : `the group ${JSON.stringify(tags)}`;
 			const zoneOf = (name: string): string | undefined => spread && this.#status.member(name)?.tags[spread];
 			const owners = Array.from(weights, ([name, weight]) => ({ name, weight, zone: zoneOf(name) }));
-			report('MESH_WEIGHT_STEP', ring, weightText(ring, owners));
-			if (spread !== undefined) report('MESH_ZONE_OVERLOADED', `${ring} ${spread}`, zoneText(ring, spread, owners));
+			warn('MESH_WEIGHT_STEP', ring, weightText(ring, owners));
+			if (spread !== undefined) warn('MESH_ZONE_OVERLOADED', `${ring} ${spread}`, zoneText(ring, spread, owners));
 		}
 		this.#reported = current;
 	}
