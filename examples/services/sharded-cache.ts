@@ -2,12 +2,14 @@
 
 import type { Mesh } from 'longbow-mesh';
 
+type Topics = { 'cache.get'(key: string): string };
+
 export class ShardedCache {
-	readonly #mesh: Mesh;
+	readonly #mesh: Mesh<Topics>;
 	readonly #load: (key: string) => string;
 	readonly #values = new Map<string, string>();
 
-	constructor(mesh: Mesh, load: (key: string) => string) {
+	constructor(mesh: Mesh<Topics>, load: (key: string) => string) {
 		this.#mesh = mesh;
 		this.#load = load;
 		mesh.handle('cache.get', (message) => this.#getLocal(message.text()));

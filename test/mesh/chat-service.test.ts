@@ -1,13 +1,18 @@
-// The rate limiter and the cache of the chat service, in simulated time.
+// The rate limiter, the cache and the rooms of the chat service, in simulated time.
 
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { createCache, type Table, TTL_MS } from '../../examples/chat/src/cache.ts';
+import { createCache, type Table } from '../../examples/chat/src/cache.ts';
 import { createLimiter, LIMIT, type Limiter } from '../../examples/chat/src/limiter.ts';
+import { createAdapter } from '../../src/socket-io/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { read } from '../support/manual.ts';
+import { bindMemoryEngine, connectInMemory } from '../support/socket-io/memory-client.ts';
+import { createServer } from '../support/socket-io/packages.ts';
+import { hasPackages } from '../support/test-packages.ts';
 
 const NAMES = ['a', 'b', 'c'];
+const NO_TTL = Number.POSITIVE_INFINITY;
 
 /** Starts three nodes, each with a part. The example is typed against the built package, whose types are distinct. */
 async function startWith<T>(cluster: TestCluster, create: (mesh: never) => T): Promise<[T, T, T]> {
@@ -52,15 +57,15 @@ describe.each([1, 2, 3])('with seed %i', (seed) => {
 			expect([await allowedOf(others), errors]).toEqual([LIMIT, []]);
 		}));
 
-	/** A read returns the value from its start, 100 ms later. */
-	function slowTable(cluster: TestCluster): Table & { reads: number } {
+	/** A read returns the value from its start, `delayMs` later. */
+	function slowTable(cluster: TestCluster, delayMs = 100): Table & { reads: number } {
 		let stored = 'old';
 		return {
 			reads: 0,
 			async get() {
 				const value = stored;
 				this.reads++;
-				await cluster.sleep(100);
+				await cluster.sleep(delayMs);
 				return value;
 			},
 			async set(_, value) {
@@ -72,7 +77,7 @@ describe.each([1, 2, 3])('with seed %i', (seed) => {
 	it('a write evicts the key everywhere, also if a read is in flight', () =>
 		runCluster({ seed }, async (cluster) => {
 			const table = slowTable(cluster);
-			const [a, b, c] = await startWith(cluster, (mesh) => createCache(mesh, table, () => cluster.now));
+			const [a, b, c] = await startWith(cluster, (mesh) => createCache(mesh, table, NO_TTL, () => cluster.now));
 			expect([await b.get('key'), await b.get('key'), table.reads]).toEqual(['old', 'old', 1]);
 			const inFlight = c.get('key');
 			await a.set('key', 'new');
@@ -80,19 +85,87 @@ describe.each([1, 2, 3])('with seed %i', (seed) => {
 			expect(await Promise.all([a, b, c].map((cache) => cache.get('key')))).toEqual(['new', 'new', 'new']);
 		}));
 
-	it('a member that has missed an eviction is stale until the TTL ends', () =>
+	it('a member that is still cut off is stale until the TTL ends', () =>
 		runCluster({ seed }, async (cluster) => {
 			const table = slowTable(cluster);
-			const [a, , c] = await startWith(cluster, (mesh) => createCache(mesh, table, () => cluster.now));
+			const [a, , c] = await startWith(cluster, (mesh) => createCache(mesh, table, 5_000, () => cluster.now));
 			cluster.partition(['a', 'b'], 'c');
-			await cluster.until(() => cluster.node('a').member('c')?.state === 'dead');
+			await cluster.until(() => cluster.node('c').members.length + cluster.node('a').members.length === 3);
+			await cluster.sleep(2_000);
 			await c.get('key');
 			await a.set('key', 'new');
-			cluster.heal();
-			await cluster.sleep(TTL_MS / 2);
+			await cluster.sleep(2_500);
 			expect(await c.get('key')).toBe('old');
-			await cluster.sleep(TTL_MS / 2);
+			await cluster.sleep(2_500);
 			expect(await c.get('key')).toBe('new');
+		}));
+});
+
+it('a write that fails after it has changed the table evicts the key', () =>
+	runCluster({}, async (cluster) => {
+		let stored = 'old';
+		async function set(_: string, value: string): Promise<void> {
+			stored = value;
+			throw new Error('timeout');
+		}
+		const table = { get: async () => stored, set };
+		const [a, b] = await startWith(cluster, (mesh) => createCache(mesh, table, NO_TTL, () => cluster.now));
+		await b.get('key');
+		await expect(a.set('key', 'new')).rejects.toThrow('timeout');
+		expect(await b.get('key')).toBe('new');
+	}));
+
+describe.runIf(hasPackages('the rooms of the chat service', 'socket.io'))('who is online', async () => {
+	/** Not a literal, because the types that the file imports may not be installed. */
+	const CHAT = '../../examples/chat/src/chat.ts';
+	const { serveChat } = await import(CHAT);
+
+	/** Starts three servers. `enter` connects a client, and returns a function for its latest list. */
+	async function startRooms(cluster: TestCluster) {
+		const errors: unknown[] = [];
+		const servers = await startWith(cluster, (mesh) => {
+			const io = createServer({ adapter: createAdapter(mesh) });
+			bindMemoryEngine(io);
+			serveChat(io, mesh, (error: unknown) => errors.push(error));
+			return io;
+		});
+		let clients = 0;
+		function enter(server: 0 | 1 | 2, user: unknown, room = 'lobby'): () => unknown {
+			const events = connectInMemory(servers[server], `client-${++clients}`, { user, room });
+			return () => events.findLast(([name]) => name === 'online')?.[1];
+		}
+		return { enter, errors };
+	}
+
+	it.each([1, 2, 3])('the users of a killed server are offline everywhere within a second, with seed %i', (seed) =>
+		runCluster({ seed }, async (cluster) => {
+			const { enter } = await startRooms(cluster);
+			const [ada, bob, eve] = [enter(0, 'ada'), enter(1, 'bob'), enter(1, 'eve', 'attic')];
+			for (const user of ['bob', 'cy']) enter(2, user);
+			await cluster.sleep(3_000);
+			expect([ada(), bob(), eve()]).toEqual([['ada', 'bob', 'cy'], ['ada', 'bob', 'cy'], ['eve']]);
+			cluster.kill('c');
+			await cluster.sleep(1_000);
+			expect([ada(), bob()]).toEqual([
+				['ada', 'bob'],
+				['ada', 'bob'],
+			]);
+		}),
+	);
+
+	it('a client with an invalid name, or for which the registry has no space, is rejected', () =>
+		runCluster({}, async (cluster) => {
+			const { enter, errors } = await startRooms(cluster);
+			const invalid = [7, '', 'x'.repeat(65)].map((user) => enter(0, user));
+			const registry = cluster.node('b').registry('online');
+			for (let bytes = 2 ** 20; bytes >= 1; bytes /= 2)
+				await Promise.resolve()
+					.then(() => registry.add('full', 'x'.repeat(bytes)))
+					.catch(() => undefined);
+			const [ada, bob] = [enter(0, 'ada'), enter(1, 'b'.repeat(64))];
+			await cluster.sleep(1_000);
+			expect([ada(), bob(), ...invalid.map((list) => list())]).toEqual([['ada'], ...Array(4).fill(undefined)]);
+			expect(errors).toEqual([expect.objectContaining({ code: 'MESH_REGISTRY_FULL' })]);
 		}));
 });
 
@@ -100,7 +173,7 @@ it('a failed read is not cached', () =>
 	runCluster({}, async (cluster) => {
 		const results = [() => Promise.reject(new Error('no database')), () => Promise.resolve('value')];
 		const table = { get: () => results.shift()!(), set: async () => {} };
-		const cache = createCache((await cluster.start({ name: 'a' })) as never, table, () => cluster.now);
+		const cache = createCache((await cluster.start({ name: 'a' })) as never, table, NO_TTL, () => cluster.now);
 		await expect(cache.get('key')).rejects.toThrow('no database');
 		expect(await cache.get('key')).toBe('value');
 	}));

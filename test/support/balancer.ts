@@ -25,9 +25,13 @@ export class Balancer<Backend extends { readonly url: string }> implements Dispo
 		this.#readyUntil.delete(backend);
 	}
 
+	get ready(): Backend[] {
+		return [...this.#readyUntil.keys()].filter((backend) => this.#isReady(backend));
+	}
+
 	/** Undefined if no backend is ready. */
 	next(): Backend | undefined {
-		const ready = [...this.#readyUntil.keys()].filter((backend) => this.#isReady(backend));
+		const { ready } = this;
 		return ready[this.#turn++ % ready.length];
 	}
 

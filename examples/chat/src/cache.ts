@@ -2,24 +2,29 @@
 
 import type { Mesh } from 'longbow-mesh';
 
-/** A member that is paused or partitioned misses evictions, so this is how stale a read can be. */
-export const TTL_MS = 5_000;
+export type CacheTopics = { evict(key: string): void };
 
 export interface Table {
 	get(key: string): Promise<string>;
 	set(key: string, value: string): Promise<void>;
 }
 
-export function createCache(mesh: Mesh, table: Table, now = () => performance.now()): Table {
-	// It holds promises, so that an eviction also discards a read that is in flight.
+export function createCache(
+	mesh: Mesh<CacheTopics>,
+	table: Table,
+	ttlMs: number,
+	now = () => performance.now(),
+): Table {
+	// It holds promises, so that deleting an entry also discards a read that is in flight.
 	const entries = new Map<string, Promise<string>>();
 	let expiresAt = 0;
 	mesh.subscribe('evict', (message) => entries.delete(message.text()));
+	mesh.on('missed', () => entries.clear());
 	return {
 		get(key) {
 			if (now() >= expiresAt) {
 				entries.clear();
-				expiresAt = now() + TTL_MS;
+				expiresAt = now() + ttlMs;
 			}
 			const entry = entries.get(key) ?? table.get(key);
 			entries.set(key, entry);
@@ -27,8 +32,8 @@ export function createCache(mesh: Mesh, table: Table, now = () => performance.no
 			return entry;
 		},
 		async set(key, value) {
-			await table.set(key, value);
-			await mesh.publish('evict', key);
+			// A write that fails, for example by a timeout, may still have changed the table.
+			await table.set(key, value).finally(() => mesh.publish('evict', key));
 		},
 	};
 }

@@ -1,19 +1,32 @@
-// The chat rooms. This is plain Socket.IO: the adapter carries each broadcast to the other processes.
+// The chat rooms. The adapter carries each broadcast to the other processes, and a registry lists who is online.
 
+import type { Mesh } from 'longbow-mesh';
 import type { Server } from 'socket.io';
 
-export function serveChat(io: Server, server: string): void {
+const isName = (value: unknown): value is string => typeof value === 'string' && /^.{1,64}$/.test(value);
+
+export function serveChat(io: Server, mesh: Mesh, onError: (error: unknown) => void): void {
+	const online = mesh.registry<string>('online');
+	const usersIn = (room: string): string[] => [...new Set(online.get(room).map(({ value }) => value))].sort();
+	// Every process gets each change, so it informs only its own clients.
+	online.on('change', ({ key: room }) => io.local.to(room).emit('online', usersIn(room)));
+	mesh.on('missed', () => io.local.emit('missed'));
+
 	io.on('connection', (socket) => {
 		// A real service takes the user from its authentication.
 		const { user, room } = socket.handshake.auth;
-		if (typeof user !== 'string' || typeof room !== 'string') return void socket.disconnect(true);
+		if (!isName(user) || !isName(room)) return void socket.disconnect(true);
 		void socket.join(room);
-		socket.emit('welcome', server);
-		socket.to(room).emit('notice', `${user} has joined`);
-		socket.on('disconnect', () => io.to(room).emit('notice', `${user} has left`));
+		try {
+			socket.on('disconnect', online.add(room, user).remove);
+		} catch (error) {
+			onError(error); // the registry is full
+			return void socket.disconnect(true);
+		}
+		socket.emit('welcome', mesh.name);
 		socket.on('say', (text: unknown, acknowledge: unknown) => {
 			if (typeof text !== 'string' || typeof acknowledge !== 'function') return;
-			io.to(room).emit('message', { user, text, server });
+			io.to(room).emit('message', { user, text, server: mesh.name });
 			acknowledge();
 		});
 	});

@@ -7,8 +7,9 @@ const WINDOW_MS = 1_000;
 
 export type Verdict = { readonly allowed: boolean; readonly window: number; readonly by: string };
 export type Limiter = (user: string) => Promise<Verdict>;
+export type LimiterTopics = { count(user: string): Verdict };
 
-export function createLimiter(mesh: Mesh, onError: (error: unknown) => void, now = Date.now): Limiter {
+export function createLimiter(mesh: Mesh<LimiterTopics>, onError: (error: unknown) => void, now = Date.now): Limiter {
 	const counts = new Map<string, number>();
 	let window = 0;
 	function count(user: string): Verdict {
@@ -24,7 +25,7 @@ export function createLimiter(mesh: Mesh, onError: (error: unknown) => void, now
 	return async (user) => {
 		try {
 			const [owner] = mesh.route(user);
-			return (await mesh.request(owner, 'count', user, { timeoutMs: 2_000 })).json<Verdict>();
+			return (await mesh.request(owner, 'count', user, { timeoutMs: 2_000 })).json();
 		} catch (error) {
 			onError(error);
 			return count(user); // until the owner's failure is detected, each process counts for itself

@@ -6,16 +6,16 @@ import { createAdapter } from 'longbow-mesh/socket.io';
 import { pino } from 'pino';
 import { Server } from 'socket.io';
 import { createApp } from './app.ts';
-import { createCache } from './cache.ts';
+import { type CacheTopics, createCache } from './cache.ts';
 import { serveChat } from './chat.ts';
 import { openDatabase } from './database.ts';
-import { createLimiter } from './limiter.ts';
+import { createLimiter, type LimiterTopics } from './limiter.ts';
 
 const { NAME, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DATA = 'data' } = process.env;
-const { DRAIN_MS = 5_000, REPORT_MS = 60_000 } = process.env;
+const { DRAIN_MS = 5_000, REPORT_MS = 60_000, TTL_MS = 5_000 } = process.env;
 
 const log = pino();
-const mesh = await createMesh({
+const mesh = await createMesh<CacheTopics & LimiterTopics>({
 	name: NAME,
 	bindHost: HOST,
 	port: Number(GOSSIP_PORT),
@@ -28,9 +28,9 @@ for (const event of ['join', 'suspect', 'dead', 'leave'] as const)
 
 const database = await openDatabase(DATA);
 const limit = createLimiter(mesh, (error) => log.warn(error, 'the owner of a user did not answer'));
-const topics = createCache(mesh, database.topics);
+const topics = createCache(mesh, database.topics, Number(TTL_MS));
 const io = new Server({ adapter: createAdapter(mesh), transports: ['websocket'] });
-serveChat(io, mesh.name);
+serveChat(io, mesh, (error) => log.error(error, 'a client was rejected'));
 mesh.schedule('report', Number(REPORT_MS), async ({ dueAt }) => {
 	const clients = await io.fetchSockets();
 	await database.addReport({ dueAt, by: mesh.name, clients: clients.length });

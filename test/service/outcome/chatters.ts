@@ -1,9 +1,9 @@
-// Socket.IO clients of the chat service, and what they must receive.
+// Socket.IO clients of the chat service, and what they must receive: messages, notices of loss, and who is online.
 
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
-import { holdsWithin } from '../../support/until.ts';
-import type { Instance } from './deployment.ts';
+import { holdsWithin, until } from '../../support/until.ts';
+import { type Instance, logOf } from './deployment.ts';
 import type { Round } from './plan.ts';
 
 const ROOMS = ['lobby', 'attic'];
@@ -23,6 +23,10 @@ interface Client {
 	readonly socket: Socket;
 	/** The numbers of the messages that it has received, by sender. */
 	readonly received: Map<string, number[]>;
+	/** The latest list of its room, and when it arrived. */
+	online: { readonly users: readonly string[]; readonly at: number };
+	/** When it was last notified that it may have missed messages. */
+	missedAt: number;
 	isInRoom: boolean;
 	said: number;
 }
@@ -32,6 +36,7 @@ interface Said {
 	readonly round: Round;
 	readonly from: Client;
 	readonly number: number;
+	readonly at: number;
 	/** The clients that were in the room when it was sent. */
 	readonly audience: readonly Client[];
 }
@@ -64,9 +69,12 @@ export class Chatters {
 				reconnection: false,
 				forceNew: true,
 			});
-			const client: Client = { user, room, server, socket, received: new Map(), isInRoom: false, said: 0 };
+			const initial = { online: { users: [], at: 0 }, missedAt: 0, isInRoom: false, said: 0 };
+			const client: Client = { user, room, server, socket, received: new Map(), ...initial };
 			this.#clients.push(client);
 			socket.on('welcome', () => (client.isInRoom = true));
+			socket.on('online', (users: string[]) => (client.online = { users, at: Date.now() }));
+			socket.on('missed', () => (client.missedAt = Date.now()));
 			socket.on('message', ({ user: from, text }: { user: string; text: string }) => {
 				if (!client.received.has(from)) client.received.set(from, []);
 				client.received.get(from)!.push(Number(text));
@@ -81,10 +89,7 @@ export class Chatters {
 
 	/** Checks the messages of a round that has ended, and returns the number of deliveries that were required. */
 	async verify(round: Round): Promise<number> {
-		const due = this.#said
-			.filter((said) => said.round === round)
-			.flatMap(({ from, number, audience }) => audience.map((to) => ({ from, number, to })))
-			.filter(({ from, to }) => round.spared(from.server, to.server));
+		const due = this.#deliveriesOf(round).filter(({ from, to }) => round.spared(from.server, to.server));
 		const missing = () =>
 			due.filter(({ from, number, to }) => {
 				const received = to.received.get(from.user) ?? [];
@@ -104,9 +109,52 @@ export class Chatters {
 		return due.length;
 	}
 
+	/** Checks that each message that a connected client has lost was followed by a notice and a warning. Returns their number. */
+	async verifyLosses(round: Round): Promise<number> {
+		const deliveries = this.#deliveriesOf(round);
+		const lost = () =>
+			deliveries.filter(({ from, number, to }) => to.socket.connected && !to.received.get(from.user)?.includes(number));
+		const silent = () => {
+			const warnedAt = new Map(this.#present.map(({ server }) => [server, lastLossWarningOf(server)]));
+			return lost().filter(({ at, to }) => to.missedAt < at || warnedAt.get(to.server)! < at);
+		};
+		await holdsWithin(() => silent().length === 0, 15_000, 250);
+		const unreported = silent().map(({ from, number, to }) => `${number} of ${from.user} to ${to.user}`);
+		assert.deepEqual(unreported, [], '[logs] losses without a warning, or without a notice to the client');
+		return lost().length;
+	}
+
+	/** Waits until each client lists exactly the connected clients of its room. Returns when the last list arrived. */
+	async verifyOnline(): Promise<number> {
+		const wrong = () =>
+			this.#present.flatMap(({ user, room, online }) => {
+				const connected = this.#present.filter((each) => each.room === room).map((each) => each.user);
+				return `${connected.sort()}` === `${online.users}` ? [] : [`${user} lists ${online.users}, not ${connected}`];
+			});
+		await holdsWithin(() => wrong().length === 0, 15_000, 50);
+		assert.deepEqual(wrong(), [], '[online] wrong lists');
+		return Math.max(...this.#present.map(({ online }) => online.at));
+	}
+
+	/** Like `verifyOnline`, once the clients of a process that has ended have noticed it. */
+	async verifyOffline(ended: Instance): Promise<number> {
+		await until('its clients are disconnected', () => this.#present.every(({ server }) => server !== ended));
+		return this.verifyOnline();
+	}
+
+	#deliveriesOf(round: Round): (Said & { readonly to: Client })[] {
+		const said = this.#said.filter((each) => each.round === round);
+		return said.flatMap((each) => each.audience.map((to) => ({ ...each, to })));
+	}
+
 	#say(from: Client, round: Round): void {
 		const audience = this.#present.filter(({ room }) => room === from.room);
 		const number = ++from.said;
-		from.socket.emit('say', `${number}`, () => this.#said.push({ round, from, number, audience }));
+		const at = Date.now();
+		from.socket.emit('say', `${number}`, () => this.#said.push({ round, from, number, at, audience }));
 	}
+}
+
+function lastLossWarningOf(server: Instance): number {
+	return logOf(server).findLast(({ code }) => code === 'MESH_MESSAGES_DROPPED')?.time ?? 0;
 }

@@ -24,6 +24,21 @@ export interface Instance {
 	readonly running: Running;
 }
 
+export interface LogEntry {
+	readonly time: number;
+	readonly level: number;
+	readonly code?: string;
+	readonly event?: string;
+}
+
+/** Requires every line to be JSON. */
+export function logOf({ running }: Instance): LogEntry[] {
+	return running.lines.map((line) => {
+		assert.doesNotThrow(() => JSON.parse(line), `[logs] not JSON: ${line}`);
+		return JSON.parse(line);
+	});
+}
+
 export class Deployment {
 	readonly balancer: Balancer<Instance> = new Balancer();
 	/** Every process so far. */
@@ -109,18 +124,18 @@ export class Deployment {
 
 	/** Whether a process became suspect within `ms` of the time, as it does when a busy machine stalls it. */
 	hadStall(at: number, ms: number): boolean {
-		const entries = this.instances.flatMap(({ running }) => running.lines.map((line) => JSON.parse(line)));
-		return entries.some(({ event, time }) => event === 'suspect' && Math.abs(time - at) <= ms);
+		return this.instances.flatMap(logOf).some(({ event, time }) => event === 'suspect' && Math.abs(time - at) <= ms);
 	}
 
-	/** The warnings and errors since the last call. Requires every line to be JSON. */
+	/** The warnings and errors since the last call. */
 	readWarnings(): string[] {
 		return this.instances.flatMap((instance) => {
-			const { lines } = instance.running;
-			const unread = lines.slice(this.#linesRead.get(instance));
-			this.#linesRead.set(instance, lines.length);
-			for (const line of unread) assert.doesNotThrow(() => JSON.parse(line), `[logs] not JSON: ${line}`);
-			return unread.filter((line) => JSON.parse(line).level >= WARN_LEVEL).map((line) => `${instance.name}: ${line}`);
+			const log = logOf(instance);
+			const unread = log.slice(this.#linesRead.get(instance));
+			this.#linesRead.set(instance, log.length);
+			return unread
+				.filter(({ level }) => level >= WARN_LEVEL)
+				.map((each) => `${instance.name}: ${JSON.stringify(each)}`);
 		});
 	}
 }

@@ -4,12 +4,13 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Switchboard } from '../../netns/support/switchboard.ts';
-import { type Fault, FaultDriver } from '../../soak/faults.ts';
+import { type Fault, FaultDriver, type Target } from '../../soak/faults.ts';
 import { until } from '../../support/until.ts';
 import { Chatters } from './chatters.ts';
-import { Deployment, REPORT_MS } from './deployment.ts';
+import { Deployment, type Instance, REPORT_MS } from './deployment.ts';
 import { ROLLING, Round, type Setup, SURGE } from './plan.ts';
 import { Requests } from './requests.ts';
+import { Topics } from './topics.ts';
 
 const setup: Setup = JSON.parse(process.argv[2]!);
 const board = await Switchboard.install(setup);
@@ -38,9 +39,22 @@ async function recovered(): Promise<number> {
 	return until('[report] the next one runs', () => reports().find((dueAt) => dueAt >= now), 60_000, 100);
 }
 
+/** Its successor starts only when its users are offline, so the crash alone must remove them. */
+function awaitingOffline(instance: Instance): Target {
+	const target = deployment.target(instance);
+	async function kill(): Promise<void> {
+		const killedAt = Date.now();
+		await target.kill();
+		process.stdout.write(`offline everywhere after ${(await chatters.verifyOffline(instance)) - killedAt} ms, `);
+	}
+	return { ...target, kill };
+}
+
 await Promise.all(setup.hosts.slice(0, setup.processes).map((host) => deployment.start(host)));
 const requests = new Requests(deployment);
 let lastReport = await recovered();
+const topics = new Topics(deployment, requests);
+await chatters.verifyOnline();
 assert.deepEqual(deployment.readWarnings(), [], '[logs] warnings at the start');
 deployment.round = new Round(); // the members had not all met before
 
@@ -49,14 +63,17 @@ for (const step of driver.shuffled(setup.steps)) {
 	const order = driver.shuffled(deployment.live);
 	const isPlanned = step === ROLLING || step === SURGE;
 	process.stdout.write(`${step} (${order.map(({ name }) => name).join(' ')}): `);
+	const targets = order.map((each) => (step === 'kill' ? awaitingOffline(each) : deployment.target(each)));
 	if (isPlanned) await deployment.rollingRestart(order, step === SURGE);
-	else await driver.faults[step](...(order.map((each) => deployment.target(each)) as Parameters<Fault>));
+	else await driver.faults[step](...(targets as Parameters<Fault>));
 	await board.heal();
 	const since = lastReport;
 	lastReport = await recovered();
 	deployment.round = new Round();
 	const [sent, delivered] = [await requests.verify(round), await chatters.verify(round)];
-	assert.ok(sent > 0 && delivered > 0, 'the clients have sent nothing');
+	const written = await topics.verify(round);
+	assert.ok(sent > 0 && delivered > 0 && written > 0, 'the clients have sent nothing');
+	await chatters.verifyOnline();
 	const warnings = deployment.readWarnings();
 	const ran = reports().filter((dueAt) => dueAt > since && dueAt <= lastReport);
 	if (isPlanned) {
@@ -66,10 +83,13 @@ for (const step of driver.shuffled(setup.steps)) {
 		assert.deepEqual(ran.toSorted(), expected, '[report] each due time runs once');
 		assert.deepEqual(warnings, [], '[logs] warnings in a rolling restart');
 	}
-	console.log(`${sent} requests, ${delivered} deliveries, ${ran.length} reports, ${warnings.length} warnings`);
+	const traffic = `${sent} requests, ${written} writes, ${delivered} deliveries, ${ran.length} reports`;
+	console.log(`${traffic}, ${warnings.length} warnings`);
 }
 
 requests.stop();
+topics.stop();
+await topics.verify(deployment.round);
 await requests.verify(deployment.round);
 await Promise.all(deployment.live.map((each) => deployment.stop(each)));
 deployment.readWarnings();

@@ -1,7 +1,6 @@
-// HTTP clients of the chat service, and what they may see: failures, the rate limit and stale topics.
+// HTTP clients of the chat service, and what they may see: failures and the rate limit.
 
 import assert from 'node:assert/strict';
-import { TTL_MS } from '../../../examples/chat/src/cache.ts';
 import { LIMIT } from '../../../examples/chat/src/limiter.ts';
 import { type Outcome, outcomeOf } from '../../support/balancer.ts';
 import type { Deployment, Instance } from './deployment.ts';
@@ -11,7 +10,7 @@ const TICK_MS = 40;
 /** Sends a request in each tick, which is 2.5 times its limit. */
 const GREEDY = 'greedy';
 
-interface Request extends Outcome {
+export interface Request extends Outcome {
 	readonly round: Round;
 	readonly to: Instance;
 	readonly user: string;
@@ -21,11 +20,8 @@ interface Request extends Outcome {
 export class Requests {
 	readonly #deployment: Deployment;
 	readonly #timer = setInterval(() => this.#tick(), TICK_MS);
-	readonly #inFlight = new Set<Promise<Request | undefined>>();
+	readonly #inFlight = new Set<Promise<Request>>();
 	readonly #done: Request[] = [];
-	/** The topics are increasing numbers. This has the time at which each was acknowledged. */
-	readonly #writtenAt = new Map<number, number>();
-	#isWriting = false;
 	#ticks = 0;
 
 	constructor(deployment: Deployment) {
@@ -59,7 +55,6 @@ export class Requests {
 		const allowed = requests.filter(({ status }) => status === 200);
 		for (const same of groups(allowed, (request) => this.#counterOf(request)))
 			assert.ok(same.length <= LIMIT, `[limit] ${same.length} requests were allowed: ${this.#counterOf(same[0]!)}`);
-		assert.deepEqual(allowed.filter((read) => this.#isStale(read)).map(describe), [], '[cache] older than its TTL');
 		return requests.length;
 	}
 
@@ -70,33 +65,23 @@ export class Requests {
 		return `${user} in window ${headers?.get('x-window')} by ${by} (${owner?.running.pid})`;
 	}
 
-	#isStale({ text, sentAt }: Request): boolean {
-		const seen = Number(JSON.parse(text).topic);
-		for (const [topic, at] of this.#writtenAt) if (topic > seen) return at < sentAt - TTL_MS;
-		return false;
-	}
-
 	#tick(): void {
 		const tick = ++this.#ticks;
-		void this.#send(GREEDY);
-		if (tick % 2 === 0) void this.#send(`user-${tick % 101}`);
-		if (tick % 15 === 0 && !this.#isWriting) void this.#write(tick);
+		const { ready } = this.#deployment.balancer;
+		// Not `next`, whose turns the other users could divide so that a process never gets the greedy one.
+		const to = ready[tick % ready.length];
+		if (to === undefined) return;
+		void this.send(to, GREEDY, 'lobby');
+		if (tick % 2 === 0) void this.send(this.#deployment.balancer.next() ?? to, `user-${tick % 101}`, 'lobby');
 	}
 
-	async #write(topic: number): Promise<void> {
-		this.#isWriting = true;
-		const request = await this.#send('writer', { method: 'PUT', body: JSON.stringify({ topic: `${topic}` }) });
-		if (request?.status === 200) this.#writtenAt.set(topic, Date.now());
-		this.#isWriting = false;
-	}
-
-	async #send(user: string, options: RequestInit = {}): Promise<Request | undefined> {
-		const { balancer, round } = this.#deployment;
-		const to = balancer.next();
-		if (to === undefined) return undefined;
+	/** Reads the topic of a room, or writes it. */
+	send(to: Instance, user: string, room: string, topic?: string): Promise<Request> {
+		const { round } = this.#deployment;
 		const sentAt = Date.now();
 		const headers = { 'x-user': user, 'content-type': 'application/json' };
-		const sending = outcomeOf(`${to.url}/rooms/lobby`, { ...options, headers }).then((outcome) => {
+		const write = topic === undefined ? {} : { method: 'PUT', body: JSON.stringify({ topic }) };
+		const sending = outcomeOf(`${to.url}/rooms/${room}`, { ...write, headers }).then((outcome) => {
 			const request = { ...outcome, round, to, user, sentAt };
 			this.#done.push(request);
 			this.#inFlight.delete(sending);

@@ -13,13 +13,16 @@ export function bindMemoryEngine(io: Server): void {
 }
 
 /** Connects a client that acknowledges every event with its name. Returns the growing list of its events. */
-export function connectInMemory(io: Server, name: string): unknown[][] {
+export function connectInMemory(io: Server, name: string, auth: object = { name }): unknown[][] {
 	const events: unknown[][] = [];
 	const connection = Object.assign(new EventEmitter(), {
 		id: name,
 		protocol: 4,
 		readyState: 'open',
 		transport: { writable: true },
+		close(): void {
+			connection.readyState = 'closed';
+		},
 		write(packet: string): void {
 			const [, id, event] = /^2(\d*)(\[.*)$/s.exec(packet) ?? [];
 			if (event) events.push(JSON.parse(event));
@@ -27,6 +30,6 @@ export function connectInMemory(io: Server, name: string): unknown[][] {
 		},
 	});
 	engines.get(io)!.emit('connection', connection);
-	connection.emit('data', `0${JSON.stringify({ name })}`);
+	connection.emit('data', `0${JSON.stringify(auth)}`);
 	return events;
 }
