@@ -3,6 +3,7 @@
 import type { Mesh } from 'longbow-mesh';
 
 export const LIMIT = 10;
+export const TIMEOUT_MS = 2_000;
 const WINDOW_MS = 1_000;
 
 export type Verdict = { readonly allowed: boolean; readonly window: number; readonly by: string };
@@ -25,7 +26,7 @@ export function createLimiter(mesh: Mesh<LimiterTopics>, onError: (error: unknow
 	return async (user) => {
 		try {
 			const [owner] = mesh.route(user);
-			return (await mesh.request(owner, 'count', user, { timeoutMs: 2_000 })).json();
+			return (await mesh.request(owner, 'count', user, { timeoutMs: TIMEOUT_MS })).json();
 		} catch (error) {
 			onError(error);
 			return count(user); // until the owner's failure is detected, each process counts for itself

@@ -1,12 +1,14 @@
 // The processes of the chat service behind a load balancer: starts, stops and replaces them, and reads their logs.
 
 import assert from 'node:assert/strict';
+import { TIMEOUT_MS } from '../../../examples/chat/src/limiter.ts';
 import type { Host } from '../../netns/support/namespaces.ts';
 import type { Target } from '../../soak/faults.ts';
 import { Balancer, DRAIN_MS, outcomeOf } from '../../support/balancer.ts';
 import { Running } from '../../support/running.ts';
 import { until } from '../../support/until.ts';
 import { Round, type Setup } from './plan.ts';
+import { starvationProbe, wasStarved } from './starvation.ts';
 
 export const REPORT_MS = 3_000;
 const WARN_LEVEL = 40;
@@ -29,6 +31,7 @@ export interface LogEntry {
 	readonly level: number;
 	readonly code?: string;
 	readonly event?: string;
+	readonly err?: { readonly message: string };
 }
 
 /** Requires every line to be JSON. */
@@ -67,7 +70,8 @@ export class Deployment {
 			DRAIN_MS: `${DRAIN_MS}`,
 			REPORT_MS: `${REPORT_MS}`,
 		};
-		const command = [process.execPath, ...(slowly ? ['--import', SLOW_DATABASE] : []), program];
+		const preloads = [starvationProbe(directory), ...(slowly ? [SLOW_DATABASE] : [])];
+		const command = [process.execPath, ...preloads.flatMap((url) => ['--import', url]), program];
 		const running = new Running('ip', ['netns', 'exec', host.namespace, ...command], { env, title: name });
 		const instance = { name, host, url: `http://${host.address}:3000`, startedAt: Date.now(), running };
 		this.instances.push(instance);
@@ -127,14 +131,20 @@ export class Deployment {
 		return this.instances.flatMap(logOf).some(({ event, time }) => event === 'suspect' && Math.abs(time - at) <= ms);
 	}
 
-	/** The warnings and errors since the last call. */
+	/** Whether the limiter has rightly timed out, because the machine did not run its process or the owner's. */
+	#isStarvedTimeout({ name }: Instance, { err, time }: LogEntry): boolean {
+		const [, owner] = /^(\S+) did not reply to "count" in time/.exec(err?.message ?? '') ?? [];
+		return owner !== undefined && wasStarved(this.#setup.directory, [name, owner], time - TIMEOUT_MS, time);
+	}
+
+	/** The warnings and errors since the last call, without timeouts that a starved process explains. */
 	readWarnings(): string[] {
 		return this.instances.flatMap((instance) => {
 			const log = logOf(instance);
 			const unread = log.slice(this.#linesRead.get(instance));
 			this.#linesRead.set(instance, log.length);
 			return unread
-				.filter(({ level }) => level >= WARN_LEVEL)
+				.filter((entry) => entry.level >= WARN_LEVEL && !this.#isStarvedTimeout(instance, entry))
 				.map((each) => `${instance.name}: ${JSON.stringify(each)}`);
 		});
 	}

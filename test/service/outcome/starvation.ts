@@ -1,0 +1,33 @@
+// Measures when a busy machine keeps a process of the service from running. A process that computes is not starved.
+
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** A request and its reply take four turns of two event loops, so they miss a timeout of 2 s only if one takes this long. */
+const STARVED_MS = 500;
+const TICK_MS = 50;
+
+const fileIn = (directory: string): string => join(directory, 'starvation.jsonl');
+
+/** A module for `--import` that records each period in which its process was late without using the CPU. */
+export function starvationProbe(directory: string): string {
+	const code = `import { appendFileSync } from 'node:fs';
+		const sample = () => ({ at: Date.now(), cpu: process.cpuUsage() });
+		let last = sample();
+		setInterval(() => {
+			const [from, to] = [last, (last = sample())];
+			const cpuMs = (to.cpu.user + to.cpu.system - from.cpu.user - from.cpu.system) / 1000;
+			if (to.at - from.at - cpuMs < ${STARVED_MS}) return;
+			const period = { name: process.env.NAME, from: from.at, to: to.at };
+			appendFileSync(${JSON.stringify(fileIn(directory))}, JSON.stringify(period) + '\\n');
+		}, ${TICK_MS}).unref();`;
+	return `data:text/javascript,${encodeURIComponent(code)}`;
+}
+
+/** Whether a process with one of the names was starved at some time between `since` and `until`. */
+export function wasStarved(directory: string, names: readonly unknown[], since: number, until: number): boolean {
+	const lines = existsSync(fileIn(directory)) ? readFileSync(fileIn(directory), 'utf8').split('\n').slice(0, -1) : [];
+	return lines
+		.map((line) => JSON.parse(line))
+		.some(({ name, from, to }) => names.includes(name) && from <= until && to >= since);
+}
