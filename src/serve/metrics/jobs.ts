@@ -1,6 +1,6 @@
 // Metrics of the jobs that a node has registered.
 
-import { JOB_REASONS } from '../../status/index.ts';
+import { JOB_REASONS, type JobStatus, type StatusSource } from '../../status/index.ts';
 import { each, type Metric, type Observed, one, type Sample } from './metric.ts';
 
 export const JOB_METRICS: readonly Metric[] = [
@@ -9,7 +9,8 @@ export const JOB_METRICS: readonly Metric[] = [
 		type: 'gauge',
 		help: 'Jobs registered on this node, by state and by the reason for waiting. Absent without jobs.',
 		labels: ['state', 'reason'],
-		read({ status: { jobs } }) {
+		read({ status }) {
+			const jobs = jobsOf(status);
 			if (jobs === undefined) return [];
 			return Object.entries(JOB_REASONS).flatMap(([state, reasons]) =>
 				reasons.map((reason) => ({
@@ -24,7 +25,10 @@ export const JOB_METRICS: readonly Metric[] = [
 		type: 'gauge',
 		help: 'Jobs that should run and do not, as this node knows. A hand-over does not count. Absent without jobs.',
 		labels: [],
-		read: ({ status: { jobs } }) => (jobs ? one(jobs.filter(({ downSince }) => downSince !== undefined).length) : []),
+		read({ status }) {
+			const down = jobsOf(status)?.filter(({ downSince }) => downSince !== undefined);
+			return down ? one(down.length) : [];
+		},
 	},
 	{
 		name: 'gossip_schedule_due_times_total',
@@ -52,6 +56,20 @@ export const JOB_METRICS: readonly Metric[] = [
 
 /** One series for all schedules, because there can be any number of keys. */
 function dueTime({ status }: Observed, field: 'lastDueAt' | 'nextDueAt', pick: typeof Math.max): readonly Sample[] {
-	const times = (status.jobs ?? []).flatMap(({ schedule }) => schedule?.[field] ?? []).map(Date.parse);
+	const times = (jobsOf(status) ?? []).flatMap(({ schedule }) => schedule?.[field] ?? []).map(Date.parse);
 	return times.length === 0 ? [] : one(times.reduce((a, b) => pick(a, b)) / 1_000);
+}
+
+const MANY_JOBS = 1_000;
+const REUSE_MS = 1_000;
+const recent = new WeakMap<StatusSource, { readonly at: number; readonly jobs: readonly JobStatus[] }>();
+
+/** The metrics of one scrape are read separately, and share a list that takes milliseconds to build. */
+function jobsOf(status: StatusSource): StatusSource['jobs'] {
+	const before = recent.get(status);
+	if (before && status.now() - before.at < REUSE_MS) return before.jobs;
+	const { jobs } = status;
+	if (jobs && jobs.length >= MANY_JOBS) recent.set(status, { at: status.now(), jobs });
+	else recent.delete(status);
+	return jobs;
 }
