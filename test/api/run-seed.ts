@@ -11,9 +11,18 @@ import { readiness } from './areas/readiness.ts';
 import { requests } from './areas/requests.ts';
 import { serfEvents } from './areas/serf-events.ts';
 import { runHistory, runRollouts } from './histories.ts';
-import { NodeWorld } from './world.ts';
+import { type Area, NodeWorld } from './world.ts';
 
-const AREAS = [requests, readiness, jobs, events, leave, serfEvents, messages, groups];
+const AREAS: readonly ((world: NodeWorld) => Area)[] = [
+	requests,
+	readiness,
+	jobs,
+	events,
+	leave,
+	serfEvents,
+	messages,
+	groups,
+];
 const KEYS = Array.from({ length: 8 }, (_, i) => `user:${i}`);
 /** An unconfirmed suspicion lasts 30 s, and so do the intervals of name resolution and push/pull. */
 const RECOVERY_MS = 150_000;
@@ -40,7 +49,8 @@ export async function runSeed(seed: number, onTrace?: (trace: readonly string[])
 	}).finally(() => onTrace?.(trace));
 }
 
-async function recover(world: NodeWorld): Promise<void> {
+/** Waits until all views agree, and runs the checks of all areas. */
+export async function recover(world: NodeWorld): Promise<void> {
 	const converge = (): Promise<void> => world.eventually('routes-agree', RECOVERY_MS, () => disagreement(world));
 	await converge();
 	// A probe that began during a fault can still fail.
