@@ -26,6 +26,8 @@ export interface Attached {
 /** A global symbol, because a bundler can load this module twice, and a topic has only one handler. */
 const HUBS = Symbol.for('longbow-mesh.socket.io');
 
+const MISSED_WARNING_MS = 10_000;
+
 /** The hub lives as long as the node. */
 export function hubOf(mesh: Mesh, key: string): Hub {
 	const node: NodeInternals & { [HUBS]?: Map<string, Hub> } = internalsOf(mesh);
@@ -48,6 +50,8 @@ export class Hub {
 	readonly rollCall: RollCall;
 	readonly #uid = randomUid();
 	readonly #namespaces = new Map<string, Set<Attached>>();
+	/** Whether `missed` has recurred since its last warning; undefined once that interval has ended. */
+	#missedAgain: boolean | undefined;
 
 	constructor(mesh: Mesh, key: string) {
 		this.mesh = mesh;
@@ -69,6 +73,7 @@ export class Hub {
 		});
 		mesh.on('dead', (member) => this.#forget(member));
 		mesh.on('leave', (member) => this.#forget(member));
+		mesh.on('missed', ({ from }) => this.#warnOfMissed(from));
 		for (const member of mesh.members) this.#greet(member);
 	}
 
@@ -113,6 +118,21 @@ export class Hub {
 		const roster = { type: Type.roster, data: { uids: adapters.map(({ uid }) => uid) } };
 		void this.mesh.send(from, this.topic, encodePayload({ uid: this.#uid, nsp }, roster, message.data.requestId));
 		for (const adapter of adapters) adapter.run(from, this.topic, message);
+	}
+
+	/** Warns at most once per interval. Events in between cause one more warning at its end. */
+	#warnOfMissed(from = 'other servers'): void {
+		if (this.#missedAgain !== undefined) {
+			this.#missedAgain = true;
+			return;
+		}
+		this.#missedAgain = false;
+		this.outbox.warn(`this Socket.IO server and its clients may have missed events from ${from}`);
+		this.scope.after(MISSED_WARNING_MS, () => {
+			const isDue = this.#missedAgain;
+			this.#missedAgain = undefined;
+			if (isDue) this.#warnOfMissed();
+		});
 	}
 
 	#greet(member: Member): void {
