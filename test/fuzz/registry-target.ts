@@ -35,14 +35,13 @@ function run(bytes: Uint8Array): void {
 		for (const stored of after) reported.add(stored);
 	};
 	const own = { lines: new Map([[1, '[1,1,"a"]']]), number: 1 };
-	const ignored = { send: async () => undefined, follow: () => true, warn: () => undefined };
+	const ignored = { send: async () => undefined, follow: () => true, warnUnsynced: () => undefined, subject: '' };
 	const peer = new Peer({ scope, read: true, own, held, report, ...ignored }, 'b');
-	peer.processId = 1;
 	for (const text of Buffer.from(bytes).toString('latin1').split('\0')) {
 		const record = decodeRegistryRecord(Buffer.from(text, 'latin1'));
-		if (record) peer.receive(record);
+		if (record) peer.receive(1, record);
 	}
-	const listed = [...(peer.listed?.byKey.keys() ?? [])].flatMap((key) => [...peer.listed!.get(key)]);
+	const listed = [...(peer.listed?.byKey.keys() ?? [])].flatMap((key) => peer.listed!.get(key));
 	if (listed.length !== reported.size) throw new Error(`lists ${listed.length} of ${reported.size} entries`);
 	peer.end();
 	if (held.bytes !== 0 || reported.size > 0) throw new Error(`holds ${held.bytes} bytes after the end`);

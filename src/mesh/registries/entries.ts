@@ -18,9 +18,9 @@ export class Entries {
 		this.#idPrefix = `${processId.toString(36)}-`;
 	}
 
-	get(key: string): Iterable<RegistryEntry> {
+	get(key: string): RegistryEntry[] {
 		const found = this.byKey.get(key);
-		return found instanceof Set ? found : found ? [found] : [];
+		return found instanceof Set ? [...found] : found ? [found] : [];
 	}
 
 	/** Returns what was removed and added. An entry that `earlier` has too keeps its identity. */
@@ -30,10 +30,9 @@ export class Entries {
 		let added = earlier?.byId.get(id);
 		if (added?.number !== number)
 			added = { entry: { id: this.#idPrefix + id.toString(36), member: this.member, key, value }, number, bytes };
-		const { entry } = added;
-		const found = this.byKey.get(entry.key);
-		if (found instanceof Set) found.add(entry);
-		else this.byKey.set(entry.key, found ? new Set([found, entry]) : entry);
+		const found = this.byKey.get(added.entry.key);
+		if (found instanceof Set) found.add(added.entry);
+		else this.byKey.set(added.entry.key, found ? new Set([found, added.entry]) : added.entry);
 		this.byId.set(id, added);
 		this.bytes += added.bytes;
 		return [removed, [added]];

@@ -8,17 +8,17 @@ import { MeshError } from '../errors.ts';
 import { Entries } from './entries.ts';
 import { PATIENCE_MS, Peer, type PeerHost } from './peer.ts';
 import { decodeLine, encodeRecord, REGISTRY_LIMITS } from './protocol.ts';
-import type { Registry, RegistryEntry, RegistryHandle } from './registry.ts';
+import type { Registry, RegistryChange, RegistryEntry, RegistryHandle } from './registry.ts';
 import type { Listener, Reporter } from './reporter.ts';
 
 export interface RegistryParts extends Pick<PeerHost, 'scope' | 'held'> {
 	readonly machine: Memberlist;
 	readonly channelHub: ChannelHub;
 	readonly reporter: Reporter;
-	ready(registry: Registry): Promise<void>;
 }
 
 export class OpenRegistry implements Registry {
+	readonly ready: Registry['ready'];
 	readonly read: boolean;
 	readonly peers: Map<string, Peer> = new Map();
 	readonly #name: string;
@@ -27,21 +27,23 @@ export class OpenRegistry implements Registry {
 	readonly #entries: Entries;
 	readonly #listeners = new Set<Listener>();
 
-	constructor(name: string, read: boolean, parts: RegistryParts) {
+	constructor(name: string, read: boolean, parts: RegistryParts, ready: Registry['ready']) {
 		const { scope, channelHub, machine, reporter } = parts;
+		this.ready = ready;
 		this.read = read;
 		this.#name = name;
 		this.#parts = parts;
 		this.#entries = new Entries(machine.config.name, channelHub.channels.port.processId);
 		this.#host = {
 			...parts,
+			subject: `the registry ${JSON.stringify(name)}`,
 			read,
 			own: { lines: new Map(), number: 0 },
 			send: (to, ...record) =>
 				scope.isClosed ? Promise.resolve() : channelHub.send(Kind.registry, to, encodeRecord(name, ...record)),
 			report: (before, after) => reporter.add(this.#listeners, before, after),
 			follow: (member) => this.follow(member),
-			warn: (problem, member) => this.#warn(problem, member),
+			warnUnsynced: (member) => this.#warnUnsynced(member),
 		};
 		this.reset();
 	}
@@ -64,26 +66,24 @@ export class OpenRegistry implements Registry {
 	}
 
 	add(key: string, value?: unknown): RegistryHandle {
-		const keyText = JSON.stringify(checkKey('add', key));
+		checkKey('add', key);
 		// Before the id is chosen, because `toJSON` can run any code.
-		const content = `,${keyText}${valueText('add', value)}`;
+		const content = contentOf('add', key, value);
 		const id = this.#host.own.number + 1;
 		this.#write(id, content);
 		const change = (next: string): void => void (this.#entries.byId.has(id) && this.#write(id, next));
-		return { update: (next) => change(`,${keyText}${valueText('update', next)}`), remove: () => change('') };
+		return { update: (next) => change(contentOf('update', key, next)), remove: () => change('') };
 	}
 
 	get(key: string): RegistryEntry[] {
 		checkKey('get', key);
-		const found: RegistryEntry[] = [];
-		for (const list of this.#lists()) for (const entry of list.get(key)) found.push(entry);
-		return found;
+		return ([] as RegistryEntry[]).concat(...this.#lists().map((list) => list.get(key)));
 	}
 
 	members(key: string): string[] {
 		checkKey('members', key);
-		const lists = this.#lists().filter(({ byKey }) => byKey.has(key));
-		return lists.map(({ member }) => member).sort();
+		const names = this.#lists().flatMap(({ member, byKey }) => (byKey.has(key) ? member : []));
+		return names.sort();
 	}
 
 	keys(): string[] {
@@ -92,24 +92,19 @@ export class OpenRegistry implements Registry {
 		return [...keys];
 	}
 
-	on(event: 'change', listener: Listener): () => void {
+	on(event: 'change', listener: (change: RegistryChange) => unknown): () => void {
 		if (event !== 'change') throw new TypeError(`on: ${inspect(event)} is not change, the only event of a registry`);
 		if (typeof listener !== 'function')
 			throw new TypeError(`on: ${inspect(listener)} is not a listener, for example on('change', console.log)`);
-		// A wrapper, so that the same function can be registered several times.
-		const own: Listener = (change) => listener(change);
+		// The wrapper never throws, and lets the same function be registered several times.
+		const own: Listener = async (change) => listener(change);
 		this.#listeners.add(own);
 		return () => void this.#listeners.delete(own);
 	}
 
-	ready(): Promise<void> {
-		return this.#parts.ready(this);
-	}
-
 	/** Removes all copies, and starts an exchange with each member. */
 	reset(): void {
-		for (const peer of this.peers.values()) peer.end();
-		this.peers.clear();
+		for (const name of this.peers.keys()) this.follow(name, true);
 		for (const { name } of this.#parts.machine.members()) this.follow(name);
 	}
 
@@ -131,34 +126,23 @@ export class OpenRegistry implements Registry {
 	}
 
 	#lists(): Entries[] {
-		const lists = [this.#entries];
-		for (const { listed } of this.peers.values()) if (listed) lists.push(listed);
-		return lists;
+		return [this.#entries, ...[...this.peers.values()].flatMap(({ listed }) => listed ?? [])];
 	}
 
-	#warn(problem: 'full' | 'unsynced', member: string): void {
-		const { scope } = this.#parts;
-		const subject = `the registry ${JSON.stringify(this.#name)}`;
-		if (problem === 'full') {
-			const advice = `a node holds at most ${REGISTRY_LIMITS.heldBytes} bytes; use fewer entries, or { read: false }`;
-			scope.warn('MESH_REGISTRY_FULL', `${subject} has no room for the entries of ${member}: ${advice}`);
-			return;
-		}
+	#warnUnsynced(member: string): void {
+		const { scope, subject } = this.#host;
 		// Members that were lost together share one warning.
 		const soon = scope.runtime.clock.now() + 1_000;
 		const overdue = [...this.peers.values()].filter(({ isSynced, warnAt = soon }) => !isSynced && warnAt < soon);
 		for (const peer of overdue) peer.warnAt = Number.POSITIVE_INFINITY;
 		const names = overdue.length > 1 ? `${member} and ${overdue.length - 1} more` : member;
-		const advice = 'entries may be missing or stale; check the network between them with longbow-mesh doctor';
-		scope.warn(
-			'MESH_REGISTRY_UNSYNCED',
-			`${subject} is unsynced with ${names} for ${PATIENCE_MS / 1_000} s: ${advice}`,
-		);
+		const problem = `${subject} has been unsynced with ${names} for ${PATIENCE_MS / 1_000} s, so entries may be stale`;
+		scope.warn('MESH_REGISTRY_UNSYNCED', `${problem}; check the network between them with longbow-mesh doctor`);
 	}
 
 	/** `content` is the key and the value, each after a comma; empty for a removal. */
 	#write(id: number, content: string): void {
-		const { own, report, send } = this.#host;
+		const { own, report, send, subject } = this.#host;
 		const before = this.#entries.byId.get(id);
 		if (before && own.lines.get(id) === `[${before.number},${id}${content}]`) return;
 		const text = `[${own.number + 1},${id}${content}]`;
@@ -166,9 +150,8 @@ export class OpenRegistry implements Registry {
 		const line = decodeLine(text);
 		const bytes = this.#entries.bytes - (before?.bytes ?? 0) + line.bytes;
 		if (content && bytes > REGISTRY_LIMITS.ownBytes) {
-			const problem = `the entries of this process in the registry ${JSON.stringify(this.#name)} would take ${bytes} bytes`;
-			const advice = `the limit is ${REGISTRY_LIMITS.ownBytes}; remove entries, or store smaller values`;
-			throw new MeshError('MESH_REGISTRY_FULL', `${problem}, but ${advice}`);
+			const problem = `${subject} takes ${REGISTRY_LIMITS.ownBytes} bytes from one process, not ${bytes}`;
+			throw new MeshError('MESH_REGISTRY_FULL', `${problem}; remove entries, or store smaller values`);
 		}
 		own.number++;
 		if (content) own.lines.set(id, text);
@@ -180,17 +163,16 @@ export class OpenRegistry implements Registry {
 	}
 }
 
-function checkKey(method: string, key: unknown): string {
+function checkKey(method: string, key: unknown): void {
 	if (typeof key !== 'string') throw new TypeError(`${method}: the key ${inspect(key)} is not a string`);
-	return key;
 }
 
-function valueText(method: string, value: unknown): string {
-	if (value === undefined) return '';
+function contentOf(method: string, key: string, value: unknown): string {
+	if (value === undefined) return `,${JSON.stringify(key)}`;
 	const text: string | undefined = JSON.stringify(value);
 	const kind = Object.prototype.toString.call(value).slice(8, -1);
 	// JSON turns a Map, an error or a promise without `await` into an empty object.
 	if (text === undefined || ArrayBuffer.isView(value) || (text === '{}' && kind !== 'Object'))
 		throw new TypeError(`${method}: a value of type ${kind} cannot be stored; use a JSON value`);
-	return `,${text}`;
+	return `,${JSON.stringify(key)},${text}`;
 }

@@ -17,6 +17,7 @@ const memoryOf = (entries?: Entries): number => (entries ? entries.bytes + 256 *
 
 export interface PeerHost {
 	readonly scope: Scope;
+	readonly subject: string;
 	readonly read: boolean;
 	/** The last change of each entry of this process, and the number of the latest. */
 	readonly own: { readonly lines: Map<number, string>; number: number };
@@ -26,7 +27,7 @@ export interface PeerHost {
 	report(before: Iterable<Stored>, after: Iterable<Stored>): void;
 	/** Compares the peer with the member's record, and returns whether that has a process id. */
 	follow(name: string): boolean;
-	warn(problem: 'full' | 'unsynced', name: string): void;
+	warnUnsynced(name: string): void;
 }
 
 export class Peer {
@@ -36,7 +37,7 @@ export class Peer {
 	listed: Entries | undefined;
 	/** The member's session, while it gets the changes of this process. */
 	served: { readonly session: number; isComplete: boolean } | undefined;
-	/** Undefined unless the peer is being watched. */
+	/** Set while `watch` runs. */
 	warnAt: Instant | undefined;
 	readonly #host: PeerHost;
 	#session = 0;
@@ -62,14 +63,14 @@ export class Peer {
 
 	/** Rule 1: one exchange repairs both directions, because the other side may have noticed nothing. */
 	async watch(delayMs: number): Promise<void> {
-		const { scope, read, follow, warn } = this.#host;
+		const { scope, read, follow, warnUnsynced } = this.#host;
 		if (this.warnAt !== undefined) return;
 		this.warnAt = scope.runtime.clock.now() + PATIENCE_MS;
 		let queued: Promise<unknown> | undefined;
 		for (await scope.sleep(delayMs); !scope.isClosed && !this.#hasEnded; await scope.sleep(RETRY_MS)) {
 			// A process id can arrive or change without an event.
 			if ((follow(this.name) && this.isSynced) || this.#hasEnded) break;
-			if (!this.isSynced && scope.runtime.clock.now() >= this.warnAt) warn('unsynced', this.name);
+			if (!this.isSynced && scope.runtime.clock.now() >= this.warnAt) warnUnsynced(this.name);
 			if (this.#needsExchange)
 				queued ??= this.#send({ type: 'open', session: this.#session, read }).then(() => (queued = undefined));
 		}
@@ -89,7 +90,10 @@ export class Peer {
 		this.#list(undefined);
 	}
 
-	receive(record: RegistryRecord): void {
+	/** Ignores other processes with the name. A successor repeats its `open` until this node knows of it. */
+	receive(processId: number, record: RegistryRecord): void {
+		this.processId ??= processId;
+		if (processId !== this.processId) return;
 		const { read } = this.#host;
 		const isForSession = 'to' in record && record.to === this.#session;
 		if (record.type === 'change') for (const line of record.lines) this.#change(line);
@@ -129,7 +133,7 @@ export class Peer {
 	/** Rule 3: only the next number is applied. */
 	#change(line: Line): void {
 		if (this.#number === undefined) return;
-		if (line.number !== ++this.#number) this.#reload();
+		if (line.number !== ++this.#number) this.#newSession();
 		else if (this.#staged) this.#staged.entries.apply(line);
 		else this.#host.report(...this.listed!.apply(line));
 	}
@@ -142,7 +146,7 @@ export class Peer {
 			for (const line of lines) staged.entries.apply(line, this.listed);
 			this.#count();
 			if (last && this.#staged) this.#list(staged.entries);
-		} else this.#reload();
+		} else this.#newSession();
 	}
 
 	#list(entries: Entries | undefined): void {
@@ -154,24 +158,22 @@ export class Peer {
 
 	/** A copy that grows beyond a limit is removed, because a part of it is no state that its owner has had. */
 	#count(): void {
-		const { held, scope, warn } = this.#host;
+		const { held, scope, subject } = this.#host;
 		const growth = memoryOf(this.listed) + memoryOf(this.#staged?.entries) - this.#heldBytes;
 		const { bytes = 0 } = this.#staged?.entries ?? this.listed ?? {};
 		this.#heldBytes += growth;
 		held.bytes += growth;
 		if (growth <= 0 || (held.bytes <= REGISTRY_LIMITS.heldBytes && bytes <= REGISTRY_LIMITS.ownBytes)) return;
-		this.#newSession();
+		this.#newSession(false);
 		this.#list(undefined);
-		scope.after(PATIENCE_MS, () => !this.isSynced && this.#reload());
-		warn('full', this.name);
+		scope.after(PATIENCE_MS, () => !this.isSynced && this.#newSession());
+		const advice = 'use fewer or smaller entries, or { read: false }';
+		scope.warn('MESH_REGISTRY_FULL', `${subject} has no room for the entries of ${this.name}; ${advice}`);
 	}
 
-	#reload(): void {
-		this.#newSession();
-		this.#needsExchange = true;
-	}
-
-	#newSession(): void {
+	/** An exchange then requests a snapshot. */
+	#newSession(needsExchange = true): void {
+		this.#needsExchange ||= needsExchange;
 		this.#session = this.#host.scope.runtime.random.uint32();
 		this.#number = undefined;
 		this.#staged = undefined;

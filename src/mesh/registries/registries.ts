@@ -20,6 +20,8 @@ export class Registries {
 	readonly #parts: Parts;
 	/** Created with the first registry. */
 	#shared: (RegistryParts & { readonly byName: Map<string, OpenRegistry> }) | undefined;
+	/** Without its name, this node would not notice that the others have stopped sending to it. */
+	#hasName = true;
 
 	constructor(parts: Parts) {
 		this.#parts = parts;
@@ -36,19 +38,14 @@ export class Registries {
 
 	open(name: string, options: RegistryOptions = {}): Registry {
 		const read = checkRegistry(name, options);
-		if (!supports(this.#parts.machine.self, 'registries'))
+		const { scope, machine } = this.#parts;
+		if (!supports(machine.self, 'registries'))
 			throw new TypeError("registry is not supported with compat: 'serf' or extensions: false; remove that option");
-		this.#shared ??= {
-			...this.#parts,
-			byName: new Map(),
-			held: { bytes: 0 },
-			reporter: new Reporter(this.#parts.scope),
-			ready: (registry) => this.ready({}, registry),
-		};
+		this.#shared ??= { ...this.#parts, byName: new Map(), held: { bytes: 0 }, reporter: new Reporter(scope) };
 		const { byName } = this.#shared;
 		if (!byName.has(name) && byName.size === REGISTRY_LIMITS.open)
 			throw new RangeError(`registry: ${inspect(name)} exceeds the limit of ${byName.size} registries; use keys`);
-		const registry = byName.get(name) ?? new OpenRegistry(name, read, this.#shared);
+		const registry = byName.get(name) ?? new OpenRegistry(name, read, this.#shared, () => this.ready({}, name));
 		if (registry.read !== read)
 			throw new TypeError(`registry: ${inspect(name)} is open with read: ${!read}; pass the same option each time`);
 		byName.set(name, registry);
@@ -56,12 +53,12 @@ export class Registries {
 	}
 
 	/** Waits as described at `Mesh.ready`. */
-	async ready(options: Parameters<ReadinessWatch['wait']>[0], only?: Registry): Promise<void> {
+	async ready(options: Parameters<ReadinessWatch['wait']>[0], only?: string): Promise<void> {
 		const { scope, readiness } = this.#parts;
 		await readiness.wait(options);
 		const until = scope.runtime.clock.now() + READY_MS;
-		const isWaiting = (): boolean => (only ? [only] : this.#all()).some(({ unsynced }) => unsynced.length > 0);
-		while (isWaiting() && scope.runtime.clock.now() < until) {
+		const awaited = only ? [this.#shared!.byName.get(only)!] : this.#all();
+		while (awaited.some(({ unsynced }) => unsynced.length > 0) && scope.runtime.clock.now() < until) {
 			await scope.sleep(POLL_MS);
 			await readiness.wait({ signal: options?.signal });
 		}
@@ -69,13 +66,11 @@ export class Registries {
 
 	/** Called during a step, so entries are removed before the listeners of the event run. */
 	note(event: MeshEvent): void {
-		if (this.#shared === undefined) return;
-		for (const registry of this.#all()) {
-			if (event.type === 'state' || event.type === 'update' || event.type === 'restart')
-				registry.follow(event.member.name, !isLive(event.member));
-			// The others send their changes to the process that has won the name.
-			if (event.type === 'conflict' && event.lost) registry.reset();
-		}
+		const hadName = this.#hasName;
+		if (event.type === 'refuted' || (event.type === 'conflict' && event.lost)) this.#hasName = event.type === 'refuted';
+		if (this.#hasName !== hadName) for (const registry of this.#all()) registry.reset();
+		if (this.#shared && (event.type === 'state' || event.type === 'update' || event.type === 'restart'))
+			for (const registry of this.#all()) registry.follow(event.member.name, !isLive(event.member));
 	}
 
 	#all(): OpenRegistry[] {
@@ -86,17 +81,12 @@ export class Registries {
 		const { channelHub } = this.#parts;
 		const record = decodeRegistryRecord(bytes.subarray(RECORD_HEADER_BYTES));
 		const registry = record && this.#shared?.byName.get(record.registry);
-		const peer = registry?.peers.get(from.name);
-		if (peer) peer.processId ??= from.processId;
-		// Other processes with the name are ignored. A successor repeats its `open` until this node knows of it.
-		if (record === undefined) channelHub.channels.port.countRejected('bad-field');
-		else if (peer?.processId === from.processId) peer.receive(record);
-		else if (!registry && record.type === 'open')
-			void channelHub.send(
-				Kind.registry,
-				[from],
-				encodeRecord(record.registry, { type: 'decline', to: record.session }),
-			);
+		if (!record) channelHub.channels.port.countRejected('bad-field');
+		else if (registry && this.#hasName) registry.peers.get(from.name)?.receive(from.processId, record);
+		else if (!registry && record.type === 'open') {
+			const decline = encodeRecord(record.registry, { type: 'decline', to: record.session });
+			void channelHub.send(Kind.registry, [from], decline);
+		}
 		// Before the next record, which may be a message about this change.
 		this.#shared?.reporter.report();
 	}

@@ -10,13 +10,12 @@ import type { RegistryChange, RegistryEntry } from './registry.ts';
 /** Longer turns would delay the acks of probes. */
 const TURN_MS = 4;
 
-export type Listener = (change: RegistryChange) => unknown;
+export type Listener = (change: RegistryChange) => Promise<unknown>;
 
 export class Reporter {
 	readonly #scope: Scope;
 	readonly #queue = new Fifo<{ readonly steps: Iterator<void>; readonly size: number }>();
 	#size = 0;
-	#isBusy = false;
 	#awaitsTurn = false;
 
 	constructor(scope: Scope) {
@@ -26,24 +25,18 @@ export class Reporter {
 	/** Reports that `after` has replaced `before` to the listeners of this moment, after the caller's code. */
 	add(listeners: ReadonlySet<Listener>, before: Iterable<Stored>, after: Iterable<Stored>): void {
 		if (listeners.size === 0) return;
-		const [removed, added, present] = [[...before], [...after], [...listeners]];
-		const steps = difference(removed, added, (change) => {
-			for (const listener of present) if (listeners.has(listener)) void this.#call(listener, change);
-		});
+		const [removed, added] = [[...before], [...after]];
 		const size = 1 + removed.length + added.length;
-		this.#queue.push({ steps, size });
+		this.#queue.push({ steps: this.#steps(listeners, [...listeners], removed, added), size });
 		this.#size += size;
 		if (this.#queue.length === 1) detached(() => void Promise.resolve().then(() => this.report()));
 	}
 
 	report(): void {
-		if (this.#isBusy) return;
 		const { runtime } = this.#scope;
 		const until = runtime.clock.now() + (this.#awaitsTurn ? 0 : TURN_MS);
-		this.#isBusy = true;
 		while (this.#size > REGISTRY_LIMITS.unreported || (this.#size > 0 && runtime.clock.now() < until))
 			if (this.#queue.at(0)!.steps.next().done) this.#size -= this.#queue.shift().size;
-		this.#isBusy = false;
 		if (this.#size === 0 || this.#awaitsTurn) return;
 		this.#awaitsTurn = true;
 		runtime.afterIo(() => {
@@ -52,27 +45,22 @@ export class Reporter {
 		});
 	}
 
-	async #call(listener: Listener, change: RegistryChange): Promise<void> {
-		try {
-			const result = listener(change);
-			if (typeof result === 'object') await result;
-		} catch (error) {
-			this.#scope.warnOfFailure('a listener of a registry', error);
+	/** Pauses after each entry and each key. */
+	*#steps(listeners: ReadonlySet<Listener>, present: Listener[], before: Stored[], after: Stored[]): Generator<void> {
+		const changes = new Map<string, { key: string; added: RegistryEntry[]; removed: RegistryEntry[] }>();
+		const note = (list: 'added' | 'removed', { entry }: Stored): void => {
+			const change = changes.get(entry.key) ?? { key: entry.key, added: [], removed: [] };
+			changes.set(entry.key, change);
+			change[list].push(entry);
+		};
+		const gone = new Set<Stored>();
+		for (const stored of before) yield void gone.add(stored);
+		for (const stored of after) yield void (gone.delete(stored) || note('added', stored));
+		for (const stored of gone) yield note('removed', stored);
+		const warn = (error: unknown): void => this.#scope.warnOfFailure('a listener of a registry', error);
+		for (const change of changes.values()) {
+			for (const listener of present) if (listeners.has(listener)) listener(change).catch(warn);
+			yield;
 		}
 	}
-}
-
-/** Reports each key whose entries differ, and pauses after each entry and each key. */
-function* difference(before: readonly Stored[], after: readonly Stored[], report: Listener): Generator<void> {
-	const changes = new Map<string, { key: string; added: RegistryEntry[]; removed: RegistryEntry[] }>();
-	const note = (list: 'added' | 'removed', { entry }: Stored): void => {
-		const change = changes.get(entry.key) ?? { key: entry.key, added: [], removed: [] };
-		changes.set(entry.key, change);
-		change[list].push(entry);
-	};
-	const gone = new Set<Stored>();
-	for (const stored of before) yield void gone.add(stored);
-	for (const stored of after) yield void (gone.delete(stored) || note('added', stored));
-	for (const stored of gone) yield note('removed', stored);
-	for (const change of changes.values()) yield void report(change);
 }
