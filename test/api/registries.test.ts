@@ -1,0 +1,55 @@
+// The first seeds of the registry search, and proof that it fails when a rule of the protocol is removed.
+
+import { expect, it } from 'vitest';
+import { IS_SLOW_SUITE } from '../support/slow.ts';
+import { importEdited } from '../support/without.ts';
+import { runRegistrySeed } from './registry-seed.ts';
+
+/** Even seeds load a release from the git history, which `npm test` does not need. */
+const SEEDS = IS_SLOW_SUITE ? Array.from({ length: 20 }, (_, i) => i + 1) : [1, 3];
+const MUTANT_SEEDS_MAX = 200;
+
+const MUTANTS: readonly [rule: string, invariants: RegExp, find: string, replace: string][] = [
+	[
+		'1: an exchange repairs both directions',
+		/entries-converge|changes-precede-messages/,
+		"if (record.type !== 'decline' && record.read)",
+		"if (record.type === 'open' && record.read)",
+	],
+	['1: an exchange is retried', /entries-converge/, '.then(() => (queued = undefined))', ''],
+	[
+		'2: a new session gets a snapshot',
+		/entries-converge/,
+		'if (session === this.served?.session) return;',
+		'if (this.served) return;',
+	],
+	['3: only the next change is applied', /copy-is-owners-state/, 'line.number !== ++this.#number', '!++this.#number'],
+	[
+		'3: changes are queued at once',
+		/changes-precede-messages/,
+		"void send(readers, { type: 'change' }, [text]);",
+		"queueMicrotask(() => send(readers, { type: 'change' }, [text]));",
+	],
+	['4: a lost record is repaired', /entries-converge|changes-precede-messages/, '?.dropped();', ';'],
+	['5: a death ends the copy', /entries-end-with-process/, '(!isPeer || hasRestarted) &&', 'hasRestarted &&'],
+	[
+		'5: a restart ends the copy',
+		/entries-end-with-process|entries-converge/,
+		'(!isPeer || hasRestarted) &&',
+		'!isPeer &&',
+	],
+	['that ready waits', /ready-has-entries/, 'while (awaited.some(', 'while ([].some('],
+];
+
+it.each(SEEDS)('seed %i breaks no invariant of registries', async (seed) => {
+	await expect(runRegistrySeed(seed)).resolves.toBeUndefined();
+});
+
+it.runIf(IS_SLOW_SUITE).each(MUTANTS)('without rule %s, the search breaks %s', async (_, invariants, find, replace) => {
+	const edits = [{ find, replace }];
+	const mutant = await importEdited<{ runRegistrySeed: typeof runRegistrySeed }>('../test/api/registry-seed.ts', edits);
+	const search = async (): Promise<void> => {
+		for (let seed = 1; seed <= 2 * MUTANT_SEEDS_MAX; seed += 2) await mutant.runRegistrySeed(seed);
+	};
+	await expect(search()).rejects.toThrow(new RegExp(`\\[(${invariants.source})\\]`));
+});
