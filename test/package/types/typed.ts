@@ -146,7 +146,7 @@ createHandler(mesh);
 createAdapter(mesh);
 metricsText(mesh);
 registerMetrics(mesh, null!);
-export const untyped: Mesh = mesh;
+const untyped: Mesh = mesh;
 export const typedAgain: Mesh<Topics> = untyped;
 export const some: Pick<Mesh, 'publish' | 'send' | 'subscribe' | 'handle' | 'request' | 'query'> = mesh;
 export const inferred: Awaited<ReturnType<typeof createMesh>> = mesh;
