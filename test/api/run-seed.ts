@@ -8,6 +8,7 @@ import { jobs } from './areas/jobs.ts';
 import { leave } from './areas/leave.ts';
 import { messages } from './areas/messages.ts';
 import { readiness } from './areas/readiness.ts';
+import { registries } from './areas/registries.ts';
 import { requests } from './areas/requests.ts';
 import { serfEvents } from './areas/serf-events.ts';
 import { runHistory, runRollouts } from './histories.ts';
@@ -22,6 +23,7 @@ const AREAS: readonly ((world: NodeWorld) => Area)[] = [
 	serfEvents,
 	messages,
 	groups,
+	registries,
 ];
 const KEYS = Array.from({ length: 8 }, (_, i) => `user:${i}`);
 /** An unconfirmed suspicion lasts 30 s, and so do the intervals of name resolution and push/pull. */

@@ -1,8 +1,10 @@
 // Searches seeds for a broken invariant of the API: `npm run search -- --from 1 --count 5000`, or `--seed 7` for one trace.
 // `--jobs` selects the shorter histories that check the exclusion of jobs, and `--schedules` those of due times and idle jobs.
+// `--registries` adds name conflicts and released members to the checks of registries, which all usual histories have.
 
 import { parseArgs } from 'node:util';
 import { runJobSeed } from './job-seed.ts';
+import { runRegistrySeed } from './registry-seed.ts';
 import { runSeed } from './run-seed.ts';
 import { runScheduleSeed } from './schedule-seed.ts';
 
@@ -13,6 +15,7 @@ const { values } = parseArgs({
 		seed: { type: 'string' },
 		jobs: { type: 'boolean' },
 		schedules: { type: 'boolean' },
+		registries: { type: 'boolean' },
 		bail: { type: 'boolean' },
 	},
 });
@@ -20,7 +23,13 @@ const first = Number(values.seed ?? values.from);
 const count = values.seed === undefined ? Number(values.count) : 1;
 if (!Number.isInteger(first) || !(count >= 1)) throw new RangeError('--from, --count and --seed take whole numbers');
 
-const run = values.schedules ? runScheduleSeed : values.jobs ? runJobSeed : runSeed;
+const run = values.registries
+	? runRegistrySeed
+	: values.schedules
+		? runScheduleSeed
+		: values.jobs
+			? runJobSeed
+			: runSeed;
 let seed = first;
 let failures = 0;
 
