@@ -62,6 +62,8 @@ export class Memberlist {
 	onProbe?: (member: string, answer: ProbeAnswer, rttMs: number) => void;
 	/** @internal Called when an attempt to join an address ends. It must not call `step`. */
 	onContact?: NonNullable<Observer['onContact']>;
+	/** @internal Called for each message that declares this node's name dead. It must not call `step`. */
+	onDeclaredDead?: NonNullable<Observer['onDeclaredDead']>;
 
 	/** @throws {RangeError} when packets are too short for a member's name and address. */
 	constructor(options: MemberlistOptions) {

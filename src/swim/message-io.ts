@@ -1,10 +1,24 @@
 // Commands and outputs for direct messages between members (X20: direct messages).
 
 /**
- * The kind byte of direct messages (X20) and channel records (X23). `batch` and `hello` are the direct messages that
- * carry a channel; later kinds exist only as records.
+ * The kind byte of direct messages (X20) and channel records (X23). Batches and hellos are the direct messages that
+ * carry a channel; the other kinds after `delegate` exist only as records.
  */
-export const Kind = { oneWay: 0, request: 1, reply: 2, delegate: 3, batch: 4, hello: 5, job: 6, registry: 7 } as const;
+export const Kind = {
+	oneWay: 0,
+	request: 1,
+	reply: 2,
+	delegate: 3,
+	batch: 4,
+	hello: 5,
+	job: 6,
+	registry: 7,
+	controlBatch: 8,
+	controlHello: 9,
+	dropped: 10,
+	lost: 11,
+	cancelled: 12,
+} as const;
 export type Kind = (typeof Kind)[keyof typeof Kind];
 
 /** The kind of a direct message. Backpressure applies only to published messages. */

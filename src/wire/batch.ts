@@ -16,6 +16,8 @@ export const BatchFlag = {
 	wrongProcess: 4,
 	/** The sender closes this link on purpose. */
 	closing: 8,
+	/** The sender holds records of the other direction back on purpose, so they must not expire. */
+	holding: 16,
 } as const;
 
 export interface BatchHeader {
@@ -25,7 +27,7 @@ export interface BatchHeader {
 	readonly to: number;
 	/** The other direction needs no retransmission before this position. */
 	readonly read: number;
-	/** The one-way messages of the other direction have reached their subscribers up to this position. */
+	/** No record of the other direction waits before this position. */
 	readonly delivered: number;
 	/** Position of the oldest message that the sender still holds. */
 	readonly oldest: number;
@@ -69,7 +71,7 @@ export function writeUint64(bytes: Uint8Array, at: number, value: number): void 
 	writeUint32(bytes, at + 4, value);
 }
 
-function readUint64(bytes: Uint8Array, at: number): number {
+export function readUint64(bytes: Uint8Array, at: number): number {
 	const value = readUint32(bytes, at) * 2 ** 32 + readUint32(bytes, at + 4);
 	if (value > Number.MAX_SAFE_INTEGER) throw new WireError('bad-field', `a batch with the position ${value}`);
 	return value;

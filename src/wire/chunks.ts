@@ -4,6 +4,7 @@ import { Buffer } from 'node:buffer';
 import { Fifo } from './fifo.ts';
 
 const SLAB_BYTES = 32_768;
+const BLOCK_BYTES = 8_192;
 let slab: ArrayBufferLike = new ArrayBuffer(0);
 let used = 0;
 
@@ -35,6 +36,8 @@ export class Chunks {
 	readonly #chunks = new Fifo<Uint8Array>();
 	/** Position in the first chunk. */
 	#at = 0;
+	/** The block of the last chunk, if `pushCopy` can extend that chunk. */
+	#block: Uint8Array | undefined;
 
 	get count(): number {
 		return this.#chunks.length;
@@ -44,6 +47,29 @@ export class Chunks {
 		if (chunk.length === 0) return;
 		this.#chunks.push(chunk);
 		this.length += chunk.length;
+		this.#block = undefined;
+	}
+
+	/** Joins the bytes with earlier copies, so that many small pieces need few objects and keep no other buffer alive. */
+	pushCopy(bytes: Uint8Array): void {
+		const block = this.#block;
+		const filled = block ? this.#chunks.at(this.count - 1)!.length : 0;
+		const added = block ? Math.min(bytes.length, block.length - filled) : 0;
+		if (block && added > 0) {
+			block.set(added < bytes.length ? bytes.subarray(0, added) : bytes, filled);
+			this.#chunks.replaceLast(block.subarray(0, filled + added));
+			this.length += added;
+		}
+		if (added === bytes.length) return;
+		const next = new Uint8Array(Math.max(BLOCK_BYTES, bytes.length - added));
+		next.set(bytes.subarray(added));
+		this.push(next.subarray(0, bytes.length - added));
+		this.#block = next;
+	}
+
+	/** The byte at this distance from the start, which must be less than `length`. */
+	peek(distance: number): number {
+		return this.#chunks.at(0)![this.#at + distance] ?? this.#copy(distance + 1)[distance]!;
 	}
 
 	/** The next four bytes as a number, without consuming them; undefined if they have not arrived. */
@@ -67,6 +93,7 @@ export class Chunks {
 		this.length -= count;
 		this.#at += count;
 		while (this.#at > 0 && this.#at >= this.#chunks.at(0)!.length) this.#at -= this.#chunks.shift().length;
+		if (this.length === 0) this.#block = undefined;
 	}
 
 	#copy(count: number): Uint8Array {

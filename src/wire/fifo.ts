@@ -19,6 +19,11 @@ export class Fifo<T> {
 	}
 
 	/** The queue must not be empty. */
+	replaceLast(item: T): void {
+		this.#items[this.#items.length - 1] = item;
+	}
+
+	/** The queue must not be empty. */
 	shift(): T {
 		const item = this.#items[this.#head] as T;
 		this.#items[this.#head++] = undefined;

@@ -5,7 +5,9 @@ export {
 	type Batch,
 	BatchFlag,
 	readBatch,
+	readUint64,
 	writeBatchHeader,
+	writeUint64,
 } from './batch.ts';
 export { allocate, Chunks, readUint32, writeUint32 } from './chunks.ts';
 export { type CodecOptions, createCodec, type MemberlistCodec } from './codec.ts';

@@ -153,7 +153,7 @@ export function readDirectAck(bytes: Uint8Array, start: number, end: number): Di
 }
 
 function isMessageKind(kind: number | undefined): kind is MessageKind {
-	return kind !== undefined && kind <= Kind.hello;
+	return kind !== undefined && (kind <= Kind.hello || kind === Kind.controlBatch || kind === Kind.controlHello);
 }
 
 export function writeMark(w: MsgpackWriter, kind: number): void {

@@ -300,6 +300,7 @@ export class Membership {
 	#accusedOurselves(incarnation: number, state: State, from: Uint8Array): Merged {
 		const context = this.#context;
 		if (context.phase === 'leaving') return 'stale';
+		if (state === State.dead) context.observer.onDeclaredDead?.(incarnation);
 		const accuser = context.table.findName(from);
 		const by = accuser === NO_SLOT ? '' : context.table.identity(accuser).name;
 		if (context.phase === 'conflicted') return this.ownName.accused(incarnation, state, by);

@@ -8,14 +8,15 @@ import type { DirectMessage } from '../message.ts';
 import { Kind, type MessageKind } from '../message-io.ts';
 import type { Context } from '../state/context.ts';
 import type { Counters } from '../state/counters.ts';
+import type { Identity } from '../state/identity.ts';
 import { NO_SLOT } from '../state/member-table.ts';
 import { type SINCE, supports } from '../versions.ts';
 
 /** Receives input from live members, during a step. */
 export interface ChannelListener {
-	batch(from: string, bytes: Uint8Array): void;
+	batch(from: string, bytes: Uint8Array, isControl: boolean): void;
 	/** Takes over the stream. */
-	hello(from: string, message: DirectMessage, stream: StreamId): void;
+	hello(from: string, message: DirectMessage, stream: StreamId, isControl: boolean): void;
 	readonly sizes: ChannelSizes;
 }
 
@@ -71,16 +72,19 @@ export class ChannelPort {
 
 	/** Whether this very process has announced the feature. After an upgrade or rollback, a record can be of another. */
 	supports(name: string, processId: number, feature: keyof typeof SINCE): boolean {
-		const { table } = this.#context;
-		const slot = table.findName(utf8(name));
-		const identity = slot === NO_SLOT ? undefined : table.identity(slot);
+		const identity = this.#identityOf(name);
 		return identity?.processId === processId && supports(identity, feature) && supports(this.#context, feature);
 	}
 
+	/** Also of a dead member. */
+	processIdOf(name: string): number | undefined {
+		return this.#identityOf(name)?.processId;
+	}
+
 	/** Encodes and counts a packet. */
-	packet(batch: Uint8Array): Uint8Array {
+	packet(batch: Uint8Array, isControl = false): Uint8Array {
 		const packet = this.#context.codec.packet();
-		packet.message(this.#encode(Kind.batch, 0, batch));
+		packet.message(this.#encode(isControl ? Kind.controlBatch : Kind.batch, 0, batch));
 		const bytes = packet.finish({ crc: false });
 		this.counters.traffic.user.packetsSent++;
 		this.counters.traffic.user.bytesSent += bytes.length;
@@ -88,12 +92,18 @@ export class ChannelPort {
 	}
 
 	/** The first bytes on a link to the process `to`. */
-	hello(to: number, body: Uint8Array): Uint8Array {
-		return this.#context.codec.streamUser('dialer', this.#encode(Kind.hello, to, body));
+	hello(to: number, body: Uint8Array, isControl = false): Uint8Array {
+		return this.#context.codec.streamUser('dialer', this.#encode(isControl ? Kind.controlHello : Kind.hello, to, body));
 	}
 
 	countRejected(code: RejectCode): void {
 		this.#context.ignore(code);
+	}
+
+	#identityOf(name: string): Identity | undefined {
+		const { table } = this.#context;
+		const slot = table.findName(utf8(name));
+		return slot === NO_SLOT ? undefined : table.identity(slot);
 	}
 
 	#encode(kind: Kind, number: number, body: Uint8Array): Uint8Array {

@@ -58,7 +58,8 @@ export class IncomingMessages {
 			return undefined;
 		}
 		if (kind > Kind.delegate) {
-			if (this.channels && (kind as Kind) === Kind.batch) this.channels.batch(from, body);
+			const isControl = (kind as Kind) === Kind.controlBatch;
+			if (this.channels && (isControl || (kind as Kind) === Kind.batch)) this.channels.batch(from, body, isControl);
 			else this.#context.ignore('not-for-us');
 			return undefined;
 		}
@@ -74,9 +75,10 @@ export class IncomingMessages {
 
 	/** Passes the stream to the channels if the message is a member's hello. */
 	handOver(message: DirectMessage, stream: StreamId): boolean {
-		const from = (message.kind as Kind) === Kind.hello ? this.#senderOf(message) : undefined;
+		const isControl = (message.kind as Kind) === Kind.controlHello;
+		const from = isControl || (message.kind as Kind) === Kind.hello ? this.#senderOf(message) : undefined;
 		if (from === undefined || this.channels === undefined) return false;
-		this.channels.hello(from, message, stream);
+		this.channels.hello(from, message, stream, isControl);
 		return true;
 	}
 

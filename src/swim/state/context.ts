@@ -36,6 +36,8 @@ export interface Observer {
 	readonly onProbe?: (member: string, answer: ProbeAnswer, rttMs: number) => void;
 	/** Called when an attempt to join an address ends. */
 	readonly onContact?: (answer: JoinAnswer) => void;
+	/** Called for each message that declares this node's name dead, with its incarnation. */
+	readonly onDeclaredDead?: (incarnation: number) => void;
 }
 
 export interface ContextOptions {
