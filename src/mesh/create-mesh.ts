@@ -44,8 +44,11 @@ import type { Mesh, MeshOptions } from './mesh.ts';
 import { MeshNode, type MeshNodeParts } from './mesh-node.ts';
 import { ChannelMessenger } from './messages/channel-messenger.ts';
 import { DirectMessages } from './messages/direct-messages.ts';
+import { Losses } from './messages/losses.ts';
 import { Messages } from './messages/messages.ts';
+import { MissedEvents } from './messages/missed-events.ts';
 import { SerfMessenger } from './messages/serf-messenger.ts';
+import { messagesStatus } from './messages/status.ts';
 import { Topics } from './messages/topics.ts';
 import { checkOptions, DEFAULT_PORT, optionWarnings } from './options.ts';
 import { isItself } from './peers.ts';
@@ -106,7 +109,14 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 		const binding = new Binding(bound, transport, options, scope);
 		const watch = isGiven ? undefined : new AddressWatch(scope, binding, options.allowCidrs ?? []);
 		const members = (): number => node?.members.length ?? 1;
-		const topics = new Topics(scope);
+		const hub = new EventHub(scope, options.events ?? {}, config.ackTimeoutMs, config.name);
+		const missed = new MissedEvents({
+			scope,
+			members: () => node?.members ?? [],
+			emit: (event) => hub.emitMissed(event),
+		});
+		const losses = new Losses(scope, missed);
+		const topics = new Topics(scope, losses);
 		const serf = { scope, topics, node: () => node };
 		const messenger = options.compat === 'serf' ? new SerfMessenger(serf) : undefined;
 		checkTagSize(codec, config.tags);
@@ -121,7 +131,9 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 			topics,
 			delegate,
 			serf: messenger,
-			hub: new EventHub(scope, options.events ?? {}, config.ackTimeoutMs, config.name),
+			hub,
+			missed,
+			losses,
 			address,
 			options: given,
 			security: wire,
@@ -142,10 +154,11 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 }
 
 type Opened = 'transport' | 'journal' | 'store' | 'address';
-type Created = 'machine' | 'scope' | 'hub' | 'options' | 'discovery' | 'security' | 'topics';
+type Created = 'machine' | 'scope' | 'hub' | 'options' | 'discovery' | 'security' | 'topics' | 'missed';
 
 interface Foundation extends Pick<MeshNodeParts, Opened | Created> {
 	readonly binding: Binding;
+	readonly losses: Losses;
 	/** Absent if the advertised address is fixed. */
 	readonly watch: AddressWatch | undefined;
 	readonly delegate: Delegate | undefined;
@@ -173,12 +186,13 @@ function assemble(base: Foundation): MeshNode {
 		isolation: () => isolation.isolation,
 		jobs: () => jobs.status,
 		dueTimes: () => jobs.dueTimes,
+		messages: () => messagesStatus({ ...base, channelHub, others }),
 		registries: () => registries.status,
 		onProbe: (target, answer, tookMs) => diagnostics.probe(target, answer, tookMs),
 	});
 	const { readiness, isolation } = joinWatches(base, status.source, () => jobs.update());
 
-	const channelHub = new ChannelHub({ ...base, transport, isBusy: () => topics.isBusy });
+	const channelHub = new ChannelHub({ ...base, transport, isBusy: () => topics.running.isBusy });
 	if (!base.serf) machine.attachChannels(channelHub);
 	const jobs: Jobs = new Jobs({ scope, machine, readiness, send: (to, body) => channelHub.send(Kind.job, to, body) });
 	channelHub.on(Kind.job, (from, record) => jobs.receive(from, record.subarray(RECORD_HEADER_BYTES)));
@@ -195,7 +209,8 @@ function assemble(base: Foundation): MeshNode {
 	const direct = new DirectMessages({ ...base, others, command: input });
 	const messenger = base.serf ?? new ChannelMessenger({ ...base, channelHub, direct, others });
 	const messages = new Messages({ name, messenger, scope, others, member });
-	topics.onBusyChange = (isBusy) => {
+	machine.onDeclaredDead = (incarnation) => base.missed.noteOwnDeath(incarnation);
+	topics.running.onBusyChange = (isBusy) => {
 		input({ type: 'listen', isOpen: !isBusy });
 		if (!isBusy) channelHub.resume();
 	};

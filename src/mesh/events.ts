@@ -123,6 +123,11 @@ export class EventHub {
 		this.#publishing = false;
 	}
 
+	/** Not during a step. */
+	emitMissed(event: Parameters<MeshListeners['missed']>[0]): void {
+		this.#emit('missed', event);
+	}
+
 	/** Ends all streams; queued events can still be read. */
 	close(): void {
 		for (const stream of [...this.#streams]) stream.end();

@@ -25,6 +25,7 @@ import type { DirectMessages } from './messages/direct-messages.ts';
 import type { Message, To } from './messages/message.ts';
 import type { Messages } from './messages/messages.ts';
 import type { Messenger } from './messages/messenger.ts';
+import type { MissedEvents } from './messages/missed-events.ts';
 import type { Topics } from './messages/topics.ts';
 import { checkGroup } from './options.ts';
 import { PlacementWatch } from './placement-watch.ts';
@@ -60,6 +61,7 @@ export interface MeshNodeParts {
 	readonly messages: Messages;
 	/** Subscribers and handlers of messages. */
 	readonly topics: Topics;
+	readonly missed: MissedEvents;
 	/** The journal, closed together with the node. */
 	readonly journal: FileJournal | undefined;
 	/** State that persists across restarts. */
@@ -253,6 +255,7 @@ export class MeshNode implements Mesh {
 		diagnostics.event(event);
 		channelHub.note(event);
 		messenger.note?.(event);
+		this.#parts.missed.note(event);
 		jobs.note(event);
 		this.#parts.registries.note(event);
 		hub.note(event, member && ownerChange(member, before, ring.has(member.name)));

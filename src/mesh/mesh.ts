@@ -190,10 +190,11 @@ export interface Mesh<out Topics = AnyTopics> extends Group, AsyncDisposable {
 	 * empty payload, and anything else as JSON; the limit is 8 MiB. Delivery is at most once, in the sender's order.
 	 *
 	 * Resolves when all recipients have acknowledged it, died, or made no progress for 5 s. `of` counts the other members
-	 * that support messages, and `told` those that have called their subscribers; it is absent in a Serf cluster.
+	 * that support messages, and `told` those that have received it, with or without a subscriber; it is absent in a
+	 * Serf cluster.
 	 *
 	 * Network failures never reject the promise, so it need not be awaited. A member for which 16 MiB are queued does
-	 * not get the message (process warning `MESH_MESSAGES_DROPPED`).
+	 * not get the message; both sides then warn (`MESH_MESSAGES_DROPPED`), and the member emits `missed`.
 	 * @throws {TypeError | RangeError} if the topic or the data cannot be sent.
 	 */
 	publish: MessageMethods<Topics>['publish'];

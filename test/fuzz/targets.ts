@@ -2,9 +2,11 @@
 
 import { parse } from 'yaml';
 import { ConfigError, loadConfig } from '../../agent/config/index.ts';
+import { DroppedRanges } from '../../src/mesh/channels/dropped-ranges.ts';
+import { Inbox } from '../../src/mesh/channels/inbox.ts';
 import { ReceiveQueue } from '../../src/mesh/channels/receive-queue.ts';
 import { RECORD_HEADER_BYTES } from '../../src/mesh/channels/record.ts';
-import { decodeMessage, decodeReply } from '../../src/mesh/messages/envelope.ts';
+import { decodeLossReport, decodeMessage, decodeReply, encodeLossReport } from '../../src/mesh/messages/envelope.ts';
 import { decodeKeyRequest } from '../../src/serf/key-messages.ts';
 import { decodeIntent, decodeState, decodeUserEvent } from '../../src/serf/messages.ts';
 import { decodeQuery, decodeQueryResponse, decodeRelay } from '../../src/serf/query-messages.ts';
@@ -77,7 +79,7 @@ const link: Target = {
 			new Uint8Array(12).fill(0x11),
 			new Uint8Array(12).fill(0xdd),
 		);
-		const queue = new ReceiveQueue();
+		const queue = new ReceiveQueue(new Inbox());
 		const split = randomBelow(random, bytes.length + 1);
 		ignoringWireErrors(() => {
 			for (const batch of [bytes.slice(0, split), bytes.slice(split)].flatMap((chunk) => codec.decode(chunk))) {
@@ -85,10 +87,11 @@ const link: Target = {
 				queue.skipTo(randomBelow(random, 2) ? batch.oldest : batch.offset);
 			}
 		});
-		for (let record = queue.next(split % 2 === 0); record; record = queue.next(false)) {
+		for (let record = queue.next(split % 2 === 0, split % 3 === 0); record; record = queue.next(false, false)) {
 			decodeMessage('a', record, RECORD_HEADER_BYTES);
 			decodeReply(record, RECORD_HEADER_BYTES);
 		}
+		queue.update();
 		if (queue.bytes > 32 * bytes.length) throw new Error(`holds ${queue.bytes} bytes`);
 	},
 };
@@ -109,6 +112,26 @@ const linkKeys: Target = {
 				at = end;
 			}
 		});
+	},
+};
+
+const droppedRanges = new DroppedRanges();
+for (const start of [10, 50, 2 ** 40]) droppedRanges.add(start, start + 20);
+
+const lossReports: Target = {
+	name: 'loss-report',
+	seeds: [
+		encodeLossReport({ processId: 7, count: 3, topic: 'evict', reason: 'dead', requestIds: [1, 2] }),
+		droppedRanges.encode().record,
+	],
+	run(bytes) {
+		const report = decodeLossReport(bytes, RECORD_HEADER_BYTES);
+		if (report && report.requestIds.length > bytes.length / 4) throw new Error('more ids than bytes');
+		const ranges = new DroppedRanges();
+		ignoringWireErrors(() => ranges.decode(bytes, 20, 2 ** 41));
+		if (ranges.count > bytes.length / 16) throw new Error('more ranges than bytes');
+		ranges.removeUpTo(2 ** 41);
+		if (ranges.count > 0) throw new Error('a range beyond the end of the stream');
 	},
 };
 
@@ -241,6 +264,7 @@ export const TARGETS: readonly Target[] = [
 	link,
 	linkKeys,
 	REGISTRY_TARGET,
+	lossReports,
 	msgpack,
 	lzw,
 	{ name: 'tags', seeds: CORPUS.serf, run: (bytes) => void decodeTags(bytes) },

@@ -149,7 +149,7 @@ describe('signal', () => {
 				Array(4).fill({ status: 'rejected', reason: 'cancelled' }),
 			);
 			await cluster.sleep(100);
-			expect(handler).toHaveBeenCalledTimes(2);
+			expect(handler).not.toHaveBeenCalled();
 		}));
 
 	it('keeps no listener after the call', () =>

@@ -1,28 +1,32 @@
 // Shares the channels of a node among its features: creates them on first use, and passes each record on by its kind.
 
-import type {
-	ChannelListener,
-	DirectMessage,
+import {
+	type ChannelListener,
+	type DirectMessage,
 	Kind,
-	Memberlist,
-	MeshEvent,
-	NetworkInput,
-	StreamId,
+	type Memberlist,
+	type MeshEvent,
+	type NetworkInput,
+	type StreamId,
 } from '../../swim/index.ts';
 import type { Channel } from './channel.ts';
 import { Channels, type ChannelsParts } from './channels.ts';
+import { Notice } from './outgoing.ts';
 import { allocateRecord, kindOf, RECORD_HEADER_BYTES, rulesOf } from './record.ts';
+import type { Delivery } from './scheduler.ts';
 
 export interface ChannelHubParts extends Pick<ChannelsParts, 'scope' | 'transport' | 'security' | 'isBusy'> {
 	readonly machine: Memberlist;
 }
 
 /** The body of the record starts at `RECORD_HEADER_BYTES`. */
-type Receiver = (from: Channel, record: Uint8Array) => void;
+type Receiver = (from: Channel, record: Uint8Array) => unknown;
 
 export class ChannelHub implements ChannelListener {
 	/** Called when a channel finds that the process behind a name has ended. */
 	onRestart: ((name: string) => void) | undefined;
+	/** Called when a process that reports no losses has given up records for this node. */
+	onSkip: ((name: string) => void) | undefined;
 	readonly #parts: ChannelHubParts;
 	readonly #receivers: (Receiver | undefined)[] = [];
 	readonly #dropListeners: (Receiver | undefined)[] = [];
@@ -32,6 +36,7 @@ export class ChannelHub implements ChannelListener {
 
 	constructor(parts: ChannelHubParts) {
 		this.#parts = parts;
+		this.on(Kind.dropped, (from, record) => this.channels.noteDropped(from, record));
 		this.#cancelExit = parts.scope.runtime.onExit(() => {
 			this.#isExiting = true;
 			this.#channels?.flushLast();
@@ -47,18 +52,20 @@ export class ChannelHub implements ChannelListener {
 		this.#channels ??= new Channels({
 			...this.#parts,
 			port: this.#parts.machine.channelPort(),
-			deliver: (channel, record) => {
-				if (!channel.isLocal && rulesOf(record).isCounted) this.#parts.machine.counters.messages.received++;
-				this.#receivers[kindOf(record)]?.(channel, record);
-			},
-			dropped: (channel, record) => this.#dropListeners[kindOf(record)]?.(channel, record),
+			deliver: (channel, record) => this.#deliver(channel, record),
+			skipped: ({ name }) => this.onSkip?.(name),
 			restarted: (name) => this.onRestart?.(name),
 			isExiting: () => this.#isExiting,
 		});
 		return this.#channels;
 	}
 
-	/** Sets the receiver of a kind. */
+	/** The channels of application data. */
+	get all(): Channel[] {
+		return this.#channels?.peers.all ?? [];
+	}
+
+	/** Sets the receiver of a kind. It may return a {@link Delivery}. */
 	on(kind: Kind, receiver: Receiver): void {
 		this.#receivers[kind] = receiver;
 	}
@@ -74,17 +81,21 @@ export class ChannelHub implements ChannelListener {
 		const record = allocateRecord(kind, body.length);
 		record.set(body, RECORD_HEADER_BYTES);
 		return new Promise((resolve) => {
+			const notice: Notice = new Notice(record, (channel, outcome) => {
+				if (outcome !== 'acknowledged') this.#dropListeners[kind]?.(channel, record);
+				if (notice.pending === 0) resolve();
+			});
 			if (channels.length === 0) resolve();
-			else this.channels.send(channels, record, ({ pending }) => pending === 0 && resolve());
+			else this.channels.send(channels, notice);
 		});
 	}
 
-	batch(from: string, bytes: Uint8Array): void {
-		this.channels.batch(from, bytes);
+	batch(from: string, bytes: Uint8Array, isControl: boolean): void {
+		this.channels.batch(from, bytes, isControl);
 	}
 
-	hello(from: string, message: DirectMessage, stream: StreamId): void {
-		this.channels.hello(from, message, stream);
+	hello(from: string, message: DirectMessage, stream: StreamId, isControl: boolean): void {
+		this.channels.hello(from, message, stream, isControl);
 	}
 
 	/** Returns whether the input belongs to a link. */
@@ -93,8 +104,7 @@ export class ChannelHub implements ChannelListener {
 	}
 
 	note(event: MeshEvent): void {
-		if (event.type === 'state' || event.type === 'update' || event.type === 'restart')
-			this.#channels?.update(event.member.name, event.type === 'restart');
+		if (event.type === 'state' || event.type === 'update' || event.type === 'restart') this.#channels?.update(event);
 	}
 
 	/** Continues with the records that wait for subscribers. */
@@ -105,5 +115,14 @@ export class ChannelHub implements ChannelListener {
 	close(): void {
 		this.#cancelExit();
 		this.#channels?.close();
+	}
+
+	#deliver(from: Channel, record: Uint8Array): Delivery {
+		const kind = kindOf(record);
+		if (!from.isLocal && rulesOf(kind).isCounted) {
+			this.#parts.machine.counters.messages.received++;
+			from.traffic.received++;
+		}
+		return this.#receivers[kind]?.(from, record) as Delivery;
 	}
 }

@@ -1,6 +1,6 @@
-// The ordered byte streams to and from one process: chooses packets or a link, acknowledges and retransmits.
+// The ordered byte streams to and from one process: sends on packets or a link, acknowledges and retransmits.
 
-import type { Address, ChannelPort, Instant, Route } from '../../swim/index.ts';
+import type { Route } from '../../swim/index.ts';
 import {
 	allocate,
 	BATCH_HEADER_BYTES,
@@ -10,88 +10,116 @@ import {
 	readBatch,
 	writeBatchHeader,
 } from '../../wire/index.ts';
-import type { Clock } from '../clock.ts';
+import type { ChannelHost, Remote, Traffic } from './host.ts';
 import { CHANNEL_LIMITS } from './limits.ts';
-import type { Link, LinkOwner, Links } from './links.ts';
+import type { Link, LinkOwner } from './links.ts';
+import { Notice, type Outcome, type Outgoing } from './outgoing.ts';
+import { INITIAL_WINDOW, PacketWindow } from './packet-window.ts';
+import { Path } from './path.ts';
 import { ReceiveQueue } from './receive-queue.ts';
 import { SendQueue } from './send-queue.ts';
 
-/** A channel with this id sends no data. It queues messages while it requests the member's process id. */
+/** A channel with this id sends no data. It queues records while it requests the member's process id. */
 export const UNKNOWN_PROCESS = 0;
+/** After a stall this long, queued records are dropped: older recipients may no longer recognize them as duplicates. */
+export const STALL_MS_MAX = 60_000;
 /** At least two round trips. */
-export const RETRANSMIT_MS = 200;
+const RETRANSMIT_MS = 200;
 /** A link that is silent for this long while a response is due is replaced. At least four round trips. */
 const SILENT_MS = 1_000;
 /** This much data is acknowledged without delay. */
 const ACK_BYTES = 65_000;
-/** Minimum time between two dials while packets get through. */
-const REDIAL_MS = 5_000;
-/** This many packets in a second are worth a link. */
-const PACKETS_PER_SECOND = 20;
-/** After this many timeouts in a row, the path may drop UDP or large packets: try a link, and small packets. */
-const TIMEOUTS_MAX = 2;
-const SMALL_DATA_BYTES = 400;
-const SMALL_PACKETS_MS = 30_000;
-/** The packet window at the start and after a timeout. It grows by one with each acknowledged packet. */
-const INITIAL_WINDOW = 4;
-
-/** What the channels of a node share. */
-export interface ChannelHost {
-	readonly port: ChannelPort;
-	readonly links: Links;
-	readonly clock: Clock;
-	/** The clock of timeouts. It stands still while this process is stalled. */
-	readonly time: number;
-	/** Memory of all receive queues. */
-	receiveBytes: number;
-	sendPacket(to: Address, batch: Uint8Array): void;
-	/** Schedules delivery and `flush`, and then `tick` until the channel is idle. */
-	wake(channel: Channel): void;
-	dropped(channel: Channel, record: Uint8Array): void;
-	/** The member is the process `actual`, and has rejected a batch for `addressed`. */
-	redirect(name: string, addressed: number, actual: number): void;
-}
+/** Requests wait while this much of their sender's replies is queued. */
+const REPLY_BACKLOG_BYTES = 8_388_608;
+/** An incomplete record is freed after this long without data if memory is short or its sender has gone. */
+const ABANDON_MS = 2_000;
 
 export class Channel implements LinkOwner {
 	readonly name: string;
 	readonly processId: number;
+	readonly traffic: Traffic;
 	readonly isLocal: boolean;
+	readonly isControl: boolean;
 	readonly outgoing: SendQueue;
-	readonly incoming: ReceiveQueue = new ReceiveQueue();
+	readonly incoming: ReceiveQueue;
 	links: readonly Link[] = [];
 	/** Whether the next flush sends a batch even without data. */
 	isAckDue = false;
+	isDisposed = false;
 	readonly #host: ChannelHost;
+	readonly #remote: Remote;
+	readonly #path = new Path();
+	readonly #window = new PacketWindow();
+	#control: Channel | undefined;
+	#hasFlowControl: boolean;
 	/** The link of the last flush; undefined for packets. */
 	#carrier: Link | undefined;
+	/** The position from which the carrier has sent. */
+	#carriedFrom = 0;
 	/** A packet is acknowledged by packet, because its sender may have lost the link that this side still has. */
 	#isPacketAckDue = false;
 	#isPollDue = false;
-	#reportedRead = 0;
-	#countedBytes = 0;
-	/** End positions of the unacknowledged packets. */
-	#inFlight: number[] = [];
-	#window = INITIAL_WINDOW;
-	/** The position of the last gap that the peer reported, and of the last one that was retransmitted. */
-	#gap = -1;
-	#repairedGap = -1;
-	#timeouts = 0;
+	#isReportingDrops = false;
+	#hasReceived = false;
+	#reportedRead: number;
 	#waitedMs = 0;
 	#linkSilentMs = 0;
-	#smallPacketsUntil: Instant = 0;
-	#dialedAt: Instant = Number.NEGATIVE_INFINITY;
-	#rate = { since: 0, packets: 0 };
+	#incompleteMs = 0;
 
-	constructor(host: ChannelHost, name: string, processId: number, start: number) {
+	constructor(host: ChannelHost, remote: Remote, isControl = false) {
 		this.#host = host;
-		this.name = name;
-		this.processId = processId;
-		this.isLocal = name === host.port.name;
-		this.outgoing = new SendQueue(this.isLocal, start, (record) => host.dropped(this, record));
+		this.#remote = remote;
+		this.name = remote.name;
+		this.processId = remote.processId;
+		this.traffic = remote.traffic;
+		this.isLocal = remote.name === host.port.name;
+		this.isControl = isControl;
+		this.#hasFlowControl = this.isLocal || isControl;
+		this.outgoing = new SendQueue(this, remote.sendFrom);
+		this.incoming = new ReceiveQueue(host.inbox, remote.receiveFrom[isControl ? 1 : 0]);
+		this.#reportedRead = this.incoming.read;
+	}
+
+	/** Whether the process is known to support control channels, waiting requests and reports of loss. */
+	get hasFlowControl(): boolean {
+		this.#hasFlowControl ||= this.#host.port.supports(this.name, this.processId, 'flowControl');
+		return this.#hasFlowControl;
+	}
+
+	/** A second channel to the same process, with its own packets and link. Created on first use. */
+	get control(): Channel {
+		if (this.isControl || this.isDisposed) return this;
+		this.#control ??= new Channel(this.#host, this.#remote, true);
+		return this.#control;
+	}
+
+	/** This channel, and its control channel if it has one. */
+	get both(): readonly Channel[] {
+		return this.#control ? [this, this.#control] : [this];
+	}
+
+	/** Not while memory is short: replies could then not pass waiting requests, and two members would deadlock. */
+	get holdsRequests(): boolean {
+		return this.outgoing.replyBytes >= REPLY_BACKLOG_BYTES && this.hasFlowControl && !this.#host.inbox.isShort;
 	}
 
 	wake(): void {
 		this.#host.wake(this);
+	}
+
+	settle(message: Outgoing, outcome: Outcome): void {
+		this.#host.outbox.settle(this, message, outcome);
+		if (outcome === 'acknowledged' || outcome === 'stalled-topic' || !this.hasFlowControl) return;
+		// The recipient learns from `oldest` that it can discard the record.
+		this.isAckDue = true;
+		this.wake();
+	}
+
+	/** The record that was just delivered must not count as acknowledged. */
+	noteDrop(record: Uint8Array): void {
+		const { dropped, lastAt } = this.incoming;
+		// A sender that gets no report lets everything expire. One range after the other would take 5 s each.
+		dropped.add(lastAt, lastAt + record.length, !this.hasFlowControl);
 	}
 
 	receive(batch: Batch, link?: Link): void {
@@ -100,21 +128,24 @@ export class Channel implements LinkOwner {
 			return;
 		}
 		if (batch.from !== this.processId) return;
-		const hasProgress = batch.read > this.outgoing.read || batch.read === this.outgoing.end;
+		const { incoming, outgoing } = this;
+		const hasProgress = batch.read > outgoing.read || batch.read === outgoing.end;
 		if (hasProgress) {
-			this.#timeouts = 0;
+			this.#path.noteProgress();
 			this.#waitedMs = 0;
 		}
+		const hadBytes = incoming.bytes > 0;
 		this.#acknowledge(batch);
-		this.incoming.skipTo(batch.oldest);
+		if (incoming.skipTo(batch.oldest) && this.#hasReceived && !this.hasFlowControl) this.#host.skipped(this);
+		this.#hasReceived = true;
 		if (batch.data.length > 0) this.#store(batch, link);
 		const isPoll = (batch.flags & BatchFlag.poll) !== 0;
 		// Traffic on a second link does not show that the carrier works.
 		if (link && (hasProgress || link === this.#carrier)) this.#linkSilentMs = 0;
 		if (!link) this.#isPacketAckDue ||= isPoll || batch.data.length > 0;
 		if (link && isPoll) this.signal(link, 0);
-		const isMereAck = link && link === this.#carrier && this.#countedBytes === 0 && batch.data.length === 0;
-		if (!isMereAck || this.outgoing.sent < this.outgoing.end) this.wake();
+		const isMereAck = link && link === this.#carrier && !hadBytes && batch.data.length === 0;
+		if (!isMereAck || outgoing.sent < outgoing.end || incoming.dropped.count > 0) this.wake();
 	}
 
 	/** Responds to a batch or a hello that was addressed to another process. */
@@ -125,20 +156,23 @@ export class Channel implements LinkOwner {
 		if (link) {
 			links.send(link, batch);
 			links.close(link, 'end');
-		} else if (route) this.#host.sendPacket(route.address, batch);
+		} else if (route) this.#sendPacket(route, batch);
 	}
 
 	signal(link: Link, flags: number): void {
-		this.#host.links.send(link, this.#encode(LINK_HEADROOM_BYTES, flags, this.outgoing.sent, 0));
+		this.#host.links.send(link, this.#encode(LINK_HEADROOM_BYTES, flags | this.#flags, this.outgoing.sent, 0));
 	}
 
 	/** Sends what the window allows, and any acknowledgement that is due. */
 	flush(): void {
-		const link = this.links.find(({ isEstablished }) => isEstablished);
+		const { incoming } = this;
+		const avoidsLinks = this.#path.doubtsLinks && this.#path.avoidsLinks(this.#host.clock.now());
+		const link = avoidsLinks ? undefined : this.links.find(({ isEstablished }) => isEstablished);
 		if (link !== this.#carrier) this.#rewind();
 		this.#carrier = link;
-		this.#countMemory();
-		this.isAckDue ||= this.#isPollDue || this.incoming.read - this.#reportedRead >= ACK_BYTES;
+		incoming.update();
+		if (incoming.dropped.count > 0 && !this.#isReportingDrops && this.hasFlowControl) this.#reportDrops();
+		this.isAckDue ||= this.#isPollDue || incoming.read - this.#reportedRead >= ACK_BYTES;
 		if (this.isLocal) this.#flushStream(0, ACK_BYTES, (batch) => this.receive(readBatch(batch)));
 		else if (link)
 			this.#flushStream(LINK_HEADROOM_BYTES, link.codec.dataRoom, (batch) => this.#host.links.send(link, batch));
@@ -149,67 +183,93 @@ export class Channel implements LinkOwner {
 	flushLast(): void {
 		// A change of the carrier resets the window, so it comes first.
 		this.flush();
-		this.#window = CHANNEL_LIMITS.lastPackets;
+		this.#window.size = CHANNEL_LIMITS.lastPackets;
 		this.flush();
 	}
 
 	/** Advances the timeouts. Returns false once the channel is idle. */
 	tick(elapsedMs: number): boolean {
-		const { port, time } = this.#host;
-		this.outgoing.expire(time);
-		if (this.incoming.read > this.#reportedRead) {
-			this.isAckDue = true;
-			this.wake();
-		}
-		const isWaiting = this.outgoing.bytes > 0;
-		const isOpening = this.links.length > 0 && !this.#carrier;
+		const { incoming, outgoing } = this;
+		const { port, time, inbox } = this.#host;
+		const route = port.route(this.name);
+		outgoing.expire(time);
+		outgoing.dropCancelled();
+		this.#incompleteMs = incoming.isIncomplete ? this.#incompleteMs + elapsedMs : 0;
+		if (this.#incompleteMs >= (inbox.isShort || !route ? ABANDON_MS : STALL_MS_MAX)) incoming.abandon();
+		incoming.update();
+		this.isAckDue ||= incoming.read > this.#reportedRead;
+		// Nothing else tells a channel that memory has become free.
+		if (this.isAckDue || incoming.isHolding) this.wake();
+		const isWaiting = outgoing.bytes > 0;
+		const isOpening = !this.#carrier && this.links.some(({ isEstablished }) => !isEstablished);
 		this.#waitedMs = isWaiting ? this.#waitedMs + elapsedMs : 0;
 		this.#linkSilentMs = isOpening || (isWaiting && this.#carrier) ? this.#linkSilentMs + elapsedMs : 0;
-		const rttMs = port.route(this.name)?.rttMs ?? 0;
-		if (this.#linkSilentMs >= Math.max(SILENT_MS, 4 * rttMs)) this.#resetLinks();
+		const rttMs = route?.rttMs ?? 0;
+		if (this.#linkSilentMs >= Math.max(SILENT_MS, 4 * rttMs)) {
+			if (this.#carrier) this.#path.noteSilentLink(this.#host.clock.now());
+			this.#resetLinks();
+		}
 		if (this.#waitedMs >= Math.max(RETRANSMIT_MS, 2 * rttMs)) this.#timeout();
-		return isWaiting || isOpening;
+		return isWaiting || isOpening || incoming.bytes > 0;
 	}
 
-	/** Gives up all outgoing messages. The positions stay, because a member that was declared dead can return. */
-	abort(): void {
-		this.outgoing.clear();
+	/** Gives up all outgoing records. The positions stay, because a member that was declared dead can return. */
+	abort(outcome: Outcome): void {
+		this.outgoing.clear(outcome);
+		this.#path.trustLinks();
 		this.#resetLinks();
 	}
 
 	dispose(): void {
-		this.abort();
+		this.isDisposed = true;
+		this.abort('ended');
 		this.incoming.skipTo(Number.MAX_SAFE_INTEGER);
+		this.incoming.abandon();
+		this.incoming.update();
 		this.#reportedRead = this.incoming.read;
-		this.#countMemory();
+	}
+
+	get #flags(): number {
+		const { hasGap, isHolding } = this.incoming;
+		return (hasGap ? BatchFlag.gap : 0) | (isHolding && this.hasFlowControl ? BatchFlag.holding : 0);
 	}
 
 	#acknowledge({ read, delivered, flags }: Batch): void {
-		this.outgoing.acknowledge(read, delivered, this.#host.time);
-		while (this.#inFlight.length > 0 && this.#inFlight[0]! <= read) {
-			this.#inFlight.shift();
-			this.#window = Math.min(this.#window + 1, CHANNEL_LIMITS.windowPackets);
-		}
-		if (flags & BatchFlag.gap) this.#gap = read;
+		const { outgoing } = this;
+		const { time } = this.#host;
+		const hasGap = (flags & BatchFlag.gap) !== 0;
+		if (hasGap && outgoing.unread(read)) this.#rewind();
+		outgoing.acknowledge(read, delivered, time);
+		outgoing.dropCancelled();
+		if (flags & BatchFlag.holding) outgoing.keep(time);
+		this.#window.acknowledge(read, hasGap);
+		if (this.#carrier && outgoing.read - this.#carriedFrom >= ACK_BYTES) this.#path.trustLinks();
 	}
 
 	#store(batch: Batch, link: Link | undefined): void {
-		const { receiveBytes, port, links } = this.#host;
-		const limit = receiveBytes < CHANNEL_LIMITS.totalReceiveBytes ? CHANNEL_LIMITS.receiveBytes : 0;
-		if (this.isLocal || this.incoming.bytes <= limit) {
+		if (this.isLocal || this.incoming.hasRoom) {
 			this.incoming.add(batch);
-			this.#countMemory();
+			this.incoming.update();
+			this.#incompleteMs = 0;
 			return;
 		}
-		port.countRejected('too-many');
+		this.#host.port.countRejected('too-many');
 		// Nothing is retransmitted on the same link.
-		if (link) links.close(link, 'reset');
+		if (link) this.#host.links.close(link, 'reset');
 	}
 
-	#countMemory(): void {
-		const { bytes } = this.incoming;
-		this.#host.receiveBytes += bytes - this.#countedBytes;
-		this.#countedBytes = bytes;
+	/** If the report is lost, the sender's next poll causes another. */
+	#reportDrops(): void {
+		const { record, end } = this.incoming.dropped.encode();
+		const settled = (_: Channel, outcome: Outcome): void => {
+			this.#isReportingDrops = false;
+			if (outcome !== 'acknowledged') return;
+			this.incoming.dropped.removeUpTo(end);
+			this.isAckDue = true;
+			this.wake();
+		};
+		this.#isReportingDrops = true;
+		this.#host.outbox.send([this], new Notice(record, settled));
 	}
 
 	#timeout(): void {
@@ -218,14 +278,14 @@ export class Channel implements LinkOwner {
 		this.wake();
 		if (this.#carrier || this.isLocal) return;
 		this.#rewind();
-		if (++this.#timeouts >= TIMEOUTS_MAX) this.#smallPacketsUntil = this.#host.clock.now() + SMALL_PACKETS_MS;
+		this.#path.notePacketTimeout(this.#host.clock.now());
 	}
 
 	/** Starts again at the first unacknowledged byte, so that a change of carrier leaves no gap. */
 	#rewind(): void {
 		this.outgoing.sent = this.outgoing.read;
-		this.#inFlight = [];
-		this.#window = INITIAL_WINDOW;
+		this.#carriedFrom = this.outgoing.read;
+		this.#window.reset();
 	}
 
 	#resetLinks(): void {
@@ -236,55 +296,50 @@ export class Channel implements LinkOwner {
 	#flushStream(headroom: number, room: number, send: (batch: Uint8Array) => void): void {
 		const { outgoing } = this;
 		const end = Math.min(outgoing.end, outgoing.read + CHANNEL_LIMITS.windowBytes);
-		while (outgoing.sent < end || this.isAckDue) send(this.#next(headroom, Math.min(end - outgoing.sent, room)));
+		while (outgoing.sent < end || this.isAckDue)
+			send(this.#next(headroom, Math.max(0, Math.min(end - outgoing.sent, room))));
 	}
 
 	#flushPackets(): void {
 		const route = this.#host.port.route(this.name);
-		if (route === undefined) {
-			// The member has died or left, for example while a handler computed its reply.
-			this.outgoing.clear();
-			this.#reportedRead = this.incoming.read;
-			return;
-		}
+		// The member has died or left, for example while a handler computed its reply.
+		if (route === undefined) this.outgoing.clear('dead');
 		this.isAckDue ||= this.#isPacketAckDue;
 		this.#isPacketAckDue = false;
-		if (!this.#carrier && this.outgoing.bytes > 0) this.#sendData(route);
-		if (this.isAckDue) this.#host.sendPacket(route.address, this.#next(0, 0));
+		if (route && !this.#carrier && this.outgoing.bytes > 0) this.#sendData(route);
+		if (!this.isAckDue) return;
+		const ack = this.#next(0, 0);
+		if (route) this.#sendPacket(route, ack);
 	}
 
-	#sendData({ address, isStreamOnly }: Route): void {
+	#sendData(route: Route): void {
 		const { outgoing } = this;
-		const host = this.#host;
+		const [host, path, window] = [this.#host, this.#path, this.#window];
 		const now = host.clock.now();
-		const fullRoom = host.port.packetRoom - BATCH_HEADER_BYTES;
-		const room = now < this.#smallPacketsUntil ? Math.min(fullRoom, SMALL_DATA_BYTES) : fullRoom;
-		if (now - this.#rate.since >= 1_000) this.#rate = { since: now, packets: 0 };
-		const needsLink = isStreamOnly || this.#timeouts >= TIMEOUTS_MAX;
-		const wantsLink = needsLink || outgoing.end - outgoing.sent > room || this.#rate.packets >= PACKETS_PER_SECOND;
-		if (wantsLink && this.links.length === 0 && now - this.#dialedAt >= (needsLink ? SILENT_MS : REDIAL_MS)) {
-			this.#dialedAt = now;
-			host.links.dial(this, address);
-		}
+		const room = path.packetRoom(now, host.port.packetRoom - BATCH_HEADER_BYTES);
+		if (this.links.length === 0 && path.dials(now, route.isStreamOnly, outgoing.end - outgoing.sent > room))
+			host.links.dial(this, route.address);
 		if (this.processId === UNKNOWN_PROCESS) {
 			// Any batch requests the id.
-			this.isAckDue ||= this.#rate.packets++ < INITIAL_WINDOW;
+			this.isAckDue ||= path.packets++ < INITIAL_WINDOW;
 			return;
 		}
-		if (this.#gap === outgoing.read && this.#gap > this.#repairedGap) {
-			this.#repairedGap = this.#gap;
-			host.sendPacket(address, this.#encode(0, 0, this.#gap, Math.min(room, outgoing.sent - this.#gap)));
+		if (window.repairs(outgoing.read))
+			this.#sendPacket(route, this.#encode(0, 0, outgoing.read, Math.min(room, outgoing.sent - outgoing.read)));
+		while (outgoing.sent < outgoing.end && window.hasRoom) {
+			this.#sendPacket(route, this.#next(0, Math.min(room, outgoing.end - outgoing.sent)));
+			window.add(outgoing.sent);
+			path.packets++;
 		}
-		while (outgoing.sent < outgoing.end && this.#inFlight.length < this.#window) {
-			host.sendPacket(address, this.#next(0, Math.min(room, outgoing.end - outgoing.sent)));
-			this.#inFlight.push(outgoing.sent);
-			this.#rate.packets++;
-		}
+	}
+
+	#sendPacket({ address }: Route, batch: Uint8Array): void {
+		this.#host.sendPacket(address, batch, this.isControl);
 	}
 
 	/** Encodes a batch with the next `length` bytes of the stream. */
 	#next(headroom: number, length: number): Uint8Array {
-		const flags = (this.#isPollDue ? BatchFlag.poll : 0) | (this.incoming.hasGap ? BatchFlag.gap : 0);
+		const flags = (this.#isPollDue ? BatchFlag.poll : 0) | this.#flags;
 		const batch = this.#encode(headroom, flags, this.outgoing.sent, length);
 		this.outgoing.sent += length;
 		this.#reportedRead = this.incoming.read;

@@ -2,15 +2,20 @@
 
 const MIB = 1_048_576;
 
-/** Approximate memory of the objects around a queued message or chunk. Counts towards the byte limits. */
+/** Approximate memory of the objects around a chunk of received data. In a send queue, each record counts this much. */
 export const OVERHEAD_BYTES = 128;
+/** Measured memory of a queued message beside its record, with its promise; and of its entry in each recipient's queue. */
+export const MESSAGE_OVERHEAD_BYTES = 288;
+export const ENTRY_BYTES = 24;
 
 export const CHANNEL_LIMITS = {
 	/** The data of one message. */
 	dataBytes: (8 * MIB) as number,
-	/** A send queue of this size accepts only replies, and one of twice this size nothing. */
+	/** A send queue of this size accepts no more messages and requests. Replies count separately. */
 	queueBytes: (16 * MIB) as number,
-	/** All send queues. A message for several members counts once. */
+	/** The replies in one send queue. Their handlers have already run, so they have more room. */
+	replyBytes: (64 * MIB) as number,
+	/** The memory of all send queues. A message for several members counts once. */
 	totalQueueBytes: (128 * MIB) as number,
 	/** Unacknowledged data on a link. */
 	windowBytes: (2 * MIB) as number,
@@ -20,9 +25,13 @@ export const CHANNEL_LIMITS = {
 	lastPackets: 128,
 	/** What one process has sent and this node has not delivered. A sender that obeys its limits stays below it. */
 	receiveBytes: (48 * MIB) as number,
-	/** The same for all senders. Beyond it, data is accepted only from those that have nothing waiting. */
+	/** The same for all senders. Above half of it, they are slowed down; above it, their data is rejected. */
 	totalReceiveBytes: (256 * MIB) as number,
+	/** Large records that are received beyond those two marks, so that some always finish. */
+	largeRecords: 8,
 	links: 128,
-	/** Processes of one member whose stream positions are kept. */
+	/** Processes of one member that have a channel. */
 	processes: 4,
+	/** Processes without a channel whose stream positions are kept. */
+	formerProcesses: 16_384,
 } as const;

@@ -25,6 +25,7 @@ const UNRETAINED_LINKS_MAX = 32;
 export interface LinkOwner {
 	readonly name: string;
 	readonly processId: number;
+	readonly isControl: boolean;
 	/** At most one dialed and one accepted link. Only {@link Links} changes it. */
 	links: readonly Link[];
 	/** Sends a batch without data. */
@@ -70,7 +71,7 @@ export class Links {
 		const link = this.#add(port.nextStreamId(), owner, nonce);
 		port.counters.streamsOpened++;
 		transport.perform({ type: 'open', stream: link.stream, to });
-		this.#write(link, port.hello(owner.processId, Uint8Array.of(...nonce, ...utf8(owner.name))));
+		this.#write(link, port.hello(owner.processId, Uint8Array.of(...nonce, ...utf8(owner.name)), owner.isControl));
 	}
 
 	/** Resets the stream if the hello is for another member, or all links are in use. */

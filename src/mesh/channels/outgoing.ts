@@ -1,63 +1,75 @@
-// One outgoing message, shared by the queues of all its recipients: counts their acknowledgements and its memory.
+// One outgoing record, shared by the queues of all its recipients. Subclasses follow what becomes of it.
 
-import type { ChannelPort } from '../../swim/index.ts';
-import { OVERHEAD_BYTES } from './limits.ts';
-import { rulesOf } from './record.ts';
+import type { Kind } from '../../swim/index.ts';
+import type { Channel } from './channel.ts';
+import { KIND_AT } from './record.ts';
 
-/** The totals of a node. */
-export interface Sender {
-	readonly port: Pick<ChannelPort, 'counters'>;
-	readonly time: number;
-	/** Once per recipient, without this node, and only for the kinds that are counted. */
-	queuedMessages: number;
-	queuedBytes: number;
+/**
+ * What became of a record for one recipient. `stalled-topic`: the recipient has dropped it. `dead`: the member was
+ * declared dead. `ended`: it has left or restarted, or this node has closed. `cancelled`: its caller has given up.
+ */
+export type Outcome = 'acknowledged' | 'queue-full' | 'expired' | 'stalled-topic' | 'dead' | 'ended' | 'cancelled';
+
+const SLAB_BYTES = 32_768;
+let slab = new Uint8Array(0);
+let used = 0;
+
+/** A queue can hold 100,000 of these, so they have few fields and no closures. */
+export abstract class Outgoing {
+	/** Contains the record from `at`. */
+	bytes: Uint8Array;
+	at = 0;
+	readonly length: number;
+	queuedAt = 0;
+	/** Recipients that have neither acknowledged nor lost it. */
+	pending = 0;
+	/** Lets `leave` continue. */
+	release: (() => void) | undefined = undefined;
+
+	constructor(record: Uint8Array) {
+		this.bytes = record;
+		this.length = record.length;
+	}
+
+	get kind(): Kind {
+		return this.bytes[this.at + KIND_AT] as Kind;
+	}
+
+	get record(): Uint8Array {
+		return this.length === this.bytes.length ? this.bytes : this.bytes.subarray(this.at, this.at + this.length);
+	}
+
+	/** Whether its caller has given up, so that it should not reach its recipients. */
+	get isCancelled(): boolean {
+		return false;
+	}
+
+	/** Called once for each recipient, after `pending` was decreased. It can be during a step of the state machine. */
+	abstract settled(to: Channel, outcome: Outcome): void;
+
+	/** It waits for busy subscribers of this node, in a queue that is less than half full. */
+	blockedLocally?(): void;
+
+	/** Moves a small record among others that wait. It then needs no array of its own, and keeps no unrelated data alive. */
+	compact(): void {
+		if (this.length > SLAB_BYTES / 4) return;
+		if (used + this.length >= slab.length) {
+			slab = new Uint8Array(SLAB_BYTES);
+			used = 0;
+		}
+		slab.set(this.record, used);
+		this.bytes = slab;
+		this.at = used;
+		used += this.length;
+	}
 }
 
-export class Outgoing {
-	readonly record: Uint8Array;
-	readonly queuedAt: number;
-	/** Number of other members that have acknowledged it. */
-	acknowledgements = 0;
-	local: 'none' | 'blocked' | 'delivered' = 'none';
-	/** Recipients that have neither acknowledged nor lost it. */
-	pending: number;
-	readonly #sender: Sender;
-	readonly #bytes: number;
-	readonly #onChange: (message: Outgoing) => void;
+/** A record whose outcomes go to a callback. */
+export class Notice extends Outgoing {
+	readonly settled: Outgoing['settled'];
 
-	constructor(
-		sender: Sender,
-		record: Uint8Array,
-		to: readonly { readonly isLocal: boolean }[],
-		onChange: (message: Outgoing) => void,
-	) {
-		this.record = record;
-		this.queuedAt = sender.time;
-		this.pending = to.length;
-		this.#sender = sender;
-		this.#bytes = record.length + to.length * OVERHEAD_BYTES;
-		this.#onChange = onChange;
-		sender.queuedBytes += this.#bytes;
-		if (rulesOf(record).isCounted) for (const { isLocal } of to) if (!isLocal) sender.queuedMessages++;
-	}
-
-	/** Called once for each recipient. */
-	settle(isLocal: boolean, isAcknowledged: boolean): void {
-		const sender = this.#sender;
-		if (isLocal) this.local = isAcknowledged ? 'delivered' : 'none';
-		else if (rulesOf(this.record).isCounted) {
-			sender.queuedMessages--;
-			if (isAcknowledged) sender.port.counters.messages.delivered++;
-			else sender.port.counters.messages.lost++;
-			if (isAcknowledged) this.acknowledgements++;
-		}
-		if (--this.pending === 0) sender.queuedBytes -= this.#bytes;
-		this.#onChange(this);
-	}
-
-	/** The message waits for busy subscribers of this node, in a queue that is less than half full. */
-	blockLocally(): void {
-		this.local = 'blocked';
-		this.#onChange(this);
+	constructor(record: Uint8Array, settled: Outgoing['settled']) {
+		super(record);
+		this.settled = settled;
 	}
 }

@@ -1,57 +1,116 @@
-// The receiving half of a channel: reassembles the byte stream, and yields each message once and in order.
+// The receiving half of a channel: reassembles the byte stream, and yields each record once and in order.
 
-import { type Batch, Chunks, Fifo } from '../../wire/index.ts';
+import { Kind } from '../../swim/index.ts';
+import { type Batch, Chunks, readUint64, writeUint64 } from '../../wire/index.ts';
+import { DroppedRanges } from './dropped-ranges.ts';
+import type { Inbox } from './inbox.ts';
 import { CHANNEL_LIMITS, OVERHEAD_BYTES } from './limits.ts';
-import { RECORD_BYTES_MAX, RECORD_HEADER_BYTES, rulesOf } from './record.ts';
+import { KIND_AT, RECORD_BYTES_MAX, RECORD_HEADER_BYTES } from './record.ts';
 
 type Segment = Pick<Batch, 'offset' | 'data'>;
 
+/** A larger record needs the permission of the inbox. */
+const SMALL_BYTES = 65_536;
+/** Behind this many chunks, small ones are joined. */
+const BACKLOG_CHUNKS = 64;
+const POSITION = new Uint8Array(8);
+
 export class ReceiveQueue {
+	/** Approximate memory. The inbox has the sum. */
+	bytes = 0;
+	/** Dropped messages that the sender does not know of. `delivered` stops there. */
+	readonly dropped: DroppedRanges = new DroppedRanges();
+	/** Stream position of the record that `next` has returned. */
+	lastAt = 0;
+	readonly #inbox: Inbox;
 	readonly #chunks = new Chunks();
 	/** Stream position of the first byte in `#chunks`; always the start of a record. */
-	#position = 0;
+	#position: number;
+	/** How far an incomplete record was acknowledged. */
+	#accepted = 0;
+	#isLarge = false;
+	/** Whether the first record is kept from proceeding, because memory is short. */
+	#isHeld = false;
 	/** Data after a gap, sorted by offset. */
 	readonly #early: Segment[] = [];
-	/** One-way messages that wait for busy subscribers. */
-	readonly #waiting = new Fifo<Segment>();
-	#waitingBytes = 0;
+	/** Messages and requests that cannot be delivered yet. Each but the first is preceded by its position. */
+	readonly #waiting = new Chunks();
+	#waitingAt = 0;
 
-	get bytes(): number {
-		const early = this.#early.reduce((sum, { data }) => sum + data.length, 0);
-		const overhead = (this.#chunks.count + this.#waiting.length) * OVERHEAD_BYTES;
-		return this.#chunks.length + this.#waitingBytes + early + overhead;
+	constructor(inbox: Inbox, position = 0) {
+		this.#inbox = inbox;
+		this.#position = position;
 	}
 
 	/** Includes an incomplete record, which can be larger than the sender's window. */
 	get read(): number {
-		const length = this.#chunks.peekUint32();
-		const isIncomplete = length === undefined || (isValid(length) && length > this.#chunks.length);
-		return isIncomplete ? this.#end : this.#position;
+		return Math.max(this.#position, this.#accepted);
+	}
+
+	/** The start of the first record that `next` has not returned. */
+	get undelivered(): number {
+		return this.isWaiting ? this.#waitingAt : this.#position;
 	}
 
 	get delivered(): number {
-		return this.#waiting.at(0)?.offset ?? this.#position;
+		return Math.min(this.undelivered, this.dropped.start);
 	}
 
 	get hasGap(): boolean {
 		return this.#early.length > 0;
 	}
 
-	get isBlocked(): boolean {
+	get isWaiting(): boolean {
 		return this.#waiting.length > 0;
+	}
+
+	/** Whether this node, not the network or the sender, keeps records from being delivered. */
+	get isHolding(): boolean {
+		return this.#isHeld || this.isWaiting;
+	}
+
+	/** Whether it has data that only more data can complete. */
+	get isIncomplete(): boolean {
+		return !this.#isHeld && (this.hasGap || this.#chunks.length > 0) && this.nextKind === undefined;
+	}
+
+	/** Whether another batch is within the limits. */
+	get hasRoom(): boolean {
+		const inbox = this.#inbox;
+		if (inbox.isFull) return this.bytes <= SMALL_BYTES || inbox.isPreferred(this);
+		return this.bytes <= CHANNEL_LIMITS.receiveBytes;
+	}
+
+	/** Undefined unless a record is complete. An invalid length stops the stream until the sender gives that record up. */
+	get nextKind(): Kind | undefined {
+		const length = this.#chunks.peekUint32() ?? 0;
+		const isComplete = length >= RECORD_HEADER_BYTES && length <= RECORD_BYTES_MAX && length <= this.#chunks.length;
+		return isComplete ? (this.#chunks.peek(KIND_AT) as Kind) : undefined;
 	}
 
 	get #end(): number {
 		return this.#position + this.#chunks.length;
 	}
 
-	/** Discards the messages that the sender has given up. */
-	skipTo(oldest: number): void {
-		while (this.isBlocked && this.delivered < oldest) this.#takeWaiting();
-		if (oldest <= this.#position) return;
-		this.#chunks.skip(Math.min(oldest - this.#position, this.#chunks.length));
-		this.#position = oldest;
-		this.#closeGap();
+	/** Discards what the sender has given up. Returns whether some of it had not been delivered. */
+	skipTo(oldest: number): boolean {
+		if (this.dropped.count > 0) this.dropped.removeUpTo(oldest);
+		if (oldest <= this.undelivered) return false;
+		while (this.isWaiting && this.#waitingAt < oldest) this.#takeWaiting();
+		if (oldest > this.#position) {
+			this.#chunks.skip(Math.min(oldest - this.#position, this.#chunks.length));
+			this.#moveTo(oldest);
+			this.#closeGap();
+		}
+		return true;
+	}
+
+	/** Frees an incomplete record. Its sender, if it continues, has to start that record again. */
+	abandon(): void {
+		this.#chunks.skip(this.#chunks.length);
+		this.#early.length = 0;
+		this.#accepted = 0;
+		this.#moveTo(this.#position);
 	}
 
 	/** Segments may repeat, overlap and arrive in any order. */
@@ -66,36 +125,73 @@ export class ReceiveQueue {
 		}
 	}
 
-	/** The next record to deliver. An invalid length stops the stream until the sender gives that record up. */
-	next(isBusy: boolean): Uint8Array | undefined {
-		if (this.isBlocked && !isBusy) return this.#takeWaiting();
-		for (;;) {
-			const length = this.#chunks.peekUint32() ?? 0;
-			if (!isValid(length) || length > this.#chunks.length) return undefined;
-			const record = this.#chunks.take(length);
-			this.#position += length;
-			if (!isBusy || !rulesOf(record).waitsForSubscribers) return record;
-			// A copy, because a view would keep its whole batch in memory.
-			this.#waiting.push({ offset: this.#position - length, data: new Uint8Array(record) });
-			this.#waitingBytes += length;
+	/**
+	 * The next record to deliver. One-way messages wait while subscribers are busy, and behind a waiting request. A
+	 * request does not wait for busy subscribers, because it is then rejected.
+	 */
+	next(isBusy: boolean, holdsRequests: boolean): Uint8Array | undefined {
+		if (this.isWaiting && !(this.#waiting.peek(KIND_AT) === Kind.request ? holdsRequests : isBusy))
+			return this.#takeWaiting();
+		for (let kind = this.nextKind; kind !== undefined; kind = this.nextKind) {
+			const waits = kind === Kind.oneWay ? isBusy || this.isWaiting : kind === Kind.request && holdsRequests;
+			// The window then stops the sender.
+			this.#isHeld = waits && this.#inbox.isShort;
+			if (this.#isHeld) return undefined;
+			const record = this.#chunks.take(this.#chunks.peekUint32()!);
+			this.lastAt = this.#position;
+			this.#moveTo(this.#position + record.length);
+			if (!waits) return record;
+			this.#addWaiting(record);
 		}
+		return undefined;
+	}
+
+	/** Counts the memory, and accepts what has arrived of an incomplete record if there is room for all of it. */
+	update(): void {
+		const inbox = this.#inbox;
+		const chunks = this.#chunks;
+		let bytes = chunks.length + this.#waiting.length + (chunks.count + this.#waiting.count) * OVERHEAD_BYTES;
+		for (const { data } of this.#early) bytes += data.length;
+		inbox.bytes += bytes - this.bytes;
+		this.bytes = bytes;
+		if (chunks.length === 0 || this.nextKind !== undefined) return;
+		const length = chunks.peekUint32() ?? RECORD_HEADER_BYTES;
+		if (length < RECORD_HEADER_BYTES || length > RECORD_BYTES_MAX) return;
+		this.#isLarge = length > SMALL_BYTES;
+		if (this.#isLarge) inbox.addLarge(this);
+		this.#isHeld = this.#isLarge && inbox.isShort && !inbox.isPreferred(this);
+		if (!this.#isHeld) this.#accepted = this.#end;
+	}
+
+	#moveTo(position: number): void {
+		if (this.#isLarge) this.#inbox.removeLarge(this);
+		this.#isLarge = false;
+		this.#isHeld = false;
+		this.#position = position;
 	}
 
 	#append({ offset, data }: Segment): void {
-		this.#chunks.push(offset === this.#end ? data : data.subarray(this.#end - offset));
+		const added = offset === this.#end ? data : data.subarray(this.#end - offset);
+		if (this.#chunks.count >= BACKLOG_CHUNKS && added.length < 16 * OVERHEAD_BYTES) this.#chunks.pushCopy(added);
+		else this.#chunks.push(added);
 	}
 
 	#closeGap(): void {
 		while (this.hasGap && this.#early[0]!.offset <= this.#end) this.#append(this.#early.shift()!);
 	}
 
-	#takeWaiting(): Uint8Array {
-		const { data } = this.#waiting.shift();
-		this.#waitingBytes -= data.length;
-		return data;
+	#addWaiting(record: Uint8Array): void {
+		if (this.isWaiting) {
+			writeUint64(POSITION, 0, this.lastAt);
+			this.#waiting.pushCopy(POSITION);
+		} else this.#waitingAt = this.lastAt;
+		this.#waiting.pushCopy(record);
 	}
-}
 
-function isValid(length: number): boolean {
-	return length >= RECORD_HEADER_BYTES && length <= RECORD_BYTES_MAX;
+	#takeWaiting(): Uint8Array {
+		const record = this.#waiting.take(this.#waiting.peekUint32()!);
+		this.lastAt = this.#waitingAt;
+		if (this.isWaiting) this.#waitingAt = readUint64(this.#waiting.take(POSITION.length), 0);
+		return record;
+	}
 }

@@ -6,44 +6,51 @@ import { CHANNEL_LIMITS } from './limits.ts';
 
 /** The length in the header includes these bytes. */
 export const RECORD_HEADER_BYTES = 5;
+export const KIND_AT = 4;
 /** With room for the topic and a request id. */
 export const RECORD_BYTES_MAX: number = CHANNEL_LIMITS.dataBytes + 1_024;
 
 export interface Rules {
-	/** A send queue accepts it below this multiple of its limit. */
-	readonly queueFactor: number;
+	/** Whether it takes the control channel, where it does not wait behind application data. */
+	readonly isControl: boolean;
+	/** A send queue accepts it below this size. */
+	readonly queueBytes: number;
 	/** Whether it counts as a message in the node's counters. */
 	readonly isCounted: boolean;
 	/** Whether `leave` waits until it is acknowledged: always, never, or only if this node is its sole recipient. */
 	readonly delaysLeave: boolean | 'local';
-	/** Whether it waits while subscribers are busy. Others pass it, because subscribers may await them. */
-	readonly waitsForSubscribers: boolean;
+	/** Whether the recipient can keep it waiting. Others pass it, because subscribers and handlers may await them. */
+	readonly canWait: boolean;
 }
 
-/** Replies have extra room, because their handlers have already run. So do job messages, whose loss aborts jobs. */
-const RULES: Readonly<Record<number, Rules>> = {
-	[Kind.oneWay]: { queueFactor: 1, isCounted: true, delaysLeave: true, waitsForSubscribers: true },
-	[Kind.request]: { queueFactor: 1, isCounted: true, delaysLeave: 'local', waitsForSubscribers: false },
-	[Kind.reply]: { queueFactor: 2, isCounted: true, delaysLeave: true, waitsForSubscribers: false },
-	[Kind.job]: { queueFactor: 2, isCounted: false, delaysLeave: false, waitsForSubscribers: false },
-	[Kind.registry]: { queueFactor: 2, isCounted: false, delaysLeave: false, waitsForSubscribers: false },
-};
+const { queueBytes, replyBytes } = CHANNEL_LIMITS;
+const MESSAGE = { isControl: false, queueBytes, isCounted: true, delaysLeave: true, canWait: true };
+/** It has extra room, because a full queue of messages must not cost it. */
+const INTERNAL = { isControl: false, queueBytes: 2 * queueBytes, isCounted: false, delaysLeave: false, canWait: false };
 
-/** A received record of another kind is acknowledged and ignored. */
-const UNKNOWN: Rules = { queueFactor: 1, isCounted: false, delaysLeave: false, waitsForSubscribers: false };
+const RULES: Readonly<Record<number, Rules>> = {
+	[Kind.oneWay]: MESSAGE,
+	[Kind.request]: { ...MESSAGE, delaysLeave: 'local' },
+	[Kind.reply]: { ...MESSAGE, queueBytes: replyBytes, canWait: false },
+	[Kind.job]: { ...INTERNAL, isControl: true },
+	[Kind.registry]: INTERNAL,
+	[Kind.dropped]: { ...INTERNAL, isControl: true },
+	[Kind.lost]: { ...INTERNAL, isControl: true, delaysLeave: true },
+};
 
 /** The caller must write the whole body. */
 export function allocateRecord(kind: Kind, bodyBytes: number): Uint8Array {
 	const record = allocate(RECORD_HEADER_BYTES + bodyBytes);
 	writeUint32(record, 0, record.length);
-	record[4] = kind;
+	record[KIND_AT] = kind;
 	return record;
 }
 
 export function kindOf(record: Uint8Array): Kind {
-	return record[4] as Kind;
+	return record[KIND_AT] as Kind;
 }
 
-export function rulesOf(record: Uint8Array): Rules {
-	return RULES[kindOf(record)] ?? UNKNOWN;
+/** A received record of an unknown kind is acknowledged and ignored. */
+export function rulesOf(kind: Kind): Rules {
+	return RULES[kind] ?? INTERNAL;
 }

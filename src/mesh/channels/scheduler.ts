@@ -1,10 +1,10 @@
 // Shares the event loop among channels: delivers and sends for a limited time per turn, and drives their timeouts.
 
-import type { Instant } from '../../swim/index.ts';
+import { type Instant, Kind } from '../../swim/index.ts';
 import { detached } from '../async-context.ts';
 import type { Scope } from '../scope.ts';
-import type { Channel } from './channel.ts';
-import { rulesOf } from './record.ts';
+import { type Channel, STALL_MS_MAX } from './channel.ts';
+import { kindOf } from './record.ts';
 
 /** Time per turn for delivering, and again for sending. Longer turns would delay the acks of probes. */
 const TURN_MS = 5;
@@ -13,14 +13,24 @@ const MESSAGES_PER_TURN = 512;
 /** Each may respond with a packet, and libuv reads 32 per turn. */
 const CHANNELS_PER_TURN = 32;
 const TICK_MS = 50;
-/** After a stall this long, queued messages are dropped: recipients may no longer recognize them as duplicates. */
-export const STALL_MS_MAX = 60_000;
+/** Asynchronous handlers start only as fast as their replies, judged by the last one, fill this much per turn. */
+const REPLY_BYTES_PER_TURN = 4_194_304;
+const HANDLERS_PER_TURN = { min: 4, max: 64 };
 
-/** Receives the messages of all channels. */
+/** `dropped`: a one-way message did not reach its subscribers. `running`: the handler of a request replies later. */
+export type Delivery = 'dropped' | 'running' | undefined;
+
+/** Receives the records of all channels. */
 export interface Consumer {
 	/** Whether one-way messages must wait until `resume` is called. */
 	isBusy(): boolean;
-	deliver(channel: Channel, record: Uint8Array): void;
+	deliver(channel: Channel, record: Uint8Array): Delivery;
+}
+
+/** Each set is served in order, and a channel that was served goes to its end. */
+interface Lane {
+	readonly toDeliver: Set<Channel>;
+	readonly toFlush: Set<Channel>;
 }
 
 export class Scheduler {
@@ -28,9 +38,9 @@ export class Scheduler {
 	time = 0;
 	readonly #scope: Scope;
 	readonly #consumer: Consumer;
-	/** Each set is served in order, and a channel that was served goes to its end. */
-	readonly #toDeliver = new Set<Channel>();
-	readonly #toFlush = new Set<Channel>();
+	/** Control channels have their own time in each turn. */
+	readonly #control: Lane = { toDeliver: new Set(), toFlush: new Set() };
+	readonly #data: Lane = { toDeliver: new Set(), toFlush: new Set() };
 	readonly #blocked = new Set<Channel>();
 	readonly #active = new Set<Channel>();
 	#isScheduled = false;
@@ -45,7 +55,7 @@ export class Scheduler {
 	}
 
 	wake(channel: Channel): void {
-		this.#toDeliver.add(channel);
+		(channel.isControl ? this.#control : this.#data).toDeliver.add(channel);
 		this.#schedule();
 	}
 
@@ -73,48 +83,68 @@ export class Scheduler {
 	}
 
 	readonly #turn = (): void => {
-		const { runtime, isClosed } = this.#scope;
-		if (isClosed) return;
+		if (this.#scope.isClosed) return;
 		// A handler that calls `leave` must still be able to reply.
 		const release = this.hold();
-		this.#deliver(runtime.clock.now() + TURN_MS);
-		this.#flush(runtime.clock.now() + TURN_MS);
+		this.#serve(this.#control);
+		this.#serve(this.#data);
 		release();
 		this.#work = undefined;
 		this.#isScheduled = false;
-		if (this.#toDeliver.size + this.#toFlush.size > 0) this.#schedule();
+		if (hasWork(this.#control) || hasWork(this.#data)) this.#schedule();
 		this.#scheduleTick();
 	};
 
-	#deliver(until: Instant): void {
+	#serve(lane: Lane): void {
+		if (!hasWork(lane)) return;
 		const { clock } = this.#scope.runtime;
-		let budget = MESSAGES_PER_TURN;
-		for (const channel of this.#toDeliver) {
-			while (budget > 0) {
-				const record = channel.incoming.next(this.#consumer.isBusy());
-				if (record === undefined) break;
-				if (rulesOf(record).waitsForSubscribers) {
-					channel.isAckDue = true;
-					this.#blocked.delete(channel);
-				}
-				channel.isAckDue ||= channel.isLocal;
-				this.#consumer.deliver(channel, record);
-				budget = clock.now() < until ? budget - 1 : 0;
-			}
-			if (channel.incoming.isBlocked) this.#blocked.add(channel);
-			else this.#blocked.delete(channel);
-			this.#toFlush.add(channel);
-			this.#toDeliver.delete(channel);
-			if (budget > 0) continue;
-			this.#toDeliver.add(channel);
-			return;
-		}
+		this.#deliver(lane, clock.now() + TURN_MS);
+		this.#flush(lane.toFlush, clock.now() + TURN_MS);
 	}
 
-	#flush(until: Instant): void {
+	#deliver({ toDeliver, toFlush }: Lane, until: Instant): void {
+		const turn = { until, budget: MESSAGES_PER_TURN };
+		const unfinished: Channel[] = [];
+		for (const channel of toDeliver) {
+			if (unfinished.includes(channel)) continue;
+			if (!this.#deliverFrom(channel, turn)) unfinished.push(channel);
+			if (channel.incoming.isHolding) this.#blocked.add(channel);
+			else this.#blocked.delete(channel);
+			toFlush.add(channel);
+			toDeliver.delete(channel);
+			if (turn.budget <= 0) break;
+		}
+		for (const channel of unfinished) toDeliver.add(channel);
+	}
+
+	/** Returns false if the channel continues in the next turn. */
+	#deliverFrom(channel: Channel, turn: { readonly until: Instant; budget: number }): boolean {
+		const { clock } = this.#scope.runtime;
+		const { incoming, outgoing } = channel;
+		const { min, max } = HANDLERS_PER_TURN;
+		let handlers = Math.min(max, Math.max(min, REPLY_BYTES_PER_TURN / outgoing.lastReplyBytes));
+		while (turn.budget > 0 && handlers > 0) {
+			const wasWaiting = incoming.isWaiting;
+			const record = incoming.next(this.#consumer.isBusy(), channel.holdsRequests);
+			if (record === undefined) return true;
+			const kind = kindOf(record);
+			if (wasWaiting) this.#blocked.delete(channel);
+			channel.isAckDue ||= kind === Kind.oneWay || wasWaiting || channel.isLocal;
+			const delivery = this.#consumer.deliver(channel, record);
+			if (delivery === 'dropped') channel.noteDrop(record);
+			if (delivery === 'running') handlers--;
+			turn.budget = clock.now() < turn.until ? turn.budget - 1 : 0;
+			// The caller that awaits a reply continues before the next subscriber or handler of that sender runs.
+			const next = kind === Kind.reply ? incoming.nextKind : undefined;
+			if (next !== undefined && next !== Kind.reply) break;
+		}
+		return false;
+	}
+
+	#flush(toFlush: Set<Channel>, until: Instant): void {
 		let count = 0;
-		for (const channel of this.#toFlush) {
-			this.#toFlush.delete(channel);
+		for (const channel of toFlush) {
+			toFlush.delete(channel);
 			this.#active.add(channel);
 			channel.flush();
 			if (++count === CHANNELS_PER_TURN || this.#scope.runtime.clock.now() >= until) return;
@@ -128,14 +158,21 @@ export class Scheduler {
 	}
 
 	readonly #tick = (): void => {
-		const passedMs = this.#scope.runtime.clock.now() - this.#tickedAt!;
-		const elapsedMs = Math.min(passedMs, 2 * TICK_MS);
+		const { clock } = this.#scope.runtime;
+		const [now, before] = [clock.now(), this.#tickedAt!];
+		const elapsedMs = Math.min(now - before, 2 * TICK_MS);
+		// Unlike the monotonic clock, this includes a suspension of the host.
+		const hasStalled = clock.wallMs(now) - clock.wallMs(before) > STALL_MS_MAX;
 		this.time += elapsedMs;
 		for (const channel of this.#active) {
-			if (passedMs > STALL_MS_MAX && !channel.isLocal) channel.abort();
+			if (hasStalled && !channel.isLocal) channel.abort('expired');
 			if (!channel.tick(elapsedMs)) this.#active.delete(channel);
 		}
 		this.#tickedAt = undefined;
 		this.#scheduleTick();
 	};
+}
+
+function hasWork({ toDeliver, toFlush }: Lane): boolean {
+	return toDeliver.size + toFlush.size > 0;
 }

@@ -1,24 +1,39 @@
 // Messages between longbow-mesh nodes: over ordered channels, and as unordered direct messages to older members.
 
-import { isLive, Kind, type Memberlist, type MeshEvent } from '../../swim/index.ts';
+import { listText } from '../../status/index.ts';
+import { isLive, Kind, type MeshEvent } from '../../swim/index.ts';
 import { readUint32 } from '../../wire/index.ts';
-import type { Channel } from '../channels/channel.ts';
-import type { ChannelHub } from '../channels/channel-hub.ts';
+import { type Channel, UNKNOWN_PROCESS } from '../channels/channel.ts';
 import type { Channels } from '../channels/channels.ts';
-import type { Outgoing } from '../channels/outgoing.ts';
 import { RECORD_HEADER_BYTES } from '../channels/record.ts';
+import type { Delivery } from '../channels/scheduler.ts';
 import { MeshError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
 import type { DirectMessages } from './direct-messages.ts';
-import { decodeMessage, decodeReply, encodeMessage, encodeReply, REQUEST_ID_BYTES } from './envelope.ts';
+import {
+	decodeLossReport,
+	decodeMessage,
+	decodeReply,
+	decodeTopic,
+	encodeMessage,
+	encodeReply,
+	REQUEST_ID_BYTES,
+} from './envelope.ts';
+import { LossReports, type LossReportsParts } from './loss-reports.ts';
+import type { LossReason } from './losses.ts';
 import type { Messenger, OutgoingRequest, Receipt, Reply } from './messenger.ts';
+import {
+	noAnswer,
+	PublishedMessage,
+	ReplyMessage,
+	RequestMessage,
+	type Sender,
+	SentMessage,
+} from './outgoing-messages.ts';
 import type { Topics } from './topics.ts';
 
-export interface ChannelMessengerParts {
-	readonly scope: Scope;
-	readonly machine: Memberlist;
+export interface ChannelMessengerParts extends LossReportsParts {
 	readonly topics: Topics;
-	readonly channelHub: ChannelHub;
 	readonly direct: DirectMessages;
 	/** Names of the other alive and suspect members. */
 	others(): ReadonlySet<string>;
@@ -30,22 +45,27 @@ interface Recipients {
 	readonly older: string[];
 }
 
-type Progress = Pick<Outgoing, 'pending' | 'local' | 'acknowledgements'>;
-
-export class ChannelMessenger implements Messenger {
+export class ChannelMessenger implements Messenger, Sender {
+	readonly scope: Scope;
 	readonly #parts: ChannelMessengerParts;
+	readonly #reports: LossReports;
 	/** By id. Not a `Map`, whose discarded tables keep finished requests alive until a full garbage collection. */
 	readonly #pending: Record<number, OutgoingRequest> = {};
 	/** Starts at random: a reply to the previous process with this name must not match a request of this one. */
 	#lastRequest: number;
 
 	constructor(parts: ChannelMessengerParts) {
-		const { scope, channelHub, direct } = parts;
+		const { scope, channelHub, direct, losses } = parts;
+		this.scope = scope;
 		this.#parts = parts;
+		this.#reports = new LossReports(parts);
 		this.#lastRequest = scope.runtime.random.uint32();
 		channelHub.on(Kind.oneWay, (from, record) => this.#receiveOneWay(from, record));
 		channelHub.on(Kind.request, (from, record) => this.#receiveRequest(from, record));
 		channelHub.on(Kind.reply, (from, record) => this.#receiveReply(from, record));
+		channelHub.on(Kind.lost, (from, record) => this.#receiveLossReport(from, record));
+		channelHub.onSkip = (member) =>
+			losses.add({ direction: 'incoming', member, topic: null, reason: 'expired', count: 0 });
 		channelHub.onRestart = (name) => this.#failRequests(name, 'restarted');
 		direct.onReply = (from, id, reply) => this.#pending[id]?.onReply(from, reply);
 	}
@@ -57,13 +77,27 @@ export class ChannelMessenger implements Messenger {
 	publish(topic: string, bytes: Uint8Array): Promise<Receipt> {
 		const { channels, older } = this.#recipients(this.#parts.others());
 		const of = channels.length + older.length;
+		this.#reports.notePublish(topic);
 		// Without any channel the promise could resolve in this turn, and a loop that awaits it would block the process.
-		if (channels.length === 0 || this.#parts.topics.hasSubscribers(topic)) channels.push(this.#channels.local);
-		return this.#sendOneWay({ channels, older }, topic, bytes, of, false);
+		if (channels.length === 0 || this.#parts.topics.hasSubscribers(topic)) channels.push(this.#channels.peers.local);
+		const record = encodeMessage(topic, bytes);
+		const ordered = new Promise<Receipt>((resolve) => {
+			this.#channels.send(channels, new PublishedMessage(record, this, of, resolve));
+		});
+		if (older.length === 0) return ordered;
+		const unordered = this.#sendToOlder(older, topic, record, bytes.length, of > older.length);
+		return Promise.all([ordered, unordered]).then(([{ told }, more]) => ({ told: told + more, of }));
 	}
 
 	send(to: string, topic: string, bytes: Uint8Array): Promise<Receipt> {
-		return this.#sendOneWay(this.#recipients([to]), topic, bytes, 1, true);
+		const { channels, older } = this.#recipients([to]);
+		const record = encodeMessage(topic, bytes);
+		if (channels.length > 0)
+			return new Promise((resolve) => this.#channels.send(channels, new SentMessage(record, this, 1, resolve)));
+		this.#reports.noteUnsent(to, topic);
+		const told = older.length > 0 ? this.#sendToOlder(older, topic, record, bytes.length, false) : 0;
+		// A loop that awaits it must not block the process.
+		return Promise.all([told, this.scope.sleep(1)]).then(([told]) => ({ told, of: 1 }));
 	}
 
 	request(request: OutgoingRequest): () => void {
@@ -75,17 +109,41 @@ export class ChannelMessenger implements Messenger {
 		if (older.length > 0) {
 			this.#parts.direct.send(older, record, bytes.length).catch((error) => {
 				if (error instanceof MeshError) for (const name of older) onReply(name, error);
-				else request.onError(error);
+				else if (channels.every(({ isLocal }) => isLocal)) request.onError(error);
+				else for (const name of older) onReply(name, noAnswer(`${name} was not asked: ${error.message}`));
 			});
 		}
-		if (channels.length > 0)
-			for (const { name } of this.#channels.send(channels, record)) onReply(name, fullError(name));
+		const message = new RequestMessage(record, request);
+		if (channels.length > 0) this.#channels.send(channels, message);
+		message.isQueued = true;
 		this.#pending[id] = request;
-		return () => delete this.#pending[id];
+		return () => {
+			delete this.#pending[id];
+			// A closing node still sends what is queued.
+			if (!this.scope.isClosed) message.cancel(channels);
+		};
 	}
 
 	note(event: MeshEvent): void {
 		if (event.type === 'state' && !isLive({ state: event.to })) this.#failRequests(event.member.name, 'died or left');
+		this.#reports.note(event);
+	}
+
+	loseMessage(to: Channel, record: Uint8Array, reason: LossReason): void {
+		// A recipient that has dropped it knows.
+		if (to.isLocal && reason === 'stalled-topic') return;
+		const topic = decodeTopic(record, RECORD_HEADER_BYTES);
+		this.#parts.losses.add({ direction: to.isLocal ? 'incoming' : 'outgoing', member: to.name, topic, reason });
+		if (!to.isLocal && reason !== 'stalled-topic') this.#reports.addMessages(to, 1, topic, reason);
+	}
+
+	loseReply(to: Channel, record: Uint8Array, topic: string, reason: LossReason): void {
+		const id = readUint32(record, RECORD_HEADER_BYTES);
+		if (to.isLocal) this.#failRequest(to.name, id);
+		else this.#reports.addReply(to, id);
+		// `dead` also covers a member that has left while the handler ran.
+		if (reason !== 'dead')
+			this.#parts.losses.add({ direction: 'outgoing', member: to.name, topic, reason, isReply: true });
 	}
 
 	#recipients(names: Iterable<string>, unsupported?: (name: string) => void): Recipients {
@@ -99,47 +157,38 @@ export class ChannelMessenger implements Messenger {
 		return recipients;
 	}
 
-	#sendOneWay(to: Recipients, topic: string, bytes: Uint8Array, of: number, countsSelf: boolean): Promise<Receipt> {
-		const { scope, topics, direct } = this.#parts;
-		const { channels, older } = to;
-		const record = encodeMessage(topic, bytes);
-		const ordered = new Promise<Receipt>((resolve) => {
-			const done = ({ pending, local, acknowledgements }: Progress): void => {
-				// `publish` does not wait for busy local subscribers, because they may be waiting for it.
-				const skipsLocal = local === 'blocked' && !countsSelf;
-				const awaited = skipsLocal ? pending - 1 : pending;
-				if (awaited > 0) return;
-				const isSelfTold = local === 'delivered' && countsSelf;
-				const receipt = { told: isSelfTold ? acknowledgements + 1 : acknowledgements, of };
-				// Without any response, this may still be the caller's turn of the event loop.
-				if (acknowledgements > 0 || local !== 'none') resolve(receipt);
-				else void scope.sleep(1).then(() => resolve(receipt));
-			};
-			if (channels.length === 0) done({ pending: 0, local: 'none', acknowledgements: 0 });
-			else for (const { name } of this.#channels.send(channels, record, done)) topics.warnOfLoss(topic, fullText(name));
+	/** Resolves to the number of acknowledgements. A message that others have got is not rejected as too large. */
+	#sendToOlder(to: string[], topic: string, record: Uint8Array, size: number, hasOthers: boolean): Promise<number> {
+		const { direct, topics, losses } = this.#parts;
+		return direct.send(to, record, size).catch((error) => {
+			if (!hasOthers || !(error instanceof RangeError)) return topics.absorb(topic, error) ?? 0;
+			const what = `a message to ${listText(to)} for ${JSON.stringify(topic)}`;
+			losses.warn('MESH_MESSAGES_DROPPED', `${what} was dropped, because ${error.message}`);
+			return 0;
 		});
-		if (older.length === 0) return ordered;
-		const unordered = direct.send(older, record, bytes.length).catch((error) => topics.absorb(topic, error));
-		return Promise.all([ordered, unordered]).then(([{ told }, more = 0]) => ({ told: told + more, of }));
 	}
 
-	#receiveOneWay(from: Channel, record: Uint8Array): void {
+	#receiveOneWay(from: Channel, record: Uint8Array): Delivery {
 		const message = decodeMessage(from.name, record, RECORD_HEADER_BYTES);
-		if (message) this.#parts.topics.deliver(message);
+		if (message === undefined || this.#parts.topics.deliver(message)) return undefined;
+		from.traffic.missed++;
+		return 'dropped';
 	}
 
 	/** The reply takes the channel of its request, so it reaches the process that sent it. */
-	#receiveRequest(from: Channel, record: Uint8Array): void {
+	#receiveRequest(from: Channel, record: Uint8Array): Delivery {
 		const message = decodeMessage(from.name, record, RECORD_HEADER_BYTES + REQUEST_ID_BYTES);
-		if (message === undefined) return;
+		if (message === undefined) return undefined;
 		const id = readUint32(record, RECORD_HEADER_BYTES);
+		const { topic } = message;
 		const reply = this.#parts.topics.respond(message);
-		if (reply instanceof Promise) void this.#parts.scope.track(reply.then((given) => this.#reply(from, id, given)));
-		else this.#reply(from, id, reply);
+		if (!(reply instanceof Promise)) return this.#reply(from, id, topic, reply);
+		void this.scope.track(reply.then((given) => this.#reply(from, id, topic, given)));
+		return 'running';
 	}
 
-	#reply(to: Channel, id: number, reply: Reply): void {
-		this.#channels.send([to], encodeReply(id, reply));
+	#reply(to: Channel, id: number, topic: string, reply: Reply): undefined {
+		this.#channels.send([to], new ReplyMessage(encodeReply(id, reply), this, topic));
 	}
 
 	#receiveReply(from: Channel, record: Uint8Array): void {
@@ -147,9 +196,25 @@ export class ChannelMessenger implements Messenger {
 		if (reply) this.#pending[readUint32(record, RECORD_HEADER_BYTES)]?.onReply(from.name, reply);
 	}
 
+	#receiveLossReport({ name, traffic }: Channel, record: Uint8Array): void {
+		const { port } = this.#channels;
+		const report = decodeLossReport(record, RECORD_HEADER_BYTES);
+		if (report === undefined) port.countRejected('bad-field');
+		if (report?.processId !== port.processId && report?.processId !== UNKNOWN_PROCESS) return;
+		const { count, topic, reason, requestIds } = report;
+		traffic.missed += count;
+		if (count > 0) this.#parts.losses.add({ direction: 'incoming', member: name, topic, reason, count });
+		for (const id of requestIds) this.#failRequest(name, id);
+	}
+
+	#failRequest(name: string, id: number): void {
+		const request = this.#pending[id];
+		request?.onReply(name, noAnswer(`the reply of ${name} to ${JSON.stringify(request.topic)} was dropped`));
+	}
+
 	#failRequests(name: string, what: string): void {
 		for (const { waitsFor, onReply } of Object.values(this.#pending)) {
-			if (waitsFor.has(name)) onReply(name, new MeshError('MESH_NO_ANSWER', `${name} ${what} before it replied`));
+			if (waitsFor.has(name)) onReply(name, noAnswer(`${name} ${what} before it replied`));
 		}
 	}
 }
@@ -159,12 +224,4 @@ function unsupportedError(name: string): MeshError {
 		'MESH_NO_HANDLER',
 		`${name} does not support messages: it runs an older version or other software`,
 	);
-}
-
-function fullText(name: string): string {
-	return `the send queue for ${name} is full; await earlier messages`;
-}
-
-function fullError(name: string): MeshError {
-	return new MeshError('MESH_BUSY', fullText(name));
 }

@@ -3,13 +3,15 @@
 //   one-way  length u8 | topic | data
 //   request  request id u32 | length u8 | topic | data
 //   reply    request id u32 | status u8 | data, or the error message
+//   lost     process id u32 | count u32 | reason u8 | length u8 | topic | request id u32, repeated
 //
 // The encoders return whole records. The decoders read a body from `at`, and return undefined for malformed ones.
 
 import { EMPTY, Kind, utf8, utf8Text } from '../../swim/index.ts';
-import { writeUint32 } from '../../wire/index.ts';
+import { readUint32, writeUint32 } from '../../wire/index.ts';
 import { allocateRecord, RECORD_HEADER_BYTES } from '../channels/record.ts';
 import { MeshError } from '../errors.ts';
+import type { LossReason } from './losses.ts';
 import { ReceivedMessage } from './message.ts';
 import type { Reply } from './messenger.ts';
 
@@ -17,6 +19,23 @@ export const REQUEST_ID_BYTES = 4;
 const STATUS = ['', 'MESH_HANDLER_FAILED', 'MESH_NO_HANDLER', 'MESH_BUSY'] as const;
 /** Error messages are cut, so that they always fit a record. */
 const ERROR_LENGTH_MAX = 65_536;
+
+const REASONS = ['expired', 'queue-full', 'dead'] as const satisfies readonly LossReason[];
+const LOSS_HEADER_BYTES = 10;
+/** The requests of further lost replies wait for their timeouts. */
+export const LOST_REPLIES_MAX = 65_536;
+
+/** What a sender has lost on the way to one process. */
+export interface LossReport {
+	/** 0 for any process with the recipient's name. */
+	processId: number;
+	/** The number of one-way messages, and the topic and reason of the last one. */
+	count: number;
+	topic: string;
+	reason: LossReason;
+	/** The requests whose replies were lost. */
+	readonly requestIds: number[];
+}
 
 /** Topics repeat, and converting one costs more than the rest of a small message. */
 let lastEncoded = { topic: '', bytes: EMPTY };
@@ -39,16 +58,22 @@ export function encodeMessage(topic: string, data: Uint8Array, requestId?: numbe
 
 /** For a request, `at` is the position after its id. */
 export function decodeMessage(from: string, bytes: Uint8Array, at: number): ReceivedMessage | undefined {
-	const length = bytes[at] ?? 0;
+	const end = at + 1 + (bytes[at] ?? 0);
+	if (bytes.length < end) return undefined;
+	return new ReceivedMessage({ topic: decodeTopic(bytes, at), from, bytes: bytes.subarray(end) });
+}
+
+/** `at` is the position of its length. */
+export function decodeTopic(bytes: Uint8Array, at: number): string {
+	const length = bytes[at]!;
 	const start = at + 1;
-	if (bytes.length < start + length) return undefined;
 	let isSame = length === lastDecoded.bytes.length;
 	for (let i = 0; isSame && i < length; i++) isSame = bytes[start + i] === lastDecoded.bytes[i];
 	if (!isSame) {
 		const name = new Uint8Array(bytes.subarray(start, start + length));
 		lastDecoded = { topic: utf8Text(name), bytes: name };
 	}
-	return new ReceivedMessage({ topic: lastDecoded.topic, from, bytes: bytes.subarray(start + length) });
+	return lastDecoded.topic;
 }
 
 export function encodeReply(requestId: number, reply: Reply): Uint8Array {
@@ -68,4 +93,29 @@ export function decodeReply(bytes: Uint8Array, at: number): Reply | undefined {
 	const data = bytes.subarray(at + 1);
 	const status = STATUS[bytes[at]!];
 	return status === '' ? data : new MeshError(status ?? 'MESH_HANDLER_FAILED', utf8Text(data));
+}
+
+export function encodeLossReport({ processId, count, topic, reason, requestIds }: LossReport): Uint8Array {
+	const name = utf8(topic);
+	const record = allocateRecord(Kind.lost, LOSS_HEADER_BYTES + name.length + requestIds.length * REQUEST_ID_BYTES);
+	const body = record.subarray(RECORD_HEADER_BYTES);
+	writeUint32(body, 0, processId);
+	writeUint32(body, 4, Math.min(count, 0xffff_ffff));
+	body.set([Math.max(0, (REASONS as readonly string[]).indexOf(reason)), name.length, ...name], 8);
+	for (const [index, id] of requestIds.entries())
+		writeUint32(body, LOSS_HEADER_BYTES + name.length + index * REQUEST_ID_BYTES, id);
+	return record;
+}
+
+export function decodeLossReport(bytes: Uint8Array, at: number): LossReport | undefined {
+	const idsAt = at + LOSS_HEADER_BYTES + (bytes[at + 9] ?? 0);
+	const length = (bytes.length - idsAt) / REQUEST_ID_BYTES;
+	if (!Number.isInteger(length) || length < 0 || length > LOST_REPLIES_MAX) return undefined;
+	return {
+		processId: readUint32(bytes, at),
+		count: readUint32(bytes, at + 4),
+		reason: REASONS[bytes[at + 8]!] ?? 'expired',
+		topic: decodeTopic(bytes, at + 9),
+		requestIds: Array.from({ length }, (_, index) => readUint32(bytes, idsAt + index * REQUEST_ID_BYTES)),
+	};
 }

@@ -6,6 +6,7 @@ import { testMember } from '../../../test/support/status-source.ts';
 import { QueryFlag } from '../../serf/index.ts';
 import { EMPTY, seededRandom, utf8 } from '../../swim/index.ts';
 import { Scope } from '../scope.ts';
+import type { Losses } from './losses.ts';
 import { SerfMessenger, type SerfMessengerNode } from './serf-messenger.ts';
 import { Topics } from './topics.ts';
 
@@ -29,7 +30,7 @@ it('sends a query again to members that have not acknowledged it', async () => {
 	};
 	const id = seededRandom(1).uint32();
 	const messenger = new SerfMessenger({
-		topics: new Topics(testScope()),
+		topics: new Topics(testScope(), {} as Losses),
 		scope: new Scope({ ...testScope().runtime, random: seededRandom(1) }),
 		node: () => node,
 	});

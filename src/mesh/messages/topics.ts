@@ -1,44 +1,50 @@
 // Dispatches messages to subscribers and handlers by topic, and limits how many run at once.
 
-import { MESSAGE_BYTES_MAX, MESSAGES_MAX } from '../../swim/index.ts';
+import { plural } from '../../status/index.ts';
 import { detached } from '../async-context.ts';
 import { errorText, MeshError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
+import type { Losses } from './losses.ts';
 import { ALL_TOPICS, checkTopic, copyData, encodeData, type Message, type ReceivedMessage } from './message.ts';
 import type { Reply } from './messenger.ts';
+import { Calls, RunningCalls } from './running-calls.ts';
 
 type Listener = (message: Message) => unknown;
-/** Replaced on each change, so that a subscriber added during delivery receives only later messages. */
-type Subscribers = readonly { readonly listener: Listener; isActive: boolean }[];
 
-const NONE: Subscribers = [];
+interface Subscribers {
+	/** In the order of `serial`, which keeps one that is added during a delivery from receiving that message. */
+	readonly all: Set<{ readonly listener: Listener; readonly serial: number }>;
+	readonly calls: Calls;
+}
 
 export class Topics {
-	/** Called when `isBusy` changes. */
-	onBusyChange: ((isBusy: boolean) => void) | undefined;
+	readonly running: RunningCalls;
 	readonly #scope: Scope;
+	readonly #losses: Losses;
 	readonly #subscribers = new Map<string, Subscribers>();
-	readonly #handlers = new Map<string, Listener>();
-	/** Messages in handlers and subscribers that have not finished. */
-	#running = 0;
-	#runningBytes = 0;
-	#hasWarned = false;
+	readonly #handlers = new Map<string, { readonly handler: Listener; readonly calls: Calls }>();
+	/** Messages between `deliverSoon` and their delivery. */
+	readonly #deferred = new Calls(ALL_TOPICS, 'subscribers');
+	#serial = 0;
 	#isLeaving = false;
 
-	constructor(scope: Scope) {
+	constructor(scope: Scope, losses: Losses) {
 		this.#scope = scope;
+		this.#losses = losses;
+		this.running = new RunningCalls(scope, (calls) => losses.warn('MESH_TOPIC_STALLED', stallText(calls)));
 	}
 
 	subscribe(topic: string, listener: Listener): () => void {
 		checkTopic('subscribe', topic);
 		checkFunction('subscribe', listener);
-		const subscriber = { listener, isActive: true };
-		this.#subscribers.set(topic, [...this.#subscribersOf(topic), subscriber]);
+		const subscribers = this.#subscribers.get(topic) ?? { all: new Set(), calls: new Calls(topic, 'subscribers') };
+		const subscriber = { listener, serial: ++this.#serial };
+		subscribers.all.add(subscriber);
+		this.#subscribers.set(topic, subscribers);
 		return () => {
-			subscriber.isActive = false;
-			const remaining = this.#subscribersOf(topic).filter(({ isActive }) => isActive);
-			if (remaining.length > 0) this.#subscribers.set(topic, remaining);
-			else this.#subscribers.delete(topic);
+			if (!subscribers.all.delete(subscriber) || subscribers.all.size > 0) return;
+			this.#subscribers.delete(topic);
+			this.running.remove(subscribers.calls);
 		};
 	}
 
@@ -50,11 +56,11 @@ export class Topics {
 				`handle: ${JSON.stringify(topic)} already has a handler; remove it with the function that handle returned`,
 			);
 		}
-		this.#handlers.set(topic, handler);
-		let isOpen = true;
+		const entry = { handler, calls: new Calls(topic, 'handler') };
+		this.#handlers.set(topic, entry);
 		return () => {
-			if (isOpen) this.#handlers.delete(topic);
-			isOpen = false;
+			if (this.#handlers.get(topic) === entry) this.#handlers.delete(topic);
+			this.running.remove(entry.calls);
 		};
 	}
 
@@ -63,59 +69,53 @@ export class Topics {
 		this.#isLeaving = true;
 	}
 
-	/** Whether subscribers and handlers are at their limit. */
-	get isBusy(): boolean {
-		return this.#running >= MESSAGES_MAX || this.#runningBytes >= MESSAGE_BYTES_MAX;
-	}
-
 	hasSubscribers(topic: string): boolean {
 		return this.#subscribers.has(topic) || this.#subscribers.has(ALL_TOPICS);
 	}
 
-	/** Calls the subscribers. Never throws. */
-	deliver(message: ReceivedMessage): void {
-		const named = this.#subscribersOf(message.topic);
-		const wildcard = message.topic === ALL_TOPICS ? NONE : this.#subscribersOf(ALL_TOPICS);
-		// A subscriber may transfer the bytes, which empties them.
-		const { byteLength } = message;
-		let unfinished: Promise<unknown> | undefined;
-		for (const { listener, isActive } of wildcard === NONE ? named : named.concat(wildcard)) {
-			try {
-				const result = isActive && listener(message);
-				if (!isThenable(result)) continue;
-				const call = Promise.resolve(result).catch((error) => this.#warnOfFailure(message, error));
-				unfinished = unfinished?.then(() => call) ?? call;
-			} catch (error) {
-				this.#warnOfFailure(message, error);
-			}
-		}
-		if (unfinished) void this.#countUntil(unfinished, byteLength);
+	/** Calls the subscribers. Returns false if some are stalled and have not got the message. Never throws. */
+	deliver(message: ReceivedMessage): boolean {
+		const { topic, from = null, byteLength } = message;
+		const serial = this.#serial;
+		const named = this.#subscribers.get(topic);
+		const wildcard = topic === ALL_TOPICS ? undefined : this.#subscribers.get(ALL_TOPICS);
+		const stall = named?.calls.stall ?? wildcard?.calls.stall;
+		if (named) this.#call(named, message, serial, byteLength);
+		if (wildcard) this.#call(wildcard, message, serial, byteLength);
+		if (stall) this.#losses.add({ direction: 'incoming', member: from, topic, reason: 'stalled-topic' });
+		return stall === undefined;
 	}
 
 	/** Delivers after the current step of the state machine. Such messages cannot wait, so they may exceed the limit. */
 	deliverSoon(message: ReceivedMessage): void {
-		if (!this.hasSubscribers(message.topic)) return;
-		if (this.#running >= 2 * MESSAGES_MAX || this.#runningBytes >= 2 * MESSAGE_BYTES_MAX)
-			this.warnOfLoss(message.topic, 'subscribers have not finished with earlier ones');
-		else
-			void this.#countUntil(
-				soon(() => this.deliver(message)),
-				message.byteLength,
-			);
+		const { topic, from = null, byteLength } = message;
+		if (!this.hasSubscribers(topic)) return;
+		if (this.running.isOverrun) {
+			const because = 'subscribers have not finished with earlier ones';
+			this.#losses.add({ direction: 'incoming', member: from, topic, reason: 'queue-full', because });
+			return;
+		}
+		const delivered = soon(() => this.deliver(message));
+		void this.running.add(this.#deferred, delivered, byteLength);
 	}
 
 	/** Calls the handler. Never throws or rejects. A synchronous reply may share memory with the handler's result. */
 	respond(message: ReceivedMessage): Reply | Promise<Reply> {
-		const handler = this.#handlers.get(message.topic) ?? this.#handlers.get(ALL_TOPICS);
-		if (handler === undefined)
+		const entry = this.#handlers.get(message.topic) ?? this.#handlers.get(ALL_TOPICS);
+		if (entry === undefined)
 			return new MeshError('MESH_NO_HANDLER', `the member has no handler for ${JSON.stringify(message.topic)}`);
+		const { handler, calls } = entry;
 		if (this.#isLeaving) return new MeshError('MESH_BUSY', 'the member is leaving');
-		if (this.isBusy) return new MeshError('MESH_BUSY', 'the member is handling too many messages');
+		if (calls.stall) {
+			calls.stall.dropped++;
+			return new MeshError('MESH_BUSY', `the member's handler of ${JSON.stringify(calls.topic)} does not finish`);
+		}
+		if (this.running.isBusy) return new MeshError('MESH_BUSY', 'the member is handling too many messages');
 		const { byteLength } = message;
 		try {
 			const result = handler(message);
 			if (!isThenable(result)) return encodeData(result);
-			return this.#countUntil(Promise.resolve(result).then(copyData).catch(handlerError), byteLength);
+			return this.running.add(calls, Promise.resolve(result).then(copyData).catch(handlerError), byteLength);
 		} catch (error) {
 			return handlerError(error);
 		}
@@ -129,41 +129,44 @@ export class Topics {
 		});
 	}
 
-	/** Warns once per node. */
-	warnOfLoss(topic: string, reason: string): void {
-		if (this.#hasWarned) return;
-		this.#hasWarned = true;
-		this.#scope.warn('MESH_MESSAGES_DROPPED', `a message for ${JSON.stringify(topic)} was dropped, because ${reason}`);
-	}
-
 	/** Rethrows all errors but overload and shutdown, so that a `publish` without `await` never ends the process. */
 	absorb(topic: string, error: unknown): undefined {
 		if (!(error instanceof MeshError)) throw error;
-		if (error.code === 'MESH_BUSY') this.warnOfLoss(topic, 'too many are in flight; await publish');
+		if (error.code !== 'MESH_BUSY') return;
+		const because = 'too many are in flight; await publish';
+		this.#losses.add({ direction: 'outgoing', member: null, topic, reason: 'queue-full', because });
 	}
 
-	#subscribersOf(topic: string): Subscribers {
-		return this.#subscribers.get(topic) ?? NONE;
-	}
-
-	#countUntil<T>(finished: Promise<T>, bytes: number): Promise<T> {
-		this.#count(1, bytes);
-		return finished.then((result) => {
-			this.#count(-1, -bytes);
-			return result;
-		});
-	}
-
-	#count(messages: number, bytes: number): void {
-		const wasBusy = this.isBusy;
-		this.#running += messages;
-		this.#runningBytes += bytes;
-		if (this.isBusy !== wasBusy) this.onBusyChange?.(this.isBusy);
+	/** `bytes` is passed, because a subscriber may transfer those of the message, which empties them. */
+	#call({ all, calls }: Subscribers, message: ReceivedMessage, lastSerial: number, bytes: number): void {
+		if (calls.stall) {
+			calls.stall.dropped++;
+			return;
+		}
+		let unfinished: Promise<unknown> | undefined;
+		for (const { listener, serial } of all) {
+			if (serial > lastSerial) break;
+			try {
+				const result = listener(message);
+				if (!isThenable(result)) continue;
+				const call = Promise.resolve(result).catch((error) => this.#warnOfFailure(message, error));
+				unfinished = unfinished?.then(() => call) ?? call;
+			} catch (error) {
+				this.#warnOfFailure(message, error);
+			}
+		}
+		if (unfinished) void this.running.add(calls, unfinished, bytes);
 	}
 
 	#warnOfFailure({ topic }: Message, error: unknown): void {
 		this.#scope.warnOfFailure(`a subscriber of ${JSON.stringify(topic)}`, error);
 	}
+}
+
+function stallText({ topic, role, hung }: Calls): string {
+	const effect = role === 'handler' ? 'its requests fail with MESH_BUSY' : 'its messages are dropped';
+	const calls = `${plural(hung.calls, 'call')} of the ${role} of ${JSON.stringify(topic)}`;
+	return `${calls} do not finish, so ${effect}; limit the time of what they await`;
 }
 
 function soon<T>(call: () => T | Promise<T>): Promise<T> {

@@ -1,0 +1,128 @@
+// Reports to each member which messages and replies for it were lost, until it has acknowledged the report.
+
+import { DEFAULTS, isLive, type Memberlist, type MeshEvent, supports } from '../../swim/index.ts';
+import { type Channel, UNKNOWN_PROCESS } from '../channels/channel.ts';
+import type { ChannelHub } from '../channels/channel-hub.ts';
+import { Notice } from '../channels/outgoing.ts';
+import type { Scope } from '../scope.ts';
+import { encodeLossReport, LOST_REPLIES_MAX, type LossReport } from './envelope.ts';
+import type { Losses, LossReason } from './losses.ts';
+
+/** The losses of this time share a report. */
+const GATHER_MS = 20;
+
+export interface LossReportsParts {
+	readonly scope: Scope;
+	readonly machine: Memberlist;
+	readonly channelHub: ChannelHub;
+	readonly losses: Losses;
+}
+
+type Process = Pick<Channel, 'name' | 'processId'>;
+
+export class LossReports {
+	readonly #parts: LossReportsParts;
+	/** By name. */
+	readonly #unsent = new Map<string, LossReport>();
+	readonly #due = new Set<string>();
+	/** The dead members, each with the value of `#published` up to which it got the messages. */
+	readonly #dead = new Map<string, { readonly processId: number | undefined; published: number }>();
+	#published = 0;
+	#lastTopic = '';
+
+	constructor(parts: LossReportsParts) {
+		this.#parts = parts;
+	}
+
+	notePublish(topic: string): void {
+		this.#published++;
+		this.#lastTopic = topic;
+	}
+
+	/** A message was addressed to a member that is not live. */
+	noteUnsent(name: string, topic: string): void {
+		const dead = this.#dead.get(name);
+		if (dead === undefined) return;
+		dead.published--;
+		this.#lastTopic = topic;
+	}
+
+	addMessages(to: Process, count: number, topic: string, reason: LossReason): void {
+		const report = this.#reportFor(to);
+		report.count += count;
+		report.topic = topic;
+		report.reason = reason;
+	}
+
+	addReply(to: Process, requestId: number): void {
+		const { requestIds } = this.#reportFor(to);
+		if (requestIds.length < LOST_REPLIES_MAX) requestIds.push(requestId);
+	}
+
+	note(event: MeshEvent): void {
+		if (event.type !== 'state' || isLive({ state: event.from }) === isLive({ state: event.to })) return;
+		const { name } = event.member;
+		if (event.to === 'left') this.#unsent.delete(name);
+		else if (event.to === 'dead')
+			setLimited(this.#dead, name, { processId: this.#processIdOf(name), published: this.#published });
+		else this.#noteReturn(name);
+	}
+
+	#noteReturn(name: string): void {
+		if (this.#unsent.has(name)) this.#schedule(name);
+		const dead = this.#dead.get(name);
+		this.#dead.delete(name);
+		if (dead === undefined || dead.published === this.#published) return;
+		const processId = this.#processIdOf(name) ?? dead.processId ?? UNKNOWN_PROCESS;
+		if (processId !== (dead.processId ?? processId)) return;
+		const [count, topic] = [this.#published - dead.published, this.#lastTopic];
+		this.#parts.losses.add({ direction: 'outgoing', member: name, topic, reason: 'dead', count });
+		this.addMessages({ name, processId }, count, topic, 'dead');
+	}
+
+	/** Losses of different processes with one name share a report, which is then addressed to any of them. */
+	#reportFor({ name, processId }: Process): LossReport {
+		this.#schedule(name);
+		const report = this.#unsent.get(name) ?? { processId, count: 0, topic: '', reason: 'expired', requestIds: [] };
+		if (report.processId !== processId) report.processId = UNKNOWN_PROCESS;
+		setLimited(this.#unsent, name, report);
+		return report;
+	}
+
+	#schedule(name: string): void {
+		if (this.#due.size === 0) this.#parts.scope.after(GATHER_MS, this.#sendDue);
+		this.#due.add(name);
+	}
+
+	readonly #sendDue = (): void => {
+		const { machine, channelHub } = this.#parts;
+		const names = [...this.#due];
+		this.#due.clear();
+		for (const name of names) {
+			const report = this.#unsent.get(name);
+			const channel = channelHub.channels.to(name);
+			if (report === undefined || channel === undefined) continue;
+			this.#unsent.delete(name);
+			if (supports(machine.member(name)!, 'flowControl')) this.#send(channel, report);
+		}
+	};
+
+	#send(channel: Channel, report: LossReport): void {
+		const to = { name: channel.name, processId: report.processId };
+		const notice = new Notice(encodeLossReport(report), (_, outcome) => {
+			if (outcome === 'acknowledged' || outcome === 'ended') return;
+			if (report.count > 0) this.addMessages(to, report.count, report.topic, report.reason);
+			for (const id of report.requestIds) this.addReply(to, id);
+		});
+		this.#parts.channelHub.channels.send([channel], notice);
+	}
+
+	#processIdOf(name: string): number | undefined {
+		return this.#parts.machine.channelPort().processIdOf(name);
+	}
+}
+
+/** Removes the oldest entry beyond the size of a member table. */
+function setLimited<V>(map: Map<string, V>, name: string, value: V): void {
+	if (map.set(name, value).size > DEFAULTS.limits.members) map.delete(map.keys().next().value!);
+}

@@ -1,0 +1,78 @@
+// Emits `missed`: merges bursts, and adds the cases in which no sender can report the loss.
+
+import type { Member } from '../../swim/index.ts';
+import { DEFAULTS, isLive, type MeshEvent, supports } from '../../swim/index.ts';
+import type { Scope } from '../scope.ts';
+
+/** Minimum time between two events. */
+const MERGE_MS = 100;
+/** By then the members know that this node has refuted its death. */
+const REFUTED_MS = 2_000;
+
+export interface MissedEventsParts {
+	readonly scope: Scope;
+	members(): readonly Member[];
+	/** Never called during a step. */
+	emit(event: { readonly from: string | undefined }): void;
+}
+
+export class MissedEvents {
+	readonly #parts: MissedEventsParts;
+	/** Members that were declared dead and have not returned, even if the member table has forgotten them. */
+	readonly #dead = new Set<string>();
+	/** Live members that have returned after a leave, whose `restart` is therefore no sign of a crash. */
+	readonly #returned = new Set<string>();
+	#firstIncarnation = 0;
+	#due: { from: string | undefined } | undefined;
+	#emittedAt = Number.NEGATIVE_INFINITY;
+	#cancelRepeat: (() => void) | undefined;
+
+	constructor(parts: MissedEventsParts) {
+		this.#parts = parts;
+	}
+
+	emit(from: string | undefined): void {
+		if (this.#due) {
+			if (this.#due.from !== from) this.#due.from = undefined;
+			return;
+		}
+		const { scope, emit } = this.#parts;
+		const { clock } = scope.runtime;
+		const due = { from };
+		this.#due = due;
+		scope.after(Math.max(0, this.#emittedAt + MERGE_MS - clock.now()), () => {
+			this.#due = undefined;
+			this.#emittedAt = clock.now();
+			emit(due);
+		});
+	}
+
+	/** A process that crashes loses its last messages, and one that is taken for dead may be partitioned. */
+	note(event: MeshEvent): void {
+		if (event.type === 'restart' && !this.#returned.delete(event.member.name)) this.emit(event.member.name);
+		if (event.type !== 'state') return;
+		const { member, from, to, why } = event;
+		const { name } = member;
+		if (why.code === 'started') this.#firstIncarnation = member.incarnation;
+		if (isLive({ state: to })) {
+			if (from === 'left') this.#returned.add(name);
+			if (this.#dead.delete(name)) this.emit(name);
+			return;
+		}
+		this.#returned.delete(name);
+		if (to !== 'dead') return;
+		if (isLive({ state: from })) this.emit(name);
+		if (this.#dead.add(name).size > DEFAULTS.limits.members) this.#dead.delete(this.#dead.values().next().value!);
+	}
+
+	/** A member has declared this name dead. That can be about an earlier process. */
+	noteOwnDeath(incarnation: number): void {
+		if (incarnation < this.#firstIncarnation) return;
+		const { scope, members } = this.#parts;
+		this.emit(undefined);
+		if (members().every((member) => supports(member, 'flowControl'))) return;
+		// The others do not report what they publish until the refutation reaches them.
+		this.#cancelRepeat?.();
+		this.#cancelRepeat = scope.after(REFUTED_MS, () => this.emit(undefined));
+	}
+}

@@ -1,0 +1,122 @@
+// Follows a one-way message, a request and a reply through the send queues, to a receipt or an error.
+
+import type { Channel } from '../channels/channel.ts';
+import { type Outcome, Outgoing } from '../channels/outgoing.ts';
+import { MeshError } from '../errors.ts';
+import type { Scope } from '../scope.ts';
+import type { LossReason } from './losses.ts';
+import type { OutgoingRequest, Receipt } from './messenger.ts';
+
+export interface Sender {
+	readonly scope: Scope;
+	loseMessage(to: Channel, record: Uint8Array, reason: LossReason): void;
+	loseReply(to: Channel, record: Uint8Array, topic: string, reason: LossReason): void;
+}
+
+/** Of `publish`. This node is no recipient in the receipt. */
+export class PublishedMessage extends Outgoing {
+	protected told = 0;
+	protected local: 'none' | 'blocked' | 'delivered' = 'none';
+	readonly #sender: Sender;
+	readonly #of: number;
+	readonly #resolve: (receipt: Receipt) => void;
+
+	constructor(record: Uint8Array, sender: Sender, of: number, resolve: (receipt: Receipt) => void) {
+		super(record);
+		this.#sender = sender;
+		this.#of = of;
+		this.#resolve = resolve;
+	}
+
+	settled(to: Channel, outcome: Outcome): void {
+		const isTold = outcome === 'acknowledged';
+		if (to.isLocal) this.local = isTold ? 'delivered' : 'none';
+		else if (isTold) this.told++;
+		if (isLoss(outcome)) this.#sender.loseMessage(to, this.record, outcome);
+		this.#resolveIfDone();
+	}
+
+	/** It does not wait for busy local subscribers, because they may be waiting for it. */
+	override blockedLocally(): void {
+		this.local = 'blocked';
+		this.#resolveIfDone();
+	}
+
+	#resolveIfDone(): void {
+		if (this.pending > (this.local === 'blocked' ? 1 : 0)) return;
+		const receipt = { told: this.told, of: this.#of };
+		// Without any response, this may still be the caller's turn of the event loop.
+		if (this.told > 0 || this.local !== 'none') this.#resolve(receipt);
+		else void this.#sender.scope.sleep(1).then(() => this.#resolve(receipt));
+	}
+}
+
+/** Of `send`, which counts and awaits this node like any other recipient. */
+export class SentMessage extends PublishedMessage {
+	override settled(to: Channel, outcome: Outcome): void {
+		if (to.isLocal && outcome === 'acknowledged') this.told++;
+		super.settled(to, outcome);
+	}
+
+	override blockedLocally(): void {
+		// It keeps waiting.
+	}
+}
+
+export class RequestMessage extends Outgoing {
+	/** False while the queues can still reject it, so that no handler can have run. */
+	isQueued = false;
+	readonly #request: OutgoingRequest;
+	#isCancelled = false;
+
+	constructor(record: Uint8Array, request: OutgoingRequest) {
+		super(record);
+		this.#request = request;
+	}
+
+	override get isCancelled(): boolean {
+		return this.#isCancelled;
+	}
+
+	/** Removes it from the queues as soon as the records before it are gone. */
+	cancel(channels: readonly Channel[]): void {
+		if (this.pending === 0) return;
+		this.#isCancelled = true;
+		for (const { outgoing } of channels) outgoing.dropCancelled();
+	}
+
+	settled({ name }: Channel, outcome: Outcome): void {
+		if (outcome === 'acknowledged' || this.#isCancelled) return;
+		const { onReply, topic } = this.#request;
+		const cause = outcome === 'queue-full' ? 'the send queues are full' : 'it was not acknowledged for 5 s';
+		if (outcome === 'queue-full' && !this.isQueued)
+			onReply(name, new MeshError('MESH_BUSY', `the send queue for ${name} is full; await earlier messages`));
+		else if (outcome === 'queue-full' || outcome === 'expired')
+			onReply(name, noAnswer(`the request to ${name} for ${JSON.stringify(topic)} was dropped, because ${cause}`));
+		else onReply(name, noAnswer(`${name} ${outcome === 'dead' ? 'died' : 'left or restarted'} before it replied`));
+	}
+}
+
+export class ReplyMessage extends Outgoing {
+	readonly #sender: Sender;
+	readonly #topic: string;
+
+	constructor(record: Uint8Array, sender: Sender, topic: string) {
+		super(record);
+		this.#sender = sender;
+		this.#topic = topic;
+	}
+
+	settled(to: Channel, outcome: Outcome): void {
+		if (isLoss(outcome)) this.#sender.loseReply(to, this.record, this.#topic, outcome);
+	}
+}
+
+export function noAnswer(message: string): MeshError {
+	return new MeshError('MESH_NO_ANSWER', message);
+}
+
+/** A process that has ended loses nothing. */
+function isLoss(outcome: Outcome): outcome is LossReason {
+	return outcome !== 'acknowledged' && outcome !== 'ended' && outcome !== 'cancelled';
+}

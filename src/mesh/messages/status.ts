@@ -1,0 +1,36 @@
+// Collects `status.messages`.
+
+import type { MessagesStatus } from '../../status/index.ts';
+import type { Memberlist } from '../../swim/index.ts';
+import type { ChannelHub } from '../channels/channel-hub.ts';
+import type { Losses } from './losses.ts';
+import type { Topics } from './topics.ts';
+
+export interface MessagesStatusParts {
+	readonly machine: Memberlist;
+	readonly channelHub: ChannelHub;
+	readonly topics: Topics;
+	readonly losses: Losses;
+	/** Names of the other alive and suspect members. */
+	others(): ReadonlySet<string>;
+}
+
+export function messagesStatus(parts: MessagesStatusParts): MessagesStatus | undefined {
+	const { machine, channelHub, topics, losses, others } = parts;
+	const { stalled } = topics.running;
+	const byName = new Map<string, MessagesStatus['members'][number]>();
+	for (const { name, traffic, outgoing } of channelHub.all.filter(({ name }) => others().has(name))) {
+		const queuedBytes = (byName.get(name)?.queuedBytes ?? 0) + outgoing.bytes;
+		if (traffic.sent + traffic.received + traffic.lost + traffic.missed + traffic.queued === 0) continue;
+		const { queued, ...counts } = traffic;
+		byName.set(name, { name, ...counts, queuedMessages: queued, queuedBytes });
+	}
+	const { received, delivered, lost } = machine.counters.messages;
+	if (byName.size + stalled.size + received + delivered + lost === 0 && losses.last === null) return undefined;
+	return {
+		members: [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
+		stalledTopics: [...stalled].map(({ topic, hung, stall }) => ({ topic, running: hung.calls, ...stall! })),
+		missed: losses.missed,
+		lastLoss: losses.last,
+	};
+}
