@@ -150,8 +150,8 @@ export class MeshNode implements Mesh {
 	}
 
 	route(key: RingKey, count?: number): readonly [Member, ...Member[]] {
-		const [first = this.self, ...others] = this.#all.route(key, count);
-		return [first, ...others];
+		const members = this.#all.route(key, count);
+		return members.length > 0 ? (members as [Member, ...Member[]]) : [this.self];
 	}
 
 	replicas(key: RingKey, count: number): readonly Member[] {

@@ -1,6 +1,5 @@
 // The protocol of one node as a pure state machine: `step` takes an input and returns the actions to perform.
 
-import { utf8 } from './bytes.ts';
 import type { Codec } from './codec.ts';
 import { Components } from './components.ts';
 import type { Config, Limits } from './config.ts';
@@ -103,7 +102,7 @@ export class Memberlist {
 
 	/** Whether the member is live and supports direct messages. */
 	understandsMessages(name: string): boolean {
-		return this.#components.outgoing.understands(this.#context.table.findName(utf8(name)));
+		return this.#components.outgoing.understands(this.#context.table.findText(name));
 	}
 
 	/** @internal Announces ordered channels, and passes their input to the listener. Call it before the start. */
@@ -231,26 +230,24 @@ export class Memberlist {
 	 */
 	members(): Member[] {
 		const { table } = this.#context;
-		const members: Member[] = [];
-		for (let slot = 0; slot < table.slots; slot++) if (table.isKnown(slot)) members.push(table.snapshot(slot));
-		return members.sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
+		return table.inNameOrder().map((slot) => table.snapshot(slot));
 	}
 
 	/** A member by name; undefined when it is not known. */
 	member(name: string): Member | undefined {
-		const slot = this.#context.table.findName(utf8(name));
+		const slot = this.#context.table.findText(name);
 		return slot === NO_SLOT ? undefined : this.#context.table.snapshot(slot);
 	}
 
 	/** When a suspect will be declared dead unless it refutes; undefined when the member is not suspected. */
 	deadAt(name: string): Instant | undefined {
-		const slot = this.#context.table.findName(utf8(name));
+		const slot = this.#context.table.findText(name);
 		return slot === NO_SLOT ? undefined : this.#components.view.deadAt(slot);
 	}
 
 	/** How the member answered its last probe: `stream` when packets do not get through (X12: TCP-only members). */
 	path(name: string): 'udp' | 'stream' {
-		const slot = this.#context.table.findName(utf8(name));
+		const slot = this.#context.table.findText(name);
 		return slot !== NO_SLOT && this.#context.table.streamOnly[slot] ? 'stream' : 'udp';
 	}
 
@@ -261,7 +258,7 @@ export class Memberlist {
 
 	/** Round trip of the member's last direct ack in milliseconds; undefined before the first one. */
 	rttMs(name: string): number | undefined {
-		const slot = this.#context.table.findName(utf8(name));
+		const slot = this.#context.table.findText(name);
 		return slot === NO_SLOT ? undefined : this.#context.table.rttMs[slot] || undefined;
 	}
 }
