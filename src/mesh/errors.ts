@@ -46,6 +46,8 @@ export type MeshErrorCode =
 /** An error of a mesh. Check `code`, not the message, which can change. Its control characters are escaped. */
 export class MeshError extends Error {
 	readonly code: MeshErrorCode;
+	/** With `MESH_HANDLER_FAILED`: the `code` of the handler's error, if it is a number or a string of up to 256 characters. */
+	declare readonly handlerCode?: string | number;
 
 	constructor(code: MeshErrorCode, message: string, options?: ErrorOptions) {
 		super(printable(message), options);
@@ -56,6 +58,25 @@ export class MeshError extends Error {
 
 export function stoppedError(): MeshError {
 	return new MeshError('MESH_STOPPED', 'the mesh is closed');
+}
+
+const HANDLER_CODE_LENGTH_MAX = 256;
+
+/** The error for the caller of a handler. Any `code` that is not a valid `handlerCode` is left out. */
+export function handlerFailedError(message: string, code: unknown): MeshError {
+	const error = new MeshError('MESH_HANDLER_FAILED', message);
+	const isValid = typeof code === 'string' ? code.length <= HANDLER_CODE_LENGTH_MAX : Number.isFinite(code);
+	return isValid ? Object.assign(error, { handlerCode: code }) : error;
+}
+
+/** The code of any thrown value; for a failed request, that of its handler. Never throws. */
+export function errorCode(error: unknown): unknown {
+	try {
+		const { code, handlerCode } = error as Partial<MeshError>;
+		return handlerCode ?? code;
+	} catch {
+		return undefined;
+	}
 }
 
 type ConflictEvent = Extract<MeshEvent, { type: 'conflict' }>;

@@ -20,6 +20,7 @@ export const SINCE = {
 	linkKeys: 7,
 	registries: 7,
 	flowControl: 7,
+	handlerCodes: 7,
 } as const;
 
 /** What a node with channels announces. */

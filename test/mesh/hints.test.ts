@@ -106,3 +106,14 @@ it(
 		expect(keyring.keys).toHaveLength(2);
 	}),
 );
+
+it(
+	'a list or another object in place of a member is named',
+	simulated(async (cluster) => {
+		const mesh = await cluster.start({ name: 'a' });
+		for (const method of ['request', 'send'] as const) {
+			await expect(mesh[method](mesh.route('key') as never, 't')).rejects.toThrow('as in mesh.route(key)[0]');
+			await expect(mesh[method](mesh.address as never, 't')).rejects.toThrow("{ host: '10.0.0.1', port: 7946 } is not");
+		}
+	}),
+);

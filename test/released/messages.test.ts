@@ -75,11 +75,11 @@ await describeReleases(({ commit, directory }) => {
 		});
 
 		it('reports a missing or failing handler with its error code', async () => {
-			receiver.handle('fail', () => Promise.reject(new Error('out of stock')));
+			receiver.handle('fail', () => Promise.reject(Object.assign(new Error('out of stock'), { code: 'SOLD' })));
 			await expect(sender.request('receiver', 'unknown')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
 			await expect(sender.request('receiver', 'fail')).rejects.toMatchObject({
 				code: 'MESH_HANDLER_FAILED',
-				message: expect.stringContaining('out of stock'),
+				message: 'out of stock',
 			});
 		});
 	});

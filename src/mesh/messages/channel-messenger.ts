@@ -188,7 +188,9 @@ export class ChannelMessenger implements Messenger, Sender {
 	}
 
 	#reply(to: Channel, id: number, topic: string, reply: Reply): undefined {
-		this.#channels.send([to], new ReplyMessage(encodeReply(id, reply), this, topic));
+		const withCode =
+			reply instanceof MeshError && (to.isLocal || this.#channels.port.supports(to.name, to.processId, 'handlerCodes'));
+		this.#channels.send([to], new ReplyMessage(encodeReply(id, reply, withCode), this, topic));
 	}
 
 	#receiveReply(from: Channel, record: Uint8Array): void {

@@ -2,7 +2,7 @@
 //
 //   one-way  length u8 | topic | data
 //   request  request id u32 | length u8 | topic | data
-//   reply    request id u32 | status u8 | data, or the error message
+//   reply    request id u32 | status u8 | data, or the error message, or the JSON [code, message]
 //   lost     process id u32 | count u32 | reason u8 | length u8 | topic | request id u32, repeated
 //
 // The encoders return whole records. The decoders read a body from `at`, and return undefined for malformed ones.
@@ -10,13 +10,15 @@
 import { EMPTY, Kind, utf8, utf8Text } from '../../swim/index.ts';
 import { readUint32, writeUint32 } from '../../wire/index.ts';
 import { allocateRecord, RECORD_HEADER_BYTES } from '../channels/record.ts';
-import { MeshError } from '../errors.ts';
+import { handlerFailedError, MeshError } from '../errors.ts';
 import type { LossReason } from './losses.ts';
 import { ReceivedMessage } from './message.ts';
 import type { Reply } from './messenger.ts';
 
 export const REQUEST_ID_BYTES = 4;
 const STATUS = ['', 'MESH_HANDLER_FAILED', 'MESH_NO_HANDLER', 'MESH_BUSY'] as const;
+/** A failed handler whose error has a code. */
+const CODED_STATUS = 4;
 /** Error messages are cut, so that they always fit a record. */
 const ERROR_LENGTH_MAX = 65_536;
 
@@ -76,21 +78,44 @@ export function decodeTopic(bytes: Uint8Array, at: number): string {
 	return lastDecoded.topic;
 }
 
-export function encodeReply(requestId: number, reply: Reply): Uint8Array {
+/** `withCode`: whether the recipient supports the codes of handlers. */
+export function encodeReply(requestId: number, reply: Reply, withCode = false): Uint8Array {
 	const isError = reply instanceof MeshError;
-	const data = isError ? utf8(reply.message.slice(0, ERROR_LENGTH_MAX)) : reply;
+	const data = isError ? errorBytes(reply, withCode) : reply;
 	const record = allocateRecord(Kind.reply, REQUEST_ID_BYTES + 1 + data.length);
 	const at = RECORD_HEADER_BYTES + REQUEST_ID_BYTES;
 	writeUint32(record, RECORD_HEADER_BYTES, requestId);
-	record[at] = isError ? Math.max(1, (STATUS as readonly string[]).indexOf(reply.code)) : 0;
+	record[at] = isError ? statusOf(reply, withCode) : 0;
 	record.set(data, at + 1);
 	return record;
+}
+
+function statusOf({ code, handlerCode }: MeshError, withCode: boolean): number {
+	return withCode && handlerCode !== undefined
+		? CODED_STATUS
+		: Math.max(1, (STATUS as readonly string[]).indexOf(code));
+}
+
+function errorBytes(error: MeshError, withCode: boolean): Uint8Array {
+	const message = error.message.slice(0, ERROR_LENGTH_MAX);
+	return utf8(statusOf(error, withCode) === CODED_STATUS ? JSON.stringify([error.handlerCode, message]) : message);
+}
+
+/** A malformed text is still a failure of the handler. */
+function decodeCodedError(text: string): MeshError {
+	try {
+		const [code, message] = JSON.parse(text);
+		return handlerFailedError(typeof message === 'string' ? message : text, code);
+	} catch {
+		return handlerFailedError(text, undefined);
+	}
 }
 
 /** `at` is the position after the request id. */
 export function decodeReply(bytes: Uint8Array, at: number): Reply | undefined {
 	if (bytes.length <= at) return undefined;
 	const data = bytes.subarray(at + 1);
+	if (bytes[at] === CODED_STATUS) return decodeCodedError(utf8Text(data));
 	const status = STATUS[bytes[at]!];
 	return status === '' ? data : new MeshError(status ?? 'MESH_HANDLER_FAILED', utf8Text(data));
 }

@@ -3,6 +3,7 @@
 import type { Member } from '../../swim/index.ts';
 import { MeshError, stoppedError } from '../errors.ts';
 import type { Mesh } from '../mesh.ts';
+import { show } from '../options.ts';
 import type { Scope } from '../scope.ts';
 import { checkTopic, encodeData, type Message, ReceivedMessage, type To } from './message.ts';
 import type { Messenger, Receipt, Reply } from './messenger.ts';
@@ -164,5 +165,9 @@ function checkOptions(timeoutMs: number, signal: AbortSignal | undefined): void 
 function nameOf(method: string, to: To): string {
 	const name: unknown = typeof to === 'string' ? to : (to as Partial<Member> | undefined | null)?.name;
 	if (typeof name === 'string') return name;
-	throw new TypeError(`${method}: ${String(to)} is not a member; pass one of mesh.members, or its name`);
+	if (Array.isArray(to)) {
+		const many = method === 'query' ? 'pass a flat list' : 'to reach several, use query with { to }';
+		throw new TypeError(`${method}: a list is not a member; pass one of it, as in mesh.route(key)[0]; ${many}`);
+	}
+	throw new TypeError(`${method}: ${show(to)} is not a member; pass one of mesh.members, or its name`);
 }

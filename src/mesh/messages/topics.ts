@@ -2,7 +2,7 @@
 
 import { plural } from '../../status/index.ts';
 import { detached } from '../async-context.ts';
-import { errorText, MeshError } from '../errors.ts';
+import { errorCode, errorText, handlerFailedError, MeshError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
 import type { Losses } from './losses.ts';
 import { ALL_TOPICS, checkTopic, copyData, encodeData, type Message, type ReceivedMessage } from './message.ts';
@@ -179,7 +179,7 @@ function isThenable(value: unknown): value is PromiseLike<unknown> {
 
 function handlerError(error: unknown): MeshError {
 	const isDeclined = error instanceof MeshError && error.code === 'MESH_NO_HANDLER';
-	return isDeclined ? error : new MeshError('MESH_HANDLER_FAILED', errorText(error));
+	return isDeclined ? error : handlerFailedError(errorText(error), errorCode(error));
 }
 
 function checkFunction(method: string, value: unknown): void {
