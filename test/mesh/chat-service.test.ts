@@ -7,6 +7,7 @@ import { createLimiter, LIMIT, type Limiter } from '../../examples/chat/src/limi
 import { createAdapter } from '../../src/socket-io/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { read } from '../support/manual.ts';
+import { converged } from '../support/simulated.ts';
 import { bindMemoryEngine, connectInMemory } from '../support/socket-io/memory-client.ts';
 import { createServer } from '../support/socket-io/packages.ts';
 import { hasPackages } from '../support/test-packages.ts';
@@ -83,6 +84,54 @@ describe.each([1, 2, 3])('with seed %i', (seed) => {
 			await a.set('key', 'new');
 			expect(await inFlight).toBe('old');
 			expect(await Promise.all([a, b, c].map((cache) => cache.get('key')))).toEqual(['new', 'new', 'new']);
+		}));
+
+	const FAULTS = {
+		partition: (cluster: TestCluster) => cluster.partition(['a', 'b'], 'c'),
+		'one-way partition': (cluster: TestCluster) => cluster.partition(['a', 'b'], 'c', { oneWay: true }),
+		pause(cluster: TestCluster) {
+			cluster.pause('c');
+			return () => cluster.resume('c');
+		},
+	};
+
+	it.each(Object.entries(FAULTS))('no read is stale after a %s, even without a TTL', (_, start) =>
+		runCluster({ seed }, async (cluster) => {
+			const table = slowTable(cluster);
+			const [a, , c] = await startWith(cluster, (mesh) => createCache(mesh, table, NO_TTL, () => cluster.now));
+			const end = start(cluster);
+			await cluster.sleep(10_000);
+			expect(await c.get('key')).toBe('old');
+			await a.set('key', 'new');
+			end();
+			await converged(cluster);
+			await cluster.sleep(1_000);
+			expect(await c.get('key')).toBe('new');
+		}),
+	);
+
+	it.each(['kill', 'restart'] as const)('no read is stale after a %s between a write and its eviction', (fault) =>
+		runCluster({ seed }, async (cluster) => {
+			const table = slowTable(cluster);
+			const [, , c] = await startWith(cluster, (mesh) => createCache(mesh, table, NO_TTL, () => cluster.now));
+			await cluster.sleep(3_000);
+			await c.get('key');
+			await table.set('key', 'new');
+			await cluster[fault]('a');
+			await cluster.sleep(2_000);
+			expect(await c.get('key')).toBe('new');
+		}),
+	);
+
+	it('a read that is in flight at a missed event is not cached', () =>
+		runCluster({ seed }, async (cluster) => {
+			const table = slowTable(cluster, 3_000);
+			const [, , c] = await startWith(cluster, (mesh) => createCache(mesh, table, NO_TTL, () => cluster.now));
+			await cluster.sleep(3_000);
+			const inFlight = c.get('key');
+			await table.set('key', 'new');
+			cluster.kill('a');
+			expect([await inFlight, await c.get('key')]).toEqual(['old', 'new']);
 		}));
 
 	it('a member that is still cut off is stale until the TTL ends', () =>

@@ -195,16 +195,34 @@ describe.runIf(hasPackages('the Socket.IO adapter', 'socket.io', 'socket.io-msgp
 			}));
 
 		it('servers find each other after a partition, also from a listener of join', () =>
-			run(async (cluster) => {
-				const [a, b] = await startChats(cluster, ['a', 'b']);
-				cluster.partition('a', 'b');
-				await cluster.until(() => a.mesh.members.length + b.mesh.members.length === 2);
-				expect(await online(a.io)).toBe('a');
-				cluster.heal();
-				expect(await new Promise((resolve) => a.mesh.on('join', () => resolve(online(a.io))))).toBe('a b');
-				await converged(cluster);
-				expect(await online(b.io)).toBe('a b');
-			}));
+			run(
+				async (cluster) => {
+					const [a, b] = await startChats(cluster, ['a', 'b']);
+					cluster.partition('a', 'b');
+					await cluster.until(() => a.mesh.members.length + b.mesh.members.length === 2);
+					expect(await online(a.io)).toBe('a');
+					cluster.heal();
+					expect(await new Promise((resolve) => a.mesh.on('join', () => resolve(online(a.io))))).toBe('a b');
+					await converged(cluster);
+					expect(await online(b.io)).toBe('a b');
+				},
+				{ warnings: [/may have missed events/, /may have missed events/] },
+			));
+
+		it('a server that may have missed events warns at once, and of further losses after 10 s', () =>
+			run(
+				async (cluster) => {
+					await startChats(cluster, ['a']);
+					await startNodes(cluster, ['b', 'c', 'd', 'e', 'f']);
+					await cluster.sleep(3_000);
+					for (const name of ['b', 'c', 'd']) {
+						cluster.kill(name);
+						await cluster.sleep(2_500);
+					}
+					await cluster.sleep(30_000);
+				},
+				{ warnings: [/may have missed events from b$/, /may have missed events from other servers$/] },
+			));
 	});
 
 	describe('other members', () => {

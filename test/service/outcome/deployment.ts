@@ -69,6 +69,7 @@ export class Deployment {
 			DATA: directory,
 			DRAIN_MS: `${DRAIN_MS}`,
 			REPORT_MS: `${REPORT_MS}`,
+			TTL_MS: 'Infinity',
 		};
 		const preloads = [starvationProbe(directory), ...(slowly ? [SLOW_DATABASE] : [])];
 		const command = [process.execPath, ...preloads.flatMap((url) => ['--import', url]), program];

@@ -71,7 +71,7 @@ for (const step of driver.shuffled(setup.steps)) {
 	lastReport = await recovered();
 	deployment.round = new Round();
 	const [sent, delivered] = [await requests.verify(round), await chatters.verify(round)];
-	const written = await topics.verify(round);
+	const [written, lost] = [await topics.verify(round), await chatters.verifyLosses(round)];
 	assert.ok(sent > 0 && delivered > 0 && written > 0, 'the clients have sent nothing');
 	await chatters.verifyOnline();
 	const warnings = deployment.readWarnings();
@@ -84,7 +84,7 @@ for (const step of driver.shuffled(setup.steps)) {
 		assert.deepEqual(warnings, [], '[logs] warnings in a rolling restart');
 	}
 	const traffic = `${sent} requests, ${written} writes, ${delivered} deliveries, ${ran.length} reports`;
-	console.log(`${traffic}, ${warnings.length} warnings`);
+	console.log(`${traffic}, ${lost} reported losses, ${warnings.length} warnings`);
 }
 
 requests.stop();
