@@ -74,11 +74,14 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 /** Runs overlapping faults, at most one on each name at a time, and resolves when all have ended. */
 export async function runHistory(world: NodeWorld): Promise<void> {
 	const busy = new Set<string>();
+	const faults = Object.entries(FAULTS);
+	for (const [kind, fault] of world.areas.flatMap((area) => Object.entries(area.faults ?? {})))
+		faults.push([kind, (_, target) => fault(target)]);
 	const strike = async (): Promise<void> => {
 		await world.cluster.sleep(world.below(4_000));
 		const target = world.pick(world.running.filter(({ name }) => !busy.has(name)));
 		if (!target) return;
-		const [kind, fault] = world.pick(Object.entries(FAULTS));
+		const [kind, fault] = world.pick(faults);
 		world.cluster.log(`fault ${kind} on ${target.id}`);
 		busy.add(target.name);
 		await fault(world, target, busy);

@@ -1,8 +1,10 @@
 // Searches seeds for a broken invariant of the API: `npm run search -- --from 1 --count 5000`, or `--seed 7` for one trace.
 // `--jobs` selects the shorter histories that check the exclusion of jobs, and `--schedules` those of due times and idle jobs.
 // `--registries` adds name conflicts and released members to the checks of registries, which all usual histories have.
+// `--heavy` selects the histories of messages under overload.
 
 import { parseArgs } from 'node:util';
+import { runHeavySeed } from './heavy-seed.ts';
 import { runJobSeed } from './job-seed.ts';
 import { runRegistrySeed } from './registry-seed.ts';
 import { runSeed } from './run-seed.ts';
@@ -16,6 +18,7 @@ const { values } = parseArgs({
 		jobs: { type: 'boolean' },
 		schedules: { type: 'boolean' },
 		registries: { type: 'boolean' },
+		heavy: { type: 'boolean' },
 		bail: { type: 'boolean' },
 	},
 });
@@ -23,13 +26,8 @@ const first = Number(values.seed ?? values.from);
 const count = values.seed === undefined ? Number(values.count) : 1;
 if (!Number.isInteger(first) || !(count >= 1)) throw new RangeError('--from, --count and --seed take whole numbers');
 
-const run = values.registries
-	? runRegistrySeed
-	: values.schedules
-		? runScheduleSeed
-		: values.jobs
-			? runJobSeed
-			: runSeed;
+const SEARCHES = { heavy: runHeavySeed, registries: runRegistrySeed, schedules: runScheduleSeed, jobs: runJobSeed };
+const run = Object.entries(SEARCHES).find(([flag]) => flag in values)?.[1] ?? runSeed;
 let seed = first;
 let failures = 0;
 

@@ -23,6 +23,8 @@ export interface Area {
 	started?(instance: Instance): unknown;
 	/** Called whenever the cluster has recovered from all faults. */
 	recovered?(): unknown;
+	/** Faults that histories mix with their own. */
+	readonly faults?: Readonly<Record<string, (target: Instance) => Promise<void>>>;
 	/** Checks that need a healthy cluster. Each run performs one of them. */
 	readonly scenes?: Readonly<Record<string, () => Promise<void>>>;
 }
@@ -43,14 +45,14 @@ export class NodeWorld {
 	readonly #random: Random;
 	#names = 0;
 
-	constructor(cluster: SimCluster, seed: number) {
+	constructor(cluster: SimCluster, seed: number, { needsChannels = false, needsStreams = false } = {}) {
 		this.cluster = cluster;
 		this.#random = seededRandom(~seed);
-		const streams = this.pick(SHARES);
+		const streams = needsStreams ? 1 : this.pick(SHARES);
 		// A node without extensions exchanges its state over TCP only, so its peers need streams.
-		this.shares = { streams, extensions: streams === 1 ? this.pick(SHARES) : 1 };
+		this.shares = { streams, extensions: streams === 1 && !needsChannels ? this.pick(SHARES) : 1 };
 		this.options = {
-			...(this.chance(0.25) && { compat: 'serf' }),
+			...(this.chance(0.25) && !needsChannels && { compat: 'serf' }),
 			...(this.chance(0.1) && { keys: [new Uint8Array(32).fill(7)] }),
 			...(this.chance(0.3) && { stateDir: 'state' }),
 			...(this.chance(0.3) && { seeds: SEED_NAMES }),
@@ -113,8 +115,8 @@ export class NodeWorld {
 		}
 	}
 
-	check(invariant: string, holds: boolean, detail: string): void {
-		if (!holds) throw new Error(`[${invariant}] ${detail}`);
+	check(invariant: string, holds: boolean, detail: string | (() => string)): void {
+		if (!holds) throw new Error(`[${invariant}] ${typeof detail === 'string' ? detail : detail()}`);
 	}
 
 	/** Waits until `problem` returns nothing. Polls, because it is too slow to evaluate after every event. */

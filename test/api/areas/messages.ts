@@ -1,133 +1,76 @@
-// Messages: each process sends numbered bursts of all kinds and sizes, and every delivery is checked.
+// Messages: each process sends bursts of all kinds and sizes, and none may be lost or left pending without a sign.
 
-import { CHANNEL_LIMITS } from '../../../src/mesh/channels/limits.ts';
-import type { Message } from '../../../src/mesh/index.ts';
-import type { Area, Instance, NodeWorld } from '../world.ts';
+import { PATIENT_MS, type Sent, Traffic } from '../traffic.ts';
+import { type Area, type Instance, isRunning, type NodeWorld } from '../world.ts';
+import { latePacket, narrowPath, rollingRestart, stalledThirdMember } from './message-scenes.ts';
 
-const TOPIC = 'numbered';
-const MIB = 1_048_576;
+/** From the agreement of all views until the last loss is reported: an expiry, and a back-off before the report. */
+const REPORT_MS = 15_000;
 
-interface Sent {
-	readonly sender: Instance;
-	/** Undefined for all members. */
-	readonly to: string | undefined;
-	readonly length: number;
-	readonly receivers: Instance[];
-}
-
-class Traffic {
-	readonly #world: NodeWorld;
-	readonly #sent: Sent[] = [];
-	/** The last number by sender and receiver. */
-	readonly #last = new Map<string, number>();
-
-	constructor(world: NodeWorld) {
-		this.#world = world;
-	}
-
-	/** Resolves to the processes that have received the message. */
-	async send(
-		sender: Instance,
-		method: 'publish' | 'send' | 'request',
-		to: string,
-		length: number,
-	): Promise<Instance[]> {
-		const world = this.#world;
-		const { id, mesh } = sender;
-		const receivers: Instance[] = [];
-		const number = this.#sent.push({ sender, to: method === 'publish' ? undefined : to, length, receivers }) - 1;
-		const data = Buffer.alloc(length, `${number} `);
-		const methods = {
-			publish: () => mesh.publish(TOPIC, data),
-			send: () => mesh.send(to, TOPIC, data),
-			request: async () => ({
-				told: await mesh.request(to, TOPIC, data).then(
-					() => 1,
-					() => 0,
-				),
-			}),
-		};
-		const { told = 0 } = await methods[method]();
-		const delivered = receivers.filter((each) => method !== 'publish' || each !== sender).length;
-		world.check(
-			'acknowledged-is-delivered',
-			told <= delivered,
-			`${number} of ${id}: told ${told}, delivered ${delivered}`,
-		);
-		return receivers;
-	}
-
-	receive(receiver: Instance, { from, bytes }: Message): void {
-		const world = this.#world;
-		const number = Number.parseInt(String.fromCharCode(...bytes.subarray(0, 8)), 10);
-		const { sender, to = receiver.name, length, receivers } = this.#sent[number]!;
-		const pair = `${sender.id} to ${receiver.id}`;
-		const what = `message ${number} from ${pair}`;
-		const isIntact = from === sender.name && Buffer.alloc(length, `${number} `).equals(bytes);
-		world.check('acknowledged-is-delivered', isIntact, `${what} has changed`);
-		world.check('at-most-once', !receivers.includes(receiver), `${what} arrived twice`);
-		const isAddressed = to === receiver.name && !receivers.some(({ name }) => name === to);
-		world.check('only-addressed-process', isAddressed, `${what} was for another process`);
-		world.check(
-			'order-per-sender',
-			number > (this.#last.get(pair) ?? -1),
-			`${what} arrived after ${this.#last.get(pair)}`,
-		);
-		this.#last.set(pair, number);
-		receivers.push(receiver);
-	}
-}
-
-export function messages(world: NodeWorld): Area {
+export function messages(world: NodeWorld, traffic: Traffic = new Traffic(world)): Area {
 	if (!world.hasMessages || world.options.compat === 'serf') return {};
-	const traffic = new Traffic(world);
+	const { cluster } = world;
 	return {
-		started(instance) {
-			const { mesh } = instance;
-			mesh.subscribe(TOPIC, (message) => traffic.receive(instance, message));
-			// The error of a handler would only become its reply.
-			const failure = new Promise((_, reject) => {
-				mesh.handle(TOPIC, (message) => (async () => traffic.receive(instance, message))().catch(reject));
-			});
-			const send = (): Promise<unknown> =>
-				traffic.send(
-					instance,
-					world.pick(['publish', 'send', 'request']),
-					world.pick(mesh.members).name,
-					world.pick(sizes),
-				);
-			const sizes = world.pick([[10], [10, 10, 1_250], [10, 10, 10, 5_000]]);
-			const burst = (): Promise<unknown> => Promise.all(Array.from({ length: 1 + world.below(5) }, send));
-			return Promise.all([failure, world.repeat(instance, 1_200, burst)]);
+		started: (instance) => Promise.all([traffic.listen(instance), sendBursts(world, traffic, instance)]),
+		recovered() {
+			traffic.meetAll();
+			return checkNothingIsSilent(world, traffic);
 		},
-		scenes: { stalledThirdMember: () => stalledThirdMember(world, traffic) },
+		faults: {
+			async suspension({ name }) {
+				cluster.suspend(name);
+				await cluster.sleep(world.pick([300, 4_000, 9_000]));
+				cluster.resume(name);
+			},
+			async slowLink({ name }) {
+				const names = world.running.map((each) => each.name);
+				const end = cluster.link(name, names, {
+					bytesPerSecond: world.pick([8_000, 125_000]),
+					tcpLoss: world.pick([0, 0.05]),
+				});
+				await cluster.sleep(world.pick([1_500, 9_000]));
+				end();
+			},
+		},
+		scenes: {
+			stalledThirdMember: () => stalledThirdMember(world, traffic),
+			rollingRestart: () => rollingRestart(world, traffic),
+			narrowPath: () => narrowPath(world, traffic),
+			latePacket: () => latePacket(world, traffic),
+		},
 	};
 }
 
-async function stalledThirdMember(world: NodeWorld, traffic: Traffic): Promise<void> {
-	const { cluster } = world;
-	const [sender, healthy, stalled] = world.running as [Instance, Instance, Instance];
-	cluster.pause(stalled.name);
-	const filler = new Uint8Array(MIB);
-	for (let i = world.pick([0, 20]); i > 0; i--) void sender.mesh.send(stalled.name, 'filler', filler);
-	const sent: Promise<Instance[]>[] = [];
-	for (let burst = 0; burst < 4; burst++) {
-		for (let i = 0; i < 300; i++) sent.push(traffic.send(sender, i % 20 ? 'publish' : 'request', healthy.name, 10));
-		await cluster.sleep(world.below(300));
-		const { queuedBytes = Number.NaN } = sender.mesh.status.sizes;
-		world.check(
-			'memory-within-limits',
-			queuedBytes <= CHANNEL_LIMITS.queueBytes + 2 * MIB,
-			`${queuedBytes} bytes are queued`,
+function sendBursts(world: NodeWorld, traffic: Traffic, instance: Instance): Promise<unknown> {
+	const sizes = world.pick([[10], [10, 10, 1_250], [10, 10, 10, 5_000]]);
+	return new Promise((_, reject) => {
+		const send = (): unknown => {
+			const method = world.pick(['publish', 'send', 'request'] as const);
+			const order = { method, to: world.pick(instance.mesh.members).name, bytes: world.pick(sizes) };
+			if (method !== 'request' || world.chance(0.5)) return traffic.send(instance, order);
+			return void traffic.send(instance, { ...order, timeoutMs: PATIENT_MS }).catch(reject);
+		};
+		const burst = (): Promise<unknown> => Promise.all(Array.from({ length: 1 + world.below(5) }, send));
+		// In a large cluster, the publishes of all would grow with its square.
+		const isDue = (): boolean => world.below(world.running.length) < 8;
+		world.repeat(instance, 1_200, () => isDue() && burst()).catch(reject);
+	});
+}
+
+export async function checkNothingIsSilent(world: NodeWorld, traffic: Traffic): Promise<void> {
+	const text = ({ order, number, sender, sentAt }: Sent): string =>
+		`${order.method} ${number} of ${sender.id} at ${Math.round(sentAt)} ms`;
+	let requests = traffic.sent.filter(({ order }) => order.method === 'request');
+	let oneWay = [...traffic.sent];
+	await world.eventually('missed-is-reported', REPORT_MS, () => {
+		oneWay = oneWay.filter((sent) => traffic.unaware(sent));
+		return oneWay[0] && `${traffic.unaware(oneWay[0])?.id} does not know that it lost ${text(oneWay[0])}`;
+	});
+	await world.eventually('request-fails-promptly', REPORT_MS, () => {
+		requests = requests.filter(({ settledAt, sender }) => settledAt === undefined && isRunning(sender));
+		const [first] = requests;
+		return (
+			first && `${text(first)} to ${first.order.to} is pending, and ran on [${first.receivers.map(({ id }) => id)}]`
 		);
-	}
-	// A restart, so that the filler is not transferred.
-	await cluster.restart(stalled.name);
-	const lost = (await Promise.all(sent)).filter((receivers) => !receivers.includes(healthy)).length;
-	world.check('members-are-isolated', lost === 0, `${healthy.id} lost ${lost} messages while ${stalled.id} was paused`);
-	await world.eventually(
-		'memory-within-limits',
-		30_000,
-		() => sender.mesh.status.sizes.queuedBytes !== 0 && 'the queues are not empty',
-	);
+	});
 }

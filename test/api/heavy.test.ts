@@ -1,0 +1,50 @@
+// The first seeds of the heavy search, and proof that the invariants of messages fail when a mechanism is removed.
+
+import { expect, it } from 'vitest';
+import { IS_SLOW_SUITE } from '../support/slow.ts';
+import { type Edit, importEdited } from '../support/without.ts';
+import { runHeavySeed } from './heavy-seed.ts';
+import * as loads from './loads.ts';
+
+/** In the slow suite, each load once. */
+const SEEDS = IS_SLOW_SUITE ? [1, 2, 3, 4, 5, 6, 7, 8, 9] : [7];
+const MUTANT_SEEDS_MAX = 100;
+const LOAD_COUNT = Object.keys(loads).length;
+
+/** Each search runs only the seeds that begin with the same load as its first. */
+const MUTANTS: readonly [rule: string, invariant: string, firstSeed: number, edit: Edit][] = [
+	[
+		'senders report what they have dropped',
+		'missed-is-reported',
+		7,
+		{ find: 'this.#reports.addMessages(to, 1, topic, reason);', replace: ';' },
+	],
+	[
+		'job messages travel apart',
+		'traffic-keeps-jobs',
+		9,
+		{ find: '[Kind.job]: { ...INTERNAL, isControl: true },', replace: '[Kind.job]: INTERNAL,' },
+	],
+	[
+		'a request is withdrawn when its caller gives up',
+		'expired-request-is-not-run',
+		20,
+		{ find: 'message.cancel(channels);', replace: ';' },
+	],
+];
+
+it.each(SEEDS)('heavy seed %i breaks no invariant of the API', async (seed) => {
+	await expect(runHeavySeed(seed)).resolves.toBeUndefined();
+});
+
+it.runIf(IS_SLOW_SUITE).each(MUTANTS)(
+	'without the rule that %s, the heavy search breaks %s',
+	async (_, invariant, firstSeed, edit) => {
+		const mutant = await importEdited<{ runHeavySeed: typeof runHeavySeed }>('../test/api/heavy-seed.ts', [edit]);
+		const search = async (): Promise<void> => {
+			for (let seed = firstSeed; seed < firstSeed + MUTANT_SEEDS_MAX; seed += LOAD_COUNT)
+				await mutant.runHeavySeed(seed);
+		};
+		await expect(search()).rejects.toThrow(`[${invariant}]`);
+	},
+);
