@@ -1,0 +1,18 @@
+// A minute of each flood, with the default timeouts and heaps of 256 MB: no process ends, and no healthy one is suspected.
+
+import { describe, it } from 'vitest';
+import { describeInNamespaces } from '../netns/support/describe.ts';
+import { floodOneReceiver, floodPausedMember, floodSlowLink } from '../support/floods/scenarios.ts';
+
+const ms = 60_000;
+const timeout = 5 * ms;
+
+describe('soak: a minute of flooding', { timeout }, () => {
+	it('a paused member', () => floodPausedMember({ ms }));
+	it('a fast receiver, by 20 senders', () => floodOneReceiver({ ms, senders: 20, subscriberMs: 0 }));
+	it('a slow receiver, by 20 senders', () => floodOneReceiver({ ms, senders: 20, subscriberMs: 50 }));
+});
+
+describeInNamespaces('soak: a minute of flooding', () => {
+	it('a slow link that a job needs for its quorum', { timeout }, () => floodSlowLink({ ms }));
+});
