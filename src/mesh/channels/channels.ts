@@ -8,6 +8,7 @@ import {
 	Kind,
 	type MeshEvent,
 	type StreamId,
+	sameAddress,
 	WireError,
 } from '../../swim/index.ts';
 import { BatchFlag, readBatch } from '../../wire/index.ts';
@@ -125,15 +126,17 @@ export class Channels implements ChannelHost, ChannelListener {
 	}
 
 	/** Follows a change of a member's record. */
-	update({ type, member }: Extract<MeshEvent, { type: 'state' | 'update' | 'restart' }>): void {
-		const { name, state } = member;
+	update(event: Extract<MeshEvent, { type: 'state' | 'update' | 'restart' }>): void {
+		const { name, state, address } = event.member;
 		const channels = this.peers.of(name);
 		if (channels.length === 0) return;
 		const route = this.port.route(name);
 		this.peers.touch(name, route !== undefined);
+		// A process that takes its name back from a rival is already known, and so causes no `restart`.
+		const hasMoved = event.type === 'update' && !sameAddress(address, event.previous.address);
 		for (const channel of channels) {
 			if (route === undefined) for (const each of channel.both) each.abort(state === 'dead' ? 'dead' : 'ended');
-			else if (type === 'restart' && route.processId !== undefined)
+			else if ((event.type === 'restart' || hasMoved) && route.processId !== undefined)
 				this.redirect(name, channel.processId, route.processId);
 		}
 	}
