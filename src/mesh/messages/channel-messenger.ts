@@ -22,6 +22,7 @@ import {
 import { LossReports, type LossReportsParts } from './loss-reports.ts';
 import type { LossReason } from './losses.ts';
 import type { Messenger, OutgoingRequest, Receipt, Reply } from './messenger.ts';
+import type { MissedEvents } from './missed-events.ts';
 import {
 	noAnswer,
 	PublishedMessage,
@@ -34,6 +35,7 @@ import type { Topics } from './topics.ts';
 
 export interface ChannelMessengerParts extends LossReportsParts {
 	readonly topics: Topics;
+	readonly missed: MissedEvents;
 	readonly direct: DirectMessages;
 	/** Names of the other alive and suspect members. */
 	others(): ReadonlySet<string>;
@@ -206,6 +208,7 @@ export class ChannelMessenger implements Messenger, Sender {
 		const { count, topic, reason, requestIds } = report;
 		traffic.missed += count;
 		if (count > 0) this.#parts.losses.add({ direction: 'incoming', member: name, topic, reason, count });
+		else if (requestIds.length === 0) this.#parts.missed.emit(name);
 		for (const id of requestIds) this.#failRequest(name, id);
 	}
 

@@ -74,7 +74,11 @@ export class LossReports {
 		this.#dead.delete(name);
 		if (dead === undefined || dead.published === this.#published) return;
 		const processId = this.#processIdOf(name) ?? dead.processId ?? UNKNOWN_PROCESS;
-		if (processId !== (dead.processId ?? processId)) return;
+		if (processId !== (dead.processId ?? processId)) {
+			// It is not known when this process started, so it only learns that it may have missed some.
+			this.#reportFor({ name, processId });
+			return;
+		}
 		const [count, topic] = [this.#published - dead.published, this.#lastTopic];
 		this.#parts.losses.add({ direction: 'outgoing', member: name, topic, reason: 'dead', count });
 		this.addMessages({ name, processId }, count, topic, 'dead');
@@ -111,6 +115,7 @@ export class LossReports {
 		const to = { name: channel.name, processId: report.processId };
 		const notice = new Notice(encodeLossReport(report), (_, outcome) => {
 			if (outcome === 'acknowledged' || outcome === 'ended') return;
+			this.#reportFor(to);
 			if (report.count > 0) this.addMessages(to, report.count, report.topic, report.reason);
 			for (const id of report.requestIds) this.addReply(to, id);
 		});
