@@ -63,6 +63,8 @@ export class Memberlist {
 	onContact?: NonNullable<Observer['onContact']>;
 	/** @internal Called for each message that declares this node's name dead. It must not call `step`. */
 	onDeclaredDead?: NonNullable<Observer['onDeclaredDead']>;
+	/** @internal Whether a one-way direct message must not be acknowledged. It must not call `step`. */
+	rejectsMessage?: NonNullable<Observer['rejectsMessage']>;
 
 	/** @throws {RangeError} when packets are too short for a member's name and address. */
 	constructor(options: MemberlistOptions) {

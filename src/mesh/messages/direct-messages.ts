@@ -13,7 +13,7 @@ import { readUint32 } from '../../wire/index.ts';
 import { kindOf, RECORD_HEADER_BYTES } from '../channels/record.ts';
 import { MeshError, stoppedError } from '../errors.ts';
 import type { Scope } from '../scope.ts';
-import { decodeMessage, decodeReply, encodeReply, REQUEST_ID_BYTES } from './envelope.ts';
+import { decodeMessage, decodeReply, decodeTopic, encodeReply, REQUEST_ID_BYTES } from './envelope.ts';
 import type { Reply } from './messenger.ts';
 import type { Topics } from './topics.ts';
 
@@ -40,6 +40,7 @@ export class DirectMessages {
 
 	constructor(parts: DirectMessagesParts) {
 		this.#parts = parts;
+		parts.machine.rejectsMessage = (from, body) => parts.topics.rejects(from, decodeTopic(body, 0));
 	}
 
 	/** Resolves to the number of acknowledgements. @throws {RangeError | MeshError} if nothing was sent. */
@@ -89,7 +90,7 @@ export class DirectMessages {
 			if (message) void scope.track(topics.respondSoon(message).then((reply) => this.#reply(from, id, reply)));
 		} else {
 			const message = decodeMessage(from, body, 0);
-			if (message) topics.deliverSoon(message);
+			if (message) topics.deliverSoon(message, true);
 		}
 	}
 

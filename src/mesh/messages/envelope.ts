@@ -67,7 +67,7 @@ export function decodeMessage(from: string, bytes: Uint8Array, at: number): Rece
 
 /** `at` is the position of its length. */
 export function decodeTopic(bytes: Uint8Array, at: number): string {
-	const length = bytes[at]!;
+	const length = bytes[at] ?? 0;
 	const start = at + 1;
 	let isSame = length === lastDecoded.bytes.length;
 	for (let i = 0; isSame && i < length; i++) isSame = bytes[start + i] === lastDecoded.bytes[i];

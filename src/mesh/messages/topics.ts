@@ -74,20 +74,29 @@ export class Topics {
 	}
 
 	/** Calls the subscribers. Returns false if some are stalled and have not got the message. Never throws. */
-	deliver(message: ReceivedMessage): boolean {
+	deliver(message: ReceivedMessage, isAcknowledged = false): boolean {
 		const { topic, from = null, byteLength } = message;
 		const serial = this.#serial;
 		const named = this.#subscribers.get(topic);
 		const wildcard = topic === ALL_TOPICS ? undefined : this.#subscribers.get(ALL_TOPICS);
-		const stall = named?.calls.stall ?? wildcard?.calls.stall;
-		if (named) this.#call(named, message, serial, byteLength);
-		if (wildcard) this.#call(wildcard, message, serial, byteLength);
-		if (stall) this.#losses.add({ direction: 'incoming', member: from, topic, reason: 'stalled-topic' });
-		return stall === undefined;
+		const skipsNamed = !isAcknowledged && drops(named);
+		const skipsWildcard = !isAcknowledged && drops(wildcard);
+		if (named && !skipsNamed) this.#call(named, message, serial, byteLength);
+		if (wildcard && !skipsWildcard) this.#call(wildcard, message, serial, byteLength);
+		if (!skipsNamed && !skipsWildcard) return true;
+		this.#losses.add({ direction: 'incoming', member: from, topic, reason: 'stalled-topic' });
+		return false;
+	}
+
+	/** Whether a message that is acknowledged before its delivery must be rejected. Its sender may repeat it. */
+	rejects(from: string, topic: string): boolean {
+		const isStalled = drops(this.#subscribers.get(topic)) || drops(this.#subscribers.get(ALL_TOPICS));
+		if (isStalled) this.#losses.add({ direction: 'incoming', member: from, topic, reason: 'stalled-topic', count: 0 });
+		return isStalled;
 	}
 
 	/** Delivers after the current step of the state machine. Such messages cannot wait, so they may exceed the limit. */
-	deliverSoon(message: ReceivedMessage): void {
+	deliverSoon(message: ReceivedMessage, isAcknowledged = false): void {
 		const { topic, from = null, byteLength } = message;
 		if (!this.hasSubscribers(topic)) return;
 		if (this.running.isOverrun) {
@@ -95,7 +104,7 @@ export class Topics {
 			this.#losses.add({ direction: 'incoming', member: from, topic, reason: 'queue-full', because });
 			return;
 		}
-		const delivered = soon(() => this.deliver(message));
+		const delivered = soon(() => this.deliver(message, isAcknowledged));
 		void this.running.add(this.#deferred, delivered, byteLength);
 	}
 
@@ -139,10 +148,6 @@ export class Topics {
 
 	/** `bytes` is passed, because a subscriber may transfer those of the message, which empties them. */
 	#call({ all, calls }: Subscribers, message: ReceivedMessage, lastSerial: number, bytes: number): void {
-		if (calls.stall) {
-			calls.stall.dropped++;
-			return;
-		}
 		let unfinished: Promise<unknown> | undefined;
 		for (const { listener, serial } of all) {
 			if (serial > lastSerial) break;
@@ -161,6 +166,13 @@ export class Topics {
 	#warnOfFailure({ topic }: Message, error: unknown): void {
 		this.#scope.warnOfFailure(`a subscriber of ${JSON.stringify(topic)}`, error);
 	}
+}
+
+/** Counts a message as dropped if the subscribers are stalled. */
+function drops(subscribers: Subscribers | undefined): boolean {
+	const stall = subscribers?.calls.stall;
+	if (stall) stall.dropped++;
+	return stall !== undefined;
 }
 
 function stallText({ topic, role, hung }: Calls): string {

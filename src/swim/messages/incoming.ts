@@ -63,7 +63,7 @@ export class IncomingMessages {
 			else this.#context.ignore('not-for-us');
 			return undefined;
 		}
-		if (kind === Kind.oneWay && !this.isOpen) return undefined;
+		if (kind === Kind.oneWay && (!this.isOpen || this.#context.observer.rejectsMessage?.(from, body))) return undefined;
 		const novelty = this.#seen.note(from, life, number);
 		if (novelty === 'too-old') return undefined;
 		if (novelty === 'new') {

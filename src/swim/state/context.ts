@@ -38,6 +38,8 @@ export interface Observer {
 	readonly onContact?: (answer: JoinAnswer) => void;
 	/** Called for each message that declares this node's name dead, with its incarnation. */
 	readonly onDeclaredDead?: (incarnation: number) => void;
+	/** Whether a one-way direct message must not be acknowledged, because it would be dropped. */
+	readonly rejectsMessage?: (from: string, body: Uint8Array) => boolean;
 }
 
 export interface ContextOptions {
