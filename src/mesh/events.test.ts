@@ -88,7 +88,7 @@ describe('named events', () => {
 	it('rejects an unknown event name, and a listener that is not a function', () => {
 		const hub = new EventHub(testScope(), {}, 100, 'api');
 		const on = hub.on.bind(hub) as (name: unknown, listener?: unknown) => () => void;
-		const names = 'join, suspect, alive, dead, leave, update, restart, conflict, rebalance, event';
+		const names = 'join, suspect, alive, dead, leave, update, restart, conflict, rebalance, missed, event';
 		expect(() => on('nope', () => undefined)).toThrow(new TypeError(`on: "nope" is not one of ${names}`));
 		expect(() => on('toString', () => undefined)).toThrow('on: "toString" is not one of');
 		expect(() => on('join')).toThrow(

@@ -176,15 +176,21 @@ describe.runIf(hasPackages('the Socket.IO adapter', 'socket.io', 'socket.io-msgp
 	});
 
 	describe('faults', () => {
-		it.each(['kill', 'restart'] as const)('calls in flight go on without a server after a %s', (fault) =>
-			run(async (cluster) => {
-				const [{ io }] = await startChats(cluster, ['a', 'b', 'c']);
-				cluster.pause('c');
-				const calls = [online(io), io.timeout(60_000).emitWithAck('who'), io.serverSideEmitWithAck('name')];
-				await cluster.sleep(20);
-				await cluster[fault]('c');
-				expect(await Promise.all(calls)).toEqual(['a b', ['a', 'b'], ['b']]);
-			}),
+		it.each([
+			['kill', [/^a message to c .* declared dead$/]],
+			['restart', []],
+		] as const)('calls in flight go on without a server after a %s', (fault, warnings) =>
+			run(
+				async (cluster) => {
+					const [{ io }] = await startChats(cluster, ['a', 'b', 'c']);
+					cluster.pause('c');
+					const calls = [online(io), io.timeout(60_000).emitWithAck('who'), io.serverSideEmitWithAck('name')];
+					await cluster.sleep(20);
+					await cluster[fault]('c');
+					expect(await Promise.all(calls)).toEqual(['a b', ['a', 'b'], ['b']]);
+				},
+				{ warnings: [...warnings] },
+			),
 		);
 
 		it('a timeout names the server that has not responded', () =>

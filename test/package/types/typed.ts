@@ -149,7 +149,7 @@ registerMetrics(mesh, null!);
 const untyped: Mesh = mesh;
 export const typedAgain: Mesh<Topics> = untyped;
 export const some: Pick<Mesh, 'publish' | 'send' | 'subscribe' | 'handle' | 'request' | 'query'> = mesh;
-export const inferred: Awaited<ReturnType<typeof createMesh>> = mesh;
+export const inferred: Awaited<ReturnType<typeof createMesh>>[] = [mesh];
 export const start = <T>(): Promise<Mesh<T>> => createMesh<T>();
 export const fewer: Mesh<CacheTopics> = mesh;
 export const double: Pick<Mesh<Topics>, 'publish'> = { publish: async () => ({ of: 0 }) };
