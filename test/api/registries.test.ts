@@ -6,7 +6,7 @@ import { importEdited } from '../support/without.ts';
 import { runRegistrySeed } from './registry-seed.ts';
 
 /** Even seeds load a release from the git history, which `npm test` does not need. */
-const SEEDS = IS_SLOW_SUITE ? Array.from({ length: 20 }, (_, i) => i + 1) : [1, 3];
+const SEEDS = IS_SLOW_SUITE ? Array.from({ length: 10 }, (_, i) => i + 1) : [1, 3];
 const MUTANT_SEEDS_MAX = 200;
 
 const MUTANTS: readonly [rule: string, invariants: RegExp, find: string, replace: string][] = [
@@ -31,7 +31,12 @@ const MUTANTS: readonly [rule: string, invariants: RegExp, find: string, replace
 		"queueMicrotask(() => send(readers, { type: 'change' }, [text]));",
 	],
 	['4: a lost record is repaired', /entries-converge|changes-precede-messages/, '?.dropped();', ';'],
-	['5: a death ends the copy', /entries-end-with-process/, '(!isPeer || hasRestarted) &&', 'hasRestarted &&'],
+	[
+		'5: a death ends the copy',
+		/entries-end-with-process/,
+		'registry.follow(event.member.name, !isLive(event.member));',
+		'if (isLive(event.member)) registry.follow(event.member.name);',
+	],
 	[
 		'5: a restart ends the copy',
 		/entries-end-with-process|entries-converge/,

@@ -2,10 +2,10 @@
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
 import type { startNode } from '../../src/mesh/index.ts';
 import { RELEASES_WITH_CHANNELS } from '../released/releases.ts';
 
@@ -24,6 +24,8 @@ async function load(commit: string): Promise<typeof startNode> {
 		// On CI, another user owns the checkout.
 		execFileSync('git', ['-c', `safe.directory=${process.cwd()}`, 'archive', '--output', archive, commit, 'src']);
 		execFileSync('tar', ['-xf', archive, '-C', directory]);
+		// Not imported, because the mutants bundle this file, and esbuild cannot be bundled.
+		const { build }: typeof import('esbuild') = createRequire(join(process.cwd(), 'package.json'))('esbuild');
 		const entryPoints = [join(directory, 'src/mesh/create-mesh.ts')];
 		await build({ entryPoints, outfile, bundle: true, format: 'esm', platform: 'node', logLevel: 'silent' });
 		return (await import(pathToFileURL(outfile).href)).startNode;
