@@ -58,6 +58,20 @@ it(
 );
 
 it(
+	'a message that is too large for one member reaches the others, and counts it as not told',
+	simulated(async (cluster) => {
+		const a = await cluster.start({ name: 'a', streams: false, onWarning: () => undefined });
+		await cluster.start({ name: 'b', streams: false, compat: 'serf' });
+		const c = await cluster.start({ name: 'c', streams: false });
+		c.handle('t', () => 1);
+		await converged(cluster);
+		expect(await a.publish('t', 'x'.repeat(2_000))).toEqual({ told: 1, of: 2 });
+		const results = await a.query('t', 'x'.repeat(2_000), { to: ['b', 'c'] });
+		expect(results.map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
+	}),
+);
+
+it(
 	'members without the message extension are skipped by publish() and fail request()',
 	simulated(async (cluster) => {
 		const a = await cluster.start({ name: 'a' });
