@@ -1,5 +1,5 @@
 // Compares the CPU time of messages with NATS and bare TCP, in separate processes. Needs Linux, nats-server and openssl.
-//   npm run bench -- messages [plain] [keys] [minute] [--only <regular expression>] [--cpu-ms 300]
+//   npm run bench -- messages [plain] [keys] [minute] [--only <regular expression>] [--cpu-ms 300] [--turns 3] [--against COMMIT]
 
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { until } from '../test/support/until.ts';
+import { buildBaseline } from './support/baseline.ts';
 import { end, forkRole, role, sendToParent } from './support/fork.ts';
 import { type Counts, type Endpoint, HOST, type Setup, SYSTEMS } from './support/message-systems.ts';
 import { Report, round } from './support/report.ts';
@@ -88,10 +89,10 @@ class Group {
 	readonly #nodes: ChildProcess[] = [];
 	readonly #all: ChildProcess[] = [];
 
-	async start(system: Setup['system'], certificate?: string): Promise<this> {
+	async start(system: Setup['system'], certificate?: string, script?: string): Promise<this> {
 		const ports = system === 'nats' ? [await this.#startBroker(certificate)] : [];
 		for (let index = RECEIVERS; index >= 0; index--) {
-			const node = forkRole({ system, index, ports, certificate }, () => undefined);
+			const node = forkRole({ system, index, ports, certificate }, () => undefined, script);
 			node.once('exit', (code) => code && process.exit(code));
 			this.#nodes.push(node);
 			this.#all.push(node);
@@ -147,18 +148,29 @@ function createCertificate(): string {
 	return join(directory, 'cert');
 }
 
-async function compare(report: Report, works: readonly Work[], ms: number, certificate?: string): Promise<void> {
+interface Plan {
+	readonly works: readonly Work[];
+	readonly ms: number;
+	readonly turns: number;
+	/** This program with the library of an earlier commit. */
+	readonly baseline: string | undefined;
+}
+
+async function compare(report: Report, { works, ms, turns, baseline }: Plan, certificate?: string): Promise<void> {
 	const systems: Setup['system'][] = certificate ? ['mesh', 'nats'] : ['mesh', 'nats', 'tcp'];
 	const groups = await Promise.all(systems.map((system) => new Group().start(system, certificate)));
+	if (baseline) groups.push(await new Group().start('mesh', certificate, baseline));
 	for (const work of works) {
 		const what = titleOf(work) + (certificate ? ', encrypted' : '');
 		report.progress(what);
 		// After a warm-up the systems take turns, so that they see the same load. The median round counts.
 		for (const group of groups) await group.measure({ ...work, ms: 6 * ms, clock: 'cpu' });
 		const rounds = groups.map((): Result[] => []);
-		for (let turn = 0; turn < 3; turn++)
+		for (let turn = 0; turn < turns; turn++)
 			for (const [i, group] of groups.entries()) rounds[i]!.push(await group.measure({ ...work, ms, clock: 'cpu' }));
-		const [mesh, nats, tcp] = rounds.map((results) => results.sort((a, b) => a.us - b.us)[1]);
+		const medians = rounds.map((results) => results.sort((a, b) => a.us - b.us)[turns >> 1]);
+		const [mesh, nats, tcp] = medians.slice(0, systems.length);
+		if (baseline) report.against(what, mesh!.us, medians.at(-1)!.us);
 		report.add({
 			what,
 			'mesh µs': round(mesh!.us),
@@ -196,6 +208,8 @@ async function main(): Promise<void> {
 			json: { type: 'boolean', default: false },
 			only: { type: 'string', default: '' },
 			'cpu-ms': { type: 'string', default: '300' },
+			turns: { type: 'string', default: '3' },
+			against: { type: 'string' },
 		},
 		allowPositionals: true,
 	});
@@ -206,10 +220,12 @@ async function main(): Promise<void> {
 	const version = spawnSync('nats-server', ['--version'], { encoding: 'utf8' }).stdout?.trim().split(' ').at(-1);
 	report.note('NATS', version ?? 'missing: apt-get install nats-server');
 	const works = WORKS.filter((work) => new RegExp(values.only).test(titleOf(work)));
+	const baseline = values.against && (await buildBaseline('bench/messages.ts', values.against));
+	const plan = { works, ms: Number(values['cpu-ms']), turns: Number(values.turns), baseline };
 	for (const part of positionals.length > 0 ? positionals : ['plain', 'keys']) {
 		if (part === 'minute') await minute(report);
-		else if (part === 'plain') await compare(report, works, Number(values['cpu-ms']));
-		else if (part === 'keys') await compare(report, works, Number(values['cpu-ms']), createCertificate());
+		else if (part === 'plain') await compare(report, plan);
+		else if (part === 'keys') await compare(report, plan, createCertificate());
 		else throw new RangeError(`${part}: unknown part; one of plain, keys, minute`);
 	}
 	const compared = report.rows.filter((row) => 'ratio' in row);
