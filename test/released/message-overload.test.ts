@@ -6,7 +6,7 @@ import { repository } from '../package/installed.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES, RELEASES_WITH_CHANNELS } from './releases.ts';
+import { LATER_RELEASES, RELEASES_WITH_CHANNELS, SECOND_RELEASE } from './releases.ts';
 
 const ENCRYPTED: MeshOptions = { label: 'prod', keys: [new Uint8Array(32).fill(7)] };
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
@@ -33,12 +33,12 @@ await describeReleases(({ directory }) => {
 	});
 }, RELEASES_WITH_CHANNELS);
 
-await describeReleases(({ directory }) => {
+await describeReleases(({ commit, directory }) => {
 	describe.each([
 		['in clear text', {}],
 		['encrypted', ENCRYPTED],
 	])('as the sender to a hung topic, %s', (_, security) => {
-		it('is never told of a message that was dropped, and its other topics arrive', async () => {
+		it('is never told of a message that was dropped, and can still use other topics', async () => {
 			const { old, current, warnings } = await startPair(directory, security);
 			const delivered = new Set<number>();
 			const hang = new Promise(() => {});
@@ -58,7 +58,8 @@ await describeReleases(({ directory }) => {
 			const lost = numbers.filter((i) => !delivered.has(i));
 			expect(lost.length).toBeGreaterThan(0);
 			expect(receipts.flatMap(({ told }, i) => (told !== 0 && !delivered.has(i) ? i : []))).toEqual([]);
-			expect(lost.filter((i) => topicOf(i) === 'other')).toEqual([]);
+			// Unacknowledged messages fill the second release's window, and those behind them expire unsent.
+			if (commit !== SECOND_RELEASE.commit) expect(lost.filter((i) => topicOf(i) === 'other')).toEqual([]);
 			expect(warnings).toContainEqual(expect.stringContaining('"hung"'));
 			expect(await old.publish('other', '-1')).toEqual({ told: 1, of: 1 });
 			expect(delivered).toContain(-1);
