@@ -12,7 +12,7 @@ const MUTANT_SEEDS_MAX = 100;
 const LOAD_COUNT = Object.keys(loads).length;
 
 /** Each search runs only the seeds that begin with the same load as its first. */
-const MUTANTS: readonly [rule: string, invariant: string, firstSeed: number, edit: Edit][] = [
+const MUTANTS: readonly [rule: string, invariant: string, firstSeed: number, ...edits: Edit[]][] = [
 	[
 		'senders report what they have dropped',
 		'missed-is-reported',
@@ -28,8 +28,27 @@ const MUTANTS: readonly [rule: string, invariant: string, firstSeed: number, edi
 	[
 		'a request is withdrawn when its caller gives up',
 		'expired-request-is-not-run',
-		20,
+		2,
 		{ find: 'message.cancel(channels);', replace: ';' },
+	],
+	[
+		'hung calls are set aside',
+		'topics-are-isolated',
+		3,
+		{ find: 'const HUNG_CHECKS = 18;', replace: 'const HUNG_CHECKS = 180;' },
+	],
+	[
+		'a reply that does not fit in its queue is reported',
+		'request-fails-promptly',
+		5,
+		{ find: 'queueBytes: replyBytes,', replace: 'queueBytes: 1_000_000,' },
+		{ find: 'else this.#reports.addReply(to, id);', replace: '' },
+	],
+	[
+		'only the longest queues reject at the total limit',
+		'members-are-isolated',
+		33,
+		{ find: 'this.#longest().outgoing.bytes / 2', replace: '-1' },
 	],
 ];
 
@@ -39,8 +58,8 @@ it.each(SEEDS)('heavy seed %i breaks no invariant of the API', async (seed) => {
 
 it.runIf(IS_SLOW_SUITE).each(MUTANTS)(
 	'without the rule that %s, the heavy search breaks %s',
-	async (_, invariant, firstSeed, edit) => {
-		const mutant = await importEdited<{ runHeavySeed: typeof runHeavySeed }>('../test/api/heavy-seed.ts', [edit]);
+	async (_, invariant, firstSeed, ...edits) => {
+		const mutant = await importEdited<{ runHeavySeed: typeof runHeavySeed }>('../test/api/heavy-seed.ts', edits);
 		const search = async (): Promise<void> => {
 			for (let seed = firstSeed; seed < firstSeed + MUTANT_SEEDS_MAX; seed += LOAD_COUNT)
 				await mutant.runHeavySeed(seed);

@@ -151,9 +151,10 @@ export const slowMembers: Load = async (stage) => {
 		else void ended.then(world.cluster.link(sender.name, slow.name, { bytesPerSecond: 500_000 }));
 		calls.push(...repeat(stage, sender, 15, { method: 'send', to: slow.name, bytes: MIB }));
 	}
+	const [tiny, bytes] = cast.length > 12 ? [30, MIB] : [300, 200_000];
 	for (let round = 0; round < 8; round++) {
-		calls.push(...repeat(stage, sender, cast.length > 12 ? 30 : 300, { method: 'publish', to: '', bytes: 7 }));
-		calls.push(...repeat(stage, sender, 2, { method: 'send', to: healthy.name, bytes: 100_000 }));
+		calls.push(...repeat(stage, sender, tiny, { method: 'publish', to: '', bytes: 7 }));
+		calls.push(traffic.send(sender, { method: 'send', to: healthy.name, bytes }));
 		await sender.process.sleep(200);
 	}
 	const sent = traffic.sent.slice(first).filter((each) => each.sender === sender && each.expected.includes(healthy));
