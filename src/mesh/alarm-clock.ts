@@ -81,7 +81,7 @@ export class AlarmClock {
 	// A timer that is only slightly early is kept: it fires, finds nothing due, and is set again.
 	#arm(): void {
 		const first = this.#first;
-		if (first >= this.#timerAt && first - this.#timerAt <= EARLY_MS) return;
+		if (first + TOGETHER_MS >= this.#timerAt && first - this.#timerAt <= EARLY_MS) return;
 		clearTimeout(this.#timer);
 		this.#timerAt = first;
 		if (first === NEVER) return;
