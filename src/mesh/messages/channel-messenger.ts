@@ -31,6 +31,7 @@ import {
 	type Sender,
 	SentMessage,
 } from './outgoing-messages.ts';
+import { PendingRequests } from './pending-requests.ts';
 import type { Topics } from './topics.ts';
 
 export interface ChannelMessengerParts extends LossReportsParts {
@@ -51,17 +52,14 @@ export class ChannelMessenger implements Messenger, Sender {
 	readonly scope: Scope;
 	readonly #parts: ChannelMessengerParts;
 	readonly #reports: LossReports;
-	/** By id. Not a `Map`, whose discarded tables keep finished requests alive until a full garbage collection. */
-	readonly #pending: Record<number, OutgoingRequest> = {};
-	/** Starts at random: a reply to the previous process with this name must not match a request of this one. */
-	#lastRequest: number;
+	readonly #pending: PendingRequests;
 
 	constructor(parts: ChannelMessengerParts) {
 		const { scope, channelHub, direct, losses } = parts;
 		this.scope = scope;
 		this.#parts = parts;
 		this.#reports = new LossReports(parts);
-		this.#lastRequest = scope.runtime.random.uint32();
+		this.#pending = new PendingRequests(scope.runtime.random.uint32());
 		channelHub.on(Kind.oneWay, (from, record) => this.#receiveOneWay(from, record));
 		channelHub.on(Kind.request, (from, record) => this.#receiveRequest(from, record));
 		channelHub.on(Kind.reply, (from, record) => this.#receiveReply(from, record));
@@ -69,7 +67,7 @@ export class ChannelMessenger implements Messenger, Sender {
 		channelHub.onSkip = (member) =>
 			losses.add({ direction: 'incoming', member, topic: null, reason: 'expired', count: 0 });
 		channelHub.onRestart = (name) => this.#failRequests(name, 'restarted');
-		direct.onReply = (from, id, reply) => this.#pending[id]?.onReply(from, reply);
+		direct.onReply = (from, id, reply) => this.#pending.get(id)?.onReply(from, reply);
 	}
 
 	get #channels(): Channels {
@@ -104,8 +102,7 @@ export class ChannelMessenger implements Messenger, Sender {
 
 	request(request: OutgoingRequest): () => void {
 		const { topic, bytes, waitsFor, onReply } = request;
-		// Small integers are the fastest keys.
-		const id = ++this.#lastRequest & 0x3fff_ffff;
+		const id = this.#pending.add(request);
 		const record = encodeMessage(topic, bytes, id);
 		const { channels, older } = this.#recipients(waitsFor, (name) => onReply(name, unsupportedError(name)));
 		if (older.length > 0) {
@@ -118,9 +115,8 @@ export class ChannelMessenger implements Messenger, Sender {
 		const message = new RequestMessage(record, request);
 		if (channels.length > 0) this.#channels.send(channels, message);
 		message.isQueued = true;
-		this.#pending[id] = request;
 		return () => {
-			delete this.#pending[id];
+			this.#pending.delete(id);
 			// A closing node still sends what is queued.
 			if (!this.scope.isClosed) message.cancel(channels);
 		};
@@ -197,7 +193,7 @@ export class ChannelMessenger implements Messenger, Sender {
 
 	#receiveReply(from: Channel, record: Uint8Array): void {
 		const reply = decodeReply(record, RECORD_HEADER_BYTES + REQUEST_ID_BYTES);
-		if (reply) this.#pending[readUint32(record, RECORD_HEADER_BYTES)]?.onReply(from.name, reply);
+		if (reply) this.#pending.get(readUint32(record, RECORD_HEADER_BYTES))?.onReply(from.name, reply);
 	}
 
 	#receiveLossReport({ name, traffic }: Channel, record: Uint8Array): void {
@@ -213,12 +209,12 @@ export class ChannelMessenger implements Messenger, Sender {
 	}
 
 	#failRequest(name: string, id: number): void {
-		const request = this.#pending[id];
+		const request = this.#pending.get(id);
 		request?.onReply(name, noAnswer(`the reply of ${name} to ${JSON.stringify(request.topic)} was dropped`));
 	}
 
 	#failRequests(name: string, what: string): void {
-		for (const { waitsFor, onReply } of Object.values(this.#pending)) {
+		for (const { waitsFor, onReply } of this.#pending.all) {
 			if (waitsFor.has(name)) onReply(name, noAnswer(`${name} ${what} before it replied`));
 		}
 	}
