@@ -2,7 +2,7 @@
 
 import type { Kind } from '../../swim/index.ts';
 import type { Channel } from './channel.ts';
-import { KIND_AT } from './record.ts';
+import { kindOf } from './record.ts';
 
 /**
  * What became of a record for one recipient. `stalled-topic`: the recipient has dropped it. `dead`: the member was
@@ -20,6 +20,7 @@ export abstract class Outgoing {
 	bytes: Uint8Array;
 	at = 0;
 	readonly length: number;
+	readonly kind: Kind;
 	queuedAt = 0;
 	/** Recipients that have neither acknowledged nor lost it. */
 	pending = 0;
@@ -29,10 +30,7 @@ export abstract class Outgoing {
 	constructor(record: Uint8Array) {
 		this.bytes = record;
 		this.length = record.length;
-	}
-
-	get kind(): Kind {
-		return this.bytes[this.at + KIND_AT] as Kind;
+		this.kind = kindOf(record);
 	}
 
 	get record(): Uint8Array {

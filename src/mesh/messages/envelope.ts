@@ -62,7 +62,7 @@ export function encodeMessage(topic: string, data: Uint8Array, requestId?: numbe
 export function decodeMessage(from: string, bytes: Uint8Array, at: number): ReceivedMessage | undefined {
 	const end = at + 1 + (bytes[at] ?? 0);
 	if (bytes.length < end) return undefined;
-	return new ReceivedMessage({ topic: decodeTopic(bytes, at), from, bytes: bytes.subarray(end) });
+	return new ReceivedMessage({ topic: decodeTopic(bytes, at), from, bytes }, end);
 }
 
 /** `at` is the position of its length. */

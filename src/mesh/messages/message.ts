@@ -35,42 +35,49 @@ export class ReceivedMessage implements Message {
 	readonly time: number | undefined;
 	/** A view of a buffer with other messages until `bytes` is read. `text` and `json` need no copy. */
 	#data: Uint8Array;
+	/** Where the data starts in it. A view of that part is only made when it is read. */
+	#start: number;
 	#isShared = true;
 
-	constructor({ topic, from, bytes, time }: Pick<Message, 'topic' | 'from' | 'bytes'> & { readonly time?: number }) {
+	constructor(
+		{ topic, from, bytes, time }: Pick<Message, 'topic' | 'from' | 'bytes'> & { readonly time?: number },
+		start = 0,
+	) {
 		this.topic = topic;
 		this.from = from;
 		this.time = time;
 		this.#data = bytes;
+		this.#start = start;
 		Object.defineProperty(this, 'bytes', OWN_BYTES);
 	}
 
 	get bytes(): Uint8Array {
-		if (this.#isShared) this.bytes = new Uint8Array(this.#data);
+		if (this.#isShared) this.bytes = new Uint8Array(this.sharedBytes);
 		return this.#data;
 	}
 
 	set bytes(bytes: Uint8Array) {
 		this.#data = bytes;
+		this.#start = 0;
 		this.#isShared = false;
 	}
 
 	/** Makes no copy. */
 	get byteLength(): number {
-		return this.#data.length;
+		return this.#data.length - this.#start;
 	}
 
 	/** Makes no copy. Other messages may share the buffer. */
 	get sharedBytes(): Uint8Array {
-		return this.#data;
+		return this.#start === 0 ? this.#data : this.#data.subarray(this.#start);
 	}
 
 	text(): string {
-		return utf8Text(this.#data);
+		return utf8Text(this.sharedBytes);
 	}
 
 	json<T = unknown>(): T {
-		return this.#data.length === 0 ? (undefined as T) : JSON.parse(this.text());
+		return this.byteLength === 0 ? (undefined as T) : JSON.parse(this.text());
 	}
 }
 
