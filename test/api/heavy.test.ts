@@ -6,8 +6,8 @@ import { type Edit, importEdited } from '../support/without.ts';
 import { runHeavySeed } from './heavy-seed.ts';
 import * as loads from './loads.ts';
 
-/** In the slow suite, each load once. */
-const SEEDS = IS_SLOW_SUITE ? [1, 2, 3, 4, 5, 6, 7, 8, 9] : [7];
+/** In the slow suite, each load once, and a restart that the new process reveals. */
+const SEEDS = IS_SLOW_SUITE ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 98, 102] : [7];
 const MUTANT_SEEDS_MAX = 100;
 const LOAD_COUNT = Object.keys(loads).length;
 

@@ -23,8 +23,8 @@ export interface ChannelHubParts extends Pick<ChannelsParts, 'scope' | 'transpor
 type Receiver = (from: Channel, record: Uint8Array) => unknown;
 
 export class ChannelHub implements ChannelListener {
-	/** Called when a channel finds that the process behind a name has ended. */
-	onRestart: ((name: string) => void) | undefined;
+	/** Called when another process has the name of the one at the other end of a channel. */
+	onRestart: ((channel: Channel) => void) | undefined;
 	/** Called when a process that reports no losses has given up records for this node. */
 	onSkip: ((name: string) => void) | undefined;
 	readonly #parts: ChannelHubParts;
@@ -54,7 +54,7 @@ export class ChannelHub implements ChannelListener {
 			port: this.#parts.machine.channelPort(),
 			deliver: (channel, record) => this.#deliver(channel, record),
 			skipped: ({ name }) => this.onSkip?.(name),
-			restarted: (name) => this.onRestart?.(name),
+			restarted: (channel) => this.onRestart?.(channel),
 			isExiting: () => this.#isExiting,
 		});
 		return this.#channels;

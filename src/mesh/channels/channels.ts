@@ -29,8 +29,8 @@ const SWEEP_MS = 15_000;
 
 export interface ChannelsParts extends Omit<LinksParts, 'runtime'>, Consumer, Pick<ChannelHost, 'skipped'> {
 	readonly scope: Scope;
-	/** The process that this member's records were sent to has ended. */
-	restarted(name: string): void;
+	/** Another process has the name of the one at the other end of this channel. */
+	restarted(channel: Channel): void;
 	/** Whether the process is running its `exit` listeners, so that no later turn can send. */
 	isExiting(): boolean;
 }

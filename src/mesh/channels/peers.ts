@@ -66,8 +66,8 @@ export class Peers {
 		return this.#channel(name, processId);
 	}
 
-	/** The member is the process `actual`, not `addressed`. `restarted` is called if new records went to an ended process. */
-	redirect(name: string, addressed: number, actual: number, restarted: (name: string) => void): void {
+	/** The member is the process `actual`, not `addressed`. `restarted` is called with the channel to the latter. */
+	redirect(name: string, addressed: number, actual: number, restarted: (channel: Channel) => void): void {
 		const peer = this.#peers.get(name);
 		const channel = peer?.channels.get(addressed);
 		if (channel === undefined || addressed === actual) return;
@@ -75,9 +75,9 @@ export class Peers {
 			const successor = this.#select(name, actual);
 			// Records for an earlier process are never passed on, because it may have received them.
 			if (addressed === UNKNOWN_PROCESS) channel.outgoing.moveTo(successor.outgoing);
-			else restarted(name);
 			successor.wake();
 		}
+		if (addressed !== UNKNOWN_PROCESS) restarted(channel);
 		for (const each of channel.both) each.abort('ended');
 	}
 

@@ -66,7 +66,7 @@ export class ChannelMessenger implements Messenger, Sender {
 		channelHub.on(Kind.lost, (from, record) => this.#receiveLossReport(from, record));
 		channelHub.onSkip = (member) =>
 			losses.add({ direction: 'incoming', member, topic: null, reason: 'expired', count: 0 });
-		channelHub.onRestart = (name) => this.#failRequests(name, 'restarted');
+		channelHub.onRestart = (channel) => this.#failRequests(channel.name, 'restarted', channel);
 		direct.onReply = (from, id, reply) => this.#pending.get(id)?.onReply(from, reply);
 	}
 
@@ -102,9 +102,9 @@ export class ChannelMessenger implements Messenger, Sender {
 
 	request(request: OutgoingRequest): () => void {
 		const { topic, bytes, waitsFor, onReply } = request;
-		const id = this.#pending.add(request);
-		const record = encodeMessage(topic, bytes, id);
 		const { channels, older } = this.#recipients(waitsFor, (name) => onReply(name, unsupportedError(name)));
+		const id = this.#pending.add(request, channels);
+		const record = encodeMessage(topic, bytes, id);
 		if (older.length > 0) {
 			this.#parts.direct.send(older, record, bytes.length).catch((error) => {
 				if (error instanceof MeshError) for (const name of older) onReply(name, error);
@@ -112,13 +112,13 @@ export class ChannelMessenger implements Messenger, Sender {
 				else for (const name of older) onReply(name, noAnswer(`${name} was not asked: ${error.message}`));
 			});
 		}
-		const message = new RequestMessage(record, request);
+		const message = new RequestMessage(record, request, channels);
 		if (channels.length > 0) this.#channels.send(channels, message);
 		message.isQueued = true;
 		return () => {
 			this.#pending.delete(id);
 			// A closing node still sends what is queued.
-			if (!this.scope.isClosed) message.cancel(channels);
+			if (!this.scope.isClosed) message.cancel();
 		};
 	}
 
@@ -213,9 +213,11 @@ export class ChannelMessenger implements Messenger, Sender {
 		request?.onReply(name, noAnswer(`the reply of ${name} to ${JSON.stringify(request.topic)} was dropped`));
 	}
 
-	#failRequests(name: string, what: string): void {
-		for (const { waitsFor, onReply } of this.#pending.all) {
-			if (waitsFor.has(name)) onReply(name, noAnswer(`${name} ${what} before it replied`));
+	/** With a channel, only those for its process: its successor may have requests already. */
+	#failRequests(name: string, what: string, channel?: Channel): void {
+		for (const { request, channels } of this.#pending.all) {
+			const isAffected = request.waitsFor.has(name) && (channel === undefined || channels.includes(channel));
+			if (isAffected) request.onReply(name, noAnswer(`${name} ${what} before it replied`));
 		}
 	}
 }

@@ -67,10 +67,13 @@ export class RequestMessage extends Outgoing {
 	/** False while the queues can still reject it, so that no handler can have run. */
 	isQueued = false;
 	readonly #request: OutgoingRequest;
+	readonly #channels: Channel[];
 	#isCancelled = false;
 
-	constructor(record: Uint8Array, request: OutgoingRequest) {
+	/** It adds to `channels` where it was moved, if the process of a recipient was not known yet. */
+	constructor(record: Uint8Array, request: OutgoingRequest, channels: Channel[]) {
 		super(record);
+		this.#channels = channels;
 		this.#request = request;
 	}
 
@@ -79,13 +82,15 @@ export class RequestMessage extends Outgoing {
 	}
 
 	/** Removes it from the queues as soon as the records before it are gone. */
-	cancel(channels: readonly Channel[]): void {
+	cancel(): void {
 		if (this.pending === 0) return;
 		this.#isCancelled = true;
-		for (const { outgoing } of channels) outgoing.dropCancelled();
+		for (const { outgoing } of this.#channels) outgoing.dropCancelled();
 	}
 
-	settled({ name }: Channel, outcome: Outcome): void {
+	settled(to: Channel, outcome: Outcome): void {
+		const { name } = to;
+		if (outcome === 'acknowledged' && !this.#channels.includes(to)) this.#channels.push(to);
 		if (outcome === 'acknowledged' || this.#isCancelled) return;
 		const { onReply, topic } = this.#request;
 		const cause = outcome === 'queue-full' ? 'the send queues are full' : 'it was not acknowledged for 5 s';

@@ -1,5 +1,6 @@
 // The requests that wait for replies, by id. A table of slots is faster than a hash table, and creates no garbage.
 
+import type { Channel } from '../channels/channel.ts';
 import type { OutgoingRequest } from './messenger.ts';
 
 /** Ids stay small integers. */
@@ -9,6 +10,8 @@ const SLOTS_MIN = 256;
 interface Slot {
 	readonly id: number;
 	readonly request: OutgoingRequest;
+	/** To the processes that it was sent to. */
+	readonly channels: readonly Channel[];
 }
 
 export class PendingRequests {
@@ -22,18 +25,18 @@ export class PendingRequests {
 		this.#lastId = lastId;
 	}
 
-	get all(): OutgoingRequest[] {
-		return this.#slots.flatMap((slot) => slot?.request ?? []);
+	get all(): Slot[] {
+		return this.#slots.filter((slot) => slot !== undefined);
 	}
 
 	/** Returns the id. */
-	add(request: OutgoingRequest): number {
+	add(request: OutgoingRequest, channels: readonly Channel[]): number {
 		if (2 * ++this.#size > this.#slots.length) this.#resize(Math.max(SLOTS_MIN, 2 * this.#slots.length));
 		let id = this.#lastId;
 		do id = (id + 1) & ID_MASK;
 		while (this.#slots[this.#indexOf(id)] !== undefined);
 		this.#lastId = id;
-		this.#slots[this.#indexOf(id)] = { id, request };
+		this.#slots[this.#indexOf(id)] = { id, request, channels };
 		return id;
 	}
 
