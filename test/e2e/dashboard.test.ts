@@ -3,7 +3,15 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { axeViolations, DESKTOP, hasChromium, openBrowser, PHONE, type Visit, visit } from '../support/dashboard/browser.ts';
+import {
+	axeViolations,
+	DESKTOP,
+	hasChromium,
+	openBrowser,
+	PHONE,
+	type Visit,
+	visit,
+} from '../support/dashboard/browser.ts';
 import { layoutProblems } from '../support/dashboard/layout-problems.mjs';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';

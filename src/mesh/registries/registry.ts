@@ -20,6 +20,7 @@ export interface RegistryEntry<Value = unknown> {
 export interface RegistryHandle<Value = unknown> {
 	/** Replaces the value. @throws as `Registry.add` does, and then keeps the old value. */
 	readonly update: (value: Value) => void;
+	/** Removes it on all members. */
 	readonly remove: () => void;
 }
 
