@@ -81,7 +81,7 @@ export class ChannelHub implements ChannelListener {
 		const record = allocateRecord(kind, body.length);
 		record.set(body, RECORD_HEADER_BYTES);
 		return new Promise((resolve) => {
-			const notice: Notice = new Notice(record, (channel, outcome) => {
+			const notice: Notice = new Notice(record, (channel: Channel, outcome) => {
 				if (outcome !== 'acknowledged') this.#dropListeners[kind]?.(channel, record);
 				if (notice.pending === 0) resolve();
 			});

@@ -1,10 +1,10 @@
 // The receive limits of a channel, against a sender that ignores its window.
 
 import { expect, it } from 'vitest';
-import { Channel } from './channel.ts';
-import type { ChannelHost, Remote } from './host.ts';
+import { Channel, type ChannelHost } from './channel.ts';
 import { Inbox } from './inbox.ts';
 import { CHANNEL_LIMITS, OVERHEAD_BYTES } from './limits.ts';
+import type { Remote } from './remote.ts';
 
 const data = new Uint8Array(60_000);
 

@@ -1,6 +1,6 @@
 // The ordered byte streams to and from one process: sends on packets or a link, acknowledges and retransmits.
 
-import type { Route } from '../../swim/index.ts';
+import type { Address, ChannelPort, Route } from '../../swim/index.ts';
 import {
 	allocate,
 	BATCH_HEADER_BYTES,
@@ -10,13 +10,15 @@ import {
 	readBatch,
 	writeBatchHeader,
 } from '../../wire/index.ts';
-import type { ChannelHost, Remote, Traffic } from './host.ts';
+import type { Clock } from '../clock.ts';
+import type { Inbox } from './inbox.ts';
 import { CHANNEL_LIMITS } from './limits.ts';
-import type { Link, LinkOwner } from './links.ts';
+import type { Link, LinkOwner, Links } from './links.ts';
 import { Notice, type Outcome, type Outgoing } from './outgoing.ts';
 import { INITIAL_WINDOW, PacketWindow } from './packet-window.ts';
 import { Path } from './path.ts';
 import { ReceiveQueue } from './receive-queue.ts';
+import type { Remote, Traffic } from './remote.ts';
 import { SendQueue } from './send-queue.ts';
 
 /** A channel with this id sends no data. It queues records while it requests the member's process id. */
@@ -33,6 +35,27 @@ const ACK_BYTES = 65_000;
 const REPLY_BACKLOG_BYTES = 8_388_608;
 /** An incomplete record is freed after this long without data if memory is short or its sender has gone. */
 const ABANDON_MS = 2_000;
+
+/** What the channels of a node share. */
+export interface ChannelHost {
+	readonly port: ChannelPort;
+	readonly links: Links;
+	readonly clock: Clock;
+	readonly inbox: Inbox;
+	readonly outbox: {
+		send(to: readonly Channel[], message: Outgoing): void;
+		settle(to: Channel, message: Outgoing, outcome: Outcome): void;
+	};
+	/** The clock of timeouts. It stands still while this process is stalled. */
+	readonly time: number;
+	sendPacket(to: Address, batch: Uint8Array, isControl: boolean): void;
+	/** Schedules delivery and `flush`, and then `tick` until the channel is idle. */
+	wake(channel: Channel): void;
+	/** The member is the process `actual`, and has rejected a batch for `addressed`. */
+	redirect(name: string, addressed: number, actual: number): void;
+	/** A process without flow control has given up records that were not delivered. */
+	skipped(channel: Channel): void;
+}
 
 export class Channel implements LinkOwner {
 	readonly name: string;
@@ -261,7 +284,7 @@ export class Channel implements LinkOwner {
 	/** If the report is lost, the sender's next poll causes another. */
 	#reportDrops(): void {
 		const { record, end } = this.incoming.dropped.encode();
-		const settled = (_: Channel, outcome: Outcome): void => {
+		const settled = (_: unknown, outcome: Outcome): void => {
 			this.#isReportingDrops = false;
 			if (outcome !== 'acknowledged') return;
 			this.incoming.dropped.removeUpTo(end);

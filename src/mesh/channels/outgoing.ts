@@ -1,14 +1,17 @@
 // One outgoing record, shared by the queues of all its recipients. Subclasses follow what becomes of it.
 
 import type { Kind } from '../../swim/index.ts';
-import type { Channel } from './channel.ts';
 import { kindOf } from './record.ts';
+import type { Remote } from './remote.ts';
 
 /**
  * What became of a record for one recipient. `stalled-topic`: the recipient has dropped it. `dead`: the member was
  * declared dead. `ended`: it has left or restarted, or this node has closed. `cancelled`: its caller has given up.
  */
 export type Outcome = 'acknowledged' | 'queue-full' | 'expired' | 'stalled-topic' | 'dead' | 'ended' | 'cancelled';
+
+/** The channel to one recipient. */
+type Recipient = Pick<Remote, 'name' | 'processId'>;
 
 const SLAB_BYTES = 32_768;
 let slab = new Uint8Array(0);
@@ -43,7 +46,7 @@ export abstract class Outgoing {
 	}
 
 	/** Called once for each recipient, after `pending` was decreased. It can be during a step of the state machine. */
-	abstract settled(to: Channel, outcome: Outcome): void;
+	abstract settled(to: Recipient, outcome: Outcome): void;
 
 	/** It waits for busy subscribers of this node, in a queue that is less than half full. */
 	blockedLocally?(): void;

@@ -1,0 +1,19 @@
+// The process at the other end of a channel.
+
+/** The messages to and from all processes of a member. */
+export interface Traffic {
+	sent: number;
+	received: number;
+	lost: number;
+	missed: number;
+	queued: number;
+}
+
+/** Shared by a channel and its control channel, with the positions at which their streams start. */
+export interface Remote {
+	readonly name: string;
+	readonly processId: number;
+	readonly traffic: Traffic;
+	readonly sendFrom: number;
+	readonly receiveFrom: readonly [data: number, control: number];
+}
