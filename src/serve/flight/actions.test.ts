@@ -70,7 +70,7 @@ describe('actions', () => {
 
 	it('MeshRing returns all shares, the details of one member, or the owners of a key', async () => {
 		const server = await serve();
-		const ring = { schema: 1, self: 'b', fingerprint: 'c41f08d2c41f08d2', size: 3, of: 1, agree: 1 };
+		const ring = { schema: 1, self: 'b', fingerprint: 'c41f08d2c41f08d2', size: 3, owning: 3, of: 1, agree: 1 };
 		const share = { weight: 1, share: 1 / 3, fair: 1, heirs: 2, most: 1 / 3 };
 		const shares = ['a', 'b', 'zoë'].map((member) => ({ member, ...share }));
 		expect(await call(server, 'MeshRing')).toEqual({ ...ring, shares });
