@@ -66,7 +66,8 @@ await describeReleases(({ binary, commit, directory }) => {
 		const states: string[] = [];
 		for (const file of readdirSync(journals)) {
 			const expected = await replay(join(journals, file), { binary });
-			expect(expected.events, file).not.toEqual([]);
+			// The last file can begin after the last event.
+			if (file !== 'node.lbj') expect(expected.events, file).not.toEqual([]);
 			expect(await replay(join(journals, file)), file).toMatchObject(expected);
 			states.push(expected.why.state);
 		}
