@@ -172,7 +172,8 @@ export const hungTopics: Load = async (stage) => {
 	const released = Promise.race([ended, world.cluster.sleep(world.pick([3_000, 7_000, 60_000]))]);
 	traffic.work.set(cast[0], (topic) => topic !== TOPICS[0] && released);
 	const method = world.pick(['send', 'send', 'request'] as const);
-	const [count, bytes] = world.chance(0.7) ? [1_100, 10] : [9, MIB];
+	// One sender stays below the limit of its queue, which would reject messages of any topic.
+	const [count, bytes] = world.chance(0.7) ? [1_100, 10] : [hung.length === 1 ? 9 : 7, MIB];
 	const senders = [world.pick(cast), cast[1]];
 	world.cluster.log(
 		`${hung} hang on ${to}: ${count} times ${method} of ${bytes} bytes from ${senders.map(({ id }) => id)}`,
