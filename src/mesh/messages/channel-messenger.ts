@@ -127,7 +127,11 @@ export class ChannelMessenger implements Messenger, Sender {
 		this.#reports.note(event);
 	}
 
-	loseMessage(to: Channel, record: Uint8Array, reason: LossReason): void {
+	loseMessage(to: Channel, record: Uint8Array, reason: LossReason | 'ended'): void {
+		if (reason === 'ended') {
+			if (!to.isLocal) this.#reports.noteEnded(to);
+			return;
+		}
 		// A recipient that has dropped it knows.
 		if (to.isLocal && reason === 'stalled-topic') return;
 		const topic = decodeTopic(record, RECORD_HEADER_BYTES);
@@ -199,12 +203,15 @@ export class ChannelMessenger implements Messenger, Sender {
 	#receiveLossReport({ name, traffic }: Channel, record: Uint8Array): void {
 		const { port } = this.#channels;
 		const report = decodeLossReport(record, RECORD_HEADER_BYTES);
-		if (report === undefined) port.countRejected('bad-field');
-		if (report?.processId !== port.processId && report?.processId !== UNKNOWN_PROCESS) return;
-		const { count, topic, reason, requestIds } = report;
-		traffic.missed += count;
-		if (count > 0) this.#parts.losses.add({ direction: 'incoming', member: name, topic, reason, count });
-		else if (requestIds.length === 0) this.#parts.missed.emit(name);
+		if (report === undefined) {
+			port.countRejected('bad-field');
+			return;
+		}
+		const { processId, count, topic, reason, requestIds } = report;
+		if (count > 0 && (processId === port.processId || processId === UNKNOWN_PROCESS)) {
+			traffic.missed += count;
+			this.#parts.losses.add({ direction: 'incoming', member: name, topic, reason, count });
+		} else if (count > 0 || requestIds.length === 0) this.#parts.missed.emit(name);
 		for (const id of requestIds) this.#failRequest(name, id);
 	}
 

@@ -54,6 +54,11 @@ export class LossReports {
 		report.reason = reason;
 	}
 
+	/** A message for this process was given up. If another one has its name, it may have been meant for that one. */
+	noteEnded(to: Process): void {
+		if (this.#isLive(to.name)) this.#reportFor(to);
+	}
+
 	addReply(to: Process, requestId: number): void {
 		const { requestIds } = this.#reportFor(to);
 		if (requestIds.length < LOST_REPLIES_MAX) requestIds.push(requestId);
@@ -114,12 +119,18 @@ export class LossReports {
 	#send(channel: Channel, report: LossReport): void {
 		const to = { name: channel.name, processId: report.processId };
 		const notice = new Notice(encodeLossReport(report), (_, outcome) => {
-			if (outcome === 'acknowledged' || outcome === 'ended') return;
+			if (outcome === 'acknowledged' || (outcome === 'ended' && !this.#isLive(to.name))) return;
 			this.#reportFor(to);
 			if (report.count > 0) this.addMessages(to, report.count, report.topic, report.reason);
 			for (const id of report.requestIds) this.addReply(to, id);
 		});
 		this.#parts.channelHub.channels.send([channel], notice);
+	}
+
+	#isLive(name: string): boolean {
+		const { scope, machine } = this.#parts;
+		const member = machine.member(name);
+		return !scope.isClosed && member !== undefined && isLive(member);
 	}
 
 	#processIdOf(name: string): number | undefined {

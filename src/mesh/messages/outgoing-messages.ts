@@ -9,7 +9,7 @@ import type { OutgoingRequest, Receipt } from './messenger.ts';
 
 export interface Sender {
 	readonly scope: Scope;
-	loseMessage(to: Channel, record: Uint8Array, reason: LossReason): void;
+	loseMessage(to: Channel, record: Uint8Array, reason: LossReason | 'ended'): void;
 	loseReply(to: Channel, record: Uint8Array, topic: string, reason: LossReason): void;
 }
 
@@ -32,7 +32,7 @@ export class PublishedMessage extends Outgoing {
 		const isTold = outcome === 'acknowledged';
 		if (to.isLocal) this.local = isTold ? 'delivered' : 'none';
 		else if (isTold) this.told++;
-		if (isLoss(outcome)) this.#sender.loseMessage(to, this.record, outcome);
+		if (isLoss(outcome) || outcome === 'ended') this.#sender.loseMessage(to, this.record, outcome);
 		this.#resolveIfDone();
 	}
 
