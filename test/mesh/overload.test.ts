@@ -57,17 +57,18 @@ describe('missed', () => {
 		);
 	});
 
-	it('reaches a process that replaces a dead one, without a warning', async () => {
+	it('reaches a process that replaces a dead one, which does not warn of what its predecessor lost', async () => {
 		const warnings = await warningsOf(async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b']);
 			cluster.kill('b');
+			void a.publish('evict');
 			await cluster.until(() => a.member('b')?.state === 'dead');
 			await a.publish('evict');
 			const missed = missedAt(await cluster.restart('b'));
 			await cluster.sleep(2_000);
 			expect(missed).toEqual(['a']);
 		});
-		expect(warnings).toEqual([]);
+		expect(warnings).toEqual([expect.stringMatching(/^a message to b /)]);
 	});
 
 	it('merges a burst, and sums up its warnings', async () => {

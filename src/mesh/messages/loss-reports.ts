@@ -79,9 +79,9 @@ export class LossReports {
 		this.#dead.delete(name);
 		if (dead === undefined || dead.published === this.#published) return;
 		const processId = this.#processIdOf(name) ?? dead.processId ?? UNKNOWN_PROCESS;
-		if (processId !== (dead.processId ?? processId)) {
+		if (dead.processId !== undefined && processId !== dead.processId) {
 			// It is not known when this process started, so it only learns that it may have missed some.
-			this.#reportFor({ name, processId });
+			this.#reportFor({ name, processId: dead.processId });
 			return;
 		}
 		const [count, topic] = [this.#published - dead.published, this.#lastTopic];
