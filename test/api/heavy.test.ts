@@ -29,7 +29,7 @@ const MUTANTS: readonly [rule: string, invariant: string, firstSeed: number, ...
 		'a request is withdrawn when its caller gives up',
 		'expired-request-is-not-run',
 		2,
-		{ find: 'message.cancel(channels);', replace: ';' },
+		{ find: 'message.cancel();', replace: ';' },
 	],
 	[
 		'hung calls are set aside',

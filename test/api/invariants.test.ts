@@ -7,7 +7,7 @@ import { runSeed } from './run-seed.ts';
 const SEEDS = Array.from({ length: IS_SLOW_SUITE ? 120 : 6 }, (_, i) => i + 1);
 
 /** A burst of Serf events that gossip alone did not deliver to every member. */
-const REGRESSIONS = [1033, 1218];
+const REGRESSIONS = [1033, 1218, 1725];
 
 it.each([...SEEDS, ...REGRESSIONS])('seed %i breaks no invariant of the API', async (seed) => {
 	await expect(runSeed(seed)).resolves.toBeUndefined();
