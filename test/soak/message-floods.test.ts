@@ -6,11 +6,13 @@ import { floodOneReceiver, floodPausedMember, floodSlowLink } from '../support/f
 
 const ms = 60_000;
 const timeout = 5 * ms;
+/** About 65 MB a second in all. At four times that, 21 processes starve each other on two cores, and are suspected. */
+const many = { senders: 20, intervalMs: 1_000 };
 
 describe('soak: a minute of flooding', { timeout }, () => {
 	it('a paused member', () => floodPausedMember({ ms }));
-	it('a fast receiver, by 20 senders', () => floodOneReceiver({ ms, senders: 20, subscriberMs: 0 }));
-	it('a slow receiver, by 20 senders', () => floodOneReceiver({ ms, senders: 20, subscriberMs: 50 }));
+	it('a fast receiver, by 20 senders', () => floodOneReceiver({ ms, ...many, subscriberMs: 0 }));
+	it('a slow receiver, by 20 senders', () => floodOneReceiver({ ms, ...many, subscriberMs: 50 }));
 });
 
 describeInNamespaces('soak: a minute of flooding', () => {

@@ -33,15 +33,17 @@ export async function floodPausedMember({ ms, options }: Scenario): Promise<void
 }
 
 /** With `subscriberMs` the receiver's queues fill; without it, its event loop is busy. */
-export async function floodOneReceiver(scenario: Scenario & { senders: number; subscriberMs: number }): Promise<void> {
-	const { ms, options, subscriberMs } = scenario;
+export async function floodOneReceiver(
+	scenario: Scenario & { senders: number; subscriberMs: number; intervalMs?: number },
+): Promise<void> {
+	const { ms, options, subscriberMs, intervalMs = 250 } = scenario;
 	const members = await MemberProcess.startAll([
 		{ ...options, name: 'receiver', subscriberMs },
 		...Array.from({ length: scenario.senders }, (_, i) => ({ ...options, name: `sender-${i}` })),
 	]);
 	const [receiver, ...senders] = members as [MemberProcess, ...MemberProcess[]];
 	const floods = await Promise.all(
-		senders.map((sender, phase) => sender.call('flood', { to: 'receiver', ms, intervalMs: 250, phase })),
+		senders.map((sender, phase) => sender.call('flood', { to: 'receiver', ms, intervalMs, phase })),
 	);
 	for (const [i, sender] of senders.entries()) {
 		expect(floods[i]!.told, `${sender.name} gets its turn`).toBeGreaterThan(0);
