@@ -79,7 +79,7 @@ export class Channels implements ChannelHost, ChannelListener {
 	}
 
 	batch(from: string, bytes: Uint8Array, isControl: boolean): void {
-		this.countingErrors(() => {
+		this.#countingErrors(() => {
 			const batch = readBatch(bytes);
 			const channel = this.#from(from, batch.from, isControl);
 			if (batch.to === this.port.processId) channel?.receive(batch);
@@ -99,11 +99,11 @@ export class Channels implements ChannelHost, ChannelListener {
 	/** Passes a report of dropped messages, which arrives on the control channel, to the queue that it is about. */
 	noteDropped({ name, processId }: Channel, record: Uint8Array): void {
 		const channel = name === this.port.name ? this.peers.local : this.peers.from(name, processId);
-		this.countingErrors(() => channel?.outgoing.noteDropped(record));
+		this.#countingErrors(() => channel?.outgoing.noteDropped(record));
 	}
 
 	/** Counts invalid data from a peer as rejected. */
-	countingErrors(read: () => void): void {
+	#countingErrors(read: () => void): void {
 		try {
 			read();
 		} catch (error) {
