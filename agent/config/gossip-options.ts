@@ -196,7 +196,7 @@ export const GOSSIP_OPTIONS: Options<Extract<OptionName, `gossip.${string}`>> = 
 		kind: peers(),
 		default: [],
 		defaultText: 'none',
-		about: "First peers to contact, with any provider; one is enough. The default port is this node's gossip port.",
+		about: "First peers to contact, with any provider; list at least two. The default port is this node's gossip port.",
 	},
 	'gossip.discovery.dnsRecord': {
 		env: 'LONGBOW_GOSSIP_DNS_RECORD',
