@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import { COMMON_OPTIONS, type Command, type CommandOption } from '../../agent/cli/command.ts';
 import { COMMANDS } from '../../agent/cli/main.ts';
+import { OPTION_NAMES, OPTIONS } from '../../agent/config/index.ts';
 
 const code = (text: string): string => `\`${text}\``;
 const prose = (text: string): string => text.replace(/[<*]/g, '\\$&');
@@ -18,14 +19,21 @@ function flagTable(options: readonly CommandOption[]): string {
 	return table(['flag', 'meaning'], rows);
 }
 
+/** docs/reference.md lists these. */
+function isSetting({ flags }: CommandOption): boolean {
+	return OPTION_NAMES.some((name) => OPTIONS[name].flag === flags.split(' ')[0]);
+}
+
 function section({ name, args, summary, examples, options = [], exitOne }: Command): readonly string[] {
 	const usage = ['longbow-mesh', name, args, '[flags]'].filter(Boolean).join(' ');
 	const rows = examples.map(([line, use]) => [code(line), prose(use)]);
+	const own = name === 'agent' ? options.filter((option) => !isSetting(option)) : options;
 	return [
 		`## ${name}`,
 		`${code(usage)}: ${prose(summary)}. Exit code 1: ${prose(exitOne)}.`,
 		table(['example', 'effect'], rows),
-		...(options.length > 0 ? [flagTable(options)] : []),
+		...(own.length > 0 ? [flagTable(own)] : []),
+		...(own.length < options.length ? ['The other flags are the [settings](reference.md#configuration).'] : []),
 	];
 }
 
