@@ -42,6 +42,19 @@ export function forkRole<ChildMessage extends object>(
 	return child;
 }
 
+/** Forks a script with a role, and ends it after its first message. */
+export async function ask<Answer extends object>(given: object, script?: string): Promise<Answer> {
+	const child = forkRole(given, () => undefined, script);
+	const answer = await new Promise<Answer>((resolve, reject) => {
+		child.once('message', resolve);
+		child.once('close', (code) =>
+			reject(new Error(`the measured process exited with code ${code} before it answered`)),
+		);
+	});
+	await end(child);
+	return answer;
+}
+
 /** Sends SIGKILL and waits for the process to exit. */
 export async function end(child: ChildProcess): Promise<void> {
 	if (child.exitCode !== null || child.signalCode !== null) return;

@@ -9,7 +9,7 @@ import { Timer } from '../state/timers.ts';
 const PMAX_CRC = 5;
 /** New updates wait this long, so that several can share a packet (X10: batching). */
 const BATCH_MS = 5;
-/** Factor that shortens the gossip interval while only a few new updates are queued (X10: batching). */
+/** Factor that shortens the gossip interval while new updates are queued (X10: batching). */
 const FRESH_PACE = 1 / 8;
 
 export class Gossip {
@@ -32,16 +32,19 @@ export class Gossip {
 	}
 
 	/**
-	 * While all updates fit one packet, the first half of their transmissions is sent at shorter intervals. The other
-	 * half keeps the normal interval, to reach members that missed the first ones in a burst of packet loss. With many
-	 * updates, the normal interval applies throughout.
+	 * The first half of an update's transmissions is sent at shorter intervals. The other half keeps the normal interval,
+	 * to reach members that missed the first ones in a burst of packet loss.
+	 *
+	 * A backlog of more than one packet keeps the normal interval too: a simultaneous start or a mass failure ends by
+	 * itself, and its updates replace each other while they wait. Tags can change without end, so their backlog would
+	 * only grow.
 	 */
 	#pace(): number {
-		const { config, outbox } = this.#context;
+		const { config, outbox, now } = this.#context;
 		const { queue, beacon, retransmitLimit } = outbox;
-		const isSmallBatch = queue.size <= config.updatesPerPacket;
-		const leastSent = Math.min(queue.leastSent, beacon.transmits);
-		return isSmallBatch && leastSent * 2 < retransmitLimit ? FRESH_PACE : 1;
+		const areTagsChanging = now - outbox.tagsChangedAt < config.gossipIntervalMs;
+		if (queue.size > config.updatesPerPacket && !areTagsChanging) return 1;
+		return Math.min(queue.leastSent, beacon.transmits) * 2 < retransmitLimit ? FRESH_PACE : 1;
 	}
 
 	/** Called by the gossip timer. */

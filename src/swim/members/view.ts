@@ -1,6 +1,7 @@
 // Changes to the view: member states, and the events and broadcasts that follow from a change.
 
 import { sameAddress } from '../address.ts';
+import { sameBytes } from '../bytes.ts';
 import type { Why } from '../io.ts';
 import { type Instant, type Member, STATE_NAMES, State } from '../member.ts';
 import type { Context } from '../state/context.ts';
@@ -231,7 +232,7 @@ export class View {
 
 	/** Sets a member's identity and incarnations, and updates the digest if it is live. */
 	replace(slot: Slot, identity: Identity, incarnation: number, payloadIncarnation: number): void {
-		const { table, sums, book } = this.#context;
+		const { table, sums, book, outbox, now } = this.#context;
 		const live = table.isLive(slot);
 		const before = table.identity(slot);
 		if (live) sums.remove(before, table.incarnation[slot]!);
@@ -239,6 +240,7 @@ export class View {
 		if (before !== identity && !sameAddress(before.address, identity.address)) book.forget(before.name);
 		const isNew = before !== identity || table.payloadIncarnation[slot] !== payloadIncarnation;
 		if (isNew && !isTagChange(before, identity)) table.contact[slot] = Contact.none;
+		if (live && before !== identity && !sameBytes(before.meta, identity.meta)) outbox.tagsChangedAt = now;
 		table.identities[slot] = identity;
 		table.incarnation[slot] = incarnation;
 		table.payloadIncarnation[slot] = payloadIncarnation;

@@ -34,6 +34,8 @@ export class Outbox {
 	readonly queue: BroadcastQueue;
 	readonly beacon: Beacon;
 	readonly packetLimit: PacketLimit;
+	/** When the tags of a live member last changed, which sets the pace of gossip (X10: batching). */
+	tagsChangedAt: Instant = Number.NEGATIVE_INFINITY;
 	readonly #context: OutboxContext;
 	#outputs: Output[] = NO_OUTPUTS;
 	#messages: MessageOutput[] = NO_MESSAGES;
