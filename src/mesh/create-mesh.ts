@@ -201,6 +201,7 @@ function assemble(base: Foundation): MeshNode {
 		name,
 		hub,
 		member,
+		membersRevision: () => machine.membersRevision,
 		isMember: () => readiness.isMember,
 		own: (placement, ...job) => jobs.add(placement, ...job),
 		schedule: (placement, ...job) => jobs.schedule(placement, ...job),

@@ -12,11 +12,16 @@ export interface GroupHost {
 	readonly name: string;
 	readonly hub: EventHub;
 	readonly member: (name: string) => Member | undefined;
+	/** Differs whenever any field of any member may have changed. */
+	membersRevision(): number;
 	/** False once the node leaves or closes, and while another process uses its name. */
 	isMember(): boolean;
 	own(placement: Placement, ...job: JobArguments): () => void;
 	schedule(placement: Placement, ...job: ScheduleArguments): () => void;
 }
+
+/** The members of each placement when they were last read. */
+const memberLists = new WeakMap<Placement, { readonly revision: number; readonly members: readonly Member[] }>();
 
 /** Has no state of its own, so a program can create one for each request. */
 export class MemberGroup implements Group {
@@ -29,7 +34,14 @@ export class MemberGroup implements Group {
 	}
 
 	get members(): readonly Member[] {
-		return this.#placement.members;
+		const revision = this.#host.membersRevision();
+		let list = memberLists.get(this.#placement);
+		if (list?.revision !== revision) {
+			list = { revision, members: this.#placement.members };
+			memberLists.set(this.#placement, list);
+		}
+		// A copy, because callers sort it.
+		return list.members.slice();
 	}
 
 	get ring(): RingView {

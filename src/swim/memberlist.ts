@@ -235,6 +235,11 @@ export class Memberlist {
 		return table.inNameOrder().map((slot) => table.snapshot(slot));
 	}
 
+	/** @internal Differs whenever the result of `members` may differ, also without an event. */
+	get membersRevision(): number {
+		return this.#context.table.revision;
+	}
+
 	/** A member by name; undefined when it is not known. */
 	member(name: string): Member | undefined {
 		const slot = this.#context.table.findText(name);

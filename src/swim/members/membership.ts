@@ -181,7 +181,7 @@ export class Membership {
 		const context = this.#context;
 		context.startIncarnation = incarnation;
 		context.self = this.#view.insert(context.identities.identity(fields), incarnation, 'gossip', { code: 'started' });
-		context.table.seenAt[context.self] = context.now;
+		context.table.markSeen(context.self, context.now);
 	}
 
 	/** Broadcasts this node's alive message again. */

@@ -39,7 +39,8 @@ export class Restarts {
 		const known = table.identity(slot);
 		if (processId === undefined || processId === known.processId) return;
 		if (known.processId === undefined) {
-			table.identities[slot] = identities.identity({ ...fieldsOf(known), processId });
+			const identity = identities.identity({ ...fieldsOf(known), processId });
+			table.setRecord(slot, identity, table.incarnation[slot]!, table.payloadIncarnation[slot]!);
 			this.replaced(slot, known);
 			return;
 		}

@@ -241,9 +241,7 @@ export class View {
 		const isNew = before !== identity || table.payloadIncarnation[slot] !== payloadIncarnation;
 		if (isNew && !isTagChange(before, identity)) table.contact[slot] = Contact.none;
 		if (live && before !== identity && !sameBytes(before.meta, identity.meta)) outbox.tagsChangedAt = now;
-		table.identities[slot] = identity;
-		table.incarnation[slot] = incarnation;
-		table.payloadIncarnation[slot] = payloadIncarnation;
+		table.setRecord(slot, identity, incarnation, payloadIncarnation);
 		if (live) sums.add(identity, incarnation);
 	}
 

@@ -98,9 +98,8 @@ export class Degradation {
 		const { table, now } = this.#context;
 		for (const [slot, { until }] of this.#marks) if (now > until + MARK_MS) this.#marks.delete(slot);
 		const current = this.#current();
-		table.degraded.clear();
-		if (current.length === 0 || current.length * MEMBERS_PER_MARK > this.#countCapable()) return;
-		for (const [slot, { processId }] of current) table.degraded.set(slot, processId);
+		const isMinority = current.length > 0 && current.length * MEMBERS_PER_MARK <= this.#countCapable();
+		table.setDegraded(new Map(isMinority ? current.map(([slot, { processId }]) => [slot, processId]) : []));
 	}
 
 	/** The unexpired marks of live processes. */

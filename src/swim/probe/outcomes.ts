@@ -131,7 +131,7 @@ export class ProbeOutcomes {
 			context.verified.answered(probe.slot);
 			context.table.contact[probe.slot]! &= ~Contact.lost;
 			this.#parts.restarts.requestId(probe.slot);
-			context.table.seenAt[probe.slot] = context.now;
+			context.table.markSeen(probe.slot, context.now);
 			if (probe.streamResult === 'refused') this.#parts.reachability.contradicted(probe.slot);
 		}
 		context.adjustHealth(-1);

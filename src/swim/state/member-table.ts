@@ -18,6 +18,7 @@ export const Contact = { none: 0, acked: 1, dialed: 2, listens: 4, lost: 8 } as 
 
 const FREE = 255;
 const INITIAL_CAPACITY = 16;
+const NONE_DEGRADED: ReadonlyMap<Slot, number> = new Map();
 const scratch = new Uint8Array(255);
 
 /** Upper bound on slots, chosen so that a slot and a 32-bit hash fit in the 53 bits of a double. */
@@ -51,13 +52,19 @@ export class MemberTable {
 	/** The {@link Contact} flags of the member's current process (X18: refused streams). */
 	contact: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
 	/** The process ids of the degraded members (X32: degraded members). */
-	readonly degraded: Map<Slot, number> = new Map();
+	#degraded: ReadonlyMap<Slot, number> = NONE_DEGRADED;
+	#revision = 0;
 	#states: Uint8Array = new Uint8Array(INITIAL_CAPACITY).fill(FREE);
 	#index: Int32Array = new Int32Array(INITIAL_CAPACITY * 2).fill(NO_SLOT);
 	#free: Slot[] = [];
 	#order: Uint32Array | undefined;
 	#nameOrder: Slot[] | undefined;
 	readonly #counts: [alive: number, suspect: number, dead: number, left: number] = [0, 0, 0, 0];
+
+	/** Grows whenever a `snapshot` may have changed, so its fields must be written by the methods of this class. */
+	get revision(): number {
+		return this.#revision;
+	}
 
 	/** Number of members in all states, including this node. */
 	get size(): number {
@@ -131,9 +138,7 @@ export class MemberTable {
 	insert(identity: Identity, incarnation: number, state: State, now: Instant): Slot {
 		const slot = this.#free.pop() ?? this.identities.length;
 		if (slot === this.incarnation.length) this.#grow(Math.ceil(slot * 1.25));
-		this.identities[slot] = identity;
-		this.incarnation[slot] = incarnation;
-		this.payloadIncarnation[slot] = incarnation;
+		this.setRecord(slot, identity, incarnation, incarnation);
 		this.#states[slot] = state;
 		this.changedAt[slot] = now;
 		this.seenAt[slot] = 0;
@@ -142,7 +147,7 @@ export class MemberTable {
 		this.streamOnly[slot] = 0;
 		this.contact[slot] = Contact.none;
 		this.#counts[state]++;
-		this.#forgetOrders();
+		this.#noteAddedOrRemoved();
 		this.#addToIndex(slot);
 		return slot;
 	}
@@ -168,7 +173,7 @@ export class MemberTable {
 		this.changedAt.fill(now, 1, this.slots);
 		this.#states.fill(State.alive, 1, this.slots);
 		this.#counts[State.alive] += this.slots - 1;
-		this.#forgetOrders();
+		this.#noteAddedOrRemoved();
 		this.#index = other.#index.map((slot) => (slot === own ? 0 : slot === NO_SLOT || slot > own ? slot : slot + 1));
 		if (found === NO_SLOT) this.#addToIndex(0);
 	}
@@ -190,7 +195,7 @@ export class MemberTable {
 		this.identities[slot] = undefined;
 		this.#states[slot] = FREE;
 		this.#free.push(slot);
-		this.#forgetOrders();
+		this.#noteAddedOrRemoved();
 	}
 
 	setState(slot: Slot, state: State, now: Instant): void {
@@ -198,6 +203,25 @@ export class MemberTable {
 		this.#counts[state]++;
 		this.#states[slot] = state;
 		this.changedAt[slot] = now;
+		this.#revision++;
+	}
+
+	setRecord(slot: Slot, identity: Identity, incarnation: number, payloadIncarnation: number): void {
+		this.identities[slot] = identity;
+		this.incarnation[slot] = incarnation;
+		this.payloadIncarnation[slot] = payloadIncarnation;
+		this.#revision++;
+	}
+
+	markSeen(slot: Slot, now: Instant): void {
+		this.seenAt[slot] = now;
+		this.#revision++;
+	}
+
+	/** Replaces the list of degraded members and their process ids. */
+	setDegraded(processIds: ReadonlyMap<Slot, number>): void {
+		this.#degraded = processIds;
+		this.#revision++;
 	}
 
 	/**
@@ -240,14 +264,15 @@ export class MemberTable {
 			changedAt: this.changedAt[slot]!,
 			seenAt: this.seenAt[slot]!,
 		};
-		if (this.degraded.size === 0) return member;
-		const isDegraded = this.degraded.has(slot) && this.degraded.get(slot) === identity.processId && this.isLive(slot);
+		if (this.#degraded.size === 0) return member;
+		const isDegraded = this.#degraded.has(slot) && this.#degraded.get(slot) === identity.processId && this.isLive(slot);
 		return isDegraded ? { ...member, degraded: true } : member;
 	}
 
-	#forgetOrders(): void {
+	#noteAddedOrRemoved(): void {
 		this.#order = undefined;
 		this.#nameOrder = undefined;
+		this.#revision++;
 	}
 
 	#grow(capacity: number): void {
