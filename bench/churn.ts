@@ -5,14 +5,14 @@ import { parseArgs } from 'node:util';
 import { createMesh } from '../src/mesh/index.ts';
 import { quantile } from '../src/sim/index.ts';
 import { type Address, totalTraffic } from '../src/swim/index.ts';
-import { Crowd } from './support/crowd.ts';
+import { Crowd, ROLE } from './support/crowd.ts';
 import { end, forkRole, role, sendToParent } from './support/fork.ts';
 import { Report, type Row, round } from './support/report.ts';
 import { type Turn, Turns } from './support/turns.ts';
 
 interface ServiceRole {
 	readonly seeds: readonly string[];
-	/** Key lookups per second, to simulate request routing. */
+	/** Requests per second that are routed, among all members and in a group. */
 	readonly routesPerS: number;
 }
 
@@ -27,14 +27,19 @@ const NAME = 'service';
 const LONG_MS = 5;
 const TARGET_PERCENT = 99.9;
 const CHANGE_MS = 50;
+const JOIN_MS = 5_000;
 
 /** Runs a real node in its own process. Replies to each IPC message with its measurements. */
 async function runService({ seeds, routesPerS }: ServiceRole): Promise<void> {
-	const mesh = await createMesh({ name: NAME, bindHost: '127.0.0.1', port: 0, streams: false, seeds });
+	const mesh = await createMesh({ name: NAME, bindHost: '127.0.0.1', port: 0, streams: false, seeds, tags: ROLE });
 	let events = 0;
 	mesh.status.onEvent(() => events++);
 	const turns = new Turns(() => ({ packets: totalTraffic(mesh.status.counters, 'packetsReceived'), events }));
-	if (routesPerS > 0) setInterval(() => mesh.route(`user:${Math.random()}`), 1_000 / routesPerS);
+	const route = (): void => {
+		for (const each of [mesh, mesh.group(ROLE)]) each.route(`user:${Math.random()}`);
+	};
+	if (routesPerS > 0) setInterval(route, 1_000 / routesPerS);
+	mesh.on('rebalance', () => undefined);
 	process.on('message', () => sendToParent({ turns: turns.take(), members: mesh.members.length }));
 	sendToParent({ address: mesh.address });
 }
@@ -70,12 +75,12 @@ async function runBench(): Promise<void> {
 			members: { type: 'string', default: '2000' },
 			/** Duration of each phase. */
 			seconds: { type: 'string', default: '25' },
-			routes: { type: 'string', default: '0' },
+			routes: { type: 'string', default: '20' },
 			json: { type: 'boolean', default: false },
 		},
 	});
 	const report = new Report(
-		`${values.members} members on loopback, of which some join, flap and leave, around one real node: duration of its event loop turns, excluding time spent waiting for a CPU.`,
+		`${values.members} members on loopback, of which some join, flap and leave, around one real node that routes ${values.routes} keys a second and listens for rebalance: duration of its event loop turns, excluding time spent waiting for a CPU. Its own join is the warm-up.`,
 		values.json,
 	);
 	const crowd = new Crowd(Number(values.members));
@@ -87,23 +92,25 @@ async function runBench(): Promise<void> {
 	crowd.surround(NAME, (await started).address!);
 	const change = (act: () => void): Promise<number> => crowd.change(Number(values.seconds), CHANGE_MS, act);
 	const phases: Readonly<Record<string, () => Promise<number>>> = {
-		'the service joins': () => setTimeout(5_000, 1),
 		'others join': () => change(() => crowd.join()),
 		'members flap': () => change(() => crowd.flap(2_000 + 8_000 * Math.random())),
 		'members leave': () => change(() => crowd.leave()),
 	};
-	const all: Turn[] = [];
-	for (const [what, run] of Object.entries(phases)) {
+	const measure = async (what: string, run: () => Promise<number>): Promise<readonly Turn[]> => {
 		report.progress(what);
 		const changes = await run();
 		const message = next();
 		service.send({});
 		const answer = await message;
 		report.add(rowOf(what, changes, answer));
-		all.push(...answer.turns!);
-	}
-	const short = percentShort(all);
-	report.target(`${TARGET_PERCENT} % of turns within ${LONG_MS} ms`, `${short.toFixed(2)} %`, short >= TARGET_PERCENT);
+		return answer.turns!;
+	};
+	await measure('the service joins', () => setTimeout(JOIN_MS, 1));
+	const turns: Turn[] = [];
+	for (const [what, run] of Object.entries(phases)) turns.push(...(await measure(what, run)));
+	const short = percentShort(turns);
+	const target = `${TARGET_PERCENT} % of turns after the join within ${LONG_MS} ms`;
+	report.target(target, `${short.toFixed(2)} %`, short >= TARGET_PERCENT);
 	report.note('simulation late by at most, ms', Math.round(crowd.lateMs));
 	await end(service);
 	crowd.close();

@@ -1,19 +1,70 @@
-// Measures what a service pays for `route`, `members` and a `rebalance` listener, on a real node.
+// Measures what a service pays for `route`, `replicas`, `members` and a `rebalance` listener, on a real node.
 
 import { parseArgs } from 'node:util';
-import { announce, measure, startClient } from './support/lookups.ts';
+import { buildBaseline } from './support/baseline.ts';
+import { ask, role, sendToParent } from './support/fork.ts';
+import { announce, measure, startClient, WARM_UP_CALLS } from './support/lookups.ts';
 import { Report, round, spread } from './support/report.ts';
 
+interface Cost {
+	readonly what: string;
+	readonly us: number;
+	/** The work that it is compared with, in the same process. */
+	readonly to: string;
+	readonly ratio: number;
+	readonly goal: number;
+}
+
 const MEMBERS = 100;
+/** A small zone is harder to find among more members. */
+const SPREAD_MEMBERS = 1_000;
+/** The zone of each member, by the name of a spread tag. */
+const LAYOUTS: Readonly<Record<string, (index: number) => number>> = {
+	threeEqual: (i) => i % 3,
+	oneSingle: (i) => (i === 0 ? 2 : i % 2),
+	twoSingles: (i) => Math.min(i, 2),
+	oneSeventh: (i) => (i % 7 === 0 ? 2 : i % 2),
+	twoEqual: (i) => i % 2,
+	onePerMember: (i) => i,
+};
+const STORE = { role: 'store' };
 const JOIN_ROUNDS = 3;
 
-const { values } = parseArgs({
-	options: { joining: { type: 'string', default: '10000' }, json: { type: 'boolean', default: false } },
-});
-const joining = Number(values.joining);
+async function lookupCosts(): Promise<Cost[]> {
+	const mesh = await startClient();
+	for (let i = 0; i < MEMBERS; i++) announce(mesh, i, STORE);
+	const group = mesh.group(STORE);
+	const calls: readonly (readonly [what: string, call: (key: string) => unknown, goal: number])[] = [
+		['route(key)', (key) => mesh.route(key), 3],
+		['owns(key)', (key) => mesh.owns(key), 3],
+		['group.route(key)', (key) => group.route(key), 3],
+		['route(key, 3)', (key) => mesh.route(key, 3), 7],
+		['replicas(key, 3)', (key) => mesh.replicas(key, 3), 7],
+		['members', () => mesh.members, 1],
+	];
+	const [owner, ...times] = measure((key) => mesh.ring.owner(key), ...calls.map(([, call]) => call));
+	await mesh.close();
+	return calls.map(([what, , goal], i) => ({ what, us: times[i]!, to: 'ring.owner', ratio: times[i]! / owner!, goal }));
+}
 
-/** CPU time in milliseconds to learn the members, one per packet. */
-async function joinMs(hasListener: boolean): Promise<number> {
+async function spreadCost(): Promise<Cost> {
+	const mesh = await startClient();
+	for (let i = 0; i < SPREAD_MEMBERS; i++) {
+		const zones = Object.entries(LAYOUTS).map(([tag, zoneOf]) => [tag, `${zoneOf(i)}`]);
+		announce(mesh, i, { ...STORE, ...Object.fromEntries(zones) });
+	}
+	const groups = Object.keys(LAYOUTS).map((tag) => mesh.group(STORE, { spread: tag }));
+	if (groups.some(({ ring }) => ring.size !== SPREAD_MEMBERS)) throw new Error('a group lacks members');
+	const lookups = groups.map((group) => (key: string) => group.replicas(key, 3));
+	const [route, ...times] = measure((key) => mesh.route(key, 3), ...lookups);
+	await mesh.close();
+	const us = Math.max(...times);
+	const what = `replicas in 3 zones, ${SPREAD_MEMBERS} members, worst of ${groups.length} layouts`;
+	return { what, us, to: 'route(key, 3)', ratio: us / route!, goal: 3 };
+}
+
+/** CPU time in microseconds to learn a member from a packet of its own. */
+async function joinUs(joining: number, hasListener: boolean): Promise<number> {
 	const mesh = await startClient();
 	if (hasListener) mesh.on('rebalance', () => undefined);
 	const before = process.cpuUsage();
@@ -21,41 +72,56 @@ async function joinMs(hasListener: boolean): Promise<number> {
 	const { user, system } = process.cpuUsage(before);
 	if (mesh.ring.size <= joining) throw new Error(`the ring has ${mesh.ring.size} of ${joining + 1} members`);
 	await mesh.close();
-	return (user + system) / 1_000;
+	return (user + system) / joining;
 }
 
-const report = new Report(
-	`CPU time of calls among ${MEMBERS} members and its ratio to ring.owner: median of rounds in turns, of which the first are the warm-up.`,
-	values.json,
-);
-const mesh = await startClient();
-for (let i = 0; i < MEMBERS; i++) announce(mesh, i, { role: 'store' });
-const group = mesh.group({ role: 'store' });
-const calls: readonly (readonly [call: string, run: (key: string) => unknown, ratioMax?: number])[] = [
-	['ring.owner(key)', (key) => mesh.ring.owner(key)],
-	['route(key)', (key) => mesh.route(key), 3],
-	['owns(key)', (key) => mesh.owns(key), 3],
-	['group.route(key)', (key) => group.route(key), 3],
-	['route(key, 3)', (key) => mesh.route(key, 3), 7],
-	['replicas(key, 3)', (key) => mesh.replicas(key, 3), 7],
-	['members', () => mesh.members],
-];
-const times = measure(...calls.map(([, run]) => run));
-await mesh.close();
-for (const [i, [call, , ratioMax]] of calls.entries()) {
-	const ratio = times[i]! / times[0]!;
-	report.add({ call, µs: round(times[i]!), ratio: round(ratio) });
-	if (ratioMax)
-		report.target(`${call} costs at most ${ratioMax} times ring.owner`, `${round(ratio)}`, ratio <= ratioMax);
+async function joinCost(joining: number): Promise<Cost> {
+	await joinUs(joining, true);
+	const [listening, silent]: [number[], number[]] = [[], []];
+	for (let i = 0; i < JOIN_ROUNDS; i++) {
+		listening.push(await joinUs(joining, true));
+		silent.push(await joinUs(joining, false));
+	}
+	const us = spread(listening).median;
+	const what = `one of ${joining} joins, with a rebalance listener`;
+	return { what, us, to: 'no listener', ratio: us / spread(silent).median, goal: 1.2 };
 }
 
-await joinMs(true);
-const ratios: number[] = [];
-for (let i = 0; i < JOIN_ROUNDS; i++) ratios.push((await joinMs(true)) / (await joinMs(false)));
-const { median } = spread(ratios);
-report.target(
-	`joining ${joining} members with a rebalance listener costs at most 1.2 times as much as without`,
-	`${round(median)}`,
-	median <= 1.2,
-);
-report.print();
+async function runBench(): Promise<void> {
+	const { values } = parseArgs({
+		options: {
+			joining: { type: 'string', default: '10000' },
+			/** Each run is a new process. */
+			runs: { type: 'string', default: '3' },
+			against: { type: 'string' },
+			json: { type: 'boolean', default: false },
+		},
+	});
+	const report = new Report(
+		`CPU time among ${MEMBERS} members, after a warm-up of ${WARM_UP_CALLS} calls or one round of joins; medians.`,
+		values.json,
+	);
+	const script = values.against && (await buildBaseline('bench/routing.ts', values.against));
+	const given = { joining: Number(values.joining) };
+	const [current, baseline]: [Cost[][], Cost[][]] = [[], []];
+	for (let run = 1; run <= Number(values.runs); run++) {
+		report.progress(`run ${run} of ${values.runs}`);
+		current.push(await ask(given));
+		if (script) baseline.push(await ask(given, script));
+	}
+	const missed: string[] = [];
+	for (const [i, { what, to, goal }] of current[0]!.entries()) {
+		const median = (runs: Cost[][], key: 'us' | 'ratio'): number => spread(runs.map((run) => run[i]![key])).median;
+		const [us, ratio] = [median(current, 'us'), median(current, 'ratio')];
+		const earlier = script && { [`ratio of ${values.against}`]: round(median(baseline, 'ratio')) };
+		report.add({ what, µs: round(us), 'compared with': to, ratio: round(ratio), goal, ...earlier });
+		if (script) report.against(`${what}: µs`, us, median(baseline, 'us'));
+		if (ratio > goal) missed.push(what);
+	}
+	report.target('no ratio above its goal', missed.join('; ') || 'none', missed.length === 0);
+	report.print();
+}
+
+const given = role<{ readonly joining: number }>();
+if (given === undefined) await runBench();
+else sendToParent([...(await lookupCosts()), await spreadCost(), await joinCost(given.joining)]);

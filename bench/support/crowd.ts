@@ -30,10 +30,13 @@ const PERIOD_MS = 200;
 const SLICE_MS = 10;
 const CAUGHT_UP_MS = 20;
 
+/** The tags of the lightweight members. */
+export const ROLE = { role: 'api' };
+
 const { vsn, extensionVersion, packetBytes } = resolveConfig({ name: 'any' });
 const codec = createCodec({ packetBytes });
 const identities = new IdentityPool(codec.decodeTags);
-const META = codec.encodeTags({ [EXTENSION_TAG]: String(extensionVersion) });
+const META = codec.encodeTags({ ...ROLE, [EXTENSION_TAG]: String(extensionVersion) });
 const ignore = (): void => undefined;
 
 /** A lightweight member, which keeps no view. */

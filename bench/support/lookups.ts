@@ -8,7 +8,10 @@ import { createCodec } from '../../src/wire/index.ts';
 import { spread } from './report.ts';
 
 const KEYS = Array.from({ length: 4_000 }, (_, i) => `user:${i * 7_919}`);
+const WARM_UP_ROUNDS = 5;
 const ROUNDS = 15;
+/** Calls of each lookup before it is measured. */
+export const WARM_UP_CALLS = WARM_UP_ROUNDS * KEYS.length;
 
 const codec = createCodec({ packetBytes: 1_400 });
 const identities = new IdentityPool(codec.decodeTags);
@@ -16,7 +19,7 @@ const identities = new IdentityPool(codec.decodeTags);
 /** A node that owns no keys. */
 export async function startClient(): Promise<MeshNode> {
 	const transport = new MemoryNetwork().transport({ host: '127.0.0.1', port: 1 });
-	return (await createMesh({ name: 'client', weight: 0, transport, onWarning: () => undefined })) as MeshNode;
+	return (await createMesh({ name: 'client', weight: 0, transport })) as MeshNode;
 }
 
 /** Adds a member to the view. It stays alive, because the measurement never yields to the node's timers. */
@@ -35,13 +38,13 @@ export function announce(mesh: MeshNode, index: number, tags: Member['tags']): v
 
 /** Median CPU time of each lookup in microseconds. They take turns, so that other load affects all alike. */
 export function measure(...lookups: readonly ((key: string) => unknown)[]): number[] {
-	const rounds = Array.from({ length: ROUNDS }, () =>
+	const rounds = Array.from({ length: WARM_UP_ROUNDS + ROUNDS }, () =>
 		lookups.map((lookup) => {
 			const before = process.cpuUsage();
 			for (const key of KEYS) lookup(key);
 			const { user, system } = process.cpuUsage(before);
 			return (user + system) / KEYS.length;
 		}),
-	);
+	).slice(WARM_UP_ROUNDS);
 	return lookups.map((_, i) => spread(rounds.map((times) => times[i] as number)).median);
 }
