@@ -1,6 +1,6 @@
 // The members and the ring of a group. They are updated when they are read, so an unused group costs nothing.
 
-import { isLive, type Member } from '../swim/index.ts';
+import { isLive, type Member, type MeshEvent } from '../swim/index.ts';
 import { Ring, type RingView } from './hash-ring.ts';
 import { weightOf } from './weight.ts';
 import { type ZoneMember, Zones } from './zones.ts';
@@ -8,12 +8,18 @@ import { type ZoneMember, Zones } from './zones.ts';
 /** A node keeps this many placements, the most recently used ones. */
 export const MAX_CACHED = 256;
 
+interface Changes {
+	readonly events: readonly MeshEvent[];
+	/** Whether the log has already dropped some of them. */
+	readonly missed: boolean;
+}
+
 /** The part of a node's status from which placements are derived. */
 export interface PlacementSource {
 	readonly members: readonly Member[];
 	readonly ring: RingView;
 	/** Every change of the members or the ring is logged. `last` also counts events that are not, such as probes. */
-	readonly events: { readonly last: number; after(since: number): { readonly events: readonly unknown[] } };
+	readonly events: { readonly last: number; after(since: number): Changes };
 	member(name: string): Member | undefined;
 }
 
@@ -89,7 +95,7 @@ function create(source: PlacementSource, tags: Member['tags'], spread: string | 
 			return view ?? source.ring;
 		},
 		get members() {
-			return select(source, tags);
+			return source.members.filter(selectorOf(tags));
 		},
 		get weights() {
 			return layout().ring.weights;
@@ -106,31 +112,41 @@ function create(source: PlacementSource, tags: Member['tags'], spread: string | 
 	};
 }
 
-function select(source: PlacementSource, tags: Member['tags']): Member[] {
+function selectorOf(tags: Member['tags']): (member: Member) => boolean {
 	const pairs = Object.entries(tags);
-	if (pairs.length === 0) return source.members.filter(isLive);
-	return source.members.filter((member) => isLive(member) && pairs.every(([tag, value]) => member.tags[tag] === value));
+	return (member) => isLive(member) && pairs.every(([tag, value]) => member.tags[tag] === value);
 }
 
 /** Follows the members that have all tags. The result is a new object after each change. */
 function selectedLayout(source: PlacementSource, tags: Member['tags']): () => Layout {
 	const ring = Object.keys(tags).length === 0 && source.ring instanceof Ring ? source.ring : new Ring();
+	const isSelected = selectorOf(tags);
+	const update = (name: string): void => {
+		const member = source.member(name);
+		// The node's ring decides who is on a ring: not this node while it leaves, for example.
+		if (member && isSelected(member) && source.ring.has(name)) ring.add(name, weightOf(member));
+		else ring.remove(name);
+	};
+	const allNames = (): string[] => [...ring.weights.keys(), ...source.members.map(({ name }) => name)];
 	let layout: Layout | undefined;
 	let seen = 0;
 	return () => {
 		const since = seen;
 		seen = source.events.last;
-		if (layout && (seen === since || source.events.after(since).events.length === 0)) return layout;
-		if (ring !== source.ring) {
-			// The node's ring decides who is on a ring: not this node while it leaves, for example.
-			const owners = select(source, tags).filter(({ name }) => source.ring.has(name));
-			const names = new Set(owners.map(({ name }) => name));
-			for (const name of ring.weights.keys()) if (!names.has(name)) ring.remove(name);
-			for (const member of owners) ring.add(member.name, weightOf(member));
-		}
+		if (layout && seen === since) return layout;
+		const changes = layout && source.events.after(since);
+		if (layout && changes?.events.length === 0) return layout;
+		if (ring !== source.ring) for (const name of (changes && changedNames(changes)) ?? allNames()) update(name);
 		layout = { ring };
 		return layout;
 	};
+}
+
+/** The members whose place may have changed; undefined if the events do not name them all. */
+function changedNames({ events, missed }: Changes): string[] | undefined {
+	if (missed || events.some(({ type }) => type === 'leaving' || type === 'conflict' || type === 'refuted'))
+		return undefined;
+	return events.flatMap((event) => (event.type === 'state' || event.type === 'update' ? [event.member.name] : []));
 }
 
 /** Adds zones to a layout, and shares its ring. */

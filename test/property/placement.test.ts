@@ -49,6 +49,16 @@ it('follows the specification through any changes, and a snapshot keeps the earl
 	fc.assert(property, RUNS);
 });
 
+it.each([10, 3_000])('follows the specification after %d changes that nothing has read', (changes) => {
+	const { table, placement } = setUp([...'abcd'].map((name) => ({ role: 'store', zone: name })));
+	expect(placement.ring.size).toBe(4);
+	table.set('m0', undefined);
+	table.set('m1', { role: 'api' });
+	table.set('new', { role: 'store', zone: 'a' });
+	for (let i = 0; i < changes; i++) table.set('m2', { role: 'store', w: `${1 + (i % 3)}` });
+	expect(ownersOn(placement.ring, 3)).toEqual(specified(table, 3));
+});
+
 it('follows the specification with several very small zones', () => {
 	const list = [...'aaabccd'].map((name) => ({ role: 'store', zone: name, w: name === 'a' ? '40' : '1' }));
 	const { table, placement } = setUp(list);
