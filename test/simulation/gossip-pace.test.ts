@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../../src/sim/index.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
+import { IS_SLOW_SUITE } from '../support/slow.ts';
 import { changeTags } from '../support/tag-changes.ts';
 
 const NORMAL_PACKETS_PER_S = (DEFAULTS.gossipNodes * 1_000) / DEFAULTS.gossipIntervalMs;
@@ -14,7 +15,7 @@ describe('a backlog of tag changes', () => {
 		expect(p90Ms).toBeLessThan(DEFAULTS.gossipIntervalMs);
 	});
 
-	it('is sent at no more than eight times the normal pace, however large it is', () => {
+	it.runIf(IS_SLOW_SUITE)('is sent at no more than eight times the normal pace, however large it is', () => {
 		const { gossipPacketsPerS } = changeTags({ members: MEMBERS, rate: 1_000, seconds: 1 });
 		expect(gossipPacketsPerS).toBeGreaterThan(7 * NORMAL_PACKETS_PER_S);
 		expect(gossipPacketsPerS).toBeLessThanOrEqual(8 * NORMAL_PACKETS_PER_S);
