@@ -1,143 +1,84 @@
-// Compares the CPU time of messages with NATS and bare TCP, in separate processes. Needs Linux, nats-server and openssl.
-//   npm run bench -- messages [plain] [keys] [minute] [--only <regular expression>] [--cpu-ms 300] [--turns 3] [--against COMMIT]
+// Compares the CPU time of messages with Redis, NATS and bare TCP, in separate processes. Needs Linux, redis-server,
+// nats-server and openssl.
+//   npm run bench -- messages [services] [plain] [keys] [minute] [--only <regular expression>] [--ms 300] [--turns 3] [--against COMMIT]
 
-import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { until } from '../test/support/until.ts';
 import { buildBaseline } from './support/baseline.ts';
-import { end, forkRole, role, sendToParent } from './support/fork.ts';
-import { type Counts, type Endpoint, HOST, type Setup, SYSTEMS } from './support/message-systems.ts';
+import { role } from './support/fork.ts';
+import { Group, type Layout, type Result, type Round, runEndpoint } from './support/message-group.ts';
+import { HOST, type Setup } from './support/message-systems.ts';
 import { Report, round } from './support/report.ts';
 
 interface Work {
-	readonly method: 'request' | 'publish';
-	/** Requests in flight, or messages in a burst. */
-	readonly atOnce: number;
-	readonly bytes: number;
-	/** Highest acceptable ratio to NATS. */
+	readonly what: string;
+	readonly warmUp: Round;
+	readonly round: Round;
+	/** Highest acceptable ratio to the peer. */
 	readonly target: number;
 }
 
-/** A round lasts for a CPU time of the sender, so that code warms up equally on a busy machine; or for a real time. */
-type Round = Work & { readonly ms: number; readonly clock: 'cpu' | 'real' };
-type Response = Counts & { readonly sent: number; readonly rss: number; readonly heldBytes: number };
-type Result = { readonly us: number; readonly perSecond: number };
-
-const RECEIVERS = 2;
-const WORKS: readonly Work[] = [100, 4_096].flatMap((bytes): Work[] => [
-	{ method: 'request', atOnce: 64, bytes, target: 0.4 },
-	{ method: 'request', atOnce: 1, bytes, target: 0.6 },
-	{ method: 'publish', atOnce: 64, bytes, target: 1 },
-]);
-
-function titleOf({ method, atOnce, bytes }: Work): string {
-	return `${method === 'request' ? `requests, ${atOnce} in flight` : `publish to ${RECEIVERS}`}, ${bytes} B`;
+/** Works that share their processes. */
+interface Comparison extends Partial<Layout> {
+	/** Ours, the peer of the ratio, and others. */
+	readonly systems: readonly [Setup['system'], Setup['system'], ...Setup['system'][]];
+	readonly receivers: number;
+	readonly works: readonly Work[];
 }
 
-async function generate(
-	{ request, publish, flush }: Endpoint,
-	{ method, atOnce, bytes, ms, clock }: Round,
-): Promise<number> {
-	const data = Buffer.alloc(bytes, 'x');
-	const now = (): number =>
-		clock === 'cpu' ? (process.cpuUsage().user + process.cpuUsage().system) / 1_000 : performance.now();
-	const deadline = now() + ms;
-	let isRunning = true;
-	let sent = 0;
-	const watch = setInterval(() => {
-		isRunning = now() < deadline;
-	}, 50);
-	const requester = async (): Promise<void> => {
-		for (; isRunning; sent++) await request(data);
+const NAMES: Readonly<Record<Setup['system'], string>> = {
+	mesh: 'mesh',
+	meshAdapter: 'mesh',
+	redis: 'Redis',
+	redisAdapter: 'Redis',
+	nats: 'NATS',
+	tcp: 'TCP',
+};
+
+/** What services do: single messages to many members, and requests soon after the start. */
+function services(ms: number): Comparison[] {
+	const single = (what: string, systems: Comparison['systems'], receivers: number, target: number): Comparison => {
+		const round: Round = { method: 'follow', bytes: 100, count: 5 * ms };
+		const work = { what: `${what}, one process`, warmUp: { ...round, count: 30 * ms }, round, target };
+		return { systems, receivers, isOneProcess: true, works: [work] };
 	};
-	if (method === 'request') await Promise.all(Array.from({ length: atOnce }, requester));
-	for (; isRunning; sent += atOnce * RECEIVERS) {
-		const burst = Array.from({ length: atOnce }, () => publish(data));
-		await (flush?.() ?? Promise.all(burst));
-	}
-	clearInterval(watch);
-	return sent;
+	const paced = (perSecond: number, target: number): Work => {
+		const round: Round = { method: 'pace', perSecond, bytes: 100, ms: 3 * ms };
+		const what = `publish to 7, ${perSecond.toLocaleString('en')} a second`;
+		return { what, warmUp: { ...round, ms: 10 * ms }, round, target };
+	};
+	const requests: Round = { method: 'request', atOnce: 64, bytes: 300, ms, clock: 'cpu' };
+	const cold: Work = { what: 'requests, 64 in flight, 300 B, cold', warmUp: requests, round: requests, target: 0.4 };
+	const [brokers, adapters] = [['mesh', 'redis', 'nats'] as const, ['meshAdapter', 'redisAdapter'] as const];
+	return [
+		single('one publish at a time to 2', brokers, 2, 0.7),
+		single('one publish at a time to 7', brokers, 7, 1),
+		single('Socket.IO broadcast, 3 servers', adapters, 2, 0.8),
+		single('Socket.IO broadcast, 10 servers', adapters, 9, 1.2),
+		{ systems: brokers, receivers: 7, works: [paced(10_000, 1.5), paced(500, 1)] },
+		{ systems: ['mesh', 'nats'], receivers: 1, works: [cold] },
+	];
 }
 
-async function child(setup: Setup): Promise<void> {
-	const counts = { received: 0, suspicions: 0 };
-	const endpoint = await SYSTEMS[setup.system](setup, counts);
-	process.on('message', async (command: Round | 'count' | 'collect') => {
-		const sent = typeof command === 'object' ? await generate(endpoint, command) : 0;
-		// The second collection waits until the first has freed its buffers.
-		if (command === 'collect') for (let i = 0; i < 2; i++) globalThis.gc?.();
-		const { rss, heapUsed, arrayBuffers } = process.memoryUsage();
-		sendToParent({ ...counts, sent, rss, heldBytes: heapUsed + arrayBuffers });
+/** As fast as one sender can. */
+function fullRate(ms: number, certificate?: string): Comparison {
+	const works = [100, 4_096].flatMap((bytes) => {
+		const work = (title: string, method: 'request' | 'publish', atOnce: number, target: number): Work => {
+			const round: Round = { method, atOnce, bytes, ms, clock: 'cpu' };
+			const what = `${title}, ${bytes} B${certificate ? ', encrypted' : ''}`;
+			return { what, warmUp: { ...round, ms: 6 * ms }, round, target };
+		};
+		return [
+			work('requests, 64 in flight', 'request', 64, 0.4),
+			work('requests, 1 in flight', 'request', 1, certificate ? 0.9 : 0.6),
+			work('awaited bursts to 2', 'publish', 64, 1),
+			work('awaited publish to 2', 'publish', 1, 1),
+		];
 	});
-	sendToParent({ port: endpoint.port });
-}
-
-/** Of all threads, from the scheduler, which is more precise than clock ticks. */
-function cpuMicroseconds({ pid }: ChildProcess): number {
-	const read = (task: string): number =>
-		Number.parseInt(readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8'), 10);
-	return readdirSync(`/proc/${pid}/task`).reduce((sum, task) => sum + read(task) / 1_000, 0);
-}
-
-/** The processes of one system. */
-class Group {
-	/** The sender is the last. */
-	readonly #nodes: ChildProcess[] = [];
-	readonly #all: ChildProcess[] = [];
-
-	async start(system: Setup['system'], certificate?: string, script?: string): Promise<this> {
-		const ports = system === 'nats' ? [await this.#startBroker(certificate)] : [];
-		for (let index = RECEIVERS; index >= 0; index--) {
-			const node = forkRole({ system, index, ports, certificate }, () => undefined, script);
-			node.once('exit', (code) => code && process.exit(code));
-			this.#nodes.push(node);
-			this.#all.push(node);
-			ports.push((await once(node, 'message'))[0].port);
-		}
-		return this;
-	}
-
-	/** Runs a round, and rejects unless every message arrives. */
-	async measure(work: Round): Promise<Result> {
-		const cpu = (): number => this.#all.reduce((sum, each) => sum + cpuMicroseconds(each), 0);
-		const [before, cpuBefore, startedAt] = [await this.total('received'), cpu(), performance.now()];
-		const { sent } = await call(this.#nodes.at(-1)!, work);
-		await until('all messages arrive', async () => (await this.total('received')) === before + sent, 20_000, 10);
-		return { us: (cpu() - cpuBefore) / sent, perSecond: (1_000 * sent) / (performance.now() - startedAt) };
-	}
-
-	async total(field: keyof Response): Promise<number> {
-		const responses = await Promise.all(
-			this.#nodes.map((node) => call(node, field === 'heldBytes' ? 'collect' : 'count')),
-		);
-		return responses.reduce((sum, response) => sum + response[field], 0);
-	}
-
-	async stop(): Promise<void> {
-		await Promise.all(this.#all.map(end));
-	}
-
-	async #startBroker(certificate: string | undefined): Promise<number> {
-		const tls = certificate ? ['--tls', '--tlscert', certificate, '--tlskey', `${certificate}.key`] : [];
-		const broker = spawn('nats-server', ['--addr', HOST, '--port', '-1', ...tls]);
-		process.once('exit', () => broker.kill());
-		this.#all.push(broker);
-		let log = '';
-		broker.stderr.on('data', (text) => {
-			log += text;
-		});
-		await until('nats-server is ready', () => log.includes('Server is ready'));
-		return Number(/client connections on .*:(\d+)/.exec(log)![1]);
-	}
-}
-
-async function call(node: ChildProcess, command: Round | 'count' | 'collect'): Promise<Response> {
-	node.send(command);
-	return (await once(node, 'message'))[0];
+	return { systems: certificate ? ['mesh', 'nats'] : ['mesh', 'nats', 'tcp'], receivers: 2, certificate, works };
 }
 
 function createCertificate(): string {
@@ -148,38 +89,41 @@ function createCertificate(): string {
 	return join(directory, 'cert');
 }
 
-interface Plan {
-	readonly works: readonly Work[];
-	readonly ms: number;
-	readonly turns: number;
-	/** This program with the library of an earlier commit. */
-	readonly baseline: string | undefined;
+/** After a warm-up the groups take turns, so that they see the same load. Returns the median round of each. */
+async function inTurns(groups: readonly Group[], { warmUp, round }: Work, turns: number): Promise<Result[]> {
+	const idleUs: number[] = [];
+	for (const group of groups) {
+		await group.measure(warmUp);
+		idleUs.push(round.method === 'pace' ? (await group.measure({ ...round, method: 'wait' })).us : 0);
+	}
+	const rounds = groups.map((): Result[] => []);
+	for (let turn = 0; turn < turns; turn++)
+		for (const [i, group] of groups.entries()) rounds[i]!.push(await group.measure(round));
+	const medians = rounds.map((results) => results.sort((a, b) => a.us - b.us)[turns >> 1]!);
+	return medians.map((result, i) => ({ ...result, us: result.us - idleUs[i]! }));
 }
 
-async function compare(report: Report, { works, ms, turns, baseline }: Plan, certificate?: string): Promise<void> {
-	const systems: Setup['system'][] = certificate ? ['mesh', 'nats'] : ['mesh', 'nats', 'tcp'];
-	const groups = await Promise.all(systems.map((system) => new Group().start(system, certificate)));
-	if (baseline) groups.push(await new Group().start('mesh', certificate, baseline));
+/** `baseline` is this program with the library of an earlier commit. */
+async function compare(report: Report, comparison: Comparison, turns: number, baseline?: string): Promise<void> {
+	const { systems, works, certificate, ...layout } = comparison;
+	const groupOf = (system: Setup['system']): Group => new Group({ ...layout, certificate, system });
+	const groups = await Promise.all(systems.map((system) => groupOf(system).start()));
+	if (baseline) groups.push(await groupOf(systems[0]).start(baseline));
 	for (const work of works) {
-		const what = titleOf(work) + (certificate ? ', encrypted' : '');
+		const { what, target } = work;
 		report.progress(what);
-		// After a warm-up the systems take turns, so that they see the same load. The median round counts.
-		for (const group of groups) await group.measure({ ...work, ms: 6 * ms, clock: 'cpu' });
-		const rounds = groups.map((): Result[] => []);
-		for (let turn = 0; turn < turns; turn++)
-			for (const [i, group] of groups.entries()) rounds[i]!.push(await group.measure({ ...work, ms, clock: 'cpu' }));
-		const medians = rounds.map((results) => results.sort((a, b) => a.us - b.us)[turns >> 1]);
-		const [mesh, nats, tcp] = medians.slice(0, systems.length);
-		if (baseline) report.against(what, mesh!.us, medians.at(-1)!.us);
+		const results = await inTurns(groups, work, turns);
+		const [ours, theirs] = results as [Result, Result];
+		if (baseline) report.against(what, ours.us, results.at(-1)!.us);
 		report.add({
 			what,
-			'mesh µs': round(mesh!.us),
-			'NATS µs': round(nats!.us),
-			...(tcp && { 'TCP µs': round(tcp.us) }),
-			ratio: Number((mesh!.us / nats!.us).toFixed(2)),
-			target: certificate && work.atOnce === 1 ? 0.9 : work.target,
-			'mesh per s': round(mesh!.perSecond),
-			'NATS per s': round(nats!.perSecond),
+			...Object.fromEntries(systems.map((system, i) => [`${NAMES[system]} µs`, round(results[i]!.us)])),
+			peer: NAMES[systems[1]],
+			ratio: Number((ours.us / theirs.us).toFixed(2)),
+			target,
+			'mesh per s': round(ours.perSecond),
+			'peer per s': round(theirs.perSecond),
+			...(ours.delayMs > 0 && { 'mesh delay ms': round(ours.delayMs), 'peer delay ms': round(theirs.delayMs) }),
 		});
 	}
 	await Promise.all(groups.map((group) => group.stop()));
@@ -187,12 +131,12 @@ async function compare(report: Report, { works, ms, turns, baseline }: Plan, cer
 
 /** A minute at full rate. Memory is the sum of the three processes; "held" is after garbage collection. */
 async function minute(report: Report): Promise<void> {
-	const group = await new Group().start('mesh');
-	const works = WORKS.filter(({ atOnce }) => atOnce > 1);
+	const group = await new Group({ system: 'mesh', certificate: undefined, receivers: 2 }).start();
+	const works = fullRate(5_000).works.filter(({ round }) => 'atOnce' in round && round.atOnce > 1);
 	for (const work of [...works, ...works, ...works]) {
-		const { perSecond } = await group.measure({ ...work, ms: 5_000, clock: 'real' });
+		const { perSecond } = await group.measure({ ...work.round, clock: 'real' } as Round);
 		report.add({
-			what: `5 s of ${titleOf(work)}`,
+			what: `5 s of ${work.what}`,
 			'mesh per s': round(perSecond),
 			suspicions: await group.total('suspicions'),
 			'RSS MB': round((await group.total('rss')) / 1e6),
@@ -202,31 +146,44 @@ async function minute(report: Report): Promise<void> {
 	await group.stop();
 }
 
+function versionOf(program: string): string {
+	const output = spawnSync(program, ['--version'], { encoding: 'utf8' }).stdout;
+	return /\d+\.\d+\.\d+/.exec(output ?? '')?.[0] ?? `missing: apt-get install ${program}`;
+}
+
+function comparisonsOf(part: string, ms: number): Comparison[] {
+	if (part === 'services') return services(ms);
+	if (part === 'plain' || part === 'keys') return [fullRate(ms, part === 'keys' ? createCertificate() : undefined)];
+	throw new RangeError(`${part}: unknown part; one of services, plain, keys, minute`);
+}
+
 async function main(): Promise<void> {
 	const { values, positionals } = parseArgs({
 		options: {
 			json: { type: 'boolean', default: false },
 			only: { type: 'string', default: '' },
-			'cpu-ms': { type: 'string', default: '300' },
+			ms: { type: 'string', default: '300' },
 			turns: { type: 'string', default: '3' },
 			against: { type: 'string' },
 		},
 		allowPositionals: true,
 	});
+	const ms = Number(values.ms);
 	const report = new Report(
-		'CPU time per delivered message or answered request, in all processes and the broker.',
+		'CPU time per delivered message or answered request, in all processes and the broker. ' +
+			`Warm-up: ${30 * ms} messages in one process; ${ms / 100} s at a fixed rate, where idle time is subtracted; ` +
+			`otherwise ${6 * ms} ms of the sender's CPU time, or ${ms} ms if cold.`,
 		values.json,
 	);
-	const version = spawnSync('nats-server', ['--version'], { encoding: 'utf8' }).stdout?.trim().split(' ').at(-1);
-	report.note('NATS', version ?? 'missing: apt-get install nats-server');
-	const works = WORKS.filter((work) => new RegExp(values.only).test(titleOf(work)));
+	report.note('Redis', versionOf('redis-server'));
+	report.note('NATS', versionOf('nats-server'));
 	const baseline = values.against && (await buildBaseline('bench/messages.ts', values.against));
-	const plan = { works, ms: Number(values['cpu-ms']), turns: Number(values.turns), baseline };
-	for (const part of positionals.length > 0 ? positionals : ['plain', 'keys']) {
+	for (const part of positionals.length > 0 ? positionals : ['services', 'plain', 'keys']) {
 		if (part === 'minute') await minute(report);
-		else if (part === 'plain') await compare(report, plan);
-		else if (part === 'keys') await compare(report, plan, createCertificate());
-		else throw new RangeError(`${part}: unknown part; one of plain, keys, minute`);
+		for (const comparison of part === 'minute' ? [] : comparisonsOf(part, ms)) {
+			const works = comparison.works.filter(({ what }) => new RegExp(values.only).test(what));
+			if (works.length > 0) await compare(report, { ...comparison, works }, Number(values.turns), baseline);
+		}
 	}
 	const compared = report.rows.filter((row) => 'ratio' in row);
 	const met = compared.filter(({ ratio, target }) => Number(ratio) <= Number(target)).length;
@@ -236,4 +193,4 @@ async function main(): Promise<void> {
 }
 
 const setup = role<Setup>();
-await (setup ? child(setup) : main());
+await (setup ? runEndpoint(setup) : main());

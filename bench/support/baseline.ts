@@ -1,8 +1,8 @@
 // Builds a benchmark with the library of an earlier commit, so that both versions run the same measuring code.
 
 import { execFileSync } from 'node:child_process';
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { scratchDirectory } from '../../test/support/peers/contender.ts';
 
 /** Returns the path of the bundled `program`. It is removed on exit. */
@@ -13,6 +13,7 @@ export async function buildBaseline(program: string, commit: string): Promise<st
 	execFileSync('tar', ['-xf', archive, '-C', tree]);
 	for (const directory of ['bench', 'test/support'])
 		cpSync(directory, join(tree, directory), { recursive: true, filter: (path) => !path.endsWith('node_modules') });
+	symlinkSync(resolve('node_modules'), join(tree, 'node_modules'));
 	// Imported here, because the measured child processes load this file too.
 	const { build } = await import('esbuild');
 	// The options of scripts/run-ts.mjs.

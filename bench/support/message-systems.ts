@@ -4,13 +4,15 @@ import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { resolve } from 'node:path';
-import { createMesh } from '../../src/mesh/index.ts';
+import { createMesh, type Mesh } from '../../src/mesh/index.ts';
+import { createAdapter } from '../../src/socket-io/index.ts';
 import { Chunks, Fifo } from '../../src/wire/index.ts';
+import { machineMs } from './fork.ts';
 
 export const HOST = '127.0.0.1';
 
 export interface Setup {
-	readonly system: 'mesh' | 'nats' | 'tcp';
+	readonly system: 'mesh' | 'meshAdapter' | 'redis' | 'redisAdapter' | 'nats' | 'tcp';
 	readonly index: number;
 	/** The port of the broker, or of the receivers that have started. */
 	readonly ports: readonly number[];
@@ -21,27 +23,44 @@ export interface Setup {
 export interface Counts {
 	received: number;
 	suspicions: number;
+	readonly delaysMs: number[];
+	awaited?: { readonly received: number; resolve(): void };
 }
 
 export interface Endpoint {
 	readonly port: number;
-	request(data: Uint8Array): Promise<unknown>;
-	publish(data: Uint8Array): unknown;
+	request?(data: Uint8Array): Promise<unknown>;
+	/** A text starts with the time of sending. */
+	publish(data: Uint8Array | string): unknown;
 	/** Waits for a burst if `publish` returns no promise. NATS waits only for the broker, which favours it. */
 	flush?(): Promise<unknown>;
 }
 
-async function mesh({ index, ports, certificate }: Setup, counts: Counts): Promise<Endpoint> {
+const load = createRequire(resolve('test/tools/package.json'));
+
+/** Counts a published message, and reads one in 64. */
+function count<T>(counts: Counts, message: T, textOf: (message: T) => string): void {
+	const sentAt = ++counts.received % 64 === 0 ? Number.parseFloat(textOf(message)) : 0;
+	if (sentAt > 0) counts.delaysMs.push(machineMs() - sentAt);
+	if (counts.received === counts.awaited?.received) counts.awaited.resolve();
+}
+
+async function join({ index, ports, certificate }: Setup): Promise<Mesh> {
 	const keys = certificate ? [new Uint8Array(16).fill(7)] : [];
 	const seeds = ports.map((port) => `${HOST}:${port}`);
 	const node = await createMesh({ name: `n${index}`, bindHost: HOST, port: 0, seeds, keys });
-	if (index > 0) node.subscribe('event', () => counts.received++);
+	await node.ready({ members: ports.length + 1 });
+	return node;
+}
+
+async function mesh(setup: Setup, counts: Counts): Promise<Endpoint> {
+	const node = await join(setup);
+	if (setup.index > 0) node.subscribe('event', (message) => count(counts, message, (each) => each.text()));
 	node.handle('echo', ({ bytes }) => {
 		counts.received++;
 		return bytes;
 	});
 	node.on('suspect', () => counts.suspicions++);
-	await node.ready({ members: ports.length + 1 });
 	return {
 		port: node.address.port,
 		request: (data) => node.request('n1', 'echo', data),
@@ -50,10 +69,10 @@ async function mesh({ index, ports, certificate }: Setup, counts: Counts): Promi
 }
 
 async function nats({ index, ports: [port = 0], certificate }: Setup, counts: Counts): Promise<Endpoint> {
-	const client = createRequire(resolve('test/tools/package.json'))('nats');
 	const tls = certificate && { tls: { caFile: certificate } };
-	const connection = await client.connect({ servers: `${HOST}:${port}`, noAsyncTraces: true, ...tls });
-	if (index > 0) connection.subscribe('event', { callback: () => counts.received++ });
+	const connection = await load('nats').connect({ servers: `${HOST}:${port}`, noAsyncTraces: true, ...tls });
+	const callback = (_: unknown, message: { string(): string }): void => count(counts, message, (each) => each.string());
+	if (index > 0) connection.subscribe('event', { callback });
 	connection.subscribe(`echo${index}`, {
 		callback(_: unknown, message: { data: Uint8Array; respond(data: Uint8Array): void }) {
 			counts.received++;
@@ -67,6 +86,41 @@ async function nats({ index, ports: [port = 0], certificate }: Setup, counts: Co
 		publish: (data) => connection.publish('event', data),
 		flush: () => connection.flush(),
 	};
+}
+
+function connectToRedis({ ports }: Setup) {
+	return load('redis')
+		.createClient({ url: `redis://${HOST}:${ports[0]}` })
+		.connect();
+}
+
+/** It does not decode what it receives, like the others. */
+async function redis(setup: Setup, counts: Counts): Promise<Endpoint> {
+	const client = await connectToRedis(setup);
+	if (setup.index > 0) await client.subscribe('event', (bytes: Buffer) => count(counts, bytes, String), true);
+	return { port: setup.ports[0]!, publish: (text) => client.publish('event', text) };
+}
+
+/** Each receiver has one client, which is a stub, so that only the adapters differ. */
+function socketIo({ index }: Setup, counts: Counts, adapter: unknown, port: number): Endpoint {
+	const io = new (load('socket.io').Server)({ adapter });
+	const writeToEngine = (frames: string[]): void => count(counts, frames, ([frame]) => frame!.split('"').at(-2)!);
+	io.sockets.sockets.set('stub', { id: 'stub', client: { writeToEngine } });
+	if (index > 0) io.sockets.adapter.addAll('stub', new Set(['room']));
+	return { port, publish: (text) => io.to('room').emit('chat', { from: 'user:42', text }) };
+}
+
+async function meshAdapter(setup: Setup, counts: Counts): Promise<Endpoint> {
+	const node = await join(setup);
+	return socketIo(setup, counts, createAdapter(node), node.address.port);
+}
+
+async function redisAdapter(setup: Setup, counts: Counts): Promise<Endpoint> {
+	const clients = [await connectToRedis(setup), await connectToRedis(setup)];
+	const endpoint = socketIo(setup, counts, load('@socket.io/redis-adapter').createAdapter(...clients), setup.ports[0]!);
+	// The adapter does not await its subscriptions.
+	await clients[1].ping();
+	return endpoint;
 }
 
 const Kind = { event: 0, echo: 1, flush: 2 } as const;
@@ -113,10 +167,17 @@ async function tcp({ index, ports }: Setup, counts: Counts): Promise<Endpoint> {
 		port: (server.address() as AddressInfo).port,
 		request: (data) => peers[0]!.call(Kind.echo, data),
 		publish(data) {
-			for (const { send } of peers) send(Kind.event, data);
+			for (const { send } of peers) send(Kind.event, data as Uint8Array);
 		},
 		flush: () => Promise.all(peers.map(({ call }) => call(Kind.flush, new Uint8Array(0)))),
 	};
 }
 
-export const SYSTEMS: Readonly<Record<Setup['system'], typeof mesh>> = { mesh, nats, tcp };
+export const SYSTEMS: Readonly<Record<Setup['system'], typeof mesh>> = {
+	mesh,
+	meshAdapter,
+	redis,
+	redisAdapter,
+	nats,
+	tcp,
+};
