@@ -10,6 +10,9 @@ import { isAnyArrayBuffer } from 'node:util/types';
 import { DATA_BYTES_MAX, errorText, type Message, sharedBytesOf } from '../mesh/index.ts';
 import { type Operation, type Received, type Response, type Sender, type Signal, Type } from './messages.ts';
 
+/** Ends the check of a value with cycles. */
+const PLAIN_DEPTH_MAX = 16;
+
 /** @throws if JSON cannot represent the data, or the result exceeds the size of a message. */
 export function encodePayload(sender: Sender, body: Operation | Response | Signal, requestId?: string): Uint8Array {
 	const { uid, nsp } = sender;
@@ -34,13 +37,14 @@ function encode(message: Sender & { readonly type: number; readonly data: unknow
 		return { [message.uid]: [end - bytes.length, end] };
 	};
 	// Binary values are replaced in their parent, before `Buffer.toJSON` would turn each byte into a number.
-	const json = JSON.stringify(message, (_, value) => {
+	const replace = (_: string, value: unknown): unknown => {
 		if (typeof value !== 'object' || value === null || bytesOf(value)) return detach(value);
 		if (!Object.values(value).some(bytesOf)) return value;
 		return Array.isArray(value)
 			? value.map(detach)
 			: Object.fromEntries(Object.entries(value).map(([key, each]) => [key, detach(each)]));
-	});
+	};
+	const json = JSON.stringify(message, isPlain(message, PLAIN_DEPTH_MAX) ? undefined : replace);
 	const head = Buffer.from(`0000${message.uid} ${json}`);
 	if (head.length + end > DATA_BYTES_MAX)
 		throw new RangeError(`its ${head.length + end} bytes exceed the limit of ${DATA_BYTES_MAX}`);
@@ -48,17 +52,28 @@ function encode(message: Sender & { readonly type: number; readonly data: unknow
 	return end === 0 ? head : Buffer.concat([head, ...attachments]);
 }
 
+/** Whether it is certain to contain no binary data. Without a replacer, `JSON.stringify` is several times faster. */
+function isPlain(value: unknown, depth: number): boolean {
+	if (typeof value !== 'object') return typeof value !== 'function' && typeof value !== 'bigint';
+	if (value === null) return true;
+	if (depth === 0 || 'toJSON' in value) return false;
+	if (Array.isArray(value)) return value.every((each) => isPlain(each, depth - 1));
+	if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+	for (const key in value) if (!isPlain(value[key as keyof object], depth - 1)) return false;
+	return true;
+}
+
 /** Undefined for a message of `ownUid`. @throws if the payload is malformed. */
 export function decodePayload(message: Message, ownUid?: string): Received | undefined {
 	const bytes = sharedBytesOf(message);
 	const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-	const space = buffer.indexOf(' ', 4);
-	const uid = buffer.toString('utf8', 4, space);
-	if (uid === ownUid) return undefined;
 	const end = buffer.readUInt32BE();
-	const attachments = buffer.subarray(end);
-	const json = buffer.toString('utf8', space, end);
+	const text = buffer.toString('utf8', 4, end);
+	const uid = text.slice(0, text.indexOf(' '));
+	if (uid === ownUid) return undefined;
+	const json = text.slice(uid.length);
 	if (!json.includes(`{"${uid}":`)) return JSON.parse(json);
+	const attachments = buffer.subarray(end);
 	return JSON.parse(json, (_, value) => (value?.[uid] ? Buffer.from(attachments.subarray(...value[uid])) : value));
 }
 

@@ -264,6 +264,18 @@ describe.runIf(hasPackages('the Socket.IO adapter', 'socket.io', 'socket.io-msgp
 				expect(a.events).toEqual([['at', new Date(0).toJSON()]]);
 			}));
 
+		it('binary data arrives from any depth, and from toJSON', () =>
+			run(async (cluster) => {
+				const [a, b] = await startChats(cluster, ['a', 'b']);
+				const bytes = Buffer.from('bytes');
+				const nested = (depth: number): unknown => (depth === 0 ? bytes : { list: [nested(depth - 1)] });
+				const received: unknown[] = [];
+				b.io.on('value', (value: unknown) => received.push(value));
+				for (const value of [nested(1), nested(20), { toJSON: () => ({ bytes }) }]) a.io.serverSideEmit('value', value);
+				await cluster.until(() => received.length === 3);
+				expect(received).toEqual([nested(1), nested(20), { bytes }]);
+			}));
+
 		it('2,000 idle namespaces on three servers send nothing', () =>
 			run(async (cluster) => {
 				const chats = await startChats(cluster, ['a', 'b', 'c']);
