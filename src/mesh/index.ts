@@ -19,6 +19,7 @@ export type { Group, GroupOptions, JobOptions, ScheduledRun, ScheduleOptions } f
 export { internalsOf, type NodeInternals, sharedBytesOf } from './internals.ts';
 export type { EventDelegate, ExplainedWhy, Mesh, MeshListeners, MeshOptions, Readiness } from './mesh.ts';
 export { DATA_BYTES_MAX, type Message, type To } from './messages/message.ts';
+export { observeReceipt } from './messages/receipts.ts';
 export { nullTransport } from './null-transport.ts';
 export { DEFAULT_PORT } from './options.ts';
 export type {

@@ -309,7 +309,8 @@ export class MeshNode implements Mesh {
 
 	async #leave(): ReturnType<Mesh['leave']> {
 		this.#end('This node is leaving.');
-		const { scope, machine, topics } = this.#parts;
+		const { scope, machine, topics, channelHub } = this.#parts;
+		channelHub.hurry();
 		if (scope.hasWork) await scope.within(machine.config.leaveTimeoutMs, this.#drain());
 		topics.rejectRequests();
 		const result = await this.#parts.commands.leave();

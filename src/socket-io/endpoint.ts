@@ -51,7 +51,7 @@ export class Endpoint implements Attached {
 		const bytes = this.#encode(operation);
 		if (bytes instanceof Error) return;
 		outbox.whenJoined(bytes, () => {
-			outbox.publish(this.topic, bytes);
+			outbox.publish(this.topic, bytes, this.#detach !== undefined);
 			if (this.#detach === undefined) this.#heartbeats.close();
 		});
 	}

@@ -1,6 +1,6 @@
 // Holds the messages of a starting node until it knows the members, and reports those that other servers miss.
 
-import { DATA_BYTES_MAX, internalsOf, type Mesh, type NodeInternals } from '../mesh/index.ts';
+import { DATA_BYTES_MAX, internalsOf, type Mesh, type NodeInternals, observeReceipt } from '../mesh/index.ts';
 
 const POLL_MS = 10;
 /** Approximate memory of the objects around a message. */
@@ -42,9 +42,12 @@ export class Outbox {
 		}
 	}
 
-	publish(topic: string, bytes: Uint8Array): void {
-		void this.#mesh.publish(topic, bytes).then(({ told = 0, of }) => {
-			if (told < of && (this.#node.scope.isClosed || this.#mesh.self.state === 'left')) this.reportLoss('late');
+	/** `isSubscribed`: whether the sender is one of the topic's subscribers. It does not need its own message. */
+	publish(topic: string, bytes: Uint8Array, isSubscribed: boolean): void {
+		// Read before sending, because a later `close` also ends messages that only lack their acknowledgement.
+		const { isClosed } = this.#node.scope;
+		observeReceipt(this.#node.messages.publish(topic, bytes, isSubscribed ? 1 : 0), ({ told = 0, of }) => {
+			if (told < of && (isClosed || this.#mesh.self.state === 'left')) this.reportLoss('late');
 		});
 	}
 

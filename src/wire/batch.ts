@@ -18,6 +18,8 @@ export const BatchFlag = {
 	closing: 8,
 	/** The sender holds records of the other direction back on purpose, so they must not expire. */
 	holding: 16,
+	/** Nobody waits for the acknowledgement of the data so far. */
+	unhurried: 32,
 } as const;
 
 export interface BatchHeader {

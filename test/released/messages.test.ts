@@ -1,5 +1,6 @@
 // Application messages between released and current members, in both directions.
 
+import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Mesh, Message } from '../../src/mesh/index.ts';
 import { repository } from '../package/installed.ts';
@@ -49,6 +50,19 @@ await describeReleases(({ commit, directory }) => {
 				for (const { status } of [sender, receiver]) expect(status.sizes.links).toBeGreaterThan(0);
 			},
 		);
+
+		it('delivers and acknowledges a stream that nobody awaits', async () => {
+			const received: number[] = [];
+			receiver.subscribe('stream', (message) => received.push(Number.parseInt(message.text(), 10)));
+			await sender.publish('open', PAYLOADS[1]);
+			const numbers = Array.from({ length: 200 }, (_, i) => i);
+			for (const i of numbers) {
+				void sender.publish('stream', i);
+				await setImmediate();
+			}
+			await until('all are acknowledged', () => sender.status.sizes.queuedMessages === 0 && received.length === 200);
+			expect(commit === SECOND_RELEASE.commit ? received.sort((a, b) => a - b) : received).toEqual(numbers);
+		});
 
 		it('publishes and sends from a current member to both versions', async () => {
 			const third = await start('third', { ...OPTIONS, seeds: [at(sender)] });

@@ -100,7 +100,7 @@ export class ChannelHub implements ChannelListener {
 
 	/** Returns whether the input belongs to a link. */
 	input(input: NetworkInput): boolean {
-		return this.#channels?.links.input(input) ?? false;
+		return this.#channels?.input(input) ?? false;
 	}
 
 	note(event: MeshEvent): void {
@@ -110,6 +110,11 @@ export class ChannelHub implements ChannelListener {
 	/** Continues with the records that wait for subscribers. */
 	resume(): void {
 		this.#channels?.scheduler.resume();
+	}
+
+	/** Called when the node begins to leave. */
+	hurry(): void {
+		this.#channels?.hurry();
 	}
 
 	close(): void {

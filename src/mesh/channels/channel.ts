@@ -1,6 +1,6 @@
 // The ordered byte streams to and from one process: sends on packets or a link, acknowledges and retransmits.
 
-import type { Address, ChannelPort, Route } from '../../swim/index.ts';
+import type { Address, ChannelPort, Instant, Route } from '../../swim/index.ts';
 import {
 	allocate,
 	BATCH_HEADER_BYTES,
@@ -11,6 +11,7 @@ import {
 	writeBatchHeader,
 } from '../../wire/index.ts';
 import type { Clock } from '../clock.ts';
+import { ACK_BYTES, Acknowledgements } from './acknowledgements.ts';
 import type { Inbox } from './inbox.ts';
 import { CHANNEL_LIMITS } from './limits.ts';
 import type { Link, LinkOwner, Links } from './links.ts';
@@ -29,8 +30,8 @@ export const STALL_MS_MAX = 60_000;
 const RETRANSMIT_MS = 200;
 /** A link that is silent for this long while a response is due is replaced. At least four round trips. */
 const SILENT_MS = 1_000;
-/** This much data is acknowledged without delay. */
-const ACK_BYTES = 65_000;
+/** Less data than this is not worth a system call of its own. */
+const GATHER_BYTES = 16_384;
 /** Requests wait while this much of their sender's replies is queued. */
 const REPLY_BACKLOG_BYTES = 8_388_608;
 /** An incomplete record is freed after this long without data if memory is short or its sender has gone. */
@@ -65,9 +66,9 @@ export class Channel implements LinkOwner {
 	readonly isControl: boolean;
 	readonly outgoing: SendQueue;
 	readonly incoming: ReceiveQueue;
+	readonly acks: Acknowledgements;
 	links: readonly Link[] = [];
-	/** Whether the next flush sends a batch even without data. */
-	isAckDue = false;
+	flushedAt: Instant = 0;
 	isDisposed = false;
 	readonly #host: ChannelHost;
 	readonly #remote: Remote;
@@ -79,12 +80,9 @@ export class Channel implements LinkOwner {
 	#carrier: Link | undefined;
 	/** The position from which the carrier has sent. */
 	#carriedFrom = 0;
-	/** A packet is acknowledged by packet, because its sender may have lost the link that this side still has. */
-	#isPacketAckDue = false;
 	#isPollDue = false;
 	#isReportingDrops = false;
 	#hasReceived = false;
-	#reportedRead: number;
 	#waitedMs = 0;
 	#linkSilentMs = 0;
 	#incompleteMs = 0;
@@ -100,7 +98,7 @@ export class Channel implements LinkOwner {
 		this.#hasFlowControl = this.isLocal || isControl;
 		this.outgoing = new SendQueue(this, remote.sendFrom);
 		this.incoming = new ReceiveQueue(host.inbox, remote.receiveFrom[isControl ? 1 : 0]);
-		this.#reportedRead = this.incoming.read;
+		this.acks = new Acknowledgements(this.incoming.read);
 	}
 
 	/** Whether the process is known to support control channels, waiting requests and reports of loss. */
@@ -126,15 +124,30 @@ export class Channel implements LinkOwner {
 		return this.outgoing.replyBytes >= REPLY_BACKLOG_BYTES && this.hasFlowControl && !this.#host.inbox.isShort;
 	}
 
+	/** Whether little unsent data follows unacknowledged data on a link. */
+	get canGather(): boolean {
+		const { read, sent, end } = this.outgoing;
+		return this.#carrier !== undefined && read < sent && end - sent < GATHER_BYTES;
+	}
+
 	wake(): void {
 		this.#host.wake(this);
+	}
+
+	/** Somebody has begun to wait for the queued records. */
+	hurry(): void {
+		const { outgoing } = this;
+		if (outgoing.length === 0 || outgoing.urgentEnd === outgoing.end) return;
+		outgoing.urgentEnd = outgoing.end;
+		this.#isPollDue ||= this.#carrier !== undefined && outgoing.sent === outgoing.end;
+		this.wake();
 	}
 
 	settle(message: Outgoing, outcome: Outcome): void {
 		this.#host.outbox.settle(this, message, outcome);
 		if (outcome === 'acknowledged' || outcome === 'stalled-topic' || !this.hasFlowControl) return;
 		// The recipient learns from `oldest` that it can discard the record.
-		this.isAckDue = true;
+		this.acks.isDue = true;
 		this.wake();
 	}
 
@@ -162,11 +175,10 @@ export class Channel implements LinkOwner {
 		if (incoming.skipTo(batch.oldest) && this.#hasReceived && !this.hasFlowControl) this.#host.skipped(this);
 		this.#hasReceived = true;
 		if (batch.data.length > 0) this.#store(batch, link);
-		const isPoll = (batch.flags & BatchFlag.poll) !== 0;
+		this.acks.noteReceived(batch, !link);
 		// Traffic on a second link does not show that the carrier works.
 		if (link && (hasProgress || link === this.#carrier)) this.#linkSilentMs = 0;
-		if (!link) this.#isPacketAckDue ||= isPoll || batch.data.length > 0;
-		if (link && isPoll) this.signal(link, 0);
+		if (link && batch.flags & BatchFlag.poll) this.signal(link, 0);
 		const isMereAck = link && link === this.#carrier && !hadBytes && batch.data.length === 0;
 		if (!isMereAck || outgoing.sent < outgoing.end || incoming.dropped.count > 0) this.wake();
 	}
@@ -195,11 +207,11 @@ export class Channel implements LinkOwner {
 		this.#carrier = link;
 		incoming.update();
 		if (incoming.dropped.count > 0 && !this.#isReportingDrops && this.hasFlowControl) this.#reportDrops();
-		this.isAckDue ||= this.#isPollDue || incoming.read - this.#reportedRead >= ACK_BYTES;
+		this.acks.require(incoming.read, this.#isPollDue ? 0 : ACK_BYTES);
 		if (this.isLocal) this.#flushStream(0, ACK_BYTES, (batch) => this.receive(readBatch(batch)));
 		else if (link)
 			this.#flushStream(LINK_HEADROOM_BYTES, link.codec.dataRoom, (batch) => this.#host.links.send(link, batch));
-		if (!this.isLocal && (!link || this.#isPacketAckDue)) this.#flushPackets();
+		if (!this.isLocal && (!link || this.acks.isDueByPacket)) this.#flushPackets();
 	}
 
 	/** Sends without waiting for acknowledgements, because none will be read. */
@@ -220,9 +232,8 @@ export class Channel implements LinkOwner {
 		this.#incompleteMs = incoming.isIncomplete ? this.#incompleteMs + elapsedMs : 0;
 		if (this.#incompleteMs >= (inbox.isShort || !route ? ABANDON_MS : STALL_MS_MAX)) incoming.abandon();
 		incoming.update();
-		this.isAckDue ||= incoming.read > this.#reportedRead;
 		// Nothing else tells a channel that memory has become free.
-		if (this.isAckDue || incoming.isHolding) this.wake();
+		if (this.acks.require(incoming.read, 1) || incoming.isHolding) this.wake();
 		const isWaiting = outgoing.bytes > 0;
 		const isOpening = !this.#carrier && this.links.some(({ isEstablished }) => !isEstablished);
 		this.#waitedMs = isWaiting ? this.#waitedMs + elapsedMs : 0;
@@ -249,7 +260,7 @@ export class Channel implements LinkOwner {
 		this.incoming.skipTo(Number.MAX_SAFE_INTEGER);
 		this.incoming.abandon();
 		this.incoming.update();
-		this.#reportedRead = this.incoming.read;
+		this.acks.noteSent(this.incoming.read);
 	}
 
 	get #flags(): number {
@@ -288,7 +299,7 @@ export class Channel implements LinkOwner {
 			this.#isReportingDrops = false;
 			if (outcome !== 'acknowledged') return;
 			this.incoming.dropped.removeUpTo(end);
-			this.isAckDue = true;
+			this.acks.isDue = true;
 			this.wake();
 		};
 		this.#isReportingDrops = true;
@@ -319,7 +330,7 @@ export class Channel implements LinkOwner {
 	#flushStream(headroom: number, room: number, send: (batch: Uint8Array) => void): void {
 		const { outgoing } = this;
 		const end = Math.min(outgoing.end, outgoing.read + CHANNEL_LIMITS.windowBytes);
-		while (outgoing.sent < end || this.isAckDue)
+		while (outgoing.sent < end || this.acks.isDue)
 			send(this.#next(headroom, Math.max(0, Math.min(end - outgoing.sent, room))));
 	}
 
@@ -327,10 +338,10 @@ export class Channel implements LinkOwner {
 		const route = this.#host.port.route(this.name);
 		// The member has died or left, for example while a handler computed its reply.
 		if (route === undefined) this.outgoing.clear('dead');
-		this.isAckDue ||= this.#isPacketAckDue;
-		this.#isPacketAckDue = false;
+		this.acks.isDue ||= this.acks.isDueByPacket;
+		this.acks.isDueByPacket = false;
 		if (route && !this.#carrier && this.outgoing.bytes > 0) this.#sendData(route);
-		if (!this.isAckDue) return;
+		if (!this.acks.isDue) return;
 		const ack = this.#next(0, 0);
 		if (route) this.#sendPacket(route, ack);
 	}
@@ -344,7 +355,7 @@ export class Channel implements LinkOwner {
 			host.links.dial(this, route.address);
 		if (this.processId === UNKNOWN_PROCESS) {
 			// Any batch requests the id.
-			this.isAckDue ||= path.packets++ < INITIAL_WINDOW;
+			this.acks.isDue ||= path.packets++ < INITIAL_WINDOW;
 			return;
 		}
 		if (window.repairs(outgoing.read))
@@ -362,12 +373,12 @@ export class Channel implements LinkOwner {
 
 	/** Encodes a batch with the next `length` bytes of the stream. */
 	#next(headroom: number, length: number): Uint8Array {
-		const flags = (this.#isPollDue ? BatchFlag.poll : 0) | this.#flags;
+		const isUnhurried = this.#carrier && this.outgoing.urgentEnd <= this.outgoing.read && this.hasFlowControl;
+		const flags = (this.#isPollDue ? BatchFlag.poll : isUnhurried ? BatchFlag.unhurried : 0) | this.#flags;
 		const batch = this.#encode(headroom, flags, this.outgoing.sent, length);
 		this.outgoing.sent += length;
-		this.#reportedRead = this.incoming.read;
+		this.acks.noteSent(this.incoming.read);
 		this.#isPollDue = false;
-		this.isAckDue = false;
 		return batch;
 	}
 

@@ -7,6 +7,7 @@ import {
 	type DirectMessage,
 	Kind,
 	type MeshEvent,
+	type NetworkInput,
 	type StreamId,
 	sameAddress,
 	WireError,
@@ -25,6 +26,8 @@ import { kindOf } from './record.ts';
 import { type Consumer, Scheduler } from './scheduler.ts';
 
 const SWEEP_MS = 15_000;
+/** More input than this shows load, under which the input of all links is read first. */
+const SMALL_INPUT_BYTES = 2_048;
 
 export interface ChannelsParts extends Omit<LinksParts, 'runtime'>, Consumer, Pick<ChannelHost, 'skipped'> {
 	readonly scope: Scope;
@@ -96,6 +99,15 @@ export class Channels implements ChannelHost, ChannelListener {
 		else channel?.reject(to, link);
 	}
 
+	/** Returns whether the input belongs to a link. */
+	input(input: NetworkInput): boolean {
+		if (input.type === 'packet' || !this.links.has(input.stream)) return false;
+		if (input.type === 'data' && input.bytes.length <= SMALL_INPUT_BYTES)
+			this.scheduler.serveAtOnce(() => this.links.input(input));
+		else this.links.input(input);
+		return true;
+	}
+
 	/** Passes a report of dropped messages, which arrives on the control channel, to the queue that it is about. */
 	noteDropped({ name, processId }: Channel, record: Uint8Array): void {
 		const channel = name === this.port.name ? this.peers.local : this.peers.from(name, processId);
@@ -137,6 +149,15 @@ export class Channels implements ChannelHost, ChannelListener {
 			if (route === undefined) for (const each of channel.both) each.abort(state === 'dead' ? 'dead' : 'ended');
 			else if ((event.type === 'restart' || hasMoved) && route.processId !== undefined)
 				this.redirect(name, channel.processId, route.processId);
+		}
+	}
+
+	/** Ends all delays, so that `leave` does not wait for acknowledgements, and no sender counts delivered messages as lost. */
+	hurry(): void {
+		this.scheduler.hurry();
+		for (const channel of this.peers.all) {
+			channel.hurry();
+			if (channel.acks.require(channel.incoming.read, 1)) channel.wake();
 		}
 	}
 

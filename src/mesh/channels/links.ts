@@ -96,13 +96,15 @@ export class Links {
 		this.#write(link, link.codec.encode(batch));
 	}
 
-	/** Returns whether the input belongs to a link. */
-	input(input: NetworkInput): boolean {
-		const link = input.type === 'packet' ? undefined : this.#links.get(input.stream);
-		if (link === undefined) return false;
+	has(stream: StreamId): boolean {
+		return this.#links.has(stream);
+	}
+
+	/** Only for a stream that it has. */
+	input(input: Exclude<NetworkInput, { type: 'packet' }>): void {
+		const link = this.#links.get(input.stream)!;
 		if (input.type === 'data') this.#read(link, input.bytes);
 		else if (input.type !== 'connected') this.close(link, input.type === 'end' ? 'end' : 'reset');
-		return true;
 	}
 
 	close(link: Link, type: 'end' | 'reset'): void {

@@ -33,6 +33,7 @@ export class Outbox {
 		if (delaysLeave === 'local' ? to.length === 1 && to[0]!.isLocal : delaysLeave) message.release = scheduler.hold();
 		message.queuedAt = Math.ceil(scheduler.time);
 		message.pending = to.length;
+		message.isUrgent ||= scheduler.isHurrying;
 		this.queuedBytes += message.length + MESSAGE_OVERHEAD_BYTES + to.length * ENTRY_BYTES;
 		// The longest queues reject it, because dropping their oldest record could mean that none ever finishes.
 		const bytesMax = this.#isFull && !isControl ? this.#longest().outgoing.bytes / 2 : Number.POSITIVE_INFINITY;
@@ -49,7 +50,8 @@ export class Outbox {
 			else {
 				outgoing.push(message);
 				hasBacklog ||= outgoing.length > BACKLOG_RECORDS;
-				channel.wake();
+				if (message.isUrgent) channel.wake();
+				else scheduler.gathering.wake(channel);
 			}
 		}
 		if (hasBacklog) message.compact();

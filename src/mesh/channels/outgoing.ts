@@ -27,6 +27,8 @@ export abstract class Outgoing {
 	queuedAt = 0;
 	/** Recipients that have neither acknowledged nor lost it. */
 	pending = 0;
+	/** If not, it may wait briefly for further records, and its acknowledgement may come late. */
+	isUrgent = true;
 	/** Lets `leave` continue. */
 	release: (() => void) | undefined = undefined;
 

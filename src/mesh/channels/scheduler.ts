@@ -4,6 +4,7 @@ import { type Instant, Kind } from '../../swim/index.ts';
 import { detached } from '../async-context.ts';
 import type { Scope } from '../scope.ts';
 import { type Channel, STALL_MS_MAX } from './channel.ts';
+import { Gathering } from './gathering.ts';
 import { kindOf } from './record.ts';
 
 /** Time per turn for delivering, and again for sending. Longer turns would delay the acks of probes. */
@@ -36,6 +37,9 @@ interface Lane {
 export class Scheduler {
 	/** Advances only by ticks, so a stall of this process does not count against its peers. */
 	time = 0;
+	/** Set when the node leaves: from then on, every record and acknowledgement is urgent. */
+	isHurrying = false;
+	readonly gathering: Gathering;
 	readonly #scope: Scope;
 	readonly #consumer: Consumer;
 	/** Control channels have their own time in each turn. */
@@ -44,6 +48,9 @@ export class Scheduler {
 	readonly #blocked = new Set<Channel>();
 	readonly #active = new Set<Channel>();
 	#isScheduled = false;
+	/** When the last turn has been over for as long as it took. */
+	#restedAt: Instant = 0;
+	#releaseLeave: (() => void) | undefined;
 	/** When the pending tick was scheduled. */
 	#tickedAt: Instant | undefined;
 	/** The work of this turn. One promise for all its messages is much cheaper than one for each. */
@@ -52,10 +59,26 @@ export class Scheduler {
 	constructor(scope: Scope, consumer: Consumer) {
 		this.#scope = scope;
 		this.#consumer = consumer;
+		this.gathering = new Gathering(scope);
 	}
 
 	wake(channel: Channel): void {
 		(channel.isControl ? this.#control : this.#data).toDeliver.add(channel);
+		this.#schedule();
+	}
+
+	/** Calls `receive`, and serves what it wakes without waiting for other input. Under load, that would cost fairness. */
+	serveAtOnce(receive: () => void): void {
+		const isRested = !this.#isScheduled && this.#scope.runtime.clock.now() > this.#restedAt;
+		this.#isScheduled ||= isRested;
+		receive();
+		if (isRested) detached(this.#turn);
+	}
+
+	/** Makes `leave` wait for the end of a turn, so that a handler that has called it can still reply. */
+	hurry(): void {
+		this.isHurrying = true;
+		this.#releaseLeave = this.hold();
 		this.#schedule();
 	}
 
@@ -84,11 +107,13 @@ export class Scheduler {
 
 	readonly #turn = (): void => {
 		if (this.#scope.isClosed) return;
-		// A handler that calls `leave` must still be able to reply.
-		const release = this.hold();
+		const { clock } = this.#scope.runtime;
+		const startedAt = clock.now();
 		this.#serve(this.#control);
 		this.#serve(this.#data);
-		release();
+		this.#restedAt = 2 * clock.now() - startedAt;
+		this.#releaseLeave?.();
+		this.#releaseLeave = undefined;
 		this.#work = undefined;
 		this.#isScheduled = false;
 		if (hasWork(this.#control) || hasWork(this.#data)) this.#schedule();
@@ -120,7 +145,7 @@ export class Scheduler {
 	/** Returns false if the channel continues in the next turn. */
 	#deliverFrom(channel: Channel, turn: { readonly until: Instant; budget: number }): boolean {
 		const { clock } = this.#scope.runtime;
-		const { incoming, outgoing } = channel;
+		const { incoming, outgoing, acks } = channel;
 		const { min, max } = HANDLERS_PER_TURN;
 		let handlers = Math.min(max, Math.max(min, REPLY_BYTES_PER_TURN / outgoing.lastReplyBytes));
 		while (turn.budget > 0 && handlers > 0) {
@@ -129,7 +154,7 @@ export class Scheduler {
 			if (record === undefined) return true;
 			const kind = kindOf(record);
 			if (wasWaiting) this.#blocked.delete(channel);
-			channel.isAckDue ||= kind === Kind.oneWay || wasWaiting || channel.isLocal;
+			acks.isDue ||= (kind === Kind.oneWay && (acks.isAwaited || this.isHurrying)) || wasWaiting || channel.isLocal;
 			const delivery = this.#consumer.deliver(channel, record);
 			if (delivery === 'dropped') channel.noteDrop(record);
 			if (delivery === 'running') handlers--;
@@ -147,7 +172,8 @@ export class Scheduler {
 			toFlush.delete(channel);
 			this.#active.add(channel);
 			channel.flush();
-			if (++count === CHANNELS_PER_TURN || this.#scope.runtime.clock.now() >= until) return;
+			channel.flushedAt = this.#scope.runtime.clock.now();
+			if (++count === CHANNELS_PER_TURN || channel.flushedAt >= until) return;
 		}
 	}
 

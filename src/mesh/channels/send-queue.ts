@@ -65,6 +65,8 @@ export class SendQueue {
 	replyBytes = 0;
 	/** Until the first reply, they are assumed to be large. */
 	lastReplyBytes = 1_048_576;
+	/** Somebody waits for the records before this position. */
+	urgentEnd = 0;
 	readonly #owner: Owner;
 	readonly #unread = new Entries();
 	/** Records that wait at the recipient. Counting them here limits its memory. */
@@ -99,6 +101,7 @@ export class SendQueue {
 	push(message: Outgoing): void {
 		this.#unread.push(message, this.end);
 		this.end += message.length;
+		if (message.isUrgent) this.urgentEnd = this.end;
 		this.#count(message, 1);
 		if (message.kind === Kind.reply) this.lastReplyBytes = message.length;
 	}

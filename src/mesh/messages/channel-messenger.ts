@@ -32,6 +32,7 @@ import {
 	SentMessage,
 } from './outgoing-messages.ts';
 import { PendingRequests } from './pending-requests.ts';
+import { Receipts } from './receipts.ts';
 import type { Topics } from './topics.ts';
 
 export interface ChannelMessengerParts extends LossReportsParts {
@@ -53,6 +54,7 @@ export class ChannelMessenger implements Messenger, Sender {
 	readonly #parts: ChannelMessengerParts;
 	readonly #reports: LossReports;
 	readonly #pending: PendingRequests;
+	readonly #receipts = new Receipts();
 
 	constructor(parts: ChannelMessengerParts) {
 		const { scope, channelHub, direct, losses } = parts;
@@ -74,16 +76,15 @@ export class ChannelMessenger implements Messenger, Sender {
 		return this.#parts.channelHub.channels;
 	}
 
-	publish(topic: string, bytes: Uint8Array): Promise<Receipt> {
+	publish(topic: string, bytes: Uint8Array, uninterested = 0): Promise<Receipt> {
 		const { channels, older } = this.#recipients(this.#parts.others());
 		const of = channels.length + older.length;
 		this.#reports.notePublish(topic);
 		// Without any channel the promise could resolve in this turn, and a loop that awaits it would block the process.
-		if (channels.length === 0 || this.#parts.topics.hasSubscribers(topic)) channels.push(this.#channels.peers.local);
+		if (channels.length === 0 || this.#parts.topics.hasSubscribers(topic, uninterested))
+			channels.push(this.#channels.peers.local);
 		const record = encodeMessage(topic, bytes);
-		const ordered = new Promise<Receipt>((resolve) => {
-			this.#channels.send(channels, new PublishedMessage(record, this, of, resolve));
-		});
+		const ordered = this.#sendOneWay(PublishedMessage, channels, topic, record, of);
 		if (older.length === 0) return ordered;
 		const unordered = this.#sendToOlder(older, topic, record, bytes.length, of > older.length);
 		return Promise.all([ordered, unordered]).then(([{ told }, more]) => ({ told: told + more, of }));
@@ -92,8 +93,7 @@ export class ChannelMessenger implements Messenger, Sender {
 	send(to: string, topic: string, bytes: Uint8Array): Promise<Receipt> {
 		const { channels, older } = this.#recipients([to]);
 		const record = encodeMessage(topic, bytes);
-		if (channels.length > 0)
-			return new Promise((resolve) => this.#channels.send(channels, new SentMessage(record, this, 1, resolve)));
+		if (channels.length > 0) return this.#sendOneWay(SentMessage, channels, topic, record, 1);
 		this.#reports.noteUnsent(to, topic);
 		const told = older.length > 0 ? this.#sendToOlder(older, topic, record, bytes.length, false) : 0;
 		// A loop that awaits it must not block the process.
@@ -157,6 +157,24 @@ export class ChannelMessenger implements Messenger, Sender {
 			else unsupported?.(name);
 		}
 		return recipients;
+	}
+
+	#sendOneWay(
+		Type: typeof PublishedMessage,
+		to: Channel[],
+		topic: string,
+		record: Uint8Array,
+		of: number,
+	): Promise<Receipt> {
+		return this.#receipts.create(topic, (resolve, isAwaited) => {
+			const message = new Type(record, this, of, resolve);
+			message.isUrgent = isAwaited;
+			this.#channels.send(to, message);
+			return () => {
+				message.isUrgent = true;
+				if (message.pending > 0) for (const channel of to) channel.hurry();
+			};
+		});
 	}
 
 	/** Resolves to the number of acknowledgements. A message that others have got is not rejected as too large. */

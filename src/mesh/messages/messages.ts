@@ -46,23 +46,30 @@ export class Messages {
 		this.#parts = parts;
 	}
 
-	// Not `async`, which would add two promises to each message.
-	publish(topic: string, data?: unknown): ReturnType<Mesh['publish']> {
+	// This and `send` are not `async`, which would count as awaiting every message.
+	publish(topic: string, data?: unknown, uninterested?: number): ReturnType<Mesh['publish']> {
 		const { messenger, scope, others } = this.#parts;
 		try {
 			checkTopic('publish', topic);
 			const bytes = encodeData(data);
-			return scope.isClosed ? Promise.resolve({ told: 0, of: others().size }) : messenger.publish(topic, bytes);
+			return scope.isClosed
+				? Promise.resolve({ told: 0, of: others().size })
+				: messenger.publish(topic, bytes, uninterested);
 		} catch (error) {
 			return Promise.reject(error);
 		}
 	}
 
-	async send(to: To, topic: string, data?: unknown): Promise<Receipt> {
-		const name = nameOf('send', to);
-		checkTopic('send', topic);
-		const bytes = encodeData(data);
-		return this.#parts.scope.isClosed ? { told: 0, of: 1 } : await this.#parts.messenger.send(name, topic, bytes);
+	send(to: To, topic: string, data?: unknown): Promise<Receipt> {
+		const { messenger, scope } = this.#parts;
+		try {
+			const name = nameOf('send', to);
+			checkTopic('send', topic);
+			const bytes = encodeData(data);
+			return scope.isClosed ? Promise.resolve({ told: 0, of: 1 }) : messenger.send(name, topic, bytes);
+		} catch (error) {
+			return Promise.reject(error);
+		}
 	}
 
 	request(to: To, topic: string, data?: unknown, options?: RequestOptions): Promise<Message> {

@@ -31,7 +31,12 @@ export interface OutgoingRequest {
  * returns. A message that is too large for the cluster fails with a `RangeError`.
  */
 export interface Messenger {
-	publish(topic: string, bytes: Uint8Array): Promise<{ readonly told?: number; readonly of: number }>;
+	/** `uninterested` subscribers of this node do not need the message, but may get it. */
+	publish(
+		topic: string,
+		bytes: Uint8Array,
+		uninterested?: number,
+	): Promise<{ readonly told?: number; readonly of: number }>;
 	send(to: string, topic: string, bytes: Uint8Array): Promise<Receipt>;
 	/** Returns a function that the caller must call when it stops waiting. */
 	request(request: OutgoingRequest): () => void;

@@ -69,8 +69,9 @@ export class Topics {
 		this.#isLeaving = true;
 	}
 
-	hasSubscribers(topic: string): boolean {
-		return this.#subscribers.has(topic) || this.#subscribers.has(ALL_TOPICS);
+	/** Whether there are more than `except`. */
+	hasSubscribers(topic: string, except = 0): boolean {
+		return (this.#subscribers.get(topic)?.all.size ?? 0) > except || this.#subscribers.has(ALL_TOPICS);
 	}
 
 	/** Calls the subscribers. Returns false if some are stalled and have not got the message. Never throws. */

@@ -1,0 +1,38 @@
+// Decides when a channel acknowledges what it has received. Every batch does, so the question is when to send an empty one.
+
+import { type Batch, BatchFlag } from '../../wire/index.ts';
+
+/** This much data is acknowledged without delay. */
+export const ACK_BYTES = 65_000;
+
+export class Acknowledgements {
+	/** Whether the next flush sends a batch even without data. */
+	isDue = false;
+	/** A packet is acknowledged by packet, because its sender may have lost the link that this side still has. */
+	isDueByPacket = false;
+	/** Whether the peer waits for the acknowledgement of its messages. If not, the next tick sends it. */
+	isAwaited = true;
+	/** The read position that the peer knows. */
+	#reported: number;
+
+	constructor(read: number) {
+		this.#reported = read;
+	}
+
+	noteReceived({ flags, data }: Batch, isPacket: boolean): void {
+		if (data.length === 0 && (flags & BatchFlag.poll) === 0) return;
+		this.isAwaited = (flags & BatchFlag.unhurried) === 0;
+		this.isDueByPacket ||= isPacket;
+	}
+
+	/** Makes one due if at least `bytes` are unacknowledged. Returns whether one is due. */
+	require(read: number, bytes: number): boolean {
+		this.isDue ||= read - this.#reported >= bytes;
+		return this.isDue;
+	}
+
+	noteSent(read: number): void {
+		this.#reported = read;
+		this.isDue = false;
+	}
+}

@@ -1,0 +1,54 @@
+// Makes the promises of `publish` and `send`, and finds out whether their callers wait for them. Only then does a
+// message need an acknowledgement of its own, which costs as much CPU time as the message.
+
+import type { Receipt } from './messenger.ts';
+
+/** After an `await`, this many messages of the topic are taken to be awaited. An ordinary promise is cheaper. */
+const PRESUMED_MESSAGES = 256;
+const TOPICS_MAX = 1_024;
+
+/** `await` calls the method `then` of a subclass, but not that of an ordinary promise. */
+class WatchedPromise<T> extends Promise<T> {
+	static override readonly [Symbol.species] = Promise;
+	onAwait: (() => void) | undefined = undefined;
+
+	// biome-ignore lint/suspicious/noThenProperty: it is a promise.
+	override then<A = T, B = never>(
+		fulfilled?: ((value: T) => A | PromiseLike<A>) | null,
+		rejected?: ((error: unknown) => B | PromiseLike<B>) | null,
+	): Promise<A | B> {
+		this.onAwait?.();
+		return super.then(fulfilled, rejected);
+	}
+}
+
+/** Calls back with the result, without asking for an early acknowledgement. */
+export function observeReceipt<T>(promise: Promise<T>, callback: (receipt: T) => void): void {
+	void Promise.prototype.then.call(promise, callback);
+}
+
+/** Queues a message. The returned function makes it urgent. */
+type Send = (resolve: (receipt: Receipt) => void, isAwaited: boolean) => () => void;
+
+export class Receipts {
+	/** How many more messages of each topic are taken to be awaited. */
+	readonly #awaited = new Map<string, number>();
+
+	create(topic: string, send: Send): Promise<Receipt> {
+		const presumed = this.#awaited.get(topic) ?? 0;
+		if (presumed > 0) {
+			this.#awaited.set(topic, presumed - 1);
+			return new Promise((resolve) => send(resolve, true));
+		}
+		let hurry: (() => void) | undefined;
+		const promise = new WatchedPromise<Receipt>((resolve) => {
+			hurry = send(resolve, false);
+		});
+		promise.onAwait = () => {
+			if (this.#awaited.size >= TOPICS_MAX) this.#awaited.clear();
+			this.#awaited.set(topic, PRESUMED_MESSAGES);
+			hurry?.();
+		};
+		return promise;
+	}
+}
