@@ -101,7 +101,7 @@ groups:
           severity: critical
         annotations:
           summary: A node cannot join its peers, and acts as a cluster of its own.
-          description: "{{ $labels.instance }} of {{ $labels.job }} owns every key and runs every job without a quorum. longbow-mesh doctor --only peers names the likely cause there."
+          description: "{{ $labels.instance }} of {{ $labels.job }} owns every key and runs every job that has no quorum. longbow-mesh doctor --only peers names the likely cause there."
       - alert: LongbowHealthCheckFails
         expr: max by (namespace, job, instance) (gossip_health_check_failing) > 0
         for: 5m

@@ -17,7 +17,7 @@ import type { AnyTopics, MessageMethods } from './typed-topics.ts';
  * The delegate may call any method of the mesh. Exceptions become process warnings.
  */
 export interface EventDelegate {
-	/** A member that was unknown, dead or had left is now alive. */
+	/** A member that was unknown, dead or had left is alive or suspect. */
 	notifyJoin?(member: Member): void;
 	/** A member died or left, or this node starts to leave. */
 	notifyLeave?(member: Member): void;
@@ -82,7 +82,7 @@ export interface MeshOptions extends ProtocolOptions {
  * its promise rejects, a process warning is emitted (`MESH_LISTENER_FAILED`).
  */
 export interface MeshListeners {
-	/** A member that was unknown, dead or had left is now alive. Always the first event of a member. */
+	/** A member that was unknown, dead or had left is alive or suspect. Always the first event of a member. */
 	join: (member: Member, why: ExplainedWhy) => void;
 	/** A member does not answer. It can still refute, and keeps its keys. */
 	suspect: (member: Member, why: ExplainedWhy) => void;
@@ -96,7 +96,7 @@ export interface MeshListeners {
 	update: (member: Member, previous: Member) => void;
 	/**
 	 * A member's process has restarted, so its in-memory state is lost. This event follows `join` if the member was
-	 * dead or had left, and is the only event of a quick restart. Both nodes need version 0.2.0 or later.
+	 * dead or had left, and is the only event of a quick restart.
 	 */
 	restart: (member: Member) => void;
 	/**

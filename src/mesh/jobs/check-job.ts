@@ -11,7 +11,7 @@ const UNSUPPORTED = "is not supported with compat: 'serf' or extensions: false; 
 /** @throws {TypeError | RangeError} with the name and the value. */
 export function checkJob(run: unknown, options: JobOptions, self: Member): void {
 	if (typeof run !== 'function')
-		throw new TypeError(`own: ${String(run)} is not a function, for example own('report', (signal) => …)`);
+		throw new TypeError(`own: ${String(run)} is not a function, for example own('consumer', (signal) => …)`);
 	checkOptions('own', options, 'retry', 'true');
 	const { quorum, retry = false } = options;
 	if (typeof retry !== 'boolean') throw new TypeError(`retry: ${inspect(retry)} is not true or false`);
