@@ -9,7 +9,7 @@ import { type Headline, headlines, numberText, type Results, readmeLines } from 
 const PAGE = 'bench/RESULTS.md';
 const PLOT = 'plots/summary.svg';
 /** Notes that name the version of another system. They are listed once, with the machine. */
-const PEERS = ['memberlist', 'Alertmanager', 'NATS'];
+const PEERS = ['memberlist', 'Alertmanager', 'Redis', 'NATS'];
 
 /** Returns the new content of each file, by its path in the repository. */
 export function render(results: Results): Record<string, string> {

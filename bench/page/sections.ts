@@ -41,8 +41,15 @@ export const SECTIONS: readonly Section[] = [
 	peers('loss', 60),
 	peers('join', 55),
 	peers('news', 130),
-	bench('messages --only 100', 75, {
-		smoke: '--cpu-ms 10',
+	bench('messages services', 200, {
+		name: 'services',
+		smoke: '--ms 10',
+		hasBaseline: true,
+		columns: ['what', 'mesh µs', 'Redis µs', 'NATS µs', 'ratio', 'target'],
+	}),
+	bench('messages plain keys --only 100 --ms 150 --turns 5', 130, {
+		smoke: '--ms 10 --turns 1',
+		hasBaseline: true,
 		columns: ['what', 'mesh µs', 'NATS µs', 'TCP µs', 'ratio', 'target'],
 	}),
 	peers('processes', 90),
@@ -53,7 +60,11 @@ export const SECTIONS: readonly Section[] = [
 		columns: ['what', 'changes', 'turns', 'at most 5 ms', 'longest ms'],
 	}),
 	bench('ring --runs 3', 20, { smoke: '--runs 1' }),
-	bench('groups', 15, { columns: ['members', 'zones', 'route µs', 'replicas µs', 'ratio'] }),
+	bench('routing --runs 1', 100, {
+		smoke: '--joining 500',
+		hasBaseline: true,
+		columns: ['what', 'µs', 'compared with', 'ratio', 'goal'],
+	}),
 	bench('testing', 5),
 	bench('package-size', 5),
 	simulated('sim-networks', 25, { smoke: '--minutes 0.1 --runs 1' }),
@@ -77,6 +88,7 @@ export const SECTIONS: readonly Section[] = [
 		smoke: '--seconds 10',
 		columns: ['faulty', 'healthy evicted', 'dead in half of views, s', 'suspect later, %'],
 	}),
+	simulated('sim-gossip', 20, { smoke: '--members 10 --seconds 1', hasBaseline: true }),
 	simulated('sim-scale --seconds 20', 10, {
 		smoke: '--nodes 10',
 		columns: ['nodes', 'packets/s per node', 'bytes/s per node'],

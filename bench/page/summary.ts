@@ -48,15 +48,22 @@ function figures(results: Results) {
 		library && go && compared(`one process: ${what}`, 'one-node', [library[column], go[column]], [library, go]);
 	const throughput = (what: string): Headline | undefined => {
 		const row = rowOf(results, 'messages', what);
-		const rate = row && compared(`${row.what}, per second`, 'messages', [row['mesh per s'], row['NATS per s']], []);
+		const rate = row && compared(`${row.what}, per second`, 'messages', [row['mesh per s'], row['peer per s']], []);
 		return rate && { ...rate, peer: 'NATS', ratio: round(rate.theirs / rate.ours) };
+	};
+	const redis = (what: string, title: string, ours = 'mesh µs', theirs = 'Redis µs'): Headline | undefined => {
+		const row = rowOf(results, 'services', what);
+		return row && { ...compared(title, 'services', [row[ours], row[theirs]], []), peer: 'Redis' };
 	};
 	return {
 		crash: cluster('crash', 'dead in every view'),
 		suspicions: cluster('loss', 'false suspicions'),
 		bytes: cluster('steady', 'bytes/s'),
 		requests: throughput('requests, 64 in flight'),
-		publishes: throughput('publish'),
+		stream: redis('10,000 a second', '10,000 publishes a second to 7: CPU µs per delivery'),
+		delay: redis('10,000 a second', '10,000 publishes a second to 7: delay, ms', 'mesh delay ms', 'peer delay ms'),
+		trickle: redis('500 a second', '500 publishes a second to 7: CPU µs per delivery'),
+		broadcast: redis('10 servers', 'Socket.IO, 10 servers: CPU µs per delivery'),
 		cpu: oneNode('idle CPU, % of a core', 'idle CPU %'),
 		memory: oneNode('memory, MB', 'memory MB'),
 		start: oneNode('start-up time, ms', 'ready ms'),
@@ -78,7 +85,7 @@ function rounded(value: unknown): string {
 }
 
 export function readmeLines(results: Results): string[] {
-	const { crash, suspicions, bytes, requests, memory, start } = figures(results);
+	const { crash, suspicions, bytes, requests, stream, trickle, memory, start } = figures(results);
 	const [avoided, dead] = ['avoided', 'dead'].map((what) => rowOf(results, 'detection', what)?.['median ms']);
 	const nodes = ({ replaces }: Headline): unknown => replaces[0]?.nodes;
 	return [
@@ -91,6 +98,9 @@ export function readmeLines(results: Results): string[] {
 		bytes && `An idle node sends about ${rounded(bytes.ours)} bytes a second, regardless of cluster size.`,
 		requests &&
 			`One node completes ${rounded(requests.ours)} small requests a second; through NATS, ${rounded(requests.theirs)}.`,
+		stream &&
+			trickle &&
+			`Publishing to seven members takes ${rounded(stream.ratio)} times the CPU time of Redis at 10,000 messages a second, and ${rounded(trickle.ratio)} times at 500.`,
 		start &&
 			memory &&
 			`A process with one node is ready in ${rounded(start.ours)} ms and uses ${rounded(memory.ours)} MB. memberlist needs only ${rounded(start.theirs)} ms and ${rounded(memory.theirs)} MB.`,
