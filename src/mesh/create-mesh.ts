@@ -60,7 +60,7 @@ import { NodeKeyring } from './state/node-keyring.ts';
 import { StateStore } from './state/state-store.ts';
 import { createSystemRuntime } from './system-runtime.ts';
 import { ownTags } from './tags.ts';
-import type { AnyTopics, OrAnyTopics } from './typed-topics.ts';
+import type { AnyTopics } from './typed-topics.ts';
 import { warnThrough } from './warnings.ts';
 
 /** Size of the cache for decoded member data: enough for a large cluster, but limited where tags change often. */
@@ -71,6 +71,12 @@ const systemRuntime = createSystemRuntime();
 let identities: IdentityPool | undefined;
 
 /**
+ * Makes `ReturnType<typeof createMesh>`, for which the compiler takes `unknown` as the map, the same type as `Mesh`.
+ * Through the index, a stub of `createMesh` may return a class that implements `Mesh`.
+ */
+type MeshOf<Topics> = (unknown extends Topics ? [Mesh] : [Mesh<Topics>])[0];
+
+/**
  * Binds the address, starts the node, and then contacts the seeds in the background. A seed that does
  * not answer is retried forever and is not an error.
  * Errors always reject the promise; the function itself never throws.
@@ -79,7 +85,7 @@ let identities: IdentityPool | undefined;
  * @throws {MeshError} `MESH_START_FAILED` if the address cannot be bound, `MESH_NOT_REACHABLE` if others could not
  * reach the advertised address, `MESH_NOT_ALLOWED` if the allow list does not contain it, `MESH_TAGS_TOO_LARGE`.
  */
-export function createMesh<Topics = AnyTopics>(options: MeshOptions = {}): Promise<Mesh<OrAnyTopics<Topics>>> {
+export function createMesh<Topics = AnyTopics>(options: MeshOptions = {}): Promise<MeshOf<Topics>> {
 	return detached(() => startNode(options, systemRuntime));
 }
 

@@ -2,13 +2,13 @@
 
 import type { Mesh } from './mesh.ts';
 import type { Message, ReceivedMessage } from './messages/message.ts';
-import type { Messages } from './messages/messages.ts';
 import type { ReadinessWatch } from './readiness.ts';
 import type { Scope } from './scope.ts';
 
 export interface NodeInternals {
 	readonly scope: Scope;
-	readonly messages: Pick<Messages, 'publish'>;
+	/** `uninterested` subscribers of this node need not get the message. */
+	readonly messages: { publish(topic: string, data: Uint8Array, uninterested: number): ReturnType<Mesh['publish']> };
 	readonly readiness: Pick<ReadinessWatch, 'isJoining' | 'isMember'>;
 }
 

@@ -8,8 +8,23 @@ import type { StatusSource } from '../status/index.ts';
 import type { Address, Config, Delegate, JoinAnswer, Member, MeshEvent, Why } from '../swim/index.ts';
 import type { Keyring } from '../wire/index.ts';
 import type { Group, GroupOptions } from './group.ts';
+import type { To } from './messages/message.ts';
 import type { Registry, RegistryOptions } from './registries/registry.ts';
-import type { AnyTopics, MessageMethods } from './typed-topics.ts';
+import type {
+	AnyTopics,
+	Arguments,
+	Declaration,
+	Handler,
+	Listener,
+	Name,
+	Published,
+	QueryOptions,
+	ReplyOf,
+	RequestOptions,
+	Results,
+	Sent,
+	TypedMessage,
+} from './typed-topics.ts';
 
 /**
  * Notified when a member (including this node) joins or leaves the ring, in order and
@@ -197,40 +212,60 @@ export interface Mesh<out Topics = AnyTopics> extends Group, AsyncDisposable {
 	 * not get the message; both sides then warn (`MESH_MESSAGES_DROPPED`), and the member emits `missed`.
 	 * @throws {TypeError | RangeError} if the topic or the data cannot be sent.
 	 */
-	publish: MessageMethods<Topics>['publish'];
+	publish<Topic extends keyof Topics & string>(
+		topic: Name<Topics, Topic>,
+		...data: Arguments<Declaration<Topics, Topic>>
+	): Published;
 	/**
 	 * Like `publish`, but to the subscribers of one member, which may be this one. `of` is 1, and `told` is 0 if the member
 	 * is unknown or dead, or has not acknowledged the message.
 	 * @throws {TypeError | RangeError} as `publish` does, and in a Serf cluster.
 	 */
-	send: MessageMethods<Topics>['send'];
+	send<Topic extends keyof Topics & string>(
+		to: To,
+		topic: Name<Topics, Topic>,
+		...data: Arguments<Declaration<Topics, Topic>>
+	): Sent;
 	/**
 	 * Calls the listener for each message that a member sends under the topic; `*` matches all topics. If it
 	 * throws, a process warning is emitted (`MESH_LISTENER_FAILED`).
 	 * @returns a function that unsubscribes. @throws {TypeError | RangeError} if the topic or the listener is invalid.
 	 */
-	subscribe: MessageMethods<Topics>['subscribe'];
+	subscribe<Topic extends (keyof Topics & string) | '*'>(
+		topic: Name<Topics, Topic>,
+		listener: Listener<Declaration<Topics, Topic>, unknown>,
+	): () => void;
 	/**
 	 * Registers the handler for requests and queries on a topic. Its result is the reply, encoded as in `publish`. If it
 	 * throws, the sender receives the error message; a `MeshError` with the code `MESH_NO_HANDLER` declines the request.
 	 * The handler for `*` receives all topics that have no handler of their own.
 	 * @returns a function that removes the handler. @throws {TypeError} if the topic already has a handler.
 	 */
-	handle: MessageMethods<Topics>['handle'];
+	handle<Topic extends (keyof Topics & string) | '*'>(
+		topic: Name<Topics, Topic>,
+		handler: Handler<Declaration<Topics, Topic>>,
+	): () => void;
 	/**
 	 * Sends a request to one member, and resolves to its reply. `timeoutMs` is 5,000 by default. When `signal` aborts,
 	 * the call rejects with its reason; the handler may still run.
 	 * @throws {MeshError} `MESH_NO_ANSWER`, `MESH_NO_HANDLER`, `MESH_HANDLER_FAILED`, `MESH_NO_MEMBER`, `MESH_BUSY`,
 	 * `MESH_STOPPED`. @throws {TypeError | RangeError} as `publish` does.
 	 */
-	request: MessageMethods<Topics>['request'];
+	request<Topic extends keyof Topics & string>(
+		to: To,
+		topic: Name<Topics, Topic>,
+		...rest: Arguments<Declaration<Topics, Topic>, [options?: RequestOptions]>
+	): Promise<TypedMessage<ReplyOf<Declaration<Topics, Topic>>>>;
 	/**
 	 * Sends a request to all members including this one, or to those in `to`. Resolves to one result per member, like
 	 * `Promise.allSettled`, when all have replied or after `timeoutMs`. A string in `to` is one name. `signal` works as
 	 * in `request`.
 	 * @throws {MeshError} `MESH_BUSY`, `MESH_STOPPED`. @throws {TypeError | RangeError} as `publish` does.
 	 */
-	query: MessageMethods<Topics>['query'];
+	query<Topic extends keyof Topics & string>(
+		topic: Name<Topics, Topic>,
+		...rest: Arguments<Declaration<Topics, Topic>, [options?: QueryOptions]>
+	): Results<TypedMessage<ReplyOf<Declaration<Topics, Topic>>>>;
 	/**
 	 * Adds an event listener, and returns a function that removes it.
 	 * @throws {TypeError} if the event name is unknown or the listener is not a function.

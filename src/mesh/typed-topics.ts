@@ -1,4 +1,4 @@
-// The signatures of the message methods, with and without a map of topics. Types only: nothing is checked at run time.
+// The arguments and results of the message methods, with and without a map of topics. Types only: nothing is checked at run time.
 
 import type { Message, To } from './messages/message.ts';
 
@@ -61,7 +61,7 @@ type PayloadOf<Declared> = Declared extends (payload: never) => unknown
 		: Parameters<Declared>[0]
 	: { 'declare the topic as (payload: Payload) => Reply': never };
 
-type ReplyOf<Declared> = Declared extends (payload: never) => infer Reply ? Awaited<Reply> : never;
+export type ReplyOf<Declared> = Declared extends (payload: never) => infer Reply ? Awaited<Reply> : never;
 
 /** The data that fits each topic of a union. */
 type DataFor<Declared> = (Declared extends unknown ? (data: PayloadOf<Declared>) => void : never) extends (
@@ -71,72 +71,37 @@ type DataFor<Declared> = (Declared extends unknown ? (data: PayloadOf<Declared>)
 	: never;
 
 /** The arguments after the topic. */
-type Arguments<Declared, Rest extends unknown[] = []> =
+export type Arguments<Declared, Rest extends unknown[] = []> =
 	undefined extends PayloadOf<Declared> ? [data?: DataFor<Declared>, ...Rest] : [data: DataFor<Declared>, ...Rest];
 
 /**
  * `*` also receives topics outside the map, such as those of the Socket.IO adapter. The compiler compares generic methods
  * with `any` as the topic, so the first case makes `Mesh` covariant in its map.
  */
-type Declaration<Topics, Topic> = unknown extends Topic
+export type Declaration<Topics, Topic> = unknown extends Topics | Topic
 	? Undeclared
 	: Topic extends '*'
 		? Undeclared
 		: Topics[Topic & keyof Topics];
 
+/** Without a map, no signature depends on its type parameter, so that programs can narrow, replace and overload it. */
+export type Name<Topics, Topic> = unknown extends Topics | Topic ? string : Topic;
+
 type Undeclared = (payload: unknown) => unknown;
 
-type Listener<Declared, Result> = (message: TypedMessage<PayloadOf<Declared>>) => Result;
-type Handler<Declared> = Listener<Declared, ReplyOf<Declared> | PromiseLike<ReplyOf<Declared>>>;
+export type Listener<Declared, Result> = (message: TypedMessage<PayloadOf<Declared>>) => Result;
+export type Handler<Declared> = Listener<Declared, ReplyOf<Declared> | PromiseLike<ReplyOf<Declared>>>;
 
-type Published = Promise<{ readonly told?: number; readonly of: number }>;
-type Sent = Promise<{ readonly told: number; readonly of: number }>;
-type Results<Reply> = Promise<readonly ({ readonly from: string } & PromiseSettledResult<Reply>)[]>;
-type RequestOptions = { readonly timeoutMs?: number | undefined; readonly signal?: AbortSignal | undefined };
-type QueryOptions = {
+export type Published = Promise<{ readonly told?: number; readonly of: number }>;
+export type Sent = Promise<{ readonly told: number; readonly of: number }>;
+export type Results<Reply> = Promise<readonly ({ readonly from: string } & PromiseSettledResult<Reply>)[]>;
+export type RequestOptions = { readonly timeoutMs?: number | undefined; readonly signal?: AbortSignal | undefined };
+export type QueryOptions = {
 	readonly to?: Iterable<To> | undefined;
 	readonly timeoutMs?: number | undefined;
 	readonly signal?: AbortSignal | undefined;
 };
 
-interface UntypedMethods {
-	publish(topic: string, data?: unknown): Published;
-	send(to: To, topic: string, data?: unknown): Sent;
-	subscribe(topic: string, listener: (message: Message) => unknown): () => void;
-	handle(topic: string, handler: (message: Message) => unknown): () => void;
-	request(to: To, topic: string, data?: unknown, options?: RequestOptions): Promise<Message>;
-	query(topic: string, data?: unknown, options?: QueryOptions): Results<Message>;
-}
-
-// Each method spells out `keyof Topics & string`, so that an error lists the topics instead of naming an alias.
-interface TypedMethods<Topics> {
-	publish<Topic extends keyof Topics & string>(topic: Topic, ...data: Arguments<Declaration<Topics, Topic>>): Published;
-	send<Topic extends keyof Topics & string>(to: To, topic: Topic, ...data: Arguments<Declaration<Topics, Topic>>): Sent;
-	subscribe<Topic extends (keyof Topics & string) | '*'>(
-		topic: Topic,
-		listener: Listener<Declaration<Topics, Topic>, unknown>,
-	): () => void;
-	handle<Topic extends (keyof Topics & string) | '*'>(
-		topic: Topic,
-		handler: Handler<Declaration<Topics, Topic>>,
-	): () => void;
-	request<Topic extends keyof Topics & string>(
-		to: To,
-		topic: Topic,
-		...rest: Arguments<Declaration<Topics, Topic>, [options?: RequestOptions]>
-	): Promise<TypedMessage<ReplyOf<Declaration<Topics, Topic>>>>;
-	query<Topic extends keyof Topics & string>(
-		topic: Topic,
-		...rest: Arguments<Declaration<Topics, Topic>, [options?: QueryOptions]>
-	): Results<TypedMessage<ReplyOf<Declaration<Topics, Topic>>>>;
-}
-
 /** The default map. It is `any`, so that a mesh without a map and one with a map are assignable to each other. */
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type AnyTopics = any;
-
-/** Makes `ReturnType<typeof createMesh>`, for which the compiler takes `unknown` as the map, the same type as `Mesh`. */
-export type OrAnyTopics<Topics> = unknown extends Topics ? AnyTopics : Topics;
-
-/** The message methods of `Mesh<Topics>`. */
-export type MessageMethods<Topics> = unknown extends Topics ? UntypedMethods : TypedMethods<Topics>;

@@ -51,6 +51,14 @@ export const handler: typeof createHandler = createHandler;
 		expect(errors.map((message) => ({ at: message.split(',')[0], message }))).toEqual(expected);
 	});
 
+	it.each([
+		['5.4', OLDEST],
+		['current', undefined],
+	])('accept overloads of the message methods in TypeScript %s', (_, compiler) => {
+		const files = ['overloaded.ts', 'type-of.ts'].map((name) => [name, read(`test/package/types/${name}`)]);
+		expect(installed.compile(Object.fromEntries(files), ['--allowImportingTsExtensions'], compiler)).toBe('');
+	});
+
 	it.each(['editor.mts', 'editor.cts'])('make an editor flag deprecated helpers, and only those, in %s', (name) => {
 		const path = join(installed.project, name);
 		const code = "import { fold, plural } from 'longbow-mesh/status';\nexport const used = [fold, plural];";
