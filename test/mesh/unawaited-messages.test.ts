@@ -19,7 +19,7 @@ interface Pair {
 	publishTime(): Promise<unknown>;
 }
 
-function linked(test: (pair: Pair) => Promise<unknown>): () => Promise<unknown> {
+function linked(test: (pair: Pair) => Promise<unknown>): () => Promise<void> {
 	return () =>
 		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
