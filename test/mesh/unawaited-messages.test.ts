@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
+import { seededRandom } from '../../src/swim/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
 
@@ -139,6 +140,20 @@ describe('sending', () => {
 			await pair.cluster.until(() => pair.delaysMs.length === 1_000);
 			expect(sentBytes(pair.a) - before).toBeLessThan(1_000 * 25 + 110 * EMPTY_BYTES);
 			expect(Math.max(...pair.delaysMs)).toBeLessThan(1 + ROUND_TRIP_MS);
+		}),
+	);
+
+	it(
+		'keeps sharing frames if the intervals are random',
+		linked(async (pair) => {
+			const random = seededRandom(1);
+			const before = sentBytes(pair.a);
+			for (let i = 0; i < 5_000; i++) {
+				void pair.a.publish('r');
+				await pair.cluster.sleep(-0.5 * Math.log((random.uint32() + 1) / 2 ** 32));
+			}
+			const frames = (sentBytes(pair.a) - before - 5_000 * 7) / EMPTY_BYTES;
+			expect(frames).toBeLessThan(2_000);
 		}),
 	);
 

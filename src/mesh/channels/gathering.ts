@@ -5,7 +5,10 @@ import type { Scope } from '../scope.ts';
 import type { Channel } from './channel.ts';
 
 const GATHER_MS = 1;
-/** After a wait that no further record has joined, none waits for this long: the sender may depend on its effect. */
+/** Records that are this close probably come from one turn of the event loop, and would share a system call anyway. */
+const BURST_MS = 0.1;
+/** After this many waits in a row that no later record has joined, the sender probably depends on their effect. */
+const USELESS_WAITS_MAX = 2;
 const PAUSE_MS = 100;
 
 export class Gathering {
@@ -13,6 +16,7 @@ export class Gathering {
 	readonly #channels = new Set<Channel>();
 	#firstAt: Instant = 0;
 	#lastAt: Instant = 0;
+	#uselessWaits = 0;
 	#pausedUntil: Instant = 0;
 
 	constructor(scope: Scope) {
@@ -36,7 +40,8 @@ export class Gathering {
 	}
 
 	readonly #end = (): void => {
-		if (this.#lastAt - this.#firstAt < GATHER_MS / 2) this.#pausedUntil = this.#lastAt + PAUSE_MS;
+		this.#uselessWaits = this.#lastAt - this.#firstAt < BURST_MS ? this.#uselessWaits + 1 : 0;
+		if (this.#uselessWaits >= USELESS_WAITS_MAX) this.#pausedUntil = this.#lastAt + PAUSE_MS;
 		for (const channel of this.#channels) channel.wake();
 		this.#channels.clear();
 	};
