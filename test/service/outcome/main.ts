@@ -58,7 +58,7 @@ await chatters.verifyOnline();
 assert.deepEqual(deployment.readWarnings(), [], '[logs] warnings at the start');
 deployment.round = new Round(); // the members had not all met before
 
-/** Warnings of loss are summed up 10 s after the first one, and that sum belongs to the fault before. */
+/** Warnings of loss are summed up 10 s after the first one, and that sum belongs to an earlier fault. */
 let summedUpAt = 0;
 
 for (const step of driver.shuffled(setup.steps)) {
@@ -68,6 +68,7 @@ for (const step of driver.shuffled(setup.steps)) {
 	if (isPlanned && summedUpAt > 0) {
 		await until('[logs] the last fault is summed up', () => Date.now() > summedUpAt);
 		deployment.readWarnings();
+		summedUpAt = 0;
 	}
 	process.stdout.write(`${step} (${order.map(({ name }) => name).join(' ')}): `);
 	const targets = order.map((each) => (step === 'kill' ? awaitingOffline(each) : deployment.target(each)));
@@ -82,7 +83,7 @@ for (const step of driver.shuffled(setup.steps)) {
 	assert.ok(sent > 0 && delivered > 0 && written > 0, 'the clients have sent nothing');
 	await chatters.verifyOnline();
 	const warnings = deployment.readWarnings();
-	summedUpAt = warnings.length > 0 ? Date.now() + 10_500 : 0;
+	if (warnings.length > 0) summedUpAt = Date.now() + 10_500;
 	const ran = reports().filter((dueAt) => dueAt > since && dueAt <= lastReport);
 	if (isPlanned) {
 		const due = Array.from({ length: (lastReport - since) / REPORT_MS }, (_, i) => since + (i + 1) * REPORT_MS);
