@@ -71,6 +71,27 @@ describe('missed', () => {
 		expect(warnings).toEqual([expect.stringMatching(/^a message to b /)]);
 	});
 
+	it.each([
+		['a message and a reply', true, ['a']],
+		['only a reply', false, []],
+	])('tells a successor if %s for its dead predecessor was lost', (_, publishes, expected) =>
+		runCluster({}, async (cluster) => {
+			const [a, b] = await startNodes(cluster, ['a', 'b']);
+			const isDead = () => a.member('b')?.state === 'dead';
+			a.handle('slow', () => {
+				cluster.kill('b');
+				return cluster.until(isDead);
+			});
+			b.request('a', 'slow').catch(() => undefined);
+			await cluster.until(isDead);
+			await cluster.sleep(100);
+			if (publishes) await a.publish('evict');
+			const missed = missedAt(await cluster.restart('b'));
+			await cluster.sleep(2_000);
+			expect(missed).toEqual(expected);
+		}),
+	);
+
 	it('merges a burst, and sums up its warnings', async () => {
 		const warnings = await warningsOf(async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);

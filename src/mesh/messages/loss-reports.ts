@@ -20,10 +20,15 @@ export interface LossReportsParts {
 
 type Process = Pick<Channel, 'name' | 'processId'>;
 
+interface Unsent extends LossReport {
+	/** Whether messages may have been meant for the process, so that it must emit `missed` even without a count. */
+	isUncertain: boolean;
+}
+
 export class LossReports {
 	readonly #parts: LossReportsParts;
 	/** By name. */
-	readonly #unsent = new Map<string, LossReport>();
+	readonly #unsent = new Map<string, Unsent>();
 	readonly #due = new Set<string>();
 	/** The dead members, each with the value of `#published` up to which it got the messages. */
 	readonly #dead = new Map<string, { readonly processId: number | undefined; published: number }>();
@@ -56,7 +61,7 @@ export class LossReports {
 
 	/** A message for this process was given up. If another one has its name, it may have been meant for that one. */
 	noteEnded(to: Process): void {
-		if (this.#isLive(to.name)) this.#reportFor(to);
+		if (this.#isLive(to.name)) this.#reportFor(to).isUncertain = true;
 	}
 
 	addReply(to: Process, requestId: number): void {
@@ -81,7 +86,7 @@ export class LossReports {
 		const processId = this.#processIdOf(name) ?? dead.processId ?? UNKNOWN_PROCESS;
 		if (dead.processId !== undefined && processId !== dead.processId) {
 			// It is not known when this process started, so it only learns that it may have missed some.
-			this.#reportFor({ name, processId: dead.processId });
+			this.#reportFor({ name, processId: dead.processId }).isUncertain = true;
 			return;
 		}
 		const [count, topic] = [this.#published - dead.published, this.#lastTopic];
@@ -90,9 +95,16 @@ export class LossReports {
 	}
 
 	/** Losses of different processes with one name share a report, which is then addressed to any of them. */
-	#reportFor({ name, processId }: Process): LossReport {
+	#reportFor({ name, processId }: Process): Unsent {
 		this.#schedule(name);
-		const report = this.#unsent.get(name) ?? { processId, count: 0, topic: '', reason: 'expired', requestIds: [] };
+		const report = this.#unsent.get(name) ?? {
+			processId,
+			count: 0,
+			topic: '',
+			reason: 'expired',
+			requestIds: [],
+			isUncertain: false,
+		};
 		if (report.processId !== processId) report.processId = UNKNOWN_PROCESS;
 		setLimited(this.#unsent, name, report);
 		return report;
@@ -112,7 +124,11 @@ export class LossReports {
 			const channel = channelHub.channels.to(name);
 			if (report === undefined || channel === undefined) continue;
 			this.#unsent.delete(name);
-			if (supports(machine.member(name)!, 'flowControl')) this.#send(channel, report);
+			if (!supports(machine.member(name)!, 'flowControl')) continue;
+			// A report that has only request ids causes no `missed`; an empty one does.
+			if (report.isUncertain && report.count === 0 && report.requestIds.length > 0)
+				this.#send(channel, { ...report, requestIds: [] });
+			this.#send(channel, report);
 		}
 	};
 
@@ -120,7 +136,7 @@ export class LossReports {
 		const to = { name: channel.name, processId: report.processId };
 		const notice = new Notice(encodeLossReport(report), (_, outcome) => {
 			if (outcome === 'acknowledged' || (outcome === 'ended' && !this.#isLive(to.name))) return;
-			this.#reportFor(to);
+			this.#reportFor(to).isUncertain ||= report.requestIds.length === 0;
 			if (report.count > 0) this.addMessages(to, report.count, report.topic, report.reason);
 			for (const id of report.requestIds) this.addReply(to, id);
 		});
