@@ -169,16 +169,20 @@ async function main(): Promise<void> {
 		allowPositionals: true,
 	});
 	const ms = Number(values.ms);
+	const parts = positionals.length > 0 ? positionals : ['services', 'plain', 'keys'];
+	const warmUps = parts.map((part) =>
+		part === 'services'
+			? `${30 * ms} messages in one process, ${ms / 100} s at a fixed rate, or ${ms} ms if cold`
+			: `${6 * ms} ms of the sender's CPU time`,
+	);
 	const report = new Report(
-		'CPU time per delivered message or answered request, in all processes and the broker. ' +
-			`Warm-up: ${30 * ms} messages in one process; ${ms / 100} s at a fixed rate, where idle time is subtracted; ` +
-			`otherwise ${6 * ms} ms of the sender's CPU time, or ${ms} ms if cold.`,
+		`CPU time per delivery or request, in all processes and the broker. Warm-up: ${[...new Set(warmUps)].join('; ')}.`,
 		values.json,
 	);
 	report.note('Redis', versionOf('redis-server'));
 	report.note('NATS', versionOf('nats-server'));
 	const baseline = values.against && (await buildBaseline('bench/messages.ts', values.against));
-	for (const part of positionals.length > 0 ? positionals : ['services', 'plain', 'keys']) {
+	for (const part of parts) {
 		if (part === 'minute') await minute(report);
 		for (const comparison of part === 'minute' ? [] : comparisonsOf(part, ms)) {
 			const works = comparison.works.filter(({ what }) => new RegExp(values.only).test(what));

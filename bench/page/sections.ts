@@ -52,16 +52,16 @@ export const SECTIONS: readonly Section[] = [
 		hasBaseline: true,
 		columns: ['what', 'mesh µs', 'NATS µs', 'TCP µs', 'ratio', 'target'],
 	}),
-	peers('processes', 90),
-	peers('micro', 35),
+	{ ...peers('processes', 90), columns: ['what', 'nodes', 'longbow-mesh', 'Alertmanager', 'ratio'] },
+	{ ...peers('micro', 35), columns: ['what', 'longbow-mesh', 'memberlist', 'ratio'] },
 	bench('restart --runs 1', 35, { columns: ['routing', 'failed in restarts', 'failed after SIGKILL'] }),
 	bench('churn --seconds 5', 25, {
 		smoke: '--members 200 --seconds 1',
-		columns: ['what', 'changes', 'turns', 'at most 5 ms', 'longest ms'],
+		columns: ['what', 'turns', 'at most 5 ms', 'longest ms'],
 	}),
 	bench('ring --runs 3', 20, { smoke: '--runs 1' }),
-	bench('routing --runs 1', 100, {
-		smoke: '--joining 500',
+	bench('routing', 250, {
+		smoke: '--runs 1 --joining 500',
 		hasBaseline: true,
 		columns: ['what', 'µs', 'compared with', 'ratio', 'goal'],
 	}),
@@ -75,14 +75,6 @@ export const SECTIONS: readonly Section[] = [
 	simulated('sim-heal --lengths 1m --transports udp --seeds 3', 30, {
 		smoke: '--nodes 24 --minorities 12 --seeds 1',
 		columns: ['partition, split', 'p50, intervals', 'worst', 'own side declared dead', 'bytes per node'],
-	}),
-	simulated('sim-loss --nodes 100 --runs 1', 25, {
-		smoke: '--nodes 10',
-		columns: ['nodes', 'lost, %', 'streams', 'suspicions', 'views dead, all runs', 'bytes/s with headers'],
-	}),
-	simulated('sim-join --nodes 100,500 --runs 3', 25, {
-		smoke: '--nodes 10',
-		columns: ['nodes', 'p50 ms', 'worst ms', 'packets per node', 'kB per node'],
 	}),
 	simulated('gray --seconds 60 --seeds 1', 15, {
 		smoke: '--seconds 10',

@@ -53,7 +53,7 @@ function figures(results: Results) {
 	};
 	const redis = (what: string, title: string, ours = 'mesh µs', theirs = 'Redis µs'): Headline | undefined => {
 		const row = rowOf(results, 'services', what);
-		return row && { ...compared(title, 'services', [row[ours], row[theirs]], []), peer: 'Redis' };
+		return row && { ...compared(title, 'services', [row[ours], row[theirs]], [row]), peer: 'Redis' };
 	};
 	return {
 		crash: cluster('crash', 'dead in every view'),
@@ -63,7 +63,7 @@ function figures(results: Results) {
 		stream: redis('10,000 a second', '10,000 publishes a second to 7: CPU µs per delivery'),
 		delay: redis('10,000 a second', '10,000 publishes a second to 7: delay, ms', 'mesh delay ms', 'peer delay ms'),
 		trickle: redis('500 a second', '500 publishes a second to 7: CPU µs per delivery'),
-		broadcast: redis('10 servers', 'Socket.IO, 10 servers: CPU µs per delivery'),
+		broadcast: redis('10 servers', 'Socket.IO, 10 servers in one process: CPU µs per delivery'),
 		cpu: oneNode('idle CPU, % of a core', 'idle CPU %'),
 		memory: oneNode('memory, MB', 'memory MB'),
 		start: oneNode('start-up time, ms', 'ready ms'),
