@@ -133,6 +133,11 @@ export class Ring implements HashRing {
 		this.#follow(member, 0);
 	}
 
+	/** @internal Compares the fingerprints without making their texts. */
+	equals(other: Ring): boolean {
+		return this.#sumHigh === other.#sumHigh && this.#sumLow === other.#sumLow;
+	}
+
 	clone(): Ring {
 		const copy = new Ring();
 		copy.#weights = this.#weights.copy();

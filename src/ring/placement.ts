@@ -32,7 +32,7 @@ export interface PlacementSnapshot {
 
 interface Layout {
 	readonly ring: Ring;
-	readonly zones?: Zones;
+	readonly zones?: Zones | undefined;
 }
 
 export interface Placement {
@@ -101,10 +101,10 @@ function create(source: PlacementSource, tags: Member['tags'], spread: string | 
 			return layout().ring.weights;
 		},
 		snapshot() {
-			const before = { ...layout(), ring: layout().ring.clone() };
+			const before = { ring: layout().ring.clone(), zones: layout().zones };
 			const isCurrent = (): boolean => {
 				const { ring, zones } = layout();
-				if (ring.fingerprint !== before.ring.fingerprint) return false;
+				if (!ring.equals(before.ring)) return false;
 				return zones === before.zones || (zones as Zones).equals(before.zones as Zones);
 			};
 			return { ring: before.zones ? viewOf(() => before) : before.ring, isCurrent };
