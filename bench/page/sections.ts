@@ -22,8 +22,9 @@ function bench(line: string, seconds: number, more: Partial<Section> = {}): Sect
 	return { name: args[0]!, args, seconds, ...more };
 }
 
-function peers(name: string, seconds: number): Section {
-	return bench(`peers ${name}`, seconds, { name, smoke: '--quick --nodes 4 --runs 1', hasBaseline: true });
+function peers(name: string, seconds: number, peer = 'memberlist'): Section {
+	const columns = ['what', 'nodes', 'longbow-mesh', 'min–max', peer, 'ratio'];
+	return bench(`peers ${name}`, seconds, { name, columns, smoke: '--quick --nodes 4 --runs 1', hasBaseline: true });
 }
 
 function simulated(line: string, seconds: number, more: Partial<Section>): Section {
@@ -52,14 +53,17 @@ export const SECTIONS: readonly Section[] = [
 		hasBaseline: true,
 		columns: ['what', 'mesh µs', 'NATS µs', 'TCP µs', 'ratio', 'target'],
 	}),
-	{ ...peers('processes', 90), columns: ['what', 'nodes', 'longbow-mesh', 'Alertmanager', 'ratio'] },
+	peers('processes', 90, 'Alertmanager'),
 	{ ...peers('micro', 35), columns: ['what', 'longbow-mesh', 'memberlist', 'ratio'] },
 	bench('restart --runs 1', 35, { columns: ['routing', 'failed in restarts', 'failed after SIGKILL'] }),
 	bench('churn --seconds 5', 25, {
 		smoke: '--members 200 --seconds 1',
 		columns: ['what', 'turns', 'at most 5 ms', 'longest ms'],
 	}),
-	bench('ring --runs 3', 20, { smoke: '--runs 1' }),
+	bench('ring --runs 3', 20, {
+		smoke: '--runs 1',
+		columns: ['ring', 'M owners/s', 'ours is faster by', 'most loaded / mean'],
+	}),
 	bench('routing', 250, {
 		smoke: '--runs 1 --joining 500',
 		hasBaseline: true,
@@ -67,7 +71,10 @@ export const SECTIONS: readonly Section[] = [
 	}),
 	bench('testing', 5),
 	bench('package-size', 5),
-	simulated('sim-networks', 25, { smoke: '--minutes 0.1 --runs 1' }),
+	simulated('sim-networks', 25, {
+		smoke: '--minutes 0.1 --runs 1',
+		columns: ['network', 'members', 'false suspicions per hour', 'kill to avoided, ms', 'kill to dead, ms'],
+	}),
 	simulated('lifeguard', 40, {
 		args: ['lifeguard', '--variants', 'all on,plain', '--for', '32768'],
 		smoke: '--stalled 1 --for 128',
