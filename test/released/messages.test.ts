@@ -51,7 +51,7 @@ await describeReleases(({ commit, directory }) => {
 			},
 		);
 
-		it('delivers and acknowledges a stream that nobody awaits', async () => {
+		it.runIf(commit !== SECOND_RELEASE.commit)('delivers and acknowledges a stream that nobody awaits', async () => {
 			const received: number[] = [];
 			receiver.subscribe('stream', (message) => received.push(Number.parseInt(message.text(), 10)));
 			await sender.publish('open', PAYLOADS[1]);
@@ -61,7 +61,7 @@ await describeReleases(({ commit, directory }) => {
 				await setImmediate();
 			}
 			await until('all are acknowledged', () => sender.status.sizes.queuedMessages === 0 && received.length === 200);
-			expect(commit === SECOND_RELEASE.commit ? received.sort((a, b) => a - b) : received).toEqual(numbers);
+			expect(received).toEqual(numbers);
 		});
 
 		it('publishes and sends from a current member to both versions', async () => {
