@@ -191,6 +191,7 @@ export class SendQueue {
 	/** Only for a queue that has sent nothing. */
 	moveTo(other: SendQueue): void {
 		while (this.#unread.length > 0) other.push(this.#unread.shift());
+		other.urgentEnd = other.end;
 		this.bytes = 0;
 		this.replyBytes = 0;
 		this.#advance(this.end);

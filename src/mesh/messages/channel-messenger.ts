@@ -54,7 +54,7 @@ export class ChannelMessenger implements Messenger, Sender {
 	readonly #parts: ChannelMessengerParts;
 	readonly #reports: LossReports;
 	readonly #pending: PendingRequests;
-	readonly #receipts = new Receipts();
+	readonly #receipts = new Receipts((to) => this.#hurry(to));
 
 	constructor(parts: ChannelMessengerParts) {
 		const { scope, channelHub, direct, losses } = parts;
@@ -84,7 +84,7 @@ export class ChannelMessenger implements Messenger, Sender {
 		if (channels.length === 0 || this.#parts.topics.hasSubscribers(topic, uninterested))
 			channels.push(this.#channels.peers.local);
 		const record = encodeMessage(topic, bytes);
-		const ordered = this.#sendOneWay(PublishedMessage, channels, topic, record, of);
+		const ordered = this.#sendOneWay(undefined, channels, topic, record, of);
 		if (older.length === 0) return ordered;
 		const unordered = this.#sendToOlder(older, topic, record, bytes.length, of > older.length);
 		return Promise.all([ordered, unordered]).then(([{ told }, more]) => ({ told: told + more, of }));
@@ -93,7 +93,7 @@ export class ChannelMessenger implements Messenger, Sender {
 	send(to: string, topic: string, bytes: Uint8Array): Promise<Receipt> {
 		const { channels, older } = this.#recipients([to]);
 		const record = encodeMessage(topic, bytes);
-		if (channels.length > 0) return this.#sendOneWay(SentMessage, channels, topic, record, 1);
+		if (channels.length > 0) return this.#sendOneWay(to, channels, topic, record, 1);
 		this.#reports.noteUnsent(to, topic);
 		const told = older.length > 0 ? this.#sendToOlder(older, topic, record, bytes.length, false) : 0;
 		// A loop that awaits it must not block the process.
@@ -159,22 +159,24 @@ export class ChannelMessenger implements Messenger, Sender {
 		return recipients;
 	}
 
+	/** `to` is undefined for `publish`. */
 	#sendOneWay(
-		Type: typeof PublishedMessage,
-		to: Channel[],
+		to: string | undefined,
+		channels: Channel[],
 		topic: string,
 		record: Uint8Array,
 		of: number,
 	): Promise<Receipt> {
-		return this.#receipts.create(topic, (resolve, isAwaited) => {
-			const message = new Type(record, this, of, resolve);
+		return this.#receipts.create(topic, to, (resolve, isAwaited) => {
+			const message = new (to === undefined ? PublishedMessage : SentMessage)(record, this, of, resolve);
 			message.isUrgent = isAwaited;
-			this.#channels.send(to, message);
-			return () => {
-				message.isUrgent = true;
-				if (message.pending > 0) for (const channel of to) channel.hurry();
-			};
+			this.#channels.send(channels, message);
 		});
+	}
+
+	#hurry(to: string | undefined): void {
+		const { peers } = this.#channels;
+		for (const channel of to === undefined ? peers.all : peers.of(to)) channel.hurry();
 	}
 
 	/** Resolves to the number of acknowledgements. A message that others have got is not rejected as too large. */

@@ -7,17 +7,22 @@ import type { Receipt } from './messenger.ts';
 const PRESUMED_MESSAGES = 256;
 const TOPICS_MAX = 1_024;
 
-/** `await` calls the method `then` of a subclass, but not that of an ordinary promise. */
+/**
+ * `await` calls the method `then` of a subclass, but not that of an ordinary promise. A queue can hold 100,000 of
+ * these, so they have no closures.
+ */
 class WatchedPromise<T> extends Promise<T> {
 	static override readonly [Symbol.species] = Promise;
-	onAwait: (() => void) | undefined = undefined;
+	receipts: Receipts | undefined = undefined;
+	topic = '';
+	to: string | undefined = undefined;
 
 	// biome-ignore lint/suspicious/noThenProperty: it is a promise.
 	override then<A = T, B = never>(
 		fulfilled?: ((value: T) => A | PromiseLike<A>) | null,
 		rejected?: ((error: unknown) => B | PromiseLike<B>) | null,
 	): Promise<A | B> {
-		this.onAwait?.();
+		this.receipts?.noteAwait(this.topic, this.to);
 		return super.then(fulfilled, rejected);
 	}
 }
@@ -27,28 +32,37 @@ export function observeReceipt<T>(promise: Promise<T>, callback: (receipt: T) =>
 	void Promise.prototype.then.call(promise, callback);
 }
 
-/** Queues a message. The returned function makes it urgent. */
-type Send = (resolve: (receipt: Receipt) => void, isAwaited: boolean) => () => void;
+/** Queues a message. */
+type Send = (resolve: (receipt: Receipt) => void, isAwaited: boolean) => void;
+/** Makes the queued messages urgent: those for one member, or for all. */
+type Hurry = (to: string | undefined) => void;
 
 export class Receipts {
+	readonly #hurry: Hurry;
 	/** How many more messages of each topic are taken to be awaited. */
 	readonly #awaited = new Map<string, number>();
 
-	create(topic: string, send: Send): Promise<Receipt> {
+	constructor(hurry: Hurry) {
+		this.#hurry = hurry;
+	}
+
+	/** `to` is undefined for `publish`. */
+	create(topic: string, to: string | undefined, send: Send): Promise<Receipt> {
 		const presumed = this.#awaited.get(topic) ?? 0;
 		if (presumed > 0) {
 			this.#awaited.set(topic, presumed - 1);
 			return new Promise((resolve) => send(resolve, true));
 		}
-		let hurry: (() => void) | undefined;
-		const promise = new WatchedPromise<Receipt>((resolve) => {
-			hurry = send(resolve, false);
-		});
-		promise.onAwait = () => {
-			if (this.#awaited.size >= TOPICS_MAX) this.#awaited.clear();
-			this.#awaited.set(topic, PRESUMED_MESSAGES);
-			hurry?.();
-		};
+		const promise = new WatchedPromise<Receipt>((resolve) => send(resolve, false));
+		promise.receipts = this;
+		promise.topic = topic;
+		promise.to = to;
 		return promise;
+	}
+
+	noteAwait(topic: string, to: string | undefined): void {
+		if (this.#awaited.size >= TOPICS_MAX) this.#awaited.clear();
+		this.#awaited.set(topic, PRESUMED_MESSAGES);
+		this.#hurry(to);
 	}
 }
