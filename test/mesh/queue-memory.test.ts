@@ -19,7 +19,7 @@ it('counts the memory of tiny messages that nobody awaits', () =>
 		const before = heldBytes();
 		for (let key = 0; key < 50_000; key++) void a.publish('evict', key);
 		await cluster.sleep(10);
-		const ratio = (heldBytes() - before) / a.status.sizes.queuedBytes;
+		const ratio = (heldBytes() - before) / a.status.sizes.queuedBytes!;
 		expect(a.status.sizes.queuedMessages).toBe(50_000);
 		expect(ratio).toBeLessThan(1.4);
 	}));
