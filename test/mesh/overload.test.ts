@@ -72,9 +72,9 @@ describe('missed', () => {
 	});
 
 	it.each([
-		['a message and a reply', true, ['a']],
-		['only a reply', false, []],
-	])('tells a successor if %s for its dead predecessor was lost', (_, publishes, expected) =>
+		['its predecessor lost a message and a reply', true, ['a']],
+		['its predecessor lost only a reply', false, []],
+	])('is emitted by a successor only for a lost message: %s', (_, publishes, expected) =>
 		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			const isDead = () => a.member('b')?.state === 'dead';
