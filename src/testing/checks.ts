@@ -48,6 +48,14 @@ export function checkLink(method: string, options: LinkOptions, ...moreKeys: rea
 		throw new TypeError(`tcp: ${inspect(options.tcp)} is not a boolean, 'refuse' or 'reset'`);
 }
 
+export function checkBusy(options: { readonly turnMs: number }): void {
+	checkKeys('busy', options, ['turnMs']);
+	if (!Number.isFinite(options.turnMs) || options.turnMs < 1)
+		throw new RangeError(
+			`turnMs: ${inspect(options.turnMs)} is not a finite number of at least 1; call busy(name, { turnMs: 100 })`,
+		);
+}
+
 /** The node checks the options of `createMesh` itself. */
 export function checkNode(options: NodeOptions): void {
 	if (typeof options?.name !== 'string')
