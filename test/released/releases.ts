@@ -15,10 +15,13 @@ export const SECOND_RELEASE: Release = { version: '0.1.0', commit: '5dd105c3c698
 /** The first with channels, links, the job protocol, the Socket.IO adapter and journal format 3. */
 export const THIRD_RELEASE: Release = { version: '0.2.0', commit: '5463beee3983add1f75c22106de8eb58cb50cbd8' };
 
-/** These also have schedules, reports of lost messages and a key for each link. */
-export const RELEASES_WITH_REGISTRIES: readonly Release[] = [
-	{ version: '0.3.0', commit: 'e4f7164cf793a934918765aedbe1f43af355c4b8' },
-];
+/** The first with registries, schedules, reports of lost messages and a key for each link. */
+export const FOURTH_RELEASE: Release = { version: '0.3.0', commit: 'e4f7164cf793a934918765aedbe1f43af355c4b8' };
+
+/** These also have counters, headers, outcomes of schedules and the `targeted` mode of the Socket.IO adapter. */
+export const RELEASES_WITH_DRAIN: readonly Release[] = [{ version: '0.4.0', commit: '591d8aba2509e8abe18ec4d6754d7e7618b67c3c' }];
+
+export const RELEASES_WITH_REGISTRIES: readonly Release[] = [FOURTH_RELEASE, ...RELEASES_WITH_DRAIN];
 
 export const RELEASES_WITHOUT_REGISTRIES: readonly Release[] = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE];
 
