@@ -168,12 +168,21 @@ describe('a running suspicion', () => {
 
 	it.each<[string, (suspicion: Suspicion) => void, number]>([
 		['a cut', (suspicion) => suspicion.unhasten(), 31_000],
-		['a stall of its node', (suspicion) => suspicion.delay(200), 31_200],
 		['a renewal', (suspicion) => suspicion.renew(1_050), 31_050],
 	])('returns to its normal timeout after %s', (_, change, deadAt) => {
 		const suspicion = new Suspicion(7, 'first', 1_000, 10, config);
 		suspicion.hasten(1_000, 100, DISCONNECTED);
 		change(suspicion);
 		expect([suspicion.deadAt, suspicion.refusal]).toEqual([deadAt, undefined]);
+	});
+
+	it('is delayed by a stall of its node, with its hastened death and the pings before that', () => {
+		const suspicion = new Suspicion(7, 'first', 1_000, 10, config);
+		suspicion.hasten(1_000, 100, DISCONNECTED);
+		const pingAt = suspicion.nextAt;
+		suspicion.delay(200);
+		expect([suspicion.nextAt, suspicion.deadAt]).toEqual([pingAt + 200, 1_300]);
+		suspicion.unhasten();
+		expect(suspicion.deadAt).toBe(31_200);
 	});
 });

@@ -137,7 +137,8 @@ export class Suspicion {
 	/** Extends the timeout after a stall, during which a refutation may have been missed (X9: stalls). */
 	delay(lateMs: number): void {
 		this.startedAt += lateMs;
-		this.unhasten();
+		this.#hastenedTo += lateMs;
+		this.#hastenedPings = this.#hastenedPings.map((at) => at + lateMs);
 	}
 
 	/** Starts the timeout again. */
