@@ -95,6 +95,8 @@ describe('Socket.IO', () => {
 				const [late] = await startNodes(cluster, ['late'], patient);
 				const [a] = await startChats(cluster, ['a'], patient);
 				expect(await online(a.io)).toBe('a');
+				// A reply that the partition leaves without its acknowledgement would count as dropped.
+				await cluster.until(() => late.status.sizes.queuedBytes === 0);
 				cluster.partition('a', 'late');
 				await chatOn(late);
 				await cluster.sleep(8_000);

@@ -1,27 +1,32 @@
 // Decides when a channel acknowledges what it has received. Every batch does, so the question is when to send an empty one.
 
+import type { Instant } from '../../swim/index.ts';
 import { type Batch, BatchFlag } from '../../wire/index.ts';
 
 /** This much data is acknowledged without delay. */
 export const ACK_BYTES = 65_000;
+/** After such a pause, a message is unlikely to share its acknowledgement, and waiting costs both sides a timer. */
+const QUIET_MS = 50;
 
 export class Acknowledgements {
 	/** Whether the next flush sends a batch even without data. */
 	isDue = false;
 	/** A packet is acknowledged by packet, because its sender may have lost the link that this side still has. */
 	isDueByPacket = false;
-	/** Whether the peer waits for the acknowledgement of its messages. If not, the next tick sends it. */
-	isAwaited = true;
+	/** Whether messages are acknowledged at once, because the peer waits or they are rare. If not, the next tick does it. */
+	isPrompt = true;
 	/** The read position that the peer knows. */
 	#reported: number;
+	#receivedAt: Instant = Number.NEGATIVE_INFINITY;
 
 	constructor(read: number) {
 		this.#reported = read;
 	}
 
-	noteReceived({ flags, data }: Batch, isPacket: boolean): void {
+	noteReceived({ flags, data }: Batch, isPacket: boolean, now: Instant): void {
 		if (data.length === 0 && (flags & BatchFlag.poll) === 0) return;
-		this.isAwaited = (flags & BatchFlag.unhurried) === 0;
+		this.isPrompt = (flags & BatchFlag.unhurried) === 0 || now - this.#receivedAt >= QUIET_MS;
+		this.#receivedAt = now;
 		this.isDueByPacket ||= isPacket;
 	}
 

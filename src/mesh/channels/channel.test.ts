@@ -15,7 +15,7 @@ it.each([
 	const rejected = new Set<string>();
 	const port = { name: 'a', countRejected: (code: string) => rejected.add(code) };
 	const inbox = Object.assign(new Inbox(), { bytes: ofOthers });
-	const host = { port, inbox, time: 0, wake: () => undefined } as unknown as ChannelHost;
+	const host = { port, inbox, time: 0, clock: { now: () => 0 }, wake: () => undefined } as unknown as ChannelHost;
 	const channel = new Channel(host, { name: 'b', processId: 7, sendFrom: 0, receiveFrom: [0, 0] as const } as Remote);
 	for (let offset = 0; offset < 2 * CHANNEL_LIMITS.receiveBytes; offset += data.length)
 		channel.receive({ flags: 0, from: 7, to: 1, read: 0, delivered: 0, oldest: 0, offset, data });

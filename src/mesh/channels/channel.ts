@@ -22,15 +22,12 @@ import { Path } from './path.ts';
 import { ReceiveQueue } from './receive-queue.ts';
 import type { Remote, Traffic } from './remote.ts';
 import { SendQueue } from './send-queue.ts';
+import { timeoutsOf } from './timeouts.ts';
 
 /** A channel with this id sends no data. It queues records while it requests the member's process id. */
 export const UNKNOWN_PROCESS = 0;
 /** After a stall this long, queued records are dropped: older recipients may no longer recognize them as duplicates. */
 export const STALL_MS_MAX = 60_000;
-/** At least two round trips. */
-const RETRANSMIT_MS = 200;
-/** A link that is silent for this long while a response is due is replaced. At least four round trips. */
-const SILENT_MS = 1_000;
 /** Less data than this is not worth a system call of its own. */
 const GATHER_BYTES = 16_384;
 /** Requests wait while this much of their sender's replies is queued. */
@@ -182,7 +179,7 @@ export class Channel implements LinkOwner {
 		if (incoming.skipTo(batch.oldest) && this.#hasReceived && !this.hasFlowControl) this.#host.skipped(this);
 		this.#hasReceived = true;
 		if (batch.data.length > 0) this.#store(batch, link);
-		this.acks.noteReceived(batch, !link);
+		this.acks.noteReceived(batch, !link, this.#host.clock.now());
 		// Traffic on a second link does not show that the carrier works.
 		if (link && (hasProgress || link === this.#carrier)) this.#linkSilentMs = 0;
 		if (link && batch.flags & BatchFlag.poll) this.signal(link, 0);
@@ -246,12 +243,12 @@ export class Channel implements LinkOwner {
 		const isWaiting = outgoing.bytes > 0;
 		this.#waitedMs = isWaiting ? this.#waitedMs + elapsedMs : 0;
 		this.#linkSilentMs = this.#isOpening || (isWaiting && this.#carrier) ? this.#linkSilentMs + elapsedMs : 0;
-		const rttMs = route?.rttMs ?? 0;
-		if (this.#linkSilentMs >= Math.max(SILENT_MS, 4 * rttMs)) {
+		const { retransmitMs, silentMs } = timeoutsOf(route?.rttMs ?? 0, this.#carrier ? [] : this.links);
+		if (this.#linkSilentMs >= silentMs) {
 			if (this.#carrier) this.#path.noteSilentLink(this.#host.clock.now());
 			this.#resetLinks();
 		}
-		if (this.#waitedMs >= Math.max(RETRANSMIT_MS, 2 * rttMs)) this.#timeout();
+		if (this.#waitedMs >= retransmitMs) this.#timeout();
 	}
 
 	/** Gives up all outgoing records. The positions stay, because a member that was declared dead can return. */

@@ -39,6 +39,8 @@ export interface Link {
 	readonly owner: LinkOwner;
 	readonly codec: LinkCodec;
 	readonly isDialed: boolean;
+	/** Whether the peer's host has completed the TCP handshake, which does not need its process. */
+	isConnected: boolean;
 	/** Whether a batch has arrived on it. A hello alone could be a replay. */
 	isEstablished: boolean;
 	usedAt: Instant;
@@ -104,7 +106,8 @@ export class Links {
 	input(input: Exclude<NetworkInput, { type: 'packet' }>): void {
 		const link = this.#links.get(input.stream)!;
 		if (input.type === 'data') this.#read(link, input.bytes);
-		else if (input.type !== 'connected') this.close(link, input.type === 'end' ? 'end' : 'reset');
+		else if (input.type === 'connected') link.isConnected = true;
+		else this.close(link, input.type === 'end' ? 'end' : 'reset');
 	}
 
 	close(link: Link, type: 'end' | 'reset'): void {
@@ -143,7 +146,9 @@ export class Links {
 			nonce,
 			peerNonce,
 		);
-		const link = { stream, owner, codec, isDialed: !peerNonce, isEstablished: false, usedAt: runtime.clock.now() };
+		const isDialed = !peerNonce;
+		const usedAt = runtime.clock.now();
+		const link = { stream, owner, codec, isDialed, isConnected: !isDialed, isEstablished: false, usedAt };
 		this.#links.set(stream, link);
 		owner.links = [...owner.links, link];
 		owner.wake();
