@@ -1,10 +1,11 @@
 // The faults that long-lived clusters see. Each one strikes a process, lasts for a random time, and ends.
 
 import type { LinkOptions } from '../../src/testing/index.ts';
+import { perhapsBusy } from './busy.ts';
 import { type Instance, type NodeWorld, SEED_NAMES } from './world.ts';
 
-/** `busy` holds the names that a fault is acting on. */
-type Fault = (world: NodeWorld, target: Instance, busy: Set<string>) => Promise<unknown>;
+/** `struck` holds the names that a fault is acting on. */
+type Fault = (world: NodeWorld, target: Instance, struck: Set<string>) => Promise<unknown>;
 
 const DURATIONS_MS = [0, 3, 40, 300, 1_500, 4_000, 9_000];
 
@@ -56,11 +57,11 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 	async connectionReset({ cluster, running }, { name }) {
 		cluster.link(name, namesOf(running), { tcp: 'reset' })();
 	},
-	async massCrash(world, target, busy) {
-		const others = namesOf(world.running).filter((name) => !busy.has(name) && world.chance(0.4));
-		for (const name of others) busy.add(name);
+	async massCrash(world, target, struck) {
+		const others = namesOf(world.running).filter((name) => !struck.has(name) && world.chance(0.4));
+		for (const name of others) struck.add(name);
 		await Promise.all([target.name, ...others].map((name) => restart(world, name, () => world.cluster.kill(name))));
-		for (const name of others) busy.delete(name);
+		for (const name of others) struck.delete(name);
 	},
 	// Long enough for it to become degraded.
 	async lossyMember(world, { name }) {
@@ -71,23 +72,23 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 	},
 };
 
-/** Runs overlapping faults, at most one on each name at a time, and resolves when all have ended. */
+/** Runs overlapping faults, at most one on each name at a time and perhaps on busy processes, until all have ended. */
 export async function runHistory(world: NodeWorld): Promise<void> {
-	const busy = new Set<string>();
+	const struck = new Set<string>();
 	const faults = Object.entries(FAULTS);
 	for (const [kind, fault] of world.areas.flatMap((area) => Object.entries(area.faults ?? {})))
 		faults.push([kind, (_, target) => fault(target)]);
 	const strike = async (): Promise<void> => {
 		await world.cluster.sleep(world.below(4_000));
-		const target = world.pick(world.running.filter(({ name }) => !busy.has(name)));
+		const target = world.pick(world.running.filter(({ name }) => !struck.has(name)));
 		if (!target) return;
 		const [kind, fault] = world.pick(faults);
 		world.cluster.log(`fault ${kind} on ${target.id}`);
-		busy.add(target.name);
-		await fault(world, target, busy);
-		busy.delete(target.name);
+		struck.add(target.name);
+		await fault(world, target, struck);
+		struck.delete(target.name);
 	};
-	await Promise.all(Array.from({ length: 2 + world.below(6) }, strike));
+	await perhapsBusy(world, () => Promise.all(Array.from({ length: 2 + world.below(6) }, strike)));
 }
 
 /** Replaces hundreds of pods, each with a new name and address, and then partitions the cluster. */

@@ -5,8 +5,10 @@
 // `--missed` selects those in which a sender leaves or crashes while a recipient is away, or has a rival for its name.
 // `--drain` selects those in which members drain, in a rollout or during faults.
 // `--rate-limits` selects those of a rate limit, each with one event.
+// `--busy` selects those of a service whose processes are busy; a third of most other histories have busy processes too.
 
 import { parseArgs } from 'node:util';
+import { runBusySeed } from './busy-seed.ts';
 import { runDrainSeed } from './drain-seed.ts';
 import { runHeavySeed } from './heavy-seed.ts';
 import { runJobSeed } from './job-seed.ts';
@@ -21,6 +23,7 @@ const { values } = parseArgs({
 		from: { type: 'string', default: '1' },
 		count: { type: 'string', default: '200' },
 		seed: { type: 'string' },
+		busy: { type: 'boolean' },
 		jobs: { type: 'boolean' },
 		schedules: { type: 'boolean' },
 		registries: { type: 'boolean' },
@@ -36,6 +39,7 @@ const count = values.seed === undefined ? Number(values.count) : 1;
 if (!Number.isInteger(first) || !(count >= 1)) throw new RangeError('--from, --count and --seed take whole numbers');
 
 const SEARCHES = {
+	busy: runBusySeed,
 	drain: runDrainSeed,
 	'rate-limits': runRateLimitSeed,
 	heavy: runHeavySeed,
