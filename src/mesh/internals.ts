@@ -9,6 +9,7 @@ import type { ReadinessWatch } from './membership/readiness.ts';
 import type { Messages } from './messages/messages.ts';
 import type { MissedEvents } from './messages/missed-events.ts';
 import { ReceivedMessage } from './messages/received-message.ts';
+import type { Registries } from './registries/registries.ts';
 import type { Scope } from './runtime/scope.ts';
 
 export interface NodeInternals {
@@ -17,6 +18,7 @@ export interface NodeInternals {
 	readonly missed: Pick<MissedEvents, 'emit'>;
 	readonly machine: Pick<Memberlist, 'members' | 'membersRevision'>;
 	readonly readiness: Pick<ReadinessWatch, 'isJoining' | 'isMember'>;
+	readonly registries: Pick<Registries, 'copyOf'>;
 	readonly status: Pick<NodeStatus, 'rateLimits'>;
 }
 

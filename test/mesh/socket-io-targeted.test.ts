@@ -222,6 +222,24 @@ describe('a server whose new room does not reach the sender', () => {
 	);
 
 	it(
+		'emits missed if the sender has forgotten the time of the event, because it has had many other rooms since',
+		simulated(async (cluster) => {
+			const [a, b, c] = await omit(cluster, 1_000);
+			const rooms = Array.from({ length: 21 }, (_, index) => `${index}`.padEnd(99_990));
+			for (const room of [...rooms, ...rooms.map((each) => `${each}+`)]) {
+				b.socket.join(room);
+				await cluster.sleep(10);
+				a.io.to(room).emit('other');
+				b.socket.leave(room);
+				await cluster.sleep(30);
+			}
+			cluster.heal();
+			await cluster.sleep(10_000);
+			expect(c.missed).toEqual(['a']);
+		}),
+	);
+
+	it(
 		'emits missed if the version of the sender is older than all that it remembers',
 		simulated(async (cluster) => {
 			const [, , c] = await omit(cluster, 1_000);
@@ -268,6 +286,41 @@ describe('a server whose new room does not reach the sender', () => {
 			cluster.heal();
 			await cluster.sleep(10_000);
 			expect([c.events, c.missed]).toEqual([[], ['a']]);
+		}),
+	);
+});
+
+describe('a stall of 1.2 s', () => {
+	/** All servers create rooms and emit to `room` ten times a second, and a is paused meanwhile. */
+	async function stall(cluster: TestCluster, room: string, during: (chats: Four) => void): Promise<Four> {
+		const chats = await startFour(cluster);
+		for (let step = 0; step < 40; step++) {
+			if (step === 10) cluster.pause('a');
+			if (step === 11) during(chats);
+			if (step === 22) cluster.resume('a');
+			for (const { socket, io } of step >= 10 && step < 22 ? chats.slice(1) : chats) {
+				socket.join(`${socket.id} ${step}`);
+				io.to(room).emit('event');
+			}
+			await cluster.sleep(100);
+		}
+		return chats;
+	}
+
+	it(
+		'causes no missed if the new rooms had no events',
+		simulated(async (cluster) => {
+			const chats = await stall(cluster, 'red', () => undefined);
+			expect(chats.map(({ missed }) => missed)).toEqual([[], [], [], []]);
+			expect(chats[1].events).toHaveLength(4 * 40 - 12);
+		}),
+	);
+
+	it(
+		'causes missed only on the server that has joined the room of the events',
+		simulated(async (cluster) => {
+			const chats = await stall(cluster, 'red', ([, , c]) => c.socket.join('red'));
+			expect(chats.map(({ missed }) => missed)).toEqual([[], [], ['a'], []]);
 		}),
 	);
 });

@@ -47,6 +47,11 @@ export class Registries {
 		return registry;
 	}
 
+	/** Identifies the copy of a member's entries. Each snapshot starts a new one, and can skip changes. */
+	copyOf(name: string, member: string): object | undefined {
+		return this.#byName.get(name)?.peers.get(member)?.listed;
+	}
+
 	/** Called during a step, so entries are removed before the listeners of the event run. */
 	note(event: MeshEvent): void {
 		if (event.type === 'refuted') this.#setHasName(true);
