@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { type ClientRequest, type IncomingMessage, request as overHttp } from 'node:http';
 import { request as overHttps } from 'node:https';
+import { dialing, portOf } from '../../src/net/index.ts';
 import { FlightError, type FlightErrorCode, STATUS_NAMES } from '../../src/serve/actions/index.ts';
 import { type ClientTls, expectedName, type FlightClient, withTlsTrouble } from '../../src/serve/flight/index.ts';
 
@@ -68,6 +69,7 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 				'sec-fetch-site': 'none',
 				...(token !== undefined && { authorization: `Bearer ${token}` }),
 			},
+			...dialing(portOf(url)),
 			...(signal && { signal }),
 			...(ca && { ca }),
 			...(cert && key && { cert, key }),

@@ -1,24 +1,13 @@
 // Resolves the host of the health check, so that the check does not depend on DNS once the name is known.
 
 import type { LookupAddress } from 'node:dns';
-import { lookup } from 'node:dns/promises';
-
-const LOOPBACK: readonly LookupAddress[] = [
-	{ address: '127.0.0.1', family: 4 },
-	{ address: '::1', family: 6 },
-];
-
-export type Addresses = (host: string) => Promise<readonly LookupAddress[]>;
-
-export function isLocalhost(host: string): boolean {
-	return /^localhost\.?$/i.test(host);
-}
+import { type Addresses, addressesOf, isLocalhost } from '../../src/net/index.ts';
 
 /**
  * Returns the last answer at once, and refreshes it in the background. Node.js runs two lookups at a time, so during a
  * DNS outage even a name in the hosts file waits behind the seeds.
  */
-export function rememberedAddresses(resolve: Addresses = (host) => lookup(host, { all: true })): Addresses {
+export function rememberedAddresses(resolve: Addresses = addressesOf): Addresses {
 	const known = new Map<string, readonly LookupAddress[]>();
 	const running = new Map<string, ReturnType<Addresses>>();
 	const refresh = (host: string): ReturnType<Addresses> => {
@@ -32,7 +21,7 @@ export function rememberedAddresses(resolve: Addresses = (host) => lookup(host, 
 		return answer;
 	};
 	return async (host) => {
-		if (isLocalhost(host)) return LOOPBACK;
+		if (isLocalhost(host)) return addressesOf(host);
 		const answer = running.get(host) ?? refresh(host);
 		return known.get(host) ?? answer;
 	};

@@ -2,11 +2,11 @@
 
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
-import { connect, type LookupFunction, type TcpSocketConnectOpts } from 'node:net';
+import { connect } from 'node:net';
+import { type Addresses, type Dialing, dialing, portOf } from '../../src/net/index.ts';
 import { VERSION } from '../../src/serve/process/index.ts';
 import { type CheckFailure, checkFailureText } from '../../src/status/index.ts';
 import type { HostPort } from '../config/index.ts';
-import { type Addresses, isLocalhost } from './addresses.ts';
 
 /** A URL or a TCP address. */
 export type Target = string | HostPort;
@@ -29,7 +29,6 @@ interface Response {
 type Outcome = Response | CheckResult;
 type Report = (outcome: Outcome) => void;
 type Connection = NodeJS.EventEmitter & { destroy(): void };
-type Dialing = Pick<TcpSocketConnectOpts, 'lookup' | 'autoSelectFamily' | 'autoSelectFamilyAttemptTimeout'>;
 
 const SHORTAGES: readonly (string | undefined)[] = ['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS'];
 const REDIRECTS = [301, 302, 303, 307, 308];
@@ -71,18 +70,11 @@ function attempt(target: Target, { timeoutMs, signal, addresses }: CheckOptions)
 	return new Promise((resolve) => {
 		const host = hostOf(target);
 		let isResolving = false;
-		const lookup: LookupFunction = (name, _, done) => {
+		const options = dialing(typeof target === 'string' ? portOf(new URL(target)) : target.port, (name) => {
 			isResolving = true;
-			const answer = addresses(name).finally(() => (isResolving = false));
-			answer.then(
-				(found) => done(null, [...found]),
-				(error) => done(error, []),
-			);
-		};
-		// Loopback refuses at once. After a stall of the agent, a short attempt would give up the right address.
-		const patience = isLocalhost(host) && { autoSelectFamilyAttemptTimeout: 2 ** 31 - 1 };
-		const dialing: Dialing = { lookup, autoSelectFamily: true, ...patience };
-		const connection = typeof target === 'string' ? request(target, dialing, resolve) : open(target, dialing, resolve);
+			return addresses(name).finally(() => (isResolving = false));
+		});
+		const connection = typeof target === 'string' ? request(target, options, resolve) : open(target, options, resolve);
 		const cancel = (): void => {
 			resolve(isResolving ? failed('error', `the lookup of ${host} timed out`) : failed('timeout'));
 			connection.destroy();
@@ -100,9 +92,9 @@ function attempt(target: Target, { timeoutMs, signal, addresses }: CheckOptions)
 }
 
 /** As in a Kubernetes probe, the certificate is not verified: it rarely names localhost, and nothing secret is sent. */
-function request(url: string, dialing: Dialing, report: Report): Connection {
+function request(url: string, dial: Dialing, report: Report): Connection {
 	const get = /^https/i.test(url) ? httpsGet : httpGet;
-	const options = { ...dialing, headers: HEADERS, agent: false, rejectUnauthorized: false, insecureHTTPParser: true };
+	const options = { ...dial, headers: HEADERS, agent: false, rejectUnauthorized: false, insecureHTTPParser: true };
 	const sent = get(url, options, (response) => {
 		report({ status: response.statusCode ?? 0, location: response.headers.location });
 		// Closing before the end of the body would cause an error in the log of the service.
@@ -117,8 +109,8 @@ function request(url: string, dialing: Dialing, report: Report): Connection {
 	});
 }
 
-function open({ host, port }: HostPort, dialing: Dialing, report: Report): Connection {
-	const socket = connect({ ...dialing, host, port }, () => {
+function open({ host, port }: HostPort, dial: Dialing, report: Report): Connection {
+	const socket = connect({ ...dial, host, port }, () => {
 		report('passed');
 		socket.resume().end();
 	});

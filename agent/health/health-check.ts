@@ -3,10 +3,11 @@
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MeshError } from '../../src/mesh/index.ts';
+import type { Addresses } from '../../src/net/index.ts';
 import { type AgentConfig, formatHostPort } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';
 import type { LogLevel } from '../daemon/log-record.ts';
-import { type Addresses, rememberedAddresses } from './addresses.ts';
+import { rememberedAddresses } from './addresses.ts';
 import type { AnnouncedTags, CheckState } from './announced-tags.ts';
 import { check, hostOf, type Target } from './check.ts';
 

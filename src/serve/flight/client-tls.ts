@@ -3,6 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { type ConnectionOptions, checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
+import { dialing } from '../../net/index.ts';
 import { FlightError, TLS_TROUBLES, type TlsTrouble } from '../actions/index.ts';
 import { endpointOf } from './endpoint.ts';
 
@@ -78,7 +79,8 @@ async function troubleOf({ address, tls, connected, error }: FailedConnection): 
 /** A server that uses TLS closes the connection of a plain client without a reason. */
 function speaksTls(address: string): Promise<boolean> {
 	// Nothing is sent over this connection, so the certificate does not matter.
-	const socket = connect({ ...endpointOf(address), rejectUnauthorized: false, timeout: PROBE_MS });
+	const endpoint = endpointOf(address);
+	const socket = connect({ ...endpoint, ...dialing(endpoint.port), rejectUnauthorized: false, timeout: PROBE_MS });
 	return new Promise<boolean>((resolve) => {
 		socket
 			.once('secureConnect', () => resolve(true))

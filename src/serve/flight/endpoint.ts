@@ -1,7 +1,5 @@
 // The address of a status API, and the source address for connections to it.
 
-import type { LookupAddress } from 'node:dns';
-import type { LookupFunction } from 'node:net';
 import { isLoopback, isOwnHost } from '../../net/index.ts';
 
 export interface Endpoint {
@@ -13,23 +11,6 @@ export interface Endpoint {
 export function endpointOf(address: string): Endpoint {
 	const { hostname, port } = new URL(`http://${address}`);
 	return { host: hostname.replace(/^\[(.*)\]$/, '$1'), port: Number(port || 80) };
-}
-
-const LOOPBACK: LookupAddress[] = [
-	{ address: '127.0.0.1', family: 4 },
-	{ address: '::1', family: 6 },
-];
-
-/**
- * Resolves `localhost` to both loopback addresses (RFC 6761 §6.3), because a host without IPv4 may not resolve it.
- * `undefined`: the system resolves the name.
- */
-export function localLookup({ host }: Endpoint): LookupFunction | undefined {
-	if (host !== 'localhost') return undefined;
-	return (_host, { all }, callback) => {
-		if (all) callback(null, LOOPBACK);
-		else callback(null, '127.0.0.1', 4);
-	};
 }
 
 /**

@@ -9,9 +9,10 @@ import {
 	type IncomingHttpHeaders,
 } from 'node:http2';
 import type { TcpNetConnectOpts } from 'node:net';
+import { dialing } from '../../net/index.ts';
 import { FlightError, type FlightErrorCode, STATUS_NAMES } from '../actions/index.ts';
 import { type ClientTls, expectedName, withTlsTrouble } from './client-tls.ts';
-import { endpointOf, localLookup, localSource } from './endpoint.ts';
+import { endpointOf, localSource } from './endpoint.ts';
 
 export interface GrpcCallOptions {
 	/** Timeout of the whole call including the connection; for streams, until the response headers. */
@@ -97,9 +98,9 @@ export class GrpcConnection {
 function openSession(address: string, tls: ClientTls | undefined): ClientHttp2Session {
 	// http2 passes all options on to the socket, although its types do not say so.
 	const endpoint = endpointOf(address);
-	const source: ClientSessionOptions & Pick<TcpNetConnectOpts, 'localAddress' | 'lookup'> = {
+	const source: ClientSessionOptions & Pick<TcpNetConnectOpts, 'localAddress'> = {
 		localAddress: localSource(endpoint),
-		lookup: localLookup(endpoint),
+		...dialing(endpoint.port),
 	};
 	if (!tls) return connect(`http://${address}`, source);
 	const { ca, cert, key, serverName } = tls;

@@ -1,0 +1,71 @@
+// Connects to a name with several addresses, also while this process stalls.
+// Node.js gives up an address after 250 ms without looking whether it has connected, so it is never left to decide that.
+
+import type { LookupAddress } from 'node:dns';
+import { lookup } from 'node:dns/promises';
+import { connect, type TcpSocketConnectOpts } from 'node:net';
+import { setImmediate } from '../timers/index.ts';
+import { isLoopback } from './interfaces.ts';
+
+export type Dialing = Pick<TcpSocketConnectOpts, 'lookup' | 'autoSelectFamily' | 'autoSelectFamilyAttemptTimeout'>;
+
+export type Addresses = (host: string) => Promise<readonly LookupAddress[]>;
+
+/** The default of Node.js, after RFC 8305. */
+const ATTEMPT_MS = 250;
+const NO_TIMEOUT_MS = 2 ** 31 - 1;
+const LOOPBACK: readonly LookupAddress[] = [
+	{ address: '127.0.0.1', family: 4 },
+	{ address: '::1', family: 6 },
+];
+
+export function isLocalhost(host: string): boolean {
+	return /^localhost\.?$/i.test(host);
+}
+
+/** `localhost` has both loopback addresses (RFC 6761 §6.3), because a host without IPv4 may not resolve it. */
+export async function addressesOf(host: string): Promise<readonly LookupAddress[]> {
+	return isLocalhost(host) ? LOOPBACK : lookup(host, { all: true });
+}
+
+export function portOf({ port, protocol }: URL): number {
+	return Number(port || (protocol === 'https:' ? 443 : 80));
+}
+
+/** The options for `net.connect`, and for the clients that pass them on to it. */
+export function dialing(port: number, addresses: Addresses = addressesOf): Dialing {
+	return {
+		autoSelectFamily: true,
+		autoSelectFamilyAttemptTimeout: NO_TIMEOUT_MS,
+		lookup(host, { all }, done) {
+			addresses(host)
+				.then((found) => withoutSilent(found, port))
+				.then(
+					(kept) => (all ? done(null, kept) : done(null, kept[0]!.address, kept[0]!.family)),
+					(error) => done(error, []),
+				);
+		},
+	};
+}
+
+/** The first address that accepts a connection, or else those that can fail without delaying another one. */
+async function withoutSilent(addresses: readonly LookupAddress[], port: number): Promise<LookupAddress[]> {
+	const kept: LookupAddress[] = [];
+	for (const each of addresses) {
+		const needsNoTrial = each === addresses.at(-1) || isLoopback(each.address);
+		const result = needsNoTrial ? undefined : await attempt(each.address, port);
+		if (result === 'accepted') return [each];
+		if (result !== 'silent') kept.push(each);
+	}
+	return kept;
+}
+
+function attempt(host: string, port: number): Promise<'accepted' | 'failed' | 'silent'> {
+	const socket = connect({ host, port, timeout: ATTEMPT_MS });
+	return new Promise<'accepted' | 'failed' | 'silent'>((resolve) => {
+		socket.on('connect', () => resolve('accepted'));
+		socket.on('error', () => resolve('failed'));
+		// After a stall, timers run before the sockets are read.
+		socket.on('timeout', () => setImmediate(resolve, 'silent'));
+	}).finally(() => socket.destroy());
+}
