@@ -112,7 +112,7 @@ export type { TopicCounts, TopicsStatus } from './topic-status.ts';
 export type { OtherView, ViewsSummary } from './views.ts';
 export type { Asked } from './why/asked.ts';
 export { LIKELY_CODES, type LikelyCode, type NextStep } from './why/causes/likely.ts';
-export { SELF_CODES, type SelfCode } from './why/causes/self.ts';
+export { busyText, SELF_CODES, type SelfCode } from './why/causes/self.ts';
 export { Evidence, type EvidenceView } from './why/evidence.ts';
 export { accuserOf, type ExplainContext, explainWhy } from './why/explain.ts';
 export { ignored, REFUSAL, refusalOf } from './why/ignored.ts';

@@ -28,7 +28,8 @@ export interface NodeStatusParts {
 		| 'rttMs'
 		| 'self'
 		| 'sizes'
-	>;
+	> &
+		Pick<StatusSource, 'lateMs'>;
 	now(): Instant;
 	wallMs(instant: Instant): number;
 	/** Lets views subscribe to events; absent in a replay. */
@@ -149,6 +150,9 @@ export class NodeStatus {
 			},
 			get sizes() {
 				return machine.sizes;
+			},
+			get lateMs() {
+				return machine.lateMs;
 			},
 			get oldestUpdateMs() {
 				return machine.oldestUpdateMs;

@@ -46,6 +46,8 @@ export interface StatusSource {
 	readonly unreachable?: UnreachableAddress | undefined;
 	/** @internal Since when the memberlist peers have not listed this node, while it is starting. */
 	readonly unlistedSince?: Instant | undefined;
+	/** @internal How late the timers of this process are while it is busy; otherwise 0. */
+	readonly lateMs?: number | undefined;
 	/** The jobs of `own` and `schedule`; undefined if the node has never registered one. */
 	readonly jobs?: readonly JobStatus[] | undefined;
 	/** The totals of all schedules, including stopped ones; undefined if the node has never registered one. */

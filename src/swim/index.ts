@@ -101,6 +101,7 @@ export {
 } from './state/identity.ts';
 export { KnownMembers } from './state/known-members.ts';
 export type { RefusedSource, RejectedSource } from './state/source-limiter.ts';
+export { isUsualStall, type Stall } from './state/stalls.ts';
 export { pushPullIntervalMs } from './streams/push-pull.ts';
 export { ignoredOptions, rejectUnknownOptions } from './unknown-options.ts';
 export { EXTENSION_TAG, EXTENSION_VERSION, RULES_VERSION, supports } from './versions.ts';

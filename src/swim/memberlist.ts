@@ -172,6 +172,11 @@ export class Memberlist {
 		return this.#context.distances.longestMs;
 	}
 
+	/** @internal How late its timers are while the process is busy; otherwise 0. */
+	get lateMs(): number {
+		return this.#components.stalls.lateMs;
+	}
+
 	/** The configuration, with defaults filled in. */
 	get config(): Config {
 		return this.#context.config;

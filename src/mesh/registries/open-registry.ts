@@ -151,7 +151,7 @@ export class OpenRegistry implements Registry {
 		for (const peer of overdue) peer.warnAt = Number.POSITIVE_INFINITY;
 		const names = overdue.length > 1 ? `${member} and ${overdue.length - 1} more` : member;
 		const problem = `${subject} has been unsynced with ${names} for ${PATIENCE_MS / 1_000} s, so entries may be stale`;
-		scope.warn('MESH_REGISTRY_UNSYNCED', `${problem}; check the network between them with longbow-mesh doctor`);
+		scope.warn('MESH_REGISTRY_UNSYNCED', `${problem}; check for stalls and network faults with longbow-mesh doctor`);
 	}
 
 	#contentOf(method: string, key: string, value: unknown): string {

@@ -75,7 +75,7 @@ const JOB_ADVICE: Partial<Record<NonNullable<JobStatus['reason']>, string>> = {
 	'not-ready': 'see mesh.readiness',
 	'hand-over': 'give its I/O a timeout, and return promptly when the signal aborts',
 	overrun: 'give its I/O a timeout, or use a longer period',
-	votes: 'check the network between this node and the other members',
+	votes: 'check this node and the other members for stalls, and then the network between them',
 	unconfirmed: 'check whether that member is reachable, and whether it keeps restarting',
 	clock: 'synchronize the clocks',
 	retry: FIX_THE_ERROR,
@@ -106,7 +106,7 @@ type Loss = NonNullable<MessagesStatus['lastLoss']>;
 
 const LOSSES: Readonly<Record<Loss['reason'], readonly [cause: string, advice: string]>> = {
 	'queue-full': ['the send queue was full', 'await publish and send, or make the subscribers faster'],
-	expired: ['the send queue made no progress', 'check the recipient for stalls, and the network to it'],
+	expired: ['the send queue made no progress', 'check both members for stalls, and then the network between them'],
 	'stalled-topic': ['its subscribers did not finish', FIX_THE_SUBSCRIBER],
 	dead: ['the recipient was declared dead', 'find out why the recipient was declared dead'],
 };

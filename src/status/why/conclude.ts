@@ -4,7 +4,7 @@ import type { StatusSource } from '../source.ts';
 import { addressTaken, forgotten, left, moved, nameConflict, rejectedPackets, restarted } from './causes/identity.ts';
 import { conclusion, inspect, type Likely, type Rule } from './causes/likely.ts';
 import { degraded, mtu, outage, path, slowAcks, udpBlocked, zone } from './causes/network.ts';
-import { accuserItself, flapping, hostAnswers, nothing, process, refuted } from './causes/process.ts';
+import { accuserItself, busyObserver, flapping, hostAnswers, nothing, process, refuted } from './causes/process.ts';
 import type { Episode } from './episode.ts';
 
 const RULES: readonly Rule[] = [
@@ -20,6 +20,7 @@ const RULES: readonly Rule[] = [
 	zone,
 	outage,
 	hostAnswers,
+	busyObserver,
 	flapping,
 	accuserItself,
 	slowAcks,

@@ -68,7 +68,7 @@ function stalled(
 	const at = rfc3339(source.wallMs(worst.at));
 	const times = stalls.length > 1 ? `; ${plural(stalls.length, 'stall')} in 10m` : '';
 	return warn(`this process stalled ${durationText(worst.lateMs)} until ${at}${times} (${rest})`, {
-		why: 'During a stall this node does not suspect other members, but they may suspect it.',
+		why: 'Stalls delay the detection of failures by this node, and other members may suspect it.',
 		try: [CPU],
 		data,
 	});

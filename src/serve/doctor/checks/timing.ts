@@ -1,6 +1,7 @@
 // Check `timing`: compares round-trip times with `ackTimeout`, counts false suspicions, and suggests settings.
 
 import {
+	busyText,
 	durationText,
 	exactDuration,
 	plural,
@@ -36,6 +37,8 @@ export interface Timing {
 	readonly lost: number;
 	/** Whether the timeouts of all longbow-mesh nodes follow the round trip. */
 	readonly adapts: boolean;
+	/** Set if the round trips include delays of this node's own event loop, and then says so. */
+	readonly busy?: string | undefined;
 }
 
 type Periods = Pick<Config, 'ackTimeoutMs' | 'protocolPeriodMs' | 'suspicionTimeoutMs'>;
@@ -48,7 +51,7 @@ export async function checkTiming(context: DoctorContext): Promise<Finding> {
 }
 
 export function judgeTiming(timing: Timing, config: Periods): Finding {
-	const { suspicions, refuted, lost, adapts } = timing;
+	const { suspicions, refuted, lost, adapts, busy } = timing;
 	const rttsMs = timing.rttsMs.toSorted((a, b) => a - b);
 	const p99Ms = quantile(rttsMs, 0.99) ?? 0;
 	const wrong =
@@ -58,7 +61,12 @@ export function judgeTiming(timing: Timing, config: Periods): Finding {
 	const against = `rtt p99 ${rttText(p99Ms)}`;
 	const data = { rttP50Ms: round(quantile(rttsMs, 0.5)), rttP99Ms: round(p99Ms), suspicions, refuted, lost };
 	const configured = `ackTimeout ${durationText(config.ackTimeoutMs)}`;
-	if (p99Ms > NEAR * config.ackTimeoutMs * (adapts ? DISTANCE_MAX : 1)) {
+	const isTooSlow = p99Ms > NEAR * config.ackTimeoutMs * (adapts ? DISTANCE_MAX : 1);
+	if (busy !== undefined && (isTooSlow || refuted >= MANY_SUSPICIONS)) {
+		const why = 'The round trips include that delay, so they say nothing about the network or the timeouts.';
+		return warn(`${busy}; ${against}${wrong}`, { why, try: ['longbow-mesh doctor --only clock'], data });
+	}
+	if (isTooSlow) {
 		const relation = p99Ms > config.ackTimeoutMs ? 'above' : 'close to';
 		return warn(`${against} is ${relation} ${configured}${wrong}`, {
 			why: adapts ? TOO_FAR : FIXED_TIMEOUTS,
@@ -131,6 +139,7 @@ async function measured(context: DoctorContext): Promise<Timing> {
 		suspicions: recent.filter((event) => isStep(event, 'suspect')).length,
 		refuted: recent.filter((event) => isStep(event, 'alive') && event.from === 'suspect').length,
 		adapts: !others.some(hasFixedTimeouts),
+		busy: busyText(source),
 		lost: probes > 0 ? unanswered / probes : 0,
 	};
 }

@@ -17,11 +17,21 @@ import {
 	SLOW_PART,
 	settingStep,
 } from './likely.ts';
+import { busyText, CHECK_LOAD } from './self.ts';
 
 const FLAPS = 3;
 /** A suggested timeout is the slowest ack times this factor, rounded up to `STEP_MS`. */
 const SAFETY_FACTOR = 1.4;
 const STEP_MS = 50;
+
+/** A busy node reads acks late, so what only this node has observed says little about the member. */
+export const busyObserver: Rule = ({ state, probes, accusers, suspected }, source) => {
+	const busy = busyText(source);
+	const isOnlyWitness = accusers.every((name) => name === source.config.name);
+	if (busy === undefined || state !== 'alive' || probes.length === 0 || !isOnlyWitness) return undefined;
+	const text = `Likely ${busy}, so it reads acks late. Check CPU limits and long synchronous work.`;
+	return conclusion(suspected ? 'accuser' : 'slow-acks', text, [CHECK_LOAD]);
+};
 
 export const flapping: Rule = ({ state, recorded, probes }, source) => {
 	const since = recentSince(source);
@@ -37,6 +47,8 @@ export const flapping: Rule = ({ state, recorded, probes }, source) => {
 	const range = acks && `${rttText(acks.fastest)} to ${rttText(acks.slowest)}`;
 	const text = `It flaps: suspected ${suspicions.length} times, every ${every} on average, and refuted each time.`;
 	const toleratedMs = source.members.some(hasFixedTimeouts) ? timeoutMs : DISTANCE_MAX * timeoutMs;
+	const busy = busyText(source);
+	if (busy) return conclusion('flapping', `${text} Likely its process stalls, since ${busy} too.`, [CHECK_LOAD]);
 	// A stall causes one slow ack, a slow path many.
 	if (!acks || acks.typical < SLOW_PART * toleratedMs) {
 		const cause =
@@ -101,8 +113,7 @@ const PROMPT_PERIODS = 4;
 
 export const refuted: Rule = ({ state, suspected, recovered, probes }, source) => {
 	if (state !== 'alive' || !recovered || !suspected) return undefined;
-	const since = probes.find(({ lastAckAt }) => lastAckAt > 0)?.lastAckAt ?? suspected.at;
-	const away = durationText(recovered.at - since);
+	const away = durationText(recovered.at - silentSince(suspected, probes, source));
 	if (recovered.from === 'dead') {
 		const text = `It was unreachable for about ${away}, but is alive: it refuted its death.`;
 		return conclusion('unreachable-for-a-while', text);
@@ -114,6 +125,18 @@ export const refuted: Rule = ({ state, suspected, recovered, probes }, source) =
 	const text = `Likely its process stalled for about ${away}. Check CPU limits and long synchronous work.`;
 	return conclusion('stalled', text);
 };
+
+/** An ack that is older than this many periods at the first sign of a failure does not show when that began. */
+const LAST_ACK_PERIODS = 8;
+
+/** When the silence began that led to the suspicion. Earlier probes can have failed with acks in between. */
+function silentSince(suspected: StateEvent, probes: Episode['probes'], { config }: StatusSource): Instant {
+	const lastAckAt = probes.find(({ at }) => at >= suspected.at)?.lastAckAt ?? 0;
+	const first = probes.find((probe) => probe.lastAckAt === lastAckAt);
+	const firstSignAt = Math.min(suspected.at, first?.sentAt ?? suspected.at);
+	const isRecent = lastAckAt > 0 && firstSignAt - lastAckAt <= LAST_ACK_PERIODS * config.protocolPeriodMs;
+	return isRecent ? Math.min(lastAckAt, firstSignAt) : firstSignAt;
+}
 
 /** The result of a TCP ping, by this node or another, distinguishes an ended process from other failures. */
 export const hostAnswers: Rule = (episode, source) => {
@@ -191,7 +214,18 @@ export const nothing: Rule = ({ state, probes, member }, source) => {
 		const text = `Likely packets were lost: ${probes.length} recent pings to it got no ack, but it was never suspected.`;
 		return conclusion('packets-lost', text);
 	}
+	if (isUnprobed(member, source)) {
+		const text = 'This node cannot tell: it has stalled, and has not finished a probe of that member since.';
+		return conclusion('unknown', text, [CHECK_LOAD]);
+	}
 	const rtt = source.rttMs(member.name);
 	const last = rtt === undefined ? '' : `, the last one in ${rttText(rtt)}`;
 	return conclusion('healthy', `Nothing to explain: it answers every probe${last}.${adaptedText(rtt, source)}`);
 };
+
+/** Whether stalls have discarded the probes of more than two rounds. A round probes each member once. */
+function isUnprobed({ seenAt, changedAt }: Member, source: StatusSource): boolean {
+	const knownAt = Math.max(seenAt, changedAt);
+	const isOverdue = source.now() - knownAt > 2 * source.ring.size * source.config.protocolPeriodMs;
+	return isOverdue && source.evidence.own.some(({ type, at }) => type === 'stall' && at > knownAt);
+}

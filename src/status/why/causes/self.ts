@@ -1,11 +1,11 @@
 // Explains the state of the queried node itself: a name conflict, stalls, poor local health, suspicions.
 
-import { formatAddress, type MeshEvent } from '../../../swim/index.ts';
+import { formatAddress, isUsualStall, type MeshEvent } from '../../../swim/index.ts';
 import { durationText } from '../../format/duration.ts';
 import { plural } from '../../format/units.ts';
 import { healthWord } from '../../json/health.ts';
 import type { StatusSource } from '../../source.ts';
-import { type NextStep, recentSince, settingStep } from './likely.ts';
+import { type NextStep, recentSince, SLOW_PART, settingStep } from './likely.ts';
 
 /** Stable codes for the causes that `why` can report about the local node. */
 export const SELF_CODES = ['self', 'self-overloaded', 'self-name-lost', 'self-name-shared', 'self-doubts'] as const;
@@ -63,17 +63,28 @@ export function recentStalls(source: StatusSource): number[] {
 	return source.evidence.own.flatMap((event) => (event.type === 'stall' && event.at >= since ? [event.lateMs] : []));
 }
 
+export const CHECK_LOAD: NextStep = {
+	command: 'longbow-mesh doctor --only clock',
+	about: 'check the event loop and CPU throttling',
+};
+
+/** Says that this node is or has recently been so busy that its own delays explain slow acks. Otherwise undefined. */
+export function busyText(source: StatusSource): string | undefined {
+	const since = recentSince(source);
+	const stalls = source.evidence.own.filter((event) => event.type === 'stall');
+	const usual = stalls.filter((stall, index) => stall.at >= since && isUsualStall(stall, stalls.slice(0, index)));
+	const lateMs = Math.max(source.lateMs ?? 0, ...usual.map((stall) => stall.lateMs));
+	if (lateMs < SLOW_PART * source.config.ackTimeoutMs) return undefined;
+	return `this node is busy: its event loop has been up to ${durationText(lateMs)} late`;
+}
+
 function overloaded(source: StatusSource): AboutSelf | undefined {
 	const stalls = recentStalls(source);
 	if (stalls.length === 0) return undefined;
 	const times = stalls.length === 1 ? 'once' : `${stalls.length} times`;
 	const longest = durationText(Math.max(...stalls));
 	const text = `It is overloaded: its process stalled ${times} in the last 10 minutes, for up to ${longest}. Check CPU limits and long synchronous work.`;
-	return {
-		code: 'self-overloaded',
-		text,
-		next: [{ command: 'longbow-mesh doctor --only clock', about: 'check the event loop and CPU throttling' }],
-	};
+	return { code: 'self-overloaded', text, next: [CHECK_LOAD] };
 }
 
 const CHECK_NETWORK: NextStep = {
