@@ -4,6 +4,7 @@
 import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { checkNothingIsSilent } from './areas/messages.ts';
+import { perhapsBusy } from './busy.ts';
 import { recover } from './run-seed.ts';
 import { TOPICS, Traffic } from './traffic.ts';
 import { type Instance, NodeWorld } from './world.ts';
@@ -94,7 +95,7 @@ export async function runMissedSeed(seed: number, onTrace?: (trace: readonly str
 		const run = { world, traffic, sender, recipient: world.pick(world.running.filter((each) => each !== sender)) };
 		// Channels that are in use behave differently from new ones.
 		if (world.chance(0.5)) await traffic.send(sender, { method: 'publish', to: '', bytes: world.pick([10, 5_000]) });
-		await loseMessages(run);
+		await perhapsBusy(world, () => loseMessages(run));
 		await rejoin(world);
 		await recover(world);
 		await checkNothingIsSilent(world, traffic);

@@ -44,6 +44,30 @@ for (let change = 1; change <= 200; change++) await mesh.setTags({ change: Strin
 await mesh.leave();
 `;
 
+/** The peer follows each reply with a message. Prints how many callers had continued before their message arrived. */
+const REPLIES = `
+import { createMesh } from 'longbow-mesh';
+
+const options = { bindHost: '127.0.0.1', port: 0 };
+const caller = await createMesh({ ...options, name: 'caller' });
+const peer = await createMesh({ ...options, name: 'peer', seeds: ['127.0.0.1:' + caller.address.port] });
+await Promise.all([caller.ready({ members: 2 }), peer.ready({ members: 2 })]);
+peer.handle('get', (message) => void (message.json() > 0 && peer.send('caller', 'after', message.json() - 1)));
+const continued = new Set();
+const results = [];
+const arrived = new Promise((resolve) =>
+	caller.subscribe('after', (message) => results.push(continued.has(message.json())) === 99 && resolve()),
+);
+const call = async (number) => {
+	await caller.request('peer', 'get', number, { timeoutMs: 60_000 });
+	for (let depth = 0; depth < 20; depth++) await undefined;
+	continued.add(number);
+};
+await Promise.all([arrived, ...Array.from({ length: 100 }, (_, number) => call(number))]);
+console.log(String(results.filter(Boolean).length));
+process.exit();
+`;
+
 describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each) => each.package)))('a service', () => {
 	let installed: InstalledPackage;
 	let mesh: Mesh;
@@ -56,6 +80,16 @@ describe.runIf(hasPackages('the package on Bun and Deno', ...RUNTIMES.map((each)
 		await mesh?.close();
 		installed?.[Symbol.dispose]();
 	});
+
+	it.each(RUNTIMES)(
+		'on $name lets a caller continue before the next message',
+		({ package: directory, program, args }) => {
+			writeFileSync(join(installed.project, 'replies.mjs'), REPLIES);
+			const command = join(repository, 'test/tools/node_modules', directory, program);
+			const options = { cwd: installed.project, encoding: 'utf8', timeout: 60_000 } as const;
+			expect(execFileSync(command, [...args, 'replies.mjs'], options)).toBe('99\n');
+		},
+	);
 
 	it.each(RUNTIMES)('on $name records and rotates a journal', ({ name, package: directory, program, args }) => {
 		const runtime = join(repository, 'test/tools/node_modules', directory, program);

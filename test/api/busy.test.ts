@@ -1,0 +1,9 @@
+// The first seeds of the search with busy processes: two in `npm test`, more in `npm run test:slow`.
+
+import { expect, it } from 'vitest';
+import { seedsOfSuite } from '../support/slow.ts';
+import { runBusySeed } from './busy-seed.ts';
+
+it.each(seedsOfSuite(24, 2))('seed %i breaks no invariant of busy processes', async (seed) => {
+	await expect(runBusySeed(seed)).resolves.toBeUndefined();
+});
