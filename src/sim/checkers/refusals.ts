@@ -6,6 +6,7 @@ import type { SimTime } from '../time-queue.ts';
 import { type CheckerKind, line, type Trial } from './checker.ts';
 import { ConnectionHistory, type Disconnection } from './connection-history.ts';
 import { longestProbeMs, responseMs } from './deadlines.ts';
+import { LateSteps } from './late-steps.ts';
 
 type Death = Extract<MeshEvent, { type: 'state' }>;
 
@@ -14,8 +15,7 @@ interface HostRecord {
 	readonly connections: ConnectionHistory;
 	/** Its refused probes of each member since that last became alive. Probes can overlap. */
 	readonly verdicts: Map<string, readonly Verdict[]>;
-	/** When it last detected a stall, on its own clock. */
-	stalledAt: Instant;
+	readonly steps: LateSteps;
 }
 
 type Records = ReadonlyMap<SimHost, HostRecord>;
@@ -44,8 +44,10 @@ export const refusals: CheckerKind = {
 		const records = new Map<SimHost, HostRecord>();
 
 		function recordOf(host: SimHost): HostRecord {
-			if (!records.has(host))
-				records.set(host, { connections: new ConnectionHistory(host), verdicts: new Map(), stalledAt: 0 });
+			if (!records.has(host)) {
+				const steps = new LateSteps(host, host.clock(cluster.now));
+				records.set(host, { connections: new ConnectionHistory(host), verdicts: new Map(), steps });
+			}
 			return records.get(host)!;
 		}
 
@@ -67,9 +69,8 @@ export const refusals: CheckerKind = {
 
 		return {
 			event(host, event, at) {
-				const record = recordOf(host);
-				const { connections, verdicts } = record;
-				if (event.type === 'stall') record.stalledAt = event.at;
+				const { connections, verdicts, steps } = recordOf(host);
+				steps.note(event.at);
 				if (event.type === 'probe' && event.streamAnswer === 'closed') {
 					const isPair = host.machine.members().filter(isLive).length === 2;
 					const member = host.machine.member(event.member);
@@ -84,7 +85,11 @@ export const refusals: CheckerKind = {
 			stream(host, output, at) {
 				if (output.type === 'open') recordOf(host).connections.dialed(output.stream, formatAddress(output.to), at);
 			},
-			stepped: (host, input, at) => recordOf(host).connections.stepped(input, at),
+			stepped(host, input, at) {
+				const { connections, steps } = recordOf(host);
+				connections.stepped(input, at);
+				steps.note(host.clock(at));
+			},
 		};
 	},
 };
@@ -97,7 +102,7 @@ function unmetConditions(
 	refusedBy: readonly string[],
 ): string[] {
 	const { member, at } = death;
-	const { verdicts, stalledAt } = records.get(host)!;
+	const { verdicts, steps } = records.get(host)!;
 	const address = formatAddress(member.address);
 	const hasResult = (result: 'acceptedAt' | 'refusedAt', name: string, since: SimTime): boolean =>
 		lives.of(name).some((each) => (records.get(each.host)?.connections[result].get(address) ?? -1) >= since);
@@ -110,7 +115,8 @@ function unmetConditions(
 	const verdict = expired.findLast(({ disconnection }) => disconnection) ?? expired.at(-1) ?? all[0];
 	const decidedAt = verdict?.at ?? at;
 	const rttMs = host.machine.longestDistanceMs;
-	const probedAt = cluster.now - graceMs(verdict) - longestProbeMs(config, rttMs) - responseMs(config, rttMs);
+	const waitedMs = graceMs(verdict) + responseMs(config, rttMs) + steps.lateMsSince(decidedAt);
+	const probedAt = cluster.now - waitedMs - longestProbeMs(config, rttMs);
 	const unrefused = refusedBy.filter((name) => !hasResult('refusedAt', name, probedAt));
 	const isOrphan = all.some(({ disconnection }) => disconnection === 'orphaned');
 	const hasListened = refusedBy.some((name) => hasResult('acceptedAt', name, startedAt));
@@ -120,7 +126,7 @@ function unmetConditions(
 		refusedBy.length < 2 && !all.some(({ isPair }) => isPair) ? 'there is no witness' : '',
 		unrefused.length > 0 ? `no connection of ${unrefused.join(', ')} was refused` : '',
 		expired.length === 0 ? `${member.name} had only ${Math.round(at - decidedAt)} ms to refute` : '',
-		stalledAt >= decidedAt ? `${host.name} has stalled since its probe` : '',
+		steps.stalledAt >= decidedAt ? `${host.name} has stalled since its probe` : '',
 		!verdict?.disconnection && isPartitionLikely(host, death, recentMs) ? 'too many other members are missing' : '',
 	].filter((text) => text !== '');
 }

@@ -1,39 +1,32 @@
-// Checks that probes keep their deadlines, and that a stalled process suspects no member for acks that it missed.
+// Checks that probes keep their deadlines, and that a process suspects no member for acks that it missed in a single stall.
 
 import type { Instant, MeshEvent } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
 import { type CheckerKind, line } from './checker.ts';
 import { probeMs } from './deadlines.ts';
+import { LateSteps } from './late-steps.ts';
 
 type FailedProbe = Extract<Extract<MeshEvent, { type: 'state' }>['why'], { code: 'probe-failed' }>;
 
-/** A process's local health changes, late timers and last stall, on its own clock. */
+/** A process's local health changes and late steps, on its own clock. */
 interface HostRecord {
 	readonly health: { readonly at: Instant; readonly to: number }[];
-	/** Its recent late steps, whether it detected them or not. */
-	late: readonly { readonly at: Instant; readonly ms: number }[];
-	/** When its next step is due. */
-	dueAt: Instant;
-	/** When it last detected a stall. */
-	stalledAt: Instant;
+	readonly steps: LateSteps;
 }
-
-const LATE_STEPS_KEPT = 64;
 
 export const stalls: CheckerKind = {
 	name: 'stalls',
 	invariant: 3,
-	holds: 'no suspicion results from a probe that overlapped a stall or outlasted its deadline',
+	holds: 'no suspicion results from a probe that overlapped a single stall or outlasted its deadline',
 	create({ history, promises: { config } }, report) {
 		// Exempt slow processes: their timers are late too, but they keep reading their input.
 		const slow = new Set(history.flatMap((fault) => (fault.type === 'slow' ? [fault.host] : [])));
 		const records = new Map<SimHost, HostRecord>();
 
 		function recordAt(host: SimHost, at: Instant): HostRecord {
-			if (!records.has(host)) records.set(host, { health: [], late: [], dueAt: at, stalledAt: 0 });
+			if (!records.has(host)) records.set(host, { health: [], steps: new LateSteps(host, at) });
 			const past = records.get(host)!;
-			if (at - past.dueAt > 0.01) past.late = [...past.late, { at, ms: at - past.dueAt }].slice(-LATE_STEPS_KEPT);
-			past.dueAt = Math.max(at, host.deadline);
+			past.steps.note(at);
 			return past;
 		}
 
@@ -43,20 +36,18 @@ export const stalls: CheckerKind = {
 			{ sentAt, streamAnswer }: FailedProbe,
 			at: Instant,
 		): string | undefined {
-			const late = past.late.filter((step) => step.at > sentAt + 0.01).map(({ ms }) => ms);
-			if (past.stalledAt > sentAt || Math.max(...late) > config.protocolPeriodMs + 1) return 'overlapped its own stall';
+			if (past.steps.stalledAt > sentAt + 0.01) return 'overlapped its own stall';
 			const before = past.health.findLast((change) => change.at < sentAt)?.to ?? 0;
 			const health = Math.max(before, ...past.health.filter((change) => change.at === sentAt).map(({ to }) => to));
 			const stream = streamAnswer === 'closed' ? 'refused' : streamAnswer;
 			const allowedMs = probeMs(config, { health, rttMs: host.machine.longestDistanceMs, stream });
-			const overMs = at - sentAt - late.reduce((sum, ms) => sum + ms, allowedMs);
+			const overMs = at - sentAt - allowedMs - past.steps.lateMsSince(sentAt);
 			return overMs > 1 ? `outlasted its deadline by ${Math.round(overMs)} ms` : undefined;
 		}
 
 		return {
 			event(host, event) {
 				const past = recordAt(host, event.at);
-				if (event.type === 'stall') past.stalledAt = event.at;
 				if (event.type === 'health') past.health.push({ at: event.at, to: event.to });
 				if (event.type !== 'state' || event.why.code !== 'probe-failed' || slow.has(host.name)) return;
 				const fault = faultOf(host, past, event.why, event.at);

@@ -1,0 +1,37 @@
+// Follows how late the steps of a host are, on its own clock, whether it reports that or not.
+
+import { type Instant, isUsualStall, type Stall } from '../../swim/index.ts';
+import type { SimHost } from '../host.ts';
+
+const STEPS_KEPT = 64;
+/** Less is a rounding error. */
+const LATE_MS = 0.01;
+
+export class LateSteps {
+	/** The end of the last stall that did not continue a series of similar ones. */
+	stalledAt: Instant = 0;
+	readonly #host: SimHost;
+	#steps: readonly Stall[] = [];
+	#stalls: readonly Stall[] = [];
+	#dueAt: Instant;
+
+	constructor(host: SimHost, at: Instant) {
+		this.#host = host;
+		this.#dueAt = at;
+	}
+
+	/** Called for each step and each event of the host. */
+	note(at: Instant): void {
+		const step = { at, lateMs: at - this.#dueAt };
+		this.#dueAt = Math.max(at, this.#host.deadline);
+		if (step.lateMs > LATE_MS) this.#steps = [...this.#steps, step].slice(-STEPS_KEPT);
+		if (step.lateMs <= this.#host.machine.config.protocolPeriodMs) return;
+		if (!isUsualStall(step, this.#stalls)) this.stalledAt = at;
+		this.#stalls = [...this.#stalls, step].slice(-STEPS_KEPT);
+	}
+
+	/** The sum of the delays of its recent steps after that time. */
+	lateMsSince(since: Instant): number {
+		return this.#steps.reduce((sum, { at, lateMs }) => (at > since + LATE_MS ? sum + lateMs : sum), 0);
+	}
+}
