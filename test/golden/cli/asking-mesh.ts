@@ -121,7 +121,7 @@ const REPORT: DoctorReport = {
 			id: 'clock',
 			result: 'warn',
 			text: 'event loop stalled 1.9s at 2026-11-22T13:59:28.000Z (p99 240ms)',
-			why: 'During a stall this node does not suspect other members, but they may suspect it.',
+			why: 'Stalls delay the detection of failures by this node, and other members may suspect it.',
 			try: ['raise the CPU limit'],
 			data: {},
 		},

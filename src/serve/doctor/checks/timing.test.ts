@@ -24,6 +24,12 @@ describe('the timing check', () => {
 		});
 	});
 
+	it('proposes no timeouts if this node is busy, but names its event loop', () => {
+		const found = judge(timing(3_800, { adapts: true, busy: 'this node is busy' }), DEFAULTS);
+		expect(found).toMatchObject({ result: 'warn', text: 'this node is busy; rtt p99 3.8s' });
+		expect(found.try).toEqual(['longbow-mesh doctor --only clock']);
+	});
+
 	it('needs no tuning for round trips that the timeouts follow', () => {
 		expect(judge(timing(300, { adapts: true }), DEFAULTS)).toMatchObject({
 			result: 'pass',
