@@ -1,20 +1,21 @@
-// A current member drains beside a released one, which cannot confirm the weight.
+// A current member drains beside a released one, which before 0.4.0 cannot confirm the weight.
 
 import { expect, it } from 'vitest';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
+import { hasDrain } from './releases.ts';
 
-await describeReleases(({ directory }) => {
-	it('drain resolves without a warning or a query, and the released member takes the keys', async () => {
+await describeReleases((release) => {
+	it('drain resolves without a warning or an unsupported query, and the released member takes the keys', async () => {
 		const warnings: string[] = [];
 		const options = { suspicionTimeoutMs: 30_000 };
-		const old = await start('old', options, await createMeshOf(directory));
+		const old = await start('old', options, await createMeshOf(release.directory));
 		const current = await start('new', { ...options, seeds: [at(old)], onWarning: ({ code }) => warnings.push(code) });
 		await agree([old, current], 'new old');
 		await current.drain();
 		await until('the released member owns all keys', () => old.ring.owners('key', 2).join() === 'old');
-		expect([warnings, old.status.counters.traffic.user.packetsReceived]).toEqual([[], 0]);
+		expect([warnings, old.status.counters.traffic.user.packetsReceived > 0]).toEqual([[], hasDrain(release)]);
 	});
 });

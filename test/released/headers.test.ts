@@ -1,4 +1,4 @@
-// Messages with headers reach the members of a release without them, and the current members with them.
+// Messages with headers reach the members of each release, and have their headers where the release knows those.
 
 import { expect, it } from 'vitest';
 import { agree, at, start } from '../support/mesh.ts';
@@ -6,13 +6,13 @@ import { followHeaders } from '../support/traces.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES } from './releases.ts';
+import { hasDrain, LATER_RELEASES } from './releases.ts';
 
 const PATIENT = { timeoutMs: 30_000 };
 
-await describeReleases(({ directory }) => {
+await describeReleases((release) => {
 	it('gets the messages of a node that attaches headers', async () => {
-		const old = await start('old', { suspicionTimeoutMs: 30_000 }, await createMeshOf(directory));
+		const old = await start('old', { suspicionTimeoutMs: 30_000 }, await createMeshOf(release.directory));
 		const options = { suspicionTimeoutMs: 30_000, seeds: [at(old)] };
 		const [a, b] = [await start('a', options), await start('b', options)];
 		await agree([old, a, b], 'a b old');
@@ -34,6 +34,7 @@ await describeReleases(({ directory }) => {
 		expect((await old.request('b', 'echo', 'hi', PATIENT)).text()).toBe('hi');
 
 		const seen = traces.map(({ node, headers }) => `${node} ${headers.method}`);
-		expect(seen.sort()).toEqual(['a publish', 'a query', 'b publish', 'b query', 'b undefined']);
+		const withOld = hasDrain(release) ? ['b request', 'old publish', 'old query', 'old send'] : ['b undefined'];
+		expect(seen.sort()).toEqual(['a publish', 'a query', 'b publish', 'b query', ...withOld]);
 	});
 }, LATER_RELEASES);

@@ -19,7 +19,9 @@ export const THIRD_RELEASE: Release = { version: '0.2.0', commit: '5463beee3983a
 export const FOURTH_RELEASE: Release = { version: '0.3.0', commit: 'e4f7164cf793a934918765aedbe1f43af355c4b8' };
 
 /** These also have counters, headers, outcomes of schedules and the `targeted` mode of the Socket.IO adapter. */
-export const RELEASES_WITH_DRAIN: readonly Release[] = [{ version: '0.4.0', commit: '591d8aba2509e8abe18ec4d6754d7e7618b67c3c' }];
+export const RELEASES_WITH_DRAIN: readonly Release[] = [
+	{ version: '0.4.0', commit: '591d8aba2509e8abe18ec4d6754d7e7618b67c3c' },
+];
 
 export const RELEASES_WITH_REGISTRIES: readonly Release[] = [FOURTH_RELEASE, ...RELEASES_WITH_DRAIN];
 
@@ -28,6 +30,10 @@ export const RELEASES_WITHOUT_REGISTRIES: readonly Release[] = [FIRST_RELEASE, S
 export const RELEASES_WITH_CHANNELS: readonly Release[] = [THIRD_RELEASE, ...RELEASES_WITH_REGISTRIES];
 
 export const LATER_RELEASES: readonly Release[] = [SECOND_RELEASE, ...RELEASES_WITH_CHANNELS];
+
+export function hasDrain({ commit }: Release): boolean {
+	return RELEASES_WITH_DRAIN.some((release) => release.commit === commit);
+}
 
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [FIRST_RELEASE, ...LATER_RELEASES];

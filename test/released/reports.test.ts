@@ -7,7 +7,7 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { releasedStartNode } from '../api/released-node.ts';
 import { at } from '../support/mesh.ts';
 import { describeReleases } from './release-build.ts';
-import { RELEASES_WITH_REGISTRIES } from './releases.ts';
+import { hasDrain, RELEASES_WITH_REGISTRIES } from './releases.ts';
 
 const QUIET = { onWarning: () => undefined };
 const OTHERS = ['b', 'c', 'd'];
@@ -41,8 +41,8 @@ await describeReleases((release) => {
 				expect(await reporter.send('b', 'evict')).toEqual({ told: 0, of: 1 });
 				heal();
 				await cluster.until(() => missed.length > 0);
-				// A released report names only the last of its topics.
-				expect(missed).toStrictEqual([{ from: 'reporter' }]);
+				// A report of 0.3.0 names only the last of its topics.
+				expect(missed).toStrictEqual([{ from: 'reporter', ...(hasDrain(release) && { topic: 'evict' }) }]);
 				expect(b.status.messages).toMatchObject({ lastLoss: { member: 'reporter', reason: 'expired' } });
 			});
 		});

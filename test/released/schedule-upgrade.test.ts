@@ -7,7 +7,7 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { addWorker } from '../api/job-seed.ts';
 import { releasedStartNode, rollBack } from '../api/released-node.ts';
 import { type Instance, NodeWorld } from '../api/world.ts';
-import { RELEASES_WITH_REGISTRIES } from './releases.ts';
+import { hasDrain, RELEASES_WITH_REGISTRIES } from './releases.ts';
 
 const PERIOD_MS = 8_000;
 const NAMES = ['n0', 'n1', 'n2'];
@@ -67,7 +67,8 @@ describe.each(RELEASES_WITH_REGISTRIES)('an upgrade from $version and its rollba
 				await cluster.sleep(PERIOD_MS);
 				for (const name of NAMES) await cluster.sleep(world.below(PERIOD_MS)).then(() => replace(name, isReleased));
 				await cluster.sleep(2 * PERIOD_MS - (cluster.now % PERIOD_MS) + 2_000);
-				expect(outcomes()).toEqual(isReleased ? [] : Array(NAMES.length * KEYS.length).fill('completed'));
+				const hasOutcomes = !isReleased || hasDrain(release);
+				expect(outcomes()).toEqual(hasOutcomes ? Array(NAMES.length * KEYS.length).fill('completed') : []);
 			}
 			const first = Date.UTC(2026, 0, 1) + 2 * PERIOD_MS;
 			const all = Array.from({ length: Math.floor(cluster.now / PERIOD_MS) - 1 }, (_, i) => first + i * PERIOD_MS);
@@ -77,7 +78,7 @@ describe.each(RELEASES_WITH_REGISTRIES)('an upgrade from $version and its rollba
 		});
 	});
 
-	it('show the runs of the released member as unknown, and wait for one while that member is paused', async () => {
+	it('show the run of the released member, and wait for it while that member is paused', async () => {
 		const released = await releasedStartNode(release);
 		await runCluster({ onWarning: () => undefined }, async (cluster) => {
 			const world = new NodeWorld(cluster as SimCluster, 1);
@@ -89,7 +90,8 @@ describe.each(RELEASES_WITH_REGISTRIES)('an upgrade from $version and its rollba
 				mesh.schedule('k', 2_000, () => runners.push(name) && cluster.sleep(20_000));
 			await cluster.sleep(2_000);
 			const { mesh } = world.latest('n1');
-			expect(mesh.status.jobs![0]!.schedule!.runs).toMatchObject([{ runner: 'n0', outcome: 'unknown' }]);
+			const outcome = hasDrain(release) ? 'running' : 'unknown';
+			expect(mesh.status.jobs![0]!.schedule!.runs).toMatchObject([{ runner: 'n0', outcome }]);
 			await mesh.setWeight(1);
 			world.latest('n0').process.loop.pause();
 			await cluster.sleep(12_000);

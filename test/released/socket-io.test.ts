@@ -9,7 +9,7 @@ import { hasPackages } from '../support/test-packages.ts';
 import { holdsWithin } from '../support/until.ts';
 import { createMeshOf, importEntryPoint } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { RELEASES_WITH_CHANNELS, THIRD_RELEASE } from './releases.ts';
+import { hasDrain, RELEASES_WITH_CHANNELS, THIRD_RELEASE } from './releases.ts';
 
 /** Longer than the 10 s after which 0.2.0 forgets a silent server. */
 const IDLE_MS = 15_000;
@@ -36,10 +36,13 @@ async function expectConnected(deployment: Deployment): Promise<void> {
 	}
 }
 
-await describeReleases(({ commit, directory }) => {
+await describeReleases((release) => {
+	const { commit, directory } = release;
+
 	/** Starts a, b and c. The names in `released`, which the test may change, run the release. */
 	async function deploy(released: Set<string>, targeted = false): Promise<Deployment> {
-		const [old, current] = [await buildIn(directory), withOptions({ targeted }, await buildIn(repository))];
+		const old = withOptions(hasDrain(release) ? { targeted } : {}, await buildIn(directory));
+		const current = withOptions({ targeted }, await buildIn(repository));
 		const backend = meshBackend((name) => (released.has(name) ? old : current));
 		const deployment = new Deployment(backend, { options: { cleanupEmptyChildNamespaces: true } });
 		await deployment.startThree();
