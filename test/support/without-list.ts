@@ -77,8 +77,8 @@ export const PARTS: readonly Part[] = [
 		instead: 'late timers are served first and as if they were in time; then what has arrived is read',
 		edits: [
 			{
-				find: 'if (lateMs <= config.protocolPeriodMs) return 0;',
-				replace: 'return 0;',
+				find: 'if (lateMs <= config.protocolPeriodMs) return undefined;',
+				replace: 'return undefined;',
 			},
 			{
 				find: 'while (host.inbox.length > 0 && host.busyUntil <= this.now && host.up)',
