@@ -63,6 +63,11 @@ export interface Discovery {
 	watch(signal: AbortSignal, family?: 4 | 6, members?: () => number): AsyncIterable<readonly Address[]>;
 }
 
+/** Whether a provider of the library has names that it has not looked up yet, so that its list is incomplete. */
+export function isResolving(provider: Discovery & { readonly isResolving?: boolean }): boolean {
+	return provider.isResolving === true;
+}
+
 /** The key of an optional method that loads the code a provider needs. It never rejects. */
 export const PRELOAD: unique symbol = Symbol('preload');
 

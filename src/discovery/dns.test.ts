@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type NameServer, startNameServer } from '../../test/support/name-server.ts';
 import { until } from '../../test/support/until.ts';
 import { formatAddress, seededRandom } from '../swim/index.ts';
-import type { Discovery } from './discovery.ts';
+import { type Discovery, isResolving } from './discovery.ts';
 import { createDnsDiscovery } from './dns.ts';
 
 const SERVICE = '_gossip._udp.mesh.test';
@@ -90,6 +90,28 @@ describe('discovery by DNS', () => {
 		expect(asked(`SRV mesh.test`)).toBe(0);
 	});
 
+	it('queries a plain name without addresses as SRV, and keeps its peers while that query fails', async () => {
+		twoTargets();
+		server.zone.set('api.mesh.test', [{ type: 'SRV', target: 'n2.mesh.test', port: 32_768 }]);
+		const discovery = discover('api.mesh.test');
+		const lists = reading(discovery);
+		await until('a first list', () => lists.length === 1);
+		expect(discovery.health).toMatchObject({ errors: 0, problem: undefined });
+		server.broken.set('SRV', 'SERVFAIL');
+		await until('the problem is seen', () => discovery.health.problem?.code === 'unreachable');
+		expect(lists).toEqual(['10.0.0.2:32768 10.0.0.3:32768']);
+		server.zone.set('api.mesh.test', [{ type: 'A', address: '10.0.0.9' }]);
+		await until('the address replaces them', () => lists.at(-1) === '10.0.0.9:7946');
+	});
+
+	it('reports that a plain name has no address, even if the server fails the query for SRV', async () => {
+		server.zone.set('mesh.test', []);
+		server.broken.set('SRV', 'SERVFAIL');
+		const discovery = discover('mesh.test');
+		reading(discovery);
+		expect(await until('a problem is seen', () => discovery.health.problem)).toMatchObject({ code: 'no-record' });
+	});
+
 	it('reports added and removed addresses, and ignores a change of order', async () => {
 		twoTargets();
 		const lists = reading(discover(SERVICE));
@@ -140,7 +162,9 @@ describe('discovery by DNS', () => {
 		for (const [i, host] of hosts.entries()) server.zone.set(host, [{ type: 'A', address: `10.0.1.${i}` }]);
 		const discovery = discover(SERVICE);
 		const lists = reading(discovery);
+		await until('the list is incomplete', () => isResolving(discovery));
 		await until('all are known', () => discovery.health.addresses.length === 100);
+		expect(isResolving(discovery)).toBe(false);
 		expect(lists.slice(0, 7).map((list) => list.split(' ').length)).toEqual([16, 32, 48, 64, 80, 96, 100]);
 		const rounds = asked(`SRV ${SERVICE}`);
 		// One SRV query, plus A and AAAA for 16 hosts.

@@ -13,7 +13,8 @@ import { pause, pauseMs, soonerWhileAlone, systemRandom } from './retry.ts';
 export interface DnsDiscoveryOptions {
 	/**
 	 * A name that starts with `_` (`_gossip._udp.longbow.example`) is queried as SRV, and its targets and ports are
-	 * the peers. Any other name is queried as A and AAAA. Must be fully qualified, because search domains are not used.
+	 * the peers. Any other name is queried as A and AAAA, and as SRV if it has no address. Must be fully qualified,
+	 * because search domains are not used.
 	 */
 	readonly record: string;
 	/** Port of the peers for A and AAAA records. */
@@ -70,6 +71,8 @@ class DnsDiscovery implements Discovery {
 	#failures = 0;
 	#ttlMs = REFRESH_MS;
 	#members = (): number => 1;
+	/** Whether the last round has left targets that were never looked up. */
+	isResolving = false;
 
 	constructor(options: DnsDiscoveryOptions) {
 		const { record, defaultPort, servers = [], random = systemRandom } = options;
@@ -108,10 +111,11 @@ class DnsDiscovery implements Discovery {
 			changed();
 			const leastMs = Math.max(REFRESH_LEAST_MS, REFRESH_LEAST_PER_MEMBER_MS * this.#members());
 			const refreshMs = Math.min(this.#refreshMs, Math.max(leastMs, this.#ttlMs));
-			await pause(
-				pauseMs(this.#failures, this.#failures === 0 ? intervalMs(refreshMs) : refreshMs, this.#random),
-				signal,
-			);
+			const nextMs = this.#failures === 0 ? intervalMs(refreshMs) : refreshMs;
+			// A node that is alone waits for the remaining targets before it becomes ready.
+			const isAwaited = this.isResolving && this.#members() === 1;
+			const [failures, ms] = isAwaited ? [0, Math.min(nextMs, REFRESH_LEAST_MS)] : [this.#failures, nextMs];
+			await pause(pauseMs(failures, ms, this.#random), signal);
 		}
 	}
 
@@ -123,14 +127,32 @@ class DnsDiscovery implements Discovery {
 			const queries = new DnsQueries(this.#servers);
 			cancel = () => queries.cancel();
 			signal.addEventListener('abort', cancel);
-			const targets = this.#isService ? await queries.targets(this.#record) : [this.#itself];
-			const answers = await Promise.all(this.#next(targets).map((host) => this.#resolve(queries, host)));
+			const { targets, answers } = this.#isService ? await this.#askService(queries) : await this.#askName(queries);
+			this.isResolving = targets.some(({ host }) => !this.#hosts.has(host));
 			if (!signal.aborted) this.#take(targets, answers);
 		} catch (error) {
+			this.isResolving = false;
 			if (!signal.aborted) this.#fail(this.#problemOf(this.#record, 'SRV', error));
 		} finally {
 			signal.removeEventListener('abort', cancel);
 		}
+	}
+
+	/** Rejects if the query for the record fails. */
+	async #askService(queries: DnsQueries): Promise<Round> {
+		const targets = await queries.targets(this.#record);
+		return { targets, answers: await Promise.all(this.#next(targets).map((host) => this.#resolve(queries, host))) };
+	}
+
+	/** Some platforms, such as Amazon ECS, register SRV records under a plain name. */
+	async #askName(queries: DnsQueries): Promise<Round> {
+		const answer = await this.#resolve(queries, this.#record);
+		const round = { targets: [this.#itself], answers: [answer] };
+		const code = answer.problem?.code;
+		if (code !== 'no-record' && code !== 'unresolved') return round;
+		const hasServedAsService = this.#targets.some((target) => target !== this.#itself);
+		// Until then, the name is probably one that has no addresses yet, and some name servers fail SRV queries for those.
+		return hasServedAsService ? this.#askService(queries) : this.#askService(queries).catch(() => round);
 	}
 
 	/** The hosts to resolve now. New ones are in random order, so that nodes that start together find different ones. */
@@ -194,6 +216,12 @@ class DnsDiscovery implements Discovery {
 		);
 		return sorted(addresses);
 	}
+}
+
+interface Round {
+	readonly targets: readonly Target[];
+	/** For the targets that were resolved in this round. */
+	readonly answers: readonly Resolved[];
 }
 
 /** The outcome of a query for the addresses of a host. */

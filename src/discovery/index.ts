@@ -2,11 +2,12 @@
 
 export { childController } from './child-controller.ts';
 export type { Discovery, DiscoveryHealth, DiscoveryProblem, DiscoveryProblemCode } from './discovery.ts';
-export { preload, verdictAndStep } from './discovery.ts';
+export { isResolving, preload, verdictAndStep } from './discovery.ts';
 export { createDnsDiscovery, type DnsDiscoveryOptions } from './dns.ts';
+export { nameProblem, noRecord } from './dns-problem.ts';
 export { createKubernetesDiscovery, type KubernetesDiscoveryOptions } from './kubernetes.ts';
 export { labelSelectorProblem } from './label-selector.ts';
-export { type Peer, parsePeer } from './parse-peer.ts';
+export { isHostName, type Peer, parsePeer } from './parse-peer.ts';
 export {
 	createStaticDiscovery,
 	type Resolve,

@@ -2,6 +2,8 @@
 
 import { ipBytes, ipText } from '../swim/index.ts';
 
+const DIGITS_AND_DOTS = /^[\d.]+$/;
+
 /** The parsed address of a peer. */
 export interface Peer {
 	/** An IP address in its shortest form, or a host name. */
@@ -50,13 +52,14 @@ function parseHost(entry: string, host: string): { host: string; literal: boolea
 	if (host === '') throw invalidPeer(entry, 'the host is missing');
 	if (host.includes(':'))
 		throw invalidPeer(entry, 'it is not an IPv6 address; write an IPv6 address with a port as [address]:port');
-	if (/^[\d.]+$/.test(host)) throw invalidPeer(entry, 'it is not an IPv4 address');
+	if (DIGITS_AND_DOTS.test(host)) throw invalidPeer(entry, 'it is not an IPv4 address');
 	if (!isHostName(host)) throw invalidPeer(entry, 'it is neither an IP address nor a host name');
 	return { host, literal: false };
 }
 
-// RFC 1123, plus underscores, which some platforms use in service names.
-function isHostName(host: string): boolean {
+/** RFC 1123, plus underscores, which some platforms use in service names. */
+export function isHostName(host: string): boolean {
+	if (DIGITS_AND_DOTS.test(host)) return false;
 	const name = host.endsWith('.') ? host.slice(0, -1) : host;
 	return name.length <= 253 && name.split('.').every((label) => /^[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?$/i.test(label));
 }

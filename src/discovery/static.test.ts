@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Address, formatAddress, seededRandom } from '../swim/index.ts';
-import type { Discovery } from './discovery.ts';
+import { type Discovery, isResolving } from './discovery.ts';
 import { createStaticDiscovery, type Resolve } from './static.ts';
 
 beforeEach(() => {
@@ -221,4 +221,19 @@ describe('static discovery', () => {
 		}
 		expect(discovery.health).toMatchObject({ provider: 'static', errors: 0, problem: undefined });
 	});
+});
+
+it('is resolving until each name has had a result', async () => {
+	const lookups = new Map<string, (hosts: string[]) => void>();
+	const resolve = (host: string): Promise<string[]> => new Promise((done) => lookups.set(host, done));
+	const discovery = createStaticDiscovery({ peers: ['10.0.0.1', 'gone', 'web'], defaultPort: 7946, resolve });
+	const stop = new AbortController();
+	const lists = discovery.watch(stop.signal)[Symbol.asyncIterator]();
+	await lists.next();
+	expect(isResolving(discovery)).toBe(true);
+	lookups.get('gone')!([]);
+	lookups.get('web')!(['10.0.0.2']);
+	await lists.next();
+	expect(isResolving(discovery)).toBe(false);
+	stop.abort();
 });

@@ -78,6 +78,10 @@ export class StaticDiscovery implements Discovery {
 		};
 	}
 
+	get isResolving(): boolean {
+		return this.#entries.some(({ addresses, failures }) => addresses.length === 0 && failures === 0);
+	}
+
 	watch(signal: AbortSignal, _family?: 4 | 6, members?: () => number): AsyncIterable<readonly Address[]> {
 		return changes(
 			signal,
