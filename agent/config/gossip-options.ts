@@ -4,11 +4,11 @@ import { DEFAULTS, RANGES, RESERVED_TAGS } from '../../src/swim/index.ts';
 import {
 	advertised,
 	boolean,
+	bound,
 	bytes,
 	duration,
 	durationOrAuto,
 	integer,
-	ip,
 	keys,
 	namePatterns,
 	networks,
@@ -43,9 +43,9 @@ export const GOSSIP_OPTIONS: Options<Extract<OptionName, `gossip.${string}`>> = 
 	'gossip.bindAddr': {
 		env: 'LONGBOW_GOSSIP_BIND_ADDR',
 		flag: '--gossip-bind-addr',
-		kind: ip(),
+		kind: bound(),
 		default: '0.0.0.0',
-		about: 'Address on which the gossip port listens.',
+		about: 'Address or host name on which the gossip port listens.',
 	},
 	'gossip.advertiseAddr': {
 		env: 'LONGBOW_GOSSIP_ADVERTISE_ADDR',
@@ -205,7 +205,7 @@ export const GOSSIP_OPTIONS: Options<Extract<OptionName, `gossip.${string}`>> = 
 		default: undefined,
 		defaultText: 'none',
 		about:
-			'For provider dns: record that lists the peers. Queried as SRV if it starts with _, otherwise as A and AAAA.',
+			'For provider dns: record that lists the peers. Queried as SRV if it starts with _, otherwise as A and AAAA, and as SRV if it has no address.',
 	},
 	'gossip.discovery.dnsServers': {
 		env: 'LONGBOW_GOSSIP_DNS_SERVERS',

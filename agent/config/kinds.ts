@@ -181,11 +181,11 @@ export function path(): Kind<string> {
 	return { ...text(1, 4_096), isPath: true };
 }
 
-/** An IP address without a port, or `localhost`. */
-export function ip(): Kind<string> {
-	return kind('ip', 'an IP address without a port, for example 0.0.0.0 or ::', (given) => {
+/** An IP address or a host name, without a port. */
+export function bound(): Kind<string> {
+	return kind('host', 'an IP address or a host name without a port, for example 0.0.0.0 or ::', (given) => {
 		const host = given.toLowerCase() === 'localhost' ? '127.0.0.1' : given.replace(/^\[(.*)\]$/, '$1');
-		return ipBytes(host) ? host : undefined;
+		return isHost(host) ? host : undefined;
 	});
 }
 

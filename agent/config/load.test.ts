@@ -133,7 +133,7 @@ describe('invalid values', () => {
 		['LONGBOW_GOSSIP_INDIRECT_PROBES', '-1', 'a whole number from 0 to 16'],
 		['LONGBOW_GOSSIP_PACKET_BYTES', '100', 'a size from 1100 to 65000 bytes, for example 1400, 64MB or 64MiB'],
 		['LONGBOW_GOSSIP_COMPAT', 'consul', 'one of none, serf'],
-		['LONGBOW_GOSSIP_BIND_ADDR', 'eth0', 'an IP address without a port, for example 0.0.0.0 or ::'],
+		['LONGBOW_GOSSIP_BIND_ADDR', 'web1:7946', 'an IP address or a host name without a port, for example 0.0.0.0 or ::'],
 		['LONGBOW_META_ADDR', '0.0.0.0:0', 'host:port, for example 0.0.0.0:3001 or [::]:3001'],
 		['LONGBOW_METRICS_ADDR', '10.0.0.300:9090', 'host:port, for example 0.0.0.0:3001 or [::]:3001'],
 		[

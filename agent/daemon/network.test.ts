@@ -1,9 +1,9 @@
-// Startup on a host that has no network address yet.
+// Startup on a host that has no network address yet, or that is given by its name.
 
 import { describe, expect, it } from 'vitest';
 import { type LoadedConfig, loadConfig } from '../config/index.ts';
 import type { LogRecord } from './log-record.ts';
-import { networkReady } from './network.ts';
+import { networkReady, withResolvedNames } from './network.ts';
 
 const REMOTE = { LONGBOW_GOSSIP_STATIC_PEERS: '127.0.0.1:1,10.0.0.2:7946' };
 
@@ -63,5 +63,23 @@ describe('networkReady', () => {
 		['k8s', { LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'static,k8s' }],
 	])('waits for an address with %s', async (_, env) => {
 		expect((await start(env, 2)).polls).toBe(2);
+	});
+});
+
+describe('host names', () => {
+	const resolve = async (name: string): Promise<string[]> => (name === 'web1' ? ['fd00::7', '10.0.0.7'] : []);
+	const resolved = (env: Record<string, string>) => withResolvedNames(config(env).config, resolve);
+
+	it('to bind and to advertise become addresses', async () => {
+		const { gossip } = await resolved({ LONGBOW_GOSSIP_BIND_ADDR: 'web1', LONGBOW_GOSSIP_ADVERTISE_ADDR: 'web1:8000' });
+		expect(gossip).toMatchObject({ bindAddr: '10.0.0.7', advertiseAddr: '10.0.0.7:8000' });
+	});
+
+	it.each(['BIND', 'ADVERTISE'])('without an address are an error of the setting %s', async (setting) => {
+		await expect(resolved({ [`LONGBOW_GOSSIP_${setting}_ADDR`]: 'eth0' })).rejects.toMatchObject({
+			code: `${setting}_NAME`,
+			exitCode: 2,
+			why: expect.stringMatching(/^eth0 has no record.*getent ahosts eth0$/),
+		});
 	});
 });

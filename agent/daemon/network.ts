@@ -1,18 +1,12 @@
-// Adapts the agent to the host's network: waits for an address at boot, and binds `::` if IPv6 is needed.
+// Adapts the agent to the host's network: waits for an address at boot, binds `::` if IPv6 is needed, and resolves names.
 
-import { lookup } from 'node:dns/promises';
-import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { defaultAdvertiseHost, defaultBindHost, isLoopback, isWildcard } from '../../src/net/index.ts';
+import { type Resolve, systemResolve } from '../../src/discovery/index.ts';
+import { resolveOwnNames } from '../../src/mesh/index.ts';
+import { defaultAdvertiseHost, defaultBindHost, isLoopback, isWildcard, systemRoutes } from '../../src/net/index.ts';
 import { ipBytes } from '../../src/swim/index.ts';
 import { CliError } from '../cli/errors.ts';
-import {
-	type AgentConfig,
-	formatHostPort,
-	type LoadedConfig,
-	type OptionName,
-	splitHostPort,
-} from '../config/index.ts';
+import { type AgentConfig, type LoadedConfig, type OptionName, splitHostPort } from '../config/index.ts';
 import type { Log } from './log.ts';
 
 const WAIT_MS = 10_000;
@@ -72,25 +66,32 @@ export function withBindAddresses(
 }
 
 /**
- * Resolves an advertised host name, because gossip carries only IP addresses.
- * @throws {CliError} `ADVERTISE_NAME` if the name has no address of the bound family.
+ * Resolves the host names to bind and to advertise.
+ * @throws {CliError} `BIND_NAME` or `ADVERTISE_NAME` if one has no usable address.
  */
-export async function withAdvertisedAddress(config: AgentConfig): Promise<AgentConfig> {
-	const { advertiseAddr, bindAddr } = config.gossip;
-	const named = advertiseAddr === undefined ? undefined : splitHostPort(advertiseAddr, -1);
-	if (named === undefined || isIP(named.host) !== 0) return config;
-	const family = isIP(bindAddr) === 4 ? 4 : 0;
-	const { address } = await lookup(named.host, { family }).catch((cause: unknown) => {
-		throw new CliError(`the advertised name ${named.host} has no address`, {
-			code: 'ADVERTISE_NAME',
+export async function withResolvedNames(config: AgentConfig, resolve: Resolve = systemResolve): Promise<AgentConfig> {
+	const { gossip } = config;
+	const lookup = { resolve, routes: systemRoutes };
+	const bound = await resolveOwnNames({ bindHost: gossip.bindAddr, seeds: gossip.discovery.staticPeers }, lookup).catch(
+		nameError('BIND', `the name to bind, ${gossip.bindAddr},`),
+	);
+	const { advertise } = await resolveOwnNames({ ...bound, advertise: gossip.advertiseAddr }, lookup).catch(
+		nameError('ADVERTISE', `the advertised name ${gossip.advertiseAddr}`),
+	);
+	return { ...config, gossip: { ...gossip, bindAddr: bound.bindHost, advertiseAddr: advertise } };
+}
+
+function nameError(setting: 'BIND' | 'ADVERTISE', subject: string): (cause: Error) => never {
+	return (cause) => {
+		throw new CliError(`${subject} has no usable address`, {
+			code: `${setting}_NAME`,
 			cause,
-			why: (cause as Error).message,
-			hints: [`getent hosts ${named.host}, or LONGBOW_GOSSIP_ADVERTISE_ADDR=<address>`],
+			// Without the name of the library's option.
+			why: cause.message.replace(/^\w+: /, ''),
+			hints: [`LONGBOW_GOSSIP_${setting}_ADDR=<address>`],
 			exitCode: 2,
 		});
-	});
-	const found = named.port < 0 ? address : formatHostPort({ host: address, port: named.port });
-	return { ...config, gossip: { ...config.gossip, advertiseAddr: found } };
+	};
 }
 
 /** Whether a configured peer can be on another host. */

@@ -5,7 +5,7 @@ import { Keyring } from '../../src/wire/index.ts';
 import { type AgentConfig, ConfigError, type LoadedConfig, labelOf, type OptionName } from '../config/index.ts';
 import { type Credentials, readCredentials } from './credentials.ts';
 import { initialKeys } from './keys.ts';
-import { withAdvertisedAddress, withBindAddresses } from './network.ts';
+import { withBindAddresses, withResolvedNames } from './network.ts';
 import { nodeOptions } from './node-options.ts';
 import { gossipEndpoint, startError } from './start-error.ts';
 
@@ -26,7 +26,7 @@ export async function validate(loaded: Pick<LoadedConfig, 'config' | 'origins'>)
 	const label = (name: OptionName): string => labelOf(name, loaded.origins[name]);
 	const keys = await initialKeys(loaded.config.gossip);
 	checkKeys(keys, label(loaded.config.gossip.keysFile === undefined ? 'gossip.keys' : 'gossip.keysFile'));
-	const config = await withAdvertisedAddress(withBindAddresses(loaded));
+	const config = await withResolvedNames(withBindAddresses(loaded));
 	try {
 		const given = await nodeOptions(config, keys);
 		// Without `bindHost`, a node that is bound to IPv4 adds IPv6 when its peers need it.

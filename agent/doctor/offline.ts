@@ -14,7 +14,7 @@ import {
 } from '../../src/serve/doctor/index.ts';
 import { asVariable } from '../../src/status/index.ts';
 import type { LoadedConfig } from '../config/index.ts';
-import { withBindAddresses } from '../daemon/network.ts';
+import { withBindAddresses, withResolvedNames } from '../daemon/network.ts';
 import { discoveryProviders } from '../daemon/providers.ts';
 import { type AgentContext, noNetwork } from './agent-context.ts';
 import { badConfig, checkConfigOffline } from './checks/config.ts';
@@ -56,7 +56,9 @@ export async function examineOffline(
 		);
 		return doctorReport(null, checks, startedAt);
 	}
-	const config = withBindAddresses(loaded);
+	const named = withBindAddresses(loaded);
+	// The check `config` reports a name without an address.
+	const config = await withResolvedNames(named).catch(() => named);
 	const asks = wanted.some((id) => id !== 'config' && id !== 'ports') && config.gossip.enabled;
 	const discovery = asks ? await firstAnswers(discoveryProviders(config)) : [];
 	const context: AgentContext = { config, env, discovery, noNetwork: noNetwork(config) };

@@ -39,6 +39,7 @@ import { Providers, reachableOnly } from './membership/discovery.ts';
 import { EventHub } from './membership/events.ts';
 import { joinWatches } from './membership/join-watches.ts';
 import type { GroupHost } from './membership/member-group.ts';
+import { resolveOwnNames } from './membership/own-names.ts';
 import { portRangeOf, withPortRange } from './membership/ports.ts';
 import { MeshNode, type MeshNodeParts } from './mesh-node.ts';
 import { ChannelMessenger } from './messages/channel-messenger.ts';
@@ -79,21 +80,22 @@ type MeshOf<Topics> = (unknown extends Topics ? [Mesh] : [Mesh<Topics>])[0];
  * Errors always reject the promise; the function itself never throws.
  * @typeParam Topics - The payload and reply of each topic, as described at {@link Mesh}.
  * @throws {TypeError | RangeError} with the invalid option and its value.
- * @throws {MeshError} `MESH_START_FAILED` if the address cannot be bound, `MESH_NOT_REACHABLE` if others could not
- * reach the advertised address, `MESH_NOT_ALLOWED` if the allow list does not contain it, `MESH_TAGS_TOO_LARGE`.
+ * @throws {MeshError} `MESH_START_FAILED` if the address cannot be resolved or bound, `MESH_NOT_REACHABLE` if others
+ * could not reach the advertised address, `MESH_NOT_ALLOWED` if the allow list does not contain it, `MESH_TAGS_TOO_LARGE`.
  */
 export function createMesh<Topics = AnyTopics>(options: MeshOptions = {}): Promise<MeshOf<Topics>> {
 	return detached(() => startNode(options, systemRuntime));
 }
 
 /** {@link createMesh} on any runtime. */
-export async function startNode(options: MeshOptions, runtime: Runtime): Promise<Mesh> {
-	const checked = checkOptions(options);
-	options.signal?.throwIfAborted();
-	const { keys = [], ...given } = options;
+export async function startNode(passed: MeshOptions, runtime: Runtime): Promise<Mesh> {
+	const checked = checkOptions(passed);
+	passed.signal?.throwIfAborted();
+	const { keys = [], ...given } = passed;
 	const { label, verifyIncoming, verifyOutgoing } = given;
-	for (const provider of options.discovery ?? []) await preload(provider);
-	const scope = new Scope(runtime, options.onWarning && warnThrough(options.onWarning, runtime));
+	for (const provider of passed.discovery ?? []) await preload(provider);
+	const scope = new Scope(runtime, passed.onWarning && warnThrough(passed.onWarning, runtime));
+	const options = await resolveOwnNames(passed, runtime);
 	for (const message of optionWarnings(options, checked)) scope.warn('MESH_OPTION_TYPE', message);
 	let node: MeshNode | undefined;
 	const resources = await openResources(options, checked, scope, (input) => node?.deliver(input));
@@ -103,7 +105,7 @@ export async function startNode(options: MeshOptions, runtime: Runtime): Promise
 		const keyring = keys.length === 0 ? undefined : new NodeKeyring(keys, runtime.clock.now, store);
 		const wire = { label, keyring, verifyIncoming, verifyOutgoing };
 		const codec = codecOf(options, { ...wire, packetBytes: checked.packetBytes });
-		const address = await advertisedAddress(options, bound, scope);
+		const address = await advertisedAddress(options, bound, scope, passed.advertise ?? passed.bindHost);
 		const config: Config = { ...resources.config, tags: { ...checked.tags, ...ownTags(options, address.host) } };
 		const isGiven = options.advertise !== undefined || !isWildcard(bound.host);
 		const binding = new Binding(bound, transport, options, scope);

@@ -7,6 +7,7 @@ export {
 	canReach,
 	firstExternalHost,
 	hostInterfaces,
+	isLinkLocal,
 	isLoopback,
 	isOwnHost,
 	isWildcard,

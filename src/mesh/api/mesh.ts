@@ -51,7 +51,7 @@ type ProtocolOptions = { readonly [K in Exclude<keyof Config, 'name' | 'limits' 
 export interface MeshOptions extends ProtocolOptions {
 	/** Unique in the cluster. Default: the host name. */
 	readonly name?: string | undefined;
-	/** Address to bind. Default `0.0.0.0`, or `::` (IPv4 and IPv6) if this host has only IPv6 addresses or a seed is one. */
+	/** IP address to bind, or a host name, which is resolved once at the start. Default `0.0.0.0`, or `::` (IPv4 and IPv6) if this host has only IPv6 addresses or a seed is one. */
 	readonly bindHost?: string | undefined;
 	/** UDP and TCP port; 0 = any free port. Default 7946. */
 	readonly port?: number | undefined;
@@ -61,7 +61,7 @@ export interface MeshOptions extends ProtocolOptions {
 	 * ports, and the other ports of this host are always seeds. Use the same value on all members.
 	 */
 	readonly portCount?: number | undefined;
-	/** Address that other members use to reach this node, `ip` or `ip:port`. Default: the bind address; for a wildcard, the address from which this host reaches its peers, updated when the host's addresses change. */
+	/** Address that other members use to reach this node, `host` or `host:port`; a name is resolved once at the start. Default: the bind address; for a wildcard, the address from which this host reaches its peers, updated when the host's addresses change. */
 	readonly advertise?: string | undefined;
 	/** First peers to contact: `host:port`, `host` or `[v6]:port`. The default port is `port`. Host names are resolved repeatedly. */
 	readonly seeds?: readonly string[] | undefined;
@@ -188,7 +188,8 @@ export interface Mesh<out Topics = AnyTopics> extends Group, AsyncDisposable {
 	readonly discovery: readonly DiscoveryHealth[];
 	/**
 	 * Resolves when this node has received the cluster state and its view matches that of another member. Also resolves
-	 * if the node is alone: it knows no peer address, or no peer has answered for 3 s. With `members`, it also waits until
+	 * if the node is alone: it knows no peer address, or it has tried all and none has answered for 3 s. With `portCount`,
+	 * the processes of its own host do not count if it expects another host. With `members`, it also waits until
 	 * at least that many members are alive or suspect, including this node. Then it waits up to 5 s for the open registries.
 	 * @throws {MeshError} `MESH_NAME_LOST`, `MESH_STOPPED`. @throws the reason of the signal when it aborts.
 	 */

@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os';
 import { inspect } from 'node:util';
-import { type Discovery, parsePeer } from '../../discovery/index.ts';
+import { type Discovery, isHostName, parsePeer } from '../../discovery/index.ts';
 import { MAX_WEIGHT } from '../../ring/index.ts';
 import { printable } from '../../status/index.ts';
 import {
@@ -27,13 +27,10 @@ type OwnOption = Exclude<keyof MeshOptions, keyof typeof DEFAULTS>;
 /** One check per option. The protocol settings are checked by `resolveConfig`. */
 const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, options: MeshOptions) => void } = {
 	name: (value) => type('name', value, typeof value === 'string', 'a string'),
-	bindHost: (value) =>
-		type('bindHost', value, typeof value === 'string' && ipBytes(value) !== undefined, 'an IP address'),
+	bindHost: (value) => type('bindHost', value, isHost(value), 'an IP address or a host name, without a port'),
 	port: (value) => range('port', value, 65_535),
 	portCount: checkPortCount,
-	advertise: (value) => {
-		if (!peerOf('advertise', value).literal) type('advertise', value, false, 'an IP address, with or without a port');
-	},
+	advertise: (value) => void peerOf('advertise', value),
 	seeds: (value) => checkPeers('seeds', value),
 	discovery: (value) => {
 		type('discovery', value, Array.isArray(value), 'an array of providers, for example [createDnsDiscovery(…)]');
@@ -169,6 +166,10 @@ function isRecord(value: unknown): boolean {
 	return Object.prototype.toString.call(value) === '[object Object]';
 }
 
+function isHost(value: unknown): boolean {
+	return typeof value === 'string' && (ipBytes(value) !== undefined || isHostName(value));
+}
+
 function isProvider(value: unknown): boolean {
 	if (typeof value !== 'object' || value === null) return false;
 	const { name, health, watch } = value as Partial<Discovery>;
@@ -201,7 +202,7 @@ function checkPortCount(count: number, { port = DEFAULT_PORT, transport, adverti
 	if (port === 0) throw conflict('port 0', 'pass the first port of the range');
 	if (transport !== undefined) throw conflict('transport, which has its own address', 'omit one of them');
 	if (advertise !== undefined && peerOf('advertise', advertise, 0).port !== 0)
-		throw conflict(`the port in advertise ${show(advertise)}`, 'pass only the IP address');
+		throw conflict(`the port in advertise ${show(advertise)}`, 'pass only the host');
 	if (port + count - 1 > 65_535)
 		throw new RangeError(`portCount: ${count} ports from ${port} on go beyond 65535; choose a lower port`);
 }

@@ -12,11 +12,17 @@ const LOOPBACK = '127.0.0.1';
 
 /**
  * The configured address, otherwise the bind address, otherwise the one from which this host reaches the seeds or, without
- * seeds, that of the default interface. Never a wildcard, which other hosts cannot connect to.
+ * seeds, that of the default interface. Never a wildcard, which other hosts cannot connect to. `given` is the
+ * configured address before its name was resolved.
  * @throws {MeshError} `MESH_NOT_REACHABLE` if it is a loopback address and a seed is on another host. Seeds given by
  * name are not checked, because they are not resolved yet. `MESH_NOT_ALLOWED` if the allow list does not contain it.
  */
-export async function advertisedAddress(options: MeshOptions, bound: Address, scope: Scope): Promise<Address> {
+export async function advertisedAddress(
+	options: MeshOptions,
+	bound: Address,
+	scope: Scope,
+	given?: string,
+): Promise<Address> {
 	const { routes } = scope.runtime;
 	const address = await chosen(options, bound, routes);
 	const { allowCidrs = [] } = options;
@@ -42,7 +48,15 @@ export async function advertisedAddress(options: MeshOptions, bound: Address, sc
 			`no network interface has an address, so ${LOOPBACK} is advertised and other hosts cannot reach this node; set advertise, or start after the network is up`,
 		);
 	}
+	if (given !== undefined && !isWildcard(given)) warnOfLoopbackName(parsePeer(given, bound.port).host, address, scope);
 	return address;
+}
+
+/** Debian and Ubuntu map the name of a host to 127.0.1.1. */
+function warnOfLoopbackName(name: string, { host }: Address, scope: Scope): void {
+	if (isLoopback(name) || /(^|\.)localhost\.?$/i.test(name)) return;
+	const problem = `${name} resolves to ${host}, so other hosts cannot reach this node`;
+	scope.warn('MESH_ADVERTISES_LOOPBACK', `${problem}; correct /etc/hosts, or pass an IP address`);
 }
 
 async function chosen(options: MeshOptions, bound: Address, routes: Routes): Promise<Address> {

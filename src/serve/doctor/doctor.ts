@@ -2,7 +2,7 @@
 
 import { type Mesh, MeshError } from '../../mesh/index.ts';
 import type { SettingFormat } from '../../status/index.ts';
-import { isLive, type Member } from '../../swim/index.ts';
+import { ipBytes, isLive, type Member } from '../../swim/index.ts';
 import type { ClientTls } from '../flight/index.ts';
 import { watchLoopDelay } from '../metrics/index.ts';
 import { longestPing } from './checks/mtu.ts';
@@ -118,7 +118,8 @@ export class Doctor {
 	#openPinger(): Promise<Pinger> {
 		const { address, keyring, options, status } = this.#parts.mesh;
 		const { label, verifyIncoming = true, verifyOutgoing = true } = options;
-		const host = options.bindHost ?? (address.host.includes(':') ? '::' : '0.0.0.0');
+		const { bindHost = '' } = options;
+		const host = ipBytes(bindHost) ? bindHost : address.host.includes(':') ? '::' : '0.0.0.0';
 		const wire = { label, keyring, verifyIncoming, verifyOutgoing };
 		return Pinger.open({ host, wire, packetBytes: longestPing(status.config.packetBytes) });
 	}
