@@ -157,9 +157,14 @@ export class Memberlist {
 
 	/** @internal The inputs of the readiness check other than digests. */
 	get joinProgress(): { readonly isPending: boolean; readonly hasAgreedOverStream: boolean } {
-		const isPending =
-			this.#components.joiner.awaitsUserState || this.#components.membership.ownName.rivalCheck.isPending;
+		const { joiner, membership } = this.#components;
+		const isPending = joiner.awaitsUserState || joiner.awaitsOtherHost || membership.ownName.rivalCheck.isPending;
 		return { isPending, hasAgreedOverStream: this.#context.hasAgreedOverStream };
+	}
+
+	/** @internal Whether it has not found its cluster, and has addresses that it has never contacted. */
+	get hasUntriedPeers(): boolean {
+		return this.#components.joiner.hasUntriedPeers;
 	}
 
 	/** @internal When it last sent its state over UDP. A joining node receives that before it sends its own record. */

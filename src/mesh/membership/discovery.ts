@@ -1,6 +1,12 @@
 // Connects discovery providers to a node: creates the provider for `seeds`, filters addresses, and restarts failed providers.
 
-import { childController, type Discovery, type DiscoveryHealth, StaticDiscovery } from '../../discovery/index.ts';
+import {
+	childController,
+	type Discovery,
+	type DiscoveryHealth,
+	isResolving,
+	StaticDiscovery,
+} from '../../discovery/index.ts';
 import { canReach } from '../../net/index.ts';
 import type { Address } from '../../swim/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
@@ -14,13 +20,15 @@ const RESTART_MS = { first: 1_000, max: 30_000 } as const;
 /** Receives the current addresses of the provider at `index`; the seeds have index 0. */
 type Found = (index: number, addresses: readonly Address[]) => void;
 
+type Provider = Discovery & { readonly given: Discovery };
+
 /** The providers of one node. */
 export class Providers {
 	readonly #scope: Scope;
 	readonly #defaultPort: number;
-	readonly #filtered: (provider: Discovery) => Discovery;
-	readonly #others: readonly Discovery[];
-	#seeds: Discovery | undefined;
+	readonly #filtered: (provider: Discovery) => Provider;
+	readonly #others: readonly Provider[];
+	#seeds: Provider | undefined;
 	#seedsWatch: AbortController | undefined;
 	#found: Found = () => undefined;
 
@@ -31,13 +39,22 @@ export class Providers {
 	) {
 		this.#scope = scope;
 		this.#defaultPort = port || DEFAULT_PORT;
-		this.#filtered = filtered;
-		this.#others = discovery.map(filtered);
+		this.#filtered = (given) => Object.assign(filtered(given), { given });
+		this.#others = discovery.map(this.#filtered);
 		this.#seeds = this.#providerOf(seeds);
 	}
 
 	get health(): readonly DiscoveryHealth[] {
-		return [this.#seeds ?? [], this.#others].flat().map((provider) => provider.health);
+		return this.#all.map((provider) => provider.health);
+	}
+
+	/** Whether a provider has names that it has not looked up yet. */
+	get isResolving(): boolean {
+		return this.#all.some(({ given }) => isResolving(given));
+	}
+
+	get #all(): readonly Provider[] {
+		return [this.#seeds ?? [], this.#others].flat();
 	}
 
 	begin(found: Found): void {
@@ -53,7 +70,7 @@ export class Providers {
 		this.#followSeeds();
 	}
 
-	#providerOf(peers: readonly string[]): Discovery | undefined {
+	#providerOf(peers: readonly string[]): Provider | undefined {
 		if (peers.length === 0) return undefined;
 		const { clock, random, resolve } = this.#scope.runtime;
 		const time = { wallMs: () => clock.wallMs(clock.now()), pause: (ms: number) => this.#scope.sleep(ms) };

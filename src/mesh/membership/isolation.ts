@@ -20,11 +20,13 @@ import {
 	rejectedPeer,
 	silentPeer,
 } from './isolation-causes.ts';
+import type { Siblings } from './siblings.ts';
 
 export interface IsolationParts {
 	readonly scope: Scope;
 	readonly status: StatusSource;
 	readonly ports: PortRange | undefined;
+	readonly siblings: Siblings | undefined;
 	discovery(): readonly DiscoveryHealth[];
 	boundHost(): string;
 	isItself(peer: Address): boolean;
@@ -41,7 +43,7 @@ const SILENT_CHECKS = 45;
 /** A peer retries more often than this; a port scan or a stray packet ends. */
 const REJECTED_GAP_CHECKS = 15;
 
-/** One period in which the node is the only live member. */
+/** One period in which the node is the only live member, apart from its siblings. */
 interface Period {
 	readonly since: Instant;
 	checks: number;
@@ -49,6 +51,8 @@ interface Period {
 	readonly answers: Map<string, JoinAnswer>;
 	/** The current series of rejected input, with the checks at which it started and last continued. */
 	rejected?: { readonly cause: Cause; readonly first: number; readonly last: number };
+	/** Kept from the last check, because a service can read its readiness for each request. */
+	missingHost?: Address | undefined;
 	isolation?: Isolation | undefined;
 	isReported?: true;
 	cancelCheck?: () => void;
@@ -62,6 +66,7 @@ export class IsolationWatch {
 	readonly #parts: IsolationParts;
 	#alone: Period | undefined;
 	#hasHadPeers = false;
+	#hasHadSiblings = false;
 
 	constructor(parts: IsolationParts) {
 		this.#parts = parts;
@@ -71,11 +76,18 @@ export class IsolationWatch {
 		return this.#alone?.isolation;
 	}
 
+	/** A discovered peer on another host, while the node knows only its siblings. */
+	get missingHost(): Address | undefined {
+		return this.#alone?.missingHost;
+	}
+
 	/** Processes the next event of the node, after the ring has. */
 	note(event: MeshEvent): void {
 		if (event.type === 'state') this.#followMembers();
 		const alone = this.#alone;
 		if (alone === undefined || event.type !== 'rejected') return;
+		// Another service that shares the range of ports contacts all of them.
+		if (event.from && this.#parts.siblings?.isOnOtherHost(event.from) === false) return;
 		const cause = rejectedPeer(event);
 		if (cause) alone.rejected = { cause, first: alone.rejected?.first ?? alone.checks, last: alone.checks };
 	}
@@ -86,8 +98,10 @@ export class IsolationWatch {
 	}
 
 	#followMembers(): void {
-		const { status } = this.#parts;
-		if (status.ring.size > 1) {
+		const { status, siblings } = this.#parts;
+		const hasOnlySiblings = siblings?.areOnlyPeers === true;
+		this.#hasHadSiblings ||= hasOnlySiblings;
+		if (status.ring.size > 1 && !hasOnlySiblings) {
 			this.#hasHadPeers = true;
 			this.#alone?.cancelCheck?.();
 			this.#alone = undefined;
@@ -105,9 +119,10 @@ export class IsolationWatch {
 	}
 
 	#check(alone: Period): void {
-		const { scope, discovery, isItself, isMember } = this.#parts;
+		const { scope, status, discovery, isMember } = this.#parts;
 		alone.checks++;
-		const peers = discovery().flatMap(({ addresses }) => addresses.filter((address) => !isItself(address)));
+		const peers = discovery().flatMap(({ addresses }) => addresses.filter((address) => this.#isPeer(address)));
+		alone.missingHost = this.#hasHadSiblings ? peers[0] : undefined;
 		const current = new Set(peers.flatMap((peer) => addressesOfSeed(peer, this.#parts.ports)).map(formatAddress));
 		for (const address of alone.answers.keys()) if (!current.has(address)) alone.answers.delete(address);
 		if (alone.rejected && alone.checks - alone.rejected.last > REJECTED_GAP_CHECKS) delete alone.rejected;
@@ -120,7 +135,13 @@ export class IsolationWatch {
 		};
 		if (found === undefined || alone.isReported) return;
 		alone.isReported = true;
-		scope.warn('MESH_ISOLATED', `this node is alone, so it owns every key: ${found.problem}; ${found.advice}`);
+		const subject = status.ring.size > 1 ? 'this host' : 'this node';
+		scope.warn('MESH_ISOLATED', `${subject} is alone, so it owns every key: ${found.problem}; ${found.advice}`);
+	}
+
+	#isPeer(address: Address): boolean {
+		const { siblings, isItself } = this.#parts;
+		return siblings && this.#hasHadSiblings ? siblings.isOnOtherHost(address) : !isItself(address);
 	}
 
 	#likelyCause({ checks, answers, rejected }: Period, peers: readonly Address[]): Cause | undefined {
@@ -136,7 +157,10 @@ export class IsolationWatch {
 				firstCause(discovery(), failedDiscovery))
 			: undefined;
 		// Rejected input explains a silence at once. Alone it must last, because any host can send it.
-		return rejected && (silence || rejected.last - rejected.first >= SILENT_CHECKS) ? rejected.cause : silence;
+		if (rejected === undefined) return silence;
+		const isWholeCluster = status.ring.size > 1 && peers.length === 0;
+		const hasLasted = !isWholeCluster && rejected.last - rejected.first >= SILENT_CHECKS;
+		return silence || hasLasted ? rejected.cause : undefined;
 	}
 }
 

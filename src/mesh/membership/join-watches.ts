@@ -3,6 +3,7 @@
 import { parsePeer } from '../../discovery/index.ts';
 import type { StatusSource } from '../../status/index.ts';
 import type { Address, Command, Memberlist } from '../../swim/index.ts';
+import type { LinkSecurity } from '../../wire/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import { DEFAULT_PORT } from '../arguments/options.ts';
 import { isItself } from '../arguments/peers.ts';
@@ -15,12 +16,14 @@ import { Listing } from './listing.ts';
 import { portRangeOf } from './ports.ts';
 import { ReachabilityWatch } from './reachability.ts';
 import { type ReadinessParts, ReadinessWatch } from './readiness.ts';
+import { Siblings } from './siblings.ts';
 
 export interface JoinWatchParts extends Pick<ReadinessParts, 'areRegistriesSynced' | 'onReady'> {
 	readonly machine: Memberlist;
 	readonly scope: Scope;
 	readonly status: StatusSource;
 	readonly options: MeshOptions;
+	readonly security: LinkSecurity;
 	readonly binding: Binding;
 	readonly discovery: Providers;
 	/** The advertised address at the start. */
@@ -43,14 +46,22 @@ export function joinWatches(parts: JoinWatchParts): JoinWatches {
 	const isMember = (): boolean => readiness.isMember;
 	const hasPeers = expectsPeers(parts.options, (peer) => isSelf(peer, parts.address));
 	const ports = portRangeOf(parts.options);
+	const siblings = ports && ports.count > 1 ? new Siblings({ scope, status, binding, ports }) : undefined;
+	// A label or a key keeps other services out.
+	const isSeparated = Boolean(parts.options.label) || parts.security.keyring !== undefined;
+	if (siblings && !isSeparated) status.onEvent((event) => siblings.checkName(event));
 	const listing = new Listing({ status, random, pushPull: (to) => input({ type: 'push-pull', to }) });
-	const readiness = new ReadinessWatch({
+	const readiness: ReadinessWatch = new ReadinessWatch({
 		scope,
 		status,
 		discovery: () => (hasPeers ? discovery.health : []),
+		isResolving: () => discovery.isResolving,
+		hasUntriedPeers: () => machine.hasUntriedPeers,
+		remembered: parts.store?.members.map(({ address }) => address) ?? [],
+		siblings,
+		missingHost: () => isolation.missingHost,
 		joinProgress: () => machine.joinProgress,
 		awaitsListing: () => listing.check(),
-		hasOtherPeers: (parts.store?.members.length ?? 0) > 0 || (ports?.count ?? 1) > 1,
 		areRegistriesSynced,
 		onReady,
 	});
@@ -59,12 +70,14 @@ export function joinWatches(parts: JoinWatchParts): JoinWatches {
 		status,
 		discovery: () => discovery.health,
 		ports,
+		siblings,
 		boundHost: () => binding.host,
 		isItself: isSelf,
 		isMember,
 	});
 	const reachability = new ReachabilityWatch({ scope, status, isMember });
 	machine.onContact = (answer) => {
+		siblings?.noteContact(answer);
 		isolation.noteContact(answer);
 		reachability.noteContact(answer);
 	};

@@ -1,9 +1,9 @@
 // Decides whether a node is ready: it shares the view of the cluster, and others can rely on it.
 
-import type { DiscoveryHealth, DiscoveryProblemCode } from '../../discovery/index.ts';
 import { isOwnHost } from '../../net/index.ts';
 import { ignored, REFUSAL, refusalOf, type StatusSource, sentence } from '../../status/index.ts';
 import {
+	type Address,
 	formatAddress,
 	type Instant,
 	isLive,
@@ -16,22 +16,21 @@ import { displacedError, drainingError, stoppedError } from '../api/errors.ts';
 import type { Mesh, Readiness } from '../api/mesh.ts';
 import { checkCount, checkSignal } from '../arguments/options.ts';
 import type { Scope } from '../runtime/scope.ts';
+import { PeerWait, type PeerWaitParts } from './peer-wait.ts';
 
 type Conflict = Extract<MeshEvent, { type: 'conflict' }>;
 type ReadyOptions = Parameters<Mesh['ready']>[0];
 
-export interface ReadinessParts {
+export interface ReadinessParts extends PeerWaitParts {
 	readonly scope: Scope;
 	readonly status: StatusSource;
-	/** Health of the providers that can find peers; empty if no peers are expected. */
-	discovery(): readonly DiscoveryHealth[];
 	joinProgress(): Memberlist['joinProgress'];
 	/** Called at each check; whether the node has yet to see that the memberlist peers list it. */
 	awaitsListing(): boolean;
 	/** Whether no open registry waits for the entries of a member. */
 	areRegistriesSynced(): boolean;
-	/** Whether there are addresses to try apart from discovery: those of the state file, or this host's other ports. */
-	readonly hasOtherPeers?: boolean;
+	/** A discovered peer on another host, while the node knows only its siblings. */
+	missingHost(): Address | undefined;
 	/** Called when `hasJoined` becomes true, unless it was from the start. */
 	onReady(): void;
 }
@@ -41,13 +40,6 @@ const CHECK_MS = 100;
 const POLL_MS = 10;
 /** How long `wait` waits for registries. One member that does not answer must not keep a node from starting. */
 const SYNC_MS = 5_000;
-/**
- * 3 s: enough even for a peer on a busy host. Counts checks instead of milliseconds, because a process that
- * was suspended for 3 s has received nothing but may still have peers.
- */
-const ALONE_CHECKS = 30;
-/** Discovery problems that mean that there are no peers. */
-const NO_PEERS: readonly DiscoveryProblemCode[] = ['unresolved', 'no-record', 'no-match'];
 /** What a node among memberlist peers waits for, by whether they ignore it. */
 const WAITING_FOR_PEERS = {
 	no: undefined,
@@ -153,9 +145,13 @@ export class ReadinessWatch {
 
 	/** Warns if no peer answers: such a node behaves like the first of its cluster, and owns every key. */
 	#unanswered(): string | undefined {
-		const { status, discovery, scope } = this.#parts;
-		if (status.ring.size > 1) return undefined;
-		if (status.isolation) return `This node is alone: ${status.isolation.problem}; ${status.isolation.advice}.`;
+		const { status, discovery, scope, missingHost } = this.#parts;
+		const subject = status.ring.size > 1 ? 'This host' : 'This node';
+		if (status.isolation) return `${subject} is alone: ${status.isolation.problem}; ${status.isolation.advice}.`;
+		if (status.ring.size > 1) {
+			const peer = missingHost();
+			return peer && silenceText(subject, peer);
+		}
 		const { address: own } = status.self;
 		const peer = discovery()
 			.flatMap(({ addresses }) => addresses)
@@ -169,7 +165,7 @@ export class ReadinessWatch {
 			const problem = discovery().find(({ provider }) => provider === 'static')?.problem;
 			return problem && `This node is alone: ${problem.text}.`;
 		}
-		return `This node is alone: no discovered peer answers, for example ${formatAddress(peer)}. Possible causes are a wrong address, a firewall, a NetworkPolicy, different keys or labels, or a duplicate name; run longbow-mesh doctor.`;
+		return silenceText(subject, peer);
 	}
 
 	/** Whether this node takes part in the cluster: it has its name, and is not leaving or closed. */
@@ -221,25 +217,33 @@ export class ReadinessWatch {
 	}
 }
 
+function silenceText(subject: string, peer: Address): string {
+	return `${subject} is alone: no discovered peer answers, for example ${formatAddress(peer)}. Possible causes are a wrong address, a firewall, a NetworkPolicy, different keys or labels, or a duplicate name; run longbow-mesh doctor.`;
+}
+
 /** The readiness of a node that has just started. */
 class Start {
 	/** Whether the first state transfer is complete. */
 	joined = false;
 	readonly #parts: ReadinessParts;
-	#aloneChecks = 0;
+	readonly #peerWait: PeerWait;
 	/** A member that sends digests. */
 	#sender: string | undefined;
 
 	constructor(parts: ReadinessParts) {
 		this.#parts = parts;
+		this.#peerWait = new PeerWait(parts);
 	}
 
 	/** What the node waits for, as a sentence; `undefined` = nothing. */
 	waitsFor(): string | undefined {
-		const { status } = this.#parts;
 		// The ring has all live members, and knows their number without listing them.
-		if (status.ring.size <= 1) return this.#alone();
-		this.#aloneChecks = 0;
+		if (this.#parts.status.ring.size <= 1) return this.#peerWait.alone();
+		return this.#peerWait.withPeers() ?? this.#clusterState();
+	}
+
+	#clusterState(): string | undefined {
+		const { status } = this.#parts;
 		const { syncsStarted, syncsCompleted } = status.counters;
 		const { isPending, hasAgreedOverStream } = this.#parts.joinProgress();
 		const hasAgreed = hasAgreedOverStream || status.views.agree > 1;
@@ -270,19 +274,4 @@ class Start {
 		if (last === undefined || !sends(last)) this.#sender = status.members.find(sends)?.name;
 		return this.#sender !== undefined;
 	}
-
-	#alone(): string | undefined {
-		const discovery = this.#parts.discovery();
-		const silent = discovery.find((health) => !hasAnswered(health));
-		if (silent)
-			return `Discovery by ${silent.provider} has not answered yet${silent.problem ? `: ${silent.problem.text}` : ''}.`;
-		if (discovery.length === 0 && !this.#parts.hasOtherPeers) return undefined;
-		this.#aloneChecks++;
-		return this.#aloneChecks > ALONE_CHECKS ? undefined : 'No known peer has answered yet.';
-	}
-}
-
-/** "No peers found" is also an answer. */
-function hasAnswered({ answeredAtMs, problem }: DiscoveryHealth): boolean {
-	return answeredAtMs !== undefined || (problem !== undefined && NO_PEERS.includes(problem.code));
 }

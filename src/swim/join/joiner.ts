@@ -13,6 +13,7 @@ import type { Context } from '../state/context.ts';
 import { Timer } from '../state/timers.ts';
 import { hasUserState, REACHED_ITSELF } from '../streams/push-pull.ts';
 import type { Streams } from '../streams/streams.ts';
+import { Search } from './search.ts';
 
 /**
  * One address being contacted: first by a ping, then by a state transfer over packets, with a push/pull over a stream
@@ -53,17 +54,8 @@ interface JoinCommand {
 }
 
 const ATTEMPT_TIMEOUT_MS = 2_000;
-/** Addresses that a node contacts at once while it is alone. Seeds come first, but leave room for former members. */
-const ADDRESSES_PER_ROUND = 8;
-const MIN_FORMER_PER_ROUND = 2;
 /** Connections that a join command opens while a load balancer returns them to this node. */
 const BALANCER_TRIES = 8;
-/**
- * While this node is alone it retries the address book at this interval, which doubles up to a fifth of the reconnect
- * interval.
- */
-const ALONE_RETRY_MS = 200;
-const ALONE_RETRY_MAX_PART = 5;
 
 export class Joiner {
 	readonly #context: Context;
@@ -72,18 +64,21 @@ export class Joiner {
 	readonly #streams: Streams;
 	readonly #attempts = new Map<string, JoinAttempt>();
 	readonly #commands = new Map<number, JoinCommand>();
-	/** Members of the previous run that have not been contacted yet. */
-	#remembered: Target[] = [];
+	readonly #search: Search;
 	#firstAckAt: Instant | undefined;
 	#joined = false;
-	#aloneRetryMs = ALONE_RETRY_MS;
-	#aloneRetryAt: Instant = 0;
 
 	constructor(context: Context, membership: Membership, antiEntropy: AntiEntropy, streams: Streams) {
 		this.#context = context;
 		this.#membership = membership;
 		this.#antiEntropy = antiEntropy;
 		this.#streams = streams;
+		this.#search = new Search(context, { isIdle: this.#isIdle, contact: (target) => this.contact(target) });
+	}
+
+	/** Whether this node has not found its cluster, and has addresses that it has never contacted. */
+	get hasUntriedPeers(): boolean {
+		return this.#search.hasUntried;
 	}
 
 	/** Whether the first join is waiting for the delegate's state. */
@@ -91,6 +86,14 @@ export class Joiner {
 		return (
 			!this.#joined && hasUserState(this.#context) && [...this.#attempts.values()].some(({ hasMembers }) => hasMembers)
 		);
+	}
+
+	/** With a range of ports: whether a peer has answered that is no member yet, so that the view is incomplete. */
+	get awaitsOtherHost(): boolean {
+		const context = this.#context;
+		const isAwaited = ({ answered, hasMembers, address }: JoinAttempt): boolean =>
+			answered && !hasMembers && context.liveAt(address) === undefined;
+		return context.book.ports !== undefined && [...this.#attempts.values()].some(isAwaited);
 	}
 
 	/** Whether the first state transfer or its follow-up is in progress, for at most the time that the two can take. */
@@ -105,9 +108,9 @@ export class Joiner {
 	start(remembered: readonly Target[], ports: PortRange | undefined): void {
 		const { now, timers, book } = this.#context;
 		book.ports = ports;
-		this.#remembered = remembered.filter(({ address }) => this.#mayContact(address));
-		for (const target of this.#remembered.toReversed()) book.addFormer(target);
-		this.#aloneRetryAt = now;
+		const former = remembered.filter(({ address }) => this.#mayContact(address));
+		for (const target of former.toReversed()) book.addFormer(target);
+		this.#search.start(former);
 		timers.set(Timer.join, now);
 	}
 
@@ -136,22 +139,14 @@ export class Joiner {
 		}
 	}
 
-	/** Updates the seeds of a source. If this node is alone, it contacts new ones at once. */
+	/** Updates the seeds of a source. If this node has not found its cluster, it contacts new ones at once. */
 	discovered({ source, addresses, replace }: Extract<Command, { type: 'discovered' }>): void {
-		const { book, table, timers, now } = this.#context;
+		const { book, timers, now } = this.#context;
 		const wanted = addresses.filter((seed) => book.targetsOf(seed).some(({ address }) => this.#mayContact(address)));
 		// An address that its source has withdrawn does not remain a seed because it was once joined.
 		if (replace) book.withdraw('join', source, wanted);
 		const fresh = replace ? book.setSeeds(source, wanted) : book.addSeeds(source, wanted);
-		if (!fresh) return;
-		if (!this.#isAlone()) {
-			// The processes of one host can find each other before discovery has answered.
-			if (table.live <= (book.ports?.count ?? 1)) this.#trySeeds();
-			return;
-		}
-		this.#aloneRetryMs = ALONE_RETRY_MS;
-		this.#aloneRetryAt = now;
-		timers.setEarlier(Timer.join, now);
+		if (fresh && this.#search.restart()) timers.setEarlier(Timer.join, now);
 	}
 
 	/** Returns whether the ack belongs to one of these pings. */
@@ -177,7 +172,7 @@ export class Joiner {
 			if (attempt.deadline <= now) this.#giveUp(attempt);
 			else if (attempt.nextTryAt <= now) this.#retry(attempt);
 		}
-		if (this.#isAlone() && this.#aloneRetryAt <= now) this.#tryBook();
+		this.#search.tick();
 		this.#schedule();
 	}
 
@@ -188,13 +183,9 @@ export class Joiner {
 
 	/** Makes sure that the address book is being tried if this node is alone, and returns whether it is. */
 	tryBookIfAlone(): boolean {
-		if (!this.#isAlone()) return false;
+		if (!this.#search.isAlone) return false;
 		this.#schedule();
 		return true;
-	}
-
-	#isAlone(): boolean {
-		return this.#context.table.live <= 1;
 	}
 
 	/** Excludes this node, and hosts whose responses would be rejected. */
@@ -205,31 +196,6 @@ export class Joiner {
 
 	readonly #isIdle = ({ address, addressText }: Target): boolean =>
 		!this.#attempts.has(addressText) && this.#mayContact(address);
-
-	/** Contacts the next seeds, and returns their number. */
-	#trySeeds(): number {
-		const { book } = this.#context;
-		const seeds = book.nextSeeds(ADDRESSES_PER_ROUND, ({ address }) => book.targetsOf(address).some(this.#isIdle));
-		for (const { address } of seeds) this.#tryPorts(address);
-		return seeds.length;
-	}
-
-	#tryPorts(seed: Address): void {
-		for (const target of this.#context.book.targetsOf(seed).filter(this.#isIdle)) this.contact(target);
-	}
-
-	#tryBook(): void {
-		const { book, now, config, random, selfIdentity } = this.#context;
-		const count = Math.max(MIN_FORMER_PER_ROUND, ADDRESSES_PER_ROUND - this.#trySeeds());
-		if (book.ports) this.#tryPorts({ host: selfIdentity.address.host, port: book.ports.first });
-		const isFirstPass = this.#remembered.length > 0;
-		const former = isFirstPass ? this.#remembered.splice(0, count) : book.pickFormer(count, random, this.#isIdle);
-		for (const member of former) this.contact(member);
-		this.#aloneRetryAt = now + this.#aloneRetryMs;
-		// No backoff during the first pass: a node that finds no member soon becomes ready alone.
-		if (this.#remembered.length > 0) return;
-		this.#aloneRetryMs = Math.min(this.#aloneRetryMs * 2, config.reconnectIntervalMs / ALONE_RETRY_MAX_PART);
-	}
 
 	#startAttempt({ address, addressText, nameBytes }: Target, options: AttemptOptions): void {
 		const { commands = [], againInMs = 0, pings = Number.POSITIVE_INFINITY } = options;
@@ -384,16 +350,15 @@ export class Joiner {
 		const context = this.#context;
 		// Announce this node again: earlier broadcasts may have had no receivers.
 		this.#membership.announceSelf();
-		if (this.#joined || this.#isAlone()) return;
+		this.#search.noteContact();
+		if (this.#joined || this.#search.isAlone) return;
 		this.#joined = true;
-		this.#remembered = [];
-		this.#aloneRetryMs = ALONE_RETRY_MS;
 		context.outbox.emit({ type: 'joined', through, via, members: context.table.live });
 	}
 
 	#schedule(): void {
 		const { timers, now } = this.#context;
-		let next = this.#isAlone() ? Math.max(now, this.#aloneRetryAt) : Number.POSITIVE_INFINITY;
+		let next = Math.max(now, this.#search.nextAt);
 		for (const attempt of this.#attempts.values()) next = Math.min(next, attempt.deadline, attempt.nextTryAt);
 		timers.set(Timer.join, next);
 	}

@@ -36,6 +36,7 @@ export class AddressBook {
 	/** By name, oldest first. */
 	readonly #former = new Map<string, Target>();
 	readonly #max: number;
+	#untriedSeeds: Target[] = [];
 	#seedCount = 0;
 	#cursor = 0;
 
@@ -47,6 +48,10 @@ export class AddressBook {
 		return this.#seedCount + this.#former.size;
 	}
 
+	get hasUntriedSeeds(): boolean {
+		return this.#untriedSeeds.length > 0;
+	}
+
 	/** Replaces the seeds of a source, which can use half of the book. Returns whether one of them is new. */
 	setSeeds(source: string, addresses: readonly Address[]): boolean {
 		const before = this.#seeds.get(source) ?? [];
@@ -56,7 +61,12 @@ export class AddressBook {
 		this.#seedCount += seeds.length - before.length;
 		this.#evict();
 		const known = new Set(before.map(({ addressText }) => addressText));
-		return seeds.some(({ addressText }) => !known.has(addressText));
+		const fresh = seeds.filter(({ addressText }) => !known.has(addressText));
+		const current = new Set([...this.#seeds.values()].flat().map(({ addressText }) => addressText));
+		this.#untriedSeeds = distinct([...this.#untriedSeeds, ...fresh]).filter(({ addressText }) =>
+			current.has(addressText),
+		);
+		return fresh.length > 0;
 	}
 
 	/** Removes from `source` the seeds of `other` that are not among its `next` ones. */
@@ -92,6 +102,11 @@ export class AddressBook {
 	/** The addresses to contact for a seed. */
 	targetsOf(seed: Address): Target[] {
 		return addressesOfSeed(seed, this.ports).map((address) => targetAt(address));
+	}
+
+	/** Up to `count` seeds that this method has not returned since they were added, the oldest first. */
+	takeUntriedSeeds(count: number): Target[] {
+		return this.#untriedSeeds.splice(0, count);
 	}
 
 	/** The next `count` wanted seeds, round-robin. */

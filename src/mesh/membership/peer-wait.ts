@@ -1,0 +1,91 @@
+// Decides how long a starting node that has not found its cluster waits, before it is ready alone.
+
+import type { DiscoveryHealth, DiscoveryProblemCode } from '../../discovery/index.ts';
+import type { Address } from '../../swim/index.ts';
+import type { Siblings } from './siblings.ts';
+
+export interface PeerWaitParts {
+	/** Health of the providers that can find peers; empty if no peers are expected. */
+	discovery(): readonly DiscoveryHealth[];
+	/** Whether a provider has names that it has not looked up yet. */
+	isResolving(): boolean;
+	/** Whether there are addresses that the node has not contacted yet. */
+	hasUntriedPeers(): boolean;
+	/** The members in the state file. */
+	readonly remembered: readonly Address[];
+	/** Only if `portCount` allows several processes. */
+	readonly siblings: Pick<Siblings, 'areOnlyPeers' | 'areOnlySource' | 'isOnOtherHost'> | undefined;
+}
+
+// Times are counted in the checks of readiness, ten per second, because a process that was suspended has received
+// nothing but may still have peers.
+/** 3 s: enough even for a peer on a busy host. */
+const ALONE_CHECKS = 30;
+/** 2 s: the time that the last address of a long list gets to answer. */
+const LAST_ADDRESS_CHECKS = 20;
+/** 30 s more, or 1,200 addresses. A list that keeps changing must not keep a node from starting. */
+const UNTRIED_CHECKS = 300;
+/** 10 s: how long siblings wait for discovery. Not forever, because a single host can reload without it. */
+const SIBLING_DISCOVERY_CHECKS = 100;
+/** Discovery problems that mean that there are no peers. */
+const NO_PEERS: readonly DiscoveryProblemCode[] = ['unresolved', 'no-record', 'no-match'];
+const NO_OTHER_HOST = 'No other host has answered yet.';
+
+/** Each check calls one method. They return what the node waits for, as a sentence; `undefined` = nothing. */
+export class PeerWait {
+	readonly #parts: PeerWaitParts;
+	#silentChecks = 0;
+	/** The last of those checks at which an address was untried. */
+	#untriedAt = 0;
+	#discoveryChecks = 0;
+
+	constructor(parts: PeerWaitParts) {
+		this.#parts = parts;
+	}
+
+	/** The node is the only member. */
+	alone(): string | undefined {
+		const { remembered, siblings } = this.#parts;
+		const discovery = this.#parts.discovery();
+		if (discovery.length === 0 && remembered.length === 0 && !siblings) return undefined;
+		return silentProvider(discovery) ?? this.#countSilence('No known peer has answered yet.');
+	}
+
+	/** The node has peers. If it expects another host and only siblings have answered, it waits as if it were alone. */
+	withPeers(): string | undefined {
+		const { remembered, siblings, isResolving } = this.#parts;
+		if (!siblings?.areOnlyPeers) return siblings?.areOnlySource ? this.#countSilence(NO_OTHER_HOST) : this.#restart();
+		const discovery = this.#parts.discovery();
+		const silent =
+			silentProvider(discovery) ?? (isResolving() ? 'Discovery has not resolved all names yet.' : undefined);
+		if (silent !== undefined && this.#discoveryChecks++ < SIBLING_DISCOVERY_CHECKS) return silent;
+		const known = [...remembered, ...discovery.flatMap(({ addresses }) => addresses)];
+		const expectsOtherHost = known.some((peer) => siblings.isOnOtherHost(peer));
+		return expectsOtherHost ? this.#countSilence(NO_OTHER_HOST) : this.#restart();
+	}
+
+	/** If the peers disappear before the node is ready, the wait begins again. */
+	#restart(): undefined {
+		this.#silentChecks = 0;
+		this.#untriedAt = 0;
+	}
+
+	#countSilence(reason: string): string | undefined {
+		const { hasUntriedPeers, isResolving } = this.#parts;
+		const checks = ++this.#silentChecks;
+		if (hasUntriedPeers() || isResolving()) this.#untriedAt = checks;
+		const needed = Math.max(ALONE_CHECKS, this.#untriedAt + LAST_ADDRESS_CHECKS);
+		return checks > Math.min(needed, ALONE_CHECKS + UNTRIED_CHECKS) ? undefined : reason;
+	}
+}
+
+function silentProvider(discovery: readonly DiscoveryHealth[]): string | undefined {
+	const silent = discovery.find((health) => !hasAnswered(health));
+	const problem = silent?.problem ? `: ${silent.problem.text}` : '';
+	return silent && `Discovery by ${silent.provider} has not answered yet${problem}.`;
+}
+
+/** "No peers found" is also an answer. */
+function hasAnswered({ answeredAtMs, problem }: DiscoveryHealth): boolean {
+	return answeredAtMs !== undefined || (problem !== undefined && NO_PEERS.includes(problem.code));
+}

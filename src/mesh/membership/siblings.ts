@@ -1,0 +1,93 @@
+// The other processes of this host, which `portCount` joins by itself. They do not show that a node has found its cluster.
+
+import { canReach, isLoopback, isOwnHost } from '../../net/index.ts';
+import type { StatusSource } from '../../status/index.ts';
+import {
+	type Address,
+	isLive,
+	type JoinAnswer,
+	type Member,
+	type MeshEvent,
+	type PortRange,
+} from '../../swim/index.ts';
+import type { Scope } from '../runtime/scope.ts';
+import type { Binding } from './binding.ts';
+
+export interface SiblingsParts {
+	readonly scope: Scope;
+	readonly status: StatusSource;
+	readonly binding: Pick<Binding, 'host'>;
+	readonly ports: PortRange;
+}
+
+export class Siblings {
+	readonly #parts: SiblingsParts;
+	#hasJoinedOtherHost = false;
+	#hasWarned = false;
+
+	constructor(parts: SiblingsParts) {
+		this.#parts = parts;
+	}
+
+	/** Whether there are other live members, and all of them are on this host. */
+	get areOnlyPeers(): boolean {
+		const { status, ports } = this.#parts;
+		const { size } = status.ring;
+		if (size <= 1 || size > ports.count) return false;
+		return !status.members.some((member) => isLive(member) && this.isOnOtherHost(member.address));
+	}
+
+	/**
+	 * Whether the node knows members on other hosts, but has neither received their state nor agreed with one. Siblings
+	 * that start together can agree on the same part of the cluster.
+	 */
+	get areOnlySource(): boolean {
+		if (this.#hasJoinedOtherHost) return false;
+		const { status } = this.#parts;
+		const isRemote = (member: Member): boolean => isLive(member) && this.isOnOtherHost(member.address);
+		const agrees = ({ name }: Member): boolean => {
+			const view = status.heardView(name);
+			return view !== undefined && view.differsSince === undefined;
+		};
+		const { members } = status;
+		return members.some(isRemote) && !members.filter(agrees).some(isRemote);
+	}
+
+	/** Receives the result of an attempt to join an address. */
+	noteContact({ ok, address }: JoinAnswer): void {
+		this.#hasJoinedOtherHost ||= ok && this.isOnOtherHost(address);
+	}
+
+	isOnOtherHost({ host }: Address): boolean {
+		const { status, binding, scope } = this.#parts;
+		if (host === status.self.address.host) return false;
+		// Nodes that are bound to 127.0.0.1 and 127.0.0.2 each have their own range of ports.
+		const isOtherLoopback = isLoopback(binding.host) && isLoopback(host) && canReach(binding.host, host);
+		return isOtherLoopback || !isOwnHost(host, scope.runtime.routes.interfaces());
+	}
+
+	/** Warns once if the event shows a sibling that seems to belong to another service. */
+	checkName(event: MeshEvent): void {
+		const { scope, status, ports } = this.#parts;
+		if (this.#hasWarned || event.type !== 'state' || !isLive(event.member)) return;
+		const { member } = event;
+		if (serviceOf(member.name) === serviceOf(status.config.name) || !this.#isSibling(member)) return;
+		this.#hasWarned = true;
+		const problem = `${member.name} has joined ${status.config.name} through the ports ${ports.first} to ${ports.first + ports.count - 1} of this host, but its name suggests another service`;
+		scope.warn(
+			'MESH_PORTS_SHARED',
+			`${problem}; give each service its own port and label, or all workers of one service the same name`,
+		);
+	}
+
+	#isSibling({ name, address }: Member): boolean {
+		const { first, count } = this.#parts.ports;
+		const hasTakenPort = address.port >= first && address.port < first + count && name.endsWith(`-${address.port}`);
+		return hasTakenPort && !this.isOnOtherHost(address);
+	}
+}
+
+/** The digits of a name are its port, and can be a process id or a version. */
+function serviceOf(name: string): string {
+	return name.replace(/\d/g, '');
+}
