@@ -2,6 +2,7 @@
 // `--jobs` selects the shorter histories that check the exclusion of jobs, and `--schedules` those of due times and idle jobs.
 // `--registries` adds name conflicts and released members to the checks of registries, which all usual histories have.
 // `--heavy` selects the histories of messages under overload.
+// `--hosts` selects those of hosts with several workers.
 // `--missed` selects those in which a sender leaves or crashes while a recipient is away, or has a rival for its name.
 // `--drain` selects those in which members drain, in a rollout or during faults.
 // `--rate-limits` selects those of a rate limit, each with one event.
@@ -11,6 +12,7 @@ import { parseArgs } from 'node:util';
 import { runBusySeed } from './busy-seed.ts';
 import { runDrainSeed } from './drain-seed.ts';
 import { runHeavySeed } from './heavy-seed.ts';
+import { runHostSeed } from './host-seed.ts';
 import { runJobSeed } from './job-seed.ts';
 import { runMissedSeed } from './missed-seed.ts';
 import { runRateLimitSeed } from './rate-limit-seed.ts';
@@ -28,6 +30,7 @@ const { values } = parseArgs({
 		schedules: { type: 'boolean' },
 		registries: { type: 'boolean' },
 		heavy: { type: 'boolean' },
+		hosts: { type: 'boolean' },
 		missed: { type: 'boolean' },
 		drain: { type: 'boolean' },
 		'rate-limits': { type: 'boolean' },
@@ -43,6 +46,7 @@ const SEARCHES = {
 	drain: runDrainSeed,
 	'rate-limits': runRateLimitSeed,
 	heavy: runHeavySeed,
+	hosts: runHostSeed,
 	missed: runMissedSeed,
 	registries: runRegistrySeed,
 	schedules: runScheduleSeed,
