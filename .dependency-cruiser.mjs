@@ -98,6 +98,7 @@ const order = {
 		'registries',
 		'jobs',
 		'drain',
+		'service',
 	],
 };
 

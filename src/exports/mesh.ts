@@ -23,6 +23,7 @@ export {
 	type RegistryEntry,
 	type RegistryHandle,
 	type RegistryOptions,
+	runService,
 	type ScheduledRun,
 	type ScheduleOptions,
 	type To,

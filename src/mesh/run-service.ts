@@ -1,0 +1,37 @@
+// Runs a service until a signal of the process, or the application, stops it.
+
+import type { Mesh } from './api/mesh.ts';
+import { checkMesh, internalsOf } from './internals.ts';
+import { onAbort } from './runtime/on-abort.ts';
+import { type ServiceOptions, settingsOf } from './service/options.ts';
+import { Service } from './service/service.ts';
+
+/**
+ * Starts and stops a service in the order in which no request fails. It waits until the node is ready, and calls
+ * `listen`. At SIGTERM or SIGINT it drains the node, calls `close`, closes the server and leaves the cluster. Further
+ * signals are ignored meanwhile. The service also stops when the application calls `leave` or `close` of the node.
+ *
+ * Resolves when the node has left, and never ends the process.
+ * @param options - `listen` starts and returns the server, and `close` closes what else uses the node. The drain takes
+ * at least `drainMs` (5,000), and closing at most `closeMs` (3,000). `members` is passed to `ready`, and `signal` stops
+ * the service.
+ * @throws {TypeError | RangeError} for an invalid option, at once and without any effect on the node.
+ * @throws the error of `ready`, `listen` or `close`, after the node has left.
+ */
+export async function runService(mesh: Mesh, options: ServiceOptions = {}): Promise<void> {
+	checkMesh('runService', mesh);
+	const settings = settingsOf(options);
+	const { scope } = internalsOf(mesh);
+	const service = new Service(mesh, scope, settings);
+	const signals = [scope.leaving, scope.closing, settings.signal ?? []].flat();
+	if (signals.some(({ aborted }) => aborted)) service.stop();
+	const removers = signals.map((signal) => onAbort(signal, service.stop));
+	// Not `once`: without a listener, a second signal would kill the process.
+	process.on('SIGTERM', service.stop).on('SIGINT', service.stop);
+	try {
+		await service.run();
+	} finally {
+		process.off('SIGTERM', service.stop).off('SIGINT', service.stop);
+		for (const remove of removers) remove();
+	}
+}

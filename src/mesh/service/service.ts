@@ -1,0 +1,140 @@
+// The order in which a service starts and stops: ready and listen, and then drain, close and leave.
+
+import { once } from 'node:events';
+import { plural } from '../../status/index.ts';
+import type { Mesh } from '../api/mesh.ts';
+import { show } from '../arguments/options.ts';
+import type { Scope } from '../runtime/scope.ts';
+import { Connections, type Server } from './connections.ts';
+import type { Settings } from './options.ts';
+
+export class Service {
+	readonly #mesh: Mesh;
+	readonly #scope: Scope;
+	readonly #settings: Settings;
+	readonly #stop = new AbortController();
+	/** The first one rejects `run`. */
+	readonly #failures: { readonly step: string; readonly error: unknown }[] = [];
+	/** The steps that have begun and not ended. */
+	readonly #unfinished = new Set<string>();
+	#listening: Promise<void> | undefined;
+	#connections: Connections | undefined;
+	#hasEnded = false;
+
+	constructor(mesh: Mesh, scope: Scope, settings: Settings) {
+		this.#mesh = mesh;
+		this.#scope = scope;
+		this.#settings = settings;
+	}
+
+	/** Begins the shutdown. Further calls have no effect. */
+	readonly stop = (): void => this.#stop.abort();
+
+	async run(): Promise<void> {
+		const { listen, drainMs } = this.#settings;
+		const { signal } = this.#stop;
+		await this.#step('ready', () => this.#ready());
+		if (listen && !signal.aborted) this.#listening = this.#step('listen', () => this.#listen(listen));
+		if (!signal.aborted) await once(signal, 'abort');
+
+		this.#connections?.endKeepAlive();
+		const mayHaveClients = listen === undefined || (this.#listening !== undefined && this.#failures.length === 0);
+		await this.#step('drain', () => this.#mesh.drain({ minMs: mayHaveClients ? drainMs : 0 }));
+		await this.#close();
+		await this.#step('leave', () => this.#leave());
+		this.#end();
+	}
+
+	/** Never rejects: a failure stops the service, and the remaining steps still run. */
+	async #step(step: string, action: () => unknown): Promise<void> {
+		this.#unfinished.add(step);
+		try {
+			await action();
+		} catch (error) {
+			if (this.#hasEnded) this.#warnOfFailure(step, error);
+			else this.#failures.push({ step, error });
+			this.stop();
+		} finally {
+			this.#unfinished.delete(step);
+		}
+	}
+
+	async #ready(): Promise<void> {
+		const { signal } = this.#stop;
+		try {
+			await this.#mesh.ready({ members: this.#settings.members, signal });
+		} catch (error) {
+			if (!signal.aborted) throw error;
+		}
+	}
+
+	async #listen(listen: NonNullable<Settings['listen']>): Promise<void> {
+		const server = checkServer(await listen());
+		this.#connections = new Connections(server);
+		if (this.#stop.signal.aborted) this.#connections.endKeepAlive();
+		if (!server.listening) await once(server, 'listening');
+	}
+
+	async #close(): Promise<void> {
+		const { close, closeMs } = this.#settings;
+		const closeServer = async (): Promise<void> => {
+			await this.#listening;
+			await this.#connections?.close();
+		};
+		await this.#within(closeMs, Promise.all([close && this.#step('close', close), this.#step('server', closeServer)]));
+		const unanswered = this.#connections?.unanswered ?? 0;
+		if (unanswered > 0) this.#warnOfTimeout(`${plural(unanswered, 'request was', 'requests were')} cut off`);
+		await this.#connections?.destroy();
+	}
+
+	/** Not a timer of the scope, which would end at once if the application has closed the node. */
+	async #within(ms: number, work: Promise<unknown>): Promise<void> {
+		const { runtime } = this.#scope;
+		await new Promise<void>((resolve) => {
+			const timer = runtime.timer(resolve);
+			timer.set(runtime.clock.now() + ms);
+			void work.then(() => {
+				timer.set(Number.POSITIVE_INFINITY);
+				resolve();
+			});
+		});
+	}
+
+	async #leave(): Promise<void> {
+		try {
+			if (!this.#scope.isClosed) await this.#mesh.leave();
+		} catch (error) {
+			// Otherwise the application has closed the node meanwhile.
+			if (!this.#scope.isClosed) throw error;
+		}
+		await this.#mesh.close();
+	}
+
+	#end(): void {
+		this.#hasEnded = true;
+		// Only now, because `close` often waits for the connections that have been destroyed.
+		for (const step of ['listen', 'close'])
+			if (this.#unfinished.has(step)) this.#warnOfTimeout(`${step} has not finished`);
+		const [first, ...others] = this.#failures;
+		for (const { step, error } of others) this.#warnOfFailure(step, error);
+		if (first) throw first.error;
+	}
+
+	#warnOfTimeout(problem: string): void {
+		const limit = `the service has not closed within ${this.#settings.closeMs} ms (closeMs)`;
+		this.#scope.warn('MESH_CLOSE_TIMEOUT', `${limit}: ${problem}; raise closeMs, or end that work sooner`);
+	}
+
+	#warnOfFailure(step: string, error: unknown): void {
+		this.#scope.warnOfFailure(`the step ${step} of runService`, error);
+	}
+}
+
+function checkServer(value: unknown): Server {
+	const { listening, close, prependListener } = (value ?? {}) as Partial<Server>;
+	const isServer =
+		typeof listening === 'boolean' && typeof close === 'function' && typeof prependListener === 'function';
+	if (isServer) return value as Server;
+	const fix = 'return the server, with Fastify as in () => app.listen({ port, host }).then(() => app.server)';
+	throw new TypeError(`listen: its result ${show(value)} is not a server; ${fix}`);
+}
