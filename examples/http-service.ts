@@ -7,7 +7,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { createMesh, type Member, type Mesh } from 'longbow-mesh';
+import { createMesh, type Member, type Mesh, runService } from 'longbow-mesh';
 import { formatAddress } from 'longbow-mesh/swim';
 
 /** The owner, and its successor as a fallback until a crash of the owner is detected. */
@@ -70,11 +70,10 @@ async function forward({ tags }: Member, key: string): Promise<string | undefine
 
 async function serve(name: string, seeds: readonly string[]): Promise<void> {
 	const { mesh, server, url } = await startService(name, seeds);
+	// The server listens already, because its port is a tag, so it must also be closed if `listen` is never called.
+	const running = runService(mesh, { listen: () => server, close: () => server.close(), drainMs: 0 });
 	console.log(JSON.stringify({ name, url, gossip: formatAddress(mesh.address) }));
-	await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
-	await mesh.drain(); // the other members stop forwarding requests to this one
-	server.close(); // the process ends when the last request is answered
-	await mesh.leave();
+	await running;
 }
 
 async function demonstrate(): Promise<void> {

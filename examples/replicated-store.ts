@@ -3,12 +3,11 @@
 //   npm run example -- replicated-store                      a simulated cluster that loses a zone
 //   npm run example -- replicated-store a-1 [seed ...]       one real process in zone a, with an HTTP API
 
-import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { createMesh } from 'longbow-mesh';
+import { createMesh, runService } from 'longbow-mesh';
 import { runCluster, type TestCluster } from 'longbow-mesh/testing';
 import { ReplicatedStore } from './services/replicated-store.ts';
 
@@ -22,19 +21,23 @@ async function serve(name: string, seeds: string[]): Promise<void> {
 		if (key === '') return JSON.stringify({ members: mesh.members.length, keys: [...store.entries.keys()] });
 		return request.method === 'PUT' ? store.put(key, await text(request)).then(() => '') : store.get(key);
 	};
-	await mesh.ready();
 	const server = createServer((request, response) => {
 		respond(request, request.url?.slice(1) ?? '').then(
 			(body) => response.writeHead(body === undefined ? 404 : 200).end(body),
 			(error: Error) => response.writeHead(503).end(error.message),
 		);
 	});
-	await once(server.listen(0, '127.0.0.1'), 'listening');
-	process.once('SIGTERM', () => void mesh.drain());
-	const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-	console.log(JSON.stringify({ name, url, gossip: `127.0.0.1:${mesh.address.port}` }));
-	await store.run(setTimeout);
-	server.close().closeAllConnections();
+	server.once('listening', () => {
+		const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+		console.log(JSON.stringify({ name, url, gossip: `127.0.0.1:${mesh.address.port}` }));
+	});
+	const handedOver = store.run(setTimeout);
+	await runService(mesh, {
+		listen: () => server.listen(0, '127.0.0.1'),
+		close: () => handedOver,
+		drainMs: 0,
+		closeMs: 20_000,
+	});
 }
 
 async function loseZone(cluster: TestCluster): Promise<void> {

@@ -1,7 +1,6 @@
 // An HTTP service with a sharded cache whose pods find each other through the Kubernetes API.
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { createMesh } from 'longbow-mesh';
+import { createMesh, runService } from 'longbow-mesh';
 import { createKubernetesDiscovery } from 'longbow-mesh/discovery';
 import { createHandler } from 'longbow-mesh/http';
 
@@ -9,6 +8,7 @@ const { POD_IP, PORT = '3000' } = process.env;
 const mesh = await createMesh({
 	bindHost: POD_IP,
 	label: 'cache', // keeps other clusters out, even if one of their pods inherits an address
+	weight: 0, // no other pod forwards requests before the server listens
 	tags: { http: POD_IP.includes(':') ? `[${POD_IP}]:${PORT}` : `${POD_IP}:${PORT}` },
 	discovery: [createKubernetesDiscovery({ labelSelector: 'app=cache', defaultPort: 7946 })],
 });
@@ -20,7 +20,6 @@ mesh.on('rebalance', (ring) => {
 
 const server = createServer(async (request, response) => {
 	const { url, headers } = request;
-	if (!mesh.readiness.ready) response.setHeader('connection', 'close');
 	if (url.startsWith('/mesh/')) return pages(request, response);
 	// Try the owner of the key, then its successor. Forwarded requests are always handled locally.
 	for (const { name, tags } of headers['x-passed-on'] ? [mesh.self] : mesh.route(url, 2)) {
@@ -35,9 +34,7 @@ const server = createServer(async (request, response) => {
 		if (reply) return response.end(reply);
 	}
 	response.writeHead(503).end();
-}).listen(Number(PORT));
+});
 
-await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);
-await mesh.drain({ minMs: 5_000 }); // load balancers need a moment to notice that the pod is ending
-server.close(); // the process ends when the last request is answered
-await mesh.leave();
+server.once('listening', () => mesh.setWeight(1));
+await runService(mesh, { listen: () => server.listen(Number(PORT)) });

@@ -59,7 +59,7 @@ spec:
         app: cache
     spec:
       serviceAccountName: cache
-      # The drain takes 5 to 20 s, and leaving about 7 s at worst.
+      # The drain takes 5 to 20 s, closing the server up to 3 s, and leaving about 7 s at worst.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -82,6 +82,13 @@ spec:
             - name: gossip
               containerPort: 7946
               protocol: UDP
+          # The server listens only when the node is ready, which waits for the Kubernetes API.
+          startupProbe:
+            httpGet:
+              path: /mesh/healthz
+              port: http
+            periodSeconds: 2
+            failureThreshold: 150
           readinessProbe:
             httpGet:
               path: /mesh/readyz

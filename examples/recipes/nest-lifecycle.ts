@@ -1,10 +1,9 @@
-// The start and shutdown order with NestJS. The owner of a product answers every request for its price.
+// A service on NestJS. The owner of a product answers every request for its price.
 
 import 'reflect-metadata';
-import type { ServerResponse } from 'node:http';
 import { Controller, Get, Inject, Injectable, Module, Param, ServiceUnavailableException } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { createMesh, type Mesh } from 'longbow-mesh';
+import { createMesh, type Mesh, runService } from 'longbow-mesh';
 import pg from 'pg';
 
 const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
@@ -20,18 +19,7 @@ class Prices {
 		this.mesh.handle('price', (message) => this.load(message.text()));
 	}
 
-	async onApplicationBootstrap() {
-		await this.mesh.ready();
-		await this.mesh.setWeight(1);
-	}
-
-	async beforeApplicationShutdown() {
-		await this.mesh.drain({ minMs: Number(DRAIN_MS) });
-	}
-
-	// NestJS has closed its servers before it calls this.
 	async onApplicationShutdown() {
-		await this.mesh.leave();
 		await this.database.end();
 	}
 
@@ -62,9 +50,8 @@ class PricesController {
 class AppModule {}
 
 const app = await NestFactory.create(AppModule, { logger: ['warn', 'error'] });
-app.use((_: unknown, response: ServerResponse, next: () => void) => {
-	if (!app.get<Mesh>('MESH').readiness.ready) response.setHeader('connection', 'close');
-	next();
-});
-await app.listen(Number(PORT), HOST);
-process.once('SIGTERM', () => app.close());
+const mesh = app.get<Mesh>('MESH');
+await app.init();
+await mesh.setWeight(1);
+await runService(mesh, { listen: () => app.listen(Number(PORT), HOST), drainMs: Number(DRAIN_MS) });
+await app.close();

@@ -31,9 +31,8 @@ export class MeshScheduleModule {
 		}
 	}
 
-	async beforeApplicationShutdown(): Promise<void> {
+	onModuleDestroy(): void {
 		for (const timer of this.#timers) clearTimeout(timer);
-		await this.#mesh.drain(); // waits for the runs in progress
 	}
 }
 

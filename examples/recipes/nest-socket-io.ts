@@ -5,11 +5,11 @@ import { type INestApplication, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { IoAdapter } from '@nestjs/platform-socket.io';
 import { WebSocketGateway, WebSocketServer } from '@nestjs/websockets';
-import { createMesh, type Mesh } from 'longbow-mesh';
+import { createMesh, type Mesh, runService } from 'longbow-mesh';
 import { createAdapter } from 'longbow-mesh/socket.io';
 import type { Namespace } from 'socket.io';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946 } = process.env;
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
 const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
 
 @WebSocketGateway({ namespace: 'chat' })
@@ -43,15 +43,15 @@ class MeshIoAdapter extends IoAdapter {
 	override createIOServer(port: number, options?: object) {
 		return super.createIOServer(port, { ...options, adapter: createAdapter(this.#mesh) });
 	}
-
-	// NestJS calls this after it has closed the Socket.IO servers.
-	override async dispose() {
-		await this.#mesh.leave();
-	}
 }
 
 const app = await NestFactory.create(AppModule, { logger: ['warn', 'error'] });
 const mesh = await createMesh(options);
 app.useWebSocketAdapter(new MeshIoAdapter(app, mesh));
-await app.listen(Number(PORT), HOST);
-process.once('SIGTERM', () => mesh.drain().then(() => app.close()));
+await app.init();
+await runService(mesh, {
+	listen: () => app.listen(Number(PORT), HOST),
+	close: () => app.get(ChatGateway).chat.server.close(), // runs handleDisconnect while the node still works
+	drainMs: Number(DRAIN_MS),
+});
+await app.close();

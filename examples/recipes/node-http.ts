@@ -1,15 +1,13 @@
-// The start and shutdown order with node:http. The owner of a product answers every request for its price.
+// A service on node:http. The owner of a product answers every request for its price.
 
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { createMesh } from 'longbow-mesh';
+import { createMesh, runService } from 'longbow-mesh';
 import pg from 'pg';
 
 const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
 const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
 
 const server = createServer(({ url = '/' }, response) => {
-	if (!mesh.readiness.ready) response.setHeader('connection', 'close');
 	if (url === '/readyz') return response.writeHead(mesh.readiness.ready ? 200 : 503).end();
 	return mesh.request(mesh.route(url)[0], 'price', url.slice(1)).then(
 		(reply) => response.end(reply.bytes),
@@ -24,11 +22,5 @@ mesh.handle('price', async (message) => {
 	const { rows } = await database.query('SELECT price FROM products WHERE id = $1', [message.text()]);
 	return rows[0];
 });
-await mesh.ready();
-await once(server.listen(Number(PORT), HOST), 'listening');
-
-await once(process, 'SIGTERM');
-await mesh.drain({ minMs: Number(DRAIN_MS) });
-await once(server.close(), 'close');
-await mesh.leave();
+await runService(mesh, { listen: () => server.listen(Number(PORT), HOST), drainMs: Number(DRAIN_MS) });
 await database.end();

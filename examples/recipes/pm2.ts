@@ -1,13 +1,13 @@
 // A worker of PM2's cluster mode that survives `pm2 reload`. The owner of a page counts its visits.
 
 import cluster from 'node:cluster';
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { createMesh } from 'longbow-mesh';
+import { createMesh, runService } from 'longbow-mesh';
 
-const { HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946 } = process.env;
+// PM2 sets `name` to the name of the application.
+const { name: label, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7950 } = process.env;
 
-const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT), portCount: 4 });
+const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT), portCount: 4, label });
 const visits = new Map<string, number>();
 mesh.handle('visit', (message) => {
 	const count = (visits.get(message.text()) ?? 0) + 1;
@@ -20,13 +20,9 @@ const server = createServer(({ url = '/' }, response) =>
 		(error) => response.writeHead(502).end(error.message),
 	),
 );
-await mesh.ready();
-await once(server.listen(Number(PORT), HOST), 'listening');
-process.send?.('ready'); // PM2 then stops the old worker
-
-await once(process, 'SIGINT');
-server.prependListener('request', (_, response) => response.setHeader('connection', 'close'));
-await mesh.drain({ minMs: 1_000 }); // time for clients to end their keep-alive connections
-await once(server.close(), 'close');
-await mesh.leave();
+server.once('listening', () => process.send?.('ready')); // PM2 then stops the old worker
+await runService(mesh, {
+	listen: () => server.listen(Number(PORT), HOST),
+	drainMs: 1_000, // time for clients to end their keep-alive connections
+});
 cluster.worker?.disconnect(); // the channel to PM2 would keep the process running

@@ -1,9 +1,8 @@
 // A login route whose rate limit is shared by all processes.
 
-import { once } from 'node:events';
 import express from 'express';
 import { rateLimit } from 'express-rate-limit';
-import { createMesh } from 'longbow-mesh';
+import { createMesh, runService } from 'longbow-mesh';
 import { createExpressStore } from 'longbow-mesh/rate-limit';
 
 const port = Number(process.argv[2]);
@@ -11,18 +10,11 @@ const seeds = ['127.0.0.1:4000', '127.0.0.1:4001'];
 const mesh = await createMesh({ name: `api-${port}`, bindHost: '127.0.0.1', port: port + 1000, seeds });
 
 const app = express();
-app.use((_, response, next) => {
-	if (!mesh.readiness.ready) response.set('connection', 'close');
-	next();
-});
 app.get('/readyz', (_, response) => response.sendStatus(mesh.readiness.ready ? 200 : 503));
 const limiter = rateLimit({ windowMs: 15 * 60_000, limit: 5, store: createExpressStore(mesh, 'login') });
 app.get('/login', limiter, (_, response) => response.send('Welcome\n'));
 
-await mesh.ready();
-const server = app.listen(port, '127.0.0.1', () => console.log(`http://127.0.0.1:${port}/login`));
-
-await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);
-await mesh.drain({ minMs: 1_000 }); // the time that your load balancer needs to notice
-await once(server.close(), 'close');
-await mesh.leave();
+await runService(mesh, {
+	listen: () => app.listen(port, '127.0.0.1', () => console.log(`http://127.0.0.1:${port}/login`)),
+	drainMs: 1_000, // the time that your load balancer needs to notice
+});

@@ -1,11 +1,11 @@
 // A Socket.IO server that shares its rooms with those of all members.
 
 import { createServer } from 'node:http';
-import { createMesh } from 'longbow-mesh';
+import { createMesh, runService } from 'longbow-mesh';
 import { createAdapter } from 'longbow-mesh/socket.io';
 import { Server } from 'socket.io';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946 } = process.env;
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
 const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
 const server = createServer();
 
@@ -21,10 +21,9 @@ io.on('connection', (socket) => {
 	announce().catch(console.error);
 	socket.on('disconnect', () => announce().catch(console.error));
 });
-server.listen(Number(PORT), HOST);
 
-process.once('SIGTERM', async () => {
-	await mesh.drain(); // hands over keys and jobs
-	await io.close(); // runs the disconnect handlers
-	await mesh.leave(); // waits for what they send
+await runService(mesh, {
+	listen: () => server.listen(Number(PORT), HOST),
+	close: () => io.close(), // runs the disconnect handlers while the node still works
+	drainMs: Number(DRAIN_MS),
 });

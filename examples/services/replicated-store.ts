@@ -52,7 +52,8 @@ export class ReplicatedStore {
 
 	/** Refills replicas until this member has weight 0 and has handed over all keys. Then leaves. */
 	async run(sleep: Sleep): Promise<void> {
-		while (this.#mesh.self.tags.w !== '0' || this.entries.size > 0) {
+		const hasWork = (): boolean => this.#mesh.self.tags.w !== '0' || this.entries.size > 0;
+		while (hasWork() && this.#mesh.self.state !== 'left') {
 			await Promise.all([...this.#pending].slice(0, 200).map((key) => this.#refill(key)));
 			await sleep(100);
 		}

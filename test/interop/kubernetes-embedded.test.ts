@@ -137,9 +137,10 @@ describe.runIf(missing === undefined && kubeToolsPresent('an embedded service on
 		const answers = async (each: Service): Promise<string[]> =>
 			Promise.all(keys.map(async (key) => (await get(each, key)).text.trimEnd()));
 		const [first, second] = services;
-		const all = await answers(first);
-		expect(new Set(all.map((answer) => answer.split(' from ')[1]))).toEqual(new Set(['cache-a', 'cache-b']));
-		expect(await answers(second)).toEqual(all);
+		// A pod takes keys when it listens.
+		const owners = async (each: Service) => new Set((await answers(each)).map((answer) => answer.split(' from ')[1]));
+		for (const each of services) await expect.poll(() => owners(each), SOON).toEqual(new Set(['cache-a', 'cache-b']));
+		expect(await answers(second)).toEqual(await answers(first));
 
 		second.process.signal('SIGTERM');
 		await second.process.exited;

@@ -54,7 +54,7 @@ describe('excerpts', () => {
 	it('include every block that shuts a service down, apart from the programs that tests run from their page', () => {
 		const runFromPage = ['README.md', 'docs/getting-started.md', 'docs/http-service.md', 'docs/jobs.md'];
 		const others = blocks.filter((block) => !runFromPage.includes(block.page) && !excerpts.includes(block));
-		expect(others.filter(({ code }) => /SIGTERM|SIGINT|\.leave\(/.test(code))).toEqual([]);
+		expect(others.filter(({ code }) => /SIGTERM|SIGINT|\.leave\(|runService\(/.test(code))).toEqual([]);
 	});
 
 	it('come from files that a test runs', () => {

@@ -1,5 +1,6 @@
 // Runs the recipes for the start and shutdown order under load, with PostgreSQL as their database.
 
+import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Balancer, DRAIN_MS, outcomeOf } from '../support/balancer.ts';
 import { freePort } from '../support/ports.ts';
@@ -28,11 +29,12 @@ describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && has
 
 	it.each([
 		'examples/recipes/node-http.ts',
+		'examples/recipes/by-hand.ts',
 		'examples/recipes/nest-lifecycle.ts',
 		'test/manual/services/without-drain.ts',
 	])('of %s by a process that starts slowly fails no request, and both exit by themselves', async (recipe) => {
 		const program = await buildRecipe(recipe);
-		const [oldPort, seed] = [await freePort(), await freePort()];
+		const [oldPort, newPort, seed] = [await freePort(), await freePort(), await freePort()];
 		using balancer = new Balancer<{ url: string }>();
 		async function start(NAME: string, port: number, gossipPort: number): Promise<Running> {
 			const ports = { PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, SEEDS: `127.0.0.1:${seed}` };
@@ -42,8 +44,16 @@ describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && has
 			await balancer.add({ url: `http://127.0.0.1:${port}` });
 			return running;
 		}
-		async function stop(running: Running): Promise<void> {
+		async function stop(running: Running, port: number): Promise<void> {
+			const isCurrent = recipe.startsWith('examples');
+			// A connection that never ends, and a second signal.
+			const silent = isCurrent ? connect(port, '127.0.0.1').on('error', () => undefined) : undefined;
+			onTestFinished(() => void silent?.destroy());
 			running.signal('SIGTERM');
+			if (isCurrent) {
+				await until('it drains', async () => (await outcomeOf(`http://127.0.0.1:${port}/readyz`)).status !== 200);
+				running.signal('SIGTERM');
+			}
 			await until('the process exits', () => running.child.exitCode !== null);
 			expect([await running.closed, running.printed]).toEqual([0, '']);
 		}
@@ -53,14 +63,14 @@ describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && has
 		const outcomes = await underLoad(
 			() => balancer.next()?.url,
 			async () => {
-				replacement = await start('new', await freePort(), await freePort());
+				replacement = await start('new', newPort, await freePort());
 				const slow = [50, 51, 52, 53, 54, 55].map((id) => outcomeOf(`http://127.0.0.1:${oldPort}/${id}`));
-				await stop(old);
+				await stop(old, oldPort);
 				expect(failuresOf(await Promise.all(slow))).toEqual({});
 			},
 		);
 		expect(failuresOf(outcomes)).toEqual({});
 		expect(new Set(outcomes.map(({ text }) => text))).toEqual(new Set(['{"price":100}']));
-		await stop(replacement!);
+		await stop(replacement!, newPort);
 	});
 });

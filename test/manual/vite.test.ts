@@ -67,5 +67,5 @@ it('neither a build nor an import starts a node, and the built server leaves at 
 
 	const server = node(app, 'dist/main.js');
 	await untilAnswer(server, `${app.url}/world`, 'Hello, world');
-	await expectGracefulStop(app, server);
+	await expectGracefulStop(app, server, '/world');
 });

@@ -92,8 +92,6 @@ describeInNamespaces('the examples for containers', () => {
 	])('form one cluster %s, in which each member answers at its advertised address', async (_, containers) => {
 		const programs = await start(containers);
 		await allList(programs, containers);
-		for (const program of programs)
-			await program.until('it is ready', () => program.lines.includes('ready'), WITHIN_MS);
 		// Draining warns unless every member confirms the weight, which is sent to its advertised address.
 		expect(await programs.at(-1)!.end('SIGTERM')).toBe(0);
 		await allList(programs.slice(0, -1), containers.slice(0, -1));

@@ -57,7 +57,7 @@ it(
 		const server = node(app, ['.next/standalone/server.js'], { HOSTNAME: '127.0.0.1', NEXT_MANUAL_SIG_HANDLE: 'true' });
 		await untilAnswer(server, `${app.url}/greeting`, 'Hello, world');
 		await untilAnswer(server, app.url, '2 members');
-		await expectGracefulStop(app, server);
+		await expectGracefulStop(app, server, '/greeting');
 	},
 	TIMEOUT_MS,
 );

@@ -8,6 +8,7 @@ import { createMesh, type Mesh } from '../../src/mesh/index.ts';
 import { formatAddress } from '../../src/swim/index.ts';
 import { repository } from '../package/installed.ts';
 import { outcomeOf } from './balancer.ts';
+import { underKeepAliveLoad } from './keep-alive.ts';
 import { freePort } from './ports.ts';
 import type { Running } from './running.ts';
 import { until } from './until.ts';
@@ -36,7 +37,7 @@ export async function createApp(...sources: readonly string[]): Promise<App> {
 	const events: string[] = [];
 	for (const name of ['join', 'restart', 'dead', 'leave'] as const) seed.on(name, () => events.push(name));
 	const [PORT, GOSSIP_PORT] = [`${await freePort()}`, `${await freePort()}`];
-	const env = { PATH: process.env.PATH, PORT, GOSSIP_PORT, SEEDS: formatAddress(seed.address), DRAIN_MS: '500' };
+	const env = { PATH: process.env.PATH, PORT, GOSSIP_PORT, SEEDS: formatAddress(seed.address), DRAIN_MS: '1000' };
 	return { directory, env, url: `http://127.0.0.1:${PORT}`, seed, events };
 }
 
@@ -75,12 +76,21 @@ export async function expectReloads(app: App, server: Running, file: string, rou
 	expect(app.events).toEqual(['join']);
 }
 
-/** The server must give up its keys, and then leave and exit. */
-export async function expectGracefulStop(app: App, server: Running): Promise<void> {
+/** The server must give up its keys, ignore a second signal, reset no keep-alive client of the route, leave and exit. */
+export async function expectGracefulStop(app: App, server: Running, route: string): Promise<void> {
 	const weights: (string | undefined)[] = [];
 	app.seed.on('update', ({ tags }) => weights.push(tags.w));
-	expect(await server.end('SIGTERM'), server.output).toBe(0);
+	let isStopping = false;
+	// As behind a balancer, a server that drains gets no new connection.
+	const target = (): string | undefined => (isStopping ? undefined : `${app.url}${route}`);
+	const outcomes = await underKeepAliveLoad(target, async (sent) => {
+		await until('the clients are connected', () => sent.length >= 20);
+		isStopping = true;
+		server.signal('SIGTERM');
+		await server.until('it drains', () => weights.includes('0'));
+		expect(await server.end('SIGTERM'), server.output).toBe(0);
+	});
+	expect(outcomes.filter(({ status }) => status !== 200)).toEqual([]);
 	await until('the seed is alone', () => app.seed.members.length === 1);
-	expect(weights).toContain('0');
 	expect(app.events).toEqual(['join', 'leave']);
 }

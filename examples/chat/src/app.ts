@@ -27,7 +27,6 @@ export function createApp({ mesh, log, io, limit, topics }: Parts): FastifyInsta
 	io.attach(app.server);
 	app.addHook('onSend', async (_, reply) => {
 		reply.header('x-served-by', encodeURIComponent(mesh.name));
-		if (!mesh.readiness.ready) reply.header('connection', 'close'); // a connection that is kept alive would delay the exit
 	});
 	for (const [path, [file, type]] of Object.entries(PAGE))
 		app.get(path, (_, reply) => reply.type(type).send(createReadStream(new URL(`../page/${file}`, import.meta.url))));

@@ -1,6 +1,6 @@
 // One process of the chat service: its settings, and the order in which it starts and stops.
 
-import { createMesh, type MeshOptions } from 'longbow-mesh';
+import { createMesh, type MeshOptions, runService } from 'longbow-mesh';
 import { createAdapter } from 'longbow-mesh/socket.io';
 import { pino } from 'pino';
 import { Server } from 'socket.io';
@@ -39,14 +39,11 @@ mesh.schedule('report', Number(REPORT_MS), async ({ dueAt }) => {
 });
 const app = createApp({ mesh, log, io, limit, topics });
 
-await mesh.ready();
-await app.listen({ host: HOST, port: Number(PORT) });
-const stopped = new Promise((resolve) => process.on('SIGTERM', resolve).on('SIGINT', resolve));
-process.send?.('ready');
-
-await stopped;
-await mesh.drain({ minMs: Number(DRAIN_MS) }); // `/readyz` fails, and the other members take over
-await io.close(); // its clients reconnect to another process
+app.server.once('listening', () => process.send?.('ready'));
+await runService(mesh, {
+	listen: () => app.listen({ host: HOST, port: Number(PORT) }).then(() => app.server),
+	close: () => io.close(), // its clients reconnect to another process
+	drainMs: Number(DRAIN_MS), // meanwhile `/readyz` fails, and the other members take over
+});
 await app.close();
-await mesh.leave(); // last, because requests and `disconnect` handlers use the mesh
 log.info('stopped');

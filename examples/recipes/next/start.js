@@ -1,16 +1,21 @@
-// Starts the node of a Next.js server, and stops both at SIGTERM.
+// Starts the node of a Next.js server, and stops both at SIGTERM or SIGINT.
 
-import { createMesh } from 'longbow-mesh';
+import { subscribe } from 'node:diagnostics_channel';
+import { createMesh, runService } from 'longbow-mesh';
 import { register } from './handlers.js';
 
 const { HOST = '127.0.0.1', GOSSIP_PORT = 7946, SEEDS, DRAIN_MS = 5_000 } = process.env;
 
-globalThis.mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') });
-register(globalThis.mesh);
-await globalThis.mesh.ready();
+const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') });
+globalThis.mesh = mesh;
+register(mesh);
 
-process.once('SIGTERM', async () => {
-	await globalThis.mesh.drain({ minMs: Number(DRAIN_MS) });
-	await globalThis.mesh.leave();
-	process.exit(0);
+// Next.js owns its server, which only this channel reveals.
+let server;
+subscribe('http.server.request.start', (message) => {
+	server ??= message.server;
+	if (!mesh.readiness.ready) message.response.setHeader('connection', 'close');
 });
+const close = () => server && new Promise((resolve) => server.close(resolve));
+const stopped = runService(mesh, { close, drainMs: Number(DRAIN_MS) }).then(() => process.exit(0));
+await mesh.ready().catch(() => stopped); // Next.js holds its requests until then

@@ -1,5 +1,7 @@
 // Keeps one node while Vite reloads the modules of a server, and replaces its handlers with each reload.
 
+/// <reference types="vite/client" />
+
 import { createMesh, type Mesh } from 'longbow-mesh';
 import { register } from './handlers.ts';
 
@@ -20,6 +22,6 @@ async function start(): Promise<Mesh> {
 	kept.registrations?.abort();
 	kept.registrations = new AbortController();
 	register(mesh, kept.registrations.signal);
-	await mesh.ready();
+	if (import.meta.env.DEV) await mesh.ready(); // in production, runService waits for that
 	return mesh;
 }

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, Module, Scope } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Cron, Interval, ScheduleModule } from '@nestjs/schedule';
-import { createMesh, type Mesh } from 'longbow-mesh';
+import { createMesh, type Mesh, runService } from 'longbow-mesh';
 import { MeshScheduleModule } from '../../../examples/recipes/nest-schedule.ts';
 import { options, serve } from './commands.ts';
 
@@ -101,15 +101,18 @@ class AppModule {
 			runs: () => runs,
 			dueTimes: () => Object.fromEntries(this.mesh.status.jobs!.map((job) => [job.key, job.schedule!.nextDueAt])),
 			finishStart,
-			close: () => started.then((app) => app.close()),
+			close: () => {
+				stop.abort();
+				return ended;
+			},
 		});
 		await slowStart;
 		await this.mesh.setWeight(1);
 	}
-
-	async onApplicationShutdown(): Promise<void> {
-		await this.mesh.leave();
-	}
 }
 
-const started = NestFactory.createApplicationContext(AppModule, { logger: ['warn', 'error'] });
+const stop = new AbortController();
+const ended = NestFactory.createApplicationContext(AppModule, { logger: ['warn', 'error'] }).then(async (app) => {
+	await runService(app.get('MESH'), { signal: stop.signal });
+	await app.close();
+});

@@ -1,0 +1,50 @@
+// The start and shutdown order without runService. The owner of a product answers every request for its price.
+
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { Socket } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
+import { createMesh } from 'longbow-mesh';
+import pg from 'pg';
+
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+
+const server = createServer(({ url = '/' }, response) => {
+	if (url === '/readyz') return response.writeHead(mesh.readiness.ready ? 200 : 503).end();
+	return mesh.request(mesh.route(url)[0], 'price', url.slice(1)).then(
+		(reply) => response.end(reply.bytes),
+		(error) => response.writeHead(502).end(error.message),
+	);
+});
+
+// Before the first wait, because process 1 ignores a signal without a listener. `once` would let a second one kill it.
+const stop = new AbortController();
+const stopped = once(stop.signal, 'abort');
+for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => stop.abort());
+
+const sockets = new Set<Socket>();
+server.on('connection', (socket) => sockets.add(socket.once('close', () => sockets.delete(socket))));
+server.prependListener('request', (_, response) => {
+	if (stop.signal.aborted) response.setHeader('connection', 'close'); // so that no keep-alive client is reset
+});
+
+const database = new pg.Pool();
+await database.query('SELECT FROM products LIMIT 1');
+const mesh = await createMesh(options);
+mesh.handle('price', async (message) => {
+	const { rows } = await database.query('SELECT price FROM products WHERE id = $1', [message.text()]);
+	return rows[0];
+});
+
+try {
+	await Promise.race([mesh.ready(), stopped]);
+	if (!stop.signal.aborted) await once(server.listen(Number(PORT), HOST), 'listening');
+	await stopped;
+	await mesh.drain({ minMs: Number(DRAIN_MS) });
+	await Promise.race([once(server.close(), 'close'), setTimeout(3_000, undefined, { ref: false })]);
+	for (const socket of sockets) socket.destroy(); // event streams and WebSockets never end by themselves
+} finally {
+	await mesh.leave();
+	await database.end();
+}
