@@ -1,61 +1,52 @@
-// Runs the recipe for PM2 under load through `pm2 reload`. LONGBOW_RELOADS sets the number of reloads.
+// Runs services under load through `pm2 reload`. LONGBOW_RELOADS sets the number of reloads of the recipe.
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
-import { repository } from '../package/installed.ts';
-import { outcomeOf } from '../support/balancer.ts';
-import { read } from '../support/manual.ts';
-import { freePort, freePorts } from '../support/ports.ts';
+import { describe, expect, it } from 'vitest';
+import { DRAIN_MS, outcomeOf } from '../support/balancer.ts';
+import { openEventStream, underKeepAliveLoad } from '../support/keep-alive.ts';
+import { startObserver } from '../support/observer.ts';
+import { startPm2, WORKERS } from '../support/pm2.ts';
 import { buildRecipe } from '../support/recipes.ts';
-import { Running } from '../support/running.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';
 import { failuresOf, underLoad } from './load.ts';
 
 const RELOADS = Number(process.env.LONGBOW_RELOADS ?? 1);
-const WORKERS = 2;
-const PM2 = join(repository, 'test/tools/node_modules/pm2/bin/pm2');
-/** Without these, PM2 reports its version to a server on the internet. */
-const OFFLINE = { PM2_DISCRETE_MODE: 'true', PM2_DISABLE_VERSION_CHECK: 'true' };
 
-it.runIf(hasPackages('the PM2 recipe', 'pm2'))(
-	'pm2 reload fails no request, and each worker exits by itself',
-	async () => {
-		const [, flags] = /^pm2 start service\.js (.*)$/m.exec(read('docs/frameworks.md'))!;
-		const home = mkdtempSync(join(tmpdir(), 'longbow-pm2-'));
-		const [port, gossipPort] = [await freePort(), await freePorts(2 * WORKERS)];
-		const env = { PATH: process.env.PATH, ...OFFLINE, PM2_HOME: home, PORT: `${port}`, GOSSIP_PORT: `${gossipPort}` };
-		const pm2 = (...args: string[]): Running => new Running(process.execPath, [PM2, ...args], { env, title: 'pm2' });
-		const log = join(home, 'workers.log');
-		const program = await buildRecipe('examples/recipes/pm2.ts');
-		const daemon = pm2('start', program, ...flags!.split(' '), '--no-daemon', '--merge-logs', '--log', log);
-		onTestFinished(async ({ task }) => {
-			if (task.result?.state === 'fail') console.error(daemon.output);
-			await daemon.end('SIGINT');
-			rmSync(home, { recursive: true });
-		});
-		const url = `http://127.0.0.1:${port}`;
-		const isComplete = async () => (await outcomeOf(url)).text.includes(`"members":${WORKERS}`);
+describe.runIf(hasPackages('the PM2 recipe', 'pm2', 'express'))('pm2 reload', () => {
+	it('of the recipe fails no request, and each worker exits by itself', {
+		timeout: 60_000 * (1 + RELOADS),
+	}, async () => {
+		const pm2 = await startPm2(await buildRecipe('examples/recipes/pm2.ts'));
+		const isComplete = async () => (await outcomeOf(pm2.url)).text.includes(`"members":${WORKERS}`);
 		await until('the workers form a cluster', isComplete, 60_000);
 
 		const outcomes = await underLoad(
-			() => url,
+			() => pm2.url,
 			async () => {
-				for (let i = 0; i < RELOADS; i++) {
-					const reload = pm2('reload', 'all');
-					expect(await reload.closed, reload.output).toBe(0);
-				}
+				for (let i = 0; i < RELOADS; i++) await pm2.reload();
 			},
 		);
 		expect(failuresOf(outcomes)).toEqual({});
 		expect(new Set(outcomes.map(({ text }) => JSON.parse(text).by)).size).toBeGreaterThan(WORKERS);
 		await until('the old workers have left', isComplete);
-		const exits = (): string[] => daemon.printed.match(/(?<=PM2 log: App \S+ exited ).*/g) ?? [];
-		await daemon.until('PM2 has logged the exits', () => exits().length >= RELOADS * WORKERS);
-		expect(exits()).toEqual(Array(RELOADS * WORKERS).fill('with code [0] via signal [SIGINT]'));
-		expect(readFileSync(log, 'utf8')).toBe('');
-	},
-	60_000 * (1 + RELOADS),
-);
+		await pm2.expectCleanExits();
+	});
+
+	it('with event streams and doubled signals fails no keep-alive request, and no member dies', async () => {
+		const observer = await startObserver('SIGINT');
+		const env = { SEEDS: observer.address, PORT_COUNT: `${2 * WORKERS}`, DRAIN_MS: `${DRAIN_MS}` };
+		const pm2 = await startPm2(await buildRecipe('test/manual/services/frameworks.ts'), env);
+		const isComplete = async () =>
+			observer.mesh.members.length === 1 + WORKERS && (await outcomeOf(`${pm2.url}/readyz`)).status === 200;
+		await until('the workers form a cluster', isComplete, 60_000);
+		// The workers get connections in turn.
+		const streams = await Promise.all(Array.from({ length: 2 * WORKERS }, () => openEventStream(`${pm2.url}/events`)));
+
+		const outcomes = await underKeepAliveLoad(() => pm2.url, pm2.reload);
+		expect(failuresOf(outcomes)).toEqual({});
+		expect(new Set(outcomes.map(({ text }) => text)).size).toBeGreaterThan(WORKERS);
+		await Promise.all(streams.map(({ ended }) => ended));
+		await pm2.expectCleanExits();
+		expect([observer.departures, observer.signalled.size]).toEqual([['leave', 'leave'], WORKERS]);
+	});
+});

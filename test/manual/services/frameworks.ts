@@ -1,0 +1,62 @@
+// One service on each framework of docs/lifecycle.md, with an event stream, and requests that another member answers.
+
+import 'reflect-metadata';
+import cluster from 'node:cluster';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createMesh, runService } from 'longbow-mesh';
+
+const { FRAMEWORK = 'express', NAME: name = 'web', SEEDS, PORT, GOSSIP_PORT, PORT_COUNT, DRAIN_MS } = process.env;
+const [host, port] = ['127.0.0.1', Number(PORT)];
+// The event streams never end, so each shutdown takes all of `closeMs`.
+const times = { drainMs: Number(DRAIN_MS), closeMs: 1_000 };
+
+const mesh = await createMesh({
+	name,
+	bindHost: host,
+	port: Number(GOSSIP_PORT),
+	portCount: PORT_COUNT === undefined ? undefined : Number(PORT_COUNT),
+	seeds: SEEDS?.split(','),
+	tags: { pid: `${process.pid}` },
+});
+mesh.handle('owner', () => mesh.name);
+
+async function respond({ url = '/' }: IncomingMessage, response: ServerResponse): Promise<unknown> {
+	if (url === '/readyz') return response.writeHead(mesh.readiness.ready ? 200 : 503).end();
+	if (url === '/events') return response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: 1\n\n');
+	return mesh.request(mesh.route(url)[0], 'owner').then(
+		(reply) => response.end(reply.bytes),
+		(error) => response.writeHead(502).end(error.message),
+	);
+}
+
+const FRAMEWORKS: Record<string, () => Promise<void>> = {
+	async express() {
+		const app = (await import('express')).default().use(respond);
+		await runService(mesh, { ...times, listen: () => app.listen(port, host, () => process.send?.('ready')) });
+		cluster.worker?.disconnect();
+	},
+	async fastify() {
+		const app = (await import('fastify')).fastify();
+		app.get('/*', (request, reply) => void respond(request.raw, reply.hijack().raw));
+		await runService(mesh, { ...times, listen: () => app.listen({ port, host }).then(() => app.server) });
+		await app.close();
+	},
+	async nest() {
+		const [{ Module }, { NestFactory }] = await Promise.all([import('@nestjs/common'), import('@nestjs/core')]);
+		@Module({})
+		class AppModule {}
+		const app = (await NestFactory.create(AppModule, { logger: ['warn', 'error'] })).use(respond);
+		await app.init();
+		await runService(mesh, { ...times, listen: () => app.listen(port, host) });
+		await app.close();
+	},
+	async 'socket.io'() {
+		const [{ Server }, { createAdapter }] = await Promise.all([import('socket.io'), import('longbow-mesh/socket.io')]);
+		const server = createServer(respond);
+		const io = new Server(server, { adapter: createAdapter(mesh) });
+		io.on('connection', (socket) => socket.on('disconnect', () => io.emit('gone')));
+		await runService(mesh, { ...times, listen: () => server.listen(port, host), close: () => io.close() });
+	},
+};
+
+await FRAMEWORKS[FRAMEWORK]!();
