@@ -25,6 +25,9 @@ const NOWHERE = 'http://localhost:8080';
 const NO_CLUSTER =
 	'no Kubernetes cluster is configured: this is not a pod with a service account, and KUBECONFIG has no current context';
 
+/** The error codes of `import` and of `require`, to which bundlers convert it. */
+const NOT_FOUND = ['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND'];
+
 /** One line of a watch. Each object except that of `ERROR` has the version from which the watch can continue. */
 export type WatchEvent =
 	| { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK'; readonly object: Pod }
@@ -131,10 +134,14 @@ export async function loadKubernetesClient(): Promise<void> {
 
 /** Not exported: published declarations must not refer to the optional package. */
 async function importClient(): Promise<typeof import('@kubernetes/client-node')> {
-	const client = await import('@kubernetes/client-node').catch((cause: NodeJS.ErrnoException) => {
-		const problem = cause.code === 'ERR_MODULE_NOT_FOUND' ? 'is not installed' : `cannot be loaded (${cause.message})`;
-		throw unusableClient(problem, { cause });
-	});
+	let client: typeof import('@kubernetes/client-node');
+	// Bundlers accept that a package is missing only if its import stands directly in a `try`.
+	try {
+		client = await import('@kubernetes/client-node');
+	} catch (cause) {
+		const { code = '', message } = cause as NodeJS.ErrnoException;
+		throw unusableClient(NOT_FOUND.includes(code) ? 'is not installed' : `cannot be loaded (${message})`, { cause });
+	}
 	// Any version can be installed, because the project may use it for something else.
 	if (typeof client.KubeConfig?.prototype.applyToHTTPSOptions !== 'function')
 		throw unusableClient('is installed in an unsupported version');
