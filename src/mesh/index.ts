@@ -24,6 +24,7 @@ export type {
 } from './api/registry.ts';
 export type { CallTrace, ReceiveTrace, RunTrace, SendTrace, TraceContexts } from './api/traces.ts';
 export type { AnyTopics, TypedMessage } from './api/typed-topics.ts';
+export { ABOVE_ZERO, durationOf } from './arguments/duration.ts';
 export { checkChannels } from './arguments/needs-channels.ts';
 export { DEFAULT_PORT, show, withPortSuffix } from './arguments/options.ts';
 export { splitWeight } from './arguments/tags.ts';

@@ -1,6 +1,6 @@
 // Implements `Counters`: validates the calls, and connects the parts for one name.
 
-import { sharedBytesOf, show } from '../mesh/index.ts';
+import { ABOVE_ZERO, durationOf, sharedBytesOf, show } from '../mesh/index.ts';
 import type { RateLimitStatus } from '../status/index.ts';
 import type { Counter, Counters } from './api.ts';
 import { Caller } from './caller.ts';
@@ -40,9 +40,9 @@ export function openCounters(host: Host, name: string): Hosted & { readonly api:
 	return {
 		api: {
 			add: async (key, amount, windowMs) =>
-				ask('add', key, amountOf(amount), windowMs === undefined ? 0 : durationOf('add: windowMs', windowMs)),
+				ask('add', key, amountOf(amount), windowMs === undefined ? 0 : windowOf('add: windowMs', windowMs)),
 			get: async (key) => ask('get', key),
-			expire: async (key, ms) => ask('expire', key, 0, durationOf('expire: ms', ms)),
+			expire: async (key, ms) => ask('expire', key, 0, windowOf('expire: ms', ms)),
 			reset: async (key) => ask('reset', key),
 		},
 		table: holder.table,
@@ -62,8 +62,7 @@ function amountOf(amount: number): number {
 	throw new Failure(`add: the amount ${show(amount)} is not a whole number, as in add(key, 1, 60_000)`);
 }
 
-function durationOf(subject: string, ms: number): number {
-	if (typeof ms === 'number' && ms > 0) return ms > WINDOW_MS_MAX ? Number.POSITIVE_INFINITY : Math.ceil(ms);
-	const Failure = typeof ms === 'number' ? RangeError : TypeError;
-	throw new Failure(`${subject} is ${show(ms)}, not a number of milliseconds above 0, such as 60_000`);
+function windowOf(option: string, value: unknown): number {
+	const ms = durationOf(option, value, ABOVE_ZERO, Number.POSITIVE_INFINITY);
+	return ms > WINDOW_MS_MAX ? Number.POSITIVE_INFINITY : Math.ceil(ms);
 }

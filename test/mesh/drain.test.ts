@@ -343,7 +343,7 @@ describe('the options of drain', () => {
 	it.each([
 		[5_000, TypeError, 'drain: 5000 is not an object of options, for example { minMs: 5_000 }'],
 		[null, TypeError, 'drain: null is not an object of options'],
-		[{ minMs: '5000' }, TypeError, 'minMs: "5000" is not a number'],
+		[{ minMs: '5s' }, RangeError, 'minMs: "5s" is not a number'],
 		[{ minMs: -1 }, RangeError, 'minMs: -1 is not a number from 0 to 2147483647'],
 		[{ timeoutMs: Number.NaN }, RangeError, 'timeoutMs: NaN is not a number from 0'],
 		[{ timeoutMs: Number.POSITIVE_INFINITY }, RangeError, 'timeoutMs: Infinity is not a number from 0'],

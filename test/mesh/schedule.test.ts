@@ -268,7 +268,7 @@ describe('a schedule', () => {
 				[['k', () => new Date(Number.NaN), run], 'Invalid Date is not later than'],
 				[['k', 1_000], 'schedule: undefined is not a function'],
 				[['k', 1_000, run, { retry: true }], 'unknown option "retry"; the options are quorum, lateMs'],
-				[['k', 1_000, run, { lateMs: -1 }], 'lateMs: -1 is not a whole number'],
+				[['k', 1_000, run, { lateMs: -1 }], 'lateMs: -1 is not a number of milliseconds of at least 1'],
 			] as const)
 				expect(() => Reflect.apply(a.schedule, a, args)).toThrow(message);
 			expect(a.status.jobs).toBeUndefined();

@@ -3,6 +3,7 @@
 import type { Instant } from '../../swim/index.ts';
 import { errorText } from '../api/errors.ts';
 import type { Mesh } from '../api/mesh.ts';
+import { durationOf } from '../arguments/duration.ts';
 import { show } from '../arguments/options.ts';
 import type { Jobs } from '../jobs/jobs.ts';
 import { jobsText, namesText } from '../jobs/reports.ts';
@@ -12,7 +13,6 @@ import { Confirmations, type ConfirmationsParts } from './confirmations.ts';
 
 /** Leaves time for the servers and for `leave` within the 30 s that Kubernetes grants by default. */
 const TIMEOUT_MS = 20_000;
-const DURATION_MS_MAX = 2 ** 31 - 1;
 const POLL_MS = 25;
 
 type DrainOptions = Parameters<Mesh['drain']>[0];
@@ -99,15 +99,9 @@ export class Drain {
 function limitsOf(options: DrainOptions = {}): Limits {
 	if (typeof options !== 'object' || options === null)
 		throw new TypeError(`drain: ${show(options)} is not an object of options, for example { minMs: 5_000 }`);
-	const minMs = durationOf('minMs', options.minMs, 0);
-	const timeoutMs = durationOf('timeoutMs', options.timeoutMs, Math.max(TIMEOUT_MS, minMs));
+	const minMs = options.minMs === undefined ? 0 : durationOf('minMs', options.minMs, 0);
+	const timeoutMs =
+		options.timeoutMs === undefined ? Math.max(TIMEOUT_MS, minMs) : durationOf('timeoutMs', options.timeoutMs, 0);
 	if (minMs > timeoutMs) throw new RangeError(`minMs: ${minMs} is above timeoutMs, ${timeoutMs}; raise timeoutMs`);
 	return { minMs, timeoutMs };
-}
-
-function durationOf(option: string, value: unknown, fallback: number): number {
-	if (value === undefined) return fallback;
-	if (typeof value !== 'number') throw new TypeError(`${option}: ${show(value)} is not a number`);
-	if (value >= 0 && value <= DURATION_MS_MAX) return value;
-	throw new RangeError(`${option}: ${value} is not a number from 0 to ${DURATION_MS_MAX}`);
 }

@@ -3,9 +3,12 @@
 import { inspect } from 'node:util';
 import { type Member, rejectUnknownOptions } from '../../swim/index.ts';
 import type { JobOptions, ScheduleArguments } from '../api/group.ts';
+import { durationOf } from '../arguments/duration.ts';
 import { checkChannels } from '../arguments/needs-channels.ts';
 import { isTime } from './notes.ts';
 import { nextDue } from './schedules/due-times.ts';
+
+const NEVER = Number.POSITIVE_INFINITY;
 
 /** @throws {TypeError | RangeError} with the name and the value. */
 export function checkJob(run: unknown, options: JobOptions, self: Member): void {
@@ -19,22 +22,38 @@ export function checkJob(run: unknown, options: JobOptions, self: Member): void 
 	checkChannels(`quorum: ${quorum}`, self);
 }
 
-/** Calls the function `when` once. @throws {TypeError | RangeError} with the name and the value. */
-export function checkSchedule([, when, run, options = {}]: ScheduleArguments, self: Member, wall: number): void {
-	if (typeof when === 'number') {
-		checkWhole('when', when);
-		if (!isTime(when)) throw new RangeError(`when: ${when} is longer than the range of a Date`);
-	} else if (typeof when !== 'function') {
+/**
+ * Returns the arguments with their durations as numbers. Calls the function `when` once.
+ * @throws {TypeError | RangeError} with the name and the value.
+ */
+export function checkSchedule(
+	[key, given, run, options = {}]: ScheduleArguments,
+	self: Member,
+	wall: number,
+): ScheduleArguments {
+	const when = typeof given === 'function' ? given : periodOf(given);
+	if (typeof run !== 'function')
+		throw new TypeError(`schedule: ${inspect(run)} is not a function, for example schedule('report', 60_000, () => …)`);
+	checkOptions('schedule', options, 'lateMs', '60_000');
+	const { quorum, lateMs = NEVER } = options;
+	if (quorum !== undefined) checkWhole('quorum', quorum);
+	const checked = { quorum, lateMs: durationOf('lateMs', lateMs, 1, NEVER) };
+	checkChannels('schedule', self);
+	nextDue(when, wall);
+	return [key, when, run, checked];
+}
+
+/** Not any duration: a `Date` converts to a number too, and due times are whole milliseconds. */
+function periodOf(when: unknown): number {
+	const period = typeof when === 'string' && Number(when) > 0 ? Number(when) : when;
+	if (typeof period !== 'number') {
 		throw new TypeError(
 			`when: ${inspect(when)} is not a period in milliseconds or a function; for a cron expression, pass (after) => new Cron(expression).nextRun(after)`,
 		);
 	}
-	if (typeof run !== 'function')
-		throw new TypeError(`schedule: ${inspect(run)} is not a function, for example schedule('report', 60_000, () => …)`);
-	checkOptions('schedule', options, 'lateMs', '60_000');
-	for (const name of ['quorum', 'lateMs'] as const) if (options[name] !== undefined) checkWhole(name, options[name]);
-	checkChannels('schedule', self);
-	nextDue(when, wall);
+	checkWhole('when', period);
+	if (!isTime(period)) throw new RangeError(`when: ${period} is longer than the range of a Date`);
+	return period;
 }
 
 /** Both methods take `quorum`, `signal` and one other option. */

@@ -111,9 +111,9 @@ export class Jobs implements JobHost {
 	}
 
 	/** Implements `Group.schedule`. */
-	schedule(placement: Placement, ...job: ScheduleArguments): () => void {
+	schedule(placement: Placement, ...given: ScheduleArguments): () => void {
 		const at = momentOf(this.scope);
-		checkSchedule(job, this.self, at.wall);
+		const job = checkSchedule(given, this.self, at.wall);
 		const [group, id] = this.#place(placement, job[0]);
 		const { schedules } = group;
 		if (schedules.all.size >= SCHEDULES_MAX)

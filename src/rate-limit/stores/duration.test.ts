@@ -23,6 +23,6 @@ it.each([
 	[undefined, 'undefined'],
 	[true, 'true'],
 ])('rejects %o', (value, shown) => {
-	const error = new RangeError(`ttl must be a number of milliseconds of at least 0, not ${shown}`);
+	const error = new RangeError(`ttl: ${shown} is not a number of milliseconds of at least 0`);
 	expect(() => toWholeMs('ttl', value, 0)).toThrow(error);
 });

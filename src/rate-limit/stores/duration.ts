@@ -1,6 +1,6 @@
 // Converts the durations that rate limiters pass to their stores.
 
-import { show } from '../../mesh/index.ts';
+import { durationOf } from '../../mesh/index.ts';
 import { WINDOW_MS_MAX } from '../open-counters.ts';
 
 /**
@@ -8,8 +8,6 @@ import { WINDOW_MS_MAX } from '../open-counters.ts';
  * @throws {RangeError} unless the value is a number of at least `min`.
  */
 export function toWholeMs(option: string, value: unknown, min: number): number {
-	const ms = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
-	if (typeof ms !== 'number' || !(ms >= min))
-		throw new RangeError(`${option} must be a number of milliseconds of at least ${min}, not ${show(value)}`);
+	const ms = durationOf(option, value, min, Number.POSITIVE_INFINITY);
 	return Math.min(Math.max(Math.ceil(ms), 1), WINDOW_MS_MAX);
 }

@@ -89,7 +89,7 @@ it(
 		const [mesh] = await startNodes(cluster, ['a']);
 		const store = createExpressStore(mesh, 'login');
 		await expect(store.increment('ada')).rejects.toThrow('the store "login" is not in use; pass it to rateLimit()');
-		const message = 'windowMs of the limiter "login" must be a number of milliseconds of at least 1, not 0';
+		const message = 'windowMs of the limiter "login": 0 is not a number of milliseconds of at least 1';
 		expect(() => store.init({ windowMs: 0 })).toThrow(message);
 		for (const call of [store.increment, store.decrement, store.get, store.resetKey])
 			await expect(call('ada')).rejects.toThrow(message);

@@ -109,7 +109,7 @@ it(
 		expect(await call(store, 'incr', 'ada', 30_000.5)).toEqual([1, 30]);
 		expect(await call(store, 'incr', 'ada', 90_000)).toEqual([2, 30]);
 		await expect(call(store, 'incr', 'ada', Number.NaN)).rejects.toThrow(
-			'timeWindow of the limiter "api" must be a number of milliseconds of at least 0, not NaN',
+			'timeWindow of the limiter "api": NaN is not a number of milliseconds of at least 0',
 		);
 	}),
 );

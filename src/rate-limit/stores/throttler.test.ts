@@ -100,8 +100,8 @@ it(
 	'reports invalid durations, and the arguments of version 5',
 	simulated(async (cluster) => {
 		const hit = await start(cluster);
-		await expect(hit({ ttl: -1 })).rejects.toThrow('ttl of the throttler "default" must be a number of milliseconds');
-		await expect(hit({ blockDuration: Number.NaN })).rejects.toThrow('blockDuration of the throttler "default" must');
+		await expect(hit({ ttl: -1 })).rejects.toThrow('ttl of the throttler "default": -1 is not a number');
+		await expect(hit({ blockDuration: Number.NaN })).rejects.toThrow('blockDuration of the throttler "default": NaN');
 		await expect(hit({ name: undefined as never })).rejects.toThrow('needs @nestjs/throttler 6 or newer');
 	}),
 );
