@@ -50,6 +50,9 @@ export function stoppedError(): MeshError {
 }
 
 const HANDLER_CODE_LENGTH_MAX = 256;
+/** An error can quote a whole response or file, and escaping it takes many times its size. */
+const TEXT_LENGTH_MAX = 65_536;
+const DETAIL_LENGTH_MAX = 32_768;
 
 /** The error for the caller of a handler, who may parse the text. A `code` that is no valid `handlerCode` is left out. */
 export function handlerFailedError(message: string, code: unknown): MeshError {
@@ -95,11 +98,28 @@ export function causedBy(code: MeshErrorCode, cause: Error): MeshError {
 	return meshError(code, cause.message, { cause });
 }
 
-/** The message of any thrown value. Never throws, even for a value that cannot be converted to a string. */
+/** The message of any thrown value, cut if it is huge. Never throws. */
 export function errorText(error: unknown): string {
+	return shorten(messageOf(error), TEXT_LENGTH_MAX);
+}
+
+/** The stack of an error for a warning, with its message on one line. A long message leaves room for the frames. */
+export function errorDetail(error: unknown): string {
+	const message = messageOf(error);
+	const stack = error instanceof Error ? error.stack : undefined;
+	const line = (): string => printable(shorten(message, DETAIL_LENGTH_MAX / 8));
+	return shorten(typeof stack === 'string' ? stack.replace(message, line) : line(), DETAIL_LENGTH_MAX);
+}
+
+function messageOf(error: unknown): string {
 	try {
 		return String(error instanceof Error ? error.message : error);
 	} catch {
 		return 'a value that is not an Error';
 	}
+}
+
+/** Makes a copy, because a slice would keep the whole text in memory. */
+function shorten(text: string, lengthMax: number): string {
+	return text.length > lengthMax ? `${Buffer.from(text.slice(0, lengthMax))}…` : text;
 }
