@@ -8,7 +8,7 @@ export interface OpenTelemetryApi {
 	readonly context: {
 		/** The parent of a span for sending. */
 		active(): Context;
-		/** Runs a subscriber, handler or job inside its span. */
+		/** Makes a context active, for example the span of a subscriber, handler or job. */
 		with(context: Context, call: () => unknown): unknown;
 	};
 	readonly propagation: {
@@ -28,8 +28,14 @@ export interface OpenTelemetryApi {
 export type Context = object;
 export type Attributes = Record<string, string>;
 
+export interface SpanOptions {
+	kind?: number;
+	attributes?: Attributes;
+	root?: boolean;
+}
+
 export interface Tracer {
-	startSpan(name: string, options?: { kind?: number; attributes?: Attributes }, parent?: Context): Span;
+	startSpan(name: string, options?: SpanOptions, parent?: Context): Span;
 }
 
 export interface Span {

@@ -7,6 +7,7 @@ import {
 	type OpenTelemetryApi,
 	type Span,
 	SpanKind,
+	type SpanOptions,
 	STATUS_ERROR,
 	type Tracer,
 } from './opentelemetry.ts';
@@ -45,11 +46,14 @@ export class Spans {
 	}
 
 	#startSend(trace: SendTrace): Span {
+		const { context, propagation } = this.#api;
 		const { method, topic, to, headers } = trace;
-		const parent = this.#api.context.active();
+		const parent = context.active();
 		const options = { kind: KINDS[method], attributes: messageAttributes(trace, method, 'send', to) };
 		const span = this.#tracer.startSpan(this.#topicNames.of(method, topic), options, parent);
-		this.#api.propagation.inject(this.#api.trace.setSpan(parent, span), headers);
+		const sending = this.#api.trace.setSpan(parent, span);
+		// Sentry injects only the active context, which is a copy. Without a context manager, none becomes active.
+		context.with(sending, () => propagation.inject(context.active() === parent ? sending : context.active(), headers));
 		return span;
 	}
 
@@ -58,25 +62,26 @@ export class Spans {
 		const { method, topic, from, headers } = trace;
 		const parent = this.#api.propagation.extract(this.#api.ROOT_CONTEXT, headers);
 		const options = { kind: KINDS[method], attributes: messageAttributes(trace, 'process', 'process', from) };
-		const span = this.#tracer.startSpan(this.#topicNames.of('process', topic), options, parent);
-		this.#callInside(span, parent, trace);
-		return span;
+		return this.#startCall(trace, this.#topicNames.of('process', topic), options, parent);
 	}
 
 	#startRun(trace: RunTrace): Span {
 		const { node, key, dueAt } = trace;
 		const attributes: Attributes = { 'longbow_mesh.node': node, 'longbow_mesh.job.key': key };
 		if (dueAt) attributes['longbow_mesh.job.due_at'] = dueAt.toISOString();
-		const parent = this.#api.ROOT_CONTEXT;
-		const span = this.#tracer.startSpan(this.#keyNames.of('run', key), { kind: SpanKind.internal, attributes }, parent);
-		this.#callInside(span, parent, trace);
-		return span;
+		// Without `root`, Sentry would put all runs of a process into one trace.
+		const options = { kind: SpanKind.internal, attributes, root: true };
+		return this.#startCall(trace, this.#keyNames.of('run', key), options, this.#api.ROOT_CONTEXT);
 	}
 
-	#callInside(span: Span, parent: Context, trace: CallTrace): void {
+	/** Makes the call run inside its span. The parent is made active, because Sentry takes the trace from there. */
+	#startCall(trace: CallTrace, name: string, options: SpanOptions, parent: Context): Span {
+		const { context } = this.#api;
+		const span = context.with(parent, () => this.#tracer.startSpan(name, options, parent)) as Span;
+		const inside = this.#api.trace.setSpan(parent, span);
 		const { call } = trace;
-		const context = this.#api.trace.setSpan(parent, span);
-		trace.call = () => this.#api.context.with(context, call);
+		trace.call = () => context.with(inside, call);
+		return span;
 	}
 }
 
