@@ -6,6 +6,7 @@ import type { Mesh } from './api/mesh.ts';
 import type { Message } from './api/message.ts';
 import { show } from './arguments/options.ts';
 import type { ReadinessWatch } from './membership/readiness.ts';
+import type { MessageTraces } from './messages/message-traces.ts';
 import type { Messages } from './messages/messages.ts';
 import type { MissedEvents } from './messages/missed-events.ts';
 import { ReceivedMessage } from './messages/received-message.ts';
@@ -15,6 +16,7 @@ import type { Scope } from './runtime/scope.ts';
 export interface NodeInternals {
 	readonly scope: Scope;
 	readonly messages: Pick<Messages, 'publish'>;
+	readonly topics: { readonly traces: Pick<MessageTraces, 'exempt'> };
 	readonly missed: Pick<MissedEvents, 'emit'>;
 	readonly machine: Pick<Memberlist, 'members' | 'membersRevision'>;
 	readonly readiness: Pick<ReadinessWatch, 'isJoining' | 'isMember'>;

@@ -10,6 +10,9 @@ it.each([
 	['user_7_feed', 'user_{id}_feed'],
 	['doc/3F2504E0-4F89-11D3-9A0C-0305E82C3301/edit', 'doc/{id}/edit'],
 	['doc:507f1f77bcf86cd799439011', 'doc:{id}'],
+	['socket.io#1f0c3a9e', 'socket.io#{id}'],
+	['chat#c3a9e', 'chat#{id}'],
+	['news#feed', 'news#feed'],
 ])('names the topic %s as %s', (topic, name) => {
 	expect(new SpanNames().of('publish', topic)).toBe(`publish ${name}`);
 });

@@ -3,7 +3,7 @@
 import type { RingKey } from '../../ring/index.ts';
 import type { JobArguments, ScheduleArguments } from '../api/group.ts';
 import type { RunTrace } from '../api/traces.ts';
-import { type TracedNode, TracingChannel } from '../runtime/tracing-channel.ts';
+import { eager, type TracedNode, TracingChannel } from '../runtime/tracing-channel.ts';
 import { keyLabel } from './task.ts';
 
 const RUN = new TracingChannel('longbow-mesh:run');
@@ -36,7 +36,7 @@ export class RunTraces {
 
 	#trace(key: RingKey, run: Run): unknown {
 		const mesh = this.#node();
-		const trace: RunTrace = { node: mesh.name, mesh, key: keyLabel(key), ...run };
+		const trace: RunTrace = { node: mesh.name, mesh, key: keyLabel(key), ...run, call: eager(run.call) };
 		return RUN.trace(trace, () => trace.call());
 	}
 }

@@ -3,8 +3,9 @@
 import type { Message } from '../api/message.ts';
 import type { ReceiveTrace, SendTrace } from '../api/traces.ts';
 import type { Scope } from '../runtime/scope.ts';
-import { type TracedNode, TracingChannel } from '../runtime/tracing-channel.ts';
+import { eager, type TracedNode, TracingChannel } from '../runtime/tracing-channel.ts';
 import { decodeHeaders, encodeHeaders, HEADER_BYTES_MAX } from './headers.ts';
+import type { OneWayMessage } from './messenger.ts';
 import { ReceivedMessage } from './received-message.ts';
 
 const SEND = new TracingChannel('longbow-mesh:send');
@@ -14,10 +15,13 @@ type Listener = (message: Message) => unknown;
 type Sending = Pick<SendTrace, 'method' | 'topic' | 'to'>;
 /** Sends with the encoded headers, if there are any. */
 type Send<Result> = (headers: Uint8Array | undefined) => Result;
+/** Recognizes a message that is not traced. `bytes` is undefined for a request. */
+type Exemption = (topic: string, bytes: Uint8Array | undefined) => boolean;
 
 export class MessageTraces {
 	readonly #scope: Scope;
 	readonly #node: TracedNode;
+	readonly #exemptions: Exemption[] = [];
 	#hasWarned = false;
 
 	constructor(scope: Scope, node: TracedNode) {
@@ -30,6 +34,11 @@ export class MessageTraces {
 		return SEND.hasSubscribers;
 	}
 
+	/** For the bookkeeping of an adapter, which is no work of the application and would fill its traces. */
+	exempt(exemption: Exemption): void {
+		this.#exemptions.push(exemption);
+	}
+
 	/** Traces until the promise settles. */
 	request<Result>(
 		method: 'request' | 'query',
@@ -37,11 +46,18 @@ export class MessageTraces {
 		to: string | undefined,
 		send: Send<Promise<Result>>,
 	): Promise<Result> {
+		if (this.#isExempt(topic, undefined)) return send(undefined);
 		return this.#send({ method, topic, to }, send) as Promise<Result>;
 	}
 
 	/** Traces until the message is queued. A reaction on its receipt would request an acknowledgement. */
-	oneWay<Result>(method: 'publish' | 'send', topic: string, to: string | undefined, send: Send<Result>): Result {
+	oneWay<Result>(
+		method: 'publish' | 'send',
+		{ topic, bytes }: OneWayMessage,
+		to: string | undefined,
+		send: Send<Result>,
+	): Result {
+		if (this.#isExempt(topic, bytes)) return send(undefined);
 		let receipt: Result | undefined;
 		this.#send({ method, topic, to }, (headers) => {
 			receipt = send(headers);
@@ -51,7 +67,13 @@ export class MessageTraces {
 
 	/** Calls a subscriber or handler. */
 	call(method: ReceiveTrace['method'], listener: Listener, message: ReceivedMessage): unknown {
-		return RECEIVE.hasSubscribers ? this.#receive(method, listener, message) : listener(message);
+		if (!RECEIVE.hasSubscribers) return listener(message);
+		const isExempt = this.#isExempt(message.topic, method === 'handle' ? undefined : ReceivedMessage.peek(message));
+		return isExempt ? listener(message) : this.#receive(method, listener, message);
+	}
+
+	#isExempt(topic: string, bytes: Uint8Array | undefined): boolean {
+		return this.#exemptions.some((exemption) => exemption(topic, bytes));
 	}
 
 	#send({ method, topic, to }: Sending, send: Send<unknown>): unknown {
@@ -64,7 +86,8 @@ export class MessageTraces {
 		const mesh = this.#node();
 		const { topic, from } = message;
 		const headers = decodeHeaders(ReceivedMessage.headersOf(message));
-		const trace: ReceiveTrace = { node: mesh.name, mesh, method, topic, from, headers, call: () => listener(message) };
+		const call = eager(() => listener(message));
+		const trace: ReceiveTrace = { node: mesh.name, mesh, method, topic, from, headers, call };
 		return RECEIVE.trace(trace, () => trace.call());
 	}
 

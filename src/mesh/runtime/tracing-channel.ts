@@ -8,6 +8,17 @@ import { isThenable } from './thenable.ts';
 /** The node whose calls are traced. Nothing is traced before it exists. */
 export type TracedNode = () => Mesh;
 
+/**
+ * Prepares a function of the application as the `call` of a trace. A lazy query, as of Knex or Prisma, starts in its
+ * `then`, so that must run in the async context in which a subscriber wraps the call. A promise is returned as it is.
+ */
+export function eager(call: () => unknown): () => unknown {
+	return () => {
+		const result = call();
+		return isThenable(result) ? Promise.resolve(result) : result;
+	};
+}
+
 export class TracingChannel<Name extends keyof TraceContexts> {
 	readonly #events: NodeTracingChannel<unknown, TraceContexts[Name]>;
 

@@ -1,0 +1,24 @@
+// Keeps the messages by which the adapters track each other out of the application's traces.
+
+import { Buffer } from 'node:buffer';
+import { internalsOf, type Mesh } from '../mesh/index.ts';
+import { Type } from './messages.ts';
+
+const TYPES: readonly number[] = [Type.greeting, Type.heartbeat, Type.close, Type.roster];
+/** The JSON of a payload follows the uid and begins with the type, so a large event need not be parsed twice. */
+const TYPE = /\w \{"type":(\d+),/;
+const HEAD_BYTES = 48;
+
+/** The only requests on `hubTopic` are roll calls. It is also the prefix of each namespace's topic. */
+export function exemptBookkeeping(mesh: Mesh, hubTopic: string, roomsTopic: string): void {
+	internalsOf(mesh).topics.traces.exempt((topic, bytes) => {
+		if (topic === roomsTopic) return true;
+		if (bytes === undefined) return topic === hubTopic;
+		return topic.startsWith(hubTopic) && TYPES.includes(typeOf(bytes));
+	});
+}
+
+/** `NaN` if it is no payload. */
+function typeOf(bytes: Uint8Array): number {
+	return Number(TYPE.exec(Buffer.from(bytes.subarray(0, HEAD_BYTES)).toString('latin1'))?.[1]);
+}
