@@ -1,6 +1,6 @@
 // The memory limits of topics, and which messages wait or are dropped at them.
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Wait } from '../channels/patience.ts';
 import { Calls, RunningCalls } from './running-calls.ts';
 
@@ -67,4 +67,15 @@ it('ends the stall of a small topic when the others have freed memory', async ()
 	const [, second] = [fixture.exhaust(), fixture.exhaust(), fixture.exhaust()];
 	for (let i = 0; i < 5; i++) await fixture.finishOldest();
 	expect([...fixture.running.stalled]).toEqual([second]);
+});
+
+it('lets waiting messages continue when a call of a full topic finishes, and only then', async () => {
+	const { running } = new Fixture();
+	const calls = new Calls('t', 'subscribers');
+	const onRoom = vi.fn();
+	running.onRoom = onRoom;
+	const finished: Promise<void>[] = [];
+	while (!running.isFull(calls)) finished.push(running.add(calls, Promise.resolve(), 0));
+	await Promise.all(finished);
+	expect(onRoom).toHaveBeenCalledOnce();
 });

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { testScope } from '../../../../test/support/scope.ts';
-import type { Run } from '../notes.ts';
+import type { Result, Run } from '../notes.ts';
 import type { Verdict } from '../protocol.ts';
 import { Ledger, type Process, planOf } from './ledger.ts';
 
@@ -50,4 +50,17 @@ it('reports its run also to a claimant whose clock is ahead', () => {
 		{ isRunning: true },
 	);
 	expect(ledger.reserve(AT, entry, CLAIMANT, AT.wall + 60_000)[3]).toBe('running');
+});
+
+it('counts the failure if both sides of a partition have run a due time, in any order', () => {
+	const completed: Result = { dueAt: 10 };
+	const failed: Result = { dueAt: 10, failure: { since: 10, member: 'b', error: 'disk full' } };
+	for (const results of [
+		[completed, failed],
+		[failed, completed],
+	]) {
+		const ledger = new Ledger(testScope(), 'a');
+		const entries = results.map((result) => ledger.merge(AT, 'id', [1, 10], { result }));
+		expect(entries[1]!.history.result).toEqual(failed);
+	}
 });
