@@ -329,7 +329,8 @@ export interface Mesh<out Topics = AnyTopics> extends Group, AsyncDisposable {
 	/**
 	 * Takes this node out of service before a shutdown: it stops being ready, gets the weight 0, and takes no further
 	 * due time. Resolves when the alive members know the weight, its scheduled runs have ended, and its jobs of `own` have
-	 * stopped. The node keeps answering requests and delivering messages until `leave`.
+	 * stopped. It also waits for a scheduled run on another member that needs its vote. The node keeps answering requests
+	 * and delivering messages until `leave`.
 	 *
 	 * It takes at least `minMs` (default 0), the time that a load balancer needs. After `timeoutMs` (default 20,000, or
 	 * `minMs` if that is longer) it resolves with the warning `MESH_DRAIN_TIMEOUT`. It also resolves when the node leaves

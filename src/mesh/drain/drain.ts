@@ -25,7 +25,7 @@ interface Limits {
 export interface DrainParts extends ConfirmationsParts {
 	readonly readiness: ReadinessWatch;
 	readonly commands: Pick<Commands, 'giveUpWeight'>;
-	readonly jobs: Pick<Jobs, 'active' | 'update'>;
+	readonly jobs: Pick<Jobs, 'active' | 'dependentRunners' | 'update'>;
 }
 
 export class Drain {
@@ -86,11 +86,12 @@ export class Drain {
 	#unfinished(): string[] {
 		if (this.#weightError !== undefined) return [`this node cannot set its weight to 0: ${this.#weightError}`];
 		const names = this.#confirmations.pending.map(({ name }) => name);
-		const { active } = this.#parts.jobs;
+		const { active, dependentRunners } = this.#parts.jobs;
 		return [
 			names.length > 0 && `${namesText(names)} may still route keys to this node`,
 			this.#confirmations.mayHaveUnknownMembers && 'a join is in progress',
 			active.length > 0 && `this node still runs ${jobsText(active)}`,
+			dependentRunners.length > 0 && `a scheduled run on ${namesText(dependentRunners)} needs the vote of this node`,
 		].filter((clause) => clause !== false);
 	}
 }

@@ -12,6 +12,7 @@ import { checkJob, checkSchedule } from './check-job.ts';
 import { SETTLE_MS } from './hand-over.ts';
 import { Job } from './job.ts';
 import { JobGroup, type JobHost } from './job-group.ts';
+import { NeededVotes } from './needed-votes.ts';
 import {
 	type Dialect,
 	decodeJobMessage,
@@ -36,7 +37,7 @@ const ACCUSATION_MS = 5_000;
 
 export interface JobsParts {
 	readonly scope: Scope;
-	readonly machine: Pick<Memberlist, 'self' | 'config' | 'member'>;
+	readonly machine: Pick<Memberlist, 'self' | 'config' | 'member' | 'members'>;
 	readonly readiness: ReadinessWatch;
 	readonly channelHub: Pick<ChannelHub, 'send' | 'flushControl'>;
 }
@@ -48,6 +49,7 @@ export class Jobs implements JobHost {
 	round = 0;
 	readonly #parts: JobsParts;
 	readonly #voter: Voter;
+	readonly #neededVotes: NeededVotes;
 	readonly #groups = new Map<string, JobGroup>();
 	#hasHadJobs = false;
 	#dueTimes: Record<keyof DueTimeCounts, number> | undefined;
@@ -60,6 +62,12 @@ export class Jobs implements JobHost {
 		this.scope = parts.scope;
 		this.ledger = new Ledger(parts.scope, parts.machine.config.name);
 		this.#voter = new Voter(parts.scope.runtime.clock.now(), () => this.self.tags);
+		this.#neededVotes = new NeededVotes({
+			machine: parts.machine,
+			voter: this.#voter,
+			ledger: this.ledger,
+			quorumOf: (group, id) => this.#groups.get(groupId(group))?.schedules.all.get(id)?.quorum,
+		});
 	}
 
 	get self(): Member {
@@ -77,6 +85,11 @@ export class Jobs implements JobHost {
 	/** The jobs whose functions have not returned. */
 	get active(): Task[] {
 		return [...this.#groups.values()].flatMap(({ held }) => [...held].filter(({ isActive }) => isActive));
+	}
+
+	/** The members whose scheduled runs would be aborted without the vote of this node. */
+	get dependentRunners(): string[] {
+		return this.#neededVotes.runners(this.scope.runtime.clock.now());
 	}
 
 	/** Undefined until the first job is added. */
@@ -160,6 +173,7 @@ export class Jobs implements JobHost {
 		const { name, suspicionTimeoutMs } = this.#parts.machine.config;
 		if (event.type === 'update' && event.member.name === name)
 			this.#voter.noteTags(event.at, event.previous.tags, event.member.tags);
+		this.#neededVotes.note(event);
 		if (this.#groups.size === 0) return;
 		const longStallMs = suspicionTimeoutMs === 'auto' ? SETTLE_MS : suspicionTimeoutMs;
 		if (event.type === 'stall' && event.lateMs >= longStallMs) this.#wokeAt = event.at;

@@ -8,6 +8,7 @@ interface Vote {
 	readonly name: string;
 	readonly processId: number;
 	readonly group: string;
+	readonly tags: Tags;
 	readonly ids: readonly string[];
 	round: number;
 	until: Instant;
@@ -42,6 +43,11 @@ export class Voter {
 		return Math.max(this.#startedAt, ...changes) + VOTE_MS;
 	}
 
+	/** The votes that still count. */
+	given(now: Instant): Pick<Vote, 'name' | 'tags' | 'ids'>[] {
+		return [...new Set(this.#votes.values())].filter(({ until }) => now < until);
+	}
+
 	/** Returns the granted ids. A request lists all that its sender needs in the group, and so returns the others. */
 	vote(now: Instant, { name, processId }: Pick<Vote, 'name' | 'processId'>, request: JobMessage): readonly string[] {
 		const votes = this.#votes;
@@ -63,7 +69,7 @@ export class Voter {
 		// The death of the holder frees nothing: it may only be unreachable.
 		for (const [id, vote] of votes) if (vote.until <= now || isReplaced(vote)) votes.delete(id);
 		const granted = ids.filter((id) => !votes.has(id)).slice(0, IDS_MAX - votes.size);
-		const given: Vote = { name, processId, group, ids: granted, round, until: now + VOTE_MS };
+		const given: Vote = { name, processId, group, tags: request.group, ids: granted, round, until: now + VOTE_MS };
 		for (const id of granted) votes.set(id, given);
 		return granted;
 	}

@@ -152,6 +152,14 @@ export class Ledger {
 		return row('stored');
 	}
 
+	/** Whether the member has claimed a due time of that schedule, or is in a run that has not been aborted. */
+	mayRunOn(id: string, name: string): boolean {
+		const entry = this.#entries.get(id);
+		return (
+			entry !== undefined && entry.history.unfinished?.outcome !== 'aborted' && possibleRunners(entry).includes(name)
+		);
+	}
+
 	/** Ends a claim. It has succeeded if `last` has reached its due time. */
 	settle(entry: Entry, by: Process): void {
 		if (entry.claim && isSame(entry.claim, by)) entry.claim = undefined;

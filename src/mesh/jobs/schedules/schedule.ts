@@ -145,14 +145,21 @@ export class Schedule extends Task {
 	#noteAbort(): void {
 		if (!this.#end('aborted')) return;
 		const { context } = this.#keeper;
-		const cause = context.mayRun
-			? 'its votes were not renewed in time; check for stalls of this process, and the network'
-			: 'this node is leaving, closed or displaced; await mesh.drain() before leave, so that runs can finish';
 		context.report(this, {
 			code: 'MESH_SCHEDULE_ABORTED',
 			before: `aborting the run for ${new Date(this.#run.dueAt).toISOString()} of`,
-			after: `, which is not repeated: ${this.isRemoved ? 'the schedule was removed from this node' : cause}`,
+			after: `, which is not repeated: ${this.#abortCause()}`,
 		});
+	}
+
+	#abortCause(): string {
+		const { mayRun, peers } = this.#keeper.context;
+		if (this.isRemoved) return 'the schedule was removed from this node';
+		if (!mayRun)
+			return 'this node is leaving, closed or displaced; await mesh.drain() before leave, so that runs can finish';
+		if (peers.size < (this.quorum ?? 0))
+			return 'its votes were not renewed, because too many members have left or died; await mesh.drain() on each before leave, with a timeoutMs that is longer than the run';
+		return 'its votes were not renewed in time; check for stalls of this process, and the network';
 	}
 
 	/** Returns false if the run has an outcome already. */
