@@ -173,7 +173,7 @@ export class Attempts {
 			this.#retry(step, schedule, undefined);
 			return;
 		}
-		const claim = new Claim(schedule, due);
+		const claim = new Claim(step.now, schedule, due);
 		const row = this.#parts.ledger.reserve(step, schedule.entry, SELF, due.dueAt);
 		claim.count(this.#context.name, row, true);
 		if (row[3] === 'claimed') {
@@ -210,6 +210,7 @@ export class Attempts {
 		const { schedule, dueAt } = claim;
 		const obstacle = claim.obstacle(votesNeeded(this.#context, schedule));
 		if (obstacle) return obstacle;
+		if (claim.hasExpired(now)) return { reason: 'unconfirmed', detail: 'its claim has expired during a stall' };
 		if (schedule.quorum && now >= schedule.leaseUntil) return this.#parts.leases.wait(schedule);
 		// A response may have shown that the schedule has changed.
 		schedule.plan(wall);

@@ -8,7 +8,7 @@ import type { Schedule } from './schedule.ts';
 const STORED: Row = [1, 0, 0, 'stored'];
 
 it('does not count the previous runner once it has left the group', () => {
-	const claim = new Claim({ entry: { last: 0 } } as Schedule, { dueAt: 60_000, merged: 0 });
+	const claim = new Claim(0, { entry: { last: 0 } } as Schedule, { dueAt: 60_000, merged: 0 });
 	claim.count('a', STORED, true);
 	claim.count('previous runner', STORED, false);
 	expect(claim.obstacle(2)).toEqual({ reason: 'votes', detail: '1 of 2 members have stored its claim' });

@@ -4,7 +4,7 @@ import { type Instant, isLive } from '../../../swim/index.ts';
 import type { GroupContext } from '../context.ts';
 import { EXPIRED, type JobMessage, POLL_MS, type Row } from '../protocol.ts';
 import type { Wait } from '../reports.ts';
-import { type Ledger, possibleRunners } from './ledger.ts';
+import { CLAIM_MS, type Ledger, possibleRunners } from './ledger.ts';
 import type { Schedule } from './schedule.ts';
 
 /** 2 s. Counts polls, because time in which this process was stalled says nothing about the other members. */
@@ -13,6 +13,8 @@ const POLLS = 8;
 const SUSPECT_POLLS = 2;
 /** 7 s. Two claimants that each have the responses of a majority have met at some member; others may only be slow. */
 const MINORITY_POLLS = 28;
+/** The start must reach the members before they let the claim expire. */
+const ANNOUNCEMENT_MS = 1_000;
 
 /** The claim of one due time, and the responses to it. */
 export class Claim {
@@ -24,15 +26,22 @@ export class Claim {
 	expiredDueAt = 0;
 	/** Including this node. */
 	readonly responders: Set<string> = new Set();
+	readonly #expiresAt: Instant;
 	#stored = 0;
 	/** The members whose clocks contradict this one. */
 	readonly #dissenters: string[] = [];
 	#obstacle: Wait | undefined;
 
-	constructor(schedule: Schedule, { dueAt, merged }: Pick<Claim, 'dueAt' | 'merged'>) {
+	constructor(now: Instant, schedule: Schedule, { dueAt, merged }: Pick<Claim, 'dueAt' | 'merged'>) {
 		this.schedule = schedule;
 		this.dueAt = dueAt;
 		this.merged = merged;
+		this.#expiresAt = now + CLAIM_MS - ANNOUNCEMENT_MS;
+	}
+
+	/** After a stall, the responses are outdated: the members may have skipped the due time, and started the next. */
+	hasExpired(now: Instant): boolean {
+		return now >= this.#expiresAt;
 	}
 
 	/** The ledger has merged the row already. */

@@ -13,7 +13,7 @@ export const AHEAD_MS = 10_000;
 /** A run that is further ahead is forgotten, because the schedule would stand still until then. */
 const FORGET_MS = 3_600_000;
 /** A claim that is not settled in this time may have started, and is never given to another member. */
-const CLAIM_MS = 10_000;
+export const CLAIM_MS = 10_000;
 /** A node with more schedules passes on only the latest run of each, so that a join stays cheap. */
 const FULL_HISTORIES_MAX = 1_000;
 const CLOCK_WARNING_MS = 3_600_000;
@@ -130,13 +130,14 @@ export class Ledger {
 	}
 
 	/** What this node sends beside the row of a message. Claims and outcomes are frequent, and need no plan. */
-	note(entry: Entry, type: JobMessage['type']): Note {
-		const { runs, result } = entry.history;
+	note(entry: Entry, type: JobMessage['type'], request?: Note): Note {
+		const { runs, result, lost } = entry.history;
 		return {
 			isAbsent: entry.onChange ? undefined : true,
 			plan: type === 'reserve' || type === 'synced' ? undefined : planOf(entry),
-			runs: runs.length > 0 ? runs.slice(0, this.#runsIn(type)) : undefined,
+			runs: runs.length > 0 ? runs.slice(0, this.#runsIn(entry, type, request)) : undefined,
 			result,
+			lost: lost || undefined,
 		};
 	}
 
@@ -186,7 +187,7 @@ export class Ledger {
 			if (type === 'sync' && !isAhead && (!note || entry.onChange)) continue;
 			response.ids.push(id);
 			response.rows.push(type === 'sync' ? [entry.since, entry.last] : this.reserve(at, entry, from, dueAt));
-			response.notes.push(isAhead ? this.note(entry, type === 'sync' ? type : 'reserved') : presence(entry));
+			response.notes.push(isAhead ? this.note(entry, type === 'sync' ? type : 'reserved', note) : presence(entry));
 		}
 		return response.ids.length > 0 ? { type: type === 'sync' ? 'synced' : 'reserved', ...response } : undefined;
 	}
@@ -212,11 +213,18 @@ export class Ledger {
 	#isAheadOf(entry: Entry, note: Note, type: JobMessage['type']): boolean {
 		const plan = type === 'sync' ? planOf(entry) : undefined;
 		const isReplanned = plan !== undefined && (plan.after !== note.plan?.after || plan.dueAt !== note.plan.dueAt);
-		return isReplanned || entry.history.isAheadOf(note, this.#runsIn(type));
+		return isReplanned || entry.history.isAheadOf(note, this.#runsIn(entry, type, note));
 	}
 
-	#runsIn(type: JobMessage['type']): number {
-		return type === 'sync' && this.#entries.size <= FULL_HISTORIES_MAX ? RUNS_MAX : 1;
+	/**
+	 * How many of the latest runs a note has. After a partition, a run can end later than its successors. So a note
+	 * reaches back to one whose end is unknown, a response as far as its request, and an outcome to this node's run.
+	 */
+	#runsIn({ history: { runs } }: Entry, type: JobMessage['type'], request: Note | undefined): number {
+		if (type === 'sync' && this.#entries.size <= FULL_HISTORIES_MAX) return RUNS_MAX;
+		const oldestActive = runs.findLastIndex(({ isActive }) => isActive);
+		const latestOwn = type === 'synced' ? runs.findIndex(({ runner }) => runner === this.#name) : -1;
+		return Math.max(1, oldestActive + 1, latestOwn + 1, request?.runs?.length ?? 0);
 	}
 
 	#isBeyondClock(wall: number, last: number): boolean {
