@@ -2196,6 +2196,9 @@ components:
         nextDueAt:
           anyOf: [ { type: "null" }, { type: string } ]
           description: The due time after that one, which is in the past while it waits; `null` if there is none.
+        lostDueAt:
+          type: string
+          description: The latest due time whose run has caused the warning `MESH_SCHEDULE_LOST` on any member. Absent if there is none.
         lastOutcome:
           anyOf:
             - { type: string, enum: [ aborted, completed, failed, skipped, unknown ] }

@@ -94,6 +94,8 @@ export interface ScheduleStatus extends DueTimeCounts {
 	readonly lastDueAt: string | null;
 	/** The due time after that one, which is in the past while it waits; `null` if there is none. */
 	readonly nextDueAt: string | null;
+	/** The latest due time whose run has caused the warning `MESH_SCHEDULE_LOST` on any member. Absent if there is none. */
+	readonly lostDueAt?: string;
 	/** The outcome of the latest due time that has one; `null` if there is none. Absent in the status of 0.3.0. */
 	readonly lastOutcome?: DueTimeOutcome | null;
 	/** The latest five due times, whichever member has handled them; the newest first. Absent in the status of 0.3.0. */

@@ -27,6 +27,7 @@ export const SINCE = {
 	headers: 8,
 	registryRoom: 8,
 	lossRelays: 8,
+	lostRuns: 9,
 } as const;
 
 /** What a node with channels announces. */

@@ -169,6 +169,8 @@ export class JobGroup implements GroupContext {
 
 	note(event: MeshEvent): void {
 		if (event.type === 'state' || event.type === 'update') this.#cachedRoster = undefined;
+		// A runner may have left the group, so that its end moves no key.
+		if (event.type === 'state' && !isLive(event.member)) this.surveySoon();
 		if (event.type === 'restart') this.schedules.restarted(event.member.name);
 		if (event.type === 'restart' || (event.type === 'state' && event.to === 'suspect'))
 			this.doubt(event.at, event.member.name);

@@ -22,6 +22,7 @@ import {
 	IDS_MAX,
 	type JobMessage,
 	jobId,
+	responseDialect,
 	SCHEDULES_MAX,
 	translate,
 	VOTE_REQUEST,
@@ -224,9 +225,7 @@ export class Jobs implements JobHost {
 		const now = this.scope.runtime.clock.now();
 		const { type, round, ids } = message;
 		const group = this.#groups.get(groupId(message.group));
-		const sender = this.member(from.name);
-		// A message can overtake the update that shows the version of its sender.
-		const dialect = message.notes ? 'outcomes' : message.rows ? 'schedules' : ((sender && dialectOf(sender)) ?? 'jobs');
+		const dialect = responseDialect(message, this.member(from.name));
 		const respond = (response: Omit<JobMessage, 'group' | 'round'> | undefined): void =>
 			void (response && this.#send([from], { group: message.group, round, ...response }, dialect));
 		if (type === 'sync' || type === 'find') this.watchers.add(Watchers.idOf(message.group), from.name);

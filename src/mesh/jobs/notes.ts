@@ -53,6 +53,8 @@ export interface Note {
 	/** The newest first. */
 	readonly runs?: readonly Run[] | undefined;
 	readonly result?: Result | undefined;
+	/** The latest due time whose run a member has reported as lost. */
+	readonly lost?: number | undefined;
 }
 
 /** Whether a `Date` can hold it. */
@@ -61,12 +63,13 @@ export function isTime(ms: number): boolean {
 }
 
 /** Copies the known fields of a note from the network. @throws if it is malformed. */
-export function readNote({ isAbsent, plan, runs, result }: Note): Note {
+export function readNote({ isAbsent, plan, runs, result, lost }: Note): Note {
 	return {
 		isAbsent: isAbsent === true || undefined,
 		plan: optional(plan, readPlan),
 		runs: runs?.slice(0, RUNS_MAX).map(readRun),
 		result: optional(result, readResult),
+		lost: optional(lost, time),
 	};
 }
 

@@ -1,6 +1,7 @@
 // Job ids, the validation of job messages, and the votes that a request receives.
 
 import { expect, it } from 'vitest';
+import type { Member } from '../../swim/index.ts';
 import {
 	decodeJobMessage,
 	encodeJobMessage,
@@ -8,6 +9,7 @@ import {
 	type JobMessage,
 	jobId,
 	NOTES_MAX,
+	responseDialect,
 	translate,
 	VOTE_MS,
 } from './protocol.ts';
@@ -46,6 +48,7 @@ it.each([
 	{ type: 'sync', rows: [[0, 0]], notes: [{ plan: { after: 0, dueAt: 9e15, registeredAt: 0 } }] },
 	{ type: 'sync', rows: [[0, 0]], notes: [{ runs: [{ dueAt: 1, runner: 7, outcome: 'failed' }] }] },
 	{ type: 'sync', rows: [[0, 0]], notes: [{ runs: 'abc' }] },
+	{ type: 'sync', rows: [[0, 0]], notes: [{ lost: -1 }] },
 	{ type: 'failed', failures: [[ID, { since: 0, member: 'a', error: 'x'.repeat(201) }]] },
 	{ x: 'x'.repeat(2 ** 21) },
 ])('ignores invalid message %#', (fields) => {
@@ -60,6 +63,15 @@ it('sends notes in parts, and neither notes nor failures to earlier releases', (
 	expect(translate(sync, 'schedules')).toEqual([{ ...sync, notes: undefined }]);
 	expect(translate(sync, 'jobs')).toEqual([]);
 	expect(translate({ ...REQUEST, type: 'failed' }, 'schedules')).toEqual([]);
+});
+
+it('sends a reported loss only to members that announce the feature', () => {
+	const sync: JobMessage = { ...REQUEST, type: 'sync', rows: [[1, 5]], notes: [{ lost: 5 }] };
+	const received = (lb: string): unknown => {
+		const [part] = translate(sync, responseDialect(sync, { tags: { lb } } as unknown as Member));
+		return decodeJobMessage(encodeJobMessage(part!))?.notes?.[0]?.lost;
+	};
+	expect([received('9'), received('8')]).toEqual([5, undefined]);
 });
 
 it('binds a vote to one process until a later round returns it', () => {

@@ -91,22 +91,30 @@ export function jobId(tags: Tags, key: RingKey): string {
 }
 
 /** The features that decide which types and fields a member is sent, the latest first. */
-const DIALECTS = ['outcomes', 'schedules', 'jobs'] as const;
+const DIALECTS = ['lostRuns', 'outcomes', 'schedules', 'jobs'] as const;
 export type Dialect = (typeof DIALECTS)[number];
 
 export function dialectOf(member: Member): Dialect | undefined {
 	return DIALECTS.find((feature) => supports(member, feature));
 }
 
+/** A message can overtake the update that shows the version of its sender. */
+export function responseDialect({ notes, rows }: JobMessage, sender: Member | undefined): Dialect {
+	const announced = sender && dialectOf(sender);
+	if (notes) return announced === 'lostRuns' ? announced : 'outcomes';
+	return rows ? 'schedules' : (announced ?? 'jobs');
+}
+
 /** What a member understands of the message: nothing, one message, or several. */
 export function translate(message: JobMessage, dialect: Dialect): JobMessage[] {
-	const { type, ids, rows, notes, failures } = message;
-	if (dialect !== 'outcomes') {
+	const { type, ids, rows, failures } = message;
+	if (dialect === 'schedules' || dialect === 'jobs') {
 		const older = { ...message, notes: undefined, failures: undefined };
 		if (type === 'failed') return [];
 		if (dialect === 'schedules') return [older];
 		return rows || type === 'removed' ? [] : [{ ...older, running: undefined, idle: undefined }];
 	}
+	const notes = dialect === 'outcomes' ? message.notes?.map((note) => ({ ...note, lost: undefined })) : message.notes;
 	if (!notes) return [{ ...message, failures: failures?.slice(0, FAILURES_MAX) }];
 	return Array.from({ length: Math.ceil(ids.length / NOTES_MAX) }, (_, index) => {
 		const part = <T>(all: readonly T[]): T[] => all.slice(index * NOTES_MAX, (index + 1) * NOTES_MAX);

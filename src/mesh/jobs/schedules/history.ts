@@ -7,6 +7,8 @@ export class History {
 	/** The newest first. */
 	runs: readonly Run[] = [];
 	result: Result | undefined;
+	/** The latest due time whose run a member has reported as lost, or 0. */
+	lost = 0;
 
 	/** The latest run that has started, unless it is known to have returned. */
 	get unfinished(): Run | undefined {
@@ -14,9 +16,23 @@ export class History {
 		return run?.isActive ? run : undefined;
 	}
 
+	/** The runs that still owe an outcome. One of version 0.3.0 never does, and has its result from the start. */
+	get awaited(): Run[] {
+		const after = Math.max(this.result?.dueAt ?? 0, this.lost);
+		return this.runs.filter(({ dueAt, runner, outcome }) => dueAt > after && runner && outcome === 'unknown');
+	}
+
+	runAt(dueAt: number): Run | undefined {
+		return this.runs.find((run) => run.dueAt === dueAt);
+	}
+
+	noteLoss(dueAt: number): void {
+		this.lost = Math.max(this.lost, dueAt);
+	}
+
 	/** Keeps the run, unless more is known of its due time. */
 	add(run: Run): void {
-		const known = this.runs.find(({ dueAt }) => dueAt === run.dueAt);
+		const known = this.runAt(run.dueAt);
 		if (known && !supersedes(run, known)) return;
 		const newer = this.runs.filter(({ dueAt }) => dueAt > run.dueAt);
 		const older = this.runs.filter(({ dueAt }) => dueAt < run.dueAt);
@@ -35,8 +51,9 @@ export class History {
 		this.conclude({ dueAt, failure: { ...failure, since } });
 	}
 
-	/** Whether the note, which has been merged, lacks the result or anything of the latest `count` runs. */
-	isAheadOf({ runs = [], result }: Note, count: number): boolean {
+	/** Whether the note, which has been merged, lacks the result, a loss or anything of the latest `count` runs. */
+	isAheadOf({ runs = [], result, lost = 0 }: Note, count: number): boolean {
+		if (this.lost > lost) return true;
 		if (this.result?.dueAt !== result?.dueAt || (this.result?.failure && !result?.failure)) return true;
 		return this.runs.slice(0, count).some((run, i) => run.dueAt !== runs[i]?.dueAt || supersedes(run, runs[i]));
 	}

@@ -201,13 +201,14 @@ export class Ledger {
 	}
 
 	/** Leaves out what is later than `last`, which this node has rejected because of its clock. */
-	#mergeRuns({ history, last, isRunning }: Entry, { runs = [], result }: Note): void {
+	#mergeRuns({ history, last, isRunning }: Entry, { runs = [], result, lost = 0 }: Note): void {
 		for (const run of runs) {
 			// An earlier process with this name has started it.
 			const isOrphan = run.isActive && run.runner === this.#name && !isRunning;
 			if (run.dueAt <= last) history.add(isOrphan ? { ...run, isActive: undefined } : run);
 		}
 		if (result && result.dueAt <= last) history.conclude(result);
+		if (lost <= last) history.noteLoss(lost);
 	}
 
 	#isAheadOf(entry: Entry, note: Note, type: JobMessage['type']): boolean {

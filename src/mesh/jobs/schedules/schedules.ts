@@ -9,6 +9,7 @@ import { NOT_READY, type Wait } from '../reports.ts';
 import { Attempts, type AttemptsParts, type Step } from './attempts.ts';
 import { Exchange } from './exchange.ts';
 import { type Ledger, momentOf } from './ledger.ts';
+import { LostRuns } from './lost-runs.ts';
 import type { Schedule, ScheduleKeeper } from './schedule.ts';
 import { scheduleStatus } from './status.ts';
 import { waitOf } from './waits.ts';
@@ -23,6 +24,7 @@ export class Schedules implements ScheduleKeeper {
 	readonly #ledger: Ledger;
 	readonly #exchange: Exchange;
 	readonly #attempts: Attempts;
+	readonly #lostRuns: LostRuns;
 	readonly #changed = new Set<Schedule>();
 	readonly #woken = new Set<Schedule>();
 	#isStepping = false;
@@ -32,13 +34,16 @@ export class Schedules implements ScheduleKeeper {
 		this.#ledger = parts.ledger;
 		this.#exchange = new Exchange(parts.context, parts.ledger);
 		this.#attempts = new Attempts({ ...parts, exchange: this.#exchange });
+		this.#lostRuns = new LostRuns(parts.context, this.#exchange);
 	}
 
 	add(schedule: Schedule): void {
 		schedule.assign(this.#ownerOf(schedule));
 		this.all.set(schedule.id, schedule);
 		this.#exchange.query(schedule);
-		schedule.plan(momentOf(this.context.scope).wall);
+		const { now, wall } = momentOf(this.context.scope);
+		schedule.plan(wall);
+		this.#lostRuns.follow(now, schedule);
 		this.changed(schedule);
 	}
 
@@ -78,7 +83,7 @@ export class Schedules implements ScheduleKeeper {
 
 	/** Schedules need no queries: every member notices a due time that is not claimed. Returns when to call it again. */
 	survey(now: Instant): Instant {
-		let nextAt = Number.POSITIVE_INFINITY;
+		let nextAt = this.#lostRuns.survey(now);
 		for (const schedule of this.all.values())
 			nextAt = Math.min(nextAt, reportOutage(this.context, now, schedule, this.#gap(schedule)));
 		return nextAt;
@@ -100,8 +105,10 @@ export class Schedules implements ScheduleKeeper {
 		this.#attempts.receive(now, from, message);
 		for (const [i, id] of message.ids.entries()) {
 			const schedule = this.all.get(id);
+			if (!schedule) continue;
+			this.#lostRuns.follow(now, schedule);
 			const isAbsent = message.notes?.[i]?.isAbsent === true;
-			if (!schedule || isAbsent === schedule.absentees.has(from)) continue;
+			if (isAbsent === schedule.absentees.has(from)) continue;
 			schedule.absentees[isAbsent ? 'add' : 'delete'](from);
 			schedule.assign(this.#ownerOf(schedule));
 			if (schedule.backlog) this.changed(schedule);

@@ -21,7 +21,9 @@ function dueTimes(context: GroupContext, { entry, nextDueAt, counts }: Schedule)
 	const text = (ms: number): string | null => (ms > 0 && ms < NEVER ? new Date(ms).toISOString() : null);
 	const runs = entry.history.runs.map((run) => runStatus(context, run));
 	const lastOutcome = runs.map(({ outcome }) => outcome).find((each): each is DueTimeOutcome => each !== 'running');
-	return { lastDueAt: text(entry.last), nextDueAt: text(nextDueAt), ...counts, lastOutcome: lastOutcome ?? null, runs };
+	const lostDueAt = text(entry.history.lost);
+	const times = { lastDueAt: text(entry.last), nextDueAt: text(nextDueAt), ...(lostDueAt && { lostDueAt }) };
+	return { ...times, ...counts, lastOutcome: lastOutcome ?? null, runs };
 }
 
 function runStatus(context: GroupContext, { dueAt, runner, outcome, isActive, durationMs, merged }: Run): RunStatus {

@@ -12,8 +12,8 @@ import {
 	label,
 	lastRun,
 	listText,
-	OUTCOMES,
 	plural,
+	type RunStatus,
 	rfc3339,
 	runText,
 	shellWord,
@@ -49,30 +49,11 @@ export function checkJobs({ source }: DoctorContext): Finding {
 	const { jobs } = source;
 	if (!jobs?.length) return skip('no job is registered');
 	const down = conditionsOf(source, jobs).find(({ code }) => code === 'job-down');
-	if (down) return findingOf(down);
-	const stuck = jobs.filter(({ reason }) => reason === 'stuck').map(({ key }) => label(key));
-	if (stuck.length > 0) {
-		return warn(`${listText(stuck)}: the run has not returned since its abort`, {
-			why: 'It can block the next run of the job.',
-			try: ['give its I/O a timeout, and return promptly when the signal aborts'],
-		});
-	}
-	const lost = latestRuns(jobs, ['aborted', 'skipped']);
-	if (lost.length > 0) {
-		return warn(listText(lost), {
-			why: 'The work of that due time may be missing, because it is not repeated.',
-			try: ['read the warning MESH_SCHEDULE_ABORTED or MESH_SCHEDULE_SKIPPED in the log of that member'],
-		});
-	}
-	const overrun = jobs.filter(({ reason }) => reason === 'overrun').map(({ key }) => label(key));
-	if (overrun.length > 0) {
-		return warn(`${listText(overrun)}: a due time waits for the previous run`, {
-			why: 'Due times that pile up are merged into one late run.',
-			try: [jobAdvice('overrun')],
-		});
-	}
+	const [first, ...others] = [...(down ? [findingOf(down)] : []), ...jobWarnings(jobs)];
+	// A job can be down for a month, and must not hide the problems of others meanwhile.
+	if (first) return others.reduce(combined, first);
 	const running = jobs.filter(({ state }) => state === 'running').length;
-	const latest = latestRuns(jobs, OUTCOMES);
+	const latest = latestRuns(jobs, () => true);
 	const outcomes = latest.length > 0 ? `; ${listText(latest)}` : '';
 	return pass(`${plural(jobs.length, 'job')}, ${countText(running)} running on this node${outcomes}`, {
 		jobs: jobs.length,
@@ -80,11 +61,52 @@ export function checkJobs({ source }: DoctorContext): Finding {
 	});
 }
 
-/** One clause for each schedule whose latest outcome is one of these. */
-function latestRuns(jobs: readonly JobStatus[], outcomes: readonly string[]): string[] {
+/** The most serious first. */
+function jobWarnings(jobs: readonly JobStatus[]): Finding[] {
+	const keysWith = (wanted: JobStatus['reason']): string[] =>
+		jobs.filter(({ reason }) => reason === wanted).map(({ key }) => label(key));
+	const [stuck, overrun] = [keysWith('stuck'), keysWith('overrun')];
+	const incomplete = latestRuns(jobs, ({ outcome }) => outcome === 'aborted' || outcome === 'skipped');
+	// The runs of version 0.3.0 have an unknown outcome too.
+	const lost = latestRuns(
+		jobs,
+		({ outcome, dueAt }, job) => outcome === 'unknown' && dueAt === job.schedule?.lostDueAt,
+	);
+	const why = 'The work of that due time may be missing, because it is not repeated.';
+	return [
+		stuck.length > 0 &&
+			warn(`${listText(stuck)}: the run has not returned since its abort`, {
+				why: 'It can block the next run of the job.',
+				try: ['give its I/O a timeout, and return promptly when the signal aborts'],
+			}),
+		incomplete.length > 0 &&
+			warn(listText(incomplete), {
+				why,
+				try: ['read the warning MESH_SCHEDULE_ABORTED or MESH_SCHEDULE_SKIPPED in the log of that member'],
+			}),
+		lost.length > 0 &&
+			warn(listText(lost), {
+				why,
+				try: ['find out why the process of that member has ended; another one has logged MESH_SCHEDULE_LOST'],
+			}),
+		overrun.length > 0 &&
+			warn(`${listText(overrun)}: a due time waits for the previous run`, {
+				why: 'Due times that pile up are merged into one late run.',
+				try: [jobAdvice('overrun')],
+			}),
+	].filter((finding) => finding !== false);
+}
+
+/** Keeps the result and the explanation of the first. */
+function combined(first: Finding, second: Finding): Finding {
+	return { ...first, text: `${first.text}; ${second.text}`, try: [...(first.try ?? []), ...(second.try ?? [])] };
+}
+
+/** One clause for each schedule whose latest run with an outcome is selected. */
+function latestRuns(jobs: readonly JobStatus[], selects: (run: RunStatus, job: JobStatus) => boolean): string[] {
 	return jobs.flatMap((job) => {
 		const run = lastRun(job);
-		return run && outcomes.includes(run.outcome) ? `${label(job.key)}: ${runText(run, run.dueAt)}` : [];
+		return run && selects(run, job) ? `${label(job.key)}: ${runText(run, run.dueAt)}` : [];
 	});
 }
 

@@ -1,0 +1,107 @@
+// Warns of runs whose process has ended without an outcome. Every member notices them, and the first to warn stops the rest.
+
+import type { Instant } from '../../../swim/index.ts';
+import { type GroupContext, isLiveWith } from '../context.ts';
+import { keyText, type Report } from '../reports.ts';
+import type { Exchange } from './exchange.ts';
+import type { Schedule } from './schedule.ts';
+
+const NEVER = Number.POSITIVE_INFINITY;
+/** Time for a response from a member that knows the outcome, or has warned already. */
+const QUERY_MS = 2_000;
+/** Each member waits this much longer than the one before it, which may be older or have failed too. */
+const TURN_MS = 5_000;
+
+/** A run without an outcome. With a short period, the history forgets it before the warning is due. */
+interface Awaited {
+	readonly dueAt: number;
+	readonly runner: string;
+	/** Infinite while its process is running. */
+	reportAt: Instant;
+}
+
+export class LostRuns {
+	readonly #context: GroupContext;
+	readonly #exchange: Exchange;
+	readonly #awaited = new Map<Schedule, readonly Awaited[]>();
+
+	constructor(context: GroupContext, exchange: Exchange) {
+		this.#context = context;
+		this.#exchange = exchange;
+	}
+
+	/** Called whenever another member may have changed the history. */
+	follow(now: Instant, schedule: Schedule): void {
+		const known = this.#awaited.get(schedule) ?? [];
+		const added = schedule.entry.history.awaited
+			.filter((run) => !known.some(({ dueAt }) => dueAt === run.dueAt))
+			.map(({ dueAt, runner }): Awaited => ({ dueAt, runner: runner!, reportAt: NEVER }));
+		const awaited = [...known, ...added].filter((run) => this.#isAwaited(schedule, run));
+		if (awaited.length > 0) this.#awaited.set(schedule, awaited);
+		else this.#awaited.delete(schedule);
+		for (const run of awaited) this.#time(now, schedule, run);
+	}
+
+	/** Returns when to call it again. */
+	survey(now: Instant): Instant {
+		let nextAt = NEVER;
+		for (const schedule of this.#awaited.keys()) {
+			this.follow(now, schedule);
+			const ended = this.#awaited.get(schedule)?.filter(({ reportAt }) => reportAt < NEVER) ?? [];
+			const latest = Math.max(...ended.filter(({ reportAt }) => reportAt <= now).map(({ dueAt }) => dueAt));
+			for (const run of ended) {
+				// The other members learn only the latest due time, and take the earlier ones as reported too.
+				if (run.dueAt <= latest) this.#report(now, schedule, run);
+				else nextAt = Math.min(nextAt, run.reportAt);
+			}
+		}
+		return nextAt;
+	}
+
+	#isAwaited({ isRemoved, entry: { history } }: Schedule, { dueAt, runner, reportAt }: Awaited): boolean {
+		if (isRemoved || dueAt <= history.lost) return false;
+		const listed = history.runAt(dueAt);
+		if (listed) return listed.outcome === 'unknown';
+		return reportAt < NEVER || !isLiveWith(this.#context, runner, 'outcomes');
+	}
+
+	/** Starts the wait for the warning, or ends it because the runner has returned from a partition. */
+	#time(now: Instant, schedule: Schedule, run: Awaited): void {
+		const context = this.#context;
+		const isRunning = schedule.entry.history.runAt(run.dueAt)?.isActive && isLiveWith(context, run.runner, 'outcomes');
+		// A node that has not joined knows no runner.
+		if (isRunning || !context.mayRun) run.reportAt = NEVER;
+		else if (run.reportAt === NEVER) {
+			run.reportAt = now + QUERY_MS + TURN_MS * this.#rank(schedule, run.runner);
+			this.#exchange.query(schedule);
+			context.wakeAt(now);
+			context.surveySoon();
+		}
+	}
+
+	/** By the ring. Members without weight come last, and so does a restarted runner, which may be in a crash loop. */
+	#rank({ key, absentees }: Schedule, runner: string): number {
+		const { ring, schedulers, name } = this.#context;
+		const order = ring
+			.owners(key, ring.size)
+			.filter((each) => each !== runner && schedulers.has(each) && !absentees.has(each));
+		const rest = [...schedulers].filter((each) => !order.includes(each) && !absentees.has(each)).sort();
+		return [...order, ...rest, name].indexOf(name);
+	}
+
+	#report(now: Instant, schedule: Schedule, run: Awaited): void {
+		this.#context.report(schedule, lost(run));
+		schedule.entry.history.noteLoss(run.dueAt);
+		this.#exchange.update(schedule);
+		this.#context.wakeAt(now);
+	}
+}
+
+function lost({ dueAt, runner }: Awaited): Report {
+	const cause = `${keyText(runner)} was declared dead or has ended during it, without reporting an outcome`;
+	return {
+		code: 'MESH_SCHEDULE_LOST',
+		before: `the run for ${new Date(dueAt).toISOString()} of`,
+		after: ` may not have finished, and is not repeated: ${cause}; check whether its process was killed`,
+	};
+}
