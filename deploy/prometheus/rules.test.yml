@@ -178,6 +178,18 @@ tests:
         exp_samples: [{ labels: '{alertname="LongbowScheduleOverdue",job="longbow"}', value: 1 }]
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 12m, exp_samples: [] }
 
+  - name: a monthly schedule that has thrown does not hide the hanging run of another
+    interval: 1m
+    input_series:
+      - { series: 'gossip_schedule_next_due_timestamp_seconds{job="longbow",instance="a"}', values: 60x10 }
+      - { series: 'gossip_jobs_down{job="longbow",instance="a"}', values: 1x10 }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{alertname="LongbowJobDown",job="longbow"}', value: 1 }
+          - { labels: '{alertname="LongbowScheduleOverdue",job="longbow"}', value: 1 }
+
   - name: a subscriber hangs; its losses have an alert of their own only when it has recovered
     interval: 15s
     input_series:

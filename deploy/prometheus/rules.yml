@@ -131,16 +131,15 @@ groups:
         annotations:
           summary: The latest run of a schedule was aborted or skipped, or its member has died.
           description: "A due time of {{ $labels.job }} has the outcome {{ $labels.outcome }}, and is not repeated. longbow-mesh doctor --only jobs names the schedule and the member."
+      # Also while a job is down: that can be another one, and a schedule that has thrown is down until its next run.
       - alert: LongbowScheduleOverdue
-        expr: |
-          time() - min by (namespace, job) (gossip_schedule_next_due_timestamp_seconds) > 300
-          unless max by (namespace, job) (gossip_jobs_down) > 0
+        expr: time() - min by (namespace, job) (gossip_schedule_next_due_timestamp_seconds) > 300
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: A due time has waited for more than 5 minutes.
-          description: "A run of {{ $labels.job }} hangs, or takes longer than its period. longbow-mesh doctor --only jobs names the schedule."
+          description: "A run of {{ $labels.job }} hangs, takes longer than its period, or cannot start. longbow-mesh doctor --only jobs names the schedule."
       - alert: LongbowTopicStalled
         expr: gossip_stalled_topics > 0
         for: 1m
