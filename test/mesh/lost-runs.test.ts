@@ -92,11 +92,21 @@ describe('a run whose process is killed', () => {
 			expect(lost).toEqual([expect.stringMatching(`^${second} `)]);
 		}));
 
+	it('is reported by a member that leaves before its turn', () =>
+		withRun(async ({ cluster, runner, others, lost }) => {
+			cluster.kill(runner);
+			await cluster.until(() => others.every((name) => cluster.node(name).member(runner)?.state === 'dead'));
+			await cluster.sleep(500);
+			for (const name of others) await cluster.node(name).leave();
+			expect(lost).toHaveLength(1);
+		}));
+
 	it('is reported although later runs have replaced it in the list, and then the doctor passes', () =>
 		withRun(async ({ cluster, runner, lost }) => {
 			cluster.kill(runner);
-			await cluster.sleep(QUIET_MS);
+			await cluster.until(() => lost.length > 0);
 			expect(lost).toEqual([expect.stringContaining(DUE_AT)]);
+			expect(JSON.stringify(cluster.nodes[0]!.status.jobs![0]!.schedule!.runs)).not.toContain(DUE_AT);
 			expect(await doctor(cluster.nodes[0]!)).toMatch(/^pass/);
 		}, 250));
 

@@ -42,13 +42,14 @@ export class LostRuns {
 		for (const run of awaited) this.#time(now, schedule, run);
 	}
 
-	/** Returns when to call it again. */
+	/** A node that leaves does not wait for its turn, because it may be the last that knows. Returns when to call it again. */
 	survey(now: Instant): Instant {
 		let nextAt = NEVER;
 		for (const schedule of this.#awaited.keys()) {
 			this.follow(now, schedule);
 			const ended = this.#awaited.get(schedule)?.filter(({ reportAt }) => reportAt < NEVER) ?? [];
-			const latest = Math.max(...ended.filter(({ reportAt }) => reportAt <= now).map(({ dueAt }) => dueAt));
+			const due = ended.filter(({ reportAt }) => reportAt <= now || !this.#context.mayRun);
+			const latest = Math.max(...due.map(({ dueAt }) => dueAt));
 			for (const run of ended) {
 				// The other members learn only the latest due time, and take the earlier ones as reported too.
 				if (run.dueAt <= latest) this.#report(now, schedule, run);
@@ -69,9 +70,9 @@ export class LostRuns {
 	#time(now: Instant, schedule: Schedule, run: Awaited): void {
 		const context = this.#context;
 		const isRunning = schedule.entry.history.runAt(run.dueAt)?.isActive && isLiveWith(context, run.runner, 'outcomes');
+		if (isRunning) run.reportAt = NEVER;
 		// A node that has not joined knows no runner.
-		if (isRunning || !context.mayRun) run.reportAt = NEVER;
-		else if (run.reportAt === NEVER) {
+		else if (run.reportAt === NEVER && context.mayRun) {
 			run.reportAt = now + QUERY_MS + TURN_MS * this.#rank(schedule, run.runner);
 			this.#exchange.query(schedule);
 			context.wakeAt(now);

@@ -73,7 +73,8 @@ export class Schedules implements ScheduleKeeper {
 
 	/** Keys may have moved, or quorums have changed. */
 	followRing(): void {
-		const { held, schedulers } = this.context;
+		const { held, schedulers, mayRun, scope } = this.context;
+		if (!mayRun) this.#lostRuns.survey(scope.runtime.clock.now());
 		for (const schedule of this.all.values()) {
 			for (const name of schedule.absentees) if (!schedulers.has(name)) schedule.absentees.delete(name);
 			schedule.assign(this.#ownerOf(schedule));
