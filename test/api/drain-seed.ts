@@ -1,8 +1,8 @@
-// Runs one seed of the search for `drain`: members drain during a rollout, or during the usual faults.
+// Runs one seed of the search for `drain`: members drain in a rollout and then all together, or during the usual faults.
 
 import type { ScheduledRun } from '../../src/mesh/index.ts';
 import { weightOf } from '../../src/ring/index.ts';
-import { runCluster } from '../../src/testing/index.ts';
+import { type RunOptions, runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { RELEASES_WITH_CHANNELS } from '../released/releases.ts';
 import { runHistory } from './histories.ts';
@@ -20,8 +20,10 @@ export async function runDrainSeed(seed: number, onTrace?: (trace: readonly stri
 	const release = seed % 2 === 0 ? RELEASES_WITH_CHANNELS[(seed / 2) % RELEASES_WITH_CHANNELS.length] : undefined;
 	const released = release && (await releasedStartNode(release));
 	let trace: readonly string[] = [];
+	const warnings = new Set<string>();
+	const onWarning: RunOptions['onWarning'] = ({ code }) => warnings.add(code);
 	// A slow network widens the moments in which the weight, a claim or a join is in flight.
-	await runCluster({ seed, network: { delayMs: seed % 5 < 2 ? 0 : 30 } }, async (cluster) => {
+	await runCluster({ seed, onWarning, network: { delayMs: seed % 5 < 2 ? 0 : 30 } }, async (cluster) => {
 		trace = cluster.trace;
 		const world = new NodeWorld(cluster as SimCluster, seed, { needsChannels: seed % 7 !== 0 });
 		const hasChannels = world.shares.extensions === 1 && world.options.compat === undefined;
@@ -36,7 +38,13 @@ export async function runDrainSeed(seed: number, onTrace?: (trace: readonly stri
 			service.watchRoutes(world.latest('n0'));
 			await allReady(world);
 		}
-		await (seed % 3 === 0 ? runFaults(world) : runRollout(world, service, quorum));
+		if (seed % 3 === 0) return runFaults(world);
+		await runRollout(world, service, quorum);
+		// A member would take this long to report a lost run.
+		await cluster.sleep(2_500);
+		await runShutdown(world, service);
+		world.check('no-false-lost-run', !warnings.has('MESH_SCHEDULE_LOST'), 'a run was reported as lost');
+		world.check('drain-finishes-runs', !warnings.has('MESH_DRAIN_TIMEOUT'), 'a drain has timed out');
 	}).finally(() => onTrace?.(trace));
 }
 
@@ -117,6 +125,13 @@ async function runRollout(world: NodeWorld, service: Service, quorum: number | u
 		await cluster.sleep(world.below(500));
 		await Promise.all(old.map((instance) => world.leave(instance)));
 	}
+}
+
+/** All members get SIGTERM together, and each leaves as soon as it has drained. */
+async function runShutdown(world: NodeWorld, service: Service): Promise<void> {
+	await world.cluster.sleep(world.below(PERIOD_MS));
+	const stop = (instance: Instance): Promise<unknown> => service.drain(instance).then(() => world.leave(instance));
+	await Promise.all(world.running.filter(canDrain).map(stop));
 }
 
 async function runFaults(world: NodeWorld): Promise<void> {

@@ -37,7 +37,7 @@ const OBSTACLES: Readonly<Record<string, (scene: Scene) => unknown>> = {
 	},
 };
 
-/** `warnings` receives the node and the message of each warning. */
+/** `warnings` receives the node, the code and the message of each warning. */
 export async function runIdleJobs(world: NodeWorld, warnings: string[]): Promise<void> {
 	const { cluster } = world;
 	const size = world.pick([2, 3, 3, 5]);

@@ -7,6 +7,8 @@ import { type Instance, isRunning, type NodeWorld } from './world.ts';
 
 const KEY = 'invoices';
 const PERIOD_MS = 6_000;
+/** The detection of a crash, and the turns of three members. */
+const LOSS_MS = 30_000;
 const TIMING = { protocolPeriodMs: 600, suspicionTimeoutMs: 6_000, leaveTimeoutMs: 1_000 };
 
 interface Run {
@@ -28,7 +30,7 @@ class Runs {
 	readonly #quorum: number | undefined;
 	readonly #stops = new Map<Instance, () => void>();
 	/** The names that any member has declared dead. */
-	readonly #dead = new Set<string>();
+	readonly dead = new Set<string>();
 
 	constructor(world: NodeWorld, quorum: number | undefined) {
 		this.#world = world;
@@ -36,7 +38,7 @@ class Runs {
 	}
 
 	started(instance: Instance): void {
-		instance.mesh.on('dead', ({ name }) => this.#dead.add(name));
+		instance.mesh.on('dead', ({ name }) => this.dead.add(name));
 		this.register(instance);
 	}
 
@@ -50,7 +52,7 @@ class Runs {
 	async #run(instance: Instance, { dueAt, signal }: ScheduledRun): Promise<void> {
 		const world = this.#world;
 		const rival = this.all.find(
-			({ instance: other, hasReturned }) => !hasReturned && isRunning(other) && !this.#dead.has(other.name),
+			({ instance: other, hasReturned }) => !hasReturned && isRunning(other) && !this.dead.has(other.name),
 		);
 		// A process that reached no member at its start, for example because the only one was blocked, is its own cluster.
 		const hasMet = rival && (instance.mesh.members.length > 1 || instance.mesh.member(rival.instance.name));
@@ -109,7 +111,7 @@ async function block(world: NodeWorld, { process: { loop } }: Instance): Promise
 	loop.resume();
 }
 
-/** `warnings` receives the node and the message of each warning. */
+/** `warnings` receives the node, the code and the message of each warning. */
 export async function runOutcomes(world: NodeWorld, warnings: readonly string[]): Promise<void> {
 	const { cluster } = world;
 	const quorum = world.chance(0.4) ? 2 : undefined;
@@ -136,7 +138,24 @@ export async function runOutcomes(world: NodeWorld, warnings: readonly string[])
 		const hasWarning = warnings.some((text) => text.startsWith(`${instance.name} `) && text.includes(dueAt));
 		world.check('interrupted-run-is-reported', hasWarning, `${dueAt} on ${instance.id}: ${outcome}, and no warning`);
 	}
+	await checkLostRuns(world, runs, warnings);
 	await world.eventually('due-time-has-outcome', 10_000, () => wrongOutcome(world, runs));
+}
+
+/** A member reports a run that was killed, or skips its due time if the start was not announced. */
+async function checkLostRuns(world: NodeWorld, runs: Runs, warnings: readonly string[]): Promise<void> {
+	const isReported = ({ dueAt }: Run, code: RegExp): boolean =>
+		warnings.some((text) => code.test(text) && text.includes(dueAt));
+	await world.eventually('interrupted-run-is-reported', LOSS_MS, () => {
+		const killed = runs.all.filter(({ instance, outcome }) => runs.killed.has(instance) && outcome === 'running');
+		const silent = killed.find((run) => !isReported(run, /MESH_SCHEDULE_(LOST|SKIPPED)/));
+		return silent && `${silent.dueAt} on ${silent.instance.id}: killed, and no warning`;
+	});
+	for (const run of runs.all.filter((each) => isReported(each, /MESH_SCHEDULE_LOST/))) {
+		const { instance, dueAt } = run;
+		const hasFailed = runs.killed.has(instance) || runs.closed.has(instance) || runs.dead.has(instance.name);
+		world.check('no-false-lost-run', hasFailed, `${dueAt} on ${instance.id} was reported as lost`);
+	}
 }
 
 /** Only a process that has been killed or closed can fail to report an outcome. */
