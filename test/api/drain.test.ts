@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { casesOfSuite } from '../support/slow.ts';
-import { importEdited } from '../support/without.ts';
+import { checkEdits, importEdited } from '../support/without.ts';
 import { runDrainSeed } from './drain-seed.ts';
 
 /** A new member received the old weight from a member that did not know it yet. */
@@ -14,11 +14,16 @@ const MUTANT_SEEDS_MAX = 300;
 const MUTANTS: readonly [rule: string, invariant: string, find: string, replace: string][] = [
 	['members confirm the weight', 'drained-gets-no-keys', 'names.length > 0 && `', 'false && `'],
 	['it waits for its runs', 'drain-finishes-runs', 'active.length > 0 && `', 'false && `'],
+	['it waits for a run that needs its vote', 'drain-finishes-runs', 'dependentRunners.length > 0 && `', 'false && `'],
 	['it withdraws its claims', 'drain-finishes-runs', '(isDraining && !isActive)', 'false'],
 ];
 
 it.each(SEEDS)('seed %i breaks no invariant of drain', async (seed) => {
 	await expect(runDrainSeed(seed)).resolves.toBeUndefined();
+});
+
+it('the source has the text of each mutant', () => {
+	expect(() => checkEdits(MUTANTS.map(([, , find, replace]) => [{ find, replace }]))).not.toThrow();
 });
 
 it.each(casesOfSuite(MUTANTS, 0))('without the rule that %s, a seed breaks %s', async (_, invariant, ...edit) => {

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { casesOfSuite } from '../support/slow.ts';
-import { type Edit, importEdited } from '../support/without.ts';
+import { checkEdits, type Edit, importEdited } from '../support/without.ts';
 import { runHeavySeed } from './heavy-seed.ts';
 import * as loads from './loads.ts';
 
@@ -54,6 +54,10 @@ const MUTANTS: readonly [rule: string, invariant: string, firstSeed: number, ...
 
 it.each(SEEDS)('heavy seed %i breaks no invariant of the API', async (seed) => {
 	await expect(runHeavySeed(seed)).resolves.toBeUndefined();
+});
+
+it('the source has the text of each mutant', () => {
+	expect(() => checkEdits(MUTANTS.map(([, , , ...edits]) => edits))).not.toThrow();
 });
 
 it.each(casesOfSuite(MUTANTS, 0))(

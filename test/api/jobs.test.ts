@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { casesOfSuite, seedsOfSuite } from '../support/slow.ts';
-import { type Edit, importEdited } from '../support/without.ts';
+import { checkEdits, type Edit, importEdited } from '../support/without.ts';
 import { runJobSeed } from './job-seed.ts';
 
 const SEEDS = seedsOfSuite(60, 3);
@@ -43,6 +43,10 @@ const MUTANTS: readonly [rule: string, invariant: string, edits: Edit[]][] = [
 
 it.each(SEEDS)('seed %i breaks no invariant of jobs', async (seed) => {
 	await expect(runJobSeed(seed)).resolves.toBeUndefined();
+});
+
+it('the source has the text of each mutant', () => {
+	expect(() => checkEdits(MUTANTS.map(([, , edits]) => edits))).not.toThrow();
 });
 
 it.each(casesOfSuite(MUTANTS, 0))('without the rule that %s, the search breaks %s', async (_, invariant, edits) => {

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { casesOfSuite, seedsOfSuite } from '../support/slow.ts';
-import { importEdited } from '../support/without.ts';
+import { checkEdits, importEdited } from '../support/without.ts';
 import { runMissedSeed } from './missed-seed.ts';
 
 const MUTANT_SEEDS_MAX = 300;
@@ -15,6 +15,10 @@ const MUTANTS: readonly [rule: string, firstSeed: number, find: string, replace:
 
 it.each(seedsOfSuite(40, 2))('seed %i loses no message silently', async (seed) => {
 	await expect(runMissedSeed(seed)).resolves.toBeUndefined();
+});
+
+it('the source has the text of each mutant', () => {
+	expect(() => checkEdits(MUTANTS.map(([, , find, replace]) => [{ find, replace }]))).not.toThrow();
 });
 
 it.each(casesOfSuite(MUTANTS, 0))('without the rule that %s, a seed fails', async (_, firstSeed, find, replace) => {

@@ -6,7 +6,7 @@ import { COUNTER_LIMITS } from '../../src/rate-limit/limits.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { addToEach, countsOf, KEYS, MINUTE_MS, startCounters } from '../support/counters.ts';
 import { IS_SLOW_SUITE, seedsOfSuite } from '../support/slow.ts';
-import { importEdited } from '../support/without.ts';
+import { checkEdits, importEdited } from '../support/without.ts';
 import { EVENT_NAMES, runRateLimitSeed } from './rate-limit-seed.ts';
 
 const MUTANT_SEEDS_MAX = 100;
@@ -22,6 +22,10 @@ const SEEDS = seedsOfSuite(2 * EVENT_NAMES.length, 3);
 
 it.each(SEEDS)('seed %i breaks no invariant of rate limits', async (seed) => {
 	await expect(runRateLimitSeed(seed)).resolves.toBeUndefined();
+});
+
+it('the source has the text of each mutant', () => {
+	expect(() => checkEdits(MUTANTS.map(([, find, replace]) => [{ find, replace }]))).not.toThrow();
 });
 
 if (IS_SLOW_SUITE) {

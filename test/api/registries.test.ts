@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { casesOfSuite } from '../support/slow.ts';
-import { importEdited } from '../support/without.ts';
+import { checkEdits, importEdited } from '../support/without.ts';
 import { runRegistrySeed } from './registry-seed.ts';
 
 /** Even seeds load a release from the git history, which `npm test` does not need. */
@@ -49,6 +49,10 @@ const MUTANTS: readonly [rule: string, invariants: RegExp, find: string, replace
 
 it.each(SEEDS)('seed %i breaks no invariant of registries', async (seed) => {
 	await expect(runRegistrySeed(seed)).resolves.toBeUndefined();
+});
+
+it('the source has the text of each mutant', () => {
+	expect(() => checkEdits(MUTANTS.map(([, , find, replace]) => [{ find, replace }]))).not.toThrow();
 });
 
 it.each(casesOfSuite(MUTANTS, 0))('without rule %s, the search breaks %s', async (_, invariants, find, replace) => {

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { casesOfSuite, seedsOfSuite } from '../support/slow.ts';
-import { type Edit, importEdited } from '../support/without.ts';
+import { checkEdits, type Edit, importEdited } from '../support/without.ts';
 import { runScheduleSeed } from './schedule-seed.ts';
 
 const SEEDS = seedsOfSuite(40, 2);
@@ -47,6 +47,11 @@ const MUTANTS: readonly [rule: string, invariant: string, ...edits: Edit[]][] = 
 		{ find: "if (!this.#end('aborted')) return;", replace: "this.#end('aborted'); return;" },
 	],
 	[
+		'a survivor reports a run that was killed',
+		'interrupted-run-is-reported',
+		{ find: 'this.#context.report(schedule, lost(run));', replace: ';' },
+	],
+	[
 		'a job is reported if no run is known',
 		'idle-job-is-reported',
 		{ find: ', this.idleSince + IDLE_MS);', replace: ');' },
@@ -55,6 +60,10 @@ const MUTANTS: readonly [rule: string, invariant: string, ...edits: Edit[]][] = 
 
 it.each([...SEEDS, ...casesOfSuite(REGRESSIONS, 0)])('seed %i breaks no invariant of schedules', async (seed) => {
 	await expect(runScheduleSeed(seed)).resolves.toBeUndefined();
+});
+
+it('the source has the text of each mutant', () => {
+	expect(() => checkEdits(MUTANTS.map(([, , ...edits]) => edits))).not.toThrow();
 });
 
 it.each(casesOfSuite(MUTANTS, 0))('without the rule that %s, the search breaks %s', async (_, invariant, ...edits) => {

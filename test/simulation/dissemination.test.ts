@@ -5,6 +5,7 @@ import { Cluster } from '../../src/sim/index.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
 import { retransmitLimit } from '../../src/swim/state/broadcast-queue.ts';
 import { clusterWith } from '../support/without.ts';
+import { LATE_GOSSIP } from '../support/without-list.ts';
 
 const NODES = 100;
 const NAMES = Array.from({ length: NODES }, (_, i) => `n${i}`);
@@ -97,8 +98,7 @@ describe('early retransmissions', () => {
 	}
 
 	it('add at most 2 % of traffic', async () => {
-		const late = { find: 'const FRESH_PACE = 1 / 8;', replace: 'const FRESH_PACE = 1;' };
-		const [early, without] = [bytesPerChange(Cluster), bytesPerChange(await clusterWith([late]))];
+		const [early, without] = [bytesPerChange(Cluster), bytesPerChange(await clusterWith([LATE_GOSSIP]))];
 		expect(without).toBeGreaterThan(0);
 		expect(early / without).toBeLessThanOrEqual(1.02);
 	});

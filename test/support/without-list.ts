@@ -120,3 +120,6 @@ export const VARIANTS: readonly Variant[] = [
 export function editsOf({ without }: Variant): readonly Edit[] {
 	return without.flatMap(({ edits }) => edits);
 }
+
+/** A new update is gossiped at the pace of an old one. */
+export const LATE_GOSSIP: Edit = { find: 'const FRESH_PACE = 1 / 8;', replace: 'const FRESH_PACE = 1;' };

@@ -45,8 +45,18 @@ export async function importEdited<Module>(entry: string, edits: readonly Edit[]
 	}
 }
 
-function editing(edits: readonly Edit[]): Plugin {
+/**
+ * For `npm test`, which does not build most mutants, and would not notice that one no longer fits the source.
+ * @throws {Error} as `importEdited` does.
+ */
+export function checkEdits(mutants: readonly (readonly Edit[])[]): void {
 	const sources = readSources();
+	for (const edits of mutants) applyEdits(sources, edits);
+}
+
+/** Returns the changed files. */
+function applyEdits(original: ReadonlyMap<string, string>, edits: readonly Edit[]): Map<string, string> {
+	const sources = new Map(original);
 	const edited = new Map<string, string>();
 	for (const { find, replace } of edits) {
 		const holders = [...sources].filter(([, text]) => text.includes(find));
@@ -57,6 +67,11 @@ function editing(edits: readonly Edit[]): Plugin {
 		sources.set(path, changed);
 		edited.set(path, changed);
 	}
+	return edited;
+}
+
+function editing(edits: readonly Edit[]): Plugin {
+	const edited = applyEdits(readSources(), edits);
 	return {
 		name: 'editing',
 		setup(esbuild) {
