@@ -69,8 +69,8 @@ const PLANNED: Readonly<Record<string, Fault<ServiceProcess>>> = {
 			const guest = new ServiceProcess(deployment, `guest-${++guests}`, guestHost!, { role: 'guest' });
 			await guest.start();
 			await recovers('routes-agree', (snapshots) => snapshots.find(({ alive }) => alive !== MEMBERS + 1));
-			await (i === 0 ? guest.leave() : guest.kill());
-			await recover();
+			if (i === 0) await guest.leave().then(recover);
+			else await ledger.withLosses(() => guest.kill().then(recover));
 		}
 	},
 };
@@ -132,9 +132,13 @@ for (const { name, order, run } of driver.rounds({ ...PLANNED, ...driver.faults 
 	if (now() - startedAt >= Number(values.minutes) * 60_000) break;
 	rounds++;
 	process.stdout.write(`${seconds(startedAt).padStart(8)}  ${name} (${order.map(({ id }) => id).join(' ')}): `);
-	await run();
-	const healedAt = now();
-	await recover();
+	let healedAt = 0;
+	const runAndRecover = async (): Promise<void> => {
+		await run();
+		healedAt = now();
+		await recover();
+	};
+	await (name in PLANNED ? ledger.endLosses().then(runAndRecover) : ledger.withLosses(runAndRecover));
 	await ledger.verify(name in PLANNED, snapshotAll);
 	process.stdout.write(`recovered in ${seconds(healedAt)}; `);
 	await checkLeaks();

@@ -1,9 +1,12 @@
 // Collects the reports of all processes, and checks the invariants that no single process can see.
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { JOBS, now, type Report } from './protocol.ts';
 
 /** Faults cause these. */
-const EXPECTED_WARNINGS = ['MESH_JOB_NOT_RUNNING', 'MESH_JOB_OVERLAP', 'MESH_MESSAGES_DROPPED'];
+const EXPECTED_WARNINGS = ['MESH_JOB_NOT_RUNNING', 'MESH_JOB_OVERLAP'];
+/** A node sums up its further losses 10 s after a warning. */
+const LOSS_SUMMARY_MS = 11_000;
 
 interface Run {
 	readonly id: string;
@@ -28,6 +31,8 @@ export class Ledger {
 	readonly #deliveries = new Map<string, number>();
 	readonly #receipts: Extract<Report, { type: 'acknowledged' }>[] = [];
 	#runs: Run[] = [];
+	/** Messages may be reported as lost until then. */
+	#lossesUntil = Number.NEGATIVE_INFINITY;
 
 	note(id: string, report: Exclude<Report, { type: 'snapshot' }>): void {
 		switch (report.type) {
@@ -55,11 +60,18 @@ export class Ledger {
 				break;
 			case 'warning':
 				this.totals.warnings++;
-				if (!EXPECTED_WARNINGS.includes(report.code)) this.violations.push(`${id}: ${report.code} ${report.text}`);
+				if (!this.#expects(report.code)) this.violations.push(`${id}: ${report.code} ${report.text}`);
 				break;
 			default:
 				this.violations.push(report.text);
 		}
+	}
+
+	/** Accepts lost messages during `fault`, which must include the recovery from it. */
+	async withLosses(fault: () => Promise<void>): Promise<void> {
+		this.#lossesUntil = Number.POSITIVE_INFINITY;
+		await fault();
+		this.#lossesUntil = now() + LOSS_SUMMARY_MS;
 	}
 
 	suspended(id: string): void {
@@ -68,6 +80,11 @@ export class Ledger {
 
 	exited(id: string): void {
 		for (const run of this.#active(id)) run.endedAt = now();
+	}
+
+	/** Waits until lost messages are violations again, so that an earlier fault cannot hide those of a planned change. */
+	async endLosses(): Promise<void> {
+		await sleep(Math.max(0, this.#lossesUntil - now()));
 	}
 
 	/** Checks a round after recovery. `flush` resolves once all that the processes have written so far was read. */
@@ -88,6 +105,10 @@ export class Ledger {
 		for (const run of this.#runs) run.wasSuspended = false;
 		this.restarted.clear();
 		this.#reportedRestarts.clear();
+	}
+
+	#expects(code: string): boolean {
+		return code === 'MESH_MESSAGES_DROPPED' ? now() < this.#lossesUntil : EXPECTED_WARNINGS.includes(code);
 	}
 
 	#active(id: string): Run[] {
