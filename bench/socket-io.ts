@@ -21,6 +21,7 @@ const WORKS: readonly Work[] = [
 	{ what: 'an event for a socket id on this server', action: 'id', perSecond: 500, warmUp: 5, target: 1 },
 	{ what: 'a connection without rooms, 1,000 a second', action: 'connect', perSecond: 1_000, warmUp: 5 },
 	{ what: 'a connection with a new room, 1,000 a second', action: 'connect and join', perSecond: 1_000, warmUp: 15 },
+	{ what: 'a new room and an event for another room, 1,000 a second', action: 'mixed', perSecond: 1_000, warmUp: 15 },
 ];
 const WARM_UP_PER_SECOND = 1_000;
 

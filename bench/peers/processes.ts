@@ -44,9 +44,10 @@ export async function processes({ report, sides, quick, nodes, runs }: Bench, al
 	const beside = new Comparison(report, 'processes', kinds);
 	for (const size of nodes ?? [quick ? 5 : 10]) {
 		const measured = kinds.map((): Run[] => []);
-		for (let run = 0; run < (runs ?? 1); run++) {
+		const times = runs ?? (quick ? 3 : 5);
+		for (let run = 0; run < times; run++) {
 			for (const [i, { name, start }] of kinds.entries()) {
-				logProgress(`processes, ${size} nodes: run ${run + 1}, ${name}`);
+				logProgress(`processes, ${size} nodes: run ${run + 1} of ${times}, ${name}`);
 				measured[i]!.push(await measure(start, size, quick));
 			}
 		}

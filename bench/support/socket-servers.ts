@@ -22,8 +22,11 @@ export interface Setup {
 }
 
 export interface Round {
-	/** Server 0 emits to a room on servers 1 and 2, or to its own socket. All servers accept connections. */
-	readonly action: 'room' | 'id' | 'connect' | 'connect and join';
+	/**
+	 * Server 0 emits to a room on servers 1 and 2, or to its own socket. All servers accept connections. With `mixed`,
+	 * each connection joins a new room, and causes an event for the room on servers 1 and 2.
+	 */
+	readonly action: 'room' | 'id' | 'connect' | 'connect and join' | 'mixed';
 	readonly perSecond: number;
 	readonly ms: number;
 	/** Keeps the pace and does nothing, to measure what the action does not cause. */
@@ -32,7 +35,13 @@ export interface Round {
 
 type Command = Round | 'ready' | 'count';
 
-const DELIVERIES: Readonly<Record<Round['action'], number>> = { room: 2, id: 1, connect: 0, 'connect and join': 0 };
+const DELIVERIES: Readonly<Record<Round['action'], number>> = {
+	room: 2,
+	id: 1,
+	connect: 0,
+	'connect and join': 0,
+	mixed: 2,
+};
 /** The lifetime of a connection. */
 const OPEN_MS = 50;
 /** For acknowledgements, and for what the adapter sends with a delay. */
@@ -90,6 +99,10 @@ export async function runServer(setup: Setup): Promise<void> {
 		id: () => emit(id),
 		connect: () => connect(false),
 		'connect and join': () => connect(true),
+		mixed: () => {
+			connect(true);
+			emit('room');
+		},
 	};
 	process.on('message', async (round: Command) => {
 		if (round === 'ready') await ready?.();
@@ -134,7 +147,7 @@ export class Servers {
 
 	/** Returns the CPU time of all processes per action, in microseconds. Rejects unless every event arrives. */
 	async measure(round: Round): Promise<number> {
-		const actors = DELIVERIES[round.action] > 0 ? this.#processes.slice(0, 1) : this.#processes;
+		const actors = round.action === 'room' || round.action === 'id' ? this.#processes.slice(0, 1) : this.#processes;
 		const share = { ...round, perSecond: round.perSecond / actors.length };
 		const count = countOf(share) * actors.length;
 		const expected = (await call(this.#processes, 'count')) + (round.isDry ? 0 : count * DELIVERIES[round.action]);
