@@ -55,7 +55,7 @@ export const SECTIONS: readonly Section[] = [
 		hasBaseline: true,
 		columns: ['what', 'mesh µs', 'Redis µs', 'ratio', 'target'],
 	}),
-	bench('socket-io', 150, { smoke: '--servers 3 --ms 10 --turns 1', hasBaseline: true }),
+	bench('socket-io', 190, { smoke: '--servers 3 --ms 10 --turns 1', hasBaseline: true }),
 	bench('counters cost', 30, {
 		smoke: '--ms 10 --runs 1',
 		columns: ['what', 'mesh µs', 'Redis µs', 'ratio', 'target'],
@@ -65,7 +65,7 @@ export const SECTIONS: readonly Section[] = [
 		hasBaseline: true,
 		columns: ['what', 'mesh µs', 'NATS µs', 'TCP µs', 'ratio', 'target'],
 	}),
-	peers('processes', 90, 'Alertmanager'),
+	peers('processes', 450, 'Alertmanager'),
 	{ ...peers('micro', 35), columns: ['what', 'longbow-mesh', 'memberlist', 'ratio'] },
 	bench('restart --runs 1', 35, { columns: ['routing', 'failed in restarts', 'failed after SIGKILL'] }),
 	bench('churn --seconds 5', 25, {
