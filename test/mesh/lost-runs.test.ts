@@ -114,7 +114,7 @@ describe('a run whose process is killed', () => {
 		withRun(async ({ cluster, runner, lost }) => {
 			await cluster.node(runner).setTags({});
 			await cluster.sleep(2_000);
-			cluster.kill(runner);
+			cluster.vanish(runner);
 			await cluster.sleep(QUIET_MS);
 			expect(lost).toHaveLength(1);
 		}));
