@@ -119,9 +119,9 @@ describe('the Socket.IO adapter', () => {
 			await converged(cluster);
 			a.socket.join('home');
 			await cluster.sleep(1_000);
-			// b is left out, and gets a report when its rooms change.
+			// b is left out, and gets a report when it lists that room.
 			a.io.to('home').emit('event');
-			b.socket.join('away');
+			b.socket.join('home');
 			await cluster.sleep(2_000);
 			expect(b.mesh.status.messages?.topics?.busiest.map(({ topic }) => topic)).toContain('chat#rooms');
 			expect(api.spans.splice(0).map(({ name }) => name)).toEqual(['publish chat#{id}']);
