@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Mesh, ScheduledRun } from '../../src/mesh/index.ts';
+import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { keyOf, withJobs } from '../support/jobs.ts';
 
 describe('a claim', () => {
@@ -17,6 +18,22 @@ describe('a claim', () => {
 			await a.drain();
 			await cluster.sleep(1_000);
 			expect([log, warnings]).toEqual([['b'], []]);
+		}),
+	);
+
+	it(
+		'is withdrawn if the clock is set back before the start, so that the due time runs once',
+		withJobs(async ({ cluster, start, log }) => {
+			const nodes = await start(['a', 'b', 'c']);
+			cluster.link('a', ['b', 'c'], { delayMs: 20 });
+			const key = keyOf(nodes[0]);
+			for (const mesh of nodes) mesh.schedule(key, 10_000, ({ dueAt }) => log.push(dueAt.toISOString()));
+			await cluster.sleep(10_030 - cluster.now);
+			const { clock } = (cluster as SimCluster).process('a');
+			const { wallMs } = clock;
+			clock.wallMs = (instant) => wallMs(instant) - 86_400_000;
+			await cluster.sleep(9_000);
+			expect(log).toEqual(['2026-01-01T00:00:10.000Z']);
 		}),
 	);
 

@@ -9,7 +9,7 @@ import { type JobMessage, LEASE_MS, NOTES_MAX, POLL_MS } from '../protocol.ts';
 import { NOT_READY, type Wait } from '../reports.ts';
 import { Claim, Claims } from './claims.ts';
 import type { Exchange } from './exchange.ts';
-import { type Ledger, type Moment, possibleRunners, SELF } from './ledger.ts';
+import { AHEAD_MS, type Ledger, type Moment, possibleRunners, SELF } from './ledger.ts';
 import type { Backlog, Schedule } from './schedule.ts';
 import { reportBacklog, unresponsive } from './waits.ts';
 
@@ -212,9 +212,10 @@ export class Attempts {
 		if (obstacle) return obstacle;
 		if (claim.hasExpired(now)) return { reason: 'unconfirmed', detail: 'its claim has expired during a stall' };
 		if (schedule.quorum && now >= schedule.leaseUntil) return this.#parts.leases.wait(schedule);
-		// A response may have shown that the schedule has changed.
+		// A response may have shown that the schedule has changed. And the ledger would not record a run far ahead of the clock.
 		schedule.plan(wall);
-		return schedule.nextDueAt > dueAt ? { reason: 'hand-over', detail: 'it is no longer due' } : undefined;
+		const isDue = schedule.nextDueAt <= dueAt && dueAt <= wall + AHEAD_MS;
+		return isDue ? undefined : { reason: 'hand-over', detail: 'it is no longer due' };
 	}
 
 	#run(step: Step, { schedule, dueAt, merged }: Claim): void {
