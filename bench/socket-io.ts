@@ -21,15 +21,15 @@ const WORKS: readonly Work[] = [
 	{ what: 'an event for a socket id on this server', action: 'id', perSecond: 500, warmUp: 5, target: 1 },
 	{ what: 'a connection without rooms, 1,000 a second', action: 'connect', perSecond: 1_000, warmUp: 5 },
 	{ what: 'a connection with a new room, 1,000 a second', action: 'connect and join', perSecond: 1_000, warmUp: 15 },
-	{ what: 'a new room and an event for another room, 1,000 a second', action: 'mixed', perSecond: 1_000, warmUp: 15 },
+	{ what: 'a new room and an event for another room, 250 a second', action: 'mixed', perSecond: 250, warmUp: 10 },
 ];
-const WARM_UP_PER_SECOND = 1_000;
+/** At most twice the rate of the work, because twelve servers that all emit can overload a small machine. */
+const WARM_UP_PER_SECOND_MAX = 1_000;
 
 /** The groups take turns, so that they see the same load. Returns the median of each, less its dry round. */
 async function inTurns(groups: readonly Servers[], work: Round, warmUp: number, turns: number): Promise<number[]> {
-	await Promise.all(
-		groups.map((group) => group.measure({ ...work, perSecond: WARM_UP_PER_SECOND, ms: warmUp * work.ms })),
-	);
+	const perSecond = Math.min(2 * work.perSecond, WARM_UP_PER_SECOND_MAX);
+	await Promise.all(groups.map((group) => group.measure({ ...work, perSecond, ms: warmUp * work.ms })));
 	const samples = groups.map((): number[] => []);
 	const drySamples = groups.map((): number[] => []);
 	for (let turn = 0; turn < turns; turn++) {
