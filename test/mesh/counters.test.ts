@@ -105,7 +105,7 @@ describe('counters', () => {
 			expect(() => createCounters(serf, 'x')).toThrow("createCounters is not supported with compat: 'serf'");
 			await expect(a.get(7 as never)).rejects.toThrow('get: the key 7 is not a string');
 			await expect(a.add('k', 0.5, 9)).rejects.toThrow(/the amount 0.5 is not a whole number/);
-			await expect(a.add('k', 1, '9' as never)).rejects.toThrow(TypeError);
+			await expect(a.add('k', 1, '9s' as never)).rejects.toThrow('windowMs: "9s" is not a number');
 			for (const ms of [0, -1, Number.NaN]) await expect(a.expire('k', ms)).rejects.toThrow(RangeError);
 			expect(await a.get('k')).toEqual(NONE);
 		}));
