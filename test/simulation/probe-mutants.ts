@@ -18,7 +18,7 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a stall goes unnoticed',
 		by: 'stalls',
-		edits: [['if (lateMs <= config.protocolPeriodMs) return 0;', 'return 0;']],
+		edits: [['if (lateMs <= config.protocolPeriodMs) return undefined;', 'return undefined;']],
 		run: {
 			durationMs: 20_000,
 			weather: { ...WEATHERS.calm, nodes: 6 },
@@ -101,7 +101,7 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 	{
 		name: 'refusals before a stall still count after it',
 		by: 'refusals',
-		edits: [['this.startedAt += lateMs;\n\t\tthis.unhasten();', 'this.startedAt += lateMs;']],
+		edits: [['this.view.suspicions.unhasten();', '']],
 		run: {
 			durationMs: 20_000,
 			weather: { ...WEATHERS.calm, nodes: 6 },
