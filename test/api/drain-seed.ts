@@ -2,7 +2,7 @@
 
 import type { ScheduledRun } from '../../src/mesh/index.ts';
 import { weightOf } from '../../src/ring/index.ts';
-import { type RunOptions, runCluster } from '../../src/testing/index.ts';
+import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { RELEASES_WITH_CHANNELS } from '../released/releases.ts';
 import { runHistory } from './histories.ts';
@@ -11,6 +11,8 @@ import { type Area, type Instance, NodeWorld } from './world.ts';
 
 const PERIOD_MS = 1_000;
 const RUNS_MS = [0, 200, 1_500, 4_000];
+/** Outlasts the runs of the other members, and then the lease that their votes have given. */
+const LONG_RUN_MS = 8_000;
 
 /**
  * Rejects with `[invariant] …` if one is broken. Every third seed has faults. Even seeds have a member of each release
@@ -20,10 +22,8 @@ export async function runDrainSeed(seed: number, onTrace?: (trace: readonly stri
 	const release = seed % 2 === 0 ? RELEASES_WITH_CHANNELS[(seed / 2) % RELEASES_WITH_CHANNELS.length] : undefined;
 	const released = release && (await releasedStartNode(release));
 	let trace: readonly string[] = [];
-	const warnings = new Set<string>();
-	const onWarning: RunOptions['onWarning'] = ({ code }) => warnings.add(code);
 	// A slow network widens the moments in which the weight, a claim or a join is in flight.
-	await runCluster({ seed, onWarning, network: { delayMs: seed % 5 < 2 ? 0 : 30 } }, async (cluster) => {
+	await runCluster({ seed, network: { delayMs: seed % 5 < 2 ? 0 : 30 } }, async (cluster) => {
 		trace = cluster.trace;
 		const world = new NodeWorld(cluster as SimCluster, seed, { needsChannels: seed % 7 !== 0 });
 		const hasChannels = world.shares.extensions === 1 && world.options.compat === undefined;
@@ -42,9 +42,12 @@ export async function runDrainSeed(seed: number, onTrace?: (trace: readonly stri
 		await runRollout(world, service, quorum);
 		// A member would take this long to report a lost run.
 		await cluster.sleep(2_500);
+		if (quorum) await service.startLongRun();
 		await runShutdown(world, service);
-		world.check('no-false-lost-run', !warnings.has('MESH_SCHEDULE_LOST'), 'a run was reported as lost');
-		world.check('drain-finishes-runs', !warnings.has('MESH_DRAIN_TIMEOUT'), 'a drain has timed out');
+		// Not by `onWarning`, with which a check that fails inside a run would no longer fail the seed.
+		const hasWarned = (code: string): boolean => trace.some((line) => line.includes(code));
+		world.check('no-false-lost-run', !hasWarned('MESH_SCHEDULE_LOST'), 'a run was reported as lost');
+		world.check('drain-finishes-runs', !hasWarned('MESH_DRAIN_TIMEOUT'), 'a drain has timed out');
 	}).finally(() => onTrace?.(trace));
 }
 
@@ -58,6 +61,7 @@ class Service implements Area {
 	readonly #world: NodeWorld;
 	readonly #hasSchedules: boolean;
 	readonly #quorum: number | undefined;
+	#nextRunMs: number | undefined;
 
 	constructor(world: NodeWorld, hasSchedules: boolean, quorum: number | undefined) {
 		this.#world = world;
@@ -74,6 +78,12 @@ class Service implements Area {
 
 	watchRoutes(instance: Instance): void {
 		instance.mesh.on('rebalance', () => this.#checkRoutes(instance));
+	}
+
+	/** Resolves when a long run has started. */
+	async startLongRun(): Promise<void> {
+		this.#nextRunMs = LONG_RUN_MS;
+		await this.#world.cluster.until(() => this.#nextRunMs === undefined);
 	}
 
 	async drain(instance: Instance): Promise<void> {
@@ -96,7 +106,9 @@ class Service implements Area {
 		const world = this.#world;
 		world.check('drain-finishes-runs', !this.#draining.has(instance), `${instance.id} has started another run`);
 		this.#running.push(instance);
-		await instance.process.sleep(world.pick(RUNS_MS));
+		const runMs = this.#nextRunMs ?? world.pick(RUNS_MS);
+		this.#nextRunMs = undefined;
+		await instance.process.sleep(runMs);
 		this.#running.splice(this.#running.indexOf(instance), 1);
 		const isAborted = this.#draining.has(instance) && signal.aborted;
 		world.check('drain-finishes-runs', !isAborted, `the run on ${instance.id} was aborted`);

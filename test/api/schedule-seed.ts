@@ -65,13 +65,13 @@ export async function runScheduleSeed(seed: number, onTrace?: (trace: readonly s
 			await history(new NodeWorld(cluster as SimCluster, seed));
 		}).finally(() => onTrace?.(trace));
 	};
+	await run(seed % 2 === 0 ? runRollouts : runFaults);
+	if (seed % 15 === 5) await run(runCutClaim);
 	const runWithWarnings = (history: (world: NodeWorld, warnings: string[]) => Promise<void>): Promise<void> => {
 		const warnings: string[] = [];
 		const onWarning: RunOptions['onWarning'] = ({ node, code, message }) => warnings.push(`${node} ${code} ${message}`);
 		return run((world) => history(world, warnings), { onWarning });
 	};
-	await (seed % 2 === 0 ? runWithWarnings(runRollouts) : run(runFaults));
-	if (seed % 15 === 5) await run(runCutClaim);
 	if (seed % 5 === 3) await runWithWarnings(runIdleJobs);
 	await (seed % 2 === 0 ? runWithWarnings(runOutcomes) : run(runChanges));
 }
@@ -87,7 +87,7 @@ async function start(world: NodeWorld, size: number): Promise<void> {
 	await Promise.all(world.running.map(({ mesh }) => mesh.ready({ members: size })));
 }
 
-async function runRollouts(world: NodeWorld, warnings: readonly string[]): Promise<void> {
+async function runRollouts(world: NodeWorld): Promise<void> {
 	const quorum = world.chance(0.25) ? 2 : undefined;
 	const size = quorum ? 3 : world.pick([1, 2, 3]);
 	const schedules = new Schedules(world, quorum);
@@ -112,7 +112,7 @@ async function runRollouts(world: NodeWorld, warnings: readonly string[]): Promi
 		await next.ready();
 	}
 	await schedules.checkAll('due-time-runs-once', from);
-	const lost = warnings.filter((text) => text.includes('MESH_SCHEDULE_LOST'));
+	const lost = world.cluster.trace.filter((line) => line.includes('MESH_SCHEDULE_LOST'));
 	world.check('no-false-lost-run', lost.length === 0, lost.join());
 }
 
