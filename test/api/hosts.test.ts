@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { casesOfSuite, seedsOfSuite } from '../support/slow.ts';
-import { importEdited } from '../support/without.ts';
+import { checkEdits, importEdited } from '../support/without.ts';
 import { runHostSeed } from './host-seed.ts';
 
 const MUTANT_SEEDS_MAX = 400;
@@ -14,6 +14,10 @@ const MUTANTS: readonly [rule: string, firstSeed: number, find: string, invarian
 
 it.each(seedsOfSuite(30, 3))('seed %i makes no worker ready alone', async (seed) => {
 	await expect(runHostSeed(seed)).resolves.toBeUndefined();
+});
+
+it('the source has the text of each mutant', () => {
+	expect(() => checkEdits(MUTANTS.map(([, , find]) => [{ find, replace: '' }]))).not.toThrow();
 });
 
 it.each(casesOfSuite(MUTANTS, 0))('without the rule that %s, a seed fails', async (_, firstSeed, find, invariant) => {
