@@ -1,11 +1,11 @@
 // The runtime of real nodes: the clock, timers, sockets and files of this process.
 
-import { getHeapStatistics } from 'node:v8';
 import { systemResolve } from '../discovery/index.ts';
 import { createNodeTransport, systemRoutes } from '../net/index.ts';
 import { clearImmediate, setImmediate } from '../timers/index.ts';
 import { Alarm, AlarmClock } from './runtime/alarm-clock.ts';
 import { systemClock } from './runtime/clock.ts';
+import { heapLimitBytes } from './runtime/heap-limit.ts';
 import { systemRandom } from './runtime/random.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import { StateFile } from './state/state-file.ts';
@@ -19,7 +19,7 @@ export function createSystemRuntime(): Runtime {
 		random: systemRandom(),
 		routes: systemRoutes,
 		resolve: systemResolve,
-		heapLimitBytes: getHeapStatistics().heap_size_limit,
+		heapLimitBytes: heapLimitBytes(),
 		timer: (callback) => new Alarm(alarmClock, callback),
 		afterIo(callback) {
 			const immediate = setImmediate(callback);
