@@ -2,33 +2,50 @@
 
 import { Buffer } from 'node:buffer';
 import { checkChannels, checkMesh, internalsOf, type Mesh, type NodeInternals, show } from '../mesh/index.ts';
+import type { WarningCode } from '../swim/index.ts';
 import type { Counters } from './api.ts';
 import { Host } from './host.ts';
 import { COUNTER_LIMITS } from './limits.ts';
 import { openCounters } from './open-counters.ts';
+import { pendingCounters } from './pending-counters.ts';
 
 /** A global symbol, because a bundler can load this module twice, and a topic has only one handler. */
 const HOST = Symbol.for('longbow-mesh.rate-limit');
 
 /**
  * Opens the counters with this name, and makes this process a holder of their keys until it leaves. Calls with the same
- * node and name return the same object.
+ * node and name return the same object. With the promise of `createMesh`, the methods wait for the node, and reject if
+ * it cannot start.
  * @throws {TypeError | RangeError} unless the name has 1 to 64 bytes, and with `compat: 'serf'` or `extensions: false`.
  */
-export function createCounters(mesh: Mesh, name: string): Counters {
+export function createCounters(mesh: Mesh | PromiseLike<Mesh>, name: string): Counters {
 	return countersOf('createCounters', mesh, name);
 }
 
 /** {@link createCounters} for the function that the user has called. */
-export function countersOf(caller: string, mesh: Mesh, name: string): Counters {
-	checkMesh(caller, mesh);
+export function countersOf(caller: string, mesh: Mesh | PromiseLike<Mesh>, name: string): Counters {
+	if (!isPending(mesh)) checkMesh(caller, mesh);
 	checkName(caller, name);
+	if (isPending(mesh)) return pendingCounters(Promise.resolve(mesh).then((node) => countersOf(caller, node, name)));
 	checkChannels(caller, mesh.self);
 	const node: NodeInternals & { [HOST]?: Host<ReturnType<typeof openCounters>> } = internalsOf(mesh);
 	node[HOST] ??= new Host(mesh);
 	const counters = node[HOST].byName.get(name) ?? openCounters(node[HOST], name);
 	node[HOST].byName.set(name, counters);
 	return counters.api;
+}
+
+/** Sends the warning where those of the node go, or to the process if there is no node. */
+export async function warnOn(mesh: Mesh | PromiseLike<Mesh>, code: WarningCode, message: string): Promise<void> {
+	try {
+		internalsOf(await mesh).scope.warn(code, message);
+	} catch {
+		process.emitWarning(message, { code });
+	}
+}
+
+function isPending(mesh: Mesh | PromiseLike<Mesh>): mesh is PromiseLike<Mesh> {
+	return typeof (mesh as Partial<PromiseLike<Mesh>> | undefined)?.then === 'function';
 }
 
 function checkName(caller: string, name: string): void {

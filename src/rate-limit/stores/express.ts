@@ -1,4 +1,4 @@
-// The store for express-rate-limit and express-slow-down.
+// The store for express-rate-limit, express-slow-down and hono-rate-limiter.
 
 import type { Mesh } from '../../mesh/index.ts';
 import type { Counter } from '../api.ts';
@@ -17,11 +17,11 @@ type ExpressStore = {
 };
 
 /**
- * Creates the `store` option of express-rate-limit and express-slow-down. Create one for each limiter. Limiters with
- * the same `name` and `windowMs` share their counts, in all processes.
- * @throws {TypeError | RangeError} if `mesh` is not a node, or `name` does not have 1 to 64 bytes.
+ * Creates the `store` option of express-rate-limit, express-slow-down and hono-rate-limiter. Create one for each
+ * limiter. Limiters with the same `name` and `windowMs` share their counts, in all processes.
+ * @throws {TypeError | RangeError} if `mesh` is not a node or its promise, or `name` does not have 1 to 64 bytes.
  */
-export function createExpressStore(mesh: Mesh, name: string): ExpressStore {
+export function createExpressStore(mesh: Mesh | PromiseLike<Mesh>, name: string): ExpressStore {
 	const counters = countersOf('createExpressStore', mesh, name);
 	let windowMs: number | undefined;
 	let initError: unknown = new TypeError(`the store "${name}" is not in use; pass it to rateLimit() as store`);

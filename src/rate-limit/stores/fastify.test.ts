@@ -1,6 +1,6 @@
 // The store for @fastify/rate-limit on a simulated node. test/interop compares it with Redis under the real plugin.
 
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { simulated, startNodes } from '../../../test/support/simulated.ts';
 import { runCluster, type TestCluster } from '../../testing/index.ts';
 import { WINDOW_MS_MAX } from '../open-counters.ts';
@@ -121,3 +121,26 @@ it(
 		await expect(counting).rejects.toThrow('the store "api" needs @fastify/rate-limit 10 or newer');
 	}),
 );
+
+it.each([
+	[true, [expect.stringMatching(/^MESH_LIMITER_FAILED the limiter "api" admits requests .* 10 or newer$/)]],
+	[false, []],
+])('with skipOnError %s, warns once of the errors that the plugin hides', async (skipOnError, expected) => {
+	const warnings: string[] = [];
+	await runCluster({ onWarning: ({ code, message }) => warnings.push(`${code} ${message}`) }, async (cluster) => {
+		const store = await start(cluster, { skipOnError });
+		for (const each of [store, store, store.child({ ...SETTINGS, skipOnError })])
+			await expect(call(each, 'incr', 'ada', SETTINGS.max)).rejects.toThrow(TypeError);
+	});
+	expect(warnings).toEqual(expected);
+});
+
+it('with skipOnError, warns through the process if the node cannot start', async () => {
+	const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+	onTestFinished(() => emitWarning.mockRestore());
+	const Failing = createFastifyStore(Promise.reject(new Error('the port is taken')), 'api');
+	await expect(call(new Failing({ ...SETTINGS, skipOnError: true }), 'incr')).rejects.toThrow('the port is taken');
+	expect(emitWarning.mock.calls).toEqual([
+		[expect.stringMatching(/the port is taken$/), { code: 'MESH_LIMITER_FAILED' }],
+	]);
+});

@@ -1,8 +1,8 @@
 // The store for @fastify/rate-limit.
 
-import type { Mesh } from '../../mesh/index.ts';
+import { errorText, type Mesh } from '../../mesh/index.ts';
 import type { Counter, Counters } from '../api.ts';
-import { countersOf } from '../counters.ts';
+import { countersOf, warnOn } from '../counters.ts';
 import { toWholeMs } from './duration.ts';
 
 type Callback = (error: Error | null, result?: { current: number; ttl: number }) => void;
@@ -26,67 +26,95 @@ interface Settings {
 	readonly timeWindow?: unknown;
 	readonly continueExceeding?: boolean;
 	readonly exponentialBackoff?: boolean;
+	readonly skipOnError?: boolean;
 	readonly groupId?: string;
 	/** Missing for the plugin itself, and empty for a limiter without a route. */
 	readonly routeInfo?: { readonly method?: string | readonly string[]; readonly url?: string };
 }
 
+/** What the stores of one plugin have in common. */
+interface Shared {
+	readonly counters: Counters;
+	readonly name: string;
+	/** Reports an error that the plugin ignores. */
+	onSkipped(error: unknown): void;
+}
+
 /**
  * Creates the `store` option of `@fastify/rate-limit`. Plugins with the same `name` share their counts, in all processes.
  * A route with its own `rateLimit` settings counts separately, or together with the routes of its `groupId`.
- * @throws {TypeError | RangeError} if `mesh` is not a node, or `name` does not have 1 to 64 bytes.
+ * @throws {TypeError | RangeError} if `mesh` is not a node or its promise, or `name` does not have 1 to 64 bytes.
  */
-export function createFastifyStore(mesh: Mesh, name: string): new (options: object) => FastifyStore {
+export function createFastifyStore(
+	mesh: Mesh | PromiseLike<Mesh>,
+	name: string,
+): new (
+	options: object,
+) => FastifyStore {
 	const counters = countersOf('createFastifyStore', mesh, name);
+	let hasWarned = false;
+	const onSkipped = (error: unknown): void => {
+		if (hasWarned) return;
+		hasWarned = true;
+		const effect = `the limiter "${name}" admits requests without counting them, because skipOnError hides an error`;
+		void warnOn(mesh, 'MESH_LIMITER_FAILED', `${effect}: ${errorText(error)}`);
+	};
 	return class extends Store {
 		constructor(settings: Settings) {
-			super(counters, name, settings);
+			super({ counters, name, onSkipped }, settings);
 		}
 	};
 }
 
 class Store implements FastifyStore {
-	readonly #counters: Counters;
-	readonly #name: string;
+	readonly #shared: Shared;
 	readonly #settings: Settings;
 	readonly #prefix: string;
 
-	constructor(counters: Counters, name: string, settings: Settings) {
-		this.#counters = counters;
-		this.#name = name;
+	constructor(shared: Shared, settings: Settings) {
+		this.#shared = shared;
 		this.#settings = settings;
 		// As JSON, no prefix is the start of another, so a client cannot choose a key that belongs to another limiter.
 		this.#prefix = JSON.stringify([fixed(settings.timeWindow), ...scopeOf(settings)]);
 	}
 
 	incr(key: string, callback: Callback, timeWindow?: number, max = Number.POSITIVE_INFINITY): void {
-		respond(callback, this.#increment(this.#prefix + key, timeWindow, max));
+		this.#respond(callback, this.#increment(this.#prefix + key, timeWindow, max));
 	}
 
 	read(key: string, callback: Callback): void {
-		respond(callback, this.#counters.get(this.#prefix + key));
+		this.#respond(callback, this.#shared.counters.get(this.#prefix + key));
 	}
 
 	decr(key: string, callback: Callback): void {
-		respond(callback, this.#counters.add(this.#prefix + key, -1));
+		this.#respond(callback, this.#shared.counters.add(this.#prefix + key, -1));
 	}
 
 	child(settings: Settings): Store {
-		return new Store(this.#counters, this.#name, settings);
+		return new Store(this.#shared, settings);
+	}
+
+	#respond(callback: Callback, counting: Promise<Counter>): void {
+		const fail = (error: Error): void => {
+			if (this.#settings.skipOnError) this.#shared.onSkipped(error);
+			callback(error);
+		};
+		counting.then(({ count, leftMs }) => callback(null, { current: count, ttl: leftMs }), fail);
 	}
 
 	async #increment(key: string, timeWindow: unknown, max: number): Promise<Counter> {
+		const { counters, name } = this.#shared;
 		const { continueExceeding, exponentialBackoff, timeWindow: configured } = this.#settings;
 		// Older versions pass `max` in the place of `timeWindow`.
 		if (typeof configured === 'number' && configured !== timeWindow)
-			throw new TypeError(`the store "${this.#name}" needs @fastify/rate-limit 10 or newer`);
-		const option = `timeWindow of the limiter "${this.#name}"`;
+			throw new TypeError(`the store "${name}" needs @fastify/rate-limit 10 or newer`);
+		const option = `timeWindow of the limiter "${name}"`;
 		const windowMs = toWholeMs(option, timeWindow, 0);
-		const counter = await this.#counters.add(key, 1, windowMs);
+		const counter = await counters.add(key, 1, windowMs);
 		const excess = counter.count - max;
 		if (!(excess > 0 && (continueExceeding || exponentialBackoff))) return counter;
 		const leftMs = continueExceeding ? windowMs : toWholeMs(option, windowMs * 2 ** (excess - 1), 0);
-		await this.#counters.expire(key, leftMs);
+		await counters.expire(key, leftMs);
 		return { count: counter.count, leftMs };
 	}
 }
@@ -101,8 +129,4 @@ function scopeOf({ routeInfo, groupId, max }: Settings): unknown[] {
 /** The value of a setting, unless a function computes it for each request. */
 function fixed(setting: unknown): number | undefined {
 	return typeof setting === 'number' ? setting : undefined;
-}
-
-function respond(callback: Callback, counting: Promise<Counter>): void {
-	counting.then(({ count, leftMs }) => callback(null, { current: count, ttl: leftMs }), callback);
 }

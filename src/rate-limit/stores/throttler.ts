@@ -23,9 +23,9 @@ const BLOCKED = 2 ** 32;
 /**
  * Creates the `storage` option of `@nestjs/throttler`. Modules with the same `name` share their counts and blocks, in
  * all processes. After a block, the count starts again.
- * @throws {TypeError | RangeError} if `mesh` is not a node, or `name` does not have 1 to 64 bytes.
+ * @throws {TypeError | RangeError} if `mesh` is not a node or its promise, or `name` does not have 1 to 64 bytes.
  */
-export function createThrottlerStorage(mesh: Mesh, name: string): ThrottlerStorage {
+export function createThrottlerStorage(mesh: Mesh | PromiseLike<Mesh>, name: string): ThrottlerStorage {
 	const counters = countersOf('createThrottlerStorage', mesh, name);
 	return {
 		async increment(key, ttl, limit, blockDuration, throttlerName) {

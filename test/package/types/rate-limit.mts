@@ -7,6 +7,7 @@ import { rateLimit as oldestRateLimit } from 'express-rate-limit-7.0.0';
 import { slowDown } from 'express-slow-down';
 import { fastify } from 'fastify';
 import oldestFastifyRateLimit from 'fastify-rate-limit-10.0.0';
+import { rateLimiter } from 'hono-rate-limiter';
 import { createMesh, type Mesh } from 'longbow-mesh';
 import { createExpressStore, createFastifyStore, createThrottlerStorage } from 'longbow-mesh/rate-limit';
 import { ThrottlerModule as OldestThrottlerModule } from 'nestjs-throttler-6.0.0';
@@ -32,8 +33,15 @@ ThrottlerModule.forRootAsync({
 	useFactory: (node: Mesh) => ({ throttlers, storage: createThrottlerStorage(node, 'api') }),
 });
 
-// @ts-expect-error The mesh is not awaited.
+rateLimiter({ keyGenerator: () => '', store: createExpressStore(mesh, 'api') });
+
+declare const starting: Promise<typeof typed>;
 createExpressStore(createMesh({}), 'login');
+createFastifyStore(starting, 'api');
+createThrottlerStorage(starting, 'api');
+
+// @ts-expect-error The function is not called.
+createExpressStore(createMesh, 'login');
 // @ts-expect-error The store is for another library.
 rateLimit({ store: createThrottlerStorage(mesh, 'api') });
 // @ts-expect-error The store is for another library.
