@@ -1,121 +1,102 @@
-// Sends the checks of this process to the members that count them. Those of one turn share a request.
+// Rule 5: passes each check of this process to the first holder of its key that answers, or else counts it here.
 
-import { errorText, sharedBytesOf } from '../mesh/index.ts';
+import type { Instant } from '../swim/index.ts';
 import type { Counter } from './api.ts';
 import type { Holder } from './holder.ts';
 import type { Host } from './host.ts';
 import { slotOf } from './keys.ts';
-import { COUNTER_LIMITS } from './limits.ts';
-import { type Check, checkTopic, decodeCounters, encodeChecks } from './protocol.ts';
+import type { Check, Copy } from './protocol.ts';
+import { WAIT_MS_MAX } from './recent-delay.ts';
+import { RemoteHolder, type RemoteHolderParts, type TimedCheck } from './remote-holder.ts';
 
-/** Rule 5: after this time the second holder is asked, and after that the check is counted here. */
-const TIMEOUT_MS = 250;
-const ATTEMPTS = 2;
-/** A member that is paused for longer has usually been declared dead. */
-const LATE_REPLY_MS = 10_000;
+/** The next holder is asked only if this time is left. Otherwise it would be skipped for the fault of another. */
+const LEFT_MS_MIN = 1_000;
 
-interface Call {
-	readonly check: Check;
+interface Call extends TimedCheck {
 	/** The members that have not answered, with the reason. */
 	readonly failures: { readonly member: string; readonly cause: string }[];
+	/** Whether it has gone to the first holder of its key. */
+	isAtFirst: boolean;
 	resolve(counter: Counter): void;
 }
 
 export class Caller {
 	/** The checks that have ended, by who has counted them. */
 	readonly checks = { first: 0, second: 0, local: 0 };
-	readonly #host: Host;
-	readonly #name: string;
+	readonly #parts: RemoteHolderParts<Call>;
 	readonly #holder: Holder;
-	readonly #waiting = new Map<string, Call[]>();
+	readonly #remotes = new Map<string, RemoteHolder<Call>>();
 
 	constructor(host: Host, name: string, holder: Holder) {
-		this.#host = host;
-		this.#name = name;
 		this.#holder = holder;
+		this.#parts = {
+			host,
+			name,
+			isHolder: (member) => holder.placement.isHolder(member),
+			onReply: (call, counter) => this.#settle(call, counter),
+			onFailure: (call, member, cause) => {
+				call.failures.push({ member, cause });
+				this.#route(call);
+			},
+		};
 	}
 
 	/** Never rejects. */
-	ask(check: Check): Promise<Counter> {
-		return new Promise((resolve) => this.#route({ check, failures: [], resolve }));
+	ask(check: Check, calledAt: Instant): Promise<Counter> {
+		const deadline = calledAt + WAIT_MS_MAX;
+		return new Promise((resolve) => this.#route({ check, deadline, failures: [], isAtFirst: false, resolve }));
+	}
+
+	noteCopy(member: string, copy: Copy): void {
+		this.#remotes.get(member)?.noteCopy(copy);
 	}
 
 	#route(call: Call): void {
-		const { mesh, scope } = this.#host;
-		const { check, failures } = call;
-		const counting = scope.isClosed ? [] : this.#holder.placement.countingOf(slotOf(check.key));
-		const canAsk = (name: string): boolean =>
-			mesh.member(name)?.state === 'alive' && !failures.some(({ member }) => member === name);
-		const member = failures.length < ATTEMPTS ? counting.find(canAsk) : undefined;
-		if (member !== undefined && member !== mesh.name) {
-			this.#queue(member, call);
-			return;
-		}
-		if (member === undefined && counting.length > 0) this.#warn(call, counting);
-		this.#settle(call, this.#holder.apply(check, this.#host.now()), member);
+		const { host } = this.#parts;
+		const holders = host.scope.isClosed ? [] : this.#holder.placement.holdersOf(slotOf(call.check.key));
+		const member = holders.find((name) => name === host.mesh.name || this.#canAsk(name, call));
+		call.isAtFirst = member === holders[0] && call.failures.length === 0;
+		if (member === undefined) this.#countAlone(call, holders);
+		else if (member === host.mesh.name) this.#countHere(call);
+		else this.#remoteOf(member).ask(call);
 	}
 
-	#settle({ failures, resolve }: Call, counter: Counter, member: string | undefined): void {
-		if (member === undefined) this.checks.local++;
-		else this.checks[failures.length === 0 ? 'first' : 'second']++;
+	/** A suspect is asked too: if it is only busy, it still counts its own checks. */
+	#canAsk(name: string, { failures, deadline }: Call): boolean {
+		if (this.#remotes.get(name)?.isSkipped) return false;
+		if (failures.length === 0) return true;
+		const hasTime = deadline - this.#parts.host.scope.runtime.clock.now() > LEFT_MS_MIN;
+		return hasTime && !failures.some(({ member }) => member === name);
+	}
+
+	#remoteOf(member: string): RemoteHolder<Call> {
+		let remote = this.#remotes.get(member);
+		if (remote === undefined) {
+			for (const name of this.#remotes.keys()) if (!this.#parts.isHolder(name)) this.#remotes.delete(name);
+			remote = new RemoteHolder(this.#parts, member);
+			this.#remotes.set(member, remote);
+		}
+		return remote;
+	}
+
+	#settle({ isAtFirst, resolve }: Call, counter: Counter): void {
+		this.checks[isAtFirst ? 'first' : 'second']++;
 		resolve(counter);
 	}
 
-	#queue(member: string, call: Call): void {
-		if (this.#waiting.size === 0) this.#host.scope.runtime.afterIo(() => this.#flush());
-		const calls = this.#waiting.get(member) ?? [];
-		calls.push(call);
-		this.#waiting.set(member, calls);
+	#countHere(call: Call): void {
+		const counter = this.#holder.apply(call.check, this.#parts.host.now());
+		this.#holder.afterCopies(() => this.#settle(call, counter));
 	}
 
-	#flush(): void {
-		const waiting = [...this.#waiting];
-		this.#waiting.clear();
-		for (const [member, calls] of waiting) {
-			for (let at = 0; at < calls.length; at += COUNTER_LIMITS.batch)
-				void this.#send(member, calls.slice(at, at + COUNTER_LIMITS.batch));
-		}
-	}
-
-	async #send(member: string, calls: readonly Call[]): Promise<void> {
-		const checks = calls.map(({ check }) => check);
-		const reply = this.#request(member, checks);
-		const fail = (cause: string): void => {
-			for (const call of calls) {
-				call.failures.push({ member, cause });
-				this.#route(call);
-			}
-		};
-		try {
-			const counters = await this.#host.scope.within(TIMEOUT_MS, reply);
-			if (counters) for (const [at, call] of calls.entries()) this.#settle(call, counters[at]!, member);
-			else {
-				fail(`${member} did not reply within ${TIMEOUT_MS} ms`);
-				// Without a reply, there is no way to know whether they were counted twice.
-				reply.then(() => this.#takeBack(member, checks)).catch(() => undefined);
-			}
-		} catch (error) {
-			fail(errorText(error));
-		}
-	}
-
-	/** A member that replies late has counted hits that were meanwhile counted elsewhere. */
-	async #takeBack(member: string, checks: readonly Check[]): Promise<void> {
-		const hits = checks.filter(({ amount }) => amount > 0);
-		const opposites = hits.map((hit) => ({ ...hit, amount: -hit.amount }));
-		if (opposites.length > 0) await this.#request(member, opposites);
-	}
-
-	async #request(member: string, checks: readonly Check[]): Promise<Counter[]> {
-		const options = { timeoutMs: LATE_REPLY_MS };
-		const reply = await this.#host.mesh.request(member, checkTopic(this.#name), encodeChecks(checks), options);
-		return decodeCounters(sharedBytesOf(reply), checks.length);
-	}
-
-	#warn({ failures }: Call, counting: readonly string[]): void {
-		const cause = failures.at(-1)?.cause ?? `${counting[0]} is suspect`;
-		const problem = `no holder of a key of the counters ${JSON.stringify(this.#name)} answers (${cause})`;
+	#countAlone({ check, failures, resolve }: Call, holders: readonly string[]): void {
+		const { host, name } = this.#parts;
+		this.checks.local++;
+		resolve(this.#holder.apply(check, host.now()));
+		if (holders.length === 0) return;
+		const cause = failures.at(-1)?.cause ?? `${holders[0]} has not replied since an earlier check`;
+		const problem = `no holder of a key of the counters ${JSON.stringify(name)} answers (${cause})`;
 		const effect = 'so this process counts it alone, and clients can exceed their limit';
-		this.#host.warn('MESH_COUNTERS_UNREACHABLE', `${problem}, ${effect}; check the network and load of the members`);
+		host.warn('MESH_COUNTERS_UNREACHABLE', `${problem}, ${effect}; check the network and load of the members`);
 	}
 }

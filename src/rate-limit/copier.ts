@@ -1,4 +1,4 @@
-// Copies keys to one other holder: one request at a time, repeated until it is confirmed.
+// Copies keys to one other holder: each request is repeated until it is confirmed.
 
 import { sharedBytesOf } from '../mesh/index.ts';
 import type { Host } from './host.ts';
@@ -7,10 +7,13 @@ import type { Parts } from './parts.ts';
 import { type Copy, decodeCopy, encodeCopy } from './protocol.ts';
 import type { Table } from './table.ts';
 
+/** Among idle processes. */
 const TIMEOUT_MS = 2_000;
 const RETRY_MS = 250;
 /** Changes within this time share a request. */
 const GATHER_MS = 5;
+/** A reply takes several turns of a busy process. Changes that waited for it would be lost in a crash. */
+const REQUESTS_MAX = 16;
 
 export interface CopierParts {
 	readonly host: Host;
@@ -29,8 +32,11 @@ export class Copier {
 	readonly #changed: Keys = new Map();
 	/** Whole slots, with the keys that remain once their copy has begun. */
 	readonly #moving = new Map<number, IterableIterator<string> | undefined>();
-	readonly #inFlight: Keys = new Map();
-	#isRunning = false;
+	/** The keys of each request in flight. */
+	readonly #inFlight = new Set<Keys>();
+	/** Each sends one request at a time. */
+	#senders = 0;
+	#isGathering = false;
 	#hasEnded = false;
 
 	constructor(parts: CopierParts, to: string) {
@@ -40,7 +46,7 @@ export class Copier {
 
 	/** The slots with keys that the holder has not confirmed. */
 	get pendingSlots(): number[] {
-		return [...this.#changed.values(), ...this.#moving.keys(), ...this.#inFlight.values()];
+		return [...this.#moving.keys(), ...[this.#changed, ...this.#inFlight].flatMap((keys) => [...keys.values()])];
 	}
 
 	copyKey(slot: number, key: string): void {
@@ -54,6 +60,11 @@ export class Copier {
 		this.#start();
 	}
 
+	/** Sends the changes now, unless too many requests are in flight. */
+	hurry(): void {
+		if (this.#changed.size > 0 && this.#senders < REQUESTS_MAX) void this.#run(false);
+	}
+
 	end(): void {
 		this.#hasEnded = true;
 	}
@@ -63,37 +74,47 @@ export class Copier {
 	}
 
 	#start(): void {
-		if (!this.#isRunning) void this.#run();
+		if (!this.#isGathering && this.#senders < REQUESTS_MAX) void this.#run(true);
 	}
 
-	async #run(): Promise<void> {
+	async #run(gathersFirst: boolean): Promise<void> {
 		const { scope } = this.#parts.host;
-		this.#isRunning = true;
-		// `leave` waits for the copies, but not for a holder that has failed.
-		while (this.#hasWork) if (!(await scope.track(this.#sendAll()))) await scope.sleep(RETRY_MS);
-		this.#isRunning = false;
+		this.#senders++;
+		// One sender that gathers is enough, because it takes all changes.
+		for (let gathers = gathersFirst; this.#hasWork && !(gathers && this.#isGathering); gathers = true) {
+			// `leave` waits for the copies, but not for a holder that has failed.
+			if (!(await scope.track(this.#sendAll(gathers)))) await scope.sleep(RETRY_MS);
+		}
+		this.#senders--;
 	}
 
 	/** Resolves to false at the first failure. */
-	async #sendAll(): Promise<boolean> {
+	async #sendAll(gathers: boolean): Promise<boolean> {
 		const { host, topic, merge } = this.#parts;
-		await host.scope.sleep(GATHER_MS);
+		if (gathers) {
+			this.#isGathering = true;
+			await host.scope.sleep(GATHER_MS);
+			this.#isGathering = false;
+		}
 		while (this.#hasWork) {
+			const taken: Keys = new Map();
+			this.#inFlight.add(taken);
 			try {
-				const reply = await host.mesh.request(this.#to, topic, this.#nextCopy(), { timeoutMs: TIMEOUT_MS });
+				const timeoutMs = Math.max(TIMEOUT_MS, host.delay.waitMs);
+				const reply = await host.mesh.request(this.#to, topic, this.#nextCopy(taken), { timeoutMs });
 				merge(decodeCopy(sharedBytesOf(reply), host.now()));
 			} catch {
-				for (const [key, slot] of this.#inFlight) this.copyKey(slot, key);
+				for (const [key, slot] of taken) this.copyKey(slot, key);
 				return false;
 			} finally {
-				this.#inFlight.clear();
+				this.#inFlight.delete(taken);
 			}
 			if (this.#moving.size === 0 && this.#changed.size < COUNTER_LIMITS.batch) break;
 		}
 		return true;
 	}
 
-	#nextCopy(): string {
+	#nextCopy(taken: Keys): string {
 		const { host, table } = this.#parts;
 		const now = host.now();
 		const isMoving = this.#moving.size > 0;
@@ -101,7 +122,7 @@ export class Copier {
 		let size = 0;
 		for (const [key, slot] of this.#takeKeys()) {
 			const parts = table.get(slot, key, now);
-			this.#inFlight.set(key, slot);
+			taken.set(key, slot);
 			if (parts.length > 0) keys.push([key, parts]);
 			size += Math.max(parts.length, 1);
 			if (size >= COUNTER_LIMITS.batch) break;

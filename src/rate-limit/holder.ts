@@ -17,17 +17,21 @@ const SWEPT_KEYS_PER_TURN = 10_000;
 
 export class Holder {
 	readonly table: Table = new Table();
-	readonly placement: Placement = new Placement();
+	readonly placement: Placement;
 	/** When whole slots have last arrived, on the node's clock. */
 	movedAt: number = Number.NEGATIVE_INFINITY;
 	readonly #host: Host;
 	readonly #topic: string;
+	readonly #onCopy: (member: string, copy: Copy) => void;
 	/** One for each other member that holds keys. */
 	readonly #copiers = new Map<string, Copier>();
+	readonly #awaitingCopies: (() => void)[] = [];
 	#isSweeping = false;
 
-	constructor(host: Host, name: string) {
+	constructor(host: Host, name: string, onCopy: (member: string, copy: Copy) => void) {
+		this.placement = new Placement(host.ring, (member) => host.mesh.member(member)?.address.host);
 		this.#host = host;
+		this.#onCopy = onCopy;
 		this.#topic = copyTopic(name);
 		host.mesh.handle(this.#topic, (message) => this.#receive(message));
 	}
@@ -39,7 +43,7 @@ export class Holder {
 		const endsAt = endOf(parts) ?? (type === 'add' && amount > 0 && ms > 0 ? now + ms : undefined);
 		if (type === 'get' || endsAt === undefined) return counterOf(parts, now);
 		const before = type === 'reset' ? counterOf(parts, now) : undefined;
-		if (type === 'add') parts = addTo(parts, amount, endsAt, this.#newId);
+		if (type === 'add') parts = addTo(parts, { amount, endsAt, forgivesDebt: ms > 0 }, this.#newId);
 		else if (type === 'expire') moveEnd(parts, now + ms);
 		else resetParts(parts);
 		this.#store(slot, key, parts);
@@ -47,14 +51,47 @@ export class Holder {
 		return before ?? counterOf(parts, now);
 	}
 
-	/** Rule 4: after a change of the holders, each slot is copied to those that are new to it. */
+	/** In a busy process, copies leave together with the reply. Gathering them would take a turn, which a crash loses. */
+	hurryCopies(): void {
+		if (this.#host.delay.isBusy) for (const copier of this.#copiers.values()) copier.hurry();
+	}
+
+	/** The same for the checks of this process: if it is busy, calls back when the copies of this turn have left. */
+	afterCopies(callback: () => void): void {
+		const { scope, delay } = this.#host;
+		if (!delay.isBusy) callback();
+		else if (this.#awaitingCopies.push(callback) === 1) {
+			scope.runtime.afterIo(() => {
+				const callbacks = this.#awaitingCopies.splice(0);
+				this.hurryCopies();
+				scope.runtime.afterIo(() => {
+					for (const each of callbacks) each();
+				});
+			});
+		}
+	}
+
 	setRole(role: Role, member: string, hasRole: boolean): void {
+		this.#changeHolders(() => {
+			this.placement.setRole(role, member, hasRole);
+			this.#updateCopier(member);
+		});
+	}
+
+	readAddresses(): void {
+		this.#changeHolders(() => this.placement.readAddresses());
+	}
+
+	/** Rule 4: after a change of the holders, each slot is copied to those that are new to it. */
+	#changeHolders(change: () => void): void {
 		const { placement, table } = this;
-		const before = table.slots.map((slot) => ({ slot, holders: placement.holdersOf(slot) }));
-		placement.set(role, member, hasRole);
-		this.#updateCopier(member);
-		for (const { slot, holders } of before) {
-			const newHolders = placement.holdersOf(slot).filter((holder) => !holders.includes(holder));
+		const before = table.slots.map((slot) => ({ slot, ...placement.membersOf(slot) }));
+		change();
+		for (const { slot, holders, spares } of before) {
+			const after = placement.membersOf(slot);
+			// A spare that moves up is new too, because members of 0.4.0 have sent it nothing.
+			const movesUp = (holder: string): boolean => spares.includes(holder) && !after.spares.includes(holder);
+			const newHolders = after.holders.filter((holder) => !holders.includes(holder) || movesUp(holder));
 			for (const holder of newHolders) this.#copiers.get(holder)?.copySlot(slot);
 		}
 	}
@@ -62,8 +99,7 @@ export class Holder {
 	readonly #newId = (): number => this.#host.scope.runtime.random.uint32() >>> 1;
 
 	#updateCopier(member: string): void {
-		const isHolder = this.placement.has('holds', member) || this.placement.has('counts', member);
-		if (!isHolder) {
+		if (!this.placement.isHolder(member)) {
 			this.#copiers.get(member)?.end();
 			this.#copiers.delete(member);
 		} else if (member !== this.#host.mesh.name && !this.#copiers.has(member)) {
@@ -84,6 +120,7 @@ export class Holder {
 	#receive(message: Message): string {
 		const now = this.#host.now();
 		const copy = decodeCopy(sharedBytesOf(message), now);
+		this.#onCopy(message.from!, copy);
 		if (copy.isMoving) this.movedAt = this.#host.scope.runtime.clock.now();
 		const keys: [string, Parts][] = [];
 		let size = 0;

@@ -1,12 +1,16 @@
-// What all counters of one node share: its clock, and one limit for their keys.
+// What all counters of one node share: its clock, its ring, the recent delay, and one limit for their keys.
 
 import { internalsOf, type Mesh, type NodeInternals } from '../mesh/index.ts';
 import { countText, type RateLimitStatus } from '../status/index.ts';
 import type { WarningCode } from '../swim/index.ts';
 import { COUNTER_LIMITS } from './limits.ts';
+import { RecentDelay } from './recent-delay.ts';
+import { SharedRing } from './shared-ring.ts';
 import type { Table } from './table.ts';
 
 const WARNING_MS = 60_000;
+/** All keys take about half of this heap. A smaller one has room for proportionally fewer. */
+const FULL_HEAP_BYTES = 256 * 2 ** 20;
 
 /** The counters of one name, as their host sees them. */
 export interface Hosted {
@@ -19,6 +23,9 @@ export class Host<Counters extends Hosted = Hosted> {
 	readonly mesh: Mesh;
 	readonly scope: NodeInternals['scope'];
 	readonly byName: Map<string, Counters> = new Map();
+	readonly ring: SharedRing = new SharedRing();
+	readonly delay: RecentDelay;
+	readonly #keysMax: number;
 	readonly #startedAt: number;
 	readonly #warnedAt = new Map<WarningCode, number>();
 
@@ -26,6 +33,8 @@ export class Host<Counters extends Hosted = Hosted> {
 		const { scope, status } = internalsOf(mesh);
 		this.mesh = mesh;
 		this.scope = scope;
+		this.delay = new RecentDelay(scope.runtime.clock);
+		this.#keysMax = Math.floor(COUNTER_LIMITS.keys * Math.min(1, scope.runtime.heapLimitBytes / FULL_HEAP_BYTES));
 		this.#startedAt = scope.runtime.clock.now();
 		status.rateLimits = () => [...this.byName.values()].map((counters) => counters.status);
 	}
@@ -38,15 +47,16 @@ export class Host<Counters extends Hosted = Hosted> {
 
 	/** Evicts from the fullest slot, so that a flood of keys for one name does not cost the counts of another. */
 	enforceLimit(): void {
-		while (this.#size > COUNTER_LIMITS.keys) {
+		while (this.#size > this.#keysMax) {
 			const slots = [...this.byName].map(([name, counters]) => ({ name, counters, ...counters.table.fullest }));
 			const { name, counters, slot } = slots.reduce((a, b) => (b.size > a.size ? b : a));
 			const counts = counters.table.evict(slot, this.now()).filter((count) => count > 0);
 			if (counts.length === 0) continue;
 			counters.noteEvicted(counts.length);
-			const problem = `this process holds ${countText(COUNTER_LIMITS.keys)} keys of counters`;
+			const problem = `this process holds ${countText(this.#keysMax)} keys of counters`;
 			const effect = `so it forgets the lowest counts of ${JSON.stringify(name)}, now up to ${counts.at(-1)}`;
-			this.warn('MESH_COUNTERS_FULL', `${problem}, ${effect}; use fewer keys, a shorter window or more processes`);
+			const room = this.#keysMax < COUNTER_LIMITS.keys ? 'a larger heap' : 'more processes';
+			this.warn('MESH_COUNTERS_FULL', `${problem}, ${effect}; use fewer keys, a shorter window or ${room}`);
 		}
 	}
 

@@ -4,7 +4,7 @@ export const COUNTER_LIMITS = {
 	nameBytes: 64,
 	/** Longer keys are hashed. */
 	keyLength: 64,
-	/** Of one node, for all names. */
+	/** Of one node, for all names. A small heap lowers it. */
 	keys: 500_000,
 	/** Of one key. */
 	parts: 1_024,

@@ -6,35 +6,38 @@ import type { Counter, Counters } from './api.ts';
 import { Caller } from './caller.ts';
 import { Holder } from './holder.ts';
 import type { Host, Hosted } from './host.ts';
+import { Intake } from './intake.ts';
 import { storedKey } from './keys.ts';
 import { type Check, checkTopic, decodeChecks, encodeCounters } from './protocol.ts';
-import { joinRoster, whenListed } from './roster.ts';
+import { Roster } from './roster.ts';
 
-/** The first checks wait this long for the list of holders, and are then counted here. */
-const OPENING_MS = 1_000;
 /** 35,000 years. Longer windows never end, so that ends stay exact integers. */
 export const WINDOW_MS_MAX: number = 2 ** 50;
 
 export function openCounters(host: Host, name: string): Hosted & { readonly api: Counters } {
 	const { mesh, scope } = host;
-	const registry = mesh.registry(checkTopic(name));
-	const holder = new Holder(host, name);
-	const caller = new Caller(host, name, holder);
+	const holder = new Holder(host, name, (member, copy) => caller.noteCopy(member, copy));
+	const caller: Caller = new Caller(host, name, holder);
+	const roster = new Roster(host, name, holder);
+	const intake = new Intake(host, roster);
 	let evicted = 0;
 
-	mesh.handle(checkTopic(name), (message) => {
+	const count = (checks: readonly Check[]): string => {
 		const now = host.now();
-		return encodeCounters(decodeChecks(sharedBytesOf(message)).map((check) => holder.apply(check, now)));
+		const counters = checks.map((check) => holder.apply(check, now));
+		holder.hurryCopies();
+		return encodeCounters(counters);
+	};
+	mesh.handle(checkTopic(name), (message) => {
+		const checks = decodeChecks(sharedBytesOf(message));
+		return intake.receive(message.from!, checks, () => count(checks));
 	});
-	joinRoster(host, registry, holder);
 
-	let opening: Promise<void> | undefined = scope.within(OPENING_MS, whenListed(registry)).then(() => {
-		opening = undefined;
-	});
-	const ask = (type: Check['type'], key: string, amount = 0, ms = 0): Promise<Counter> => {
+	const ask = (type: Check['type'], key: string, amount = 0, ms = 0): Counter | Promise<Counter> => {
 		if (typeof key !== 'string') throw new TypeError(`${type}: the key ${show(key)} is not a string`);
 		const check = { type, key: storedKey(key), amount, ms };
-		return opening ? opening.then(() => caller.ask(check)) : caller.ask(check);
+		const now = scope.runtime.clock.now();
+		return roster.gate.pass(() => caller.ask(check, now));
 	};
 
 	return {
@@ -50,8 +53,7 @@ export function openCounters(host: Host, name: string): Hosted & { readonly api:
 			evicted += keys;
 		},
 		get status(): RateLimitStatus {
-			const holders = registry.members('holds');
-			return { name, holders, keys: holder.table.size, evicted, checks: { ...caller.checks } };
+			return { name, holders: roster.holders, keys: holder.table.size, evicted, checks: { ...caller.checks } };
 		},
 	};
 }

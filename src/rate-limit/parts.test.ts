@@ -7,7 +7,7 @@ import { addTo, counterOf, endOf, mergeParts, moveEnd, newerThan, type Parts, re
 let ids = 0;
 const copyOf = (parts: Parts): Parts => parts.map((part) => ({ ...part, isOwn: false }));
 const add = (parts: Parts, amount = 1, endsAt = 60_000): Parts =>
-	addTo(parts, amount, endOf(parts) ?? endsAt, () => ++ids);
+	addTo(parts, { amount, endsAt: endOf(parts) ?? endsAt, forgivesDebt: true }, () => ++ids);
 const merge = (parts: Parts, other: Parts): Parts => mergeParts(parts, copyOf(other), 0);
 
 it('holders reach the same counter, in whatever order and however often their copies arrive', () => {

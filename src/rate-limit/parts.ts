@@ -21,6 +21,14 @@ export interface Part {
 
 export type Parts = readonly Part[];
 
+export interface Addition {
+	readonly amount: number;
+	/** The end of its window. */
+	readonly endsAt: number;
+	/** Whether a hit counts from 0 if the sum is negative. What takes back a double refund must not. */
+	readonly forgivesDebt: boolean;
+}
+
 /** Each deploy adds writers to a long window. From this number on, a new one continues the oldest part. */
 const WRITERS_MAX = 16;
 /** A reset outranks what the writer of the part has counted at the same time. */
@@ -47,8 +55,8 @@ export function endOf(parts: Parts): number | undefined {
 	return parts.find(isRunning)?.endsAt;
 }
 
-/** Changes the count in the window with this end. Returns the list with the part of this process. */
-export function addTo(parts: Parts, amount: number, endsAt: number, newId: () => number): Parts {
+/** Changes the count. Returns the list with the part of this process. */
+export function addTo(parts: Parts, { amount, endsAt, forgivesDebt }: Addition, newId: () => number): Parts {
 	let own = parts.find(({ isOwn }) => isOwn) ?? (parts.length >= WRITERS_MAX ? parts[0] : undefined);
 	const moves = parts.find(isRunning)?.moves ?? 0;
 	own ??= { id: newId(), version: 0, count: 0, isReset: false, moves, endsAt, isOwn: true };
@@ -59,7 +67,7 @@ export function addTo(parts: Parts, amount: number, endsAt: number, newId: () =>
 		moveEnd(all, endsAt);
 	}
 	const sum = sumOf(all);
-	own.count += clamp(clamp(sum) + amount) - sum;
+	own.count += clamp(clamp(sum) + amount) - (forgivesDebt && amount > 0 ? sum : clamp(sum));
 	own.version++;
 	own.isOwn = true;
 	return all;

@@ -1,6 +1,6 @@
 // Which members hold a slot, and which of them count its checks.
 
-import { createHashRing } from '../ring/index.ts';
+import type { SharedRing } from './shared-ring.ts';
 
 /** Rule 2: one holder counts, and the other has a copy. */
 const HOLDERS = 2;
@@ -8,44 +8,70 @@ const HOLDERS = 2;
 /** A member holds keys from the moment it opens the counters, and counts once they have arrived. */
 export type Role = 'holds' | 'counts';
 
-interface Members {
+export interface SlotMembers {
+	/** In the order in which they are asked. While a new member is receiving a slot, the earlier holders keep it. */
 	readonly holders: readonly string[];
-	/** In the order in which they are asked. */
-	readonly counting: readonly string[];
+	/** The holders that have a third copy, in case the host of the others is lost. */
+	readonly spares: readonly string[];
 }
 
 export class Placement {
-	readonly #rings = { holds: createHashRing(), counts: createHashRing() };
-	readonly #bySlot = new Map<number, Members>();
+	readonly #ring: SharedRing;
+	readonly #ipOf: (member: string) => string | undefined;
+	readonly #members = { holds: new Set<string>(), counts: new Set<string>() };
+	/** The IP address of each holder. */
+	#ips = new Map<string, string | undefined>();
+	readonly #bySlot = new Map<number, SlotMembers>();
+	#hasSeveralHosts = false;
 
-	has(role: Role, member: string): boolean {
-		return this.#rings[role].has(member);
+	constructor(ring: SharedRing, ipOf: (member: string) => string | undefined) {
+		this.#ring = ring;
+		this.#ipOf = ipOf;
 	}
 
-	/** While a new member is receiving a slot, the two earlier holders keep it. */
+	isHolder(member: string): boolean {
+		return this.#ips.has(member);
+	}
+
 	holdersOf(slot: number): readonly string[] {
-		return this.#membersOf(slot).holders;
+		return this.membersOf(slot).holders;
 	}
 
-	countingOf(slot: number): readonly string[] {
-		return this.#membersOf(slot).counting;
-	}
-
-	set(role: Role, member: string, hasRole: boolean): void {
-		if (hasRole) this.#rings[role].add(member);
-		else this.#rings[role].remove(member);
-		this.#bySlot.clear();
-	}
-
-	#membersOf(slot: number): Members {
+	membersOf(slot: number): SlotMembers {
 		let members = this.#bySlot.get(slot);
 		if (members === undefined) {
-			const counting = this.#rings.counts.owners(slot, HOLDERS);
-			const holders = [...new Set([...counting, ...this.#rings.holds.owners(slot, HOLDERS)])];
-			// At the start of a cluster, fewer than two members have finished receiving.
-			members = { holders, counting: holders.slice(0, HOLDERS) };
+			const [counts, holds] = [this.#ownersOf('counts', slot), this.#ownersOf('holds', slot)];
+			const holders = [...new Set([...counts.pair, ...counts.spare, ...holds.pair, ...holds.spare])];
+			const spares = holders.filter((name) => !counts.pair.includes(name) && !holds.pair.includes(name));
+			members = { holders, spares };
 			this.#bySlot.set(slot, members);
 		}
 		return members;
+	}
+
+	setRole(role: Role, member: string, hasRole: boolean): void {
+		if (hasRole) this.#members[role].add(member);
+		else this.#members[role].delete(member);
+		const isHolder = this.#members.holds.has(member) || this.#members.counts.has(member);
+		if (isHolder && !this.isHolder(member)) this.#ring.add(member);
+		if (!isHolder && this.isHolder(member)) this.#ring.remove(member);
+		this.readAddresses();
+	}
+
+	readAddresses(): void {
+		const names = [...this.#members.holds, ...this.#members.counts];
+		this.#ips = new Map(names.map((name) => [name, this.#ipOf(name) ?? this.#ips.get(name)]));
+		this.#hasSeveralHosts = new Set(this.#ips.values()).size > 1;
+		this.#bySlot.clear();
+	}
+
+	/** Rule 7: if the two owners share a host, the spare is the member that would be the first without that host. */
+	#ownersOf(role: Role, slot: number): { readonly pair: string[]; readonly spare: string[] } {
+		const members = this.#members[role];
+		const pair = this.#ring.owners(slot, Math.min(HOLDERS, members.size), (name) => members.has(name));
+		const [ip, otherIp] = pair.map((name) => this.#ips.get(name));
+		const needsSpare = this.#hasSeveralHosts && pair.length === HOLDERS && ip === otherIp;
+		const isElsewhere = (name: string): boolean => members.has(name) && this.#ips.get(name) !== ip;
+		return { pair, spare: needsSpare ? this.#ring.owners(slot, 1, isElsewhere) : [] };
 	}
 }

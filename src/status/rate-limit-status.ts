@@ -9,6 +9,6 @@ export interface RateLimitStatus {
 	readonly keys: number;
 	/** Counts that this process has forgotten, because it held too many keys. */
 	readonly evicted: number;
-	/** The calls of this process, by who has counted them: the first holder that was asked, the second, or none. */
+	/** The calls of this process, by who has counted them: the first holder of the key, a later one, or none. */
 	readonly checks: { readonly first: number; readonly second: number; readonly local: number };
 }

@@ -2,12 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { createCounters } from '../../src/rate-limit/index.ts';
-import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
-import { addToEach, countsOf, KEYS, MINUTE_MS, startCounters } from '../support/counters.ts';
-
-const each = (count: number, keys = KEYS): number[] => keys.map(() => count);
-const statusOf = (cluster: TestCluster, name: string) => cluster.node(name).status.rateLimits![0]!;
+import { addToEach, countsOf, each, KEYS, MINUTE_MS, startCounters, statusOf } from '../support/counters.ts';
 
 describe('a member that starts', () => {
 	it('counts no key before that key has arrived', () =>

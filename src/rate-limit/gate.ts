@@ -1,0 +1,17 @@
+// Holds checks back, in their order, while this process may lack the latest counts.
+
+export class Gate {
+	#opened: Promise<void> | undefined;
+
+	closeUntil(done: Promise<unknown>): void {
+		const opened = Promise.all([this.#opened, done]).then(() => {
+			if (this.#opened === opened) this.#opened = undefined;
+		});
+		this.#opened = opened;
+	}
+
+	/** Calls at once if it is open. */
+	pass<T>(next: () => T | Promise<T>): T | Promise<T> {
+		return this.#opened ? this.#opened.then(next) : next();
+	}
+}

@@ -1,0 +1,179 @@
+// Another holder, as this process asks it: the checks that wait for its replies, and whether it is skipped.
+
+import { errorText } from '../mesh/index.ts';
+import type { Instant } from '../swim/index.ts';
+import type { Counter } from './api.ts';
+import type { Host } from './host.ts';
+import { CHECKS_PER_REQUEST, type Outcome, oppositesOf, requestChecks } from './outcomes.ts';
+import type { Check, Copy } from './protocol.ts';
+
+/** The lateness of each step of a wait shows how busy this process is, before the first slow reply does. */
+const STEP_MS = 100;
+/** Even a very busy holder sends copies or replies in this time. The rest of a check's time is for the next holder. */
+const SILENCE_MS_MAX = 7_000;
+const RETRY_MS = 250;
+const SKIPPED_WARNING_MS = 60_000;
+
+export interface TimedCheck {
+	readonly check: Check;
+	/** When it must end, whatever the delays are. */
+	readonly deadline: Instant;
+}
+
+export interface RemoteHolderParts<Call> {
+	readonly host: Host;
+	/** Of the counters. */
+	readonly name: string;
+	isHolder(member: string): boolean;
+	onReply(call: Call, counter: Counter): void;
+	onFailure(call: Call, member: string, cause: string): void;
+}
+
+interface Batch<Call> {
+	readonly calls: readonly Call[];
+	readonly reply: Promise<Outcome[]>;
+	readonly sentAt: Instant;
+	/** The earliest of its calls. */
+	readonly deadline: Instant;
+	waitMs: number;
+}
+
+export class RemoteHolder<Call extends TimedCheck> {
+	/** From a failure until it answers again, so that a pause delays the checks only once. */
+	isSkipped = false;
+	readonly #parts: RemoteHolderParts<Call>;
+	readonly #member: string;
+	/** The calls of this turn, which share a request. */
+	readonly #queued: Call[] = [];
+	/** The oldest first. */
+	readonly #sent = new Set<Batch<Call>>();
+	#isWatching = false;
+	/** When its last copy or reply has arrived. */
+	#activeAt: Instant = Number.NEGATIVE_INFINITY;
+
+	constructor(parts: RemoteHolderParts<Call>, member: string) {
+		this.#parts = parts;
+		this.#member = member;
+	}
+
+	ask(call: Call): void {
+		if (this.#queued.push(call) === 1) this.#parts.host.scope.runtime.afterIo(() => this.#flush());
+	}
+
+	noteCopy({ keys }: Copy): void {
+		const { scope, delay } = this.#parts.host;
+		this.#activeAt = scope.runtime.clock.now();
+		if (keys.length > 0) return;
+		// Its roll call shows that the reply is only slow. Giving up just before it would count the checks twice.
+		const [oldest] = this.#sent;
+		if (oldest) delay.note(this.#activeAt - oldest.sentAt);
+	}
+
+	#flush(): void {
+		for (const calls of slices(this.#queued.splice(0))) void this.#send(calls);
+		if (!this.#isWatching) this.#watch();
+	}
+
+	async #send(calls: readonly Call[]): Promise<void> {
+		const { host, onReply } = this.#parts;
+		const { clock } = host.scope.runtime;
+		const deadline = Math.min(...calls.map((call) => call.deadline));
+		const reply = this.#request(calls.map(({ check }) => check));
+		const batch = { calls, reply, sentAt: clock.now(), deadline, waitMs: host.delay.waitMs };
+		this.#sent.add(batch);
+		try {
+			const outcomes = await reply;
+			this.#activeAt = clock.now();
+			// A late reply counts only with its wait, or one long pause would make the wait for the next as long.
+			host.delay.note(Math.min(this.#activeAt - batch.sentAt, batch.waitMs));
+			if (!this.#sent.delete(batch)) return;
+			for (const [at, call] of calls.entries()) onReply(call, outcomes[at]!.counter);
+		} catch (error) {
+			if (this.#sent.has(batch)) this.#fail(errorText(error));
+		}
+	}
+
+	/** Runs in steps while replies are missing. */
+	#watch(): void {
+		const { scope, delay } = this.#parts.host;
+		const { clock } = scope.runtime;
+		const endsAt = this.#extendWaits();
+		const now = clock.now();
+		if (endsAt <= now) this.#fail(`${this.#member} did not reply in time`);
+		this.#isWatching = this.#sent.size > 0;
+		if (!this.#isWatching) return;
+		const stepMs = Math.min(STEP_MS, endsAt - now);
+		scope.timeout(stepMs, () => {
+			delay.note(clock.now() - now - stepMs);
+			this.#watch();
+		});
+	}
+
+	/** Returns when the wait for the oldest reply ends, or the time of a call. */
+	#extendWaits(): Instant {
+		const { waitMs } = this.#parts.host.delay;
+		const [oldest] = this.#sent;
+		let deadline = Number.POSITIVE_INFINITY;
+		for (const batch of this.#sent) {
+			// It never shrinks: this process becomes idle precisely because its clients wait for a busy holder.
+			batch.waitMs = Math.max(batch.waitMs, waitMs);
+			deadline = Math.min(deadline, batch.deadline);
+		}
+		if (oldest === undefined) return deadline;
+		const silentSince = Math.max(oldest.sentAt, this.#activeAt);
+		return Math.min(oldest.sentAt + oldest.waitMs, silentSince + SILENCE_MS_MAX, deadline);
+	}
+
+	/** Gives up all calls at once, so that the next holder counts them in order. */
+	#fail(cause: string): void {
+		const batches = [...this.#sent];
+		const calls = [...batches.flatMap((batch) => batch.calls), ...this.#queued.splice(0)];
+		this.#sent.clear();
+		void this.#skip(batches);
+		for (const call of calls) this.#parts.onFailure(call, this.#member, cause);
+	}
+
+	async #skip(overdue: readonly Batch<Call>[]): Promise<void> {
+		const late: Outcome[] = [];
+		// Without a reply, there is no way to know whether they were counted twice.
+		for (const { reply } of overdue) reply.then((outcomes) => late.push(...outcomes), ignore);
+		this.isSkipped = true;
+		await this.#untilAnswer();
+		// That answer has followed the late replies, and their opposites precede the next check.
+		for (const checks of slices(oppositesOf(late))) this.#request(checks).catch(ignore);
+		this.isSkipped = false;
+	}
+
+	async #untilAnswer(): Promise<void> {
+		const { host, isHolder } = this.#parts;
+		const { scope } = host;
+		const remind = (): void => {
+			this.#warn();
+			cancel = scope.after(SKIPPED_WARNING_MS, remind);
+		};
+		let cancel = scope.after(SKIPPED_WARNING_MS, remind);
+		while (!(await this.#request([]).catch(ignore)) && isHolder(this.#member) && !scope.isClosed)
+			await scope.sleep(RETRY_MS);
+		cancel();
+	}
+
+	#request(checks: readonly Check[]): Promise<Outcome[]> {
+		return requestChecks(this.#parts.host, this.#parts.name, this.#member, checks);
+	}
+
+	#warn(): void {
+		const { host, name } = this.#parts;
+		if (host.mesh.member(this.#member)?.state !== 'alive') return;
+		const problem = `${this.#member} is alive, but has answered no check of the counters ${JSON.stringify(name)} for a minute`;
+		const effect = 'so two processes count its keys, and clients can exceed their limit';
+		host.warn('MESH_COUNTERS_UNREACHABLE', `${problem}, ${effect}; check the network with longbow-mesh doctor`);
+	}
+}
+
+function* slices<T>(items: readonly T[]): Generator<T[]> {
+	for (let at = 0; at < items.length; at += CHECKS_PER_REQUEST) yield items.slice(at, at + CHECKS_PER_REQUEST);
+}
+
+function ignore(): undefined {
+	return undefined;
+}

@@ -1,0 +1,29 @@
+// Waits for what the other holders have in flight. That takes milliseconds if they are idle, and several turns if not.
+
+import type { Host } from './host.ts';
+import { copyTopic, encodeCopy } from './protocol.ts';
+
+/** For a holder to learn of a change, for the checks that it has sent until then, and for their copies. */
+const ROUNDS = 3;
+/** Below this delay, one round is enough. More would only cost time and memory. */
+const IDLE_DELAY_MS = 5;
+const EMPTY_COPY = encodeCopy({ keys: [], isMoving: false }, 0);
+
+/** Resolves when each member has replied to a few requests in a row, or has failed once. */
+export async function callRoll(host: Host, name: string, members: readonly string[], timeoutMs: number): Promise<void> {
+	const { mesh, scope, delay } = host;
+	const present = new Set(members.filter((member) => member !== mesh.name));
+	const call = async (member: string): Promise<void> => {
+		const sentAt = scope.runtime.clock.now();
+		try {
+			await mesh.request(member, copyTopic(name), EMPTY_COPY, { timeoutMs });
+			delay.note(scope.runtime.clock.now() - sentAt);
+		} catch {
+			present.delete(member);
+		}
+	};
+	for (let round = 0; round < ROUNDS; round++) {
+		await Promise.all([...present].map(call));
+		if (delay.ms < IDLE_DELAY_MS) return;
+	}
+}
