@@ -1,54 +1,13 @@
-// The deployment of the search for rate limits, and the events of which each seed has one.
+// The events of the search for rate limits, of which each seed has one to three.
 
-import { type Counters, createCounters } from '../../src/rate-limit/index.ts';
-import type { NodeWorld } from './world.ts';
+import type { Clients } from './rate-limit-clients.ts';
+import type { Deployment } from './rate-limit-deployment.ts';
 
-/** The processes to which a load balancer sends clients. */
-export class Deployment {
-	readonly world: NodeWorld;
-	readonly serving = new Map<string, Counters>();
-	#names = 0;
+/** The first seconds of a load that the other processes have not seen coming. */
+const SUDDEN_MS = 2_000;
 
-	constructor(world: NodeWorld) {
-		this.world = world;
-	}
-
-	get names(): string[] {
-		return [...this.serving.keys()];
-	}
-
-	/** Half of the processes open their counters only when the node is ready. No two clocks agree. */
-	async start(name = `p${this.#names++}`): Promise<void> {
-		const { world } = this;
-		const mesh = await world.cluster.start({ name, clockOffsetMs: world.below(3_600_000), weight: world.below(3) });
-		if (world.chance(0.5)) await mesh.ready();
-		const counters = createCounters(mesh, 'login');
-		await mesh.ready();
-		this.serving.set(name, counters);
-	}
-
-	async stop(name: string): Promise<void> {
-		this.serving.delete(name);
-		await this.world.cluster.sleep(100);
-		await this.world.cluster.node(name).leave();
-	}
-
-	/** Performs the step for each present process. */
-	async roll(step: (name: string) => Promise<void>): Promise<void> {
-		for (const name of this.names) {
-			await step(name);
-			await this.world.cluster.sleep(200 + this.world.below(1_800));
-		}
-	}
-
-	async scaleTo(count: number): Promise<void> {
-		const added = Array.from({ length: Math.max(0, count - this.serving.size) }, () => this.start());
-		await Promise.all([...added, ...this.names.slice(count).map((name) => this.stop(name))]);
-	}
-}
-
-/** Events after which the admissions are still within 1 % of the limit. */
-export const EVENTS: Readonly<Record<string, (deployment: Deployment) => Promise<unknown>>> = {
+/** Events after which the admissions are still within 1 % of the limit, except for the clients that they exempt. */
+export const EVENTS: Readonly<Record<string, (deployment: Deployment, clients: Clients) => Promise<unknown>>> = {
 	'rolling restart with new names': (deployment) =>
 		deployment.roll(async (name) => {
 			await deployment.start();
@@ -65,33 +24,49 @@ export const EVENTS: Readonly<Record<string, (deployment: Deployment) => Promise
 
 	'each process is killed in turn': (deployment) =>
 		deployment.roll(async (name) => {
-			const { world, serving } = deployment;
+			const { world, serving, layout } = deployment;
 			serving.delete(name);
 			world.cluster.kill(name);
 			await world.cluster.sleep(world.below(1_500));
 			await deployment.start(world.chance(0.5) ? name : undefined);
+			// Busy processes need seconds to notice a crash, in which a second one would take the last copy of some keys.
+			if (layout.turnMs > 0) await deployment.settle();
 		}),
 
-	async 'a host is lost'({ world, serving, names }) {
-		const name = world.pick(names);
-		serving.delete(name);
-		world.cluster.vanish(name);
-		await world.cluster.sleep(8_000);
+	async 'a host is lost'(deployment) {
+		deployment.loseHostOf(deployment.world.pick(deployment.names));
+		await deployment.world.cluster.sleep(8_000);
 	},
 
 	async 'a pause of 3 s'({ world, serving, names }) {
 		const name = world.pick(names);
-		const counters = serving.get(name)!;
 		serving.delete(name);
 		world.cluster.pause(name);
 		await world.cluster.sleep(3_000);
 		world.cluster.resume(name);
-		serving.set(name, counters);
+		serving.add(name);
 	},
 
-	'from three to ten processes': (deployment) => deployment.scaleTo(10),
+	'up to ten processes': (deployment) => deployment.scaleTo(10),
 
 	'all processes but one leave at once': (deployment) => deployment.scaleTo(1),
 
-	'a worker without the limiter joins': ({ world }) => world.cluster.start({ name: 'worker' }),
+	'a worker without the limiter joins': ({ world }) => world.cluster.start({ name: `worker-${world.cluster.now}` }),
+
+	'a broken link': (deployment, clients) =>
+		clients.exemptDuring('a broken link', async () => {
+			const { world, names } = deployment;
+			const [one, other] = names.splice(world.below(names.length - 1), 2);
+			const heal = world.cluster.partition(one!, other!, { oneWay: world.chance(0.3) });
+			await world.cluster.sleep(world.pick([1_000, 5_000]));
+			heal();
+			await clients.untilFirstHoldersCount();
+		}),
+
+	async 'a sudden load on one process'({ world, names, layout }, clients) {
+		const end = world.cluster.busy(world.pick(names), { turnMs: 300 });
+		await clients.exemptDuring('a sudden load', () => world.cluster.sleep(SUDDEN_MS));
+		await world.cluster.sleep(3_000);
+		if (layout.turnMs === 0) end();
+	},
 };

@@ -1,106 +1,88 @@
-// Runs one seed of the search for rate limits: clients try a limit of 5 per 15 minutes during one event.
+// Runs one seed of the search for rate limits: clients try a limit during a few events, on idle or busy processes.
 
+import { createCounters } from '../../src/rate-limit/index.ts';
+import { slotOf } from '../../src/rate-limit/keys.ts';
+import { createHashRing } from '../../src/ring/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
-import { Deployment, EVENTS } from './rate-limit-events.ts';
+import { type Call, Clients, LIMIT } from './rate-limit-clients.ts';
+import { Deployment, type Layout } from './rate-limit-deployment.ts';
+import { EVENTS } from './rate-limit-events.ts';
 import { NodeWorld } from './world.ts';
 
-const LIMIT = 5;
-const WINDOW_MS = 900_000;
 const TOLERANCE = 0.01;
 const PARTITION = 'a partition';
 export const EVENT_NAMES: readonly string[] = [...Object.keys(EVENTS), PARTITION];
 
-interface Attempt {
-	readonly client: string;
-	readonly process: string;
-	readonly startedAt: number;
-	readonly endedAt: number;
-	readonly isAdmitted: boolean;
-}
-
-/** Rejects with `[invariant] …` if one is broken. Consecutive seeds have the events in turn. */
+/** Rejects with `[invariant] …` if one is broken. Consecutive seeds begin with the events in turn. */
 export async function runRateLimitSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
 	let trace: readonly string[] = [];
 	await runCluster({ seed }, async (cluster) => {
 		trace = cluster.trace;
 		const world = new NodeWorld(cluster as SimCluster, seed);
-		const deployment = new Deployment(world);
-		const event = EVENT_NAMES[seed % EVENT_NAMES.length]!;
-		for (let count = event === PARTITION ? 3 + world.below(3) : 3; count > 0; count--) await deployment.start();
+		const first = EVENT_NAMES[seed % EVENT_NAMES.length]!;
+		const layout = first === PARTITION ? { processes: 3 + world.below(3), turnMs: 0 } : drawLayout(world);
+		world.cluster.log(JSON.stringify(layout));
+		const deployment = new Deployment(world, layout);
+		for (let count = layout.processes; count > 0; count--) await deployment.start();
+		if (layout.turnMs > 0) await deployment.settle();
 		await cluster.sleep(world.below(2_000));
 
 		const clients = new Clients(deployment);
 		await cluster.sleep(1_500 + world.below(200));
-		world.cluster.log(event);
-		const checkSides = event === PARTITION ? await partition(deployment) : void (await EVENTS[event]!(deployment));
+		const checkSides =
+			first === PARTITION ? await partition(deployment) : void (await runEvents(deployment, clients, first));
 		await cluster.sleep(2_000);
-		const attempts = await clients.stop();
+		await clients.stop();
 
-		if (checkSides) await checkSides(attempts);
-		else checkAdmissions(world, attempts);
-		await checkCopies(deployment, new Set(attempts.map(({ client }) => client)).size);
+		if (checkSides) await checkSides(clients.calls.filter(({ kind }) => kind === 'attempt'));
+		else checkAdmissions(world, clients);
+		await checkCopies(deployment, clients.names);
 	}).finally(() => onTrace?.(trace));
 }
 
-/** New clients keep arriving. They make a few attempts in quick succession, and return later, some with a burst. */
-class Clients {
-	readonly #deployment: Deployment;
-	readonly #attempts: Attempt[] = [];
-	/** Includes those whose only attempt has ended with its process. */
-	readonly #clients = new Set<string>();
-	readonly #running: Promise<void>;
-	#isStopped = false;
+function drawLayout(world: NodeWorld): Layout {
+	const turnMs = world.pick([0, 0, 0, 30, 100, 300, 300]);
+	return world.chance(0.25) ? { processes: 8, hosts: 2, turnMs } : { processes: 3, turnMs };
+}
 
-	constructor(deployment: Deployment) {
-		this.#deployment = deployment;
-		this.#running = this.#run();
-	}
-
-	/** Ends with more than the limit from each client, so that every lost count shows. */
-	async stop(): Promise<readonly Attempt[]> {
-		this.#isStopped = true;
-		await this.#running;
-		const clients = [...this.#clients];
-		for (let round = 0; round <= LIMIT; round++) await Promise.all(clients.map((client) => this.#attempt(client)));
-		return this.#attempts;
-	}
-
-	async #run(): Promise<void> {
-		const { world } = this.#deployment;
-		for (let clients = 100; !this.#isStopped; clients++) {
-			const [recent, returning] = [clients - world.below(4), world.below(clients)];
-			for (let i = world.below(3); i >= 0; i--) void this.#attempt(`user:${recent}`);
-			for (let i = world.pick([1, 1, 8]); i > 0; i--) void this.#attempt(`user:${returning}`);
-			await world.cluster.sleep(world.below(150));
-		}
-		await world.cluster.sleep(600);
-	}
-
-	async #attempt(client: string): Promise<void> {
-		const { world, serving, names } = this.#deployment;
-		const [process, startedAt] = [world.pick(names), world.cluster.now];
-		this.#clients.add(client);
-		const { count } = await serving.get(process)!.add(client, 1, WINDOW_MS);
-		this.#attempts.push({ client, process, startedAt, endedAt: world.cluster.now, isAdmitted: count <= LIMIT });
+/** Each further event finds the original number of processes. */
+async function runEvents(deployment: Deployment, clients: Clients, first: string): Promise<void> {
+	const { world, layout } = deployment;
+	const others = Array.from({ length: world.pick([0, 0, 0, 1, 2]) }, () => world.pick(Object.keys(EVENTS)));
+	for (const [at, event] of [first, ...others].entries()) {
+		if (at > 0) await deployment.scaleTo(layout.processes).then(() => deployment.settle());
+		world.cluster.log(event);
+		await EVENTS[event]!(deployment, clients);
 	}
 }
 
-function checkAdmissions(world: NodeWorld, attempts: readonly Attempt[]): void {
-	const admitted = tally(attempts.filter(({ isAdmitted }) => isAdmitted));
-	const clients = [...tally(attempts).keys()];
-	const excess = clients.map((client) => (admitted.get(client) ?? 0) - LIMIT);
-	const above = excess.reduce((sum, each) => sum + Math.max(each, 0), 0);
-	const below = excess.reduce((sum, each) => sum + Math.max(-each, 0), 0);
-	const right = clients.length * LIMIT;
-	const text = `of ${right} admissions, ${above} were too many and ${below} were missing`;
-	world.cluster.log(text);
-	world.check('admissions-match-limit', Math.max(above, below) <= TOLERANCE * right, text);
+function checkAdmissions(world: NodeWorld, { calls, names, exemptions }: Clients): void {
+	const admitted = tally(calls.filter(({ kind, end }) => kind === 'attempt' && end?.isAdmitted));
+	// A call that has ended with its process may have been counted, with any store.
+	const unanswered = tally(calls.filter(({ end }) => end === undefined));
+	const compare = (clients: readonly string[], subject: string): { worst: number; text: string } => {
+		const sum = (of: (excess: number, client: string) => number): number =>
+			clients.reduce((total, client) => total + Math.max(of((admitted.get(client) ?? 0) - LIMIT, client), 0), 0);
+		const above = sum((excess) => excess);
+		const below = sum((excess, client) => -excess - (unanswered.get(client) ?? 0));
+		const text = `of ${clients.length * LIMIT} admissions ${subject}, ${above} were too many and ${below} were missing`;
+		world.cluster.log(text);
+		return { worst: Math.max(above, below), text };
+	};
+	const exempt = exemptions.flatMap(({ cause, from, to }) => {
+		const clients = [...tally(calls.filter(({ startedAt, end }) => startedAt < to && (end?.at ?? 0) > from)).keys()];
+		compare(clients, `during ${cause}`);
+		return clients;
+	});
+	const checked = names.filter((client) => !exempt.includes(client));
+	const { worst, text } = compare(checked, 'that are guaranteed');
+	world.check('admissions-match-limit', worst <= TOLERANCE * names.length * LIMIT, text);
 }
 
 /** Some partitions end before the sides have declared each other dead. Returns the checks for afterwards. */
-async function partition(deployment: Deployment): Promise<(attempts: readonly Attempt[]) => Promise<void>> {
-	const { world, names, serving } = deployment;
+async function partition(deployment: Deployment): Promise<(attempts: readonly Call[]) => Promise<void>> {
+	const { world, names } = deployment;
 	const { cluster } = world;
 	const cut = 1 + world.below(names.length - 1);
 	const sides = [names.slice(0, cut), names.slice(cut)];
@@ -123,8 +105,8 @@ async function partition(deployment: Deployment): Promise<(attempts: readonly At
 
 	return async (attempts) => {
 		const checkLimit = (processes: readonly string[], from: number, to: number): void => {
-			const during = attempts.filter((each) => each.startedAt >= from && each.endedAt <= Math.min(to, healedAt));
-			const admitted = tally(during.filter(({ process, isAdmitted }) => isAdmitted && processes.includes(process)));
+			const during = attempts.filter((each) => each.startedAt >= from && each.end!.at <= Math.min(to, healedAt));
+			const admitted = tally(during.filter(({ process, end }) => end!.isAdmitted && processes.includes(process)));
 			for (const [client, count] of admitted)
 				world.check('partition-limits-each-side', count <= LIMIT, `${processes} admitted ${client} ${count} times`);
 		};
@@ -133,24 +115,31 @@ async function partition(deployment: Deployment): Promise<(attempts: readonly At
 			checkLimit(side, declaredAt[at]!, healedAt);
 		}
 		const checkSum = async ([client, tries]: [string, number]): Promise<void> => {
-			const { count } = await serving.get(world.pick(names))!.get(client);
+			const { count } = await createCounters(cluster.node(world.pick(names)), 'login').get(client);
 			world.check('counts-add-up', count >= tries, `${client} has the count ${count} after ${tries} attempts`);
 		};
 		await Promise.all([...tally(attempts)].map(checkSum));
 	};
 }
 
-async function checkCopies({ world, names }: Deployment, keys: number): Promise<void> {
-	const right = keys * Math.min(names.length, 2);
+/** A key has a third copy if its two holders share a host, and there is another host. */
+async function checkCopies(deployment: Deployment, keys: readonly string[]): Promise<void> {
+	const { world, names } = deployment;
+	const ring = createHashRing();
+	for (const name of names) ring.add(name);
+	const hostsOf = (members: readonly string[]): number => new Set(members.map((name) => deployment.ipOf(name))).size;
+	const copiesOf = (holders: readonly string[]): number =>
+		holders.length + Number(hostsOf(holders) === 1 && hostsOf(names) > 1);
+	const right = keys.reduce((sum, key) => sum + copiesOf(ring.owners(slotOf(key), 2)), 0);
 	await world.eventually('two-holders-per-key', 45_000, () => {
 		const held = names.reduce((sum, name) => sum + world.cluster.node(name).status.rateLimits![0]!.keys, 0);
-		return held !== right && `the processes hold ${held} copies of ${keys} keys`;
+		return held !== right && `the processes hold ${held} copies of ${keys.length} keys, not ${right}`;
 	});
 }
 
-/** The number of attempts by client. */
-function tally(attempts: readonly Attempt[]): Map<string, number> {
+/** The number of calls by client. */
+function tally(calls: readonly Call[]): Map<string, number> {
 	const counts = new Map<string, number>();
-	for (const { client } of attempts) counts.set(client, (counts.get(client) ?? 0) + 1);
+	for (const { client } of calls) counts.set(client, (counts.get(client) ?? 0) + 1);
 	return counts;
 }

@@ -14,7 +14,9 @@ const MUTANT_SEEDS_MAX = 100;
 const MUTANTS: readonly [rule: string, find: string, replace: string][] = [
 	['2: two members hold each key', 'const HOLDERS = 2;', 'const HOLDERS = 1;'],
 	['4: keys are copied after a change', 'this.#copiers.get(holder)?.copySlot(slot);', ';'],
-	['5: the second holder is asked', 'counting.find(canAsk)', 'counting.slice(0, 1).find(canAsk)'],
+	['5: the second holder is asked', 'holders.find((name)', 'holders.slice(0, 1).find((name)'],
+	['6: waits follow the recent delays', 'const WAIT_PER_DELAY = 8;', 'const WAIT_PER_DELAY = 0;'],
+	['7: a second host has a copy', 'spare: needsSpare ?', 'spare: false ?'],
 ];
 
 /** Each event twice. */

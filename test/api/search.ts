@@ -5,7 +5,7 @@
 // `--hosts` selects those of hosts with several workers.
 // `--missed` selects those in which a sender leaves or crashes while a recipient is away, or has a rival for its name.
 // `--drain` selects those in which members drain, in a rollout or during faults.
-// `--rate-limits` selects those of a rate limit, each with one event.
+// `--rate-limits` selects those of a rate limit, on idle or busy processes.
 // `--busy` selects those of a service whose processes are busy; a third of most other histories have busy processes too.
 
 import { parseArgs } from 'node:util';
