@@ -10,13 +10,19 @@ import type { startNode } from '../../src/mesh/index.ts';
 import type { Release } from '../released/releases.ts';
 import type { Instance, NodeWorld } from './world.ts';
 
-const loaded = new Map<string, Promise<typeof startNode>>();
+const loaded = new Map<string, Promise<unknown>>();
 
 /** Releases before 0.2.0 have no `Runtime`. @throws if the clone lacks the commit: run `git fetch --unshallow`. */
-export function releasedStartNode({ commit }: Release): Promise<typeof startNode> {
-	const start = loaded.get(commit) ?? load(commit);
-	loaded.set(commit, start);
-	return start;
+export async function releasedStartNode(release: Release): Promise<typeof startNode> {
+	return (await releasedModules<{ startNode: typeof startNode }>(release, ['mesh/create-mesh.ts'])).startNode;
+}
+
+/** The exports of these files in the `src` of the release, from one bundle. */
+export function releasedModules<Exports>({ commit }: Release, files: readonly string[]): Promise<Exports> {
+	const key = `${commit} ${files}`;
+	const exports = loaded.get(key) ?? load(commit, files);
+	loaded.set(key, exports);
+	return exports as Promise<Exports>;
 }
 
 /** Replaces the node with the released one, at the same address. */
@@ -29,7 +35,7 @@ export async function rollBack(world: NodeWorld, instance: Instance, start: type
 	world.instances.push({ ...instance, id: `${id} (released)`, mesh: older, isLeaving: false });
 }
 
-async function load(commit: string): Promise<typeof startNode> {
+async function load(commit: string, files: readonly string[]): Promise<unknown> {
 	const directory = mkdtempSync(join(tmpdir(), 'longbow-released-'));
 	try {
 		const [archive, outfile] = [join(directory, 'src.tar'), join(directory, 'node.mjs')];
@@ -38,9 +44,9 @@ async function load(commit: string): Promise<typeof startNode> {
 		execFileSync('tar', ['-xf', archive, '-C', directory]);
 		// Not imported, because the mutants bundle this file, and esbuild cannot be bundled.
 		const { build }: typeof import('esbuild') = createRequire(join(process.cwd(), 'package.json'))('esbuild');
-		const entryPoints = [join(directory, 'src/mesh/create-mesh.ts')];
-		await build({ entryPoints, outfile, bundle: true, format: 'esm', platform: 'node', logLevel: 'silent' });
-		return (await import(pathToFileURL(outfile).href)).startNode;
+		const stdin = { contents: files.map((file) => `export * from './src/${file}';`).join(''), resolveDir: directory };
+		await build({ stdin, outfile, bundle: true, format: 'esm', platform: 'node', logLevel: 'silent' });
+		return await import(pathToFileURL(outfile).href);
 	} finally {
 		rmSync(directory, { recursive: true, force: true });
 	}
