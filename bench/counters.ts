@@ -1,6 +1,8 @@
-// Measures counters on three processes: the CPU time of a check beside rate-limit-redis, a join beside many keys, and a
-// flood of new keys. Needs Linux and redis-server.
+// Measures counters on three processes: the CPU time of a check beside rate-limit-redis, a join beside many keys, a
+// flood of new keys, and how exact a limiter stays in saturated processes. Needs Linux and redis-server.
 //   npm run bench -- counters [cost] [joins] [flood] [--ms 300] [--keys 250000] [--flood 2000000] [--runs 3] [--json]
+//   npm run bench -- counters saturated [--framework express|fastify|nest] [--floods even,uneven,heavy,sudden]
+//     [--seconds 5] [--runs 3] [--against COMMIT] [--json]
 
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,11 +12,13 @@ import { createMesh } from '../src/mesh/index.ts';
 import { createCounters } from '../src/rate-limit/index.ts';
 import { COUNTER_SYSTEMS } from './support/counter-systems.ts';
 import { end, forkRole, role, sendToParent } from './support/fork.ts';
+import { runLimitedServer, type ServerSetup } from './support/limited-server.ts';
 import { heapBytes, watchTurns } from './support/load.ts';
 import { addTarget, compare } from './support/message-comparison.ts';
 import { type Round, runEndpoint } from './support/message-group.ts';
 import type { Setup as EndpointSetup } from './support/message-systems.ts';
 import { Report, round } from './support/report.ts';
+import { measureSaturation } from './support/saturation.ts';
 
 const PROCESSES = 3;
 const TURN_MS_MAX = 30;
@@ -173,10 +177,15 @@ async function main(): Promise<void> {
 			keys: { type: 'string', default: '250000' },
 			flood: { type: 'string', default: '2000000' },
 			runs: { type: 'string', default: '3' },
+			framework: { type: 'string', default: 'express' },
+			floods: { type: 'string', default: 'even,uneven,heavy' },
+			seconds: { type: 'string', default: '5' },
+			against: { type: 'string' },
 			json: { type: 'boolean' },
 		},
 		allowPositionals: true,
 	});
+	const { framework, seconds, against } = values;
 	const runs = Number(values.runs);
 	const parts: Record<string, { readonly claim: string; measure(report: Report): Promise<void> }> = {
 		cost: {
@@ -191,6 +200,17 @@ async function main(): Promise<void> {
 			claim: `${PROCESSES} processes count more keys than they can hold.`,
 			measure: (report) => measureFlood(report, Number(values.flood)),
 		},
+		saturated: {
+			claim: `${PROCESSES} processes with ${framework} share one core, under floods of ${seconds} s. The worst of ${runs} runs; p99 is their median.`,
+			measure: (report) =>
+				measureSaturation(report, {
+					framework,
+					floods: values.floods.split(','),
+					ms: 1_000 * Number(seconds),
+					runs,
+					against,
+				}),
+		},
 	};
 	for (const name of positionals.length > 0 ? positionals : Object.keys(parts)) {
 		const part = parts[name];
@@ -201,6 +221,7 @@ async function main(): Promise<void> {
 	}
 }
 
-const setup = role<Setup | EndpointSetup>();
+const setup = role<Setup | EndpointSetup | ServerSetup>();
 if (setup === undefined) await main();
+else if ('framework' in setup) await runLimitedServer(setup);
 else await ('system' in setup ? runEndpoint(setup, COUNTER_SYSTEMS) : child(setup));

@@ -60,6 +60,7 @@ export const SECTIONS: readonly Section[] = [
 		smoke: '--ms 10 --runs 1',
 		columns: ['what', 'mesh µs', 'Redis µs', 'ratio', 'target'],
 	}),
+	bench('counters saturated', 200, { name: 'saturated', smoke: '--floods even --seconds 0.1 --runs 1' }),
 	bench('messages plain keys --only 100 --ms 150 --turns 5', 130, {
 		smoke: '--ms 10 --turns 1',
 		hasBaseline: true,
