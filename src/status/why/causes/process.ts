@@ -25,10 +25,11 @@ const SAFETY_FACTOR = 1.4;
 const STEP_MS = 50;
 
 /** A busy node reads acks late, so what only this node has observed says little about the member. */
-export const busyObserver: Rule = ({ state, probes, accusers, suspected }, source) => {
+export const busyObserver: Rule = ({ state, probes, accusers, suspected, recovered }, source) => {
+	if (state !== 'alive' || recovered?.from === 'dead' || probes.length === 0) return undefined;
 	const busy = busyText(source);
 	const isOnlyWitness = accusers.every((name) => name === source.config.name);
-	if (busy === undefined || state !== 'alive' || probes.length === 0 || !isOnlyWitness) return undefined;
+	if (busy === undefined || !isOnlyWitness) return undefined;
 	const text = `Likely ${busy}, so it reads acks late. Check CPU limits and long synchronous work.`;
 	return conclusion(suspected ? 'accuser' : 'slow-acks', text, [CHECK_LOAD]);
 };
