@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { Agent, createServer, type RequestListener, type Server, type ServerResponse } from 'node:http';
 import http2 from 'node:http2';
 import { type AddressInfo, connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openEventStream, request } from '../../test/support/keep-alive.ts';
 import { start } from '../../test/support/mesh.ts';
@@ -187,6 +188,28 @@ describe('the shutdown', () => {
 		await shutDown();
 		expect(await cut).toMatchObject({ status: 0 });
 		expect(warnings).toEqual([expect.stringMatching(/^MESH_CLOSE_TIMEOUT .*20 ms \(closeMs\): 1 request was cut off/)]);
+	});
+
+	/** Opens connections with a request each, and stops the service before it can accept them. */
+	async function stopWithBacklog(options: ServiceOptions) {
+		const { port, warnings, shutDown } = await serve((_, response) => response.end('ok'), options);
+		const responses = Array.from({ length: 200 }, () => {
+			const socket = connect(port, '127.0.0.1');
+			socket.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
+			return text(socket).catch(String);
+		});
+		const turns = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5), 1);
+		await shutDown().finally(() => clearInterval(turns));
+		return { warnings, answered: (await Promise.all(responses)).filter((each) => each.endsWith('ok')).length };
+	}
+
+	it('answers the connections that wait for a busy process', async () => {
+		expect(await stopWithBacklog({ closeMs: HOUR_MS })).toEqual({ warnings: [], answered: 200 });
+	});
+
+	it.runIf(process.platform === 'linux')('warns if connections still wait after closeMs', async () => {
+		const { warnings } = await stopWithBacklog({ closeMs: 1 });
+		expect(warnings[0]).toMatch(/^MESH_CLOSE_TIMEOUT .*connections were still waiting to be accepted/);
 	});
 
 	it('abandons a close that does not finish, and reports its later failure', async () => {

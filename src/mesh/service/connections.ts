@@ -18,6 +18,8 @@ interface Connection extends EventEmitter {
 }
 
 export class Connections {
+	/** The number of connections so far. */
+	accepted = 0;
 	readonly #server: Server;
 	/** Each with its latest response. `closeAllConnections` alone would miss WebSockets. */
 	readonly #open = new Map<Connection, ServerResponse | undefined>();
@@ -26,7 +28,10 @@ export class Connections {
 
 	constructor(server: Server) {
 		this.#server = server;
-		server.prependListener('connection', (socket: Connection) => this.#add(socket, undefined));
+		server.prependListener('connection', (socket: Connection) => {
+			this.accepted++;
+			this.#add(socket, undefined);
+		});
 		server.on('session', (session: ServerHttp2Session) => this.#addSession(session));
 		// On a server of HTTP/2, the first listener for requests would change how it handles streams.
 		if (server.listenerCount('request') === 0) return;

@@ -40,6 +40,7 @@ export class Service {
 		this.#connections?.endKeepAlive();
 		const mayHaveClients = listen === undefined || (this.#listening !== undefined && this.#failures.length === 0);
 		await this.#step('drain', () => this.#mesh.drain({ minMs: mayHaveClients ? drainMs : 0 }));
+		if (this.#connections) await this.#acceptWaiting(this.#connections);
 		await this.#close();
 		await this.#step('leave', () => this.#leave());
 		this.#end();
@@ -73,6 +74,20 @@ export class Service {
 		this.#connections = new Connections(server);
 		if (this.#stop.signal.aborted) this.#connections.endKeepAlive();
 		if (!server.listening) await once(server, 'listening');
+	}
+
+	/** A busy process accepts only one connection per turn, and closing the server would reset those that still wait. */
+	async #acceptWaiting(connections: Connections): Promise<void> {
+		const { runtime } = this.#scope;
+		const nextTurn = (): Promise<void> => new Promise((resolve) => runtime.afterIo(resolve));
+		const until = runtime.clock.now() + this.#settings.closeMs;
+		await nextTurn();
+		do {
+			const { accepted } = connections;
+			await nextTurn();
+			if (connections.accepted === accepted) return;
+		} while (runtime.clock.now() < until);
+		this.#warnOfTimeout('connections were still waiting to be accepted');
 	}
 
 	async #close(): Promise<void> {
