@@ -134,7 +134,8 @@ describe.runIf(hasChromium)('attack: malicious names in the dashboard', () => {
 	it('are rendered as text, without running scripts or fetching resources', { timeout: 90_000 }, async () => {
 		const browser = await openBrowser();
 		try {
-			const { page, problems, foreign } = await visit(browser, `http://${agent.metrics}/`);
+			// The overview names only the first suspects and the latest events, and the probe order decides which those are.
+			const { page, problems, foreign } = await visit(browser, `http://${agent.metrics}/#/members`);
 			await page.getByText('<img src=x').first().waitFor({ state: 'attached', timeout: 60_000 });
 			expect(await page.locator('img[src="x"]').count()).toBe(0);
 			expect(problems).toEqual([]);
