@@ -3,9 +3,15 @@
 import { once } from 'node:events';
 import { type ClientRequest, type IncomingMessage, request as overHttp } from 'node:http';
 import { request as overHttps } from 'node:https';
-import { dialing, portOf } from '../../src/net/index.ts';
 import { FlightError, type FlightErrorCode, STATUS_NAMES } from '../../src/serve/actions/index.ts';
-import { type ClientTls, expectedName, type FlightClient, withTlsTrouble } from '../../src/serve/flight/index.ts';
+import {
+	type ClientTls,
+	dialing,
+	expectedName,
+	type FlightClient,
+	portOf,
+	withTlsTrouble,
+} from '../../src/serve/flight/index.ts';
 
 type CallOptions = Parameters<FlightClient['call']>[2];
 type FollowOptions = Parameters<FlightClient['follow']>[2];

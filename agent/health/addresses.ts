@@ -1,7 +1,7 @@
 // Resolves the host of the health check, so that the check does not depend on DNS once the name is known.
 
 import type { LookupAddress } from 'node:dns';
-import { type Addresses, addressesOf, isLocalhost } from '../../src/net/index.ts';
+import { type Addresses, addressesOf, isLocalhost } from '../../src/serve/flight/index.ts';
 
 /**
  * Returns the last answer at once, and refreshes it in the background. Node.js runs two lookups at a time, so during a

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Addresses } from '../../src/net/index.ts';
+import type { Addresses } from '../../src/serve/flight/index.ts';
 import { rememberedAddresses } from './addresses.ts';
 import { type CheckOptions, type CheckResult, check, type Target } from './check.ts';
 

@@ -3,7 +3,7 @@
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { connect } from 'node:net';
-import { type Addresses, type Dialing, dialing, portOf } from '../../src/net/index.ts';
+import { type Addresses, type Dialing, dialing, portOf } from '../../src/serve/flight/index.ts';
 import { VERSION } from '../../src/serve/process/index.ts';
 import { type CheckFailure, checkFailureText } from '../../src/status/index.ts';
 import type { HostPort } from '../config/index.ts';

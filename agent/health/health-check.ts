@@ -3,7 +3,7 @@
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MeshError } from '../../src/mesh/index.ts';
-import type { Addresses } from '../../src/net/index.ts';
+import type { Addresses } from '../../src/serve/flight/index.ts';
 import { type AgentConfig, formatHostPort } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';
 import type { LogLevel } from '../daemon/log-record.ts';

@@ -1,6 +1,5 @@
 // net: transports over UDP and TCP, and in memory for tests.
 export { warnOnAcceptErrors } from './accept-errors.ts';
-export { type Addresses, addressesOf, type Dialing, dialing, isLocalhost, portOf } from './dialing.ts';
 export type { FaultReason, Faults } from './faults.ts';
 export {
 	cacheOnFailure,

@@ -3,8 +3,8 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { type ConnectionOptions, checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
-import { dialing } from '../../net/index.ts';
 import { FlightError, TLS_TROUBLES, type TlsTrouble } from '../actions/index.ts';
+import { dialing } from './dialing.ts';
 import { endpointOf } from './endpoint.ts';
 
 /** TLS settings of a client, as PEM texts. */

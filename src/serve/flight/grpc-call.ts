@@ -9,9 +9,9 @@ import {
 	type IncomingHttpHeaders,
 } from 'node:http2';
 import type { TcpNetConnectOpts } from 'node:net';
-import { dialing } from '../../net/index.ts';
 import { FlightError, type FlightErrorCode, STATUS_NAMES } from '../actions/index.ts';
 import { type ClientTls, expectedName, withTlsTrouble } from './client-tls.ts';
+import { dialing } from './dialing.ts';
 import { endpointOf, localSource } from './endpoint.ts';
 
 export interface GrpcCallOptions {

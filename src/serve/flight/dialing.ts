@@ -4,8 +4,7 @@
 import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { connect, type TcpSocketConnectOpts } from 'node:net';
-import { setImmediate } from '../timers/index.ts';
-import { isLoopback } from './interfaces.ts';
+import { isLoopback } from '../../net/index.ts';
 
 export type Dialing = Pick<TcpSocketConnectOpts, 'lookup' | 'autoSelectFamily' | 'autoSelectFamilyAttemptTimeout'>;
 
