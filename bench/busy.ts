@@ -13,22 +13,25 @@ import { Report, type Row, round } from './support/report.ts';
 /** A CPU limit of 0.1 cores: the kernel stops the process for the rest of each period. */
 const QUOTA_MS = 10;
 const QUOTA_PERIOD_MS = 100;
+/** The guarantees hold up to 300 ms, and even turns vary by a fifth. */
+const SHORT_TURN_MS = 360;
 const START_LIMIT_MS = 60_000;
 /** Until the connections of the members are open, and their jobs have been placed. */
 const SETTLE_MS = 5_000;
 /** The processes mostly wait, so this many clusters share the host. */
-const CLUSTERS_AT_ONCE = 4;
+const CLUSTERS_AT_ONCE = 5;
 
 const LOADS: Readonly<Record<string, Work>> = {
 	'300 ms': { kind: 'even', turnMs: 300 },
 	'0 to 300 ms': { kind: 'irregular', turnMs: 300 },
+	'10 ms on 0.1 CPU': { kind: 'cpu', turnMs: 10 },
 	'30 ms on 0.1 CPU': { kind: 'cpu', turnMs: 30 },
 	'1 s': { kind: 'even', turnMs: 1_000 },
 };
 
 interface Scenario {
 	readonly busy: 'one' | 'all';
-	readonly turns: string;
+	readonly work: string;
 	readonly version: string | undefined;
 	readonly script: string | undefined;
 }
@@ -105,7 +108,9 @@ function steadyFigures(all: readonly Member[]): Row {
 	const messages = all.flatMap((member) => member.messages);
 	const requests = messages.filter((message) => message.type === 'request');
 	const latencies = requests.map(({ ms }) => ms).sort((a, b) => a - b);
+	const turns = messages.flatMap((message) => (message.type === 'turn' ? message.ms : [])).sort((a, b) => a - b);
 	return {
+		'turn p90 ms': round(quantile(turns, 0.9) ?? 0),
 		'false deaths': new Set(messages.flatMap((message) => (message.type === 'dead' ? message.member : []))).size,
 		missed: messages.filter(({ type }) => type === 'missed').length,
 		'aborted jobs': messages.filter(({ type }) => type === 'abort').length,
@@ -115,8 +120,8 @@ function steadyFigures(all: readonly Member[]): Row {
 	};
 }
 
-async function measure({ busy, turns, version, script }: Scenario, sizes: Sizes): Promise<Row> {
-	const work = LOADS[turns]!;
+async function measure({ busy, work: title, version, script }: Scenario, sizes: Sizes): Promise<Row> {
+	const work = LOADS[title]!;
 	const all: Member[] = [];
 	const detect = (victim: Member, signal: NodeJS.Signals): Promise<number> => {
 		victim.stop(signal);
@@ -141,7 +146,7 @@ async function measure({ busy, turns, version, script }: Scenario, sizes: Sizes)
 		if (work.kind === 'cpu') void joiner.limitCpu();
 		const ready = await secondsUntil(() => joiner.isReady, sizes.limitMs);
 		const times = { 'crash s': crash, 'silence s': silence, 'ready s': ready };
-		return { ...(version && { version }), busy, turns, ...steady, ...times };
+		return { ...(version && { version }), busy, work: title, ...steady, ...times };
 	} finally {
 		for (const member of all) member.stop('SIGKILL');
 		await Promise.all(all.map(({ child }) => end(child)));
@@ -149,7 +154,8 @@ async function measure({ busy, turns, version, script }: Scenario, sizes: Sizes)
 }
 
 function addTargets(report: Report, rows: readonly Row[]): void {
-	const short = rows.filter(({ turns }) => turns !== '1 s');
+	// On a CPU limit, the work of the node itself lengthens the turns.
+	const short = rows.filter((row) => Number(row['turn p90 ms']) <= SHORT_TURN_MS);
 	if (short.length === 0) return;
 	const valuesOf = (...columns: string[]): number[] => short.flatMap((row) => columns.map((each) => Number(row[each])));
 	const faults = valuesOf('false deaths', 'missed', 'aborted jobs', 'failed').reduce((sum, count) => sum + count);
@@ -179,8 +185,8 @@ async function main(): Promise<void> {
 	const versions: Pick<Scenario, 'version' | 'script'>[] = [{ version: against && 'current', script: undefined }];
 	if (against) versions.push({ version: against, script: await buildBaseline('bench/busy.ts', against) });
 	const scenarios = (['one', 'all'] as const)
-		.flatMap((busy) => Object.keys(LOADS).flatMap((turns) => versions.map((each) => ({ ...each, busy, turns }))))
-		.filter(({ busy, turns }) => new RegExp(only).test(`${busy} ${turns}`));
+		.flatMap((busy) => Object.keys(LOADS).flatMap((work) => versions.map((each) => ({ ...each, busy, work }))))
+		.filter(({ busy, work }) => new RegExp(only).test(`${busy} ${work}`));
 	const rows: Row[] = [];
 	const queue = scenarios.entries();
 	const runQueued = async (): Promise<void> => {

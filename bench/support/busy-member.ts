@@ -20,10 +20,12 @@ export interface MemberRole {
 export type MemberMessage =
 	| { readonly type: 'listening'; readonly address: string }
 	| { readonly type: 'ready' | 'missed' | 'abort'; readonly at: number }
+	| { readonly type: 'turn'; readonly ms: number }
 	| { readonly type: 'dead'; readonly member: string; readonly at: number }
 	| { readonly type: 'request'; readonly member: string; readonly ms: number; readonly hasFailed: boolean };
 
 const REQUEST_MS = 100;
+const report: (message: MemberMessage) => void = sendToParent;
 const cell = new Int32Array(new SharedArrayBuffer(4));
 
 function doWork({ kind, turnMs }: Work): void {
@@ -36,16 +38,17 @@ function doWork({ kind, turnMs }: Work): void {
 	Atomics.wait(cell, 0, 0, share * turnMs);
 }
 
-function stayBusy(work: Work): void {
+function stayBusy(work: Work, lastAt?: number): void {
+	const now = machineMs();
+	if (lastAt !== undefined) report({ type: 'turn', ms: now - lastAt });
 	doWork(work);
-	setImmediate(stayBusy, work);
+	setImmediate(stayBusy, work, now);
 }
 
 export async function runMember({ name, seeds, work }: MemberRole): Promise<void> {
-	const report: (message: MemberMessage) => void = sendToParent;
 	const mesh = await createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0, onWarning: () => undefined });
 	report({ type: 'listening', address: `${mesh.address.host}:${mesh.address.port}` });
-	process.on('message', stayBusy);
+	process.on('message', (given: Work) => stayBusy(given));
 	if (work) setImmediate(stayBusy, work);
 	mesh.on('dead', (member) => report({ type: 'dead', member: member.name, at: machineMs() }));
 	mesh.on('missed', () => report({ type: 'missed', at: machineMs() }));
