@@ -19,12 +19,14 @@ export function exportsOf(directory: string): ReadonlyMap<string, readonly Expor
 export function redirectDeclarations(exports: ReadonlyMap<string, readonly Export[]>): void {
 	const exported = [...exports].flatMap(([subpath, all]) => all.map((each) => ({ ...each, subpath })));
 	for (const file of new Set(exported.map((each) => each.file))) {
-		const names = new Map(exported.flatMap((each) => (each.file === file ? [[each.name, each.subpath]] : [])));
+		const names = new Map(exported.flatMap((each) => (each.file === file ? [[each.declaredName, each]] : [])));
 		const declarations = readFileSync(file, 'utf8').replaceAll(
 			/^(export (?:declare )?(?:abstract )?[a-z]+ )(\w+)/gm,
 			(whole, start, name) => (names.has(name) ? `${start}Released${name}` : whole),
 		);
-		const imports = [...names].map(([name, subpath]) => `import { ${name} } from 'longbow-mesh${subpath}';`);
+		const imports = [...names.values()].map(
+			({ name, declaredName, subpath }) => `import { ${name} as ${declaredName} } from 'longbow-mesh${subpath}';`,
+		);
 		writeFileSync(file, [...imports, declarations, `export { ${[...names.keys()].join(', ')} };`, ''].join('\n'));
 	}
 }
@@ -46,10 +48,10 @@ const HELPERS = [
 
 /** A program that checks every export of an entry point. Call {@link redirectDeclarations} first. */
 export function programOf(subpath: string, exports: readonly Export[]): string {
-	const lines = exports.flatMap(({ name, isValue, file }) => {
-		const type = name + (TYPE_ARGUMENTS[name] ?? '');
-		const released = `import('${file.replace(/\.d\.ts$/, '.js')}').Released${type}`;
-		const current = `current.${type}`;
+	const lines = exports.flatMap(({ name, declaredName, isValue, file }) => {
+		const typeArguments = TYPE_ARGUMENTS[name] ?? '';
+		const released = `import('${file.replace(/\.d\.ts$/, '.js')}').Released${declaredName}${typeArguments}`;
+		const current = `current.${name}${typeArguments}`;
 		if (name.endsWith('_CODES'))
 			return [`export const ${name} = (given: (typeof ${released})[number]): (typeof ${current})[number] => given;`];
 		if (name.endsWith('_VERSION')) return [`export const ${name}: number = ${current};`];

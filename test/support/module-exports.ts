@@ -5,6 +5,8 @@ import { ownProgram } from './own-program.ts';
 
 export interface Export {
 	readonly name: string;
+	/** Differs from `name` if the export renames the declaration. */
+	readonly declaredName: string;
 	/** True for functions, classes and constants; false if the export is only a type. */
 	readonly isValue: boolean;
 	readonly isDeprecated: boolean;
@@ -22,6 +24,7 @@ export function moduleExports(files: readonly string[]): readonly (readonly Expo
 		if (!declared) throw new Error(`${exported.getSourceFile().fileName}: cannot resolve the export ${symbol.name}`);
 		return {
 			name: symbol.name,
+			declaredName: target.name,
 			isValue: Boolean(target.flags & ts.SymbolFlags.Value) && !ts.isTypeOnlyExportDeclaration(exported),
 			isDeprecated: [exported, declared].some((node) => ts.getJSDocDeprecatedTag(node)),
 			file: declared.getSourceFile().fileName,
