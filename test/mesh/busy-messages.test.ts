@@ -81,18 +81,18 @@ describe.each([
 });
 
 it(
-	'a busy process responds to the packets of one turn with one packet',
+	'a busy process responds to the first packet of a turn at once, and to the others with one packet',
 	simulated(async (cluster) => {
 		const [a, b] = await startPair(cluster, false);
 		cluster.busy('a', { turnMs: TURN_MS });
 		const { packetsSent } = a.status.counters.traffic.user;
 		const replies: Promise<unknown>[] = [];
-		for (let count = 0; count < 3; count++) {
+		for (let count = 0; count < 4; count++) {
 			await cluster.sleep(5);
 			replies.push(b.request('a', 'get'));
 		}
 		await Promise.all(replies);
-		expect(a.status.counters.traffic.user.packetsSent - packetsSent).toBe(1);
+		expect(a.status.counters.traffic.user.packetsSent - packetsSent).toBe(2);
 	}),
 );
 
