@@ -1,5 +1,5 @@
 // Measures failure detection and requests in real processes whose event loops are busy. Needs Linux.
-//   npm run bench -- busy [--members 6] [--seconds 20] [--limit 60] [--only <regular expression>] [--against COMMIT] [--json]
+//   npm run bench -- busy [--members 4] [--seconds 20] [--limit 60] [--only <regular expression>] [--against COMMIT] [--json]
 
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
@@ -14,18 +14,17 @@ import { Report, type Row, round } from './support/report.ts';
 const QUOTA_MS = 10;
 const QUOTA_PERIOD_MS = 100;
 /** The guarantees hold up to 300 ms, and even turns vary by a fifth. */
-const SHORT_TURN_MS = 360;
+const SHORT_TURN_MS = 1.2 * 300;
 const START_LIMIT_MS = 60_000;
 /** Until the connections of the members are open, and their jobs have been placed. */
 const SETTLE_MS = 5_000;
-/** The processes mostly wait, so this many clusters share the host. */
-const CLUSTERS_AT_ONCE = 5;
+/** The processes mostly wait, so clusters share the host. More would saturate two cores, and lengthen the turns. */
+const PROCESSES_AT_ONCE = 16;
 
 const LOADS: Readonly<Record<string, Work>> = {
 	'300 ms': { kind: 'even', turnMs: 300 },
 	'0 to 300 ms': { kind: 'irregular', turnMs: 300 },
 	'10 ms on 0.1 CPU': { kind: 'cpu', turnMs: 10 },
-	'30 ms on 0.1 CPU': { kind: 'cpu', turnMs: 30 },
 	'1 s': { kind: 'even', turnMs: 1_000 },
 };
 
@@ -168,7 +167,7 @@ async function main(): Promise<void> {
 	const { values } = parseArgs({
 		options: {
 			json: { type: 'boolean', default: false },
-			members: { type: 'string', default: '6' },
+			members: { type: 'string', default: '4' },
 			seconds: { type: 'string', default: '20' },
 			limit: { type: 'string', default: '60' },
 			only: { type: 'string', default: '' },
@@ -195,7 +194,7 @@ async function main(): Promise<void> {
 			rows[index] = await measure(scenario, sizes);
 		}
 	};
-	await Promise.all(Array.from({ length: CLUSTERS_AT_ONCE }, runQueued));
+	await Promise.all(Array.from({ length: Math.max(1, Math.floor(PROCESSES_AT_ONCE / sizes.members)) }, runQueued));
 	for (const row of rows) report.add(row);
 	const current = rows.filter((_, index) => scenarios[index]!.script === undefined);
 	addTargets(report, current);

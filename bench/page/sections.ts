@@ -33,7 +33,7 @@ function simulated(line: string, seconds: number, more: Partial<Section>): Secti
 
 export const SECTIONS: readonly Section[] = [
 	bench('detection', 100, { smoke: '--runs 1', hasBaseline: true }),
-	bench('busy', 200, { smoke: '--members 4 --seconds 1 --limit 1 --only one.300' }),
+	bench('busy', 130, { smoke: '--seconds 1 --limit 1 --only one.300' }),
 	bench('one-node --starts 7 --minutes 0.5 --members 20', 75, {
 		smoke: '--starts 1 --minutes 0 --members 4',
 		columns: ['what', 'ready ms', 'idle CPU %', 'memory MB'],
