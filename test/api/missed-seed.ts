@@ -4,7 +4,7 @@
 import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { checkNothingIsSilent } from './areas/messages.ts';
-import { perhapsBusy } from './busy.ts';
+import { drawLoad, whileBusy } from './busy.ts';
 import { recover } from './run-seed.ts';
 import { TOPICS, Traffic } from './traffic.ts';
 import { type Instance, NodeWorld } from './world.ts';
@@ -95,7 +95,8 @@ export async function runMissedSeed(seed: number, onTrace?: (trace: readonly str
 		const run = { world, traffic, sender, recipient: world.pick(world.running.filter((each) => each !== sender)) };
 		// Channels that are in use behave differently from new ones.
 		if (world.chance(0.5)) await traffic.send(sender, { method: 'publish', to: '', bytes: world.pick([10, 5_000]) });
-		await perhapsBusy(world, () => loseMessages(run));
+		// By the number of the seed, so that the other seeds keep the histories for which mutants have chosen them.
+		await (seed % 3 === 0 ? whileBusy(world, drawLoad(world), () => loseMessages(run)) : loseMessages(run));
 		await rejoin(world);
 		await recover(world);
 		await checkNothingIsSilent(world, traffic);

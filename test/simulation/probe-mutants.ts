@@ -46,7 +46,11 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 	{
 		name: 'two accusers are enough among three survivors',
 		by: 'suspicion-terms',
-		edits: [['suspicion.isUnanimous = areTwoLeft &&', 'suspicion.isUnanimous =']],
+		// The second edit only sets the stage: the third survivor stays alive, but finishes no probe between its stalls.
+		edits: [
+			['suspicion.isUnanimous = areTwoLeft &&', 'suspicion.isUnanimous ='],
+			['if (stall.isUsual)', 'if (false)'],
+		],
 		run: {
 			durationMs: 15_000,
 			weather: { ...WEATHERS.calm, nodes: 4 },
