@@ -41,6 +41,7 @@ import { joinWatches } from './membership/join-watches.ts';
 import type { GroupHost } from './membership/member-group.ts';
 import { resolveOwnNames } from './membership/own-names.ts';
 import { portRangeOf, withPortRange } from './membership/ports.ts';
+import { warnOfSilence } from './membership/silence.ts';
 import { MeshNode, type MeshNodeParts } from './mesh-node.ts';
 import { ChannelMessenger } from './messages/channel-messenger.ts';
 import { DirectMessages } from './messages/direct-messages.ts';
@@ -200,6 +201,7 @@ function assemble(base: Foundation): MeshNode {
 	const onReady = (): void => jobs.update();
 	const watches = joinWatches({ ...base, status: status.source, input, areRegistriesSynced, onReady });
 	const { readiness } = watches;
+	warnOfSilence(machine, scope);
 
 	const channelHub = new ChannelHub({ ...base, transport, gate: topics });
 	if (!base.serf) machine.attachChannels(channelHub);

@@ -1,4 +1,4 @@
-// Selects the members that a key is routed to, preferring those that are neither suspect nor degraded.
+// Selects the members that a key is routed to, preferring those that are not suspect, silent or degraded.
 
 import type { Member } from '../swim/index.ts';
 import type { RingKey, RingView } from './hash-ring.ts';

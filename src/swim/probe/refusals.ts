@@ -102,8 +102,8 @@ export class Refusals {
 	}
 
 	#mayWitness(slot: Slot, probe: Probe): boolean {
-		const { table, self, verified } = this.#context;
-		if (slot === self || slot === probe.slot || !table.isAlive(slot) || !verified.trusts(slot)) return false;
+		const { table, self } = this.#context;
+		if (slot === self || slot === probe.slot || !this.#context.canHelp(slot)) return false;
 		return supports(table.identity(slot), 'witnesses') && !probe.helpers.some((helper) => helper.slot === slot);
 	}
 

@@ -89,7 +89,7 @@ export function deadlineOf(probe: Probe): Instant {
 }
 
 /** Whether the probed member still has its slot, and is alive or suspect. */
-export function isTargetLive(table: MemberTable, { slot, target }: Probe): boolean {
+export function isTargetLive(table: MemberTable, { slot, target }: Pick<Probe, 'slot' | 'target'>): boolean {
 	return table.isLive(slot) && table.identity(slot).name === target.name;
 }
 

@@ -6,6 +6,8 @@ import type { MemberTable, Slot } from './member-table.ts';
 const FAILURES = 4;
 /** Number of members per verified member from which the table counts as flooded. */
 const FLOODED_FACTOR = 4;
+/** This many successful probes in a row show that a good part of the members exist. */
+const SUCCESSES = 4;
 
 /**
  * In a cluster without encryption, an attacker can announce members that do not exist until the table is full. Each
@@ -20,6 +22,11 @@ export class VerifiedMembers {
 	#at = 0;
 	#turn = false;
 	#failures = 0;
+	/** The current series of successful probes, and the number of live members at its start. */
+	#successes = 0;
+	#liveBefore = 0;
+	/** The number of live members at the start of the last complete series. */
+	#provenLive = 0;
 
 	constructor(table: MemberTable) {
 		this.#table = table;
@@ -34,6 +41,14 @@ export class VerifiedMembers {
 	}
 
 	/**
+	 * Whether most members have been added since probes last succeeded. Unlike `isFlooded`, it holds from the start of a
+	 * flood, and not when the members of a young cluster are lost before this node has probed them.
+	 */
+	get mayBeForged(): boolean {
+		return this.#provenLive * FLOODED_FACTOR < this.#table.live;
+	}
+
+	/**
 	 * Whether to use the member as a helper or gossip target: always, unless the table is flooded and it has never
 	 * answered.
 	 */
@@ -43,6 +58,7 @@ export class VerifiedMembers {
 
 	/** A probe of the member succeeded. Must be called before `seenAt` is updated in the table. */
 	answered(slot: Slot): void {
+		this.#countSuccess();
 		if (this.#hasAnswered(slot)) return;
 		this.#verified.push(slot);
 		this.#failures = Math.max(0, this.#failures - 1);
@@ -50,6 +66,7 @@ export class VerifiedMembers {
 
 	/** A probe of the member failed. */
 	failed(slot: Slot): void {
+		this.#successes = 0;
 		if (!this.#hasAnswered(slot)) this.#failures = Math.min(2 * FAILURES, this.#failures + 1);
 	}
 
@@ -58,6 +75,13 @@ export class VerifiedMembers {
 		if (!this.isFlooded) return undefined;
 		this.#turn = !this.#turn;
 		return this.#turn ? this.#nextAnswered() : undefined;
+	}
+
+	#countSuccess(): void {
+		if (this.#successes === 0) this.#liveBefore = this.#table.live;
+		if (++this.#successes < SUCCESSES) return;
+		this.#provenLive = this.#liveBefore;
+		this.#successes = 0;
 	}
 
 	#nextAnswered(): Slot | undefined {

@@ -1,0 +1,145 @@
+// Decides when many members may have been lost at once, and what follows from a roll call (X36: roll calls).
+
+import { type Instant, State } from '../member.ts';
+import { suspicionMinMs, suspicionTimeoutMs } from '../members/suspicion.ts';
+import type { View } from '../members/view.ts';
+import type { Ack } from '../message.ts';
+import type { Context } from '../state/context.ts';
+import type { Slot } from '../state/member-table.ts';
+import { Timer } from '../state/timers.ts';
+import { manyOf, RollCall } from './roll-call.ts';
+
+/** Up to this size, ordinary probes get through all members soon enough. */
+const SMALL_CLUSTER = 6;
+/** The local health after one probe that neither the member nor any of three helpers has answered. */
+const POOR_HEALTH = 3;
+/** Calls are at least one period apart for this many members, so that their mean rate does not grow with the cluster. */
+const MEMBERS_PER_PERIOD = 8;
+/** A node is in a small minority if fewer than one in this many members answer. */
+const MINORITY_ONE_IN = 3;
+/** If no member answers, the longest suspicion timeout grows by this many periods per member, up to this multiple. */
+const ALONE_PERIODS = 8;
+const ALONE_FACTOR_MAX = 4;
+
+/**
+ * A node cannot distinguish the loss of most members from its own partition, which is more common. In a small minority,
+ * it therefore accuses no silent member, and declares them dead only in its own view.
+ */
+export class MassLoss {
+	readonly #context: Context;
+	readonly #view: View;
+	/** The running calls. Later ones cover the members that had answered, because hosts can be lost in waves. */
+	#calls: readonly RollCall[] = [];
+	#nextCallAt: Instant = Number.NEGATIVE_INFINITY;
+	/** The number of live members at the start of the first running call. */
+	#size = 0;
+	/** Whether any member has answered since then. */
+	#isAnswered = false;
+
+	constructor(context: Context, view: View) {
+		this.#context = context;
+		this.#view = view;
+	}
+
+	/** Called before each scheduled probe. */
+	check(): void {
+		const { table } = this.#context;
+		if (this.#calls.length > 0 || table.count(State.suspect) >= manyOf(table.live)) this.#call();
+	}
+
+	probeFailed(): void {
+		if (this.#context.awareness.score >= POOR_HEALTH) this.#call();
+	}
+
+	/** Ends all calls, because their direct pings miss members that a helper or TCP reaches. */
+	end(): void {
+		for (const call of this.#calls) call.end();
+		this.#update();
+	}
+
+	/** Returns whether the ack belongs to a call. */
+	ack({ seqNo }: Ack): boolean {
+		if (!this.#calls.some((call) => call.ack(seqNo))) return false;
+		this.#isAnswered = true;
+		this.#update();
+		return true;
+	}
+
+	/** Called by the roll call timer. */
+	tick(): void {
+		const { now, phase, table, observer } = this.#context;
+		const hadMarks = table.silent > 0;
+		for (const call of this.#calls) {
+			if (phase !== 'running') call.end();
+			else if (call.nextAt <= now && call.tick()) this.#declareDeadIfDue(call);
+		}
+		this.#update();
+		if (!hadMarks && table.silent > 0) observer.onSilence?.(table.silent, table.live);
+	}
+
+	/** Called after a stall (X9: stalls). */
+	delay(lateMs: number): void {
+		for (const call of this.#calls) call.delay(lateMs);
+	}
+
+	#call(): void {
+		const { table, now, config, phase, verified } = this.#context;
+		if (now < this.#nextCallAt || table.live <= SMALL_CLUSTER) return;
+		if (!config.extensions || phase !== 'running' || verified.mayBeForged) return;
+		const slots = this.#uncalled();
+		const spacingMs = (slots.length / MEMBERS_PER_PERIOD) * config.protocolPeriodMs;
+		this.#nextCallAt = now + Math.max(spacingMs, suspicionMinMs(config, table.live));
+		if (this.#calls.length === 0) {
+			this.#size = table.live;
+			this.#isAnswered = false;
+		}
+		this.#calls = [...this.#calls, new RollCall(this.#context, slots)];
+		this.#update();
+	}
+
+	/** The other live members that no call waits for, except those that only TCP reaches (X12: TCP-only members). */
+	#uncalled(): Slot[] {
+		const { table, self, selfIdentity } = this.#context;
+		const called = new Set(this.#calls.flatMap((call) => call.missing));
+		// Each node begins at another slot, so that no member gets the pings of all nodes at once.
+		const slots = Array.from({ length: table.slots }, (_, i) => (selfIdentity.nameHash + i) % table.slots);
+		return slots.filter((slot) => slot !== self && table.isLive(slot) && !table.streamOnly[slot] && !called.has(slot));
+	}
+
+	#update(): void {
+		const context = this.#context;
+		const { table, timers } = context;
+		this.#calls = this.#calls.filter((call) => !call.isOver);
+		context.isMinority = MINORITY_ONE_IN * (table.live - table.silent) < this.#size;
+		timers.set(Timer.rollCall, Math.min(...this.#calls.map(({ nextAt }) => nextAt)));
+	}
+
+	#declareDeadIfDue(call: RollCall): void {
+		const context = this.#context;
+		const { table, now, config, nameBytes: from } = context;
+		const { missing, quietMs } = call;
+		if (quietMs < this.#timeoutMs(missing) || !missing.every((slot) => context.isCutOffFrom(slot))) return;
+		for (const slot of missing) {
+			this.#view.markGone(slot, State.dead, {
+				incarnation: table.incarnation[slot]!,
+				from,
+				accuser: config.name,
+				via: 'local',
+				why: { code: 'not-refuted', suspectedAt: now - quietMs, confirmedBy: [config.name], silent: true },
+			});
+		}
+		call.end();
+	}
+
+	/** The timeout of a suspicion, for which the answer of any member counts as one confirmation. */
+	#timeoutMs(missing: readonly Slot[]): number {
+		const { table, config } = this.#context;
+		const hasMemberlistPeer = missing.some((slot) => table.identity(slot).extension === 0);
+		const minMs = suspicionMinMs(config, this.#size, hasMemberlistPeer);
+		const maxMs = minMs * config.suspicionMaxTimeoutMult;
+		if (this.#isAnswered) return suspicionTimeoutMs(1, 2, minMs, maxMs);
+		// A node without any answer is probably partitioned, and would run every job. It waits about as long as its probes
+		// would take at the worst local health.
+		return Math.min(maxMs + ALONE_PERIODS * this.#size * config.protocolPeriodMs, ALONE_FACTOR_MAX * maxMs);
+	}
+}
