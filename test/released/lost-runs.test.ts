@@ -8,7 +8,7 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { addWorker } from '../api/job-seed.ts';
 import { releasedStartNode, rollBack } from '../api/released-node.ts';
 import { type Instance, NodeWorld } from '../api/world.ts';
-import { FOURTH_RELEASE, RELEASES_WITH_DRAIN, type Release } from './releases.ts';
+import { FIFTH_RELEASE, FOURTH_RELEASE, type Release } from './releases.ts';
 
 const NAMES = ['n0', 'n1', 'n2'];
 const DUE_AT = new Date('2026-01-01T00:00:10Z');
@@ -72,14 +72,11 @@ it('an upgrade from 0.3.0, whose runs have no outcome, causes no warning and no 
 		]);
 	}));
 
-it.each(RELEASES_WITH_DRAIN)(
-	'a current member reports the killed run of $version, although it is the last in turn',
-	(release) =>
-		withReleasedRun(release, async ({ world, runner, warners }) => {
-			const last = runner.mesh.ring.owners('invoices', NAMES.length).at(-1)!;
-			await world.cluster.sleep(500);
-			world.cluster.kill(runner.name);
-			await world.cluster.sleep(QUIET_MS);
-			expect(warners).toEqual([last]);
-		}),
-);
+it('a current member reports the killed run of 0.4.0, although it is the last in turn', () =>
+	withReleasedRun(FIFTH_RELEASE, async ({ world, runner, warners }) => {
+		const last = runner.mesh.ring.owners('invoices', NAMES.length).at(-1)!;
+		await world.cluster.sleep(500);
+		world.cluster.kill(runner.name);
+		await world.cluster.sleep(QUIET_MS);
+		expect(warners).toEqual([last]);
+	}));

@@ -18,10 +18,15 @@ export const THIRD_RELEASE: Release = { version: '0.2.0', commit: '5463beee3983a
 /** The first with registries, schedules, reports of lost messages and a key for each link. */
 export const FOURTH_RELEASE: Release = { version: '0.3.0', commit: 'e4f7164cf793a934918765aedbe1f43af355c4b8' };
 
-/** These also have counters, headers, outcomes of schedules and the `targeted` mode of the Socket.IO adapter. */
-export const RELEASES_WITH_DRAIN: readonly Release[] = [
-	{ version: '0.4.0', commit: '591d8aba2509e8abe18ec4d6754d7e7618b67c3c' },
+/** The first with drain, counters, headers, outcomes of schedules and the `targeted` mode of the Socket.IO adapter. */
+export const FIFTH_RELEASE: Release = { version: '0.4.0', commit: '591d8aba2509e8abe18ec4d6754d7e7618b67c3c' };
+
+/** These also warn of lost runs, keep spare copies of counts, and detect failures while they are busy. */
+const RELEASES_WITH_RUN_SERVICE: readonly Release[] = [
+	{ version: '0.5.0', commit: '42f52398fba5445d693a838d70b68fe59d5b3737' },
 ];
+
+export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, ...RELEASES_WITH_RUN_SERVICE];
 
 export const RELEASES_WITH_REGISTRIES: readonly Release[] = [FOURTH_RELEASE, ...RELEASES_WITH_DRAIN];
 
