@@ -14,7 +14,15 @@ describe('intents', () => {
 		serf.userMessage(encodeJoin({ time: 60, node: 'other' }), undefined);
 		serf.leaving();
 		expect(hex(broadcasts.at(-1)!.body)).toBe(hex(encodeLeave({ time: 61, node: 'us' })));
-		expect(decodeState(serf.localState(false))).toMatchObject({ memberTime: 62, statusTimes: new Map([['us', 61]]) });
+		expect(decodeState(serf.localState(false))).toMatchObject({ memberTime: 62 });
+	});
+
+	it('keeps the time of its join in its state, so that a push/pull does not supersede the leave', () => {
+		const { serf, broadcasts } = rig();
+		serf.remoteState(state({ memberTime: 7 }), true);
+		serf.leaving();
+		expect(broadcasts.map(({ body }) => decodeIntent(body).time)).toEqual([7, 8]);
+		expect(decodeState(serf.localState(false)).statusTimes).toEqual(new Map([['us', 7]]));
 	});
 
 	it('refutes a later leave intent about itself once', () => {

@@ -10,7 +10,7 @@ const INTENT_KEY = 'serf-intent';
 
 export class Intents {
 	readonly #node: SerfNode;
-	/** Lamport time of our last intent; 0 = none yet. Intents about this node with this time or an earlier one are outdated. */
+	/** Lamport time of our last join intent; 0 = none yet. Intents about this node with this time or an earlier one are outdated. */
 	statusTime = 0;
 	/** Whether our last join intent was repeated. */
 	#isRepeated = false;
@@ -78,8 +78,8 @@ export class Intents {
 	leaving(): void {
 		this.#isLeaving = true;
 		const { clocks, host, self } = this.#node;
-		this.statusTime = clocks.members.take();
-		host.broadcast(encodeLeave({ time: this.statusTime, node: self.name }), INTENT_KEY);
+		// The status time stays: Serf reads it from a push/pull as a join, and would ignore a leave with the same time.
+		host.broadcast(encodeLeave({ time: clocks.members.take(), node: self.name }), INTENT_KEY);
 	}
 
 	/** This node has removed a dead member. Serf agents show it as failed until they receive a leave intent for it. */
