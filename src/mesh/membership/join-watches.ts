@@ -1,7 +1,7 @@
 // Connects the parts that track whether a node has found its cluster, and whether the cluster accepts and reaches it.
 
 import { parsePeer } from '../../discovery/index.ts';
-import type { StatusSource } from '../../status/index.ts';
+import { label, listText, type StatusSource } from '../../status/index.ts';
 import type { Address, Command, Memberlist } from '../../swim/index.ts';
 import type { LinkSecurity } from '../../wire/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
@@ -82,8 +82,17 @@ export function joinWatches(parts: JoinWatchParts): JoinWatches {
 		reachability.noteContact(answer);
 	};
 	machine.onPing = (from, isNamed) => reachability.notePing(from, isNamed);
+	machine.onTcpBlocked = (members) => scope.warn('MESH_TCP_BLOCKED', blockedTcpText(members, status));
 	machine.onPeerState = (peer, isListed) => listing.noteState(peer, isListed);
 	return { readiness, isolation, reachability, listing };
+}
+
+function blockedTcpText(members: readonly string[], { config }: StatusSource): string {
+	const problem = `this node reaches ${listText(members.map((name) => label(name)))} on UDP, but not on TCP`;
+	const cost = `a crash is detected only after the suspicion timeout of ${config.suspicionTimeoutMs} ms instead of at once, and messages are slower`;
+	const advice =
+		'allow TCP on the gossip port, or set streams: false (for an agent, LONGBOW_GOSSIP_STREAMS=false) if UDP alone is intended';
+	return `${problem}, so ${cost}; ${advice}. See docs/tuning.md#without-tcp`;
 }
 
 /** A first node often has its own address among the seeds, because all nodes have the same configuration. */

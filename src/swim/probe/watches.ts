@@ -7,6 +7,7 @@ import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';
 import { Contact, type Slot } from '../state/member-table.ts';
 import type { Streams } from '../streams/streams.ts';
+import { BlockedTcp } from './blocked-tcp.ts';
 
 /** A connection is replaced at this age, because a NAT may silently drop it after four idle minutes. */
 const RENEW_MS = 180_000;
@@ -18,6 +19,8 @@ interface Watch {
 	readonly slot: Slot;
 	readonly target: Identity;
 	stream: StreamId | undefined;
+	/** How the member's host has responded to the connection. */
+	response: 'none' | 'accepted' | 'refused';
 	/** Whether the member has acknowledged the stream. */
 	isEstablished: boolean;
 	dialedAt: Instant;
@@ -30,11 +33,13 @@ export class Watches {
 	readonly #streams: Streams;
 	readonly #onClosed: (slot: Slot) => void;
 	readonly #watches = new Map<Slot, Watch>();
+	readonly #blockedTcp: BlockedTcp;
 
 	constructor(context: Context, streams: Streams, onClosed: (slot: Slot) => void) {
 		this.#context = context;
 		this.#streams = streams;
 		this.#onClosed = onClosed;
+		this.#blockedTcp = new BlockedTcp(context, streams.watchers);
 	}
 
 	/** Opens and closes connections, so that those of these members that have a process id are watched. */
@@ -52,12 +57,19 @@ export class Watches {
 			else if (watch.stream === undefined && now >= watch.dialedAt + RETRY_MS * 2 ** watch.attempts)
 				this.#open(slot, watch.attempts + 1);
 		}
+		this.#blockedTcp.check(slots);
 	}
 
 	/** Returns whether the input belongs to an established watch. */
-	input({ type, stream }: StreamInput): boolean {
+	input(input: StreamInput): boolean {
+		const { type, stream } = input;
 		for (const watch of this.#watches.values()) {
-			if (watch.stream !== stream || !watch.isEstablished) continue;
+			if (watch.stream !== stream) continue;
+			if (!watch.isEstablished) {
+				if (type === 'connected') watch.response = 'accepted';
+				else if (input.type === 'fail' && input.refused) watch.response = 'refused';
+				return false;
+			}
 			if (type !== 'fail') this.#close(watch);
 			watch.stream = undefined;
 			if (this.#context.now - watch.dialedAt >= STABLE_MS) watch.attempts = 0;
@@ -72,13 +84,23 @@ export class Watches {
 		const { table, now } = this.#context;
 		const target = table.identity(slot);
 		const incarnation = table.payloadIncarnation[slot]!;
-		const watch: Watch = { slot, target, stream: undefined, isEstablished: false, dialedAt: now, attempts };
+		const watch: Watch = {
+			slot,
+			target,
+			stream: undefined,
+			response: 'none',
+			isEstablished: false,
+			dialedAt: now,
+			attempts,
+		};
 		this.#watches.set(slot, watch);
 		watch.stream = this.#streams.watch(target, (failure) => {
 			watch.isEstablished = failure === undefined;
 			if (watch.isEstablished) table.markListener(slot, target, incarnation);
 			else watch.stream = undefined;
 			if (this.#watches.get(slot) !== watch) this.#close(watch);
+			else if (watch.isEstablished || watch.response === 'accepted') this.#blockedTcp.connected(slot);
+			else this.#blockedTcp.failed(slot, watch.response === 'refused');
 		});
 		if (watch.stream !== undefined) table.contact[slot]! |= Contact.dialed;
 	}

@@ -17,6 +17,10 @@ export class HeldStreams {
 		this.#context = context;
 	}
 
+	get size(): number {
+		return this.#streams.size;
+	}
+
 	hold(stream: StreamId, ack: Uint8Array): void {
 		const { outbox, counters } = this.#context;
 		counters.streamBytesSent += ack.length;
