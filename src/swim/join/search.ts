@@ -4,6 +4,7 @@ import type { Address } from '../address.ts';
 import type { Instant } from '../member.ts';
 import type { Target } from '../state/address-book.ts';
 import type { Context } from '../state/context.ts';
+import { NO_SLOT } from '../state/member-table.ts';
 
 export interface Contacts {
 	/** Whether the address may be contacted, and no attempt to contact it is in progress. */
@@ -29,6 +30,7 @@ export class Search {
 	#remembered: Target[] = [];
 	#retryMs = ALONE_RETRY_MS;
 	#retryAt: Instant = 0;
+	#startedAt: Instant = 0;
 
 	constructor(context: Context, contacts: Contacts) {
 		this.#context = context;
@@ -51,7 +53,14 @@ export class Search {
 
 	start(remembered: Target[]): void {
 		this.#remembered = remembered;
+		this.#startedAt = this.#context.now;
 		this.#retryAt = this.#context.now;
+	}
+
+	/** Whether the tombstone of a former member has expired. A member of the previous run counts as dead since the start. */
+	isExpired({ nameBytes }: Target): boolean {
+		const { table, now, config } = this.#context;
+		return now - this.#startedAt >= config.tombstoneMs && table.findName(nameBytes) === NO_SLOT;
 	}
 
 	/** Called when there are new seeds. Returns whether a round is due now. */
@@ -76,8 +85,8 @@ export class Search {
 		const count = Math.max(MIN_FORMER_PER_ROUND, ADDRESSES_PER_ROUND - this.#trySeeds());
 		if (book.ports && this.isAlone) this.#tryPorts({ host: selfIdentity.address.host, port: book.ports.first });
 		const isFirstPass = this.#remembered.length > 0;
-		const { isIdle } = this.#contacts;
-		const former = isFirstPass ? this.#remembered.splice(0, count) : book.pickFormer(count, random, isIdle);
+		const isWanted = (target: Target): boolean => this.#contacts.isIdle(target) && !this.isExpired(target);
+		const former = isFirstPass ? this.#remembered.splice(0, count) : book.pickFormer(count, random, isWanted);
 		for (const member of former) this.#contacts.contact(member);
 		this.#retryAt = now + this.#retryMs;
 		// No backoff during the first pass, because readiness waits for its end.

@@ -33,7 +33,12 @@ export class Rotation {
 	}
 
 	isOurs(intervalMs: number): boolean {
-		return this.current(intervalMs) % this.#context.table.live === this.#rank();
+		return this.selectsUs(this.current(intervalMs));
+	}
+
+	/** Consecutive numbers select each live member in turn. */
+	selectsUs(number: number): boolean {
+		return number % this.#context.table.live === this.#rank();
 	}
 
 	/**

@@ -77,7 +77,7 @@ groups:
           severity: warning
         annotations:
           summary: Packets with another label or key arrive.
-          description: "Another cluster reaches {{ $labels.instance }}, or a member has the wrong label or key. Nothing was merged. longbow-mesh doctor --only label shows the source."
+          description: "Another cluster reaches {{ $labels.instance }}, or a member has the wrong label or key. If this address belonged to a member of that cluster that died, the alert ends with its tombstone, after an hour by default. Nothing was merged. longbow-mesh doctor --only label shows the source."
       - alert: LongbowDiscoveryFails
         expr: sum by (namespace, job, instance, provider) (increase(gossip_discovery_errors_total[10m])) > 3
         for: 10m
