@@ -110,6 +110,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		const check = checkOf(await examine(hosts[0], '--only', 'tcp'), 'tcp');
 		expect(check).toMatchObject({ result: 'warn', text: '0 of 3 answer on TCP 7946; UDP works' });
 		expect(check.why).toContain('Serf and memberlist members need it');
+		expect(check.why).toContain('a crash is detected only after the suspicion timeout');
 	});
 
 	it('reports that packets over 1,300 bytes are dropped', async () => {

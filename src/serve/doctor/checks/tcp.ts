@@ -34,7 +34,7 @@ export async function checkTcp(context: DoctorContext): Promise<Finding> {
 		});
 	}
 	return warn(text, {
-		why: 'longbow-mesh members work without TCP. Serf and memberlist members need it for their full state sync.',
+		why: 'Without TCP, a crash is detected only after the suspicion timeout instead of at once, and messages are slower. Serf and memberlist members need it for their full state sync.',
 		try: [
 			[
 				`allow ${where} as well; or, without Serf and memberlist members, set `,
