@@ -66,7 +66,8 @@ describe('why, with process faults', () => {
 	});
 
 	it('blames this node when it receives no packets', () => {
-		const rig = bench(8);
+		// In a larger cluster, a roll call would withhold the suspicions.
+		const rig = bench(6);
 		rig.world.passes = (_, to) => to !== 'n0';
 		const suspects = (): number => rig.hosts[0]!.machine.members().filter(({ state }) => state === 'suspect').length;
 		rig.world.until(() => suspects() >= 4, 60_000, 'accusations');

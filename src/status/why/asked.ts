@@ -78,7 +78,8 @@ function asOf(source: StatusSource, instant: Instant): StatusSource {
 		const state = by(recorded).findLast(isState)?.to ?? later?.from ?? known?.state;
 		const snapshot = lastSnapshot(by(recorded)) ?? known ?? later?.member;
 		if (!snapshot || state === undefined || state === 'none') return undefined;
-		return { ...snapshot, state, degraded: undefined, seenAt: Math.min(known?.seenAt ?? snapshot.seenAt, instant) };
+		const seenAt = Math.min(known?.seenAt ?? snapshot.seenAt, instant);
+		return { ...snapshot, state, degraded: undefined, silent: undefined, seenAt };
 	};
 	const health = source.evidence.own.filter((event) => event.type === 'health');
 	return {

@@ -5,6 +5,7 @@ import { addressTaken, forgotten, left, moved, nameConflict, rejectedPackets, re
 import { conclusion, inspect, type Likely, type Rule } from './causes/likely.ts';
 import { degraded, mtu, outage, path, slowAcks, udpBlocked, zone } from './causes/network.ts';
 import { accuserItself, busyObserver, flapping, hostAnswers, nothing, process, refuted } from './causes/process.ts';
+import { diedBeforeTheRest, silent, silentForAWhile } from './causes/silence.ts';
 import type { Episode } from './episode.ts';
 
 const RULES: readonly Rule[] = [
@@ -13,13 +14,16 @@ const RULES: readonly Rule[] = [
 	nameConflict,
 	addressTaken,
 	rejectedPackets,
+	silent,
 	degraded,
 	restarted,
 	moved,
 	udpBlocked,
 	zone,
+	silentForAWhile,
 	outage,
 	hostAnswers,
+	diedBeforeTheRest,
 	busyObserver,
 	flapping,
 	accuserItself,

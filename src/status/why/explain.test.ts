@@ -43,6 +43,10 @@ describe('explainWhy', () => {
 			{ code: 'not-refuted', suspectedAt: 1_000, confirmedBy: ['a'] },
 			'not refuted in 5.0s, not confirmed by other members',
 		],
+		[
+			{ code: 'not-refuted', suspectedAt: 1_000, confirmedBy: ['a'], silent: true },
+			'silent for 5.0s together with most members; dead only in the view of this node',
+		],
 		[{ code: 'refuted' }, 'it refuted'],
 		[{ code: 'returned' }, 'it came back'],
 		[{ code: 'left' }, 'it left gracefully'],

@@ -5,7 +5,7 @@ import { durationText, rttText } from '../format/duration.ts';
 import { plural } from '../format/units.ts';
 import { MEASURED_OWNERS } from '../live/live-limits.ts';
 import type { StatusSource } from '../source.ts';
-import { addressAt, type Episode, type ProbeEvent, type StateEvent } from './episode.ts';
+import { addressAt, type Episode, type ProbeEvent, rollCallAt, type StateEvent } from './episode.ts';
 import { accuserOf, explainWhy, noAckText, streamText } from './explain.ts';
 
 /** The type of a timeline entry. */
@@ -127,7 +127,7 @@ function entryOf(
 	const { at } = event;
 	switch (event.type) {
 		case 'state':
-			return [stateEntry(event, events, source)];
+			return [...rollCallEntry(event), stateEntry(event, events, source)];
 		case 'confirmed': {
 			const waits = event.deadAt - suspectedAt(event, events);
 			const usual = source.config.suspicionTimeoutMs === Math.round(waits) ? ', as configured' : '';
@@ -162,6 +162,12 @@ function entryOf(
 	return event satisfies never;
 }
 
+function rollCallEntry(event: StateEvent): TimelineEntry[] {
+	const at = rollCallAt(event);
+	if (at === undefined) return [];
+	return [{ at, kind: 'probe', title: 'roll call', text: 'pinged all members; no ack from it and most others' }];
+}
+
 function stateEntry(event: StateEvent, events: readonly MeshEvent[], source: StatusSource): TimelineEntry {
 	const { at, to, member, why } = event;
 	const incarnation = `incarnation ${member.incarnation}`;
@@ -192,14 +198,20 @@ function stateEntry(event: StateEvent, events: readonly MeshEvent[], source: Sta
 	return to satisfies never;
 }
 
-/** Start of the suspicion that the event belongs to. */
+/** Start of the suspicion or silence that the event belongs to. */
 function suspectedAt(event: MeshEvent, events: readonly MeshEvent[]): Instant {
 	const before = events.slice(0, events.indexOf(event));
-	return before.findLast((each) => each.type === 'state' && each.to === 'suspect')?.at ?? event.at;
+	const first = before.findLast(
+		(each) =>
+			each.type === 'state' && (each.to === 'suspect' || (each.from === 'alive' && rollCallAt(each) !== undefined)),
+	);
+	return first ? (rollCallAt(first) ?? first.at) : event.at;
 }
 
-/** For a suspect: the current state and the expected death. */
+/** The current state of a silent member or a suspect, and the expected death of a suspect. */
 function outlook({ state, member }: Episode, source: StatusSource): TimelineEntry[] {
+	if (state === 'alive' && member.silent)
+		return [{ at: source.now(), kind: 'now', title: 'now', text: 'silent: no ack to the pings of a roll call' }];
 	const deadAt = source.deadAt(member.name);
 	if (state !== 'suspect' || deadAt === undefined) return [];
 	const { ring } = source;

@@ -97,7 +97,7 @@ export const nameConflict: Rule = (episode, source) => {
 const ownName: NextStep = settingStep({ setting: 'name' }, 'set a unique name for each process');
 
 export const addressTaken: Rule = ({ state, member }, source) => {
-	if (state === 'alive') return undefined;
+	if (state === 'alive' && !member.silent) return undefined;
 	const other = source.members.find((each) => isLive(each) && sameAddress(each.address, member.address));
 	if (!other || other.name === member.name) return undefined;
 	const text = `Another process now has its address ${formatAddress(member.address)}: ${other.name}.`;
@@ -154,7 +154,7 @@ const REJECTION_CAUSES: Partial<Record<RejectCode, RejectionCause>> = {
 
 /** Packets from the member arrive, but this node rejects them. */
 export const rejectedPackets: Rule = ({ state, member, recorded }, source) => {
-	if (state === 'alive') return undefined;
+	if (state === 'alive' && !member.silent) return undefined;
 	const { host, port } = member.address;
 	// Connections come from any port, so the port is compared only if several members share the host.
 	const isShared = source.members.some(({ address }) => address.host === host && address.port !== port);

@@ -87,7 +87,7 @@ function neededIndirectProbe(name: string, source: StatusSource): boolean {
 }
 
 /** Failures within this many periods are assumed to have a common cause. */
-const TOGETHER_PERIODS = 20;
+export const TOGETHER_PERIODS = 20;
 /** A shorter absence indicates packet loss, because a refutation alone takes several periods. */
 const AWAY_PERIODS = 10;
 

@@ -1,6 +1,13 @@
 // Causes in a process: that of the member, or that of the member that suspects it.
 
-import { DISTANCE_MAX, hasFixedTimeouts, type Instant, type Member, suspicionMinMs } from '../../../swim/index.ts';
+import {
+	DISTANCE_MAX,
+	hasFixedTimeouts,
+	type Instant,
+	type Member,
+	type MeshEvent,
+	suspicionMinMs,
+} from '../../../swim/index.ts';
 import { shellWord } from '../../format/command-line.ts';
 import { durationText, rttText } from '../../format/duration.ts';
 import type { StatusSource } from '../../source.ts';
@@ -78,6 +85,7 @@ export const accuserItself: Rule = ({ suspected, accusers, nackers, ackers }, so
 	const own = accuser === source.config.name;
 	const signs = own ? localSymptoms(suspected.at, source) : [];
 	if (accused >= MANY_ACCUSED) signs.push(`it suspected ${accused} members within a minute`);
+	else if (own) signs.push(...unansweredProbes(suspected.at, source));
 	if (signs.length === 0 || (own && ackers.length > 0 && accused < MANY_ACCUSED)) return undefined;
 	const who = own ? `this node (${accuser})` : accuser;
 	const next = own
@@ -96,6 +104,17 @@ function accusedBy(accuser: string, at: Instant, source: StatusSource): number {
 	const [own, others] = [new Set<string>(), new Set<string>()];
 	for (const { by, member } of near) (by === accuser ? own : others).add(member);
 	return [...own].filter((member) => !others.has(member)).length;
+}
+
+/** A node that nobody answers soon withholds its suspicions (X36: roll calls), but its probes still fail. */
+function unansweredProbes(at: Instant, { members, evidence }: StatusSource): string[] {
+	const isUnanswered = (event: MeshEvent): boolean =>
+		event.type === 'probe' &&
+		event.answer === 'none' &&
+		event.helpers.every(({ answer }) => answer === undefined) &&
+		Math.abs(event.at - at) <= ACCUSING_MS;
+	const count = members.filter(({ name }) => evidence.about(name).some(isUnanswered)).length;
+	return count < MANY_ACCUSED ? [] : [`its probes of ${count} members got no answer, not even from a helper`];
 }
 
 /** Signs that this node itself had a problem before it suspected the member, apart from the failed probe. */

@@ -6,6 +6,7 @@ import { plural } from '../../format/units.ts';
 import { healthWord } from '../../json/health.ts';
 import type { StatusSource } from '../../source.ts';
 import { type NextStep, recentSince, SLOW_PART, settingStep } from './likely.ts';
+import { silenceAround } from './silence.ts';
 
 /** Stable codes for the causes that `why` can report about the local node. */
 export const SELF_CODES = ['self', 'self-overloaded', 'self-name-lost', 'self-name-shared', 'self-doubts'] as const;
@@ -21,6 +22,7 @@ export interface AboutSelf {
 export function aboutSelf(source: StatusSource): AboutSelf {
 	const about = displaced(source) ??
 		nameShared(source) ??
+		manySilent(source) ??
 		overloaded(source) ??
 		degraded(source) ??
 		poorHealth(source) ?? { code: 'self', text: '', next: [] };
@@ -55,6 +57,11 @@ function nameShared(source: StatusSource): AboutSelf | undefined {
 		text: `Another process at ${formatAddress(kept.claimed)} has its name too. This node keeps the name, and the other one is not a member.`,
 		next: [settingStep({ setting: 'name' }, 'a unique name for each process')],
 	};
+}
+
+function manySilent(source: StatusSource): AboutSelf | undefined {
+	const silence = silenceAround(source);
+	return silence && { ...silence, code: 'self-doubts' };
 }
 
 /** The durations of the stalls for which this node counts as overloaded. */
