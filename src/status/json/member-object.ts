@@ -24,6 +24,8 @@ export interface MemberObject {
 	readonly SuspectAt: string | null;
 	/** Present while it loses far more packets than the other members, so that routing prefers those. */
 	readonly Degraded?: true;
+	/** Present while it and many others do not answer this node, so that routing avoids it. */
+	readonly Silent?: true;
 }
 
 /** Creates the object of a member. */
@@ -33,6 +35,7 @@ export function memberObject(source: StatusSource, member: Member): MemberObject
 		LastSeen: lastSeen(source, member),
 		SuspectAt: member.state === 'suspect' ? rfc3339(source.wallMs(member.changedAt)) : null,
 		...(member.degraded && { Degraded: true }),
+		...(member.silent && { Silent: true }),
 	};
 }
 

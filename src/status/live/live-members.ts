@@ -174,6 +174,7 @@ function sameGossipedFields(a: Member, b: Member): boolean {
 		a.changedAt === b.changedAt &&
 		a.own === b.own &&
 		a.degraded === b.degraded &&
+		a.silent === b.silent &&
 		a.protocol[2] === b.protocol[2] &&
 		a.address.port === b.address.port &&
 		a.address.host === b.address.host &&

@@ -193,7 +193,8 @@ export function liveMember(source: StatusSource, member: Member, share: number):
 		seenAt,
 		probes,
 	};
-	return member.degraded ? { ...live, Degraded: true } : live;
+	if (!member.degraded && !member.silent) return live;
+	return { ...live, ...(member.degraded && { Degraded: true }), ...(member.silent && { Silent: true }) };
 }
 
 /** The member fields that a probe updates. */

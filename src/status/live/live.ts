@@ -248,6 +248,8 @@ export interface LiveMember {
 	readonly path: 'udp' | 'stream';
 	/** Present while it loses far more packets than the other members, so that routing prefers those. */
 	readonly Degraded?: true;
+	/** Present while it and many others do not answer this node, so that routing avoids it. */
+	readonly Silent?: true;
 	/** Share of the ring, 0 to 1; 0 when it owns nothing. */
 	readonly share: number;
 	/** Its last probes by this node, oldest first, at most LIVE_LIMITS.probes; see probe-mark.ts. */

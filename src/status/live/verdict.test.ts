@@ -37,6 +37,18 @@ const TABLE: readonly (readonly [
 		'api loses many packets, so requests are routed to other members.',
 	],
 	[
+		'not-alive',
+		liveSnapshot([...alive(2), ...['a', 'b', 'c', 'd'].map((name) => liveMember(name, { Silent: true }))]),
+		'4 of 6 are silent.',
+		'Many stopped answering at once. Their hosts are gone, or this node is cut off.',
+	],
+	[
+		'not-alive',
+		liveSnapshot([...alive(2), dead('a', 1_000), liveMember('b', { Silent: true })]),
+		'1 of 4 is silent.',
+		'Many stopped answering at once. Their hosts are gone, or this node is cut off.',
+	],
+	[
 		'well',
 		liveSnapshot(alive(24), { mesh: { changedAt: OLD } }),
 		'All 24 members are alive.',

@@ -52,6 +52,7 @@ const RULES: readonly Rule[] = [
 	split,
 	starting,
 	alone,
+	silent,
 	notAlive,
 	checkFails,
 	degraded,
@@ -133,6 +134,16 @@ function alone(snapshot: LiveSnapshot, _context: VerdictContext): Verdict | unde
 	}
 	const line = [`This node is alone. Discovery found ${plural(found, 'address', 'addresses')}.`];
 	return { kind: 'alone', line, detail: [problem ? `${problem} ` : 'No peer has responded yet. '] };
+}
+
+function silent({ members }: LiveSnapshot): Verdict | undefined {
+	const count = members.filter(({ Silent }) => Silent).length;
+	if (count === 0) return undefined;
+	return {
+		kind: 'not-alive',
+		line: [suspect(count, `of ${countText(members.length)} ${count === 1 ? 'is' : 'are'} silent`), '.'],
+		detail: ['Many stopped answering at once. Their hosts are gone, or this node is cut off.'],
+	};
 }
 
 function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | undefined {
