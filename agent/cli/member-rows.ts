@@ -95,12 +95,12 @@ function wideColumns(now: number): Column<MemberRow>[] {
 
 const STATE_COLUMN: Column<MemberRow> = {
 	title: 'STATE',
-	text: ({ state, member }) => `${GLYPHS[state]} ${state}${degradedText(member)}`,
-	painted: ({ state, member }, terminal) => terminal.state(state) + degradedText(member),
+	text: ({ state, member }) => `${GLYPHS[state]} ${state}${marksText(member)}`,
+	painted: ({ state, member }, terminal) => terminal.state(state) + marksText(member),
 };
 
-function degradedText({ Degraded }: MemberObject): string {
-	return Degraded ? ', degraded' : '';
+function marksText({ Degraded, Silent }: MemberObject): string {
+	return `${Degraded ? ', degraded' : ''}${Silent ? ', silent' : ''}`;
 }
 
 /** `0s`, `41s`, `2m30s`: whole seconds, for a column. */

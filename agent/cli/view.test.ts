@@ -137,3 +137,13 @@ it('shows a degraded member in the state column', () => {
 	const lines = tableLines(columnsOf(QUERY), select(view, QUERY), captured().terminal);
 	expect(lines.map((line) => line.includes('alive, degraded'))).toEqual([false, true, false]);
 });
+
+it('marks silent members in the state column and in JSON, and counts them in the summary', () => {
+	const silent = [member('a', 0), member('c', 1)].map((each) => ({ ...each, Silent: true }) as const);
+	const view = { ...VIEW, members: [...silent, member('b', 0)] };
+	const rows = select(view, QUERY);
+	const lines = tableLines(columnsOf(QUERY), rows, captured().terminal, { header: false });
+	expect(lines.map((line) => /\w+, silent/.exec(line)?.[0])).toEqual(['suspect, silent', 'alive, silent', undefined]);
+	expect(summary(view)).toMatch(/^3 members: 2 alive, 1 suspect; 2 are silent\. /);
+	expect(jsonDocument(view, rows)).toMatchObject({ members: [{ Silent: true }, { Silent: true }, { ID: 'b' }] });
+});

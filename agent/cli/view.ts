@@ -81,7 +81,9 @@ export function columnsOf(query: ViewQuery): Column<MemberRow>[] {
 
 /** `24 members: 22 alive, 1 suspect, 1 dead. Seen from longbow-07; 22 of 22 views agree.` */
 export function summary({ members, self, views }: AgentView): string {
-	const count = `${plural(members.length, 'member')}: ${stateCounts(members)}`;
+	const silent = members.filter(({ Silent }) => Silent).length;
+	const marks = silent > 0 ? `; ${plural(silent, 'is silent', 'are silent')}` : '';
+	const count = `${plural(members.length, 'member')}: ${stateCounts(members)}${marks}`;
 	return `${count}. Seen from ${printable(self)}; ${views.agree} of ${plural(views.of, 'view agrees', 'views agree')}.`;
 }
 
