@@ -1336,6 +1336,10 @@ components:
           type: boolean
           enum: [ true ]
           description: Present while it loses far more packets than the other members, so that routing prefers those.
+        Silent:
+          type: boolean
+          enum: [ true ]
+          description: Present while it and many others do not answer this node, so that routing avoids it.
         share: { type: number, description: "Share of the ring, 0 to 1; 0 when it owns nothing." }
         probes:
           type: string
@@ -1769,6 +1773,10 @@ components:
           type: boolean
           enum: [ true ]
           description: Present while it loses far more packets than the other members, so that routing prefers those.
+        Silent:
+          type: boolean
+          enum: [ true ]
+          description: Present while it and many others do not answer this node, so that routing avoids it.
         rttMs:
           anyOf: [ { type: "null" }, { type: number } ]
           description: Round-trip time of its last direct ack; `null` before the first.
@@ -1802,6 +1810,10 @@ components:
           type: boolean
           enum: [ true ]
           description: Present while it loses far more packets than the other members, so that routing prefers those.
+        Silent:
+          type: boolean
+          enum: [ true ]
+          description: Present while it and many others do not answer this node, so that routing avoids it.
     MemberState: { type: string, enum: [ alive, dead, left, suspect ] }
     MemberView:
       type: object

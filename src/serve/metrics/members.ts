@@ -30,6 +30,13 @@ export const MEMBER_METRICS: readonly Metric[] = [
 		read: ({ status }) => one(status.members.filter(({ degraded }) => degraded).length),
 	},
 	{
+		name: 'gossip_silent_members',
+		type: 'gauge',
+		help: 'Alive and suspect members that routing avoids because they and many others do not answer this node. Their hosts are gone, or this node is cut off.',
+		labels: [],
+		read: ({ status }) => one(status.members.filter(({ silent }) => silent).length),
+	},
+	{
 		name: 'gossip_members_by_path',
 		type: 'gauge',
 		help: 'Other alive and suspect members by how this node reaches them: udp, or stream (TCP) if UDP packets do not arrive.',
