@@ -125,9 +125,10 @@ export class Recorder {
 
 	#entryOf(member: Member): MemberEntry {
 		const { machine } = this.#options;
-		const { name } = member;
+		// The marks are named even if they are absent, so that `isSameEntry` notices their end.
+		const { name, degraded, silent } = member;
 		const path = machine.path(name) === 'stream' ? 'stream' : undefined;
-		return { ...member, degraded: member.degraded, rttMs: machine.rttMs(name), deadAt: machine.deadAt(name), path };
+		return { ...member, degraded, silent, rttMs: machine.rttMs(name), deadAt: machine.deadAt(name), path };
 	}
 
 	#status(at: Instant, recorded?: RecordedNode): Status {
