@@ -12,6 +12,8 @@ export interface FieldMember {
 	readonly self: boolean;
 	/** Whether it is alive, but reports heavy packet loss. */
 	readonly degraded?: boolean;
+	/** Whether it is alive, but has missed a roll call. */
+	readonly silent?: boolean;
 	/** The last direct round trip; `null` before the first. */
 	readonly rttMs: number | null;
 	/** Fraction of the ring's keys, 0 to 1; `null` if the member owns none. */

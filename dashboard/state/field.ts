@@ -62,6 +62,7 @@ function fieldMember(member: LiveMember, self: string, { now, probes }: FieldVie
 		state: STATE_NAMES[Status]!,
 		self: ID === self,
 		degraded: member.Degraded === true && Status === 0,
+		silent: member.Silent === true && Status === 0,
 		rttMs: member.rttMs,
 		share: share > 0 ? share : null,
 		leftMs: deadAt === null ? null : Math.max(0, deadAt - now),
@@ -90,19 +91,21 @@ export function memberText(member: LiveMember, self: string, { now, stale }: Pic
 	return [member.ID, stateText(member), ...factOf(member, self, now, stale)].join(', ');
 }
 
-/** *suspect*, or *alive, degraded*. */
-export function stateText({ Status, Degraded }: LiveMember): string {
-	return `${STATE_NAMES[Status]}${Degraded ? ', degraded' : ''}`;
+/** *suspect*, *alive, degraded* or *alive, silent*. */
+export function stateText({ Status, Degraded, Silent }: LiveMember): string {
+	return `${STATE_NAMES[Status]}${Degraded ? ', degraded' : ''}${Silent ? ', silent' : ''}`;
 }
 
-function factOf({ ID, Status, since, deadAt, rttMs }: LiveMember, self: string, now: number, stale: boolean): string[] {
+function factOf(member: LiveMember, self: string, now: number, stale: boolean): string[] {
+	const { ID, Status, Silent, since, deadAt, rttMs } = member;
 	if (ID === self) return ['this node'];
 	if (Status === 1) return stale || deadAt === null ? ['time left not known'] : [`${leftText(deadAt - now)} left`];
 	if (Status > 1) return stale ? [] : [agoText(wholeSecond(now) - since)];
+	if (Silent) return [];
 	return [rttMs === null ? 'no answer yet' : msText(rttMs)];
 }
 
-/** Formats the last RTT of an alive member. Others get a dash, because their RTT is outdated. */
-export function tripText({ Status, rttMs }: LiveMember): string {
-	return Status !== 0 || rttMs === null ? '–' : msText(rttMs);
+/** Formats the last RTT of a member that answers. Others get a dash, because their RTT is outdated. */
+export function tripText({ Status, Silent, rttMs }: LiveMember): string {
+	return Status !== 0 || Silent || rttMs === null ? '–' : msText(rttMs);
 }
