@@ -34,6 +34,7 @@ function simulated(line: string, seconds: number, more: Partial<Section>): Secti
 export const SECTIONS: readonly Section[] = [
 	bench('detection', 100, { smoke: '--runs 1', hasBaseline: true }),
 	bench('busy', 130, { smoke: '--seconds 1 --limit 1 --only one.300' }),
+	bench('mass-loss real', 90, { name: 'mass-loss-real', smoke: '--smoke' }),
 	bench('one-node --starts 7 --minutes 0.5 --members 20', 75, {
 		smoke: '--starts 1 --minutes 0 --members 4',
 		columns: ['what', 'ready ms', 'idle CPU %', 'memory MB'],
@@ -87,6 +88,8 @@ export const SECTIONS: readonly Section[] = [
 		smoke: '--minutes 0.1 --runs 1',
 		columns: ['network', 'members', 'false suspicions per hour', 'kill to avoided, ms', 'kill to dead, ms'],
 	}),
+	simulated('mass-loss sizes', 70, { name: 'mass-loss-sizes', smoke: '--smoke' }),
+	simulated('mass-loss minority', 30, { name: 'mass-loss-minority', smoke: '--smoke' }),
 	simulated('lifeguard', 40, {
 		args: ['lifeguard', '--variants', 'all on,plain', '--for', '32768'],
 		smoke: '--stalled 1 --for 128',

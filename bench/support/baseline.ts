@@ -8,17 +8,27 @@ import { scratchDirectory } from '../../test/support/peers/contender.ts';
 /** Returns the path of the bundled `program`. It is removed on exit. */
 export async function buildBaseline(program: string, commit: string): Promise<string> {
 	const tree = scratchDirectory();
-	const [archive, outfile] = [join(tree, 'src.tar'), join(tree, 'baseline.mjs')];
+	const archive = join(tree, 'src.tar');
 	execFileSync('git', ['archive', '--output', archive, commit, 'src', 'package.json']);
 	execFileSync('tar', ['-xf', archive, '-C', tree]);
 	for (const directory of ['bench', 'test/support'])
 		cpSync(directory, join(tree, directory), { recursive: true, filter: (path) => !path.endsWith('node_modules') });
-	symlinkSync(resolve('node_modules'), join(tree, 'node_modules'));
+	return bundle(join(tree, program), tree);
+}
+
+/** Like `buildBaseline`, but with the library of the working tree. */
+export function buildCurrent(program: string): Promise<string> {
+	return bundle(resolve(program), scratchDirectory());
+}
+
+async function bundle(source: string, directory: string): Promise<string> {
+	const outfile = join(directory, 'program.mjs');
+	symlinkSync(resolve('node_modules'), join(directory, 'node_modules'));
 	// Imported here, because the measured child processes load this file too.
 	const { build } = await import('esbuild');
 	// The options of scripts/run-ts.mjs.
 	await build({
-		entryPoints: [join(tree, program)],
+		entryPoints: [source],
 		outfile,
 		bundle: true,
 		packages: 'external',
