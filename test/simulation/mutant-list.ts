@@ -78,7 +78,7 @@ export const MUTANTS: readonly Mutant[] = [
 	{
 		name: 'former members are never contacted again',
 		by: 'convergence',
-		edits: [['if (!this.#rotation.isOurs(this.#turnMs)) return;', 'return;']],
+		edits: [['&& this.#rotation.isOurs(this.#turnMs)) this.#contactRecent();', '&& false) this.#contactRecent();']],
 		run: {
 			durationMs: 90_000,
 			weather: { ...WEATHERS.calm, nodes: 8 },
