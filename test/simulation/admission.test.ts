@@ -31,7 +31,8 @@ describe('suspicions are accepted only from alive members', () => {
 	it.each([1, 2, 3])(
 		'a member that can send but not receive removes no other member from any ring (seed %i)',
 		(seed) => {
-			const { world, hosts } = complete(12, { seed });
+			// In a larger cluster, a roll call would stop its accusations before the others suspect it.
+			const { world, hosts } = complete(6, { seed });
 			const deaf = hosts[5]!;
 			const others = hosts.filter((host) => host !== deaf);
 			world.passes = (_, to) => to !== deaf.name;

@@ -156,7 +156,8 @@ describe('Lifeguard §IV-A: local health', () => {
 	});
 
 	it('missing nacks worsen local health and lengthen the probe interval', () => {
-		const { world, hosts } = settled(8);
+		// In a larger cluster, a roll call would leave it without helpers.
+		const { world, hosts } = settled(6);
 		const deaf = hosts[2]!;
 		world.passes = (_, to) => to !== deaf.name;
 		world.recording = true;

@@ -77,7 +77,8 @@ const IS_ENABLED: Readonly<Record<PartName, (Cluster: ClusterClass) => boolean>>
 		return run.packets.some(({ types }) => types[0] === 'suspect' && types[1] === 'ping');
 	},
 	X4: (Cluster) => {
-		const { cluster, hosts } = acquainted(Cluster, 8);
+		// In a larger cluster, a roll call would stop its accusations.
+		const { cluster, hosts } = acquainted(Cluster, 6);
 		cluster.network.impose(dropIncoming('n1'));
 		cluster.run(4_000);
 		return hosts.some(({ machine }) => (machine.counters.rejected['accuser-not-alive'] ?? 0) > 0);
