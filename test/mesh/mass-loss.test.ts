@@ -1,0 +1,65 @@
+// What a service sees when most hosts go silent at once: routes, jobs and the warning.
+
+import { expect, it } from 'vitest';
+import { runCluster } from '../../src/testing/index.ts';
+import { startNodes } from '../support/simulated.ts';
+import { casesOfSuite } from '../support/slow.ts';
+
+const NAMES = Array.from({ length: 12 }, (_, i) => `n${i}`);
+const [SURVIVORS, LOST] = [NAMES.slice(0, 2), NAMES.slice(2)];
+const KEYS = Array.from({ length: 50 }, (_, i) => `key:${i}`);
+
+it('the survivors route around the silent members, warn once, and then run all jobs', async () => {
+	const warnings: string[] = [];
+	const onWarning = ({ node, code, message }: { node: string; code: string; message: string }): void => {
+		if (code === 'MESH_MEMBERS_SILENT') warnings.push(`${node}: ${message}`);
+	};
+	await runCluster({ onWarning }, async (cluster) => {
+		await startNodes(cluster, NAMES);
+		const runners = new Map<string, string>();
+		for (const mesh of cluster.nodes)
+			for (const key of KEYS.slice(0, 8)) mesh.own(key, () => void runners.set(key, mesh.name));
+		await cluster.sleep(5_000);
+		for (const name of LOST) cluster.vanish(name);
+
+		const isRouted = (key: string): boolean =>
+			cluster.nodes.every((mesh) => SURVIVORS.includes(mesh.route(key)[0]!.name));
+		await cluster.until(() => KEYS.every(isRouted), { timeoutMs: 4_000 });
+		expect(cluster.node('n0').members).toHaveLength(12);
+		await cluster.until(() => [...runners.values()].every((name) => SURVIVORS.includes(name)), { timeoutMs: 16_000 });
+	});
+	const text =
+		'10 of 12 members do not answer this node, so it routes no keys to them: their hosts are gone, or this node is the one that is cut off; check the network with longbow-mesh doctor';
+	expect(warnings.sort()).toEqual([`n0: ${text}`, `n1: ${text}`]);
+});
+
+it('a node whose link fails repeatedly warns only once', async () => {
+	const codes: string[] = [];
+	await runCluster({ onWarning: ({ code }) => codes.push(code) }, async (cluster) => {
+		await startNodes(cluster, NAMES.slice(0, 8));
+		for (let i = 0; i < 2; i++) {
+			await cluster.sleep(6_000);
+			const heal = cluster.partition('n0', NAMES.slice(1, 8));
+			await cluster.until(() => cluster.node('n0').members.some(({ silent }) => silent));
+			heal();
+		}
+	});
+	expect(codes).toEqual(['MESH_MEMBERS_SILENT']);
+});
+
+it.each(
+	casesOfSuite([
+		[300, NAMES],
+		[300, ['n0']],
+		[300, NAMES.slice(1)],
+	]),
+)('turns of %i ms in %j cause no mark', async (turnMs, busy) => {
+	const codes: string[] = [];
+	await runCluster({ onWarning: ({ code }) => codes.push(code) }, async (cluster) => {
+		await startNodes(cluster, NAMES);
+		await cluster.sleep(3_000);
+		for (const name of busy) cluster.busy(name, { turnMs });
+		await cluster.sleep(30_000);
+	});
+	expect(codes).not.toContain('MESH_MEMBERS_SILENT');
+});
