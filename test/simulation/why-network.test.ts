@@ -74,7 +74,7 @@ describe('why, with network faults', () => {
 		const rig = bench(8);
 		const side = (name: string): boolean => Number(name.slice(1)) < 4;
 		rig.world.passes = (from, to) => side(from) === side(to);
-		untilState(rig, 0, 5, 'dead');
+		for (const member of [4, 5, 6, 7]) untilState(rig, 0, member, 'dead');
 		for (const member of [4, 5, 6, 7]) {
 			const others = ['n4', 'n5', 'n6', 'n7'].filter((name) => name !== `n${member}`);
 			expect(rig.why(0, member).likely).toEqual({
