@@ -101,7 +101,7 @@ it('a push/pull that lists most members as dead makes them refute, and causes no
 	// Only the stream gets through, so that no packet can heal the views first.
 	const passes = world.passes;
 	world.passes = (from, to, isPacket) => !isPacket || passes(from, to, isPacket);
-	world.sim.ask(side[0]!.sim, { type: 'push-pull', to: node.address });
+	world.input(side[0]!, { type: 'push-pull', to: node.address });
 	world.run(100);
 	expect(others.filter(({ name }) => changesIn(node, 'suspect').includes(name))).toEqual([]);
 	expect(others.filter(({ machine }, i) => machine.self.incarnation === before[i])).toEqual([]);
