@@ -14,6 +14,16 @@ function rejection(at: number): Fault {
 	return { type: 'partition', at, forMs: 1_000, side: ['n5'], flapMs: 0, refuses: true };
 }
 
+/** The machines of all but `survivors` of ten hosts fail at once. */
+function massLoss(survivors: number): NonNullable<Mutant['run']> {
+	const lost = Array.from({ length: 10 - survivors }, (_, i) => hostName(survivors + i));
+	return {
+		durationMs: 6_000,
+		weather: { ...WEATHERS.calm, nodes: 10 },
+		history: lost.map((host) => ({ type: 'crash', at: 5_000, host, machine: true })),
+	};
+}
+
 export const PROBE_MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a stall goes unnoticed',
@@ -63,6 +73,20 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 			],
 		},
 		seeds: 20,
+	},
+	{
+		name: 'an answer to a roll call counts as two confirmations',
+		by: 'suspicion-terms',
+		edits: [['return suspicionTimeoutMs(1, 2, minMs, maxMs);', 'return minMs;']],
+		run: massLoss(2),
+		seeds: 3,
+	},
+	{
+		name: 'a roll call without any answer ends as early as one with answers',
+		by: 'suspicion-terms',
+		edits: [['if (this.#isAnswered) return suspicionTimeoutMs(', 'return suspicionTimeoutMs(']],
+		run: massLoss(1),
+		seeds: 3,
 	},
 	{
 		name: 'a busy member is awaited for too long',
