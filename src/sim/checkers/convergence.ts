@@ -25,9 +25,9 @@ export class Convergence {
 		let first: SimHost | undefined;
 		for (const host of cluster.hosts.values()) {
 			first ??= host;
-			const { digest, health, sizes } = host.machine;
+			const { digest, sizes } = host.machine;
 			if (digest.a !== first.machine.digest.a || digest.b !== first.machine.digest.b) return false;
-			if (health !== 0 || sizes.members < cluster.hosts.size) return false;
+			if (this.#hasPoorHealth(host) || sizes.members < cluster.hosts.size) return false;
 		}
 		return this.differences(1).length === 0;
 	}
@@ -55,11 +55,16 @@ export class Convergence {
 		return this.differences().map((text) => line(this.#trial.cluster.now, '', text));
 	}
 
+	/** Only an answered probe lowers the score, so a lone survivor keeps its own. */
+	#hasPoorHealth({ machine }: SimHost): boolean {
+		return machine.health !== 0 && this.#trial.cluster.hosts.size > 1;
+	}
+
 	#differencesOf(host: SimHost, names: readonly string[]): string[] {
 		const { cluster } = this.#trial;
 		const found: string[] = [];
 		const { health } = host.machine;
-		if (health !== 0) found.push(`${host.name} has the local health score ${health} instead of 0`);
+		if (this.#hasPoorHealth(host)) found.push(`${host.name} has the local health score ${health} instead of 0`);
 		const live = new Map(host.machine.members().map((member) => [member.name, member]));
 		for (const name of names) {
 			const held = live.get(name);
