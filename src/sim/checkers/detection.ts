@@ -1,8 +1,10 @@
 // Checks that a crashed member is suspected, and then dead in all views, within the bounds implied by the configuration.
 
+import type { Cluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
 import type { SimTime } from '../time-queue.ts';
 import { type CheckerKind, line } from './checker.ts';
+import { SMALL_CLUSTER } from './silence-terms.ts';
 
 interface Crash {
 	readonly host: SimHost;
@@ -17,6 +19,27 @@ interface Crash {
 /** The longest that an ack can be in flight or queued at a stalled process under mild faults. */
 const LATEST_ACK_MS = 5_500;
 
+function knowsAlive(host: SimHost, name: string): boolean {
+	return host.machine.member(name)?.state === 'alive';
+}
+
+/** The size of the cluster before most of its machines failed, if they did. */
+function sizeBeforeMassLoss(cluster: Cluster, stopped: readonly SimHost[]): number | undefined {
+	const lost = stopped.filter(({ name, hasKernel }) => !hasKernel && !cluster.hosts.has(name)).length;
+	const size = cluster.hosts.size + lost;
+	return lost > cluster.hosts.size && size > SMALL_CLUSTER ? size : undefined;
+}
+
+/** A small minority accuses no member, and marks it instead (X36: roll calls). */
+function isMarked({ host, waiting }: Crash): boolean {
+	return [...waiting].some((other) => other.machine.member(host.name)?.silent);
+}
+
+/** Returns a host that has counted an ack of the member long after its crash. */
+function findGhost({ host, at, waiting }: Crash): SimHost | undefined {
+	return [...waiting].find((other) => other.timeOf(other.machine.member(host.name)?.seenAt ?? 0) > at + LATEST_ACK_MS);
+}
+
 export const detection: CheckerKind = {
 	name: 'detection',
 	invariant: 4,
@@ -24,10 +47,7 @@ export const detection: CheckerKind = {
 		'under mild faults, a crash is suspected within a round of probes and dead everywhere within the timeout and a round more',
 	create({ cluster, lives, promises }, report) {
 		const open = new Set<Crash>();
-
-		function knowsAlive(host: SimHost, name: string): boolean {
-			return host.machine.member(name)?.state === 'alive';
-		}
+		const stopped: SimHost[] = [];
 
 		function judge(crash: Crash): void {
 			const { host, at, waiting } = crash;
@@ -38,11 +58,13 @@ export const detection: CheckerKind = {
 				open.delete(crash);
 				return;
 			}
-			const { suspectMs, deadMs } = promises.detectionBounds(cluster.hosts.size + 1);
+			const formerSize = sizeBeforeMassLoss(cluster, stopped);
+			const { suspectMs, deadMs } = formerSize
+				? promises.massLossBounds(formerSize, [...cluster.hosts.keys()])
+				: promises.detectionBounds(cluster.hosts.size + 1);
+			if (formerSize && isMarked(crash)) crash.suspectedAt ??= cluster.now;
 			const passedMs = cluster.now - at;
-			const ghost = [...waiting].find(
-				(other) => other.timeOf(other.machine.member(host.name)?.seenAt ?? 0) > at + LATEST_ACK_MS,
-			);
+			const ghost = findGhost(crash);
 			if (ghost) {
 				open.delete(crash);
 				report([ghost.name, host.name], `${ghost.name} attributed an ack to ${host.name} long after its crash`);
@@ -70,6 +92,7 @@ export const detection: CheckerKind = {
 
 		return {
 			stopped(host) {
+				stopped.push(host);
 				const life = lives.life(host);
 				if (!promises.isMild || life.leavingAt !== undefined || promises.troubled.has(host.name)) return;
 				const others = [...cluster.hosts.values()].filter(

@@ -4,7 +4,7 @@ import { type Config, type Instant, isLive, type MeshEvent } from '../../swim/in
 import type { SimHost } from '../host.ts';
 
 /** Up to this many members, there are no roll calls. */
-const SMALL_CLUSTER = 6;
+export const SMALL_CLUSTER = 6;
 
 /** Whether `remaining` members of `size` are so few that they accuse no silent member. */
 export function isSmallMinority(remaining: number, size: number): boolean {
