@@ -1,6 +1,7 @@
 // Searches seeds for a broken invariant of the API: `npm run search -- --from 1 --count 5000`, or `--seed 7` for one trace.
 // `--jobs` selects the shorter histories that check the exclusion of jobs, and `--schedules` those of due times and idle jobs.
 // `--registries` adds name conflicts and released members to the checks of registries, which all usual histories have.
+// `--mass-loss` selects those of jobs when most hosts fail, or when a minority is cut off and returns.
 // `--heavy` selects the histories of messages under overload.
 // `--hosts` selects those of hosts with several workers.
 // `--missed` selects those in which a sender leaves or crashes while a recipient is away, or has a rival for its name.
@@ -14,6 +15,7 @@ import { runDrainSeed } from './drain-seed.ts';
 import { runHeavySeed } from './heavy-seed.ts';
 import { runHostSeed } from './host-seed.ts';
 import { runJobSeed } from './job-seed.ts';
+import { runMassLossSeed } from './mass-loss-seed.ts';
 import { runMissedSeed } from './missed-seed.ts';
 import { runRateLimitSeed } from './rate-limit-seed.ts';
 import { runRegistrySeed } from './registry-seed.ts';
@@ -32,6 +34,7 @@ const { values } = parseArgs({
 		heavy: { type: 'boolean' },
 		hosts: { type: 'boolean' },
 		missed: { type: 'boolean' },
+		'mass-loss': { type: 'boolean' },
 		drain: { type: 'boolean' },
 		'rate-limits': { type: 'boolean' },
 		bail: { type: 'boolean' },
@@ -50,6 +53,7 @@ const SEARCHES = {
 	missed: runMissedSeed,
 	registries: runRegistrySeed,
 	schedules: runScheduleSeed,
+	'mass-loss': runMassLossSeed,
 	jobs: runJobSeed,
 };
 const run = Object.entries(SEARCHES).find(([flag]) => flag in values)?.[1] ?? runSeed;
