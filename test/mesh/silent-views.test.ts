@@ -17,6 +17,8 @@ it(
 	simulated(
 		async (cluster) => {
 			await startNodes(cluster, [...REACHED, ...SILENT]);
+			// A roll call needs some successful probes first.
+			await cluster.sleep(2_000);
 			const a = cluster.node('a');
 			const live = new LiveView(a.status, { origin: 'live', facts: testFacts, discovery: () => [] });
 			const expectMarked = (names: readonly string[]): void => {

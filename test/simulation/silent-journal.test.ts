@@ -18,6 +18,8 @@ function replayed(partitionMs: number): JournalPlayer {
 	const hosts = Array.from({ length: 12 }, (_, i) => world.add(`n${i}`));
 	for (const host of hosts.slice(1)) world.discover(host, [hosts[0]!]);
 	world.until(() => world.complete, 10_000);
+	// A roll call needs some successful probes first.
+	world.run(2_000);
 	const isNear = (name: string): boolean => ['n0', 'n1', 'n2'].includes(name);
 	world.passes = (from, to) => isNear(from) === isNear(to);
 	world.run(partitionMs);
