@@ -110,6 +110,28 @@ describe('three survivors of twenty', () => {
 	});
 });
 
+it('a late answer restarts the timeout of the other silent members', () => {
+	const { world, hosts, node } = settled(20);
+	const lostAt = world.now;
+	world.stall(hosts[2]!, 10_000);
+	lose(world, hosts.slice(3));
+	world.until(() => deathsIn(node).some(isByCall), 40_000, 'the deaths');
+	expect(world.now - lostAt).toBeGreaterThan(10_000 + TIMEOUT_MS);
+});
+
+it('a periodic push/pull, which names no member, does not go to a silent one', () => {
+	const { world, hosts, node } = settled(12, {
+		pushPullIntervalMs: 500,
+		delegate: { localState: () => Uint8Array.of(1) },
+	});
+	lose(world, hosts.slice(2));
+	world.until(() => silentIn(node).length > 0, 4_000, 'the marks');
+	let exchanges = 0;
+	node.machine.onPeerState = () => exchanges++;
+	world.run(5_000);
+	expect(exchanges).toBeGreaterThanOrEqual(9);
+});
+
 it('with a third of the members left, the lost ones are marked, but die by the usual accusations', () => {
 	const { world, survivors } = marked(24, 8);
 	world.until(() => survivors.every((host) => liveIn(host) === 8), 14_000, 'the deaths');
@@ -175,6 +197,15 @@ describe('marks', () => {
 			world.run(200);
 			expect(hasMarks()).toBe(false);
 		}
+	});
+
+	it('are not set on a survivor that only TCP reaches', () => {
+		const { world, hosts, node } = settled(12);
+		world.passes = (from, to, isPacket) => !isPacket || (from !== 'n1' && to !== 'n1');
+		world.until(() => node.machine.path('n1') === 'stream', 10_000, 'a probe over TCP');
+		lose(world, hosts.slice(2));
+		world.until(() => silentIn(node).length > 0, 8_000, 'the marks');
+		expect(silentIn(node)).not.toContain('n1');
 	});
 
 	it('are not set at 30 % packet loss everywhere', () => {
