@@ -34,8 +34,8 @@ const deathsIn = ({ events }: Host): Death[] =>
 const isByCall = ({ why }: Death): boolean => why.code === 'not-refuted' && why.silent === true;
 
 /** Loses all but the first hosts, and runs until those have marked them. */
-function marked(size: number, kept: number) {
-	const { world, hosts, node } = settled(size);
+function marked(size: number, kept: number, options: HostOptions = {}) {
+	const { world, hosts, node } = settled(size, options);
 	const [survivors, lost] = [hosts.slice(0, kept), hosts.slice(kept)];
 	const lostAt = world.now;
 	lose(world, lost);
@@ -133,13 +133,18 @@ it('a periodic push/pull, which names no member, does not go to a silent one', (
 });
 
 it('with a third of the members left, the lost ones are marked, but die by the usual accusations', () => {
-	const { world, survivors } = marked(24, 8);
-	world.until(() => survivors.every((host) => liveIn(host) === 8), 14_000, 'the deaths');
+	// The timeout of the call is then shorter than the time that the accusations need.
+	const { world, survivors } = marked(36, 12, { suspicionMaxTimeoutMult: 1, suspicionTimeoutMs: 2_000 });
+	world.until(() => survivors.every((host) => liveIn(host) === 12), 14_000, 'the deaths');
 	expect(survivors.flatMap(deathsIn).filter(isByCall)).toEqual([]);
 });
 
-it('a second wave of lost hosts gets a call of its own', () => {
-	const { world, survivors } = marked(40, 24);
+it.each([
+	[24, {}],
+	// No failed probe can start a call.
+	[12, { awarenessMax: 2 }],
+])('a second wave of lost hosts, after %i of 40 were left, gets a call of its own', (kept, options) => {
+	const { world, survivors } = marked(40, kept, options);
 	const last = survivors.slice(0, 3);
 	lose(world, survivors.slice(3));
 	const routedBy = ({ machine }: Host): number =>
