@@ -160,6 +160,14 @@ describe('a lone survivor', () => {
 		expect(world.now - lostAt).toBeGreaterThan(46_000);
 	});
 
+	it('does not gossip the death of the member that it suspected before the call', () => {
+		const { world, node } = marked(10, 1);
+		world.recording = true;
+		world.run(35_000);
+		expect(deathsIn(node).map(isByCall)).toEqual([false]);
+		expect(sentMessages(world.sent, 'dead')).toEqual([]);
+	});
+
 	it('waits only the usual time once a new member answers it', () => {
 		const { world, node } = marked(20, 1);
 		world.discover(world.add('joiner'), [node]);
