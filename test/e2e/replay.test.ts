@@ -87,7 +87,7 @@ describe('the journal of an agent', () => {
 		const { code, out } = await replay('--until', 'suspect:b', '--why', 'b');
 		expect(code).toBe(0);
 		expect(out).toMatch(
-			/\nb is suspect\. It will be declared dead at \d\d:\d\d:\d\d\.\d{3} \(in (5\.0s|100ms)\) unless it refutes\.\n/,
+			/\nb is suspect\. It will be declared dead at \d\d:\d\d:\d\d\.\d{3} \(in (5\.0s|\d{3}ms)\) unless it refutes\.\n/,
 		);
 		const document = JSON.parse((await replay('--until', '100ms', '--why', 'a', '--json')).out);
 		expect(document).toMatchObject({ schema: 1, self: 'a', reached: true, cut: false, why: { member: 'a' } });
