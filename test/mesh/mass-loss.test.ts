@@ -33,6 +33,16 @@ it('the survivors route around the silent members, warn once, and then run all j
 	expect(warnings.sort()).toEqual([`n0: ${text}`, `n1: ${text}`]);
 });
 
+it('a minority does not take the silent members for a fault of its own link', async () => {
+	await runCluster({ seed: 1 }, async (cluster) => {
+		await startNodes(cluster, NAMES);
+		await cluster.sleep(5_000);
+		cluster.partition(NAMES.slice(0, 3), NAMES.slice(3));
+		await cluster.sleep(13_000);
+		expect(cluster.nodes.flatMap(({ members }) => members.filter(({ degraded }) => degraded))).toEqual([]);
+	});
+});
+
 it('a node whose link fails repeatedly warns only once', async () => {
 	const codes: string[] = [];
 	await runCluster({ onWarning: ({ code }) => codes.push(code) }, async (cluster) => {

@@ -49,8 +49,10 @@ export class PacketLoss {
 
 	/** Records a probe that has ended without a direct ack of its first ping. */
 	missed({ slot, startedAt }: Probe): void {
-		const { now, config, awareness } = this.#context;
+		const { now, config, awareness, table } = this.#context;
 		this.#notePings();
+		// A silent member stays alive, but says nothing about this node's link (X36: roll calls).
+		if (table.isSilent(slot)) return;
 		if (now - this.#pingedAt > SILENT_PERIODS * config.protocolPeriodMs) return;
 		const tookMs = Math.min(now - startedAt, awareness.scale(config.protocolPeriodMs));
 		this.#misses = [...this.#misses, { at: now, slot, periods: Math.max(1, tookMs / config.protocolPeriodMs) }];
