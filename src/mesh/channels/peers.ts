@@ -1,9 +1,9 @@
 // Finds the process behind a member's name and its channel, and remembers how far former processes had sent.
 
 import type { Instant } from '../../swim/index.ts';
-import { Channel, type ChannelHost, STALL_MS_MAX, UNKNOWN_PROCESS } from './channel.ts';
+import { Channel, type ChannelHost, STALL_MS_MAX } from './channel.ts';
 import { CHANNEL_LIMITS } from './limits.ts';
-import type { Remote, Traffic } from './remote.ts';
+import { type Remote, type Traffic, UNKNOWN_PROCESS } from './remote.ts';
 
 /** How long the channels of a former member are kept: longer than it can retransmit. */
 const RETENTION_MS = 2 * STALL_MS_MAX;

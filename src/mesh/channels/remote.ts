@@ -1,5 +1,8 @@
 // The process at the other end of a channel.
 
+/** A channel with this id sends no data. It queues records while it requests the member's process id. */
+export const UNKNOWN_PROCESS = 0;
+
 /** The messages to and from all processes of a member. */
 export interface Traffic {
 	sent: number;

@@ -2,9 +2,10 @@
 
 import { hasTags } from '../../ring/index.ts';
 import { DEFAULTS, isLive, type Member, type Memberlist, type MeshEvent, supports } from '../../swim/index.ts';
-import { type Channel, UNKNOWN_PROCESS } from '../channels/channel.ts';
+import type { Channel } from '../channels/channel.ts';
 import type { ChannelHub } from '../channels/channel-hub.ts';
 import { Notice } from '../channels/outgoing.ts';
+import { UNKNOWN_PROCESS } from '../channels/remote.ts';
 import type { Scope } from '../runtime/scope.ts';
 import type { Audience } from './audience.ts';
 import { encodeLossReport, LOST_REPLIES_MAX, type LossReport } from './envelope.ts';
