@@ -195,7 +195,10 @@ function assemble(base: Foundation): MeshNode {
 		dueTimes: () => jobs.dueTimes,
 		messages: () => messagesStatus({ ...base, channelHub, others }),
 		registries: () => registries.status,
-		onProbe: (target, answer, tookMs) => diagnostics.probe(target, answer, tookMs),
+		onProbe: (target, answer, tookMs) => {
+			diagnostics.probe(target, answer, tookMs);
+			channelHub.noteProbe(target, answer);
+		},
 	});
 	const areRegistriesSynced = (): boolean => registries.areSynced;
 	const onReady = (): void => jobs.update();
@@ -203,24 +206,13 @@ function assemble(base: Foundation): MeshNode {
 	const { readiness } = watches;
 	warnOfSilence(machine, scope);
 
-	const channelHub = new ChannelHub({ ...base, transport, gate: topics });
+	const channelHub: ChannelHub = new ChannelHub({ ...base, transport, gate: topics });
 	if (!base.serf) machine.attachChannels(channelHub);
 	const jobs: Jobs = new Jobs({ scope, machine, readiness, channelHub });
 	channelHub.on(Kind.job, (from, record) => jobs.receive(from, record.subarray(RECORD_HEADER_BYTES)));
 	const registries: Registries = new Registries({ scope, machine, channelHub, hints, readiness });
 	const drain = new Drain({ scope, machine, channelHub, readiness, commands, jobs });
-	const runTraces = new RunTraces(() => node);
-	const groupHost: GroupHost = {
-		name,
-		scope,
-		hints,
-		hub,
-		member,
-		membersRevision: () => machine.membersRevision,
-		isMember: () => readiness.isMember,
-		own: (placement, ...job) => jobs.add(placement, ...runTraces.job(job)),
-		schedule: (placement, ...job) => jobs.schedule(placement, ...runTraces.schedule(job)),
-	};
+	const groupHost = groupHostOf({ ...base, hints, readiness, jobs }, new RunTraces(() => node));
 
 	const direct = new DirectMessages({ ...base, others, command: input });
 	const messenger = base.serf ?? new ChannelMessenger({ ...base, channelHub, direct, others });
@@ -244,6 +236,23 @@ function assemble(base: Foundation): MeshNode {
 	const features = { commands, diagnostics, hints, status, ...watches, groupHost, jobs, registries, drain };
 	const node: MeshNode = new MeshNode({ ...base, ...features, driver, channelHub, direct, messenger, messages });
 	return node;
+}
+
+function groupHostOf(
+	{ machine, scope, hub, hints, readiness, jobs }: Foundation & Pick<MeshNodeParts, 'hints' | 'readiness' | 'jobs'>,
+	traces: RunTraces,
+): GroupHost {
+	return {
+		name: machine.config.name,
+		scope,
+		hints,
+		hub,
+		member: (name) => machine.member(name),
+		membersRevision: () => machine.membersRevision,
+		isMember: () => readiness.isMember,
+		own: (placement, ...job) => jobs.add(placement, ...traces.job(job)),
+		schedule: (placement, ...job) => jobs.schedule(placement, ...traces.schedule(job)),
+	};
 }
 
 function providersOf(

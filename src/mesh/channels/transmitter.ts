@@ -25,6 +25,8 @@ export interface TransmitterHost {
 	readonly port: ChannelPort;
 	readonly links: Links;
 	readonly clock: Clock;
+	/** The largest batch that fits a packet for this member. */
+	packetRoom(name: string): number;
 	sendPacket(sender: LinkOwner, route: Route, batch: Uint8Array): void;
 }
 
@@ -86,6 +88,14 @@ export class Transmitter {
 		if (this.carrier && this.#channel.outgoing.read - this.#carriedFrom >= ACK_BYTES) this.path.trustLinks();
 	}
 
+	/** Opens a link if there is none, and the path is worth one. */
+	dial({ address, isStreamOnly }: Route, isWanted: boolean): void {
+		const { links, clock } = this.#host;
+		const channel = this.#channel;
+		if (channel.links.length === 0 && this.path.dials(clock.now(), isStreamOnly, isWanted))
+			links.dial(channel, address);
+	}
+
 	/** Sends a batch without data. */
 	signal(link: Link, flags: number): void {
 		const batch = this.#encode(LINK_HEADROOM_BYTES, flags | this.#flags, this.#channel.outgoing.sent, 0);
@@ -138,10 +148,10 @@ export class Transmitter {
 	}
 
 	#sendData(route: Route): void {
-		const { outgoing, acks, processId } = this.#channel;
+		const { name, outgoing, acks, processId } = this.#channel;
 		const [host, path, window] = [this.#host, this.path, this.#window];
-		const room = path.packetRoom(host.clock.now(), host.port.packetRoom - BATCH_HEADER_BYTES);
-		this.#dial(route, outgoing.end - outgoing.sent > room);
+		const room = path.packetRoom(host.clock.now(), host.packetRoom(name) - BATCH_HEADER_BYTES);
+		this.dial(route, outgoing.end - outgoing.sent > room);
 		if (processId === UNKNOWN_PROCESS) {
 			// Any batch requests the id.
 			acks.isDue ||= path.packets++ < INITIAL_WINDOW;
@@ -154,13 +164,6 @@ export class Transmitter {
 			window.add(outgoing.sent);
 			path.packets++;
 		}
-	}
-
-	#dial({ address, isStreamOnly }: Route, isWanted: boolean): void {
-		const { links, clock } = this.#host;
-		const channel = this.#channel;
-		if (channel.links.length === 0 && this.path.dials(clock.now(), isStreamOnly, isWanted))
-			links.dial(channel, address);
 	}
 
 	#sendPacket(route: Route, batch: Uint8Array): void {

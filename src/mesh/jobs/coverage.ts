@@ -54,7 +54,8 @@ export class Coverage {
 				if (now >= entry.findAt) {
 					finds.add(job.owner!, job);
 					entry.findAt = now + GRACE_MS;
-					outage.idleSince = Math.min(outage.idleSince, now);
+					// An owner behind a cut path cannot confirm a run. It reports the job itself if the job is down.
+					outage.idleSince = context.isUnanswered(job.owner!) ? NEVER : Math.min(outage.idleSince, now);
 				}
 				nextAt = Math.min(nextAt, entry.findAt);
 			} else {

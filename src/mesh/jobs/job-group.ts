@@ -29,6 +29,7 @@ export interface JobHost {
 	readonly isDraining: boolean;
 	round: number;
 	member(name: string): Member | undefined;
+	isUnanswered(name: string): boolean;
 	send(to: Iterable<string>, message: JobMessage): Promise<void>;
 	/** Sends the queued messages now. */
 	flush(): void;
@@ -147,6 +148,10 @@ export class JobGroup implements GroupContext {
 
 	member(name: string): Member | undefined {
 		return this.#host.member(name);
+	}
+
+	isUnanswered(name: string): boolean {
+		return this.#host.isUnanswered(name);
 	}
 
 	tasksOf(id: string): readonly Task[] {

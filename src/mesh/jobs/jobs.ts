@@ -40,7 +40,7 @@ export interface JobsParts {
 	readonly scope: Scope;
 	readonly machine: Pick<Memberlist, 'self' | 'config' | 'member' | 'members'>;
 	readonly readiness: ReadinessWatch;
-	readonly channelHub: Pick<ChannelHub, 'send' | 'flushControl'>;
+	readonly channelHub: Pick<ChannelHub, 'send' | 'flushControl' | 'isUnanswered'>;
 }
 
 export class Jobs implements JobHost {
@@ -105,6 +105,10 @@ export class Jobs implements JobHost {
 
 	member(name: string): Member | undefined {
 		return this.#parts.machine.member(name);
+	}
+
+	isUnanswered(name: string): boolean {
+		return this.#parts.channelHub.isUnanswered(name);
 	}
 
 	count(outcome: keyof DueTimeCounts, count: number): void {
