@@ -30,6 +30,7 @@ import { RecordedStream } from '../support/recorded-stream.ts';
 import { testFacts, testMember, testSource } from '../support/status-source.ts';
 import { CORPUS, LINK_KEY_FRAME_BYTES, NEXT_VECTOR_KEY, VECTOR_KEY } from './corpus.ts';
 import { COUNTERS_TARGET } from './counters-target.ts';
+import { DETOUR_TARGET } from './detour-target.ts';
 import { HEADERS_TARGET } from './headers-target.ts';
 import { REGISTRY_TARGET } from './registry-target.ts';
 
@@ -293,6 +294,7 @@ export const TARGETS: readonly Target[] = [
 	REGISTRY_TARGET,
 	COUNTERS_TARGET,
 	HEADERS_TARGET,
+	DETOUR_TARGET,
 	lossReports,
 	msgpack,
 	lzw,

@@ -2,15 +2,18 @@
 
 import { expect, it } from 'vitest';
 import { encodeMessage, encodeReply } from '../../src/mesh/messages/envelope.ts';
-import { Memberlist, resolveConfig, seededRandom, utf8, WireError } from '../../src/swim/index.ts';
+import { Kind, Memberlist, resolveConfig, seededRandom, utf8, WireError } from '../../src/swim/index.ts';
 import {
 	BATCH_HEADER_BYTES,
 	createCodec,
+	type Detour,
 	Keyring,
 	LINK_HEADROOM_BYTES,
 	LinkCodec,
 	type LinkSecurity,
+	readDetour,
 	writeBatchHeader,
+	writeDetour,
 } from '../../src/wire/index.ts';
 import vectors from './vectors/channels.json' with { type: 'json' };
 
@@ -44,8 +47,25 @@ it('encodes a packet and a hello', () => {
 	});
 	machine.step(0, { type: 'start', advertise: { host: '127.0.0.1', port: 1 }, incarnation: 1, processId: BATCH.from });
 	const port = machine.channelPort();
-	expect(hex(port.packet(bytes(vectors.batch)))).toBe(vectors.packet.hex);
+	expect(hex(port.packet(Kind.batch, bytes(vectors.batch)))).toBe(vectors.packet.hex);
 	expect(hex(port.hello(BATCH.to, Uint8Array.of(...DIALER, ...utf8('b'))))).toBe(vectors.hello.hex);
+	expect(hex(port.packet(Kind.detour, bytes(vectors.detours[0]!.hex)))).toBe(vectors.detourPacket.hex);
+});
+
+it.each(vectors.detours)('encodes and decodes a detour: $about', ({ leg, content, name, data, hex: encoded }) => {
+	const detour = { leg, content, name, data: bytes(data) } as Detour;
+	expect(hex(writeDetour(detour))).toBe(encoded);
+	expect(readDetour(bytes(encoded))).toEqual(detour);
+});
+
+it.each([
+	['no header', '0100'],
+	['an incomplete name', '01000262'],
+	['an unknown leg', '030000'],
+	['an unknown content', '01040162'],
+	['a batch on the direct path', `000200${vectors.batch}`],
+])('rejects a detour with %s', (_, encoded) => {
+	expect(() => readDetour(bytes(encoded))).toThrow(WireError);
 });
 
 it.each([
