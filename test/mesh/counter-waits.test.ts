@@ -247,6 +247,20 @@ describe('a holder behind a broken link', () => {
 });
 
 describe('a late reply', () => {
+	it('does not lengthen the wait in the next stall of its holder', () =>
+		runCluster({}, async (cluster) => {
+			const [a] = await startCounters(cluster, ['a', 'b', 'c']);
+			const waits: number[] = [];
+			for (let stall = 0; stall < 4; stall++) {
+				cluster.pause('b');
+				const resumed = cluster.sleep(3_000).then(() => cluster.resume('b'));
+				waits.push(await timed(cluster, addToEach(a, 1)));
+				await resumed;
+				await cluster.sleep(1_000);
+			}
+			expect(Math.max(...waits)).toBeLessThan(300);
+		}));
+
 	const LATE = [
 		['hits', [1, 1]],
 		['refunds', [-1, -1, -1]],
