@@ -1,15 +1,19 @@
-// Builds each release from the git history, and caches it in node_modules/.cache/released.
+// Builds each release from the git history, once for each user of a machine.
 
 import { execFile, execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { describe, it } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { RELEASES, type Release } from './releases.ts';
 
-const CACHE = join(repository, 'node_modules/.cache/released');
+/** One archive for each commit, where `npm ci` does not delete it. */
+const ARCHIVES = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'longbow-mesh/released');
+/** Inside node_modules, a release finds its peer dependencies, and vitest does not transform it. */
+const UNPACKED = join(repository, 'node_modules/.cache/released');
 const BUILD_TIMEOUT_MS = 600_000;
 const run = promisify(execFile);
 
@@ -25,7 +29,7 @@ export async function describeReleases(tests: (release: BuiltRelease) => void, r
 	for (const release of releases) {
 		const { version, commit } = release;
 		if (isInHistory(commit)) {
-			const directory = await build(commit);
+			const directory = await unpack(commit);
 			describe(`release ${version} (${commit.slice(0, 7)})`, () =>
 				tests({ ...release, directory, binary: join(directory, 'dist/agent/longbow-mesh.js') }));
 			continue;
@@ -51,28 +55,49 @@ function isInHistory(commit: string): boolean {
 	}
 }
 
-/** Builds the commit unless it is cached, and returns its directory. The cache entry is created atomically. */
-async function build(commit: string): Promise<string> {
-	const directory = join(CACHE, commit);
-	if (existsSync(directory)) return directory;
+/** Returns the directory of the built commit. */
+async function unpack(commit: string): Promise<string> {
+	const [archive, directory] = [join(ARCHIVES, `${commit}.tar.gz`), join(UNPACKED, commit)];
+	await createOnce(directory, async (staging) => {
+		await createOnce(archive, (file) => build(commit, file));
+		mkdirSync(staging);
+		await run('tar', ['-xzf', archive, '-C', staging]);
+	});
+	return directory;
+}
+
+/** Creates a missing file or directory under another name and then renames it, so that no process sees a part of it. */
+async function createOnce(path: string, write: (staging: string) => Promise<void>): Promise<void> {
+	if (existsSync(path)) return;
+	mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+	const staging = `${path}.${randomUUID()}`;
+	try {
+		await write(staging);
+		renameSync(staging, path);
+	} catch (error) {
+		// Another process may have finished first.
+		if (!existsSync(path)) throw error;
+	} finally {
+		rmSync(staging, { recursive: true, force: true });
+	}
+}
+
+/** Writes the sources of the commit and their build output to `archive`. */
+async function build(commit: string, archive: string): Promise<void> {
 	// Build outside node_modules, where tsc would treat the sources as an external library.
 	const tree = mkdtempSync(join(tmpdir(), 'longbow-released-'));
-	const staging = `${directory}.${process.pid}`;
 	try {
-		const archive = join(tree, 'tree.tar');
-		await run('git', git('archive', '--output', archive, commit));
-		await run('tar', ['-xf', archive, '-C', tree]);
-		rmSync(archive);
+		const sources = join(tree, 'tree.tar');
+		await run('git', git('archive', '--output', sources, commit));
+		await run('tar', ['-xf', sources, '-C', tree]);
+		rmSync(sources);
 		await install(tree);
 		await run('npm', ['run', 'build'], { cwd: tree, timeout: BUILD_TIMEOUT_MS });
 		rmSync(join(tree, 'node_modules'), { recursive: true });
-		mkdirSync(CACHE, { recursive: true });
-		cpSync(tree, staging, { recursive: true, verbatimSymlinks: true });
-		renameSync(staging, directory);
+		await run('tar', ['-czf', archive, '-C', tree, '.']);
 	} finally {
-		for (const leftover of [tree, staging]) rmSync(leftover, { recursive: true, force: true });
+		rmSync(tree, { recursive: true, force: true });
 	}
-	return directory;
 }
 
 /** Installs the dependencies of the release, or links the current ones if they include them all. */
