@@ -3,14 +3,14 @@ import { randomInt } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { caseLine, type Failure, hunt, reproduction, shrink } from '../../src/sim/index.ts';
 
-const HUNT_MS = process.env.CI ? 20_000 : 10_000;
+const HUNT_MS = 20_000;
 const SHRINK_MS = 60_000;
 /** Allows for shrinking a late failure on a busy machine. */
 const TIMEOUT_MS = 5 * (HUNT_MS + SHRINK_MS);
 const SEEDS = 0x1_0000_0000;
 
 it(
-	`${HUNT_MS / 1000} s of fresh seeds break no invariant`,
+	`soak: ${HUNT_MS / 1000} s of fresh seeds break no invariant`,
 	() => {
 		const report = hunt({
 			seed: randomInt(SEEDS / 2),
