@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createMesh } from '../../src/mesh/index.ts';
 import { agree, at, start } from '../support/mesh.ts';
+import { until } from '../support/until.ts';
 
 const folders: string[] = [];
 let folder: string;
@@ -132,7 +133,8 @@ describe('a node with a state directory', () => {
 
 	it('warns once and stops writing when another process writes its state file', async () => {
 		const a = await start('a', { stateDir: stateDir('a'), keys: [key(1)] });
-		const other = { ...(await vi.waitFor(() => stored('a'))), incarnation: 7 };
+		const first = await until('the state is stored', () => stored('a').catch(() => undefined));
+		const other = { ...first, incarnation: 7 };
 		await writeFile(stateFile('a'), JSON.stringify(other));
 		a.keyring!.add(key(3));
 		await a.keyring!.stored;

@@ -159,7 +159,10 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 			await at(hash);
 		}
 		await page.keyboard.press('w');
-		await expect.poll(() => page.evaluate('document.activeElement.id')).toBe('why');
+		await until(
+			'the explanation has the focus',
+			async () => (await page.evaluate('document.activeElement.id')) === 'why',
+		);
 		await page.keyboard.press('Space');
 		await shows('header', /Paused \d+ s/);
 		await page.keyboard.press('Space');

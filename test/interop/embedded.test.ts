@@ -11,6 +11,7 @@ import { startPrometheus } from '../support/prometheus.ts';
 import { listen, PATH, SERVERS } from '../support/service-servers.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { hasTools } from '../support/tools.ts';
+import { until } from '../support/until.ts';
 
 const names = Object.keys(SERVERS) as (keyof typeof SERVERS)[];
 const present = hasPackages('longbow-mesh/http in Express and Fastify', 'express', 'fastify');
@@ -36,7 +37,7 @@ describe.each(names.filter((name) => present || name === 'node:http' || name ===
 		expect(await (await fetch(origin)).text()).toBe('mine');
 		expect(await (await get('/metrics')).text()).toContain('\ngossip_active_members 2\n');
 		expect(await (await get('/healthz')).text()).toBe('ok\n');
-		await expect.poll(async () => (await get('/readyz')).status).toBe(200);
+		await until('the node is ready', async () => (await get('/readyz')).status === 200);
 		expect(await (await get('/api/v1/members')).json()).toMatchObject({ self: 'a', count: 2 });
 		expect(await (await get('/')).text()).toContain('/api/v1/why');
 		const identity = await get('/api/v1/actions/MeshIdentity');
@@ -154,7 +155,9 @@ it('shows the advice of the doctor as options', async () => {
 it('advice for an embedded node names createMesh options instead of environment variables', async () => {
 	const first = await start('a');
 	const second = await start('a', { seeds: [at(first)] });
-	await expect.poll(() => [first, second].some(({ readiness }) => /name/.test(readiness.reasons.join()))).toBe(true);
+	await until('a node is displaced', () =>
+		[first, second].some(({ readiness }) => /name/.test(readiness.reasons.join())),
+	);
 	const lost = [first, second].find(({ readiness }) => !readiness.ready)!;
 	server = await SERVERS['node:http'](createHandler(lost));
 	const api = `${await listen(server)}${PATH}/api/v1`;

@@ -2,6 +2,7 @@
 
 import { afterEach, expect, it } from 'vitest';
 import { closeServers, serve } from '../../../test/support/http-server.ts';
+import { until } from '../../../test/support/until.ts';
 import type { HttpServerOptions } from './index.ts';
 import { MAX_VIEWERS } from './live.ts';
 
@@ -73,5 +74,5 @@ it('limits concurrent streams, and frees a slot when a viewer disconnects', asyn
 	expect(viewers.map(([status]) => status)).toEqual(Array(MAX_VIEWERS).fill(200));
 	expect((await follow())[0]).toBe(503);
 	viewers[0]![1].abort();
-	await expect.poll(async () => (await follow())[0]).toBe(200);
+	await until('a slot is free', async () => (await follow())[0] === 200);
 });

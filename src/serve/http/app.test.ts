@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
 import { closeServers, serve } from '../../../test/support/http-server.ts';
+import { until } from '../../../test/support/until.ts';
 import { MeshError } from '../../mesh/index.ts';
 import { MAX_VIEWERS } from './live.ts';
 
@@ -109,7 +110,7 @@ describe('the live stream', () => {
 		expect((await fetch(url, { method: 'HEAD' })).status).toBe(200);
 		expect(server.live.viewers).toBe(1);
 		gone.abort();
-		await expect.poll(() => server.live.viewers).toBe(0);
+		await until('the viewer is gone', () => server.live.viewers === 0);
 		const second = await fetch(url);
 		const closed = server.close();
 		const text = await second.text();
@@ -143,7 +144,7 @@ describe('the doctor', () => {
 		const { address } = await serve({ examine });
 		const url = `http://${address}/api/v1/doctor?only=addr,dns&peer=a`;
 		const visit = fetch(url);
-		await expect.poll(() => finish).toBeDefined();
+		await until('the doctor has started', () => finish !== undefined);
 		const second = await fetch(url);
 		expect([second.status, await second.json()]).toEqual([
 			503,

@@ -6,6 +6,7 @@ import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { closeServers, serve } from '../../../test/support/http-server.ts';
 import { testSource } from '../../../test/support/status-source.ts';
+import { until } from '../../../test/support/until.ts';
 import type { HttpServerOptions } from './index.ts';
 
 afterEach(closeServers);
@@ -279,7 +280,7 @@ describe('createHttpServer', () => {
 		const page = () => new Promise<string>((resolve) => (answer = resolve));
 		const server = await serve({ metrics: { contentType: 'text/plain', page } });
 		const running = fetch(`http://${server.address}/metrics`);
-		await expect.poll(() => answer).toBeDefined();
+		await until('the request has arrived', () => answer !== undefined);
 		const closed = server.close();
 		answer?.('late\n');
 		expect(await (await running).text()).toBe('late\n');
