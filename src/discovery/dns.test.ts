@@ -1,11 +1,12 @@
 // DNS discovery against a name server on loopback: record types, TTLs and failed queries.
 
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type NameServer, startNameServer } from '../../test/support/name-server.ts';
 import { until } from '../../test/support/until.ts';
 import { formatAddress, seededRandom } from '../swim/index.ts';
 import { type Discovery, isResolving } from './discovery.ts';
 import { createDnsDiscovery } from './dns.ts';
+import { DnsQueries } from './dns-queries.ts';
 
 const SERVICE = '_gossip._udp.mesh.test';
 const REFRESH_MS = 40;
@@ -262,11 +263,11 @@ describe('discovery by DNS', () => {
 
 	it('cancels a pending query when it is aborted', async () => {
 		server.broken.set('SRV', 'silence');
+		using targets = vi.spyOn(DnsQueries.prototype, 'targets');
 		reading(discover(SERVICE));
-		await until('it has asked', () => server.questions.length === 1);
-		const begun = performance.now();
+		await until('a query is pending', () => targets.mock.settledResults.at(-1)?.type === 'incomplete');
 		await stops.pop()?.();
-		expect(performance.now() - begun).toBeLessThan(2_500); // it would wait for the server for 3 s
+		await expect(targets.mock.results.at(-1)?.value).rejects.toMatchObject({ code: 'ECANCELLED' });
 	});
 
 	it('rejects an invalid record name and a server that is not an IP address', () => {

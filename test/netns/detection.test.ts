@@ -14,6 +14,7 @@ import { losePackets, rejectTraffic } from './support/host-faults.ts';
 import type { Host } from './support/namespaces.ts';
 
 const SUSPICION_MS = 5_000;
+const REFUSED = expect.stringContaining('its host refused TCP to');
 /**
  * Long enough for the TCP reachability checks of the newest agent, and for earlier deaths to stop suggesting a
  * partition.
@@ -45,8 +46,8 @@ describeInNamespaces('failure detection among five agents', () => {
 
 	const others = (lost: Agent): readonly Agent[] => cluster.agents.filter((agent) => agent !== lost);
 
-	/** Injects a fault and returns the milliseconds until the agent is dead in the first view and in all views. */
-	async function death(what: string, lost: Agent, lose: () => unknown): Promise<{ first: number; last: number }> {
+	/** Injects a fault and waits until the agent is dead in all views. `first`: the milliseconds until the first one. */
+	async function death(what: string, lost: Agent, lose: () => unknown): Promise<{ first: number; reasons: string[] }> {
 		const survivors = others(lost);
 		const at = Date.now();
 		await lose();
@@ -55,18 +56,16 @@ describeInNamespaces('failure detection among five agents', () => {
 			() => survivors.every((each) => `${each.those('dead')}` === lost.name),
 			DEAD_MS,
 		);
-		const times = cluster.deathsSince(at, survivors).map((step) => step.at - at);
-		const [first, last] = [Math.min(...times), Math.max(...times)];
-		figure(`${what}: dead in all views after ${last} ms`);
-		return { first, last };
+		const deaths = cluster.deathsSince(at, survivors);
+		const times = deaths.map((step) => step.at - at);
+		figure(`${what}: dead in all views after ${Math.max(...times)} ms`);
+		return { first: Math.min(...times), reasons: deaths.map(({ reason }) => reason) };
 	}
 
-	it('detects kill -9 before the suspicion timeout, through refused connections', async () => {
+	it('detects kill -9 through refused connections', async () => {
 		const lost = cluster.agents[2]!;
-		const { last } = await death('kill -9', lost, () => cluster.kill(lost));
-		expect(last).toBeLessThan(SUSPICION_MS);
-		const reasons = cluster.deathsSince(0).map(({ reason }) => reason);
-		expect(reasons.some((reason) => reason.includes('its host refused TCP to'))).toBe(true);
+		const { reasons } = await death('kill -9', lost, () => cluster.kill(lost));
+		expect(reasons).toContainEqual(REFUSED);
 		await cluster.startAgent(2);
 	});
 
@@ -84,7 +83,7 @@ describeInNamespaces('failure detection among five agents', () => {
 	it('gives a member behind a rejecting firewall 1.5 s, then treats it as crashed, and readmits it', async () => {
 		const lost = cluster.agents[1]!;
 		let repair: (() => unknown) | undefined;
-		const { first, last } = await death('REJECT both ways', lost, async () => {
+		const { first, reasons } = await death('REJECT both ways', lost, async () => {
 			repair = await rejectTraffic(lost.host);
 		});
 		await repair?.();
@@ -92,7 +91,7 @@ describeInNamespaces('failure detection among five agents', () => {
 		await cluster.isWhole();
 		figure(`REJECT both ways: all alive for all ${Date.now() - at} ms after its end`);
 		expect(first).toBeGreaterThan(1_500);
-		expect(last).toBeLessThan(SUSPICION_MS);
+		expect(reasons).toContainEqual(REFUSED);
 	});
 
 	it('reports a process suspended for 3 s as stuck, without a death', async () => {

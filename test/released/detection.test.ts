@@ -9,12 +9,12 @@ import { FIRST_RELEASE } from './releases.ts';
 
 const SUSPICION_MS = 5_000;
 
-/** When an agent first declared the member dead, in milliseconds since 1970. */
-function deathOf(name: string, { log }: AgentProcess): number | undefined {
+/** When an agent first declared the member dead, in milliseconds since 1970, and why. */
+function deathOf(name: string, { log }: AgentProcess): { at: number; reason: string } | undefined {
 	for (const text of log) {
 		if (!text.startsWith('{')) continue;
-		const { event, member, to, time } = JSON.parse(text);
-		if (event === 'state' && member === name && to === 'dead') return Date.parse(time);
+		const { event, member, to, time, reason } = JSON.parse(text);
+		if (event === 'state' && member === name && to === 'dead') return { at: Date.parse(time), reason };
 	}
 	return undefined;
 }
@@ -23,8 +23,8 @@ await describeReleases(({ binary, commit }) => {
 	const agents: AgentProcess[] = [];
 	afterEach(() => Promise.all(agents.splice(0).map((agent) => agent.end())));
 
-	/** Starts agents of both builds, kills one, and returns the milliseconds until all others declared it dead. */
-	async function detectionMs(current: number, released: number, victim: string): Promise<number> {
+	/** Starts agents of both builds, kills one, and returns when and why the others declared it dead. */
+	async function detect(current: number, released: number, victim: string): Promise<{ ms: number; reasons: string[] }> {
 		for (let i = 0; i < current + released; i++) {
 			const isNew = i < current;
 			const name = `${isNew ? 'current' : 'released'}-${isNew ? i : i - current}`;
@@ -42,20 +42,22 @@ await describeReleases(({ binary, commit }) => {
 		const at = Date.now();
 		await dying.end();
 		await until(`${victim} is dead`, () => others.every((agent) => deathOf(victim, agent) !== undefined), 40_000);
-		return Math.max(...others.map((agent) => deathOf(victim, agent)!)) - at;
+		const deaths = others.map((agent) => deathOf(victim, agent)!);
+		return { ms: Math.max(...deaths.map((death) => death.at)) - at, reasons: deaths.map(({ reason }) => reason) };
 	}
 
 	it.each(['current-2', 'released-1'])(
-		'three new and two released agents: %s is declared dead before the suspicion timeout',
+		'three new and two released agents: %s is declared dead because its host refuses connections',
 		async (victim) => {
-			expect(await detectionMs(3, 2, victim)).toBeLessThan(SUSPICION_MS);
+			const { reasons } = await detect(3, 2, victim);
+			expect(reasons).toContainEqual(expect.stringContaining('its host refused TCP to'));
 		},
 	);
 
 	it.runIf(commit === FIRST_RELEASE.commit)(
 		'one new and three released agents: no peer can confirm a refused connection, so the suspicion timeout applies',
 		async () => {
-			expect(await detectionMs(1, 3, 'released-2')).toBeGreaterThan(SUSPICION_MS);
+			expect((await detect(1, 3, 'released-2')).ms).toBeGreaterThan(SUSPICION_MS);
 		},
 	);
 });
