@@ -59,6 +59,7 @@ const golden = testsIn('test/golden');
  * @property {'quick' | 'slow' | 'real' | 'soak'} suite `quick` (`npm test`) and `slow` are deterministic; the others use real time.
  * @property {readonly string[]} files
  * @property {'agents' | 'peers'} [lane] Lanes run in parallel, so that CPU-bound layers overlap with those that mostly wait.
+ * The layers without one form a third lane. Keep the three about equally long, and share no port or file between them.
  */
 
 /** @type {readonly Layer[]} */
@@ -81,9 +82,9 @@ export const LAYERS = [
 		suite: 'slow',
 		files: [...QUICK_LAYERS.flatMap(({ files }) => files).filter(hasSlowCases), ...SLOW_FILES],
 	},
-	{ name: 'integration', suite: 'real', files: [...colocated, ...golden].filter(usesRealTime) },
-	{ name: 'hunt', suite: 'real', files: testsIn('test/hunt') },
-	{ name: 'architecture', suite: 'real', files: testsIn('test/architecture') },
+	{ name: 'integration', suite: 'real', files: [...colocated, ...golden].filter(usesRealTime), lane: 'agents' },
+	{ name: 'hunt', suite: 'real', files: testsIn('test/hunt'), lane: 'agents' },
+	{ name: 'architecture', suite: 'real', files: testsIn('test/architecture'), lane: 'agents' },
 	{ name: 'compliance', suite: 'real', files: testsIn('test/compliance') },
 	{ name: 'interop', suite: 'real', files: testsIn('test/interop'), lane: 'peers' },
 	{ name: 'netns', suite: 'real', files: testsIn('test/netns'), lane: 'agents' },
