@@ -1,10 +1,11 @@
-// A lock with fencing tokens in PostgreSQL, for a job whose late writes would do harm.
+// A lock with fencing tokens in PostgreSQL, and a unique key, for a job whose late or repeated writes would do harm.
 
 import type { Mesh } from 'longbow-mesh';
 import type { Pool } from 'pg';
 
 export const SCHEMA = `
 	CREATE TABLE locks (name text PRIMARY KEY, token bigint NOT NULL, until timestamptz NOT NULL);
+	CREATE TABLE runs (job text, due_at timestamptz, PRIMARY KEY (job, due_at));
 	CREATE FUNCTION fence(job text, held bigint) RETURNS boolean LANGUAGE plpgsql AS $$ BEGIN
 		PERFORM FROM locks WHERE name = job AND token = held FOR SHARE;
 		IF NOT FOUND THEN RAISE 'the lock % has a newer token than %', job, held; END IF;
@@ -26,10 +27,18 @@ export async function withLock(pool: Pool, name: string, work: (token: string) =
 	}
 }
 
-export function writeInvoices(pool: Pool, token: string): Promise<unknown> {
-	return pool.query(`UPDATE invoices SET written = true WHERE NOT written AND fence('invoices', $1)`, [token]);
+export function writeInvoices(pool: Pool, token: string, dueAt: Date): Promise<unknown> {
+	return pool.query(
+		`WITH run AS (
+			INSERT INTO runs SELECT 'invoices', $2::timestamptz WHERE fence('invoices', $1)
+			ON CONFLICT DO NOTHING RETURNING due_at
+		) INSERT INTO invoices SELECT customers.id, run.due_at FROM customers, run`,
+		[token, dueAt],
+	);
 }
 
 export function scheduleInvoices(mesh: Mesh, pool: Pool, periodMs: number): void {
-	mesh.schedule('invoices', periodMs, () => withLock(pool, 'invoices', (token) => writeInvoices(pool, token)));
+	mesh.schedule('invoices', periodMs, ({ dueAt }) =>
+		withLock(pool, 'invoices', (token) => writeInvoices(pool, token, dueAt)),
+	);
 }

@@ -1,7 +1,8 @@
-// Runs the recipe for a lock with fencing tokens against PostgreSQL.
+// Runs the recipe for a lock with fencing tokens and unique due times against PostgreSQL.
 
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
+import { runCluster } from '../../src/testing/index.ts';
 import { buildRecipe } from '../support/recipes.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';
@@ -10,8 +11,34 @@ import { hasPostgres, type Pool, type Postgres, startPostgres } from './postgres
 interface Recipe {
 	readonly SCHEMA: string;
 	withLock(pool: Pool, name: string, work: (token: string) => Promise<unknown>): Promise<void>;
-	writeInvoices(pool: Pool, token: string): Promise<unknown>;
+	writeInvoices(pool: Pool, token: string, dueAt: Date): Promise<unknown>;
 	scheduleInvoices(mesh: Mesh, pool: Pool, periodMs: number): void;
+}
+
+/**
+ * Two of three members with a quorum of 2 run a due time in a partition. Then the voter restarts on the side of the third.
+ * Resolves to the due time of each run.
+ */
+async function runsAroundRestart(): Promise<Date[]> {
+	const names = ['a', 'b', 'c'];
+	const dueTimes: Date[] = [];
+	await runCluster({ onWarning() {} }, async (cluster) => {
+		for (const name of names) {
+			await cluster.start({ name, seeds: names }, (mesh) => {
+				mesh.schedule('invoices', 60_000, ({ dueAt }) => dueTimes.push(dueAt), { quorum: 2 });
+			});
+		}
+		await cluster.sleep(55_000);
+		const owner = cluster.node('a').ring.owner('invoices')!;
+		const [voter, third] = names.filter((name) => name !== owner) as [string, string];
+		cluster.partition([owner, voter], third);
+		await cluster.until(() => dueTimes.length === 1);
+		cluster.heal();
+		cluster.partition(owner, [voter, third]);
+		await cluster.restart(voter);
+		await cluster.until(() => dueTimes.length === 2);
+	});
+	return dueTimes;
 }
 
 describe.runIf(hasPackages('the lock recipe', 'pg') && hasPostgres())('the lock', () => {
@@ -19,27 +46,38 @@ describe.runIf(hasPackages('the lock recipe', 'pg') && hasPostgres())('the lock'
 	let pool: Pool;
 	let recipe: Recipe;
 	const locked = (work: (token: string) => Promise<unknown>) => recipe.withLock(pool, 'invoices', work);
-	const unwritten = async () => (await pool.query('SELECT FROM invoices WHERE NOT written')).rows.length;
-	const addInvoice = () => pool.query('INSERT INTO invoices VALUES (false)');
+	const invoices = async () => (await pool.query('SELECT FROM invoices')).rows.length;
 	const expire = () => pool.query('UPDATE locks SET until = now()');
 
 	beforeAll(async () => {
 		recipe = await import(await buildRecipe('examples/recipes/postgres-lock.ts'));
 		postgres = await startPostgres();
 		pool = postgres.pool;
-		await pool.query(`${recipe.SCHEMA}; CREATE TABLE invoices (written boolean)`);
+		await pool.query(`${recipe.SCHEMA};
+			CREATE TABLE customers AS SELECT 1 AS id;
+			CREATE TABLE invoices (customer integer, due_at timestamptz)`);
 	});
 
-	beforeEach(() => pool.query('TRUNCATE locks, invoices'));
+	beforeEach(() => pool.query('TRUNCATE locks, runs, invoices'));
 	afterAll(() => postgres?.stop());
 
 	it('is acquired without a row, and released after each scheduled run', async () => {
 		await using mesh = await createMesh({ name: 'a', bindHost: '127.0.0.1', port: 0 });
 		recipe.scheduleInvoices(mesh, pool, 200);
-		for (const run of [1, 2]) {
-			await addInvoice();
-			await until(`run ${run} has written the invoice`, async () => (await unwritten()) === 0);
-		}
+		await until('two runs have written an invoice', async () => (await invoices()) >= 2);
+		// A run that is still in flight would write during the next test.
+		await mesh.drain();
+	});
+
+	it('writes one invoice for a due time that runs twice in spite of a quorum', async () => {
+		const dueTimes = await runsAroundRestart();
+		expect(dueTimes[1]).toEqual(dueTimes[0]);
+		// Simulated time does not wait for the database, so the recipe gets these runs afterwards.
+		const schedule = vi.fn();
+		recipe.scheduleInvoices({ schedule } as Partial<Mesh> as Mesh, pool, 60_000);
+		const [, , run] = schedule.mock.calls[0]!;
+		for (const dueAt of dueTimes) await run({ dueAt });
+		expect(await invoices()).toBe(1);
 	});
 
 	it('is released after a run that throws', async () => {
@@ -55,7 +93,7 @@ describe.runIf(hasPackages('the lock recipe', 'pg') && hasPostgres())('the lock'
 	});
 
 	it('rejects the write of a holder that was replaced, which also cannot release the lock of its successor', async () => {
-		await addInvoice();
+		const dueAt = new Date(0);
 		let successor: Promise<void> | undefined;
 		const paused = locked(async (token) => {
 			await expire();
@@ -63,15 +101,15 @@ describe.runIf(hasPackages('the lock recipe', 'pg') && hasPostgres())('the lock'
 				successor = locked(async (newer) => {
 					acquired(undefined);
 					await expect(paused).rejects.toThrow('the lock invoices has a newer token than 1');
-					expect(await unwritten()).toBe(1);
+					expect(await invoices()).toBe(0);
 					await expect(locked(async () => {})).rejects.toThrow('another run holds the lock invoices');
-					await recipe.writeInvoices(pool, newer);
+					await recipe.writeInvoices(pool, newer, dueAt);
 				});
 			});
-			await recipe.writeInvoices(pool, token);
+			await recipe.writeInvoices(pool, token, dueAt);
 		});
 		await Promise.allSettled([paused]);
 		await successor;
-		expect(await unwritten()).toBe(0);
+		expect(await invoices()).toBe(1);
 	});
 });
