@@ -177,6 +177,20 @@ it('a check waits 10 s at most for all its holders together', () =>
 		expect(ms).toBeLessThanOrEqual(10_001);
 	}));
 
+it('a check that has less than a second left is counted locally, and does not ask the next holder', () =>
+	runCluster({}, async (cluster) => {
+		const [a] = await startCounters(cluster, ['a', 'b', 'c'], PATIENT);
+		const key = KEYS.find((each) => `${holdersOf(each)}` === 'b,c')!;
+		cluster.pause('b');
+		const check = addToEach(a, 1, [key]);
+		await cluster.sleep(1);
+		cluster.pause('a');
+		await cluster.sleep(9_500);
+		cluster.resume('a');
+		await check;
+		expect(statusOf(cluster, 'a').checks).toEqual({ first: 0, second: 0, local: 1 });
+	}));
+
 it('a check leaves a silent holder in time for the next one to count it', () =>
 	runCluster({}, async (cluster) => {
 		const [a] = await startCounters(cluster, ['a', 'b', 'c'], PATIENT);
