@@ -1,7 +1,7 @@
 // Members of earlier releases get no detours, and no links from a busy member, in simulated time.
 
 import { describe, expect, it } from 'vitest';
-import { type Mesh, startNode } from '../../src/mesh/index.ts';
+import { internalsOf, type Mesh, startNode } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { releasedStartNode } from '../api/released-node.ts';
@@ -54,7 +54,8 @@ describe.each([RELEASES_WITH_CHANNELS[0]!, RELEASES_WITH_CHANNELS.at(-1)!])('bes
 				for (const mesh of senders) void mesh.send('a', 'event');
 				await cluster.sleep(60);
 			}
-			expect(senders.map(({ status }) => status.sizes.links)).toEqual([1, 1, 0, 0, 0]);
+			const dialed = internalsOf(busy!).channelHub.all.filter(({ links }) => links.some(({ isDialed }) => isDialed));
+			expect(dialed.map(({ name }) => name).sort()).toEqual(['b', 'c']);
 			expect(busy!.members).toHaveLength(6);
 		}));
 });
