@@ -1,6 +1,7 @@
 // A busy member that many others send to stays alive, and answers them all (X37: links of a busy member).
 
 import { expect, it } from 'vitest';
+import { internalsOf } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
 import { casesOfSuite } from '../support/slow.ts';
@@ -20,6 +21,8 @@ const LOADS: Load[] = [
 ];
 const LOAD_MS = 15_000;
 
+const namesOf = (count: number): string[] => Array.from({ length: count }, (_, i) => `n${i}`);
+
 async function repeat(cluster: TestCluster, perSecond: number, send: () => Promise<unknown>): Promise<void> {
 	const calls: Promise<unknown>[] = [];
 	for (let count = 0; count < (perSecond * LOAD_MS) / 1_000; count++) {
@@ -36,8 +39,7 @@ it.each(casesOfSuite(LOADS, 2))(
 		return runCluster(
 			{ onWarning: ({ code }) => code === 'MESH_PATH_BROKEN' && problems.add(code) },
 			async (cluster) => {
-				const names = Array.from({ length: members }, (_, i) => `n${i}`);
-				const [busy, ...senders] = await startNodes(cluster, names);
+				const [busy, ...senders] = await startNodes(cluster, namesOf(members));
 				busy!.handle('get', () => 'ok');
 				for (const mesh of cluster.nodes) {
 					mesh.on('dead', ({ name }) => problems.add(`${name} is dead`));
@@ -59,9 +61,15 @@ it.each(casesOfSuite(LOADS, 2))(
 	},
 );
 
-it('an idle member dials no sender of packets', () =>
+it.each([
+	['an idle member dials none', undefined, false],
+	['a busy member dials some', 300, true],
+])('%s of 12 senders of ten packets a second', (_, turnMs, dials) =>
 	runCluster({}, async (cluster) => {
-		const [, ...senders] = await startNodes(cluster, ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']);
-		await Promise.all(senders.map((mesh) => repeat(cluster, 10, () => mesh.send('a', 'event'))));
-		expect(cluster.node('a').status.sizes.links).toBe(0);
-	}));
+		const [recipient, ...senders] = await startNodes(cluster, namesOf(13));
+		if (turnMs) cluster.busy('n0', { turnMs });
+		await Promise.all(senders.map((mesh) => repeat(cluster, 10, () => mesh.send('n0', 'event'))));
+		const { all } = internalsOf(recipient!).channelHub;
+		expect(all.some(({ links }) => links.some(({ isDialed }) => isDialed))).toBe(dials);
+	}),
+);
