@@ -31,8 +31,8 @@ export interface GroupContext {
 	/** The round of the latest message. */
 	readonly round: number;
 	member(name: string): Member | undefined;
-	/** Whether the member does not answer this node's messages, for example because the path to it is cut. */
-	isUnanswered(name: string): boolean;
+	/** Whether the member does not answer this node's messages although it is not suspect, as behind a cut path. */
+	isOutOfReach(name: string): boolean;
 	/** Includes removed tasks until their runs have ended. */
 	tasksOf(id: string): readonly Task[];
 	/** Sends to those that support the type. Resolves when all have acknowledged or lost the message. */

@@ -55,7 +55,7 @@ export class Coverage {
 					finds.add(job.owner!, job);
 					entry.findAt = now + GRACE_MS;
 					// An owner behind a cut path cannot confirm a run. It reports the job itself if the job is down.
-					outage.idleSince = context.isUnanswered(job.owner!) ? NEVER : Math.min(outage.idleSince, now);
+					outage.idleSince = context.isOutOfReach(job.owner!) ? NEVER : Math.min(outage.idleSince, now);
 				}
 				nextAt = Math.min(nextAt, entry.findAt);
 			} else {

@@ -29,7 +29,7 @@ export interface JobHost {
 	readonly isDraining: boolean;
 	round: number;
 	member(name: string): Member | undefined;
-	isUnanswered(name: string): boolean;
+	isOutOfReach(name: string): boolean;
 	send(to: Iterable<string>, message: JobMessage): Promise<void>;
 	/** Sends the queued messages now. */
 	flush(): void;
@@ -150,8 +150,8 @@ export class JobGroup implements GroupContext {
 		return this.#host.member(name);
 	}
 
-	isUnanswered(name: string): boolean {
-		return this.#host.isUnanswered(name);
+	isOutOfReach(name: string): boolean {
+		return this.#host.isOutOfReach(name);
 	}
 
 	tasksOf(id: string): readonly Task[] {

@@ -107,8 +107,8 @@ export class Jobs implements JobHost {
 		return this.#parts.machine.member(name);
 	}
 
-	isUnanswered(name: string): boolean {
-		return this.#parts.channelHub.isUnanswered(name);
+	isOutOfReach(name: string): boolean {
+		return this.member(name)?.state === 'alive' && this.#parts.channelHub.isUnanswered(name);
 	}
 
 	count(outcome: keyof DueTimeCounts, count: number): void {
