@@ -41,7 +41,7 @@ function run(): void {
 	</p>
 	<ul class="checks">
 		{#each worst as check (check.id)}
-			<li class={check.result}>
+			<li class="{check.result}">
 				<Glyph state={glyphOf(check.result)} size={13} />
 				<b>{check.id}</b>
 				<div>

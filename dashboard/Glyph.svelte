@@ -6,7 +6,7 @@ import type { Mark } from './state/service-table.ts';
 const { state, size = 12 }: { state: MemberState | Mark; size?: number } = $props();
 </script>
 
-<svg class={state} width={size} height={size} viewBox="0 0 12 12" aria-hidden="true" focusable="false">
+<svg class="{state}" width={size} height={size} viewBox="0 0 12 12" aria-hidden="true" focusable="false">
 	{#if state === 'alive'}
 		<circle cx="6" cy="6" r="4.4" />
 	{:else if state === 'suspect'}

@@ -70,7 +70,7 @@ const count = $derived.by(() => {
 		{/if}
 		<div class="who">
 			<h2 id="inspected">{name ?? 'No member is selected'}</h2>
-			<p class={state}>
+			<p class="{state}">
 				{stateWords ?? (name === undefined ? '' : 'not known here')}{name === self && name !== undefined
 					? ', this node'
 					: ''}

@@ -65,7 +65,7 @@ function seen({ ID, seenAt, Status, deadAt }: LiveMember): string {
 		>
 			{#snippet head()}
 				{#each COLUMNS as [name, word, kind] (name)}
-					<th class={kind} scope="col" aria-sort={name === column ? (down ? 'descending' : 'ascending') : 'none'}>
+					<th class="{kind}" scope="col" aria-sort={name === column ? (down ? 'descending' : 'ascending') : 'none'}>
 						<button type="button" onclick={() => sort(name)}>
 							{word}<span aria-hidden="true">{name === column ? (down ? ' ↓' : ' ↑') : ''}</span>
 						</button>
@@ -73,7 +73,7 @@ function seen({ ID, seenAt, Status, deadAt }: LiveMember): string {
 				{/each}
 			{/snippet}
 			{#snippet row(member)}
-				<td class={STATE_NAMES[member.Status]}>
+				<td class="{STATE_NAMES[member.Status]}">
 					<Glyph state={STATE_NAMES[member.Status]!} /> {stateText(member)}
 				</td>
 				<td class="mono">{member.Addr}</td>

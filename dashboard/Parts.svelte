@@ -14,7 +14,7 @@ const { parts }: { parts: readonly Part[] } = $props();
 	{:else if part.tone === 'strong'}
 		<b>{part.text}</b>
 	{:else}
-		<span class={part.tone}>{part.text}</span>
+		<span class="{part.tone}">{part.text}</span>
 	{/if}
 {/each}
 

@@ -22,7 +22,7 @@ const columns = $derived(table.columns.map((column) => ({ name: column.replace('
 				</tr>
 			</thead>
 			{#each table.rows as { mark, name, title, cells, note }, place (place)}
-				<tbody class={mark}>
+				<tbody class="{mark}">
 					<tr>
 						<th scope="row" class:mono={!title} title={name}>
 							<div><Glyph state={mark} size={11} /><bdi>{title ?? name}</bdi></div>

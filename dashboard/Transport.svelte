@@ -54,7 +54,7 @@ function look(value: string): void {
 	<div class="way">
 		<svg viewBox="0 0 {SCRUBBER_WIDTH} 16" preserveAspectRatio="none" aria-hidden="true">
 			{#each ticks as [state, path] (state)}
-				<path class={state} d={path} vector-effect="non-scaling-stroke" />
+				<path class="{state}" d={path} vector-effect="non-scaling-stroke" />
 			{/each}
 		</svg>
 		<input
