@@ -1340,6 +1340,11 @@ components:
           type: boolean
           enum: [ true ]
           description: Present while it and many others do not answer this node, so that routing avoids it.
+        CutPath:
+          type: object
+          required: [ Helper ]
+          properties: { Helper: { anyOf: [ { type: "null" }, { type: string } ] } }
+          description: Present while it does not answer the messages of this node directly. They take a detour through `Helper`, or fail if that is `null`.
         share: { type: number, description: "Share of the ring, 0 to 1; 0 when it owns nothing." }
         probes:
           type: string
@@ -1777,6 +1782,11 @@ components:
           type: boolean
           enum: [ true ]
           description: Present while it and many others do not answer this node, so that routing avoids it.
+        CutPath:
+          type: object
+          required: [ Helper ]
+          properties: { Helper: { anyOf: [ { type: "null" }, { type: string } ] } }
+          description: Present while it does not answer the messages of this node directly. They take a detour through `Helper`, or fail if that is `null`.
         rttMs:
           anyOf: [ { type: "null" }, { type: number } ]
           description: Round-trip time of its last direct ack; `null` before the first.
@@ -1814,6 +1824,11 @@ components:
           type: boolean
           enum: [ true ]
           description: Present while it and many others do not answer this node, so that routing avoids it.
+        CutPath:
+          type: object
+          required: [ Helper ]
+          properties: { Helper: { anyOf: [ { type: "null" }, { type: string } ] } }
+          description: Present while it does not answer the messages of this node directly. They take a detour through `Helper`, or fail if that is `null`.
     MemberState: { type: string, enum: [ alive, dead, left, suspect ] }
     MemberView:
       type: object

@@ -191,6 +191,7 @@ function assemble(base: Foundation): MeshNode {
 		unreachable: () => watches.reachability.unreachable,
 		unlistedSince: () => watches.listing.unlistedSince,
 		draining: () => readiness.isDraining,
+		cutPath: (each) => channelHub.cutPath(each),
 		jobs: () => jobs.status,
 		dueTimes: () => jobs.dueTimes,
 		messages: () => messagesStatus({ ...base, channelHub, others }),

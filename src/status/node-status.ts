@@ -1,7 +1,7 @@
 // Provides the status of a node to all views. Works the same for real, simulated and replayed nodes.
 
 import { createRingFollower, type HashRing } from '../ring/index.ts';
-import type { Instant, Memberlist, MeshEvent } from '../swim/index.ts';
+import type { Instant, Member, Memberlist, MeshEvent } from '../swim/index.ts';
 import { copyMember } from './copies.ts';
 import { EventLog } from './event-log.ts';
 import { LiveHistory } from './live/live-history.ts';
@@ -40,6 +40,8 @@ export interface NodeStatusParts {
 	unreachable?(): StatusSource['unreachable'];
 	/** @internal */
 	unlistedSince?(): StatusSource['unlistedSince'];
+	/** @internal */
+	cutPath?(name: string): Member['cutPath'];
 	jobs?(): StatusSource['jobs'];
 	dueTimes?(): StatusSource['dueTimes'];
 	registries?(): StatusSource['registries'];
@@ -110,7 +112,7 @@ export class NodeStatus {
 				return copyMember(machine.self);
 			},
 			get members() {
-				return machine.members().map(copyMember);
+				return machine.members().map((member) => statusOf(member, parts));
 			},
 			get health() {
 				return machine.health;
@@ -165,7 +167,7 @@ export class NodeStatus {
 			history: this.#history,
 			member: (name) => {
 				const member = machine.member(name);
-				return member && copyMember(member);
+				return member && statusOf(member, parts);
 			},
 			now,
 			wallMs,
@@ -177,6 +179,13 @@ export class NodeStatus {
 			onEvent,
 		};
 	}
+}
+
+/** A copy of the member, with what the channels know about it. */
+function statusOf(member: Member, parts: NodeStatusParts): Member {
+	const copy = copyMember(member);
+	const cutPath = parts.cutPath?.(member.name);
+	return cutPath ? { ...copy, cutPath: { helper: cutPath.helper } } : copy;
 }
 
 function noSubscription(): () => void {

@@ -26,7 +26,11 @@ export interface MemberObject {
 	readonly Degraded?: true;
 	/** Present while it and many others do not answer this node, so that routing avoids it. */
 	readonly Silent?: true;
+	/** Present while it does not answer the messages of this node directly. They take a detour through `Helper`, or fail if that is `null`. */
+	readonly CutPath?: { readonly Helper: string | null };
 }
+
+export type MemberMarks = Pick<MemberObject, 'Degraded' | 'Silent' | 'CutPath'>;
 
 /** Creates the object of a member. */
 export function memberObject(source: StatusSource, member: Member): MemberObject {
@@ -34,8 +38,17 @@ export function memberObject(source: StatusSource, member: Member): MemberObject
 		...memberFacts(member),
 		LastSeen: lastSeen(source, member),
 		SuspectAt: member.state === 'suspect' ? rfc3339(source.wallMs(member.changedAt)) : null,
-		...(member.degraded && { Degraded: true }),
-		...(member.silent && { Silent: true }),
+		...memberMarks(member),
+	};
+}
+
+/** The fields that only a member with a problem has; undefined if it has none. */
+export function memberMarks({ degraded, silent, cutPath }: Member): MemberMarks | undefined {
+	if (!degraded && !silent && !cutPath) return undefined;
+	return {
+		...(degraded && { Degraded: true }),
+		...(silent && { Silent: true }),
+		...(cutPath && { CutPath: { Helper: cutPath.helper ?? null } }),
 	};
 }
 

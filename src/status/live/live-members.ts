@@ -175,6 +175,8 @@ function sameGossipedFields(a: Member, b: Member): boolean {
 		a.own === b.own &&
 		a.degraded === b.degraded &&
 		a.silent === b.silent &&
+		!a.cutPath === !b.cutPath &&
+		a.cutPath?.helper === b.cutPath?.helper &&
 		a.protocol[2] === b.protocol[2] &&
 		a.address.port === b.address.port &&
 		a.address.host === b.address.host &&

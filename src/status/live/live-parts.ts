@@ -5,7 +5,7 @@ import { digestText } from '../format/digest-text.ts';
 import type { ProviderHealth } from '../json/discovery-object.ts';
 import { healthWord } from '../json/health.ts';
 import type { ProcessFacts } from '../json/info-object.ts';
-import { memberFacts } from '../json/member-object.ts';
+import { memberFacts, memberMarks } from '../json/member-object.ts';
 import { median } from '../quantile.ts';
 import type { StatusSource } from '../source.ts';
 import { startedAtMs } from '../started-at.ts';
@@ -193,8 +193,8 @@ export function liveMember(source: StatusSource, member: Member, share: number):
 		seenAt,
 		probes,
 	};
-	if (!member.degraded && !member.silent) return live;
-	return { ...live, ...(member.degraded && { Degraded: true }), ...(member.silent && { Silent: true }) };
+	const marks = memberMarks(member);
+	return marks ? { ...live, ...marks } : live;
 }
 
 /** The member fields that a probe updates. */

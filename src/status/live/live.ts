@@ -250,6 +250,8 @@ export interface LiveMember {
 	readonly Degraded?: true;
 	/** Present while it and many others do not answer this node, so that routing avoids it. */
 	readonly Silent?: true;
+	/** Present while it does not answer the messages of this node directly. They take a detour through `Helper`, or fail if that is `null`. */
+	readonly CutPath?: { readonly Helper: string | null };
 	/** Share of the ring, 0 to 1; 0 when it owns nothing. */
 	readonly share: number;
 	/** Its last probes by this node, oldest first, at most LIVE_LIMITS.probes; see probe-mark.ts. */
