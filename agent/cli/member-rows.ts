@@ -1,6 +1,6 @@
 // Table rows for members: sorted by state, with the columns that all member tables share.
 
-import { durationText, type MemberObject, type MemberView, rttText } from '../../src/status/index.ts';
+import { durationText, type MemberObject, type MemberView, marksText, rttText } from '../../src/status/index.ts';
 import { isLive, type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import type { Column } from './table.ts';
 import { GLYPHS } from './terminal.ts';
@@ -98,10 +98,6 @@ const STATE_COLUMN: Column<MemberRow> = {
 	text: ({ state, member }) => `${GLYPHS[state]} ${state}${marksText(member)}`,
 	painted: ({ state, member }, terminal) => terminal.state(state) + marksText(member),
 };
-
-function marksText({ Degraded, Silent }: MemberObject): string {
-	return `${Degraded ? ', degraded' : ''}${Silent ? ', silent' : ''}`;
-}
 
 /** `0s`, `41s`, `2m30s`: whole seconds, for a column. */
 function age(seen: string | null, now: number): string {

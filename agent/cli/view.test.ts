@@ -147,3 +147,12 @@ it('marks silent members in the state column and in JSON, and counts them in the
 	expect(summary(view)).toMatch(/^3 members: 2 alive, 1 suspect; 2 are silent\. /);
 	expect(jsonDocument(view, rows)).toMatchObject({ members: [{ Silent: true }, { Silent: true }, { ID: 'b' }] });
 });
+
+it.each([
+	['c', 'alive, cut path, detour via c '],
+	['c\x1b[2J', 'alive, cut path, detour via c\\x1b[2J '],
+	[null, 'alive, cut path, no detour '],
+])('shows a cut path with the helper %j in the state column', (Helper, text) => {
+	const view = { ...VIEW, members: [{ ...member('a', 0), CutPath: { Helper } }] };
+	expect(tableLines(columnsOf(QUERY), select(view, QUERY), captured().terminal)[1]).toContain(text);
+});

@@ -50,6 +50,7 @@ export {
 export { healthWord, type NodeHealth, nodeHealth } from './json/health.ts';
 export { type CheckFailure, checkFailureOf, checkFailureText, HEALTH_CHECK_TAG } from './json/health-check.ts';
 export { type InfoObject, infoObject, type ProcessFacts } from './json/info-object.ts';
+export { detourText, marksText } from './json/member-marks.ts';
 export { changeableTags, type MemberObject, memberObject, memberObjects, userTags } from './json/member-object.ts';
 export type { RingQuery } from './json/ring-object.ts';
 export { ownerCount, type RingDifference, type RingObject, type RingOwner, ringObject } from './json/ring-object.ts';

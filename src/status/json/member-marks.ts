@@ -1,0 +1,15 @@
+// Words the marks of a member, which show problems that its state does not.
+
+import { label } from '../format/label.ts';
+import type { MemberMarks } from './member-object.ts';
+
+/** What follows the state: `, degraded`, `, silent`, `, cut path, detour via api-3`, or nothing. */
+export function marksText({ Degraded, Silent, CutPath }: MemberMarks): string {
+	const detour = CutPath?.Helper ? `detour via ${label(CutPath.Helper)}` : 'no detour';
+	return `${Degraded ? ', degraded' : ''}${Silent ? ', silent' : ''}${CutPath ? `, cut path, ${detour}` : ''}`;
+}
+
+/** What happens to the messages on a cut path, as a clause. */
+export function detourText(helper: string | null | undefined): string {
+	return helper ? `messages take a detour through ${label(helper)}` : 'there is no detour, so messages fail';
+}
