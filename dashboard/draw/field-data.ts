@@ -10,8 +10,8 @@ export interface FieldMember {
 	readonly state: MemberState;
 	/** Whether this is the local node. */
 	readonly self: boolean;
-	/** Whether it is alive, but reports heavy packet loss. */
-	readonly degraded?: boolean;
+	/** Set if it is alive, but reports heavy packet loss or is behind a cut path. */
+	readonly fault?: 'degraded' | 'cut path' | undefined;
 	/** Whether it is alive, but has missed a roll call. */
 	readonly silent?: boolean;
 	/** The last direct round trip; `null` before the first. */

@@ -99,14 +99,12 @@ describe('member grid with labelled tiles', () => {
 		expect(countdownBar?.args[2]).toBeCloseTo((box?.width ?? 0) / 2, 5);
 	});
 
-	it.each([12, 600, 3_000])('outlines a degraded member among %i, and names the state where text fits', (count) => {
-		const marks = (degraded: boolean) => drawn(field(crowd(count, { 1: { degraded, probes: [] } })));
-		const outlines = (degraded: boolean): number =>
-			marks(degraded)
-				.inColour(tokens.suspectMark)
-				.filter(({ call }) => call === 'strokeRect').length;
-		expect([outlines(false), outlines(true)]).toEqual([0, 1]);
-		expect(marks(true).texts().includes('degraded')).toBe(count === 12);
+	it.each([12, 600, 3_000])('outlines a member with a fault among %i, and names it where text fits', (count) => {
+		const marks = (fault?: 'degraded' | 'cut path') => drawn(field(crowd(count, { 1: { fault, probes: [] } })));
+		const outlines = ({ inColour }: ReturnType<typeof marks>): number =>
+			inColour(tokens.suspectMark).filter(({ call }) => call === 'strokeRect').length;
+		expect([marks(), marks('degraded'), marks('cut path')].map(outlines)).toEqual([0, 1, 1]);
+		expect(marks('cut path').texts().includes('cut path')).toBe(count === 12);
 	});
 
 	it.each([12, 600, 3_000])('draws a silent member among %i as an outline without a fill', (count) => {

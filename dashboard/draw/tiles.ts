@@ -38,7 +38,7 @@ export function drawTiles(pen: Pen, data: FieldData, { tier, bands }: FieldLayou
 			if (tier === 'big') drawBig(pen, tile, data.groups[band]?.name ?? '', tokens);
 			else if (tier === 'card') drawCard(pen, tile, tokens);
 			else drawChip(pen, tile, tokens);
-			if (member.degraded) outline(pen, box, tokens.suspectMark, 2);
+			if (member.fault) outline(pen, box, tokens.suspectMark, 2);
 			if (member.self) corner(pen, box, tier === 'chip' ? 9 : 12, tokens.ink);
 			if (member.name === data.selected) chosen = box;
 		}
@@ -59,7 +59,7 @@ function tileOf(member: FieldMember, box: Box, data: FieldData, tint: string, to
 }
 
 function valueText(
-	{ state, self, rttMs, share, leftMs, agoMs, views, degraded, silent }: FieldMember,
+	{ state, self, rttMs, share, leftMs, agoMs, views, fault, silent }: FieldMember,
 	data: FieldData,
 ): string {
 	if (views) {
@@ -69,7 +69,7 @@ function valueText(
 	if (state === 'suspect') return data.stale ? 'was suspect' : leftMs === null ? 'suspect' : `${leftText(leftMs)} left`;
 	if (state !== 'alive') return agoMs === null || data.stale ? state : agoText(agoMs);
 	if (silent) return 'silent';
-	if (degraded) return 'degraded';
+	if (fault) return fault;
 	if (data.colourBy === 'share') return share === null ? 'owns nothing' : percentText(share);
 	if (self) return 'this node';
 	return rttMs === null ? 'no ack yet' : msText(rttMs);

@@ -6,6 +6,7 @@ import {
 	type LiveSnapshot,
 	leftText,
 	markRttMs,
+	marksText,
 	msText,
 	wholeSecond,
 } from '../../src/status/index.ts';
@@ -61,7 +62,7 @@ function fieldMember(member: LiveMember, self: string, { now, probes }: FieldVie
 		name: ID,
 		state: STATE_NAMES[Status]!,
 		self: ID === self,
-		degraded: member.Degraded === true && Status === 0,
+		fault: Status === 0 ? faultOf(member) : undefined,
 		silent: member.Silent === true && Status === 0,
 		rttMs: member.rttMs,
 		share: share > 0 ? share : null,
@@ -72,6 +73,10 @@ function fieldMember(member: LiveMember, self: string, { now, probes }: FieldVie
 		incarnation: member.Incarnation,
 		probes: probes ? probesOf(member) : NO_PROBES,
 	};
+}
+
+function faultOf({ CutPath, Degraded }: LiveMember): FieldMember['fault'] {
+	return CutPath ? 'cut path' : Degraded && 'degraded';
 }
 
 const NO_PROBES: readonly (number | null)[] = [];
@@ -91,21 +96,21 @@ export function memberText(member: LiveMember, self: string, { now, stale }: Pic
 	return [member.ID, stateText(member), ...factOf(member, self, now, stale)].join(', ');
 }
 
-/** *suspect*, *alive, degraded* or *alive, silent*. */
-export function stateText({ Status, Degraded, Silent }: LiveMember): string {
-	return `${STATE_NAMES[Status]}${Degraded ? ', degraded' : ''}${Silent ? ', silent' : ''}`;
+/** The state with any marks, such as *suspect* or *alive, degraded*. */
+export function stateText(member: LiveMember): string {
+	return STATE_NAMES[member.Status] + marksText(member);
 }
 
 function factOf(member: LiveMember, self: string, now: number, stale: boolean): string[] {
-	const { ID, Status, Silent, since, deadAt, rttMs } = member;
+	const { ID, Status, Silent, CutPath, since, deadAt, rttMs } = member;
 	if (ID === self) return ['this node'];
 	if (Status === 1) return stale || deadAt === null ? ['time left not known'] : [`${leftText(deadAt - now)} left`];
 	if (Status > 1) return stale ? [] : [agoText(wholeSecond(now) - since)];
-	if (Silent) return [];
+	if (Silent || CutPath) return [];
 	return [rttMs === null ? 'no answer yet' : msText(rttMs)];
 }
 
 /** Formats the last RTT of a member that answers. Others get a dash, because their RTT is outdated. */
-export function tripText({ Status, Silent, rttMs }: LiveMember): string {
-	return Status !== 0 || Silent || rttMs === null ? '–' : msText(rttMs);
+export function tripText({ Status, Silent, CutPath, rttMs }: LiveMember): string {
+	return Status !== 0 || Silent || CutPath || rttMs === null ? '–' : msText(rttMs);
 }

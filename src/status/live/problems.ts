@@ -25,7 +25,7 @@ export function worstFirst(a: LiveMember, b: LiveMember): number {
 export function worstMember({ members, node }: LiveSnapshot): string {
 	const [worst] = problems(members);
 	if (worst && worst.Status !== State.left) return worst.ID;
-	return members.find(({ Silent, Degraded }) => Silent || Degraded)?.ID ?? node.name;
+	return members.find(({ Silent, Degraded, CutPath }) => Silent || Degraded || CutPath)?.ID ?? node.name;
 }
 
 function byUrgency(a: LiveMember, b: LiveMember): number {

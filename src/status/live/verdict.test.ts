@@ -38,6 +38,22 @@ const TABLE: readonly (readonly [
 	],
 	[
 		'not-alive',
+		liveSnapshot([...alive(2), liveMember('api', { CutPath: { Helper: 'db' } })]),
+		'All 3 are alive, but 1 path is cut.',
+		'api does not answer this node directly; messages take a detour through db.',
+	],
+	[
+		'not-alive',
+		liveSnapshot([
+			...alive(2),
+			liveMember('api', { CutPath: { Helper: 'db' } }),
+			liveMember('old', { CutPath: { Helper: null } }),
+		]),
+		'All 4 are alive, but 2 paths are cut.',
+		'old does not answer this node directly; there is no detour, so messages fail.',
+	],
+	[
+		'not-alive',
 		liveSnapshot([...alive(2), ...['a', 'b', 'c', 'd'].map((name) => liveMember(name, { Silent: true }))]),
 		'4 of 6 are silent.',
 		'Many stopped answering at once. Their hosts are gone, or this node is cut off.',

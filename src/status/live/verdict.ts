@@ -5,6 +5,7 @@ import type { Clock } from '../format/clock.ts';
 import { label } from '../format/label.ts';
 import { agoText, countText, leftText, plural, spanText, wholeSecond } from '../format/units.ts';
 import { checkFailureOf, checkFailureText } from '../json/health-check.ts';
+import { detourText } from '../json/member-marks.ts';
 import { causeText, sentence } from '../service/condition-text.ts';
 import { diedInOutage } from '../why/outage.ts';
 import type { LiveMember, LiveSnapshot } from './live.ts';
@@ -55,6 +56,7 @@ const RULES: readonly Rule[] = [
 	silent,
 	notAlive,
 	checkFails,
+	pathCut,
 	degraded,
 	viewsDiffer,
 	slow,
@@ -160,16 +162,26 @@ function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | un
 	};
 }
 
+/** The released kinds are a closed set, and a failed service or path is closest to a failed member. */
+function aliveBut({ counts }: LiveSnapshot['mesh'], text: string, detail: readonly Part[]): Verdict {
+	const line: Part[] = [`All ${countText(counts.alive)} are alive, but `, { text, tone: 'suspect' }, '.'];
+	return { kind: 'not-alive', line, detail };
+}
+
+function pathCut({ members, mesh }: LiveSnapshot): Verdict | undefined {
+	const cut = members.filter(({ CutPath }) => CutPath);
+	const worst = cut.find(({ CutPath }) => !CutPath?.Helper) ?? cut[0];
+	if (!worst) return undefined;
+	const detail = [member(worst.ID), ` does not answer this node directly; ${detourText(worst.CutPath?.Helper)}.`];
+	return aliveBut(mesh, plural(cut.length, 'path is cut', 'paths are cut'), detail);
+}
+
 function degraded({ members, mesh }: LiveSnapshot): Verdict | undefined {
 	const lossy = members.filter(({ Degraded }) => Degraded);
 	const [first] = lossy;
 	if (!first) return undefined;
-	const text = plural(lossy.length, 'is degraded', 'are degraded');
-	return {
-		kind: 'not-alive',
-		line: [`All ${countText(mesh.counts.alive)} are alive, but `, { text, tone: 'suspect' }, '.'],
-		detail: [member(first.ID), ' loses many packets, so requests are routed to other members.'],
-	};
+	const detail = [member(first.ID), ' loses many packets, so requests are routed to other members.'];
+	return aliveBut(mesh, plural(lossy.length, 'is degraded', 'are degraded'), detail);
 }
 
 function checkFails({ members, mesh }: LiveSnapshot): Verdict | undefined {
@@ -177,13 +189,11 @@ function checkFails({ members, mesh }: LiveSnapshot): Verdict | undefined {
 	const [first] = failing;
 	const failure = first && checkFailureOf(first.Tags);
 	if (!first || !failure) return undefined;
-	const text = plural(failing.length, 'health check fails', 'health checks fail');
-	return {
-		// The released kinds are a closed set, and a failed service is closest to a failed member.
-		kind: 'not-alive',
-		line: [`All ${countText(mesh.counts.alive)} are alive, but `, { text, tone: 'suspect' }, '.'],
-		detail: [member(first.ID), ` owns no keys while the check of its service fails: ${checkFailureText(failure)}.`],
-	};
+	const detail = [
+		member(first.ID),
+		` owns no keys while the check of its service fails: ${checkFailureText(failure)}.`,
+	];
+	return aliveBut(mesh, plural(failing.length, 'health check fails', 'health checks fail'), detail);
 }
 
 const LARGE = 100;
@@ -285,12 +295,8 @@ function viewsDiffer(snapshot: LiveSnapshot, { now }: VerdictContext): Verdict |
 	const [first] = odd;
 	if (!first) return undefined;
 	const views = plural(odd.length, 'view differs', 'views differ');
-	const { alive } = snapshot.mesh.counts;
-	return {
-		kind: 'views-differ',
-		line: [`All ${countText(alive)} are alive, but `, { text: views, tone: 'suspect' }, '.'],
-		detail: [member(first.member), ` has had a different view for ${spanText(now - first.since)}.`],
-	};
+	const detail = [member(first.member), ` has had a different view for ${spanText(now - first.since)}.`];
+	return { ...aliveBut(snapshot.mesh, views, detail), kind: 'views-differ' };
 }
 
 const SLOW_SCORE = 3;
@@ -309,12 +315,8 @@ function topicSlow({ service, conditions, mesh }: LiveSnapshot): Verdict | undef
 	const { total = 0, rows = [] } = service?.slowTopics ?? {};
 	// Slow topics are omitted while there is a condition, which is more urgent.
 	if (!rows[0] || conditions?.length) return undefined;
-	const text = plural(total, 'topic is slow', 'topics are slow');
-	return {
-		kind: 'not-alive',
-		line: [`All ${countText(mesh.counts.alive)} are alive, but `, { text, tone: 'suspect' }, '.'],
-		detail: [`The messages of ${label(rows[0].topic, 32)} wait. Make its subscribers faster, or send less.`],
-	};
+	const detail = [`The messages of ${label(rows[0].topic, 32)} wait. Make its subscribers faster, or send less.`];
+	return aliveBut(mesh, plural(total, 'topic is slow', 'topics are slow'), detail);
 }
 
 function well({ mesh, node, health }: LiveSnapshot, { now, times }: VerdictContext): Verdict {
