@@ -29,8 +29,9 @@ export function chooseTargets(
 	const others = source.members.filter(({ name }) => name !== source.self.name);
 	const live = others.filter(isLive);
 	const suspects = live.filter(({ state }) => state === 'suspect');
+	const cut = live.filter(({ state, cutPath }) => state === 'alive' && cutPath);
 	const alive = sample(
-		live.filter(({ state }) => state === 'alive'),
+		live.filter(({ state, cutPath }) => state === 'alive' && !cutPath),
 		MEMBERS_MAX,
 	);
 	const dead = others
@@ -41,7 +42,7 @@ export function chooseTargets(
 		.flatMap((provider) => provider.addresses)
 		.filter((address) => !known.has(formatAddress(address)));
 	return [
-		...[...suspects, ...alive].slice(0, MEMBERS_MAX).map(ofMember),
+		...[...suspects, ...cut, ...alive].slice(0, MEMBERS_MAX).map(ofMember),
 		...dead.slice(0, DEAD_MAX).map(ofMember),
 		...distinct(addresses)
 			.slice(0, ADDRESSES_MAX)

@@ -79,7 +79,7 @@ function asOf(source: StatusSource, instant: Instant): StatusSource {
 		const snapshot = lastSnapshot(by(recorded)) ?? known ?? later?.member;
 		if (!snapshot || state === undefined || state === 'none') return undefined;
 		const seenAt = Math.min(known?.seenAt ?? snapshot.seenAt, instant);
-		return { ...snapshot, state, degraded: undefined, silent: undefined, seenAt };
+		return { ...snapshot, state, degraded: undefined, silent: undefined, cutPath: undefined, seenAt };
 	};
 	const health = source.evidence.own.filter((event) => event.type === 'health');
 	return {

@@ -3,7 +3,7 @@
 import type { StatusSource } from '../source.ts';
 import { addressTaken, forgotten, left, moved, nameConflict, rejectedPackets, restarted } from './causes/identity.ts';
 import { conclusion, inspect, type Likely, type Rule } from './causes/likely.ts';
-import { degraded, mtu, outage, path, slowAcks, udpBlocked, zone } from './causes/network.ts';
+import { cutPath, degraded, mtu, outage, path, slowAcks, udpBlocked, zone } from './causes/network.ts';
 import { accuserItself, busyObserver, flapping, hostAnswers, nothing, process, refuted } from './causes/process.ts';
 import { diedBeforeTheRest, silent, silentForAWhile } from './causes/silence.ts';
 import type { Episode } from './episode.ts';
@@ -15,6 +15,7 @@ const RULES: readonly Rule[] = [
 	addressTaken,
 	rejectedPackets,
 	silent,
+	cutPath,
 	degraded,
 	restarted,
 	moved,

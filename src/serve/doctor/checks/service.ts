@@ -7,6 +7,7 @@ import {
 	checkFailureText,
 	conditionsOf,
 	countText,
+	detourText,
 	type JobStatus,
 	jobAdvice,
 	label,
@@ -18,6 +19,7 @@ import {
 	runText,
 	shellWord,
 } from '../../../status/index.ts';
+import type { Member } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 
@@ -111,12 +113,33 @@ function latestRuns(jobs: readonly JobStatus[], selects: (run: RunStatus, job: J
 }
 
 export function checkMessages({ source }: DoctorContext): Finding {
+	const loss = conditionsOf(source, []).find(({ code }) => code === 'topic-stalled' || code === 'messages-lost');
+	const findings = [cutPaths(source.members), loss && findingOf(loss)].filter((finding) => finding !== undefined);
+	if (findings.length > 0) return findings.sort(failuresFirst).reduce(combined);
 	const { messages } = source;
 	if (!messages) return skip('no message was sent or received');
-	const loss = conditionsOf(source, []).find(({ code }) => code === 'topic-stalled' || code === 'messages-lost');
-	if (loss) return findingOf(loss);
 	const queued = messages.members.reduce((sum, { queuedMessages }) => sum + queuedMessages, 0);
 	return pass(`none lost in 5m, ${countText(queued)} queued`, { queued });
+}
+
+function failuresFirst(a: Finding, b: Finding): number {
+	return Number(b.result === 'fail') - Number(a.result === 'fail');
+}
+
+/** Describes the worst cut path. One with a detour works, so it is only a warning. */
+function cutPaths(members: readonly Member[]): Finding | undefined {
+	const cut = members.filter(({ cutPath }) => cutPath);
+	const worst = cut.find(({ cutPath }) => !cutPath?.helper) ?? cut[0];
+	if (!worst) return undefined;
+	const helper = worst.cutPath?.helper;
+	const others = cut.length > 1 ? `; ${plural(cut.length - 1, 'other path is', 'other paths are')} cut too` : '';
+	return (helper ? warn : fail)(`the path to ${worst.name} is cut: ${detourText(helper)}${others}`, {
+		why: helper
+			? 'The member is alive, but does not answer this node directly. A detour is slower, and loads its helper.'
+			: 'The member is alive, but does not answer this node directly. A detour needs a helper that reaches both, and a version with detours on all three.',
+		try: [`check routes and firewalls between this host and ${worst.address.host}, in both directions`],
+		data: { cutPaths: cut.map(({ name, cutPath }) => ({ name, helper: cutPath?.helper ?? null })) },
+	});
 }
 
 /** A past loss is a warning; the other conditions last until they are fixed. */

@@ -1,8 +1,10 @@
 // Causes in the network: blocked ports, lost packets, partitions and slow links.
 
 import { type Instant, type Member, sameAddress } from '../../../swim/index.ts';
+import { shellWord } from '../../format/command-line.ts';
 import { durationText, rttText } from '../../format/duration.ts';
 import { plural } from '../../format/units.ts';
+import { detourText } from '../../json/member-marks.ts';
 import type { StatusSource } from '../../source.ts';
 import { zoneOf } from '../../zone.ts';
 import { addressAt, type Episode, type StateEvent } from '../episode.ts';
@@ -18,6 +20,15 @@ import {
 	recentSince,
 	SLOW_PART,
 } from './likely.ts';
+
+export const cutPath: Rule = ({ state, member }) => {
+	if (state !== 'alive' || !member.cutPath) return undefined;
+	const text = `It is alive, but the path between this node and it is cut: ${detourText(member.cutPath.helper)}.`;
+	return conclusion('path', text, [
+		{ command: `longbow-mesh doctor --peer ${shellWord(member.name)}`, about: 'test the path over UDP and TCP' },
+		{ command: 'nft list ruleset', about: 'on both hosts: look for a rule that drops packets of the other' },
+	]);
+};
 
 export const degraded: Rule = ({ state, member }) => {
 	if (state !== 'alive' || !member.degraded) return undefined;
