@@ -82,6 +82,18 @@ tests:
         eval_time: 10m
         exp_samples: [{ labels: '{alertname="LongbowUdpBlocked",job="longbow"}', value: 1 }]
 
+  - name: a cut path fires, also while it loses its detour; a brief one does not
+    interval: 1m
+    input_series:
+      - { series: 'gossip_cut_paths{job="longbow",instance="a",detour="helper"}', values: 0 0 1 1 0 0 }
+      - { series: 'gossip_cut_paths{job="longbow",instance="a",detour="none"}', values: 0 0 0 0 1 1 }
+      - { series: 'gossip_cut_paths{job="longbow",instance="b",detour="helper"}', values: 0 1 0 0 0 0 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 3m, exp_samples: [] }
+      - expr: count by (alertname, job, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ labels: '{alertname="LongbowPathCut",job="longbow",instance="a"}', value: 1 }]
+
   - name: packets of another cluster fire; other rejected packets do not
     interval: 1m
     input_series:

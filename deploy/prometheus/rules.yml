@@ -71,6 +71,14 @@ groups:
         annotations:
           summary: Members have been reachable only over TCP for 5 minutes.
           description: "UDP 7946 is closed somewhere in {{ $labels.job }}, most often by a rule that lists TCP only. Run longbow-mesh doctor --only udp-out,udp-in."
+      - alert: LongbowPathCut
+        expr: sum by (namespace, job, instance) (gossip_cut_paths) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The path between two live members has been cut for 2 minutes.
+          description: "{{ $labels.instance }} does not reach a live member of {{ $labels.job }} directly. Its messages take a detour through a helper, or fail without one. Run there: longbow-mesh doctor --only messages,udp-out."
       - alert: LongbowStrangers
         expr: sum by (namespace, job, instance) (increase(gossip_rejected_total{reason=~"bad-label|cannot-decrypt"}[5m])) > 10
         labels:

@@ -37,6 +37,17 @@ export const MEMBER_METRICS: readonly Metric[] = [
 		read: ({ status }) => one(status.members.filter(({ silent }) => silent).length),
 	},
 	{
+		name: 'gossip_cut_paths',
+		type: 'gauge',
+		help: 'Alive and suspect members that do not answer the messages of this node directly, by detour: helper if a helper forwards the messages, or none if they fail.',
+		labels: ['detour'],
+		read: ({ status }) => {
+			const detours = { helper: 0, none: 0 };
+			for (const { cutPath } of status.members) if (cutPath) detours[cutPath.helper ? 'helper' : 'none']++;
+			return each('detour', detours);
+		},
+	},
+	{
 		name: 'gossip_members_by_path',
 		type: 'gauge',
 		help: 'Other alive and suspect members by how this node reaches them: udp, or stream (TCP) if UDP packets do not arrive.',
