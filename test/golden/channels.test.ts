@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { encodeMessage, encodeReply } from '../../src/mesh/messages/envelope.ts';
-import { Kind, Memberlist, resolveConfig, seededRandom, utf8, WireError } from '../../src/swim/index.ts';
+import { Memberlist, resolveConfig, seededRandom, utf8, WireError } from '../../src/swim/index.ts';
 import {
 	BATCH_HEADER_BYTES,
 	createCodec,
@@ -47,9 +47,9 @@ it('encodes a packet and a hello', () => {
 	});
 	machine.step(0, { type: 'start', advertise: { host: '127.0.0.1', port: 1 }, incarnation: 1, processId: BATCH.from });
 	const port = machine.channelPort();
-	expect(hex(port.packet(Kind.batch, bytes(vectors.batch)))).toBe(vectors.packet.hex);
+	expect(hex(port.packet(bytes(vectors.batch)))).toBe(vectors.packet.hex);
 	expect(hex(port.hello(BATCH.to, Uint8Array.of(...DIALER, ...utf8('b'))))).toBe(vectors.hello.hex);
-	expect(hex(port.packet(Kind.detour, bytes(vectors.detours[0]!.hex)))).toBe(vectors.detourPacket.hex);
+	expect(hex(port.detourPacket(bytes(vectors.detours[0]!.hex)))).toBe(vectors.detourPacket.hex);
 });
 
 it.each(vectors.detours)('encodes and decodes a detour: $about', ({ leg, content, name, data, hex: encoded }) => {
