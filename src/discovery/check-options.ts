@@ -1,7 +1,7 @@
 // Warns about the unknown and invalid options of a provider, before there is a node that could report them.
 
 import { inspect } from 'node:util';
-import { ignoredOptions, type WarningCode } from '../swim/index.ts';
+import { excerpt, ignoredOptions, type WarningCode } from '../swim/index.ts';
 
 export function warnOfUnknown<T>(caller: string, options: T, known: readonly (keyof T & string)[]): void {
 	for (const message of ignoredOptions(caller, options, known))
@@ -12,7 +12,7 @@ export function warnOfUnknown<T>(caller: string, options: T, known: readonly (ke
 export function refreshMsOf(given: number | undefined, defaultMs: number): number {
 	const refreshMs = Number(given ?? defaultMs);
 	if (refreshMs >= 0) return refreshMs;
-	const message = `refreshMs: ${inspect(given)} is not a number of milliseconds, and counts as ${defaultMs}`;
+	const message = `refreshMs: ${excerpt(inspect(given))} is not a number of milliseconds, and counts as ${defaultMs}`;
 	process.emitWarning(message, { code: 'MESH_OPTION_TYPE' satisfies WarningCode });
 	return defaultMs;
 }

@@ -1,6 +1,6 @@
 // Discovery provider `dns`: queries an SRV record or the addresses of a name, and again when the TTL expires.
 
-import { type Address, formatAddress, type Random, shuffle } from '../swim/index.ts';
+import { type Address, formatAddress, quote, type Random, shuffle } from '../swim/index.ts';
 import { changes, sorted } from './changes.ts';
 import { refreshMsOf, warnOfUnknown } from './check-options.ts';
 import type { Discovery, DiscoveryHealth, DiscoveryProblem } from './discovery.ts';
@@ -76,7 +76,7 @@ class DnsDiscovery implements Discovery {
 
 	constructor(options: DnsDiscoveryOptions) {
 		const { record, defaultPort, servers = [], random = systemRandom } = options;
-		if (!isName(record)) throw new RangeError(`record: ${JSON.stringify(record)} is not a valid DNS name`);
+		if (!isName(record)) throw new RangeError(`record: ${quote(record)} is not a valid DNS name`);
 		this.#record = record;
 		this.#isService = record.startsWith('_');
 		this.#itself = { host: record, port: defaultPort };
@@ -247,6 +247,6 @@ function isName(record: string): boolean {
 
 function serverText(text: string): string {
 	const { host, port, literal } = parsePeer(text, DNS_PORT);
-	if (!literal) throw new RangeError(`server ${JSON.stringify(text)}: must be an IP address, with or without a port`);
+	if (!literal) throw new RangeError(`server ${quote(text)}: must be an IP address, with or without a port`);
 	return formatAddress({ host, port });
 }

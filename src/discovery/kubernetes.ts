@@ -1,6 +1,6 @@
 // Discovery provider `k8s`: finds the pods that match a label selector, with a list and a permanent watch.
 
-import type { Address, Random } from '../swim/index.ts';
+import { type Address, quote, type Random } from '../swim/index.ts';
 import { monotonicMs } from '../timers/index.ts';
 import { changes } from './changes.ts';
 import { warnOfUnknown } from './check-options.ts';
@@ -73,7 +73,7 @@ class KubernetesDiscovery implements Discovery {
 	constructor(options: KubernetesDiscoveryOptions) {
 		const { labelSelector, portName = 'gossip', defaultPort, random = systemRandom } = options;
 		const problem = labelSelectorProblem(labelSelector);
-		if (problem) throw new RangeError(`labelSelector ${JSON.stringify(labelSelector)}: ${problem}`);
+		if (problem) throw new RangeError(`labelSelector ${quote(labelSelector)}: ${problem}`);
 		this.#options = options;
 		this.#random = random;
 		this.#pods = new PodTable({ portName, defaultPort });

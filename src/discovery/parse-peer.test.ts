@@ -62,3 +62,8 @@ describe('the syntax of static peers', () => {
 		expect(() => parsePeer(text, 7000)).toThrow(`peer ${JSON.stringify(text)}`);
 	});
 });
+
+it.each([' ', '\n', ';', ','])('rejects two peers with %j between them', (separator) => {
+	for (const peer of ['10.0.0.1', 'web', 'web:7946', 'fd00::1', '[fd00::1]:7946', 'fe80::1%eth0'])
+		expect(() => parsePeer(`${peer}${separator}${peer}`, 1), peer).toThrow(RangeError);
+});

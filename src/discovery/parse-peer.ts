@@ -1,6 +1,6 @@
 // Parses the address of a peer: `host:port`, `host`, `10.0.0.1:7946`, `[fd00::1]:7946` or `fd00::1`.
 
-import { ipBytes, ipText } from '../swim/index.ts';
+import { excerpt, ipBytes, ipText, quote } from '../swim/index.ts';
 
 const DIGITS_AND_DOTS = /^[\d.]+$/;
 
@@ -22,7 +22,7 @@ export function parsePeer(entry: string, defaultPort: number): Peer {
 
 function split(entry: string, text: string): { host: string; port: string | undefined } {
 	const scheme = /^[a-z][a-z0-9+.-]*:\/\//i.exec(text)?.[0];
-	if (scheme !== undefined) throw invalidPeer(entry, `a peer is written host:port, without ${scheme}`);
+	if (scheme !== undefined) throw invalidPeer(entry, `a peer is written host:port, without ${excerpt(scheme)}`);
 	if (text.startsWith('[')) {
 		const bracketed = /^\[([^\]]*)\](?::(.*))?$/.exec(text);
 		if (bracketed === null) throw invalidPeer(entry, 'only `:port` can follow the brackets');
@@ -47,6 +47,7 @@ function parseHost(entry: string, host: string): { host: string; literal: boolea
 	if (bytes !== undefined) {
 		if (bytes.every((byte) => byte === 0)) throw invalidPeer(entry, 'a wildcard address cannot be a peer');
 		const zone = host.includes('%') ? host.slice(host.indexOf('%')) : '';
+		if (/[\s,;]/.test(zone)) throw invalidPeer(entry, 'it is more than one address; pass each as an entry of its own');
 		return { host: `${ipText(bytes) as string}${zone}`, literal: true };
 	}
 	if (host === '') throw invalidPeer(entry, 'the host is missing');
@@ -65,5 +66,5 @@ export function isHostName(host: string): boolean {
 }
 
 function invalidPeer(entry: string, reason: string): RangeError {
-	return new RangeError(`peer ${JSON.stringify(entry)}: ${reason}`);
+	return new RangeError(`peer ${quote(entry)}: ${reason}`);
 }

@@ -6,6 +6,7 @@ import {
 	ipBytes,
 	type NetworkInput,
 	type NetworkOutput,
+	quote,
 	type StreamId,
 } from '../swim/index.ts';
 import { setImmediate } from '../timers/index.ts';
@@ -56,7 +57,7 @@ export class MemoryNetwork {
 	transport(address: Address): Transport {
 		const { host, port } = address;
 		if (!ipBytes(host) || isWildcard(host)) {
-			throw new TypeError(`host must be the IP literal of one host, got ${JSON.stringify(host)}`);
+			throw new TypeError(`host must be the IP literal of one host, got ${quote(host)}`);
 		}
 		if (!isPort(port) && port !== 0) throw new RangeError(`port must be an integer from 0 to 65535, got ${port}`);
 		return new MemoryTransport(this.#hub, { host: canonicalHost(host), port });

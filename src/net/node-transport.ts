@@ -1,7 +1,14 @@
 // Transport over UDP, and TCP on the same port number.
 
 import { isIP } from 'node:net';
-import { type Address, formatAddress, type NetworkInput, type NetworkOutput, type StreamId } from '../swim/index.ts';
+import {
+	type Address,
+	formatAddress,
+	type NetworkInput,
+	type NetworkOutput,
+	quote,
+	type StreamId,
+} from '../swim/index.ts';
 import { errorCode, type Faults } from './faults.ts';
 import { NoStreams, type StreamOptions, type Streams } from './streams.ts';
 import { TcpStreams } from './tcp.ts';
@@ -29,7 +36,7 @@ const PORT_ATTEMPTS = 10;
  */
 export function createNodeTransport(options: NodeTransportOptions): Transport {
 	const { host, port } = options;
-	if (isIP(host) === 0) throw new TypeError(`host must be an IP literal, got ${JSON.stringify(host)}`);
+	if (isIP(host) === 0) throw new TypeError(`host must be an IP literal, got ${quote(host)}`);
 	if (!Number.isInteger(port) || port < 0 || port > 65_535) {
 		throw new RangeError(`port must be an integer from 0 to 65535, got ${port}`);
 	}

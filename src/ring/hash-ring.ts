@@ -1,6 +1,6 @@
 // The consistent-hash ring. The owner of a key depends only on the set of members and their weights.
 
-import { asciiInto, utf8, xxHash32 } from '../swim/index.ts';
+import { asciiInto, excerpt, utf8, xxHash32 } from '../swim/index.ts';
 import { Circle, type Walk } from './circle.ts';
 import { type Layers, layersOf } from './layers.ts';
 import { type Points, SEED_HIGH, SEED_LOW, shareBySlot, thinningFor } from './points.ts';
@@ -115,7 +115,9 @@ export class Ring implements HashRing {
 	add(member: string, weight = 1): void {
 		if (typeof member !== 'string') throw new TypeError(`member: ${told(member)} is not a string`);
 		if (!Number.isInteger(weight) || weight < 0 || weight > MAX_WEIGHT) {
-			throw new RangeError(`weight: ${weight} of ${member} is not a whole number from 0 to ${MAX_WEIGHT}`);
+			throw new RangeError(
+				`weight: ${excerpt(String(weight))} of ${excerpt(String(member))} is not a whole number from 0 to ${MAX_WEIGHT}`,
+			);
 		}
 		const known = this.weights.get(member);
 		if (known === weight) return;

@@ -3,6 +3,7 @@
 import { type Address, ipBytes, sameAddress } from './address.ts';
 import { utf8 } from './bytes.ts';
 import type { DelegateHost } from './delegate.ts';
+import { quote } from './excerpt.ts';
 import type { Command, Input } from './io.ts';
 import type { GracefulLeave } from './join/graceful-leave.ts';
 import type { Joiner } from './join/joiner.ts';
@@ -130,7 +131,7 @@ export class Commands {
 			context.outbox.settle(id, {
 				type: 'error',
 				code: 'MESH_NO_MEMBER',
-				message: `no member ${JSON.stringify(name)}`,
+				message: `no member ${quote(name)}`,
 			});
 		} else if (context.table.isLive(slot)) {
 			const message = `${name} is ${STATE_NAMES[context.table.state(slot)]!}`;

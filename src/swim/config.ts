@@ -1,6 +1,7 @@
 // All protocol settings with their formulas, defaults and ranges.
 
 import { utf8 } from './bytes.ts';
+import { excerpt, quote } from './excerpt.ts';
 import { Admission } from './state/admission.ts';
 import { RULES_VERSION } from './versions.ts';
 
@@ -213,12 +214,12 @@ export function resolveConfig(options: Partial<VersionedConfig> & { readonly nam
 		const value = config[name as NumberName];
 		if (value === 'auto' && name === 'suspicionTimeoutMs') continue;
 		if (typeof value !== 'number' || !(value >= low && value <= high)) {
-			throw new RangeError(`${name}: ${String(value)} is not a number from ${low} to ${high}`);
+			throw new RangeError(`${name}: ${excerpt(String(value))} is not a number from ${low} to ${high}`);
 		}
 	}
 	const nameBytes = utf8(config.name).length;
 	if (nameBytes === 0 || nameBytes > NAME_BYTES_MAX) {
-		throw new RangeError(`name: ${JSON.stringify(config.name)} is not 1 to ${NAME_BYTES_MAX} bytes long`);
+		throw new RangeError(`name: ${quote(config.name)} is not 1 to ${NAME_BYTES_MAX} bytes long`);
 	}
 	checkAdmission(config);
 	if (config.ackTimeoutMs >= config.protocolPeriodMs) {
@@ -237,7 +238,7 @@ function checkAdmission({ name, allowCidrs, allowNames }: Config): void {
 		throw new RangeError(`allowCidrs: ${(error as Error).message}`, { cause: error });
 	}
 	throw new RangeError(
-		`allowNames: ${allowNames.join(', ')} does not allow this node's own name, ${JSON.stringify(name)}`,
+		`allowNames: ${excerpt(allowNames.join(', '))} does not allow this node's own name, ${JSON.stringify(name)}`,
 	);
 }
 

@@ -1,6 +1,7 @@
 // Describes the options that a function does not know. Some functions reject them, and others warn.
 
 import { closestMatch } from './closest-match.ts';
+import { quote } from './excerpt.ts';
 
 /** Limits for suggestions: the shortest prefix or suffix (`bind` suggests `bindHost`), and the largest edit distance. */
 const PART_LENGTH = 3;
@@ -24,7 +25,7 @@ export function ignoredOptions(caller: string, options: unknown, known: readonly
 function unknownOptionText(caller: string, name: string, known: readonly string[], effect = ''): string {
 	const meant = meantOption(name, known);
 	const fix = meant === undefined ? `the options are ${known.join(', ')}` : `did you mean ${meant}?`;
-	return `${caller}: unknown option ${JSON.stringify(name)}${effect}; ${fix}`;
+	return `${caller}: unknown option ${quote(name)}${effect}; ${fix}`;
 }
 
 /**

@@ -8,7 +8,9 @@ import { printable } from '../../status/index.ts';
 import {
 	type Config,
 	DEFAULTS,
+	excerpt,
 	ipBytes,
+	quote,
 	rejectUnknownOptions,
 	resolveConfig,
 	type VersionedConfig,
@@ -21,6 +23,8 @@ import { checkUserTags, parseServiceAddress } from './tags.ts';
 export const DEFAULT_PORT = 7946;
 /** A node that is alone contacts all ports of its seeds at once. */
 const PORT_COUNT_MAX = 256;
+/** `PATH_MAX` of Linux. */
+const PATH_LENGTH_MAX = 4_096;
 
 type OwnOption = Exclude<keyof MeshOptions, keyof typeof DEFAULTS>;
 
@@ -53,10 +57,10 @@ const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, 
 	},
 	journal: (value) => {
 		object('journal', value);
-		type('journal.path', value.path, typeof value.path === 'string' && value.path !== '', 'the path of a file');
+		type('journal.path', value.path, isPath(value.path), 'the path of a file');
 		if (value.maxBytes !== undefined) range('journal.maxBytes', value.maxBytes, Number.MAX_SAFE_INTEGER);
 	},
-	stateDir: (value) => type('stateDir', value, typeof value === 'string' && value !== '', 'the path of a directory'),
+	stateDir: (value) => type('stateDir', value, isPath(value), 'the path of a directory'),
 	transport: (value) => object('transport', value),
 	onWarning: (value) =>
 		type('onWarning', value, typeof value === 'function', 'a function, for example (warning) => log.warn(warning)'),
@@ -154,7 +158,8 @@ export function checkWeight(value: unknown): void {
 /** Checks the arguments of `Mesh.group`. A mistake would otherwise select other members, or disable the spread. */
 export function checkGroup(tags: Readonly<Record<string, string>>, options: GroupOptions): void {
 	type('group', tags, isRecord(tags), "an object of tags, for example { role: 'worker' }");
-	for (const [name, value] of Object.entries(tags)) type(`tags.${name}`, value, typeof value === 'string', 'a string');
+	for (const [name, value] of Object.entries(tags))
+		type(`tags.${excerpt(name)}`, value, typeof value === 'string', 'a string');
 	type('options', options, isRecord(options), "an object, for example { spread: 'zone' }");
 	rejectUnknownOptions('group', options, ['spread']);
 	const { spread } = options;
@@ -164,6 +169,10 @@ export function checkGroup(tags: Readonly<Record<string, string>>, options: Grou
 /** False for arrays, maps and promises. */
 function isRecord(value: unknown): boolean {
 	return Object.prototype.toString.call(value) === '[object Object]';
+}
+
+function isPath(value: unknown): boolean {
+	return typeof value === 'string' && value !== '' && value.length <= PATH_LENGTH_MAX;
 }
 
 function isHost(value: unknown): boolean {
@@ -233,8 +242,8 @@ function peerOf(option: string, value: unknown, defaultPort = DEFAULT_PORT): Ret
 	}
 }
 
-/** A value for an error message, on one line. */
+/** A value for an error message, on one short line. */
 export function show(value: unknown): string {
-	if (typeof value !== 'object') return printable(typeof value === 'string' ? JSON.stringify(value) : String(value));
-	return printable(inspect(value, { depth: 0, breakLength: Number.POSITIVE_INFINITY, maxArrayLength: 5 }));
+	if (typeof value !== 'object') return printable(typeof value === 'string' ? quote(value) : excerpt(String(value)));
+	return printable(excerpt(inspect(value, { depth: 0, breakLength: Number.POSITIVE_INFINITY, maxArrayLength: 5 })));
 }

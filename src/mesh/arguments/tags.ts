@@ -4,7 +4,7 @@ import { isMap, isPromise, isSet } from 'node:util/types';
 import { isLoopback, isWildcard } from '../../net/index.ts';
 import { MAX_WEIGHT } from '../../ring/index.ts';
 import { printable } from '../../status/index.ts';
-import { formatAddress, GRPC_TAG, META_TAG, RESERVED_TAGS, WEIGHT_TAG } from '../../swim/index.ts';
+import { excerpt, formatAddress, GRPC_TAG, META_TAG, quote, RESERVED_TAGS, WEIGHT_TAG } from '../../swim/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import { typeName } from './json.ts';
 
@@ -12,13 +12,14 @@ type Tags = Readonly<Record<string, string>>;
 
 /** @throws {TypeError} for a reserved tag other than `allowed`, or a value that is not a string. */
 export function checkUserTags(tags: Tags, allowed: readonly string[] = []): void {
-	if (typeof tags !== 'object' || tags === null) throw new TypeError(`tags: ${String(tags)} is not an object`);
+	if (typeof tags !== 'object' || tags === null) throw new TypeError(`tags: ${excerpt(String(tags))} is not an object`);
 	// These have no properties, so they would count as no tags.
 	if (isMap(tags) || isSet(tags) || isPromise(tags))
 		throw new TypeError(`tags: a ${typeName(tags)} is not an object of tags, for example { role: 'worker' }`);
 	for (const [name, value] of Object.entries(tags)) {
 		if (!allowed.includes(name) && RESERVED_TAGS.includes(name)) throw new TypeError(`tags: ${name} is a reserved tag`);
-		if (typeof value !== 'string') throw new TypeError(printable(`tags: ${name} is ${String(value)}, not a string`));
+		if (typeof value !== 'string')
+			throw new TypeError(printable(`tags: ${excerpt(name)} is ${excerpt(String(value))}, not a string`));
 	}
 }
 
@@ -37,7 +38,7 @@ export function splitWeight(
 	if (weight === undefined || (/^\d{1,4}$/.test(weight) && Number(weight) <= MAX_WEIGHT)) {
 		return { weight: weight === undefined ? undefined : Number(weight), others };
 	}
-	throw new RangeError(`tags: w is ${JSON.stringify(weight)}, not a whole number from 0 to ${MAX_WEIGHT}`);
+	throw new RangeError(`tags: w is ${quote(weight)}, not a whole number from 0 to ${MAX_WEIGHT}`);
 }
 
 /** Service addresses and weight; `lb` is added by the protocol code. */
@@ -68,7 +69,7 @@ export function parseServiceAddress(option: string, value: string): { host: stri
 	const parts = typeof value === 'string' ? /^(?:\[([^\]]*:[^\]]*)\]|([^:[\]\s]*)):(\d{1,5})$/.exec(value) : null;
 	const port = Number(parts?.[3]);
 	if (parts === null || port < 1 || port > 65_535) {
-		throw new RangeError(`${option}: ${JSON.stringify(value)} is not host:port with a port from 1 to 65535`);
+		throw new RangeError(`${option}: ${quote(value)} is not host:port with a port from 1 to 65535`);
 	}
 	return { host: parts[1] ?? (parts[2] as string), port };
 }

@@ -1,7 +1,7 @@
 // Checks the arguments of `own` and `schedule`. A misspelled or unsupported quorum must never be ignored.
 
 import { inspect } from 'node:util';
-import { type Member, rejectUnknownOptions } from '../../swim/index.ts';
+import { excerpt, type Member, rejectUnknownOptions } from '../../swim/index.ts';
 import type { JobOptions, ScheduleArguments } from '../api/group.ts';
 import { durationOf } from '../arguments/duration.ts';
 import { checkChannels } from '../arguments/needs-channels.ts';
@@ -13,10 +13,10 @@ const NEVER = Number.POSITIVE_INFINITY;
 /** @throws {TypeError | RangeError} with the name and the value. */
 export function checkJob(run: unknown, options: JobOptions, self: Member): void {
 	if (typeof run !== 'function')
-		throw new TypeError(`own: ${String(run)} is not a function, for example own('consumer', (signal) => …)`);
+		throw new TypeError(`own: ${excerpt(String(run))} is not a function, for example own('consumer', (signal) => …)`);
 	checkOptions('own', options, 'retry', 'true');
 	const { quorum, retry = false } = options;
-	if (typeof retry !== 'boolean') throw new TypeError(`retry: ${inspect(retry)} is not true or false`);
+	if (typeof retry !== 'boolean') throw new TypeError(`retry: ${excerpt(inspect(retry))} is not true or false`);
 	if (quorum === undefined) return;
 	checkWhole('quorum', quorum);
 	checkChannels(`quorum: ${quorum}`, self);
@@ -33,7 +33,9 @@ export function checkSchedule(
 ): ScheduleArguments {
 	const when = typeof given === 'function' ? given : periodOf(given);
 	if (typeof run !== 'function')
-		throw new TypeError(`schedule: ${inspect(run)} is not a function, for example schedule('report', 60_000, () => …)`);
+		throw new TypeError(
+			`schedule: ${excerpt(inspect(run))} is not a function, for example schedule('report', 60_000, () => …)`,
+		);
 	checkOptions('schedule', options, 'lateMs', '60_000');
 	const { quorum, lateMs = NEVER } = options;
 	if (quorum !== undefined) checkWhole('quorum', quorum);
@@ -48,7 +50,7 @@ function periodOf(when: unknown): number {
 	const period = typeof when === 'string' && Number(when) > 0 ? Number(when) : when;
 	if (typeof period !== 'number') {
 		throw new TypeError(
-			`when: ${inspect(when)} is not a period in milliseconds or a function; for a cron expression, pass (after) => new Cron(expression).nextRun(after)`,
+			`when: ${excerpt(inspect(when))} is not a period in milliseconds or a function; for a cron expression, pass (after) => new Cron(expression).nextRun(after)`,
 		);
 	}
 	checkWhole('when', period);
@@ -60,14 +62,14 @@ function periodOf(when: unknown): number {
 function checkOptions(method: string, options: object, other: string, example: string): void {
 	if (typeof options !== 'object' || options === null) {
 		throw new TypeError(
-			`${method}: ${inspect(options)} is not an object of options, for example { quorum: 3, ${other}: ${example} }`,
+			`${method}: ${excerpt(inspect(options))} is not an object of options, for example { quorum: 3, ${other}: ${example} }`,
 		);
 	}
 	rejectUnknownOptions(method, options, ['quorum', other, 'signal']);
 }
 
 function checkWhole(name: string, value: unknown): void {
-	if (typeof value !== 'number') throw new TypeError(`${name}: ${inspect(value)} is not a number`);
+	if (typeof value !== 'number') throw new TypeError(`${name}: ${excerpt(inspect(value))} is not a number`);
 	if (!Number.isInteger(value) || value < 1)
 		throw new RangeError(`${name}: ${value} is not a whole number of at least 1`);
 }

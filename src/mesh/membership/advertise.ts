@@ -2,7 +2,7 @@
 
 import { parsePeer } from '../../discovery/index.ts';
 import { defaultAdvertiseHost, isLoopback, isOwnHost, isWildcard, type Routes } from '../../net/index.ts';
-import { type Address, Admission, formatAddress } from '../../swim/index.ts';
+import { type Address, Admission, excerpt, formatAddress } from '../../swim/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import { DEFAULT_PORT } from '../arguments/options.ts';
@@ -29,7 +29,7 @@ export async function advertisedAddress(
 	if (!new Admission(allowCidrs, []).allowsHost(address.host)) {
 		throw meshError(
 			'MESH_NOT_ALLOWED',
-			`${formatAddress(address)} is the address to advertise, but the allow list does not contain it: ${allowCidrs.join(', ')}`,
+			`${formatAddress(address)} is the address to advertise, but the allow list does not contain it: ${excerpt(allowCidrs.join(', '))}`,
 		);
 	}
 	if (!isLoopback(address.host)) return address;

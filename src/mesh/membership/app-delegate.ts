@@ -1,6 +1,6 @@
 // Wraps an application's delegate: lets it send at any time, and validates what it sends.
 
-import { type Address, type Delegate, type DelegateHost, ipBytes, utf8 } from '../../swim/index.ts';
+import { type Address, type Delegate, type DelegateHost, excerpt, ipBytes, utf8 } from '../../swim/index.ts';
 import type { Scope } from '../runtime/scope.ts';
 
 export interface AppDelegateParts {
@@ -22,7 +22,7 @@ const RESERVED = 0xfe;
 export function createAppDelegate(inner: Delegate, { scope, roomBytes, broadcast, send }: AppDelegateParts): Delegate {
 	const checked = (method: string, body: unknown): Uint8Array => {
 		const bytes = typeof body === 'string' ? utf8(body) : body;
-		if (!(bytes instanceof Uint8Array)) throw new TypeError(`${method}: ${String(body)} is not a Uint8Array`);
+		if (!(bytes instanceof Uint8Array)) throw new TypeError(`${method}: ${excerpt(String(body))} is not a Uint8Array`);
 		if (bytes[0] === RESERVED) throw new RangeError(`${method}: the first byte must not be fe, which is reserved`);
 		if (bytes.length <= roomBytes) return new Uint8Array(bytes);
 		throw new RangeError(`${method}: ${bytes.length} bytes do not fit a packet, which has room for ${roomBytes}`);

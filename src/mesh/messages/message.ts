@@ -2,7 +2,7 @@
 
 import { Buffer } from 'node:buffer';
 import { isUint8Array } from 'node:util/types';
-import { EMPTY } from '../../swim/index.ts';
+import { EMPTY, excerpt, quote } from '../../swim/index.ts';
 import { allocate } from '../../wire/index.ts';
 import { toJson, typeName } from '../arguments/json.ts';
 import { CHANNEL_LIMITS } from '../channels/limits.ts';
@@ -14,11 +14,11 @@ export const DATA_BYTES_MAX: number = CHANNEL_LIMITS.dataBytes;
 
 /** @throws {TypeError | RangeError} with the name of the method and the topic. */
 export function checkTopic(method: string, topic: unknown): asserts topic is string {
-	if (typeof topic !== 'string') throw new TypeError(`${method}: the topic ${String(topic)} is not a string`);
+	if (typeof topic !== 'string') throw new TypeError(`${method}: the topic ${excerpt(String(topic))} is not a string`);
 	// A UTF-16 code unit takes at most three bytes.
 	const length = 3 * topic.length <= TOPIC_BYTES_MAX ? topic.length : Buffer.byteLength(topic);
 	if (length === 0 || length > TOPIC_BYTES_MAX) {
-		throw new RangeError(`${method}: the topic ${JSON.stringify(topic)} is not 1 to ${TOPIC_BYTES_MAX} bytes long`);
+		throw new RangeError(`${method}: the topic ${quote(topic)} is not 1 to ${TOPIC_BYTES_MAX} bytes long`);
 	}
 }
 

@@ -1,5 +1,6 @@
 // Dispatches messages to subscribers and handlers by topic, and limits how many run at once.
 
+import { excerpt } from '../../swim/index.ts';
 import { errorCode, errorText, handlerFailedError, MeshError, meshError } from '../api/errors.ts';
 import type { Message } from '../api/message.ts';
 import type { Gate, Wait } from '../channels/patience.ts';
@@ -235,6 +236,8 @@ function handlerError(error: unknown): MeshError {
 
 function checkFunction(method: string, value: unknown): void {
 	if (typeof value !== 'function') {
-		throw new TypeError(`${method}: ${String(value)} is not a function, for example (message) => message.text()`);
+		throw new TypeError(
+			`${method}: ${excerpt(String(value))} is not a function, for example (message) => message.text()`,
+		);
 	}
 }

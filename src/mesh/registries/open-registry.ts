@@ -2,7 +2,7 @@
 
 import { inspect } from 'node:util';
 import type { RegistryStatus } from '../../status/index.ts';
-import { Kind, type Memberlist, supports } from '../../swim/index.ts';
+import { excerpt, Kind, type Memberlist, supports } from '../../swim/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { ListenerOptions } from '../api/registration.ts';
 import type { Registry, RegistryChange, RegistryEntry, RegistryHandle } from '../api/registry.ts';
@@ -105,9 +105,10 @@ export class OpenRegistry implements Registry {
 	}
 
 	on(event: 'change', listener: (change: RegistryChange) => unknown, options?: ListenerOptions): () => void {
-		if (event !== 'change') throw new TypeError(`on: ${inspect(event)} is not change, the only event of a registry`);
+		if (event !== 'change')
+			throw new TypeError(`on: ${excerpt(inspect(event))} is not change, the only event of a registry`);
 		if (typeof listener !== 'function')
-			throw new TypeError(`on: ${inspect(listener)} is not a listener, for example on('change', console.log)`);
+			throw new TypeError(`on: ${excerpt(inspect(listener))} is not a listener, for example on('change', console.log)`);
 		// The wrapper never throws, and lets the same function be registered several times.
 		const own: Listener = async (change) => listener(change);
 		return register(this.#parts, 'on', options, () => {
@@ -188,5 +189,5 @@ export class OpenRegistry implements Registry {
 }
 
 function checkKey(method: string, key: unknown): void {
-	if (typeof key !== 'string') throw new TypeError(`${method}: the key ${inspect(key)} is not a string`);
+	if (typeof key !== 'string') throw new TypeError(`${method}: the key ${excerpt(inspect(key))} is not a string`);
 }

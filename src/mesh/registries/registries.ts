@@ -2,7 +2,7 @@
 
 import { inspect } from 'node:util';
 import type { RegistryStatus } from '../../status/index.ts';
-import { isLive, Kind, type MeshEvent, rejectUnknownOptions } from '../../swim/index.ts';
+import { excerpt, isLive, Kind, type MeshEvent, rejectUnknownOptions } from '../../swim/index.ts';
 import type { Registry, RegistryOptions } from '../api/registry.ts';
 import { checkChannels } from '../arguments/needs-channels.ts';
 import type { Channel } from '../channels/channel.ts';
@@ -43,7 +43,9 @@ export class Registries {
 		checkChannels('registry', this.#parts.machine.self);
 		const registry = this.#byName.get(name) ?? this.#create(name, read);
 		if (registry.read !== read)
-			throw new TypeError(`registry: ${inspect(name)} is open with read: ${!read}; pass the same option each time`);
+			throw new TypeError(
+				`registry: ${excerpt(inspect(name))} is open with read: ${!read}; pass the same option each time`,
+			);
 		return registry;
 	}
 
@@ -67,7 +69,7 @@ export class Registries {
 	#create(name: string, read: boolean): OpenRegistry {
 		const { size } = this.#byName;
 		if (size === REGISTRY_LIMITS.open)
-			throw new RangeError(`registry: ${inspect(name)} exceeds the limit of ${size} registries; use keys`);
+			throw new RangeError(`registry: ${excerpt(inspect(name))} exceeds the limit of ${size} registries; use keys`);
 		this.#shared ??= { ...this.#parts, held: { bytes: 0 }, reporter: new Reporter(this.#parts.scope) };
 		const registry = new OpenRegistry(name, read, this.#shared);
 		this.#byName.set(name, registry);
@@ -101,13 +103,17 @@ export class Registries {
 
 /** Returns the option `read`. @throws {TypeError | RangeError} with the invalid value. */
 function checkRegistry(name: string, options: RegistryOptions): boolean {
-	if (typeof name !== 'string') throw new TypeError(`registry: the name ${inspect(name)} is not a string`);
+	if (typeof name !== 'string') throw new TypeError(`registry: the name ${excerpt(inspect(name))} is not a string`);
 	if (!isRegistryName(name))
-		throw new RangeError(`registry: the name ${inspect(name)} is not 1 to ${REGISTRY_LIMITS.nameBytes} bytes long`);
+		throw new RangeError(
+			`registry: the name ${excerpt(inspect(name))} is not 1 to ${REGISTRY_LIMITS.nameBytes} bytes long`,
+		);
 	if (typeof options !== 'object' || options === null)
-		throw new TypeError(`registry: ${inspect(options)} is not an object of options, for example { read: false }`);
+		throw new TypeError(
+			`registry: ${excerpt(inspect(options))} is not an object of options, for example { read: false }`,
+		);
 	rejectUnknownOptions('registry', options, ['read']);
 	const { read = true } = options;
-	if (typeof read !== 'boolean') throw new TypeError(`read: ${inspect(read)} is not true or false`);
+	if (typeof read !== 'boolean') throw new TypeError(`read: ${excerpt(inspect(read))} is not true or false`);
 	return read;
 }

@@ -2,7 +2,7 @@
 
 import { type Mesh, MeshError } from '../../mesh/index.ts';
 import type { SettingFormat } from '../../status/index.ts';
-import { ipBytes, isLive, type Member } from '../../swim/index.ts';
+import { ipBytes, isLive, type Member, quote } from '../../swim/index.ts';
 import type { ClientTls } from '../flight/index.ts';
 import { watchLoopDelay } from '../metrics/index.ts';
 import { longestPing } from './checks/mtu.ts';
@@ -60,7 +60,7 @@ export class Doctor {
 	#peer(name: string | undefined): Member | undefined {
 		if (name === undefined) return undefined;
 		const member = this.#parts.mesh.status.member(name);
-		if (!member) throw new RangeError(`peer: no member ${JSON.stringify(name)}`);
+		if (!member) throw new RangeError(`peer: no member ${quote(name)}`);
 		return member;
 	}
 
@@ -142,7 +142,7 @@ export function checkIds(only: readonly string[] | undefined): readonly CheckId[
 	if (only === undefined) return CHECK_IDS;
 	const unknown = only.find((id) => !(CHECK_IDS as readonly string[]).includes(id));
 	if (unknown !== undefined) {
-		throw new RangeError(`only: no check ${JSON.stringify(unknown)}; known: ${CHECK_IDS.join(', ')}`);
+		throw new RangeError(`only: no check ${quote(unknown)}; known: ${CHECK_IDS.join(', ')}`);
 	}
 	return CHECK_IDS.filter((id) => only.includes(id));
 }

@@ -1,6 +1,6 @@
 // Explains why a name is not in the member list, if this node knows the cause.
 
-import { Admission, type Config, utf8 } from '../../swim/index.ts';
+import { Admission, type Config, quote, utf8 } from '../../swim/index.ts';
 import type { StatusSource } from '../source.ts';
 
 /** Whether the `allowNames` of this node reject the name. */
@@ -10,7 +10,7 @@ export function isNameExcluded({ allowNames }: Config, name: string): boolean {
 
 /** The error message for an unknown name: `no member "x"`, followed by a colon and the cause if there is evidence. */
 export function noMemberText(source: StatusSource, name: string): string {
-	const text = `no member ${JSON.stringify(name)}`;
+	const text = `no member ${quote(name)}`;
 	const { config, evidence } = source;
 	if (isNameExcluded(config, name))
 		return `${text}: this node rejects the name, because it does not match allowNames (${config.allowNames.join(', ')})`;

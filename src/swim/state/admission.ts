@@ -2,6 +2,7 @@
 
 import { ipBytes } from '../address.ts';
 import { utf8Text } from '../bytes.ts';
+import { quote } from '../excerpt.ts';
 
 /** Cached results, by host: every packet is checked, and most come from the same few hosts. */
 const MAX_CACHED_HOSTS = 4_096;
@@ -62,7 +63,7 @@ function parseNetwork(text: string): Network {
 	const bytes = ipBytes(host);
 	const bits = prefix === undefined ? (bytes?.length ?? 0) * 8 : Number(prefix);
 	if (bytes === undefined || bits > bytes.length * 8) {
-		throw new RangeError(`${JSON.stringify(text)} is not a network such as 10.0.0.0/8 or fd00::/8`);
+		throw new RangeError(`${quote(text)} is not a network such as 10.0.0.0/8 or fd00::/8`);
 	}
 	const plain = unmapped(bytes);
 	if (plain.length === bytes.length) return { bytes, bits };

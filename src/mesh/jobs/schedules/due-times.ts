@@ -1,6 +1,7 @@
 // The due times of a schedule, from a period or from a function of the application.
 
 import { inspect } from 'node:util';
+import { excerpt } from '../../../swim/index.ts';
 import type { ScheduleArguments } from '../../api/group.ts';
 import { isTime } from '../notes.ts';
 
@@ -32,7 +33,7 @@ export function nextDue(when: When, after: number): number {
 function ask(when: Exclude<When, number>, after: number): number {
 	const next: unknown = when(new Date(after));
 	if (next === null) return Number.POSITIVE_INFINITY;
-	if (!(next instanceof Date)) throw new TypeError(`when: the result ${inspect(next)} is not a Date or null`);
+	if (!(next instanceof Date)) throw new TypeError(`when: the result ${excerpt(inspect(next))} is not a Date or null`);
 	return +next;
 }
 
