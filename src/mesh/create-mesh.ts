@@ -23,6 +23,7 @@ import type { Mesh, MeshOptions } from './api/mesh.ts';
 import type { AnyTopics } from './api/typed-topics.ts';
 import { Hints } from './arguments/hints.ts';
 import { checkOptions, optionWarnings } from './arguments/options.ts';
+import { warnOfManySeeds, withFirstSeeds } from './arguments/seeds.ts';
 import { ownTags } from './arguments/tags.ts';
 import { ChannelHub } from './channels/channel-hub.ts';
 import { RECORD_HEADER_BYTES } from './channels/record.ts';
@@ -89,7 +90,8 @@ export function createMesh<Topics = AnyTopics>(options: MeshOptions = {}): Promi
 }
 
 /** {@link createMesh} on any runtime. */
-export async function startNode(passed: MeshOptions, runtime: Runtime): Promise<Mesh> {
+export async function startNode(all: MeshOptions, runtime: Runtime): Promise<Mesh> {
+	const passed = withFirstSeeds(all);
 	const checked = checkOptions(passed);
 	passed.signal?.throwIfAborted();
 	const { keys = [], ...given } = passed;
@@ -98,6 +100,7 @@ export async function startNode(passed: MeshOptions, runtime: Runtime): Promise<
 	const scope = new Scope(runtime, passed.onWarning && warnThrough(passed.onWarning, runtime));
 	const options = await resolveOwnNames(passed, runtime);
 	for (const message of optionWarnings(options, checked)) scope.warn('MESH_OPTION_TYPE', message);
+	warnOfManySeeds(all.seeds ?? [], scope);
 	let node: MeshNode | undefined;
 	const resources = await openResources(options, checked, scope, (input) => node?.deliver(input));
 	const { transport, bound, store } = resources;

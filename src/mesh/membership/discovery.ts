@@ -11,6 +11,7 @@ import { canReach } from '../../net/index.ts';
 import type { Address } from '../../swim/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import { DEFAULT_PORT } from '../arguments/options.ts';
+import { firstSeeds, SEEDS_MAX, warnOfManySeeds } from '../arguments/seeds.ts';
 import type { Scope } from '../runtime/scope.ts';
 import type { Binding } from './binding.ts';
 
@@ -64,7 +65,8 @@ export class Providers {
 	}
 
 	replaceSeeds(seeds: readonly string[]): void {
-		this.#seeds = this.#providerOf(seeds);
+		warnOfManySeeds(seeds, this.#scope);
+		this.#seeds = this.#providerOf(firstSeeds(seeds));
 		this.#seedsWatch?.abort();
 		this.#found(0, []);
 		this.#followSeeds();
@@ -119,7 +121,7 @@ export function reachableOnly(
 		},
 		async *watch(signal: AbortSignal): AsyncGenerator<readonly Address[], void, undefined> {
 			for await (const list of provider.watch(signal, family, members)) {
-				const reachable = await binding.reach(list);
+				const reachable = await binding.reach(list.slice(0, SEEDS_MAX));
 				await watch?.discovered(reachable.map(({ host }) => host));
 				yield reachable;
 			}
