@@ -5,6 +5,7 @@ import type { Memberlist } from '../swim/index.ts';
 import type { Mesh } from './api/mesh.ts';
 import type { Message } from './api/message.ts';
 import { show } from './arguments/options.ts';
+import type { Jobs } from './jobs/jobs.ts';
 import type { ReadinessWatch } from './membership/readiness.ts';
 import type { MessageTraces } from './messages/message-traces.ts';
 import type { Messages } from './messages/messages.ts';
@@ -20,6 +21,7 @@ export interface NodeInternals {
 	readonly missed: Pick<MissedEvents, 'emit'>;
 	readonly machine: Pick<Memberlist, 'members' | 'membersRevision'>;
 	readonly readiness: Pick<ReadinessWatch, 'isJoining' | 'isMember'>;
+	readonly jobs: Pick<Jobs, 'holdUntilPeer'>;
 	readonly registries: Pick<Registries, 'copyOf'>;
 	readonly status: Pick<NodeStatus, 'rateLimits'>;
 }

@@ -14,8 +14,10 @@ export interface GroupContext {
 	readonly tags: Tags;
 	/** Names the group in warnings. */
 	readonly label: string;
-	/** Whether this node has joined, has its name, and is not leaving. */
+	/** Whether this node has joined, has its name, and is neither held nor leaving. */
 	readonly mayRun: boolean;
+	/** Whether the option `holdJobs` of `runService` still waits for a peer. */
+	readonly isHeld: boolean;
 	/** A draining node finishes its runs, and starts no others. */
 	readonly isDraining: boolean;
 	/** The tasks that this node holds or runs. */

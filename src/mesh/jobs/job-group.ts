@@ -26,6 +26,7 @@ export interface JobHost {
 	readonly ledger: Ledger;
 	readonly watchers: Watchers;
 	readonly mayRun: boolean;
+	readonly isHeld: boolean;
 	readonly isDraining: boolean;
 	round: number;
 	member(name: string): Member | undefined;
@@ -117,6 +118,10 @@ export class JobGroup implements GroupContext {
 
 	get mayRun(): boolean {
 		return this.#host.mayRun;
+	}
+
+	get isHeld(): boolean {
+		return this.#host.isHeld;
 	}
 
 	get isDraining(): boolean {

@@ -2,7 +2,7 @@
 
 import type { Placement, RingKey } from '../../ring/index.ts';
 import type { DueTimeCounts, JobStatus } from '../../status/index.ts';
-import { type Instant, Kind, type Member, type Memberlist, type MeshEvent } from '../../swim/index.ts';
+import { type Instant, isLive, Kind, type Member, type Memberlist, type MeshEvent } from '../../swim/index.ts';
 import type { JobArguments, ScheduleArguments } from '../api/group.ts';
 import type { Channel } from '../channels/channel.ts';
 import type { ChannelHub } from '../channels/channel-hub.ts';
@@ -57,6 +57,8 @@ export class Jobs implements JobHost {
 	/** The end of the last stall that was long enough for a successor to start. */
 	#wokeAt: Instant = Number.NEGATIVE_INFINITY;
 	#mayBeOvertaken = false;
+	#needsPeer = false;
+	#hasHadPeer = false;
 
 	constructor(parts: JobsParts) {
 		this.#parts = parts;
@@ -76,7 +78,11 @@ export class Jobs implements JobHost {
 	}
 
 	get mayRun(): boolean {
-		return this.#parts.readiness.hasJoined;
+		return this.#parts.readiness.hasJoined && !this.isHeld;
+	}
+
+	get isHeld(): boolean {
+		return this.#needsPeer && !this.#hasHadPeer;
 	}
 
 	get isDraining(): boolean {
@@ -113,6 +119,15 @@ export class Jobs implements JobHost {
 
 	count(outcome: keyof DueTimeCounts, count: number): void {
 		this.#dueTimes![outcome] += count;
+	}
+
+	/**
+	 * Runs no job until the node has had a peer, and aborts those that have started alone. It does not wait for more
+	 * members, because a node with a peer owns keys, whose jobs would then run nowhere.
+	 */
+	holdUntilPeer(): void {
+		this.#needsPeer = true;
+		if (this.isHeld) this.update();
 	}
 
 	/** Implements `Group.own`. */
@@ -178,6 +193,7 @@ export class Jobs implements JobHost {
 		const { name, suspicionTimeoutMs } = this.#parts.machine.config;
 		if (event.type === 'update' && event.member.name === name)
 			this.#voter.noteTags(event.at, event.previous.tags, event.member.tags);
+		if (event.type === 'state' && event.member.name !== name && isLive(event.member)) this.#hasHadPeer = true;
 		this.#neededVotes.note(event);
 		if (this.#groups.size === 0) return;
 		const longStallMs = suspicionTimeoutMs === 'auto' ? SETTLE_MS : suspicionTimeoutMs;

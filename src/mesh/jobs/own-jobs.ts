@@ -9,7 +9,7 @@ import type { Job } from './job.ts';
 import type { Leases } from './leases.ts';
 import type { Failure } from './notes.ts';
 import type { JobMessage } from './protocol.ts';
-import { failureOf, NOT_READY, type Wait } from './reports.ts';
+import { failureOf, notReady, type Wait } from './reports.ts';
 import { active, type Condition, taskStatus, waiting } from './status.ts';
 import type { TaskKeeper, Term } from './task.ts';
 
@@ -163,7 +163,7 @@ export class OwnJobs implements TaskKeeper<Job> {
 
 	#explain(now: Instant, job: Job): Wait | undefined {
 		const { term } = job;
-		if (!this.context.mayRun) return NOT_READY;
+		if (!this.context.mayRun) return notReady(this.context);
 		if (job.owner !== this.context.name) return this.coverage.gap(job) ?? this.coverage.silence(now, job);
 		if (this.#isStopping(job)) return { reason: 'hand-over', detail: 'the previous run on this node has not ended' };
 		if (!term) return { reason: job.quorum ? 'votes' : 'hand-over', detail: 'it is starting' };

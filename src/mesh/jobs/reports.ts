@@ -24,7 +24,13 @@ export interface Report {
 	readonly after: string;
 }
 
-export const NOT_READY: Wait = { reason: 'not-ready', detail: 'this node is not ready' };
+/** Why a node may not run jobs. */
+export function notReady({ isHeld }: { readonly isHeld: boolean }): Wait {
+	return {
+		reason: 'not-ready',
+		detail: isHeld ? 'this node has had no peer yet (holdJobs)' : 'this node is not ready',
+	};
+}
 
 export const STUCK: Report = {
 	code: 'MESH_JOB_STUCK',

@@ -6,7 +6,7 @@ import type { Instant } from '../../../swim/index.ts';
 import { type GroupContext, isLiveWith, votesNeeded } from '../context.ts';
 import type { Leases } from '../leases.ts';
 import { type JobMessage, LEASE_MS, NOTES_MAX, POLL_MS } from '../protocol.ts';
-import { NOT_READY, type Wait } from '../reports.ts';
+import { notReady, type Wait } from '../reports.ts';
 import { Claim, Claims } from './claims.ts';
 import type { Exchange } from './exchange.ts';
 import { AHEAD_MS, type Ledger, type Moment, possibleRunners, SELF } from './ledger.ts';
@@ -111,7 +111,7 @@ export class Attempts {
 				backlog.retryAt,
 				schedule.owner === name ? now : Math.max(backlog.standInAt, this.#busyUntil + 1_000 * jitter),
 			);
-		if (!mayRun) backlog.wait = NOT_READY;
+		if (!mayRun) backlog.wait = notReady(this.#context);
 		else if (this.#leasing.has(schedule)) this.#lease(step, schedule);
 		else if (!this.#claiming.has(schedule) && now >= turnAt()) this.#attempt(step, schedule, backlog);
 		const reportAt = reportBacklog(this.#context, schedule, backlog, step);

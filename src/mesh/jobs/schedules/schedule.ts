@@ -157,8 +157,9 @@ export class Schedule extends Task {
 	}
 
 	#abortCause(): string {
-		const { mayRun, peers } = this.#keeper.context;
+		const { mayRun, isHeld, peers } = this.#keeper.context;
 		if (this.isRemoved) return 'the schedule was removed from this node';
+		if (isHeld) return 'this node has had no peer yet (holdJobs); call runService right after createMesh';
 		if (!mayRun)
 			return 'this node is leaving, closed or displaced; await mesh.drain() before leave, so that runs can finish';
 		if (peers.size < (this.quorum ?? 0))

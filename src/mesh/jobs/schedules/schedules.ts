@@ -5,7 +5,7 @@ import type { Instant } from '../../../swim/index.ts';
 import type { GroupContext } from '../context.ts';
 import { gapOf, reportOutage } from '../gaps.ts';
 import type { JobMessage } from '../protocol.ts';
-import { NOT_READY, type Wait } from '../reports.ts';
+import { notReady, type Wait } from '../reports.ts';
 import { Attempts, type AttemptsParts, type Step } from './attempts.ts';
 import { Exchange } from './exchange.ts';
 import { type Ledger, momentOf } from './ledger.ts';
@@ -96,7 +96,7 @@ export class Schedules implements ScheduleKeeper {
 	status(schedule: Schedule): JobStatus {
 		const { context } = this;
 		const at = momentOf(context.scope);
-		const wait = context.mayRun ? (this.#gap(schedule) ?? waitOf(context, schedule, at)) : NOT_READY;
+		const wait = context.mayRun ? (this.#gap(schedule) ?? waitOf(context, schedule, at)) : notReady(context);
 		return scheduleStatus(context, schedule, wait);
 	}
 
