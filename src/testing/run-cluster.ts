@@ -33,6 +33,8 @@ export async function runCluster<T>(options: RunOptions, test: (cluster: TestClu
 			lines.slice(-REPORT_LINES).map((line) => `  ${printable(line)}`);
 		const head = `Seed ${seed}, after ${(cluster.now / 1_000).toFixed(3)} s of simulated time. Nodes:`;
 		throw withReport(error, [head, ...last(cluster.states), 'Last events:', ...last(cluster.trace)].join('\n'));
+	} finally {
+		cluster.release();
 	}
 }
 
