@@ -1,10 +1,10 @@
 // The order, the limits and the failures of `runService`, with real servers.
 
 import { once } from 'node:events';
-import { Agent, createServer, type RequestListener, type Server, type ServerResponse } from 'node:http';
+import { Agent, createServer, get, type RequestListener, type Server, type ServerResponse } from 'node:http';
 import http2 from 'node:http2';
 import { type AddressInfo, connect } from 'node:net';
-import { text } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openEventStream, request } from '../../test/support/keep-alive.ts';
 import { start } from '../../test/support/mesh.ts';
@@ -102,6 +102,7 @@ describe('the start', () => {
 		[{ drainMs: Number.NaN }, 'drainMs: NaN is not a number'],
 		[{ closeMs: -1 }, 'closeMs: -1 is not a number'],
 		[{ members: 0 }, 'members: 0 is not a number of at least 1'],
+		[{ holdJobs: 'true' }, 'holdJobs: "true" is not true or false'],
 		[{ signal: new AbortController() }, 'is not an AbortSignal; pass controller.signal'],
 	])('invalid options (%#) reject without a wait, and leave the node as it is', async (options, message) => {
 		const { mesh } = await startNode({ seeds: ['127.0.0.1:1'] });
@@ -144,6 +145,40 @@ describe('the shutdown', () => {
 		for (const outcome of [await earlier, await request(url, agent)])
 			expect(outcome).toMatchObject({ status: 200, keepsAlive: false });
 		await Promise.all([mesh.leave(), ended]);
+	});
+
+	const COOKIES = [
+		['set-cookie', 'a=1'],
+		['set-cookie', 'b=2'],
+	];
+
+	it.each([
+		['a flat array', COOKIES.flat()],
+		['pairs', COOKIES],
+	])('keeps the headers that are passed as %s', async (_, headers) => {
+		const listener: RequestListener = (_, response) => response.writeHead(200, headers).end();
+		const { mesh, url, shutDown } = await serve(listener, { drainMs: HOUR_MS });
+		const ended = shutDown();
+		await until('the node drains', () => !mesh.readiness.ready);
+		const [response] = await once(get(url, { agent: keepAliveAgent() }), 'response');
+		expect(response.resume().headers).toMatchObject({ 'set-cookie': ['a=1', 'b=2'], connection: 'close' });
+		await Promise.all([mesh.leave(), ended]);
+	});
+
+	it('stops listening while it sends a response that has ended, and then closes the idle connections', async () => {
+		const body = Buffer.alloc(30_000_000);
+		const created = createServer({ keepAliveTimeout: HOUR_MS }, (_, response) => response.end(body));
+		let closes = 0;
+		const { server, url, shutDown } = await serve(
+			created.on('close', () => closes++),
+			{ closeMs: HOUR_MS },
+		);
+		const [response] = await once(get(url, { agent: keepAliveAgent() }), 'response');
+		const ended = shutDown();
+		await until('the server closes', () => !server.listening);
+		expect((await buffer(response)).length).toBe(body.length);
+		await ended;
+		expect(closes).toBe(1);
 	});
 
 	it('waits for the last request, which can still use the node', async () => {

@@ -18,6 +18,15 @@ const PROGRAM = `
 	await ended;
 	console.log(mesh.self.state, process.moduleLoadList.filter((name) => /^NativeModule https?2?$/.test(name)));
 `;
+/** Stops while a request has no response. */
+const HUNG_REQUEST = `
+	import { createServer, get } from 'node:http';
+	import { createMesh, runService } from 'longbow-mesh';
+	const mesh = await createMesh({ bindHost: '127.0.0.1', port: 0, onWarning: ({ message }) => console.log(message) });
+	const server = createServer(() => process.kill(process.pid, 'SIGINT'));
+	const request = () => get({ host: '127.0.0.1', port: server.address().port }).on('error', () => undefined);
+	await runService(mesh, { listen: () => server.listen(0, '127.0.0.1', request) });
+`;
 const NODE = `"${process.execPath}" --input-type=module --eval "$PROGRAM"`;
 const ON_TERMINAL = ['script', '--quiet', '--return', '--command', NODE, '/dev/null'];
 const AS_PROCESS_1 = ['unshare', '--pid', '--fork', '--kill-child', 'sh', '-c', `exec ${NODE}`];
@@ -44,6 +53,12 @@ it('a service without a server does not wait', async () => {
 
 it.runIf(works('script', '--version'))('a service on a terminal does not wait', async () => {
 	await expectDrain(run(ON_TERMINAL, { LISTEN: 'yes' }), 0);
+});
+
+it.runIf(works('script', '--version'))('a service on a terminal gives a slow request only closeMs', async () => {
+	const running = run(ON_TERMINAL, { PROGRAM: HUNG_REQUEST });
+	expect(await running.closed, running.output).toBe(0);
+	expect(running.printed).toContain('within 3000 ms (closeMs): 1 request was cut off');
 });
 
 it.runIf(works('unshare', '--pid', '--fork', 'true'))('process 1 stops at a signal before it is ready', async () => {

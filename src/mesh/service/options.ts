@@ -19,10 +19,19 @@ export interface ServiceOptions {
 	 * standard input is a terminal.
 	 */
 	readonly drainMs?: number | undefined;
-	/** The time for `close` and the last requests. The remaining connections are then destroyed. Default 3,000. */
+	/**
+	 * The time for `close` and the last requests. The remaining connections are then destroyed. Default 3,000. Without
+	 * this option, a request whose response has not begun may take until 23 s after the signal, unless standard input is
+	 * a terminal.
+	 */
 	readonly closeMs?: number | undefined;
 	/** The number of members to wait for before `listen`, as in `Mesh.ready`. */
 	readonly members?: number | undefined;
+	/**
+	 * With `members` above 1, no job or scheduled run starts until the node has had a peer. An instance with a wrong key
+	 * then does not run them a second time. Default false.
+	 */
+	readonly holdJobs?: boolean | undefined;
 	/** Stops the service when it aborts, like SIGTERM and SIGINT. */
 	readonly signal?: AbortSignal | undefined;
 }
@@ -36,9 +45,20 @@ interface ListeningServer {
 export interface Settings extends ServiceOptions {
 	readonly drainMs: number;
 	readonly closeMs: number;
+	readonly members: number;
+	/** Whether requests without a response may use the time that the drain has left. */
+	readonly waitsForRequests: boolean;
 }
 
-const NAMES: readonly (keyof ServiceOptions)[] = ['listen', 'close', 'drainMs', 'closeMs', 'members', 'signal'];
+const NAMES: readonly (keyof ServiceOptions)[] = [
+	'listen',
+	'close',
+	'drainMs',
+	'closeMs',
+	'members',
+	'holdJobs',
+	'signal',
+];
 const DRAIN_MS = 5_000;
 /**
  * Together with the 20 s of `drain` and the 7 s of `leave`, this fits into the 30 s that Kubernetes grants by default.
@@ -52,15 +72,18 @@ export function settingsOf(options: ServiceOptions): Settings {
 	if ('listening' in options)
 		throw new TypeError('runService: a server is not an object of options; pass { listen: () => server.listen(3000) }');
 	rejectUnknownOptions('runService', options, NAMES);
-	const { listen, close, members, signal } = options;
+	const { listen, close, members = 1, holdJobs = false, signal } = options;
 	checkFunction('listen', listen, '() => app.listen(3000)');
 	checkFunction('close', close, '() => io.close()');
-	if (members !== undefined) checkCount('members', members);
+	checkCount('members', members);
+	if (typeof holdJobs !== 'boolean') throw new TypeError(`holdJobs: ${show(holdJobs)} is not true or false`);
 	if (signal !== undefined) checkSignal(signal, ['addEventListener', 'removeEventListener']);
 	// In a terminal the default is 0, because there is no load balancer to wait for after Ctrl-C or with `node --watch`.
-	const { drainMs = listen && !isatty(0) ? DRAIN_MS : 0, closeMs = CLOSE_MS } = options;
+	const isTerminal = isatty(0);
+	const { drainMs = listen && !isTerminal ? DRAIN_MS : 0, closeMs = CLOSE_MS } = options;
 	const durations = { drainMs: durationOf('drainMs', drainMs, 0), closeMs: durationOf('closeMs', closeMs, 0) };
-	return { listen, close, members, signal, ...durations };
+	const waitsForRequests = options.closeMs === undefined && !isTerminal;
+	return { listen, close, members, holdJobs, signal, ...durations, waitsForRequests };
 }
 
 function checkFunction(option: string, value: unknown, example: string): void {

@@ -36,8 +36,12 @@ async function shutDown(drainMs: number, waiting: number) {
 		queueMicrotask(service.stop);
 		return server;
 	}
-	const settings = { listen, drainMs, closeMs: 3_000 };
-	const service = new Service(mesh as unknown as Mesh, { runtime, warn } as unknown as Scope, settings);
+	const settings = { listen, drainMs, closeMs: 3_000, members: 1, waitsForRequests: true };
+	const service = new Service(
+		mesh as unknown as Mesh,
+		{ runtime, warn, after: () => nothing } as unknown as Scope,
+		settings,
+	);
 	await service.run();
 	return seen;
 }

@@ -10,13 +10,27 @@ import { show } from '../arguments/options.ts';
 import { TIMEOUT_MS as DRAIN_TIMEOUT_MS } from '../drain/drain.ts';
 import type { Scope } from '../runtime/scope.ts';
 import { Connections, type Server } from './connections.ts';
+import { Deadlines } from './deadlines.ts';
 import type { Settings } from './options.ts';
+
+/** No event reports that a response has begun. */
+const POLL_MS = 50;
+const MEMBERS_WARNING_MS = 10_000;
+
+/** What the services of one node share. They stop together, because the drain of one takes the node out of service. */
+interface Shutdown {
+	readonly stop: AbortController;
+	/** One for each service. It resolves when that service no longer needs the node. */
+	readonly closings: Promise<void>[];
+}
+
+const shutdowns = new WeakMap<Scope, Shutdown>();
 
 export class Service {
 	readonly #mesh: Mesh;
 	readonly #scope: Scope;
 	readonly #settings: Settings;
-	readonly #stop = new AbortController();
+	readonly #shutdown: Shutdown;
 	/** `run` rejects with the first failure, and warns of the others. */
 	readonly #failures: { readonly step: string; readonly error: unknown }[] = [];
 	/** The steps that have begun and not ended. */
@@ -29,14 +43,25 @@ export class Service {
 		this.#mesh = mesh;
 		this.#scope = scope;
 		this.#settings = settings;
+		this.#shutdown = shutdowns.get(scope) ?? { stop: new AbortController(), closings: [] };
+		shutdowns.set(scope, this.#shutdown);
 	}
 
 	/** Begins the shutdown. Further calls have no effect. */
-	readonly stop = (): void => this.#stop.abort();
+	readonly stop = (): void => this.#shutdown.stop.abort();
 
 	async run(): Promise<void> {
+		const { closings } = this.#shutdown;
+		closings.push(this.#serve());
+		// Not `Promise.all`, because further services can be added meanwhile.
+		for (const closing of closings) await closing;
+		await this.#step('leave', () => this.#leave());
+		this.#end();
+	}
+
+	async #serve(): Promise<void> {
 		const { listen, drainMs } = this.#settings;
-		const { signal } = this.#stop;
+		const { signal } = this.#shutdown.stop;
 		await this.#step('ready', () => this.#ready());
 		if (listen && !signal.aborted) this.#listening = this.#step('listen', () => this.#listen(listen));
 		if (!signal.aborted) await once(signal, 'abort');
@@ -46,9 +71,7 @@ export class Service {
 		const mayHaveClients = listen === undefined || (this.#listening !== undefined && this.#failures.length === 0);
 		await this.#step('drain', () => this.#mesh.drain({ minMs: mayHaveClients ? drainMs : 0 }));
 		if (this.#connections) await this.#acceptWaiting(this.#connections, drainDeadline);
-		await this.#close();
-		await this.#step('leave', () => this.#leave());
-		this.#end();
+		await this.#close(drainDeadline);
 	}
 
 	/** Never rejects: a failure stops the service, and the remaining steps still run. */
@@ -66,18 +89,21 @@ export class Service {
 	}
 
 	async #ready(): Promise<void> {
-		const { signal } = this.#stop;
+		const { signal } = this.#shutdown.stop;
+		const cancelWarning = this.#scope.after(MEMBERS_WARNING_MS, () => this.#warnOfMembers());
 		try {
 			await this.#mesh.ready({ members: this.#settings.members, signal });
 		} catch (error) {
 			if (!signal.aborted) throw error;
+		} finally {
+			cancelWarning();
 		}
 	}
 
 	async #listen(listen: NonNullable<Settings['listen']>): Promise<void> {
 		const server = checkServer(await listen());
 		this.#connections = new Connections(server);
-		if (this.#stop.signal.aborted) this.#connections.endKeepAlive();
+		if (this.#shutdown.stop.signal.aborted) this.#connections.endKeepAlive();
 		if (!server.listening) await once(server, 'listening');
 	}
 
@@ -113,28 +139,46 @@ export class Service {
 		return members.some((member) => member.address.host === address.host && weightOf(member) > 0);
 	}
 
-	async #close(): Promise<void> {
-		const { close, closeMs } = this.#settings;
+	async #close(drainDeadline: Instant): Promise<void> {
+		const { close, closeMs, waitsForRequests } = this.#settings;
+		const { clock } = this.#scope.runtime;
 		const closeServer = async (): Promise<void> => {
 			await this.#listening;
 			await this.#connections?.close();
 		};
-		await this.#within(closeMs, Promise.all([close && this.#step('close', close), this.#step('server', closeServer)]));
-		const unanswered = this.#connections?.unanswered ?? 0;
-		if (unanswered > 0) this.#warnOfTimeout(`${plural(unanswered, 'request was', 'requests were')} cut off`);
+		const closed = Promise.all([close && this.#step('close', close), this.#step('server', closeServer)]);
+		const startedAt = clock.now();
+		const limit = (waitsForRequests ? Math.max(drainDeadline, startedAt) : startedAt) + closeMs;
+		await this.#waitForClose(closed, startedAt, limit);
+		const unanswered = this.#connections?.exchanges.filter(({ response }) => !response.headersSent).length ?? 0;
+		if (unanswered > 0)
+			this.#warnOfTimeout(`${plural(unanswered, 'request was', 'requests were')} cut off`, limit - startedAt);
 		await this.#connections?.destroy();
 	}
 
 	/**
-	 * Waits for `work` for at most `ms`. It does not use a timer of the scope, which would end at once if the application
-	 * has closed the node.
+	 * Waits until `closed` resolves, or until `closeMs` has passed and no response has time left. It does not use a timer
+	 * of the scope, which would end at once if the application has closed the node.
 	 */
-	async #within(ms: number, work: Promise<unknown>): Promise<void> {
+	async #waitForClose(closed: Promise<unknown>, startedAt: Instant, limit: Instant): Promise<void> {
 		const { runtime } = this.#scope;
+		const { closeMs } = this.#settings;
+		const closeAt = startedAt + closeMs;
+		const deadlines = new Deadlines(closeMs, limit);
+		const observe = (now: Instant): void => deadlines.observe(now, this.#connections?.exchanges ?? []);
 		await new Promise<void>((resolve) => {
-			const timer = runtime.timer(resolve);
-			timer.set(runtime.clock.now() + ms);
-			void work.then(() => {
+			const timer = runtime.timer(() => {
+				const now = runtime.clock.now();
+				observe(now);
+				if (now < closeAt) return timer.set(Math.min(now + POLL_MS, closeAt));
+				const remaining = deadlines.remaining(now);
+				if (remaining.length === 0) return resolve();
+				this.#connections?.destroyExcept(remaining);
+				timer.set(Math.min(now + POLL_MS, limit));
+			});
+			observe(startedAt);
+			timer.set(startedAt);
+			void closed.then(() => {
 				timer.set(Number.POSITIVE_INFINITY);
 				resolve();
 			});
@@ -162,8 +206,20 @@ export class Service {
 		if (first) throw first.error;
 	}
 
-	#warnOfTimeout(problem: string): void {
-		const limit = `the service has not closed within ${this.#settings.closeMs} ms (closeMs)`;
+	#warnOfMembers(): void {
+		const { members, holdJobs } = this.#settings;
+		const { length } = this.#mesh.members;
+		if (length >= members) return;
+		const problem = `runService waits for ${members} members (members), and has ${length}`;
+		const jobs = holdJobs && length === 1 ? ', nor do its jobs before it has had a peer (holdJobs)' : '';
+		const fix = 'start more instances, check their seeds, label and keys, or lower members';
+		this.#scope.warn('MESH_TOO_FEW_MEMBERS', `${problem}, so the service does not start${jobs}; ${fix}`);
+	}
+
+	#warnOfTimeout(problem: string, waitedMs: number = this.#settings.closeMs): void {
+		const source =
+			Math.round(waitedMs - this.#settings.closeMs) > 0 ? 'closeMs, and the time that the drain had left' : 'closeMs';
+		const limit = `the service has not closed within ${Math.round(waitedMs)} ms (${source})`;
 		this.#scope.warn('MESH_CLOSE_TIMEOUT', `${limit}: ${problem}; raise closeMs, or end that work sooner`);
 	}
 
