@@ -4,7 +4,8 @@ import { createMesh, runService } from 'longbow-mesh';
 import { createKubernetesDiscovery } from 'longbow-mesh/discovery';
 import { createHandler } from 'longbow-mesh/http';
 
-const { POD_IP, PORT = '3000' } = process.env;
+const { POD_IP } = process.env;
+const PORT = Number(process.env.PORT || 3000);
 const mesh = await createMesh({
 	bindHost: POD_IP,
 	label: 'cache', // keeps other clusters out, even if one of their pods inherits an address
@@ -37,4 +38,4 @@ const server = createServer(async (request, response) => {
 });
 
 server.once('listening', () => mesh.setWeight(1));
-await runService(mesh, { listen: () => server.listen(Number(PORT)) });
+await runService(mesh, { listen: () => server.listen(PORT) });

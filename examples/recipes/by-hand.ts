@@ -7,8 +7,8 @@ import { setTimeout } from 'node:timers/promises';
 import { createMesh } from 'longbow-mesh';
 import pg from 'pg';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
-const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DRAIN_MS } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') };
 
 const server = createServer(({ url = '/' }, response) => {
 	if (url === '/readyz') return response.writeHead(mesh.readiness.ready ? 200 : 503).end();
@@ -27,7 +27,7 @@ for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => stop.abort(
 const sockets = new Set<Socket>();
 server.on('connection', (socket) => sockets.add(socket.once('close', () => sockets.delete(socket))));
 server.prependListener('request', (_, response) => {
-	if (stop.signal.aborted) response.setHeader('connection', 'close'); // so that no keep-alive client is reset
+	if (stop.signal.aborted) response.shouldKeepAlive = false; // so that no keep-alive client is reset
 });
 
 const database = new pg.Pool();
@@ -40,9 +40,9 @@ mesh.handle('price', async (message) => {
 
 try {
 	await Promise.race([mesh.ready(), stopped]);
-	if (!stop.signal.aborted) await once(server.listen(Number(PORT), HOST), 'listening');
+	if (!stop.signal.aborted) await once(server.listen(Number(PORT || 3000), HOST), 'listening');
 	await stopped;
-	await mesh.drain({ minMs: Number(DRAIN_MS) });
+	await mesh.drain({ minMs: Number(DRAIN_MS || 5_000) });
 	await Promise.race([once(server.close(), 'close'), setTimeout(3_000, undefined, { ref: false })]);
 	for (const socket of sockets) socket.destroy(); // event streams and WebSockets never end by themselves
 } finally {

@@ -15,8 +15,8 @@ import { NestFactory } from '@nestjs/core';
 import { createMesh, type Mesh, runService } from 'longbow-mesh';
 import pg from 'pg';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
-const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DRAIN_MS } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') };
 
 @Global()
 @Module({
@@ -66,5 +66,5 @@ const app = await NestFactory.create(AppModule, { logger: ['warn', 'error'] });
 const mesh = app.get<Mesh>('MESH');
 await app.init();
 await mesh.setWeight(1);
-await runService(mesh, { listen: () => app.listen(Number(PORT), HOST), drainMs: Number(DRAIN_MS) });
+await runService(mesh, { listen: () => app.listen(Number(PORT || 3000), HOST), drainMs: Number(DRAIN_MS || 5_000) });
 await app.close();

@@ -9,8 +9,8 @@ import { createMesh, type Mesh, runService } from 'longbow-mesh';
 import { createAdapter } from 'longbow-mesh/socket.io';
 import type { Namespace } from 'socket.io';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
-const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DRAIN_MS } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') };
 
 @Global()
 @Module({
@@ -58,8 +58,8 @@ app.useWebSocketAdapter(new MeshIoAdapter(app, mesh));
 await app.init();
 await mesh.setWeight(1);
 await runService(mesh, {
-	listen: () => app.listen(Number(PORT), HOST),
+	listen: () => app.listen(Number(PORT || 3000), HOST),
 	close: () => app.get(ChatGateway).chat.server.close(), // runs handleDisconnect while the node still works
-	drainMs: Number(DRAIN_MS),
+	drainMs: Number(DRAIN_MS || 5_000),
 });
 await app.close();

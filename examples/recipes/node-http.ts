@@ -4,8 +4,8 @@ import { createServer } from 'node:http';
 import { createMesh, runService } from 'longbow-mesh';
 import pg from 'pg';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
-const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DRAIN_MS } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') };
 
 const server = createServer(({ url = '/' }, response) => {
 	if (url === '/readyz') return response.writeHead(mesh.readiness.ready ? 200 : 503).end();
@@ -22,5 +22,5 @@ mesh.handle('price', async (message) => {
 	const { rows } = await database.query('SELECT price FROM products WHERE id = $1', [message.text()]);
 	return rows[0];
 });
-await runService(mesh, { listen: () => server.listen(Number(PORT), HOST), drainMs: Number(DRAIN_MS) });
+await runService(mesh, { listen: () => server.listen(Number(PORT || 3000), HOST), drainMs: Number(DRAIN_MS || 5_000) });
 await database.end();

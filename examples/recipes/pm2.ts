@@ -5,9 +5,9 @@ import { createServer } from 'node:http';
 import { createMesh, runService } from 'longbow-mesh';
 
 // PM2 sets `name` to the name of the application.
-const { name: label, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7950 } = process.env;
+const { name: label, HOST = '127.0.0.1', PORT, GOSSIP_PORT } = process.env;
 
-const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT), portCount: 4, label });
+const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT || 7950), portCount: 4, label });
 const visits = new Map<string, number>();
 mesh.handle('visit', (message) => {
 	const count = (visits.get(message.text()) ?? 0) + 1;
@@ -22,7 +22,7 @@ const server = createServer(({ url = '/' }, response) =>
 );
 server.once('listening', () => process.send?.('ready')); // PM2 then stops the old worker
 await runService(mesh, {
-	listen: () => server.listen(Number(PORT), HOST),
+	listen: () => server.listen(Number(PORT || 3000), HOST),
 	drainMs: 1_000, // time for clients to end their keep-alive connections
 });
 cluster.worker?.disconnect(); // the channel to PM2 would keep the process running

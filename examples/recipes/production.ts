@@ -7,11 +7,13 @@ const { MESH_SEEDS, MESH_LABEL, MESH_KEYS, MESH_ADVERTISE, MESH_MIN_MEMBERS = 1,
 if (!MESH_SEEDS) throw new Error('MESH_SEEDS is not set');
 if (!MESH_LABEL) throw new Error('MESH_LABEL is not set');
 if (!MESH_KEYS) throw new Error('MESH_KEYS is not set');
+if (!/^\d+$/.test(`${PORT}`)) throw new Error(`PORT is "${PORT}"; set it to a number, or remove it`);
 
+const keys = MESH_KEYS.trim().split(/[^\w+/=-]+/); // at everything that is not base64
 const mesh = await createMesh({
-	seeds: MESH_SEEDS.split(','),
+	seeds: MESH_SEEDS.trim().split(/[\s,;]+/),
 	label: MESH_LABEL,
-	keys: MESH_KEYS.split(',').map((key) => Buffer.from(key, 'base64')),
+	keys: keys.map((key) => Buffer.from(key, 'base64')),
 	advertise: MESH_ADVERTISE,
 });
 mesh.handle('owner', () => mesh.name); // your handlers and jobs go here
@@ -33,4 +35,5 @@ const server = createServer(async ({ url = '/' }, response) => {
 await runService(mesh, {
 	listen: () => server.listen(Number(PORT)),
 	members: Number(MESH_MIN_MEMBERS),
+	holdJobs: true,
 });

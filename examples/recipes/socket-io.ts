@@ -5,8 +5,8 @@ import { createMesh, runService } from 'longbow-mesh';
 import { createAdapter } from 'longbow-mesh/socket.io';
 import { Server } from 'socket.io';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
-const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DRAIN_MS } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') };
 const server = createServer();
 
 const mesh = await createMesh(options);
@@ -23,7 +23,7 @@ io.on('connection', (socket) => {
 });
 
 await runService(mesh, {
-	listen: () => server.listen(Number(PORT), HOST),
+	listen: () => server.listen(Number(PORT || 3000), HOST),
 	close: () => io.close(), // runs the disconnect handlers while the node still works
-	drainMs: Number(DRAIN_MS),
+	drainMs: Number(DRAIN_MS || 5_000),
 });

@@ -108,7 +108,9 @@ class Platform {
 		const outcomes = await clients.stop();
 		expect(failuresOf(outcomes)).toEqual({});
 		expect(new Set(outcomes.map(({ text }) => text))).toEqual(new Set(this.#started.map(({ name }) => name)));
-		expect(this.#started.flatMap(({ running }) => running.lines).filter((line) => !/ has \w+$/.test(line))).toEqual([]);
+		// The first instances can wait for over 10 s until the name server lists them.
+		const usual = / has \w+$|MESH_TOO_FEW_MEMBERS|--trace-warnings/;
+		expect(this.#started.flatMap(({ running }) => running.lines).filter((line) => !usual.test(line))).toEqual([]);
 	}
 }
 
@@ -143,7 +145,7 @@ describeInNamespaces('the program for production', () => {
 		const machines = [first, platform.start(env)];
 		await platform.publish();
 		await platform.agree(machines);
-		await platform.roll(machines, { ...env, MESH_KEYS: keys.reverse().join() }, 'SIGINT');
+		await platform.roll(machines, { ...env, MESH_KEYS: keys.reverse().join('') }, 'SIGINT');
 	});
 
 	it.concurrent('keeps a pod with another key or label out of the cluster and out of service', async (context) => {
@@ -170,6 +172,7 @@ describeInNamespaces('the program for production', () => {
 			[{ MESH_SEEDS: undefined }, /^Error: MESH_SEEDS is not set/m],
 			[{ MESH_LABEL: undefined }, /^Error: MESH_LABEL is not set/m],
 			[{ MESH_KEYS: '' }, /^Error: MESH_KEYS is not set/m],
+			[{ PORT: '' }, /^Error: PORT is ""; set it to a number/m],
 			[{ MESH_KEYS: 'secret' }, /^TypeError: keys: .* 16, 24 or 32 bytes; one has 4 bytes/m],
 		];
 		const platform = await Platform.create(context, POD_SEED, { hosts: cases.length });

@@ -3,7 +3,7 @@
 import { startBalancer } from './demo-balancer.ts';
 import { type LogLine, ServiceProcess } from './demo-process.ts';
 
-const { PORT = '3000', PORTS = '3001,3002,3003', GOSSIP_PORTS = '4001,4002,4003' } = process.env;
+const { PORT, PORTS = '3001,3002,3003', GOSSIP_PORTS = '4001,4002,4003' } = process.env;
 /** A low limit and a short period, so that there is something to see. */
 const SETTINGS = { DRAIN_MS: '500', REPORT_MS: '5000', TTL_MS: '60000', LIMIT: '30' };
 const KEYS = `
@@ -83,7 +83,7 @@ function press(key: string): void {
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => quit(0));
 try {
-	const url = await startBalancer(Number(PORT), () =>
+	const url = await startBalancer(Number(PORT || 3000), () =>
 		processes.filter(({ isReady }) => isReady).map(({ port }) => port),
 	);
 	await Promise.all(processes.map(start));

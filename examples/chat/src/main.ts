@@ -9,14 +9,14 @@ import { type CacheTopics, createCache } from './cache.ts';
 import { serveChat } from './chat.ts';
 import { openDatabase } from './database.ts';
 
-const { NAME, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DATA = 'data' } = process.env;
-const { DRAIN_MS = 5_000, REPORT_MS = 60_000, TTL_MS = 5_000, LIMIT = 100, WINDOW_MS = 60_000 } = process.env;
+const { NAME, SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DATA = 'data' } = process.env;
+const { DRAIN_MS, REPORT_MS = 60_000, TTL_MS = 5_000, LIMIT = 100, WINDOW_MS = 60_000 } = process.env;
 
 const log = pino();
 const options: MeshOptions = {
 	name: NAME,
 	bindHost: HOST,
-	port: Number(GOSSIP_PORT),
+	port: Number(GOSSIP_PORT || 7946),
 	seeds: SEEDS?.split(','),
 	onWarning: ({ message, ...fields }) => log.warn(fields, message),
 };
@@ -41,9 +41,9 @@ const app = createApp({ mesh, log, io, limit, topics });
 
 app.server.once('listening', () => process.send?.('ready'));
 await runService(mesh, {
-	listen: () => app.listen({ host: HOST, port: Number(PORT) }).then(() => app.server),
+	listen: () => app.listen({ host: HOST, port: Number(PORT || 3000) }).then(() => app.server),
 	close: () => io.close(), // its clients reconnect to another process
-	drainMs: Number(DRAIN_MS), // meanwhile `/readyz` fails, and the other members take over
+	drainMs: Number(DRAIN_MS || 5_000), // meanwhile `/readyz` fails, and the other members take over
 });
 await app.close();
 log.info('stopped');

@@ -4,9 +4,9 @@ import { subscribe } from 'node:diagnostics_channel';
 import { createMesh, runService } from 'longbow-mesh';
 import { register } from './handlers.js';
 
-const { HOST = '127.0.0.1', GOSSIP_PORT = 7946, SEEDS, DRAIN_MS = 5_000 } = process.env;
+const { HOST = '127.0.0.1', GOSSIP_PORT, SEEDS, DRAIN_MS } = process.env;
 
-const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') });
+const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') });
 globalThis.mesh = mesh;
 register(mesh);
 
@@ -14,8 +14,8 @@ register(mesh);
 let server;
 subscribe('http.server.request.start', (message) => {
 	server ??= message.server;
-	if (!mesh.readiness.ready) message.response.setHeader('connection', 'close');
+	if (!mesh.readiness.ready) message.response.shouldKeepAlive = false;
 });
 const close = () => server && new Promise((resolve) => server.close(resolve));
-const stopped = runService(mesh, { close, drainMs: Number(DRAIN_MS) }).then(() => process.exit(0));
+const stopped = runService(mesh, { close, drainMs: Number(DRAIN_MS || 5_000) }).then(() => process.exit(0));
 await mesh.ready().catch(() => stopped); // Next.js holds its requests until then

@@ -5,7 +5,10 @@ import { runService } from 'longbow-mesh';
 import { respond } from './app.ts';
 import { getMesh } from './mesh.ts';
 
-const { HOST = '127.0.0.1', PORT = 3000, DRAIN_MS = 5_000 } = process.env;
+const { HOST = '127.0.0.1', PORT, DRAIN_MS } = process.env;
 
 const mesh = await getMesh();
-await runService(mesh, { listen: () => createServer(respond).listen(Number(PORT), HOST), drainMs: Number(DRAIN_MS) });
+await runService(mesh, {
+	listen: () => createServer(respond).listen(Number(PORT || 3000), HOST),
+	drainMs: Number(DRAIN_MS || 5_000),
+});
