@@ -7,7 +7,7 @@ import { createMesh, runService } from 'longbow-mesh';
 
 const { FRAMEWORK = 'express', NAME: name = 'web', SEEDS, PORT, GOSSIP_PORT, PORT_COUNT, DRAIN_MS } = process.env;
 const [host, port] = ['127.0.0.1', Number(PORT)];
-// The event streams never end, so each shutdown takes all of `closeMs`.
+// Unless a hook ends the event streams, each shutdown takes all of `closeMs`.
 const times = { drainMs: Number(DRAIN_MS), closeMs: 1_000 };
 
 const mesh = await createMesh({
@@ -37,9 +37,19 @@ const FRAMEWORKS: Record<string, () => Promise<void>> = {
 	},
 	async fastify() {
 		const app = (await import('fastify')).fastify();
-		app.get('/*', (request, reply) => void respond(request.raw, reply.hijack().raw));
-		await runService(mesh, { ...times, listen: () => app.listen({ port, host }).then(() => app.server) });
-		await app.close();
+		const streams: ServerResponse[] = [];
+		app.get('/*', (request, reply) => {
+			if (request.url === '/events') streams.push(reply.raw);
+			void respond(request.raw, reply.hijack().raw);
+		});
+		// Both hooks use the node, which would reject their calls after it has left.
+		app.addHook('preClose', async () => {
+			for (const stream of streams) stream.end();
+			await mesh.request(mesh.name, 'owner');
+		});
+		app.addHook('onClose', async () => void (await mesh.request(mesh.name, 'owner')));
+		const listen = () => app.listen({ port, host }).then(() => app.server);
+		await runService(mesh, { drainMs: times.drainMs, listen, close: () => app.close() });
 	},
 	async nest() {
 		const [{ Module }, { NestFactory }] = await Promise.all([import('@nestjs/common'), import('@nestjs/core')]);
