@@ -73,6 +73,7 @@ it.each<[string, string[], number, boolean]>([
 			const first = name === 'started' ? seeds : [];
 			const mesh = await cluster.start({ name, seeds: first, onWarning: ({ code }) => codes.push(code) });
 			if (name === 'reloaded') replaceSeeds(mesh, seeds);
+			await cluster.sleep(0);
 			expect([mesh.discovery[0]?.addresses.length, codes]).toEqual([read, warns ? ['MESH_TOO_MANY_SEEDS'] : []]);
 		}
 	}),

@@ -27,6 +27,7 @@ export function testGroup(others: readonly string[], quorum?: number): TestGroup
 		name: 'a',
 		label: 'the cluster',
 		mayRun: true,
+		isHeld: false,
 		isDraining: false,
 		tags: {},
 		held,
