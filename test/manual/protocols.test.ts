@@ -33,10 +33,11 @@ beforeAll(async () => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function connectHttp1(origin: string): Get {
-	const { Agent, get } = origin.startsWith('https') ? https : http;
-	const agent = new Agent({ keepAlive: true, ca });
+	const isTls = origin.startsWith('https');
+	const agent = isTls ? new https.Agent({ keepAlive: true, ca }) : new http.Agent({ keepAlive: true });
+	const get = (url: string): http.ClientRequest => (isTls ? https.get(url, { agent }) : http.get(url, { agent }));
 	onTestFinished(() => agent.destroy());
-	return async (path) => (await once(get(`${origin}${path}`, { agent }), 'response'))[0];
+	return async (path) => (await once(get(`${origin}${path}`), 'response'))[0];
 }
 
 /** Like a browser, it sends all requests on one connection. */

@@ -114,8 +114,9 @@ describe('holdJobs', () => {
 			mesh.schedule('long', 1_000, ({ signal }) => new Promise(() => (run = signal)));
 			await cluster.until(() => run && work.running.size === KEYS.length);
 			void runService(mesh, HELD);
+			expect(run?.aborted).toBe(true);
 			await cluster.sleep(100);
-			expect([work.running.size, run?.aborted]).toEqual([0, true]);
+			expect(work.running.size).toBe(0);
 			expect(warnings).toEqual([expect.stringContaining('(holdJobs); call runService right after createMesh')]);
 		}),
 	);

@@ -7,7 +7,12 @@ import https from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
 import { createMesh, runService } from 'longbow-mesh';
 import { WebSocketServer } from 'ws';
-import type { NodeInternals } from '../../../src/mesh/index.ts';
+
+/** A part of the node's `Runtime`. Importing that type would add all sources to the compilation of the recipes. */
+interface Runtime {
+	readonly clock: { now: () => number };
+	timer(callback: () => void): { set(at: number): void };
+}
 
 const { PROTOCOL = '', BODY_BYTES } = process.env;
 const body = Buffer.alloc(Number(BODY_BYTES), 'a');
@@ -37,7 +42,7 @@ function withWebSockets(server: http.Server): Server {
 }
 
 // On a clock that stands still, a loaded machine cannot use up `closeMs`.
-const { runtime } = (mesh as unknown as { internals: NodeInternals }).internals.scope;
+const { runtime } = (mesh as unknown as { internals: { scope: { runtime: Runtime } } }).internals.scope;
 const { now } = runtime.clock;
 const leave = mesh.leave.bind(mesh);
 let signalledAt = 0;
