@@ -1,7 +1,8 @@
 // A service that waits for `members`: its warning, and its jobs with and without `holdJobs`.
 
 import { describe, expect, it } from 'vitest';
-import { type Mesh, runService, type ServiceOptions } from '../../src/mesh/index.ts';
+import { type Mesh, runService } from '../../src/mesh/index.ts';
+import type { ServiceOptions } from '../../src/mesh/service/options.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { simulated, startNodes } from '../support/simulated.ts';
 

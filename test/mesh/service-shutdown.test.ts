@@ -2,7 +2,8 @@
 
 import { EventEmitter } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { runService, type ServiceOptions } from '../../src/mesh/index.ts';
+import { runService } from '../../src/mesh/index.ts';
+import type { ServiceOptions } from '../../src/mesh/service/options.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { simulated } from '../support/simulated.ts';
 
