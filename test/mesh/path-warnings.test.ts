@@ -45,6 +45,19 @@ it('does not report a path as cut while a link works', () =>
 		expect([await failuresDuring(rig, 20_000), rig.warnings]).toEqual([[], []]);
 	}));
 
+it('reports a cut path without a detour until a probe gets through, also if no message follows', () =>
+	withRig({ names: ['a', 'b'] }, async (rig) => {
+		const { cluster, a, b } = rig;
+		await cluster.start({ name: 'c', extensions: false });
+		await cluster.sleep(3_000);
+		cluster.link('a', 'b', CUT);
+		await failuresDuring(rig, 5_000);
+		await cluster.sleep(1_000);
+		expect(a.member('b')?.cutPath).toEqual({ helper: undefined });
+		cluster.heal();
+		await cluster.until(() => !cutPath(a, b), { timeoutMs: 5_000 });
+	}));
+
 it('warns of a cut path without a detour, and does not report the jobs behind it as down', () => {
 	const codes = new Set<string>();
 	const warnings: string[] = [];
