@@ -1,15 +1,14 @@
 // Runs one seed of a service at peak load: one or all of its processes are busy, first without a fault and then with one.
 // Odd seeds have turns of up to 300 ms, and even seeds longer ones, for which fewer guarantees hold.
 
-import { runCluster } from '../../src/testing/index.ts';
-import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { BusyService } from './areas/busy-service.ts';
 import { ExclusiveJobs, WORKER } from './areas/exclusive-jobs.ts';
 import { checkNothingIsSilent } from './areas/messages.ts';
 import { type BusyLoad, drawLoad, SHORT_TURN_MS, whileBusy } from './busy.ts';
 import { recover } from './run-seed.ts';
+import { runWorld } from './run-world.ts';
 import { Traffic } from './traffic.ts';
-import { type Instance, NodeWorld } from './world.ts';
+import type { Instance, NodeWorld } from './world.ts';
 
 /** Small clusters are both more common and cheaper to simulate. */
 const SIZES = [3, 3, 3, 3, 4, 4, 5, 6, 6, 8, 10, 12];
@@ -42,10 +41,7 @@ const FAULTS: Readonly<Record<string, (run: Run, target: Instance) => Promise<vo
 
 /** Rejects with `[invariant] …` if one is broken. `onTrace` receives the trace in either case. */
 export async function runBusySeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
-	let trace: readonly string[] = [];
-	await runCluster({ seed }, async (cluster) => {
-		trace = cluster.trace;
-		const world = new NodeWorld(cluster as SimCluster, seed, { needsChannels: true, needsStreams: true });
+	await runWorld({ seed, needs: { needsChannels: true, needsStreams: true }, onTrace }, async (world) => {
 		const size = world.pick(SIZES);
 		const quorum = Math.floor(size / 2) + 1;
 		const traffic = new Traffic(world);
@@ -61,7 +57,7 @@ export async function runBusySeed(seed: number, onTrace?: (trace: readonly strin
 		await recover(world);
 		await checkNothingIsSilent(world, traffic);
 		await jobs.settle(SHORT_LIMIT_MS);
-	}).finally(() => onTrace?.(trace));
+	});
 }
 
 async function serve(run: Run, service: BusyService): Promise<void> {

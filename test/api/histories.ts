@@ -72,8 +72,13 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 	},
 };
 
-/** Runs overlapping faults, at most one on each name at a time and perhaps on busy processes, until all have ended. */
+/** Runs overlapping faults, perhaps on busy processes. */
 export async function runHistory(world: NodeWorld): Promise<void> {
+	await perhapsBusy(world, () => overlapFaults(world));
+}
+
+/** Runs faults, at most one on each name at a time, until all have ended. */
+export async function overlapFaults(world: NodeWorld): Promise<void> {
 	const struck = new Set<string>();
 	const faults = Object.entries(FAULTS);
 	for (const [kind, fault] of world.areas.flatMap((area) => Object.entries(area.faults ?? {})))
@@ -88,7 +93,7 @@ export async function runHistory(world: NodeWorld): Promise<void> {
 		await fault(world, target, struck);
 		struck.delete(target.name);
 	};
-	await perhapsBusy(world, () => Promise.all(Array.from({ length: 2 + world.below(6) }, strike)));
+	await Promise.all(Array.from({ length: 2 + world.below(6) }, strike));
 }
 
 /** Replaces hundreds of pods, each with a new name and address, and then partitions the cluster. */

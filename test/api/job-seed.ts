@@ -1,9 +1,9 @@
 // Runs one seed of the job search: jobs with a quorum under faults, and then, for some seeds, all jobs under planned changes.
 
-import { type LinkOptions, type NodeOptions, runCluster } from '../../src/testing/index.ts';
-import type { SimCluster } from '../../src/testing/sim-cluster.ts';
+import type { LinkOptions, NodeOptions } from '../../src/testing/index.ts';
 import { ExclusiveJobs, WORKER } from './areas/exclusive-jobs.ts';
-import { type Instance, NodeWorld } from './world.ts';
+import { runWorld } from './run-world.ts';
+import type { Instance, NodeWorld } from './world.ts';
 
 type Change = (world: NodeWorld, target: Instance, jobs: ExclusiveJobs) => unknown;
 
@@ -11,7 +11,7 @@ const GAPS_MS = [0, 40, 300, 1_500, 3_100];
 /** Around the lifetimes of a lease and of a vote. */
 const DURATIONS_MS = [300, 2_100, 2_900, 4_900, 6_500];
 /** An unconfirmed suspicion lasts 30 s, and so does the interval of push/pull. */
-const RECOVERY_MS = 150_000;
+export const RECOVERY_MS = 150_000;
 
 /** They overlap, and never add a process to the group without removing one. */
 const FAULTS: Readonly<Record<string, Change>> = {
@@ -49,16 +49,9 @@ const PLANNED: Readonly<Record<string, Change>> = {
 
 /** Rejects with `[invariant] …` if one is broken. `onTrace` receives the trace in either case. */
 export async function runJobSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
-	let trace: readonly string[] = [];
-	await runCluster({ seed }, async (cluster) => {
-		trace = cluster.trace;
-		await runFaults(new NodeWorld(cluster as SimCluster, seed));
-	}).finally(() => onTrace?.(trace));
+	await runWorld({ seed, onTrace }, runFaults);
 	if (seed % 4 > 0) return;
-	await runCluster({ seed }, async (cluster) => {
-		trace = cluster.trace;
-		await runPlannedChanges(new NodeWorld(cluster as SimCluster, seed));
-	}).finally(() => onTrace?.(trace));
+	await runWorld({ seed, onTrace }, runPlannedChanges);
 }
 
 async function runFaults(world: NodeWorld): Promise<void> {
@@ -72,13 +65,17 @@ async function runFaults(world: NodeWorld): Promise<void> {
 	await world.cluster.sleep(5_000);
 	const jobs = new ExclusiveJobs(world, Math.floor(size / 2) + 1);
 	await jobs.settle(RECOVERY_MS);
+	await overlapJobFaults(world, jobs);
+	await jobs.settle(RECOVERY_MS);
+}
+
+export async function overlapJobFaults(world: NodeWorld, jobs: ExclusiveJobs): Promise<void> {
 	const faults: unknown[] = [];
 	for (let count = 2 + world.below(5); count > 0; count--) {
 		await world.cluster.sleep(world.pick(GAPS_MS) + world.below(200));
 		faults.push(apply(world, FAULTS, jobs));
 	}
 	await Promise.all(faults);
-	await jobs.settle(RECOVERY_MS);
 }
 
 async function runPlannedChanges(world: NodeWorld): Promise<void> {

@@ -1,10 +1,9 @@
 // Runs one seed of the search for jobs in a mass loss: most hosts fail at once, or a minority is cut off and returns.
 
-import { runCluster } from '../../src/testing/index.ts';
-import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { ExclusiveJobs, WORKER } from './areas/exclusive-jobs.ts';
 import { addWorker } from './job-seed.ts';
-import { type Instance, isRunning, NodeWorld } from './world.ts';
+import { runWorld } from './run-world.ts';
+import { type Instance, isRunning, type NodeWorld } from './world.ts';
 
 const KEYS = Array.from({ length: 12 }, (_, i) => `job-${i}`);
 const TAKEOVER_MS = 20_000;
@@ -53,16 +52,13 @@ class PlainJobs {
 
 /** Odd seeds lose most hosts, and even seeds cut off a minority. Rejects with `[invariant] …` if one is broken. */
 export async function runMassLossSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
-	let trace: readonly string[] = [];
-	await runCluster({ seed }, async (cluster) => {
-		trace = cluster.trace;
-		const world = new NodeWorld(cluster as SimCluster, seed);
+	await runWorld({ seed, onTrace }, async (world) => {
 		for (let count = 7 + world.below(6); count > 0; count--) await addWorker(world);
-		await cluster.sleep(5_000);
+		await world.cluster.sleep(5_000);
 		const jobs = new PlainJobs(world);
 		await world.eventually('job-runs-on-one-member', RECOVERY_MS, () => jobs.problem());
 		await (seed % 2 === 1 ? loseMost(world, jobs) : cutOffMinority(world, jobs));
-	}).finally(() => onTrace?.(trace));
+	});
 }
 
 async function loseMost(world: NodeWorld, jobs: PlainJobs): Promise<void> {

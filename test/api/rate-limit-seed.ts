@@ -3,12 +3,11 @@
 import { createCounters } from '../../src/rate-limit/index.ts';
 import { slotOf } from '../../src/rate-limit/keys.ts';
 import { createHashRing } from '../../src/ring/index.ts';
-import { runCluster } from '../../src/testing/index.ts';
-import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { type Call, Clients, LIMIT } from './rate-limit-clients.ts';
 import { Deployment, type Layout } from './rate-limit-deployment.ts';
 import { EVENTS } from './rate-limit-events.ts';
-import { NodeWorld } from './world.ts';
+import { runWorld } from './run-world.ts';
+import type { NodeWorld } from './world.ts';
 
 const TOLERANCE = 0.01;
 const PARTITION = 'a partition';
@@ -16,10 +15,8 @@ export const EVENT_NAMES: readonly string[] = [...Object.keys(EVENTS), PARTITION
 
 /** Rejects with `[invariant] …` if one is broken. Consecutive seeds begin with the events in turn. */
 export async function runRateLimitSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
-	let trace: readonly string[] = [];
-	await runCluster({ seed }, async (cluster) => {
-		trace = cluster.trace;
-		const world = new NodeWorld(cluster as SimCluster, seed);
+	await runWorld({ seed, onTrace }, async (world) => {
+		const { cluster } = world;
 		const first = EVENT_NAMES[seed % EVENT_NAMES.length]!;
 		const layout = first === PARTITION ? { processes: 3 + world.below(3), turnMs: 0 } : drawLayout(world);
 		world.cluster.log(JSON.stringify(layout));
@@ -38,7 +35,7 @@ export async function runRateLimitSeed(seed: number, onTrace?: (trace: readonly 
 		if (checkSides) await checkSides(clients.calls.filter(({ kind }) => kind === 'attempt'));
 		else checkAdmissions(world, clients);
 		await checkCopies(deployment, clients.names);
-	}).finally(() => onTrace?.(trace));
+	});
 }
 
 function drawLayout(world: NodeWorld): Layout {
@@ -57,7 +54,7 @@ async function runEvents(deployment: Deployment, clients: Clients, first: string
 	}
 }
 
-function checkAdmissions(world: NodeWorld, { calls, names, exemptions }: Clients): void {
+export function checkAdmissions(world: NodeWorld, { calls, names, exemptions }: Clients): void {
 	const admitted = tally(calls.filter(({ kind, end }) => kind === 'attempt' && end?.isAdmitted));
 	// A call that has ended with its process may have been counted, with any store.
 	const unanswered = tally(calls.filter(({ end }) => end === undefined));
@@ -123,7 +120,7 @@ async function partition(deployment: Deployment): Promise<(attempts: readonly Ca
 }
 
 /** A key has a third copy if its two holders share a host, and there is another host. */
-async function checkCopies(deployment: Deployment, keys: readonly string[]): Promise<void> {
+export async function checkCopies(deployment: Deployment, keys: readonly string[]): Promise<void> {
 	const { world, names } = deployment;
 	const ring = createHashRing();
 	for (const name of names) ring.add(name);

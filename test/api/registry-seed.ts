@@ -1,22 +1,18 @@
 // Runs one seed of the registry search: the usual faults among released members, broken links, and then a name conflict.
 
 import { startNode } from '../../src/mesh/index.ts';
-import { runCluster } from '../../src/testing/index.ts';
-import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { RELEASES_WITH_CHANNELS } from '../released/releases.ts';
 import { RegistryArea } from './areas/registries.ts';
 import { runHistory } from './histories.ts';
 import { releasedStartNode, rollBack } from './released-node.ts';
-import { type Instance, isRunning, NodeWorld } from './world.ts';
+import { runWorld } from './run-world.ts';
+import { type Instance, isRunning, type NodeWorld } from './world.ts';
 
 /** Rejects with `[invariant] …` if one is broken. Even seeds have a member of each release in turn, and so need the git history. */
 export async function runRegistrySeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
 	const release = seed % 2 === 0 ? RELEASES_WITH_CHANNELS[(seed / 2) % RELEASES_WITH_CHANNELS.length] : undefined;
 	const released = release && (await releasedStartNode(release));
-	let trace: readonly string[] = [];
-	await runCluster({ seed, timeoutMs: 1_800_000 }, async (cluster) => {
-		trace = cluster.trace;
-		const world = new NodeWorld(cluster as SimCluster, seed);
+	await runWorld({ seed, timeoutMs: 1_800_000, onTrace }, async (world) => {
 		const area = new RegistryArea(world, world.pick([2, 10]));
 		world.areas.push(area);
 		Object.assign(world.options, { compat: undefined });
@@ -29,7 +25,7 @@ export async function runRegistrySeed(seed: number, onTrace?: (trace: readonly s
 		await Promise.all([...extras, runHistory(world)]);
 		await settle(world, []);
 		if (world.chance(0.6)) await shareName(world, area);
-	}).finally(() => onTrace?.(trace));
+	});
 }
 
 /** Both members stay alive, because the others reach them. The older records expire, or all of them. */

@@ -1,7 +1,5 @@
 // Runs one seed: a random cluster goes through faults, recovers, and then performs one scene on a healthy network.
 
-import { runCluster } from '../../src/testing/index.ts';
-import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { events } from './areas/events.ts';
 import { groups } from './areas/groups.ts';
 import { jobs } from './areas/jobs.ts';
@@ -12,7 +10,8 @@ import { registries } from './areas/registries.ts';
 import { requests } from './areas/requests.ts';
 import { serfEvents } from './areas/serf-events.ts';
 import { runHistory, runRollouts } from './histories.ts';
-import { type Area, NodeWorld } from './world.ts';
+import { runWorld } from './run-world.ts';
+import type { Area, NodeWorld } from './world.ts';
 
 const AREAS: readonly ((world: NodeWorld) => Area)[] = [
 	requests,
@@ -31,10 +30,7 @@ const RECOVERY_MS = 150_000;
 
 /** Rejects with `[invariant] …` if one is broken. `onTrace` receives the trace in either case. */
 export async function runSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
-	let trace: readonly string[] = [];
-	await runCluster({ seed, timeoutMs: 1_800_000 }, async (cluster) => {
-		trace = cluster.trace;
-		const world = new NodeWorld(cluster as SimCluster, seed);
+	await runWorld({ seed, timeoutMs: 1_800_000, onTrace }, async (world) => {
 		world.cluster.log(JSON.stringify({ ...world.options, keys: world.options.keys?.length, ...world.shares }));
 		world.areas.push(...AREAS.map((area) => area(world)));
 		for (let count = 3 + world.below(3); count > 0; count--) await world.add();
@@ -48,9 +44,9 @@ export async function runSeed(seed: number, onTrace?: (trace: readonly string[])
 		await scene();
 		await recover(world);
 		await Promise.all(world.running.map((instance) => world.leave(instance)));
-		const warning = trace.find((line) => line.includes('MESH_ADDRESS_UNREACHABLE'));
+		const warning = world.cluster.trace.find((line) => line.includes('MESH_ADDRESS_UNREACHABLE'));
 		world.check('right-address-not-reported', warning === undefined, warning ?? '');
-	}).finally(() => onTrace?.(trace));
+	});
 }
 
 /** Waits until all views agree, and runs the checks of all areas. */

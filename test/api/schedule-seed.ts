@@ -1,14 +1,14 @@
 // Runs one seed of the schedule search: due times through rollouts or faults, then a changed schedule or troubled runs,
 // and for some seeds a job that cannot run.
 
-import { type RunOptions, runCluster } from '../../src/testing/index.ts';
-import type { SimCluster } from '../../src/testing/sim-cluster.ts';
+import type { RunOptions } from '../../src/testing/index.ts';
 import { PERIOD_MS, Schedules } from './areas/schedules.ts';
 import { runIdleJobs } from './idle-jobs.ts';
 import { addWorker, linkFault, replace } from './job-seed.ts';
+import { runWorld } from './run-world.ts';
 import { runChanges } from './schedule-changes.ts';
 import { runOutcomes } from './schedule-outcomes.ts';
-import { type Instance, NodeWorld } from './world.ts';
+import type { Instance, NodeWorld } from './world.ts';
 
 type Fault = (world: NodeWorld, target: Instance) => Promise<void>;
 
@@ -57,14 +57,10 @@ const CUTS: Readonly<Record<string, Fault>> = {
 
 /** Rejects with `[invariant] …` if one is broken. `onTrace` receives the trace in either case. */
 export async function runScheduleSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
-	const run = (history: (world: NodeWorld) => Promise<void>, options?: RunOptions): Promise<void> => {
-		let trace: readonly string[] = [];
-		// A slow network widens the moments in which two members claim, or a claim is half done.
-		return runCluster({ seed, network: { delayMs: seed % 3 === 0 ? 0 : 40 }, ...options }, async (cluster) => {
-			trace = cluster.trace;
-			await history(new NodeWorld(cluster as SimCluster, seed));
-		}).finally(() => onTrace?.(trace));
-	};
+	// A slow network widens the moments in which two members claim, or a claim is half done.
+	const network = { delayMs: seed % 3 === 0 ? 0 : 40 };
+	const run = (history: (world: NodeWorld) => Promise<void>, options?: RunOptions): Promise<void> =>
+		runWorld({ ...options, seed, network, onTrace }, history);
 	await run(seed % 2 === 0 ? runRollouts : runFaults);
 	if (seed % 15 === 5) await run(runCutClaim);
 	const runWithWarnings = (history: (world: NodeWorld, warnings: string[]) => Promise<void>): Promise<void> => {
@@ -135,6 +131,17 @@ async function runFaults(world: NodeWorld): Promise<void> {
 	if (quorum && (kinds === CUTS || kinds === ENDS))
 		schedules.onRepeat = (detail) => world.check('quorum-due-time-runs-at-most-once', false, detail);
 	await start(world, size);
+	await overlapScheduleFaults(world, schedules, kinds);
+	await checkResumption(world, schedules);
+}
+
+/** By default, no process ends. */
+export async function overlapScheduleFaults(
+	world: NodeWorld,
+	schedules: Schedules,
+	kinds: typeof CUTS = CUTS,
+): Promise<void> {
+	const size = world.running.length;
 	const faults: Promise<void>[] = [];
 	const affected = new Set<string>();
 	for (let count = 2 + world.below(3); count > 0; count--) {
@@ -148,6 +155,11 @@ async function runFaults(world: NodeWorld): Promise<void> {
 		if (affected.size === size - 1 || kind === 'clockStep') await Promise.all(faults);
 	}
 	await Promise.all(faults);
+}
+
+/** For when the faults have just ended. */
+export async function checkResumption(world: NodeWorld, schedules: Schedules): Promise<void> {
+	const size = world.running.length;
 	const endedAt = world.cluster.now;
 	await world.eventually('schedule-resumes', RECOVERY_MS, () => {
 		const behind = world.running.find(

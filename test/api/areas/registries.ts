@@ -46,7 +46,7 @@ export class RegistryArea implements Area {
 	async recovered(): Promise<void> {
 		const world = this.#world;
 		this.isQuiet = true;
-		await world.eventually('entries-converge', CONVERGE_MS, () => this.#difference());
+		await world.eventually('entries-converge', CONVERGE_MS, () => this.difference());
 		if (world.chance(0.2)) await this.#checkIdle();
 		this.isQuiet = false;
 	}
@@ -56,7 +56,8 @@ export class RegistryArea implements Area {
 		return this.users.filter(({ instance }) => isRunning(instance) && partsOf(instance.mesh).readiness.isMember);
 	}
 
-	#difference(): string | undefined {
+	/** Describes a reader that does not list exactly the current entries. */
+	difference(): string | undefined {
 		const members = this.#members;
 		const loser = this.users.find((user) => isRunning(user.instance) && !members.includes(user));
 		if (loser?.listed.some((entry) => loser.ownerOf(entry) !== loser))
