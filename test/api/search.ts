@@ -2,6 +2,7 @@
 // `--jobs` selects the shorter histories that check the exclusion of jobs, and `--schedules` those of due times and idle jobs.
 // `--registries` adds name conflicts and released members to the checks of registries, which all usual histories have.
 // `--mass-loss` selects those of jobs when most hosts fail, or when a minority is cut off and returns.
+// `--paths` selects those of messages, registries, jobs, schedules and rate limits in which paths between members are cut.
 // `--heavy` selects the histories of messages under overload.
 // `--hosts` selects those of hosts with several workers.
 // `--missed` selects those in which a sender leaves or crashes while a recipient is away, or has a rival for its name.
@@ -17,6 +18,7 @@ import { runHostSeed } from './host-seed.ts';
 import { runJobSeed } from './job-seed.ts';
 import { runMassLossSeed } from './mass-loss-seed.ts';
 import { runMissedSeed } from './missed-seed.ts';
+import { runPathSeed } from './path-seed.ts';
 import { runRateLimitSeed } from './rate-limit-seed.ts';
 import { runRegistrySeed } from './registry-seed.ts';
 import { runSeed } from './run-seed.ts';
@@ -35,6 +37,7 @@ const { values } = parseArgs({
 		hosts: { type: 'boolean' },
 		missed: { type: 'boolean' },
 		'mass-loss': { type: 'boolean' },
+		paths: { type: 'boolean' },
 		drain: { type: 'boolean' },
 		'rate-limits': { type: 'boolean' },
 		bail: { type: 'boolean' },
@@ -54,6 +57,7 @@ const SEARCHES = {
 	registries: runRegistrySeed,
 	schedules: runScheduleSeed,
 	'mass-loss': runMassLossSeed,
+	paths: runPathSeed,
 	jobs: runJobSeed,
 };
 const run = Object.entries(SEARCHES).find(([flag]) => flag in values)?.[1] ?? runSeed;
