@@ -31,7 +31,7 @@ interface Run {
 
 const SUBJECTS = [runMessages, runRegistries, runJobs, runSchedules, runCounters];
 const SIZES = [3, 3, 4, 5, 5, 5, 6, 9];
-/** What was sent across a cut path has arrived by then. A detour among busy processes carries only a few kB a second. */
+/** What was sent across a cut path has arrived by then. A detour among busy processes is slow. */
 const ARRIVAL_MS = 5_000;
 const BUSY_ARRIVAL_MS = 60_000;
 

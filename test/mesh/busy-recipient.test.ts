@@ -1,8 +1,8 @@
 // A busy member that many others send to stays alive, and answers them all (X37: links of a busy member).
 
 import { expect, it } from 'vitest';
-import { internalsOf } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { dialedBy } from '../support/cut-paths.ts';
 import { startNodes } from '../support/simulated.ts';
 import { casesOfSuite } from '../support/slow.ts';
 
@@ -69,7 +69,6 @@ it.each([
 		const [recipient, ...senders] = await startNodes(cluster, namesOf(13));
 		if (turnMs) cluster.busy('n0', { turnMs });
 		await Promise.all(senders.map((mesh) => repeat(cluster, 10, () => mesh.send('n0', 'event'))));
-		const { all } = internalsOf(recipient!).channelHub;
-		expect(all.some(({ links }) => links.some(({ isDialed }) => isDialed))).toBe(dials);
+		expect(dialedBy(recipient!).length > 0).toBe(dials);
 	}),
 );

@@ -1,10 +1,11 @@
 // Members of earlier releases get no detours, and no links from a busy member, in simulated time.
 
 import { describe, expect, it } from 'vitest';
-import { internalsOf, type Mesh, startNode } from '../../src/mesh/index.ts';
+import { type Mesh, startNode } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { releasedStartNode } from '../api/released-node.ts';
+import { dialedBy } from '../support/cut-paths.ts';
 import { at } from '../support/mesh.ts';
 import { rejectionsOf } from './rejections.ts';
 import { RELEASES_WITH_CHANNELS } from './releases.ts';
@@ -54,8 +55,7 @@ describe.each([RELEASES_WITH_CHANNELS[0]!, RELEASES_WITH_CHANNELS.at(-1)!])('bes
 				for (const mesh of senders) void mesh.send('a', 'event');
 				await cluster.sleep(60);
 			}
-			const dialed = internalsOf(busy!).channelHub.all.filter(({ links }) => links.some(({ isDialed }) => isDialed));
-			expect(dialed.map(({ name }) => name).join('')).toMatch(/^[bc]+$/);
+			expect(dialedBy(busy!).join('')).toMatch(/^[bc]+$/);
 			expect(busy!.members).toHaveLength(6);
 		}));
 });

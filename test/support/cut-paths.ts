@@ -1,6 +1,8 @@
 // A simulated cluster in which a test cuts the path between the members a and b.
 
+import type { ChannelHub } from '../../src/mesh/channels/channel-hub.ts';
 import { internalsOf, type Mesh } from '../../src/mesh/index.ts';
+import type { MeshNodeParts } from '../../src/mesh/mesh-node.ts';
 import { type NodeOptions, type RunOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { startNodes } from './simulated.ts';
 
@@ -38,9 +40,15 @@ export async function failuresDuring({ cluster, a, b }: Rig, ms: number): Promis
 	const errors: string[] = [];
 	const calls: Promise<unknown>[] = [];
 	for (const end = cluster.now + ms; cluster.now < end; await cluster.sleep(100))
-		calls.push(a.request(b, 'get').catch((error) => errors.push(String(error))));
+		calls.push(a.request(b.name, 'get').catch((error) => errors.push(String(error))));
 	await Promise.all(calls);
 	return errors;
 }
 
-export const cutPath = (from: Mesh, to: Mesh) => internalsOf(from).channelHub.cutPath(to.name);
+export const cutPath = (from: Mesh, to: Mesh) => from.member(to.name)?.cutPath;
+
+export const channelHubOf = (mesh: Mesh): ChannelHub => (internalsOf(mesh) as MeshNodeParts).channelHub;
+
+/** The members to which this one has dialed a link. */
+export const dialedBy = (mesh: Mesh): string[] =>
+	channelHubOf(mesh).all.flatMap(({ name, links }) => (links.some(({ isDialed }) => isDialed) ? name : []));

@@ -28,6 +28,7 @@ export function testGroup(others: readonly string[], quorum?: number): TestGroup
 		label: 'the cluster',
 		mayRun: true,
 		isHeld: false,
+		isOutOfReach: () => false,
 		isDraining: false,
 		tags: {},
 		held,

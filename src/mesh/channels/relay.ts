@@ -12,8 +12,6 @@ import {
 import type { Scope } from '../runtime/scope.ts';
 import { CHANNEL_LIMITS } from './limits.ts';
 
-const NO_DATA = new Uint8Array();
-
 export interface RelayParts {
 	readonly port: ChannelPort;
 	readonly scope: Scope;
@@ -46,7 +44,7 @@ export class Relay {
 	}
 
 	/** Sends directly if there is no helper. */
-	send(recipient: string, helper: string | undefined, content: DetourContent, data: Uint8Array = NO_DATA): void {
+	send(recipient: string, helper: string | undefined, content: DetourContent, data: Uint8Array): void {
 		if (helper === undefined) this.#emit(recipient, { leg: DetourLeg.direct, content, name: '', data });
 		else this.#emit(helper, { leg: DetourLeg.toHelper, content, name: recipient, data });
 	}
@@ -63,7 +61,7 @@ export class Relay {
 
 	#take(arrival: Arrival): Arrival | undefined {
 		if (arrival.content !== DetourContent.ping) return arrival;
-		this.send(arrival.sender, arrival.helper, DetourContent.ack);
+		this.send(arrival.sender, arrival.helper, DetourContent.ack, arrival.data);
 		return undefined;
 	}
 
