@@ -1,6 +1,6 @@
 // Every file of a journal that a release has rotated replays with the same members, events, times and causes.
 
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -31,6 +31,8 @@ async function record(release: string, path: string, maxBytes: number): Promise<
 			10,
 		);
 	await fillUntil(`${path}.old`);
+	// Later rotations can delete every file from before the failure.
+	copyFileSync(`${path}.old`, `${path}.copy`);
 	await crashing.close();
 	await agree([recorder, peer], 'peer recorder');
 	await fillUntil(`${path}.old.2`);
