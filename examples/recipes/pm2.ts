@@ -1,6 +1,5 @@
 // A worker of PM2's cluster mode that survives `pm2 reload`. The owner of a page counts its visits.
 
-import cluster from 'node:cluster';
 import { createServer } from 'node:http';
 import { createMesh, runService } from 'longbow-mesh';
 
@@ -25,4 +24,4 @@ await runService(mesh, {
 	listen: () => server.listen(Number(PORT || 3000), HOST),
 	drainMs: 1_000, // time for clients to end their keep-alive connections
 });
-cluster.worker?.disconnect(); // the channel to PM2 would keep the process running
+process.channel?.unref(); // the channel to PM2 would keep the process running

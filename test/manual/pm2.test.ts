@@ -16,7 +16,7 @@ describe.runIf(hasPackages('the PM2 recipe', 'pm2', 'express'))('pm2 reload', ()
 	it('of the recipe fails no request, and each worker exits by itself', {
 		timeout: 60_000 * (1 + RELOADS),
 	}, async () => {
-		const pm2 = await startPm2(await buildRecipe('examples/recipes/pm2.ts'));
+		const pm2 = await startPm2(await buildRecipe('test/manual/services/lingering-worker.ts'));
 		const isComplete = async () => (await outcomeOf(pm2.url)).text.includes(`"members":${WORKERS}`);
 		await until('the workers form a cluster', isComplete, 60_000);
 

@@ -45,8 +45,9 @@ export async function startPm2(program: string, variables: NodeJS.ProcessEnv = {
 		async expectCleanExits() {
 			const exits = (): string[] => daemon.printed.match(/(?<=PM2 log: App \S+ exited ).*/g) ?? [];
 			await daemon.until('PM2 has logged the exits', () => exits().length >= replaced);
-			expect(exits()).toEqual(Array(replaced).fill('with code [0] via signal [SIGINT]'));
+			// The log comes first, because it explains an exit code.
 			expect(readFileSync(log, 'utf8')).toBe('');
+			expect(exits()).toEqual(Array(replaced).fill('with code [0] via signal [SIGINT]'));
 		},
 	};
 }

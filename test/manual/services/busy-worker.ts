@@ -1,6 +1,5 @@
 // A worker of PM2 whose turns are so long that a flood always has connections waiting for it.
 
-import cluster from 'node:cluster';
 import { createServer } from 'node:http';
 import { createMesh, runService } from 'longbow-mesh';
 import { blockTurn } from '../../support/long-turns.ts';
@@ -14,4 +13,4 @@ await runService(mesh, {
 	listen: () => server.listen(Number(PORT), '127.0.0.1', () => process.send?.('ready')),
 	drainMs: 500,
 });
-cluster.worker?.disconnect();
+process.channel?.unref();

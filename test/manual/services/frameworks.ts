@@ -1,7 +1,6 @@
 // One service on each framework of docs/lifecycle.md, with an event stream, and requests that another member answers.
 
 import 'reflect-metadata';
-import cluster from 'node:cluster';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createMesh, runService } from 'longbow-mesh';
 
@@ -33,7 +32,7 @@ const FRAMEWORKS: Record<string, () => Promise<void>> = {
 	async express() {
 		const app = (await import('express')).default().use(respond);
 		await runService(mesh, { ...times, listen: () => app.listen(port, host, () => process.send?.('ready')) });
-		cluster.worker?.disconnect();
+		process.channel?.unref();
 	},
 	async fastify() {
 		const app = (await import('fastify')).fastify();
