@@ -1,10 +1,13 @@
-// Runs one seed of a service at peak load: one or all of its processes are busy, first without a fault and then with one.
+// Runs one seed of a service at peak load: one or all of its processes are busy, first without a fault, then with one,
+// and then with several at once. The limits for detection and readiness are promised only for the single fault.
 // Odd seeds have turns of up to 300 ms, and even seeds longer ones, for which fewer guarantees hold.
 
 import { BusyService } from './areas/busy-service.ts';
 import { ExclusiveJobs, WORKER } from './areas/exclusive-jobs.ts';
 import { checkNothingIsSilent } from './areas/messages.ts';
 import { type BusyLoad, drawLoad, SHORT_TURN_MS, whileBusy } from './busy.ts';
+import { pauseFault } from './faults.ts';
+import { overlapJobFaults } from './job-seed.ts';
 import { recover } from './run-seed.ts';
 import { runWorld } from './run-world.ts';
 import { Traffic } from './traffic.ts';
@@ -20,7 +23,6 @@ const FEW_MEMBERS = 6;
 
 interface Run {
 	readonly world: NodeWorld;
-	readonly jobs: ExclusiveJobs;
 	readonly load: BusyLoad;
 	readonly size: number;
 }
@@ -28,8 +30,8 @@ interface Run {
 const FAULTS: Readonly<Record<string, (run: Run, target: Instance) => Promise<void>>> = {
 	crash: (run, target) => fail(run, target, 'kill'),
 	hostFailure: (run, target) => fail(run, target, 'vanish'),
-	async pause({ world, jobs }, target) {
-		await jobs.pause(target, world.pick([700, 1_500, 4_000]));
+	async pause({ world }, target) {
+		await pauseFault([700, 1_500, 4_000])(world, target);
 		await world.cluster.sleep(5_000);
 	},
 	async deploy(run, target) {
@@ -53,7 +55,7 @@ export async function runBusySeed(seed: number, onTrace?: (trace: readonly strin
 		await jobs.settle(SHORT_LIMIT_MS);
 		traffic.meetAll();
 		const load = drawLoad(world, seed % 2 === 1);
-		await whileBusy(world, load, () => serve({ world, jobs, load, size }, service));
+		await whileBusy(world, load, () => serve({ world, load, size }, service));
 		await recover(world);
 		await checkNothingIsSilent(world, traffic);
 		await jobs.settle(SHORT_LIMIT_MS);
@@ -71,6 +73,9 @@ async function serve(run: Run, service: BusyService): Promise<void> {
 	await fault(run, target);
 	const [disturbance] = service.end();
 	world.check('busy-is-no-failure', load.turnMs > SHORT_TURN_MS || disturbance === undefined, `${disturbance}`);
+	service.begin();
+	await overlapJobFaults(world);
+	service.end();
 }
 
 async function fail(run: Run, target: Instance, how: 'kill' | 'vanish'): Promise<void> {

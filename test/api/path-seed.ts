@@ -103,7 +103,7 @@ async function runJobs(run: Run): Promise<void> {
 	const jobs = new ExclusiveJobs(world, Math.floor(size / 2) + 1);
 	await jobs.settle(RECOVERY_MS);
 	await paths.alone((lasted) => lasted.then(() => jobs.settle(ARRIVAL_MS)));
-	await paths.during(() => overlapJobFaults(world, jobs));
+	await paths.during(() => overlapJobFaults(world));
 	await jobs.settle(RECOVERY_MS);
 }
 

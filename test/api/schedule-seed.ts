@@ -3,57 +3,26 @@
 
 import type { RunOptions } from '../../src/testing/index.ts';
 import { PERIOD_MS, Schedules } from './areas/schedules.ts';
+import { perhapsBusy } from './busy.ts';
+import { ENDS, type Faults } from './faults.ts';
 import { runIdleJobs } from './idle-jobs.ts';
-import { addWorker, linkFault, replace } from './job-seed.ts';
+import { addWorker } from './job-seed.ts';
+import { FAULTS_WITHOUT_ENDS, isolate, QUORUM_FAULTS } from './quorum-faults.ts';
 import { runWorld } from './run-world.ts';
 import { runChanges } from './schedule-changes.ts';
 import { runOutcomes } from './schedule-outcomes.ts';
 import type { Instance, NodeWorld } from './world.ts';
 
-type Fault = (world: NodeWorld, target: Instance) => Promise<void>;
-
-const DAY_MS = 86_400_000;
 /** An unconfirmed suspicion lasts 30 s, and so does the interval of push/pull. */
 const RECOVERY_MS = 150_000;
 /** Votes and unsettled claims outlast a fault. */
 const AFTERMATH_MS = 10_000;
 
-/** Processes end, but all others reach each other. */
-const ENDS: Readonly<Record<string, Fault>> = {
-	crash: (world, target) => replace(world, target, 'kill'),
-	hostFailure: (world, target) => replace(world, target, 'vanish'),
-	async crashLoop(world, { name }) {
-		for (let count = 0; count < 4; count++) {
-			await world.cluster.restart(name);
-			await world.cluster.sleep(world.pick([200, 900, 2_500]));
-		}
-	},
-};
+/** Clocks are up to 2 s apart. */
+const CLOCK_OFFSETS_MS = [-1_000, 0, 1_000];
 
-/** No process ends. */
-const CUTS: Readonly<Record<string, Fault>> = {
-	partition: linkFault({ loss: 1, tcp: false }),
-	refusingFirewall: linkFault({ loss: 1, tcp: 'refuse' }),
-	async isolation(world, { name }) {
-		const others = world.running.map((each) => each.name).filter((each) => each !== name);
-		const end = world.cluster.partition(name, others);
-		await world.cluster.sleep(world.pick([7_000, 14_000]));
-		end();
-	},
-	async pause(world, { process }) {
-		process.loop.pause();
-		await world.cluster.sleep(world.pick([2_100, 6_500, 11_000]));
-		process.loop.resume();
-	},
-	async clockStep(world, { process: { clock } }) {
-		const { wallMs } = clock;
-		const stepMs = world.pick([-1, 1]) * world.pick([3_000, 15_000, DAY_MS]);
-		world.cluster.log(`by ${stepMs} ms`);
-		clock.wallMs = (instant) => wallMs(instant) + stepMs;
-		await world.cluster.sleep(world.pick([2_000, 7_000]));
-		clock.wallMs = wallMs;
-	},
-};
+/** A due time is not repeated under these either, because a member that has stored its claim remains. */
+const { massCrash: _, ...SINGLE_ENDS } = ENDS;
 
 /** Rejects with `[invariant] …` if one is broken. `onTrace` receives the trace in either case. */
 export async function runScheduleSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
@@ -72,10 +41,10 @@ export async function runScheduleSeed(seed: number, onTrace?: (trace: readonly s
 	await (seed % 2 === 0 ? runWithWarnings(runOutcomes) : run(runChanges));
 }
 
-/** Clocks are up to 2 s apart. Slow probes save CPU time. */
+/** Slow probes save CPU time. */
 function addMember(world: NodeWorld): Promise<Instance> {
 	const timing = { protocolPeriodMs: 1_500, ackTimeoutMs: 500, suspicionTimeoutMs: 3_000 };
-	return addWorker(world, { ...timing, clockOffsetMs: world.pick([-1_000, 0, 1_000]) });
+	return addWorker(world, { ...timing, clockOffsetMs: world.pick(CLOCK_OFFSETS_MS) });
 }
 
 async function start(world: NodeWorld, size: number): Promise<void> {
@@ -120,18 +89,23 @@ async function runCutClaim(world: NodeWorld): Promise<void> {
 	await world.cluster.sleep(3_000);
 	const owner = await schedules.nextOwner();
 	await world.cluster.sleep(45 + world.below(40));
-	await CUTS.isolation!(world, owner);
+	await isolate(world, owner);
 }
 
 async function runFaults(world: NodeWorld): Promise<void> {
 	const size = world.pick([3, 3, 3, 3, 4, 5]);
 	const quorum = world.chance(0.7) ? Math.floor(size / 2) + 1 : undefined;
-	const kinds = world.pick([CUTS, CUTS, ENDS, { ...CUTS, ...ENDS }]);
+	const kinds = world.pick([FAULTS_WITHOUT_ENDS, FAULTS_WITHOUT_ENDS, SINGLE_ENDS, QUORUM_FAULTS, QUORUM_FAULTS]);
 	const schedules = new Schedules(world, quorum);
-	if (quorum && (kinds === CUTS || kinds === ENDS))
+	// A member that restarts during a partition forgets its claims, so all faults together allow a repetition. Overlap is
+	// checked in every case.
+	if (quorum && kinds !== QUORUM_FAULTS)
 		schedules.onRepeat = (detail) => world.check('quorum-due-time-runs-at-most-once', false, detail);
+	world.clockOffsetsMs = CLOCK_OFFSETS_MS;
 	await start(world, size);
-	await overlapScheduleFaults(world, schedules, kinds);
+	schedules.hasLongRuns = kinds === QUORUM_FAULTS || world.chance(0.3);
+	await perhapsBusy(world, () => overlapScheduleFaults(world, schedules, kinds));
+	schedules.hasLongRuns = false;
 	await checkResumption(world, schedules);
 }
 
@@ -139,10 +113,10 @@ async function runFaults(world: NodeWorld): Promise<void> {
 export async function overlapScheduleFaults(
 	world: NodeWorld,
 	schedules: Schedules,
-	kinds: typeof CUTS = CUTS,
+	kinds: Faults = FAULTS_WITHOUT_ENDS,
 ): Promise<void> {
 	const size = world.running.length;
-	const faults: Promise<void>[] = [];
+	const faults: Promise<unknown>[] = [];
 	const affected = new Set<string>();
 	for (let count = 2 + world.below(3); count > 0; count--) {
 		const target = world.pick(world.running.filter(({ name }) => !affected.has(name)));
@@ -150,9 +124,9 @@ export async function overlapScheduleFaults(
 		affected.add(target.name);
 		await schedules.nearDueTime(target);
 		world.cluster.log(`${kind} on ${target.id}`);
-		faults.push(fault(world, target).then(() => void affected.delete(target.name)));
+		faults.push(fault(world, target, affected).then(() => void affected.delete(target.name)));
 		// One member is always spared, and at most one clock is wrong.
-		if (affected.size === size - 1 || kind === 'clockStep') await Promise.all(faults);
+		if (affected.size >= size - 1 || kind === 'clockStep') await Promise.all(faults);
 	}
 	await Promise.all(faults);
 }

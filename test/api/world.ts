@@ -42,7 +42,10 @@ export class NodeWorld {
 	readonly options: Omit<NodeOptions, 'name'>;
 	/** Share of the nodes that have each option switched on. */
 	readonly shares: { readonly streams: number; readonly extensions: number };
+	/** The errors of the wall clock that a restart can bring. */
+	clockOffsetsMs: readonly number[] = [0, 0, -60_000];
 	readonly #random: Random;
+	readonly #givenOptions = new Map<string, Omit<NodeOptions, 'name'>>();
 	#names = 0;
 
 	constructor(cluster: SimCluster, seed: number, { needsChannels = false, needsStreams = false } = {}) {
@@ -90,13 +93,24 @@ export class NodeWorld {
 		const drawn = { streams: this.chance(this.shares.streams), extensions: this.chance(this.shares.extensions) };
 		const tags = { service: this.#names % 4 === 1 ? 'api' : 'store', zone: `${this.#names % 3}` };
 		const name = `n${this.#names++}`;
+		this.#givenOptions.set(name, options);
 		await this.cluster.start({ ...this.options, ...drawn, tags, ...options, name }, (mesh) => this.#started(mesh));
 		return this.latest(name);
 	}
 
+	/** Starts a node with a new name, and with the address and the options of one that has ended. */
+	addSuccessor(ended: Instance): Promise<Instance> {
+		return this.add({ ...this.optionsOf(ended), ip: ended.mesh.address.host });
+	}
+
+	/** The options that were passed to `add`, without the address. */
+	optionsOf({ name }: Instance): Omit<NodeOptions, 'name'> {
+		return { ...this.#givenOptions.get(name), ip: undefined };
+	}
+
 	/** Starts a second process with the name of a running one. The cluster knows it by the name of its `process`. */
 	async addRival({ name }: Instance, options: Omit<NodeOptions, 'name'> = {}): Promise<Instance> {
-		const alias = `rival-of-${name}`;
+		const alias = `rival-${this.instances.length}-of-${name}`;
 		await this.cluster.start({ ...this.options, ...options, name, alias }, (mesh) => this.#started(mesh, alias));
 		return this.latest(name);
 	}

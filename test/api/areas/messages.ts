@@ -11,28 +11,11 @@ const REPORT_MS = 15_000;
 
 export function messages(world: NodeWorld, traffic: Traffic = new Traffic(world)): Area {
 	if (!world.hasMessages || world.options.compat === 'serf') return {};
-	const { cluster } = world;
 	return {
 		started: (instance) => Promise.all([traffic.listen(instance), sendBursts(world, traffic, instance)]),
 		recovered() {
 			traffic.meetAll();
 			return checkNothingIsSilent(world, traffic);
-		},
-		faults: {
-			async suspension({ name }) {
-				cluster.suspend(name);
-				await cluster.sleep(world.pick([300, 4_000, 9_000]));
-				cluster.resume(name);
-			},
-			async slowLink({ name }) {
-				const names = world.running.map((each) => each.name);
-				const end = cluster.link(name, names, {
-					bytesPerSecond: world.pick([8_000, 125_000]),
-					tcpLoss: world.pick([0, 0.05]),
-				});
-				await cluster.sleep(world.pick([1_500, 9_000]));
-				end();
-			},
 		},
 		scenes: {
 			stalledThirdMember: () => stalledThirdMember(world, traffic),

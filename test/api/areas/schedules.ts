@@ -1,6 +1,8 @@
 // Schedules that every process registers, and the record of their runs.
 
+import type { ScheduledRun } from '../../../src/mesh/index.ts';
 import type { Area, Instance, NodeWorld } from '../world.ts';
+import { Exclusion, QUORUM_END_MS } from './exclusion.ts';
 
 /** Longer than a run may be late, so that no due time of a healthy cluster is merged into the next. */
 export const PERIOD_MS = 12_000;
@@ -12,10 +14,15 @@ const SPACING_MS = PERIOD_MS / KEYS.length;
 export const EPOCH_MS: number = Date.UTC(2026, 0, 1);
 const LATE_MS_MAX = 10_000;
 
+type DueRun = ScheduledRun & { readonly held?: () => boolean };
+
 export class Schedules implements Area {
 	/** Called when a due time starts a second time. */
 	onRepeat: ((detail: string) => void) | undefined;
+	/** While this is set, some runs with a quorum outlast the next due time unless they are aborted. */
+	hasLongRuns = false;
 	readonly #world: NodeWorld;
+	readonly #exclusion: Exclusion | undefined;
 	readonly #quorum: number | undefined;
 	/** When each due time of a key has started. Both count from the start of the cluster. */
 	readonly #starts = KEYS.map(() => new Map<number, number>());
@@ -23,19 +30,22 @@ export class Schedules implements Area {
 	constructor(world: NodeWorld, quorum: number | undefined) {
 		this.#world = world;
 		this.#quorum = quorum;
+		this.#exclusion = quorum ? new Exclusion(world, true) : undefined;
 		world.areas.push(this);
 	}
 
-	started({ id, mesh, process }: Instance): void {
+	started(instance: Instance): void {
+		const { id, mesh } = instance;
 		const world = this.#world;
 		for (const [index, key] of KEYS.entries()) {
-			const run = async ({ dueAt }: { dueAt: Date }): Promise<void> => {
+			const run = ({ dueAt, signal, held }: DueRun): Promise<void> => {
 				const due = +dueAt - EPOCH_MS;
 				const starts = this.#starts[index]!;
 				world.cluster.log(`${id} starts ${key} for ${due}`);
 				if (starts.has(due)) this.onRepeat?.(`${key} for ${due} starts again on ${id}`);
 				starts.set(due, world.cluster.now);
-				await process.sleep(world.pick([0, 0, 500, 1_900]));
+				const work = (): Promise<void> => this.#work(instance, signal);
+				return this.#exclusion?.run(key, instance, held!, work) ?? work();
 			};
 			const when = (after: Date): Date => new Date(EPOCH_MS + dueAfter(index, +after - EPOCH_MS));
 			mesh.schedule(key, when, run, { quorum: this.#quorum });
@@ -57,6 +67,13 @@ export class Schedules implements Area {
 		const now = clock.wallMs(clock.now()) - EPOCH_MS;
 		await world.cluster.sleep(dueAfter(index, now) - now);
 		return owner;
+	}
+
+	async #work({ process }: Instance, signal: AbortSignal): Promise<void> {
+		const world = this.#world;
+		if (this.hasLongRuns && this.#quorum && world.chance(0.7))
+			await process.sleep(PERIOD_MS + 1_000, { signal }).catch(() => undefined);
+		await process.sleep(world.pick([0, 0, 500, QUORUM_END_MS]));
 	}
 
 	#offsetMs(): number {
