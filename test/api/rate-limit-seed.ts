@@ -1,4 +1,5 @@
 // Runs one seed of the search for rate limits: clients try a limit during a few events, on idle or busy processes.
+// The events come one at a time and not from `FAULTS`, because a count has two copies, and two faults can take both.
 
 import { createCounters } from '../../src/rate-limit/index.ts';
 import { slotOf } from '../../src/rate-limit/keys.ts';
@@ -10,6 +11,7 @@ import { runWorld } from './run-world.ts';
 import type { NodeWorld } from './world.ts';
 
 const TOLERANCE = 0.01;
+const TURNS_MS = [0, 0, 0, 30, 100, 300, 300];
 const PARTITION = 'a partition';
 export const EVENT_NAMES: readonly string[] = [...Object.keys(EVENTS), PARTITION];
 
@@ -18,7 +20,8 @@ export async function runRateLimitSeed(seed: number, onTrace?: (trace: readonly 
 	await runWorld({ seed, onTrace }, async (world) => {
 		const { cluster } = world;
 		const first = EVENT_NAMES[seed % EVENT_NAMES.length]!;
-		const layout = first === PARTITION ? { processes: 3 + world.below(3), turnMs: 0 } : drawLayout(world);
+		const layout =
+			first === PARTITION ? { processes: 3 + world.below(3), turnMs: world.pick(TURNS_MS) } : drawLayout(world);
 		world.cluster.log(JSON.stringify(layout));
 		const deployment = new Deployment(world, layout);
 		for (let count = layout.processes; count > 0; count--) await deployment.start();
@@ -32,14 +35,14 @@ export async function runRateLimitSeed(seed: number, onTrace?: (trace: readonly 
 		await cluster.sleep(2_000);
 		await clients.stop();
 
-		if (checkSides) await checkSides(clients.calls.filter(({ kind }) => kind === 'attempt'));
+		if (checkSides) await checkSides(clients.calls);
 		else checkAdmissions(world, clients);
 		await checkCopies(deployment, clients.names);
 	});
 }
 
 function drawLayout(world: NodeWorld): Layout {
-	const turnMs = world.pick([0, 0, 0, 30, 100, 300, 300]);
+	const turnMs = world.pick(TURNS_MS);
 	return world.chance(0.25) ? { processes: 8, hosts: 2, turnMs } : { processes: 3, turnMs };
 }
 
@@ -78,7 +81,7 @@ export function checkAdmissions(world: NodeWorld, { calls, names, exemptions }: 
 }
 
 /** Some partitions end before the sides have declared each other dead. Returns the checks for afterwards. */
-async function partition(deployment: Deployment): Promise<(attempts: readonly Call[]) => Promise<void>> {
+async function partition(deployment: Deployment): Promise<(calls: readonly Call[]) => Promise<void>> {
 	const { world, names } = deployment;
 	const { cluster } = world;
 	const cut = 1 + world.below(names.length - 1);
@@ -100,7 +103,11 @@ async function partition(deployment: Deployment): Promise<(attempts: readonly Ca
 		cluster.node(name).status.rateLimits?.[0]?.holders.length === names.length;
 	await world.eventually('counts-add-up', 60_000, () => !names.every(hasAllHolders) && 'the sides are still apart');
 
-	return async (attempts) => {
+	return async (calls) => {
+		const attempts = calls.filter(({ kind }) => kind === 'attempt');
+		// If the partition drops the reply to a refund, the caller repeats that refund on its own side.
+		const wasInFlight = (call: Call): boolean => call.startedAt <= startedAt && call.end!.at > startedAt;
+		const repeated = tally(calls.filter((call) => call.kind === 'refund' && wasInFlight(call)));
 		const checkLimit = (processes: readonly string[], from: number, to: number): void => {
 			const during = attempts.filter((each) => each.startedAt >= from && each.end!.at <= Math.min(to, healedAt));
 			const admitted = tally(during.filter(({ process, end }) => end!.isAdmitted && processes.includes(process)));
@@ -113,7 +120,8 @@ async function partition(deployment: Deployment): Promise<(attempts: readonly Ca
 		}
 		const checkSum = async ([client, tries]: [string, number]): Promise<void> => {
 			const { count } = await createCounters(cluster.node(world.pick(names)), 'login').get(client);
-			world.check('counts-add-up', count >= tries, `${client} has the count ${count} after ${tries} attempts`);
+			const least = tries - (repeated.get(client) ?? 0);
+			world.check('counts-add-up', count >= least, `${client} has the count ${count} after ${tries} attempts`);
 		};
 		await Promise.all([...tally(attempts)].map(checkSum));
 	};
