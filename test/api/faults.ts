@@ -100,13 +100,16 @@ export const FAULTS: Faults = {
 	...ENDS,
 	...HOST_FAULTS,
 	...NETWORK_FAULTS,
+	suspension,
 	scaleUp: (world) => world.add(),
-	async suspension(world, { name }) {
-		world.cluster.suspend(name);
-		await world.cluster.sleep(world.pick([300, 4_000, 9_000]));
-		world.cluster.resume(name);
-	},
 };
+
+/** A pause that also stops the monotonic clock. */
+export async function suspension(world: NodeWorld, { name }: Instance): Promise<void> {
+	world.cluster.suspend(name);
+	await world.cluster.sleep(world.pick([300, 4_000, 9_000]));
+	world.cluster.resume(name);
+}
 
 export function pauseFault(durationsMs: readonly number[]): (world: NodeWorld, target: Instance) => Promise<void> {
 	return async (world, { name }) => {

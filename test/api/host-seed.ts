@@ -1,4 +1,5 @@
 // Runs one seed for hosts with several workers: hosts are added, reloaded, lost, or cannot reach the others.
+// A run has one such event, because under other faults a host may rightly be ready alone or warn.
 
 import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';

@@ -1,4 +1,5 @@
 // Runs one seed of the search for jobs in a mass loss: most hosts fail at once, or a minority is cut off and returns.
+// There is no other fault, because the times are promised for this one alone. `job-seed.ts` checks exclusion under all.
 
 import { ExclusiveJobs, WORKER } from './areas/exclusive-jobs.ts';
 import { addWorker } from './job-seed.ts';

@@ -20,9 +20,7 @@ export const FAULTS_WITHOUT_ENDS: Faults = {
 	isolation: (world, target) => isolate(world, target),
 };
 
-export const QUORUM_FAULTS: Faults = {
-	...FAULTS_WITHOUT_ENDS,
-	...ENDS,
+export const PLANNED_CHANGES: Faults = {
 	deploy: (world, target) => restart(world, target.name, () => target.mesh.drain().then(() => world.leave(target))),
 	async weight(world, { mesh }) {
 		await mesh.setWeight(world.pick([0, 3]));
@@ -35,6 +33,12 @@ export const QUORUM_FAULTS: Faults = {
 		await world.cluster.sleep(world.pick([0, ...DURATIONS_MS]));
 		await mesh.setTags(tags);
 	},
+};
+
+export const QUORUM_FAULTS: Faults = {
+	...FAULTS_WITHOUT_ENDS,
+	...ENDS,
+	...PLANNED_CHANGES,
 	/** The new processes know neither the target nor their predecessors' votes. */
 	async restartOthersInPartition(world, target, struck) {
 		const others = namesOf(world.running).filter((name) => !struck.has(name));

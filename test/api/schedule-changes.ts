@@ -1,4 +1,5 @@
 // Rollouts that change or remove a schedule, beside members that do not have it or only watch it.
+// They have no faults, because each due time is promised to run once only while members join, leave or restart in turn.
 
 import { WORKER } from './areas/exclusive-jobs.ts';
 import { EPOCH_MS } from './areas/schedules.ts';

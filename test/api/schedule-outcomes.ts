@@ -1,8 +1,13 @@
 // Runs of a schedule that throw, overrun or block, while their members leave, crash, stall or change their tags.
+// There is no partition, because a due time that runs on both sides has no single outcome.
 
 import type { ScheduledRun } from '../../src/mesh/index.ts';
 import { WORKER } from './areas/exclusive-jobs.ts';
+import { perhapsBusy } from './busy.ts';
+import { ENDS, HOST_FAULTS, NETWORK_FAULTS, suspension } from './faults.ts';
+import { overlapFaults } from './histories.ts';
 import { addWorker, replace } from './job-seed.ts';
+import { PLANNED_CHANGES } from './quorum-faults.ts';
 import { type Instance, isRunning, type NodeWorld } from './world.ts';
 
 const KEY = 'invoices';
@@ -56,7 +61,8 @@ class Runs {
 		);
 		// A process that reached no member at its start, for example because the only one was blocked, is its own cluster.
 		const hasMet = rival && (instance.mesh.members.length > 1 || instance.mesh.member(rival.instance.name));
-		if (rival && hasMet) this.overlaps.push(`${instance.id} starts beside ${rival.instance.id}`);
+		if (rival && hasMet && !this.dead.has(instance.name))
+			this.overlaps.push(`${instance.id} starts beside ${rival.instance.id}`);
 		const run: Run = { instance, dueAt: dueAt.toISOString(), outcome: 'running', hasReturned: false };
 		this.all.push(run);
 		world.cluster.log(`${instance.id} starts ${run.dueAt}`);
@@ -109,6 +115,24 @@ async function block(world: NodeWorld, { process: { loop } }: Instance): Promise
 	loop.pause();
 	await world.cluster.sleep(world.pick([1_500, 3_500]));
 	loop.resume();
+}
+
+/**
+ * Without a quorum, runs overlap if a claim does not reach the other member. So this history leaves out the faults of the
+ * network that lose packets.
+ */
+export async function runOverlaps(world: NodeWorld): Promise<void> {
+	const runs = new Runs(world, undefined);
+	world.areas.push(runs);
+	for (let size = world.pick([2, 3, 4]); size > 0; size--) await addWorker(world, TIMING);
+	await world.cluster.sleep(PERIOD_MS);
+	const { tcpBlocked, smallMtu, regions, connectionReset } = NETWORK_FAULTS;
+	const network = { tcpBlocked, smallMtu, regions, connectionReset };
+	const scaleUp = (): Promise<unknown> => addWorker(world, TIMING);
+	const faults = { ...ENDS, ...HOST_FAULTS, ...PLANNED_CHANGES, ...network, suspension, scaleUp };
+	await perhapsBusy(world, () => overlapFaults(world, faults, 3 * PERIOD_MS));
+	await world.cluster.sleep(2 * PERIOD_MS);
+	world.check('scheduled-runs-never-overlap', runs.overlaps.length === 0, runs.overlaps.join());
 }
 
 /** `warnings` receives the node, the code and the message of each warning. */

@@ -10,7 +10,7 @@ import { addWorker } from './job-seed.ts';
 import { FAULTS_WITHOUT_ENDS, isolate, QUORUM_FAULTS } from './quorum-faults.ts';
 import { runWorld } from './run-world.ts';
 import { runChanges } from './schedule-changes.ts';
-import { runOutcomes } from './schedule-outcomes.ts';
+import { runOutcomes, runOverlaps } from './schedule-outcomes.ts';
 import type { Instance, NodeWorld } from './world.ts';
 
 /** An unconfirmed suspicion lasts 30 s, and so does the interval of push/pull. */
@@ -37,6 +37,7 @@ export async function runScheduleSeed(seed: number, onTrace?: (trace: readonly s
 		const onWarning: RunOptions['onWarning'] = ({ node, code, message }) => warnings.push(`${node} ${code} ${message}`);
 		return run((world) => history(world, warnings), { onWarning });
 	};
+	if (seed % 3 === 1) await runWithWarnings(runOverlaps);
 	if (seed % 5 === 3) await runWithWarnings(runIdleJobs);
 	await (seed % 2 === 0 ? runWithWarnings(runOutcomes) : run(runChanges));
 }
