@@ -22,6 +22,11 @@ export function podsMissing(): string | undefined {
 	return trial.status === 0 ? undefined : `mount namespaces need root: ${trial.error?.message ?? trial.stderr.trim()}`;
 }
 
+/** The command that runs its further arguments as the pod `name`, with the directory as its service account. */
+export function podCommand(directory: string, name: string): [string, ...string[]] {
+	return ['unshare', ...ENTER, IN_A_POD, 'pod', directory, name];
+}
+
 /** Starts a Node.js program as the pod `name`. Register the pod separately with `KubeCluster.run`. */
 export function runInPod(
 	cluster: KubeCluster,
@@ -39,7 +44,6 @@ export function runInPod(
 	};
 	const variables = Object.entries(environment).map(([key, value]) => `${key}=${value}`);
 	const command = ['env', '-i', ...variables, process.execPath, ...program];
-	return runInTest('unshare', [...ENTER, IN_A_POD, 'pod', account.directory, name, ...command], {
-		title: `pod ${name}`,
-	});
+	const [unshare, ...args] = podCommand(account.directory, name);
+	return runInTest(unshare, [...args, ...command], { title: `pod ${name}` });
 }

@@ -35,6 +35,8 @@ export interface AgentOptions {
 	readonly env?: NodeJS.ProcessEnv;
 	/** A file that replaces `/etc/hosts` for this agent. */
 	readonly hostsFile?: string;
+	/** A command that prepares the agent's surroundings, and then replaces itself with its further arguments. */
+	readonly wrapper?: readonly string[];
 }
 
 const READY_MS = 30_000;
@@ -43,11 +45,13 @@ export class Agent {
 	readonly name: string;
 	readonly host: Host;
 	readonly steps: Step[] = [];
+	/** What it has logged about its discovery providers, oldest first. */
+	readonly discovery: string[] = [];
 	readonly #process: Running;
 	readonly #view = new Map<string, string>();
 	#readyAt: number | undefined;
 
-	private constructor(host: Host, { name, seeds = [], env = {}, hostsFile }: AgentOptions) {
+	private constructor(host: Host, { name, seeds = [], env = {}, hostsFile, wrapper = [] }: AgentOptions) {
 		this.name = name;
 		this.host = host;
 		// `ip netns exec` gives the command a mount namespace of its own.
@@ -55,7 +59,7 @@ export class Agent {
 		// No shell remains, so that signals reach the agent. The IPC channel makes it exit with this process.
 		this.#process = new Running(
 			'ip',
-			['netns', 'exec', host.namespace, ...mount, process.execPath, BINARY, 'agent', '--log', 'json'],
+			['netns', 'exec', host.namespace, ...mount, ...wrapper, process.execPath, BINARY, 'agent', '--log', 'json'],
 			{
 				env: {
 					PATH: process.env.PATH,
@@ -117,6 +121,7 @@ export class Agent {
 		const line: LogLine = JSON.parse(text);
 		if (line.event === 'ready') this.#readyAt = Date.parse(line.time);
 		const { member, from, to, reason = '' } = line;
+		if (line.event === 'discovery') this.discovery.push(reason);
 		if (line.event !== 'state' || member === undefined || from === undefined || to === undefined) return;
 		this.steps.push({ by: this.name, member, from, to, reason, at: Date.parse(line.time) });
 		if (to === 'none') this.#view.delete(member);
