@@ -28,6 +28,9 @@ jobs:
         with:
           go-version-file: test/interop/peers/go.mod
           cache: false
+      - uses: mamba-org/setup-micromamba@v2.0.4
+        with:
+          init-shell: none
       - run: .ci/run
 
   first-steps:
