@@ -23,7 +23,7 @@ const MUTANTS: readonly [rule: string, invariant: string, ...edits: Edit[]][] = 
 	],
 	[
 		'a due time is claimed before its run',
-		'due-time-runs-once',
+		'scheduled-runs-never-overlap',
 		{
 			find: 'pending.delete(context.name);',
 			replace: 'if (!schedules[0].quorum) pending.clear(); pending.delete(context.name);',
