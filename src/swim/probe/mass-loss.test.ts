@@ -1,0 +1,140 @@
+// When a roll call marks members as silent, and when it declares them dead.
+
+import { describe, expect, it, vi } from 'vitest';
+import { TestView } from '../../../test/support/machine-context.ts';
+import type { Ack } from '../message.ts';
+import { Timer } from '../state/timers.ts';
+import { MassLoss } from './mass-loss.ts';
+
+/** Node `n0` has had answers from its members, and then a probe that none has answered. */
+function calling(size: number, healthScore = 3) {
+	const node = new TestView(size);
+	const { context } = node;
+	const massLoss = new MassLoss(context, node.view);
+	const seqNos = vi.spyOn(context, 'nextSeqNo');
+	for (let slot = 1; slot <= 4; slot++) context.verified.answered(slot);
+	context.adjustHealth(healthScore);
+	massLoss.probeFailed();
+	function runUntil(end: number): void {
+		while (context.timers.at(Timer.rollCall) <= end) {
+			context.now = context.timers.at(Timer.rollCall);
+			massLoss.tick();
+		}
+		context.now = end;
+	}
+	/** The first members that were pinged answer. */
+	function answer(count: number): void {
+		for (const { value } of seqNos.mock.results.slice(0, count)) massLoss.ack({ seqNo: value } as Ack);
+	}
+	runUntil(0);
+	return { node, context, table: context.table, massLoss, runUntil, answer };
+}
+
+describe('a roll call', () => {
+	it('does not begin while the local health is good', () => {
+		expect(calling(10, 2).node.sent()).toEqual([]);
+	});
+
+	it('begins when many members are suspect', () => {
+		const { node, massLoss, runUntil } = calling(10, 0);
+		const pings = [1, 2, 3, 4].map((member) => {
+			node.accuse('suspect', member, 0);
+			massLoss.check();
+			runUntil(0);
+			return node.sent().length;
+		});
+		expect(pings).toEqual([0, 0, 0, 9]);
+	});
+
+	it('pings 1,000 members a second', () => {
+		const { node, runUntil } = calling(201);
+		runUntil(99);
+		expect(node.sent()).toHaveLength(100);
+	});
+
+	it('marks members after three periods without an answer, and then pings them every ten periods', () => {
+		const { node, table, runUntil } = calling(10);
+		runUntil(599);
+		expect(table.silent).toBe(0);
+		runUntil(600);
+		expect(table.silent).toBe(9);
+		node.context.outbox.clear();
+		runUntil(4_600);
+		expect(node.sent()).toHaveLength(2 * 9);
+	});
+
+	it('waits longer for a distant member', () => {
+		const { context, table, runUntil } = calling(10);
+		context.distances.set(1, 1_000);
+		runUntil(1_000);
+		expect(table.silent).toBe(0);
+	});
+
+	it.each([
+		[5, 4],
+		[6, 0],
+	])('that %i of 9 members answer marks %i', (answers, silent) => {
+		const { table, runUntil, answer } = calling(10);
+		answer(answers);
+		runUntil(1_000);
+		expect(table.silent).toBe(silent);
+	});
+
+	it('takes a new alive message for an answer', () => {
+		const { node, table, runUntil } = calling(10);
+		node.alive(1, 2);
+		runUntil(1_000);
+		expect([table.isSilent(1), table.silent]).toEqual([false, 8]);
+	});
+
+	it('clears its marks when it is ended, and the next one begins 5 s after it', () => {
+		const { context, table, massLoss, runUntil } = calling(10);
+		runUntil(1_000);
+		massLoss.end();
+		expect([table.silent, context.isMinority]).toEqual([0, false]);
+		const marks = [4_000, 5_000].map((at) => {
+			runUntil(at);
+			massLoss.probeFailed();
+			runUntil(at + 900);
+			return table.silent;
+		});
+		expect(marks).toEqual([0, 9]);
+	});
+
+	it('does not declare a member dead that has left meanwhile', () => {
+		const { node, runUntil } = calling(10);
+		node.accuse('dead', 1, 1);
+		runUntil(60_000);
+		expect([node.stateOf(1), node.stateOf(2)]).toEqual(['left', 'dead']);
+	});
+
+	it('is followed by a call to the members that have answered it, because hosts can fail in waves', () => {
+		const { table, massLoss, runUntil, answer } = calling(12);
+		answer(5);
+		runUntil(5_000);
+		massLoss.check();
+		runUntil(6_000);
+		expect(table.silent).toBe(11);
+	});
+
+	it('ends when this node leaves', () => {
+		const { context, table, runUntil } = calling(10);
+		runUntil(1_000);
+		context.phase = 'leaving';
+		runUntil(60_000);
+		expect([table.silent, table.live]).toEqual([0, 10]);
+	});
+});
+
+it.each([
+	['alone', 0, 30_000 + 12 * 1_600, 1],
+	['with fewer than a third of the members', 2, 14_000, 3],
+	['with a third of the members', 3, 14_000, 12],
+])('a node that is %s (%i answers) keeps all for %i ms, and then %i, without gossip', (_, answers, waitMs, live) => {
+	const { node, table, runUntil, answer } = calling(12);
+	answer(answers);
+	runUntil(waitMs - 1);
+	expect(table.live).toBe(12);
+	runUntil(waitMs + 2_500);
+	expect([table.live, node.gossip()]).toEqual([live, []]);
+});
