@@ -7,6 +7,7 @@ import type { Instance, NodeWorld } from './world.ts';
 
 /** Around the lifetimes of a lease, of a vote and of a claim. */
 const DURATIONS_MS = [2_100, 2_900, 4_900, 6_500, 11_000];
+const ISOLATIONS_MS = [4_900, 7_000, 14_000];
 
 /** No process ends or leaves the group, so every member remembers its votes and claims. */
 export const FAULTS_WITHOUT_ENDS: Faults = {
@@ -49,18 +50,21 @@ export const QUORUM_FAULTS: Faults = {
 		for (const name of others) struck.delete(name);
 		await isolation;
 	},
-	/** The new process can have forgotten a vote or a claim that the cut-off member has never seen. */
-	async restartInPartition(world, target, struck) {
-		const other = world.pick(world.running.filter(({ name }) => !struck.has(name)));
-		if (!other) return;
-		const isolation = isolate(world, other);
-		await world.cluster.sleep(world.pick(DURATIONS_MS));
-		const third = namesOf(world.running).filter((name) => name !== target.name && name !== other.name);
-		await world.cluster.restart(target.name);
-		const end = world.cluster.partition([target.name, other.name], third);
-		await isolation;
-		await world.cluster.sleep(world.pick(DURATIONS_MS));
-		end();
+	/** The target restarts on the side of a cut-off member, and has forgotten the votes and claims of its former side. */
+	async restartOnOtherSide(world, { name }, struck) {
+		const { cluster } = world;
+		const cutOff = world.pick(world.running.filter((each) => !struck.has(each.name)));
+		if (!cutOff) return;
+		const others = namesOf(world.running).filter((each) => each !== name && each !== cutOff.name);
+		const ends = [cluster.partition(cutOff.name, others)];
+		const reunite = cluster.partition(cutOff.name, name);
+		await cluster.sleep(world.pick(ISOLATIONS_MS));
+		cluster.kill(name);
+		reunite();
+		ends.push(cluster.partition(name, others));
+		await cluster.restart(name);
+		await cluster.sleep(world.pick(ISOLATIONS_MS));
+		for (const end of ends) end();
 	},
 	/** The target makes room for a second process with the name of another member. */
 	async nameConflict(world, target, struck) {
@@ -80,6 +84,6 @@ export const QUORUM_FAULTS: Faults = {
 export async function isolate(world: NodeWorld, { name }: Instance): Promise<void> {
 	const others = namesOf(world.running).filter((each) => each !== name);
 	const end = world.cluster.partition(name, others);
-	await world.cluster.sleep(world.pick([4_900, 7_000, 14_000]));
+	await world.cluster.sleep(world.pick(ISOLATIONS_MS));
 	end();
 }
