@@ -37,6 +37,11 @@ const MUTANTS: readonly [rule: string, invariant: string, ...edits: Edit[]][] = 
 		{ find: 'return MINORITY_POLLS;', replace: 'return POLLS;' },
 	],
 	[
+		'a lease ends before its votes',
+		'quorum-job-starts-alone',
+		{ find: 'round.beganAt + LEASE_MS;', replace: 'round.beganAt + 10 * LEASE_MS;' },
+	],
+	[
 		'members pass on their plans',
 		'changed-schedule-starts-no-past-time',
 		{ find: 'planned > registeredAt', replace: 'false' },
