@@ -146,7 +146,7 @@ async function linkFor(
 	durationsMs: readonly number[],
 	from: readonly string[],
 	to: readonly string[],
-	options: LinkOptions,
+	options: LinkOptions & { readonly oneWay?: boolean },
 ): Promise<void> {
 	const end = world.cluster.link(from, to, options);
 	await world.cluster.sleep(world.pick(durationsMs));
