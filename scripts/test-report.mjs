@@ -31,6 +31,18 @@ export function total(counts) {
 }
 
 /**
+ * Tests that failed, and files that failed outside of their tests.
+ * @param {readonly { name: string, status: string, assertionResults: readonly { status: string, fullName: string }[] }[]} files
+ * @returns {string[]} file and name of each
+ */
+export function failedTests(files) {
+	return files.flatMap(({ name, status, assertionResults }) => {
+		const tests = assertionResults.filter((test) => test.status === 'failed');
+		return status === 'failed' && tests.length === 0 ? [name] : tests.map(({ fullName }) => `${name}: ${fullName}`);
+	});
+}
+
+/**
  * Tests that passed only on retry.
  * @param {readonly { name: string, assertionResults: readonly { status: string, fullName: string, failureMessages?: readonly string[] | null }[] }[]} files
  * @returns {string[]} file and name of each, with the first line of its failure

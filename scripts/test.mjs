@@ -16,7 +16,7 @@ import { fileURLToPath } from 'node:url';
 import { parseCLI } from 'vitest/node';
 import { exitOnHelp } from './help.mjs';
 import { withSlashes } from './paths.mjs';
-import { passedOnRetry, retryErrors, runErrors, tally, total } from './test-report.mjs';
+import { failedTests, passedOnRetry, retryErrors, runErrors, tally, total } from './test-report.mjs';
 import { selectLayers } from './test-selection.mjs';
 
 const SUITES = ['quick', 'slow', 'real'];
@@ -71,7 +71,8 @@ const lanes = [...new Set(layers.map(laneOf))];
 const runs = await Promise.all(lanes.map((lane) => run(layers.filter((layer) => laneOf(layer) === lane))));
 const { status } = runs.find((each) => each.status !== 0) ?? runs[0];
 const counts = runs.flatMap((each) => each.counts);
-const retried = passedOnRetry(runs.flatMap((each) => each.files));
+const files = runs.flatMap((each) => each.files);
+const retried = passedOnRetry(files);
 const all = total(counts);
 // A filter may leave a layer without tests, but one that selects nothing is a mistake.
 const errors = isFiltered ? runErrors([all], status, true) : runErrors(counts, status, Boolean(process.env.CI));
@@ -82,7 +83,7 @@ for (const { name, passed, failed, skipped } of counts) {
 	console.log(`${name.padEnd(14)}${passed} passed, ${failed} failed, ${skipped} skipped`);
 }
 for (const test of retried) console.log(`passed on retry: ${test}`);
-for (const sentence of wrong) console.log(`failed: ${sentence}`);
+for (const failure of [...failedTests(files), ...wrong]) console.log(`failed: ${failure}`);
 const failed = all.failed + wrong.length;
 console.log(`\n${all.passed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;

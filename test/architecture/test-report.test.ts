@@ -1,6 +1,6 @@
 // The summary line of `npm test` counts every failure, including those outside of a test.
 import { describe, expect, it } from 'vitest';
-import { passedOnRetry, retryErrors, runErrors, tally } from '../../scripts/test-report.mjs';
+import { failedTests, passedOnRetry, retryErrors, runErrors, tally } from '../../scripts/test-report.mjs';
 
 const unit = { name: 'unit', files: ['src/a.test.ts'] };
 
@@ -44,6 +44,19 @@ it('lists the tests that passed on retry', () => {
 	expect(passedOnRetry([{ name: 'src/a.test.ts', assertionResults }])).toEqual([
 		'src/a.test.ts: second: Error: too late',
 	]);
+});
+
+it('names each failed test, and a file that does not load', () => {
+	const assertionResults = [
+		{ fullName: 'first', status: 'passed' },
+		{ fullName: 'second', status: 'failed' },
+	];
+	const files = [
+		{ name: 'src/a.test.ts', status: 'failed', assertionResults },
+		{ name: 'src/b.test.ts', status: 'failed', assertionResults: [] },
+		{ name: 'src/c.test.ts', status: 'passed', assertionResults: [] },
+	];
+	expect(failedTests(files)).toEqual(['src/a.test.ts: second', 'src/b.test.ts']);
 });
 
 it('fails a run in which more than three tests passed on retry', () => {
