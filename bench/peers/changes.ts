@@ -1,4 +1,4 @@
-// Compares how quickly a crash, a leave and a tag change reach all members of an idle cluster.
+// Compares how quickly a crash, a silent host, a leave and a tag change reach all members of an idle cluster.
 
 import { setTimeout } from 'node:timers/promises';
 import type { Contender } from '../../test/support/peers/contender.ts';
@@ -9,24 +9,30 @@ import { Comparison } from './comparison.ts';
 /** Time for the gossip about the previous change to finish. */
 const SETTLE_MS = 3_000;
 const PERIOD_MS = 200;
+const FAILURES = [
+	{ what: 'crash, TCP open', how: 'kill' },
+	{ what: 'silent host', how: 'silence' },
+] as const;
 
 export async function crash(bench: Bench): Promise<void> {
 	const beside = new Comparison(bench.report, 'crash', bench.sides);
 	for (const nodes of bench.nodes ?? [100]) {
 		const times = bench.runs ?? (bench.quick ? 3 : 9);
 		await inClusters(bench, nodes, async (clusters) => {
-			const took = await askInTurns(
-				clusters,
-				times,
-				`crash, ${nodes} nodes`,
-				(cluster) => stopAndRestart(cluster, 'kill'),
-				SETTLE_MS,
-			);
-			beside.add(nodes, took, {
-				'crash to first suspicion, ms': ({ suspectMs }) => suspectMs || null,
-				'crash to first declared dead, ms': ({ firstMs }) => firstMs || null,
-				'crash to dead in every view, ms': ({ ms }) => ms,
-			});
+			for (const { what, how } of FAILURES) {
+				const took = await askInTurns(
+					clusters,
+					times,
+					`${what}, ${nodes} nodes`,
+					(cluster) => stopAndRestart(cluster, how),
+					SETTLE_MS,
+				);
+				beside.add(nodes, took, {
+					[`${what}: first suspicion, ms`]: ({ suspectMs }) => suspectMs || null,
+					[`${what}: first declared dead, ms`]: ({ firstMs }) => firstMs || null,
+					[`${what}: dead in every view, ms`]: ({ ms }) => ms,
+				});
+			}
 		});
 	}
 }
@@ -59,7 +65,7 @@ export async function news(bench: Bench): Promise<void> {
 	}
 }
 
-async function stopAndRestart(cluster: Contender, how: 'kill' | 'leave'): Promise<Timing> {
+async function stopAndRestart(cluster: Contender, how: 'kill' | 'silence' | 'leave'): Promise<Timing> {
 	await randomPhase();
 	const took = await cluster.ask(how, {});
 	const { ms } = await cluster.ask('return', {});

@@ -52,6 +52,16 @@ export class MeshNodes {
 		return this.#watch.track(victim.name, 'gone', this.#size - 1, () => victim.close());
 	}
 
+	async silence(): Promise<Timing> {
+		const victim = this.#takeOut();
+		const took = await this.#watch.track(victim.name, 'gone', this.#size - 1, async () => {
+			this.#wire.silenced = victim.name;
+		});
+		await victim.close();
+		this.#wire.silenced = undefined;
+		return took;
+	}
+
 	leave(): Promise<Timing> {
 		const leaver = this.#takeOut();
 		return this.#watch.track(leaver.name, 'gone', this.#size - 1, () => leaver.leave());
@@ -76,7 +86,7 @@ export class MeshNodes {
 		this.#watch.begin(name);
 		const mesh = await createMesh({
 			name,
-			transport: this.#wire.over(sockets),
+			transport: this.#wire.over(sockets, name),
 			seeds: this.#nodes.slice(0, 1).map(addressOf),
 			tags: tagsOf('v0'),
 			streams: this.#streams,

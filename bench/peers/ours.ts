@@ -27,6 +27,7 @@ function nodeAnswers(): Answers {
 		traffic: () => nodes.traffic(),
 		loss: ({ rate }) => nodes.lose(rate),
 		kill: () => nodes.kill(),
+		silence: () => nodes.silence(),
 		leave: () => nodes.leave(),
 		tag: () => nodes.tag(),
 		return: () => nodes.comeBack(),

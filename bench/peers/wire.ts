@@ -8,13 +8,19 @@ export class Wire {
 	bytes = 0;
 	/** Fraction of packets to drop, 0 to 1. */
 	loss = 0;
+	/** The name of a node that neither sends nor receives anything. Its sockets stay open. */
+	silenced: string | undefined;
 
-	over(transport: Transport): Transport {
+	over(transport: Transport, name: string): Transport {
 		return {
 			faults: transport.faults,
-			open: (deliver) => transport.open(deliver),
+			open: (deliver) =>
+				transport.open((input) => {
+					if (name !== this.silenced) deliver(input);
+				}),
 			close: () => transport.close(),
 			perform: (output) => {
+				if (name === this.silenced) return;
 				if (output.type !== 'packet' || this.#passes(output.bytes)) transport.perform(output);
 			},
 		};

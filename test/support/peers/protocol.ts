@@ -11,6 +11,8 @@ export interface Commands {
 	loss: { request: { rate: number }; response: object };
 	/** Crashes a node other than the seed, and waits until it is dead in all views. */
 	kill: { request: object; response: Timing };
+	/** Like `kill`, but the sockets of the node stay open until then: nothing is answered, closed or refused. */
+	silence: { request: object; response: Timing };
 	/** Makes a node leave, and waits until all views have removed it. */
 	leave: { request: object; response: Timing };
 	/** Changes a node's metadata, and waits until all views have the change. */

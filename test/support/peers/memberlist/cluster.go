@@ -1,4 +1,4 @@
-// A memberlist cluster and the operations on it: start, kill, leave, update metadata and restart.
+// A memberlist cluster and the operations on it: start, kill, silence, leave, update metadata and restart.
 package main
 
 import (
@@ -21,6 +21,7 @@ type node struct {
 	name     string
 	port     int
 	observer *observer
+	sockets  *wired
 	list     *memberlist.Memberlist
 }
 
@@ -66,6 +67,7 @@ func metaOf(name string, version int) []byte {
 func (c *cluster) run(n *node) {
 	transport, err := newWired(c.wire, n.port)
 	check(err)
+	n.sockets = transport
 	n.port = transport.GetAutoBindPort()
 	n.observer = &observer{watch: c.watch, name: n.name, meta: metaOf(n.name, 0)}
 	config := memberlist.DefaultLANConfig()
@@ -184,6 +186,14 @@ func (c *cluster) observe(n *node, awaited change, observers int, do func()) too
 // kill shuts a node down without a leave message.
 func (c *cluster) kill() took {
 	c.takeOut()
+	return c.observe(c.away, gone, len(c.nodes), func() { check(c.away.list.Shutdown()) })
+}
+
+// silence stops a node, and keeps its sockets open until it is dead in all views.
+func (c *cluster) silence() took {
+	c.takeOut()
+	c.away.sockets.keepsOpen.Store(true)
+	defer c.away.sockets.release()
 	return c.observe(c.away, gone, len(c.nodes), func() { check(c.away.list.Shutdown()) })
 }
 

@@ -45,6 +45,8 @@ func main() {
 			nodes.watch.resetFalsePositives()
 		case "kill":
 			answer = nodes.kill()
+		case "silence":
+			answer = nodes.silence()
 		case "leave":
 			answer = nodes.leave()
 		case "tag":

@@ -30,6 +30,8 @@ func (w *wire) send(packet []byte) bool {
 type wired struct {
 	*memberlist.NetTransport
 	wire *wire
+	// keepsOpen makes Shutdown leave the sockets open, so that nothing is answered or refused.
+	keepsOpen atomic.Bool
 }
 
 // newWired binds UDP and TCP to the same port; 0 selects one that is free for both.
@@ -41,7 +43,7 @@ func newWired(w *wire, port int) (*wired, error) {
 			Logger:    silent,
 		})
 		if err == nil {
-			return &wired{transport, w}, nil
+			return &wired{NetTransport: transport, wire: w}, nil
 		}
 		// The kernel picked a free TCP port, which may be in use for UDP.
 		if port != 0 || attempt == 10 {
@@ -55,10 +57,33 @@ func (t *wired) WriteTo(packet []byte, to string) (time.Time, error) {
 }
 
 func (t *wired) WriteToAddress(packet []byte, to memberlist.Address) (time.Time, error) {
-	if !t.wire.send(packet) {
+	if t.keepsOpen.Load() || !t.wire.send(packet) {
 		return time.Now(), nil
 	}
 	return t.NetTransport.WriteToAddress(packet, to)
+}
+
+func (t *wired) Shutdown() error {
+	if t.keepsOpen.Load() {
+		return nil
+	}
+	return t.NetTransport.Shutdown()
+}
+
+// release closes sockets that were kept open. Their listeners end only after what they have received is taken.
+func (t *wired) release() {
+	closed := make(chan error)
+	go func() { closed <- t.NetTransport.Shutdown() }()
+	for {
+		select {
+		case <-t.PacketCh():
+		case connection := <-t.StreamCh():
+			check(connection.Close())
+		case err := <-closed:
+			check(err)
+			return
+		}
+	}
 }
 
 var _ memberlist.NodeAwareTransport = (*wired)(nil)
