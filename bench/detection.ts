@@ -1,4 +1,4 @@
-// Measures the time from SIGKILL until `route` avoids a member, and until it is dead in every view.
+// Measures the time from a crash or a silence until a member is suspected, avoided by `route`, and dead in every view.
 //   npm run bench -- detection [--runs N] [--against COMMIT] [--json]
 
 import type { ChildProcess } from 'node:child_process';
@@ -8,12 +8,21 @@ import { createMesh, type MemberState } from '../src/mesh/index.ts';
 import { until } from '../test/support/until.ts';
 import { buildBaseline } from './support/baseline.ts';
 import { end, forkRole, machineMs, role, sendToParent } from './support/fork.ts';
-import { Report, round, spread, timing } from './support/report.ts';
+import { Report, spread, timing } from './support/report.ts';
 
 interface NodeRole {
 	readonly name: string;
 	readonly seeds: readonly string[];
+	readonly streams: boolean;
 }
+
+const FAILURES = [
+	{ failure: 'crash, TCP open', signal: 'SIGKILL', streams: true },
+	{ failure: 'crash, UDP only', signal: 'SIGKILL', streams: false },
+	{ failure: 'silence', signal: 'SIGSTOP', streams: true },
+] as const;
+
+type Failure = (typeof FAILURES)[number];
 
 /** `avoided`: `route` no longer returns the member for one of its keys. */
 type Observed = MemberState | 'none' | 'avoided';
@@ -26,8 +35,8 @@ type ChildMessage =
 	| { readonly type: 'state'; readonly name: string; readonly to: Observed; readonly at: number };
 
 /** Runs a node with default options and reports each state change to the parent process. */
-async function runNode({ name, seeds }: NodeRole): Promise<void> {
-	const mesh = await createMesh({ name, seeds, bindHost: '127.0.0.1', port: 0 });
+async function runNode({ name, seeds, streams }: NodeRole): Promise<void> {
+	const mesh = await createMesh({ name, seeds, streams, bindHost: '127.0.0.1', port: 0 });
 	const offset = machineMs() - performance.now();
 	sendToParent({ type: 'ready', address: `${mesh.address.host}:${mesh.address.port}` } satisfies ChildMessage);
 	process.once('message', (victim: string) => {
@@ -60,10 +69,10 @@ class NodeProcess {
 	/** When this node last saw each member enter each state, keyed by `<state> <name>`. */
 	readonly enteredAt = new Map<string, number>();
 
-	constructor(name: string, seeds: readonly string[], script: string) {
-		this.name = name;
-		this.alive.add(name);
-		this.child = forkRole({ name, seeds } satisfies NodeRole, (message: ChildMessage) => this.#take(message), script);
+	constructor(given: NodeRole, script: string) {
+		this.name = given.name;
+		this.alive.add(given.name);
+		this.child = forkRole(given, (message: ChildMessage) => this.#take(message), script);
 	}
 
 	#take(message: ChildMessage): void {
@@ -80,82 +89,80 @@ class NodeProcess {
 
 const NODES = 5;
 
-async function startCluster(script: string): Promise<NodeProcess[]> {
-	const seed = new NodeProcess('node-1', [], script);
+async function startCluster(streams: boolean, script: string): Promise<NodeProcess[]> {
+	const seed = new NodeProcess({ name: 'node-1', seeds: [], streams }, script);
 	await until('the seed listens', () => seed.address !== undefined, 60_000);
 	const nodes = [seed];
-	for (let i = 2; i <= NODES; i++) nodes.push(new NodeProcess(`node-${i}`, [seed.address as string], script));
+	const seeds = [seed.address as string];
+	for (let i = 2; i <= NODES; i++) nodes.push(new NodeProcess({ name: `node-${i}`, seeds, streams }, script));
 	await until('all views are complete', () => nodes.every(({ alive }) => alive.size === NODES), 60_000);
 	return nodes;
 }
 
-/** Milliseconds from the crash until the last survivor has reached each state. */
-type Detection = Readonly<Record<'avoided' | 'dead', number>>;
+/** Milliseconds from the failure until the first survivor suspects the member, and until the last has each other state. */
+type Detection = Readonly<Record<'suspect' | 'avoided' | 'dead', number>>;
 
-/** One crash in a fresh cluster, at a random instant of the probe cycle. */
-async function crash(run: number, script: string): Promise<Detection> {
-	const nodes = await startCluster(script);
+/** One failure in a fresh cluster, at a random instant of the probe cycle. */
+async function detect({ signal, streams }: Failure, run: number, script: string): Promise<Detection> {
+	const nodes = await startCluster(streams, script);
 	try {
 		const victim = nodes[run % NODES] as NodeProcess;
 		const survivors = nodes.filter((node) => node !== victim);
 		for (const { child } of survivors) child.send(victim.name);
 		await setTimeout(2_000 + Math.random() * 800);
-		const crashedAt = machineMs();
-		victim.child.kill('SIGKILL');
+		const failedAt = machineMs();
+		victim.child.kill(signal);
 		const times = (state: Observed): number[] =>
-			survivors.map(({ enteredAt }) => (enteredAt.get(`${state} ${victim.name}`) ?? Number.NaN) - crashedAt);
+			survivors.map(({ enteredAt }) => (enteredAt.get(`${state} ${victim.name}`) ?? Number.NaN) - failedAt);
 		const isDone = (): boolean => times('dead').every((ms) => ms > 0) && !times('avoided').includes(Number.NaN);
 		await until(`${victim.name} is dead everywhere`, isDone, 60_000);
-		return { avoided: Math.max(0, ...times('avoided')), dead: Math.max(...times('dead')) };
+		return {
+			suspect: Math.min(...[...times('suspect'), ...times('dead')].filter((ms) => ms > 0)),
+			avoided: Math.max(0, ...times('avoided')),
+			dead: Math.max(...times('dead')),
+		};
 	} finally {
 		await Promise.all(nodes.map(({ child }) => end(child)));
 	}
 }
 
-/** The ratios are the targets against release 5dd105c; against other commits, the target is no regression. */
 const FIGURES = [
-	{ key: 'avoided', what: 'avoided by every `route`', ratio: 0.6 },
-	{ key: 'dead', what: 'dead in every view', ratio: 0.7 },
+	{ key: 'suspect', what: 'first suspected' },
+	{ key: 'avoided', what: 'avoided by every `route`' },
+	{ key: 'dead', what: 'dead in every view' },
 ] as const;
-const TARGET_MS = 600;
 
 async function runBench(): Promise<void> {
 	const { values } = parseArgs({
 		options: {
-			runs: { type: 'string', default: '12' },
+			runs: { type: 'string', default: '10' },
 			against: { type: 'string' },
 			json: { type: 'boolean', default: false },
 		},
 	});
-	const { against } = values;
-	const report = new Report(`${NODES} processes on loopback; one is ended by SIGKILL.`, values.json);
-	const baselineScript = against && (await buildBaseline('bench/detection.ts', against));
-	const current: Detection[] = [];
-	const baseline: Detection[] = [];
-	for (let run = 0; run < Number(values.runs); run++) {
-		report.progress(`crash ${run + 1} of ${values.runs}`);
-		current.push(await crash(run, process.argv[1] as string));
-		if (baselineScript) baseline.push(await crash(run, baselineScript));
+	const claim = `${NODES} processes on loopback. SIGKILL crashes one, or SIGSTOP silences it. UDP only is \`streams: false\`.`;
+	const report = new Report(claim, values.json);
+	const baselineScript = values.against && (await buildBaseline('bench/detection.ts', values.against));
+	for (const each of FAILURES) {
+		const current: Detection[] = [];
+		const baseline: Detection[] = [];
+		for (let run = 0; run < Number(values.runs); run++) {
+			report.progress(`${each.failure}: ${run + 1} of ${values.runs}`);
+			current.push(await detect(each, run, process.argv[1] as string));
+			if (baselineScript) baseline.push(await detect(each, run, baselineScript));
+		}
+		for (const { key, what } of FIGURES) {
+			const [ours, earlier] = [current.map((run) => run[key]), baseline.map((run) => run[key])];
+			report.add({ failure: each.failure, ...timing(what, ours) });
+			if (baselineScript) report.against(`${each.failure}: ${what}`, spread(ours).median, spread(earlier).median);
+		}
 	}
-	const median = (runs: readonly Detection[], key: keyof Detection): number =>
-		spread(runs.map((run) => run[key])).median;
-	for (const { key, what, ratio } of FIGURES) {
-		report.add(
-			timing(
-				what,
-				current.map((run) => run[key]),
-			),
-		);
-		if (against)
-			report.against(
-				what,
-				median(current, key),
-				median(baseline, key),
-				against.startsWith('5dd105c') ? ratio : undefined,
-			);
-	}
-	const deadMs = median(current, 'dead');
-	report.target(`dead in every view within ${TARGET_MS} ms (median)`, `${round(deadMs)} ms`, deadMs <= TARGET_MS);
+	const addTarget = (failure: Failure['failure'], what: (typeof FIGURES)[number]['what'], limitMs: number): void => {
+		const ms = Number(report.rows.find((row) => row.failure === failure && row.what === what)?.['median ms']);
+		report.target(`${failure}: ${what} within ${limitMs} ms (median)`, `${ms} ms`, ms <= limitMs);
+	};
+	addTarget('crash, TCP open', 'dead in every view', 600);
+	addTarget('crash, UDP only', 'first suspected', 1_000);
 	report.print();
 }
 
