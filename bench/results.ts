@@ -25,6 +25,7 @@ const { values, positionals } = parseArgs({
 const OUTPUT = values.smoke ? '.cache/smoke' : '.';
 /** The reports behind the page, so that one section can be measured again alone. */
 const DATA = 'bench/page/results.json';
+const { version }: { version: string } = JSON.parse(readFileSync('package.json', 'utf8'));
 const baseline: Row[] = [];
 const failed: string[] = [];
 
@@ -86,7 +87,7 @@ async function work(queue: Section[]): Promise<void> {
 			console.log([...table(report.rows), ...report.targets.map(targetLine)].join('\n'));
 			if (ratios.length > 0) console.log(['', ...table(ratios)].join('\n'));
 			baseline.push(...ratios.map((row) => ({ section: name, ...row })));
-			write(name, report);
+			write(name, { ...report, version });
 		} catch (error) {
 			console.error(`\n${name} failed: ${(error as Error).message}`);
 			failed.push(name);

@@ -22,7 +22,7 @@ export function render(results: Results): Record<string, string> {
 	}
 	if (summary.length === 0) return { [PAGE]: page };
 	return {
-		[PAGE]: withBlock(page, 'summary', summaryText(summary)),
+		[PAGE]: withBlock(page, 'summary', summaryText(summary, results)),
 		[`bench/${PLOT}`]: ratioSvg(summary),
 		'README.md': withBlock(readFileSync('README.md', 'utf8'), 'figures', readmeLines(results).join('\n')),
 	};
@@ -43,7 +43,7 @@ function machineText(results: Results): string {
 	return `Measured on ${[...new Set([...reports.map(({ machine }) => machine), ...versions])].join('; ')}.`;
 }
 
-function summaryText(summary: readonly Headline[]): string {
+function summaryText(summary: readonly Headline[], results: Results): string {
 	const rows = summary.map(({ what, ours, theirs, peer, ratio, section }) => ({
 		what,
 		'longbow-mesh': ours,
@@ -51,12 +51,13 @@ function summaryText(summary: readonly Headline[]): string {
 		system: peer,
 		'cost ratio': ratio,
 		benchmark: `\`${section}\``,
+		version: results[section]!.version,
 	}));
 	return `${markdown(rows)}\n\n![The cost ratios of the table, on a logarithmic scale](${PLOT})`;
 }
 
 function sectionText({ args, columns, isSimulated }: Section, report: Results[string], moved: readonly Row[]): string {
-	const { command, claim, load, notes, targets } = report;
+	const { command, version, claim, load, notes, targets } = report;
 	const conditions = isSimulated ? 'simulated' : `load ${load.before} to ${load.after}`;
 	const rows = report.rows
 		.filter((row) => !moved.includes(row))
@@ -66,7 +67,7 @@ function sectionText({ args, columns, isSimulated }: Section, report: Results[st
 	);
 	return [
 		// The page describes the set-up that the scenarios of `peers` share.
-		`\`${command}\` (${conditions}).${args[0] === 'peers' ? '' : ` ${claim}`}`,
+		`\`${command}\` (version ${version}, ${conditions}).${args[0] === 'peers' ? '' : ` ${claim}`}`,
 		markdown(rows, columns),
 		noteLines.join('\n'),
 		targets.map(targetLine).join('\n'),

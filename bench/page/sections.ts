@@ -32,14 +32,14 @@ function simulated(line: string, seconds: number, more: Partial<Section>): Secti
 }
 
 export const SECTIONS: readonly Section[] = [
-	bench('detection', 100, { smoke: '--runs 1', hasBaseline: true }),
+	bench('detection', 450, { smoke: '--runs 1', hasBaseline: true }),
 	bench('busy', 130, { smoke: '--seconds 1 --limit 1 --only one.300' }),
 	bench('mass-loss real', 90, { name: 'mass-loss-real', smoke: '--smoke' }),
 	bench('one-node --starts 7 --minutes 0.5 --members 20', 75, {
 		smoke: '--starts 1 --minutes 0 --members 4',
 		columns: ['what', 'ready ms', 'idle CPU %', 'memory MB'],
 	}),
-	peers('crash', 130),
+	peers('crash', 300),
 	peers('steady', 100),
 	peers('loss', 60),
 	peers('join', 55),

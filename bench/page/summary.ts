@@ -2,8 +2,8 @@
 
 import { type ReportData, type Row, round } from '../support/report.ts';
 
-/** The latest report of each section, by name. */
-export type Results = Readonly<Record<string, Omit<ReportData, 'baseline'>>>;
+/** The latest report of each section, by name, with the version of longbow-mesh that was measured. */
+export type Results = Readonly<Record<string, Omit<ReportData, 'baseline'> & { readonly version: string }>>;
 
 /** A figure of longbow-mesh and of another system, from one run. */
 export interface Headline {
@@ -62,7 +62,8 @@ function figures(results: Results) {
 		return values && { ...compared(title, section, values, section === 'services' ? [row] : []), peer: 'Redis' };
 	};
 	return {
-		crash: cluster('crash', 'dead in every view'),
+		crash: cluster('crash', 'crash, TCP open: dead in every view'),
+		silence: cluster('crash', 'silent host: dead in every view'),
 		suspicions: cluster('loss', 'false suspicions'),
 		bytes: cluster('steady', 'bytes/s'),
 		requests: throughput('requests, 64 in flight'),
