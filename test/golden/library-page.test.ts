@@ -32,12 +32,12 @@ it('docs/options.md lists the actual protocol defaults', () => {
 });
 
 it.each([
-	['Events', 'MeshListeners'],
-	['Members', 'Member'],
-])('the table %s in docs/events.md lists every field of %s', (heading, type) => {
+	['Events', 'docs/events.md', 'MeshListeners'],
+	['Fields of a member', 'docs/status.md', 'Member'],
+])('the table %s in %s lists every field of %s', (heading, page, type) => {
 	const fields = namesIn(declaration(`export interface ${type} {`, '\n}'), /^\t(?:readonly )?(\w+)\??:/gm);
 	expect(fields.length).toBeGreaterThan(5);
-	expect(listed(read('docs/events.md'), heading)).toEqual(fields);
+	expect(listed(read(page), heading)).toEqual(fields);
 });
 
 it('docs/status.md names every public field of mesh.status', () => {
