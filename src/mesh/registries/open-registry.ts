@@ -123,7 +123,7 @@ export class OpenRegistry implements Registry {
 		for (const { name } of this.#parts.machine.members()) this.follow(name);
 	}
 
-	/** Rule 5: a peer lasts while the member is live and has the same process id. Returns whether that id is known. */
+	/** X34, rule 5: a peer lasts while the member is live and has the same process id. Returns whether that id is known. */
 	follow(name: string, hasEnded = false): boolean {
 		const { machine, channelHub } = this.#parts;
 		const route = hasEnded || name === machine.config.name ? undefined : channelHub.channels.port.route(name);
@@ -183,7 +183,7 @@ export class OpenRegistry implements Registry {
 		else own.lines.delete(id);
 		report(...this.#entries.apply(line));
 		const readers = [...this.peers.values()].filter(({ served }) => served).map(({ name }) => name);
-		// Rule 3: queued at once, so that it precedes the next message of this process.
+		// X34, rule 3: queued at once, so that it precedes the next message of this process.
 		if (readers.length > 0) void send(readers, { type: 'change' }, [text]);
 	}
 }

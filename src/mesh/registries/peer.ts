@@ -64,7 +64,7 @@ export class Peer {
 		return !this.#needsExchange && !isLoading && this.served?.isComplete !== false;
 	}
 
-	/** Rule 1: one exchange repairs both directions, because the other side may have noticed nothing. */
+	/** X34, rule 1: one exchange repairs both directions, because the other side may have noticed nothing. */
 	async watch(delayMs: number): Promise<void> {
 		const { scope, follow, warnUnsynced } = this.#host;
 		if (this.warnAt !== undefined) return;
@@ -79,7 +79,7 @@ export class Peer {
 		this.warnAt = undefined;
 	}
 
-	/** Rule 4: the reader cannot know that it has missed the last change. */
+	/** X34, rule 4: the reader cannot know that it has missed the last change. */
 	dropped(): void {
 		this.served = undefined;
 		this.#needsExchange = true;
@@ -119,7 +119,7 @@ export class Peer {
 		return this.#send({ ...header, room: Math.max(0, REGISTRY_LIMITS.heldBytes - held.bytes + this.#heldBytes) });
 	}
 
-	/** Rule 2. Changes are sent between the slices, so the reader has the owner's state after the last one. */
+	/** X34, rule 2. Changes are sent between the slices, so the reader has the owner's state after the last one. */
 	async #serve(session: number): Promise<void> {
 		if (session === this.served?.session) return;
 		const { own, scope } = this.#host;
@@ -141,7 +141,7 @@ export class Peer {
 		served.isComplete = true;
 	}
 
-	/** Rule 3: only the next number is applied. */
+	/** X34, rule 3: only the next number is applied. */
 	#change(line: Line): void {
 		if (this.#number === undefined) return;
 		if (line.number !== ++this.#number) this.#newSession();
