@@ -1,6 +1,7 @@
 <!-- The Ring view: the full-size circle, all shares, a key lookup, and the members whose view differs. -->
 <script lang="ts">
 import { percentText, plural, spanText } from '../src/status/index.ts';
+import { State } from '../src/swim/index.ts';
 import { fingerprintText } from './draw/index.ts';
 import MemberTable from './MemberTable.svelte';
 import RingCircle from './RingCircle.svelte';
@@ -18,6 +19,11 @@ const key = $derived(dashboard.route.key);
 const fingerprint = $derived(snapshot?.ring.fingerprint ?? '');
 const owners = $derived((snapshot?.members ?? []).filter(owns).toSorted((a, b) => b.share - a.share));
 const takeover = $derived(model.takeover);
+const takeoverTitle = $derived.by(() => {
+	if (member?.Status === State.dead) return `${member.ID} is dead`;
+	if (member?.Status === State.left) return `${member.ID} has left`;
+	return `If ${member?.ID ?? 'it'} dies`;
+});
 const lookup = new Resource<{ readonly key: string; readonly owners: readonly string[] }>();
 const answer = $derived(key !== '' && lookup.data && original(lookup.data.key) === key ? lookup.data.owners : []);
 
@@ -67,7 +73,7 @@ $effect(() => {
 				</li>
 			{/each}
 		</ol>
-		<div class="head"><h2>If {member?.ID ?? 'it'} dies</h2></div>
+		<div class="head"><h2>{takeoverTitle}</h2></div>
 		{#if takeover && takeover.heirs > 0 && member}
 			<p>
 				Its {percentText(member.share)} of all keys move to {plural(takeover.heirs, 'member')}; the largest gain is +{percentText(

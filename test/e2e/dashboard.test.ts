@@ -105,6 +105,9 @@ describe.runIf(hasChromium)('the page of an agent', () => {
 		await shows('.ring', /2 owners/);
 		await shows('.inspector', /api-3\s+dead/);
 		await shows('.chips', /api-3/);
+		await page.keyboard.type('gr');
+		await shows('.ask', /api-3 is dead\s+It owns no keys/i);
+		await page.keyboard.type('go');
 		await start('api-3', [running.get('api-1')!.gossip]);
 		await says(/^All 3 members are alive\./);
 		await shows('.ring', /3 owners/);
