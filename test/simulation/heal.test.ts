@@ -1,7 +1,7 @@
 // Partitions of any duration heal automatically within two reconnect intervals, and no update is lost.
 import { describe, expect, it } from 'vitest';
 import { DEFAULTS } from '../../src/swim/index.ts';
-import { type HealOutcome, type PartitionOptions, partitionAndHeal } from './partition.ts';
+import { type HealOutcome, type PartitionOptions, partitionAndHeal } from '../support/partition.ts';
 import { casesOfSuite, IS_SLOW_SUITE } from '../support/slow.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
