@@ -17,6 +17,7 @@ const FAULTS = [
 	'long pause and kill',
 	'partition',
 	'one-way partition',
+	'cut path',
 ] as const;
 
 const length = LONGBOW_MINUTES

@@ -49,6 +49,8 @@ export class FaultDriver {
 			await this.#board.cut(from!, to!);
 			await sleep(this.#duration());
 		},
+		// The others still reach both. It lasts long enough for the warning about the detour.
+		'cut path': (a, b) => this.#board.part([a.host], [b.host]).then(() => sleep(6_000 + this.#duration())),
 		'blocked UDP': (a) => this.#board.part(...this.#sides(a), ['udp']).then(() => sleep(this.#duration())),
 		'packet loss and kill': (a) => this.#board.lose(20).then(() => crash(a, this.#duration())),
 		'partition and restart of the majority': async (a, b, ...rest) => {
