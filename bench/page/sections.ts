@@ -44,13 +44,13 @@ export const SECTIONS: readonly Section[] = [
 	peers('loss', 60),
 	peers('join', 55),
 	peers('news', 130),
-	bench('messages services', 200, {
+	bench('messages services --turns 7', 300, {
 		name: 'services',
-		smoke: '--ms 10',
+		smoke: '--ms 10 --turns 1',
 		hasBaseline: true,
 		columns: ['what', 'mesh µs', 'Redis µs', 'NATS µs', 'ratio', 'target'],
 	}),
-	bench('messages rates', 220, {
+	bench('messages rates --turns 5', 600, {
 		name: 'rates',
 		smoke: '--ms 10 --turns 1',
 		hasBaseline: true,

@@ -37,16 +37,18 @@ export async function inTurns(
 	{ warmUp, round }: Omit<Work, 'what' | 'target'>,
 	turns: number,
 ): Promise<Result[]> {
-	const idleUs: number[] = [];
-	for (const group of groups) {
-		await group.measure(warmUp);
-		idleUs.push(round.method === 'pace' ? (await group.measure({ ...round, method: 'wait' })).us : 0);
-	}
+	for (const group of groups) await group.measure(warmUp);
 	const rounds = groups.map((): Result[] => []);
-	for (let turn = 0; turn < turns; turn++)
-		for (const [i, group] of groups.entries()) rounds[i]!.push(await group.measure(round));
+	const idleUs = groups.map((): number[] => []);
+	for (let turn = 0; turn < turns; turn++) {
+		for (const [i, group] of groups.entries()) {
+			rounds[i]!.push(await group.measure(round));
+			idleUs[i]!.push(round.method === 'pace' ? (await group.measure({ ...round, method: 'wait' })).us : 0);
+		}
+	}
 	const medians = rounds.map((results) => results.sort((a, b) => a.us - b.us)[turns >> 1]!);
-	return medians.map((result, i) => ({ ...result, us: result.us - idleUs[i]! }));
+	// The lowest, because one garbage collection in an idle round can cost more than all messages of a round.
+	return medians.map((result, i) => ({ ...result, us: result.us - Math.min(...idleUs[i]!) }));
 }
 
 /** `baseline` is this program with the library of an earlier commit. */
