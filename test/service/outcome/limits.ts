@@ -50,7 +50,9 @@ export class Limits {
 		const above = sum(requestsByUser, admittedAbove);
 		const below = sum(requestsByUser, admittedBelow);
 		const summary = `${USERS * LIMIT} admissions +${above} -${below}`;
-		if (round.side.length > 0) for (const requests of requestsByUser) this.#verifyEachProcess(requests, partedAt);
+		// Until the ends of a cut path have a detour, they count like the sides of a partition.
+		if (round.side.length > 0 || round.hasCutPath)
+			for (const requests of requestsByUser) this.#verifyEachProcess(requests, partedAt);
 		// Counts are lost if both of their holders end at once.
 		else if (round.struck.size <= 1) this.#verifyTotal(requestsByUser, summary);
 		return summary;

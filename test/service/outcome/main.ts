@@ -58,6 +58,7 @@ async function act(action: Action, order: readonly Instance[], detectionMs?: num
 	if (action === ROLLING || action === SURGE) return deployment.rollingRestart(order, action === SURGE);
 	const targetOf = (each: Instance) =>
 		action === 'kill' ? awaitingOffline(each, detectionMs) : deployment.target(each);
+	deployment.round.hasCutPath = action === 'cut path';
 	await driver.faults[action](...(order.map(targetOf) as Parameters<Fault>));
 	await board.heal();
 }

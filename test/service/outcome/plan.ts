@@ -52,6 +52,8 @@ export class Round {
 	readonly struck: Set<object> = new Set();
 	/** One side of a partition. */
 	side: readonly Host[] = [];
+	/** Two processes could reach each other only through a third. */
+	hasCutPath = false;
 
 	/** Whether both processes kept running, and could reach each other. */
 	spared(a: { readonly host: Host }, b = a): boolean {

@@ -5,6 +5,8 @@ import { JOBS, now, type Report } from './protocol.ts';
 
 /** Faults cause these. */
 const EXPECTED_WARNINGS = ['MESH_JOB_NOT_RUNNING', 'MESH_JOB_OVERLAP'];
+/** Only network faults and crashes cause these. */
+const LOSS_WARNINGS = ['MESH_MESSAGES_DROPPED', 'MESH_PATH_BROKEN'];
 /** After a warning of loss, a node reports further losses in one summary, 10 s later. */
 const LOSS_SUMMARY_MS = 11_000;
 
@@ -108,7 +110,7 @@ export class Ledger {
 	}
 
 	#expects(code: string): boolean {
-		return code === 'MESH_MESSAGES_DROPPED' ? now() < this.#lossesUntil : EXPECTED_WARNINGS.includes(code);
+		return LOSS_WARNINGS.includes(code) ? now() < this.#lossesUntil : EXPECTED_WARNINGS.includes(code);
 	}
 
 	#active(id: string): Run[] {
