@@ -99,14 +99,15 @@ function rounded(value: unknown): string {
 }
 
 export function readmeLines(results: Results): string[] {
-	const { crash, requests, stream, trickle } = figures(results);
+	const { crash, silence, requests, stream, trickle } = figures(results);
 	const busy = results.busy?.rows.find((row) => row.busy === 'all' && row.work === '300 ms');
 	return [
 		crash &&
-			`Among ${crash.replaces[0]?.nodes} nodes, a crashed one is dead in every view after ${rounded(crash.ours)} ms; memberlist takes ${rounded(crash.theirs)} ms.`,
-		'A lost host takes 5 s or more, because silence alone does not prove a failure.',
+			`Among ${crash.replaces[0]?.nodes} nodes with open TCP, a crashed one is dead in every view after ${rounded(crash.ours)} ms; memberlist takes ${rounded(crash.theirs)} ms.`,
+		silence &&
+			`A silent host takes ${rounded(silence.ours / 1_000)} s with memberlist's shorter suspicion timeout; memberlist takes ${rounded(silence.theirs / 1_000)} s.`,
 		busy &&
-			`At peak load, when each turn of every event loop takes ${busy.work}, a crash is detected after ${rounded(busy['crash s'])} s, and a member that has gone silent after ${rounded(busy['silence s'])} s.`,
+			`When each turn of every event loop takes ${busy.work}, a crash with open TCP is detected after ${rounded(busy['crash s'])} s, and a silent member after ${rounded(busy['silence s'])} s.`,
 		requests &&
 			`One node completes ${rounded(requests.ours)} small requests a second; through NATS, ${rounded(requests.theirs)}.`,
 		stream &&
