@@ -6,7 +6,7 @@ import { JOBS, now, type Report } from './protocol.ts';
 /** Faults cause these. */
 const EXPECTED_WARNINGS = ['MESH_JOB_NOT_RUNNING', 'MESH_JOB_OVERLAP'];
 /** Only network faults and crashes cause these. */
-const LOSS_WARNINGS = ['MESH_MESSAGES_DROPPED', 'MESH_PATH_BROKEN'];
+const LOSS_WARNINGS = ['MESH_MESSAGES_DROPPED', 'MESH_PATH_BROKEN', 'MESH_MEMBERS_SILENT'];
 /** After a warning of loss, a node reports further losses in one summary, 10 s later. */
 const LOSS_SUMMARY_MS = 11_000;
 
