@@ -105,13 +105,13 @@ export function readmeLines(results: Results): string[] {
 		crash &&
 			`Among ${crash.replaces[0]?.nodes} nodes with open TCP, a crashed one is dead in every view after ${rounded(crash.ours)} ms; memberlist takes ${rounded(crash.theirs)} ms.`,
 		silence &&
-			`A silent host takes ${rounded(silence.ours / 1_000)} s with memberlist's shorter suspicion timeout; memberlist takes ${rounded(silence.theirs / 1_000)} s.`,
+			`With memberlist's suspicion timeout instead of the default, a silent host takes ${rounded(silence.ours / 1_000)} s; memberlist takes ${rounded(silence.theirs / 1_000)} s.`,
 		busy &&
 			`When each turn of every event loop takes ${busy.work}, a crash with open TCP is detected after ${rounded(busy['crash s'])} s, and a silent member after ${rounded(busy['silence s'])} s.`,
 		requests &&
 			`One node completes ${rounded(requests.ours)} small requests a second; through NATS, ${rounded(requests.theirs)}.`,
 		stream &&
 			trickle &&
-			`Publishing to seven members takes ${rounded(stream.ratio)} times the CPU time of Redis at 10,000 messages a second, and ${rounded(trickle.ratio)} times at 10.`,
+			`Publishing 10,000 messages a second to seven members takes ${rounded(stream.ratio)} times the CPU time of Redis; publishing ten takes ${rounded(trickle.ratio)} times.`,
 	].flatMap((line) => (line ? [`- ${line}`] : []));
 }
