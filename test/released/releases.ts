@@ -21,12 +21,13 @@ export const FOURTH_RELEASE: Release = { version: '0.3.0', commit: 'e4f7164cf793
 /** The first with drain, counters, headers, outcomes of schedules and the `targeted` mode of the Socket.IO adapter. */
 export const FIFTH_RELEASE: Release = { version: '0.4.0', commit: '591d8aba2509e8abe18ec4d6754d7e7618b67c3c' };
 
-/** These also warn of lost runs, keep spare copies of counts, and detect failures while they are busy. */
-const RELEASES_WITH_RUN_SERVICE: readonly Release[] = [
-	{ version: '0.5.0', commit: '42f52398fba5445d693a838d70b68fe59d5b3737' },
-];
+/** The first that warns of lost runs, keeps spare copies of counts, and detects failures while it is busy. */
+export const SIXTH_RELEASE: Release = { version: '0.5.0', commit: '42f52398fba5445d693a838d70b68fe59d5b3737' };
 
-export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, ...RELEASES_WITH_RUN_SERVICE];
+/** The first with roll calls and detours. It shows a silent member as alive. */
+export const SEVENTH_RELEASE: Release = { version: '0.6.0', commit: 'ccbd3b3d074d13d4055928551e4e81b085b311a5' };
+
+export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, SIXTH_RELEASE, SEVENTH_RELEASE];
 
 export const RELEASES_WITH_REGISTRIES: readonly Release[] = [FOURTH_RELEASE, ...RELEASES_WITH_DRAIN];
 
