@@ -33,7 +33,7 @@ const WARM_UP_MS = 5_000;
 const LIMIT_MS = 240_000;
 /** Longer than any suspicion that the return can cause. */
 const AFTERMATH_MS = 40_000;
-/** No event announces a change of `silent`, so routes are sampled. */
+/** The interval at which routes are sampled. */
 const SAMPLE_MS = 100;
 
 function startCluster(size: number, seed: number): { cluster: Cluster; hosts: SimHost[] } {
@@ -88,7 +88,7 @@ export function loseHosts(survivors: number, size: number, seed: number): LossOu
 	const routesToFailed = (host: SimHost): boolean =>
 		[...listed.get(host)!].some((name) => {
 			const member = host.machine.member(name);
-			return member?.state === 'alive' && !member.silent;
+			return member?.state === 'alive';
 		});
 	const [harm, peak] = [countHarm(cluster, kept), watchPeak(cluster)];
 

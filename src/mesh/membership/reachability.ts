@@ -5,6 +5,7 @@ import {
 	type Address,
 	formatAddress,
 	type Instant,
+	isMarkChange,
 	type JoinAnswer,
 	type Member,
 	type MeshEvent,
@@ -103,7 +104,7 @@ export class ReachabilityWatch {
 		}
 		if (event.type === 'update' && !sameAddress(event.member.address, event.previous.address))
 			this.#moved(event.member);
-		if (event.type !== 'state') return;
+		if (event.type !== 'state' || isMarkChange(event)) return;
 		const unanswered = this.#unanswered.get(event.member.name);
 		if (unanswered && event.to === 'alive') unanswered.cameBackAt = event.at;
 		if (event.to === 'left' || event.to === 'none') this.#unanswered.delete(event.member.name);

@@ -32,7 +32,7 @@ export const MEMBER_METRICS: readonly Metric[] = [
 	{
 		name: 'gossip_silent_members',
 		type: 'gauge',
-		help: 'Alive and suspect members that routing avoids because they and many others do not answer this node. Their hosts are gone, or this node is cut off.',
+		help: 'Suspect members that, together with many others, do not answer this node. Their hosts are gone, or this node is cut off.',
 		labels: [],
 		read: ({ status }) => one(status.members.filter(({ silent }) => silent).length),
 	},
@@ -63,7 +63,7 @@ export const MEMBER_METRICS: readonly Metric[] = [
 	{
 		name: 'gossip_member_state_changes_total',
 		type: 'counter',
-		help: 'State changes of other members as seen by this node.',
+		help: 'State changes of other members as seen by this node. From suspect to alive, only refutations count, and not the return of a member that was only silent.',
 		labels: ['from', 'to'],
 		read: ({ status }) =>
 			STATE_CHANGES.map(([from, to]) => ({

@@ -1,5 +1,6 @@
 // Counts false deaths, and checks that under mild faults they only occur where an impaired host is involved.
 
+import { isMarkChange } from '../../swim/index.ts';
 import type { SimTime } from '../time-queue.ts';
 import { type CheckerKind, line } from './checker.ts';
 
@@ -12,7 +13,7 @@ export const falseDeaths: CheckerKind = {
 		const suspectedAt = new Map<string, SimTime>();
 		return {
 			event(host, event) {
-				if (event.type !== 'state') return;
+				if (event.type !== 'state' || isMarkChange(event)) return;
 				const { name, incarnation } = event.member;
 				if (event.to === 'suspect' && event.why.code === 'probe-failed' && lives.running(name)) {
 					counts.falseSuspicions++;

@@ -3,6 +3,7 @@
 import {
 	type Counters,
 	type Instant,
+	isMarkChange,
 	type MemberState,
 	type MeshEvent,
 	type ProbeAnswer,
@@ -125,7 +126,8 @@ export class LiveHistory implements LiveHistoryView {
 		return newer;
 	}
 
-	#noteVerdict({ at, from, to, member }: Extract<MeshEvent, { type: 'state' }>): void {
+	#noteVerdict(event: Extract<MeshEvent, { type: 'state' }>): void {
+		const { at, from, to, member } = event;
 		const since = this.#suspectedAt.get(member.name);
 		if (to === 'suspect') {
 			this.#suspectedAt.set(member.name, since ?? at);
@@ -134,7 +136,7 @@ export class LiveHistory implements LiveHistoryView {
 		this.#suspectedAt.delete(member.name);
 		if (since === undefined || from !== 'suspect') return;
 		if (to === 'dead') push(this.deathsMs, at - since, VERDICTS);
-		else if (to === 'alive') push(this.refutationsMs, at - since, VERDICTS);
+		else if (to === 'alive' && !isMarkChange(event)) push(this.refutationsMs, at - since, VERDICTS);
 	}
 
 	// Attributes new traffic to the current second. If a node without peers closes several

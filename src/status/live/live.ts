@@ -248,7 +248,7 @@ export interface LiveMember {
 	readonly path: 'udp' | 'stream';
 	/** Present while it loses far more packets than the other members, so that routing prefers those. */
 	readonly Degraded?: true;
-	/** Present while it and many others do not answer this node, so that routing avoids it. */
+	/** Present on a suspect while it and many others do not answer this node. */
 	readonly Silent?: true;
 	/** Present while it does not answer the messages of this node directly. They take a detour through `Helper`, or fail if that is `null`. */
 	readonly CutPath?: { readonly Helper: string | null };

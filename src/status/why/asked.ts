@@ -1,6 +1,6 @@
 // For `why --at`: finds a member's incident at a past time, and the evidence available then.
 
-import type { Instant, Member, MemberState, MeshEvent } from '../../swim/index.ts';
+import { type Instant, isMarkChange, type Member, type MemberState, type MeshEvent } from '../../swim/index.ts';
 import { rfc3339 } from '../format/rfc3339.ts';
 import type { StatusSource } from '../source.ts';
 import { timeText } from './causes/likely.ts';
@@ -75,11 +75,13 @@ function asOf(source: StatusSource, instant: Instant): StatusSource {
 		const recorded = evidence.about(name);
 		const known = source.member(name);
 		const later = recorded.find((event): event is StateEvent => isState(event) && event.at > instant);
-		const state = by(recorded).findLast(isState)?.to ?? later?.from ?? known?.state;
+		const last = by(recorded).findLast(isState);
+		const state = last?.to ?? later?.from ?? known?.state;
 		const snapshot = lastSnapshot(by(recorded)) ?? known ?? later?.member;
 		if (!snapshot || state === undefined || state === 'none') return undefined;
 		const seenAt = Math.min(known?.seenAt ?? snapshot.seenAt, instant);
-		return { ...snapshot, state, degraded: undefined, silent: undefined, cutPath: undefined, seenAt };
+		const silent = last?.to === 'suspect' && isMarkChange(last) ? true : undefined;
+		return { ...snapshot, state, degraded: undefined, silent, cutPath: undefined, seenAt };
 	};
 	const health = source.evidence.own.filter((event) => event.type === 'health');
 	return {

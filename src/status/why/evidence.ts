@@ -1,6 +1,6 @@
 // Records what this node has observed about each member, as evidence for `why`.
 
-import type { Instant, MeshEvent } from '../../swim/index.ts';
+import { type Instant, isMarkChange, type MeshEvent } from '../../swim/index.ts';
 import { Rejections, type RejectionsView } from './rejections.ts';
 
 export type TransferEvent = Extract<MeshEvent, { type: 'transfer' }>;
@@ -49,7 +49,7 @@ export class Evidence implements EvidenceView {
 			case 'state':
 				if (event.why.code === 'started') this.#noteStart(event);
 				else if (event.from !== 'none' || event.to !== 'alive') this.#keep(event.member.name, event);
-				this.#noteAccuser(event);
+				if (!isMarkChange(event)) this.#noteAccuser(event);
 				break;
 			case 'confirmed':
 				this.#accused(event.at, event.by, event.member.name);

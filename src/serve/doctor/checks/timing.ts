@@ -16,6 +16,7 @@ import {
 	DISTANCE_MAX,
 	hasFixedTimeouts,
 	isLive,
+	isMarkChange,
 	type MeshEvent,
 } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
@@ -161,8 +162,9 @@ async function measured(context: DoctorContext): Promise<Timing> {
 
 type StateEvent = Extract<MeshEvent, { type: 'state' }>;
 
+/** The marks of a roll call do not count, because they show an outage and not a timeout that is too short. */
 function isStep(event: MeshEvent, to: StateEvent['to']): event is StateEvent {
-	return event.type === 'state' && event.to === to;
+	return event.type === 'state' && event.to === to && !isMarkChange(event);
 }
 
 function isIndirect(event: MeshEvent): boolean {
