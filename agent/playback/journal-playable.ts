@@ -4,6 +4,7 @@ import { CliError } from '../cli/errors.ts';
 import { type Journal, JournalPlayer } from './journal-player.ts';
 import { isVerdict, Marks } from './marks.ts';
 import type { Pass, Playable } from './playable.ts';
+import { withSilentSuspects } from './silent-suspects.ts';
 
 /** Steps per batch, chosen so that a batch takes a few milliseconds. */
 const BATCH_STEPS = 200;
@@ -27,7 +28,7 @@ export function journalPlayable(journal: Journal): Playable {
 		nodes: [name],
 		marks: marks.list,
 		marksDropped: marks.dropped,
-		begin: () => new JournalPass(journal),
+		begin: () => new JournalPass(withSilentSuspects(journal)),
 	};
 }
 
