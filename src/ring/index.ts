@@ -24,6 +24,6 @@ export {
 } from './placement.ts';
 export { createRingFollower, type RingFollower } from './ring-follower.ts';
 export { type RingSteps, ringSteps, ringTakeover, type Takeover } from './ring-map.ts';
-export { replicasOf, responsible } from './routing.ts';
+export { type Router, replicasOf, responsible } from './routing.ts';
 export { weightOf } from './weight.ts';
 export { totalWeight, type ZoneMember } from './zones.ts';
