@@ -1,9 +1,9 @@
 // Keeps the latest events of a node, up to a limit.
 
-import type { MeshEvent } from '../swim/index.ts';
+import { isMarkChange, type MeshEvent } from '../swim/index.ts';
 import { copyDeep } from './copies.ts';
 
-/** Maximum number of events. */
+/** Maximum number of events, and of the marks of roll calls in addition. */
 export const EVENT_LOG_LIMIT = 2_000;
 
 export interface LoggedEvents {
@@ -22,26 +22,17 @@ export interface EventLogView {
 	after(since: number): LoggedEvents;
 }
 
-/** A ring buffer of the latest 2,000 events. */
+/** The latest 2,000 events. Marks are kept apart, because a short outage sets and clears one for every member. */
 export class EventLog implements EventLogView {
-	readonly #events: MeshEvent[] = [];
-	/** Position of the oldest event when the ring is full. */
-	#start = 0;
+	readonly #events = new EventBuffer();
+	readonly #marks = new EventBuffer();
 	#last = 0;
-	/** Sequence number of the newest dropped event. */
-	#dropped = 0;
 
 	/** Processes the next event of the node. */
 	note(event: MeshEvent): void {
 		this.#last = event.seq;
 		if (event.type === 'rejected' || event.type === 'probe') return;
-		if (this.#events.length < EVENT_LOG_LIMIT) {
-			this.#events.push(event);
-			return;
-		}
-		this.#dropped = this.#events[this.#start]!.seq;
-		this.#events[this.#start] = event;
-		this.#start = (this.#start + 1) % EVENT_LOG_LIMIT;
+		(isMarkChange(event) ? this.#marks : this.#events).push(event);
 	}
 
 	get last(): number {
@@ -50,12 +41,40 @@ export class EventLog implements EventLogView {
 
 	after(since: number): LoggedEvents {
 		const from = since > this.#last ? 0 : since;
+		// A mark without the later events of its member would look current.
+		const marks = this.#marks.after(Math.max(from, this.#events.dropped));
+		const events = [...this.#events.after(from), ...marks].sort((a, b) => a.seq - b.seq);
+		const dropped = Math.max(this.#events.dropped, this.#marks.dropped);
+		return { events, last: this.#last, missed: since > this.#last || from < dropped };
+	}
+}
+
+/** A ring buffer. */
+class EventBuffer {
+	/** Sequence number of the newest dropped event. */
+	dropped = 0;
+	readonly #events: MeshEvent[] = [];
+	/** Position of the oldest event when the ring is full. */
+	#start = 0;
+
+	push(event: MeshEvent): void {
+		if (this.#events.length < EVENT_LOG_LIMIT) {
+			this.#events.push(event);
+			return;
+		}
+		this.dropped = this.#events[this.#start]!.seq;
+		this.#events[this.#start] = event;
+		this.#start = (this.#start + 1) % EVENT_LOG_LIMIT;
+	}
+
+	/** Copies of the events after this sequence number, oldest first. */
+	after(seq: number): MeshEvent[] {
 		const events: MeshEvent[] = [];
 		for (let i = this.#events.length - 1; i >= 0; i--) {
 			const event = this.#events[(this.#start + i) % this.#events.length]!;
-			if (event.seq <= from) break;
+			if (event.seq <= seq) break;
 			events.push(copyDeep(event));
 		}
-		return { events: events.reverse(), last: this.#last, missed: since > this.#last || from < this.#dropped };
+		return events.reverse();
 	}
 }

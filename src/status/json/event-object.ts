@@ -1,6 +1,6 @@
 // Converts events to the form used by logs, JSON APIs and the event stream, with the reason as text.
 
-import { type Address, formatAddress, type MeshEvent, type MeshEventType } from '../../swim/index.ts';
+import { type Address, formatAddress, isMarkChange, type MeshEvent, type MeshEventType } from '../../swim/index.ts';
 import { durationText } from '../format/duration.ts';
 import { rfc3339 } from '../format/rfc3339.ts';
 import type { StatusSource } from '../source.ts';
@@ -25,6 +25,8 @@ export interface EventObject extends ToldEvent {
 	readonly type: MeshEventType;
 	/** For a suspect: when it will be declared dead unless it refutes, RFC 3339. */
 	readonly deadAt?: string;
+	/** Present if the state has changed only because the member became silent, or is no longer silent. */
+	readonly silent?: true;
 }
 
 /** A page of the event log. */
@@ -95,7 +97,14 @@ export function eventObject(event: MeshEvent, source: StatusSource): EventObject
 	const { seq, type } = event;
 	const at = rfc3339(source.wallMs(event.at));
 	const deadAt = 'deadAt' in event && event.deadAt !== undefined ? rfc3339(source.wallMs(event.deadAt)) : undefined;
-	return { seq, at, type, ...description, ...(deadAt === undefined ? {} : { deadAt }) };
+	return {
+		seq,
+		at,
+		type,
+		...description,
+		...(deadAt === undefined ? {} : { deadAt }),
+		...(isMarkChange(event) && { silent: true }),
+	};
 }
 
 /** Returns the events after sequence number `since`. Their texts are formatted lazily, here. */

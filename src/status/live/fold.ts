@@ -29,10 +29,18 @@ export function fold(snapshot: LiveSnapshot, delta: LiveDelta): LiveSnapshot {
 		...(service && { service }),
 		...(playback && { playback }),
 		members: foldMembers(snapshot.members, delta),
-		events: latest(snapshot.events, events, LIVE_LIMITS.events),
+		events: events.length === 0 ? snapshot.events : latestEvents([...snapshot.events, ...events]),
 		...foldChanges(snapshot, events.flatMap(changeOf)),
 		seconds: latest(snapshot.seconds, seconds, LIVE_LIMITS.seconds),
 	};
+}
+
+/** The events that a snapshot keeps. As in the event log, the marks of roll calls displace no other event. */
+export function latestEvents(events: readonly EventObject[]): EventObject[] {
+	const newestDropped = (kind: readonly EventObject[]): number => kind.at(-LIVE_LIMITS.events - 1)?.seq ?? -1;
+	const others = newestDropped(events.filter(({ silent }) => !silent));
+	const marks = newestDropped(events.filter(({ silent }) => silent));
+	return events.filter(({ seq, silent }) => seq > others && (!silent || seq > marks));
 }
 
 /** The event's state transition as a one-element list; empty for other event types. */

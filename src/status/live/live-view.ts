@@ -5,9 +5,10 @@ import { eventPage } from '../json/event-object.ts';
 import { ownerCount } from '../json/ring-object.ts';
 import { ServiceSampler } from '../service/service-sampler.ts';
 import type { StatusSource } from '../source.ts';
+import { latestEvents } from './fold.ts';
 import type { LiveBeat, LiveChange, LiveDelta, LiveHealth, LiveSecond, LiveSnapshot, LiveViews } from './live.ts';
 import type { HistorySecond } from './live-history.ts';
-import { LIVE_LIMITS, MEASURED_OWNERS } from './live-limits.ts';
+import { MEASURED_OWNERS } from './live-limits.ts';
 import { LiveMembers } from './live-members.ts';
 import {
 	type LiveAbout,
@@ -102,7 +103,7 @@ export class LiveView {
 			seq: page.last,
 			...parts,
 			members: this.#members.all(),
-			events: page.events.slice(-LIVE_LIMITS.events),
+			events: latestEvents(page.events),
 			changes: history.changes.map(
 				(each): LiveChange => [each.seq, Math.floor(wallMs(each.at)), each.member, each.from, each.to],
 			),
