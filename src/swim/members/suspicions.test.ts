@@ -112,3 +112,17 @@ it('declares a member dead right after late confirmations have shortened its tim
 	expect(runUntil(node, MIN_MS + 1_500)).toEqual([MIN_MS + 1_000, MIN_MS + 1_100]);
 	expect(node.stateOf(1)).toBe('dead');
 });
+
+it.each([
+	['repeats its own accusation while it lacks confirmations', [0, 2], false, ['suspect n1']],
+	['does not repeat that of another member', [2], false, []],
+	['does not repeat its own while it is cut off', [0], true, []],
+])('at a reminder, a node %s', (_, accusers, isCutOff, gossip) => {
+	const node = new TestView(8);
+	for (const accuser of accusers) node.accuse('suspect', 1, accuser);
+	node.context.outbox.queue.forget(1);
+	node.view.markSilent(1, 0, MAX_MS);
+	node.context.isMinority = isCutOff;
+	runUntil(node, MIN_MS);
+	expect(node.gossip()).toEqual(gossip);
+});
