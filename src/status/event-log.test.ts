@@ -5,6 +5,7 @@ import { testMember, testSource } from '../../test/support/status-source.ts';
 import type { MeshEvent } from '../swim/index.ts';
 import { EVENT_LOG_LIMIT, EventLog } from './event-log.ts';
 import { eventPage } from './json/event-object.ts';
+import { latestEvents } from './live/fold.ts';
 
 function suspected(seq: number): MeshEvent {
 	const member = testMember('b', { state: 'suspect' });
@@ -66,5 +67,30 @@ describe('EventLog', () => {
 		const page = eventPage({ ...testSource(), events: log }, 500);
 		expect(page.missed).toBe(true);
 		expect(page.events).toMatchObject([{ seq: 1, type: 'leaving', member: 'a' }]);
+	});
+});
+
+describe('the marks of a roll call', () => {
+	const why = { code: 'probe-failed', sentAt: 0, helpers: [], nacks: 0, stream: false, silent: true } as const;
+
+	function logOf(count: number, isMark: (seq: number) => boolean): EventLog {
+		const log = new EventLog();
+		for (let seq = 1; seq <= count; seq++) log.note({ ...suspected(seq), ...(isMark(seq) && { why }) });
+		return log;
+	}
+
+	it('reach a reader in order and without a gap, for 1,000 members and back', () => {
+		const { events, missed } = logOf(3_000, (seq) => seq % 3 > 0).after(0);
+		expect([events.map(({ seq }) => seq), missed]).toEqual([Array.from({ length: 3_000 }, (_, i) => i + 1), false]);
+	});
+
+	it('displace only each other, in the log and in a live snapshot', () => {
+		const page = eventPage({ ...testSource([testMember('a')]), events: logOf(5_000, (seq) => seq > 1) }, 0);
+		expect([page.events[0]!.seq, page.events[1]!.seq, page.missed]).toEqual([1, 3_001, true]);
+		expect(latestEvents(page.events).slice(0, 2)).toMatchObject([{ seq: 1 }, { seq: 4_501, silent: true }]);
+	});
+
+	it('do not outlast the events that followed them', () => {
+		expect(logOf(EVENT_LOG_LIMIT + 2, (seq) => seq === 1).after(0).events[0]!.seq).toBe(3);
 	});
 });

@@ -1,6 +1,9 @@
 // What a service sees when most hosts go silent at once: routes, jobs and the warning.
 
 import { expect, it } from 'vitest';
+import { requestByKey } from '../../examples/recipes/failover.ts';
+import { checkTiming } from '../../src/serve/doctor/checks/timing.ts';
+import type { DoctorContext } from '../../src/serve/doctor/context.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
 import { casesOfSuite } from '../support/slow.ts';
@@ -76,3 +79,38 @@ it.each(
 	});
 	expect(codes).not.toContain('MESH_MEMBERS_SILENT');
 });
+
+it.each(casesOfSuite([3_000, 1_500, 10_000]))('a cut of one node for %i ms does not look like false suspicions', (ms) =>
+	runCluster({}, async (cluster) => {
+		const [cutOff] = await startNodes(cluster, NAMES);
+		await cluster.sleep(5_000);
+		const heal = cluster.partition('n0', NAMES.slice(1));
+		await cluster.sleep(ms);
+		expect(cutOff!.members.filter(({ state }) => state === 'suspect')).toHaveLength(11);
+		heal();
+		await cluster.sleep(15_000);
+		for (const { status: source } of cluster.nodes) {
+			// The alert LongbowFalseSuspicions fires above 5.
+			expect(source.counters.stateChanges['suspect>alive'] ?? 0).toBeLessThanOrEqual(5);
+			const context = { source, paths: async () => [] } as unknown as DoctorContext;
+			expect(await checkTiming(context)).toMatchObject({ result: 'pass' });
+		}
+	}),
+);
+
+it('the recipe for failover gives up on a silent owner before its timeout', () =>
+	runCluster({}, async (cluster) => {
+		const [mesh] = await startNodes(cluster, NAMES);
+		for (const each of cluster.nodes) each.handle('get', () => each.name);
+		await cluster.sleep(5_000);
+		for (const name of LOST) cluster.vanish(name);
+		let replies = 0;
+		// A request whose owner is suspected before the roll call can go to another failed host.
+		for (const key of KEYS)
+			requestByKey(mesh as never, 'get', key, 10_000).then(
+				() => replies++,
+				() => undefined,
+			);
+		await cluster.sleep(3_000);
+		expect(replies).toBeGreaterThan(KEYS.length / 2);
+	}));

@@ -1,5 +1,6 @@
 // Suspicions that did not spread, because they were raised during a partition or by a suspect member.
 import { describe, expect, it } from 'vitest';
+import { isMarkChange } from '../../src/swim/index.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -39,14 +40,17 @@ describe('Lifeguard §IV-C: a suspicion with few confirmations', () => {
 		world.run(8_000);
 		const [accuser, holder] = hosts as [Host, Host];
 		world.passes = (from, to) => from < 'n10' === to < 'n10';
-		const held = (host: Host): string[] => host.machine.members().flatMap((m) => (m.state === 'suspect' ? m.name : []));
+		const held = (host: Host): string[] =>
+			host.machine.members().flatMap((m) => (host.machine.isAccused(m.name) ? m.name : []));
 		const shared = (): string | undefined =>
 			held(accuser).find((name) => {
-				const suspected = holder.events.find(
-					(event) => event.type === 'state' && event.to === 'suspect' && event.member.name === name,
-				);
-				const by = suspected?.type === 'state' && suspected.why.code === 'heard' ? suspected.why.by : undefined;
-				return by === accuser.name && held(holder).includes(name);
+				const accusers = holder.events.flatMap((event) => {
+					if (event.type === 'confirmed' && event.member.name === name) return [event.by];
+					const isAccused =
+						event.type === 'state' && event.to === 'suspect' && event.member.name === name && !isMarkChange(event);
+					return isAccused ? [event.why.code === 'heard' ? event.why.by : holder.name] : [];
+				});
+				return accusers[0] === accuser.name && held(holder).includes(name);
 			});
 		world.until(() => shared() !== undefined, 20_000, 'a suspicion of the accuser that the holder has received');
 		const suspect = shared()!;

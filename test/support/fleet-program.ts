@@ -43,7 +43,7 @@ const FIRST_PORT = 7946;
 /** Only a group has the jobs, because its members all exchange messages, which is too much for a shared event loop. */
 const WORKER = { role: 'worker' };
 const WORKERS_PER_PROCESS = 3;
-/** No event announces a change of `silent`, so routes are sampled. */
+/** Routes are sampled, because 0.6.0 changes them without an event. */
 const SAMPLE_MS = 100;
 const { names, seeds, size, jobs, keys }: FleetRole = JSON.parse(process.argv[2]!);
 
