@@ -2,6 +2,7 @@
 
 import { type RunOptions, runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
+import { INTERFACES_AGREE, interfaces } from './areas/interfaces.ts';
 import { NodeWorld } from './world.ts';
 
 interface WorldOptions extends RunOptions {
@@ -25,11 +26,12 @@ export async function runWorld(
 			const isTrue = hadLinkFault(world.cluster.trace, node, message.split(' ')[0]!);
 			world.check('no-false-path-warning', isTrue, `${node} warns: ${message}`);
 		}
-		if (options.onWarning) options.onWarning(warning);
+		if (options.onWarning && !message.includes(INTERFACES_AGREE)) options.onWarning(warning);
 		else if (code === 'MESH_LISTENER_FAILED') throw new Error(`on ${node}, ${message}`);
 	};
 	await runCluster({ ...options, onWarning }, (cluster) => {
 		world = new NodeWorld(cluster as SimCluster, options.seed, needs);
+		world.areas.push(interfaces(world));
 		return history(world);
 	}).finally(() => onTrace?.(world.cluster.trace));
 }
