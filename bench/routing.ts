@@ -3,7 +3,7 @@
 import { parseArgs } from 'node:util';
 import { buildBaseline } from './support/baseline.ts';
 import { ask, role, sendToParent } from './support/fork.ts';
-import { announce, measure, startClient, WARM_UP_CALLS } from './support/lookups.ts';
+import { accuse, announce, measure, startClient, WARM_UP_CALLS } from './support/lookups.ts';
 import { Report, round, spread } from './support/report.ts';
 
 interface Cost {
@@ -61,6 +61,24 @@ async function spreadCost(): Promise<Cost> {
 	const us = Math.max(...times);
 	const what = `replicas in 3 zones, ${SPREAD_MEMBERS} members, worst of ${groups.length} layouts`;
 	return { what, us, to: 'route(key, 3)', ratio: us / route!, goal: 3 };
+}
+
+/** Routes after a mass loss, compared with the same routes on a node whose members are all alive. */
+async function lossCosts(survivors: number, size: number): Promise<Cost[]> {
+	const [healthy, survivor] = [await startClient(), await startClient()];
+	for (const mesh of [healthy, survivor])
+		for (let i = 0; i < size; i++) announce(mesh, i, { ...STORE, zone: `${i % 3}` });
+	for (let i = survivors; i < size; i++) accuse(survivor, i);
+	const suspects = survivor.members.filter(({ state }) => state === 'suspect').length;
+	if (suspects !== size - survivors) throw new Error(`only ${suspects} members are suspect`);
+	const costs = [undefined, 'zone'].map((tag) => {
+		const groups = [healthy, survivor].map((mesh) => (tag ? mesh.group(STORE, { spread: tag }) : mesh));
+		const [usual, us] = measure(...groups.map((group) => (key: string) => group.route(key)));
+		const what = `route(key)${tag ? ' with spread' : ''}, ${suspects} of ${size} suspect`;
+		return { what, us: us!, to: 'none suspect', ratio: us! / usual!, goal: 20 };
+	});
+	await Promise.all([healthy.close(), survivor.close()]);
+	return costs;
 }
 
 /** CPU time in microseconds to learn a member from a packet of its own. */
@@ -124,4 +142,11 @@ async function runBench(): Promise<void> {
 
 const given = role<{ readonly joining: number }>();
 if (given === undefined) await runBench();
-else sendToParent([...(await lookupCosts()), await spreadCost(), await joinCost(given.joining)]);
+else
+	sendToParent([
+		...(await lookupCosts()),
+		await spreadCost(),
+		...(await lossCosts(1, MEMBERS)),
+		...(await lossCosts(3, MEMBERS)),
+		await joinCost(given.joining),
+	]);

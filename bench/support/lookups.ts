@@ -36,6 +36,13 @@ export function announce(mesh: MeshNode, index: number, tags: Member['tags']): v
 	mesh.deliver({ type: 'packet', from: identity.address, bytes: packet.finish({ crc: false }) });
 }
 
+/** Makes an announced member suspect, which for a route is the same as silent. The first member accuses it. */
+export function accuse(mesh: MeshNode, index: number): void {
+	const packet = codec.packet();
+	packet.message(codec.suspect(utf8(`store-${index}`), 1, utf8('store-0')));
+	mesh.deliver({ type: 'packet', from: mesh.member('store-0')!.address, bytes: packet.finish({ crc: false }) });
+}
+
 /** Median CPU time of each lookup in microseconds. They take turns, so that other load affects all alike. */
 export function measure(...lookups: readonly ((key: string) => unknown)[]): number[] {
 	const rounds = Array.from({ length: WARM_UP_ROUNDS + ROUNDS }, () =>
