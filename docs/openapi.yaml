@@ -828,6 +828,10 @@ components:
         deadAt:
           type: string
           description: "For a suspect: when it will be declared dead unless it refutes, RFC 3339."
+        silent:
+          type: boolean
+          enum: [ true ]
+          description: Present if the state has changed only because the member became silent, or is no longer silent.
         member: { type: string }
         from: { type: string, description: "A state, `none`, or a health score." }
         to: { type: string }
@@ -1339,7 +1343,7 @@ components:
         Silent:
           type: boolean
           enum: [ true ]
-          description: Present while it and many others do not answer this node, so that routing avoids it.
+          description: Present on a suspect while it and many others do not answer this node.
         CutPath:
           type: object
           required: [ Helper ]
@@ -1781,7 +1785,7 @@ components:
         Silent:
           type: boolean
           enum: [ true ]
-          description: Present while it and many others do not answer this node, so that routing avoids it.
+          description: Present on a suspect while it and many others do not answer this node.
         CutPath:
           type: object
           required: [ Helper ]
@@ -1823,7 +1827,7 @@ components:
         Silent:
           type: boolean
           enum: [ true ]
-          description: Present while it and many others do not answer this node, so that routing avoids it.
+          description: Present on a suspect while it and many others do not answer this node.
         CutPath:
           type: object
           required: [ Helper ]
