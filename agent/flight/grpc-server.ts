@@ -25,7 +25,6 @@ export const SERVER_OPTIONS: ServerOptions = {
 	'grpc.max_connection_idle_ms': 300_000,
 	'grpc.enable_channelz': 0,
 };
-const CLOSE_GRACE_MS = 1_000;
 
 /** Serves the connections that `createFlightServer` accepts. */
 export class GrpcServer {
@@ -55,10 +54,19 @@ export class GrpcServer {
 		this.#credentials?.renew(tls);
 	}
 
-	/** Rejects new calls, waits up to a second for running ones, then aborts them. */
-	async close(): Promise<void> {
+	/**
+	 * Rejects new calls, and ends each connection after its running calls. The callback of `tryShutdown` does not wait
+	 * for those on Node.js 24 and newer, so the owner of the connections has to.
+	 */
+	close(): void {
 		this.#closed.abort();
-		await close(this.#server, this.#health);
+		this.#health.close();
+		this.#server.tryShutdown(() => undefined);
+	}
+
+	/** Aborts the running calls. */
+	destroy(): void {
+		this.#server.forceShutdown();
 	}
 }
 
@@ -93,16 +101,4 @@ class RenewableCredentials extends ServerCredentials {
 	_equals(other: ServerCredentials): boolean {
 		return other === this;
 	}
-}
-
-async function close(server: Server, health: HealthService): Promise<void> {
-	health.close();
-	let timer: NodeJS.Timeout | undefined;
-	const cut = new Promise<void>((resolve) => {
-		timer = setTimeout(resolve, CLOSE_GRACE_MS);
-	});
-	const ended = new Promise<void>((resolve) => server.tryShutdown(() => resolve()));
-	await Promise.race([ended, cut]);
-	clearTimeout(timer);
-	server.forceShutdown();
 }

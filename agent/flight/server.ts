@@ -7,6 +7,8 @@ import { warnOnAcceptErrors } from '../../src/net/index.ts';
 import { GrpcServer } from './grpc-server.ts';
 import type { FlightServerOptions, ServerTls } from './options.ts';
 
+const CLOSE_GRACE_MS = 1_000;
+
 export interface FlightServer {
 	/** `host:port` with the actual port. */
 	readonly address: string;
@@ -31,8 +33,16 @@ export async function createFlightServer(options: FlightServerOptions): Promise<
 		grpc.accept(socket);
 	});
 	const close = async (): Promise<void> => {
-		for (const listener of listeners) listener.close();
-		await grpc.close();
+		// A listener has closed when its last connection has ended.
+		const ended = Promise.all(listeners.map((listener) => new Promise((resolve) => listener.close(resolve))));
+		grpc.close();
+		let timer: NodeJS.Timeout | undefined;
+		const cut = new Promise((resolve) => {
+			timer = setTimeout(resolve, CLOSE_GRACE_MS);
+		});
+		await Promise.race([ended, cut]);
+		clearTimeout(timer);
+		grpc.destroy();
 		// Connections that never became a session, such as unfinished TLS handshakes.
 		for (const socket of sockets) socket.destroy();
 	};
