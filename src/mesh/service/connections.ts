@@ -4,6 +4,7 @@ import type { EventEmitter } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { Http2ServerRequest, ServerHttp2Session } from 'node:http2';
 import { Server as NetServer } from 'node:net';
+import { askToClose } from './keep-alive.ts';
 
 /**
  * A server of `node:net`, `node:http`, `node:https` or `node:http2`. This is an interface because Bun's server extends
@@ -141,11 +142,6 @@ export class Connections {
 		// Its TLS handshake has ended after `close`. Its first request still gets a response.
 		if (this.#isClosing) session.once('stream', () => session.close());
 	}
-}
-
-/** Sends `Connection: close`. After `setHeader`, a `writeHead` with an array of headers would throw or lose cookies. */
-function askToClose(response: ServerResponse): void {
-	if (response.req.httpVersionMajor === 1 && !response.headersSent) response.shouldKeepAlive = false;
 }
 
 /** Whether a response of HTTP/1 has ended, and a part of it is still in this process. */
