@@ -150,7 +150,9 @@ export class Service {
 		const startedAt = clock.now();
 		const limit = (waitsForRequests ? Math.max(drainDeadline, startedAt) : startedAt) + closeMs;
 		await this.#waitForClose(closed, startedAt, limit);
-		const unanswered = this.#connections?.exchanges.filter(({ response }) => !response.headersSent).length ?? 0;
+		// A server that has closed has no clients left, although their connections report that later.
+		const open = this.#unfinished.has('server') ? (this.#connections?.exchanges ?? []) : [];
+		const unanswered = open.filter(({ response }) => !response.headersSent).length;
 		if (unanswered > 0)
 			this.#warnOfTimeout(`${plural(unanswered, 'request was', 'requests were')} cut off`, limit - startedAt);
 		await this.#connections?.destroy();
