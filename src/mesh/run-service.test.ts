@@ -1,48 +1,19 @@
 // The order, the limits and the failures of `runService`, with real servers.
 
 import { once } from 'node:events';
-import { Agent, createServer, get, type RequestListener, type Server, type ServerResponse } from 'node:http';
+import { createServer, get, type Server, type ServerResponse } from 'node:http';
 import http2 from 'node:http2';
-import { type AddressInfo, connect } from 'node:net';
+import { connect } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { openEventStream, request } from '../../test/support/keep-alive.ts';
 import { start } from '../../test/support/mesh.ts';
+import { HOUR_MS, keepAliveAgent, serve, startNode } from '../../test/support/served.ts';
 import { until } from '../../test/support/until.ts';
-import type { Mesh, MeshOptions } from './api/mesh.ts';
 import { runService } from './run-service.ts';
 import type { ServiceOptions } from './service/options.ts';
 
 const NEVER = new Promise<never>(() => undefined);
-/** Longer than the time limit of a test. */
-const HOUR_MS = 3_600_000;
-
-async function startNode(options: MeshOptions = {}): Promise<{ mesh: Mesh; warnings: string[] }> {
-	const warnings: string[] = [];
-	const mesh = await start('a', { ...options, onWarning: ({ code, message }) => warnings.push(`${code} ${message}`) });
-	return { mesh, warnings };
-}
-
-async function serve(listener: RequestListener | Server | http2.Http2Server, options: ServiceOptions = {}) {
-	const node = await startNode();
-	const server = typeof listener === 'function' ? createServer(listener) : listener;
-	const stop = new AbortController();
-	const listen = () => server.listen(0, '127.0.0.1');
-	const ended = runService(node.mesh, { listen, drainMs: 0, signal: stop.signal, ...options });
-	await once(server, 'listening');
-	const { port } = server.address() as AddressInfo;
-	const shutDown = (): Promise<void> => {
-		stop.abort();
-		return ended;
-	};
-	return { ...node, server, ended, port, url: `http://127.0.0.1:${port}`, shutDown };
-}
-
-function keepAliveAgent(): Agent {
-	const agent = new Agent({ keepAlive: true });
-	onTestFinished(() => agent.destroy());
-	return agent;
-}
 
 describe('the start', () => {
 	it('listens only when the node has enough members', async () => {
@@ -144,24 +115,6 @@ describe('the shutdown', () => {
 		held[0]!.end();
 		for (const outcome of [await earlier, await request(url, agent)])
 			expect(outcome).toMatchObject({ status: 200, keepsAlive: false });
-		await Promise.all([mesh.leave(), ended]);
-	});
-
-	const COOKIES = [
-		['set-cookie', 'a=1'],
-		['set-cookie', 'b=2'],
-	];
-
-	it.each([
-		['a flat array', COOKIES.flat()],
-		['pairs', COOKIES],
-	])('keeps the headers that are passed as %s', async (_, headers) => {
-		const listener: RequestListener = (_, response) => response.writeHead(200, headers).end();
-		const { mesh, url, shutDown } = await serve(listener, { drainMs: HOUR_MS });
-		const ended = shutDown();
-		await until('the node drains', () => !mesh.readiness.ready);
-		const [response] = await once(get(url, { agent: keepAliveAgent() }), 'response');
-		expect(response.resume().headers).toMatchObject({ 'set-cookie': ['a=1', 'b=2'], connection: 'close' });
 		await Promise.all([mesh.leave(), ended]);
 	});
 

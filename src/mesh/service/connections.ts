@@ -20,6 +20,7 @@ export interface Server extends EventEmitter {
 /** A socket, or a stream of HTTP/2. */
 interface Connection extends EventEmitter {
 	readonly destroyed: boolean;
+	readonly bytesRead?: number;
 	readonly remoteAddress?: string | undefined;
 	readonly remotePort?: number | undefined;
 	destroy(): unknown;
@@ -46,6 +47,7 @@ export class Connections {
 	 */
 	readonly #open = new Map<Connection, readonly Exchange[]>();
 	readonly #acceptedSockets = new WeakSet<Connection>();
+	readonly #tlsSockets = new Set<Connection>();
 	readonly #sessions = new Set<ServerHttp2Session>();
 	#keepsAlive = true;
 	#isClosing = false;
@@ -56,6 +58,9 @@ export class Connections {
 			this.accepted++;
 			this.#acceptedSockets.add(socket);
 			this.#track(socket, []);
+		});
+		server.prependListener('secureConnection', (socket: Connection) => {
+			this.#tlsSockets.add(socket.once('close', () => this.#tlsSockets.delete(socket)));
 		});
 		server.on('session', (session: ServerHttp2Session) => this.#addSession(session));
 		// Adds no listener if the server has none, because the first `request` listener changes how an HTTP/2 server
@@ -76,6 +81,7 @@ export class Connections {
 	 */
 	endKeepAlive(): void {
 		this.#keepsAlive = false;
+		this.#deferClosingIdle();
 		for (const exchanges of this.#open.values()) for (const { response } of exchanges.slice(-1)) askToClose(response);
 	}
 
@@ -85,15 +91,9 @@ export class Connections {
 		this.#isClosing = true;
 		// After an earlier GOAWAY, clients would reconnect to this process, and lose the requests that cross the next one.
 		for (const session of this.#sessions) session.close();
-		const closeServer = (): Promise<void> => new Promise((resolve) => server.close(() => resolve()));
-		if (!this.exchanges.some(isUnsent)) return closeServer();
-		// `close` of `node:http` would destroy these connections as idle. That of `node:net` only stops listening, but Bun's
-		// server does not have it.
-		if (!(server instanceof NetServer)) return this.#untilSent().then(closeServer);
-		const closed = new Promise((resolve) => NetServer.prototype.close.call(server, resolve));
-		await this.#untilSent();
-		this.#server.closeIdleConnections?.();
-		await closed;
+		// Bun's `close` destroys unsent responses without calling `closeIdleConnections`.
+		if (!(server instanceof NetServer)) await whenNone(() => this.#unsent());
+		await new Promise<void>((resolve) => server.close(() => resolve()));
 	}
 
 	/** Destroys the connections that none of these exchanges needs. */
@@ -118,9 +118,25 @@ export class Connections {
 		await Promise.all(closed);
 	}
 
-	async #untilSent(): Promise<void> {
-		for (let unsent = this.exchanges.filter(isUnsent); unsent.length > 0; unsent = this.exchanges.filter(isUnsent))
-			await Promise.all(unsent.map(sent));
+	/**
+	 * `server.close` calls `closeIdleConnections`, which also destroys unsent responses and, on Node.js 26, connections
+	 * that wait for their first request. The method is replaced because the application may close the server itself.
+	 */
+	#deferClosingIdle(): void {
+		const closeIdle = this.#server.closeIdleConnections?.bind(this.#server);
+		if (closeIdle === undefined) return;
+		this.#server.closeIdleConnections = () => void whenNone(() => [...this.#unsent(), ...this.#unused()], closeIdle);
+	}
+
+	#unsent(): Promise<unknown>[] {
+		return this.exchanges.filter(isUnsent).map(sent);
+	}
+
+	/** The end of each connection that has received nothing. Its first response closes it. */
+	#unused(): Promise<unknown>[] {
+		return [...this.#open.keys(), ...this.#tlsSockets]
+			.filter(({ bytesRead, destroyed }) => bytesRead === 0 && !destroyed)
+			.map((socket) => new Promise((resolve) => socket.once('close', resolve)));
 	}
 
 	#addExchange({ httpVersionMajor, stream, socket }: Http2ServerRequest, response: ServerResponse): void {
@@ -142,6 +158,12 @@ export class Connections {
 		// Its TLS handshake has ended after `close`. Its first request still gets a response.
 		if (this.#isClosing) session.once('stream', () => session.close());
 	}
+}
+
+/** Waits until nothing is pending, and calls `action` before that can change. */
+async function whenNone(pending: () => readonly Promise<unknown>[], action?: () => void): Promise<void> {
+	for (let waits = pending(); waits.length > 0; waits = pending()) await Promise.all(waits);
+	action?.();
 }
 
 /** Whether a response of HTTP/1 has ended, and a part of it is still in this process. */
