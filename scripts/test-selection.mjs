@@ -33,3 +33,17 @@ export function selectLayers(suite, filters) {
 	});
 	return LAYERS.filter((layer) => selected.includes(layer));
 }
+
+/**
+ * Returns all layers if there are no names. Only real-time layers can be named, since the others run as one project.
+ * @param {import('../test/layers.mjs').Layer[]} layers
+ * @param {readonly string[]} names
+ * @throws {RangeError} for any other name
+ */
+export function onlyNamed(layers, names) {
+	const known = layers.filter(({ suite }) => suite === 'real').map(({ name }) => name);
+	const unknown = names.find((name) => !known.includes(name));
+	if (unknown !== undefined)
+		throw new RangeError(`--layer: "${unknown}" cannot be selected; use ${known.join(', ') || 'npm run test:real'}`);
+	return layers.filter(({ name }) => names.length === 0 || names.includes(name));
+}

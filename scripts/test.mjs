@@ -2,6 +2,7 @@
 //   npm test -- [file…] [options of vitest]     the same for `npm run test:slow` and `npm run test:real`
 //
 //   file                  any part of the path of a test file or directory
+//   --layer=<name>        runs only this layer of `test:real`; can be repeated
 //   -t <pattern>          runs the tests whose title matches
 //   -u                    rewrites the golden files
 //   --reporter=verbose    lists every test
@@ -17,12 +18,15 @@ import { parseCLI } from 'vitest/node';
 import { exitOnHelp } from './help.mjs';
 import { withSlashes } from './paths.mjs';
 import { failedTests, passedOnRetry, retryErrors, runErrors, tally, total } from './test-report.mjs';
-import { selectLayers } from './test-selection.mjs';
+import { onlyNamed, selectLayers } from './test-selection.mjs';
 
 const SUITES = ['quick', 'slow', 'real'];
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const reports = join(root, 'node_modules/.cache/test-reports');
-const [suite, ...vitestArgs] = process.argv.slice(2);
+const [suite, ...givenArgs] = process.argv.slice(2);
+const LAYER_FLAG = '--layer=';
+const layerNames = givenArgs.filter((arg) => arg.startsWith(LAYER_FLAG)).map((arg) => arg.slice(LAYER_FLAG.length));
+const vitestArgs = givenArgs.filter((arg) => !arg.startsWith(LAYER_FLAG));
 
 /** Returns the layers to run, and whether the arguments select only some of their tests. */
 function parseArguments() {
@@ -33,7 +37,7 @@ function parseArguments() {
 		const isFiltered = [filter[0], options.testNamePattern, options.changed, options.shard, options.exclude].some(
 			Boolean,
 		);
-		return { layers: selectLayers(suite, filter), isFiltered };
+		return { layers: onlyNamed(selectLayers(suite, filter), layerNames), isFiltered };
 	} catch (error) {
 		console.error(`error: ${error.message}`);
 		process.exit(2);

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { helpOf } from '../../scripts/help.mjs';
-import { selectLayers } from '../../scripts/test-selection.mjs';
+import { onlyNamed, selectLayers } from '../../scripts/test-selection.mjs';
 import { repository } from './tree.ts';
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8');
@@ -42,6 +42,18 @@ describe('npm test', () => {
 
 	it('fails if no file matches', () => {
 		expect(run('test', 'nowhere')).toEqual({ status: 2, lines: ['error: no test file has "nowhere" in its path'] });
+	});
+});
+
+describe('npm run test:real', () => {
+	it('selects the layers that --layer names', () => {
+		const names = ['integration', 'compliance'];
+		expect(onlyNamed(selectLayers('real', []), names).map(({ name }) => name)).toEqual(names);
+	});
+
+	it('fails if --layer names none of its layers', () => {
+		const lines = [expect.stringMatching(/^error: --layer: "unit" cannot be selected; use integration, /)];
+		expect(run('test:real', '--layer=unit')).toEqual({ status: 2, lines });
 	});
 });
 
