@@ -27,7 +27,9 @@ export const SIXTH_RELEASE: Release = { version: '0.5.0', commit: '42f52398fba54
 /** The first with roll calls and detours. It shows a silent member as alive. */
 export const SEVENTH_RELEASE: Release = { version: '0.6.0', commit: 'ccbd3b3d074d13d4055928551e4e81b085b311a5' };
 
-export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, SIXTH_RELEASE, SEVENTH_RELEASE];
+export const RELEASES_WITH_DETOURS: readonly Release[] = [SEVENTH_RELEASE];
+
+export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, SIXTH_RELEASE, ...RELEASES_WITH_DETOURS];
 
 export const RELEASES_WITH_REGISTRIES: readonly Release[] = [FOURTH_RELEASE, ...RELEASES_WITH_DRAIN];
 
