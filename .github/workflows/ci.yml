@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
     container:
       image: node:${{ matrix.node }}-bookworm
       options: --privileged # network namespaces
@@ -31,7 +31,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2.0.4
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run --installed-node
 
   first-steps:
     runs-on: ${{ matrix.os }}
