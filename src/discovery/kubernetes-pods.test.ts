@@ -29,7 +29,12 @@ describe('the address of a pod', () => {
 		expect(text(pod('a', '10.0.0.1'), 6)).toBe('10.0.0.1:7946');
 	});
 
-	it.each(['Pending', 'Succeeded', 'Failed', 'Unknown', undefined])('is undefined in the phase %s', (phase) => {
+	it('is that of a pending pod too, whose sidecar can already run', () => {
+		expect(text({ status: { phase: 'Pending', podIP: '10.0.0.1' } })).toBe('10.0.0.1:7946');
+		expect(text({ status: { phase: 'Pending' } })).toBeUndefined();
+	});
+
+	it.each(['Succeeded', 'Failed', 'Unknown', undefined])('is undefined in the phase %s', (phase) => {
 		expect(text(pod('a', '10.0.0.1', { status: { podIP: '10.0.0.1', ...(phase !== undefined && { phase }) } }))).toBe(
 			undefined,
 		);

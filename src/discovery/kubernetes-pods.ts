@@ -1,4 +1,4 @@
-// Tracks the pods that match the selector. Peers are pods that run, have an address and are not terminating.
+// Tracks the pods that match the selector. Peers are pending or running pods with an address that are not terminating.
 
 import { type Address, EMPTY, ipBytes, ipText, sameAddress } from '../swim/index.ts';
 import { sorted } from './changes.ts';
@@ -52,7 +52,8 @@ export function peerAddress(
 	const { phase, podIP, podIPs = [] } = pod.status ?? {};
 	// A terminating pod is still a member while it leaves, but new nodes should not join through it.
 	const terminating = typeof pod.metadata?.deletionTimestamp === 'string';
-	if (phase !== 'Running' || terminating) return undefined;
+	// The sidecars and init containers of a pending pod can already run.
+	if ((phase !== 'Running' && phase !== 'Pending') || terminating) return undefined;
 	const hosts = [podIP, ...podIPs.map(({ ip }) => ip)].flatMap((ip) => ipText(ipBytes(ip ?? '') ?? EMPTY) ?? []);
 	const host = hosts.find((each) => family === (each.includes(':') ? 6 : 4)) ?? hosts[0];
 	if (host === undefined) return undefined;

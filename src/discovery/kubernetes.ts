@@ -32,7 +32,7 @@ export interface KubernetesDiscoveryOptions {
 }
 
 /**
- * Finds running pods that have an IP address and are not terminating. Needs the official client,
+ * Finds pending and running pods that have an IP address and are not terminating. Needs the official client,
  * version 1 or 2 of `@kubernetes/client-node`, which is loaded when the node starts, and a Role with the verbs list and
  * watch on pods; with list only, it lists again at intervals that double from 0.5 s to 30 s.
  * If a request fails or matches nothing, the known addresses stay.

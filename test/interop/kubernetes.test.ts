@@ -69,14 +69,14 @@ describe('Kubernetes discovery finds', () => {
 		await readDiscovery({ kubeconfig, namespace: 'prod' }).waitForList('10.0.0.2:7946');
 	});
 
-	it('only running pods with an IP that are not terminating', async () => {
+	it('only pending and running pods with an IP that are not terminating', async () => {
 		cluster.run({ name: 'done', ip: '10.0.0.1', phase: 'Succeeded' });
 		cluster.run({ name: 'broken', ip: '10.0.0.2', phase: 'Failed' });
 		cluster.run({ name: 'starting', ip: '', phase: 'Pending' });
 		cluster.run({ name: 'longbow-0', ip: '10.0.0.3' });
 		const reader = readDiscovery({ kubeconfig });
 		await reader.waitForList('10.0.0.3:7946');
-		cluster.run({ name: 'starting', ip: '10.0.0.4' });
+		cluster.run({ name: 'starting', ip: '10.0.0.4', phase: 'Pending' });
 		await reader.waitForList('10.0.0.3:7946 10.0.0.4:7946');
 	});
 
