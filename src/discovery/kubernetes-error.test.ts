@@ -73,3 +73,7 @@ describe('ApiError', () => {
 		expect([0, 400, 403, 410].some(transient)).toBe(false);
 	});
 });
+
+it.each(['soon', {}, [1, 2]])('ignores a retry delay of %j from the API server', (retryAfterSeconds) => {
+	expect(new ApiError('list', 429, { details: { retryAfterSeconds } } as never).retryAfterMs).toBe(0);
+});

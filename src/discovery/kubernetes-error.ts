@@ -27,7 +27,7 @@ export class ApiError extends Error {
 		this.name = 'ApiError';
 		this.verb = verb;
 		this.status = status;
-		this.retryAfterMs = (details?.retryAfterSeconds ?? 0) * 1_000;
+		this.retryAfterMs = typeof details?.retryAfterSeconds === 'number' ? details.retryAfterSeconds * 1_000 : 0;
 	}
 
 	/** Bodies that are not a Status, such as those of a proxy, are ignored. */

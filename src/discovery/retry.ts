@@ -36,10 +36,10 @@ export function soonerWhileAlone(members: (() => number) | undefined): (refreshM
 	};
 }
 
-/** Node.js fires timers above this at once. */
+/** Node.js fires timers above this at once, and those of `NaN` too. */
 const LONGEST_MS = 2 ** 31 - 1;
 
-/** Resolves after `ms`, at most 24 days, or as soon as `signal` aborts. */
+/** Resolves after `ms`, at most 24 days, or as soon as `signal` aborts. `NaN` counts as 30 s. */
 export function pause(ms: number, signal: AbortSignal): Promise<void> {
 	return new Promise((resolve) => {
 		if (signal.aborted) return resolve();
@@ -48,7 +48,7 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
 			signal.removeEventListener('abort', done);
 			resolve();
 		};
-		const timer = setTimeout(done, Math.min(ms, LONGEST_MS));
+		const timer = setTimeout(done, Number.isNaN(ms) ? RETRY_LAST_MS : Math.min(ms, LONGEST_MS));
 		signal.addEventListener('abort', done);
 	});
 }
