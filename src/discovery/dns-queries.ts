@@ -1,11 +1,14 @@
 // DNS queries: SRV records, and the addresses of a host with their TTL.
 
 import { Resolver } from 'node:dns/promises';
+import { ipBytes, ipText } from '../swim/index.ts';
 import { errorCode, noRecord } from './dns-problem.ts';
 
 /** A query without an answer is repeated once with twice the timeout. */
 const SERVER_TIMEOUT_MS = 1_000;
 const SERVER_TRIES = 2;
+/** For answers whose TTL Node.js does not report, such as SRV records. */
+const UNKNOWN_TTL_MS = 30_000;
 
 export interface Target {
 	readonly host: string;
@@ -49,6 +52,8 @@ export class DnsQueries {
 	 * Rejects if there is no address of either family.
 	 */
 	async addresses(host: string, known: readonly string[]): Promise<HostAnswer> {
+		const literal = literalOf(host);
+		if (literal !== undefined) return { hosts: [literal], ttlMs: UNKNOWN_TTL_MS, failure: undefined };
 		const [v4, v6] = await Promise.allSettled([
 			this.#resolver.resolve4(host, { ttl: true }),
 			this.#resolver.resolve6(host, { ttl: true }),
@@ -59,9 +64,17 @@ export class DnsQueries {
 		const hosts = records.map(({ address }) => address);
 		if (failure4 !== undefined) hosts.push(...known.filter((each) => !each.includes(':')));
 		if (failure6 !== undefined) hosts.push(...known.filter((each) => each.includes(':')));
-		const ttlMs = 1_000 * Math.min(...records.map(({ ttl }) => ttl));
+		// Node.js reports the TTL of only the first 256 records.
+		const ttls = records.map(({ ttl }) => ttl).filter(Number.isFinite);
+		const ttlMs = ttls.length > 0 ? 1_000 * Math.min(...ttls) : UNKNOWN_TTL_MS;
 		return { hosts: [...new Set(hosts)], ttlMs, failure: failure4 ?? failure6 };
 	}
+}
+
+/** The IP address that an SRV record has in place of a host name. A wildcard is not the address of a peer. */
+export function literalOf(target: string): string | undefined {
+	const bytes = ipBytes(target);
+	return bytes?.some((byte) => byte !== 0) ? ipText(bytes) : undefined;
 }
 
 /** Why the query for a family failed. "No address of this family" is not a failure. */

@@ -80,6 +80,28 @@ describe('discovery by DNS', () => {
 		expect(discovery.health.answeredAtMs).toBeTypeOf('number');
 	});
 
+	it('takes all SRV targets that are IP addresses at once, without a query', async () => {
+		twoTargets();
+		const hosts = Array.from({ length: 20 }, (_, i) => `10.0.1.${10 + i}`);
+		server.zone.set(
+			SERVICE,
+			[...hosts, '0.0.0.0', 'n2.mesh.test'].map((target) => ({ type: 'SRV', target, port: 7 })),
+		);
+		const lists = reading(discover(SERVICE));
+		await until('a first list', () => lists.length > 0);
+		expect(lists[0]).toBe(['10.0.0.2', '10.0.0.3', ...hosts].map((host) => `${host}:7`).join(' '));
+		expect(asked('A 10.0.1.10')).toBe(0);
+	});
+
+	it('knows the TTL of a name with more than 256 addresses', async () => {
+		server.zone.set(
+			'mesh.test',
+			Array.from({ length: 257 }, (_, i) => ({ type: 'A', address: `10.0.${i >> 8}.${i & 255}`, ttl: 7 })),
+		);
+		const { hosts, ttlMs } = await new DnsQueries([server.address]).addresses('mesh.test', []);
+		expect([hosts.length, ttlMs]).toEqual([257, 7_000]);
+	});
+
 	it('combines the A and AAAA records of a name with the gossip port', async () => {
 		server.zone.set('mesh.test', [
 			{ type: 'AAAA', address: 'fd00::9' },

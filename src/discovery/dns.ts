@@ -3,18 +3,19 @@
 import { type Address, formatAddress, quote, type Random, shuffle } from '../swim/index.ts';
 import { changes, sorted } from './changes.ts';
 import { refreshMsOf, warnOfUnknown } from './check-options.ts';
-import type { Discovery, DiscoveryHealth, DiscoveryProblem } from './discovery.ts';
+import { type Discovery, type DiscoveryHealth, type DiscoveryProblem, verdictAndStep } from './discovery.ts';
 import { nameProblem } from './dns-problem.ts';
-import { DnsQueries, type Target } from './dns-queries.ts';
+import { DnsQueries, literalOf, type Target } from './dns-queries.ts';
 import { parsePeer } from './parse-peer.ts';
 import { pause, pauseMs, soonerWhileAlone, systemRandom } from './retry.ts';
+import { readSearchSettings, searchNames } from './search-domains.ts';
 
 /** Options of the provider `dns`. */
 export interface DnsDiscoveryOptions {
 	/**
 	 * A name that starts with `_` (`_gossip._udp.longbow.example`) is queried as SRV, and its targets and ports are
-	 * the peers. Any other name is queried as A and AAAA, and as SRV if it has no address. Must be fully qualified,
-	 * because search domains are not used.
+	 * the peers. Any other name is queried as A and AAAA, and as SRV if it has no address. A name that does not exist
+	 * is tried with the search domains of the system, unless it ends with a dot or `servers` are given.
 	 */
 	readonly record: string;
 	/** Port of the peers for A and AAAA records. */
@@ -54,14 +55,12 @@ export function createDnsDiscovery(options: DnsDiscoveryOptions): Discovery {
 class DnsDiscovery implements Discovery {
 	readonly name = 'dns';
 	readonly #record: string;
-	readonly #isService: boolean;
-	/** The only target of a name that is not an SRV record. */
-	readonly #itself: Target;
+	readonly #defaultPort: number;
 	readonly #servers: readonly string[];
 	readonly #refreshMs: number;
 	readonly #random: Random;
-	/** Result of the last successful answer. */
-	#targets: readonly Target[] = [];
+	/** The last successful round. */
+	#found: Round | undefined;
 	/** The known addresses of each target; the one that was resolved longest ago is first. */
 	readonly #hosts = new Map<string, readonly string[]>();
 	#answeredAtMs: number | undefined;
@@ -78,8 +77,7 @@ class DnsDiscovery implements Discovery {
 		const { record, defaultPort, servers = [], random = systemRandom } = options;
 		if (!isName(record)) throw new RangeError(`record: ${quote(record)} is not a valid DNS name`);
 		this.#record = record;
-		this.#isService = record.startsWith('_');
-		this.#itself = { host: record, port: defaultPort };
+		this.#defaultPort = defaultPort;
 		this.#servers = servers.map(serverText);
 		this.#refreshMs = refreshMsOf(options.refreshMs, REFRESH_MS);
 		this.#random = random;
@@ -127,9 +125,11 @@ class DnsDiscovery implements Discovery {
 			const queries = new DnsQueries(this.#servers);
 			cancel = () => queries.cancel();
 			signal.addEventListener('abort', cancel);
-			const { targets, answers } = this.#isService ? await this.#askService(queries) : await this.#askName(queries);
-			this.isResolving = targets.some(({ host }) => !this.#hosts.has(host));
-			if (!signal.aborted) this.#take(targets, answers);
+			const outcome = await this.#search(queries, signal);
+			this.isResolving = 'targets' in outcome && outcome.targets.some(({ host }) => !this.#hosts.has(host));
+			if (signal.aborted) return;
+			if ('targets' in outcome) this.#take(outcome);
+			else this.#fail(outcome);
 		} catch (error) {
 			this.isResolving = false;
 			if (!signal.aborted) this.#fail(this.#problemOf(this.#record, 'SRV', error));
@@ -138,34 +138,64 @@ class DnsDiscovery implements Discovery {
 		}
 	}
 
-	/** Rejects if the query for the record fails. */
-	async #askService(queries: DnsQueries): Promise<Round> {
-		const targets = await queries.targets(this.#record);
-		return { targets, answers: await Promise.all(this.#next(targets).map((host) => this.#resolve(queries, host))) };
+	/**
+	 * Queries the record as written and, if it does not exist, in each search domain. The same name in a later domain can
+	 * belong to another cluster, so the search ends at a query that fails, and at the name that has answered before.
+	 */
+	async #search(queries: DnsQueries, signal: AbortSignal): Promise<Outcome> {
+		const written = await this.#askRecord(queries, this.#record);
+		if ('targets' in written || written.code !== 'unresolved') return written;
+		if (this.#servers.length > 0 || this.#found?.name === this.#record) return written;
+		for (const name of searchNames(this.#record, await readSearchSettings())) {
+			if (signal.aborted) break;
+			const outcome = await this.#askRecord(queries, name);
+			if ('targets' in outcome || name === this.#found?.name) return outcome;
+			if (isMissing(outcome)) continue;
+			// Keeps the code, so that a broken search domain does not keep the first node of a cluster from becoming ready.
+			return this.#found ? outcome : { ...written, text: `${verdictAndStep(written).verdict}, and ${outcome.text}` };
+		}
+		return written;
 	}
 
 	/**
-	 * Queries the addresses of the name, and its SRV record if it has none. Some platforms, such as Amazon ECS, register
-	 * SRV records under a plain name.
+	 * A plain name is queried as SRV if it has no address. Some platforms, such as Amazon ECS, register SRV records under
+	 * such a name.
 	 */
-	async #askName(queries: DnsQueries): Promise<Round> {
-		const answer = await this.#resolve(queries, this.#record);
-		const round = { targets: [this.#itself], answers: [answer] };
-		const code = answer.problem?.code;
-		if (code !== 'no-record' && code !== 'unresolved') return round;
-		const hasServedAsService = this.#targets.some((target) => target !== this.#itself);
+	async #askRecord(queries: DnsQueries, name: string): Promise<Outcome> {
+		if (name.startsWith('_')) return this.#askService(queries, name);
+		const answer = await this.#resolve(queries, name);
+		const { problem, ttlMs } = answer;
+		if (problem === undefined || Number.isFinite(ttlMs))
+			return { name, type: 'A', targets: [{ host: name, port: this.#defaultPort }], answers: [answer] };
+		if (!isMissing(problem)) return problem;
+		const service = await this.#askService(queries, name);
 		// Ignores a failed SRV query unless the name has had SRV targets before. The name probably just has no addresses
 		// yet, and some name servers fail SRV queries for such names.
-		return hasServedAsService ? this.#askService(queries) : this.#askService(queries).catch(() => round);
+		const wasService = this.#found?.name === name && this.#found.type === 'SRV';
+		return 'targets' in service || wasService ? service : problem;
+	}
+
+	async #askService(queries: DnsQueries, name: string): Promise<Outcome> {
+		try {
+			const targets = await queries.targets(name);
+			const answers = await Promise.all(this.#next(targets).map((host) => this.#resolve(queries, host)));
+			return { name, type: 'SRV', targets, answers };
+		} catch (error) {
+			return this.#problemOf(name, 'SRV', error);
+		}
 	}
 
 	/** The hosts to resolve now. New ones are in random order, so that nodes that start together find different ones. */
 	#next(targets: readonly Target[]): readonly string[] {
 		const listed = new Set(targets.map(({ host }) => host));
+		// IP addresses need no query, so the limit does not apply to them.
+		const literals = [...listed].filter((host) => literalOf(host) !== undefined);
+		for (const host of literals) listed.delete(host);
 		const fresh = [...listed].filter((host) => !this.#hosts.has(host));
 		shuffle(this.#random, fresh, fresh.length);
 		const known = [...this.#hosts.keys()].filter((host) => listed.has(host));
-		return [...fresh, ...known].slice(0, this.#members() > 1 ? HOSTS_PER_ROUND.member : HOSTS_PER_ROUND.alone);
+		const limit = this.#members() > 1 ? HOSTS_PER_ROUND.member : HOSTS_PER_ROUND.alone;
+		return [...literals, ...[...fresh, ...known].slice(0, limit)];
 	}
 
 	/** Never rejects; a host that fails keeps its known addresses. */
@@ -184,7 +214,8 @@ class DnsDiscovery implements Discovery {
 		}
 	}
 
-	#take(targets: readonly Target[], answers: readonly Resolved[]): void {
+	#take(round: Round): void {
+		const { targets, answers } = round;
 		const ttlMs = Math.min(...answers.map((answer) => answer.ttlMs));
 		const problem = answers.find((answer) => answer.problem)?.problem;
 		// If no target has an address, the query counts as failed.
@@ -192,7 +223,7 @@ class DnsDiscovery implements Discovery {
 			this.#fail(problem);
 			return;
 		}
-		this.#targets = targets;
+		this.#found = round;
 		const listed = new Set(targets.map(({ host }) => host));
 		for (const host of this.#hosts.keys()) if (!listed.has(host)) this.#hosts.delete(host);
 		this.#answeredAtMs = Date.now();
@@ -215,7 +246,7 @@ class DnsDiscovery implements Discovery {
 	}
 
 	#addresses(): readonly Address[] {
-		const addresses = this.#targets.flatMap(({ host, port }) =>
+		const addresses = (this.#found?.targets ?? []).flatMap(({ host, port }) =>
 			(this.#hosts.get(host) ?? []).map((each) => ({ host: each, port })),
 		);
 		return sorted(addresses);
@@ -223,16 +254,27 @@ class DnsDiscovery implements Discovery {
 }
 
 interface Round {
+	/** The record that has answered, with its search domain. */
+	readonly name: string;
+	readonly type: 'A' | 'SRV';
 	readonly targets: readonly Target[];
 	/** The answers for the targets that were resolved in this round. */
 	readonly answers: readonly Resolved[];
 }
+
+/** The answer for a record, or why there is none. */
+type Outcome = Round | DiscoveryProblem;
 
 /** The outcome of a query for the addresses of a host. */
 interface Resolved {
 	/** Infinity if there was no answer. */
 	readonly ttlMs: number;
 	readonly problem: DiscoveryProblem | undefined;
+}
+
+/** Whether the name server has answered that there is no such record. */
+function isMissing({ code }: DiscoveryProblem): boolean {
+	return code === 'unresolved' || code === 'no-record';
 }
 
 function isName(record: string): boolean {

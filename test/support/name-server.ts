@@ -15,8 +15,8 @@ export interface NameServer {
 	readonly address: string;
 	/** Records by name. A missing name yields NXDOMAIN; an empty list yields an empty response. */
 	readonly zone: Map<string, readonly NameRecord[]>;
-	/** Record types whose queries fail with SERVFAIL or get no response. */
-	readonly broken: Map<RecordType, 'silence' | 'SERVFAIL'>;
+	/** Record types or names whose queries fail with SERVFAIL or get no response. */
+	readonly broken: Map<string, 'silence' | 'SERVFAIL'>;
 	/** Every query received, as `type name`. */
 	readonly questions: string[];
 	close(): Promise<void>;
@@ -40,7 +40,7 @@ export async function startNameServer(): Promise<NameServer> {
 	socket.on('message', (query: Buffer, from: RemoteInfo) => {
 		const { name, type, end } = readQuestion(query);
 		questions.push(`${type} ${name}`);
-		const fault = broken.get(type);
+		const fault = broken.get(type) ?? broken.get(name);
 		if (fault === 'silence') return;
 		const rows = zone.get(name.toLowerCase());
 		const code = fault === 'SERVFAIL' ? SERVFAIL : rows === undefined ? NXDOMAIN : 0;

@@ -1,0 +1,96 @@
+// Short names: where the search domains come from, and which name the DNS provider takes.
+
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { type NameServer, startNameServer } from '../../test/support/name-server.ts';
+import { createDnsDiscovery, type DnsDiscoveryOptions } from './dns.ts';
+import * as queries from './dns-queries.ts';
+import * as retry from './retry.ts';
+import { type SearchSettings, searchNames } from './search-domains.ts';
+
+it.each<[Partial<SearchSettings>, string[]]>([
+	[{}, []],
+	[{ resolvConf: 'search a.test\tb.test. a.test # c.test\r\noptions ndots:5\n' }, ['web.a.test', 'web.b.test.']],
+	[{ resolvConf: 'search a.test\ndomain b.test\n#search c.test' }, ['web.b.test']],
+	[{ resolvConf: 'search a.test', localDomain: 'b.test' }, ['web.b.test']],
+	[{ resolvConf: 'search .', hostName: 'host.a.test' }, []],
+	[{ hostName: 'host.a.test' }, ['web.a.test']],
+])('the settings %j complete a name to %j', (settings, names) => {
+	expect(searchNames('web', { localDomain: undefined, resolvConf: '', hostName: 'host', ...settings })).toEqual(names);
+});
+
+describe('the DNS provider', () => {
+	let server: NameServer;
+
+	beforeEach(async () => {
+		server = await startNameServer();
+		vi.stubEnv('LOCALDOMAIN', 'a.test b.test c.test');
+		// The name server of the test takes the place of the system's.
+		const { DnsQueries } = queries;
+		function onLoopback(): queries.DnsQueries {
+			return new DnsQueries([server.address]);
+		}
+		vi.spyOn(queries, 'DnsQueries').mockImplementation(onLoopback);
+		publish('web.b.test', '10.0.0.2');
+		publish('web.c.test', '10.0.0.3');
+	});
+
+	afterEach(async () => {
+		vi.restoreAllMocks();
+		vi.unstubAllEnvs();
+		await server.close();
+	});
+
+	function publish(name: string, address: string): void {
+		server.zone.set(name, [{ type: 'A', address }]);
+	}
+
+	/** The hosts and the problem after the first round, and after the round that follows each change. */
+	async function rounds(options: Partial<DnsDiscoveryOptions>, ...changes: (() => void)[]): Promise<string[]> {
+		const discovery = createDnsDiscovery({ record: 'web', defaultPort: 7946, ...options });
+		const abort = new AbortController();
+		const results: string[] = [];
+		vi.spyOn(retry, 'pause').mockImplementation(async () => {
+			const { addresses, problem } = discovery.health;
+			results.push(`${addresses.map(({ host }) => host)} ${problem?.code ?? ''}`.trim());
+			if (changes.length === 0) abort.abort();
+			changes.shift()?.();
+		});
+		for await (const _ of discovery.watch(abort.signal));
+		return results;
+	}
+
+	it.each(['web', 'tasks', '_gossip._udp.web'])('finds %s in the first domain that has the record', async (record) => {
+		server.zone.set(`${record}.a.test`, []);
+		for (const name of ['tasks.b.test', '_gossip._udp.web.b.test'])
+			server.zone.set(name, [{ type: 'SRV', target: 'web.b.test', port: 7946 }]);
+		expect(await rounds({ record })).toEqual(['10.0.0.2']);
+	});
+
+	it('prefers the name as written as soon as it exists, and keeps its peers when it disappears', async () => {
+		const results = await rounds(
+			{},
+			() => publish('web', '10.0.0.1'),
+			() => server.zone.delete('web'),
+		);
+		expect(results).toEqual(['10.0.0.2', '10.0.0.1', '10.0.0.1 unresolved']);
+	});
+
+	it('does not move to a later domain when its name disappears', async () => {
+		expect(await rounds({}, () => server.zone.delete('web.b.test'))).toEqual(['10.0.0.2', '10.0.0.2 unresolved']);
+	});
+
+	it.each([
+		['web', 'unreachable'],
+		['web.a.test', 'unresolved'],
+	])('does not search past a failed query for %s', async (name, code) => {
+		server.broken.set(name, 'SERVFAIL');
+		expect(await rounds({}, () => server.broken.clear())).toEqual([code, '10.0.0.2']);
+	});
+
+	it('does not search with a final dot, with given servers, or for a name that exists', async () => {
+		expect(await rounds({ record: 'web.' })).toEqual(['unresolved']);
+		expect(await rounds({ servers: [server.address] })).toEqual(['unresolved']);
+		server.zone.set('web', []);
+		expect(await rounds({})).toEqual(['no-record']);
+	});
+});
