@@ -1,6 +1,5 @@
 // Yields the address list of a provider to one reader, first as soon as it exists and then whenever it changes.
 
-import { setMaxListeners } from 'node:events';
 import { type Address, formatAddress } from '../swim/index.ts';
 import { childController } from './child-controller.ts';
 import { Latest } from './latest.ts';
@@ -16,8 +15,6 @@ export async function* changes(
 ): AsyncGenerator<readonly Address[], void, undefined> {
 	const stop = childController(signal);
 	const ends = stop.signal;
-	// Every peer with a host name adds a listener.
-	setMaxListeners(0, ends);
 	const lists = new Latest<readonly Address[]>();
 	let seen: readonly Address[] | undefined;
 	let yielded = '';

@@ -237,3 +237,28 @@ it('is resolving until each name has had a result', async () => {
 	expect(isResolving(discovery)).toBe(false);
 	stop.abort();
 });
+
+it('yields a few lists for 2,000 names that resolve one after another, although one lookup hangs', async () => {
+	const names = Array.from({ length: 2_000 }, (_, i) => `web-${i}`);
+	const resolve: Resolve = (host) =>
+		new Promise((done) => {
+			const i = Number(host.slice(4));
+			if (i > 0) setTimeout(done, i, [`10.0.${i >> 8}.${i & 255}`]);
+		});
+	const { lists, stop } = reading(discover(names, resolve));
+	await vi.advanceTimersByTimeAsync(2_500);
+	await stop();
+	expect(lists.length).toBeLessThanOrEqual(11);
+	expect(lists.at(-1)?.split(' ')).toHaveLength(1_999);
+	expect(vi.getTimerCount()).toBe(0);
+});
+
+it('pauses between lookups even if the delay is not a number', async () => {
+	const resolve = resolver({ a: ['10.0.0.1'] });
+	const random = { uint32: () => Number.NaN };
+	const { stop } = reading(createStaticDiscovery({ peers: ['a'], defaultPort: 7946, resolve, random }));
+	await vi.advanceTimersToNextTimerAsync();
+	await vi.advanceTimersByTimeAsync(100);
+	await stop();
+	expect(resolve.asked.a).toBeLessThanOrEqual(2);
+});

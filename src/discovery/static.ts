@@ -36,6 +36,9 @@ export function createStaticDiscovery(options: StaticDiscoveryOptions): Discover
 	return new StaticDiscovery(options, { wallMs: () => Date.now(), pause });
 }
 
+/** The longest delay is well below the 2 s for which a starting node waits after its last lookup. */
+const BATCH = { aboveEntries: 64, msPerEntry: 0.1, maxMs: 500 } as const;
+
 interface Entry {
 	readonly peer: Peer;
 	addresses: readonly Address[];
@@ -86,18 +89,45 @@ export class StaticDiscovery implements Discovery {
 		return changes(
 			signal,
 			() => this.#addresses(),
-			(ends, changed) => {
-				for (const entry of this.#entries) if (!entry.peer.literal) void this.#follow(entry, ends, changed, members);
-			},
+			(ends, changed) => this.#followAll(ends, this.#batched(changed, ends), members),
 		);
+	}
+
+	#followAll(signal: AbortSignal, changed: () => void, members?: () => number): void {
+		if (signal.aborted) return;
+		// One signal for each name, because adding a listener to a signal searches all that it has.
+		const names = this.#entries
+			.filter(({ peer }) => !peer.literal)
+			.map((entry) => ({ entry, stop: new AbortController() }));
+		signal.addEventListener('abort', () => {
+			for (const { stop } of names) stop.abort();
+		});
+		for (const { entry, stop } of names) void this.#follow(entry, stop.signal, changed, members);
+	}
+
+	/** Each report builds the whole list, so a long list reports the changes of a short time together. */
+	#batched(changed: () => void, signal: AbortSignal): () => void {
+		const { length } = this.#entries;
+		if (length <= BATCH.aboveEntries) return changed;
+		let isWaiting = false;
+		return () => {
+			if (isWaiting) return;
+			isWaiting = true;
+			void this.#time.pause(Math.min(length * BATCH.msPerEntry, BATCH.maxMs), signal).then(() => {
+				isWaiting = false;
+				changed();
+			});
+		};
 	}
 
 	/** Never rejects. */
 	async #follow(entry: Entry, signal: AbortSignal, changed: () => void, members?: () => number): Promise<void> {
 		const intervalMs = soonerWhileAlone(members);
+		let reported = hostsText(entry);
 		while (!signal.aborted) {
 			await this.#ask(entry, signal);
-			if (!signal.aborted) changed();
+			if (hostsText(entry) !== reported) changed();
+			reported = hostsText(entry);
 			const refreshMs = entry.failures === 0 ? intervalMs(this.#refreshMs) : this.#refreshMs;
 			await this.#time.pause(pauseMs(entry.failures, refreshMs, this.#random), signal);
 		}
@@ -125,6 +155,10 @@ export class StaticDiscovery implements Discovery {
 	#addresses(): readonly Address[] {
 		return distinct(this.#entries.flatMap((entry) => entry.addresses));
 	}
+}
+
+function hostsText({ addresses }: Entry): string {
+	return addresses.map(({ host }) => host).join();
 }
 
 function entryOf(peer: Peer): Entry {
