@@ -1,5 +1,6 @@
 // discovery: providers that find the first peers.
 
+export { distinct } from './changes.ts';
 export { childController } from './child-controller.ts';
 export type { Discovery, DiscoveryHealth, DiscoveryProblem, DiscoveryProblemCode } from './discovery.ts';
 export { isResolving, preload, verdictAndStep } from './discovery.ts';

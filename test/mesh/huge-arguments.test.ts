@@ -92,3 +92,24 @@ it(
 		await cluster.until(() => mesh.status.sizes.bookAddresses === 2_048);
 	}),
 );
+
+it('a join has the limit and the warning of seeds, and a short error', () =>
+	runCluster({}, async (cluster) => {
+		const warnings: string[] = [];
+		const mesh = await cluster.start({
+			name: 'a',
+			onWarning: ({ code, message }) => warnings.push(`${code} ${message}`),
+		});
+		await expect(mesh.join([...addresses(25_000), 'not read'])).rejects.toThrow(
+			/^none of 2048 answered: .{1,1000}; and 2038 more$/,
+		);
+		expect(warnings[0]).toMatch(/^MESH_TOO_MANY_SEEDS .*join: the list has 25001 entries/);
+	}));
+
+it('a join reaches a peer after 5,000 copies of another one', () =>
+	runCluster({}, async (cluster) => {
+		await cluster.start({ name: 'a' });
+		const b = await cluster.start({ name: 'b', seeds: [] });
+		const answers = await b.join([...Array(5_000).fill('10.8.0.1'), 'a']);
+		expect(answers.map(({ ok }) => ok)).toEqual([true, false]);
+	}));

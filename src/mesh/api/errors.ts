@@ -1,7 +1,7 @@
 // Errors of a mesh that are caused by its environment and not by a bug.
 
 import { printable } from '../../status/index.ts';
-import { formatAddress, type JoinAnswer, type MeshEvent } from '../../swim/index.ts';
+import { excerpt, formatAddress, type JoinAnswer, type MeshEvent } from '../../swim/index.ts';
 
 /** The codes of a {@link MeshError}. docs/errors.md gives the cause of each, the state afterwards, and what to do. */
 export type MeshErrorCode =
@@ -81,10 +81,15 @@ export function errorCode(error: unknown): unknown {
 
 type ConflictEvent = Extract<MeshEvent, { type: 'conflict' }>;
 
+const LISTED_PEERS_MAX = 10;
+
 /** None of the peers has answered. */
 export function joinFailedError(answers: readonly JoinAnswer[]): MeshError {
-	const each = answers.map((answer) => `${formatAddress(answer.address)}: ${answer.reason ?? 'no answer'}`);
-	const text = each.length === 0 ? 'no peers to join' : `none of ${each.length} answered: ${each.join('; ')}`;
+	const each = answers
+		.slice(0, LISTED_PEERS_MAX)
+		.map(({ address, reason = 'no answer' }) => `${excerpt(formatAddress(address))}: ${reason}`);
+	if (answers.length > each.length) each.push(`and ${answers.length - each.length} more`);
+	const text = each.length === 0 ? 'no peers to join' : `none of ${answers.length} answered: ${each.join('; ')}`;
 	return meshError('MESH_JOIN_FAILED', text);
 }
 

@@ -1,6 +1,7 @@
-// Limits a list of seeds before any work is done for its entries.
+// Limits a list of seeds, or of peers to join, before any work is done for its entries.
 
-import { DEFAULTS } from '../../swim/index.ts';
+import { distinct } from '../../discovery/index.ts';
+import { type Address, DEFAULTS } from '../../swim/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import type { Scope } from '../runtime/scope.ts';
 
@@ -23,7 +24,27 @@ export function withFirstSeeds(options: MeshOptions): MeshOptions {
 }
 
 export function warnOfManySeeds(seeds: readonly string[], scope: Pick<Scope, 'warn'>): void {
-	if (firstSeeds(seeds).length <= KEPT) return;
-	const problem = `seeds: the list has ${seeds.length} entries, and a node keeps only its first ${KEPT} addresses`;
+	if (firstSeeds(seeds).length > KEPT) warn(`seeds: the list has ${seeds.length} entries`, scope);
+}
+
+/** The entries that `join` reads. The list has not been checked yet. */
+export function peersToRead(peers: readonly string[]): readonly string[] {
+	return Array.isArray(peers) && peers.length > KEPT ? firstSeeds(peers) : peers;
+}
+
+/** The addresses that `join` contacts, of those that it has `found` for its `peers`. Warns if there are too many. */
+export function addressesToJoin(
+	peers: readonly string[],
+	found: readonly Address[],
+	scope: Pick<Scope, 'warn'>,
+): readonly Address[] {
+	const addresses = found.length > KEPT ? distinct(found) : found;
+	if (firstSeeds(peers).length > KEPT) warn(`join: the list has ${peers.length} entries`, scope);
+	else if (addresses.length > KEPT) warn(`join: the list resolves to ${addresses.length} addresses`, scope);
+	return addresses.slice(0, KEPT);
+}
+
+function warn(size: string, scope: Pick<Scope, 'warn'>): void {
+	const problem = `${size}, and a node keeps only its first ${KEPT} addresses`;
 	scope.warn('MESH_TOO_MANY_SEEDS', `${problem}; pass a few members, or a name that resolves to them`);
 }

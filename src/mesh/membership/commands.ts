@@ -14,6 +14,7 @@ import { joinFailedError, meshError } from '../api/errors.ts';
 import type { Mesh } from '../api/mesh.ts';
 import { checkPeers, checkWeight, DEFAULT_PORT } from '../arguments/options.ts';
 import { resolvePeers } from '../arguments/peers.ts';
+import { addressesToJoin, peersToRead } from '../arguments/seeds.ts';
 import { ownTags, splitWeight } from '../arguments/tags.ts';
 import type { Scope } from '../runtime/scope.ts';
 
@@ -42,10 +43,12 @@ export class Commands {
 	}
 
 	async join(peers: readonly string[]): Promise<readonly JoinAnswer[]> {
-		checkPeers('join', peers);
+		const read = peersToRead(peers);
+		checkPeers('join', read);
 		const { scope, options } = this.#parts;
-		const resolving = resolvePeers(peers, options.port || DEFAULT_PORT, scope.runtime.resolve);
-		const { addresses, failed } = await scope.beforeClose(resolving);
+		const resolving = resolvePeers(read, options.port || DEFAULT_PORT, scope.runtime.resolve);
+		const { addresses: found, failed } = await scope.beforeClose(resolving);
+		const addresses = addressesToJoin(peers, found, scope);
 		await this.#parts.beforeJoin(addresses);
 		const contacted = addresses.length === 0 ? [] : (await this.#run({ type: 'join', addresses })).answers;
 		const answers = [...contacted, ...failed];
