@@ -9,7 +9,9 @@ if (!MESH_LABEL) throw new Error('MESH_LABEL is not set');
 if (!MESH_KEYS) throw new Error('MESH_KEYS is not set');
 if (!/^\d+$/.test(`${PORT}`)) throw new Error(`PORT is "${PORT}"; set it to a number, or remove it`);
 
-const keys = MESH_KEYS.trim().split(/[^\w+/=-]+/); // at everything that is not base64
+// A key ends at a separator, quote or bracket, or after its padding.
+const keys = MESH_KEYS.match(/[^\s,;:|"'[\]=]+=*|=+/g);
+if (!keys?.every((key) => /^[\w+/-]+=*$/.test(key))) throw new Error('MESH_KEYS is not a list of base64 keys');
 const mesh = await createMesh({
 	seeds: MESH_SEEDS.trim().split(/[\s,;]+/),
 	label: MESH_LABEL,
