@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { type LoadedConfig, loadConfig } from '../config/index.ts';
 import type { LogRecord } from './log-record.ts';
-import { networkReady, withResolvedNames } from './network.ts';
+import { networkReady, retryingResolve, serverNamesReady, withResolvedNames } from './network.ts';
 
 const REMOTE = { LONGBOW_GOSSIP_STATIC_PEERS: '127.0.0.1:1,10.0.0.2:7946' };
 
@@ -81,5 +81,35 @@ describe('host names', () => {
 			exitCode: 2,
 			why: expect.stringMatching(/^eth0 has no record.*getent ahosts eth0$/),
 		});
+	});
+});
+
+describe('a start during a DNS outage', () => {
+	/** A resolver that fails with each of the codes, and then answers. */
+	function failing(...codes: string[]) {
+		const log: LogRecord[] = [];
+		const lookup = async (): Promise<string[]> => {
+			if (codes.length > 0) throw Object.assign(new Error('getaddrinfo'), { code: codes.shift() });
+			return ['10.0.0.7'];
+		};
+		return { codes, log, resolve: retryingResolve({ write: (record) => log.push(record) }, lookup, 0) };
+	}
+	const named = config({ LONGBOW_GOSSIP_ADVERTISE_ADDR: 'web1' }).config;
+
+	it('waits for the advertised name, and warns once', async () => {
+		const { log, resolve } = failing('EAI_AGAIN', 'EAI_AGAIN');
+		expect((await withResolvedNames(named, resolve)).gossip.advertiseAddr).toBe('10.0.0.7');
+		expect(log).toMatchObject([{ level: 'warn', reason: expect.stringContaining('web1 (EAI_AGAIN)') }]);
+	});
+
+	it('ends with exit code 2 if the name then does not exist', async () => {
+		const { resolve } = failing('EAI_AGAIN', 'ENOTFOUND');
+		await expect(withResolvedNames(named, resolve)).rejects.toMatchObject({ exitCode: 2 });
+	});
+
+	it.each(['LONGBOW_META_ADDR', 'LONGBOW_METRICS_ADDR'])('waits for the name in %s', async (variable) => {
+		const { codes, resolve } = failing('EAI_AGAIN', 'EAI_AGAIN');
+		await serverNamesReady(config({ [variable]: 'web1:8000' }).config, resolve);
+		expect(codes).toEqual([]);
 	});
 });

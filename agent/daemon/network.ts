@@ -1,7 +1,7 @@
 // Adapts the agent to the host's network: waits for an address at boot, binds `::` if IPv6 is needed, and resolves names.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Resolve, systemResolve } from '../../src/discovery/index.ts';
+import { isHostName, nameProblem, type Resolve, systemResolve } from '../../src/discovery/index.ts';
 import { resolveOwnNames } from '../../src/mesh/index.ts';
 import { defaultAdvertiseHost, defaultBindHost, isLoopback, isWildcard, systemRoutes } from '../../src/net/index.ts';
 import { ipBytes } from '../../src/swim/index.ts';
@@ -11,6 +11,7 @@ import type { Log } from './log.ts';
 
 const WAIT_MS = 10_000;
 const POLL_MS = 250;
+const DNS_RETRY_MS = 1_000;
 
 export interface WaitOptions {
 	/** The address to advertise; `undefined` while there is none. */
@@ -79,6 +80,29 @@ export async function withResolvedNames(config: AgentConfig, resolve: Resolve = 
 		nameError('ADVERTISE', `the advertised name ${gossip.advertiseAddr}`),
 	);
 	return { ...config, gossip: { ...gossip, bindAddr: bound.bindHost, advertiseAddr: advertise } };
+}
+
+/** A resolver for the start, which waits for as long as DNS fails temporarily. It warns once for each lookup. */
+export function retryingResolve(log: Log, resolve: Resolve = systemResolve, retryMs: number = DNS_RETRY_MS): Resolve {
+	return async (name) => {
+		for (let failures = 0; ; failures++) {
+			try {
+				return await resolve(name);
+			} catch (error) {
+				const { code, text } = nameProblem(name, error);
+				if (code !== 'unreachable') throw error;
+				const reason = `retrying until DNS answers: ${text}`;
+				if (failures === 0) log.write({ level: 'warn', event: 'network', component: 'discovery', reason });
+			}
+			await delay(retryMs);
+		}
+	};
+}
+
+/** Waits for the lookups of the names on which the servers listen. Each server reports a name without an address itself. */
+export async function serverNamesReady({ metaAddr, metricsAddr }: AgentConfig, resolve: Resolve): Promise<void> {
+	const names = [...new Set([metaAddr.host, metricsAddr.host])].filter(isHostName);
+	await Promise.allSettled(names.map((name) => resolve(name)));
 }
 
 function nameError(setting: 'BIND' | 'ADVERTISE', subject: string): (cause: Error) => never {

@@ -1,5 +1,6 @@
 // The validation that the start, a reload and `doctor --offline` share: reads all configured files and dry-runs the node.
 
+import type { Resolve } from '../../src/discovery/index.ts';
 import { dryRun, MeshError, type MeshOptions } from '../../src/mesh/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
 import { type AgentConfig, ConfigError, type LoadedConfig, labelOf, type OptionName } from '../config/index.ts';
@@ -21,12 +22,15 @@ export interface Validated {
  * Changes nothing. Ports and the state directory are not checked, because a running agent holds them.
  * @throws {CliError | ConfigError}
  */
-export async function validate(loaded: Pick<LoadedConfig, 'config' | 'origins'>): Promise<Validated> {
+export async function validate(
+	loaded: Pick<LoadedConfig, 'config' | 'origins'>,
+	resolve?: Resolve,
+): Promise<Validated> {
 	const credentials = await readCredentials(loaded.config);
 	const label = (name: OptionName): string => labelOf(name, loaded.origins[name]);
 	const keys = await initialKeys(loaded.config.gossip);
 	checkKeys(keys, label(loaded.config.gossip.keysFile === undefined ? 'gossip.keys' : 'gossip.keysFile'));
-	const config = await withResolvedNames(withBindAddresses(loaded));
+	const config = await withResolvedNames(withBindAddresses(loaded), resolve);
 	try {
 		const given = await nodeOptions(config, keys);
 		// Without `bindHost`, a node that is bound to IPv4 adds IPv6 when its peers need it.
