@@ -17,6 +17,7 @@ import {
 	label as shortened,
 } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
+import { agreementText } from './agreement.ts';
 import { percent, tagText } from './member-rows.ts';
 import { shortHash } from './ring-lines.ts';
 import { printable, type Terminal } from './terminal.ts';
@@ -142,9 +143,9 @@ function clusterRow(info: InfoObject): Row {
 }
 
 function clusterText({ cluster }: InfoObject): string {
-	const { states, agree, of, digest } = cluster;
+	const { states, digest } = cluster;
 	const counts = STATE_NAMES.filter((state) => states[state] > 0).map((state) => `${states[state]} ${state}`);
-	return `${counts.join(', ')}; ${agree} of ${plural(of, 'view agrees', 'views agree')} (${shortHash(digest)})`;
+	return `${counts.join(', ')}; ${agreementText(cluster, states.alive)} (${shortHash(digest)})`;
 }
 
 /** Formats a ring share: `4.45% (1.07x fair)`. */

@@ -30,7 +30,7 @@ export const leave: Command = {
 		if (typeof options.remove === 'string') return remove(client, options.remove, invocation);
 		if (options.yes !== true && !(await confirmed(client, invocation))) return 1;
 		const answer = await client.call<LeaveAnswer>('MeshLeave');
-		if (json) terminal.json({ schema: 1, ...answer });
+		if (json) terminal.json({ schema: 1, ...answer, tookMs: Math.round(answer.tookMs) });
 		else terminal.out(notifiedText(answer));
 		return 0;
 	},

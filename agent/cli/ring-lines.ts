@@ -12,7 +12,8 @@ export function shortHash(text: string): string {
 
 /** Summarizes the ring: `ring c41f08d2, 23 owners, same on 22 of 22`. */
 export function ringLine({ fingerprint, size, owning = size, agree, of }: RingObject): string {
-	return `ring ${shortHash(fingerprint)}, ${plural(owning, 'owner')}, same on ${agree} of ${of}`;
+	const same = of === 1 && size > 1 ? 'no other ring is known' : `same on ${agree} of ${of}`;
+	return `ring ${shortHash(fingerprint)}, ${plural(owning, 'owner')}, ${same}`;
 }
 
 /** Describes a differing ring: `longbow-437  ring 9a01be77, without longbow-12; differs for 40s`. */

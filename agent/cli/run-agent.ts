@@ -74,7 +74,7 @@ async function untilLeft(running: Agent, log: Log, { stop }: AgentSignals): Prom
 		level: 'info',
 		event: 'leaving',
 		reason: notifiedText({ told, of, tookMs }),
-		details: { told, of, tookMs },
+		details: { told, of, tookMs: Math.round(tookMs) },
 	});
 	await running.close();
 	// As PID 1 of a container, our exit would kill the `leave` command before it can report success.

@@ -105,6 +105,15 @@ describe('summary', () => {
 		const text = '1 member: 1 alive. Seen from b; 1 of 1 view agrees.';
 		expect(summary({ ...VIEW, members: [member('b', 0)], views: alone })).toBe(text);
 	});
+
+	it.each([
+		[1, 'no other view is known'],
+		[2, '2 of 2 views agree, 1 more is not known'],
+	])('says that views are missing if it knows %i of 3', (of, text) => {
+		const members = ['a', 'b', 'c'].map((name) => member(name, 0));
+		const views = { ...VIEW.views, agree: of, of };
+		expect(summary({ ...VIEW, members, views })).toBe(`3 members: 3 alive. Seen from b; ${text}.`);
+	});
 });
 
 describe('JSON', () => {

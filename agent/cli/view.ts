@@ -2,6 +2,7 @@
 
 import { type MemberObject, type MemberView, plural, type ViewsObject } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
+import { agreementText } from './agreement.ts';
 import type { AgentClient } from './client.ts';
 import type { Invocation } from './command.ts';
 import { type MemberRow, memberColumns, memberRows, stateCounts } from './member-rows.ts';
@@ -80,11 +81,13 @@ export function columnsOf(query: ViewQuery): Column<MemberRow>[] {
 }
 
 /** `24 members: 22 alive, 1 suspect, 1 dead. Seen from longbow-07; 22 of 22 views agree.` */
-export function summary({ members, self, views }: AgentView): string {
+export function summary(view: AgentView): string {
+	const { members, self, views } = view;
+	const alive = memberRows(view).filter(({ state }) => state === 'alive').length;
 	const silent = members.filter(({ Silent }) => Silent).length;
 	const marks = silent > 0 ? `; ${plural(silent, 'is silent', 'are silent')}` : '';
 	const count = `${plural(members.length, 'member')}: ${stateCounts(members)}${marks}`;
-	return `${count}. Seen from ${printable(self)}; ${views.agree} of ${plural(views.of, 'view agrees', 'views agree')}.`;
+	return `${count}. Seen from ${printable(self)}; ${agreementText(views, alive)}.`;
 }
 
 export function jsonDocument({ self, views }: AgentView, rows: readonly MemberRow[]): object {

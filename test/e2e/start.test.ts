@@ -112,7 +112,8 @@ describe('a running agent', () => {
 		expect(await agent.closed).toBe(0);
 		expect(records().at(-1)).toMatchObject({
 			event: 'leaving',
-			reason: expect.stringMatching(/^notified 0 of 0 members in /),
+			reason: 'no other member to notify',
+			tookMs: expect.toSatisfy(Number.isInteger),
 		});
 	});
 
