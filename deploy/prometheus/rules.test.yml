@@ -46,6 +46,29 @@ tests:
         eval_time: 8m
         exp_samples: [{ labels: '{alertname="LongbowViewsDisagree",job="longbow"}', value: 1 }]
 
+  - name: one member keeps counting fewer members than the others
+    interval: 1m
+    input_series:
+      - { series: 'gossip_active_members{job="longbow",instance="a"}', values: 3x10 }
+      - { series: 'gossip_active_members{job="longbow",instance="b"}', values: 3x10 }
+      - { series: 'gossip_active_members{job="longbow",instance="c"}', values: 3 2x9 }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{ labels: '{alertname="LongbowViewsDiffer",job="longbow"}', value: 1 }]
+
+  - name: brief states of different members do not add up
+    interval: 1m
+    input_series:
+      - { series: 'gossip_views{job="longbow",instance="a",verdict="differ"}', values: 1 0 1 0 1 0 1 }
+      - { series: 'gossip_views{job="longbow",instance="b",verdict="differ"}', values: 0 1 0 1 0 1 0 }
+      - { series: 'gossip_members_by_path{job="longbow",instance="a",path="stream"}', values: 1 0 1 0 1 0 1 }
+      - { series: 'gossip_members_by_path{job="longbow",instance="b",path="stream"}', values: 0 1 0 1 0 1 0 }
+      - { series: 'gossip_jobs_down{job="longbow",instance="a"}', values: 1 0 1 0 1 0 1 }
+      - { series: 'gossip_jobs_down{job="longbow",instance="b"}', values: 0 1 0 1 0 1 0 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 6m, exp_samples: [] }
+
   - name: a node is slow, and stalls repeatedly
     interval: 15s
     input_series:

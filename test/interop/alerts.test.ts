@@ -29,6 +29,11 @@ describeWith('promtool', 'alerts', () => {
 		expect(checked).toMatchObject({ status: 0, output: expect.stringContaining('rules found') });
 	});
 
+	it('come with a configuration that has the scrape interval which Grafana assumes for its rates', () => {
+		const { scrape_configs } = parse(readFileSync(`${directory}prometheus.yml`, 'utf8'));
+		expect(scrape_configs).toMatchObject([{ scrape_interval: '15s' }]);
+	});
+
 	it('fire on their faults, and stay silent on a rolling restart', () => {
 		expect(promtool('test', 'rules', 'rules.test.yml')).toMatchObject({ status: 0 });
 	});

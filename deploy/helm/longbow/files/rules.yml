@@ -1,4 +1,7 @@
 # Alerts on the metrics of longbow-mesh. Grouped by job and namespace: the members of one mesh are one job.
+# Each target is scraped at its own moment, at most 60 s apart, so the latest samples are no snapshot of the mesh:
+# - A state must last on one target. With `for` on a maximum, brief states of several targets would add up.
+# - The last sample of a removed target stays for two more intervals. A running target has one in the last 70 s.
 groups:
   - name: longbow-mesh
     rules:
@@ -17,29 +20,54 @@ groups:
         annotations:
           summary: A member did not answer and did not refute in time.
           description: "Members of {{ $labels.job }} declared a member dead in the last 5 minutes. Run on one of them: longbow-mesh members --state dead, then longbow-mesh why MEMBER."
+      # Either no member counts all targets that have run for 2 minutes without a gap or a restart. Or one member always
+      # counts more than another, by more than the changed targets and the leaves of a rollout explain.
       - alert: LongbowViewsDiffer
-        expr: max by (namespace, job) (gossip_active_members) != min by (namespace, job) (gossip_active_members)
-        for: 2m
+        expr: |
+          max by (namespace, job) (max_over_time(gossip_active_members[2m]))
+            < count by (namespace, job) (
+              count_over_time(gossip_active_members[2m:5s]) >= 24
+              and count_over_time(gossip_active_members[70s])
+              unless resets(gossip_probes_total[3m]) > 0
+            )
+          or
+          max by (namespace, job) (min_over_time(gossip_active_members[3m]) and gossip_active_members offset 3m and gossip_active_members)
+            - min by (namespace, job) (max_over_time(gossip_active_members[3m]) and gossip_active_members offset 3m)
+            > changes(count by (namespace, job) (gossip_active_members)[5m:15s])
+            > (
+              max by (namespace, job) (increase(gossip_member_state_changes_total{to="left"}[3m]))
+              or 0 * count by (namespace, job) (gossip_active_members)
+            )
+        for: 30s
         labels:
           severity: critical
         annotations:
-          summary: Members have seen different numbers of active members for 2 minutes.
-          description: "{{ $labels.job }} may be split: a NetworkPolicy, a partition, or a wrong label or key. Run longbow-mesh doctor --only views on the node with the fewest members."
+          summary: Running members have not seen each other for more than 2 minutes.
+          description: "{{ $labels.job }} may be split: a NetworkPolicy, a partition, or a wrong label or key. Run longbow-mesh doctor on a node with the fewest members."
       - alert: LongbowViewsDisagree
-        expr: max by (namespace, job) (gossip_views{verdict="differ"}) > 0
-        for: 5m
+        expr: |
+          max by (namespace, job) (
+            gossip_views{verdict="differ"}
+            and min_over_time(gossip_views{verdict="differ"}[5m]) > 0
+            and gossip_views{verdict="differ"} offset 5m > 0
+          )
         labels:
           severity: warning
         annotations:
           summary: The views of some members have differed for 5 minutes.
           description: "Updates do not reach every member in {{ $labels.job }}. longbow-mesh doctor --only views names the members and what they lack."
       - alert: LongbowAlone
-        expr: gossip_active_members == 1 and on (namespace, job) count by (namespace, job) (gossip_active_members) > 1
-        for: 1m
+        expr: |
+          gossip_active_members == 1
+          and on (namespace, job) count by (namespace, job) (
+            gossip_active_members and gossip_active_members offset 1m and count_over_time(gossip_active_members[70s])
+            unless resets(gossip_probes_total[3m]) > 0
+          ) > 1
+        for: 2m
         labels:
           severity: critical
         annotations:
-          summary: A member has had no peers for a minute.
+          summary: A member has had no peers for 2 minutes.
           description: "{{ $labels.instance }} finds no other member of {{ $labels.job }}. Run there: longbow-mesh doctor."
       - alert: LongbowNodeSlow
         expr: gossip_health_score >= 3
@@ -64,8 +92,12 @@ groups:
           summary: Healthy members are suspected and refute.
           description: "Acks in {{ $labels.job }} take longer than ackTimeout, or packets are lost. longbow-mesh doctor --only timing suggests values based on its measurements."
       - alert: LongbowUdpBlocked
-        expr: max by (namespace, job) (gossip_members_by_path{path="stream"}) > 0
-        for: 5m
+        expr: |
+          max by (namespace, job) (
+            gossip_members_by_path{path="stream"}
+            and min_over_time(gossip_members_by_path{path="stream"}[5m]) > 0
+            and gossip_members_by_path{path="stream"} offset 5m > 0
+          )
         labels:
           severity: warning
         annotations:
@@ -94,8 +126,9 @@ groups:
         annotations:
           summary: Discovery has failed for 20 minutes.
           description: "Provider {{ $labels.provider }} of {{ $labels.instance }} is failing. The cluster keeps running, but this node learns of new members only by gossip. Run longbow-mesh doctor --only discovery."
+      # A single member has no recipient for its updates.
       - alert: LongbowNewsPilesUp
-        expr: gossip_queue_oldest_seconds > 30
+        expr: gossip_queue_oldest_seconds > 30 unless gossip_active_members == 1
         for: 2m
         labels:
           severity: warning
@@ -119,8 +152,12 @@ groups:
           summary: The health check of a service has failed for 5 minutes.
           description: "{{ $labels.instance }} of {{ $labels.job }} owns no keys meanwhile. Run there: longbow-mesh doctor --only health."
       - alert: LongbowJobDown
-        expr: max by (namespace, job) (gossip_jobs_down) > 0
-        for: 2m
+        expr: |
+          max by (namespace, job) (
+            gossip_jobs_down
+            and min_over_time(gossip_jobs_down[2m]) > 0
+            and gossip_jobs_down offset 2m > 0
+          )
         labels:
           severity: critical
         annotations:
