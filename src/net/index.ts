@@ -3,6 +3,7 @@ export { warnOnAcceptErrors } from './accept-errors.ts';
 export type { FaultReason, Faults } from './faults.ts';
 export {
 	cacheOnFailure,
+	canonicalHost,
 	canReach,
 	firstExternalHost,
 	hostInterfaces,

@@ -1,31 +1,14 @@
 // The doctor in network namespaces: its diagnoses of firewalls, MTU limits and partitions.
 
-import { execFile } from 'node:child_process';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { BINARY } from '../support/cli.ts';
-import { type CheckReport, checkOf, reportOf, those } from '../support/doctor.ts';
+import { type CheckReport, checkOf, those } from '../support/doctor.ts';
 import { until } from '../support/until.ts';
 import { Agent } from './support/agent.ts';
 import { Cluster } from './support/cluster.ts';
 import { describeInNamespaces } from './support/describe.ts';
+import { examine } from './support/doctor.ts';
 import { type Host, run } from './support/namespaces.ts';
-
-type Report = ReturnType<typeof reportOf>;
-
-/** Runs the doctor on the host against its local agent. */
-function examine({ namespace }: Host, ...args: string[]): Promise<Report> {
-	const command = ['netns', 'exec', namespace, process.execPath, BINARY, 'doctor', '--json', ...args];
-	return new Promise((resolve, reject) => {
-		execFile('ip', command, (error, out, err) => {
-			const code = typeof error?.code === 'number' ? error.code : null;
-			try {
-				resolve(reportOf({ code: error ? code : 0, out, err }));
-			} catch (failure) {
-				reject(failure);
-			}
-		});
-	});
-}
 
 /** Replaces the nftables rules of a host. */
 async function firewall(

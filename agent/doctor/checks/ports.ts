@@ -1,8 +1,8 @@
 // Check `ports`: whether the ports of this node are open, or free for an agent to start.
 
 import { dryRun, MeshError } from '../../../src/mesh/index.ts';
-import { createNodeTransport, TransportError } from '../../../src/net/index.ts';
-import { type DoctorContext, type Finding, fail, pass } from '../../../src/serve/doctor/index.ts';
+import { canReach, createNodeTransport, isWildcard, TransportError } from '../../../src/net/index.ts';
+import { type DoctorContext, type Finding, fail, pass, warn } from '../../../src/serve/doctor/index.ts';
 import type { HostPort } from '../../config/index.ts';
 import { formatHostPort } from '../../config/index.ts';
 import type { AgentContext } from '../agent-context.ts';
@@ -11,13 +11,16 @@ import { listenProblem, portHolder } from '../port-holder.ts';
 /** A running agent has its ports open, or it would have exited. */
 export function checkPorts({ config, source }: AgentContext & DoctorContext): Finding {
 	const { gossip, metaAddr, metricsAddr } = config;
-	const { port } = source.self.address;
+	const { host, port } = source.self.address;
 	const ways = gossip.enabled ? `${port} udp${gossip.streams ? ' tcp' : ''}` : 'gossip off';
-	return pass(`${ways}, ${portText(metaAddr)}, ${portText(metricsAddr)}`, {
-		gossip: gossip.enabled ? port : null,
-		status: metaAddr.port,
-		metrics: metricsAddr.port,
-	});
+	const data = { gossip: gossip.enabled ? port : null, status: metaAddr.port, metrics: metricsAddr.port };
+	if (isWildcard(metaAddr.host) && !canReach(metaAddr.host, host)) {
+		return warn(`the status API is advertised at ${host}, but listens only on ${metaAddr.host}`, {
+			try: [`LONGBOW_META_ADDR=[::]:${metaAddr.port}`],
+			data,
+		});
+	}
+	return pass(`${ways}, ${portText(metaAddr)}, ${portText(metricsAddr)}`, data);
 }
 
 function portText({ port }: HostPort): string {

@@ -42,6 +42,8 @@ export interface Surroundings {
 
 export interface DoctorContext extends Surroundings {
 	readonly source: StatusSource;
+	/** Undefined = chosen by the node. */
+	readonly bindHost: string | undefined;
 	readonly label: string | undefined;
 	/** Undefined = no encryption. */
 	readonly keyring: Keyring | undefined;

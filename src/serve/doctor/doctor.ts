@@ -97,6 +97,7 @@ export class Doctor {
 		const ask: DoctorContext['ask'] = (members) => askPeers(members, source, this.#parts.tls?.());
 		return {
 			noNetwork,
+			bindHost: mesh.options.bindHost,
 			label: mesh.options.label,
 			source,
 			discovery: mesh.discovery,

@@ -1,12 +1,22 @@
 // Finds the likely reason why a target does not answer on UDP, from its answer on TCP and the results of other members.
 
+import { canReach } from '../../net/index.ts';
 import type { Rejection, StatusSource } from '../../status/index.ts';
 import { formatAddress, sameAddress } from '../../swim/index.ts';
 import type { Text } from './finding.ts';
 import type { Path } from './paths.ts';
 
 export interface PathCause {
-	readonly code: 'advertised' | 'udp-blocked' | 'gone' | 'hung' | 'not-ours' | 'path' | 'cut-off' | 'unknown';
+	readonly code:
+		| 'family'
+		| 'advertised'
+		| 'udp-blocked'
+		| 'gone'
+		| 'hung'
+		| 'not-ours'
+		| 'path'
+		| 'cut-off'
+		| 'unknown';
 	readonly why: string;
 	readonly try: readonly Text[];
 }
@@ -16,6 +26,13 @@ export const ADVERTISE_THE_HOST: Text = [
 	{ setting: 'advertise' },
 	' to the address of its host and the published port (docs/containers.md)',
 ];
+
+/** Detects a target of an IP version that this node has not bound, so that no ping was sent. */
+export function familyCause({ target }: Path, bindHost: string | undefined): PathCause | undefined {
+	if (bindHost === undefined || canReach(bindHost, target.address.host)) return undefined;
+	const why = `This node is bound to ${bindHost}, and cannot reach addresses of the other IP version.`;
+	return { code: 'family', why, try: [[{ setting: 'bindHost', value: '::' }]] };
+}
 
 /** Detects a wrong advertised address. Pings then miss the member, so their failure says nothing about its state. */
 export function advertisedCause({ target }: Path, { self, unreachable }: StatusSource): PathCause | undefined {

@@ -1,6 +1,6 @@
 // Check `addr`: whether other members can reach this node at its advertised address.
 
-import { hostInterfaces, isLoopback, isWildcard } from '../../../net/index.ts';
+import { canonicalHost, canReach, hostInterfaces, isLoopback, isOwnHost, isWildcard } from '../../../net/index.ts';
 import { conditionsOf, listText, plural, shellWord } from '../../../status/index.ts';
 import { type Address, formatAddress, ipBytes, isLive, sameAddress } from '../../../swim/index.ts';
 import type { DoctorContext, Surroundings } from '../context.ts';
@@ -12,9 +12,11 @@ export async function checkAddr(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
 	const { source, discovery } = context;
 	const unreachable = conditionsOf(source, []).find((condition) => condition.unreachable !== undefined);
-	if (unreachable) return findingOf(unreachable);
 	const own = source.self.address;
 	const others = source.members.filter((member) => member.name !== source.self.name && isLive(member));
+	// If the node has members, something may forward the port.
+	const unbound = notListening(own.host, context.bindHost, others.length > 0 && !unreachable ? warn : fail);
+	if (unreachable) return unbound ?? findingOf(unreachable);
 	const twin = others.find(({ address }) => sameAddress(address, own));
 	if (twin) {
 		return fail(`${formatAddress(own)} is also advertised by ${twin.name}`, {
@@ -23,7 +25,7 @@ export async function checkAddr(context: DoctorContext): Promise<Finding> {
 		});
 	}
 	const elsewhere = [...others.map(({ address }) => address), ...discovery.flatMap(({ addresses }) => addresses)];
-	const wrong = unreachableFor(own, elsewhere);
+	const wrong = unreachableFor(own, elsewhere) ?? unbound;
 	if (wrong) return wrong;
 	const views = await context.views();
 	const asked = views.filter(({ seen }) => seen?.selfAddress !== undefined);
@@ -56,7 +58,22 @@ export function checkAddrOffline(
 	const given = advertiseAddr ?? (isWildcard(bindAddr) ? undefined : bindAddr);
 	if (given === undefined) return pass('will be detected at the start from the network interfaces');
 	const host = hostOf(given);
-	return unreachableFor({ host, port }, elsewhere) ?? pass(`${given}, ${placeOf(host)}`);
+	return (
+		unreachableFor({ host, port }, elsewhere) ?? notListening(host, bindAddr) ?? pass(`${given}, ${placeOf(host)}`)
+	);
+}
+
+/** An advertised address of the same family on another host is no fault, because NAT can forward it. */
+function notListening(host: string, bindHost: string | undefined, verdict: typeof fail = fail): Finding | undefined {
+	if (bindHost === undefined || !ipBytes(bindHost) || !ipBytes(host)) return undefined;
+	const isOtherAddress = !isWildcard(bindHost) && isOwnHost(host) && canonicalHost(host) !== canonicalHost(bindHost);
+	if (canReach(bindHost, host) && !isOtherAddress) return undefined;
+	return verdict(`this node advertises ${host}, but listens only on ${bindHost}`, {
+		why: 'Packets for the advertised address do not reach this node, unless something forwards them.',
+		try: [
+			[{ setting: 'bindHost', value: isOtherAddress ? host : '::' }, '; in the Helm chart, set gossip.bindAddr to ""'],
+		],
+	});
 }
 
 function unreachableFor(own: Address, others: readonly Address[]): Finding | undefined {

@@ -4,7 +4,7 @@ import { durationText, listText, median, plural, rttText } from '../../../status
 import { formatAddress } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
-import { advertisedCause, pathCause } from '../path-cause.ts';
+import { advertisedCause, familyCause, pathCause } from '../path-cause.ts';
 import { answers, type Path } from '../paths.ts';
 import { targetText } from '../targets.ts';
 
@@ -20,7 +20,10 @@ export async function checkUdpOut(context: DoctorContext): Promise<Finding> {
 	const data = { paths: paths.map(pathData), ...(faults !== '' && { faults }) };
 	const first = (silentMembers[0] ?? silent[0]) as Path;
 	const { source } = context;
-	const cause = advertisedCause(first, source) ?? pathCause(first, source.evidence.rejections.recent(source.now()));
+	const cause =
+		familyCause(first, context.bindHost) ??
+		advertisedCause(first, source) ??
+		pathCause(first, source.evidence.rejections.recent(source.now()));
 	const why = `${about(first, silent, context)}${cause.why}${faults}`;
 	const more = { why, try: cause.try, data };
 	const text = verdict(paths, silent);
