@@ -97,7 +97,16 @@ describe.runIf(present)('the notes', () => {
 		});
 		const { env } = only(other, 'StatefulSet').spec.template.spec.containers[0];
 		expect(env).toContainEqual({ name: 'LONGBOW_GOSSIP_LABEL', value: 'prod/blue' });
-		expect(await renderNotes({ name: 'blue', namespace: 'prod' })).not.toContain('looked for in');
+	});
+
+	it.each([
+		[{ namespace: 'east' }, true],
+		[{ provider: 'static', staticPeers: 'longbow-0.longbow.east' }, true],
+		[{ provider: 'dns', dnsRecord: '_gossip._udp.longbow.east.svc.cluster.local' }, true],
+		[{ provider: 'k8s,dns' }, false],
+	])('for the discovery %j say what joining another release needs: %s', async (discovery, isSaid) => {
+		const notes = await renderNotes({ values: { gossip: { discovery } } });
+		expect(/release names must differ.*label:.*networkPolicy:/s.test(notes)).toBe(isSaid);
 	});
 
 	it('name the Role that is missing when rbac.create is false', async () => {
