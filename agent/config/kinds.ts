@@ -216,13 +216,18 @@ export function servers(): Kind<readonly string[]> {
 	};
 }
 
+/** Completes `:port` or `port` with a host, and leaves other addresses as they are. */
+export function withHost(given: string, host: string): string {
+	return /^:?\d+$/.test(given) ? `${host}:${given.replace(':', '')}` : given;
+}
+
 /** `host:port`, `:port` or `port`. Port 0 (any free port) is allowed only if the port need not be known in advance. */
 export function hostPort(options: { readonly anyPort?: boolean; readonly host?: string } = {}): Kind<HostPort> {
 	const { anyPort = false, host = '0.0.0.0' } = options;
 	const allowed = 'host:port, for example 0.0.0.0:3001 or [::]:3001';
 	return {
 		...kind('host:port', allowed, (given) => {
-			const address = splitHostPort(/^:?\d+$/.test(given) ? `${host}:${given.replace(':', '')}` : given);
+			const address = splitHostPort(withHost(given, host));
 			return address?.port === 0 && !anyPort ? undefined : address;
 		}),
 		format: formatHostPort,

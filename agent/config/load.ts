@@ -6,7 +6,7 @@ import { crossChecks } from './checks.ts';
 import { abbreviated, ConfigError } from './config-error.ts';
 import { formatDuration } from './duration.ts';
 import { type ConfigFile, type FileValue, fileValues, placeText, replacedFile } from './file.ts';
-import type { Given, Kind } from './kinds.ts';
+import { type Given, type Kind, withHost } from './kinds.ts';
 import type { Option } from './option.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';
 import { classifyIgnored } from './protections.ts';
@@ -67,7 +67,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 		const literal = literalSyntax(given, option.kind, found.origin.source === 'environment');
 		if (literal) notes.push(`${labelled(name, option, found)}: ${literal}`);
 		notes.push(...quoteWarnings(name, found));
-		const parsed = option.kind.parse(given);
+		const parsed = option.kind.parse(withPodHost(name, given, sources, file.values));
 		if ('value' in parsed) values.set(name, parsed.value);
 		else problems.push(`${labelled(name, option, found)}: must be ${parsed.allowed}`);
 	}
@@ -156,6 +156,22 @@ function fallbackValue(
 	if (fallback.length === 0 || typeof bound !== 'string' || !isWildcard(bound)) return undefined;
 	const name = fallback.find((each) => env[each]?.trim());
 	return name === undefined ? undefined : fromText(env[name], { source: 'environment', name });
+}
+
+/**
+ * In a pod with an IPv6 address, a server that is given only a port listens on `::`. A manifest cannot know the family
+ * of the pod's IP, which the kubelet probes.
+ */
+function withPodHost(
+	name: OptionName,
+	given: Given,
+	sources: ConfigSources,
+	file: ReadonlyMap<OptionName, FileValue>,
+): Given {
+	const isServer = name === 'metaAddr' || name === 'metricsAddr';
+	if (!isServer || typeof given !== 'string' || !sources.env.POD_IP?.includes(':')) return given;
+	const bound = findValue('gossip.bindAddr', OPTIONS['gossip.bindAddr'] as Option<unknown>, sources, file);
+	return bound ? given : withHost(given, '[::]');
 }
 
 /** Removes quotes around the whole text, unless it is a command. An empty text means not set. */

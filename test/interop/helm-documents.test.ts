@@ -52,7 +52,7 @@ describe('the documentation of the chart', () => {
 
 	it('has a schema that covers every value', () => {
 		const schema = JSON.parse(read(CHART, 'values.schema.json'));
-		const others = ['global', 'replicaCount']; // Helm's own, and the original Longbow's name of `replicas`
+		const others = ['global', 'enabled', 'replicaCount']; // those of a parent chart, and the original Longbow's name of `replicas`
 		expect(Object.keys(schema.properties).filter((key) => !others.includes(key))).toEqual(
 			Object.keys(parse(read(CHART, 'values.yaml'))),
 		);

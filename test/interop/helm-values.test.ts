@@ -59,9 +59,9 @@ const MAPPINGS: readonly (readonly [path: string, value: unknown, variable: stri
 	['gossip.allowCidrs', ['10.0.0.0/8', 'fd00::/8'], 'LONGBOW_GOSSIP_ALLOW_CIDRS', '10.0.0.0/8,fd00::/8'],
 	['gossip.allowNames', ['longbow-*'], 'LONGBOW_GOSSIP_ALLOW_NAMES', 'longbow-*'],
 	['gossip.keysSecret.name', 'mine', 'LONGBOW_GOSSIP_KEYS_FILE', '/etc/longbow/keys/keys'],
-	['ports.data', 4_000, 'LONGBOW_LISTEN_ADDR', '0.0.0.0:4000'],
-	['ports.meta', 4_001, 'LONGBOW_META_ADDR', '0.0.0.0:4001'],
-	['ports.metrics', 4_090, 'LONGBOW_METRICS_ADDR', '0.0.0.0:4090'],
+	['ports.data', 4_000, 'LONGBOW_LISTEN_ADDR', ':4000'],
+	['ports.meta', 4_001, 'LONGBOW_META_ADDR', ':4001'],
+	['ports.metrics', 4_090, 'LONGBOW_METRICS_ADDR', ':4090'],
 	['log', 'text', 'LONGBOW_LOG', 'text'],
 	['logLevel', 'warn', 'LONGBOW_LOG_LEVEL', 'warn'],
 	['stateVolume', { emptyDir: {} }, 'LONGBOW_STATE_DIR', '/var/lib/longbow-mesh/$(POD_NAME)'],
@@ -269,6 +269,17 @@ describe.runIf(present)('the environment', () => {
 		expect((await environment({ ...place, values: { gossip: { discovery } } })).LONGBOW_GOSSIP_DNS_RECORD).toBe(
 			'mesh.example.org',
 		);
+	});
+
+	it.each([
+		['::', { POD_IP: 'fd00::5' }],
+		['0.0.0.0', { POD_IP: '10.0.0.5' }],
+		['0.0.0.0', { LONGBOW_GOSSIP_ADVERTISE_ADDR: 'fd00::5' }],
+		['0.0.0.0', { POD_IP: 'fd00::5', LONGBOW_GOSSIP_BIND_ADDR: '::' }],
+		['0.0.0.0', { POD_IP: 'fd00::5', LONGBOW_META_ADDR: '0.0.0.0:1', LONGBOW_METRICS_ADDR: '0.0.0.0:2' }],
+	])('lets the servers listen on %s with %j', async (host, env) => {
+		const { config } = loadConfig({ env: { ...(await environment()), ...env }, hostName: 'longbow-0' });
+		expect(config).toMatchObject({ metaAddr: { host }, metricsAddr: { host } });
 	});
 
 	it('writes IPv6 addresses in brackets', async () => {

@@ -1,27 +1,51 @@
-// Upgrades a released Helm chart to the current one, as `helm upgrade --reuse-values` does.
+// Upgrades a released Helm chart to the current one, as `helm upgrade` does with and without `--reuse-values`.
 
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { loadConfig } from '../../agent/config/index.ts';
 import { CHART, helm, type KubeObject, objectsOf, only } from '../interop/support/helm.ts';
+import { environmentOf } from '../interop/support/image-pod.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { describeReleases } from './release-build.ts';
 import { FIRST_RELEASE } from './releases.ts';
 
 const present = kubeToolsPresent('upgrades of the Helm chart');
 
-async function objects(chart: string, image: object): Promise<readonly KubeObject[]> {
-	return objectsOf(await helm(['template', 'longbow', chart], { image }));
+async function objects(chart: string, image: object, gossip: object = {}): Promise<readonly KubeObject[]> {
+	return objectsOf(await helm(['template', 'longbow', chart], { image, gossip }));
+}
+
+/** The configuration has the name and the weight, which decide the member's keys on the ring. */
+function firstMember(all: readonly KubeObject[], address: string): object {
+	const { metadata, spec } = only(all, 'StatefulSet');
+	const env = environmentOf(spec.template.spec.containers[0], `${metadata.name}-0`, { address });
+	const { config } = loadConfig({ env, hostName: 'host' });
+	return { config, selector: spec.selector, service: spec.serviceName, secret: only(all, 'Secret').stringData };
 }
 
 await describeReleases(({ commit, directory }) => {
 	// The default tag is the chart's version, so it is pinned. Only the first release has a default repository.
 	const image = { tag: 'pinned', repository: commit === FIRST_RELEASE.commit ? undefined : 'registry.example/longbow' };
 
+	const installed = join(directory, 'deploy/helm/longbow');
+
+	describe.runIf(present)('helm upgrade with the new defaults', () => {
+		it.each([undefined, '0.0.0.0', '::'])('keeps names, keys and addresses with the bindAddr %s', async (bindAddr) => {
+			const pinned = { ...image, repository: 'registry.example/longbow' };
+			const gossip = { bindAddr, keys: [Buffer.alloc(32).toString('base64')] };
+			// An address that was set also keeps its meaning in a pod with IPv6.
+			const podIp = bindAddr === undefined ? '10.0.0.5' : 'fd00::5';
+			const [before, after] = await Promise.all(
+				[installed, CHART].map(async (chart) => firstMember(await objects(chart, pinned, gossip), podIp)),
+			);
+			expect(after).toEqual(before);
+		});
+	});
+
 	describe.runIf(present)('helm upgrade --reuse-values', () => {
 		it('restarts no pod and changes no immutable field when the image is pinned', async () => {
-			const installed = join(directory, 'deploy/helm/longbow');
 			const upgraded = mkdtempSync(join(tmpdir(), 'longbow-chart-'));
 			try {
 				// With --reuse-values the defaults of the installed chart take the place of the new ones.

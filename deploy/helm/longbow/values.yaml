@@ -19,8 +19,8 @@ gossip:
     dnsRecord: "_gossip._udp.longbow.default.svc.cluster.local"
     # "host:port,host:port"; empty: the pod's own resolver.
     dnsServers: ""
-  # Bind address of gossip, the status API and metrics; "::" in IPv6-only clusters.
-  bindAddr: "0.0.0.0"
+  # Bind address of gossip, the status API and metrics; empty: "0.0.0.0", or "::" if the pod's IP is IPv6.
+  bindAddr: ""
   # The advertised address, the same for every member; empty: the pod's IP.
   advertiseAddr: ""
   # Declare members dead within a second when their hosts refuse connections; false: always after suspicionTimeout.

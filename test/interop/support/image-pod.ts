@@ -127,7 +127,11 @@ export class Pod {
 }
 
 /** The container's environment, with field references resolved as by the kubelet. */
-export function environmentOf({ env }: KubeObject, name: string, { address }: Host): Record<string, string> {
+export function environmentOf(
+	{ env }: KubeObject,
+	name: string,
+	{ address }: Pick<Host, 'address'>,
+): Record<string, string> {
 	const fields: Record<string, string> = {
 		'metadata.name': name,
 		'metadata.namespace': 'default',

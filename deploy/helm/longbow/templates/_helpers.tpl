@@ -22,27 +22,21 @@ app.kubernetes.io/name: longbow
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
+{{- /* In `merge`, the first value of a key wins, so the user's labels cannot break a selector. */ -}}
 {{- define "longbow.labels" -}}
-helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | quote }}
-{{ include "longbow.selectorLabels" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service | quote }}
-{{- with .Values.commonLabels }}
-{{ toYaml . }}
-{{- end }}
+{{- $defaults := dict
+  "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_")
+  "app.kubernetes.io/version" .Chart.AppVersion
+  "app.kubernetes.io/managed-by" .Release.Service -}}
+{{- merge (include "longbow.selectorLabels" . | fromYaml) (.Values.commonLabels | default dict) $defaults | toYaml -}}
 {{- end -}}
 
 {{- define "longbow.metadata" -}}
+{{- $component := ternary (dict) (dict "app.kubernetes.io/component" .component) (empty .component) -}}
 name: {{ .name | quote }}
 namespace: {{ .root.Release.Namespace | quote }}
 labels:
-  {{- include "longbow.labels" .root | nindent 2 }}
-  {{- with .component }}
-  app.kubernetes.io/component: {{ . | quote }}
-  {{- end }}
-  {{- with .labels }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
+  {{- merge $component (.labels | default dict) (include "longbow.labels" .root | fromYaml) | toYaml | nindent 2 }}
 {{- with .annotations }}
 annotations:
   {{- toYaml . | nindent 2 }}
@@ -102,9 +96,9 @@ There is no default: no public image of this project exists, and one with a simi
 {{- end -}}
 {{- end -}}
 
-{{- /* `host:port`, the host in brackets when it is IPv6. */ -}}
+{{- /* `host:port`, the host in brackets when it is IPv6. Without a host, the agent follows POD_IP. */ -}}
 {{- define "longbow.address" -}}
-{{- $host := .root.Values.gossip.bindAddr -}}
+{{- $host := .root.Values.gossip.bindAddr | default "" -}}
 {{- ternary (printf "[%s]:%v" $host .port) (printf "%s:%v" $host .port) (contains ":" $host) -}}
 {{- end -}}
 

@@ -18,10 +18,7 @@ spec:
     metadata:
       labels:
         {{- /* Omit the chart version, so that a chart upgrade alone restarts no pods. */}}
-        {{- include "longbow.selectorLabels" . | nindent 8 }}
-        {{- with merge (dict) .Values.podLabels .Values.commonLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- merge (include "longbow.selectorLabels" . | fromYaml) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
       {{- /* Key changes need no restart: agents reload the mounted file. */ -}}
       {{- with .Values.podAnnotations }}
       annotations:
