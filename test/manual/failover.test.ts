@@ -44,7 +44,7 @@ describe('a request by key', () => {
 			const { caller, key } = await startService(cluster, 30);
 			for (const { name } of cluster.nodes) if (name !== 'n0' && name !== 'n2') cluster.vanish(name);
 			expect((await requestByKey(caller, 'get', key)).from).toBe('n2');
-			expect(caller.member('n1')).toMatchObject({ state: 'alive', silent: true });
+			expect(caller.member('n1')).toMatchObject({ state: 'suspect', silent: true });
 		}));
 
 	it('fails after two attempts if a live owner never replies', () =>

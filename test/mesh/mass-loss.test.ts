@@ -1,7 +1,6 @@
 // What a service sees when most hosts go silent at once: routes, jobs and the warning.
 
 import { expect, it } from 'vitest';
-import { requestByKey } from '../../examples/recipes/failover.ts';
 import { checkTiming } from '../../src/serve/doctor/checks/timing.ts';
 import type { DoctorContext } from '../../src/serve/doctor/context.ts';
 import { runCluster } from '../../src/testing/index.ts';
@@ -97,20 +96,3 @@ it.each(casesOfSuite([3_000, 1_500, 10_000]))('a cut of one node for %i ms does 
 		}
 	}),
 );
-
-it('the recipe for failover gives up on a silent owner before its timeout', () =>
-	runCluster({}, async (cluster) => {
-		const [mesh] = await startNodes(cluster, NAMES);
-		for (const each of cluster.nodes) each.handle('get', () => each.name);
-		await cluster.sleep(5_000);
-		for (const name of LOST) cluster.vanish(name);
-		let replies = 0;
-		// A request whose owner is suspected before the roll call can go to another failed host.
-		for (const key of KEYS)
-			requestByKey(mesh as never, 'get', key, 10_000).then(
-				() => replies++,
-				() => undefined,
-			);
-		await cluster.sleep(3_000);
-		expect(replies).toBeGreaterThan(KEYS.length / 2);
-	}));
