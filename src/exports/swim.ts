@@ -126,7 +126,6 @@ export {
 	utf8,
 	/** @deprecated Internal helper, kept for compatibility. */
 	utf8Text,
-	/** @deprecated Internal helper, kept for compatibility. */
 	xxHash32,
 	/** @deprecated Internal helper, kept for compatibility. */
 	xxHash32Words,
