@@ -8,8 +8,10 @@ import { LAYERS, type Layer } from './test/layers.mjs';
 /** Long enough that a busy machine causes no timeout. */
 const TIMEOUT_MS = { real: 120_000, simulated: 1_200_000 };
 
-/** The library ignores fake timers. This alias lets our own tests fake them. */
 const alias = [
+	// The example store imports it by name, and `npm test` needs no build.
+	{ find: 'longbow-mesh/swim', replacement: fileURLToPath(new URL('src/exports/swim.ts', import.meta.url)) },
+	// The library ignores fake timers. This alias lets our own tests fake them.
 	{ find: /^.*\/timers\/index\.ts$/, replacement: fileURLToPath(new URL('test/support/timers.ts', import.meta.url)) },
 ];
 

@@ -2,6 +2,9 @@
 //
 //   npm run example -- replicated-store                      a simulated cluster that loses a zone
 //   npm run example -- replicated-store a-1 [seed ...]       one real process in zone a, with an HTTP API
+//
+// `PUT /keys/<key>` writes, and `GET /keys/<key>` reads. `GET /readyz` succeeds when the member has its shards, and
+// `GET /shards` lists them. At SIGTERM it hands them over, and exits with code 1 if some are left.
 
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -9,21 +12,33 @@ import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { createMesh, runService } from 'longbow-mesh';
 import { runCluster, type TestCluster } from 'longbow-mesh/testing';
-import { ReplicatedStore } from './services/replicated-store.ts';
+import { ReplicatedStore } from './services/store/requests.ts';
+
+const HAND_OVER_MS = 20_000;
 
 const tagsOf = (name: string): Record<string, string> => ({ role: 'store', zone: name.replace(/-\d+$/, '') });
 
-/** `PUT /key` writes, `GET /key` reads, and `GET /` shows the local state. SIGTERM hands over the keys and exits. */
+async function respond(store: ReplicatedStore, request: IncomingMessage): Promise<[status: number, body?: string]> {
+	const { method, url = '' } = request;
+	if (url === '/readyz') return [store.handOver.isReady ? 200 : 503];
+	if (url === '/shards') {
+		const shards = store.data.shards.map(({ view, entries, digest }) => ({ ...view, keys: entries.size, digest }));
+		return [200, JSON.stringify(shards)];
+	}
+	if (!url.startsWith('/keys/')) return [404, 'use /keys/<key>, /readyz or /shards'];
+	const key = url.slice('/keys/'.length);
+	if (method === 'PUT') return store.put(key, await text(request)).then(() => [200]);
+	if (method !== 'GET') return [405, 'use GET or PUT'];
+	const value = await store.get(key);
+	return value === undefined ? [404] : [200, value];
+}
+
 async function serve(name: string, seeds: string[]): Promise<void> {
 	const mesh = await createMesh({ name, seeds, tags: tagsOf(name), bindHost: '127.0.0.1', port: 0 });
-	const store = new ReplicatedStore(mesh);
-	const respond = async (request: IncomingMessage, key: string): Promise<string | undefined> => {
-		if (key === '') return JSON.stringify({ members: mesh.members.length, keys: [...store.entries.keys()] });
-		return request.method === 'PUT' ? store.put(key, await text(request)).then(() => '') : store.get(key);
-	};
+	const store = new ReplicatedStore(mesh, setTimeout);
 	const server = createServer((request, response) => {
-		respond(request, request.url?.slice(1) ?? '').then(
-			(body) => response.writeHead(body === undefined ? 404 : 200).end(body),
+		respond(store, request).then(
+			([status, body]) => response.writeHead(status).end(body),
 			(error: Error) => response.writeHead(503).end(error.message),
 		);
 	});
@@ -31,12 +46,12 @@ async function serve(name: string, seeds: string[]): Promise<void> {
 		const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 		console.log(JSON.stringify({ name, url, gossip: `127.0.0.1:${mesh.address.port}` }));
 	});
-	const handedOver = store.run(setTimeout);
+	void store.handOver.run();
 	await runService(mesh, {
 		listen: () => server.listen(0, '127.0.0.1'),
-		close: () => handedOver,
+		close: () => store.handOver.finish(AbortSignal.timeout(HAND_OVER_MS)),
 		drainMs: 0,
-		closeMs: 20_000,
+		closeMs: HAND_OVER_MS + 1_000,
 	});
 }
 
@@ -44,13 +59,14 @@ async function loseZone(cluster: TestCluster): Promise<void> {
 	const stores = new Map<string, ReplicatedStore>();
 	for (const name of ['a-1', 'a-2', 'b-1', 'b-2', 'c-1', 'c-2']) {
 		await cluster.start({ name, tags: tagsOf(name) }, (mesh, { sleep }) => {
-			const store = new ReplicatedStore(mesh);
+			const store = new ReplicatedStore(mesh, sleep);
 			stores.set(name, store);
-			return store.run(sleep);
+			return store.handOver.run();
 		});
 	}
 	await Promise.all(cluster.nodes.map((mesh) => mesh.ready({ members: 6 })));
-	const copies = (): number => cluster.nodes.reduce((sum, { name }) => sum + (stores.get(name)?.entries.size ?? 0), 0);
+	await cluster.until(() => [...stores.values()].every(({ handOver }) => handOver.isReady));
+	const copies = (): number => cluster.nodes.reduce((sum, { name }) => sum + (stores.get(name)?.data.size ?? 0), 0);
 	const store = stores.get('a-1') as ReplicatedStore;
 	const keys = Array.from({ length: 100 }, (_, i) => `user:${i}`);
 	await Promise.all(keys.map((key) => store.put(key, `value of ${key}`)));

@@ -1,82 +1,115 @@
 // The replicated store of the examples in simulated time. LONGBOW_STORE_SEEDS sets the number of seeds.
 
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { ReplicatedStore } from '../../examples/services/replicated-store.ts';
+import { describe, expect, it } from 'vitest';
+import { ReplicatedStore } from '../../examples/services/store/requests.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { seedsOfSuite } from '../support/slow.ts';
 import { runStoreHistory, type StoreCluster } from '../support/store-history.ts';
 
 const SEEDS = seedsOfSuite(Number(process.env.LONGBOW_STORE_SEEDS ?? 2), 1);
+const KEYS = Array.from({ length: 100 }, (_, i) => `user:${i}`);
 
-function storesOn(cluster: TestCluster): StoreCluster {
+type Stores = StoreCluster & { of(name: string): ReplicatedStore };
+
+function storesOn(cluster: TestCluster, streams = true): Stores {
 	const stores = new Map<string, ReplicatedStore>();
-	const runs = new Map<string, Promise<void>>();
+	const of = (name: string): ReplicatedStore => stores.get(name)!;
 	return {
+		of,
 		async start(name) {
-			if (stores.has(name)) return (await cluster.restart(name)).ready();
-			const started = await cluster.start({ name, tags: { role: 'store', zone: name[0]! } }, (mesh, { sleep }) => {
-				// The example is typed against the built package, whose classes are distinct types.
-				const store = new ReplicatedStore(mesh as never);
-				stores.set(name, store);
-				runs.set(name, store.run(sleep));
-			});
-			await started.ready();
+			if (stores.has(name)) await cluster.restart(name);
+			else {
+				await cluster.start({ name, streams, tags: { role: 'store', zone: name[0]! } }, (mesh, { sleep }) => {
+					// The example is typed against the built package, whose classes are distinct types.
+					stores.set(name, new ReplicatedStore(mesh as never, sleep));
+					return of(name).handOver.run();
+				});
+			}
+			await cluster.until(() => of(name).handOver.isReady);
 		},
 		async drain(name) {
-			const mesh = cluster.node(name);
-			await mesh.setTags({ ...mesh.self.tags, w: '0' });
-			await runs.get(name);
+			const deadline = new AbortController();
+			await cluster.node(name).drain();
+			void cluster.sleep(20_000).then(() => deadline.abort());
+			await of(name).handOver.finish(deadline.signal);
+			await cluster.node(name).leave();
 		},
 		kill: (name) => cluster.vanish(name),
-		put: (name, key, value) => stores.get(name)!.put(key, value),
-		get: (name, key) => stores.get(name)!.get(key),
-		state: async (name) => ({
-			members: cluster.node(name).members.length,
-			keys: [...stores.get(name)!.entries.keys()],
-		}),
+		put: (name, key, value) => of(name).put(key, value),
+		get: (name, key) => of(name).get(key),
+		shards: async (name) =>
+			of(name).data.shards.map(({ replicas, entries, digest }) => ({ replicas, keys: entries.size, digest })),
 		sleep: (ms) => cluster.sleep(ms),
 	};
 }
 
-it.each(SEEDS)('loses no acknowledged key through scaling, restarts and the loss of a zone: seed %i', (seed) =>
-	runCluster({ seed, network: { loss: seed % 2 === 0 ? 0.02 : 0 } }, (cluster) =>
-		runStoreHistory(storesOn(cluster), seed, ['a-1', 'a-2', 'b-1', 'b-2', 'c-1', 'c-2']),
-	),
-);
-
-it('reads the latest value although one replica has missed it, and rejects writes that reach one replica', () =>
-	runCluster({}, async (cluster) => {
+/** Runs a test on the members a, b and c, which have the value `old` for all `KEYS`. */
+function withStores(test: (stores: Stores, cluster: TestCluster) => Promise<void>): Promise<void> {
+	return runCluster({}, async (cluster) => {
 		const stores = storesOn(cluster);
 		for (const name of ['a', 'b', 'c']) await stores.start(name);
-		await cluster.until(() => cluster.nodes.every(({ members }) => members.length === 3));
-		await stores.put('a', 'key', 'old');
+		await Promise.all(KEYS.map((key) => stores.put('a', key, 'old')));
+		await cluster.sleep(1_000);
+		await test(stores, cluster);
+	});
+}
+
+describe.each(['TCP', 'UDP only'])('with %s', (transport) => {
+	it.each(SEEDS)('loses no acknowledged write through scaling, rollouts and crashes: seed %i', (seed) =>
+		runCluster({ seed, network: { loss: seed % 2 === 0 ? 0.02 : 0 } }, (cluster) =>
+			runStoreHistory(storesOn(cluster, transport === 'TCP'), seed),
+		),
+	);
+});
+
+it('is ready only when it has its shards', () =>
+	withStores(async (stores) => {
+		await stores.start('c');
+		expect(stores.of('c').data.size).toBe(KEYS.length);
+	}));
+
+it('rejects a sender with another view', () =>
+	withStores(async (stores, cluster) => {
+		const view = { id: stores.of('a').data.shardOf('key').id, replicas: ['a', 'b', 'd'] };
+		const ask = async (topic: string, data: unknown) => (await cluster.node('a').request('b', topic, data)).json();
+		expect(await ask('store.write', { view, entry: { key: 'key', value: 'value', version: 1 } })).toBe(false);
+		expect(await ask('store.read', { view, key: 'key' })).toEqual({ isFilled: false });
+		expect(await ask('store.digests', [view])).toEqual(['rejected']);
+		expect(await ask('store.offer', [{ ...view, digest: 0 }])).toEqual(['rejected']);
+	}));
+
+it('deletes a shard only after the hand-over, so all members can be replaced at once', () =>
+	withStores(async (stores, cluster) => {
+		const [old, added] = [
+			['a', 'b', 'c'],
+			['a-2', 'b-2', 'c-2'],
+		];
+		await Promise.all([...added.map(stores.start), ...old.map(stores.drain)]);
+		await cluster.until(() => added.every((name) => stores.of(name).data.size === KEYS.length));
+	}));
+
+it('reports how much is left of a hand-over that cannot finish', () =>
+	withStores(async (stores) => {
+		await stores.drain('a');
+		await expect(stores.drain('b')).rejects.toThrow(/^b did not hand over 100 keys in \d\d shards/);
+	}));
+
+it('finds every key while new members take over, and then keeps only three copies', () =>
+	withStores(async (stores, cluster) => {
+		const started = Promise.all(['a-2', 'b-2', 'c-2'].map(stores.start));
+		await cluster.until(() => cluster.node('a').members.length === 6);
+		expect(new Set(await Promise.all(KEYS.map((key) => stores.get('a', key))))).toEqual(new Set(['old']));
+		await started;
+		await cluster.sleep(2_000);
+		expect(cluster.nodes.reduce((sum, { name }) => sum + stores.of(name).data.size, 0)).toBe(3 * KEYS.length);
+	}));
+
+it('rejects writes on a member that is cut off, and gives it those that it has missed', () =>
+	withStores(async (stores, cluster) => {
 		cluster.partition('c', ['a', 'b']);
-		await stores.put('a', 'key', 'new');
-		await expect(stores.put('c', 'other', 'value')).rejects.toThrow('1 replicas replied, 2 are needed');
+		await stores.put('a', 'user:1', 'new');
+		await expect(stores.put('c', 'other', 'value')).rejects.toThrow('1 members replied, 2 are needed');
 		cluster.heal();
-		expect([await stores.get('c', 'key'), await stores.get('c', 'unknown')]).toEqual(['new', undefined]);
-	}));
-
-it('keeps the later write, although the clock of its writer is behind', () =>
-	runCluster({}, async (cluster) => {
-		const stores = storesOn(cluster);
-		for (const name of ['a', 'b', 'c']) await stores.start(name);
-		await cluster.until(() => cluster.nodes.every(({ members }) => members.length === 3));
-		const now = vi.spyOn(Date, 'now').mockReturnValue(2e12);
-		onTestFinished(() => now.mockRestore());
-		await stores.put('a', 'key', 'old');
-		now.mockReturnValue(2e12 - 60_000);
-		await stores.put('b', 'key', 'new');
-		expect(await stores.get('c', 'key')).toBe('new');
-	}));
-
-it('finds every key while new members take over its replicas', () =>
-	runCluster({}, async (cluster) => {
-		const stores = storesOn(cluster);
-		for (const name of ['a-1', 'b-1', 'c-1']) await stores.start(name);
-		const keys = Array.from({ length: 600 }, (_, i) => `user:${i}`);
-		await Promise.all(keys.map((key) => stores.put('a-1', key, 'value')));
-		await Promise.all(['a-2', 'b-2', 'c-2'].map(stores.start));
-		const values = await Promise.all(keys.slice(-200).map((key) => stores.get('a-1', key)));
-		expect(new Set(values)).toEqual(new Set(['value']));
+		await cluster.until(() => stores.of('c').data.shardOf('user:1').entries.get('user:1')?.value === 'new');
+		expect([await stores.get('c', 'user:1'), await stores.get('c', 'other')]).toEqual(['new', undefined]);
 	}));

@@ -178,8 +178,8 @@ describe('http-service in separate processes', () => {
 
 it('replicated-store in separate processes loses no acknowledged key', async () => {
 	const stores = new Map<string, Started>();
-	const request = async (name: string, key: string, init?: RequestInit): Promise<string> => {
-		const response = await fetch(`${stores.get(name)!.url}/${key}`, init);
+	const request = async (name: string, path: string, init?: RequestInit): Promise<string> => {
+		const response = await fetch(`${stores.get(name)!.url}/${path}`, init);
 		const text = await response.text();
 		expect(response.status, text).toBe(200);
 		return text;
@@ -189,6 +189,7 @@ it('replicated-store in separate processes loses no acknowledged key', async () 
 			cluster.kill(name);
 			const seeds = Array.from(stores.values(), ({ gossip }) => gossip);
 			stores.set(name, await start('replicated-store', name, seeds));
+			await until(`${name} has its shards`, async () => (await fetch(`${stores.get(name)!.url}/readyz`)).ok, 60_000);
 		},
 		async drain(name) {
 			const child = stores.get(name)!.process;
@@ -199,10 +200,10 @@ it('replicated-store in separate processes loses no acknowledged key', async () 
 			stores.get(name)?.process.signal('SIGKILL');
 			stores.delete(name);
 		},
-		put: async (name, key, body) => void (await request(name, key, { method: 'PUT', body })),
-		get: request,
-		state: async (name) => JSON.parse(await request(name, '')),
+		put: async (name, key, body) => void (await request(name, `keys/${key}`, { method: 'PUT', body })),
+		get: (name, key) => request(name, `keys/${key}`),
+		shards: async (name) => JSON.parse(await request(name, 'shards')),
 		sleep: setTimeout,
 	};
-	await runStoreHistory(cluster, 1, ['a-1', 'a-2', 'b-1', 'c-1']);
+	await runStoreHistory(cluster, 1, ['rollout with new names', 'quick restart', 'lost zone']);
 }, 300_000);
