@@ -7,11 +7,13 @@ import { seedsOfSuite } from '../support/slow.ts';
 import { runStoreHistory, type StoreCluster } from '../support/store-history.ts';
 
 const SEEDS = seedsOfSuite(Number(process.env.LONGBOW_STORE_SEEDS ?? 2), 1);
+/** Fewer than the default, because each costs time in every change. */
+const SHARDS = 32;
 const KEYS = Array.from({ length: 100 }, (_, i) => `user:${i}`);
 
 type Stores = StoreCluster & { of(name: string): ReplicatedStore };
 
-function storesOn(cluster: TestCluster, streams = true): Stores {
+function storesOn(cluster: TestCluster, streams = true, crash: 'kill' | 'vanish' = 'vanish'): Stores {
 	const stores = new Map<string, ReplicatedStore>();
 	const of = (name: string): ReplicatedStore => stores.get(name)!;
 	return {
@@ -21,7 +23,7 @@ function storesOn(cluster: TestCluster, streams = true): Stores {
 			else {
 				await cluster.start({ name, streams, tags: { role: 'store', zone: name[0]! } }, (mesh, { sleep }) => {
 					// The example is typed against the built package, whose classes are distinct types.
-					stores.set(name, new ReplicatedStore(mesh as never, sleep));
+					stores.set(name, new ReplicatedStore(mesh as never, sleep, SHARDS));
 					return of(name).handOver.run();
 				});
 			}
@@ -34,7 +36,7 @@ function storesOn(cluster: TestCluster, streams = true): Stores {
 			await of(name).handOver.finish(deadline.signal);
 			await cluster.node(name).leave();
 		},
-		kill: (name) => cluster.vanish(name),
+		kill: (name) => cluster[crash](name),
 		put: (name, key, value) => of(name).put(key, value),
 		get: (name, key) => of(name).get(key),
 		shards: async (name) =>
@@ -57,7 +59,7 @@ function withStores(test: (stores: Stores, cluster: TestCluster) => Promise<void
 describe.each(['TCP', 'UDP only'])('with %s', (transport) => {
 	it.each(SEEDS)('loses no acknowledged write through scaling, rollouts and crashes: seed %i', (seed) =>
 		runCluster({ seed, network: { loss: seed % 2 === 0 ? 0.02 : 0 } }, (cluster) =>
-			runStoreHistory(storesOn(cluster, transport === 'TCP'), seed),
+			runStoreHistory(storesOn(cluster, transport === 'TCP', seed % 3 === 2 ? 'kill' : 'vanish'), seed),
 		),
 	);
 });

@@ -71,6 +71,7 @@ export async function runStoreHistory(
 ): Promise<void> {
 	const history = new History(cluster, seed);
 	for (const zone of ZONES) await history.add(zone);
+	await history.withTraffic(() => cluster.sleep(500));
 	for (const change of changes) {
 		await history.withTraffic(() => CHANGES[change](history));
 		await history.expectThreeCopies(change);
@@ -171,7 +172,7 @@ class History {
 			if (mayWrite && (await this.#request((name) => this.#cluster.put(name, key, text))))
 				this.#acknowledged.set(key, value);
 			else this.#failures++;
-			await this.sleepUpTo(100);
+			await this.sleepUpTo(200);
 		}
 	}
 

@@ -2,8 +2,6 @@
 
 import { xxHash32 } from 'longbow-mesh/swim';
 
-/** The same on all members. A shard travels in one message, so it must stay below 8 MiB. */
-const SHARDS = 256;
 export const COPIES = 3;
 /** Reads and writes need this many replicas, so each read meets one that has the latest write. */
 export const QUORUM = 2;
@@ -61,7 +59,11 @@ export class Shard {
 }
 
 export class Data {
-	readonly shards: readonly Shard[] = Array.from({ length: SHARDS }, (_, id) => new Shard(id));
+	readonly shards: readonly Shard[];
+
+	constructor(shardCount: number) {
+		this.shards = Array.from({ length: shardCount }, (_, id) => new Shard(id));
+	}
 
 	/** The number of keys on this member. */
 	get size(): number {
@@ -69,7 +71,7 @@ export class Data {
 	}
 
 	shardOf(key: string): Shard {
-		return this.shards[hash(key) % SHARDS] as Shard;
+		return this.shards[hash(key) % this.shards.length] as Shard;
 	}
 
 	/** Rejects a sender with another view, which could otherwise write to a shard that has already moved. */

@@ -11,16 +11,18 @@ const PAUSES_MS = [20, 50, 100, 200, 400, 800];
 const TIMEOUT_MS = 1_000;
 
 export class ReplicatedStore {
-	readonly data = new Data();
+	readonly data: Data;
 	readonly handOver: HandOver;
 	readonly #mesh: Mesh;
 	readonly #group: Group;
 	readonly #sleep: Sleep;
 
-	constructor(mesh: Mesh, sleep: Sleep) {
+	/** All members need the same `shardCount`. A shard travels in one message, so it must stay below 8 MiB. */
+	constructor(mesh: Mesh, sleep: Sleep, shardCount = 256) {
 		this.#mesh = mesh;
 		this.#group = mesh.group({ role: 'store' }, { spread: 'zone' });
 		this.#sleep = sleep;
+		this.data = new Data(shardCount);
 		this.handOver = new HandOver(mesh, this.#group, this.data, sleep);
 		mesh.handle('store.read', (message): ReadReply => {
 			const { view, key } = message.json() as { view: View; key: string };
