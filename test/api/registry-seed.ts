@@ -62,7 +62,15 @@ async function shareName(world: NodeWorld, area: RegistryArea): Promise<void> {
 	const end = cluster.partition('rival', world.chance(0.5) ? world.pick(running).name : []);
 	cluster.log(`a rival uses ${name}`);
 	const mesh = await startNode({ name, keys: world.options.keys, seeds: world.addresses }, process);
-	const rival = { id: `${name} (rival)`, name, mesh, process, startedAt: cluster.now, isLeaving: false };
+	const rival = {
+		id: `${name} (rival)`,
+		name,
+		mesh,
+		process,
+		startedAt: cluster.now,
+		delegateCalls: [],
+		isLeaving: false,
+	};
 	const scene = async (): Promise<void> => {
 		await cluster.sleep(world.below(3_000));
 		end();

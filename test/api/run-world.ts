@@ -2,7 +2,8 @@
 
 import { type RunOptions, runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
-import { INTERFACES_AGREE, interfaces } from './areas/interfaces.ts';
+import { delegate } from './areas/delegate.ts';
+import { interfaces } from './areas/interfaces.ts';
 import { NodeWorld } from './world.ts';
 
 interface WorldOptions extends RunOptions {
@@ -14,6 +15,8 @@ interface WorldOptions extends RunOptions {
 
 /** The line of `cluster.link` in a trace, with its two groups of names. */
 const LINK_FAULT = / s {2}link \S+ (\S+) <?-> (\S+)$/;
+/** These invariants fail as warnings, which a history must not swallow. */
+const CHECKED_IN_LISTENERS = /interfaces-agree|delegate-matches-ring/;
 
 export async function runWorld(
 	{ needs, onTrace, ...options }: WorldOptions,
@@ -26,12 +29,12 @@ export async function runWorld(
 			const isTrue = hadLinkFault(world.cluster.trace, node, message.split(' ')[0]!);
 			world.check('no-false-path-warning', isTrue, `${node} warns: ${message}`);
 		}
-		if (options.onWarning && !message.includes(INTERFACES_AGREE)) options.onWarning(warning);
+		if (options.onWarning && !CHECKED_IN_LISTENERS.test(message)) options.onWarning(warning);
 		else if (code === 'MESH_LISTENER_FAILED') throw new Error(`on ${node}, ${message}`);
 	};
 	await runCluster({ ...options, onWarning }, (cluster) => {
 		world = new NodeWorld(cluster as SimCluster, options.seed, needs);
-		world.areas.push(interfaces(world));
+		world.areas.push(interfaces(world), delegate(world));
 		return history(world);
 	}).finally(() => onTrace?.(world.cluster.trace));
 }

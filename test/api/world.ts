@@ -1,7 +1,7 @@
 // One run of the seed search: a cluster with random options, the processes that it has had, and the means to check them.
 
-import type { Mesh } from '../../src/mesh/index.ts';
-import { formatAddress, type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
+import type { EventDelegate, Mesh } from '../../src/mesh/index.ts';
+import { formatAddress, type Member, type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
 import type { NodeOptions } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import type { SimProcess } from '../../src/testing/sim-process.ts';
@@ -14,6 +14,8 @@ export interface Instance {
 	readonly mesh: Mesh;
 	readonly process: SimProcess;
 	readonly startedAt: number;
+	/** The calls of its `EventDelegate` that have not been checked yet. */
+	readonly delegateCalls: [keyof EventDelegate, Member][];
 	isLeaving: boolean;
 }
 
@@ -94,7 +96,7 @@ export class NodeWorld {
 		const tags = { service: this.#names % 4 === 1 ? 'api' : 'store', zone: `${this.#names % 3}` };
 		const name = `n${this.#names++}`;
 		this.#givenOptions.set(name, options);
-		await this.cluster.start({ ...this.options, ...drawn, tags, ...options, name }, (mesh) => this.#started(mesh));
+		await this.#start({ ...drawn, tags, ...options, name });
 		return this.latest(name);
 	}
 
@@ -111,7 +113,7 @@ export class NodeWorld {
 	/** Starts a second process with the name of a running one. The cluster knows it by the name of its `process`. */
 	async addRival({ name }: Instance, options: Omit<NodeOptions, 'name'> = {}): Promise<Instance> {
 		const alias = `rival-${this.instances.length}-of-${name}`;
-		await this.cluster.start({ ...this.options, ...options, name, alias }, (mesh) => this.#started(mesh, alias));
+		await this.#start({ ...options, name, alias });
 		return this.latest(name);
 	}
 
@@ -154,11 +156,24 @@ export class NodeWorld {
 		}
 	}
 
-	#started(mesh: Mesh, alias = mesh.name): Promise<unknown> {
+	#start(options: NodeOptions): Promise<Mesh> {
+		const calls: Instance['delegateCalls'] = [];
+		const events: Required<EventDelegate> = {
+			notifyJoin: (member) => calls.push(['notifyJoin', member]),
+			notifyLeave: (member) => calls.push(['notifyLeave', member]),
+			notifyUpdate: (member) => calls.push(['notifyUpdate', member]),
+			notifyRestart: (member) => calls.push(['notifyRestart', member]),
+		};
+		return this.cluster.start({ ...this.options, ...options, events }, (mesh) =>
+			this.#started(mesh, calls, options.alias),
+		);
+	}
+
+	#started(mesh: Mesh, delegateCalls: Instance['delegateCalls'], alias = mesh.name): Promise<unknown> {
 		const { name } = mesh;
 		const process = this.cluster.process(alias);
 		const id = `${name}#${this.instances.length}`;
-		const instance = { id, name, mesh, process, startedAt: this.cluster.now, isLeaving: false };
+		const instance = { id, name, mesh, process, startedAt: this.cluster.now, delegateCalls, isLeaving: false };
 		this.instances.push(instance);
 		return Promise.all(this.areas.map((area) => area.started?.(instance)));
 	}

@@ -6,7 +6,7 @@ import { createHashRing, placementOf, type RingView } from '../../ring/index.ts'
 import { EventLog } from '../../status/index.ts';
 import type { Member, MemberState, MeshEvent } from '../../swim/index.ts';
 import { MAX_LAG } from './event-stream.ts';
-import { EventHub, type OwnerChange } from './events.ts';
+import { EventHub, type OwnerChange, ownerChange } from './events.ts';
 
 let seq = 0;
 
@@ -190,11 +190,20 @@ describe('an EventDelegate', () => {
 		hub.note(change('a', 'none', 'alive'), joined('a'));
 		hub.note(change('a', 'alive', 'suspect'));
 		hub.note(change('a', 'suspect', 'alive'));
-		hub.note({ seq: 4, at: 0, type: 'update', member: member('a'), previous: member('a') });
+		hub.note(
+			{ seq: 4, at: 0, type: 'update', member: member('a'), previous: member('a') },
+			{ type: 'updated', member: member('a') },
+		);
 		hub.note(change('a', 'suspect', 'dead'), { type: 'left', member: member('a') });
 		hub.note(change('a', 'dead', 'alive'), joined('a'));
 		hub.publish();
 		expect(calls).toEqual(['join a', 'update a', 'leave a', 'join a']);
+	});
+
+	it('gets no update of a member that is not on the ring', () => {
+		const update = { seq: 1, at: 0, type: 'update', member: member('a'), previous: member('a') } as const;
+		expect(ownerChange(update, update.member, false, false)).toBeUndefined();
+		expect(ownerChange(update, update.member, true, true)?.type).toBe('updated');
 	});
 
 	it('is notified when this node leaves', () => {

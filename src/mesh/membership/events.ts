@@ -9,9 +9,9 @@ import { checkSignal, show } from '../arguments/options.ts';
 import type { Scope } from '../runtime/scope.ts';
 import { EventStream } from './event-stream.ts';
 
-/** The member that an event added to or removed from the ring, for an {@link EventDelegate}. */
+/** The member that an event added to the ring, changed on it or removed from it, for an {@link EventDelegate}. */
 export interface OwnerChange {
-	readonly type: 'joined' | 'left';
+	readonly type: 'joined' | 'updated' | 'left';
 	readonly member: Member;
 }
 
@@ -138,7 +138,8 @@ export class EventHub {
 
 	#emitDelegate({ event, change }: Entry): void {
 		const delegate = this.#delegate;
-		if (event.type === 'update') this.#guard(() => delegate.notifyUpdate?.(copyDeep(event.member)));
+		if (event.type === 'restart') this.#guard(() => delegate.notifyRestart?.(copyDeep(event.member)));
+		if (change?.type === 'updated') this.#guard(() => delegate.notifyUpdate?.(copyDeep(change.member)));
 		if (change?.type === 'joined') this.#guard(() => delegate.notifyJoin?.(copyDeep(change.member)));
 		if (change?.type === 'left') this.#guard(() => delegate.notifyLeave?.(copyDeep(change.member)));
 	}
@@ -208,15 +209,22 @@ function addListener<K>(table: Map<K, Set<AnyListener>>, key: K, name: string, l
 	};
 }
 
-/** The member that an event can add to or remove from the ring. */
+/** The member whose place on the ring an event can change. */
 export function subject(event: MeshEvent, machine: Memberlist): Member | undefined {
-	if (event.type === 'state') return event.member;
-	return event.type === 'leaving' ? machine.self : undefined;
+	if (event.type === 'state' || event.type === 'update') return event.member;
+	// A conflict can displace this node, and it regains its name with a refutation.
+	return event.type === 'leaving' || event.type === 'conflict' || event.type === 'refuted' ? machine.self : undefined;
 }
 
-export function ownerChange(member: Member, before: boolean, after: boolean): OwnerChange | undefined {
-	if (before === after) return undefined;
-	return { type: after ? 'joined' : 'left', member };
+/** `before` and `after` say whether the member is on the ring. */
+export function ownerChange(
+	event: MeshEvent,
+	member: Member,
+	before: boolean,
+	after: boolean,
+): OwnerChange | undefined {
+	if (before !== after) return { type: after ? 'joined' : 'left', member };
+	return after && event.type === 'update' ? { type: 'updated', member } : undefined;
 }
 
 type StateListener = 'join' | 'suspect' | 'alive' | 'dead' | 'leave';

@@ -4,8 +4,6 @@ import { routes } from '../../../src/serve/actions/routes.ts';
 import { isLive } from '../../../src/swim/index.ts';
 import type { Area, Instance, NodeWorld } from '../world.ts';
 
-export const INTERFACES_AGREE = 'interfaces-agree';
-
 export function interfaces(world: NodeWorld): Area {
 	return {
 		started(instance) {
@@ -26,7 +24,7 @@ function compare(world: NodeWorld, { id, mesh }: Instance, states: ReadonlyMap<s
 	const { members, status, ring } = mesh;
 	const odd = members.find(({ name, state, silent }) => states.get(name) !== state || (silent && state !== 'suspect'));
 	world.check(
-		INTERFACES_AGREE,
+		'interfaces-agree',
 		!odd && members.length === states.size,
 		() => `the events of ${id} give ${[...states].join(' ')}, but it lists ${JSON.stringify(odd ?? members.length)}`,
 	);
@@ -38,7 +36,7 @@ function compare(world: NodeWorld, { id, mesh }: Instance, states: ReadonlyMap<s
 	const [own] = mesh.route(key);
 	const [served] = routes('route', { source: status, ready: () => mesh.readiness }, { key }).routes[0]!.members;
 	world.check(
-		INTERFACES_AGREE,
+		'interfaces-agree',
 		own.name === expected && served?.ID === expected,
 		() => `${id} routes ${key} to ${own.name}, and its API to ${served?.ID}, instead of ${expected}`,
 	);

@@ -1,0 +1,60 @@
+// Runs the sample of an EventDelegate from docs/events.md, and checks what the page says about it.
+
+import { readFileSync } from 'node:fs';
+import { expect, it, vi } from 'vitest';
+import type { Mesh, MeshOptions } from '../../src/mesh/index.ts';
+import { createHashRing, type HashRing, weightOf } from '../../src/ring/index.ts';
+import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+
+const page = readFileSync(new URL('../../docs/events.md', import.meta.url), 'utf8');
+const sample = /^## EventDelegate$.*?^import .*?$(.*?)^```$/ms.exec(page)![1];
+
+function startSample(cluster: TestCluster, log = vi.fn()): Promise<{ mesh: Mesh; ring: HashRing }> {
+	const createMesh = ({ events }: MeshOptions) => cluster.start({ name: 'a', streams: false, events });
+	const scope = { createMesh, createHashRing, weightOf, console: { log } };
+	const run = new Function(...Object.keys(scope), `return (async () => {${sample}; return { mesh, ring } })()`);
+	return run(...Object.values(scope));
+}
+
+it('its ring equals mesh.ring while members drain, leave, die and are displaced', () =>
+	runCluster({}, async (cluster) => {
+		const { mesh, ring } = await startSample(cluster);
+		const changes = [
+			() => cluster.start({ name: 'b', streams: false, weight: 3 }),
+			() => cluster.start({ name: 'c', streams: false }),
+			() => cluster.start({ name: 'a', streams: false, alias: 'rival' }),
+			() => cluster.kill('rival'),
+			() => cluster.node('b').drain(),
+			() => cluster.node('b').leave(),
+			() => cluster.kill('c'),
+			() => mesh.leave(),
+		];
+		for (const change of changes) {
+			const before = ring.fingerprint;
+			await change();
+			await cluster.sleep(15_000);
+			expect(ring.shares(), `${change}`).toEqual(mesh.ring.shares());
+			expect(ring.fingerprint, `${change}`).not.toBe(before);
+		}
+	}));
+
+it('reports a restart that changes no ring', () =>
+	runCluster({}, async (cluster) => {
+		const [log, rebalance] = [vi.fn(), vi.fn()];
+		const { mesh } = await startSample(cluster, log);
+		await cluster.start({ name: 'b', streams: false });
+		await cluster.sleep(5_000);
+		mesh.on('rebalance', rebalance);
+		await cluster.restart('b');
+		await cluster.sleep(5_000);
+		expect(log.mock.calls).toEqual([['b needs its data again']]);
+		expect(rebalance).not.toHaveBeenCalled();
+	}));
+
+it('only the call for the node itself comes before createMesh resolves', () =>
+	runCluster({}, async (cluster) => {
+		const joined: string[] = [];
+		await cluster.start({ name: 'a' });
+		await cluster.start({ name: 'b', events: { notifyJoin: ({ name }) => joined.push(name) } });
+		expect(joined).toEqual(['b']);
+	}));
