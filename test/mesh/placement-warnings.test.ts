@@ -21,8 +21,17 @@ it('a node warns once, before one more member would take the total weight over a
 		for (const name of ['d', 'e']) {
 			await startNodes(cluster, [name], { weight: 1_000 });
 			await cluster.sleep(5_000);
-			expect(warnings).toEqual([expect.stringMatching(/^MESH_WEIGHT_STEP: .* cluster is 4000, .* crosses 4096/)]);
+			expect(warnings).toEqual([
+				expect.stringMatching(/^MESH_WEIGHT_STEP: .* cluster is 4000, .* crosses 4096.* lower all weights slightly/),
+			]);
 		}
+	}));
+
+it('above a step, the advice is to stay above it', () =>
+	withWarnings(async (cluster, warnings) => {
+		await startNodes(cluster, ['a', 'b', 'c', 'd', 'e'], { weight: 850 });
+		await cluster.sleep(5_000);
+		expect(warnings).toEqual([expect.stringMatching(/is 4250, .* raise all weights slightly/)]);
 	}));
 
 it('a group has its own total weight, which is checked when the group is first used', () =>

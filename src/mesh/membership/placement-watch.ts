@@ -69,7 +69,12 @@ export class PlacementWatch {
 function weightText(ring: string, members: readonly ZoneMember[]): string | undefined {
 	const step = nearWeightStep(members);
 	if (step === undefined) return undefined;
-	return `the total weight of ${ring} is ${totalWeight(members)}, and each time it crosses ${step}, about half of all keys move; use small weights, such as 1 to 10, and keep the total away from ${step}`;
+	const total = totalWeight(members);
+	const advice =
+		total <= step
+			? 'lower all weights slightly before you add members'
+			: 'raise all weights slightly before you remove members';
+	return `the total weight of ${ring} is ${total}, and each time it crosses ${step}, about half of all keys move; in a running cluster, ${advice}, and in a new one, use small weights, such as 1 to 10`;
 }
 
 function zoneText(ring: string, spread: string, members: readonly ZoneMember[]): string | undefined {
