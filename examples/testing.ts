@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runCluster, type TestCluster } from 'longbow-mesh/testing';
-import { ShardedCache } from './services/sharded-cache.ts';
+import { ShardedCache, shardOf } from './services/sharded-cache.ts';
 
 const NAMES = ['a', 'b', 'c'];
 const KEYS = Array.from({ length: 200 }, (_, i) => `user:${i}`);
@@ -69,7 +69,7 @@ test('the cache reloads only the keys that move, and serves all keys after a hos
 
 		const d = await start('d');
 		await converged(cluster);
-		const moved = KEYS.filter((key) => d.owns(key)).length;
+		const moved = KEYS.filter((key) => d.owns(shardOf(key))).length;
 		assert.equal(await misses(), moved);
 
 		cluster.vanish('d');

@@ -15,9 +15,6 @@ const mesh = await createMesh({
 });
 const pages = createHandler(mesh);
 const cache = new Map();
-mesh.on('rebalance', (ring) => {
-	for (const key of cache.keys()) if (ring.owner(key) !== mesh.name) cache.delete(key);
-});
 
 const server = createServer(async (request, response) => {
 	const { url, headers } = request;
@@ -26,6 +23,7 @@ const server = createServer(async (request, response) => {
 	for (const { name, tags } of headers['x-passed-on'] ? [mesh.self] : mesh.route(url, 2)) {
 		if (name === mesh.name) {
 			if (!cache.has(url)) cache.set(url, `${url} from ${name}\n`); // your work
+			if (cache.size > 100_000) cache.delete(cache.keys().next().value); // drops the oldest, also keys that have moved
 			return response.end(cache.get(url));
 		}
 		const options = { headers: { 'x-passed-on': '1' }, signal: AbortSignal.timeout(2_000) };

@@ -7,7 +7,7 @@ export interface Table {
 	set(key: string, value: string): Promise<void>;
 }
 
-export function createCache(mesh: Mesh, table: Table, ttlMs = 60_000): Table {
+export function createCache(mesh: Mesh, table: Table, ttlMs = 60_000, maxKeys = 100_000): Table {
 	// It holds promises, so that deleting an entry also discards a read that is in flight.
 	const entries = new Map<string, { value: Promise<string>; expiresAt: number }>();
 
@@ -17,15 +17,13 @@ export function createCache(mesh: Mesh, table: Table, ttlMs = 60_000): Table {
 		if (entry && entry.expiresAt > Date.now()) return entry.value;
 		const value = table.get(key);
 		entries.set(key, { value, expiresAt: Date.now() + ttlMs });
+		if (entries.size > maxKeys) entries.delete(entries.keys().next().value as string); // the oldest
 		value.catch(() => entries.delete(key));
 		return value;
 	});
 	mesh.subscribe('cache.evict', (message) => entries.delete(message.text()));
 	mesh.on('missed', ({ topic }) => {
 		if (topic === undefined || topic === 'cache.evict') entries.clear();
-	});
-	mesh.on('rebalance', (ring) => {
-		for (const key of entries.keys()) if (ring.owner(key) !== mesh.name) entries.delete(key);
 	});
 
 	return {

@@ -14,7 +14,7 @@ interface Table {
 const KEYS = Array.from({ length: 300 }, (_, i) => `user:${i}`);
 const TTL_MS = 60_000;
 
-let createCache: (mesh: Mesh, table: Table, ttlMs: number) => Table;
+let createCache: (mesh: Mesh, table: Table, ttlMs: number, maxKeys?: number) => Table;
 beforeAll(async () => {
 	({ createCache } = await import(pathToFileURL(await buildRecipe('examples/recipes/routed-cache.ts')).href));
 });
@@ -55,6 +55,14 @@ describe('a cache on route', () => {
 			const { loads, staleKeys } = await startService(cluster);
 			await staleKeys('b');
 			expect(loads).toHaveLength(KEYS.length);
+		}));
+
+	it('drops the oldest key at its size limit', () =>
+		runCluster({}, async (cluster) => {
+			const get = vi.fn(async (key: string) => key);
+			const cache = createCache(await cluster.start({ name: 'a' }), { get, set: vi.fn() }, TTL_MS, 2);
+			for (const key of 'xyzyx') await cache.get(key);
+			expect(get.mock.calls.join('')).toBe('xyzx');
 		}));
 
 	it.each([1_000, 15_000])('has no stale key after its owner has paused for %i ms', (pauseMs) =>
