@@ -83,6 +83,7 @@ export const SECTIONS: readonly Section[] = [
 		hasBaseline: true,
 		columns: ['what', 'µs', 'compared with', 'ratio', 'goal'],
 	}),
+	bench('store', 150, { smoke: '--keys 1000' }),
 	bench('package-size', 5),
 	simulated('sim-networks', 25, {
 		smoke: '--minutes 0.1 --runs 1',
