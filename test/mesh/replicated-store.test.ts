@@ -70,6 +70,18 @@ it('is ready only when it has its shards', () =>
 		expect(stores.of('c').data.size).toBe(KEYS.length);
 	}));
 
+it('new members that find each other first do not take the store for empty', () =>
+	withStores(async (stores, cluster) => {
+		const started = Promise.all(['a-2', 'b-2'].map(stores.start));
+		cluster.partition(['a-2', 'b-2'], ['a', 'b', 'c']);
+		await cluster.sleep(100);
+		await cluster.node('b-2').join(['a-2']);
+		await expect(stores.get('b-2', 'user:1')).rejects.toThrow('b-2 is not ready yet');
+		cluster.heal();
+		await started;
+		expect(await stores.get('b-2', 'user:1')).toBe('old');
+	}));
+
 it('rejects a sender with another view', () =>
 	withStores(async (stores, cluster) => {
 		const view = { id: stores.of('a').data.shardOf('key').id, replicas: ['a', 'b', 'd'] };

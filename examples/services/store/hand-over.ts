@@ -10,8 +10,12 @@ type Copy = { readonly digest: number; readonly entries: readonly Entry[] };
 type Tasks = Map<Shard, Set<string>>;
 
 const ROUND_MS = 100;
+/** After this many rounds without a filled member, the store counts as new. */
+const JOIN_ROUNDS = 30;
 
 export class HandOver {
+	/** Whether this member has had all its shards once. Until then, it may not even know the members that have them. */
+	wasFilled = false;
 	readonly #mesh: Mesh;
 	readonly #group: Group;
 	readonly #data: Data;
@@ -19,13 +23,13 @@ export class HandOver {
 	readonly #pullFrom: Tasks = new Map();
 	readonly #offerTo: Tasks = new Map();
 	#hasJoined = false;
-	#wasFilled = false;
 
 	constructor(mesh: Mesh, group: Group, data: Data, sleep: Sleep) {
 		this.#mesh = mesh;
 		this.#group = group;
 		this.#data = data;
 		this.#sleep = sleep;
+		mesh.handle('store.filled', () => this.wasFilled);
 		mesh.handle('store.digests', (message) =>
 			(message.json() as View[]).map((view) => data.shardIfAgreed(view)?.digest ?? 'rejected'),
 		);
@@ -44,7 +48,7 @@ export class HandOver {
 
 	/** For the readiness probe: a rollout must not stop the next member before this one has its shards. */
 	get isReady(): boolean {
-		return this.#wasFilled && this.#mesh.readiness.ready;
+		return this.wasFilled && this.#mesh.readiness.ready;
 	}
 
 	/** Whether this member has nothing left to pull for a shard. */
@@ -60,7 +64,7 @@ export class HandOver {
 	/** Moves shards until the node has left. */
 	async run(): Promise<void> {
 		// It rejects if the node stops first, which `runService` handles.
-		await this.#mesh.ready().catch(() => undefined);
+		await this.#join().catch(() => undefined);
 		this.#hasJoined = true;
 		while (this.#mesh.self.state !== 'left') {
 			for (const { name, state } of this.#group.members) {
@@ -69,7 +73,7 @@ export class HandOver {
 				await Promise.allSettled([this.#pull(name), this.#offer(name)]);
 			}
 			this.#deleteHandedOver();
-			this.#wasFilled ||= this.#data.shards.every((shard) => this.isFilled(shard));
+			this.wasFilled ||= this.#data.shards.every((shard) => this.isFilled(shard));
 			await this.#sleep(ROUND_MS);
 		}
 	}
@@ -81,6 +85,16 @@ export class HandOver {
 		if (left.length === 0) return;
 		const what = `${this.#data.size} keys in ${left.length} shards`;
 		throw new Error(`${this.#mesh.name} did not hand over ${what}; it needs ${QUORUM} other members, and enough time`);
+	}
+
+	/** Waits for a filled member, because two new ones can find each other first, and would take the store for empty. */
+	async #join(): Promise<void> {
+		await this.#mesh.ready();
+		for (let round = 0; round < JOIN_ROUNDS; round++) {
+			const results = await this.#mesh.query('store.filled', undefined, { to: this.#group, timeoutMs: ROUND_MS });
+			if (results.some((result) => result.status === 'fulfilled' && result.value.json())) return;
+			await this.#sleep(ROUND_MS);
+		}
 	}
 
 	/** Only notes what to do, because a listener blocks the process. */

@@ -49,6 +49,7 @@ export class ReplicatedStore {
 	}
 
 	async #read(key: string): Promise<Entry | undefined> {
+		if (!this.handOver.wasFilled) throw new Error(`${key}: ${this.#mesh.name} is not ready yet`);
 		const shard = this.data.shardOf(key);
 		const ask = async (to: readonly string[], needed: number): Promise<ReadReply[]> => {
 			const replies = await this.#query<ReadReply>(to, 'store.read', { view: shard.view, key });
