@@ -63,8 +63,9 @@ export class HandOver {
 
 	/** Moves shards until the node has left. */
 	async run(): Promise<void> {
-		// It rejects if the node stops first, which `runService` handles.
-		await this.#join().catch(() => undefined);
+		await this.#join().catch((error) => {
+			if (this.#mesh.readiness.ready) throw error; // otherwise the node has stopped first
+		});
 		this.#hasJoined = true;
 		while (this.#mesh.self.state !== 'left') {
 			for (const { name, state } of this.#group.members) {
@@ -91,7 +92,8 @@ export class HandOver {
 	async #join(): Promise<void> {
 		await this.#mesh.ready();
 		for (let round = 0; round < JOIN_ROUNDS; round++) {
-			const results = await this.#mesh.query('store.filled', undefined, { to: this.#group, timeoutMs: ROUND_MS });
+			const to = this.#group.members;
+			const results = await this.#mesh.query('store.filled', undefined, { to, timeoutMs: ROUND_MS });
 			if (results.some((result) => result.status === 'fulfilled' && result.value.json())) return;
 			await this.#sleep(ROUND_MS);
 		}
