@@ -2,6 +2,9 @@
 
 type Json = unknown;
 
+/** Present only while a process is short of CPU time, which on a loaded machine can affect just one of two. */
+const TRANSIENT = '.health.overloaded';
+
 /**
  * Returns the paths of fields that are missing or changed type. Nulls, and arrays without a comparable element, are skipped.
  * `current` holds all current values at this path.
@@ -19,6 +22,7 @@ export function lostFields(released: Json, current: readonly Json[], path = ''):
 	if (typeof released !== 'object') return [];
 	return Object.entries(released as object).flatMap(([key, value]) => {
 		const values = alike.flatMap((each) => (key in (each as object) ? [(each as Record<string, Json>)[key]] : []));
+		if (values.length === 0 && `${path}.${key}`.endsWith(TRANSIENT)) return [];
 		return values.length === 0 ? [`${path}.${key}`] : lostFields(value, values, `${path}.${key}`);
 	});
 }
