@@ -3,8 +3,9 @@
 //   npm run example -- replicated-store                      a simulated cluster that loses a zone
 //   npm run example -- replicated-store a-1 [seed ...]       one real process in zone a, with an HTTP API
 //
+// A process prints its `url`, and its `gossip` address, which is a seed for the next one.
 // `PUT /keys/<key>` writes, and `GET /keys/<key>` reads. `GET /readyz` succeeds when the member has its shards, and
-// `GET /shards` lists them. At SIGTERM it hands them over, and exits with code 1 if some are left.
+// `GET /shards` lists all shards with their replicas. At SIGTERM it hands its own over, or exits with code 1 after 20 s.
 
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
