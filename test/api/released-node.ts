@@ -31,7 +31,9 @@ export async function rollBack(world: NodeWorld, instance: Instance, start: type
 	world.cluster.log(`rollback of ${id}`);
 	instance.isLeaving = true;
 	await mesh.close();
-	const older = await start({ ...mesh.options, keys: world.options.keys, seeds: world.addresses }, process);
+	// Nothing checks the delegate of a release, so its calls would count as those of the next process.
+	const options = { ...mesh.options, events: undefined, keys: world.options.keys, seeds: world.addresses };
+	const older = await start(options, process);
 	world.instances.push({ ...instance, id: `${id} (released)`, mesh: older, isLeaving: false });
 }
 
