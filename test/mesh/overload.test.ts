@@ -21,6 +21,9 @@ function missedAt(mesh: Mesh): unknown[] {
 	return senders;
 }
 
+/** A process that starts in the same second as its predecessor must take the death of that one for its own. */
+const nextIncarnation = (cluster: TestCluster) => cluster.sleep(1_000);
+
 describe('missed', () => {
 	it('follows an expired message, although no later one does', async () => {
 		const warnings = await warningsOf(async (cluster) => {
@@ -64,6 +67,7 @@ describe('missed', () => {
 			void a.publish('evict');
 			await cluster.until(() => a.member('b')?.state === 'dead');
 			await a.publish('evict');
+			await nextIncarnation(cluster);
 			const missed = missedAt(await cluster.restart('b'));
 			await cluster.sleep(2_000);
 			expect(missed).toEqual(['a']);
@@ -86,6 +90,7 @@ describe('missed', () => {
 			await cluster.until(isDead);
 			await cluster.sleep(100);
 			if (publishes) await a.publish('evict');
+			await nextIncarnation(cluster);
 			const missed = missedAt(await cluster.restart('b'));
 			await cluster.sleep(2_000);
 			expect(missed).toEqual(expected);

@@ -55,7 +55,7 @@ it('createMesh fails if all ports are in use', async () => {
 });
 
 it.each<[string, RunOptions, number]>([
-	['UDP', {}, 200],
+	['UDP', {}, 10],
 	['TCP alone', { network: { loss: 1 } }, 2_000],
 ])('a seed stands for all ports, and unused ones do not slow a join over %s', async (_, network, timeoutMs) => {
 	await runCluster(network, async (cluster) => {
@@ -63,7 +63,9 @@ it.each<[string, RunOptions, number]>([
 		await cluster.start({ name: 'far', ip: '10.1.0.3', port: 7946 + 31 });
 		const seeds = ['10.1.0.1', '10.1.0.2', '10.1.0.3'];
 		const mesh = await cluster.start({ name: 'web', portCount: 32, seeds });
-		await cluster.until(() => mesh.readiness.ready, { timeoutMs });
+		await cluster.until(() => mesh.member('far'), { timeoutMs });
+		// Readiness also waits for the first probe, and is evaluated every 100 ms.
+		await cluster.until(() => mesh.readiness.ready, { timeoutMs: 300 });
 		expect(namesOf(mesh)).toEqual(['far', 'web-7946']);
 	});
 });

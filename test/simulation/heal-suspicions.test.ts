@@ -38,11 +38,11 @@ describe('Lifeguard §IV-C: a suspicion with few confirmations', () => {
 		const hosts = world.cluster(32);
 		world.until(() => world.complete, 5_000);
 		world.run(8_000);
-		const [accuser, holder] = hosts as [Host, Host];
+		const [one, other] = hosts as [Host, Host];
 		world.passes = (from, to) => from < 'n10' === to < 'n10';
 		const held = (host: Host): string[] =>
 			host.machine.members().flatMap((m) => (host.machine.isAccused(m.name) ? m.name : []));
-		const shared = (): string | undefined =>
+		const shared = (accuser: Host, holder: Host): string | undefined =>
 			held(accuser).find((name) => {
 				const accusers = holder.events.flatMap((event) => {
 					if (event.type === 'confirmed' && event.member.name === name) return [event.by];
@@ -52,9 +52,10 @@ describe('Lifeguard §IV-C: a suspicion with few confirmations', () => {
 				});
 				return accusers[0] === accuser.name && held(holder).includes(name);
 			});
-		world.until(() => shared() !== undefined, 20_000, 'a suspicion of the accuser that the holder has received');
-		const suspect = shared()!;
-		world.kill(accuser);
+		const sharedByEither = (): string | undefined => shared(one, other) ?? shared(other, one);
+		world.until(() => sharedByEither() !== undefined, 20_000, 'a suspicion of one that the other has received');
+		const suspect = sharedByEither()!;
+		world.kill(shared(one, other) ? one : other);
 		world.passes = () => true;
 		const cleared = (): boolean => [...world.hosts.values()].every((host) => !held(host).includes(suspect));
 		world.until(cleared, 7_500, 'nobody suspects it any more');

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { clock, LiveView, plainText, type StatusSource, verdictOf } from '../../src/status/index.ts';
+import { Injector } from '../support/injector.ts';
 import { type Bench, bench, untilState } from '../support/why-bench.ts';
 
 const ABOUT = {
@@ -67,12 +68,13 @@ describe('the cluster health summary', () => {
 	});
 
 	it('reports a split when packets from three unreachable members still arrive', () => {
-		// With this seed, a suspicion from the other side arrives late enough to prove that it is still running.
-		const rig = bench(8, { streams: false, seed: 14 });
+		const rig = bench(8, { streams: false });
 		const isAway = (name: string): boolean => Number(name.slice(1)) >= 5;
 		rig.world.passes = (from, to) => isAway(from) || !isAway(to);
 		for (const member of [5, 6, 7]) untilState(rig, 0, member, 'dead');
-		rig.world.until(() => summary(rig).split !== null, 30_000, 'the split is seen');
+		// Only a late accusation proves that the other side is still running, and its roll call withholds most of them.
+		const observer = rig.hosts[0]!;
+		new Injector(rig.world).suspect(observer, 'n0', observer.machine.self.incarnation, 'n5');
 		expect(summary(rig)).toMatchObject({ kind: 'split', split: { here: 5, elsewhere: 3, zone: null } });
 	});
 

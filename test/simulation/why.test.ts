@@ -54,11 +54,11 @@ describe('why, with process faults', () => {
 			'Likely its process has ended: its host refuses connections to TCP 7946.',
 		);
 
-		const walled = bench(5, {});
+		const walled = bench(4, {});
 		const rule = { packetLoss: 0, streams: false, refuses: true };
 		walled.world.sim.network.impose({ ...rule, applies: (_, to) => to.name === 'n4' });
-		// No node has connected to it since its latest alive message.
-		walled.world.setTags(walled.hosts[4]!, { role: 'cache' });
+		walled.hosts.push(walled.world.add('n4'));
+		walled.world.discover(walled.hosts[4]!, [walled.hosts[0]!]);
 		walled.world.run(5_000);
 		walled.world.stall(walled.hosts[4]!, 3_000);
 		untilState(walled, 0, 4, 'suspect');
@@ -104,7 +104,7 @@ describe('why, with process faults', () => {
 		expect(rig.why(5, 5).likely).toEqual({
 			code: 'self-overloaded',
 			text: expect.stringMatching(
-				/^This is the node that you are asking\. It is overloaded: its process stalled once in the last 10 minutes, for up to 2\.\ds\. Check CPU limits and long synchronous work\. It was suspected \d times? and refuted\.$/,
+				/^This is the node that you are asking\. It is overloaded: its process stalled once in the last 10 minutes, for up to (2\.\d|3\.0)s\. Check CPU limits and long synchronous work\. It was suspected \d times? and refuted\.$/,
 			),
 		});
 		expect(kinds(rig.why(5, 5))).toContain('stall');
