@@ -8,6 +8,7 @@ import {
 	EXTENSION_TAG,
 	formatAddress,
 	IdentityPool,
+	INCARNATION_ZERO_MS,
 	type Input,
 	ipBytes,
 	KnownMembers,
@@ -170,6 +171,7 @@ export class Cluster {
 			type: 'start',
 			advertise: where,
 			incarnation: incarnation ?? this.wallSeconds,
+			wallMs: this.wallMs,
 			processId: FIRST_PROCESS_ID + index,
 			...(known && { known }),
 			...(remembered && { remembered }),
@@ -203,7 +205,7 @@ export class Cluster {
 
 	/** Milliseconds since 1970 on the simulated wall clock. */
 	get wallMs(): number {
-		return Date.UTC(2020, 0, 1) + EPOCH_SECONDS * 1000 + this.now;
+		return INCARNATION_ZERO_MS + EPOCH_SECONDS * 1000 + this.now;
 	}
 
 	/** Seconds since 2020 on the simulated wall clock. */

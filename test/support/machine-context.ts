@@ -10,7 +10,6 @@ import { View } from '../../src/swim/members/view.ts';
 import { seededRandom } from '../../src/swim/random.ts';
 import { Context, type Observer } from '../../src/swim/state/context.ts';
 import { type IdentityFields, IdentityPool } from '../../src/swim/state/identity.ts';
-import { ProbeOrder } from '../../src/swim/state/probe-order.ts';
 import { EXTENSION_TAG, RULES_VERSION } from '../../src/swim/versions.ts';
 import { createCodec } from '../../src/wire/index.ts';
 
@@ -47,7 +46,7 @@ export class TestView {
 
 	constructor(size: number, observer?: Observer) {
 		this.context = testContext(size, observer);
-		this.view = new View(this.context, new ProbeOrder(this.context.random));
+		this.view = new View(this.context);
 		this.membership = new Membership(this.context, this.view);
 	}
 

@@ -1,7 +1,7 @@
 // The clock of a node: monotonic milliseconds, and their conversion to wall-clock time.
 
 import { uptime } from 'node:os';
-import type { Instant } from '../../swim/index.ts';
+import { INCARNATION_ZERO_MS, type Instant } from '../../swim/index.ts';
 import { monotonicMs } from '../../timers/index.ts';
 
 export interface Clock {
@@ -69,8 +69,6 @@ function systemUptimeMs(): number {
 	}
 }
 
-const FIRST_INCARNATION_MS = Date.UTC(2020, 0, 1);
-
 /**
  * How far a stored incarnation may be ahead of the clock, which can be wrong by years. A higher one was forced by forged
  * suspicions, and would leave too little room for further refutations.
@@ -82,6 +80,6 @@ const SET_BACK_MAX = 2 ** 28;
  * stored incarnation of the previous process, which matters if the clock was set back.
  */
 export function startIncarnation(wallMs: number, last = 0): number {
-	const byClock = Math.max(1, Math.floor((wallMs - FIRST_INCARNATION_MS) / 1_000)) >>> 0;
+	const byClock = Math.max(1, Math.floor((wallMs - INCARNATION_ZERO_MS) / 1_000)) >>> 0;
 	return last < byClock + SET_BACK_MAX ? Math.max(byClock, last + 1) : byClock;
 }

@@ -1,106 +1,90 @@
-// Tests the probe order (SWIM §4.3): each member exactly once per round.
-import fc from 'fast-check';
+// Tests the probe order: each member once per round for one node, and once per period for all nodes together.
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../random.ts';
+import { recordOf, testContext } from '../../../test/support/machine-context.ts';
+import { State } from '../member.ts';
 import { ProbeOrder } from './probe-order.ts';
+import { Rotation } from './rotation.ts';
 
-const all: (slot: number) => boolean = () => true;
+const PERIOD_MS = 200;
+/** A round begins at this time with 2 to 11 members. */
+const ROUND_START_MS = Date.UTC(2020, 0, 1) + 2_520 * 1_000 * PERIOD_MS;
 
-function orderOf(count: number, seed: number): ProbeOrder {
-	const order = new ProbeOrder(seededRandom(seed));
-	for (let slot = 0; slot < count; slot++) order.insert(slot);
-	return order;
+const namesOf = (size: number) => Array.from({ length: size }, (_, i) => `n${i}`);
+
+/** The node `n<own>`. Each node has the members in other slots. */
+function nodeOf(size: number, own = 0, wallMs = ROUND_START_MS) {
+	const context = testContext(0);
+	const { table, identities } = context;
+	for (let i = 0; i < size; i++) table.insert(identities.identity(recordOf((own + i) % size)), 1, State.alive, 0);
+	const rotation = new Rotation(context);
+	rotation.start(wallMs);
+	const order = new ProbeOrder(context, rotation);
+	/** Returns the target of a probe, and lets time pass. */
+	const probe = (periods = 1) => {
+		const slot = order.next();
+		context.now += periods * PERIOD_MS;
+		return slot === undefined ? undefined : table.identity(slot).name;
+	};
+	const take = (count: number) => Array.from({ length: count }, () => probe());
+	return { context, table, probe, take };
 }
 
-function take(order: ProbeOrder, count: number, known = all, wanted = all): (number | undefined)[] {
-	return Array.from({ length: count }, () => order.next(known, wanted));
-}
-
-/** Asserts round-robin order over six rounds of probes, which may start mid-round. */
-function expectRoundRobin(probes: readonly (number | undefined)[], slots: readonly number[]): void {
-	for (const slot of slots) {
-		const times = probes.flatMap((probed, i) => (probed === slot ? [i] : []));
-		expect(times.length).toBeGreaterThanOrEqual(5);
-		expect(times.length).toBeLessThanOrEqual(7);
-		for (let i = 1; i < times.length; i++) expect(times[i]! - times[i - 1]!).toBeLessThanOrEqual(2 * slots.length - 1);
-	}
-}
-
-const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
-
-describe('SWIM §4.3: round-robin probing', () => {
-	it('returns undefined when no member is eligible', () => {
-		expect(orderOf(0, 1).next(all, all)).toBeUndefined();
-		expect(orderOf(5, 1).next(all, () => false)).toBeUndefined();
+describe('one node', () => {
+	it('probes each other member once per round, in a new order each time', () => {
+		const { take } = nodeOf(10);
+		const rounds = Array.from({ length: 6 }, () => take(9));
+		for (const round of rounds) expect(round.toSorted()).toEqual(namesOf(10).slice(1));
+		expect(new Set(rounds.map(String)).size).toBe(6);
 	});
 
-	it('selects every member once per round, at most 2n - 1 probes apart', () => {
-		fc.assert(
-			fc.property(fc.integer({ min: 1, max: 40 }), seeds, (count, seed) => {
-				const order = orderOf(count, seed);
-				expectRoundRobin(
-					take(order, 6 * count),
-					Array.from({ length: count }, (_, slot) => slot),
-				);
-			}),
-		);
+	it.each([0, 2, 9])('skips no member if %i periods pass between its probes', (periods) => {
+		const { probe } = nodeOf(10);
+		expect(Array.from({ length: 18 }, () => probe(periods))).toEqual(nodeOf(10).take(18));
 	});
 
-	it('shuffles each round anew', () => {
-		const order = orderOf(20, 5);
-		take(order, 20);
-		const rounds = [take(order, 20), take(order, 20), take(order, 20)];
-		for (const round of rounds) expect(new Set(round).size).toBe(20);
-		expect(rounds[0]).not.toEqual(rounds[1]);
-		expect(rounds[1]).not.toEqual(rounds[2]);
+	it('skips no member with poor local health, where only the failed probes are slow', () => {
+		const { probe, context } = nodeOf(10);
+		context.adjustHealth(2);
+		expect(Array.from({ length: 18 }, (_, i) => probe(i % 2 ? 3 : 1))).toEqual(nodeOf(10).take(18));
 	});
 
-	it('inserts a new member at a random position in the current round', () => {
-		const places = new Set<number>();
-		for (let seed = 0; seed < 60; seed++) {
-			const order = orderOf(16, seed);
-			take(order, 16 + 4);
-			order.insert(99);
-			const rest = take(order, 13);
-			expect(rest.filter((slot) => slot === 99)).toHaveLength(1);
-			places.add(rest.indexOf(99));
+	it.each([0, Date.UTC(2200, 0, 1)])('probes all others if its clock reads %i', (wallMs) => {
+		expect(new Set(nodeOf(10, 0, wallMs).take(17))).toEqual(new Set(namesOf(10).slice(1)));
+	});
+
+	it('probes no member if it is alone or has left', () => {
+		expect(nodeOf(1).probe()).toBeUndefined();
+		const { table, probe } = nodeOf(3);
+		table.setState(0, State.left, 0);
+		expect(probe()).toBeUndefined();
+	});
+});
+
+describe('all nodes together', () => {
+	const clusterOf = (size: number) => namesOf(size).map((_, i) => nodeOf(size, i, ROUND_START_MS + 3 * i));
+
+	it.each([2, 3, 10, 50])('probe each of %i members once per period', (size) => {
+		const nodes = clusterOf(size);
+		for (let period = 0; period < 3 * size; period++)
+			expect(nodes.map(({ probe }) => probe()).sort()).toEqual(namesOf(size).sort());
+	});
+
+	it('share the order again two probes after a pause', () => {
+		const [paused, punctual] = [nodeOf(10), nodeOf(10)];
+		paused.probe(5);
+		paused.probe();
+		punctual.take(6);
+		expect(paused.take(9)).toEqual(punctual.take(9));
+	});
+
+	it('follow a death and a return within one period', () => {
+		const nodes = clusterOf(10).slice(0, 9);
+		for (const { table, probe } of nodes) {
+			table.setState(table.findText('n8'), State.dead, 0);
+			probe();
+			table.setState(table.findText('n8'), State.alive, 0);
+			table.setState(table.findText('n9'), State.dead, 0);
 		}
-		expect(places.size).toBe(13);
-	});
-
-	it('selects all existing members in a round, however many join during it', () => {
-		const order = orderOf(16, 3);
-		take(order, 16);
-		const round = [...take(order, 8)];
-		for (let slot = 16; slot < 24; slot++) order.insert(slot);
-		round.push(...take(order, 16));
-		expect(new Set(round).size).toBe(24);
-	});
-
-	it('restarts the round when the member count doubles, so that nodes that joined together use different orders', () => {
-		const seedFirst = Array.from({ length: 40 }, (_, seed) => {
-			const order = orderOf(2, seed);
-			take(order, 1);
-			for (let slot = 2; slot < 16; slot++) order.insert(slot);
-			return take(order, 16);
-		});
-		for (const round of seedFirst) expect(new Set(round).size).toBe(16);
-	});
-
-	it('drops removed members and selects a reused slot once per round', () => {
-		const order = orderOf(8, 9);
-		take(order, 8);
-		const known = (slot: number): boolean => slot !== 3;
-		expect(take(order, 14, known)).not.toContain(3);
-		order.insert(3);
-		take(order, 8);
-		expectRoundRobin(take(order, 48), [0, 1, 2, 3, 4, 5, 6, 7]);
-	});
-
-	it('skips ineligible members without dropping them', () => {
-		const order = orderOf(6, 2);
-		take(order, 6);
-		expect(take(order, 10, all, (slot) => slot % 2 === 0).every((slot) => slot! % 2 === 0)).toBe(true);
-		expect(new Set(take(order, 12))).toEqual(new Set([0, 1, 2, 3, 4, 5]));
+		expect(nodes.map(({ probe }) => probe()).sort()).toEqual(namesOf(9));
 	});
 });

@@ -1,74 +1,61 @@
-// The probe order: a shuffled round-robin, which bounds the time until a crash is detected (SWIM §4.3).
+// The probe order: a shuffled round-robin (SWIM §4.3) that all nodes share, so that no member waits long for a probe.
 
-import { type Random, randomBelow, shuffle } from '../random.ts';
+import { seededRandom, shuffle } from '../random.ts';
+import type { Context } from './context.ts';
 import type { Slot } from './member-table.ts';
+import type { Rotation } from './rotation.ts';
+
+/** The live members in the order of one round. */
+interface Circle {
+	readonly round: number;
+	readonly liveRevision: number;
+	readonly slots: Uint32Array;
+	readonly ownPlace: number;
+}
 
 /**
- * A permutation of slots that is shuffled again after each round. New members are inserted at a random position in
- * the rest of the round.
+ * A round has one turn for each other member, and the wall clock numbers the turns. In turn k of a round, each node
+ * probes the member k places after itself in the same circle, so every member is probed exactly once per period. Nodes
+ * whose clocks or views differ have independent orders, as in memberlist.
  */
 export class ProbeOrder {
-	readonly #random: Random;
-	#order: Uint32Array = new Uint32Array(16);
-	#length = 0;
-	#at = 0;
-	/** Number of slots when the round began. */
-	#begunWith = 0;
+	readonly #context: Context;
+	readonly #rotation: Rotation;
+	#circle: Circle | undefined;
+	#lastPeriod: number | undefined;
+	#turn = 0;
 
-	constructor(random: Random) {
-		this.#random = random;
+	constructor(context: Context, rotation: Rotation) {
+		this.#context = context;
+		this.#rotation = rotation;
 	}
 
-	/**
-	 * Adds a member. When the number of members has doubled since the round began, as for a joining node, a new round
-	 * begins. Otherwise all nodes that joined together would have probed their seed first and would not probe it again
-	 * for a whole round.
-	 */
-	insert(slot: Slot): void {
-		if (this.#length === this.#order.length) this.#grow();
-		const place = this.#at + randomBelow(this.#random, this.#length - this.#at + 1);
-		this.#order.copyWithin(place + 1, place, this.#length);
-		this.#order[place] = slot;
-		this.#length++;
-		if (this.#length >= this.#begunWith * 2) this.#begin();
+	/** The member to probe now; undefined if this node is alone or has left. */
+	next(): Slot | undefined {
+		const { table, self } = this.#context;
+		this.#advance();
+		const others = table.live - 1;
+		if (others === 0 || !table.isLive(self)) return undefined;
+		const { slots, ownPlace } = this.#circleOf(Math.floor(this.#turn / others));
+		return slots[(ownPlace + 1 + (this.#turn % others)) % slots.length];
 	}
 
-	/**
-	 * The next member for which `wanted` is true; undefined when there is none. `known` reports which slots are still in
-	 * use; others are dropped at the end of a round.
-	 */
-	next(known: (slot: Slot) => boolean, wanted: (slot: Slot) => boolean): Slot | undefined {
-		for (let round = 0; round < 2; round++) {
-			while (this.#at < this.#length) {
-				const slot = this.#order[this.#at++]!;
-				if (known(slot) && wanted(slot)) return slot;
-			}
-			this.#dropForgotten(known);
-			this.#begin();
-		}
-		return undefined;
+	/** A node that probes less often than once per period would skip members if it followed the clock. */
+	#advance(): void {
+		const { config, awareness } = this.#context;
+		const period = this.#rotation.current(config.protocolPeriodMs);
+		const followsClock = this.#lastPeriod === undefined || (period === this.#lastPeriod + 1 && awareness.score === 0);
+		this.#turn = followsClock ? period : this.#turn + 1;
+		this.#lastPeriod = period;
 	}
 
-	#begin(): void {
-		shuffle(this.#random, this.#order, this.#length);
-		this.#at = 0;
-		this.#begunWith = this.#length;
-	}
-
-	/** Drops unused slots, and duplicates of slots that were reused. */
-	#dropForgotten(known: (slot: Slot) => boolean): void {
-		const kept = this.#order.subarray(0, this.#length).sort();
-		let length = 0;
-		for (let i = 0; i < kept.length; i++) {
-			const slot = kept[i]!;
-			if (known(slot) && slot !== kept[i - 1]) this.#order[length++] = slot;
-		}
-		this.#length = length;
-	}
-
-	#grow(): void {
-		const wider = new Uint32Array(Math.ceil(this.#order.length * 1.25));
-		wider.set(this.#order);
-		this.#order = wider;
+	#circleOf(round: number): Circle {
+		const { table, self } = this.#context;
+		const { liveRevision } = table;
+		if (this.#circle?.round === round && this.#circle.liveRevision === liveRevision) return this.#circle;
+		const slots = table.inHashOrder().filter((slot) => table.isLive(slot));
+		shuffle(seededRandom(round), slots, slots.length);
+		this.#circle = { round, liveRevision, slots, ownPlace: slots.indexOf(self) };
+		return this.#circle;
 	}
 }

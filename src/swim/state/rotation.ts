@@ -1,7 +1,7 @@
 // Picks one live member per interval, so that the cost of periodic work does not grow with the cluster.
 
 import { compareBytes } from '../bytes.ts';
-import type { Instant } from '../member.ts';
+import { INCARNATION_ZERO_MS, type Instant } from '../member.ts';
 import type { Context } from './context.ts';
 
 /**
@@ -10,10 +10,7 @@ import type { Context } from './context.ts';
  */
 export class Rotation {
 	readonly #context: Context;
-	/**
-	 * Milliseconds since 2020 minus the machine's clock. Known from the start incarnation, which is in seconds since
-	 * 2020.
-	 */
+	/** Milliseconds since 2020 minus the machine's clock. It is fixed at the start, so no turn is skipped or repeated. */
 	#wallOffsetMs = 0;
 	/** This node's rank, and the version of the view for which it was counted. */
 	#ranked = { version: -1, rank: 0 };
@@ -22,9 +19,11 @@ export class Rotation {
 		this.#context = context;
 	}
 
-	start(): void {
+	start(wallMs: number | undefined): void {
 		const { now, startIncarnation } = this.#context;
-		this.#wallOffsetMs = startIncarnation * 1000 - now;
+		// A clock that has not been set can read 1970, and intervals have no negative numbers.
+		const sinceZeroMs = wallMs === undefined ? startIncarnation * 1000 : Math.max(0, wallMs - INCARNATION_ZERO_MS);
+		this.#wallOffsetMs = sinceZeroMs - now;
 	}
 
 	/** Number of the current interval, the same on all nodes. */
