@@ -8,10 +8,12 @@
 // `--missed` selects those in which a sender leaves or crashes while a recipient is away, or has a rival for its name.
 // `--drain` selects those in which members drain, in a rollout or during faults.
 // `--rate-limits` selects those of a rate limit, on idle or busy processes.
+// `--detection` selects those in which one member fails, among equal or differing clocks, periods and versions.
 // `--busy` selects those of a service whose processes are busy; a third of most other histories have busy processes too.
 
 import { parseArgs } from 'node:util';
 import { runBusySeed } from './busy-seed.ts';
+import { runDetectionSeed } from './detection-seed.ts';
 import { runDrainSeed } from './drain-seed.ts';
 import { runHeavySeed } from './heavy-seed.ts';
 import { runHostSeed } from './host-seed.ts';
@@ -30,6 +32,7 @@ const { values } = parseArgs({
 		count: { type: 'string', default: '200' },
 		seed: { type: 'string' },
 		busy: { type: 'boolean' },
+		detection: { type: 'boolean' },
 		jobs: { type: 'boolean' },
 		schedules: { type: 'boolean' },
 		registries: { type: 'boolean' },
@@ -49,6 +52,7 @@ if (!Number.isInteger(first) || !(count >= 1)) throw new RangeError('--from, --c
 
 const SEARCHES = {
 	busy: runBusySeed,
+	detection: runDetectionSeed,
 	drain: runDrainSeed,
 	'rate-limits': runRateLimitSeed,
 	heavy: runHeavySeed,
