@@ -20,8 +20,8 @@ export interface Config {
 	/** Timeout of a confirmed suspicion (X7: suspicion); `auto`: memberlist's 4 × log10(n) × period. */
 	readonly suspicionTimeoutMs: number | 'auto';
 	/**
-	 * Whether this node declares a member dead as soon as its host refuses connections and others confirm it (X18:
-	 * refused streams). Without it, or without `streams`, `suspicionTimeoutMs` applies.
+	 * Whether this node declares a member dead as soon as its host closes and refuses connections, and others confirm it
+	 * (X18: refused streams). Without it, or without `streams`, `suspicionTimeoutMs` applies.
 	 */
 	readonly deadOnRefusal: boolean;
 	/** The timeout of an unconfirmed suspicion is up to this many times longer (Lifeguard §IV-B). */

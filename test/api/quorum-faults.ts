@@ -15,7 +15,7 @@ export const FAULTS_WITHOUT_ENDS: Faults = {
 	...NETWORK_FAULTS,
 	longPause: pauseFault(DURATIONS_MS),
 	longPartition: linkFault({ loss: 1, tcp: false }, DURATIONS_MS),
-	longRejection: linkFault({ loss: 1, tcp: 'refuse' }, DURATIONS_MS),
+	longRejection: linkFault({ loss: 1, tcp: 'reset' }, DURATIONS_MS),
 	heavyLoss: linkFault({ loss: 0.5, tcp: false }, DURATIONS_MS),
 	longDelay: linkFault({ delayMs: 1_200 }, DURATIONS_MS),
 	isolation: (world, target) => isolate(world, target),

@@ -24,7 +24,7 @@ async function pause(cluster: TestCluster, ms: number): Promise<void> {
 
 describe('a live member stays a member and misses no message', () => {
 	it.each<[string, (cluster: TestCluster) => Promise<unknown>]>([
-		...[400, 1_000, 1_400].map((ms): [string, (cluster: TestCluster) => Promise<unknown>] => [
+		...[400, 2_000, 4_000].map((ms): [string, (cluster: TestCluster) => Promise<unknown>] => [
 			`a firewall rejects its traffic for ${ms} ms`,
 			(cluster) => cluster.sleep(ms).then(cluster.link('x', OTHERS, { loss: 1, tcp: 'refuse' })),
 		]),
@@ -91,11 +91,14 @@ it(
 it(
 	'a paused member is not taken for crashed while one witness can still connect to it',
 	simulated(async (cluster) => {
-		const dead: string[] = [];
-		for (const mesh of await startNodes(cluster, ['a', 'b', 'c', 'x'])) mesh.on('dead', ({ name }) => dead.push(name));
+		const [a] = await startNodes(cluster, ['a', 'b', 'c', 'x']);
+		const reasons: unknown[] = [];
+		for (const mesh of cluster.nodes) mesh.on('suspect', (_, why) => reasons.push(why));
 		await cluster.sleep(2_000);
 		cluster.link('x', ['a', 'b'], { tcp: 'refuse' });
 		await pause(cluster, 4_000);
-		expect([cluster.node('a').member('x')?.state, dead]).toEqual(['suspect', []]);
+		expect(a.member('x')?.state).toBe('suspect');
+		expect(reasons).toContainEqual(expect.objectContaining({ streamAnswer: 'closed' }));
+		expect(reasons).not.toContainEqual(expect.objectContaining({ refusedBy: expect.anything() }));
 	}),
 );

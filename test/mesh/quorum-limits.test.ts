@@ -20,7 +20,7 @@ it.each([1, 2, 3, 4])(
 			const { signal, held } = await cluster.until(() => runs[0]);
 			await cluster.sleep(250 * seed);
 			cluster.busy('a', { turnMs: TURN_MS });
-			cluster.link('a', ['b', 'c'], { loss: 1, tcp: 'refuse' });
+			cluster.link('a', ['b', 'c'], { loss: 1, tcp: 'reset' });
 			await cluster.until(() => !held());
 			const expiredAt = cluster.now;
 			expect(signal.aborted).toBe(false);

@@ -12,7 +12,7 @@ it(
 		const nodes = await start(['a', 'b', 'c']);
 		for (const mesh of nodes) mesh.own(keyOf(nodes[0]), work(mesh.name === 'a' ? 'a' : 'other', 2_000), { quorum });
 		await cluster.sleep(10_000);
-		cluster.link('a', ['b', 'c'], { loss: 1, tcp: 'refuse' });
+		cluster.link('a', ['b', 'c'], { loss: 1, tcp: 'reset' });
 		await cluster.until(() => nodes[1].member('a')?.state === 'dead', { timeoutMs: 2_000 });
 		await cluster.until(() => warnings.length > 0);
 		expect(log).toEqual(['a starts', 'a aborts', 'a ends', 'other starts']);
@@ -64,7 +64,7 @@ it(
 		for (const mesh of [a, ...spares])
 			mesh.group(tags).own(keyOf(a), work(mesh === a ? 'a' : 'other', 2_000), { quorum });
 		await cluster.sleep(10_000);
-		cluster.link('a', ['b', 'c', 'd'], { loss: 1, tcp: 'refuse' });
+		cluster.link('a', ['b', 'c', 'd'], { loss: 1, tcp: 'reset' });
 		await b.setTags({});
 		await Promise.all(spares.map((mesh) => mesh.setTags(tags)));
 		await cluster.until(() => log.includes('other starts'));

@@ -15,10 +15,7 @@ import type { Host } from './support/namespaces.ts';
 
 const SUSPICION_MS = 5_000;
 const REFUSED = expect.stringContaining('its host refused TCP to');
-/**
- * Long enough for the TCP reachability checks of the newest agent, and for earlier deaths to stop suggesting a
- * partition.
- */
+/** Long enough for the watches of the newest agent, and for earlier suspicions to end. */
 const CALM_MS = 6_000;
 
 /** Fills the accept backlog of the suspended process. */
@@ -80,7 +77,7 @@ describeInNamespaces('failure detection among five agents', () => {
 		await cluster.startAgent(3);
 	});
 
-	it('gives a member behind a rejecting firewall 1.5 s, then treats it as crashed, and readmits it', async () => {
+	it('gives a member behind a rejecting firewall the whole suspicion timeout, and readmits it', async () => {
 		const lost = cluster.agents[1]!;
 		let repair: (() => unknown) | undefined;
 		const { first, reasons } = await death('REJECT both ways', lost, async () => {
@@ -90,8 +87,8 @@ describeInNamespaces('failure detection among five agents', () => {
 		const at = Date.now();
 		await cluster.isWhole();
 		figure(`REJECT both ways: all alive for all ${Date.now() - at} ms after its end`);
-		expect(first).toBeGreaterThan(1_500);
-		expect(reasons).toContainEqual(REFUSED);
+		expect(first).toBeGreaterThan(SUSPICION_MS);
+		expect(reasons).not.toContainEqual(REFUSED);
 	});
 
 	it('reports a process suspended for 3 s as stuck, without a death', async () => {

@@ -46,7 +46,10 @@ await describeReleases(({ binary, commit }) => {
 		return { ms: Math.max(...deaths.map((death) => death.at)) - at, reasons: deaths.map(({ reason }) => reason) };
 	}
 
-	it.each(['current-2', 'released-1'])(
+	// Nodes of 0.1.0 are not watched. Those of its second release act on each other's refusals without a watch.
+	const isDetectedEarly = commit !== FIRST_RELEASE.commit;
+
+	it.each(isDetectedEarly ? ['current-2', 'released-1'] : ['current-2'])(
 		'three new and two released agents: %s is declared dead because its host refuses connections',
 		async (victim) => {
 			const { reasons } = await detect(3, 2, victim);
@@ -54,7 +57,14 @@ await describeReleases(({ binary, commit }) => {
 		},
 	);
 
-	it.runIf(commit === FIRST_RELEASE.commit)(
+	it.runIf(!isDetectedEarly)(
+		'three new and two released agents: a released one has the whole suspicion timeout',
+		async () => {
+			expect((await detect(3, 2, 'released-1')).ms).toBeGreaterThan(SUSPICION_MS);
+		},
+	);
+
+	it.runIf(!isDetectedEarly)(
 		'one new and three released agents: no peer can confirm a refused connection, so the suspicion timeout applies',
 		async () => {
 			expect((await detect(1, 3, 'released-2')).ms).toBeGreaterThan(SUSPICION_MS);

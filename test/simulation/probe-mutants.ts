@@ -40,20 +40,6 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 		seeds: 60,
 	},
 	{
-		name: 'a refusal counts although the member never accepted a connection',
-		by: 'false-deaths',
-		edits: [
-			['else if ((contact & EXPECTED_TO_LISTEN) === 0) return;', ''],
-			['if ((this.#contactOf(probe) & EXPECTED_TO_LISTEN) !== 0) return true;', 'return true;'],
-		],
-		run: {
-			durationMs: 15_000,
-			weather: { ...WEATHERS.calm, nodes: 6, refusingLinks: 1 },
-			history: [3, 4, 5].map((n) => ({ type: 'stall', at: 2_000 * n, forMs: 2_000, host: hostName(n) })),
-		},
-		seeds: 20,
-	},
-	{
 		name: 'two accusers are enough among three survivors',
 		by: 'suspicion-terms',
 		// The second edit only sets the stage: the third survivor stays alive, but finishes no probe between its stalls.
@@ -112,7 +98,7 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 	{
 		name: 'a refusal alone is as fatal as one after a closed watch',
 		by: 'refusals',
-		edits: [['(refusal.isDisconnected ? 0 : FIREWALL_GRACE_MS)', '0']],
+		edits: [['if (!suspicion || !table.isDisconnected(slot)) return;', 'if (!suspicion) return;']],
 		run: { ...CRASH, history: [rejection(10_000)] },
 		seeds: 20,
 	},
@@ -139,18 +125,5 @@ export const PROBE_MUTANTS: readonly Mutant[] = [
 			],
 		},
 		seeds: 60,
-	},
-	{
-		name: 'a rejecting firewall is mistaken for crashes',
-		by: 'refusals',
-		edits: [['return missing > max;', 'return false;']],
-		run: {
-			durationMs: 20_000,
-			weather: { ...WEATHERS.calm, nodes: 8 },
-			history: [
-				{ type: 'partition', at: 10_000, forMs: 4_000, side: [4, 5, 6, 7].map(hostName), flapMs: 0, refuses: true },
-			],
-		},
-		seeds: 20,
 	},
 ];

@@ -143,27 +143,21 @@ describe('a running suspicion', () => {
 		expect(suspicion.deadAt).toBe(5_300);
 	});
 
-	const DISCONNECTED = { refusedBy: ['first', 'second'], isDisconnected: true };
-	const REFUSED = { refusedBy: ['first', 'third'], isDisconnected: false };
+	const REFUSED_BY = ['first', 'second'];
 
 	it('expires at the earliest deadline set by refused connections', () => {
 		const suspicion = new Suspicion(7, 'first', 1_000, 10, config);
-		suspicion.hasten(1_000, 100, REFUSED);
-		expect(suspicion.deadAt).toBe(2_500);
-		suspicion.hasten(1_200, 100, DISCONNECTED);
-		suspicion.hasten(1_250, 100, REFUSED);
-		expect([suspicion.deadAt, suspicion.refusal]).toEqual([1_300, DISCONNECTED]);
+		suspicion.hasten(1_200, 100, REFUSED_BY);
+		suspicion.hasten(1_250, 100, ['first', 'third']);
+		expect([suspicion.deadAt, suspicion.refusedBy]).toEqual([1_300, REFUSED_BY]);
 	});
 
-	it.each([
-		[DISCONNECTED, [10, 20, 30, 40, 50, 60, 70]],
-		[REFUSED, [920, 1_000, 1_080, 1_160, 1_240, 1_320, 1_400]],
-	])('has seven pings before a hastened death after %j', (refusal, expected) => {
+	it('has seven pings before a hastened death', () => {
 		const suspicion = new Suspicion(7, 'first', 0, 10, config);
-		suspicion.hasten(0, 80, refusal);
+		suspicion.hasten(0, 80, REFUSED_BY);
 		const pings: number[] = [];
 		for (let at = suspicion.nextAt; suspicion.takeHastenedPing(at); at = suspicion.nextAt) pings.push(at);
-		expect([pings, suspicion.nextAt]).toEqual([expected, suspicion.deadAt]);
+		expect([pings, suspicion.nextAt]).toEqual([[10, 20, 30, 40, 50, 60, 70], suspicion.deadAt]);
 	});
 
 	it.each<[string, (suspicion: Suspicion) => void, number]>([
@@ -171,14 +165,14 @@ describe('a running suspicion', () => {
 		['a renewal', (suspicion) => suspicion.renew(1_050), 31_050],
 	])('returns to its normal timeout after %s', (_, change, deadAt) => {
 		const suspicion = new Suspicion(7, 'first', 1_000, 10, config);
-		suspicion.hasten(1_000, 100, DISCONNECTED);
+		suspicion.hasten(1_000, 100, REFUSED_BY);
 		change(suspicion);
-		expect([suspicion.deadAt, suspicion.refusal]).toEqual([deadAt, undefined]);
+		expect([suspicion.deadAt, suspicion.refusedBy]).toEqual([deadAt, undefined]);
 	});
 
 	it('is delayed by a stall of its node, with its hastened death and the pings before that', () => {
 		const suspicion = new Suspicion(7, 'first', 1_000, 10, config);
-		suspicion.hasten(1_000, 100, DISCONNECTED);
+		suspicion.hasten(1_000, 100, REFUSED_BY);
 		const pingAt = suspicion.nextAt;
 		suspicion.delay(200);
 		expect([suspicion.nextAt, suspicion.deadAt]).toEqual([pingAt + 200, 1_300]);

@@ -39,17 +39,13 @@ function runUntil({ context, view }: TestView, end: number): number[] {
 
 describe('refused connections', () => {
 	it.each([
-		['dead', 'no other member is missing', 'never', Contact.none],
-		['suspect', 'another member is missing', 'before', Contact.none],
-		['suspect', 'another member is missed before the death', 'after', Contact.none],
-		['dead', 'another is missing, but its own watch has closed', 'before', Contact.disconnected],
-	])('leave a member %s after 2 s if %s', (state, _, otherIsMissed, contact) => {
+		['suspect', 'its watch is still open', Contact.listens],
+		['dead', 'its watch has closed', Contact.disconnected],
+	])('leave a member %s after 2 s if %s', (state, _, contact) => {
 		const node = new TestView(5);
 		node.context.table.contact[1] = contact;
 		node.accuse('suspect', 1, 0);
-		if (otherIsMissed === 'before') node.accuse('suspect', 2, 0);
 		node.view.suspicions.hasten(1, ['n0', 'n3']);
-		if (otherIsMissed === 'after') node.accuse('suspect', 2, 0);
 		runUntil(node, 2_000);
 		expect(node.stateOf(1)).toBe(state);
 	});
