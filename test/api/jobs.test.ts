@@ -51,8 +51,12 @@ it('the source has the text of each mutant', () => {
 
 it.each(casesOfSuite(MUTANTS, 0))('without the rule that %s, the search breaks %s', async (_, invariant, edits) => {
 	const mutant = await importEdited<{ runJobSeed: typeof runJobSeed }>('../test/api/job-seed.ts', edits);
+	// An overlap breaks several invariants, and a seed ends with the first.
+	const ignoreOthers = (error: Error): void => {
+		if (error.message.includes(`[${invariant}]`)) throw error;
+	};
 	const search = async (): Promise<void> => {
-		for (let seed = 1; seed <= MUTANT_SEEDS_MAX; seed++) await mutant.runJobSeed(seed);
+		for (let seed = 1; seed <= MUTANT_SEEDS_MAX; seed++) await mutant.runJobSeed(seed).catch(ignoreOthers);
 	};
 	await expect(search()).rejects.toThrow(`[${invariant}]`);
 });

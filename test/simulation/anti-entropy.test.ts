@@ -72,7 +72,7 @@ describe('a large state transfer', () => {
 		const id = world.join(late, [world.hosts.get('member-000')!.address]);
 		const took = world.until(() => late.settled.has(id), 5_000, 'joined');
 		const requests = sentMessages(world.sent, 'syncRequest').filter(({ from }) => from === late);
-		const pages = sentMessages(world.sent, 'syncPage').filter(({ from }) => from !== late);
+		const pages = sentMessages(world.sent, 'syncPage').filter(({ from }) => from.name === 'member-000');
 		expect(pages.length).toBeGreaterThan(12);
 		expect(requests).toHaveLength(Math.ceil(pages.length / 3));
 		expect(Math.max(...pages.map(({ bytes }) => bytes.length))).toBeLessThanOrEqual(requests[0]!.bytes.length);
