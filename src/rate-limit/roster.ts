@@ -3,22 +3,22 @@
 
 import type { Registry } from '../mesh/index.ts';
 import type { Instant } from '../swim/index.ts';
+import { awaitBarrier } from './barrier.ts';
 import { Gate } from './gate.ts';
 import type { Holder } from './holder.ts';
 import type { Host } from './host.ts';
 import type { Role } from './placement.ts';
 import { checkTopic } from './protocol.ts';
 import { WAIT_MS_MAX } from './recent-delay.ts';
-import { callRoll } from './roll-call.ts';
 
 /** The first checks wait this long for the list of holders, and are then counted here. */
 const OPENING_MS = 1_000;
 /**
- * A new member assumes that it has all its keys when no slot has arrived during this time and the following roll call.
+ * A new member assumes that it has all its keys when no slot has arrived during this time and the following barrier.
  */
 const QUIET_MS = 500;
-/** The timeout of a roll call, as a share of the wait for a reply. That is twice the recent delay. */
-const ROLL_CALL_PER_WAIT = 1 / 4;
+/** The timeout of a barrier, as a share of the wait for a reply. That is twice the recent delay. */
+const BARRIER_PER_WAIT = 1 / 4;
 
 /** Lists this process in the registry until it leaves, and passes all changes on to the holder. */
 export class Roster {
@@ -49,11 +49,11 @@ export class Roster {
 	}
 
 	/**
-	 * Holds the checks back during a roll call. Its timeout is a fraction of `waitMs`, so that a member that does not
+	 * Holds the checks back during a barrier. Its timeout is a fraction of `waitMs`, so that a member that does not
 	 * reply cannot make the callers of those checks give up.
 	 */
 	catchUp(waitMs: number): void {
-		this.gate.closeUntil(callRoll(this.#host, this.#name, this.holders, ROLL_CALL_PER_WAIT * waitMs));
+		this.gate.closeUntil(awaitBarrier(this.#host, this.#name, this.holders, BARRIER_PER_WAIT * waitMs));
 	}
 
 	async #join(): Promise<void> {
@@ -75,7 +75,7 @@ export class Roster {
 		do {
 			quietSince = scope.runtime.clock.now();
 			await scope.sleep(QUIET_MS);
-			await callRoll(this.#host, this.#name, this.holders, WAIT_MS_MAX);
+			await awaitBarrier(this.#host, this.#name, this.holders, WAIT_MS_MAX);
 		} while (this.#holder.movedAt > quietSince && !scope.isClosed);
 	}
 

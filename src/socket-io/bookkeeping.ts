@@ -10,7 +10,7 @@ const TYPE = /\w \{"type":(\d+),/;
 const HEAD_BYTES = 48;
 
 /**
- * Exempts roll calls, which are the only requests on `hubTopic`, and the other internal messages of the adapters.
+ * Exempts server lookups, which are the only requests on `hubTopic`, and the other internal messages of the adapters.
  * `hubTopic` is also the prefix of each namespace's topic.
  */
 export function exemptBookkeeping(mesh: Mesh, hubTopic: string, roomsTopic: string): void {

@@ -63,12 +63,12 @@ export class Heartbeats {
 		return [...this.#adapters].filter(([, each]) => each === member).map(([uid]) => uid);
 	}
 
-	/** A member without the namespace ignores the greeting, but it replies to the roll call that follows. */
+	/** A member without the namespace ignores the greeting, but it replies to the server lookup that follows. */
 	#greeted(member: string): Promise<boolean> {
 		let greeting = this.#greetings.get(member);
 		if (greeting === undefined) {
 			this.#signal(member, Type.greeting);
-			greeting = this.#hub.rollCall.ask(member).then((reply) => reply !== undefined);
+			greeting = this.#hub.serverLookup.ask(member).then((reply) => reply !== undefined);
 			this.#greetings.set(member, greeting);
 		}
 		return greeting;

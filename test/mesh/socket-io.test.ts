@@ -89,7 +89,7 @@ describe('Socket.IO', () => {
 				expect(await online(a.io)).toBe('a late');
 			}));
 
-		it('is found although its first roll call gets no reply', () =>
+		it('is found although its first server lookup gets no reply', () =>
 			run(async (cluster) => {
 				const patient = { suspicionTimeoutMs: 60_000 };
 				const [late] = await startNodes(cluster, ['late'], patient);

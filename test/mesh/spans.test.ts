@@ -108,7 +108,7 @@ it(
 
 describe('the Socket.IO adapter', () => {
 	it(
-		'makes spans for the calls of the application, and none for roll calls, rosters and room reports',
+		'makes spans for the calls of the application, and none for server lookups, rosters and room reports',
 		traced(async (start, api, cluster) => {
 			await start('worker');
 			const startChat = async (name: string) => {

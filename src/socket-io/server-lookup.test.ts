@@ -1,20 +1,20 @@
-// What the roll call concludes from a member that does not reply.
+// What the server lookup concludes from a member that does not reply.
 
 import { expect, it } from 'vitest';
 import { simulated, startNodes } from '../../test/support/simulated.ts';
 import { type Mesh, MeshError, type MeshErrorCode } from '../mesh/index.ts';
 import { runCluster } from '../testing/index.ts';
-import { RollCall } from './roll-call.ts';
+import { ServerLookup } from './server-lookup.ts';
 
 it(
 	'asks a member again that was too slow to reply',
 	simulated(async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b'], { suspicionTimeoutMs: 60_000 });
-		const [rollCall] = [a, b].map((mesh) => new RollCall(mesh, 'socket.io#'));
+		const [serverLookup] = [a, b].map((mesh) => new ServerLookup(mesh, 'socket.io#'));
 		cluster.pause('b');
-		expect(await rollCall!.isServer('b')).toBeUndefined();
+		expect(await serverLookup!.isServer('b')).toBeUndefined();
 		cluster.resume('b');
-		expect(await rollCall!.isServer('b')).toBe(true);
+		expect(await serverLookup!.isServer('b')).toBe(true);
 	}),
 );
 
@@ -34,10 +34,10 @@ it.each([
 ] as const)('repeats a greeting after %s until it is answered (known as a server: %s)', (code, isKnown) =>
 	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b']);
-		const early = new RollCall(a, 'socket.io#');
+		const early = new ServerLookup(a, 'socket.io#');
 		expect(await early.isServer('b')).toBe(false);
 		const flaky = failing(b, code, 3);
-		const late = new RollCall(flaky.mesh, 'socket.io#');
+		const late = new ServerLookup(flaky.mesh, 'socket.io#');
 		const greeted = late.greet('a');
 		if (isKnown) late.noteServer('a');
 		await greeted;
@@ -49,10 +49,10 @@ it.each(['the member is forgotten', 'the node closes'])('ends a greeting when %s
 	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a', 'b']);
 		const flaky = failing(a, 'MESH_BUSY', 100);
-		const rollCall = new RollCall(flaky.mesh, 'socket.io#');
-		const greeted = rollCall.greet('b');
+		const serverLookup = new ServerLookup(flaky.mesh, 'socket.io#');
+		const greeted = serverLookup.greet('b');
 		if (end === 'the node closes') await a.close();
-		else rollCall.forget('b');
+		else serverLookup.forget('b');
 		await greeted;
 		expect(flaky.requests).toBe(1);
 	}),

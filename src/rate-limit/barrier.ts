@@ -1,4 +1,4 @@
-// Waits until the checks and copies that the other holders have in flight have arrived.
+// A barrier waits until the checks and copies that the other holders have in flight have arrived.
 // That takes milliseconds if the holders are idle, and several turns of their event loops if they are busy.
 
 import type { Host } from './host.ts';
@@ -14,7 +14,12 @@ const IDLE_DELAY_MS = 5;
 const EMPTY_COPY = encodeCopy({ keys: [], isMoving: false }, 0);
 
 /** Resolves when each member has replied to a few requests in a row, or has failed once. */
-export async function callRoll(host: Host, name: string, members: readonly string[], timeoutMs: number): Promise<void> {
+export async function awaitBarrier(
+	host: Host,
+	name: string,
+	members: readonly string[],
+	timeoutMs: number,
+): Promise<void> {
 	const { mesh, scope, delay } = host;
 	const present = new Set(members.filter((member) => member !== mesh.name));
 	const call = async (member: string): Promise<void> => {

@@ -7,7 +7,7 @@ const REPLY = 'socket.io';
 const RETRY_MS = 100;
 const RETRY_MS_MAX = 2_000;
 
-export class RollCall {
+export class ServerLookup {
 	readonly #mesh: Mesh;
 	readonly #topic: string;
 	/** Whether each member is a server, or the question that is in flight. */
