@@ -1,4 +1,4 @@
-// Measures how long the survivors of a loss of hosts need, and restates the bounds of docs/guarantees.md.
+// Measures how long the survivors of a loss of hosts need, with the bounds of docs/failure-detection.md.
 
 import { Cluster } from '../../src/sim/index.ts';
 
