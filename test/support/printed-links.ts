@@ -1,4 +1,4 @@
-// The links into the manual that programs and charts print, in this version or a released one.
+// The links into the manual that programs, charts and type declarations print, in this version or a released one.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/encryption.md': /keygen/,
 	'docs/encryption.md#encrypt-a-running-cluster': /three rollouts/i,
 	'docs/encryption.md#tls-on-the-status-api': /certificate/,
+	'docs/errors.md': /MESH_START_FAILED/,
 	'docs/kubernetes.md': /extraContainers/,
 	'docs/kubernetes.md#a-service-beside-the-agent': /extraContainers/,
 	'docs/kubernetes.md#network-policy': /7946/,
@@ -24,8 +25,11 @@ export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/operating.md#network-policy': /7946/,
 	'docs/operating.md#stalls': /CPU limit/,
 	'docs/operating.md#tls-on-the-status-api': /certificate/,
+	'docs/options.md': /createMesh/,
+	'docs/protocol.md': /`lb`/,
 	'docs/reference.md': /LONGBOW_GOSSIP_PORT/,
 	'docs/serf.md#in-a-consul-pool': /tags/,
+	'docs/simulation.md': /invariant/,
 	'docs/troubleshooting.md#stalls': /CPU limit/,
 	'docs/tuning.md#without-tcp': /streams/,
 };
