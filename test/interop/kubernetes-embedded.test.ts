@@ -23,13 +23,6 @@ const pod: KubeObject = deployment.template;
 const [container] = pod.spec.containers;
 const program = readFileSync(join(DIRECTORY, 'service.mjs'), 'utf8');
 
-it('docs/http-service.md quotes the program', () => {
-	const page = readFileSync(join(ROOT, 'docs/http-service.md'), 'utf8');
-	const [, quoted = ''] = /^## On Kubernetes\n.*?^```js\n(.*?)^```$/ms.exec(page) ?? [];
-	expect(quoted).toContain('createKubernetesDiscovery');
-	expect(program.replaceAll('\t', '  ').replaceAll(';', '')).toContain(quoted);
-});
-
 it.each([
 	['127.0.0.1', '127.0.0.1:3000'],
 	['::1', '[::1]:3000'],

@@ -9,7 +9,7 @@ import { plainPath, replaceLinks } from '../../scripts/manual-links.mjs';
 import { read } from '../support/manual.ts';
 import { manifest, npm, repository } from './installed.ts';
 
-const PAGE = 'docs/http-service.md';
+const PAGE = 'docs/routing.md';
 
 let tree: string;
 const inTree = (path: string): string => readFileSync(join(tree, path), 'utf8');

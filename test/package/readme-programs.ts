@@ -13,10 +13,11 @@ interface Started {
 	readonly port: number;
 }
 
-/** The whole programs in the README of a source tree, and the HTTP service where it has a page of its own. */
+/** The whole programs in the README of a source tree, and the HTTP service, whose page differs between releases. */
 export function readmePrograms(tree: string): string[] {
-	const pages = ['README.md', 'docs/http-service.md'].map((page) => join(tree, page)).filter(existsSync);
-	const text = pages.map((page) => readFileSync(page, 'utf8')).join('\n');
+	const read = (page: string): string => (existsSync(join(tree, page)) ? readFileSync(join(tree, page), 'utf8') : '');
+	const section = /^## A sharded HTTP service\n.*?^```$/ms.exec(read('docs/routing.md'))?.[0];
+	const text = [read('README.md'), section ?? read('docs/http-service.md')].join('\n');
 	return Array.from(text.matchAll(/^```[jt]s\n(import .*?)^```$/gms), ([, code]) => code!);
 }
 
