@@ -1,6 +1,6 @@
 // Runs the first program and the HTTP service, today's or those of a release, and checks their documented behaviour.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { freePort } from '../support/ports.ts';
@@ -15,9 +15,10 @@ interface Started {
 
 /** The whole programs in the README of a source tree, and the HTTP service, whose page differs between releases. */
 export function readmePrograms(tree: string): string[] {
-	const read = (page: string): string => (existsSync(join(tree, page)) ? readFileSync(join(tree, page), 'utf8') : '');
-	const section = /^## A sharded HTTP service\n.*?^```$/ms.exec(read('docs/routing.md'))?.[0];
-	const text = [read('README.md'), section ?? read('docs/http-service.md')].join('\n');
+	const manual = readdirSync(join(tree, 'docs')).filter((name) => name.endsWith('.md'));
+	const pages = manual.map((name) => readFileSync(join(tree, 'docs', name), 'utf8')).join('\n');
+	const [service = ''] = /^#+ A sharded HTTP service\n.*?^```$/ms.exec(pages) ?? [];
+	const text = `${readFileSync(join(tree, 'README.md'), 'utf8')}\n${service}`;
 	return Array.from(text.matchAll(/^```[jt]s\n(import .*?)^```$/gms), ([, code]) => code!);
 }
 
