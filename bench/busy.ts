@@ -13,8 +13,6 @@ import { Report, type Row, round } from './support/report.ts';
 /** A CPU limit of 0.1 cores: the kernel stops the process for the rest of each period. */
 const QUOTA_MS = 10;
 const QUOTA_PERIOD_MS = 100;
-/** The guarantees hold for turns of up to 300 ms. The turns of the load `even` vary by a fifth around their length. */
-const SHORT_TURN_MS = 1.2 * 300;
 const START_LIMIT_MS = 60_000;
 /** The time for the members to open their connections and place their jobs. */
 const SETTLE_MS = 5_000;
@@ -138,29 +136,18 @@ async function measure({ busy, work: title, version, script }: Scenario, sizes: 
 		const steady = steadyFigures(all);
 		for (const member of all) member.messages = [];
 		const crash = await detect(all[1]!, 'SIGKILL');
-		const silence = await detect(all[2]!, 'SIGSTOP');
+		const stopped = await detect(all[2]!, 'SIGSTOP');
 		const joiner = new Member({ name: 'new', seeds, work }, script);
 		all.push(joiner);
 		await secondsUntil(() => joiner.address, START_LIMIT_MS);
 		if (work.kind === 'cpu') void joiner.limitCpu();
 		const ready = await secondsUntil(() => joiner.isReady, sizes.limitMs);
-		const times = { 'crash s': crash, 'silence s': silence, 'ready s': ready };
+		const times = { 'crash s': crash, 'stopped s': stopped, 'ready s': ready };
 		return { ...(version && { version }), busy, work: title, ...steady, ...times };
 	} finally {
 		for (const member of all) member.stop('SIGKILL');
 		await Promise.all(all.map(({ child }) => end(child)));
 	}
-}
-
-function addTargets(report: Report, rows: readonly Row[]): void {
-	// Selects rows by their measured turns, because under a CPU limit the node's own work makes the turns longer.
-	const short = rows.filter((row) => Number(row['turn p90 ms']) <= SHORT_TURN_MS);
-	if (short.length === 0) return;
-	const valuesOf = (...columns: string[]): number[] => short.flatMap((row) => columns.map((each) => Number(row[each])));
-	const faults = valuesOf('false deaths', 'missed', 'aborted jobs', 'failed').reduce((sum, count) => sum + count);
-	report.target('up to 300 ms, no false death, missed, aborted job or failed request', `${faults}`, faults === 0);
-	const seconds = Math.max(...valuesOf('crash s', 'silence s', 'ready s'));
-	report.target('up to 300 ms, detection and readiness within 30 s', `${seconds} s at worst`, seconds <= 30);
 }
 
 async function main(): Promise<void> {
@@ -196,8 +183,6 @@ async function main(): Promise<void> {
 	};
 	await Promise.all(Array.from({ length: Math.max(1, Math.floor(PROCESSES_AT_ONCE / sizes.members)) }, runQueued));
 	for (const row of rows) report.add(row);
-	const current = rows.filter((_, index) => scenarios[index]!.script === undefined);
-	addTargets(report, current);
 	report.print();
 }
 

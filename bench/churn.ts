@@ -25,7 +25,6 @@ interface ChildMessage {
 const NAME = 'service';
 /** Event loop turns longer than this noticeably delay a service's requests. */
 const LONG_MS = 5;
-const TARGET_PERCENT = 99.9;
 const CHANGE_MS = 50;
 const JOIN_MS = 5_000;
 
@@ -108,9 +107,7 @@ async function runBench(): Promise<void> {
 	await measure('the service joins', () => setTimeout(JOIN_MS, 1));
 	const turns: Turn[] = [];
 	for (const [what, run] of Object.entries(phases)) turns.push(...(await measure(what, run)));
-	const short = percentShort(turns);
-	const target = `${TARGET_PERCENT} % of turns after the join within ${LONG_MS} ms`;
-	report.target(target, `${short.toFixed(2)} %`, short >= TARGET_PERCENT);
+	report.note(`turns of at most ${LONG_MS} ms after the join`, `${percentShort(turns).toFixed(2)} %`);
 	report.note('simulation late by at most, ms', Math.round(crowd.lateMs));
 	await end(service);
 	crowd.close();

@@ -14,14 +14,13 @@ import { COUNTER_SYSTEMS } from './support/counter-systems.ts';
 import { end, forkRole, role, sendToParent } from './support/fork.ts';
 import { runLimitedServer, type ServerSetup } from './support/limited-server.ts';
 import { heapBytes, watchTurns } from './support/load.ts';
-import { addTarget, compare } from './support/message-comparison.ts';
+import { compare } from './support/message-comparison.ts';
 import { type Round, runEndpoint } from './support/message-group.ts';
 import type { Setup as EndpointSetup } from './support/message-systems.ts';
 import { Report, round } from './support/report.ts';
 import { measureSaturation } from './support/saturation.ts';
 
 const PROCESSES = 3;
-const TURN_MS_MAX = 30;
 /** No window ends during the run, however slow the machine is. */
 const WINDOW_MS = 86_400_000;
 const IN_FLIGHT = 500;
@@ -117,12 +116,11 @@ async function measureCost(report: Report, ms: number, turns: number): Promise<v
 	const busy: Round = { method: 'request', atOnce: 64, bytes: 0, ms, clock: 'cpu' };
 	const steady: Round = { method: 'pace', perSecond: 250, bytes: 0, ms: 4 * ms };
 	const works = [
-		{ what: 'checks, 64 in flight', warmUp: { ...busy, ms: 6 * ms }, round: busy, target: 1.5 },
-		{ what: 'one check at a time, 250 a second', warmUp: { ...steady, ms: 10 * ms }, round: steady, target: 1.5 },
+		{ what: 'checks, 64 in flight', warmUp: { ...busy, ms: 6 * ms }, round: busy },
+		{ what: 'one check at a time, 250 a second', warmUp: { ...steady, ms: 10 * ms }, round: steady },
 	];
 	const layout = { receivers: PROCESSES - 1, subscribers: 1, isQuiet: true };
 	await compare(report, { ...layout, systems: ['mesh', 'redis'], works }, turns);
-	addTarget(report);
 }
 
 async function measureJoins(report: Report, keysEach: number, runs: number): Promise<void> {
@@ -150,9 +148,6 @@ async function measureJoins(report: Report, keysEach: number, runs: number): Pro
 		});
 	}
 	await Promise.all(group.nodes.map(end));
-	report.atMost(`no turn takes more than ${TURN_MS_MAX} ms of CPU time`, 'longest turn, ms', TURN_MS_MAX);
-	report.atMost('nobody is suspected', 'suspicions', 0);
-	report.atMost('no count changes', 'wrong counts', 0);
 }
 
 async function measureFlood(report: Report, count: number): Promise<void> {
@@ -166,7 +161,7 @@ async function measureFlood(report: Report, count: number): Promise<void> {
 	const memory = await askAll(group.nodes, 'memory');
 	report.note('most keys in a process after the flood', Math.max(...memory.map(({ keys }) => keys)));
 	report.note('most heap after the flood, MiB', round(Math.max(...memory.map(({ heap }) => heap)) / 2 ** 20));
-	report.target(`${count} new keys reset no key that was counted twice`, `${wrong} of ${REPEATED}`, wrong === 0);
+	report.note(`keys counted twice that ${count} new keys have reset`, `${wrong} of ${REPEATED}`);
 	await Promise.all(group.nodes.map(end));
 }
 

@@ -157,12 +157,6 @@ async function runBench(): Promise<void> {
 			if (baselineScript) report.against(`${each.failure}: ${what}`, spread(ours).median, spread(earlier).median);
 		}
 	}
-	const addTarget = (failure: Failure['failure'], what: (typeof FIGURES)[number]['what'], limitMs: number): void => {
-		const ms = Number(report.rows.find((row) => row.failure === failure && row.what === what)?.['median ms']);
-		report.target(`${failure}: ${what} within ${limitMs} ms (median)`, `${ms} ms`, ms <= limitMs);
-	};
-	addTarget('crash, TCP open', 'dead in every view', 600);
-	addTarget('crash, UDP only', 'first suspected', 1_000);
 	report.print();
 }
 

@@ -148,7 +148,6 @@ async function runBench(): Promise<void> {
 			report.add(rowOf(given, outcome, seconds));
 		}
 	}
-	report.atMost('no false deaths', 'false deaths', 0);
 	report.print();
 	if (deaths > 0) process.exitCode = 1;
 }

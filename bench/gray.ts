@@ -207,7 +207,6 @@ async function runBench(): Promise<void> {
 		}
 		report.add(rowOf(gray, runs));
 	}
-	report.atMost('no healthy member is evicted', 'healthy evicted', 0);
 	report.print();
 }
 

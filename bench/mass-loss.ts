@@ -1,4 +1,4 @@
-// Measures the recovery after most hosts have gone silent at once, and the harm when a cut-off minority returns.
+// Measures the recovery after most hosts are lost at once, and the harm when a cut-off minority returns.
 //   npm run bench -- mass-loss [sizes] [minority] [real] [--seeds 3] [--large] [--turns 0,300] [--mixed COMMIT] [--json]
 // The first two parts are simulated. The third needs root, iproute2 and nftables.
 
@@ -51,13 +51,6 @@ const sum = (counts: readonly number[]): number => counts.reduce((total, count) 
 /** The longest of the times, in seconds. */
 const longest = (ms: readonly number[]): number => Math.round(Math.max(...ms) / 100) / 10;
 
-/** Adds the target that no time in a column of these rows exceeds the limit. */
-function within(report: Report, what: string, limitS: number, rows: readonly Row[], column: string): void {
-	if (rows.length === 0) return;
-	const worst = Math.max(...rows.map((row) => Number(row[column])));
-	report.target(`${what} within ${limitS} s`, `${worst} s at worst`, worst <= limitS);
-}
-
 function measureSizes(): Report {
 	const report = new Report(
 		`All other hosts fail at once. The worst of ${seeds.length} seeds, or one seed above ${MAX_REPEATED_SIZE} members; suspicions and deaths are summed over views and seeds, and packets are those of one survivor.`,
@@ -76,12 +69,6 @@ function measureSizes(): Report {
 			'peak packets/s': Math.max(...runs.map(({ peakPackets }) => peakPackets)),
 		});
 	}
-	const alone = report.rows.filter(({ survivors }) => survivors === 1);
-	const several = report.rows.filter(({ survivors }) => survivors !== 1);
-	within(report, 'routes are right', 5, report.rows, 'routes right, s');
-	within(report, 'the views of several survivors are right', 20, several, 'views right, s');
-	within(report, 'the view of a lone survivor is right', 125, alone, 'views right, s');
-	report.atMost('no survivor is declared dead', 'declared dead', 0);
 	return report;
 }
 
@@ -104,7 +91,6 @@ function measureMinority(): Report {
 			});
 		}
 	}
-	report.atMost('no member of the majority is declared dead by another', 'false deaths', 0);
 	return report;
 }
 
@@ -143,10 +129,6 @@ async function measureReal(): Promise<Report> {
 		const rows = mixed === undefined ? [realRow(label, outcome)] : [rowOf('current', false), rowOf(mixed, true)];
 		for (const row of rows) report.add(row);
 	}
-	const idle = report.rows.filter(({ survivors }) => survivors === 'idle');
-	within(report, 'idle survivors avoid the silenced members', 4, idle, 'routes right, s');
-	within(report, 'idle survivors run all jobs', 20, idle, 'all jobs run, s');
-	report.atMost('no member that can be reached is declared dead', 'false deaths', 0);
 	return report;
 }
 

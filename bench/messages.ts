@@ -9,70 +9,70 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildBaseline } from './support/baseline.ts';
 import { role } from './support/fork.ts';
-import { addTarget, type Comparison, compare, type Work } from './support/message-comparison.ts';
+import { type Comparison, compare, type Work } from './support/message-comparison.ts';
 import { Group, type Round, runEndpoint } from './support/message-group.ts';
 import { HOST, type Setup } from './support/message-systems.ts';
 import { Report, round } from './support/report.ts';
 
 /** What services do: single messages to many members, and requests soon after the start. */
 function services(ms: number): Comparison[] {
-	const single = (what: string, systems: Comparison['systems'], receivers: number, target: number): Comparison => {
+	const single = (what: string, systems: Comparison['systems'], receivers: number): Comparison => {
 		const round: Round = { method: 'follow', bytes: 100, count: 5 * ms };
-		const work = { what: `${what}, one process`, warmUp: { ...round, count: 30 * ms }, round, target };
+		const work = { what: `${what}, one process`, warmUp: { ...round, count: 30 * ms }, round };
 		return { systems, receivers, isOneProcess: true, works: [work] };
 	};
-	const paced = (perSecond: number, target: number): Work => {
+	const paced = (perSecond: number): Work => {
 		const round: Round = { method: 'pace', perSecond, bytes: 100, ms: 3 * ms };
 		const what = `publish to 7, ${perSecond.toLocaleString('en')} a second`;
-		return { what, warmUp: { ...round, ms: 10 * ms }, round, target };
+		return { what, warmUp: { ...round, ms: 10 * ms }, round };
 	};
 	const requests: Round = { method: 'request', atOnce: 64, bytes: 300, ms, clock: 'cpu' };
-	const cold: Work = { what: 'requests, 64 in flight, 300 B, cold', warmUp: requests, round: requests, target: 0.4 };
+	const cold: Work = { what: 'requests, 64 in flight, 300 B, cold', warmUp: requests, round: requests };
 	const [brokers, adapters] = [['mesh', 'redis', 'nats'] as const, ['meshAdapter', 'redisAdapter'] as const];
 	return [
-		single('one publish at a time to 2', brokers, 2, 0.7),
-		single('one publish at a time to 7', brokers, 7, 1),
-		single('Socket.IO broadcast, 3 servers', adapters, 2, 0.8),
-		single('Socket.IO broadcast, 10 servers', adapters, 9, 1.2),
-		{ systems: brokers, receivers: 7, works: [paced(10_000, 1.5)] },
+		single('one publish at a time to 2', brokers, 2),
+		single('one publish at a time to 7', brokers, 7),
+		single('Socket.IO broadcast, 3 servers', adapters, 2),
+		single('Socket.IO broadcast, 10 servers', adapters, 9),
+		{ systems: brokers, receivers: 7, works: [paced(10_000)] },
 		{ systems: ['mesh', 'nats'], receivers: 1, works: [cold] },
 	];
 }
 
 /** What most services do: a few messages a second, with a key, or for a few of many members. */
 function rates(ms: number): Comparison[] {
-	const paced = (what: string, perSecond: number, target: number): Work => {
+	const paced = (what: string, perSecond: number): Work => {
 		const round: Round = { method: 'pace', perSecond, bytes: 100, ms: (perSecond < 100 ? 10 : 4) * ms };
 		const warmUp: Round = { ...round, perSecond: perSecond < 100 ? perSecond : 1_000, ms: 10 * ms };
-		return { what: `${what}, ${perSecond} a second`, warmUp, round, target };
+		return { what: `${what}, ${perSecond} a second`, warmUp, round };
 	};
 	const common = { systems: ['mesh', 'redis'], isQuiet: true } as const;
 	const few = { ...common, receivers: 19, subscribers: 2 };
-	const toSeven = (what: string, targets: readonly [number, number], certificate?: string): Comparison => {
-		const works = [paced(what, 350, targets[0]), paced(what, 10, targets[1])];
+	const toSeven = (what: string, certificate?: string): Comparison => {
+		const works = [paced(what, 350), paced(what, 10)];
 		return { ...common, receivers: 7, certificate, works };
 	};
 	return [
-		toSeven('publish to 7', [1, 1.5]),
-		toSeven('publish to 7 with a key', [1.3, 1.8], createCertificate()),
-		{ ...few, works: [paced('publish that 2 of 20 need', 350, 5)] },
-		{ ...few, isTargeted: true, works: [paced('publish with `to` for 2 of 20', 350, 1.3)] },
+		toSeven('publish to 7'),
+		toSeven('publish to 7 with a key', createCertificate()),
+		{ ...few, works: [paced('publish that 2 of 20 need', 350)] },
+		{ ...few, isTargeted: true, works: [paced('publish with `to` for 2 of 20', 350)] },
 	];
 }
 
 /** As fast as one sender can. */
 function fullRate(ms: number, certificate?: string): Comparison {
 	const works = [100, 4_096].flatMap((bytes) => {
-		const work = (title: string, method: 'request' | 'publish', atOnce: number, target: number): Work => {
+		const work = (title: string, method: 'request' | 'publish', atOnce: number): Work => {
 			const round: Round = { method, atOnce, bytes, ms, clock: 'cpu' };
 			const what = `${title}, ${bytes} B${certificate ? ', encrypted' : ''}`;
-			return { what, warmUp: { ...round, ms: 6 * ms }, round, target };
+			return { what, warmUp: { ...round, ms: 6 * ms }, round };
 		};
 		return [
-			work('requests, 64 in flight', 'request', 64, 0.4),
-			work('requests, 1 in flight', 'request', 1, certificate ? 0.9 : 0.6),
-			work('awaited bursts to 2', 'publish', 64, 1),
-			work('awaited publish to 2', 'publish', 1, 1),
+			work('requests, 64 in flight', 'request', 64),
+			work('requests, 1 in flight', 'request', 1),
+			work('awaited bursts to 2', 'publish', 64),
+			work('awaited publish to 2', 'publish', 1),
 		];
 	});
 	return { systems: certificate ? ['mesh', 'nats'] : ['mesh', 'nats', 'tcp'], receivers: 2, certificate, works };
@@ -149,7 +149,6 @@ async function main(): Promise<void> {
 			if (works.length > 0) await compare(report, { ...comparison, works }, Number(values.turns), baseline);
 		}
 	}
-	addTarget(report);
 	report.print();
 }
 

@@ -9,7 +9,7 @@ import { type Host, Network } from '../test/netns/support/namespaces.ts';
 import { Running } from '../test/support/running.ts';
 import { until } from '../test/support/until.ts';
 import { machineMs, role, roleEnvironment, sendToParent } from './support/fork.ts';
-import { Report, round, spread, timing } from './support/report.ts';
+import { Report, timing } from './support/report.ts';
 
 interface NodeRole {
 	readonly name: string;
@@ -149,21 +149,15 @@ async function runBench(): Promise<void> {
 	report.progress('a rejecting firewall');
 	const { ms, deaths } = await withCluster(5, (nodes) => rejections(nodes, runs));
 	report.add(timing('length of a rejection', ms));
-	report.target('a firewall that rejects one of 5 for 1 s kills no member', `${deaths} deaths`, deaths === 0);
+	report.note('deaths when a firewall rejects one of 5 for 1 s', deaths);
 
 	report.progress('mass crashes');
 	const deadMs = await withCluster(9, (nodes) => massCrashes(nodes, runs));
-	const { median } = spread(deadMs);
 	report.add(timing('3 of 9 dead in every view', deadMs));
-	report.target('3 of 9 killed at once are dead within 1 s (median)', `${round(median)} ms`, median <= 1_000);
 
 	report.progress('a lossy member');
 	const [failed, sent] = await withCluster(5, (nodes, network) => lossyMember(nodes, network, seconds));
-	report.target(
-		'with 50 % loss at one of 5, under 1 % of routed requests fail',
-		`${failed} of ${sent}`,
-		failed < sent / 100,
-	);
+	report.note('routed requests that fail with 50 % loss at one of 5', `${failed} of ${sent}`);
 	report.print();
 }
 

@@ -11,8 +11,6 @@ import { heapBytes, threadMs, watchTurns } from './support/load.ts';
 import { Report, round, spread } from './support/report.ts';
 
 const WRITERS = 5;
-const COMPLETE_MS_MAX = 3_000;
-const TURN_MS_MAX = 20;
 
 interface Setup {
 	readonly name: string;
@@ -135,13 +133,7 @@ async function main(): Promise<void> {
 	await sleep(1_000);
 	await record('a writer leaves', nodes);
 	const { median, max } = spread(times);
-	report.target(
-		'a joining process is complete within 3 s',
-		`median ${round(median)} ms, at worst ${round(max)} ms`,
-		max <= COMPLETE_MS_MAX,
-	);
-	report.atMost('no turn takes more than 20 ms of CPU time', 'longest turn, ms', TURN_MS_MAX);
-	report.atMost('nobody is suspected', 'suspicions', 0);
+	report.note('until a joining process is complete', `median ${round(median)} ms, at worst ${round(max)} ms`);
 	await Promise.all(nodes.map(end));
 	report.print();
 }

@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { render } from './page/render.ts';
 import { SECTIONS, type Section } from './page/sections.ts';
 import type { Results } from './page/summary.ts';
-import { type ReportData, type Row, table, targetLine } from './support/report.ts';
+import { type ReportData, type Row, table } from './support/report.ts';
 
 const { values, positionals } = parseArgs({
 	allowPositionals: true,
@@ -84,7 +84,7 @@ async function work(queue: Section[]): Promise<void> {
 		try {
 			const { baseline: ratios, ...report } = await measure(section);
 			console.log(`\n${name}: ${Math.round((performance.now() - startedAt) / 1_000)} s, load ${report.load.after}`);
-			console.log([...table(report.rows), ...report.targets.map(targetLine)].join('\n'));
+			console.log(table(report.rows).join('\n'));
 			if (ratios.length > 0) console.log(['', ...table(ratios)].join('\n'));
 			baseline.push(...ratios.map((row) => ({ section: name, ...row })));
 			write(name, { ...report, version });

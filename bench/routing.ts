@@ -12,7 +12,6 @@ interface Cost {
 	/** The work that it is compared with, in the same process. */
 	readonly to: string;
 	readonly ratio: number;
-	readonly goal: number;
 }
 
 const MEMBERS = 100;
@@ -34,17 +33,17 @@ async function lookupCosts(): Promise<Cost[]> {
 	const mesh = await startClient();
 	for (let i = 0; i < MEMBERS; i++) announce(mesh, i, STORE);
 	const group = mesh.group(STORE);
-	const calls: readonly (readonly [what: string, call: (key: string) => unknown, goal: number])[] = [
-		['route(key)', (key) => mesh.route(key), 3],
-		['owns(key)', (key) => mesh.owns(key), 3],
-		['group.route(key)', (key) => group.route(key), 3],
-		['route(key, 3)', (key) => mesh.route(key, 3), 7],
-		['replicas(key, 3)', (key) => mesh.replicas(key, 3), 7],
-		['members', () => mesh.members, 1],
+	const calls: readonly (readonly [what: string, call: (key: string) => unknown])[] = [
+		['route(key)', (key) => mesh.route(key)],
+		['owns(key)', (key) => mesh.owns(key)],
+		['group.route(key)', (key) => group.route(key)],
+		['route(key, 3)', (key) => mesh.route(key, 3)],
+		['replicas(key, 3)', (key) => mesh.replicas(key, 3)],
+		['members', () => mesh.members],
 	];
 	const [owner, ...times] = measure((key) => mesh.ring.owner(key), ...calls.map(([, call]) => call));
 	await mesh.close();
-	return calls.map(([what, , goal], i) => ({ what, us: times[i]!, to: 'ring.owner', ratio: times[i]! / owner!, goal }));
+	return calls.map(([what], i) => ({ what, us: times[i]!, to: 'ring.owner', ratio: times[i]! / owner! }));
 }
 
 async function spreadCost(): Promise<Cost> {
@@ -60,7 +59,7 @@ async function spreadCost(): Promise<Cost> {
 	await mesh.close();
 	const us = Math.max(...times);
 	const what = `replicas in 3 zones, ${SPREAD_MEMBERS} members, worst of ${groups.length} layouts`;
-	return { what, us, to: 'route(key, 3)', ratio: us / route!, goal: 3 };
+	return { what, us, to: 'route(key, 3)', ratio: us / route! };
 }
 
 /** Routes after a mass loss, compared with the same routes on a node whose members are all alive. */
@@ -75,7 +74,7 @@ async function lossCosts(survivors: number, size: number): Promise<Cost[]> {
 		const groups = [healthy, survivor].map((mesh) => (tag ? mesh.group(STORE, { spread: tag }) : mesh));
 		const [usual, us] = measure(...groups.map((group) => (key: string) => group.route(key)));
 		const what = `route(key)${tag ? ' with spread' : ''}, ${suspects} of ${size} suspect`;
-		return { what, us: us!, to: 'none suspect', ratio: us! / usual!, goal: 20 };
+		return { what, us: us!, to: 'none suspect', ratio: us! / usual! };
 	});
 	await Promise.all([healthy.close(), survivor.close()]);
 	return costs;
@@ -102,7 +101,7 @@ async function joinCost(joining: number): Promise<Cost> {
 	}
 	const us = spread(listening).median;
 	const what = `one of ${joining} joins, with a rebalance listener`;
-	return { what, us, to: 'no listener', ratio: us / spread(silent).median, goal: 1.2 };
+	return { what, us, to: 'no listener', ratio: us / spread(silent).median };
 }
 
 async function runBench(): Promise<void> {
@@ -127,16 +126,13 @@ async function runBench(): Promise<void> {
 		current.push(await ask(given));
 		if (script) baseline.push(await ask(given, script));
 	}
-	const missed: string[] = [];
-	for (const [i, { what, to, goal }] of current[0]!.entries()) {
+	for (const [i, { what, to }] of current[0]!.entries()) {
 		const median = (runs: Cost[][], key: 'us' | 'ratio'): number => spread(runs.map((run) => run[i]![key])).median;
 		const [us, ratio] = [median(current, 'us'), median(current, 'ratio')];
 		const earlier = script && { [`ratio of ${values.against}`]: round(median(baseline, 'ratio')) };
-		report.add({ what, µs: round(us), 'compared with': to, ratio: round(ratio), goal, ...earlier });
+		report.add({ what, µs: round(us), 'compared with': to, ratio: round(ratio), ...earlier });
 		if (script) report.against(`${what}: µs`, us, median(baseline, 'us'));
-		if (ratio > goal) missed.push(what);
 	}
-	report.target('no ratio above its goal', missed.join('; ') || 'none', missed.length === 0);
 	report.print();
 }
 

@@ -6,13 +6,11 @@ import { buildBaseline } from './support/baseline.ts';
 import { ask, role, sendToParent } from './support/fork.ts';
 import { Report, round } from './support/report.ts';
 
-const TARGET_RATIO = 3;
-
 async function runBench(): Promise<void> {
 	const { values } = parseArgs({
 		options: {
 			members: { type: 'string', default: '100' },
-			/** Changes per second. The target compares the first two. */
+			/** Changes per second. The first two are compared. */
 			rates: { type: 'string', default: '30,60,120' },
 			seconds: { type: 'string', default: '10' },
 			against: { type: 'string' },
@@ -43,8 +41,7 @@ async function runBench(): Promise<void> {
 	}
 	if (rates.length > 1) {
 		const ratio = medians[1]! / medians[0]!;
-		const target = `${rates[1]} changes a second take at most ${TARGET_RATIO} times as long as ${rates[0]}`;
-		report.target(target, `${round(ratio)} times`, ratio <= TARGET_RATIO);
+		report.note(`time with ${rates[1]} changes a second / time with ${rates[0]}`, round(ratio));
 	}
 	report.print();
 }

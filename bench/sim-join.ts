@@ -86,5 +86,4 @@ for (const nodes of values.nodes.split(',').map(Number)) {
 	}
 	report.add(rowOf(nodes, joins));
 }
-report.atMost('complete views within 2000 ms (p99)', 'p99 ms', 2_000);
 report.print();

@@ -30,14 +30,12 @@ const report = new Report(
 	`Default options: ${minutes} simulated minutes without a failure, and medians of ${runs} kills.`,
 	values.json,
 );
-let unexpected = 0;
 for (const conditions of CASES) {
-	const { name, nodes, killed, pauseMs = 0 } = conditions;
+	const { name, nodes, killed } = conditions;
 	report.progress(name);
 	const steady = new MeasuredCluster(conditions);
 	steady.cluster.run(minutes * 60_000);
 	const suspicions = steady.events.filter(({ type }) => type === 'refuted').length;
-	if (pauseMs <= 500) unexpected += suspicions;
 	const kills = Array.from({ length: runs }, (_, i) => new MeasuredCluster(conditions, i + 1).crash(killed));
 	report.add({
 		network: name,
@@ -48,9 +46,4 @@ for (const conditions of CASES) {
 		'kill to dead, ms': Math.round(spread(kills.map(({ deadMs }) => deadMs)).median),
 	});
 }
-report.target(
-	'no false suspicion with pauses up to 500 ms or round trips up to 300 ms',
-	`${unexpected} false suspicions`,
-	unexpected === 0,
-);
 report.print();

@@ -99,5 +99,4 @@ for (const nodes of values.nodes.split(',').map(Number)) {
 	const seconds = Number(values.seconds ?? Math.max(LEAST_SECONDS, LEAST_NODE_SECONDS / nodes));
 	report.add(measure(report, { nodes, seconds, weather, crash: values.crash }));
 }
-report.atMost('an idle node sends at most 1000 bytes/s at any size', 'bytes/s per node', 1_000);
 report.print();

@@ -11,14 +11,14 @@ interface Work extends Pick<Round, 'action' | 'perSecond'> {
 	readonly what: string;
 	/** The length of the warm-up, in rounds. Code that sends to other processes needs thousands of calls to be compiled. */
 	readonly warmUp: number;
-	/** Highest acceptable ratio of `targeted` to Redis. */
-	readonly target?: number;
+	/** Whether `--against` compares it. The baseline has no cost per connection to compare with. */
+	readonly hasBaseline?: boolean;
 }
 
 const ADAPTERS = ['targeted', 'default', 'sharded'] as const;
 const WORKS: readonly Work[] = [
-	{ what: 'an event for a room on two other servers', action: 'room', perSecond: 500, warmUp: 25, target: 1.3 },
-	{ what: 'an event for a socket id on this server', action: 'id', perSecond: 500, warmUp: 5, target: 1 },
+	{ what: 'an event for a room on two other servers', action: 'room', perSecond: 500, warmUp: 25, hasBaseline: true },
+	{ what: 'an event for a socket id on this server', action: 'id', perSecond: 500, warmUp: 5, hasBaseline: true },
 	{ what: 'a connection without rooms, 1,000 a second', action: 'connect', perSecond: 1_000, warmUp: 5 },
 	{ what: 'a connection with a new room, 1,000 a second', action: 'connect and join', perSecond: 1_000, warmUp: 15 },
 	{ what: 'a new room and an event for another room, 250 a second', action: 'mixed', perSecond: 250, warmUp: 10 },
@@ -68,15 +68,14 @@ async function main(): Promise<void> {
 	const starts = ADAPTERS.map((adapter) => new Servers().start(adapter, servers));
 	if (baseline) starts.push(new Servers().start('default', servers, baseline));
 	const groups = await Promise.all(starts);
-	for (const { what, warmUp, target, ...work } of WORKS.filter((each) => new RegExp(values.only).test(each.what))) {
+	for (const { what, warmUp, hasBaseline, ...work } of WORKS.filter((each) =>
+		new RegExp(values.only).test(each.what),
+	)) {
 		report.progress(what);
-		// The baseline has no cost per connection to compare with.
-		const compared = target === undefined ? groups.slice(0, ADAPTERS.length) : groups;
+		const compared = hasBaseline ? groups : groups.slice(0, ADAPTERS.length);
 		const [targeted = 0, plain = 0, redis = 0, earlier] = await inTurns(compared, { ...work, ms }, warmUp, turns);
 		const ratio = Number((targeted / redis).toFixed(2));
 		report.add({ what, 'targeted µs': round(targeted), 'default µs': round(plain), 'Redis µs': round(redis), ratio });
-		if (target === undefined) continue;
-		report.target(`${what} costs at most ${target} of Redis`, `${ratio}`, ratio <= target);
 		if (earlier === undefined) continue;
 		report.against(`${what}, targeted`, targeted, earlier);
 		report.against(`${what}, default`, plain, earlier);

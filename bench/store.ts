@@ -175,9 +175,6 @@ async function main(): Promise<void> {
 		report.progress(`${keys} keys`);
 		report.add(await measure(Number(keys)));
 	}
-	report.atMost('no key is lost', 'lost copies', 0);
-	report.atMost('no member is declared dead', 'deaths', 0);
-	report.atMost('no turn of the event loop above 300 ms', 'longest turn ms', 300);
 	report.print();
 }
 

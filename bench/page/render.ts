@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { ratioSvg } from '../support/plot.ts';
-import { type Row, targetLine } from '../support/report.ts';
+import type { Row } from '../support/report.ts';
 import { SECTIONS, type Section } from './sections.ts';
 import { type Headline, headlines, numberText, type Results, readmeLines } from './summary.ts';
 
@@ -57,7 +57,7 @@ function summaryText(summary: readonly Headline[], results: Results): string {
 }
 
 function sectionText({ args, columns, isSimulated }: Section, report: Results[string], moved: readonly Row[]): string {
-	const { command, version, claim, load, notes, targets } = report;
+	const { command, version, claim, load, notes } = report;
 	const conditions = isSimulated ? 'simulated' : `load ${load.before} to ${load.after}`;
 	const rows = report.rows
 		.filter((row) => !moved.includes(row))
@@ -70,7 +70,6 @@ function sectionText({ args, columns, isSimulated }: Section, report: Results[st
 		`\`${command}\` (version ${version}, ${conditions}).${args[0] === 'peers' ? '' : ` ${claim}`}`,
 		markdown(rows, columns),
 		noteLines.join('\n'),
-		targets.map(targetLine).join('\n'),
 	]
 		.filter((part) => part !== '')
 		.join('\n\n');

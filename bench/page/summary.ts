@@ -63,7 +63,7 @@ function figures(results: Results) {
 	};
 	return {
 		crash: cluster('crash', 'crash, TCP open: dead in every view'),
-		silence: cluster('crash', 'silent host: dead in every view'),
+		silence: cluster('crash', 'stopped process: dead in every view'),
 		suspicions: cluster('loss', 'false suspicions'),
 		bytes: cluster('steady', 'bytes/s'),
 		requests: throughput('requests, 64 in flight'),
@@ -105,9 +105,9 @@ export function readmeLines(results: Results): string[] {
 		crash &&
 			`Among ${crash.replaces[0]?.nodes} nodes with open TCP, a crashed one is dead in every view after ${rounded(crash.ours)} ms; memberlist takes ${rounded(crash.theirs)} ms.`,
 		silence &&
-			`With memberlist's suspicion timeout instead of the default, a silent host takes ${rounded(silence.ours / 1_000)} s; memberlist takes ${rounded(silence.theirs / 1_000)} s.`,
+			`With memberlist's suspicion timeout instead of the default, a stopped process takes ${rounded(silence.ours / 1_000)} s; memberlist takes ${rounded(silence.theirs / 1_000)} s.`,
 		busy &&
-			`When each turn of every event loop takes ${busy.work}, a crash with open TCP is detected after ${rounded(busy['crash s'])} s, and a silent member after ${rounded(busy['silence s'])} s.`,
+			`When each turn of every event loop takes ${busy.work}, a crash with open TCP is detected after ${rounded(busy['crash s'])} s, and a stopped process after ${rounded(busy['stopped s'])} s.`,
 		requests &&
 			`One node completes ${rounded(requests.ours)} small requests a second; through NATS, ${rounded(requests.theirs)}.`,
 		stream &&

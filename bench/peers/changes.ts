@@ -1,4 +1,4 @@
-// Compares how quickly a crash, a silent host, a leave and a tag change reach all members of an idle cluster.
+// Compares how quickly a crash, a stopped process, a leave and a tag change reach all members of an idle cluster.
 
 import { setTimeout } from 'node:timers/promises';
 import type { Contender } from '../../test/support/peers/contender.ts';
@@ -11,7 +11,7 @@ const SETTLE_MS = 3_000;
 const PERIOD_MS = 200;
 const FAILURES = [
 	{ what: 'crash, TCP open', how: 'kill' },
-	{ what: 'silent host', how: 'silence' },
+	{ what: 'stopped process', how: 'silence' },
 ] as const;
 
 export async function crash(bench: Bench): Promise<void> {

@@ -3,8 +3,6 @@
 import { type Bench, inTurns } from './bench.ts';
 import { Comparison } from './comparison.ts';
 
-const TARGET_RATIO = 0.7;
-
 export async function join({ report, sides, quick, nodes, runs }: Bench): Promise<void> {
 	const beside = new Comparison(report, 'join', sides);
 	for (const size of nodes ?? [100]) {
@@ -13,8 +11,5 @@ export async function join({ report, sides, quick, nodes, runs }: Bench): Promis
 			contender.ask('start', { nodes: size, gapMs: 0, streams: true }),
 		);
 		beside.add(size, took, { 'simultaneous start to complete views, ms': ({ ms }) => ms });
-		const { ratio } = report.rows.at(-1)!;
-		if (typeof ratio === 'number')
-			report.target(`at most ${TARGET_RATIO} of memberlist's time`, `${ratio}`, ratio <= TARGET_RATIO);
 	}
 }

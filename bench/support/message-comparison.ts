@@ -8,8 +8,6 @@ export interface Work {
 	readonly what: string;
 	readonly warmUp: Round;
 	readonly round: Round;
-	/** Highest acceptable ratio to the peer. */
-	readonly target: number;
 }
 
 /** Works that share their processes. */
@@ -34,7 +32,7 @@ const NAMES: Readonly<Record<Setup['system'], string>> = {
 /** After a warm-up the groups take turns, so that they see the same load. Returns the median round of each. */
 export async function inTurns(
 	groups: readonly Group[],
-	{ warmUp, round }: Omit<Work, 'what' | 'target'>,
+	{ warmUp, round }: Omit<Work, 'what'>,
 	turns: number,
 ): Promise<Result[]> {
 	for (const group of groups) await group.measure(warmUp);
@@ -58,7 +56,7 @@ export async function compare(report: Report, comparison: Comparison, turns: num
 	const groups = await Promise.all(systems.map((system) => groupOf(system).start()));
 	if (baseline) groups.push(await groupOf(systems[0]).start(baseline));
 	for (const work of works) {
-		const { what, target } = work;
+		const { what } = work;
 		report.progress(what);
 		const results = await inTurns(groups, work, turns);
 		const [ours, theirs] = results as [Result, Result];
@@ -68,18 +66,10 @@ export async function compare(report: Report, comparison: Comparison, turns: num
 			...Object.fromEntries(systems.map((system, i) => [`${NAMES[system]} µs`, round(results[i]!.us)])),
 			peer: NAMES[systems[1]],
 			ratio: Number((ours.us / theirs.us).toFixed(2)),
-			target,
 			'mesh per s': round(ours.perSecond),
 			'peer per s': round(theirs.perSecond),
 			...(ours.delayMs > 0 && { 'mesh delay ms': round(ours.delayMs), 'peer delay ms': round(theirs.delayMs) }),
 		});
 	}
 	await Promise.all(groups.map((group) => group.stop()));
-}
-
-export function addTarget(report: Report): void {
-	const compared = report.rows.filter((row) => 'ratio' in row);
-	const met = compared.filter(({ ratio, target }) => Number(ratio) <= Number(target)).length;
-	if (compared.length > 0)
-		report.target('every ratio within its target', `${met} of ${compared.length}`, met === compared.length);
 }

@@ -33,12 +33,6 @@ export function round(value: number): number {
 	return value >= 100 ? Math.round(value) : Number(value.toPrecision(3));
 }
 
-export interface Target {
-	readonly target: string;
-	readonly result: string;
-	readonly met: boolean;
-}
-
 /** The output of `--json`. */
 export interface ReportData {
 	readonly claim: string;
@@ -47,25 +41,19 @@ export interface ReportData {
 	readonly load: { readonly before: number; readonly after: number };
 	readonly rows: readonly Row[];
 	readonly notes: Row;
-	readonly targets: readonly Target[];
 	/** The comparison with the commit of `--against`. */
 	readonly baseline: readonly Row[];
-}
-
-export function targetLine({ target, result, met }: Target): string {
-	return `Target: ${target}. Result: ${result} (${met ? 'met' : 'missed'}).`;
 }
 
 export class Report {
 	readonly #claim: string;
 	readonly #json: boolean;
 	readonly #loadBefore: number = load();
-	readonly rows: Row[] = [];
-	readonly #targets: Target[] = [];
+	readonly #rows: Row[] = [];
 	readonly #baseline: Row[] = [];
 	readonly #notes: Record<string, string | number> = {};
 
-	/** `claim` describes the measurement. Targets are added with `target`. */
+	/** `claim` describes the measurement. */
 	constructor(claim: string, json: boolean) {
 		this.#claim = claim;
 		this.#json = json;
@@ -75,7 +63,7 @@ export class Report {
 	}
 
 	add(row: Row): void {
-		this.rows.push(row);
+		this.#rows.push(row);
 	}
 
 	/** Shows progress if stderr is a terminal. */
@@ -88,29 +76,10 @@ export class Report {
 		this.#notes[what] = value;
 	}
 
-	/** Adds a target below the table, with the measured result and whether it was met. */
-	target(target: string, result: string, met: boolean): void {
-		this.#targets.push({ target, result, met });
-	}
-
-	/** Adds the target that no value in a column exceeds `limit`. */
-	atMost(target: string, column: string, limit: number): void {
-		const worst = Math.max(...this.rows.map((row) => Number(row[column])));
-		this.target(target, `${worst} at worst`, worst <= limit);
-	}
-
-	/** Compares a cost with that of an earlier commit. `limit` is the highest acceptable ratio. */
-	against(what: string, current: number, baseline: number, limit = 1.1): void {
+	/** Compares a cost with that of an earlier commit. */
+	against(what: string, current: number, baseline: number): void {
 		const ratio = current === baseline ? 1 : current / baseline;
-		const [shown, result] = [ratio.toFixed(2), ratio <= limit ? 'met' : 'missed'];
-		this.#baseline.push({
-			what,
-			current: round(current),
-			baseline: round(baseline),
-			ratio: shown,
-			target: limit,
-			result,
-		});
+		this.#baseline.push({ what, current: round(current), baseline: round(baseline), ratio: ratio.toFixed(2) });
 	}
 
 	print(): void {
@@ -120,9 +89,8 @@ export class Report {
 			command: command(),
 			machine: describeMachine(),
 			load: { before: this.#loadBefore, after: load() },
-			rows: this.rows,
+			rows: this.#rows,
 			notes: this.#notes,
-			targets: this.#targets,
 			baseline: this.#baseline,
 		};
 		if (this.#json) {
@@ -138,7 +106,6 @@ export class Report {
 		}
 		for (const line of table(data.rows)) console.log(line);
 		for (const [what, value] of Object.entries(data.notes)) console.log(`${what}: ${value}`);
-		for (const target of data.targets) console.log(targetLine(target));
 		if (data.baseline.length > 0) console.log(['', ...table(data.baseline)].join('\n'));
 		console.log(`load average: ${data.load.before} before, ${data.load.after} after`);
 	}

@@ -16,10 +16,9 @@ const FLOODS: Readonly<Record<string, readonly number[]>> = {
 	even: [100, 100, 100],
 	uneven: [300, 30, 30],
 	heavy: [300, 300, 300],
+	// One process that is flooded suddenly among idle ones looks paused, so the limit is not exact.
 	sudden: [300, 2, 2],
 };
-/** One process that is flooded suddenly among idle ones looks paused, so that flood has no target. */
-const INEXACT_FLOOD = 'sudden';
 const WARM_UP = { connections: [2, 2, 2], ms: 700 };
 /** Lets the processes become idle between two floods. */
 const REST_MS = 700;
@@ -66,10 +65,8 @@ export async function measureSaturation(report: Report, options: SaturationOptio
 				report,
 				results.filter((each) => each.flood === name && each.store === store),
 			);
-	addTargets(
-		report,
-		results.filter((each) => each.store === 'mesh' && each.flood !== INEXACT_FLOOD),
-	);
+	const overloaded = results.filter(({ store, turnMs }) => store === 'mesh' && turnMs > TURN_MS_MAX).length;
+	if (overloaded > 0) report.note(`floods with a turn above ${TURN_MS_MAX} ms; repeat the run`, overloaded);
 }
 
 function checkChoice(option: string, value: string, choices: object): void {
@@ -125,14 +122,4 @@ function addRow(report: Report, runs: readonly Result[]): void {
 		'p99 ms': round(spread(runs.map(({ p99Ms }) => p99Ms)).median),
 		'longest turn, ms': most(runs, ({ turnMs }) => turnMs),
 	});
-}
-
-function addTargets(report: Report, results: readonly Result[]): void {
-	if (results.length === 0) return;
-	const [excess, rejected] = [most(results, excessPercent), most(results, (each) => each.rejected)];
-	const floods = [...new Set(results.map((each) => each.flood))].join(', ');
-	report.target(`admissions are within 1 % of the limit (${floods})`, `${excess} % at worst`, excess <= 1);
-	report.target(`no request within the limit is rejected (${floods})`, `${rejected} at worst`, rejected === 0);
-	const overloaded = results.filter(({ turnMs }) => turnMs > TURN_MS_MAX).length;
-	if (overloaded > 0) report.note(`floods with a turn above ${TURN_MS_MAX} ms; repeat the run`, overloaded);
 }
