@@ -1,161 +1,114 @@
-// Measures the time from a crash or a silence until a member is suspected, avoided by `route`, and dead in every view.
-//   npm run bench -- detection [--runs N] [--against COMMIT] [--json]
+// Measures the time until a crash, a lost host or a stopped process is suspected, avoided by `route`, and dead.
+//   npm run bench -- detection [--runs 40] [--members 5] [--failing 1] [--only <regular expression>] [--against COMMIT] [--json]
+// The lost host needs root, iproute2 and nftables.
 
-import type { ChildProcess } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { createMesh, type MemberState } from '../src/mesh/index.ts';
-import { until } from '../test/support/until.ts';
+import { missingRequirement } from '../test/netns/support/requirements.ts';
 import { buildBaseline } from './support/baseline.ts';
-import { end, forkRole, machineMs, role, sendToParent } from './support/fork.ts';
-import { Report, spread, timing } from './support/report.ts';
+import { type Detection, FailingCluster, type Failure, type NodeRole, runNode } from './support/failing-cluster.ts';
+import { role } from './support/fork.ts';
+import { Report, round, spread } from './support/report.ts';
 
-interface NodeRole {
-	readonly name: string;
-	readonly seeds: readonly string[];
-	readonly streams: boolean;
-}
-
-const FAILURES = [
-	{ failure: 'crash, TCP open', signal: 'SIGKILL', streams: true },
-	{ failure: 'crash, UDP only', signal: 'SIGKILL', streams: false },
-	{ failure: 'silence', signal: 'SIGSTOP', streams: true },
-] as const;
-
-type Failure = (typeof FAILURES)[number];
-
-/** `avoided`: `route` no longer returns the member for one of its keys. */
-type Observed = MemberState | 'none' | 'avoided';
-
-const ROUTE_POLL_MS = 5;
-
-type ChildMessage =
-	| { readonly type: 'ready'; readonly address: string }
-	/** `at` is the event time on the monotonic clock that all processes share. */
-	| { readonly type: 'state'; readonly name: string; readonly to: Observed; readonly at: number };
-
-/** Runs a node with default options and reports each state change to the parent process. */
-async function runNode({ name, seeds, streams }: NodeRole): Promise<void> {
-	const mesh = await createMesh({ name, seeds, streams, bindHost: '127.0.0.1', port: 0 });
-	const offset = machineMs() - performance.now();
-	sendToParent({ type: 'ready', address: `${mesh.address.host}:${mesh.address.port}` } satisfies ChildMessage);
-	process.once('message', (victim: string) => {
-		let key = 0;
-		while (mesh.ring.has(victim) && mesh.ring.owner(key) !== victim) key++;
-		let wasAvoided = false;
-		setInterval(() => {
-			const isAvoided = mesh.route(key)[0]?.name !== victim;
-			if (isAvoided && !wasAvoided)
-				sendToParent({ type: 'state', name: victim, to: 'avoided', at: machineMs() } satisfies ChildMessage);
-			wasAvoided = isAvoided;
-		}, ROUTE_POLL_MS);
-	});
-	mesh.on('event', (event) => {
-		if (event.type !== 'state') return;
-		sendToParent({
-			type: 'state',
-			name: event.member.name,
-			to: event.to,
-			at: event.at + offset,
-		} satisfies ChildMessage);
-	});
-}
-
-class NodeProcess {
-	readonly name: string;
-	readonly child: ChildProcess;
-	address: string | undefined;
-	readonly alive = new Set<string>();
-	/** When this node last saw each member enter each state, keyed by `<state> <name>`. */
-	readonly enteredAt = new Map<string, number>();
-
-	constructor(given: NodeRole, script: string) {
-		this.name = given.name;
-		this.alive.add(given.name);
-		this.child = forkRole(given, (message: ChildMessage) => this.#take(message), script);
-	}
-
-	#take(message: ChildMessage): void {
-		if (message.type === 'ready') {
-			this.address = message.address;
-			return;
-		}
-		const { name, to, at } = message;
-		if (to === 'alive') this.alive.add(name);
-		else this.alive.delete(name);
-		this.enteredAt.set(`${to} ${name}`, at);
-	}
-}
-
-const NODES = 5;
-
-async function startCluster(streams: boolean, script: string): Promise<NodeProcess[]> {
-	const seed = new NodeProcess({ name: 'node-1', seeds: [], streams }, script);
-	await until('the seed listens', () => seed.address !== undefined, 60_000);
-	const nodes = [seed];
-	const seeds = [seed.address as string];
-	for (let i = 2; i <= NODES; i++) nodes.push(new NodeProcess({ name: `node-${i}`, seeds, streams }, script));
-	await until('all views are complete', () => nodes.every(({ alive }) => alive.size === NODES), 60_000);
-	return nodes;
-}
-
-/** Milliseconds from the failure until the first survivor suspects the member, and until the last has each other state. */
-type Detection = Readonly<Record<'suspect' | 'avoided' | 'dead', number>>;
-
-/** One failure in a fresh cluster, at a random instant of the probe cycle. */
-async function detect({ signal, streams }: Failure, run: number, script: string): Promise<Detection> {
-	const nodes = await startCluster(streams, script);
-	try {
-		const victim = nodes[run % NODES] as NodeProcess;
-		const survivors = nodes.filter((node) => node !== victim);
-		for (const { child } of survivors) child.send(victim.name);
-		await setTimeout(2_000 + Math.random() * 800);
-		const failedAt = machineMs();
-		victim.child.kill(signal);
-		const times = (state: Observed): number[] =>
-			survivors.map(({ enteredAt }) => (enteredAt.get(`${state} ${victim.name}`) ?? Number.NaN) - failedAt);
-		const isDone = (): boolean => times('dead').every((ms) => ms > 0) && !times('avoided').includes(Number.NaN);
-		await until(`${victim.name} is dead everywhere`, isDone, 60_000);
-		return {
-			suspect: Math.min(...[...times('suspect'), ...times('dead')].filter((ms) => ms > 0)),
-			avoided: Math.max(0, ...times('avoided')),
-			dead: Math.max(...times('dead')),
-		};
-	} finally {
-		await Promise.all(nodes.map(({ child }) => end(child)));
-	}
-}
+const FAILURES: Readonly<Record<string, Failure>> = {
+	'crash, TCP open': { signal: 'SIGKILL', streams: true },
+	'crash, UDP only': { signal: 'SIGKILL', streams: false },
+	'lost host': { signal: 'SIGSTOP', streams: true, losesHost: true },
+	'stopped process': { signal: 'SIGSTOP', streams: true },
+};
 
 const FIGURES = [
-	{ key: 'suspect', what: 'first suspected' },
+	{ key: 'first', what: 'first suspected' },
+	{ key: 'suspect', what: 'suspect or dead in every view' },
 	{ key: 'avoided', what: 'avoided by every `route`' },
 	{ key: 'dead', what: 'dead in every view' },
 ] as const;
 
+/** The processes mostly wait, so several clusters run at once. */
+const PROCESSES_AT_ONCE = 40;
+/** The time for the gossip about the joins to end, and for the watches to open. */
+const SETTLE_MS = 2_000;
+const PERIOD_MS = 200;
+
+type Sizes = Readonly<Record<'runs' | 'members' | 'failing', number>>;
+
+/**
+ * Returns the detections of each script. In a round, each cluster fails at a random instant of its own probe period.
+ * Processes start only between rounds, because that load would delay the others.
+ */
+async function measureAtOnce(failure: Failure, scripts: readonly string[], sizes: Sizes): Promise<Detection[][]> {
+	const { runs, members, failing } = sizes;
+	const perScript = Math.min(runs, Math.max(1, Math.floor(PROCESSES_AT_ONCE / members / scripts.length)));
+	const clusters = Array.from({ length: perScript }).flatMap(() =>
+		scripts.map((script) => new FailingCluster(failure, script)),
+	);
+	const detections = scripts.map((): Detection[] => []);
+	try {
+		for (const cluster of clusters) await cluster.start(members);
+		for (let done = 0; done < runs; done += perScript) {
+			const needed = clusters.slice(0, (runs - done) * scripts.length);
+			if (done > 0) await Promise.all(needed.map((cluster) => cluster.restartFailed()));
+			await setTimeout(SETTLE_MS);
+			const delayMs = (i: number): number => (i + Math.random()) * PERIOD_MS;
+			const results = await Promise.all(needed.map((cluster, i) => cluster.fail(failing, delayMs(i))));
+			for (const [i, result] of results.entries()) detections[i % scripts.length]!.push(result);
+		}
+		return detections;
+	} finally {
+		await Promise.all(clusters.map((cluster) => cluster.close()));
+	}
+}
+
+/** For clusters that are too large to run side by side. */
+async function measureInTurns(failure: Failure, scripts: readonly string[], sizes: Sizes): Promise<Detection[][]> {
+	const detections = scripts.map((): Detection[] => []);
+	for (let run = 0; run < sizes.runs; run++)
+		for (const [i, script] of scripts.entries())
+			detections[i]!.push(...(await measureAtOnce(failure, [script], { ...sizes, runs: 1 })).flat());
+	return detections;
+}
+
+function addRows(report: Report, failure: string, [current = [], baseline]: readonly Detection[][]): void {
+	for (const { key, what } of FIGURES) {
+		const ours = spread(current.map((run) => run[key]));
+		const columns = (['min', 'median', 'p95', 'max'] as const).map((each) => [`${each} ms`, round(ours[each])]);
+		report.add({ failure, what, ...Object.fromEntries(columns) });
+		if (baseline === undefined) continue;
+		const earlier = spread(baseline.map((run) => run[key]));
+		for (const each of ['median', 'p95'] as const)
+			report.against(`${failure}: ${what}, ${each}`, ours[each], earlier[each]);
+	}
+}
+
 async function runBench(): Promise<void> {
 	const { values } = parseArgs({
 		options: {
-			runs: { type: 'string', default: '10' },
+			runs: { type: 'string', default: '40' },
+			members: { type: 'string', default: '5' },
+			/** The number of members that fail at once. */
+			failing: { type: 'string', default: '1' },
+			only: { type: 'string', default: '' },
 			against: { type: 'string' },
 			json: { type: 'boolean', default: false },
 		},
 	});
-	const claim = `${NODES} processes on loopback. SIGKILL crashes one, or SIGSTOP silences it. UDP only is \`streams: false\`.`;
-	const report = new Report(claim, values.json);
-	const baselineScript = values.against && (await buildBaseline('bench/detection.ts', values.against));
-	for (const each of FAILURES) {
-		const current: Detection[] = [];
-		const baseline: Detection[] = [];
-		for (let run = 0; run < Number(values.runs); run++) {
-			report.progress(`${each.failure}: ${run + 1} of ${values.runs}`);
-			current.push(await detect(each, run, process.argv[1] as string));
-			if (baselineScript) baseline.push(await detect(each, run, baselineScript));
-		}
-		for (const { key, what } of FIGURES) {
-			const [ours, earlier] = [current.map((run) => run[key]), baseline.map((run) => run[key])];
-			report.add({ failure: each.failure, ...timing(what, ours) });
-			if (baselineScript) report.against(`${each.failure}: ${what}`, spread(ours).median, spread(earlier).median);
-		}
+	const [runs, members, failing] = [Number(values.runs), Number(values.members), Number(values.failing)];
+	if (!(runs >= 1)) throw new RangeError(`--runs: ${values.runs} is not a number from 1`);
+	if (!(failing >= 1 && failing < members))
+		throw new RangeError(`--failing: ${values.failing} is not a number from 1 and below --members`);
+	const report = new Report(
+		`The failure of ${failing} of ${members} processes on loopback, ${runs} times for each kind. UDP only is \`streams: false\`.`,
+		values.json,
+	);
+	const scripts = [process.argv[1]!];
+	if (values.against) scripts.push(await buildBaseline('bench/detection.ts', values.against));
+	const measure = members * scripts.length > PROCESSES_AT_ONCE ? measureInTurns : measureAtOnce;
+	for (const [name, failure] of Object.entries(FAILURES)) {
+		if (!new RegExp(values.only).test(name)) continue;
+		report.progress(name);
+		const missing = failure.losesHost && missingRequirement();
+		if (missing) report.note(name, `missing: ${missing}`);
+		else addRows(report, name, await measure(failure, scripts, { runs, members, failing }));
 	}
 	report.print();
 }

@@ -41,7 +41,9 @@ function compared(what: string, section: string, values: readonly unknown[], rep
 function figures(results: Results) {
 	const cluster = (section: string, what: string): Headline | undefined => {
 		const row = rowOf(results, section, what);
-		return row && compared(`${row.nodes} nodes: ${row.what}`, section, [row['longbow-mesh'], row.memberlist], [row]);
+		// The table of failures stays whole, because its rows are read together.
+		const replaces = row && section !== 'crash' ? [row] : [];
+		return row && compared(`${row.nodes} nodes: ${row.what}`, section, [row['longbow-mesh'], row.memberlist], replaces);
 	};
 	const [library, go] = [rowOf(results, 'one-node', 'library'), rowOf(results, 'one-node', 'memberlist')];
 	const oneNode = (what: string, column: string): Headline | undefined =>
@@ -63,7 +65,10 @@ function figures(results: Results) {
 	};
 	return {
 		crash: cluster('crash', 'crash, TCP open: dead in every view'),
-		silence: cluster('crash', 'stopped process: dead in every view'),
+		lost: cluster('crash', 'lost host: suspect or dead in every view, p95'),
+		lostDead: cluster('crash', 'lost host: dead in every view'),
+		stopped: cluster('crash', 'stopped process: suspect or dead in every view, p95'),
+		stoppedDead: cluster('crash', 'stopped process: dead in every view'),
 		suspicions: cluster('loss', 'false suspicions'),
 		bytes: cluster('steady', 'bytes/s'),
 		requests: throughput('requests, 64 in flight'),
@@ -99,15 +104,16 @@ function rounded(value: unknown): string {
 }
 
 export function readmeLines(results: Results): string[] {
-	const { crash, silence, requests, stream, trickle } = figures(results);
+	const { crash, lost, stopped, requests, stream, trickle } = figures(results);
 	const busy = results.busy?.rows.find((row) => row.busy === 'all' && row.work === '300 ms');
 	return [
 		crash &&
-			`Among ${crash.replaces[0]?.nodes} nodes with open TCP, a crashed one is dead in every view after ${rounded(crash.ours)} ms; memberlist takes ${rounded(crash.theirs)} ms.`,
-		silence &&
-			`With memberlist's suspicion timeout instead of the default, a stopped process takes ${rounded(silence.ours / 1_000)} s; memberlist takes ${rounded(silence.theirs / 1_000)} s.`,
+			`Among ${results.crash?.rows[0]?.nodes} nodes with open TCP, a crashed one is dead in every view after ${rounded(crash.ours)} ms; memberlist takes ${rounded(crash.theirs)} ms.`,
+		lost &&
+			stopped &&
+			`All nodes suspect a lost host within ${rounded(lost.ours)} ms, a stopped process within ${rounded(stopped.ours)} ms (95th percentile); memberlist takes ${rounded(lost.theirs)} and ${rounded(stopped.theirs)} ms.`,
 		busy &&
-			`When each turn of every event loop takes ${busy.work}, a crash with open TCP is detected after ${rounded(busy['crash s'])} s, and a stopped process after ${rounded(busy['stopped s'])} s.`,
+			`When all event loop turns take ${busy.work}, a crashed process is dead after ${rounded(busy['crash s'])} s, a stopped one after ${rounded(busy['stopped s'])} s.`,
 		requests &&
 			`One node completes ${rounded(requests.ours)} small requests a second; through NATS, ${rounded(requests.theirs)}.`,
 		stream &&

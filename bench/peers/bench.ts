@@ -2,6 +2,7 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { Contender, type Side } from '../../test/support/peers/contender.ts';
+import { type FailureSetup, TIMEOUT_MS } from '../../test/support/peers/protocol.ts';
 import type { Report } from '../support/report.ts';
 
 /** The report and the options that a scenario receives. */
@@ -21,6 +22,7 @@ const GAP_MS = 120;
 const IDLE_PACKETS_PER_S = 11;
 const IDLE_WINDOW_S = 3;
 const IDLE_WINDOWS = 20;
+const PERIOD_MS = 200;
 
 /** Measures the sides alternately, with a new process for each run. Returns one list of results per side. */
 export async function inTurns<T>(
@@ -54,9 +56,14 @@ export async function withAll(
 }
 
 /** Starts a cluster in each contender and waits until they are idle. */
-export async function startIdle(contenders: readonly Contender[], nodes: number, streams: boolean): Promise<void> {
+export async function startIdle(
+	contenders: readonly Contender[],
+	nodes: number,
+	streams: boolean,
+	setup?: FailureSetup,
+): Promise<void> {
 	for (const contender of contenders) {
-		const { ms, views } = await contender.ask('start', { nodes, gapMs: GAP_MS, streams });
+		const { ms, views } = await contender.ask('start', { nodes, gapMs: GAP_MS, streams, ...setup });
 		if (ms === null) logProgress(`${contender.name}: only ${views} of ${nodes} views are complete`);
 		await untilIdle(contender, nodes);
 	}
@@ -88,6 +95,18 @@ export async function askInTurns<T>(
 		for (const [i, contender] of contenders.entries()) answers[i]!.push(await ask(contender));
 	}
 	return answers;
+}
+
+/** Waits for a random fraction of the probe period. */
+export function randomPhase(): Promise<void> {
+	return setTimeout(Math.random() * PERIOD_MS);
+}
+
+/** Restarts the node that has failed or left. */
+export async function restart(cluster: Contender): Promise<void> {
+	const { ms } = await cluster.ask('return', {});
+	if (ms === null)
+		logProgress(`${cluster.name}: the restarted node is not back in all views after ${TIMEOUT_MS / 1_000} s`);
 }
 
 /** Logs progress to stderr, because a run takes minutes. */

@@ -23,33 +23,41 @@ export class Comparison {
 		this.#names = sides.map(({ name }) => name);
 	}
 
-	/** Adds one row of medians per figure; lower is better. `runs` has one list per side. */
-	add<Run>(nodes: number, runs: readonly (readonly Run[])[], figures: Figures<Run>): void {
+	/** Adds one row per figure; lower is better. `runs` has one list per side. */
+	add<Run>(
+		nodes: number,
+		runs: readonly (readonly Run[])[],
+		figures: Figures<Run>,
+		statistic: Statistic = 'median',
+	): void {
+		const figureOf = (sample: Sample): number => summarize(sample, statistic);
+		const rangeOf = (sample: Sample): string => (statistic === 'median' ? range(sample) : '');
 		for (const [what, pick] of Object.entries(figures)) {
 			const [ours = [], ...others] = runs.map((side) => side.flatMap(pick).filter((each) => each !== undefined));
 			const row = {
 				scenario: this.#scenario,
 				what,
 				nodes,
-				'longbow-mesh': round(median(ours)),
-				'min–max': range(ours),
+				'longbow-mesh': round(figureOf(ours)),
+				'min–max': rangeOf(ours),
 			};
 			for (const [i, theirs] of others.entries()) {
 				const name = this.#names[i + 1]!;
-				const ratio = median(theirs) > 0 ? round(median(ours) / median(theirs)) : '';
-				if (name === BASELINE) this.#report.against(`${what} (${nodes} nodes)`, median(ours), median(theirs));
-				else Object.assign(row, { [name]: round(median(theirs)), 'its min–max': range(theirs), ratio });
+				const ratio = figureOf(theirs) > 0 ? round(figureOf(ours) / figureOf(theirs)) : '';
+				if (name === BASELINE) this.#report.against(`${what} (${nodes} nodes)`, figureOf(ours), figureOf(theirs));
+				else Object.assign(row, { [name]: round(figureOf(theirs)), 'its min–max': rangeOf(theirs), ratio });
 			}
 			this.#report.add(row);
 		}
 	}
 }
 
+type Statistic = 'median' | 'p95' | 'max';
 type Sample = readonly (number | null)[];
 
 /** A run that timed out counts as infinitely slow. */
-function median(sample: Sample): number {
-	return sample.length === 0 ? Number.NaN : spread(sample.map((each) => each ?? Number.POSITIVE_INFINITY)).median;
+function summarize(sample: Sample, statistic: Statistic): number {
+	return sample.length === 0 ? Number.NaN : spread(sample.map((each) => each ?? Number.POSITIVE_INFINITY))[statistic];
 }
 
 function range(sample: Sample): string {

@@ -22,15 +22,15 @@ export class MeshNodes {
 	/** The node that was last killed or left. */
 	#away: Mesh | undefined;
 
-	async start({ nodes, gapMs, streams }: Commands['start']['request']): Promise<Timing> {
+	async start({ nodes, gapMs, streams, hosts }: Commands['start']['request']): Promise<Timing> {
 		this.#size = nodes;
 		this.#streams = streams;
-		await this.#add(nameOf(0));
+		await this.#add(nameOf(0), hosts?.[0]);
 		const began = performance.now();
 		await Promise.all(
 			Array.from({ length: nodes - 1 }, async (_, i) => {
 				if (gapMs > 0) await setTimeout(i * gapMs);
-				await this.#add(nameOf(i + 1));
+				await this.#add(nameOf(i + 1), hosts?.[i + 1]);
 			}),
 		);
 		return this.#watch.complete(nodes, began);
@@ -47,18 +47,18 @@ export class MeshNodes {
 		return {};
 	}
 
-	kill(): Promise<Timing> {
-		const victim = this.#takeOut();
+	kill(host?: string): Promise<Timing> {
+		const victim = this.#takeOut(host);
 		return this.#watch.track(victim.name, 'gone', this.#size - 1, () => victim.close());
 	}
 
-	async silence(): Promise<Timing> {
-		const victim = this.#takeOut();
+	async stop(host?: string): Promise<Timing> {
+		const victim = this.#takeOut(host);
 		const took = await this.#watch.track(victim.name, 'gone', this.#size - 1, async () => {
-			this.#wire.silenced = victim.name;
+			this.#wire.stopped = victim.name;
 		});
 		await victim.close();
-		this.#wire.silenced = undefined;
+		this.#wire.stopped = undefined;
 		return took;
 	}
 
@@ -76,12 +76,12 @@ export class MeshNodes {
 	async comeBack(): Promise<Timing> {
 		const began = performance.now();
 		const { name, address } = this.#away!;
-		await this.#add(name, address.port);
+		await this.#add(name, address.host, address.port);
 		return this.#watch.complete(this.#size, began);
 	}
 
-	async #add(name: string, port = 0): Promise<void> {
-		const sockets = createNodeTransport({ host: '127.0.0.1', port, streams: this.#streams });
+	async #add(name: string, host = '127.0.0.1', port = 0): Promise<void> {
+		const sockets = createNodeTransport({ host, port, streams: this.#streams });
 		const record = this.#watch.record.bind(this.#watch, name);
 		this.#watch.begin(name);
 		const mesh = await createMesh({
@@ -91,6 +91,10 @@ export class MeshNodes {
 			tags: tagsOf('v0'),
 			streams: this.#streams,
 			suspicionTimeoutMs: 'auto',
+			// A stopped node keeps its timers, and would warn that no member answers.
+			onWarning: (warning) => {
+				if (name !== this.#wire.stopped) process.emitWarning(warning.message, warning);
+			},
 			events: {
 				notifyJoin: (member) => record(member.name, 'joined'),
 				notifyLeave: (member) => record(member.name, 'gone'),
@@ -98,6 +102,7 @@ export class MeshNodes {
 			},
 		});
 		mesh.on('suspect', (member, { code }) => {
+			record(member.name, 'marked');
 			if (code === 'probe-failed') record(member.name, 'suspected');
 		});
 		this.#nodes.push(mesh);
@@ -108,8 +113,8 @@ export class MeshNodes {
 		return this.#nodes[1 + Math.floor(Math.random() * (this.#nodes.length - 1))]!;
 	}
 
-	#takeOut(): Mesh {
-		const mesh = this.#draw();
+	#takeOut(host?: string): Mesh {
+		const mesh = this.#nodes.find(({ address }) => address.host === host) ?? this.#draw();
 		this.#nodes.splice(this.#nodes.indexOf(mesh), 1);
 		this.#watch.end(mesh.name);
 		this.#away = mesh;

@@ -9,11 +9,12 @@ import { role } from '../support/fork.ts';
 import { Report } from '../support/report.ts';
 import { findAlertmanager } from './alertmanager.ts';
 import { type Bench, logProgress } from './bench.ts';
-import { crash, news } from './changes.ts';
 import { BASELINE } from './comparison.ts';
+import { crash } from './crash.ts';
 import { join } from './join.ts';
 import { loss } from './loss.ts';
 import { micro } from './micro.ts';
+import { news } from './news.ts';
 import { ourProgram, serveNodes } from './ours.ts';
 import { processes } from './processes.ts';
 import { steady } from './steady.ts';
@@ -47,7 +48,7 @@ async function runBench(): Promise<void> {
 		process.exit(2);
 	}
 	const report = new Report(
-		'The same workload: nodes of one process on loopback, each with its own sockets, 200 / 100 ms, 32 bytes of metadata, `suspicionTimeout: auto`, memberlist without compression. Medians; a ratio below 1 is less than the peer.',
+		'The same workload: nodes of one process on loopback, each with its own sockets, 200 / 100 ms, 32 bytes of metadata, `suspicionTimeout: auto`, memberlist without compression. Medians unless stated; a ratio below 1 is less than the peer.',
 		values.json,
 	);
 	const found = { memberlist: findMemberlist(), Alertmanager: findAlertmanager() };

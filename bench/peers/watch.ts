@@ -3,14 +3,16 @@
 import { TIMEOUT_MS, type Timing, type Traffic } from '../../test/support/peers/protocol.ts';
 import { holdsWithin } from '../../test/support/until.ts';
 
-/** An event about a member: it joined, died or left, changed its metadata, or failed the observer's probe. */
-export type Change = 'joined' | 'gone' | 'retagged' | 'suspected';
+/** An event about a member: it joined, died or left, changed its metadata, failed the observer's probe, or was marked suspect. */
+export type Change = 'joined' | 'gone' | 'retagged' | 'suspected' | 'marked';
 
 interface Propagation {
 	readonly began: number;
 	readonly subject: string;
 	readonly awaited: Change;
 	readonly seenBy: Set<string>;
+	/** When each observer first had the subject as suspect or dead. */
+	readonly markedMs: Map<string, number>;
 	firstMs: number;
 	lastMs: number;
 	suspectMs: number;
@@ -62,6 +64,7 @@ export class Watch {
 			if (propagation === undefined) this.#suspicions++;
 			else propagation.suspectMs ||= performance.now() - propagation.began;
 		}
+		if (propagation && (change === 'marked' || change === 'gone')) mark(propagation, observer);
 		if (propagation?.awaited === change) answer(propagation, observer);
 	}
 
@@ -72,6 +75,7 @@ export class Watch {
 			subject,
 			awaited,
 			seenBy: new Set(),
+			markedMs: new Map(),
 			firstMs: 0,
 			lastMs: 0,
 			suspectMs: 0,
@@ -82,8 +86,9 @@ export class Watch {
 			act(),
 		]);
 		this.#propagation = undefined;
-		const { firstMs, lastMs, suspectMs, seenBy } = propagation;
-		return { ms: isAnswered ? lastMs : null, firstMs, suspectMs, views: seenBy.size };
+		const { firstMs, lastMs, suspectMs, seenBy, markedMs } = propagation;
+		const allSuspectMs = markedMs.size === observers ? Math.max(...markedMs.values()) : 0;
+		return { ms: isAnswered ? lastMs : null, firstMs, suspectMs, allSuspectMs, views: seenBy.size };
 	}
 
 	/** Measures the time from `began` until all `size` nodes know each other. */
@@ -93,7 +98,13 @@ export class Watch {
 		this.#look();
 		const isComplete = await holdsWithin(() => this.#completeAt > 0, TIMEOUT_MS);
 		const ms = isComplete ? this.#completeAt - began : null;
-		return { ms, firstMs: 0, suspectMs: 0, views: [...this.#known.values()].filter((known) => known === size).length };
+		return {
+			ms,
+			firstMs: 0,
+			suspectMs: 0,
+			allSuspectMs: 0,
+			views: [...this.#known.values()].filter((known) => known === size).length,
+		};
 	}
 
 	#count(observer: string, known: number): void {
@@ -106,6 +117,10 @@ export class Watch {
 		for (const known of this.#known.values()) if (known !== this.#size) return;
 		this.#completeAt = performance.now();
 	}
+}
+
+function mark({ markedMs, began }: Propagation, observer: string): void {
+	if (!markedMs.has(observer)) markedMs.set(observer, performance.now() - began);
 }
 
 function answer(propagation: Propagation, observer: string): void {

@@ -9,18 +9,18 @@ export class Wire {
 	/** Fraction of packets to drop, 0 to 1. */
 	loss = 0;
 	/** The name of a node that neither sends nor receives anything. Its sockets stay open. */
-	silenced: string | undefined;
+	stopped: string | undefined;
 
 	over(transport: Transport, name: string): Transport {
 		return {
 			faults: transport.faults,
 			open: (deliver) =>
 				transport.open((input) => {
-					if (name !== this.silenced) deliver(input);
+					if (name !== this.stopped) deliver(input);
 				}),
 			close: () => transport.close(),
 			perform: (output) => {
-				if (name === this.silenced) return;
+				if (name === this.stopped) return;
 				if (output.type !== 'packet' || this.#passes(output.bytes)) transport.perform(output);
 			},
 		};

@@ -11,7 +11,7 @@ export async function buildBaseline(program: string, commit: string): Promise<st
 	const archive = join(tree, 'src.tar');
 	execFileSync('git', ['archive', '--output', archive, commit, 'src', 'package.json']);
 	execFileSync('tar', ['-xf', archive, '-C', tree]);
-	for (const directory of ['bench', 'test/support'])
+	for (const directory of ['bench', 'test/support', 'test/netns/support'])
 		cpSync(directory, join(tree, directory), { recursive: true, filter: (path) => !path.endsWith('node_modules') });
 	return bundle(join(tree, program), tree);
 }

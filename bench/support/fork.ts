@@ -2,6 +2,7 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
+import type { HostNetwork } from './host-network.ts';
 
 const ROLE = 'LONGBOW_BENCH_ROLE';
 
@@ -34,8 +35,11 @@ export function forkRole<ChildMessage extends object>(
 	given: object,
 	receive: (message: ChildMessage) => void,
 	script = process.argv[1] as string,
+	network?: HostNetwork,
 ): ChildProcess {
-	const child = fork(script, { env: roleEnvironment(given) });
+	const node = { command: process.execPath, args: process.execArgv };
+	const { command, args } = network?.inside(node) ?? node;
+	const child = fork(script, { env: roleEnvironment(given), execPath: command, execArgv: [...args] });
 	forks.add(child);
 	child.once('exit', () => forks.delete(child));
 	child.on('message', (message) => receive(message as ChildMessage));

@@ -14,7 +14,7 @@ text{font:12px ui-sans-serif,system-ui,sans-serif;fill:#445862}text.title{font-w
 export function ratioSvg(
 	bars: readonly { readonly what: string; readonly peer: string; readonly ratio: number }[],
 ): Markup {
-	const [width, left, right, rowHeight, limit] = [900, 470, 870, 26, 32];
+	const [width, left, right, rowHeight, limit] = [980, 550, 950, 26, 32];
 	const bottom = TOP + rowHeight * (bars.length - 0.5);
 	const scale = linear(-Math.log(limit), Math.log(limit), left, right);
 	const x = (ratio: number): number => Math.round(scale(Math.log(Math.min(limit, Math.max(1 / limit, ratio)))));

@@ -5,6 +5,7 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 export interface Spread {
 	readonly runs: number;
 	readonly median: number;
+	readonly p95: number;
 	readonly min: number;
 	readonly max: number;
 }
@@ -12,14 +13,14 @@ export interface Spread {
 /** A table row, keyed by column heading. */
 export type Row = Readonly<Record<string, string | number>>;
 
-/** Returns the median and range. @throws {RangeError} if `values` is empty. */
+/** Returns the median, the 95th percentile by nearest rank, and the range. @throws {RangeError} if `values` is empty. */
 export function spread(values: readonly number[]): Spread {
 	const sorted = [...values].sort((a, b) => a - b);
 	const [min, max] = [sorted[0], sorted.at(-1)];
 	if (min === undefined || max === undefined) throw new RangeError('values: empty');
 	const middle = sorted.length / 2;
 	const median = ((sorted[Math.ceil(middle) - 1] as number) + (sorted[Math.floor(middle)] as number)) / 2;
-	return { runs: sorted.length, median, min, max };
+	return { runs: sorted.length, median, p95: sorted[Math.ceil(0.95 * sorted.length) - 1]!, min, max };
 }
 
 /** Returns a row with the median and range of durations in milliseconds. */

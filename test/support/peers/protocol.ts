@@ -2,17 +2,20 @@
 
 export interface Commands {
 	/** Starts the seed node, then joins the others to it, `gapMs` apart. */
-	start: { request: { nodes: number; gapMs: number; streams: boolean } & Partial<Mixed>; response: Timing };
+	start: {
+		request: { nodes: number; gapMs: number; streams: boolean } & Partial<Mixed & FailureSetup>;
+		response: Timing;
+	};
 	/** Go only: returns each running node's alive and suspect members, with their metadata in base64. */
 	views: { request: object; response: Readonly<Record<string, Readonly<Record<string, string>>>> };
 	/** Returns the traffic and false positive counters. */
 	traffic: { request: object; response: Traffic };
 	/** Sets the UDP loss rate, 0 to 1, and resets the false positive counters. TCP is not affected. */
 	loss: { request: { rate: number }; response: object };
-	/** Crashes a node other than the seed, and waits until it is dead in all views. */
-	kill: { request: object; response: Timing };
+	/** Crashes the node at `host`, or any other than the seed, and waits until it is dead in all views. */
+	kill: { request: { host?: string }; response: Timing };
 	/** Like `kill`, but the sockets of the node stay open until then: nothing is answered, closed or refused. */
-	silence: { request: object; response: Timing };
+	stop: { request: { host?: string }; response: Timing };
 	/** Makes a node leave, and waits until all views have removed it. */
 	leave: { request: object; response: Timing };
 	/** Changes a node's metadata, and waits until all views have the change. */
@@ -39,6 +42,14 @@ export interface Mixed {
 	readonly key: string;
 }
 
+/** Options for the comparison of failures. */
+export interface FailureSetup {
+	/** The address of each node, instead of 127.0.0.1. */
+	readonly hosts: readonly string[];
+	/** Turns on the metrics that memberlist needs for `allSuspectMs`. They cost CPU time. */
+	readonly tracksSuspects: boolean;
+}
+
 /** Times in milliseconds. */
 export interface Timing {
 	/** Time until the last view had the change; null after a timeout. */
@@ -47,6 +58,8 @@ export interface Timing {
 	readonly firstMs: number;
 	/** Time until the first failed probe of the node; 0 if none failed. */
 	readonly suspectMs: number;
+	/** Time until the last view had the node as suspect or dead; 0 if one never did. */
+	readonly allSuspectMs: number;
 	/** Number of views that had the change. */
 	readonly views: number;
 }

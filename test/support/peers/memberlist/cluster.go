@@ -1,10 +1,11 @@
-// A memberlist cluster and the operations on it: start, kill, silence, leave, update metadata and restart.
+// A memberlist cluster and the operations on it: start, kill, stop, leave, update metadata and restart.
 package main
 
 import (
 	"fmt"
 	"log"
 	"math/rand"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,6 +20,7 @@ const (
 
 type node struct {
 	name     string
+	host     string
 	port     int
 	observer *observer
 	sockets  *wired
@@ -27,11 +29,13 @@ type node struct {
 
 // plan holds the parameters of the `start` command; see ../protocol.ts.
 type plan struct {
-	Nodes    int     `json:"nodes"`
-	GapMs    float64 `json:"gapMs"`
-	Streams  bool    `json:"streams"`
-	Seed     string  `json:"seed"`
-	PeriodMs float64 `json:"periodMs"`
+	Nodes          int      `json:"nodes"`
+	GapMs          float64  `json:"gapMs"`
+	Streams        bool     `json:"streams"`
+	Seed           string   `json:"seed"`
+	PeriodMs       float64  `json:"periodMs"`
+	Hosts          []string `json:"hosts"`
+	TracksSuspects bool     `json:"tracksSuspects"`
 	// base64 in JSON.
 	Key []byte `json:"key"`
 }
@@ -47,10 +51,11 @@ type cluster struct {
 
 // took holds durations in milliseconds. After a timeout, Ms is nil and Views counts the views that were reached.
 type took struct {
-	Ms        *float64 `json:"ms"`
-	FirstMs   float64  `json:"firstMs"`
-	SuspectMs float64  `json:"suspectMs"`
-	Views     int      `json:"views"`
+	Ms           *float64 `json:"ms"`
+	FirstMs      float64  `json:"firstMs"`
+	SuspectMs    float64  `json:"suspectMs"`
+	AllSuspectMs float64  `json:"allSuspectMs"`
+	Views        int      `json:"views"`
 }
 
 func newCluster(asked plan) *cluster {
@@ -65,7 +70,7 @@ func metaOf(name string, version int) []byte {
 }
 
 func (c *cluster) run(n *node) {
-	transport, err := newWired(c.wire, n.port)
+	transport, err := newWired(c.wire, n.host, n.port)
 	check(err)
 	n.sockets = transport
 	n.port = transport.GetAutoBindPort()
@@ -81,6 +86,9 @@ func (c *cluster) run(n *node) {
 	config.DisableTcpPings = !c.Streams
 	config.Delegate, config.Events = n.observer, n.observer
 	config.Logger = log.New(n.observer, "", 0)
+	if c.TracksSuspects {
+		config.MetricLabels = labelsOf(n.name)
+	}
 	n.list, err = memberlist.Create(config)
 	check(err)
 }
@@ -88,7 +96,13 @@ func (c *cluster) run(n *node) {
 // start starts the seed node and then joins the others to it, GapMs apart.
 func (c *cluster) start() took {
 	for i := 0; i < c.Nodes; i++ {
-		c.nodes = append(c.nodes, &node{name: fmt.Sprintf("node-%03d", i)})
+		c.nodes = append(c.nodes, &node{name: fmt.Sprintf("node-%03d", i), host: "127.0.0.1"})
+	}
+	for i, host := range c.Hosts {
+		c.nodes[i].host = host
+	}
+	if c.TracksSuspects {
+		trackSuspects(c.watch)
 	}
 	first := c.nodes[0]
 	c.run(first)
@@ -112,7 +126,7 @@ func (c *cluster) start() took {
 // add starts a node that joins the first one.
 func (c *cluster) add(n *node) {
 	c.run(n)
-	n.join(fmt.Sprintf("127.0.0.1:%d", c.nodes[0].port))
+	n.join(fmt.Sprintf("%s:%d", c.nodes[0].host, c.nodes[0].port))
 }
 
 // join retries until it succeeds, because the seed rejects some joins during a burst.
@@ -175,7 +189,7 @@ func (c *cluster) observe(n *node, awaited change, observers int, do func()) too
 	c.watch.mu.Lock()
 	defer c.watch.mu.Unlock()
 	c.watch.propagation = nil
-	answer := took{FirstMs: inMs(q.first), SuspectMs: inMs(q.suspectedAt), Views: len(q.seenBy)}
+	answer := took{FirstMs: inMs(q.first), SuspectMs: inMs(q.suspectedAt), AllSuspectMs: inMs(q.allMarkedAt), Views: len(q.seenBy)}
 	if isAnswered {
 		last := inMs(q.last)
 		answer.Ms = &last
@@ -184,28 +198,31 @@ func (c *cluster) observe(n *node, awaited change, observers int, do func()) too
 }
 
 // kill shuts a node down without a leave message.
-func (c *cluster) kill() took {
-	c.takeOut()
+func (c *cluster) kill(host string) took {
+	c.takeOut(host)
 	return c.observe(c.away, gone, len(c.nodes), func() { check(c.away.list.Shutdown()) })
 }
 
-// silence stops a node, and keeps its sockets open until it is dead in all views.
-func (c *cluster) silence() took {
-	c.takeOut()
+// stop shuts a node down, and keeps its sockets open until it is dead in all views.
+func (c *cluster) stop(host string) took {
+	c.takeOut(host)
 	c.away.sockets.keepsOpen.Store(true)
 	defer c.away.sockets.release()
 	return c.observe(c.away, gone, len(c.nodes), func() { check(c.away.list.Shutdown()) })
 }
 
 func (c *cluster) leave() took {
-	c.takeOut()
+	c.takeOut("")
 	defer func() { check(c.away.list.Shutdown()) }()
 	return c.observe(c.away, gone, len(c.nodes), func() { check(c.away.list.Leave(most)) })
 }
 
-// takeOut removes a random node from the running nodes and ignores its further events.
-func (c *cluster) takeOut() {
-	i := c.drawn()
+// takeOut removes the node at host, or else a random one, from the running nodes and ignores its further events.
+func (c *cluster) takeOut(host string) {
+	i := slices.IndexFunc(c.nodes, func(n *node) bool { return n.host == host })
+	if i < 0 {
+		i = c.drawn()
+	}
 	c.away = c.nodes[i]
 	c.nodes = append(c.nodes[:i], c.nodes[i+1:]...)
 	c.away.observer.over.Store(true)

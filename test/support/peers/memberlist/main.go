@@ -12,6 +12,7 @@ import (
 type command struct {
 	Do string `json:"do"`
 	plan
+	Host string  `json:"host"`
 	Rate float64 `json:"rate"`
 	// base64 in JSON.
 	Packet []byte   `json:"packet"`
@@ -44,9 +45,9 @@ func main() {
 			nodes.wire.setLoss(asked.Rate)
 			nodes.watch.resetFalsePositives()
 		case "kill":
-			answer = nodes.kill()
-		case "silence":
-			answer = nodes.silence()
+			answer = nodes.kill(asked.Host)
+		case "stop":
+			answer = nodes.stop(asked.Host)
 		case "leave":
 			answer = nodes.leave()
 		case "tag":

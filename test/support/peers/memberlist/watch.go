@@ -43,6 +43,9 @@ type propagation struct {
 	seenBy      map[string]bool
 	first, last time.Duration
 	suspectedAt time.Duration
+	// markedBy holds the observers that have the subject as suspect or dead.
+	markedBy    map[string]bool
+	allMarkedAt time.Duration
 	answered    chan struct{}
 }
 
@@ -66,6 +69,7 @@ func (w *watch) track(subject string, awaited change, observers int) *propagatio
 		awaited:   awaited,
 		observers: observers,
 		seenBy:    map[string]bool{},
+		markedBy:  map[string]bool{},
 		answered:  make(chan struct{}),
 	}
 	return w.propagation
@@ -92,6 +96,9 @@ func (w *watch) record(observer, subject string, what change) {
 			q.suspectedAt = time.Since(q.began)
 		}
 	}
+	if isAsked && what == gone {
+		q.takeSuspect(observer)
+	}
 	if isAsked && what == q.awaited {
 		q.take(observer)
 	}
@@ -108,6 +115,13 @@ func (q *propagation) take(observer string) {
 	}
 	if len(q.seenBy) == q.observers {
 		close(q.answered)
+	}
+}
+
+func (q *propagation) takeSuspect(observer string) {
+	q.markedBy[observer] = true
+	if q.allMarkedAt == 0 && len(q.markedBy) == q.observers {
+		q.allMarkedAt = time.Since(q.began)
 	}
 }
 

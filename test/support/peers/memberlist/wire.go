@@ -35,10 +35,10 @@ type wired struct {
 }
 
 // newWired binds UDP and TCP to the same port; 0 selects one that is free for both.
-func newWired(w *wire, port int) (*wired, error) {
+func newWired(w *wire, host string, port int) (*wired, error) {
 	for attempt := 1; ; attempt++ {
 		transport, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{
-			BindAddrs: []string{"127.0.0.1"},
+			BindAddrs: []string{host},
 			BindPort:  port,
 			Logger:    silent,
 		})
