@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { createMesh } from '../src/mesh/index.ts';
 import { quantile } from '../src/sim/index.ts';
 import { type Address, totalTraffic } from '../src/swim/index.ts';
+import { buildBaseline } from './support/baseline.ts';
 import { Crowd, ROLE } from './support/crowd.ts';
 import { end, forkRole, role, sendToParent } from './support/fork.ts';
 import { Report, type Row, round } from './support/report.ts';
@@ -68,26 +69,18 @@ function rowOf(what: string, changes: number, { turns = [], members = 0 }: Child
 	};
 }
 
-async function runBench(): Promise<void> {
-	const { values } = parseArgs({
-		options: {
-			members: { type: 'string', default: '2000' },
-			/** Duration of each phase. */
-			seconds: { type: 'string', default: '25' },
-			routes: { type: 'string', default: '20' },
-			json: { type: 'boolean', default: false },
-		},
-	});
-	const report = new Report(
-		`${values.members} members on loopback, of which some join, flap and leave, around one real node that routes ${values.routes} keys a second and listens for rebalance: duration of its event loop turns, excluding time spent waiting for a CPU. Its own join is the warm-up.`,
-		values.json,
-	);
+/** Returns the total duration of the turns after the join. */
+async function measureChurn(
+	report: Report,
+	values: Readonly<Record<'members' | 'seconds' | 'routes', string>>,
+	script?: string,
+): Promise<number> {
 	const crowd = new Crowd(Number(values.members));
 	const waiting: ((message: ChildMessage) => void)[] = [];
 	const next = (): Promise<ChildMessage> => new Promise((resolve) => waiting.push(resolve));
 	const started = next();
 	const given = { seeds: crowd.seeds, routesPerS: Number(values.routes) };
-	const service = forkRole<ChildMessage>(given, (message) => waiting.shift()?.(message));
+	const service = forkRole<ChildMessage>(given, (message) => waiting.shift()?.(message), script);
 	crowd.surround(NAME, (await started).address!);
 	const change = (act: () => void): Promise<number> => crowd.change(Number(values.seconds), CHANGE_MS, act);
 	const phases: Readonly<Record<string, () => Promise<number>>> = {
@@ -111,6 +104,30 @@ async function runBench(): Promise<void> {
 	report.note('simulation late by at most, ms', Math.round(crowd.lateMs));
 	await end(service);
 	crowd.close();
+	return turns.reduce((sum, turn) => sum + ownMs(turn), 0);
+}
+
+async function runBench(): Promise<void> {
+	const { values } = parseArgs({
+		options: {
+			members: { type: 'string', default: '2000' },
+			/** Duration of each phase. */
+			seconds: { type: 'string', default: '25' },
+			routes: { type: 'string', default: '20' },
+			against: { type: 'string' },
+			json: { type: 'boolean', default: false },
+		},
+	});
+	const report = new Report(
+		`${values.members} members on loopback, of which some join, flap and leave, around one real node that routes ${values.routes} keys a second and listens for rebalance: duration of its event loop turns, excluding time spent waiting for a CPU. Its own join is the warm-up.`,
+		values.json,
+	);
+	const script = values.against && (await buildBaseline('bench/churn.ts', values.against));
+	const ms = await measureChurn(report, values);
+	if (script) {
+		const unprinted = new Report('', true);
+		report.against('all turns after the join, ms', ms, await measureChurn(unprinted, values, script));
+	}
 	report.print();
 	process.exit();
 }

@@ -39,7 +39,7 @@ export const SECTIONS: readonly Section[] = [
 		smoke: '--starts 1 --minutes 0 --members 4',
 		columns: ['what', 'ready ms', 'idle CPU %', 'memory MB'],
 	}),
-	peers('crash', 300),
+	peers('crash', 240),
 	peers('steady', 100),
 	peers('loss', 60),
 	peers('join', 55),
@@ -70,8 +70,9 @@ export const SECTIONS: readonly Section[] = [
 	peers('processes', 450, 'Alertmanager'),
 	{ ...peers('micro', 35), columns: ['what', 'longbow-mesh', 'memberlist', 'ratio'] },
 	bench('restart --runs 1', 35, { columns: ['routing', 'failed in restarts', 'failed after SIGKILL'] }),
-	bench('churn --seconds 5', 25, {
+	bench('churn --seconds 5', 50, {
 		smoke: '--members 200 --seconds 1',
+		hasBaseline: true,
 		columns: ['what', 'turns', 'at most 5 ms', 'longest ms'],
 	}),
 	bench('ring --runs 3', 20, {
