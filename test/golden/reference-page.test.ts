@@ -28,8 +28,15 @@ const TABLES: Readonly<Record<string, readonly Cells[]>> = {
 };
 
 function optionRow(name: OptionName): Cells {
-	const { env, flag, about, kind } = OPTIONS[name];
-	return [code(env), code(flag), code(name), kind.allowed, defaultOf(name), about];
+	const { env, flag, about } = OPTIONS[name];
+	return [code(env), code(flag), code(name), valuesOf(name), defaultOf(name), about];
+}
+
+/** The page gives the length of a path once, and a default serves as the example. */
+function valuesOf(name: OptionName): string {
+	const { allowed } = OPTIONS[name].kind;
+	if (allowed === 'text of 1 to 4096 bytes') return 'a path';
+	return defaultOf(name).startsWith('`') ? allowed.replace(/, for example .*/, '') : allowed;
 }
 
 function defaultOf(name: OptionName): string {
