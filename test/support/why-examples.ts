@@ -19,10 +19,16 @@ export const recordedWhy: typeof whyDocument = (...args) => {
 	return document;
 };
 
+/** An ellipsis in an example stands for omitted text. */
+function patternOf(example: string): RegExp {
+	const literal = withoutNumbers(example).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+	return new RegExp(`^${literal.replace(/ ?… ?/g, '.+')}$`, 'm');
+}
+
 /** Expects that the earlier tests of this file have produced every example in a section of the page. */
 export function expectExamples(heading: string): void {
 	const rows = rowsUnder(read('docs/why.md'), heading);
 	expect(rows).not.toEqual([]);
 	for (const [code, , example] of rows)
-		expect.soft([...(conclusions.get(code!) ?? [])], code).toContain(withoutNumbers(example!));
+		expect.soft([...(conclusions.get(code!) ?? [])].join('\n'), code).toMatch(patternOf(example!));
 }
