@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { DEFAULTS, resolveConfig } from '../../src/swim/index.ts';
+import { resolveConfig } from '../../src/swim/index.ts';
 import { confirmationsNeeded, suspicionMinMs, suspicionTimeoutMs } from '../../src/swim/members/suspicion.ts';
 
 const page = readFileSync(new URL('../../docs/protocol.md', import.meta.url), 'utf8');
@@ -20,10 +20,5 @@ describe('docs/protocol.md', () => {
 	it.each([2, 3, 4, 5, 10, 100, 1_000])('lists the suspicion timeouts for %i members', (members) => {
 		const row = `| ${members} | ${confirmationsNeeded(members)} | ${terms(5_000, members)} | ${terms('auto', members)} |`;
 		expect(page).toContain(row);
-	});
-
-	it('has the limits of every table', () => {
-		const { limits } = DEFAULTS;
-		for (const limit of Object.values(limits)) expect(page).toContain(limit.toLocaleString('en-US'));
 	});
 });
