@@ -93,9 +93,10 @@ async function fail(run: Run, target: Instance, how: 'kill' | 'vanish'): Promise
 
 async function replace({ world, load }: Run, { name }: Instance): Promise<void> {
 	const mesh = await world.cluster.restart(name, { newAddress: world.chance(0.5) });
+	// With long turns, readiness has no limit, and the next fault may drain the process before it is ready.
+	if (load.turnMs > SHORT_TURN_MS) return world.cluster.sleep(5_000);
 	let isReady = false;
 	void mesh.ready({ members: world.running.length }).then(() => (isReady = true));
 	const problem = (): string | false => !isReady && `${name} is not ready: ${mesh.readiness.reasons}`;
-	if (load.turnMs <= SHORT_TURN_MS) await world.eventually('busy-node-becomes-ready', SHORT_LIMIT_MS, problem);
-	else await world.cluster.sleep(5_000);
+	await world.eventually('busy-node-becomes-ready', SHORT_LIMIT_MS, problem);
 }
