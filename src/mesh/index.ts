@@ -8,7 +8,6 @@ export type {
 	DelegateHost,
 	JoinAnswer,
 	Member,
-	MemberState,
 	MeshEvent,
 } from '../swim/index.ts';
 export { errorText, MeshError, type MeshErrorCode } from './api/errors.ts';
