@@ -28,7 +28,11 @@ export async function runDetectionSeed(seed: number, onTrace?: (trace: readonly 
 		const size = seed % LARGE_EVERY === LARGE_EVERY - 1 ? LARGE_SIZE : world.pick(SIZES);
 		const add = (): Promise<Instance> =>
 			world.add({ seeds: world.addresses.slice(-3), ...drawTiming(world, isUniform) });
-		for (let i = 0; i < size; i++) await add();
+		for (let i = 0; i < size; i++) {
+			await add();
+			// Nodes that start in the same instant would agree on the time without reading a clock.
+			await world.cluster.sleep(world.below(2_000 / size));
+		}
 		await recover(world);
 		for (let i = 0; i < FAILURES; i++) {
 			await world.cluster.sleep(world.below(1_000));
