@@ -133,6 +133,15 @@ describe('why', () => {
 		}),
 	);
 
+	it('does not take a rejecting firewall for a stall', () =>
+		runCluster({}, async (cluster) => {
+			const [a] = await startNodes(cluster, ['a', 'b', 'c']);
+			await cluster.sleep(7_000);
+			await cluster.sleep(2_500).then(cluster.link('c', ['a', 'b'], { loss: 1, tcp: 'refuse' }));
+			await cluster.sleep(3_000);
+			expect(why(a, 'c')).toMatchObject({ code: 'unreachable-for-a-while', text: expect.stringContaining('firewall') });
+		}));
+
 	it.each([3, 30])('gives the length of the last stall only, among %i members', (size) =>
 		runCluster({}, async (cluster) => {
 			const names = Array.from({ length: size }, (_, index) => `n${index}`);
