@@ -7,3 +7,6 @@
 export function afterMicrotasks(callback: () => void): void {
 	void Promise.resolve().then(() => process.nextTick(callback));
 }
+
+/** Deno emits packets from microtasks, so the continuations that one packet causes can still be pending at the next. */
+export const INPUT_WAITS_FOR_MICROTASKS: boolean = process.versions.deno === undefined;
