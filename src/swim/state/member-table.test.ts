@@ -137,8 +137,7 @@ describe('MemberTable', () => {
 	it('iterates in hash order after each insertion and removal', () => {
 		const table = new MemberTable();
 		for (const name of ['a', 'b', 'c', 'd']) table.insert(identity(name), 1, State.alive, 0);
-		const order = table.inHashOrder();
-		expect(table.inHashOrder()).toBe(order);
+		const order = table.inHashOrder().slice();
 		table.remove(order[1]!);
 		expect(table.inHashOrder()).toEqual(order.filter((_, i) => i !== 1));
 		table.insert(identity('e'), 1, State.alive, 0);

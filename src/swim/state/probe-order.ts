@@ -53,7 +53,10 @@ export class ProbeOrder {
 		const { table, self } = this.#context;
 		const { liveRevision } = table;
 		if (this.#circle?.round === round && this.#circle.liveRevision === liveRevision) return this.#circle;
-		const slots = table.inHashOrder().filter((slot) => table.isLive(slot));
+		// `filter` is several times slower on a typed array.
+		const slots = new Uint32Array(table.live);
+		let place = 0;
+		for (const slot of table.inHashOrder()) if (table.isLive(slot)) slots[place++] = slot;
 		shuffle(seededRandom(round), slots, slots.length);
 		this.#circle = { round, liveRevision, slots, ownPlace: slots.indexOf(self) };
 		return this.#circle;
