@@ -147,6 +147,8 @@ export class Crowd {
 	close(): void {
 		for (const timer of this.#timers) clearInterval(timer);
 		for (const socket of this.#sockets.values()) socket.close();
+		// Members that are still flapping refute later.
+		this.#sockets.clear();
 	}
 
 	/** Creates a member with its own loopback socket for traffic with the real node. */
