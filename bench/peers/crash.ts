@@ -19,11 +19,7 @@ const SETTLE_MS = 2_000;
 const NODES_AT_ONCE = 100;
 
 type Failure = (typeof FAILURES)[number];
-
-interface Series {
-	readonly timings: readonly Timing[];
-	readonly falseSuspicions: number;
-}
+type Series = readonly Timing[];
 
 export async function crash({ report, sides, quick, nodes, runs = quick ? 3 : 40 }: Bench): Promise<void> {
 	const missing = missingRequirement();
@@ -37,16 +33,11 @@ export async function crash({ report, sides, quick, nodes, runs = quick ? 3 : 40
 		const results: Series[][] = [];
 		if (size * FAILURES.length <= NODES_AT_ONCE) results.push(...(await Promise.all(FAILURES.map(measureSides))));
 		else for (const failure of FAILURES) results.push(await measureSides(failure));
-		for (const [i, { what }] of FAILURES.entries()) {
-			const timings = results[i]!.map((series) => series.timings);
-			addRows(beside, what, size, timings);
-		}
-		const totals = sides.map((_, i) => [results.reduce((sum, bySide) => sum + bySide[i]!.falseSuspicions, 0)]);
-		beside.add(size, totals, { 'false suspicions during the run': (total) => total });
+		for (const [i, { what }] of FAILURES.entries()) addRows(beside, what, size, results[i]!);
 	}
 }
 
-function addRows(beside: Comparison, what: string, size: number, timings: readonly (readonly Timing[])[]): void {
+function addRows(beside: Comparison, what: string, size: number, timings: readonly Series[]): void {
 	for (const each of ['median', 'p95', 'max'] as const)
 		beside.add(size, timings, { [`${what}: first suspicion, ${each} ms`]: ({ suspectMs }) => suspectMs || null }, each);
 	for (const each of ['median', 'p95', 'max'] as const) {
@@ -64,7 +55,6 @@ async function measure(side: Side, { what, how, losesHost }: Failure, size: numb
 	const hosts = Array.from({ length: size }, (_, i) => hostAddress(i));
 	await using cluster = new Contender({ ...side, program: network.inside(side.program) });
 	await startIdle([cluster], size, true, { hosts, tracksSuspects: true });
-	const before = await cluster.ask('traffic', {});
 	const timings: Timing[] = [];
 	for (let run = 1; run <= runs; run++) {
 		logProgress(`${what}, ${size} nodes: ${run} of ${runs}, ${side.name}`);
@@ -77,5 +67,5 @@ async function measure(side: Side, { what, how, losesHost }: Failure, size: numb
 		if (losesHost) await network.restore();
 		await restart(cluster);
 	}
-	return { timings, falseSuspicions: (await cluster.ask('traffic', {})).suspicions - before.suspicions };
+	return timings;
 }
