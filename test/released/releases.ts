@@ -27,7 +27,10 @@ export const SIXTH_RELEASE: Release = { version: '0.5.0', commit: '42f52398fba54
 /** The first with roll calls and detours. It shows a silent member as alive. */
 export const SEVENTH_RELEASE: Release = { version: '0.6.0', commit: 'ccbd3b3d074d13d4055928551e4e81b085b311a5' };
 
-export const RELEASES_WITH_DETOURS: readonly Release[] = [SEVENTH_RELEASE];
+/** The first with a shared probe order. Any answer ends its search for the cluster. */
+export const EIGHTH_RELEASE: Release = { version: '0.7.0', commit: 'cd152d618d050ce4725a83f8a34db07b84e7c2af' };
+
+export const RELEASES_WITH_DETOURS: readonly Release[] = [SEVENTH_RELEASE, EIGHTH_RELEASE];
 
 export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, SIXTH_RELEASE, ...RELEASES_WITH_DETOURS];
 
