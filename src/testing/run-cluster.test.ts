@@ -24,6 +24,22 @@ function traceOf(seed?: number): Promise<readonly string[]> {
 }
 
 describe('a run', () => {
+	it('has another probe order for each seed, at the same time of day', async () => {
+		const runs = [];
+		for (const seed of [1, 2, 3]) {
+			const run = await runCluster({ seed }, async (cluster) => {
+				const a = await cluster.start({ name: 'a' });
+				await startNodes(cluster, [...'bcdefgh'], { seeds: ['a'] });
+				await cluster.sleep(10_000 - cluster.now);
+				const order = a.members.toSorted((x, y) => x.seenAt - y.seenAt).map(({ name }) => name);
+				return { order: order.join(''), wallMs: a.status.wallMs(a.status.now()) };
+			});
+			runs.push(run);
+		}
+		expect(new Set(runs.map(({ order }) => order)).size).toBe(3);
+		expect(new Set(runs.map(({ wallMs }) => wallMs)).size).toBe(1);
+	});
+
 	it('releases its memory when it ends, although its nodes were not closed', async () => {
 		const reference = await runCluster({}, async (cluster) => {
 			await cluster.start({ name: 'a' });
