@@ -60,6 +60,8 @@ export class Recorder {
 	readonly #options: RecorderOptions;
 	#recorded: RecordedNode | undefined;
 	#probes: PendingProbe[] = [];
+	/** Verdicts that came after their probes were written. Each is recorded with the member's next probe. */
+	readonly #lateViews = new Map<string, PendingProbe['view']>();
 	#unswept: string[] = [];
 	#nextSampleAt: Instant = Number.NEGATIVE_INFINITY;
 
@@ -71,18 +73,22 @@ export class Recorder {
 		this.detach = () => void Object.assign(machine, { onProbe, onDigest });
 		machine.onProbe = (member, answer, rttMs) => {
 			onProbe?.(member, answer, rttMs);
-			this.#probes.push({ member, answer, rttMs, view: null });
+			this.#probes.push({ member, answer, rttMs, view: this.#lateViews.get(member) ?? null });
+			this.#lateViews.delete(member);
 		};
 		machine.onDigest = (member, digest, agrees) => {
 			onDigest?.(member, digest, agrees);
 			const probe = this.#probes.findLast((each) => each.member === member);
 			if (probe) probe.view = agrees || digest;
+			else this.#lateViews.set(member, agrees || digest);
 		};
 	}
 
 	/** Call after each step of the machine. Writes at once if there are events, and otherwise once per second. */
 	step(now: Instant, events: readonly MeshEvent[]): void {
 		for (const probe of this.#probes) probe.at ??= now;
+		for (const event of events)
+			if (event.type === 'state' && event.to === 'none') this.#lateViews.delete(event.member.name);
 		if (now >= this.#nextSampleAt) {
 			this.#nextSampleAt = (Math.floor(now / SAMPLE_MS) + 1) * SAMPLE_MS;
 			this.#sample(now, events, SWEEP.periodic);
