@@ -6,7 +6,7 @@ import { MsgpackWriter } from './msgpack-writer.ts';
 
 const TAGS_MAGIC = 0xff;
 /** memberlist net.go: MetaMaxSize. */
-const MAX_META_BYTES = 512;
+export const MAX_META_BYTES = 512;
 
 const reader = new MsgpackReader();
 

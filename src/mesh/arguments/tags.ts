@@ -5,21 +5,37 @@ import { isLoopback, isWildcard } from '../../net/index.ts';
 import { MAX_WEIGHT } from '../../ring/index.ts';
 import { printable } from '../../status/index.ts';
 import { excerpt, formatAddress, GRPC_TAG, META_TAG, quote, RESERVED_TAGS, WEIGHT_TAG } from '../../swim/index.ts';
+import { MAX_META_BYTES } from '../../wire/index.ts';
+import { meshError } from '../api/errors.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import { typeName } from './json.ts';
 
 type Tags = Readonly<Record<string, string>>;
 
-/** @throws {TypeError} for a reserved tag other than `allowed`, or a value that is not a string. */
+/** Tags above this size are rejected before they are copied or encoded. Smaller ones get an error with their exact size. */
+const OVERSIZE_BYTES = 128 * MAX_META_BYTES;
+
+/**
+ * @throws {TypeError} for a reserved tag other than `allowed`, or a value that is not a string.
+ * @throws {MeshError} `MESH_TAGS_TOO_LARGE` for tags far above the limit.
+ */
 export function checkUserTags(tags: Tags, allowed: readonly string[] = []): void {
 	if (typeof tags !== 'object' || tags === null) throw new TypeError(`tags: ${excerpt(String(tags))} is not an object`);
 	// These have no properties, so they would count as no tags.
 	if (isMap(tags) || isSet(tags) || isPromise(tags))
 		throw new TypeError(`tags: a ${typeName(tags)} is not an object of tags, for example { role: 'worker' }`);
-	for (const [name, value] of Object.entries(tags)) {
+	let leastBytes = 0;
+	for (const name of Object.keys(tags)) {
+		const value = tags[name];
 		if (!allowed.includes(name) && RESERVED_TAGS.includes(name)) throw new TypeError(`tags: ${name} is a reserved tag`);
 		if (typeof value !== 'string')
 			throw new TypeError(printable(`tags: ${excerpt(name)} is ${excerpt(String(value))}, not a string`));
+		leastBytes += name.length + value.length;
+		if (leastBytes > OVERSIZE_BYTES)
+			throw meshError(
+				'MESH_TAGS_TOO_LARGE',
+				`tags: over ${OVERSIZE_BYTES} bytes encoded; at most ${MAX_META_BYTES} are allowed`,
+			);
 	}
 }
 
