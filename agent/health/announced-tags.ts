@@ -1,6 +1,6 @@
 // Combines the user's tags and weight with the state of the health check into the tags that the agent announces.
 
-import { type Member, type Mesh, MeshError, splitWeight } from '../../src/mesh/index.ts';
+import { internalsOf, type Member, type Mesh, MeshError, splitWeight } from '../../src/mesh/index.ts';
 import { type CheckFailure, HEALTH_CHECK_TAG, userTags } from '../../src/status/index.ts';
 import { RESERVED_TAGS, WEIGHT_TAG } from '../../src/swim/index.ts';
 import { encodeTags } from '../../src/wire/index.ts';
@@ -15,13 +15,13 @@ export function failureOf(state: CheckState): CheckFailure | undefined {
 }
 
 export class AnnouncedTags {
-	readonly #mesh: Pick<Mesh, 'self' | 'setTags'>;
+	readonly #mesh: Mesh;
 	#tags: Tags;
 	/** The weight while the check passes. */
 	#weight: number;
 	#state: CheckState = 'none';
 
-	constructor(mesh: Pick<Mesh, 'self' | 'setTags'>, weight: number) {
+	constructor(mesh: Mesh, weight: number) {
 		this.#mesh = mesh;
 		this.#tags = userTags(mesh.self);
 		this.#weight = weight;
@@ -31,8 +31,9 @@ export class AnnouncedTags {
 		return this.#state;
 	}
 
-	/** Like `mesh.setTags`, but a weight takes effect only while the check passes. */
+	/** Like `mesh.setTags`, but a weight takes effect only while the check passes, and a leaving node fails. */
 	async set(given: Tags): Promise<void> {
+		if (internalsOf(this.#mesh).scope.leaving.aborted) throw new MeshError('MESH_STOPPED', 'the node is leaving');
 		const { weight = this.#weight, others } = splitWeight(given, this.#fixedTags());
 		// Callers start from the announced tags, which may include the failure.
 		const { [HEALTH_CHECK_TAG]: value, ...rest } = others;
