@@ -1,5 +1,6 @@
 // Short names: where the search domains come from, and which name the DNS provider takes.
 
+import { Resolver } from 'node:dns/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type NameServer, startNameServer } from '../../test/support/name-server.ts';
 import { createDnsDiscovery, type DnsDiscoveryOptions } from './dns.ts';
@@ -19,6 +20,7 @@ it.each<[Partial<SearchSettings>, string[]]>([
 });
 
 describe('the DNS provider', () => {
+	const unchanged = (): void => undefined;
 	let server: NameServer;
 
 	beforeEach(async () => {
@@ -87,10 +89,43 @@ describe('the DNS provider', () => {
 		expect(await rounds({}, () => server.broken.clear())).toEqual([code, '10.0.0.2']);
 	});
 
-	it('does not search with a final dot, with given servers, or for a name that exists', async () => {
+	it('does not search with a final dot, or with given servers', async () => {
 		expect(await rounds({ record: 'web.' })).toEqual(['unresolved']);
 		expect(await rounds({ servers: [server.address] })).toEqual(['unresolved']);
+	});
+
+	it('searches for a name that exists without addresses, as a top-level domain does', async () => {
 		server.zone.set('web', []);
-		expect(await rounds({})).toEqual(['no-record']);
+		expect(await rounds({})).toEqual(['10.0.0.2']);
+	});
+
+	it.each(['SERVFAIL', 'REFUSED'] as const)('searches after %s twice in a row', async (fault) => {
+		server.broken.set('web', fault);
+		expect(await rounds({}, unchanged, unchanged)).toEqual(['unreachable', '10.0.0.2', '10.0.0.2']);
+	});
+
+	it('does not search after rejections that are not in a row', async () => {
+		const reject = (): void => void server.broken.set('web', 'SERVFAIL');
+		reject();
+		expect(await rounds({}, () => server.broken.clear(), reject)).toEqual(['unreachable', '10.0.0.2', '10.0.0.2 unreachable']);
+	});
+
+	it('does not search after one failed query for a plain name with SRV records', async () => {
+		server.zone.set('web', [{ type: 'SRV', target: '10.0.0.1', port: 7946 }]);
+		server.broken.set('SRV web', 'SERVFAIL');
+		expect(await rounds({}, () => server.broken.clear())).toEqual(['no-record', '10.0.0.1']);
+	});
+
+	it('does not search after a timeout, even if another query is rejected', async () => {
+		server.broken.set('web', 'SERVFAIL');
+		// A real timeout takes 3 s.
+		vi.spyOn(Resolver.prototype, 'resolve6').mockRejectedValue(Object.assign(new Error('timeout'), { code: 'ETIMEOUT' }));
+		expect(await rounds({}, unchanged, unchanged)).toEqual(['unreachable', 'unreachable', 'unreachable']);
+	});
+
+	it('does not search once the name as written has answered', async () => {
+		publish('web', '10.0.0.1');
+		const results = await rounds({}, () => server.zone.set('web', []), () => server.broken.set('web', 'REFUSED'), unchanged);
+		expect(results).toEqual(['10.0.0.1', '10.0.0.1 no-record', '10.0.0.1 unreachable', '10.0.0.1 unreachable']);
 	});
 });

@@ -15,8 +15,8 @@ export interface NameServer {
 	readonly address: string;
 	/** Records by name. A missing name yields NXDOMAIN; an empty list yields an empty response. */
 	readonly zone: Map<string, readonly NameRecord[]>;
-	/** Record types or names whose queries fail with SERVFAIL or get no response. */
-	readonly broken: Map<string, 'silence' | 'SERVFAIL'>;
+	/** Record types, names, or both as `type name`, whose queries fail or get no response. */
+	readonly broken: Map<string, 'silence' | keyof typeof FAILURES>;
 	/** Every query received, as `type name`. */
 	readonly questions: string[];
 	close(): Promise<void>;
@@ -25,7 +25,7 @@ export interface NameServer {
 const TYPES: Readonly<Record<RecordType, number>> = { A: 1, AAAA: 28, SRV: 33 };
 const CLASS_INTERNET = 1;
 const RESPONSE = 0x8180;
-const SERVFAIL = 2;
+const FAILURES = { SERVFAIL: 2, REFUSED: 5 } as const;
 const NXDOMAIN = 3;
 const HEADER_BYTES = 12;
 /** A compression pointer to the name in the question section. */
@@ -40,10 +40,10 @@ export async function startNameServer(): Promise<NameServer> {
 	socket.on('message', (query: Buffer, from: RemoteInfo) => {
 		const { name, type, end } = readQuestion(query);
 		questions.push(`${type} ${name}`);
-		const fault = broken.get(type) ?? broken.get(name);
+		const fault = broken.get(`${type} ${name}`) ?? broken.get(type) ?? broken.get(name);
 		if (fault === 'silence') return;
 		const rows = zone.get(name.toLowerCase());
-		const code = fault === 'SERVFAIL' ? SERVFAIL : rows === undefined ? NXDOMAIN : 0;
+		const code = fault ? FAILURES[fault] : rows === undefined ? NXDOMAIN : 0;
 		const found = fault ? [] : (rows ?? []).filter((row) => row.type === type);
 		socket.send(reply(query, end, code, found), from.port, from.address);
 	});

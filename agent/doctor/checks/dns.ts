@@ -1,7 +1,7 @@
 // Check `dns`: whether the host names and records used for discovery resolve, and if not, why.
 
 import { Resolver } from 'node:dns/promises';
-import { type DiscoveryHealth, type DiscoveryProblem, verdictAndStep } from '../../../src/discovery/index.ts';
+import { type DiscoveryHealth, type DiscoveryProblem, readSearchSettings, searchNames, verdictAndStep } from '../../../src/discovery/index.ts';
 import { type Finding, fail, pass, skip, warn } from '../../../src/serve/doctor/index.ts';
 import { listText, plural } from '../../../src/status/index.ts';
 import { ipBytes } from '../../../src/swim/index.ts';
@@ -77,7 +77,7 @@ async function serviceWithoutSrv({
 	dnsRecord = '',
 	dnsServers,
 }: AgentContext['config']['gossip']['discovery']): Promise<{ name: string; addresses: number } | undefined> {
-	const [, name] = /^_[^.]+\._[^.]+\.(.+)$/.exec(dnsRecord) ?? [];
+	const [, labels, name] = /^(_[^.]+\._[^.]+)\.(.+)$/.exec(dnsRecord) ?? [];
 	if (name === undefined) return undefined;
 	const resolver = new Resolver({ timeout: 1_000, tries: 1 });
 	if (dnsServers.length > 0) resolver.setServers(dnsServers);
@@ -86,12 +86,17 @@ async function serviceWithoutSrv({
 			({ length }) => length,
 			() => 0,
 		);
-	const [targets, v4, v6] = await Promise.all([
-		count(resolver.resolveSrv(dnsRecord)),
-		count(resolver.resolve4(name)),
-		count(resolver.resolve6(name)),
-	]);
-	return targets === 0 && v4 + v6 > 0 ? { name, addresses: v4 + v6 } : undefined;
+	const countRecords = async (service: string): Promise<{ name: string; targets: number; addresses: number }> => {
+		const [targets, v4, v6] = await Promise.all([
+			count(resolver.resolveSrv(`${labels}.${service}`)),
+			count(resolver.resolve4(service)),
+			count(resolver.resolve6(service)),
+		]);
+		return { name: service, targets, addresses: v4 + v6 };
+	};
+	const searched = dnsServers.length > 0 ? [] : searchNames(name, await readSearchSettings());
+	const services = await Promise.all([name, ...searched].map(countRecords));
+	return services.some(({ targets }) => targets > 0) ? undefined : services.find(({ addresses }) => addresses > 0);
 }
 
 /** All names that discovery must resolve. */
