@@ -5,7 +5,7 @@ import { isWildcard } from '../../src/net/index.ts';
 import { Admission, ipBytes, utf8 } from '../../src/swim/index.ts';
 import { formatDuration } from './duration.ts';
 import { formatHostPort, type HostPort, splitHostPort } from './kinds.ts';
-import type { AgentConfig, OptionName } from './types.ts';
+import type { AgentConfig, OptionName, ProviderName } from './types.ts';
 
 export interface Checked {
 	readonly problems: readonly string[];
@@ -32,15 +32,7 @@ export function crossChecks(config: AgentConfig, label: (name: OptionName) => st
 	if (gossip.compat === 'serf' && !gossip.streams) {
 		warnings.push(`${label('gossip.streams')}="false": Serf members synchronize over TCP and will not be able to join`);
 	}
-	const { provider, dnsRecord, labelSelector } = gossip.discovery;
-	if (provider.includes('dns') && dnsRecord === undefined) {
-		problems.push(
-			`${label('gossip.discovery.dnsRecord')} is not set: provider dns needs a record, for example _gossip._udp.longbow.example`,
-		);
-	}
-	const selectorProblem = provider.includes('k8s') ? labelSelectorProblem(labelSelector) : undefined;
-	if (selectorProblem)
-		problems.push(`${label('gossip.discovery.labelSelector')}="${labelSelector}": ${selectorProblem}`);
+	problems.push(...discoveryProblems(config, label));
 	problems.push(...sharedPorts(config, label), ...selfRefused(config, label));
 	problems.push(...incompleteTls(config, label), ...healthCheckConflicts(config, label));
 	if (config.adminTokenForAll && config.adminTokenFile === undefined) {
@@ -50,6 +42,18 @@ export function crossChecks(config: AgentConfig, label: (name: OptionName) => st
 	problems.push(...security.problems);
 	warnings.push(...security.warnings);
 	return { problems, warnings };
+}
+
+function discoveryProblems({ gossip }: AgentConfig, label: (name: OptionName) => string): string[] {
+	const { provider, dnsRecord, labelSelector } = gossip.discovery;
+	const noRecord = 'is not set: provider dns needs a record, for example _gossip._udp.longbow.example';
+	const selectorProblem = labelSelectorProblem(labelSelector);
+	const problems: Record<ProviderName, string[]> = {
+		static: [],
+		dns: dnsRecord === undefined ? [`${label('gossip.discovery.dnsRecord')} ${noRecord}`] : [],
+		k8s: selectorProblem ? [`${label('gossip.discovery.labelSelector')}="${labelSelector}": ${selectorProblem}`] : [],
+	};
+	return provider.flatMap((name) => problems[name]);
 }
 
 function healthCheckConflicts({ healthCheck }: AgentConfig, label: (name: OptionName) => string): string[] {

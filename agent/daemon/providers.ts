@@ -46,10 +46,13 @@ function provider(name: ProviderName, { port, discovery }: GossipConfig): Discov
 /** How peers are discovered, in one line. */
 export function discoveryText({ discovery }: GossipConfig): string {
 	const { provider: names, staticPeers, dnsRecord, namespace, labelSelector } = discovery;
-	const parts: string[] = [];
-	if (names.includes('dns')) parts.push(`${dnsRecord}`);
-	if (names.includes('k8s'))
-		parts.push(`${namespace === undefined ? 'the namespace of the pod' : `namespace ${namespace}`}, ${labelSelector}`);
+	const sources: Record<ProviderName, string | undefined> = {
+		// Static peers are contacted with every provider.
+		static: undefined,
+		dns: dnsRecord,
+		k8s: `${namespace === undefined ? 'the namespace of the pod' : `namespace ${namespace}`}, ${labelSelector}`,
+	};
+	const parts = names.flatMap((name) => sources[name] ?? []);
 	if (staticPeers.length > 0) parts.push(listText(staticPeers, 3));
 	return parts.join('; ') || 'no peers configured: waits for other nodes to join';
 }

@@ -1,10 +1,10 @@
 // The doctor of a running agent: the checks of every node, plus those of the agent's configuration.
 
 import type { NodeQueries } from '../../src/serve/actions/index.ts';
-import { type DoctorContext, type DoctorParts, nodeQueries } from '../../src/serve/doctor/index.ts';
+import { checkDiscovery, type DoctorContext, type DoctorParts, nodeQueries } from '../../src/serve/doctor/index.ts';
 import { asVariable } from '../../src/status/index.ts';
 import type { AgentConfig } from '../config/index.ts';
-import { type AgentContext, noNetwork } from './agent-context.ts';
+import { type AgentContext, noNetwork, PROVIDER_CHECKS } from './agent-context.ts';
 import { checkConfig } from './checks/config.ts';
 import { checkDns } from './checks/dns.ts';
 import { checkK8s } from './checks/k8s.ts';
@@ -23,6 +23,7 @@ export function agentQueries(config: AgentConfig, parts: Pick<DoctorParts, 'mesh
 		checks: {
 			config: (context) => checkConfig(withConfig(context)),
 			ports: (context) => checkPorts(withConfig(context)),
+			discovery: (context) => checkDiscovery(context, PROVIDER_CHECKS),
 			dns: (context) => checkDns(withConfig(context)),
 			k8s: (context) => checkK8s(withConfig(context)),
 		},

@@ -107,7 +107,11 @@ describe('the DNS provider', () => {
 	it('does not search after rejections that are not in a row', async () => {
 		const reject = (): void => void server.broken.set('web', 'SERVFAIL');
 		reject();
-		expect(await rounds({}, () => server.broken.clear(), reject)).toEqual(['unreachable', '10.0.0.2', '10.0.0.2 unreachable']);
+		expect(await rounds({}, () => server.broken.clear(), reject)).toEqual([
+			'unreachable',
+			'10.0.0.2',
+			'10.0.0.2 unreachable',
+		]);
 	});
 
 	it('does not search after one failed query for a plain name with SRV records', async () => {
@@ -119,13 +123,20 @@ describe('the DNS provider', () => {
 	it('does not search after a timeout, even if another query is rejected', async () => {
 		server.broken.set('web', 'SERVFAIL');
 		// A real timeout takes 3 s.
-		vi.spyOn(Resolver.prototype, 'resolve6').mockRejectedValue(Object.assign(new Error('timeout'), { code: 'ETIMEOUT' }));
+		vi.spyOn(Resolver.prototype, 'resolve6').mockRejectedValue(
+			Object.assign(new Error('timeout'), { code: 'ETIMEOUT' }),
+		);
 		expect(await rounds({}, unchanged, unchanged)).toEqual(['unreachable', 'unreachable', 'unreachable']);
 	});
 
 	it('does not search once the name as written has answered', async () => {
 		publish('web', '10.0.0.1');
-		const results = await rounds({}, () => server.zone.set('web', []), () => server.broken.set('web', 'REFUSED'), unchanged);
+		const results = await rounds(
+			{},
+			() => server.zone.set('web', []),
+			() => server.broken.set('web', 'REFUSED'),
+			unchanged,
+		);
 		expect(results).toEqual(['10.0.0.1', '10.0.0.1 no-record', '10.0.0.1 unreachable', '10.0.0.1 unreachable']);
 	});
 });

@@ -1,7 +1,13 @@
 // Check `dns`: whether the host names and records used for discovery resolve, and if not, why.
 
 import { Resolver } from 'node:dns/promises';
-import { type DiscoveryHealth, type DiscoveryProblem, readSearchSettings, searchNames, verdictAndStep } from '../../../src/discovery/index.ts';
+import {
+	type DiscoveryHealth,
+	type DiscoveryProblem,
+	readSearchSettings,
+	searchNames,
+	verdictAndStep,
+} from '../../../src/discovery/index.ts';
 import { type Finding, fail, pass, skip, warn } from '../../../src/serve/doctor/index.ts';
 import { listText, plural } from '../../../src/status/index.ts';
 import { ipBytes } from '../../../src/swim/index.ts';

@@ -4,33 +4,39 @@ import type { DiscoveryHealth } from '../../../discovery/index.ts';
 import { verdictAndStep } from '../../../discovery/index.ts';
 import { durationText, plural } from '../../../status/index.ts';
 import { type Address, isLive, sameAddress } from '../../../swim/index.ts';
-import type { DoctorContext, Surroundings } from '../context.ts';
+import type { CheckId, DoctorContext, Surroundings } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 
-export function checkDiscovery(context: DoctorContext): Finding {
+/** The check that examines a provider further, by its name. Only agents have such checks. */
+type ProviderChecks = Readonly<Record<string, CheckId>>;
+
+export function checkDiscovery(context: DoctorContext, checks: ProviderChecks = {}): Finding {
 	const { source } = context;
 	const members = source.members.filter((member) => member.name !== source.self.name && isLive(member)).length;
-	return conclude(context, source.self.address, members);
+	return conclude(context, checks, source.self.address, members);
 }
 
 /** Without a running node, neither its own address nor other members are known. */
-export function checkDiscoveryOffline(surroundings: Surroundings): Finding {
-	return conclude(surroundings, undefined, 0);
+export function checkDiscoveryOffline(surroundings: Surroundings, checks: ProviderChecks): Finding {
+	return conclude(surroundings, checks, undefined, 0);
 }
 
-function conclude(surroundings: Surroundings, self: Address | undefined, members: number): Finding {
+function conclude(
+	surroundings: Surroundings,
+	checks: ProviderChecks,
+	self: Address | undefined,
+	members: number,
+): Finding {
 	if (surroundings.noNetwork !== undefined) return skip(surroundings.noNetwork);
 	const { discovery } = surroundings;
 	if (discovery.length === 0) return notUsed(members);
 	const troubled = discovery.find(({ problem }) => problem !== undefined);
-	if (troubled) return failing(troubled, members);
+	if (troubled) return failing(troubled, advice(troubled, checks), members);
 	const empty = discovery.find(({ addresses }) => addresses.length === 0);
 	if (empty) {
 		return fail(
 			`${empty.provider} ${empty.answeredAtMs === undefined ? 'has not answered yet' : 'answers, but finds no address'}`,
-			{
-				try: [`longbow-mesh doctor --only ${checkOf(empty)}`],
-			},
+			{ try: advice(empty, checks) },
 		);
 	}
 	const all = discovery.flatMap(({ addresses }) => addresses);
@@ -51,7 +57,11 @@ function notUsed(members: number): Finding {
 	});
 }
 
-function failing({ provider, problem, answeredAtMs, addresses, errors }: DiscoveryHealth, members: number): Finding {
+function failing(
+	{ provider, problem, answeredAtMs, addresses, errors }: DiscoveryHealth,
+	hint: readonly string[],
+	members: number,
+): Finding {
 	const since =
 		problem?.code === 'no-match'
 			? 'answers, but nothing matches'
@@ -59,7 +69,6 @@ function failing({ provider, problem, answeredAtMs, addresses, errors }: Discove
 				? 'has not answered yet'
 				: `has not answered for ${durationText(Date.now() - answeredAtMs)}`;
 	const data = { provider, code: problem?.code, errors, addresses: addresses.length };
-	const hint = [`longbow-mesh doctor --only ${provider === 'k8s' ? 'k8s' : 'dns'}`];
 	const text = `${provider} ${since}: ${problem ? verdictAndStep(problem).verdict : ''}`;
 	if (members === 0 && addresses.length === 0)
 		return fail(text, { why: 'This node cannot find other members.', try: hint, data });
@@ -68,6 +77,9 @@ function failing({ provider, problem, answeredAtMs, addresses, errors }: Discove
 	return (provider === 'static' ? warn : fail)(text, { why, try: hint, data });
 }
 
-function checkOf({ provider }: DiscoveryHealth): string {
-	return provider === 'k8s' ? 'k8s' : 'dns';
+function advice({ provider, problem }: DiscoveryHealth, checks: ProviderChecks): readonly string[] {
+	const check = checks[provider];
+	if (check !== undefined) return [`longbow-mesh doctor --only ${check}`];
+	const step = problem && verdictAndStep(problem).step;
+	return [step ?? `check the options of the provider ${provider}, and that this host reaches its server`];
 }
