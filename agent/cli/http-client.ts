@@ -41,7 +41,8 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 
 	async *#answers(type: string, body: object | undefined, options: FollowOptions): AsyncGenerator<unknown, void> {
 		const { timeoutMs, signal } = options;
-		const request = this.#request(type, body, options);
+		const ended = new AbortController();
+		const request = this.#request(type, body, options, ended.signal);
 		let tooLate: FlightError | undefined;
 		const late = (): void => {
 			tooLate = new FlightError('DEADLINE_EXCEEDED', `${type}: no answer within ${timeoutMs} ms`);
@@ -61,10 +62,16 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 		} finally {
 			clearTimeout(timer);
 			request.destroy();
+			ended.abort();
 		}
 	}
 
-	#request(type: string, body: object | undefined, { token, signal }: FollowOptions): ClientRequest {
+	#request(
+		type: string,
+		body: object | undefined,
+		{ token, signal }: FollowOptions,
+		ended: AbortSignal,
+	): ClientRequest {
 		const url = new URL(`${this.#base.pathname.replace(/\/*$/, '/')}api/v1/actions/${type}`, this.#base);
 		if (body) url.searchParams.set('body', JSON.stringify(body));
 		const { ca, cert, key, serverName } = this.#tls;
@@ -75,7 +82,7 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 				'sec-fetch-site': 'none',
 				...(token !== undefined && { authorization: `Bearer ${token}` }),
 			},
-			...dialing(portOf(url)),
+			...dialing(portOf(url), ended),
 			...(signal && { signal }),
 			...(ca && { ca }),
 			...(cert && key && { cert, key }),

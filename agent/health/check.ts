@@ -70,7 +70,9 @@ function attempt(target: Target, { timeoutMs, signal, addresses }: CheckOptions)
 	return new Promise((resolve) => {
 		const host = hostOf(target);
 		let isResolving = false;
-		const options = dialing(typeof target === 'string' ? portOf(new URL(target)) : target.port, (name) => {
+		const port = typeof target === 'string' ? portOf(new URL(target)) : target.port;
+		const canceled = new AbortController();
+		const options = dialing(port, canceled.signal, (name) => {
 			isResolving = true;
 			return addresses(name).finally(() => (isResolving = false));
 		});
@@ -78,6 +80,7 @@ function attempt(target: Target, { timeoutMs, signal, addresses }: CheckOptions)
 		const cancel = (): void => {
 			resolve(isResolving ? failed('error', `the lookup of ${host} timed out`) : failed('timeout'));
 			connection.destroy();
+			canceled.abort();
 		};
 		// After a stall of the agent, timers run before the response that has already arrived is read.
 		const timer = setTimeout(() => setImmediate(cancel), timeoutMs);

@@ -25,8 +25,13 @@ async function listen(host: string): Promise<number> {
 	return (server.address() as AddressInfo).port;
 }
 
-async function open(host: string, port: number, addresses?: Addresses): Promise<Socket> {
-	const socket = connect({ host, port, ...dialing(port, addresses) });
+async function open(
+	host: string,
+	port: number,
+	addresses?: Addresses,
+	signal = new AbortController().signal,
+): Promise<Socket> {
+	const socket = connect({ host, port, ...dialing(port, signal, addresses) });
 	onTestFinished(() => void socket.destroy());
 	await once(socket, 'connect');
 	return socket;
@@ -60,4 +65,9 @@ it.runIf(process.platform === 'linux')('the error has the refusal of each addres
 	await expect(open('service.test', port, async () => [OTHER, IPV6])).rejects.toMatchObject({
 		errors: [refused, refused],
 	});
+});
+
+it('no address is tried after the signal has aborted', async () => {
+	const port = await listen('127.0.0.1');
+	await expect(open('localhost', port, undefined, AbortSignal.abort())).rejects.toMatchObject({ name: 'AbortError' });
 });

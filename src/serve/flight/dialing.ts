@@ -32,14 +32,17 @@ export function portOf({ port, protocol }: URL): number {
 	return Number(port || (protocol === 'https:' ? 443 : 80));
 }
 
-/** The options for `net.connect`, and for the clients that pass them on to it. */
-export function dialing(port: number, addresses: Addresses = addressesOf): Dialing {
+/**
+ * The options for `net.connect`, and for the clients that pass them on to it. No further address is tried after `signal`
+ * has aborted.
+ */
+export function dialing(port: number, signal: AbortSignal, addresses: Addresses = addressesOf): Dialing {
 	return {
 		autoSelectFamily: true,
 		autoSelectFamilyAttemptTimeout: NO_TIMEOUT_MS,
 		lookup(host, { all }, done) {
 			addresses(host)
-				.then((found) => withoutSilent(found, port))
+				.then((found) => withoutSilent(found, port, signal))
 				.then(
 					(kept) => (all ? done(null, kept) : done(null, kept[0]!.address, kept[0]!.family)),
 					(error) => done(error, []),
@@ -52,9 +55,14 @@ export function dialing(port: number, addresses: Addresses = addressesOf): Diali
  * Tries the addresses, and returns only the first that accepts a connection. If none does, returns all but those that
  * have timed out. Loopback addresses and the last address are not tried, because they cannot delay another one.
  */
-async function withoutSilent(addresses: readonly LookupAddress[], port: number): Promise<LookupAddress[]> {
+async function withoutSilent(
+	addresses: readonly LookupAddress[],
+	port: number,
+	signal: AbortSignal,
+): Promise<LookupAddress[]> {
 	const kept: LookupAddress[] = [];
 	for (const each of addresses) {
+		signal.throwIfAborted();
 		const needsNoTrial = each === addresses.at(-1) || isLoopback(each.address);
 		const result = needsNoTrial ? undefined : await attempt(each.address, port);
 		if (result === 'accepted') return [each];
