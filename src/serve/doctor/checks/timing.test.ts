@@ -3,8 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { loadConfig, OPTIONS } from '../../../../agent/config/index.ts';
 import { asVariable } from '../../../status/index.ts';
+import type { MeshEvent } from '../../../swim/index.ts';
 import { type CheckReport, checkReport } from '../report.ts';
-import { judgeTiming, type Timing } from './timing.ts';
+import { countSuspicions, judgeTiming, type Timing } from './timing.ts';
 
 const DEFAULTS = { ackTimeoutMs: 100, protocolPeriodMs: 200, suspicionTimeoutMs: 5_000 };
 
@@ -91,4 +92,21 @@ describe('the timing check', () => {
 		expect(found.try.join()).toContain('LONGBOW_GOSSIP_SUSPICION_TIMEOUT=10s');
 		expect(judge(timing(2, { suspicions: 2, refuted: 1 }), DEFAULTS).result).toBe('pass');
 	});
+});
+
+it('counts a refutation only together with its suspicion', () => {
+	const change = (name: string, to: 'suspect' | 'alive' | 'dead', silent?: true): MeshEvent =>
+		({
+			type: 'state',
+			member: { name },
+			to,
+			why: { code: to === 'alive' ? 'refuted' : 'probe-failed', silent },
+		}) as MeshEvent;
+	const histories = [
+		[change('suspected earlier', 'alive')],
+		[change('silent', 'suspect', true), change('silent', 'alive')],
+		[change('restarted', 'suspect'), change('restarted', 'dead'), change('restarted', 'alive')],
+		[change('slow', 'suspect'), change('slow', 'alive')],
+	];
+	expect(countSuspicions(histories.flat())).toEqual({ suspicions: 2, refuted: 1 });
 });
