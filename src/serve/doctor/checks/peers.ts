@@ -4,6 +4,7 @@ import { conditionsOf, listText, plural, REFUSAL, refusalOf, shellWord } from '.
 import { type Address, formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
+import { listsMember } from '../lists-member.ts';
 import { ADVERTISE_THE_HOST } from '../path-cause.ts';
 import { findingOf } from './service.ts';
 
@@ -83,7 +84,7 @@ interface Rival {
 
 /**
  * A second process with the name of a member. Only an answer proves it: a member that restarted at another address has
- * two addresses on record as well.
+ * two addresses on record as well, and can even answer at both.
  */
 async function liveRival(context: DoctorContext): Promise<Rival | undefined> {
 	const { source } = context;
@@ -94,11 +95,15 @@ async function liveRival(context: DoctorContext): Promise<Rival | undefined> {
 		.flatMap(({ event, address }) => rivalIn(event, address) ?? []);
 	const latest = [...new Map(rivals.map((rival) => [rival.name + formatAddress(rival.claimed), rival])).values()];
 	const asked = latest.slice(-RIVALS_MAX);
-	if (asked.length === 0) return undefined;
+	const running = await Promise.all(asked.map((rival) => isRunning(context, rival)));
+	return asked.find((_, i) => running[i]);
+}
+
+async function isRunning(context: DoctorContext, { name, held, claimed }: Rival): Promise<boolean> {
+	const { source } = context;
 	const pinger = await context.pinger();
-	const waitMs = pingWaitMs(source);
-	const answers = await Promise.all(asked.map((rival) => pinger.ping(rival.claimed, rival.name, { waitMs })));
-	return asked.find((_, i) => answers[i] !== undefined);
+	if ((await pinger.ping(claimed, name, { waitMs: pingWaitMs(source) })) === undefined) return false;
+	return !(await listsMember(context, claimed, { name, address: held }));
 }
 
 function rivalIn(event: MeshEvent, accepted: Address): Rival | undefined {
@@ -106,7 +111,7 @@ function rivalIn(event: MeshEvent, accepted: Address): Rival | undefined {
 		const { name, held, claimed, lost } = event;
 		return lost || sameAddress(held, accepted)
 			? { name, held, claimed, lost }
-			: { name, held: claimed, claimed: held, lost };
+			: { name, held: accepted, claimed: held, lost };
 	}
 	if (event.type !== 'update' || sameAddress(event.previous.address, accepted)) return undefined;
 	return { name: event.member.name, held: accepted, claimed: event.previous.address, lost: false };
