@@ -1,7 +1,8 @@
 // `why` reports the true cause in every view that has evidence, and claims no more than the evidence shows.
 
 import { describe, expect, it } from 'vitest';
-import { noMemberText } from '../../src/status/index.ts';
+import { noMemberText, whyDocument } from '../../src/status/index.ts';
+import { runCluster } from '../../src/testing/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
 import { type Bench, bench, untilState } from '../support/why-bench.ts';
 
@@ -22,7 +23,7 @@ describe('why, about a dead member', () => {
 		const rig = bench(size, {});
 		rig.world.run(10_000);
 		rig.world.kill(rig.hosts.at(-1)!);
-		for (const text of conclusions(rig)) expect(text).toMatch(/^Likely its process has ended/);
+		for (const text of conclusions(rig)) expect(text).toMatch(/^Likely its process has ended: /);
 	});
 
 	it('does not report an ended process for a failed host, even on a node that missed the suspicion', () => {
@@ -35,6 +36,17 @@ describe('why, about a dead member', () => {
 		});
 		for (const text of conclusions(rig)) expect(text).not.toContain('has ended');
 	});
+
+	it('names the firewall too if connections are refused, but no watch has closed', () =>
+		runCluster({ onWarning() {} }, async (cluster) => {
+			const others = ['a', 'b', 'c'];
+			for (const name of [...others, 'walled']) await cluster.start({ name });
+			await cluster.sleep(20_000);
+			cluster.link(others, 'walled', { loss: 1, tcp: 'refuse' });
+			await cluster.sleep(10_000);
+			for (const name of others)
+				expect(whyDocument(cluster.node(name).status, 'walled')?.likely.text).toContain('or a firewall rejects');
+		}));
 
 	it('does not call a process stuck if a proxy closes its connections', () => {
 		const rig = bench(4, {}, () => ({ proxy: 'closes' }));
