@@ -22,6 +22,7 @@ export class DemoCluster {
 	readonly #binary: string;
 	readonly #listeners: NodeListeners;
 	readonly #taken = new Set<number>();
+	#observer: DemoNode | undefined;
 
 	constructor(binary: string, listeners: NodeListeners) {
 		this.#binary = binary;
@@ -56,9 +57,13 @@ export class DemoCluster {
 		);
 	}
 
-	/** The first running node. The demo shows its log and its view. */
+	/**
+	 * The node whose log and view the demo shows. It changes only when it stops, because a node that returns logs the
+	 * others as new, and not its own return.
+	 */
 	get observer(): DemoNode | undefined {
-		return this.nodes.find((node) => node.running && !node.frozen);
+		this.#observer = [this.#observer, ...this.nodes].find((node) => node?.running && !node.frozen);
+		return this.#observer;
 	}
 
 	/** The target of non-digit key presses: demo-2, otherwise the last running node. Never the only running node. */

@@ -181,7 +181,7 @@ export class Demo {
 			if (moved) this.#print(`${INDENT}  ${moved}`);
 			if (line.to === 'dead' && line.member) {
 				this.#print(
-					`${INDENT}  Explanation: npx longbow-mesh why ${line.member}${addrFlag(this.#cluster.nodes[0]!)}`,
+					`${INDENT}  Explanation: npx longbow-mesh why ${line.member}${addrFlag(view.observer)}`,
 					`${INDENT}  Press ${line.member.replace(/\D/g, '')} to restart it.`,
 				);
 			}

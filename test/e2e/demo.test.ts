@@ -84,6 +84,10 @@ describe('demo keys', () => {
 			await printed(/✕ demo-2 +dead.*% of keys move: demo-0 \+.*, demo-1 \+.*every key has an owner/s);
 			play.press('2');
 			await printed(/started demo-2.*● demo-2 +alive +it came back.*% of keys move: demo-2/s);
+			play.press('0');
+			await printed(/killed demo-0.*longbow-mesh why demo-0 --addr /s);
+			play.press('0');
+			await printed(/started demo-0.*● demo-0 +alive +it came back.*% of keys move: demo-0/s);
 			play.press('n');
 			await printed(/added demo-3.*● demo-3 +alive/s);
 			play.press('g');
