@@ -61,6 +61,8 @@ it.each<[string, RunOptions, number]>([
 	await runCluster(network, async (cluster) => {
 		// Two hosts that are down, and one whose only node has the last port.
 		await cluster.start({ name: 'far', ip: '10.1.0.3', port: 7946 + 31 });
+		// Beside a member that is still new, a node would wait for those two.
+		await cluster.sleep(4_000);
 		const seeds = ['10.1.0.1', '10.1.0.2', '10.1.0.3'];
 		const mesh = await cluster.start({ name: 'web', portCount: 32, seeds });
 		await cluster.until(() => mesh.member('far'), { timeoutMs });
