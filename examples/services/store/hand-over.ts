@@ -1,4 +1,13 @@
 // Moves shards. After each change, a replica pulls the copies of the other members, and they offer theirs to it.
+//
+// Pull, from a replica to each other member:
+//   store.digests  asks for the checksums of that member's copies
+//   store.copy     fetches one copy whose checksum is new
+// Offer, from a member that has a copy to each replica:
+//   store.offer    sends the checksums. The reply for each is `stored`, or `will-pull`, after which the replica pulls
+//
+// Each request names the replicas that its sender expects. A member with another ring rejects it, and the sender repeats
+// it in the next round. A member that is no longer a replica deletes its copy when all replicas have replied `stored`.
 
 import type { Group, Mesh } from 'longbow-mesh';
 import { COPIES, type Data, type Entry, QUORUM, type Shard, type Sleep, type View } from './data.ts';
@@ -10,8 +19,6 @@ type Copy = { readonly digest: number; readonly entries: readonly Entry[] };
 type Tasks = Map<Shard, Set<string>>;
 
 const ROUND_MS = 100;
-/** After this many rounds without a filled member, the store counts as new. */
-const JOIN_ROUNDS = 30;
 
 export class HandOver {
 	/** Whether this member has had all its shards once. Until then, it may not even know the members that have them. */
@@ -29,7 +36,6 @@ export class HandOver {
 		this.#group = group;
 		this.#data = data;
 		this.#sleep = sleep;
-		mesh.handle('store.filled', () => this.wasFilled);
 		mesh.handle('store.digests', (message) =>
 			(message.json() as View[]).map((view) => data.shardIfAgreed(view)?.digest ?? 'rejected'),
 		);
@@ -63,7 +69,7 @@ export class HandOver {
 
 	/** Moves shards until the node has left. */
 	async run(): Promise<void> {
-		await this.#join().catch((error) => {
+		await this.#mesh.ready().catch((error) => {
 			if (this.#mesh.readiness.ready) throw error; // otherwise the node has stopped first
 		});
 		this.#hasJoined = true;
@@ -86,17 +92,6 @@ export class HandOver {
 		if (left.length === 0) return;
 		const what = `${this.#data.size} keys in ${left.length} shards`;
 		throw new Error(`${this.#mesh.name} did not hand over ${what}; it needs ${QUORUM} other members, and enough time`);
-	}
-
-	/** Waits for a filled member, because two new ones can find each other first, and would take the store for empty. */
-	async #join(): Promise<void> {
-		await this.#mesh.ready();
-		for (let round = 0; round < JOIN_ROUNDS; round++) {
-			const to = this.#group.members;
-			const results = await this.#mesh.query('store.filled', undefined, { to, timeoutMs: ROUND_MS });
-			if (results.some((result) => result.status === 'fulfilled' && result.value.json())) return;
-			await this.#sleep(ROUND_MS);
-		}
 	}
 
 	/** Only notes what to do, because a listener blocks the process. */
