@@ -35,12 +35,15 @@ export function fold(snapshot: LiveSnapshot, delta: LiveDelta): LiveSnapshot {
 	};
 }
 
-/** The events that a snapshot keeps. As in the event log, the marks of roll calls displace no other event. */
+/** The events that a snapshot keeps. As in the event log, the marks of roll calls and updates displace no other event. */
 export function latestEvents(events: readonly EventObject[]): EventObject[] {
 	const newestDropped = (kind: readonly EventObject[]): number => kind.at(-LIVE_LIMITS.events - 1)?.seq ?? -1;
-	const others = newestDropped(events.filter(({ silent }) => !silent));
+	const others = newestDropped(events.filter(({ silent, type }) => !silent && type !== 'update'));
 	const marks = newestDropped(events.filter(({ silent }) => silent));
-	return events.filter(({ seq, silent }) => seq > others && (!silent || seq > marks));
+	const updates = newestDropped(events.filter(({ type }) => type === 'update'));
+	return events.filter(
+		({ seq, silent, type }) => seq > others && (!silent || seq > marks) && (type !== 'update' || seq > updates),
+	);
 }
 
 /** The event's state transition as a one-element list; empty for other event types. */
