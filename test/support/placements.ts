@@ -21,10 +21,14 @@ export class MemberTable {
 	/** Without tags, the member is dead. */
 	set(name: string, tags: Member['tags'] | undefined): void {
 		const member = testMember(name, tags ? { tags } : { state: 'dead' });
+		const previous = this.#members.get(name);
 		this.#members.set(name, member);
 		if (tags) this.ring.add(name, weightOf(member));
 		else this.ring.remove(name);
-		this.events.note({ type: 'update', seq: this.events.last + 1, at: 0, member, previous: member });
+		const event = { seq: this.events.last + 1, at: 0, member };
+		const from = previous?.state ?? 'none';
+		if (previous?.state === member.state) this.events.note({ ...event, type: 'update', previous });
+		else this.events.note({ ...event, type: 'state', from, to: member.state, why: { code: 'heard' } });
 	}
 }
 
