@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { testMember, testSource } from '../../../test/support/status-source.ts';
 import { RTT_BOUNDS_MS } from '../../swim/index.ts';
+import { runCluster } from '../../testing/index.ts';
 import { healthWord, nodeHealth, rttQuantile } from './health.ts';
 
 describe('nodeHealth', () => {
@@ -27,6 +28,18 @@ describe('nodeHealth', () => {
 			queue: { updates: 0, oldestMs: 0 },
 		});
 	});
+
+	it('gives queued updates an age only while a member can receive them', () =>
+		runCluster({}, async (cluster) => {
+			const { status } = await cluster.start({ name: 'a' });
+			await cluster.sleep(60_000);
+			expect(nodeHealth(status).queue).toEqual({ updates: 1, oldestMs: 0 });
+			await cluster.start({ name: 'b' });
+			await cluster.sleep(5_000);
+			void cluster.node('a').setTags({ load: '1' });
+			await cluster.sleep(30);
+			expect(nodeHealth(status).queue.oldestMs).toBeGreaterThan(0);
+		}));
 
 	it('maps the score to a label', () => {
 		expect([0, 1, 2, 3, 7].map(healthWord)).toEqual(['Good', 'Fair', 'Fair', 'Poor', 'Poor']);
