@@ -3,11 +3,13 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { BINARY } from '../support/cli.ts';
 import { type CheckReport, checkOf, those } from '../support/doctor.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 import { Agent } from './support/agent.ts';
 import { Cluster } from './support/cluster.ts';
 import { describeInNamespaces } from './support/describe.ts';
 import { examine } from './support/doctor.ts';
+import { NameServer } from './support/name-server.ts';
 import { type Host, run } from './support/namespaces.ts';
 
 /** Replaces the nftables rules of a host. */
@@ -55,6 +57,20 @@ describeInNamespaces('the doctor on four hosts', () => {
 		});
 		expect(checkOf(report, 'addr').text).toMatch(/^10\.77\.0\.1:7946, on eth0; confirmed by [123] members?$/);
 		expect(checkOf(report, 'udp-out').text).toMatch(/^3 of 3 answer, p50 /);
+	});
+
+	it('follows the search domains in its advice on DNS', async () => {
+		using server = await NameServer.start(cluster.network, 'web.shop.test');
+		await server.publish([hosts[0]]);
+		const adviceFor = async (record: string): Promise<string> => {
+			const env = ['env', 'LONGBOW_GOSSIP_DISCOVERY_PROVIDER=dns', `LONGBOW_GOSSIP_DNS_RECORD=${record}`];
+			const command = [...env, process.execPath, BINARY, 'doctor', '--offline', '--json', '--only', 'dns'];
+			const doctor = runInTest('ip', server.commandOn(hosts[4], 'offline', command));
+			await doctor.closed;
+			return checkOf(JSON.parse(doctor.stdout), 'dns').try.join();
+		};
+		expect(await adviceFor('_gossip._udp.web')).toContain('LONGBOW_GOSSIP_DNS_RECORD=web.shop.test');
+		expect(await adviceFor('wbe')).toContain('dig +search A wbe');
 	});
 
 	it('reports blocked incoming UDP', async () => {
