@@ -41,7 +41,9 @@ $effect(() => {
 	{/if}
 	<main id="main">
 		<Verdict />
-		{#if view === 'overview'}
+		{#if !dashboard.snapshot && view !== 'doctor'}
+			<p class="muted loading">Loading…</p>
+		{:else if view === 'overview'}
 			<Overview />
 		{:else if view === 'service'}
 			<ServiceView />
@@ -63,6 +65,12 @@ $effect(() => {
 </div>
 
 <style>
+.loading {
+	padding: 48px 0;
+	text-align: center;
+	background: var(--panel);
+}
+
 .app {
 	display: grid;
 	grid-template-rows: 44px minmax(0, 1fr) 26px;

@@ -13,16 +13,11 @@ import { type EventObject, stateChangeText } from '../src/status/index.ts';
 import Glyph from './Glyph.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { eventText, eventWord, statesOf } from './state/events.ts';
-import { prefixOf } from './state/field.ts';
 
 const { event }: { event: EventObject } = $props();
 const states = $derived(statesOf(event));
 const name = $derived(event.member ?? '');
-const prefix = $derived(prefixOf(dashboard.snapshot?.members ?? []));
-const full = $derived(eventText(event, dashboard.times));
-// Shorten names on a phone, where they would wrap at their hyphens.
-const text = $derived(phone.matches ? full.replaceAll(prefix, '') : full);
-const common = $derived(name.startsWith(prefix) ? prefix : '');
+const text = $derived(eventText(event, dashboard.times));
 const at = $derived(dashboard.times.milli(Date.parse(event.at)));
 </script>
 
@@ -30,7 +25,7 @@ const at = $derived(dashboard.times.milli(Date.parse(event.at)));
 	type="button"
 	class:selected={name !== '' && name === dashboard.selected}
 	disabled={name === ''}
-	title={full}
+	title={text}
 	onclick={() => dashboard.select(name)}
 >
 	<time class="mono" datetime={event.at}>{at.slice(0, 8)}<span class="wide">{at.slice(8)}</span></time>
@@ -42,7 +37,7 @@ const at = $derived(dashboard.times.milli(Date.parse(event.at)));
 	{:else}
 		<span class="states word">{eventWord(event)}</span>
 	{/if}
-	<span class="mono name"><span class="wide">{common}</span>{name.slice(common.length)}</span>
+	<span class="mono name">{name}</span>
 	<span class="text"><b>{states ? `${stateChangeText(event)}: ` : ''}</b>{text}</span>
 </button>
 

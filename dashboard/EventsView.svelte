@@ -77,7 +77,7 @@ $effect(() => {
 					</li>
 				{/each}
 			</ol>
-			{#if listed.length === 0 && dashboard.snapshot}
+			{#if listed.length === 0}
 				<p class="empty">
 					{events.length === 0
 						? 'No events yet.'

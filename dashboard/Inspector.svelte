@@ -8,7 +8,7 @@ import Facts from './Facts.svelte';
 import Glyph from './Glyph.svelte';
 import ProbePaths from './ProbePaths.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
-import { prefixOf, stateText } from './state/field.ts';
+import { stateText } from './state/field.ts';
 import { original } from './state/names.ts';
 import { Resource } from './state/resource.svelte.ts';
 import { pathsOf, stepsOf } from './state/why.ts';
@@ -30,12 +30,7 @@ const reloadKey = $derived(
 		: [name, stateWords, member?.since, member?.deadAt, dashboard.snapshot?.node.startedAt, stalls].join(' '),
 );
 const document = $derived(why.data?.member === name ? why.data : undefined);
-const paths = $derived.by(() => {
-	if (!document || !member || member.Status === 0) return undefined;
-	const prefix = prefixOf(dashboard.snapshot?.members ?? []);
-	return pathsOf(document, (full) => (full.startsWith(prefix) ? full.slice(prefix.length) : full));
-});
-const steps = $derived(document ? stepsOf(document, dashboard.times) : []);
+const paths = $derived(document && member && member.Status !== 0 ? pathsOf(document) : undefined);
 const cause = $derived(document ? pageText(document.likely.text, dashboard.times) : '');
 const next = $derived(dashboard.command(`longbow-mesh why ${shellWord(name ?? '')}`));
 
@@ -108,7 +103,11 @@ const count = $derived.by(() => {
 				<h3>Why</h3>
 				<span class="muted">as seen by {self}, oldest first</span>
 			</div>
-			<Why {steps} />
+			{#if document}
+				<Why steps={stepsOf(document, dashboard.times)} />
+			{:else}
+				<p class="muted">{why.error || dashboard.stale ? 'Not available.' : 'Loading…'}</p>
+			{/if}
 		</div>
 		<div class="block last"><CopyLine text={next} /></div>
 	{/if}

@@ -33,7 +33,10 @@ const about = $derived(owners === 0 ? '' : plural(owners, 'owner') + points);
 					{#if member.share > 0}
 						<dd><b>{percentText(member.share)}</b></dd>
 						<dd class="small">{measured ? `${(member.share * owners).toFixed(2)}× fair share` : 'by its weight'}</dd>
-						{#if takeover && takeover.heirs > 0}
+						{#if model.uncertainty}
+							<dt class="second">If it dies</dt>
+							<dd class="small">who takes over {model.uncertainty}</dd>
+						{:else if takeover && takeover.heirs > 0}
 							<dt class="second">If it dies</dt>
 							<dd><b>{countText(takeover.heirs)} {takeover.heirs === 1 ? 'takes' : 'take'} over</b></dd>
 							<dd class="small">largest gain: +{percentText(takeover.most).replace(' ', '\u00a0')}</dd>

@@ -74,14 +74,20 @@ $effect(() => {
 			{/each}
 		</ol>
 		<div class="head"><h2>{takeoverTitle}</h2></div>
-		{#if takeover && takeover.heirs > 0 && member}
+		{#if !member || !owns(member)}
+			<p class="muted">{member ? 'It owns no keys.' : 'Select a member.'}</p>
+		{:else if model.uncertainty}
+			<p>Where its {percentText(member.share)} of all keys move {model.uncertainty}, which may die too.</p>
+		{:else if !takeover}
+			<p class="muted">Loading…</p>
+		{:else if takeover.heirs > 0}
 			<p>
 				Its {percentText(member.share)} of all keys move to {plural(takeover.heirs, 'member')}; the largest gain is +{percentText(
 					takeover.most,
 				)}. No other keys move.
 			</p>
 		{:else}
-			<p class="muted">{member ? 'It owns no keys.' : 'Select a member.'}</p>
+			<p>No member is left to take over its keys.</p>
 		{/if}
 		<div class="head"><h2>Views</h2></div>
 		{#if snapshot}

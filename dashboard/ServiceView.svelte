@@ -23,7 +23,7 @@ const stacks = $derived(serviceTables(service ?? {}, dashboard.viewer).filter(({
 		<p class="empty stack">
 			{#if dashboard.snapshot?.playback}
 				A recording has no jobs, groups, registries or messages.
-			{:else if dashboard.snapshot}
+			{:else}
 				{dashboard.viewer.self} uses no jobs, groups, registries or messages.
 			{/if}
 		</p>

@@ -146,7 +146,8 @@ function drawEnds(
 	const words = from.includes(' ') ? from.split(' ') : [fitted(pen, from, 2 * MARGIN)];
 	for (const [at, word] of words.entries()) pen.fillText(word, 0, DIRECT + 25 + at * 14);
 	pen.textAlign = 'right';
-	pen.fillText(fitted(pen, target, 2 * MARGIN), right + MARGIN, DIRECT + 25);
+	// A wider label would cross the paths of the helpers.
+	pen.fillText(fitted(pen, target, MARGIN + 5), right + MARGIN, DIRECT + 25);
 	pen.textAlign = 'left';
 	pen.textBaseline = 'alphabetic';
 }

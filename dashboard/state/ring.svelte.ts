@@ -2,7 +2,8 @@
 
 import { untrack } from 'svelte';
 import { type RingSteps, type Takeover, weightOf } from '../../src/ring/index.ts';
-import type { LiveMember, LiveSnapshot } from '../../src/status/index.ts';
+import { type LiveMember, type LiveSnapshot, plural } from '../../src/status/index.ts';
+import { State } from '../../src/swim/index.ts';
 import type { SharesData } from '../draw/index.ts';
 import type { Dashboard } from './dashboard.svelte.ts';
 import { original } from './names.ts';
@@ -42,6 +43,15 @@ export class RingModel {
 	/** Where the selected member's keys would move; undefined while computing, or if it owns none. */
 	get takeover(): Takeover | undefined {
 		return this.#response?.member === original(this.#dashboard.selected ?? '') ? this.#response?.takeover : undefined;
+	}
+
+	/** Why `takeover` is no forecast: it counts suspects, which are still on the ring but may die too. */
+	get uncertainty(): string | undefined {
+		const { snapshot, selected } = this.#dashboard;
+		const suspects = snapshot?.members
+			.filter(owns)
+			.filter(({ ID, Status }) => Status === State.suspect && ID !== selected);
+		return suspects?.length ? `depends on ${plural(suspects.length, 'suspect')}` : undefined;
 	}
 
 	#send(request: RingRequest): void {

@@ -49,16 +49,16 @@ describe('inspector evidence', () => {
 		expect(fittingSteps(steps, 500, () => 20)).toEqual(steps);
 	});
 
-	it('describes the failed probe with short names and marks unresponsive helpers', () => {
-		const paths = pathsOf(why, (name) => name.slice(8));
+	it('describes the failed probe and marks unresponsive helpers', () => {
+		const paths = pathsOf(why);
 		expect(paths).toMatchObject({
-			target: '17',
+			target: 'longbow-17',
 			direct: 'no ack in 100 ms',
 			helpers: [
-				{ name: '03', answer: 'nack' },
-				{ name: '21', answer: 'silent' },
+				{ name: 'longbow-03', answer: 'nack' },
+				{ name: 'longbow-21', answer: 'silent' },
 			],
 		});
-		expect(pathsOf({ ...why, probe: null }, (name) => name)).toBeUndefined();
+		expect(pathsOf({ ...why, probe: null })).toBeUndefined();
 	});
 });

@@ -62,17 +62,14 @@ function rank({ mark, strong }: Step): number {
 }
 
 /** Returns the diagram data of the failed probe, if there is one. */
-export function pathsOf(
-	{ member, state, probe }: WhyDocument,
-	shorten: (name: string) => string,
-): ProbePaths | undefined {
+export function pathsOf({ member, state, probe }: WhyDocument): ProbePaths | undefined {
 	if (!probe) return undefined;
 	const targetState = state === 'forgotten' ? 'left' : state;
 	return {
 		from: 'this node',
-		target: shorten(member),
+		target: member,
 		targetState,
 		direct: `no ack in ${probe.ackTimeoutMs} ms`,
-		helpers: probe.helpers.map(({ name, answer }) => ({ name: shorten(name), answer: answer ?? 'silent' })),
+		helpers: probe.helpers.map(({ name, answer }) => ({ name, answer: answer ?? 'silent' })),
 	};
 }

@@ -3,7 +3,7 @@
 import { Cluster, type LinkWeather, type SimHost } from '../../../src/sim/index.ts';
 import { NodeStatus, type StatusSource, whyDocument } from '../../../src/status/index.ts';
 
-export type Story = 'healthy' | 'suspect' | 'split';
+export type Story = 'healthy' | 'suspect' | 'split' | 'mass-loss';
 
 export interface SimMesh {
 	/** The view of the displayed node: by default longbow-07, or the first node of a small cluster. */
@@ -113,6 +113,7 @@ function play(
 	}
 	if (story === 'healthy') sim.run(history);
 	else if (story === 'split') splitZone(sim, zoneOf, history);
+	else if (story === 'mass-loss') loseMost(sim, names);
 	else crash(sim, names, history);
 }
 
@@ -121,6 +122,13 @@ function splitZone(sim: Cluster, zoneOf: (name: string) => string, history: numb
 	const cut = (name: string): boolean => zoneOf(name) === ZONES[2];
 	sim.network.impose({ applies: (from, to) => cut(from.name) !== cut(to.name), packetLoss: 1, streams: false });
 	sim.run(45_000);
+}
+
+/** Ends 3 s after all hosts have failed but the displayed one and two others. */
+function loseMost(sim: Cluster, names: readonly string[]): void {
+	sim.run(20_000);
+	for (const name of names.toSpliced(5, 3)) sim.kill(sim.hosts.get(name)!, 'machine');
+	sim.run(3_000);
 }
 
 /** Ends with one member dead for 41 s and another suspect for 2 s. */
