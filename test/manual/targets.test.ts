@@ -52,7 +52,7 @@ describe.each(['ownEach', 'followRing'] as const)('%s', (form) => {
 			const { runsPerTarget } = await startService(cluster, recipes[form]);
 			cluster.pause('d');
 			await cluster.until(() => cluster.node('a').member('d')?.state === 'suspect');
-			cluster.node('a').setWeight(2);
+			await cluster.node('a').setWeight(2);
 			await cluster.sleep(1_000);
 			cluster.resume('d');
 			await cluster.sleep(10_000);
