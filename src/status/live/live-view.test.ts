@@ -81,8 +81,8 @@ describe('detection', () => {
 		source.emit(step(30_000, 'm004', 'alive', 'suspect'));
 		source.emit(step(30_400, 'm004', 'suspect', 'alive'));
 		expect(shown(source).detection).toEqual({
-			suspectMs: 506,
-			deadMs: 5_506,
+			suspectMs: 350,
+			deadMs: 5_350,
 			measured: { deaths: 3, deadMs: 5_200, refutations: 1, refutedMs: 400 },
 		});
 		expect(shown(source).changes).toHaveLength(8);
