@@ -68,7 +68,7 @@ export interface StatusSource {
 	now(): Instant;
 	/** Converts a time of the node's clock to milliseconds since 1970. */
 	wallMs(instant: Instant): number;
-	/** When a suspect will be declared dead unless it refutes; undefined if it is not suspect. */
+	/** When a suspect will be declared dead unless it refutes, estimated before an accusation; undefined for others. */
 	deadAt(name: string): Instant | undefined;
 	/** The latest events in order. */
 	readonly events: EventLogView;

@@ -65,8 +65,18 @@ it('only a refutation is counted as a change from suspect to alive', () => {
 	expect(after(mark, accuse, refute).context.counters.stateChanges).toEqual({ 'alive>suspect': 1, 'suspect>alive': 1 });
 });
 
-it('the timeout of the roll call is the time of death only in a small minority', () => {
-	const minority: Step = ({ context }) => Object.assign(context, { isMinority: true });
-	const nodes = [after(mark), after(minority, mark), after(minority, mark, accuse)];
-	expect(nodes.map(({ view }) => view.deadAt(1))).toEqual([undefined, UNTIL, UNTIL]);
+const minority: Step = ({ context }) => Object.assign(context, { isMinority: true });
+
+it('an accusation replaces the timeout of the roll call as the time of death, except in a small minority', () => {
+	const nodes = [after(mark), after(mark, accuse), after(minority, mark), after(minority, mark, accuse)];
+	expect(nodes.map(({ view }) => view.deadAt(1))).toEqual([UNTIL, 34_000, UNTIL, UNTIL]);
+});
+
+it('the event of a mark has a time of death, which is an estimate outside a small minority', () => {
+	const outputOf = (...steps: Step[]) => after(...steps).context.outbox.outputs[0];
+	expect(outputOf(mark)).toMatchObject({ event: { deadAt: UNTIL, isEstimate: true } });
+	for (const output of [outputOf(minority, mark), outputOf(accuse)]) {
+		expect(output).toHaveProperty('event.deadAt');
+		expect(output).not.toHaveProperty('event.isEstimate');
+	}
 });
