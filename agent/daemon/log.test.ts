@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Member, MeshEvent } from '../../src/swim/index.ts';
 import { captured } from '../../test/support/captured-terminal.ts';
+import { testSource } from '../../test/support/status-source.ts';
 import { heldLog, jsonLog, textLog } from './log.ts';
 import { textLine } from './log-line.ts';
 import { type LogRecord, recordOf } from './log-record.ts';
@@ -29,6 +30,7 @@ function state(name: string, from: string, to: string, why: object): MeshEvent {
 	return { type: 'state', seq: 1, at: 6_000, member: member(name), from, to, why } as unknown as MeshEvent;
 }
 
+const source = testSource([member('me')]);
 const REFUTED = '14:02:32.004    me  refuted  refuted with incarnation 7';
 const probeFailed = { code: 'probe-failed', sentAt: 1, helpers: ['a', 'b', 'c'], nacks: 2, stream: false };
 
@@ -86,12 +88,12 @@ describe('event log lines', () => {
 		[{ type: 'leaving', seq: 3, at: 1 }, undefined],
 		[{ type: 'rejected', seq: 3, at: 1, code: 'bad-label', detail: '', from: undefined }, undefined],
 	])('%j', (event, line) => {
-		const record = recordOf(event, 'me', 100);
+		const record = recordOf(event, source);
 		expect(record && textLine(record, AT, terminal)).toBe(line);
 	});
 
 	it('use level warn for member failures, and component discovery for discovery events', () => {
-		expect(recordOf(state('x', 'alive', 'suspect', probeFailed), 'me', 100)).toMatchObject({
+		expect(recordOf(state('x', 'alive', 'suspect', probeFailed), source)).toMatchObject({
 			level: 'warn',
 			event: 'state',
 			member: 'x',
@@ -100,10 +102,15 @@ describe('event log lines', () => {
 		});
 		const joined = recordOf(
 			{ type: 'joined', seq: 1, at: 1, through: { host: '::1', port: 1 }, via: 'udp', members: 2 },
-			'me',
-			100,
+			source,
 		);
 		expect(joined?.component).toBe('discovery');
+	});
+
+	it('report a silent member only in a cluster that may be too small for the warning', () => {
+		const mark = state('n1', 'alive', 'suspect', { ...probeFailed, silent: true });
+		const sources = [9, 10].map((length) => testSource(Array.from({ length }, (_, i) => member(`n${i}`))));
+		expect(sources.map((each) => recordOf(mark, each)?.to)).toEqual(['suspect', undefined]);
 	});
 
 	it('report a leave in one line', () => {

@@ -74,7 +74,6 @@ function isReached(until: EndPoint, elapsedMs: number, events: readonly MeshEven
 }
 
 function log({ source }: JournalPlayer, event: MeshEvent, onLine: PlaybackOptions['onLine']): void {
-	const { config, wallMs } = source;
-	const record = recordOf(event, config.name, config.ackTimeoutMs);
-	if (record) onLine((terminal) => textLine(record, wallMs(event.at), terminal));
+	const record = recordOf(event, source);
+	if (record) onLine((terminal) => textLine(record, source.wallMs(event.at), terminal));
 }
