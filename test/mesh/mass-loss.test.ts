@@ -35,6 +35,28 @@ it('the survivors route around the silent members, warn once, and then run all j
 	expect(warnings.sort()).toEqual([`n0: ${text}`, `n1: ${text}`]);
 });
 
+it.each([
+	{ size: 6, waves: [5], warnings: 0 },
+	{ size: 7, waves: [3], warnings: 0 },
+	{ size: 7, waves: [3, 3], warnings: 1 },
+])(
+	'the loss of $waves of $size hosts causes $warnings warnings, and each suspect has a time of death',
+	async (loss) => {
+		const warned: string[] = [];
+		await runCluster({ onWarning: ({ node }) => warned.push(node) }, async (cluster) => {
+			const [survivor, ...others] = await startNodes(cluster, NAMES.slice(0, loss.size));
+			await cluster.sleep(2_000);
+			for (const count of loss.waves) {
+				const lost = others.splice(0, count).map(({ name }) => name);
+				for (const name of lost) cluster.vanish(name);
+				await cluster.until(() => lost.every((name) => survivor!.member(name)?.silent), { timeoutMs: 4_000 });
+				for (const name of lost) expect(survivor!.status.deadAt(name)).toBeGreaterThan(survivor!.status.now());
+			}
+		});
+		expect(warned.filter((node) => node === 'n0')).toHaveLength(loss.warnings);
+	},
+);
+
 it('a minority does not take the silent members for a fault of its own link', async () => {
 	await runCluster({ seed: 1 }, async (cluster) => {
 		const names = Array.from({ length: 16 }, (_, i) => `n${i}`);

@@ -1,6 +1,8 @@
 // Measures how long the survivors of a loss of hosts need, with the bounds of docs/failure-detection.md.
 
-import { Cluster } from '../../src/sim/index.ts';
+import { Cluster, type SimHost } from '../../src/sim/index.ts';
+
+export type Prelude = (cluster: Cluster, failed: readonly SimHost[]) => void;
 
 export interface SurvivorTimes {
 	/** From the failure until every view has all those members as suspect or dead. */
@@ -9,15 +11,17 @@ export interface SurvivorTimes {
 	readonly deadMs: number;
 }
 
-export function survivorTimes(size: number, survivors: number, seed: number): SurvivorTimes {
+/** `prelude` runs just before the failure, and gets the hosts that will fail. */
+export function survivorTimes(size: number, survivors: number, seed: number, prelude?: Prelude): SurvivorTimes {
 	const cluster = new Cluster({ seed });
 	const hosts = cluster.addAcquainted(Array.from({ length: size }, (_, i) => `n${i}-${seed}`));
 	// The failure comes at another point of the probe order with each seed.
 	cluster.run(3_000 + ((37 * seed) % 2_000));
 	const failed = hosts.slice(survivors);
+	prelude?.(cluster, failed);
 	const failedAt = cluster.now;
 	let [avoidedMs, live] = [0, survivors * failed.length];
-	for (const host of failed) cluster.kill(host, 'machine');
+	for (const host of failed) if (host.up) cluster.kill(host, 'machine');
 	cluster.observe({
 		event(_, event) {
 			if (event.type !== 'state') return;
@@ -29,13 +33,11 @@ export function survivorTimes(size: number, survivors: number, seed: number): Su
 	return { avoidedMs, deadMs: cluster.now - failedAt };
 }
 
-/** In a cluster of up to six members, the time to the death counts from the last suspicion. */
-export function boundsOf(size: number, survivors: number, suspectedMs: number): SurvivorTimes {
-	const isAlone = survivors === 1;
-	if (size <= 6) {
-		const timeoutMs = isAlone && size > 3 ? 30_000 : 10_000;
-		return { avoidedMs: isAlone ? 15_000 : 10_000, deadMs: Math.ceil(suspectedMs) + timeoutMs + 1 };
-	}
-	if (isAlone) return { avoidedMs: 3_000, deadMs: 30_000 + 1_600 * size + 3_000 };
-	return { avoidedMs: 3_000, deadMs: 3 * survivors < size ? 17_000 : 20_000 };
+export function boundsOf(size: number, survivors: number): SurvivorTimes {
+	return { avoidedMs: 2_500, deadMs: deadWithinMs(size, survivors) };
+}
+
+function deadWithinMs(size: number, survivors: number): number {
+	if (3 * survivors >= size) return 20_000;
+	return survivors > 1 ? 17_000 : 33_000 + 1_600 * size;
 }
