@@ -1,0 +1,37 @@
+{{- /* Merges extraEnv with the variables of the chart. */ -}}
+
+{{- /* Lists each name once, because server-side apply rejects duplicates. The last definition wins. */ -}}
+{{- define "longbow.environment" -}}
+{{- $variables := concat (include "longbow.chartVariables" . | fromYamlArray) (.Values.extraEnv | default list | deepCopy) -}}
+{{- $unlisted := dict -}}
+{{- range $variable := $variables -}}
+{{- /* A variable can refer to the one that it overrides, which is then listed under another name. */ -}}
+{{- if and (hasKey $unlisted .name) (kindIs "string" .value) -}}
+{{- $alias := printf "CHART_%s" .name -}}
+{{- $_ := set $unlisted $alias (merge (dict "name" $alias) (get $unlisted .name)) -}}
+{{- $_ := set $variable "value" (replace (printf "$(%s)" .name) (printf "$(%s)" $alias) .value) -}}
+{{- end -}}
+{{- $_ := set $unlisted .name $variable -}}
+{{- end -}}
+{{- range $variables -}}
+{{- include "longbow.listVariable" (dict "name" .name "unlisted" $unlisted) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /*
+Lists a variable after those that it refers to, because Kubernetes expands $(NAME) only from earlier entries. Nothing
+else moves, since a new order restarts the pods.
+*/ -}}
+{{- define "longbow.listVariable" -}}
+{{- with get .unlisted .name -}}
+{{- $_ := unset $.unlisted .name -}}
+{{- /* $$ is an escaped dollar sign. */ -}}
+{{- range regexFindAll `\$\([^)]+\)` (toString .value | replace "$$" "") -1 -}}
+{{- include "longbow.listVariable" (dict "name" (trimAll "$()" .) "unlisted" $.unlisted) -}}
+{{- end }}
+{{ toYaml (list (omit . "value")) }}
+{{- if hasKey . "value" }}
+  value: {{ toRawJson .value }}
+{{- end -}}
+{{- end -}}
+{{- end -}}
