@@ -6,7 +6,7 @@ import { BOARD, boardExpressions } from '../support/grafana.ts';
 import { testSource } from '../support/status-source.ts';
 
 /** Labels that Prometheus adds. */
-const OF_PROMETHEUS = ['job', 'namespace', 'instance'];
+const OF_PROMETHEUS = ['job', 'namespace', 'cluster', 'instance'];
 
 interface Selector {
 	readonly metric: string;
@@ -54,16 +54,18 @@ describe('deploy/grafana/longbow-mesh.json', () => {
 		}
 	});
 
-	it('selects one mesh in every query, by job and namespace like the alerts', () => {
+	it('selects one mesh in every query, by job, namespace and cluster like the alerts', () => {
 		const single = { multi: false, includeAll: false };
 		expect(BOARD.templating.list.slice(1)).toMatchObject([
 			{ name: 'job', ...single },
 			{ name: 'namespace', ...single },
+			{ name: 'cluster', ...single },
 		]);
-		for (const expression of boardExpressions({ job: 'j', namespace: 'n' })) {
+		for (const expression of boardExpressions({ job: 'j', namespace: 'n', cluster: 'c' })) {
 			for (const { matchers } of selectors(expression)) {
 				expect(matchers, expression).toContainEqual({ label: 'job', value: 'j', equal: true });
 				expect(matchers, expression).toContainEqual({ label: 'namespace', value: 'n', equal: true });
+				expect(matchers, expression).toContainEqual({ label: 'cluster', value: 'c', equal: true });
 			}
 		}
 	});

@@ -38,6 +38,12 @@ describeWith('promtool', 'alerts', () => {
 		expect(promtool('test', 'rules', 'rules.test.yml')).toMatchObject({ status: 0 });
 	});
 
+	it('keep Kubernetes clusters apart wherever they group or match series', () => {
+		const clauses = rules.flatMap(({ expr }) => expr.match(/\b(by|on) \(.*?\)/g) ?? []);
+		expect(clauses).not.toEqual([]);
+		for (const clause of clauses) expect(clause).toContain('(cluster, namespace, job');
+	});
+
 	it.each(rules.map((rule) => [rule.alert, rule] as const))('%s has a case in which it fires', (alert) => {
 		expect(cases).toContain(`alertname="${alert}"`);
 	});

@@ -1,4 +1,4 @@
-// Every query of the Grafana dashboard in a real Prometheus, which scrapes three meshes of library nodes.
+// Every query of the Grafana dashboard in a real Prometheus, which scrapes four meshes of library nodes.
 
 import { createServer } from 'node:http';
 import { expect, it, onTestFinished } from 'vitest';
@@ -11,9 +11,10 @@ import { startPrometheus, type Target } from '../support/prometheus.ts';
 import { listen } from '../support/service-servers.ts';
 import { hasTools } from '../support/tools.ts';
 
-const SERVICE = { job: 'chat', namespace: 'production' };
-const SAME_JOB = { job: 'chat', namespace: 'staging' };
-const NO_NAMESPACE = { job: 'billing', namespace: '' };
+const SERVICE = { job: 'chat', namespace: 'production', cluster: 'east' };
+const SAME_JOB = { ...SERVICE, namespace: 'staging' };
+const SAME_NAMESPACE = { ...SERVICE, cluster: 'west' };
+const NO_NAMESPACE = { job: 'billing', namespace: '', cluster: '' };
 // Prometheus starts scraping 5 s after its start, and rates need two scrapes.
 const SCRAPED = { timeout: 40_000, interval: 500 };
 
@@ -45,6 +46,7 @@ it.runIf(hasTools('the queries of the Grafana dashboard', 'prometheus'))(
 			...(await Promise.all((await startService()).map((mesh) => target(mesh, SERVICE)))),
 			await target(await start('c'), SAME_JOB),
 			await target(await start('d'), NO_NAMESPACE),
+			await target(await start('e'), SAME_NAMESPACE),
 		]);
 		onTestFinished(() => prometheus.end());
 		const results = async (mesh: typeof SERVICE): Promise<{ expression: string; values: number[] }[]> =>
@@ -62,6 +64,7 @@ it.runIf(hasTools('the queries of the Grafana dashboard', 'prometheus'))(
 		for (const [mesh, members] of [
 			[SERVICE, 2],
 			[SAME_JOB, 1],
+			[SAME_NAMESPACE, 1],
 			[NO_NAMESPACE, 1],
 		] as const) {
 			const shown = (title: string) =>

@@ -19,10 +19,14 @@ export const BOARD: Board = JSON.parse(
 );
 
 /** The dashboard's queries, with the variables expanded for one mesh and a 15 s scrape interval. */
-export function boardExpressions({ job = 'longbow', namespace = '' } = {}): string[] {
+export function boardExpressions({ job = 'longbow', namespace = '', cluster = '' } = {}): string[] {
 	return BOARD.panels.flatMap(({ targets = [] }) =>
 		targets.map(({ expr }) =>
-			expr.replaceAll('$job', job).replaceAll('$namespace', namespace).replaceAll('$__rate_interval', '1m'),
+			expr
+				.replaceAll('$job', job)
+				.replaceAll('$namespace', namespace)
+				.replaceAll('$cluster', cluster)
+				.replaceAll('$__rate_interval', '1m'),
 		),
 	);
 }
