@@ -113,6 +113,7 @@ describe('deploy/grafana/longbow-mesh.json', () => {
 		const hidden = METRICS.map(({ name }) => name).filter((name) => !shown.has(name));
 		expect(hidden).toEqual([
 			'gossip_pings_total',
+			'gossip_isolated_unanswered',
 			'gossip_packets_total',
 			'gossip_streams_total',
 			'gossip_stream_bytes_total',

@@ -1,6 +1,7 @@
 // The warning and the status of a node that cannot join its peers.
 
 import { describe, expect, it } from 'vitest';
+import { metricsText } from '../../src/exports/metrics.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 
 type Options = Partial<NodeOptions>;
@@ -52,6 +53,23 @@ describe('a node that cannot join', () => {
 			expect(b.status.isolation).toMatchObject({ cause, problem: expect.stringContaining(problem) });
 			await cluster.sleep(60_000);
 			expect(warnings.filter((text) => text.startsWith('b:'))).toEqual([expect.stringContaining(problem)]);
+		}),
+	);
+
+	it.each([
+		[1, 'a peer that does not answer', ['10.9.9.9']],
+		[1, 'a peer that does not listen', ['a:7000']],
+		[0, 'a further peer with another key', ['10.9.9.9', 'a']],
+		[0, 'a further name that does not resolve', ['10.9.9.9', 'typo']],
+	])('sets gossip_isolated_unanswered to %i for %s', (value, _, seeds) =>
+		withWarnings(async (cluster) => {
+			await cluster.start({ name: 'a', ...keys(1) });
+			const b = await cluster.start({ name: 'b', seeds });
+			await cluster.sleep(60_000);
+			expect(metricsText(b).match(/^gossip_isolated.*/gm)).toEqual([
+				'gossip_isolated 1',
+				`gossip_isolated_unanswered ${value}`,
+			]);
 		}),
 	);
 
