@@ -1,19 +1,41 @@
 {{- /* Merges extraEnv with the variables of the chart. */ -}}
 
-{{- /* Lists each name once, because server-side apply rejects duplicates. The last definition wins. */ -}}
 {{- define "longbow.environment" -}}
 {{- $variables := concat (include "longbow.chartVariables" . | fromYamlArray) (.Values.extraEnv | default list | deepCopy) -}}
+{{- /* Duplicates that are installed stay, because a client-side upgrade that removes one entry deletes both. */ -}}
+{{- if and (include "longbow.hasDuplicates" $variables) (include "longbow.runsWithDuplicates" .) -}}
+{{- toYaml $variables -}}
+{{- else -}}
+{{- include "longbow.mergeVariables" $variables -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* "true" if a list of variables has a name twice, otherwise empty. */ -}}
+{{- define "longbow.hasDuplicates" -}}
+{{- $names := list -}}
+{{- range . }}{{ $names = append $names .name }}{{ end -}}
+{{- if ne (len $names) (len (uniq $names)) }}true{{ end -}}
+{{- end -}}
+
+{{- define "longbow.runsWithDuplicates" -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "longbow.fullname" .) -}}
+{{- include "longbow.hasDuplicates" (first .spec.template.spec.containers).env -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Lists each name once, because server-side apply rejects duplicates. The last definition wins. */ -}}
+{{- define "longbow.mergeVariables" -}}
 {{- $unlisted := dict -}}
-{{- range $variable := $variables -}}
+{{- range $index, $variable := . -}}
 {{- /* A variable can refer to the one that it overrides, which is then listed under another name. */ -}}
 {{- if and (hasKey $unlisted .name) (kindIs "string" .value) -}}
-{{- $alias := printf "CHART_%s" .name -}}
+{{- $alias := printf "OVERRIDDEN_%d_%s" $index .name -}}
 {{- $_ := set $unlisted $alias (merge (dict "name" $alias) (get $unlisted .name)) -}}
 {{- $_ := set $variable "value" (replace (printf "$(%s)" .name) (printf "$(%s)" $alias) .value) -}}
 {{- end -}}
 {{- $_ := set $unlisted .name $variable -}}
 {{- end -}}
-{{- range $variables -}}
+{{- range . -}}
 {{- include "longbow.listVariable" (dict "name" .name "unlisted" $unlisted) -}}
 {{- end -}}
 {{- end -}}
