@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { type KubeObject, only, type Release, render } from './support/helm.ts';
+import { labelSelector } from './support/kube-selectors.ts';
 
 const present = kubeToolsPresent('how the objects of the Helm chart fit together');
 const BLUE: Release = { name: 'blue', namespace: 'prod' };
@@ -70,9 +71,11 @@ describe.runIf(present).each(RELEASES)('the objects of %j', (release) => {
 		expect(srvNames(headless)[0]).toBe(variable(objects, 'LONGBOW_GOSSIP_DNS_RECORD'));
 	});
 
-	it('the default selector of provider k8s finds the pods', async () => {
+	it('the default selector of provider k8s finds the pods of this release only', async () => {
 		const objects = await render(release);
-		expect(variable(objects, 'LONGBOW_GOSSIP_LABEL_SELECTOR')).toBe('app.kubernetes.io/name=longbow');
+		const isPeer = labelSelector(variable(objects, 'LONGBOW_GOSSIP_LABEL_SELECTOR')!);
+		expect(isPeer(podOf(objects))).toBe(true);
+		expect(isPeer(podOf(await render({ name: 'other' })))).toBe(false);
 		expect(selects(POD_LABELS, podOf(objects))).toBe(true);
 	});
 

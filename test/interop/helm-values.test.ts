@@ -146,7 +146,7 @@ describe.runIf(present)('values', () => {
 			LONGBOW_GOSSIP_ACK_TIMEOUT: '100ms',
 			LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '5s',
 			LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'k8s',
-			LONGBOW_GOSSIP_LABEL_SELECTOR: 'app.kubernetes.io/name=longbow',
+			LONGBOW_GOSSIP_LABEL_SELECTOR: 'app.kubernetes.io/name=longbow,app.kubernetes.io/instance=longbow',
 			LONGBOW_GOSSIP_DNS_RECORD: '_gossip._udp.longbow.default.svc.cluster.local',
 		});
 	});
@@ -163,6 +163,14 @@ describe.runIf(present)('values', () => {
 		expect(template.spec.containers[0].env).toContainEqual({ name: 'LONGBOW_GOSSIP_PROTOCOL_PERIOD', value: '1s' });
 		expect(only(objects, 'Pod').spec.containers[0].args).toContain('5');
 		expect(only(await render({ values: { replicaCount: 0 } }), 'StatefulSet').spec.replicas).toBe(0);
+	});
+
+	it('leave the size to an autoscaler with replicas: null', async () => {
+		const values = { replicas: null };
+		const objects = await render({ values });
+		expect(only(objects, 'StatefulSet').spec).not.toHaveProperty('replicas');
+		expect(only(objects, 'Pod').spec.containers[0].args.join(' ')).toContain('--expect 1 ');
+		expect(await renderNotes({ values })).toMatch(/: members named .*\nTheir number is left to an autoscaler/);
 	});
 
 	it('without an image are rejected, and the error says what to add', async () => {
@@ -259,6 +267,18 @@ describe.runIf(present)('the environment', () => {
 		for (const gossip of [{ compat: 'serf' }, { compat: 'serf', label: 'x' }, { label: '' }]) {
 			expect(await environment({ ...place, values: { gossip } })).not.toHaveProperty('LONGBOW_GOSSIP_LABEL');
 		}
+	});
+
+	it.each([
+		{ gossip: { label: 'shared' } },
+		{ gossip: { label: 'default/longbow' } },
+		{ gossip: { label: '' } },
+		{ gossip: { compat: 'serf' } },
+		{ gossip: { discovery: { namespace: 'other' } } },
+		{ extraEnv: [{ name: 'LONGBOW_GOSSIP_LABEL', value: 'shared' }] },
+		{ extraEnv: [{ name: 'LONGBOW_GOSSIP_NAMESPACE', value: 'other' }] },
+	])('selects the pods of all releases with %j', async (values) => {
+		expect((await environment({ values })).LONGBOW_GOSSIP_LABEL_SELECTOR).toBe('app.kubernetes.io/name=longbow');
 	});
 
 	it("defaults dnsRecord to the release's Service, and passes a custom record unchanged", async () => {

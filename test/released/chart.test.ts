@@ -7,22 +7,36 @@ import { describe, expect, it } from 'vitest';
 import { loadConfig } from '../../agent/config/index.ts';
 import { CHART, helm, type KubeObject, objectsOf, only } from '../interop/support/helm.ts';
 import { environmentOf } from '../interop/support/image-pod.ts';
+import { labelSelector } from '../interop/support/kube-selectors.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { describeReleases } from './release-build.ts';
 import { FIRST_RELEASE } from './releases.ts';
 
 const present = kubeToolsPresent('upgrades of the Helm chart');
+const EXTRA_ENV = [{ name: 'PEER', value: '$(POD_IP):$(LONGBOW_GOSSIP_PORT)' }];
 
 async function objects(chart: string, image: object, gossip: object = {}): Promise<readonly KubeObject[]> {
-	return objectsOf(await helm(['template', 'longbow', chart], { image, gossip }));
+	return objectsOf(await helm(['template', 'longbow', chart], { image, gossip, extraEnv: EXTRA_ENV }));
 }
 
 /** The configuration has the name and the weight, which decide the member's keys on the ring. */
 function firstMember(all: readonly KubeObject[], address: string): object {
 	const { metadata, spec } = only(all, 'StatefulSet');
-	const env = environmentOf(spec.template.spec.containers[0], `${metadata.name}-0`, { address });
+	const { LONGBOW_GOSSIP_LABEL_SELECTOR: peers, ...env } = environmentOf(
+		spec.template.spec.containers[0],
+		`${metadata.name}-0`,
+		{ address },
+	);
 	const { config } = loadConfig({ env, hostName: 'host' });
-	return { config, selector: spec.selector, service: spec.serviceName, secret: only(all, 'Secret').stringData };
+	// With equal labels before and after, old and new pods find each other.
+	expect(labelSelector(peers!)(spec.template)).toBe(true);
+	return {
+		config,
+		labels: spec.template.metadata.labels,
+		selector: spec.selector,
+		service: spec.serviceName,
+		secret: only(all, 'Secret').stringData,
+	};
 }
 
 await describeReleases(({ commit, directory }) => {

@@ -126,7 +126,7 @@ export class Pod {
 	}
 }
 
-/** The container's environment, with field references resolved as by the kubelet. */
+/** The container's environment, with references to fields and to earlier variables resolved as by the kubelet. */
 export function environmentOf(
 	{ env }: KubeObject,
 	name: string,
@@ -137,9 +137,12 @@ export function environmentOf(
 		'metadata.namespace': 'default',
 		'status.podIP': address,
 	};
-	return Object.fromEntries(
-		env.map((each: KubeObject) => [each.name, each.value ?? fields[each.valueFrom.fieldRef.fieldPath]]),
-	);
+	const variables: Record<string, string> = {};
+	const expand = (text: string, variable?: string): string => (variable ? (variables[variable] ?? text) : '$');
+	for (const each of env)
+		variables[each.name] =
+			each.value?.replace(/\$\$|\$\(([^)]+)\)/g, expand) ?? fields[each.valueFrom.fieldRef.fieldPath];
+	return variables;
 }
 
 /** Combines the image's runtime configuration with the chart's security context and the host's network namespace. */

@@ -1,0 +1,86 @@
+// What `helm upgrade` does to a StatefulSet on a real API server, where rendering alone does not show it.
+
+import { readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { CHART, type KubeObject } from '../interop/support/helm.ts';
+import { environmentOf } from '../interop/support/image-pod.ts';
+import { KubeServer } from '../interop/support/kube-server.ts';
+import { describeInNamespaces } from '../netns/support/describe.ts';
+import { Network } from '../netns/support/namespaces.ts';
+import { kubeToolsPresent } from '../support/kube-tools.ts';
+import { hasTools } from '../support/tools.ts';
+import { describeReleases } from './release-build.ts';
+import { EIGHTH_RELEASE } from './releases.ts';
+
+const TEST_MS = 120_000;
+const WHAT = 'upgrades of the chart on a real API server';
+const present = hasTools(WHAT, 'kube-apiserver', 'etcd', 'openssl') && kubeToolsPresent(WHAT);
+
+const GUIDE = readFileSync(new URL('../../docs/kubernetes.md', import.meta.url), 'utf8');
+const STEPS_TO_NULL = /```sh\n([^`]*keep-replicas[^`]*)```/.exec(GUIDE)![1]!;
+const MODES = ['--server-side=false', '--server-side=true'];
+const OVERRIDE = `--set-json 'extraEnv=[{"name":"LONGBOW_NODE_ID","value":"east-$(POD_NAME)"}]'`;
+
+let network: Network;
+let server: KubeServer;
+
+/** Installs or upgrades the release, and returns the spec of its StatefulSet. */
+async function apply(chart: string, ...flags: string[]): Promise<KubeObject> {
+	const image = '--set image.repository=registry.example/longbow,image.tag=pinned';
+	await server.sh(`helm upgrade --install longbow '${chart}' ${image} ${flags.join(' ')}`);
+	return (await server.get('statefulset/longbow')).spec;
+}
+
+function firstName({ template }: KubeObject): string | undefined {
+	return environmentOf(template.spec.containers[0], 'longbow-0', { address: '' }).LONGBOW_NODE_ID;
+}
+
+function testUpgrades(released: string): void {
+	beforeAll(async () => {
+		network = await Network.create({ hosts: 1 });
+		server = new KubeServer(network.hosts[0]!);
+		symlinkSync(join(CHART, '../..'), join(server.directory, 'deploy'));
+		await server.start();
+	}, TEST_MS);
+
+	afterEach(() => server.sh('helm uninstall longbow'), TEST_MS);
+
+	afterAll(() => {
+		network.close();
+		server[Symbol.dispose]();
+	});
+
+	it.each(MODES)('%s keeps the size with replicas: null, and applies an override', async (mode) => {
+		await apply(CHART, mode, '--set replicas=null');
+		await server.sh('kubectl scale statefulset longbow --replicas=10');
+		const upgraded = await apply(CHART, mode, '--set replicas=null', OVERRIDE);
+		expect([upgraded.replicas, firstName(upgraded)]).toEqual([10, 'east-longbow-0']);
+		expect(await apply(CHART, mode, '--reuse-values')).toEqual(upgraded);
+	});
+
+	it.each(MODES)('%s keeps the size after the steps of the guide from a number to null', async (mode) => {
+		await apply(released, mode, '--set replicas=5');
+		await server.sh(STEPS_TO_NULL);
+		expect((await server.get('statefulset/longbow')).spec.replicas).toBe(5);
+		await server.sh('kubectl scale statefulset longbow --replicas=10');
+		expect((await apply(CHART, mode, '--reuse-values')).replicas).toBe(10);
+	});
+
+	it('keeps the names that a duplicate variable gives the members', async () => {
+		const installed = await apply(released, '--server-side=false', OVERRIDE);
+		expect(await apply(CHART, '--reuse-values')).toEqual(installed);
+		expect(firstName(await apply(CHART, OVERRIDE))).toBe('east-longbow-0');
+	});
+}
+
+await describeReleases(
+	({ directory }) => {
+		describeInNamespaces('a real API server', () => {
+			describe.runIf(present)('helm upgrade', { timeout: TEST_MS }, () =>
+				testUpgrades(join(directory, 'deploy/helm/longbow')),
+			);
+		});
+	},
+	[EIGHTH_RELEASE],
+);
