@@ -112,8 +112,8 @@ describe('deploy/grafana/longbow-mesh.json', () => {
 		const shown = new Set(expressions.flatMap((each) => selectors(each).map(({ metric }) => metricOf(metric)?.name)));
 		const hidden = METRICS.map(({ name }) => name).filter((name) => !shown.has(name));
 		expect(hidden).toEqual([
-			'gossip_pings_total',
 			'gossip_isolated_unanswered',
+			'gossip_pings_total',
 			'gossip_packets_total',
 			'gossip_streams_total',
 			'gossip_stream_bytes_total',
