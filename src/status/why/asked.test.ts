@@ -100,6 +100,17 @@ describe('the incident at a given time', () => {
 		expect(record.why(400_000)!.likely.code).toBe('flapping');
 	});
 
+	it('is not flapping if the earlier incidents were only marks of roll calls', () => {
+		const record = new Record();
+		for (const at of [200_000, 300_000]) {
+			const mark: Why = { code: 'probe-failed', sentAt: at, helpers: [], nacks: 0, stream: false, silent: true };
+			record.turn(at, 'alive', 'suspect', mark).turn(at + 1_000, 'suspect', 'alive', { code: 'refuted', silent: true });
+		}
+		record.turn(400_000, 'alive', 'suspect').turn(401_000, 'suspect', 'alive', { code: 'refuted' });
+		record.source.clock = 402_000;
+		expect(record.why(400_000)!.likely.code).toBe('stalled');
+	});
+
 	it('ends when the member is removed', () => {
 		const record = new Record()
 			.turn(20_000, 'alive', 'suspect')
