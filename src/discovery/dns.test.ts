@@ -1,5 +1,6 @@
 // DNS discovery against a name server on loopback: record types, TTLs and failed queries.
 
+import { Resolver } from 'node:dns/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type NameServer, startNameServer } from '../../test/support/name-server.ts';
 import { until } from '../../test/support/until.ts';
@@ -196,6 +197,25 @@ describe('discovery by DNS', () => {
 		server.zone.set('n7.mesh.test', [{ type: 'A', address: '10.0.2.7' }]);
 		await until('the change is told', () => lists.at(-1)?.includes('10.0.2.7:7946') === true);
 		expect(asked(`SRV ${SERVICE}`) - rounds).toBeLessThanOrEqual(9);
+	});
+
+	it('stops waiting for the remaining targets when a round throws', async () => {
+		server.zone.set(
+			SERVICE,
+			Array.from({ length: 17 }, (_, i) => ({ type: 'SRV', target: `n${i}.mesh.test`, port: 7946 })),
+		);
+		const discovery = discover(SERVICE);
+		const wasResolving: boolean[] = [];
+		// Only the first round gets a resolver, so one target remains.
+		const { setServers } = Resolver.prototype;
+		using configure = vi.spyOn(Resolver.prototype, 'setServers');
+		configure.mockImplementationOnce(setServers).mockImplementation(() => {
+			wasResolving.push(isResolving(discovery));
+			throw new Error('no resolver');
+		});
+		reading(discovery);
+		await until('two rounds have thrown', () => wasResolving.length >= 2);
+		expect(wasResolving.slice(0, 2)).toEqual([true, false]);
 	});
 
 	it('resolves two targets per round after joining, new targets first', async () => {
