@@ -2,7 +2,6 @@
 
 import { describe, expect, it } from 'vitest';
 import { clock, LiveView, plainText, type StatusSource, verdictOf } from '../../src/status/index.ts';
-import { Injector } from '../support/injector.ts';
 import { type Bench, bench, untilState } from '../support/why-bench.ts';
 
 const ABOUT = {
@@ -67,15 +66,20 @@ describe('the cluster health summary', () => {
 		});
 	});
 
-	it('reports a split when packets from three unreachable members still arrive', () => {
-		const rig = bench(8, { streams: false });
+	it('reports a one-way partition as an outage, or as a split if a late accusation crosses it', () => {
 		const isAway = (name: string): boolean => Number(name.slice(1)) >= 5;
-		rig.world.passes = (from, to) => isAway(from) || !isAway(to);
-		for (const member of [5, 6, 7]) untilState(rig, 0, member, 'dead');
-		// Only a late accusation proves that the other side is still running, and its roll call withholds most of them.
-		const observer = rig.hosts[0]!;
-		new Injector(rig.world).suspect(observer, 'n0', observer.machine.self.incarnation, 'n5');
-		expect(summary(rig)).toMatchObject({ kind: 'split', split: { here: 5, elsewhere: 3, zone: null } });
+		const seen = new Set<string>();
+		// Only a late accusation proves that the other side still runs, and few histories have one.
+		for (let seed = 1; seed <= 60 && seen.size < 2; seed++) {
+			const rig = bench(8, { streams: false, seed });
+			rig.world.passes = (from, to) => isAway(from) || !isAway(to);
+			for (const member of [5, 6, 7]) untilState(rig, 0, member, 'dead');
+			const { kind, text, split } = summary(rig);
+			if (kind === 'split') expect(split).toMatchObject({ here: 5, elsewhere: 3, zone: null });
+			else expect(text).toContain('they crashed together, or the network is partitioned');
+			seen.add(kind);
+		}
+		expect([...seen].sort()).toEqual(['not-alive', 'split']);
 	});
 
 	it('reports only the crashed member after a partition has healed', () => {
