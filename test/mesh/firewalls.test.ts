@@ -89,7 +89,7 @@ it(
 );
 
 it(
-	'a paused member is not taken for crashed while one witness can still connect to it',
+	'refusals do not count against a paused member while its watches stay open and one witness can connect',
 	simulated(async (cluster) => {
 		const [a] = await startNodes(cluster, ['a', 'b', 'c', 'x']);
 		const reasons: unknown[] = [];
@@ -100,5 +100,19 @@ it(
 		expect(a.member('x')?.state).toBe('suspect');
 		expect(reasons).toContainEqual(expect.objectContaining({ streamAnswer: 'closed' }));
 		expect(reasons).not.toContainEqual(expect.objectContaining({ refusedBy: expect.anything() }));
+	}),
+);
+
+// After a reset, the verdict does not wait for a witness whose connection is accepted but not answered.
+it.each([
+	['suspect', ['a']],
+	['dead', ['a', 'b']],
+])('a paused member is %s if its connections with %j are reset and refused, but c can connect', (state, peers) =>
+	runCluster({ seed: 1 }, async (cluster) => {
+		const [a] = await startNodes(cluster, ['a', 'b', 'c', 'x']);
+		await cluster.sleep(2_000);
+		cluster.link('x', peers, { tcp: 'reset' });
+		await pause(cluster, 4_000);
+		expect(a.member('x')?.state).toBe(state);
 	}),
 );
