@@ -18,6 +18,15 @@ function pids(text: string): number[] {
 	return [...text.matchAll(/pid (\d+)/g)].map(([, pid]) => Number(pid));
 }
 
+/** Unlike `isRunning`, this stays true until the parent has noticed the exit. */
+function exists(pid: number): boolean {
+	try {
+		return process.kill(pid, 0);
+	} catch {
+		return false;
+	}
+}
+
 describe('demo without a terminal', () => {
 	it('converges, suggests commands, and leaves no process after SIGTERM', async () => {
 		const demo = startDemo();
@@ -94,6 +103,8 @@ describe('demo keys', () => {
 			await printed(/demo-2 was asked to leave.*○ demo-2 +left +it left gracefully/s);
 			play.press('s');
 			await printed(/froze demo-3.*◐ demo-3 +suspect.*● demo-3 +alive/s);
+			// An agent announces its leave before it exits, and the demo counts the processes that it stops.
+			await until('demo-2 has exited', () => new Set(pids(out()).filter(exists)).size === 3);
 		} finally {
 			stop.abort();
 			await ended;
