@@ -18,7 +18,8 @@ export function usesRealTime(file) {
 
 /** @param {string} file path relative to the repository */
 function hasSlowCases(file) {
-	return readFileSync(new URL(file, root), 'utf8').includes('/support/slow.ts');
+	const code = readFileSync(new URL(file, root), 'utf8');
+	return code.includes('/support/slow.ts') || code.includes('testMutants(');
 }
 
 /** @param {string} directory path relative to the repository */
