@@ -22,8 +22,8 @@ export interface Metadata {
 	readonly [key: string]: unknown;
 }
 
-/** An object as sent by a client, without server-generated metadata. */
-export interface Draft {
+/** An object without the metadata that the server generates. */
+interface Draft {
 	readonly metadata: Partial<Metadata> & { readonly name: string; readonly namespace: string };
 	readonly [key: string]: unknown;
 }
