@@ -13,6 +13,7 @@ export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/errors.md': /MESH_START_FAILED/,
 	'docs/kubernetes.md': /extraContainers/,
 	'docs/kubernetes.md#a-service-beside-the-agent': /extraContainers/,
+	'docs/kubernetes.md#autoscaling': /replicas: null/,
 	'docs/kubernetes.md#network-policy': /7946/,
 	'docs/kubernetes.md#several-releases': /release names must differ/,
 	'docs/library.md#metrics-health-and-dashboard': /createHandler/,
