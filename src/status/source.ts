@@ -18,6 +18,7 @@ import type { LiveHistoryView } from './live/live-history.ts';
 import type { MessagesStatus } from './messages-status.ts';
 import type { RateLimitStatus } from './rate-limit-status.ts';
 import type { RegistryStatus } from './registry-status.ts';
+import type { FirstSightings } from './started-at.ts';
 import type { HeardView, ViewsSummary } from './views.ts';
 import type { EvidenceView } from './why/evidence.ts';
 
@@ -48,6 +49,8 @@ export interface StatusSource {
 	readonly unlistedSince?: Instant | undefined;
 	/** @internal How late the timers of this process are while it is busy; otherwise 0. */
 	readonly lateMs?: number | undefined;
+	/** @internal */
+	readonly firstSightings?: FirstSightings;
 	/** The jobs of `own` and `schedule`; undefined if the node has never registered one. */
 	readonly jobs?: readonly JobStatus[] | undefined;
 	/** The totals of all schedules, including stopped ones; undefined if the node has never registered one. */
