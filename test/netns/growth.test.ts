@@ -19,7 +19,7 @@ function printed(processes: readonly Running[], word: string): string[] {
 }
 
 async function runSchedules(processes: readonly Running[]): Promise<void> {
-	await until('all are ready', () => printed(processes, 'ready').length === processes.length, WITHIN_MS);
+	await Promise.all(processes.map((each) => each.until('it is ready', () => printed([each], 'ready')[0], WITHIN_MS)));
 	const expected = printed(processes, 'due').length + DUE_TIMES;
 	await until('the schedules run', () => printed(processes, 'due').length >= expected, WITHIN_MS);
 }
