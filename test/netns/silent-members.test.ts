@@ -25,12 +25,16 @@ async function grpcurl<Result>({ host }: Agent, type: string, body: object = {})
 	return JSON.parse(atob(JSON.parse(call.stdout).body));
 }
 
-describeInNamespaces('ten agents, of which a firewall silences seven', () => {
-	it.runIf(hasGrpcurl)('MeshStatus shows them as suspect, and MeshRoute avoids them, before any is dead', async () => {
-		// With the default, a member that all three suspect early is dead before a loaded machine has run six commands.
-		const cluster = await Cluster.start({ hosts: 10, env: { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '15s' } });
+describeInNamespaces('agents, of which a firewall silences most', () => {
+	it.runIf(hasGrpcurl).each([
+		{ hosts: 10, lost: 7 },
+		{ hosts: 6, lost: 4 },
+	])('MeshStatus shows $lost of $hosts as suspect, and MeshRoute avoids them, before any is dead', async (loss) => {
+		const { hosts, lost } = loss;
+		// With the default, a member that all suspect early is dead before a loaded machine has run six commands.
+		const cluster = await Cluster.start({ hosts, env: { LONGBOW_GOSSIP_SUSPICION_TIMEOUT: '15s' } });
 		onTestFinished(() => cluster.close());
-		const [survivors, silenced] = [cluster.agents.slice(0, 3), cluster.agents.slice(3)];
+		const [survivors, silenced] = [cluster.agents.slice(0, -lost), cluster.agents.slice(-lost)];
 		const namesOf = (agents: readonly Agent[]): string[] => agents.map(({ name }) => name);
 		const hostsOf = (agents: readonly Agent[]) => agents.map(({ host }) => host);
 		const acksOf = (agent: Agent): Promise<number> =>
@@ -41,16 +45,18 @@ describeInNamespaces('ten agents, of which a firewall silences seven', () => {
 		await cluster.switchboard.part(hostsOf(survivors), hostsOf(silenced));
 
 		for (const agent of survivors) {
-			await until(`${agent.name} marks them`, async () => (await cluster.metric(agent, 'gossip_silent_members')) === 7);
+			await until(
+				`${agent.name} marks them`,
+				async () => (await cluster.metric(agent, 'gossip_silent_members')) === lost,
+			);
 			const { routes } = await grpcurl<RoutesDocument>(agent, 'MeshRoute', { keys });
 			const members = await grpcurl<MemberObject[]>(agent, 'MeshStatus');
 			const suspects = members.filter(({ Status, Silent }) => Status === State.suspect && Silent);
 			expect(suspects.map(({ ID }) => ID)).toEqual(namesOf(silenced));
 			expect(namesOf(survivors)).toEqual(expect.arrayContaining(routes.map((route) => route.members[0]!.ID)));
-			expect(
-				agent.steps.filter(({ reason }) => reason.startsWith('silent')),
-				'logged marks',
-			).toEqual([]);
+			const loggedMarks = agent.steps.filter(({ reason }) => reason.startsWith('silent'));
+			if (hosts === 10) expect(loggedMarks).toEqual([]);
+			else expect(agent.those('suspect')).toEqual(namesOf(silenced));
 		}
 	});
 });

@@ -43,12 +43,13 @@ describeInNamespaces('why, on six hosts', () => {
 		await cluster.isWhole();
 		const { agents, network, switchboard } = cluster;
 		await switchboard.part(network.hosts.slice(0, 3), network.hosts.slice(3));
+		// Until then, the text depends on whether a roll call has marked the member.
+		await until('each half is dead to the other', () => agents[0]!.those('dead').length === 3, 20_000);
 		const during = await concludes(agents[0]!, 'a5', 'outage');
 		expect(during.likely.text).toMatch(
 			/^Likely they crashed together, or the network is partitioned: a4 and a6 stopped answering within /,
 		);
 		expect(during.likely.text).toMatch(/ within 4\.0s of it; (1 other has|2 others have) answered since\.$/);
-		await until('each half is dead to the other', () => agents[0]!.those('dead').length === 3, 20_000);
 		await cluster.mend();
 		const after = await concludes(agents[0]!, 'a5', 'partition');
 		expect(after.likely.text).toMatch(
