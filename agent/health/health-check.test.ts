@@ -93,6 +93,13 @@ describe('tags that change while the check fails', () => {
 		expect(changeableTags(mesh.self)).toEqual({ role: 'db', w });
 	});
 
+	it('are rejected while the node leaves', async () => {
+		const { mesh, tags } = await failing();
+		const left = mesh.leave();
+		await expect(tags.set({ role: 'db' })).rejects.toMatchObject({ code: 'MESH_STOPPED' });
+		await left;
+	});
+
 	it('may have the name health-check', async () => {
 		const { mesh, tags } = await failing();
 		await tags.set({ 'health-check': '/ping' });
