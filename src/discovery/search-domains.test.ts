@@ -127,6 +127,7 @@ describe('the DNS provider', () => {
 			Object.assign(new Error('timeout'), { code: 'ETIMEOUT' }),
 		);
 		expect(await rounds({}, unchanged, unchanged)).toEqual(['unreachable', 'unreachable', 'unreachable']);
+		expect(new Set(server.questions)).toEqual(new Set(['A web']));
 	});
 
 	it('does not search once the name as written has answered', async () => {
