@@ -8,7 +8,13 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { runInTest } from '../support/run-in-test.ts';
 import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES, RELEASES_WITH_CHANNELS, type Release, RELEASES_WITH_DETOURS, SIXTH_RELEASE } from './releases.ts';
+import {
+	LATER_RELEASES,
+	RELEASES_WITH_CHANNELS,
+	RELEASES_WITH_DETOURS,
+	type Release,
+	SIXTH_RELEASE,
+} from './releases.ts';
 
 interface Program {
 	/** A file in `programs`, and its arguments. */
@@ -39,7 +45,12 @@ const PROGRAMS: readonly Program[] = [
 		releases: [SIXTH_RELEASE, ...RELEASES_WITH_DETOURS],
 		brokenIn: '0.6.0',
 	},
-	{ command: 'slow-link.mjs', result: 'MESH_NO_ANSWER', releases: [SIXTH_RELEASE, ...RELEASES_WITH_DETOURS], brokenIn: '0.6.0' },
+	{
+		command: 'slow-link.mjs',
+		result: 'MESH_NO_ANSWER',
+		releases: [SIXTH_RELEASE, ...RELEASES_WITH_DETOURS],
+		brokenIn: '0.6.0',
+	},
 ];
 
 /** Runs the program in a project that has the package in `directory` installed. */
