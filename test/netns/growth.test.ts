@@ -31,8 +31,9 @@ describeInNamespaces('four members that become twenty', () => {
 		onTestFinished(() => network.close());
 		const names = await NameServer.start(network, RECORD);
 		onTestFinished(() => names[Symbol.dispose]());
-		const start = (host: Host, name: string): Running =>
-			runInTest('ip', names.commandOn(host, name, [process.execPath, program, RECORD]));
+		// Twenty processes would otherwise take nearly all CPU time from the tests that run beside this one.
+		const command = ['nice', '-n', '5', process.execPath, program, RECORD];
+		const start = (host: Host, name: string): Running => runInTest('ip', names.commandOn(host, name, command));
 		// The running members come last in the sorted list of discovery.
 		const hosts = network.hosts.toSorted((a, b) => (a.address < b.address ? -1 : 1));
 		await names.publish(hosts.slice(16));
