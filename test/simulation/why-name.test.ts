@@ -1,8 +1,10 @@
 // `why` about a name that appears at a second address: a restart there, or two processes.
 
 import { describe, expect, it } from 'vitest';
+import { followStatus } from '../support/sim-status.ts';
 import { bench } from '../support/why-bench.ts';
 import { expectExamples, recordedWhy } from '../support/why-examples.ts';
+import { MachineWorld } from '../support/world.ts';
 
 describe('why, about a name at two addresses', () => {
 	it.each([
@@ -23,6 +25,27 @@ describe('why, about a name at two addresses', () => {
 			new RegExp(`^(It|Likely it) restarted at \\S+Z and moved from ${host}:7946 to ${host}:7947\\.$`),
 		);
 		expect(next.filter(({ command }) => command.includes('LONGBOW_NODE_ID'))).toEqual([]);
+	});
+
+	it('reports the move if the new address arrives before the refutation of the death', () => {
+		const world = new MachineWorld({ streams: true });
+		const source = followStatus(world);
+		const observer = world.add('a');
+		world.run(1_000);
+		const former = world.add('b');
+		world.discover(former, [observer]);
+		world.run(400);
+		world.kill(former);
+		// Both processes start within one second, so they have the same incarnation.
+		world.run(550);
+		world.discover(world.add('b', { address: { ...former.address, port: 7947 } }), [observer]);
+		world.run(200);
+		expect(observer.events).toContainEqual(
+			expect.objectContaining({ type: 'update', member: expect.objectContaining({ state: 'dead' }) }),
+		);
+		expect(recordedWhy(source(observer), 'b')!.likely.text).toMatch(
+			/^It restarted at \S+ and moved from \S+:7946 to \S+:7947\.$/,
+		);
 	});
 
 	it('reports no name conflict when a memberlist peer restarts on another port', () => {
