@@ -66,13 +66,12 @@ it('runs no action for cross-site and HEAD requests', async () => {
 
 it('limits concurrent streams, and frees a slot when a viewer disconnects', async () => {
 	const { address } = await serve();
-	const follow = async (): Promise<readonly [number, AbortController]> => {
-		const gone = new AbortController();
-		return [(await fetch(urlOf(address, 'MeshLive'), { signal: gone.signal })).status, gone];
-	};
+	const follow = (): Promise<Response> => fetch(urlOf(address, 'MeshLive'));
+	// The responses stay in use until the end, because fetch closes the connection of one that is garbage-collected.
 	const viewers = await Promise.all(Array.from({ length: MAX_VIEWERS }, follow));
-	expect(viewers.map(([status]) => status)).toEqual(Array(MAX_VIEWERS).fill(200));
-	expect((await follow())[0]).toBe(503);
-	viewers[0]![1].abort();
-	await until('a slot is free', async () => (await follow())[0] === 200);
+	expect(viewers.map(({ status }) => status)).toEqual(Array(MAX_VIEWERS).fill(200));
+	expect((await follow()).status).toBe(503);
+	await viewers.pop()!.body!.cancel();
+	await until('a slot is free', async () => (await follow()).status === 200);
+	await Promise.all(viewers.map(({ body }) => body!.cancel()));
 });

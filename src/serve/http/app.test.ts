@@ -103,13 +103,12 @@ describe('the live stream', () => {
 	it('sends server-sent events, frees the slot of a disconnected viewer, and ends on close', async () => {
 		const server = await serve();
 		const url = `http://${server.address}/api/v1/live`;
-		const gone = new AbortController();
-		const first = await fetch(url, { signal: gone.signal });
+		const first = await fetch(url);
 		expect(first.headers.get('content-type')).toBe('text/event-stream; charset=utf-8');
 		expect(first.headers.get('cache-control')).toBe('no-store, no-transform');
 		expect((await fetch(url, { method: 'HEAD' })).status).toBe(200);
 		expect(server.live.viewers).toBe(1);
-		gone.abort();
+		await first.body!.cancel();
 		await until('the viewer is gone', () => server.live.viewers === 0);
 		const second = await fetch(url);
 		const closed = server.close();
@@ -121,7 +120,7 @@ describe('the live stream', () => {
 	it('rejects a 17th viewer with 503', async () => {
 		const { address } = await serve();
 		const url = `http://${address}/api/v1/live`;
-		await Promise.all(Array.from({ length: MAX_VIEWERS }, () => fetch(url)));
+		const viewers = await Promise.all(Array.from({ length: MAX_VIEWERS }, () => fetch(url)));
 		const refused = await fetch(url);
 		expect([refused.status, refused.headers.get('retry-after'), await refused.json()]).toEqual([
 			503,
@@ -130,6 +129,8 @@ describe('the live stream', () => {
 				error: 'this node already has 16 viewers, which is the maximum; close one, or open another node',
 			},
 		]);
+		// A response that is not used again can be garbage-collected, which frees its slot.
+		await Promise.all(viewers.map(({ body }) => body!.cancel()));
 	});
 });
 
