@@ -32,14 +32,22 @@ export function total(counts) {
 
 /**
  * Tests that failed, and files that failed outside of their tests.
- * @param {readonly { name: string, status: string, assertionResults: readonly { status: string, fullName: string }[] }[]} files
- * @returns {string[]} file and name of each
+ * @param {readonly { name: string, status: string, assertionResults: readonly { status: string, fullName: string, failureMessages?: readonly string[] | null }[] }[]} files
+ * @returns {string[]} file and name of each, with the first line of its failure
  */
 export function failedTests(files) {
 	return files.flatMap(({ name, status, assertionResults }) => {
 		const tests = assertionResults.filter((test) => test.status === 'failed');
-		return status === 'failed' && tests.length === 0 ? [name] : tests.map(({ fullName }) => `${name}: ${fullName}`);
+		return status === 'failed' && tests.length === 0 ? [name] : tests.map((test) => failureLine(name, test));
 	});
+}
+
+/**
+ * @param {string} file
+ * @param {{ fullName: string, failureMessages?: readonly string[] | null }} test
+ */
+function failureLine(file, { fullName, failureMessages }) {
+	return [file, fullName, failureMessages?.[0]?.split('\n')[0]].filter(Boolean).join(': ');
 }
 
 /**
@@ -51,7 +59,7 @@ export function passedOnRetry(files) {
 	return files.flatMap(({ name, assertionResults }) =>
 		assertionResults
 			.filter(({ status, failureMessages }) => status === 'passed' && failureMessages?.length)
-			.map(({ fullName, failureMessages }) => `${name}: ${fullName}: ${failureMessages[0].split('\n')[0]}`),
+			.map((test) => failureLine(name, test)),
 	);
 }
 

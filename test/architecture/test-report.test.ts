@@ -49,14 +49,14 @@ it('lists the tests that passed on retry', () => {
 it('names each failed test, and a file that does not load', () => {
 	const assertionResults = [
 		{ fullName: 'first', status: 'passed' },
-		{ fullName: 'second', status: 'failed' },
+		{ fullName: 'second', status: 'failed', failureMessages: ['expected 200 to be 503\n    at a.test.ts:7'] },
 	];
 	const files = [
 		{ name: 'src/a.test.ts', status: 'failed', assertionResults },
 		{ name: 'src/b.test.ts', status: 'failed', assertionResults: [] },
 		{ name: 'src/c.test.ts', status: 'passed', assertionResults: [] },
 	];
-	expect(failedTests(files)).toEqual(['src/a.test.ts: second', 'src/b.test.ts']);
+	expect(failedTests(files)).toEqual(['src/a.test.ts: second: expected 200 to be 503', 'src/b.test.ts']);
 });
 
 it('fails a run in which more than three tests passed on retry', () => {
