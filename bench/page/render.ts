@@ -40,7 +40,8 @@ function machineText(results: Results): string {
 	const versions = reports.flatMap(({ notes }) =>
 		PEERS.filter((peer) => peer in notes).map((peer) => `${peer} ${notes[peer]}`),
 	);
-	return `Measured on ${[...new Set([...reports.map(({ machine }) => machine), ...versions])].join('; ')}.`;
+	const machines = reports.map(({ version, machine }) => `- Version ${version} was measured on ${machine}.`);
+	return [...new Set(machines.sort().reverse()), `- Other systems: ${[...new Set(versions)].join('; ')}.`].join('\n');
 }
 
 function summaryText(summary: readonly Headline[], results: Results): string {
