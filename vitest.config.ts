@@ -37,6 +37,8 @@ function project({ name, suite, files }: Layer) {
 			// Small tests share a process, because loading the code takes longer than running them.
 			isolate: realTime && name !== 'integration',
 			maxWorkers: realTime ? 1 : availableParallelism(),
+			// vitest rejects a run in which projects of one group have different numbers of workers.
+			sequence: { groupOrder: realTime ? 1 : 0 },
 		},
 	};
 }
