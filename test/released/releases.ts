@@ -30,7 +30,10 @@ export const SEVENTH_RELEASE: Release = { version: '0.6.0', commit: 'ccbd3b3d074
 /** The first with a shared probe order. Any answer ends its search for the cluster. */
 export const EIGHTH_RELEASE: Release = { version: '0.7.0', commit: 'cd152d618d050ce4725a83f8a34db07b84e7c2af' };
 
-export const RELEASES_WITH_DETOURS: readonly Release[] = [SEVENTH_RELEASE, EIGHTH_RELEASE];
+/** The first that asks members for their uptime. It reports its own even while it searches for the cluster. */
+const NINTH_RELEASE: Release = { version: '0.8.0', commit: 'c844989b9711aa45f4be140fbdec011752c072d7' };
+
+export const RELEASES_WITH_DETOURS: readonly Release[] = [SEVENTH_RELEASE, EIGHTH_RELEASE, NINTH_RELEASE];
 
 export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, SIXTH_RELEASE, ...RELEASES_WITH_DETOURS];
 
