@@ -1,0 +1,90 @@
+// Game rooms that are kept in their owners' memory, and lose no edit although a room can have two owners at once.
+
+import type { Mesh } from 'longbow-mesh';
+import type { Pool } from 'pg';
+
+type Edit = { player: string; move: string };
+type State = { moves: Edit[] };
+type Room = { version: number; state: State };
+type Call = { id: string; edit: Edit; operation: string } | { id: string; edit?: never };
+
+const NEW_ROOM: Room = { version: 0, state: { moves: [] } };
+
+// Your rules. This can run more than once for an edit, so it must change nothing but `state`.
+function apply(state: State, edit: Edit): string {
+	if (state.moves.at(-1)?.player === edit.player) return 'not your turn';
+	state.moves.push(edit);
+	return 'accepted';
+}
+
+export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, maxRooms = 10_000) {
+	const copies = new Map<string, { room: Room; queue: Promise<unknown> }>();
+
+	async function serve(copy: { room: Room }, call: Call): Promise<Room | { result: string }> {
+		const refresh = async () => (copy.room = (await table.loadIfChanged(call.id, copy.room.version)) ?? copy.room);
+		if (!call.edit) return refresh();
+		for (let attempt = 1; attempt <= 5; attempt++) {
+			const next = { version: copy.room.version + 1, state: structuredClone(copy.room.state) };
+			const result = apply(next.state, call.edit);
+			if (await table.save(call.id, next, call.operation, result)) {
+				copy.room = next;
+				return { result };
+			}
+			// Either this is a retry, or another member has changed the room.
+			const earlier = await table.findOperation(call.id, call.operation);
+			if (earlier) return earlier;
+			await refresh();
+		}
+		throw new Error(`other members keep changing the room ${call.id}`);
+	}
+
+	mesh.handle('room', (message) => {
+		const call = message.json() as Call;
+		const copy = copies.get(call.id) ?? { room: NEW_ROOM, queue: Promise.resolve() };
+		copies.delete(call.id);
+		copies.set(call.id, copy);
+		if (copies.size > maxRooms) copies.delete(copies.keys().next().value as string); // the least recently used
+		const reply = copy.queue.then(() => serve(copy, call)); // the calls for a room take turns
+		copy.queue = reply.catch(() => undefined);
+		return reply;
+	});
+
+	async function askOwner(call: Call, retries = 2): Promise<unknown> {
+		try {
+			return (await mesh.request(mesh.route(call.id)[0], 'room', call, { timeoutMs: 2_000 })).json();
+		} catch (error) {
+			if (retries === 0) throw error;
+			return askOwner(call, retries - 1);
+		}
+	}
+
+	return {
+		read: (id: string) => askOwner({ id }) as Promise<Room>,
+		edit: (id: string, edit: Edit, operation: string) =>
+			askOwner({ id, edit, operation }) as Promise<{ result: string }>,
+	};
+}
+
+export const SCHEMA = `
+	CREATE TABLE rooms (id text PRIMARY KEY, version integer NOT NULL, state jsonb NOT NULL);
+	CREATE TABLE operations (room text, id text, result text, at timestamptz DEFAULT now(), PRIMARY KEY (room, id))`;
+
+export function createTable(pool: Pool) {
+	const row = async (sql: string, ...values: unknown[]) => (await pool.query(sql, values)).rows[0];
+	return {
+		loadIfChanged: (id: string, version: number): Promise<Room | undefined> =>
+			row('SELECT version, state FROM rooms WHERE id = $1 AND version <> $2', id, version),
+		findOperation: (id: string, operation: string): Promise<{ result: string } | undefined> =>
+			row('SELECT result FROM operations WHERE room = $1 AND id = $2', id, operation),
+		// One statement is one transaction: it stores both the room and the operation, or neither.
+		async save(id: string, { version, state }: Room, operation: string, result: string): Promise<boolean> {
+			const sql = `
+				WITH saved AS (
+					INSERT INTO rooms VALUES ($1, $2, $3) ON CONFLICT (id) DO UPDATE SET version = $2, state = $3
+					WHERE rooms.version = $2 - 1 AND NOT EXISTS (SELECT FROM operations WHERE room = $1 AND id = $4)
+					RETURNING id
+				) INSERT INTO operations SELECT id, $4, $5 FROM saved RETURNING id`;
+			return (await row(sql, id, version, JSON.stringify(state), operation, result)) !== undefined;
+		},
+	};
+}
