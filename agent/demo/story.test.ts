@@ -11,7 +11,7 @@ describe('eventText', () => {
 	it.each([
 		[
 			{ to: 'suspect', reason: 'no ack in 100ms' },
-			'◐ demo-2   suspect    no ack in 100ms; its keys do not move yet, because it may only be slow',
+			'◐ demo-2   suspect    no ack in 100ms; requests avoid it, but its jobs stay, because it may only be slow',
 		],
 		[{ to: 'dead', reason: 'not refuted in 5.0s' }, '✕ demo-2   dead       not refuted in 5.0s'],
 		[{ to: 'left', reason: 'it left gracefully' }, '○ demo-2   left       it left gracefully'],

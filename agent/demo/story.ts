@@ -13,7 +13,7 @@ export function eventText(line: LogLine, terminal: Terminal): string | undefined
 	if (event === 'refuted') return `${terminal.glyph('alive')} ${member.padEnd(NAME_WIDTH)} refuted    ${reason}`;
 	const state = event === 'state' ? STATE_NAMES.find((name) => name === to) : undefined;
 	if (!state) return undefined;
-	const hint = state === 'suspect' ? '; its keys do not move yet, because it may only be slow' : '';
+	const hint = state === 'suspect' ? '; requests avoid it, but its jobs stay, because it may only be slow' : '';
 	return `${terminal.glyph(state)} ${member.padEnd(NAME_WIDTH)} ${terminal.word(state, 9)}  ${reason}${hint}`;
 }
 

@@ -7,6 +7,7 @@ import { createMesh, runService } from 'longbow-mesh';
 const { name: label, HOST = '127.0.0.1', PORT, GOSSIP_PORT } = process.env;
 
 const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT || 7950), portCount: 4, label });
+// These counts start again when a key moves. For counts that must last, see rooms.ts.
 const visits = new Map<string, number>();
 mesh.handle('visit', (message) => {
 	const count = (visits.get(message.text()) ?? 0) + 1;

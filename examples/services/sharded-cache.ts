@@ -1,4 +1,5 @@
 // A cache that stores each key on its owner. Used by ../sharded-cache.ts, and tested in ../testing.ts.
+// Its values never change. For values that do, see ../recipes/routed-cache.ts and ../recipes/rooms.ts.
 
 import type { Mesh } from 'longbow-mesh';
 import { xxHash32 } from 'longbow-mesh/swim';
