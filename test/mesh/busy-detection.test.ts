@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { whyDocument } from '../../src/status/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { crashAmongBusy } from '../support/busy-crash.ts';
 import { simulated, startNodes } from '../support/simulated.ts';
 
 async function makeBusy(cluster: TestCluster, names: readonly string[], turnMs: number): Promise<void> {
@@ -39,6 +40,32 @@ describe('busy members', () => {
 			cluster[fault]('d');
 			await cluster.until(() => cluster.nodes.every(({ ring }) => !ring.has('d')), { timeoutMs });
 			expect(changes.filter((change) => change.endsWith('dead'))).toEqual(['d dead']);
+		}),
+	);
+
+	it.each([
+		['before', 300],
+		['during', 150],
+		['during', 300],
+	])('detect the crash of a member that has joined %s the load within twelve turns of %i ms', async (joins, turnMs) => {
+		for (const seed of [1, 2, 3])
+			expect(await crashAmongBusy({ members: 4, turnMs, isNewcomer: joins === 'during', seed })).toBeLessThan(
+				12 * turnMs,
+			);
+	});
+
+	it.each([
+		[4_000, 0],
+		[7_000, 1],
+	])('that have been busy for all of their %i ms keep %i watches', (ageMs, watches) =>
+		runCluster({}, async (cluster) => {
+			const start = (name: string) => cluster.start({ name }, () => cluster.busy(name, { turnMs: 300 }));
+			const [a] = await Promise.all([start('a'), start('b')]);
+			await cluster.until(() => a.members.length === 2);
+			await cluster.sleep(ageMs - a.status.now());
+			cluster.kill('b');
+			await cluster.sleep(2_000);
+			expect(a.status.counters.connectionsLost).toBe(watches);
 		}),
 	);
 

@@ -1,6 +1,6 @@
 // Measures how late the steps of a host are on its own clock, independently of the stalls that the host reports.
 
-import { type Instant, isUsualStall, type Stall } from '../../swim/index.ts';
+import { BUSY_MS, type Instant, isUsualStall, type Stall } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
 
 const STEPS_KEPT = 64;
@@ -12,7 +12,7 @@ export class LateSteps {
 	stalledAt: Instant = 0;
 	readonly #host: SimHost;
 	#steps: readonly Stall[] = [];
-	#stalls: readonly Stall[] = [];
+	#busySteps: readonly Stall[] = [];
 	#dueAt: Instant;
 
 	constructor(host: SimHost, at: Instant) {
@@ -25,9 +25,9 @@ export class LateSteps {
 		const step = { at, lateMs: at - this.#dueAt };
 		this.#dueAt = Math.max(at, this.#host.deadline);
 		if (step.lateMs > LATE_MS) this.#steps = [...this.#steps, step].slice(-STEPS_KEPT);
-		if (step.lateMs <= this.#host.machine.config.protocolPeriodMs) return;
-		if (!isUsualStall(step, this.#stalls)) this.stalledAt = at;
-		this.#stalls = [...this.#stalls, step].slice(-STEPS_KEPT);
+		const { protocolPeriodMs } = this.#host.machine.config;
+		if (step.lateMs > protocolPeriodMs && !isUsualStall(step, this.#busySteps, protocolPeriodMs)) this.stalledAt = at;
+		if (step.lateMs > BUSY_MS) this.#busySteps = [...this.#busySteps, step].slice(-STEPS_KEPT);
 	}
 
 	/** The total delay of the host's recent steps after `since`. */

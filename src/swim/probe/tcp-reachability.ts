@@ -39,12 +39,12 @@ export class TcpReachability {
 	}
 
 	/**
-	 * Sends an initial TCP ping to new members, and watches the closest. A busy process defers this: when a hundred nodes
-	 * start in one process, each initially sees a small mesh and would check every member.
+	 * Sends an initial TCP ping to new members, and watches the closest. A new node defers this while it is busy: when a
+	 * hundred nodes start in one process, each initially sees a small mesh and would check every member.
 	 */
 	checkMembers(): void {
 		const { table, sums, self } = this.#context;
-		if (!this.#isOn || this.#stalls.isBusy) return;
+		if (!this.#isOn || this.#stalls.isBusyAndNew) return;
 		const assigned = this.#doneAt === sums.version ? undefined : this.#closest(self, -1);
 		this.#doneAt = sums.version;
 		if (assigned) this.#watched = assigned.slice(0, WITNESSES);

@@ -79,7 +79,10 @@ export const CHECK_LOAD: NextStep = {
 export function busyText(source: StatusSource): string | undefined {
 	const since = recentSince(source);
 	const stalls = source.evidence.own.filter((event) => event.type === 'stall');
-	const usual = stalls.filter((stall, index) => stall.at >= since && isUsualStall(stall, stalls.slice(0, index)));
+	const { protocolPeriodMs } = source.config;
+	const usual = stalls.filter(
+		(stall, index) => stall.at >= since && isUsualStall(stall, stalls.slice(0, index), protocolPeriodMs),
+	);
 	const lateMs = Math.max(source.lateMs ?? 0, ...usual.map((stall) => stall.lateMs));
 	if (lateMs < SLOW_PART * source.config.ackTimeoutMs) return undefined;
 	return `this node is busy: its event loop has been up to ${durationText(lateMs)} late`;
