@@ -1,6 +1,6 @@
 // Compares the ring after random changes with a reference model that orders members by their next point.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type Random, seededRandom, utf8, xxHash32 } from '../swim/index.ts';
 import { Circle } from './circle.ts';
 import { createHashRing, type HashRing } from './hash-ring.ts';
@@ -106,6 +106,55 @@ describe('a copy', () => {
 				expectSuccession(ring, weights, key, `copy ${copies}, change ${changes}`);
 			}
 		}
+	});
+});
+
+describe('a circle without lookups', () => {
+	/** The most points that have waited in its sectors at once, while each of 40 members replaces the oldest one. */
+	function mostPending(members: number, weight: number): number {
+		const circle = new Circle(new Map(Array.from({ length: members }, (_, i) => [`longbow-${i}`, weight])), 0);
+		circle.points();
+		let [pending, most] = [0, 0];
+		for (const sector of circle.sectors) {
+			const [note, settle] = [sector.note.bind(sector), sector.settle.bind(sector)];
+			let own = 0;
+			sector.note = (...point) => {
+				own++;
+				most = Math.max(most, ++pending);
+				note(...point);
+			};
+			sector.settle = () => {
+				pending -= own;
+				own = 0;
+				return settle();
+			};
+		}
+		for (let i = 0; i < 40; i++) {
+			circle.set(`longbow-${members + i}`, weight);
+			circle.set(`longbow-${i}`, 0);
+		}
+		return most;
+	}
+
+	it.each([
+		[10, 4],
+		[40, 1],
+	])('of %i members with weight %i has fewer pending changes than points', (members, weight) => {
+		expect(mostPending(members, weight)).toBeLessThan(members * weight * POINTS_PER_WEIGHT);
+	});
+
+	it('settles all sectors when most of its points are removed', () => {
+		const circle = new Circle(new Map(Object.entries({ light: 1, heavy: 100 })), 0);
+		const settles = circle.sectors.map((sector) => vi.spyOn(sector, 'settle'));
+		circle.set('heavy', 0);
+		expect(settles.map(({ mock }) => mock.calls.length)).toEqual(settles.map(() => 1));
+	});
+
+	it('settles every sector before it reuses a slot, however small the changes are', () => {
+		const circle = new Circle(new Map([['heavy', 1_000]]), 4);
+		const settles = circle.sectors.map((sector) => vi.spyOn(sector, 'settle'));
+		for (let i = 0; i < 512; i++) circle.set('light', (i + 1) % 2);
+		expect(settles.map(({ mock }) => mock.calls.length)).toEqual(settles.map(() => 1));
 	});
 });
 

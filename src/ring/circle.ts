@@ -4,8 +4,10 @@ import { type Points, pointCount, writePoints } from './points.ts';
 import { precedesAt, SECTOR_BITS, Sector, STRIDE } from './sector.ts';
 
 const SECTORS = 2 ** SECTOR_BITS;
-/** One sector is settled per this many changes. A lower value costs time, a higher one memory. */
-const PER_SECTOR = 4;
+/** Every sector is settled at least once in this many changes. */
+const ROUND_CHANGES = 512;
+/** A smaller circle is settled as rarely as one with this many points, because small batches cost more time. */
+const ROUND_POINTS_MIN = 32_768;
 
 interface Placement {
 	readonly slot: number;
@@ -23,6 +25,9 @@ export class Circle {
 	readonly #members = new Map<string, Placement>();
 	/** Unused slots, in the order in which they were freed. */
 	readonly #free: number[] = [];
+	#pointCount = 0;
+	/** The next sector to settle, with the fraction that the changes have earned so far. */
+	#turn = 0;
 
 	constructor(weights: ReadonlyMap<string, number>, thinning: number) {
 		this.thinning = thinning;
@@ -52,10 +57,10 @@ export class Circle {
 	/** Weight 0 takes all points of the member away. */
 	set(member: string, weight: number): void {
 		if (weight === this.weightOf(member)) return;
+		const before = this.#pointCount;
 		this.#put(member, weight);
 		this.changes++;
-		// A lookup settles only its own sector. Settle the others in turn, so that their pending changes stay bounded.
-		if (this.changes % PER_SECTOR === 0) this.sectors[(this.changes / PER_SECTOR) % SECTORS]?.settle();
+		this.#settleInTurn(Math.abs(this.#pointCount - before));
 	}
 
 	/** The owner of the first point at or after a position. `low` is called only to break a tie in the high half. */
@@ -72,8 +77,7 @@ export class Circle {
 
 	/** All points, sorted by position. */
 	points(): Points {
-		let length = 0;
-		for (const { weight } of this.#members.values()) length += pointCount(weight, this.thinning);
+		const length = this.#pointCount;
 		const points = {
 			length,
 			high: new Uint32Array(length),
@@ -101,6 +105,7 @@ export class Circle {
 		const after = pointCount(weight, this.thinning);
 		const slot = known?.slot ?? this.#freeSlot();
 		this.names[slot] = member;
+		this.#pointCount += after - before;
 		if (weight > 0) this.#members.set(member, { slot, weight });
 		else {
 			this.#members.delete(member);
@@ -116,9 +121,20 @@ export class Circle {
 		}
 	}
 
+	/**
+	 * A lookup settles only its own sector. The others are settled in turn, all of them by the time that as many points
+	 * have changed as the circle has. So the pending changes never take much more memory than the points.
+	 */
+	#settleInTurn(changedPoints: number): void {
+		const share = changedPoints / Math.max(this.#pointCount, ROUND_POINTS_MIN);
+		const end = this.#turn + SECTORS * Math.min(1, Math.max(share, 1 / ROUND_CHANGES));
+		for (let at = Math.floor(this.#turn); at < Math.floor(end); at++) this.sectors[at % SECTORS]?.settle();
+		this.#turn = end % SECTORS;
+	}
+
 	/** A slot is reused only after all sectors have been settled, because pending changes still refer to its name. */
 	#freeSlot(): number {
-		return (this.#free.length > PER_SECTOR * SECTORS ? this.#free.shift() : undefined) ?? this.names.length;
+		return (this.#free.length > ROUND_CHANGES ? this.#free.shift() : undefined) ?? this.names.length;
 	}
 }
 

@@ -18,6 +18,9 @@ const MAX_SIZE = 0xffff;
 /** Flag on the slot of a pending change that removes a point. */
 const GONE = 0x8000_0000;
 
+/** The words of the smallest queue of changes. It is reused, because allocating it takes longer than applying it. */
+const MIN_QUEUE = STRIDE * 32;
+
 const NONE = new Uint32Array(0);
 
 export class Sector {
@@ -44,7 +47,7 @@ export class Sector {
 		const at = this.#changed;
 		if (at + STRIDE > this.#changes.length) {
 			const before = this.#changes;
-			this.#changes = new Uint32Array(Math.max(STRIDE * MIN_SIZE, 2 * before.length));
+			this.#changes = new Uint32Array(Math.max(MIN_QUEUE, 2 * before.length));
 			this.#changes.set(before);
 		}
 		this.#changes[at] = high;
@@ -81,9 +84,9 @@ export class Sector {
 	#apply(): void {
 		const changes = this.#changes;
 		const length = this.#changed;
-		this.#changes = NONE;
+		if (changes.length > MIN_QUEUE) this.#changes = NONE;
 		this.#changed = 0;
-		const max = this.#count + length / STRIDE;
+		const max = this.#count + peakGrowth(changes, length);
 		if (max > MAX_FILLED * this.#size) this.#resize(sizeFor(max), MIN_SIZE);
 		for (let at = 0; at < length; at += STRIDE) {
 			const high = changes[at] as number;
@@ -124,7 +127,8 @@ export class Sector {
 			for (let word = gap; word < at; word++) words[word] = words[word + STRIDE] as number;
 			gap = at;
 		}
-		words.fill(0, gap, gap + STRIDE);
+		// Faster than a call of `fill`.
+		for (let word = gap; word < gap + STRIDE; word++) words[word] = 0;
 		this.#count--;
 	}
 
@@ -160,6 +164,16 @@ export class Sector {
 		words[end] = 0xffff_ffff;
 		this.#words = words;
 	}
+}
+
+/** The most points that a sector gains at any moment while these changes are applied. */
+function peakGrowth(changes: Uint32Array, length: number): number {
+	let [growth, peak] = [0, 0];
+	for (let at = 0; at < length; at += STRIDE) {
+		growth += (changes[at + 2] as number) >= GONE ? -1 : 1;
+		if (growth > peak) peak = growth;
+	}
+	return peak;
 }
 
 function sizeFor(count: number): number {
