@@ -93,6 +93,35 @@ describe('publish with to', () => {
 		}),
 	);
 
+	it.each([0, 1_500])('counts only its groups and its absence for a dead member, beside %i other groups', (others) =>
+		withNodes(async ({ a, c, cluster, warnings }) => {
+			const toWeb = (topic: string): unknown => a.publish(topic, 1, { to: a.group({ role: 'web' }) });
+			cluster.kill('d');
+			await cluster.until(() => a.member('d')?.state === 'dead');
+			await toWeb('before');
+			cluster.pause('c');
+			await cluster.until(() => a.member('c')?.state === 'dead');
+			for (let i = 0; i < 2; i++) await toWeb('during');
+			for (let i = 0; i < others; i++) await a.publish('other', 1, { to: a.group({ customer: `${i}` }) });
+			cluster.resume('c');
+			await cluster.sleep(3_000);
+			expect(c.status.messages?.missed).toBe(2);
+			expect(warnings.filter((text) => text.includes('during'))).not.toEqual([]);
+		}),
+	);
+
+	it('counts the messages to a group for a member that returns after it was forgotten', () =>
+		runCluster({ onWarning: () => undefined }, async (cluster) => {
+			const [a, b] = await startNodes(cluster, ['a', 'b'], { tags: { role: 'web' }, tombstoneMs: 1_000 });
+			let events = 0;
+			b.on('missed', () => events++);
+			cluster.pause('b');
+			await cluster.until(() => a.member('b') === undefined);
+			await a.publish('t', 1, { to: a.group({ role: 'web' }) });
+			cluster.resume('b');
+			await cluster.until(() => b.status.messages?.missed === 1 && events > 0);
+		}));
+
 	it('rejects what is no member, and sends nothing', () =>
 		withNodes(async ({ a, cluster, received }) => {
 			await expect(a.publish('t', 1, { to: ['b', 7 as never] })).rejects.toThrow('publish: 7 is not a member');

@@ -15,12 +15,15 @@ export interface Audience {
 	readonly tags?: Member['tags'];
 }
 
+/** One object, because messages are counted by the object of their tags. */
+const NO_TAGS = {};
+
 /** @throws {TypeError} unless it is a member, a list of members or a group. */
 export function audienceOf(method: string, to: To | Iterable<To> | Group): Audience {
 	if (typeof to === 'object' && MemberGroup.isOriginal(to)) return MemberGroup.selectionOf(to);
 	if (typeof to === 'object' && Symbol.iterator in to) return { names: namesOf(method, to) };
 	// A mesh, or a wrapper of a group. Its tags are unknown, so every dead member counts as a possible recipient.
-	if (typeof to === 'object' && 'members' in to) return { names: namesOf(method, to.members), tags: {} };
+	if (typeof to === 'object' && 'members' in to) return { names: namesOf(method, to.members), tags: NO_TAGS };
 	return { names: namesOf(method, [to]) };
 }
 
