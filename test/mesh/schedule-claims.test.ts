@@ -38,6 +38,26 @@ describe('a claim', () => {
 	);
 
 	it.each([
+		['before', 9_000],
+		['during', 10_030],
+	])('starts no run early or twice if the clock takes a small step back %s it', (_, stepAt) =>
+		withJobs(async ({ cluster, start, warnings }) => {
+			const nodes = await start(['a', 'b', 'c']);
+			cluster.link('a', ['b', 'c'], { delayMs: 20 });
+			const { clock } = (cluster as SimCluster).process('a');
+			const { wallMs } = clock;
+			const lateMs: number[] = [];
+			const run = ({ dueAt }: ScheduledRun): unknown => lateMs.push(clock.wallMs(clock.now()) - +dueAt);
+			for (const mesh of nodes) mesh.schedule(keyOf(nodes[0]), 10_000, run);
+			await cluster.sleep(stepAt - cluster.now);
+			clock.wallMs = (instant) => wallMs(instant) - 300;
+			await cluster.sleep(25_000 - cluster.now);
+			expect(lateMs.map((ms) => ms >= 0 && ms < 100)).toEqual([true, true]);
+			expect(warnings).toEqual([]);
+		})(),
+	);
+
+	it.each([
 		['is not used beside the run of the next due time', 16_000, ['20']],
 		['is made again if the due time is still open', 9_500, ['10']],
 	])('that has expired during a stall %s', (_, stallMs, dueTimes) =>

@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { startIncarnation, systemClock } from './clock.ts';
 
 afterEach(() => {
+	vi.restoreAllMocks();
 	vi.useRealTimers();
 });
 
@@ -22,6 +23,50 @@ it('follows a wall clock that is set', () => {
 	const instant = clock.now();
 	vi.setSystemTime(Date.UTC(2026, 0, 2));
 	expect(clock.wallMs(instant)).toBe(Date.UTC(2026, 0, 2));
+});
+
+it.each([[[-800]], [[101]], [[-101]], [[39, -101]], [[-30, -30]]])(
+	'follows steps of the wall clock by %j ms',
+	(steps) => {
+		vi.useFakeTimers({ now: Date.UTC(2026, 0, 1) });
+		const clock = systemClock();
+		for (const ms of steps) {
+			vi.setSystemTime(Date.now() + ms);
+			clock.wallMs(clock.now());
+		}
+		expect(clock.wallMs(clock.now())).toBe(Date.now());
+	},
+);
+
+it('does not follow the rounding errors of a coarse wall clock', () => {
+	vi.useFakeTimers({ now: Date.UTC(2026, 0, 1) });
+	const clock = systemClock();
+	const instant = clock.now();
+	vi.setSystemTime(Date.now() - 16);
+	expect(clock.wallMs(instant)).toBe(Date.UTC(2026, 0, 1));
+});
+
+it.each(['before', 'after'])('takes no pause of the process just %s it reads the wall clock for a step', (when) => {
+	vi.useFakeTimers({ now: Date.UTC(2026, 0, 1) });
+	const clock = systemClock();
+	const instant = clock.now();
+	const { now } = Date;
+	vi.spyOn(Date, 'now').mockImplementationOnce(() => {
+		const early = now();
+		vi.advanceTimersByTime(300);
+		return when === 'before' ? now() : early;
+	});
+	expect(clock.wallMs(instant)).toBe(Date.UTC(2026, 0, 1));
+});
+
+it('takes no rounding error of the uptime for a suspension', () => {
+	vi.useFakeTimers({ now: Date.UTC(2026, 0, 1) });
+	const errors = [-900, 0];
+	const clock = systemClock(() => performance.now() + errors.shift()!);
+	const instant = clock.now();
+	vi.advanceTimersByTime(10);
+	vi.setSystemTime(Date.now() + 900);
+	expect(clock.wallMs(clock.now()) - clock.wallMs(instant)).toBe(10);
 });
 
 it('keeps earlier times when the host was suspended', () => {

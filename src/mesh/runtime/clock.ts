@@ -10,8 +10,15 @@ export interface Clock {
 	wallMs(instant: Instant): number;
 }
 
-/** Wall-clock changes above this limit are followed. Smaller ones are rounding errors that would make displayed times flicker. */
-const WALL_CLOCK_SET_MS = 1_000;
+/**
+ * The wall clock is followed once it differs by more than this, and so after every step of twice the size. Following
+ * rounding errors would make displayed times flicker.
+ */
+const WALL_CLOCK_SET_MS = 40;
+/** Some systems report their uptime in whole seconds, so a shorter suspension counts as a step of the wall clock. */
+const SUSPEND_MS_MIN = 1_000;
+/** A reading of both clocks that takes longer was interrupted, and the interruption would look like a step. */
+const READING_MS_MAX = 10;
 
 /** Minimum interval between the wall-clock checks that `now` makes. */
 const CHECK_MS = 1_000;
@@ -28,17 +35,17 @@ interface Span {
  * the host is suspended, which stops the monotonic clock but not the uptime, only later times shift.
  */
 export function systemClock(uptimeMs: () => number = systemUptimeMs): Clock {
-	const wallOffset = (): number => Date.now() - monotonicMs();
 	const asleep = (): number => uptimeMs() - monotonicMs();
-	const spans: Span[] = [{ since: Number.NEGATIVE_INFINITY, offset: wallOffset() }];
+	const spans: Span[] = [{ since: Number.NEGATIVE_INFINITY, offset: Date.now() - monotonicMs() }];
 	let slept = asleep();
 	let checkedAt = monotonicMs();
 	const check = (now: Instant): void => {
-		const jump = wallOffset() - spans.at(-1)!.offset;
+		const jump = Date.now() - now - spans.at(-1)!.offset;
 		if (Math.abs(jump) > WALL_CLOCK_SET_MS) {
+			if (monotonicMs() - now > READING_MS_MAX) return;
 			const suspended = asleep() - slept || 0;
 			slept += suspended;
-			const isSuspend = suspended > WALL_CLOCK_SET_MS;
+			const isSuspend = suspended > SUSPEND_MS_MIN;
 			if (isSuspend) spans.push({ since: checkedAt, offset: spans.at(-1)!.offset + suspended });
 			if (spans.length > SUSPENDS_MAX) spans.shift();
 			const set = isSuspend ? jump - suspended : jump;

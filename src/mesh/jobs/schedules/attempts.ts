@@ -9,7 +9,7 @@ import { type JobMessage, LEASE_MS, NOTES_MAX, POLL_MS } from '../protocol.ts';
 import { notReady, type Wait } from '../reports.ts';
 import { Claim, Claims } from './claims.ts';
 import type { Exchange } from './exchange.ts';
-import { AHEAD_MS, type Ledger, type Moment, possibleRunners, SELF } from './ledger.ts';
+import { type Ledger, type Moment, possibleRunners, SELF } from './ledger.ts';
 import type { Backlog, Schedule } from './schedule.ts';
 import { reportBacklog, unresponsive } from './waits.ts';
 
@@ -216,10 +216,10 @@ export class Attempts {
 		if (obstacle) return obstacle;
 		if (claim.hasExpired(now)) return { reason: 'unconfirmed', detail: 'its claim has expired during a stall' };
 		if (schedule.quorum && now >= schedule.leaseUntil) return this.#parts.leases.wait(schedule);
-		// Plans again, because a response may have shown that the schedule has changed. A due time far ahead of the clock
-		// is not run either, because the ledger would not record it.
+		// Plans again, because a response may have shown that the schedule has changed. And the clock may have been set
+		// back since the claim.
 		schedule.plan(wall);
-		const isDue = schedule.nextDueAt <= dueAt && dueAt <= wall + AHEAD_MS;
+		const isDue = schedule.nextDueAt <= dueAt && dueAt <= wall;
 		return isDue ? undefined : { reason: 'hand-over', detail: 'it is no longer due' };
 	}
 
