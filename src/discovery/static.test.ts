@@ -262,3 +262,61 @@ it('pauses between lookups even if the delay is not a number', async () => {
 	await stop();
 	expect(resolve.asked.a).toBeLessThanOrEqual(2);
 });
+
+describe('names that time out', () => {
+	const TIMEOUT_MS = 10_000;
+
+	/** Names that begin with `slow` time out, and the others answer at once. */
+	function slowResolver(answers: Record<string, readonly string[]>) {
+		const lookups = { running: 0, most: 0, slow: [] as string[] };
+		const resolve: Resolve = async (host) => {
+			if (answers[host] || !host.startsWith('slow')) return answers[host] ?? [];
+			lookups.slow.push(host);
+			lookups.most = Math.max(lookups.most, ++lookups.running);
+			await new Promise((done) => setTimeout(done, TIMEOUT_MS));
+			lookups.running--;
+			throw failure('EAI_AGAIN');
+		};
+		return { resolve, lookups };
+	}
+
+	it('are retried one at a time and in turn, also by different providers', async () => {
+		const { resolve, lookups } = slowResolver({});
+		const readers = [['slow-1', 'slow-2'], ['slow-3']].map((peers) => reading(discover(peers, resolve)));
+		await vi.advanceTimersByTimeAsync(TIMEOUT_MS);
+		Object.assign(lookups, { most: 0, slow: [] });
+		await vi.advanceTimersByTimeAsync(6 * TIMEOUT_MS);
+		expect(lookups.most).toBe(1);
+		expect(lookups.slow.toSorted()).toEqual(['slow-1', 'slow-1', 'slow-2', 'slow-2', 'slow-3', 'slow-3']);
+		for (const { stop } of readers) await stop();
+	});
+
+	it('do not delay a name that works again, or one that has only been missing', async () => {
+		const answers: Record<string, string[]> = {};
+		const { resolve } = slowResolver(answers);
+		const peers = ['slow-1', 'slow-2', 'slow-3', 'late'];
+		const { lists, stop } = reading(
+			createStaticDiscovery({ peers, defaultPort: 1, resolve, refreshMs: 1_000, random: { uint32: () => 2 ** 31 } }),
+		);
+		await vi.advanceTimersByTimeAsync(TIMEOUT_MS);
+		Object.assign(answers, { 'slow-3': ['10.0.0.1'], late: ['10.0.0.2'] });
+		await vi.advanceTimersByTimeAsync(TIMEOUT_MS - 1_000);
+		expect(lists.at(-1)).toContain('10.0.0.2:1');
+		await vi.advanceTimersByTimeAsync(2 * TIMEOUT_MS);
+		for (const host of ['10.0.0.3', '10.0.0.4']) {
+			answers['slow-3'] = [host];
+			await vi.advanceTimersByTimeAsync(2_000);
+			expect(lists.at(-1)).toContain(host);
+		}
+		await stop();
+	});
+
+	it('are not looked up once the provider has stopped', async () => {
+		const { resolve, lookups } = slowResolver({});
+		const { stop } = reading(discover(['slow-1', 'slow-2', 'slow-3'], resolve));
+		await vi.advanceTimersByTimeAsync(TIMEOUT_MS + 1_000);
+		await stop();
+		await vi.advanceTimersByTimeAsync(6 * TIMEOUT_MS);
+		expect(lookups.slow).toHaveLength(4);
+	});
+});
