@@ -6,7 +6,7 @@ import { type NameServer, startNameServer } from '../../test/support/name-server
 import { createDnsDiscovery, type DnsDiscoveryOptions } from './dns.ts';
 import * as queries from './dns-queries.ts';
 import * as retry from './retry.ts';
-import { type SearchSettings, searchNames } from './search-domains.ts';
+import { isSearchedFirst, type SearchSettings, searchNames } from './search-domains.ts';
 
 it.each<[Partial<SearchSettings>, string[]]>([
 	[{}, []],
@@ -19,6 +19,21 @@ it.each<[Partial<SearchSettings>, string[]]>([
 	expect(searchNames('web', { localDomain: undefined, resolvConf: '', hostName: 'host', ...settings })).toEqual(names);
 });
 
+it.each<[string, string, string | undefined, boolean]>([
+	['web', '', undefined, true],
+	['web.dev', '', undefined, false],
+	['_gossip._udp.web', '', undefined, false],
+	['web.dev', 'options timeout:1 ndots:2', undefined, true],
+	['_gossip._udp.web.dev', 'options ndots:5', undefined, true],
+	['_gossip._udp.web.dev', 'options ndots:3', undefined, false],
+	['web.dev.svc', 'options ndots:5', undefined, false],
+	['_gossip._udp.web.dev.svc', 'options ndots:5', undefined, false],
+	['web.dev', 'options ndots:5\noptions ndots:1 # ndots:5\n#options ndots:5', undefined, false],
+	['web', 'options ndots:5', 'ndots:0', false],
+])('%s with the file %j and RES_OPTIONS %j is searched first: %s', (name, resolvConf, resOptions, expected) => {
+	expect(isSearchedFirst(name, { localDomain: undefined, hostName: 'host', resolvConf, resOptions })).toBe(expected);
+});
+
 describe('the DNS provider', () => {
 	const unchanged = (): void => undefined;
 	let server: NameServer;
@@ -26,6 +41,7 @@ describe('the DNS provider', () => {
 	beforeEach(async () => {
 		server = await startNameServer();
 		vi.stubEnv('LOCALDOMAIN', 'a.test b.test c.test');
+		vi.stubEnv('RES_OPTIONS', 'ndots:0');
 		// The name server of the test takes the place of the system's.
 		const { DnsQueries } = queries;
 		function onLoopback(): queries.DnsQueries {
@@ -139,5 +155,66 @@ describe('the DNS provider', () => {
 			unchanged,
 		);
 		expect(results).toEqual(['10.0.0.1', '10.0.0.1 no-record', '10.0.0.1 unreachable', '10.0.0.1 unreachable']);
+	});
+
+	describe('with the ndots of a pod', () => {
+		beforeEach(() => {
+			vi.stubEnv('RES_OPTIONS', 'ndots:5');
+			publish('web', '10.0.0.1');
+		});
+
+		const removeFromDomains = (): void => {
+			for (const name of ['web.b.test', 'web.c.test']) server.zone.delete(name);
+		};
+
+		it('takes a short name from a search domain, and stays there when that fails or loses it', async () => {
+			const reject = (): void => void server.broken.set('web.a.test', 'SERVFAIL');
+			const results = await rounds({}, reject, unchanged, () => server.broken.clear(), removeFromDomains);
+			expect(results.map((each) => each.replace('10.0.0.2', '').trim())).toEqual([
+				'',
+				'unreachable',
+				'unreachable',
+				'',
+				'unresolved',
+			]);
+			expect(server.questions).not.toContain('A web');
+		});
+
+		it('takes a short name as written only until a search domain has it', async () => {
+			removeFromDomains();
+			expect(await rounds({}, () => publish('web.c.test', '10.0.0.3'))).toEqual(['10.0.0.1', '10.0.0.3']);
+		});
+
+		it('takes a short name as written after a search domain has failed twice in a row', async () => {
+			server.broken.set('web.a.test', 'REFUSED');
+			const results = await rounds({}, unchanged, () => server.broken.clear());
+			expect(results).toEqual(['unreachable', '10.0.0.1', '10.0.0.2']);
+		});
+
+		it('keeps following a short name as written when a search domain fails', async () => {
+			removeFromDomains();
+			expect(await rounds({}, () => server.broken.set('web.a.test', 'SERVFAIL'))).toEqual(['10.0.0.1', '10.0.0.1']);
+		});
+
+		it('reports a short name as missing, and not as unreachable, if a search domain stays broken', async () => {
+			server.zone.delete('web');
+			server.broken.set('web.a.test', 'SERVFAIL');
+			expect(await rounds({}, unchanged)).toEqual(['unreachable', 'unresolved']);
+		});
+
+		it('does not lose a longer name to a search domain that has every name', async () => {
+			publish('web.b.test.a.test', '10.0.0.9');
+			expect(await rounds({ record: 'web.b.test' })).toEqual(['10.0.0.2']);
+		});
+
+		it('searches for a longer name after REFUSED twice in a row', async () => {
+			server.broken.set('web.dev.svc', 'REFUSED');
+			publish('web.dev.svc.b.test', '10.0.0.4');
+			expect(await rounds({ record: 'web.dev.svc' }, unchanged)).toEqual(['unreachable', '10.0.0.4']);
+		});
+
+		it('does not search with given servers', async () => {
+			expect(await rounds({ servers: [server.address] })).toEqual(['10.0.0.1']);
+		});
 	});
 });

@@ -11,12 +11,31 @@ export interface SearchSettings {
 	/** The text of /etc/resolv.conf. */
 	readonly resolvConf: string;
 	readonly hostName: string;
+	/** The variable `RES_OPTIONS`, which overrides the options of the file. */
+	readonly resOptions?: string | undefined;
 }
 
 export async function readSearchSettings(): Promise<SearchSettings> {
 	// The file is optional, and Windows has none.
 	const resolvConf = await readFile('/etc/resolv.conf', 'utf8').catch(() => '');
-	return { localDomain: process.env.LOCALDOMAIN, resolvConf, hostName: hostname() };
+	return {
+		localDomain: process.env.LOCALDOMAIN,
+		resolvConf,
+		hostName: hostname(),
+		resOptions: process.env.RES_OPTIONS,
+	};
+}
+
+/**
+ * Whether the search domains come before the name as written. They do as for the system's resolver, but only for a name
+ * as short as `service.namespace`. A longer one is probably complete, and a search domain with a wildcard would catch it.
+ */
+export function isSearchedFirst(name: string, { resolvConf, resOptions = '' }: SearchSettings): boolean {
+	const options = [...(resolvConf.match(/^options[ \t][^#;\n]*/gm) ?? []), resOptions].join(' ');
+	const ndots = Number([...options.matchAll(/\bndots:(\d+)/g)].at(-1)?.[1] ?? 1);
+	const dots = name.split('.').length - 1;
+	const labels = name.replace(/^_[^.]+\._[^.]+\./, '').split('.');
+	return dots < ndots && labels.length <= 2;
 }
 
 /** The name in each search domain, in the order in which to try them. A name that ends with a dot is complete. */
