@@ -14,7 +14,8 @@ export class BackgroundFile {
 	#pendingBytes = 0;
 	#flushing: Promise<void> | undefined;
 
-	constructor(first: WritableFile, openNext: () => Promise<WritableFile>) {
+	/** Without `first`, the first flush opens a file. */
+	constructor(first: WritableFile | undefined, openNext: () => Promise<WritableFile>) {
 		this.#file = first;
 		this.#openNext = openNext;
 	}

@@ -11,6 +11,7 @@ import { memberObjects, whyDocument } from '../status/index.ts';
 import { MessageKind } from '../swim/index.ts';
 import { createFileJournal, type FileJournalOptions } from './file-journal.ts';
 import { readJournal } from './reader.ts';
+import * as rotation from './rotation.ts';
 
 let directory: string;
 let path: string;
@@ -110,6 +111,20 @@ it('warns once while rotation fails, retries, and loses no record', async () => 
 	expect(warn.mock.calls).toMatchObject([[expect.stringContaining(path), { code: 'JOURNAL_WRITE_FAILED' }]]);
 	expect(reasons).toEqual([]);
 	expect((await files()).flatMap((file) => replayAll(file).events)).toEqual(host.events);
+});
+
+it.each(['ENOSPC', 'EDQUOT'])('starts despite %s, warns once, and loses no record if room is made', async (code) => {
+	const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+	// A full disk would need a mount, and therefore root.
+	const rotate = vi.spyOn(rotation, 'rotate').mockRejectedValue(Object.assign(new Error(code), { code }));
+	const { journal, host, reasons } = await start({});
+	await until('it warns', () => warn.mock.calls.length > 0);
+	rotate.mockRestore();
+	await until('it creates the file', async () => (await readdir(directory)).length > 0);
+	await journal.close();
+	expect(warn.mock.calls).toMatchObject([[expect.any(String), { code: 'JOURNAL_WRITE_FAILED', detail: code }]]);
+	expect(reasons).toEqual([]);
+	expect(replayAll(await readFile(path)).events).toEqual(host.events);
 });
 
 it('stops, and leaves the file alone, if another file takes its path', async () => {

@@ -41,15 +41,21 @@ export const PENDING_BYTES_MAX: number = 16 * 1024 * 1024;
 const END_BYTES = 256;
 /** Errors that a retry cannot fix. */
 const PERMANENT_ERRORS: readonly unknown[] = ['EFBIG', 'NOT_A_JOURNAL'];
+/** Errors of a full disk. They do not prevent the start: the first flush tries again, and warns. */
+const NO_ROOM_ERRORS: readonly unknown[] = ['ENOSPC', 'EDQUOT'];
 
-/** @throws if the file cannot be created, or if something other than a journal is at its path. */
+/** @throws if the file cannot be created although there is room, or if something other than a journal is at its path. */
 export async function createFileJournal(options: FileJournalOptions, warn: Warn): Promise<FileJournal> {
 	const { maxBytes = DEFAULT_JOURNAL_BYTES } = options;
 	// The process can change its working directory before the next rotation.
 	const path = resolve(options.path);
 	const fileBytes = Math.floor(maxBytes / FILES);
 	const openNext = (): ReturnType<typeof rotate> => rotate(path, maxBytes - fileBytes);
-	return new FileJournal(new BackgroundFile(await openNext(), openNext), fileBytes, options, warn);
+	const first = await openNext().catch((error: NodeJS.ErrnoException) => {
+		if (!NO_ROOM_ERRORS.includes(error.code)) throw error;
+		return undefined;
+	});
+	return new FileJournal(new BackgroundFile(first, openNext), fileBytes, options, warn);
 }
 
 export class FileJournal {
