@@ -25,7 +25,8 @@ export const keygen: Command = {
 		const { json, terminal } = invocation;
 		const bits = Number(flagValue(invocation, 'bits', oneOf(['128', '192', '256'])) ?? '256');
 		const key = randomBytes(bits / 8).toString('base64');
-		terminal.out(json ? JSON.stringify({ schema: 1, bits, key }) : key);
+		if (json) terminal.json({ schema: 1, bits, key });
+		else terminal.out(key);
 		if (terminal.statusWidth !== undefined) {
 			terminal.note(
 				'Keep this key secret. Start every member of a new cluster with LONGBOW_GOSSIP_KEYS=<key>; for a running cluster see docs/encryption.md',

@@ -184,9 +184,7 @@ function printResult(
 	const { answers, silent } = round;
 	const of = answers.size + silent.length;
 	if (json) {
-		terminal.out(
-			JSON.stringify({ schema: 1, op, key: id, told: answers.size, of, silent, tookMs: Math.round(tookMs) }),
-		);
+		terminal.json({ schema: 1, op, key: id, told: answers.size, of, silent, tookMs: Math.round(tookMs) });
 		return silent.length === 0 ? 0 : 1;
 	}
 	terminal.out(`${notifiedText({ told: answers.size, of, tookMs })}: key ${id}… ${DONE[op]}`);

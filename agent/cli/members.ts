@@ -47,11 +47,12 @@ export const members: Command = {
 	async run(invocation) {
 		const query = readQuery(invocation);
 		const client = await agentClient(invocation);
-		if (query.watch) return watchMembers(client, query, invocation);
+		const json = invocation.json || query.output === 'json';
+		if (query.watch) return watchMembers(client, query, { ...invocation, json });
 		const view = await (query.expected === undefined
 			? readView(client)
 			: expectAlive(client, query.expected, query.withinMs));
-		if (invocation.json || query.output === 'json') {
+		if (json) {
 			invocation.terminal.json(jsonDocument(view, select(view, query)));
 			return 0;
 		}

@@ -116,6 +116,11 @@ export class Terminal {
 		this.out(this.#jsonLine(document));
 	}
 
+	/** Like {@link json}, for several documents in one write. */
+	jsonBlock(documents: readonly unknown[]): void {
+		this.block(documents.map((document) => this.#jsonLine(document)));
+	}
+
 	/** Prints an error document as one line of JSON on stderr. */
 	jsonErr(document: unknown): void {
 		this.err(this.#jsonLine(document));

@@ -5,8 +5,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../src/status/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
-import { cli } from '../support/cli.ts';
+import { BINARY, cli, cliEnv } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 
 let a: AgentProcess;
@@ -44,6 +45,13 @@ describe('members', () => {
 		expect(document).toMatchObject({ schema: 1, self: 'a', count: 2 });
 		expect(document.members[1]).toMatchObject({ ID: 'b', Addr: b.gossip, Status: 0, Tags: { role: 'web', w: '3' } });
 		expect(document.members[0].share + document.members[1].share).toBeCloseTo(1);
+	});
+
+	it('-o json also applies to --watch', async () => {
+		const args = [BINARY, 'members', '--watch', '-o', 'json', '--addr', a.status];
+		const watch = runInTest(process.execPath, args, { env: cliEnv() });
+		await until('it prints a line', () => watch.stdout.includes('\n'));
+		expect(JSON.parse(watch.stdout.split('\n')[0]!)).toMatchObject({ schema: 1, self: 'a' });
 	});
 
 	it.each([
@@ -154,6 +162,14 @@ describe('ring', () => {
 		for (const i of [0, 7, 49]) {
 			expect(JSON.parse((await ask(`ring ${keys[i]} --json`)).out).owners).toEqual([owners[i]]);
 		}
+	});
+
+	it('prints the exact keys from stdin as JSON, also without a locale', async () => {
+		const keys = ['Müller', 'a→b', '😀'];
+		const options = { input: keys.join('\n'), env: { LANG: 'C' } };
+		const { out } = await cli(['ring', '-', '--json', '--addr', a.status], options);
+		const lines = out.trimEnd().split('\n');
+		expect(lines.map((line) => JSON.parse(line).key)).toEqual(keys);
 	});
 });
 
