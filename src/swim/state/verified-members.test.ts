@@ -1,6 +1,7 @@
 // Tests that verified members have priority only while the table is flooded with unverified ones.
 
 import { describe, expect, it } from 'vitest';
+import { TestView } from '../../../test/support/machine-context.ts';
 import { utf8 } from '../bytes.ts';
 import { State } from '../member.ts';
 import { IdentityPool } from './identity.ts';
@@ -62,6 +63,28 @@ describe('flood protection', () => {
 		expect([crowd.nextToProbe(), crowd.nextToProbe(), crowd.nextToProbe()]).toEqual([3, undefined, 3]);
 		table.seenAt[3] = 0;
 		expect([crowd.nextToProbe(), crowd.nextToProbe(), crowd.nextToProbe()]).toEqual([undefined, undefined, undefined]);
+	});
+
+	it('does not count forgotten members as verified, and keeps the turn of the others', () => {
+		const { crowd, answers } = crowdOf(100);
+		for (let slot = 1; slot <= 40; slot++) answers(slot);
+		for (let slot = 4; slot <= 40; slot++) crowd.forget(slot);
+		for (let slot = 50; slot < 60; slot++) crowd.failed(slot);
+		expect([crowd.nextToProbe(), crowd.nextToProbe()]).toEqual([1, undefined]);
+		crowd.forget(1);
+		expect(crowd.nextToProbe()).toBe(2);
+	});
+
+	it('begins on a node that has forgotten many verified members, as on a young one', () => {
+		const node = new TestView(20);
+		const { verified } = node.context;
+		for (let slot = 1; slot <= 10; slot++) {
+			verified.answered(slot);
+			node.accuse('dead', slot, 2);
+			node.view.forget(slot);
+		}
+		for (let slot = 11; slot <= 14; slot++) verified.failed(slot);
+		expect(verified.isFlooded).toBe(true);
 	});
 
 	it('ends when new members respond again or unverified members are a minority', () => {

@@ -18,7 +18,7 @@ const SUCCESSES = 4;
 export class VerifiedMembers {
 	readonly #table: MemberTable;
 	/** Verified members, in order of their first ack. */
-	#verified: Slot[] = [];
+	readonly #verified: Slot[] = [];
 	#at = 0;
 	#turn = false;
 	#failures = 0;
@@ -70,6 +70,14 @@ export class VerifiedMembers {
 		if (!this.#hasAnswered(slot)) this.#failures = Math.min(2 * FAILURES, this.#failures + 1);
 	}
 
+	/** The member is removed from the table. */
+	forget(slot: Slot): void {
+		const at = this.#verified.indexOf(slot);
+		if (at < 0) return;
+		this.#verified.splice(at, 1);
+		if (at < this.#at) this.#at--;
+	}
+
 	/** The next verified member to probe; undefined when the normal probe order applies. */
 	nextToProbe(): Slot | undefined {
 		if (!this.isFlooded) return undefined;
@@ -90,8 +98,6 @@ export class VerifiedMembers {
 				const slot = this.#verified[this.#at++]!;
 				if (this.#hasAnswered(slot) && this.#table.isLive(slot)) return slot;
 			}
-			// Drops slots that now belong to other members, and duplicates.
-			this.#verified = [...new Set(this.#verified)].filter((slot) => this.#hasAnswered(slot));
 			this.#at = 0;
 		}
 		return undefined;
