@@ -2,15 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { runCluster } from '../../src/testing/index.ts';
-import { collectGarbage } from '../support/garbage.ts';
+import { heldBytes } from '../support/garbage.ts';
 import { startNodes } from '../support/simulated.ts';
-
-function heldBytes(): number {
-	// The second collection waits until the first has freed its buffers.
-	for (let i = 0; i < 2; i++) collectGarbage();
-	const { heapUsed, arrayBuffers } = process.memoryUsage();
-	return heapUsed + arrayBuffers;
-}
 
 it('counts the memory of tiny messages that nobody awaits', () =>
 	runCluster({ onWarning: () => undefined }, async (cluster) => {
