@@ -53,7 +53,7 @@ describe('the syntax of static peers', () => {
 		['http://host:7946', /host:port, without http:\/\/$/],
 		['host/path', /host name/],
 		['-host', /host name/],
-		['two words', /host name/],
+		['two words', /several addresses/],
 		['a..b', /host name/],
 		[`${'x'.repeat(64)}.example`, /host name/],
 	])('rejects %j with the reason', (text, reason) => {
@@ -63,7 +63,8 @@ describe('the syntax of static peers', () => {
 	});
 });
 
-it.each([' ', '\n', ';', ','])('rejects two peers with %j between them', (separator) => {
+it.each([' ', '\n', ';', ','])('says how to split two peers with %j between them', (separator) => {
+	const advice = `several addresses; pass each as an entry of its own, for example with split(${JSON.stringify(separator)})`;
 	for (const peer of ['10.0.0.1', 'web', 'web:7946', 'fd00::1', '[fd00::1]:7946', 'fe80::1%eth0'])
-		expect(() => parsePeer(`${peer}${separator}${peer}`, 1), peer).toThrow(RangeError);
+		expect(() => parsePeer(`${peer}${separator}${peer}`, 1), peer).toThrow(advice);
 });

@@ -3,6 +3,7 @@
 import { excerpt, ipBytes, ipText, quote } from '../swim/index.ts';
 
 const DIGITS_AND_DOTS = /^[\d.]+$/;
+const SEPARATOR = /[\s,;]/;
 
 /** The parsed address of a peer. */
 export interface Peer {
@@ -16,6 +17,11 @@ export interface Peer {
 /** @throws {RangeError} with the invalid entry and the reason. */
 export function parsePeer(entry: string, defaultPort: number): Peer {
 	const text = entry.trim();
+	const separator = SEPARATOR.exec(text)?.[0];
+	if (separator !== undefined) {
+		const advice = `pass each as an entry of its own, for example with split(${JSON.stringify(separator)})`;
+		throw invalidPeer(entry, `it looks like several addresses; ${advice}`);
+	}
 	const { host, port } = split(entry, text);
 	return { ...parseHost(entry, host), port: port === undefined ? defaultPort : parsePort(entry, port) };
 }
@@ -47,7 +53,6 @@ function parseHost(entry: string, host: string): { host: string; literal: boolea
 	if (bytes !== undefined) {
 		if (bytes.every((byte) => byte === 0)) throw invalidPeer(entry, 'a wildcard address cannot be a peer');
 		const zone = host.includes('%') ? host.slice(host.indexOf('%')) : '';
-		if (/[\s,;]/.test(zone)) throw invalidPeer(entry, 'it is more than one address; pass each as an entry of its own');
 		return { host: `${ipText(bytes) as string}${zone}`, literal: true };
 	}
 	if (host === '') throw invalidPeer(entry, 'the host is missing');
