@@ -100,3 +100,36 @@ it(
 		expect(waiting).toBeLessThanOrEqual(await bytesIn(4_000));
 	}),
 );
+
+it.each([22_000, 28_000, 34_000, 60_000])(
+	'blames the missing voters, and nothing else, for a schedule that lacks them for %i ms',
+	(missingMs) =>
+		withJobs(async ({ cluster, warnings }) => {
+			const start = (name: string) =>
+				cluster.start({ name }, (mesh) => mesh.schedule('invoices', 10_000, () => undefined, { quorum: 3 }));
+			for (const name of 'abcd') await start(name);
+			await cluster.sleep(15_000);
+			await Promise.all([cluster.node('a').leave(), cluster.node('b').leave()]);
+			await cluster.sleep(missingMs);
+			await start('e');
+			await cluster.sleep(20_000);
+			const cause = 'the quorum needs 3 voting members, and the cluster has 2; start more members';
+			expect(warnings).toEqual([expect.stringContaining(cause), expect.stringContaining(cause)]);
+			expect(cluster.node('c').status.jobs![0]).not.toHaveProperty('downSince');
+		})(),
+);
+
+it(
+	'blames the missing voters if they go just before a waiting due time is reported',
+	withJobs(async ({ cluster, start, warnings }) => {
+		const [a] = await start(['a', 'b', 'c', 'd']);
+		await cluster.sleep(10_000 - cluster.now);
+		// These stay members through b, but their votes do not arrive.
+		cluster.partition('a', ['c', 'd']);
+		a.schedule('invoices', 20_000, () => undefined, { quorum: 3 });
+		await cluster.sleep(32_000);
+		await Promise.all([cluster.node('c').leave(), cluster.node('d').leave()]);
+		await cluster.until(() => warnings.length > 0);
+		expect(warnings).toEqual([expect.stringContaining('the quorum needs 3 voting members, and the cluster has 2')]);
+	}),
+);

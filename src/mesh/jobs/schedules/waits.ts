@@ -3,6 +3,7 @@
 import { jobAdvice } from '../../../status/index.ts';
 import type { Instant } from '../../../swim/index.ts';
 import { type GroupContext, isLiveWith, isShutDown } from '../context.ts';
+import { gapOf } from '../gaps.ts';
 import { IDLE_MS, notRunning, type Report, type Wait } from '../reports.ts';
 import { AHEAD_MS, type Moment } from './ledger.ts';
 import type { Backlog, Schedule } from './schedule.ts';
@@ -28,9 +29,12 @@ export function reportBacklog(context: GroupContext, schedule: Schedule, backlog
 	const problem = wait?.reason === 'overrun' ? 'overrun' : 'outage';
 	if (problem === 'overrun') backlog.idleSince = at.now;
 	const reportAt = (problem === 'overrun' ? backlog.since : backlog.idleSince) + IDLE_MS;
+	// The warning that no member can run the schedule also covers the time until its new voters may vote.
+	if (problem === 'outage' && schedule.outage.reportedSince !== undefined) backlog.reported = problem;
 	if (wait && at.now >= reportAt && backlog.reported !== problem) {
 		backlog.reported = problem;
-		context.report(schedule, problem === 'overrun' ? overrun(wait) : notRunning(wait));
+		const cause = gapOf(context, schedule, context.schedulers) ?? wait;
+		context.report(schedule, problem === 'overrun' ? overrun(wait) : notRunning(cause));
 	}
 	return reportAt;
 }
