@@ -10,3 +10,8 @@ it.each([
 	const sections = read('deploy/systemd/longbow-mesh.service').split(/^(?=\[)/m);
 	expect(sections.find((text) => text.startsWith(`[${section}]`))?.split('\n')).toContain(setting);
 });
+
+it('the unit restarts the agent within a second after any error, such as a keys file that does not exist yet', () => {
+	const settings = read('deploy/systemd/longbow-mesh.service').match(/^(Restart|SuccessExitStatus).*/gm);
+	expect(settings).toEqual(['Restart=on-failure', 'RestartForceExitStatus=SIGHUP', 'RestartSec=1s']);
+});
