@@ -7,18 +7,30 @@ import { describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { CHART, helm, objectsOf, only, render } from './support/helm.ts';
 
-describe.runIf(kubeToolsPresent('the Helm chart as a dependency'))('a parent chart', () => {
-	it.for([true, false])('can set the condition longbow.enabled to %s', async (enabled, { onTestFinished }) => {
-		const parent = mkdtempSync(join(tmpdir(), 'longbow-parent-'));
-		onTestFinished(() => rmSync(parent, { recursive: true }));
+/** Renders a parent chart whose own values.yaml has these values for the dependency. */
+async function renderParent(values: object) {
+	const parent = mkdtempSync(join(tmpdir(), 'longbow-parent-'));
+	try {
 		cpSync(CHART, join(parent, 'charts/longbow'), { recursive: true });
 		const dependencies = [{ name: 'longbow', version: '*', condition: 'longbow.enabled' }];
 		writeFileSync(
 			join(parent, 'Chart.yaml'),
 			JSON.stringify({ apiVersion: 'v2', name: 'app', version: '1.0.0', dependencies }),
 		);
-		const text = await helm(['template', 'app', parent], { longbow: { enabled, image: { repository: 'image' } } });
-		expect(objectsOf(text).some(({ kind }) => kind === 'StatefulSet')).toBe(enabled);
+		writeFileSync(join(parent, 'values.yaml'), JSON.stringify({ longbow: values }));
+		return objectsOf(await helm(['template', 'app', parent], { longbow: { image: { repository: 'image' } } }));
+	} finally {
+		rmSync(parent, { recursive: true });
+	}
+}
+
+describe.runIf(kubeToolsPresent('the Helm chart as a dependency'))('a parent chart', () => {
+	it.for([true, false])('can set the condition longbow.enabled to %s', async (enabled) => {
+		expect((await renderParent({ enabled })).some(({ kind }) => kind === 'StatefulSet')).toBe(enabled);
+	});
+
+	it('can leave the size to an autoscaler with an empty string', async () => {
+		expect(only(await renderParent({ replicas: '' }), 'StatefulSet').spec).not.toHaveProperty('replicas');
 	});
 
 	it('can set standard labels without duplicate keys or broken selectors', async () => {

@@ -113,6 +113,7 @@ const REJECTED: readonly (readonly [path: string, value: unknown, says: string])
 	['gossip.tags', { lb: '1' }, 'invalid propertyName'],
 	['gosip', {}, "additional properties 'gosip' not allowed"],
 	['replicas', -1, 'minimum'],
+	['replicas', 'many', 'maxLength'],
 	['podManagementPolicy', 'Serial', 'value must be one of'],
 	['image.digest', 'latest', 'does not match pattern'],
 	['networkPolicy.meta.from', [{ ipBlocks: {} }], "additional properties 'ipBlocks' not allowed"],
@@ -165,8 +166,8 @@ describe.runIf(present)('values', () => {
 		expect(only(await render({ values: { replicaCount: 0 } }), 'StatefulSet').spec.replicas).toBe(0);
 	});
 
-	it('leave the size to an autoscaler with replicas: null', async () => {
-		const values = { replicas: null };
+	it.each([null, ''])('leave the size to an autoscaler with replicas: %j', async (replicas) => {
+		const values = { replicas };
 		const objects = await render({ values });
 		expect(only(objects, 'StatefulSet').spec).not.toHaveProperty('replicas');
 		expect(only(objects, 'Pod').spec.containers[0].args.join(' ')).toContain('--expect 1 ');

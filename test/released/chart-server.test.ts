@@ -59,7 +59,7 @@ function testUpgrades(released: string): void {
 		expect(await apply(CHART, mode, '--reuse-values')).toEqual(upgraded);
 	});
 
-	it.each(MODES)('%s keeps the size after the steps of the guide from a number to null', async (mode) => {
+	it.each(MODES)('%s keeps the size after the steps of the guide from a number to none', async (mode) => {
 		await apply(released, mode, '--set replicas=5');
 		await server.sh(STEPS_TO_NULL);
 		expect((await server.get('statefulset/longbow')).spec.replicas).toBe(5);
