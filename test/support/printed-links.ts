@@ -7,6 +7,7 @@ import { join } from 'node:path';
 export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/coming-from-serf.md': /bind/,
 	'docs/containers.md': /advertise/,
+	'docs/deploying.md#releasing-a-change': /move a job to a group/,
 	'docs/encryption.md': /keygen/,
 	'docs/encryption.md#encrypt-a-running-cluster': /three rollouts/i,
 	'docs/encryption.md#tls-on-the-status-api': /certificate/,

@@ -71,7 +71,7 @@ const FIX_THE_ERROR = 'fix the error, which the warning MESH_LISTENER_FAILED has
 
 const JOB_ADVICE: Partial<Record<NonNullable<JobStatus['reason']>, string>> = {
 	'no-owner': 'check the tags and weights of the members',
-	'not-registered': 'register it on every member, or use mesh.group(tags)',
+	'not-registered': 'register it on every member; to use a group instead, see docs/deploying.md#releasing-a-change',
 	'group-too-small': 'start more members, or check for a partition',
 	'not-ready': 'see mesh.readiness',
 	'hand-over': 'give its I/O a timeout, and return promptly when the signal aborts',
