@@ -75,6 +75,12 @@ async function alertsOfDay(events: Events, by: string): Promise<string[]> {
 	return scrapes.alerts('count_over_time(ALERTS{alertstate="firing"}[1h])', by);
 }
 
+/** Enough keys that old and new pods each own some. */
+function newJobs(mesh: Mesh): void {
+	for (const key of 'abcdefgh') mesh.own(key, () => undefined);
+	mesh.schedule('report', 20_000, () => undefined);
+}
+
 const split: Events = (pods, simulation) => {
 	const ips = pods.of(blue).map(({ ip }) => ip);
 	simulation.partition(ips.slice(0, 3), ips.slice(3));
@@ -104,6 +110,19 @@ describe.runIf(present)('an ordinary day', { timeout: 180_000 }, () => {
 			await expectHealthyAfter(240, pods);
 		}, 'alertname, pod, severity');
 		expect(alerts).toEqual(['LongbowIsolated green-0 warning']);
+	});
+
+	it('fires no alert while one release adds jobs and the next removes them', async () => {
+		const alerts = await alertsOfDay(async (pods) => {
+			for (const jobs of [newJobs, undefined]) {
+				pods.jobs = jobs;
+				await pods.replace(pods.of(blue)[0]!);
+				await pods.scrapes.run(150); // a canary
+				await pods.rollOut(blue);
+				await expectHealthyAfter(30, pods);
+			}
+		}, 'alertname, job');
+		expect(alerts).toEqual([]);
 	});
 
 	it.each([

@@ -30,6 +30,8 @@ export interface SimulatedPod {
 
 export class SimulatedPods {
 	readonly scrapes: Scrapes;
+	/** Registers the jobs of the pods that start from now on. */
+	jobs: ((mesh: Mesh) => void) | undefined;
 	readonly #simulation: TestCluster;
 	readonly #pods = new Set<SimulatedPod>();
 	#created = 0;
@@ -62,6 +64,7 @@ export class SimulatedPods {
 		const label = variablesOf(pod).LONGBOW_GOSSIP_LABEL;
 		const options = { name, alias: ip, ip, label, keys: [new Uint8Array(16)], discovery: [this.#discoveryOf(pod)] };
 		pod.mesh = await this.#simulation.start({ ...options, ...changes }, async (mesh, { sleep }) => {
+			this.jobs?.(mesh);
 			for (let load = 0; this.#pods.has(pod); load++) {
 				await mesh.setTags({ load: String(load) });
 				await sleep(LOAD_REPORT_MS);
