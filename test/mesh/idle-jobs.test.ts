@@ -82,6 +82,27 @@ it(
 );
 
 it(
+	'warns once of the surge in a rolling update while tags change',
+	withJobs(async ({ cluster, warnings }) => {
+		const add = (name: string): Promise<Mesh> =>
+			cluster.start({ name }, async (mesh, { sleep }) => {
+				mesh.own('k', () => 0, { quorum: 2 });
+				for (let load = 0; mesh.self.state !== 'left'; load++) {
+					await mesh.setTags({ load: `${load}` });
+					await sleep(400);
+				}
+			});
+		for (const name of ['x', 'y', 'z']) await add(name);
+		await cluster.sleep(6_000);
+		for (const name of ['c', 'b', 'a']) {
+			await (await add(name)).ready();
+			await cluster.nodes[0]!.leave();
+		}
+		expect(warnings).toEqual([expect.stringMatching(/^x MESH_QUORUM_UNSAFE/)]);
+	}),
+);
+
+it(
 	'sends no more for many jobs that wait for votes than for running ones',
 	withJobs(async ({ cluster, start, log, work }) => {
 		const nodes = await start(['a', 'b', 'c']);

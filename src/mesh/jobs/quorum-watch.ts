@@ -1,6 +1,7 @@
 // Warns of groups in which a quorum guarantees nothing, and of members that cannot take part.
 
 import type { Instant } from '../../swim/index.ts';
+import { startIncarnation } from '../runtime/clock.ts';
 import { type GroupContext, majorityOf } from './context.ts';
 import { jobsText, namesText, type Report } from './reports.ts';
 import type { Task } from './task.ts';
@@ -12,6 +13,8 @@ const SURGE_MS = 60_000;
 export class QuorumWatch {
 	readonly #context: GroupContext;
 	#names: readonly string[] = [];
+	/** The members when the group was last small enough. */
+	#namesBefore: readonly string[] = [];
 	#wasOutgrown = false;
 	/** Undefined while the group is small enough; infinite once its size was reported. */
 	#outgrownSince: Instant | undefined;
@@ -52,8 +55,8 @@ export class QuorumWatch {
 	}
 
 	/**
-	 * A rolling update with a surge exceeds the size once for each member. The oldest member reports the first time, and
-	 * the others only an excess that lasts. A new process is never the oldest when it first sees one.
+	 * A rolling update with a surge exceeds the size once for each member. One old member reports the first time, and
+	 * the others only an excess that lasts.
 	 */
 	#warnOfSize(now: Instant, jobs: readonly Task[]): Instant {
 		const { members, label, name, scope } = this.#context;
@@ -63,13 +66,12 @@ export class QuorumWatch {
 		const outgrown = jobs.filter(({ quorum }) => members.length >= 2 * quorum!);
 		if (!outgrown[0]) {
 			this.#outgrownSince = undefined;
+			this.#namesBefore = this.#names;
 			return NEVER;
 		}
 		if (this.#outgrownSince !== NEVER && isMemberGone) this.#outgrownSince = now;
 		this.#outgrownSince ??= now;
-		// The first incarnation of a process is its start time.
-		const oldest = members.reduce((a, b) => (b.incarnation < a.incarnation ? b : a));
-		const isFirst = !this.#wasOutgrown && oldest.name === name;
+		const isFirst = !this.#wasOutgrown && this.#firstToWarn(now) === name;
 		this.#wasOutgrown = true;
 		if (!isFirst && now < this.#outgrownSince + SURGE_MS) return this.#outgrownSince + SURGE_MS;
 		this.#outgrownSince = NEVER;
@@ -79,5 +81,17 @@ export class QuorumWatch {
 			`a partition can run ${jobsText(outgrown)} twice: quorum ${outgrown[0].quorum} is not a majority of the ${members.length} members of ${label}; use a quorum of at least ${safe}, or update without a surge`,
 		);
 		return NEVER;
+	}
+
+	/**
+	 * The oldest member, because the first incarnation of a process is its start time. If tag changes have raised an
+	 * incarnation beyond the clock, the first name among those that were there before the excess.
+	 */
+	#firstToWarn(now: Instant): string | undefined {
+		const { members, scope } = this.#context;
+		const latest = startIncarnation(scope.runtime.clock.wallMs(now));
+		if (members.some(({ incarnation }) => incarnation > latest))
+			return this.#namesBefore.filter((name) => this.#names.includes(name)).sort()[0];
+		return members.reduce((a, b) => (b.incarnation < a.incarnation ? b : a)).name;
 	}
 }
