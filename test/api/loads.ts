@@ -41,9 +41,9 @@ export const burst: Load = (stage) => {
 export const blockingSubscribers: Load = async (stage) => {
 	const { world, traffic, cast } = stage;
 	const receivers = cast.slice(1, 5);
-	const ms = world.pick([1, 4, 20]);
+	const ms = world.pick([1, 4, 20, 100, 200]);
 	for (const each of receivers) traffic.work.set(each, () => each.process.loop.block(ms));
-	const count = world.pick([3_500, 7_000]) / ms;
+	const count = Math.ceil(world.pick([3_500, 7_000]) / ms);
 	const flood = ({ name }: Instance): Promise<Sent>[] =>
 		repeat(stage, cast[0], count, { method: 'send', to: name, bytes: 10 });
 	await Promise.all(receivers.map((receiver) => checkArrival(stage, flood(receiver), [receiver])));
