@@ -25,6 +25,13 @@ describe('a tag change of this node', () => {
 		expect(view.gossip()).toEqual(['alive n0 2 id 100']);
 	});
 
+	it('leaves no older record queued when it is held back', () => {
+		const view = changedAt(0);
+		view.context.now = 601;
+		view.membership.renewSelf(2, { addr: recordOf(0).addr, meta: utf8('newer') });
+		expect(view.gossip()).toEqual([]);
+	});
+
 	it('leaves an earlier accusation to be refuted, once', () => {
 		const view = changedAt(0);
 		expect([view.accuse('suspect', 0, 1), view.accuse('suspect', 0, 2, 2)]).toEqual(['new', 'stale']);
