@@ -6,6 +6,7 @@ import type { Mesh } from './api/mesh.ts';
 import type { Message } from './api/message.ts';
 import { show } from './arguments/options.ts';
 import type { Jobs } from './jobs/jobs.ts';
+import type { EventHub } from './membership/events.ts';
 import type { ReadinessWatch } from './membership/readiness.ts';
 import type { MessageTraces } from './messages/message-traces.ts';
 import type { Messages } from './messages/messages.ts';
@@ -16,6 +17,7 @@ import type { Scope } from './runtime/scope.ts';
 
 export interface NodeInternals {
 	readonly scope: Scope;
+	readonly hub: Pick<EventHub, 'observe'>;
 	readonly messages: Pick<Messages, 'publish'>;
 	readonly topics: { readonly traces: Pick<MessageTraces, 'exempt'> };
 	readonly missed: Pick<MissedEvents, 'emit'>;

@@ -34,6 +34,21 @@ it("a request returns the small or large response of the recipient's handler", a
 	await expect(a.request('n1', 'other')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
 });
 
+it('a backlog for a subscriber that blocks is spread over the turns of the event loop, which answer the pings', async () => {
+	const [slow, sender] = (await cluster(4, { suspicionTimeoutMs: 30_000 })) as [Mesh, Mesh];
+	const cell = new Int32Array(new SharedArrayBuffer(4));
+	const turnOfCall: number[] = [];
+	let turn = 0;
+	slow.subscribe('work', () => {
+		turnOfCall.push(turn);
+		setImmediate(() => turn++);
+		Atomics.wait(cell, 0, 0, 100);
+	});
+	for (let i = 0; i < 16; i++) void sender.send(slow.name, 'work', i);
+	await until('all calls are made', () => turnOfCall.length === 16);
+	expect(new Set(turnOfCall).size).toBeGreaterThanOrEqual(12);
+});
+
 it('a query returns a result for each member', async () => {
 	const meshes = await cluster(4);
 	for (const mesh of meshes.slice(0, 3)) mesh.handle('name', () => mesh.name);

@@ -3,6 +3,7 @@
 import type { GroupContext } from '../../src/mesh/jobs/context.ts';
 import { Job } from '../../src/mesh/jobs/job.ts';
 import type { JobMessage } from '../../src/mesh/jobs/protocol.ts';
+import { CallQueue } from '../../src/mesh/runtime/call-queue.ts';
 import { createHashRing } from '../../src/ring/index.ts';
 import { testScope } from './scope.ts';
 import { testMember } from './status-source.ts';
@@ -24,6 +25,7 @@ export function testGroup(others: readonly string[], quorum?: number): TestGroup
 	let round = 0;
 	const context: GroupContext = {
 		scope,
+		starts: new CallQueue(scope),
 		name: 'a',
 		label: 'the cluster',
 		mayRun: true,

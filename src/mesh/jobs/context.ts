@@ -2,6 +2,7 @@
 
 import type { RingView } from '../../ring/index.ts';
 import { type Instant, isLive, type Member, supports } from '../../swim/index.ts';
+import type { CallQueue } from '../runtime/call-queue.ts';
 import type { Scope } from '../runtime/scope.ts';
 import type { JobMessage, Tags } from './protocol.ts';
 import type { Report } from './reports.ts';
@@ -9,6 +10,8 @@ import type { Task } from './task.ts';
 
 export interface GroupContext {
 	readonly scope: Scope;
+	/** Calls the functions of all jobs of the node. */
+	readonly starts: CallQueue;
 	/** The name of this node. */
 	readonly name: string;
 	readonly tags: Tags;

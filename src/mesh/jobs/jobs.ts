@@ -7,6 +7,7 @@ import type { JobArguments, ScheduleArguments } from '../api/group.ts';
 import type { Channel } from '../channels/channel.ts';
 import type { ChannelHub } from '../channels/channel-hub.ts';
 import type { ReadinessWatch } from '../membership/readiness.ts';
+import { CallQueue } from '../runtime/call-queue.ts';
 import type { Scope } from '../runtime/scope.ts';
 import { checkJob, checkSchedule } from './check-job.ts';
 import { SETTLE_MS } from './hand-over.ts';
@@ -45,6 +46,8 @@ export interface JobsParts {
 
 export class Jobs implements JobHost {
 	readonly scope: Scope;
+	/** Flush it before the node closes, because no other member repeats a scheduled run that has been announced. */
+	readonly starts: CallQueue;
 	readonly ledger: Ledger;
 	readonly watchers: Watchers = new Watchers((name) => this.member(name));
 	round = 0;
@@ -63,6 +66,7 @@ export class Jobs implements JobHost {
 	constructor(parts: JobsParts) {
 		this.#parts = parts;
 		this.scope = parts.scope;
+		this.starts = new CallQueue(parts.scope, { limit: Number.POSITIVE_INFINITY });
 		this.ledger = new Ledger(parts.scope, parts.machine.config.name);
 		this.#voter = new Voter(parts.scope.runtime.clock.now(), () => this.self.tags);
 		this.#neededVotes = new NeededVotes({

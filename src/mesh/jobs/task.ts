@@ -3,6 +3,7 @@
 import type { RingKey } from '../../ring/index.ts';
 import type { Instant } from '../../swim/index.ts';
 import { detached } from '../runtime/async-context.ts';
+import type { CallQueue } from '../runtime/call-queue.ts';
 import type { Scope } from '../runtime/scope.ts';
 import { Outage } from './outage.ts';
 import { IDLE_MS, keyText, type Report, STUCK } from './reports.ts';
@@ -15,7 +16,7 @@ export interface TaskDefinition {
 
 /** Manages the tasks of one kind in a group. */
 export interface TaskKeeper<T> {
-	readonly context: { readonly scope: Scope; report(task: Task, report: Report): void };
+	readonly context: { readonly scope: Scope; readonly starts: CallQueue; report(task: Task, report: Report): void };
 	/** Called when the term or the run of the task has begun or ended. */
 	changed(task: T): void;
 }
@@ -129,7 +130,7 @@ export abstract class Task {
 		// at once, which must wait for the run.
 		await ready;
 		try {
-			if (held()) await run(signal, held);
+			if (held()) await this.#keeper.context.starts.call(() => held() && run(signal, held), signal);
 		} catch (error) {
 			if (!signal.aborted) this.fail(error);
 			else if ((error as Error | undefined)?.name !== 'AbortError') this.warn('after its abort', error);

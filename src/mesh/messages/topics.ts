@@ -6,6 +6,7 @@ import type { Message } from '../api/message.ts';
 import type { Gate, Wait } from '../channels/patience.ts';
 import { RECORD_HEADER_BYTES } from '../channels/record.ts';
 import { detached } from '../runtime/async-context.ts';
+import { CallQueue } from '../runtime/call-queue.ts';
 import type { Scope } from '../runtime/scope.ts';
 import { isThenable } from '../runtime/thenable.ts';
 import { decodeTopic } from './envelope.ts';
@@ -33,6 +34,8 @@ export class Topics implements Gate {
 	readonly #losses: Losses;
 	readonly #subscribers = new Map<string, Subscribers>();
 	readonly #handlers = new Map<string, { readonly handler: Listener; readonly calls: Calls }>();
+	/** The calls for messages that arrive outside a channel. */
+	readonly #unordered: CallQueue;
 	#serial = 0;
 	#isLeaving = false;
 
@@ -40,6 +43,7 @@ export class Topics implements Gate {
 		this.traces = traces;
 		this.#scope = scope;
 		this.#losses = losses;
+		this.#unordered = new CallQueue(scope);
 		this.running = new RunningCalls(scope.runtime, (calls) => losses.warn('MESH_TOPIC_STALLED', stallText(calls)));
 	}
 
@@ -123,9 +127,9 @@ export class Topics implements Gate {
 		return isStalled;
 	}
 
-	/** Delivers after the current step of the state machine. Such messages cannot wait, even for a full topic. */
+	/** Delivers after the current step of the state machine. Such messages cannot wait for a full topic. */
 	deliverSoon(message: ReceivedMessage, isAcknowledged = false): void {
-		if (this.hasSubscribers(message.topic)) void soon(() => this.deliver(message, isAcknowledged));
+		if (this.hasSubscribers(message.topic)) void this.#soon(() => this.deliver(message, isAcknowledged));
 	}
 
 	/** Calls the handler. Never throws or rejects. A synchronous reply may share memory with the handler's result. */
@@ -153,7 +157,7 @@ export class Topics implements Gate {
 
 	/** Responds after the current step of the state machine. */
 	respondSoon(message: ReceivedMessage): Promise<Reply> {
-		return soon(() => {
+		return this.#soon(() => {
 			const reply = this.respond(message);
 			return isThenable(reply) || reply instanceof MeshError ? reply : copyData(reply);
 		});
@@ -167,6 +171,10 @@ export class Topics implements Gate {
 		if (error.code !== 'MESH_BUSY') return;
 		const because = 'too many are in flight; await publish';
 		this.#losses.add({ direction: 'outgoing', member: null, topic, reason: 'queue-full', because });
+	}
+
+	#soon<T>(call: () => T | Promise<T>): Promise<T> {
+		return detached(() => Promise.resolve().then(() => this.#unordered.call(call)));
 	}
 
 	#holds(subscribers: Subscribers | undefined, wait: Wait): boolean {
@@ -223,10 +231,6 @@ function slowText(calls: Calls): string {
 function stallText(calls: Calls): string {
 	const effect = calls.role === 'handler' ? 'its requests fail with MESH_BUSY' : 'its messages are dropped';
 	return `${fullText(calls)}, so ${effect}; limit the time of what they await`;
-}
-
-function soon<T>(call: () => T | Promise<T>): Promise<T> {
-	return detached(() => Promise.resolve().then(call));
 }
 
 function handlerError(error: unknown): MeshError {
