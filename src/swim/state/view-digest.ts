@@ -17,6 +17,11 @@ export function bucketStart(bucket: number): number {
 	return bucket * 2 ** BUCKET_SHIFT;
 }
 
+/** Reads the bitmap of a page. */
+export function hasBucket(bitmap: Uint8Array, bucket: number): boolean {
+	return (bitmap[bucket >> 3]! & (1 << (bucket & 7))) !== 0;
+}
+
 /** Updated with every change: a member is added when it becomes live and removed when it no longer is. */
 export class DigestSums implements ViewDigest {
 	/** sums[2 i] and sums[2 i + 1] belong to bucket i. */

@@ -1,0 +1,83 @@
+// Follows the pages of one state transfer, and notices lost ones although pages have no numbers (X3: state transfer).
+
+import type { SyncCursor, SyncPage } from '../message.ts';
+import { BUCKETS, bucketOf, hasBucket } from '../state/view-digest.ts';
+
+/** Maximum packets per response. Each is no longer than the request, which limits amplification attacks. */
+export const RESPONSE_PACKETS = 3;
+/** Limited, because a gap can also be real: a peer omits the records of members that it is cut off from. */
+const REPEATS_MAX = 2;
+
+/** The pages that have arrived since the last request. */
+interface Response {
+	pages: number;
+	/** The name hash after the highest one in these pages. */
+	reached: SyncCursor;
+	hasLast: boolean;
+	/** The buckets that should have had a record before one of these pages. */
+	readonly expected: Set<number>;
+}
+
+export class PageTracker {
+	readonly #sums: Uint32Array;
+	/** The buckets of which a record has arrived. */
+	readonly #seen = new Uint8Array(BUCKETS);
+	/** The name hash from which the last request asked for records. */
+	#cursor: SyncCursor = 0;
+	#response: Response = emptyResponse();
+	/** The incomplete responses at this cursor. */
+	#repeats = 0;
+
+	/** `sums`: the bucket sums of this node's view, which change as records arrive. */
+	constructor(sums: Uint32Array) {
+		this.#sums = sums;
+	}
+
+	get hasLast(): boolean {
+		return this.#response.hasLast;
+	}
+
+	get isResponseComplete(): boolean {
+		const { pages, hasLast, expected } = this.#response;
+		if (!hasLast && pages < RESPONSE_PACKETS) return false;
+		return this.#repeats === REPEATS_MAX || [...expected].every((bucket) => this.#seen[bucket]);
+	}
+
+	/** Returns the cursor for the next request, which repeats the last one if a page is missing. */
+	nextRequest(): SyncCursor {
+		const { pages, reached } = this.#response;
+		if (pages > 0 && (this.isResponseComplete || this.#repeats === REPEATS_MAX)) {
+			this.#cursor = reached;
+			this.#repeats = 0;
+		} else if (pages > 0) this.#repeats++;
+		this.#response = emptyResponse();
+		return this.#cursor;
+	}
+
+	/**
+	 * Adds a page with the name hashes of its records. Returns false for a page of an earlier request: counting those
+	 * would duplicate every further request.
+	 */
+	add({ differs, end }: SyncPage, hashes: readonly number[]): boolean {
+		for (const hash of hashes) this.#seen[bucketOf(hash)] = 1;
+		const reached = Math.max(-1, ...hashes) + 1;
+		if (!end && reached <= this.#cursor) return false;
+		const response = this.#response;
+		response.pages++;
+		response.reached = Math.max(response.reached, reached);
+		response.hasLast ||= end;
+		// Records are sent in the order of their buckets. If a bucket differs and is empty here, the peer has a record in it.
+		const bitmap = differs.view();
+		for (let bucket = bucketOf(this.#cursor); bucket < bucketOf(hashes[0] ?? 0); bucket++)
+			if (hasBucket(bitmap, bucket) && this.#isEmpty(bucket)) response.expected.add(bucket);
+		return true;
+	}
+
+	#isEmpty(bucket: number): boolean {
+		return this.#sums[2 * bucket] === 0 && this.#sums[2 * bucket + 1] === 0;
+	}
+}
+
+function emptyResponse(): Response {
+	return { pages: 0, reached: 0, hasLast: false, expected: new Set() };
+}
