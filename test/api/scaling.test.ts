@@ -4,6 +4,6 @@ import { expect, it } from 'vitest';
 import { seedsOfSuite } from '../support/slow.ts';
 import { runScalingSeed } from './scaling-seed.ts';
 
-it.each(seedsOfSuite(12, 1))('seed %i runs no job or due time twice', async (seed) => {
+it.each(seedsOfSuite(12, 1))('seed %i makes no node ready too early, and runs no job twice', async (seed) => {
 	await expect(runScalingSeed(seed)).resolves.toBeUndefined();
 });
