@@ -3,14 +3,7 @@
 
 import { canReach, isLoopback, isOwnHost } from '../../net/index.ts';
 import type { StatusSource } from '../../status/index.ts';
-import {
-	type Address,
-	isLive,
-	type JoinAnswer,
-	type Member,
-	type MeshEvent,
-	type PortRange,
-} from '../../swim/index.ts';
+import { type Address, isLive, type Member, type MeshEvent, type PortRange } from '../../swim/index.ts';
 import type { Scope } from '../runtime/scope.ts';
 import type { Binding } from './binding.ts';
 
@@ -23,7 +16,6 @@ export interface SiblingsParts {
 
 export class Siblings {
 	readonly #parts: SiblingsParts;
-	#hasJoinedOtherHost = false;
 	#hasWarned = false;
 
 	constructor(parts: SiblingsParts) {
@@ -36,27 +28,6 @@ export class Siblings {
 		const { size } = status.ring;
 		if (size <= 1 || size > ports.count) return false;
 		return !status.members.some((member) => isLive(member) && this.isOnOtherHost(member.address));
-	}
-
-	/**
-	 * Whether the node knows members on other hosts only through its siblings: it has not received the state of such a
-	 * member, and its view matches that of none. Siblings that start together can agree on the same incomplete view.
-	 */
-	get areOnlySource(): boolean {
-		if (this.#hasJoinedOtherHost) return false;
-		const { status } = this.#parts;
-		const isRemote = (member: Member): boolean => isLive(member) && this.isOnOtherHost(member.address);
-		const agrees = ({ name }: Member): boolean => {
-			const view = status.heardView(name);
-			return view !== undefined && view.differsSince === undefined;
-		};
-		const { members } = status;
-		return members.some(isRemote) && !members.filter(agrees).some(isRemote);
-	}
-
-	/** Receives the result of an attempt to join an address. */
-	noteContact({ ok, address }: JoinAnswer): void {
-		this.#hasJoinedOtherHost ||= ok && this.isOnOtherHost(address);
 	}
 
 	isOnOtherHost({ host }: Address): boolean {

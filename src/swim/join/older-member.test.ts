@@ -16,9 +16,10 @@ function beside(lb: string) {
 	for (const [i, each] of ['11', lb].entries())
 		table.insert(identities.identity(recordOf(i, { meta: encodeTags({ lb: each }) })), 1, State.alive, 0);
 	const contact = vi.fn();
-	const search = new OlderMember(context, contact);
+	const search = new OlderMember(context, { contact, isIdle: () => true, hasAck: () => true });
 	const seqNo = context.nextSeqNo() + 1;
-	const answer = (uptimeMs: number) => search.ack({ seqNo, uptimeMs } as Ack);
+	const answer = (uptimeMs: number, { a, b } = { a: 1, b: 1 }) =>
+		search.ack({ seqNo, uptimeMs, digestA: a, digestB: b } as Ack);
 	return { context, search, contact, answer, address: table.identity(1).address };
 }
 
@@ -28,29 +29,41 @@ it.each([
 ])('a seed that started %i ms earlier is older: %s', (uptimeMs, isOlder) => {
 	const { context, search, answer, address } = beside('11');
 	context.now += 500;
-	search.noteJoin(address, true);
+	search.noteJoin(address, []);
 	answer(uptimeMs + context.uptimeMs);
 	expect(search.isFound).toBe(isOlder);
 });
 
 it('joins an older member that it knows only by gossip', () => {
 	const { search, contact, answer, address } = beside('11');
-	search.checkMembers();
+	search.check(search.candidates(() => true));
 	answer(60_000);
 	expect(contact).toHaveBeenCalledWith(expect.objectContaining({ address }));
 	expect(search.isFound).toBe(false);
-	search.noteJoin(address, true);
+	search.noteJoin(address, []);
 	expect(search.isFound).toBe(true);
+});
+
+it('needs no list from an older member that has the same digest', () => {
+	const { context, search, contact, answer } = beside('11');
+	search.check(search.candidates(() => true));
+	answer(60_000, context.sums.digest);
+	expect([search.isFound, contact.mock.calls]).toEqual([true, []]);
+});
+
+it('waits for a member whose record is old, even if it is no seed', () => {
+	expect(beside('10').search.candidates(() => false)).toHaveLength(1);
+	expect(beside('11').search.candidates(() => false)).toHaveLength(0);
 });
 
 it('takes a member of an earlier release for older, and sends it nothing', () => {
 	const { context, search, address } = beside('10');
-	search.noteJoin(address, true);
+	search.noteJoin(address, []);
 	expect([search.isFound, context.outbox.outputs]).toEqual([true, []]);
 });
 
 it('stops asking a member that never answers', () => {
 	const { context, search } = beside('11');
-	for (let period = 0; period < 100; period++) search.checkMembers();
-	expect(context.counters.pingsSent).toBe(15);
+	for (let period = 0; period < 100; period++) search.check(search.candidates(() => true));
+	expect(context.counters.pingsSent).toBe(5);
 });
