@@ -15,7 +15,7 @@ const blockWith = (text: string): string => blocksIn('', PAGE).find(({ code }) =
 interface Form {
 	readonly key?: string;
 	readonly tags?: Record<string, string>;
-	readonly quorum?: number;
+	readonly quorum?: number | undefined;
 }
 
 function schedule(service: Deployment, mesh: Mesh, form: Form = {}, isActive = (_dueAt: Date) => true): void {
