@@ -71,7 +71,9 @@ describe('a request', () => {
 		const silent = await serve(() => undefined);
 		await expect(respond(silent, { signal: AbortSignal.timeout(50) }, 5_000)).rejects.toThrow(/abort/);
 		const endless = await serve((_, response) => response.writeHead(200).write('begun'));
-		const response = await respond(endless, { signal: AbortSignal.timeout(50) }, 5_000);
-		await expect(bodyText(response, 10)).rejects.toThrow(/abort/);
+		const abort = new AbortController();
+		const body = bodyText(await respond(endless, { signal: abort.signal }, 5_000), 10);
+		abort.abort();
+		await expect(body).rejects.toThrow(/abort/);
 	});
 });
