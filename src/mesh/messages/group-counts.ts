@@ -6,7 +6,7 @@ import type { Member } from '../../swim/index.ts';
 /** A program can have a group for each of its customers. */
 const GROUPS_MAX = 1_024;
 
-export interface GroupCount {
+interface GroupCount {
 	readonly tags: Member['tags'];
 	readonly count: number;
 	/** The topic of the latest message. */
