@@ -16,7 +16,7 @@ function beside(lb: string) {
 	for (const [i, each] of ['11', lb].entries())
 		table.insert(identities.identity(recordOf(i, { meta: encodeTags({ lb: each }) })), 1, State.alive, 0);
 	const contact = vi.fn();
-	const search = new OlderMember(context, { contact, isIdle: () => true, hasAck: () => true });
+	const search = new OlderMember(context, { contact, isIdle: () => true });
 	const seqNo = context.nextSeqNo() + 1;
 	const answer = (uptimeMs: number, { a, b } = { a: 1, b: 1 }) =>
 		search.ack({ seqNo, uptimeMs, digestA: a, digestB: b } as Ack);
@@ -29,7 +29,7 @@ it.each([
 ])('a seed that started %i ms earlier is older: %s', (uptimeMs, isOlder) => {
 	const { context, search, answer, address } = beside('11');
 	context.now += 500;
-	search.noteJoin(address, []);
+	search.noteJoin(address, true, []);
 	answer(uptimeMs + context.uptimeMs);
 	expect(search.isFound).toBe(isOlder);
 });
@@ -40,7 +40,7 @@ it('joins an older member that it knows only by gossip', () => {
 	answer(60_000);
 	expect(contact).toHaveBeenCalledWith(expect.objectContaining({ address }));
 	expect(search.isFound).toBe(false);
-	search.noteJoin(address, []);
+	search.noteJoin(address, true, []);
 	expect(search.isFound).toBe(true);
 });
 
@@ -58,12 +58,21 @@ it('waits for a member whose record is old, even if it is no seed', () => {
 
 it('takes a member of an earlier release for older, and sends it nothing', () => {
 	const { context, search, address } = beside('10');
-	search.noteJoin(address, []);
+	search.noteJoin(address, true, []);
 	expect([search.isFound, context.outbox.outputs]).toEqual([true, []]);
+});
+
+it('asks no member if only TCP has worked, but accepts a late answer', () => {
+	const { search, answer } = beside('11');
+	search.check(search.candidates(() => true));
+	search.noteJoin({ host: '10.9.9.9', port: 7946 }, false, []);
+	expect(search.candidates(() => true)).toHaveLength(0);
+	answer(60_000);
+	expect(search.candidates(() => true)).toHaveLength(1);
 });
 
 it('stops asking a member that never answers', () => {
 	const { context, search } = beside('11');
 	for (let period = 0; period < 100; period++) search.check(search.candidates(() => true));
-	expect(context.counters.pingsSent).toBe(5);
+	expect(context.counters.pingsSent).toBe(10);
 });
