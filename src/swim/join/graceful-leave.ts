@@ -15,6 +15,8 @@ const LAST_BROADCASTS_MS = 500;
 const CHECK_INTERVAL_MS = 20;
 /** Number of members that are notified directly. In a larger cluster, gossip informs the rest. */
 const DIRECT_RECEIVERS = 128;
+/** The length that precedes each message of a packet. */
+const PART_HEADER_BYTES = 2;
 
 interface Announcement {
 	readonly startedAt: Instant;
@@ -98,9 +100,13 @@ export class GracefulLeave {
 	#announce(announcement: Announcement): void {
 		const context = this.#context;
 		const message = context.codec.dead(context.nameBytes, context.incarnation, context.nameBytes);
+		const { lastUpdate } = this.#membership.tagChanges;
 		for (const [seqNo, member] of announcement.unacked) {
 			const packet = context.codec.packet();
 			packet.ping(seqNo, member.nameBytes, undefined, context.sourceFor(member));
+			if (lastUpdate && lastUpdate.length + PART_HEADER_BYTES + message.length <= packet.room)
+				packet.message(lastUpdate);
+			else if (lastUpdate) context.outbox.sendUpdate(member.address, lastUpdate);
 			packet.message(message);
 			context.counters.pingsSent++;
 			context.outbox.send(member.address, packet.finish({ crc: false }), 'gossip');
