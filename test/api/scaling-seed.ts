@@ -8,6 +8,7 @@ import { RegistryArea } from './areas/registries.ts';
 import { Schedules } from './areas/schedules.ts';
 import { SHORT_TURN_MS } from './busy.ts';
 import { addWorker } from './job-seed.ts';
+import { tagRateOf } from './load-tags.ts';
 import { runWorld } from './run-world.ts';
 import type { Instance, NodeWorld } from './world.ts';
 
@@ -31,11 +32,14 @@ const SETTLE_MS = 15_000;
 /** Rejects with `[invariant] …` if one is broken. Even seeds use only UDP. `onTrace` receives the trace in either case. */
 export function runScalingSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
 	const network = { delayMs: seed % 5 === 0 ? 20 : 0 };
-	const run = seed % 4 < 2 ? runWithJobs : runWithFaults;
 	return runWorld({ seed, network, onTrace }, (world) => {
 		// Two or three such records fit into a packet, so the member list needs several round trips.
-		const tags = { ...WORKER, note: 'x'.repeat(world.pick([1, 400])) };
-		return run(world, { streams: seed % 2 === 1, tags });
+		const tagBytes = world.pick([1, 400]);
+		const options = { streams: seed % 2 === 1, tags: { ...WORKER, note: 'x'.repeat(tagBytes) } };
+		if (seed % 4 < 2) return runWithJobs(world, options);
+		// Large tags that change at the highest rate bring more packets than a process with long turns can read.
+		const isFlooded = tagBytes > 1 && tagRateOf(seed) > 20;
+		return runWithFaults(world, options, isFlooded ? 100 : SHORT_TURN_MS);
 	});
 }
 
@@ -62,11 +66,11 @@ async function runWithJobs(world: NodeWorld, options: Options): Promise<void> {
 	await schedules.checkAll('due-time-runs-once', from);
 }
 
-async function runWithFaults(world: NodeWorld, options: Options): Promise<void> {
+async function runWithFaults(world: NodeWorld, options: Options, longTurnMs: number): Promise<void> {
 	await startCluster(world, world.pick([1, 3, 8, 12, 12, 20]), options);
 	await grow(world, options, {
 		loss: world.pick([0, 0.05, 0.05]),
-		turnMs: world.pick([0, 0, 100, SHORT_TURN_MS]),
+		turnMs: world.pick([0, 0, 100, longTurnMs]),
 		clockOffsetsMs: world.pick([[0], [0, -60_000, 60_000]]),
 	});
 }
