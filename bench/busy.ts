@@ -1,14 +1,18 @@
-// Measures failure detection and requests in real processes whose event loops are busy. Needs Linux.
+// Measures failure detection and requests among members whose event loops are busy.
 //   npm run bench -- busy [--members 4] [--seconds 20] [--limit 60] [--only <regular expression>] [--against COMMIT] [--json]
+//   npm run bench -- busy crashes [--members 4] [--runs 8] [--limit 60] [--against COMMIT] [--json]
+//   npm run bench -- busy simulated [--members 12] [--runs 30] [--json]
+// The first two run real processes, and need Linux.
 
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { quantile } from '../src/status/index.ts';
+import { crashAmongBusy } from '../test/support/busy-crash.ts';
 import { buildBaseline } from './support/baseline.ts';
 import { type MemberMessage, type MemberRole, runMember, type Work } from './support/busy-member.ts';
 import { end, forkRole, machineMs, role } from './support/fork.ts';
-import { Report, type Row, round } from './support/report.ts';
+import { Report, type Row, round, spread } from './support/report.ts';
 
 /** A CPU limit of 0.1 cores: the kernel stops the process for the rest of each period. */
 const QUOTA_MS = 10;
@@ -26,11 +30,30 @@ const LOADS: Readonly<Record<string, Work>> = {
 	'1 s': { kind: 'even', turnMs: 1_000 },
 };
 
-interface Scenario {
-	readonly busy: 'one' | 'all';
-	readonly work: string;
+const CRASH_LOAD = '300 ms';
+const SIMULATED_TURNS_MS = [100, 150, 200, 300];
+
+const { values, positionals } = parseArgs({
+	allowPositionals: true,
+	options: {
+		json: { type: 'boolean', default: false },
+		members: { type: 'string' },
+		runs: { type: 'string' },
+		seconds: { type: 'string', default: '20' },
+		limit: { type: 'string', default: '60' },
+		only: { type: 'string', default: '' },
+		against: { type: 'string' },
+	},
+});
+
+interface Version {
 	readonly version: string | undefined;
 	readonly script: string | undefined;
+}
+
+interface Scenario extends Version {
+	readonly busy: 'one' | 'all';
+	readonly work: string;
 }
 
 interface Sizes {
@@ -117,14 +140,20 @@ function steadyFigures(all: readonly Member[]): Row {
 	};
 }
 
+/** Sends the signal to the victim. Returns the seconds until it is dead in every view. */
+function detect(all: readonly Member[], victim: Member, signal: NodeJS.Signals, limitMs: number): Promise<number> {
+	victim.stop(signal);
+	return secondsUntil(() => all.every((each) => !each.isRunning || each.hasDeclaredDead(victim.name)), limitMs);
+}
+
+async function endCluster(all: readonly Member[]): Promise<void> {
+	for (const member of all) member.stop('SIGKILL');
+	await Promise.all(all.map(({ child }) => end(child)));
+}
+
 async function measure({ busy, work: title, version, script }: Scenario, sizes: Sizes): Promise<Row> {
 	const work = LOADS[title]!;
 	const all: Member[] = [];
-	const detect = (victim: Member, signal: NodeJS.Signals): Promise<number> => {
-		victim.stop(signal);
-		const isKnown = (): boolean => all.every((each) => !each.isRunning || each.hasDeclaredDead(victim.name));
-		return secondsUntil(isKnown, sizes.limitMs);
-	};
 	try {
 		const seeds = await startCluster(all, sizes.members, script);
 		for (const member of all) member.messages = [];
@@ -135,8 +164,8 @@ async function measure({ busy, work: title, version, script }: Scenario, sizes: 
 		await setTimeout(sizes.steadyMs);
 		const steady = steadyFigures(all);
 		for (const member of all) member.messages = [];
-		const crash = await detect(all[1]!, 'SIGKILL');
-		const stopped = await detect(all[2]!, 'SIGSTOP');
+		const crash = await detect(all, all[1]!, 'SIGKILL', sizes.limitMs);
+		const stopped = await detect(all, all[2]!, 'SIGSTOP', sizes.limitMs);
 		const joiner = new Member({ name: 'new', seeds, work }, script);
 		all.push(joiner);
 		await secondsUntil(() => joiner.address, START_LIMIT_MS);
@@ -145,45 +174,127 @@ async function measure({ busy, work: title, version, script }: Scenario, sizes: 
 		const times = { 'crash s': crash, 'stopped s': stopped, 'ready s': ready };
 		return { ...(version && { version }), busy, work: title, ...steady, ...times };
 	} finally {
-		for (const member of all) member.stop('SIGKILL');
-		await Promise.all(all.map(({ child }) => end(child)));
+		await endCluster(all);
 	}
 }
 
-async function main(): Promise<void> {
-	const { values } = parseArgs({
-		options: {
-			json: { type: 'boolean', default: false },
-			members: { type: 'string', default: '4' },
-			seconds: { type: 'string', default: '20' },
-			limit: { type: 'string', default: '60' },
-			only: { type: 'string', default: '' },
-			against: { type: 'string' },
-		},
-	});
-	const { against, json, only, seconds } = values;
-	const sizes = { members: Number(values.members), steadyMs: 1_000 * +seconds, limitMs: 1_000 * +values.limit };
-	if (!(sizes.members >= 4)) throw new RangeError(`--members: ${values.members} is not 4 or more; two of them fail`);
-	const report = new Report(
-		`${sizes.members} processes send ten requests a second each, while one or all have long turns of the event loop. The counts cover ${seconds} s without a fault. Then one process is killed, one is stopped for good, and a busy one starts; the times are until every view has the death, and until the new process is ready.`,
-		json,
-	);
-	const versions: Pick<Scenario, 'version' | 'script'>[] = [{ version: against && 'current', script: undefined }];
-	if (against) versions.push({ version: against, script: await buildBaseline('bench/busy.ts', against) });
-	const scenarios = (['one', 'all'] as const)
-		.flatMap((busy) => Object.keys(LOADS).flatMap((work) => versions.map((each) => ({ ...each, busy, work }))))
-		.filter(({ busy, work }) => new RegExp(only).test(`${busy} ${work}`));
-	const rows: Row[] = [];
-	const queue = scenarios.entries();
+/** Returns the seconds until each failure is known in every view. All processes are busy. */
+async function failInTurn({ script }: Version, { members, limitMs }: Sizes): Promise<Record<string, number>> {
+	const work = LOADS[CRASH_LOAD]!;
+	const all: Member[] = [];
+	try {
+		const seeds = await startCluster(all, members, script);
+		for (const { child } of all) child.send(work);
+		await setTimeout(SETTLE_MS);
+		const newcomer = new Member({ name: 'new', seeds, work }, script);
+		all.push(newcomer);
+		await secondsUntil(() => newcomer.isReady, limitMs);
+		const failures = [
+			['crash of a newcomer', newcomer, 'SIGKILL'],
+			['crash', all[1]!, 'SIGKILL'],
+			['stopped', all[2]!, 'SIGSTOP'],
+		] as const;
+		const seconds: Record<string, number> = {};
+		for (const [what, victim, signal] of failures) {
+			await setTimeout(SETTLE_MS);
+			seconds[what] = await detect(all, victim, signal, limitMs);
+		}
+		return seconds;
+	} finally {
+		await endCluster(all);
+	}
+}
+
+function realSizes(): Sizes {
+	const members = Number(values.members ?? 4);
+	if (!(members >= 4)) throw new RangeError(`--members: ${values.members} is not 4 or more; two of them fail`);
+	return { members, steadyMs: 1_000 * Number(values.seconds), limitMs: 1_000 * Number(values.limit) };
+}
+
+async function versions(): Promise<Version[]> {
+	const { against } = values;
+	const current = { version: against && 'current', script: undefined };
+	return against ? [current, { version: against, script: await buildBaseline('bench/busy.ts', against) }] : [current];
+}
+
+/** Measures several clusters at once. The results have the order of the cases. */
+async function measureAll<Case, Result>(
+	report: Report,
+	cases: readonly Case[],
+	sizes: Sizes,
+	measureOne: (each: Case, sizes: Sizes) => Promise<Result>,
+): Promise<Result[]> {
+	const results: Result[] = [];
+	const queue = cases.entries();
 	const runQueued = async (): Promise<void> => {
-		for (const [index, scenario] of queue) {
-			report.progress(`${index + 1} of ${scenarios.length}`);
-			rows[index] = await measure(scenario, sizes);
+		for (const [index, each] of queue) {
+			report.progress(`${index + 1} of ${cases.length}`);
+			results[index] = await measureOne(each, sizes);
 		}
 	};
 	await Promise.all(Array.from({ length: Math.max(1, Math.floor(PROCESSES_AT_ONCE / sizes.members)) }, runQueued));
-	for (const row of rows) report.add(row);
-	report.print();
+	return results;
+}
+
+async function measureService(): Promise<Report> {
+	const sizes = realSizes();
+	const report = new Report(
+		`${sizes.members} processes send ten requests a second each, while one or all have long turns of the event loop. The counts cover ${values.seconds} s without a fault. Then one process is killed, one is stopped for good, and a busy one starts; the times are until every view has the death, and until the new process is ready.`,
+		values.json,
+	);
+	const compared = await versions();
+	const scenarios = (['one', 'all'] as const)
+		.flatMap((busy) => Object.keys(LOADS).flatMap((work) => compared.map((each) => ({ ...each, busy, work }))))
+		.filter(({ busy, work }) => new RegExp(values.only).test(`${busy} ${work}`));
+	for (const row of await measureAll(report, scenarios, sizes, measure)) report.add(row);
+	return report;
+}
+
+async function measureCrashes(): Promise<Report> {
+	const sizes = realSizes();
+	const report = new Report(
+		`${sizes.members} processes and a newcomer, which joins during the load, all have long turns. The newcomer is killed, then another process, and a third is stopped for good. The times are until every view has the death.`,
+		values.json,
+	);
+	for (const each of await versions()) {
+		const cases = Array.from({ length: Number(values.runs ?? 8) }, () => each);
+		const results = await measureAll(report, cases, sizes, failInTurn);
+		for (const what of Object.keys(results[0]!)) {
+			const { runs, median, min, max } = spread(results.map((seconds) => seconds[what]!));
+			const times = { 'median s': round(median), 'min s': min, 'max s': max };
+			report.add({ ...(each.version && { version: each.version }), what, work: CRASH_LOAD, runs, ...times });
+		}
+	}
+	return report;
+}
+
+async function simulateCrashes(): Promise<Report> {
+	const [members, runs] = [Number(values.members ?? 12), Number(values.runs ?? 30)];
+	const report = new Report(
+		`One of ${members} processes crashes while all have long turns. The times are in turns, until every view has the death, from ${runs} seeds.`,
+		values.json,
+	);
+	for (const turnMs of SIMULATED_TURNS_MS) {
+		for (const isNewcomer of [false, true]) {
+			const joined = isNewcomer ? 'during the load' : 'before the load';
+			report.progress(`${turnMs} ms, ${joined}`);
+			const turns: number[] = [];
+			for (let seed = 1; seed <= runs; seed++)
+				turns.push((await crashAmongBusy({ members, turnMs, isNewcomer, seed })) / turnMs);
+			const { median, p95, max } = spread(turns);
+			report.add({ 'turn ms': turnMs, joined, median: round(median), p95: round(p95), max: round(max) });
+		}
+	}
+	return report;
+}
+
+const PARTS: Readonly<Record<string, () => Promise<Report>>> = { crashes: measureCrashes, simulated: simulateCrashes };
+
+async function main(): Promise<void> {
+	const [name] = positionals;
+	const measurePart = name === undefined ? measureService : PARTS[name];
+	if (!measurePart) throw new RangeError(`${name} is none of ${Object.keys(PARTS).join(', ')}`);
+	(await measurePart()).print();
 }
 
 const given = role<MemberRole>();

@@ -34,6 +34,7 @@ function simulated(line: string, seconds: number, more: Partial<Section>): Secti
 export const SECTIONS: readonly Section[] = [
 	bench('detection', 450, { smoke: '--runs 1', hasBaseline: true }),
 	bench('busy', 130, { smoke: '--seconds 1 --limit 1 --only one.300' }),
+	bench('busy crashes', 100, { name: 'busy-crashes', smoke: '--runs 1 --limit 1' }),
 	bench('mass-loss real', 90, { name: 'mass-loss-real', smoke: '--smoke' }),
 	bench('one-node --starts 7 --minutes 0.5 --members 20', 75, {
 		smoke: '--starts 1 --minutes 0 --members 4',
@@ -90,6 +91,7 @@ export const SECTIONS: readonly Section[] = [
 		smoke: '--minutes 0.1 --runs 1',
 		columns: ['network', 'members', 'false suspicions per hour', 'kill to avoided, ms', 'kill to dead, ms'],
 	}),
+	simulated('busy simulated', 45, { name: 'busy-simulated', smoke: '--members 4 --runs 1' }),
 	simulated('mass-loss sizes', 70, { name: 'mass-loss-sizes', smoke: '--smoke' }),
 	simulated('mass-loss minority', 30, { name: 'mass-loss-minority', smoke: '--smoke' }),
 	simulated('lifeguard', 40, {
