@@ -111,7 +111,8 @@ describe('while events wait for a slow listener', () => {
 	it(
 		'each change of the ring has its rebalance, which starts from the ring of the previous one',
 		withSlowNode(async ({ slow, work, calls }) => {
-			slow.on('rebalance', (ring, before) => work([before, ring].map(({ weights }) => weights.get('slow')).join()));
+			const weightIn = (ring: Mesh['ring']): unknown => ring.shares().find(({ member }) => member === 'slow')?.weight;
+			slow.on('rebalance', (ring, before) => work([before, ring].map(weightIn).join()));
 			await Promise.all([2, 3, 2, 1].map((weight) => slow.setWeight(weight)));
 			await slow.ready();
 			expect(calls).toEqual(['1,2', '2,3', '3,2', '2,1']);
