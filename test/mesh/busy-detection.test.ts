@@ -54,6 +54,10 @@ describe('busy members', () => {
 			);
 	});
 
+	it('wait for their own TCP pings as witnesses, although their distances are still short', async () => {
+		expect(await crashAmongBusy({ members: 12, turnMs: 300, isNewcomer: false, seed: 69 })).toBeLessThan(12 * 300);
+	});
+
 	it.each([
 		[4_000, 0],
 		[7_000, 1],

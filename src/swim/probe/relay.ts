@@ -7,6 +7,7 @@ import type { Ack, IndirectPing } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { RateLimiter } from '../state/rate-limiter.ts';
+import type { Stalls } from '../state/stalls.ts';
 import { Timer } from '../state/timers.ts';
 import type { Streams } from '../streams/streams.ts';
 import { type HelperDial, HelperDials } from './helper-dials.ts';
@@ -26,6 +27,8 @@ interface Relay {
  * After a refused TCP ping, wait two round trips for an in-flight ack, but at least this long (X18: refused streams).
  */
 const LAST_ACK_MS = 10;
+/** The turns that a busy helper waits for its TCP ping. A nack without the result would prevent the verdict. */
+const DIAL_TURNS = 2;
 
 export class Relays {
 	readonly #context: Context;
@@ -33,9 +36,11 @@ export class Relays {
 	readonly #pending = new Map<number, Relay>();
 	readonly #rateLimiter: RateLimiter;
 	readonly #dials: HelperDials;
+	readonly #stalls: Stalls;
 
-	constructor(context: Context, streams: Streams) {
+	constructor(context: Context, streams: Streams, stalls: Stalls) {
 		this.#context = context;
+		this.#stalls = stalls;
 		this.#dials = new HelperDials(context, streams);
 		this.#rateLimiter = new RateLimiter(context.config.limits.relaysPerSecond);
 	}
@@ -131,7 +136,9 @@ export class Relays {
 			relay.answerBy = Math.min(relay.answerBy, this.#context.now + lastAckMs);
 			timers.setEarlier(Timer.relay, relay.answerBy);
 		};
-		return this.#dials.start(slot, refused) ?? 'none';
+		const dial = this.#dials.start(slot, refused);
+		if (dial) relay.answerBy = Math.max(relay.answerBy, this.#context.now + DIAL_TURNS * this.#stalls.lateMs);
+		return dial ?? 'none';
 	}
 
 	#end(seqNo: number, { dial }: Relay): void {
