@@ -62,3 +62,12 @@ it('an accepted node becomes ready if TCP to the memberlist peers is blocked', (
 		await cluster.until(() => mesh.readiness.ready, { timeoutMs: 5_000 });
 		expect(mesh.members).toHaveLength(4);
 	}));
+
+it('does not wait longer for a dead seed because TCP to the memberlist peers is blocked', () =>
+	runCluster({}, async (cluster) => {
+		await startPool(cluster, 'good');
+		const mesh = await cluster.start({ name: 'good-too', compat: 'serf', seeds: ['good', '10.9.9.9'] });
+		cluster.link('good-too', ['agent-1', 'agent-2'], { tcp: false });
+		await mesh.ready();
+		expect(cluster.now).toBeLessThan(10_000);
+	}));
