@@ -1,12 +1,11 @@
 // What the library's other entry points use of a node beyond its public interface.
 
 import type { NodeStatus } from '../status/index.ts';
-import type { Memberlist } from '../swim/index.ts';
+import type { Memberlist, MeshEvent } from '../swim/index.ts';
 import type { Mesh } from './api/mesh.ts';
 import type { Message } from './api/message.ts';
 import { show } from './arguments/options.ts';
 import type { Jobs } from './jobs/jobs.ts';
-import type { EventHub } from './membership/events.ts';
 import type { ReadinessWatch } from './membership/readiness.ts';
 import type { MessageTraces } from './messages/message-traces.ts';
 import type { Messages } from './messages/messages.ts';
@@ -17,7 +16,8 @@ import type { Scope } from './runtime/scope.ts';
 
 export interface NodeInternals {
 	readonly scope: Scope;
-	readonly hub: Pick<EventHub, 'observe'>;
+	/** Not picked from `EventHub`, whose declarations need a newer TypeScript than users may have. */
+	readonly hub: { observe(observer: (event: MeshEvent) => void): void };
 	readonly messages: Pick<Messages, 'publish'>;
 	readonly topics: { readonly traces: Pick<MessageTraces, 'exempt'> };
 	readonly missed: Pick<MissedEvents, 'emit'>;
