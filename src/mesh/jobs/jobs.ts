@@ -15,17 +15,14 @@ import { Job } from './job.ts';
 import { JobGroup, type JobHost } from './job-group.ts';
 import { NeededVotes } from './needed-votes.ts';
 import {
-	type Dialect,
 	decodeJobMessage,
-	dialectOf,
-	encodeJobMessage,
+	encodeJobRecords,
 	groupId,
 	IDS_MAX,
 	type JobMessage,
 	jobId,
-	responseDialect,
 	SCHEDULES_MAX,
-	translate,
+	supportsJobs,
 	VOTE_REQUEST,
 } from './protocol.ts';
 import { Ledger, momentOf } from './schedules/ledger.ts';
@@ -220,26 +217,21 @@ export class Jobs implements JobHost {
 		}
 	}
 
-	/** Sends the message to each member in the dialect that the member supports. */
+	/** Leaves out the members that do not support jobs. */
 	async send(to: Iterable<string>, message: JobMessage): Promise<void> {
-		const recipients = new Map<Dialect, string[]>();
-		for (const name of to) {
+		const names = [...to].filter((name) => {
 			const member = this.member(name);
-			const dialect = member && dialectOf(member);
-			if (!dialect) continue;
-			const names = recipients.get(dialect) ?? [];
-			names.push(name);
-			recipients.set(dialect, names);
-		}
-		await Promise.all([...recipients].flatMap(([dialect, names]) => this.#send(names, message, dialect)));
+			return member !== undefined && supportsJobs(member);
+		});
+		if (names.length > 0) await Promise.all(this.#send(names, message));
 	}
 
 	flush(): void {
 		this.#parts.channelHub.flushControl();
 	}
 
-	#send(to: readonly (string | Channel)[], message: JobMessage, dialect: Dialect): Promise<void>[] {
-		return translate(message, dialect).map((part) => this.#parts.channelHub.send(Kind.job, to, encodeJobMessage(part)));
+	#send(to: readonly (string | Channel)[], message: JobMessage): Promise<void>[] {
+		return encodeJobRecords(message).map((record) => this.#parts.channelHub.send(Kind.job, to, record));
 	}
 
 	/** Ignores an invalid message. */
@@ -249,9 +241,8 @@ export class Jobs implements JobHost {
 		const now = this.scope.runtime.clock.now();
 		const { type, round, ids } = message;
 		const group = this.#groups.get(groupId(message.group));
-		const dialect = responseDialect(message, this.member(from.name));
 		const respond = (response: Omit<JobMessage, 'group' | 'round'> | undefined): void =>
-			void (response && this.#send([from], { group: message.group, round, ...response }, dialect));
+			void (response && this.#send([from], { group: message.group, round, ...response }));
 		if (type === 'sync' || type === 'find') this.watchers.add(Watchers.idOf(message.group), from.name);
 		switch (type) {
 			case VOTE_REQUEST:

@@ -1,16 +1,15 @@
 // Job ids, the validation of job messages, and the votes that a request receives.
 
 import { expect, it } from 'vitest';
-import type { Member } from '../../swim/index.ts';
 import {
 	decodeJobMessage,
 	encodeJobMessage,
+	encodeJobRecords,
+	FAILURES_MAX,
 	IDS_MAX,
 	type JobMessage,
 	jobId,
 	NOTES_MAX,
-	responseDialect,
-	translate,
 	VOTE_MS,
 } from './protocol.ts';
 import { Voter } from './voter.ts';
@@ -65,7 +64,7 @@ it.each([
 	expect(decodeJobMessage(Buffer.from(JSON.stringify({ ...REQUEST, ...fields })))).toBeUndefined();
 });
 
-it('sends notes in parts, and neither notes nor failures to earlier releases', () => {
+it('sends notes in parts', () => {
 	const ids = Array<string>(NOTES_MAX + 1).fill(ID);
 	const sync: JobMessage = {
 		...REQUEST,
@@ -74,20 +73,14 @@ it('sends notes in parts, and neither notes nor failures to earlier releases', (
 		rows: ids.map(() => ({ since: 1, last: 0 })),
 		notes: ids.map(() => ({})),
 	};
-	const parts = translate(sync, 'outcomes').map((part) => decodeJobMessage(encodeJobMessage(part)));
+	const parts = encodeJobRecords(sync).map(decodeJobMessage);
 	expect(parts.map((part) => part?.notes?.length)).toEqual([NOTES_MAX, 1]);
-	expect(translate(sync, 'schedules')).toEqual([{ ...sync, notes: undefined }]);
-	expect(translate(sync, 'jobs')).toEqual([]);
-	expect(translate({ ...REQUEST, type: 'failed' }, 'schedules')).toEqual([]);
 });
 
-it('sends a reported loss only to members that announce the feature', () => {
-	const sync: JobMessage = { ...REQUEST, type: 'sync', rows: [{ since: 1, last: 5 }], notes: [{ lost: 5 }] };
-	const received = (lb: string): unknown => {
-		const [part] = translate(sync, responseDialect(sync, { tags: { lb } } as unknown as Member));
-		return decodeJobMessage(encodeJobMessage(part!))?.notes?.[0]?.lost;
-	};
-	expect([received('9'), received('8')]).toEqual([5, undefined]);
+it('omits the failures beyond the limit', () => {
+	const failures = Array(FAILURES_MAX + 1).fill([ID, { since: 1, member: 'a', error: 'no' }]);
+	const parts = encodeJobRecords({ ...REQUEST, type: 'failed', failures }).map(decodeJobMessage);
+	expect(parts.map((part) => part?.failures?.length)).toEqual([FAILURES_MAX]);
 });
 
 it('binds a vote to one process until a later round returns it', () => {

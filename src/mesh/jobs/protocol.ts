@@ -104,47 +104,23 @@ export function jobId(tags: Tags, key: RingKey): string {
 		.slice(0, ID_LENGTH);
 }
 
-/** The features that decide which types and fields a member is sent, the latest first. */
-const DIALECTS = ['lostRuns', 'outcomes', 'schedules', 'jobs'] as const;
-export type Dialect = (typeof DIALECTS)[number];
-
-export function dialectOf(member: Member): Dialect | undefined {
-	return DIALECTS.find((feature) => supports(member, feature));
-}
-
 /**
- * The dialect for the response. It also depends on the fields of the request, because a request can arrive before the
- * membership update that shows the version of its sender.
+ * The records for a message: several if it has too many notes for one. They suit every member with jobs, because each
+ * release ignores the types and fields that it does not know.
  */
-export function responseDialect({ notes, rows }: JobMessage, sender: Member | undefined): Dialect {
-	const announced = sender && dialectOf(sender);
-	if (notes) return announced === 'lostRuns' ? announced : 'outcomes';
-	return rows ? 'schedules' : (announced ?? 'jobs');
-}
-
-/**
- * Converts the message for a member with this dialect. The result is empty if the member does not support its type, and
- * has several messages if there are too many notes for one.
- */
-export function translate(message: JobMessage, dialect: Dialect): JobMessage[] {
-	const { type, ids, rows, failures } = message;
-	if (dialect === 'schedules' || dialect === 'jobs') {
-		const older = { ...message, notes: undefined, failures: undefined };
-		if (type === 'failed') return [];
-		if (dialect === 'schedules') return [older];
-		return rows || type === 'removed' ? [] : [{ ...older, running: undefined, idle: undefined }];
-	}
-	const notes = dialect === 'outcomes' ? message.notes?.map((note) => ({ ...note, lost: undefined })) : message.notes;
-	if (!notes) return [{ ...message, failures: failures?.slice(0, FAILURES_MAX) }];
+export function encodeJobRecords(message: JobMessage): Uint8Array[] {
+	const { ids, rows, notes } = message;
+	if (!notes) return [encodeJobMessage(message)];
 	return Array.from({ length: Math.ceil(ids.length / NOTES_MAX) }, (_, index) => {
 		const part = <T>(all: readonly T[]): T[] => all.slice(index * NOTES_MAX, (index + 1) * NOTES_MAX);
-		return { ...message, ids: part(ids), rows: rows && part(rows), notes: part(notes) };
+		return encodeJobMessage({ ...message, ids: part(ids), rows: rows && part(rows), notes: part(notes) });
 	});
 }
 
 export function encodeJobMessage(message: JobMessage): Uint8Array {
-	const { ids, rows } = message;
-	return utf8(JSON.stringify({ ...message, ids: ids.slice(0, IDS_MAX), rows: rows?.map(writeRow) }));
+	const ids = message.ids.slice(0, IDS_MAX);
+	const failures = message.failures?.slice(0, FAILURES_MAX);
+	return utf8(JSON.stringify({ ...message, ids, rows: message.rows?.map(writeRow), failures }));
 }
 
 /** Undefined for a malformed message or an unknown type. */
