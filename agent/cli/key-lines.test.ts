@@ -32,6 +32,9 @@ it('reads a list of one byte, and an empty one', async () => {
 
 it.each([
 	['Windows-1252', Buffer.from(TEXT, 'latin1')],
+	['UTF-8 that ends inside a character', Buffer.from('user:1\nmü').subarray(0, -1)],
+	['UTF-16 that ends inside a character', Buffer.from('\uFEFFuser:1\nlast', 'utf16le').subarray(0, -1)],
+	['a single byte that begins a longer character', Buffer.from('ü').subarray(0, 1)],
 	['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0])],
 ])('rejects %s', async (_, bytes) => {
 	await expect(read(bytes)).rejects.toMatchObject({
