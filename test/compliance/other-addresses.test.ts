@@ -13,7 +13,7 @@ onLinux('a new node does not wait for a seed that has answered under another add
 	const seed = await start('a', { bindHost: '0.0.0.0', advertise: '127.0.0.2' });
 	const mesh = await start('b', { seeds: [`127.0.0.1:${seed.address.port}`] });
 	await mesh.ready({ members: 2 });
-	expect(partsOf(mesh).machine.search.silentPeers).toEqual([]);
+	expect(partsOf(mesh).machine.search.awaitedPeers).toEqual([]);
 });
 
 onLinux('a node is not displaced by a record whose address leads to itself', async () => {

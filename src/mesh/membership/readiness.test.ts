@@ -42,7 +42,7 @@ class Node {
 			status: this.source,
 			discovery: () => this.discovery,
 			isResolving: () => false,
-			search: { hasUntried: false, isAmongNewMembers: false, isReceiving: false, silentPeers: [] },
+			search: { hasUntried: false, isAmongNewMembers: false, isReceiving: false, awaitedPeers: [] },
 			standsForSelf: () => false,
 			hasOtherSources: false,
 			missingHost: () => undefined,

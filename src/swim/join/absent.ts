@@ -5,7 +5,7 @@ import type { Context } from '../state/context.ts';
 import { NO_SLOT } from '../state/member-table.ts';
 
 /** Returns a predicate for targets whose address and name belong to neither this node nor a live member. */
-export function disconnectedIn({ table, selfIdentity }: Context): (target: Target) => boolean {
+export function absentFrom({ table, selfIdentity }: Context): (target: Target) => boolean {
 	const live = new Set([selfIdentity.addressText]);
 	for (let slot = 0; slot < table.slots; slot++) {
 		if (table.isKnown(slot) && table.isLive(slot)) live.add(table.identity(slot).addressText);
