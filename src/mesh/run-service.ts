@@ -9,7 +9,8 @@ import { Service } from './service/service.ts';
 /**
  * Starts and stops a service in the order in which no request fails. It waits until the node is ready, and calls
  * `listen`. At SIGTERM or SIGINT it drains the node, calls `close`, closes the server and leaves the cluster. Further
- * signals are ignored meanwhile. The service also stops when the application calls `leave` or `close` of the node.
+ * signals are ignored meanwhile. The service also stops when the application calls `leave` or `close` of the node, but
+ * then without a drain.
  *
  * Resolves when the node has left, and never ends the process. Several calls for one node stop together, and the node
  * leaves after the last of them has closed.

@@ -15,7 +15,8 @@ export interface Counter {
 export interface Counters {
 	/**
 	 * Adds a whole number to the count, which never falls below 0. If the key has no window, a positive amount starts one
-	 * of `windowMs`, which may be `Infinity`. Without `windowMs`, only a running window changes.
+	 * of `windowMs`, which is rounded up to whole milliseconds, and may be `Infinity`. Without `windowMs`, only a running
+	 * window changes.
 	 */
 	add(key: string, amount: number, windowMs?: number): Promise<Counter>;
 	/** Reads the counter of a key. */

@@ -16,6 +16,9 @@ const HOST = Symbol.for('longbow-mesh.rate-limit');
  * Opens the counters with this name, and makes this process a holder of their keys until it leaves. Calls with the same
  * node and name return the same object. With the promise of `createMesh`, the methods wait for the node, and reject if
  * it cannot start.
+ *
+ * Until the node has joined the cluster, a method waits for that, but only during the first second after this call. The
+ * process then counts by itself, as it does after `leave` or `close`.
  * @throws {TypeError | RangeError} unless the name has 1 to 64 bytes, and with `compat: 'serf'` or `extensions: false`.
  */
 export function createCounters(mesh: Mesh | PromiseLike<Mesh>, name: string): Counters {

@@ -25,6 +25,9 @@ export interface AdapterOptions {
 /**
  * Creates the argument of `io.adapter()`. Broadcasts, acknowledgements, `fetchSockets` and `serverSideEmit` then reach
  * the Socket.IO servers of all members. Connection state recovery is not supported.
+ *
+ * Until the node has joined the cluster, up to 8 MiB of calls wait; if no seed responds, they wait 3 s. When events are
+ * lost, the adapter warns at most every 10 s.
  * @throws {TypeError} if `mesh` is not a running node, or is in a Serf cluster, or if `targeted` is not a boolean.
  */
 export function createAdapter(mesh: Mesh, options: AdapterOptions = {}): typeof Adapter {

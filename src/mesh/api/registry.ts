@@ -33,18 +33,23 @@ export interface RegistryChange<Value = unknown> {
 	readonly removed: readonly RegistryEntry<Value>[];
 }
 
-/** Entries that belong to one process, are listed by key on all members, and disappear with their process. */
+/**
+ * Entries that belong to one process, are listed by key on all members, and disappear with their process.
+ *
+ * After `leave` or `close`, calls still work, but nothing is sent or received. If two processes use one name, the members
+ * list the entries of the one that keeps the name, and the other lists only its own.
+ */
 export interface Registry<Value = unknown> {
 	/**
 	 * Adds an entry with a JSON value. This node lists it at once, and others before they receive its next message.
 	 * @throws {TypeError} for an invalid key or value. @throws {MeshError} `MESH_REGISTRY_FULL`.
 	 */
 	add(key: string, ...value: undefined extends Value ? [value?: Value] : [value: Value]): RegistryHandle<Value>;
-	/** The entries of all members with this key, in no particular order. It visits all keys, which blocks for a large registry. */
+	/** The entries of all members with this key, in no particular order. */
 	get(key: string): RegistryEntry<Value>[];
 	/** The sorted names of the members that have an entry with this key. */
 	members(key: string): string[];
-	/** The keys that have entries, in no particular order. */
+	/** The keys that have entries, in no particular order. It visits all keys, which blocks for a large registry. */
 	keys(): string[];
 	/** Calls the listener after each later change, once per key. Returns a function that removes it. */
 	on(event: 'change', listener: (change: RegistryChange<Value>) => unknown, options?: ListenerOptions): () => void;

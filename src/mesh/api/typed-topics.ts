@@ -97,7 +97,10 @@ export type Published = Promise<{ readonly told?: number; readonly of: number }>
 export type Sent = Promise<{ readonly told: number; readonly of: number }>;
 export type Results<Reply> = Promise<readonly ({ readonly from: string } & PromiseSettledResult<Reply>)[]>;
 export type SendOptions = {
-	/** After this time the promise resolves with the acknowledgements so far. The message stays queued. Default: no limit. */
+	/**
+	 * After this time, 1 to 2,147,483,647, the promise resolves with the acknowledgements so far. The message stays
+	 * queued, and can still arrive. Default: no limit.
+	 */
 	readonly timeoutMs?: number | undefined;
 };
 export type PublishOptions = SendOptions & {
@@ -106,7 +109,8 @@ export type PublishOptions = SendOptions & {
 };
 /**
  * The index or key that `map` and `forEach` pass in place of the options, as in
- * `keys.map(mesh.publish.bind(mesh, 'evict'))`. It is ignored.
+ * `keys.map(mesh.publish.bind(mesh, 'evict'))`. It is ignored, like any other value there that is not an object, or
+ * is the data again.
  */
 export type IndexOrKey = number | string;
 export type RequestOptions = { readonly timeoutMs?: number | undefined; readonly signal?: AbortSignal | undefined };
