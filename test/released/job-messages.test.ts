@@ -35,11 +35,16 @@ const CASES: readonly { readonly message: JobMessage; readonly unknownTo: readon
 ];
 
 describe.each(RELEASES_WITH_CHANNELS)('release $version', (release) => {
-	it.each(CASES)('reads $message.type if it knows the type, and otherwise ignores it', async ({ message, unknownTo }) => {
-		const released = await releasedModules<{ decodeJobMessage: typeof decodeJobMessage }>(release, [
-			'mesh/jobs/protocol.ts',
-		]);
-		const expected = unknownTo.includes(release) ? undefined : expect.objectContaining({ ...HEAD, type: message.type });
-		expect(released.decodeJobMessage(encodeJobMessage(message))).toEqual(expected);
-	});
+	it.each(CASES)(
+		'reads $message.type if it knows the type, and otherwise ignores it',
+		async ({ message, unknownTo }) => {
+			const released = await releasedModules<{ decodeJobMessage: typeof decodeJobMessage }>(release, [
+				'mesh/jobs/protocol.ts',
+			]);
+			const expected = unknownTo.includes(release)
+				? undefined
+				: expect.objectContaining({ ...HEAD, type: message.type });
+			expect(released.decodeJobMessage(encodeJobMessage(message))).toEqual(expected);
+		},
+	);
 });
