@@ -58,7 +58,7 @@ it('reports a cut path without a detour until a probe gets through, also if no m
 		await cluster.until(() => !cutPath(a, b), { timeoutMs: 5_000 });
 	}));
 
-it('warns of a cut path without a detour, and does not report the jobs behind it as down', () => {
+it('warns of a cut path without a detour, and keeps the jobs behind it running', () => {
 	const codes = new Set<string>();
 	const warnings: string[] = [];
 	const onWarning: RunOptions['onWarning'] = ({ node, code, message }) => {
@@ -87,6 +87,8 @@ it('warns of a cut path without a detour, and does not report the jobs behind it
 		expect(cutPath(a, b)).toMatchObject({ helper: undefined });
 		expect(codes).not.toContain('MESH_JOB_NOT_RUNNING');
 		expect([a, b].flatMap(({ status }) => status.jobs!.filter(({ downSince }) => downSince))).toEqual([]);
+		const running = [a, b].flatMap(({ status }) => status.jobs!.filter(({ state }) => state === 'running'));
+		expect(running.map(({ key }) => key).sort()).toEqual(keys);
 		cluster.heal();
 		await cluster.until(() => !cutPath(a, b) && !cutPath(b, a), { timeoutMs: 5_000 });
 	});
