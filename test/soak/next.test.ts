@@ -15,6 +15,8 @@ import { until } from '../support/until.ts';
 
 const NEXT = 'node_modules/next/dist/bin/next';
 const TIMEOUT_MS = 900_000;
+/** Compiling is slow on a busy machine. */
+const COMPILE_MS = 180_000;
 
 async function createNextApp(): Promise<App> {
 	const app = await createApp('examples/recipes/next', 'test/soak/next');
@@ -36,7 +38,7 @@ it(
 		const app = await createNextApp();
 		const server = node(app, [NEXT, 'dev', '--hostname', '127.0.0.1']);
 		try {
-			await expectReloads(app, server, 'handlers.js', '/greeting');
+			await expectReloads(app, server, 'handlers.js', '/greeting', COMPILE_MS);
 		} finally {
 			// SIGKILL would leave its child process running.
 			await server.end('SIGINT');

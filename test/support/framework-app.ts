@@ -3,6 +3,7 @@
 import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { expect, onTestFinished } from 'vitest';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
 import { formatAddress } from '../../src/swim/index.ts';
@@ -13,8 +14,10 @@ import { freePort } from './ports.ts';
 import type { Running } from './running.ts';
 import { until } from './until.ts';
 
-/** Compiling is slow on a busy machine. */
-const START_MS = 180_000;
+/** Half the time limit of a test, so that a missing answer fails it with the server's output, and is not retried. */
+const ANSWER_MS = 60_000;
+/** Vite drops a change of a file that comes within 50 ms of the previous one. Nothing shows when that time is over. */
+const EDIT_GAP_MS = 100;
 
 export interface App {
 	readonly directory: string;
@@ -47,26 +50,35 @@ export function installLibrary({ directory }: App): void {
 		cpSync(join(repository, path), join(directory, 'node_modules/longbow-mesh', path), { recursive: true });
 }
 
-export async function untilAnswer(server: Running, url: string, text: string): Promise<void> {
+export async function untilAnswer(server: Running, url: string, text: string, withinMs = ANSWER_MS): Promise<void> {
 	let last = '';
 	const hasText = async (): Promise<boolean> => {
 		last = (await outcomeOf(url)).text;
 		return last.includes(text);
 	};
-	await until(`${url} answers ${text}`, hasText, START_MS).catch((cause) => {
+	await until(`${url} answers ${text}`, hasText, withinMs).catch((cause) => {
 		throw new Error(`${url} answers ${last}\n${server.output}`, { cause });
 	});
 }
 
 /** Changes the greeting in the file twice. Each version must answer the seed, and get each message once. */
-export async function expectReloads(app: App, server: Running, file: string, route: string): Promise<void> {
+export async function expectReloads(
+	app: App,
+	server: Running,
+	file: string,
+	route: string,
+	withinMs = ANSWER_MS,
+): Promise<void> {
 	const { seed } = app;
 	const path = join(app.directory, file);
 	const source = readFileSync(path, 'utf8');
 	const greetings = ['Hello', 'Welcome', 'Ahoy'];
 	for (const greeting of greetings) {
-		if (greeting !== 'Hello') writeFileSync(path, source.replace("'Hello'", `'${greeting}'`));
-		await untilAnswer(server, `${app.url}${route}`, `${greeting}, world`);
+		if (greeting !== 'Hello') {
+			await setTimeout(EDIT_GAP_MS);
+			writeFileSync(path, source.replace("'Hello'", `'${greeting}'`));
+		}
+		await untilAnswer(server, `${app.url}${route}`, `${greeting}, world`, withinMs);
 		expect((await seed.request(seed.route('key')[0], 'greet', 'seed')).text()).toBe(`${greeting}, seed`);
 		await seed.publish('arrived', 'guest');
 	}
