@@ -18,6 +18,9 @@ export interface AdapterOptions {
 	/**
 	 * Sends an event for rooms only to the servers that have one of them. An event that another server emits in the moment
 	 * of a `join` can then miss that socket. Default false.
+	 *
+	 * If you assign your own socket ids, and they look like those of Socket.IO, do not use the same id on two servers at
+	 * once. An event for it from one of these servers would reach only the local socket.
 	 */
 	readonly targeted?: boolean | undefined;
 }

@@ -7,7 +7,10 @@ export interface Message {
 	readonly topic: string;
 	/** Name of the sender. Undefined for user events of a Serf cluster, which do not include it. */
 	readonly from: string | undefined;
-	/** The data as sent. The array and its buffer belong to this message, so you may keep or transfer them. */
+	/**
+	 * The data as sent. The first read makes one copy, which all subscribers of the node share, and may keep. If one of
+	 * them transfers its buffer to a worker thread, the next finds it empty, so transfer `bytes.slice()`.
+	 */
 	readonly bytes: Uint8Array;
 	/** Lamport time of the event or query in a Serf cluster; undefined in others. */
 	readonly time: number | undefined;

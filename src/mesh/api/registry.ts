@@ -36,6 +36,10 @@ export interface RegistryChange<Value = unknown> {
 /**
  * Entries that belong to one process, are listed by key on all members, and disappear with their process.
  *
+ * A node holds up to 256 MiB of other members' entries in all registries, each counted with 256 bytes more. If a
+ * member's entries do not fit, the node omits all of them, warns, and lists the member in `unsynced`. Every 30 s it asks
+ * again, and gets the entries if they fit by then.
+ *
  * After `leave` or `close`, calls still work, but nothing is sent or received. If two processes use one name, the members
  * list the entries of the one that keeps the name, and the other lists only its own.
  */
