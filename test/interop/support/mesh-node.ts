@@ -24,6 +24,7 @@ export type Answered = { readonly from: string; readonly answer: string };
 
 export type NodeRequest =
 	| { readonly id: number; readonly type: 'join'; readonly peers: readonly string[] }
+	| { readonly id: number; readonly type: 'await-ready' }
 	| { readonly id: number; readonly type: 'members' }
 	| { readonly id: number; readonly type: 'set-tags'; readonly tags: Readonly<Record<string, string>> }
 	| { readonly id: number; readonly type: 'remove'; readonly name: string }
@@ -72,6 +73,8 @@ async function handle(request: NodeRequest): Promise<unknown> {
 	switch (request.type) {
 		case 'join':
 			return mesh.join(request.peers);
+		case 'await-ready':
+			return mesh.ready();
 		case 'members':
 			return mesh.status.members;
 		case 'set-tags':

@@ -50,6 +50,10 @@ export class MeshProcess {
 		return this.#ask({ type: 'join', peers }) as Promise<readonly JoinAnswer[]>;
 	}
 
+	ready(): Promise<unknown> {
+		return this.#ask({ type: 'await-ready' });
+	}
+
 	/** Every member that is known, dead and left ones too. */
 	members(): Promise<readonly Member[]> {
 		return this.#ask({ type: 'members' }) as Promise<readonly Member[]>;
