@@ -33,7 +33,15 @@ export const EIGHTH_RELEASE: Release = { version: '0.7.0', commit: 'cd152d618d05
 /** The first that asks members for their uptime. It reports its own even while it searches for the cluster. */
 const NINTH_RELEASE: Release = { version: '0.8.0', commit: 'c844989b9711aa45f4be140fbdec011752c072d7' };
 
-export const RELEASES_WITH_DETOURS: readonly Release[] = [SEVENTH_RELEASE, EIGHTH_RELEASE, NINTH_RELEASE];
+/** The first that asks again for a lost page of the member list. It delivers member events late after slow listeners. */
+const TENTH_RELEASE: Release = { version: '0.9.0', commit: '7937c72c22dc814ab0f957368cea0cb4765cf855' };
+
+export const RELEASES_WITH_DETOURS: readonly Release[] = [
+	SEVENTH_RELEASE,
+	EIGHTH_RELEASE,
+	NINTH_RELEASE,
+	TENTH_RELEASE,
+];
 
 export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, SIXTH_RELEASE, ...RELEASES_WITH_DETOURS];
 
