@@ -5,6 +5,7 @@ import type { Instant } from '../../../swim/index.ts';
 import { errorText } from '../../api/errors.ts';
 import type { ScheduleArguments } from '../../api/group.ts';
 import { detached } from '../../runtime/async-context.ts';
+import { isThenable } from '../../runtime/thenable.ts';
 import type { GroupContext } from '../context.ts';
 import { type Run, TIME_MAX } from '../notes.ts';
 import { failureOf, type Wait } from '../reports.ts';
@@ -59,6 +60,8 @@ export class Schedule extends Task {
 	#after: number | undefined;
 	/** The latest run on this node. */
 	#run: Run = { dueAt: 0, outcome: 'unknown' };
+	/** Whether its function has returned without a promise. The run stays active until the next microtask. */
+	#hasReturned = false;
 
 	constructor(keeper: ScheduleKeeper, id: string, entry: Entry, [key, when, run, options = {}]: ScheduleArguments) {
 		super(keeper, { id, key, quorum: options.quorum });
@@ -93,9 +96,9 @@ export class Schedule extends Task {
 	}
 
 	/** The due time to claim. The earlier ones are merged into its run. */
-	latest(wall: number): ReturnType<typeof latestDue> | undefined {
+	latest(wall: number): ReturnType<typeof latestDue> {
 		const next = Math.min(this.nextDueAt, wall);
-		return this.#ask(() => latestDue(this.#when, next, wall));
+		return detached(() => latestDue(this.#when, next, wall));
 	}
 
 	/** Calls the function once the start has been `announced`. Resolves when it has returned. */
@@ -103,6 +106,7 @@ export class Schedule extends Task {
 		const { entry } = this;
 		entry.isRunning = true;
 		this.isStarting = true;
+		this.#hasReturned = false;
 		this.#record({ ...run, outcome: 'unknown', isActive: true });
 		await this.execute((signal, held) => this.#call(signal, held), announced);
 		// The function was not called, because the node has closed or the lease has expired. That can happen while another
@@ -116,7 +120,7 @@ export class Schedule extends Task {
 	}
 
 	override abort(): void {
-		if (this.isActive) this.#noteAbort();
+		if (this.isActive && !this.#hasReturned) this.#noteAbort();
 		super.abort();
 	}
 
@@ -142,7 +146,9 @@ export class Schedule extends Task {
 			if (this.isActive && this.#run.dueAt === dueAt) this.#noteAbort();
 			return false;
 		};
-		return run({ dueAt: new Date(dueAt), signal, ...(this.quorum && { held }) } as never);
+		const result = run({ dueAt: new Date(dueAt), signal, ...(this.quorum && { held }) } as never);
+		this.#hasReturned = !isThenable(result);
+		return result;
 	}
 
 	/** Warns at once, because a run that ignores its signal may never return. */
@@ -180,22 +186,16 @@ export class Schedule extends Task {
 		this.#keeper.announce(this);
 	}
 
-	#planAfter(after: number): void {
-		this.nextDueAt = this.#ask(() => nextDue(this.#when, after)) ?? NEVER;
-	}
-
 	/** After a failure, the next `plan` asks again. */
-	#ask<T>(question: () => T): T | undefined {
+	#planAfter(after: number): void {
 		try {
-			const answer = detached(question);
+			this.nextDueAt = detached(() => nextDue(this.#when, after));
 			this.whenFailure = undefined;
-			return answer;
 		} catch (error) {
 			if (!this.whenFailure) this.warn('to compute its next due time, and tries again every minute', error);
 			this.whenFailure = { error: errorText(error), since: this.whenFailure?.since ?? this.now };
 			this.#after = undefined;
 			this.nextDueAt = NEVER;
-			return undefined;
 		}
 	}
 }
