@@ -1,6 +1,7 @@
 // Wraps an application's delegate: lets it send at any time, and validates what it sends.
 
 import { type Address, type Delegate, type DelegateHost, excerpt, ipBytes, utf8 } from '../../swim/index.ts';
+import { detached } from '../runtime/async-context.ts';
 import type { Scope } from '../runtime/scope.ts';
 
 export interface AppDelegateParts {
@@ -43,7 +44,7 @@ export function createAppDelegate(inner: Delegate, { scope, roomBytes, broadcast
 			if (typeof method !== 'function') return method;
 			return (...args: unknown[]): unknown => {
 				try {
-					return method.apply(target, name === 'attach' ? [hostFrom(args[0] as DelegateHost)] : args);
+					return detached(() => method.apply(target, name === 'attach' ? [hostFrom(args[0] as DelegateHost)] : args));
 				} catch (error) {
 					scope.warnOfFailure(`${String(name)} of the delegate`, error);
 					return undefined;

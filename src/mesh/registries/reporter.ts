@@ -75,7 +75,7 @@ export class Reporter {
 		}
 		const warn = (error: unknown): void => this.#scope.warnOfFailure('a listener of a registry', error);
 		for (const change of changes.values()) {
-			for (const listener of present) if (listeners.has(listener)) listener(change).catch(warn);
+			for (const listener of present) if (listeners.has(listener)) detached(() => listener(change)).catch(warn);
 			yield;
 		}
 	}

@@ -2,9 +2,16 @@
 
 import { AsyncResource } from 'node:async_hooks';
 
-const root = new AsyncResource('longbow-mesh');
+const root = createResource();
 
-/** Calls the function in the async context in which the library was loaded. */
+/**
+ * Calls the function in the async context in which the library was loaded. Each call gets a resource of its own,
+ * because before Node.js 24, `enterWith` changes the current resource permanently.
+ */
 export function detached<T>(call: () => T): T {
-	return root.runInAsyncScope(call);
+	return root.runInAsyncScope(createResource).runInAsyncScope(call);
+}
+
+function createResource(): AsyncResource {
+	return new AsyncResource('longbow-mesh');
 }
