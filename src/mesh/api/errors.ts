@@ -58,6 +58,7 @@ const HANDLER_CODE_LENGTH_MAX = 256;
  */
 const TEXT_LENGTH_MAX = 65_536;
 const DETAIL_LENGTH_MAX = 32_768;
+const CAUSES_MAX = 4;
 
 /**
  * Creates the error that the caller of a failed handler gets. The message is not escaped, because the caller may parse
@@ -116,15 +117,39 @@ export function errorText(error: unknown): string {
 	return shorten(messageOf(error), TEXT_LENGTH_MAX);
 }
 
-/**
- * The stack of an error for a warning, with its message on one line. A long message is cut to leave room for the
- * frames.
- */
+/** The stacks of an error and of its first causes, for a warning of this process. Never throws. */
 export function errorDetail(error: unknown): string {
-	const message = messageOf(error);
-	const stack = error instanceof Error ? error.stack : undefined;
+	const errors = new Set([error]);
+	for (const each of errors) for (const cause of causesOf(each)) if (errors.size <= CAUSES_MAX) errors.add(cause);
+	return [...errors].map((each) => stackOf(each, Math.floor(DETAIL_LENGTH_MAX / errors.size))).join('\ncaused by: ');
+}
+
+/** A failed `fetch` has its reason only in `cause`, and a connection to several addresses only in `errors`. */
+function causesOf(error: unknown): unknown[] {
+	try {
+		const { cause, errors } = error as AggregateError;
+		return [cause, ...(Array.isArray(errors) ? errors.slice(0, CAUSES_MAX) : [])].filter((each) => each !== undefined);
+	} catch {
+		return [];
+	}
+}
+
+/** The message stands on one line, and a long one is cut to leave room for the frames. */
+function stackOf(error: unknown, lengthMax: number): string {
+	const text = messageOf(error);
+	const message = (text === '[object Object]' && stringProperty(error, 'message')) || text;
+	const stack = error instanceof Error ? stringProperty(error, 'stack') : undefined;
 	const line = (): string => printable(shorten(message, DETAIL_LENGTH_MAX / 8));
-	return shorten(typeof stack === 'string' ? stack.replace(message, line) : line(), DETAIL_LENGTH_MAX);
+	return shorten(stack?.replace(message, line) ?? line(), lengthMax);
+}
+
+function stringProperty(error: unknown, name: 'message' | 'stack'): string | undefined {
+	try {
+		const value: unknown = (error as Error)[name];
+		return typeof value === 'string' ? value : undefined;
+	} catch {
+		return undefined;
+	}
 }
 
 function messageOf(error: unknown): string {

@@ -1,6 +1,6 @@
 // Delivers the warnings of a node to the option `onWarning`.
 
-import { errorText } from '../api/errors.ts';
+import { errorDetail } from '../api/errors.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import { detached } from './async-context.ts';
 import type { Runtime } from './runtime.ts';
@@ -15,7 +15,7 @@ export function warnThrough(onWarning: NonNullable<MeshOptions['onWarning']>, ru
 				await onWarning({ ...options, message });
 			} catch (error) {
 				runtime.warn(message, options);
-				runtime.warn('onWarning failed', { code: 'MESH_LISTENER_FAILED', detail: errorText(error) });
+				runtime.warn('onWarning failed', { code: 'MESH_LISTENER_FAILED', detail: errorDetail(error) });
 			}
 		});
 }
