@@ -194,12 +194,28 @@ describe('a schedule', () => {
 			await cluster.sleep(90_000);
 			expect(a.status.jobs).toMatchObject([{ state: 'failed', detail: expect.stringContaining('is not later than') }]);
 			await cluster.sleep(60_000);
-			expect(a.status.jobs).toMatchObject([{ state: 'finished', schedule: { nextDueAt: null, late: 1, skipped: 1 } }]);
+			expect(a.status.jobs).toMatchObject([
+				{ state: 'finished', schedule: { nextDueAt: null, onTime: 1, late: 1, skipped: 0 } },
+			]);
 			expect(warnings).toEqual([
 				expect.stringContaining('k failed to compute its next due time'),
+				expect.stringMatching(/k failed for 2026-01-01T00:00:10.000Z, .*the database is down/),
 				expect.stringMatching(/k failed for 2026-01-01T00:00:20.000Z, .*the database is down/),
 			]);
 		}),
+	);
+
+	it.each<[string, (after: Date, date: Date) => Date]>([
+		['keeps returning it', (_, date) => date],
+		['throws afterwards', (after, date) => (after < date ? date : JSON.parse(''))],
+	])('runs its last due time, with one warning, if the function for due times %s', (_, when) =>
+		withJobs(async ({ cluster, log, warnings }) => {
+			const a = await cluster.start({ name: 'a' });
+			a.schedule('k', (after) => when(after, new Date(EPOCH_MS + 10_000)), logTo(log, a));
+			await cluster.sleep(200_000);
+			expect(log).toEqual(['a 10']);
+			expect(warnings).toEqual([expect.stringContaining('k failed to compute its next due time')]);
+		})(),
 	);
 
 	it(

@@ -173,10 +173,6 @@ export class Attempts {
 
 	#claim(step: Step, schedule: Schedule): void {
 		const due = schedule.latest(step.wall);
-		if (!due) {
-			this.#retry(step, schedule, undefined);
-			return;
-		}
 		const claim = new Claim(step.now, schedule, due);
 		const row = this.#parts.ledger.reserve(step, schedule.entry, SELF, due.dueAt);
 		claim.count(this.#context.name, row, true);

@@ -45,16 +45,25 @@ export function latestDue(when: When, first: number, now: number): { dueAt: numb
 	}
 	let dueAt = first;
 	for (let merged = 0; merged < COUNTED_MAX; merged++) {
-		const next = nextDue(when, dueAt);
+		const next = nextDueOrNever(when, dueAt);
 		if (next > now) return { dueAt, merged };
 		dueAt = next;
 	}
 	// A binary search: no time after `end` is due yet.
 	for (let end = now; dueAt < end; ) {
 		const middle = Math.floor((dueAt + end) / 2);
-		const next = nextDue(when, middle);
+		const next = nextDueOrNever(when, middle);
 		if (next > now) end = middle;
 		else dueAt = next;
 	}
 	return { dueAt, merged: COUNTED_MAX };
+}
+
+/** A failure must not prevent the run of the due time before it. Planning the next run reports the failure. */
+function nextDueOrNever(when: When, after: number): number {
+	try {
+		return nextDue(when, after);
+	} catch {
+		return Number.POSITIVE_INFINITY;
+	}
 }
