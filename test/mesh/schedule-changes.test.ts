@@ -1,8 +1,9 @@
 // Schedules whose times or members change: which due times a new process runs, and where.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Mesh, ScheduledRun } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
+import { partsOf } from '../api/areas/registry-user.ts';
 import { keyOf, withJobs } from '../support/jobs.ts';
 
 const EPOCH_MS = Date.UTC(2026, 0, 1);
@@ -137,3 +138,19 @@ describe('a schedule', () => {
 		}),
 	);
 });
+
+it.each([
+	[60_000, 90_000],
+	[90_000, 60_000],
+])('members are silent after they have registered the periods %i and %i in the same millisecond', (...periods) =>
+	withJobs(async ({ cluster, start }) => {
+		const nodes = await start(['a', 'b']);
+		const sends = nodes.map((mesh) => vi.spyOn(partsOf(mesh).jobs, 'send'));
+		await cluster.sleep(5_000 - cluster.now);
+		for (const [i, mesh] of nodes.entries()) mesh.schedule('k', periods[i]!, () => undefined);
+		await cluster.sleep(2_000);
+		for (const send of sends) send.mockClear();
+		await cluster.sleep(2_000);
+		expect(sends.map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
+	})(),
+);

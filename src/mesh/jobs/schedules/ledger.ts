@@ -86,9 +86,14 @@ export function planOf(entry: Entry): Plan | undefined {
 /** Keeps the plan of the latest registration. Returns whether the planned time has changed. */
 export function adoptPlan(entry: Entry, plan: Plan): boolean {
 	const known = planOf(entry);
-	if (plan.after !== baseOf(entry) || (known && known.registeredAt > plan.registeredAt)) return false;
+	if (plan.after !== baseOf(entry) || (known && outranks(known, plan))) return false;
 	entry.plan = plan;
 	return plan.dueAt !== known?.dueAt;
+}
+
+/** In a tie, the later due time wins. Two members would otherwise correct each other without end. */
+function outranks(one: Plan, other: Plan): boolean {
+	return one.registeredAt === other.registeredAt ? one.dueAt > other.dueAt : one.registeredAt > other.registeredAt;
 }
 
 /** The members that may be in a run: the runner of the previous due time, and a member whose claim is not settled. */
