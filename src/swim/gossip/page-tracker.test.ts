@@ -57,12 +57,12 @@ it('takes an empty last page for the whole response', () => {
 	expect(tracker.isResponseComplete).toBe(true);
 });
 
-it('accepts a gap that stays in three responses', () => {
+it('accepts a gap that stays in seven responses', () => {
 	const { tracker, receive } = transfer();
-	const verdicts = [1, 2, 3].map(() => {
+	const verdicts = [1, 2, 3, 4, 5, 6, 7].map(() => {
 		tracker.nextRequest();
 		receive(8);
 		return tracker.isResponseComplete;
 	});
-	expect(verdicts).toEqual([false, false, true]);
+	expect(verdicts).toEqual([false, false, false, false, false, false, true]);
 });

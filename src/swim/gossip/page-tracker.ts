@@ -1,12 +1,15 @@
 // Follows the pages of one state transfer, and notices lost ones although pages have no numbers (X3: state transfer).
 
 import type { SyncCursor, SyncPage } from '../message.ts';
-import { BUCKETS, bucketOf, hasBucket } from '../state/view-digest.ts';
+import { BUCKETS, bucketOf, hasBucket, isEmptyBucket } from '../state/view-digest.ts';
 
 /** Maximum packets per response. Each is no longer than the request, which limits amplification attacks. */
 export const RESPONSE_PACKETS = 3;
-/** Limited, because a gap can also be real: a peer omits the records of members that it is cut off from. */
-const REPEATS_MAX = 2;
+/**
+ * Enough for a packet loss of 20 %. Limited, because a gap can also be real: a peer skips a record that fits no page,
+ * and one before 0.10.0 marks the buckets of members that it is cut off from.
+ */
+const REPEATS_MAX = 6;
 
 /** The pages that have arrived since the last request. */
 interface Response {
@@ -69,12 +72,8 @@ export class PageTracker {
 		// Records are sent in the order of their buckets. If a bucket differs and is empty here, the peer has a record in it.
 		const bitmap = differs.view();
 		for (let bucket = bucketOf(this.#cursor); bucket < bucketOf(hashes[0] ?? 0); bucket++)
-			if (hasBucket(bitmap, bucket) && this.#isEmpty(bucket)) response.expected.add(bucket);
+			if (hasBucket(bitmap, bucket) && isEmptyBucket(this.#sums, bucket)) response.expected.add(bucket);
 		return true;
-	}
-
-	#isEmpty(bucket: number): boolean {
-		return this.#sums[2 * bucket] === 0 && this.#sums[2 * bucket + 1] === 0;
 	}
 }
 

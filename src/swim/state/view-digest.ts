@@ -120,3 +120,8 @@ function writeAddress(addressBytes: Uint8Array, at: number): number {
 	}
 	return at + 16;
 }
+
+/** Whether the view with these sums has no member in the bucket. */
+export function isEmptyBucket(sums: Uint32Array, bucket: number): boolean {
+	return sums[2 * bucket] === 0 && sums[2 * bucket + 1] === 0;
+}
