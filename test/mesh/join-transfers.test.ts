@@ -1,0 +1,64 @@
+// State transfers of a new node: with many seeds, under packet loss, and from a seed that omits silent members.
+
+import { expect, it } from 'vitest';
+import { simulated, startNodes } from '../support/simulated.ts';
+import { seedsOfSuite } from '../support/slow.ts';
+
+const range = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
+
+it.each([7, 30])('a running member is known although %i other seeds have answered before it', (count) =>
+	simulated(async (cluster) => {
+		const options = { streams: false };
+		await cluster.start({ name: 'old', ip: '10.1.9.1', ...options });
+		const ips = range(count).map((i) => `10.1.1.${10 + i}`);
+		await cluster.sleep(5_000);
+		// Each is alone and new, so none can pass on the running member, and each needs a transfer of its own.
+		for (const ip of ips) await cluster.start({ name: ip, ip, seeds: [ip], ...options });
+		const mesh = await cluster.start({ name: 'new', seeds: [...ips, '10.1.9.1'], ...options });
+		cluster.link('new', [...ips, 'old'], { delayMs: 140 });
+		await mesh.ready();
+		expect(mesh.ring.has('old')).toBe(true);
+	})(),
+);
+
+it.each([7, ...seedsOfSuite(4, 0)])(
+	'new nodes know all members when they are ready although a fifth of the packets is lost, seed %i',
+	(seed) =>
+		simulated(
+			async (cluster) => {
+				const options = { tags: { note: 'x'.repeat(400) }, streams: false };
+				const names = range(20).map((i) => `old-${i}`);
+				await startNodes(cluster, names, options);
+				await cluster.sleep(5_000);
+				for (const i of range(8)) {
+					const mesh = await cluster.start({ name: `new-${i}`, seeds: ['old-0'], ...options });
+					const end = cluster.link(mesh.name, names, { delayMs: 40, loss: 0.2 });
+					await mesh.ready();
+					expect(names.filter((name) => !mesh.ring.has(name))).toEqual([]);
+					end();
+					await mesh.leave();
+				}
+			},
+			{ seed },
+		)(),
+);
+
+it.each(seedsOfSuite(4, 2))('a new node does not join the cluster that has reused lost addresses, seed %i', (seed) =>
+	simulated(
+		async (cluster) => {
+			const ipOf = (i: number): string => `10.1.0.${i + 1}`;
+			const lost = range(12).slice(3);
+			for (const i of range(12)) await cluster.start({ name: `shop-${i}`, ip: ipOf(i), seeds: ['shop-0'] });
+			await cluster.start({ name: 'billing-0', seeds: ['billing-0'] });
+			await cluster.sleep(4_000);
+			for (const i of lost) cluster.vanish(`shop-${i}`);
+			await cluster.sleep(7_000);
+			for (const i of lost) await cluster.start({ name: `billing-${i}`, ip: ipOf(i), seeds: ['billing-0'] });
+			const mesh = await cluster.start({ name: 'shop-12', seeds: ['shop-0'] });
+			await cluster.sleep(25_000);
+			expect(mesh.readiness.ready).toBe(true);
+			expect(mesh.members.map(({ name }) => name)).toEqual(['shop-0', 'shop-1', 'shop-12', 'shop-2']);
+		},
+		{ seed, onWarning() {} },
+	)(),
+);
