@@ -81,8 +81,9 @@ export class RegistryArea implements Area {
 		// A process that opens the registry late, or is displaced, has exchanges of its own.
 		const hasLoser = this.users.filter(({ instance }) => isRunning(instance)).length > this.#members.length;
 		if (!first || !second || hasLoser) return;
+		const users = this.users.length;
 		await world.cluster.sleep(300);
-		const [records, users] = [this.#records, this.users.length];
+		const records = this.#records;
 		await world.cluster.sleep(600);
 		const isSilent = this.#records === records || this.users.length > users;
 		world.check('idle-registry-is-silent', isSilent, `${this.#records - records} records were sent`);
