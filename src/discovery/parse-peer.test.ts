@@ -54,6 +54,10 @@ describe('the syntax of static peers', () => {
 		['host/path', /host name/],
 		['-host', /host name/],
 		['two words', /several addresses/],
+		['10.0.0.2: 7946', /a space between the host and the port; remove it$/],
+		['web :7946', /a space between/],
+		['[fd00::1] : 7946', /a space between/],
+		['fd00::1 ::1', /several addresses/],
 		['a..b', /host name/],
 		[`${'x'.repeat(64)}.example`, /host name/],
 	])('rejects %j with the reason', (text, reason) => {

@@ -4,6 +4,7 @@ import { excerpt, ipBytes, ipText, quote } from '../swim/index.ts';
 
 const DIGITS_AND_DOTS = /^[\d.]+$/;
 const SEPARATOR = /[\s,;]/;
+const SPACE_AT_PORT = /^[^\s,;]+(\s+:\s*|:\s+)\d+$/;
 
 /** The parsed address of a peer. */
 export interface Peer {
@@ -17,6 +18,7 @@ export interface Peer {
 /** @throws {RangeError} with the invalid entry and the reason. */
 export function parsePeer(entry: string, defaultPort: number): Peer {
 	const text = entry.trim();
+	if (SPACE_AT_PORT.test(text)) throw invalidPeer(entry, 'it has a space between the host and the port; remove it');
 	const separator = SEPARATOR.exec(text)?.[0];
 	if (separator !== undefined) {
 		const advice = `pass each as an entry of its own, for example with split(${JSON.stringify(separator)})`;
