@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
-import { whyDocument } from '../../src/status/index.ts';
+import { busyText, whyDocument } from '../../src/status/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { crashAmongBusy } from '../support/busy-crash.ts';
 import { simulated, startNodes } from '../support/simulated.ts';
@@ -149,6 +149,22 @@ describe('why', () => {
 			end();
 			await cluster.sleep(60_000);
 			expect(why(a, 'b').text).toMatch(/^Likely this node is busy/);
+		}),
+	);
+
+	it(
+		'still names a single stall that has followed shorter late turns',
+		simulated(async (cluster) => {
+			const [a] = await startNodes(cluster, ['a', 'b', 'c']);
+			await cluster.sleep(2_000);
+			const end = cluster.busy('a', { turnMs: 150 });
+			await cluster.sleep(5_000);
+			await pause(cluster, 'a', 300);
+			await cluster.until(() => a.status.counters.stalls > 0);
+			end();
+			await cluster.sleep(60_000);
+			expect(a.status.evidence.own.filter(({ type }) => type === 'stall')).toMatchObject([{ usual: true }]);
+			expect(busyText(a.status)).toMatch(/^this node is busy/);
 		}),
 	);
 
