@@ -1,0 +1,22 @@
+// The tags that a member sets just before it leaves arrive before its leave.
+
+import { expect, it } from 'vitest';
+import { simulated, startNodes } from '../support/simulated.ts';
+
+it.each([
+	['in the packet of the leave', 1],
+	['if that packet is too full for them', 120],
+])('the last tags arrive %s', (_, nameLength) =>
+	simulated(async (cluster) => {
+		const options = { packetBytes: 1_100, streams: false };
+		const [leaving, other] = await startNodes(cluster, ['a'.repeat(nameLength), 'b'.repeat(nameLength)], options);
+		const last = 'x'.repeat(480);
+		const seen: unknown[] = [];
+		for (const type of ['update', 'leave'] as const) other.on(type, ({ tags }) => seen.push([type, tags.last]));
+		await Promise.all([leaving.setTags({ last }), leaving.leave()]);
+		expect(seen).toEqual([
+			['update', last],
+			['leave', last],
+		]);
+	})(),
+);
