@@ -4,7 +4,7 @@
 import { runHistory } from './histories.ts';
 import { recover } from './run-seed.ts';
 import { runWorld } from './run-world.ts';
-import type { Instance, NodeWorld } from './world.ts';
+import { type Instance, isRunning, type NodeWorld } from './world.ts';
 
 const KEYS = Array.from({ length: 8 }, (_, i) => `shard:${i}`);
 
@@ -41,7 +41,8 @@ function runProgram(world: NodeWorld, instance: Instance, blockMs: number): Prom
  * Returns a function that compares the node with its events. The area `delegate` checks that the delegate has been
  * called before each event.
  */
-function followListeners(world: NodeWorld, { id, mesh, process }: Instance, blockMs: number): (who: string) => void {
+function followListeners(world: NodeWorld, instance: Instance, blockMs: number): (who: string) => void {
+	const { id, mesh, process } = instance;
 	const names = new Set(mesh.members.map(({ name }) => name));
 	let seq = mesh.status.events.last;
 	let owned = KEYS.filter((key) => mesh.owns(key));
@@ -62,7 +63,8 @@ function followListeners(world: NodeWorld, { id, mesh, process }: Instance, bloc
 		check(mesh.ring.fingerprint === fingerprint, 'a ring');
 		// `owns` and `route` avoid suspect and degraded members, which changes no ring.
 		const isHealthy = mesh.members.every(({ state, degraded }) => state === 'alive' && !degraded);
-		check(!isHealthy || KEYS.filter((key) => mesh.owns(key)).join() === owned.join(), 'an owner');
+		const expected = isRunning(instance) ? owned : [];
+		check(!isHealthy || KEYS.filter((key) => mesh.owns(key)).join() === expected.join(), 'an owner');
 		check(mesh.status.events.last <= seq, 'an event');
 	};
 }
