@@ -37,6 +37,7 @@ it.each<[string, unknown, string[]]>([
 		],
 	],
 	['a cause that is a text', new Error('failed', { cause: 'a\nb' }), ['Error: failed', 'caused by: a\\x0ab']],
+	['no cause that is null', new Error('failed', { cause: null }), ['Error: failed']],
 	['an error that is its own cause', circular(), ['Error: again']],
 	['a cause that throws', Object.defineProperty(new Error('failed'), 'cause', { get: unreadable }), ['Error: failed']],
 	['an object with a message', { message: 'no such row' }, ['no such row']],

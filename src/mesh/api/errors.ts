@@ -128,7 +128,7 @@ export function errorDetail(error: unknown): string {
 function causesOf(error: unknown): unknown[] {
 	try {
 		const { cause, errors } = error as AggregateError;
-		return [cause, ...(Array.isArray(errors) ? errors.slice(0, CAUSES_MAX) : [])].filter((each) => each !== undefined);
+		return [cause, ...(Array.isArray(errors) ? errors.slice(0, CAUSES_MAX) : [])].filter(Boolean);
 	} catch {
 		return [];
 	}
