@@ -7,8 +7,8 @@ import { setTimeout } from 'node:timers/promises';
 import { createMesh } from 'longbow-mesh';
 import pg from 'pg';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DRAIN_MS } = process.env;
-const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') };
+const { NAME: name, MESH_SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DRAIN_MS } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: MESH_SEEDS?.split(',') };
 
 const server = createServer(({ url = '/' }, response) => {
 	if (url === '/readyz') return response.writeHead(mesh.readiness.ready ? 200 : 503).end();

@@ -9,8 +9,8 @@ import { createMesh, type Mesh, runService } from 'longbow-mesh';
 import { createAdapter } from 'longbow-mesh/socket.io';
 import type { Namespace } from 'socket.io';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DRAIN_MS } = process.env;
-const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') };
+const { NAME: name, MESH_SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DRAIN_MS } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: MESH_SEEDS?.split(',') };
 
 @Global()
 @Module({

@@ -16,7 +16,7 @@ describe.runIf(present).each([
 	/** Starts a server and connects one client to it. */
 	async function start(program: string, name: string, gossipPort: number, seedPort: number) {
 		const port = await freePort();
-		const settings = { NAME: name, PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, SEEDS: `127.0.0.1:${seedPort}` };
+		const settings = { NAME: name, PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, MESH_SEEDS: `127.0.0.1:${seedPort}` };
 		const server = new Running(process.execPath, [program], { env: { HOST: '127.0.0.1', DRAIN_MS: '0', ...settings } });
 		const retries = { reconnection: true, reconnectionDelay: 100, reconnectionDelayMax: 100 };
 		const client = connectClient(`http://127.0.0.1:${port}${namespace}`, retries);

@@ -37,7 +37,7 @@ describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && has
 		const [oldPort, newPort, seed] = [await freePort(), await freePort(), await freePort()];
 		using balancer = new Balancer<{ url: string }>();
 		async function start(NAME: string, port: number, gossipPort: number): Promise<Running> {
-			const ports = { PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, SEEDS: `127.0.0.1:${seed}` };
+			const ports = { PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, MESH_SEEDS: `127.0.0.1:${seed}` };
 			const env = { ...postgres.env, ...ports, NAME, PGAPPNAME: NAME, DRAIN_MS: `${DRAIN_MS}` };
 			const running = new Running(process.execPath, [program], { env, title: NAME });
 			onTestFinished(async () => void (await running.end()));

@@ -36,7 +36,7 @@ describe.runIf(present)('a rolling restart', () => {
 			const observer = await startObserver('SIGTERM');
 			using balancer = new Balancer<Backend>();
 			async function start(NAME: string): Promise<Backend> {
-				const ports = { PORT: `${await freePort()}`, GOSSIP_PORT: `${await freePort()}`, SEEDS: observer.address };
+				const ports = { PORT: `${await freePort()}`, GOSSIP_PORT: `${await freePort()}`, MESH_SEEDS: observer.address };
 				const env = { ...ports, FRAMEWORK, NAME, DRAIN_MS: `${DRAIN_MS}` };
 				const backend = {
 					url: `http://127.0.0.1:${ports.PORT}`,

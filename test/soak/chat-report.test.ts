@@ -25,7 +25,7 @@ it.runIf(hasService())('finishes before the process leaves, and the other proces
 	onTestFinished(() => rmSync(DATA, { recursive: true }));
 	const seed = await freePort();
 	async function start(NAME: string, gossipPort: number) {
-		const ports = { PORT: `${await freePort()}`, GOSSIP_PORT: `${gossipPort}`, SEEDS: `127.0.0.1:${seed}` };
+		const ports = { PORT: `${await freePort()}`, GOSSIP_PORT: `${gossipPort}`, MESH_SEEDS: `127.0.0.1:${seed}` };
 		const env = { ...ports, NAME, DATA, DRAIN_MS: '0', REPORT_MS: '5000' };
 		const running = runInTest(process.execPath, ['--import', SLOW_REPORT, program], { env, title: NAME });
 		await running.until('it listens', () => running.printed.includes('listening'), 60_000);

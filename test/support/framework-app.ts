@@ -40,7 +40,7 @@ export async function createApp(...sources: readonly string[]): Promise<App> {
 	const events: string[] = [];
 	for (const name of ['join', 'restart', 'dead', 'leave'] as const) seed.on(name, () => events.push(name));
 	const [PORT, GOSSIP_PORT] = [`${await freePort()}`, `${await freePort()}`];
-	const env = { PATH: process.env.PATH, PORT, GOSSIP_PORT, SEEDS: formatAddress(seed.address), DRAIN_MS: '1000' };
+	const env = { PATH: process.env.PATH, PORT, GOSSIP_PORT, MESH_SEEDS: formatAddress(seed.address), DRAIN_MS: '1000' };
 	return { directory, env, url: `http://127.0.0.1:${PORT}`, seed, events };
 }
 

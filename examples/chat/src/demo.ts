@@ -13,7 +13,7 @@ const KEYS = `
 `;
 
 const gossipPorts = GOSSIP_PORTS.split(',');
-const shared = { ...SETTINGS, ...process.env, SEEDS: gossipPorts.map((port) => `127.0.0.1:${port}`).join() };
+const shared = { ...SETTINGS, ...process.env, MESH_SEEDS: gossipPorts.map((port) => `127.0.0.1:${port}`).join() };
 const processes = PORTS.split(',').map(
 	(port, i) => new ServiceProcess(`chat-${i + 1}`, Number(port), { ...shared, GOSSIP_PORT: gossipPorts[i] }, onLog),
 );

@@ -9,7 +9,7 @@ import { type CacheTopics, createCache } from './cache.ts';
 import { serveChat } from './chat.ts';
 import { openDatabase } from './database.ts';
 
-const { NAME, SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DATA = 'data' } = process.env;
+const { NAME, MESH_SEEDS, HOST = '127.0.0.1', PORT, GOSSIP_PORT, DATA = 'data' } = process.env;
 const { DRAIN_MS, REPORT_MS = 60_000, TTL_MS = 5_000, LIMIT = 100, WINDOW_MS = 60_000 } = process.env;
 
 const log = pino();
@@ -17,7 +17,7 @@ const options: MeshOptions = {
 	name: NAME,
 	bindHost: HOST,
 	port: Number(GOSSIP_PORT || 7946),
-	seeds: SEEDS?.split(','),
+	seeds: MESH_SEEDS?.split(','),
 	onWarning: ({ message, ...fields }) => log.warn(fields, message),
 };
 

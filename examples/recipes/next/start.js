@@ -4,9 +4,9 @@ import { subscribe } from 'node:diagnostics_channel';
 import { createMesh, runService } from 'longbow-mesh';
 import { register } from './handlers.js';
 
-const { HOST = '127.0.0.1', GOSSIP_PORT, SEEDS, DRAIN_MS } = process.env;
+const { HOST = '127.0.0.1', GOSSIP_PORT, MESH_SEEDS, DRAIN_MS } = process.env;
 
-const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') });
+const mesh = await createMesh({ bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: MESH_SEEDS?.split(',') });
 globalThis.mesh = mesh;
 register(mesh);
 

@@ -5,8 +5,8 @@
 import { createMesh, type Mesh } from 'longbow-mesh';
 import { register } from './handlers.ts';
 
-const { HOST = '127.0.0.1', GOSSIP_PORT, SEEDS } = process.env;
-const options = { bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: SEEDS?.split(',') };
+const { HOST = '127.0.0.1', GOSSIP_PORT, MESH_SEEDS } = process.env;
+const options = { bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds: MESH_SEEDS?.split(',') };
 
 const kept = globalThis as { mesh?: Promise<Mesh>; registrations?: AbortController }; // survives a reload
 let started: Promise<Mesh> | undefined; // does not

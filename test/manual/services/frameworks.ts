@@ -4,7 +4,7 @@ import 'reflect-metadata';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createMesh, runService } from 'longbow-mesh';
 
-const { FRAMEWORK = 'express', NAME: name = 'web', SEEDS, PORT, GOSSIP_PORT, PORT_COUNT, DRAIN_MS } = process.env;
+const { FRAMEWORK = 'express', NAME: name = 'web', MESH_SEEDS, PORT, GOSSIP_PORT, PORT_COUNT, DRAIN_MS } = process.env;
 const [host, port] = ['127.0.0.1', Number(PORT)];
 // Unless a hook ends the event streams, each shutdown takes all of `closeMs`.
 const times = { drainMs: Number(DRAIN_MS), closeMs: 1_000 };
@@ -14,7 +14,7 @@ const mesh = await createMesh({
 	bindHost: host,
 	port: Number(GOSSIP_PORT),
 	portCount: PORT_COUNT === undefined ? undefined : Number(PORT_COUNT),
-	seeds: SEEDS?.split(','),
+	seeds: MESH_SEEDS?.split(','),
 	tags: { pid: `${process.pid}` },
 });
 mesh.handle('owner', () => mesh.name);

@@ -6,8 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createMesh } from 'longbow-mesh';
 import pg from 'pg';
 
-const { NAME: name, SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
-const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: SEEDS?.split(',') };
+const { NAME: name, MESH_SEEDS, HOST = '127.0.0.1', PORT = 3000, GOSSIP_PORT = 7946, DRAIN_MS = 5_000 } = process.env;
+const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT), seeds: MESH_SEEDS?.split(',') };
 
 let serving = false;
 const server = createServer(({ url = '/' }, response) => {

@@ -68,7 +68,7 @@ export class Deployment {
 
 	async start(host: Host, name = `chat-${this.instances.length + 1}`, slowly = false): Promise<void> {
 		const { program, busyPreload, directory, hosts, reportMs, drainMs = DRAIN_MS } = this.#setup;
-		const settings = { NAME: name, HOST: host.address, SEEDS: hosts.map(({ address }) => address).join() };
+		const settings = { NAME: name, HOST: host.address, MESH_SEEDS: hosts.map(({ address }) => address).join() };
 		const env = {
 			...settings,
 			PATH: process.env.PATH,
