@@ -28,9 +28,10 @@ class MeshModule {}
 @Injectable()
 class Prices {
 	@Inject('MESH') readonly mesh!: Mesh;
-	readonly database = new pg.Pool();
+	readonly database = new pg.Pool({ connectionTimeoutMillis: 2_000, statement_timeout: 4_000, query_timeout: 5_000 });
 
 	async onModuleInit() {
+		this.database.on('error', console.error);
 		await this.database.query('SELECT FROM products LIMIT 1');
 		this.mesh.handle('price', (message) => this.load(message.text()));
 	}

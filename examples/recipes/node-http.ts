@@ -15,7 +15,8 @@ const server = createServer(({ url = '/' }, response) => {
 	);
 });
 
-const database = new pg.Pool();
+const database = new pg.Pool({ connectionTimeoutMillis: 2_000, statement_timeout: 4_000, query_timeout: 5_000 });
+database.on('error', console.error);
 await database.query('SELECT FROM products LIMIT 1');
 const mesh = await createMesh(options);
 mesh.handle('price', async (message) => {

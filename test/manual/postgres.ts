@@ -21,6 +21,8 @@ export interface Postgres {
 	readonly pool: Pool;
 	/** The variables with which a client connects. */
 	readonly env: Readonly<Record<string, string>>;
+	/** Opens another pool, which the caller must end. */
+	connect(options: object): Pool;
 	stop(): Promise<void>;
 }
 
@@ -45,9 +47,12 @@ export async function startPostgres(): Promise<Postgres> {
 	const server = run('postgres', '-h', host, '-p', `${port}`, '-k', '', '-F');
 	await settingUp(server.until('PostgreSQL is ready', () => server.printed.includes('ready to accept connections')));
 	const pg = testPackage<{ Pool: new (options: object) => Pool }>('pg');
-	const pool = new pg.Pool({ host, port, user: 'test', database: 'postgres' });
+	const connect = (options: object): Pool =>
+		new pg.Pool({ host, port, user: 'test', database: 'postgres', ...options });
+	const pool = connect({});
 	return {
 		pool,
+		connect,
 		env: { PGHOST: host, PGPORT: `${port}`, PGUSER: 'test', PGDATABASE: 'postgres' },
 		async stop() {
 			await pool.end();

@@ -5,7 +5,8 @@ import pg from 'pg';
 import { createRooms, createTable } from '../../../examples/recipes/rooms.ts';
 import { options, serve } from './commands.ts';
 
-const pool = new pg.Pool({ connectionTimeoutMillis: 2_000, query_timeout: 2_000 });
+const pool = new pg.Pool({ connectionTimeoutMillis: 1_000, statement_timeout: 1_500, query_timeout: 2_000 });
+pool.on('error', console.error);
 const mesh = await createMesh(options);
 const rooms = createRooms(mesh, createTable(pool));
 const stopped = runService(mesh);
