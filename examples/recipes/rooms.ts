@@ -4,7 +4,7 @@ import type { Mesh } from 'longbow-mesh';
 import type { Pool } from 'pg';
 
 type Edit = { player: string; move: string };
-type State = { moves: Edit[] };
+type State = { moves: Edit[] }; // it is stored as JSON, so use no Date, Map or Set
 type Room = { version: number; state: State };
 type Call = { id: string; edit: Edit; operation: string } | { id: string; edit?: never };
 
@@ -24,8 +24,10 @@ export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, m
 		const refresh = async () => (copy.room = (await table.loadIfChanged(call.id, copy.room.version)) ?? copy.room);
 		if (!call.edit) return refresh();
 		for (let attempt = 1; attempt <= 5; attempt++) {
-			const next = { version: copy.room.version + 1, state: structuredClone(copy.room.state) };
-			const result = apply(next.state, call.edit);
+			const state = structuredClone(copy.room.state);
+			const result = apply(state, call.edit);
+			// Through JSON, so that this copy equals the one that the next owner loads.
+			const next = { version: copy.room.version + 1, state: JSON.parse(JSON.stringify(state)) };
 			if (await table.save(call.id, next, call.operation, result)) {
 				copy.room = next;
 				return { result };
@@ -65,8 +67,9 @@ export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, m
 	};
 }
 
+// Not jsonb, which reorders the keys of objects.
 export const SCHEMA = `
-	CREATE TABLE rooms (id text PRIMARY KEY, version integer NOT NULL, state jsonb NOT NULL);
+	CREATE TABLE rooms (id text PRIMARY KEY, version integer NOT NULL, state json NOT NULL);
 	CREATE TABLE operations (room text, id text, result text, at timestamptz DEFAULT now(), PRIMARY KEY (room, id))`;
 
 export function createTable(pool: Pool) {

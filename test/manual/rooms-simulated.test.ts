@@ -215,6 +215,16 @@ describe('the owner of rooms', () => {
 			expect(load.mock.calls.join(' ')).toBe('x,1 y,0');
 		}));
 
+	it('continues with the state that JSON keeps, as the next owner would', async () => {
+		const rules = 'const seen = typeof state.endsAt; state.endsAt = new Date(0); return seen;';
+		const { createRooms } = await loadRecipe(["return 'accepted';", rules]);
+		await runCluster({}, async (cluster) => {
+			const rooms = createRooms(await cluster.start({ name: 'a' }), new MemoryTable());
+			await rooms.edit('x', move('ada'), 'first');
+			expect(await rooms.edit('x', move('bob'), 'second')).toEqual({ result: 'string' });
+		});
+	});
+
 	it('gives up an edit that always conflicts, and then serves the room again', () =>
 		withRooms(async (rooms, table) => {
 			const save = vi.spyOn(table, 'save').mockResolvedValue(false);

@@ -52,6 +52,12 @@ describe.runIf(hasPackages('the recipe for rooms', 'pg') && hasPostgres())('room
 		expect(await table.save('y', roomAt(1), 'first', 'accepted')).toBe(true);
 	});
 
+	it('are loaded as they were saved, with the order of their keys and any character', async () => {
+		const state = { moves: [], seats: { maria: '\u0000', bob: '\ud800' } };
+		await table.save('x', { version: 1, state }, 'first', 'accepted');
+		expect(JSON.stringify((await table.loadIfChanged('x', 0))?.state)).toBe(JSON.stringify(state));
+	});
+
 	it('stay correct through a pause, a kill and a restart of real processes', { timeout: 240_000 }, async () => {
 		const start = await buildService('test/manual/services/rooms.ts');
 		const a = await start({ name: 'a' }, postgres.env);
