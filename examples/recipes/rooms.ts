@@ -17,7 +17,7 @@ function apply(state: State, edit: Edit): string {
 	return 'accepted';
 }
 
-export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, maxRooms = 10_000) {
+export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, maxRooms = 10_000, now = Date.now) {
 	const copies = new Map<string, { room: Room; queue: Promise<unknown> }>();
 
 	async function serve(copy: { room: Room }, call: Call): Promise<Room | { result: string }> {
@@ -46,7 +46,12 @@ export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, m
 		copies.delete(call.id);
 		copies.set(call.id, copy);
 		if (copies.size > maxRooms) copies.delete(copies.keys().next().value as string); // the least recently used
-		const reply = copy.queue.then(() => serve(copy, call)); // the calls for a room take turns
+		// The calls for a room take turns. One that has waited too long is dropped: its reply could come too late.
+		const dropAt = now() + 500;
+		const reply = copy.queue.then(() => {
+			if (now() > dropAt) throw new Error(`the room ${call.id} is overloaded`);
+			return serve(copy, call);
+		});
 		copy.queue = reply.catch(() => undefined);
 		return reply;
 	});

@@ -14,7 +14,7 @@ export interface Table {
 
 export interface Recipe {
 	readonly SCHEMA: string;
-	createRooms(mesh: Mesh, table: Table, maxRooms?: number): Rooms;
+	createRooms(mesh: Mesh, table: Table, maxRooms?: number, now?: () => number): Rooms;
 	createTable(pool: Pool): Table;
 }
 

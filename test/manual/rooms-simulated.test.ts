@@ -3,34 +3,11 @@
 import { describe, expect, it, vi } from 'vitest';
 import { type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { type Room, RoomHistory, type Rooms } from './room-history.ts';
+import { MemoryTable, through } from './memory-table.ts';
+import { RoomHistory, type Rooms } from './room-history.ts';
 import { loadRecipe, type Mutation, type Recipe, type Table } from './rooms-recipe.ts';
 
 const SEEDS = Array.from({ length: Number(process.env.LONGBOW_ROOM_SEEDS ?? 3) }, (_, i) => i + 1);
-
-/** Stands for the recipe's SQL, because simulated time does not wait for PostgreSQL. rooms.test.ts runs that. */
-class MemoryTable implements Table {
-	readonly rooms = new Map<string, Room>();
-	readonly #results = new Map<string, string>();
-
-	async loadIfChanged(id: string, version: number) {
-		const room = this.rooms.get(id);
-		return room?.version === version ? undefined : structuredClone(room);
-	}
-
-	async findOperation(id: string, operation: string) {
-		const result = this.#results.get(`${id} ${operation}`);
-		return result === undefined ? undefined : { result };
-	}
-
-	async save(id: string, room: Room, operation: string, result: string) {
-		const stored = this.rooms.get(id);
-		if (stored && (stored.version !== room.version - 1 || this.#results.has(`${id} ${operation}`))) return false;
-		this.rooms.set(id, structuredClone(room));
-		this.#results.set(`${id} ${operation}`, result);
-		return true;
-	}
-}
 
 /** Processes that each serve rooms and call them all the time. */
 class Service {
@@ -38,6 +15,8 @@ class Service {
 	readonly history: RoomHistory;
 	readonly rooms = new Map<string, Rooms>();
 	isUnderLoad = true;
+	/** What each statement takes in addition. */
+	slownessMs = 0;
 	readonly #cluster: TestCluster;
 	readonly #recipe: Recipe;
 	readonly #random: Random;
@@ -65,7 +44,7 @@ class Service {
 	async start(): Promise<void> {
 		const name = `game-${this.#started++}`;
 		await this.#cluster.start({ name }, (mesh, { sleep }) => {
-			const rooms = this.#recipe.createRooms(mesh, this.#connect(sleep), 5);
+			const rooms = this.#recipe.createRooms(mesh, this.#connect(sleep), 5, () => this.#cluster.now);
 			this.rooms.set(name, rooms);
 			return this.#play(rooms, sleep, () => this.#cluster.nodes.includes(mesh));
 		});
@@ -86,7 +65,7 @@ class Service {
 	/** A statement takes time in both directions. Some fail, and of those some have committed, or commit later. */
 	#connect(sleep: (ms: number) => Promise<void>): Table {
 		const run = async <Result>(statement: () => Promise<Result>): Promise<Result> => {
-			await sleep(1 + this.below(10));
+			await sleep(1 + this.below(10) + this.slownessMs);
 			const fault = this.isUnderLoad ? this.below(100) : undefined;
 			if (fault === 0) throw new Error('no connection');
 			if (fault === 1) {
@@ -98,11 +77,7 @@ class Service {
 			if (fault === 2) throw new Error('connection reset');
 			return result;
 		};
-		return {
-			loadIfChanged: (...args) => run(() => this.table.loadIfChanged(...args)),
-			findOperation: (...args) => run(() => this.table.findOperation(...args)),
-			save: (...args) => run(() => this.table.save(...args)),
-		};
+		return through(this.table, run);
 	}
 }
 
@@ -132,6 +107,12 @@ const FAULTS: readonly ((service: Service, cluster: TestCluster) => Promise<unkn
 		cluster.partition(side, others, { oneWay: service.below(4) === 0 });
 		await cluster.sleep(1_000 + service.below(15_000));
 		cluster.heal();
+	},
+	// A room gets about seven calls a second, which is at least twice what it can then serve.
+	async function overload(service, cluster) {
+		service.slownessMs = 300 + service.below(1_200);
+		await cluster.sleep(2_000 + service.below(6_000));
+		service.slownessMs = 0;
 	},
 ];
 

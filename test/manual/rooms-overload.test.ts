@@ -1,0 +1,96 @@
+// The recipe for state that changes recovers from a burst and from a pause of the database, in simulated time.
+
+import { describe, expect, it } from 'vitest';
+import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { MemoryTable, through } from './memory-table.ts';
+import { type PoolOptions, poolOptionsIn } from './pool-options.ts';
+import type { Rooms } from './room-history.ts';
+import { loadRecipe, type Mutation, type Table } from './rooms-recipe.ts';
+
+const POOL = poolOptionsIn('docs/routing.md');
+const POOL_SIZE = 2;
+const STATEMENT_MS = 50;
+const FAULT = { from: 5_000, until: 10_000 };
+const COUNTED = { from: FAULT.until + 10_000, until: FAULT.until + 15_000 };
+
+interface Trial {
+	readonly fault: 'burst' | 'pause';
+	/** One room is limited by its queue, and many rooms are limited by the pool of their owner. */
+	readonly rooms: number;
+	readonly pool?: PoolOptions;
+	readonly mutation?: Mutation;
+}
+
+const isDuring = (span: typeof FAULT, now: number): boolean => now >= span.from && now < span.until;
+
+/** Like the pool of `pg`, it gives its connections to the calls in order, and fails those that have waited too long. */
+function pooledTable(cluster: TestCluster, pool: PoolOptions, isPaused: () => boolean): Table {
+	const waiting = new Set<() => void>();
+	let free = POOL_SIZE;
+
+	async function acquire(): Promise<void> {
+		if (free > 0) return void free--;
+		await new Promise<void>((resolve, reject) => {
+			waiting.add(resolve);
+			void cluster.sleep(pool.connectionTimeoutMillis).then(() => {
+				if (waiting.delete(resolve)) reject(new Error('no connection is free'));
+			});
+		});
+	}
+
+	function release(): void {
+		const [next] = waiting;
+		if (next === undefined) return void free++;
+		waiting.delete(next);
+		next();
+	}
+
+	return through(new MemoryTable(), async (statement) => {
+		await acquire();
+		const hangs = isPaused();
+		await cluster.sleep(hangs ? pool.query_timeout : STATEMENT_MS);
+		release();
+		if (hangs) throw new Error('the statement has timed out');
+		return statement();
+	});
+}
+
+/** A client that tries three times. Resolves to whether its first attempt has succeeded. */
+async function call(rooms: Rooms, id: string, count: number): Promise<boolean> {
+	const attempt = () => (count % 3 ? rooms.read(id) : rooms.edit(id, { player: `${count}`, move: 'e4' }, `${count}`));
+	for (let attempts = 1; attempts <= 3; attempts++) if (await attempt().catch(() => false)) return attempts === 1;
+	return false;
+}
+
+/** The share of the calls that succeed ten seconds after the fault. They use 60 % of the capacity, and 200 % in a burst. */
+async function successAfter({ fault, rooms: roomCount, pool = POOL, mutation }: Trial): Promise<number> {
+	const { createRooms } = await loadRecipe(mutation);
+	return runCluster({ onWarning: () => undefined }, async (cluster) => {
+		const suffers = (kind: Trial['fault']): boolean => fault === kind && isDuring(FAULT, cluster.now);
+		const table = pooledTable(cluster, pool, () => suffers('pause'));
+		const rooms = createRooms(await cluster.start({ name: 'a' }), table, roomCount, () => cluster.now);
+		const fullLoadIntervalMs = STATEMENT_MS / Math.min(roomCount, POOL_SIZE);
+		const counted: Promise<boolean>[] = [];
+		for (let count = 0; cluster.now < COUNTED.until; count++) {
+			const outcome = call(rooms, `room-${count % roomCount}`, count);
+			if (isDuring(COUNTED, cluster.now)) counted.push(outcome);
+			await cluster.sleep(fullLoadIntervalMs / (suffers('burst') ? 2 : 0.6));
+		}
+		return (await Promise.all(counted)).filter(Boolean).length / counted.length;
+	});
+}
+
+describe.each(['burst', 'pause'] as const)('ten seconds after a %s, with clients that retry', (fault) => {
+	it.each([1, 10, 200])('every call to %i rooms succeeds', async (rooms) => {
+		expect(await successAfter({ fault, rooms })).toBe(1);
+	});
+
+	it('most calls fail if a room drops none', async () => {
+		expect(await successAfter({ fault, rooms: 1, mutation: ['now() > dropAt', 'false'] })).toBeLessThan(0.5);
+	});
+
+	it('most calls fail if they wait for a connection as long as their callers wait for them', async () => {
+		const pool = { ...POOL, connectionTimeoutMillis: 2_000 };
+		expect(await successAfter({ fault, rooms: 200, pool })).toBeLessThan(0.5);
+	});
+});
