@@ -12,12 +12,14 @@ export const SCHEMA = `
 		RETURN true;
 	END $$`;
 
-export async function withLock(pool: Pool, name: string, work: (token: string) => Promise<unknown>): Promise<void> {
+type Work = (token: string) => Promise<unknown>;
+
+export async function withLock(pool: Pool, name: string, work: Work, expiryMs = 300_000): Promise<void> {
 	const { rows } = await pool.query(
-		`INSERT INTO locks VALUES ($1, 1, now() + interval '5 minutes')
+		`INSERT INTO locks VALUES ($1, 1, now() + $2 * interval '1 millisecond')
 		ON CONFLICT (name) DO UPDATE SET token = locks.token + 1, until = excluded.until WHERE locks.until <= now()
 		RETURNING token`,
-		[name],
+		[name, expiryMs],
 	);
 	if (rows.length === 0) throw new Error(`another run holds the lock ${name}`);
 	try {
@@ -38,7 +40,8 @@ export function writeInvoices(pool: Pool, token: string, dueAt: Date): Promise<u
 }
 
 export function scheduleInvoices(mesh: Mesh, pool: Pool, periodMs: number): void {
+	const expiryMs = Math.min(periodMs / 2, 300_000); // a lock that was not released must not block the next run
 	mesh.schedule('invoices', periodMs, ({ dueAt }) =>
-		withLock(pool, 'invoices', (token) => writeInvoices(pool, token, dueAt)),
+		withLock(pool, 'invoices', (token) => writeInvoices(pool, token, dueAt), expiryMs),
 	);
 }

@@ -80,6 +80,17 @@ describe.runIf(hasPackages('the lock recipe', 'pg') && hasPostgres())('the lock'
 		expect(await invoices()).toBe(1);
 	});
 
+	it('expires by itself if the database was down when a run released it', async () => {
+		const failing = {
+			query: (text: string, ...values: []) =>
+				text.startsWith('UPDATE locks') ? Promise.reject(new Error('no connection')) : pool.query(text, ...values),
+		};
+		await using mesh = await createMesh({ name: 'a', bindHost: '127.0.0.1', port: 0, onWarning() {} });
+		recipe.scheduleInvoices(mesh, failing as Pool, 200);
+		await until('two runs have written an invoice', async () => (await invoices()) >= 2);
+		await mesh.drain();
+	});
+
 	it('is released after a run that throws', async () => {
 		await expect(locked(() => Promise.reject(new Error('no paper')))).rejects.toThrow('no paper');
 		await locked(async (token) => expect(token).toBe('2'));
