@@ -23,7 +23,16 @@ const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds
 	providers: [{ provide: 'MESH', useFactory: () => createMesh({ ...options, weight: 0 }) }],
 	exports: ['MESH'],
 })
-class MeshModule {}
+class MeshModule {
+	@Inject('MESH') readonly mesh!: Mesh;
+
+	// NestJS calls this hook after it has closed its server, so the last requests can still use the node.
+	async onApplicationShutdown() {
+		await this.mesh.leave().catch((error) => {
+			if (error.code !== 'MESH_STOPPED') throw error;
+		});
+	}
+}
 
 @Injectable()
 class Prices {

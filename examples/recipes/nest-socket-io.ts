@@ -1,7 +1,7 @@
 // A NestJS gateway that shares its rooms with those of all members.
 
 import 'reflect-metadata';
-import { Global, type INestApplication, Module } from '@nestjs/common';
+import { Global, type INestApplication, Inject, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { IoAdapter } from '@nestjs/platform-socket.io';
 import { WebSocketGateway, WebSocketServer } from '@nestjs/websockets';
@@ -17,7 +17,16 @@ const options = { name, bindHost: HOST, port: Number(GOSSIP_PORT || 7946), seeds
 	providers: [{ provide: 'MESH', useFactory: () => createMesh({ ...options, weight: 0 }) }],
 	exports: ['MESH'],
 })
-class MeshModule {}
+class MeshModule {
+	@Inject('MESH') readonly mesh!: Mesh;
+
+	// NestJS calls this hook after it has closed its server, so the last requests can still use the node.
+	async onApplicationShutdown() {
+		await this.mesh.leave().catch((error) => {
+			if (error.code !== 'MESH_STOPPED') throw error;
+		});
+	}
+}
 
 @WebSocketGateway({ namespace: 'chat' })
 class ChatGateway {
