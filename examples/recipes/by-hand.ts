@@ -43,7 +43,7 @@ try {
 	await Promise.race([mesh.ready(), stopped]);
 	if (!stop.signal.aborted) await once(server.listen(Number(PORT || 3000), HOST), 'listening');
 	await stopped;
-	await mesh.drain({ minMs: Number(DRAIN_MS || 5_000) });
+	await mesh.drain({ minMs: Number(DRAIN_MS || (process.stdin.isTTY ? 0 : 5_000)) }); // a terminal has no balancer
 	await Promise.race([once(server.close(), 'close'), setTimeout(3_000, undefined, { ref: false })]);
 	for (const socket of sockets) socket.destroy(); // event streams and WebSockets never end by themselves
 } finally {

@@ -76,5 +76,8 @@ const app = await NestFactory.create(AppModule, { logger: ['warn', 'error'] });
 const mesh = app.get<Mesh>('MESH');
 await app.init();
 await mesh.setWeight(1);
-await runService(mesh, { listen: () => app.listen(Number(PORT || 3000), HOST), drainMs: Number(DRAIN_MS || 5_000) });
+await runService(mesh, {
+	listen: () => app.listen(Number(PORT || 3000), HOST),
+	drainMs: DRAIN_MS ? Number(DRAIN_MS) : undefined,
+});
 await app.close();

@@ -69,6 +69,6 @@ await mesh.setWeight(1);
 await runService(mesh, {
 	listen: () => app.listen(Number(PORT || 3000), HOST),
 	close: () => app.get(ChatGateway).chat.server.close(), // runs handleDisconnect while the node still works
-	drainMs: Number(DRAIN_MS || 5_000),
+	drainMs: DRAIN_MS ? Number(DRAIN_MS) : undefined,
 });
 await app.close();

@@ -23,5 +23,8 @@ mesh.handle('price', async (message) => {
 	const { rows } = await database.query('SELECT price FROM products WHERE id = $1', [message.text()]);
 	return rows[0];
 });
-await runService(mesh, { listen: () => server.listen(Number(PORT || 3000), HOST), drainMs: Number(DRAIN_MS || 5_000) });
+await runService(mesh, {
+	listen: () => server.listen(Number(PORT || 3000), HOST),
+	drainMs: DRAIN_MS ? Number(DRAIN_MS) : undefined,
+});
 await database.end();

@@ -25,5 +25,5 @@ io.on('connection', (socket) => {
 await runService(mesh, {
 	listen: () => server.listen(Number(PORT || 3000), HOST),
 	close: () => io.close(), // runs the disconnect handlers while the node still works
-	drainMs: Number(DRAIN_MS || 5_000),
+	drainMs: DRAIN_MS ? Number(DRAIN_MS) : undefined,
 });

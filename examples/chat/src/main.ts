@@ -43,7 +43,7 @@ app.server.once('listening', () => process.send?.('ready'));
 await runService(mesh, {
 	listen: () => app.listen({ host: HOST, port: Number(PORT || 3000) }).then(() => app.server),
 	close: () => io.close(), // its clients reconnect to another process
-	drainMs: Number(DRAIN_MS || 5_000), // meanwhile `/readyz` fails, and the other members take over
+	drainMs: DRAIN_MS ? Number(DRAIN_MS) : undefined, // meanwhile `/readyz` fails, and the other members take over
 });
 await app.close();
 log.info('stopped');

@@ -17,5 +17,6 @@ subscribe('http.server.request.start', (message) => {
 	if (!mesh.readiness.ready) message.response.shouldKeepAlive = false;
 });
 const close = () => server && new Promise((resolve) => server.close(resolve));
-const stopped = runService(mesh, { close, drainMs: Number(DRAIN_MS || 5_000) }).then(() => process.exit(0));
+const drainMs = Number(DRAIN_MS || (process.stdin.isTTY ? 0 : 5_000)); // without `listen`, the default is always 0
+const stopped = runService(mesh, { close, drainMs }).then(() => process.exit(0));
 await mesh.ready().catch(() => stopped); // Next.js holds its requests until then

@@ -10,5 +10,5 @@ const { HOST = '127.0.0.1', PORT, DRAIN_MS } = process.env;
 const mesh = await getMesh();
 await runService(mesh, {
 	listen: () => createServer(respond).listen(Number(PORT || 3000), HOST),
-	drainMs: Number(DRAIN_MS || 5_000),
+	drainMs: DRAIN_MS ? Number(DRAIN_MS) : undefined,
 });
