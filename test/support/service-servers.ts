@@ -52,7 +52,7 @@ export const SERVERS = {
 	},
 	hono: async (handler: Handler): Promise<Server> => {
 		const app = new Hono();
-		app.mount(PATH, handler.fetch);
+		app.all(`${PATH}/*`, (context) => handler.fetch(context.req.raw, context.env));
 		app.get('/', (context) => context.text('mine'));
 		return createAdaptorServer({ fetch: app.fetch, overrideGlobalObjects: false }) as Server;
 	},
