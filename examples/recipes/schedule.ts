@@ -1,4 +1,4 @@
-// The periodic jobs of docs/jobs.md: a fixed period, and cron expressions in a time zone.
+// The schedules of docs/jobs.md: a fixed period, cron expressions in a time zone, and a single date.
 
 import { Cron } from 'croner';
 import type { Mesh } from 'longbow-mesh';
@@ -25,5 +25,14 @@ export function scheduleInvoices(mesh: Mesh, writeInvoices: Work): void {
 		(after) => monthly.nextRun(after),
 		({ dueAt, signal }) => writeInvoices(dueAt, signal),
 		{ quorum: 2 },
+	);
+}
+
+export function scheduleLaunch(mesh: Mesh, openShop: Work): void {
+	const date = new Date('2027-03-01T12:00Z');
+	mesh.schedule(
+		'launch',
+		(after) => (after < date ? date : null),
+		({ dueAt, signal }) => openShop(dueAt, signal),
 	);
 }

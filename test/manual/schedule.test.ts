@@ -59,6 +59,7 @@ describe.runIf(hasPackages('the schedule recipes', 'croner'))('through a hand-ov
 			['2026-10-25T01:30', '2026-10-26T00:30'],
 		],
 		['scheduleInvoices', 'on the first of each month', ['2026-02-28T23:00', '2026-03-31T22:00'], ['2026-03-25T19:31']],
+		['scheduleLaunch', 'once', ['2027-03-01T12:00'], ['2027-03-01T11:59', '2027-03-01T12:01']],
 	])('%s runs %s', async (name, _, due, notDue) => {
 		const { dueTimes, lateMs } = await runAround(
 			name,
