@@ -1,6 +1,6 @@
 // Game rooms that are kept in their owners' memory, and lose no edit although a room can have two owners at once.
 
-import type { Mesh } from 'longbow-mesh';
+import type { Mesh, MeshError } from 'longbow-mesh';
 import type { Pool } from 'pg';
 
 type Edit = { player: string; move: string };
@@ -9,6 +9,7 @@ type Room = { version: number; state: State };
 type Call = { id: string; edit: Edit; operation: string } | { id: string; edit?: never };
 
 const NEW_ROOM: Room = { version: 0, state: { moves: [] } };
+const MAX_WAIT_MS = 500;
 
 // Your rules. This can run more than once for an edit, so it must change nothing but `state`.
 function apply(state: State, edit: Edit): string {
@@ -47,7 +48,7 @@ export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, m
 		copies.set(call.id, copy);
 		if (copies.size > maxRooms) copies.delete(copies.keys().next().value as string); // the least recently used
 		// The calls for a room take turns. One that has waited too long is dropped: its reply could come too late.
-		const dropAt = now() + 500;
+		const dropAt = now() + MAX_WAIT_MS;
 		const reply = copy.queue.then(() => {
 			if (now() > dropAt) throw new Error(`the room ${call.id} is overloaded`);
 			return serve(copy, call);
@@ -57,10 +58,13 @@ export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, m
 	});
 
 	async function askOwner(call: Call, retries = 2): Promise<unknown> {
+		const sentAt = now();
 		try {
 			return (await mesh.request(mesh.route(call.id)[0], 'room', call, { timeoutMs: 2_000 })).json();
 		} catch (error) {
-			if (retries === 0) throw error;
+			// A handler that fails after a wait is overloaded, and a retry would add to its load.
+			const isOverloaded = (error as MeshError).code === 'MESH_HANDLER_FAILED' && now() - sentAt > MAX_WAIT_MS;
+			if (retries === 0 || isOverloaded) throw error;
 			return askOwner(call, retries - 1);
 		}
 	}

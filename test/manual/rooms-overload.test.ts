@@ -1,6 +1,6 @@
 // The recipe for state that changes recovers from a burst and from a pause of the database, in simulated time.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { MemoryTable, through } from './memory-table.ts';
 import { type PoolOptions, poolOptionsIn } from './pool-options.ts';
@@ -92,5 +92,19 @@ describe.each(['burst', 'pause'] as const)('ten seconds after a %s, with clients
 	it('most calls fail if they wait for a connection as long as their callers wait for them', async () => {
 		const pool = { ...POOL, connectionTimeoutMillis: 2_000 };
 		expect(await successAfter({ fault, rooms: 200, pool })).toBeLessThan(0.5);
+	});
+});
+
+it.each([
+	[100, 3],
+	[600, 1],
+])('a call whose statement fails after %i ms runs %i times', async (failsAfterMs, runs) => {
+	const { createRooms } = await loadRecipe();
+	await runCluster({}, async (cluster) => {
+		const fail = vi.fn(() => cluster.sleep(failsAfterMs).then(() => Promise.reject(new Error('no connection'))));
+		const table = through(new MemoryTable(), fail);
+		const rooms = createRooms(await cluster.start({ name: 'a' }), table, 1, () => cluster.now);
+		await expect(rooms.read('x')).rejects.toThrow();
+		expect(fail).toHaveBeenCalledTimes(runs);
 	});
 });
