@@ -9,7 +9,7 @@ import { plainPath, replaceLinks } from '../../scripts/manual-links.mjs';
 import { read } from '../support/manual.ts';
 import { manifest, npm, repository } from './installed.ts';
 
-const PAGE = 'docs/routing.md';
+const PAGE = 'docs/simulation.md';
 
 let tree: string;
 const inTree = (path: string): string => readFileSync(join(tree, path), 'utf8');
@@ -21,7 +21,7 @@ function packManual(...args: string[]): void {
 // A copy, because other tests read the pages. It has the real hooks, without the build that precedes them.
 beforeEach(() => {
 	tree = mkdtempSync(join(tmpdir(), 'longbow-pages-'));
-	const copied = [...manifest.files.filter((entry) => !entry.includes('dist')), 'README.md', 'LICENSE', 'scripts'];
+	const copied = [...manifest.files.filter((entry) => !/^(dist|!)/.test(entry)), 'README.md', 'LICENSE', 'scripts'];
 	for (const entry of copied) cpSync(join(repository, entry), join(tree, entry), { recursive: true });
 	const { prepack = '', postpack } = manifest.scripts!;
 	const scripts = { prepack: prepack.split(' && ').at(-1), postpack };
@@ -39,7 +39,8 @@ it('npm pack writes pages without a broken link, and restores the originals', ()
 	});
 	expect(targets.length).toBeGreaterThan(100);
 	expect(targets.filter((target) => !existsSync(target))).toEqual([]);
-	expect(inTree(`package/${PAGE}`)).toContain('`deploy/embedded/README.md`');
+	expect(inTree(`package/${PAGE}`)).toContain('`examples/simulate.ts`');
+	expect(inTree('package/docs/routing.md')).toContain('](../examples/recipes/rooms.ts)');
 	expect(pages.filter((page) => inTree(page) !== read(page))).toEqual([]);
 });
 

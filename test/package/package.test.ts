@@ -7,6 +7,7 @@ import { buildSync } from 'esbuild';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { replaceLinks } from '../../scripts/manual-links.mjs';
 import { PRINTED_LINKS } from '../support/printed-links.ts';
 import { entryPoints, type InstalledPackage, installPackage, manifest, repository } from './installed.ts';
 
@@ -38,11 +39,23 @@ describe('npm install longbow-mesh', () => {
 });
 
 describe('the tarball', () => {
-	it('contains only the build output, licence and documents', () => {
-		const outside = installed.files.filter((path) => !/^(dist|docs)\//.test(path)).sort();
+	it('contains only the build output, licence, documents, recipes and deployment files', () => {
+		const outside = installed.files.filter((path) => !/^(dist|docs|deploy|examples\/recipes)\//.test(path)).sort();
 		const documents = ['ARCHITECTURE.md', 'CHANGELOG.md', 'LICENSE', 'README.md', 'SECURITY.md', 'THIRD-PARTY.md'];
 		expect(outside).toEqual([...documents, 'package.json']);
-		expect(installed.files.filter((path) => /\/\.|\.test\./.test(path))).toEqual([]);
+		const hiddenOrTests = installed.files.filter((path) => /\/\.|\.test\./.test(path)).sort();
+		expect(hiddenOrTests).toEqual(['deploy/helm/longbow/.helmignore', 'deploy/prometheus/rules.test.yml']);
+	});
+
+	// These pages are unchanged, as in an installation from a git URL.
+	it('contains every recipe and deployment file that its pages link to', () => {
+		const root = join(installed.project, 'node_modules/longbow-mesh');
+		const targets: string[] = [];
+		for (const page of installed.files.filter((path) => path.endsWith('.md')))
+			replaceLinks(page, readFileSync(join(root, page), 'utf8'), ({ path }) => void targets.push(path));
+		const linked = targets.filter((path) => /^(deploy|examples\/recipes)\b/.test(path));
+		expect(linked.length).toBeGreaterThan(20);
+		expect(linked.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 	});
 
 	it('contains every page that the programs name', () => {
