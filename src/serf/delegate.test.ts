@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { rig, state } from '../../test/support/serf-rig.ts';
 import { utf8 } from '../swim/index.ts';
+import { AGE_MS_MAX } from './event-history.ts';
 import { SerfType } from './fields.ts';
 import { decodeIntent, decodeState, encodeJoin, encodeLeave, encodeUserEvent, type UserEvent } from './messages.ts';
 
@@ -171,6 +172,67 @@ describe('user events', () => {
 		expect(delivered).toEqual([event('b', 6)]);
 		expect(broadcasts.map(({ key }) => key)).toEqual(['serf-intent']);
 		expect(decodeState(serf.localState(true)).events).toEqual([event('a', 5), event('b', 6)]);
+	});
+
+	describe.each([
+		['with ages', { uptimeMs: () => 1_000 }],
+		['without ages', {}],
+	])('in a node %s whose seed is an agent that has joined after them', (_, options) => {
+		it('are not delivered from a later push/pull', () => {
+			const { serf, delivered } = rig(options);
+			serf.remoteState(state({ eventTime: 6 }), true);
+			serf.remoteState(state({ eventTime: 7, events: [event('old', 5), event('new', 6)] }), false);
+			expect(delivered).toEqual([event('new', 6)]);
+		});
+
+		it('are neither delivered nor forwarded from gossip', () => {
+			const { serf, delivered } = rig(options);
+			serf.remoteState(state({ eventTime: 6 }), true);
+			for (const each of [event('old', 5), event('new', 6)]) serf.userMessage(encodeUserEvent(each), undefined);
+			expect([delivered, serf.counters.rebroadcasts]).toEqual([[event('new', 6)], 1]);
+		});
+	});
+
+	it('that a newcomer passes on without an age are delivered by a node that has missed them', () => {
+		const { serf, delivered } = rig({ uptimeMs: () => 1_000 });
+		serf.remoteState(state({ eventTime: 6 }), true);
+		const events = [event('old', 5), event('missed', 6)];
+		serf.remoteState(state({ eventTime: 7, events, agesMs: [AGE_MS_MAX, AGE_MS_MAX] }), true);
+		expect(delivered).toEqual([event('missed', 6)]);
+		expect(decodeState(serf.localState(false)).agesMs).toEqual([AGE_MS_MAX, 0]);
+	});
+
+	it('are judged by their age if it is known, whatever their Lamport time', () => {
+		const { serf, delivered } = rig({ uptimeMs: () => 1_000 });
+		serf.remoteState(state({ eventTime: 6 }), true);
+		serf.remoteState(
+			state({ eventTime: 7, events: [event('new', 1), event('old', 6)], agesMs: [1_000, 1_001] }),
+			false,
+		);
+		expect(delivered).toEqual([event('new', 1)]);
+	});
+
+	it('of an agent are history if the first state came from a node that has just started too', () => {
+		const { serf, delivered } = rig({ uptimeMs: () => 1_000 });
+		serf.remoteState(state({ agesMs: [] }), true);
+		serf.remoteState(state({ eventTime: 6, events: [event('old', 5)] }), false);
+		expect(delivered).toEqual([]);
+	});
+
+	it('of a member whose clock is behind are delivered from gossip if the first state had ages', () => {
+		const { serf, delivered } = rig({ uptimeMs: () => 1_000 });
+		serf.remoteState(state({ eventTime: 6, agesMs: [] }), true);
+		serf.remoteState(state({ eventTime: 6 }), false);
+		serf.userMessage(encodeUserEvent(event('new', 5)), undefined);
+		expect(delivered).toEqual([event('new', 5)]);
+	});
+
+	it('of the cluster are delivered from gossip although this node has published more before its join', () => {
+		const { serf, delivered } = rig({ uptimeMs: () => 1_000 });
+		serf.userMessage(encodeUserEvent(event('own', 20)), { host: '10.0.0.1', port: 7_946 });
+		serf.remoteState(state({ eventTime: 6 }), true);
+		serf.userMessage(encodeUserEvent(event('new', 6)), undefined);
+		expect(delivered).toEqual([event('new', 6)]);
 	});
 
 	it('are retained up to 256 KiB while members still accept them', () => {

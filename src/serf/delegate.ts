@@ -61,7 +61,10 @@ class NodeSerfDelegate implements SerfDelegate {
 	readonly #listener: SerfListener | undefined;
 	readonly #uptimeMs: (() => number) | undefined;
 	#awaitsState: boolean;
-	#hasStateWithoutAges = false;
+	/** Serf's eventMinTime: the clock after the first state without ages. Earlier events of unknown age are history. */
+	#minTime: number | undefined;
+	/** The same for gossip, from the very first state. It is 0 if that had ages, because earlier events can then be new. */
+	#minGossipTime: number | undefined;
 
 	constructor({ keyring, clocks = new SerfClocks(), listener, uptimeMs, expectsState = false }: SerfOptions) {
 		this.#uptimeMs = uptimeMs;
@@ -132,9 +135,9 @@ class NodeSerfDelegate implements SerfDelegate {
 			clocks.members.witness(state.memberTime - 1);
 			clocks.events.witness(state.eventTime - 1);
 			clocks.queries.witness(state.queryTime - 1);
-			const isFirstJoin = this.#intents.merge(state, join);
+			this.#intents.merge(state, join);
 			this.#intents.prune(state, dead);
-			this.#mergeEvents(state, isFirstJoin);
+			this.#mergeEvents(state);
 		});
 	}
 
@@ -147,17 +150,20 @@ class NodeSerfDelegate implements SerfDelegate {
 	}
 
 	/**
-	 * Stores a peer's events and delivers those published since this node started. If the peer sends no ages, all events
-	 * in the first push/pull are assumed to be older.
+	 * Stores a peer's events and delivers those published since this node started. An event of unknown age is judged by
+	 * its Lamport time, as in Serf (delegate.go: MergeRemoteState).
 	 */
-	#mergeEvents({ events, agesMs }: SerfState, isFirstJoin: boolean): void {
-		const uptimeMs = this.#uptimeMs?.();
-		const isFirst = uptimeMs === undefined ? isFirstJoin : !this.#hasStateWithoutAges;
-		this.#hasStateWithoutAges ||= agesMs === undefined;
+	#mergeEvents({ events, eventTime, agesMs }: SerfState): void {
+		const uptimeMs = this.#uptimeMs?.() ?? 0;
+		const ages = this.#uptimeMs && agesMs;
+		if (!ages) this.#minTime ??= this.#node.clocks.events.time;
+		this.#minGossipTime ??= ages ? 0 : eventTime;
 		this.#awaitsState = false;
 		for (const [i, event] of events.entries()) {
-			const ageMs = (uptimeMs === undefined ? undefined : agesMs?.[i]) ?? (isFirst ? AGE_MS_MAX : 0);
-			const publishedAt = ageMs === AGE_MS_MAX ? -AGE_MS_MAX : (uptimeMs ?? 0) - ageMs;
+			const isRecent = this.#minTime !== undefined && event.time >= this.#minTime;
+			let ageMs = ages?.[i] ?? AGE_MS_MAX;
+			if (ageMs === AGE_MS_MAX && isRecent) ageMs = 0;
+			const publishedAt = ageMs === AGE_MS_MAX ? -AGE_MS_MAX : uptimeMs - ageMs;
 			if (this.#note(event, publishedAt) && publishedAt >= 0) this.#listener?.heard(event);
 		}
 	}
@@ -169,6 +175,7 @@ class NodeSerfDelegate implements SerfDelegate {
 		const isOurs = from !== undefined && sameAddress(from, node.self.address);
 		const uptimeMs = this.#uptimeMs?.() ?? 0;
 		if (!isOurs && this.#awaitsState && uptimeMs < FIRST_STATE_MS) return;
+		if (!isOurs && event.time < (this.#minGossipTime ?? 0)) return;
 		if (!this.#note(event, uptimeMs)) return;
 		node.spread(body);
 		if (!isOurs) this.#listener?.heard(event);

@@ -7,7 +7,7 @@ const TIMES = 512;
 /** Size limit of the history, which is sent in every push/pull. Serf allows 512 bytes per event. */
 const BYTES_MAX = 256 * 1024;
 
-/** Sentinel age for an event that predates every running process. */
+/** Sentinel for an event of unknown age. */
 export const AGE_MS_MAX = 0xffff_ffff;
 
 export class EventHistory {

@@ -35,10 +35,8 @@ export class Intents {
 		}
 	}
 
-	/**
-	 * Merges a peer's status time for this node and its list of left members. Returns whether this is the first contact.
-	 */
-	merge({ left, statusTimes }: SerfState, join: boolean): boolean {
+	/** Merges a peer's status time for this node and its list of left members. */
+	merge({ left, statusTimes }: SerfState, join: boolean): void {
 		const node = this.#node;
 		const { name } = node.self;
 		const hasLeft = left.includes(name);
@@ -48,7 +46,7 @@ export class Intents {
 		for (const other of left) if (other !== name) node.host.remove(other, false);
 		if (join && this.statusTime === 0) {
 			this.#announce();
-			return true;
+			return;
 		}
 		// An intent later than our last one must be a leave that this node did not receive.
 		if (hasLeft || statusTime > this.statusTime) this.#refuteLeave(statusTime);
@@ -57,7 +55,6 @@ export class Intents {
 			this.#announce();
 			this.#isRepeated = true;
 		}
-		return false;
 	}
 
 	/**

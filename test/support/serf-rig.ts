@@ -1,6 +1,6 @@
 // A Serf delegate attached to a host that records its calls, and builders of Serf messages.
 
-import { createSerfDelegate, type SerfDelegate } from '../../src/serf/delegate.ts';
+import { createSerfDelegate, type SerfDelegate, type SerfOptions } from '../../src/serf/delegate.ts';
 import { encodeState, type SerfState, type UserEvent } from '../../src/serf/messages.ts';
 import type { AskedQuery } from '../../src/serf/queries.ts';
 import { encodeQuery, type Query, type QueryResponse } from '../../src/serf/query-messages.ts';
@@ -32,9 +32,10 @@ export interface Rig {
 }
 
 /** A delegate named `us` that knows the members `other`, `third` and `crashed`. */
-export function rig({ nameHolder }: { readonly nameHolder?: Member } = {}): Rig {
+export function rig({ nameHolder, ...options }: SerfOptions & { readonly nameHolder?: Member } = {}): Rig {
 	const all: Omit<Rig, 'serf'> = { broadcasts: [], sent: [], removed: [], delivered: [], asked: [], answered: [] };
 	const serf = createSerfDelegate({
+		...options,
 		listener: {
 			heard: (event) => all.delivered.push(event),
 			asked: (asked) => all.asked.push(asked),
