@@ -1,7 +1,7 @@
 // Which updates change the view, and which are passed on.
 
 import { describe, expect, it, vi } from 'vitest';
-import { recordOf, TestView } from '../../../test/support/machine-context.ts';
+import { PEER_META, recordOf, TestView } from '../../../test/support/machine-context.ts';
 import { utf8 } from '../bytes.ts';
 import type { PacketHandler } from '../codec.ts';
 import type { IdentityFields } from '../state/identity.ts';
@@ -61,6 +61,66 @@ describe('an alive message', () => {
 		node.context.table.contact[1] = Contact.listens;
 		node.alive(1, 2, changes);
 		expect(node.context.table.contact[1]).toBe(contact);
+	});
+});
+
+describe('a memberlist peer that returns at a lower incarnation', () => {
+	const PEER = { meta: PEER_META, port: 8000 };
+
+	/** The member `n1` was at incarnation 5. */
+	function without(how: 'dead' | 'left' | 'forgotten'): TestView {
+		const node = new TestView(3);
+		node.alive(1, 5, { meta: PEER_META });
+		node.accuse('dead', 1, how === 'dead' ? 2 : 1, 5);
+		if (how === 'forgotten') node.membership.forget(1);
+		return node;
+	}
+
+	/** Delivers an alive message in a packet, and returns the suspicions that were sent, with their ports. */
+	function askedAfter({ context, membership }: TestView, incarnation: number, changes: Partial<IdentityFields>) {
+		const { codec, identities, outbox } = context;
+		const packet = codec.packet();
+		packet.message(codec.alive(identities.identity(recordOf(1, changes)), incarnation));
+		const receiver: Partial<PacketHandler> = {
+			alive: (message) => membership.applyAlive(message, 'gossip', undefined),
+		};
+		codec.readPacket(packet.finish({ crc: false }), receiver as PacketHandler);
+		const asked: { port: number; incarnation: number }[] = [];
+		for (const output of outbox.outputs) {
+			if (output.type !== 'packet') continue;
+			const peer: Partial<PacketHandler> = {
+				suspect: (message) => asked.push({ port: output.to.port, incarnation: message.incarnation }),
+			};
+			codec.readPacket(output.bytes, peer as PacketHandler);
+		}
+		return asked;
+	}
+
+	it.each(['dead', 'left', 'forgotten'] as const)('is asked to refute if it is %s, and stays out until then', (how) => {
+		const node = without(how);
+		expect(askedAfter(node, 1, PEER)).toEqual([{ port: 8000, incarnation: 5 }]);
+		expect(node.stateOf(1)).toBe(how === 'forgotten' ? 'none' : how);
+		expect(node.alive(1, 6, PEER)).toBe('new');
+	});
+
+	it('is not asked while it is live', () => {
+		const node = new TestView(3);
+		node.alive(1, 5, PEER);
+		node.alive(1, 1, PEER);
+		expect(askedAfter(node, 1, PEER)).toEqual([]);
+	});
+
+	it('is not asked if it runs longbow-mesh, whose restart has a higher incarnation', () => {
+		expect(askedAfter(without('left'), 1, {})).toEqual([]);
+	});
+
+	it('is asked at most 100 times a second', () => {
+		const node = without('left');
+		for (let i = 0; i < 150; i++) node.alive(1, 1, PEER);
+		expect(node.sent()).toHaveLength(100);
+		node.context.now += 1_000;
+		node.alive(1, 1, PEER);
+		expect(node.sent()).toHaveLength(101);
 	});
 });
 
