@@ -69,8 +69,6 @@ describeWithSerfs('events', () => {
 			subscriptions: ['deploy'],
 		});
 		await serf.willShow('mesh-2', { status: 'alive' });
-		// A node that is still joining can take the event for one from before its start.
-		await other.ready();
 		expect(await mesh.publish('deploy', 'v2')).toEqual({ of: 2 });
 		await vi.waitFor(async () => expect(await deploy.lines()).toEqual(['deploy:v2']), { timeout: 20_000 });
 		await vi.waitFor(async () => expect(await other.received()).toEqual([{ topic: 'deploy', text: 'v2' }]), 20_000);
@@ -103,7 +101,6 @@ describeWithSerfs('events', () => {
 			subscriptions: ['deploy'],
 		});
 		await late.join(serf.address);
-		await late.ready();
 		await serf.willShow('mesh-2', { status: 'alive' });
 		await serf.command('event', 'deploy', 'v2');
 		await vi.waitFor(async () => expect((await late.received()).map(({ text }) => text)).toEqual(['v2']), 20_000);

@@ -1,0 +1,75 @@
+// Nodes beside Serf agents: the order of their first states, and the query clock.
+
+import { describe, expect, it } from 'vitest';
+import type { Mesh } from '../../src/mesh/index.ts';
+import { utf8, utf8Text } from '../../src/swim/index.ts';
+import type { TestCluster } from '../../src/testing/index.ts';
+import { simulated, startNodes } from '../support/simulated.ts';
+
+/** No periodic push/pull hides a fault. */
+const NO_PUSH_PULL = { compat: 'serf', pushPullIntervalMs: 86_400_000 } as const;
+
+it.each([
+	['its search for an older member', 30_000],
+	['a periodic push/pull', 100],
+])("a joining node receives the state of a slow seed before %s brings a memberlist peer's", (_, pushPullIntervalMs) =>
+	simulated(async (cluster) => {
+		const states: string[] = [];
+		await cluster.start({ name: 'agent', extensions: false, delegate: { localState: () => utf8('agent') } });
+		await cluster.start({ name: 'seed', delegate: { localState: () => utf8('seed') } });
+		await cluster.sleep(5_000);
+		const delegate = { remoteState: (state: Uint8Array) => void states.push(utf8Text(state)) };
+		const mesh = await cluster.start({ name: 'new', seeds: [], delegate, pushPullIntervalMs });
+		cluster.link('new', 'seed', { delayMs: 200 });
+		await mesh.join(['seed']);
+		await cluster.until(() => states.includes('agent'));
+		expect(states[0]).toBe('seed');
+	})(),
+);
+
+describe('the query clock', () => {
+	async function startThree(cluster: TestCluster): Promise<readonly [Mesh, Mesh, Mesh]> {
+		const nodes = await startNodes(cluster, ['a', 'b', 'c'], NO_PUSH_PULL);
+		for (const mesh of nodes) mesh.handle('load', () => '1');
+		return nodes;
+	}
+
+	async function answersTo(mesh: Mesh): Promise<readonly string[]> {
+		return (await mesh.query('load')).map(({ status }) => status);
+	}
+
+	const ALL = ['fulfilled', 'fulfilled', 'fulfilled'];
+
+	it.each([
+		['steady requests', 10, 0],
+		['a burst of requests', 0, 0],
+		['steady requests beside steady events', 10, 3],
+	])('of a third member keeps up with %s between two others', (_, pauseMs, eventEvery) =>
+		simulated(async (cluster) => {
+			const [a, b, c] = await startThree(cluster);
+			let handled = 0;
+			for (const mesh of [b, c]) mesh.handle('count', () => `${++handled}`);
+			for (let i = 0; i < 1_500; i++) {
+				if (i % eventEvery === 0) void a.publish('tick', i);
+				await a.request('b', 'count');
+				if (pauseMs > 0) await cluster.sleep(pauseMs);
+			}
+			await cluster.sleep(500);
+			expect(await answersTo(c)).toEqual(ALL);
+			expect(handled).toBe(1_500);
+		})(),
+	);
+
+	it(
+		'does not fill the gossip queue, however many requests are sent',
+		simulated(async (cluster) => {
+			const [a] = await startThree(cluster);
+			let queued = 0;
+			for (let round = 0; round < 40; round++) {
+				await Promise.all(Array.from({ length: 400 }, () => a.request('b', 'load')));
+				queued = Math.max(queued, a.status.sizes.userBroadcasts);
+			}
+			expect(queued).toBeLessThan(64);
+		}),
+	);
+});
