@@ -78,13 +78,20 @@ export class GracefulLeave {
 	#begin(startedAt: Instant): Announcement {
 		const context = this.#context;
 		const { table } = context;
-		const slots = this.#receivers();
+		const slots = this.#receivers().filter((slot) => this.#mayTell(slot));
 		const unacked = new Map(slots.map((slot) => [context.nextSeqNo(), table.identity(slot)]));
-		// If another process uses this node's name, announcing the leave would remove that process from the cluster.
-		if (context.phase === 'conflicted') unacked.clear();
-		else this.#membership.leaveSelf();
+		if (context.phase !== 'conflicted') this.#membership.leaveSelf();
 		context.phase = 'leaving';
 		return { startedAt, deadline: context.now + context.config.leaveTimeoutMs, of: unacked.size, unacked };
+	}
+
+	/**
+	 * If another process uses this node's name, the leave must not remove that process. At a lower incarnation it cannot,
+	 * and it frees the name at memberlist peers, which keep the first address (memberlist state.go: aliveNode).
+	 */
+	#mayTell(slot: Slot): boolean {
+		const { phase, incarnation, holder, table } = this.#context;
+		return phase !== 'conflicted' || (incarnation < holder!.incarnation && table.identity(slot).extension === 0);
 	}
 
 	#receivers(): Slot[] {
