@@ -34,6 +34,8 @@ export interface SerfAnswers {
 
 export interface SerfOptions {
 	readonly name: string;
+	/** Gossip address, as `host:port`. Default: a free port. */
+	readonly address?: string;
 	readonly tags?: Readonly<Record<string, string>>;
 	/** Base64, 16 to 32 bytes. */
 	readonly encrypt?: string;
@@ -62,7 +64,7 @@ export class SerfAgent {
 	/** Resolves when the agent answers. */
 	static async start(options: SerfOptions): Promise<SerfAgent> {
 		const { name, tags = {}, encrypt, join, profile = 'local', handlers = [] } = options;
-		const address = `127.0.0.1:${await freePort()}`;
+		const address = options.address ?? `127.0.0.1:${await freePort()}`;
 		const rpc = `127.0.0.1:${await freePort()}`;
 		const args = ['agent', `-node=${name}`, `-bind=${address}`, `-rpc-addr=${rpc}`];
 		args.push(`-profile=${profile}`, '-log-level=debug');
