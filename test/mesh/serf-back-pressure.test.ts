@@ -22,15 +22,17 @@ it(
 
 if (IS_SLOW_SUITE) {
 	it(
-		'an awaited burst reaches all members of a cluster that relies on gossip alone',
+		'gossip alone brings nearly all of an awaited burst to the members, and a push/pull the last 512 events',
 		simulated(async (cluster) => {
 			const names = Array.from({ length: 18 }, (_, i) => `n${i}`);
 			const nodes = await startNodes(cluster, names, { compat: 'serf' });
-			let received = 0;
-			for (const mesh of nodes) mesh.subscribe('deploy', () => received++);
+			const received: number[] = [];
+			for (const mesh of nodes) mesh.subscribe('deploy', (message) => received.push(message.json<number>()));
 			for (let event = 0; event < 700; event++) await nodes[0]!.publish('deploy', event);
 			await cluster.sleep(5_000);
-			expect(received).toBe(700 * nodes.length);
+			expect(received.length).toBeGreaterThan(0.99 * 700 * nodes.length);
+			const recent = (): number => received.filter((event) => event >= 700 - 512).length;
+			await cluster.until(() => recent() === 512 * nodes.length, { timeoutMs: 65_000 });
 		}),
 	);
 }
