@@ -15,8 +15,11 @@ afterAll(() => rm(directory, { recursive: true, force: true }));
 
 /** memberlist forgets a member 30 s after it has gone, at the end of the next round of probes. */
 const FORGOTTEN_MS = 40_000;
-/** Serf gossips a query once and never repairs it, so even among agents it now and then misses a member. */
-const QUERY_TRIES = 3;
+/**
+ * The timeout of each try. Serf does not repair a query, so even among agents gossip now and then misses a member. An
+ * agent waits for the whole timeout, so only the later ones allow for a busy machine.
+ */
+const QUERY_TIMEOUTS_MS = [1_000, 2_500, 6_000];
 const PATIENTLY = { timeout: PROPAGATION_MS, interval: 200 };
 
 class Week {
@@ -104,9 +107,10 @@ class Week {
 
 async function expectAnswers(asker: SerfClusterMember, names: readonly string[], to?: string): Promise<void> {
 	let silent = names;
-	for (let tries = 0; tries < QUERY_TRIES && silent.length > 0; tries++) {
-		const answered = await asker.ask(to);
+	for (const timeoutMs of QUERY_TIMEOUTS_MS) {
+		const answered = await asker.ask(timeoutMs, to);
 		silent = silent.filter((name) => !answered.includes(name));
+		if (silent.length === 0) return;
 	}
 	expect(silent, `the members that did not answer ${asker.name}`).toEqual([]);
 }

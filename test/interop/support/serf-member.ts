@@ -24,7 +24,7 @@ export interface SerfClusterMember {
 	/** The payloads of the events that it has received. */
 	received(): Promise<readonly string[]>;
 	/** Sends a query to one member or to all, and returns the names of those that answer. */
-	ask(to?: string): Promise<readonly string[]>;
+	ask(timeoutMs: number, to?: string): Promise<readonly string[]>;
 	leave(): Promise<unknown>;
 }
 
@@ -48,7 +48,10 @@ export async function startAgent({ name, port, seed }: MemberOptions, directory:
 		},
 		publish: (payload) => agent.command('event', '-coalesce=false', 'deploy', payload),
 		received: async () => (await readFile(file(agent.process.pid), 'utf8').catch(() => '')).split('\n').slice(0, -1),
-		ask: async (to) => Object.keys((await agent.query(...(to ? [`-node=${to}`] : []), 'load')).Responses),
+		async ask(timeoutMs, to) {
+			const { Responses } = await agent.query(`-timeout=${timeoutMs}ms`, ...(to ? [`-node=${to}`] : []), 'load');
+			return Object.keys(Responses);
+		},
 		leave: () => Promise.all([agent.command('leave'), agent.process.exited]),
 	};
 }
@@ -76,8 +79,8 @@ export async function startNode({ name, port, seed }: MemberOptions): Promise<Se
 		},
 		publish: (payload) => node.publish('deploy', payload),
 		received: async () => (await node.received()).map(({ text }) => text),
-		async ask(to) {
-			const answers = await node.query('load', { timeoutMs: 1_500, ...(to && { to: [to] }) });
+		async ask(timeoutMs, to) {
+			const answers = await node.query('load', { timeoutMs, ...(to && { to: [to] }) });
 			return answers.filter(({ answer }) => answer.trim() === '1').map(({ from }) => from);
 		},
 		leave: () => node.leave(),
