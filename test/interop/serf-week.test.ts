@@ -37,6 +37,9 @@ class Week {
 
 	/** Starts a member, at its previous address unless it has `moved`, and waits until all members list each other. */
 	async start(name: string, { through, moved }: { through?: string; moved?: boolean } = {}): Promise<void> {
+		// An agent runs an event that gossip brings before it has joined.
+		for (const { isGossiping } of this.#running.values())
+			await vi.waitFor(async () => expect(await isGossiping()).toBe(false), PATIENTLY);
 		if (moved || !this.#ports.has(name)) this.#ports.set(name, await freePort());
 		const options = { name, port: this.#ports.get(name)!, seed: through && this.member(through).address };
 		const isAgent = name.startsWith('serf') || process.env.LONGBOW_SERF_ONLY === '1';

@@ -26,6 +26,7 @@ export type NodeRequest =
 	| { readonly id: number; readonly type: 'join'; readonly peers: readonly string[] }
 	| { readonly id: number; readonly type: 'await-ready' }
 	| { readonly id: number; readonly type: 'members' }
+	| { readonly id: number; readonly type: 'broadcasts' }
 	| { readonly id: number; readonly type: 'set-tags'; readonly tags: Readonly<Record<string, string>> }
 	| { readonly id: number; readonly type: 'remove'; readonly name: string }
 	| { readonly id: number; readonly type: 'owner'; readonly key: string }
@@ -77,6 +78,8 @@ async function handle(request: NodeRequest): Promise<unknown> {
 			return mesh.ready();
 		case 'members':
 			return mesh.status.members;
+		case 'broadcasts':
+			return mesh.status.sizes.userBroadcasts;
 		case 'set-tags':
 			return mesh.setTags(request.tags);
 		case 'remove':

@@ -59,6 +59,11 @@ export class MeshProcess {
 		return this.#ask({ type: 'members' }) as Promise<readonly Member[]>;
 	}
 
+	/** The number of Serf messages that it is still gossiping. */
+	broadcasts(): Promise<number> {
+		return this.#ask({ type: 'broadcasts' }) as Promise<number>;
+	}
+
 	setTags(tags: Readonly<Record<string, string>>): Promise<unknown> {
 		return this.#ask({ type: 'set-tags', tags });
 	}

@@ -21,6 +21,8 @@ export interface SerfClusterMember {
 	/** The sorted names of the members that it lists as neither failed nor left. */
 	members(): Promise<readonly string[]>;
 	publish(payload: string): Promise<unknown>;
+	/** Whether it may still be gossiping an event. */
+	isGossiping(): Promise<boolean>;
 	/** The payloads of the events that it has received. */
 	received(): Promise<readonly string[]>;
 	/** Sends a query to one member or to all, and returns the names of those that answer. */
@@ -47,6 +49,7 @@ export async function startAgent({ name, port, seed }: MemberOptions, directory:
 			return live.map((member) => member.name).toSorted();
 		},
 		publish: (payload) => agent.command('event', '-coalesce=false', 'deploy', payload),
+		isGossiping: async () => JSON.parse(await agent.command('info', '-format=json')).serf.event_queue !== '0',
 		received: async () => (await readFile(file(agent.process.pid), 'utf8').catch(() => '')).split('\n').slice(0, -1),
 		async ask(timeoutMs, to) {
 			const { Responses } = await agent.query(`-timeout=${timeoutMs}ms`, ...(to ? [`-node=${to}`] : []), 'load');
@@ -78,6 +81,7 @@ export async function startNode({ name, port, seed }: MemberOptions): Promise<Se
 			return live.map((member) => member.name).toSorted();
 		},
 		publish: (payload) => node.publish('deploy', payload),
+		isGossiping: async () => (await node.broadcasts()) > 0,
 		received: async () => (await node.received()).map(({ text }) => text),
 		async ask(timeoutMs, to) {
 			const answers = await node.query('load', { timeoutMs, ...(to && { to: [to] }) });
