@@ -12,18 +12,18 @@ const NO_PUSH_PULL = { compat: 'serf', pushPullIntervalMs: 86_400_000 } as const
 it.each([
 	['its search for an older member', 30_000],
 	['a periodic push/pull', 100],
-])("a joining node receives the state of a slow seed before %s brings a memberlist peer's", (_, pushPullIntervalMs) =>
+])("a joining node awaits a slow seed's state before %s brings another", (_, pushPullIntervalMs) =>
 	simulated(async (cluster) => {
 		const states: string[] = [];
 		await cluster.start({ name: 'agent', extensions: false, delegate: { localState: () => utf8('agent') } });
 		await cluster.start({ name: 'seed', delegate: { localState: () => utf8('seed') } });
 		await cluster.sleep(5_000);
 		const delegate = { remoteState: (state: Uint8Array) => void states.push(utf8Text(state)) };
-		const mesh = await cluster.start({ name: 'new', seeds: [], delegate, pushPullIntervalMs });
-		cluster.link('new', 'seed', { delayMs: 200 });
-		await mesh.join(['seed']);
-		await cluster.until(() => states.includes('agent'));
-		expect(states[0]).toBe('seed');
+		await cluster.start({ name: 'new', seeds: ['seed'], delegate, pushPullIntervalMs });
+		cluster.link('new', 'seed', { tcp: false });
+		await cluster.sleep(1_500);
+		expect([cluster.node('new').members.length, states]).toEqual([3, []]);
+		await cluster.until(() => states.includes('agent'), { timeoutMs: 2_000 });
 	})(),
 );
 
