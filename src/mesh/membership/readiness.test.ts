@@ -33,6 +33,8 @@ class Node {
 	discovery: readonly DiscoveryHealth[];
 	/** The number of `onReady` calls. */
 	turns = 0;
+	/** The number of `awaitsListing` calls, each of which can start a push/pull. */
+	listingChecks = 0;
 
 	constructor(...discovery: DiscoveryHealth[]) {
 		this.discovery = discovery;
@@ -46,7 +48,10 @@ class Node {
 			standsForSelf: () => false,
 			hasOtherSources: false,
 			missingHost: () => undefined,
-			awaitsListing: () => false,
+			awaitsListing: () => {
+				this.listingChecks++;
+				return false;
+			},
 			areRegistriesSynced: () => true,
 			onReady: () => this.turns++,
 		});
@@ -168,6 +173,15 @@ describe('a node that joins', () => {
 		node.source.counters.streamsAccepted++;
 		node.passes(100);
 		expect(node.watch.readiness).toEqual({ ready: true, reasons: [] });
+	});
+
+	it('asks the members to list it once none has pinged it for 30 s', () => {
+		const node = new Node(ANSWERED);
+		node.meets(testMember('serf', { own: false, changedAt: node.source.clock }));
+		node.passes(29_000);
+		expect(node.listingChecks).toBe(0);
+		node.passes(2_000);
+		expect(node.listingChecks).toBeGreaterThan(0);
 	});
 
 	it('accepts a state transfer over TCP', () => {

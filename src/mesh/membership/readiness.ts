@@ -253,7 +253,12 @@ class Start {
 		const hasState = hasAgreed || this.joined || syncsCompleted > 0;
 		const isInFirstTransfer = syncsStarted > 0 && !hasState;
 		if (isPending || isInFirstTransfer) return 'This node is still receiving the cluster state.';
-		if (!this.#expectsDigests()) return WAITING_FOR_PEERS[ignored(status)] ?? this.#unlisted();
+		if (!this.#expectsDigests()) {
+			const verdict = ignored(status);
+			// A refused node keeps asking, because peers that have kept its name accept it only in a further push/pull.
+			const unlisted = verdict === 'not-yet' ? undefined : this.#unlisted();
+			return WAITING_FOR_PEERS[verdict] ?? unlisted;
+		}
 		const awaitsAgreement = status.config.extensions && !hasAgreed;
 		return awaitsAgreement
 			? 'This node has not agreed with another member on the cluster state yet.'
