@@ -193,6 +193,17 @@ describe('user events', () => {
 		});
 	});
 
+	it('of a member whose clock is behind are delivered from gossip 10 s after the join', () => {
+		let uptimeMs = 1_000;
+		const { serf, delivered } = rig({ uptimeMs: () => uptimeMs });
+		serf.remoteState(state({ eventTime: 6 }), true);
+		uptimeMs = 10_999;
+		serf.userMessage(encodeUserEvent(event('old', 5)), undefined);
+		uptimeMs = 11_000;
+		serf.userMessage(encodeUserEvent(event('new', 1)), undefined);
+		expect(delivered).toEqual([event('new', 1)]);
+	});
+
 	it('that a newcomer passes on without an age are delivered by a node that has missed them', () => {
 		const { serf, delivered } = rig({ uptimeMs: () => 1_000 });
 		serf.remoteState(state({ eventTime: 6 }), true);

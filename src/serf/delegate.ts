@@ -47,6 +47,11 @@ export interface SerfOptions {
 
 /** A starting node ignores gossiped events until its first push/pull, for at most this long: they may predate it. */
 const FIRST_STATE_MS = 2_000;
+/**
+ * Gossip about events from before a join has ended after this time. An earlier Lamport time then means a publisher whose
+ * clock is behind, such as a node without TCP.
+ */
+const OLD_GOSSIP_MS = 10_000;
 
 /**
  * There is deliberately no `ackPayload`. It would contain a network coordinate, which we do not calculate.
@@ -64,7 +69,7 @@ class NodeSerfDelegate implements SerfDelegate {
 	/** Serf's eventMinTime: the clock after the first state without ages. Earlier events of unknown age are history. */
 	#minTime: number | undefined;
 	/** The same for gossip, from the very first state. It is 0 if that had ages, because earlier events can then be new. */
-	#minGossipTime: number | undefined;
+	#oldGossip: { readonly minTime: number; readonly untilMs: number } | undefined;
 
 	constructor({ keyring, clocks = new SerfClocks(), listener, uptimeMs, expectsState = false }: SerfOptions) {
 		this.#uptimeMs = uptimeMs;
@@ -157,7 +162,7 @@ class NodeSerfDelegate implements SerfDelegate {
 		const uptimeMs = this.#uptimeMs?.() ?? 0;
 		const ages = this.#uptimeMs && agesMs;
 		if (!ages) this.#minTime ??= this.#node.clocks.events.time;
-		this.#minGossipTime ??= ages ? 0 : eventTime;
+		this.#oldGossip ??= { minTime: ages ? 0 : eventTime, untilMs: uptimeMs + OLD_GOSSIP_MS };
 		this.#awaitsState = false;
 		for (const [i, event] of events.entries()) {
 			const isRecent = this.#minTime !== undefined && event.time >= this.#minTime;
@@ -175,7 +180,8 @@ class NodeSerfDelegate implements SerfDelegate {
 		const isOurs = from !== undefined && sameAddress(from, node.self.address);
 		const uptimeMs = this.#uptimeMs?.() ?? 0;
 		if (!isOurs && this.#awaitsState && uptimeMs < FIRST_STATE_MS) return;
-		if (!isOurs && event.time < (this.#minGossipTime ?? 0)) return;
+		const old = this.#oldGossip;
+		if (!isOurs && old && event.time < old.minTime && uptimeMs < old.untilMs) return;
 		if (!this.#note(event, uptimeMs)) return;
 		node.spread(body);
 		if (!isOurs) this.#listener?.heard(event);
