@@ -1,7 +1,7 @@
 // One vitest project for each layer in test/layers.mjs, or one for a whole suite with `--mode quick` or `--mode slow`.
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { defineConfig, mergeConfig } from 'vitest/config';
+import { defineConfig } from 'vitest/config';
 import { withSlashes } from './scripts/paths.mjs';
 import { LAYERS, type Layer } from './test/layers.mjs';
 
@@ -18,6 +18,17 @@ const alias = [
 /** `hunt` and `soak` look for rare failures, which a retry would hide. `architecture` does not depend on timing. */
 const NEVER_RETRIED = ['hunt', 'soak', 'architecture'];
 
+const root = withSlashes(fileURLToPath(new URL('.', import.meta.url))).replaceAll(/[^\w/]/g, '\\$&');
+
+/** Node.js itself loads these files, which saves CPU time: vitest turns each use of an imported name into a call. */
+const LOADED_BY_NODE = [
+	new RegExp(`^${root}(src|agent)/.*(?<!\\.test)\\.ts$`),
+	new RegExp(`^${root}dist/`),
+	/longbow-edited-/, // the bundles of mutants
+];
+const REGISTER_HOOKS = new URL('test/support/native/register.mjs', import.meta.url).href;
+const SETUP_FILES = ['test/support/native/stack-traces.ts', 'test/support/property-seed.ts'];
+
 function project({ name, suite, files }: Layer) {
 	const realTime = suite === 'real' || suite === 'soak';
 	return {
@@ -26,10 +37,11 @@ function project({ name, suite, files }: Layer) {
 			name,
 			include: [...files],
 			env: { LONGBOW_TEST_SUITE: suite },
-			setupFiles: ['test/support/property-seed.ts', ...(realTime ? [] : ['test/support/no-sockets.ts'])],
+			setupFiles: [...SETUP_FILES, ...(realTime ? [] : ['test/support/no-sockets.ts'])],
 			environment: 'node' as const,
 			css: { include: [/tokens\.css/] }, // otherwise vitest reads style sheets as empty
-			server: { deps: { external: [/longbow-edited-/] } }, // mutant bundles are already compiled
+			execArgv: ['--enable-source-maps', '--import', REGISTER_HOOKS],
+			server: { deps: { external: LOADED_BY_NODE } },
 			testTimeout: realTime ? TIMEOUT_MS.real : TIMEOUT_MS.simulated,
 			hookTimeout: realTime ? TIMEOUT_MS.real : TIMEOUT_MS.simulated,
 			// scripts/test.mjs lists and limits the tests that needed a retry.
@@ -43,19 +55,10 @@ function project({ name, suite, files }: Layer) {
 	};
 }
 
-const root = withSlashes(fileURLToPath(new URL('.', import.meta.url)));
-const SOURCES = new RegExp(`^${root.replaceAll(/[^\w/]/g, '\\$&')}(src|agent)/.*(?<!\\.test)\\.ts$`);
-
-/**
- * Saves CPU time in two ways. The layers share their workers, so each module is loaded and optimized once. And Node.js
- * itself loads the sources, because vitest turns each use of an imported name into the call of a getter.
- */
+/** The layers share their workers, so each module is loaded and optimized once. */
 function wholeSuite(suite: 'quick' | 'slow') {
 	const files = LAYERS.filter((layer) => layer.suite === suite).flatMap((layer) => layer.files);
-	const register = new URL('test/support/native/register.mjs', import.meta.url).href;
-	return mergeConfig(project({ name: suite, suite, files }), {
-		test: { execArgv: ['--enable-source-maps', '--import', register], server: { deps: { external: [SOURCES] } } },
-	});
+	return project({ name: suite, suite, files });
 }
 
 export default defineConfig(({ mode }) =>
