@@ -11,7 +11,8 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseCLI } from 'vitest/node';
@@ -69,6 +70,10 @@ const { layers, isFiltered } = parseArguments();
 // `npm run test:real` has built the package, unless its caller has opted out.
 if (suite !== 'real' && layers.some((layer) => layer.suite === 'real')) await import('./prepare.mjs');
 mkdirSync(reports, { recursive: true });
+// For what the test files of this run share.
+const runDirectory = mkdtempSync(join(tmpdir(), 'longbow-test-run-'));
+process.env.LONGBOW_TEST_RUN_DIR = runDirectory;
+process.on('exit', () => rmSync(runDirectory, { recursive: true, force: true }));
 
 const laneOf = (layer) => layer.lane ?? layer.suite;
 const lanes = [...new Set(layers.map(laneOf))];

@@ -1,9 +1,10 @@
 // Packs the built tree as npm would publish it and installs the tarball into an empty project.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { createOnce } from '../support/create-once.mjs';
 
 export const repository: string = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -39,16 +40,35 @@ export interface InstalledPackage extends Disposable {
 	compile(files: Readonly<Record<string, string>>, flags?: readonly string[], compiler?: string): string;
 }
 
-/** Packs the current build and installs it offline. Run `npm run build` first. */
-export function installPackage(): InstalledPackage {
-	const directory = mkdtempSync(join(tmpdir(), 'longbow-package-'));
+/** Writes the tarball, npm's report on it, and a project that has installed it offline. */
+function packAndInstall(directory: string): void {
 	const project = join(directory, 'project');
-	mkdirSync(project);
+	mkdirSync(project, { recursive: true });
 	writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
 	const packed = npm(['pack', '--json', '--ignore-scripts', '--pack-destination', directory], repository);
-	const [{ filename, files }] = JSON.parse(packed);
+	writeFileSync(join(directory, 'packed.json'), packed);
+	npm(['install', '--offline', '--no-audit', '--no-fund', join(directory, JSON.parse(packed)[0].filename)], project);
+}
+
+/** The test files that scripts/test.mjs runs together share one installation, and each gets a copy. */
+function installInto(directory: string): void {
+	const runDirectory = process.env.LONGBOW_TEST_RUN_DIR;
+	if (runDirectory === undefined) {
+		packAndInstall(directory);
+		return;
+	}
+	const shared = join(runDirectory, 'installed');
+	createOnce(shared, packAndInstall);
+	cpSync(shared, directory, { recursive: true, verbatimSymlinks: true });
+}
+
+/** Returns a new project with the current build installed. Run `npm run build` first. */
+export function installPackage(): InstalledPackage {
+	const directory = mkdtempSync(join(tmpdir(), 'longbow-package-'));
+	installInto(directory);
+	const project = join(directory, 'project');
+	const [{ filename, files }] = JSON.parse(readFileSync(join(directory, 'packed.json'), 'utf8'));
 	const tarball = join(directory, filename);
-	npm(['install', '--offline', '--no-audit', '--no-fund', tarball], project);
 	borrow(directory, 'socket.io-adapter');
 	return {
 		project,
