@@ -8,6 +8,9 @@ import { createOnce } from '../support/create-once.mjs';
 
 export const repository: string = fileURLToPath(new URL('../..', import.meta.url));
 
+/** The current compiler, relative to the repository. The package `typescript` is version 6, for tools that need its API. */
+export const TSC = 'node_modules/typescript-7/bin/tsc';
+
 export interface Manifest {
 	readonly name: string;
 	readonly version: string;
@@ -78,7 +81,7 @@ export function installPackage(): InstalledPackage {
 			writeFileSync(join(project, fileName), code);
 			return execFileSync(process.execPath, [fileName], { cwd: project, encoding: 'utf8', timeout: 120_000 });
 		},
-		compile(sources, flags = [], compiler = 'node_modules/typescript/bin/tsc') {
+		compile(sources, flags = [], compiler = TSC) {
 			for (const [name, code] of Object.entries(sources)) writeFileSync(join(project, name), code);
 			borrow(directory, '@types', 'undici-types');
 			const args = [join(repository, compiler), ...STRICT, ...flags, ...Object.keys(sources)];

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { repository } from '../package/installed.ts';
+import { repository, TSC } from '../package/installed.ts';
 
 export interface Consumer extends Disposable {
 	/** The project directory, in which `longbow-mesh` resolves to the current build. */
@@ -29,7 +29,7 @@ export function createConsumer(release: string): Consumer {
 		released,
 		compile(files) {
 			for (const [name, code] of Object.entries(files)) writeFileSync(join(directory, name), code);
-			const args = [join(repository, 'node_modules/typescript/bin/tsc'), ...STRICT, ...Object.keys(files)];
+			const args = [join(repository, TSC), ...STRICT, ...Object.keys(files)];
 			return new Promise((resolve) => {
 				execFile(process.execPath, args, { cwd: directory, maxBuffer: 64 * 1024 * 1024 }, (_, stdout) =>
 					resolve(stdout),
