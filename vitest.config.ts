@@ -15,8 +15,8 @@ const alias = [
 	{ find: /^.*\/timers\/index\.ts$/, replacement: fileURLToPath(new URL('test/support/timers.ts', import.meta.url)) },
 ];
 
-/** `hunt` and `soak` look for rare failures, which a retry would hide. `architecture` does not depend on timing. */
-const NEVER_RETRIED = ['hunt', 'soak', 'architecture'];
+/** `soak` looks for rare failures, which a retry would hide. `architecture` does not depend on timing. */
+const NEVER_RETRIED = ['soak', 'architecture'];
 
 const root = withSlashes(fileURLToPath(new URL('.', import.meta.url))).replaceAll(/[^\w/]/g, '\\$&');
 

@@ -22,16 +22,11 @@ function hasSlowCases(file) {
 	return code.includes('/support/slow.ts') || code.includes('testMutants(');
 }
 
-/** @param {string} directory path relative to the repository */
-function testsIn(directory) {
-	return readdirSync(new URL(directory, root), { recursive: true, encoding: 'utf8' })
-		.filter((path) => path.endsWith('.test.ts'))
-		.map((path) => `${directory}/${path.replaceAll('\\', '/')}`);
-}
-
-/** Expensive floods and searches. Only `npm run test:slow` runs them. */
+/** Expensive floods, searches and other simulations. Only `npm run test:slow` runs them. */
 const SLOW_FILES = [
 	'test/api/large-cluster.test.ts',
+	'test/interop/ordinary-day.test.ts',
+	'test/manual/rooms-simulated.test.ts',
 	'test/property/fuzz.test.ts',
 	'test/property/journal.test.ts',
 	'test/property/machine-bytes.test.ts',
@@ -41,6 +36,7 @@ const SLOW_FILES = [
 	'test/simulation/attacks-members.test.ts',
 	'test/simulation/attacks-streams.test.ts',
 	'test/simulation/dissemination.test.ts',
+	'test/simulation/drawn-runs.test.ts',
 	'test/simulation/messages.test.ts',
 	'test/simulation/refusals.test.ts',
 	'test/simulation/regressions.test.ts',
@@ -48,8 +44,15 @@ const SLOW_FILES = [
 	'test/simulation/why-network.test.ts',
 ];
 
-/** @param {string} file path relative to the repository */
-const isQuick = (file) => !SLOW_FILES.includes(file);
+/**
+ * The test files of a directory, without those of `SLOW_FILES`.
+ * @param {string} directory path relative to the repository
+ */
+function testsIn(directory) {
+	return readdirSync(new URL(directory, root), { recursive: true, encoding: 'utf8' })
+		.map((path) => `${directory}/${path.replaceAll('\\', '/')}`)
+		.filter((file) => file.endsWith('.test.ts') && !SLOW_FILES.includes(file));
+}
 
 const colocated = [...testsIn('src'), ...testsIn('agent')];
 const golden = testsIn('test/golden');
@@ -67,12 +70,12 @@ const golden = testsIn('test/golden');
 const QUICK_LAYERS = [
 	{ name: 'unit', suite: 'quick', files: colocated.filter((file) => !usesRealTime(file)) },
 	{ name: 'dashboard', suite: 'quick', files: testsIn('dashboard') },
-	{ name: 'property', suite: 'quick', files: testsIn('test/property').filter(isQuick) },
+	{ name: 'property', suite: 'quick', files: testsIn('test/property') },
 	{ name: 'golden', suite: 'quick', files: golden.filter((file) => !usesRealTime(file)) },
 	{ name: 'scenarios', suite: 'quick', files: testsIn('test/scenarios') },
-	{ name: 'simulation', suite: 'quick', files: testsIn('test/simulation').filter(isQuick) },
+	{ name: 'simulation', suite: 'quick', files: testsIn('test/simulation') },
 	{ name: 'mesh', suite: 'quick', files: testsIn('test/mesh') },
-	{ name: 'api', suite: 'quick', files: testsIn('test/api').filter(isQuick) },
+	{ name: 'api', suite: 'quick', files: testsIn('test/api') },
 ];
 
 /** @type {readonly Layer[]} */
@@ -84,7 +87,6 @@ export const LAYERS = [
 		files: [...QUICK_LAYERS.flatMap(({ files }) => files).filter(hasSlowCases), ...SLOW_FILES],
 	},
 	{ name: 'integration', suite: 'real', files: [...colocated, ...golden].filter(usesRealTime), lane: 'agents' },
-	{ name: 'hunt', suite: 'real', files: testsIn('test/hunt'), lane: 'agents' },
 	{ name: 'architecture', suite: 'real', files: testsIn('test/architecture'), lane: 'agents' },
 	{ name: 'compliance', suite: 'real', files: testsIn('test/compliance') },
 	{ name: 'interop', suite: 'real', files: testsIn('test/interop'), lane: 'peers' },

@@ -90,7 +90,7 @@ const crashAll: Events = (pods) => {
 	for (const pod of pods.of(blue)) pods.crash(pod);
 };
 
-describe.runIf(present)('an ordinary day', { timeout: 180_000 }, () => {
+describe.runIf(present)('an ordinary day', () => {
 	beforeAll(async () => {
 		[blue, green] = await Promise.all([install('blue'), install('green')]);
 		west = { ...blue, cluster: 'west' };

@@ -139,9 +139,7 @@ function violationsOf(recipe: Recipe, seed: number): Promise<string[]> {
 	});
 }
 
-describe('rooms under restarts, scaling, kills, pauses, partitions and failing statements', {
-	timeout: 120_000,
-}, () => {
+describe('rooms under restarts, scaling, kills, pauses, partitions and failing statements', () => {
 	it.each(SEEDS)('lose no edit, apply none twice, and give no stale answer with seed %i', async (seed) => {
 		expect(await violationsOf(await loadRecipe(), seed)).toEqual([]);
 	});

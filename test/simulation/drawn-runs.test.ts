@@ -1,0 +1,14 @@
+// Simulations with random fault profiles from fixed seeds violate no invariant.
+
+import { expect, it } from 'vitest';
+import { caseLine, simulate } from '../../src/sim/index.ts';
+import { drawn } from '../support/drawn.ts';
+
+const RUNS = 100;
+
+it(`${RUNS} runs with random fault profiles violate no invariant`, () => {
+	for (let seed = 1; seed <= RUNS; seed++) {
+		const options = drawn(seed);
+		expect(simulate(options).violations, caseLine(options)).toEqual([]);
+	}
+});
