@@ -41,7 +41,8 @@ function machineText(results: Results): string {
 		PEERS.filter((peer) => peer in notes).map((peer) => `${peer} ${notes[peer]}`),
 	);
 	const machines = reports.map(({ version, machine }) => `- Version ${version} was measured on ${machine}.`);
-	return [...new Set(machines.sort().reverse()), `- Other systems: ${[...new Set(versions)].join('; ')}.`].join('\n');
+	const latestFirst = machines.sort((a, b) => b.localeCompare(a, 'en', { numeric: true }));
+	return [...new Set(latestFirst), `- Other systems: ${[...new Set(versions)].join('; ')}.`].join('\n');
 }
 
 function summaryText(summary: readonly Headline[], results: Results): string {
