@@ -47,7 +47,7 @@ function measure(report: Report, { nodes, seconds, weather, crash }: Run): Row {
 			if (event.type === 'state' && event.to === 'dead') dead++;
 		},
 	});
-	// Start with complete views; sim-join measures joining.
+	// Start with complete views, so that joining is not measured.
 	const hosts = cluster.addAcquainted(Array.from({ length: nodes }, (_, i) => `n${i}`));
 	const setUp = watch.lap();
 	report.progress(`${nodes} nodes are set up after ${round(setUp.wallS)} s`);

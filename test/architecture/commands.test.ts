@@ -64,7 +64,7 @@ describe('--help', () => {
 		['fuzz', '--seed <value>'],
 		['scenarios', '--rewrite'],
 		['soak', '--minutes'],
-		['bench', 'sim-loss'],
+		['bench', 'sim-scale'],
 		['example', 'scheduler'],
 	])('describes %s', (script, text) => {
 		expect(run(script, '--help')).toEqual({

@@ -1,4 +1,4 @@
-// A flood of invalid packets on real sockets causes no false deaths. A smaller version of `npm run bench -- flood`.
+// A flood of invalid packets on real sockets causes no false deaths.
 import { expect, it } from 'vitest';
 import { flood } from '../support/flooder.ts';
 import { agree, at, log, start, states } from '../support/mesh.ts';

@@ -22,7 +22,6 @@ function deaths(nodes: number, loss: number, streams: boolean, durationMs: numbe
 }
 
 describe('a healthy cluster that loses packets', () => {
-	// For one minute and three seeds per case: npm run bench -- sim-loss
 	it.each(
 		casesOfSuite([
 			[100, 5, false, 20],

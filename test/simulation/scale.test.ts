@@ -156,7 +156,6 @@ describe('burst joins', () => {
 	}
 
 	// The limits are a fifth of memberlist's medians on real sockets (2,787, 5,881 and 9,041 ms).
-	// For fifty seeds per case: npm run bench -- sim-join --through 1
 	it.each(
 		casesOfSuite([
 			[64, 3, 8, 557],
