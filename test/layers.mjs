@@ -87,7 +87,7 @@ export const LAYERS = [
 		files: [...QUICK_LAYERS.flatMap(({ files }) => files).filter(hasSlowCases), ...SLOW_FILES],
 	},
 	{ name: 'integration', suite: 'real', files: [...colocated, ...golden].filter(usesRealTime), lane: 'agents' },
-	{ name: 'architecture', suite: 'real', files: testsIn('test/architecture'), lane: 'agents' },
+	{ name: 'architecture', suite: 'real', files: testsIn('test/architecture') },
 	{ name: 'compliance', suite: 'real', files: testsIn('test/compliance') },
 	{ name: 'interop', suite: 'real', files: testsIn('test/interop'), lane: 'peers' },
 	{ name: 'netns', suite: 'real', files: testsIn('test/netns'), lane: 'agents' },

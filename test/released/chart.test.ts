@@ -9,7 +9,7 @@ import { CHART, helm, type KubeObject, objectsOf, only } from '../interop/suppor
 import { environmentOf } from '../interop/support/image-pod.ts';
 import { labelSelector } from '../interop/support/kube-selectors.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
-import { describeReleases } from './release-build.ts';
+import { describeStoredFiles } from './release-build.ts';
 import { FIRST_RELEASE } from './releases.ts';
 
 const present = kubeToolsPresent('upgrades of the Helm chart');
@@ -39,7 +39,7 @@ function firstMember(all: readonly KubeObject[], address: string): object {
 	};
 }
 
-await describeReleases(({ commit, directory }) => {
+await describeStoredFiles(({ commit, directory }) => {
 	// The default tag is the chart's version, so it is pinned. Only the first release has a default repository.
 	const image = { tag: 'pinned', repository: commit === FIRST_RELEASE.commit ? undefined : 'registry.example/longbow' };
 

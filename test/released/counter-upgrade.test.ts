@@ -8,6 +8,7 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { releasedModules } from '../api/released-node.ts';
 import { countsOf, KEYS } from '../support/counters.ts';
 import { RELEASES_WITH_DRAIN } from './releases.ts';
+import { releasesOfSuite } from './selection.ts';
 
 type Version = { readonly startNode: typeof startNode; readonly createCounters: typeof createCounters };
 
@@ -52,7 +53,7 @@ class Service {
 	}
 }
 
-describe.each(RELEASES_WITH_DRAIN)('counters and release $version', (release) => {
+describe.each(releasesOfSuite(RELEASES_WITH_DRAIN))('counters and release $version', (release) => {
 	it.each([1, 2, 3])('keep their counts through an upgrade and a rollback: seed %i', async (seed) => {
 		const released = await releasedModules<Version>(release, ['mesh/create-mesh.ts', 'rate-limit/counters.ts']);
 		await runCluster({ seed }, async (cluster) => {

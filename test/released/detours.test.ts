@@ -9,6 +9,7 @@ import { dialedBy } from '../support/cut-paths.ts';
 import { at } from '../support/mesh.ts';
 import { rejectionsOf } from './rejections.ts';
 import { RELEASES_WITH_DETOURS, type Release, SIXTH_RELEASE, THIRD_RELEASE } from './releases.ts';
+import { releasesOfSuite } from './selection.ts';
 
 /** The members with capital letters run the release. `warners` are the nodes that have warned of a path. */
 async function withMixed(
@@ -71,7 +72,7 @@ describe.each([THIRD_RELEASE, SIXTH_RELEASE])('beside $version, which has no det
 	it('a busy member dials only the current senders', () => checkDialed(release, 'abcDEF', /^[bc]+$/));
 });
 
-describe.each(RELEASES_WITH_DETOURS)('beside $version, which has detours', (release) => {
+describe.each(releasesOfSuite(RELEASES_WITH_DETOURS))('beside $version, which has detours', (release) => {
 	it.each([
 		['the helpers are older', 'abCD'],
 		['the recipient is older', 'aBcd'],

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { linksPrintedBy, PRINTED_LINKS } from '../support/printed-links.ts';
-import { describeReleases } from './release-build.ts';
+import { describeStoredFiles } from './release-build.ts';
 
-await describeReleases(({ directory }) => {
+await describeStoredFiles(({ directory }) => {
 	it('prints only links that PRINTED_LINKS lists', () => {
 		const links = linksPrintedBy(directory, ['dist', 'deploy']);
 		expect(links.filter((link) => link.includes('#')).length).toBeGreaterThan(1);

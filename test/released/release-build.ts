@@ -9,6 +9,7 @@ import { isDeepStrictEqual, promisify } from 'node:util';
 import { describe, it } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { RELEASES, type Release } from './releases.ts';
+import { CHECKS_OTHER_RELEASES, releasesOfSuite } from './selection.ts';
 
 /** One archive for each commit, where `npm ci` does not delete it. */
 const ARCHIVES = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'longbow-mesh/released');
@@ -24,8 +25,20 @@ export interface BuiltRelease extends Release {
 	readonly binary: string;
 }
 
-/** Declares the tests once per release. If the clone lacks the commit, they are skipped with a warning, or fail on CI. */
-export async function describeReleases(tests: (release: BuiltRelease) => void, releases = RELEASES): Promise<void> {
+type Tests = (release: BuiltRelease) => void;
+
+/** Declares tests with the nodes or programs of a release, for those of `releases` that this suite checks. */
+export function describeReleases(tests: Tests, releases = RELEASES): Promise<void> {
+	return describeEach(tests, releasesOfSuite(releases));
+}
+
+/** Declares tests of what a release has stored or printed. `npm run test:real` runs them for all of `releases`. */
+export function describeStoredFiles(tests: Tests, releases = RELEASES): Promise<void> {
+	return describeEach(tests, CHECKS_OTHER_RELEASES ? [] : releases);
+}
+
+/** If the clone lacks the commit of a release, its tests are skipped with a warning, or fail on CI. */
+async function describeEach(tests: Tests, releases: readonly Release[]): Promise<void> {
 	for (const release of releases) {
 		const { version, commit } = release;
 		if (isInHistory(commit)) {

@@ -8,6 +8,7 @@ import { addWorker } from '../api/job-seed.ts';
 import { releasedStartNode, rollBack } from '../api/released-node.ts';
 import { type Instance, NodeWorld } from '../api/world.ts';
 import { hasDrain, RELEASES_WITH_REGISTRIES } from './releases.ts';
+import { releasesOfSuite } from './selection.ts';
 
 const PERIOD_MS = 8_000;
 const NAMES = ['n0', 'n1', 'n2'];
@@ -44,7 +45,7 @@ class Service {
 	}
 }
 
-describe.each(RELEASES_WITH_REGISTRIES)('an upgrade from $version and its rollback', (release) => {
+describe.each(releasesOfSuite(RELEASES_WITH_REGISTRIES))('an upgrade from $version and its rollback', (release) => {
 	it.each([1, 2, 3, 4])('run each due time once, and no job beside itself: seed %i', async (seed) => {
 		const released = await releasedStartNode(release);
 		await runCluster({ seed, onWarning: () => undefined }, async (cluster) => {

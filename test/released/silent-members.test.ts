@@ -11,7 +11,7 @@ import { agree, at, start } from '../support/mesh.ts';
 import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
-import { describeReleases } from './release-build.ts';
+import { describeStoredFiles } from './release-build.ts';
 import { SEVENTH_RELEASE } from './releases.ts';
 
 /** Without TCP, a closed node looks like a failed host. */
@@ -34,7 +34,7 @@ async function record(directory: string, path: string): Promise<string> {
 	return marked.name;
 }
 
-await describeReleases(
+await describeStoredFiles(
 	({ directory }) => {
 		it('replays a journal that ends with silent members', async () => {
 			const journals = mkdtempSync(join(tmpdir(), 'longbow-released-journal-'));

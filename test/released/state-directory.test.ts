@@ -7,13 +7,13 @@ import { expect, it, onTestFinished } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { createMeshOf } from './entry-points.ts';
-import { describeReleases } from './release-build.ts';
+import { describeStoredFiles } from './release-build.ts';
 import { LATER_RELEASES } from './releases.ts';
 
 const [OLD_KEY, NEW_KEY] = [new Uint8Array(32).fill(7), new Uint8Array(32).fill(8)];
 const OPTIONS = { label: 'prod', keys: [OLD_KEY], suspicionTimeoutMs: 10_000 };
 
-await describeReleases(({ directory }) => {
+await describeStoredFiles(({ directory }) => {
 	it('rejoins without seeds, using the stored members and rotated key, after an upgrade and a rollback', async () => {
 		const stateDir = mkdtempSync(join(tmpdir(), 'longbow-released-state-'));
 		onTestFinished(() => rmSync(stateDir, { recursive: true, force: true }));

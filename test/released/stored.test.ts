@@ -10,7 +10,7 @@ import { cli } from '../support/cli.ts';
 import { startMixedMesh } from './agents.ts';
 import { importEntryPoint } from './entry-points.ts';
 import { lostFields } from './lost-fields.ts';
-import { describeReleases } from './release-build.ts';
+import { describeStoredFiles } from './release-build.ts';
 
 /** A configuration file with a value of every kind. */
 const FILE = `
@@ -57,7 +57,7 @@ interface Setting {
 	readonly value: string;
 }
 
-await describeReleases((release) => {
+await describeStoredFiles((release) => {
 	const { binary } = release;
 	let directory: string;
 	beforeAll(async () => {
