@@ -11,6 +11,8 @@ permissions:
 jobs:
   check:
     uses: ./.github/workflows/ci.yml
+    with:
+      release: true
 
   publish:
     needs: check

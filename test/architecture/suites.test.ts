@@ -35,7 +35,7 @@ it('assigns every test file under test/ to a layer', () => {
 
 it('gives the CI job the time limits of all suites, and ten minutes for the other steps', () => {
 	const read = (path: string): string => readFileSync(join(repository, path), 'utf8');
-	const limits = Array.from(read('.ci/run').matchAll(/^suite (\d+)m /gm), ([, minutes]) => Number(minutes));
+	const limits = Array.from(read('.ci/run').matchAll(/^\t?suite (\d+)m /gm), ([, minutes]) => Number(minutes));
 	const [, jobMinutes] = /timeout-minutes: (\d+)/.exec(read('.github/workflows/ci.yml'))!;
 	expect(limits.length).toBeGreaterThanOrEqual(3);
 	expect(limits.reduce((sum, minutes) => sum + minutes, 10)).toBeLessThanOrEqual(Number(jobMinutes));

@@ -89,6 +89,7 @@ describe('the workflows', () => {
 		const { on, jobs } = parse(read('.github/workflows/publish.yml'));
 		expect(on).toEqual({ release: { types: ['published'] } });
 		expect(jobs.publish.needs).toBe('check');
+		expect(jobs.check.with).toEqual({ release: true });
 		expect(jobs.publish.permissions['id-token']).toBe('write');
 		const commands = jobs.publish.steps.map(({ run = '' }: { run?: string }) => run).join('\n');
 		expect(commands).toContain('--provenance');
