@@ -25,8 +25,11 @@ function hasSlowCases(file) {
 /** Expensive floods, searches and other simulations. Only `npm run test:slow` runs them. */
 const SLOW_FILES = [
 	'test/api/large-cluster.test.ts',
+	'test/golden/openapi.test.ts',
 	'test/interop/ordinary-day.test.ts',
 	'test/manual/rooms-simulated.test.ts',
+	'test/mesh/ageing.test.ts',
+	'test/mesh/queue-memory.test.ts',
 	'test/property/fuzz.test.ts',
 	'test/property/journal.test.ts',
 	'test/property/machine-bytes.test.ts',

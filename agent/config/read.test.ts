@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { slowIt } from '../../test/support/slow.ts';
 import { explainConfig } from './explain.ts';
 import type { LoadedConfig } from './load.ts';
 import { readConfig } from './read.ts';
@@ -182,16 +183,24 @@ function lines(length: number, line: (i: number) => string): string {
 }
 
 describe('a generated file', () => {
-	it('can list 25,000 peers', async () => {
-		const peers = lines(25_000, (i) => `      - longbow-${i}.longbow.production.svc.cluster.local:7946`);
-		const { config } = await read(`gossip:\n  discovery:\n    staticPeers:\n${peers}`);
-		expect(config.gossip.discovery.staticPeers).toHaveLength(25_000);
-	}, 30_000);
+	slowIt(
+		'can list 25,000 peers',
+		async () => {
+			const peers = lines(25_000, (i) => `      - longbow-${i}.longbow.production.svc.cluster.local:7946`);
+			const { config } = await read(`gossip:\n  discovery:\n    staticPeers:\n${peers}`);
+			expect(config.gossip.discovery.staticPeers).toHaveLength(25_000);
+		},
+		30_000,
+	);
 
-	it('can have 2,000 variables of other programs', async () => {
-		const { config } = await read(`${lines(2_000, (i) => `APP_${i}=1`)}\nLONGBOW_GOSSIP_LABEL=a`);
-		expect(config.gossip.label).toBe('a');
-	}, 30_000);
+	slowIt(
+		'can have 2,000 variables of other programs',
+		async () => {
+			const { config } = await read(`${lines(2_000, (i) => `APP_${i}=1`)}\nLONGBOW_GOSSIP_LABEL=a`);
+			expect(config.gossip.label).toBe('a');
+		},
+		30_000,
+	);
 });
 
 describe('oversized input', { timeout: 30_000 }, () => {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { capturedStreams } from '../../test/support/captured-terminal.ts';
 import { wordsOf } from '../../test/support/command-line.ts';
+import { slowIt } from '../../test/support/slow.ts';
 import { runCli } from '../cli/program.ts';
 import { replay } from '../cli/replay.ts';
 import { sim } from '../cli/sim.ts';
@@ -86,7 +87,7 @@ describe('a run', () => {
 		expect(readFileSync(data, 'utf8')).toBe('<!doctype html>');
 	});
 
-	it('--scenario reproduces a run from its --json output', async () => {
+	slowIt('--scenario reproduces a run from its --json output', async () => {
 		const { out } = await run('sim --nodes 6 --for 8s --weather storm --seed 4 --json');
 		const path = join(directory, 'scenario.json');
 		writeFileSync(path, out);
@@ -98,7 +99,7 @@ describe('a run', () => {
 		expect([path, JSON.stringify(path)]).toContain(word);
 	});
 
-	it('--out writes a deterministic journal of one host without affecting the run', async () => {
+	slowIt('--out writes a deterministic journal of one host without affecting the run', async () => {
 		const [first, second] = [join(directory, 'first.lbj'), join(directory, 'second.lbj')];
 		const line = 'sim --nodes 5 --for 12s --weather cloud --crash n3@2s --seed 4 --json';
 		const unrecorded = await run(line);
@@ -142,7 +143,7 @@ describe('a run', () => {
 });
 
 describe('a sweep', () => {
-	it('prints one row per value and draws charts', async () => {
+	slowIt('prints one row per value and draws charts', async () => {
 		const path = join(directory, 'curves.html');
 		const { code, out, err } = await run(`sim --nodes 6 --for 40s --sweep loss=0..0.2:2 --seed 1 --html ${path}`);
 		expect(code).toBe(0);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { drawRun, WEATHERS } from '../../src/sim/index.ts';
+import { slowIt } from '../../test/support/slow.ts';
 import { checkHosts, readScenario, type Scenario } from './scenario.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'longbow-scenario-'));
@@ -23,7 +24,7 @@ describe('a scenario', () => {
 		if (process.platform !== 'win32') expect(() => readScenario('/dev/zero')).toThrow('limit of 64 MiB');
 	});
 
-	it('with very many invalid entries is rejected after the first ones', () => {
+	slowIt('with very many invalid entries is rejected after the first ones', () => {
 		expect(() => read({ history: Array(100_000).fill({}) })).toThrow(/history\[0\].*the rest .* was not checked$/s);
 	});
 
@@ -32,7 +33,7 @@ describe('a scenario', () => {
 		expect(() => checkHosts(path, weather, history)).toThrow(/history\[0\].*the rest .* was not checked$/s);
 	});
 
-	it('is rejected before it is parsed if that would exhaust the memory', () => {
+	slowIt('is rejected before it is parsed if that would exhaust the memory', () => {
 		expect(() => read(`{"history":[${'{},'.repeat(2_500_000)}{}]}`)).toThrow('limit of 2500000 lists and mappings');
 		const names = Array.from({ length: 100_001 }, (_, i) => `"${i}":0`);
 		expect(() => read(`{${names}}`)).toThrow('limit of 100000 different names');

@@ -1,6 +1,7 @@
 // Static discovery: IP literals, repeated resolution of names, and failed lookups.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { slowIt } from '../../test/support/slow.ts';
 import { type Address, formatAddress, seededRandom } from '../swim/index.ts';
 import { type Discovery, isResolving } from './discovery.ts';
 import { createStaticDiscovery, type Resolve } from './static.ts';
@@ -238,7 +239,7 @@ it('is resolving until each name has had a result', async () => {
 	stop.abort();
 });
 
-it('yields a few lists for 2,000 names that resolve one after another, although one lookup hangs', async () => {
+slowIt('yields a few lists for 2,000 names that resolve one after another, although one lookup hangs', async () => {
 	const names = Array.from({ length: 2_000 }, (_, i) => `web-${i}`);
 	const resolve: Resolve = (host) =>
 		new Promise((done) => {

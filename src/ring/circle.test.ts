@@ -1,6 +1,7 @@
 // Compares the ring after random changes with a reference model that orders members by their next point.
 
 import { describe, expect, it, vi } from 'vitest';
+import { slowIt } from '../../test/support/slow.ts';
 import { type Random, seededRandom, utf8, xxHash32 } from '../swim/index.ts';
 import { Circle } from './circle.ts';
 import { createHashRing, type HashRing } from './hash-ring.ts';
@@ -54,7 +55,7 @@ function expectSuccession(ring: HashRing, weights: Weights, key: string, what: s
 }
 
 describe('a ring', () => {
-	it.each([3, 40])('of up to %i members matches the reference model after each change', (members) => {
+	slowIt.each([3, 40])('of up to %i members matches the reference model after each change', (members) => {
 		const random = seededRandom(members);
 		const weights: Weights = new Map();
 		const ring = createHashRing();
@@ -77,7 +78,7 @@ describe('a ring', () => {
 		expect(ring.owners('key', 100)).toEqual(succession(weights, 'key'));
 	});
 
-	it('matches a freshly built ring after its weights cross MAX_POINTS', () => {
+	slowIt('matches a freshly built ring after its weights cross MAX_POINTS', () => {
 		const [ring, fresh] = [createHashRing(), createHashRing()];
 		for (let i = 0; i < 5; i++) fresh.add(`longbow-${i}`, 1_000);
 		for (let i = 0; i < 4; i++) ring.add(`longbow-${i}`, 1_000);

@@ -4,6 +4,7 @@ import { createHook } from 'node:async_hooks';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { collectGarbage } from '../../test/support/garbage.ts';
 import { converged, simulated, startNodes } from '../../test/support/simulated.ts';
+import { slowIt } from '../../test/support/slow.ts';
 import { runCluster, type TestCluster } from './index.ts';
 
 type Test = (cluster: TestCluster) => unknown;
@@ -24,7 +25,7 @@ function traceOf(seed?: number): Promise<readonly string[]> {
 }
 
 describe('a run', () => {
-	it('has another probe order for each seed, at the same time of day', async () => {
+	slowIt('has another probe order for each seed, at the same time of day', async () => {
 		const runs = [];
 		for (const seed of [1, 2, 3]) {
 			const run = await runCluster({ seed }, async (cluster) => {
@@ -40,7 +41,7 @@ describe('a run', () => {
 		expect(new Set(runs.map(({ wallMs }) => wallMs)).size).toBe(1);
 	});
 
-	it('releases its memory when it ends, although its nodes were not closed', async () => {
+	slowIt('releases its memory when it ends, although its nodes were not closed', async () => {
 		const reference = await runCluster({}, async (cluster) => {
 			await cluster.start({ name: 'a' });
 			await startNodes(cluster, ['b', 'c'], { seeds: ['a'] });

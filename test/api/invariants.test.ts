@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { casesOfSuite, seedsOfSuite } from '../support/slow.ts';
 import { runSeed } from './run-seed.ts';
 
-const SEEDS = seedsOfSuite(120, 4);
+const SEEDS = seedsOfSuite(120, 2);
 
 /** A burst of Serf events that gossip alone did not deliver to every member. */
 const REGRESSIONS = [1033, 1218, 1725];

@@ -6,7 +6,7 @@ import { testMutants } from './mutants.ts';
 import { runPathSeed } from './path-seed.ts';
 
 /** Each subject twice on idle processes, and once on busy ones. */
-const SEEDS = seedsOfSuite(15, 3);
+const SEEDS = seedsOfSuite(15, 1);
 
 it.each(SEEDS)('seed %i breaks no invariant while paths are cut', async (seed) => {
 	await expect(runPathSeed(seed)).resolves.toBeUndefined();

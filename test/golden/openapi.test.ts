@@ -1,4 +1,4 @@
-// docs/openapi.yaml follows the routes and types of the code: `npx vitest run --project golden openapi -u` rewrites it.
+// docs/openapi.yaml follows the routes and types of the code: `npm test -- golden/openapi -u` rewrites it.
 
 import { expect, it } from 'vitest';
 import { Document, visit } from 'yaml';

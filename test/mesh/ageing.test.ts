@@ -4,7 +4,6 @@ import { expect, it } from 'vitest';
 import { createCounters } from '../../src/rate-limit/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { heldBytes } from '../support/garbage.ts';
-import { casesOfSuite } from '../support/slow.ts';
 
 const OTHERS = 3;
 /** The simulator keeps a process that has ended until its timers are due. */
@@ -51,13 +50,10 @@ function bytesAfter(replacements: number): Promise<number> {
 	});
 }
 
-it.each(casesOfSuite([20, 300]))(
-	'holds at most five times as much as a young node after %i replacements',
-	async (count) => {
-		const young = await bytesAfter(0);
-		const old = await bytesAfter(count);
-		// Fails if the node was not freed: the points of one ring alone take more.
-		expect(Math.min(young, old)).toBeGreaterThan(400_000);
-		expect(old).toBeLessThan(5 * young);
-	},
-);
+it.each([20, 300])('holds at most five times as much as a young node after %i replacements', async (count) => {
+	const young = await bytesAfter(0);
+	const old = await bytesAfter(count);
+	// Fails if the node was not freed: the points of one ring alone take more.
+	expect(Math.min(young, old)).toBeGreaterThan(400_000);
+	expect(old).toBeLessThan(5 * young);
+});

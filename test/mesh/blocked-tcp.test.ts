@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { type LinkOptions, type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
+import { casesOfSuite } from '../support/slow.ts';
 
 const NAMES = ['a', 'b', 'c'] as const;
 const PAIR = ['a', 'b'] as const;
@@ -91,12 +92,14 @@ describe('no node warns', () => {
 		expect(await warners({}, scene)).toEqual([]);
 	});
 
-	it.each<[string, (cluster: TestCluster, name: string) => unknown]>([
-		['busy', (cluster, name) => cluster.busy(name, { turnMs: 1_000 })],
-		['paused', (cluster, name) => cluster.pause(name)],
-		['on hosts that have failed', (cluster, name) => cluster.vanish(name)],
-		['behind a partition', (cluster, name) => cluster.partition('c', name)],
-	])('if the other members are %s', async (_, fault) => {
+	it.each<[string, (cluster: TestCluster, name: string) => unknown]>(
+		casesOfSuite([
+			['busy', (cluster, name) => cluster.busy(name, { turnMs: 1_000 })],
+			['paused', (cluster, name) => cluster.pause(name)],
+			['on hosts that have failed', (cluster, name) => cluster.vanish(name)],
+			['behind a partition', (cluster, name) => cluster.partition('c', name)],
+		]),
+	)('if the other members are %s', async (_, fault) => {
 		const scene: Scene = async (cluster) => {
 			await startNodes(cluster, NAMES, { suspicionTimeoutMs: 600_000 });
 			await cluster.sleep(5_000);

@@ -32,7 +32,7 @@ async function repeat(cluster: TestCluster, perSecond: number, send: () => Promi
 	await Promise.all(calls);
 }
 
-it.each(casesOfSuite(LOADS, 2))(
+it.each(casesOfSuite(LOADS, 0))(
 	'$members members send $messages messages and $requests requests a second to one with turns of $turnMs ms',
 	({ members, turnMs, messages, requests }) => {
 		const problems = new Set<string>();
@@ -61,10 +61,12 @@ it.each(casesOfSuite(LOADS, 2))(
 	},
 );
 
-it.each([
-	['an idle member dials none', undefined, false],
-	['a busy member dials some', 300, true],
-])('%s of 12 senders of ten packets a second', (_, turnMs, dials) =>
+it.each(
+	casesOfSuite([
+		['an idle member dials none', undefined, false],
+		['a busy member dials some', 300, true],
+	]),
+)('%s of 12 senders of ten packets a second', (_, turnMs, dials) =>
 	runCluster({}, async (cluster) => {
 		const [recipient, ...senders] = await startNodes(cluster, namesOf(13));
 		if (turnMs) cluster.busy('n0', { turnMs });

@@ -5,6 +5,7 @@ import { CHANNEL_LIMITS } from '../../src/mesh/channels/limits.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { type LinkOptions, type NodeOptions, runCluster } from '../../src/testing/index.ts';
 import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { casesOfSuite, slowIt } from '../support/slow.ts';
 
 const MIB = 1_048_576;
 const [KEY, NEXT_KEY] = [new Uint8Array(16).fill(1), new Uint8Array(32).fill(2)];
@@ -29,14 +30,16 @@ async function burst(mesh: Mesh, count: number, first = 0): Promise<number> {
 }
 
 describe('order', () => {
-	it.each<[string, LinkOptions, Omit<NodeOptions, 'name'>?]>([
-		['on a LAN', {}],
-		['with a label and a key', {}, { label: 'blue', keys: [KEY] }],
-		['with a round trip of 30 ms', { delayMs: 15 }],
-		['without streams, at 10 % loss', { loss: 0.1 }, { streams: false }],
-		['with TCP blocked and a small MTU', { tcp: false, mtuBytes: 1_252 }],
-		['with UDP blocked', { loss: 1 }],
-	])('a burst arrives completely and in order %s', (_, link, options = {}) =>
+	it.each<[string, LinkOptions, Omit<NodeOptions, 'name'>?]>(
+		casesOfSuite([
+			['on a LAN', {}],
+			['with a label and a key', {}, { label: 'blue', keys: [KEY] }],
+			['with a round trip of 30 ms', { delayMs: 15 }],
+			['without streams, at 10 % loss', { loss: 0.1 }, { streams: false }],
+			['with TCP blocked and a small MTU', { tcp: false, mtuBytes: 1_252 }],
+			['with UDP blocked', { loss: 1 }],
+		]),
+	)('a burst arrives completely and in order %s', (_, link, options = {}) =>
 		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b'], options);
 			cluster.link('a', 'b', link);
@@ -48,21 +51,23 @@ describe('order', () => {
 		}),
 	);
 
-	it.each(range(4))('nothing is lost or repeated while both sides send and links go silent (seed %i)', (seed) =>
-		runCluster({ seed }, async (cluster) => {
-			const [a, b] = await startNodes(cluster, ['a', 'b']);
-			const received = [numbersAt(a), numbersAt(b)];
-			for (const round of range(6)) {
-				const texts = range(50).map((i) => `${50 * round + i}`.padEnd(3_000));
-				const sent = Promise.all(texts.flatMap((text) => [a.send('b', 't', text), b.send('a', 't', text)]));
-				await cluster.sleep(round / 2);
-				cluster.link('a', 'b', { tcp: false, oneWay: seed % 2 === 0 });
-				await sent;
-				cluster.heal();
-				await cluster.sleep(5_000);
-			}
-			expect(received).toEqual([range(300), range(300)]);
-		}),
+	it.each(casesOfSuite(range(4)))(
+		'nothing is lost or repeated while both sides send and links go silent (seed %i)',
+		(seed) =>
+			runCluster({ seed }, async (cluster) => {
+				const [a, b] = await startNodes(cluster, ['a', 'b']);
+				const received = [numbersAt(a), numbersAt(b)];
+				for (const round of range(6)) {
+					const texts = range(50).map((i) => `${50 * round + i}`.padEnd(3_000));
+					const sent = Promise.all(texts.flatMap((text) => [a.send('b', 't', text), b.send('a', 't', text)]));
+					await cluster.sleep(round / 2);
+					cluster.link('a', 'b', { tcp: false, oneWay: seed % 2 === 0 });
+					await sent;
+					cluster.heal();
+					await cluster.sleep(5_000);
+				}
+				expect(received).toEqual([range(300), range(300)]);
+			}),
 	);
 
 	it(
@@ -163,7 +168,7 @@ describe('restarts and pauses', () => {
 });
 
 describe('back pressure', () => {
-	it(
+	slowIt(
 		'busy subscribers receive all messages later, and their requests are answered meanwhile',
 		simulated(async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
@@ -176,7 +181,7 @@ describe('back pressure', () => {
 		}),
 	);
 
-	it(
+	slowIt(
 		'subscribers that await a publish do not block its local delivery',
 		simulated(async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b']);
@@ -212,7 +217,7 @@ describe('back pressure', () => {
 		expect(warnings).toEqual(['MESH_MESSAGES_DROPPED']);
 	});
 
-	it(
+	slowIt(
 		'at the total limit, stalled members lose their messages and healthy ones do not',
 		simulated(async (cluster) => {
 			const stalled = range(9).map((i) => `stalled-${i}`);

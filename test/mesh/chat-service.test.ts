@@ -7,6 +7,7 @@ import { createAdapter } from '../../src/socket-io/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { read } from '../support/manual.ts';
 import { converged } from '../support/simulated.ts';
+import { slowIt } from '../support/slow.ts';
 import { bindMemoryEngine, connectInMemory } from '../support/socket-io/memory-client.ts';
 import { createServer } from '../support/socket-io/packages.ts';
 
@@ -186,7 +187,7 @@ describe('who is online', async () => {
 		}),
 	);
 
-	it('a client with an invalid name, or for which the registry has no space, is rejected', () =>
+	slowIt('a client with an invalid name, or for which the registry has no space, is rejected', () =>
 		runCluster({}, async (cluster) => {
 			const { enter, errors } = await startRooms(cluster);
 			const invalid = [7, '', 'x'.repeat(65)].map((user) => enter(0, user));
@@ -199,7 +200,8 @@ describe('who is online', async () => {
 			await cluster.sleep(1_000);
 			expect([ada(), bob(), ...invalid.map((list) => list())]).toEqual([['ada'], ...Array(4).fill(undefined)]);
 			expect(errors).toEqual([expect.objectContaining({ code: 'MESH_REGISTRY_FULL' })]);
-		}));
+		}),
+	);
 });
 
 it('a failed read is not cached', () =>

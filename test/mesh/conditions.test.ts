@@ -17,6 +17,7 @@ import {
 } from '../../src/status/index.ts';
 import { captured } from '../support/captured-terminal.ts';
 import { keyOf, withJobs } from '../support/jobs.ts';
+import { slowIt } from '../support/slow.ts';
 import { testFacts } from '../support/status-source.ts';
 
 const ABOUT = { origin: 'live', facts: testFacts, discovery: () => [] } as const;
@@ -139,7 +140,7 @@ it(
 	}),
 );
 
-it(
+slowIt(
 	'names a wrong key on both sides',
 	withJobs(async ({ cluster, start }) => {
 		const [a] = await start(['a', 'b'], { keys: [new Uint8Array(16).fill(1)] });
@@ -153,7 +154,7 @@ it(
 	}),
 );
 
-it(
+slowIt(
 	'reports nothing during a rolling restart under traffic',
 	withJobs(async ({ cluster, start, work }) => {
 		const serve = (mesh: Mesh): void => {
@@ -180,7 +181,7 @@ it(
 	}),
 );
 
-it(
+slowIt(
 	'keeps page, terminal and metrics small and free of control characters with 10,000 jobs',
 	withJobs(async ({ cluster, start }) => {
 		const [a] = await start(['a']);

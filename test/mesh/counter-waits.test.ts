@@ -7,6 +7,7 @@ import { createHashRing } from '../../src/ring/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { addToEach, countsOf, each, KEYS, keepChecking, startCounters, statusOf, timed } from '../support/counters.ts';
+import { casesOfSuite, slowIt } from '../support/slow.ts';
 
 const PATIENT = { suspicionTimeoutMs: 120_000 };
 const RING = createHashRing();
@@ -34,7 +35,7 @@ describe('a busy holder', () => {
 			expect(cluster.nodes.map(({ name }) => elsewhere(cluster, name))).toEqual([0, 0, 0]);
 		}));
 
-	it('counts all checks of an idle process that has seen its slow replies', () =>
+	slowIt('counts all checks of an idle process that has seen its slow replies', () =>
 		runCluster({}, async (cluster) => {
 			const [a] = await startCounters(cluster, ['a', 'b', 'c']);
 			cluster.busy('b', { turnMs: 500 });
@@ -43,7 +44,8 @@ describe('a busy holder', () => {
 			const before = elsewhere(cluster, 'a');
 			for (let count = 1; count <= 10; count++) expect(await addToEach(a, 1)).toEqual(each(count));
 			expect(elsewhere(cluster, 'a')).toBe(before);
-		}));
+		}),
+	);
 
 	it('is asked while it is suspect', () =>
 		runCluster({}, async (cluster) => {
@@ -83,7 +85,7 @@ describe('a busy holder', () => {
 		}),
 	);
 
-	it('hands all counts to a process that starts, also those of the moment in which it takes over', () =>
+	slowIt('hands all counts to a process that starts, also those of the moment in which it takes over', () =>
 		runCluster({}, async (cluster) => {
 			const all = await startCounters(cluster, ['a', 'b']);
 			for (const name of ['a', 'b']) cluster.busy(name, { turnMs: 300 });
@@ -95,31 +97,32 @@ describe('a busy holder', () => {
 				expect(await burst([...all, c])).toEqual(KEYS.map(() => [sum + 1, sum + 2, sum + 3]));
 			}
 			expect(cluster.node('a').registry('longbow-mesh/counters/login').members('counts')).toContain('c');
-		}));
+		}),
+	);
 });
 
 describe('among idle processes', () => {
-	it.each([
-		['pause', ['b']],
-		['kill', ['b']],
-		['vanish', ['b']],
-		['pause', ['b', 'c']],
-		['kill', ['b', 'c']],
-		['vanish', ['b', 'c']],
-	] as const)(
-		'%s of %j delays a check by at most 300 ms for each of them, and later checks not at all',
-		(fault, names) =>
-			runCluster({}, async (cluster) => {
-				const [a] = await startCounters(cluster, ['a', 'b', 'c', 'd']);
-				await addToEach(a, 1);
-				await cluster.sleep(100);
-				for (const name of names) cluster[fault](name);
-				expect(await timed(cluster, addToEach(a, 1))).toBeLessThanOrEqual(300 * names.length);
-				for (let i = 0; i < 16; i++) {
-					expect(await timed(cluster, addToEach(a, 1))).toBeLessThan(10);
-					await cluster.sleep(200);
-				}
-			}),
+	it.each(
+		casesOfSuite([
+			['pause', ['b']],
+			['kill', ['b']],
+			['vanish', ['b']],
+			['pause', ['b', 'c']],
+			['kill', ['b', 'c']],
+			['vanish', ['b', 'c']],
+		] as const),
+	)('%s of %j delays a check by at most 300 ms for each of them, and later checks not at all', (fault, names) =>
+		runCluster({}, async (cluster) => {
+			const [a] = await startCounters(cluster, ['a', 'b', 'c', 'd']);
+			await addToEach(a, 1);
+			await cluster.sleep(100);
+			for (const name of names) cluster[fault](name);
+			expect(await timed(cluster, addToEach(a, 1))).toBeLessThanOrEqual(300 * names.length);
+			for (let i = 0; i < 16; i++) {
+				expect(await timed(cluster, addToEach(a, 1))).toBeLessThan(10);
+				await cluster.sleep(200);
+			}
+		}),
 	);
 
 	it('the wait is short again soon after a long pause', () =>
@@ -204,7 +207,7 @@ it('a check leaves a silent holder in time for the next one to count it', () =>
 		expect(await addToEach(a, 1)).toEqual(each(2));
 	}));
 
-it('a pause among busy processes counts each check once, although only one caller has given up', async () => {
+slowIt('a pause among busy processes counts each check once, although only one caller has given up', async () => {
 	/** Resolves to the number of callers that have given up, which depends on the phases of their turns. */
 	async function pauseHolder(cluster: TestCluster): Promise<number> {
 		const [a, , c] = await startCounters(cluster, ['a', 'b', 'c'], PATIENT);
@@ -230,7 +233,7 @@ it('a pause among busy processes counts each check once, although only one calle
 });
 
 describe('a holder behind a broken link', () => {
-	it('is skipped, reported after a minute, and asked again when the link works', async () => {
+	slowIt('is skipped, reported after a minute, and asked again when the link works', async () => {
 		const warnings: string[] = [];
 		const onWarning = ({ node, code, message }: Record<'node' | 'code' | 'message', string>): void => {
 			if (code === 'MESH_COUNTERS_UNREACHABLE') warnings.push(`${node}: ${message}`);

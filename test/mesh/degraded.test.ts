@@ -7,7 +7,7 @@ import { createMetrics } from '../../src/serve/metrics/index.ts';
 import { memberObject, whyDocument } from '../../src/status/index.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { simulated, startNodes } from '../support/simulated.ts';
-import { casesOfSuite } from '../support/slow.ts';
+import { casesOfSuite, slowIt } from '../support/slow.ts';
 
 const HEALTHY = ['a', 'b', 'c', 'd'];
 const ALL = [...HEALTHY, 'x'];
@@ -80,7 +80,7 @@ describe('a member that loses packets', () => {
 		}),
 	);
 
-	it(
+	slowIt(
 		'keeps its jobs and tags, and causes no update or rebalance',
 		simulated(async (cluster) => {
 			await startNodes(cluster, ALL);
@@ -155,7 +155,7 @@ describe('a member that loses packets', () => {
 		}),
 	);
 
-	it(
+	slowIt(
 		'is avoided with encryption and without TCP',
 		simulated(async (cluster) => {
 			await degrade(cluster, { streams: false, keys: [new Uint8Array(32)] });
@@ -165,15 +165,17 @@ describe('a member that loses packets', () => {
 });
 
 describe('no member is marked', () => {
-	it.each<[string, (cluster: TestCluster) => unknown]>([
-		['all links lose 8 %', (cluster) => cluster.link(ALL, ALL, lose(0.08))],
-		['all links lose 20 % for a while', (cluster) => cluster.sleep(20_000).then(cluster.link(ALL, ALL, lose(0.2)))],
-		['one path is broken', (cluster) => cluster.partition('a', 'x')],
-		['a member is cut off for 3 s', (cluster) => cluster.sleep(3_000).then(cluster.partition('x', HEALTHY))],
-		['a partition heals', (cluster) => cluster.sleep(8_000).then(cluster.partition(['a', 'b', 'c'], ['d', 'x']))],
-		['two hosts fail', (cluster) => ['d', 'x'].map((name) => cluster.vanish(name))],
-		['a member is distant', (cluster) => cluster.link('x', HEALTHY, { delayMs: 150 })],
-	])('if %s', (_, fault) =>
+	it.each<[string, (cluster: TestCluster) => unknown]>(
+		casesOfSuite([
+			['all links lose 8 %', (cluster) => cluster.link(ALL, ALL, lose(0.08))],
+			['all links lose 20 % for a while', (cluster) => cluster.sleep(20_000).then(cluster.link(ALL, ALL, lose(0.2)))],
+			['one path is broken', (cluster) => cluster.partition('a', 'x')],
+			['a member is cut off for 3 s', (cluster) => cluster.sleep(3_000).then(cluster.partition('x', HEALTHY))],
+			['a partition heals', (cluster) => cluster.sleep(8_000).then(cluster.partition(['a', 'b', 'c'], ['d', 'x']))],
+			['two hosts fail', (cluster) => ['d', 'x'].map((name) => cluster.vanish(name))],
+			['a member is distant', (cluster) => cluster.link('x', HEALTHY, { delayMs: 150 })],
+		]),
+	)('if %s', (_, fault) =>
 		runCluster({}, async (cluster) => {
 			await startNodes(cluster, ALL);
 			void fault(cluster);
@@ -181,7 +183,7 @@ describe('no member is marked', () => {
 		}),
 	);
 
-	it(
+	slowIt(
 		'if it is more than a third of the members that could be',
 		simulated(async (cluster) => {
 			await startNodes(cluster, ['a', 'x']);

@@ -8,6 +8,7 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { addToEach, countsOf, startCounters } from '../support/counters.ts';
 import { keyOf, withJobs } from '../support/jobs.ts';
 import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { slowIt } from '../support/slow.ts';
 
 const ownersOf = (mesh: Mesh): string[] => mesh.route('key', 9).map(({ name }) => name);
 
@@ -100,7 +101,7 @@ describe('a draining node', () => {
 		}),
 	);
 
-	it(
+	slowIt(
 		'does not warn of jobs without an owner when all members drain',
 		withJobs(async ({ cluster, start, work, warnings }) => {
 			const nodes = await start(['a', 'b']);

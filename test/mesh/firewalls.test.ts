@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { casesOfSuite } from '../support/slow.ts';
 
 const OTHERS = ['a', 'b', 'c', 'd'];
 const ALL = [...OTHERS, 'x'];
@@ -23,40 +24,42 @@ async function pause(cluster: TestCluster, ms: number): Promise<void> {
 }
 
 describe('a live member stays a member and misses no message', () => {
-	it.each<[string, (cluster: TestCluster) => Promise<unknown>]>([
-		...[400, 2_000, 4_000].map((ms): [string, (cluster: TestCluster) => Promise<unknown>] => [
-			`a firewall rejects its traffic for ${ms} ms`,
-			(cluster) => cluster.sleep(ms).then(cluster.link('x', OTHERS, { loss: 1, tcp: 'refuse' })),
+	it.each<[string, (cluster: TestCluster) => Promise<unknown>]>(
+		casesOfSuite([
+			...[400, 2_000, 4_000].map((ms): [string, (cluster: TestCluster) => Promise<unknown>] => [
+				`a firewall rejects its traffic for ${ms} ms`,
+				(cluster) => cluster.sleep(ms).then(cluster.link('x', OTHERS, { loss: 1, tcp: 'refuse' })),
+			]),
+			[
+				'it pauses for 400 ms long after its TCP port began to refuse',
+				async (cluster) => {
+					cluster.link('x', OTHERS, { tcp: 'refuse' });
+					await cluster.sleep(5_000);
+					await pause(cluster, 400);
+				},
+			],
+			[
+				'it pauses for 400 ms after it has survived a reset',
+				async (cluster) => {
+					cluster.link('x', OTHERS, { tcp: 'reset' });
+					await cluster.sleep(500);
+					await pause(cluster, 400);
+				},
+			],
+			[
+				'its connections are reset during a pause, and new ones succeed',
+				async (cluster) => {
+					cluster.link('x', OTHERS, { tcp: 'reset' })();
+					await pause(cluster, 1_000);
+				},
+			],
+			['all connections are reset and refused', async (cluster) => cluster.link(ALL, ALL, { tcp: 'reset' })],
+			[
+				'all connections are reset and refused, and 30 % of the packets are lost',
+				(cluster) => cluster.sleep(1_000).then(cluster.link(ALL, ALL, { tcp: 'reset', loss: 0.3 })),
+			],
 		]),
-		[
-			'it pauses for 400 ms long after its TCP port began to refuse',
-			async (cluster) => {
-				cluster.link('x', OTHERS, { tcp: 'refuse' });
-				await cluster.sleep(5_000);
-				await pause(cluster, 400);
-			},
-		],
-		[
-			'it pauses for 400 ms after it has survived a reset',
-			async (cluster) => {
-				cluster.link('x', OTHERS, { tcp: 'reset' });
-				await cluster.sleep(500);
-				await pause(cluster, 400);
-			},
-		],
-		[
-			'its connections are reset during a pause, and new ones succeed',
-			async (cluster) => {
-				cluster.link('x', OTHERS, { tcp: 'reset' })();
-				await pause(cluster, 1_000);
-			},
-		],
-		['all connections are reset and refused', async (cluster) => cluster.link(ALL, ALL, { tcp: 'reset' })],
-		[
-			'all connections are reset and refused, and 30 % of the packets are lost',
-			(cluster) => cluster.sleep(1_000).then(cluster.link(ALL, ALL, { tcp: 'reset', loss: 0.3 })),
-		],
-	])('if %s', async (_, fault) => {
+	)('if %s', async (_, fault) => {
 		for (const seed of SEEDS) {
 			await runCluster({ seed }, async (cluster) => {
 				const dead = await start(cluster);

@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { casesOfSuite, slowIt } from '../support/slow.ts';
 
 /** Long enough for a death and the removal of its tombstone. */
 const EXPIRY_MS = 120_000;
@@ -47,7 +48,7 @@ async function rejectedIn(cluster: TestCluster, nodes: readonly Mesh[], ms: numb
 }
 
 describe('the next user of the address of a dead member', () => {
-	it.each([
+	slowIt.each([
 		[1, 1],
 		[2, 1],
 		[12, 1],
@@ -104,11 +105,13 @@ describe('a partition without a seed on either side', () => {
 		cluster.partition(left, right);
 	}
 
-	it.each([
-		[1, 1],
-		[1, 3],
-		[4, 4],
-	])('heals within seconds while tombstones remain, and later within two minutes: %i and %i members', (left, right) =>
+	it.each(
+		casesOfSuite([
+			[1, 1],
+			[1, 3],
+			[4, 4],
+		]),
+	)('heals within seconds while tombstones remain, and later within two minutes: %i and %i members', (left, right) =>
 		inCluster(async (cluster) => {
 			const sides = [numbered('l', left), numbered('r', right)] as const;
 			await partition(cluster, ...sides);

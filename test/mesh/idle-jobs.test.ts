@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { keyOf, withJobs } from '../support/jobs.ts';
+import { casesOfSuite, slowIt } from '../support/slow.ts';
 
 it(
 	'reports an owner that reaches too few voters, on both sides',
@@ -34,20 +35,22 @@ it.each([undefined, 2])('reports an aborted run that never returns, with quorum 
 	})(),
 );
 
-it.each([0, 100, 200, 700])('leaves its votes to an aborted run while the voters restart, %i ms apart', (gapMs) =>
-	withJobs(async ({ cluster, log, work }) => {
-		for (const name of ['a', 'b', 'c'])
-			await cluster.start({ name }, (mesh) => mesh.own('k', work(name, 20_000), { quorum: 2 }));
-		const old = (await cluster.until(() => log[0]))[0]!;
-		await cluster.node(old).setTags({ w: '0' });
-		for (const { name } of cluster.nodes.filter((mesh) => mesh.name !== old)) {
-			await cluster.sleep(gapMs);
-			await cluster.node(name).leave();
-			await (await cluster.restart(name)).ready();
-		}
-		await cluster.until(() => log.length === 4);
-		expect(log.slice(0, 3)).toEqual([`${old} starts`, `${old} aborts`, `${old} ends`]);
-	})(),
+it.each(casesOfSuite([0, 100, 200, 700]))(
+	'leaves its votes to an aborted run while the voters restart, %i ms apart',
+	(gapMs) =>
+		withJobs(async ({ cluster, log, work }) => {
+			for (const name of ['a', 'b', 'c'])
+				await cluster.start({ name }, (mesh) => mesh.own('k', work(name, 20_000), { quorum: 2 }));
+			const old = (await cluster.until(() => log[0]))[0]!;
+			await cluster.node(old).setTags({ w: '0' });
+			for (const { name } of cluster.nodes.filter((mesh) => mesh.name !== old)) {
+				await cluster.sleep(gapMs);
+				await cluster.node(name).leave();
+				await (await cluster.restart(name)).ready();
+			}
+			await cluster.until(() => log.length === 4);
+			expect(log.slice(0, 3)).toEqual([`${old} starts`, `${old} aborts`, `${old} ends`]);
+		})(),
 );
 
 it(
@@ -62,7 +65,7 @@ it(
 	}),
 );
 
-it(
+slowIt(
 	'warns once of the surge in a rolling update, and on every member of a group that stays too large',
 	withJobs(async ({ cluster, warnings }) => {
 		const add = (name: string): Promise<Mesh> =>
@@ -81,7 +84,7 @@ it(
 	}),
 );
 
-it(
+slowIt(
 	'warns once of the surge in a rolling update while tags change',
 	withJobs(async ({ cluster, warnings }) => {
 		const add = (name: string): Promise<Mesh> =>
@@ -102,7 +105,7 @@ it(
 	}),
 );
 
-it(
+slowIt(
 	'sends no more for many jobs that wait for votes than for running ones',
 	withJobs(async ({ cluster, start, log, work }) => {
 		const nodes = await start(['a', 'b', 'c']);
@@ -122,7 +125,7 @@ it(
 	}),
 );
 
-it.each([22_000, 28_000, 34_000, 60_000])(
+it.each(casesOfSuite([22_000, 28_000, 34_000, 60_000]))(
 	'blames the missing voters, and nothing else, for a schedule that lacks them for %i ms',
 	(missingMs) =>
 		withJobs(async ({ cluster, warnings }) => {
@@ -140,7 +143,7 @@ it.each([22_000, 28_000, 34_000, 60_000])(
 		})(),
 );
 
-it(
+slowIt(
 	'blames the missing voters if they go just before a waiting due time is reported',
 	withJobs(async ({ cluster, start, warnings }) => {
 		const [a] = await start(['a', 'b', 'c', 'd']);

@@ -5,6 +5,7 @@ import type { Mesh } from '../../src/mesh/index.ts';
 import { Doctor } from '../../src/serve/doctor/doctor.ts';
 import { asOption } from '../../src/status/index.ts';
 import { type NodeOptions, type NodeProcess, runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { slowIt } from '../support/slow.ts';
 
 const DUE_AT = '2026-01-01T00:00:05.000Z';
 const once = (after: Date): Date | null => (after < new Date(DUE_AT) ? new Date(DUE_AT) : null);
@@ -101,14 +102,15 @@ describe('a run whose process is killed', () => {
 			expect(lost).toHaveLength(1);
 		}));
 
-	it('is reported although later runs have replaced it in the list, and then the doctor passes', () =>
+	slowIt('is reported although later runs have replaced it in the list, and then the doctor passes', () =>
 		withRun(async ({ cluster, runner, lost }) => {
 			cluster.kill(runner);
 			await cluster.until(() => lost.length > 0);
 			expect(lost).toEqual([expect.stringContaining(DUE_AT)]);
 			expect(JSON.stringify(cluster.nodes[0]!.status.jobs![0]!.schedule!.runs)).not.toContain(DUE_AT);
 			expect(await doctor(cluster.nodes[0]!)).toMatch(/^pass/);
-		}, 250));
+		}, 250),
+	);
 
 	it('is reported if its member had left the group', () =>
 		withRun(async ({ cluster, runner, lost }) => {

@@ -5,7 +5,7 @@ import { checkTiming } from '../../src/serve/doctor/checks/timing.ts';
 import type { DoctorContext } from '../../src/serve/doctor/context.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
-import { casesOfSuite } from '../support/slow.ts';
+import { casesOfSuite, slowIt } from '../support/slow.ts';
 
 const NAMES = Array.from({ length: 12 }, (_, i) => `n${i}`);
 const [SURVIVORS, LOST] = [NAMES.slice(0, 2), NAMES.slice(2)];
@@ -57,7 +57,7 @@ it.each([
 	},
 );
 
-it('a minority does not take the silent members for a fault of its own link', async () => {
+slowIt('a minority does not take the silent members for a fault of its own link', async () => {
 	await runCluster({ seed: 1 }, async (cluster) => {
 		const names = Array.from({ length: 16 }, (_, i) => `n${i}`);
 		await startNodes(cluster, names);

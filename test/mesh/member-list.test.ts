@@ -5,6 +5,7 @@ import type { Member, Mesh } from '../../src/mesh/index.ts';
 import { isLive } from '../../src/swim/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
+import { slowIt } from '../support/slow.ts';
 
 const TAGS = { role: 'api' };
 const LISTS: readonly (readonly [string, (mesh: Mesh) => readonly Member[]])[] = [
@@ -24,7 +25,7 @@ describe.each(LISTS)('%s', (_, read) => {
 });
 
 describe('the cached members', () => {
-	it('equal the view at every moment, also in fields that change without an event', () =>
+	slowIt('equal the view at every moment, also in fields that change without an event', () =>
 		runCluster({ onWarning: () => undefined }, async (cluster) => {
 			const [a, b, c] = await startNodes(cluster, ['a', 'b', 'c', 'd', 'x'], { tags: TAGS });
 			const compare = (): void => {
@@ -49,7 +50,8 @@ describe('the cached members', () => {
 			void b.setTags({ role: 'store' });
 			void c.leave();
 			await compareUntil(() => a.group(TAGS).members.length === 3);
-		}));
+		}),
+	);
 });
 
 /** Changes every field at every depth, as no caller should. */

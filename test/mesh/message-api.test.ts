@@ -6,6 +6,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { type Mesh, MeshError } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
+import { slowIt } from '../support/slow.ts';
 
 type Nodes = Readonly<Record<'a' | 'b' | 'c', Mesh>> & { readonly cluster: TestCluster; readonly warnings: string[] };
 
@@ -89,11 +90,12 @@ describe('publish', () => {
 		}),
 	);
 
-	it('rejects more than 8 MiB', () =>
+	slowIt('rejects more than 8 MiB', () =>
 		withNodes(async ({ a }) => {
 			await expect(a.publish('t', new Uint8Array(8_388_609))).rejects.toThrow(RangeError);
 			expect(await a.publish('t', new Uint8Array(8_388_608))).toEqual({ told: 2, of: 2 });
-		}));
+		}),
+	);
 
 	it('copies the data before it returns', () =>
 		withNodes(async ({ a, b }) => {
@@ -290,7 +292,7 @@ describe('handle', () => {
 			});
 		}));
 
-	it('handles at most 2,048 requests of a topic at a time', () =>
+	slowIt('handles at most 2,048 requests of a topic at a time', () =>
 		withNodes(async ({ a, b }) => {
 			let finish = (): void => undefined;
 			const done = new Promise<void>((resolve) => {
@@ -304,5 +306,6 @@ describe('handle', () => {
 			finish();
 			await Promise.all(answers);
 			expect((await a.request('a', 't')).bytes).toHaveLength(0);
-		}));
+		}),
+	);
 });

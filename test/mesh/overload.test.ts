@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
+import { slowIt } from '../support/slow.ts';
 
 const MIB = 1_048_576;
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
@@ -116,7 +117,7 @@ describe('missed', () => {
 });
 
 describe('requests', () => {
-	it('wait for room for their replies, in both directions at once', () =>
+	slowIt('wait for room for their replies, in both directions at once', () =>
 		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			const value = new Uint8Array(MIB);
@@ -124,7 +125,8 @@ describe('requests', () => {
 			const sizeOf = async (from: Mesh, to: Mesh) => (await from.request(to.name, 'get')).bytes.length;
 			const sizes = await Promise.all(range(80).flatMap(() => [sizeOf(a, b), sizeOf(b, a)]));
 			expect(new Set(sizes)).toEqual(new Set([MIB]));
-		}));
+		}),
+	);
 
 	it('outlast a silence of more than 5 s, and do not run after their timeout', () =>
 		runCluster({}, async (cluster) => {
@@ -169,7 +171,7 @@ describe('requests', () => {
 		}));
 });
 
-it('a burst of 100,000 tiny messages arrives', () =>
+slowIt('a burst of 100,000 tiny messages arrives', () =>
 	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b']);
 		let received = 0;
@@ -177,9 +179,10 @@ it('a burst of 100,000 tiny messages arrives', () =>
 		for (let i = 1; i < 100_000; i++) void a.publish('evict', 'user:42');
 		await a.publish('evict', 'user:42');
 		expect([received, a.status.sizes.queuedBytes]).toEqual([100_000, 0]);
-	}));
+	}),
+);
 
-it('links are tried less and less often on a path that drops large packets', () =>
+slowIt('links are tried less and less often on a path that drops large packets', () =>
 	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b']);
 		b.handle('echo', ({ bytes }) => bytes);
@@ -190,4 +193,5 @@ it('links are tried less and less often on a path that drops large packets', () 
 			await cluster.sleep(200);
 		}
 		expect(late.length).toBeLessThan(12);
-	}));
+	}),
+);

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { keyOf, withJobs } from '../support/jobs.ts';
+import { casesOfSuite } from '../support/slow.ts';
 
 const quorum = 2;
 const tags = { role: 'worker' };
@@ -23,11 +24,13 @@ it(
 	}),
 );
 
-it.each([
-	['leave', 0],
-	['leave', 2_500],
-	['setTags', 20_000],
-] as const)('returns the votes after %s when the run ends after %i ms', (change, endsMs) =>
+it.each(
+	casesOfSuite([
+		['leave', 0],
+		['leave', 2_500],
+		['setTags', 20_000],
+	] as const),
+)('returns the votes after %s when the run ends after %i ms', (change, endsMs) =>
 	withJobs(async ({ cluster, start, log, work }) => {
 		const nodes = await start(['a', 'b', 'c'], { tags });
 		for (const mesh of nodes) mesh.group(tags).own(keyOf(nodes[0]), work(mesh.name, endsMs), { quorum });

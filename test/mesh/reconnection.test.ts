@@ -7,6 +7,7 @@ import type { Address } from '../../src/swim/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { names } from '../support/mesh-views.ts';
 import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { casesOfSuite } from '../support/slow.ts';
 
 function provider(): Discovery & { list(addresses: readonly Address[]): void } {
 	const lists = new Latest<readonly Address[]>();
@@ -37,12 +38,14 @@ describe.each([
 	['UDP alone', { tcp: false }],
 	['TCP alone', { loss: 1 }],
 ])('over %s', (_, network) => {
-	it.each([
-		['suspect', 'vanish', 2_000],
-		['recently dead', 'vanish', 12_000],
-		['long dead', 'vanish', 60_000],
-		['left', 'leave', 12_000],
-	] as const)('two clusters do not merge through the address of a %s member', (_state, end, afterMs) =>
+	it.each(
+		casesOfSuite([
+			['suspect', 'vanish', 2_000],
+			['recently dead', 'vanish', 12_000],
+			['long dead', 'vanish', 60_000],
+			['left', 'leave', 12_000],
+		] as const),
+	)('two clusters do not merge through the address of a %s member', (_state, end, afterMs) =>
 		runCluster({ network }, async (cluster) => {
 			const pods = provider();
 			const a = await cluster.start({ name: 'a', discovery: [pods] });

@@ -6,6 +6,7 @@ import type { Mesh, Registry, RegistryChange } from '../../src/mesh/index.ts';
 import { REGISTRY_LIMITS } from '../../src/mesh/registries/protocol.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { simulated, startNodes } from '../support/simulated.ts';
+import { slowIt } from '../support/slow.ts';
 
 const values = (registry: Registry, key = 'k'): unknown[] =>
 	registry
@@ -184,7 +185,7 @@ describe('faults', () => {
 		}),
 	);
 
-	it(
+	slowIt(
 		'a broken link causes one warning, and its repair reports only the difference',
 		withWarnings(async (cluster, warnings) => {
 			const [a, b] = await open(cluster, ['a', 'b', 'c', 'd']);
@@ -207,7 +208,7 @@ describe('faults', () => {
 		}),
 	);
 
-	it(
+	slowIt(
 		'a burst that overflows the send queue is repaired',
 		simulated(async (cluster) => {
 			const [a, b] = await open(cluster, ['a', 'b']);

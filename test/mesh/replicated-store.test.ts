@@ -3,10 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import { ReplicatedStore } from '../../examples/services/store/requests.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { seedsOfSuite } from '../support/slow.ts';
+import { slowIt } from '../support/slow.ts';
 import { runStoreHistory, type StoreCluster } from '../support/store-history.ts';
 
-const SEEDS = seedsOfSuite(Number(process.env.LONGBOW_STORE_SEEDS ?? 2), 1);
+const SEEDS = Array.from({ length: Number(process.env.LONGBOW_STORE_SEEDS ?? 2) }, (_, i) => i + 1);
 /** Fewer than the default, because each costs time in every change. */
 const SHARDS = 32;
 const KEYS = Array.from({ length: 100 }, (_, i) => `user:${i}`);
@@ -57,7 +57,7 @@ function withStores(test: (stores: Stores, cluster: TestCluster) => Promise<void
 }
 
 describe.each(['TCP', 'UDP only'])('with %s', (transport) => {
-	it.each(SEEDS)('loses no acknowledged write through scaling, rollouts and crashes: seed %i', (seed) =>
+	slowIt.each(SEEDS)('loses no acknowledged write through scaling, rollouts and crashes: seed %i', (seed) =>
 		runCluster({ seed, network: { loss: seed % 2 === 0 ? 0.02 : 0 } }, (cluster) =>
 			runStoreHistory(storesOn(cluster, transport === 'TCP', seed % 3 === 2 ? 'kill' : 'vanish'), seed),
 		),

@@ -5,7 +5,7 @@ import type { Mesh } from '../../src/mesh/index.ts';
 import { type AdapterOptions, createAdapter } from '../../src/socket-io/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { converged, simulated } from '../support/simulated.ts';
-import { seedsOfSuite } from '../support/slow.ts';
+import { seedsOfSuite, slowIt } from '../support/slow.ts';
 import { type Chat, chatOf, serverOn } from '../support/socket-io/chats.ts';
 import { connectInMemory } from '../support/socket-io/memory-client.ts';
 import { runHistory } from '../support/socket-io/targeted-history.ts';
@@ -171,7 +171,7 @@ describe('the recipients of a targeted event', () => {
 		}),
 	);
 
-	it('include a server while its registry is full, which warns once', async () => {
+	slowIt('include a server while its registry is full, which warns once', async () => {
 		const warnings: string[] = [];
 		await runCluster({ onWarning: ({ node, code }) => warnings.push(`${node} ${code}`) }, async (cluster) => {
 			const chats = await startFour(cluster);
@@ -221,7 +221,7 @@ describe('a server whose new room does not reach the sender', () => {
 		}),
 	);
 
-	it(
+	slowIt(
 		'emits missed if the sender has forgotten the time of the event, because it has had many other rooms since',
 		simulated(async (cluster) => {
 			const [a, b, c] = await omit(cluster, 1_000);
@@ -239,7 +239,7 @@ describe('a server whose new room does not reach the sender', () => {
 		}),
 	);
 
-	it(
+	slowIt(
 		'emits missed if the version of the sender is older than all that it remembers',
 		simulated(async (cluster) => {
 			const [, , c] = await omit(cluster, 1_000);

@@ -5,6 +5,7 @@ import { createAdapter } from '../../src/socket-io/index.ts';
 import { utf8, xxHash32 } from '../../src/swim/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { converged, startNodes } from '../support/simulated.ts';
+import { slowIt } from '../support/slow.ts';
 import { type Chat, chatOn, serverOn, startChats } from '../support/socket-io/chats.ts';
 import { createServer, type Namespace, namesOf } from '../support/socket-io/packages.ts';
 import { testPackage } from '../support/test-packages.ts';
@@ -225,7 +226,7 @@ describe('Socket.IO', () => {
 			expect(warned).toEqual(expected);
 		});
 
-		it('a server that may have missed events warns at once, and of further losses after 10 s', () =>
+		slowIt('a server that may have missed events warns at once, and of further losses after 10 s', () =>
 			run(
 				async (cluster) => {
 					await startChats(cluster, ['a']);
@@ -238,7 +239,8 @@ describe('Socket.IO', () => {
 					await cluster.sleep(30_000);
 				},
 				{ warnings: [/may have missed events from b$/, /may have missed events from other servers$/] },
-			));
+			),
+		);
 	});
 
 	describe('other members', () => {
@@ -327,7 +329,7 @@ describe('Socket.IO', () => {
 				expect(received).toEqual([nested(1), nested(20), { bytes }]);
 			}));
 
-		it('2,000 idle namespaces on three servers send nothing', () =>
+		slowIt('2,000 idle namespaces on three servers send nothing', () =>
 			run(async (cluster) => {
 				const chats = await startChats(cluster, ['a', 'b', 'c']);
 				await cluster.sleep(1_000);
@@ -337,7 +339,8 @@ describe('Socket.IO', () => {
 				await cluster.sleep(60_000);
 				expect(sent()).toEqual(before);
 				expect(await chats[0].server.of('/team-7').adapter.serverCount()).toBe(3);
-			}));
+			}),
+		);
 	});
 
 	describe('data that cannot be sent', () => {

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Mesh, TraceContexts } from '../../src/mesh/index.ts';
 import { createAdapter } from '../../src/socket-io/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { slowIt } from '../support/slow.ts';
 import { createServer } from '../support/socket-io/packages.ts';
 import { followHeaders, onTrace } from '../support/traces.ts';
 
@@ -200,12 +201,13 @@ describe('status.messages.topics', () => {
 			expect(a.status.messages?.topics?.total).toMatchObject({ requests: 2, errors: 2 });
 		}));
 
-	it('stays bounded with 10,000 topics', () =>
+	slowIt('stays bounded with 10,000 topics', () =>
 		withPair(async (a, b) => {
 			b.subscribe('*', () => undefined);
 			await Promise.all(Array.from({ length: 10_100 }, (_, i) => a.publish(i % 101 ? `room:${i}` : 'busy')));
 			const { total, busiest } = b.status.messages!.topics!;
 			expect([total.received, busiest.length]).toEqual([10_100, 256]);
 			expect(busiest.find(({ topic }) => topic === 'busy')?.received).toBe(100);
-		}));
+		}),
+	);
 });

@@ -6,7 +6,7 @@ import type { Mesh } from '../../src/mesh/index.ts';
 import { Doctor } from '../../src/serve/doctor/doctor.ts';
 import { asOption, clock, LiveView, plainText, verdictOf } from '../../src/status/index.ts';
 import { randomBelow, seededRandom } from '../../src/swim/index.ts';
-import { casesOfSuite, seedsOfSuite } from '../support/slow.ts';
+import { casesOfSuite, seedsOfSuite, slowIt } from '../support/slow.ts';
 import { testFacts } from '../support/status-source.ts';
 
 const hostOf = (n: number): string => `10.77.0.${n}`;
@@ -89,7 +89,7 @@ it('members report a wrong address that a known member gets at a restart, until 
 		expect(cluster.node('c1').readiness.warning).toBeUndefined();
 	}));
 
-it('a node that starts during a partial partition is not reported, although some members never reach it', () =>
+slowIt('a node that starts during a partial partition is not reported, although some members never reach it', () =>
 	withWarnings(1, async (cluster, warnings) => {
 		for (const name of ['a', 'b', 'c', 'd']) await cluster.start({ name });
 		cluster.partition('a', ['c', 'd']);
@@ -97,7 +97,8 @@ it('a node that starts during a partial partition is not reported, although some
 		await cluster.sleep(25_000);
 		expect(cluster.node('d').status.counters.refutations).toBeGreaterThan(10);
 		expect(warnings).toEqual([]);
-	}));
+	}),
+);
 
 it('a node that is probed only over TCP is not reported when it refutes after pauses', () =>
 	withWarnings(1, async (cluster, warnings) => {

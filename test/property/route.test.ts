@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { createHashRing, placementOf } from '../../src/ring/index.ts';
 import { responsible } from '../../src/ring/routing.ts';
 import type { Member } from '../../src/swim/index.ts';
+import { casesOfSuite } from '../support/slow.ts';
 import { testMember } from '../support/status-source.ts';
 
 const member = fc.record({
@@ -16,7 +17,7 @@ const member = fc.record({
 const members = fc.array(member, { maxLength: 24, size: 'max' });
 const count = fc.oneof(fc.integer({ min: 1, max: 14 }), fc.constant(Number.POSITIVE_INFINITY));
 
-it.each([undefined, 'zone'])(
+it.each(casesOfSuite([undefined, 'zone']))(
 	'returns up to count owners in order, healthy ones first and suspects last, spread by %s',
 	(spread) => {
 		fc.assert(

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ipBytes, type MeshEvent, utf8 } from '../../src/swim/index.ts';
 import { Keyring, WIRE_LIMITS } from '../../src/wire/index.ts';
 import { Injector, NOWHERE, sentMessages } from '../support/injector.ts';
+import { slowIt } from '../support/slow.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -167,7 +168,7 @@ describe('attack: replayed packets', () => {
 		return { world, hosts };
 	}
 
-	it.each([
+	slowIt.each([
 		['unencrypted', {}],
 		['encrypted', { keyring: new Keyring([KEY]) }],
 	])('an old packet changes nothing, %s', (_how, wire) => {

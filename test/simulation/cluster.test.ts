@@ -1,5 +1,6 @@
 // Simulated clusters: joins, crashes, leaves, restarts, partitions and stalls.
 import { describe, expect, it } from 'vitest';
+import { casesOfSuite } from '../support/slow.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -69,7 +70,7 @@ describe('joining', () => {
 });
 
 describe('crashes', () => {
-	it.each([2, 3, 4, 5, 10, 32])(
+	it.each(casesOfSuite([2, 3, 4, 5, 10, 32]))(
 		'in a cluster of %i, a crashed member becomes suspect and then dead in every view',
 		(count) => {
 			const world = new MachineWorld(UDP_ONLY);

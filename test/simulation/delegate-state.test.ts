@@ -1,6 +1,7 @@
 // Delegate state is exchanged on join and periodically, up to memberlist's size limit.
 import { describe, expect, it } from 'vitest';
 import type { Delegate } from '../../src/swim/index.ts';
+import { casesOfSuite } from '../support/slow.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
 const MIB = 2 ** 20;
@@ -21,15 +22,18 @@ function stateful(world: MachineWorld, name: string, bytes: number): Stateful {
 }
 
 describe('the state of a delegate', () => {
-	it.each([10, 19 * MIB])('of %i bytes reaches both sides of a join between longbow-mesh nodes', (bytes) => {
-		const world = new MachineWorld();
-		const first = stateful(world, 'a', bytes);
-		const second = stateful(world, 'b', bytes);
-		world.discover(second.host, [first.host]);
-		world.until(() => first.received.length > 0 && second.received.length > 0, 3_000, 'both states');
-		expect([...first.received, ...second.received].every((length) => length === bytes)).toBe(true);
-		expect(world.complete).toBe(true);
-	});
+	it.each(casesOfSuite([10, 19 * MIB]))(
+		'of %i bytes reaches both sides of a join between longbow-mesh nodes',
+		(bytes) => {
+			const world = new MachineWorld();
+			const first = stateful(world, 'a', bytes);
+			const second = stateful(world, 'b', bytes);
+			world.discover(second.host, [first.host]);
+			world.until(() => first.received.length > 0 && second.received.length > 0, 3_000, 'both states');
+			expect([...first.received, ...second.received].every((length) => length === bytes)).toBe(true);
+			expect(world.complete).toBe(true);
+		},
+	);
 
 	it('is exchanged again every pushPullIntervalMs', () => {
 		const world = new MachineWorld({ pushPullIntervalMs: 1_000 });

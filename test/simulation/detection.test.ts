@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { formatAddress, randomBelow, seededRandom } from '../../src/swim/index.ts';
 import { Injector, messagesOf, sentMessages } from '../support/injector.ts';
-import { casesOfSuite } from '../support/slow.ts';
+import { casesOfSuite, slowIt } from '../support/slow.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -280,7 +280,7 @@ describe('a bad network', () => {
 		expect(median(took)).toBeLessThan(1_000);
 	});
 
-	it('crashes in a cluster of 50 are noticed in under 1 s typically', () => {
+	slowIt('crashes in a cluster of 50 are noticed in under 1 s typically', () => {
 		const { world, hosts } = settled(50);
 		const took = hosts.slice(0, 11).map((victim) => timeToSuspicion(world, victim));
 		expect(median(took)).toBeLessThan(1_000);

@@ -2,20 +2,23 @@
 
 import { describe, expect, it } from 'vitest';
 import { MeasuredCluster } from '../support/networks.ts';
+import { casesOfSuite } from '../support/slow.ts';
 
 const SEEDS = [1, 2, 3, 4, 5];
 const median = (values: number[]) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
-it.each([
-	{ nodes: 2, rttMs: 300 },
-	{ nodes: 5, rttMs: 150 },
-	{ nodes: 10, rttMs: 300 },
-	{ nodes: 2, pauseMs: 500 },
-	{ nodes: 5, pauseMs: 190 },
-	{ nodes: 10, pauseMs: 500 },
-	{ nodes: 5, rttMs: 150, pauseMs: 300 },
-	{ nodes: 5, rttMs: 300, host: { streams: false } },
-])('no member is suspected with %j', (conditions) => {
+it.each(
+	casesOfSuite([
+		{ nodes: 2, rttMs: 300 },
+		{ nodes: 5, rttMs: 150 },
+		{ nodes: 10, rttMs: 300 },
+		{ nodes: 2, pauseMs: 500 },
+		{ nodes: 5, pauseMs: 190 },
+		{ nodes: 10, pauseMs: 500 },
+		{ nodes: 5, rttMs: 150, pauseMs: 300 },
+		{ nodes: 5, rttMs: 300, host: { streams: false } },
+	]),
+)('no member is suspected with %j', (conditions) => {
 	const world = new MeasuredCluster(conditions);
 	world.cluster.run(60_000);
 	expect(world.failovers).toBe(0);

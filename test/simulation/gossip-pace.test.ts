@@ -3,14 +3,14 @@
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../../src/sim/index.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
-import { IS_SLOW_SUITE } from '../support/slow.ts';
+import { IS_SLOW_SUITE, slowIt } from '../support/slow.ts';
 import { changeTags } from '../support/tag-changes.ts';
 
 const NORMAL_PACKETS_PER_S = (DEFAULTS.gossipNodes * 1_000) / DEFAULTS.gossipIntervalMs;
 const MEMBERS = 30;
 
 describe('a backlog of tag changes', () => {
-	it('is in all views within one gossip interval at 100 changes a second', () => {
+	slowIt('is in all views within one gossip interval at 100 changes a second', () => {
 		const { p90Ms } = changeTags({ members: MEMBERS, rate: 100, seconds: 2 });
 		expect(p90Ms).toBeLessThan(DEFAULTS.gossipIntervalMs);
 	});

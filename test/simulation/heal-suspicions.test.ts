@@ -1,6 +1,7 @@
 // Suspicions that did not spread, because they were raised during a partition or by a suspect member.
 import { describe, expect, it } from 'vitest';
 import { isMarkChange } from '../../src/swim/index.ts';
+import { casesOfSuite, slowIt } from '../support/slow.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
 const UDP_ONLY = { streams: false } as const;
@@ -8,7 +9,7 @@ const UDP_ONLY = { streams: false } as const;
 describe('suspicions raised by an isolated member', () => {
 	// The isolated host suspects the members it cannot reach, but is ignored because it is suspect itself. A probe round
 	// takes 6.4 s, too long for the suspects to learn of it from a regular ping.
-	it.each([1, 2, 3, 4, 5, 6])(
+	it.each(casesOfSuite([1, 2, 3, 4, 5, 6]))(
 		'are resent after it has refuted, so that the suspects can refute too (seed %i)',
 		(seed) => {
 			const world = new MachineWorld({ ...UDP_ONLY, seed });
@@ -33,34 +34,37 @@ describe('suspicions raised by an isolated member', () => {
 
 describe('Lifeguard §IV-C: a suspicion with few confirmations', () => {
 	/** A host receives a suspicion during a partition, and the accuser crashes before the other side receives it. */
-	it.each([1, 2, 3])('is resent to the suspect by another member after the accuser has crashed (seed %i)', (seed) => {
-		const world = new MachineWorld({ ...UDP_ONLY, seed });
-		const hosts = world.cluster(32);
-		world.until(() => world.complete, 5_000);
-		world.run(8_000);
-		const [one, other] = hosts as [Host, Host];
-		world.passes = (from, to) => from < 'n10' === to < 'n10';
-		const held = (host: Host): string[] =>
-			host.machine.members().flatMap((m) => (host.machine.isAccused(m.name) ? m.name : []));
-		const shared = (accuser: Host, holder: Host): string | undefined =>
-			held(accuser).find((name) => {
-				const accusers = holder.events.flatMap((event) => {
-					if (event.type === 'confirmed' && event.member.name === name) return [event.by];
-					const isAccused =
-						event.type === 'state' && event.to === 'suspect' && event.member.name === name && !isMarkChange(event);
-					return isAccused ? [event.why.code === 'heard' ? event.why.by : holder.name] : [];
+	slowIt.each([1, 2, 3])(
+		'is resent to the suspect by another member after the accuser has crashed (seed %i)',
+		(seed) => {
+			const world = new MachineWorld({ ...UDP_ONLY, seed });
+			const hosts = world.cluster(32);
+			world.until(() => world.complete, 5_000);
+			world.run(8_000);
+			const [one, other] = hosts as [Host, Host];
+			world.passes = (from, to) => from < 'n10' === to < 'n10';
+			const held = (host: Host): string[] =>
+				host.machine.members().flatMap((m) => (host.machine.isAccused(m.name) ? m.name : []));
+			const shared = (accuser: Host, holder: Host): string | undefined =>
+				held(accuser).find((name) => {
+					const accusers = holder.events.flatMap((event) => {
+						if (event.type === 'confirmed' && event.member.name === name) return [event.by];
+						const isAccused =
+							event.type === 'state' && event.to === 'suspect' && event.member.name === name && !isMarkChange(event);
+						return isAccused ? [event.why.code === 'heard' ? event.why.by : holder.name] : [];
+					});
+					return accusers[0] === accuser.name && held(holder).includes(name);
 				});
-				return accusers[0] === accuser.name && held(holder).includes(name);
-			});
-		const sharedByEither = (): string | undefined => shared(one, other) ?? shared(other, one);
-		world.until(() => sharedByEither() !== undefined, 20_000, 'a suspicion of one that the other has received');
-		const suspect = sharedByEither()!;
-		world.kill(shared(one, other) ? one : other);
-		world.passes = () => true;
-		const cleared = (): boolean => [...world.hosts.values()].every((host) => !held(host).includes(suspect));
-		world.until(cleared, 7_500, 'nobody suspects it any more');
-		for (const host of world.hosts.values()) expect(host.states(suspect)).not.toContain('suspect>dead');
-	});
+			const sharedByEither = (): string | undefined => shared(one, other) ?? shared(other, one);
+			world.until(() => sharedByEither() !== undefined, 20_000, 'a suspicion of one that the other has received');
+			const suspect = sharedByEither()!;
+			world.kill(shared(one, other) ? one : other);
+			world.passes = () => true;
+			const cleared = (): boolean => [...world.hosts.values()].every((host) => !held(host).includes(suspect));
+			world.until(cleared, 7_500, 'nobody suspects it any more');
+			for (const host of world.hosts.values()) expect(host.states(suspect)).not.toContain('suspect>dead');
+		},
+	);
 });
 
 describe('a death that one node missed', () => {

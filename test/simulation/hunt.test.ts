@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { caseLine, hunt, type Observer, shrink, simulate, WEATHERS } from '../../src/sim/index.ts';
 import { drawn } from '../support/drawn.ts';
-import { casesOfSuite, IS_SLOW_SUITE } from '../support/slow.ts';
+import { casesOfSuite, IS_SLOW_SUITE, slowIt } from '../support/slow.ts';
 import { mutatedSimulate } from './mutated.ts';
 
 describe('seed search', () => {
@@ -21,7 +21,7 @@ describe('seed search', () => {
 		expect(report.convergedMs).toBeLessThanOrEqual(report.boundMs);
 	});
 
-	it('stops when isOver returns true', () => {
+	slowIt('stops when isOver returns true', () => {
 		let looks = 0;
 		const report = hunt({ isOver: () => ++looks > 40, durationMs: 5_000, weather: WEATHERS.calm });
 		expect(report.runs).toBeGreaterThan(0);
@@ -30,7 +30,7 @@ describe('seed search', () => {
 });
 
 describe('a run', () => {
-	it('is identical for the same seed and differs for another', () => {
+	slowIt('is identical for the same seed and differs for another', () => {
 		const [first, second, other] = [11, 11, 12].map((seed) => simulate(drawn(seed)));
 		expect(second).toEqual(first);
 		expect(other?.stateHash).not.toBe(first?.stateHash);
@@ -60,7 +60,7 @@ describe('a run', () => {
 		expect(unwatched.stateHash).toBe(watched.stateHash);
 	});
 
-	it('can be reproduced from its caseLine', () => {
+	slowIt('can be reproduced from its caseLine', () => {
 		const options = drawn(9);
 		const again = simulate(JSON.parse(caseLine(options)));
 		expect(again.stateHash).toBe(simulate(options).stateHash);

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { Cluster, type HostOptions, type SimHost } from '../../src/sim/index.ts';
 import type { MeshEvent, RejectCode } from '../../src/swim/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
+import { slowIt } from '../support/slow.ts';
 
 const OLD = new Uint8Array(16).fill(1);
 const NEW = new Uint8Array(32).fill(2);
@@ -80,7 +81,7 @@ describe.each([true, false])('a rotation (streams: %s)', (streams) => {
 		for (const ring of rings.values()) expect(ring.keys).toEqual([NEW]);
 	});
 
-	it('in the wrong order causes rejections until every member has the new key', () => {
+	slowIt('in the wrong order causes rejections until every member has the new key', () => {
 		const { world, rings } = encrypted({ streams });
 		const [first, ...others] = [...rings.values()] as [Keyring, ...Keyring[]];
 		first.add(NEW);
@@ -131,7 +132,7 @@ describe('migration from plaintext to encryption', () => {
 		cluster.run(STEP_MS);
 	}
 
-	it('in three rollouts causes no suspicions or rejections', () => {
+	slowIt('in three rollouts causes no suspicions or rejections', () => {
 		const world = scene();
 		for (const name of NAMES) world.start(name, undefined);
 		expect(world.cluster.runUntil(() => complete(world, NAMES.length), 20_000)).toBeDefined();

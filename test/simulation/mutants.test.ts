@@ -8,7 +8,7 @@ import { MUTANTS, type Mutant } from './mutant-list.ts';
 import { catchMutant, mutantRun, mutatedSimulate } from './mutated.ts';
 
 describe('mutants', () => {
-	it.each(casesOfSuite(MUTANTS))('caught by $by within $seeds seeds: $name', async (mutant) => {
+	it.each(casesOfSuite(MUTANTS, 0))('caught by $by within $seeds seeds: $name', async (mutant) => {
 		expect(await catchMutant(mutant), `${mutant.by} reports no violation`).toBeDefined();
 	});
 

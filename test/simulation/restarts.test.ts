@@ -1,6 +1,7 @@
 // Process ids and name takeovers in the protocol, also beside nodes that drop the id.
 
 import { describe, expect, it } from 'vitest';
+import { slowIt } from '../support/slow.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
 const restartsAt = ({ events }: Host): string[] =>
@@ -22,7 +23,7 @@ describe.each([
 		return { world, others, observer, subject };
 	}
 
-	it.each([-60, 0, 5])('a restart whose incarnation differs by %i is reported once', (offset) => {
+	slowIt.each([-60, 0, 5])('a restart whose incarnation differs by %i is reported once', (offset) => {
 		for (let seed = 1; seed <= 5; seed++) {
 			const { world, others, observer, subject } = cluster(seed);
 			const incarnation = subject.machine.self.incarnation + offset;

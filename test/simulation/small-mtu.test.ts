@@ -1,6 +1,7 @@
 // Views converge on networks that silently drop long packets.
 
 import { describe, expect, it } from 'vitest';
+import { casesOfSuite } from '../support/slow.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
 const tags = { padding: 'x'.repeat(230) };
@@ -24,12 +25,14 @@ describe.each([
 	['towards one node', (_from: string, to: string) => to === 'n11'],
 	['from one node', (from: string) => from === 'n11'],
 ])('with long packets dropped %s', (_, isNarrow) => {
-	it.each([
-		[1_232, true],
-		[1_232, false],
-		[1_100, false],
-		[548, true],
-	])('nodes join and repair missed updates (%i bytes pass, streams: %s)', (mtuBytes, streams) => {
+	it.each(
+		casesOfSuite([
+			[1_232, true],
+			[1_232, false],
+			[1_100, false],
+			[548, true],
+		]),
+	)('nodes join and repair missed updates (%i bytes pass, streams: %s)', (mtuBytes, streams) => {
 		const world = new MachineWorld({ streams, tags });
 		world.sim.network.impose({ applies: (from, to) => isNarrow(from.name, to.name), packetLoss: 0, streams, mtuBytes });
 		const hosts = world.cluster(12);

@@ -1,22 +1,26 @@
 // Hundreds of stale addresses delay neither a join nor the healing of a partition.
 
 import { expect, it } from 'vitest';
+import { casesOfSuite } from '../support/slow.ts';
 import { MachineWorld } from '../support/world.ts';
 
 const STALE = Array.from({ length: 300 }, (_, i) => ({ name: `old${i}`, address: { host: '10.9.0.1', port: 1 + i } }));
 
-it.each([1, 2, 3, 4, 5])('a partition heals within 15 s although all seeds are gone (seed %i)', (seed) => {
-	const world = new MachineWorld({ seed });
-	const [first, ...hosts] = world.cluster(5, { remembered: STALE });
-	world.until(() => world.complete, 3_000);
-	const addresses = STALE.map(({ address }) => address);
-	for (const host of hosts) world.input(host, { type: 'discovered', source: 'dns', addresses });
-	world.kill(first!);
-	world.passes = (from, to) => from < 'n3' === to < 'n3';
-	world.run(90_000);
-	world.passes = () => true;
-	expect(world.until(() => world.complete, 60_000)).toBeLessThan(15_000);
-});
+it.each(casesOfSuite([1, 2, 3, 4, 5]))(
+	'a partition heals within 15 s although all seeds are gone (seed %i)',
+	(seed) => {
+		const world = new MachineWorld({ seed });
+		const [first, ...hosts] = world.cluster(5, { remembered: STALE });
+		world.until(() => world.complete, 3_000);
+		const addresses = STALE.map(({ address }) => address);
+		for (const host of hosts) world.input(host, { type: 'discovered', source: 'dns', addresses });
+		world.kill(first!);
+		world.passes = (from, to) => from < 'n3' === to < 'n3';
+		world.run(90_000);
+		world.passes = () => true;
+		expect(world.until(() => world.complete, 60_000)).toBeLessThan(15_000);
+	},
+);
 
 it('a node contacts its seed before the stored addresses', () => {
 	const world = new MachineWorld();

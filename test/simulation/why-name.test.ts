@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { followStatus } from '../support/sim-status.ts';
+import { slowIt } from '../support/slow.ts';
 import { bench } from '../support/why-bench.ts';
 import { expectExamples, recordedWhy } from '../support/why-examples.ts';
 import { MachineWorld } from '../support/world.ts';
@@ -48,7 +49,7 @@ describe('why, about a name at two addresses', () => {
 		);
 	});
 
-	it('reports no name conflict when a memberlist peer restarts on another port', () => {
+	slowIt('reports no name conflict when a memberlist peer restarts on another port', () => {
 		const rig = bench(5, { streams: true }, (i) => ({ extensions: i !== 4 }));
 		const { host } = rig.hosts[4]!.address;
 		rig.world.kill(rig.hosts[4]!);

@@ -1,6 +1,11 @@
 // Divides the cases of a file between `npm test` and `npm run test:slow`, which runs each file that imports this module.
 
+import { it } from 'vitest';
+
 export const IS_SLOW_SUITE: boolean = process.env.LONGBOW_TEST_SUITE === 'slow';
+
+/** Declares an expensive test, which `npm test` skips. */
+export const slowIt = it.runIf(IS_SLOW_SUITE);
 
 /** Returns the first `quickCount` cases in `npm test`, and the others in `npm run test:slow`. Put cheap cases first. */
 export function casesOfSuite<const Case>(cases: readonly Case[], quickCount = 1): readonly Case[] {

@@ -1,6 +1,7 @@
 // The live stream with fake timers: which documents viewers receive, and when.
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { slowIt } from '../../../test/support/slow.ts';
 import { type TestSource, testFacts, testMember, testSource } from '../../../test/support/status-source.ts';
 import { fold, type LiveDelta, type LiveSnapshot } from '../../status/index.ts';
 import { LiveHub, MAX_VIEWERS } from './live.ts';
@@ -167,7 +168,7 @@ describe('LiveHub', () => {
 		for (const viewer of viewers) expect(await viewer.look()).toHaveLength(1);
 	});
 
-	it('bounds the buffer of a slow viewer, merges its deltas, and disconnects a stalled one', async () => {
+	slowIt('bounds the buffer of a slow viewer, merges its deltas, and disconnects a stalled one', async () => {
 		const tags = { note: 'x'.repeat(400) };
 		source.members = Array.from({ length: 1_000 }, (_, i) => testMember(i === 0 ? 'a' : `m${i}`, { tags }));
 		const [slow, never] = [open(), open()];

@@ -1,5 +1,6 @@
 // Tests the interning of identities and the parsing of their extension version.
 import { describe, expect, it } from 'vitest';
+import { slowIt } from '../../../test/support/slow.ts';
 import { ipBytes } from '../address.ts';
 import { utf8 } from '../bytes.ts';
 import { fieldsOf, type IdentityFields, IdentityPool, sameIdentity } from './identity.ts';
@@ -42,7 +43,7 @@ describe('IdentityPool', () => {
 		expect(sameIdentity(other, fields(change))).toBe(true);
 	});
 
-	it('stays correct when the cache overflows', () => {
+	slowIt('stays correct when the cache overflows', () => {
 		const pool = new IdentityPool(() => ({}));
 		const names = Array.from({ length: 70_000 }, (_, i) => `n${i}`);
 		expect(names.filter((name) => pool.identity(fields({ name: utf8(name) })).name !== name)).toEqual([]);

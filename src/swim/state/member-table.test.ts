@@ -1,6 +1,7 @@
 // Tests the member table against a plain Map as the reference model.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { slowIt } from '../../../test/support/slow.ts';
 import { ByteRange, utf8 } from '../bytes.ts';
 import { State } from '../member.ts';
 import { xxHash32 } from '../xxhash32.ts';
@@ -73,7 +74,7 @@ function expectSame(table: MemberTable, model: ReadonlyMap<string, Known>, names
 }
 
 describe('MemberTable', () => {
-	it('matches a Map through collisions, removals, reused slots and growth', () => {
+	slowIt('matches a Map through collisions, removals, reused slots and growth', () => {
 		fc.assert(
 			fc.property(fc.array(step, { maxLength: 150 }), (steps) => {
 				const table = new MemberTable();
