@@ -27,6 +27,10 @@ const LOADED_BY_NODE = [
 	/longbow-edited-/, // the bundles of mutants
 ];
 const REGISTER_HOOKS = new URL('test/support/native/register.mjs', import.meta.url).href;
+const NATIVE_LOADING = {
+	execArgv: ['--enable-source-maps', '--import', REGISTER_HOOKS],
+	server: { deps: { external: LOADED_BY_NODE } },
+};
 const SETUP_FILES = ['test/support/native/stack-traces.ts', 'test/support/property-seed.ts'];
 
 function project({ name, suite, files }: Layer) {
@@ -40,8 +44,8 @@ function project({ name, suite, files }: Layer) {
 			setupFiles: [...SETUP_FILES, ...(realTime ? [] : ['test/support/no-sockets.ts'])],
 			environment: 'node' as const,
 			css: { include: [/tokens\.css/] }, // otherwise vitest reads style sheets as empty
-			execArgv: ['--enable-source-maps', '--import', REGISTER_HOOKS],
-			server: { deps: { external: LOADED_BY_NODE } },
+			// Some integration tests replace exports with `vi.spyOn`, which the modules of Node.js do not allow.
+			...(name !== 'integration' && NATIVE_LOADING),
 			testTimeout: realTime ? TIMEOUT_MS.real : TIMEOUT_MS.simulated,
 			hookTimeout: realTime ? TIMEOUT_MS.real : TIMEOUT_MS.simulated,
 			// scripts/test.mjs lists and limits the tests that needed a retry.
