@@ -12,7 +12,8 @@ it.each([
 		const [leaving, other] = await startNodes(cluster, ['a'.repeat(nameLength), 'b'.repeat(nameLength)], options);
 		const last = 'x'.repeat(480);
 		const seen: unknown[] = [];
-		for (const type of ['update', 'leave'] as const) other.on(type, ({ tags }) => seen.push([type, tags.last]));
+		other.on('update', ({ tags }) => seen.push(['update', tags.last]));
+		other.on('leave', ({ tags }) => seen.push(['leave', tags.last]));
 		await Promise.all([leaving.setTags({ last }), leaving.leave()]);
 		expect(seen).toEqual([
 			['update', last],
