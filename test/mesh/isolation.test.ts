@@ -3,7 +3,6 @@
 import { describe, expect, it } from 'vitest';
 import { metricsText } from '../../src/exports/metrics.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { casesOfSuite } from '../support/slow.ts';
 
 type Options = Partial<NodeOptions>;
 
@@ -38,17 +37,15 @@ describe('a node that cannot join', () => {
 		}),
 	);
 
-	it.each<[string, Options, Options, string]>(
-		casesOfSuite([
-			['refused', {}, { seeds: ['a:7000'] }, '10.0.0.1:7000'],
-			['no-answer', keys(1), { ...keys(2), streams: false }, '10.0.0.1:7946'],
-			['no-answer', { allowCidrs: ['10.0.0.1/32'] }, {}, 'ECONNRESET'],
-			['allow-list', {}, { allowCidrs: ['10.0.0.2/32'] }, 'does not contain 10.0.0.1:7946'],
-			['allow-list', {}, { allowNames: ['b'] }, 'a member "a"'],
-			['address-family', { ip: 'fd00::1' }, {}, 'cannot reach [fd00::1]:7946'],
-			['discovery', {}, { seeds: ['typo', 'b'] }, 'typo'],
-		]),
-	)('reports %s once, within a minute (case %#)', (cause, seed, joiner, problem) =>
+	it.each<[string, Options, Options, string]>([
+		['refused', {}, { seeds: ['a:7000'] }, '10.0.0.1:7000'],
+		['no-answer', keys(1), { ...keys(2), streams: false }, '10.0.0.1:7946'],
+		['no-answer', { allowCidrs: ['10.0.0.1/32'] }, {}, 'ECONNRESET'],
+		['allow-list', {}, { allowCidrs: ['10.0.0.2/32'] }, 'does not contain 10.0.0.1:7946'],
+		['allow-list', {}, { allowNames: ['b'] }, 'a member "a"'],
+		['address-family', { ip: 'fd00::1' }, {}, 'cannot reach [fd00::1]:7946'],
+		['discovery', {}, { seeds: ['typo', 'b'] }, 'typo'],
+	])('reports %s once, within a minute (case %#)', (cause, seed, joiner, problem) =>
 		withWarnings(async (cluster, warnings) => {
 			await cluster.start({ name: 'a', ...seed });
 			const b = await cluster.start({ name: 'b', seeds: ['a'], ...joiner });
