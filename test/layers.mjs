@@ -27,6 +27,7 @@ const SLOW_FILES = [
 	'test/api/large-cluster.test.ts',
 	'test/golden/openapi.test.ts',
 	'test/interop/ordinary-day.test.ts',
+	'test/manual/rooms-overload.test.ts',
 	'test/manual/rooms-simulated.test.ts',
 	'test/mesh/ageing.test.ts',
 	'test/mesh/queue-memory.test.ts',
