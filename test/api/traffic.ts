@@ -24,6 +24,8 @@ export interface Sent {
 	readonly sender: Instance;
 	readonly order: Order;
 	readonly sentAt: number;
+	/** Whether the sender had called `leave`. */
+	readonly wasLeaving: boolean;
 	/** The processes that must receive it or emit `missed`. */
 	readonly expected: readonly Instance[];
 	/**
@@ -50,6 +52,8 @@ interface Peer {
 	 * For each `from` and `topic` of a `missed` event, the number of the first message sent after the latest such event.
 	 */
 	readonly missedBefore: Map<string, number>;
+	/** When its `leave` began the announcement. */
+	announcedAt?: number;
 }
 
 export class Traffic {
@@ -73,6 +77,9 @@ export class Traffic {
 			peer.missedBefore.set(keyOf(from, topic), this.sent.length);
 			this.missed.push(`${id} missed messages from ${from ?? 'any member'}`);
 			this.#world.cluster.log(this.missed.at(-1)!);
+		});
+		mesh.on('event', ({ type }) => {
+			if (type === 'leaving') peer.announcedAt = this.#world.cluster.now;
 		});
 		return new Promise((_, reject) => {
 			const listener = (message: Message): unknown => {
@@ -100,7 +107,8 @@ export class Traffic {
 		const number = this.sent.length;
 		const expected = this.#expected(sender, order);
 		const cutOff = expected.filter((each) => !isMember(each, sender.name));
-		const sent: Sent = { number, sender, order, sentAt: world.cluster.now, expected, cutOff, receivers: [] };
+		const [sentAt, wasLeaving] = [world.cluster.now, sender.isLeaving];
+		const sent: Sent = { number, sender, order, sentAt, wasLeaving, expected, cutOff, receivers: [] };
 		this.sent.push(sent);
 		const data = dataOf(number, bytes);
 		let told: number | undefined = 0;
@@ -130,7 +138,9 @@ export class Traffic {
 	}
 
 	/** A running process that has neither received the message nor emitted `missed` for it, also if its sender has ended. */
-	unaware({ number, sender, order, expected, cutOff, receivers }: Sent): Instance | undefined {
+	unaware({ number, sender, order, sentAt, wasLeaving, expected, cutOff, receivers }: Sent): Instance | undefined {
+		// The guarantee excludes the last moment of a leave, in which only `told` shows a loss.
+		if (wasLeaving && sentAt >= (this.#peers.get(sender)!.announcedAt ?? Number.POSITIVE_INFINITY)) return undefined;
 		return expected.find((instance) => {
 			if (receivers.includes(instance) || (cutOff.includes(instance) && !isRunning(sender))) return false;
 			const { missedBefore } = this.#peers.get(instance)!;
