@@ -218,6 +218,23 @@ describe('a schedule', () => {
 		})(),
 	);
 
+	// The first call is the check of the arguments.
+	it.each([2, 3, 4])('warns and recovers if only call %i of the function for due times fails', (failing) =>
+		withJobs(async ({ cluster, log, warnings }) => {
+			const a = await cluster.start({ name: 'a' });
+			let calls = 0;
+			const when = (after: Date): Date => {
+				if (++calls === failing) throw new Error('the calendar is down');
+				return new Date((Math.floor(+after / 10_000) + 1) * 10_000);
+			};
+			a.schedule('k', when, logTo(log, a));
+			await cluster.sleep(125_000);
+			expect(log).toContain('a 120');
+			expect(warnings).toEqual([expect.stringContaining('k failed to compute its next due time')]);
+			expect(a.status.jobs).not.toMatchObject([{ state: 'failed' }]);
+		})(),
+	);
+
 	it(
 		'keeps its due times when it is registered again, and replaces a twin with a warning',
 		withJobs(async ({ cluster, log, warnings }) => {

@@ -37,33 +37,41 @@ function ask(when: Exclude<When, number>, after: number): number {
 	return +next;
 }
 
-/** The latest due time from `first` to `now`, and how many come before it; of a function, at most 100 are counted. */
-export function latestDue(when: When, first: number, now: number): { dueAt: number; merged: number } {
+/**
+ * The latest due time from `first` to `now`, and how many come before it; of a function, at most 100 are counted.
+ * A failure of the function goes to `onFailure`, because it must not prevent the run of the due time before it.
+ */
+export function latestDue(
+	when: When,
+	first: number,
+	now: number,
+	onFailure: (error: unknown) => void,
+): { dueAt: number; merged: number } {
 	if (typeof when === 'number') {
 		const merged = Math.floor((now - first) / when);
 		return { dueAt: first + merged * when, merged };
 	}
 	let dueAt = first;
 	for (let merged = 0; merged < COUNTED_MAX; merged++) {
-		const next = nextDueOrNever(when, dueAt);
+		const next = nextDueOrNever(when, dueAt, onFailure);
 		if (next > now) return { dueAt, merged };
 		dueAt = next;
 	}
 	// A binary search: no time after `end` is due yet.
 	for (let end = now; dueAt < end; ) {
 		const middle = Math.floor((dueAt + end) / 2);
-		const next = nextDueOrNever(when, middle);
+		const next = nextDueOrNever(when, middle, onFailure);
 		if (next > now) end = middle;
 		else dueAt = next;
 	}
 	return { dueAt, merged: COUNTED_MAX };
 }
 
-/** A failure must not prevent the run of the due time before it. Planning the next run reports the failure. */
-function nextDueOrNever(when: When, after: number): number {
+function nextDueOrNever(when: When, after: number, onFailure: (error: unknown) => void): number {
 	try {
 		return nextDue(when, after);
-	} catch {
+	} catch (error) {
+		onFailure(error);
 		return Number.POSITIVE_INFINITY;
 	}
 }

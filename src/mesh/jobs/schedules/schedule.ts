@@ -98,7 +98,7 @@ export class Schedule extends Task {
 	/** The due time to claim. The earlier ones are merged into its run. */
 	latest(wall: number): ReturnType<typeof latestDue> {
 		const next = Math.min(this.nextDueAt, wall);
-		return detached(() => latestDue(this.#when, next, wall));
+		return detached(() => latestDue(this.#when, next, wall, (error) => this.#noteWhenFailure(error)));
 	}
 
 	/** Calls the function once the start has been `announced`. Resolves when it has returned. */
@@ -192,10 +192,14 @@ export class Schedule extends Task {
 			this.nextDueAt = detached(() => nextDue(this.#when, after));
 			this.whenFailure = undefined;
 		} catch (error) {
-			if (!this.whenFailure) this.warn('to compute its next due time, and tries again every minute', error);
-			this.whenFailure = { error: errorText(error), since: this.whenFailure?.since ?? this.now };
+			this.#noteWhenFailure(error);
 			this.#after = undefined;
 			this.nextDueAt = NEVER;
 		}
+	}
+
+	#noteWhenFailure(error: unknown): void {
+		if (!this.whenFailure) this.warn('to compute its next due time, and tries again every minute', error);
+		this.whenFailure = { error: errorText(error), since: this.whenFailure?.since ?? this.now };
 	}
 }
