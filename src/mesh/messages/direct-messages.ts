@@ -90,7 +90,7 @@ export class DirectMessages {
 			if (message) void scope.track(topics.respondSoon(message).then((reply) => this.#reply(from, id, reply)));
 		} else {
 			const message = decodeMessage(from, body, 0);
-			if (message) void topics.deliverSoon(message, true);
+			if (message) topics.deliverSoon(message, true);
 		}
 	}
 
