@@ -57,6 +57,12 @@ it('takes an empty last page for the whole response', () => {
 	expect(tracker.isResponseComplete).toBe(true);
 });
 
+it('takes a gap for no lost page if the peer also omits a record within a page', () => {
+	const { tracker, receive } = transfer();
+	receive(6, 8);
+	expect(tracker.isResponseComplete).toBe(true);
+});
+
 it('accepts a gap that stays in seven responses', () => {
 	const { tracker, receive } = transfer();
 	const verdicts = [1, 2, 3, 4, 5, 6, 7].map(() => {

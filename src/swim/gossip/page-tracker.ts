@@ -17,6 +17,8 @@ interface Response {
 	/** The name hash after the highest one in these pages. */
 	reached: SyncCursor;
 	hasLast: boolean;
+	/** Whether a record is missing within a page. The peer then omits records, and a gap is no sign of a lost page. */
+	omitsRecords: boolean;
 	/** The buckets that should have had a record before one of these pages. */
 	readonly expected: Set<number>;
 }
@@ -41,9 +43,9 @@ export class PageTracker {
 	}
 
 	get isResponseComplete(): boolean {
-		const { pages, hasLast, expected } = this.#response;
+		const { pages, hasLast, omitsRecords, expected } = this.#response;
 		if (!hasLast && pages < RESPONSE_PACKETS) return false;
-		return this.#repeats === REPEATS_MAX || [...expected].every((bucket) => this.#seen[bucket]);
+		return omitsRecords || this.#repeats === REPEATS_MAX || [...expected].every((bucket) => this.#seen[bucket]);
 	}
 
 	/** Returns the cursor for the next request, which repeats the last one if a page is missing. */
@@ -71,12 +73,16 @@ export class PageTracker {
 		response.hasLast ||= end;
 		// Records are sent in the order of their buckets. If a bucket differs and is empty here, the peer has a record in it.
 		const bitmap = differs.view();
-		for (let bucket = bucketOf(this.#cursor); bucket < bucketOf(hashes[0] ?? 0); bucket++)
-			if (hasBucket(bitmap, bucket) && isEmptyBucket(this.#sums, bucket)) response.expected.add(bucket);
+		const first = bucketOf(hashes[0] ?? 0);
+		for (let bucket = bucketOf(this.#cursor); bucket < (end ? BUCKETS : bucketOf(reached - 1)); bucket++) {
+			if (!hasBucket(bitmap, bucket) || !isEmptyBucket(this.#sums, bucket) || this.#seen[bucket]) continue;
+			if (bucket < first) response.expected.add(bucket);
+			else response.omitsRecords = true;
+		}
 		return true;
 	}
 }
 
 function emptyResponse(): Response {
-	return { pages: 0, reached: 0, hasLast: false, expected: new Set() };
+	return { pages: 0, reached: 0, hasLast: false, omitsRecords: false, expected: new Set() };
 }
