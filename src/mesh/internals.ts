@@ -1,7 +1,7 @@
 // What the library's other entry points use of a node beyond its public interface.
 
 import type { NodeStatus } from '../status/index.ts';
-import type { Memberlist } from '../swim/index.ts';
+import type { Memberlist, MeshEvent } from '../swim/index.ts';
 import type { Mesh } from './api/mesh.ts';
 import type { Message } from './api/message.ts';
 import { show } from './arguments/options.ts';
@@ -16,6 +16,8 @@ import type { Scope } from './runtime/scope.ts';
 
 export interface NodeInternals {
 	readonly scope: Scope;
+	/** Not picked from `EventHub`, whose declarations need a newer TypeScript than users may have. */
+	readonly hub: { observe(observer: (event: MeshEvent) => void): void };
 	readonly messages: Pick<Messages, 'publish'>;
 	readonly topics: { readonly traces: Pick<MessageTraces, 'exempt'> };
 	readonly missed: Pick<MissedEvents, 'emit'>;

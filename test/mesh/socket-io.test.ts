@@ -184,6 +184,19 @@ describe('Socket.IO', () => {
 			),
 		);
 
+		it('a listener of restart gets the answer of the new server, also if it is older than the adapter', () =>
+			run(async (cluster) => {
+				const mesh = await cluster.start({ name: 'a' });
+				const answers: unknown[] = [];
+				mesh.on('restart', async () => answers.push(await io.serverSideEmitWithAck('name')));
+				const { io } = await chatOn(mesh);
+				await cluster.start({ name: 'b' }, (b) => void serverOn(b));
+				await converged(cluster);
+				await cluster.restart('b');
+				await cluster.until(() => answers.length > 0);
+				expect(answers).toEqual([['b']]);
+			}));
+
 		it('a timeout names the server that has not responded', () =>
 			run(async (cluster) => {
 				const [{ io }] = await startChats(cluster, ['a', 'b', 'c']);
