@@ -154,3 +154,21 @@ it.each([
 		expect(sends.map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
 	})(),
 );
+
+it(
+	'a schedule that gets earlier times in the millisecond of its registration catches up after a restart',
+	withJobs(async ({ cluster }) => {
+		const log: string[] = [];
+		await cluster.start({ name: 'keeper' });
+		const mesh = await cluster.start({ name: 'a' });
+		await mesh.ready({ members: 2 });
+		mesh.schedule('k', HOUR_MS, logTo(log))();
+		mesh.schedule('k', 60_000, logTo(log));
+		await cluster.sleep(50_000);
+		cluster.kill('a');
+		await cluster.sleep(20_000);
+		(await cluster.restart('a')).schedule('k', 60_000, logTo(log));
+		await cluster.sleep(60_000);
+		expect(log).toEqual(['60', '120']);
+	}),
+);

@@ -91,9 +91,9 @@ export function adoptPlan(entry: Entry, plan: Plan): boolean {
 	return plan.dueAt !== known?.dueAt;
 }
 
-/** In a tie, the later due time wins. Two members would otherwise correct each other without end. */
+/** A tie needs a winner, or two members would correct each other without end. The earlier due time loses no run. */
 function outranks(one: Plan, other: Plan): boolean {
-	return one.registeredAt === other.registeredAt ? one.dueAt > other.dueAt : one.registeredAt > other.registeredAt;
+	return one.registeredAt === other.registeredAt ? one.dueAt < other.dueAt : one.registeredAt > other.registeredAt;
 }
 
 /** The members that may be in a run: the runner of the previous due time, and a member whose claim is not settled. */
