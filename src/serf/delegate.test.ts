@@ -184,13 +184,20 @@ describe('user events', () => {
 			serf.remoteState(state({ eventTime: 7, events: [event('old', 5), event('new', 6)] }), false);
 			expect(delivered).toEqual([event('new', 6)]);
 		});
+	});
 
-		it('are neither delivered nor forwarded from gossip', () => {
-			const { serf, delivered } = rig(options);
-			serf.remoteState(state({ eventTime: 6 }), true);
-			for (const each of [event('old', 5), event('new', 6)]) serf.userMessage(encodeUserEvent(each), undefined);
-			expect([delivered, serf.counters.rebroadcasts]).toEqual([[event('new', 6)], 1]);
-		});
+	it('from before the join are neither delivered nor forwarded from gossip', () => {
+		const { serf, delivered } = rig({ uptimeMs: () => 1_000 });
+		serf.remoteState(state({ eventTime: 6 }), true);
+		for (const each of [event('old', 5), event('new', 6)]) serf.userMessage(encodeUserEvent(each), undefined);
+		expect([delivered, serf.counters.rebroadcasts]).toEqual([[event('new', 6)], 1]);
+	});
+
+	it('of a member whose clock is behind are delivered from gossip by a delegate that has no uptime', () => {
+		const { serf, delivered } = rig();
+		serf.remoteState(state({ eventTime: 6 }), true);
+		serf.userMessage(encodeUserEvent(event('new', 1)), undefined);
+		expect(delivered).toEqual([event('new', 1)]);
 	});
 
 	it('of a member whose clock is behind are delivered from gossip 10 s after the join', () => {

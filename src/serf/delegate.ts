@@ -68,7 +68,10 @@ class NodeSerfDelegate implements SerfDelegate {
 	#awaitsState: boolean;
 	/** Serf's eventMinTime: the clock after the first state without ages. Earlier events of unknown age are history. */
 	#minTime: number | undefined;
-	/** The same for gossip, from the very first state. It is 0 if that had ages, because earlier events can then be new. */
+	/**
+	 * The same for gossip, from the very first state. It is 0 if that had ages, because earlier events can then be new.
+	 * Unset without an uptime, because it would never end.
+	 */
 	#oldGossip: { readonly minTime: number; readonly untilMs: number } | undefined;
 
 	constructor({ keyring, clocks = new SerfClocks(), listener, uptimeMs, expectsState = false }: SerfOptions) {
@@ -162,7 +165,7 @@ class NodeSerfDelegate implements SerfDelegate {
 		const uptimeMs = this.#uptimeMs?.() ?? 0;
 		const ages = this.#uptimeMs && agesMs;
 		if (!ages) this.#minTime ??= this.#node.clocks.events.time;
-		this.#oldGossip ??= { minTime: ages ? 0 : eventTime, untilMs: uptimeMs + OLD_GOSSIP_MS };
+		if (this.#uptimeMs) this.#oldGossip ??= { minTime: ages ? 0 : eventTime, untilMs: uptimeMs + OLD_GOSSIP_MS };
 		this.#awaitsState = false;
 		for (const [i, event] of events.entries()) {
 			const isRecent = this.#minTime !== undefined && event.time >= this.#minTime;
