@@ -1,7 +1,7 @@
 // Tests what the Serf delegate broadcasts, sends and reports for each message.
 
 import { describe, expect, it } from 'vitest';
-import { rig, state } from '../../test/support/serf-rig.ts';
+import { member, rig, state } from '../../test/support/serf-rig.ts';
 import { utf8 } from '../swim/index.ts';
 import { AGE_MS_MAX } from './event-history.ts';
 import { SerfType } from './fields.ts';
@@ -191,6 +191,13 @@ describe('user events', () => {
 		serf.remoteState(state({ eventTime: 6 }), true);
 		for (const each of [event('old', 5), event('new', 6)]) serf.userMessage(encodeUserEvent(each), undefined);
 		expect([delivered, serf.counters.rebroadcasts]).toEqual([[event('new', 6)], 1]);
+	});
+
+	it('with an early Lamport time are delivered from the gossip of a node, but not of an agent', () => {
+		const { serf, delivered } = rig({ uptimeMs: () => 1_000 });
+		serf.remoteState(state({ eventTime: 6 }), true);
+		for (const name of ['other', 'third']) serf.userMessage(encodeUserEvent(event(name, 1)), member(name).address);
+		expect(delivered).toEqual([event('third', 1)]);
 	});
 
 	it('of a member whose clock is behind are delivered from gossip by a delegate that has no uptime', () => {

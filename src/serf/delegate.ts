@@ -183,11 +183,17 @@ class NodeSerfDelegate implements SerfDelegate {
 		const isOurs = from !== undefined && sameAddress(from, node.self.address);
 		const uptimeMs = this.#uptimeMs?.() ?? 0;
 		if (!isOurs && this.#awaitsState && uptimeMs < FIRST_STATE_MS) return;
-		const old = this.#oldGossip;
-		if (!isOurs && old && event.time < old.minTime && uptimeMs < old.untilMs) return;
+		if (!isOurs && this.#isOldGossip(event, from, uptimeMs)) return;
 		if (!this.#note(event, uptimeMs)) return;
 		node.spread(body);
 		if (!isOurs) this.#listener?.heard(event);
+	}
+
+	/** Not if a longbow-mesh node has sent it, because a node may publish before it knows the cluster's clock. */
+	#isOldGossip({ time }: UserEvent, from: Address | undefined, uptimeMs: number): boolean {
+		const old = this.#oldGossip;
+		if (!old || time >= old.minTime || uptimeMs >= old.untilMs) return false;
+		return !(from && this.#node.host.memberAt(from)?.own);
 	}
 
 	/** Serf identifies an event by its time, name and payload. */

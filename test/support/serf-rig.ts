@@ -31,7 +31,7 @@ export interface Rig {
 	readonly answered: QueryResponse[];
 }
 
-/** A delegate named `us` that knows the members `other`, `third` and `crashed`. */
+/** A delegate named `us` that knows the members `other`, `third` and `crashed`. Only `third` is a longbow-mesh node. */
 export function rig({ nameHolder, ...options }: SerfOptions & { readonly nameHolder?: Member } = {}): Rig {
 	const all: Omit<Rig, 'serf'> = { broadcasts: [], sent: [], removed: [], delivered: [], asked: [], answered: [] };
 	const serf = createSerfDelegate({
@@ -43,7 +43,8 @@ export function rig({ nameHolder, ...options }: SerfOptions & { readonly nameHol
 		},
 	});
 	const crashed: Member = { ...member('crashed'), state: 'dead' };
-	const members = [member('us', { role: 'web' }), member('other', { role: 'db' }), member('third'), crashed];
+	const third: Member = { ...member('third'), own: true };
+	const members = [member('us', { role: 'web' }), member('other', { role: 'db' }), third, crashed];
 	const host: DelegateHost = {
 		self: members[0]!,
 		nameHolder,
