@@ -23,4 +23,10 @@ testMutants({ file: 'set-tags-seed.ts', run: runSetTagsSeed, seeds: 30 }, [
 		['const isLeaving = this.#isLeaving;', 'const isLeaving = this.#isLeaving; if (isLeaving) return;'],
 	],
 	['a leave carries the last tags', 'last-tags-arrive', 1, ['this.#hasChanged = true;', '']],
+	[
+		'gossip about a leave does not overtake the last tags',
+		'last-tags-arrive',
+		67_143_488,
+		['if (!this.#membership.tagChanges.lastUpdate) return;', 'if (this.#context) return;'],
+	],
 ]);
