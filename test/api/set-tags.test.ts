@@ -27,6 +27,12 @@ testMutants({ file: 'set-tags-seed.ts', run: runSetTagsSeed, seeds: 30 }, [
 		'gossip about a leave does not overtake the last tags',
 		'last-tags-arrive',
 		67_143_488,
-		['if (!this.#membership.tagChanges.lastUpdate) return;', 'if (this.#context) return;'],
+		['if (broadcast.dueAt > now) continue;', ''],
+	],
+	[
+		'that also holds for the gossip of other members',
+		'last-tags-arrive',
+		67_146_023,
+		["if (state === State.left && accused.via === 'gossip')", 'if (!context)'],
 	],
 ]);

@@ -1,8 +1,7 @@
-// Whom a node tells that it leaves, and when.
+// Whom a displaced node tells that it leaves.
 
 import { expect, it } from 'vitest';
 import { PEER_META, recordOf, TestView } from '../../../test/support/machine-context.ts';
-import { utf8 } from '../bytes.ts';
 import { GracefulLeave } from './graceful-leave.ts';
 
 it.each([
@@ -19,20 +18,4 @@ it.each([
 	leave.tick();
 	expect(node.sent()).toEqual(expected);
 	expect(node.gossip()).not.toContain('dead n0');
-});
-
-it.each([
-	['at once', false, ['dead n0']],
-	['only after its announcement, if its tags have changed', true, []],
-])('a node gossips about its leave %s', (_, hasChangedTags, expected) => {
-	const node = new TestView(2);
-	const { context, membership } = node;
-	if (hasChangedTags) membership.renewSelf(0, { addr: context.selfIdentity.addressBytes, meta: utf8('new') });
-	const leave = new GracefulLeave(context, membership);
-	leave.start(1);
-	leave.tick();
-	expect(node.gossip()).toEqual(expected);
-	context.now += 20;
-	leave.tick();
-	expect(node.gossip()).toEqual(['dead n0']);
 });

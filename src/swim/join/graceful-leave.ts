@@ -13,8 +13,6 @@ import { Timer } from '../state/timers.ts';
 /** Time for the application's last broadcasts, such as Serf's leave message, to spread before the announcement. */
 const LAST_BROADCASTS_MS = 500;
 const CHECK_INTERVAL_MS = 20;
-/** Time for the announcement to arrive before this node gossips about a leave that follows a tag change. */
-const GOSSIP_DELAY_MS = 20;
 /** Number of members that are notified directly. In a larger cluster, gossip informs the rest. */
 const DIRECT_RECEIVERS = 128;
 /** The length that precedes each message of a packet. */
@@ -34,8 +32,6 @@ export class GracefulLeave {
 	readonly #commands: number[] = [];
 	#startedAt: Instant | undefined;
 	#announcement: Announcement | undefined;
-	/** When the leave is due for gossip, while that is postponed. */
-	#gossipAt: Instant = Number.POSITIVE_INFINITY;
 
 	constructor(context: Context, membership: Membership) {
 		this.#context = context;
@@ -84,18 +80,9 @@ export class GracefulLeave {
 		const { table } = context;
 		const slots = this.#receivers().filter((slot) => this.#mayTell(slot));
 		const unacked = new Map(slots.map((slot) => [context.nextSeqNo(), table.identity(slot)]));
-		if (context.phase !== 'conflicted') this.#leaveSelf();
+		if (context.phase !== 'conflicted') this.#membership.leaveSelf();
 		context.phase = 'leaving';
 		return { startedAt, deadline: context.now + context.config.leaveTimeoutMs, of: unacked.size, unacked };
-	}
-
-	/** Gossip carries the leave without the last tags, and so must not overtake the announcement. */
-	#leaveSelf(): void {
-		const { outbox, self, now } = this.#context;
-		this.#membership.leaveSelf();
-		if (!this.#membership.tagChanges.lastUpdate) return;
-		outbox.queue.forget(self);
-		this.#gossipAt = now + GOSSIP_DELAY_MS;
 	}
 
 	/**
@@ -131,12 +118,7 @@ export class GracefulLeave {
 			context.counters.pingsSent++;
 			context.outbox.send(member.address, packet.finish({ crc: false }), 'gossip');
 		}
-		if (context.now >= this.#gossipAt) {
-			context.outbox.queue.update(context.self, message);
-			this.#gossipAt = Number.POSITIVE_INFINITY;
-		}
-		const repeatAt = context.now + context.config.protocolPeriodMs;
-		context.timers.set(Timer.leave, Math.min(announcement.deadline, this.#gossipAt, repeatAt));
+		context.timers.set(Timer.leave, Math.min(announcement.deadline, context.now + context.config.protocolPeriodMs));
 	}
 
 	#finish(announcement: Announcement): void {

@@ -205,6 +205,16 @@ describe('statistics', () => {
 	});
 });
 
+it('holds a leave back for 5 ms, but only if it replaces an update', () => {
+	const queue = queueOf(2);
+	queue.update(1, encodedUpdate('tags'));
+	queue.leave(1, encodedUpdate('after tags'));
+	queue.leave(2, encodedUpdate('plain'));
+	expect(drain(queue).names).toEqual(['plain']);
+	clock.now += 5;
+	expect(drain(queue).names).toEqual(['after tags', 'plain']);
+});
+
 describe('bounds', () => {
 	it('rejects application messages beyond the limit, except to replace one', () => {
 		const queue = queueOf(2);

@@ -6,9 +6,14 @@ import type { Instant } from '../member.ts';
 import type { Counters } from './counters.ts';
 import type { Slot } from './member-table.ts';
 
+/** Time for the announcement of a leave to reach all members, before gossip about it may begin. */
+const ANNOUNCEMENT_MS = 5;
+
 interface Broadcast {
 	readonly bytes: Uint8Array;
 	readonly queuedAt: Instant;
+	/** It is not sent before this time. */
+	readonly dueAt: Instant;
 	transmits: number;
 }
 
@@ -53,9 +58,9 @@ class Tiers<Key> {
 		return this.#tierOf.has(key);
 	}
 
-	put(key: Key, bytes: Uint8Array, queuedAt: Instant): void {
+	put(key: Key, bytes: Uint8Array, queuedAt: Instant, delayMs = 0): void {
 		this.delete(key);
-		this.#place(key, { bytes, queuedAt, transmits: 0 });
+		this.#place(key, { bytes, queuedAt, dueAt: queuedAt + delayMs, transmits: 0 });
 	}
 
 	/** When the oldest message was queued; Infinity when the queue is empty. */
@@ -80,12 +85,13 @@ class Tiers<Key> {
 	}
 
 	/** Adds up to `max` messages to the packet, those with the fewest transmissions first. */
-	drain(packet: PacketWriter, max: number, limit: number, spareBytes: number): number {
+	drain(packet: PacketWriter, max: number, limit: number, spareBytes: number, now: Instant): number {
 		let taken = 0;
 		const sent: [Key, Broadcast][] = [];
 		for (const tier of this.#tiers) {
 			for (const [key, broadcast] of tier) {
 				if (taken === max) break;
+				if (broadcast.dueAt > now) continue;
 				if (broadcast.bytes.length > packet.room - (packet.parts > 0 ? spareBytes : 0)) continue;
 				packet.message(broadcast.bytes);
 				sent.push([key, broadcast]);
@@ -158,13 +164,21 @@ export class BroadcastQueue {
 	 * Queues an encoded alive, suspect or dead message and drops an older one about the same member. Returns false when
 	 * it is too large.
 	 */
-	update(member: Slot, encoded: Uint8Array): boolean {
+	update(member: Slot, encoded: Uint8Array, delayMs = 0): boolean {
 		if (encoded.length > this.#largest) {
 			this.#updateTiers.delete(member);
 			return false;
 		}
-		this.#updateTiers.put(member, encoded, this.#clock.now);
+		this.#updateTiers.put(member, encoded, this.#clock.now, delayMs);
 		return true;
+	}
+
+	/**
+	 * Queues a leave. The update that it replaces may have the member's last tags, which then travel only in the member's
+	 * own announcement. The leave waits, so that it does not overtake them.
+	 */
+	leave(member: Slot, encoded: Uint8Array): void {
+		this.update(member, encoded, this.hasUpdate(member) ? ANNOUNCEMENT_MS : 0);
 	}
 
 	/** Drops the queued update about a member. */
@@ -189,7 +203,8 @@ export class BroadcastQueue {
 	 * packet can use its last `spareBytes`.
 	 */
 	drain(packet: PacketWriter, maxUpdates: number, limit: number, spareBytes = 0): void {
-		if (this.#updateTiers.size > 0) this.#updateTiers.drain(packet, maxUpdates, limit, spareBytes);
-		if (this.#userTiers.size > 0) this.#userTiers.drain(packet, Number.POSITIVE_INFINITY, limit, spareBytes);
+		const { now } = this.#clock;
+		if (this.#updateTiers.size > 0) this.#updateTiers.drain(packet, maxUpdates, limit, spareBytes, now);
+		if (this.#userTiers.size > 0) this.#userTiers.drain(packet, Number.POSITIVE_INFINITY, limit, spareBytes, now);
 	}
 }
