@@ -29,10 +29,4 @@ testMutants({ file: 'set-tags-seed.ts', run: runSetTagsSeed, seeds: 30 }, [
 		67_143_488,
 		['if (broadcast.dueAt > now) continue;', ''],
 	],
-	[
-		'that also holds for the gossip of other members',
-		'last-tags-arrive',
-		67_146_023,
-		["if (state === State.left && accused.via === 'gossip')", 'if (!context)'],
-	],
 ]);

@@ -207,6 +207,15 @@ it('announces its leave, and then neither refutes nor announces itself', () => {
 	expect(node.gossip()).toEqual(['dead n0']);
 });
 
+it('passes on a leave only after the announcement with the last tags has had time to arrive', () => {
+	const node = new TestView(3);
+	node.alive(1, 2, { meta: Uint8Array.of(1) });
+	node.accuse('dead', 1, 1, 2);
+	expect(node.gossip()).toEqual([]);
+	node.context.now += 5;
+	expect(node.gossip()).toEqual(['dead n1']);
+});
+
 it('does not pass on a suspicion that a state transfer has refuted', () => {
 	const node = new TestView(3);
 	node.accuse('suspect', 1, 2);
