@@ -188,7 +188,9 @@ function wrongOutcome(world: NodeWorld, runs: Runs): string | undefined {
 		const listed = mesh.status.jobs!.at(-1)!.schedule!.runs!;
 		for (const { instance, dueAt, outcome } of runs.all.filter((run) => run.dueAt >= (listed.at(-1)?.dueAt ?? ''))) {
 			const shown = listed.find((run) => run.dueAt === dueAt)?.outcome;
-			if (shown !== outcome && !(shown === 'unknown' && (runs.killed.has(instance) || runs.closed.has(instance))))
+			// A process that has reached no member at its start can repeat a due time, and only one outcome is listed.
+			const isTrue = runs.all.some((run) => run.dueAt === dueAt && run.outcome === shown);
+			if (!isTrue && !(shown === 'unknown' && (runs.killed.has(instance) || runs.closed.has(instance))))
 				return `${id} shows ${shown} for ${dueAt}, which is ${outcome} on ${instance.id}`;
 		}
 	}

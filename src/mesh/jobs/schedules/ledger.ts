@@ -254,8 +254,9 @@ export class Ledger {
 	 */
 	#mergeRuns({ history, last, isRunning }: Entry, { runs = [], result, lost = 0 }: Note): void {
 		for (const run of runs) {
+			const mayBeOwn = isRunning && history.runAt(run.dueAt)?.runner !== undefined;
 			// The run is attributed to this node, which is not running it. So an earlier process with this name started it.
-			const isOrphan = run.isActive && run.runner === this.#name && !isRunning;
+			const isOrphan = run.isActive && run.runner === this.#name && !mayBeOwn;
 			if (run.dueAt <= last) history.add(isOrphan ? { ...run, isActive: undefined } : run);
 		}
 		if (result && result.dueAt <= last) history.conclude(result);
