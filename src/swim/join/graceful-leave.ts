@@ -81,6 +81,9 @@ export class GracefulLeave {
 		const slots = this.#receivers().filter((slot) => this.#mayTell(slot));
 		const unacked = new Map(slots.map((slot) => [context.nextSeqNo(), table.identity(slot)]));
 		if (context.phase !== 'conflicted') this.#membership.leaveSelf();
+		// The node may stop before its next gossip, and be the only member that has these updates.
+		if (context.outbox.queue.unsent.some((slot) => slot !== context.self))
+			context.timers.set(Timer.gossip, context.now);
 		context.phase = 'leaving';
 		return { startedAt, deadline: context.now + context.config.leaveTimeoutMs, of: unacked.size, unacked };
 	}

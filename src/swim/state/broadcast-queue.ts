@@ -76,6 +76,11 @@ class Tiers<Key> {
 		return tier < 0 ? Number.POSITIVE_INFINITY : tier;
 	}
 
+	/** The keys of the messages that have never been sent. */
+	get unsent(): Key[] {
+		return [...(this.#tiers[0]?.keys() ?? [])];
+	}
+
 	delete(key: Key): void {
 		const tier = this.#tierOf.get(key);
 		if (tier === undefined) return;
@@ -150,6 +155,11 @@ export class BroadcastQueue {
 	/** The lowest number of transmissions of any member update; Infinity when there is none. */
 	get leastSent(): number {
 		return this.#updateTiers.leastSent;
+	}
+
+	/** The members whose update has never been sent. */
+	get unsent(): Slot[] {
+		return this.#updateTiers.unsent;
 	}
 
 	get userMessages(): number {
