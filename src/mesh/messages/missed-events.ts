@@ -43,6 +43,8 @@ export class MissedEvents {
 	 * since.
 	 */
 	#isCutOff = false;
+	/** Whether a member has returned after that, and no probe has succeeded since. It may be unable to hear this node. */
+	#mayBeUnheard = false;
 	#cancelRepeat: (() => void) | undefined;
 
 	constructor(parts: MissedEventsParts) {
@@ -98,11 +100,14 @@ export class MissedEvents {
 			if (from === 'left') this.#returned.add(name);
 			if (!this.#dead.delete(name)) return;
 			// If the returning member had declared this node dead, it reports the lost messages itself.
+			this.#mayBeUnheard ||= this.#isCutOff;
 			this.#isCutOff = false;
 			this.emit(name);
 			return;
 		}
 		this.#returned.delete(name);
+		// A member that still takes this node for dead leaves without its report.
+		if (to === 'left' && isLive({ state: from }) && this.#mayBeUnheard) this.emit(name);
 		if (to !== 'dead') return;
 		this.#isCutOff ||= this.#health > 0;
 		if (isLive({ state: from })) this.emit(name);
@@ -147,6 +152,7 @@ export class MissedEvents {
 			this.#isCutOff = false;
 			this.emit(undefined);
 		}
+		this.#mayBeUnheard &&= score >= this.#health;
 		this.#health = score;
 	}
 
