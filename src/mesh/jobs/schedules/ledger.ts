@@ -41,6 +41,8 @@ export interface Entry {
 	history: History;
 	/** Whether this node runs it. */
 	isRunning: boolean;
+	/** The latest due time that this process has started. */
+	started: number;
 	/** Set while this node has registered it. */
 	onChange: (() => void) | undefined;
 }
@@ -252,11 +254,10 @@ export class Ledger {
 	/**
 	 * Ignores runs, results and losses after `last`. Their due times were rejected as too far ahead of this node's clock.
 	 */
-	#mergeRuns({ history, last, isRunning }: Entry, { runs = [], result, lost = 0 }: Note): void {
+	#mergeRuns({ history, last, isRunning, started }: Entry, { runs = [], result, lost = 0 }: Note): void {
 		for (const run of runs) {
-			const mayBeOwn = isRunning && history.runAt(run.dueAt)?.runner !== undefined;
 			// The run is attributed to this node, which is not running it. So an earlier process with this name started it.
-			const isOrphan = run.isActive && run.runner === this.#name && !mayBeOwn;
+			const isOrphan = run.isActive && run.runner === this.#name && !(isRunning && run.dueAt === started);
 			if (run.dueAt <= last) history.add(isOrphan ? { ...run, isActive: undefined } : run);
 		}
 		if (result && result.dueAt <= last) history.conclude(result);
@@ -301,7 +302,7 @@ export class Ledger {
 				this.#entries.delete(oldest);
 			}
 			const unset = { claim: undefined, plan: undefined, onChange: undefined };
-			entry = { since: 0, last: 0, expired: 0, isRunning: false, history: new History(), ...unset };
+			entry = { since: 0, last: 0, expired: 0, isRunning: false, started: 0, history: new History(), ...unset };
 			this.#entries.set(id, entry);
 			this.#foreign.add(id);
 		}

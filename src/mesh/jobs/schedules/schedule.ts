@@ -105,6 +105,7 @@ export class Schedule extends Task {
 	async start(run: Pick<Run, 'dueAt' | 'runner' | 'merged'>, announced: Promise<void>): Promise<void> {
 		const { entry } = this;
 		entry.isRunning = true;
+		entry.started = run.dueAt;
 		this.isStarting = true;
 		this.#hasReturned = false;
 		this.#record({ ...run, outcome: 'unknown', isActive: true });
