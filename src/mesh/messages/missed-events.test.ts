@@ -66,3 +66,23 @@ it.each([
 	vi.runAllTimers();
 	expect(events).toEqual(expected);
 });
+
+it.each([
+	['a member that leaves while this node may be unheard', 'c', 2, [{ from: 'c' }]],
+	['no member that leaves after a probe has succeeded', 'c', 1, []],
+	['nothing if this node leaves', 'a', 2, []],
+])('after a one-way cut, names %s', (_, leaver, health, expected) => {
+	const { missed, events } = observed();
+	const change = (name: string, from: string, to: string, code = 'heard') =>
+		missed.note({ type: 'state', member: { name, state: to, incarnation: 1 }, from, to, why: { code } } as never);
+	change('a', 'none', 'alive', 'started');
+	missed.note({ type: 'health', to: 2 } as never);
+	change('b', 'suspect', 'dead');
+	change('b', 'dead', 'alive');
+	missed.note({ type: 'health', to: health } as never);
+	vi.runAllTimers();
+	events.length = 0;
+	change(leaver, 'alive', 'left');
+	vi.runAllTimers();
+	expect(events).toEqual(expected);
+});

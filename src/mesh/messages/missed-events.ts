@@ -32,7 +32,8 @@ export class MissedEvents {
 	readonly #returned = new Set<string>();
 	/** The incarnation of each suspect member. */
 	readonly #suspects = new Map<string, number>();
-	#firstIncarnation = 0;
+	/** This node at its start. */
+	#self: Member | undefined;
 	#due: { from: string | undefined; topic?: string } | undefined;
 	#emittedAt = Number.NEGATIVE_INFINITY;
 	#checkedAt: Instant;
@@ -94,7 +95,7 @@ export class MissedEvents {
 		if (event.type !== 'state') return;
 		const { member, from, to, why } = event;
 		const { name } = member;
-		if (why.code === 'started') this.#firstIncarnation = member.incarnation;
+		if (why.code === 'started') this.#self = member;
 		this.#noteSuspicion(member);
 		if (isLive({ state: to })) {
 			if (from === 'left') this.#returned.add(name);
@@ -106,8 +107,9 @@ export class MissedEvents {
 			return;
 		}
 		this.#returned.delete(name);
+		const hasLeft = to === 'left' && isLive({ state: from }) && name !== this.#self?.name;
 		// A member that still takes this node for dead leaves without its report.
-		if (to === 'left' && isLive({ state: from }) && this.#mayBeUnheard) this.emit(name);
+		if (hasLeft && this.#mayBeUnheard) this.emit(name);
 		if (to !== 'dead') return;
 		this.#isCutOff ||= this.#health > 0;
 		if (isLive({ state: from })) this.emit(name);
@@ -126,7 +128,7 @@ export class MissedEvents {
 
 	/** A member has declared this name dead. That can be about an earlier process. */
 	#noteOwnDeath(incarnation: number): void {
-		if (incarnation < this.#firstIncarnation) return;
+		if (incarnation < (this.#self?.incarnation ?? 0)) return;
 		this.#isCutOff ||= this.#health > 0;
 		this.#noteAbsence();
 	}
