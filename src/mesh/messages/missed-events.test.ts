@@ -68,7 +68,7 @@ it.each([
 });
 
 it.each([
-	['a member that leaves while this node may be unheard', 'c', 2, [{ from: 'c' }]],
+	['a member that leaves before a probe has succeeded', 'c', 2, [{ from: 'c' }]],
 	['no member that leaves after a probe has succeeded', 'c', 1, []],
 	['nothing if this node leaves', 'a', 2, []],
 ])('after a one-way cut, names %s', (_, leaver, health, expected) => {

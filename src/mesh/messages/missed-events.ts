@@ -44,8 +44,8 @@ export class MissedEvents {
 	 * since.
 	 */
 	#isCutOff = false;
-	/** Whether a member has returned after that, and no probe has succeeded since. It may be unable to hear this node. */
-	#mayBeUnheard = false;
+	/** Whether a member has returned after that, and no probe has succeeded since, so packets to it may still be lost. */
+	#mayBeOneWay = false;
 	#cancelRepeat: (() => void) | undefined;
 
 	constructor(parts: MissedEventsParts) {
@@ -101,7 +101,7 @@ export class MissedEvents {
 			if (from === 'left') this.#returned.add(name);
 			if (!this.#dead.delete(name)) return;
 			// If the returning member had declared this node dead, it reports the lost messages itself.
-			this.#mayBeUnheard ||= this.#isCutOff;
+			this.#mayBeOneWay ||= this.#isCutOff;
 			this.#isCutOff = false;
 			this.emit(name);
 			return;
@@ -109,7 +109,7 @@ export class MissedEvents {
 		this.#returned.delete(name);
 		const hasLeft = to === 'left' && isLive({ state: from }) && name !== this.#self?.name;
 		// A member that still takes this node for dead leaves without its report.
-		if (hasLeft && this.#mayBeUnheard) this.emit(name);
+		if (hasLeft && this.#mayBeOneWay) this.emit(name);
 		if (to !== 'dead') return;
 		this.#isCutOff ||= this.#health > 0;
 		if (isLive({ state: from })) this.emit(name);
@@ -154,7 +154,7 @@ export class MissedEvents {
 			this.#isCutOff = false;
 			this.emit(undefined);
 		}
-		this.#mayBeUnheard &&= score >= this.#health;
+		this.#mayBeOneWay &&= score >= this.#health;
 		this.#health = score;
 	}
 
