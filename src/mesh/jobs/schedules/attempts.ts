@@ -141,7 +141,7 @@ export class Attempts {
 
 	#attempt(step: Step, schedule: Schedule, backlog: Backlog): void {
 		const { name, schedulers, isDraining } = this.#context;
-		if (schedule.entry.isRunning) {
+		if (schedule.entry.runningDueAt !== undefined) {
 			this.#retry(step, schedule, { reason: 'overrun', detail: 'the previous run on this node has not ended' });
 		} else if (isDraining || !schedulers.has(name) || weightOf(this.#context.member(name)!) === 0) {
 			// A node that is draining, outside the group or without weight does not claim due times. It queries the members

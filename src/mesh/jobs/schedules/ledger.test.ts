@@ -47,7 +47,7 @@ it('reports its run also to a claimant whose clock is ahead', () => {
 	const ledger = new Ledger(testScope(), 'a');
 	const entry = Object.assign(
 		ledger.register(AT, 'id', () => undefined),
-		{ isRunning: true },
+		{ runningDueAt: AT.wall },
 	);
 	expect(ledger.reserve(AT, entry, CLAIMANT, AT.wall + 60_000).verdict).toBe('running');
 });

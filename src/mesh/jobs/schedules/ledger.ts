@@ -39,10 +39,8 @@ export interface Entry {
 	/** May be obsolete. `planOf` returns it only while it is valid. */
 	plan: Plan | undefined;
 	history: History;
-	/** Whether this node runs it. */
-	isRunning: boolean;
-	/** The latest due time that this process has started. */
-	started: number;
+	/** The due time that this process is running. */
+	runningDueAt: number | undefined;
 	/** Set while this node has registered it. */
 	onChange: (() => void) | undefined;
 }
@@ -172,7 +170,7 @@ export class Ledger {
 		const { since, last, claim } = entry;
 		const row = (verdict: Verdict, time = 0): Row => ({ since, last, dueAt: time, verdict });
 		if (dueAt <= last) return row('taken');
-		if (entry.isRunning) return row('running');
+		if (entry.runningDueAt !== undefined) return row('running');
 		if (dueAt > wall + EARLY_MS) return row('early');
 		if (claim && !isSame(claim, by)) return now < claim.at + CLAIM_MS ? row('claimed') : row(EXPIRED, claim.dueAt);
 		entry.claim = { name: by.name, processId: by.processId, dueAt, at: now };
@@ -254,10 +252,10 @@ export class Ledger {
 	/**
 	 * Ignores runs, results and losses after `last`. Their due times were rejected as too far ahead of this node's clock.
 	 */
-	#mergeRuns({ history, last, isRunning, started }: Entry, { runs = [], result, lost = 0 }: Note): void {
+	#mergeRuns({ history, last, runningDueAt }: Entry, { runs = [], result, lost = 0 }: Note): void {
 		for (const run of runs) {
 			// The run is attributed to this node, which is not running it. So an earlier process with this name started it.
-			const isOrphan = run.isActive && run.runner === this.#name && !(isRunning && run.dueAt === started);
+			const isOrphan = run.isActive && run.runner === this.#name && run.dueAt !== runningDueAt;
 			if (run.dueAt <= last) history.add(isOrphan ? { ...run, isActive: undefined } : run);
 		}
 		if (result && result.dueAt <= last) history.conclude(result);
@@ -301,8 +299,8 @@ export class Ledger {
 				this.#foreign.delete(oldest);
 				this.#entries.delete(oldest);
 			}
-			const unset = { claim: undefined, plan: undefined, onChange: undefined };
-			entry = { since: 0, last: 0, expired: 0, isRunning: false, started: 0, history: new History(), ...unset };
+			const unset = { claim: undefined, plan: undefined, runningDueAt: undefined, onChange: undefined };
+			entry = { since: 0, last: 0, expired: 0, history: new History(), ...unset };
 			this.#entries.set(id, entry);
 			this.#foreign.add(id);
 		}

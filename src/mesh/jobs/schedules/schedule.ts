@@ -104,8 +104,7 @@ export class Schedule extends Task {
 	/** Calls the function once the start has been `announced`. Resolves when it has returned. */
 	async start(run: Pick<Run, 'dueAt' | 'runner' | 'merged'>, announced: Promise<void>): Promise<void> {
 		const { entry } = this;
-		entry.isRunning = true;
-		entry.started = run.dueAt;
+		entry.runningDueAt = run.dueAt;
 		this.isStarting = true;
 		this.#hasReturned = false;
 		this.#record({ ...run, outcome: 'unknown', isActive: true });
@@ -117,7 +116,7 @@ export class Schedule extends Task {
 		if (this.#run.outcome === 'unknown') entry.history.conclude({ dueAt: run.dueAt });
 		const outcome = this.#run.outcome === 'unknown' ? 'completed' : this.#run.outcome;
 		this.#record({ ...run, outcome, durationMs: Math.round(this.now - this.startedAt) });
-		entry.isRunning = false;
+		entry.runningDueAt = undefined;
 	}
 
 	override abort(): void {
