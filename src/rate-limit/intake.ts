@@ -4,7 +4,9 @@ import type { Host } from './host.ts';
 import type { Check } from './protocol.ts';
 import type { Roster } from './roster.ts';
 
-const STEP_MS = 100;
+/** The intervals of the timer whose lateness shows a pause. */
+const BUSY_STEP_MS = 100;
+const IDLE_STEP_MS = 500;
 /**
  * A stall counts as a pause if it lasts this share of the wait for a reply. A caller that has measured shorter delays
  * than this process may have given up by then.
@@ -48,17 +50,17 @@ export class Intake {
 	}
 
 	/**
-	 * While this process is busy, watches for a pause, and catches up with the other holders after it. Busy callers wait
-	 * for different times, so some may have had their checks counted elsewhere during the pause. The checks of the
-	 * remaining callers must see those counts.
+	 * Watches for a pause, and catches up with the other holders after it. A caller waits longer if it is busy or has just
+	 * been paused itself, so only some callers may have had their checks counted elsewhere during the pause. The checks
+	 * of the remaining callers must see those counts.
 	 */
 	#watch(): void {
 		const { scope, delay } = this.#host;
 		const { clock } = scope.runtime;
-		this.#isWatching = delay.isBusy;
-		if (!this.#isWatching) return;
-		const [dueAt, { waitMs }] = [clock.now() + STEP_MS, delay];
-		scope.after(STEP_MS, () => {
+		this.#isWatching = true;
+		const stepMs = delay.isBusy ? BUSY_STEP_MS : IDLE_STEP_MS;
+		const [dueAt, { waitMs }] = [clock.now() + stepMs, delay];
+		scope.after(stepMs, () => {
 			if (clock.now() - dueAt > Math.max(PAUSE_MS_MIN, PAUSE_PER_WAIT * waitMs)) this.#roster.catchUp(waitMs);
 			this.#watch();
 		});

@@ -149,6 +149,33 @@ describe('among idle processes', () => {
 		}),
 	);
 
+	it.each([0.25, 10])(
+		'a caller that waits out a pause sees the hits counted elsewhere, at a delay of %d ms',
+		(delayMs) =>
+			runCluster({ network: { delayMs } }, async (cluster) => {
+				const [a, , c] = await startCounters(cluster, ['a', 'b', 'c'], PATIENT);
+				const keys = KEYS.filter((key) => holdersOf(key)[0] === 'b');
+				// A stall makes a wait much longer than c.
+				const stalled = countsOf(a);
+				await cluster.sleep(0.1);
+				cluster.pause('a');
+				await cluster.sleep(3_000);
+				cluster.resume('a');
+				await stalled;
+				await cluster.sleep(200);
+				cluster.pause('b');
+				const waiting = addToEach(a, 1, keys);
+				// These hits need more copies than may be in flight.
+				for (let i = 0; i < 40; i++) {
+					await addToEach(c, 1, keys);
+					await cluster.sleep(40);
+				}
+				cluster.resume('b');
+				expect(await waiting).toEqual(each(41, keys));
+				expect(elsewhere(cluster, 'a')).toBe(0);
+			}),
+	);
+
 	it('the checks that wait for a holder go to the next one in their order', () =>
 		runCluster({}, async (cluster) => {
 			const [a] = await startCounters(cluster, ['a', 'b', 'c']);
