@@ -11,7 +11,7 @@ import type { Table } from './table.ts';
 const TIMEOUT_MS = 2_000;
 const RETRY_MS = 250;
 /** Changes within this time share a request. */
-export const GATHER_MS = 5;
+const GATHER_MS = 5;
 /**
  * The most requests in flight. A reply from a busy process takes several turns of its event loop. With only one
  * request, changes would wait for that reply, and be lost if this process crashed meanwhile.

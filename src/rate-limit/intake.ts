@@ -1,12 +1,12 @@
 // Receives the checks of other processes, and holds them back after a pause of this one.
 
+import { internalsOf } from '../mesh/index.ts';
+import { Gate } from './gate.ts';
 import type { Host } from './host.ts';
 import type { Check } from './protocol.ts';
 import type { Roster } from './roster.ts';
 
-/** The intervals of the timer whose lateness shows a pause. */
-const BUSY_STEP_MS = 100;
-const IDLE_STEP_MS = 500;
+const STEP_MS = 100;
 /**
  * A stall counts as a pause if it lasts this share of the wait for a reply. A caller that has measured shorter delays
  * than this process may have given up by then.
@@ -17,17 +17,28 @@ const PAUSE_PER_WAIT = 1 / 4;
  * would delay them further.
  */
 const PAUSE_MS_MIN = 1_000;
+/** After a pause, the latest copies of idle holders arrive within this time. They follow the replies to earlier ones. */
+const COPIES_MS = 50;
 
 export class Intake {
 	readonly #host: Host;
 	readonly #roster: Roster;
 	/** The requests that wait at the gate. */
 	readonly #held = new Set<{ readonly from: string; isAbandoned: boolean }>();
+	/**
+	 * Closed briefly after a pause, also among idle processes: a caller that has just been paused itself waits longer
+	 * than the others, whose checks were counted elsewhere.
+	 */
+	readonly #copies = new Gate();
 	#isWatching = false;
 
 	constructor(host: Host, roster: Roster) {
 		this.#host = host;
 		this.#roster = roster;
+		internalsOf(host.mesh).hub.observe((event) => {
+			const isPause = event.type === 'stall' && !event.usual && event.lateMs > PAUSE_MS_MIN;
+			if (isPause) this.#copies.closeUntil(host.scope.sleep(COPIES_MS));
+		});
 	}
 
 	/**
@@ -42,25 +53,26 @@ export class Intake {
 		}
 		const request = { from, isAbandoned: false };
 		this.#held.add(request);
-		return this.#roster.gate.pass(() => {
+		const admit = (): string => {
 			this.#held.delete(request);
 			if (request.isAbandoned) throw new Error('the caller has given up these checks');
 			return count();
-		});
+		};
+		return this.#copies.pass(() => this.#roster.gate.pass(admit));
 	}
 
 	/**
-	 * Watches for a pause, and catches up with the other holders after it. A caller waits longer if it is busy or has just
-	 * been paused itself, so only some callers may have had their checks counted elsewhere during the pause. The checks
-	 * of the remaining callers must see those counts.
+	 * While this process is busy, watches for a pause, and catches up with the other holders after it. Busy callers wait
+	 * for different times, so some may have had their checks counted elsewhere during the pause. The checks of the
+	 * remaining callers must see those counts.
 	 */
 	#watch(): void {
 		const { scope, delay } = this.#host;
 		const { clock } = scope.runtime;
-		this.#isWatching = true;
-		const stepMs = delay.isBusy ? BUSY_STEP_MS : IDLE_STEP_MS;
-		const [dueAt, { waitMs }] = [clock.now() + stepMs, delay];
-		scope.after(stepMs, () => {
+		this.#isWatching = delay.isBusy;
+		if (!this.#isWatching) return;
+		const [dueAt, { waitMs }] = [clock.now() + STEP_MS, delay];
+		scope.after(STEP_MS, () => {
 			if (clock.now() - dueAt > Math.max(PAUSE_MS_MIN, PAUSE_PER_WAIT * waitMs)) this.#roster.catchUp(waitMs);
 			this.#watch();
 		});

@@ -4,7 +4,6 @@
 import type { Registry } from '../mesh/index.ts';
 import type { Instant } from '../swim/index.ts';
 import { awaitBarrier } from './barrier.ts';
-import { GATHER_MS } from './copier.ts';
 import { Gate } from './gate.ts';
 import type { Holder } from './holder.ts';
 import type { Host } from './host.ts';
@@ -50,16 +49,11 @@ export class Roster {
 	}
 
 	/**
-	 * Holds the checks back after a pause. The other holders have reached their limit of unconfirmed copies by then, and
-	 * send their latest changes only after the replies of this process, so those arrive shortly after the barrier.
+	 * Holds the checks back during a barrier. Its timeout is a fraction of `waitMs`, so that a member that does not
+	 * reply cannot make the callers of those checks give up.
 	 */
 	catchUp(waitMs: number): void {
-		this.gate.closeUntil(this.#shortBarrier(waitMs).then(() => this.#host.scope.sleep(2 * GATHER_MS)));
-	}
-
-	/** The timeout is a fraction of `waitMs`, so that a member that does not reply cannot make waiting callers give up. */
-	#shortBarrier(waitMs: number): Promise<void> {
-		return awaitBarrier(this.#host, this.#name, this.holders, BARRIER_PER_WAIT * waitMs);
+		this.gate.closeUntil(awaitBarrier(this.#host, this.#name, this.holders, BARRIER_PER_WAIT * waitMs));
 	}
 
 	async #join(): Promise<void> {
@@ -72,7 +66,7 @@ export class Roster {
 		await this.#receiveKeys();
 		this.#take('counts');
 		// The previous first holders keep counting until all callers know the new role, so this waits for their copies.
-		this.gate.closeUntil(this.#shortBarrier(delay.waitMs));
+		this.catchUp(delay.waitMs);
 	}
 
 	async #receiveKeys(): Promise<void> {

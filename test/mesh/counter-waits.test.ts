@@ -168,7 +168,7 @@ describe('among idle processes', () => {
 				// These hits need more copies than may be in flight.
 				for (let i = 0; i < 40; i++) {
 					await addToEach(c, 1, keys);
-					await cluster.sleep(40);
+					await cluster.sleep(60);
 				}
 				cluster.resume('b');
 				expect(await waiting).toEqual(each(41, keys));
