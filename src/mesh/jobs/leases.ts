@@ -50,6 +50,8 @@ export class Leases {
 	#expiresAt: Instant = NEVER;
 	#hasAdded = false;
 	#hasReturned = false;
+	/** Whether all voters have responded to a round since the latest request, and too few have renewed a lease. */
+	#isRenewalRefused = false;
 
 	constructor(context: GroupContext) {
 		this.#context = context;
@@ -142,10 +144,13 @@ export class Leases {
 		return task.isStarted || task.isActive || (task.term !== undefined && mayWin);
 	}
 
-	#noteSplits(now: Instant, { candidates, votes }: Round): void {
+	#noteSplits(now: Instant, { beganAt, candidates, votes }: Round): void {
 		for (const [i, candidate] of candidates.entries()) {
-			candidate.isSplit = votes[i]! > 0 && now >= candidate.task.leaseUntil;
-			if (candidate.isSplit) this.#context.wakeAt(now);
+			const { leaseUntil } = candidate.task;
+			candidate.isSplit = votes[i]! > 0 && now >= leaseUntil;
+			// A rival may hold a vote only for a moment, so the request is repeated before the lease ends.
+			this.#isRenewalRefused ||= now < leaseUntil && leaseUntil < beganAt + LEASE_MS;
+			if (candidate.isSplit || this.#isRenewalRefused) this.#context.wakeAt(now);
 		}
 	}
 
@@ -172,7 +177,8 @@ export class Leases {
 		const isShort = candidates.size <= SHORT_REQUEST;
 		if (this.#hasAdded || this.#hasReturned) return isShort ? now : this.#requestedAt + POLL_MS;
 		if (candidates.size === 0) return NEVER;
-		const isUrgent = isShort && [...candidates.keys()].some((task) => now >= task.leaseUntil);
+		const isUrgent =
+			isShort && (this.#isRenewalRefused || [...candidates.keys()].some((task) => now >= task.leaseUntil));
 		return this.#requestedAt + (isUrgent ? POLL_MS : RENEW_MS);
 	}
 
@@ -204,6 +210,7 @@ export class Leases {
 		// Votes that a leaving node fails to return delay its successor until they expire.
 		if (this.#hasReturned) void context.scope.track(context.scope.within(POLL_MS, sent));
 		this.#requestedAt = now;
+		this.#isRenewalRefused = false;
 		this.#hasAdded = false;
 		this.#hasReturned = false;
 	}
