@@ -280,6 +280,14 @@ describe('drain and jobs', () => {
 });
 
 describe('the duration of drain', () => {
+	it('does not grow if a member pings this node as its seed', () =>
+		runCluster({}, async (cluster) => {
+			const [a, b] = await startNodes(cluster, ['a', 'b']);
+			await cluster.sleep(2_000);
+			await b.join([`${a.address.host}:${a.address.port}`]);
+			expect(await timeDrain(cluster, a)).toBeLessThan(100);
+		}));
+
 	it.each([5_010, 30_000])('is at least a minMs of %i', (minMs) =>
 		withJobs(async ({ cluster, start, warnings }) => {
 			const [a] = await start(['a', 'b']);
