@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { createNodeTransport, type Transport } from '../../src/net/index.ts';
+import { randomBelow, seededRandom } from '../../src/swim/index.ts';
 import { cli } from '../support/cli.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
@@ -14,13 +15,17 @@ import { RELEASES_WITH_REGISTRIES } from './releases.ts';
 
 const OPTIONS = { suspicionTimeoutMs: 30_000, onWarning: () => undefined };
 
-/** Receives only every third packet. */
+/**
+ * Receives a random third of the packets. The traffic is periodic, so a fixed pattern can keep all acks of the node's
+ * own probes, and the node would see no loss.
+ */
 function lossyTransport(): Transport {
 	const real = createNodeTransport({ host: '127.0.0.1', port: 0, streams: true });
-	let packets = 0;
+	const random = seededRandom(1);
 	return {
 		faults: real.faults,
-		open: (deliver) => real.open((input) => (input.type !== 'packet' || packets++ % 3 === 0) && deliver(input)),
+		open: (deliver) =>
+			real.open((input) => (input.type !== 'packet' || randomBelow(random, 3) === 0) && deliver(input)),
 		close: () => real.close(),
 		perform: (output) => real.perform(output),
 	};
