@@ -10,6 +10,7 @@ const RETRY_MS_MAX = 2_000;
 export class ServerLookup {
 	readonly #mesh: Mesh;
 	readonly #topic: string;
+	readonly #onNoServer: ((name: string) => void) | undefined;
 	/** Whether each member is a server, or the question that is in flight. */
 	readonly #members = new Map<string, boolean | Promise<boolean | undefined>>();
 	/**
@@ -17,9 +18,11 @@ export class ServerLookup {
 	 */
 	readonly #greetings = new Map<string, symbol>();
 
-	constructor(mesh: Mesh, topic: string) {
+	/** `onNoServer` is called when a member turns out to be no server. */
+	constructor(mesh: Mesh, topic: string, onNoServer?: (name: string) => void) {
 		this.#mesh = mesh;
 		this.#topic = topic;
+		this.#onNoServer = onNoServer;
 		// Only servers ask, so the question also announces one that has started after its node.
 		mesh.handle(topic, ({ from = '' }) => {
 			this.noteServer(from);
@@ -38,7 +41,7 @@ export class ServerLookup {
 		this.#greetings.set(name, greeting);
 		const isCurrent = (): boolean => this.#greetings.get(name) === greeting && !scope.isClosed;
 		for (let delayMs = RETRY_MS; isCurrent(); delayMs = Math.min(2 * delayMs, RETRY_MS_MAX)) {
-			const reply = await (this.#members.has(name) ? this.ask(name) : this.isServer(name));
+			const reply = await (this.#members.get(name) === true ? this.ask(name) : this.isServer(name));
 			if (reply === undefined) await scope.sleep(delayMs);
 			else if (isCurrent()) this.#greetings.delete(name);
 		}
@@ -52,6 +55,7 @@ export class ServerLookup {
 			if (this.#members.get(name) !== asking) return isServer;
 			if (isServer === undefined) this.#members.delete(name);
 			else this.#members.set(name, isServer);
+			if (isServer === false) this.#onNoServer?.(name);
 			return isServer;
 		});
 		this.#members.set(name, asking);
