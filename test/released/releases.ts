@@ -36,11 +36,15 @@ const NINTH_RELEASE: Release = { version: '0.8.0', commit: 'c844989b9711aa45f4be
 /** The first that asks again for a lost page of the member list. It delivers member events late after slow listeners. */
 const TENTH_RELEASE: Release = { version: '0.9.0', commit: '7937c72c22dc814ab0f957368cea0cb4765cf855' };
 
+/** The only one that calls a waiting run when its schedule is removed. */
+const ELEVENTH_RELEASE: Release = { version: '0.10.0', commit: '33bb813a0bbf4717c20e48aebad83f235fb65453' };
+
 export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	SEVENTH_RELEASE,
 	EIGHTH_RELEASE,
 	NINTH_RELEASE,
 	TENTH_RELEASE,
+	ELEVENTH_RELEASE,
 ];
 
 export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, SIXTH_RELEASE, ...RELEASES_WITH_DETOURS];
