@@ -8,7 +8,7 @@ import { runInTest } from '../support/run-in-test.ts';
 import type { Running } from '../support/running.ts';
 import { entryPointsOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { RELEASES_WITH_DRAIN, THIRD_RELEASE } from './releases.ts';
+import { RELEASE_0_2_0, RELEASES_WITH_DRAIN } from './releases.ts';
 
 const REQUESTS = 10;
 
@@ -58,5 +58,5 @@ await describeReleases(
 			expect(survivors.flatMap((each) => linesOf(each, 'dead'))).toEqual(['dead old-2', 'dead old-2', 'dead old-2']);
 		});
 	},
-	[THIRD_RELEASE, ...RELEASES_WITH_DRAIN],
+	[RELEASE_0_2_0, ...RELEASES_WITH_DRAIN],
 );

@@ -11,7 +11,7 @@ import { Network } from '../netns/support/namespaces.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { hasTools } from '../support/tools.ts';
 import { describeReleases } from './release-build.ts';
-import { EIGHTH_RELEASE } from './releases.ts';
+import { RELEASE_0_7_0 } from './releases.ts';
 
 const TEST_MS = 120_000;
 const WHAT = 'upgrades of the chart on a real API server';
@@ -82,5 +82,5 @@ await describeReleases(
 			);
 		});
 	},
-	[EIGHTH_RELEASE],
+	[RELEASE_0_7_0],
 );

@@ -10,7 +10,7 @@ import { environmentOf } from '../interop/support/image-pod.ts';
 import { labelSelector } from '../interop/support/kube-selectors.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { describeStoredFiles } from './release-build.ts';
-import { FIRST_RELEASE } from './releases.ts';
+import { RELEASE_0_1_0_A } from './releases.ts';
 
 const present = kubeToolsPresent('upgrades of the Helm chart');
 const EXTRA_ENV = [{ name: 'PEER', value: '$(POD_IP):$(LONGBOW_GOSSIP_PORT)' }];
@@ -41,7 +41,10 @@ function firstMember(all: readonly KubeObject[], address: string): object {
 
 await describeStoredFiles(({ commit, directory }) => {
 	// The default tag is the chart's version, so it is pinned. Only the first release has a default repository.
-	const image = { tag: 'pinned', repository: commit === FIRST_RELEASE.commit ? undefined : 'registry.example/longbow' };
+	const image = {
+		tag: 'pinned',
+		repository: commit === RELEASE_0_1_0_A.commit ? undefined : 'registry.example/longbow',
+	};
 
 	const installed = join(directory, 'deploy/helm/longbow');
 

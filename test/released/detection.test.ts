@@ -5,7 +5,7 @@ import { type AgentProcess, startAgentProcess } from '../support/agent-process.t
 import { cli } from '../support/cli.ts';
 import { until } from '../support/until.ts';
 import { describeReleases } from './release-build.ts';
-import { FIRST_RELEASE } from './releases.ts';
+import { RELEASE_0_1_0_A } from './releases.ts';
 
 const SUSPICION_MS = 5_000;
 
@@ -47,7 +47,7 @@ await describeReleases(({ binary, commit }) => {
 	}
 
 	// Nodes of 0.1.0 are not watched. Those of its second release act on each other's refusals without a watch.
-	const isDetectedEarly = commit !== FIRST_RELEASE.commit;
+	const isDetectedEarly = commit !== RELEASE_0_1_0_A.commit;
 
 	it.each(isDetectedEarly ? ['current-2', 'released-1'] : ['current-2'])(
 		'three new and two released agents: %s is declared dead because its host refuses connections',

@@ -8,7 +8,7 @@ import { releasedStartNode } from '../api/released-node.ts';
 import { dialedBy } from '../support/cut-paths.ts';
 import { at } from '../support/mesh.ts';
 import { rejectionsOf } from './rejections.ts';
-import { RELEASES_WITH_DETOURS, type Release, SIXTH_RELEASE, THIRD_RELEASE } from './releases.ts';
+import { RELEASE_0_2_0, RELEASE_0_5_0, RELEASES_WITH_DETOURS, type Release } from './releases.ts';
 import { releasesOfSuite } from './selection.ts';
 
 /** The members with capital letters run the release. `warners` are the nodes that have warned of a path. */
@@ -61,7 +61,7 @@ function checkDialed(release: Release, names: string, dialed: RegExp): Promise<v
 	});
 }
 
-describe.each([THIRD_RELEASE, SIXTH_RELEASE])('beside $version, which has no detours', (release) => {
+describe.each([RELEASE_0_2_0, RELEASE_0_5_0])('beside $version, which has no detours', (release) => {
 	it.each([
 		['one of five helpers is current', 'abCDEFg', 0, ['a', 'b']],
 		['all helpers are older', 'abCD', 3, ['a']],

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { type decodeJobMessage, encodeJobMessage, type JobMessage, jobId } from '../../src/mesh/jobs/protocol.ts';
 import { releasedModules } from '../api/released-node.ts';
-import { FOURTH_RELEASE, RELEASES_WITH_CHANNELS, type Release, THIRD_RELEASE } from './releases.ts';
+import { RELEASE_0_2_0, RELEASE_0_3_0, RELEASES_WITH_CHANNELS, type Release } from './releases.ts';
 
 const ID = jobId({}, 'report');
 const HEAD = { group: { role: 'worker' }, round: 7, ids: [ID] };
@@ -13,8 +13,8 @@ const FAILURE = { since: 1, member: 'a', error: 'no database' };
 const CASES: readonly { readonly message: JobMessage; readonly unknownTo: readonly Release[] }[] = [
 	{ message: { ...HEAD, type: 'claim', running: 1 }, unknownTo: [] },
 	{ message: { ...HEAD, type: 'missing', idle: [ID], failures: [[ID, FAILURE]] }, unknownTo: [] },
-	{ message: { ...HEAD, type: 'removed' }, unknownTo: [THIRD_RELEASE] },
-	{ message: { ...HEAD, type: 'failed', failures: [[ID, FAILURE]] }, unknownTo: [THIRD_RELEASE, FOURTH_RELEASE] },
+	{ message: { ...HEAD, type: 'removed' }, unknownTo: [RELEASE_0_2_0] },
+	{ message: { ...HEAD, type: 'failed', failures: [[ID, FAILURE]] }, unknownTo: [RELEASE_0_2_0, RELEASE_0_3_0] },
 	{
 		message: {
 			...HEAD,
@@ -30,7 +30,7 @@ const CASES: readonly { readonly message: JobMessage; readonly unknownTo: readon
 				},
 			],
 		},
-		unknownTo: [THIRD_RELEASE],
+		unknownTo: [RELEASE_0_2_0],
 	},
 ];
 

@@ -10,7 +10,7 @@ import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { RELEASES_WITH_CHANNELS, RELEASES_WITH_REGISTRIES, SECOND_RELEASE, THIRD_RELEASE } from './releases.ts';
+import { RELEASE_0_1_0_B, RELEASE_0_2_0, RELEASES_WITH_CHANNELS, RELEASES_WITH_REGISTRIES } from './releases.ts';
 
 const OPTIONS = { suspicionTimeoutMs: 10_000 };
 /** How long an aborted run continues. Longer than an owner waits when no other member runs the job. */
@@ -38,7 +38,7 @@ await describeReleases(
 			expect(old.status.counters.traffic.user.packetsReceived).toBe(0);
 		});
 	},
-	[SECOND_RELEASE],
+	[RELEASE_0_1_0_B],
 );
 
 await describeReleases(({ directory }) => {
@@ -90,7 +90,7 @@ await describeReleases(
 			expect(old.status.counters.traffic.user.packetsReceived).toBe(0);
 		});
 	},
-	[THIRD_RELEASE],
+	[RELEASE_0_2_0],
 );
 
 await describeReleases(({ directory }) => {

@@ -8,7 +8,7 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { addWorker } from '../api/job-seed.ts';
 import { releasedStartNode, rollBack } from '../api/released-node.ts';
 import { type Instance, NodeWorld } from '../api/world.ts';
-import { FIFTH_RELEASE, FOURTH_RELEASE, type Release } from './releases.ts';
+import { RELEASE_0_3_0, RELEASE_0_4_0, type Release } from './releases.ts';
 
 const NAMES = ['n0', 'n1', 'n2'];
 const DUE_AT = new Date('2026-01-01T00:00:10Z');
@@ -58,7 +58,7 @@ async function withReleasedRun(release: Release, test: (service: Service) => Pro
 }
 
 it('an upgrade from 0.3.0, whose runs have no outcome, causes no warning and no finding of the doctor', () =>
-	withReleasedRun(FOURTH_RELEASE, async ({ world, runner, warners, upgrade }) => {
+	withReleasedRun(RELEASE_0_3_0, async ({ world, runner, warners, upgrade }) => {
 		await world.cluster.sleep(RUN_MS);
 		for (const name of NAMES) await upgrade(name);
 		await world.cluster.sleep(QUIET_MS);
@@ -73,7 +73,7 @@ it('an upgrade from 0.3.0, whose runs have no outcome, causes no warning and no 
 	}));
 
 it('a current member reports the killed run of 0.4.0, although it is the last in turn', () =>
-	withReleasedRun(FIFTH_RELEASE, async ({ world, runner, warners }) => {
+	withReleasedRun(RELEASE_0_4_0, async ({ world, runner, warners }) => {
 		const last = runner.mesh.ring.owners('invoices', NAMES.length).at(-1)!;
 		await world.cluster.sleep(500);
 		world.cluster.kill(runner.name);

@@ -7,7 +7,7 @@ import { repository } from '../package/installed.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES, RELEASES_WITH_CHANNELS, RELEASES_WITH_REGISTRIES, SECOND_RELEASE } from './releases.ts';
+import { LATER_RELEASES, RELEASE_0_1_0_B, RELEASES_WITH_CHANNELS, RELEASES_WITH_REGISTRIES } from './releases.ts';
 
 const ENCRYPTED: MeshOptions = { label: 'prod', keys: [new Uint8Array(32).fill(7)] };
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
@@ -92,11 +92,11 @@ await describeReleases(({ commit, directory }) => {
 	it('exchanges messages with a current member while the subscribers of both are slow', async () => {
 		const { old, current } = await startPair(directory, {});
 		// Beyond its own limit, the second release drops messages that it has acknowledged.
-		const isSlow = (mesh: Mesh): boolean => mesh === current || commit !== SECOND_RELEASE.commit;
+		const isSlow = (mesh: Mesh): boolean => mesh === current || commit !== RELEASE_0_1_0_B.commit;
 		const delivered = [old, current].map((mesh) => record(mesh, () => (isSlow(mesh) ? setTimeout(200) : undefined)));
 		const told = await Promise.all([current, old].map((mesh) => publishBursts(mesh, 3_000)));
 		// The second release keeps no order.
-		if (commit === SECOND_RELEASE.commit) for (const numbers of delivered) numbers.sort((a, b) => a - b);
+		if (commit === RELEASE_0_1_0_B.commit) for (const numbers of delivered) numbers.sort((a, b) => a - b);
 		expect([...told, ...delivered]).toEqual(range(4).map(() => range(3_000)));
 	});
 
@@ -118,7 +118,8 @@ await describeReleases(({ commit, directory }) => {
 		expect(delivered.filter((i) => topicOf(i) === 'row')).toEqual([]);
 		expect(delivered).toEqual(expect.arrayContaining(told));
 		// Unacknowledged messages fill the second release's window, and those behind them expire unsent.
-		if (commit !== SECOND_RELEASE.commit) expect(delivered).toEqual(range(1_000).filter((i) => topicOf(i) === 'other'));
+		if (commit !== RELEASE_0_1_0_B.commit)
+			expect(delivered).toEqual(range(1_000).filter((i) => topicOf(i) === 'other'));
 		expect(warnings).toContainEqual(expect.stringMatching(/from old.* for "row"/));
 		expect(await old.publish('other', '-1')).toEqual({ told: 1, of: 1 });
 		expect(delivered).toContain(-1);

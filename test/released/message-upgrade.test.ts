@@ -9,7 +9,7 @@ import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { FIRST_RELEASE, LATER_RELEASES, RELEASES_WITH_CHANNELS, THIRD_RELEASE } from './releases.ts';
+import { LATER_RELEASES, RELEASE_0_1_0_A, RELEASE_0_2_0, RELEASES_WITH_CHANNELS } from './releases.ts';
 
 const [KEY, NEXT_KEY] = [new Uint8Array(32).fill(7), new Uint8Array(16).fill(8)];
 const CLEAR: MeshOptions = { suspicionTimeoutMs: 30_000 };
@@ -119,7 +119,7 @@ await describeReleases(
 			expect(old.status.counters.rejected).toEqual({});
 		});
 	},
-	[FIRST_RELEASE],
+	[RELEASE_0_1_0_A],
 );
 
 await describeReleases(({ commit, directory }) => {
@@ -148,7 +148,7 @@ await describeReleases(({ commit, directory }) => {
 			const early = isRestart ? a.send('b', 'early', new Uint8Array(100_000)) : undefined;
 			await b.join([at(a)]);
 			await Promise.all([early, agree([a, b], 'a b')]);
-			const expected = build === directory && commit === THIRD_RELEASE.commit ? 'cluster key' : 'link key';
+			const expected = build === directory && commit === RELEASE_0_2_0.commit ? 'cluster key' : 'link key';
 			await until(`frames have a ${expected}`, () => expectTraffic([a, b!]).then(() => tap.protections.has(expected)));
 			if (expected === 'cluster key') expect([...tap.protections]).toEqual([expected]);
 			expectNothingUnreadable([a, b]);

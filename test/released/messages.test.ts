@@ -8,7 +8,7 @@ import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES, RELEASES_WITH_REGISTRIES, SECOND_RELEASE } from './releases.ts';
+import { LATER_RELEASES, RELEASE_0_1_0_B, RELEASES_WITH_REGISTRIES } from './releases.ts';
 
 const OPTIONS = { label: 'prod', keys: [new Uint8Array(32).fill(7)], suspicionTimeoutMs: 10_000 };
 /** The first fits into a UDP packet; the second needs TCP. */
@@ -38,7 +38,7 @@ await describeReleases(({ commit, directory }) => {
 			for (const { status } of [sender, receiver]) expect(status.counters.rejected).toEqual({});
 		});
 
-		it.runIf(commit !== SECOND_RELEASE.commit)(
+		it.runIf(commit !== RELEASE_0_1_0_B.commit)(
 			'delivers a burst of all sizes once and in order, over a link',
 			async () => {
 				const received: number[] = [];
@@ -51,7 +51,7 @@ await describeReleases(({ commit, directory }) => {
 			},
 		);
 
-		it.runIf(commit !== SECOND_RELEASE.commit)('delivers and acknowledges a stream that nobody awaits', async () => {
+		it.runIf(commit !== RELEASE_0_1_0_B.commit)('delivers and acknowledges a stream that nobody awaits', async () => {
 			const received: number[] = [];
 			receiver.subscribe('stream', (message) => received.push(Number.parseInt(message.text(), 10)));
 			await sender.publish('open', PAYLOADS[1]);

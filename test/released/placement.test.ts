@@ -8,7 +8,7 @@ import { runCluster } from '../../src/testing/index.ts';
 import { converged } from '../support/simulated.ts';
 import { importEntryPoint } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { THIRD_RELEASE } from './releases.ts';
+import { RELEASE_0_2_0 } from './releases.ts';
 
 const name = fc.oneof(
 	fc.nat(24).map((i) => `m${i}`),
@@ -78,7 +78,7 @@ await describeReleases(
 			await fc.assert(property, { numRuns: 10 });
 		});
 	},
-	[THIRD_RELEASE],
+	[RELEASE_0_2_0],
 );
 
 function namesOf(members: Group['members']): string[] {

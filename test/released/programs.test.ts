@@ -10,10 +10,10 @@ import { runInTest } from '../support/run-in-test.ts';
 import { describeReleases } from './release-build.ts';
 import {
 	LATER_RELEASES,
+	RELEASE_0_5_0,
 	RELEASES_WITH_CHANNELS,
 	RELEASES_WITH_DETOURS,
 	type Release,
-	SIXTH_RELEASE,
 } from './releases.ts';
 
 interface Program {
@@ -42,13 +42,13 @@ const PROGRAMS: readonly Program[] = [
 	{
 		command: 'pool-of-members.mjs',
 		result: ['abc', 'abc'],
-		releases: [SIXTH_RELEASE, ...RELEASES_WITH_DETOURS],
+		releases: [RELEASE_0_5_0, ...RELEASES_WITH_DETOURS],
 		brokenIn: '0.6.0',
 	},
 	{
 		command: 'slow-link.mjs',
 		result: 'MESH_NO_ANSWER',
-		releases: [SIXTH_RELEASE, ...RELEASES_WITH_DETOURS],
+		releases: [RELEASE_0_5_0, ...RELEASES_WITH_DETOURS],
 		brokenIn: '0.6.0',
 	},
 ];

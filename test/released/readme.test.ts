@@ -8,7 +8,7 @@ import { checkFirstProgram, checkHttpService, readmePrograms } from '../package/
 import { agree, at, start } from '../support/mesh.ts';
 import { runInTest } from '../support/run-in-test.ts';
 import { describeReleases } from './release-build.ts';
-import { FIRST_RELEASE, LATER_RELEASES } from './releases.ts';
+import { LATER_RELEASES, RELEASE_0_1_0_A } from './releases.ts';
 
 const OPTIONS = { suspicionTimeoutMs: 10_000 };
 
@@ -45,7 +45,7 @@ await describeReleases(
 			expect(installed.run('ring.mjs', code)).toMatch(/^(red|green|blue),(red|green|blue)\n$/);
 		});
 	},
-	[FIRST_RELEASE],
+	[RELEASE_0_1_0_A],
 );
 
 await describeReleases(({ directory }) => {

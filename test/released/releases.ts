@@ -1,65 +1,65 @@
 // The releases that the current build must stay compatible with. Add one entry for each new release.
 
 export interface Release {
-	/** The version in its package.json. Not unique: the commit identifies a release. */
+	/** The version in its package.json. Two releases have 0.1.0, so the commit identifies a release. */
 	readonly version: string;
 	readonly commit: string;
 }
 
 /** Has no application messages, state directory, journal rotation or fast crash detection. */
-export const FIRST_RELEASE: Release = { version: '0.1.0', commit: 'a5ab40d1d6299aa976f04a6bc0758a7b314446b8' };
+export const RELEASE_0_1_0_A: Release = { version: '0.1.0', commit: 'a5ab40d1d6299aa976f04a6bc0758a7b314446b8' };
 
 /** Sends direct messages, and writes journals in formats 1 and 2. Its jobs have no hand-over and no quorum. */
-export const SECOND_RELEASE: Release = { version: '0.1.0', commit: '5dd105c3c698e75ff2a61f277345b552498b89fa' };
+export const RELEASE_0_1_0_B: Release = { version: '0.1.0', commit: '5dd105c3c698e75ff2a61f277345b552498b89fa' };
 
 /** The first with channels, links, the job protocol, the Socket.IO adapter and journal format 3. */
-export const THIRD_RELEASE: Release = { version: '0.2.0', commit: '5463beee3983add1f75c22106de8eb58cb50cbd8' };
+export const RELEASE_0_2_0: Release = { version: '0.2.0', commit: '5463beee3983add1f75c22106de8eb58cb50cbd8' };
 
 /** The first with registries, schedules, reports of lost messages and a key for each link. */
-export const FOURTH_RELEASE: Release = { version: '0.3.0', commit: 'e4f7164cf793a934918765aedbe1f43af355c4b8' };
+export const RELEASE_0_3_0: Release = { version: '0.3.0', commit: 'e4f7164cf793a934918765aedbe1f43af355c4b8' };
 
 /** The first with drain, counters, headers, outcomes of schedules and the `targeted` mode of the Socket.IO adapter. */
-export const FIFTH_RELEASE: Release = { version: '0.4.0', commit: '591d8aba2509e8abe18ec4d6754d7e7618b67c3c' };
+export const RELEASE_0_4_0: Release = { version: '0.4.0', commit: '591d8aba2509e8abe18ec4d6754d7e7618b67c3c' };
 
 /** The first that warns of lost runs, keeps spare copies of counts, and detects failures while it is busy. */
-export const SIXTH_RELEASE: Release = { version: '0.5.0', commit: '42f52398fba5445d693a838d70b68fe59d5b3737' };
+export const RELEASE_0_5_0: Release = { version: '0.5.0', commit: '42f52398fba5445d693a838d70b68fe59d5b3737' };
 
 /** The first with roll calls and detours. It shows a silent member as alive. */
-export const SEVENTH_RELEASE: Release = { version: '0.6.0', commit: 'ccbd3b3d074d13d4055928551e4e81b085b311a5' };
+export const RELEASE_0_6_0: Release = { version: '0.6.0', commit: 'ccbd3b3d074d13d4055928551e4e81b085b311a5' };
 
 /** The first with a shared probe order. Any answer ends its search for the cluster. */
-export const EIGHTH_RELEASE: Release = { version: '0.7.0', commit: 'cd152d618d050ce4725a83f8a34db07b84e7c2af' };
+export const RELEASE_0_7_0: Release = { version: '0.7.0', commit: 'cd152d618d050ce4725a83f8a34db07b84e7c2af' };
 
 /** The first that asks members for their uptime. It reports its own even while it searches for the cluster. */
-const NINTH_RELEASE: Release = { version: '0.8.0', commit: 'c844989b9711aa45f4be140fbdec011752c072d7' };
+const RELEASE_0_8_0: Release = { version: '0.8.0', commit: 'c844989b9711aa45f4be140fbdec011752c072d7' };
 
 /** The first that asks again for a lost page of the member list. It delivers member events late after slow listeners. */
-const TENTH_RELEASE: Release = { version: '0.9.0', commit: '7937c72c22dc814ab0f957368cea0cb4765cf855' };
+const RELEASE_0_9_0: Release = { version: '0.9.0', commit: '7937c72c22dc814ab0f957368cea0cb4765cf855' };
 
 /** The only one that calls a waiting run when its schedule is removed. */
-const ELEVENTH_RELEASE: Release = { version: '0.10.0', commit: '33bb813a0bbf4717c20e48aebad83f235fb65453' };
+const RELEASE_0_10_0: Release = { version: '0.10.0', commit: '33bb813a0bbf4717c20e48aebad83f235fb65453' };
 
 export const RELEASES_WITH_DETOURS: readonly Release[] = [
-	SEVENTH_RELEASE,
-	EIGHTH_RELEASE,
-	NINTH_RELEASE,
-	TENTH_RELEASE,
-	ELEVENTH_RELEASE,
+	RELEASE_0_6_0,
+	RELEASE_0_7_0,
+	RELEASE_0_8_0,
+	RELEASE_0_9_0,
+	RELEASE_0_10_0,
 ];
 
-export const RELEASES_WITH_DRAIN: readonly Release[] = [FIFTH_RELEASE, SIXTH_RELEASE, ...RELEASES_WITH_DETOURS];
+export const RELEASES_WITH_DRAIN: readonly Release[] = [RELEASE_0_4_0, RELEASE_0_5_0, ...RELEASES_WITH_DETOURS];
 
-export const RELEASES_WITH_REGISTRIES: readonly Release[] = [FOURTH_RELEASE, ...RELEASES_WITH_DRAIN];
+export const RELEASES_WITH_REGISTRIES: readonly Release[] = [RELEASE_0_3_0, ...RELEASES_WITH_DRAIN];
 
-export const RELEASES_WITHOUT_REGISTRIES: readonly Release[] = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE];
+export const RELEASES_WITHOUT_REGISTRIES: readonly Release[] = [RELEASE_0_1_0_A, RELEASE_0_1_0_B, RELEASE_0_2_0];
 
-export const RELEASES_WITH_CHANNELS: readonly Release[] = [THIRD_RELEASE, ...RELEASES_WITH_REGISTRIES];
+export const RELEASES_WITH_CHANNELS: readonly Release[] = [RELEASE_0_2_0, ...RELEASES_WITH_REGISTRIES];
 
-export const LATER_RELEASES: readonly Release[] = [SECOND_RELEASE, ...RELEASES_WITH_CHANNELS];
+export const LATER_RELEASES: readonly Release[] = [RELEASE_0_1_0_B, ...RELEASES_WITH_CHANNELS];
 
 export function hasDrain({ commit }: Release): boolean {
 	return RELEASES_WITH_DRAIN.some((release) => release.commit === commit);
 }
 
 /** Oldest first. */
-export const RELEASES: readonly Release[] = [FIRST_RELEASE, ...LATER_RELEASES];
+export const RELEASES: readonly Release[] = [RELEASE_0_1_0_A, ...LATER_RELEASES];

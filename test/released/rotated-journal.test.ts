@@ -10,7 +10,7 @@ import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeStoredFiles } from './release-build.ts';
-import { LATER_RELEASES, SECOND_RELEASE } from './releases.ts';
+import { LATER_RELEASES, RELEASE_0_1_0_B } from './releases.ts';
 
 /** Records at least three files with the release. The member `crashing` fails after the first rotation. */
 async function record(release: string, path: string, maxBytes: number): Promise<void> {
@@ -64,7 +64,7 @@ await describeStoredFiles(({ binary, commit, directory }) => {
 		const journals = mkdtempSync(join(tmpdir(), 'longbow-released-journal-'));
 		onTestFinished(() => rmSync(journals, { recursive: true, force: true }));
 		// Format 3 needs far fewer bytes for the same events.
-		await record(directory, join(journals, 'node.lbj'), commit === SECOND_RELEASE.commit ? 400_000 : 65_536);
+		await record(directory, join(journals, 'node.lbj'), commit === RELEASE_0_1_0_B.commit ? 400_000 : 65_536);
 		const states: string[] = [];
 		for (const file of readdirSync(journals)) {
 			const expected = await replay(join(journals, file), { binary });

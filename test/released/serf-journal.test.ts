@@ -17,7 +17,7 @@ import { cli } from '../support/cli.ts';
 import { member, query, state } from '../support/serf-rig.ts';
 import { importEntryPoint } from './entry-points.ts';
 import { describeStoredFiles } from './release-build.ts';
-import { FIRST_RELEASE } from './releases.ts';
+import { RELEASE_0_1_0_A } from './releases.ts';
 
 const NAMES = ['us', 'other', 'third', 'non-member'];
 const ADDRESSES = [Uint8Array.of(10, 0, 0, 9), Uint8Array.of(10, 9, 9, 9), new Uint8Array(3)];
@@ -88,7 +88,7 @@ function answersOf(serf: Delegate, calls: readonly Call[]): readonly unknown[] {
 }
 
 await describeStoredFiles(({ binary, commit, directory: release }) => {
-	it.runIf(commit === FIRST_RELEASE.commit)(
+	it.runIf(commit === RELEASE_0_1_0_A.commit)(
 		'createReplayDelegate behaves like the released Serf delegate for any input',
 		async () => {
 			const { createSerfDelegate } = await importEntryPoint<{ createSerfDelegate: () => Delegate }>(release, '/serf');

@@ -12,7 +12,7 @@ import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
 import { describeStoredFiles } from './release-build.ts';
-import { SEVENTH_RELEASE } from './releases.ts';
+import { RELEASE_0_6_0 } from './releases.ts';
 
 /** Without TCP, a closed node looks like a failed host. */
 const OPTIONS = { streams: false, onWarning: () => undefined };
@@ -55,5 +55,5 @@ await describeStoredFiles(
 			expect(pass.source('recorder')?.member(marked)).toMatchObject({ state: 'suspect', silent: true });
 		});
 	},
-	[SEVENTH_RELEASE],
+	[RELEASE_0_6_0],
 );

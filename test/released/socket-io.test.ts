@@ -9,7 +9,7 @@ import { hasPackages } from '../support/test-packages.ts';
 import { holdsWithin } from '../support/until.ts';
 import { createMeshOf, importEntryPoint } from './entry-points.ts';
 import { describeReleases } from './release-build.ts';
-import { hasDrain, RELEASES_WITH_CHANNELS, THIRD_RELEASE } from './releases.ts';
+import { hasDrain, RELEASE_0_2_0, RELEASES_WITH_CHANNELS } from './releases.ts';
 
 /** Longer than the 10 s after which 0.2.0 forgets a silent server. */
 const IDLE_MS = 15_000;
@@ -62,7 +62,7 @@ await describeReleases((release) => {
 				expect(await first).toBe(['a1', 'b1', 'c1'].filter((each) => each[0] !== name).join(' '));
 				await deployment.connect(`${name}1`);
 				await expectConnected(deployment);
-				if (name !== 'b' || commit !== THIRD_RELEASE.commit) continue;
+				if (name !== 'b' || commit !== RELEASE_0_2_0.commit) continue;
 				// In 0.2.0 this sends nothing.
 				const isForgotten = async () => (await deployment.server('c').sockets.adapter.serverCount()) < 3;
 				expect(await holdsWithin(isForgotten, IDLE_MS, 250)).toBe(false);
