@@ -23,9 +23,9 @@ describe('npm test', () => {
 		['src/ring', ['unit']],
 		['./src/wire/label.test.ts:12', ['unit']],
 		[join(repository, 'test/mesh'), ['mesh']],
-		['test/simulation/mutants.test.ts', ['simulation']],
-		['test/simulation/refusals.test.ts', ['slow']],
-		['src/net/node-transport.test.ts', ['integration']],
+		['test/simulation/mutants.mixed.test.ts', ['simulation']],
+		['test/simulation/refusals.slow.test.ts', ['slow']],
+		['src/net/node-transport.real.test.ts', ['integration']],
 	])('runs %s in the layers %j', (filter, layers) => {
 		expect(selectLayers('quick', [filter]).map(({ name }) => name)).toEqual(layers);
 	});

@@ -12,7 +12,9 @@ it('the manual lists exactly the codes of why', () => {
 });
 
 it('has a test for every code', () => {
-	const simulated = ['why', 'why-name', 'why-network'].map((name) => `test/simulation/${name}.test.ts`);
+	const simulated = ['why.mixed', 'why-name.mixed', 'why-network.slow'].map(
+		(name) => `test/simulation/${name}.test.ts`,
+	);
 	const text = [...simulated, 'src/status/why/evidence.test.ts'].map(read).join('');
 	expect(codes.filter((code) => !text.includes(`'${code}'`))).toEqual([]);
 });

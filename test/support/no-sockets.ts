@@ -1,4 +1,4 @@
-// Fails a deterministic suite in which a test opens a socket, which the imports of the test do not always show.
+// Fails a deterministic suite in which a test opens a socket.
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { afterAll } from 'vitest';
@@ -6,7 +6,7 @@ import { afterAll } from 'vitest';
 const CHANNELS = ['net.client.socket', 'net.server.socket', 'tracing:net.server.listen:asyncStart', 'udp.socket'];
 
 function fail(): never {
-	throw new Error('a deterministic test has opened a socket: list its file in INDIRECTLY_REAL_TIME of test/layers.mjs');
+	throw new Error('a deterministic test has opened a socket: rename its file to *.real.test.ts');
 }
 
 for (const channel of CHANNELS) {

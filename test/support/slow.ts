@@ -1,4 +1,4 @@
-// Divides the cases of a file between `npm test` and `npm run test:slow`, which runs each file that imports this module.
+// Divides the cases of a `*.mixed.test.ts` file between `npm test` and `npm run test:slow`.
 
 import { it } from 'vitest';
 

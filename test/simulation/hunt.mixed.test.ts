@@ -1,4 +1,4 @@
-// A few runs with random fault profiles; drawn-runs.test.ts has more. Each run is determined by its seed.
+// A few runs with random fault profiles; drawn-runs.slow.test.ts has more. Each run is determined by its seed.
 import { describe, expect, it } from 'vitest';
 import { caseLine, hunt, type Observer, shrink, simulate, WEATHERS } from '../../src/sim/index.ts';
 import { drawn } from '../support/drawn.ts';
