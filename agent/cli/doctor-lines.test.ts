@@ -1,8 +1,8 @@
-// Formatting of the doctor's report: passed checks, failed checks and the summary.
+// Formatting of the doctor's report: passed and failed checks.
 
 import { describe, expect, it } from 'vitest';
 import type { CheckReport, DoctorReport } from '../../src/serve/doctor/index.ts';
-import { doctorLines, doctorSummary } from './doctor-lines.ts';
+import { doctorLines } from './doctor-lines.ts';
 import { Terminal } from './terminal.ts';
 
 const sink = { write: () => undefined };
@@ -39,18 +39,5 @@ describe('doctorLines', () => {
 		expect(doctorLines(report(check('clock', 'warn', { text })), terminal)).toEqual([
 			'◐ clock       stalled until 14:02:32.004, says \\x1b[2Jlongbow',
 		]);
-	});
-});
-
-describe('doctorSummary', () => {
-	it('counts the passed checks', () => {
-		expect(doctorSummary(report(check('mtu', 'pass'), check('tcp', 'pass'), check('dns', 'skip')))).toBe(
-			'All 2 checks pass. 3.2s',
-		);
-	});
-
-	it('lists failures before warnings', () => {
-		const checks = [check('timing', 'warn'), check('udp-in', 'fail'), check('k8s', 'fail'), check('mtu', 'pass')];
-		expect(doctorSummary(report(...checks))).toBe('2 fail, 1 warns: udp-in, k8s; timing. 3.2s');
 	});
 });

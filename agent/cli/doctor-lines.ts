@@ -1,7 +1,6 @@
 // Formats the doctor's report: one line per check; for problems also the reason and what to try.
 
 import type { CheckReport, DoctorReport } from '../../src/serve/doctor/index.ts';
-import { durationText, plural } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { printable, type Terminal } from './terminal.ts';
 
@@ -10,16 +9,6 @@ const INDENT = ' '.repeat(2 + ID_WIDTH);
 
 export function doctorLines(report: DoctorReport, terminal: Terminal): string[] {
 	return report.checks.flatMap((check) => checkLines(check, terminal));
-}
-
-/** `All 14 checks pass. 3.2s`, or the number and names of those that do not. */
-export function doctorSummary({ checks, tookMs }: DoctorReport): string {
-	const of = (result: CheckReport['result']): CheckReport[] => checks.filter((check) => check.result === result);
-	const [failed, warned, passed] = [of('fail'), of('warn'), of('pass')];
-	if (failed.length === 0 && warned.length === 0) return `All ${passed.length} checks pass. ${durationText(tookMs)}`;
-	const counts = [counted(failed, 'fails', 'fail'), counted(warned, 'warns', 'warn')].filter(Boolean).join(', ');
-	const names = [failed, warned].map(namesOf).filter(Boolean).join('; ');
-	return `${counts}: ${names}. ${durationText(tookMs)}`;
 }
 
 /** Check results use the symbols of the member states. */
@@ -36,12 +25,4 @@ function checkLines({ id, result, text, why, try: steps }: CheckReport, terminal
 	for (const [index, step] of steps.entries())
 		lines.push(`${INDENT}${index === 0 ? 'try: ' : '     '}${printable(step)}`);
 	return lines;
-}
-
-function counted(checks: readonly CheckReport[], one: string, more: string): string {
-	return checks.length === 0 ? '' : plural(checks.length, one, more);
-}
-
-function namesOf(checks: readonly CheckReport[]): string {
-	return checks.map(({ id }) => id).join(', ');
 }

@@ -6,6 +6,7 @@ export { EventLog } from './event-log.ts';
 export { type Clock, clock } from './format/clock.ts';
 export { shellWord, withAddr } from './format/command-line.ts';
 export { digestText } from './format/digest-text.ts';
+export { doctorSummary } from './format/doctor-summary.ts';
 export { durationText, rttText } from './format/duration.ts';
 export { label } from './format/label.ts';
 export { printable } from './format/printable.ts';
