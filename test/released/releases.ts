@@ -34,10 +34,10 @@ export const RELEASE_0_7_0: Release = { version: '0.7.0', commit: 'cd152d618d050
 const RELEASE_0_8_0: Release = { version: '0.8.0', commit: 'c844989b9711aa45f4be140fbdec011752c072d7' };
 
 /** The first that asks again for a lost page of the member list. It delivers member events late after slow listeners. */
-const RELEASE_0_9_0: Release = { version: '0.9.0', commit: '7937c72c22dc814ab0f957368cea0cb4765cf855' };
+export const RELEASE_0_9_0: Release = { version: '0.9.0', commit: '7937c72c22dc814ab0f957368cea0cb4765cf855' };
 
 /** The only one that calls a waiting run when its schedule is removed. */
-const RELEASE_0_10_0: Release = { version: '0.10.0', commit: '33bb813a0bbf4717c20e48aebad83f235fb65453' };
+export const RELEASE_0_10_0: Release = { version: '0.10.0', commit: '33bb813a0bbf4717c20e48aebad83f235fb65453' };
 
 export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_6_0,

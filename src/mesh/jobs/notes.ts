@@ -33,6 +33,8 @@ export interface Run {
 	readonly isActive?: boolean | undefined;
 	readonly durationMs?: number | undefined;
 	readonly merged?: number | undefined;
+	/** Set if the schedule was removed before the call. Planning from this time yields the due time again. */
+	readonly unstarted?: number | undefined;
 }
 
 export interface Failure {
@@ -89,7 +91,7 @@ function readResult({ dueAt, failure }: Result): Result {
 	return { dueAt: time(dueAt), failure: optional(failure, readFailure) };
 }
 
-function readRun({ dueAt, runner, outcome, isActive, durationMs, merged }: Run): Run {
+function readRun({ dueAt, runner, outcome, isActive, durationMs, merged, unstarted }: Run): Run {
 	return {
 		dueAt: time(dueAt),
 		runner: optional(runner, (name) => text(name, NAME_LENGTH_MAX)),
@@ -97,6 +99,7 @@ function readRun({ dueAt, runner, outcome, isActive, durationMs, merged }: Run):
 		isActive: isActive === true || undefined,
 		durationMs: optional(durationMs, time),
 		merged: optional(merged, time),
+		unstarted: optional(unstarted, time),
 	};
 }
 

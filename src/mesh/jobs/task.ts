@@ -113,11 +113,6 @@ export abstract class Task {
 		detached(() => abort.abort());
 	}
 
-	/** Calls the function now if its run waits for a later turn. */
-	expedite(): void {
-		if (this.#abort) this.#keeper.context.starts.expedite(this.#abort.signal);
-	}
-
 	/** Runs the function once in the current term, after `ready`. Resolves when it has returned, and never rejects. */
 	protected async execute(
 		run: (signal: AbortSignal, held: () => boolean) => unknown,

@@ -12,7 +12,6 @@ export class CallQueue {
 	readonly #scope: Scope;
 	readonly #limit: number;
 	readonly #calls = new Fifo<() => void>();
-	readonly #callsBySignal = new WeakMap<AbortSignal, () => void>();
 	#spentMs = 0;
 	#isRunning = false;
 	#awaitsTurn = false;
@@ -43,17 +42,11 @@ export class CallQueue {
 			this.#calls.push(make);
 			this.#run();
 			if (!isWaiting || !signal) return;
-			this.#callsBySignal.set(signal, make);
 			signal.addEventListener('abort', () => {
 				if (isWaiting) resolve(undefined);
 				isWaiting = false;
 			});
 		});
-	}
-
-	/** Makes the waiting call with this signal now, unless another call is in progress. */
-	expedite(signal: AbortSignal): void {
-		if (!this.#isRunning) this.#callsBySignal.get(signal)?.();
 	}
 
 	/** Makes all calls now, and later ones at once. */

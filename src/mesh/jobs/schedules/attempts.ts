@@ -172,9 +172,8 @@ export class Attempts {
 	}
 
 	#claim(step: Step, schedule: Schedule): void {
-		const due = schedule.latest(step.wall);
-		const claim = new Claim(step.now, schedule, due);
-		const row = this.#parts.ledger.reserve(step, schedule.entry, SELF, due.dueAt);
+		const claim = new Claim(step.now, schedule, schedule.latest(step.wall));
+		const row = this.#parts.ledger.reserve(step, schedule.entry, SELF, claim.dueAt);
 		claim.count(this.#context.name, row, true);
 		if (row.verdict === 'claimed') {
 			this.#retry(step, schedule, claim.obstacle(0));
@@ -219,22 +218,25 @@ export class Attempts {
 		return isDue ? undefined : { reason: 'hand-over', detail: 'it is no longer due' };
 	}
 
-	#run(step: Step, { schedule, dueAt, merged }: Claim): void {
+	#run(step: Step, { schedule, plannedAt, dueAt, merged }: Claim): void {
 		const { wall } = step;
 		const run = { dueAt, runner: this.#context.name, merged: merged || undefined };
-		if (wall - dueAt > schedule.lateMs) {
-			this.#skip(schedule, dueAt, 1 + merged, `it is more than ${schedule.lateMs} ms late (lateMs)`);
+		if (wall - plannedAt > schedule.lateMs) {
+			this.#skip(schedule, plannedAt, 1 + merged, `it is more than ${schedule.lateMs} ms late (lateMs)`);
 			schedule.entry.history.add({ ...run, outcome: 'skipped' });
 			schedule.finish();
 			return;
 		}
-		this.#count(schedule, wall - dueAt > ON_TIME_MS ? 'late' : 'onTime', 1);
-		this.#count(schedule, 'skipped', merged);
+		// Only the first claim of a due time counts it.
+		if (dueAt === plannedAt) {
+			this.#count(schedule, wall - dueAt > ON_TIME_MS ? 'late' : 'onTime', 1);
+			this.#count(schedule, 'skipped', merged);
+		}
 		// Sends the announcement before the function is called, because a function that blocks the process would delay it.
 		// This uses a microtask, because the lease could have expired by the next turn of the event loop.
 		step.sent ??= Promise.resolve().then(this.#parts.flush);
 		const { sent } = step;
-		this.#context.track(() => schedule.start(run, sent));
+		this.#context.track(() => schedule.start(run, plannedAt, sent));
 	}
 
 	#skip(schedule: Schedule, dueAt: number, count: number, why: string): void {

@@ -19,6 +19,9 @@ const ANNOUNCEMENT_MS = 1_000;
 /** The claim of one due time, and the responses to it. */
 export class Claim {
 	readonly schedule: Schedule;
+	/** The due time that the function gets. */
+	readonly plannedAt: number;
+	/** The time in the ledgers. They accept each time once, so an unstarted run is claimed for the next millisecond. */
 	readonly dueAt: number;
 	/** The earlier due times that its run replaces. */
 	readonly merged: number;
@@ -34,7 +37,8 @@ export class Claim {
 
 	constructor(now: Instant, schedule: Schedule, { dueAt, merged }: Pick<Claim, 'dueAt' | 'merged'>) {
 		this.schedule = schedule;
-		this.dueAt = dueAt;
+		this.plannedAt = dueAt;
+		this.dueAt = Math.max(dueAt, schedule.entry.last + 1);
 		this.merged = merged;
 		this.#expiresAt = now + CLAIM_MS - ANNOUNCEMENT_MS;
 	}

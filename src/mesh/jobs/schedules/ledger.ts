@@ -73,9 +73,10 @@ export function rowOf({ since, last }: Entry, dueAt?: number): Row {
 	return { since, last, dueAt };
 }
 
-/** The time after which the next due time is planned. */
-export function baseOf({ since, last }: Entry): number {
-	return Math.max(since, last);
+/** The time after which the next due time is planned. It precedes the latest run if that one has never started. */
+export function baseOf({ since, last, history }: Entry): number {
+	const unstarted = history.runAt(last)?.unstarted ?? last;
+	return Math.max(since, Math.min(unstarted, last));
 }
 
 /** The plan for the next due time, if one is known. */
@@ -139,6 +140,7 @@ export class Ledger {
 	/** Adds what another member knows. */
 	merge(at: Moment, id: string, { since, last }: Row, note: Note = {}): Entry {
 		const entry = this.#entry(at, id);
+		const base = baseOf(entry);
 		const isOlder = since > 0 && since < (entry.since || Number.POSITIVE_INFINITY);
 		const isLater = last > entry.last && !this.#isBeyondClock(at.wall, last);
 		if (isOlder) entry.since = since;
@@ -147,7 +149,7 @@ export class Ledger {
 		this.#mergeRuns(entry, note);
 		if (isLater) entry.history.add({ dueAt: last, outcome: 'unknown' });
 		const isReplanned = note.plan !== undefined && adoptPlan(entry, note.plan);
-		if (isOlder || isLater || isReplanned) entry.onChange?.();
+		if (isOlder || isLater || isReplanned || baseOf(entry) !== base) entry.onChange?.();
 		return entry;
 	}
 

@@ -60,6 +60,8 @@ export class Schedule extends Task {
 	#after: number | undefined;
 	/** The latest run on this node. */
 	#run: Run = { dueAt: 0, outcome: 'unknown' };
+	/** The due time that its function gets, and the time after which it was planned. */
+	#planned: { readonly at: number; readonly after?: number | undefined } = { at: 0 };
 	/** Whether its function has returned without a promise. The run stays active until the next microtask. */
 	#hasReturned = false;
 
@@ -102,9 +104,14 @@ export class Schedule extends Task {
 	}
 
 	/** Calls the function once the start has been `announced`. Resolves when it has returned. */
-	async start(run: Pick<Run, 'dueAt' | 'runner' | 'merged'>, announced: Promise<void>): Promise<void> {
+	async start(
+		run: Pick<Run, 'dueAt' | 'runner' | 'merged'>,
+		plannedAt: number,
+		announced: Promise<void>,
+	): Promise<void> {
 		const { entry } = this;
 		entry.runningDueAt = run.dueAt;
+		this.#planned = { at: plannedAt, after: this.#after };
 		this.isStarting = true;
 		this.#hasReturned = false;
 		this.#record({ ...run, outcome: 'unknown', isActive: true });
@@ -128,7 +135,7 @@ export class Schedule extends Task {
 		const { dueAt } = this.#run;
 		const { context } = this.#keeper;
 		if (this.#end('failed')) this.entry.history.fail(dueAt, failureOf(context, this.now, errorText(error)));
-		this.warn(`for ${new Date(dueAt).toISOString()}, and runs again at its next due time`, error);
+		this.warn(`for ${new Date(this.#planned.at).toISOString()}, and runs again at its next due time`, error);
 	}
 
 	#call(signal: AbortSignal, isHeld: () => boolean): unknown {
@@ -146,7 +153,7 @@ export class Schedule extends Task {
 			if (this.isActive && this.#run.dueAt === dueAt) this.#noteAbort();
 			return false;
 		};
-		const result = run({ dueAt: new Date(dueAt), signal, ...(this.quorum && { held }) } as never);
+		const result = run({ dueAt: new Date(this.#planned.at), signal, ...(this.quorum && { held }) } as never);
 		this.#hasReturned = !isThenable(result);
 		return result;
 	}
@@ -155,10 +162,11 @@ export class Schedule extends Task {
 	#noteAbort(): void {
 		if (!this.#end('aborted')) return;
 		const { context } = this.#keeper;
+		const effect = this.#run.unstarted ? 'has not started and is left to members with the schedule' : 'is not repeated';
 		context.report(this, {
 			code: 'MESH_SCHEDULE_ABORTED',
-			before: `aborting the run for ${new Date(this.#run.dueAt).toISOString()} of`,
-			after: `, which is not repeated: ${this.#abortCause()}`,
+			before: `aborting the run for ${new Date(this.#planned.at).toISOString()} of`,
+			after: `, which ${effect}: ${this.#abortCause()}`,
 		});
 	}
 
@@ -176,7 +184,10 @@ export class Schedule extends Task {
 	/** Records the outcome of the run. Returns false if it already has one. */
 	#end(outcome: DueTimeOutcome): boolean {
 		if (this.#run.outcome !== 'unknown') return false;
-		this.#record({ ...this.#run, outcome });
+		const run = { ...this.#run, outcome };
+		const isUnstarted = this.isStarting && this.isRemoved;
+		// An inactive run with an outcome is final, so no later record replaces `unstarted`.
+		this.#record(isUnstarted ? { ...run, isActive: undefined, unstarted: this.#planned.after } : run);
 		return true;
 	}
 

@@ -48,8 +48,6 @@ export class Schedules implements ScheduleKeeper {
 	}
 
 	remove(schedule: Schedule): void {
-		// No other member repeats a run that has been announced, and none may start after this call.
-		schedule.expedite();
 		if (schedule.isRemoved) return;
 		schedule.isRemoved = true;
 		this.all.delete(schedule.id);

@@ -1,0 +1,104 @@
+// Schedules that are removed after their runs were announced, and before their functions were called.
+
+import { describe, expect, it } from 'vitest';
+import type { Mesh, ScheduledRun } from '../../src/mesh/index.ts';
+import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import type { SimCluster } from '../../src/testing/sim-cluster.ts';
+import { startNodes } from '../support/simulated.ts';
+
+const PERIOD_MS = 20_000;
+const EPOCH_MS = Date.UTC(2026, 0, 1);
+
+type When = Parameters<Mesh['schedule']>[1];
+type Options = { readonly quorum?: number | undefined; readonly lateMs?: number };
+
+/** Three schedules that belong to `a`. Each call blocks its process for a whole turn, so the other runs wait. */
+class Service {
+	/** The member and the due time of each call. */
+	readonly calls: string[] = [];
+	readonly cluster: SimCluster;
+	readonly warnings: readonly string[];
+
+	constructor(cluster: TestCluster, warnings: readonly string[]) {
+		this.cluster = cluster as SimCluster;
+		this.warnings = warnings;
+	}
+
+	register(name: string, when: When = PERIOD_MS, options: Options = {}): (() => void)[] {
+		const { cluster } = this;
+		const keys = [...Array(100).keys()].filter((key) => cluster.node('a').owns(key)).slice(0, 3);
+		const run = ({ dueAt }: ScheduledRun): void => {
+			this.calls.push(`${name} ${+dueAt - EPOCH_MS}`);
+			cluster.process(name).loop.block(100);
+		};
+		return keys.map((key) => cluster.node(name).schedule(key, when, run, options));
+	}
+
+	async removeAfterOneCall(when?: When, options?: Options): Promise<void> {
+		const before = this.calls.length;
+		const stops = this.register('a', when, options);
+		await this.cluster.until(() => this.calls.length > before);
+		for (const stop of stops) stop();
+		expect(this.calls).toHaveLength(before + 1);
+	}
+
+	async callsAfter(ms: number): Promise<string[]> {
+		await this.cluster.sleep(ms);
+		return this.calls;
+	}
+}
+
+function withService(test: (service: Service) => Promise<void>): Promise<void> {
+	const warnings: string[] = [];
+	return runCluster({ onWarning: ({ code, message }) => warnings.push(`${code} ${message}`) }, async (cluster) => {
+		await startNodes(cluster, ['a', 'b', 'c'], { protocolPeriodMs: 1_000 });
+		await test(new Service(cluster, warnings));
+	});
+}
+
+describe('the waiting run of a removed schedule', () => {
+	it('is not called, and causes a warning', () =>
+		withService(async (service) => {
+			await service.removeAfterOneCall();
+			expect(await service.callsAfter(8_000)).toEqual(['a 20000']);
+			expect(service.warnings).toEqual([expect.stringMatching(/^MESH_SCHEDULE_ABORTED .*:20.000Z.* has not started/)]);
+		}));
+
+	it.each([undefined, 2])('starts on a member that keeps the schedule, with the quorum %s', (quorum) =>
+		withService(async (service) => {
+			service.register('b', PERIOD_MS, { quorum });
+			await service.removeAfterOneCall(PERIOD_MS, { quorum });
+			expect(await service.callsAfter(2_000)).toEqual(['a 20000', 'b 20000', 'b 20000']);
+		}),
+	);
+
+	it.each<[string, When]>([
+		['a period', PERIOD_MS],
+		['a time after the previous one', (after) => new Date(+after + PERIOD_MS)],
+		['a single time', (after) => (+after < EPOCH_MS + PERIOD_MS ? new Date(EPOCH_MS + PERIOD_MS) : null)],
+	])('starts and counts once after two reloads, with %s', (_, when) =>
+		withService(async (service) => {
+			await service.removeAfterOneCall(when);
+			await service.removeAfterOneCall(when);
+			service.register('a', when);
+			expect(await service.callsAfter(8_000)).toEqual(Array(3).fill(service.calls[0]));
+			expect(service.cluster.node('a').status.dueTimes).toEqual({ onTime: 3, late: 0, skipped: 0 });
+		}),
+	);
+
+	it('does not start if the new schedule lacks its due time', () =>
+		withService(async (service) => {
+			await service.removeAfterOneCall();
+			service.register('a', 3_600_000);
+			expect(await service.callsAfter(8_000)).toEqual(['a 20000']);
+		}));
+
+	it('is skipped with a warning once lateMs has passed', () =>
+		withService(async (service) => {
+			await service.removeAfterOneCall();
+			await service.cluster.sleep(2_000);
+			service.register('b', PERIOD_MS, { lateMs: 1_000 });
+			expect(await service.callsAfter(8_000)).toEqual(['a 20000']);
+			expect(service.warnings.at(-1)).toMatch(/^MESH_SCHEDULE_SKIPPED .*:20.000Z/);
+		}));
+});
