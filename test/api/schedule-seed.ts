@@ -1,5 +1,5 @@
 // Runs one seed of the schedule search: due times through rollouts or faults, then a changed schedule or troubled runs,
-// and for some seeds a job that cannot run.
+// schedules that are removed, and for some seeds a job that cannot run.
 
 import type { RunOptions } from '../../src/testing/index.ts';
 import { PERIOD_MS, Schedules } from './areas/schedules.ts';
@@ -11,6 +11,7 @@ import { FAULTS_WITHOUT_ENDS, isolate, QUORUM_FAULTS } from './quorum-faults.ts'
 import { runWorld } from './run-world.ts';
 import { runChanges } from './schedule-changes.ts';
 import { runOutcomes, runOverlaps } from './schedule-outcomes.ts';
+import { runRemovals } from './schedule-removals.ts';
 import type { Instance, NodeWorld } from './world.ts';
 
 /** An unconfirmed suspicion lasts 30 s, and so does the interval of push/pull. */
@@ -40,6 +41,7 @@ export async function runScheduleSeed(seed: number, onTrace?: (trace: readonly s
 	if (seed % 3 === 1) await runWithWarnings(runOverlaps);
 	if (seed % 5 === 3) await runWithWarnings(runIdleJobs);
 	await (seed % 2 === 0 ? runWithWarnings(runOutcomes) : run(runChanges));
+	await runWithWarnings(runRemovals);
 }
 
 /** Slow probes save CPU time. */

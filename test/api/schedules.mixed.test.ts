@@ -68,5 +68,24 @@ testMutants({ file: 'schedule-seed.ts', run: runScheduleSeed, seeds: 400 }, [
 		54_902_812,
 		['run.dueAt !== runningDueAt', 'runningDueAt === undefined'],
 	],
+	[
+		'a removal starts no run',
+		'removed-schedule-is-not-called',
+		1,
+		['schedule.isRemoved = true;', 'this.context.starts.flush(); schedule.isRemoved = true;'],
+	],
+	['an unstarted run is due again', 'due-time-runs-once', 1, ['unstarted: optional(unstarted, time),', '']],
+	[
+		'a run that has started is not due again',
+		'due-time-runs-once',
+		1,
+		['this.isStarting && this.isRemoved', 'this.isRemoved'],
+	],
+	[
+		'an unstarted run is reported',
+		'interrupted-run-is-reported',
+		1,
+		["if (!this.#end('aborted')) return;", "if (!this.#end('aborted') || this.#run.unstarted) return;"],
+	],
 	['a job is reported if no run is known', 'idle-job-is-reported', 3, [', this.idleSince + IDLE_MS);', ');']],
 ]);
