@@ -7,6 +7,9 @@ import type { Messenger } from './messages/messenger.ts';
 import type { Topics } from './messages/topics.ts';
 import type { Scope } from './runtime/scope.ts';
 
+/** The head start that the outcome of the last run needs over the announcement. */
+const OUTCOME_MS = 200;
+
 interface LeaveParts {
 	readonly scope: Scope;
 	readonly machine: Memberlist;
@@ -19,8 +22,7 @@ interface LeaveParts {
 export async function prepareLeave({ scope, machine, topics, messenger, jobs }: LeaveParts): Promise<boolean> {
 	const isFinished = await scope.within(machine.config.leaveTimeoutMs, finishWork(scope, topics));
 	topics.rejectRequests();
-	// The members would report a run that starts after the announcement as lost, so this waits for the end of the queue.
-	if (!isFinished) await jobs.starts.call(() => undefined);
+	if (!isFinished) await finishStarts(scope, jobs);
 	return messenger.reportBeforeLeave?.(!isFinished) ?? true;
 }
 
@@ -32,4 +34,10 @@ async function finishWork(scope: Scope, topics: Topics): Promise<true> {
 	await scope.finishWork();
 	await scope.finishWork();
 	return true;
+}
+
+/** Waits for the end of the queue. The members would report a run as lost if its outcome followed the announcement. */
+async function finishStarts(scope: Scope, { starts }: Jobs): Promise<void> {
+	const waitMs = await starts.call(() => OUTCOME_MS - starts.idleMs);
+	if (waitMs > 0) await scope.sleep(waitMs);
 }

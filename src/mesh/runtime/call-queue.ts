@@ -13,6 +13,7 @@ export class CallQueue {
 	readonly #limit: number;
 	readonly #calls = new Fifo<() => void>();
 	#spentMs = 0;
+	#returnedAt = Number.NEGATIVE_INFINITY;
 	#isRunning = false;
 	#awaitsTurn = false;
 	#isFlushed = false;
@@ -22,6 +23,11 @@ export class CallQueue {
 		this.#scope = scope;
 		this.#limit = limit;
 		scope.atClose(() => this.flush());
+	}
+
+	/** The time since the latest call has returned. */
+	get idleMs(): number {
+		return this.#scope.runtime.clock.now() - this.#returnedAt;
 	}
 
 	/** Queues a call and runs the queue. Settles like the call, or resolves if the signal aborts while the call waits. */
@@ -63,7 +69,8 @@ export class CallQueue {
 		while (this.#calls.length > 0 && (this.#spentMs < TURN_MS || this.#isFlushed || this.#calls.length > this.#limit)) {
 			const startedAt = runtime.clock.now();
 			this.#calls.shift()();
-			this.#spentMs += runtime.clock.now() - startedAt;
+			this.#returnedAt = runtime.clock.now();
+			this.#spentMs += this.#returnedAt - startedAt;
 		}
 		this.#isRunning = false;
 		if (this.#spentMs === 0 || this.#awaitsTurn || this.#isFlushed) return;
