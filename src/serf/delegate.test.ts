@@ -18,6 +18,12 @@ describe('intents', () => {
 		expect(decodeState(serf.localState(false))).toMatchObject({ memberTime: 62 });
 	});
 
+	it('sends its leave intent directly to the Serf agent, and not to the node of longbow-mesh', () => {
+		const { serf, broadcasts, sent } = rig();
+		serf.leaving();
+		expect(sent).toEqual([{ to: member('other').address, body: broadcasts[0]!.body }]);
+	});
+
 	it('keeps the time of its join in its state, so that a push/pull does not supersede the leave', () => {
 		const { serf, broadcasts } = rig();
 		serf.remoteState(state({ memberTime: 7 }), true);

@@ -7,6 +7,8 @@ import type { SerfNode } from './node.ts';
 
 /** A new intent of this node replaces the previous one in the queue. */
 const INTENT_KEY = 'serf-intent';
+/** Bounds the packets of a leave in a large cluster. The other members get the intent by gossip. */
+const DIRECT_INTENTS_MAX = 1_000;
 
 export class Intents {
 	readonly #node: SerfNode;
@@ -76,7 +78,10 @@ export class Intents {
 		this.#isLeaving = true;
 		const { clocks, host, self } = this.#node;
 		// The status time stays: Serf reads it from a push/pull as a join, and would ignore a leave with the same time.
-		host.broadcast(encodeLeave({ time: clocks.members.take(), node: self.name }), INTENT_KEY);
+		const intent = encodeLeave({ time: clocks.members.take(), node: self.name });
+		host.broadcast(intent, INTENT_KEY);
+		// An agent reports a failure if the leave precedes the intent (serf.go: handleNodeLeave), and gossip is too slow.
+		for (const { address, own } of host.others(DIRECT_INTENTS_MAX, self.name)) if (!own) host.send(address, intent);
 	}
 
 	/** This node has removed a dead member. Serf agents show it as failed until they receive a leave intent for it. */
