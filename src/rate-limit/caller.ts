@@ -58,11 +58,18 @@ export class Caller {
 	#route(call: Call): void {
 		const { host } = this.#parts;
 		const holders = host.scope.isClosed ? [] : this.#holder.placement.holdersOf(slotOf(call.check.key));
-		const member = holders.find((name) => name === host.mesh.name || this.#canAsk(name, call));
+		const member = this.#choose(holders, call);
 		call.isAtFirst = member === holders[0] && call.failures.length === 0;
 		if (member === undefined) this.#countAlone(call, holders);
 		else if (member === host.mesh.name) this.#countHere(call);
 		else this.#remoteOf(member).ask(call);
+	}
+
+	/** After the first holder, suspects come last: waiting for each process of a failed host would use up the time. */
+	#choose(holders: readonly string[], call: Call): string | undefined {
+		const { mesh } = this.#parts.host;
+		const candidates = holders.filter((name) => name === mesh.name || this.#canAsk(name, call));
+		return candidates.find((name) => name === holders[0] || mesh.member(name)?.state === 'alive') ?? candidates[0];
 	}
 
 	/** A suspect member is asked too, because it may only be busy, and then still counts its own checks of the key. */

@@ -5,14 +5,16 @@ import { createCounters } from '../../src/rate-limit/index.ts';
 import { COUNTER_LIMITS } from '../../src/rate-limit/limits.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { addToEach, countsOf, KEYS, MINUTE_MS, startCounters } from '../support/counters.ts';
-import { IS_SLOW_SUITE, seedsOfSuite } from '../support/slow.ts';
+import { casesOfSuite, IS_SLOW_SUITE, seedsOfSuite } from '../support/slow.ts';
 import { testMutants } from './mutants.ts';
 import { EVENT_NAMES, runRateLimitSeed } from './rate-limit-seed.ts';
 
 /** Each event twice. */
 const SEEDS = seedsOfSuite(2 * EVENT_NAMES.length, 1);
+/** A host with six of eight busy processes fails soon after a scale-up. */
+const LOST_HOST = 82_518_712;
 
-it.each(SEEDS)('seed %i breaks no invariant of rate limits', async (seed) => {
+it.each([...SEEDS, ...casesOfSuite([LOST_HOST], 0)])('seed %i breaks no invariant of rate limits', async (seed) => {
 	await expect(runRateLimitSeed(seed)).resolves.toBeUndefined();
 });
 
@@ -21,7 +23,8 @@ const INVARIANT = 'admissions-match-limit';
 testMutants({ file: 'rate-limit-seed.ts', run: runRateLimitSeed, seeds: 100 }, [
 	['2: two members hold each key', INVARIANT, 2, ['const HOLDERS = 2;', 'const HOLDERS = 1;']],
 	['4: keys are copied after a change', INVARIANT, 0, ['this.#copiers.get(holder)?.copySlot(slot);', ';']],
-	['5: the second holder is asked', INVARIANT, 3, ['holders.find((name)', 'holders.slice(0, 1).find((name)']],
+	['5: the second holder is asked', INVARIANT, 3, ['#choose(holders, call)', '#choose(holders.slice(0, 1), call)']],
+	['5: suspects are asked last', INVARIANT, LOST_HOST, ['name === holders[0] ||', 'true ||']],
 	['6: waits follow the recent delays', INVARIANT, 2, ['const WAIT_PER_DELAY = 8;', 'const WAIT_PER_DELAY = 0;']],
 	['7: a second host has a copy', INVARIANT, 25, ['spare: needsSpare ?', 'spare: false ?']],
 ]);
