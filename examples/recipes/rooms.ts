@@ -7,6 +7,7 @@ type Edit = { player: string; move: string };
 type State = { moves: Edit[] }; // it is stored as JSON, so use no Date, Map or Set
 type Room = { version: number; state: State };
 type Call = { id: string; edit: Edit; operation: string } | { id: string; edit?: never };
+type Copy = { room: Room; queue: Promise<unknown>; waitingRead?: Promise<unknown> | undefined };
 
 const NEW_ROOM: Room = { version: 0, state: { moves: [] } };
 const MAX_WAIT_MS = 500;
@@ -19,9 +20,9 @@ function apply(state: State, edit: Edit): string {
 }
 
 export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, maxRooms = 10_000, now = Date.now) {
-	const copies = new Map<string, { room: Room; queue: Promise<unknown> }>();
+	const copies = new Map<string, Copy>();
 
-	async function serve(copy: { room: Room }, call: Call): Promise<Room | { result: string }> {
+	async function serve(copy: Copy, call: Call): Promise<Room | { result: string }> {
 		const refresh = async () => (copy.room = (await table.loadIfChanged(call.id, copy.room.version)) ?? copy.room);
 		if (!call.edit) return refresh();
 		for (let attempt = 1; attempt <= 5; attempt++) {
@@ -47,13 +48,17 @@ export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, m
 		copies.delete(call.id);
 		copies.set(call.id, copy);
 		if (copies.size > maxRooms) copies.delete(copies.keys().next().value as string); // the least recently used
+		// A read joins one that has not begun, so it still sees every earlier edit.
+		if (!call.edit && copy.waitingRead) return copy.waitingRead;
 		// The calls for a room take turns. One that has waited too long is dropped: its reply could come too late.
 		const dropAt = now() + MAX_WAIT_MS;
 		const reply = copy.queue.then(() => {
+			if (copy.waitingRead === reply) copy.waitingRead = undefined;
 			if (now() > dropAt) throw new Error(`the room ${call.id} is overloaded`);
 			return serve(copy, call);
 		});
 		copy.queue = reply.catch(() => undefined);
+		copy.waitingRead = call.edit ? undefined : reply;
 		return reply;
 	});
 

@@ -17,6 +17,8 @@ interface Trial {
 	readonly fault: 'burst' | 'pause';
 	/** One room is limited by its queue, and many rooms are limited by the pool of their owner. */
 	readonly rooms: number;
+	/** Every nth call is an edit. With 2, no reads share a statement. */
+	readonly editEvery?: number;
 	readonly pool?: PoolOptions;
 	readonly mutation?: Mutation;
 }
@@ -56,14 +58,15 @@ function pooledTable(cluster: TestCluster, pool: PoolOptions, isPaused: () => bo
 }
 
 /** A client that tries three times. Resolves to whether its first attempt has succeeded. */
-async function call(rooms: Rooms, id: string, count: number): Promise<boolean> {
-	const attempt = () => (count % 3 ? rooms.read(id) : rooms.edit(id, { player: `${count}`, move: 'e4' }, `${count}`));
+async function call(rooms: Rooms, id: string, count: number, editEvery: number): Promise<boolean> {
+	const attempt = () =>
+		count % editEvery ? rooms.read(id) : rooms.edit(id, { player: `${count}`, move: 'e4' }, `${count}`);
 	for (let attempts = 1; attempts <= 3; attempts++) if (await attempt().catch(() => false)) return attempts === 1;
 	return false;
 }
 
 /** The share of the calls that succeed ten seconds after the fault. They use 60 % of the capacity, and 200 % in a burst. */
-async function successAfter({ fault, rooms: roomCount, pool = POOL, mutation }: Trial): Promise<number> {
+async function successAfter({ fault, rooms: roomCount, editEvery = 3, pool = POOL, mutation }: Trial): Promise<number> {
 	const { createRooms } = await loadRecipe(mutation);
 	return runCluster({ onWarning: () => undefined }, async (cluster) => {
 		const suffers = (kind: Trial['fault']): boolean => fault === kind && isDuring(FAULT, cluster.now);
@@ -72,7 +75,7 @@ async function successAfter({ fault, rooms: roomCount, pool = POOL, mutation }: 
 		const fullLoadIntervalMs = STATEMENT_MS / Math.min(roomCount, POOL_SIZE);
 		const counted: Promise<boolean>[] = [];
 		for (let count = 0; cluster.now < COUNTED.until; count++) {
-			const outcome = call(rooms, `room-${count % roomCount}`, count);
+			const outcome = call(rooms, `room-${count % roomCount}`, count, editEvery);
 			if (isDuring(COUNTED, cluster.now)) counted.push(outcome);
 			await cluster.sleep(fullLoadIntervalMs / (suffers('burst') ? 2 : 0.6));
 		}
@@ -85,8 +88,14 @@ describe.each(['burst', 'pause'] as const)('ten seconds after a %s, with clients
 		expect(await successAfter({ fault, rooms })).toBe(1);
 	});
 
+	it('every call to a room succeeds if reads and edits alternate', async () => {
+		expect(await successAfter({ fault, rooms: 1, editEvery: 2 })).toBe(1);
+	});
+
 	it('most calls fail if a room drops none', async () => {
-		expect(await successAfter({ fault, rooms: 1, mutation: ['now() > dropAt', 'false'] })).toBeLessThan(0.5);
+		expect(await successAfter({ fault, rooms: 1, editEvery: 2, mutation: ['now() > dropAt', 'false'] })).toBeLessThan(
+			0.5,
+		);
 	});
 
 	it('most calls fail if they wait for a connection as long as their callers wait for them', async () => {
@@ -107,4 +116,44 @@ it.each([
 		await expect(rooms.read('x')).rejects.toThrow();
 		expect(fail).toHaveBeenCalledTimes(runs);
 	});
+});
+
+describe('with statements of 5 ms, a room', () => {
+	async function withRoom(test: (rooms: Rooms, cluster: TestCluster, table: Table) => Promise<void>): Promise<void> {
+		const { createRooms } = await loadRecipe();
+		await runCluster({ onWarning: () => undefined }, async (cluster) => {
+			const table = new MemoryTable();
+			const slow = through(table, (statement) => statement().finally(() => cluster.sleep(5)));
+			const rooms = createRooms(await cluster.start({ name: 'a' }), slow, 1, () => cluster.now);
+			await test(rooms, cluster, table);
+		});
+	}
+
+	const edit = (rooms: Rooms, i: number) => rooms.edit('x', { player: `${i}`, move: 'e4' }, `${i}`);
+
+	it('answers 300 simultaneous reads, and each sees the edits that were called before it', () =>
+		withRoom(async (rooms) => {
+			const reads = Array.from({ length: 300 }, (_, i) => {
+				if (i % 100 === 0) void edit(rooms, i);
+				return rooms.read('x');
+			});
+			const versions = (await Promise.all(reads)).map(({ version }) => version);
+			expect(versions).toEqual(reads.map((_, i) => 1 + Math.floor(i / 100)));
+		}));
+
+	it('does not answer a read from a statement that began before the edit of another owner', () =>
+		withRoom(async (rooms, cluster, table) => {
+			const first = rooms.read('x');
+			await cluster.sleep(3);
+			await table.save('x', { version: 1, state: { moves: [] } }, 'other', 'accepted');
+			expect(await Promise.all([first, rooms.read('x')])).toMatchObject([{ version: 0 }, { version: 1 }]);
+		}));
+
+	it('stores about 100 of 150 simultaneous edits, and rejects the others', () =>
+		withRoom(async (rooms) => {
+			const results = await Promise.allSettled(Array.from({ length: 150 }, (_, i) => edit(rooms, i)));
+			const stored = results.filter(({ status }) => status === 'fulfilled').length;
+			expect(stored).toBeCloseTo(100, -1);
+			expect(await rooms.read('x')).toMatchObject({ version: stored });
+		}));
 });

@@ -2,8 +2,10 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { seededRandom } from '../../src/swim/index.ts';
+import { agree, at, start as startNode } from '../support/mesh.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';
+import { through } from './memory-table.ts';
 import { hasPostgres, type Postgres, startPostgres } from './postgres.ts';
 import { type Room, RoomHistory, type Rooms } from './room-history.ts';
 import { loadRecipe, type Table } from './rooms-recipe.ts';
@@ -56,6 +58,18 @@ describe.runIf(hasPackages('the recipe for rooms', 'pg') && hasPostgres())('room
 		const state = { moves: [], seats: { maria: '\u0000', bob: '\ud800' } };
 		await table.save('x', { version: 1, state }, 'first', 'accepted');
 		expect(JSON.stringify((await table.loadIfChanged('x', 0))?.state)).toBe(JSON.stringify(state));
+	});
+
+	it('answer a burst of reads that would not fit into their queue one by one', async () => {
+		const { createRooms } = await loadRecipe();
+		const distant = through(table, (statement) => postgres.pool.query('SELECT pg_sleep(0.005)').then(statement));
+		const a = await startNode('a');
+		const nodes = [a, await startNode('b', { seeds: [at(a)] }), await startNode('c', { seeds: [at(a)] })];
+		const services = nodes.map((mesh) => createRooms(mesh, distant));
+		await agree(nodes, 'a b c');
+		await services[0]!.edit('x', { player: 'ada', move: 'e4' }, 'first');
+		const reads = Array.from({ length: 300 }, (_, i) => services[i % 3]!.read('x'));
+		expect(await Promise.all(reads)).toEqual(reads.map(() => roomAt(1)));
 	});
 
 	it('stay correct through a pause, a kill and a restart of real processes', { timeout: 240_000 }, async () => {
