@@ -19,7 +19,7 @@ const server = createServer(({ url = '/' }, response) => {
 });
 
 // Listen for signals before the first `await`: process 1 of a container ignores a signal that has no listener.
-// With `once`, a second signal would kill the process.
+// With `process.once`, a second signal would kill the process.
 const stop = new AbortController();
 const stopped = once(stop.signal, 'abort');
 for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => stop.abort());
