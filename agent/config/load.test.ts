@@ -184,9 +184,9 @@ describe('invalid values', () => {
 	});
 
 	it('include settings that conflict', () => {
-		expect(problems({ env: { LONGBOW_GOSSIP_ACK_TIMEOUT: '300ms', LONGBOW_GOSSIP_PROTOCOL_PERIOD: '200ms' } })).toEqual(
+		expect(problems({ env: { LONGBOW_GOSSIP_ACK_TIMEOUT: '300ms', LONGBOW_GOSSIP_PROTOCOL_PERIOD: '250ms' } })).toEqual(
 			[
-				'LONGBOW_GOSSIP_ACK_TIMEOUT="300ms": must be shorter than the protocol period, which is 200ms (LONGBOW_GOSSIP_PROTOCOL_PERIOD)',
+				'LONGBOW_GOSSIP_ACK_TIMEOUT="300ms": must be shorter than the protocol period, which is 250ms (LONGBOW_GOSSIP_PROTOCOL_PERIOD)',
 			],
 		);
 		expect(problems({ env: { LONGBOW_META_ADDR: '127.0.0.1:9090' } })).toEqual([

@@ -89,17 +89,23 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 	return { config, origins, warnings, inputWarnings, isFileEmpty: sources.file !== undefined && !sources.file.values };
 }
 
-/** If only the ack timeout is set and does not fit into the default period, the period becomes longer. */
+/**
+ * Lengthens the default period if the ack timeout does not fit into it. The default is recognized by its value, because
+ * manifests often spell it out.
+ */
 function periodFor(
 	values: ReadonlyMap<OptionName, unknown>,
 	origins: LoadedConfig['origins'],
 ): { readonly ms: number; readonly warning: string } | undefined {
 	const [ackTimeoutMs, periodMs] = [values.get('gossip.ackTimeout'), values.get('gossip.protocolPeriod')] as number[];
 	if (ackTimeoutMs === undefined || periodMs === undefined || ackTimeoutMs < periodMs) return undefined;
-	if (origins['gossip.protocolPeriod'].source !== 'default') return undefined;
+	if (periodMs !== OPTIONS['gossip.protocolPeriod'].default) return undefined;
 	const ms = 2 * ackTimeoutMs;
 	const label = labelOf('gossip.ackTimeout', origins['gossip.ackTimeout']);
-	const warning = `the protocol period is ${formatDuration(ms)}, twice ${label}; set ${OPTIONS['gossip.protocolPeriod'].env} for another one`;
+	const periodLabel = labelOf('gossip.protocolPeriod', origins['gossip.protocolPeriod']);
+	const warning =
+		`the protocol period is ${formatDuration(ms)}, twice ${label}, because ${formatDuration(periodMs)} is too short; ` +
+		`to choose the period, set ${periodLabel} to more than ${formatDuration(ackTimeoutMs)}`;
 	return { ms, warning };
 }
 

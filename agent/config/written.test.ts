@@ -159,6 +159,16 @@ describe('names and defaults of the original Longbow', () => {
 		]);
 	});
 
+	it.each([
+		{ env: { LONGBOW_GOSSIP_ACK_TIMEOUT: '200ms', LONGBOW_GOSSIP_PROTOCOL_PERIOD: '200ms' } },
+		{ flags: { 'gossip.ackTimeout': '200ms', 'gossip.protocolPeriod': '0.2s' } },
+		{ file: { path: 'mesh.yaml', values: { gossip: { ackTimeout: '200ms', interval: '200ms' } } } },
+	])('the default period also becomes longer if it is spelt out: %j', (sources) => {
+		const { config, warnings } = loadConfig({ env: {}, hostName: 'a', ...sources });
+		expect(config.gossip.protocolPeriod).toBe(400);
+		expect(warnings).toEqual([expect.stringMatching(/^the protocol period is 400ms, .+ 200ms is too short/)]);
+	});
+
 	it('reads unprefixed variables with a warning, and ignores those of a Kubernetes Service', () => {
 		const { config, warnings } = ofEnv({
 			GOSSIP_PORT: 'tcp://10.0.0.1:7946',

@@ -196,6 +196,7 @@ describe.runIf(present)('values', () => {
 	it.each([
 		[{ ackTimeout: '150ms' }, 200],
 		[{ ackTimeout: '200ms' }, 400],
+		[{ ackTimeout: '200ms', protocolPeriod: '0.2s' }, 400],
 		[{ ackTimeout: '0.5s' }, 1_000],
 		[{ ackTimeout: '200ms', protocolPeriod: '300ms' }, 300],
 	])('%j give the agent a period of %d ms', async (gossip, periodMs) => {
