@@ -41,7 +41,7 @@ export async function runAgent(
 	await serverNamesReady(config, resolve);
 	signals.leaveOnSignal();
 	const running = await startAgent(validated, held, () => sink.lost);
-	if (asJson) log.write(readyRecord(running));
+	if (asJson) log.write(readyRecord(running, config));
 	else for (const line of bannerLines(running, config, terminal)) terminal.out(line);
 	held.release();
 	const reload = new Reload({

@@ -8,7 +8,7 @@ import type { Terminal } from '../cli/terminal.ts';
 import { type AgentConfig, formatHostPort, splitHostPort } from '../config/index.ts';
 import type { Agent } from './agent.ts';
 import type { LogRecord } from './log-record.ts';
-import { discoveryText } from './providers.ts';
+import { discoverySummary } from './providers.ts';
 
 /** Lines for a terminal. */
 export function bannerLines(agent: Agent, config: AgentConfig, terminal: Terminal): string[] {
@@ -20,11 +20,11 @@ export function bannerLines(agent: Agent, config: AgentConfig, terminal: Termina
 	const rows: [string, string, string][] = [
 		gossip.enabled
 			? ['gossip', bound, `${ways}, advertised as ${advertised}`]
-			: ['gossip', 'off', 'single node without gossip (LONGBOW_GOSSIP_ENABLED=false)'],
+			: ['gossip', 'disabled', 'this node runs alone (LONGBOW_GOSSIP_ENABLED=false)'],
 		['status', agent.statusAddr, 'status API (gRPC) for the longbow-mesh commands'],
 		['dashboard', pageUrl(agent.metricsAddr, '/'), 'the cluster in a browser'],
 		['metrics', pageUrl(agent.metricsAddr, '/metrics'), 'for Prometheus; also /healthz and /readyz'],
-		['discovery', gossip.discovery.provider.join(','), discoveryText(gossip)],
+		['discovery', ...discoverySummary(gossip)],
 		securityRow(config, mesh.keyring),
 	];
 	const width = Math.max(...rows.map(([, value]) => value.length)) + 3;
@@ -40,7 +40,7 @@ export function bannerLines(agent: Agent, config: AgentConfig, terminal: Termina
 }
 
 /** The banner as one JSON log record. */
-export function readyRecord(agent: Agent): LogRecord {
+export function readyRecord(agent: Agent, { gossip }: AgentConfig): LogRecord {
 	const { mesh } = agent;
 	return {
 		level: 'info',
@@ -48,9 +48,10 @@ export function readyRecord(agent: Agent): LogRecord {
 		details: {
 			version: VERSION,
 			incarnation: mesh.self.incarnation,
-			gossip: formatAddress(mesh.address),
+			gossip: gossip.enabled ? formatAddress(mesh.address) : 'disabled',
 			status: agent.statusAddr,
 			metrics: pageUrl(agent.metricsAddr, '/metrics'),
+			discovery: discoverySummary(gossip).join(': '),
 		},
 	};
 }

@@ -34,11 +34,13 @@ describe('followDiscovery', () => {
 		look({ problem: { code: 'unresolved', text: 'ENOTFOUND a' }, errors: 1 });
 		look({ problem: { code: 'unresolved', text: 'ENOTFOUND a' }, errors: 9 });
 		look({ answeredAtMs: 1, addresses: [{ host: '10.0.0.1', port: 7946 }] });
+		look({ answeredAtMs: 1, problem: { code: 'unresolved', text: 'ENOTFOUND a' } });
 		stop();
 		look({ problem: { code: 'unresolved', text: 'unheard' } });
 		expect(records.map(({ level, component, reason }) => [level, component, reason])).toEqual([
-			['warn', 'discovery', 'static: ENOTFOUND a; last successful answer: 0 addresses'],
+			['warn', 'discovery', 'static: ENOTFOUND a'],
 			['info', 'discovery', 'static: 1 address'],
+			['warn', 'discovery', 'static: ENOTFOUND a; last successful answer: 0 addresses'],
 		]);
 	});
 

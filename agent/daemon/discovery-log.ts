@@ -35,9 +35,10 @@ export function followDiscovery(mesh: Pick<Mesh, 'discovery' | 'address'>, bindH
 	return () => clearInterval(timer);
 }
 
-function healthText({ addresses, problem }: DiscoveryHealth): string {
+function healthText({ addresses, answeredAtMs, problem }: DiscoveryHealth): string {
 	const found = plural(addresses.length, 'address', 'addresses');
-	return problem === undefined ? found : `${problem.text}; last successful answer: ${found}`;
+	if (problem === undefined) return found;
+	return answeredAtMs === undefined ? problem.text : `${problem.text}; last successful answer: ${found}`;
 }
 
 function cannotReachUs(own: Address, addresses: readonly Address[]): string | undefined {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { type AgentConfig, loadConfig } from '../config/index.ts';
-import { discoveryProviders, discoveryText, namedProviders } from './providers.ts';
+import { discoveryProviders, discoverySummary, namedProviders } from './providers.ts';
 
 function config(env: Record<string, string>): AgentConfig {
 	return loadConfig({ env, hostName: 'host-1' }).config;
@@ -24,21 +24,22 @@ describe('discovery providers', () => {
 	});
 
 	it.each([
-		[{}, 'no peers configured: waits for other nodes to join'],
-		[{ LONGBOW_GOSSIP_STATIC_PEERS: 'a:1,b:2,c:3,d:4' }, 'a:1, b:2 and 2 more'],
+		[{}, 'none: no provider or peers are set, so this node waits for others to join'],
+		[{ LONGBOW_GOSSIP_ENABLED: 'false', LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'k8s' }, 'none: gossip is disabled'],
+		[{ LONGBOW_GOSSIP_STATIC_PEERS: 'a:1,b:2,c:3,d:4' }, 'static: a:1, b:2 and 2 more'],
 		[
 			{
 				LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'k8s,static',
 				LONGBOW_GOSSIP_NAMESPACE: 'mesh',
 				LONGBOW_GOSSIP_STATIC_PEERS: 'a:1',
 			},
-			'namespace mesh, app.kubernetes.io/name=longbow; a:1',
+			'k8s,static: namespace mesh, app.kubernetes.io/name=longbow; a:1',
 		],
 		[
 			{ LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns', LONGBOW_GOSSIP_DNS_RECORD: '_gossip._udp.mesh.example' },
-			'_gossip._udp.mesh.example',
+			'dns: _gossip._udp.mesh.example',
 		],
 	])('are described in the banner: %j', (env, text) => {
-		expect(discoveryText(config(env).gossip)).toBe(text);
+		expect(discoverySummary(config(env).gossip).join(': ')).toBe(text);
 	});
 });

@@ -43,8 +43,9 @@ function provider(name: ProviderName, { port, discovery }: GossipConfig): Discov
 	return name satisfies never;
 }
 
-/** How peers are discovered, in one line. */
-export function discoveryText({ discovery }: GossipConfig): string {
+/** The providers, and where they look for peers. */
+export function discoverySummary({ enabled, discovery }: GossipConfig): [providers: string, sources: string] {
+	if (!enabled) return ['none', 'gossip is disabled'];
 	const { provider: names, staticPeers, dnsRecord, namespace, labelSelector } = discovery;
 	const sources: Record<ProviderName, string | undefined> = {
 		// Static peers are contacted with every provider.
@@ -54,5 +55,6 @@ export function discoveryText({ discovery }: GossipConfig): string {
 	};
 	const parts = names.flatMap((name) => sources[name] ?? []);
 	if (staticPeers.length > 0) parts.push(listText(staticPeers, 3));
-	return parts.join('; ') || 'no peers configured: waits for other nodes to join';
+	if (parts.length === 0) return ['none', 'no provider or peers are set, so this node waits for others to join'];
+	return [names.join(','), parts.join('; ')];
 }

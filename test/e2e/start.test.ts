@@ -140,6 +140,7 @@ describe('a running agent', () => {
 			await new Promise<void>((resolve, reject) =>
 				socket.once('error', reject).bind({ address: '127.0.0.1', port }, resolve),
 			);
+			expect(agent.gossip).toBe('disabled');
 			const members = await cli(['members', '--json', '--addr', agent.status]);
 			expect(JSON.parse(members.out)).toMatchObject({ self: 'alone', count: 1, members: [{ ID: 'alone', Status: 0 }] });
 			expect(await (await fetch(`http://${agent.metrics}/metrics`)).text()).toMatch(/^gossip_active_members 1$/m);
