@@ -183,8 +183,8 @@ function callFailure(error: FlightError, addr: string, timeoutMs: number, comman
 			return new CliError(`the agent at ${addr} did not answer within ${formatDuration(timeoutMs)}`, {
 				code: 'TIMEOUT',
 				cause: error,
-				why: 'The agent is busy or suspended, or another program listens at this address.',
-				hints: [`longbow-mesh ${command} --timeout 30s`],
+				why: 'The agent is busy or suspended, its host is down, a firewall blocks the port, or another program listens there.',
+				hints: [`longbow-mesh ${command} --timeout 30s`, `run longbow-mesh ${command} on the host of the agent`],
 			});
 		case 'PERMISSION_DENIED':
 		case 'UNAUTHENTICATED':
@@ -230,7 +230,7 @@ function notStatusApi(error: FlightError, addr: string, command: string): CliErr
 
 function unavailable(message: string): string {
 	if (message.includes('ECONNREFUSED')) {
-		return 'The connection was refused. No agent is running there, or its status API has another address.';
+		return 'The connection was refused. No agent is running there, its status API has another address, or a firewall rejects the connection.';
 	}
 	if (/ENOTFOUND|EAI_AGAIN|Name resolution/i.test(message)) return 'The host name cannot be resolved.';
 	return `The connection failed (${message}).`;
