@@ -63,6 +63,22 @@ describe('exit codes and first lines of errors', () => {
 	});
 
 	it.each([
+		['status', 'info'],
+		['start', 'agent'],
+		['help stop', 'leave'],
+		['-v', '--version'],
+		['agent --port 7946', 'agent --gossip-port'],
+		['agent --name=a', 'agent --node-id'],
+		['agent --ack-timeout 200ms', 'agent --gossip-ack-timeout'],
+		['members --port 3001', 'members --addr'],
+		['members -v', 'members --help'],
+	])('%j is rejected with the suggestion %j', async (line, suggested) => {
+		const { code, err } = await run(line);
+		expect(err).toContain(`longbow-mesh ${suggested}\n`);
+		expect(code).toBe(2);
+	});
+
+	it.each([
 		'members',
 		'info',
 		'ring',

@@ -2,12 +2,12 @@
 
 import { CommanderError, Option, Command as Parser } from 'commander';
 import { VERSION } from '../../src/serve/process/index.ts';
-import { closestMatch } from '../../src/status/index.ts';
 import { oneOf, readValue } from '../config/index.ts';
 import { COMMON_OPTIONS, type Command, type CommandOption } from './command.ts';
 import { type CliError, reportError, usageError } from './errors.ts';
 import { commandHelp, overview } from './help.ts';
 import { serfCommandError, serfFlagError } from './serf-usage.ts';
+import { suggestion } from './suggestions.ts';
 import { COLOURS, type Sink, Terminal } from './terminal.ts';
 
 export interface CliEnvironment {
@@ -124,7 +124,7 @@ function mistyped(error: CommanderError, argv: readonly string[], commands: read
 }
 
 function unknownCommand(word: string, commands: readonly Command[]): CliError {
-	const near = closestMatch(
+	const near = suggestion(
 		word,
 		commands.map(({ name }) => name),
 	);
@@ -137,7 +137,7 @@ function unknownFlag(flag: string, command: Command | undefined): CliError {
 	const serf = command && serfFlagError(flag, command.name);
 	if (serf) return serf;
 	const known = [...(command?.options ?? []), ...COMMON_OPTIONS].map(({ flags }) => longFlag(flags));
-	const near = closestMatch(flag, [...known, '--help']);
+	const near = suggestion(flag, [...known, '--help', ...(command ? [] : ['--version'])]);
 	const prefix = command ? `longbow-mesh ${command.name}` : 'longbow-mesh';
 	return usageError(`unknown flag ${flag}${command ? ` for ${command.name}` : ''}`, `${prefix} ${near ?? '--help'}`);
 }
