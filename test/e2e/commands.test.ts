@@ -174,6 +174,12 @@ describe('ring', () => {
 });
 
 describe('join', () => {
+	it('says that the status port and the metrics port are not the gossip port', async () => {
+		const { code, err } = await ask(`join ${b.status} ${b.metrics}`);
+		for (const peer of [b.status, b.metrics]) expect(err).toContain(`${peer}: this port answers with another protocol`);
+		expect(code).toBe(1);
+	});
+
 	it('reports each peer, and succeeds if one responds', async () => {
 		const silent = `127.0.0.1:${await freePort()}`;
 		const { code, out, err } = await ask(`join ${b.gossip} ${silent}`);

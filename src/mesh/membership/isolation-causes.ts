@@ -4,6 +4,7 @@ import { type DiscoveryHealth, verdictAndStep } from '../../discovery/index.ts';
 import { canReach } from '../../net/index.ts';
 import type { Isolation } from '../../status/index.ts';
 import { type Address, Admission, formatAddress, type JoinAnswer, type MeshEvent } from '../../swim/index.ts';
+import { DEFAULT_PORT } from '../arguments/options.ts';
 
 export type Cause = Omit<Isolation, 'since'>;
 
@@ -33,7 +34,20 @@ export function incompatiblePeer({ address, reason = '' }: JoinAnswer): Cause | 
 	return cause && causeOf(cause, `${formatAddress(address)} ${problem}`);
 }
 
-export function silentPeer({ address, reason = '' }: JoinAnswer): Cause {
+/** The errors of the decoder for the first bytes of another protocol, such as gRPC, HTTP or SSH. */
+const OTHER_PROTOCOL = /tcp: (tag \w+ is not .+|message type \d+ on a stream)$/;
+
+/** Says what such an error of the decoder means. */
+export function explainedAnswer(answer: JoinAnswer): JoinAnswer {
+	if (!OTHER_PROTOCOL.test(answer.reason ?? '')) return answer;
+	return {
+		...answer,
+		reason: `this port answers with another protocol; the gossip port is ${DEFAULT_PORT} by default`,
+	};
+}
+
+export function silentPeer(answer: JoinAnswer): Cause {
+	const { address, reason = '' } = explainedAnswer(answer);
 	const peer = formatAddress(address);
 	return reason.endsWith('ECONNREFUSED')
 		? causeOf('refused', `${peer} does not answer, and refuses connections`)
