@@ -12,7 +12,7 @@ const GAP = 6;
 let height = $state.raw(0);
 /** On narrow screens the page scrolls, so all steps are shown. */
 const scrolls = matchMedia('(max-width: 1180px)');
-const heightOf = ({ title, text }: Step): number => GAP + LINE * Math.ceil((title.length + 1 + text.length) / CHARS);
+const heightOf = ({ title, text }: Step): number => GAP + LINE * Math.ceil((title.length + 2 + text.length) / CHARS);
 const narrow = $derived(height === 0 || scrolls.matches);
 const shown = $derived(narrow ? steps : fittingSteps(steps, height - LINE - GAP, heightOf));
 const hidden = $derived(steps.length - shown.length);
@@ -30,7 +30,7 @@ const hidden = $derived(steps.length - shown.length);
 			<li data-mark={step.mark}>
 				<time class="mono" datetime={new Date(at).toISOString()}>{dashboard.times.milli(at)}</time>
 				<i aria-hidden="true"></i>
-				<p><span class="title" class:strong={step.strong}>{step.title}</span> {step.text}</p>
+				<p><span class="title" class:strong={step.strong}>{step.title}{step.text && ':'}</span> {step.text}</p>
 			</li>
 		{/each}
 	</ol>

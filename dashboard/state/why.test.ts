@@ -49,6 +49,14 @@ describe('inspector evidence', () => {
 		expect(fittingSteps(steps, 500, () => 20)).toEqual(steps);
 	});
 
+	it('shows the latest state changes without gaps, including recoveries', () => {
+		const kinds = ['dead', 'alive', 'suspect', 'alive', 'left', 'alive', 'suspect'] as const;
+		const timeline = kinds.map((kind, index) => ({ at: at(`1${index}`), kind, by: null, title: kind, text: '' }));
+		const changes = stepsOf({ ...why, timeline }, clock(true));
+		expect(fittingSteps(changes, 80, () => 20)).toEqual(changes.slice(-4));
+		expect(fittingSteps(changes, 80, ({ mark }) => (mark === 'left' ? 60 : 20))).toEqual(changes.slice(-2));
+	});
+
 	it('describes the failed probe and marks unresponsive helpers', () => {
 		const paths = pathsOf(why);
 		expect(paths).toMatchObject({

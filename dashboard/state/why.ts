@@ -29,7 +29,7 @@ const MARKS: Readonly<Partial<Record<TimelineLine['kind'], StepMark>>> = {
 	now: 'now',
 };
 
-const STRONG: ReadonlySet<TimelineLine['kind']> = new Set(['suspect', 'dead', 'left', 'now']);
+const STRONG: ReadonlySet<TimelineLine['kind']> = new Set(['alive', 'suspect', 'dead', 'left', 'forgotten', 'now']);
 
 /** Returns the timeline steps, oldest first. */
 export function stepsOf({ timeline }: WhyDocument, times: Clock): Step[] {
@@ -42,14 +42,17 @@ export function stepsOf({ timeline }: WhyDocument, times: Clock): Step[] {
 	}));
 }
 
-/** Selects the steps that fit in `room` pixels, preferring emphasized steps, then recent ones. */
+/**
+ * Selects the steps that fit in `room` pixels, preferring emphasized steps, then recent ones. It stops at the first step
+ * that does not fit, because a gap between state changes would show a sequence that did not happen.
+ */
 export function fittingSteps(steps: readonly Step[], room: number, heightOf: (step: Step) => number): readonly Step[] {
 	const late = steps.toReversed();
 	const kept = new Set<Step>();
 	let left = room;
 	for (const step of late.toSorted((a, b) => rank(a) - rank(b))) {
 		const height = heightOf(step);
-		if (height > left) continue;
+		if (height > left) break;
 		left -= height;
 		kept.add(step);
 	}
