@@ -30,7 +30,7 @@ $effect(() => {
 <section class="top" aria-label="Verdict">
 	<div class="verdict">
 		<h1><Parts parts={verdict.line} /></h1>
-		<p class:long={condition}>
+		<p>
 			<span><Parts parts={verdict.detail} /></span>
 			{#if verdict.kind === 'disconnected'}
 				<button type="button" class="button" onclick={() => dashboard.tryNow()}>Try now</button>
@@ -75,17 +75,8 @@ h1 {
 p {
 	color: var(--ink2);
 	display: flex;
-	line-height: 24px;
-}
-
-/* Hide overflowing text at word boundaries, and keep the button visible. */
-p span {
-	height: 24px;
-	overflow: hidden;
-}
-
-.long span {
-	height: auto;
+	align-items: center;
+	min-height: 24px;
 	line-height: 19px;
 	overflow-wrap: anywhere;
 }
@@ -111,10 +102,6 @@ p .button {
 	p {
 		display: block;
 		line-height: 1.45;
-	}
-
-	p span {
-		height: auto;
 	}
 
 	p .button {

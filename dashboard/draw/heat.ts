@@ -50,7 +50,8 @@ export function drawHeat(pen: Pen, data: HeatData, size: Size, tokens: Tokens): 
 	drawColumns(pen, columns, data.edges, y, plot, tokens);
 	drawUnanswered(pen, columns, plot, tokens);
 	if (data.p50 !== null && data.p99 !== null) {
-		const [lower, upper] = [y(data.p50), y(data.p99)];
+		// A quantile beyond the scale is drawn at its edge, like the probes that it stands for.
+		const [lower, upper] = [y(clamp(data.p50, low, high)), y(clamp(data.p99, low, high))];
 		// Move the two labels apart if they would overlap.
 		const apart = Math.max(0, (QUANTILE_HEIGHT - (lower - upper)) / 2);
 		drawQuantile(pen, 'p50', lower, lower + apart, plot, tokens);

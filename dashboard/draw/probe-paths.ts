@@ -22,21 +22,22 @@ export interface ProbePaths {
 }
 
 const ROW = 23;
-const FIRST_ROW = 36;
-const DIRECT = 10;
+const NAMES = 7;
+const DIRECT = 24;
+const FIRST_ROW = 48;
 const MARGIN = 27;
 const BOX_HEIGHT = 18;
 
 /** Returns the height in pixels needed for this number of helpers. */
 export function probePathsHeight(helpers: number): number {
-	return Math.max(FIRST_ROW + helpers * ROW - (ROW - BOX_HEIGHT) / 2, 48);
+	return FIRST_ROW + (helpers - 1) * ROW + BOX_HEIGHT / 2;
 }
 
 export function drawProbePaths(pen: Pen, data: ProbePaths, size: Size, tokens: Tokens): void {
 	const { width, height } = size;
 	pen.clearRect(0, 0, width, height);
 	const [left, right] = [MARGIN, width - MARGIN];
-	const boxWidth = Math.min(120, width * 0.32);
+	const boxWidth = Math.min(180, width * 0.5);
 	const boxLeft = (width - boxWidth) / 2;
 	for (const [at, helper] of data.helpers.entries()) {
 		const y = FIRST_ROW + at * ROW;
@@ -143,11 +144,9 @@ function drawEnds(
 	pen.font = font(12, tokens.sans);
 	pen.fillStyle = tokens.ink2;
 	pen.textAlign = 'left';
-	const words = from.includes(' ') ? from.split(' ') : [fitted(pen, from, 2 * MARGIN)];
-	for (const [at, word] of words.entries()) pen.fillText(word, 0, DIRECT + 25 + at * 14);
+	pen.fillText(from, 0, NAMES);
 	pen.textAlign = 'right';
-	// A wider label would cross the paths of the helpers.
-	pen.fillText(fitted(pen, target, MARGIN + 5), right + MARGIN, DIRECT + 25);
+	pen.fillText(fitted(pen, target, right - pen.measureText(from).width), right + MARGIN, NAMES);
 	pen.textAlign = 'left';
 	pen.textBaseline = 'alphabetic';
 }

@@ -138,6 +138,14 @@ describe('RTT heat map', () => {
 		expect(heatColumns(late, 10).reduce((sum, { unanswered }) => sum + unanswered, 0)).toBe(0);
 	});
 
+	it('keeps the labels of quantiles beyond the scale inside the canvas', () => {
+		const { pen, strokes } = recordingPen();
+		drawHeat(pen, { ...heat, p50: 300, p99: 900 }, SMALL, tokens);
+		const labels = strokes.filter(({ call, args }) => call === 'fillText' && /^p\d/.test(String(args[0])));
+		expect(labels).toHaveLength(2);
+		for (const { args } of labels) expect(args[2]).toBeGreaterThan(7);
+	});
+
 	it('draws unanswered probes above the plot, and a dotted p99 line above p50', () => {
 		const { pen, strokes, inColour, texts } = recordingPen();
 		const { plot } = drawHeat(pen, heat, SMALL, tokens);
@@ -283,6 +291,12 @@ describe('failed probe diagram', () => {
 			`${tokens.alive} `,
 			`${tokens.ink3} 1.5,3`,
 		]);
+	});
+
+	it('shows the whole name of the target', () => {
+		const { pen, texts } = recordingPen();
+		drawProbePaths(pen, paths, { width: 356, height: probePathsHeight(3), dpr: 1 }, tokens);
+		expect(texts()).toContain('longbow-17');
 	});
 
 	it('fits its computed height with 0 to 7 helpers', () => {
