@@ -1,9 +1,10 @@
 <!-- The Doctor view: runs the checks of `longbow-mesh doctor` in the agent and shows the results. -->
 <script lang="ts">
+import { doctorSummary } from '../src/status/index.ts';
 import CopyLine from './CopyLine.svelte';
 import Glyph from './Glyph.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
-import { type DoctorReport, glyphOf, summaryOf } from './state/doctor.ts';
+import { type DoctorReport, glyphOf } from './state/doctor.ts';
 import { Resource } from './state/resource.svelte.ts';
 import { pageText } from './state/words.ts';
 
@@ -34,7 +35,7 @@ function run(): void {
 		{:else if report.busy}
 			Checking {dashboard.snapshot?.node.name ?? 'the agent'}…
 		{:else if report.data}
-			{summaryOf(report.data)}
+			{doctorSummary(report.data.checks)}
 		{:else}
 			No results yet. Select Run to check {dashboard.snapshot?.node.name ?? 'the agent'}.
 		{/if}
