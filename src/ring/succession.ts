@@ -1,4 +1,5 @@
 // Calculates the takeover if a member dies: each of its arcs moves to the next point of another member.
+// The loops go backwards around the circle, so the heir is the last other member that they have passed.
 
 import { arcBefore, type Points } from './points.ts';
 
@@ -8,50 +9,73 @@ export interface Takeover {
 	readonly most: number;
 }
 
+/** The arcs of one member, and the slot to which each of them moves. */
+interface Arcs {
+	readonly heirs: Uint32Array;
+	readonly shares: Float64Array;
+}
+
 /** The takeover summary of every member, indexed by slot. */
 export function takeovers(points: Points): Takeover[] {
-	return pointsBySlot(points).map((own, slot) => {
-		const gains = inherit(points, slot, own);
-		return { heirs: gains.size, most: Math.max(0, ...gains.values()) };
+	if (points.owners < 2) return points.names.map(() => ({ heirs: 0, most: 0 }));
+	// Indexed by heir, and reused for all members, because a `Map` for each would take most of the time.
+	const gains = new Float64Array(points.names.length);
+	const gainsFrom = new Int32Array(points.names.length).fill(-1);
+	return arcsBySlot(points).map(({ heirs, shares }, slot) => {
+		let count = 0;
+		let most = 0;
+		for (let i = 0; i < heirs.length; i++) {
+			const heir = heirs[i]!;
+			if (gainsFrom[heir] !== slot) {
+				gainsFrom[heir] = slot;
+				gains[heir] = 0;
+				count++;
+			}
+			gains[heir]! += shares[i]!;
+			most = Math.max(most, gains[heir]!);
+		}
+		return { heirs: count, most };
 	});
 }
 
 /** The gain of each slot if this one is removed. */
 export function heirsOf(points: Points, slot: number): ReadonlyMap<number, number> {
-	return inherit(points, slot, pointsOf(points, slot));
-}
-
-function inherit(points: Points, slot: number, own: Uint32Array): Map<number, number> {
 	const gains = new Map<number, number>();
 	if (points.owners < 2) return gains;
-	const after = (at: number): number => (at + 1 === points.length ? 0 : at + 1);
-	let heir = slot;
-	for (let i = own.length - 1; i >= 0; i--) {
-		const at = own[i] as number;
-		let next = after(at);
-		// Otherwise the next point belongs to the same member, and both arcs move to the same new owner.
-		if (heir === slot || points.slot[next] !== slot) {
-			while (points.slot[next] === slot) next = after(next);
-			heir = points.slot[next] as number;
-		}
-		gains.set(heir, (gains.get(heir) ?? 0) + arcBefore(points, at));
+	let heir = firstOther(points, slot);
+	for (let at = points.length - 1; at >= 0; at--) {
+		if (points.slot[at] === slot) gains.set(heir, (gains.get(heir) ?? 0) + arcBefore(points, at));
+		else heir = points.slot[at]!;
 	}
 	return gains;
 }
 
-function pointsOf({ slot: slots, length }: Points, slot: number): Uint32Array {
-	const own: number[] = [];
-	for (let at = 0; at < length; at++) if (slots[at] === slot) own.push(at);
-	return Uint32Array.from(own);
+function arcsBySlot(points: Points): Arcs[] {
+	const arcs = Array.from(countBySlot(points), (count) => ({
+		heirs: new Uint32Array(count),
+		shares: new Float64Array(count),
+	}));
+	const filled = new Uint32Array(arcs.length);
+	let owner = points.slot[points.length - 1]!;
+	let heir = firstOther(points, owner);
+	for (let at = points.length - 1; at >= 0; at--) {
+		if (points.slot[at] !== owner) heir = owner;
+		owner = points.slot[at]!;
+		const { heirs, shares } = arcs[owner]!;
+		const i = filled[owner]!++;
+		heirs[i] = heir;
+		shares[i] = arcBefore(points, at);
+	}
+	return arcs;
 }
 
-/** Sorted point indexes of each slot, as parts of one array. */
-function pointsBySlot({ slot: slots, length, names }: Points): Uint32Array[] {
-	const starts = new Uint32Array(names.length + 1);
-	for (let at = 0; at < length; at++) starts[(slots[at] as number) + 1]!++;
-	for (let slot = 0; slot < names.length; slot++) starts[slot + 1]! += starts[slot]!;
-	const all = new Uint32Array(length);
-	const next = starts.slice();
-	for (let at = 0; at < length; at++) all[next[slots[at] as number]!++] = at;
-	return names.map((_, slot) => all.subarray(starts[slot], starts[slot + 1]));
+/** The heir of the arcs that the slot has at the end of the circle. */
+function firstOther(points: Points, slot: number): number {
+	return points.slot.find((other) => other !== slot)!;
+}
+
+function countBySlot({ slot, length, names }: Points): Uint32Array {
+	const counts = new Uint32Array(names.length);
+	for (let at = 0; at < length; at++) counts[slot[at]!]!++;
+	return counts;
 }
