@@ -1,4 +1,4 @@
-# The agent image: built from this checkout, run as a non-root user, with the Kubernetes client for discovery.
+# The agent image: built from this checkout, run as a non-root user, with the Kubernetes client for kubeconfig files.
 #   buildah bud --format docker -t longbow:dev -f deploy/image/Dockerfile .      (or docker build)
 # The default format of buildah, OCI, has no HEALTHCHECK.
 ARG NODE_IMAGE=docker.io/library/node:26-bookworm-slim

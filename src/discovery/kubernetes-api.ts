@@ -1,10 +1,8 @@
-// Lists and watches pods through the Kubernetes API, with the configuration and credentials of the official client.
+// Lists and watches pods through the Kubernetes API.
 
 import type { IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
-// The client's own Watch and informer are not used: their requests cannot be aborted before the response, they drop
-// the body of errors (which names the missing permission), request no bookmarks, and stop at the first error.
-import type { KubeConfig } from '@kubernetes/client-node';
+import type { Credentials } from './kubernetes-credentials.ts';
 import { ApiError, type Status, type Verb } from './kubernetes-error.ts';
 import { bodyText, lines, respond } from './kubernetes-http.ts';
 import type { Pod } from './kubernetes-pods.ts';
@@ -20,16 +18,6 @@ const LIST_MS = 30_000;
 /** Time after the agreed end of a watch at which the connection counts as dead. */
 const OVERTIME_MS = 15_000;
 
-/** The default server of the client when it has found no configuration. */
-const NOWHERE = 'http://localhost:8080';
-const NO_CLUSTER =
-	'no Kubernetes cluster is configured: this is not a pod with a service account, and KUBECONFIG has no current context';
-
-/**
- * The error codes for a missing package: that of `import`, and that of `require`, to which bundlers convert `import`.
- */
-const NOT_FOUND = ['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND'];
-
 /** One line of a watch. Each object except that of `ERROR` has the version from which the watch can continue. */
 export type WatchEvent =
 	| { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK'; readonly object: Pod }
@@ -40,34 +28,21 @@ interface PodList {
 	readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
 }
 
+/**
+ * The Watch and informer of the official client would not do: their requests cannot be aborted before the response, they
+ * drop the body of errors (which names the missing permission), request no bookmarks, and stop at the first error.
+ */
 export class KubernetesApi {
 	/** URL of the API server. */
 	readonly server: string;
 	/** The namespace of this pod, or of the current context. */
 	readonly namespace: string;
-	readonly #config: KubeConfig;
+	readonly #credentials: Credentials;
 
-	private constructor(config: KubeConfig, server: string) {
-		this.#config = config;
-		this.server = server;
-		const context = config.getContextObject(config.getCurrentContext());
-		this.namespace = context?.namespace?.trim() || 'default';
-	}
-
-	/**
-	 * Reads the configuration without connecting: from the file, otherwise the service account of the pod, otherwise
-	 * the files that `kubectl` uses (`KUBECONFIG`, `~/.kube/config`).
-	 * @throws {Error} if the client is not installed or the configuration is invalid
-	 */
-	static async configure(kubeconfig: string | undefined): Promise<KubernetesApi> {
-		const { KubeConfig } = await importClient();
-		const config = new KubeConfig();
-		if (kubeconfig !== undefined) config.loadFromFile(kubeconfig);
-		else if (process.env.KUBERNETES_SERVICE_HOST) config.loadFromCluster();
-		else config.loadFromDefault();
-		const server = config.getCurrentCluster()?.server;
-		if (server === undefined || server === NOWHERE) throw new Error(NO_CLUSTER);
-		return new KubernetesApi(config, server);
+	constructor(credentials: Credentials) {
+		this.#credentials = credentials;
+		this.server = credentials.server;
+		this.namespace = credentials.namespace?.trim() || 'default';
 	}
 
 	/**
@@ -118,7 +93,7 @@ export class KubernetesApi {
 		const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`;
 		const url = new URL(`${this.server}${path}?${new URLSearchParams(query)}`);
 		const options: RequestOptions = { signal, headers: { accept: 'application/json', 'user-agent': 'longbow-mesh' } };
-		await this.#config.applyToHTTPSOptions(options);
+		await this.#credentials.applyTo(options);
 		const response = await respond(url, options, withinMs);
 		if (response.statusCode === 200) return response;
 		throw ApiError.ofResponse(verb, response, await bodyText(response, ERROR_BYTES_MAX));
@@ -127,30 +102,4 @@ export class KubernetesApi {
 
 async function* events(response: IncomingMessage): AsyncGenerator<WatchEvent, void, undefined> {
 	for await (const line of lines(response, EVENT_BYTES_MAX)) yield JSON.parse(line) as WatchEvent;
-}
-
-/** Only nodes that use this provider load the client, because that takes 0.4 s and 100 MB. */
-export async function loadKubernetesClient(): Promise<void> {
-	await importClient();
-}
-
-/** Not exported: published declarations must not refer to the optional package. */
-async function importClient(): Promise<typeof import('@kubernetes/client-node')> {
-	let client: typeof import('@kubernetes/client-node');
-	// Bundlers accept that a package is missing only if its import stands directly in a `try`.
-	try {
-		client = await import('@kubernetes/client-node');
-	} catch (cause) {
-		const { code = '', message } = cause as NodeJS.ErrnoException;
-		throw unusableClient(NOT_FOUND.includes(code) ? 'is not installed' : `cannot be loaded (${message})`, { cause });
-	}
-	// The installed version can be unsupported, because the project may use the package for something else.
-	if (typeof client.KubeConfig?.prototype.applyToHTTPSOptions !== 'function')
-		throw unusableClient('is installed in an unsupported version');
-	return client;
-}
-
-function unusableClient(problem: string, options?: ErrorOptions): Error {
-	const fix = 'npm install @kubernetes/client-node@1, or @2 with Node.js 22.19 or newer';
-	return new Error(`discovery with k8s needs the official Kubernetes client, which ${problem}: ${fix}`, options);
 }

@@ -76,9 +76,10 @@ const UNREACHABLE = new Set([
 export function kubernetesProblem(error: unknown, request: FailedRequest): DiscoveryProblem {
 	if (error instanceof ApiError) return responseProblem(error, request.namespace);
 	const { code, message } = codeAndMessage(error);
-	if (code === 'ENOENT' && message.includes('/serviceaccount/')) {
-		const text = 'this pod has no service account token; set automountServiceAccountToken: true';
-		return { code: 'unauthorized', text: `${text} (${message})` };
+	const accountFile = /'(.*\/serviceaccount\/.*)'/.exec(message)?.[1];
+	if (code === 'ENOENT' && accountFile !== undefined) {
+		const fix = 'set automountServiceAccountToken: true in the spec of the pod, or mount the file yourself';
+		return { code: 'unauthorized', text: `the service account file ${accountFile} is missing; ${fix}` };
 	}
 	if (code === undefined || !UNREACHABLE.has(code)) return { code: 'failed', text: message };
 	const at = request.server ? ` at ${request.server}` : '';
