@@ -1,7 +1,7 @@
 // Serves the built files of the dashboard from memory.
 
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { extname, join, relative, sep } from 'node:path';
 import type { Context } from 'hono';
 
@@ -87,8 +87,9 @@ function readAll(directory: string): ReadonlyMap<string, BuiltFile> {
 
 function list(directory: string): string[] {
 	try {
-		const entries = readdirSync(directory, { recursive: true, withFileTypes: true });
-		return entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+		// With `withFileTypes`, Yarn's Plug'n'Play reports a wrong `parentPath`.
+		const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => join(directory, name));
+		return paths.filter((path) => lstatSync(path).isFile());
 	} catch (error) {
 		if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
 		throw error;
