@@ -9,6 +9,7 @@ import type { Finding } from './finding.ts';
 import type { Path } from './paths.ts';
 import type { PeerView } from './peer-views.ts';
 import type { Pinger } from './pinger.ts';
+import type { Throttling } from './throttling.ts';
 
 /** In the order in which they are shown. */
 export const CHECK_IDS = [
@@ -53,6 +54,8 @@ export interface DoctorContext extends Surroundings {
 	readonly wallJumpMs: number;
 	/** Delay of the event loop since the checks started. */
 	loopDelay(): LoopDelay;
+	throttling(): Promise<Throttling | undefined>;
+	pause(ms: number): Promise<void>;
 	pinger(): Promise<Pinger>;
 	paths(): Promise<readonly Path[]>;
 	views(): Promise<readonly PeerView[]>;

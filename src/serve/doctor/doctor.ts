@@ -4,16 +4,15 @@ import { type Mesh, MeshError } from '../../mesh/index.ts';
 import type { SettingFormat } from '../../status/index.ts';
 import { ipBytes, isLive, type Member, quote } from '../../swim/index.ts';
 import type { ClientTls } from '../flight/index.ts';
-import { watchLoopDelay } from '../metrics/index.ts';
 import { longestPing } from './checks/mtu.ts';
 import { CHECKS } from './checks.ts';
 import { CHECK_IDS, type CheckId, type DoctorContext, pingWaitMs } from './context.ts';
 import { skip } from './finding.ts';
 import { once } from './once.ts';
 import { measurePaths } from './paths.ts';
-import { askPeers } from './peer-views.ts';
 import { Pinger } from './pinger.ts';
 import { checkReport, type DoctorReport, type DoctorRequest, doctorReport } from './report.ts';
+import { type DoctorSystem, REAL_SYSTEM } from './system.ts';
 import { chooseTargets, sample } from './targets.ts';
 
 export interface DoctorParts {
@@ -34,9 +33,11 @@ const VIEWS_MAX = 20;
 /** Runs only on request. Earlier rejections come from the recorded evidence of the node. */
 export class Doctor {
 	readonly #parts: DoctorParts;
+	readonly #system: DoctorSystem;
 	readonly #running = new Map<string, Promise<DoctorReport>>();
 
-	constructor(parts: DoctorParts) {
+	constructor(parts: DoctorParts, system: DoctorSystem = REAL_SYSTEM) {
+		this.#system = system;
 		this.#parts = parts;
 	}
 
@@ -66,7 +67,7 @@ export class Doctor {
 
 	async #run(ids: readonly CheckId[], peer: Member | undefined): Promise<DoctorReport> {
 		const startedAt = performance.now();
-		const loop = watchLoopDelay();
+		const loop = this.#system.watchLoopDelay();
 		let pinger: Promise<Pinger> | undefined;
 		const context = this.#context(peer, loop.look, () => {
 			pinger ??= this.#openPinger();
@@ -93,8 +94,9 @@ export class Doctor {
 	): DoctorContext {
 		const { mesh, noNetwork } = this.#parts;
 		const source = mesh.status;
-		const { streams } = source.config;
-		const ask: DoctorContext['ask'] = (members) => askPeers(members, source, this.#parts.tls?.());
+		const system = this.#system;
+		const pingStream = source.config.streams ? system.pingStream : undefined;
+		const ask: DoctorContext['ask'] = (members) => system.askPeers(members, source, this.#parts.tls?.());
 		return {
 			noNetwork,
 			bindHost: mesh.options.bindHost,
@@ -104,12 +106,14 @@ export class Doctor {
 			keyring: mesh.keyring,
 			peer,
 			loopDelay,
+			throttling: system.readThrottling,
+			pause: (ms) => new Promise((resolve) => void system.after(ms, resolve)),
 			wallJumpMs: Date.now() - performance.timeOrigin - performance.now(),
 			pinger,
 			paths: once(async () => {
 				const targets = chooseTargets(source, mesh.discovery, peer);
 				if (targets.length === 0) return [];
-				return measurePaths(await pinger(), targets, { waitMs: pingWaitMs(source), streams });
+				return measurePaths(await pinger(), targets, { waitMs: pingWaitMs(source), pingStream });
 			}),
 			views: once(() => ask(peer ? [peer] : membersToQuery(source.members, source.self.name))),
 			ask,
@@ -122,7 +126,7 @@ export class Doctor {
 		const { bindHost = '' } = options;
 		const host = ipBytes(bindHost) ? bindHost : address.host.includes(':') ? '::' : '0.0.0.0';
 		const wire = { label, keyring, verifyIncoming, verifyOutgoing };
-		return Pinger.open({ host, wire, packetBytes: longestPing(status.config.packetBytes) });
+		return Pinger.open({ host, wire, packetBytes: longestPing(status.config.packetBytes) }, this.#system);
 	}
 }
 

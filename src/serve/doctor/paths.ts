@@ -1,7 +1,7 @@
 // Tests the path to each target, once for all checks: pings over UDP, a ping over TCP, and indirect pings if UDP fails.
 
 import type { Pinger } from './pinger.ts';
-import { pingStream, type StreamAnswer } from './stream-ping.ts';
+import type { pingStream, StreamAnswer } from './stream-ping.ts';
 import type { Target } from './targets.ts';
 
 export interface Path {
@@ -19,7 +19,8 @@ export interface Path {
 export interface PathOptions {
 	/** How long to wait for the answer to a ping. */
 	readonly waitMs: number;
-	readonly streams: boolean;
+	/** Undefined if this node does not use TCP. */
+	readonly pingStream: typeof pingStream | undefined;
 }
 
 /** Pings per target, to tolerate packet loss. */
@@ -48,11 +49,11 @@ export function answers({ rttsMs }: Path): boolean {
 	return rttsMs.length > 0;
 }
 
-async function measure(pinger: Pinger, target: Target, { waitMs, streams }: PathOptions): Promise<Path> {
+async function measure(pinger: Pinger, target: Target, { waitMs, pingStream }: PathOptions): Promise<Path> {
 	const { address, name } = target;
 	const [rttsMs, tcp] = await Promise.all([
 		pingInTurn(pinger, target, waitMs),
-		streams ? pingStream(pinger.codec, address, name, TCP_WAIT_MS) : undefined,
+		pingStream?.(pinger.codec, address, name, TCP_WAIT_MS),
 	]);
 	return { target, sent: PINGS, rttsMs, tcp, helpers: { asked: 0, reached: 0 } };
 }

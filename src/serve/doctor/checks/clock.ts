@@ -1,11 +1,10 @@
 // Check `clock`: whether this process runs on time. Looks for stalls, a slow event loop, CPU throttling and clock jumps.
 
-import { setTimeout as pause } from 'node:timers/promises';
 import { durationText, plural, rfc3339 } from '../../../status/index.ts';
 import type { MeshEvent } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, pass, warn } from '../finding.ts';
-import { readThrottling, type Throttling } from '../throttling.ts';
+import type { Throttling } from '../throttling.ts';
 
 /** Minimum time to measure the event loop. */
 const WATCH_MS = 1_000;
@@ -18,13 +17,13 @@ const JUMP_MS = 5_000;
 type Stall = Extract<MeshEvent, { type: 'stall' }>;
 
 export async function checkClock(context: DoctorContext): Promise<Finding> {
-	await pause(WATCH_MS);
+	await context.pause(WATCH_MS);
 	const { source, wallJumpMs } = context;
 	const { p99Ms, maxMs } = context.loopDelay();
 	const stalls = source.evidence.own.filter(
 		(event): event is Stall => event.type === 'stall' && event.at > source.now() - RECENT_MS,
 	);
-	const throttling = await readThrottling();
+	const throttling = await context.throttling();
 	const data = {
 		loopP99Ms: round(p99Ms),
 		loopMaxMs: round(maxMs),
