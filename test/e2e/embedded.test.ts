@@ -66,7 +66,7 @@ describe('the commands', () => {
 		['ring --tag rack=api-2 --spread rack', /^OWNER +ZONE .*\napi-2 +api-2 +100.*\n$/],
 		['ring --diff --json', /"differing":\[\]/],
 		['doctor --peer api-2 --only udp-out,config', /udp-out +1 of 1 answer/],
-		['doctor --only views', /views .*not asked: api-2 \(no status address; .* --addr http:/],
+		['doctor --only views', /views .*could not ask api-2 \(no status address; .* --addr http:/],
 	])('%s succeeds', async (line, expected) => {
 		const { code, out, err } = await ask(line);
 		expect([out, err, code]).toEqual([expect.stringMatching(expected), expect.any(String), 0]);

@@ -133,6 +133,26 @@ describe('k8s', () => {
 		expect(k8s.try.join()).toContain('rbac.create=true');
 	});
 
+	it('only warns if the Role lacks watch, unless the selector matches no pod', async () => {
+		cluster.allow(account.user, ['list']);
+		const agent = await startAgentProcess('longbow-0', { env });
+		const withoutWatch = (addresses: number): ReturnType<typeof examine> =>
+			until(`the watch is denied, with ${addresses} addresses`, async () => {
+				const report = await examine(['--addr', agent.status, '--only', 'discovery,k8s']);
+				const { data } = checkOf(report, 'discovery');
+				return data.code === 'forbidden' && data.addresses === addresses ? report : undefined;
+			});
+		try {
+			expect(checkOf(await withoutWatch(0), 'k8s')).toMatchObject({ result: 'fail', data: { code: 'no-match' } });
+			cluster.run({ name: 'longbow-1', ip: '127.0.0.1', port: await freePort() });
+			const report = await withoutWatch(1);
+			expect(those(report, 'warn')).toEqual(['discovery', 'k8s']);
+			expect(checkOf(report, 'discovery').why).toContain('With the verb watch, it would be faster');
+		} finally {
+			await agent.end();
+		}
+	});
+
 	it('reports a selector that matches no pod', async () => {
 		cluster.allow(account.user, ['list', 'watch']);
 		cluster.run({ name: 'other-0', ip: '127.0.0.1', labels: { app: 'other' } });

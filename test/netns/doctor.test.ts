@@ -84,6 +84,12 @@ describeInNamespaces('the doctor on four hosts', () => {
 		expect(check.try.join()).toContain('allow incoming UDP 7946 on this node');
 	});
 
+	it('reports the blocked port of a node that has lost all its members through it', async () => {
+		await firewall(hosts[0], { input: ['udp dport 7946 drop', 'iifname eth0 meta l4proto tcp drop'] });
+		await until('the others are dead', () => cluster.agents[0]?.those('dead').length === 3, 60_000);
+		expect((await complaint(hosts[0], 'udp-in')).why).toContain('a firewall blocks incoming UDP 7946 on this node');
+	});
+
 	it('reports blocked UDP when TCP works', async () => {
 		await firewall(hosts[1], { input: ['meta l4proto udp drop'], output: ['meta l4proto udp drop'] });
 		const check = checkOf(await examine(hosts[1], '--only', 'udp-out'), 'udp-out');
@@ -100,7 +106,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		const [, b, c] = hosts;
 		await cluster.switchboard.cut([b], [c]);
 		const check = checkOf(await examine(b, '--only', 'udp-out', '--peer', 'a3'), 'udp-out');
-		expect(check.text).toContain('0 of 1 member answer on UDP 7946');
+		expect(check.text).toContain('0 of 1 member answers on UDP 7946');
 		expect((await complaint(b, 'udp-out')).why).toMatch(/2 of 2 other members can reach it/);
 	});
 
@@ -154,7 +160,9 @@ describeInNamespaces('the doctor on four hosts', () => {
 		expect(views.result).toBe('warn');
 		expect(views.text).toMatch(/^2 members died within [\d.]+m?s, [\d.]+m?s ago: (a3, a4|a4, a3)$/);
 		expect(views.why).toContain('or the network is partitioned');
-		expect(checkOf(report, 'udp-out').why).toMatch(/ died [\d.]+m?s ago\. It answers neither on UDP nor on TCP/);
+		expect(checkOf(report, 'udp-out').why).toMatch(
+			/ was declared dead [\d.]+m?s ago\. It answers neither on UDP nor on TCP/,
+		);
 	});
 
 	it('reports a manually joined node that advertises loopback', async () => {

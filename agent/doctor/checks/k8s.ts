@@ -1,7 +1,7 @@
 // Check `k8s`: whether the API server answers, allows listing pods, and has pods that match the selector.
 
 import { type DiscoveryProblem, verdictAndStep } from '../../../src/discovery/index.ts';
-import { type Finding, fail, pass, skip } from '../../../src/serve/doctor/index.ts';
+import { canOnlyList, type Finding, fail, pass, skip } from '../../../src/serve/doctor/index.ts';
 import { plural } from '../../../src/status/index.ts';
 import type { AgentContext } from '../agent-context.ts';
 
@@ -11,6 +11,14 @@ export function checkK8s({ config, discovery }: AgentContext): Finding {
 	const { labelSelector, namespace = 'the namespace of this pod' } = config.gossip.discovery;
 	const { problem, addresses, answeredAtMs } = provider;
 	const data = { labelSelector, namespace, addresses: addresses.length };
+	if (problem && canOnlyList(provider)) {
+		if (addresses.length === 0) {
+			const text = `the selector ${labelSelector} matches no pod with an address`;
+			return broken({ code: 'no-match', text }, config.gossip.discovery, data);
+		}
+		const why = 'The Role of this pod allows list, which is enough. With watch, it would find new pods at once.';
+		return { ...broken(problem, config.gossip.discovery, data), result: 'warn', why };
+	}
 	if (problem) return broken(problem, config.gossip.discovery, data);
 	if (answeredAtMs === undefined)
 		return fail('the API server has not answered yet', {

@@ -1,8 +1,9 @@
 // Finds the likely reason why a target does not answer on UDP, from its answer on TCP and the results of other members.
 
 import { canReach } from '../../net/index.ts';
-import type { Rejection, StatusSource } from '../../status/index.ts';
+import { plural, type Rejection, type StatusSource } from '../../status/index.ts';
 import { formatAddress, sameAddress } from '../../swim/index.ts';
+import { MALFORMED } from './checks/label.ts';
 import type { Text } from './finding.ts';
 import type { Path } from './paths.ts';
 
@@ -38,17 +39,27 @@ export function familyCause({ target }: Path, bindHost: string | undefined): Pat
 export function advertisedCause({ target }: Path, { self, unreachable }: StatusSource): PathCause | undefined {
 	if (!target.member || !(unreachable || sameAddress(target.address, self.address))) return undefined;
 	const why = unreachable
-		? 'Likely a wrong address is advertised: see addr.'
+		? 'Likely a wrong address is advertised: see the check addr.'
 		: 'It advertises the same address as this node, so it is not reachable there.';
 	return { code: 'advertised', why, try: [ADVERTISE_THE_HOST] };
 }
 
-/** The target must not have answered any ping over UDP. `refused`: the packets that this node rejected recently. */
+/** A peer that cannot join tries again within this time. */
+const RETRY_MS = 120_000;
+const UNREADABLE = ['bad-label', 'cannot-decrypt', ...MALFORMED];
+
+/** The rejected packets that can explain the silence of a target: its own, since its last change of state. */
+export function rejectionsFrom({ target }: Path, source: StatusSource): readonly Rejection[] {
+	const now = source.now();
+	const since = Math.max(now - RETRY_MS, target.member?.changedAt ?? 0);
+	return source.evidence.rejections.recent(now, { ...target.address, since });
+}
+
+/** The target must not have answered any ping over UDP. `refused`: its packets that this node has rejected. */
 export function pathCause(path: Path, refused: readonly Rejection[] = []): PathCause {
 	const { target, tcp, helpers } = path;
-	const where = formatAddress(target.address);
 	const { port, host } = target.address;
-	if (tcp !== 'answered' && refused.some((each) => each.code === 'original-longbow' && each.host === host)) {
+	if (tcp !== 'answered' && refused.some(({ code }) => code === 'original-longbow')) {
 		return {
 			code: 'not-ours',
 			why: `${host} runs a node of the original Longbow, which speaks another protocol.`,
@@ -62,13 +73,33 @@ export function pathCause(path: Path, refused: readonly Rejection[] = []): PathC
 			try: [`allow UDP port ${port} between the members (docs/kubernetes.md#network-policy)`],
 		};
 	}
+	if (tcp !== 'refused' && refused.some(({ code }) => UNREADABLE.includes(code))) {
+		return {
+			code: 'not-ours',
+			why: 'Its packets arrive, but this node rejects them, so it likely has another label or other keys: see the check label.',
+			try: ['longbow-mesh doctor --only label'],
+		};
+	}
 	if (helpers.reached > 0) {
 		return {
 			code: 'path',
-			why: `${helpers.reached} of ${helpers.asked} other members can reach it, so only the path from this node is broken.`,
+			why: `${helpers.reached} of ${plural(helpers.asked, 'other member')} can reach it, so only the path between it and this node is cut, or loses most packets.`,
 			try: [`check routes and firewalls between this host and ${host}, in both directions`],
 		};
 	}
+	return causeByTcp(path);
+}
+
+const CAUSES_OF_SILENCE =
+	'Its process or host is down or stalled, a firewall, a partition or heavy packet loss cuts it off, the address or port is wrong, or it has another key or label.';
+
+function causeByTcp({ target, tcp }: Path): PathCause {
+	const where = formatAddress(target.address);
+	const { port, host } = target.address;
+	const checkBothEnds = [
+		`check that the process runs at ${where}, and run longbow-mesh doctor there`,
+		`check that NetworkPolicies and security groups allow UDP ${port} in both directions`,
+	];
 	switch (tcp) {
 		case 'refused':
 			return {
@@ -99,14 +130,14 @@ export function pathCause(path: Path, refused: readonly Rejection[] = []): PathC
 		case 'unreachable':
 			return {
 				code: 'cut-off',
-				why: 'It answers neither on UDP nor on TCP: the host is down, the address is wrong, or a firewall blocks both.',
-				try: [`ping ${host} from this host, and check NetworkPolicies and security groups between the two`],
+				why: `It answers neither on UDP nor on TCP. ${CAUSES_OF_SILENCE}`,
+				try: checkBothEnds,
 			};
 		default:
 			return {
 				code: 'unknown',
-				why: 'This node does not use TCP, so it cannot tell whether the process has stopped or the network drops UDP.',
-				try: [`check that the process runs on ${host}, and that UDP ${port} is allowed in both directions`],
+				why: `It does not answer on UDP, and this node does not use TCP. ${CAUSES_OF_SILENCE}`,
+				try: checkBothEnds,
 			};
 	}
 }

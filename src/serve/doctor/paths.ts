@@ -1,5 +1,6 @@
 // Tests the path to each target, once for all checks: pings over UDP, a ping over TCP, and indirect pings if UDP fails.
 
+import { pingOrBurst } from './burst.ts';
 import type { Pinger } from './pinger.ts';
 import type { pingStream, StreamAnswer } from './stream-ping.ts';
 import type { Target } from './targets.ts';
@@ -23,12 +24,13 @@ export interface PathOptions {
 	readonly pingStream: typeof pingStream | undefined;
 }
 
-/** Pings per target, to tolerate packet loss. */
-const PINGS = 3;
+const ROUNDS = 3;
+/** Fewer lost pings also occur in a healthy network. */
+const LOST_MIN = 3;
 const HELPERS_MAX = 2;
 const TCP_WAIT_MS = 1_500;
 
-/** Takes at most `PINGS` timeouts, plus two if a target does not answer. */
+/** Takes at most `ROUNDS` timeouts, plus two if a target does not answer. */
 export async function measurePaths(
 	pinger: Pinger,
 	targets: readonly Target[],
@@ -49,22 +51,30 @@ export function answers({ rttsMs }: Path): boolean {
 	return rttsMs.length > 0;
 }
 
+/** Whether the target answers, but has missed several pings. */
+export function isLossy(path: Path): boolean {
+	return answers(path) && path.sent - path.rttsMs.length >= LOST_MIN;
+}
+
 async function measure(pinger: Pinger, target: Target, { waitMs, pingStream }: PathOptions): Promise<Path> {
 	const { address, name } = target;
-	const [rttsMs, tcp] = await Promise.all([
+	const [pings, tcp] = await Promise.all([
 		pingInTurn(pinger, target, waitMs),
 		pingStream?.(pinger.codec, address, name, TCP_WAIT_MS),
 	]);
-	return { target, sent: PINGS, rttsMs, tcp, helpers: { asked: 0, reached: 0 } };
+	return { target, ...pings, tcp, helpers: { asked: 0, reached: 0 } };
 }
 
-async function pingInTurn(pinger: Pinger, { address, name }: Target, waitMs: number): Promise<number[]> {
-	const rttsMs: number[] = [];
-	for (let i = 0; i < PINGS; i++) {
-		const rttMs = await pinger.ping(address, name, { waitMs });
-		if (rttMs !== undefined) rttsMs.push(rttMs);
+async function pingInTurn(
+	pinger: Pinger,
+	{ address, name }: Target,
+	waitMs: number,
+): Promise<Pick<Path, 'sent' | 'rttsMs'>> {
+	const results: (number | undefined)[] = [];
+	for (let round = 0; round < ROUNDS; round++) {
+		results.push(...(await pingOrBurst(results.includes(undefined), () => pinger.ping(address, name, { waitMs }))));
 	}
-	return rttsMs;
+	return { sent: results.length, rttsMs: results.filter((rttMs) => rttMs !== undefined) };
 }
 
 async function askHelpers(

@@ -66,8 +66,9 @@ function stalled(
 	const worst = stalls.reduce((a, b) => (b.lateMs > a.lateMs ? b : a));
 	const at = rfc3339(source.wallMs(worst.at));
 	const times = stalls.length > 1 ? `; ${plural(stalls.length, 'stall')} in 10m` : '';
+	const ago = durationText(source.now() - stalls.at(-1)!.at);
 	return warn(`this process stalled ${durationText(worst.lateMs)} until ${at}${times} (${rest})`, {
-		why: 'Stalls delay the detection of failures by this node, and other members may suspect it.',
+		why: `During a stall, other members may suspect this node. The last one ended ${ago} ago, and explains no later problem.`,
 		try: [CPU],
 		data,
 	});

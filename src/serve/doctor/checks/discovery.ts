@@ -16,6 +16,11 @@ export function checkDiscovery(context: DoctorContext, checks: ProviderChecks = 
 	return conclude(context, checks, source.self.address, members);
 }
 
+/** Whether the Role allows only `list`. The provider then polls, so it still finds every pod. */
+export function canOnlyList({ provider, problem }: DiscoveryHealth): boolean {
+	return provider === 'k8s' && problem?.code === 'forbidden' && problem.text.includes('but not to watch');
+}
+
 /** Without a running node, neither its own address nor other members are known. */
 export function checkDiscoveryOffline(surroundings: Surroundings, checks: ProviderChecks): Finding {
 	return conclude(surroundings, checks, undefined, 0);
@@ -30,14 +35,22 @@ function conclude(
 	if (surroundings.noNetwork !== undefined) return skip(surroundings.noNetwork);
 	const { discovery } = surroundings;
 	if (discovery.length === 0) return notUsed(members);
-	const troubled = discovery.find(({ problem }) => problem !== undefined);
+	const troubled = discovery.find((health) => health.problem !== undefined && !canOnlyList(health));
 	if (troubled) return failing(troubled, advice(troubled, checks), members);
 	const empty = discovery.find(({ addresses }) => addresses.length === 0);
 	if (empty) {
 		return fail(
 			`${empty.provider} ${empty.answeredAtMs === undefined ? 'has not answered yet' : 'answers, but finds no address'}`,
-			{ try: advice(empty, checks) },
+			{ try: advice(empty, checks), data: problemData(empty) },
 		);
+	}
+	const polling = discovery.find(canOnlyList);
+	if (polling?.problem) {
+		return warn(verdictAndStep(polling.problem).verdict, {
+			why: 'Discovery works, because this node lists the pods about every 30s. With the verb watch, it would be faster.',
+			try: advice(polling, checks),
+			data: problemData(polling),
+		});
 	}
 	const all = discovery.flatMap(({ addresses }) => addresses);
 	const own = all.filter((address) => self !== undefined && sameAddress(address, self)).length;
@@ -57,24 +70,25 @@ function notUsed(members: number): Finding {
 	});
 }
 
-function failing(
-	{ provider, problem, answeredAtMs, addresses, errors }: DiscoveryHealth,
-	hint: readonly string[],
-	members: number,
-): Finding {
+function failing(health: DiscoveryHealth, hint: readonly string[], members: number): Finding {
+	const { provider, problem, answeredAtMs, addresses } = health;
 	const since =
 		problem?.code === 'no-match'
 			? 'answers, but nothing matches'
 			: answeredAtMs === undefined
-				? 'has not answered yet'
-				: `has not answered for ${durationText(Date.now() - answeredAtMs)}`;
-	const data = { provider, code: problem?.code, errors, addresses: addresses.length };
+				? 'has found no address yet'
+				: `last succeeded ${durationText(Date.now() - answeredAtMs)} ago`;
+	const data = problemData(health);
 	const text = `${provider} ${since}: ${problem ? verdictAndStep(problem).verdict : ''}`;
 	if (members === 0 && addresses.length === 0)
 		return fail(text, { why: 'This node cannot find other members.', try: hint, data });
 	const why = 'The cluster keeps working, but this node cannot discover new members by itself.';
 	// A static list can contain members that do not exist yet, or no longer exist.
 	return (provider === 'static' ? warn : fail)(text, { why, try: hint, data });
+}
+
+function problemData({ provider, problem, errors, addresses }: DiscoveryHealth): Readonly<Record<string, unknown>> {
+	return { provider, code: problem?.code, errors, addresses: addresses.length };
 }
 
 function advice({ provider, problem }: DiscoveryHealth, checks: ProviderChecks): readonly string[] {

@@ -42,7 +42,7 @@ function otherLabel(label: readonly Rejection[], context: DoctorContext): Findin
 	const own = context.label;
 	const ours = own === undefined ? 'this node has none' : `this node has ${JSON.stringify(own)}`;
 	return fail(`${refused(label, context)}: ${label[0]?.detail}; ${ours}`, {
-		why: 'Another cluster sends packets to this port. The two clusters were not merged.',
+		why: 'A member has the wrong label, or another cluster sends packets to this port. Nodes with different labels do not join.',
 		try: [
 			[
 				'separate the clusters with a NetworkPolicy or firewall; only if they should be one cluster, set the same ',
@@ -58,7 +58,7 @@ function otherKey(key: readonly Rejection[], context: DoctorContext): Finding {
 		why:
 			ids.length === 0
 				? 'The sender encrypts its packets, but this node has no key.'
-				: `The sender uses none of the ${plural(ids.length, 'key')} of this node (${ids.join(', ')}), or does not encrypt.`,
+				: `The sender uses no key of this node (${ids.join(', ')}), or does not encrypt.`,
 		try: [
 			'longbow-mesh keys list --all        compare the keys of all members',
 			'if the sender is one of your members, start it with the current keys of the cluster (docs/encryption.md)',

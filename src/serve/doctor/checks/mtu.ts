@@ -1,12 +1,14 @@
 // Check `mtu`: the largest packet that the network delivers.
 
 import { listText, plural } from '../../../status/index.ts';
+import { formatAddress } from '../../../swim/index.ts';
+import { pingOrBurst } from '../burst.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
-import { answers, type Path } from '../paths.ts';
+import { answers, isLossy, type Path } from '../paths.ts';
 
 const ASKED_MAX = 3;
-const TRIES = 2;
+const ROUNDS = 3;
 /**
  * Sizes to test: the IPv4 minimum, the `packetBytes` minimum, a common overlay MTU, and the UDP payload of Ethernet.
  */
@@ -32,12 +34,12 @@ export async function checkMtu(context: DoctorContext): Promise<Finding> {
 			`packets of ${least} bytes reach ${plural(asked.length, 'member')} (packetBytes is ${packetBytes})`,
 			data,
 		);
-	const narrow = asked.filter((_, i) => (passed[i] as number) < packetBytes).map(({ target }) => target.name);
+	const limited = asked.filter((_, i) => (passed[i] as number) < packetBytes);
+	const narrow = limited.map(({ target }) => target.name || formatAddress(target.address));
 	const next = sizesFor(packetBytes).find((size) => size > least);
-	// Short pings got through before, so these were lost by chance and not because of their size.
-	if (least === 0)
+	if (least === 0 || limited.every(isLossy))
 		return warn(`no answer to pings of ${next} bytes (from ${listText(narrow)})`, {
-			why: 'The network loses packets.',
+			why: 'Even short pings are lost, so the likely cause is packet loss or a stalled process. That can hide a small MTU.',
 			data,
 		});
 	const adapts = least >= LEAST_PACKET_BYTES;
@@ -62,14 +64,15 @@ async function largest(context: DoctorContext, { target }: Path, packetBytes: nu
 	const waitMs = pingWaitMs(context.source);
 	const sizes = sizesFor(packetBytes);
 	const passes = async (bytes: number): Promise<boolean> => {
-		for (let i = 0; i < TRIES; i++) {
-			if ((await pinger.ping(target.address, target.name, { waitMs, bytes })) !== undefined) return true;
+		for (let round = 0; round < ROUNDS; round++) {
+			const rttsMs = await pingOrBurst(round > 0, () => pinger.ping(target.address, target.name, { waitMs, bytes }));
+			if (rttsMs.some((rttMs) => rttMs !== undefined)) return true;
 		}
 		return false;
 	};
 	const passed = await Promise.all(sizes.map(passes));
-	const first = passed.indexOf(false);
-	return first < 0 ? (sizes.at(-1) as number) : (sizes[first - 1] ?? 0);
+	// If a longer ping has arrived, a shorter one was not lost because of its size.
+	return sizes[passed.lastIndexOf(true)] ?? 0;
 }
 
 function sizesFor(packetBytes: number): number[] {

@@ -88,7 +88,9 @@ describe('the timing check', () => {
 	it('suggests a longer suspicion timeout for refuted suspicions in a fast network', () => {
 		const found = judge(timing(2, { suspicions: 4, refuted: 4 }), DEFAULTS);
 		expect(found.result).toBe('warn');
-		expect(found.text).toBe('rtt p99 2.0ms is well below ackTimeout 100ms, but 4 suspicions in 10m, all refuted');
+		expect(found.text).toBe(
+			'rtt p99 2.0ms is well below ackTimeout 100ms, but there were 4 suspicions in 10m, all refuted',
+		);
 		expect(found.try.join()).toContain('LONGBOW_GOSSIP_SUSPICION_TIMEOUT=10s');
 		expect(judge(timing(2, { suspicions: 2, refuted: 1 }), DEFAULTS).result).toBe('pass');
 	});

@@ -1,35 +1,66 @@
 // Check `udp-in`: asks members to ping the advertised address of this node, as in an indirect probe.
 
 import { listText, plural } from '../../../status/index.ts';
-import { formatAddress, hasFixedTimeouts } from '../../../swim/index.ts';
+import { formatAddress, hasFixedTimeouts, isLive } from '../../../swim/index.ts';
+import { pingOrBurst } from '../burst.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
-import { type Finding, fail, pass, skip, warn } from '../finding.ts';
-import { answers, type Path } from '../paths.ts';
+import { type Finding, fail, pass, skip, type Text, warn } from '../finding.ts';
+import { answers, isLossy, type Path } from '../paths.ts';
 import type { RelayAnswer } from '../pinger.ts';
+import { targetText } from '../targets.ts';
 
 const ASKED_MAX = 3;
-/** Attempts per helper, to tolerate packet loss. */
-const TRIES = 4;
+const ROUNDS = 4;
 /** A helper of version 0.1.0 sends a nack after this share of `ackTimeout`. */
 const NACK_SHARE = 0.8;
 
 export async function checkUdpIn(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
-	const members = (await context.paths()).filter(({ target }) => target.kind === 'member');
+	const paths = await context.paths();
+	const members = paths.filter(({ target }) => target.kind === 'member');
 	const reached = members.filter(answers);
-	if (reached.length === 0) return skip('no member answers this node, so none can be asked to ping it');
+	if (reached.length === 0) return withoutHelpers(context, paths);
 	const asked = reached.slice(0, ASKED_MAX);
 	const replies = await Promise.all(asked.map((path) => askToPingUs(context, path)));
 	return conclude(context, asked, replies, `this node reaches ${reached.length} of ${members.length}`);
 }
 
+/** The doctor pings from another port, so it gets answers even if a firewall blocks the gossip port of this node. */
+function withoutHelpers({ source }: DoctorContext, paths: readonly Path[]): Finding {
+	const isAlone = source.members.filter(isLive).length === 1;
+	const isIsolated = source.isolation?.cause === 'no-answer';
+	const answering = paths.filter(
+		(path) => answers(path) && !isLossy(path) && (isIsolated || path.target.kind === 'dead'),
+	);
+	if (!isAlone || answering.length === 0)
+		return skip('no live member answers this node, so none can be asked to ping it');
+	const { port } = source.self.address;
+	return warn(
+		`this node is alone, although pings from another port reach ${listText(answering.map(({ target }) => targetText(target)))}`,
+		{
+			why: `If that lasts, a firewall blocks incoming UDP ${port} on this node, its advertised address is wrong, or an allow list rejects it.`,
+			try: openThePort(port),
+		},
+	);
+}
+
+function openThePort(port: number): Text[] {
+	return [
+		`allow incoming UDP ${port} on this node (docs/kubernetes.md#network-policy)`,
+		['set ', { setting: 'advertise' }, ' if NAT changes the address'],
+	];
+}
+
 async function askToPingUs(context: DoctorContext, { target }: Path): Promise<RelayAnswer> {
+	const { source } = context;
 	const pinger = await context.pinger();
 	let last: RelayAnswer;
-	for (let i = 0; i < TRIES; i++) {
-		const reply = await pinger.pingThrough(target.address, context.source.self, pingWaitMs(context.source));
-		if (reply === 'ack') return reply;
-		last = reply ?? last;
+	for (let round = 0; round < ROUNDS; round++) {
+		const replies = await pingOrBurst(round > 0, () =>
+			pinger.pingThrough(target.address, source.self, pingWaitMs(source)),
+		);
+		if (replies.includes('ack')) return 'ack';
+		if (replies.includes('nack')) last = 'nack';
 	}
 	return last;
 }
@@ -52,22 +83,26 @@ function conclude(
 	) {
 		return skip(`round trips are longer than members wait for an answer (${NACK_SHARE * ackTimeoutMs}ms): see timing`);
 	}
-	const failed = asked.filter((_, i) => replies[i] !== 'ack').map(({ target }) => target.name);
+	const unconfirmed = asked.filter((_, i) => replies[i] !== 'ack');
+	const failed = unconfirmed.map(({ target }) => target.name);
 	const text = `${reachedBy} this node at ${own}; ${out}`;
+	if (unconfirmed.every(isLossy)) {
+		return warn(text, {
+			why: `Direct pings to ${listText(failed)} are lost too, so the likely cause is packet loss or a stalled process. That can hide a blocked port.`,
+			data,
+		});
+	}
 	const noReplies = replies.every((reply) => reply === undefined);
 	if (noReplies) {
 		return warn(text, {
-			why: `${listText(failed)} answer pings but did not forward one: they have another address for ${source.self.name}.`,
+			why: `No ping was forwarded by ${listText(failed)}: this node is listed with another address there, or packets are lost.`,
 			try: ['longbow-mesh doctor --only addr,peers,views'],
 			data,
 		});
 	}
 	const more: Pick<Finding, 'why' | 'try' | 'data'> = {
 		why: 'Packets pass only from this node to the others, not back. The others will suspect it every few seconds.',
-		try: [
-			`allow incoming UDP ${source.self.address.port} on this node (docs/kubernetes.md#network-policy)`,
-			['set ', { setting: 'advertise' }, ' if NAT changes the address'],
-		],
+		try: openThePort(source.self.address.port),
 		data,
 	};
 	if (count === 0) return fail(text, more);

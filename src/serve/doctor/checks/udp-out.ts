@@ -4,8 +4,8 @@ import { durationText, listText, median, plural, rttText } from '../../../status
 import { formatAddress } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
-import { advertisedCause, familyCause, pathCause } from '../path-cause.ts';
-import { answers, type Path } from '../paths.ts';
+import { advertisedCause, familyCause, pathCause, rejectionsFrom } from '../path-cause.ts';
+import { answers, isLossy, type Path } from '../paths.ts';
 import { targetText } from '../targets.ts';
 
 export async function checkUdpOut(context: DoctorContext): Promise<Finding> {
@@ -23,7 +23,7 @@ export async function checkUdpOut(context: DoctorContext): Promise<Finding> {
 	const cause =
 		familyCause(first, context.bindHost) ??
 		advertisedCause(first, source) ??
-		pathCause(first, source.evidence.rejections.recent(source.now()));
+		pathCause(first, rejectionsFrom(first, source));
 	const why = `${about(first, silent, context)}${cause.why}${faults}`;
 	const more = { why, try: cause.try, data };
 	const text = verdict(paths, silent);
@@ -34,7 +34,21 @@ export async function checkUdpOut(context: DoctorContext): Promise<Finding> {
 
 function allAnswer(paths: readonly Path[]): Finding {
 	const p50 = median(paths.flatMap(({ rttsMs }) => rttsMs));
-	return pass(`${paths.length} of ${paths.length} answer, p50 ${rttText(p50 ?? 0)}`, { paths: paths.map(pathData) });
+	const text = `${paths.length} of ${paths.length} ${answerVerb(paths.length)}, p50 ${rttText(p50 ?? 0)}`;
+	const data = { paths: paths.map(pathData) };
+	const losses = paths
+		.filter(isLossy)
+		.map(({ target, sent, rttsMs }) => `${sent - rttsMs.length} of ${sent} to ${targetText(target)}`);
+	if (losses.length === 0) return pass(text, data);
+	return warn(`${text}, but pings were lost: ${listText(losses)}`, {
+		why: 'The cause is packet loss, or a process at either end that stalls or restarts.',
+		try: ['run longbow-mesh doctor on other members too, and check the host that the losses have in common'],
+		data,
+	});
+}
+
+function answerVerb(count: number): string {
+	return count === 1 ? 'answers' : 'answer';
 }
 
 function verdict(paths: readonly Path[], silent: readonly Path[]): string {
@@ -44,12 +58,12 @@ function verdict(paths: readonly Path[], silent: readonly Path[]): string {
 	const tcp = silent.filter((path) => path.tcp === 'answered').length;
 	const ports = [...new Set(paths.map(({ target }) => target.address.port))];
 	const where = ports.length === 1 ? `UDP ${ports[0]}` : 'UDP';
-	const end = tcp === silent.length ? `; ${tcp === paths.length ? `${tcp} of ${tcp}` : 'they'} answer on TCP` : '';
+	const end = tcp === silent.length ? `; ${tcp} of ${tcp} ${answerVerb(tcp)} on TCP` : '';
 	const names =
 		answering > 0 || paths.length <= 2
 			? `; no answer from ${listText(silent.map(({ target }) => targetText(target)))}`
 			: '';
-	return `${answering} of ${total} answer on ${where}${names}${end}`;
+	return `${answering} of ${total} ${answerVerb(paths.length)} on ${where}${names}${end}`;
 }
 
 /** Names the target that the cause is about, if several did not answer. */
@@ -57,7 +71,7 @@ function about(first: Path, silent: readonly Path[], { source }: DoctorContext):
 	const { kind, name, address, member } = first.target;
 	if (kind === 'dead' && member) {
 		const since = durationText(source.now() - member.changedAt);
-		return `${name} died ${since} ago. `;
+		return `${name} was declared dead ${since} ago. `;
 	}
 	return silent.length > 1 ? `${name || formatAddress(address)}: ` : '';
 }
@@ -66,7 +80,7 @@ function about(first: Path, silent: readonly Path[], { source }: DoctorContext):
 function sendFaults(faults: Readonly<Record<string, number>>): string {
 	const sendErrors = Object.entries(faults).filter(([code]) => code !== 'RECEIVE_BUFFER' && code !== 'ECONNREFUSED');
 	if (sendErrors.length === 0) return '';
-	return ` This host could not send: ${sendErrors.map(([code, count]) => `${code} ${count} times`).join(', ')}.`;
+	return ` This host could not send ${sendErrors.map(([code, count]) => `${plural(count, 'packet')} with ${code}`).join(', ')}.`;
 }
 
 function pathData({ target, sent, rttsMs, tcp, helpers }: Path): object {
