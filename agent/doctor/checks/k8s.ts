@@ -47,10 +47,7 @@ function broken(
 				'with Helm: helm upgrade <release> <chart> --reuse-values --set rbac.create=true',
 			);
 		case 'unauthorized':
-			return found(
-				'The API server rejects the ServiceAccount token of this pod.',
-				'check in the pod that /var/run/secrets/kubernetes.io/serviceaccount/token exists',
-			);
+			return found('This node has no credentials that the API server accepts.');
 		case 'no-match':
 			return found(
 				'The API server answers, but no pod has these labels in this namespace.',
