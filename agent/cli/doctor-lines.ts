@@ -1,6 +1,7 @@
 // Formats the doctor's report: one line per check; for problems also the reason and what to try.
 
 import type { CheckReport, DoctorReport } from '../../src/serve/doctor/index.ts';
+import { durationText, doctorSummary as summaryOf } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { printable, type Terminal } from './terminal.ts';
 
@@ -9,6 +10,11 @@ const INDENT = ' '.repeat(2 + ID_WIDTH);
 
 export function doctorLines(report: DoctorReport, terminal: Terminal): string[] {
 	return report.checks.flatMap((check) => checkLines(check, terminal));
+}
+
+/** Such as `All 14 checks pass. 3.2s`. */
+export function doctorSummary({ checks, tookMs }: DoctorReport): string {
+	return `${summaryOf(checks)} ${durationText(tookMs)}`;
 }
 
 /** Check results use the symbols of the member states. */

@@ -1,11 +1,11 @@
 // The `doctor` command: lets an agent diagnose itself and its network, and prints the findings.
 
 import { CHECK_IDS, type CheckId, type DoctorReport } from '../../src/serve/doctor/index.ts';
-import { doctorSummary, durationText, withAddr } from '../../src/status/index.ts';
+import { withAddr } from '../../src/status/index.ts';
 import { readConfig } from '../config/index.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
-import { doctorLines } from './doctor-lines.ts';
+import { doctorLines, doctorSummary } from './doctor-lines.ts';
 import { CliError, usageError } from './errors.ts';
 import { noMember } from './no-member.ts';
 
@@ -42,7 +42,7 @@ export const doctor: Command = {
 		if (json) terminal.json(report);
 		else {
 			for (const line of doctorLines(report, terminal)) terminal.out(line);
-			terminal.note(`${doctorSummary(report.checks)} ${durationText(report.tookMs)}`);
+			terminal.note(doctorSummary(report));
 		}
 		const warns = report.checks.some(({ result }) => result === 'warn');
 		return report.ok && !(options.strict === true && warns) ? 0 : 1;
