@@ -17,7 +17,8 @@ export function findMemberlist(): Found {
 /** @throws {Error} with the compiler output if the build fails. */
 export function buildMemberlist(): Program {
 	const command = join(scratchDirectory(), 'memberlist-nodes');
-	const built = go('build', '-o', command, '.');
+	// Git refuses to name the revision of a checkout that belongs to another user, as in a container job.
+	const built = go('build', '-buildvcs=false', '-o', command, '.');
 	if (built.status !== 0) throw new Error(`go build failed\n${built.stderr}`);
 	return { command, args: [] };
 }
