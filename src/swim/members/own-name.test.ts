@@ -22,6 +22,19 @@ function challenged(size = 2) {
 	return { node, context, onNameRetaken, rivalCheck, ack, timeOut };
 }
 
+describe('a record that equals that of this node', () => {
+	it.each([
+		['known', 'has the id of this process', 100, 100, 1],
+		['stale', 'has the id of another process', 100, 7, 2],
+		['known', 'has an id, but this process has none', undefined, 7, 1],
+	])('is %s if it %s', (result, _, ownId, processId, incarnation) => {
+		const node = new TestView(2);
+		const { table, identities } = node.context;
+		table.setRecord(0, identities.identity(recordOf(0, { processId: ownId })), 1, 1);
+		expect([node.alive(0, 1, { processId }), node.context.incarnation]).toEqual([result, incarnation]);
+	});
+});
+
 describe('a rival with a higher incarnation', () => {
 	it('is superseded if it answers no ping', () => {
 		const { context, onNameRetaken, rivalCheck, timeOut } = challenged();
