@@ -1,5 +1,5 @@
 # Builds the tagged commit and publishes it to npm with provenance. Uses trusted publishing, so no token is stored.
-# npm can trust a workflow only for a package that exists, so a maintainer publishes the first version by hand: `npm publish`.
+# npm can trust a workflow only for a package that exists, so the first version needs the steps in docs/internals/maintaining.md.
 name: publish
 on:
   release:
@@ -35,9 +35,9 @@ jobs:
       # Provenance requires the repository field to name the repository that runs this workflow.
       - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: npm ci --ignore-scripts
-      - run: npm audit --audit-level=low
       # `prepack` builds from a clean tree and writes dist/sbom.cdx.json.
       - run: npm pack
+      - run: node scripts/audit.mjs
       - uses: actions/upload-artifact@v4.4.3
         with:
           name: package
@@ -46,4 +46,6 @@ jobs:
             dist/sbom.cdx.json
             THIRD-PARTY.md
       # npm 11.5 and later publish without a token where the package trusts this workflow.
-      - run: npx --yes npm@11.6.2 publish ./longbow-mesh-*.tgz --provenance --access public --ignore-scripts
+      - run: npx --yes npm@11.6.2 publish ./longbow-mesh-*.tgz --provenance --access public --ignore-scripts --tag "$DIST_TAG"
+        env:
+          DIST_TAG: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }} # a prerelease, such as v1.0.0-rc.1
