@@ -25,6 +25,7 @@ export {
 	rateText,
 	roughPercent,
 	spanText,
+	timesText,
 	wholeSecond,
 } from './format/units.ts';
 export type { Isolation, UnreachableAddress } from './isolation.ts';
@@ -91,19 +92,19 @@ export { MARKS, markRttMs, type ProbeFigures, probeFigures, probeMark } from './
 export { problems, worstFirst, worstMember } from './live/problems.ts';
 export {
 	oddViews,
-	type Part,
 	plainText,
 	type Verdict,
 	type VerdictContext,
 	type VerdictKind,
 	verdictOf,
 } from './live/verdict.ts';
+export type { Part } from './live/verdict-parts.ts';
 export type { MessagesStatus } from './messages-status.ts';
 export { NodeStatus } from './node-status.ts';
 export { median, quantile } from './quantile.ts';
 export type { RateLimitStatus } from './rate-limit-status.ts';
 export type { RegistryStatus } from './registry-status.ts';
-export { causeText, sentence } from './service/condition-text.ts';
+export { causeText, conditionText, sentence } from './service/condition-text.ts';
 export { type Condition, conditionsOf, jobAdvice } from './service/conditions.ts';
 export { libraryTitle } from './service/library-topics.ts';
 export { lastRun, runText } from './service/runs.ts';

@@ -2,6 +2,7 @@
 
 import type { RingView } from '../ring/index.ts';
 import type {
+	Address,
 	Config,
 	Counters,
 	Instant,
@@ -49,6 +50,8 @@ export interface StatusSource {
 	readonly unlistedSince?: Instant | undefined;
 	/** @internal How late the timers of this process are while it is busy; otherwise 0. */
 	readonly lateMs?: number | undefined;
+	/** @internal Whether a discovered address is one of this node. */
+	readonly isItself?: ((address: Address) => boolean) | undefined;
 	/** @internal */
 	readonly firstSightings?: FirstSightings;
 	/** The jobs of `own` and `schedule`; undefined if the node has never registered one. */

@@ -35,7 +35,7 @@ describeInNamespaces('why, on six hosts', () => {
 		const { likely, state } = await concludes(agents[1]!, 'a5', 'path');
 		expect([state, likely.text]).toEqual([
 			'alive',
-			expect.stringMatching(/^Likely cause: the network path from this node to it\. a\d.* reached it\./),
+			expect.stringMatching(/^Likely cause: the network path from this node to it, or back\. a\d.* reached it\./),
 		]);
 	});
 

@@ -14,7 +14,7 @@ describe('why, with network faults', () => {
 		const { likely, state } = rig.why(0, 5);
 		expect([state, likely.code]).toEqual(['alive', 'path']);
 		expect(likely.text).toMatch(
-			/^Likely cause: the network path from this node to it\. n\d.* reached it\. It stays alive\.$/,
+			/^Likely cause: the network path from this node to it, or back\. n\d.* reached it\. It stays alive\.$/,
 		);
 	});
 
@@ -28,7 +28,7 @@ describe('why, with network faults', () => {
 		rig.world.passes = (from, to) => !(from === 'n0' && to === 'n5');
 		rig.world.run(10_000);
 		expect(rig.why(0, 5).likely.text).toMatch(
-			/^Likely cause: the network path from this node to it\. n\d.* reached it\. It stays alive\.$/,
+			/^Likely cause: the network path from this node to it, or back\. n\d.* reached it\. It stays alive\.$/,
 		);
 	});
 

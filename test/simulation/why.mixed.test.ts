@@ -19,7 +19,7 @@ describe('why, with process faults', () => {
 		const { likely, timeline, state, next } = rig.why(0, 5);
 		expect([state, likely.code]).toEqual(['dead', 'process']);
 		expect(likely.text).toMatch(
-			/^Likely cause: its process or host, because \d members could not reach it and nobody else could; none of them suspects another member\.$/,
+			/^Likely cause: its process or host, or the network to it\. It did not answer \d members\.$/,
 		);
 		expect(next[0]!.command).toBe('longbow-mesh info n5');
 		expect(timeline.at(-1)).toMatchObject({ kind: 'dead', title: 'dead' });
@@ -31,9 +31,7 @@ describe('why, with process faults', () => {
 		rig.world.kill(rig.hosts[1]!);
 		untilState(rig, 0, 1, 'dead');
 		const { likely, timeline } = rig.why(0, 1);
-		expect(likely.text).toBe(
-			'Likely cause: its process or host, because this node could not reach it and nobody else could; it suspects no other member.',
-		);
+		expect(likely.text).toBe('Likely cause: its process or host, or the network to it. It did not answer this node.');
 		expect(timeline.map(({ title }) => title.replace(/\d+/, 'N'))).toEqual([
 			'last ack',
 			'probe #N',
@@ -109,7 +107,7 @@ describe('why, with process faults', () => {
 		expect(rig.why(5, 5).likely).toEqual({
 			code: 'self-overloaded',
 			text: expect.stringMatching(
-				/^This is the node that you are asking\. It is overloaded: its process stalled once in the last 10 minutes, for up to (2\.\d|3\.0)s\. Check CPU limits and long synchronous work\. It was suspected \d times? and refuted\.$/,
+				/^This is the node that you are asking\. It is overloaded: its process stalled once in the last 10 minutes, for up to (2\.\d|3\.0)s\. Check CPU limits and long synchronous work\. It has refuted \d suspicions?\.$/,
 			),
 		});
 		expect(kinds(rig.why(5, 5))).toContain('stall');
@@ -208,7 +206,7 @@ describe('why, with process faults', () => {
 		untilState(rig, 0, 5, 'alive');
 		expect(rig.why(0, 5).likely.code).toBe('unreachable-for-a-while');
 		expect(rig.why(0, 5).likely.text).toMatch(
-			/^It was unreachable for about [\d.]+s, but is alive: it refuted its death\.$/,
+			/^It was unreachable for about [\d.]+s, but is alive: it refuted its death\. Likely the network was partitioned, or its process stalled\.$/,
 		);
 	});
 
@@ -227,9 +225,7 @@ describe('why, with process faults', () => {
 		untilState(rig, 3, 0, 'suspect');
 		expect(rig.why(3, 0).likely).toMatchObject({
 			code: 'process',
-			text: expect.stringMatching(
-				/^Likely cause: its process or host, because .+ could not reach it and nobody else could;/,
-			),
+			text: expect.stringMatching(/^Likely cause: its process or host, or the network to it\. It did not answer /),
 		});
 		rig.world.run(30_000);
 		expect(rig.why(0, 0)).toMatchObject({
@@ -340,7 +336,7 @@ describe('why, with process faults', () => {
 			likely: {
 				code: 'forgotten',
 				text: expect.stringMatching(
-					/^It was declared dead at \S+Z \(not refuted in [\d.]+s, confirmed by \d\) and removed from the member list 1m\d*s? later, at \S+Z\. Likely cause: its process or host, because \d members could not reach it and nobody else could; none of them suspects another member\.$/,
+					/^It was declared dead at \S+Z \(not refuted in [\d.]+s, confirmed by \d\) and removed from the member list 1m\d*s? later, at \S+Z\. Likely cause: its process or host, or the network to it\. It did not answer \d members\.$/,
 				),
 			},
 		});

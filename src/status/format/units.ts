@@ -83,6 +83,11 @@ export function plural(count: number, one: string, many = `${one}s`): string {
 	return `${countText(count)} ${count === 1 ? one : many}`;
 }
 
+/** `once`, `2 times`. */
+export function timesText(count: number): string {
+	return count === 1 ? 'once' : `${countText(count)} times`;
+}
+
 /** Lists up to `max` items, or else the first ones and the number of the rest: `a, b, c and 7 more`. */
 export function listText(items: readonly string[], max = 4): string {
 	if (items.length <= max) return items.join(', ');

@@ -1,7 +1,8 @@
 // The health of the node itself: score, probes and traffic. Rates are averages since its start.
 
-import { type Counters, type RejectedSource, RTT_BOUNDS_MS, totalTraffic } from '../../swim/index.ts';
+import { type Counters, type MeshEvent, type RejectedSource, RTT_BOUNDS_MS, totalTraffic } from '../../swim/index.ts';
 import type { StatusSource } from '../source.ts';
+import { RECENT_MS } from '../why/episode.ts';
 
 /** The health of a node. */
 export interface NodeHealth {
@@ -11,6 +12,8 @@ export interface NodeHealth {
 	readonly worst: number;
 	/** `Good` for a score of 0, `Fair` for 1 or 2, otherwise `Poor`. */
 	readonly word: 'Good' | 'Fair' | 'Poor';
+	/** Present if it has stalled in the last 10 minutes, whatever its score is now. */
+	readonly overloaded?: true;
 	readonly upMs: number;
 	readonly stalls: number;
 	readonly refutations: number;
@@ -49,6 +52,7 @@ export function nodeHealth(source: StatusSource): NodeHealth {
 		score: health,
 		worst: config.awarenessMax - 1,
 		word: healthWord(health),
+		...(recentStalls(source).length > 0 && { overloaded: true }),
 		upMs,
 		stalls: counters.stalls,
 		refutations: counters.refutations,
@@ -69,6 +73,11 @@ export function nodeHealth(source: StatusSource): NodeHealth {
 		rejectedFrom: source.refusedSources(WORST_SOURCES),
 		queue: { updates: sizes.updates, oldestMs: source.oldestUpdateMs },
 	};
+}
+
+/** The stalls for which this node counts as overloaded. */
+export function recentStalls({ evidence, now }: StatusSource): Extract<MeshEvent, { type: 'stall' }>[] {
+	return evidence.own.filter((event) => event.type === 'stall').filter(({ at }) => at >= now() - RECENT_MS);
 }
 
 /** Maps a local health score to its label. */

@@ -167,7 +167,7 @@ export class LiveView {
 			ring: { fingerprint, owners: ownerCount(source.ring, members), measured: size <= MEASURED_OWNERS },
 			health: liveHealth(source, this.#loopNow()),
 			detection: liveDetection(source, mesh.counts.alive + mesh.counts.suspect),
-			discovery: liveProviders(this.#about.discovery()),
+			discovery: liveProviders(source, this.#about.discovery()),
 			...this.#service.sample,
 			...(this.#about.playback && { playback: this.#about.playback() }),
 		};

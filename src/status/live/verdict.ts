@@ -8,11 +8,12 @@ import { checkFailureOf, checkFailureText } from '../json/health-check.ts';
 import { detourText } from '../json/member-marks.ts';
 import { causeText, sentence } from '../service/condition-text.ts';
 import { diedInOutage } from '../why/outage.ts';
+import { headCount, zoneOrRest } from './head-count.ts';
 import type { LiveMember, LiveSnapshot } from './live.ts';
+import { MARKS } from './probe-mark.ts';
 import { problems } from './problems.ts';
-
-/** A text fragment, optionally with a style. */
-export type Part = string | { readonly text: string; readonly tone: 'suspect' | 'dead' | 'strong' | 'member' };
+import { failuresText, isUnstable, recentFailures } from './recent-failures.ts';
+import { dead, member, type Part, suspect } from './verdict-parts.ts';
 
 /** Which rule the verdict comes from. */
 export type VerdictKind =
@@ -60,6 +61,7 @@ const RULES: readonly Rule[] = [
 	degraded,
 	viewsDiffer,
 	slow,
+	unstable,
 	topicSlow,
 	well,
 ];
@@ -127,15 +129,28 @@ function starting(snapshot: LiveSnapshot, { now }: VerdictContext): Verdict | un
 
 function alone(snapshot: LiveSnapshot, _context: VerdictContext): Verdict | undefined {
 	if (!isAlone(snapshot)) return undefined;
-	const { discovery } = snapshot;
+	const { discovery, changes, node } = snapshot;
 	const found = discovery.reduce((sum, { addresses }) => sum + addresses, 0);
 	const problem = discovery.find((provider) => provider.problem)?.problem?.text;
+	const known = problem ? `${problem} ` : rejectedText(snapshot);
 	if (discovery.length === 0) {
-		const detail = ['It waits for others to join it: no discovery and no address to join was given.'];
+		const detail = [known ?? 'It waits for others to join it: no discovery and no address to join was given.'];
 		return { kind: 'alone', line: ['This node is alone.'], detail };
 	}
+	if (found > 0 && discovery.every(({ addresses, onlySelf }) => onlySelf || addresses === 0)) {
+		const detail = [known ?? 'Discovery found no address but its own. '];
+		return { kind: 'alone', line: ['This node is the only member.'], detail };
+	}
 	const line = [`This node is alone. Discovery found ${plural(found, 'address', 'addresses')}.`];
-	return { kind: 'alone', line, detail: [problem ? `${problem} ` : 'No peer has responded yet. '] };
+	const last = changes.findLast(([, , name, , to]) => name !== node.name && to !== 'none');
+	if (known || !last) return { kind: 'alone', line, detail: [known ?? 'No peer has responded yet. '] };
+	const [, , , , state] = last;
+	const fate = state === 'left' ? 'has left' : 'has crashed, or the network is partitioned';
+	return { kind: 'alone', line, detail: [`Its last peer ${fate}. `] };
+}
+
+function rejectedText({ health: { rejecting } }: LiveSnapshot): string | undefined {
+	return rejecting && `Packets from ${rejecting.host} are rejected: it has another ${rejecting.cause}. `;
 }
 
 function silent({ members }: LiveSnapshot): Verdict | undefined {
@@ -151,11 +166,19 @@ function silent({ members }: LiveSnapshot): Verdict | undefined {
 function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | undefined {
 	const { counts } = snapshot.mesh;
 	if (counts.suspect + counts.dead === 0) return undefined;
+	const together = outage(snapshot);
+	const guess = counts.dead > 0 && !together ? 'It has stopped, or the network to it is cut. ' : undefined;
+	const cause = rejectedText(snapshot) ?? guess;
 	return {
 		kind: 'not-alive',
 		line: [...headCount(snapshot), ...zoneOrRest(snapshot)],
 		// Only two details fit on the line.
-		detail: [nextVerdict(snapshot, context), oddView(snapshot), outage(snapshot) ?? newestDeath(snapshot, context)]
+		detail: [
+			nextVerdict(snapshot, context),
+			oddView(snapshot),
+			together ?? newestDeath(snapshot, context),
+			cause ? [cause] : [],
+		]
 			.filter((parts) => parts.length > 0)
 			.slice(0, 2)
 			.flat(),
@@ -168,11 +191,17 @@ function aliveBut({ counts }: LiveSnapshot['mesh'], text: string, detail: readon
 	return { kind: 'not-alive', line, detail };
 }
 
+/** Only messages set `CutPath`. Without them, a cut shows as a series of probes that needed a helper. */
+const INDIRECT_PROBES = MARKS.helper.repeat(8);
+
 function pathCut({ members, mesh }: LiveSnapshot): Verdict | undefined {
-	const cut = members.filter(({ CutPath }) => CutPath);
-	const worst = cut.find(({ CutPath }) => !CutPath?.Helper) ?? cut[0];
+	const cut = members.filter(
+		({ CutPath, Status, probes }) => CutPath || (Status === State.alive && probes.endsWith(INDIRECT_PROBES)),
+	);
+	const worst = cut.find(({ CutPath }) => CutPath?.Helper === null) ?? cut[0];
 	if (!worst) return undefined;
-	const detail = [member(worst.ID), ` does not answer this node directly; ${detourText(worst.CutPath?.Helper)}.`];
+	const effect = worst.CutPath ? detourText(worst.CutPath.Helper) : 'other members reach it';
+	const detail = [member(worst.ID), ` does not answer this node directly; ${effect}.`];
 	return aliveBut(mesh, plural(cut.length, 'path is cut', 'paths are cut'), detail);
 }
 
@@ -194,51 +223,6 @@ function checkFails({ members, mesh }: LiveSnapshot): Verdict | undefined {
 		` owns no keys while the check of its service fails: ${checkFailureText(failure)}.`,
 	];
 	return aliveBut(mesh, plural(failing.length, 'health check fails', 'health checks fail'), detail);
-}
-
-const LARGE = 100;
-
-function headCount({ mesh, members }: LiveSnapshot): Part[] {
-	const { suspect: suspects, dead: deaths } = mesh.counts;
-	const both = suspects > 0 && deaths > 0;
-	const of = ` of ${countText(members.length)}`;
-	if (!both && members.length < LARGE) {
-		const count = suspects + deaths;
-		const mark = suspects > 0 ? suspect(suspects, 'suspect') : dead(`${countText(deaths)} dead`);
-		if (count > 1) return [mark, '. '];
-		return [`1${of} is `, suspects > 0 ? { text: 'suspect', tone: 'suspect' } : dead('dead'), '. '];
-	}
-	const parts: Part[] = [];
-	if (suspects > 0) parts.push(suspect(suspects, 'suspect'));
-	if (both) parts.push(', ');
-	if (deaths > 0) parts.push(dead(`${countText(deaths)} dead`));
-	return [...parts, members.length < LARGE ? '. ' : `${of}. `];
-}
-
-/** Names the affected zone in a large mesh, if there is one; otherwise summarises the other members. */
-function zoneOrRest(snapshot: LiveSnapshot): Part[] {
-	const { members, mesh } = snapshot;
-	const zone = members.length < LARGE ? undefined : commonZone(members);
-	if (zone) return [zone];
-	const rest = mesh.counts.alive;
-	if (rest === 0) return [];
-	// Members whose digest is still unknown do not count as agreeing.
-	const agree = snapshot.views.agree >= rest;
-	if (rest === 1) return ['Only this node is alive.'];
-	return [`The other ${countText(rest)} ${agree ? 'agree' : 'are alive'}.`];
-}
-
-const MAJORITY_SHARE = 2 / 3;
-
-function commonZone(members: readonly LiveMember[]): string | undefined {
-	const bad = problems(members).filter(({ Status }) => Status !== State.left);
-	const perZone = new Map<string, number>();
-	for (const { zone } of bad) if (zone !== null) perZone.set(zone, (perZone.get(zone) ?? 0) + 1);
-	const [zone, count] = [...perZone].sort((a, b) => b[1] - a[1])[0] ?? [];
-	if (zone === undefined || count === undefined || bad.length < 2 || count < bad.length * MAJORITY_SHARE)
-		return undefined;
-	if (count === bad.length) return `All ${countText(count)} are in ${zone}.`;
-	return `${countText(count)} of the ${countText(bad.length)} ${count === 1 ? 'is' : 'are'} in ${zone}.`;
 }
 
 function nextVerdict({ members }: LiveSnapshot, { now }: VerdictContext): Part[] {
@@ -301,14 +285,25 @@ function viewsDiffer(snapshot: LiveSnapshot, { now }: VerdictContext): Verdict |
 
 const SLOW_SCORE = 3;
 
-function slow({ health }: LiveSnapshot): Verdict | undefined {
+function slow({ health, node }: LiveSnapshot): Verdict | undefined {
 	if (health.score < SLOW_SCORE) return undefined;
-	const loop = health.loop ? ` Its event loop is up to ${spanText(health.loop.maxMs)} late.` : '';
+	const lateMs = health.loop?.maxMs ?? 0;
+	const loop = lateMs >= node.config.ackTimeoutMs ? ` Its event loop is up to ${spanText(lateMs)} late.` : '';
 	return {
 		kind: 'slow',
-		line: [{ text: 'This node is slow', tone: 'suspect' }, '; do not trust its suspicions.'],
-		detail: [`Local health is ${health.word}, ${health.score} of ${health.worst}.${loop} Check its CPU limit.`],
+		line: [{ text: 'This node is slow', tone: 'suspect' }, ', or packets are lost.'],
+		detail: [
+			`Local health is ${health.word}, ${health.score} of ${health.worst}.${loop} Check its CPU limit and the network.`,
+		],
 	};
+}
+
+function unstable({ changes, conditions, mesh }: LiveSnapshot, { now }: VerdictContext): Verdict | undefined {
+	const all = recentFailures(changes, now).filter((failures) => isUnstable(failures, now));
+	const [worst] = all;
+	if (!worst || conditions?.length) return undefined;
+	const detail = [member(worst.name), failuresText(worst, 0), ' Look for packet loss, stalls or crashes.'];
+	return aliveBut(mesh, plural(all.length, 'is unstable', 'are unstable'), detail);
 }
 
 function topicSlow({ service, conditions, mesh }: LiveSnapshot): Verdict | undefined {
@@ -319,20 +314,28 @@ function topicSlow({ service, conditions, mesh }: LiveSnapshot): Verdict | undef
 	return aliveBut(mesh, plural(total, 'topic is slow', 'topics are slow'), detail);
 }
 
-function well({ mesh, node, health }: LiveSnapshot, { now, times }: VerdictContext): Verdict {
-	const { alive, left } = mesh.counts;
+const STALL_SHOWN_MS = 10_000;
+
+function well(snapshot: LiveSnapshot, context: VerdictContext): Verdict {
+	const { alive, left } = snapshot.mesh.counts;
+	const { stalledAt } = snapshot.health;
+	const gone = left > 0 ? `${countText(left)} left gracefully. ` : '';
+	const stalled = stalledAt !== null && context.now - stalledAt < STALL_SHOWN_MS ? ' This node has just stalled.' : '';
+	return {
+		kind: 'well',
+		line: [`All ${countText(alive)} members are alive.`],
+		detail: [(rejectedText(snapshot) ?? '') + gone, ...recentPast(snapshot, context), stalled],
+	};
+}
+
+function recentPast({ mesh, node, changes }: LiveSnapshot, { now, times }: VerdictContext): Part[] {
+	const [worst, ...others] = recentFailures(changes, now);
+	if (worst) return [member(worst.name), failuresText(worst, others.length)];
 	const since = mesh.changedAt ?? node.startedAt;
 	const quietMs = now - since;
 	const day = 86_400_000;
 	const when = quietMs < day ? times.second(since) : times.full(since).slice(0, 16);
-	const gone = left > 0 ? `${countText(left)} left gracefully. ` : '';
-	const { rejecting } = health;
-	const rejected = rejecting ? `Packets from ${rejecting.host} are rejected: it has another ${rejecting.cause}. ` : '';
-	return {
-		kind: 'well',
-		line: [`All ${countText(alive)} members are alive.`],
-		detail: [rejected + gone, `Nothing has changed since ${when}${quietMs >= 60_000 ? `, ${agoText(quietMs)}` : ''}.`],
-	};
+	return [`Nothing has changed since ${when}${quietMs >= 60_000 ? `, ${agoText(quietMs)}` : ''}.`];
 }
 
 /** Adds what is wrong for the service. Its cause comes first, because the panels show only that of a member. */
@@ -378,16 +381,4 @@ function reasonText(reason: string | undefined): string {
 
 function nextTry(ms: number): string {
 	return ms <= 0 ? 'Trying again now.' : `Trying again in ${Math.ceil(ms / 1_000)} s.`;
-}
-
-function member(text: string): Part {
-	return { text, tone: 'member' };
-}
-
-function dead(text: string): Part {
-	return { text, tone: 'dead' };
-}
-
-function suspect(count: number, word: string): Part {
-	return { text: `${countText(count)} ${word}`, tone: 'suspect' };
 }

@@ -7,6 +7,14 @@ export function causeText({ code, cause, at }: Condition, timeText: (wallMs: num
 	return `${cause} (${code === 'messages-lost' ? 'last at' : 'since'} ${timeText(at)})`;
 }
 
+/** The problem, its cause and the advice, as one clause. */
+export function conditionText({ title, cause, advice, unreachable }: Condition): string {
+	// The cause of a wrong address repeats the title.
+	return unreachable === undefined ? `${title}: ${cause}; ${advice}` : `${cause}; ${advice}`;
+}
+
+/** A host name at the start keeps its case. */
 export function sentence(clause: string): string {
+	if (/^\w+[.-]\w/.test(clause)) return `${clause}.`;
 	return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
 }

@@ -1,4 +1,4 @@
-// Decides what is wrong for the service on a node. The headline, the doctor and `info` all show this one list.
+// Decides what is wrong for the service on a node. The headline and the commands all show this one list.
 
 import { label } from '../format/label.ts';
 import { countText, plural } from '../format/units.ts';
@@ -37,6 +37,13 @@ export function conditionsOf(source: StatusSource, jobs: StatusSource['jobs'] = 
 		topicStalled(source, messages) ?? lost(source, messages),
 	];
 	return found.filter((condition) => condition !== undefined);
+}
+
+/** The condition that keeps this node, or the member with this name, out of the cluster. */
+export function isolationOf(source: StatusSource, name: string = source.config.name): Condition | undefined {
+	return conditionsOf(source, []).find(
+		({ code, unreachable = source.config.name }) => code === 'isolated' && unreachable === name,
+	);
 }
 
 function isolated({ isolation, wallMs }: StatusSource): Condition | undefined {

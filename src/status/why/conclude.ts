@@ -1,12 +1,32 @@
 // Finds the most likely cause of a member's state, with one rule per cause, most specific first.
 
+import { durationText } from '../format/duration.ts';
 import type { StatusSource } from '../source.ts';
-import { addressTaken, forgotten, left, moved, nameConflict, rejectedPackets, restarted } from './causes/identity.ts';
-import { conclusion, inspect, type Likely, type Rule } from './causes/likely.ts';
-import { cutPath, degraded, mtu, outage, path, slowAcks, udpBlocked, zone } from './causes/network.ts';
+import {
+	addressTaken,
+	crashLoop,
+	forgotten,
+	left,
+	moved,
+	nameConflict,
+	rejectedPackets,
+	restarted,
+} from './causes/identity.ts';
+import { conclusion, inspect, type Likely, type LikelyCode, type Rule, SLOW_PART } from './causes/likely.ts';
+import {
+	cutPath,
+	degraded,
+	mtu,
+	outage,
+	path,
+	slowAcks,
+	suspectedWhileSlow,
+	udpBlocked,
+	zone,
+} from './causes/network.ts';
 import { accuserItself, busyObserver, flapping, hostAnswers, nothing, process, refuted } from './causes/process.ts';
 import { diedBeforeTheRest, silent, silentForAWhile } from './causes/silence.ts';
-import type { Episode } from './episode.ts';
+import { type Episode, QUIET_MS } from './episode.ts';
 
 const RULES: readonly Rule[] = [
 	left,
@@ -17,6 +37,7 @@ const RULES: readonly Rule[] = [
 	silent,
 	cutPath,
 	degraded,
+	crashLoop,
 	restarted,
 	moved,
 	udpBlocked,
@@ -27,6 +48,7 @@ const RULES: readonly Rule[] = [
 	diedBeforeTheRest,
 	busyObserver,
 	flapping,
+	suspectedWhileSlow,
 	accuserItself,
 	slowAcks,
 	path,
@@ -39,7 +61,30 @@ const RULES: readonly Rule[] = [
 export function conclude(episode: Episode, source: StatusSource): Likely {
 	for (const rule of RULES) {
 		const likely = rule(episode, source);
-		if (likely) return likely;
+		if (likely) return withAge(likely, episode, source);
 	}
 	return conclusion('unknown', 'This node has no evidence for the cause.', [inspect(episode)]);
+}
+
+/** Conclusions that have no time in their text, and can outlast their incident. */
+const UNDATED: readonly LikelyCode[] = [
+	'flapping',
+	'stalled',
+	'packets-lost',
+	'unreachable-for-a-while',
+	'accuser',
+	'partition',
+	'path',
+	'slow-acks',
+];
+
+/** Says how old the evidence is, so that a past incident is not mistaken for a present one. */
+function withAge(likely: Likely, { state, member, events }: Episode, source: StatusSource): Likely {
+	if (state !== 'alive' || member.degraded || member.cutPath || !UNDATED.includes(likely.code)) return likely;
+	const last = events.findLast(({ type }) => type === 'probe' || type === 'state');
+	const ageMs = last ? source.now() - last.at : 0;
+	// Timeouts adapt, so a member can stay slow without failing another probe.
+	const isStillSlow = (source.rttMs(member.name) ?? 0) >= SLOW_PART * source.config.ackTimeoutMs;
+	if (ageMs <= QUIET_MS || (likely.code === 'slow-acks' && isStillSlow)) return likely;
+	return { ...likely, text: `It has had no problem for ${durationText(ageMs)}. About its last one: ${likely.text}` };
 }

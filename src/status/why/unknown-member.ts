@@ -1,6 +1,8 @@
 // Explains why a name is not in the member list, if this node knows the cause.
 
 import { Admission, type Config, quote, utf8 } from '../../swim/index.ts';
+import { conditionText } from '../service/condition-text.ts';
+import { isolationOf } from '../service/conditions.ts';
 import type { StatusSource } from '../source.ts';
 
 /** Whether the `allowNames` of this node reject the name. */
@@ -14,6 +16,8 @@ export function noMemberText(source: StatusSource, name: string): string {
 	const { config, evidence } = source;
 	if (isNameExcluded(config, name))
 		return `${text}: this node rejects the name, because it does not match allowNames (${config.allowNames.join(', ')})`;
+	const isolation = isolationOf(source, name) ?? isolationOf(source);
+	if (isolation) return `${text}: ${conditionText(isolation)}`;
 	const rejected = evidence.rejections.recent(source.now()).find(({ code }) => code in MISMATCHES);
 	if (!rejected) return text;
 	return `${text}: if it runs on ${rejected.host || 'another host'}, this node may be rejecting it for ${MISMATCHES[rejected.code]}`;

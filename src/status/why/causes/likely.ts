@@ -75,6 +75,8 @@ export function inspect({ member }: Episode): NextStep {
 	return { command: `longbow-mesh info ${shellWord(member.name)}`, about: 'its addresses and tags' };
 }
 
+export const RUN_DOCTOR: NextStep = { command: 'longbow-mesh doctor', about: 'check this node and its network' };
+
 /** Formats an instant of the node's clock as RFC 3339. */
 export function timeText(at: Instant, source: StatusSource): string {
 	return rfc3339(source.wallMs(at));
@@ -98,7 +100,7 @@ export function list(names: readonly string[]): string {
 /** An ack is slow if it takes this fraction of the timeout. */
 export const SLOW_PART = 0.7;
 
-/** The member's recorded round-trip times: those of late probes, and the latest one. */
+/** The round-trip times in these events, and the latest one. */
 export function ackTimes(
 	recorded: Episode['recorded'],
 	last: number | undefined,

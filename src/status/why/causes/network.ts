@@ -7,7 +7,7 @@ import { plural } from '../../format/units.ts';
 import { detourText } from '../../json/member-marks.ts';
 import type { StatusSource } from '../../source.ts';
 import { zoneOf } from '../../zone.ts';
-import { addressAt, type Episode, type StateEvent } from '../episode.ts';
+import { addressAt, areInARow, type Episode, type StateEvent } from '../episode.ts';
 import { isOutage, isRunning } from '../outage.ts';
 import {
 	ackedSince,
@@ -16,6 +16,7 @@ import {
 	conclusion,
 	inspect,
 	list,
+	type NextStep,
 	type Rule,
 	recentSince,
 	SLOW_PART,
@@ -204,7 +205,8 @@ export const path: Rule = (episode, source) => {
 	const self = source.config.name;
 	if (ackers.length > 0 && nackers.length === 0 && accusers.every((name) => name === self)) {
 		const stays = state === 'alive' && !recovered ? ' It stays alive.' : '';
-		const text = `Likely cause: the network path from this node to it. ${list(ackers)} reached it.${stays}`;
+		const loss = areInARow(episode.probes, source) ? '' : 'packet loss on ';
+		const text = `Likely cause: ${loss}the network path from this node to it, or back. ${list(ackers)} reached it.${stays}`;
 		return conclusion('path', text, [inspect(episode)]);
 	}
 	const [accuser] = accusers;
@@ -215,25 +217,48 @@ export const path: Rule = (episode, source) => {
 	]);
 };
 
+const CHECK_TIMING: NextStep = {
+	command: 'longbow-mesh doctor --only timing',
+	about: 'compare round trips with the timeouts',
+};
+
+/** A refutation takes one round trip, and the gossip in both directions adds to it. */
+const REFUTATION_TRIPS = 3;
+
+/** When round trips rise suddenly, the member is suspected before the timeout has adapted. */
+export const suspectedWhileSlow: Rule = ({ state, member, suspected, recovered }, source) => {
+	const rttMs = source.rttMs(member.name) ?? 0;
+	const { ackTimeoutMs, protocolPeriodMs } = source.config;
+	if (state !== 'alive' || !suspected || !recovered || rttMs < protocolPeriodMs) return undefined;
+	// A stall delays an ack too, but not that of a ping which was sent after the refutation.
+	if (member.seenAt - rttMs < recovered.at) return undefined;
+	if (recovered.at - suspected.at > REFUTATION_TRIPS * rttMs) return undefined;
+	const times = `its last ack took ${rttText(rttMs)}, ackTimeout is ${durationText(ackTimeoutMs)}`;
+	const text = `It answers slowly: ${times}. Likely a slow network, a busy process or a lost packet caused the suspicion.`;
+	return conclusion('slow-acks', text, [CHECK_TIMING]);
+};
+
 /** Timeouts adapt to a slow path, so this many probes in a row that need helpers outweigh earlier slow acks. */
 const BROKEN_PATH_PROBES = 5;
 
-export const slowAcks: Rule = ({ state, probes, recorded, member, ackers, recovered }, source) => {
-	const acks = ackTimes(recorded, source.rttMs(member.name));
+export function isPathBroken(probes: Episode['probes']): boolean {
+	return probes.slice(-BROKEN_PATH_PROBES).filter(({ answer }) => answer === 'helper').length === BROKEN_PATH_PROBES;
+}
+
+export const slowAcks: Rule = ({ state, probes, member, ackers, recovered }, source) => {
+	const acks = ackTimes(probes, source.rttMs(member.name));
 	if (state !== 'alive' || recovered || probes.length === 0 || !acks) return undefined;
 	const timeoutMs = source.config.ackTimeoutMs;
 	if (acks.slowest < SLOW_PART * timeoutMs) return undefined;
-	const indirect = probes.slice(-BROKEN_PATH_PROBES).filter(({ answer }) => answer === 'helper');
-	if (indirect.length === BROKEN_PATH_PROBES) return undefined;
+	if (isPathBroken(probes)) return undefined;
 	const adapted = adaptedText(source.rttMs(member.name), source);
 	const times = `acks take up to ${rttText(acks.slowest)}, ackTimeout is ${durationText(timeoutMs)}`;
-	const next = [{ command: 'longbow-mesh doctor --only timing', about: 'compare round trips with the timeouts' }];
 	if (ackers.length > 0) {
 		return conclusion(
 			'slow-acks',
 			`The path from this node to it is slow: ${times}; ${list(ackers)} got answers sooner.${adapted}`,
-			next,
+			[CHECK_TIMING],
 		);
 	}
-	return conclusion('slow-acks', `It answers slowly: ${times}.${adapted}`, next);
+	return conclusion('slow-acks', `It answers slowly: ${times}.${adapted}`, [CHECK_TIMING]);
 };

@@ -1,0 +1,122 @@
+// What `why`, `info` and the headline say about repeated, past and ambiguous failures, where only UDP is open.
+
+import { expect, it } from 'vitest';
+import { runCluster, type TestCluster } from '../../src/exports/testing.ts';
+import type { Mesh } from '../../src/mesh/index.ts';
+import {
+	clock,
+	LiveView,
+	nodeHealth,
+	noMemberText,
+	plainText,
+	verdictOf,
+	whyDocument,
+} from '../../src/status/index.ts';
+import { testFacts } from '../support/status-source.ts';
+
+const OPTIONS = { seed: 1, network: { tcp: false }, onWarning: () => undefined };
+
+function withThree(test: (cluster: TestCluster, a: Mesh) => Promise<void>): Promise<void> {
+	return runCluster(OPTIONS, async (cluster) => {
+		for (const name of ['a', 'b', 'c']) await cluster.start({ name, tombstoneMs: 60_000 });
+		await cluster.sleep(5_000);
+		await test(cluster, cluster.node('a'));
+	});
+}
+
+function why({ status }: Mesh, name: string): string | undefined {
+	return whyDocument(status, name)?.likely.text;
+}
+
+function headline({ status }: Mesh, addresses: readonly Mesh['address'][] = []): string {
+	const provider = { provider: 'static', addresses, answeredAtMs: 0, errors: 0, problem: undefined };
+	const view = new LiveView(status, { origin: 'live', facts: testFacts, discovery: () => [provider] });
+	view.refresh();
+	const snapshot = view.snapshot();
+	const { line, detail } = verdictOf(snapshot, { now: snapshot.at, times: clock(true), host: '' });
+	return plainText([...line, ' ', ...detail]);
+}
+
+async function stallThreeTimes(cluster: TestCluster, name: string): Promise<void> {
+	for (let i = 0; i < 3; i++) {
+		cluster.pause(name);
+		await cluster.sleep(2_000);
+		cluster.resume(name);
+		await cluster.sleep(2_000);
+	}
+}
+
+it('a member that flaps is unstable at first, and its problem is dated once it is over', () =>
+	withThree(async (cluster, a) => {
+		const c = cluster.node('c');
+		await stallThreeTimes(cluster, 'c');
+		expect(headline(a)).toMatch(/^All 3 are alive, but 1 is unstable\. c was suspected 3 times in the last 2 min\./);
+		expect(headline(c)).toContain('This node has just stalled.');
+		expect([a, c].map(({ status }) => nodeHealth(status).overloaded)).toEqual([undefined, true]);
+		await cluster.sleep(70_000);
+		expect(headline(a)).toBe('All 3 members are alive. c was suspected 3 times in the last 2 min.');
+		expect(why(a, 'c')).toMatch(/^It has had no problem for 1m1\ds\./);
+		expect(why(c, 'c')).toMatch(/It was overloaded until 1m1\ds ago/);
+		await cluster.sleep(60_000);
+		expect(headline(a)).toContain('Nothing has changed');
+	}));
+
+it('earlier stalls do not explain a cut path', () =>
+	withThree(async (cluster, a) => {
+		await stallThreeTimes(cluster, 'c');
+		await cluster.sleep(30_000);
+		cluster.partition('a', 'c', { oneWay: true });
+		await cluster.sleep(6_000);
+		expect(why(a, 'c')).toMatch(/^Likely cause: the network path/);
+		expect(why(cluster.node('c'), 'c')).not.toContain('overloaded');
+		expect(headline(a)).toContain('1 path is cut. c does not answer this node directly');
+	}));
+
+it('a suspicion after a sudden rise of the round trips is explained by them', () =>
+	withThree(async (cluster, a) => {
+		cluster.link('c', ['a', 'b'], { delayMs: 450 });
+		await cluster.sleep(15_000);
+		expect(why(a, 'c')).toMatch(/^It answers slowly/);
+	}));
+
+it('a lone survivor names the crash of the others, also after it has forgotten them', () =>
+	withThree(async (cluster, a) => {
+		for (const name of ['b', 'c']) cluster.kill(name);
+		await cluster.sleep(40_000);
+		for (const name of ['a', 'b', 'c']) expect(why(a, name)).toMatch(/crash|its process/);
+		await cluster.until(() => a.status.members.length === 1, { timeoutMs: 120_000 });
+		expect(headline(a)).toContain('has crashed, or the network is partitioned');
+	}));
+
+it.each([
+	['crashes', true],
+	['graceful leaves', false],
+])('three restarts after %s are a crash loop: %s', (_, crashes) =>
+	withThree(async (cluster, a) => {
+		for (let i = 0; i < 3; i++) {
+			if (crashes) cluster.kill('c');
+			else await cluster.node('c').leave();
+			await cluster.sleep(8_000);
+			await cluster.restart('c');
+			await cluster.sleep(3_000);
+		}
+		expect(why(a, 'c')).toMatch(crashes ? /keeps crashing/ : /^It restarted at \S+$/);
+		expect(headline(a)).toContain(crashes ? 'c was declared dead 3 times' : 'Nothing has changed');
+	}),
+);
+
+it('an isolated node gives the cause when asked about itself or a missing member', () =>
+	runCluster(OPTIONS, async (cluster) => {
+		const a = await cluster.start({ name: 'a', seeds: ['peers.invalid'] });
+		await cluster.sleep(50_000);
+		for (const text of [why(a, 'a'), noMemberText(a.status, 'b'), headline(a)])
+			expect(text).toContain('peers.invalid does not exist');
+	}));
+
+it('a node that has discovered only itself waits for no peer', () =>
+	runCluster(OPTIONS, async (cluster) => {
+		const a = await cluster.start({ name: 'a' });
+		await cluster.sleep(11_000);
+		expect(headline(a, [a.address])).toMatch(/^This node is the only member\./);
+		expect(headline(a, [{ ...a.address, port: 1 }])).toContain('No peer has responded yet.');
+	}));
