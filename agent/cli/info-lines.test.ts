@@ -33,7 +33,7 @@ describe('discoveryRows', () => {
 		expect(rows).toEqual([
 			['discovery', 'static', '1 address, 2.0s ago'],
 			['', '', text],
-			['', 'k8s', '0 addresses, no answer yet; 31 known addresses'],
+			['', 'k8s', 'no answer yet; 31 known addresses'],
 		]);
 	});
 

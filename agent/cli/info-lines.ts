@@ -15,6 +15,7 @@ import {
 	rttText,
 	runText,
 	label as shortened,
+	timesText,
 } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
 import { agreementText } from './agreement.ts';
@@ -62,7 +63,11 @@ function ownRows(info: InfoObject, node: NodeInfo, terminal: Terminal): Row[] {
 		clusterRow(info),
 		ringRow(info, 'this node'),
 		...jobRows(node.jobs ?? [], terminal),
-		['local health', `${health.word}, ${health.score} of ${health.worst}`, loopText(loop, health.stalls)],
+		[
+			'local health',
+			`${health.overloaded ? 'Overloaded' : health.word}, ${health.score} of ${health.worst}`,
+			loopText(loop, health.stalls),
+		],
 		['probes', `${probes.perS.toFixed(1)}/s`, probeText(probes)],
 		[
 			'traffic',
@@ -104,7 +109,8 @@ function memberRows({ member }: InfoObject): Row[] {
 /** Summarizes reachability, such as `reaches 22 members on udp, 1 on tcp only`. */
 function reachText({ cluster }: InfoObject, { reaches, streams }: NodeInfo): string {
 	const { udp, tcpOnly } = reaches;
-	if (udp + tcpOnly === 0) return `no member answers yet${streams ? '' : '; tcp is off'}`;
+	const nobody = cluster.members === 1 ? 'it is the only member' : 'no other member answers';
+	if (udp + tcpOnly === 0) return `${nobody}${streams ? '' : '; tcp is off'}`;
 	const tcp = tcpOnly > 0 ? `, ${tcpOnly} on tcp only` : streams ? '' : '; tcp is off';
 	const others = cluster.agree - 1;
 	return `reaches ${plural(udp, 'member')} on udp${tcp}; ${plural(others, 'other agrees', 'others agree')}`;
@@ -156,7 +162,7 @@ function ringRow({ ring }: InfoObject, whose: string): Row {
 }
 
 function loopText({ p99Ms }: NodeInfo['loop'], stalls: number): string {
-	return `event loop p99 ${rttText(p99Ms)}, ${stalls === 0 ? 'never stalled' : `stalled ${plural(stalls, 'time')}`}`;
+	return `event loop p99 ${rttText(p99Ms)}, ${stalls === 0 ? 'never stalled' : `stalled ${timesText(stalls)}`}`;
 }
 
 function probeText({ p50Ms, p99Ms, lost }: NodeInfo['health']['probes']): string {
@@ -184,9 +190,10 @@ export function discoveryRows({ providers }: DiscoveryObject, nowMs: number, add
 	if (providers.length === 0) return [['discovery', 'none', `waits for other nodes to join; ${book}`]];
 	return providers.flatMap(({ provider, peers, answeredAt, problem }, index): Row[] => {
 		const found = plural(peers.length, 'address', 'addresses');
-		const age = answeredAt === null ? 'no answer yet' : `${durationText(nowMs - Date.parse(answeredAt))} ago`;
+		const answer =
+			answeredAt === null ? 'no answer yet' : `${found}, ${durationText(nowMs - Date.parse(answeredAt))} ago`;
 		const last = index === providers.length - 1 ? `; ${book}` : '';
-		const row: Row = [index === 0 ? 'discovery' : '', provider, `${found}, ${age}${last}`];
+		const row: Row = [index === 0 ? 'discovery' : '', provider, `${answer}${last}`];
 		return problem ? [row, ['', '', problem.text]] : [row];
 	});
 }

@@ -1,6 +1,7 @@
 // The `members` command: lists the members, suspects first, or waits until enough of them are alive.
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { conditionText, type InfoObject, printable, sentence } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
 import { duration, formatDuration, integer, oneOf } from '../config/index.ts';
 import { type AgentClient, agentClient, flagValue } from './client.ts';
@@ -48,7 +49,14 @@ export const members: Command = {
 		const query = readQuery(invocation);
 		const client = await agentClient(invocation);
 		const json = invocation.json || query.output === 'json';
-		if (query.watch) return watchMembers(client, query, { ...invocation, json });
+		const noteIsolation = async (): Promise<void> => {
+			const text = json || query.output === 'name' ? undefined : await isolationText(client);
+			if (text !== undefined) invocation.terminal.note(text);
+		};
+		if (query.watch) {
+			await noteIsolation();
+			return watchMembers(client, query, { ...invocation, json });
+		}
 		const view = await (query.expected === undefined
 			? readView(client)
 			: expectAlive(client, query.expected, query.withinMs));
@@ -58,9 +66,20 @@ export const members: Command = {
 		}
 		for (const line of viewLines(view, query, invocation)) invocation.terminal.out(line);
 		invocation.terminal.note(summary(view));
+		await noteIsolation();
 		return 0;
 	},
 };
+
+/** Why the node or a member is cut off, which the table does not show. The command does not fail for lack of it. */
+async function isolationText(client: AgentClient): Promise<string | undefined> {
+	const info = await client.call<InfoObject>('MeshInfo').catch((error: unknown) => {
+		if (error instanceof CliError) return undefined;
+		throw error;
+	});
+	const isolation = info?.node?.conditions?.find(({ code }) => code === 'isolated');
+	return isolation && printable(sentence(conditionText(isolation)));
+}
 
 interface MembersQuery extends ViewQuery {
 	readonly watch: boolean;
@@ -98,12 +117,17 @@ async function expectAlive(client: AgentClient, expected: number, withinMs: numb
 		});
 		const rows = view ? memberRows(view) : [];
 		if (view && rows.filter(({ state }) => state === 'alive').length >= expected) return view;
-		if (performance.now() >= end) throw tooFewMembers(expected, rows, withinMs);
+		if (performance.now() >= end) throw tooFewMembers(expected, rows, withinMs, await isolationText(client));
 		await delay(Math.min(POLL_MS, Math.max(1, end - performance.now())));
 	}
 }
 
-function tooFewMembers(expected: number, rows: readonly MemberRow[], withinMs: number): CliError {
+function tooFewMembers(
+	expected: number,
+	rows: readonly MemberRow[],
+	withinMs: number,
+	why: string | undefined,
+): CliError {
 	const alive = rows.filter(({ state }) => state === 'alive').length;
 	const others = rows
 		.toSorted((a, b) => a.rank - b.rank)
@@ -112,6 +136,7 @@ function tooFewMembers(expected: number, rows: readonly MemberRow[], withinMs: n
 	const named = others.length > 0 ? `: ${others.slice(0, 8).join(', ')}${others.length > 8 ? ', …' : ''}` : '';
 	return new CliError(`expected ${expected} live members, found ${alive} after ${formatDuration(withinMs)}${named}`, {
 		code: 'EXPECT_NOT_MET',
+		...(why !== undefined && { why }),
 		hints: ['longbow-mesh members'],
 	});
 }

@@ -2,9 +2,9 @@
 
 import {
 	durationText,
-	plural,
 	type TimelineKind,
 	type TimelineLine,
+	timesText,
 	type WhyDocument,
 	withAddr,
 } from '../../src/status/index.ts';
@@ -98,7 +98,7 @@ const STATE_OF: Partial<Record<TimelineKind, MemberState>> = {
 function localHealthLine(document: WhyDocument): string {
 	const { observer } = document;
 	const { name, health, healthMax, stalls } = observer;
-	const stalled = stalls === 0 ? 'never stalled' : `stalled ${plural(stalls, 'time')}`;
+	const stalled = stalls === 0 ? 'never stalled' : `stalled ${timesText(stalls)}`;
 	return `${isOver(document) ? 'this node now' : 'this node'}: ${printable(name)}, local health ${health} of ${healthMax}, ${stalled}, ${probesText(observer)}`;
 }
 
