@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { packReport } from '../test/support/pack-report.ts';
 import { Report } from './support/report.ts';
 
 /** Packs and installs the package in the working directory. Returns both sizes in bytes. */
@@ -12,7 +13,7 @@ function installSize(): { readonly tarball: number; readonly installed: number }
 	const folder = mkdtempSync(join(tmpdir(), 'longbow-size-'));
 	const npm = (args: readonly string[], cwd: string): string => execFileSync('npm', args, { cwd, encoding: 'utf8' });
 	try {
-		const [{ filename, size }] = JSON.parse(
+		const { filename, size } = packReport(
 			npm(['pack', '--json', '--ignore-scripts', '--pack-destination', folder], process.cwd()),
 		);
 		writeFileSync(join(folder, 'package.json'), '{ "private": true }');

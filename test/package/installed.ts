@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createOnce } from '../support/create-once.mjs';
+import { packReport } from '../support/pack-report.ts';
 
 export const repository: string = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -50,7 +51,7 @@ function packAndInstall(directory: string): void {
 	writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
 	const packed = npm(['pack', '--json', '--ignore-scripts', '--pack-destination', directory], repository);
 	writeFileSync(join(directory, 'packed.json'), packed);
-	npm(['install', '--offline', '--no-audit', '--no-fund', join(directory, JSON.parse(packed)[0].filename)], project);
+	npm(['install', '--offline', '--no-audit', '--no-fund', join(directory, packReport(packed).filename)], project);
 }
 
 /** The test files that scripts/test.mjs runs together share one installation, and each gets a copy. */
@@ -70,13 +71,13 @@ export function installPackage(): InstalledPackage {
 	const directory = mkdtempSync(join(tmpdir(), 'longbow-package-'));
 	installInto(directory);
 	const project = join(directory, 'project');
-	const [{ filename, files }] = JSON.parse(readFileSync(join(directory, 'packed.json'), 'utf8'));
+	const { filename, files } = packReport(readFileSync(join(directory, 'packed.json'), 'utf8'));
 	const tarball = join(directory, filename);
 	borrow(directory, 'socket.io-adapter');
 	return {
 		project,
 		tarball,
-		files: files.map(({ path }: { path: string }) => path),
+		files: files.map(({ path }) => path),
 		run(fileName, code) {
 			writeFileSync(join(project, fileName), code);
 			return execFileSync(process.execPath, [fileName], { cwd: project, encoding: 'utf8', timeout: 120_000 });

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { plainPath, replaceLinks } from '../../scripts/manual-links.mjs';
 import { read } from '../support/manual.ts';
+import { packReport } from '../support/pack-report.ts';
 import { manifest, npm, repository } from './installed.ts';
 
 const PAGE = 'docs/simulation.md';
@@ -30,9 +31,9 @@ beforeEach(() => {
 afterEach(() => rmSync(tree, { recursive: true, force: true }));
 
 it('npm pack writes pages without a broken link, and restores the originals', () => {
-	const [{ filename, files }] = JSON.parse(npm(['pack', '--json', '--ignore-scripts=false'], tree));
+	const { filename, files } = packReport(npm(['pack', '--json', '--ignore-scripts=false'], tree));
 	execFileSync('tar', ['-xzf', filename], { cwd: tree });
-	const pages: string[] = files.map(({ path }: { path: string }) => path).filter((path: string) => /\.md$/.test(path));
+	const pages: string[] = files.map(({ path }) => path).filter((path: string) => /\.md$/.test(path));
 	const targets = pages.flatMap((page) => {
 		const links = inTree(`package/${page}`).match(/(?<=\]\()(?![a-z]+:)[^)#\s]+/g) ?? [];
 		return links.map((link) => join(tree, 'package', dirname(page), link));
