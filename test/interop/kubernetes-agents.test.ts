@@ -6,7 +6,7 @@ import { aliveIn, type PodAgent, startPodAgent } from './support/kube-agent.ts';
 import { KubeCluster, type ServiceAccount } from './support/kube-cluster.ts';
 import { podsMissing } from './support/kube-pod.ts';
 
-/** A long timeout, because five processes load the Kubernetes client at once. */
+/** A long timeout, because five processes start at once. */
 const SOON = { timeout: 60_000, interval: 100 };
 const TEST_MS = 200_000;
 const namespace = 'prod';

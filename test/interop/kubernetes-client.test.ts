@@ -47,7 +47,7 @@ stop.abort();
 
 async function discover(...kubeconfig: readonly string[]): Promise<unknown> {
 	await writeFile(join(directory, 'program.mjs'), PROGRAM);
-	const options = { cwd: directory, timeout: 60_000 };
+	const options = { cwd: directory, env: { ...process.env, KUBERNETES_SERVICE_HOST: '' }, timeout: 60_000 };
 	return JSON.parse((await promisify(execFile)(process.execPath, ['program.mjs', ...kubeconfig], options)).stdout);
 }
 

@@ -46,8 +46,8 @@ const NODES = `async function main() {
 }
 main();`;
 
-/** The missing client is noticed before any configuration is read. */
-const KUBERNETES = `const discovery = library.createKubernetesDiscovery({ labelSelector: 'a=b', defaultPort: 7946 });
+/** The missing client is noticed before the file is read. */
+const KUBERNETES = `const discovery = library.createKubernetesDiscovery({ labelSelector: 'a=b', defaultPort: 7946, kubeconfig: 'none' });
 const stop = new AbortController();
 const polling = setInterval(() => discovery.health.problem && stop.abort(), 10);
 discovery.watch(stop.signal)[Symbol.asyncIterator]().next().then(() => {

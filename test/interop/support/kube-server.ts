@@ -4,6 +4,7 @@ import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { formatAddress } from '../../../src/swim/index.ts';
 import { Agent } from '../../netns/support/agent.ts';
 import { type Host, run } from '../../netns/support/namespaces.ts';
 import { toolPath } from '../../support/kube-tools.ts';
@@ -31,7 +32,10 @@ export class KubeServer implements Disposable {
 		this.#host = host;
 		const token = randomUUID();
 		const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
-		const cluster = { server: `https://${host.address}:${PORT}`, 'certificate-authority': CERTIFICATE };
+		const cluster = {
+			server: `https://${formatAddress({ host: host.address, port: PORT })}`,
+			'certificate-authority': CERTIFICATE,
+		};
 		const kubeconfig = {
 			clusters: [{ name: 'test', cluster }],
 			users: [{ name: 'admin', user: { token } }],
@@ -52,7 +56,7 @@ export class KubeServer implements Disposable {
 			`--secure-port=${PORT}`,
 			`--advertise-address=${this.#host.address}`,
 			'--endpoint-reconciler-type=none',
-			'--service-cluster-ip-range=10.96.0.0/24',
+			`--service-cluster-ip-range=${this.#host.address.includes(':') ? 'fd00:96::/112' : '10.96.0.0/24'}`,
 			'--token-auth-file=tokens.csv',
 			'--authorization-mode=RBAC',
 			'--service-account-key-file=accounts.key',
@@ -82,7 +86,19 @@ export class KubeServer implements Disposable {
 	}
 
 	/** Creates a running pod from the template of a StatefulSet, and starts its agent on the host. */
-	async startPod({ metadata, spec }: KubeObject, name: string, host: Host): Promise<Agent> {
+	async startPod(template: KubeObject, name: string, host: Host): Promise<Agent> {
+		const account = await this.createPod(template, name, host);
+		const env = { ...environmentOf(template.spec.containers[0], name, host), ...this.podVariables };
+		return Agent.start(host, { name, env, wrapper: podCommand(account, name) });
+	}
+
+	/** The variables by which a pod finds this server. */
+	get podVariables(): Record<string, string> {
+		return { KUBERNETES_SERVICE_HOST: this.#host.address, KUBERNETES_SERVICE_PORT: `${PORT}` };
+	}
+
+	/** Creates a running pod without a process, and returns the directory of its service account. */
+	async createPod({ metadata, spec }: KubeObject, name: string, host: Host): Promise<string> {
 		const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, name }, spec: { ...spec, nodeName: 'node' } };
 		const status = { phase: 'Running', podIP: host.address, podIPs: [{ ip: host.address }] };
 		await this.sh('kubectl create --filename=-', JSON.stringify(pod));
@@ -93,12 +109,7 @@ export class KubeServer implements Disposable {
 		writeFileSync(join(account, 'token'), await this.sh(`kubectl create token ${spec.serviceAccountName} ${bound}`));
 		writeFileSync(join(account, 'namespace'), 'default');
 		copyFileSync(join(this.directory, CERTIFICATE), join(account, 'ca.crt'));
-		const env = {
-			...environmentOf(spec.containers[0], name, host),
-			KUBERNETES_SERVICE_HOST: this.#host.address,
-			KUBERNETES_SERVICE_PORT: `${PORT}`,
-		};
-		return Agent.start(host, { name, env, wrapper: podCommand(account, name) });
+		return account;
 	}
 
 	[Symbol.dispose](): void {
