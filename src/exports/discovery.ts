@@ -22,3 +22,6 @@ export {
 	/** @deprecated Internal helper, kept for compatibility. */
 	labelSelectorProblem,
 } from '../discovery/index.ts';
+
+// Results contain types of these entry points, which a user's compiler can name only if it has loaded them.
+export type {} from './swim.ts';

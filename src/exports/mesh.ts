@@ -54,3 +54,9 @@ export type {
 	Why,
 } from '../swim/index.ts';
 export type { KeyChange, KeyInfo, Keyring } from '../wire/index.ts';
+
+// Results contain types of these entry points, which a user's compiler can name only if it has loaded them.
+export type {} from './net.ts';
+export type {} from './ring.ts';
+export type {} from './status.ts';
+export type {} from './swim.ts';

@@ -27,3 +27,6 @@ export {
 	/** @deprecated Internal helper, kept for compatibility. */
 	isWildcard,
 } from '../net/index.ts';
+
+// Results contain types of these entry points, which a user's compiler can name only if it has loaded them.
+export type {} from './swim.ts';

@@ -27,3 +27,7 @@ export {
 	/** @deprecated Internal helper, kept for compatibility. */
 	INTERNAL_PREFIX,
 } from '../serf/index.ts';
+
+// Results contain types of these entry points, which a user's compiler can name only if it has loaded them.
+export type {} from './swim.ts';
+export type {} from './wire.ts';

@@ -77,3 +77,9 @@ export {
 	/** @deprecated Internal helper, kept for compatibility. */
 	quantile,
 } from '../status/index.ts';
+
+// Results contain types of these entry points, which a user's compiler can name only if it has loaded them.
+export type {} from './ring.ts';
+export type {} from './status.ts';
+export type {} from './swim.ts';
+export type {} from './wire.ts';

@@ -155,3 +155,7 @@ export {
 	/** @deprecated Internal helper, kept for compatibility. */
 	worstMember,
 } from '../status/index.ts';
+
+// Results contain types of these entry points, which a user's compiler can name only if it has loaded them.
+export type {} from './ring.ts';
+export type {} from './swim.ts';

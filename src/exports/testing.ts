@@ -8,3 +8,6 @@ export {
 	runCluster,
 	type TestCluster,
 } from '../testing/index.ts';
+
+// Results contain types of these entry points, which a user's compiler can name only if it has loaded them.
+export type {} from './mesh.ts';

@@ -26,3 +26,6 @@ export {
 	/** @deprecated Internal helper, kept for compatibility. */
 	MsgpackWriter,
 } from '../wire/index.ts';
+
+// Results contain types of these entry points, which a user's compiler can name only if it has loaded them.
+export type {} from './swim.ts';

@@ -93,9 +93,6 @@ type Undeclared = (payload: unknown) => unknown;
 export type Listener<Declared, Result> = (message: TypedMessage<PayloadOf<Declared>>) => Result;
 export type Handler<Declared> = Listener<Declared, ReplyOf<Declared> | PromiseLike<ReplyOf<Declared>>>;
 
-export type Published = Promise<{ readonly told?: number; readonly of: number }>;
-export type Sent = Promise<{ readonly told: number; readonly of: number }>;
-export type Results<Reply> = Promise<readonly ({ readonly from: string } & PromiseSettledResult<Reply>)[]>;
 export type SendOptions = {
 	/**
 	 * After this time, 1 to 2,147,483,647, the promise resolves with the acknowledgements so far. The message stays

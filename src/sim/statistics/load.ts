@@ -2,7 +2,7 @@
 
 import type { SimTime } from '../time-queue.ts';
 
-export interface Load {
+export interface MeasuredLoad {
 	/** Null if no node was running. */
 	readonly packetsPerNodePerS: number | null;
 	/** UDP payload; streams are not counted. */
@@ -51,12 +51,12 @@ export class LoadMeter {
 	}
 
 	/** Traffic over the whole run. */
-	get overall(): Load {
+	get overall(): MeasuredLoad {
 		return perSecond({ packets: this.packets, bytes: this.bytes, nodeMs: this.#nodeMs });
 	}
 
 	/** Traffic in idle windows only. */
-	get quiet(): Load {
+	get quiet(): MeasuredLoad {
 		return perSecond(this.#quiet);
 	}
 
@@ -80,7 +80,7 @@ export class LoadMeter {
 	}
 }
 
-function perSecond(sum: { readonly packets: number; readonly bytes: number; readonly nodeMs: number }): Load {
+function perSecond(sum: { readonly packets: number; readonly bytes: number; readonly nodeMs: number }): MeasuredLoad {
 	if (sum.nodeMs === 0) return { packetsPerNodePerS: null, bytesPerNodePerS: null };
 	return {
 		packetsPerNodePerS: (sum.packets * 1000) / sum.nodeMs,
