@@ -31,21 +31,26 @@ const NATIVE_LOADING = {
 	execArgv: ['--enable-source-maps', '--import', REGISTER_HOOKS],
 	server: { deps: { external: LOADED_BY_NODE } },
 };
+/** Watch mode and coverage see only the sources that Vite loads. */
+const IS_PLAIN_RUN = process.argv.includes('run') && !process.argv.some((arg) => /^(-w|--watch|--coverage)/.test(arg));
 const SETUP_FILES = ['test/support/native/stack-traces.ts', 'test/support/property-seed.ts'];
 
-function project({ name, suite, files }: Layer) {
+const COVERAGE = { include: ['{src,agent}/**/*.ts'], exclude: ['**/*.d.ts'], reportOnFailure: true };
+const isMeasured = ({ name, suite }: Layer): boolean => suite === 'quick' || name === 'integration';
+
+function project(name: string, suite: Layer['suite'], include: string[]) {
 	const realTime = suite === 'real' || suite === 'soak';
 	return {
 		resolve: { alias },
 		test: {
 			name,
-			include: [...files],
+			include,
 			env: { LONGBOW_TEST_SUITE: suite },
 			setupFiles: [...SETUP_FILES, ...(realTime ? [] : ['test/support/no-sockets.ts'])],
 			environment: 'node' as const,
 			css: { include: [/tokens\.css/] }, // otherwise vitest reads style sheets as empty
 			// Some integration tests replace exports with `vi.spyOn`, which the modules of Node.js do not allow.
-			...(name !== 'integration' && NATIVE_LOADING),
+			...(IS_PLAIN_RUN && name !== 'integration' && NATIVE_LOADING),
 			testTimeout: realTime ? TIMEOUT_MS.real : TIMEOUT_MS.simulated,
 			hookTimeout: realTime ? TIMEOUT_MS.real : TIMEOUT_MS.simulated,
 			// scripts/test.mjs lists and limits the tests that needed a retry.
@@ -61,10 +66,13 @@ function project({ name, suite, files }: Layer) {
 
 /** The layers share their workers, so each module is loaded and optimized once. */
 function wholeSuite(suite: 'quick' | 'slow') {
-	const files = LAYERS.filter((layer) => layer.suite === suite).flatMap((layer) => layer.files);
-	return project({ name: suite, suite, files });
+	const include = LAYERS.filter((layer) => layer.suite === suite).map((layer) => layer.include);
+	return project(suite, suite, include);
 }
 
-export default defineConfig(({ mode }) =>
-	mode === 'quick' || mode === 'slow' ? wholeSuite(mode) : { test: { projects: LAYERS.map(project) } },
-);
+export default defineConfig(({ mode }) => {
+	if (mode === 'quick' || mode === 'slow') return wholeSuite(mode);
+	const layers = mode === 'coverage' ? LAYERS.filter(isMeasured) : LAYERS;
+	const projects = layers.map(({ name, suite, include }) => project(name, suite, [include]));
+	return { test: { projects, coverage: COVERAGE } };
+});

@@ -2,7 +2,7 @@
 
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { LAYERS } from '../test/layers.mjs';
+import { findFiles, LAYERS } from '../test/layers.mjs';
 import { withSlashes } from './paths.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** Like vitest, accepts any part of a path, in any case and with a line number. */
 function layersMatching(filter) {
 	const part = withSlashes(relative(root, resolve(root, filter.replace(/:\d+$/, '')))).toLowerCase();
-	return LAYERS.filter(({ files }) => files.some((file) => file.toLowerCase().includes(part)));
+	return LAYERS.filter(({ include }) => findFiles(include).some((file) => file.toLowerCase().includes(part)));
 }
 
 /**

@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseCLI } from 'vitest/node';
+import { findFiles } from '../test/layers.mjs';
 import { exitOnHelp } from './help.mjs';
 import { withSlashes } from './paths.mjs';
 import { failedTests, passedOnRetry, retryErrors, runErrors, tally, total } from './test-report.mjs';
@@ -62,7 +63,8 @@ async function run(layers) {
 	const [status] = await once(spawn(process.execPath, [vitest, ...args], { cwd: root, stdio: 'inherit' }), 'exit');
 	const results = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults : [];
 	const files = results.map((file) => ({ ...file, name: withSlashes(relative(root, file.name)) }));
-	return { status, files, counts: layers.map((layer) => tally(layer, files)) };
+	const counts = layers.map(({ name, include }) => tally({ name, files: findFiles(include) }, files));
+	return { status, files, counts };
 }
 
 exitOnHelp(import.meta.url);

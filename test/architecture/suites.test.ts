@@ -2,19 +2,22 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { LAYERS, TEST_FILES } from '../layers.mjs';
+import { findFiles, LAYERS } from '../layers.mjs';
 import { repository } from './tree.ts';
 
+const TEST_FILES = findFiles('{src,agent,dashboard,test}/**/*.test.ts');
+const layers = LAYERS.map(({ name, include }) => ({ name, files: findFiles(include) }));
+
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8');
-const layersOf = (file: string): string[] => LAYERS.filter(({ files }) => files.includes(file)).map(({ name }) => name);
+const layersOf = (file: string): string[] => layers.filter(({ files }) => files.includes(file)).map(({ name }) => name);
 
 it.each([
 	['src/net/memory-transport.test.ts', ['unit']],
 	['src/net/node-transport.real.test.ts', ['integration']],
 	['test/simulation/mutants.mixed.test.ts', ['simulation', 'slow']],
 	['test/manual/rooms-simulated.slow.test.ts', ['slow']],
-])('assigns %s to %j', (file, layers) => {
-	expect(layersOf(file)).toEqual(layers);
+])('assigns %s to %j', (file, names) => {
+	expect(layersOf(file)).toEqual(names);
 });
 
 it('assigns every test file to a layer', () => {
