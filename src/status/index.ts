@@ -40,7 +40,7 @@ export {
 	type RunStatus,
 	type ScheduleStatus,
 } from './job-status.ts';
-export { type DiscoveryObject, discoveryObject, type ProviderHealth } from './json/discovery-object.ts';
+export { type DiscoveryObject, discoveryObject, hidesPeers, type ProviderHealth } from './json/discovery-object.ts';
 export {
 	type EventObject,
 	type EventPage,

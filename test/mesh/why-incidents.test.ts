@@ -79,6 +79,19 @@ it('a suspicion after a sudden rise of the round trips is explained by them', ()
 		expect(why(a, 'c')).toMatch(/^It answers slowly/);
 	}));
 
+it('heavy packet loss is not taken for a cut or a blocked port where TCP is open', () =>
+	runCluster({ seed: 1, onWarning: () => undefined }, async (cluster) => {
+		const a = await cluster.start({ name: 'a' });
+		for (const name of ['b', 'c']) await cluster.start({ name });
+		await cluster.sleep(5_000);
+		cluster.link('a', ['b', 'c'], { loss: 0.4 });
+		await cluster.sleep(10_000);
+		for (let i = 0; i < 20; i++) {
+			await cluster.sleep(500);
+			expect(why(a, 'c')).toMatch(/loss|lost/);
+		}
+	}));
+
 it('a lone survivor names the crash of the others, also after it has forgotten them', () =>
 	withThree(async (cluster, a) => {
 		for (const name of ['b', 'c']) cluster.kill(name);

@@ -54,7 +54,7 @@ describe('why, with network faults', () => {
 		const { likely } = rig.why(0, 3);
 		expect(likely).toMatchObject({
 			code: 'slow-acks',
-			text: 'It answers slowly: acks take up to 120ms, ackTimeout is 100ms. At this distance, the timeout adapts to 180ms.',
+			text: 'It answers slowly: acks take up to 120ms, ackTimeout is 100ms. Likely the network is slow, or its process is busy. At this distance, the timeout adapts to 180ms.',
 		});
 	});
 

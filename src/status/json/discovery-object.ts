@@ -49,6 +49,11 @@ export function discoveryObject(health: readonly ProviderHealth[]): DiscoveryObj
 	};
 }
 
+/** Whether the problem of a provider can explain missing peers. One that may list pods, but not watch them, finds all. */
+export function hidesPeers(problem: Problem | null, addresses: number): boolean {
+	return problem !== null && (problem.code !== 'forbidden' || addresses === 0);
+}
+
 function providerObject({ provider, addresses, answeredAtMs, errors, problem }: ProviderHealth): ProviderObject {
 	const answeredAt = answeredAtMs === undefined ? null : rfc3339(answeredAtMs);
 	return { provider, peers: addresses.map(formatAddress), answeredAt, errors, problem: problem ?? null };

@@ -182,6 +182,16 @@ describe('the verdict', () => {
 		expect(plainText(verdictOf(withDeath, context).line)).not.toContain('slow');
 	});
 
+	it('does not blame a missing permission to watch if discovery has found peers', () => {
+		const problem = { code: 'forbidden', text: 'HTTP 403' };
+		const details = [0, 3].map((addresses) => {
+			const discovery = [{ provider: 'k8s', addresses, answeredAt: null, errors: 1, problem }];
+			const snapshot = { ...liveSnapshot(alive(1), { node: { startedAt: OLD } }), discovery };
+			return plainText(verdictOf(snapshot, context).detail).trim();
+		});
+		expect(details).toEqual(['HTTP 403', 'No peer has responded yet.']);
+	});
+
 	it('ignores a view that differed only once', () => {
 		const young = { ...odd, since: odd.heardAt };
 		expect(verdictOf(liveSnapshot(alive(3), { views: { differing: [young] } }), context).kind).toBe('well');

@@ -4,6 +4,7 @@ import { State } from '../../swim/index.ts';
 import type { Clock } from '../format/clock.ts';
 import { label } from '../format/label.ts';
 import { agoText, countText, leftText, plural, spanText, wholeSecond } from '../format/units.ts';
+import { hidesPeers } from '../json/discovery-object.ts';
 import { checkFailureOf, checkFailureText } from '../json/health-check.ts';
 import { detourText } from '../json/member-marks.ts';
 import { causeText, sentence } from '../service/condition-text.ts';
@@ -69,6 +70,7 @@ const RULES: readonly Rule[] = [
 /** Functions that add information to a verdict of any kind. */
 const NOTES: readonly ((verdict: Verdict, snapshot: LiveSnapshot, context: VerdictContext) => Verdict)[] = [
 	withConditions,
+	withStall,
 	withDrain,
 	withRestart,
 ];
@@ -131,8 +133,8 @@ function alone(snapshot: LiveSnapshot, _context: VerdictContext): Verdict | unde
 	if (!isAlone(snapshot)) return undefined;
 	const { discovery, changes, node } = snapshot;
 	const found = discovery.reduce((sum, { addresses }) => sum + addresses, 0);
-	const problem = discovery.find((provider) => provider.problem)?.problem?.text;
-	const known = problem ? `${problem} ` : rejectedText(snapshot);
+	const problem = discovery.find((each) => hidesPeers(each.problem, each.addresses))?.problem?.text;
+	const known = rejectedText(snapshot) ?? (problem && `${problem} `);
 	if (discovery.length === 0) {
 		const detail = [known ?? 'It waits for others to join it: no discovery and no address to join was given.'];
 		return { kind: 'alone', line: ['This node is alone.'], detail };
@@ -141,7 +143,8 @@ function alone(snapshot: LiveSnapshot, _context: VerdictContext): Verdict | unde
 		const detail = [known ?? 'Discovery found no address but its own. '];
 		return { kind: 'alone', line: ['This node is the only member.'], detail };
 	}
-	const line = [`This node is alone. Discovery found ${plural(found, 'address', 'addresses')}.`];
+	const result = problem && found === 0 ? 'has failed' : `found ${plural(found, 'address', 'addresses')}`;
+	const line = [`This node is alone. Discovery ${result}.`];
 	const last = changes.findLast(([, , name, , to]) => name !== node.name && to !== 'none');
 	if (known || !last) return { kind: 'alone', line, detail: [known ?? 'No peer has responded yet. '] };
 	const [, , , , state] = last;
@@ -314,17 +317,13 @@ function topicSlow({ service, conditions, mesh }: LiveSnapshot): Verdict | undef
 	return aliveBut(mesh, plural(total, 'topic is slow', 'topics are slow'), detail);
 }
 
-const STALL_SHOWN_MS = 10_000;
-
 function well(snapshot: LiveSnapshot, context: VerdictContext): Verdict {
 	const { alive, left } = snapshot.mesh.counts;
-	const { stalledAt } = snapshot.health;
 	const gone = left > 0 ? `${countText(left)} left gracefully. ` : '';
-	const stalled = stalledAt !== null && context.now - stalledAt < STALL_SHOWN_MS ? ' This node has just stalled.' : '';
 	return {
 		kind: 'well',
 		line: [`All ${countText(alive)} members are alive.`],
-		detail: [(rejectedText(snapshot) ?? '') + gone, ...recentPast(snapshot, context), stalled],
+		detail: [(rejectedText(snapshot) ?? '') + gone, ...recentPast(snapshot, context)],
 	};
 }
 
@@ -354,6 +353,15 @@ function withConditions(verdict: Verdict, { conditions = [], mesh }: LiveSnapsho
 	const line = [...verdict.line, ' ', dead(sentence(first.title))];
 	// A wrong address causes the suspicions and deaths, so show how to fix it instead of their details.
 	return { kind: verdict.kind, line, detail: first.code === 'isolated' ? detail : [cause, ...verdict.detail] };
+}
+
+const STALL_SHOWN_MS = 10_000;
+
+/** A busy node can keep a good local health, while the others suspect it and its view falls behind. */
+function withStall(verdict: Verdict, { health: { stalledAt } }: LiveSnapshot, { now }: VerdictContext): Verdict {
+	if (stalledAt === null || now - stalledAt > STALL_SHOWN_MS) return verdict;
+	if (verdict.kind !== 'well' && verdict.kind !== 'views-differ') return verdict;
+	return { ...verdict, detail: [...verdict.detail, ' This node has just stalled.'] };
 }
 
 /** Draining is not a fault, so it does not change the kind or the tone of the verdict. */

@@ -4,7 +4,8 @@ import type { Condition } from './conditions.ts';
 
 /** The cause and its time, as one clause. */
 export function causeText({ code, cause, at }: Condition, timeText: (wallMs: number) => string): string {
-	return `${cause} (${code === 'messages-lost' ? 'last at' : 'since'} ${timeText(at)})`;
+	const time = `${code === 'messages-lost' ? 'last at' : 'since'} ${timeText(at)}`;
+	return cause.endsWith(')') ? `${cause}, ${time}` : `${cause} (${time})`;
 }
 
 /** The problem, its cause and the advice, as one clause. */
@@ -13,8 +14,8 @@ export function conditionText({ title, cause, advice, unreachable }: Condition):
 	return unreachable === undefined ? `${title}: ${cause}; ${advice}` : `${cause}; ${advice}`;
 }
 
-/** A host name at the start keeps its case. */
+/** The name of a host or an account at the start keeps its case. */
 export function sentence(clause: string): string {
-	if (/^\w+[.-]\w/.test(clause)) return `${clause}.`;
+	if (/^\w+[.:-]\w/.test(clause)) return `${clause}.`;
 	return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
 }

@@ -47,7 +47,8 @@ export const udpBlocked: Rule = (episode) => {
 	// retries while pings are lost.
 	if (member.seenAt > last.at || (recovered && last.sentAt < recovered.at)) return undefined;
 	const { port } = addressAt(episode, last.sentAt);
-	const text = `UDP to it is blocked: it answers on TCP ${port} but not on UDP.`;
+	const orLoss = hasAcksBetween(probes) ? ' Some recent pings were answered, so it may be packet loss instead.' : '';
+	const text = `UDP to it is blocked: it answers on TCP ${port} but not on UDP.${orLoss}`;
 	return conclusion('udp-blocked', text, [
 		{ command: 'kubectl get networkpolicy -A', about: `allow UDP ${port} between all members` },
 		{ command: 'nft list ruleset', about: 'on both hosts: look for a rule that allows only TCP' },
@@ -205,7 +206,7 @@ export const path: Rule = (episode, source) => {
 	const self = source.config.name;
 	if (ackers.length > 0 && nackers.length === 0 && accusers.every((name) => name === self)) {
 		const stays = state === 'alive' && !recovered ? ' It stays alive.' : '';
-		const loss = areInARow(episode.probes, source) ? '' : 'packet loss on ';
+		const loss = areInARow(episode.probes, source) && !hasAcksBetween(episode.probes) ? '' : 'packet loss on ';
 		const text = `Likely cause: ${loss}the network path from this node to it, or back. ${list(ackers)} reached it.${stays}`;
 		return conclusion('path', text, [inspect(episode)]);
 	}
@@ -241,6 +242,12 @@ export const suspectedWhileSlow: Rule = ({ state, member, suspected, recovered }
 /** Timeouts adapt to a slow path, so this many probes in a row that need helpers outweigh earlier slow acks. */
 const BROKEN_PATH_PROBES = 5;
 
+/** Whether direct acks have arrived between the last failed probes, which a cut does not allow. */
+function hasAcksBetween(probes: Episode['probes']): boolean {
+	const last = probes.slice(-BROKEN_PATH_PROBES);
+	return last.slice(1).some(({ lastAckAt }, index) => lastAckAt > last[index]!.at);
+}
+
 export function isPathBroken(probes: Episode['probes']): boolean {
 	return probes.slice(-BROKEN_PATH_PROBES).filter(({ answer }) => answer === 'helper').length === BROKEN_PATH_PROBES;
 }
@@ -260,5 +267,9 @@ export const slowAcks: Rule = ({ state, probes, member, ackers, recovered }, sou
 			[CHECK_TIMING],
 		);
 	}
-	return conclusion('slow-acks', `It answers slowly: ${times}.${adapted}`, [CHECK_TIMING]);
+	return conclusion(
+		'slow-acks',
+		`It answers slowly: ${times}. Likely the network is slow, or its process is busy.${adapted}`,
+		[CHECK_TIMING],
+	);
 };
