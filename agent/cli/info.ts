@@ -5,7 +5,7 @@ import { agentClient } from './client.ts';
 import type { Command } from './command.ts';
 import { CliError } from './errors.ts';
 import { infoLines } from './info-lines.ts';
-import { noMember } from './no-member.ts';
+import { missingMember } from './no-member.ts';
 
 export const info: Command = {
 	name: 'info',
@@ -26,8 +26,7 @@ export const info: Command = {
 		const body = name === undefined ? undefined : { member: name };
 		const found = await client.call<InfoObject>('MeshInfo', body).catch(async (error: unknown) => {
 			if (name === undefined || !(error instanceof CliError) || error.code !== 'NOT_FOUND') throw error;
-			const names = (await client.members()).map(({ ID }) => ID);
-			throw noMember(name, names, 'info');
+			throw await missingMember(client, name, 'info', error.why);
 		});
 		if (json) terminal.json(found);
 		else for (const line of infoLines(found, terminal)) terminal.out(line);

@@ -1,12 +1,12 @@
 // The `members` command: lists the members, suspects first, or waits until enough of them are alive.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { conditionText, type InfoObject, printable, sentence } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
 import { duration, formatDuration, integer, oneOf } from '../config/index.ts';
 import { type AgentClient, agentClient, flagValue } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError, usageError } from './errors.ts';
+import { isolationText, noPeersText, ownInfo } from './isolation.ts';
 import { type MemberRow, memberRows } from './member-rows.ts';
 import { tagFilters } from './tag-filters.ts';
 import { type AgentView, jsonDocument, readView, select, summary, type ViewQuery, viewLines } from './view.ts';
@@ -50,7 +50,7 @@ export const members: Command = {
 		const client = await agentClient(invocation);
 		const json = invocation.json || query.output === 'json';
 		const noteIsolation = async (): Promise<void> => {
-			const text = json || query.output === 'name' ? undefined : await isolationText(client);
+			const text = json || query.output === 'name' ? undefined : isolationText(await ownInfo(client));
 			if (text !== undefined) invocation.terminal.note(text);
 		};
 		if (query.watch) {
@@ -70,16 +70,6 @@ export const members: Command = {
 		return 0;
 	},
 };
-
-/** Why the node or a member is cut off, which the table does not show. The command does not fail for lack of it. */
-async function isolationText(client: AgentClient): Promise<string | undefined> {
-	const info = await client.call<InfoObject>('MeshInfo').catch((error: unknown) => {
-		if (error instanceof CliError) return undefined;
-		throw error;
-	});
-	const isolation = info?.node?.conditions?.find(({ code }) => code === 'isolated');
-	return isolation && printable(sentence(conditionText(isolation)));
-}
 
 interface MembersQuery extends ViewQuery {
 	readonly watch: boolean;
@@ -117,7 +107,7 @@ async function expectAlive(client: AgentClient, expected: number, withinMs: numb
 		});
 		const rows = view ? memberRows(view) : [];
 		if (view && rows.filter(({ state }) => state === 'alive').length >= expected) return view;
-		if (performance.now() >= end) throw tooFewMembers(expected, rows, withinMs, await isolationText(client));
+		if (performance.now() >= end) throw tooFewMembers(expected, rows, withinMs, noPeersText(await ownInfo(client)));
 		await delay(Math.min(POLL_MS, Math.max(1, end - performance.now())));
 	}
 }

@@ -102,7 +102,7 @@ describe('summary', () => {
 	it('counts members by state and names the observing node', () => {
 		expect(summary(VIEW)).toBe('5 members: 2 alive, 1 suspect, 1 dead, 1 left. Seen from b; 2 of 3 views agree.');
 		const alone = { agree: 1, of: 1, digest: '7f3a91c2000000ff' };
-		const text = '1 member: 1 alive. Seen from b; 1 of 1 view agrees.';
+		const text = '1 member: 1 alive. Seen from b; no other view is known.';
 		expect(summary({ ...VIEW, members: [member('b', 0)], views: alone })).toBe(text);
 	});
 

@@ -103,6 +103,7 @@ function localHealthLine(document: WhyDocument): string {
 }
 
 function probesText({ probes, probesFailed, probesIndirect = 0 }: WhyDocument['observer']): string {
+	if (probes === 0) return 'no probes yet';
 	if (probesIndirect === 0) return `${probesFailed} of ${probes} probes failed since its start`;
 	return `${probesFailed + probesIndirect} of ${probes} probes got no direct ack since its start (${probesIndirect} answered through a helper or on TCP)`;
 }

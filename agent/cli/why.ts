@@ -5,7 +5,7 @@ import { duration } from '../config/index.ts';
 import { agentClient, flagValue } from './client.ts';
 import type { Command } from './command.ts';
 import { CliError } from './errors.ts';
-import { noMember } from './no-member.ts';
+import { missingMember } from './no-member.ts';
 import { pastTime } from './past-time.ts';
 import { newest, whyLines } from './why-lines.ts';
 
@@ -42,13 +42,7 @@ export const why: Command = {
 			if (error.code === 'OUT_OF_RANGE')
 				throw notRecorded(name, json ? (error.why ?? '') : terminal.localTimes(error.why ?? ''), error);
 			if (error.code !== 'NOT_FOUND') throw error;
-			const members = await client.members();
-			throw noMember(
-				name,
-				members.map(({ ID }) => ID),
-				'why',
-				error.why,
-			);
+			throw await missingMember(client, name, 'why', error.why);
 		});
 		const shown = newest(document, { sinceMs, all: options.all === true || sinceMs !== undefined });
 		if (json) terminal.json(shown);

@@ -1,0 +1,29 @@
+// Asks a node why it has no peers, for the commands whose own response does not say so.
+
+import { conditionText, hidesPeers, type InfoObject, printable, sentence } from '../../src/status/index.ts';
+import type { AgentClient } from './client.ts';
+import { CliError } from './errors.ts';
+
+/** Undefined if the request fails, because no command should fail for lack of an explanation. */
+export function ownInfo(client: AgentClient): Promise<InfoObject | undefined> {
+	return client.call<InfoObject>('MeshInfo').catch((error: unknown) => {
+		if (error instanceof CliError) return undefined;
+		throw error;
+	});
+}
+
+/** Why the node or a member is cut off. A failed discovery is known before the node counts as isolated. */
+export function isolationText(info: InfoObject | undefined): string | undefined {
+	const isolation = info?.node?.conditions?.find(({ code }) => code === 'isolated');
+	if (isolation) return printable(sentence(conditionText(isolation)));
+	if (info?.cluster.members !== 1) return undefined;
+	const failed = info.node?.discovery.providers.find(({ problem, peers }) => hidesPeers(problem, peers.length));
+	return failed?.problem ? printable(`This node is alone: ${failed.problem.text}.`) : undefined;
+}
+
+/** For a user who expects peers. Otherwise a node without discovery has no problem: it is the first of its cluster. */
+export function noPeersText(info: InfoObject | undefined): string | undefined {
+	const hasNoDiscovery = info?.cluster.members === 1 && info.node?.discovery.providers.length === 0;
+	const text = 'This node is alone: it has no discovery provider and no address to join.';
+	return isolationText(info) ?? (hasNoDiscovery ? text : undefined);
+}
