@@ -5,9 +5,10 @@ import { createCounters } from '../../src/rate-limit/index.ts';
 import { addToEach, countsOf, KEYS } from '../support/counters.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
-import { createMeshOf } from './entry-points.ts';
+import { createMeshOf, importEntryPoint } from './entry-points.ts';
 import { rejectionsOf } from './rejections.ts';
 import { describeReleases } from './release-build.ts';
+import { RELEASE_0_9_0, RELEASE_0_10_0 } from './releases.ts';
 
 const OPTIONS = { suspicionTimeoutMs: 10_000 };
 
@@ -32,3 +33,30 @@ await describeReleases(({ directory }) => {
 		expect([old, rolledBack].flatMap(rejectionsOf)).toEqual([]);
 	}, 90_000);
 });
+
+await describeReleases(
+	({ directory }) => {
+		it('passes on its counts in a rolling upgrade', async () => {
+			const createReleased = await createMeshOf(directory);
+			const released = await importEntryPoint<{ createCounters: typeof createCounters }>(directory, '/rate-limit');
+			const nodes = [await start('a', OPTIONS, createReleased)];
+			for (const name of 'bc') nodes.push(await start(name, { ...OPTIONS, seeds: nodes.map(at) }, createReleased));
+			const allHold = (): Promise<unknown> =>
+				until('all hold keys', () => nodes.every(({ status }) => status.rateLimits?.[0]?.holders.length === 3), 20_000);
+			const [first] = nodes.map((mesh) => released.createCounters(mesh, 'login'));
+			await allHold();
+			await addToEach(first!, 1);
+
+			for (const [upgraded, name] of [...'abc'].entries()) {
+				await nodes.shift()!.leave();
+				const mesh = await start(name, { ...OPTIONS, seeds: nodes.map(at) });
+				const counters = createCounters(mesh, 'login');
+				nodes.push(mesh);
+				await allHold();
+				await addToEach(counters, 1);
+				expect(await countsOf(counters)).toEqual(KEYS.map(() => upgraded + 2));
+			}
+		});
+	},
+	[RELEASE_0_9_0, RELEASE_0_10_0],
+);
