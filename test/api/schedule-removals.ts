@@ -74,7 +74,7 @@ class Tenants {
 	#remove({ id, name, mesh }: Instance, key: string): void {
 		const isAnnounced = mesh.status.jobs!.some((job) => job.key === key && job.state === 'running');
 		if (isAnnounced && !this.calls.includes(`${key} ${PERIOD_MS}`)) this.unstarted.push({ name, key });
-		this.#stops.get(`${id} ${key}`)!();
+		this.#stops.get(`${id} ${key}`)?.();
 		this.#stops.delete(`${id} ${key}`);
 	}
 }
