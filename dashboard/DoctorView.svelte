@@ -65,6 +65,7 @@ function run(): void {
 	flex-direction: column;
 	gap: 8px;
 	min-height: 0;
+	overflow: auto;
 	padding: 10px 14px;
 	background: var(--panel);
 }
@@ -77,10 +78,9 @@ function run(): void {
 	font-size: 15px;
 }
 
+/* With a limited height, the list would continue in further columns outside the window. */
 .checks {
-	flex: 1;
-	min-height: 0;
-	overflow: auto;
+	flex: none;
 	columns: 2 480px;
 	column-gap: 32px;
 }

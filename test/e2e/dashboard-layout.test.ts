@@ -58,3 +58,24 @@ describe.runIf(hasChromium).each<[number, Story, RegExp]>([
 		}
 	});
 });
+
+it.runIf(hasChromium)('shows all of a long cause in the headline, and of a long report of the doctor', async () => {
+	const text = 'This sentence is one of many in a long explanation. '.repeat(6);
+	const checks = Array.from({ length: 18 }, (_, at) => ({ id: `check-${at}`, result: 'warn', text, try: [text] }));
+	const served = await serveMesh(simulateMesh(3, 'healthy'), false);
+	const { page, context } = await visit(browser, `${served.url}#/doctor`, { theme: 'light', size: DESKTOP });
+	try {
+		await page.route('**/api/v1/doctor', (route) => route.fulfill({ json: { ok: true, checks } }));
+		await page.getByRole('button', { name: 'Run' }).click();
+		const last = await page.getByText('check-17', { exact: true }).boundingBox();
+		expect(last?.x).toBeLessThan(DESKTOP.width);
+		const hiddenHeight = await page.locator('.verdict p > span').evaluate((detail, cause) => {
+			detail.append(cause);
+			return detail.scrollHeight - detail.clientHeight;
+		}, text);
+		expect(hiddenHeight).toBe(0);
+	} finally {
+		await context.close();
+		await served.close();
+	}
+});
