@@ -23,11 +23,11 @@ const self = $derived(dashboard.snapshot?.node.name ?? '');
 const state = $derived(member ? STATE_NAMES[member.Status]! : undefined);
 const stateWords = $derived(member && stateText(member));
 const stalls = $derived(dashboard.snapshot?.health.overloaded && dashboard.snapshot.health.stalls);
-// Reload the explanation when the selection or the member's state changes, or the local node restarts or stalls.
+const condition = $derived(dashboard.snapshot?.conditions?.[0]?.code);
+const localKey = $derived([dashboard.snapshot?.node.startedAt, stalls, condition, dashboard.verdict.kind].join(' '));
+// Reload the explanation when the selection, the member's state or the situation of the local node changes.
 const reloadKey = $derived(
-	name === undefined
-		? ''
-		: [name, stateWords, member?.since, member?.deadAt, dashboard.snapshot?.node.startedAt, stalls].join(' '),
+	name === undefined ? '' : [name, stateWords, member?.since, member?.deadAt, member?.Incarnation, localKey].join(' '),
 );
 const document = $derived(why.data?.member === name ? why.data : undefined);
 const paths = $derived(document && member && member.Status !== 0 ? pathsOf(document) : undefined);
