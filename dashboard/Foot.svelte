@@ -12,8 +12,8 @@ const discovery = $derived.by(() => {
 	if (snapshot.discovery.length === 0) return 'off';
 	return snapshot.discovery
 		.map(({ provider, addresses, answeredAt }) => {
-			const age = answeredAt === null ? 'no answer yet' : agoText(second - answeredAt);
-			return `${provider}, ${plural(addresses, 'address', 'addresses')}, ${age}`;
+			if (answeredAt === null) return `${provider}, no answer yet`;
+			return `${provider}, ${plural(addresses, 'address', 'addresses')}, ${agoText(second - answeredAt)}`;
 		})
 		.join('; ');
 });

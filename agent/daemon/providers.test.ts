@@ -33,7 +33,7 @@ describe('discovery providers', () => {
 				LONGBOW_GOSSIP_NAMESPACE: 'mesh',
 				LONGBOW_GOSSIP_STATIC_PEERS: 'a:1',
 			},
-			'k8s,static: namespace mesh, app.kubernetes.io/name=longbow; a:1',
+			'k8s,static: pods with app.kubernetes.io/name=longbow in namespace mesh; a:1',
 		],
 		[
 			{ LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns', LONGBOW_GOSSIP_DNS_RECORD: '_gossip._udp.mesh.example' },

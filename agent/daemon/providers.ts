@@ -51,7 +51,7 @@ export function discoverySummary({ enabled, discovery }: GossipConfig): [provide
 		// Static peers are contacted with every provider.
 		static: undefined,
 		dns: dnsRecord,
-		k8s: `${namespace === undefined ? 'the namespace of the pod' : `namespace ${namespace}`}, ${labelSelector}`,
+		k8s: `pods with ${labelSelector} in ${namespace === undefined ? 'the namespace of this pod' : `namespace ${namespace}`}`,
 	};
 	const parts = names.flatMap((name) => sources[name] ?? []);
 	if (staticPeers.length > 0) parts.push(listText(staticPeers, 3));
