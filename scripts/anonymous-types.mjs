@@ -30,9 +30,10 @@ export function withAnonymousTypes(text, kept) {
 	return `${statements.join('')}\n`;
 }
 
-/** Undefined for values and classes, and for generic aliases, which compute other types. */
+/** Undefined for values, classes, generic aliases, and the aliases of options, whose names help in errors. */
 function definitionOf(statement) {
-	if (ts.isTypeAliasDeclaration(statement) && !statement.typeParameters) return statement.type.getText();
+	if (ts.isTypeAliasDeclaration(statement))
+		return statement.typeParameters || statement.name.text.endsWith('Options') ? undefined : statement.type.getText();
 	if (!ts.isInterfaceDeclaration(statement)) return undefined;
 	const bases = statement.heritageClauses?.[0].types.map((base) => base.getText()) ?? [];
 	const members = statement.members.map((member) => member.getFullText());

@@ -1,0 +1,71 @@
+// With `declaration: true`, as in a new NestJS project, a user can return the library's results without annotations.
+
+import { join } from 'node:path';
+import ts from 'typescript';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { entryPoints, type InstalledPackage, installPackage, TSC } from './installed.ts';
+import { returningAllResults } from './results.ts';
+
+const FLAGS = '--declaration --emitDeclarationOnly --noEmit false --outDir out --skipLibCheck true --lib esnext'.split(
+	' ',
+);
+
+/** Internal classes that properties of low-level objects hold. A class with private fields has no anonymous form. */
+const UNNAMED_CLASSES: Readonly<Record<string, readonly string[]>> = {
+	'longbow-mesh/serf': ['LamportClock'],
+	'longbow-mesh/sim': ['MemberTable', 'DigestSums'],
+	'longbow-mesh/status': ['Rejections'],
+	'longbow-mesh/swim': ['MemberTable', 'DigestSums'],
+};
+
+/** These have the status of a node, but do not load the main entry point, whose types need those of Node.js. */
+const USED_WITH_A_NODE = ['longbow-mesh/status', 'longbow-mesh/sim'];
+
+const WITH_TOPICS = `import { createMesh, type Mesh } from 'longbow-mesh';
+export interface Topics {
+	user: (id: number) => { name: string; logins: Date[] };
+	echo: (text: string) => string;
+}
+declare const mesh: Mesh<Topics>;
+export const start = () => createMesh<Topics>();
+export const publish = () => mesh.publish('echo', 'a');
+export const send = () => mesh.send('b', 'echo', 'a');
+export const request = () => [mesh.request('b', 'user', 1), mesh.request('b', 'echo', 'a')] as const;
+export const query = () => [mesh.query('user', 1), mesh.query('echo', 'a')] as const;
+export const json = async () => (await mesh.request('b', 'user', 1)).json();`;
+
+let installed: InstalledPackage;
+let program: ts.Program;
+
+function declarationsOf(entryPoint: string): string {
+	const [, name = 'mesh'] = entryPoint.split('/');
+	return join(installed.project, `node_modules/longbow-mesh/dist/exports/${name}.d.ts`);
+}
+
+function consumerOf(entryPoint: string): string {
+	return returningAllResults(program, declarationsOf(entryPoint), entryPoint);
+}
+
+beforeAll(() => {
+	installed = installPackage();
+	const options = { strict: true, module: ts.ModuleKind.NodeNext, lib: ['lib.es2022.d.ts'], types: [] };
+	program = ts.createProgram(entryPoints.map(declarationsOf), options);
+});
+
+afterAll(() => installed?.[Symbol.dispose]());
+
+// One compilation each, because a compiler can use the names of every entry point that it has loaded.
+it.each(entryPoints)('the results of %s can be returned', (entryPoint) => {
+	const imports = USED_WITH_A_NODE.includes(entryPoint) ? "import 'longbow-mesh';\n" : '';
+	const errors = installed.compile({ 'all.mts': imports + consumerOf(entryPoint) }, FLAGS).match(/.+/g) ?? [];
+	expect(errors).toEqual((UNNAMED_CLASSES[entryPoint] ?? []).map((name) => expect.stringContaining(`'${name}'`)));
+});
+
+it.each([
+	['5.4', 'test/tools/node_modules/typescript-5.4/bin/tsc'],
+	['current', TSC],
+])('those of a node can be returned in CommonJS, also with a map of topics, in TypeScript %s', (_, compiler) => {
+	const all = consumerOf('longbow-mesh');
+	for (const method of ['publish', 'takeovers', 'heardView']) expect(all).toContain(`['${method}']!(`);
+	expect(installed.compile({ 'all.cts': all, 'topics.cts': WITH_TOPICS }, FLAGS, compiler)).toBe('');
+});
