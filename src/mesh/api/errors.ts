@@ -90,7 +90,8 @@ export function joinFailedError(answers: readonly JoinAnswer[]): MeshError {
 		.slice(0, LISTED_PEERS_MAX)
 		.map(({ address, reason = 'no answer' }) => `${excerpt(formatAddress(address))}: ${reason}`);
 	if (answers.length > each.length) each.push(`and ${answers.length - each.length} more`);
-	const text = each.length === 0 ? 'no peers to join' : `none of ${answers.length} answered: ${each.join('; ')}`;
+	const text =
+		each.length > 1 ? `none of ${answers.length} answered: ${each.join('; ')}` : (each[0] ?? 'no peers to join');
 	return meshError('MESH_JOIN_FAILED', text);
 }
 
