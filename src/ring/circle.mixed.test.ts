@@ -3,7 +3,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { slowIt } from '../../test/support/slow.ts';
 import { type Random, seededRandom, utf8, xxHash32 } from '../swim/index.ts';
-import { Circle } from './circle.ts';
+import { Circle, Walk } from './circle.ts';
 import { createHashRing, type HashRing } from './hash-ring.ts';
 import { MAX_POINTS, POINTS_PER_WEIGHT, pointCount, SEED_HIGH, SEED_LOW, thinningFor, writePoints } from './points.ts';
 
@@ -177,4 +177,11 @@ describe('thinning', () => {
 		expect(points.length).toBe(62 + 1);
 		expect(points.names).toContain('light');
 	});
+});
+
+it('orders the points of two circles by their low words if the high words are equal', () => {
+	// Both members have a point with this high word. The order of their names is the opposite.
+	const walkOf = (member: string): Walk => new Walk(new Circle(new Map([[member, 1]]), 0), 367_789_217, () => 0);
+	const [first, second] = [walkOf('n378'), walkOf('n173')];
+	expect([first.isBefore(second), second.isBefore(first)]).toEqual([true, false]);
 });

@@ -16,3 +16,14 @@ it('follows a change of tags that the log has already dropped', () => {
 	events.last++;
 	expect(group.ring.owner('key')).toBeUndefined();
 });
+
+it('names only members of the group as the heirs of one', () => {
+	const ring = createHashRing();
+	const members = Object.entries({ a: 'db', b: 'db', c: 'api' }).map(([name, role]) =>
+		testMember(name, { tags: { role } }),
+	);
+	for (const { name } of members) ring.add(name);
+	const events = { last: 1, after: () => ({ events: [], missed: false }) };
+	const source = { members, ring, events, member: (name: string) => members.find((each) => each.name === name) };
+	expect(placementOf(source, { role: 'db' }).ring.heirs('a')).toMatchObject([{ member: 'b' }]);
+});

@@ -33,6 +33,7 @@ describe('ringSteps', () => {
 
 describe('a takeover', () => {
 	it.each([
+		[2, 'longbow-0'], // one of its arcs crosses the start of the circle
 		[2, 'longbow-1'],
 		[24, 'longbow-3'],
 		[24, 'longbow-20'],

@@ -35,6 +35,24 @@ describe('messages', () => {
 		expect(fields).toMatchObject({ Node: 'def', SeqNo: 300 });
 	});
 
+	it.each([
+		['an ack', '02', `${SEQ_NO} 07`, { SeqNo: 7 }],
+		['a nack', '0b', `${SEQ_NO} 07`, { SeqNo: 7 }],
+		['a suspect message', '03', `${NODE} a161`, { Node: 'a' }],
+		['an alive message', '04', `${NODE} a161`, { Node: 'a' }],
+	])('skips an unknown key of %s', (_, type, known, fields) => {
+		expect(only(read(`${type} 82 a55a6f6e6573 92c0a0 ${known}`))).toMatchObject(fields);
+	});
+
+	it.each([
+		['direct message', '04'],
+		['direct ack', '05'],
+		['loss report', '06'],
+	])('rejects a truncated %s, and reads the rest of the packet', (_, kind) => {
+		const { rejects, messages } = read(compound(hex(`08 fe ${kind} 01`), NACK));
+		expect([rejects.length, messages.length]).toEqual([1, 1]);
+	});
+
 	it('resets missing and nil fields to zero between messages', () => {
 		read(codec.alive(identity(), 9));
 		expect(only(read('04 80'))).toEqual({ Addr: '', Incarnation: 0, Meta: '', Node: '', Port: 0, Vsn: '' });
@@ -143,6 +161,12 @@ describe('label and encryption', () => {
 		packet.nack(5);
 		return packet.finish({ crc: true });
 	};
+
+	it('reads the content of a packet that has been decrypted before', () => {
+		const record = new RecordedPacket();
+		closed.readClear(NACK, NACK.length + closed.sealBytes, record);
+		expect(only(record)).toEqual({ SeqNo: 5 });
+	});
 
 	it('keeps differently labelled clusters apart', () => {
 		const other = createCodec({ packetBytes: 1_400, label: 'bluf' });

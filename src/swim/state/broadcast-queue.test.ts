@@ -236,3 +236,10 @@ describe('bounds', () => {
 		);
 	});
 });
+
+it('drops an update that fits no packet, and the older one that it replaces', () => {
+	const queue = new BroadcastQueue({ userLimit: 1, largestBytes: 100, clock, counters });
+	expect(queue.update(1, encodedUpdate('old', 100))).toBe(true);
+	expect(queue.update(1, encodedUpdate('new', 101))).toBe(false);
+	expect(drain(queue).names).toEqual([]);
+});
