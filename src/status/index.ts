@@ -122,6 +122,7 @@ export type { StatusSource } from './source.ts';
 export type { TopicCounts, TopicsStatus } from './topic-status.ts';
 export type { OtherView, ViewsSummary } from './views.ts';
 export type { Asked } from './why/asked.ts';
+export { recentCrashes } from './why/causes/identity.ts';
 export { LIKELY_CODES, type LikelyCode, type NextStep } from './why/causes/likely.ts';
 export { busyText, SELF_CODES, type SelfCode } from './why/causes/self.ts';
 export { Evidence, type EvidenceView } from './why/evidence.ts';

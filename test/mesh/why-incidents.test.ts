@@ -92,6 +92,14 @@ it('heavy packet loss is not taken for a cut or a blocked port where TCP is open
 		}
 	}));
 
+it('a stall does not hide that the node is cut off', () =>
+	withThree(async (cluster, a) => {
+		cluster.partition('a', ['b', 'c']);
+		await cluster.sleep(20_000);
+		await stallThreeTimes(cluster, 'a');
+		expect(why(a, 'a')).toMatch(/overloaded.* network/);
+	}));
+
 it('a lone survivor names the crash of the others, also after it has forgotten them', () =>
 	withThree(async (cluster, a) => {
 		for (const name of ['b', 'c']) cluster.kill(name);

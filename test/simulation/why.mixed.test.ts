@@ -176,13 +176,13 @@ describe('why, with process faults', () => {
 		const rig = bench(5);
 		const { address } = rig.hosts[4]!;
 		rig.world.kill(rig.hosts[4]!);
-		const taker = rig.world.add('taker', { address });
+		const taker = rig.world.add('api-4', { address });
 		rig.world.discover(taker, [rig.hosts[0]!]);
 		untilState(rig, 0, 4, 'dead');
 		const { likely, next } = rig.why(0, 4);
 		expect(likely.code).toBe('address-taken');
-		expect(likely.text).toBe(`Another process now has its address ${address.host}:7946: taker.`);
-		expect(next[0]!.command).toBe('longbow-mesh why taker');
+		expect(likely.text).toBe(`Another process now has its address ${address.host}:7946: api-4.`);
+		expect(next[0]!.command).toBe('longbow-mesh why api-4');
 	});
 
 	it('reports a restart and its time', () => {
