@@ -12,6 +12,8 @@ const EPOCH_MS = Date.UTC(2026, 0, 1);
 type When = Parameters<Mesh['schedule']>[1];
 type Options = { readonly quorum?: number | undefined; readonly lateMs?: number };
 
+const SINGLE_TIME: When = (after) => (+after < EPOCH_MS + PERIOD_MS ? new Date(EPOCH_MS + PERIOD_MS) : null);
+
 /** Three schedules that belong to `a`. Each call blocks its process for a whole turn, so the other runs wait. */
 class Service {
 	/** The member and the due time of each call. */
@@ -35,11 +37,12 @@ class Service {
 	}
 
 	async removeAfterOneCall(when?: When, options?: Options): Promise<void> {
-		const before = this.calls.length;
+		const count = (): number => this.calls.filter((call) => call.startsWith('a ')).length;
+		const before = count();
 		const stops = this.register('a', when, options);
-		await this.cluster.until(() => this.calls.length > before);
+		await this.cluster.until(() => count() > before);
 		for (const stop of stops) stop();
-		expect(this.calls).toHaveLength(before + 1);
+		expect(count()).toBe(before + 1);
 	}
 
 	async callsAfter(ms: number): Promise<string[]> {
@@ -75,7 +78,7 @@ describe('the waiting run of a removed schedule', () => {
 	it.each<[string, When]>([
 		['a period', PERIOD_MS],
 		['a time after the previous one', (after) => new Date(+after + PERIOD_MS)],
-		['a single time', (after) => (+after < EPOCH_MS + PERIOD_MS ? new Date(EPOCH_MS + PERIOD_MS) : null)],
+		['a single time', SINGLE_TIME],
 	])('starts and counts once after two reloads, with %s', (_, when) =>
 		withService(async (service) => {
 			await service.removeAfterOneCall(when);
@@ -91,6 +94,18 @@ describe('the waiting run of a removed schedule', () => {
 			await service.removeAfterOneCall();
 			service.register('a', 3_600_000);
 			expect(await service.callsAfter(8_000)).toEqual(['a 20000']);
+		}));
+
+	it('does not start again if the other side of a partition has run it', () =>
+		withService(async (service) => {
+			service.register('b', SINGLE_TIME);
+			await service.cluster.sleep(PERIOD_MS - 3_000 - service.cluster.now);
+			service.cluster.partition(['a'], ['b', 'c']);
+			await service.removeAfterOneCall(SINGLE_TIME);
+			await service.cluster.sleep(15_000);
+			service.cluster.heal();
+			expect((await service.callsAfter(40_000)).sort()).toEqual(['a 20000', 'b 20000', 'b 20000', 'b 20000']);
+			expect(service.cluster.node('b').member('a')?.state).toBe('alive');
 		}));
 
 	it('is skipped with a warning once lateMs has passed', () =>

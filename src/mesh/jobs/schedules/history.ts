@@ -76,9 +76,13 @@ function supersedes(a: Run, b: Run): boolean {
 
 /**
  * Ranks how much is known of a run: 0 nothing, 1 its runner, 2 that its process has ended without an outcome, 3 its
- * outcome, 4 also that its function has returned.
+ * outcome, 4 that it was aborted and has ended, 5 that it has never started, 6 that its function has returned.
+ * So an unstarted run outranks its copy from an older member, which lacks that field, but not a run across a partition.
  */
-function stageOf({ runner, outcome, isActive }: Run): number {
+function stageOf({ runner, outcome, isActive, durationMs, unstarted }: Run): number {
 	if (runner === undefined) return 0;
-	return (outcome === 'unknown' ? 1 : 3) + (isActive ? 0 : 1);
+	if (outcome === 'unknown') return isActive ? 1 : 2;
+	if (isActive) return 3;
+	if (outcome === 'aborted' && durationMs === undefined) return unstarted ? 5 : 4;
+	return 6;
 }

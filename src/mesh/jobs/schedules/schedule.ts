@@ -122,7 +122,7 @@ export class Schedule extends Task {
 		this.isStarting = false;
 		if (this.#run.outcome === 'unknown') entry.history.conclude({ dueAt: run.dueAt });
 		const outcome = this.#run.outcome === 'unknown' ? 'completed' : this.#run.outcome;
-		this.#record({ ...run, outcome, durationMs: Math.round(this.now - this.startedAt) });
+		if (!this.#run.unstarted) this.#record({ ...run, outcome, durationMs: Math.round(this.now - this.startedAt) });
 		entry.runningDueAt = undefined;
 	}
 
@@ -186,7 +186,6 @@ export class Schedule extends Task {
 		if (this.#run.outcome !== 'unknown') return false;
 		const run = { ...this.#run, outcome };
 		const isUnstarted = this.isStarting && this.isRemoved;
-		// An inactive run with an outcome is final, so no later record replaces `unstarted`.
 		this.#record(isUnstarted ? { ...run, isActive: undefined, unstarted: this.#planned.after } : run);
 		return true;
 	}
