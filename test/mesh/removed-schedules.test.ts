@@ -108,6 +108,20 @@ describe('the waiting run of a removed schedule', () => {
 			expect(service.cluster.node('b').member('a')?.state).toBe('alive');
 		}));
 
+	it.each(['leave', 'close'] as const)('starts on another member if %s follows in the same turn', (method) =>
+		withService(async (service) => {
+			const { cluster } = service;
+			service.register('b');
+			const stops = service.register('a');
+			await cluster.until(() => service.calls.length > 0);
+			cluster.process('a').loop.after(0, 'io', () => {
+				for (const stop of stops) stop();
+				void cluster.node('a')[method]();
+			});
+			expect(await service.callsAfter(10_000)).toEqual(['a 20000', expect.stringMatching(/ 20000$/), 'b 20000']);
+		}),
+	);
+
 	it('is skipped with a warning once lateMs has passed', () =>
 		withService(async (service) => {
 			await service.removeAfterOneCall();
