@@ -1,7 +1,7 @@
 // Explains errors of the Kubernetes API to the operator, such as a missing Role or an invalid token.
 
 import type { IncomingMessage } from 'node:http';
-import type { DiscoveryProblem } from './discovery.ts';
+import type { DiscoveryHealth, DiscoveryProblem } from './discovery.ts';
 
 /** The verbs that discovery needs in a Role. */
 export type Verb = 'list' | 'watch';
@@ -114,6 +114,11 @@ function missingRole(verb: Verb, user: string | undefined, namespace: string): s
 		`kubectl create role longbow-peers -n ${namespace} --verb=list,watch --resource=pods && ` +
 		`kubectl create rolebinding longbow-peers -n ${namespace} --role=longbow-peers ${to}`
 	);
+}
+
+/** Whether the Role allows only `list`. The provider then polls, so it still finds every pod. */
+export function canOnlyList({ provider, problem }: DiscoveryHealth): boolean {
+	return provider === 'k8s' && problem?.code === 'forbidden' && problem.text.includes('but not to watch');
 }
 
 function statusOf(body: string): Status {

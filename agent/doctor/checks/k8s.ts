@@ -1,7 +1,7 @@
 // Check `k8s`: whether the API server answers, allows listing pods, and has pods that match the selector.
 
-import { type DiscoveryProblem, verdictAndStep } from '../../../src/discovery/index.ts';
-import { canOnlyList, type Finding, fail, pass, skip } from '../../../src/serve/doctor/index.ts';
+import { canOnlyList, type DiscoveryProblem, verdictAndStep } from '../../../src/discovery/index.ts';
+import { type Finding, fail, pass, skip, warn } from '../../../src/serve/doctor/index.ts';
 import { plural } from '../../../src/status/index.ts';
 import type { AgentContext } from '../agent-context.ts';
 
@@ -17,7 +17,8 @@ export function checkK8s({ config, discovery }: AgentContext): Finding {
 			return broken({ code: 'no-match', text }, config.gossip.discovery, data);
 		}
 		const why = 'The Role of this pod allows list, which is enough. With watch, it would find new pods at once.';
-		return { ...broken(problem, config.gossip.discovery, data), result: 'warn', why };
+		const steps = ['add the verb watch to the rule for pods in that Role'];
+		return warn(verdictAndStep(problem).verdict, { why, try: steps, data: { ...data, code: problem.code } });
 	}
 	if (problem) return broken(problem, config.gossip.discovery, data);
 	if (answeredAtMs === undefined)

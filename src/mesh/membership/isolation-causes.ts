@@ -1,6 +1,6 @@
 // Derives the likely cause of a node's isolation from its failed contacts, its rejected input and its discovery.
 
-import { type DiscoveryHealth, verdictAndStep } from '../../discovery/index.ts';
+import { canOnlyList, type DiscoveryHealth, verdictAndStep } from '../../discovery/index.ts';
 import { canReach } from '../../net/index.ts';
 import type { Isolation } from '../../status/index.ts';
 import { type Address, Admission, formatAddress, type JoinAnswer, type MeshEvent } from '../../swim/index.ts';
@@ -72,8 +72,9 @@ export function excludedPeer(peer: Address, boundHost: string, allowCidrs: reado
 	return isAllowed ? undefined : causeOf('allow-list', `the allow list of this node does not contain ${text}`);
 }
 
-export function failedDiscovery({ provider, problem }: DiscoveryHealth): Cause | undefined {
-	if (problem === undefined) return undefined;
+export function failedDiscovery(health: DiscoveryHealth): Cause | undefined {
+	const { provider, problem, addresses } = health;
+	if (problem === undefined || (canOnlyList(health) && addresses.length > 0)) return undefined;
 	const { verdict, step = `check the settings of ${provider} discovery` } = verdictAndStep(problem);
 	return { cause: 'discovery', problem: verdict, advice: step };
 }

@@ -1,7 +1,7 @@
 // doctor: diagnostic checks of a running node, its network and its cluster.
 
 export { checkAddrOffline } from './checks/addr.ts';
-export { canOnlyList, checkDiscovery, checkDiscoveryOffline } from './checks/discovery.ts';
+export { checkDiscovery, checkDiscoveryOffline } from './checks/discovery.ts';
 export { MALFORMED } from './checks/label.ts';
 export { CHECK_IDS, type CheckId, type DoctorContext, type Surroundings } from './context.ts';
 export type { DoctorParts } from './doctor.ts';

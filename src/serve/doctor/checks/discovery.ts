@@ -1,7 +1,7 @@
 // Check `discovery`: whether each provider answers and finds addresses.
 
 import type { DiscoveryHealth } from '../../../discovery/index.ts';
-import { verdictAndStep } from '../../../discovery/index.ts';
+import { canOnlyList, verdictAndStep } from '../../../discovery/index.ts';
 import { durationText, plural } from '../../../status/index.ts';
 import { type Address, isLive, sameAddress } from '../../../swim/index.ts';
 import type { CheckId, DoctorContext, Surroundings } from '../context.ts';
@@ -14,11 +14,6 @@ export function checkDiscovery(context: DoctorContext, checks: ProviderChecks = 
 	const { source } = context;
 	const members = source.members.filter((member) => member.name !== source.self.name && isLive(member)).length;
 	return conclude(context, checks, source.self.address, members);
-}
-
-/** Whether the Role allows only `list`. The provider then polls, so it still finds every pod. */
-export function canOnlyList({ provider, problem }: DiscoveryHealth): boolean {
-	return provider === 'k8s' && problem?.code === 'forbidden' && problem.text.includes('but not to watch');
 }
 
 /** Without a running node, neither its own address nor other members are known. */
