@@ -12,9 +12,9 @@ export function doctorLines(report: DoctorReport, terminal: Terminal): string[] 
 	return report.checks.flatMap((check) => checkLines(check, terminal));
 }
 
-/** Such as `All 14 checks pass. 3.2s`. */
+/** Such as `All 14 checks pass. Took 3.2s.`. */
 export function doctorSummary({ checks, tookMs }: DoctorReport): string {
-	return `${summaryOf(checks)} ${durationText(tookMs)}`;
+	return `${summaryOf(checks)} Took ${durationText(tookMs)}.`;
 }
 
 /** Check results use the symbols of the member states. */

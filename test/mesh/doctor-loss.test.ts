@@ -6,32 +6,32 @@ import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
 import { examineSimulated } from '../support/simulated-doctor.ts';
 
-/** The finding of one check on `a`, in a cluster of three with a fault. */
-function finding(id: string, fault: (cluster: TestCluster) => unknown, seed = 1): Promise<CheckReport> {
+/** The findings of some checks on `a`, in a cluster of three with a fault. */
+function findings(only: string[], fault: (cluster: TestCluster) => unknown, seed = 1): Promise<readonly CheckReport[]> {
 	return runCluster({ seed, network: { tcp: false } }, async (cluster) => {
 		await startNodes(cluster, ['a', 'b', 'c']);
 		await fault(cluster);
-		return (await examineSimulated(cluster, 'a', { only: [id] })).checks[0]!;
+		return (await examineSimulated(cluster, 'a', { only })).checks;
 	});
 }
 
 it.each([0.2, 0.4, 0.6])('takes a loss of %d neither for a small MTU nor for a cut', async (loss) => {
 	const lose = (cluster: TestCluster): unknown => cluster.link('a', ['b', 'c'], { loss });
 	for (let seed = 1; seed <= 10; seed++) {
-		for (const id of ['udp-out', 'udp-in', 'mtu']) {
-			const { result, why } = await finding(id, lose, seed);
+		for (const { id, result, why } of await findings(['udp-out', 'udp-in', 'mtu'], lose, seed)) {
+			if (loss < 0.5 && id !== 'udp-out') expect(result, `${id}, seed ${seed}`).not.toBe('fail');
 			if (result !== 'pass') expect(why, `${id}, seed ${seed}`).toMatch(/packet loss|loses most packets/);
 		}
 	}
 });
 
 it('finds a small MTU', async () => {
-	const { text } = await finding('mtu', (cluster) => cluster.link('a', 'b', { mtuBytes: 1_300 }));
-	expect(text).toBe('packets of 1200 bytes arrive, but packets of 1400 bytes do not (to b)');
+	const [check] = await findings(['mtu'], (cluster) => cluster.link('a', 'b', { mtuBytes: 1_300 }));
+	expect(check?.text).toBe('packets of 1200 bytes arrive, but packets of 1400 bytes do not (to b)');
 });
 
 it('does not blame earlier load of this node for the stalls of another member', async () => {
-	const { text } = await finding('timing', async (cluster) => {
+	const [check] = await findings(['timing'], async (cluster) => {
 		await cluster.sleep(10_000);
 		const end = cluster.busy('a', { turnMs: 300 });
 		await cluster.sleep(3_000);
@@ -43,11 +43,11 @@ it('does not blame earlier load of this node for the stalls of another member', 
 			cluster.resume('c');
 		}
 	});
-	expect(text).toMatch(/^rtt .* but there were \d+ suspicions/);
+	expect(check?.text).toMatch(/^rtt .* but there were \d+ suspicions/);
 });
 
 it('does not blame a label that has been corrected for a later crash', async () => {
-	const { why } = await finding('udp-out', async (cluster) => {
+	const [check] = await findings(['udp-out'], async (cluster) => {
 		await cluster.restart('c', { label: 'other' });
 		await cluster.sleep(20_000);
 		await cluster.restart('c', { label: undefined });
@@ -55,5 +55,5 @@ it('does not blame a label that has been corrected for a later crash', async () 
 		cluster.kill('c');
 		await cluster.sleep(10_000);
 	});
-	expect(why).toContain('Its process or host is down');
+	expect(check?.why).toContain('its process or host is down');
 });

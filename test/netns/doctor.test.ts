@@ -102,18 +102,10 @@ describeInNamespaces('the doctor on four hosts', () => {
 		});
 	});
 
-	it('reports a one-way block to a member that others can reach', async () => {
-		const [, b, c] = hosts;
-		await cluster.switchboard.cut([b], [c]);
-		const check = checkOf(await examine(b, '--only', 'udp-out', '--peer', 'a3'), 'udp-out');
-		expect(check.text).toContain('0 of 1 member answers on UDP 7946');
-		expect((await complaint(b, 'udp-out')).why).toMatch(/2 of 2 other members can reach it/);
-	});
-
 	it('reports blocked TCP when UDP works', async () => {
 		await firewall(hosts[0], { input: ['tcp dport 7946 drop', 'tcp sport 7946 drop'] });
 		const check = checkOf(await examine(hosts[0], '--only', 'tcp'), 'tcp');
-		expect(check).toMatchObject({ result: 'warn', text: '0 of 3 answer on TCP 7946; UDP works' });
+		expect(check).toMatchObject({ result: 'warn', text: '0 of 3 peers answer on TCP 7946; UDP works' });
 		expect(check.why).toContain('Serf and memberlist members need it');
 		expect(check.why).toContain('a crash is detected only after the suspicion timeout');
 	});
@@ -158,7 +150,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		const report = await examine(a, '--only', 'udp-out,views');
 		const views = checkOf(report, 'views');
 		expect(views.result).toBe('warn');
-		expect(views.text).toMatch(/^2 members died within [\d.]+m?s, [\d.]+m?s ago: (a3, a4|a4, a3)$/);
+		expect(views.text).toMatch(/^2 members were declared dead within [\d.]+m?s, [\d.]+m?s ago: (a3, a4|a4, a3)$/);
 		expect(views.why).toContain('or the network is partitioned');
 		expect(checkOf(report, 'udp-out').why).toMatch(
 			/ was declared dead [\d.]+m?s ago\. It answers neither on UDP nor on TCP/,

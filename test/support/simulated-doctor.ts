@@ -18,6 +18,7 @@ export function examineSimulated(cluster: TestCluster, name: string, request?: D
 	const system: DoctorSystem = {
 		now: process.clock.now,
 		after: (ms, callback) => internalsOf(mesh).scope.after(ms, callback),
+		randomInt: (limit) => process.random.uint32() % limit,
 		transport: (options) => process.transportOn(PINGER_PORT, options),
 		pingStream: async () => 'unreachable',
 		askPeers: async (members) => members.map((member) => ({ member, seen: undefined, problem: 'no answer' })),

@@ -46,7 +46,7 @@ function validConfig(config: AgentConfig, inputWarnings: readonly string[]): Fin
 		});
 	}
 	const changed = changedValues(config);
-	return pass(`valid; ${changed} of ${OPTION_NAMES.length} values differ from their defaults`, { changed });
+	return pass(`valid; ${changed} of ${OPTION_NAMES.length} values changed from the default`, { changed });
 }
 
 /** The finding for an invalid configuration, with `--offline`. */

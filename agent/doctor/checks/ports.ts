@@ -12,7 +12,7 @@ import { listenProblem, portHolder } from '../port-holder.ts';
 export function checkPorts({ config, source }: AgentContext & DoctorContext): Finding {
 	const { gossip, metaAddr, metricsAddr } = config;
 	const { host, port } = source.self.address;
-	const ways = gossip.enabled ? `${port} udp${gossip.streams ? ' tcp' : ''}` : 'gossip off';
+	const ways = gossip.enabled ? `gossip on ${port} (UDP${gossip.streams ? ' and TCP' : ''})` : 'gossip off';
 	const data = { gossip: gossip.enabled ? port : null, status: metaAddr.port, metrics: metricsAddr.port };
 	if (isWildcard(metaAddr.host) && !canReach(metaAddr.host, host)) {
 		return warn(`the status API is advertised at ${host}, but listens only on ${metaAddr.host}`, {
@@ -20,7 +20,7 @@ export function checkPorts({ config, source }: AgentContext & DoctorContext): Fi
 			data,
 		});
 	}
-	return pass(`${ways}, ${portText(metaAddr)}, ${portText(metricsAddr)}`, data);
+	return pass(`${ways}, status API on ${portText(metaAddr)}, HTTP on ${portText(metricsAddr)}`, data);
 }
 
 function portText({ port }: HostPort): string {

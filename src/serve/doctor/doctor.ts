@@ -111,7 +111,7 @@ export class Doctor {
 			wallJumpMs: Date.now() - performance.timeOrigin - performance.now(),
 			pinger,
 			paths: once(async () => {
-				const targets = chooseTargets(source, mesh.discovery, peer);
+				const targets = chooseTargets(source, mesh.discovery, peer, system.randomInt);
 				if (targets.length === 0) return [];
 				return measurePaths(await pinger(), targets, { waitMs: pingWaitMs(source), pingStream });
 			}),

@@ -22,6 +22,8 @@ export interface PathCause {
 	readonly try: readonly Text[];
 }
 
+export const WRONG_ADDRESS = 'Likely a wrong address is advertised: see the check addr.';
+
 export const ADVERTISE_THE_HOST: Text = [
 	'in a container, set ',
 	{ setting: 'advertise' },
@@ -39,7 +41,7 @@ export function familyCause({ target }: Path, bindHost: string | undefined): Pat
 export function advertisedCause({ target }: Path, { self, unreachable }: StatusSource): PathCause | undefined {
 	if (!target.member || !(unreachable || sameAddress(target.address, self.address))) return undefined;
 	const why = unreachable
-		? 'Likely a wrong address is advertised: see the check addr.'
+		? WRONG_ADDRESS
 		: 'It advertises the same address as this node, so it is not reachable there.';
 	return { code: 'advertised', why, try: [ADVERTISE_THE_HOST] };
 }
@@ -91,7 +93,7 @@ export function pathCause(path: Path, refused: readonly Rejection[] = []): PathC
 }
 
 const CAUSES_OF_SILENCE =
-	'Its process or host is down or stalled, a firewall, a partition or heavy packet loss cuts it off, the address or port is wrong, or it has another key or label.';
+	'Possible causes: its process or host is down or stalled; a firewall, a partition, heavy packet loss or a very slow network; a wrong address or port; another key or label.';
 
 function causeByTcp({ target, tcp }: Path): PathCause {
 	const where = formatAddress(target.address);

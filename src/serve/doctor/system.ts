@@ -1,9 +1,11 @@
 // Everything that the doctor uses of its process and the network, so that tests can examine simulated nodes.
 
+import { randomInt } from 'node:crypto';
 import { createNodeTransport } from '../../net/index.ts';
 import { watchLoopDelay } from '../metrics/index.ts';
 import { askPeers } from './peer-views.ts';
 import { pingStream } from './stream-ping.ts';
+import type { RandomInt } from './targets.ts';
 import { readThrottling } from './throttling.ts';
 
 export interface DoctorSystem {
@@ -11,6 +13,7 @@ export interface DoctorSystem {
 	now(): number;
 	/** Calls back after `ms`. Returns a function that cancels the call. */
 	after(ms: number, callback: () => void): () => void;
+	readonly randomInt: RandomInt;
 	readonly transport: typeof createNodeTransport;
 	readonly pingStream: typeof pingStream;
 	readonly askPeers: typeof askPeers;
@@ -24,6 +27,7 @@ export const REAL_SYSTEM: DoctorSystem = {
 		const timer = setTimeout(callback, ms);
 		return () => clearTimeout(timer);
 	},
+	randomInt,
 	transport: createNodeTransport,
 	pingStream,
 	askPeers,

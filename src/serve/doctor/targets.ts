@@ -14,6 +14,9 @@ export interface Target {
 	readonly member?: Member;
 }
 
+/** Returns a whole number from 0 to `limit - 1`. */
+export type RandomInt = (limit: number) => number;
+
 const MEMBERS_MAX = 5;
 const DEAD_MAX = 3;
 const ADDRESSES_MAX = 5;
@@ -24,6 +27,7 @@ export function chooseTargets(
 	source: StatusSource,
 	discovery: readonly DiscoveryHealth[],
 	peer: Member | undefined,
+	random?: RandomInt,
 ): Target[] {
 	if (peer) return [ofMember(peer)];
 	const others = source.members.filter(({ name }) => name !== source.self.name);
@@ -33,6 +37,7 @@ export function chooseTargets(
 	const alive = sample(
 		live.filter(({ state, cutPath }) => state === 'alive' && !cutPath),
 		MEMBERS_MAX,
+		random,
 	);
 	const dead = others
 		.filter(({ state, changedAt }) => state === 'dead' && source.now() - changedAt < DEAD_FOR_MS)
@@ -61,10 +66,10 @@ function ofMember(member: Member): Target {
 }
 
 /** A random selection, so that repeated runs cover all members. */
-export function sample<T>(all: readonly T[], max: number): T[] {
+export function sample<T>(all: readonly T[], max: number, random: RandomInt = randomInt): T[] {
 	const left = [...all];
 	const chosen: T[] = [];
-	while (chosen.length < max && left.length > 0) chosen.push(...left.splice(randomInt(left.length), 1));
+	while (chosen.length < max && left.length > 0) chosen.push(...left.splice(random(left.length), 1));
 	return chosen;
 }
 

@@ -3,7 +3,7 @@
 import { durationText, plural, rfc3339 } from '../../../status/index.ts';
 import type { MeshEvent } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
-import { type Finding, pass, warn } from '../finding.ts';
+import { type Finding, pass, pastText, warn } from '../finding.ts';
 import type { Throttling } from '../throttling.ts';
 
 /** Minimum time to measure the event loop. */
@@ -66,9 +66,9 @@ function stalled(
 	const worst = stalls.reduce((a, b) => (b.lateMs > a.lateMs ? b : a));
 	const at = rfc3339(source.wallMs(worst.at));
 	const times = stalls.length > 1 ? `; ${plural(stalls.length, 'stall')} in 10m` : '';
-	const ago = durationText(source.now() - stalls.at(-1)!.at);
-	return warn(`this process stalled ${durationText(worst.lateMs)} until ${at}${times} (${rest})`, {
-		why: `During a stall, other members may suspect this node. The last one ended ${ago} ago, and explains no later problem.`,
+	const past = pastText(source.now() - stalls.at(-1)!.at);
+	return warn(`this process stalled for ${durationText(worst.lateMs)} until ${at}${times} (${rest})`, {
+		why: `During a stall, other members may suspect this node.${past}`,
 		try: [CPU],
 		data,
 	});

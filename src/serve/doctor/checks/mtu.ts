@@ -24,7 +24,7 @@ export function longestPing(packetBytes: number): number {
 export async function checkMtu(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
 	const asked = (await context.paths()).filter(answers).slice(0, ASKED_MAX);
-	if (asked.length === 0) return skip('no member answers on UDP: see udp-out');
+	if (asked.length === 0) return skip('needs a peer that answers on UDP');
 	const { packetBytes } = context.source.config;
 	const passed = await Promise.all(asked.map((path) => largest(context, path, packetBytes)));
 	const least = Math.min(...passed);

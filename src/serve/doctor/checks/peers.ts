@@ -1,9 +1,9 @@
-// Check `peers`: duplicate names and addresses, isolation, and incompatible protocol versions.
+// Check `peers`: duplicate names and addresses, isolation, crash loops, and incompatible protocol versions.
 
-import { conditionsOf, listText, plural, REFUSAL, refusalOf, shellWord } from '../../../status/index.ts';
+import { conditionsOf, listText, plural, REFUSAL, recentCrashes, refusalOf, shellWord } from '../../../status/index.ts';
 import { type Address, formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
-import { type Finding, fail, pass, skip, warn } from '../finding.ts';
+import { type Finding, fail, pass, pastText, skip, warn } from '../finding.ts';
 import { listsMember } from '../lists-member.ts';
 import { ADVERTISE_THE_HOST } from '../path-cause.ts';
 import { findingOf } from './service.ts';
@@ -49,12 +49,34 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 			},
 		);
 	}
+	return crashLoops(context) ?? compareVersions(context, live);
+}
+
+/** A member that keeps crashing answers most pings, so no other check notices it. */
+function crashLoops({ source }: DoctorContext): Finding | undefined {
+	const loops = source.members
+		.map(({ name }) => ({ name, crashes: recentCrashes(source, name) }))
+		.filter(({ crashes }) => crashes.length > 0);
+	if (loops[0] === undefined) return undefined;
+	const lastAt = Math.max(...loops.map(({ crashes }) => crashes.at(-1)!.at));
+	return warn(`${listText(loops.map(({ name }) => name))} restarted repeatedly in 10m without leaving`, {
+		why: `Each such restart means that a process has crashed or was killed.${pastText(source.now() - lastAt)}`,
+		try: [`longbow-mesh why ${shellWord(loops[0].name)}`],
+		data: countMembers(source.members.filter(isLive)),
+	});
+}
+
+function countMembers(live: readonly Member[]): { members: number; foreign: number } {
+	return { members: live.length, foreign: live.filter(({ own }) => !own).length };
+}
+
+function compareVersions({ source }: DoctorContext, live: readonly Member[]): Finding {
 	const versions = new Map<string, string[]>();
 	for (const { protocol, name } of live) {
 		const version = protocol.join('.');
 		versions.set(version, [...(versions.get(version) ?? []), name]);
 	}
-	const foreign = live.filter(({ own }) => !own).length;
+	const data = countMembers(live);
 	const [rarest] = [...versions.values()].sort((a, b) => a.length - b.length);
 	const own = source.self.protocol;
 	const incompatible = live.filter(
@@ -66,11 +88,8 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 		});
 	}
 	const mixed = versions.size > 1 ? `, ${versions.size} versions (${listText(rarest ?? [])})` : `, protocol ${own[1]}`;
-	const others = foreign > 0 ? `, ${foreign} of them Serf or memberlist` : '';
-	return pass(`${plural(live.length, 'member')}${others}${mixed}, no duplicate names`, {
-		members: live.length,
-		foreign,
-	});
+	const others = data.foreign > 0 ? `, ${data.foreign} of them Serf or memberlist` : '';
+	return pass(`${plural(live.length, 'member')}${others}${mixed}, no duplicate names`, data);
 }
 
 /** Two addresses of one name: the one that is accepted, and that of the other process. */

@@ -11,7 +11,7 @@ export async function checkTcp(context: DoctorContext): Promise<Finding> {
 	if (!source.config.streams) return skip(['TCP is disabled (', { setting: 'streams', value: false }, ')']);
 	const paths = (await context.paths()).filter((path) => path.target.kind !== 'dead');
 	const judged = paths.filter((path) => answers(path) || path.tcp === 'answered');
-	if (judged.length === 0) return skip('no member answers on UDP or TCP: see udp-out');
+	if (judged.length === 0) return skip('needs a peer that answers on UDP or TCP');
 	const blocked = judged.filter(({ tcp }) => tcp !== 'answered');
 	const accepted = source.counters.streamsAccepted;
 	const data = { blocked: blocked.map(({ target, tcp }) => ({ name: target.name, answer: tcp })), accepted };
@@ -24,7 +24,7 @@ export async function checkTcp(context: DoctorContext): Promise<Finding> {
 	const where = ports.length === 1 ? `TCP ${ports[0]}` : 'TCP';
 	const only =
 		blocked.length < judged.length ? `; no answer from ${listText(blocked.map(({ target }) => target.name))}` : '';
-	const text = `${judged.length - blocked.length} of ${judged.length} answer on ${where}${only}; UDP works`;
+	const text = `${judged.length - blocked.length} of ${plural(judged.length, 'peer answers', 'peers answer')} on ${where}${only}; UDP works`;
 	const foreign = blocked.filter(isForeign);
 	if (foreign.length > 0) {
 		return fail(text, {

@@ -1,6 +1,6 @@
 // Check `udp-in`: asks members to ping the advertised address of this node, as in an indirect probe.
 
-import { listText, plural } from '../../../status/index.ts';
+import { busyText, listText, plural } from '../../../status/index.ts';
 import { formatAddress, hasFixedTimeouts, isLive } from '../../../swim/index.ts';
 import { pingOrBurst } from '../burst.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
@@ -65,6 +65,13 @@ async function askToPingUs(context: DoctorContext, { target }: Path): Promise<Re
 	return last;
 }
 
+/** An indirect ping takes two round trips, and a helper does not wait for a busy node. */
+function isTooSlow({ rttsMs }: Path, source: DoctorContext['source']): boolean {
+	const slowestMs = Math.max(...rttsMs);
+	const isBusy = busyText(source, source.now()) !== undefined;
+	return 2 * slowestMs > pingWaitMs(source) || (isBusy && slowestMs > source.config.ackTimeoutMs);
+}
+
 function conclude(
 	{ source }: DoctorContext,
 	asked: readonly Path[],
@@ -81,11 +88,16 @@ function conclude(
 		source.members.some(hasFixedTimeouts) &&
 		asked.some(({ rttsMs }) => Math.min(...rttsMs) > NACK_SHARE * ackTimeoutMs)
 	) {
-		return skip(`round trips are longer than members wait for an answer (${NACK_SHARE * ackTimeoutMs}ms): see timing`);
+		return skip(
+			`round trips are longer than members wait for an answer (${NACK_SHARE * ackTimeoutMs}ms): see the check timing`,
+		);
 	}
 	const unconfirmed = asked.filter((_, i) => replies[i] !== 'ack');
 	const failed = unconfirmed.map(({ target }) => target.name);
 	const text = `${reachedBy} this node at ${own}; ${out}`;
+	if (unconfirmed.every((path) => isTooSlow(path, source))) {
+		return { ...skip('the answers are too slow for an indirect ping: see the check timing'), data };
+	}
 	if (unconfirmed.every(isLossy)) {
 		return warn(text, {
 			why: `Direct pings to ${listText(failed)} are lost too, so the likely cause is packet loss or a stalled process. That can hide a blocked port.`,
@@ -95,19 +107,19 @@ function conclude(
 	const noReplies = replies.every((reply) => reply === undefined);
 	if (noReplies) {
 		return warn(text, {
-			why: `No ping was forwarded by ${listText(failed)}: this node is listed with another address there, or packets are lost.`,
+			why: `No ping was forwarded by ${listText(failed)}: this node is listed with another address there, or the cause is packet loss or a stalled process.`,
 			try: ['longbow-mesh doctor --only addr,peers,views'],
 			data,
 		});
 	}
 	const more: Pick<Finding, 'why' | 'try' | 'data'> = {
-		why: 'Packets pass only from this node to the others, not back. The others will suspect it every few seconds.',
+		why: 'Packets pass only from this node to the others, not back. The cause is a firewall, a wrong advertised address, or heavy packet loss. The others will suspect it every few seconds.',
 		try: openThePort(source.self.address.port),
 		data,
 	};
 	if (count === 0) return fail(text, more);
 	return warn(`${text}; not reached by ${listText(failed)}`, {
 		...more,
-		why: `Packets from ${listText(failed)} do not reach this node. It stays alive because other members reach it.`,
+		why: `Packets from ${listText(failed)} do not reach this node: the cause is a firewall, heavy packet loss, or a busy sender. This node stays alive because other members reach it.`,
 	});
 }

@@ -53,8 +53,7 @@ function answerVerb(count: number): string {
 
 function verdict(paths: readonly Path[], silent: readonly Path[]): string {
 	const answering = paths.length - silent.length;
-	const noun = paths.every(({ target }) => target.kind === 'address') ? 'address' : 'member';
-	const total = noun === 'address' ? plural(paths.length, 'address', 'addresses') : plural(paths.length, 'member');
+	const total = plural(paths.length, paths.some(({ target }) => target.kind === 'address') ? 'peer' : 'member');
 	const tcp = silent.filter((path) => path.tcp === 'answered').length;
 	const ports = [...new Set(paths.map(({ target }) => target.address.port))];
 	const where = ports.length === 1 ? `UDP ${ports[0]}` : 'UDP';
@@ -73,7 +72,7 @@ function about(first: Path, silent: readonly Path[], { source }: DoctorContext):
 		const since = durationText(source.now() - member.changedAt);
 		return `${name} was declared dead ${since} ago. `;
 	}
-	return silent.length > 1 ? `${name || formatAddress(address)}: ` : '';
+	return silent.length > 1 ? `One of them is ${name || formatAddress(address)}. ` : '';
 }
 
 /** Send errors of the operating system, such as EPERM from a local firewall. */
