@@ -1,0 +1,134 @@
+// The table of troubles, simulated: three members with the settings of the Longbow specification, and only UDP open.
+
+import { describe, expect, it } from 'vitest';
+import { createHandler } from '../../src/serve/http/handler.ts';
+import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { examineSimulated } from '../support/simulated-doctor.ts';
+import { casesOfSuite } from '../support/slow.ts';
+import { type Answers, answersOf } from '../support/troubles/answers.ts';
+import { alarmsIn, mistakesIn, type Sides, type Statement, statementsOf } from '../support/troubles/mistakes.ts';
+import { CONTROLS, SIMULATED_TROUBLES } from '../support/troubles/table.ts';
+
+type SimulatedTrouble = keyof typeof SIMULATED_TROUBLES;
+type Control = keyof typeof CONTROLS;
+
+const HOSTS = { a: '10.0.0.1', b: '10.0.0.2', c: '10.0.0.3' } as const;
+const ALL = Object.keys(HOSTS);
+const SETTINGS = { protocolPeriodMs: 200, ackTimeoutMs: 100, suspicionTimeoutMs: 5_000, seeds: Object.values(HOSTS) };
+/** Long enough for a node without peers to count as isolated. */
+const TROUBLE_MS = 60_000;
+
+/** `c` is the affected member, and `a` the healthy one. */
+interface Scenario {
+	readonly members?: readonly string[];
+	readonly all?: Omit<NodeOptions, 'name'>;
+	readonly c?: Omit<NodeOptions, 'name'>;
+	/** A fault that is there before the first packet arrives. */
+	atStart?(cluster: TestCluster): unknown;
+	/** What happens to the running cluster. */
+	later?(cluster: TestCluster): unknown;
+	/** The time from then until the members are asked. */
+	readonly askAfterMs?: number;
+}
+
+const SCENARIOS: Readonly<Record<SimulatedTrouble, Scenario>> = {
+	'UDP blocked for all': { atStart: (cluster) => cluster.link(ALL, ALL, { loss: 1 }) },
+	'UDP blocked for one': { atStart: (cluster) => cluster.link(ALL, 'c', { loss: 1, oneWay: true }) },
+	'no provider': { all: { seeds: [] } },
+	'a wrong port': { c: { port: 7947, seeds: [`${HOSTS.a}:7947`, `${HOSTS.b}:7947`] } },
+	'a wrong key': { all: { keys: [Buffer.alloc(32, 'A')] }, c: { keys: [Buffer.alloc(32, 'B')] } },
+	'a wrong label': { all: { label: 'prod' }, c: { label: 'staging' } },
+	'a wrong advertised address': { c: { advertise: '172.17.0.2' } },
+	'slow round trips': { later: (cluster) => cluster.link(['a', 'b'], 'c', { delayMs: 400 }) },
+	'loss everywhere': { later: (cluster) => cluster.link(ALL, ALL, { loss: 0.2 }) },
+	'loss at one member': { later: (cluster) => cluster.link(['a', 'b'], 'c', { loss: 0.4 }) },
+	'a saturated member': { later: (cluster) => cluster.busy('c', { turnMs: 800 }) },
+	'a split': { later: (cluster) => cluster.partition(['a', 'b'], 'c'), askAfterMs: 40_000 },
+	'a crash': { later: (cluster) => cluster.kill('c'), askAfterMs: 20_000 },
+	'a crash loop': { later: crashRepeatedly, askAfterMs: 0 },
+	'a one-way cut': { later: (cluster) => cluster.link('a', 'c', { loss: 1, oneWay: true }) },
+};
+
+const CONTROL_SCENARIOS: Readonly<Record<Control, Scenario>> = {
+	idle: {},
+	'one replica': { members: ['a'], all: { seeds: [HOSTS.a] } },
+	'after a rollout': { later: rollOut, askAfterMs: 5_000 },
+	'after a scale-down': {
+		all: { seeds: [HOSTS.a, HOSTS.b] },
+		later: (cluster) => cluster.node('c').leave(),
+		askAfterMs: 5_000,
+	},
+};
+
+async function crashRepeatedly(cluster: TestCluster): Promise<void> {
+	for (let i = 0; i < 4; i++) {
+		cluster.kill('c');
+		await cluster.sleep(10_000);
+		await cluster.restart('c');
+		await cluster.sleep(5_000);
+	}
+}
+
+async function rollOut(cluster: TestCluster): Promise<void> {
+	for (const name of ALL) {
+		await cluster.node(name).leave();
+		await cluster.sleep(3_000);
+		await (await cluster.restart(name)).ready();
+	}
+}
+
+async function burstOfLoad(cluster: TestCluster): Promise<void> {
+	const ends = cluster.nodes.map(({ status }) => cluster.busy(status.self.name, { turnMs: 300 }));
+	await cluster.sleep(3_000);
+	for (const end of ends) end();
+	await cluster.sleep(180_000);
+}
+
+async function ask(cluster: TestCluster, name: string, other: string): Promise<Answers> {
+	const handler = createHandler(cluster.node(name));
+	const page = async (route: string): Promise<string> =>
+		(await handler.fetch(new Request(`http://localhost/api/v1/${route}`))).text();
+	return answersOf(page, () => examineSimulated(cluster, name), other);
+}
+
+function run(scenario: Scenario, { seed, afterLoad }: (typeof RUNS)[number]): Promise<Sides> {
+	const { members = ALL, askAfterMs = TROUBLE_MS } = scenario;
+	return runCluster({ seed, network: { tcp: false } }, async (cluster) => {
+		const starts = Object.entries(HOSTS)
+			.filter(([name]) => members.includes(name))
+			.map(([name, ip]) => cluster.start({ name, ip, ...SETTINGS, ...scenario.all, ...(name === 'c' && scenario.c) }));
+		scenario.atStart?.(cluster);
+		await Promise.all(starts);
+		await cluster.sleep(10_000);
+		if (afterLoad) await burstOfLoad(cluster);
+		await scenario.later?.(cluster);
+		await cluster.sleep(askAfterMs);
+		const isRunning = cluster.nodes.some(({ status }) => status.self.name === 'c');
+		return { healthy: await ask(cluster, 'a', 'c'), ...(isRunning && { affected: await ask(cluster, 'c', 'a') }) };
+	});
+}
+
+const RUNS = [1, 2, 3].flatMap((seed) => [false, true].map((afterLoad) => ({ seed, afterLoad })));
+
+/** The tools may report the burst of load, if they say that it ended three or more minutes ago. */
+const DATED = /(no problem for|overloaded until|The last one \w+) [3-9]m(?!s)/;
+
+function currentStatements(sides: Sides): Statement[] {
+	return statementsOf(sides).filter(({ text }) => !DATED.test(text));
+}
+
+describe.each(casesOfSuite(RUNS))(
+	'why, the doctor and the headline (seed $seed, earlier load: $afterLoad)',
+	(options) => {
+		it.each(Object.keys(SIMULATED_TROUBLES) as SimulatedTrouble[])('name the cause: %s', async (title) => {
+			const sides = await run(SCENARIOS[title], options);
+			expect(mistakesIn(currentStatements(sides), SIMULATED_TROUBLES[title])).toEqual([]);
+		});
+
+		it.each(Object.keys(CONTROLS) as Control[])('raise no alarm: %s', async (title) => {
+			const sides = await run(CONTROL_SCENARIOS[title], options);
+			expect(alarmsIn(currentStatements(sides))).toEqual([]);
+			expect(sides.healthy.headline[0]).toContain(CONTROLS[title]);
+		});
+	},
+);
