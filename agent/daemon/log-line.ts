@@ -13,7 +13,8 @@ export function textLine(record: LogRecord, wallMs: number, terminal: Terminal):
 	const subject = printable(record.member ?? record.component ?? 'this node');
 	const word = state ? terminal.word(state, WORD_WIDTH) : (event === 'state' ? 'forgotten' : event).padEnd(WORD_WIDTH);
 	const why = record.reason ?? (from === undefined ? '' : `${from} → ${to}`);
-	return `${terminal.time(wallMs)}  ${shape} ${subject}  ${word}  ${printable(why)}`.trimEnd();
+	const code = record.code === undefined ? '' : ` (${record.code})`;
+	return `${terminal.time(wallMs)}  ${shape} ${subject}  ${word}  ${printable(why + code)}`.trimEnd();
 }
 
 const WORD_WIDTH = 7;

@@ -1,10 +1,10 @@
 // The agent's log records and their text and JSON formats.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Member, MeshEvent } from '../../src/swim/index.ts';
 import { captured } from '../../test/support/captured-terminal.ts';
 import { testSource } from '../../test/support/status-source.ts';
-import { heldLog, jsonLog, textLog } from './log.ts';
+import { heldLog, jsonLog, logWarnings, textLog } from './log.ts';
 import { textLine } from './log-line.ts';
 import { type LogRecord, recordOf } from './log-record.ts';
 
@@ -143,4 +143,22 @@ describe('heldLog', () => {
 		log.write({ level: 'info', event: 'second' }, AT + 1);
 		expect(out()).toBe('14:02:32.004    this node  first\n14:02:32.005    this node  second\n');
 	});
+});
+
+it('logs a warning of the process with its code, in both formats', () => {
+	const listeners = process.listeners('warning');
+	onTestFinished(() => {
+		process.removeAllListeners('warning');
+		for (const listener of listeners) process.on('warning', listener);
+	});
+	const lines: string[] = [];
+	const warning = Object.assign(new Error('it is alone'), { code: 'MESH_ISOLATED' });
+	logWarnings(jsonLog('me', { write: (line) => void lines.push(line) }));
+	process.emit('warning', warning);
+	logWarnings({ write: (record) => lines.push(textLine(record, AT, terminal)) });
+	process.emit('warning', warning);
+	expect(lines).toEqual([
+		expect.stringContaining('"reason":"it is alone","code":"MESH_ISOLATED"'),
+		expect.stringContaining('warning  it is alone (MESH_ISOLATED)'),
+	]);
 });

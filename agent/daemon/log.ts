@@ -11,14 +11,14 @@ export interface Log {
 }
 
 /**
- * One object per line with the keys `level time event component node member from to reason`, in this order;
+ * One object per line with the keys `level time event component node member from to reason code`, in this order;
  * keys that do not apply are omitted.
  */
 export function jsonLog(node: string, sink: Pick<LineSink, 'write'>): Log {
 	return {
-		write({ level, event, component, member, from, to, reason, details }, wallMs = Date.now()) {
+		write({ level, event, component, member, from, to, code, reason, details }, wallMs = Date.now()) {
 			const time = new Date(wallMs).toISOString();
-			sink.write(`${jsonLine({ level, time, event, component, node, member, from, to, reason, ...details })}\n`);
+			sink.write(`${jsonLine({ level, time, event, component, node, member, from, to, reason, code, ...details })}\n`);
 		},
 	};
 }
@@ -51,9 +51,9 @@ const SEVERITY: Readonly<Record<LogLevel, number>> = { info: 0, warn: 1, error: 
 /** Writes the warnings of the process to the log, instead of stderr, where they would not have its format. */
 export function logWarnings(log: Log): void {
 	process.removeAllListeners('warning').on('warning', ({ message, ...more }) => {
-		const { detail } = more as { readonly detail?: string };
+		const { code, detail } = more as { readonly code?: string; readonly detail?: string };
 		const reason = detail === undefined ? message : `${message}: ${detail}`;
-		log.write({ level: 'warn', event: 'warning', component: 'process', reason });
+		log.write({ level: 'warn', event: 'warning', component: 'process', code, reason });
 	});
 }
 
