@@ -144,7 +144,7 @@ describeWith('serf', 'keys', () => {
 		const label = checkOf(await examine(['--addr', missed.status, '--only', 'label']), 'label');
 		expect(label).toMatchObject({
 			result: 'fail',
-			why: expect.stringContaining(`the 1 key of this node (${keyId(old)}…)`),
+			why: expect.stringContaining(`no key of this node (${keyId(old)}…)`),
 		});
 		expect(await sees(cluster, 10)).toBe(true);
 		await missed.end();
