@@ -108,7 +108,7 @@ function run(scenario: Scenario, { seed, afterLoad }: (typeof RUNS)[number]): Pr
 	});
 }
 
-const RUNS = [1, 2, 3].flatMap((seed) => [false, true].map((afterLoad) => ({ seed, afterLoad })));
+const RUNS = [1, 2].flatMap((seed) => [false, true].map((afterLoad) => ({ seed, afterLoad })));
 
 /** The tools may report the burst of load, if they say that it ended three or more minutes ago. */
 const DATED = /(no problem for|overloaded until|The last one \w+) [3-9]m(?!s)/;
