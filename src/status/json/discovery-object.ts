@@ -51,7 +51,8 @@ export function discoveryObject(health: readonly ProviderHealth[]): DiscoveryObj
 
 /** Whether the problem of a provider can explain missing peers. One that may list pods, but not watch them, finds all. */
 export function hidesPeers(problem: Problem | null, addresses: number): boolean {
-	return problem !== null && (problem.code !== 'forbidden' || addresses === 0);
+	// As in `canOnlyList` of discovery, which this directory must not import.
+	return problem !== null && (!problem.text.includes('but not to watch') || addresses === 0);
 }
 
 function providerObject({ provider, addresses, answeredAtMs, errors, problem }: ProviderHealth): ProviderObject {

@@ -183,9 +183,9 @@ describe('the verdict', () => {
 	});
 
 	it('does not blame a missing permission to watch if discovery has found peers', () => {
-		const problem = { code: 'forbidden', text: 'HTTP 403' };
-		const details = [0, 3].map((addresses) => {
-			const discovery = [{ provider: 'k8s', addresses, answeredAt: null, errors: 1, problem }];
+		const details = ['HTTP 403', 'allowed to list but not to watch pods'].map((text) => {
+			const problem = { code: 'forbidden', text };
+			const discovery = [{ provider: 'k8s', addresses: 3, answeredAt: null, errors: 1, problem }];
 			const snapshot = { ...liveSnapshot(alive(1), { node: { startedAt: OLD } }), discovery };
 			return plainText(verdictOf(snapshot, context).detail).trim();
 		});
