@@ -65,7 +65,7 @@ function ownRows(info: InfoObject, node: NodeInfo, terminal: Terminal): Row[] {
 		...jobRows(node.jobs ?? [], terminal),
 		[
 			'local health',
-			`${health.overloaded ? 'Overloaded' : health.word}, ${health.score} of ${health.worst}`,
+			health.overloaded ? 'Overloaded' : `${health.word}, ${health.score} of ${health.worst}`,
 			loopText(loop, health.stalls),
 		],
 		['probes', `${probes.perS.toFixed(1)}/s`, probeText(probes)],
@@ -109,7 +109,7 @@ function memberRows({ member }: InfoObject): Row[] {
 /** Summarizes reachability, such as `reaches 22 members on udp, 1 on tcp only`. */
 function reachText({ cluster }: InfoObject, { reaches, streams }: NodeInfo): string {
 	const { udp, tcpOnly } = reaches;
-	const nobody = cluster.members === 1 ? 'it is the only member' : 'no other member answers';
+	const nobody = cluster.members === 1 ? 'no other member is known' : 'no other member answers';
 	if (udp + tcpOnly === 0) return `${nobody}${streams ? '' : '; tcp is off'}`;
 	const tcp = tcpOnly > 0 ? `, ${tcpOnly} on tcp only` : streams ? '' : '; tcp is off';
 	const others = cluster.agree - 1;

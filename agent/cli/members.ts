@@ -6,7 +6,7 @@ import { duration, formatDuration, integer, oneOf } from '../config/index.ts';
 import { type AgentClient, agentClient, flagValue } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError, usageError } from './errors.ts';
-import { isolationText, noPeersText, ownInfo } from './isolation.ts';
+import { noPeersText, noteIsolation, ownInfo } from './isolation.ts';
 import { type MemberRow, memberRows } from './member-rows.ts';
 import { tagFilters } from './tag-filters.ts';
 import { type AgentView, jsonDocument, readView, select, summary, type ViewQuery, viewLines } from './view.ts';
@@ -49,14 +49,7 @@ export const members: Command = {
 		const query = readQuery(invocation);
 		const client = await agentClient(invocation);
 		const json = invocation.json || query.output === 'json';
-		const noteIsolation = async (): Promise<void> => {
-			const text = json || query.output === 'name' ? undefined : isolationText(await ownInfo(client));
-			if (text !== undefined) invocation.terminal.note(text);
-		};
-		if (query.watch) {
-			await noteIsolation();
-			return watchMembers(client, query, { ...invocation, json });
-		}
+		if (query.watch) return watchMembers(client, query, { ...invocation, json });
 		const view = await (query.expected === undefined
 			? readView(client)
 			: expectAlive(client, query.expected, query.withinMs));
@@ -66,7 +59,7 @@ export const members: Command = {
 		}
 		for (const line of viewLines(view, query, invocation)) invocation.terminal.out(line);
 		invocation.terminal.note(summary(view));
-		await noteIsolation();
+		await noteIsolation(client, query, invocation);
 		return 0;
 	},
 };

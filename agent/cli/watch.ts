@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { AgentClient } from './client.ts';
 import type { Invocation } from './command.ts';
+import { noteIsolation } from './isolation.ts';
 import type { MemberRow } from './member-rows.ts';
 import { interrupted } from './signals.ts';
 import { tableLines } from './table.ts';
@@ -25,8 +26,10 @@ export async function watchMembers(client: AgentClient, query: ViewQuery, invoca
 	const stop = interrupted();
 	const show =
 		invocation.terminal.canRedraw && !invocation.json ? rewriter(query, invocation) : appender(query, invocation);
-	while (!stop.aborted) {
-		show(await readView(client));
+	for (let isFirst = true; !stop.aborted; isFirst = false) {
+		const view = await readView(client);
+		if (isFirst) await noteIsolation(client, query, invocation);
+		show(view);
 		// The wait rejects when the signal aborts, which is the normal end.
 		await delay(POLL_MS, undefined, { signal: stop }).catch(() => undefined);
 	}
