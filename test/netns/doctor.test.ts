@@ -102,6 +102,14 @@ describeInNamespaces('the doctor on four hosts', () => {
 		});
 	});
 
+	it('reports a one-way block to a member that others can reach', async () => {
+		const [, b, c] = hosts;
+		await cluster.switchboard.cut([b], [c]);
+		const check = checkOf(await examine(b, '--only', 'udp-out', '--peer', 'a3'), 'udp-out');
+		expect(check.text).toContain('0 of 1 member answers on UDP 7946');
+		expect((await complaint(b, 'udp-out')).why).toMatch(/2 of 2 other members can reach it/);
+	});
+
 	it('reports blocked TCP when UDP works', async () => {
 		await firewall(hosts[0], { input: ['tcp dport 7946 drop', 'tcp sport 7946 drop'] });
 		const check = checkOf(await examine(hosts[0], '--only', 'tcp'), 'tcp');
