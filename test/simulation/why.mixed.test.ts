@@ -42,6 +42,13 @@ describe('why, with process faults', () => {
 		]);
 	});
 
+	it('names a partition and a crash for each member that the lone side of a split has lost', () => {
+		const rig = bench(3);
+		rig.world.passes = (from, to) => from !== 'n0' && to !== 'n0';
+		for (const lost of [1, 2]) untilState(rig, 0, lost, 'dead');
+		for (const lost of [1, 2]) expect(rig.why(0, lost).likely.text).toMatch(/crashed, or the network is partitioned/);
+	});
+
 	it('reports refused connections as an ended process, unless a firewall has always refused them', () => {
 		const crash = bench(5, {});
 		crash.world.kill(crash.hosts[4]!);
