@@ -192,6 +192,12 @@ describe('the verdict', () => {
 		expect(details).toEqual(['HTTP 403', 'No peer has responded yet.']);
 	});
 
+	it('still names a crash as the cause of a death while packets of some host are rejected', () => {
+		const health = { rejecting: { host: '10.9.9.9', cause: 'key' } } as const;
+		const { detail } = verdictOf(liveSnapshot([...alive(2), dead('b', 1_000)], { health }), context);
+		expect(plainText(detail)).toContain('It has stopped, or the network to it is cut. Packets from 10.9.9.9');
+	});
+
 	it('ignores a view that differed only once', () => {
 		const young = { ...odd, since: odd.heardAt };
 		expect(verdictOf(liveSnapshot(alive(3), { views: { differing: [young] } }), context).kind).toBe('well');

@@ -170,8 +170,8 @@ function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | un
 	const { counts } = snapshot.mesh;
 	if (counts.suspect + counts.dead === 0) return undefined;
 	const together = outage(snapshot);
-	const guess = counts.dead > 0 && !together ? 'It has stopped, or the network to it is cut. ' : undefined;
-	const cause = rejectedText(snapshot) ?? guess;
+	const guess = counts.dead > 0 && !together ? 'It has stopped, or the network to it is cut. ' : '';
+	const cause = guess + (rejectedText(snapshot) ?? '');
 	return {
 		kind: 'not-alive',
 		line: [...headCount(snapshot), ...zoneOrRest(snapshot)],
