@@ -103,3 +103,12 @@ it('why reports a blocked path although earlier acks were slow', () => {
 	rig.world.run(10_000);
 	expect(rig.why(0, 3).likely.code).toBe('path');
 });
+
+it('shows no old round-trip time for an ack that came through a helper', () => {
+	const rig = bench(3);
+	rig.world.passes = (from, to) => from !== 'n0' || to !== 'n1';
+	rig.world.run(2_000);
+	const [direct, ...later] = rig.why(0, 1).timeline.filter(({ kind }) => kind === 'ack');
+	expect(direct?.text).toMatch(/ms$/);
+	expect([...new Set(later.map(({ text }) => text))]).toEqual(['through a helper']);
+});
