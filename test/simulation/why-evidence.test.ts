@@ -112,3 +112,12 @@ it('shows no old round-trip time for an ack that came through a helper', () => {
 	expect(direct?.text).toMatch(/ms$/);
 	expect([...new Set(later.map(({ text }) => text))]).toEqual(['through a helper']);
 });
+
+it('explains the crash of a member that a helper had reached shortly before', () => {
+	const rig = bench(3);
+	rig.world.passes = (from, to) => from !== 'n0' || to !== 'n1';
+	rig.world.run(2_000);
+	rig.world.kill(rig.hosts[1]!);
+	untilState(rig, 0, 1, 'dead');
+	expect(rig.why(0, 1).likely.code).toBe('process');
+});
