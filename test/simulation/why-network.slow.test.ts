@@ -7,6 +7,13 @@ import { bench, untilState } from '../support/why-bench.ts';
 import { expectExamples } from '../support/why-examples.ts';
 
 describe('why, with network faults', () => {
+	it('names both a cut and packet loss after the first failed probe', () => {
+		const rig = bench(8);
+		rig.world.passes = (from, to) => !(from === 'n0' && to === 'n5');
+		for (let ms = 0; ms < 10_000 && rig.why(0, 5).likely.code !== 'path'; ms += 100) rig.world.run(100);
+		expect(rig.why(0, 5).likely.text).toMatch(/^Likely cause: the network path .* has packet loss, or was just cut/);
+	});
+
 	it('blames the path when the link to one member is blocked in one direction', () => {
 		const rig = bench(8);
 		rig.world.passes = (from, to) => !(from === 'n0' && to === 'n5');

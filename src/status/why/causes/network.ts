@@ -206,8 +206,9 @@ export const path: Rule = (episode, source) => {
 	const self = source.config.name;
 	if (ackers.length > 0 && nackers.length === 0 && accusers.every((name) => name === self)) {
 		const stays = state === 'alive' && !recovered ? ' It stays alive.' : '';
-		const loss = areInARow(episode.probes, source) && !hasAcksBetween(episode.probes) ? '' : 'packet loss on ';
-		const text = `Likely cause: ${loss}the network path from this node to it, or back. ${list(ackers)} reached it.${stays}`;
+		const isCut = areInARow(episode.probes, source) && !hasAcksBetween(episode.probes);
+		const orLoss = isCut ? '' : ' That path has packet loss, or was just cut.';
+		const text = `Likely cause: the network path from this node to it, or back. ${list(ackers)} reached it.${stays}${orLoss}`;
 		return conclusion('path', text, [inspect(episode)]);
 	}
 	const [accuser] = accusers;
