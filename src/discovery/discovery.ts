@@ -32,7 +32,8 @@ export interface DiscoveryProblem {
 /** Splits a problem at the semicolon that {@link DiscoveryProblem.text} prescribes for all providers. */
 export function verdictAndStep({ text }: DiscoveryProblem): { readonly verdict: string; readonly step?: string } {
 	const end = text.indexOf('; ');
-	return end < 0 ? { verdict: text } : { verdict: text.slice(0, end), step: text.slice(end + 2) };
+	if (end < 0) return { verdict: text };
+	return { verdict: text.slice(0, end), step: text.slice(end + 2).replace(/^check with: /, '') };
 }
 
 /** The state of a provider, for status and doctor. */

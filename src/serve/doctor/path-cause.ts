@@ -1,7 +1,7 @@
 // Finds the likely reason why a target does not answer on UDP, from its answer on TCP and the results of other members.
 
 import { canReach } from '../../net/index.ts';
-import { plural, type Rejection, type StatusSource } from '../../status/index.ts';
+import type { Rejection, StatusSource } from '../../status/index.ts';
 import { formatAddress, sameAddress } from '../../swim/index.ts';
 import { MALFORMED } from './checks/label.ts';
 import type { Text } from './finding.ts';
@@ -83,9 +83,10 @@ export function pathCause(path: Path, refused: readonly Rejection[] = []): PathC
 		};
 	}
 	if (helpers.reached > 0) {
+		const others = helpers.asked === 1 ? 'Another member' : `${helpers.reached} of ${helpers.asked} other members`;
 		return {
 			code: 'path',
-			why: `${helpers.reached} of ${plural(helpers.asked, 'other member')} can reach it, so only the path between it and this node is cut, or loses most packets.`,
+			why: `${others} can reach it, so only the path between it and this node is cut, or loses most packets.`,
 			try: [`check routes and firewalls between this host and ${host}, in both directions`],
 		};
 	}
