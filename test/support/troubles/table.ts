@@ -19,7 +19,7 @@ const DISCOVERY: readonly Cause[] = ['no provider', 'selector', 'Role', 'DNS rec
 const CONFIGURATION: readonly Cause[] = [...DISCOVERY, 'port', 'address', 'key', 'label'];
 const FAILURE: readonly Cause[] = ['network', 'loss', 'MTU', 'crash'];
 
-/** `test/mesh/troubles.mixed.test.ts` causes these. */
+/** `test/mesh/troubles.slow.test.ts` causes these. */
 export const SIMULATED_TROUBLES = {
 	'UDP blocked for all': { cause: 'network', healthy: ALL, affected: ALL, never: DISCOVERY },
 	'UDP blocked for one': { cause: 'network', healthy: ['doctor'], affected: ALL, never: DISCOVERY },

@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { createHandler } from '../../src/serve/http/handler.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { examineSimulated } from '../support/simulated-doctor.ts';
-import { casesOfSuite } from '../support/slow.ts';
 import { type Answers, answersOf } from '../support/troubles/answers.ts';
 import { alarmsIn, mistakesIn, type Sides, type Statement, statementsOf } from '../support/troubles/mistakes.ts';
 import { CONTROLS, SIMULATED_TROUBLES } from '../support/troubles/table.ts';
@@ -117,7 +116,7 @@ function currentStatements(sides: Sides): Statement[] {
 	return statementsOf(sides).filter(({ text }) => !DATED.test(text));
 }
 
-describe.each(casesOfSuite(RUNS))(
+describe.each(RUNS)(
 	'why, the doctor and the headline (seed $seed, earlier load: $afterLoad)',
 	(options) => {
 		it.each(Object.keys(SIMULATED_TROUBLES) as SimulatedTrouble[])('name the cause: %s', async (title) => {
