@@ -116,18 +116,15 @@ function currentStatements(sides: Sides): Statement[] {
 	return statementsOf(sides).filter(({ text }) => !DATED.test(text));
 }
 
-describe.each(RUNS)(
-	'why, the doctor and the headline (seed $seed, earlier load: $afterLoad)',
-	(options) => {
-		it.each(Object.keys(SIMULATED_TROUBLES) as SimulatedTrouble[])('name the cause: %s', async (title) => {
-			const sides = await run(SCENARIOS[title], options);
-			expect(mistakesIn(currentStatements(sides), SIMULATED_TROUBLES[title])).toEqual([]);
-		});
+describe.each(RUNS)('why, the doctor and the headline (seed $seed, earlier load: $afterLoad)', (options) => {
+	it.each(Object.keys(SIMULATED_TROUBLES) as SimulatedTrouble[])('name the cause: %s', async (title) => {
+		const sides = await run(SCENARIOS[title], options);
+		expect(mistakesIn(currentStatements(sides), SIMULATED_TROUBLES[title])).toEqual([]);
+	});
 
-		it.each(Object.keys(CONTROLS) as Control[])('raise no alarm: %s', async (title) => {
-			const sides = await run(CONTROL_SCENARIOS[title], options);
-			expect(alarmsIn(currentStatements(sides))).toEqual([]);
-			expect(sides.healthy.headline[0]).toContain(CONTROLS[title]);
-		});
-	},
-);
+	it.each(Object.keys(CONTROLS) as Control[])('raise no alarm: %s', async (title) => {
+		const sides = await run(CONTROL_SCENARIOS[title], options);
+		expect(alarmsIn(currentStatements(sides))).toEqual([]);
+		expect(sides.healthy.headline[0]).toContain(CONTROLS[title]);
+	});
+});
