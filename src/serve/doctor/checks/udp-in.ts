@@ -67,9 +67,8 @@ async function askToPingUs(context: DoctorContext, { target }: Path): Promise<Re
 
 /** An indirect ping takes two round trips, and a helper does not wait for a busy node. */
 function isTooSlow({ rttsMs }: Path, source: DoctorContext['source']): boolean {
-	const slowestMs = Math.max(...rttsMs);
 	const isBusy = busyText(source, source.now()) !== undefined;
-	return 2 * slowestMs > pingWaitMs(source) || (isBusy && slowestMs > source.config.ackTimeoutMs);
+	return 2 * Math.min(...rttsMs) > pingWaitMs(source) || (isBusy && Math.max(...rttsMs) > source.config.ackTimeoutMs);
 }
 
 function conclude(
@@ -96,7 +95,11 @@ function conclude(
 	const failed = unconfirmed.map(({ target }) => target.name);
 	const text = `${reachedBy} this node at ${own}; ${out}`;
 	if (unconfirmed.every((path) => isTooSlow(path, source))) {
-		return { ...skip('the answers are too slow for an indirect ping: see the check timing'), data };
+		return warn(text, {
+			why: 'The answers are too slow for an indirect ping, because of a slow network or a busy process. That can hide a blocked port.',
+			try: ['longbow-mesh doctor --only timing,clock'],
+			data,
+		});
 	}
 	if (unconfirmed.every(isLossy)) {
 		return warn(text, {
