@@ -11,6 +11,8 @@ import { describeReleases } from './release-build.ts';
 import {
 	LATER_RELEASES,
 	RELEASE_0_5_0,
+	RELEASE_0_9_0,
+	RELEASE_0_10_0,
 	RELEASES_WITH_CHANNELS,
 	RELEASES_WITH_DETOURS,
 	type Release,
@@ -51,6 +53,7 @@ const PROGRAMS: readonly Program[] = [
 		releases: [RELEASE_0_5_0, ...RELEASES_WITH_DETOURS],
 		brokenIn: '0.6.0',
 	},
+	{ command: 'doctor-with-fake-timers.mjs', result: true, releases: [RELEASE_0_9_0, RELEASE_0_10_0] },
 ];
 
 /** Runs the program in a project that has the package in `directory` installed. */

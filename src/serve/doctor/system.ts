@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { createNodeTransport } from '../../net/index.ts';
+import { clearTimeout, monotonicMs, setTimeout } from '../../timers/index.ts';
 import { watchLoopDelay } from '../metrics/index.ts';
 import { askPeers } from './peer-views.ts';
 import { pingStream } from './stream-ping.ts';
@@ -22,7 +23,7 @@ export interface DoctorSystem {
 }
 
 export const REAL_SYSTEM: DoctorSystem = {
-	now: () => performance.now(),
+	now: monotonicMs,
 	after(ms, callback) {
 		const timer = setTimeout(callback, ms);
 		return () => clearTimeout(timer);
