@@ -76,8 +76,9 @@ export function nodeHealth(source: StatusSource): NodeHealth {
 }
 
 /** The stalls for which this node counts as overloaded. */
-export function recentStalls({ evidence, now }: StatusSource): Extract<MeshEvent, { type: 'stall' }>[] {
-	return evidence.own.filter((event) => event.type === 'stall').filter(({ at }) => at >= now() - RECENT_MS);
+export function recentStalls(source: StatusSource): Extract<MeshEvent, { type: 'stall' }>[] {
+	const since = source.now() - RECENT_MS;
+	return source.evidence.own.filter((event) => event.type === 'stall').filter(({ at }) => at >= since);
 }
 
 /** Maps a local health score to its label. */

@@ -46,17 +46,19 @@ export function isolationOf(source: StatusSource, name: string = source.config.n
 	);
 }
 
-function isolated({ isolation, wallMs }: StatusSource): Condition | undefined {
+function isolated(source: StatusSource): Condition | undefined {
+	const { isolation } = source;
 	if (!isolation) return undefined;
 	const { problem, advice, since } = isolation;
-	return { code: 'isolated', title: 'this node is isolated', cause: problem, advice, at: wallMs(since) };
+	return { code: 'isolated', title: 'this node is isolated', cause: problem, advice, at: source.wallMs(since) };
 }
 
-function unreachable({ unreachable: found, config, wallMs }: StatusSource): Condition | undefined {
+function unreachable(source: StatusSource): Condition | undefined {
+	const { unreachable: found, config } = source;
 	if (!found) return undefined;
 	const { member, problem, advice, since } = found;
 	const title = `${member === config.name ? 'this node' : 'a member'} is not reachable`;
-	return { code: 'isolated', unreachable: member, title, cause: problem, advice, at: wallMs(since) };
+	return { code: 'isolated', unreachable: member, title, cause: problem, advice, at: source.wallMs(since) };
 }
 
 function jobDown(jobs: readonly JobStatus[]): Condition | undefined {
@@ -97,7 +99,7 @@ export function jobAdvice(reason: JobStatus['reason']): string {
 
 const FIX_THE_SUBSCRIBER = 'give the I/O of its subscribers and handlers a timeout';
 
-function topicStalled({ wallMs }: StatusSource, messages: MessagesStatus | undefined): Condition | undefined {
+function topicStalled(source: StatusSource, messages: MessagesStatus | undefined): Condition | undefined {
 	const topics = messages?.stalledTopics ?? [];
 	if (topics.length === 0) return undefined;
 	const { topic, since, running } = topics.reduce((a, b) => (b.since < a.since ? b : a));
@@ -106,7 +108,7 @@ function topicStalled({ wallMs }: StatusSource, messages: MessagesStatus | undef
 		title: plural(topics.length, 'topic is stalled', 'topics are stalled'),
 		cause: `the messages of ${topicText(topic)} are dropped: ${countText(running)} calls of its subscribers have not finished`,
 		advice: FIX_THE_SUBSCRIBER,
-		at: wallMs(since),
+		at: source.wallMs(since),
 	};
 }
 
@@ -119,9 +121,9 @@ const LOSSES: Readonly<Record<Loss['reason'], readonly [cause: string, advice: s
 	dead: ['the recipient was declared dead', 'find out why the recipient was declared dead'],
 };
 
-function lost({ now, wallMs }: StatusSource, messages: MessagesStatus | undefined): Condition | undefined {
+function lost(source: StatusSource, messages: MessagesStatus | undefined): Condition | undefined {
 	const loss = messages?.lastLoss;
-	if (!loss || now() - loss.at >= LOSS_MS) return undefined;
+	if (!loss || source.now() - loss.at >= LOSS_MS) return undefined;
 	const [cause, advice] = LOSSES[loss.reason];
 	const topic = loss.topic === null ? '' : ` of ${topicText(loss.topic)}`;
 	const member = loss.member === null ? '' : ` ${loss.direction === 'outgoing' ? 'to' : 'from'} ${label(loss.member)}`;
@@ -130,7 +132,7 @@ function lost({ now, wallMs }: StatusSource, messages: MessagesStatus | undefine
 		title: 'messages were lost',
 		cause: `messages${topic}${member} were dropped: ${cause}`,
 		advice,
-		at: wallMs(loss.at),
+		at: source.wallMs(loss.at),
 	};
 }
 
