@@ -12,6 +12,7 @@ import {
 	verdictOf,
 	whyDocument,
 } from '../../src/status/index.ts';
+import { examineSimulated } from '../support/simulated-doctor.ts';
 import { testFacts } from '../support/status-source.ts';
 
 const OPTIONS = { seed: 1, network: { tcp: false }, onWarning: () => undefined };
@@ -125,6 +126,51 @@ it.each([
 		expect(headline(a)).toContain(crashes ? 'c was declared dead 3 times' : 'Nothing has changed');
 	}),
 );
+
+it('three deployments in which the new process starts before the old one leaves are no crash loop', () =>
+	withThree(async (cluster, a) => {
+		let running = cluster.node('c');
+		for (const alias of ['c1', 'c2', 'c3']) {
+			const next = await cluster.start({ name: 'c', alias });
+			await next.ready();
+			await cluster.sleep(2_000);
+			await running.leave();
+			await cluster.sleep(6_000);
+			running = next;
+		}
+		expect(whyDocument(a.status, 'c')?.likely.code).toBe('moved');
+		expect((await examineSimulated(cluster, 'a', { only: ['peers'] })).checks).toMatchObject([{ result: 'pass' }]);
+	}));
+
+it('three crashes are a crash loop even if the address changes each time', () =>
+	withThree(async (cluster, a) => {
+		for (let i = 0; i < 3; i++) {
+			cluster.kill('c');
+			await cluster.sleep(2_000);
+			await cluster.restart('c', { newAddress: true });
+			await cluster.sleep(8_000);
+		}
+		expect(why(a, 'c')).toContain('keeps crashing');
+	}));
+
+it('explains stalls and isolation from a source whose methods need `this`', () =>
+	runCluster(OPTIONS, async (cluster) => {
+		const { status } = await cluster.start({ name: 'a', seeds: ['peers.invalid'] });
+		await cluster.sleep(50_000);
+		await stallThreeTimes(cluster, 'a');
+		const wrapper = {
+			...status,
+			inner: status,
+			now(): number {
+				return this.inner.now();
+			},
+			wallMs(instant: number): number {
+				return this.inner.wallMs(instant);
+			},
+		};
+		expect(nodeHealth(wrapper).overloaded).toBe(true);
+		expect(whyDocument(wrapper, 'a')).toEqual(whyDocument(status, 'a'));
+	}));
 
 it('an isolated node gives the cause when asked about itself or a missing member', () =>
 	runCluster(OPTIONS, async (cluster) => {
