@@ -12,7 +12,8 @@ const EPOCH_MS = Date.UTC(2026, 0, 1);
 type When = Parameters<Mesh['schedule']>[1];
 type Options = { readonly quorum?: number | undefined; readonly lateMs?: number };
 
-const SINGLE_TIME: When = (after) => (+after < EPOCH_MS + PERIOD_MS ? new Date(EPOCH_MS + PERIOD_MS) : null);
+const SINGLE_TIME = (after: Date): Date | null =>
+	+after < EPOCH_MS + PERIOD_MS ? new Date(EPOCH_MS + PERIOD_MS) : null;
 
 /** Three schedules that belong to `a`. Each call blocks its process for a whole turn, so the other runs wait. */
 class Service {
@@ -88,6 +89,24 @@ describe('the waiting run of a removed schedule', () => {
 			expect(service.cluster.node('a').status.dueTimes).toEqual({ onTime: 3, late: 0, skipped: 0 });
 		}),
 	);
+
+	it.each(['a', 'b'])('does not shift the later due times on %s', (name) =>
+		withService(async (service) => {
+			const when: When = (after) => SINGLE_TIME(after) ?? new Date(+after + PERIOD_MS);
+			await service.removeAfterOneCall(when);
+			await service.removeAfterOneCall(when);
+			service.register(name, when);
+			expect((await service.callsAfter(PERIOD_MS + 8_000)).slice(3)).toEqual(Array(3).fill(`${name} 40000`));
+		}),
+	);
+
+	it('does not repeat a due time that follows it by a millisecond', () =>
+		withService(async (service) => {
+			await service.removeAfterOneCall(SINGLE_TIME);
+			const last = EPOCH_MS + PERIOD_MS + 1;
+			service.register('a', (after) => SINGLE_TIME(after) ?? (+after < last ? new Date(last) : null));
+			expect(await service.callsAfter(8_000)).toEqual(['a 20000', 'a 20001', 'a 20001']);
+		}));
 
 	it('does not start if the new schedule lacks its due time', () =>
 		withService(async (service) => {

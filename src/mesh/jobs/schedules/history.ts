@@ -29,6 +29,11 @@ export class History {
 		return this.runs.find((run) => run.dueAt === dueAt);
 	}
 
+	/** The due time that this one stands for. Each claim that replaces an unstarted run is a millisecond later. */
+	originOf(dueAt: number): number {
+		return this.runAt(dueAt - 1)?.unstarted ? this.originOf(dueAt - 1) : dueAt;
+	}
+
 	noteLoss(dueAt: number): void {
 		this.lost = Math.max(this.lost, dueAt);
 	}

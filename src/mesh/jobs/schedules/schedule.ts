@@ -199,13 +199,19 @@ export class Schedule extends Task {
 	/** After a failure, the next `plan` asks again. */
 	#planAfter(after: number): void {
 		try {
-			this.nextDueAt = detached(() => nextDue(this.#when, after));
+			this.nextDueAt = detached(() => this.#nextDue(after));
 			this.whenFailure = undefined;
 		} catch (error) {
 			this.#noteWhenFailure(error);
 			this.#after = undefined;
 			this.nextDueAt = NEVER;
 		}
+	}
+
+	/** Counts from the original time of a replaced run, so that later due times do not shift. */
+	#nextDue(after: number): number {
+		const next = nextDue(this.#when, this.entry.history.originOf(after));
+		return next > after ? next : nextDue(this.#when, after);
 	}
 
 	#noteWhenFailure(error: unknown): void {
