@@ -20,9 +20,10 @@ interface LeaveParts {
 
 /** Resolves to whether the leave may be announced. */
 export async function prepareLeave({ scope, machine, topics, messenger, jobs }: LeaveParts): Promise<boolean> {
-	const isFinished = await scope.within(machine.config.leaveTimeoutMs, finishWork(scope, topics));
+	const { leaveTimeoutMs } = machine.config;
+	const isFinished = await scope.within(leaveTimeoutMs, finishWork(scope, topics));
 	topics.rejectRequests();
-	if (!isFinished) await finishStarts(scope, jobs);
+	if (!isFinished) await finishStarts(scope, jobs, Math.min(OUTCOME_MS, leaveTimeoutMs));
 	return messenger.reportBeforeLeave?.(!isFinished) ?? true;
 }
 
@@ -37,7 +38,7 @@ async function finishWork(scope: Scope, topics: Topics): Promise<true> {
 }
 
 /** Waits for the end of the queue. The members would report a run as lost if its outcome followed the announcement. */
-async function finishStarts(scope: Scope, { starts }: Jobs): Promise<void> {
-	const waitMs = await starts.call(() => OUTCOME_MS - starts.idleMs);
+async function finishStarts(scope: Scope, { starts }: Jobs, headStartMs: number): Promise<void> {
+	const waitMs = await starts.call(() => headStartMs - starts.idleMs);
 	if (waitMs > 0) await scope.sleep(waitMs);
 }
