@@ -30,14 +30,15 @@ export function withAnonymousTypes(text, kept) {
 	return `${statements.join('')}\n`;
 }
 
-/** Undefined for values, classes, generic aliases, and the aliases of options, whose names help in errors. */
+/** Undefined for values, classes, generic aliases, and options, whose names help in errors. */
 function definitionOf(statement) {
-	if (ts.isTypeAliasDeclaration(statement))
-		return statement.typeParameters || statement.name.text.endsWith('Options') ? undefined : statement.type.getText();
+	if (statement.name?.text.endsWith('Options')) return undefined;
+	if (ts.isTypeAliasDeclaration(statement)) return statement.typeParameters ? undefined : statement.type.getText();
 	if (!ts.isInterfaceDeclaration(statement)) return undefined;
 	const bases = statement.heritageClauses?.[0].types.map((base) => base.getText()) ?? [];
 	const members = statement.members.map((member) => member.getFullText());
-	return [...bases, `{${members.join('')}\n}`].join(' & ');
+	// With this empty global interface, the type gets no implicit index signature, which would change `Object.entries`.
+	return ['ThisType<any>', ...bases, `{${members.join('')}\n}`].join(' & ');
 }
 
 function statementsOf(text) {

@@ -28,14 +28,14 @@ export interface OpenTelemetryApi {
 export type Context = object;
 export type Attributes = Record<string, string>;
 
-export interface SpanOptions {
+export interface SpanSettings {
 	kind?: number;
 	attributes?: Attributes;
 	root?: boolean;
 }
 
 export interface Tracer {
-	startSpan(name: string, options?: SpanOptions, parent?: Context): Span;
+	startSpan(name: string, options?: SpanSettings, parent?: Context): Span;
 }
 
 export interface Span {

@@ -7,7 +7,7 @@ import {
 	type OpenTelemetryApi,
 	type Span,
 	SpanKind,
-	type SpanOptions,
+	type SpanSettings,
 	STATUS_ERROR,
 	type Tracer,
 } from './opentelemetry.ts';
@@ -76,7 +76,7 @@ export class Spans {
 	}
 
 	/** Makes the call run inside its span. The parent is made active, because Sentry takes the trace from there. */
-	#startCall(trace: CallTrace, name: string, options: SpanOptions, parent: Context): Span {
+	#startCall(trace: CallTrace, name: string, options: SpanSettings, parent: Context): Span {
 		const { context } = this.#api;
 		const span = context.with(parent, () => this.#tracer.startSpan(name, options, parent)) as Span;
 		const inside = this.#api.trace.setSpan(parent, span);

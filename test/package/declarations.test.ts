@@ -34,6 +34,20 @@ export const request = () => [mesh.request('b', 'user', 1), mesh.request('b', 'e
 export const query = () => [mesh.query('user', 1), mesh.query('echo', 'a')] as const;
 export const json = async () => (await mesh.request('b', 'user', 1)).json();`;
 
+/** The values of an interface are `any` in `Object.entries`, and those of an anonymous type are not. */
+const WITH_ENTRIES = `import type { Mesh, TraceContexts } from 'longbow-mesh';
+declare const mesh: Mesh;
+declare const trace: TraceContexts['longbow-mesh:send'];
+declare function log(fields: [string, string][]): void;
+mesh.on('conflict', (event) => log(Object.entries(event)));
+log(Object.entries(mesh.status.messages!));
+log(Object.entries(trace));`;
+
+const COMPILERS = [
+	['5.4', 'test/tools/node_modules/typescript-5.4/bin/tsc'],
+	['current', TSC],
+];
+
 let installed: InstalledPackage;
 let program: ts.Program;
 
@@ -61,11 +75,15 @@ it.each(entryPoints)('the results of %s can be returned', (entryPoint) => {
 	expect(errors).toEqual((UNNAMED_CLASSES[entryPoint] ?? []).map((name) => expect.stringContaining(`'${name}'`)));
 });
 
-it.each([
-	['5.4', 'test/tools/node_modules/typescript-5.4/bin/tsc'],
-	['current', TSC],
-])('those of a node can be returned in CommonJS, also with a map of topics, in TypeScript %s', (_, compiler) => {
-	const all = consumerOf('longbow-mesh');
-	for (const method of ['publish', 'takeovers', 'heardView']) expect(all).toContain(`['${method}']!(`);
-	expect(installed.compile({ 'all.cts': all, 'topics.cts': WITH_TOPICS }, FLAGS, compiler)).toBe('');
+it.each(COMPILERS)(
+	'those of a node can be returned in CommonJS, also with a map of topics, in TypeScript %s',
+	(_, compiler) => {
+		const all = consumerOf('longbow-mesh');
+		for (const method of ['publish', 'takeovers', 'heardView']) expect(all).toContain(`['${method}']!(`);
+		expect(installed.compile({ 'all.cts': all, 'topics.cts': WITH_TOPICS }, FLAGS, compiler)).toBe('');
+	},
+);
+
+it.each(COMPILERS)('internal types behave like interfaces in Object.entries, in TypeScript %s', (_, compiler) => {
+	expect(installed.compile({ 'entries.mts': WITH_ENTRIES }, FLAGS, compiler)).toBe('');
 });
