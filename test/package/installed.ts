@@ -86,7 +86,9 @@ export function installPackage(): InstalledPackage {
 			for (const [name, code] of Object.entries(sources)) writeFileSync(join(project, name), code);
 			borrow(directory, '@types', 'undici-types');
 			const args = [join(repository, compiler), ...STRICT, ...flags, ...Object.keys(sources)];
-			return spawnSync(process.execPath, args, { cwd: project, encoding: 'utf8' }).stdout;
+			const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: project, encoding: 'utf8' });
+			if (status !== 0 && stdout === '') throw new Error(`${compiler} has failed without diagnostics: ${stderr}`);
+			return stdout;
 		},
 		[Symbol.dispose]: () => rmSync(directory, { recursive: true, force: true }),
 	};
