@@ -7,6 +7,12 @@ import { join } from 'node:path';
 
 const ts = createRequire(import.meta.url)('typescript');
 
+/**
+ * An empty class in each former interface. Without it, the type would get an implicit index signature, which changes
+ * the result of `Object.entries`. The class is not exported, so a user's compiler writes it as `{}`.
+ */
+const BASE = 'EmptyBase';
+
 /** The names that the entry points in the directory export, as they are declared. */
 export function publicNames(directory) {
 	const statements = readdirSync(directory).flatMap((file) =>
@@ -27,7 +33,8 @@ export function withAnonymousTypes(text, kept) {
 		// The compiler remembers the name of `type A = B`, but not that of `type A = [B][0]`.
 		return `${comment}${modifiers ? 'export ' : ''}type ${name.text}${parameters} = [${definition}][0];`;
 	});
-	return `${statements.join('')}\n`;
+	const result = `${statements.join('')}\n`;
+	return result.includes(BASE) ? `${result}declare class ${BASE} {}\nexport {};\n` : result;
 }
 
 /** Undefined for values, classes, generic aliases, and options, whose names help in errors. */
@@ -37,8 +44,7 @@ function definitionOf(statement) {
 	if (!ts.isInterfaceDeclaration(statement)) return undefined;
 	const bases = statement.heritageClauses?.[0].types.map((base) => base.getText()) ?? [];
 	const members = statement.members.map((member) => member.getFullText());
-	// With this empty global interface, the type gets no implicit index signature, which would change `Object.entries`.
-	return ['ThisType<any>', ...bases, `{${members.join('')}\n}`].join(' & ');
+	return [BASE, ...bases, `{${members.join('')}\n}`].join(' & ');
 }
 
 function statementsOf(text) {

@@ -41,7 +41,11 @@ declare const trace: TraceContexts['longbow-mesh:send'];
 declare function log(fields: [string, string][]): void;
 mesh.on('conflict', (event) => log(Object.entries(event)));
 log(Object.entries(mesh.status.messages!));
-log(Object.entries(trace));`;
+log(Object.entries(trace));
+export const mock: Mesh['status']['messages'] = {
+	...mesh.status.messages!,
+	get missed() { return this.members.reduce((sum, member) => sum + member.lost, 0); },
+};`;
 
 const COMPILERS = [
 	['5.4', 'test/tools/node_modules/typescript-5.4/bin/tsc'],
@@ -84,6 +88,6 @@ it.each(COMPILERS)(
 	},
 );
 
-it.each(COMPILERS)('internal types behave like interfaces in Object.entries, in TypeScript %s', (_, compiler) => {
+it.each(COMPILERS)('internal types behave like interfaces in TypeScript %s', (_, compiler) => {
 	expect(installed.compile({ 'entries.mts': WITH_ENTRIES }, FLAGS, compiler)).toBe('');
 });
