@@ -29,7 +29,9 @@ describe.runIf(present)('the chart', () => {
 	});
 
 	it.each(SETS)('renders %s to match its golden file', async (set) => {
-		await expect(await renderText(release(set))).toMatchFileSnapshot(join(DIRECTORY, `${set}.golden.txt`));
+		const { version } = parse(readFileSync(join(CHART, 'Chart.yaml'), 'utf8'));
+		const withoutVersion = (await renderText(release(set))).replaceAll(version, '<version>');
+		await expect(withoutVersion).toMatchFileSnapshot(join(DIRECTORY, `${set}.golden.txt`));
 	});
 
 	it.each(SETS)('renders %s as valid Kubernetes objects without unknown fields', async (set) => {
