@@ -39,12 +39,16 @@ export const RELEASE_0_9_0: Release = { version: '0.9.0', commit: '7937c72c22dc8
 /** The only one that calls a waiting run when its schedule is removed. */
 export const RELEASE_0_10_0: Release = { version: '0.10.0', commit: '33bb813a0bbf4717c20e48aebad83f235fb65453' };
 
+/** The first that passes the waiting run of a removed schedule to another member. */
+const RELEASE_0_11_0: Release = { version: '0.11.0', commit: 'd5baf5759da52aefe6361808de990a08587ce913' };
+
 export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_6_0,
 	RELEASE_0_7_0,
 	RELEASE_0_8_0,
 	RELEASE_0_9_0,
 	RELEASE_0_10_0,
+	RELEASE_0_11_0,
 ];
 
 export const RELEASES_WITH_DRAIN: readonly Release[] = [RELEASE_0_4_0, RELEASE_0_5_0, ...RELEASES_WITH_DETOURS];
