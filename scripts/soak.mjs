@@ -12,11 +12,13 @@ function run(script, args, env = process.env) {
 	if (status !== 0) process.exit(status ?? 1);
 }
 
+function runTests(...selection) {
+	const env = { ...process.env, LONGBOW_SOAK: '1' };
+	run('../node_modules/vitest/vitest.mjs', ['run', '--no-file-parallelism', ...selection], env);
+}
+
 exitOnHelp(import.meta.url);
 await import('./prepare.mjs');
-const selection = ['--project', 'interop', '--project', 'soak', '-t', 'no line in the log|is quiet|^soak'];
-run('../node_modules/vitest/vitest.mjs', ['run', '--no-file-parallelism', ...selection], {
-	...process.env,
-	LONGBOW_SOAK: '1',
-});
+runTests('--project', 'soak');
+runTests('--project', 'interop', '-t', 'no line in the log|is quiet|^soak');
 run('run-ts.mjs', ['test/soak', 'everything', ...process.argv.slice(2)]);
