@@ -1,8 +1,8 @@
 // Counters and stores that are created before their node has started.
 
 import { expect, it } from 'vitest';
-import { simulated } from '../../test/support/simulated.ts';
 import type { Mesh } from '../mesh/index.ts';
+import { runCluster } from '../testing/index.ts';
 import { createCounters, createExpressStore, createFastifyStore, createThrottlerStorage } from './index.ts';
 
 /** Each returns a function that counts a request, and resolves to the count. */
@@ -30,33 +30,28 @@ const LIMITERS: Record<string, (mesh: Promise<Mesh>, name: string) => () => Prom
 };
 
 for (const [title, create] of Object.entries(LIMITERS)) {
-	it(
-		`${title} opens its counters when the node has started, and counts earlier checks in order`,
-		simulated(async (cluster) => {
+	it(`${title} opens its counters when the node has started, and counts earlier checks in order`, () =>
+		runCluster({}, async (cluster) => {
 			const starting = cluster.sleep(2_000).then(() => cluster.start({ name: 'a' }));
 			const hit = create(starting, 'login');
 			create(starting, 'unused');
 			expect(await Promise.all([hit(), hit(), starting.then(hit)])).toEqual([1, 2, 3]);
 			expect(cluster.node('a').status.rateLimits?.map(({ name }) => name)).toEqual(['login', 'unused']);
-		}),
-	);
+		}));
 
-	it(
-		`${title} rejects only its checks if there will be no node, and throws at once for an invalid name`,
-		simulated(async (cluster) => {
+	it(`${title} rejects only its checks if there will be no node, and throws at once for an invalid name`, () =>
+		runCluster({}, async (cluster) => {
 			const failure = new Error('the port is taken');
 			const [failed, wrong] = [create(Promise.reject(failure), 'login'), create(Promise.resolve({} as Mesh), 'login')];
 			await cluster.sleep(100);
 			await expect(failed()).rejects.toBe(failure);
 			await expect(wrong()).rejects.toThrow(new RegExp(`^${title}: .* is not a mesh`));
 			expect(() => create(new Promise(() => undefined), '')).toThrow(RangeError);
-		}),
-	);
+		}));
 }
 
-it(
-	'reads, moves and resets through a pending node',
-	simulated(async (cluster) => {
+it('reads, moves and resets through a pending node', () =>
+	runCluster({}, async (cluster) => {
 		const { add, get, expire, reset } = createCounters(cluster.start({ name: 'a' }), 'login');
 		const results = await Promise.all([add('k', 2, 60_000), expire('k', 500), get('k'), reset('k'), get('k')]);
 		expect(results.map(({ count, leftMs }) => `${count} ${leftMs}`)).toEqual([
@@ -66,5 +61,4 @@ it(
 			'2 500',
 			'0 0',
 		]);
-	}),
-);
+	}));

@@ -1,22 +1,20 @@
 // What the server lookup concludes from a member that does not reply.
 
 import { expect, it } from 'vitest';
-import { simulated, startNodes } from '../../test/support/simulated.ts';
+import { startNodes } from '../../test/support/simulated.ts';
 import { type Mesh, MeshError, type MeshErrorCode } from '../mesh/index.ts';
 import { runCluster } from '../testing/index.ts';
 import { ServerLookup } from './server-lookup.ts';
 
-it(
-	'asks a member again that was too slow to reply',
-	simulated(async (cluster) => {
+it('asks a member again that was too slow to reply', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b'], { suspicionTimeoutMs: 60_000 });
 		const [serverLookup] = [a, b].map((mesh) => new ServerLookup(mesh, 'socket.io#'));
 		cluster.pause('b');
 		expect(await serverLookup!.isServer('b')).toBeUndefined();
 		cluster.resume('b');
 		expect(await serverLookup!.isServer('b')).toBe(true);
-	}),
-);
+	}));
 
 /** A node whose first requests fail, and the number of its requests so far. */
 function failing(mesh: Mesh, code: MeshErrorCode, failures: number): { mesh: Mesh; requests: number } {

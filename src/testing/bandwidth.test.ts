@@ -1,10 +1,11 @@
 // Links with `bytesPerSecond`: the rate of TCP, how it is shared, and what packets beside it experience.
 
 import { expect, it } from 'vitest';
-import { simulated, startNodes } from '../../test/support/simulated.ts';
+import { startNodes } from '../../test/support/simulated.ts';
 import { TimeQueue } from '../sim/index.ts';
 import { seededRandom } from '../swim/index.ts';
 import { EventLoop } from './event-loop.ts';
+import { runCluster } from './index.ts';
 import { Sockets } from './sockets.ts';
 
 const RATE = 1_000_000;
@@ -132,21 +133,16 @@ it('a burst of packets loses what exceeds the queue', () => {
 	expect(hosts[1].packets.at(-1)).toBeCloseTo(51, -0.5);
 });
 
-it(
-	'link limits the messages between its nodes until it ends, and network those of all',
-	simulated(
-		async (cluster) => {
-			const [a] = await startNodes(cluster, ['a', 'b', 'c']);
-			const tenthsFor = async (to: string): Promise<number> => {
-				const sentAt = cluster.now;
-				expect(await a.send(to, 't', new Uint8Array(RATE))).toEqual({ told: 1, of: 1 });
-				return Math.round((cluster.now - sentAt) / 100);
-			};
-			const end = cluster.link('a', 'b', { bytesPerSecond: RATE });
-			expect([await tenthsFor('b'), await tenthsFor('c')]).toEqual([10, 2]);
-			end();
-			expect(await tenthsFor('b')).toBe(2);
-		},
-		{ network: { bytesPerSecond: 5 * RATE } },
-	),
-);
+it('link limits the messages between its nodes until it ends, and network those of all', () =>
+	runCluster({ network: { bytesPerSecond: 5 * RATE } }, async (cluster) => {
+		const [a] = await startNodes(cluster, ['a', 'b', 'c']);
+		const tenthsFor = async (to: string): Promise<number> => {
+			const sentAt = cluster.now;
+			expect(await a.send(to, 't', new Uint8Array(RATE))).toEqual({ told: 1, of: 1 });
+			return Math.round((cluster.now - sentAt) / 100);
+		};
+		const end = cluster.link('a', 'b', { bytesPerSecond: RATE });
+		expect([await tenthsFor('b'), await tenthsFor('c')]).toEqual([10, 2]);
+		end();
+		expect(await tenthsFor('b')).toBe(2);
+	}));

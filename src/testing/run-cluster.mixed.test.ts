@@ -3,7 +3,7 @@
 import { createHook } from 'node:async_hooks';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { collectGarbage } from '../../test/support/garbage.ts';
-import { converged, simulated, startNodes } from '../../test/support/simulated.ts';
+import { converged, startNodes } from '../../test/support/simulated.ts';
 import { slowIt } from '../../test/support/slow.ts';
 import { runCluster, type TestCluster } from './index.ts';
 
@@ -80,30 +80,23 @@ describe('a run', () => {
 		expect(ended.now).toBe(250);
 	});
 
-	it(
-		'keeps the faults of the network option after heal()',
-		simulated(
-			async (cluster) => {
-				await cluster.start({ name: 'a' });
-				const b = await cluster.start({ name: 'b' });
-				cluster.heal();
-				await expect(b.join(['a'])).rejects.toMatchObject({ code: 'MESH_JOIN_FAILED' });
-			},
-			{ network: { loss: 1, tcp: false } },
-		),
-	);
+	it('keeps the faults of the network option after heal()', () =>
+		runCluster({ network: { loss: 1, tcp: false } }, async (cluster) => {
+			await cluster.start({ name: 'a' });
+			const b = await cluster.start({ name: 'b' });
+			cluster.heal();
+			await expect(b.join(['a'])).rejects.toMatchObject({ code: 'MESH_JOIN_FAILED' });
+		}));
 });
 
 describe('until', () => {
-	it(
-		'resolves to the first truthy value, even one that lasts for a single event',
-		simulated(async (cluster) => {
+	it('resolves to the first truthy value, even one that lasts for a single event', () =>
+		runCluster({}, async (cluster) => {
 			const queue: string[] = [];
 			void cluster.sleep(40).then(() => queue.push('value'));
 			void cluster.sleep(40).then(() => queue.pop());
 			expect([await cluster.until(() => queue[0]), queue.length, cluster.now]).toEqual(['value', 1, 40]);
-		}),
-	);
+		}));
 
 	it.each([
 		[undefined, 60_000],

@@ -1,7 +1,7 @@
 // The methods of `TestCluster`: starting nodes, process faults and network faults.
 
 import { describe, expect, it } from 'vitest';
-import { converged, simulated, startNodes } from '../../test/support/simulated.ts';
+import { converged, startNodes } from '../../test/support/simulated.ts';
 import type { DelegateHost } from '../mesh/index.ts';
 import { type NodeProcess, runCluster, type TestCluster } from './index.ts';
 import type { SimCluster } from './sim-cluster.ts';
@@ -39,9 +39,8 @@ async function startPacketSenders(
 }
 
 describe('start', () => {
-	it(
-		'joins the running nodes, unless seeds or discovery are given',
-		simulated(async (cluster) => {
+	it('joins the running nodes, unless seeds or discovery are given', () =>
+		runCluster({}, async (cluster) => {
 			await startNodes(cluster, ['a', 'b']);
 			await cluster.start({ name: 'c', seeds: [] });
 			await cluster.start({ name: 'd', discovery: [] });
@@ -54,8 +53,7 @@ describe('start', () => {
 				'd',
 				'ce',
 			]);
-		}),
-	);
+		}));
 
 	it.each([
 		[{}, '10.0.0.1', 7946],
@@ -69,9 +67,8 @@ describe('start', () => {
 		}),
 	);
 
-	it(
-		'fails while the address is in use',
-		simulated(async (cluster) => {
+	it('fails while the address is in use', () =>
+		runCluster({}, async (cluster) => {
 			const a = await cluster.start({ name: 'a' });
 			const options = { name: 'b', ip: a.address.host };
 			await expect(cluster.start(options)).rejects.toMatchObject({ code: 'MESH_START_FAILED' });
@@ -79,17 +76,14 @@ describe('start', () => {
 			await a.leave();
 			await cluster.start(options);
 			expect(cluster.nodes.map(({ name }) => name)).toEqual(['b']);
-		}),
-	);
+		}));
 
-	it(
-		'shifts the wall clock by clockOffsetMs',
-		simulated(async (cluster) => {
+	it('shifts the wall clock by clockOffsetMs', () =>
+		runCluster({}, async (cluster) => {
 			await cluster.sleep(500);
 			const { status } = await cluster.start({ name: 'a', clockOffsetMs: -60_000 });
 			expect(new Date(status.wallMs(status.now())).toISOString()).toBe('2025-12-31T23:59:00.500Z');
-		}),
-	);
+		}));
 });
 
 describe('alias', () => {
@@ -109,25 +103,21 @@ describe('alias', () => {
 });
 
 describe('restart', () => {
-	it(
-		'replaces the process and runs the setup function again',
-		simulated(async (cluster) => {
+	it('replaces the process and runs the setup function again', () =>
+		runCluster({}, async (cluster) => {
 			const ticks = await startTicker(cluster);
 			await cluster.sleep(150);
 			expect(await cluster.restart('a')).toBe(cluster.node('a'));
 			await cluster.sleep(210);
 			expect(ticks).toEqual([100, 250, 350]);
-		}),
-	);
+		}));
 
-	it(
-		'keeps the address and the options, including earlier changes',
-		simulated(async (cluster) => {
+	it('keeps the address and the options, including earlier changes', () =>
+		runCluster({}, async (cluster) => {
 			const { address } = await cluster.start({ name: 'a', port: 0, weight: 2 });
 			await cluster.restart('a', { tags: { version: '2' } });
 			expect((await cluster.restart('a')).self).toMatchObject({ address, tags: { w: '2', version: '2' } });
-		}),
-	);
+		}));
 
 	it.each(['10.0.0.', 'fd00::'])('with newAddress keeps the disk and the IP family of %s1', (prefix) =>
 		runCluster({}, async (cluster) => {
@@ -159,9 +149,8 @@ describe('process faults', () => {
 		}),
 	);
 
-	it(
-		'pause delays timers until resume',
-		simulated(async (cluster) => {
+	it('pause delays timers until resume', () =>
+		runCluster({}, async (cluster) => {
 			const ticks = await startTicker(cluster);
 			cluster.pause('a');
 			await cluster.sleep(1_000);
@@ -169,12 +158,10 @@ describe('process faults', () => {
 			cluster.resume('a');
 			await cluster.sleep(150);
 			expect(ticks).toEqual([1_000, 1_100]);
-		}),
-	);
+		}));
 
-	it(
-		'pause delays received requests until resume',
-		simulated(async (cluster) => {
+	it('pause delays received requests until resume', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			b.handle('time', () => cluster.now);
 			cluster.pause('b');
@@ -183,12 +170,10 @@ describe('process faults', () => {
 			const resumedAt = cluster.now;
 			cluster.resume('b');
 			expect((await reply).json()).toBe(resumedAt);
-		}),
-	);
+		}));
 
-	it(
-		'suspend stops timers and the monotonic clock, but not the wall clock',
-		simulated(async (cluster) => {
+	it('suspend stops timers and the monotonic clock, but not the wall clock', () =>
+		runCluster({}, async (cluster) => {
 			const ticks = await startTicker(cluster);
 			const { status } = cluster.node('a');
 			await cluster.sleep(130);
@@ -199,8 +184,7 @@ describe('process faults', () => {
 			await cluster.sleep(200);
 			expect(ticks).toEqual([100, 1_200, 1_300]);
 			expect([100, status.now()].map((at) => status.wallMs(at) - status.wallMs(0))).toEqual([100, 1_330]);
-		}),
-	);
+		}));
 
 	it.each(['resume', 'restart'] as const)('a suspended host does not respond until %s', (end) =>
 		runCluster({}, async (cluster) => {
@@ -213,9 +197,8 @@ describe('process faults', () => {
 		}),
 	);
 
-	it(
-		'a callback that blocks advances the clock, and delays its reply and other timers',
-		simulated(async (cluster) => {
+	it('a callback that blocks advances the clock, and delays its reply and other timers', () =>
+		runCluster({}, async (cluster) => {
 			const ticks = await startTicker(cluster);
 			const [b] = await startNodes(cluster, ['b']);
 			const { loop } = (cluster as SimCluster).process('a');
@@ -227,12 +210,10 @@ describe('process faults', () => {
 			await cluster.sleep(5_010 - cluster.now);
 			expect((await b.request('a', 'work')).json()).toBe(150);
 			for (const at of [cluster.now, ticks.at(-1)]) expect(at).toBeCloseTo(5_160, -1);
-		}),
-	);
+		}));
 
-	it(
-		'a process receives between callbacks that block',
-		simulated(async (cluster) => {
+	it('a process receives between callbacks that block', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			const process = (cluster as SimCluster).process('a');
 			const work = (): void => {
@@ -242,12 +223,10 @@ describe('process faults', () => {
 			work();
 			a.handle('ping', () => 'pong');
 			expect((await b.request('a', 'ping', undefined, { timeoutMs: 50 })).text()).toBe('pong');
-		}),
-	);
+		}));
 
-	it(
-		"a process's sleep rejects with the reason of its signal",
-		simulated(async (cluster) => {
+	it("a process's sleep rejects with the reason of its signal", () =>
+		runCluster({}, async (cluster) => {
 			const { sleep } = await new Promise<NodeProcess>(
 				(resolve) => void cluster.start({ name: 'a' }, (_, process) => resolve(process)),
 			);
@@ -256,14 +235,12 @@ describe('process faults', () => {
 			await expect(sleep(1_000, { signal: abort.signal })).rejects.toBe('stop');
 			await expect(sleep(1_000, { signal: abort.signal })).rejects.toBe('stop');
 			expect(cluster.now).toBe(10);
-		}),
-	);
+		}));
 });
 
 describe('network faults', () => {
-	it(
-		'a partition splits the cluster, also after a restart at a new address, until heal()',
-		simulated(async (cluster) => {
+	it('a partition splits the cluster, also after a restart at a new address, until heal()', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b', 'c']);
 			cluster.partition(['a', 'b'], 'c');
 			await cluster.restart('c', { newAddress: true });
@@ -271,35 +248,29 @@ describe('network faults', () => {
 			cluster.heal();
 			await cluster.until(() => cluster.nodes.every(({ members }) => members.length === 3));
 			expect(cluster.trace).toContainEqual(expect.stringContaining('end of partition a,b <-> c'));
-		}),
-	);
+		}));
 
-	it(
-		'oneWay blocks one direction, and the returned function ends only its own fault',
-		simulated(async (cluster) => {
+	it('oneWay blocks one direction, and the returned function ends only its own fault', () =>
+		runCluster({}, async (cluster) => {
 			const arrives = await startPacketSenders(cluster);
 			const end = cluster.partition('a', 'b', { oneWay: true });
 			cluster.partition('a', 'c');
 			expect([await arrives('a', 'b'), await arrives('b', 'a'), await arrives('b', 'c')]).toEqual([false, true, true]);
 			end();
 			expect([await arrives('a', 'b'), await arrives('a', 'c'), await arrives('c', 'a')]).toEqual([true, false, false]);
-		}),
-	);
+		}));
 
-	it(
-		'loss drops that share of packets',
-		simulated(async (cluster) => {
+	it('loss drops that share of packets', () =>
+		runCluster({}, async (cluster) => {
 			const arrives = await startPacketSenders(cluster);
 			cluster.link('a', 'b', { loss: 0.3 });
 			let lost = 0;
 			for (let i = 0; i < 1_000; i++) if (!(await arrives('a', 'b'))) lost++;
 			expect(lost / 1_000).toBeCloseTo(0.3, 1);
-		}),
-	);
+		}));
 
-	it(
-		'mtuBytes drops only larger packets',
-		simulated(async (cluster) => {
+	it('mtuBytes drops only larger packets', () =>
+		runCluster({}, async (cluster) => {
 			const arrives = await startPacketSenders(cluster);
 			cluster.link('a', 'b', { mtuBytes: 500, oneWay: true });
 			expect([await arrives('a', 'b', 450), await arrives('a', 'b', 550), await arrives('b', 'a', 550)]).toEqual([
@@ -307,24 +278,20 @@ describe('network faults', () => {
 				false,
 				true,
 			]);
-		}),
-	);
+		}));
 
-	it(
-		'delayMs applies in each direction',
-		simulated(async (cluster) => {
+	it('delayMs applies in each direction', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			b.handle('ping', () => undefined);
 			cluster.link('a', 'b', { delayMs: 30 });
 			const sentAt = cluster.now;
 			await a.request('b', 'ping');
 			expect(Math.floor((cluster.now - sentAt) / 30)).toBe(2);
-		}),
-	);
+		}));
 
-	it(
-		'tcp: false blocks streams, but not packets',
-		simulated(async (cluster) => {
+	it('tcp: false blocks streams, but not packets', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			b.handle('size', ({ bytes }) => bytes.length);
 			expect((await a.request('b', 'size', new Uint8Array(100_000))).json()).toBe(100_000);
@@ -332,6 +299,5 @@ describe('network faults', () => {
 			const { streamBytesReceived } = b.status.counters;
 			expect((await a.request('b', 'size', new Uint8Array(100_000))).json()).toBe(100_000);
 			expect(b.status.counters).toMatchObject({ streamBytesReceived });
-		}),
-	);
+		}));
 });

@@ -3,14 +3,14 @@
 import { Hono, type MiddlewareHandler } from 'hono';
 import { expect, it } from 'vitest';
 import { createExpressStore } from '../../src/rate-limit/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { runCluster } from '../../src/testing/index.ts';
+import { startNodes } from '../support/simulated.ts';
 import { hasPackages, testPackage } from '../support/test-packages.ts';
 
 const present = hasPackages('the store under hono-rate-limiter', 'hono-rate-limiter');
 
-it.runIf(present)(
-	'two applications share one limit, with its headers, refunds and resets',
-	simulated(async (cluster) => {
+it.runIf(present)('two applications share one limit, with its headers, refunds and resets', () =>
+	runCluster({}, async (cluster) => {
 		const { rateLimiter } = testPackage<{ rateLimiter(options: object): MiddlewareHandler }>('hono-rate-limiter');
 		const stores = (await startNodes(cluster, ['a', 'b'])).map((mesh) => createExpressStore(mesh, 'login'));
 		const options = { windowMs: 60_000, limit: 2, skipSuccessfulRequests: true, keyGenerator: () => 'ada' };

@@ -96,6 +96,6 @@ export class Deployment {
 	}
 }
 
-export function withDeployment(test: (service: Deployment) => Promise<void>): () => Promise<void> {
-	return () => runCluster({ onWarning: () => undefined }, (cluster) => test(new Deployment(cluster)));
+export function withDeployment(test: (service: Deployment) => Promise<void>): Promise<void> {
+	return runCluster({ onWarning: () => undefined }, (cluster) => test(new Deployment(cluster)));
 }

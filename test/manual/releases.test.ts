@@ -65,22 +65,19 @@ describe('adding and removing jobs', () => {
 			await expectEachDueTimeOnce(service);
 			await service.stop(last!);
 			expect(service.consumers).toEqual({ now: 0, most: 1 });
-		})(),
+		}),
 	);
 });
 
 describe('moving a job to a group', () => {
-	it(
-		'runs it twice in a plain rollout',
+	it('runs it twice in a plain rollout', () =>
 		withDeployment(async (service) => {
 			await service.start(withJobs(service), 3);
 			await service.roll(withJobs(service, { tags: WORKER }));
 			expectDoubleRuns(service);
-		}),
-	);
+		}));
 
-	it(
-		'runs each due time once with the switch of the page',
+	it('runs each due time once with the switch of the page', () =>
 		withDeployment(async (service) => {
 			await service.start({ jobs: (mesh) => schedule(service, mesh) }, 3);
 			// The switch is itself a due time.
@@ -93,8 +90,7 @@ describe('moving a job to a group', () => {
 			await service.sleepUntil(switchAt);
 			await service.roll({ options, jobs: (mesh) => schedule(service, mesh, { tags: WORKER }) });
 			await expectEachDueTimeOnce(service);
-		}),
-	);
+		}));
 });
 
 it.each<[string, Form, Form]>([
@@ -110,20 +106,18 @@ it.each<[string, Form, Form]>([
 		await service.replace({}, release(after));
 		await service.cluster.sleep(PERIOD_MS);
 		expect(service.consumers).toEqual({ now: 1, most: 1 });
-	})(),
+	}),
 );
 
 describe('changing a quorum', () => {
-	it(
-		'runs the jobs twice in a partition during a plain rollout',
+	it('runs the jobs twice in a partition during a plain rollout', () =>
 		withDeployment(async (service) => {
 			await service.start(withJobs(service), 1);
 			await service.start(withJobs(service, { quorum: 2 }), 2);
 			service.cluster.partition(service.names[0]!, service.names.slice(1));
 			await service.cluster.sleep(30_000);
 			expectDoubleRuns(service);
-		}),
-	);
+		}));
 
 	it.each([
 		{ from: undefined, to: 3, size: 4, sizeAtSwitch: 4 },
@@ -145,7 +139,7 @@ describe('changing a quorum', () => {
 			await service.sleepUntil(switchAt);
 			await service.replace({ jobs: (mesh) => schedule(service, mesh, after) });
 			await expectEachDueTimeOnce(service);
-		})(),
+		}),
 	);
 });
 
@@ -172,7 +166,7 @@ describe('a change of the settings', () => {
 		withDeployment(async (service) => {
 			await release(service, before, after);
 			expectDoubleRuns(service);
-		})(),
+		}),
 	);
 
 	const BOTH = [':7946', ':7950'];
@@ -183,11 +177,10 @@ describe('a change of the settings', () => {
 		withDeployment(async (service) => {
 			await release(service, first, ...steps, steps[1]!, steps[0]!, first);
 			await expectNoHarm(service);
-		})(),
+		}),
 	);
 
-	it(
-		'skips only the due times between the stop of all instances and the start with a label',
+	it('skips only the due times between the stop of all instances and the start with a label', () =>
 		withDeployment(async (service) => {
 			await service.start(withJobs(service), 3);
 			await service.stop(...service.names);
@@ -199,8 +192,7 @@ describe('a change of the settings', () => {
 			await service.cluster.sleep(2 * PERIOD_MS);
 			expect([service.repeated, service.skipped]).toEqual([[], [10_000, 15_000, 20_000]]);
 			expect(service.consumers).toEqual({ now: 1, most: 1 });
-		}),
-	);
+		}));
 });
 
 describe('blue/green', () => {
@@ -229,8 +221,7 @@ describe('blue/green', () => {
 		await node!.ready();
 	}
 
-	it(
-		'runs each due time once on the live colour, through a promotion, restarts, scaling and a rollback',
+	it('runs each due time once on the live colour, through a promotion, restarts, scaling and a rollback', () =>
 		withDeployment(async (service) => {
 			const live = new Set(['blue']);
 			const ran = new Set<string>();
@@ -265,8 +256,7 @@ describe('blue/green', () => {
 			await promote('blue', 'green');
 			await service.stop(...instancesOf('green'));
 			await expectOnly('blue');
-		}),
-	);
+		}));
 });
 
 describe('the drain of a Kubernetes node with two of four pods, and a quorum of 3', () => {
@@ -281,19 +271,15 @@ describe('the drain of a Kubernetes node with two of four pods, and a quorum of 
 		}
 	}
 
-	it(
-		'skips due times without a budget',
+	it('skips due times without a budget', () =>
 		withDeployment(async (service) => {
 			await evict(service, 2);
 			expect(service.skipped).not.toEqual([]);
-		}),
-	);
+		}));
 
-	it(
-		'does no harm with a budget of one pod',
+	it('does no harm with a budget of one pod', () =>
 		withDeployment(async (service) => {
 			await evict(service, 1);
 			await expectNoHarm(service);
-		}),
-	);
+		}));
 });

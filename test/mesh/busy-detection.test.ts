@@ -5,7 +5,7 @@ import type { Mesh } from '../../src/mesh/index.ts';
 import { busyText, whyDocument } from '../../src/status/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { crashAmongBusy } from '../support/busy-crash.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { startNodes } from '../support/simulated.ts';
 
 async function makeBusy(cluster: TestCluster, names: readonly string[], turnMs: number): Promise<void> {
 	for (const name of names) cluster.busy(name, { turnMs });
@@ -73,21 +73,18 @@ describe('busy members', () => {
 		}),
 	);
 
-	it(
-		'give a suspect as many turns to refute as idle members give it periods',
-		simulated(async (cluster) => {
+	it('give a suspect as many turns to refute as idle members give it periods', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b', 'c']);
 			await makeBusy(cluster, ['a', 'b', 'c'], 1_000);
 			const changes = stateChangesOf(a);
 			await pause(cluster, 'c', 20_000);
 			await cluster.until(() => a.member('c')?.state === 'alive');
 			expect(changes).toEqual(['c suspect']);
-		}),
-	);
+		}));
 
-	it(
-		'discard their probes after a stall that is much longer than their turns',
-		simulated(async (cluster) => {
+	it('discard their probes after a stall that is much longer than their turns', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b', 'c']);
 			await makeBusy(cluster, ['a'], 300);
 			const changes = stateChangesOf(a);
@@ -100,23 +97,19 @@ describe('busy members', () => {
 			heal();
 			await cluster.sleep(5_000);
 			expect([changes, a.status.counters.probeAnswers.none]).toEqual([[], failed]);
-		}),
-	);
+		}));
 
-	it(
-		'become ready with turns of 500 ms',
-		simulated(async (cluster) => {
+	it('become ready with turns of 500 ms', () =>
+		runCluster({}, async (cluster) => {
 			await startNodes(cluster, ['a', 'b']);
 			const mesh = await cluster.start({ name: 'c' }, () => cluster.busy('c', { turnMs: 500 }));
 			await cluster.until(() => mesh.readiness.ready, { timeoutMs: 30_000 });
 			expect(mesh.members).toHaveLength(3);
-		}),
-	);
+		}));
 });
 
-it(
-	'a single stall cancels the early death after refused connections',
-	simulated(async (cluster) => {
+it('a single stall cancels the early death after refused connections', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a', 'b']);
 		await cluster.sleep(2_000);
 		cluster.kill('b');
@@ -124,8 +117,7 @@ it(
 		await pause(cluster, 'a', 1_000);
 		await cluster.until(() => a.status.counters.stalls > 0);
 		expect(a.status.deadAt('b')! - a.status.now()).toBeGreaterThan(4_000);
-	}),
-);
+	}));
 
 describe('why', () => {
 	it.each([150, 300, 1_000])('names the own event loop first, with turns of %i ms', (turnMs) =>
@@ -138,9 +130,8 @@ describe('why', () => {
 		}),
 	);
 
-	it(
-		'still names the own stalls when the load has ended',
-		simulated(async (cluster) => {
+	it('still names the own stalls when the load has ended', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b', 'c']);
 			// Stalls during the start are not recorded.
 			await cluster.sleep(2_000);
@@ -149,12 +140,10 @@ describe('why', () => {
 			end();
 			await cluster.sleep(60_000);
 			expect(why(a, 'b').text).toMatch(/^It has had no problem for 1m.*: Likely this node is busy/);
-		}),
-	);
+		}));
 
-	it(
-		'still names a single stall that has followed shorter late turns',
-		simulated(async (cluster) => {
+	it('still names a single stall that has followed shorter late turns', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b', 'c']);
 			await cluster.sleep(2_000);
 			const end = cluster.busy('a', { turnMs: 150 });
@@ -165,20 +154,17 @@ describe('why', () => {
 			await cluster.sleep(60_000);
 			expect(a.status.evidence.own.filter(({ type }) => type === 'stall')).toMatchObject([{ usual: true }]);
 			expect(busyText(a.status)).toMatch(/^this node is busy/);
-		}),
-	);
+		}));
 
-	it(
-		'does not call a member healthy that no probe has reached since a stall',
-		simulated(async (cluster) => {
+	it('does not call a member healthy that no probe has reached since a stall', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b']);
 			await cluster.sleep(2_000);
 			cluster.vanish('b');
 			await pause(cluster, 'a', 10_000);
 			await cluster.until(() => a.status.counters.stalls > 0);
 			expect(why(a, 'b')).toMatchObject({ code: 'unknown', text: expect.stringContaining('has not finished a probe') });
-		}),
-	);
+		}));
 
 	it('does not take a rejecting firewall for a stall', () =>
 		runCluster({}, async (cluster) => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { startNodes } from '../support/simulated.ts';
 
 const TURN_MS = 200;
 const LARGE = new Uint8Array(50_000);
@@ -24,9 +24,8 @@ describe.each([
 	['packets', false],
 	['a link', true],
 ])('over %s', (_, hasLink) => {
-	it(
-		'a busy process delivers a message before the work of that turn',
-		simulated(async (cluster) => {
+	it('a busy process delivers a message before the work of that turn', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startPair(cluster, hasLink);
 			const order: string[] = [];
 			a.subscribe('t', (message) => order.push(message.text()));
@@ -39,12 +38,10 @@ describe.each([
 			loopOf(cluster, 'a').run('io', () => order.push('application'));
 			await cluster.until(() => order.includes('application'));
 			expect(order.map((text) => text.trim())).toEqual(['small', ...(hasLink ? ['large'] : []), 'application']);
-		}),
-	);
+		}));
 
-	it(
-		'replies that alternate with messages take few turns, and each caller continues before the next message',
-		simulated(async (cluster) => {
+	it('replies that alternate with messages take few turns, and each caller continues before the next message', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startPair(cluster, hasLink);
 			const order: string[] = [];
 			b.handle('count', (message) => void b.send('a', 'before', message.json()));
@@ -60,8 +57,7 @@ describe.each([
 			await Promise.all(numbers.map(call));
 			expect(order).toEqual(numbers.flatMap((number) => [`message ${number}`, `caller ${number}`]));
 			expect(cluster.now - startedAt).toBeLessThan(10 * TURN_MS);
-		}),
-	);
+		}));
 
 	it.each([
 		['request', (a: Mesh) => a.request('b', 'get', 1, { timeoutMs: 250 }).then((reply) => reply.text()), 'ok'],
@@ -80,9 +76,8 @@ describe.each([
 	);
 });
 
-it(
-	'a busy process responds to the first packet of a turn at once, and to the others with one packet',
-	simulated(async (cluster) => {
+it('a busy process responds to the first packet of a turn at once, and to the others with one packet', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b] = await startPair(cluster, false);
 		cluster.busy('a', { turnMs: TURN_MS });
 		const { packetsSent } = a.status.counters.traffic.user;
@@ -93,12 +88,10 @@ it(
 		}
 		await Promise.all(replies);
 		expect(a.status.counters.traffic.user.packetsSent - packetsSent).toBe(2);
-	}),
-);
+	}));
 
-it(
-	'handlers that need a tenth of the time keep up in a busy process',
-	simulated(async (cluster) => {
+it('handlers that need a tenth of the time keep up in a busy process', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b] = await startPair(cluster, true);
 		b.handle('work', () => loopOf(cluster, 'b').block(1));
 		cluster.busy('b', { turnMs: TURN_MS });
@@ -108,12 +101,10 @@ it(
 			await cluster.sleep(10);
 		}
 		expect((await Promise.all(calls)).filter((result) => typeof result === 'string')).toEqual([]);
-	}),
-);
+	}));
 
-it(
-	'a rare message that is not awaited is acknowledged at once, and a frequent one with the next tick',
-	simulated(async (cluster) => {
+it('a rare message that is not awaited is acknowledged at once, and a frequent one with the next tick', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startPair(cluster, true);
 		const queuedAfter = async (pauseMs: number): Promise<number | undefined> => {
 			await cluster.sleep(pauseMs);
@@ -122,12 +113,10 @@ it(
 			return a.status.sizes.queuedMessages;
 		};
 		expect([await queuedAfter(100), await queuedAfter(0), await queuedAfter(100)]).toEqual([0, 1, 0]);
-	}),
-);
+	}));
 
-it(
-	'a process that has not answered an open connection gets no further one, and one retransmission a second',
-	simulated(async (cluster) => {
+it('a process that has not answered an open connection gets no further one, and one retransmission a second', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a', 'b'], { protocolPeriodMs: 60_000, ackTimeoutMs: 30_000 });
 		await a.send('b', 't');
 		const sent = (): number[] => [a.status.counters.streamsOpened, a.status.counters.traffic.user.packetsSent];
@@ -139,5 +128,4 @@ it(
 		expect(sent()).toEqual([streams, packets + 3]);
 		cluster.resume('b');
 		expect(await receipt).toMatchObject({ told: 1 });
-	}),
-);
+	}));

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { CHANNEL_LIMITS } from '../../src/mesh/channels/limits.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { type LinkOptions, type NodeOptions, runCluster } from '../../src/testing/index.ts';
-import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { converged, startNodes } from '../support/simulated.ts';
 import { casesOfSuite, slowIt } from '../support/slow.ts';
 
 const MIB = 1_048_576;
@@ -70,19 +70,16 @@ describe('order', () => {
 			}),
 	);
 
-	it(
-		'carries 8 MiB in both directions',
-		simulated(async (cluster) => {
+	it('carries 8 MiB in both directions', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			b.handle('echo', ({ bytes }) => bytes);
 			const data = Buffer.alloc(8 * MIB, 'abcdefg');
 			expect(data.equals((await a.request('b', 'echo', data)).bytes)).toBe(true);
-		}),
-	);
+		}));
 
-	it(
-		'continues after a message has expired halfway',
-		simulated(async (cluster) => {
+	it('continues after a message has expired halfway', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b'], { suspicionTimeoutMs: 30_000 });
 			const received = numbersAt(b);
 			const large = a.publish('t', '1'.padEnd(5 * MIB));
@@ -92,14 +89,12 @@ describe('order', () => {
 			cluster.heal();
 			expect(await a.publish('t', 2)).toEqual({ told: 1, of: 1 });
 			expect(received).toEqual([2]);
-		}),
-	);
+		}));
 });
 
 describe('restarts and pauses', () => {
-	it(
-		'a request does not run again in a process that replaces its recipient',
-		simulated(async (cluster) => {
+	it('a request does not run again in a process that replaces its recipient', () =>
+		runCluster({}, async (cluster) => {
 			let runs = 0;
 			const a = await cluster.start({ name: 'a' });
 			await cluster.start({ name: 'b' }, (mesh) => mesh.handle('count', () => ++runs));
@@ -111,20 +106,17 @@ describe('restarts and pauses', () => {
 			cluster.heal();
 			expect(await failure).toMatchObject({ code: 'MESH_NO_ANSWER', message: 'b restarted before it replied' });
 			expect((await a.request('b', 'count')).json()).toBe(2);
-		}),
-	);
+		}));
 
-	it(
-		'a request does not run in a member that has taken over the address',
-		simulated(async (cluster) => {
+	it('a request does not run in a member that has taken over the address', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			let runs = 0;
 			cluster.kill('b');
 			await cluster.start({ name: 'c', ip: b.address.host }, (mesh) => mesh.handle('count', () => ++runs));
 			await expect(a.request('b', 'count', 'x'.repeat(2_000))).rejects.toMatchObject({ code: 'MESH_NO_ANSWER' });
 			expect(runs).toBe(0);
-		}),
-	);
+		}));
 
 	it.each([{}, { loss: 1 }])('requests a process id that a memberlist peer has dropped, with the faults %j', (link) =>
 		runCluster({}, async (cluster) => {
@@ -157,20 +149,17 @@ describe('restarts and pauses', () => {
 		}),
 	);
 
-	it(
-		'a handler that calls leave() still replies',
-		simulated(async (cluster) => {
+	it('a handler that calls leave() still replies', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			b.handle('stop', () => void b.leave());
 			expect((await a.request('b', 'stop')).from).toBe('b');
-		}),
-	);
+		}));
 });
 
 describe('back pressure', () => {
-	slowIt(
-		'busy subscribers receive all messages later, and their requests are answered meanwhile',
-		simulated(async (cluster) => {
+	slowIt('busy subscribers receive all messages later, and their requests are answered meanwhile', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			a.handle('lookup', () => 1);
 			const received = numbersAt(b, () => cluster.sleep(3_000).then(() => b.request('a', 'lookup')));
@@ -181,9 +170,8 @@ describe('back pressure', () => {
 		}),
 	);
 
-	slowIt(
-		'subscribers that await a publish do not block its local delivery',
-		simulated(async (cluster) => {
+	slowIt('subscribers that await a publish do not block its local delivery', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b']);
 			a.subscribe('relay', ({ bytes }) => a.publish('t', bytes));
 			const received = numbersAt(a);
@@ -193,16 +181,14 @@ describe('back pressure', () => {
 		}),
 	);
 
-	it(
-		'a slow local subscriber slows down a sender that awaits publish',
-		simulated(async (cluster) => {
+	it('a slow local subscriber slows down a sender that awaits publish', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a']);
 			const received = numbersAt(a, () => cluster.sleep(1_000));
 			for (const i of range(40)) await a.publish('t', `${i}`.padEnd(MIB));
 			await cluster.sleep(2_000);
 			expect(received).toEqual(range(40));
-		}),
-	);
+		}));
 
 	it('a full queue affects only its member, and causes one warning', async () => {
 		const warnings: string[] = [];
@@ -217,9 +203,8 @@ describe('back pressure', () => {
 		expect(warnings).toEqual(['MESH_MESSAGES_DROPPED']);
 	});
 
-	slowIt(
-		'at the total limit, stalled members lose their messages and healthy ones do not',
-		simulated(async (cluster) => {
+	slowIt('at the total limit, stalled members lose their messages and healthy ones do not', () =>
+		runCluster({}, async (cluster) => {
 			const stalled = range(9).map((i) => `stalled-${i}`);
 			const [a] = await startNodes(cluster, ['a', 'b', ...stalled]);
 			const data = new Uint8Array(8 * MIB);
@@ -233,9 +218,8 @@ describe('back pressure', () => {
 });
 
 describe('links', () => {
-	it(
-		'open for frequent messages, not for rare ones, and close when idle',
-		simulated(async (cluster) => {
+	it('open for frequent messages, not for rare ones, and close when idle', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			for (const _ of range(30)) await Promise.all([a.publish('t'), cluster.sleep(100)]);
 			expect(linksOf(a, b)).toEqual([0, 0]);
@@ -243,12 +227,10 @@ describe('links', () => {
 			expect(linksOf(a, b)).toEqual([1, 1]);
 			await cluster.sleep(80_000);
 			expect(linksOf(a, b)).toEqual([0, 0]);
-		}),
-	);
+		}));
 
-	it(
-		'stay open through a key rotation',
-		simulated(async (cluster) => {
+	it('stay open through a key rotation', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b'], { keys: [KEY] });
 			await burst(a, 100);
 			const received = numbersAt(b);
@@ -265,6 +247,5 @@ describe('links', () => {
 			}
 			expect(received).toEqual(range(60));
 			expect(a.status.counters.traffic.user).toMatchObject({ packetsSent });
-		}),
-	);
+		}));
 });

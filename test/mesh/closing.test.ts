@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { startNodes } from '../support/simulated.ts';
 
 describe('close', () => {
 	it.each([1, 200])('delivers %i messages of the same turn to every member, once and in order', (count) =>
@@ -24,17 +24,15 @@ describe('close', () => {
 		}),
 	);
 
-	it(
-		'in a subscriber delivers the remaining local messages once',
-		simulated(async (cluster) => {
+	it('in a subscriber delivers the remaining local messages once', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a']);
 			const received: string[] = [];
 			a.subscribe('t', (message) => received.push(message.text()) === 2 && a.close());
 			await Promise.all([...'wxyz'].map((text) => a.publish('t', text)));
 			await a.close();
 			expect(received).toEqual([...'wxyz']);
-		}),
-	);
+		}));
 });
 
 describe('leave', () => {
@@ -67,22 +65,19 @@ describe('leave', () => {
 			}),
 		);
 
-		it(
-			'a job',
-			simulated(async (cluster) => {
+		it('a job', () =>
+			runCluster({}, async (cluster) => {
 				const [a] = await startNodes(cluster, ['a'], { weight: 0 });
 				const [b] = await startNodes(cluster, ['b']);
 				b.own('job', () => stop(b, cluster));
 				await cluster.until(() => !b.readiness.ready);
 				await cluster.sleep(1_000);
 				expect(a.member('b')?.state).toBe('left');
-			}),
-		);
+			}));
 	});
 
-	it(
-		'waits for the reply of a handler that calls it without awaiting it',
-		simulated(async (cluster) => {
+	it('waits for the reply of a handler that calls it without awaiting it', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			b.handle('stop', async () => {
 				void b.leave().then(() => undefined);
@@ -90,6 +85,5 @@ describe('leave', () => {
 				return 'bye';
 			});
 			expect((await a.request('b', 'stop')).text()).toBe('bye');
-		}),
-	);
+		}));
 });

@@ -43,8 +43,7 @@ function info(mesh: Mesh): string {
 	return infoLines(infoObject(mesh.status, mesh.name, FACTS)!, captured().terminal).join('\n');
 }
 
-it(
-	'has no service until the node uses one, and lists only the groups that it uses',
+it('has no service until the node uses one, and lists only the groups that it uses', () =>
 	withJobs(async ({ start }) => {
 		const [a] = await start(['a'], { tags: { role: 'worker' } });
 		await start(['b'], { tags: { role: 'worker' }, weight: 0 });
@@ -54,19 +53,16 @@ it(
 		expect(snapshotOf(a).service).toEqual({
 			groups: { total: 1, rows: [{ tags: 'role=worker', spread: null, members: 2, owners: 1, names: 'a, b' }] },
 		});
-	}),
-);
+	}));
 
-it(
-	'does not count a member with weight 0 as an owner',
+it('does not count a member with weight 0 as an owner', () =>
 	withJobs(async ({ start }) => {
 		const [a] = await start(['a']);
 		await start(['b'], { weight: 0 });
 		expect(info(a)).toContain(' 1 owner, ');
 		expect([snapshotOf(a).ring.owners, ringObject(a.status, {}).owning]).toEqual([1, 1]);
 		expect(metricsText(a)).toContain('gossip_ring_owners 1');
-	}),
-);
+	}));
 
 it.each(['own', 'schedule'])('reports a lost quorum of %s everywhere, until it is back', (kind) =>
 	withJobs(async ({ cluster, start, work }) => {
@@ -93,11 +89,10 @@ it.each(['own', 'schedule'])('reports a lost quorum of %s everywhere, until it i
 		await cluster.sleep(15_000);
 		expect(headline(a)).toMatch(/^All 3 members are alive\./);
 		expect(await doctor(a, 'jobs')).toMatchObject({ result: 'pass' });
-	})(),
+	}),
 );
 
-it(
-	'reports a job that has failed, and one that keeps failing, but not a single retry',
+it('reports a job that has failed, and one that keeps failing, but not a single retry', () =>
 	withJobs(async ({ cluster, start }) => {
 		const [a] = await start(['a', 'b']);
 		const fail = (): never => {
@@ -112,11 +107,9 @@ it(
 		a.own(keyOf(a), fail);
 		await cluster.sleep(6_000);
 		expect(headline(a)).toMatch(/1 job does not run\. .* failed on a: no database .* Fix the error/);
-	}),
-);
+	}));
 
-it(
-	'shows the latest outcome of a schedule on a member that has not run it',
+it('shows the latest outcome of a schedule on a member that has not run it', () =>
 	withJobs(async ({ cluster, start, work }) => {
 		const [a, b] = await start(['a', 'b']);
 		const runs = [() => Promise.reject(new Error('disk full')), () => undefined, work('a')];
@@ -137,11 +130,9 @@ it(
 		await cluster.sleep(100);
 		expect(await doctor(b, 'jobs')).toMatchObject({ result: 'warn', text: expect.stringContaining('aborted on a') });
 		expect(info(b)).toMatch(/the run for .* was aborted on a/);
-	}),
-);
+	}));
 
-slowIt(
-	'names a wrong key on both sides',
+slowIt('names a wrong key on both sides', () =>
 	withJobs(async ({ cluster, start }) => {
 		const [a] = await start(['a', 'b'], { keys: [new Uint8Array(16).fill(1)] });
 		const c = await cluster.start({ name: 'c', keys: [new Uint8Array(16).fill(2)] });
@@ -154,8 +145,7 @@ slowIt(
 	}),
 );
 
-slowIt(
-	'reports nothing during a rolling restart under traffic',
+slowIt('reports nothing during a rolling restart under traffic', () =>
 	withJobs(async ({ cluster, start, work }) => {
 		const serve = (mesh: Mesh): void => {
 			mesh.subscribe('evict', () => undefined);
@@ -181,8 +171,7 @@ slowIt(
 	}),
 );
 
-slowIt(
-	'keeps page, terminal and metrics small and free of control characters with 10,000 jobs',
+slowIt('keeps page, terminal and metrics small and free of control characters with 10,000 jobs', () =>
 	withJobs(async ({ cluster, start }) => {
 		const [a] = await start(['a']);
 		a.own('first', () => undefined);
@@ -202,8 +191,7 @@ slowIt(
 	}),
 );
 
-it(
-	'lets the doctor fail on a failing health check, and warn on the other members',
+it('lets the doctor fail on a failing health check, and warn on the other members', () =>
 	withJobs(async ({ cluster, start }) => {
 		const [a, b] = await start(['a', 'b']);
 		await a.setTags({ w: '0', 'health-check': 'pending' });
@@ -213,11 +201,9 @@ it(
 		await cluster.sleep(1_000);
 		expect(await doctor(a, 'health')).toMatchObject({ result: 'fail', text: expect.stringContaining('status 503') });
 		expect(await doctor(b, 'health')).toMatchObject({ result: 'warn', try: ['longbow-mesh why a'] });
-	}),
-);
+	}));
 
-it(
-	'says that a node is draining in its own headline and info, and not as a fault',
+it('says that a node is draining in its own headline and info, and not as a fault', () =>
 	withJobs(async ({ cluster, start }) => {
 		const [a, b] = await start(['a', 'b']);
 		await cluster.sleep(15_000);
@@ -226,5 +212,4 @@ it(
 		expect(info(a)).toMatch(/^a +.*alive, draining, up /);
 		expect(snapshotOf(a).conditions).toEqual([]);
 		expect(headline(b) + info(b)).not.toContain('draining');
-	}),
-);
+	}));

@@ -5,8 +5,8 @@ import type { Mesh } from '../../src/mesh/index.ts';
 import { Doctor } from '../../src/serve/doctor/doctor.ts';
 import { createMetrics } from '../../src/serve/metrics/index.ts';
 import { asOption, LiveView, memberObject, whyDocument } from '../../src/status/index.ts';
-import type { TestCluster } from '../../src/testing/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { startNodes } from '../support/simulated.ts';
 import { testFacts } from '../support/status-source.ts';
 
 const CUT = { loss: 1, tcp: false };
@@ -26,31 +26,26 @@ async function examine(mesh: Mesh): Promise<unknown> {
 	return (await doctor.examine({ only: ['messages'] })).checks[0];
 }
 
-it(
-	'shows a cut path and its helper, until the member answers directly',
-	simulated(
-		async (cluster) => {
-			const { a, repair } = await cutPath(cluster);
-			const live = new LiveView(a.status, { origin: 'live', facts: testFacts, discovery: () => [] });
-			const expectShown = (CutPath: object | undefined): void => {
-				live.refresh();
-				const objects = a.status.members.map((member) => memberObject(a.status, member));
-				for (const members of [objects, live.snapshot().members])
-					expect(members.map((member) => member.CutPath)).toEqual([undefined, CutPath, undefined]);
-				expect(createMetrics(a.status).page()).toContain(`\ngossip_cut_paths{detour="helper"} ${CutPath ? 1 : 0}\n`);
-			};
-			expect(a.member('b')?.cutPath).toEqual({ helper: 'c' });
-			expect(a.members.filter((member) => 'cutPath' in member)).toEqual([]);
-			expectShown({ Helper: 'c' });
-			const text = expect.stringContaining('is cut: messages take a detour through c');
-			expect(whyDocument(a.status, 'b')?.likely).toEqual({ code: 'path', text });
-			expect(await examine(a)).toMatchObject({ result: 'warn', text });
+it('shows a cut path and its helper, until the member answers directly', () =>
+	runCluster({ onWarning: ({ code }) => expect(code).toBe('MESH_PATH_BROKEN') }, async (cluster) => {
+		const { a, repair } = await cutPath(cluster);
+		const live = new LiveView(a.status, { origin: 'live', facts: testFacts, discovery: () => [] });
+		const expectShown = (CutPath: object | undefined): void => {
+			live.refresh();
+			const objects = a.status.members.map((member) => memberObject(a.status, member));
+			for (const members of [objects, live.snapshot().members])
+				expect(members.map((member) => member.CutPath)).toEqual([undefined, CutPath, undefined]);
+			expect(createMetrics(a.status).page()).toContain(`\ngossip_cut_paths{detour="helper"} ${CutPath ? 1 : 0}\n`);
+		};
+		expect(a.member('b')?.cutPath).toEqual({ helper: 'c' });
+		expect(a.members.filter((member) => 'cutPath' in member)).toEqual([]);
+		expectShown({ Helper: 'c' });
+		const text = expect.stringContaining('is cut: messages take a detour through c');
+		expect(whyDocument(a.status, 'b')?.likely).toEqual({ code: 'path', text });
+		expect(await examine(a)).toMatchObject({ result: 'warn', text });
 
-			repair();
-			await cluster.until(() => !a.member('b')?.cutPath);
-			expectShown(undefined);
-			expect(await examine(a)).toMatchObject({ result: 'pass' });
-		},
-		{ onWarning: ({ code }) => expect(code).toBe('MESH_PATH_BROKEN') },
-	),
-);
+		repair();
+		await cluster.until(() => !a.member('b')?.cutPath);
+		expectShown(undefined);
+		expect(await examine(a)).toMatchObject({ result: 'pass' });
+	}));

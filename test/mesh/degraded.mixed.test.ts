@@ -6,7 +6,7 @@ import { routes } from '../../src/serve/actions/index.ts';
 import { createMetrics } from '../../src/serve/metrics/index.ts';
 import { memberObject, whyDocument } from '../../src/status/index.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { startNodes } from '../support/simulated.ts';
 import { casesOfSuite, slowIt } from '../support/slow.ts';
 
 const HEALTHY = ['a', 'b', 'c', 'd'];
@@ -62,9 +62,8 @@ describe('a member that loses packets', () => {
 		}),
 	);
 
-	it(
-		'is last in routes and owns no key, but keeps its place on the ring and among replicas',
-		simulated(async (cluster) => {
+	it('is last in routes and owns no key, but keeps its place on the ring and among replicas', () =>
+		runCluster({}, async (cluster) => {
 			await degrade(cluster);
 			await cluster.until(() => cluster.nodes.every(({ members }) => members.every(({ state }) => state === 'alive')));
 			const [a, x] = [cluster.node('a'), cluster.node('x')];
@@ -77,12 +76,10 @@ describe('a member that loses packets', () => {
 				expect(cluster.nodes.filter((mesh) => mesh.owns(key))).toEqual([cluster.node(others[0]!)]);
 			}
 			expect(x.group({}).route(KEYS[0]!, 5).at(-1)?.name).toBe('x');
-		}),
-	);
+		}));
 
-	slowIt(
-		'keeps its jobs and tags, and causes no update or rebalance',
-		simulated(async (cluster) => {
+	slowIt('keeps its jobs and tags, and causes no update or rebalance', () =>
+		runCluster({}, async (cluster) => {
 			await startNodes(cluster, ALL);
 			const [a, x] = [cluster.node('a'), cluster.node('x')];
 			const key = KEYS.find((each) => a.ring.owner(each) === 'x')!;
@@ -102,9 +99,8 @@ describe('a member that loses packets', () => {
 		}),
 	);
 
-	it(
-		'is shown by members, routes for other languages, why and a metric',
-		simulated(async (cluster) => {
+	it('is shown by members, routes for other languages, why and a metric', () =>
+		runCluster({}, async (cluster) => {
 			await degrade(cluster);
 			const a = cluster.node('a');
 			expect(a.members.map((member) => memberObject(a.status, member).Degraded)).toEqual([
@@ -116,48 +112,37 @@ describe('a member that loses packets', () => {
 			for (const { status } of [a, cluster.node('x')])
 				expect(whyDocument(status, 'x')?.likely.text).toContain('It is degraded');
 			expect(createMetrics(a.status).page()).toContain('\ngossip_degraded_members 1\n');
-		}),
-	);
+		}));
 
-	it(
-		'is avoided by a node that joins later',
-		simulated(async (cluster) => {
+	it('is avoided by a node that joins later', () =>
+		runCluster({}, async (cluster) => {
 			await degrade(cluster);
 			const late = await cluster.start({ name: 'late' });
 			await cluster.until(() => isAvoided(late), { timeoutMs: 3_000 });
 			expect(degradedIn(late)).toEqual(['x']);
-		}),
-	);
+		}));
 
-	it(
-		'gets its keys back 30 s after a repair, even in a distant cluster',
-		simulated(
-			async (cluster) => {
-				const repair = await degrade(cluster);
-				repair();
-				await cluster.sleep(25_000);
-				expect(cluster.nodes.every(isAvoided)).toBe(true);
-				await cluster.sleep(8_000);
-				expect(await markedWithin(cluster, 30_000)).toEqual([]);
-			},
-			{ network: { delayMs: 75 } },
-		),
-	);
+	it('gets its keys back 30 s after a repair, even in a distant cluster', () =>
+		runCluster({ network: { delayMs: 75 } }, async (cluster) => {
+			const repair = await degrade(cluster);
+			repair();
+			await cluster.sleep(25_000);
+			expect(cluster.nodes.every(isAvoided)).toBe(true);
+			await cluster.sleep(8_000);
+			expect(await markedWithin(cluster, 30_000)).toEqual([]);
+		}));
 
-	it(
-		'has no mark after a restart',
-		simulated(async (cluster) => {
+	it('has no mark after a restart', () =>
+		runCluster({}, async (cluster) => {
 			(await degrade(cluster))();
 			await cluster.restart('x');
 			await cluster.sleep(1_000);
 			expect(cluster.node('a').member('x')?.state).toBe('alive');
 			expect(await markedWithin(cluster, 5_000)).toEqual([]);
-		}),
-	);
+		}));
 
-	slowIt(
-		'is avoided with encryption and without TCP',
-		simulated(async (cluster) => {
+	slowIt('is avoided with encryption and without TCP', () =>
+		runCluster({}, async (cluster) => {
 			await degrade(cluster, { streams: false, keys: [new Uint8Array(32)] });
 			expect(await markedWithin(cluster, 5_000)).toEqual(['x']);
 		}),
@@ -183,9 +168,8 @@ describe('no member is marked', () => {
 		}),
 	);
 
-	slowIt(
-		'if it is more than a third of the members that could be',
-		simulated(async (cluster) => {
+	slowIt('if it is more than a third of the members that could be', () =>
+		runCluster({}, async (cluster) => {
 			await startNodes(cluster, ['a', 'x']);
 			for (const name of ['b', 'c', 'd']) await cluster.start({ name, extensions: false });
 			cluster.link('x', HEALTHY, lose(0.5));

@@ -1,11 +1,11 @@
 // A displaced node leaves silently, because its name belongs to another process.
 
 import { expect, it } from 'vitest';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { runCluster } from '../../src/testing/index.ts';
+import { startNodes } from '../support/simulated.ts';
 
-it(
-	'the leave of a displaced node is not announced, and the holder of its name stays a member',
-	simulated(async (cluster) => {
+it('the leave of a displaced node is not announced, and the holder of its name stays a member', () =>
+	runCluster({}, async (cluster) => {
 		const [api, old] = await startNodes(cluster, ['api', 'worker']);
 		await cluster.sleep(5_000);
 		const holder = await cluster.start({ name: 'worker', alias: 'new-worker' });
@@ -16,5 +16,4 @@ it(
 		await cluster.sleep(1_000);
 		expect(left).toEqual([]);
 		expect(api.member('worker')).toMatchObject({ state: 'alive', address: holder.address });
-	}),
-);
+	}));

@@ -41,34 +41,29 @@ describe('a run with a quorum completes', () => {
 			);
 			expect([log, warnings]).toEqual([['starts', 'completes'], []]);
 			expect(tookMs).toBeLessThan(RUN_MS + 1_000);
-		})(),
+		}),
 	);
 
-	it(
-		'if its voters drain in turn, of which only the last waits',
+	it('if its voters drain in turn, of which only the last waits', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			const [a, b, c] = await start(['a', 'b', 'c']);
 			await startRun(cluster, log, [a, b, c]);
 			expect(await stop(cluster, [b])).toBeLessThan(1_000);
 			await stop(cluster, [c]);
 			expect(log).toEqual(['starts', 'completes']);
-		}),
-	);
+		}));
 
-	it(
-		'if all members drain, and its voters never had a weight',
+	it('if all members drain, and its voters never had a weight', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			const nodes = [...(await start(['a'])), ...(await start(['b', 'c'], { weight: 0 }))];
 			await startRun(cluster, log, nodes);
 			await stop(cluster, nodes);
 			expect(log).toEqual(['starts', 'completes']);
-		}),
-	);
+		}));
 });
 
 describe('a draining voter', () => {
-	it(
-		'does not wait if a member that never had a weight keeps the quorum',
+	it('does not wait if a member that never had a weight keeps the quorum', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			const [a, b] = await start(['a', 'b']);
 			await start(['c'], { weight: 0 });
@@ -76,32 +71,26 @@ describe('a draining voter', () => {
 			expect(await stop(cluster, [b])).toBeLessThan(1_000);
 			await cluster.sleep(RUN_MS);
 			expect(log).toEqual(['starts', 'completes']);
-		}),
-	);
+		}));
 
-	it(
-		'does not wait for a job of own',
+	it('does not wait for a job of own', () =>
 		withJobs(async ({ cluster, start, log, work }) => {
 			const [a, b] = await start(['a', 'b']);
 			for (const mesh of [a, b]) mesh.own(keyOf(a), work('a'), { quorum: 2 });
 			await cluster.until(() => log.length > 0);
 			expect(await stop(cluster, [b])).toBeLessThan(1_000);
-		}),
-	);
+		}));
 
-	it(
-		'does not wait for a run that has been aborted',
+	it('does not wait for a run that has been aborted', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			const [a, b] = await start(['a', 'b']);
 			const remove = a.schedule(keyOf(a), 10_000, () => log.push('starts') && cluster.sleep(RUN_MS), { quorum: 2 });
 			await cluster.until(() => log.length > 0);
 			remove();
 			expect(await stop(cluster, [b])).toBeLessThan(1_000);
-		}),
-	);
+		}));
 
-	it(
-		'gives up at its timeout, and neither warning blames the network',
+	it('gives up at its timeout, and neither warning blames the network', () =>
 		withJobs(async ({ cluster, start, log, warnings }) => {
 			const [a, b] = await start(['a', 'b']);
 			await startRun(cluster, log, [a, b]);
@@ -111,6 +100,5 @@ describe('a draining voter', () => {
 				expect.stringMatching(/^b MESH_DRAIN_TIMEOUT .*: a scheduled run on a needs the vote of this node$/),
 				expect.stringMatching(/^a MESH_SCHEDULE_ABORTED .*too many members have left/),
 			]);
-		}),
-	);
+		}));
 });

@@ -7,7 +7,7 @@ import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { addToEach, countsOf, startCounters } from '../support/counters.ts';
 import { keyOf, withJobs } from '../support/jobs.ts';
-import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { converged, startNodes } from '../support/simulated.ts';
 import { slowIt } from '../support/slow.ts';
 
 const ownersOf = (mesh: Mesh): string[] => mesh.route('key', 9).map(({ name }) => name);
@@ -20,9 +20,8 @@ async function timeDrain(cluster: TestCluster, mesh: Mesh, options?: Parameters<
 }
 
 describe('a draining node', () => {
-	it(
-		'is at once not ready and without keys, and says why until it leaves',
-		simulated(async (cluster) => {
+	it('is at once not ready and without keys, and says why until it leaves', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b'], { tags: { role: 'api' } });
 			expect(a.status.draining).toBe(false);
 			void a.drain({ minMs: 1_000 });
@@ -31,35 +30,29 @@ describe('a draining node', () => {
 			expect((await createHandler(a).fetch(new Request('http://localhost/readyz'))).status).toBe(503);
 			await a.leave();
 			expect([a.readiness.reasons, a.status.draining]).toEqual([['This node is leaving.'], false]);
-		}),
-	);
+		}));
 
-	it(
-		'keeps the weight 0, and still changes its tags',
-		simulated(async (cluster) => {
+	it('keeps the weight 0, and still changes its tags', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b']);
 			await a.drain();
 			await a.setWeight(2);
 			expect(a.self.tags.w).toBe('0');
 			await a.setTags({ w: '3', role: 'db' });
 			expect(a.self.tags).toMatchObject({ w: '0', role: 'db' });
-		}),
-	);
+		}));
 
-	it(
-		'rejects a pending and a later call of ready',
-		simulated(async (cluster) => {
+	it('rejects a pending and a later call of ready', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a']);
 			const pending = a.ready({ members: 2 });
 			void a.drain();
 			await expect(pending).rejects.toMatchObject({ code: 'MESH_STOPPED' });
 			await expect(a.ready()).rejects.toThrow('this node is draining');
-		}),
-	);
+		}));
 
-	it(
-		'keeps answering requests, delivering messages and using registries',
-		simulated(async (cluster) => {
+	it('keeps answering requests, delivering messages and using registries', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			const received: string[] = [];
 			a.handle('ping', () => 'pong');
@@ -74,12 +67,10 @@ describe('a draining node', () => {
 				[{ member: 'a' }],
 				[{ member: 'b' }],
 			]);
-		}),
-	);
+		}));
 
-	it(
-		'keeps counting, and hands its counts over when it leaves',
-		simulated(async (cluster) => {
+	it('keeps counting, and hands its counts over when it leaves', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b, c] = await startCounters(cluster, ['a', 'b', 'c']);
 			await addToEach(c, 1);
 			await Promise.all([cluster.node('a').drain(), cluster.node('b').drain()]);
@@ -87,22 +78,18 @@ describe('a draining node', () => {
 			expect(new Set(await addToEach(b, 1))).toEqual(new Set([3]));
 			await Promise.all([cluster.node('a').leave(), cluster.node('b').leave()]);
 			expect(new Set(await countsOf(c))).toEqual(new Set([3]));
-		}),
-	);
+		}));
 
-	it(
-		'keeps voting',
+	it('keeps voting', () =>
 		withJobs(async ({ cluster, start, log, work, warnings }) => {
 			const [a, b] = await start(['a', 'b']);
 			for (const mesh of [a, b]) mesh.own(keyOf(a), work(mesh.name), { quorum: 2 });
 			await cluster.until(() => log.length > 0);
 			await a.drain({ minMs: 15_000 });
 			expect([log, warnings]).toEqual([['a starts', 'a aborts', 'a ends', 'b starts'], []]);
-		}),
-	);
+		}));
 
-	slowIt(
-		'does not warn of jobs without an owner when all members drain',
+	slowIt('does not warn of jobs without an owner when all members drain', () =>
 		withJobs(async ({ cluster, start, work, warnings }) => {
 			const nodes = await start(['a', 'b']);
 			for (const mesh of nodes) mesh.own('job', work(mesh.name));
@@ -116,29 +103,24 @@ describe('a draining node', () => {
 });
 
 describe('drain and the members', () => {
-	it(
-		'resolves when all know the weight, which takes less than half a second',
-		simulated(async (cluster) => {
+	it('resolves when all know the weight, which takes less than half a second', () =>
+		runCluster({}, async (cluster) => {
 			const [a, ...others] = await startNodes(cluster, ['a', 'b', 'c', 'd', 'e', 'f']);
 			await cluster.sleep(2_000);
 			expect(await timeDrain(cluster, a)).toBeLessThan(500);
 			expect(others.flatMap(ownersOf)).not.toContain('a');
-		}),
-	);
+		}));
 
-	it(
-		'waits for a member that receives the weight late',
-		simulated(async (cluster) => {
+	it('waits for a member that receives the weight late', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b'], { protocolPeriodMs: 60_000 });
 			const heal = cluster.partition('a', 'b', { oneWay: true });
 			void cluster.sleep(3_000).then(heal);
 			expect(await timeDrain(cluster, a)).toBeGreaterThan(3_000);
 			expect(ownersOf(b)).toEqual(['b']);
-		}),
-	);
+		}));
 
-	it(
-		'does not take a weight 0 from before the node had keys as a confirmation',
+	it('does not take a weight 0 from before the node had keys as a confirmation', () =>
 		withJobs(async ({ cluster, start, warnings }) => {
 			const [a] = await start(['a', 'b'], { weight: 0, tags: { large: 'x'.repeat(400) }, protocolPeriodMs: 60_000 });
 			// The queries fit through this link, but the updates of a member do not.
@@ -146,20 +128,17 @@ describe('drain and the members', () => {
 			await a.setWeight(1);
 			await a.drain({ timeoutMs: 3_000 });
 			expect(warnings).toEqual([expect.stringContaining('b may still route keys to this node')]);
-		}),
-	);
+		}));
 
-	it(
-		'waits a second for a member that knows the weight, but has another view',
-		simulated(async (cluster) => {
+	it('waits a second for a member that knows the weight, but has another view', () =>
+		runCluster({}, async (cluster) => {
 			const a = await cluster.start({ name: 'a', allowNames: ['a', 'b'] });
 			await cluster.start({ name: 'b' });
 			await cluster.start({ name: 'c', seeds: ['b'] });
 			await cluster.until(() => a.members.length === 2 && cluster.node('b').members.length === 3);
 			await cluster.sleep(1_000);
 			expect(Math.floor((await timeDrain(cluster, a)) / 1_000)).toBe(1);
-		}),
-	);
+		}));
 
 	it.each(['a', 'b'])('waits for a new member that has the old weight from %s, and is not known yet', (seed) =>
 		runCluster({}, async (cluster) => {
@@ -177,31 +156,25 @@ describe('drain and the members', () => {
 		}),
 	);
 
-	it(
-		'does not wait for a suspect',
+	it('does not wait for a suspect', () =>
 		withJobs(async ({ cluster, start, warnings }) => {
 			const [a] = await start(['a', 'b']);
 			cluster.pause('b');
 			await a.drain();
 			expect([a.member('b')!.state, warnings]).toEqual(['suspect', []]);
-		}),
-	);
+		}));
 
-	it(
-		'resolves at once on a node that is alone',
-		simulated(async (cluster) => {
+	it('resolves at once on a node that is alone', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a']);
 			expect(await timeDrain(cluster, a)).toBe(0);
-		}),
-	);
+		}));
 
-	it(
-		'waits a second on a node that is still joining',
-		simulated(async (cluster) => {
+	it('waits a second on a node that is still joining', () =>
+		runCluster({}, async (cluster) => {
 			const a = await cluster.start({ name: 'a', seeds: ['10.9.9.9'] });
 			expect(await timeDrain(cluster, a)).toBeCloseTo(1_000, -2);
-		}),
-	);
+		}));
 
 	it.each([
 		['the member', {}, { extensions: false }],
@@ -217,17 +190,15 @@ describe('drain and the members', () => {
 		}),
 	);
 
-	it(
-		'does not wait on a node whose name another process has taken',
-		simulated(async (cluster) => {
+	it('does not wait on a node whose name another process has taken', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b']);
 			// The cluster knows one process per name, so the rival takes over the process of another node.
 			await (await cluster.start({ name: 'rival', seeds: [] })).close();
 			await startNode({ name: 'a', seeds: ['b'] }, (cluster as SimCluster).process('rival'));
 			await cluster.until(() => !a.readiness.ready);
 			expect(await timeDrain(cluster, a)).toBe(0);
-		}),
-	);
+		}));
 });
 
 describe('drain and jobs', () => {
@@ -238,7 +209,7 @@ describe('drain and jobs', () => {
 			await cluster.until(() => log.length > 0);
 			await nodes[0].drain();
 			expect(log.slice(0, 3)).toEqual(['a starts', 'a aborts', 'a ends']);
-		})(),
+		}),
 	);
 
 	it.each([undefined, 2])(
@@ -259,7 +230,7 @@ describe('drain and jobs', () => {
 				expect(log.slice(0, 2)).toEqual(['a starts', 'a ends']);
 				await cluster.until(() => log.length >= 5);
 				expect([log.slice(2), warnings]).toEqual([['b starts', 'b ends', 'b starts'], []]);
-			})(),
+			}),
 	);
 
 	it.each([
@@ -275,7 +246,7 @@ describe('drain and jobs', () => {
 			await cluster.sleep(drainAt - cluster.now);
 			await a.drain({ minMs: 2_000 });
 			expect(log).toEqual(['b 10']);
-		})(),
+		}),
 	);
 });
 
@@ -292,7 +263,7 @@ describe('the duration of drain', () => {
 		withJobs(async ({ cluster, start, warnings }) => {
 			const [a] = await start(['a', 'b']);
 			expect([await timeDrain(cluster, a, { minMs }), warnings]).toEqual([minMs, []]);
-		})(),
+		}),
 	);
 
 	it.each([
@@ -310,11 +281,10 @@ describe('the duration of drain', () => {
 			expect(warnings).toEqual([
 				`a MESH_DRAIN_TIMEOUT drain has not finished within ${tookMs} ms (timeoutMs): b may still route keys to this node; this node still runs the job ${key}`,
 			]);
-		})(),
+		}),
 	);
 
-	it(
-		'ends at the timeout if the tags have no room for the weight, and no due time is taken meanwhile',
+	it('ends at the timeout if the tags have no room for the weight, and no due time is taken meanwhile', () =>
 		withJobs(async ({ start, log, warnings }) => {
 			const [a] = await start(['a']);
 			const fill = (length: number): Promise<void> =>
@@ -323,19 +293,16 @@ describe('the duration of drain', () => {
 			a.schedule('report', 1_000, () => log.push('run'));
 			await a.drain({ timeoutMs: 3_000 });
 			expect([log, warnings]).toEqual([[], [expect.stringContaining('this node cannot set its weight to 0: ')]]);
-		}),
-	);
+		}));
 
-	it(
-		'counts from the first call, with the minMs of each',
-		simulated(async (cluster) => {
+	it('counts from the first call, with the minMs of each', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a']);
 			void a.drain({ minMs: 2_000 });
 			const tookMs: number[] = [];
 			for (const minMs of [0, 2_000, 2_000, 5_000]) tookMs.push(await timeDrain(cluster, a, { minMs }));
 			expect(tookMs).toEqual([0, 2_000, 0, 3_000]);
-		}),
-	);
+		}));
 
 	it.each(['leave', 'close'] as const)('ends without a warning at %s, and is zero afterwards', (stop) =>
 		withJobs(async ({ cluster, start, warnings }) => {
@@ -344,7 +311,7 @@ describe('the duration of drain', () => {
 			expect(await timeDrain(cluster, a, { minMs: 10_000 })).toBeLessThan(600);
 			await b[stop]();
 			expect([await timeDrain(cluster, b, { minMs: 10_000 }), warnings]).toEqual([0, []]);
-		})(),
+		}),
 	);
 });
 
@@ -368,12 +335,10 @@ describe('the options of drain', () => {
 		}),
 	);
 
-	it(
-		'warn of an unknown name',
+	it('warn of an unknown name', () =>
 		withJobs(async ({ start, warnings }) => {
 			const [a] = await start(['a']);
 			await a.drain({ timeout: 1 } as never);
 			expect(warnings).toEqual([expect.stringMatching(/^a MESH_OPTION_UNKNOWN .*timeoutMs/)]);
-		}),
-	);
+		}));
 });

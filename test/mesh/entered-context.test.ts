@@ -3,7 +3,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { runCluster } from '../../src/testing/index.ts';
+import { startNodes } from '../support/simulated.ts';
 
 const CALLBACKS: Record<string, (mesh: Mesh, callback: () => void, copy: number) => unknown> = {
 	listener: (mesh, callback) => mesh.on('update', callback),
@@ -16,7 +17,7 @@ const CALLBACKS: Record<string, (mesh: Mesh, callback: () => void, copy: number)
 };
 
 it.each([{}, { compat: 'serf' } as const])('each callback begins without a store, with the options %j', (options) =>
-	simulated(async (cluster) => {
+	runCluster({}, async (cluster) => {
 		const tenant = new AsyncLocalStorage<string>();
 		// An enabled storage slows down all promises.
 		onTestFinished(() => tenant.disable());
@@ -34,5 +35,5 @@ it.each([{}, { compat: 'serf' } as const])('each callback begins without a store
 		await Promise.all([a.setWeight(2), a.publish('news'), a.request('b', 'order-0'), a.request('b', 'order-1')]);
 		await cluster.sleep(5_000);
 		expect([...seen].sort()).toEqual([...kinds, 'delegate'].map((kind) => `${kind} undefined`).sort());
-	})(),
+	}),
 );

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { runCluster } from '../../src/testing/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { startNodes } from '../support/simulated.ts';
 
 async function detailOf(error: unknown): Promise<string> {
 	const details: (string | undefined)[] = [];
@@ -58,10 +58,10 @@ it('a warning shows four causes, and stays short however long they are', async (
 it.each([[new Error('failed', { cause: new Error('secret') })], [{ message: 'secret' }]])(
 	'the caller of a handler that throws %o gets no more than its text',
 	(thrown) =>
-		simulated(async (cluster) => {
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b']);
 			b.handle('t', () => Promise.reject(thrown));
 			const error = await a.request('b', 't').catch((error) => error);
 			expect(error).toMatchObject({ code: 'MESH_HANDLER_FAILED', message: expect.not.stringContaining('secret') });
-		})(),
+		}),
 );

@@ -4,13 +4,12 @@ import { expect, it } from 'vitest';
 import { createHashRing, type EventDelegate, type Mesh } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { at, log, names } from '../support/mesh-views.ts';
-import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { converged, startNodes } from '../support/simulated.ts';
 
 const KEYS = Array.from({ length: 200 }, (_, i) => `user:${i}`);
 
-it(
-	'a ring that follows the delegate moves keys when a member dies, and back when it returns',
-	simulated(async (cluster) => {
+it('a ring that follows the delegate moves keys when a member dies, and back when it returns', () =>
+	runCluster({}, async (cluster) => {
 		const ring = createHashRing();
 		const calls: string[] = [];
 		const a = await cluster.start({
@@ -42,12 +41,10 @@ it(
 		expect(calls).toEqual(['join a', 'join b', 'leave b', 'join b', 'leave a']);
 		// A leaving node removes itself from the ring first.
 		expect(a.ring.has('a')).toBe(false);
-	}),
-);
+	}));
 
-it(
-	'a delegate can set tags and leave from a callback',
-	simulated(async (cluster) => {
+it('a delegate can set tags and leave from a callback', () =>
+	runCluster({}, async (cluster) => {
 		const seen: string[] = [];
 		const calls: Promise<unknown>[] = [];
 		let mesh: Mesh | undefined;
@@ -72,12 +69,10 @@ it(
 		expect(seen).toEqual(['b of a b, owner true, alive']);
 		expect(events.map((event) => event.seq)).toEqual(events.map((event) => event.seq).toSorted((x, y) => x - y));
 		expect(a.self.tags.seen).toBe('b');
-	}),
-);
+	}));
 
-it(
-	'reports joins, updates and leaves in order, after the view has been updated',
-	simulated(async (cluster) => {
+it('reports joins, updates and leaves in order, after the view has been updated', () =>
+	runCluster({}, async (cluster) => {
 		const calls: string[] = [];
 		const record = (what: string): NonNullable<EventDelegate['notifyJoin']> => {
 			return ({ name, state }) => calls.push(`${what} ${name}: ${state}, ${mesh?.member(name)?.state}`);
@@ -104,12 +99,10 @@ it(
 			.filter(({ line }) => line.startsWith('update'));
 		expect(updates.length).toBeGreaterThanOrEqual(3);
 		for (const { before } of updates) expect(before).not.toBe('leave b: left, left');
-	}),
-);
+	}));
 
-it(
-	'a delegate can read and change the mesh from a callback',
-	simulated(async (cluster) => {
+it('a delegate can read and change the mesh from a callback', () =>
+	runCluster({}, async (cluster) => {
 		const done: Promise<unknown>[] = [];
 		let mesh: Mesh | undefined;
 		const readMesh = (): void => {
@@ -140,8 +133,7 @@ it(
 		expect(await Promise.all(done)).toEqual([undefined, 'own address']);
 		await b.leave();
 		await cluster.until(() => a.member('b')?.state === 'left');
-	}),
-);
+	}));
 
 it('a delegate or listener that throws does not stop the node', async () => {
 	const codes = new Set<string>();

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { converged, startNodes } from '../support/simulated.ts';
 import { casesOfSuite } from '../support/slow.ts';
 
 const OTHERS = ['a', 'b', 'c', 'd'];
@@ -75,9 +75,8 @@ describe('a live member stays a member and misses no message', () => {
 	});
 });
 
-it(
-	'a partition that resets connections looks like a crash: `told` shows the lost messages, and the views heal',
-	simulated(async (cluster) => {
+it('a partition that resets connections looks like a crash: `told` shows the lost messages, and the views heal', () =>
+	runCluster({}, async (cluster) => {
 		const dead = await start(cluster);
 		const end = cluster.link(['a', 'b'], ['c', 'd', 'x'], { loss: 1, tcp: 'reset' });
 		const published = cluster.node('a').publish('evict', 'key');
@@ -88,12 +87,10 @@ it(
 		const endedAt = cluster.now;
 		await converged(cluster);
 		expect(cluster.now - endedAt).toBeLessThan(3_000);
-	}),
-);
+	}));
 
-it(
-	'refusals do not count against a paused member while its watches stay open and one witness can connect',
-	simulated(async (cluster) => {
+it('refusals do not count against a paused member while its watches stay open and one witness can connect', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a', 'b', 'c', 'x']);
 		const reasons: unknown[] = [];
 		for (const mesh of cluster.nodes) mesh.on('suspect', (_, why) => reasons.push(why));
@@ -103,8 +100,7 @@ it(
 		expect(a.member('x')?.state).toBe('suspect');
 		expect(reasons).toContainEqual(expect.objectContaining({ streamAnswer: 'closed' }));
 		expect(reasons).not.toContainEqual(expect.objectContaining({ refusedBy: expect.anything() }));
-	}),
-);
+	}));
 
 // After a reset, the verdict does not wait for a witness whose connection is accepted but not answered.
 it.each([

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Mesh, MeshError } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { startNodes } from '../support/simulated.ts';
 
 const coded = (code: unknown): Error => Object.assign(new Error('out of stock'), { code });
 
@@ -29,9 +29,8 @@ it.each(['OUT_OF_STOCK', '', 'é"\n'.repeat(85), 11_000, 0, -1.5])(
 		}),
 );
 
-it(
-	'other values leave the error without a handlerCode',
-	simulated(async (cluster) => {
+it('other values leave the error without a handlerCode', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b']);
 		const hostile = Object.defineProperty(new Error('x'), 'code', { get: () => JSON.parse('') });
 		const codes = [undefined, {}, 1n, Number.NaN, 'x'.repeat(257)];
@@ -41,12 +40,10 @@ it(
 			expect([error.code, 'handlerCode' in error]).toEqual(['MESH_HANDLER_FAILED', false]);
 			remove();
 		}
-	}),
-);
+	}));
 
-it(
-	'a handler that forwards a request passes the code on',
-	simulated(async (cluster) => {
+it('a handler that forwards a request passes the code on', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b, c] = await startNodes(cluster, ['a', 'b', 'c']);
 		c.handle('t', () => Promise.reject(coded('OUT_OF_STOCK')));
 		b.handle('t', () => b.request('c', 't'));
@@ -56,8 +53,7 @@ it(
 			code: 'MESH_HANDLER_FAILED',
 			handlerCode: 'MESH_NO_MEMBER',
 		});
-	}),
-);
+	}));
 
 it.each([{ compat: 'serf' }, { extensions: false }] as const)('a local caller reads the code with %j', (options) =>
 	runCluster({}, async (cluster) => {

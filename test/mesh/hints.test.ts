@@ -5,7 +5,6 @@ import { createDnsDiscovery, createKubernetesDiscovery, createStaticDiscovery } 
 import type { Mesh } from '../../src/mesh/index.ts';
 import { createAdapter } from '../../src/socket-io/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
-import { simulated } from '../support/simulated.ts';
 
 const KEY = Buffer.alloc(16, 7);
 const TEXT = KEY.toString('base64');
@@ -130,24 +129,20 @@ it.each([
 	}),
 );
 
-it(
-	'the keyring rejects text instead of ignoring it',
-	simulated(async (cluster) => {
+it('the keyring rejects text instead of ignoring it', () =>
+	runCluster({}, async (cluster) => {
 		const keyring = (await cluster.start({ name: 'a', keys: [Buffer.alloc(16), KEY] })).keyring!;
 		const fix = "pass Buffer.from(text, 'base64')";
 		for (const method of ['add', 'use', 'remove'] as const) expect(() => keyring[method](TEXT as never)).toThrow(fix);
 		expect(() => keyring.replace([TEXT as never])).toThrow(fix);
 		expect(keyring.keys).toHaveLength(2);
-	}),
-);
+	}));
 
-it(
-	'a list or another object in place of a member is named',
-	simulated(async (cluster) => {
+it('a list or another object in place of a member is named', () =>
+	runCluster({}, async (cluster) => {
 		const mesh = await cluster.start({ name: 'a' });
 		for (const method of ['request', 'send'] as const) {
 			await expect(mesh[method](mesh.route('key') as never, 't')).rejects.toThrow('as in mesh.route(key)[0]');
 			await expect(mesh[method](mesh.address as never, 't')).rejects.toThrow("{ host: '10.0.0.1', port: 7946 } is not");
 		}
-	}),
-);
+	}));

@@ -5,7 +5,6 @@ import { createDnsDiscovery, createStaticDiscovery } from '../../src/discovery/i
 import { checkOptions, OPTION_NAMES } from '../../src/mesh/arguments/options.ts';
 import { type Mesh, replaceSeeds, runService } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
-import { simulated } from '../support/simulated.ts';
 
 const HUGE = 'x'.repeat(100_000);
 const FORMS = [HUGE, [HUGE], { path: HUGE }, { [HUGE]: 1 }] as never[];
@@ -79,9 +78,8 @@ it.each<[string, string[], number, boolean]>([
 	}),
 );
 
-it(
-	'a node does not look at the addresses of a provider that it cannot keep',
-	simulated(async (cluster) => {
+it('a node does not look at the addresses of a provider that it cannot keep', () =>
+	runCluster({}, async (cluster) => {
 		const list = addresses(5_000).map((host) => ({ host, port: 7946 }));
 		Object.defineProperty(list.at(-1), 'host', { get: () => expect.unreachable('the last address was read') });
 		const { health } = createStaticDiscovery({ peers: [], defaultPort: 1 });
@@ -90,8 +88,7 @@ it(
 		}
 		const mesh = await cluster.start({ name: 'a', discovery: [{ name: 'own', health, watch }] });
 		await cluster.until(() => mesh.status.sizes.bookAddresses === 2_048);
-	}),
-);
+	}));
 
 it('a join has the limit and the warning of seeds, and a short error', () =>
 	runCluster({}, async (cluster) => {

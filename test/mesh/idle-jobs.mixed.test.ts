@@ -5,8 +5,7 @@ import type { Mesh } from '../../src/mesh/index.ts';
 import { keyOf, withJobs } from '../support/jobs.ts';
 import { casesOfSuite, slowIt } from '../support/slow.ts';
 
-it(
-	'reports an owner that reaches too few voters, on both sides',
+it('reports an owner that reaches too few voters, on both sides', () =>
 	withJobs(async ({ cluster, start, work, warnings }) => {
 		const nodes = await start(['a', 'b', 'c', 'd', 'e']);
 		cluster.partition('a', ['c', 'd', 'e']);
@@ -18,8 +17,7 @@ it(
 		cluster.heal();
 		await cluster.sleep(12_000);
 		expect(nodes.map(({ status }) => status.jobs?.[0]?.state)).toEqual(['running', ...Array(4).fill('standby')]);
-	}),
-);
+	}));
 
 it.each([undefined, 2])('reports an aborted run that never returns, with quorum %s', (quorum) =>
 	withJobs(async ({ cluster, start, log, work, warnings }) => {
@@ -32,7 +30,7 @@ it.each([undefined, 2])('reports an aborted run that never returns, with quorum 
 		expect(a.status.jobs).toMatchObject([{ state: 'stopping', reason: 'stuck' }]);
 		expect(warnings).toContainEqual(expect.stringMatching(/^a MESH_JOB_STUCK/));
 		expect(warnings).toContainEqual(expect.stringMatching(/NOT_RUNNING.* previous run on (a|this node) has not ended/));
-	})(),
+	}),
 );
 
 it.each(casesOfSuite([0, 100, 200, 700]))(
@@ -50,11 +48,10 @@ it.each(casesOfSuite([0, 100, 200, 700]))(
 			}
 			await cluster.until(() => log.length === 4);
 			expect(log.slice(0, 3)).toEqual([`${old} starts`, `${old} aborts`, `${old} ends`]);
-		})(),
+		}),
 );
 
-it(
-	'warns of a key that is registered twice, runs both, and escapes the key',
+it('warns of a key that is registered twice, runs both, and escapes the key', () =>
 	withJobs(async ({ cluster, log, work, warnings }) => {
 		const a = await cluster.start({ name: 'a' });
 		a.own('other', work('stopped'))();
@@ -62,11 +59,9 @@ it(
 		await cluster.sleep(2_000);
 		expect(log).toHaveLength(3);
 		expect(warnings).toEqual([expect.stringMatching(/^a MESH_JOB_DUPLICATE.* job x\\x0a\\x1b\[2J twice/)]);
-	}),
-);
+	}));
 
-slowIt(
-	'warns once of the surge in a rolling update, and on every member of a group that stays too large',
+slowIt('warns once of the surge in a rolling update, and on every member of a group that stays too large', () =>
 	withJobs(async ({ cluster, warnings }) => {
 		const add = (name: string): Promise<Mesh> =>
 			cluster.start({ name }, (mesh) => mesh.own('k', () => 0, { quorum: 2 }));
@@ -84,8 +79,7 @@ slowIt(
 	}),
 );
 
-slowIt(
-	'warns once of the surge in a rolling update while tags change',
+slowIt('warns once of the surge in a rolling update while tags change', () =>
 	withJobs(async ({ cluster, warnings }) => {
 		const add = (name: string): Promise<Mesh> =>
 			cluster.start({ name }, async (mesh, { sleep }) => {
@@ -105,8 +99,7 @@ slowIt(
 	}),
 );
 
-slowIt(
-	'sends no more for many jobs that wait for votes than for running ones',
+slowIt('sends no more for many jobs that wait for votes than for running ones', () =>
 	withJobs(async ({ cluster, start, log, work }) => {
 		const nodes = await start(['a', 'b', 'c']);
 		for (const mesh of nodes) for (let i = 0; i < 600; i++) mesh.own(i, work(mesh.name), { quorum: 2 });
@@ -140,11 +133,10 @@ it.each(casesOfSuite([22_000, 28_000, 34_000, 60_000]))(
 			const cause = 'the quorum needs 3 voting members, and the cluster has 2; start more members';
 			expect(warnings).toEqual([expect.stringContaining(cause), expect.stringContaining(cause)]);
 			expect(cluster.node('c').status.jobs![0]).not.toHaveProperty('downSince');
-		})(),
+		}),
 );
 
-slowIt(
-	'blames the missing voters if they go just before a waiting due time is reported',
+slowIt('blames the missing voters if they go just before a waiting due time is reported', () =>
 	withJobs(async ({ cluster, start, warnings }) => {
 		const [a] = await start(['a', 'b', 'c', 'd']);
 		await cluster.sleep(10_000 - cluster.now);

@@ -11,8 +11,7 @@ const fail = (): never => {
 };
 
 describe('a job', () => {
-	it(
-		'starts once the key was held for a second, and is repeated only after the key came back',
+	it('starts once the key was held for a second, and is repeated only after the key came back', () =>
 		withJobs(async ({ cluster }) => {
 			const a = await cluster.start({ name: 'a' });
 			const calls: unknown[][] = [];
@@ -26,11 +25,9 @@ describe('a job', () => {
 			expect(a.status.jobs).toMatchObject([{ state: 'finished' }]);
 			for (const w of ['0', '1']) await a.setTags({ w });
 			await cluster.until(() => calls.length === 2, { timeoutMs: 1_010 });
-		}),
-	);
+		}));
 
-	it(
-		'waits for a stopped run with an equal key, and is removed for good',
+	it('waits for a stopped run with an equal key, and is removed for good', () =>
 		withJobs(async ({ cluster, log, work }) => {
 			const a = await cluster.start({ name: 'a' });
 			const stop = a.own(42, work('first', 10_000));
@@ -40,11 +37,9 @@ describe('a job', () => {
 			expect(a.status.jobs).toMatchObject([{ state: 'stopping' }, { key: '3432', reason: 'hand-over' }]);
 			await cluster.sleep(20_000);
 			expect(log).toEqual(['first starts', 'first aborts', 'first ends', 'second starts']);
-		}),
-	);
+		}));
 
-	it(
-		'stops with a warning if it throws, except for the AbortError of its signal',
+	it('stops with a warning if it throws, except for the AbortError of its signal', () =>
 		withJobs(async ({ cluster, warnings }) => {
 			const a = await cluster.start({ name: 'a' }, (mesh, { sleep }) =>
 				mesh.own('k', (signal) => sleep(1e6, { signal })),
@@ -56,11 +51,9 @@ describe('a job', () => {
 			expect(warnings).toEqual([
 				expect.stringMatching(/MESH_LISTENER_FAILED.* mail failed and has stopped; .*retry: true/),
 			]);
-		}),
-	);
+		}));
 
-	it(
-		'restarts with back-off and a new signal, until it is stopped',
+	it('restarts with back-off and a new signal, until it is stopped', () =>
 		withJobs(async ({ cluster }) => {
 			const a = await cluster.start({ name: 'a' });
 			const runs = new Map<AbortSignal, number>();
@@ -71,11 +64,9 @@ describe('a job', () => {
 			await cluster.sleep(60_000);
 			expect([...runs.values()]).toEqual([1, 2, 4, 8, 16, 32, 62, 92]);
 			expect([...runs.keys()].every(({ aborted }) => aborted)).toBe(true);
-		}),
-	);
+		}));
 
-	it(
-		'is not registered with invalid arguments',
+	it('is not registered with invalid arguments', () =>
 		withJobs(async ({ cluster }) => {
 			const a = await cluster.start({ name: 'a' });
 			expect(() => a.own('k', 7 as never)).toThrow('own: 7 is not a function');
@@ -90,8 +81,7 @@ describe('a job', () => {
 			] as const)
 				expect(() => a.own('k', fail, options as never)).toThrow(message);
 			expect(a.status.jobs).toBeUndefined();
-		}),
-	);
+		}));
 });
 
 describe('hand-over', () => {
@@ -112,11 +102,10 @@ describe('hand-over', () => {
 			expect(warnings).toEqual(
 				endsMs > 5_000 ? [expect.stringMatching(/^b MESH_JOB_OVERLAP.* although a did not/)] : [],
 			);
-		})(),
+		}),
 	);
 
-	it(
-		'waits for a stopped run whose node then leaves the group',
+	it('waits for a stopped run whose node then leaves the group', () =>
 		withJobs(async ({ cluster, start, log, work }) => {
 			const [a, b] = await start(['a', 'b'], { tags: WORKER });
 			const [stop] = [a, b].map((mesh) => mesh.group(WORKER).own(keyOf(a), work(mesh.name, 2_500)));
@@ -125,11 +114,9 @@ describe('hand-over', () => {
 			await a.setTags({ role: 'api' });
 			await cluster.until(() => log.includes('b starts'));
 			expect(log).toEqual(['a starts', 'a aborts', 'a ends', 'b starts']);
-		}),
-	);
+		}));
 
-	it(
-		'waits for an overtaken run whose node then leaves the group',
+	it('waits for an overtaken run whose node then leaves the group', () =>
 		withJobs(async ({ cluster, start, log, work }) => {
 			const [a, b] = await start(['a', 'b'], { tags: WORKER });
 			a.group(WORKER).own(keyOf(a), work('a', 2_500));
@@ -143,8 +130,7 @@ describe('hand-over', () => {
 			await a.setTags({ role: 'api' });
 			await cluster.until(() => log.includes('b starts'));
 			expect(log).toEqual(['a ends', 'b starts']);
-		}),
-	);
+		}));
 
 	it.each([
 		['pause', {}],
@@ -162,11 +148,10 @@ describe('hand-over', () => {
 			await cluster.sleep(15_000);
 			expect(log.filter((line) => line.startsWith('a '))).toEqual(['a starts', 'a aborts', 'a ends', 'a starts']);
 			expect(log.at(-1)).toBe('a starts');
-		})(),
+		}),
 	);
 
-	it(
-		'does not happen after a short pause',
+	it('does not happen after a short pause', () =>
 		withJobs(async ({ cluster, start, log, work }) => {
 			const [a, b] = await start(['a', 'b']);
 			for (const mesh of [a, b]) mesh.own(keyOf(a), work(mesh.name));
@@ -176,13 +161,11 @@ describe('hand-over', () => {
 			cluster.resume('a');
 			await cluster.sleep(10_000);
 			expect(log).toEqual(['a starts']);
-		}),
-	);
+		}));
 });
 
 describe('a node', () => {
-	it(
-		'reports once that a job runs nowhere',
+	it('reports once that a job runs nowhere', () =>
 		withJobs(async ({ cluster, start, work, warnings }) => {
 			const [a, b] = await start(['a', 'b']);
 			const key = keyOf(b);
@@ -206,11 +189,9 @@ describe('a node', () => {
 				detail: null,
 				since: expect.any(String),
 			});
-		}),
-	);
+		}));
 
-	it(
-		'sends and receives nothing for the jobs of another group',
+	it('sends and receives nothing for the jobs of another group', () =>
 		withJobs(async ({ cluster, start, log, work }) => {
 			const [api] = await start(['api']);
 			const tags = { role: 'worker' };
@@ -220,6 +201,5 @@ describe('a node', () => {
 			expect(log).toHaveLength(2);
 			expect(api.status.counters.traffic.user).toMatchObject({ packetsSent: 0, packetsReceived: 0 });
 			expect(metricsText(api)).not.toContain('gossip_jobs{');
-		}),
-	);
+		}));
 });

@@ -3,13 +3,12 @@
 import { expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
-import { simulated } from '../support/simulated.ts';
 import { seedsOfSuite } from '../support/slow.ts';
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
 it.each([140, 300])('a seed that waits behind seven others for its transfer is not given up, %i ms away', (delayMs) =>
-	simulated(async (cluster) => {
+	runCluster({}, async (cluster) => {
 		const options = { streams: false };
 		await cluster.start({ name: 'seed', ip: '10.1.9.1', ...options });
 		await cluster.start({ name: 'old', ...options });
@@ -22,7 +21,7 @@ it.each([140, 300])('a seed that waits behind seven others for its transfer is n
 		cluster.link('new', 'seed', { delayMs: delayMs + 10 });
 		await mesh.ready();
 		expect(mesh.ring.has('old')).toBe(true);
-	})(),
+	}),
 );
 
 it('two new nodes know all members when they are ready, although a fifth of the packets is lost', () =>
@@ -48,21 +47,18 @@ it('two new nodes know all members when they are ready, although a fifth of the 
 	}));
 
 it.each(seedsOfSuite(4, 2))('a new node does not join the cluster that has reused lost addresses, seed %i', (seed) =>
-	simulated(
-		async (cluster) => {
-			const ipOf = (i: number): string => `10.1.0.${i + 1}`;
-			const lost = range(12).slice(3);
-			for (const i of range(12)) await cluster.start({ name: `shop-${i}`, ip: ipOf(i), seeds: ['shop-0'] });
-			await cluster.start({ name: 'billing-0', seeds: ['billing-0'] });
-			await cluster.sleep(4_000);
-			for (const i of lost) cluster.vanish(`shop-${i}`);
-			await cluster.sleep(7_000);
-			for (const i of lost) await cluster.start({ name: `billing-${i}`, ip: ipOf(i), seeds: ['billing-0'] });
-			const mesh = await cluster.start({ name: 'shop-12', seeds: ['shop-0'] });
-			await cluster.sleep(25_000);
-			expect(mesh.readiness.ready).toBe(true);
-			expect(mesh.members.map(({ name }) => name)).toEqual(['shop-0', 'shop-1', 'shop-12', 'shop-2']);
-		},
-		{ seed, onWarning() {} },
-	)(),
+	runCluster({ seed, onWarning() {} }, async (cluster) => {
+		const ipOf = (i: number): string => `10.1.0.${i + 1}`;
+		const lost = range(12).slice(3);
+		for (const i of range(12)) await cluster.start({ name: `shop-${i}`, ip: ipOf(i), seeds: ['shop-0'] });
+		await cluster.start({ name: 'billing-0', seeds: ['billing-0'] });
+		await cluster.sleep(4_000);
+		for (const i of lost) cluster.vanish(`shop-${i}`);
+		await cluster.sleep(7_000);
+		for (const i of lost) await cluster.start({ name: `billing-${i}`, ip: ipOf(i), seeds: ['billing-0'] });
+		const mesh = await cluster.start({ name: 'shop-12', seeds: ['shop-0'] });
+		await cluster.sleep(25_000);
+		expect(mesh.readiness.ready).toBe(true);
+		expect(mesh.members.map(({ name }) => name)).toEqual(['shop-0', 'shop-1', 'shop-12', 'shop-2']);
+	}),
 );

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { runCluster } from '../../src/testing/index.ts';
 import { at, log, names, states } from '../support/mesh-views.ts';
-import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { converged, startNodes } from '../support/simulated.ts';
 
 it.each([
 	['at the same address, after its death', 'close', {}],
@@ -23,31 +23,26 @@ it.each([
 	}),
 );
 
-it(
-	'a node joins over UDP although its five seeds start 4 s after it',
-	simulated(async (cluster) => {
+it('a node joins over UDP although its five seeds start 4 s after it', () =>
+	runCluster({}, async (cluster) => {
 		const seeds = [1, 2, 3, 4, 5].map((n) => `10.0.1.${n}`);
 		const early = await cluster.start({ name: 'early', streams: false, seeds });
 		await cluster.sleep(4_000);
 		expect(early.members).toHaveLength(1);
 		for (const ip of seeds) await cluster.start({ name: ip, ip, streams: false, seeds: seeds.slice(0, 1) });
 		await converged(cluster);
-	}),
-);
+	}));
 
-it(
-	'join() fails when the labels differ',
-	simulated(async (cluster) => {
+it('join() fails when the labels differ', () =>
+	runCluster({}, async (cluster) => {
 		const a = await cluster.start({ name: 'a', label: 'blue' });
 		const b = await cluster.start({ name: 'b', label: 'green' });
 		await expect(b.join([at(a)])).rejects.toMatchObject({ code: 'MESH_JOIN_FAILED' });
 		expect([names(a), names(b)]).toEqual(['a', 'b']);
-	}),
-);
+	}));
 
-it(
-	'a restarted node does not join an unrelated node at a saved address',
-	simulated(async (cluster) => {
+it('a restarted node does not join an unrelated node at a saved address', () =>
+	runCluster({}, async (cluster) => {
 		const a = await cluster.start({ name: 'a', stateDir: 'state' });
 		const b = await cluster.start({ name: 'b' });
 		await converged(cluster);
@@ -57,5 +52,4 @@ it(
 		await again.ready();
 		expect([again.members, unrelated.members].map((members) => members.length)).toEqual([1, 1]);
 		expect(unrelated.status.counters.rejected['not-for-us']).toBeGreaterThan(0);
-	}),
-);
+	}));

@@ -1,13 +1,14 @@
 // The tags that a member sets just before it leaves arrive before its leave.
 
 import { expect, it } from 'vitest';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { runCluster } from '../../src/testing/index.ts';
+import { startNodes } from '../support/simulated.ts';
 
 it.each([
 	['in the packet of the leave', 1],
 	['if that packet is too full for them', 120],
 ])('the last tags arrive %s', (_, nameLength) =>
-	simulated(async (cluster) => {
+	runCluster({}, async (cluster) => {
 		const options = { packetBytes: 1_100, streams: false };
 		const [leaving, other] = await startNodes(cluster, ['a'.repeat(nameLength), 'b'.repeat(nameLength)], options);
 		const last = 'x'.repeat(480);
@@ -19,5 +20,5 @@ it.each([
 			['update', last],
 			['leave', last],
 		]);
-	})(),
+	}),
 );

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { createStaticDiscovery, type Discovery } from '../../src/discovery/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
-import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { converged, startNodes } from '../support/simulated.ts';
 
 const never = (): Promise<never> => new Promise(() => undefined);
 const warnings = ({ trace }: TestCluster): string[] => trace.flatMap((line) => /warning (\w+)/.exec(line)?.[1] ?? []);
@@ -42,9 +42,8 @@ it.each<[string, string[], (cluster: TestCluster) => Promise<unknown>]>([
 );
 
 describe('leave', () => {
-	it(
-		'does not wait for subscribers or for replies to its own requests',
-		simulated(async (cluster) => {
+	it('does not wait for subscribers or for replies to its own requests', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b'], { leaveTimeoutMs: 30_000 });
 			let running = 0;
 			const hang = (): Promise<never> => {
@@ -60,12 +59,10 @@ describe('leave', () => {
 			await a.leave();
 			expect(cluster.now - startedAt).toBeLessThan(500);
 			expect(await failure).toMatchObject({ code: 'MESH_STOPPED' });
-		}),
-	);
+		}));
 
-	it(
-		'waits only for leaveTimeoutMs if a handler never returns',
-		simulated(async (cluster) => {
+	it('waits only for leaveTimeoutMs if a handler never returns', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await startNodes(cluster, ['a', 'b'], { leaveTimeoutMs: 3_000 });
 			a.handle('request', never);
 			const failure = b.request('a', 'request').catch((error) => error);
@@ -74,13 +71,11 @@ describe('leave', () => {
 			expect(await a.leave()).toMatchObject({ told: 1, of: 1 });
 			expect(cluster.now - startedAt).toBeCloseTo(3_000, -3);
 			expect(await failure).toMatchObject({ code: 'MESH_NO_ANSWER' });
-		}),
-	);
+		}));
 });
 
-it(
-	'restarts a discovery provider that throws, with backoff and one warning',
-	simulated(async (cluster) => {
+it('restarts a discovery provider that throws, with backoff and one warning', () =>
+	runCluster({}, async (cluster) => {
 		const a = await cluster.start({ name: 'a' });
 		const starts: number[] = [];
 		const provider: Discovery = {
@@ -94,12 +89,10 @@ it(
 		await startNodes(cluster, ['b'], { discovery: [provider] });
 		expect(starts).toEqual([0, 1_000, 3_000, 7_000]);
 		expect(warnings(cluster)).toEqual(['MESH_DISCOVERY_FAILED']);
-	}),
-);
+	}));
 
-it(
-	'writes a state file that was unreadable at the start once storage recovers',
-	simulated(async (cluster) => {
+it('writes a state file that was unreadable at the start once storage recovers', () =>
+	runCluster({}, async (cluster) => {
 		await cluster.start({ name: 'a' });
 		const starting = cluster.start({ name: 'b', bindHost: '10.0.0.9', stateDir: 'state' });
 		const process = (cluster as SimCluster).process('b');
@@ -112,5 +105,4 @@ it(
 		await cluster.restart('b', { newAddress: true, seeds: [] });
 		await converged(cluster);
 		expect(warnings(cluster).filter((code) => code === 'MESH_STATE_FAILED')).toHaveLength(1);
-	}),
-);
+	}));

@@ -5,7 +5,7 @@ import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
 import { rotateUnderTraffic } from '../support/key-rotation.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { startNodes } from '../support/simulated.ts';
 
 const [KEY, NEXT_KEY] = [new Uint8Array(16).fill(1), new Uint8Array(32).fill(2)];
 
@@ -13,9 +13,8 @@ async function request(from: Mesh, to: Mesh, count: number): Promise<void> {
 	for (let i = 0; i < count; i++) await from.request(to.name, 'echo', i);
 }
 
-it(
-	'requests on a link do not use the cluster key',
-	simulated(async (cluster) => {
+it('requests on a link do not use the cluster key', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b'], { keys: [KEY] });
 		b.handle('echo', ({ bytes }) => bytes);
 		await request(a, b, 50);
@@ -25,8 +24,7 @@ it(
 		// Probes remain.
 		expect(seal.mock.calls.length).toBeGreaterThan(0);
 		expect(seal.mock.calls.length).toBeLessThan(200);
-	}),
-);
+	}));
 
 it.each([1, 2, 3])('a rotation under traffic loses nothing and keeps the links open (seed %i)', (seed) =>
 	runCluster({ seed, network: { delayMs: 2 * seed } }, async (cluster) => {
@@ -35,9 +33,8 @@ it.each([1, 2, 3])('a rotation under traffic loses nothing and keeps the links o
 	}),
 );
 
-it(
-	'a member that missed a rotation delivers nothing more on its open link',
-	simulated(async (cluster) => {
+it('a member that missed a rotation delivers nothing more on its open link', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b'], { keys: [KEY, NEXT_KEY] });
 		let runs = 0;
 		b.handle('echo', () => ++runs);
@@ -50,5 +47,4 @@ it(
 		expect(b.status.counters.rejected['cannot-decrypt']).toBeGreaterThan(0);
 		expect(await failure).toMatchObject({ code: 'MESH_NO_ANSWER' });
 		expect(runs).toBe(50);
-	}),
-);
+	}));

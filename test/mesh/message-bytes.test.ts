@@ -3,7 +3,8 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../../src/mesh/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { runCluster } from '../../src/testing/index.ts';
+import { startNodes } from '../support/simulated.ts';
 
 /** As `worker.postMessage(bytes, [bytes.buffer])` does. Returns the text of the whole buffer. */
 function transfer({ bytes }: Message): string {
@@ -12,9 +13,8 @@ function transfer({ bytes }: Message): string {
 }
 
 describe.each(['none', 'serf'] as const)('with compat %s', (compat) => {
-	it(
-		'subscribers, handlers and callers may transfer their bytes',
-		simulated(async (cluster) => {
+	it('subscribers, handlers and callers may transfer their bytes', () =>
+		runCluster({}, async (cluster) => {
 			const nodes = await startNodes(cluster, ['a', 'b'], { compat });
 			const texts = ['one', 'two', 'x'.repeat(300)];
 			const received = nodes.map((mesh) => {
@@ -30,13 +30,11 @@ describe.each(['none', 'serf'] as const)('with compat %s', (compat) => {
 				const replies = await Promise.all(texts.map((text) => nodes[0].request(name, 'echo', text)));
 				expect(replies.map(transfer)).toEqual(texts);
 			}
-		}),
-	);
+		}));
 });
 
-it(
-	'bytes is an own property with one value, which text() follows',
-	simulated(async (cluster) => {
+it('bytes is an own property with one value, which text() follows', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a']);
 		a.handle('get', () => 'abc');
 		const reply = await a.request('a', 'get');
@@ -45,12 +43,10 @@ it(
 		expect(structuredClone(reply)).toEqual(expected);
 		reply.bytes[0] = 65;
 		expect(reply.text()).toBe('Abc');
-	}),
-);
+	}));
 
-it(
-	'text() follows bytes that are assigned, on the message that got them only',
-	simulated(async (cluster) => {
+it('text() follows bytes that are assigned, on the message that got them only', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a']);
 		a.handle('get', () => 'old');
 		const assign = (message: Message): Message => Object.assign(message, { bytes: Buffer.from('new') });
@@ -59,25 +55,20 @@ it(
 		assign(new Proxy(proxied!, {}));
 		const heir = assign(Object.create(inherited!));
 		expect([plain, proxied, heir, inherited].map((message) => message!.text())).toEqual(['new', 'new', 'new', 'old']);
-	}),
-);
+	}));
 
-it(
-	'a frozen message can be read, and console.log shows its data',
-	simulated(async (cluster) => {
+it('a frozen message can be read, and console.log shows its data', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a']);
 		a.handle('get', () => 'abc');
 		const reply = Object.freeze(await a.request('a', 'get'));
 		expect(inspect(reply)).toContain('bytes: Uint8Array(3) [ 97, 98, 99 ]');
 		expect(reply.text()).toBe('abc');
-	}),
-);
+	}));
 
-it(
-	'a handler that returns transferred bytes fails its request, and nothing else',
-	simulated(async (cluster) => {
+it('a handler that returns transferred bytes fails its request, and nothing else', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b']);
 		b.handle('echo', (message) => transfer(message) && message.bytes);
 		await expect(a.request('b', 'echo', 'x')).rejects.toMatchObject({ code: 'MESH_HANDLER_FAILED' });
-	}),
-);
+	}));

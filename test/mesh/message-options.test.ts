@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { converged, startNodes } from '../support/simulated.ts';
 
 interface Setup extends Readonly<Record<'a' | 'b' | 'c' | 'd', Mesh>> {
 	readonly cluster: TestCluster;
@@ -136,14 +136,12 @@ describe('publish with to', () => {
 			expect(await a.publish('t', 1, { to: ['a', 'b'] })).toEqual({ told: 0, of: 1 });
 		}));
 
-	it(
-		'is rejected in a Serf cluster',
-		simulated(async (cluster) => {
+	it('is rejected in a Serf cluster', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b'], { compat: 'serf' });
 			await expect(a.publish('t', 1, { to: 'b' })).rejects.toThrow("with compat: 'serf' every event goes to all");
 			expect(await a.publish('t', 1, { timeoutMs: 100 })).toEqual({ of: 1 });
-		}),
-	);
+		}));
 });
 
 describe('timeoutMs', () => {

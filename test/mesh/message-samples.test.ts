@@ -2,8 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
+import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { startNodes } from '../support/simulated.ts';
 
 const page = readFileSync(new URL('../../docs/messages.md', import.meta.url), 'utf8');
 
@@ -13,23 +14,21 @@ function runSample(heading: string, scope: Record<string, unknown>): void {
 	new Function(...Object.keys(scope), sample.replace(/^import .*$/gm, ''))(...Object.values(scope));
 }
 
-it(
-	'a handler logs its error, and the request still fails',
-	simulated(async (cluster) => {
+it('a handler logs its error, and the request still fails', () =>
+	runCluster({}, async (cluster) => {
 		const [mesh, other] = await startNodes(cluster, ['a', 'b']);
 		const bug = new TypeError('cart is undefined');
 		const error = vi.fn();
 		runSample('Errors of a handler', { mesh, console: { error }, checkOut: () => Promise.reject(bug) });
 		await expect(other.request('a', 'checkout', {})).rejects.toMatchObject({ code: 'MESH_HANDLER_FAILED' });
 		expect(error.mock.calls).toEqual([[bug]]);
-	}),
-);
+	}));
 
 it.each([
 	['is not suspected if each call waits for its own turn', true],
 	['is declared dead without that wait', false],
 ])('a member whose subscriber computes after an await %s', (_, waits) =>
-	simulated(async (cluster) => {
+	runCluster({}, async (cluster) => {
 		const [mesh, other] = await startNodes(cluster, ['a', 'b', 'c']);
 		await cluster.sleep(1_500);
 		const { loop } = (cluster as SimCluster).process('a');
@@ -42,5 +41,5 @@ it.each([
 		await cluster.sleep(20_000);
 		expect(render).toHaveBeenCalledTimes(120);
 		expect([...failures]).toEqual(waits ? [] : ['suspect', 'dead']);
-	})(),
+	}),
 );

@@ -2,11 +2,11 @@
 
 import { expect, it } from 'vitest';
 import type { Message } from '../../src/mesh/index.ts';
-import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { runCluster } from '../../src/testing/index.ts';
+import { converged, startNodes } from '../support/simulated.ts';
 
-it(
-	'a request fails when the recipient dies or this node closes',
-	simulated(async (cluster) => {
+it('a request fails when the recipient dies or this node closes', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b']);
 		b.handle('never', () => new Promise(() => undefined));
 		const toTheDead = a.request('b', 'never', undefined, { timeoutMs: 60_000 });
@@ -18,12 +18,10 @@ it(
 		await expect(toItself).rejects.toMatchObject({ code: 'MESH_STOPPED' });
 		await expect(a.request('a', 'never')).rejects.toMatchObject({ code: 'MESH_STOPPED' });
 		expect(await a.publish('late')).toEqual({ told: 0, of: 0 });
-	}),
-);
+	}));
 
-it(
-	'a member with slow subscribers defers their messages, and answers a later request after them',
-	simulated(async (cluster) => {
+it('a member with slow subscribers defers their messages, and answers a later request after them', () =>
+	runCluster({}, async (cluster) => {
 		const [a, b] = await startNodes(cluster, ['a', 'b']);
 		let finish = (): void => undefined;
 		const slow = new Promise<void>((resolve) => {
@@ -43,23 +41,19 @@ it(
 		finish();
 		expect(await late).toEqual({ told: 1, of: 1 });
 		expect((await answer).json()).toBe(1_025);
-	}),
-);
+	}));
 
-it(
-	'a large message to a member without channels needs streams',
-	simulated(async (cluster) => {
+it('a large message to a member without channels needs streams', () =>
+	runCluster({}, async (cluster) => {
 		const a = await cluster.start({ name: 'a', streams: false });
 		await cluster.start({ name: 'b', streams: false, compat: 'serf' });
 		await converged(cluster);
 		await expect(a.publish('t', 'x'.repeat(1_400))).rejects.toThrow(/^data of 1400 bytes does not fit a packet/);
 		expect(await a.publish('t', 'x'.repeat(1_000))).toEqual({ told: 1, of: 1 });
-	}),
-);
+	}));
 
-it(
-	'a message that is too large for one member reaches the others, and counts it as not told',
-	simulated(async (cluster) => {
+it('a message that is too large for one member reaches the others, and counts it as not told', () =>
+	runCluster({}, async (cluster) => {
 		const a = await cluster.start({ name: 'a', streams: false, onWarning: () => undefined });
 		await cluster.start({ name: 'b', streams: false, compat: 'serf' });
 		const c = await cluster.start({ name: 'c', streams: false });
@@ -68,23 +62,19 @@ it(
 		expect(await a.publish('t', 'x'.repeat(2_000))).toEqual({ told: 1, of: 2 });
 		const results = await a.query('t', 'x'.repeat(2_000), { to: ['b', 'c'] });
 		expect(results.map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
-	}),
-);
+	}));
 
-it(
-	'members without the message extension are skipped by publish() and fail request()',
-	simulated(async (cluster) => {
+it('members without the message extension are skipped by publish() and fail request()', () =>
+	runCluster({}, async (cluster) => {
 		const a = await cluster.start({ name: 'a' });
 		const b = await cluster.start({ name: 'b', extensions: false });
 		await cluster.until(() => a.members.length === 2 && b.members.length === 2);
 		expect(await a.publish('t')).toEqual({ told: 0, of: 0 });
 		await expect(a.request('b', 't')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
-	}),
-);
+	}));
 
-it(
-	'a message for a process that restarts does not reach its successor',
-	simulated(async (cluster) => {
+it('a message for a process that restarts does not reach its successor', () =>
+	runCluster({}, async (cluster) => {
 		const received: string[] = [];
 		const a = await cluster.start({ name: 'a' });
 		await cluster.start({ name: 'b' }, (b) => b.subscribe('t', (message) => received.push(message.text())));
@@ -96,12 +86,10 @@ it(
 		expect(await sent).toEqual({ told: 0, of: 1 });
 		await a.send('b', 't', 'for the new process');
 		expect(received).toEqual(['first', 'for the new process']);
-	}),
-);
+	}));
 
-it(
-	'a message to a dead member is reported on both sides when that member returns',
-	simulated(async (cluster) => {
+it('a message to a dead member is reported on both sides when that member returns', () =>
+	runCluster({}, async (cluster) => {
 		const warnings: string[] = [];
 		const [a] = await startNodes(cluster, ['a', 'b'], { onWarning: ({ message }) => warnings.push(message) });
 		cluster.partition('a', 'b');
@@ -114,12 +102,10 @@ it(
 			'a message to b for "evict" was dropped, because that member was declared dead',
 			'a message from a for "evict" was dropped, because the sender had declared this node dead',
 		]);
-	}),
-);
+	}));
 
-it(
-	'`missed` follows the return of a dead member, which may have published in the meantime',
-	simulated(async (cluster) => {
+it('`missed` follows the return of a dead member, which may have published in the meantime', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a', 'b']);
 		cluster.pause('b');
 		await cluster.until(() => a.member('b')?.state === 'dead');
@@ -130,12 +116,10 @@ it(
 		await converged(cluster);
 		await cluster.sleep(1_000);
 		expect(missed).toEqual(['b']);
-	}),
-);
+	}));
 
-it(
-	'a subscriber that is added during a delivery gets only later messages',
-	simulated(async (cluster) => {
+it('a subscriber that is added during a delivery gets only later messages', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a']);
 		const received: string[] = [];
 		const unsubscribe = a.subscribe('t', () => {
@@ -145,5 +129,4 @@ it(
 		await a.send('a', 't', 'first');
 		await a.send('a', 't', 'second');
 		expect(received).toEqual(['t second', '* second']);
-	}),
-);
+	}));

@@ -1,14 +1,13 @@
 // Routing and ownership while members join, leave and crash.
 
 import { describe, expect, it } from 'vitest';
-import { simulated } from '../support/simulated.ts';
+import { runCluster } from '../../src/testing/index.ts';
 
 const KEYS = Array.from({ length: 200 }, (_, i) => `user:${i}`);
 
 describe('routing', () => {
-	it(
-		'avoids a crashed owner as soon as it is suspect, long before the ring does',
-		simulated(async (cluster) => {
+	it('avoids a crashed owner as soon as it is suspect, long before the ring does', () =>
+		runCluster({}, async (cluster) => {
 			const a = await cluster.start({ name: 'a', suspicionTimeoutMs: 60_000 });
 			const b = await cluster.start({ name: 'b' });
 			await a.ready({ members: 2 });
@@ -17,22 +16,18 @@ describe('routing', () => {
 			await cluster.until(() => a.owns(key));
 			expect(a.ring.owner(key)).toBe('b');
 			expect(a.route(key, 2).map(({ name, state }) => `${name} ${state}`)).toEqual(['a alive', 'b suspect']);
-		}),
-	);
+		}));
 
-	it(
-		'a closed node owns no key, although its ring still lists it',
-		simulated(async (cluster) => {
+	it('a closed node owns no key, although its ring still lists it', () =>
+		runCluster({}, async (cluster) => {
 			const a = await cluster.start({ name: 'a' });
 			expect(a.owns('x')).toBe(true);
 			await a.close();
 			expect([a.ring.owner('x'), a.owns('x')]).toEqual(['a', false]);
-		}),
-	);
+		}));
 
-	it(
-		'always returns a member, but a node that is leaving or has weight 0 owns no key',
-		simulated(async (cluster) => {
+	it('always returns a member, but a node that is leaving or has weight 0 owns no key', () =>
+		runCluster({}, async (cluster) => {
 			const a = await cluster.start({ name: 'a', weight: 0 });
 			expect([a.route('x').map(({ name }) => name), a.owns('x')]).toEqual([['a'], false]);
 			const b = await cluster.start({ name: 'b', seeds: [] });
@@ -42,14 +37,12 @@ describe('routing', () => {
 			await leaving;
 			expect(() => a.route('x', 0)).toThrow(new RangeError('count: 0 is not a number of at least 1'));
 			expect(() => a.owns(undefined as unknown as string)).toThrow(TypeError);
-		}),
-	);
+		}));
 });
 
 describe('ownership', () => {
-	it(
-		'is released before the leave is announced',
-		simulated(async (cluster) => {
+	it('is released before the leave is announced', () =>
+		runCluster({}, async (cluster) => {
 			const a = await cluster.start({ name: 'a' });
 			const b = await cluster.start({ name: 'b' });
 			await b.ready({ members: 2 });
@@ -66,12 +59,10 @@ describe('ownership', () => {
 			await b.leave();
 			await cluster.until(() => steps.length > 2);
 			expect(steps).toEqual(['work has begun', 'work has ended', 'b has left']);
-		}),
-	);
+		}));
 
-	it(
-		'does not block a leave when the task never ends',
-		simulated(async (cluster) => {
+	it('does not block a leave when the task never ends', () =>
+		runCluster({}, async (cluster) => {
 			const a = await cluster.start({ name: 'a', leaveTimeoutMs: 100 });
 			let working = false;
 			a.own('k', () => {
@@ -80,12 +71,10 @@ describe('ownership', () => {
 			});
 			await cluster.until(() => working);
 			expect(await a.leave()).toMatchObject({ told: 0, of: 0 });
-		}),
-	);
+		}));
 
-	it(
-		'emits rebalance with the old and the new ring',
-		simulated(async (cluster) => {
+	it('emits rebalance with the old and the new ring', () =>
+		runCluster({}, async (cluster) => {
 			const a = await cluster.start({ name: 'a' });
 			await a.ready();
 			const moved: string[] = [];
@@ -96,6 +85,5 @@ describe('ownership', () => {
 			await b.ready({ members: 2 });
 			await cluster.until(() => a.members.length === 2);
 			expect(moved).toEqual(KEYS.filter((key) => b.ring.owner(key) === 'b'));
-		}),
-	);
+		}));
 });

@@ -31,8 +31,7 @@ it.each([1, 2, 3, 4])(
 		}),
 );
 
-it(
-	'two replicas with a quorum of 2 run a due time late and once if one of them restarts across it',
+it('two replicas with a quorum of 2 run a due time late and once if one of them restarts across it', () =>
 	withJobs(async ({ cluster }) => {
 		const lateMs: number[] = [];
 		for (const name of ['a', 'b']) {
@@ -49,5 +48,4 @@ it(
 		await cluster.sleep(59_000 - cluster.now);
 		expect(lateMs).toHaveLength(1);
 		expect(lateMs[0]).toBeLessThanOrEqual(10_000);
-	}),
-);
+	}));

@@ -7,8 +7,7 @@ import { casesOfSuite } from '../support/slow.ts';
 const quorum = 2;
 const tags = { role: 'worker' };
 
-it(
-	'moves a job to the majority side of a partition',
+it('moves a job to the majority side of a partition', () =>
 	withJobs(async ({ cluster, start, log, work, warnings }) => {
 		const nodes = await start(['a', 'b', 'c']);
 		for (const mesh of nodes) mesh.own(keyOf(nodes[0]), work(mesh.name === 'a' ? 'a' : 'other', 2_000), { quorum });
@@ -21,8 +20,7 @@ it(
 			expect.stringMatching(/^a MESH_JOB_NOT_RUNNING.* needs 2 voting members, and the cluster has 1/),
 		]);
 		expect(nodes[0].status.jobs).toMatchObject([{ state: 'waiting', reason: 'group-too-small', quorum }]);
-	}),
-);
+	}));
 
 it.each(
 	casesOfSuite([
@@ -39,7 +37,7 @@ it.each(
 		await cluster.until(() => log.includes('a ends'));
 		expect(log).toEqual(['a starts', 'a aborts', 'a ends']);
 		await cluster.until(() => log.length === 4, { timeoutMs: 400 });
-	})(),
+	}),
 );
 
 it.each([0.5, 1, 2])('held() follows a clock with the rate %d during a stall, and stays false', (clockRate) =>
@@ -56,11 +54,10 @@ it.each([0.5, 1, 2])('held() follows a clock with the rate %d during a stall, an
 		cluster.resume('a');
 		await cluster.sleep(2_000);
 		expect([held(), signal.aborted]).toEqual([false, true]);
-	})(),
+	}),
 );
 
-it(
-	'does not count members that have just entered the group by their tags',
+it('does not count members that have just entered the group by their tags', () =>
 	withJobs(async ({ cluster, start, log, work }) => {
 		const [a, b] = await start(['a', 'b'], { tags });
 		const spares = await start(['c', 'd']);
@@ -72,11 +69,9 @@ it(
 		await Promise.all(spares.map((mesh) => mesh.setTags(tags)));
 		await cluster.until(() => log.includes('other starts'));
 		expect(log).toEqual(['a starts', 'a aborts', 'a ends', 'other starts']);
-	}),
-);
+	}));
 
-it(
-	'delays the readiness only of a starting node that uses a quorum',
+it('delays the readiness only of a starting node that uses a quorum', () =>
 	withJobs(async ({ cluster, start, work }) => {
 		const [a] = await start(['a']);
 		a.own('k', work('a'), { quorum });
@@ -90,11 +85,9 @@ it(
 		]);
 		await b.ready();
 		expect(Math.round(cluster.now / 1_000)).toBe(5);
-	}),
-);
+	}));
 
-it(
-	'is invisible to listeners and counters of messages, and ignores busy subscribers',
+it('is invisible to listeners and counters of messages, and ignores busy subscribers', () =>
 	withJobs(async ({ cluster, start, log, work }) => {
 		const [a, b] = await start(['a', 'b']);
 		for (const mesh of [a, b])
@@ -106,8 +99,7 @@ it(
 		for (let i = 0; i < 1_500; i++) void a.publish('slow');
 		await cluster.sleep(10_000);
 		expect(log).toEqual(['a starts']);
-	}),
-);
+	}));
 
 it.each([
 	[['c', 'd'], {}, 'quorum 2 is not a majority of the 4 members of the cluster; use a quorum of at least 3'],
@@ -119,12 +111,12 @@ it.each([
 		await start(names, options);
 		await cluster.sleep(8_000);
 		expect(warnings.filter((line) => line.includes('MESH_QUORUM_UNSAFE'))).toEqual([expect.stringContaining(text)]);
-	})(),
+	}),
 );
 
 it.each([{ compat: 'serf' }, { extensions: false }] as const)('is rejected with %j', (options) =>
 	withJobs(async ({ start, work }) => {
 		const [a] = await start(['a'], options);
 		expect(() => a.own('k', work('a'), { quorum })).toThrow('quorum: 2 is not supported');
-	})(),
+	}),
 );

@@ -6,7 +6,7 @@ import { Latest } from '../../src/discovery/latest.ts';
 import type { Address } from '../../src/swim/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { names } from '../support/mesh-views.ts';
-import { converged, simulated, startNodes } from '../support/simulated.ts';
+import { converged, startNodes } from '../support/simulated.ts';
 import { casesOfSuite } from '../support/slow.ts';
 
 function provider(): Discovery & { list(addresses: readonly Address[]): void } {
@@ -19,9 +19,8 @@ function provider(): Discovery & { list(addresses: readonly Address[]): void } {
 	};
 }
 
-it(
-	'two providers with the same name keep their own addresses',
-	simulated(async (cluster) => {
+it('two providers with the same name keep their own addresses', () =>
+	runCluster({}, async (cluster) => {
 		const [first, second] = [provider(), provider()];
 		await cluster.start({ name: 'a', discovery: [first, second] });
 		first.list([{ host: '10.0.9.1', port: 7946 }]);
@@ -30,8 +29,7 @@ it(
 		const b = await cluster.start({ name: 'b', ip: '10.0.9.1', seeds: [] });
 		await converged(cluster);
 		expect(names(b)).toBe(names(cluster.node('a')));
-	}),
-);
+	}));
 
 describe.each([
 	['UDP and TCP', {}],

@@ -5,7 +5,7 @@ import { metricsText } from '../../src/exports/metrics.ts';
 import type { Mesh, Registry, RegistryChange } from '../../src/mesh/index.ts';
 import { REGISTRY_LIMITS } from '../../src/mesh/registries/protocol.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { startNodes } from '../support/simulated.ts';
 import { slowIt } from '../support/slow.ts';
 
 const values = (registry: Registry, key = 'k'): unknown[] =>
@@ -30,17 +30,16 @@ function changesOf(registry: Registry): string[] {
 	return changes;
 }
 
-function withWarnings(test: (cluster: TestCluster, warnings: string[]) => unknown): () => Promise<unknown> {
+function withWarnings(test: (cluster: TestCluster, warnings: string[]) => unknown): Promise<unknown> {
 	const warnings: string[] = [];
 	const onWarning = ({ node, code, message }: Record<'node' | 'code' | 'message', string>): void =>
 		void (/REGISTRY|LISTENER/.test(code) && warnings.push(`${node} ${code}: ${message}`));
-	return () => runCluster({ onWarning }, (cluster) => test(cluster, warnings));
+	return runCluster({ onWarning }, (cluster) => test(cluster, warnings));
 }
 
 describe('entries', () => {
-	it(
-		'are listed by their owner at once, and with equal ids by all members',
-		simulated(async (cluster) => {
+	it('are listed by their owner at once, and with equal ids by all members', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await open(cluster, ['a', 'b']);
 			const changes = [changesOf(a), changesOf(b)];
 			const entry = a.add('k', 'tab');
@@ -64,24 +63,20 @@ describe('entries', () => {
 			for (const each of changes)
 				expect(each.filter((text) => text.startsWith('k'))).toEqual(['k +tab', 'k +tab', 'k +away -tab', 'k -away']);
 			expect(new Set([...b.get('k'), ...b.get('__proto__')].map((each) => each.id).concat(id)).size).toBe(3);
-		}),
-	);
+		}));
 
-	it(
-		'are copies of their values, with any characters',
-		simulated(async (cluster) => {
+	it('are copies of their values, with any characters', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await open(cluster, ['a', 'b']);
 			const [key, value] = ['\n\ud800"é', { text: '\n\u2028', at: new Date(0) }];
 			a.add(key, value);
 			value.text = 'changed';
 			await cluster.sleep(10);
 			for (const each of [a, b]) expect(values(each, key)).toEqual([{ text: '\n\u2028', at: value.at.toJSON() }]);
-		}),
-	);
+		}));
 
-	it(
-		'reach no subscriber, and pass busy ones',
-		simulated(async (cluster) => {
+	it('reach no subscriber, and pass busy ones', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await open(cluster, ['a', 'b']);
 			const topics = new Set<string>();
 			cluster.node('b').subscribe('*', ({ topic }) => new Promise(() => topics.add(topic)));
@@ -89,12 +84,10 @@ describe('entries', () => {
 			a.add('k', 1);
 			await cluster.sleep(100);
 			expect([values(b), [...topics]]).toEqual([[1], ['hung']]);
-		}),
-	);
+		}));
 
-	it(
-		'are not sent to a writer or to a member without the registry, which delay nobody',
-		simulated(async (cluster) => {
+	it('are not sent to a writer or to a member without the registry, which delay nobody', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b, c] = await startNodes(cluster, ['a', 'b', 'c']);
 			const [reader, writer] = [a.registry('online'), b.registry('online', { read: false })];
 			writer.add('k', 'b');
@@ -107,20 +100,16 @@ describe('entries', () => {
 			await cluster.sleep(10_000);
 			expect([values(reader), values(writer), c.status.registries]).toEqual([['a', 'b'], ['b'], undefined]);
 			expect(a.status.counters.traffic.user).toEqual(sent);
-		}),
-	);
+		}));
 
-	it(
-		'cost nodes without registries no traffic',
-		simulated(async (cluster) => {
+	it('cost nodes without registries no traffic', () =>
+		runCluster({}, async (cluster) => {
 			for (const { status } of await startNodes(cluster, ['a', 'b']))
 				expect([status.counters.traffic.user.packetsSent, status.registries]).toEqual([0, undefined]);
-		}),
-	);
+		}));
 
-	it(
-		'are complete when mesh.ready resolves, also while they change during a large snapshot',
-		simulated(async (cluster) => {
+	it('are complete when mesh.ready resolves, also while they change during a large snapshot', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await open(cluster, ['a']);
 			const entries = Array.from({ length: 1_000 }, (_, i) => a.add(`k${i}`, 'x'.repeat(1_000)));
 			const b = await cluster.start({ name: 'b' });
@@ -134,8 +123,7 @@ describe('entries', () => {
 			await b.ready();
 			for (const key of a.keys()) expect(registry.get(key)).toEqual(a.get(key));
 			expect([...sizes]).toEqual([1_000]);
-		}),
-	);
+		}));
 });
 
 describe('faults', () => {
@@ -155,9 +143,8 @@ describe('faults', () => {
 		}),
 	);
 
-	it(
-		'the entries of a restarted process appear once, and stay',
-		simulated(async (cluster) => {
+	it('the entries of a restarted process appear once, and stay', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await open(cluster, ['a', 'c']);
 			const changes = changesOf(a);
 			let starts = 0;
@@ -166,12 +153,10 @@ describe('faults', () => {
 			await cluster.restart('b');
 			await cluster.sleep(5_000);
 			expect(changes).toEqual(['k +1', 'k -1', 'k +2']);
-		}),
-	);
+		}));
 
-	it(
-		'a suspect keeps its entries, and a dead member brings them back',
-		simulated(async (cluster) => {
+	it('a suspect keeps its entries, and a dead member brings them back', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await open(cluster, ['a', 'b', 'c']);
 			b.add('k', 1);
 			await cluster.sleep(10);
@@ -182,11 +167,9 @@ describe('faults', () => {
 			expect([values(a), values(b)]).toEqual([[], [1]]);
 			heal();
 			await cluster.until(() => values(a).length === 1);
-		}),
-	);
+		}));
 
-	slowIt(
-		'a broken link causes one warning, and its repair reports only the difference',
+	slowIt('a broken link causes one warning, and its repair reports only the difference', () =>
 		withWarnings(async (cluster, warnings) => {
 			const [a, b] = await open(cluster, ['a', 'b', 'c', 'd']);
 			const [, changed, removed] = ['same', 'old', 'removed'].map((value) => a.add('k', value));
@@ -208,9 +191,8 @@ describe('faults', () => {
 		}),
 	);
 
-	slowIt(
-		'a burst that overflows the send queue is repaired',
-		simulated(async (cluster) => {
+	slowIt('a burst that overflows the send queue is repaired', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await open(cluster, ['a', 'b']);
 			const entry = a.add('k');
 			for (let i = 1; i <= 20; i++) entry.update([i, 'x'.repeat(2_000_000)]);
@@ -220,8 +202,7 @@ describe('faults', () => {
 		}),
 	);
 
-	it(
-		'a failing listener is reported, and the others still run',
+	it('a failing listener is reported, and the others still run', () =>
 		withWarnings(async (cluster, warnings) => {
 			const [a] = await open(cluster, ['a']);
 			a.on('change', () => Promise.reject(new Error('later')));
@@ -231,12 +212,10 @@ describe('faults', () => {
 			const late = changesOf(a);
 			await cluster.sleep(1);
 			expect([changes, late, warnings.length]).toEqual([['k +1'], [], 2]);
-		}),
-	);
+		}));
 
-	it(
-		'ready rejects when the node closes or the signal aborts, and handles keep working',
-		simulated(async (cluster) => {
+	it('ready rejects when the node closes or the signal aborts, and handles keep working', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startNodes(cluster, ['a', 'b']);
 			cluster.pause('b');
 			const registry = a.registry('online');
@@ -250,13 +229,11 @@ describe('faults', () => {
 			expect(await waits).toMatchObject([{ reason: 'enough' }, { reason: { code: 'MESH_STOPPED' } }]);
 			entry.remove();
 			expect(registry.keys()).toEqual([]);
-		}),
-	);
+		}));
 });
 
-it(
-	'the metrics have four series, whatever the names and the number of registries',
-	simulated(async (cluster) => {
+it('the metrics have four series, whatever the names and the number of registries', () =>
+	runCluster({}, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a', 'b']);
 		const series = (): string[] => metricsText(a).match(/^gossip_registry.*/gm) ?? [];
 		expect(series()).toEqual([]);
@@ -267,13 +244,11 @@ it(
 			'gossip_registry_own_bytes_max 11',
 			'gossip_registry_unsynced_members 1',
 		]);
-	}),
-);
+	}));
 
 describe('limits and arguments', () => {
-	it(
-		'a change beyond 2 MiB throws and changes nothing',
-		simulated(async (cluster) => {
+	it('a change beyond 2 MiB throws and changes nothing', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = await open(cluster, ['a', 'b']);
 			const large = a.add('large', 'é'.repeat(1_000_000));
 			const entry = a.add('k', 1);
@@ -287,11 +262,9 @@ describe('limits and arguments', () => {
 			const status = { name: 'online', read: true, entries: 2, bytes: 100_027, unsynced: [] };
 			expect(cluster.node('a').status.registries).toEqual([{ ...status, ownEntries: 2, ownBytes: 100_027 }]);
 			expect(cluster.node('b').status.registries).toEqual([{ ...status, ownEntries: 0, ownBytes: 0 }]);
-		}),
-	);
+		}));
 
-	it(
-		'a reader lists nothing of a member whose entries do not fit, until they do',
+	it('a reader lists nothing of a member whose entries do not fit, until they do', () =>
 		withWarnings(async (cluster, warnings) => {
 			const { heldBytes } = REGISTRY_LIMITS;
 			Object.assign(REGISTRY_LIMITS, { heldBytes: 10_000 });
@@ -310,12 +283,10 @@ describe('limits and arguments', () => {
 			first.remove();
 			await cluster.until(() => reader.unsynced.length === 0, { timeoutMs: 31_000 });
 			expect(reader.members('k')).toEqual(['c']);
-		}),
-	);
+		}));
 
-	it(
-		'invalid arguments throw with their value',
-		simulated(async (cluster) => {
+	it('invalid arguments throw with their value', () =>
+		runCluster({}, async (cluster) => {
 			const [mesh] = await startNodes(cluster, ['a']);
 			const registry = mesh.registry('online');
 			expect(mesh.registry('online', { read: true })).toBe(registry);
@@ -341,8 +312,7 @@ describe('limits and arguments', () => {
 			expect([registry.keys(), mesh.status.registries?.length]).toEqual([[], 1]);
 			for (let i = 1; i < REGISTRY_LIMITS.open; i++) mesh.registry(`r${i}`);
 			expect(() => mesh.registry('more')).toThrow('exceeds the limit of 1024 registries');
-		}),
-	);
+		}));
 
 	it.each([{ compat: 'serf' }, { extensions: false }] as const)('a registry is rejected with %j', (options) =>
 		runCluster({}, async (cluster) => {

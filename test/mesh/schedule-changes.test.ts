@@ -36,7 +36,7 @@ describe('a schedule that is moved', () => {
 			await old.leave();
 			await cluster.sleep(29_000 - cluster.now);
 			expect(log.join(' ')).toBe(dueTimes);
-		})(),
+		}),
 	);
 
 	it.each([
@@ -53,11 +53,10 @@ describe('a schedule that is moved', () => {
 			await cluster.start({ name: 'new' }, (mesh) => mesh.schedule('k', dailyAt(restartedAt > 24 ? 3 : 9), logTo(log)));
 			await cluster.sleep(2_000);
 			expect(log.join(' ')).toBe(dueTimes);
-		})(),
+		}),
 	);
 
-	it(
-		'to an earlier time still has that time caught up by the next process',
+	it('to an earlier time still has that time caught up by the next process', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			await start(['agent'], { weight: 0 });
 			const [a] = await start(['a']);
@@ -71,8 +70,7 @@ describe('a schedule that is moved', () => {
 			await cluster.start({ name: 'b' }, (mesh) => mesh.schedule('k', dailyAt(1), logTo(log)));
 			await cluster.sleep(1_000);
 			expect(log).toEqual(['5', '25']);
-		}),
-	);
+		}));
 });
 
 describe('a schedule', () => {
@@ -87,8 +85,7 @@ describe('a schedule', () => {
 			expect(log).toEqual(['3600']);
 		}));
 
-	it(
-		'runs on time on the next member that has it, and on the owner of its key while that has it',
+	it('runs on time on the next member that has it, and on the owner of its key while that has it', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			const [web, worker] = await start(['web', 'worker']);
 			const register = (mesh: Mesh): (() => void) => mesh.schedule(keyOf(web), 1_000, () => log.push(mesh.name));
@@ -100,11 +97,9 @@ describe('a schedule', () => {
 			await cluster.sleep(1_000);
 			expect(log).toEqual(['worker', 'worker', 'web', 'worker']);
 			expect(worker.status.jobs).toMatchObject([{ owner: 'worker', schedule: { onTime: 3, late: 0 } }]);
-		}),
-	);
+		}));
 
-	it(
-		'is not repeated by the successor of its only member, although a process outside the group has it too',
+	it('is not repeated by the successor of its only member, although a process outside the group has it too', () =>
 		withJobs(async ({ cluster, log }) => {
 			const program = (mesh: Mesh): unknown => mesh.group(WORKER).schedule('k', 10_000, logTo(log));
 			await cluster.start({ name: 'web' }, program);
@@ -114,29 +109,24 @@ describe('a schedule', () => {
 			await cluster.start({ name: 'second', tags: WORKER }, program);
 			await cluster.sleep(8_000);
 			expect(log).toEqual(['10']);
-		}),
-	);
+		}));
 
-	it(
-		'plans the next time if its function returns a past one during the hour that repeats',
+	it('plans the next time if its function returns a past one during the hour that repeats', () =>
 		withJobs(async ({ cluster }) => {
 			const a = await cluster.start({ name: 'a' });
 			const when = (after: Date): Date => new Date(EPOCH_MS + (+after < EPOCH_MS + HOUR_MS / 2 ? -1 : 1) * HOUR_MS);
 			a.schedule('k', when, () => undefined);
 			expect(a.status.jobs![0]!.schedule!.nextDueAt).toBe('2026-01-01T01:00:00.000Z');
-		}),
-	);
+		}));
 
-	it(
-		'with a quorum makes ready wait for the vote, also on a node that was ready before',
+	it('with a quorum makes ready wait for the vote, also on a node that was ready before', () =>
 		withJobs(async ({ cluster, start }) => {
 			const [a] = await start(['a', 'b']);
 			a.schedule('k', HOUR_MS, () => undefined, { quorum: 2 });
 			expect(a.readiness.ready).toBe(true);
 			await a.ready();
 			expect(cluster.now).toBeGreaterThanOrEqual(5_110);
-		}),
-	);
+		}));
 });
 
 it.each([
@@ -152,11 +142,10 @@ it.each([
 		for (const send of sends) send.mockClear();
 		await cluster.sleep(2_000);
 		expect(sends.map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
-	})(),
+	}),
 );
 
-it(
-	'a schedule that gets earlier times in the millisecond of its registration catches up after a restart',
+it('a schedule that gets earlier times in the millisecond of its registration catches up after a restart', () =>
 	withJobs(async ({ cluster }) => {
 		const log: string[] = [];
 		await cluster.start({ name: 'keeper' });
@@ -170,5 +159,4 @@ it(
 		(await cluster.restart('a')).schedule('k', 60_000, logTo(log));
 		await cluster.sleep(60_000);
 		expect(log).toEqual(['60', '120']);
-	}),
-);
+	}));

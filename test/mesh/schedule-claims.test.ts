@@ -6,8 +6,7 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { keyOf, withJobs } from '../support/jobs.ts';
 
 describe('a claim', () => {
-	it(
-		'that its member withdraws at a drain lets another one run the due time at once',
+	it('that its member withdraws at a drain lets another one run the due time at once', () =>
 		withJobs(async ({ cluster, start, log, warnings }) => {
 			const [a, b] = await start(['a', 'b']);
 			cluster.link('a', 'b', { delayMs: 20 });
@@ -18,11 +17,9 @@ describe('a claim', () => {
 			await a.drain();
 			await cluster.sleep(1_000);
 			expect([log, warnings]).toEqual([['b'], []]);
-		}),
-	);
+		}));
 
-	it(
-		'is withdrawn if the clock is set back before the start, so that the due time runs once',
+	it('is withdrawn if the clock is set back before the start, so that the due time runs once', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			const nodes = await start(['a', 'b', 'c']);
 			cluster.link('a', ['b', 'c'], { delayMs: 20 });
@@ -34,8 +31,7 @@ describe('a claim', () => {
 			clock.wallMs = (instant) => wallMs(instant) - 86_400_000;
 			await cluster.sleep(9_000);
 			expect(log).toEqual(['2026-01-01T00:00:10.000Z']);
-		}),
-	);
+		}));
 
 	it.each([
 		['before', 9_000],
@@ -54,7 +50,7 @@ describe('a claim', () => {
 			await cluster.sleep(25_000 - cluster.now);
 			expect(lateMs.map((ms) => ms >= 0 && ms < 100)).toEqual([true, true]);
 			expect(warnings).toEqual([]);
-		})(),
+		}),
 	);
 
 	it.each([
@@ -73,7 +69,7 @@ describe('a claim', () => {
 			cluster.resume('a');
 			await cluster.sleep(2_000);
 			expect(log).toEqual(dueTimes);
-		})(),
+		}),
 	);
 });
 
@@ -105,6 +101,6 @@ describe('a run that a later due time has overtaken in a partition', () => {
 			heal();
 			await cluster.sleep(10_000);
 			expect(nodes.map(outcomes)).toEqual(Array(3).fill(['completed', 'completed']));
-		})(),
+		}),
 	);
 });

@@ -15,8 +15,7 @@ function runsOf({ status }: Mesh): string[] {
 }
 
 describe('the outcomes of a schedule', () => {
-	it(
-		'are the same on the runner, on a member that joins later, and on one outside the group',
+	it('are the same on the runner, on a member that joins later, and on one outside the group', () =>
 		withJobs(async ({ cluster, start }) => {
 			const [a] = await start(['a'], { tags: WORKER });
 			const [watcher] = await start(['watcher']);
@@ -39,11 +38,9 @@ describe('the outcomes of a schedule', () => {
 					{ ...completed, dueAt: at(2) },
 				]);
 			}
-		}),
-	);
+		}));
 
-	it(
-		'keep the job down from the first failure until a run completes, through a skipped due time and a deploy',
+	it('keep the job down from the first failure until a run completes, through a skipped due time and a deploy', () =>
 		withJobs(async ({ cluster, start }) => {
 			let error: string | undefined = `disk full ${'x'.repeat(300)}`;
 			const run = (): unknown => error && Promise.reject(new Error(error));
@@ -67,8 +64,7 @@ describe('the outcomes of a schedule', () => {
 			await cluster.sleep(20_100 - cluster.now);
 			expect(b.status.jobs![0]).not.toHaveProperty('downSince');
 			expect(b.status.jobs![0]!.schedule!.lastOutcome).toBe('completed');
-		}),
-	);
+		}));
 
 	it.each([
 		['leave', 'this node is leaving'],
@@ -88,11 +84,10 @@ describe('the outcomes of a schedule', () => {
 			await cluster.sleep(500);
 			expect(warnings).toContainEqual(expect.stringMatching(`^a MESH_SCHEDULE_ABORTED.* ${at(6)} .*: ${cause}`));
 			expect(runsOf(b)).toEqual(['a aborted']);
-		})(),
+		}),
 	);
 
-	it(
-		'include a run that gives up because of held before its signal aborts, and one that it keeps from starting',
+	it('include a run that gives up because of held before its signal aborts, and one that it keeps from starting', () =>
 		withJobs(async ({ cluster, warnings }) => {
 			const a = await cluster.start({ name: 'a' });
 			const { clock } = (cluster as SimCluster).process('a');
@@ -109,8 +104,7 @@ describe('the outcomes of a schedule', () => {
 			expect(helds).toEqual([false]);
 			expect(a.status.jobs!.map(({ schedule }) => schedule!.lastOutcome)).toEqual(['aborted', 'aborted']);
 			expect(warnings).toEqual([expect.stringMatching(/^a MESH_SCHEDULE_ABORTED.* the jobs first, second/)]);
-		}),
-	);
+		}));
 
 	it.each(['kill', 'restart'] as const)('are unknown after a %s of the runner', (end) =>
 		withJobs(async ({ cluster, start }) => {
@@ -120,11 +114,10 @@ describe('the outcomes of a schedule', () => {
 			await cluster[end]('a');
 			await cluster.sleep(3_000);
 			expect(runsOf(b)).toEqual(['a unknown']);
-		})(),
+		}),
 	);
 
-	it(
-		'are announced before a run that blocks from its first statement, which is no skipped due time',
+	it('are announced before a run that blocks from its first statement, which is no skipped due time', () =>
 		withJobs(async ({ cluster, start, warnings }) => {
 			const [a, b] = await start(['a', 'b']);
 			const once = (after: Date): Date | null => (after < new Date(at(2)) ? new Date(at(2)) : null);
@@ -135,19 +128,16 @@ describe('the outcomes of a schedule', () => {
 			cluster.resume('a');
 			await cluster.until(() => runsOf(b)[0] === 'a completed');
 			expect(codes(warnings)).not.toContain('b MESH_SCHEDULE_SKIPPED');
-		}),
-	);
+		}));
 
-	it(
-		'include a run whose node begins to leave between its announcement and its call',
+	it('include a run whose node begins to leave between its announcement and its call', () =>
 		withJobs(async ({ cluster, log, work }) => {
 			const a = await cluster.start({ name: 'a' });
 			a.schedule('first', 1_000, () => void a.leave());
 			a.schedule('second', 1_000, ({ signal }) => work('a')(signal));
 			await cluster.sleep(1_500);
 			expect(log).toEqual(['a starts', 'a aborts', 'a ends']);
-		}),
-	);
+		}));
 });
 
 describe('a run that outlasts its period', () => {
@@ -167,7 +157,7 @@ describe('a run that outlasts its period', () => {
 			expect(log).toEqual(['a']);
 			cluster.kill('a');
 			await cluster.until(() => log.length === 2, { timeoutMs: 40_000 });
-		})(),
+		}),
 	);
 
 	it.each([undefined, 2])('is reported as such, and not as an outage, with quorum %s', (quorum) =>
@@ -179,7 +169,7 @@ describe('a run that outlasts its period', () => {
 			expect(b.status.jobs![0]).not.toHaveProperty('downSince');
 			await cluster.sleep(3_000);
 			expect(codes(warnings).sort()).toEqual(['a MESH_SCHEDULE_OVERRUN', 'b MESH_SCHEDULE_OVERRUN']);
-		})(),
+		}),
 	);
 });
 
@@ -203,11 +193,10 @@ describe('a job of own', () => {
 			if (!retry) await a.setWeight(0);
 			await cluster.sleep(7_000);
 			expect([a, b, c].map(verdict)).toEqual(Array(3).fill([undefined, undefined]));
-		})(),
+		}),
 	);
 
-	it(
-		'whose owner is no longbow-mesh node causes one warning, unless a group leaves that member out',
+	it('whose owner is no longbow-mesh node causes one warning, unless a group leaves that member out', () =>
 		withJobs(async ({ cluster, warnings }) => {
 			const agent = await cluster.start({ name: 'agent', compat: 'serf', extensions: false });
 			const a = await cluster.start({ name: 'a', compat: 'serf', tags: WORKER });
@@ -216,6 +205,5 @@ describe('a job of own', () => {
 			for (const group of [a, a.group(WORKER)]) group.own(keyOf(agent), () => undefined);
 			await cluster.sleep(12_000);
 			expect(warnings).toEqual([expect.stringMatching(/^a MESH_JOB_FOREIGN_OWNER .*mesh\.group\(tags\)/)]);
-		}),
-	);
+		}));
 });

@@ -39,11 +39,10 @@ describe('a schedule', () => {
 				`gossip_schedule_last_due_timestamp_seconds ${EPOCH_MS / 1_000 + 30}`,
 				`gossip_schedule_next_due_timestamp_seconds ${EPOCH_MS / 1_000 + 40}`,
 			]);
-		})(),
+		}),
 	);
 
-	it(
-		'runs a due time whose lease has expired while its owner was paused during the claim',
+	it('runs a due time whose lease has expired while its owner was paused during the claim', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			const nodes = await start(['a', 'b', 'c']);
 			for (const mesh of nodes) mesh.schedule(keyOf(nodes[0]), 10_000, logTo(log, mesh), { quorum: 2 });
@@ -55,8 +54,7 @@ describe('a schedule', () => {
 			cluster.resume('a');
 			await cluster.sleep(2_000);
 			expect(log).toEqual(['a 10']);
-		}),
-	);
+		}));
 
 	it.each([
 		[undefined, { w: '0', role: 'worker' }],
@@ -82,7 +80,7 @@ describe('a schedule', () => {
 			await cluster.sleep(9_000);
 			expect(log).toEqual(['a 10', 'aborted: false', expect.stringMatching(/^[bc] 50$/)]);
 			expect(cluster.node(log[2]![0]!).status.dueTimes).toEqual({ onTime: 0, late: 1, skipped: 3 });
-		})(),
+		}),
 	);
 
 	it.each(['leave', 'stop', 'partition'] as const)('is aborted by %s, and the due time is not repeated', (end) =>
@@ -100,7 +98,7 @@ describe('a schedule', () => {
 			await cluster.sleep(18_000);
 			expect([log, helds[0]!()]).toEqual([['a starts', 'a aborts', 'a ends'], false]);
 			await cluster.until(() => log.length === 4, { timeoutMs: 9_000 });
-		})(),
+		}),
 	);
 
 	it.each(['has not registered it', 'reaches too few voters'])('runs on another member if the owner %s', (problem) =>
@@ -112,7 +110,7 @@ describe('a schedule', () => {
 			if (isCutOff) cluster.partition('a', ['c', 'd', 'e']);
 			await cluster.sleep(55_000);
 			expect(log).toEqual([expect.stringMatching(/^[b-e] 20$/), expect.stringMatching(/^[b-e] 40$/)]);
-		})(),
+		}),
 	);
 
 	it.each([0, 300, 600, 900])('runs once when a slow member takes the key %i ms before a due time', (earlyMs) =>
@@ -128,7 +126,7 @@ describe('a schedule', () => {
 			heal();
 			await cluster.sleep(5_000);
 			expect(log).toEqual([expect.stringMatching(/ 10$/)]);
-		})(),
+		}),
 	);
 
 	it.each(
@@ -145,11 +143,10 @@ describe('a schedule', () => {
 			const owner = cluster.node('a').ring.owner('k')!;
 			while (cluster.now < 58_000) await cluster.restart(owner).then(() => cluster.sleep(upMs));
 			expect(log.map((line) => line.slice(2))).toEqual(['15', '30', '45']);
-		})(),
+		}),
 	);
 
-	it(
-		'skips a due time that is later than lateMs, with one warning',
+	it('skips a due time that is later than lateMs, with one warning', () =>
 		withJobs(async ({ cluster, start, log, warnings }) => {
 			const [a, b] = await start(['a', 'b']);
 			for (const mesh of [a, b]) mesh.schedule(keyOf(a), 10_000, logTo(log, mesh), { lateMs: 2_000 });
@@ -163,11 +160,9 @@ describe('a schedule', () => {
 				expect.stringMatching(/^a MESH_SCHEDULE_SKIPPED.*00:00:10.000Z .*more than 2000 ms late/),
 			]);
 			expect(a.status.dueTimes).toEqual({ onTime: 1, late: 0, skipped: 1 });
-		}),
-	);
+		}));
 
-	it(
-		'reports a due time whose claimant has crashed before it announced the run',
+	it('reports a due time whose claimant has crashed before it announced the run', () =>
 		withJobs(async ({ cluster, start, log, warnings }) => {
 			const [a, b] = await start(['a', 'b']);
 			for (const mesh of [a, b]) mesh.schedule(keyOf(a), 20_000, logTo(log, mesh));
@@ -179,11 +174,9 @@ describe('a schedule', () => {
 			expect(warnings).toEqual([
 				expect.stringMatching(/^b MESH_SCHEDULE_SKIPPED.*00:00:20.000Z .*may not have run it/),
 			]);
-		}),
-	);
+		}));
 
-	it(
-		'continues after a run or the function for its due times has thrown, until that returns null',
+	it('continues after a run or the function for its due times has thrown, until that returns null', () =>
 		withJobs(async ({ cluster, warnings }) => {
 			const a = await cluster.start({ name: 'a' });
 			const when = (after: Date): Date | null => {
@@ -202,8 +195,7 @@ describe('a schedule', () => {
 				expect.stringMatching(/k failed for 2026-01-01T00:00:10.000Z, .*the database is down/),
 				expect.stringMatching(/k failed for 2026-01-01T00:00:20.000Z, .*the database is down/),
 			]);
-		}),
-	);
+		}));
 
 	it.each<[string, (after: Date, date: Date) => Date]>([
 		['keeps returning it', (_, date) => date],
@@ -215,7 +207,7 @@ describe('a schedule', () => {
 			await cluster.sleep(200_000);
 			expect(log).toEqual(['a 10']);
 			expect(warnings).toEqual([expect.stringContaining('k failed to compute its next due time')]);
-		})(),
+		}),
 	);
 
 	// The first call is the check of the arguments.
@@ -232,11 +224,10 @@ describe('a schedule', () => {
 			expect(log).toContain('a 120');
 			expect(warnings).toEqual([expect.stringContaining('k failed to compute its next due time')]);
 			expect(a.status.jobs).not.toMatchObject([{ state: 'failed' }]);
-		})(),
+		}),
 	);
 
-	it(
-		'keeps its due times when it is registered again, and replaces a twin with a warning',
+	it('keeps its due times when it is registered again, and replaces a twin with a warning', () =>
 		withJobs(async ({ cluster, log, warnings }) => {
 			const a = await cluster.start({ name: 'a' });
 			a.schedule('k', 10_000, logTo(log, a))();
@@ -246,11 +237,9 @@ describe('a schedule', () => {
 			a.schedule('k', 10_000, () => log.push('twin'));
 			await cluster.sleep(10_000);
 			expect([log, codes(warnings)]).toEqual([['a 10', 'twin'], ['a MESH_JOB_DUPLICATE']]);
-		}),
-	);
+		}));
 
-	it(
-		'runs more due times than fit into one round, each once and on its owner',
+	it('runs more due times than fit into one round, each once and on its owner', () =>
 		withJobs(async ({ cluster, start, warnings }) => {
 			const nodes = await start(['a', 'b']);
 			const runs: boolean[] = [];
@@ -259,22 +248,18 @@ describe('a schedule', () => {
 					mesh.schedule(key, 10_000, () => runs.push(mesh.owns(key)), { quorum: 2 });
 			await cluster.sleep(19_000);
 			expect([runs.length, runs.includes(false), warnings]).toEqual([1_500, false, []]);
-		}),
-	);
+		}));
 
-	it(
-		'can await leave in its run',
+	it('can await leave in its run', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			const [a, b] = await start(['a', 'b']);
 			for (const mesh of [a, b])
 				mesh.schedule(keyOf(a), 10_000, async (due) => (mesh === a ? await a.leave() : logTo(log, b)(due)));
 			await cluster.until(() => b.member('a')?.state === 'left', { timeoutMs: 10_500 });
 			expect(await cluster.until(() => log[0])).toBe('b 20');
-		}),
-	);
+		}));
 
-	it(
-		'sends nothing while it is not due',
+	it('sends nothing while it is not due', () =>
 		withJobs(async ({ cluster, start, log }) => {
 			const nodes = await start(['a', 'b', 'c']);
 			for (const mesh of nodes)
@@ -284,11 +269,9 @@ describe('a schedule', () => {
 			const before = sent();
 			await cluster.sleep(70_000);
 			expect([sent(), log]).toEqual([before, []]);
-		}),
-	);
+		}));
 
-	it(
-		'is not registered with invalid arguments',
+	it('is not registered with invalid arguments', () =>
 		withJobs(async ({ cluster }) => {
 			const a = await cluster.start({ name: 'a' });
 			const run = (): void => undefined;
@@ -305,26 +288,23 @@ describe('a schedule', () => {
 			] as const)
 				expect(() => Reflect.apply(a.schedule, a, args)).toThrow(message);
 			expect(a.status.jobs).toBeUndefined();
-		}),
-	);
+		}));
 
 	it.each([{ compat: 'serf' }, { extensions: false }] as const)('is rejected with %j', (options) =>
 		withJobs(async ({ start, log }) => {
 			const [a] = await start(['a'], options);
 			expect(() => a.schedule('k', 1_000, logTo(log, a))).toThrow('schedule is not supported');
-		})(),
+		}),
 	);
 
-	it(
-		'passes over an owner that lacks the feature, with a warning',
+	it('passes over an owner that lacks the feature, with a warning', () =>
 		withJobs(async ({ cluster, start, log, warnings }) => {
 			const [a] = await start(['a']);
 			const [old] = await start(['old'], { extensions: false });
 			a.schedule(keyOf(old), 10_000, logTo(log, a));
 			await cluster.sleep(10_100 - cluster.now);
 			expect([log, warnings]).toEqual([['a 10'], [expect.stringMatching(/^a MESH_SCHEDULE_UNSUPPORTED old cannot/)]]);
-		}),
-	);
+		}));
 });
 
 describe('a wrong clock', () => {
@@ -342,7 +322,7 @@ describe('a wrong clock', () => {
 			await cluster.sleep(70_000);
 			expect(log.map((line) => line.replace(/^[bc] /, '')).slice(-3)).toEqual(['20', '40', '60']);
 			expect(codes(warnings)).toContain('a MESH_SCHEDULE_CLOCK');
-		})(),
+		}),
 	);
 
 	it.each([
@@ -356,7 +336,7 @@ describe('a wrong clock', () => {
 			step(cluster, 'a', ms === DAY_MS ? -ms : -ms - 5_000);
 			await cluster.sleep(45_000);
 			expect([log, codes(warnings)]).toEqual([expected, ['a MESH_SCHEDULE_CLOCK']]);
-		})(),
+		}),
 	);
 
 	it.each([
@@ -370,6 +350,6 @@ describe('a wrong clock', () => {
 			step(cluster, 'a', DAY_MS - 1_000);
 			await cluster.sleep(1_000);
 			expect([log, a.status.dueTimes?.skipped]).toEqual([['a 86400'], skipped]);
-		})(),
+		}),
 	);
 });

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { MeshEvent } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { log, names } from '../support/mesh-views.ts';
-import { converged, simulated } from '../support/simulated.ts';
+import { converged } from '../support/simulated.ts';
 
 /** Rejection codes of an encryption mismatch. Others can occur when a restarted node receives late responses. */
 const UNREADABLE: readonly string[] = [
@@ -48,9 +48,8 @@ it.each([true, false])('three rollouts enable encryption without suspicions or r
 	}),
 );
 
-it(
-	'an allow list on memberlist peers keeps an excluded node unready, although it sees them',
-	simulated(async (cluster) => {
+it('an allow list on memberlist peers keeps an excluded node unready, although it sees them', () =>
+	runCluster({}, async (cluster) => {
 		const peer = { extensions: false, allowNames: ['a', 'b'] };
 		const a = await cluster.start({ name: 'a', ...peer });
 		const b = await cluster.start({ name: 'b', ...peer });
@@ -58,5 +57,4 @@ it(
 		await cluster.until(() => excluded.status.counters.probes > 20);
 		expect([excluded, a, b].map(names)).toEqual(['a b excluded', 'a b', 'a b']);
 		expect(excluded.readiness).toEqual({ ready: false, reasons: ['No member has pinged this node yet.'] });
-	}),
-);
+	}));

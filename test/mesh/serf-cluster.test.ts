@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { utf8, utf8Text } from '../../src/swim/index.ts';
-import type { TestCluster } from '../../src/testing/index.ts';
-import { simulated, startNodes } from '../support/simulated.ts';
+import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { startNodes } from '../support/simulated.ts';
 
 /** No periodic push/pull hides a fault. */
 const NO_PUSH_PULL = { compat: 'serf', pushPullIntervalMs: 86_400_000 } as const;
@@ -13,7 +13,7 @@ it.each([
 	['its search for an older member', 30_000],
 	['a periodic push/pull', 100],
 ])("a joining node awaits a slow seed's state before %s brings another", (_, pushPullIntervalMs) =>
-	simulated(async (cluster) => {
+	runCluster({}, async (cluster) => {
 		const states: string[] = [];
 		await cluster.start({ name: 'agent', extensions: false, delegate: { localState: () => utf8('agent') } });
 		await cluster.start({ name: 'seed', delegate: { localState: () => utf8('seed') } });
@@ -24,7 +24,7 @@ it.each([
 		await cluster.sleep(1_500);
 		expect([cluster.node('new').members.length, states]).toEqual([3, []]);
 		await cluster.until(() => states.includes('agent'), { timeoutMs: 2_000 });
-	})(),
+	}),
 );
 
 describe('the query clock', () => {
@@ -45,7 +45,7 @@ describe('the query clock', () => {
 		['a burst of requests', 0, 0],
 		['steady requests beside steady events', 10, 3],
 	])('of a third member keeps up with %s between two others', (_, pauseMs, eventEvery) =>
-		simulated(async (cluster) => {
+		runCluster({}, async (cluster) => {
 			const [a, b, c] = await startThree(cluster);
 			let handled = 0;
 			for (const mesh of [b, c]) mesh.handle('count', () => `${++handled}`);
@@ -57,12 +57,11 @@ describe('the query clock', () => {
 			await cluster.sleep(500);
 			expect(await answersTo(c)).toEqual(ALL);
 			expect(handled).toBe(1_500);
-		})(),
+		}),
 	);
 
-	it(
-		'does not fill the gossip queue, however many requests are sent',
-		simulated(async (cluster) => {
+	it('does not fill the gossip queue, however many requests are sent', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startThree(cluster);
 			let queued = 0;
 			for (let round = 0; round < 40; round++) {
@@ -70,6 +69,5 @@ describe('the query clock', () => {
 				queued = Math.max(queued, a.status.sizes.userBroadcasts);
 			}
 			expect(queued).toBeLessThan(64);
-		}),
-	);
+		}));
 });

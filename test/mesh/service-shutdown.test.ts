@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest';
 import { runService } from '../../src/mesh/index.ts';
 import type { ServiceOptions } from '../../src/mesh/service/options.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { simulated } from '../support/simulated.ts';
 
 /** A socket, or a stream of HTTP/2. */
 class Connection extends EventEmitter {
@@ -92,20 +91,17 @@ describe('the time for requests', () => {
 		}),
 	);
 
-	it(
-		'event streams and silent connections end after closeMs, and so does the service',
-		simulated(async (cluster) => {
+	it('event streams and silent connections end after closeMs, and so does the service', () =>
+		runCluster({}, async (cluster) => {
 			const { server, warnings, shutDown } = await serve(cluster);
 			server.request(server.accept()).headersSent = true;
 			server.request(server.accept(), new Connection(0)).headersSent = true;
 			server.accept();
 			expect([await shutDown(), warnings]).toEqual([8, []]);
-		}),
-	);
+		}));
 
-	it(
-		'a slow request keeps only its own stream and socket open',
-		simulated(async (cluster) => {
+	it('a slow request keeps only its own stream and socket open', () =>
+		runCluster({}, async (cluster) => {
 			const { server, closedAt, shutDown } = await serve(cluster);
 			const [shared, silent, slow, events] = [server.accept(), server.accept(), new Connection(0), new Connection(0)];
 			server.request(shared, slow);
@@ -113,19 +109,16 @@ describe('the time for requests', () => {
 			const times = Promise.all([shared, silent, slow, events].map(closedAt));
 			await shutDown();
 			expect(await times).toEqual([23, 8, 23, 8]);
-		}),
-	);
+		}));
 
-	it(
-		'a slow request is not hidden by one that was pipelined after it',
-		simulated(async (cluster) => {
+	it('a slow request is not hidden by one that was pipelined after it', () =>
+		runCluster({}, async (cluster) => {
 			const { server, shutDown } = await serve(cluster);
 			const socket = server.accept();
 			server.request(socket);
 			server.request(socket).headersSent = true;
 			expect(await shutDown()).toBe(23);
-		}),
-	);
+		}));
 
 	it.each([
 		[7, 10],
@@ -142,9 +135,8 @@ describe('the time for requests', () => {
 		}),
 	);
 
-	it(
-		'the socket of a late response of HTTP/2 gets closeMs for the last bytes after its stream has closed',
-		simulated(async (cluster) => {
+	it('the socket of a late response of HTTP/2 gets closeMs for the last bytes after its stream has closed', () =>
+		runCluster({}, async (cluster) => {
 			const { server, shutDown } = await serve(cluster);
 			const stream = new Connection(0);
 			const response = server.request(server.accept(), stream);
@@ -153,12 +145,10 @@ describe('the time for requests', () => {
 			response.headersSent = true;
 			stream.destroy();
 			expect(await ended).toBe(14);
-		}),
-	);
+		}));
 
-	it(
-		'a server that does not extend that of node:net closes after it has sent a response that has ended',
-		simulated(async (cluster) => {
+	it('a server that does not extend that of node:net closes after it has sent a response that has ended', () =>
+		runCluster({}, async (cluster) => {
 			const { server, shutDown } = await serve(cluster);
 			const response = Object.assign(server.request(server.accept()), { headersSent: true, writableEnded: true });
 			void shutDown();
@@ -166,12 +156,10 @@ describe('the time for requests', () => {
 			expect(server.listening).toBe(true);
 			Object.assign(response, { writableFinished: true }).emit('finish');
 			await cluster.until(() => !server.listening, { timeoutMs: 100 });
-		}),
-	);
+		}));
 
-	it(
-		'the service ends when the client of its last request gives up',
-		simulated(async (cluster) => {
+	it('the service ends when the client of its last request gives up', () =>
+		runCluster({}, async (cluster) => {
 			const { server, warnings, shutDown } = await serve(cluster);
 			const socket = server.accept();
 			server.request(socket);
@@ -179,29 +167,24 @@ describe('the time for requests', () => {
 			await cluster.sleep(11_000);
 			socket.destroy();
 			expect([await ended, warnings]).toEqual([11, []]);
-		}),
-	);
+		}));
 });
 
 describe('several calls for one node', () => {
-	it(
-		'stop together, and the node leaves after the last',
-		simulated(async (cluster) => {
+	it('stop together, and the node leaves after the last', () =>
+		runCluster({}, async (cluster) => {
 			const { mesh, shutDown } = await serve(cluster, { drainMs: 0 });
 			let stateAtClose: string | undefined;
 			const second = runService(mesh, { drainMs: 2_000, close: () => (stateAtClose = mesh.self.state) });
 			expect([await shutDown(), await second, stateAtClose, mesh.self.state]).toEqual([2, undefined, 'alive', 'left']);
-		}),
-	);
+		}));
 
-	it(
-		'stop if one of them fails, and only that one rejects',
-		simulated(async (cluster) => {
+	it('stop if one of them fails, and only that one rejects', () =>
+		runCluster({}, async (cluster) => {
 			const mesh = await cluster.start({ name: 'a' });
 			const calls = [runService(mesh), runService(mesh, { listen: () => Promise.reject(new Error('in use')) })];
 			expect((await Promise.allSettled(calls)).map(({ status }) => status)).toEqual(['fulfilled', 'rejected']);
-		}),
-	);
+		}));
 });
 
 it('a simulated process leaves no signal listener when it is killed, or when the run ends or fails', async () => {

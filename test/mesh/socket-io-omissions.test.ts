@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
-import type { TestCluster } from '../../src/testing/index.ts';
-import { converged, simulated } from '../support/simulated.ts';
+import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import { converged } from '../support/simulated.ts';
 import { type Chat, chatOn } from '../support/socket-io/chats.ts';
 
 type Setup = (mesh: Mesh) => unknown;
@@ -32,9 +32,8 @@ async function leaveOut(cluster: TestCluster, setup?: Setup): Promise<{ a: Chat;
 }
 
 describe('a server that a sender has left out emits missed', () => {
-	it(
-		'if the sender leaves it out again when it has the new rooms, but has not reported yet',
-		simulated(async (cluster) => {
+	it('if the sender leaves it out again when it has the new rooms, but has not reported yet', () =>
+		runCluster({}, async (cluster) => {
 			let emit: (() => void) | undefined;
 			// This listener runs when the copy has changed, and before that of the adapter.
 			const setup: Setup = (mesh) => mesh.registry('socket.io#rooms').on('change', () => emit?.());
@@ -43,17 +42,14 @@ describe('a server that a sender has left out emits missed', () => {
 			cluster.heal();
 			await cluster.sleep(3_000);
 			expect([b.events, missed]).toEqual([[], ['a']]);
-		}),
-	);
+		}));
 
-	it(
-		'if the sender leaves before it has received the new rooms',
-		simulated(async (cluster) => {
+	it('if the sender leaves before it has received the new rooms', () =>
+		runCluster({}, async (cluster) => {
 			const { a, b, missed } = await leaveOut(cluster);
 			void a.mesh.leave();
 			// Waits only briefly, because `b` would later also learn that its acknowledgements have not arrived.
 			await cluster.sleep(100);
 			expect([b.events, missed]).toEqual([[], ['a']]);
-		}),
-	);
+		}));
 });

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { type AdapterOptions, createAdapter } from '../../src/socket-io/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { converged, simulated } from '../support/simulated.ts';
+import { converged } from '../support/simulated.ts';
 import { seedsOfSuite, slowIt } from '../support/slow.ts';
 import { type Chat, chatOf, serverOn } from '../support/socket-io/chats.ts';
 import { connectInMemory } from '../support/socket-io/memory-client.ts';
@@ -62,9 +62,8 @@ async function createRooms(cluster: TestCluster, { socket }: Chat, count: number
 }
 
 describe('the recipients of a targeted event', () => {
-	it(
-		'are the servers with one of its rooms, or all if that is not known',
-		simulated(async (cluster) => {
+	it('are the servers with one of its rooms, or all if that is not known', () =>
+		runCluster({}, async (cluster) => {
 			const chats = await startFour(cluster);
 			const [a, b, c, d] = chats;
 			a.socket.join('home');
@@ -81,12 +80,10 @@ describe('the recipients of a targeted event', () => {
 			b.socket.leave('red');
 			await cluster.sleep(250);
 			expect(await of(['red'])).toBe('d');
-		}),
-	);
+		}));
 
-	it(
-		'include a socket whose own room another socket has joined, or whose id the application has chosen',
-		simulated(async (cluster) => {
+	it('include a socket whose own room another socket has joined, or whose id the application has chosen', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b, c, d] = await startFour(cluster);
 			const twins = [await watch(a.mesh, undefined, 'ada'), await watch(d.mesh, undefined, 'ada')];
 			c.socket.join([b.socket.id, a.socket.id, 'ada']);
@@ -101,23 +98,19 @@ describe('the recipients of a targeted event', () => {
 				'chosen',
 				'chosen',
 			]);
-		}),
-	);
+		}));
 
-	it(
-		'include a second server in the same process',
-		simulated(async (cluster) => {
+	it('include a second server in the same process', () =>
+		runCluster({}, async (cluster) => {
 			const [a] = await startFour(cluster);
 			const second = await watch(a.mesh);
 			second.socket.join('home');
 			a.io.to('home').emit('event');
 			await cluster.until(() => second.events.length === 1);
-		}),
-	);
+		}));
 
-	it(
-		'are all servers for a second after socketsJoin',
-		simulated(async (cluster) => {
+	it('are all servers for a second after socketsJoin', () =>
+		runCluster({}, async (cluster) => {
 			const chats = await startFour(cluster);
 			const [a, , c] = chats;
 			a.io.to(c.socket.id).socketsJoin('red');
@@ -129,23 +122,19 @@ describe('the recipients of a targeted event', () => {
 			expect(await reached(cluster, chats, () => a.io.to('red').emit('second'))).toBe('b c d');
 			await cluster.sleep(100);
 			expect(await reached(cluster, chats, () => a.io.to('red').emit('third'))).toBe('b c');
-		}),
-	);
+		}));
 
-	it(
-		'are all servers while the sender is starting',
-		simulated(async (cluster) => {
+	it('are all servers while the sender is starting', () =>
+		runCluster({}, async (cluster) => {
 			const [, b] = await startFour(cluster);
 			const { io, socket } = await watch(await cluster.start({ name: 'new' }));
 			socket.join('red');
 			io.to('red').emit('early');
 			await cluster.until(() => b.events.length === 1);
-		}),
-	);
+		}));
 
-	it(
-		'include nodes with a server without the option',
-		simulated(async (cluster) => {
+	it('include nodes with a server without the option', () =>
+		runCluster({}, async (cluster) => {
 			const chats = await startFour(cluster);
 			const [a, , c] = chats;
 			const plain = [await watch(await cluster.start({ name: 'e' }), {}), await watch(c.mesh, {})];
@@ -154,12 +143,10 @@ describe('the recipients of a targeted event', () => {
 			await cluster.sleep(1_000);
 			expect(await reached(cluster, [...chats, plain[0]!], () => a.io.to('red').emit('event'))).toBe('b c e');
 			expect(plain.map(({ events }) => events)).toEqual([[['event']], [['event']]]);
-		}),
-	);
+		}));
 
-	it(
-		'include a dead server, so that its loss is reported when it returns',
-		simulated(async (cluster) => {
+	it('include a dead server, so that its loss is reported when it returns', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b] = [await watch(await cluster.start({ name: 'a' })), await watch(await cluster.start({ name: 'b' }))];
 			for (const { socket } of [a, b]) socket.join('red');
 			await cluster.sleep(1_000);
@@ -168,8 +155,7 @@ describe('the recipients of a targeted event', () => {
 			a.io.to('red').emit('event');
 			cluster.resume('b');
 			await cluster.until(() => b.mesh.status.messages?.lastLoss?.topic?.match(NAMESPACE_TOPIC));
-		}),
-	);
+		}));
 
 	slowIt('include a server while its registry is full, which warns once', async () => {
 		const warnings: string[] = [];
@@ -223,25 +209,25 @@ describe('a server whose new room does not reach the sender', () => {
 
 	slowIt(
 		'emits missed if the sender has forgotten the time of the event, because it has had many other rooms since',
-		simulated(async (cluster) => {
-			const [a, b, c] = await omit(cluster, 1_000);
-			const rooms = Array.from({ length: 21 }, (_, index) => `${index}`.padEnd(99_990));
-			for (const room of [...rooms, ...rooms.map((each) => `${each}+`)]) {
-				b.socket.join(room);
-				await cluster.sleep(10);
-				a.io.to(room).emit('other');
-				b.socket.leave(room);
-				await cluster.sleep(30);
-			}
-			cluster.heal();
-			await cluster.sleep(10_000);
-			expect(c.missed).toEqual(['a']);
-		}),
+		() =>
+			runCluster({}, async (cluster) => {
+				const [a, b, c] = await omit(cluster, 1_000);
+				const rooms = Array.from({ length: 21 }, (_, index) => `${index}`.padEnd(99_990));
+				for (const room of [...rooms, ...rooms.map((each) => `${each}+`)]) {
+					b.socket.join(room);
+					await cluster.sleep(10);
+					a.io.to(room).emit('other');
+					b.socket.leave(room);
+					await cluster.sleep(30);
+				}
+				cluster.heal();
+				await cluster.sleep(10_000);
+				expect(c.missed).toEqual(['a']);
+			}),
 	);
 
-	slowIt(
-		'emits missed if the version of the sender is older than all that it remembers',
-		simulated(async (cluster) => {
+	slowIt('emits missed if the version of the sender is older than all that it remembers', () =>
+		runCluster({}, async (cluster) => {
 			const [, , c] = await omit(cluster, 1_000);
 			await createRooms(cluster, c, 260);
 			cluster.heal();
@@ -250,28 +236,24 @@ describe('a server whose new room does not reach the sender', () => {
 		}),
 	);
 
-	it(
-		'emits no missed if it was only left out in the moment of the join',
-		simulated(async (cluster) => {
+	it('emits no missed if it was only left out in the moment of the join', () =>
+		runCluster({}, async (cluster) => {
 			const [, , c] = await omit(cluster, 500);
 			await cluster.sleep(2_000);
 			cluster.heal();
 			await cluster.sleep(10_000);
 			expect([c.events, c.missed]).toEqual([[], []]);
-		}),
-	);
+		}));
 
-	it(
-		'emits missed when the sender leaves, and gets its later events',
-		simulated(async (cluster) => {
+	it('emits missed when the sender leaves, and gets its later events', () =>
+		runCluster({}, async (cluster) => {
 			const [a, b, c, d] = await omit(cluster, 1_000);
 			const left = a.mesh.leave();
 			a.io.to('red').emit('last');
 			await left;
 			await cluster.sleep(500);
 			expect([c.events, c.missed[0], b.missed, d.missed]).toEqual([[['last']], 'a', [], []]);
-		}),
-	);
+		}));
 
 	it.each([true, false])('emits missed if it was taken for its previous process (targeted: %s)', (targeted) =>
 		runCluster({}, async (cluster) => {
@@ -307,46 +289,38 @@ describe('a stall of 1.2 s', () => {
 		return chats;
 	}
 
-	it(
-		'causes no missed if the new rooms had no events',
-		simulated(async (cluster) => {
+	it('causes no missed if the new rooms had no events', () =>
+		runCluster({}, async (cluster) => {
 			const chats = await stall(cluster, 'red', () => undefined);
 			expect(chats.map(({ missed }) => missed)).toEqual([[], [], [], []]);
 			expect(chats[1].events).toHaveLength(4 * 40 - 12);
-		}),
-	);
+		}));
 
-	it(
-		'causes missed only on the server that has joined the room of the events',
-		simulated(async (cluster) => {
+	it('causes missed only on the server that has joined the room of the events', () =>
+		runCluster({}, async (cluster) => {
 			const chats = await stall(cluster, 'red', ([, , c]) => c.socket.join('red'));
 			expect(chats.map(({ missed }) => missed)).toEqual([[], [], ['a'], []]);
-		}),
-	);
+		}));
 });
 
 describe('targeted servers', () => {
-	it(
-		'send nothing for idle rooms, and for sockets without rooms',
-		simulated(async (cluster) => {
+	it('send nothing for idle rooms, and for sockets without rooms', () =>
+		runCluster({}, async (cluster) => {
 			const chats = await startFour(cluster);
 			const state = () => chats.map(({ mesh: { status } }) => [status.counters.messages.received, status.registries]);
 			const before = state();
 			for (let count = 0; count < 100; count++) connectInMemory(chats[0].server, `client-${count}`);
 			await cluster.sleep(10_000);
 			expect([chats[0].io.sockets.size, state()]).toEqual([101, before]);
-		}),
-	);
+		}));
 
-	it(
-		'reject an option that is not a boolean',
-		simulated(async (cluster) => {
+	it('reject an option that is not a boolean', () =>
+		runCluster({}, async (cluster) => {
 			const mesh = await cluster.start({ name: 'a' });
 			expect(() => createAdapter(mesh, { targeted: 'false' as never })).toThrow(
 				/^targeted: .false. is not true or false/,
 			);
-		}),
-	);
+		}));
 
 	it.each(seedsOfSuite(4, 1))('lose nothing and emit no missed through rolling restarts (seed %i)', async (seed) => {
 		const { due, lost, missed, saved } = await runHistory(seed, false);

@@ -18,34 +18,32 @@ interface JobTest {
 	work(label: string, endsMs?: number): (signal: AbortSignal) => Promise<void>;
 }
 
-export function withJobs(test: (parts: JobTest) => Promise<void>): () => Promise<void> {
-	return () => {
-		const log: string[] = [];
-		const warnings: string[] = [];
-		return runCluster(
-			{ onWarning: ({ node, code, message }) => warnings.push(`${node} ${code} ${message}`) },
-			(cluster) =>
-				test({
-					cluster,
-					log,
-					warnings,
-					async start(names, options) {
-						for (const name of names) await cluster.start({ ...options, name });
-						await Promise.all(cluster.nodes.map((mesh) => mesh.ready({ members: cluster.nodes.length })));
-						return names.map((name) => cluster.node(name)) as never;
+export function withJobs(test: (parts: JobTest) => Promise<void>): Promise<void> {
+	const log: string[] = [];
+	const warnings: string[] = [];
+	return runCluster(
+		{ onWarning: ({ node, code, message }) => warnings.push(`${node} ${code} ${message}`) },
+		(cluster) =>
+			test({
+				cluster,
+				log,
+				warnings,
+				async start(names, options) {
+					for (const name of names) await cluster.start({ ...options, name });
+					await Promise.all(cluster.nodes.map((mesh) => mesh.ready({ members: cluster.nodes.length })));
+					return names.map((name) => cluster.node(name)) as never;
+				},
+				work:
+					(label, endsMs = 0) =>
+					async (signal) => {
+						log.push(`${label} starts`);
+						await new Promise((resolve) => signal.addEventListener('abort', resolve));
+						log.push(`${label} aborts`);
+						await cluster.sleep(endsMs);
+						log.push(`${label} ends`);
 					},
-					work:
-						(label, endsMs = 0) =>
-						async (signal) => {
-							log.push(`${label} starts`);
-							await new Promise((resolve) => signal.addEventListener('abort', resolve));
-							log.push(`${label} aborts`);
-							await cluster.sleep(endsMs);
-							log.push(`${label} ends`);
-						},
-				}),
-		);
-	};
+			}),
+	);
 }
 
 /** The first key that the node owns. */

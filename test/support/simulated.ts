@@ -1,12 +1,7 @@
-// Runs test bodies on a simulated cluster.
+// Starts nodes in a simulated cluster.
 
 import type { Mesh } from '../../src/mesh/index.ts';
-import { type NodeOptions, type RunOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
-
-/** Wraps a test body for `it`, running it on a new simulated cluster. */
-export function simulated(test: (cluster: TestCluster) => unknown, options: RunOptions = {}): () => Promise<void> {
-	return async () => void (await runCluster(options, test));
-}
+import type { NodeOptions, TestCluster } from '../../src/testing/index.ts';
 
 /** Starts one node per name, and waits until the cluster has converged. */
 export async function startNodes<const Names extends readonly string[]>(

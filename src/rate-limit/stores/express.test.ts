@@ -1,8 +1,9 @@
 // The store for express-rate-limit on simulated nodes. test/interop compares it with Redis under the real library.
 
 import { afterEach, expect, it, vi } from 'vitest';
-import { simulated, startNodes } from '../../../test/support/simulated.ts';
+import { startNodes } from '../../../test/support/simulated.ts';
 import type { Mesh } from '../../mesh/index.ts';
+import { runCluster } from '../../testing/index.ts';
 import { createExpressStore } from './express.ts';
 
 afterEach(() => void vi.restoreAllMocks());
@@ -13,9 +14,8 @@ function storeOf(mesh: Mesh, windowMs: unknown = 60_000, name = 'login'): Return
 	return store;
 }
 
-it(
-	'reports the hits and the end of the window, and starts again after it',
-	simulated(async (cluster) => {
+it('reports the hits and the end of the window, and starts again after it', () =>
+	runCluster({}, async (cluster) => {
 		vi.spyOn(Date, 'now').mockImplementation(() => cluster.now);
 		const store = storeOf(...(await startNodes(cluster, ['a'])));
 		const { totalHits, resetTime } = await store.increment('ada');
@@ -26,12 +26,10 @@ it(
 		await cluster.sleep(1_001);
 		expect(await store.get('ada')).toBeUndefined();
 		expect((await store.increment('ada')).totalHits).toBe(1);
-	}),
-);
+	}));
 
-it(
-	'increments, decrements and resets one count from all nodes',
-	simulated(async (cluster) => {
+it('increments, decrements and resets one count from all nodes', () =>
+	runCluster({}, async (cluster) => {
 		const nodes = await startNodes(cluster, ['a', 'b', 'c']);
 		const [a, b, c] = [storeOf(nodes[0]), storeOf(nodes[1]), storeOf(nodes[2])];
 		await cluster.sleep(1_000);
@@ -40,12 +38,10 @@ it(
 		expect((await b.get('ada'))?.totalHits).toBe(2);
 		await c.resetKey('ada');
 		expect(await a.get('ada')).toBeUndefined();
-	}),
-);
+	}));
 
-it(
-	'gives no credit for a decrement without a hit',
-	simulated(async (cluster) => {
+it('gives no credit for a decrement without a hit', () =>
+	runCluster({}, async (cluster) => {
 		const store = storeOf(...(await startNodes(cluster, ['a'])));
 		await store.decrement('ada');
 		expect(await store.get('ada')).toBeUndefined();
@@ -54,12 +50,10 @@ it(
 		await store.decrement('ada');
 		expect((await store.get('ada'))?.totalHits).toBe(0);
 		expect((await store.increment('ada')).totalHits).toBe(1);
-	}),
-);
+	}));
 
-it(
-	'shares its counts and its prefix only with stores of the same name and window',
-	simulated(async (cluster) => {
+it('shares its counts and its prefix only with stores of the same name and window', () =>
+	runCluster({}, async (cluster) => {
 		const [mesh] = await startNodes(cluster, ['a']);
 		const first = storeOf(mesh);
 		await first.increment('ada');
@@ -67,12 +61,10 @@ it(
 		const hits = await Promise.all(others.map((store) => store.increment('ada')));
 		expect(hits.map(({ totalHits }) => totalHits)).toEqual([2, 1, 1]);
 		expect(others.map(({ prefix }) => prefix === first.prefix)).toEqual([true, false, false]);
-	}),
-);
+	}));
 
-it(
-	'rejects a second limiter with another window, and keeps the first',
-	simulated(async (cluster) => {
+it('rejects a second limiter with another window, and keeps the first', () =>
+	runCluster({}, async (cluster) => {
 		const store = storeOf(...(await startNodes(cluster, ['a'])));
 		await store.increment('ada');
 		store.init({ windowMs: 60_000 });
@@ -80,12 +72,10 @@ it(
 			'the store "login" has a window of 60000 ms, not 1000 ms; call createExpressStore for each limiter',
 		);
 		expect((await store.increment('ada')).totalHits).toBe(2);
-	}),
-);
+	}));
 
-it(
-	'rejects each call with the reason if it has no valid window',
-	simulated(async (cluster) => {
+it('rejects each call with the reason if it has no valid window', () =>
+	runCluster({}, async (cluster) => {
 		const [mesh] = await startNodes(cluster, ['a']);
 		const store = createExpressStore(mesh, 'login');
 		await expect(store.increment('ada')).rejects.toThrow('the store "login" is not in use; pass it to rateLimit()');
@@ -93,14 +83,11 @@ it(
 		expect(() => store.init({ windowMs: 0 })).toThrow(message);
 		for (const call of [store.increment, store.decrement, store.get, store.resetKey])
 			await expect(call('ada')).rejects.toThrow(message);
-	}),
-);
+	}));
 
-it(
-	'returns a valid date for an endless window',
-	simulated(async (cluster) => {
+it('returns a valid date for an endless window', () =>
+	runCluster({}, async (cluster) => {
 		const [mesh] = await startNodes(cluster, ['a']);
 		const { resetTime } = await storeOf(mesh, Number.POSITIVE_INFINITY).increment('ada');
 		expect(resetTime.getTime()).toBeGreaterThan(Date.now());
-	}),
-);
+	}));

@@ -1,7 +1,7 @@
 // The store for @fastify/rate-limit on a simulated node. test/interop compares it with Redis under the real plugin.
 
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { simulated, startNodes } from '../../../test/support/simulated.ts';
+import { startNodes } from '../../../test/support/simulated.ts';
 import { runCluster, type TestCluster } from '../../testing/index.ts';
 import { WINDOW_MS_MAX } from '../open-counters.ts';
 import { createFastifyStore } from './fastify.ts';
@@ -45,19 +45,16 @@ it.each([
 	}),
 );
 
-it(
-	'stops the backoff at the longest window',
-	simulated(async (cluster) => {
+it('stops the backoff at the longest window', () =>
+	runCluster({}, async (cluster) => {
 		const store = await start(cluster, { exponentialBackoff: true });
 		// 2 ** 1,100 is Infinity.
 		await Promise.all(Array.from({ length: 1_102 }, () => call(store, 'incr')));
 		expect(await call(store, 'incr')).toEqual([1_103, Math.round(WINDOW_MS_MAX / 1_000)]);
-	}),
-);
+	}));
 
-it(
-	'reads and refunds without starting or moving a window',
-	simulated(async (cluster) => {
+it('reads and refunds without starting or moving a window', () =>
+	runCluster({}, async (cluster) => {
 		const store = await start(cluster);
 		expect([await call(store, 'read'), await call(store, 'decr')].flat()).toEqual([0, 0, 0, 0]);
 		await cluster.sleep(10_000);
@@ -65,8 +62,7 @@ it(
 		await cluster.sleep(10_000);
 		expect([await call(store, 'decr'), await call(store, 'decr')].flat()).toEqual([0, 50, 0, 50]);
 		expect(await call(store, 'incr')).toEqual([1, 50]);
-	}),
-);
+	}));
 
 const route = (url: string, method: unknown = 'GET', settings: object = {}): object => ({
 	routeInfo: { method, url },
@@ -93,34 +89,28 @@ it.each([
 	}),
 );
 
-it(
-	'keeps a key that resembles the rest of a path away from that route',
-	simulated(async (cluster) => {
+it('keeps a key that resembles the rest of a path away from that route', () =>
+	runCluster({}, async (cluster) => {
 		const store = await start(cluster);
 		await call(store.child(route('/a')), 'incr', '-b-ada');
 		expect(await call(store.child(route('/a-b')), 'read', '-ada')).toEqual([0, 0]);
-	}),
-);
+	}));
 
-it(
-	'has one count for all values of a timeWindow function, and reports invalid ones',
-	simulated(async (cluster) => {
+it('has one count for all values of a timeWindow function, and reports invalid ones', () =>
+	runCluster({}, async (cluster) => {
 		const store = await start(cluster, { timeWindow: () => 0 });
 		expect(await call(store, 'incr', 'ada', 30_000.5)).toEqual([1, 30]);
 		expect(await call(store, 'incr', 'ada', 90_000)).toEqual([2, 30]);
 		await expect(call(store, 'incr', 'ada', Number.NaN)).rejects.toThrow(
 			'timeWindow of the limiter "api": NaN is not a number of milliseconds of at least 0',
 		);
-	}),
-);
+	}));
 
-it(
-	'rejects the arguments of version 9, which passes the limit in the place of the window',
-	simulated(async (cluster) => {
+it('rejects the arguments of version 9, which passes the limit in the place of the window', () =>
+	runCluster({}, async (cluster) => {
 		const counting = call(await start(cluster), 'incr', 'ada', SETTINGS.max);
 		await expect(counting).rejects.toThrow('the store "api" needs @fastify/rate-limit 10 or newer');
-	}),
-);
+	}));
 
 it.each([
 	[true, [expect.stringMatching(/^MESH_LIMITER_FAILED the limiter "api" admits requests .* 10 or newer$/)]],

@@ -1,7 +1,7 @@
 // The storage for @nestjs/throttler on simulated nodes. test/interop compares it with Redis under the real module.
 
 import { expect, it } from 'vitest';
-import { simulated, startNodes } from '../../../test/support/simulated.ts';
+import { startNodes } from '../../../test/support/simulated.ts';
 import { runCluster, type TestCluster } from '../../testing/index.ts';
 import { createThrottlerStorage } from './throttler.ts';
 
@@ -36,9 +36,8 @@ it.each([
 	}),
 );
 
-it(
-	'admits exactly the limit of concurrent requests, and reports the block to all others',
-	simulated(async (cluster) => {
+it('admits exactly the limit of concurrent requests, and reports the block to all others', () =>
+	runCluster({}, async (cluster) => {
 		const hit = await start(cluster, { blockDuration: 300_000 });
 		const results = await Promise.all(Array.from({ length: 30 }, () => hit()));
 		expect(results.filter((result) => !result.endsWith('blocked for 300 s')).sort()).toEqual([
@@ -46,46 +45,35 @@ it(
 			'2 in 60 s',
 		]);
 		expect(await hit()).toBe('31 blocked for 300 s');
-	}),
-);
+	}));
 
-it(
-	'blocks a count that is far above a lowered limit, and keeps the block under any limit',
-	simulated(async (cluster) => {
+it('blocks a count that is far above a lowered limit, and keeps the block under any limit', () =>
+	runCluster({}, async (cluster) => {
 		const hit = await start(cluster, { limit: Number.POSITIVE_INFINITY, blockDuration: 300_000 });
 		for (let i = 0; i < 5; i++) await hit();
 		expect([await hit({ limit: 2 }), await hit()]).toEqual(['6 blocked for 300 s', '7 blocked for 300 s']);
-	}),
-);
+	}));
 
-it(
-	'blocks if the window ends while the request is being counted',
-	simulated(
-		async (cluster) => {
-			const hit = await start(cluster, { limit: 0, ttl: 1 });
-			for (const key of ['a', 'b', 'c', 'd']) {
-				await hit({ key });
-				await cluster.sleep(10_100);
-				expect(await hit({ key, limit: 2 })).toMatch(/blocked for 50 s$/);
-			}
-		},
-		{ network: { delayMs: 5 } },
-	),
-);
+it('blocks if the window ends while the request is being counted', () =>
+	runCluster({ network: { delayMs: 5 } }, async (cluster) => {
+		const hit = await start(cluster, { limit: 0, ttl: 1 });
+		for (const key of ['a', 'b', 'c', 'd']) {
+			await hit({ key });
+			await cluster.sleep(10_100);
+			expect(await hit({ key, limit: 2 })).toMatch(/blocked for 50 s$/);
+		}
+	}));
 
-it(
-	'rejects only until the end of the window with a blockDuration of 0',
-	simulated(async (cluster) => {
+it('rejects only until the end of the window with a blockDuration of 0', () =>
+	runCluster({}, async (cluster) => {
 		const hit = await start(cluster, { limit: 1, blockDuration: 0 });
 		await hit();
 		await cluster.sleep(10_100);
 		expect([await hit(), await hit({ limit: 3 })]).toEqual(['2 blocked for 50 s', '3 in 50 s']);
-	}),
-);
+	}));
 
-it(
-	'separates throttlers whose keys are equal',
-	simulated(async (cluster) => {
+it('separates throttlers whose keys are equal', () =>
+	runCluster({}, async (cluster) => {
 		const hit = await start(cluster);
 		await hit({ name: 'a', key: 'b:c' });
 		for (const other of [
@@ -93,15 +81,12 @@ it(
 			{ name: 'a:b', key: 'c' },
 		])
 			expect(await hit(other)).toBe('1 in 60 s');
-	}),
-);
+	}));
 
-it(
-	'reports invalid durations, and the arguments of version 5',
-	simulated(async (cluster) => {
+it('reports invalid durations, and the arguments of version 5', () =>
+	runCluster({}, async (cluster) => {
 		const hit = await start(cluster);
 		await expect(hit({ ttl: -1 })).rejects.toThrow('ttl of the throttler "default": -1 is not a number');
 		await expect(hit({ blockDuration: Number.NaN })).rejects.toThrow('blockDuration of the throttler "default": NaN');
 		await expect(hit({ name: undefined as never })).rejects.toThrow('needs @nestjs/throttler 6 or newer');
-	}),
-);
+	}));
