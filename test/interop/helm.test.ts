@@ -1,6 +1,6 @@
 // Lints the chart and compares its output with golden files (`npx vitest run … -u` updates them).
 
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
