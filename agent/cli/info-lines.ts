@@ -2,7 +2,6 @@
 
 import {
 	accuserOf,
-	type Condition,
 	causeText,
 	type DiscoveryObject,
 	durationText,
@@ -14,6 +13,7 @@ import {
 	rateText,
 	rttText,
 	runText,
+	type ServiceCondition,
 	label as shortened,
 	timesText,
 } from '../../src/status/index.ts';
@@ -116,7 +116,7 @@ function reachText({ cluster }: InfoObject, { reaches, streams }: NodeInfo): str
 	return `reaches ${plural(udp, 'member')} on udp${tcp}; ${plural(others, 'other agrees', 'others agree')}`;
 }
 
-function conditionRows(condition: Condition, terminal: Terminal): Row[] {
+function conditionRows(condition: ServiceCondition, terminal: Terminal): Row[] {
 	const cause = causeText(condition, (at) => terminal.time(at));
 	return [
 		['problem', `${condition.title}: ${cause}`],

@@ -1,6 +1,6 @@
 // The tables of the Service view for jobs and for the latest runs of schedules.
 
-import { ageText, type Excerpt, type LiveJob, type LiveRun, msText, sentence } from '../../src/status/index.ts';
+import { ageText, type ListExcerpt, type LiveJob, type LiveRun, msText, sentence } from '../../src/status/index.ts';
 import { type Mark, type Row, sizeText, type Table, type Viewer } from './service-table.ts';
 
 const RUNS_MAX = 20;
@@ -14,7 +14,7 @@ const MARKS: Readonly<Record<LiveRun['outcome'], Mark>> = {
 	unknown: 'none',
 };
 
-export function jobsTable(jobs: Excerpt<LiveJob>, viewer: Viewer): Table {
+export function jobsTable(jobs: ListExcerpt<LiveJob>, viewer: Viewer): Table {
 	return {
 		title: 'Jobs and schedules',
 		about: sizeText(jobs, 'job'),
@@ -51,7 +51,7 @@ function stateText({ state, reason, down, since, nextDueAt }: LiveJob, now: numb
 }
 
 /** Undefined if no job is a schedule. */
-export function runsTable({ rows }: Excerpt<LiveJob>, viewer: Viewer): Table | undefined {
+export function runsTable({ rows }: ListExcerpt<LiveJob>, viewer: Viewer): Table | undefined {
 	if (!rows.some(({ runs }) => runs)) return undefined;
 	const all = rows.flatMap(({ key, runs = [] }) => runs.map((run) => ({ key, ...run })));
 	const latest = all.sort((a, b) => b.dueAt - a.dueAt).slice(0, RUNS_MAX);

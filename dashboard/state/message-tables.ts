@@ -4,7 +4,7 @@ import {
 	ageText,
 	agoText,
 	bytesText,
-	type LiveMissed,
+	type LiveMissedMessages,
 	type LiveService,
 	type LiveTraffic,
 	libraryTitle,
@@ -87,7 +87,7 @@ export function membersTable({ messages, missed }: LiveService, viewer: Viewer):
 	};
 }
 
-type Events = LiveMissed['events'][number];
+type Events = LiveMissedMessages['events'][number];
 
 function memberRow(traffic: LiveTraffic, events: Events | undefined, { trail, now }: Viewer): Row {
 	const { member, queuedMessages, queuedBytes, lost, missed } = traffic;

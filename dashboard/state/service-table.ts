@@ -1,6 +1,6 @@
 // The model of a table of the Service view.
 
-import { type Clock, countText, type Excerpt, plural } from '../../src/status/index.ts';
+import { type Clock, countText, type ListExcerpt, plural } from '../../src/status/index.ts';
 import type { Plot, Trail } from './trail.ts';
 
 /** `none`: nothing has happened, or the outcome is not known. */
@@ -33,7 +33,7 @@ export interface Viewer {
 }
 
 /** `3 jobs`, or `50 of 900 jobs, problems first`. */
-export function sizeText({ rows, total }: Excerpt<unknown>, noun: string): string {
+export function sizeText({ rows, total }: ListExcerpt<unknown>, noun: string): string {
 	const all = plural(total, noun);
 	return rows.length < total ? `${rows.length} of ${all}, problems first` : all;
 }

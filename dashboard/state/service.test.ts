@@ -1,7 +1,7 @@
 // The tables and figures of the Service view, and the history of topics behind them.
 
 import { describe, expect, it } from 'vitest';
-import { clock, type LiveActivity, type LiveJob, type LiveService } from '../../src/status/index.ts';
+import { clock, type LiveJob, type LiveService, type LiveTopicActivity } from '../../src/status/index.ts';
 import { liveSnapshot } from './samples.ts';
 import { serviceFigures, serviceTables } from './service.ts';
 import type { Row, Viewer } from './service-table.ts';
@@ -10,7 +10,7 @@ import { extended, type Trail } from './trail.ts';
 const NOW = Date.parse('2026-11-22T14:00:00Z');
 const VIEWER: Viewer = { self: 'a', now: NOW, times: clock(true), trail: [] };
 const COUNTS = { sent: 0, received: 0, requests: 0, requestMs: 0, handled: 0, errors: 0 };
-const IDLE: LiveActivity = { ...COUNTS, messagesPerS: 0, requestsPerS: 0, errorsPerS: 0, latencyMs: null };
+const IDLE: LiveTopicActivity = { ...COUNTS, messagesPerS: 0, requestsPerS: 0, errorsPerS: 0, latencyMs: null };
 const TRAFFIC = { member: 'b', sentPerS: 1, receivedPerS: 2, queuedMessages: 0, queuedBytes: 0, lost: 0, missed: 0 };
 const JOB: LiveJob = {
 	key: 'report',
@@ -26,7 +26,7 @@ const JOB: LiveJob = {
 };
 
 const all = <T>(...rows: T[]) => ({ total: rows.length, rows });
-const withTopic = (activity: Partial<LiveActivity>): LiveService => ({
+const withTopic = (activity: Partial<LiveTopicActivity>): LiveService => ({
 	topics: { all: { ...IDLE, ...activity }, ...all({ ...IDLE, ...activity, topic: 'quote' }) },
 });
 

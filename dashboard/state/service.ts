@@ -1,6 +1,6 @@
 // Turns the service of a node into the tables and the five figures of the Service view.
 
-import { agoText, type Excerpt, type LiveService, libraryTitle, msText, plural } from '../../src/status/index.ts';
+import { agoText, type ListExcerpt, type LiveService, libraryTitle, msText, plural } from '../../src/status/index.ts';
 import { jobsTable, runsTable } from './job-tables.ts';
 import { membersTable, RECENT_MS, topicsTable } from './message-tables.ts';
 import { figure, type Row, sizeText, type Table, type Viewer } from './service-table.ts';
@@ -19,7 +19,7 @@ export function serviceTables(service: LiveService, viewer: Viewer): readonly [T
 	return [wide.filter((each) => each !== undefined), narrow.filter((each) => each !== undefined)];
 }
 
-function table<T>(title: string, noun: string, list: Excerpt<T>, columns: string[], row: (item: T) => Row): Table {
+function table<T>(title: string, noun: string, list: ListExcerpt<T>, columns: string[], row: (item: T) => Row): Table {
 	return { title, about: sizeText(list, noun), columns, rows: list.rows.map(row) };
 }
 
@@ -36,7 +36,7 @@ function counterRow({ name, keys, checks, holders, localChecks, evicted }: RowOf
 }
 
 /** Omits the registries of the library. Undefined if no other remains. */
-function registriesTable(all: Excerpt<RowOf<'registries'>>): Table | undefined {
+function registriesTable(all: ListExcerpt<RowOf<'registries'>>): Table | undefined {
 	const rows = all.rows.filter(({ name }) => libraryTitle(name) === undefined);
 	const total = all.total - (all.rows.length - rows.length);
 	if (total === 0) return undefined;

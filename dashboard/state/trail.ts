@@ -1,6 +1,6 @@
 // The recent rates of topics and members. The page collects them, so that a node without a viewer keeps no history.
 
-import type { LiveActivity, LiveSnapshot, LiveTopics, LiveTraffic } from '../../src/status/index.ts';
+import type { LiveSnapshot, LiveTopicActivity, LiveTopics, LiveTraffic } from '../../src/status/index.ts';
 
 /** Oldest first. */
 export type Trail = readonly {
@@ -9,7 +9,7 @@ export type Trail = readonly {
 	readonly members: readonly LiveTraffic[];
 }[];
 /** The samples of one topic, or of all together. Oldest first. */
-export type Series = readonly (LiveActivity & { readonly at: number })[];
+export type Series = readonly (LiveTopicActivity & { readonly at: number })[];
 
 export const TRAIL_MS = 300_000;
 /** Figures are averages over this time, because those of one second jump too much to be read. */
@@ -63,7 +63,7 @@ function meanOf<T extends { readonly at: number }>(
 type Rate = 'messagesPerS' | 'requestsPerS' | 'errorsPerS';
 
 /** The averages of the samples; null for what was not measured. */
-export function averages(series: Series): Pick<LiveActivity, Rate | 'latencyMs'> {
+export function averages(series: Series): Pick<LiveTopicActivity, Rate | 'latencyMs'> {
 	const mean = (field: Rate): number | null => meanOf(series, (sample) => sample[field]);
 	const [first, last] = [series[0], series.at(-1)];
 	const requests = first && last ? last.requests - first.requests : 0;
@@ -111,7 +111,7 @@ function splitAtGaps(points: readonly Point[]): Point[][] {
 	return lines;
 }
 
-function pointsOf(series: Series, read: (sample: LiveActivity) => number | null): Point[] {
+function pointsOf(series: Series, read: (sample: LiveTopicActivity) => number | null): Point[] {
 	return series.flatMap((sample) => {
 		const value = read(sample);
 		return value === null ? [] : [[sample.at, value] as const];

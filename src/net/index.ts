@@ -14,6 +14,6 @@ export {
 } from './interfaces.ts';
 export { MemoryNetwork, type MemoryNetworkOptions, type MemoryPacket } from './memory-transport.ts';
 export { createNodeTransport, type NodeTransportOptions } from './node-transport.ts';
-export { defaultAdvertiseHost, defaultBindHost, type Routes, systemRoutes } from './routes.ts';
+export { defaultAdvertiseHost, defaultBindHost, type HostRoutes, systemRoutes } from './routes.ts';
 export type { StreamOptions } from './streams.ts';
 export { type Transport, TransportError } from './transport.ts';

@@ -3,7 +3,7 @@
 import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { firstExternalHost, isLoopback, isOwnHost, isWildcard } from './interfaces.ts';
-import { defaultAdvertiseHost, defaultBindHost, type Routes } from './routes.ts';
+import { defaultAdvertiseHost, defaultBindHost, type HostRoutes } from './routes.ts';
 
 function address(cidr: string): NetworkInterfaceInfo {
 	const host = cidr.replace(/\/.*/, '');
@@ -14,7 +14,7 @@ function address(cidr: string): NetworkInterfaceInfo {
 const lo = ['127.0.0.1/8', '::1/128'].map(address);
 
 /** A host whose default route leads through `eth0` to a NAT network; `routes` are prefixes and source addresses. */
-function host(routes: Record<string, string>, eth0: readonly string[], eth1: readonly string[]): Routes {
+function host(routes: Record<string, string>, eth0: readonly string[], eth1: readonly string[]): HostRoutes {
 	return {
 		interfaces: () => ({ lo, eth0: eth0.map(address), eth1: eth1.map(address) }),
 		sourceOf: async (to) => Object.entries(routes).find(([prefix]) => to.startsWith(prefix))?.[1],

@@ -5,7 +5,7 @@ import type { Cluster, HostOptions } from './cluster.ts';
 import { pauseRegularly, regionsRule } from './conditions.ts';
 import { type Fault, hostName, type Return, SEED_HOSTS } from './history.ts';
 import type { SimHost } from './host.ts';
-import type { JournalSink } from './input-sink/sink.ts';
+import type { InputJournalSink } from './input-sink/sink.ts';
 import type { LinkRule } from './network.ts';
 import { CALM } from './network.ts';
 import type { Weather } from './weather.ts';
@@ -15,7 +15,7 @@ type Stop = Extract<Fault, { type: 'crash' | 'leave' }>;
 /** A host whose first process instance is recorded to a journal. Recording does not affect the run. */
 export interface RecordedHost {
 	readonly host: string;
-	readonly sink: JournalSink;
+	readonly sink: InputJournalSink;
 }
 
 interface FaultsOptions {

@@ -1,7 +1,7 @@
 // A simulated host: its state machine, its clock, and its stalled or slow state.
 
 import type { Address, Input, Instant, Memberlist } from '../swim/index.ts';
-import type { SimTime, Task } from './time-queue.ts';
+import type { SimTime, TimeQueueTask } from './time-queue.ts';
 
 /** What a proxy does after accepting a connection for a host that is down: close it, or stay silent. */
 export const PROXY_KINDS = ['closes', 'mute'] as const;
@@ -9,7 +9,7 @@ export const PROXY_KINDS = ['closes', 'mute'] as const;
 export type ProxyKind = (typeof PROXY_KINDS)[number];
 
 /** One process instance in a simulated cluster. A restart creates a new `SimHost` with the same name. */
-export class SimHost implements Task {
+export class SimHost implements TimeQueueTask {
 	readonly name: string;
 	/** Position in the order of starts; a restart is a new host. */
 	readonly index: number;

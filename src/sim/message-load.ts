@@ -2,13 +2,13 @@
 
 import { MessageKind, utf8 } from '../swim/index.ts';
 import type { Cluster } from './cluster.ts';
-import type { Task } from './time-queue.ts';
+import type { TimeQueueTask } from './time-queue.ts';
 
 /** Every tenth message is too large for a packet. */
 const LARGE_EVERY = 10;
 const LARGE_BYTES = 3_000;
 
-export class MessageLoad implements Task {
+export class MessageLoad implements TimeQueueTask {
 	readonly #cluster: Cluster;
 	readonly #intervalMs: number;
 	#messages = 0;

@@ -3,11 +3,11 @@
 import { type MeshEvent, seededRandom } from '../swim/index.ts';
 import {
 	CHECKERS,
-	type Checker,
 	type CheckerKind,
 	Convergence,
 	convergenceBoundMs,
 	Guarantees,
+	type InvariantChecker,
 	longestProbeMs,
 	ProcessHistory,
 	RunAborted,
@@ -130,7 +130,7 @@ class Simulation {
 	readonly #trial: Trial;
 	readonly #faults: Faults;
 	readonly #convergence: Convergence;
-	readonly #watching: { readonly kind: CheckerKind; readonly checker: Checker; violations: number }[] = [];
+	readonly #watching: { readonly kind: CheckerKind; readonly checker: InvariantChecker; violations: number }[] = [];
 	readonly #violations: Violation[] = [];
 	/** Violations that the run itself detects: exceptions, and views that fail to converge or to stay converged. */
 	readonly #outcome = { throws: 0, convergence: 0 };

@@ -4,7 +4,7 @@ import { type Address, type Input, isLive, type MeshEvent } from '../swim/index.
 import type { Cluster } from './cluster.ts';
 import type { SimHost } from './host.ts';
 import type { Observer } from './observer.ts';
-import { LoadMeter, type MeasuredLoad } from './statistics/load.ts';
+import { LoadMeter, type MeasuredTraffic } from './statistics/load.ts';
 import { type Quantiles, Sample } from './statistics/sample.ts';
 import { Subject } from './statistics/subject.ts';
 import { type Timeline, TimelineRecorder } from './statistics/timeline.ts';
@@ -34,9 +34,9 @@ export interface RunStatistics {
 	/** Time from a process start until all running hosts consider it alive or suspect. */
 	readonly join: Quantiles;
 	/** Traffic during idle seconds. Its fields are null if there were none. */
-	readonly quietLoad: MeasuredLoad;
+	readonly quietLoad: MeasuredTraffic;
 	/** Traffic over the whole run. */
-	readonly load: MeasuredLoad;
+	readonly load: MeasuredTraffic;
 	readonly packets: number;
 	readonly bytes: number;
 	/** Measured values in milliseconds, for histograms. */

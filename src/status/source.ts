@@ -20,7 +20,7 @@ import type { MessagesStatus } from './messages-status.ts';
 import type { RateLimitStatus } from './rate-limit-status.ts';
 import type { RegistryStatus } from './registry-status.ts';
 import type { FirstSightings } from './started-at.ts';
-import type { HeardView, ViewsSummary } from './views.ts';
+import type { LastReceivedView, ViewsSummary } from './views.ts';
 import type { EvidenceView } from './why/evidence.ts';
 
 /** The status of a node, read-only and always current. */
@@ -38,7 +38,7 @@ export interface StatusSource {
 	/** Which members agree with the view of this node. */
 	readonly views: ViewsSummary;
 	/** The last known view of a member; undefined if none was received. */
-	heardView(name: string): HeardView | undefined;
+	heardView(name: string): LastReceivedView | undefined;
 	readonly ring: RingView;
 	/** Set while this node is alone because it cannot join its peers. */
 	readonly isolation?: Isolation | undefined;

@@ -10,7 +10,7 @@ interface ReceivedDigest {
 }
 
 /** The last received view of a member. */
-export interface HeardView {
+export interface LastReceivedView {
 	/** 16 hex digits. */
 	readonly digest: string;
 	readonly heardAt: Instant;
@@ -54,7 +54,7 @@ export class Views {
 		received.differsSince = differsSince;
 	}
 
-	of(member: string): HeardView | undefined {
+	of(member: string): LastReceivedView | undefined {
 		const received = this.#received.get(member);
 		return (
 			received && { digest: digestText(received.digest), heardAt: received.at, differsSince: received.differsSince }

@@ -2,7 +2,7 @@
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { checkMesh, internalsOf, type Mesh, type NodeInternals, type TraceContexts } from '../mesh/index.ts';
-import { checkApi, type OpenTelemetryApi, type Span } from './opentelemetry.ts';
+import { checkApi, type OpenTelemetryApi, type OpenTelemetrySpan } from './opentelemetry.ts';
 import { type AnyTrace, endSpan, Spans } from './spans.ts';
 
 const CHANNELS: readonly (keyof TraceContexts)[] = ['longbow-mesh:send', 'longbow-mesh:receive', 'longbow-mesh:run'];
@@ -31,7 +31,7 @@ class Registration {
 	readonly #node: NodeInternals;
 	readonly #spans: Spans;
 	/** The open spans. A `WeakMap`, because a call may never finish. */
-	readonly #open = new WeakMap<AnyTrace, Span>();
+	readonly #open = new WeakMap<AnyTrace, OpenTelemetrySpan>();
 	#openCount = 0;
 	#isStopped = false;
 	#hasWarned = false;

@@ -2,14 +2,14 @@
 
 import { type CallTrace, errorText, type ReceiveTrace, type RunTrace, type SendTrace } from '../mesh/index.ts';
 import {
-	type Attributes,
 	type Context,
 	type OpenTelemetryApi,
-	type Span,
+	type OpenTelemetryAttributes,
+	type OpenTelemetrySpan,
+	type OpenTelemetrySpanOptions,
+	type OpenTelemetryTracer,
 	SpanKind,
-	type SpanSettings,
 	STATUS_ERROR,
-	type Tracer,
 } from './opentelemetry.ts';
 import { SpanNames } from './span-names.ts';
 
@@ -29,7 +29,7 @@ const KINDS = {
 
 export class Spans {
 	readonly #api: OpenTelemetryApi;
-	readonly #tracer: Tracer;
+	readonly #tracer: OpenTelemetryTracer;
 	readonly #topicNames = new SpanNames();
 	readonly #keyNames = new SpanNames();
 
@@ -39,13 +39,13 @@ export class Spans {
 	}
 
 	/** Undefined for a call that gets no span. */
-	start(trace: AnyTrace): Span | undefined {
+	start(trace: AnyTrace): OpenTelemetrySpan | undefined {
 		if ('key' in trace) return this.#startRun(trace);
 		if (trace.topic.startsWith(INTERNAL_PREFIX)) return undefined;
 		return 'call' in trace ? this.#startReceive(trace) : this.#startSend(trace);
 	}
 
-	#startSend(trace: SendTrace): Span {
+	#startSend(trace: SendTrace): OpenTelemetrySpan {
 		const { context, propagation } = this.#api;
 		const { method, topic, to, headers } = trace;
 		const parent = context.active();
@@ -59,16 +59,16 @@ export class Spans {
 	}
 
 	/** The parent is never the active context, which has nothing to do with the message. */
-	#startReceive(trace: ReceiveTrace): Span {
+	#startReceive(trace: ReceiveTrace): OpenTelemetrySpan {
 		const { method, topic, from, headers } = trace;
 		const parent = this.#api.propagation.extract(this.#api.ROOT_CONTEXT, headers);
 		const options = { kind: KINDS[method], attributes: messageAttributes(trace, 'process', 'process', from) };
 		return this.#startCall(trace, this.#topicNames.of('process', topic), options, parent);
 	}
 
-	#startRun(trace: RunTrace): Span {
+	#startRun(trace: RunTrace): OpenTelemetrySpan {
 		const { node, key, dueAt } = trace;
-		const attributes: Attributes = { 'longbow_mesh.node': node, 'longbow_mesh.job.key': key };
+		const attributes: OpenTelemetryAttributes = { 'longbow_mesh.node': node, 'longbow_mesh.job.key': key };
 		if (dueAt) attributes['longbow_mesh.job.due_at'] = dueAt.toISOString();
 		// Without `root`, Sentry would put all runs of a process into one trace.
 		const options = { kind: SpanKind.internal, attributes, root: true };
@@ -76,9 +76,9 @@ export class Spans {
 	}
 
 	/** Makes the call run inside its span. The parent is made active, because Sentry takes the trace from there. */
-	#startCall(trace: CallTrace, name: string, options: SpanSettings, parent: Context): Span {
+	#startCall(trace: CallTrace, name: string, options: OpenTelemetrySpanOptions, parent: Context): OpenTelemetrySpan {
 		const { context } = this.#api;
-		const span = context.with(parent, () => this.#tracer.startSpan(name, options, parent)) as Span;
+		const span = context.with(parent, () => this.#tracer.startSpan(name, options, parent)) as OpenTelemetrySpan;
 		const inside = this.#api.trace.setSpan(parent, span);
 		const { call } = trace;
 		trace.call = () => context.with(inside, call);
@@ -86,7 +86,7 @@ export class Spans {
 	}
 }
 
-export function endSpan(span: Span, trace: AnyTrace): void {
+export function endSpan(span: OpenTelemetrySpan, trace: AnyTrace): void {
 	try {
 		for (const error of errorsOf(trace)) {
 			span.recordException(error instanceof Error ? error : errorText(error));
@@ -103,8 +103,8 @@ function messageAttributes(
 	operation: string,
 	type: 'send' | 'process',
 	peer: string | undefined,
-): Attributes {
-	const attributes: Attributes = {
+): OpenTelemetryAttributes {
+	const attributes: OpenTelemetryAttributes = {
 		'messaging.system': 'longbow-mesh',
 		'messaging.operation.name': operation,
 		'messaging.operation.type': type,

@@ -9,5 +9,8 @@ export interface RegistrationOptions {
 	readonly signal?: AbortSignal | undefined;
 }
 
-/** A number is ignored, so that a bound method can be the callback of `forEach`, which passes an index. */
+/**
+ * The last argument of `on`. A number is ignored, so that a bound method can be the callback of `forEach`, which passes
+ * an index.
+ */
 export type ListenerOptions = RegistrationOptions | number;

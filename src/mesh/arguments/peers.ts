@@ -1,7 +1,7 @@
 // Resolves the peers of a `join` to addresses, and recognises this node among its seeds.
 
 import { type Peer, parsePeer, type Resolve } from '../../discovery/index.ts';
-import { isOwnHost, isWildcard, type Routes } from '../../net/index.ts';
+import { type HostRoutes, isOwnHost, isWildcard } from '../../net/index.ts';
 import { type Address, type JoinAnswer, sameAddress } from '../../swim/index.ts';
 
 export interface ResolvedPeers {
@@ -35,7 +35,12 @@ export async function resolvePeers(
  * Whether the peer is this node itself, by the bound or the advertised address. Names are not resolved, except for
  * `localhost`.
  */
-export function isItself({ host: name, port }: Address, bound: Address, advertised: Address, routes: Routes): boolean {
+export function isItself(
+	{ host: name, port }: Address,
+	bound: Address,
+	advertised: Address,
+	routes: HostRoutes,
+): boolean {
 	const host = name === 'localhost' ? '127.0.0.1' : name;
 	if (sameAddress({ host, port }, advertised)) return true;
 	return port === bound.port && (isWildcard(bound.host) ? isOwnHost(host, routes.interfaces()) : host === bound.host);

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { testScope } from '../../../test/support/scope.ts';
-import type { Routes } from '../../net/index.ts';
+import type { HostRoutes } from '../../net/index.ts';
 import { AddressWatch, type MovingNode } from './address-watch.ts';
 import type { Binding } from './binding.ts';
 
@@ -13,7 +13,7 @@ function watched() {
 	const host = { address: '10.0.0.1', listings: 0, emit: (_event: object): void => undefined };
 	const peer = { name: 'b', state: 'alive', address: { host: '10.0.0.2' } };
 	const address = { host: host.address };
-	const routes: Routes = {
+	const routes: HostRoutes = {
 		sourceOf: async () => host.address,
 		interfaces() {
 			host.listings++;

@@ -1,6 +1,6 @@
 // Keeps the advertised address reachable while the networks of the host change.
 
-import { defaultAdvertiseHost, isOwnHost, type Routes } from '../../net/index.ts';
+import { defaultAdvertiseHost, type HostRoutes, isOwnHost } from '../../net/index.ts';
 import { Admission, type MeshEvent, randomBelow } from '../../swim/index.ts';
 import { errorText } from '../api/errors.ts';
 import type { Mesh } from '../api/mesh.ts';
@@ -29,7 +29,7 @@ export interface MovingNode extends Pick<Mesh, 'address' | 'members' | 'name' | 
  */
 export class AddressWatch {
 	readonly #scope: Scope;
-	readonly #routes: Routes;
+	readonly #routes: HostRoutes;
 	readonly #binding: Binding;
 	readonly #admission: Admission;
 	#node: MovingNode | undefined;
@@ -107,14 +107,14 @@ export class AddressWatch {
 }
 
 /** Members on other hosts or, while there are none, the discovered peers. */
-function peersOf({ members, name, discovery }: MovingNode, routes: Routes): readonly string[] {
+function peersOf({ members, name, discovery }: MovingNode, routes: HostRoutes): readonly string[] {
 	const interfaces = routes.interfaces();
 	const others = members.filter((member) => member.name !== name && !isOwnHost(member.address.host, interfaces));
 	if (others.length > 0) return others.map(({ address }) => address.host);
 	return discovery.flatMap(({ addresses }) => addresses.map(({ host }) => host));
 }
 
-function addressesText(routes: Routes): string {
+function addressesText(routes: HostRoutes): string {
 	return Object.entries(routes.interfaces())
 		.map(([name, addresses = []]) => `${name} ${addresses.map(({ address }) => address)}`)
 		.join();

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { testScope } from '../../../test/support/scope.ts';
-import type { Routes } from '../../net/index.ts';
+import type { HostRoutes } from '../../net/index.ts';
 import type { Address, MeshOptions } from '../index.ts';
 import { advertisedAddress } from './advertise.ts';
 
@@ -10,7 +10,7 @@ const wildcard = { host: '0.0.0.0', port: 7946 };
 const loopback = { host: '127.0.0.1', port: 7946 };
 const external = { host: '10.0.0.5', port: 7946 };
 
-const routes: Routes = {
+const routes: HostRoutes = {
 	sourceOf: async () => external.host,
 	interfaces: () => ({
 		eth0: [{ address: external.host, family: 'IPv4', netmask: '255.255.255.0', cidr: null, mac: '', internal: false }],

@@ -1,7 +1,7 @@
 // Determines the address to advertise, and rejects addresses that other members could not use.
 
 import { parsePeer } from '../../discovery/index.ts';
-import { defaultAdvertiseHost, isLoopback, isOwnHost, isWildcard, type Routes } from '../../net/index.ts';
+import { defaultAdvertiseHost, type HostRoutes, isLoopback, isOwnHost, isWildcard } from '../../net/index.ts';
 import { type Address, Admission, excerpt, formatAddress } from '../../swim/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { MeshOptions } from '../api/mesh.ts';
@@ -59,7 +59,7 @@ function warnOfLoopbackName(name: string, { host }: Address, scope: Scope): void
 	scope.warn('MESH_ADVERTISES_LOOPBACK', `${problem}; correct /etc/hosts, or pass an IP address`);
 }
 
-async function chosen(options: MeshOptions, bound: Address, routes: Routes): Promise<Address> {
+async function chosen(options: MeshOptions, bound: Address, routes: HostRoutes): Promise<Address> {
 	const { advertise } = options;
 	if (advertise !== undefined) {
 		const { host, port } = parsePeer(advertise, bound.port);

@@ -1,7 +1,7 @@
 // Which address of a host name a node binds and advertises.
 
 import { expect, it } from 'vitest';
-import type { Routes } from '../../net/index.ts';
+import type { HostRoutes } from '../../net/index.ts';
 import { runCluster } from '../../testing/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import { resolveOwnNames } from './own-names.ts';
@@ -13,7 +13,7 @@ const ADDRESSES: Record<string, string[]> = {
 	six: ['fd00::7'],
 	blocked: ['0.0.0.0'],
 };
-const routes: Routes = {
+const routes: HostRoutes = {
 	sourceOf: async () => undefined,
 	interfaces: () => ({
 		eth0: [{ address: '10.0.0.2', family: 'IPv4', internal: false, netmask: '', mac: '', cidr: null }],

@@ -1,7 +1,7 @@
 // Binds the port of a node, which with `portCount` is the first free one, and finds the ports that peers have taken.
 
 import type { Discovery } from '../../discovery/index.ts';
-import { defaultBindHost, type Routes, type Transport, TransportError } from '../../net/index.ts';
+import { defaultBindHost, type HostRoutes, type Transport, TransportError } from '../../net/index.ts';
 import { type Address, addressesOfSeed, type Config, formatAddress, type PortRange } from '../../swim/index.ts';
 import { causedBy } from '../api/errors.ts';
 import type { Mesh, MeshOptions } from '../api/mesh.ts';
@@ -68,7 +68,7 @@ export function withPortRange(
 	provider: Discovery,
 	range: PortRange,
 	binding: Binding,
-	routes: Routes,
+	routes: HostRoutes,
 	node: () => RunningNode | undefined,
 ): Discovery {
 	const members = (): number => {

@@ -19,7 +19,7 @@ import { stalls } from './stalls.ts';
 import { suspicionTerms } from './suspicion-terms.ts';
 import { verdicts } from './verdicts.ts';
 
-export { type Checker, type CheckerKind, RunAborted, type Trial, type Violation } from './checker.ts';
+export { type CheckerKind, type InvariantChecker, RunAborted, type Trial, type Violation } from './checker.ts';
 export { Convergence } from './convergence.ts';
 export { longestProbeMs } from './deadlines.ts';
 export { convergenceBoundMs, Guarantees, WEATHER_CLASSES, type WeatherClass } from './guarantees.ts';

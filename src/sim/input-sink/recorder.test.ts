@@ -2,11 +2,16 @@
 
 import { expect, it } from 'vitest';
 import { MachineWorld } from '../../../test/support/world.ts';
-import type { Entry, JournalHeader, JournalSink } from './sink.ts';
+import type { InputJournalEntry, InputJournalHeader, InputJournalSink } from './sink.ts';
 
 function run(broadcast: string, isRecorded = true) {
-	const got = { headers: [] as JournalHeader[], entries: [] as Entry[], reasons: [] as string[], steps: 0 };
-	const journal: JournalSink = {
+	const got = {
+		headers: [] as InputJournalHeader[],
+		entries: [] as InputJournalEntry[],
+		reasons: [] as string[],
+		steps: 0,
+	};
+	const journal: InputJournalSink = {
 		open: (header) => got.headers.push(header),
 		add: (entry) => got.entries.push(entry),
 		end: (reason) => got.reasons.push(reason),

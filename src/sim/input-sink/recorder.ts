@@ -1,4 +1,4 @@
-// Passes all inputs of a simulated host, without label and encryption, and hashes of its outputs to a `JournalSink`.
+// Passes all inputs of a simulated host, without label and encryption, and hashes of its outputs to a `InputJournalSink`.
 
 import {
 	type ByteRange,
@@ -16,15 +16,15 @@ import {
 import { type CodecOptions, createCodec } from '../../wire/index.ts';
 import { OutputHash } from './output-hash.ts';
 import { RecordingCodec, type StreamReading } from './recording-codec.ts';
-import type { Entry, JournalHeader, JournalSink, Opened } from './sink.ts';
+import type { InputJournalEntry, InputJournalHeader, InputJournalPacket, InputJournalSink } from './sink.ts';
 
 declare const __LONGBOW_VERSION__: string | undefined;
 
-export interface RecordedOptions extends Pick<JournalHeader, 'config' | 'seed' | 'wallMs'> {
+export interface RecordedOptions extends Pick<InputJournalHeader, 'config' | 'seed' | 'wallMs'> {
 	readonly wire?: Omit<CodecOptions, 'packetBytes' | 'tap' | 'reservedBytes' | 'limits'>;
 	readonly delegate?: Delegate;
 	readonly identities?: IdentityPool;
-	readonly sink: JournalSink;
+	readonly sink: InputJournalSink;
 }
 
 /** Serf's key queries and their relayed responses contain keys, so the recording ends before such a message. */
@@ -59,12 +59,12 @@ export class RecordedMemberlist extends Memberlist {
 
 class Recorder {
 	readonly codec: Codec;
-	readonly #sink: JournalSink;
+	readonly #sink: InputJournalSink;
 	readonly #hash = new OutputHash();
 	#inputs = 0;
 	#checked = 0;
 	#machine: Memberlist | undefined;
-	#opened: Opened = { type: 'unread' };
+	#opened: InputJournalPacket = { type: 'unread' };
 	#reading: StreamReading | undefined;
 	/** Whether the current input contains a key. */
 	#isSecret = false;
@@ -118,13 +118,13 @@ class Recorder {
 		if (checkpoint) this.#sink.add(checkpoint);
 	}
 
-	#checkpoint(): Entry | undefined {
+	#checkpoint(): InputJournalEntry | undefined {
 		if (this.#inputs === this.#checked || !this.#machine) return undefined;
 		this.#checked = this.#inputs;
 		return { type: 'checkpoint', inputs: this.#inputs, hash: this.#hash.text(this.#machine) };
 	}
 
-	#entry(now: Instant, input: Input | MessageCommand): Entry {
+	#entry(now: Instant, input: Input | MessageCommand): InputJournalEntry {
 		if (input.type === 'timeout') return { type: 'timeout', now };
 		if (input.type === 'packet') {
 			const { from, bytes } = input;

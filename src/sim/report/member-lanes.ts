@@ -1,6 +1,6 @@
 // Member states over time: one lane per member, filled by the fraction of views in which it is not alive.
 
-import type { Uptime } from '../statistics/subject.ts';
+import type { UptimePeriod } from '../statistics/subject.ts';
 import type { MemberTimeline, Timeline } from '../statistics/timeline.ts';
 import { element, type Markup, textAt } from './svg.ts';
 import { figure, PLOT_LEFT, PLOT_RIGHT, type TimeAxis, timeGrid, timeLabels } from './time-axis.ts';
@@ -76,7 +76,7 @@ function runs(member: MemberTimeline, timeline: Timeline): Run[] {
 }
 
 /** Draws a line under the lane while the process was running, and a mark for its crash or leave. */
-function uptimeBar({ from, to, left }: Uptime, axis: TimeAxis, top: number): Markup {
+function uptimeBar({ from, to, left }: UptimePeriod, axis: TimeAxis, top: number): Markup {
 	const end = Math.min(PLOT_RIGHT, axis.x(to ?? axis.endMs));
 	const y = top + BAR + 1.5;
 	const bar = element('line', { class: 'life', x1: axis.x(from), x2: end, y1: y, y2: y });

@@ -4,7 +4,7 @@ import type { MemberState } from '../../swim/index.ts';
 import type { SimTime } from '../time-queue.ts';
 
 /** The period in which a process ran. `to` is absent while it is running. */
-export interface Uptime {
+export interface UptimePeriod {
 	readonly from: SimTime;
 	to?: SimTime;
 	/** Whether it left gracefully. */
@@ -18,7 +18,7 @@ export class Subject {
 	readonly name: string;
 	/** The number of running hosts that see it in each state. */
 	readonly views: Record<MemberState, number> = { alive: 0, suspect: 0, dead: 0, left: 0 };
-	readonly lives: Uptime[] = [];
+	readonly lives: UptimePeriod[] = [];
 	/** Whether it has begun to leave. */
 	leaving = false;
 	/** Its start time, until all hosts know it. Not set for a restart that went unnoticed. */

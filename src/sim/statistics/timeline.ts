@@ -4,12 +4,12 @@ import { type MemberState, STATE_NAMES } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
 import type { SimTime } from '../time-queue.ts';
 import { Bins, Level, Series } from './series.ts';
-import type { Subject, Uptime } from './subject.ts';
+import type { Subject, UptimePeriod } from './subject.ts';
 
 /** The timeline of a member that was not always alive. Values are numbers of views, averaged over each bin. */
 export interface MemberTimeline {
 	readonly name: string;
-	readonly lives: readonly Uptime[];
+	readonly lives: readonly UptimePeriod[];
 	readonly suspect: readonly number[];
 	/** The peak number of views in which it was suspect. */
 	readonly suspectPeak: readonly number[];

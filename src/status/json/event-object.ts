@@ -7,7 +7,7 @@ import type { StatusSource } from '../source.ts';
 import { accuserOf, explainWhy } from '../why/explain.ts';
 
 /** The fields of an event; those that do not apply are absent. */
-export interface ToldEvent {
+export interface EventDescription {
 	readonly member?: string;
 	/** A state, `none`, or a health score. */
 	readonly from?: string;
@@ -17,7 +17,7 @@ export interface ToldEvent {
 }
 
 /** One event as JSON. */
-export interface EventObject extends ToldEvent {
+export interface EventObject extends EventDescription {
 	/** The event's sequence number. Rejections and probes are not logged and leave gaps. */
 	readonly seq: number;
 	/** RFC 3339 in UTC. */
@@ -40,13 +40,16 @@ export interface EventPage {
 }
 
 /** The local node's name and ack timeout. */
-export interface TellContext {
+export interface EventDescriptionContext {
 	readonly self: string;
 	readonly ackTimeoutMs: number;
 }
 
 /** Describes an event. Returns `undefined` for rejected input and probes, which are not logged. */
-export function tellEvent(event: MeshEvent, { self, ackTimeoutMs }: TellContext): ToldEvent | undefined {
+export function tellEvent(
+	event: MeshEvent,
+	{ self, ackTimeoutMs }: EventDescriptionContext,
+): EventDescription | undefined {
 	switch (event.type) {
 		case 'state': {
 			const { member, from, to, why, at } = event;
@@ -121,7 +124,7 @@ const STATE_CHANGES: Readonly<Record<string, string>> = {
 };
 
 /** What a state change means for its member. The `reason` of the event says only why, or how this node learned of it. */
-export function stateChangeText({ from, to = '' }: ToldEvent): string {
+export function stateChangeText({ from, to = '' }: EventDescription): string {
 	return STATE_CHANGES[to] ?? (from === 'none' ? 'joined' : 'alive again');
 }
 

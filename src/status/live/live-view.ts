@@ -7,7 +7,7 @@ import { ServiceSampler } from '../service/service-sampler.ts';
 import type { StatusSource } from '../source.ts';
 import { latestEvents } from './fold.ts';
 import type { LiveBeat, LiveChange, LiveDelta, LiveHealth, LiveSecond, LiveSnapshot, LiveViews } from './live.ts';
-import type { HistorySecond } from './live-history.ts';
+import type { LiveHistorySecond } from './live-history.ts';
 import { MEASURED_OWNERS } from './live-limits.ts';
 import { LiveMembers } from './live-members.ts';
 import {
@@ -191,7 +191,7 @@ export class LiveView {
 
 	#secondsAfter(after: number): LiveSecond[] {
 		const { history, now, wallMs } = this.#source;
-		return history.seconds(now(), after).map(({ at, marks, ...counted }: HistorySecond) => ({
+		return history.seconds(now(), after).map(({ at, marks, ...counted }: LiveHistorySecond) => ({
 			at: wallMs(at),
 			probes: marks,
 			...counted,

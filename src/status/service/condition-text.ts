@@ -1,15 +1,15 @@
 // Words a condition. It is apart from the decision, so that the page does not load that.
 
-import type { Condition } from './conditions.ts';
+import type { ServiceCondition } from './conditions.ts';
 
 /** The cause and its time, as one clause. */
-export function causeText({ code, cause, at }: Condition, timeText: (wallMs: number) => string): string {
+export function causeText({ code, cause, at }: ServiceCondition, timeText: (wallMs: number) => string): string {
 	const time = `${code === 'messages-lost' ? 'last at' : 'since'} ${timeText(at)}`;
 	return cause.endsWith(')') ? `${cause}, ${time}` : `${cause} (${time})`;
 }
 
 /** The problem, its cause and the advice, as one clause. */
-export function conditionText({ title, cause, advice, unreachable }: Condition): string {
+export function conditionText({ title, cause, advice, unreachable }: ServiceCondition): string {
 	// The cause of a wrong address repeats the title.
 	return unreachable === undefined ? `${title}: ${cause}; ${advice}` : `${cause}; ${advice}`;
 }

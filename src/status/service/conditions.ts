@@ -8,7 +8,7 @@ import type { StatusSource } from '../source.ts';
 import { libraryTitle } from './library-topics.ts';
 
 /** A problem that the states of the members do not show. Its texts are clauses that are safe to print. */
-export interface Condition {
+export interface ServiceCondition {
 	/** Later versions can add values. */
 	readonly code: 'isolated' | 'job-down' | 'topic-stalled' | 'messages-lost';
 	/** Only with `isolated`: the name of this node or another member, if it is cut off by a wrong advertised address. */
@@ -28,7 +28,7 @@ const LOSS_MS = 300_000;
 const NAME_MAX = 32;
 
 /** Causes come before their effects. Pass `jobs` if you have read them, because that is expensive for many. */
-export function conditionsOf(source: StatusSource, jobs: StatusSource['jobs'] = source.jobs): Condition[] {
+export function conditionsOf(source: StatusSource, jobs: StatusSource['jobs'] = source.jobs): ServiceCondition[] {
 	const { messages } = source;
 	const found = [
 		isolated(source),
@@ -40,20 +40,20 @@ export function conditionsOf(source: StatusSource, jobs: StatusSource['jobs'] = 
 }
 
 /** The condition that keeps this node, or the member with this name, out of the cluster. */
-export function isolationOf(source: StatusSource, name: string = source.config.name): Condition | undefined {
+export function isolationOf(source: StatusSource, name: string = source.config.name): ServiceCondition | undefined {
 	return conditionsOf(source, []).find(
 		({ code, unreachable = source.config.name }) => code === 'isolated' && unreachable === name,
 	);
 }
 
-function isolated(source: StatusSource): Condition | undefined {
+function isolated(source: StatusSource): ServiceCondition | undefined {
 	const { isolation } = source;
 	if (!isolation) return undefined;
 	const { problem, advice, since } = isolation;
 	return { code: 'isolated', title: 'this node is isolated', cause: problem, advice, at: source.wallMs(since) };
 }
 
-function unreachable(source: StatusSource): Condition | undefined {
+function unreachable(source: StatusSource): ServiceCondition | undefined {
 	const { unreachable: found, config } = source;
 	if (!found) return undefined;
 	const { member, problem, advice, since } = found;
@@ -61,7 +61,7 @@ function unreachable(source: StatusSource): Condition | undefined {
 	return { code: 'isolated', unreachable: member, title, cause: problem, advice, at: source.wallMs(since) };
 }
 
-function jobDown(jobs: readonly JobStatus[]): Condition | undefined {
+function jobDown(jobs: readonly JobStatus[]): ServiceCondition | undefined {
 	const down = jobs.filter(({ downSince }) => downSince !== undefined);
 	if (down.length === 0) return undefined;
 	const oldest = down.reduce((a, b) => (b.downSince! < a.downSince! ? b : a));
@@ -99,7 +99,7 @@ export function jobAdvice(reason: JobStatus['reason']): string {
 
 const FIX_THE_SUBSCRIBER = 'give the I/O of its subscribers and handlers a timeout';
 
-function topicStalled(source: StatusSource, messages: MessagesStatus | undefined): Condition | undefined {
+function topicStalled(source: StatusSource, messages: MessagesStatus | undefined): ServiceCondition | undefined {
 	const topics = messages?.stalledTopics ?? [];
 	if (topics.length === 0) return undefined;
 	const { topic, since, running } = topics.reduce((a, b) => (b.since < a.since ? b : a));
@@ -121,7 +121,7 @@ const LOSSES: Readonly<Record<Loss['reason'], readonly [cause: string, advice: s
 	dead: ['the recipient was declared dead', 'find out why the recipient was declared dead'],
 };
 
-function lost(source: StatusSource, messages: MessagesStatus | undefined): Condition | undefined {
+function lost(source: StatusSource, messages: MessagesStatus | undefined): ServiceCondition | undefined {
 	const loss = messages?.lastLoss;
 	if (!loss || source.now() - loss.at >= LOSS_MS) return undefined;
 	const [cause, advice] = LOSSES[loss.reason];

@@ -10,13 +10,13 @@ import type { MessagesStatus } from '../messages-status.ts';
 import type { RateLimitStatus } from '../rate-limit-status.ts';
 import type { RegistryStatus } from '../registry-status.ts';
 import type { StatusSource } from '../source.ts';
-import { type Condition, conditionsOf, jobAdvice } from './conditions.ts';
+import { conditionsOf, jobAdvice, type ServiceCondition } from './conditions.ts';
 import type {
-	Excerpt,
+	ListExcerpt,
 	LiveCounters,
 	LiveGroup,
 	LiveJob,
-	LiveMissed,
+	LiveMissedMessages,
 	LiveRegistry,
 	LiveRun,
 	LiveService,
@@ -35,7 +35,7 @@ const RATE_MS_MAX = 60_000;
 type Traffic = MessagesStatus['members'][number];
 
 interface Sample {
-	readonly conditions: readonly Condition[];
+	readonly conditions: readonly ServiceCondition[];
 	/** Absent if the node has never used one of the features. */
 	readonly service?: LiveService;
 }
@@ -106,7 +106,7 @@ export class ServiceSampler {
 }
 
 /** Lowest rank first. Few ranks and a stable sort keep the rows in their places. */
-function excerpt<T, Row>(all: readonly T[], rank: (item: T) => number, row: (item: T) => Row): Excerpt<Row> {
+function excerpt<T, Row>(all: readonly T[], rank: (item: T) => number, row: (item: T) => Row): ListExcerpt<Row> {
 	const selected = all.toSorted((a, b) => rank(a) - rank(b)).slice(0, ROWS_MAX);
 	return { total: all.length, rows: selected.map(row) };
 }
@@ -155,7 +155,7 @@ function liveCounters({ name, keys, holders, checks, evicted }: RateLimitStatus)
 	};
 }
 
-function liveMissed({ missed, missedEvents = [] }: MessagesStatus, { wallMs }: StatusSource): LiveMissed {
+function liveMissed({ missed, missedEvents = [] }: MessagesStatus, { wallMs }: StatusSource): LiveMissedMessages {
 	const events = missedEvents.map(({ from, count, at }) => ({ from: from && label(from), count, at: wallMs(at) }));
 	return { messages: missed, events };
 }

@@ -6,26 +6,26 @@ import type { TopicCounts } from '../topic-status.ts';
 /** What the service uses of this node; unused features are absent. All texts are shortened and safe to print. */
 export interface LiveService {
 	readonly jobs?: LiveJobs;
-	readonly groups?: Excerpt<LiveGroup>;
-	readonly registries?: Excerpt<LiveRegistry>;
-	readonly counters?: Excerpt<LiveCounters>;
+	readonly groups?: ListExcerpt<LiveGroup>;
+	readonly registries?: ListExcerpt<LiveRegistry>;
+	readonly counters?: ListExcerpt<LiveCounters>;
 	/** The members with which this node has exchanged messages. */
-	readonly messages?: Excerpt<LiveTraffic>;
-	readonly missed?: LiveMissed;
+	readonly messages?: ListExcerpt<LiveTraffic>;
+	readonly missed?: LiveMissedMessages;
 	readonly topics?: LiveTopics;
 	/** The topics whose messages wait for their subscribers, with the number of unfinished calls. */
-	readonly slowTopics?: Excerpt<Pick<LiveTopic, 'topic' | 'running'>>;
-	readonly stalledTopics?: Excerpt<LiveTopic>;
+	readonly slowTopics?: ListExcerpt<Pick<LiveStalledTopic, 'topic' | 'running'>>;
+	readonly stalledTopics?: ListExcerpt<LiveStalledTopic>;
 }
 
 /** At most 50 rows of a list. Those with a problem come first. */
-export interface Excerpt<Row> {
+export interface ListExcerpt<Row> {
 	readonly total: number;
 	readonly rows: readonly Row[];
 }
 
 /** The jobs and schedules of the node. */
-export interface LiveJobs extends Excerpt<LiveJob> {
+export interface LiveJobs extends ListExcerpt<LiveJob> {
 	/** How many should run and do not, including those without a row. */
 	readonly down?: number;
 }
@@ -65,7 +65,7 @@ export interface LiveCounters {
 }
 
 /** What this node has missed. */
-export interface LiveMissed {
+export interface LiveMissedMessages {
 	/** The messages that it is known to have missed. */
 	readonly messages: number;
 	/** Its `missed` events by sender, with the time of the latest in milliseconds since 1970. */
@@ -111,13 +111,13 @@ export interface LiveTraffic {
  * The 20 topics that were used most since the previous sample, sorted by their use since the start, so that rows keep
  * their places. `total` is the number of topics that the node counts separately, at most 256.
  */
-export interface LiveTopics extends Excerpt<LiveActivity & { readonly topic: string }> {
+export interface LiveTopics extends ListExcerpt<LiveTopicActivity & { readonly topic: string }> {
 	/** The sum of all topics, including those without a row. */
-	readonly all: LiveActivity;
+	readonly all: LiveTopicActivity;
 }
 
 /** The counts of a topic, and its rates since the previous sample. The rates are null without a recent sample. */
-export interface LiveActivity extends TopicCounts {
+export interface LiveTopicActivity extends TopicCounts {
 	/** One-way messages, sent and received. */
 	readonly messagesPerS: number | null;
 	/** Requests, made and handled. */
@@ -128,7 +128,7 @@ export interface LiveActivity extends TopicCounts {
 }
 
 /** A topic whose messages this node drops, because its subscribers or handlers do not finish. */
-export interface LiveTopic {
+export interface LiveStalledTopic {
 	readonly topic: string;
 	/** In milliseconds since 1970. */
 	readonly since: number;

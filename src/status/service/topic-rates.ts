@@ -2,7 +2,7 @@
 
 import { label } from '../format/label.ts';
 import type { TopicCounts, TopicsStatus } from '../topic-status.ts';
-import type { LiveActivity, LiveTopics } from './service.ts';
+import type { LiveTopicActivity, LiveTopics } from './service.ts';
 
 const ROWS_MAX = 20;
 const NONE: TopicCounts = { sent: 0, received: 0, requests: 0, requestMs: 0, handled: 0, errors: 0 };
@@ -34,7 +34,7 @@ function increase(now: TopicCounts, before = NONE): TopicCounts {
 	return Object.values(change).some((value) => value < 0) ? now : change;
 }
 
-function activity(counts: TopicCounts, recent: TopicCounts | undefined, elapsedMs: number): LiveActivity {
+function activity(counts: TopicCounts, recent: TopicCounts | undefined, elapsedMs: number): LiveTopicActivity {
 	const { sent, received, requests, requestMs, handled, errors } = counts;
 	const perS = (count: number): number => rounded((count * 1_000) / elapsedMs);
 	return {

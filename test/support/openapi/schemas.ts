@@ -4,6 +4,15 @@ import { join } from 'node:path';
 import ts from 'typescript';
 import { ownProgram } from '../own-program.ts';
 
+/** Generated clients name their classes after the schemas, so these keep their released names. */
+const SCHEMA_NAMES: Readonly<Record<string, string>> = {
+	DiscoveryProblemObject: 'Problem',
+	LiveMissedMessages: 'LiveMissed',
+	LiveStalledTopic: 'LiveTopic',
+	LiveTopicActivity: 'LiveActivity',
+	ServiceCondition: 'Condition',
+};
+
 export const reference = (name: string): object => ({ $ref: `#/components/schemas/${name}` });
 
 /** The schemas of all documents and of the named types in them, sorted by name. */
@@ -40,7 +49,7 @@ class Converter {
 	#schema(type: ts.Type): object {
 		const alias = type.aliasTypeArguments ? undefined : type.aliasSymbol;
 		const symbol = type.isClassOrInterface() ? type.symbol : alias;
-		return symbol ? this.named(symbol.name, type) : this.#inline(type);
+		return symbol ? this.named(SCHEMA_NAMES[symbol.name] ?? symbol.name, type) : this.#inline(type);
 	}
 
 	#inline(type: ts.Type): object {

@@ -1,7 +1,6 @@
 // Checks `health`, `jobs` and `messages`: what the service on this node relies on.
 
 import {
-	type Condition,
 	causeText,
 	checkFailureOf,
 	checkFailureText,
@@ -17,6 +16,7 @@ import {
 	type RunStatus,
 	rfc3339,
 	runText,
+	type ServiceCondition,
 	shellWord,
 } from '../../../status/index.ts';
 import type { Member } from '../../../swim/index.ts';
@@ -143,7 +143,7 @@ function cutPaths(members: readonly Member[]): Finding | undefined {
 }
 
 /** A past loss is a warning; the other conditions last until they are fixed. */
-export function findingOf(condition: Condition): Finding {
+export function findingOf(condition: ServiceCondition): Finding {
 	const text = `${condition.title}: ${causeText(condition, rfc3339)}`;
 	return (condition.code === 'messages-lost' ? warn : fail)(text, { try: [condition.advice], data: { condition } });
 }
