@@ -115,7 +115,7 @@ describeInNamespaces('a real API server', () => {
 			};
 			expect(blocks).toHaveLength(2);
 			server.write('shop.yaml', MANIFEST);
-			await server.sh(/^openssl .* mesh\.key$/m.exec(PAGE)![0]);
+			await server.sh(/^.*openssl .* mesh\.key\)$/m.exec(PAGE)![0]);
 
 			await server.sh(blocks[0]!);
 			expect(await keysInUse()).toBe(await server.sh('cat mesh.key'));

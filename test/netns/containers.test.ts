@@ -25,13 +25,13 @@ interface Container {
 	readonly published: readonly Published[];
 }
 
-/** The `docker run` commands of the page that contain the text. */
+/** The `docker run` commands of the page that contain the text. Each runs on the host that it advertises. */
 function commandsWith(text: string): Container[] {
-	const commands = PAGE.replaceAll('\\\n', '').matchAll(/^(?:# on ([\d.]+).*\n)?docker run (.*)$/gm);
+	const commands = PAGE.replaceAll('\\\n', '').matchAll(/^docker run (.*)$/gm);
 	return [...commands]
 		.filter(([command]) => command.includes(text))
-		.map(([, host = '10.77.0.1', flags = '']) => ({
-			host,
+		.map(([, flags = '']) => ({
+			host: /MESH_ADVERTISE=([\d.]+)/.exec(flags)?.[1] ?? '10.77.0.1',
 			hostname: /--hostname (\S+)/.exec(flags)![1]!,
 			env: Object.fromEntries(Array.from(flags.matchAll(/-e (\w+)=(\S+)/g), ([, name, value]) => [name, value])),
 			published: Array.from(flags.matchAll(/-p (\d+):(\d+)\/(\w+)/g), ([, hostPort, port, protocol = '']) => ({
