@@ -1,9 +1,11 @@
-// The agent's message when it is ready: addresses, discovery and encryption.
+// The agent's messages when it is ready, with its addresses, discovery and encryption, and when it has left.
 
 import { isWildcard } from '../../src/net/index.ts';
+import type { LeaveAnswer } from '../../src/serve/actions/index.ts';
 import { VERSION } from '../../src/serve/process/index.ts';
 import { formatAddress } from '../../src/swim/index.ts';
 import type { Keyring } from '../../src/wire/index.ts';
+import { notifiedText } from '../cli/notified.ts';
 import type { Terminal } from '../cli/terminal.ts';
 import { type AgentConfig, formatHostPort, splitHostPort } from '../config/index.ts';
 import type { Agent } from './agent.ts';
@@ -54,6 +56,11 @@ export function readyRecord(agent: Agent, { gossip }: AgentConfig): LogRecord {
 			discovery: discoverySummary(gossip).join(': '),
 		},
 	};
+}
+
+export function leftRecord(answer: LeaveAnswer): LogRecord {
+	const details = { told: answer.told, of: answer.of, tookMs: Math.round(answer.tookMs) };
+	return { level: 'info', event: 'leaving', reason: notifiedText(answer), details };
 }
 
 const ENCRYPTED = 'encrypted';

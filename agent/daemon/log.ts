@@ -1,6 +1,7 @@
 // The agent's log, as JSON lines or as text.
 
 import { jsonLine, type Terminal } from '../cli/terminal.ts';
+import type { AgentConfig } from '../config/index.ts';
 import type { LineSink } from './line-sink.ts';
 import { textLine } from './log-line.ts';
 import type { LogLevel, LogRecord } from './log-record.ts';
@@ -8,6 +9,10 @@ import type { LogLevel, LogRecord } from './log-record.ts';
 export interface Log {
 	/** `wallMs`: time of the event in milliseconds since 1970; default now. */
 	write(record: LogRecord, wallMs?: number): void;
+}
+
+export function isJsonLog(format: AgentConfig['log'], terminal: Terminal): boolean {
+	return format === 'json' || (format === 'auto' && !terminal.isTTY);
 }
 
 /**
@@ -50,11 +55,18 @@ const SEVERITY: Readonly<Record<LogLevel, number>> = { info: 0, warn: 1, error: 
 
 /** Writes the warnings of the process to the log, instead of stderr, where they would not have its format. */
 export function logWarnings(log: Log): void {
-	process.removeAllListeners('warning').on('warning', ({ message, ...more }) => {
-		const { code, detail } = more as { readonly code?: string; readonly detail?: string };
-		const reason = detail === undefined ? message : `${message}: ${detail}`;
-		log.write({ level: 'warn', event: 'warning', component: 'process', code, reason });
-	});
+	process.removeAllListeners('warning').on('warning', (warning) => log.write(warningRecord(warning)));
+}
+
+interface Warning {
+	readonly message: string;
+	readonly code?: string;
+	readonly detail?: string;
+}
+
+export function warningRecord({ message, code, detail }: Warning): LogRecord {
+	const reason = detail === undefined ? message : `${message}: ${detail}`;
+	return { level: 'warn', event: 'warning', component: 'process', code, reason };
 }
 
 /** The lowest level that is written. It can be replaced at any time. */

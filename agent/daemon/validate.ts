@@ -6,7 +6,8 @@ import { Keyring } from '../../src/wire/index.ts';
 import { type AgentConfig, ConfigError, type LoadedConfig, labelOf, type OptionName } from '../config/index.ts';
 import { type Credentials, readCredentials } from './credentials.ts';
 import { initialKeys } from './keys.ts';
-import { withBindAddresses, withResolvedNames } from './network.ts';
+import type { Log } from './log.ts';
+import { networkReady, retryingResolve, serverNamesReady, withBindAddresses, withResolvedNames } from './network.ts';
 import { nodeOptions } from './node-options.ts';
 import { gossipEndpoint, startError } from './start-error.ts';
 
@@ -46,6 +47,15 @@ export async function validate(
 			? startError(error, gossipEndpoint(config))
 			: new ConfigError([problem], { cause: error });
 	}
+}
+
+/** {@link validate} for a host that may still be booting: waits for a network address and for DNS. */
+export async function validateAtStart(loaded: LoadedConfig, log: Log): Promise<Validated> {
+	await networkReady(loaded, log);
+	const resolve = retryingResolve(log);
+	const validated = await validate(loaded, resolve);
+	await serverNamesReady(validated.config, resolve);
+	return validated;
 }
 
 /** @throws {ConfigError} if the keys do not fit into a keyring. */

@@ -1,10 +1,13 @@
 // Options of the status API.
 
+import type { LookupAddress } from 'node:dns';
 import type { ActionContext } from '../../src/serve/actions/index.ts';
 
 export interface FlightServerOptions extends ActionContext {
 	/** Listen address: `host:port` or `[v6]:port`; port 0 = any free port. */
 	readonly address: string;
+	/** The addresses of its host. Default: the server looks them up. */
+	readonly resolved?: readonly LookupAddress[] | undefined;
 	/**
 	 * Token with which callers on other hosts can make changes, sent as `authorization: Bearer <token>`.
 	 * Without TLS it is not encrypted, so use it only in trusted networks. Read at each call; `undefined`: only local callers can make changes.

@@ -27,7 +27,7 @@ export async function createFlightServer(options: FlightServerOptions): Promise<
 	if (options.adminToken?.() === '') throw new RangeError('adminToken: must not be empty; omit it to use no token');
 	const grpc = new GrpcServer(options);
 	const sockets = new Set<Socket>();
-	const { port, listeners } = await listen(options.address, (socket) => {
+	const { port, listeners } = await listen(options, (socket) => {
 		sockets.add(socket);
 		socket.once('close', () => sockets.delete(socket));
 		grpc.accept(socket);
@@ -62,11 +62,16 @@ interface Listening {
 	readonly listeners: readonly Server[];
 }
 
-async function listen(address: string, accept: (socket: Socket) => void): Promise<Listening> {
+async function listen(
+	{ address, resolved }: FlightServerOptions,
+	accept: (socket: Socket) => void,
+): Promise<Listening> {
 	const [, host = '', digits] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];
-	const found = await lookup(host, { all: true }).catch((cause) => {
-		throw listenError(address, cause);
-	});
+	const found =
+		resolved ??
+		(await lookup(host, { all: true }).catch((cause) => {
+			throw listenError(address, cause);
+		}));
 	const listeners: Server[] = [];
 	let port = Number(digits);
 	let cause: unknown;
