@@ -26,8 +26,8 @@ export interface AgentClient {
 	readonly timeoutMs: number;
 	/** TLS settings; `undefined` = no TLS. */
 	readonly tls: ClientTls | undefined;
-	/** @throws {CliError} with an explanation for the user. */
-	call<T>(action: string, body?: object): Promise<T>;
+	/** `limitMs` replaces `timeoutMs` for this call. @throws {CliError} with an explanation for the user. */
+	call<T>(action: string, body?: object, limitMs?: number): Promise<T>;
 	/** The responses of a streaming action, until the signal aborts. @throws {CliError} with an explanation for the user. */
 	follow<T>(action: string, body: object, signal: AbortSignal): AsyncIterable<T>;
 	identity(): Promise<MemberObject>;
@@ -63,9 +63,9 @@ export async function agentClient(invocation: Invocation): Promise<AgentClient> 
 			return unknownOutcome(error, addr, timeoutMs, name);
 		return (url && serviceFailure(error, addr, name)) ?? callFailure(error, addr, timeoutMs, name);
 	};
-	const call = async <T>(action: string, body?: object): Promise<T> => {
+	const call = async <T>(action: string, body?: object, limitMs = timeoutMs): Promise<T> => {
 		try {
-			return (await (await connected()).call(action, body, options)) as T;
+			return (await (await connected()).call(action, body, { ...options, timeoutMs: limitMs })) as T;
 		} catch (error) {
 			throw explained(error, action);
 		}

@@ -2,6 +2,7 @@
 
 import type { LeaveAnswer, RemoveAnswer } from '../../src/serve/actions/index.ts';
 import { plural } from '../../src/status/index.ts';
+import { formatDuration } from '../config/index.ts';
 import { type AgentClient, agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError, usageError } from './errors.ts';
@@ -9,6 +10,9 @@ import { percent } from './member-rows.ts';
 import { noMember } from './no-member.ts';
 import { notifiedText } from './notified.ts';
 import { printable } from './terminal.ts';
+
+/** Twice the longest shutdown of `runService` with its defaults. */
+const SHUTDOWN_MS = 60_000;
 
 export const leave: Command = {
 	name: 'leave',
@@ -29,12 +33,28 @@ export const leave: Command = {
 		const client = await agentClient(invocation);
 		if (typeof options.remove === 'string') return remove(client, options.remove, invocation);
 		if (options.yes !== true && !(await confirmed(client, invocation))) return 1;
-		const answer = await client.call<LeaveAnswer>('MeshLeave');
+		const answer = await (options.timeout === undefined
+			? leaveWithShutdown(client)
+			: client.call<LeaveAnswer>('MeshLeave'));
 		if (json) terminal.json({ schema: 1, ...answer, tookMs: Math.round(answer.tookMs) });
 		else terminal.out(notifiedText(answer));
 		return 0;
 	},
 };
+
+/** An agent inside a service answers only after the drain. The first call notices a hung agent in the usual time. */
+async function leaveWithShutdown(client: AgentClient): Promise<LeaveAnswer> {
+	await client.identity();
+	return client.call<LeaveAnswer>('MeshLeave', undefined, SHUTDOWN_MS).catch((cause: unknown) => {
+		if (!(cause instanceof CliError) || cause.code !== 'TIMEOUT') throw cause;
+		throw new CliError(`the agent at ${client.addr} has not left within ${formatDuration(SHUTDOWN_MS)}`, {
+			code: cause.code,
+			cause,
+			why: 'Its service may still be draining or closing. The shutdown continues.',
+			hints: ['longbow-mesh leave --timeout 5m'],
+		});
+	});
+}
 
 async function remove(client: AgentClient, name: string, { json, terminal }: Invocation): Promise<number> {
 	const answer = await client.call<RemoveAnswer>('MeshLeave', { remove: name }).catch(async (error: unknown) => {
