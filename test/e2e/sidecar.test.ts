@@ -2,6 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +13,9 @@ import { type AgentProcess, startAgentProcess } from '../support/agent-process.t
 import { BINARY, cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
 import { runInTest } from '../support/run-in-test.ts';
+import { listen } from '../support/service-servers.ts';
 
+const HEALTH_CHECK = fileURLToPath(new URL('../../deploy/image/healthcheck.mjs', import.meta.url));
 const SOON = { timeout: 20_000 };
 const run = promisify(execFile);
 const directory = await mkdtemp(join(tmpdir(), 'longbow-sidecar-'));
@@ -29,7 +32,18 @@ it('commands and the container health check follow the variables of the agent', 
 	const { status, metrics } = await start('a');
 	const env = { LONGBOW_META_ADDR: status.split(':')[1]!, LONGBOW_METRICS_ADDR: metrics.split(':')[1]! };
 	expect((await cli(['members', '-o', 'name'], { env })).out).toBe('a\n');
-	await run(process.execPath, [fileURLToPath(new URL('../../deploy/image/healthcheck.mjs', import.meta.url))], { env });
+	await run(process.execPath, [HEALTH_CHECK], { env });
+});
+
+it('the container health check reports an error status, and does not load the costly fetch', async () => {
+	const server = createHttpServer((_, response) => response.writeHead(503).end());
+	onTestFinished(() => void server.close());
+	const env = { LONGBOW_METRICS_ADDR: new URL(await listen(server)).host };
+	const listModules = 'data:text/javascript,process.on("exit", () => console.log(process.moduleLoadList.join()))';
+	const failure = await run(process.execPath, ['--import', listModules, HEALTH_CHECK], { env }).catch((error) => error);
+	expect(failure).toMatchObject({ code: 1, stderr: 'Error: /healthz answers 503\n' });
+	expect(failure.stdout).toContain('_http_client');
+	expect(failure.stdout).not.toContain('undici');
 });
 
 it('an event handler can change its agent through mutual TLS and the admin token', async () => {
