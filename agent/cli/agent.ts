@@ -100,7 +100,7 @@ function printConfig(loaded: LoadedConfig, { json, terminal }: Invocation): numb
 
 const CONFIG_COLUMNS: readonly Column<ConfigRow>[] = [
 	{ title: 'NAME', text: ({ name }) => name },
-	{ title: 'VALUE', text: ({ name, value }) => value || (OPTIONS[name].defaultText ?? '-') },
+	{ title: 'VALUE', widthMax: 64, text: ({ name, value }) => value || (OPTIONS[name].defaultText ?? '-') },
 	{
 		title: 'FROM',
 		text: ({ origin }) => (origin.source === 'default' ? 'default' : `${origin.source} ${origin.name}`),

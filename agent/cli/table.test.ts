@@ -20,6 +20,15 @@ const ROWS: readonly Row[] = [
 ];
 
 describe('tableLines', () => {
+	it('lets a cell beyond the limit of its column widen only its own row', () => {
+		const columns = [{ ...COLUMNS[2]!, widthMax: 20 }, COLUMNS[0]!];
+		expect(tableLines(columns, ROWS, captured().terminal)).toEqual([
+			'TEXT   NAME',
+			'short  a',
+			`${'x'.repeat(100)}  longer`,
+		]);
+	});
+
 	it('aligns columns without trailing spaces', () => {
 		expect(tableLines(COLUMNS, ROWS, captured().terminal)).toEqual([
 			'NAME       N  TEXT',

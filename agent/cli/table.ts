@@ -10,6 +10,8 @@ export interface Column<R> {
 	/** The cell with colours; must have the same width as `text`. */
 	painted?(row: R, terminal: Terminal): string;
 	readonly align?: 'left' | 'right';
+	/** A wider cell shifts the rest of its own row, and does not widen the column. */
+	readonly widthMax?: number;
 }
 
 /** Lines of a table, with an optional header. */
@@ -23,7 +25,7 @@ export function tableLines<R>(
 	const widths = columns.map((column, index) =>
 		Math.max(
 			options.header === false ? 0 : column.title.length,
-			...cells.map((line) => displayWidth(line[index] ?? '')),
+			...cells.map((line) => displayWidth(line[index] ?? '')).filter((width) => width <= (column.widthMax ?? width)),
 		),
 	);
 	const lines: string[] = [];
