@@ -20,3 +20,21 @@ describe('the label selector of provider k8s', () => {
 		expect(load('static').warnings).toEqual([]);
 	});
 });
+
+describe('a DNS record', () => {
+	const warningsWith = (provider?: string) =>
+		loadConfig({
+			hostName: 'host-1',
+			env: { LONGBOW_GOSSIP_DISCOVERY_PROVIDER: provider, LONGBOW_GOSSIP_DNS_RECORD: 'longbow.example' },
+		}).warnings;
+
+	it('causes a warning if no provider is set', () => {
+		expect(warningsWith()).toEqual([
+			'LONGBOW_GOSSIP_DNS_RECORD has no effect without provider dns; set LONGBOW_GOSSIP_DISCOVERY_PROVIDER=dns',
+		]);
+	});
+
+	it.each(['dns', 'k8s', 'static'])('causes none beside provider %s, as the chart renders it', (provider) => {
+		expect(warningsWith(provider)).toEqual([]);
+	});
+});

@@ -75,7 +75,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 	const ignored = classifyIgnored([...replaced, ...file.ignored, ...unknownVariables(sources.env)], values);
 	for (const problem of ignored.problems) problems.push(problem);
 	const inputWarnings = [...ignored.warnings, ...notes].map((line) => abbreviated(line));
-	const warnings = [...inputWarnings, ...unprefixedWarnings(origins)];
+	const warnings = [...inputWarnings, ...unprefixedWarnings(origins), ...unusedRecordWarnings(origins)];
 	if (problems.length > 0) throw new ConfigError(problems, { warnings });
 	const period = periodFor(values, origins);
 	if (period) {
@@ -217,6 +217,13 @@ function unprefixedWarnings(origins: LoadedConfig['origins']): string[] {
 		const isBorrowed = origin.source === 'environment' && origin.name.startsWith('GOSSIP_');
 		return isBorrowed ? [`${origin.name} is read as ${OPTIONS[name].env}`] : [];
 	});
+}
+
+/** A provider that is set is a choice: the chart passes a record with every provider. */
+function unusedRecordWarnings(origins: LoadedConfig['origins']): string[] {
+	const [record, provider] = ['gossip.discovery.dnsRecord', 'gossip.discovery.provider'] as const;
+	if (origins[record].source === 'default' || origins[provider].source !== 'default') return [];
+	return [`${labelOf(record, origins[record])} has no effect without provider dns; set ${OPTIONS[provider].env}=dns`];
 }
 
 function nested(values: ReadonlyMap<OptionName, unknown>): AgentConfig {
