@@ -1,7 +1,7 @@
 // The `event` command: broadcasts a user event, or prints the events that members send.
 
 import type { HeardMessage, PublishAnswer } from '../../src/serve/actions/index.ts';
-import { plural } from '../../src/status/index.ts';
+import { plural, shellWord } from '../../src/status/index.ts';
 import { type AgentClient, agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError, usageError, warn } from './errors.ts';
@@ -64,7 +64,8 @@ function sentText({ told, of }: PublishAnswer): string {
 async function listen(invocation: Invocation): Promise<number> {
 	const { args, json, terminal } = invocation;
 	const [topic, data] = args;
-	if (data !== undefined) throw usageError('--listen takes no payload', `longbow-mesh event ${topic} --listen`);
+	if (data !== undefined)
+		throw usageError('--listen takes no payload', `longbow-mesh event ${shellWord(topic)} --listen`);
 	const client = await agentClient(invocation);
 	const stop = interrupted();
 	for await (const message of client.follow<HeardMessage>('MeshHear', { topic }, stop)) {

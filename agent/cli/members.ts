@@ -1,6 +1,7 @@
 // The `members` command: lists the members, suspects first, or waits until enough of them are alive.
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { shellWord } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
 import { duration, formatDuration, integer, oneOf } from '../config/index.ts';
 import { type AgentClient, agentClient, flagValue } from './client.ts';
@@ -76,7 +77,10 @@ function readQuery(invocation: Invocation): MembersQuery {
 	const expected = flagValue(invocation, 'expect', integer(1, 1_000_000));
 	const withinMs = flagValue(invocation, 'within', duration(1, 86_400_000));
 	if (withinMs !== undefined && expected === undefined) {
-		throw usageError('--within needs --expect', `longbow-mesh members --expect 3 --within ${options.within}`);
+		throw usageError(
+			'--within needs --expect',
+			`longbow-mesh members --expect 3 --within ${shellWord(String(options.within))}`,
+		);
 	}
 	return {
 		state: flagValue(invocation, 'state', oneOf(STATE_NAMES)),

@@ -1,6 +1,6 @@
 // The error for an unknown member name, with the known names and a suggestion.
 
-import { closestMatch } from '../../src/status/index.ts';
+import { closestMatch, shellWord } from '../../src/status/index.ts';
 import type { AgentClient } from './client.ts';
 import { CliError } from './errors.ts';
 import { noPeersText, ownInfo } from './isolation.ts';
@@ -14,7 +14,7 @@ export function noMember(name: string, names: readonly string[], command?: strin
 	return new CliError(answer?.startsWith(message) ? answer : message, {
 		code: 'NO_MEMBER',
 		why: `Known members: ${known}.`,
-		hints: [near === undefined ? 'longbow-mesh members' : `longbow-mesh ${command} ${near}`],
+		hints: [near === undefined ? 'longbow-mesh members' : `longbow-mesh ${command} ${shellWord(near)}`],
 	});
 }
 

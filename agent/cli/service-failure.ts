@@ -1,6 +1,7 @@
 // Connection errors that are specific to embedded nodes.
 
 import type { FlightError } from '../../src/serve/actions/index.ts';
+import { shellWord } from '../../src/status/index.ts';
 import { CliError } from './errors.ts';
 
 const DOCS = 'docs/observability.md';
@@ -16,7 +17,7 @@ export function serviceFailure(error: FlightError, addr: string, command: string
 		return new CliError(`no node answers at ${addr}`, { code: 'NO_NODE', cause: error, why, hints: [MOUNTED] });
 	}
 	if (tls === 'server-has-no-tls') {
-		const hints = [`longbow-mesh ${command} --addr ${addr.replace('https:', 'http:')}`];
+		const hints = [`longbow-mesh ${command} --addr ${shellWord(addr.replace('https:', 'http:'))}`];
 		return new CliError(`${addr} does not use TLS`, { code: 'TLS', cause: error, hints });
 	}
 	if (code === 'UNIMPLEMENTED') {

@@ -1,6 +1,7 @@
 // The `tags` command: shows the tags of the agent, or changes them while it runs.
 
 import type { TagsAnswer } from '../../src/serve/actions/index.ts';
+import { shellWord } from '../../src/status/index.ts';
 import { RESERVED_TAGS, WEIGHT_TAG } from '../../src/swim/index.ts';
 import { agentClient } from './client.ts';
 import type { Command } from './command.ts';
@@ -28,7 +29,7 @@ export const tags: Command = {
 		if (verb !== undefined && verb !== 'set') {
 			throw usageError(
 				`tags has no subcommand ${JSON.stringify(verb)}`,
-				`longbow-mesh tags set ${verb.includes('=') ? verb : 'role=db'}`,
+				`longbow-mesh tags set ${verb.includes('=') ? shellWord(verb) : 'role=db'}`,
 			);
 		}
 		const change = verb === undefined ? undefined : changeIn(words);

@@ -1,6 +1,6 @@
 // The `why` command: explains the state of a member with the likely cause, evidence and next steps.
 
-import { rfc3339, type WhyDocument } from '../../src/status/index.ts';
+import { rfc3339, shellWord, type WhyDocument } from '../../src/status/index.ts';
 import { duration } from '../config/index.ts';
 import { agentClient, flagValue } from './client.ts';
 import type { Command } from './command.ts';
@@ -58,6 +58,6 @@ function notRecorded(name: string, text: string, cause: Error): CliError {
 		code: 'NOT_RECORDED',
 		cause,
 		why: 'An agent keeps only the latest events of each member, and none from before its own start.',
-		hints: [`longbow-mesh why ${name}`],
+		hints: [`longbow-mesh why ${shellWord(name)}`],
 	});
 }

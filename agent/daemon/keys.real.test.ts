@@ -89,7 +89,7 @@ describe('the advice for a keys file that cannot be used', () => {
 
 	it('preserves an existing file: not readable', async () => {
 		// Uses a directory, because tests may run as root, which can read every file.
-		expect(await hintsFor(directory)).toContain(`ls -l ${JSON.stringify(directory)} `);
+		expect(await hintsFor(directory)).toContain(`ls -l ${directory} `);
 		expect(await hintsFor(directory)).toContain('keep this file');
 		await symlink(join(directory, 'not-mounted'), path);
 		expect(await hintsFor(path)).toContain('keep this file');

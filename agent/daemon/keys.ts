@@ -2,7 +2,7 @@
 
 import { lstat, open } from 'node:fs/promises';
 import { type Mesh, NodeKeyring } from '../../src/mesh/index.ts';
-import { plural } from '../../src/status/index.ts';
+import { plural, shellWord } from '../../src/status/index.ts';
 import { type KeyChange, type Keyring, keyId } from '../../src/wire/index.ts';
 import { CliError } from '../cli/errors.ts';
 import {
@@ -40,7 +40,7 @@ async function advice(path: string): Promise<readonly string[]> {
 	);
 	if (exists) {
 		return [
-			`ls -l ${JSON.stringify(path)}        check its size, and that the user of the agent can read it`,
+			`ls -l ${shellWord(path)}        check its size, and that the user of the agent can read it`,
 			'keep this file, because it may contain the keys of the cluster. If you cannot correct it, copy the keys file of a running member to a new path and set LONGBOW_GOSSIP_KEYS_FILE to that',
 		];
 	}

@@ -3,6 +3,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import type { ClientTls } from '../../src/serve/flight/index.ts';
+import { shellWord } from '../../src/status/index.ts';
 import { CliError } from '../cli/errors.ts';
 import { type AgentConfig, readTextFile } from '../config/index.ts';
 import type { ServerTls } from '../flight/options.ts';
@@ -106,7 +107,7 @@ function checkPair(certFile: NamedFile, cert: Buffer, keyFile: NamedFile, key: B
 function checkKey(file: NamedFile, key: Buffer): void {
 	if (/ENCRYPTED/.test(key.toString('latin1'))) {
 		throw unusable(file, 'The private key is protected by a passphrase, which is not supported.', undefined, [
-			`(umask 077; openssl pkey -in ${file.path} -out <new file>)        write the key without a passphrase`,
+			`(umask 077; openssl pkey -in ${shellWord(file.path)} -out <new file>)        write the key without a passphrase`,
 			`${file.label}=<new file>`,
 		]);
 	}

@@ -1,7 +1,7 @@
 // Runs the demo: starts three agents, prints what happens to them, and handles key presses.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { plural } from '../../src/status/index.ts';
+import { plural, shellWord } from '../../src/status/index.ts';
 import { CliError } from '../cli/errors.ts';
 import { memberColumns, memberRows } from '../cli/member-rows.ts';
 import { tableLines } from '../cli/table.ts';
@@ -181,7 +181,7 @@ export class Demo {
 			if (moved) this.#print(`${INDENT}  ${moved}`);
 			if (line.to === 'dead' && line.member) {
 				this.#print(
-					`${INDENT}  Explanation: npx longbow-mesh why ${line.member}${addrFlag(view.observer)}`,
+					`${INDENT}  Explanation: npx longbow-mesh why ${shellWord(line.member)}${addrFlag(view.observer)}`,
 					`${INDENT}  Press ${line.member.replace(/\D/g, '')} to restart it.`,
 				);
 			}

@@ -119,7 +119,7 @@ describe('invalid sim flags', () => {
 		[{ view: 'n3' }, '--view needs --out'],
 		[{ out: 'run.lbj', view: 'n64' }, '--view n64: must be a node of this run, for example n0'],
 		[{ scenario: 'none.json' }, '--scenario none.json: cannot be read as JSON (ENOENT'],
-		[{ weather: 'a b' }, '--weather "a b": must be one of'],
+		[{ weather: 'a b' }, "--weather 'a b': must be one of"],
 	])('rejects %j', (options, message) => {
 		expect(() => request(options)).toThrow(message);
 	});

@@ -1,5 +1,6 @@
 // Parses the values of `sim` flags and writes them as a command line that repeats the run.
 
+import { shellWord } from '../../src/status/index.ts';
 import type { Invocation } from '../cli/command.ts';
 import { ConfigError, duration, integer, type Kind } from '../config/index.ts';
 
@@ -86,7 +87,7 @@ export function durationOf(given: string): number | undefined {
 }
 
 export function wrong(flag: string, given: string, allowed: string): ConfigError {
-	return new ConfigError([`--${flag} ${quoted(given)}: must be ${allowed}`]);
+	return new ConfigError([`--${flag} ${shellWord(given)}: must be ${allowed}`]);
 }
 
 export function text({ options }: Invocation, flag: string): string | undefined {
@@ -120,16 +121,11 @@ export function commandLine(invocation: Invocation, seed: number): string {
 	];
 	const words = single.flatMap((flag) => {
 		const value = text(invocation, flag);
-		return value === undefined ? [] : [`--${flag}`, quoted(value)];
+		return value === undefined ? [] : [`--${flag}`, shellWord(value)];
 	});
 	if (invocation.options.udpOnly === true) words.push('--udp-only');
 	if (invocation.options.ignoreRefusals === true) words.push('--ignore-refusals');
 	for (const flag of ['partition', 'crash'])
-		for (const value of list(invocation, flag)) words.push(`--${flag}`, quoted(value));
+		for (const value of list(invocation, flag)) words.push(`--${flag}`, shellWord(value));
 	return ['longbow-mesh sim', ...words, '--seed', String(seed)].join(' ');
-}
-
-/** Quotes the value if a shell requires it. */
-function quoted(value: string): string {
-	return /^[\w.,:@=%+/-]+$/.test(value) ? value : JSON.stringify(value);
 }

@@ -8,6 +8,7 @@ import {
 	Recorder,
 } from '../../src/journal/index.ts';
 import type { Cluster, Observer, SimHost } from '../../src/sim/index.ts';
+import { shellWord } from '../../src/status/index.ts';
 import type { Instant, MeshEvent } from '../../src/swim/index.ts';
 import { CliError } from '../cli/errors.ts';
 import { writeOutput } from './report-file.ts';
@@ -65,7 +66,7 @@ export class ViewJournal {
 	async write(path: string): Promise<string> {
 		await writeOutput('--out', path, this.finish());
 		const upTo = this.#isFull ? `, its first ${this.#maxBytes / 1024 / 1024} MiB` : '';
-		return `journal  ${path}, the view of ${this.#view}${upTo}: longbow-mesh replay ${path} --why <member>`;
+		return `journal  ${path}, the view of ${this.#view}${upTo}: longbow-mesh replay ${shellWord(path)} --why <member>`;
 	}
 
 	#start(host: SimHost, wallMs: number): void {

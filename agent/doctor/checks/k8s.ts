@@ -2,7 +2,7 @@
 
 import { canOnlyList, type DiscoveryProblem, verdictAndStep } from '../../../src/discovery/index.ts';
 import { type Finding, fail, pass, skip, warn } from '../../../src/serve/doctor/index.ts';
-import { plural } from '../../../src/status/index.ts';
+import { plural, shellWord } from '../../../src/status/index.ts';
 import type { AgentContext } from '../agent-context.ts';
 
 export function checkK8s({ config, discovery }: AgentContext): Finding {
@@ -52,7 +52,7 @@ function broken(
 		case 'no-match':
 			return found(
 				'The API server answers, but no pod has these labels in this namespace.',
-				`kubectl get pods ${namespace === undefined ? '-A' : `-n ${namespace}`} -l ${labelSelector}`,
+				`kubectl get pods ${namespace === undefined ? '-A' : `-n ${shellWord(namespace)}`} -l ${shellWord(labelSelector)}`,
 				'set LONGBOW_GOSSIP_LABEL_SELECTOR and LONGBOW_GOSSIP_NAMESPACE to the labels and namespace of the pods',
 			);
 		case 'unreachable':
