@@ -6,6 +6,18 @@
 // A process prints its `url`, and its `gossip` address, which is a seed for the next one.
 // `PUT /keys/<key>` writes, and `GET /keys/<key>` reads. `GET /readyz` succeeds when the member has its shards, and
 // `GET /shards` lists all shards with their replicas. At SIGTERM it hands its own over, or exits with code 1 after 20 s.
+//
+// Its hand-over, in services/store/hand-over.ts, has four rules:
+// - Be ready only with your shards, so that a rollout waits. Pull them at each start, because a quick restart changes
+//   no ring.
+// - Reject a sender with another view of a shard's replicas. It could write to a copy that has already moved.
+// - Delete a shard only after its new replicas have it.
+// - Report what is left if the hand-over between `drain` and `leave` cannot finish.
+//
+// It keeps acknowledged writes through scaling, rollouts and quick restarts; bench/RESULTS.md#moving-data measures it.
+// It is not a database: it has no deletes or persistence, and a shard must stay below 8 MiB. Both sides of a partition
+// can accept writes, of which only one for each key survives. New members that become ready without the cluster are
+// such a side: see docs/guarantees.md#conditions-for-a-scale-up.
 
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,14 +1,11 @@
-// The function `profile` of docs/routing.md, run from the page against real HTTP servers.
+// The recipe that forwards a request, against real HTTP servers.
 
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { transform } from 'esbuild';
+import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { blocksIn } from './blocks.ts';
-
-const PAGE = 'docs/routing.md';
+import { buildRecipe } from '../support/recipes.ts';
 
 /** A member whose tag `http` has the address of a server with this listener. */
 async function startMember(name: string, listener: RequestListener) {
@@ -18,13 +15,11 @@ async function startMember(name: string, listener: RequestListener) {
 	return { name, tags: { http: `127.0.0.1:${(server.address() as AddressInfo).port}` } };
 }
 
-/** The function of the page, on a node that routes every key to these members. */
+/** The function of the recipe, on a node that routes every key to these members. */
 async function profileFor(members: readonly object[]): Promise<(userId: string) => Promise<Response>> {
-	const blocks = blocksIn(PAGE, readFileSync(new URL(`../../${PAGE}`, import.meta.url), 'utf8'));
-	const block = blocks.find(({ code }) => code.includes('function profile('))!;
-	const { code } = await transform(block.code, { loader: 'ts' });
+	const { profile } = await import(pathToFileURL(await buildRecipe('examples/recipes/forward.ts')).href);
 	const mesh = { name: 'caller', route: (_key: string, count: number) => members.slice(0, count) };
-	return new Function('mesh', `${code}\nreturn profile;`)(mesh);
+	return (userId) => profile(mesh, userId);
 }
 
 describe('forwarding a request over HTTP', () => {

@@ -1,0 +1,44 @@
+// The program of docs/sharded-store.md, as real processes that are stopped while clients write.
+
+import { expect, it } from 'vitest';
+import { freePort } from '../support/ports.ts';
+import { buildRecipe } from '../support/recipes.ts';
+import { runInTest } from '../support/run-in-test.ts';
+
+it('keeps every acknowledged write when two processes stop together, and reports the keys of the last', async () => {
+	const program = await buildRecipe('examples/recipes/sharded-store.ts');
+	const seed = await freePort();
+	async function start(NAME: string, gossipPort: number) {
+		const port = await freePort();
+		const env = { NAME, PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, MESH_SEEDS: `127.0.0.1:${seed}` };
+		const running = runInTest(process.execPath, [program], { env });
+		const call = (key: string, init?: RequestInit) => fetch(`http://127.0.0.1:${port}/${key}`, init);
+		await expect.poll(async () => (await call('absent')).status, { timeout: 60_000 }).toBe(404);
+		return { running, call };
+	}
+	const keys: string[] = [];
+	async function writeTo({ call }: typeof a): Promise<void> {
+		const key = `key-${keys.length}`;
+		if ((await call(key, { method: 'PUT', body: key })).ok) keys.push(key);
+	}
+	async function expectAllKeys({ call }: typeof a): Promise<void> {
+		for (const key of keys) expect(await (await call(key)).text()).toBe(key);
+	}
+
+	const a = await start('a', seed);
+	for (let i = 0; i < 200; i++) await writeTo(a);
+	expect(keys).toHaveLength(200);
+	const b = await start('b', await freePort());
+	const c = await start('c', await freePort());
+	await expectAllKeys(c);
+
+	const exitCodes = Promise.all([a, b].map(({ running }) => running.end('SIGTERM')));
+	for (let i = 0; i < 100; i++) await writeTo(c);
+	expect(await exitCodes).toEqual([0, 0]);
+	await expectAllKeys(c);
+	expect(a.running.printed + b.running.printed).toBe('');
+
+	c.running.signal('SIGTERM');
+	expect(await c.running.closed).toBe(0);
+	expect(c.running.printed).toMatch(/^\d+ keys were not handed over\n$/);
+});
