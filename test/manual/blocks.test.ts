@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { repository } from '../package/installed.ts';
-import { read, readAll } from '../support/manual.ts';
+import { read, readAll, userPages } from '../support/manual.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { blocksIn, missingPart } from './blocks.ts';
 import { compile } from './compile.ts';
@@ -15,7 +15,7 @@ function filesIn(directory: string, extension: string): string[] {
 	return names.filter((name) => name.endsWith(extension)).map((name) => `${directory}/${name}`);
 }
 
-const blocks = ['README.md', ...filesIn('docs', '.md')].flatMap((page) => blocksIn(page, read(page)));
+const blocks = ['README.md', ...userPages()].flatMap((page) => blocksIn(page, read(page)));
 const excerpts = blocks.filter(({ excerptOf }) => excerptOf !== undefined);
 const recipes = [...new Set([...filesIn('examples/recipes', '.ts'), ...excerpts.map(({ excerptOf }) => excerptOf!)])];
 const fenced = (language: string, ...lines: string[]): string => ['```'.concat(language), ...lines, '```\n'].join('\n');

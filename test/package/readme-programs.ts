@@ -15,7 +15,8 @@ interface Started {
 
 /** The whole programs in the README of a source tree, and the HTTP service, whose page differs between releases. */
 export function readmePrograms(tree: string): string[] {
-	const manual = readdirSync(join(tree, 'docs')).filter((name) => name.endsWith('.md'));
+	const files = readdirSync(join(tree, 'docs'), { recursive: true, encoding: 'utf8' });
+	const manual = files.filter((name) => name.endsWith('.md'));
 	const pages = manual.map((name) => readFileSync(join(tree, 'docs', name), 'utf8')).join('\n');
 	const [service = ''] = /^#+ A sharded HTTP service\n.*?^```$/ms.exec(pages) ?? [];
 	const text = `${readFileSync(join(tree, 'README.md'), 'utf8')}\n${service}`;

@@ -15,8 +15,15 @@ export function readAll(directory: string, pattern: RegExp): string {
 		.join('\n');
 }
 
-/** All pages of the manual, without the API reference in its subdirectory. */
-export const readManual = (): string => readAll('docs', /^[\w-]+\.md$/);
+/** The paths of the pages for users, which are all but the internals. */
+export function userPages(): string[] {
+	return readdirSync(new URL('docs', ROOT), { recursive: true, encoding: 'utf8' })
+		.map((path) => `docs/${path.replaceAll('\\', '/')}`)
+		.filter((path) => path.endsWith('.md') && !path.startsWith('docs/internals/'));
+}
+
+/** The text of all pages for users. */
+export const readManual = (): string => userPages().map(read).join('\n');
 
 /** The distinct values of the pattern's first group, sorted. */
 export function namesIn(text: string, pattern: RegExp): string[] {
