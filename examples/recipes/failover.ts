@@ -2,6 +2,10 @@
 
 import type { Mesh, MeshError } from 'longbow-mesh';
 
+/**
+ * Keep the timeout. When most hosts fail at once, the second attempt can also go to a failed host. If the handler
+ * uses a database, its pool needs shorter timeouts.
+ */
 export async function requestByKey(mesh: Mesh, topic: string, key: string, timeoutMs = 2_000) {
 	const [owner] = mesh.route(key);
 	const suspicion = new AbortController();

@@ -1,4 +1,9 @@
 // GraphQL subscriptions across processes: an event target for GraphQL Yoga, and an engine for graphql-subscriptions.
+//
+// Each event goes to every member, whether that member has a subscriber or not. If several services share a mesh,
+// give each its own topic as the second argument of the constructor.
+//
+// An event above the size limit of a message is logged and dropped. There are no pattern subscriptions.
 
 import { setMaxListeners } from 'node:events';
 import { PubSub } from 'graphql-subscriptions';

@@ -1,4 +1,7 @@
 // A NestJS module that runs each tick of a `@Cron` method in one process.
+//
+// `SchedulerRegistry` does not list these jobs, but `mesh.status.jobs` does. The options `waitForCompletion` and
+// `threshold` have no effect.
 
 import { Inject, Module } from '@nestjs/common';
 import { DiscoveryModule, DiscoveryService, MetadataScanner, ModuleRef } from '@nestjs/core';

@@ -14,6 +14,10 @@ export const SCHEMA = `
 
 type Work = (token: string) => Promise<unknown>;
 
+/**
+ * After a crash, or if the database was down at the end of a run, the lock stays held until it expires. A run may
+ * outlast the expiry: its token is valid until another run takes the lock.
+ */
 export async function withLock(pool: Pool, name: string, work: Work, expiryMs = 300_000): Promise<void> {
 	const { rows } = await pool.query(
 		`INSERT INTO locks VALUES ($1, 1, now() + $2 * interval '1 millisecond')

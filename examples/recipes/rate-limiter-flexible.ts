@@ -1,4 +1,10 @@
 // A limiter for rate-limiter-flexible whose store is the counters of the mesh.
+//
+// It differs from `RateLimiterRedis` in these cases:
+// - A count never falls below 0, so `reward` gives no points in advance. After `set(key, 0)`, `get` returns `null`.
+// - `block` never lowers a count, and a block of 0 seconds stays permanent. With Redis, the next `consume` limits it
+//   to `duration`.
+// - `set` first deletes the key, so a request at the same moment can pass. Use `block` to shut a client out.
 
 import type { Counter, Counters } from 'longbow-mesh/rate-limit';
 import {

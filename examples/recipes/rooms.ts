@@ -19,6 +19,14 @@ function apply(state: State, edit: Edit): string {
 	return 'accepted';
 }
 
+/**
+ * A room runs one statement at a time, and consecutive reads that wait share one. With statements of 5 ms, it stores
+ * up to 200 edits a second, and about 100 edits can wait at once, or 50 with reads between them. Beyond that, or
+ * while the database pauses, calls fail, and the room recovers as soon as the cause has ended. For that, the wait for
+ * the room (500 ms), the wait for a connection (1 s) and a usual statement must together fit into the timeout of the
+ * request (2 s). Otherwise the owner works for callers that have given up, and their retries keep its queue full. In
+ * a simulated test, pass `() => cluster.now` as `now`.
+ */
 export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, maxRooms = 10_000, now = Date.now) {
 	const copies = new Map<string, Copy>();
 

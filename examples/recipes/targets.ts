@@ -9,6 +9,13 @@ export function ownEach(mesh: Mesh, targets: readonly string[], run: Run): void 
 	for (const target of targets) mesh.own(target, (signal) => run(target, signal), { retry: true });
 }
 
+/**
+ * Call it after `await mesh.ready()`, because a node that has not joined yet owns every key. Call the function that
+ * it returns when you shut down. `run` must catch its errors and reconnect by itself.
+ *
+ * Do not use `mesh.owns` in the listener. It also follows suspicions, and no `rebalance` reports their end. A process
+ * would start the targets of a suspect, and keep them after the suspect has recovered.
+ */
 export function followRing(mesh: Mesh, targets: readonly string[], run: Run): () => void {
 	const running = new Map<string, AbortController>();
 

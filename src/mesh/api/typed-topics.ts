@@ -5,7 +5,17 @@ import type { Message, To } from './message.ts';
 
 /**
  * A message or reply with a declared payload. Strings and byte arrays are not sent as JSON, so it has `json()` only if
- * the payload can be neither.
+ * the payload can be neither: parsing would throw for `'Ada'`, and return 1000 for `'1e3'`.
+ *
+ * The result of `json()` has the type that JSON makes of the payload: a `Date` becomes a string, a `Map` or `Set` in
+ * an object becomes `{}`, and methods are gone.
+ *
+ * A payload of type `unknown` has all methods, as without a map. So do the messages of the topic `'*'`, which also
+ * receives topics outside the map, such as those of the Socket.IO adapter.
+ *
+ * A union of a string or bytes with another type is ambiguous. The receiver has only `text()` and `bytes`, and cannot
+ * distinguish `'1'` from `1`, or `''` from `undefined`. Wrap the value in an object, such as
+ * `{ id: string | number }`.
  */
 export type TypedMessage<Payload> = unknown extends Payload
 	? Message
