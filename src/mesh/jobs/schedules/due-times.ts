@@ -3,6 +3,7 @@
 import { inspect } from 'node:util';
 import { excerpt } from '../../../swim/index.ts';
 import type { ScheduleArguments } from '../../api/group.ts';
+import { ignoreRejection } from '../../runtime/thenable.ts';
 import { isTime } from '../notes.ts';
 
 /** A function can be slow, and a clock can step over millions of due times. */
@@ -32,6 +33,7 @@ export function nextDue(when: When, after: number): number {
 
 function ask(when: Exclude<When, number>, after: number): number {
 	const next: unknown = when(new Date(after));
+	ignoreRejection(next);
 	if (next === null) return Number.POSITIVE_INFINITY;
 	if (!(next instanceof Date)) throw new TypeError(`when: the result ${excerpt(inspect(next))} is not a Date or null`);
 	return +next;
