@@ -8,10 +8,11 @@ export function warnOfUnknown<T>(caller: string, options: T, known: readonly (ke
 		process.emitWarning(message, { code: 'MESH_OPTION_UNKNOWN' satisfies WarningCode });
 }
 
-/** Validates the option `refreshMs`. A value such as `NaN` or `'30s'` would repeat the lookups without a pause. */
+/** Validates the option `refreshMs`. A value such as `NaN`, `''` or `'30s'` would repeat the lookups without a pause. */
 export function refreshMsOf(given: number | undefined, defaultMs: number): number {
 	const refreshMs = Number(given ?? defaultMs);
-	if (refreshMs >= 0) return refreshMs;
+	const isCoerced = typeof given === 'boolean' || String(given).trim() === '';
+	if (refreshMs >= 0 && !isCoerced) return refreshMs;
 	const message = `refreshMs: ${excerpt(inspect(given))} is not a number of milliseconds, and counts as ${defaultMs}`;
 	process.emitWarning(message, { code: 'MESH_OPTION_TYPE' satisfies WarningCode });
 	return defaultMs;
