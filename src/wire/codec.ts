@@ -78,6 +78,11 @@ export function createCodec(options: CodecOptions): MemberlistCodec {
 	return new LayeredCodec(options);
 }
 
+/** A codec that omits the payload of an ack if it does not fit. Only the writer knows the room, which varies by ack. */
+export function createLenientCodec(options: CodecOptions, onOmittedPayload: (error: RangeError) => void): Codec {
+	return new LayeredCodec(options, onOmittedPayload);
+}
+
 // Encoded alive messages. Each is encoded once, however often and by however many nodes of the process it is sent.
 const encodedAlives = new WeakMap<Identity, { readonly incarnation: number; readonly bytes: Uint8Array }>();
 
@@ -89,7 +94,7 @@ class LayeredCodec implements MemberlistCodec {
 	readonly #scratch: MsgpackWriter = new MsgpackWriter();
 	readonly #streamOptions: StreamOptions;
 
-	constructor(options: CodecOptions) {
+	constructor(options: CodecOptions, onOmittedPayload?: (error: RangeError) => void) {
 		const { keyring, tap, verifyIncoming = true, verifyOutgoing = true, compress = false } = options;
 		const sealing = verifyOutgoing ? keyring : undefined;
 		const label = labelBytes(options.label);
@@ -102,6 +107,7 @@ class LayeredCodec implements MemberlistCodec {
 			compress,
 			tap,
 			reservedBytes: options.reservedBytes,
+			onOmittedPayload,
 		});
 		this.sealBytes = labelHeader(label).length + (sealing?.overheadBytes ?? 0);
 		this.packetRoom = this.#writer.room;

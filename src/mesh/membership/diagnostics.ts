@@ -59,7 +59,7 @@ export class Diagnostics {
 	}
 
 	/** The sending side of the transport, with its packets published. */
-	observe(transport: Transport): Pick<Transport, 'perform' | 'retain'> {
+	observe(transport: Pick<Transport, 'perform' | 'retain'>): Pick<Transport, 'perform' | 'retain'> {
 		const perform = (output: NetworkOutput): void => {
 			if (PACKET.hasSubscribers && output.type === 'packet') this.#packet('sent', output.to, output.bytes);
 			transport.perform(output);
