@@ -127,7 +127,8 @@ export class Ring implements HashRing {
 		this.#follow(member, weight);
 	}
 
-	remove(member: string): void {
+	remove(given: string): void {
+		const member = nameOf(given);
 		const weight = this.weights.get(member);
 		if (weight === undefined) return;
 		this.#weights.set(member, undefined);
@@ -151,7 +152,7 @@ export class Ring implements HashRing {
 	}
 
 	has(member: string): boolean {
-		return this.weights.has(member);
+		return this.weights.has(nameOf(member));
 	}
 
 	owner(key: RingKey): string | undefined {
@@ -196,7 +197,7 @@ export class Ring implements HashRing {
 
 	heirs(member: string): readonly RingHeir[] {
 		const points = this.#points();
-		const slot = points.names.indexOf(member);
+		const slot = points.names.indexOf(nameOf(member));
 		if (slot < 0) return [];
 		return Array.from(heirsOf(points, slot), ([heir, share]) => ({ member: points.names[heir] as string, share })).sort(
 			(a, b) => b.share - a.share || (a.member < b.member ? -1 : 1),
@@ -301,6 +302,11 @@ function told(value: unknown): string {
 // Most keys are short ASCII texts. Writing them into a shared buffer avoids a call of the encoder and an allocation,
 // which would take more than half of the lookup time.
 const scratch = new Uint8Array(256);
+
+/** In JavaScript, `remove(member)` with the object of an event would otherwise leave a dead member on the ring. */
+function nameOf(member: string | { readonly name: string }): string {
+	return typeof member === 'string' ? member : member?.name;
+}
 
 function hex(word: number): string {
 	return word.toString(16).padStart(8, '0');
