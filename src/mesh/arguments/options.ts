@@ -18,6 +18,8 @@ import {
 } from '../../swim/index.ts';
 import type { GroupOptions } from '../api/group.ts';
 import type { MeshOptions } from '../api/mesh.ts';
+import { isThenable } from '../runtime/thenable.ts';
+import { delegateWarnings } from './delegates.ts';
 import { checkUserTags, parseServiceAddress } from './tags.ts';
 
 export const DEFAULT_PORT = 7946;
@@ -109,12 +111,14 @@ export function withPortSuffix(text: string, port: number): string {
 	return `${text}-${port}`;
 }
 
-/** One message for each value that `checkOptions` accepts although it has the wrong type. */
+/** One message for each value that `checkOptions` accepts although it does not do what it seems to. */
 export function optionWarnings(options: MeshOptions, config: Config): string[] {
-	return wrongBooleans(options).map((name) => {
+	if (isThenable(options)) return ['createMesh: the options are a promise, so all of them are ignored; await it'];
+	const warnings = wrongBooleans(options).map((name) => {
 		const meaning = Boolean(config[name as keyof Config]);
 		return `${name}: ${show(options[name])} is not a boolean, and counts as ${meaning}; pass true or false`;
 	});
+	return [...warnings, ...delegateWarnings(options)];
 }
 
 function wrongBooleans(options: MeshOptions): (keyof MeshOptions)[] {
