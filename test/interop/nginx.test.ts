@@ -1,7 +1,8 @@
 // The dashboard behind a real nginx, with the configuration of the manual.
 
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
@@ -32,7 +33,7 @@ async function startNginx(origin: string): Promise<string> {
 		http {
 			access_log off;
 			client_body_temp_path ${directory}/body; proxy_temp_path ${directory}/proxy;
-			server { listen 127.0.0.1:${port}; ${location.replace('http://127.0.0.1:9090', origin)} }
+			server { listen 127.0.0.1:${port}; ${location.replace('http://127.0.0.1:9090', origin).replace('mesh.example.com', '127.0.0.1')} }
 		}`;
 	writeFileSync(join(directory, 'nginx.conf'), config);
 	const args = ['-p', directory, '-e', 'stderr', '-c', join(directory, 'nginx.conf')];
@@ -52,6 +53,15 @@ async function startNginx(origin: string): Promise<string> {
 }
 
 describeWith('nginx', 'behind nginx', () => {
+	it('a request for another host name is rejected', async () => {
+		const server = createServer(createHandler(await start('a')));
+		closers.push(() => server.close());
+		const proxy = await startNginx(await listen(server));
+		const request = get(`${proxy}/a/b/mesh/healthz`, { headers: { host: 'other.example' }, agent: false });
+		const [response] = await once(request, 'response');
+		expect(response.resume().statusCode).toBe(421);
+	});
+
 	it.runIf(hasChromium)('the dashboard, its live stream and the doctor work under a path prefix', async () => {
 		const mesh = await start('a');
 		await agree([mesh, await start('b', { seeds: [at(mesh)] })], 'a b');
