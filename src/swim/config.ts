@@ -9,71 +9,97 @@ import { RULES_VERSION } from './versions.ts';
 export interface Config {
 	/** Unique in the cluster, 1 to 128 bytes of UTF-8. */
 	readonly name: string;
-	/** This node's tags. The machine adds `lb`. At most 512 bytes encoded. */
+	/**
+	 * Strings that all members can read, such as this node's role; at most 512 bytes when encoded. The names `lb`,
+	 * `grpc`, `meta` and `w` are reserved. Default: none.
+	 */
 	readonly tags: Readonly<Record<string, string>>;
-	/** One member is probed in each period (SWIM §3.1). */
+	/**
+	 * Interval at which this node probes one member, to detect failures. Default: 200. If `ackTimeoutMs` does not fit into
+	 * that, `createMesh` uses twice the timeout.
+	 */
 	readonly protocolPeriodMs: number;
-	/** How long to wait for a direct ack before helpers are asked. Less than `protocolPeriodMs`. */
+	/**
+	 * How long a probe waits for an answer before other members are asked to try. Less than `protocolPeriodMs`.
+	 * Default: 100.
+	 */
 	readonly ackTimeoutMs: number;
-	/** Number of helpers for an indirect probe (k in SWIM §3.1). */
+	/** Number of members that are asked to ping a member that has not answered this node. Default: 3. */
 	readonly indirectProbes: number;
-	/** Timeout of a confirmed suspicion (X7: suspicion); `auto`: memberlist's 4 × log10(n) × period. */
+	/**
+	 * Time until a suspect member is declared dead, once others suspect it too. With `'auto'`, it grows with the
+	 * logarithm of the cluster size, as in memberlist. Default: 5,000.
+	 */
 	readonly suspicionTimeoutMs: number | 'auto';
 	/**
-	 * Whether this node declares a member dead as soon as its host closes and refuses connections, and others confirm it
-	 * (X18: refused streams). Without it, or without `streams`, `suspicionTimeoutMs` applies.
+	 * Whether this node declares a member dead as soon as its host closes and refuses TCP connections, and others confirm
+	 * it. Without it, or without `streams`, `suspicionTimeoutMs` applies. Default: true.
 	 */
 	readonly deadOnRefusal: boolean;
-	/** The timeout of an unconfirmed suspicion is up to this many times longer (Lifeguard §IV-B). */
+	/** A suspicion that no other member confirms lasts up to this many times `suspicionTimeoutMs`. Default: 6. */
 	readonly suspicionMaxTimeoutMult: number;
-	/** The local health score stays below this. The probe timeout is period × (score + 1) (Lifeguard §IV-A). */
+	/**
+	 * A node that seems to be slow itself waits up to this many times longer for its probes, so that it does not suspect
+	 * healthy members. Its local health score stays below this number. Default: 8.
+	 */
 	readonly awarenessMax: number;
-	/** Queued updates are sent to `gossipNodes` members in each interval. */
+	/** Interval at which queued membership updates are sent to `gossipNodes` members. Default: 200. */
 	readonly gossipIntervalMs: number;
+	/** Number of members that receive each round of gossip. Default: 3. */
 	readonly gossipNodes: number;
-	/** Each update is sent mult × ⌈log10(n + 1)⌉ times (SWIM §4.1). */
+	/** In a cluster of n members, a node sends each update this number × ⌈log10(n + 1)⌉ times. Default: 4. */
 	readonly retransmitMult: number;
-	/** How long dead members still receive gossip, so that they can learn of their death and refute it. */
+	/**
+	 * How long dead members still receive gossip, so that they can learn of their death and refute it. Default: 30,000.
+	 */
 	readonly gossipToTheDeadMs: number;
-	/** Maximum number of member updates in a packet that carries broadcasts (X10: batching). */
+	/** Maximum number of membership updates in one packet of gossip. Default: 5. */
 	readonly updatesPerPacket: number;
-	/** Maximum packet length in bytes, all layers included. */
+	/** Maximum size of a UDP payload in bytes, including label and encryption. Default: 1,400. */
 	readonly packetBytes: number;
-	/** Whether streams (TCP) are used in addition to packets. */
+	/** Whether this node uses TCP in addition to UDP, on the same port. Default: true. */
 	readonly streams: boolean;
 	/**
-	 * Interval at which one member of the cluster starts a beacon, which measures how long updates take to spread (rule
-	 * X17). 0: this node never does.
+	 * Interval at which one member of the cluster measures how long updates take to spread. With 0, this node starts no
+	 * measurement. Default: 0.
 	 */
 	readonly beaconIntervalMs: number;
 	/**
-	 * Whether to use our extensions (X1: extension carrier). Without them this node behaves as a plain memberlist node.
+	 * Whether to use what longbow-mesh adds to memberlist's protocol. With false, this node behaves as a plain memberlist
+	 * node, without features such as registries. Default: true.
 	 */
 	readonly extensions: boolean;
-	/** Interval of the push/pull with members that lack our extensions; longer from 32 members on. Needs `streams`. */
+	/**
+	 * Interval at which the whole member list is exchanged with a memberlist or Serf member; longer from 32 members on.
+	 * Needs `streams`. Default: 30,000.
+	 */
 	readonly pushPullIntervalMs: number;
-	/** Time limit of one exchange over a stream, including the connection. */
+	/** Time limit of one exchange over TCP, including the time to connect. Default: 10,000. */
 	readonly streamTimeoutMs: number;
 	/**
-	 * In each interval the cluster makes about one attempt to reach an address that is not a live member's (X11:
-	 * reconnection).
+	 * In each interval, the cluster makes about one attempt to reach a seed or former member that is not alive, so that
+	 * partitions heal. Default: 5,000.
 	 */
 	readonly reconnectIntervalMs: number;
-	/** How long a dead or left member stays in the member list (X5: tombstones). */
+	/** How long a member that has died or left stays in the member list. Default: 3,600,000 (one hour). */
 	readonly tombstoneMs: number;
-	/** How long old updates about a removed member are rejected (X5: tombstones). */
+	/**
+	 * How long after `tombstoneMs` stale updates about the removed member are rejected. Default: 86,400,000 (one day).
+	 */
 	readonly silentTombstoneMs: number;
-	/** How long a leaving node waits for acknowledgements. */
+	/** How long `leave` waits for work in progress, and then for the acknowledgements of the members. Default: 3,000. */
 	readonly leaveTimeoutMs: number;
 	/** Protocol and delegate versions pmin, pmax, pcur, dmin, dmax, dcur, as memberlist compares them. */
 	readonly vsn: readonly [number, number, number, number, number, number];
 	/**
-	 * Networks from which packets, streams and members are accepted: `10.0.0.0/8`, `fd00::/8`. Empty: any. Must be the
-	 * same on all members.
+	 * Networks from which packets, connections and members are accepted, such as `10.0.0.0/8` or `fd00::/8`. On a host
+	 * with several networks, the list also chooses the address to advertise. Must be the same on all members.
+	 * Default: any, as with an empty list.
 	 */
 	readonly allowCidrs: readonly string[];
 	/**
-	 * Accepted member names, with `*` for any characters and `?` for one. Empty: any. Must be the same on all members.
+	 * Accepted member names, with `*` for any characters and `?` for one. Must be the same on all members. Default: any,
+	 * as with an empty list.
 	 */
 	readonly allowNames: readonly string[];
 	readonly limits: Limits;
