@@ -187,3 +187,26 @@ it('a node that has discovered only itself waits for no peer', () =>
 		expect(headline(a, [a.address])).toMatch(/^This node is the only member\./);
 		expect(headline(a, [{ ...a.address, port: 1 }])).toContain('No peer has responded yet.');
 	}));
+
+it.each([1, 0])('a node with weight %i is reported as displaced only until it regains its name', (weight) =>
+	runCluster(OPTIONS, async (cluster) => {
+		await cluster.start({ name: 'a' });
+		const old = await cluster.start({ name: 'b', weight });
+		await cluster.sleep(10_000);
+		await cluster.start({ name: 'b', alias: 'clone' });
+		await cluster.sleep(20_000);
+		expect(headline(old)).toMatch(/^This node is isolated\. Another process at \S+ uses its name/);
+		expect(why(old, 'b')).toContain('uses its name');
+		cluster.kill('clone');
+		await cluster.until(() => old.readiness.ready, { timeoutMs: 120_000 });
+		await cluster.sleep(5_000);
+		expect(headline(old)).toMatch(/^All 2 members are alive/);
+		expect(why(old, 'b')).not.toContain('uses its name');
+		expect((await examineSimulated(cluster, 'b', { only: ['peers'] })).ok).toBe(true);
+
+		cluster.kill('a');
+		for (let i = 0; i < 25; i++) await stallThreeTimes(cluster, 'b');
+		expect(old.status.evidence.own.map(({ type }) => type)).not.toContain('refuted');
+		expect(why(old, 'b')).not.toContain('uses its name');
+	}),
+);

@@ -1,10 +1,12 @@
 // Decides what is wrong for the service on a node. The headline and the commands all show this one list.
 
+import { formatAddress } from '../../swim/index.ts';
 import { label } from '../format/label.ts';
 import { countText, plural } from '../format/units.ts';
 import type { JobStatus } from '../job-status.ts';
 import type { MessagesStatus } from '../messages-status.ts';
 import type { StatusSource } from '../source.ts';
+import { displacingConflict } from '../why/causes/self.ts';
 import { libraryTitle } from './library-topics.ts';
 
 /** A problem that the states of the members do not show. Its texts are clauses that are safe to print. */
@@ -31,7 +33,7 @@ const NAME_MAX = 32;
 export function conditionsOf(source: StatusSource, jobs: StatusSource['jobs'] = source.jobs): ServiceCondition[] {
 	const { messages } = source;
 	const found = [
-		isolated(source),
+		displaced(source) ?? isolated(source),
 		unreachable(source),
 		jobDown(jobs ?? []),
 		topicStalled(source, messages) ?? lost(source, messages),
@@ -44,6 +46,14 @@ export function isolationOf(source: StatusSource, name: string = source.config.n
 	return conditionsOf(source, []).find(
 		({ code, unreachable = source.config.name }) => code === 'isolated' && unreachable === name,
 	);
+}
+
+function displaced(source: StatusSource): ServiceCondition | undefined {
+	const conflict = displacingConflict(source);
+	if (!conflict) return undefined;
+	const cause = `another process at ${formatAddress(conflict.claimed)} uses its name`;
+	const advice = 'give each process its own name, or stop this one if it was replaced';
+	return { code: 'isolated', title: 'this node is isolated', cause, advice, at: source.wallMs(conflict.at) };
 }
 
 function isolated(source: StatusSource): ServiceCondition | undefined {
