@@ -210,3 +210,33 @@ it.each([1, 0])('a node with weight %i is reported as displaced only until it re
 		expect(why(old, 'b')).not.toContain('uses its name');
 	}),
 );
+
+it.each([
+	['key', { keys: [Buffer.alloc(32, 1)] }, { keys: [Buffer.alloc(32, 2)] }],
+	['label', { label: 'prod' }, { label: 'staging' }],
+])('a wrong %s is named while its sender waits for a restart, and not after it has joined', (cause, right, wrong) =>
+	runCluster(OPTIONS, async (cluster) => {
+		for (const name of ['a', 'b', 'c']) await cluster.start({ name, ...right });
+		const a = cluster.node('a');
+		const passes = async (): Promise<boolean> => (await examineSimulated(cluster, 'a', { only: ['label'] })).ok;
+		await cluster.sleep(5_000);
+		await cluster.restart('c', wrong);
+		await cluster.sleep(30_000);
+		cluster.kill('c');
+		await cluster.sleep(180_000);
+		expect([whyDocument(a.status, 'c')?.likely.code, await passes()]).toEqual([cause, false]);
+
+		await cluster.restart('c', wrong);
+		await cluster.sleep(5_000);
+		await cluster.restart('c', right);
+		await cluster.sleep(5_000);
+		expect(await passes()).toBe(true);
+		expect(headline(a) + noMemberText(a.status, 'd')).not.toContain('reject');
+		await cluster.node('c').leave();
+		expect(await passes()).toBe(true);
+
+		await cluster.restart('c', wrong);
+		await cluster.sleep(5_000);
+		expect(await passes()).toBe(false);
+	}),
+);

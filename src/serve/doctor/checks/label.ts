@@ -1,6 +1,6 @@
 // Check `label`: packets rejected in the last ten minutes because of their label, key, version or sender.
 
-import { listText, plural, type Rejection } from '../../../status/index.ts';
+import { listText, plural, type Rejection, unresolvedRejections } from '../../../status/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 
@@ -18,12 +18,15 @@ export function checkLabel(context: DoctorContext): Finding {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
 	const { source } = context;
 	const recent = source.evidence.rejections.recent(source.now());
-	const of = (...codes: readonly string[]): readonly Rejection[] => recent.filter(({ code }) => codes.includes(code));
+	const unresolved = unresolvedRejections(source);
 	for (const [codes, explain] of EXPLANATIONS) {
-		const found = of(...codes);
+		const found = unresolved.filter(({ code }) => codes.includes(code));
 		if (found.length > 0) return { ...explain(found, context), data: { rejected: recent } };
 	}
-	return pass('0 packets rejected in 10m', { rejected: recent });
+	const hasJoined = unresolved.length < recent.length;
+	return pass(hasJoined ? '0 packets rejected since their senders joined' : '0 packets rejected in 10m', {
+		rejected: recent,
+	});
 }
 
 type Explain = (rejections: readonly Rejection[], context: DoctorContext) => Finding;
