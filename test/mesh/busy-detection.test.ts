@@ -139,7 +139,7 @@ describe('why', () => {
 			await cluster.sleep(10_000);
 			end();
 			await cluster.sleep(60_000);
-			expect(why(a, 'b').text).toMatch(/^It has had no problem for 1m.*: Likely this node is busy/);
+			expect(why(a, 'b').text).toMatch(/^It has had no problem for 1m.* because this node was busy/);
 		}));
 
 	it('still names a single stall that has followed shorter late turns', () =>

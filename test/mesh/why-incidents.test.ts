@@ -56,7 +56,7 @@ it('a member that flaps is unstable at first, and its problem is dated once it i
 		expect([a, c].map(({ status }) => nodeHealth(status).overloaded)).toEqual([undefined, true]);
 		await cluster.sleep(70_000);
 		expect(headline(a)).toBe('All 3 members are alive. c was suspected 3 times in the last 2 min.');
-		expect(why(a, 'c')).toMatch(/^It has had no problem for 1m1\ds\./);
+		expect(why(a, 'c')).toMatch(/^It has had no problem for 1m1\ds\. Before that, it was suspected 3 times, [^.:]+\.$/);
 		expect(why(c, 'c')).toMatch(/It was overloaded until 1m1\ds ago/);
 		await cluster.sleep(60_000);
 		expect(headline(a)).toContain('Nothing has changed');

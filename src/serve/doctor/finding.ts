@@ -1,6 +1,6 @@
 // The result of a check: a sentence, the reason, and what to try.
 
-import { durationText, type Setting } from '../../status/index.ts';
+import { durationText, PAST_MS, type Setting } from '../../status/index.ts';
 
 /** A sentence. The settings in it remain data until the report shows them as variables or as options. */
 export type Text = string | readonly (string | Setting)[];
@@ -34,13 +34,9 @@ export function fail(text: string, more: More = {}): Finding {
 	return { result: 'fail', text, ...more };
 }
 
-const PAST_MS = 60_000;
-
 /** A further sentence about events that have stopped, so that nobody takes them for the cause of a new incident. */
 export function pastText(lastAgoMs: number): string {
-	return lastAgoMs < PAST_MS
-		? ''
-		: ` The last one was ${durationText(lastAgoMs)} ago, so later problems have another cause.`;
+	return lastAgoMs < PAST_MS ? '' : ` The last one was ${durationText(lastAgoMs)} ago.`;
 }
 
 export function skip(reason: Text): Finding {

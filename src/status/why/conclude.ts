@@ -12,7 +12,7 @@ import {
 	rejectedPackets,
 	restarted,
 } from './causes/identity.ts';
-import { conclusion, inspect, type Likely, type LikelyCode, type Rule, SLOW_PART } from './causes/likely.ts';
+import { conclusion, inspect, type Likely, type Rule, SLOW_PART } from './causes/likely.ts';
 import {
 	cutPath,
 	degraded,
@@ -26,7 +26,7 @@ import {
 } from './causes/network.ts';
 import { accuserItself, busyObserver, flapping, hostAnswers, nothing, process, refuted } from './causes/process.ts';
 import { diedBeforeTheRest, silent, silentForAWhile } from './causes/silence.ts';
-import { type Episode, QUIET_MS } from './episode.ts';
+import { type Episode, PAST_MS } from './episode.ts';
 
 const RULES: readonly Rule[] = [
 	left,
@@ -66,25 +66,13 @@ export function conclude(episode: Episode, source: StatusSource): Likely {
 	return conclusion('unknown', 'This node has no evidence for the cause.', [inspect(episode)]);
 }
 
-/** Conclusions that have no time in their text, and can outlast their incident. */
-const UNDATED: readonly LikelyCode[] = [
-	'flapping',
-	'stalled',
-	'packets-lost',
-	'unreachable-for-a-while',
-	'accuser',
-	'partition',
-	'path',
-	'slow-acks',
-];
-
 /** Says how old the evidence is, so that a past incident is not mistaken for a present one. */
 function withAge(likely: Likely, { state, member, events }: Episode, source: StatusSource): Likely {
-	if (state !== 'alive' || member.degraded || member.cutPath || !UNDATED.includes(likely.code)) return likely;
+	if (state !== 'alive' || member.degraded || member.cutPath || likely.past === undefined) return likely;
 	const last = events.findLast(({ type }) => type === 'probe' || type === 'state');
 	const ageMs = last ? source.now() - last.at : 0;
 	// Timeouts adapt, so a member can stay slow without failing another probe.
 	const isStillSlow = (source.rttMs(member.name) ?? 0) >= SLOW_PART * source.config.ackTimeoutMs;
-	if (ageMs <= QUIET_MS || (likely.code === 'slow-acks' && isStillSlow)) return likely;
-	return { ...likely, text: `It has had no problem for ${durationText(ageMs)}. About its last one: ${likely.text}` };
+	if (ageMs <= PAST_MS || (likely.code === 'slow-acks' && isStillSlow)) return likely;
+	return { ...likely, text: `It has had no problem for ${durationText(ageMs)}. Before that, ${likely.past}.` };
 }

@@ -45,6 +45,8 @@ export interface Likely {
 	readonly text: string;
 	/** Suggested commands or settings. */
 	readonly next: readonly NextStep[];
+	/** If the conclusion can outlast its incident: the clause that follows "Before that," once the incident is over. */
+	readonly past?: string;
 }
 
 /** A suggested action. */

@@ -15,6 +15,7 @@ import {
 	adaptedText,
 	conclusion,
 	inspect,
+	type Likely,
 	list,
 	type NextStep,
 	type Rule,
@@ -134,7 +135,8 @@ export const outage: Rule = (episode, source) => {
 	if (partition.back) {
 		const took = durationText(partition.back.at - suspected.at);
 		const text = `Likely the network was partitioned: ${group}, and it was back after ${took}; ${rest} answered all the time.`;
-		return conclusion('partition', text);
+		const past = `it was unreachable for ${took} together with other members, likely because the network was partitioned`;
+		return { ...conclusion('partition', text), past };
 	}
 	const split = names.some((name) => isRunning(source.member(name) as Member, source));
 	const cause = split ? 'the network is partitioned' : 'they crashed together, or the network is partitioned';
@@ -209,7 +211,8 @@ export const path: Rule = (episode, source) => {
 		const isCut = areInARow(episode.probes, source) && !hasAcksBetween(episode.probes);
 		const orLoss = isCut ? '' : ' That path has packet loss, or was just cut.';
 		const text = `Likely cause: the network path from this node to it, or back. ${list(ackers)} reached it.${stays}${orLoss}`;
-		return conclusion('path', text, [inspect(episode)]);
+		const past = `the network path between this node and it likely ${isCut ? 'was cut' : 'lost packets'}`;
+		return { ...conclusion('path', text, [inspect(episode)]), past };
 	}
 	const [accuser] = accusers;
 	if (state !== 'suspect' || accuser === undefined || accusers.length > 1 || accuser === self) return undefined;
@@ -224,6 +227,11 @@ const CHECK_TIMING: NextStep = {
 	about: 'compare round trips with the timeouts',
 };
 
+function slowConclusion(text: string): Likely {
+	const past = 'it answered slowly, likely because of a slow network or a busy process';
+	return { ...conclusion('slow-acks', text, [CHECK_TIMING]), past };
+}
+
 /** A refutation takes one round trip, and the gossip in both directions adds to it. */
 const REFUTATION_TRIPS = 3;
 
@@ -237,7 +245,7 @@ export const suspectedWhileSlow: Rule = ({ state, member, suspected, recovered }
 	if (recovered.at - suspected.at > REFUTATION_TRIPS * rttMs) return undefined;
 	const times = `its last ack took ${rttText(rttMs)}, ackTimeout is ${durationText(ackTimeoutMs)}`;
 	const text = `It answers slowly: ${times}. Likely a slow network, a busy process or a lost packet caused the suspicion.`;
-	return conclusion('slow-acks', text, [CHECK_TIMING]);
+	return slowConclusion(text);
 };
 
 /** Timeouts adapt to a slow path, so this many probes in a row that need helpers outweigh earlier slow acks. */
@@ -262,15 +270,9 @@ export const slowAcks: Rule = ({ state, probes, member, ackers, recovered }, sou
 	const adapted = adaptedText(source.rttMs(member.name), source);
 	const times = `acks take up to ${rttText(acks.slowest)}, ackTimeout is ${durationText(timeoutMs)}`;
 	if (ackers.length > 0) {
-		return conclusion(
-			'slow-acks',
+		return slowConclusion(
 			`The path from this node to it is slow: ${times}; ${list(ackers)} got answers sooner.${adapted}`,
-			[CHECK_TIMING],
 		);
 	}
-	return conclusion(
-		'slow-acks',
-		`It answers slowly: ${times}. Likely the network is slow, or its process is busy.${adapted}`,
-		[CHECK_TIMING],
-	);
+	return slowConclusion(`It answers slowly: ${times}. Likely the network is slow, or its process is busy.${adapted}`);
 };
