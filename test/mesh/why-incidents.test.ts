@@ -240,3 +240,38 @@ it.each([
 		expect(await passes()).toBe(false);
 	}),
 );
+
+it.each([
+	{ names: 'abc', tcp: false, backOffMs: 80_000 },
+	{ names: 'ac', tcp: false, backOffMs: 300_000 },
+	{ names: 'abc', tcp: true, backOffMs: 300_000 },
+])('a crash loop is named during its back-off: %j', ({ names, tcp, backOffMs }) =>
+	runCluster({ ...OPTIONS, network: { tcp }, timeoutMs: 2_000_000 }, async (cluster) => {
+		for (const name of names) await cluster.start({ name });
+		for (let i = 0; i < 4; i++) {
+			if (i > 0) await cluster.restart('c');
+			await cluster.sleep(10_000);
+			cluster.kill('c');
+			await cluster.sleep(backOffMs);
+		}
+		expect(why(cluster.node('a'), 'c')).toContain('crash loop');
+		const [peers] = (await examineSimulated(cluster, 'a', { only: ['peers'] })).checks;
+		expect(peers?.why).toMatch(/has crashed or was killed\. The last one was \w+ ago\.$/);
+	}),
+);
+
+it('a slow crash loop is named, but does not explain a later partition', () =>
+	runCluster({ ...OPTIONS, network: { tcp: true } }, async (cluster) => {
+		for (const name of 'abcdefg') await cluster.start({ name });
+		await cluster.sleep(5_000);
+		for (let i = 0; i < 3; i++) {
+			cluster.kill('c');
+			await cluster.sleep(2_000);
+			await cluster.restart('c');
+			await cluster.sleep(70_000);
+		}
+		expect(why(cluster.node('a'), 'c')).toMatch(/^It restarted 1m\w+ ago\. Before that, it was likely in a crash loop/);
+		cluster.partition([...'abfg'], [...'cde']);
+		await cluster.sleep(30_000);
+		expect(why(cluster.node('a'), 'c')).toMatch(/^(?!.*crash loop).*(partition|cut off)/);
+	}));

@@ -11,6 +11,7 @@ import {
 	nameConflict,
 	rejectedPackets,
 	restarted,
+	withCrashes,
 } from './causes/identity.ts';
 import { conclusion, inspect, type Likely, type Rule, SLOW_PART } from './causes/likely.ts';
 import {
@@ -61,7 +62,7 @@ const RULES: readonly Rule[] = [
 export function conclude(episode: Episode, source: StatusSource): Likely {
 	for (const rule of RULES) {
 		const likely = rule(episode, source);
-		if (likely) return withAge(likely, episode, source);
+		if (likely) return withAge(withCrashes(likely, episode, source), episode, source);
 	}
 	return conclusion('unknown', 'This node has no evidence for the cause.', [inspect(episode)]);
 }

@@ -59,7 +59,7 @@ function crashLoops({ source }: DoctorContext): Finding | undefined {
 		.filter(({ crashes }) => crashes.length > 0);
 	if (loops[0] === undefined) return undefined;
 	const lastAt = Math.max(...loops.map(({ crashes }) => crashes.at(-1)!.at));
-	return warn(`${listText(loops.map(({ name }) => name))} restarted repeatedly in 10m without leaving`, {
+	return warn(`${listText(loops.map(({ name }) => name))} restarted repeatedly without leaving`, {
 		why: `Each such restart means that a process has crashed or was killed.${pastText(source.now() - lastAt)}`,
 		try: [`longbow-mesh why ${shellWord(loops[0].name)}`],
 		data: countMembers(source.members.filter(isLive)),
