@@ -275,3 +275,21 @@ it('a slow crash loop is named, but does not explain a later partition', () =>
 		await cluster.sleep(30_000);
 		expect(why(cluster.node('a'), 'c')).toMatch(/^(?!.*crash loop).*(partition|cut off)/);
 	}));
+
+it.each([
+	{ killed: 'e', cut: '', text: 'Its process has ended.' },
+	{ killed: 'cde', cut: '', text: 'their processes have ended.' },
+	{ killed: '', cut: 'e', text: 'It has stopped, or the network to it is cut.' },
+])('where TCP is open, the headline and `why` agree on whether a process has ended: %j', ({ killed, cut, text }) =>
+	runCluster({ ...OPTIONS, network: { tcp: true } }, async (cluster) => {
+		for (const name of 'abcde') await cluster.start({ name });
+		await cluster.sleep(15_000);
+		for (const name of killed) cluster.kill(name);
+		for (const name of cut) cluster.partition(name, [...'abcd']);
+		await cluster.sleep(20_000);
+		for (const node of [cluster.node('a'), cluster.node('b')]) {
+			expect(headline(node)).toContain(text);
+			expect(/has ended|crashed together/.test(why(node, 'e') ?? '')).toBe(killed !== '');
+		}
+	}),
+);

@@ -167,11 +167,13 @@ function silent({ members }: LiveSnapshot): Verdict | undefined {
 }
 
 function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | undefined {
-	const { counts } = snapshot.mesh;
+	const { counts, ended = [] } = snapshot.mesh;
 	if (counts.suspect + counts.dead === 0) return undefined;
 	const together = outage(snapshot);
-	const guess = counts.dead > 0 && !together ? 'It has stopped, or the network to it is cut. ' : '';
-	const cause = guess + (rejectedText(snapshot) ?? '');
+	const newest = problems(snapshot.members).find(({ Status }) => Status === State.dead);
+	const hasEnded = newest && ended.includes(newest.ID);
+	const fate = hasEnded ? 'Its process has ended. ' : 'It has stopped, or the network to it is cut. ';
+	const cause = (newest && !together ? fate : '') + (rejectedText(snapshot) ?? '');
 	return {
 		kind: 'not-alive',
 		line: [...headCount(snapshot), ...zoneOrRest(snapshot)],
@@ -179,7 +181,7 @@ function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | un
 		detail: [
 			nextVerdict(snapshot, context),
 			oddView(snapshot),
-			together ?? newestDeath(snapshot, context),
+			together ?? death(newest, snapshot, context),
 			cause ? [cause] : [],
 		]
 			.filter((parts) => parts.length > 0)
@@ -237,14 +239,16 @@ function nextVerdict({ members }: LiveSnapshot, { now }: VerdictContext): Part[]
 	return [member(first.ID), ' is declared dead in ', left, ' unless it refutes. '];
 }
 
-/** A crash and a partition look the same here, so the text names both. */
-function outage({ members }: LiveSnapshot): Part[] | undefined {
+/** Unless the hosts answer, a crash and a partition look the same, so the text names both. */
+function outage({ members, mesh }: LiveSnapshot): Part[] | undefined {
 	const dead = problems(members).filter(({ Status }) => Status === State.dead);
 	const failed = diedInOutage(dead, ({ since }) => since, members.length);
 	const [first, last] = [failed[0], failed.at(-1)];
 	if (!first || !last) return undefined;
 	const within = `${spanText(Math.max(1_000, last.since - first.since))}${zoneOfAll(failed, members)}`;
-	return [`${countText(failed.length)} died within ${within}: they crashed together, or the network is partitioned. `];
+	const haveEnded = failed.every(({ ID }) => mesh.ended?.includes(ID));
+	const cause = haveEnded ? 'their processes have ended' : 'they crashed together, or the network is partitioned';
+	return [`${countText(failed.length)} died within ${within}: ${cause}. `];
 }
 
 /** `, all in eu-1c` if the failed members share a zone and the cluster has other zones. */
@@ -254,8 +258,7 @@ function zoneOfAll(failed: readonly LiveMember[], members: readonly LiveMember[]
 	return isShared && members.some((each) => each.zone !== zone) ? `, all in ${zone}` : '';
 }
 
-function newestDeath({ members, ring }: LiveSnapshot, { now }: VerdictContext): Part[] {
-	const newest = problems(members).find(({ Status }) => Status === State.dead);
+function death(newest: LiveMember | undefined, { ring }: LiveSnapshot, { now }: VerdictContext): Part[] {
 	if (!newest) return [];
 	const keys = ring.owners > 0 ? '; its keys have moved' : '';
 	return [member(newest.ID), ` died ${agoText(wholeSecond(now) - newest.since)}${keys}. `];
