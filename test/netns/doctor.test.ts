@@ -95,11 +95,18 @@ describeInNamespaces('the doctor on four hosts', () => {
 		const check = checkOf(await examine(hosts[1], '--only', 'udp-out'), 'udp-out');
 		expect(check.result).toBe('fail');
 		expect(check.text).toBe('0 of 3 members answer on UDP 7946; 3 of 3 answer on TCP');
+		expect(check.why).toMatch(/^A firewall on this host .* EPERM/);
 		expect(check.try.join()).toContain('allow UDP port 7946 between the members');
 		await until('timing warns of the lost probes', async () => {
 			const { result, text } = checkOf(await examine(hosts[1], '--only', 'timing'), 'timing');
 			return result === 'warn' && /^\d+% of probes got no direct ack/.test(text);
 		});
+	});
+
+	it('does not fail behind a stateless filter that lets gossip pass', async () => {
+		await firewall(hosts[3], { input: ['udp dport != 7946 drop'] });
+		const check = checkOf(await examine(hosts[3], '--only', 'udp-out', '--peer', 'a3'), 'udp-out');
+		expect(check).toMatchObject({ result: 'warn', why: expect.stringContaining('stateless firewall') });
 	});
 
 	it('reports a one-way block to a member that others can reach', async () => {

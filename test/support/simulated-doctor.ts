@@ -11,7 +11,12 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 const PINGER_PORT = 50_000;
 
 /** The doctor's packets cross the simulated network, and its connections are never accepted. */
-export function examineSimulated(cluster: TestCluster, name: string, request?: DoctorRequest): Promise<DoctorReport> {
+export function examineSimulated(
+	cluster: TestCluster,
+	name: string,
+	request?: DoctorRequest,
+	{ losesPings = false }: { readonly losesPings?: boolean } = {},
+): Promise<DoctorReport> {
 	const mesh = cluster.node(name);
 	const process = (cluster as SimCluster).process(name);
 	const lateMs = (): number => mesh.status.lateMs ?? 0;
@@ -19,7 +24,11 @@ export function examineSimulated(cluster: TestCluster, name: string, request?: D
 		now: process.clock.now,
 		after: (ms, callback) => internalsOf(mesh).scope.after(ms, callback),
 		randomInt: (limit) => process.random.uint32() % limit,
-		transport: (options) => process.transportOn(PINGER_PORT, options),
+		transport: (options) => {
+			const transport = process.transportOn(PINGER_PORT, options);
+			if (losesPings) transport.perform = () => undefined;
+			return transport;
+		},
 		pingStream: async () => 'unreachable',
 		askPeers: async (members) => members.map((member) => ({ member, seen: undefined, problem: 'no answer' })),
 		watchLoopDelay: () => ({ look: () => ({ p99Ms: lateMs(), maxMs: lateMs() }), stop: () => undefined }),

@@ -33,7 +33,7 @@ function withoutHelpers({ source }: DoctorContext, paths: readonly Path[]): Find
 		(path) => answers(path) && !isLossy(path) && (isIsolated || path.target.kind === 'dead'),
 	);
 	if (!isAlone || answering.length === 0)
-		return skip('no live member answers this node, so none can be asked to ping it');
+		return skip('no live member answers the doctor, so none can be asked to ping this node');
 	const { port } = source.self.address;
 	return warn(
 		`this node is alone, although pings from another port reach ${listText(answering.map(({ target }) => targetText(target)))}`,

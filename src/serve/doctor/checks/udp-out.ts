@@ -3,33 +3,50 @@
 import { durationText, listText, median, plural, rttText } from '../../../status/index.ts';
 import { formatAddress } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
+import { filteredPaths } from '../filtered-paths.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { advertisedCause, familyCause, pathCause, rejectionsFrom } from '../path-cause.ts';
 import { answers, isLossy, type Path } from '../paths.ts';
 import { targetText } from '../targets.ts';
 
+const LIST_RULES = 'nft list ruleset        on this host: look for a rule that drops outgoing UDP';
+
 export async function checkUdpOut(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
+	const { source } = context;
+	const startedAt = source.now();
 	const paths = await context.paths();
 	if (paths.length === 0) return skip('no other member or address is known, so there is nothing to ping');
-	const silent = paths.filter((path) => !answers(path));
-	if (silent.length === 0) return allAnswer(paths);
+	if (paths.every(answers)) return allAnswer(paths);
+	const filtered = filteredPaths(paths, source, startedAt);
+	const silent = paths.filter((path) => !answers(path) && !filtered.includes(path));
 	const members = paths.filter(({ target }) => target.kind === 'member');
 	const silentMembers = silent.filter(({ target }) => target.kind === 'member');
-	const faults = sendFaults((await context.pinger()).faults);
+	const pinger = await context.pinger();
+	const faults = sendFaults(pinger.faults);
 	const data = { paths: paths.map(pathData), ...(faults !== '' && { faults }) };
+	if (silent.length === 0) return { ...onlyProbesPass(filtered), data };
 	const first = (silentMembers[0] ?? silent[0]) as Path;
-	const { source } = context;
 	const cause =
 		familyCause(first, context.bindHost) ??
 		advertisedCause(first, source) ??
 		pathCause(first, rejectionsFrom(first, source));
-	const why = `${about(first, silent, context)}${cause.why}${faults}`;
-	const more = { why, try: cause.try, data };
+	const why = `${about(first, silent, context)}${cause.why}`;
+	// The errors are not counted by target, so the other causes remain possible.
+	const more = pinger.faults.EPERM
+		? { why: `A firewall on this host blocks outgoing UDP.${faults} ${why}`, try: [LIST_RULES, ...cause.try], data }
+		: { why: `${why}${faults}`, try: cause.try, data };
 	const text = verdict(paths, silent);
 	// Dead members are expected to be silent, and unused addresses do no harm while members answer.
-	const harmless = silentMembers.length === 0 && members.some(answers);
+	const harmless = silentMembers.length === 0 && members.length > 0;
 	return harmless ? warn(text, more) : fail(text, more);
+}
+
+function onlyProbesPass(filtered: readonly Path[]): Finding {
+	const names = listText(filtered.map(({ target }) => targetText(target)));
+	return warn(`probes are answered, but the doctor's pings to ${names} are not`, {
+		why: 'Gossip works. The doctor sends from another port, so a stateless firewall likely drops its pings or their answers. The checks udp-in and mtu cannot test these members.',
+	});
 }
 
 function allAnswer(paths: readonly Path[]): Finding {
