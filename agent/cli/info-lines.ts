@@ -14,6 +14,7 @@ import {
 	rttText,
 	runText,
 	type ServiceCondition,
+	scoreText,
 	label as shortened,
 	timesText,
 } from '../../src/status/index.ts';
@@ -63,11 +64,7 @@ function ownRows(info: InfoObject, node: NodeInfo, terminal: Terminal): Row[] {
 		clusterRow(info),
 		ringRow(info, 'this node'),
 		...jobRows(node.jobs ?? [], terminal),
-		[
-			'local health',
-			health.overloaded ? 'Overloaded' : `${health.word}, ${health.score} of ${health.worst}`,
-			loopText(loop, health.stalls),
-		],
+		['local health', `${health.word}, ${scoreText(health.score, health.worst)}`, loopText(loop, health)],
 		['probes', `${probes.perS.toFixed(1)}/s`, probeText(probes)],
 		[
 			'traffic',
@@ -161,8 +158,9 @@ function ringRow({ ring }: InfoObject, whose: string): Row {
 	return ['ring', shortHash(fingerprint), `${plural(owners, 'owner')}, ${whose} ${part}`];
 }
 
-function loopText({ p99Ms }: NodeInfo['loop'], stalls: number): string {
-	return `event loop p99 ${rttText(p99Ms)}, ${stalls === 0 ? 'never stalled' : `stalled ${timesText(stalls)}`}`;
+function loopText({ p99Ms }: NodeInfo['loop'], { stalls, overloaded }: NodeInfo['health']): string {
+	const when = overloaded ? ', last within 10m' : '';
+	return `event loop p99 ${rttText(p99Ms)}, ${stalls === 0 ? 'never stalled' : `stalled ${timesText(stalls)}${when}`}`;
 }
 
 function probeText({ p50Ms, p99Ms, lost }: NodeInfo['health']['probes']): string {

@@ -45,7 +45,7 @@ Likely its process or host. It restarted at 14:02:30.000.
   14:02:33.904    now            no refutation received
   14:02:37.004  ✕ dead           unless it refutes
 
-this node: a, local health 0 of 7, stalled once, 2 of 24 probes failed since its start
+this node: a, local health 0 (best), stalled once, 2 of 24 probes failed since its start
 next: longbow-mesh info longbow-17   its addresses and tags`);
 });
 

@@ -2,6 +2,7 @@
 
 import {
 	durationText,
+	scoreText,
 	type TimelineKind,
 	type TimelineLine,
 	timesText,
@@ -99,7 +100,7 @@ function localHealthLine(document: WhyDocument): string {
 	const { observer } = document;
 	const { name, health, healthMax, stalls } = observer;
 	const stalled = stalls === 0 ? 'never stalled' : `stalled ${timesText(stalls)}`;
-	return `${isOver(document) ? 'this node now' : 'this node'}: ${printable(name)}, local health ${health} of ${healthMax}, ${stalled}, ${probesText(observer)}`;
+	return `${isOver(document) ? 'this node now' : 'this node'}: ${printable(name)}, local health ${scoreText(health, healthMax)}, ${stalled}, ${probesText(observer)}`;
 }
 
 function probesText({ probes, probesFailed, probesIndirect = 0 }: WhyDocument['observer']): string {

@@ -3,7 +3,7 @@
 import { State } from '../../swim/index.ts';
 import type { Clock } from '../format/clock.ts';
 import { label } from '../format/label.ts';
-import { agoText, countText, leftText, plural, spanText, wholeSecond } from '../format/units.ts';
+import { agoText, countText, leftText, plural, scoreText, spanText, wholeSecond } from '../format/units.ts';
 import { hidesPeers } from '../json/discovery-object.ts';
 import { checkFailureOf, checkFailureText } from '../json/health-check.ts';
 import { detourText } from '../json/member-marks.ts';
@@ -299,7 +299,7 @@ function slow({ health, node }: LiveSnapshot): Verdict | undefined {
 		kind: 'slow',
 		line: [{ text: 'This node is slow', tone: 'suspect' }, ', or packets are lost.'],
 		detail: [
-			`Local health is ${health.word}, ${health.score} of ${health.worst}.${loop} Check its CPU limit and the network.`,
+			`Local health is ${health.word}, ${scoreText(health.score, health.worst)}.${loop} Check its CPU limit and the network.`,
 		],
 	};
 }
