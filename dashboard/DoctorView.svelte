@@ -1,6 +1,6 @@
 <!-- The Doctor view: runs the checks of `longbow-mesh doctor` in the agent and shows the results. -->
 <script lang="ts">
-import { doctorSummary } from '../src/status/index.ts';
+import { doctorSummary, splitAdvice } from '../src/status/index.ts';
 import CopyLine from './CopyLine.svelte';
 import Glyph from './Glyph.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
@@ -50,8 +50,17 @@ function run(): void {
 					{#if check.why}
 						<p class="muted">{words(check.why)}</p>
 					{/if}
-					{#each check.try as command (command)}
-						<CopyLine text={dashboard.command(command)} />
+					{#each check.try as advice (advice)}
+						{@const { before, command, after } = splitAdvice(advice)}
+						{#if before}
+							<p class="advice">Try: {before}</p>
+						{/if}
+						{#if command}
+							<CopyLine text={dashboard.command(command)} />
+						{/if}
+						{#if after}
+							<p class="muted">{after}</p>
+						{/if}
 					{/each}
 				</div>
 			</li>
@@ -95,8 +104,10 @@ li {
 	align-items: baseline;
 }
 
+.advice,
 li :global(code) {
 	margin-top: 4px;
+	overflow-wrap: anywhere;
 }
 
 b {

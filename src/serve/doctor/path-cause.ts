@@ -126,7 +126,7 @@ function causeByTcp({ target, tcp }: Path): PathCause {
 						{ setting: 'label' },
 						' and ',
 						{ setting: 'keys' },
-						' on both; longbow-mesh doctor --only label shows on the other host what it rejects',
+						' on both; run longbow-mesh doctor --only label on the other host to see what it rejects',
 					],
 				],
 			};

@@ -1,7 +1,8 @@
 // Suggested commands: quoting, and the address of the node.
 
 import { expect, it } from 'vitest';
-import { shellWord, withAddr } from './command-line.ts';
+import { sentence } from '../service/condition-text.ts';
+import { shellWord, splitAdvice, withAddr } from './command-line.ts';
 
 it.each([
 	['api-1.eu_west', 'api-1.eu_west'],
@@ -27,4 +28,23 @@ it.each([
 	'longbow-mesh doctor --only label, here and on c',
 ])('leaves %j unchanged', (advice) => {
 	expect(withAddr(advice, 'b:3001')).toBe(advice);
+});
+
+it.each([
+	['run longbow-mesh doctor on both', '', '', ''],
+	['', 'longbow-mesh doctor --only addr,peers', '', ''],
+	['', 'longbow-mesh keys list --all', '        ', 'compare the keys'],
+	['', 'longbow-mesh doctor --only label', ', ', 'here and on c'],
+	['', `longbow-mesh why ${shellWord("it's, a;  b")}`, '', ''],
+	['compare with: ', 'kubectl get pods --show-labels', '', ''],
+])('separates the prose %j from the command %j', (before, command, gap, after) => {
+	expect(splitAdvice(before + command + gap + after)).toEqual({ before, command, after });
+});
+
+it.each([
+	['dig +search A web', 'Try: dig +search A web'],
+	['it does not exist; dig +search A web', 'It does not exist; dig +search A web'],
+	['check the name', 'Check the name.'],
+])('changes no command when it makes a sentence of %j', (clause, text) => {
+	expect(sentence(clause)).toBe(text);
 });

@@ -1,5 +1,6 @@
 // Words a condition. It is apart from the decision, so that the page does not load that.
 
+import { splitAdvice } from '../format/command-line.ts';
 import type { ServiceCondition } from './conditions.ts';
 
 /** The cause and its time, as one clause. */
@@ -14,8 +15,11 @@ export function conditionText({ title, cause, advice, unreachable }: ServiceCond
 	return unreachable === undefined ? `${title}: ${cause}; ${advice}` : `${cause}; ${advice}`;
 }
 
-/** The name of a host or an account at the start keeps its case. */
+/** The name of a host or an account at the start keeps its case, and a command stays as it must be typed. */
 export function sentence(clause: string): string {
-	if (/^\w+[.:-]\w/.test(clause)) return `${clause}.`;
-	return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
+	const { before, command, after } = splitAdvice(clause);
+	const end = command && !after ? '' : '.';
+	if (command && !before) return `Try: ${clause}${end}`;
+	if (/^\w+[.:-]\w/.test(clause)) return `${clause}${end}`;
+	return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}${end}`;
 }
