@@ -27,9 +27,11 @@ export async function missingMember(
 ): Promise<CliError> {
 	const names = (await client.members()).map(({ ID }) => ID);
 	const error = noMember(name, names, command, answer);
-	if (names.length > 1) return error;
 	const hasCause = error.message.includes(`${JSON.stringify(name)}: `);
+	const isAlone = names.length <= 1;
+	if (!isAlone && !hasCause) return error;
 	const cause = hasCause ? undefined : noPeersText(await ownInfo(client));
 	const why = [error.why, cause].filter((part) => part !== undefined).join(' ');
-	return new CliError(error.message, { code: error.code, why, hints: ['longbow-mesh doctor'] });
+	const hints = [...(isAlone ? [] : error.hints), 'longbow-mesh doctor'];
+	return new CliError(error.message, { code: error.code, why, hints });
 }
