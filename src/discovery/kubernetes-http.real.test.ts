@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
+import { KubernetesApi } from './kubernetes-api.ts';
 import { bodyText, lines, respond } from './kubernetes-http.ts';
 
 const servers: Server[] = [];
@@ -76,4 +77,21 @@ describe('a request', () => {
 		abort.abort();
 		await expect(body).rejects.toThrow(/abort/);
 	});
+});
+
+it('a list keeps only the used fields of the pods of each page', async () => {
+	const unused = { value: 'x'.repeat(10_000) };
+	const url = await serve((request, response) => {
+		const isLast = request.url?.includes('continue=');
+		const pod = {
+			metadata: { uid: isLast ? 'b' : 'a', annotations: unused },
+			spec: { containers: [{ env: [unused] }] },
+			status: { conditions: [unused] },
+		};
+		response.end(JSON.stringify({ metadata: { resourceVersion: '1', continue: isLast ? '' : 'b' }, items: [pod] }));
+	});
+	const api = new KubernetesApi({ server: url.origin, namespace: undefined, applyTo: async () => {} });
+	const { pods } = await api.list('shop', 'app=shop', new AbortController().signal);
+	expect(pods.map(({ metadata }) => metadata?.uid)).toEqual(['a', 'b']);
+	expect(JSON.stringify(pods).length).toBeLessThan(1_000);
 });

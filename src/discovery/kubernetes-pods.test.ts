@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { formatAddress } from '../swim/index.ts';
-import { type Pod, PodTable, peerAddress } from './kubernetes-pods.ts';
+import { type Pod, PodTable, peerAddress, usedFields } from './kubernetes-pods.ts';
 
 const RULE = { portName: 'gossip', defaultPort: 7946 };
 
@@ -12,6 +12,7 @@ function pod(uid: string, podIP: string, over: Partial<Pod> = {}): Pod {
 
 function text(each: Pod, family?: 4 | 6): string | undefined {
 	const address = peerAddress(each, RULE, family);
+	expect(peerAddress(usedFields(each), RULE, family), 'the address of the pod in a list').toEqual(address);
 	return address && formatAddress(address);
 }
 
