@@ -32,6 +32,19 @@ export function nameProblem(name: string, error: unknown, ask = `getent ahosts $
 	}
 }
 
+/** Whether the name has the form `_service._protocol`, with or without a domain (RFC 2782). */
+export function isSrvName(name: string): boolean {
+	return /^_[^.]+\._/.test(name);
+}
+
+/** Explains a peer that has no address because it is an SRV name, which the system's resolver reports as missing. */
+export function srvPeerProblem(name: string, error: unknown): DiscoveryProblem | undefined {
+	const { code } = nameProblem(name, error);
+	if (!isSrvName(name) || (code !== 'unresolved' && code !== 'no-record')) return undefined;
+	const verdict = `${name} is an SRV name, which only the discovery provider dns resolves`;
+	return { code, text: `${verdict}; pass it to the provider dns as its record instead` };
+}
+
 export function errorCode(error: unknown): string | undefined {
 	return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
 }

@@ -158,6 +158,19 @@ describe('static discovery', () => {
 		await reader.stop();
 	});
 
+	it.each([
+		['_shop._tcp.service.consul', 'ENOTFOUND', 'unresolved', /is an SRV name.*provider dns.*; .*provider dns/],
+		['_gossip._UDP', 'ENODATA', 'no-record', /is an SRV name/],
+		['_shop._tcp.service.consul', 'EAI_AGAIN', 'unreachable', /^no name server answered/],
+		['_shop.example', 'ENOTFOUND', 'unresolved', /does not exist/],
+	])('names the provider dns only for an SRV name without an address: %s, %s', async (name, error, code, text) => {
+		const discovery = discover([name], resolver({ [name]: failure(error) }));
+		const reader = reading(discovery);
+		await vi.advanceTimersByTimeAsync(0);
+		expect(discovery.health.problem).toEqual({ code, text: expect.stringMatching(text) });
+		await reader.stop();
+	});
+
 	it('retries an unresolved name with backoff from 0.5 s to 30 s', async () => {
 		const resolve = resolver({});
 		const reader = reading(discover(['gone'], resolve));

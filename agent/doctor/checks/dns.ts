@@ -4,6 +4,7 @@ import { Resolver } from 'node:dns/promises';
 import {
 	type DiscoveryHealth,
 	type DiscoveryProblem,
+	isSrvName,
 	readSearchSettings,
 	searchNames,
 	verdictAndStep,
@@ -40,8 +41,20 @@ async function broken(
 	const steps = step === undefined ? [] : [step];
 	// A static list can contain members that do not exist yet, or no longer exist.
 	const complain = provider === 'static' && addresses.length > 0 ? warn : fail;
-	const isMissing = provider === 'dns' && (code === 'unresolved' || code === 'no-record');
-	const service = isMissing ? await serviceWithoutSrv(config.gossip.discovery) : undefined;
+	const isMissing = code === 'unresolved' || code === 'no-record';
+	const srvName = names.find((name) => isSrvName(name) && verdict.startsWith(`${name} `));
+	if (isMissing && provider === 'static' && srvName !== undefined) {
+		const providers = config.gossip.discovery.provider.includes('k8s') ? 'dns,k8s' : 'dns';
+		return complain(verdict, {
+			why: 'Static peers are looked up as host names, and an SRV name has no address of its own.',
+			try: [
+				`LONGBOW_GOSSIP_DISCOVERY_PROVIDER=${providers} LONGBOW_GOSSIP_DNS_RECORD=${srvName}`,
+				`and remove the name from --join or ${variable}`,
+			],
+			data,
+		});
+	}
+	const service = isMissing && provider === 'dns' ? await serviceWithoutSrv(config.gossip.discovery) : undefined;
 	if (service) {
 		return fail(`${verdict}; ${service.name} has ${plural(service.addresses, 'address', 'addresses')}`, {
 			why: 'The Service exists, but Kubernetes creates SRV records only for named ports of a headless Service.',

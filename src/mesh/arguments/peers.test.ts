@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { parsePeer } from '../../discovery/index.ts';
 import { systemRoutes } from '../../net/index.ts';
-import { isItself } from './peers.ts';
+import { isItself, resolvePeers } from './peers.ts';
 
 it.each([
 	['127.0.0.1:7946', '127.0.0.1:7946', true],
@@ -19,4 +19,10 @@ it.each([
 	const [host, port] = bound.split(':') as [string, string];
 	const advertised = { host: '203.0.113.7', port: 30_000 };
 	expect(isItself(parsePeer(seed, 7946), { host, port: Number(port) }, advertised, systemRoutes)).toBe(itself);
+});
+
+it('a join names the provider dns for an SRV name, and repeats the error for any other', async () => {
+	const error = Object.assign(new Error('not found'), { code: 'ENOTFOUND' });
+	const { failed } = await resolvePeers(['_shop._tcp.example', 'typo'], 7946, () => Promise.reject(error));
+	expect(failed.map(({ reason }) => reason)).toEqual([expect.stringContaining('provider dns'), 'not found']);
 });

@@ -1,6 +1,6 @@
 // Resolves the peers of a `join` to addresses, and recognises this node among its seeds.
 
-import { type Peer, parsePeer, type Resolve } from '../../discovery/index.ts';
+import { type Peer, parsePeer, type Resolve, srvPeerProblem } from '../../discovery/index.ts';
 import { type HostRoutes, isOwnHost, isWildcard } from '../../net/index.ts';
 import { type Address, type JoinAnswer, sameAddress } from '../../swim/index.ts';
 
@@ -22,7 +22,8 @@ export async function resolvePeers(
 			try {
 				return await addressesOf(peer, resolve);
 			} catch (error) {
-				const reason = error instanceof Error ? error.message : String(error);
+				const message = error instanceof Error ? error.message : String(error);
+				const reason = srvPeerProblem(peer.host, error)?.text ?? message;
 				failed.push({ address: { host: peer.host, port: peer.port }, ok: false, reason });
 				return [];
 			}
