@@ -27,3 +27,6 @@ export {
 	/** @deprecated Internal helper, kept for compatibility. */
 	type Takeover,
 } from '../ring/index.ts';
+
+// Results contain types of these entry points, which a user's compiler can name only if it has loaded them.
+export type {} from './swim.ts';

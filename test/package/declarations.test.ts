@@ -10,7 +10,7 @@ const FLAGS = '--declaration --emitDeclarationOnly --noEmit false --outDir out -
 	' ',
 );
 
-/** Internal classes that properties of low-level objects hold. A class with private fields has no anonymous form. */
+/** Internal classes that properties of low-level objects hold. A class with private fields cannot be written out. */
 const UNNAMED_CLASSES: Readonly<Record<string, readonly string[]>> = {
 	'longbow-mesh/serf': ['LamportClock'],
 	'longbow-mesh/sim': ['MemberTable', 'DigestSums'],
@@ -46,6 +46,15 @@ export const mock: Mesh['status']['messages'] = {
 	...mesh.status.messages!,
 	get missed() { return this.members.reduce((sum, member) => sum + member.lost, 0); },
 };`;
+
+/** Values that are not plain results, each with the only entry point that its program imports. */
+const OTHER_VALUES = [
+	['metrics', '(mesh: Parameters<typeof library.metricsText>[0]) => mesh.status.messages'],
+	['http', '(mesh: Parameters<typeof library.createHandler>[0]) => [mesh.status.messages, mesh.status.unreachable]'],
+	['ring', "(event: Parameters<library.RingFollower['follow']>[0]) => event.type === 'refuted' && event"],
+	['status', '(parts: ConstructorParameters<typeof library.NodeStatus>[0]) => parts'],
+	['wire', '(codec: library.MemberlistCodec) => ({ ...codec })'],
+];
 
 const COMPILERS = [
 	['5.4', 'test/tools/node_modules/typescript-5.4/bin/tsc'],
@@ -88,6 +97,25 @@ it.each(COMPILERS)(
 	},
 );
 
-it.each(COMPILERS)('internal types behave like interfaces in TypeScript %s', (_, compiler) => {
+it.each(COMPILERS)('events and the status behave like interfaces in TypeScript %s', (_, compiler) => {
 	expect(installed.compile({ 'entries.mts': WITH_ENTRIES }, FLAGS, compiler)).toBe('');
+});
+
+it.each(OTHER_VALUES)('a program that imports only longbow-mesh/%s can export %s', (name, code) => {
+	const source = `import type * as library from 'longbow-mesh/${name}';\nexport const value = ${code};`;
+	expect(installed.compile({ 'value.mts': source }, FLAGS)).toBe('');
+});
+
+// The strict preset of typescript-eslint rejects the spread of a class instance.
+it('events are declared as plain objects, and the parts of the status by name', () => {
+	const checker = program.getTypeChecker();
+	const main = checker.getSymbolAtLocation(program.getSourceFile(declarationsOf('longbow-mesh'))!)!;
+	const typeOf = (name: string): ts.Type =>
+		checker.getDeclaredTypeOfSymbol(checker.tryGetMemberInModuleExports(name, main)!);
+	const partsOf = (type: ts.Type): ts.Type[] => (type.isUnionOrIntersection() ? type.types.flatMap(partsOf) : [type]);
+	const parts = partsOf(typeOf('MeshEvent'));
+	expect(parts.length).toBeGreaterThan(10);
+	expect(parts.filter((part) => part.isClass()).map(({ symbol }) => symbol.name)).toEqual([]);
+	const messages = checker.getTypeOfSymbol(typeOf('StatusSource').getProperty('messages')!);
+	expect(checker.typeToString(messages)).toBe('MessagesStatus | undefined');
 });
