@@ -87,7 +87,9 @@ export class CheckedProvider implements Discovery {
 /** `health` can be a getter that fails. */
 function healthOf(provider: Discovery): Partial<DiscoveryHealth> {
 	try {
-		return Object(provider.health);
+		const { health } = provider;
+		ignoreRejection(health);
+		return Object(health);
 	} catch (error) {
 		return { problem: { code: 'failed', text: `health cannot be read: ${errorText(error)}` } };
 	}
