@@ -10,6 +10,8 @@ export {
 	isLinkLocal,
 	isLoopback,
 	isOwnHost,
+	isPrivate,
+	isSubnet,
 	isWildcard,
 } from './interfaces.ts';
 export { MemoryNetwork, type MemoryNetworkOptions, type MemoryPacket } from './memory-transport.ts';

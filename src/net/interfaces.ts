@@ -1,11 +1,14 @@
 // Functions on host addresses: wildcard, loopback, this host's own addresses.
 
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import { ipBytes, ipText, type WarningCode } from '../swim/index.ts';
+import { Admission, ipBytes, ipText, type WarningCode } from '../swim/index.ts';
 
 export type Family = 'IPv4' | 'IPv6';
 
 type ListInterfaces = () => NodeJS.Dict<NetworkInterfaceInfo[]>;
+
+/** RFC 1918, the shared range of RFC 6598, which VPNs such as Tailscale use, and RFC 4193. */
+const PRIVATE_NETWORKS = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', 'fc00::/7'];
 
 /** The network interfaces of this host. Never throws. */
 export const hostInterfaces: ListInterfaces = cacheOnFailure(
@@ -89,6 +92,17 @@ export function isLinkLocal(host: string): boolean {
 	if (!bytes) return false;
 	if (bytes.length === 4) return bytes[0] === 169 && bytes[1] === 254;
 	return bytes[0] === 0xfe && ((bytes[1] as number) & 0xc0) === 0x80;
+}
+
+/** Whether the host is in a range that is reserved for private networks. */
+export function isPrivate(host: string): boolean {
+	return new Admission(PRIVATE_NETWORKS, []).allowsHost(host);
+}
+
+/** Whether the text is an IP address with a prefix length, such as `10.0.1.0/24`. */
+export function isSubnet(text: string): boolean {
+	const host = /^([^/]+)\/\d+$/.exec(text)?.[1];
+	return host !== undefined && ipBytes(host) !== undefined;
 }
 
 /**

@@ -1,7 +1,7 @@
 // Keeps the advertised address reachable while the networks of the host change.
 
-import { defaultAdvertiseHost, type HostRoutes, isOwnHost } from '../../net/index.ts';
-import { Admission, type MeshEvent, randomBelow } from '../../swim/index.ts';
+import { canReach, defaultAdvertiseHost, type HostRoutes, isOwnHost, isPrivate } from '../../net/index.ts';
+import { Admission, type Member, type MeshEvent, randomBelow } from '../../swim/index.ts';
 import { errorText } from '../api/errors.ts';
 import type { Mesh } from '../api/mesh.ts';
 import type { Scope } from '../runtime/scope.ts';
@@ -34,6 +34,9 @@ export class AddressWatch {
 	readonly #admission: Admission;
 	#node: MovingNode | undefined;
 	#cancelCheck: (() => void) | undefined;
+	/** The peers of the last `join`. */
+	#joined: readonly string[] = [];
+	#wasAnswered = false;
 	#interfaces = '';
 	#lookups = 0;
 	#isQuiet = false;
@@ -59,6 +62,12 @@ export class AddressWatch {
 		if (this.#node && this.#node.members.length <= 1) await this.#lookUp(this.#node, hosts);
 	}
 
+	/** Like {@link discovered}, for the peers of `join`. */
+	joining(hosts: readonly string[]): Promise<void> {
+		this.#joined = hosts;
+		return this.discovered(hosts);
+	}
+
 	#note(event: MeshEvent): void {
 		// Checks soon after a suspicion, because a node that has lost its address suspects a member within a few periods.
 		if (event.type === 'state' && event.to !== 'alive' && this.#isQuiet) this.#schedule(0, CHECK_MS.jitter);
@@ -81,11 +90,41 @@ export class AddressWatch {
 		this.#interfaces = interfaces;
 		if (this.#lookups > 0 && this.#node) {
 			this.#lookups--;
-			await this.#lookUp(this.#node, peersOf(this.#node, this.#routes));
+			await this.#lookUp(this.#node, await this.#peersOf(this.#node));
 		}
 		const members = this.#node?.members ?? [];
 		const isQuiet = this.#lookups === 0 && members.length > 1 && members.every(({ state }) => state === 'alive');
 		this.#schedule(isQuiet ? QUIET_CHECK_MS : CHECK_MS.min, CHECK_MS.jitter);
+	}
+
+	/**
+	 * The hosts whose routes decide. The address of a member that has not answered can be its wrong guess, so members
+	 * that answer come first, and then the peers that the user has named.
+	 */
+	async #peersOf(node: MovingNode): Promise<readonly string[]> {
+		const others = remoteMembers(node, this.#routes);
+		const answering = others.filter(({ seenAt, changedAt }) => seenAt > changedAt);
+		if (answering.length > 0) {
+			this.#wasAnswered = true;
+			return hostsOf(answering);
+		}
+		const discovered = node.discovery.flatMap(({ addresses }) => addresses.map(({ host }) => host));
+		const named = [...this.#joined, ...discovered];
+		if (others.length === 0) return named;
+		if (!(await this.#showNetwork(named, node))) return hostsOf(others);
+		// Looks again until a member answers.
+		this.#lookups = LOOKUPS;
+		return named;
+	}
+
+	/**
+	 * Whether named peers show the network of the cluster. They can be load balancers outside it, so they do not if the
+	 * default route leads to them, or if members that answered have led this node to another address.
+	 */
+	async #showNetwork(named: readonly string[], node: MovingNode): Promise<boolean> {
+		const host = await defaultAdvertiseHost(this.#binding.host, named, undefined, this.#routes);
+		if (this.#wasAnswered && host !== node.address.host) return false;
+		return host !== (await defaultAdvertiseHost(this.#binding.host, [], undefined, this.#routes));
 	}
 
 	/** Never rejects. */
@@ -95,7 +134,9 @@ export class AddressWatch {
 		if (host === undefined || host === node.address.host || closing.aborted) return;
 		try {
 			if (!this.#admission.allowsHost(host)) throw new Error('the allow list does not contain it');
+			const before = node.address.host;
 			await node.moveTo(host);
+			this.#warnIfExposed(before, host);
 			this.#rejectedHost = undefined;
 		} catch (error) {
 			if (closing.aborted || this.#rejectedHost === host) return;
@@ -104,14 +145,30 @@ export class AddressWatch {
 			this.#scope.warn('MESH_ADDRESS_CHANGED', message);
 		}
 	}
+
+	#warnIfExposed(before: string, host: string): void {
+		// A network with private IPv4 addresses often has public IPv6 addresses.
+		const isOnlyOtherFamily = !canReach(before, host) && shareInterface(before, host, this.#routes);
+		if (!isPrivate(before) || isPrivate(host) || isOnlyOtherFamily) return;
+		const change = `this node has moved from the private address ${before} to the public address ${host}`;
+		const advice = 'to keep the cluster in the private network, set allowCidrs to its subnet on all members';
+		this.#scope.warn('MESH_ADDRESS_CHANGED', `${change}; ${advice}`);
+	}
 }
 
-/** Members on other hosts or, while there are none, the discovered peers. */
-function peersOf({ members, name, discovery }: MovingNode, routes: HostRoutes): readonly string[] {
+function remoteMembers(node: MovingNode, routes: HostRoutes): readonly Member[] {
 	const interfaces = routes.interfaces();
-	const others = members.filter((member) => member.name !== name && !isOwnHost(member.address.host, interfaces));
-	if (others.length > 0) return others.map(({ address }) => address.host);
-	return discovery.flatMap(({ addresses }) => addresses.map(({ host }) => host));
+	return node.members.filter(({ name, address }) => name !== node.name && !isOwnHost(address.host, interfaces));
+}
+
+function hostsOf(members: readonly Member[]): readonly string[] {
+	return members.map(({ address }) => address.host);
+}
+
+function shareInterface(one: string, other: string, routes: HostRoutes): boolean {
+	return Object.values(routes.interfaces()).some((addresses = []) =>
+		[one, other].every((host) => addresses.some(({ address }) => address === host)),
+	);
 }
 
 function addressesText(routes: HostRoutes): string {

@@ -1,7 +1,15 @@
 // Determines the address to advertise, and rejects addresses that other members could not use.
 
 import { parsePeer } from '../../discovery/index.ts';
-import { defaultAdvertiseHost, type HostRoutes, isLoopback, isOwnHost, isWildcard } from '../../net/index.ts';
+import {
+	canReach,
+	defaultAdvertiseHost,
+	type HostRoutes,
+	isLinkLocal,
+	isLoopback,
+	isOwnHost,
+	isWildcard,
+} from '../../net/index.ts';
 import { type Address, Admission, excerpt, formatAddress } from '../../swim/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { MeshOptions } from '../api/mesh.ts';
@@ -9,11 +17,13 @@ import { DEFAULT_PORT } from '../arguments/options.ts';
 import type { Scope } from '../runtime/scope.ts';
 
 const LOOPBACK = '127.0.0.1';
+/** Bridges for local containers and virtual machines. Their addresses are private, but lead to no other host. */
+const LOCAL_BRIDGE = /^(docker|br-|cni|podman|virbr|lx[cd]br)/;
 
 /**
  * The configured address, otherwise the bind address, otherwise the one from which this host reaches the seeds or, without
- * seeds, that of the default interface. Never a wildcard, which other hosts cannot connect to. `given` is the
- * configured address before its name was resolved.
+ * seeds, that of the default interface or of an allowed network. Never a wildcard, which other hosts cannot connect to.
+ * `given` is the configured address before its name was resolved.
  * @throws {MeshError} `MESH_NOT_REACHABLE` if it is a loopback address and a seed is on another host. Seeds given by
  * name are not checked, because they are not resolved yet. `MESH_NOT_ALLOWED` if the allow list does not contain it.
  */
@@ -66,8 +76,21 @@ async function chosen(options: MeshOptions, bound: Address, routes: HostRoutes):
 		return { host, port };
 	}
 	if (!isWildcard(bound.host)) return bound;
-	const host = await defaultAdvertiseHost(bound.host, literalHosts(options.seeds), undefined, routes);
-	return { host: host ?? LOOPBACK, port: bound.port };
+	const seeds = literalHosts(options.seeds);
+	const host = (await defaultAdvertiseHost(bound.host, seeds, undefined, routes)) ?? LOOPBACK;
+	const admission = new Admission(options.allowCidrs ?? [], []);
+	// If the route to a seed is not allowed, its network may not be up yet. In another one, the node would run alone.
+	if (admission.allowsHost(host) || !seeds.every(isLoopback)) return { host, port: bound.port };
+	const allowed = sharedHosts(routes).find((each) => canReach(bound.host, each) && admission.allowsHost(each));
+	return { host: allowed ?? host, port: bound.port };
+}
+
+/** The addresses of this host in networks that can contain other hosts. */
+function sharedHosts(routes: HostRoutes): readonly string[] {
+	return Object.entries(routes.interfaces())
+		.flatMap(([name, addresses = []]) => (LOCAL_BRIDGE.test(name) ? [] : addresses))
+		.filter(({ address, internal }) => !internal && !isLinkLocal(address))
+		.map(({ address }) => address);
 }
 
 /** The hosts of peers that are IP addresses. Names are not resolved before the start. */

@@ -1,0 +1,130 @@
+// Which network a node chooses on a host with several, at the start and while it runs.
+
+import type { NetworkInterfaceInfo } from 'node:os';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { testScope } from '../../../test/support/scope.ts';
+import type { HostRoutes } from '../../net/index.ts';
+import type { MeshOptions } from '../api/mesh.ts';
+import { AddressWatch, type MovingNode } from './address-watch.ts';
+import { advertisedAddress } from './advertise.ts';
+import type { Binding } from './binding.ts';
+
+const PUBLIC = '203.0.113.1';
+const PRIVATE = '10.0.1.1';
+
+type Interfaces = Record<string, string[]>;
+
+/** The first address has the default route. The addresses of one network differ only in their last number. */
+function routesOf(interfaces: Interfaces): HostRoutes {
+	const networkOf = (host: string): string => host.replace(/\d+$/, '');
+	const infoOf = (address: string) => ({ address, internal: false }) as NetworkInterfaceInfo;
+	return {
+		async sourceOf(host) {
+			const own = Object.values(interfaces).flat();
+			return own.find((each) => networkOf(each) === networkOf(host)) ?? own[0];
+		},
+		interfaces: () => Object.fromEntries(Object.entries(interfaces).map(([name, hosts]) => [name, hosts.map(infoOf)])),
+	};
+}
+
+describe('at the start, allowCidrs', () => {
+	const allowCidrs = ['10.0.0.0/8', '172.16.0.0/12', '169.254.0.0/16', 'fd00::/8'];
+
+	function advertised(interfaces: Interfaces, options: MeshOptions = {}): Promise<unknown> {
+		const routes = routesOf({ eth0: [PUBLIC, '169.254.0.1', 'fd00::1'], docker0: ['172.17.0.1'], ...interfaces });
+		return advertisedAddress({ ...options, allowCidrs }, { host: '0.0.0.0', port: 1 }, testScope({ routes }));
+	}
+
+	it.each([{}, { seeds: ['mesh.internal'] }, { seeds: ['127.0.0.1'] }])('chooses the network with %j', (options) =>
+		expect(advertised({ eth1: [PRIVATE] }, options)).resolves.toMatchObject({ host: PRIVATE }),
+	);
+
+	it('chooses no local bridge, link-local address or address of an unbound family', () =>
+		expect(advertised({})).rejects.toMatchObject({ code: 'MESH_NOT_ALLOWED' }));
+
+	it('chooses no other network while that of a seed is down', () =>
+		expect(advertised({ eth2: ['10.9.0.1'] }, { seeds: ['10.0.1.2'] })).rejects.toMatchObject({
+			code: 'MESH_NOT_ALLOWED',
+		}));
+});
+
+describe('a running node', () => {
+	beforeEach(() => void vi.useFakeTimers());
+	afterEach(() => void vi.useRealTimers());
+
+	function running(host: string, seed: string, interfaces: Interfaces = { eth0: [PUBLIC], eth1: [PRIVATE] }) {
+		const warnings: string[] = [];
+		const scope = testScope({ routes: routesOf(interfaces), warn: (message) => warnings.push(message) });
+		scope.after = (ms, callback) => clearTimeout.bind(undefined, setTimeout(callback, ms));
+		onTestFinished(() => scope.close());
+		const on = vi.fn();
+		const address = { host };
+		const members = [{ name: 'a', address }];
+		const moveTo = async (next: string) => void Object.assign(address, { host: next });
+		const watch = new AddressWatch(scope, { host: '::' } as Binding, []);
+		const discovery = [{ addresses: [{ host: seed }] }];
+		watch.begin({ name: 'a', address, members, discovery, on, moveTo } as unknown as MovingNode);
+		/** Replaces the other member, and resolves to the address that the node then advertises. */
+		const meet = async (peer: string, behaviour: 'answers' | 'silent'): Promise<string> => {
+			const member = { name: 'b', address: { host: peer }, changedAt: 1, seenAt: behaviour === 'answers' ? 2 : 0 };
+			members[1] = member;
+			on.mock.lastCall?.[1]({ type: 'state', from: 'none', to: 'alive', member });
+			await vi.advanceTimersByTimeAsync(10_000);
+			return address.host;
+		};
+		return { watch, meet, members, address, warnings };
+	}
+
+	it('prefers its seed to a member until that answers, however late', async () => {
+		const { meet, members, address } = running(PUBLIC, '10.0.1.2');
+		expect(await meet('203.0.113.2', 'silent')).toBe(PRIVATE);
+		Object.assign(members[1]!, { seenAt: 2 });
+		await vi.advanceTimersByTimeAsync(2_000);
+		expect(address.host).toBe(PUBLIC);
+	});
+
+	it('treats the peers of join like seeds', async () => {
+		const { watch, meet, address } = running(PUBLIC, '127.0.0.1');
+		await watch.joining(['10.0.1.2']);
+		expect(address.host).toBe(PRIVATE);
+		expect(await meet('203.0.113.2', 'silent')).toBe(PRIVATE);
+	});
+
+	it('keeps its address when a member that has answered is replaced by one with a wrong guess', async () => {
+		const { meet } = running(PRIVATE, '10.0.1.2');
+		await meet('10.0.1.2', 'answers');
+		expect(await meet('203.0.113.3', 'silent')).toBe(PRIVATE);
+	});
+
+	it('prefers any member to a load balancer behind the default route', async () => {
+		expect(await running(PUBLIC, '198.51.100.9').meet('10.0.1.2', 'silent')).toBe(PRIVATE);
+	});
+
+	it('does not return to the network of a load balancer when a member is replaced', async () => {
+		const { meet } = running(PRIVATE, '10.0.1.9');
+		await meet('203.0.113.2', 'answers');
+		expect(await meet('203.0.113.3', 'silent')).toBe(PUBLIC);
+	});
+
+	it.each(['10.0.1.', '172.31.0.', '192.168.0.', '100.127.0.', 'fd00::'])(
+		'warns when it loses the address %s1, and moves to a public one',
+		async (network) => {
+			const interfaces = { eth0: [PUBLIC], wg0: [`${network}1`] };
+			const { meet, warnings } = running(`${network}1`, `${network}2`, interfaces);
+			await meet(`${network}2`, 'answers');
+			interfaces.wg0 = [];
+			await vi.advanceTimersByTimeAsync(10_000);
+			expect(warnings).toEqual([expect.stringMatching(/to the public address 203.0.113.1; .* allowCidrs/)]);
+		},
+	);
+
+	it.each([
+		[PRIVATE, '192.168.0.'],
+		[PUBLIC, '198.51.100.'],
+		[PRIVATE, '2001:db8:1::'],
+	])('does not warn when it moves from %s to %s1 on one interface', async (host, network) => {
+		const { meet, warnings } = running(host, `${network}2`, { eth0: [host, `${network}1`] });
+		expect(await meet(`${network}2`, 'answers')).toBe(`${network}1`);
+		expect(warnings).toEqual([]);
+	});
+});
