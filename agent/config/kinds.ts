@@ -1,6 +1,7 @@
 // The value types of options: how each is parsed, formatted and described.
 
 import { parsePeer } from '../../src/discovery/index.ts';
+import { isSubnet } from '../../src/net/index.ts';
 import { plural } from '../../src/status/index.ts';
 import { Admission, ipBytes } from '../../src/swim/index.ts';
 import { formatDuration, parseDuration } from './duration.ts';
@@ -183,7 +184,7 @@ export function path(): Kind<string> {
 
 /** An IP address or a host name, without a port. */
 export function bound(): Kind<string> {
-	return kind('host', 'an IP address or a host name without a port, for example 0.0.0.0 or ::', (given) => {
+	return ownAddress('host', 'an IP address or a host name without a port, for example 0.0.0.0 or ::', (given) => {
 		const host = given.toLowerCase() === 'localhost' ? '127.0.0.1' : given.replace(/^\[(.*)\]$/, '$1');
 		return isHost(host) ? host : undefined;
 	});
@@ -192,7 +193,17 @@ export function bound(): Kind<string> {
 /** `host`, `host:port` or `[v6]:port` for other members, so not a wildcard address. */
 export function advertised(): Kind<string> {
 	const allowed = 'an address or name with or without a port, for example 10.0.0.5 or node-1.example:7946';
-	return kind('host[:port]', allowed, (given) => (isPeer(given) ? given : undefined));
+	return ownAddress('host[:port]', allowed, (given) => (isPeer(given) ? given : undefined));
+}
+
+/** Gives advice for a subnet, which other tools accept in the place of an address. */
+function ownAddress(name: string, allowed: string, parse: (given: string) => string | undefined): Kind<string> {
+	const address = kind(name, allowed, parse);
+	const advice = 'one address; to choose a network, list its subnet in LONGBOW_GOSSIP_ALLOW_CIDRS instead';
+	return {
+		...address,
+		parse: (given) => (typeof given === 'string' && isSubnet(given) ? { allowed: advice } : address.parse(given)),
+	};
 }
 
 /** A DNS name, not an IP address, without a port. */

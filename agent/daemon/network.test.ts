@@ -1,5 +1,6 @@
 // Startup on a host that has no network address yet, or that is given by its name.
 
+import { networkInterfaces } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { type LoadedConfig, loadConfig } from '../config/index.ts';
 import type { LogRecord } from './log-record.ts';
@@ -76,11 +77,18 @@ describe('host names', () => {
 	});
 
 	it.each(['BIND', 'ADVERTISE'])('without an address are an error of the setting %s', async (setting) => {
-		await expect(resolved({ [`LONGBOW_GOSSIP_${setting}_ADDR`]: 'eth0' })).rejects.toMatchObject({
+		await expect(resolved({ [`LONGBOW_GOSSIP_${setting}_ADDR`]: 'web2' })).rejects.toMatchObject({
 			code: `${setting}_NAME`,
 			exitCode: 2,
-			why: expect.stringMatching(/^eth0 has no record.*getent ahosts eth0$/),
+			why: expect.stringMatching(/^web2 has no record.*getent ahosts web2$/),
 		});
+	});
+
+	it.each(['BIND', 'ADVERTISE'])('of an interface, and subnets, get advice in the setting %s', async (setting) => {
+		const variable = `LONGBOW_GOSSIP_${setting}_ADDR`;
+		const advice = 'list its subnet in LONGBOW_GOSSIP_ALLOW_CIDRS';
+		await expect(resolved({ [variable]: 'eth0' })).rejects.toMatchObject({ why: expect.stringContaining(advice) });
+		expect(() => config({ [variable]: '10.0.1.0/24' })).toThrow(advice);
 	});
 });
 
@@ -100,6 +108,11 @@ describe('a start during a DNS outage', () => {
 		const { log, resolve } = failing('EAI_AGAIN', 'EAI_AGAIN');
 		expect((await withResolvedNames(named, resolve)).gossip.advertiseAddr).toBe('10.0.0.7');
 		expect(log).toMatchObject([{ level: 'warn', reason: expect.stringContaining('web1 (EAI_AGAIN)') }]);
+	});
+
+	it('does not wait for the name of an interface', async () => {
+		const [name = ''] = Object.keys(networkInterfaces());
+		await expect(failing('EAI_AGAIN').resolve(name)).rejects.toMatchObject({ code: 'EAI_AGAIN' });
 	});
 
 	it('ends with exit code 2 if the name then does not exist', async () => {

@@ -82,7 +82,10 @@ export async function withResolvedNames(config: AgentConfig, resolve: Resolve = 
 	return { ...config, gossip: { ...gossip, bindAddr: bound.bindHost, advertiseAddr: advertise } };
 }
 
-/** A resolver for the start, which waits for as long as DNS fails temporarily. It warns once for each lookup. */
+/**
+ * A resolver for the start, which waits for as long as DNS fails temporarily, except for the name of an interface. It
+ * warns once for each lookup.
+ */
 export function retryingResolve(log: Log, resolve: Resolve = systemResolve, retryMs: number = DNS_RETRY_MS): Resolve {
 	return async (name) => {
 		for (let failures = 0; ; failures++) {
@@ -90,7 +93,7 @@ export function retryingResolve(log: Log, resolve: Resolve = systemResolve, retr
 				return await resolve(name);
 			} catch (error) {
 				const { code, text } = nameProblem(name, error);
-				if (code !== 'unreachable') throw error;
+				if (code !== 'unreachable' || Object.hasOwn(systemRoutes.interfaces(), name)) throw error;
 				const reason = `retrying until DNS answers: ${text}`;
 				if (failures === 0) log.write({ level: 'warn', event: 'network', component: 'discovery', reason });
 			}
@@ -110,8 +113,8 @@ function nameError(setting: 'BIND' | 'ADVERTISE', subject: string): (cause: Erro
 		throw new CliError(`${subject} has no usable address`, {
 			code: `${setting}_NAME`,
 			cause,
-			// Removes the name of the library option from the start of the message.
-			why: cause.message.replace(/^\w+: /, ''),
+			// The message names options of the library.
+			why: cause.message.replace(/^\w+: /, '').replace('allowCidrs', 'LONGBOW_GOSSIP_ALLOW_CIDRS'),
 			hints: [`LONGBOW_GOSSIP_${setting}_ADDR=<address>`],
 			exitCode: 2,
 		});

@@ -3,6 +3,7 @@
 import { hostname } from 'node:os';
 import { inspect } from 'node:util';
 import { type Discovery, isHostName, parsePeer } from '../../discovery/index.ts';
+import { isSubnet } from '../../net/index.ts';
 import { MAX_WEIGHT } from '../../ring/index.ts';
 import { printable } from '../../status/index.ts';
 import {
@@ -23,6 +24,8 @@ import { delegateWarnings } from './delegates.ts';
 import { checkUserTags, parseServiceAddress } from './tags.ts';
 
 export const DEFAULT_PORT = 7946;
+/** For an interface or a subnet in the place of an address, which is how other tools choose a network. */
+export const NETWORK_ADVICE = 'to choose a network, list its subnet in allowCidrs instead';
 /** A node that is alone contacts all ports of its seeds at once. */
 const PORT_COUNT_MAX = 256;
 /** `PATH_MAX` of Linux. */
@@ -33,10 +36,17 @@ type OwnOption = Exclude<keyof MeshOptions, keyof typeof DEFAULTS>;
 /** One check per option. The protocol settings are checked by `resolveConfig`. */
 const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, options: MeshOptions) => void } = {
 	name: (value) => type('name', value, typeof value === 'string', 'a string'),
-	bindHost: (value) => type('bindHost', value, isHost(value), 'an IP address or a host name, without a port'),
+	bindHost: (value) => {
+		type('bindHost', value, typeof value !== 'string' || !isSubnet(value), `one address; ${NETWORK_ADVICE}`);
+		type('bindHost', value, isHost(value), 'an IP address or a host name, without a port');
+	},
 	port: (value) => range('port', value, 65_535),
 	portCount: checkPortCount,
-	advertise: (value) => void peerOf('advertise', value),
+	advertise: (value) => {
+		if (typeof value === 'string' && isSubnet(value))
+			throw new RangeError(`advertise: ${show(value)} is not one address; ${NETWORK_ADVICE}`);
+		peerOf('advertise', value);
+	},
 	seeds: (value) => checkPeers('seeds', value),
 	discovery: (value) => {
 		type('discovery', value, Array.isArray(value), 'an array of providers, for example [createDnsDiscovery(…)]');

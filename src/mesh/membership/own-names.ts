@@ -5,11 +5,15 @@ import { canReach, isLinkLocal, isLoopback, isOwnHost, isWildcard } from '../../
 import { formatAddress, ipBytes } from '../../swim/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { MeshOptions } from '../api/mesh.ts';
+import { NETWORK_ADVICE } from '../arguments/options.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { literalHosts } from './advertise.ts';
 
 type OwnAddresses = Pick<MeshOptions, 'bindHost' | 'advertise' | 'seeds'>;
 type Lookup = Pick<Runtime, 'resolve' | 'routes'>;
+
+/** Typical names of interfaces, because a host does not list those that are down. */
+const INTERFACE_NAME = /^((eth|en[os]?|wlan|wg|tun|bond|tailscale)\d+|enp\d+s\w+)$/;
 
 /** The options with addresses in place of names. @throws {MeshError} `MESH_START_FAILED` if one has no usable address. */
 export async function resolveOwnNames<Options extends OwnAddresses>(given: Options, lookup: Lookup): Promise<Options> {
@@ -42,14 +46,18 @@ async function addressOf(
 	return host;
 }
 
-async function allAddressesOf(option: string, name: string, { resolve }: Lookup): Promise<readonly string[]> {
+async function allAddressesOf(option: string, name: string, { resolve, routes }: Lookup): Promise<readonly string[]> {
 	try {
 		// Name servers that block a name answer with a wildcard.
 		const found = (await resolve(name)).filter((host) => !isWildcard(host));
 		if (found.length === 0) throw noRecord();
 		return found;
 	} catch (cause) {
-		throw meshError('MESH_START_FAILED', `${option}: ${nameProblem(name, cause).text}`, { cause });
+		const isInterface = Object.hasOwn(routes.interfaces(), name) || INTERFACE_NAME.test(name);
+		const problem = isInterface
+			? `${name} does not resolve, and looks like a network interface; ${NETWORK_ADVICE}`
+			: nameProblem(name, cause).text;
+		throw meshError('MESH_START_FAILED', `${option}: ${problem}`, { cause });
 	}
 }
 
