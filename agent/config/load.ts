@@ -1,6 +1,7 @@
 // Combines flags, environment, file and defaults (in this order of precedence) into one configuration, or reports all problems at once.
 
 import { isWildcard } from '../../src/net/index.ts';
+import { fittedPeriodMs } from '../../src/swim/index.ts';
 import { otherVariables } from './aliases.ts';
 import { crossChecks } from './checks.ts';
 import { abbreviated, ConfigError } from './config-error.ts';
@@ -89,18 +90,14 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
 	return { config, origins, warnings, inputWarnings, isFileEmpty: sources.file !== undefined && !sources.file.values };
 }
 
-/**
- * Lengthens the default period if the ack timeout does not fit into it. The default is recognized by its value, because
- * manifests often spell it out.
- */
+/** The longer period that the ack timeout needs, if any. */
 function periodFor(
 	values: ReadonlyMap<OptionName, unknown>,
 	origins: LoadedConfig['origins'],
 ): { readonly ms: number; readonly warning: string } | undefined {
 	const [ackTimeoutMs, periodMs] = [values.get('gossip.ackTimeout'), values.get('gossip.protocolPeriod')] as number[];
-	if (ackTimeoutMs === undefined || periodMs === undefined || ackTimeoutMs < periodMs) return undefined;
-	if (periodMs !== OPTIONS['gossip.protocolPeriod'].default) return undefined;
-	const ms = 2 * ackTimeoutMs;
+	const ms = fittedPeriodMs(ackTimeoutMs, periodMs);
+	if (ackTimeoutMs === undefined || periodMs === undefined || ms === periodMs) return undefined;
 	const label = labelOf('gossip.ackTimeout', origins['gossip.ackTimeout']);
 	const periodLabel = labelOf('gossip.protocolPeriod', origins['gossip.protocolPeriod']);
 	const warning =

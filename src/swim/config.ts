@@ -223,6 +223,18 @@ export const RANGES: { readonly [Name in NumberName]: readonly [low: number, hig
 };
 
 /**
+ * The protocol period of `createMesh` and the agent: twice the ack timeout if that does not fit into the default period.
+ * The default is recognized by its value, because manifests often spell it out.
+ */
+export function fittedPeriodMs(
+	ackTimeoutMs: number = DEFAULTS.ackTimeoutMs,
+	periodMs: number = DEFAULTS.protocolPeriodMs,
+): number {
+	const isValid = typeof ackTimeoutMs === 'number' && ackTimeoutMs <= RANGES.ackTimeoutMs[1];
+	return isValid && periodMs === DEFAULTS.protocolPeriodMs && ackTimeoutMs >= periodMs ? 2 * ackTimeoutMs : periodMs;
+}
+
+/**
  * Fills in defaults and checks ranges.
  * @throws {RangeError} naming the option, its value and what is allowed.
  */

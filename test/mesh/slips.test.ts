@@ -167,6 +167,17 @@ describe('a delegate', () => {
 });
 
 describe('the options', () => {
+	it.each([
+		[{ ackTimeoutMs: 199 }, 200, 0],
+		[{ ackTimeoutMs: 200 }, 400, 0],
+		[{ ackTimeoutMs: 300, protocolPeriodMs: 200 }, 600, 1],
+		[{ ackTimeoutMs: 300, protocolPeriodMs: 500 }, 500, 0],
+	])('%j give a period of %i ms, and %i warnings', (options, periodMs, warnings) => {
+		const config = checkOptions(options);
+		expect(config.protocolPeriodMs).toBe(periodMs);
+		expect(optionWarnings(options, config)).toHaveLength(warnings);
+	});
+
 	it('cause a warning if they are a promise', () => {
 		const options = Promise.resolve({ label: 'a' }) as never;
 		expect(optionWarnings(options, checkOptions(options))).toEqual([expect.stringContaining('await it')]);

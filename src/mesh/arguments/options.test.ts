@@ -77,7 +77,10 @@ describe('options', () => {
 		[{ tags: { grpc: 'a' } }, 'TypeError', 'tags: grpc'],
 		[{ tags: { meta: 'a' } }, 'TypeError', 'tags: meta'],
 		[{ tags: { replicas: 3 } }, 'TypeError', 'tags: replicas is 3, not a string'],
-		[{ ackTimeoutMs: 300 }, 'RangeError', 'ackTimeoutMs: 300'],
+		[{ ackTimeoutMs: 300, protocolPeriodMs: 250 }, 'RangeError', 'ackTimeoutMs: 300'],
+		[{ ackTimeoutMs: 40_000 }, 'RangeError', 'ackTimeoutMs: 40000'],
+		[{ advertise: '10.0.1.0/24' }, 'RangeError', 'list its subnet in allowCidrs'],
+		[{ bindHost: 'fd00::/8' }, 'TypeError', 'list its subnet in allowCidrs'],
 		[{ protocolPeriodMs: 1 }, 'RangeError', 'protocolPeriodMs: 1'],
 	])('%j is a %s', (options, kind, text) => {
 		const check = () => checkOptions(options as MeshOptions);

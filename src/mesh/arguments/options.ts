@@ -10,6 +10,7 @@ import {
 	type Config,
 	DEFAULTS,
 	excerpt,
+	fittedPeriodMs,
 	ipBytes,
 	quote,
 	rejectUnknownOptions,
@@ -113,7 +114,8 @@ export function checkOptions(options: MeshOptions, port?: number): Config {
 	const machine = Object.fromEntries(Object.entries(options).filter(([name]) => MACHINE_OPTIONS.includes(name)));
 	const { name: base = hostname(), portCount, port: first = DEFAULT_PORT } = options;
 	const name = portCount === undefined || base === '' ? base : withPortSuffix(base, port ?? first);
-	return resolveConfig({ ...machine, name, vsn: VSN_PRESETS[options.compat ?? 'none'] });
+	const protocolPeriodMs = fittedPeriodMs(options.ackTimeoutMs, options.protocolPeriodMs);
+	return resolveConfig({ ...machine, name, protocolPeriodMs, vsn: VSN_PRESETS[options.compat ?? 'none'] });
 }
 
 /** With `portCount`, the name and the paths of a node end in its port. */
@@ -128,6 +130,9 @@ export function optionWarnings(options: MeshOptions, config: Config): string[] {
 		const meaning = Boolean(config[name as keyof Config]);
 		return `${name}: ${show(options[name])} is not a boolean, and counts as ${meaning}; pass true or false`;
 	});
+	const { protocolPeriodMs: periodMs = config.protocolPeriodMs } = options;
+	if (periodMs !== config.protocolPeriodMs)
+		warnings.push(`protocolPeriodMs: ${periodMs} is not above ackTimeoutMs, and counts as ${config.protocolPeriodMs}`);
 	return [...warnings, ...delegateWarnings(options)];
 }
 
