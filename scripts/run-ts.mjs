@@ -21,16 +21,7 @@ function list() {
 	}
 }
 
-/** Examples import the package by name, as users do. These aliases resolve it to the local build. */
-function packageAliases() {
-	const { name, exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-	const entryPoints = Object.entries(exports).filter(([, entryPoint]) => entryPoint.default !== undefined);
-	return Object.fromEntries(
-		entryPoints.map(([path, entryPoint]) => [name + path.slice(1), join(root, entryPoint.default)]),
-	);
-}
-
-/** Bundles the program into one file, leaving npm packages external. */
+/** Bundles the program into one file, leaving npm packages external. Node.js resolves `longbow-mesh` to the build. */
 async function compile(file) {
 	const outfile = join(root, '.cache/run-ts', directory, file.replace(/\.ts$/, '.mjs'));
 	await build({
@@ -38,7 +29,6 @@ async function compile(file) {
 		entryPoints: [join(directory, file)],
 		outfile,
 		bundle: true,
-		alias: packageAliases(),
 		packages: 'external',
 		format: 'esm',
 		platform: 'node',
