@@ -6,6 +6,9 @@ import { rolldown } from 'rolldown';
 import { withSlashes } from './paths.mjs';
 import { bundledPackages } from './third-party.mjs';
 
+/** The module that replaces the global `Promise` in all bundled code. */
+export const NATIVE_PROMISE = 'src/timers/native-promise.ts';
+
 /**
  * @param {string} root the repository
  * @param {object} options
@@ -14,9 +17,10 @@ import { bundledPackages } from './third-party.mjs';
  * @param {readonly [name: string, sources: RegExp][]} options.files Chunks, in order of priority. Each contains the matching
  * sources and their imports, unless an earlier chunk has them. The bundler splits the remaining code automatically.
  * @param {string} [options.firstLine] banner of each entry file, such as a shebang
+ * @param {import('rolldown').Plugin[]} [options.plugins]
  * @returns {Promise<string[]>} directories of the bundled third-party packages
  */
-export async function bundleForNode(root, { input, outdir, files, firstLine = '' }) {
+export async function bundleForNode(root, { input, outdir, files, firstLine = '', plugins }) {
 	const { version, peerDependencies = {} } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 	rmSync(join(root, outdir), { recursive: true, force: true });
 	const bundle = await rolldown({
@@ -24,10 +28,11 @@ export async function bundleForNode(root, { input, outdir, files, firstLine = ''
 		input,
 		platform: 'node',
 		external: Object.keys(peerDependencies),
+		plugins,
 		transform: {
 			target: 'node20.19',
 			define: { __LONGBOW_VERSION__: JSON.stringify(version) },
-			inject: { Promise: [join(root, 'src/timers/native-promise.ts'), 'NativePromise'] },
+			inject: { Promise: [join(root, NATIVE_PROMISE), 'NativePromise'] },
 		},
 		// Inlining a constant can leave a bare import, which causes warnings in users' bundlers.
 		optimization: { inlineConst: false },

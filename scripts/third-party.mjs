@@ -82,7 +82,7 @@ export function notices({ library, agent, dashboard }) {
 		'',
 		...table(dashboard),
 		'',
-		'Of the library, only the entry point `longbow-mesh/http` contains any:',
+		'Of the library, only the entry points `longbow-mesh/http` and `longbow-mesh/agent` contain any:',
 		'',
 		...table(library),
 		...texts,

@@ -107,9 +107,9 @@ describe('every entry point', () => {
 		expect(installed.run('open.cjs', code)).toBe('true\n');
 	});
 
-	// The main, sim, testing and http entry points contain most of the library, so the budget does not apply to them.
+	// The main, sim, testing, http and agent entry points contain most of the library, so the budget does not apply to them.
 	const light = entryPoints.filter(
-		(entryPoint) => entryPoint !== manifest.name && !/\/(sim|testing|http)$/.test(entryPoint),
+		(entryPoint) => entryPoint !== manifest.name && !/\/(sim|testing|http|agent)$/.test(entryPoint),
 	);
 	it.each(light)('%s is at most 60 KB when bundled, minified and gzipped', (entryPoint) => {
 		const { outputFiles } = buildSync({
