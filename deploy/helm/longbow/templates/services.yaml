@@ -1,4 +1,4 @@
-{{- /* The headless Service that names the members, and one Service each for status and metrics. */ -}}
+{{- /* The headless Service that names the members, and one Service each for status, metrics and an embedded service. */ -}}
 {{- $name := include "longbow.fullname" . -}}
 apiVersion: v1
 kind: Service
@@ -44,3 +44,18 @@ spec:
       targetPort: metrics
       protocol: TCP
       appProtocol: http
+{{- if .Values.embedded }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "longbow.metadata" (dict "root" . "name" (printf "%s-data" $name) "component" "data") | nindent 2 }}
+spec:
+  selector:
+    {{- include "longbow.selectorLabels" . | nindent 4 }}
+  ports:
+    - name: data
+      port: {{ .Values.ports.data }}
+      targetPort: data
+      protocol: TCP
+{{- end }}

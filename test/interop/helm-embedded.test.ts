@@ -1,0 +1,43 @@
+// The chart with `embedded: true`, and the values of deploy/embedded.
+
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { kubeToolsPresent } from '../support/kube-tools.ts';
+import { CHART, only, render, renderText } from './support/helm.ts';
+import { typeProblems } from './support/helm-types.ts';
+import { restrictedProblems } from './support/pod-security.ts';
+
+const file = join(CHART, '../../embedded/values.yaml');
+
+describe.runIf(kubeToolsPresent('the chart of an embedded service'))('with embedded', () => {
+	it("runs the user's image behind a Service for its port, without a hook", async () => {
+		const objects = await render({ file, values: { ports: { data: 8080 } } });
+		const { metadata, spec } = only(objects, 'StatefulSet').spec.template;
+		const [container] = spec.containers;
+		expect(container.image).toBe('registry.example/store:1');
+		expect(container.env).toContainEqual({ name: 'PORT', value: '8080' });
+		expect(container.ports).toContainEqual({ name: 'data', containerPort: 8080, protocol: 'TCP' });
+		expect(container.lifecycle).toBeUndefined();
+		const { selector, ...service } = only(objects, 'Service', 'longbow-data').spec;
+		expect(metadata.labels).toMatchObject(selector);
+		expect(service).toEqual({ ports: [{ name: 'data', port: 8080, targetPort: 'data', protocol: 'TCP' }] });
+		expect(only(objects, 'Pod').spec.containers[0].command).toEqual(['longbow-mesh']);
+		expect([...restrictedProblems(spec), ...objects.flatMap((each) => typeProblems(each) ?? [])]).toEqual([]);
+	});
+
+	it.each([
+		[{}, 30],
+		[{ terminationGracePeriodSeconds: 120 }, 120],
+	])('and %o, a pod has %i s to stop', async (values, seconds) => {
+		const { spec } = only(await render({ file, values }), 'StatefulSet').spec.template;
+		expect(spec.terminationGracePeriodSeconds).toBe(seconds);
+	});
+
+	it('rejects a health check, with which no pod would start', async () => {
+		await expect(render({ file, values: { healthCheck: { tcp: '3000' } } })).rejects.toThrow('mesh.setWeight(0)');
+	});
+
+	it('absent, as after an upgrade with --reuse-values, renders the defaults', async () => {
+		expect(await renderText({ values: { embedded: null } })).toBe(await renderText());
+	});
+});
