@@ -67,7 +67,8 @@ describe('examples', () => {
 	}, 120_000);
 
 	it('all have an expected output and are listed in the manual', () => {
-		expect([...Object.keys(EXPECTED_OUTPUT), 'testing'].sort()).toEqual(
+		// longbow-store runs until it is stopped, and has its own test file.
+		expect([...Object.keys(EXPECTED_OUTPUT), 'testing', 'longbow-store'].sort()).toEqual(
 			files.map((file) => file.replace(/\.ts$/, '')).sort(),
 		);
 		const index = readFileSync(join(repository, 'docs/library.md'), 'utf8');
