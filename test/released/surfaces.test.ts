@@ -81,6 +81,15 @@ await describeReleases((release) => {
 			expect([command, flags.filter((flag) => !flagsOf(current).includes(flag))]).toEqual([command, []]);
 		}
 	});
+
+	// Last, because it ends both agents.
+	it('"leave" works from the current CLI to a released agent, and the reverse', async () => {
+		const leave = ({ status }: AgentProcess) => ['leave', '--yes', '--json', '--addr', status];
+		const first = await cli(leave(mesh.released));
+		const second = await cli(leave(mesh.current), { binary: release.binary });
+		expect([first.code, JSON.parse(first.out)]).toMatchObject([0, { of: 1 }]);
+		expect([second.code, second.err]).toEqual([0, '']);
+	});
 });
 
 interface Answer {
