@@ -17,7 +17,7 @@ const TEST_MS = 120_000;
 const WHAT = 'upgrades of the chart on a real API server';
 const present = hasTools(WHAT, 'kube-apiserver', 'etcd', 'openssl') && kubeToolsPresent(WHAT);
 
-const GUIDE = readFileSync(new URL('../../docs/kubernetes.md', import.meta.url), 'utf8');
+const GUIDE = readFileSync(new URL('../../deploy/helm/longbow/README.md', import.meta.url), 'utf8');
 const STEPS_TO_NULL = /```sh\n([^`]*keep-replicas[^`]*)```/.exec(GUIDE)![1]!;
 const MODES = ['--server-side=false', '--server-side=true'];
 const OVERRIDE = `--set-json 'extraEnv=[{"name":"LONGBOW_NODE_ID","value":"east-$(POD_NAME)"}]'`;
