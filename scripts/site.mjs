@@ -1,11 +1,11 @@
 // Builds one searchable site of the manual and the API. It fails on a broken link or an undocumented export.
 
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { Application, Converter, KindRouter, PageEvent } from 'typedoc';
+import { Application, Converter, IndexEvent, KindRouter, PageEvent } from 'typedoc';
 import { exitOnHelp } from './help.mjs';
 import { describeEntryPoints, entryFiles, FOR_SERVICES, LOW_LEVEL, WITHIN_MODULES } from './site/entry-points.mjs';
 import { extendMarkdown } from './site/markdown.mjs';
@@ -37,6 +37,20 @@ function makeAccessible(page) {
 		.replaceAll(/<pre><code|<table/g, '$& tabindex="0"');
 }
 
+/** The headings of a page, and the names that it sets in bold. */
+function subjectsOf(markdown) {
+	const headings = markdown.match(/(?<=^#+ ).*/gm) ?? [];
+	const bold = markdown.match(/\*\*.+?\*\*/g) ?? [];
+	return [...headings, ...bold.flatMap((text) => text.match(/`\w+`/g) ?? [])].join(' ');
+}
+
+/** Lets the search rank the page about a subject above the types and fields that only have a similar name. */
+function indexSubjects({ searchResults, searchFields, searchFieldWeights }) {
+	searchFieldWeights.subjects = 200;
+	for (const [index, result] of searchResults.entries())
+		if (result.isDocument()) searchFields[index].subjects = subjectsOf(readFileSync(result.frontmatter.path, 'utf8'));
+}
+
 async function build(directory) {
 	const pages = pagesOfManual();
 	const parts = [...new Set(pages.map(({ group }) => group))];
@@ -50,6 +64,7 @@ async function build(directory) {
 	});
 	app.renderer.defineRouter('paths', Router);
 	app.renderer.on(PageEvent.END, makeAccessible);
+	app.renderer.on(IndexEvent.PREPARE_INDEX, indexSubjects);
 	app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => describeEntryPoints(project));
 
 	const project = await app.convert();

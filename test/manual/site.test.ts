@@ -102,6 +102,8 @@ describe.runIf(hasChromium)('in a browser', () => {
 		const best = async (text: string) => (await search(text))[0];
 		await expect.poll(() => best('presence'), patience).toBe('Presence and registries');
 		await expect.poll(() => best('lock'), patience).toBe('Quorums and locks');
+		await expect.poll(() => best('split brain'), patience).toBe('Troubleshooting');
+		await expect.poll(() => best('ackTimeout'), patience).toBe('Tuning');
 		await context.close();
 	}, 180_000);
 });
