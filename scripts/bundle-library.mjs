@@ -1,17 +1,18 @@
 // Bundles the library into dist/esm: one file for each entry point in src/exports, plus shared chunks.
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { basename, join } from 'node:path';
 import { esmExternalRequirePlugin } from 'rolldown/plugins';
 import { bundleForNode, NATIVE_PROMISE } from './bundle-node.mjs';
+import { sourcesIn } from './paths.mjs';
 
 /**
  * @param {string} root the repository
  * @returns {Promise<string[]>} directories of the bundled third-party packages
  */
 export function bundleLibrary(root) {
-	const entryPoints = readdirSync(join(root, 'src/exports')).map((file) => [
+	const entryPoints = sourcesIn(join(root, 'src/exports')).map((file) => [
 		basename(file, '.ts'),
 		`src/exports/${file}`,
 	]);

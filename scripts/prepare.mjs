@@ -6,4 +6,12 @@ import { isBuilt } from './build-inputs.mjs';
 
 // `npm pack` of npm 10 runs this script in spite of --ignore-scripts.
 const isIgnored = process.env.npm_command === 'pack' && process.env.npm_config_ignore_scripts === 'true';
-if (!isIgnored && !isBuilt(fileURLToPath(new URL('..', import.meta.url)))) await import('./bundle.mjs');
+if (!isIgnored && !isBuilt(fileURLToPath(new URL('..', import.meta.url))))
+	await import('./bundle.mjs').catch(explainMissingPackage);
+
+/** @param {NodeJS.ErrnoException} error */
+function explainMissingPackage(error) {
+	if (error.code !== 'ERR_MODULE_NOT_FOUND' || !error.message.startsWith('Cannot find package')) throw error;
+	console.error('The build needs the devDependencies, which NODE_ENV=production omits. Run: npm ci --include=dev');
+	process.exitCode = 1;
+}

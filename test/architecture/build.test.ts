@@ -1,11 +1,12 @@
 // The build is repeated exactly when its sources change, and writes only the declarations that users can reach.
 
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { hashInputs, isBuilt, recordBuild } from '../../scripts/build-inputs.mjs';
 import { writeDeclarations } from '../../scripts/declarations.mjs';
-import { withTree } from './tree.ts';
+import { repository, withTree } from './tree.ts';
 
 describe('a build', () => {
 	const INPUTS = [
@@ -41,11 +42,21 @@ describe('a build', () => {
 	});
 });
 
+it('a build without the devDependencies fails with one line that says how to install them', () =>
+	withTree({}, (root) => {
+		cpSync(join(repository, 'scripts'), join(root, 'scripts'), { recursive: true });
+		const { status, stderr } = spawnSync(process.execPath, ['scripts/prepare.mjs'], { cwd: root, encoding: 'utf8' });
+		expect(stderr).toMatch(/^.*npm ci --include=dev\n$/);
+		expect(status).toBe(1);
+	}));
+
 describe('declarations', () => {
 	const TREE = {
 		'src/exports/main.ts': "export {\n/** @deprecated */\ntype A } from '../lib/a.ts';",
 		'src/lib/a.ts': "import { c } from './c.ts';\nc();\nexport type A = import('./b.ts').B;",
 		'src/lib/b.ts': 'export type B = 1;',
+		'src/exports/.DS_Store': '\0',
+		'src/exports/._main.ts': '\0',
 		'src/lib/c.ts': 'export function c(): void {}',
 	};
 

@@ -1,13 +1,13 @@
 // Compares the public API with a committed list, so that no name is published or removed by accident.
 
-import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
+import { sourcesIn } from '../../scripts/paths.mjs';
 import { manifest, repository } from '../package/installed.ts';
 import { moduleExports } from '../support/module-exports.ts';
 
 const directory = join(repository, 'src/exports');
-const names = readdirSync(directory)
+const names = sourcesIn(directory)
 	.map((file) => basename(file, '.ts'))
 	.sort();
 const subpathOf = (name: string): string => (name === 'mesh' ? '' : `/${name}`);

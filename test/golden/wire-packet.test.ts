@@ -218,7 +218,9 @@ describe('what memberlist rejects', () => {
 });
 
 it('no memberlist or Serf packet is mistaken for one of the original Longbow', () => {
-	const files = readdirSync(new URL('vectors', import.meta.url)).map((file) => file.replace('.json', ''));
+	const files = readdirSync(new URL('vectors', import.meta.url)).flatMap(
+		(file) => /^(\w.*)\.json$/.exec(file)?.[1] ?? [],
+	);
 	const sent = files.flatMap((file) => vectors(file)).filter(({ hex }) => hex !== undefined);
 	expect(sent.length).toBeGreaterThan(100);
 	expect(sent.filter(({ hex }) => isOriginalLongbow(bytes(hex))).map(({ name }) => name)).toEqual([]);

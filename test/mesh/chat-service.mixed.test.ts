@@ -215,7 +215,7 @@ it('a failed read is not cached', () =>
 
 it('the service has at most 250 lines without its page and the demonstration that starts it', () => {
 	const files = readdirSync(new URL('../../examples/chat/src', import.meta.url)).filter(
-		(file) => !file.startsWith('demo'),
+		(file) => !/^(demo|\.)/.test(file),
 	);
 	expect(files.flatMap((file) => read(`examples/chat/src/${file}`).match(/\n/g)).length).toBeLessThanOrEqual(250);
 });

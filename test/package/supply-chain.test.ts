@@ -73,7 +73,7 @@ describe('the lockfile', () => {
 });
 
 describe('the workflows', () => {
-	const workflows = readdirSync(join(repository, '.github/workflows'));
+	const workflows = readdirSync(join(repository, '.github/workflows')).filter((name) => !name.startsWith('.'));
 
 	it.each(workflows)('%s pins each action to a version and has read-only default permissions', (file) => {
 		const text = read(`.github/workflows/${file}`);
