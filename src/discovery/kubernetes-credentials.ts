@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
+import { hideSecretPath } from './secrets.ts';
 
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 const NO_PORT = 'KUBERNETES_SERVICE_PORT is not set; set it to the port of the API server, usually 443';
@@ -17,6 +18,8 @@ const NO_CLUSTER =
  */
 const NOT_FOUND = ['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND'];
 const INSTALL = 'npm install @kubernetes/client-node@1, or @2 with Node.js 22.19 or newer';
+/** As text, or in base64. */
+const PEM_START = /-----BEGIN|LS0tLS1CRUdJT/;
 
 export interface Credentials {
 	/** URL of the API server. */
@@ -77,12 +80,36 @@ async function applyServiceAccount(options: RequestOptions): Promise<void> {
 async function fromKubeconfig(path: string | undefined): Promise<Credentials> {
 	const { KubeConfig } = await importClient();
 	const config = new KubeConfig();
-	if (path === undefined) config.loadFromDefault();
-	else config.loadFromFile(path);
+	try {
+		if (path === undefined) config.loadFromDefault();
+		else config.loadFromFile(path);
+	} catch (error) {
+		throw loadError(error, path ?? (process.env.KUBECONFIG || '~/.kube/config'));
+	}
 	const server = config.getCurrentCluster()?.server;
 	if (server === undefined || server === NOWHERE) throw new Error(NO_CLUSTER);
 	const namespace = config.getContextObject(config.getCurrentContext())?.namespace;
-	return { server, namespace, applyTo: (options) => config.applyToHTTPSOptions(options) };
+	return { server, namespace, applyTo: (options) => config.applyToHTTPSOptions(options).catch(rejectCredentials) };
+}
+
+/** The errors of the client quote the file, and the status API shows them to everybody. So they are not kept as causes. */
+function loadError(error: unknown, path: string): unknown {
+	if (path.trim().includes('\n') || path.startsWith('{'))
+		return new Error('the path of the kubeconfig file is set to the content of a file; give its path');
+	const { name, mark } = error as Error & { readonly mark?: { readonly line: number } };
+	if (name !== 'YAMLException') return hideSecretPath(error);
+	const where = mark ? ` at line ${mark.line + 1}` : '';
+	return new Error(`the kubeconfig file ${path} is not valid YAML${where}; check with: kubectl config view`);
+}
+
+/** Omits the output of a credential plugin, and a key that stands in the place of its file. */
+function rejectCredentials(error: NodeJS.ErrnoException): never {
+	if (error.name === 'SyntaxError')
+		throw new Error('the credential plugin of the kubeconfig file printed invalid JSON');
+	if (!PEM_START.test(error.path ?? '')) throw error;
+	throw new Error(
+		'the kubeconfig file has a key or certificate in the place of a path; use a field such as client-key-data',
+	);
 }
 
 /** Not exported: published declarations must not refer to the optional package. */

@@ -15,6 +15,10 @@ function forbidden(verb: 'list' | 'watch', user: string): ApiError {
 }
 
 describe('kubernetesProblem', () => {
+	it('keeps a user name with shell syntax out of the suggested command', () => {
+		expect(kubernetesProblem(forbidden('list', 'ops (eu)'), WHERE).text).toMatch(/^ops \(eu\) is not .* --user=USER$/);
+	});
+
 	it.each([
 		[system('ECONNREFUSED'), 'unreachable'],
 		[system('ETIMEDOUT', 'no answer within 15 s'), 'unreachable'],

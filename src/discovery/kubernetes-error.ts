@@ -2,6 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { DiscoveryHealth, DiscoveryProblem } from './discovery.ts';
+import { withoutSecrets } from './secrets.ts';
 
 /** The verbs that discovery needs in a Role. */
 export type Verb = 'list' | 'watch';
@@ -73,6 +74,9 @@ const UNREACHABLE = new Set([
 	'ETIMEDOUT',
 ]);
 
+/** What OpenSSL reports for an answer that is not TLS. Other failures of a handshake have the code EPROTO too. */
+const NOT_TLS = /wrong version number|packet length too long/;
+
 export function kubernetesProblem(error: unknown, request: FailedRequest): DiscoveryProblem {
 	if (error instanceof ApiError) return responseProblem(error, request.namespace);
 	const { code, message } = codeAndMessage(error);
@@ -81,8 +85,12 @@ export function kubernetesProblem(error: unknown, request: FailedRequest): Disco
 		const fix = 'set automountServiceAccountToken: true in the spec of the pod, or mount the file yourself';
 		return { code: 'unauthorized', text: `the service account file ${accountFile} is missing; ${fix}` };
 	}
+	const at = request.server ? ` at ${withoutSecrets(request.server)}` : '';
+	if (NOT_TLS.test(message)) {
+		const fix = 'check the port, or reach a proxy without TLS through a kubeconfig file with an http:// address';
+		return { code: 'failed', text: `the API server${at} answered without TLS, probably in plain HTTP; ${fix}` };
+	}
 	if (code === undefined || !UNREACHABLE.has(code)) return { code: 'failed', text: message };
-	const at = request.server ? ` at ${request.server}` : '';
 	return { code: 'unreachable', text: `the API server${at} did not answer: ${message}; check the network path to it` };
 }
 
@@ -107,7 +115,9 @@ function missingRole(verb: Verb, user: string | undefined, namespace: string): s
 			? `${subject} is not allowed to list pods in namespace ${namespace} (HTTP 403)`
 			: `${subject} is allowed to list but not to watch pods in namespace ${namespace} (HTTP 403), so new pods are found late`;
 	const account = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user ?? '');
-	const to = account ? `--serviceaccount=${account[1]}:${account[2]}` : `--user=${user ?? 'USER'}`;
+	// A shell would interpret other characters.
+	const plainUser = /^[\w@:./#-]+$/.exec(user ?? '')?.[0];
+	const to = account ? `--serviceaccount=${account[1]}:${account[2]}` : `--user=${plainUser ?? 'USER'}`;
 	return (
 		`${refused}; a Role in ${namespace} needs the rule {apiGroups: [""], resources: [pods], verbs: [list, watch]}, ` +
 		'and a RoleBinding must grant it: ' +

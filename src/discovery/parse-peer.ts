@@ -1,6 +1,7 @@
 // Parses the address of a peer: `host:port`, `host`, `10.0.0.1:7946`, `[fd00::1]:7946` or `fd00::1`.
 
 import { excerpt, ipBytes, ipText, quote } from '../swim/index.ts';
+import { withoutSecrets } from './secrets.ts';
 
 const DIGITS_AND_DOTS = /^[\d.]+$/;
 const SEPARATOR = /[\s,;]/;
@@ -73,5 +74,5 @@ export function isHostName(host: string): boolean {
 }
 
 function invalidPeer(entry: string, reason: string): RangeError {
-	return new RangeError(`peer ${quote(entry)}: ${reason}`);
+	return new RangeError(`peer ${quote(withoutSecrets(entry))}: ${reason}`);
 }

@@ -1,0 +1,38 @@
+// Which values a message may show.
+
+import { createHash } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { withoutSecrets } from './secrets.ts';
+
+it.each([
+	'keys',
+	'/etc/longbow/secrets/gossip/keys',
+	'secrets/longbow/production/token',
+	'/run/secrets/LONGBOW_GOSSIP_KEYS',
+	'/run/credentials/longbow@1.service/keys',
+	'/var/lib/kubelet/pods/0b7e6a52-3c1d-4f8e-9a2b-5d6c7e8f9a0b/volumes/keys',
+	'/Users/Ops/K8s/3f9a1c7e5b2d4f6a8c0e1b3d5f7a9c2e/token',
+	'C:\\Users\\ops@corp\\k8s\\AdminToken',
+	'longbow-k8s-admin-token-2024',
+	'ProductionAdminTokenFile',
+	'3f9a1c7e5b2d4f6a8c0e1b3d5f7a9c2e.pem',
+	'longbow-7d9f8b6c5d-x2k4p:79460',
+	'http://localhost:3000/@app/healthz?full=1',
+])('shows %s', (value) => {
+	expect(withoutSecrets(value)).toBe(value);
+});
+
+it.each([
+	['http://ops:a/b@c@host/mesh', 'http://***@host/mesh'],
+	['https://token@host', 'https://***@host'],
+	['ops:word@host:3000', 'ops:***@host:3000'],
+	['http://host/?full=1&api_key=word', 'http://host/?full=1&api_key=***'],
+])('shows %s as %s', (value, shown) => {
+	expect(withoutSecrets(value)).toBe(shown);
+});
+
+it.each(['base64', 'base64url', 'hex'] as const)('hides random keys and tokens in %s', (encoding) => {
+	const hashes = Array.from({ length: 200 }, (_, seed) => createHash('sha512').update(String(seed)).digest());
+	const secrets = hashes.flatMap((hash) => [16, 24, 32, 48, 64].map((bytes) => hash.toString(encoding, 0, bytes)));
+	expect(secrets.filter((secret) => withoutSecrets(secret) === secret)).toEqual([]);
+});

@@ -1,0 +1,51 @@
+// Recognizes secrets in the value of a setting, so that a message can show the value without them.
+
+const HIDDEN = '(secret not shown)';
+
+/** A PEM block, or a JSON Web Token. */
+const MARKED = /-BEGIN [A-Z]|\beyJ[\w-]{8,1000}\./;
+/** The length of the shortest gossip key in base64. */
+const RANDOM_LENGTH_MIN = 22;
+const BASE64 = /^[A-Za-z\d+/]+$/;
+const PADDED_BASE64 = /^[\w+/-]+={1,2}$/;
+/** Starts with a directory such as `/etc`, has a port or a drive, or ends with an extension or a domain. */
+const PATH_OR_ADDRESS = /^\/[A-Za-z][a-z]{2,}\/|[:\\]|\.[a-z]+$/;
+/** A change between lower case, upper case and digits, except after the capital that begins a word. */
+const CHANGE = /[a-z](?=[A-Z\d])|[A-Z](?=\d|[A-Z][a-z])|\d(?=[A-Za-z])|\+/g;
+/** Random text has such a change after about every second character, and names have hardly any. */
+const CHANGE_SHARE_MIN = 1 / 7;
+
+/** Up to the last `@`, because a password that is not percent-encoded can contain any character. */
+const LOGIN = /^([^:]*:(?:\/\/|(?!\\))).*@/s;
+/** In such a URL, an `@` belongs to the path or the query. */
+const HOST_FIRST = /^https?:\/\/(localhost|[\w-]+\.[\w.-]+|\[[\da-f:]+\])(:\d+)?\//i;
+const PARAMETER = /([?&][\w.-]+=)([^&]+)/g;
+const SECRET_PARAMETER = /auth|key|pass|pwd|secret|sig|token/i;
+
+/**
+ * The value as a message may show it. A key, a PEM block or a long random token hides all of it, and a URL loses its
+ * credentials. Anything else, such as a mistyped path, is unchanged.
+ */
+export function withoutSecrets(value: string): string {
+	if (MARKED.test(value) || value.split(/[\s,;"'[\]]+/).some(looksRandom)) return HIDDEN;
+	const url = HOST_FIRST.test(value) ? value : value.replace(LOGIN, '$1***@');
+	return url.replace(PARAMETER, (whole, name: string, text: string) =>
+		SECRET_PARAMETER.test(name) || looksRandom(text) ? `${name}***` : whole,
+	);
+}
+
+/** Changes an error of the file system, which repeats the path, so that it shows no secret that was given as the path. */
+export function hideSecretPath(error: unknown): unknown {
+	const { path, message, stack } = error as NodeJS.ErrnoException;
+	if (typeof path !== 'string' || withoutSecrets(path) === path) return error;
+	const hidden = (text = ''): string => text.replaceAll(path, HIDDEN);
+	return Object.assign(error as Error, { path: HIDDEN, message: hidden(message), stack: hidden(stack) });
+}
+
+function looksRandom(word: string): boolean {
+	if (word.length < RANDOM_LENGTH_MIN) return false;
+	if (PADDED_BASE64.test(word)) return true;
+	if (PATH_OR_ADDRESS.test(word)) return false;
+	if (word.includes('/') && !(BASE64.test(word) && /[A-Z]/.test(word))) return false;
+	return (word.match(CHANGE)?.length ?? 0) >= CHANGE_SHARE_MIN * word.length;
+}
