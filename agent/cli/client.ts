@@ -1,5 +1,6 @@
 // The CLI's client of an agent's status API: finds the address and turns failed calls into helpful errors.
 
+import { withoutSecrets } from '../../src/discovery/index.ts';
 import type { FlightError } from '../../src/serve/actions/index.ts';
 import type { ClientTls, FlightClient } from '../../src/serve/flight/index.ts';
 import type { MemberObject, RingObject, RingQuery } from '../../src/status/index.ts';
@@ -117,7 +118,7 @@ const SERVICE_URL: Kind<URL> = {
 		const text = String(given);
 		return URL.canParse(text) ? { value: new URL(text) } : { allowed: SERVICE_URL.allowed };
 	},
-	format: ({ origin, pathname }) => `${origin}${pathname.replace(/\/+$/, '')}`,
+	format: ({ origin, pathname }) => withoutSecrets(`${origin}${pathname.replace(/\/+$/, '')}`),
 };
 
 /** The admin token from the file given by --token-file. */

@@ -1,6 +1,6 @@
 // Reads the key argument of `keys`: a new key from a file or stdin, or the id of an installed one. Never a key on the command line.
 
-import { decodeText, KEYS_FILE_BYTES_MAX, parseKeysFile, readTextFile } from '../config/index.ts';
+import { decodeText, KEYS_FILE_BYTES_MAX, parseKeysFile, quotedValue, readTextFile } from '../config/index.ts';
 import type { Invocation } from './command.ts';
 import { CliError, usageError } from './errors.ts';
 
@@ -54,7 +54,7 @@ async function fileText(path: string): Promise<string> {
 		return await readTextFile(path);
 	} catch (cause) {
 		const why = cause instanceof Error ? cause.message : String(cause);
-		throw new CliError(`--key-file ${JSON.stringify(path)} cannot be read`, { code: 'KEY', cause, why, exitCode: 2 });
+		throw new CliError(`--key-file ${quotedValue(path)} cannot be read`, { code: 'KEY', cause, why, exitCode: 2 });
 	}
 }
 

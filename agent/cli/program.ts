@@ -1,6 +1,7 @@
 // Parses the command line, runs the command, and shows help or suggestions for typos.
 
 import { CommanderError, Option, Command as Parser } from 'commander';
+import { withoutSecrets } from '../../src/discovery/index.ts';
 import { VERSION } from '../../src/serve/process/index.ts';
 import { oneOf, readValue } from '../config/index.ts';
 import { COMMON_OPTIONS, type Command, type CommandOption } from './command.ts';
@@ -111,7 +112,7 @@ function mistyped(error: CommanderError, argv: readonly string[], commands: read
 			return unknownCommand(quoted, commands);
 		case 'commander.unknownOption':
 			// The value is omitted, because it may be a key.
-			return unknownFlag(quoted.replace(/=.*/s, ''), command);
+			return unknownFlag(withoutSecrets(quoted.replace(/=.*/s, '')), command);
 		case 'commander.optionMissingArgument':
 			return usageError(`${longFlag(quoted)} needs a value`, help);
 		case 'commander.missingArgument':

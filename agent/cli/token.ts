@@ -1,6 +1,6 @@
 // Reads the admin token from a file; secrets are never passed as flags.
 
-import { readTextFile, unquoted } from '../config/index.ts';
+import { quotedValue, readTextFile, unquoted } from '../config/index.ts';
 import { CliError } from './errors.ts';
 
 /** `label` is the flag or variable that named the file. @throws {CliError} if the file has no token. */
@@ -9,7 +9,7 @@ export async function readToken(label: string, path: string): Promise<string> {
 	try {
 		token = unquoted((await readTextFile(path)).trim());
 	} catch (cause) {
-		throw new CliError(`${label} ${JSON.stringify(path)} cannot be read`, {
+		throw new CliError(`${label} ${quotedValue(path)} cannot be read`, {
 			code: 'TOKEN_FILE',
 			cause,
 			why: cause instanceof Error ? cause.message : String(cause),
@@ -17,5 +17,5 @@ export async function readToken(label: string, path: string): Promise<string> {
 		});
 	}
 	if (token !== '') return token;
-	throw new CliError(`${label} ${JSON.stringify(path)} is empty`, { code: 'TOKEN_FILE', exitCode: 2 });
+	throw new CliError(`${label} ${quotedValue(path)} is empty`, { code: 'TOKEN_FILE', exitCode: 2 });
 }

@@ -3,6 +3,7 @@
 import { labelSelectorProblem } from '../../src/discovery/index.ts';
 import { isWildcard } from '../../src/net/index.ts';
 import { Admission, ipBytes, utf8 } from '../../src/swim/index.ts';
+import { quotedValue } from './config-error.ts';
 import { formatDuration } from './duration.ts';
 import { formatHostPort, type HostPort, splitHostPort } from './kinds.ts';
 import type { AgentConfig, OptionName, ProviderName } from './types.ts';
@@ -64,7 +65,7 @@ function healthCheckConflicts({ healthCheck }: AgentConfig, label: (name: Option
 function incompleteTls(config: AgentConfig, label: (name: OptionName) => string): string[] {
 	const { metaTlsCert: cert, metaTlsKey: key, metaTlsClientCa: clientCa } = config;
 	const needs = (name: OptionName, value: string, other: OptionName): string =>
-		`${label(name)}="${value}": also needs ${label(other)}, which is not set`;
+		`${label(name)}=${quotedValue(value)}: also needs ${label(other)}, which is not set`;
 	if (cert !== undefined && key === undefined) return [needs('metaTlsCert', cert, 'metaTlsKey')];
 	if (key !== undefined && cert === undefined) return [needs('metaTlsKey', key, 'metaTlsCert')];
 	if (clientCa !== undefined && cert === undefined) return [needs('metaTlsClientCa', clientCa, 'metaTlsCert')];

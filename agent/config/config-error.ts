@@ -1,11 +1,18 @@
 // The error for an invalid configuration.
 
+import { withoutSecrets } from '../../src/discovery/index.ts';
+
 const PROBLEMS_MAX = 50;
 
 /** Omits the middle of a long text, so that no message repeats a huge input. */
 export function abbreviated(text: string, lengthMax = 1_000): string {
 	if (text.length <= lengthMax) return text;
 	return `${text.slice(0, lengthMax / 2)}…(${text.length - lengthMax} more characters)…${text.slice(-lengthMax / 2)}`;
+}
+
+/** A value that the user gave, in quotes and without secrets. Messages show paths and invalid values through this. */
+export function quotedValue(given: unknown): string {
+	return JSON.stringify(given, (_, value: unknown) => (typeof value === 'string' ? withoutSecrets(value) : value));
 }
 
 /** The configuration is invalid and nothing was started. `problems` has one line for each invalid value. */

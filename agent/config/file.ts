@@ -1,7 +1,7 @@
 // Reads the configuration file: YAML or JSON with the same names and nesting as the Helm values, or a file of variables.
 
 import { optionOf } from './aliases.ts';
-import { ConfigError } from './config-error.ts';
+import { ConfigError, quotedValue } from './config-error.ts';
 import { parseEnvFile, strayLine } from './env-file.ts';
 import type { Given } from './kinds.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';
@@ -57,7 +57,7 @@ export async function readConfigFile(path: string): Promise<ConfigFile> {
 		return { path, values, lines: typeof values === 'string' ? new Map([['', strayLine(text)]]) : lines };
 	} catch (error) {
 		const reason = error instanceof Error ? error.message.split('\n', 1)[0] : String(error);
-		const problem = `--config ${JSON.stringify(path)}: cannot be read as YAML or JSON (${reason})`;
+		const problem = `--config ${quotedValue(path)}: cannot be read as YAML or JSON (${reason})`;
 		throw new ConfigError([problem], { cause: error });
 	}
 }
@@ -121,7 +121,7 @@ function isSerfConfiguration(names: readonly string[]): boolean {
 /** Reports a file that a later `--config` replaces, and each protection in it. Its errors do not matter otherwise. */
 export function replacedFile(file: ConfigFile): Ignored[] {
 	const { path, values } = file;
-	const message = `--config ${JSON.stringify(path)} is ignored, because only the last --config is read`;
+	const message = `--config ${quotedValue(path)} is ignored, because only the last --config is read`;
 	const protections = flattened(isMapping(values) ? values : {}, '').flatMap(([name, value]) =>
 		optionOf(name)
 			? [misplacedProtection(name, String(value ?? ''))]

@@ -1,5 +1,6 @@
 // The options of the health check of the local service.
 
+import { withoutSecrets } from '../../src/discovery/index.ts';
 import { duration, hostPort, integer, type Kind } from './kinds.ts';
 import type { Options } from './option.ts';
 import type { OptionName } from './types.ts';
@@ -66,6 +67,6 @@ function httpUrl(): Kind<string> {
 			const { username, password, port } = new URL(given);
 			return username === '' && password === '' && port !== '0' ? { value: given } : { allowed };
 		},
-		format: String,
+		format: withoutSecrets,
 	};
 }

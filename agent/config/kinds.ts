@@ -1,6 +1,6 @@
 // The value types of options: how each is parsed, formatted and described.
 
-import { parsePeer } from '../../src/discovery/index.ts';
+import { parsePeer, withoutSecrets } from '../../src/discovery/index.ts';
 import { isSubnet } from '../../src/net/index.ts';
 import { plural } from '../../src/status/index.ts';
 import { Admission, ipBytes } from '../../src/swim/index.ts';
@@ -30,7 +30,7 @@ export interface Kind<V> {
 	readonly isPath?: true;
 	/** A string argument must be trimmed and non-empty. */
 	parse(given: Given): Parsed<V>;
-	/** Text that `parse` reads back to an equal value. For secrets only the number of values. */
+	/** Text that `parse` reads back to an equal value, except that it omits secrets. */
 	format(value: V): string;
 }
 
@@ -179,7 +179,7 @@ export function text(low: number, high: number): Kind<string> {
 }
 
 export function path(): Kind<string> {
-	return { ...text(1, 4_096), isPath: true };
+	return { ...text(1, 4_096), isPath: true, format: withoutSecrets };
 }
 
 /** An IP address or a host name, without a port. */

@@ -4,7 +4,7 @@ import { isWildcard } from '../../src/net/index.ts';
 import { fittedPeriodMs } from '../../src/swim/index.ts';
 import { otherVariables } from './aliases.ts';
 import { crossChecks } from './checks.ts';
-import { abbreviated, ConfigError } from './config-error.ts';
+import { abbreviated, ConfigError, quotedValue } from './config-error.ts';
 import { formatDuration } from './duration.ts';
 import { type ConfigFile, type FileValue, fileValues, placeText, replacedFile } from './file.ts';
 import { type Given, type Kind, withHost } from './kinds.ts';
@@ -204,7 +204,7 @@ function labelled(name: OptionName, option: Option<unknown>, { origin, given }: 
 }
 
 function assigned(label: string, given: Given): string {
-	return `${label}${label.startsWith('--') ? ' ' : '='}${abbreviated(JSON.stringify(given), 200)}`;
+	return `${label}${label.startsWith('--') ? ' ' : '='}${abbreviated(quotedValue(given), 200)}`;
 }
 
 /** Variables without the LONGBOW_ prefix could belong to another program, so their use causes a warning. */

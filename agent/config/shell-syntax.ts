@@ -1,5 +1,6 @@
 // Handles shell syntax in values that no shell has processed: `~`, variables and comments.
 
+import { withoutSecrets } from '../../src/discovery/index.ts';
 import type { Given, Kind } from './kinds.ts';
 
 const PLACEHOLDER = /\$\{[^{}]{1,80}\}|\$\([^()]{1,80}\)|\$[A-Z_]\w{1,80}|\{\{[^{}]{1,80}\}\}|%[A-Z_]{3,80}%/;
@@ -14,7 +15,11 @@ export function literalSyntax(given: Given, kind: Kind<unknown>, isVariable: boo
 	if (kind.isCommand) return undefined;
 	const text = typeof given === 'string' ? given : Object.values(given).join();
 	const [placeholder] = PLACEHOLDER.exec(text) ?? [];
-	if (placeholder) return `${placeholder} is not expanded; write the value itself, or set it from a shell`;
+	if (placeholder) {
+		// It may be a part of a password.
+		const shown = withoutSecrets(text).includes(placeholder) ? placeholder : 'a variable in it';
+		return `${shown} is not expanded; write the value itself, or set it from a shell`;
+	}
 	if (kind.isPath && text.startsWith('~')) return '~ is read as the name of a directory; write an absolute path';
 	// systemd and `docker --env-file` pass on a comment that follows a value.
 	if (isVariable && /^#\s|\s#/.test(text))

@@ -1,5 +1,6 @@
 // Explains unknown variables and unknown names in a file, with the spelling that was probably meant.
 
+import { withoutSecrets } from '../../src/discovery/index.ts';
 import { closestMatch } from '../../src/status/index.ts';
 import { optionOf } from './aliases.ts';
 import { abbreviated } from './config-error.ts';
@@ -124,5 +125,7 @@ function explanation(name: string, protection: OptionName | undefined): string {
 function unknown(name: string, near: string | undefined): string {
 	const code = near && /[^!-~]/u.exec(name)?.[0].codePointAt(0);
 	const cause = code ? `, because it contains the character U+${code.toString(16).toUpperCase().padStart(4, '0')}` : '';
-	return `${abbreviated(name, 200)} is unknown${cause}${near ? `; did you mean ${near}?` : ''}`;
+	// In a file of keys, each padded key reads as the name of a variable.
+	const shown = name.split('.').map(withoutSecrets).join('.');
+	return `${abbreviated(shown, 200)} is unknown${cause}${near ? `; did you mean ${near}?` : ''}`;
 }

@@ -54,7 +54,9 @@ export function parseYaml(text: string, isRead: (path: string) => boolean): Writ
 	if (error) {
 		const { line, col } = lineCounter.linePos(error.pos[0]);
 		if (error.code === 'RESOURCE_EXHAUSTION') throw new Error(TOO_DEEP);
-		throw new Error(commonMistake(source, line) ?? `${error.message} at line ${line}, column ${col}`);
+		// After a colon, the parser quotes the file, which can contain keys.
+		const problem = error.message.replace(/(?<=\w): .*/s, '');
+		throw new Error(commonMistake(source, line) ?? `${problem} at line ${line}, column ${col}`);
 	}
 	const unresolved = document.warnings.filter(({ code }) => code === 'TAG_RESOLVE_FAILED');
 	const unknownTags = new Set(unresolved.map(({ pos }) => source.slice(...pos)));

@@ -1,6 +1,7 @@
 // Reads the gossip keys from the environment or a file, follows changes of the file, and logs changes of the keyring.
 
 import { lstat, open } from 'node:fs/promises';
+import { withoutSecrets } from '../../src/discovery/index.ts';
 import { type Mesh, NodeKeyring } from '../../src/mesh/index.ts';
 import { plural, shellWord } from '../../src/status/index.ts';
 import { type KeyChange, type Keyring, keyId } from '../../src/wire/index.ts';
@@ -11,6 +12,7 @@ import {
 	KEYS_FILE_BYTES_MAX,
 	type KeysFile,
 	parseKeysFile,
+	quotedValue,
 	TextFileError,
 } from '../config/index.ts';
 import { CHECK_MS, fileVersion } from './file-version.ts';
@@ -24,7 +26,7 @@ export async function initialKeys({ keys, keysFile }: AgentConfig['gossip']): Pr
 	if (keysFile === undefined) return keys;
 	const read = await readKeys(keysFile);
 	if ('keys' in read) return read.keys;
-	throw new CliError(`${VARIABLE} ${JSON.stringify(keysFile)} ${read.problem}`, {
+	throw new CliError(`${VARIABLE} ${quotedValue(keysFile)} ${read.problem}`, {
 		code: 'KEYS_FILE',
 		why: 'Without the keys of the cluster this node cannot communicate with its members.',
 		hints: await advice(keysFile),
@@ -34,6 +36,8 @@ export async function initialKeys({ keys, keysFile }: AgentConfig['gossip']): Pr
 
 /** A file that exists may contain the only copy of the cluster's keys, so no step replaces it. */
 async function advice(path: string): Promise<readonly string[]> {
+	if (withoutSecrets(path) !== path)
+		return [`${VARIABLE} takes a path; the keys themselves belong in LONGBOW_GOSSIP_KEYS`];
 	const exists = await lstat(path).then(
 		() => true,
 		({ code }: NodeJS.ErrnoException) => code !== 'ENOENT',

@@ -5,7 +5,7 @@ import { createSecureContext } from 'node:tls';
 import type { ClientTls } from '../../src/serve/flight/index.ts';
 import { shellWord } from '../../src/status/index.ts';
 import { CliError } from '../cli/errors.ts';
-import { type AgentConfig, readTextFile } from '../config/index.ts';
+import { type AgentConfig, quotedValue, readTextFile } from '../config/index.ts';
 import type { ServerTls } from '../flight/options.ts';
 
 /** A file and the flag or variable that named it. */
@@ -120,5 +120,5 @@ function checkKey(file: NamedFile, key: Buffer): void {
 
 function unusable({ label, path }: NamedFile, why: string, cause?: unknown, hints: readonly string[] = []): CliError {
 	const options = { code: 'TLS_FILE', cause, why, hints, exitCode: 2 } as const;
-	return new CliError(`${label} ${JSON.stringify(path)} cannot be used`, options);
+	return new CliError(`${label} ${quotedValue(path)} cannot be used`, options);
 }

@@ -1,6 +1,6 @@
 // The validation that the start, a reload and `doctor --offline` share: reads all configured files and dry-runs the node.
 
-import type { Resolve } from '../../src/discovery/index.ts';
+import { type Resolve, withoutSecrets } from '../../src/discovery/index.ts';
 import { dryRun, MeshError, type MeshOptions } from '../../src/mesh/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
 import { type AgentConfig, ConfigError, type LoadedConfig, labelOf, type OptionName } from '../config/index.ts';
@@ -44,7 +44,7 @@ export async function validate(
 	} catch (error) {
 		const problem = problemOf(error, label);
 		throw problem === undefined
-			? startError(error, gossipEndpoint(config))
+			? startError(withoutSecretJournal(error, config), gossipEndpoint(config))
 			: new ConfigError([problem], { cause: error });
 	}
 }
@@ -72,4 +72,11 @@ function problemOf(error: unknown, label: (name: OptionName) => string): string 
 		return `${label('gossip.tags')}: ${error.message}; this includes the agent's own tags, so shorten or remove one of yours`;
 	}
 	return error instanceof RangeError ? error.message : undefined;
+}
+
+/** The error of the file system has a resolved part of the path, in which a secret can no longer be recognized. */
+function withoutSecretJournal(error: unknown, { journal = '' }: AgentConfig): unknown {
+	const shown = withoutSecrets(journal);
+	const isSecret = error instanceof MeshError && error.code === 'MESH_JOURNAL_FAILED' && shown !== journal;
+	return isSecret ? new MeshError(error.code, `no file can be created at ${shown}`) : error;
 }

@@ -2,6 +2,7 @@
 
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { withoutSecrets } from '../../src/discovery/index.ts';
 import { MeshError } from '../../src/mesh/index.ts';
 import type { Addresses } from '../../src/serve/flight/index.ts';
 import { type AgentConfig, formatHostPort } from '../config/index.ts';
@@ -62,7 +63,7 @@ export class HealthCheck {
 
 	async #repeat(target: Target, settings: Settings, signal: AbortSignal): Promise<void> {
 		const { interval, timeout = interval, failureThreshold, successThreshold } = settings;
-		const name = `the health check of ${typeof target === 'string' ? target : formatHostPort(target)}`;
+		const name = `the health check of ${typeof target === 'string' ? withoutSecrets(target) : formatHostPort(target)}`;
 		if (this.#tags.state === 'none') await this.#enter('pending', 'info', `weight 0 until ${name} passes`);
 		let [failures, repeats] = [0, 0];
 		let last: CheckState | undefined;
