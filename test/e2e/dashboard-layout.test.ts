@@ -61,7 +61,12 @@ describe.runIf(hasChromium).each<[number, Story, RegExp]>([
 
 it.runIf(hasChromium)('shows all of a long cause in the headline, and of a long report of the doctor', async () => {
 	const text = 'This sentence is one of many in a long explanation. '.repeat(6);
-	const checks = Array.from({ length: 18 }, (_, at) => ({ id: `check-${at}`, result: 'warn', text, try: [text] }));
+	const checks = Array.from({ length: 18 }, (_, at) => ({
+		id: `check-${at}`,
+		result: 'warn',
+		text,
+		try: [text, 'dig A web'],
+	}));
 	const served = await serveMesh(simulateMesh(3, 'healthy'), false);
 	const { page, context } = await visit(browser, `${served.url}#/doctor`, { theme: 'light', size: DESKTOP });
 	try {
@@ -69,6 +74,7 @@ it.runIf(hasChromium)('shows all of a long cause in the headline, and of a long 
 		await page.getByRole('button', { name: 'Run' }).click();
 		const last = await page.getByText('check-17', { exact: true }).boundingBox();
 		expect(last?.x).toBeLessThan(DESKTOP.width);
+		expect(await page.locator('.checks code').allTextContents()).toEqual(checks.map(() => 'dig A web'));
 		const hiddenHeight = await page.locator('.verdict p > span').evaluate((detail, cause) => {
 			detail.append(cause);
 			return detail.scrollHeight - detail.clientHeight;

@@ -44,6 +44,7 @@ it.each([
 it.each([
 	['dig +search A web', 'Try: dig +search A web'],
 	['it does not exist; dig +search A web', 'It does not exist; dig +search A web'],
+	['getent ahosts web', 'Try: getent ahosts web'],
 	['check the name', 'Check the name.'],
 ])('changes no command when it makes a sentence of %j', (clause, text) => {
 	expect(sentence(clause)).toBe(text);

@@ -14,7 +14,7 @@ export function withAddr(advice: string, addr: string | undefined): string {
 }
 
 /** A command begins the advice or one of its clauses. */
-const COMMAND_START = /(?<=^|[:;] )(longbow-mesh|kubectl|helm|dig|nft|ip|ss) /;
+const COMMAND_START = /(?<=^|[:;] )(longbow-mesh|kubectl|helm|dig|getent|nft|ip|ss) /;
 /** It ends at punctuation or at a wide gap, unless they are quoted. */
 const COMMAND = /^((?:'[^']*'|\\.|[^'\\])+?)(?:$|[,;] | {2,})/;
 
