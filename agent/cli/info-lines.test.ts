@@ -67,6 +67,15 @@ it('shows each job of the node, and why it does not run', () => {
 	]);
 });
 
+it('shows the local health beside a recent stall', () => {
+	const source = Object.assign(testSource([testMember('a')]), { health: 4 });
+	Object.assign(source.counters, { stalls: 1 });
+	source.emit({ type: 'stall', lateMs: 217, at: 0, seq: 1 });
+	expect(infoLines(infoObject(source, 'a', facts)!, captured().terminal)).toContain(
+		'  local health     Poor, 4 (worst: 7) event loop p99 1.0ms, stalled once, last within 10m',
+	);
+});
+
 describe('the view of another member', () => {
 	const viewOf = (state: MemberState): string | undefined => {
 		const source = testSource([testMember('a'), testMember('b', { state })]);

@@ -114,7 +114,7 @@ describe('why', () => {
 		expect(code).toBe(0);
 		expect(out).toMatch(/^b is alive\.\n/);
 		expect(out).toMatch(
-			/\nthis node: a, local health \d \((best|7 is worst)\), .*, \d+ of \d+ probes .* since its start.*\n/,
+			/\nthis node: a, local health \d \((best|worst: 7)\), .*, \d+ of \d+ probes .* since its start.*\n/,
 		);
 		expect(JSON.parse((await ask('why b --json')).out)).toMatchObject({ schema: 1, member: 'b', state: 'alive' });
 	});

@@ -256,7 +256,7 @@ describe('why, with process faults', () => {
 		});
 		rig.world.until(() => rig.why(0, 0).likely.code === 'self-doubts', 30_000, 'doubts');
 		expect(rig.why(0, 0).likely.text).toMatch(
-			/^This is the node that you are asking\. Its local health is (Fair|Poor), \d \(7 is worst\)\. Likely cause: its own host or network, because its direct and indirect probes get no answers\./,
+			/^This is the node that you are asking\. Its local health is (Fair|Poor), \d \(worst: 7\)\. Likely cause: its own host or network, because its direct and indirect probes get no answers\./,
 		);
 	});
 

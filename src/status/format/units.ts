@@ -94,7 +94,7 @@ export function listText(items: readonly string[], max = 4): string {
 	return `${items.slice(0, max - 1).join(', ')} and ${countText(items.length - max + 1)} more`;
 }
 
-/** A local health score: `0 (best)`, `4 (7 is worst)`. */
+/** A local health score: `0 (best)`, `4 (worst: 7)`. */
 export function scoreText(score: number, worst: number): string {
-	return score === 0 ? '0 (best)' : `${score} (${worst} is worst)`;
+	return score === 0 ? '0 (best)' : `${score} (worst: ${worst})`;
 }

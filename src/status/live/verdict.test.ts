@@ -105,7 +105,7 @@ const TABLE: readonly (readonly [
 		'slow',
 		liveSnapshot(alive(3), { health: { score: 4, word: 'Poor' } }),
 		'This node is slow, or packets are lost.',
-		'Local health is Poor, 4 (7 is worst). Check its CPU limit and the network.',
+		'Local health is Poor, 4 (worst: 7). Check its CPU limit and the network.',
 	],
 	[
 		'alone',

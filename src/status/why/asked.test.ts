@@ -201,7 +201,7 @@ describe('a time without an incident', () => {
 			observer: { health: 0 },
 			timeline: [{ title: 'local health', text: 'from 0 to 3' }],
 		});
-		expect(explanation(35_000).likely.text).toContain('3 (7 is worst)');
+		expect(explanation(35_000).likely.text).toContain('3 (worst: 7)');
 	});
 
 	it('yields no document for an unknown member', () => {
