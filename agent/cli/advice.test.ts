@@ -6,8 +6,9 @@ import { createKubernetesDiscovery } from '../../src/discovery/index.ts';
 import { capturedStreams } from '../../test/support/captured-terminal.ts';
 import { loadConfig } from '../config/index.ts';
 import { checkK8s } from '../doctor/checks/k8s.ts';
+import type { AgentClient } from './client.ts';
 import { COMMANDS } from './main.ts';
-import { noMember } from './no-member.ts';
+import { missingMember, noMember } from './no-member.ts';
 import { runCli } from './program.ts';
 
 describe('the documented keygen commands', () => {
@@ -44,4 +45,13 @@ describe('a suggested command keeps as one word of the shell', () => {
 		const finding = checkK8s({ config, env, discovery, noNetwork: undefined });
 		expect(finding.try).toContain("kubectl get pods -A -l 'app in (a, b)'");
 	});
+});
+
+it.each([
+	['no member "pod-3"', false],
+	['no member "pod-3": this node may be rejecting it', true],
+])('after the answer %j, the doctor is suggested: %s', async (answer, isSuggested) => {
+	const client = { members: async () => [{ ID: 'pod-1' }, { ID: 'pod-2' }] } as unknown as AgentClient;
+	const { hints } = await missingMember(client, 'pod-3', 'why', answer);
+	expect(hints).toEqual(['longbow-mesh why pod-1', ...(isSuggested ? ['longbow-mesh doctor'] : [])]);
 });
