@@ -139,10 +139,10 @@ async function batch(args: readonly string[], lines: readonly string[]): Promise
 
 // The kernel reports the carrier with a delay, and until then the interface is not a candidate for the advertised
 // address.
-export async function isUp({ namespace }: Pick<Host, 'namespace'>): Promise<void> {
+export async function isUp({ namespace }: Pick<Host, 'namespace'>, device = 'eth0'): Promise<void> {
 	await until(`the link of ${namespace} is up`, async () => {
 		const [link]: { operstate: string }[] = JSON.parse(
-			await run('ip', ['-n', namespace, '-j', 'link', 'show', 'eth0']),
+			await run('ip', ['-n', namespace, '-j', 'link', 'show', device]),
 		);
 		return link?.operstate === 'UP';
 	});
