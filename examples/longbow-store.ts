@@ -11,17 +11,7 @@ import { setTimeout } from 'node:timers/promises';
 import { createHashRing, type EventDelegate, runService, weightOf } from 'longbow-mesh';
 import { startAgent } from 'longbow-mesh/agent';
 
-interface Entry {
-	readonly key: string;
-	readonly value: string;
-	/** The later write wins, so the clocks of the hosts must agree. */
-	readonly writtenAt: number;
-}
-
-const BATCH_SIZE = 100;
-const PAUSE_MS = 200;
-
-const entries = new Map<string, Entry>();
+const address = { port: Number(process.env.PORT ?? 3000) };
 const ring = createHashRing();
 
 // A member that drains gets the weight 0, so its keys have new owners while it can still send them.
@@ -33,15 +23,23 @@ const ringManager: EventDelegate = {
 
 const mesh = await startAgent({ events: ringManager });
 
+interface Entry {
+	readonly key: string;
+	readonly value: string;
+	/** The later write wins, so the clocks of the hosts must agree. */
+	readonly writtenAt: number;
+}
+
+const entries = new Map<string, Entry>();
+const ownerOf = (key: string): string => ring.owner(key) ?? mesh.name;
+let isClosing = false;
+
 mesh.handle('get', (message) => entries.get(message.text()) ?? null);
 mesh.handle('put', (message) => {
+	if (isClosing) throw new Error(`${mesh.name} is closing`);
 	const entry = message.json<Entry>();
 	if (entry.writtenAt >= (entries.get(entry.key)?.writtenAt ?? 0)) entries.set(entry.key, entry);
 });
-
-function ownerOf(key: string): string {
-	return ring.owner(key) ?? mesh.name;
-}
 
 async function get(key: string): Promise<Entry | undefined> {
 	const reply = await mesh.request(ownerOf(key), 'get', key);
@@ -55,36 +53,6 @@ async function search(key: string): Promise<Entry | undefined> {
 		if (entry) return entry;
 	}
 	return undefined;
-}
-
-function misplaced(): Entry[] {
-	return [...entries.values()].filter(({ key }) => ownerOf(key) !== mesh.name);
-}
-
-/** Deletes an entry only when its owner has it, and no other copy has arrived meanwhile. */
-async function move(entry: Entry): Promise<void> {
-	await mesh.request(ownerOf(entry.key), 'put', entry);
-	if (entries.get(entry.key) === entry) entries.delete(entry.key);
-}
-
-/** Resolves when this member has only its own keys. */
-async function handOver(): Promise<void> {
-	for (let pending = misplaced(); pending.length > 0; pending = misplaced()) {
-		try {
-			while (pending.length > 0) await Promise.all(pending.splice(0, BATCH_SIZE).map(move));
-		} catch (error) {
-			console.error(`the hand-over will be retried: ${error}`);
-			await setTimeout(PAUSE_MS, undefined, { ref: false });
-		}
-	}
-}
-
-/** Moves keys to members that have joined. It scans all keys; a large store would move whole shards instead. */
-async function rebalance(): Promise<never> {
-	for (;;) {
-		await setTimeout(PAUSE_MS, undefined, { ref: false });
-		await handOver();
-	}
 }
 
 async function answer(request: IncomingMessage): Promise<[status: number, body?: string]> {
@@ -107,7 +75,31 @@ const server = createServer(async (request, response) => {
 	response.writeHead(status).end(body);
 });
 
-void rebalance();
-// The node waits for `close`. It would not wait for a hand-over that begins in its own `notifyLeave`.
-await runService(mesh, { listen: () => server.listen(process.env.PORT ?? 3000), close: handOver });
-if (entries.size > 0) console.error(`${entries.size} keys are lost, because no other member has taken them`);
+const misplaced = (): Entry[] => [...entries.values()].filter(({ key }) => ownerOf(key) !== mesh.name);
+
+async function move(entry: Entry): Promise<void> {
+	await mesh.request(ownerOf(entry.key), 'put', entry);
+	if (entries.get(entry.key) === entry) entries.delete(entry.key); // unless it was written again
+}
+
+async function moveKeys(): Promise<void> {
+	while (!isClosing || misplaced().length > 0) {
+		const waiting = misplaced();
+		try {
+			while (waiting.length > 0) await Promise.all(waiting.splice(0, 100).map(move));
+		} catch (error) {
+			console.warn(`a move will be retried: ${error}`);
+		}
+		await setTimeout(200, undefined, { ref: false });
+	}
+}
+const moving = moveKeys();
+
+/** The node waits for this in `close`. It would not wait in its own `notifyLeave`. */
+async function handOver(): Promise<void> {
+	isClosing = true;
+	await moving;
+}
+
+await runService(mesh, { listen: () => server.listen(address), close: handOver, closeMs: 15_000 });
+if (entries.size > 0) console.error(`${entries.size} keys were not handed over`);

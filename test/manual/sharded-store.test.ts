@@ -1,18 +1,24 @@
 // The program of docs/sharded-store.md, as real processes that are stopped while clients write.
 
+import { transformSync } from 'esbuild';
 import { expect, it } from 'vitest';
+import { repository } from '../package/installed.ts';
+import { read } from '../support/manual.ts';
 import { freePort } from '../support/ports.ts';
-import { buildRecipe } from '../support/recipes.ts';
 import { runInTest } from '../support/run-in-test.ts';
+import { blocksIn } from './blocks.ts';
+
+const PAGE = 'docs/sharded-store.md';
 
 it('keeps every acknowledged write when two processes stop together, and reports the keys of the last', async () => {
-	const program = await buildRecipe('examples/recipes/sharded-store.ts');
+	const blocks = blocksIn(PAGE, read(PAGE)).map(({ code }) => code);
+	const program = transformSync(blocks.join(''), { loader: 'ts' }).code;
 	const seed = await freePort();
 	async function start(NAME: string, gossipPort: number) {
 		const port = await freePort();
 		const env = { NAME, PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, MESH_SEEDS: `127.0.0.1:${seed}` };
-		const running = runInTest(process.execPath, [program], { env });
-		const call = (key: string, init?: RequestInit) => fetch(`http://127.0.0.1:${port}/${key}`, init);
+		const running = runInTest(process.execPath, ['--input-type=module', '--eval', program], { env, cwd: repository });
+		const call = (key: string, init?: RequestInit) => fetch(`http://127.0.0.1:${port}/keys/${key}`, init);
 		await expect.poll(async () => (await call('absent')).status, { timeout: 60_000 }).toBe(404);
 		return { running, call };
 	}

@@ -110,7 +110,7 @@ async function restartAll(): Promise<void> {
 		if (i === 1) await exec(host, binary, 'leave', '--yes');
 		else process.signal('SIGTERM');
 		expect(await process.closed, process.output).toBe(0);
-		expect(process.stderr).not.toContain('lost');
+		expect(process.stderr).not.toContain('not handed over');
 		await server.sh(`kubectl delete pod ${name} --force`);
 		pods[i] = await startPod(name, network.hosts[i + 4]!);
 	}
