@@ -11,12 +11,14 @@ import type { HttpClient } from './http-client.ts';
 import { reachable } from './reachable.ts';
 import { serviceFailure } from './service-failure.ts';
 import { tlsFailure } from './tls-failure.ts';
-import { readToken } from './token.ts';
+import { readToken, tokenProblem } from './token.ts';
 
 /** The commands that can query an embedded node. */
 const OVER_HTTP: readonly string[] = ['members', 'info', 'why', 'ring', 'doctor', 'monitor'];
 /** The actions that are not safe to repeat. */
 const RUNS_HANDLERS: readonly string[] = ['MeshPublish', 'MeshQuery'];
+/** A server drops a header with invalid characters, unless Node.js refuses to send it. */
+const TOKEN_ERRORS: readonly string[] = ['PERMISSION_DENIED', 'UNAUTHENTICATED', 'ERR_INVALID_CHAR'];
 const DEFAULT_ADDR = 'localhost:3001';
 export const DEFAULT_TIMEOUT_MS = 5_000;
 
@@ -58,6 +60,8 @@ export async function agentClient(invocation: Invocation): Promise<AgentClient> 
 		return client;
 	};
 	const explained = (error: unknown, action: string): unknown => {
+		const problem = TOKEN_ERRORS.includes((error as FlightError).code) && tokenProblem(token);
+		if (problem) return new CliError(`the token ${problem}`, { code: 'DENIED', cause: error });
 		if (!isFlightError(error)) return error;
 		const { name } = invocation;
 		if (error.code === 'DEADLINE_EXCEEDED' && RUNS_HANDLERS.includes(action))

@@ -7,7 +7,9 @@ import { CliError } from './errors.ts';
 export async function readToken(label: string, path: string): Promise<string> {
 	let token: string;
 	try {
-		token = unquoted((await readTextFile(path)).trim());
+		// openssl and base64 wrap long output, and a header cannot contain a line break.
+		const lines = (await readTextFile(path)).split('\n');
+		token = unquoted(lines.map((line) => line.trim()).join(''));
 	} catch (cause) {
 		throw new CliError(`${label} ${quotedValue(path)} cannot be read`, {
 			code: 'TOKEN_FILE',
@@ -18,4 +20,10 @@ export async function readToken(label: string, path: string): Promise<string> {
 	}
 	if (token !== '') return token;
 	throw new CliError(`${label} ${quotedValue(path)} is empty`, { code: 'TOKEN_FILE', exitCode: 2 });
+}
+
+/** Explains a denied request. Such a token is not an error by itself, because most requests need none. */
+export function tokenProblem(token = ''): string | undefined {
+	if (!/[^ -~]/.test(token)) return undefined;
+	return 'has a character that is not printable ASCII, so it cannot be sent; create a new token with: openssl rand -hex 32';
 }

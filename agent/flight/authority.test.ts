@@ -62,3 +62,8 @@ describe('authorize', () => {
 		);
 	});
 });
+
+it("names the agent's own token as the cause if nobody can send it, and still admits local callers", () => {
+	expect(() => authorize('MeshLeave', caller('10.0.0.1:5000'), 'schlüssel')).toThrow('not printable ASCII');
+	expect(() => authorize('MeshLeave', caller('127.0.0.1:5000'), 'schlüssel')).not.toThrow();
+});

@@ -3,6 +3,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Metadata } from '@grpc/grpc-js';
 import { FlightError } from '../../src/serve/actions/index.ts';
+import { tokenProblem } from '../cli/token.ts';
 
 /** The socket address of a caller (`host:port`, `[v6]:port`) and the metadata of its call. */
 export interface Caller {
@@ -24,9 +25,10 @@ export function authorize(action: string, caller: Caller, adminToken: string | u
 	}
 	const given = bearerToken(caller.metadata);
 	if (given !== undefined && sameSecret(given, adminToken)) return;
+	const problem = tokenProblem(adminToken) ?? (given === undefined ? 'is missing' : 'is wrong');
 	throw new FlightError(
 		'PERMISSION_DENIED',
-		`${action} makes changes and needs the admin token${forAll ? '' : ' from other hosts'} ("authorization: Bearer ..."), which ${given === undefined ? 'is missing' : 'is wrong'}`,
+		`${action} makes changes and needs the admin token${forAll ? '' : ' from other hosts'} ("authorization: Bearer ..."), which ${problem}`,
 	);
 }
 

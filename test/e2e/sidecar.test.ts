@@ -22,6 +22,12 @@ const directory = await mkdtemp(join(tmpdir(), 'longbow-sidecar-'));
 afterAll(() => rm(directory, { recursive: true, force: true }));
 const file = (name: string): string => join(directory, name);
 
+async function tokenFile(text: string): Promise<string> {
+	const path = join(await mkdtemp(file('token-')), 'token');
+	await writeFile(path, text);
+	return path;
+}
+
 async function start(...args: Parameters<typeof startAgentProcess>): Promise<AgentProcess> {
 	const agent = await startAgentProcess(...args);
 	onTestFinished(() => agent.end());
@@ -44,6 +50,24 @@ it('the container health check reports an error status, and does not load the co
 	expect(failure).toMatchObject({ code: 1, stderr: 'Error: /healthz answers 503\n' });
 	expect(failure.stdout).toContain('_http_client');
 	expect(failure.stdout).not.toContain('undici');
+});
+
+it('a wrapped admin token works, and one that cannot be sent is named as the cause', async () => {
+	const token = Buffer.alloc(64, 'token').toString('base64');
+	const { status, metrics } = await start('a', {
+		args: [
+			'--admin-token-for-all',
+			'--admin-token-file',
+			await tokenFile(`${token.slice(0, 64)}\r\n${token.slice(64)}\r\n`),
+		],
+	});
+	const change = async (text: string, addr = status) =>
+		cli(['tags', 'set', 'a=b', '--addr', addr, '--token-file', await tokenFile(text)]);
+	expect((await change(token)).code).toBe(0);
+	expect((await change(token.slice(0, 64))).err).toContain('which is wrong');
+	expect((await change('schlüssel')).err).toContain('not printable ASCII');
+	expect((await change('Ключ')).err).toContain('not printable ASCII');
+	expect((await change('Ключ', `http://${metrics}`)).err).toContain('not printable ASCII');
 });
 
 it('an event handler can change its agent through mutual TLS and the admin token', async () => {
