@@ -1,6 +1,6 @@
 <!-- The footer: local node, version, discovery and encryption status, and the main keyboard shortcuts. -->
 <script lang="ts">
-import { agoText, countText, plural } from '../src/status/index.ts';
+import { agoText, encryptionText, plural } from '../src/status/index.ts';
 import type { Commands } from './state/commands.svelte.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
 
@@ -30,8 +30,8 @@ const KEYS = [
 		<span>Seen from <b class="mono">{node.name}</b></span>
 		<span>{node.version} · memberlist protocol {node.protocol}</span>
 		<span class="wide">discovery {discovery}</span>
-		<span class:suspect={node.keys === 0}>
-			{node.keys === 0 ? 'not encrypted' : `encrypted, key 1 of ${countText(node.keys)}`}
+		<span class:suspect={node.keys === 0 || node.clearText}>
+			{encryptionText(node).toLowerCase()}
 		</span>
 	{/if}
 	<span class="keys">

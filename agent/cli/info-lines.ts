@@ -5,6 +5,7 @@ import {
 	causeText,
 	type DiscoveryObject,
 	durationText,
+	encryptionText,
 	type InfoObject,
 	type JobStatus,
 	jobRank,
@@ -168,8 +169,8 @@ function probeText({ p50Ms, p99Ms, lost }: NodeInfo['health']['probes']): string
 	return `p50 ${rttText(p50Ms)}, p99 ${rttText(p99Ms)}, lost ${lost === 0 ? '0%' : percent(lost)}`;
 }
 
-function securityText({ encrypted, keys, label }: NodeInfo['security']): string {
-	const key = encrypted ? `encrypted, key 1 of ${keys}` : 'NOT encrypted';
+function securityText({ label, ...encryption }: NodeInfo['security']): string {
+	const key = encryptionText(encryption);
 	return label === null ? `${key}; no label` : `${key}; label ${label}`;
 }
 

@@ -3,6 +3,7 @@
 import { isWildcard } from '../../src/net/index.ts';
 import type { LeaveAnswer } from '../../src/serve/actions/index.ts';
 import { VERSION } from '../../src/serve/process/index.ts';
+import { encryptionOf, encryptionText } from '../../src/status/index.ts';
 import { formatAddress } from '../../src/swim/index.ts';
 import type { Keyring } from '../../src/wire/index.ts';
 import { notifiedText } from '../cli/notified.ts';
@@ -54,6 +55,7 @@ export function readyRecord(agent: Agent, { gossip }: AgentConfig): LogRecord {
 			status: agent.statusAddr,
 			metrics: pageUrl(agent.metricsAddr, '/metrics'),
 			discovery: discoverySummary(gossip).join(': '),
+			security: encryptionText(encryptionOf(mesh)),
 		},
 	};
 }

@@ -48,6 +48,8 @@ export interface DoctorContext extends Surroundings {
 	readonly label: string | undefined;
 	/** Undefined = no encryption. */
 	readonly keyring: Keyring | undefined;
+	/** Set while a node with keys still uses clear text. */
+	readonly clearText?: 'sent' | 'accepted' | undefined;
 	/** The only member to check; undefined = all members. */
 	readonly peer: Member | undefined;
 	/** Milliseconds that the wall clock has jumped relative to the monotonic clock since the agent started. */

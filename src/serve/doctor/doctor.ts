@@ -1,7 +1,7 @@
 // The doctor: runs checks on the node in its own process. It changes nothing.
 
 import { type Mesh, MeshError } from '../../mesh/index.ts';
-import type { SettingFormat } from '../../status/index.ts';
+import { encryptionOf, type SettingFormat } from '../../status/index.ts';
 import { ipBytes, isLive, type Member, quote } from '../../swim/index.ts';
 import type { ClientTls } from '../flight/index.ts';
 import { longestPing } from './checks/mtu.ts';
@@ -104,6 +104,7 @@ export class Doctor {
 			source,
 			discovery: mesh.discovery,
 			keyring: mesh.keyring,
+			clearText: encryptionOf(mesh).clearText,
 			peer,
 			loopDelay,
 			throttling: system.readThrottling,

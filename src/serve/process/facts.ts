@@ -1,7 +1,7 @@
 // Information about the process of a node, for its views.
 
 import type { Mesh } from '../../mesh/index.ts';
-import type { ProcessFacts } from '../../status/index.ts';
+import { encryptionOf, type ProcessFacts } from '../../status/index.ts';
 import type { LoopWatch } from '../metrics/index.ts';
 import { VERSION } from './version.ts';
 
@@ -15,7 +15,7 @@ export function processFacts({ keyring, options }: Mesh, loop: LoopWatch, lostLo
 		version: VERSION,
 		node,
 		loop: loop.look(),
-		keys: keyring?.keys.length ?? 0,
+		...encryptionOf({ keyring, options }),
 		label,
 		...(lostLogLines && { lostLogLines: lostLogLines() }),
 	});

@@ -18,6 +18,8 @@ export const SETTING_VARIABLES = {
 	seeds: 'LONGBOW_GOSSIP_STATIC_PEERS',
 	streams: 'LONGBOW_GOSSIP_STREAMS',
 	suspicionTimeout: 'LONGBOW_GOSSIP_SUSPICION_TIMEOUT',
+	verifyIncoming: 'LONGBOW_GOSSIP_VERIFY_INCOMING',
+	verifyOutgoing: 'LONGBOW_GOSSIP_VERIFY_OUTGOING',
 	name: 'LONGBOW_NODE_ID',
 } as const;
 

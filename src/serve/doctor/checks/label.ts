@@ -16,6 +16,16 @@ export const MALFORMED: readonly string[] = [
 
 export function checkLabel(context: DoctorContext): Finding {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
+	const finding = checkRejections(context);
+	const { clearText } = context;
+	if (clearText === undefined) return finding;
+	// Not a warning: a node without keys passes too, and `--strict` must not stop the rollouts that encrypt a cluster.
+	const note = `; this node has a key, but ${clearText === 'sent' ? 'sends' : 'accepts'} clear text: `;
+	const setting = clearText === 'sent' ? 'verifyOutgoing' : 'verifyIncoming';
+	return { ...finding, text: [finding.text, note, { setting, value: false } as const].flat() };
+}
+
+function checkRejections(context: DoctorContext): Finding {
 	const { source } = context;
 	const recent = source.evidence.rejections.recent(source.now());
 	const unresolved = unresolvedRejections(source);
