@@ -6,9 +6,12 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { refreshMsOf } from '../../src/discovery/check-options.ts';
 import { createStaticDiscovery, type Discovery } from '../../src/discovery/index.ts';
 import { checkOptions, optionWarnings } from '../../src/mesh/arguments/options.ts';
+import { startNode } from '../../src/mesh/create-mesh.ts';
+import { nullTransport } from '../../src/mesh/index.ts';
 import { createHashRing } from '../../src/ring/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { createCodec, createLenientCodec } from '../../src/wire/index.ts';
+import { testScope } from '../support/scope.ts';
 
 const noop = (): void => undefined;
 
@@ -178,9 +181,12 @@ describe('the options', () => {
 		expect(optionWarnings(options, config)).toHaveLength(warnings);
 	});
 
-	it('cause a warning if they are a promise', () => {
-		const options = Promise.resolve({ label: 'a' }) as never;
-		expect(optionWarnings(options, checkOptions(options))).toEqual([expect.stringContaining('await it')]);
+	it('cause a warning if they are a promise', async () => {
+		const warn = vi.fn();
+		const options = Promise.resolve({ transport: nullTransport({ host: '127.0.0.1', port: 1 }) });
+		const mesh = await startNode(options as never, testScope({ warn }).runtime);
+		await mesh.close();
+		expect(warn.mock.calls).toEqual([[expect.stringContaining('await it'), { code: 'MESH_OPTION_TYPE' }]]);
 	});
 
 	it.each([

@@ -125,7 +125,7 @@ export function withPortSuffix(text: string, port: number): string {
 
 /** One message for each value that `checkOptions` accepts although it does not do what it seems to. */
 export function optionWarnings(options: MeshOptions, config: Config): string[] {
-	if (isThenable(options)) return ['createMesh: the options are a promise, so all of them are ignored; await it'];
+	if (isThenable(options)) return ['createMesh: the options are a promise, so keys, label and others are ignored; await it'];
 	const warnings = wrongBooleans(options).map((name) => {
 		const meaning = Boolean(config[name as keyof Config]);
 		return `${name}: ${show(options[name])} is not a boolean, and counts as ${meaning}; pass true or false`;
