@@ -1,4 +1,4 @@
-// Recognising a node's own address among its seeds.
+// Recognising a node's own address among its seeds, and resolving the peers of a join.
 
 import { expect, it } from 'vitest';
 import { parsePeer } from '../../discovery/index.ts';
