@@ -3,11 +3,12 @@
 const HIDDEN = '(secret not shown)';
 
 /** A PEM block, or a JSON Web Token. */
-const MARKED = /-BEGIN [A-Z]|\beyJ[\w-]{8,1000}\./;
+const MARKED = /-BEGIN [A-Z]|\beyJ\w{16}/;
 /** The length of the shortest gossip key in base64. */
 const RANDOM_LENGTH_MIN = 22;
 const BASE64 = /^[A-Za-z\d+/]+$/;
 const PADDED_BASE64 = /^[\w+/-]+={1,2}$/;
+const HEX_OR_UUID = /^(?=.*\d)(?=.*[a-f])[\da-f-]{32,}$/i;
 /** Starts with a directory such as `/etc`, has a port or a drive, or ends with an extension or a domain. */
 const PATH_OR_ADDRESS = /^\/[A-Za-z][a-z]{2,}\/|[:\\]|\.[a-z]+$/;
 /** A change between lower case, upper case and digits, except after the capital that begins a word. */
@@ -44,7 +45,7 @@ export function hideSecretPath(error: unknown): unknown {
 
 function looksRandom(word: string): boolean {
 	if (word.length < RANDOM_LENGTH_MIN) return false;
-	if (PADDED_BASE64.test(word)) return true;
+	if (PADDED_BASE64.test(word) || HEX_OR_UUID.test(word)) return true;
 	if (PATH_OR_ADDRESS.test(word)) return false;
 	if (word.includes('/') && !(BASE64.test(word) && /[A-Z]/.test(word))) return false;
 	return (word.match(CHANGE)?.length ?? 0) >= CHANGE_SHARE_MIN * word.length;

@@ -36,6 +36,7 @@ const SECRETS = Object.entries({
 	'a key without padding': random(24, 'base64'),
 	'a list of keys': `${KEY.slice(0, 32)}/${MARK}AA=,${random(16, 'base64')}`,
 	'a token': TOKEN,
+	'a UUID': `${MARK}-1234-4567-8901-234567890123`,
 	'a wrapped token': `${random(48, 'base64')}\n${MARK}`,
 	'a JSON Web Token': `eyJhbGciOiJIUzI1NiJ9.e30.${MARK}`,
 	'a PEM block': PEM,
