@@ -65,7 +65,7 @@ async function listen(invocation: Invocation): Promise<number> {
 	const { args, json, terminal } = invocation;
 	const [topic, data] = args;
 	if (data !== undefined)
-		throw usageError('--listen takes no payload', `longbow-mesh event ${shellWord(topic)} --listen`);
+		throw usageError('--listen takes no payload', `longbow-mesh event ${shellWord(topic!)} --listen`);
 	const client = await agentClient(invocation);
 	const stop = interrupted();
 	for await (const message of client.follow<HeardMessage>('MeshHear', { topic }, stop)) {
