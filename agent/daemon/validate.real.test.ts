@@ -11,7 +11,7 @@ import { freePort } from '../../test/support/ports.ts';
 import { until } from '../../test/support/until.ts';
 import { type LoadedConfig, type OptionName, readConfig } from '../config/index.ts';
 import { examineOffline } from '../doctor/offline.ts';
-import { startAgent } from './agent.ts';
+import { openAgent } from './agent.ts';
 import type { Level, Log } from './log.ts';
 import { Reload } from './reload.ts';
 import { validate } from './validate.ts';
@@ -101,7 +101,7 @@ async function start(settings: Settings) {
 	let next: Settings | string = settings;
 	const loaded = await load(settings);
 	const validated = await validate(loaded);
-	const agent = await startAgent(validated, log, () => 0);
+	const agent = await openAgent(validated, log, {});
 	const { mesh } = agent;
 	const level: Level = { least: 'info' };
 	const reloader = new Reload({
