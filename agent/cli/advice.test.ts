@@ -40,7 +40,7 @@ describe('a suggested command keeps as one word of the shell', () => {
 	it('a label selector', () => {
 		const env = { LONGBOW_GOSSIP_LABEL_SELECTOR: 'app in (a, b)' };
 		const { config } = loadConfig({ env, hostName: 'a' });
-		const { health } = createKubernetesDiscovery({ labelSelector: 'app' });
+		const { health } = createKubernetesDiscovery({ labelSelector: 'app', defaultPort: 7946 });
 		const discovery = [{ ...health, problem: { code: 'no-match', text: 'no pod' } } as const];
 		const finding = checkK8s({ config, env, discovery, noNetwork: undefined });
 		expect(finding.try).toContain("kubectl get pods -A -l 'app in (a, b)'");

@@ -120,7 +120,7 @@ function kubeconfig(user: object, server = `https://${CLOSED}`): string {
 
 describe('discovery explains a problem without the secret of a kubeconfig', () => {
 	async function problemOf(path: string): Promise<string> {
-		const discovery = createKubernetesDiscovery({ kubeconfig: path, labelSelector: 'app' });
+		const discovery = createKubernetesDiscovery({ kubeconfig: path, labelSelector: 'app', defaultPort: 7946 });
 		const stop = new AbortController();
 		onTestFinished(() => stop.abort());
 		void discovery.watch(stop.signal)[Symbol.asyncIterator]().next();
