@@ -75,7 +75,7 @@ describe.each(Object.entries(FAULTS))('the process survives a callback that %s',
 
 	it('in the options and methods of a node', () =>
 		inCluster(async (cluster, faulty) => {
-			const a = await cluster.start({ name: 'a', ...optionsOf(faulty) });
+			const a = await cluster.start({ ...optionsOf(faulty), name: 'a' });
 			register(a, faulty);
 			await causeAllEvents(cluster, a);
 			expect(await a.leave()).toMatchObject({ told: 1, of: 1 });
