@@ -43,9 +43,10 @@ interface Request {
 
 /** Writes the manual's service with the given routing into a directory that links the package. Returns its path. */
 function install(folder: string, firstPort: number, expression: string): string {
-	const page = readFileSync(join(ROOT, 'docs/routing.md'), 'utf8');
+	const page = readFileSync(join(ROOT, 'docs/guide/routing.md'), 'utf8');
 	const [, code = ''] = /^## A sharded HTTP service\n.*?^```js\n(.*?)^```$/ms.exec(page) ?? [];
-	if (!code.includes(MANUAL_ROUTING)) throw new Error(`the service in docs/routing.md must call ${MANUAL_ROUTING}`);
+	if (!code.includes(MANUAL_ROUTING))
+		throw new Error(`the service in docs/guide/routing.md must call ${MANUAL_ROUTING}`);
 	mkdirSync(join(folder, 'node_modules'), { recursive: true });
 	rmSync(join(folder, 'node_modules/longbow-mesh'), { force: true });
 	symlinkSync(ROOT, join(folder, 'node_modules/longbow-mesh'));
@@ -167,7 +168,7 @@ const { values } = parseArgs({
 	options: { runs: { type: 'string', default: '5' }, json: { type: 'boolean', default: false } },
 });
 const report = new Report(
-	'Three processes of the service in docs/routing.md, 50 requests per second to those that are ready: each is restarted in turn, then one is ended by SIGKILL.',
+	'Three processes of the service in docs/guide/routing.md, 50 requests per second to those that are ready: each is restarted in turn, then one is ended by SIGKILL.',
 	values.json,
 );
 const folder = mkdtempSync(join(tmpdir(), 'longbow-restart-'));

@@ -1,4 +1,4 @@
-// The two ways of docs/jobs.md to divide many long-running targets, such as connections, among the processes.
+// The two ways of docs/extras/jobs.md to divide many long-running targets, such as connections, among the processes.
 
 import type { Mesh } from 'longbow-mesh';
 

@@ -32,7 +32,7 @@ it('docs/options.md lists the actual protocol defaults', () => {
 });
 
 it.each([
-	['Events', 'docs/events.md', 'MeshListeners'],
+	['Events', 'docs/guide/events.md', 'MeshListeners'],
 	['Fields of a member', 'docs/status.md', 'Member'],
 ])('the table %s in %s lists every field of %s', (heading, page, type) => {
 	const fields = namesIn(declaration(`export interface ${type} {`, '\n}'), /^\t(?:readonly )?(\w+)\??:/gm);

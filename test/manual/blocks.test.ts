@@ -52,7 +52,13 @@ describe('excerpts', () => {
 	});
 
 	it('include every block that shuts a service down, apart from the programs that tests run from their page', () => {
-		const runFromPage = ['README.md', 'docs/start-agent.md', 'docs/getting-started.md', 'docs/routing.md', 'docs/jobs.md'];
+		const runFromPage = [
+			'README.md',
+			'docs/start-agent.md',
+			'docs/guide/getting-started.md',
+			'docs/guide/routing.md',
+			'docs/extras/jobs.md',
+		];
 		const others = blocks.filter((block) => !runFromPage.includes(block.page) && !excerpts.includes(block));
 		expect(others.filter(({ code }) => /SIGTERM|SIGINT|\.leave\(|runService\(/.test(code))).toEqual([]);
 	});

@@ -12,8 +12,8 @@ import { hasPostgres, type Postgres, startPostgres } from './postgres.ts';
 
 const SERVICES = ['examples/recipes/node-http.ts', 'examples/recipes/by-hand.ts', 'examples/recipes/nest-lifecycle.ts'];
 
-it.each(SERVICES)('%s has the pool of docs/lifecycle.md', (recipe) => {
-	expect(poolOptionsIn(recipe)).toEqual(poolOptionsIn('docs/lifecycle.md'));
+it.each(SERVICES)('%s has the pool of docs/guide/lifecycle.md', (recipe) => {
+	expect(poolOptionsIn(recipe)).toEqual(poolOptionsIn('docs/guide/lifecycle.md'));
 });
 
 describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && hasPostgres())('with PostgreSQL', () => {
@@ -39,7 +39,7 @@ describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && has
 		await until('it answers again', answers);
 	});
 
-	it.each(['docs/rooms.md', 'docs/lifecycle.md'])(
+	it.each(['docs/extras/rooms.md', 'docs/guide/lifecycle.md'])(
 		'the pool of %s leaves no statement on the server that waits for a lock',
 		async (page) => {
 			const [pool, migration] = [postgres.connect(poolOptionsIn(page)), postgres.connect({ idleTimeoutMillis: 0 })];

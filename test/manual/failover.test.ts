@@ -1,4 +1,4 @@
-// The recipe of docs/messages.md that repeats a request on the successor of a failed host, in simulated time.
+// The recipe of docs/extras/messages.md that repeats a request on the successor of a failed host, in simulated time.
 
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';

@@ -9,14 +9,14 @@ const PROGRAM = /^```js\n((?:(?!```).*\n)+)```\n\nIt prints:\n\n```text\n([^`]+)
 
 describe('the first program prints what its page says', () => {
 	it.each([
-		'docs/routing.md',
-		'docs/groups.md',
-		'docs/messages.md',
-		'docs/jobs.md',
-		'docs/quorum.md',
-		'docs/registries.md',
-		'docs/events.md',
-		'docs/testing.md',
+		'docs/guide/routing.md',
+		'docs/guide/groups.md',
+		'docs/extras/messages.md',
+		'docs/extras/jobs.md',
+		'docs/extras/quorum.md',
+		'docs/extras/registries.md',
+		'docs/guide/events.md',
+		'docs/guide/testing.md',
 	])('%s', async (page) => {
 		const [, program = '', output] = PROGRAM.exec(read(page))!;
 		const running = runInTest(process.execPath, ['--input-type=module', '--eval', program], { cwd: repository });

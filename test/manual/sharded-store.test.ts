@@ -1,4 +1,4 @@
-// The program of docs/sharded-store.md, as real processes that are stopped while clients write.
+// The program of docs/guide/sharded-store.md, as real processes that are stopped while clients write.
 
 import { transformSync } from 'esbuild';
 import { expect, it } from 'vitest';
@@ -8,7 +8,7 @@ import { freePort } from '../support/ports.ts';
 import { runInTest } from '../support/run-in-test.ts';
 import { blocksIn } from './blocks.ts';
 
-const PAGE = 'docs/sharded-store.md';
+const PAGE = 'docs/guide/sharded-store.md';
 
 it('keeps every acknowledged write when two processes stop together, and reports the keys of the last', async () => {
 	const blocks = blocksIn(PAGE, read(PAGE)).map(({ code }) => code);

@@ -59,7 +59,7 @@ describe.runIf(hasChromium)('in a browser', () => {
 	const diagramsOf = (path: string): number => read(path).match(/^```mermaid$/gm)?.length ?? 0;
 	const paths = pagesOfManual().map(({ path }) => path);
 
-	it.each([...paths.filter(diagramsOf), 'docs/getting-started.md', 'docs/reference.md'])(
+	it.each([...paths.filter(diagramsOf), 'docs/guide/getting-started.md', 'docs/reference.md'])(
 		'%s draws its diagrams from local files, and fits a phone',
 		async (path) => {
 			const { page, context, problems, foreign } = await visit(browser, urlOf(path).href, { size: PHONE });

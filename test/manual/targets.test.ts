@@ -1,4 +1,4 @@
-// The recipes of docs/jobs.md for many targets, in simulated time.
+// The recipes of docs/extras/jobs.md for many targets, in simulated time.
 
 import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';

@@ -1,4 +1,4 @@
-// Follows docs/getting-started.md step by step with the packed package, and compares the output with the page.
+// Follows docs/guide/getting-started.md step by step with the packed package, and compares the output with the page.
 
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -10,7 +10,7 @@ import { runInTest } from '../support/run-in-test.ts';
 import type { Running } from '../support/running.ts';
 import { SHOWN, stepsOf } from './tutorial.ts';
 
-const page = read('docs/getting-started.md');
+const page = read('docs/guide/getting-started.md');
 const steps = stepsOf(page);
 const names = page.match(/(?<=^node app\.mjs )\w+(?= \d+$)/gm) ?? [];
 

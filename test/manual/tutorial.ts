@@ -1,4 +1,4 @@
-// Reads docs/getting-started.md as a list of steps, each with its program and what the reader does and sees.
+// Reads docs/guide/getting-started.md as a list of steps, each with its program and what the reader does and sees.
 
 export type Action =
 	| { readonly kind: 'start' }

@@ -1,4 +1,4 @@
-// Runs the sample of an EventDelegate from docs/events.md, and checks what the page says about it.
+// Runs the sample of an EventDelegate from docs/guide/events.md, and checks what the page says about it.
 
 import { readFileSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
@@ -6,7 +6,7 @@ import type { Mesh, MeshOptions } from '../../src/mesh/index.ts';
 import { createHashRing, type HashRing, weightOf } from '../../src/ring/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 
-const page = readFileSync(new URL('../../docs/events.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/guide/events.md', import.meta.url), 'utf8');
 const sample = /^## EventDelegate$.*?^import .*?$(.*?)^```$/ms.exec(page)![1];
 
 function startSample(cluster: TestCluster, log = vi.fn()): Promise<{ mesh: Mesh; ring: HashRing }> {

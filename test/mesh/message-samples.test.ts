@@ -1,4 +1,4 @@
-// Runs the samples of docs/messages.md for handlers that fail and for subscribers that compute.
+// Runs the samples of docs/extras/messages.md for handlers that fail and for subscribers that compute.
 
 import { readFileSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
@@ -6,7 +6,7 @@ import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { startNodes } from '../support/simulated.ts';
 
-const page = readFileSync(new URL('../../docs/messages.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/extras/messages.md', import.meta.url), 'utf8');
 
 /** Runs the first code block below the heading, with `scope` in place of its imports. */
 function runSample(heading: string, scope: Record<string, unknown>): void {

@@ -35,15 +35,15 @@ describe('README.md', () => {
 	}, 60_000);
 });
 
-describe('docs/routing.md', () => {
+describe('docs/guide/routing.md', () => {
 	it('HTTP service: all processes give the same response, and no request fails when one stops', async () => {
-		const page = readFileSync(join(repository, 'docs/routing.md'), 'utf8');
+		const page = readFileSync(join(repository, 'docs/guide/routing.md'), 'utf8');
 		expect(page).toContain(`responds with \`/user:42 from ${ownerOf('/user:42', 3000)}\``);
 		await checkHttpService(installed.project, service);
 	}, 90_000);
 
 	it('has a hash ring example that compiles in strict mode and runs', () => {
-		const page = readFileSync(join(repository, 'docs/routing.md'), 'utf8');
+		const page = readFileSync(join(repository, 'docs/guide/routing.md'), 'utf8');
 		const code = /^```ts\n(import .*?)^```$/ms.exec(page)?.[1] as string;
 		expect(installed.compile({ 'ring.ts': code })).toBe('');
 		expect(installed.run('ring.mjs', code)).toMatch(/^\[ '\w+', '\w+' \]\n$/);

@@ -42,8 +42,8 @@ beforeAll(() => {
 
 afterAll(() => installed?.[Symbol.dispose]());
 
-it('passes the sample in docs/testing.md', () => {
-	const [, sample] = /```js\n(.*?)```/s.exec(readFileSync(join(repository, 'docs/testing.md'), 'utf8'))!;
+it('passes the sample in docs/guide/testing.md', () => {
+	const [, sample] = /```js\n(.*?)```/s.exec(readFileSync(join(repository, 'docs/guide/testing.md'), 'utf8'))!;
 	expect(installed.run('sample.mjs', sample!)).toMatch(/ pass 1\b/);
 });
 

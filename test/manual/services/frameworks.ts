@@ -1,4 +1,4 @@
-// One service on each framework of docs/lifecycle.md, with an event stream, and requests that another member answers.
+// One service on each framework of docs/guide/lifecycle.md, with an event stream, and requests that another member answers.
 
 import 'reflect-metadata';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
