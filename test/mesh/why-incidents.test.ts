@@ -293,3 +293,16 @@ it.each([
 		}
 	}),
 );
+
+it('three restarts without a leave or a back-off are no crash loop if they take more than ten minutes', () =>
+	runCluster({ ...OPTIONS, timeoutMs: 2_000_000 }, async (cluster) => {
+		for (const name of 'abc') await cluster.start({ name });
+		for (const upMs of [5_000, 330_000, 330_000]) {
+			await cluster.sleep(upMs);
+			cluster.kill('c');
+			await cluster.sleep(20_000);
+			await cluster.restart('c');
+		}
+		await cluster.sleep(5_000);
+		expect((await examineSimulated(cluster, 'a', { only: ['peers'] })).checks).toMatchObject([{ result: 'pass' }]);
+	}));
