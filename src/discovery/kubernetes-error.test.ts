@@ -15,6 +15,11 @@ function forbidden(verb: 'list' | 'watch', user: string): ApiError {
 }
 
 describe('kubernetesProblem', () => {
+	it('keeps a namespace with shell syntax out of the suggested commands', () => {
+		const { text } = kubernetesProblem(forbidden('list', 'ops'), { ...WHERE, namespace: '$(POD_NAMESPACE)' });
+		expect(text.match(/ -n \S+/g)).toEqual([' -n NAMESPACE', ' -n NAMESPACE']);
+	});
+
 	it('keeps a user name with shell syntax out of the suggested command', () => {
 		expect(kubernetesProblem(forbidden('list', 'ops (eu)'), WHERE).text).toMatch(/^ops \(eu\) is not .* --user=USER$/);
 	});

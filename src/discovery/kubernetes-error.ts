@@ -107,6 +107,16 @@ function responseProblem(error: ApiError, namespace: string): DiscoveryProblem {
 	return { code: 'failed', text: `the API server failed to ${error.verb} pods in namespace ${namespace} (${said})` };
 }
 
+/** Undefined if a shell would interpret the text. */
+function plainWord(text = ''): string | undefined {
+	return /^[\w@:./#-]+$/.exec(text)?.[0];
+}
+
+/** The flag for `kubectl`. No namespace has a name that needs quotes, so such a name becomes a placeholder. */
+export function namespaceFlag(namespace: string): string {
+	return `-n ${plainWord(namespace) ?? 'NAMESPACE'}`;
+}
+
 /** Names the missing rule and the two commands that add it. */
 function missingRole(verb: Verb, user: string | undefined, namespace: string): string {
 	const subject = user ?? 'the user of this node';
@@ -115,14 +125,12 @@ function missingRole(verb: Verb, user: string | undefined, namespace: string): s
 			? `${subject} is not allowed to list pods in namespace ${namespace} (HTTP 403)`
 			: `${subject} is allowed to list but not to watch pods in namespace ${namespace} (HTTP 403), so new pods are found late`;
 	const account = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user ?? '');
-	// A shell would interpret other characters.
-	const plainUser = /^[\w@:./#-]+$/.exec(user ?? '')?.[0];
-	const to = account ? `--serviceaccount=${account[1]}:${account[2]}` : `--user=${plainUser ?? 'USER'}`;
+	const to = account ? `--serviceaccount=${account[1]}:${account[2]}` : `--user=${plainWord(user) ?? 'USER'}`;
 	return (
 		`${refused}; a Role in ${namespace} needs the rule {apiGroups: [""], resources: [pods], verbs: [list, watch]}, ` +
 		'and a RoleBinding must grant it: ' +
-		`kubectl create role longbow-peers -n ${namespace} --verb=list,watch --resource=pods && ` +
-		`kubectl create rolebinding longbow-peers -n ${namespace} --role=longbow-peers ${to}`
+		`kubectl create role longbow-peers ${namespaceFlag(namespace)} --verb=list,watch --resource=pods && ` +
+		`kubectl create rolebinding longbow-peers ${namespaceFlag(namespace)} --role=longbow-peers ${to}`
 	);
 }
 
