@@ -2,11 +2,12 @@
 
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { withoutSecrets } from './secrets.ts';
+import { withoutSecretPath, withoutSecrets } from './secrets.ts';
 
 it.each([
 	'keys',
 	'/etc/longbow/secrets/gossip/keys',
+	'/data1/K8s/prod2/node01/state',
 	'secrets/longbow/production/token',
 	'/run/secrets/LONGBOW_GOSSIP_KEYS',
 	'/run/credentials/longbow@1.service/keys',
@@ -35,4 +36,11 @@ it.each(['base64', 'base64url', 'hex'] as const)('hides random keys and tokens i
 	const hashes = Array.from({ length: 200 }, (_, seed) => createHash('sha512').update(String(seed)).digest());
 	const secrets = hashes.flatMap((hash) => [16, 24, 32, 48, 64].map((bytes) => hash.toString(encoding, 0, bytes)));
 	expect(secrets.filter((secret) => withoutSecrets(secret) === secret)).toEqual([]);
+});
+
+it.each([
+	['q7Zk2Lw9//Xc4Vb1Nm8Rt5A==', "mkdir '/app/q7Zk2Lw9'", "mkdir '/app/(secret not shown)'"],
+	['data/state', "mkdir '/app/data'", "mkdir '/app/data'"],
+])('shows a part of the path %s only if that is no secret', (path, text, shown) => {
+	expect(withoutSecretPath(text, path)).toBe(shown);
 });

@@ -10,7 +10,7 @@ const BASE64 = /^[A-Za-z\d+/]+$/;
 const PADDED_BASE64 = /^[\w+/-]+={1,2}$/;
 const HEX_OR_UUID = /^(?=.*\d)(?=.*[a-f])[\da-f-]{32,}$/i;
 /** Starts with a directory such as `/etc`, has a port or a drive, or ends with an extension or a domain. */
-const PATH_OR_ADDRESS = /^\/[A-Za-z][a-z]{2,}\/|[:\\]|\.[a-z]+$/;
+const PATH_OR_ADDRESS = /^\/[A-Za-z][a-z]{2,}\d*\/|[:\\]|\.[a-z]+$/;
 /** A change between lower case, upper case and digits, except after the capital that begins a word. */
 const CHANGE = /[a-z](?=[A-Z\d])|[A-Z](?=\d|[A-Z][a-z])|\d(?=[A-Za-z])|\+/g;
 /** Random text has such a change after about every second character, and names have hardly any. */
@@ -22,6 +22,8 @@ const LOGIN = /^([^:]*:(?:\/\/|(?!\\))).*@/s;
 const HOST_FIRST = /^https?:\/\/(localhost|[\w-]+\.[\w.-]+|\[[\da-f:]+\])(:\d+)?\//i;
 const PARAMETER = /([?&][\w.-]+=)([^&]+)/g;
 const SECRET_PARAMETER = /auth|key|pass|pwd|secret|sig|token/i;
+/** Shorter parts reveal little, and also occur in ordinary words. */
+const PATH_PART = /[^\s/\\]{4,}/g;
 
 /**
  * The value as a message may show it. A key, a PEM block or a long random token hides all of it, and a URL loses its
@@ -41,6 +43,13 @@ export function hideSecretPath(error: unknown): unknown {
 	if (typeof path !== 'string' || withoutSecrets(path) === path) return error;
 	const hidden = (text = ''): string => text.replaceAll(path, HIDDEN);
 	return Object.assign(error as Error, { path: HIDDEN, message: hidden(message), stack: hidden(stack) });
+}
+
+/** The text without `path`, if that is a secret. The file system can report it normalized, or only in part. */
+export function withoutSecretPath(text: string, path: string): string {
+	if (withoutSecrets(path) === path) return text;
+	const parts = path.match(PATH_PART) ?? [];
+	return [path, ...parts].reduce((shown, part) => shown.replaceAll(part, HIDDEN), text);
 }
 
 function looksRandom(word: string): boolean {

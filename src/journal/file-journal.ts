@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { inspect } from 'node:util';
+import { withoutSecretPath, withoutSecrets } from '../discovery/index.ts';
 import type { Instant, Output, WarningCode } from '../swim/index.ts';
 import { clearInterval, setInterval } from '../timers/index.ts';
 import { BackgroundFile } from './background-file.ts';
@@ -175,6 +176,10 @@ export class FileJournal {
 	}
 
 	#warn(problem: string, detail: string): void {
-		this.#emitWarning(`the journal ${this.#options.path} ${problem}`, { code: 'JOURNAL_WRITE_FAILED', detail });
+		const { path } = this.#options;
+		this.#emitWarning(`the journal ${withoutSecrets(path)} ${problem}`, {
+			code: 'JOURNAL_WRITE_FAILED',
+			detail: withoutSecretPath(detail, path),
+		});
 	}
 }

@@ -185,3 +185,17 @@ it('a running agent has no secret in its log, its journal or its HTTP answers', 
 	expect(all).not.toContain(MARK);
 	expect(all).not.toContain(readFileSync(TLS.LONGBOW_META_TLS_KEY, 'utf8').split('\n')[1]);
 });
+
+it('a running agent does not repeat a secret that is the path of its state directory or journal', async () => {
+	// A file in the place of the directory makes each access fail.
+	file(TOKEN, '');
+	const env = { LONGBOW_GOSSIP_KEYS: KEY, LONGBOW_STATE_DIR: TOKEN, LONGBOW_JOURNAL: random(16, 'hex') };
+	const agent = await startAgentProcess('a', { env, cwd: directory });
+	onTestFinished(() => agent.end());
+	const keyFile = file('new-key', random(16, 'base64'));
+	const answer = await output(['keys', 'install', '--key-file', keyFile, '--addr', agent.status]);
+	expect(answer).toContain('cannot be stored');
+	for (const text of ['MESH_STATE_FAILED', 'recording to'])
+		await until(`it logs "${text}"`, () => agent.log.join().includes(text));
+	expect(answer + agent.log.join()).not.toContain(MARK);
+});

@@ -27,15 +27,17 @@ export interface AgentProcessOptions {
 	readonly binary?: string;
 	/** Path of the Node.js that runs it. Default: this one. */
 	readonly node?: string;
+	readonly cwd?: string;
 }
 
 /** Starts an agent and waits until it is listening. @throws {Error} with its output if it fails to start. */
 export async function startAgentProcess(
 	name: string,
-	{ join = [], env = {}, args = [], binary = BINARY, node = process.execPath }: AgentProcessOptions = {},
+	{ join = [], env = {}, args = [], binary = BINARY, node = process.execPath, cwd }: AgentProcessOptions = {},
 ): Promise<AgentProcess> {
 	const running = new Running(node, [binary, 'agent', '--log', 'json', ...args], {
 		title: `agent ${name}`,
+		...(cwd && { cwd }),
 		env: {
 			PATH: process.env.PATH,
 			LONGBOW_NODE_ID: name,

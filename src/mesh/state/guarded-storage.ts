@@ -1,5 +1,6 @@
 // Decides whether a node may write its state file, and turns storage failures into warnings.
 
+import { withoutSecretPath } from '../../discovery/index.ts';
 import { errorText, MeshError, meshError } from '../api/errors.ts';
 import type { StateStorage } from '../runtime/runtime.ts';
 import type { Scope } from '../runtime/scope.ts';
@@ -10,6 +11,7 @@ const OWN_DIRECTORY = 'give each node its own directory';
 export class GuardedStorage {
 	readonly #scope: Scope;
 	readonly #storage: StateStorage;
+	readonly #directory: string;
 	/** What the file may contain if only this node writes it: a write that failed may have replaced it nevertheless. */
 	#expected: readonly (string | undefined)[] | undefined;
 	#written: string | undefined;
@@ -18,12 +20,14 @@ export class GuardedStorage {
 
 	constructor(scope: Scope, directory: string) {
 		this.#scope = scope;
+		this.#directory = directory;
 		this.#storage = scope.runtime.stateStorage(directory);
 	}
 
 	/** Why the last state was not written; undefined if it was. */
 	get problem(): string | undefined {
-		return this.#disabledBy ?? this.#failure;
+		const problem = this.#disabledBy ?? this.#failure;
+		return problem && this.#shown(problem);
 	}
 
 	/** Resolves to the state of the previous process, if it can be read. @throws {MeshError} `MESH_STATE_IN_USE` */
@@ -95,7 +99,10 @@ export class GuardedStorage {
 	}
 
 	#inUse(user: string): MeshError {
-		return meshError('MESH_STATE_IN_USE', `${user} uses ${this.#storage.path}; stop it, or ${OWN_DIRECTORY}`);
+		return meshError(
+			'MESH_STATE_IN_USE',
+			`${user} uses ${this.#shown(this.#storage.path)}; stop it, or ${OWN_DIRECTORY}`,
+		);
 	}
 
 	#fail(problem: string, cause: unknown): void {
@@ -111,6 +118,10 @@ export class GuardedStorage {
 	}
 
 	#warn(message: string, detail?: string): void {
-		this.#scope.warn('MESH_STATE_FAILED', message, detail);
+		this.#scope.warn('MESH_STATE_FAILED', this.#shown(message), detail && this.#shown(detail));
+	}
+
+	#shown(text: string): string {
+		return withoutSecretPath(text, this.#directory);
 	}
 }
