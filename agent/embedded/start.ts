@@ -65,12 +65,23 @@ async function start(options: AgentOptions): Promise<Mesh> {
 }
 
 /** Uses the console, because a write to the file descriptor could land in the middle of a line of the service. */
+function write(line: string): void {
+	const { stdout } = process;
+	console.log(line.replace(/\n$/, ''));
+	// A closed pipe or a full disk emits `error`, which would end the process. The callback of an empty write learns of
+	// that first. A permanent listener would also hide the failures of the service's own output.
+	stdout.write('', (error) => {
+		if (error) stdout.off('error', dropLine).once('error', dropLine);
+	});
+}
+
+const dropLine = (): void => undefined;
+
 function consoleOutput({
 	nodeId,
 	log: format,
 	logLevel,
 }: AgentConfig): Pick<LaunchParts, 'log' | 'level' | 'terminal'> {
-	const write = (line: string): void => console.log(line.replace(/\n$/, ''));
 	const { env, stdout, stderr } = process;
 	const terminal = new Terminal({ env, stdout, stderr }).withOutput(write);
 	const level = { least: logLevel };

@@ -79,6 +79,12 @@ it.each([
 	},
 );
 
+it('keeps the process alive when the reader of its log has gone', { timeout: 60_000 }, async () => {
+	const service = await start('no-reader.mjs', `${IMPORTS}await (await startAgent()).leave();`);
+	service.process.child.stdout!.destroy();
+	expect([await service.process.closed, service.process.stderr]).toEqual([0, '']);
+});
+
 it('rejects in a worker of node:cluster', async () => {
 	const code = `if (cluster.isPrimary) cluster.fork();
 else startAgent().catch(({ code, message }) => console.log(code, message)).then(() => cluster.worker.disconnect());`;
