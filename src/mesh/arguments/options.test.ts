@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import type { MeshOptions } from '../api/mesh.ts';
-import { checkOptions } from './options.ts';
+import { checkOptions, optionWarnings } from './options.ts';
 import { ownTags } from './tags.ts';
 
 describe('options', () => {
@@ -87,6 +87,16 @@ describe('options', () => {
 		expect(check).toThrow(kind === 'TypeError' ? TypeError : RangeError);
 		expect(check).toThrow(text);
 	});
+
+	it.each([{ protocolPeriodMs: 50, ackTimeoutMs: 20 }, { ackTimeoutMs: 500 }])(
+		'do not include the inherited protocol settings %j',
+		(inherited) => {
+			const options = Object.create(inherited);
+			const config = checkOptions(options);
+			expect(config).toMatchObject({ protocolPeriodMs: 200, ackTimeoutMs: 100 });
+			expect(optionWarnings(options, config)).toEqual([]);
+		},
+	);
 
 	it('never include a key in an error message', () => {
 		expect(() => checkOptions({ keys: [new Uint8Array(3).fill(171)] })).not.toThrow(/171|ab/);

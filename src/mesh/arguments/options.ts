@@ -114,7 +114,7 @@ export function checkOptions(options: MeshOptions, port?: number): Config {
 	const machine = Object.fromEntries(Object.entries(options).filter(([name]) => MACHINE_OPTIONS.includes(name)));
 	const { name: base = hostname(), portCount, port: first = DEFAULT_PORT } = options;
 	const name = portCount === undefined || base === '' ? base : withPortSuffix(base, port ?? first);
-	const protocolPeriodMs = fittedPeriodMs(options.ackTimeoutMs, options.protocolPeriodMs);
+	const protocolPeriodMs = fittedPeriodMs(machine.ackTimeoutMs, machine.protocolPeriodMs);
 	return resolveConfig({ ...machine, name, protocolPeriodMs, vsn: VSN_PRESETS[options.compat ?? 'none'] });
 }
 
@@ -125,12 +125,14 @@ export function withPortSuffix(text: string, port: number): string {
 
 /** One message for each value that `checkOptions` accepts although it does not do what it seems to. */
 export function optionWarnings(options: MeshOptions, config: Config): string[] {
-	if (isThenable(options)) return ['createMesh: the options are a promise, so keys, label and others are ignored; await it'];
+	if (isThenable(options))
+		return ['createMesh: the options are a promise, so keys, label and others are ignored; await it'];
 	const warnings = wrongBooleans(options).map((name) => {
 		const meaning = Boolean(config[name as keyof Config]);
 		return `${name}: ${show(options[name])} is not a boolean, and counts as ${meaning}; pass true or false`;
 	});
-	const { protocolPeriodMs: periodMs = config.protocolPeriodMs } = options;
+	// Like `checkOptions`, the copy omits inherited settings.
+	const { protocolPeriodMs: periodMs = config.protocolPeriodMs } = { ...options };
 	if (periodMs !== config.protocolPeriodMs)
 		warnings.push(`protocolPeriodMs: ${periodMs} is not above ackTimeoutMs, and counts as ${config.protocolPeriodMs}`);
 	return [...warnings, ...delegateWarnings(options)];
