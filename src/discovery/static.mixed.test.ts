@@ -171,6 +171,13 @@ describe('static discovery', () => {
 		await reader.stop();
 	});
 
+	it('accepts an iterator from a resolver', async () => {
+		const reader = reading(discover(['peer:1'], async () => ['10.0.0.1'].values() as never));
+		await vi.advanceTimersByTimeAsync(0);
+		expect(reader.lists).toEqual(['10.0.0.1:1']);
+		await reader.stop();
+	});
+
 	it('retries an unresolved name with backoff from 0.5 s to 30 s', async () => {
 		const resolve = resolver({});
 		const reader = reading(discover(['gone'], resolve));
