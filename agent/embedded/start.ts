@@ -11,6 +11,7 @@ import type { AgentHost } from '../daemon/agent.ts';
 import { type LaunchParts, launch } from '../daemon/launch.ts';
 import { atLeast, isJsonLog, jsonLog, type Log, textLog, warningRecord } from '../daemon/log.ts';
 import { validateAtStart } from '../daemon/validate.ts';
+import { ConsoleSink } from './console-sink.ts';
 import { checkAgentOptions, loadWithOptions } from './options.ts';
 import { logSlowStart, serviceReadiness } from './readiness.ts';
 import { Shutdown } from './shutdown.ts';
@@ -41,7 +42,8 @@ function adviceOf(error: Error): readonly string[] {
 
 async function start(options: AgentOptions): Promise<Mesh> {
 	const loaded = loadWithOptions(options);
-	const output = consoleOutput(loaded.config);
+	const sink = new ConsoleSink();
+	const output = outputTo(sink, loaded.config);
 	const { log } = output;
 	for (const reason of loaded.warnings) log.write({ level: 'warn', event: 'config', reason });
 	const { config, credentials, node } = await validateAtStart(loaded, log);
@@ -50,6 +52,7 @@ async function start(options: AgentOptions): Promise<Mesh> {
 	const host: AgentHost = {
 		// The service changes tags and weight too, so the agent must not keep a copy of them.
 		commands: (mesh) => ({ setTags: (tags) => mesh.setTags(tags), leave: () => shutdown.leave(mesh) }),
+		lostLogLines: () => sink.lost,
 		readiness: serviceReadiness,
 		resolved: await resolveServers(config),
 	};
@@ -64,29 +67,13 @@ async function start(options: AgentOptions): Promise<Mesh> {
 	return mesh;
 }
 
-/** Uses the console, because a write to the file descriptor could land in the middle of a line of the service. */
-function write(line: string): void {
-	const { stdout } = process;
-	console.log(line.replace(/\n$/, ''));
-	// A closed pipe or a full disk emits `error`, which would end the process. The callback of an empty write learns of
-	// that first. A permanent listener would also hide the failures of the service's own output.
-	stdout.write('', (error) => {
-		if (error) stdout.off('error', dropLine).once('error', dropLine);
-	});
-}
-
-const dropLine = (): void => undefined;
-
-function consoleOutput({
-	nodeId,
-	log: format,
-	logLevel,
-}: AgentConfig): Pick<LaunchParts, 'log' | 'level' | 'terminal'> {
+function outputTo(sink: ConsoleSink, config: AgentConfig): Pick<LaunchParts, 'log' | 'level' | 'terminal'> {
+	const { nodeId, log: format, logLevel } = config;
 	const { env, stdout, stderr } = process;
-	const terminal = new Terminal({ env, stdout, stderr }).withOutput(write);
+	const terminal = new Terminal({ env, stdout, stderr }).withOutput((text) => sink.write(text));
 	const level = { least: logLevel };
 	if (isJsonLog(format, terminal))
-		return { level, log: atLeast(level, jsonLog(nodeId, { write })), terminal: undefined };
+		return { level, log: atLeast(level, jsonLog(nodeId, sink)), terminal: undefined };
 	return { level, log: atLeast(level, textLog(terminal)), terminal };
 }
 

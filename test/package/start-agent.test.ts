@@ -79,9 +79,12 @@ it.each([
 	},
 );
 
-it('keeps the process alive when the reader of its log has gone', { timeout: 60_000 }, async () => {
-	const service = await start('no-reader.mjs', `${IMPORTS}await (await startAgent()).leave();`);
+it('keeps the process alive, and counts the lost lines, when the reader of its log has gone', { timeout: 60_000 }, async () => {
+	const service = await start('no-reader.mjs', `${IMPORTS}await runService(await startAgent());`);
 	service.process.child.stdout!.destroy();
+	const info = await until('it answers', () => service.get('/api/v1/actions/MeshInfo'));
+	expect(await info.text()).toMatch(/"lostLogLines":[1-9]/);
+	await service.leave();
 	expect([await service.process.closed, service.process.stderr]).toEqual([0, '']);
 });
 
