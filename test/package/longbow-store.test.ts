@@ -89,7 +89,7 @@ async function grpcurl({ host }: Pod, type: string): Promise<unknown> {
 
 async function deploy(): Promise<void> {
 	installed = installPackage();
-	const entryPoints = [join(repository, 'examples/longbow-store.ts')];
+	const entryPoints = [join(installed.project, 'node_modules/longbow-mesh/examples/longbow-store.ts')];
 	buildSync({ entryPoints, outfile: join(installed.project, 'store.mjs') });
 	network = await Network.create({ hosts: 7 });
 	server = new KubeServer(network.hosts[0]!);

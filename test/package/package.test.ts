@@ -42,7 +42,7 @@ describe('the tarball', () => {
 	it('contains only the build output, licence, documents, recipes and deployment files', () => {
 		const outside = installed.files.filter((path) => !/^(dist|docs|deploy|examples\/recipes)\//.test(path)).sort();
 		const documents = ['ARCHITECTURE.md', 'CHANGELOG.md', 'LICENSE', 'README.md', 'SECURITY.md', 'THIRD-PARTY.md'];
-		expect(outside).toEqual([...documents, 'package.json']);
+		expect(outside).toEqual([...documents, 'examples/longbow-store.ts', 'package.json']);
 		const hiddenOrTests = installed.files.filter((path) => /\/\.|\.test\./.test(path)).sort();
 		expect(hiddenOrTests).toEqual(['deploy/helm/longbow/.helmignore', 'deploy/prometheus/rules.test.yml']);
 	});
