@@ -14,7 +14,7 @@ export interface AgentOptions {
 	readonly onWarning?: MeshOptions['onWarning'];
 	/**
 	 * `LONGBOW_*` variables that replace those of the process, name by name. `undefined` keeps the value of the process,
-	 * and `''` selects the default. `process.env` is not changed.
+	 * and `''` counts as not set. `process.env` is not changed.
 	 */
 	readonly env?: Readonly<Record<string, string | undefined>> | undefined;
 }
