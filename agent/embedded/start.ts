@@ -72,8 +72,7 @@ function outputTo(sink: ConsoleSink, config: AgentConfig): Pick<LaunchParts, 'lo
 	const { env, stdout, stderr } = process;
 	const terminal = new Terminal({ env, stdout, stderr }).withOutput((text) => sink.write(text));
 	const level = { least: logLevel };
-	if (isJsonLog(format, terminal))
-		return { level, log: atLeast(level, jsonLog(nodeId, sink)), terminal: undefined };
+	if (isJsonLog(format, terminal)) return { level, log: atLeast(level, jsonLog(nodeId, sink)), terminal: undefined };
 	return { level, log: atLeast(level, textLog(terminal)), terminal };
 }
 

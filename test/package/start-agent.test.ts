@@ -79,7 +79,9 @@ it.each([
 	},
 );
 
-it('keeps the process alive, and counts the lost lines, when the reader of its log has gone', { timeout: 60_000 }, async () => {
+it('keeps the process alive, and counts the lost lines, when the reader of its log has gone', {
+	timeout: 60_000,
+}, async () => {
 	const service = await start('no-reader.mjs', `${IMPORTS}await runService(await startAgent());`);
 	service.process.child.stdout!.destroy();
 	const info = await until('it answers', () => service.get('/api/v1/actions/MeshInfo'));
