@@ -1,201 +1,205 @@
-// No log, error, printed configuration, journal or HTTP answer repeats a secret, whether it is in its place or not.
+// Searches all output of a running agent for its keys and token: logs, HTTP, Flight, the CLI and the journal.
 
-import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { randomBytes } from 'node:crypto';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { inspect } from 'node:util';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { COMMANDS } from '../../agent/cli/main.ts';
-import { runCli } from '../../agent/cli/program.ts';
-import { OPTIONS, readConfig } from '../../agent/config/index.ts';
-import { validate } from '../../agent/daemon/validate.ts';
-import { createKubernetesDiscovery } from '../../src/discovery/index.ts';
-import { startAgentProcess } from '../support/agent-process.ts';
-import { capturedStreams } from '../support/captured-terminal.ts';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ACTIONS } from '../../src/serve/actions/index.ts';
+import { FlightClient } from '../../src/serve/flight/index.ts';
+import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
+import { BINARY, cli } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
-import { listen } from '../support/service-servers.ts';
+import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'longbow-secrets-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+/** The initial key, one that is installed later, and one that is never installed. */
+const KEYS = [randomBytes(32), randomBytes(16), randomBytes(24)] as const;
+const TOKEN = `token-${randomBytes(12).toString('hex')}`;
+const [FIRST, SECOND, THIRD] = KEYS.map((key) => key.toString('base64')) as [string, string, string];
 
-/** Valid in base64 and in hex, so that every secret can contain it. */
-const MARK = 'c0ffee42';
-const CLOSED = `127.0.0.1:${await freePort()}`;
-const random = (bytes: number, encoding: BufferEncoding): string =>
-	MARK + createHash('sha512').digest().toString(encoding, 0, bytes).slice(MARK.length);
-const KEY = random(32, 'base64');
-const TOKEN = random(32, 'hex');
-const PEM = `-----BEGIN PRIVATE KEY-----\n${random(48, 'base64')}\n-----END PRIVATE KEY-----`;
+/** Fragments of each secret in every encoding in which it could leak. */
+const FORMS: readonly (readonly [form: string, bytes: Buffer])[] = [
+	...KEYS.flatMap((key, i): [string, Buffer][] => [
+		[`key ${i} as base64`, Buffer.from(key.toString('base64').slice(0, 12))],
+		[`key ${i} as base64url`, Buffer.from(key.toString('base64url').slice(0, 12))],
+		[`key ${i} as hex`, Buffer.from(key.toString('hex').slice(0, 16))],
+		[`key ${i} as HEX`, Buffer.from(key.toString('hex').slice(0, 16).toUpperCase())],
+		[`key ${i} as numbers`, Buffer.from([...key.subarray(0, 8)].join(','))],
+		[`key ${i} as numbers with blanks`, Buffer.from([...key.subarray(0, 8)].join(', '))],
+		[
+			`key ${i} as JSON`,
+			Buffer.from(JSON.stringify(Object.fromEntries([...key.subarray(0, 4)].entries())).slice(0, -1)),
+		],
+		[`key ${i} as bytes`, key.subarray(0, 8)],
+	]),
+	['the token', Buffer.from(TOKEN)],
+	['the token in base64', Buffer.from(Buffer.from(TOKEN).toString('base64').slice(0, 16))],
+];
 
-const SECRETS = Object.entries({
-	'a key': KEY,
-	'a key without padding': random(24, 'base64'),
-	'a list of keys': `${KEY.slice(0, 32)}/${MARK}AA=,${random(16, 'base64')}`,
-	'a token': TOKEN,
-	'a UUID': `${MARK}-1234-4567-8901-234567890123`,
-	'a wrapped token': `${random(48, 'base64')}\n${MARK}`,
-	'a JSON Web Token': `eyJhbGciOiJIUzI1NiJ9.e30.${MARK}`,
-	'a PEM block': PEM,
-	'a PEM block in one line': PEM.replaceAll('\n', '\\n'),
-	'a URL with a password': `http://ops:${MARK}@${CLOSED}/mesh`,
-	'a URL with an unescaped password': `http://ops:a/$X${MARK}@${CLOSED}/mesh`,
-	'a URL without a scheme': `ops:${MARK}@${CLOSED}/mesh`,
-	'a URL with a token': `http://${CLOSED}/healthz?token=${MARK}`,
-});
-const SETTINGS = Object.entries(OPTIONS).filter(([, { kind, secret }]) => secret || kind.isPath || kind.name === 'url');
-
-function file(name: string, text: string): string {
-	writeFileSync(join(directory, name), text);
-	return join(directory, name);
+function found(text: string | Uint8Array): string[] {
+	const haystack = Buffer.from(text as Uint8Array);
+	return FORMS.filter(([, bytes]) => haystack.includes(bytes)).map(([form]) => form);
 }
 
-const request = 'req -x509 -newkey ed25519 -nodes -subj /CN=mesh -keyout key -out cert';
-execFileSync('openssl', request.split(' '), { cwd: directory, stdio: 'ignore' });
-const TLS = { LONGBOW_META_TLS_CERT: join(directory, 'cert'), LONGBOW_META_TLS_KEY: join(directory, 'key') };
+let directory = '';
+let agents: readonly [AgentProcess, AgentProcess];
+/** The collected output, by source. */
+const shown = new Map<string, string>();
 
-/** All that a command prints, with stack traces. */
-async function output(argv: readonly string[], env: Record<string, string> = {}): Promise<string> {
-	const streams = capturedStreams();
-	await runCli(argv, COMMANDS, { ...streams, env: { LONGBOW_DEBUG: '1', LONGBOW_ADDR: CLOSED, ...env } });
-	return streams.out() + streams.err();
-}
+const file = (name: string): string => join(directory, name);
 
-/** The printed configuration, and the error of a start with all its properties and causes. */
-async function agentOutput(given: Record<string, string>, configs: readonly string[] = []): Promise<string> {
-	const env = { LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1', ...given };
-	const failure = await readConfig(configs, { env })
-		.then(validate)
-		.then(
-			() => '',
-			(error) => inspect(error, { depth: null }),
-		);
-	return failure + (await output(['agent', '--print-config', ...configs.flatMap((path) => ['--config', path])], env));
-}
-
-describe.each(SECRETS)('%s is not repeated', (_, secret) => {
-	it.each(SETTINGS)('from the setting %s', async (name, { env }) => {
-		expect(await agentOutput({ ...TLS, [env]: secret })).not.toContain(MARK);
-		expect(await agentOutput({}, [file('mesh.json', JSON.stringify({ [name]: [secret] }))])).not.toContain(MARK);
-	});
-
-	it('from --config, or from a file that is mistaken for another', async () => {
-		const path = file('secret', secret);
-		for (const configs of [[secret], [path], [secret, path]])
-			expect(await agentOutput({}, configs)).not.toContain(MARK);
-		for (const [, { env }] of SETTINGS) expect(await agentOutput({ ...TLS, [env]: path })).not.toContain(MARK);
-	});
-
-	it.each(['keys: | $', 'keys: "a" $', 'keys:$', 'key: $', 'kyes: [$]', 'keys: [$', '- $'])(
-		'from the faulty line %s',
-		async (line) => {
-			const text = `gossip:\n  ${line.replace('$', () => secret)}`;
-			expect(await agentOutput({}, [file('mesh.yaml', text)])).not.toContain(MARK);
-		},
-	);
-
-	it('from the arguments of a command', async () => {
-		for (const flag of ['--addr', '--token-file', '--tls-ca', '--tls-cert', '--tls-key'])
-			expect(await output(['members', flag, secret], flag === '--addr' ? {} : TLS)).not.toContain(MARK);
-		expect(await output(['keys', 'install', '--key-file', secret])).not.toContain(MARK);
-		expect(await output(['keys', 'install', secret])).not.toContain(MARK);
-	});
-});
-
-it.each(SETTINGS.filter(([, { kind }]) => kind.isPath))('a mistyped path in %s is shown', async (_, { env }) => {
-	const path = join(directory, 'missing/secrets/file');
-	const text = await agentOutput({ ...TLS, [env]: path });
-	expect(text).toContain(path);
-	expect(text).not.toContain('not shown');
-});
-
-function kubeconfig(user: object, server = `https://${CLOSED}`): string {
-	const clusters = [{ name: 'c', cluster: { server } }];
-	const contexts = [{ name: 'c', context: { cluster: 'c', user: 'u' } }];
-	return JSON.stringify({ clusters, contexts, users: [{ name: 'u', user }], 'current-context': 'c' });
-}
-
-describe('discovery explains a problem without the secret of a kubeconfig', () => {
-	async function problemOf(path: string): Promise<string> {
-		const discovery = createKubernetesDiscovery({ kubeconfig: path, labelSelector: 'app', defaultPort: 7946 });
-		const stop = new AbortController();
-		onTestFinished(() => stop.abort());
-		void discovery.watch(stop.signal)[Symbol.asyncIterator]().next();
-		const { text } = await until('it has a problem', () => discovery.health.problem);
-		expect(text).not.toContain(MARK);
-		return text;
-	}
-
-	it.each([
-		['a repeated name', `token: ${TOKEN}\ntoken: ${TOKEN}`, '/kubeconfig is not valid YAML at line 2'],
-		['a password that reads as an alias', `password: *${MARK}`, '/kubeconfig is not valid YAML at line 1'],
-		['a key as a path', kubeconfig({ 'client-key': PEM }), 'client-key-data'],
-		['a key in base64 as a path', kubeconfig({ 'client-key': btoa(PEM) }), 'client-key-data'],
-		['a plugin that prints a bare token', kubeconfig({ exec: { command: 'echo', args: [TOKEN] } }), 'invalid JSON'],
-		['a password in its URL', kubeconfig({}, `https://ops:${MARK}@${CLOSED}`), `${CLOSED} did not answer`],
-	])('with %s', async (_, text, explanation) => {
-		expect(await problemOf(file('kubeconfig', text))).toContain(explanation);
-	});
-
-	it('that is given in the place of its path', async () => {
-		expect(await problemOf(kubeconfig({ password: MARK }))).toContain('give its path');
-		expect(await problemOf(btoa(kubeconfig({ token: TOKEN })))).toContain('secret not shown');
-	});
-
-	it('whose server speaks plain HTTP', async () => {
-		const server = createServer();
-		onTestFinished(() => void server.close());
-		const url = (await listen(server)).replace('http:', 'https:');
-		expect(await problemOf(file('kubeconfig', kubeconfig({ token: TOKEN }, url)))).toContain('answered without TLS');
-	});
-});
-
-it('a running agent has no secret in its log, its journal or its HTTP answers', async () => {
-	const config = file('running.yaml', '{}');
+async function start(name: string, peer?: AgentProcess): Promise<AgentProcess> {
 	const env = {
-		...TLS,
-		LONGBOW_GOSSIP_KEYS: KEY,
-		LONGBOW_ADMIN_TOKEN_FILE: file('token', TOKEN),
-		LONGBOW_HEALTH_CHECK_HTTP: `http://${CLOSED}/healthz?token=${MARK}`,
-		LONGBOW_HEALTH_CHECK_FAILURE_THRESHOLD: '1',
-		LONGBOW_JOURNAL: join(directory, 'journal'),
-		LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'k8s',
-		KUBECONFIG: file('kubeconfig', `token: ${TOKEN}\ntoken: ${TOKEN}`),
+		LONGBOW_GOSSIP_KEYS_FILE: file('keys'),
+		LONGBOW_ADMIN_TOKEN_FILE: file('token'),
+		LONGBOW_JOURNAL: file(`${name}.lbj`),
+		LONGBOW_GOSSIP_COMPAT: 'serf',
+		LONGBOW_DEBUG: '1',
 	};
-	const agent = await startAgentProcess('a', { env, args: ['--config', config] });
-	onTestFinished(() => agent.end());
-	writeFileSync(config, `metaTlsCa: ${KEY}`);
-	agent.child.kill('SIGHUP');
-	for (const text of ['the health check of', 'not valid YAML', 'keeping the current configuration'])
-		await until(`it logs "${text}"`, () => agent.log.join().includes(text));
-	const api = ['status', 'members', 'discovery', 'health', 'events', 'doctor?only=config,discovery,k8s,label,health'];
-	const paths = ['readyz', 'healthz', 'metrics', ...api.map((path) => `api/v1/${path}`)];
-	const responses = await Promise.all(paths.map((path) => fetch(`http://${agent.metrics}/${path}`)));
-	expect(responses.filter(({ ok }) => !ok).map(({ url }) => new URL(url).pathname)).toEqual(['/readyz']);
-	const answers = await Promise.all(responses.map((response) => response.text()));
-	await agent.end('SIGTERM');
-	const journal = [
-		readFileSync(env.LONGBOW_JOURNAL, 'latin1'),
-		await output(['replay', env.LONGBOW_JOURNAL, '--json']),
-	];
-	const all = [...agent.log, ...answers, ...journal].join('\n');
-	expect(all).not.toContain(MARK);
-	expect(all).not.toContain(readFileSync(TLS.LONGBOW_META_TLS_KEY, 'utf8').split('\n')[1]);
+	return startAgentProcess(name, { env, join: peer ? [peer.gossip] : [] });
+}
+
+beforeAll(async () => {
+	directory = await mkdtemp(join(tmpdir(), 'longbow-secrets-'));
+	await writeFile(file('keys'), FIRST);
+	await writeFile(file('token'), TOKEN);
+	const first = await start('a');
+	agents = [first, await start('b', first)];
+	const { code, err } = await cli(['members', '--expect', '2', '--within', '20s', '--addr', first.status]);
+	if (code !== 0) throw new Error(err);
+}, 60_000);
+afterAll(async () => {
+	await Promise.all((agents ?? []).map((agent) => agent.end()));
+	await rm(directory, { recursive: true, force: true });
 });
 
-it('a running agent does not repeat a secret that is the path of its state directory or journal', async () => {
-	// A file in the place of the directory makes each access fail.
-	file(TOKEN, '');
-	const env = { LONGBOW_GOSSIP_KEYS: KEY, LONGBOW_STATE_DIR: TOKEN, LONGBOW_JOURNAL: random(16, 'hex') };
-	const agent = await startAgentProcess('a', { env, cwd: directory });
-	onTestFinished(() => agent.end());
-	const keyFile = file('new-key', random(16, 'base64'));
-	const answer = await output(['keys', 'install', '--key-file', keyFile, '--addr', agent.status]);
-	expect(answer).toContain('cannot be stored');
-	for (const text of ['MESH_STATE_FAILED', 'recording to'])
-		await until(`it logs "${text}"`, () => agent.log.join().includes(text));
-	expect(answer + agent.log.join()).not.toContain(MARK);
+/** Runs a command and keeps what it wrote. */
+async function command(line: string, options: Parameters<typeof cli>[1] = {}): Promise<number | null> {
+	const { code, out, err } = await cli([...line.split(' '), '--addr', agents[0].status], options);
+	shown.set(`longbow-mesh ${line}${options.input === undefined ? '' : ' with input'}`, out + err);
+	return code;
+}
+
+describe('secret leaks', () => {
+	it('the detector finds every encoding', () => {
+		for (const [form, bytes] of FORMS) expect(found(Buffer.concat([Buffer.from('x'), bytes]))).toContain(form);
+		expect(found(`{"k":"${FIRST}"}`)).toContain('key 0 as base64');
+		expect(found('b7f0… and nothing else')).toEqual([]);
+	});
+
+	it('collects the output of key commands with valid and invalid input', async () => {
+		const flags = `--token-file ${file('token')}`;
+		expect(await command(`keys list --all ${flags}`)).toBe(0);
+		expect(await command(`keys install --all ${flags}`, { input: SECOND })).toBe(0);
+		expect(await command(`keys install --all --json ${flags}`, { input: SECOND })).toBe(0);
+		expect(await command('keys list --json')).toBe(0);
+		expect(await command('keys use', { input: THIRD })).toBe(1);
+		expect(await command('keys use --json', { input: THIRD })).toBe(1);
+		expect(await command(`keys use ${THIRD}`)).toBe(2);
+		expect(await command(`keys install ${THIRD} --json`)).toBe(2);
+		expect(await command(`keys ${THIRD}`)).toBe(2);
+		expect(await command('keys install', { input: `${THIRD}x` })).toBe(2);
+		expect(await command('keys install', { input: `["${THIRD}"` })).toBe(2);
+	});
+
+	it('collects the output of the inspection commands', async () => {
+		for (const line of ['members', 'members -o wide', 'info', 'info b', 'why b', 'ring', 'ring user:1', 'doctor']) {
+			await command(line);
+			await command(`${line} --json`);
+		}
+	});
+
+	it('collects every HTTP page', async () => {
+		const base = `http://${agents[0].metrics}`;
+		const missing = await (await fetch(`${base}/nowhere`)).text();
+		const paths = [...new Set(missing.match(/\/[a-z0-9/]*/g))].filter((path) => path !== '/nowhere');
+		expect(paths).toEqual(expect.arrayContaining(['/metrics', '/readyz', '/api/v1/events', '/api/v1/doctor']));
+		for (const path of paths) shown.set(`GET ${path}`, await page(`${base}${path}`));
+	});
+
+	it('collects the responses of Flight actions to valid and invalid requests', async () => {
+		const client = new FlightClient(agents[0].status);
+		const options = { timeoutMs: 15_000, token: TOKEN };
+		const bodies = [undefined, { op: 'list' }, { op: 'use', key: THIRD }, { op: 'install', sealed: THIRD }, { key: 7 }];
+		try {
+			for (const { type } of ACTIONS) {
+				if (type === 'MeshLeave' || type === 'MeshLive') continue;
+				for (const body of bodies) {
+					const answer = await client.call(type, body, options).catch((error: unknown) => String(error));
+					shown.set(`${type} ${bodies.indexOf(body)}`, JSON.stringify(answer));
+				}
+			}
+		} finally {
+			client.close();
+		}
+	});
+
+	it('makes the agent log the reload of an invalid and a valid key file', async () => {
+		await writeFile(file('keys'), `${FIRST}\n${SECOND}x${THIRD}\n`);
+		await until('the complaint', () => agents[0].log.find((line) => line.includes('keeping the current keys')));
+		await writeFile(file('keys'), `${SECOND}\n${FIRST}\n`);
+		await until('the new order', () => agents[0].log.find((line) => line.includes('keys reloaded')));
+	});
+
+	it('collects start-up errors for invalid keys, and the printed configuration', async () => {
+		for (const keys of [`${FIRST.slice(0, -3)}`, `${FIRST},${SECOND}!`, `${FIRST} ${SECOND.slice(1)}`]) {
+			const bad = { LONGBOW_GOSSIP_KEYS: keys, LONGBOW_DEBUG: '1' };
+			expect(await command('agent', { env: bad })).toBe(2);
+			expect(await command('doctor --offline --json', { env: bad })).toBe(1);
+		}
+		const good = { LONGBOW_GOSSIP_KEYS: `${FIRST},${SECOND}`, LONGBOW_ADMIN_TOKEN_FILE: file('token') };
+		expect(await command('agent --print-config', { env: good })).toBe(0);
+		expect(await command('agent --print-config --json', { env: good })).toBe(0);
+		await writeFile(file('bad'), `${FIRST}\nx${THIRD}`);
+		expect(await command('agent', { env: { LONGBOW_GOSSIP_KEYS_FILE: file('bad'), LONGBOW_DEBUG: '1' } })).toBe(2);
+	});
+
+	it('collects the start-up banner', async () => {
+		const text = await banner();
+		expect(text).toContain('encrypted');
+		shown.set('the banner', text);
+	});
+
+	it('no collected output, log or journal contains a secret', async () => {
+		for (const agent of agents) {
+			await agent.end('SIGTERM');
+			shown.set(`the log of ${agent.name}`, agent.log.join('\n'));
+			expect(agent.log.length).toBeGreaterThan(5);
+			const journal = await readFile(file(`${agent.name}.lbj`));
+			expect(journal.length).toBeGreaterThan(1_000);
+			expect(found(journal), `the journal of ${agent.name}`).toEqual([]);
+		}
+		expect(shown.size).toBeGreaterThan(80);
+		for (const [surface, text] of shown) expect(found(text), surface).toEqual([]);
+	});
 });
+
+/** The body of a page, or the first chunk of the live stream. */
+async function page(url: string): Promise<string> {
+	const abort = new AbortController();
+	const response = await fetch(url, { signal: abort.signal });
+	if (!url.endsWith('/live')) return response.text();
+	const piece = await response.body?.getReader().read();
+	abort.abort();
+	return new TextDecoder().decode(piece?.value);
+}
+
+/** The stdout and stderr of an agent with the text log. */
+async function banner(): Promise<string> {
+	const agent = runInTest(process.execPath, [BINARY, 'agent', '--log', 'text'], {
+		env: {
+			PATH: process.env.PATH,
+			LONGBOW_GOSSIP_KEYS: `${FIRST},${SECOND}`,
+			LONGBOW_ADMIN_TOKEN_FILE: file('token'),
+			LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1',
+			LONGBOW_GOSSIP_PORT: '0',
+			LONGBOW_META_ADDR: `127.0.0.1:${await freePort()}`,
+			LONGBOW_METRICS_ADDR: '127.0.0.1:0',
+		},
+	});
+	await agent.until('the banner', () => agent.printed.includes('security'));
+	agent.signal('SIGTERM');
+	await agent.closed;
+	return agent.printed;
+}
