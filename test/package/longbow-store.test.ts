@@ -22,6 +22,7 @@ const WHAT = 'the example store on a real API server';
 const present = hasTools(WHAT, 'kube-apiserver', 'etcd', 'grpcurl') && kubeToolsPresent(WHAT);
 /** Well above the longest pause between two attempts of the provider, which is 36 s. */
 const WITHIN_MS = 90_000;
+const SOON = { timeout: WITHIN_MS };
 const TEST_MS = 300_000;
 const NAMES = ['longbow-0', 'longbow-1', 'longbow-2'];
 
@@ -75,7 +76,7 @@ async function expectRingsOf(members: readonly Pod[]): Promise<void> {
 	const shares = members.map(({ name }) => ({ member: name, weight: 1 }));
 	for (const pod of members) {
 		const delegateRing = async () => JSON.parse(await get(pod, '3000/ring'));
-		await expect.poll(delegateRing, { timeout: WITHIN_MS }).toMatchObject({ shares });
+		await expect.poll(delegateRing, SOON).toMatchObject({ shares });
 		const { fingerprint } = await delegateRing();
 		expect(JSON.parse(await get(pod, '9090/api/v1/ring'))).toMatchObject({ fingerprint });
 	}
@@ -131,9 +132,11 @@ describeInNamespaces('the example store', () => {
 			for (const pod of pods) {
 				expect(await grpcurl(pod, 'MeshStatus')).toMatchObject(NAMES.map((ID) => ({ ID })));
 				expect(await grpcurl(pod, 'MeshIdentity')).toMatchObject({ ID: pod.name });
-				await expect.poll(() => get(pod, '9090/metrics')).toMatch(/^gossip_pings_total\{direction="sent"\} [1-9]/m);
+				await expect
+					.poll(() => get(pod, '9090/metrics'), SOON)
+					.toMatch(/^gossip_pings_total\{direction="sent"\} [1-9]/m);
 				expect(await get(pod, '9090/metrics')).toMatch(/^gossip_active_members 3$/m);
-				expect(pod.process.stdout).toMatch(/"component":"discovery".*k8s/);
+				await expect.poll(() => pod.process.stdout, SOON).toMatch(/"component":"discovery".*k8s/);
 				expect(pod.process.stdout).toMatch(/"level":"warn".*gossip is not encrypted/);
 			}
 		});
