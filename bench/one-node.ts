@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { start, stop } from '../test/support/peers/contender.ts';
-import { buildMemberlist, findMemberlist } from '../test/support/peers/memberlist.ts';
+import { buildMemberlist, findMemberlist, withFastGossip } from '../test/support/peers/memberlist.ts';
 import { freePort } from '../test/support/ports.ts';
 import { until } from '../test/support/until.ts';
 import { Cluster } from './support/cluster.ts';
@@ -77,9 +77,13 @@ const AGENT: Program = {
 	},
 };
 
-function memberlist(): Program {
-	const input = `${JSON.stringify({ do: 'start', nodes: 1, gapMs: 0, streams: true })}\n`;
-	return { what: 'memberlist', ...buildMemberlist(), input, isMember: true };
+function memberlists(): Program[] {
+	const program = buildMemberlist();
+	const input = (name: string): string => `${JSON.stringify({ do: 'member', name, seeds: [] })}\n`;
+	return [
+		{ what: 'memberlist', ...program, input: input('node-1003'), isMember: true },
+		{ what: 'memberlist tuned', ...withFastGossip(program), input: input('node-1004'), isMember: true },
+	];
 }
 
 class Running implements AsyncDisposable {
@@ -235,7 +239,7 @@ const report = new Report(
 );
 const found = findMemberlist();
 report.note('memberlist', 'version' in found ? found.version : `missing: ${found.missing}`);
-const programs = [IDLE_NODE, ECHO, LIBRARY_ALONE, AGENT, ...('version' in found ? [memberlist()] : [])];
+const programs = [IDLE_NODE, ECHO, LIBRARY_ALONE, AGENT, ...('version' in found ? memberlists() : [])];
 const starts = programs.map((): Start[] => []);
 for (let run = 0; run < Number(values.starts); run++) {
 	for (const [i, program] of programs.entries()) {

@@ -37,7 +37,7 @@ export const SECTIONS: readonly Section[] = [
 	bench('busy crashes', 100, { name: 'busy-crashes', smoke: '--runs 1 --limit 1' }),
 	bench('mass-loss real', 90, { name: 'mass-loss-real', smoke: '--smoke' }),
 	bench('one-node --starts 7 --minutes 0.5 --members 20', 75, {
-		smoke: '--starts 1 --minutes 0 --members 4',
+		smoke: '--starts 1 --minutes 0 --members 5',
 		columns: ['what', 'ready ms', 'idle CPU %', 'memory MB'],
 	}),
 	peers('crash', 240),

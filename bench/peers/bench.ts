@@ -8,7 +8,7 @@ import type { Report } from '../support/report.ts';
 /** The report and the options that a scenario receives. */
 export interface Bench {
 	readonly report: Report;
-	/** longbow-mesh first, then the peer implementation if it is installed, then the baseline. */
+	/** longbow-mesh first, then memberlist with its default and with tuned gossip if it is installed, then the baseline. */
 	readonly sides: readonly Side[];
 	readonly quick: boolean;
 	/** Overrides the scenario's default cluster sizes. */

@@ -1,4 +1,4 @@
-// The table rows of all scenarios: our result, the peer's result and their ratio.
+// The table rows of all scenarios: our result, the peer's results, and the ratio to the better of those.
 
 import { type Report, round, spread } from '../support/report.ts';
 
@@ -10,13 +10,15 @@ export type Figures<Run> = Readonly<Record<string, (run: Run) => Figure | readon
 
 /** The name of the side that runs the commit of `--against`. */
 export const BASELINE = 'baseline';
+/** The name of the side that runs memberlist with fast gossip. */
+export const TUNED = 'memberlist tuned';
 
 export class Comparison {
 	readonly #report: Report;
 	readonly #scenario: string;
 	readonly #names: readonly string[];
 
-	/** `sides` is longbow-mesh, followed by the peer and the baseline if there are any. */
+	/** `sides` is longbow-mesh, followed by each configuration of the peer and the baseline if there are any. */
 	constructor(report: Report, scenario: string, sides: readonly { readonly name: string }[]) {
 		this.#report = report;
 		this.#scenario = scenario;
@@ -41,13 +43,17 @@ export class Comparison {
 				'longbow-mesh': round(figureOf(ours)),
 				'min–max': rangeOf(ours),
 			};
+			const peers: number[] = [];
 			for (const [i, theirs] of others.entries()) {
 				const name = this.#names[i + 1]!;
-				const ratio = figureOf(theirs) > 0 ? round(figureOf(ours) / figureOf(theirs)) : '';
 				if (name === BASELINE) this.#report.against(`${what} (${nodes} nodes)`, figureOf(ours), figureOf(theirs));
-				else Object.assign(row, { [name]: round(figureOf(theirs)), 'its min–max': rangeOf(theirs), ratio });
+				else {
+					Object.assign(row, { [name]: round(figureOf(theirs)), [`${name}, min–max`]: rangeOf(theirs) });
+					peers.push(figureOf(theirs));
+				}
 			}
-			this.#report.add(row);
+			const best = Math.min(...peers);
+			this.#report.add({ ...row, ratio: best > 0 && Number.isFinite(best) ? round(figureOf(ours) / best) : '' });
 		}
 	}
 }

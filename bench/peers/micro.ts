@@ -2,7 +2,7 @@
 
 import { known, packets, SETTLING_PINGS } from '../support/handling.ts';
 import { askInTurns, type Bench, withAll } from './bench.ts';
-import { Comparison } from './comparison.ts';
+import { Comparison, TUNED } from './comparison.ts';
 
 const PACKETS = [
 	'memberlist ping → ack',
@@ -11,7 +11,9 @@ const PACKETS = [
 ] as const satisfies readonly (keyof typeof packets)[];
 const TIMES = 20_000;
 
-export function micro({ report, sides, quick, runs }: Bench): Promise<void> {
+export function micro({ report, sides: all, quick, runs }: Bench): Promise<void> {
+	// These nodes do not gossip.
+	const sides = all.filter(({ name }) => name !== TUNED);
 	const beside = new Comparison(report, 'micro', sides);
 	return withAll(sides, async (contenders) => {
 		const first = { packet: toBase64(packets['memberlist ping → ack']), times: SETTLING_PINGS };

@@ -3,13 +3,13 @@
 
 import { parseArgs } from 'node:util';
 import type { Side } from '../../test/support/peers/contender.ts';
-import { buildMemberlist, findMemberlist } from '../../test/support/peers/memberlist.ts';
+import { buildMemberlist, findMemberlist, withFastGossip } from '../../test/support/peers/memberlist.ts';
 import { buildBaseline } from '../support/baseline.ts';
 import { role } from '../support/fork.ts';
 import { Report } from '../support/report.ts';
 import { findAlertmanager } from './alertmanager.ts';
 import { type Bench, logProgress } from './bench.ts';
-import { BASELINE } from './comparison.ts';
+import { BASELINE, TUNED } from './comparison.ts';
 import { crash } from './crash.ts';
 import { join } from './join.ts';
 import { loss } from './loss.ts';
@@ -48,7 +48,7 @@ async function runBench(): Promise<void> {
 		process.exit(2);
 	}
 	const report = new Report(
-		'The same workload: nodes of one process on loopback, each with its own sockets, 200 / 100 ms, 32 bytes of metadata, `suspicionTimeout: auto`, memberlist without compression. Medians unless stated; a ratio below 1 is less than the peer.',
+		'The same workload: nodes of one process on loopback, each with its own sockets, 200 / 100 ms, 32 bytes of metadata, `suspicionTimeout: auto`, memberlist without compression, and also tuned to gossip every 25 ms. Medians unless stated; the ratio is to the better figure of the peer.',
 		values.json,
 	);
 	const found = { memberlist: findMemberlist(), Alertmanager: findAlertmanager() };
@@ -56,7 +56,10 @@ async function runBench(): Promise<void> {
 		report.note(peer, 'version' in each ? each.version : `missing: ${each.missing}`);
 	}
 	const sides: Side[] = [{ name: 'longbow-mesh', program: ourProgram() }];
-	if ('version' in found.memberlist) sides.push({ name: 'memberlist', program: buildMemberlist() });
+	if ('version' in found.memberlist) {
+		const program = buildMemberlist();
+		sides.push({ name: 'memberlist', program }, { name: TUNED, program: withFastGossip(program) });
+	}
 	if (values.against)
 		sides.push({ name: BASELINE, program: ourProgram(await buildBaseline('bench/peers/peers.ts', values.against)) });
 	const bench: Bench = {

@@ -23,6 +23,11 @@ export function buildMemberlist(): Program {
 	return { command, args: [] };
 }
 
+/** Makes the program gossip every 25 ms instead of 200, which is how soon longbow-mesh repeats an update. */
+export function withFastGossip(program: Program): Program {
+	return { ...program, args: ['-gossip-interval', '25ms'] };
+}
+
 function go(...args: readonly string[]): SpawnSyncReturns<string> {
 	return spawnSync('go', args, { cwd: join(process.cwd(), 'test/support/peers/memberlist'), encoding: 'utf8' });
 }

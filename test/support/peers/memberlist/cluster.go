@@ -2,6 +2,7 @@
 package main
 
 import (
+	"flag"
 	"fmt"
 	"log"
 	"math/rand"
@@ -17,6 +18,8 @@ const (
 	// most is the timeout of every operation.
 	most = 60 * time.Second
 )
+
+var gossipInterval = flag.Duration("gossip-interval", memberlist.DefaultLANConfig().GossipInterval, "time between rounds of gossip")
 
 type node struct {
 	name     string
@@ -80,6 +83,7 @@ func (c *cluster) run(n *node) {
 	config.Transport = transport
 	config.ProbeInterval = inTime(c.PeriodMs)
 	config.ProbeTimeout = config.ProbeInterval / 2
+	config.GossipInterval = *gossipInterval
 	config.SecretKey = c.Key
 	// Compression would only slow memberlist down: these packets rarely shrink.
 	config.EnableCompression = false
@@ -123,10 +127,29 @@ func (c *cluster) start() took {
 	return c.untilComplete(began)
 }
 
+// startMember starts a single node, which joins the nodes of other processes.
+func (c *cluster) startMember(name string, seeds []string) {
+	n := &node{name: name, host: "127.0.0.1"}
+	c.nodes = append(c.nodes, n)
+	c.run(n)
+	for _, seed := range seeds {
+		n.join(seed)
+	}
+}
+
+type contact struct {
+	Address string `json:"address"`
+}
+
+// seed returns the address of the first node.
+func (c *cluster) seed() contact {
+	return contact{fmt.Sprintf("%s:%d", c.nodes[0].host, c.nodes[0].port)}
+}
+
 // add starts a node that joins the first one.
 func (c *cluster) add(n *node) {
 	c.run(n)
-	n.join(fmt.Sprintf("%s:%d", c.nodes[0].host, c.nodes[0].port))
+	n.join(c.seed().Address)
 }
 
 // join retries until it succeeds, because the seed rejects some joins during a burst.

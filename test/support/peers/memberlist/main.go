@@ -4,6 +4,7 @@ package main
 import (
 	"bufio"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"os"
 )
@@ -12,8 +13,10 @@ import (
 type command struct {
 	Do string `json:"do"`
 	plan
-	Host string  `json:"host"`
-	Rate float64 `json:"rate"`
+	Host  string   `json:"host"`
+	Rate  float64  `json:"rate"`
+	Name  string   `json:"name"`
+	Seeds []string `json:"seeds"`
 	// base64 in JSON.
 	Packet []byte   `json:"packet"`
 	Known  [][]byte `json:"known"`
@@ -21,6 +24,7 @@ type command struct {
 }
 
 func main() {
+	flag.Parse()
 	nodes := newCluster(plan{})
 	var handler *handler
 	answers := json.NewEncoder(os.Stdout)
@@ -37,6 +41,10 @@ func main() {
 		case "start":
 			nodes = newCluster(asked.plan)
 			answer = nodes.start()
+		case "member":
+			nodes = newCluster(plan{Streams: true})
+			nodes.startMember(asked.Name, asked.Seeds)
+			answer = nodes.seed()
 		case "views":
 			answer = nodes.views()
 		case "traffic":
