@@ -36,6 +36,10 @@ export class MeshNodes {
 		return this.#watch.complete(nodes, began);
 	}
 
+	get seed(): string {
+		return addressOf(this.#nodes[0]!);
+	}
+
 	traffic(): Traffic {
 		const { packets, bytes } = this.#wire;
 		return { packets, bytes, ...this.#watch.harm };

@@ -24,6 +24,7 @@ function nodeAnswers(): Answers {
 	let hand: (bytes: Uint8Array) => number;
 	return {
 		start: (asked) => nodes.start(asked),
+		seed: () => ({ address: nodes.seed }),
 		traffic: () => nodes.traffic(),
 		loss: ({ rate }) => nodes.lose(rate),
 		kill: ({ host }) => nodes.kill(host),

@@ -16,6 +16,7 @@ import { loss } from './loss.ts';
 import { micro } from './micro.ts';
 import { news } from './news.ts';
 import { ourProgram, serveNodes } from './ours.ts';
+import { pauses } from './pauses.ts';
 import { processes } from './processes.ts';
 import { steady } from './steady.ts';
 
@@ -24,6 +25,7 @@ const SCENARIOS = {
 	steady,
 	join,
 	crash,
+	pauses,
 	news,
 	loss,
 	processes: (bench: Bench) => processes(bench, findAlertmanager()),

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 import type { Commands } from './protocol.ts';
 import { cpuSeconds, rssBytes } from './usage.ts';
 
@@ -69,6 +70,13 @@ export class Contender implements AsyncDisposable {
 		const { value, done } = await this.#lines.next();
 		if (done) throw new Error(`${this.#child.spawnfile} ended without an answer to ${what}`);
 		return JSON.parse(value);
+	}
+
+	/** Stops the whole process for a while. */
+	async pause(ms: number): Promise<void> {
+		this.#child.kill('SIGSTOP');
+		await setTimeout(ms);
+		this.#child.kill('SIGCONT');
 	}
 
 	get cpuSeconds(): number {

@@ -6,6 +6,8 @@ export interface Commands {
 		request: { nodes: number; gapMs: number; streams: boolean } & Partial<Mixed & FailureSetup>;
 		response: Timing;
 	};
+	/** Returns `host:port` of the seed node. */
+	seed: { request: object; response: { address: string } };
 	/** Go only: returns each running node's alive and suspect members, with their metadata in base64. */
 	views: { request: object; response: Readonly<Record<string, Readonly<Record<string, string>>>> };
 	/** Returns the traffic and false positive counters. */

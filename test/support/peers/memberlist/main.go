@@ -45,6 +45,8 @@ func main() {
 			nodes = newCluster(plan{Streams: true})
 			nodes.startMember(asked.Name, asked.Seeds)
 			answer = nodes.seed()
+		case "seed":
+			answer = nodes.seed()
 		case "views":
 			answer = nodes.views()
 		case "traffic":
