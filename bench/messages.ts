@@ -34,8 +34,8 @@ function services(ms: number): Comparison[] {
 		single('one publish at a time to 7', brokers, 7),
 		single('Socket.IO broadcast, 3 servers', adapters, 2),
 		single('Socket.IO broadcast, 10 servers', adapters, 9),
-		{ systems: brokers, receivers: 7, works: [paced(10_000)] },
-		{ systems: ['mesh', 'nats'], receivers: 1, works: [cold] },
+		{ systems: [...brokers, 'redisTuned', 'natsTuned'], receivers: 7, works: [paced(10_000)] },
+		{ systems: ['mesh', 'nats', 'natsTuned'], receivers: 1, works: [cold] },
 	];
 }
 
@@ -61,21 +61,22 @@ function rates(ms: number): Comparison[] {
 }
 
 /** As fast as one sender can. */
-function fullRate(ms: number, certificate?: string): Comparison {
-	const works = [100, 4_096].flatMap((bytes) => {
-		const work = (title: string, method: 'request' | 'publish', atOnce: number): Work => {
+function fullRate(ms: number, certificate?: string): Comparison[] {
+	const inBothSizes = (title: string, method: 'request' | 'publish', atOnce: number): Work[] =>
+		[100, 4_096].map((bytes) => {
 			const round: Round = { method, atOnce, bytes, ms, clock: 'cpu' };
 			const what = `${title}, ${bytes} B${certificate ? ', encrypted' : ''}`;
 			return { what, warmUp: { ...round, ms: 6 * ms }, round };
-		};
-		return [
-			work('requests, 64 in flight', 'request', 64),
-			work('requests, 1 in flight', 'request', 1),
-			work('awaited bursts to 2', 'publish', 64),
-			work('awaited publish to 2', 'publish', 1),
-		];
-	});
-	return { systems: certificate ? ['mesh', 'nats'] : ['mesh', 'nats', 'tcp'], receivers: 2, certificate, works };
+		});
+	const requests = [64, 1].flatMap((atOnce) => inBothSizes(`requests, ${atOnce} in flight`, 'request', atOnce));
+	const bursts = inBothSizes('awaited bursts to 2', 'publish', 64);
+	const singles = inBothSizes('awaited publish to 2', 'publish', 1);
+	const systems: Comparison['systems'] = certificate ? ['mesh', 'nats'] : ['mesh', 'nats', 'tcp'];
+	return [
+		{ systems: [...systems, 'natsTuned'], receivers: 2, certificate, works: requests },
+		// A sender that awaits its messages has nothing to gather.
+		{ systems, receivers: 2, certificate, works: [...bursts, ...singles] },
+	];
 }
 
 function createCertificate(): string {
@@ -89,7 +90,9 @@ function createCertificate(): string {
 /** A minute at full rate. Memory is the sum of the three processes; "held" is after garbage collection. */
 async function minute(report: Report): Promise<void> {
 	const group = await new Group({ system: 'mesh', certificate: undefined, receivers: 2 }).start();
-	const works = fullRate(5_000).works.filter(({ round }) => 'atOnce' in round && round.atOnce > 1);
+	const works = fullRate(5_000)
+		.flatMap(({ works }) => works)
+		.filter(({ round }) => 'atOnce' in round && round.atOnce > 1);
 	for (const work of [...works, ...works, ...works]) {
 		const { perSecond } = await group.measure({ ...work.round, clock: 'real' } as Round);
 		report.add({
@@ -111,7 +114,7 @@ function versionOf(program: string): string {
 function comparisonsOf(part: string, ms: number): Comparison[] {
 	if (part === 'services') return services(ms);
 	if (part === 'rates') return rates(ms);
-	if (part === 'plain' || part === 'keys') return [fullRate(ms, part === 'keys' ? createCertificate() : undefined)];
+	if (part === 'plain' || part === 'keys') return fullRate(ms, part === 'keys' ? createCertificate() : undefined);
 	throw new RangeError(`${part}: unknown part; one of services, rates, plain, keys, minute`);
 }
 

@@ -1,8 +1,8 @@
 // Runs the same work on groups of processes in turns, and reports their CPU time and its ratio.
 
 import { Group, type Layout, type Result, type Round } from './message-group.ts';
-import type { Setup } from './message-systems.ts';
-import { type Report, round } from './report.ts';
+import { brokerOf, type Setup } from './message-systems.ts';
+import { type Report, type Row, round } from './report.ts';
 
 export interface Work {
 	readonly what: string;
@@ -12,7 +12,7 @@ export interface Work {
 
 /** Works that share their processes. */
 export interface Comparison extends Partial<Layout> {
-	/** Ours, the peer of the ratio, and others. */
+	/** Ours comes first. The ratio is to the cheapest of those with a broker. */
 	readonly systems: readonly [Setup['system'], Setup['system'], ...Setup['system'][]];
 	readonly receivers: number;
 	readonly works: readonly Work[];
@@ -24,8 +24,10 @@ const NAMES: Readonly<Record<Setup['system'], string>> = {
 	meshUnsampled: 'mesh',
 	meshAdapter: 'mesh',
 	redis: 'Redis',
+	redisTuned: 'Redis tuned',
 	redisAdapter: 'Redis',
 	nats: 'NATS',
+	natsTuned: 'NATS tuned',
 	tcp: 'TCP',
 };
 
@@ -59,17 +61,20 @@ export async function compare(report: Report, comparison: Comparison, turns: num
 		const { what } = work;
 		report.progress(what);
 		const results = await inTurns(groups, work, turns);
-		const [ours, theirs] = results as [Result, Result];
-		if (baseline) report.against(what, ours.us, results.at(-1)!.us);
-		report.add({
-			what,
-			...Object.fromEntries(systems.map((system, i) => [`${NAMES[system]} µs`, round(results[i]!.us)])),
-			peer: NAMES[systems[1]],
-			ratio: Number((ours.us / theirs.us).toFixed(2)),
-			'mesh per s': round(ours.perSecond),
-			'peer per s': round(theirs.perSecond),
-			...(ours.delayMs > 0 && { 'mesh delay ms': round(ours.delayMs), 'peer delay ms': round(theirs.delayMs) }),
-		});
+		if (baseline) report.against(what, results[0]!.us, results.at(-1)!.us);
+		report.add({ what, ...figuresOf(systems, results) });
 	}
 	await Promise.all(groups.map((group) => group.stop()));
+}
+
+function figuresOf(systems: Comparison['systems'], results: readonly Result[]): Row {
+	const columns = (unit: string, field: keyof Result): Row =>
+		Object.fromEntries(systems.map((system, i) => [`${NAMES[system]} ${unit}`, round(results[i]![field])]));
+	const ours = results[0]!;
+	const brokersUs = systems.flatMap((system, i) => (brokerOf(system) ? [results[i]!.us] : []));
+	return {
+		...columns('µs', 'us'),
+		ratio: Number((ours.us / Math.min(...brokersUs)).toFixed(2)),
+		...(ours.delayMs > 0 ? columns('delay ms', 'delayMs') : columns('per s', 'perSecond')),
+	};
 }

@@ -8,7 +8,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import { freePort } from '../../test/support/ports.ts';
 import { until } from '../../test/support/until.ts';
 import { end, forkRole, machineMs, sendToParent } from './fork.ts';
-import { type Counts, type Endpoint, HOST, type Setup, SYSTEMS, type Systems } from './message-systems.ts';
+import { brokerOf, type Counts, type Endpoint, HOST, type Setup, SYSTEMS, type Systems } from './message-systems.ts';
 import { spread } from './report.ts';
 
 /** Keeps `atOnce` requests in flight, or awaits bursts of that size. */
@@ -144,7 +144,7 @@ export class Group {
 	/** `script` replaces this program in the processes. */
 	async start(script?: string): Promise<this> {
 		const { receivers, isOneProcess, ...setup } = this.#layout;
-		const ports = /nats|redis/.test(setup.system) ? [await this.#startBroker()] : [];
+		const ports = brokerOf(setup.system) ? [await this.#startBroker()] : [];
 		const guests = isOneProcess ? receivers : 0;
 		for (let index = receivers - guests; index >= 0; index--) {
 			const node = forkRole({ ...setup, index, ports, guests }, () => undefined, script);
@@ -193,7 +193,7 @@ export class Group {
 		const port = await freePort();
 		const tls = certificate ? ['--tls', '--tlscert', certificate, '--tlskey', `${certificate}.key`] : [];
 		const broker =
-			system === 'nats'
+			brokerOf(system) === 'nats'
 				? spawn('nats-server', ['--addr', HOST, '--port', `${port}`, ...tls])
 				: spawn('redis-server', ['--bind', HOST, '--port', `${port}`, '--save', ''], { cwd: tmpdir() });
 		process.once('exit', () => broker.kill());

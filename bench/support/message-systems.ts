@@ -10,9 +10,21 @@ import { Chunks, Fifo } from '../../src/wire/index.ts';
 import { machineMs } from './fork.ts';
 
 export const HOST = '127.0.0.1';
+const REQUEST_TIMEOUT_MS = 5_000;
+const GATHER_MS = 1;
 
 export interface Setup {
-	readonly system: 'mesh' | 'meshTraced' | 'meshUnsampled' | 'meshAdapter' | 'redis' | 'redisAdapter' | 'nats' | 'tcp';
+	readonly system:
+		| 'mesh'
+		| 'meshTraced'
+		| 'meshUnsampled'
+		| 'meshAdapter'
+		| 'redis'
+		| 'redisTuned'
+		| 'redisAdapter'
+		| 'nats'
+		| 'natsTuned'
+		| 'tcp';
 	readonly index: number;
 	/** The port of the broker, or of the receivers that have started. */
 	readonly ports: readonly number[];
@@ -45,6 +57,11 @@ export interface Endpoint {
 export type Systems = Partial<Record<Setup['system'], (setup: Setup, counts: Counts) => Promise<Endpoint>>>;
 
 export const load: NodeJS.Require = createRequire(resolve('test/tools/package.json'));
+
+/** Returns undefined for a system without a broker. */
+export function brokerOf(system: Setup['system']): 'nats' | 'redis' | undefined {
+	return (['nats', 'redis'] as const).find((broker) => system.startsWith(broker));
+}
 
 /** Counts a published message, and reads one in 64. */
 function count<T>(counts: Counts, message: T, textOf: (message: T) => string): void {
@@ -84,7 +101,18 @@ export async function mesh(setup: Setup, counts: Counts, prepare?: (node: Mesh) 
 	};
 }
 
-async function nats({ index, ports: [port = 0], certificate }: Setup, counts: Counts): Promise<Endpoint> {
+/** Holds messages back for a moment, as the mesh does at a high rate, so that the client writes them together. */
+function gathering(publish: Endpoint['publish']): Endpoint['publish'] {
+	const pending: (Uint8Array | string)[] = [];
+	const flush = (): void => {
+		for (const data of pending.splice(0)) publish(data);
+	};
+	return (data) => {
+		if (pending.push(data) === 1) setTimeout(flush, GATHER_MS);
+	};
+}
+
+async function connectToNats({ index, ports: [port], certificate }: Setup, counts: Counts) {
 	const tls = certificate && { tls: { caFile: certificate } };
 	const connection = await load('nats').connect({ servers: `${HOST}:${port}`, noAsyncTraces: true, ...tls });
 	const callback = (_: unknown, message: { string(): string }): void => count(counts, message, (each) => each.string());
@@ -96,12 +124,41 @@ async function nats({ index, ports: [port = 0], certificate }: Setup, counts: Co
 		},
 	});
 	await connection.flush();
+	return connection;
+}
+
+async function nats(setup: Setup, counts: Counts): Promise<Endpoint> {
+	const connection = await connectToNats(setup, counts);
 	return {
-		port,
-		request: (data) => connection.request('echo1', data, { timeout: 5_000 }),
+		port: setup.ports[0]!,
+		request: (data) => connection.request('echo1', data, { timeout: REQUEST_TIMEOUT_MS }),
 		publish: (data) => connection.publish('event', data),
 		flush: () => connection.flush(),
 	};
+}
+
+/** Avoids the client's `request`, which costs more than a `publish` with a reply subject and a timeout. */
+async function natsTuned(setup: Setup, counts: Counts): Promise<Endpoint> {
+	const connection = await connectToNats(setup, counts);
+	const inbox = `inbox${setup.index}`;
+	const waiting = new Map<string, (response: unknown) => void>();
+	let serial = 0;
+	connection.subscribe(`${inbox}.*`, {
+		callback: (_: unknown, response: { subject: string }) => waiting.get(response.subject)?.(response),
+	});
+	await connection.flush();
+	const request = (data: Uint8Array): Promise<unknown> =>
+		new Promise((resolve, reject) => {
+			const reply = `${inbox}.${serial++}`;
+			const timer = setTimeout(() => reject(new Error(`no response on ${reply}`)), REQUEST_TIMEOUT_MS);
+			waiting.set(reply, (response) => {
+				waiting.delete(reply);
+				clearTimeout(timer);
+				resolve(response);
+			});
+			connection.publish('echo1', data, { reply });
+		});
+	return { port: setup.ports[0]!, request, publish: gathering((data) => connection.publish('event', data)) };
 }
 
 function connectToRedis({ ports }: Setup) {
@@ -115,6 +172,11 @@ async function redis(setup: Setup, counts: Counts): Promise<Endpoint> {
 	const client = await connectToRedis(setup);
 	if (subscribes(setup)) await client.subscribe('event', (bytes: Buffer) => count(counts, bytes, String), true);
 	return { port: setup.ports[0]!, publish: (text) => client.publish('event', text) };
+}
+
+async function redisTuned(setup: Setup, counts: Counts): Promise<Endpoint> {
+	const { port, publish } = await redis(setup, counts);
+	return { port, publish: gathering(publish) };
 }
 
 /** Each receiver has one client, which is a stub, so that only the adapters differ. */
@@ -189,4 +251,4 @@ async function tcp({ index, ports }: Setup, counts: Counts): Promise<Endpoint> {
 	};
 }
 
-export const SYSTEMS: Systems = { mesh, meshAdapter, redis, redisAdapter, nats, tcp };
+export const SYSTEMS: Systems = { mesh, meshAdapter, redis, redisTuned, redisAdapter, nats, natsTuned, tcp };
