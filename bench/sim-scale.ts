@@ -1,4 +1,4 @@
-// Measures the simulator's speed and memory use, and the idle traffic per node, for up to 10,000 nodes.
+// Measures the simulator's speed and memory use, for up to 10,000 nodes.
 
 import { parseArgs } from 'node:util';
 import { CALM, Cluster, type LinkWeather } from '../src/sim/index.ts';
@@ -12,7 +12,7 @@ interface Run {
 	readonly crash: boolean;
 }
 
-/** Wait for the startup gossip to finish before measuring. */
+/** Wait for the startup gossip to finish before the crash. */
 const SETTLE_MS = 10_000;
 /** Small clusters run longer, so that every size sends at least about 600,000 packets. */
 const LEAST_SECONDS = 60;
@@ -37,12 +37,8 @@ function measure(report: Report, { nodes, seconds, weather, crash }: Run): Row {
 	const watch = new Stopwatch();
 	const before = heldBytes();
 	const cluster = new Cluster({ seed: 1, weather, host: { streams: false } });
-	let bytes = 0;
 	let dead = 0;
 	cluster.observe({
-		packet: (_from, _to, packet) => {
-			bytes += packet.length;
-		},
 		event: (_host, event) => {
 			if (event.type === 'state' && event.to === 'dead') dead++;
 		},
@@ -52,12 +48,10 @@ function measure(report: Report, { nodes, seconds, weather, crash }: Run): Row {
 	const setUp = watch.lap();
 	report.progress(`${nodes} nodes are set up after ${round(setUp.wallS)} s`);
 	cluster.run(SETTLE_MS);
-	const atRest = { packets: cluster.packets, bytes };
 	if (crash) cluster.kill(hosts[0]!);
 	cluster.run(seconds * 1_000 - SETTLE_MS);
 	const run = watch.lap();
 	if (crash && dead !== nodes - 1) throw new Error(`${dead} of ${nodes - 1} views hold the crashed member dead`);
-	const nodeSeconds = nodes * (seconds - SETTLE_MS / 1_000);
 	return {
 		nodes,
 		weather: `${weather.loss === 0 ? 'calm' : `${weather.loss * 100} % loss`}${crash ? ', one crash' : ''}`,
@@ -65,8 +59,6 @@ function measure(report: Report, { nodes, seconds, weather, crash }: Run): Row {
 		'run s': round(run.wallS),
 		'CPU s': round(setUp.cpuS + run.cpuS),
 		'simulated packets a CPU s': Math.round(cluster.packets / run.cpuS),
-		'packets/s per node': round((cluster.packets - atRest.packets) / nodeSeconds),
-		'bytes/s per node': round((bytes - atRest.bytes) / nodeSeconds),
 		'bytes per view': round((heldBytes() - before) / nodes ** 2),
 		'largest RSS GiB': round((process.resourceUsage().maxRSS * 1_024) / GIB),
 	};
@@ -88,10 +80,7 @@ const { values } = parseArgs({
 		json: { type: 'boolean', default: false },
 	},
 });
-const report = new Report(
-	'Packets only (no TCP), the defaults otherwise; the first 10 s are not measured.',
-	values.json,
-);
+const report = new Report('Packets only (no TCP), the defaults otherwise.', values.json);
 const weather = { ...CALM, loss: Number(values.loss) };
 // Warm up the JIT compiler.
 measure(report, { nodes: 30, seconds: 600, weather, crash: false });
