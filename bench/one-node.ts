@@ -10,6 +10,7 @@ import { start, stop } from '../test/support/peers/contender.ts';
 import { buildMemberlist, findMemberlist, withFastGossip } from '../test/support/peers/memberlist.ts';
 import { freePort } from '../test/support/ports.ts';
 import { until } from '../test/support/until.ts';
+import { TUNED } from './peers/comparison.ts';
 import { Cluster } from './support/cluster.ts';
 import { Report, type Row, round, spread } from './support/report.ts';
 
@@ -82,7 +83,7 @@ function memberlists(): Program[] {
 	const input = (name: string): string => `${JSON.stringify({ do: 'member', name, seeds: [] })}\n`;
 	return [
 		{ what: 'memberlist', ...program, input: input('node-1003'), isMember: true },
-		{ what: 'memberlist tuned', ...withFastGossip(program), input: input('node-1004'), isMember: true },
+		{ what: TUNED, ...withFastGossip(program), input: input('node-1004'), isMember: true },
 	];
 }
 
@@ -177,6 +178,7 @@ async function restTogether(
 	try {
 		for (const program of programs) running.push(await Running.start(program));
 		const guests = running.filter(({ program }) => program.isMember);
+		if (members <= guests.length) throw new RangeError(`--members ${members}: use at least ${guests.length + 1}`);
 		await cluster.start(members - guests.length);
 		await cluster.nodes[0]!.join(guests.map(({ gossip }) => gossip));
 		await until('all know each other', () => cluster.nodes.every((mesh) => mesh.members.length === members), 60_000);

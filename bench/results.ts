@@ -9,8 +9,8 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { render } from './page/render.ts';
+import type { Results, StoredReport } from './page/reports.ts';
 import { SECTIONS, type Section } from './page/sections.ts';
-import type { Results } from './page/summary.ts';
 import { type ReportData, type Row, table } from './support/report.ts';
 
 const { values, positionals } = parseArgs({
@@ -66,10 +66,15 @@ async function measure(section: Section): Promise<ReportData> {
 	return { ...report, command: commandOf(args) };
 }
 
-function write(name: string, report: Results[string]): void {
+function write(name: string, report: StoredReport): void {
 	const stored = join(OUTPUT, DATA);
 	const results: Results = { ...(existsSync(stored) && JSON.parse(readFileSync(stored, 'utf8'))), [name]: report };
-	const files = { ...render(results), [DATA]: `${JSON.stringify(results, null, '\t')}\n` };
+	// The data comes first, so that a fault in the page does not lose a measurement.
+	writeFiles({ [DATA]: `${JSON.stringify(results, null, '\t')}\n` });
+	writeFiles(render(results));
+}
+
+function writeFiles(files: Readonly<Record<string, string>>): void {
 	for (const [path, content] of Object.entries(files)) {
 		mkdirSync(dirname(join(OUTPUT, path)), { recursive: true });
 		writeFileSync(join(OUTPUT, path), content);

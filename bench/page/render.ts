@@ -3,29 +3,29 @@
 import { readFileSync } from 'node:fs';
 import { ratioSvg } from '../support/plot.ts';
 import type { Row } from '../support/report.ts';
+import { memberlistRows, sizeRows } from './readme.ts';
+import type { Results, StoredReport } from './reports.ts';
 import { SECTIONS, type Section } from './sections.ts';
-import { type Headline, headlines, numberText, type Results, readmeLines } from './summary.ts';
+import { summaryBars } from './summary.ts';
 
 const PAGE = 'bench/RESULTS.md';
-const PLOT = 'plots/summary.svg';
+const PLOT = 'bench/plots/summary.svg';
+const README = 'README.md';
 /** Notes that name the version of another system. They are listed once, with the machine. */
 const PEERS = ['memberlist', 'Alertmanager', 'Redis', 'NATS'];
 
 /** Returns the new content of each file, by its path in the repository. */
 export function render(results: Results): Record<string, string> {
-	const summary = headlines(results);
-	const moved = summary.flatMap(({ replaces }) => replaces);
-	let page = withBlock(readFileSync(PAGE, 'utf8'), 'machine', machineText(results));
+	const reports = Object.values(results);
+	const origin = commonOrigin(reports);
+	let page = withBlock(readFileSync(PAGE, 'utf8'), 'machine', machineText(origin, reports));
 	for (const section of SECTIONS) {
 		const report = results[section.name];
-		if (report) page = withBlock(page, section.name, sectionText(section, report, moved));
+		if (report) page = withBlock(page, section.name, sectionText(section, report, origin));
 	}
-	if (summary.length === 0) return { [PAGE]: page };
-	return {
-		[PAGE]: withBlock(page, 'summary', summaryText(summary, results)),
-		[`bench/${PLOT}`]: ratioSvg(summary),
-		'README.md': withBlock(readFileSync('README.md', 'utf8'), 'figures', readmeLines(results).join('\n')),
-	};
+	let readme = withBlock(readFileSync(README, 'utf8'), 'sizes', markdown(sizeRows(results)));
+	readme = withBlock(readme, 'figures', markdown(memberlistRows(results)));
+	return { [PAGE]: page, [PLOT]: ratioSvg(summaryBars(results)), [README]: readme };
 }
 
 function withBlock(text: string, name: string, content: string): string {
@@ -35,50 +35,51 @@ function withBlock(text: string, name: string, content: string): string {
 	return `${text.slice(0, start)}${open}\n${content}\n${text.slice(end)}`;
 }
 
-function machineText(results: Results): string {
-	const reports = Object.values(results);
+function originOf({ version, machine }: StoredReport): string {
+	return `version ${version} on ${machine}`;
+}
+
+/** The version and machine of most reports. The page names them once, and any others above their table. */
+function commonOrigin(reports: readonly StoredReport[]): string {
+	const origins = reports.map(originOf);
+	const count = (origin: string): number => origins.filter((each) => each === origin).length;
+	return origins.reduce((most, each) => (count(each) > count(most) ? each : most));
+}
+
+function machineText(origin: string, reports: readonly StoredReport[]): string {
 	const versions = reports.flatMap(({ notes }) =>
 		PEERS.filter((peer) => peer in notes).map((peer) => `${peer} ${notes[peer]}`),
 	);
-	const machines = reports.map(({ version, machine }) => `- Version ${version} was measured on ${machine}.`);
-	const latestFirst = machines.sort((a, b) => b.localeCompare(a, 'en', { numeric: true }));
-	return [...new Set(latestFirst), `- Other systems: ${[...new Set(versions)].join('; ')}.`].join('\n');
+	return `These are the figures of ${origin}. The other systems are ${[...new Set(versions)].join('; ')}.`;
 }
 
-function summaryText(summary: readonly Headline[], results: Results): string {
-	const rows = summary.map(({ what, ours, theirs, peer, ratio, section }) => ({
-		what,
-		'longbow-mesh': ours,
-		other: theirs,
-		system: peer,
-		'cost ratio': ratio,
-		benchmark: `\`${section}\``,
-		version: results[section]!.version,
-	}));
-	return `${markdown(rows)}\n\n![The cost ratios of the table, on a logarithmic scale](${PLOT})`;
-}
-
-function sectionText({ args, columns, isSimulated }: Section, report: Results[string], moved: readonly Row[]): string {
-	const { command, version, claim, load, notes } = report;
-	const conditions = isSimulated ? 'simulated' : `load ${load.before} to ${load.after}`;
-	const rows = report.rows
-		.filter((row) => !moved.includes(row))
-		.map(({ scenario, ...row }) => (args[0] === 'peers' || scenario === undefined ? row : { scenario, ...row }));
+function sectionText(section: Section, report: StoredReport, origin: string): string {
+	const { args, columns, moreColumns = [], isSimulated } = section;
+	const { command, claim, load, notes, rows } = report;
+	const conditions = [isSimulated ? 'simulated' : `load ${load.before} to ${load.after}`];
+	if (originOf(report) !== origin) conditions.push(originOf(report));
+	const hasMore = (row: Row): boolean => moreColumns.some((column) => column in row);
 	const noteLines = Object.entries(notes).flatMap(([what, value]) =>
 		PEERS.includes(what) ? [] : [`- ${what}: ${value}`],
 	);
 	return [
 		// The page describes the set-up that the scenarios of `peers` share.
-		`\`${command}\` (version ${version}, ${conditions}).${args[0] === 'peers' ? '' : ` ${claim}`}`,
+		`\`${command}\` (${conditions.join('; ')}).${args[0] === 'peers' ? '' : ` ${claim}`}`,
 		markdown(rows, columns),
+		markdown(rows.filter(hasMore), ['what', ...moreColumns]),
 		noteLines.join('\n'),
 	]
 		.filter((part) => part !== '')
 		.join('\n\n');
 }
 
+function numberText(value: string | number): string {
+	return value.toLocaleString('en', { maximumFractionDigits: 6 });
+}
+
 /** A table without padding or empty columns. */
 function markdown(rows: readonly Row[], wanted?: readonly string[]): string {
+	if (rows.length === 0) return '';
 	const all = [...new Set(rows.flatMap(Object.keys))];
 	const missing = wanted?.find((column) => !all.includes(column));
 	if (missing) throw new Error(`no column "${missing}" among: ${all.join('; ')}`);

@@ -1,5 +1,7 @@
 // The measurements on the results page, in the order in which they run.
 
+import { TUNED } from '../peers/comparison.ts';
+
 export interface Section {
 	/** Selects it on the command line, and marks its place on the page. */
 	readonly name: string;
@@ -15,6 +17,8 @@ export interface Section {
 	readonly hasBaseline?: boolean;
 	/** The columns on the page; by default all. */
 	readonly columns?: readonly string[];
+	/** The columns of a second table, for figures in another unit. */
+	readonly moreColumns?: readonly string[];
 }
 
 function bench(line: string, seconds: number, more: Partial<Section> = {}): Section {
@@ -22,10 +26,18 @@ function bench(line: string, seconds: number, more: Partial<Section> = {}): Sect
 	return { name: args[0]!, args, seconds, ...more };
 }
 
-function peers(name: string, seconds: number, peer = 'memberlist'): Section {
-	const columns = ['what', 'nodes', 'longbow-mesh', 'min–max', peer, 'ratio'];
+function peers(name: string, seconds: number, others = ['memberlist', TUNED]): Section {
+	const columns = ['what', 'nodes', 'longbow-mesh', 'min–max', ...others, 'ratio'];
 	return bench(`peers ${name}`, seconds, { name, columns, smoke: '--quick --nodes 4 --runs 1', hasBaseline: true });
 }
+
+function inUnit(unit: string, systems: readonly string[]): string[] {
+	return systems.map((system) => `${system} ${unit}`);
+}
+
+const BROKERS = ['mesh', 'Redis', 'Redis tuned', 'NATS', 'NATS tuned'];
+/** Version 0.7.0, the last in which a new node does not search for an older member. */
+const OLD_RELEASE = 'cd152d61';
 
 function simulated(line: string, seconds: number, more: Partial<Section>): Section {
 	return bench(line, seconds, { ...more, isSimulated: true });
@@ -38,18 +50,34 @@ export const SECTIONS: readonly Section[] = [
 	bench('mass-loss real', 90, { name: 'mass-loss-real', smoke: '--smoke' }),
 	bench('one-node --starts 7 --minutes 0.5 --members 20', 75, {
 		smoke: '--starts 1 --minutes 0 --members 5',
-		columns: ['what', 'ready ms', 'idle CPU %', 'memory MB'],
+		columns: ['what', 'ready ms', 'CPU ms until then', 'idle CPU %', 'memory MB'],
 	}),
 	peers('crash', 240),
-	peers('steady', 100),
-	peers('loss', 60),
-	peers('join', 55),
-	peers('news', 130),
+	peers('pauses', 120),
+	peers('steady', 120),
+	peers('loss', 80),
+	peers('join', 70),
+	peers('news', 160),
+	bench(`mass-start real --members 200,500,1000 --beside ${OLD_RELEASE}`, 850, {
+		smoke: '--members 10',
+		columns: [
+			'nodes',
+			'TCP',
+			'version',
+			'complete, s',
+			'median view',
+			'largest view',
+			'false deaths',
+			'of seeds',
+			'busy cores',
+		],
+	}),
 	bench('messages services --turns 7', 300, {
 		name: 'services',
 		smoke: '--ms 10 --turns 1',
 		hasBaseline: true,
-		columns: ['what', 'mesh µs', 'Redis µs', 'NATS µs', 'ratio'],
+		columns: ['what', ...inUnit('µs', BROKERS), 'ratio'],
+		moreColumns: inUnit('delay ms', BROKERS),
 	}),
 	bench('messages rates --turns 5', 600, {
 		name: 'rates',
@@ -63,12 +91,13 @@ export const SECTIONS: readonly Section[] = [
 		columns: ['what', 'mesh µs', 'Redis µs', 'ratio'],
 	}),
 	bench('counters saturated', 200, { name: 'saturated', smoke: '--floods even --seconds 0.1 --runs 1' }),
-	bench('messages plain keys --only 100 --ms 150 --turns 5', 130, {
+	bench('messages plain keys --only 100 --ms 150 --turns 15', 240, {
 		smoke: '--ms 10 --turns 1',
 		hasBaseline: true,
-		columns: ['what', 'mesh µs', 'NATS µs', 'TCP µs', 'ratio'],
+		columns: ['what', ...inUnit('µs', ['mesh', 'NATS', 'NATS tuned', 'TCP']), 'ratio'],
+		moreColumns: inUnit('per s', ['mesh', 'NATS', 'NATS tuned', 'TCP']),
 	}),
-	peers('processes', 450, 'Alertmanager'),
+	peers('processes', 450, ['Alertmanager']),
 	{ ...peers('micro', 35), columns: ['what', 'longbow-mesh', 'memberlist', 'ratio'] },
 	bench('restart --runs 1', 35, { columns: ['routing', 'failed in restarts', 'failed after SIGKILL'] }),
 	bench('churn --seconds 5', 50, {
@@ -86,6 +115,10 @@ export const SECTIONS: readonly Section[] = [
 		columns: ['what', 'µs', 'compared with', 'ratio'],
 	}),
 	bench('store', 150, { smoke: '--keys 1000' }),
+	bench('counters joins --runs 1', 90, { name: 'counter-joins', smoke: '--keys 1000' }),
+	bench('counters flood', 150, { name: 'counter-flood', smoke: '--flood 1000' }),
+	bench('registries --runs 3', 40, { smoke: '--entries 100 --runs 1' }),
+	bench('tracing --ms 150', 60, { smoke: '--ms 10 --turns 1' }),
 	bench('package-size', 5),
 	simulated('sim-networks', 25, {
 		smoke: '--minutes 0.1 --runs 1',
@@ -102,8 +135,10 @@ export const SECTIONS: readonly Section[] = [
 		smoke: '--seconds 10',
 		columns: ['faulty', 'healthy evicted', 'dead in half of views, s', 'suspect later, %'],
 	}),
-	simulated('sim-scale --seconds 20', 10, {
-		smoke: '--nodes 10',
-		columns: ['nodes', 'packets/s per node', 'bytes/s per node'],
+	simulated('sim-sizes', 150, { smoke: '--members 10 --seeds 1' }),
+	simulated('sim-gossip --rates 10,30,60,120', 30, { smoke: '--members 10 --seconds 1' }),
+	simulated(`mass-start simulated --beside ${OLD_RELEASE}`, 200, {
+		name: 'mass-start-simulated',
+		smoke: '--members 10',
 	}),
 ];

@@ -10,11 +10,15 @@ text{font:12px ui-sans-serif,system-ui,sans-serif;fill:#445862}text.title{font-w
 @media (prefers-color-scheme:dark){text{fill:#a9b8bf}.ground{fill:#10161a}.grid{stroke:#222c33}.axis{stroke:#33414a}
 .a{stroke:#4fa8bd}.b{stroke:#f5b83d}}`;
 
+export interface Bar {
+	readonly label: string;
+	/** Our cost divided by that of the other system. */
+	readonly ratio: number;
+}
+
 /** Draws one bar per ratio, from 1 on a logarithmic axis. Bars beyond the axis end at its edge. */
-export function ratioSvg(
-	bars: readonly { readonly what: string; readonly peer: string; readonly ratio: number }[],
-): Markup {
-	const [width, left, right, rowHeight, limit] = [980, 550, 950, 26, 32];
+export function ratioSvg(bars: readonly Bar[]): Markup {
+	const [width, left, right, rowHeight, limit] = [860, 430, 830, 26, 32];
 	const bottom = TOP + rowHeight * (bars.length - 0.5);
 	const scale = linear(-Math.log(limit), Math.log(limit), left, right);
 	const x = (ratio: number): number => Math.round(scale(Math.log(Math.min(limit, Math.max(1 / limit, ratio)))));
@@ -23,14 +27,15 @@ export function ratioSvg(
 			element('line', { class: ratio === 1 ? 'axis' : 'grid', x1: x(ratio), x2: x(ratio), y1: TOP - 14, y2: bottom }) +
 			textAt(x(ratio), bottom + 16, `${ratio}×`, 'tick', 'middle'),
 	);
-	const rows = bars.map(({ what, peer, ratio }, i) => {
+	const rows = bars.map(({ label, ratio }, i) => {
 		const y = TOP + rowHeight * i;
 		const bar = element('path', {
 			class: ratio <= 1 ? 'a' : 'b',
 			style: 'stroke-width:14;stroke-dasharray:none',
 			d: `M${x(1)},${y}H${x(ratio)}`,
 		});
-		return textAt(16, y + 4, `${what} (${peer})`, 'name') + bar;
+		const figure = textAt(left - 10, y + 4, `${Number(ratio.toPrecision(2))}×`, 'name', 'end');
+		return textAt(16, y + 4, label, 'name') + figure + bar;
 	});
 	const titles = [
 		textAt(x(1) - 10, 20, 'longbow-mesh is better', 'title', 'end'),
