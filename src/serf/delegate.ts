@@ -145,6 +145,7 @@ class NodeSerfDelegate implements SerfDelegate {
 			clocks.queries.witness(state.queryTime - 1);
 			this.#intents.merge(state, join);
 			this.#intents.prune(state, dead);
+			this.#queries.answerEarlyConflict();
 			this.#mergeEvents(state);
 		});
 	}

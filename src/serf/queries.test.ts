@@ -1,7 +1,7 @@
 // Tests how the Serf delegate answers, relays and delivers queries.
 
 import { describe, expect, it } from 'vitest';
-import { member, query, rig } from '../../test/support/serf-rig.ts';
+import { member, query, rig, state } from '../../test/support/serf-rig.ts';
 import { type Member, utf8 } from '../swim/index.ts';
 import { fieldNames, MsgpackWriter } from '../wire/index.ts';
 import { decodeState } from './messages.ts';
@@ -132,6 +132,22 @@ describe('queries', () => {
 		expect(voteOn('us')).toEqual([]);
 		const holder = { ...member('us'), address: { host: '10.0.0.9', port: 7_946 } };
 		expect(voteOn('us', holder)).toEqual(vote(holder));
+	});
+
+	it('votes once for an agent with its name, when a later member list has that agent', () => {
+		const { serf, host, sent } = rig();
+		const holder = { ...member('us'), address: { host: '10.0.0.9', port: 8_000 } };
+		const early = query({ id: 7, name: '_serf_conflict', flags: 0, source: 'us', port: 8_000, payload: utf8('us') });
+		serf.userMessage(early, undefined);
+		early.fill(0);
+		serf.userMessage(query({ port: 8_000 }), undefined);
+		serf.remoteState(state({}), true);
+		expect(sent).toEqual([]);
+		Object.assign(host, { nameHolder: holder, memberAt: () => holder });
+		serf.remoteState(state({}), true);
+		serf.remoteState(state({}), false);
+		const vote = { time: 1, id: 7, from: 'us', flags: 0, payload: encodeConflictResponse(holder) };
+		expect(sent).toEqual([{ to: holder.address, body: encodeQueryResponse(vote) }]);
 	});
 
 	it('sends nothing to an address that does not belong to a live member', () => {

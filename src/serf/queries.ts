@@ -48,6 +48,8 @@ export class Queries {
 	readonly #node: SerfNode;
 	readonly #keyring: Keyring | undefined;
 	readonly #listener: QueryListener | undefined;
+	/** The conflict query of an agent with our name, if it has arrived before the member list that has this agent. */
+	#earlyConflict: Query | undefined;
 
 	constructor(node: SerfNode, keyring: Keyring | undefined, listener: QueryListener | undefined) {
 		this.#node = node;
@@ -65,11 +67,15 @@ export class Queries {
 		const verdict = judgeFilters(query.filters, node.self);
 		if (verdict === 'unreadable') node.ignore('unreadable-filter');
 		if (verdict !== 'match') return;
-		const host = ipText(query.addr) ?? '';
-		// An attacker could otherwise make this node send packets to any address.
-		const requester = node.host.memberAt({ host, port: query.port });
-		if (requester === undefined) node.ignore('bad-address');
-		else this.#answer(query, requester);
+		if (this.#tryAnswer(query)) return;
+		node.ignore('bad-address');
+		// The fields of a query are views of its packet, whose buffer is reused.
+		if (query.source === node.self.name) this.#earlyConflict = decodeQuery(new Uint8Array(body));
+	}
+
+	/** Called after each push/pull. A lone agent shuts down without this vote. */
+	answerEarlyConflict(): void {
+		if (this.#earlyConflict && this.#tryAnswer(this.#earlyConflict)) this.#earlyConflict = undefined;
 	}
 
 	respond(body: Uint8Array): void {
@@ -86,6 +92,13 @@ export class Queries {
 		}
 		node.counters.relayed++;
 		node.host.send(to, message);
+	}
+
+	/** Answers only members, because an attacker could otherwise make this node send packets to any address. */
+	#tryAnswer(query: Query): boolean {
+		const requester = this.#node.host.memberAt({ host: ipText(query.addr) ?? '', port: query.port });
+		if (requester) this.#answer(query, requester);
+		return requester !== undefined;
 	}
 
 	#answer(query: Query, requester: Member): void {

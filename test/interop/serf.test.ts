@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { expect, it, vi } from 'vitest';
 import { createNodeTransport, type Transport } from '../../src/net/index.ts';
+import type { NetworkInput } from '../../src/swim/index.ts';
 import { start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { MeshProcess } from './support/mesh-process.ts';
@@ -40,18 +41,39 @@ async function pair(): Promise<{ serf: SerfAgent; mesh: MeshProcess }> {
 	return { serf, mesh };
 }
 
-/** A loopback transport that drops incoming packets containing `text`. */
-function dropping(text: string): Transport {
+type Deliver = (input: NetworkInput) => void;
+
+/** A loopback transport whose input passes through `intercept`. */
+function intercepting(intercept: (input: NetworkInput, deliver: Deliver) => void): Transport {
 	const inner = createNodeTransport({ host: '127.0.0.1', port: 0, streams: true });
 	return {
 		faults: inner.faults,
-		open: (deliver) =>
-			inner.open((input) => {
-				if (input.type !== 'packet' || !Buffer.from(input.bytes).includes(text)) deliver(input);
-			}),
+		open: (deliver) => inner.open((input) => intercept(input, deliver)),
 		close: () => inner.close(),
 		perform: (output) => inner.perform(output),
 	};
+}
+
+const isPacketWith = (input: NetworkInput, text: string): boolean =>
+	input.type === 'packet' && Buffer.from(input.bytes).includes(text);
+
+/** Drops incoming packets that contain `text`. */
+function dropping(text: string): Transport {
+	return intercepting((input, deliver) => {
+		if (!isPacketWith(input, text)) deliver(input);
+	});
+}
+
+/** Delays what arrives on streams until a packet contains `text`. */
+function delayingStreams(text: string): Transport {
+	const delayed: NetworkInput[] = [];
+	let hasArrived = false;
+	return intercepting((input, deliver) => {
+		if (input.type === 'packet') deliver(input);
+		else delayed.push(input);
+		hasArrived ||= isPacketWith(input, text);
+		if (hasArrived) for (const each of delayed.splice(0)) deliver(each);
+	});
 }
 
 describeWithSerfs('joining', () => {
@@ -205,6 +227,15 @@ describeWith('serf', 'a mixed cluster', () => {
 		await staysFor(6_000, async () => {
 			for (const agent of [serf, ...peers]) await agent.shows('serf-1', { status: 'alive', addr: serf.address });
 		});
+	});
+
+	it('a lone agent wins a name conflict if its query arrives before its member list', async () => {
+		const serf = await SerfAgent.start({ name: 'serf-1', compression: false });
+		const transport = delayingStreams('_serf_conflict');
+		await start('serf-1', { compat: 'serf', seeds: [serf.address], transport });
+		await vi.waitFor(() => expect(serf.process.output).toMatch(/in name conflict resolution/), PROPAGATION_MS);
+		expect(serf.process.output).toContain('majority in name conflict resolution');
+		await serf.shows('serf-1', { status: 'alive', addr: serf.address });
 	});
 
 	it('agents own keys of the ring, except with the tag w=0', async () => {

@@ -22,6 +22,7 @@ export const member = (name: string, tags: Record<string, string> = {}): Member 
 
 export interface Rig {
 	readonly serf: SerfDelegate;
+	readonly host: DelegateHost;
 	readonly broadcasts: { readonly body: Uint8Array; readonly key: string | undefined }[];
 	readonly sent: { readonly to: Address; readonly body: Uint8Array }[];
 	/** Names of the members that the delegate removed, marked with `!` if pruned. */
@@ -33,7 +34,14 @@ export interface Rig {
 
 /** A delegate named `us` that knows the members `other`, `third` and `crashed`. Only `third` is a longbow-mesh node. */
 export function rig({ nameHolder, ...options }: SerfOptions & { readonly nameHolder?: Member } = {}): Rig {
-	const all: Omit<Rig, 'serf'> = { broadcasts: [], sent: [], removed: [], delivered: [], asked: [], answered: [] };
+	const all: Omit<Rig, 'serf' | 'host'> = {
+		broadcasts: [],
+		sent: [],
+		removed: [],
+		delivered: [],
+		asked: [],
+		answered: [],
+	};
 	const serf = createSerfDelegate({
 		...options,
 		listener: {
@@ -56,7 +64,7 @@ export function rig({ nameHolder, ...options }: SerfOptions & { readonly nameHol
 		send: (to, body) => all.sent.push({ to, body }),
 	};
 	serf.attach(host);
-	return { serf, ...all };
+	return { serf, host, ...all };
 }
 
 const QUERY: Query = {

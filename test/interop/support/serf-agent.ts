@@ -45,6 +45,8 @@ export interface SerfOptions {
 	readonly join?: string;
 	/** Scripts that run on events and queries, as `-event-handler` takes them. */
 	readonly handlers?: readonly string[];
+	/** Default: true. */
+	readonly compression?: boolean;
 }
 
 export class SerfAgent {
@@ -63,7 +65,7 @@ export class SerfAgent {
 
 	/** Resolves when the agent answers. */
 	static async start(options: SerfOptions): Promise<SerfAgent> {
-		const { name, tags = {}, encrypt, join, profile = 'local', handlers = [] } = options;
+		const { name, tags = {}, encrypt, join, profile = 'local', handlers = [], compression = true } = options;
 		const address = options.address ?? `127.0.0.1:${await freePort()}`;
 		const rpc = `127.0.0.1:${await freePort()}`;
 		const args = ['agent', `-node=${name}`, `-bind=${address}`, `-rpc-addr=${rpc}`];
@@ -71,6 +73,7 @@ export class SerfAgent {
 		for (const [key, value] of Object.entries(tags)) args.push('-tag', `${key}=${value}`);
 		if (encrypt !== undefined) args.push(`-encrypt=${encrypt}`);
 		if (join !== undefined) args.push(`-join=${join}`);
+		if (!compression) args.push('-disable-compression');
 		for (const handler of handlers) args.push(`-event-handler=${handler}`);
 		const agent = new SerfAgent(name, address, rpc, runInTest(serf, args, { title: `serf ${name}` }));
 		await settingUp(vi.waitFor(() => agent.members(), { timeout: PROPAGATION_MS, interval: 100 }));
