@@ -22,6 +22,12 @@ const TOKEN_ERRORS: readonly string[] = ['PERMISSION_DENIED', 'UNAUTHENTICATED',
 const DEFAULT_ADDR = 'localhost:3001';
 export const DEFAULT_TIMEOUT_MS = 5_000;
 
+/** For a call that may take longer than the others. */
+interface CallLimits {
+	readonly timeoutMs: number;
+	readonly signal: AbortSignal;
+}
+
 export interface AgentClient {
 	/** `host:port` of the agent's status API, or the URL of an embedded node. */
 	readonly addr: string;
@@ -29,8 +35,8 @@ export interface AgentClient {
 	readonly timeoutMs: number;
 	/** TLS settings; `undefined` = no TLS. */
 	readonly tls: ClientTls | undefined;
-	/** `limitMs` replaces `timeoutMs` for this call. @throws {CliError} with an explanation for the user. */
-	call<T>(action: string, body?: object, limitMs?: number): Promise<T>;
+	/** @throws {CliError} with an explanation for the user. */
+	call<T>(action: string, body?: object, limits?: CallLimits): Promise<T>;
 	/** The responses of a streaming action, until the signal aborts. @throws {CliError} with an explanation for the user. */
 	follow<T>(action: string, body: object, signal: AbortSignal): AsyncIterable<T>;
 	identity(): Promise<MemberObject>;
@@ -68,9 +74,9 @@ export async function agentClient(invocation: Invocation): Promise<AgentClient> 
 			return unknownOutcome(error, addr, timeoutMs, name);
 		return (url && serviceFailure(error, addr, name)) ?? callFailure(error, addr, timeoutMs, name);
 	};
-	const call = async <T>(action: string, body?: object, limitMs = timeoutMs): Promise<T> => {
+	const call = async <T>(action: string, body?: object, limits?: CallLimits): Promise<T> => {
 		try {
-			return (await (await connected()).call(action, body, { ...options, timeoutMs: limitMs })) as T;
+			return (await (await connected()).call(action, body, { ...options, ...limits })) as T;
 		} catch (error) {
 			throw explained(error, action);
 		}

@@ -14,7 +14,6 @@ import {
 } from '../../src/serve/flight/index.ts';
 
 type CallOptions = Parameters<FlightClient['call']>[2];
-type FollowOptions = Parameters<FlightClient['follow']>[2];
 
 /** Streams send a heartbeat every 5 s, so the node is considered down after this much silence. */
 const SILENCE_MS = 10_000;
@@ -35,11 +34,11 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 		throw new FlightError('INTERNAL', `${type}: no answer`);
 	}
 
-	follow(type: string, body: object | undefined, options: FollowOptions): AsyncGenerator<unknown, void, undefined> {
+	follow(type: string, body: object | undefined, options: CallOptions): AsyncGenerator<unknown, void, undefined> {
 		return this.#answers(type, body, options);
 	}
 
-	async *#answers(type: string, body: object | undefined, options: FollowOptions): AsyncGenerator<unknown, void> {
+	async *#answers(type: string, body: object | undefined, options: CallOptions): AsyncGenerator<unknown, void> {
 		const { timeoutMs, signal } = options;
 		const ended = new AbortController();
 		const request = this.#request(type, body, options, ended.signal);
@@ -66,12 +65,7 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 		}
 	}
 
-	#request(
-		type: string,
-		body: object | undefined,
-		{ token, signal }: FollowOptions,
-		ended: AbortSignal,
-	): ClientRequest {
+	#request(type: string, body: object | undefined, { token, signal }: CallOptions, ended: AbortSignal): ClientRequest {
 		const url = new URL(`${this.#base.pathname.replace(/\/*$/, '/')}api/v1/actions/${type}`, this.#base);
 		if (body) url.searchParams.set('body', JSON.stringify(body));
 		const { ca, cert, key, serverName } = this.#tls;

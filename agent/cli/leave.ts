@@ -42,17 +42,33 @@ export const leave: Command = {
 	},
 };
 
-/** An agent inside a service answers only after the drain. The first call notices a hung agent in the usual time. */
-async function leaveWithShutdown(client: AgentClient): Promise<LeaveAnswer> {
-	await client.identity();
-	return client.call<LeaveAnswer>('MeshLeave', undefined, SHUTDOWN_MS).catch((cause: unknown) => {
-		if (!(cause instanceof CliError) || cause.code !== 'TIMEOUT') throw cause;
-		throw new CliError(`the agent at ${client.addr} has not left within ${formatDuration(SHUTDOWN_MS)}`, {
-			code: cause.code,
-			cause,
-			why: 'Its service may still be draining or closing. The shutdown continues.',
-			hints: ['longbow-mesh leave --timeout 5m'],
+/**
+ * An agent inside a service answers only after the drain, so a second call notices a stalled agent in the usual time.
+ * The leave does not wait for that call, because a stalled agent must still leave when it resumes.
+ */
+function leaveWithShutdown(client: AgentClient): Promise<LeaveAnswer> {
+	const cancel = new AbortController();
+	const check = client.identity().catch((error: unknown) => {
+		if (isTimeout(error)) throw error;
+	});
+	const left = client
+		.call<LeaveAnswer>('MeshLeave', undefined, { timeoutMs: SHUTDOWN_MS, signal: cancel.signal })
+		.catch((error: unknown) => {
+			throw isTimeout(error) ? slowShutdown(client.addr, error) : error;
 		});
+	return Promise.race([left, check.then(() => left)]).finally(() => cancel.abort());
+}
+
+function isTimeout(error: unknown): error is CliError {
+	return error instanceof CliError && error.code === 'TIMEOUT';
+}
+
+function slowShutdown(addr: string, cause: CliError): CliError {
+	return new CliError(`the agent at ${addr} has not left within ${formatDuration(SHUTDOWN_MS)}`, {
+		code: cause.code,
+		cause,
+		why: 'Its service may still be draining or closing. The shutdown continues.',
+		hints: ['longbow-mesh leave --timeout 5m'],
 	});
 }
 

@@ -1,7 +1,7 @@
 // Every command against live agents: what it prints, on which stream, and its exit code.
 
 import { once } from 'node:events';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../src/status/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
@@ -220,6 +220,16 @@ describe('leave', () => {
 		expect(await ended).toEqual([0, null]);
 		expect((await ask('members --state left -o name -q')).out).toBe('c\n');
 		await c.end();
+	});
+
+	it('times out on a stalled agent, which leaves when it resumes', async () => {
+		const stalled = await startAgentProcess('stalled');
+		onTestFinished(() => stalled.end('SIGKILL'));
+		stalled.child.kill('SIGSTOP');
+		const { code, err } = await cli(['leave', '--yes', '--addr', stalled.status]);
+		expect([code, err]).toEqual([1, expect.stringMatching(/^error: .* 5s\n/)]);
+		stalled.child.kill('SIGCONT');
+		await until('it has left', () => stalled.child.exitCode === 0);
 	});
 });
 

@@ -10,16 +10,14 @@ export interface CallActionOptions {
 	readonly timeoutMs: number;
 	/** Admin token, for actions that make changes on another host. */
 	readonly token?: string;
+	/** Cancels the call. A stream then ends, and any other call fails. */
+	readonly signal?: AbortSignal;
 }
 
 /** Options for a call with its own connection. */
 interface Secured {
 	/** Absent = no TLS. */
 	readonly tls?: ClientTls | undefined;
-}
-
-export interface FollowOptions extends CallActionOptions {
-	readonly signal?: AbortSignal;
 }
 
 const DO_ACTION = '/arrow.flight.protocol.FlightService/DoAction';
@@ -49,7 +47,7 @@ export class FlightClient {
 	 * is detected within ten seconds.
 	 * @throws {FlightError} as `call`; `timeoutMs` is for the first answer.
 	 */
-	follow(type: string, body: object | undefined, options: FollowOptions): AsyncGenerator<unknown, void, undefined> {
+	follow(type: string, body: object | undefined, options: CallActionOptions): AsyncGenerator<unknown, void, undefined> {
 		return this.#answers(type, body, { ...options, streaming: true });
 	}
 
@@ -90,7 +88,7 @@ export async function* followAction(
 	address: string,
 	type: string,
 	body: object | undefined,
-	options: FollowOptions & Secured,
+	options: CallActionOptions & Secured,
 ): AsyncGenerator<unknown, void, undefined> {
 	const client = new FlightClient(address, options.tls);
 	try {
