@@ -1,7 +1,7 @@
 // The keys of a cluster, and the envelope that they encrypt (memberlist security.go, keyring.go).
 
 import { createHash, randomBytes } from 'node:crypto';
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { type OwnBytes, sameBytes, type WarningCode, WireError } from '../swim/index.ts';
 import { GcmKey, NONCE_BYTES, TAG_BYTES } from './gcm.ts';
 
@@ -199,8 +199,10 @@ export class Keyring {
 	#changed(type: KeyChange['type'], key: Uint8Array): void {
 		const change = { type, id: keyId(key) };
 		if (this.#store) this.#stored = this.#store(this.keys, change);
+		const result: unknown = this.onChange?.(change);
+		if (!types.isPromise(result)) return;
 		// An exception reaches the caller, but a rejection would end the process.
-		Promise.resolve(this.onChange?.(change)).catch((error: unknown) => {
+		result.catch((error: unknown) => {
 			const code: WarningCode = 'MESH_LISTENER_FAILED';
 			process.emitWarning('onChange of the keyring failed', { code, detail: inspect(error) });
 		});

@@ -123,6 +123,18 @@ describe.each(Object.entries(FAULTS))('the process survives a callback that %s',
 	);
 });
 
+it('a query builder that a delegate or the listener of a keyring returns is not run', () =>
+	runCluster({}, async (cluster) => {
+		const then = vi.fn();
+		const query = vi.fn(() => ({ then }));
+		const mesh = await cluster.start({ name: 'a', keys: [new Uint8Array(16)], delegate: { attach: query } });
+		mesh.keyring!.onChange = query;
+		mesh.keyring!.add(new Uint8Array(32));
+		await mesh.leave();
+		expect(query).toHaveBeenCalledTimes(2);
+		expect(then).not.toHaveBeenCalled();
+	}));
+
 function optionsOf(faulty: Faulty): MeshOptions {
 	const methods = (names: object) => Object.fromEntries(Object.keys(names).map((name) => [name, faulty(name)]));
 	return { events: methods(EVENTS), delegate: methods(DELEGATE), onWarning: faulty('onWarning') };
