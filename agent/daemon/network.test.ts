@@ -110,9 +110,9 @@ describe('a start during a DNS outage', () => {
 		expect(log).toMatchObject([{ level: 'warn', reason: expect.stringContaining('web1 (EAI_AGAIN)') }]);
 	});
 
-	it('does not wait for the name of an interface', async () => {
+	it('also waits for a host that has the name of an interface', async () => {
 		const [name = ''] = Object.keys(networkInterfaces());
-		await expect(failing('EAI_AGAIN').resolve(name)).rejects.toMatchObject({ code: 'EAI_AGAIN' });
+		await expect(failing('EAI_AGAIN').resolve(name)).resolves.not.toEqual([]);
 	});
 
 	it('ends with exit code 2 if the name then does not exist', async () => {

@@ -82,10 +82,7 @@ export async function withResolvedNames(config: AgentConfig, resolve: Resolve = 
 	return { ...config, gossip: { ...gossip, bindAddr: bound.bindHost, advertiseAddr: advertise } };
 }
 
-/**
- * A resolver for the start, which waits for as long as DNS fails temporarily, except for the name of an interface. It
- * warns once for each lookup.
- */
+/** A resolver for the start, which waits for as long as DNS fails temporarily. It warns once for each lookup. */
 export function retryingResolve(log: Log, resolve: Resolve = systemResolve, retryMs: number = DNS_RETRY_MS): Resolve {
 	return async (name) => {
 		for (let failures = 0; ; failures++) {
@@ -93,7 +90,7 @@ export function retryingResolve(log: Log, resolve: Resolve = systemResolve, retr
 				return await resolve(name);
 			} catch (error) {
 				const { code, text } = nameProblem(name, error);
-				if (code !== 'unreachable' || Object.hasOwn(systemRoutes.interfaces(), name)) throw error;
+				if (code !== 'unreachable') throw error;
 				const reason = `retrying until DNS answers: ${text}`;
 				if (failures === 0) log.write({ level: 'warn', event: 'network', component: 'discovery', reason });
 			}
