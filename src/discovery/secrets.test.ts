@@ -19,12 +19,17 @@ it.each([
 	'3f9a1c7e5b2d4f6a8c0e1b3d5f7a9c2e.pem',
 	'longbow-7d9f8b6c5d-x2k4p:79460',
 	'http://localhost:3000/@app/healthz?full=1',
+	'http://app:3000/@acme/mesh',
+	'http://app:8080/health?user=probe@example.com',
+	'http://localhost/health?keyspace=orders&bypassCache=true&passing=1',
 ])('shows %s', (value) => {
 	expect(withoutSecrets(value)).toBe(value);
 });
 
 it.each([
 	['http://ops:a/b@c@host/mesh', 'http://***@host/mesh'],
+	['http://ops:12/ab@host/mesh', 'http://***@host/mesh'],
+	['http://host/?bypassToken=word&authorization=word', 'http://host/?bypassToken=***&authorization=***'],
 	['https://token@host', 'https://***@host'],
 	['ops:word@host:3000', 'ops:***@host:3000'],
 	['http://host/?full=1&api_key=word', 'http://host/?full=1&api_key=***'],

@@ -20,8 +20,12 @@ const CHANGE_SHARE_MIN = 1 / 7;
 const LOGIN = /^([^:]*:(?:\/\/|(?!\\))).*@/s;
 /** In such a URL, an `@` belongs to the path or the query. */
 const HOST_FIRST = /^https?:\/\/(localhost|[\w-]+\.[\w.-]+|\[[\da-f:]+\])(:\d+)?\//i;
+/** A host without a domain looks like a user, so there the `@` must begin a segment of the path, or be in a query. */
+const SHORT_HOST_FIRST = /^https?:\/\/[\w-]+(:\d+)?(?=\/)[^@]*(\/|\?\w+=[^@]*)@/i;
 const PARAMETER = /([?&][\w.-]+=)([^&]+)/g;
 const SECRET_PARAMETER = /auth|key|pass|pwd|secret|sig|token/i;
+/** Words that contain one of those by chance. */
+const ORDINARY_WORD = /assign|author\b|bypass|design|keyspace|keyword|passing|passive|signal/gi;
 /** Shorter parts reveal little, and also occur in ordinary words. */
 const PATH_PART = /[^\s/\\]{4,}/g;
 
@@ -31,9 +35,9 @@ const PATH_PART = /[^\s/\\]{4,}/g;
  */
 export function withoutSecrets(value: string): string {
 	if (MARKED.test(value) || value.split(/[\s,;"'[\]]+/).some(looksRandom)) return HIDDEN;
-	const url = HOST_FIRST.test(value) ? value : value.replace(LOGIN, '$1***@');
+	const url = HOST_FIRST.test(value) || SHORT_HOST_FIRST.test(value) ? value : value.replace(LOGIN, '$1***@');
 	return url.replace(PARAMETER, (whole, name: string, text: string) =>
-		SECRET_PARAMETER.test(name) || looksRandom(text) ? `${name}***` : whole,
+		SECRET_PARAMETER.test(name.replace(ORDINARY_WORD, '')) || looksRandom(text) ? `${name}***` : whole,
 	);
 }
 
