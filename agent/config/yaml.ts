@@ -15,6 +15,7 @@ import {
 	Scalar,
 	visit,
 } from 'yaml';
+import { withoutSecrets } from '../../src/discovery/index.ts';
 import { DEPTH_MAX, withoutJsonComments } from './json.ts';
 import { ENTRIES_MAX, TOO_MANY_ENTRIES } from './kinds.ts';
 import { unquoted, withoutTypographicQuotes } from './text-file.ts';
@@ -129,7 +130,8 @@ class NodeReader {
 		const { source } = alias;
 		this.#count(source.length);
 		const isPattern = path.includes('allowNames') || source.startsWith('=');
-		const problem = `*${source} is an alias, but there is no anchor &${source} before it; put text in quotes`;
+		const shown = withoutSecrets(source);
+		const problem = `*${shown} is an alias, but there is no anchor &${shown} before it; put text in quotes`;
 		if (!isPattern) this.#rejectIfRead(alias, path, problem);
 		return `*${source}`;
 	}

@@ -89,7 +89,7 @@ describe.each(SECRETS)('%s is not repeated', (_, secret) => {
 		for (const [, { env }] of SETTINGS) expect(await agentOutput({ ...TLS, [env]: path })).not.toContain(MARK);
 	});
 
-	it.each(['keys: | $', 'keys: "a" $', 'keys:$', 'key: $', 'kyes: [$]', 'keys: [$', '- $'])(
+	it.each(['keys: | $', 'keys: "a" $', 'keys:$', 'key: $', 'kyes: [$]', 'keys: [$', 'keys: *$', '- $'])(
 		'from the faulty line %s',
 		async (line) => {
 			const text = `gossip:\n  ${line.replace('$', () => secret)}`;
