@@ -52,3 +52,11 @@ it('the options win over the variables name by name, and leave process.env alone
 	});
 	expect(process.env).toMatchObject({ LONGBOW_GOSSIP_PORT: '7000', LONGBOW_GOSSIP_WEIGHT: '1' });
 });
+
+it('a variable in env replaces the other names of its setting', () => {
+	vi.stubEnv('LONGBOW_GOSSIP_PORT', '7000');
+	vi.stubEnv('LONGBOW_LOG', 'json');
+	vi.stubEnv('GOSSIP_LABEL', 'chart');
+	const env = { GOSSIP_PORT: '7001', LONGBOW_LOG_FORMAT: 'text', LONGBOW_GOSSIP_LABEL: '' };
+	expect(loadWithOptions({ env }).config).toMatchObject({ log: 'text', gossip: { port: 7001, label: undefined } });
+});

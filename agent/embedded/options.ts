@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { type AgentOptions, checkOptions } from '../../src/mesh/index.ts';
 import { quote, rejectUnknownOptions } from '../../src/swim/index.ts';
-import { ConfigError, type LoadedConfig, loadConfig, OPTION_NAMES, OPTIONS } from '../config/index.ts';
+import { ConfigError, type LoadedConfig, loadConfig, OPTION_NAMES, OPTIONS, otherVariables } from '../config/index.ts';
 
 const NAMES: readonly string[] = ['events', 'tags', 'weight', 'onWarning', 'env'] satisfies (keyof AgentOptions)[];
 
@@ -59,10 +59,20 @@ function variableFor(option: string): string | undefined {
 	return setting && OPTIONS[setting].env;
 }
 
+/** A given variable also replaces the other names of its setting. */
+function environmentWith(given: NonNullable<AgentOptions['env']>): NodeJS.ProcessEnv {
+	const env = { ...process.env };
+	for (const setting of OPTION_NAMES) {
+		const names = [OPTIONS[setting].env, ...otherVariables(setting)];
+		if (names.some((name) => given[name] !== undefined)) for (const name of names) delete env[name];
+	}
+	for (const [name, value] of Object.entries(given)) if (value !== undefined) env[name] = String(value);
+	return env;
+}
+
 /** @throws {ConfigError} with all invalid variables. */
 export function loadWithOptions({ env: given = {}, tags, weight }: AgentOptions): LoadedConfig {
-	const env = { ...process.env };
-	for (const [name, value] of Object.entries(given)) if (value !== undefined) env[name] = String(value);
+	const env = environmentWith(given);
 	if (weight !== undefined) env[OPTIONS['gossip.weight'].env] = String(weight);
 	const loaded = loadConfig({ env, home: env.HOME ?? env.USERPROFILE, hostName: hostname() });
 	const { config, origins } = loaded;
