@@ -15,10 +15,8 @@ export interface Isolation {
 }
 
 /** A running node that members cannot reach at its advertised address. It keeps being suspected, so its keys keep moving. */
-export type UnreachableAddress = UnreachableFields;
-// A user's compiler can write out a local alias, as it must for this part of the status.
-type UnreachableFields = Omit<Isolation, 'cause' | 'since'> & {
+export interface UnreachableAddress extends Omit<Isolation, 'cause' | 'since'> {
 	/** The name of this node, or of another member. */
 	readonly member: string;
 	readonly since: Instant;
-};
+}

@@ -36,11 +36,15 @@ export const json = async () => (await mesh.request('b', 'user', 1)).json();`;
 
 /** The values of an interface are `any` in `Object.entries`, and those of an anonymous type are not. */
 const WITH_ENTRIES = `import type { Mesh, TraceContexts } from 'longbow-mesh';
+import type { NodeStatus } from 'longbow-mesh/status';
 declare const mesh: Mesh;
+declare const parts: ConstructorParameters<typeof NodeStatus>[0];
 declare const trace: TraceContexts['longbow-mesh:send'];
 declare function log(fields: [string, string][]): void;
 mesh.on('conflict', (event) => log(Object.entries(event)));
 log(Object.entries(mesh.status.messages!));
+log(Object.entries(mesh.status.unreachable!));
+log(Object.entries(parts));
 log(Object.entries(trace));
 export const mock: Mesh['status']['messages'] = {
 	...mesh.status.messages!,
@@ -53,6 +57,7 @@ const OTHER_VALUES = [
 	['http', '(mesh: Parameters<typeof library.createHandler>[0]) => [mesh.status.messages, mesh.status.unreachable]'],
 	['ring', "(event: Parameters<library.RingFollower['follow']>[0]) => event.type === 'refuted' && event"],
 	['status', '(parts: ConstructorParameters<typeof library.NodeStatus>[0]) => parts'],
+	['swim', '(node: library.Memberlist) => [node.search.awaitedPeers, node.channelPort().route, node.attachChannels]'],
 	['wire', '(codec: library.MemberlistCodec) => ({ ...codec })'],
 ];
 
