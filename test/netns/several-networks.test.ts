@@ -22,13 +22,17 @@ const PEERS: Record<string, readonly [first: Peers, others: Peers]> = {
 	addresses: [{ seeds: PRIVATE }, { seeds: PRIVATE }],
 	names: [{ seeds: ['early.internal'] }, { seeds: ['early.internal'] }],
 	'late names': [{ seeds: ['late.internal'] }, { seeds: ['late.internal'] }],
-	join: [{}, { join: ['10.77.0.1'] }],
 	'none on the first node': [{}, { seeds: ['10.77.0.1'] }],
 };
-const ROWS = Object.entries(PEERS).flatMap(([title, peers]) => [
-	{ title, peers, allowCidrs: [] },
-	{ title: `${title}, with allowCidrs`, peers, allowCidrs: ['10.77.0.0/24'] },
-]);
+const JOIN: readonly [Peers, Peers] = [{}, { join: ['10.77.0.1'] }];
+const ALLOWED = ['10.77.0.0/24'];
+const ROWS = [
+	...Object.entries(PEERS).flatMap(([title, peers]) => [
+		{ title, peers, allowCidrs: [] },
+		{ title: `${title}, with allowCidrs`, peers, allowCidrs: ALLOWED },
+	]),
+	{ title: 'join, with allowCidrs', peers: JOIN, allowCidrs: ALLOWED },
+];
 
 describeInNamespaces('a cluster on hosts with two networks', () => {
 	it.each(['shared', 'separate'] as const)(
@@ -54,6 +58,20 @@ describeInNamespaces('a cluster on hosts with two networks', () => {
 			await expect.poll(() => recentViews(programs), { timeout: WITHIN_MS }).toEqual([expected]);
 		},
 	);
+
+	it('does not move to the network of a join that has failed', async () => {
+		const network = await Network.create({ hosts: 1 });
+		onTestFinished(() => network.close());
+		await addDefaultNetwork(network, false);
+		const code = `import { createMesh } from 'longbow-mesh';
+			const mesh = await createMesh();
+			await mesh.join(['10.77.0.9']).catch((error) => console.log(error.code, mesh.address.host));
+			await mesh.close();`;
+		const command = [process.execPath, '--input-type=module', '-e', code];
+		const program = new Running('ip', ['netns', 'exec', network.hosts[0]!.namespace, ...command]);
+		const printed = await program.until('its join has failed', () => program.stdout, WITHIN_MS);
+		expect(printed).toBe('MESH_JOIN_FAILED 203.0.113.1\n');
+	});
 });
 
 async function addDefaultNetwork({ hub, hosts }: Network, isShared: boolean): Promise<void> {

@@ -34,8 +34,6 @@ export class AddressWatch {
 	readonly #admission: Admission;
 	#node: MovingNode | undefined;
 	#cancelCheck: (() => void) | undefined;
-	/** The peers of the last `join`. */
-	#joined: readonly string[] = [];
 	#wasAnswered = false;
 	#interfaces = '';
 	#lookups = 0;
@@ -60,12 +58,6 @@ export class AddressWatch {
 	/** Called before discovered peers are contacted, so that they receive the right address at once. */
 	async discovered(hosts: readonly string[]): Promise<void> {
 		if (this.#node && this.#node.members.length <= 1) await this.#lookUp(this.#node, hosts);
-	}
-
-	/** Like {@link discovered}, for the peers of `join`. */
-	joining(hosts: readonly string[]): Promise<void> {
-		this.#joined = hosts;
-		return this.discovered(hosts);
 	}
 
 	#note(event: MeshEvent): void {
@@ -108,8 +100,7 @@ export class AddressWatch {
 			this.#wasAnswered = true;
 			return hostsOf(answering);
 		}
-		const discovered = node.discovery.flatMap(({ addresses }) => addresses.map(({ host }) => host));
-		const named = [...this.#joined, ...discovered];
+		const named = node.discovery.flatMap(({ addresses }) => addresses.map(({ host }) => host));
 		if (others.length === 0) return named;
 		if (!(await this.#showNetwork(named, node))) return hostsOf(others);
 		// Looks again until a member answers.

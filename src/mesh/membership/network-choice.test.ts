@@ -72,7 +72,7 @@ describe('a running node', () => {
 			await vi.advanceTimersByTimeAsync(10_000);
 			return address.host;
 		};
-		return { watch, meet, members, address, warnings };
+		return { meet, members, address, warnings };
 	}
 
 	it('prefers its seed to a member until that answers, however late', async () => {
@@ -81,13 +81,6 @@ describe('a running node', () => {
 		Object.assign(members[1]!, { seenAt: 2 });
 		await vi.advanceTimersByTimeAsync(2_000);
 		expect(address.host).toBe(PUBLIC);
-	});
-
-	it('treats the peers of join like seeds', async () => {
-		const { watch, meet, address } = running(PUBLIC, '127.0.0.1');
-		await watch.joining(['10.0.1.2']);
-		expect(address.host).toBe(PRIVATE);
-		expect(await meet('203.0.113.2', 'silent')).toBe(PRIVATE);
 	});
 
 	it('keeps its address when a member that has answered is replaced by one with a wrong guess', async () => {
