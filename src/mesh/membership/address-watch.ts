@@ -90,15 +90,14 @@ export class AddressWatch {
 	}
 
 	/**
-	 * The hosts whose routes decide. The address of a member that has not answered can be its wrong guess, so members
-	 * that answer come first, and then the peers that the user has named.
+	 * The hosts whose routes decide. The address of a member that has not answered can be its wrong guess, so the peers
+	 * that the user has named decide until one answers. All members then count, because probing them can take long.
 	 */
 	async #peersOf(node: MovingNode): Promise<readonly string[]> {
 		const others = remoteMembers(node, this.#routes);
-		const answering = others.filter(({ seenAt, changedAt }) => seenAt > changedAt);
-		if (answering.length > 0) {
+		if (others.some(({ seenAt, changedAt }) => seenAt > changedAt)) {
 			this.#wasAnswered = true;
-			return hostsOf(answering);
+			return hostsOf(others);
 		}
 		const named = node.discovery.flatMap(({ addresses }) => addresses.map(({ host }) => host));
 		if (others.length === 0) return named;

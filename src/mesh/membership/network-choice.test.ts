@@ -83,6 +83,13 @@ describe('a running node', () => {
 		expect(address.host).toBe(PUBLIC);
 	});
 
+	it('follows the majority of the members, although it has probed only one of them', async () => {
+		const { meet, members } = running(PRIVATE, '10.0.1.2');
+		await meet('10.0.1.2', 'answers');
+		for (const host of ['203.0.113.3', '203.0.113.4']) members.push({ name: host, address: { host } });
+		expect(await meet('10.0.1.2', 'answers')).toBe(PUBLIC);
+	});
+
 	it('keeps its address when a member that has answered is replaced by one with a wrong guess', async () => {
 		const { meet } = running(PRIVATE, '10.0.1.2');
 		await meet('10.0.1.2', 'answers');
