@@ -6,7 +6,7 @@ import { cli } from '../support/cli.ts';
 
 it.each([
 	[1, 'sends clear text', { encrypted: false, clearText: 'sent' }],
-	[2, 'accepts clear text', { encrypted: false, clearText: 'accepted' }],
+	[2, 'accepts clear text', { encrypted: true, clearText: 'accepted' }],
 	[3, undefined, { encrypted: true, clearText: undefined }],
 ])('after rollout %i, the log, info and the doctor report: %s', async (rollout, words, security) => {
 	const env = {
