@@ -74,6 +74,8 @@ it('shows the local health beside a recent stall', () => {
 	expect(infoLines(infoObject(source, 'a', facts)!, captured().terminal)).toContain(
 		'  local health     Poor, 4 (worst: 7) event loop p99 1.0ms, stalled once, last within 10m',
 	);
+	const stalling = infoObject(source, 'a', { ...facts, loop: { p99Ms: 510, maxMs: 510 } })!;
+	expect(infoLines(stalling, captured().terminal).join()).toContain('(worst: 7) overloaded: event loop p99 510ms');
 });
 
 describe('the view of another member', () => {

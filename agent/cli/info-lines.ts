@@ -28,6 +28,8 @@ import { printable, type Terminal } from './terminal.ts';
 type Row = readonly [label: string, value: string, detail?: string];
 type NodeInfo = NonNullable<InfoObject['node']>;
 
+/** Frequent stalls raise the 99th percentile of the delay to this, and a single one does not. */
+const OVERLOADED_LOOP_MS = 200;
 const JOBS_MAX = 20;
 const HEAD_WIDTH = 33;
 const LABEL_WIDTH = 17;
@@ -161,7 +163,8 @@ function ringRow({ ring }: InfoObject, whose: string): Row {
 
 function loopText({ p99Ms }: NodeInfo['loop'], { stalls, overloaded }: NodeInfo['health']): string {
 	const when = overloaded ? ', last within 10m' : '';
-	return `event loop p99 ${rttText(p99Ms)}, ${stalls === 0 ? 'never stalled' : `stalled ${timesText(stalls)}${when}`}`;
+	const verdict = overloaded && p99Ms >= OVERLOADED_LOOP_MS ? 'overloaded: ' : '';
+	return `${verdict}event loop p99 ${rttText(p99Ms)}, ${stalls === 0 ? 'never stalled' : `stalled ${timesText(stalls)}${when}`}`;
 }
 
 function probeText({ p50Ms, p99Ms, lost }: NodeInfo['health']['probes']): string {
