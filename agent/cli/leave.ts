@@ -1,5 +1,6 @@
 // The `leave` command: makes the agent leave the cluster and exit, or removes a dead member.
 
+import { setTimeout } from 'node:timers/promises';
 import type { LeaveAnswer, RemoveAnswer } from '../../src/serve/actions/index.ts';
 import { plural } from '../../src/status/index.ts';
 import { formatDuration } from '../config/index.ts';
@@ -13,6 +14,8 @@ import { printable } from './terminal.ts';
 
 /** Twice the longest shutdown of `runService` with its defaults. */
 const SHUTDOWN_MS = 60_000;
+/** How long the leave waits for the check, whose answer a blocking `close` would otherwise hold up. */
+const CHECK_LEAD_MS = 1_000;
 
 export const leave: Command = {
 	name: 'leave',
@@ -43,14 +46,15 @@ export const leave: Command = {
 };
 
 /**
- * An agent inside a service answers only after the drain, so a second call notices a stalled agent in the usual time.
- * The leave does not wait for that call, because a stalled agent must still leave when it resumes.
+ * An agent inside a service answers only after the drain, so a check notices a stalled agent in the usual time.
+ * The leave is sent even then: without TLS, the agent reads it when it resumes.
  */
-function leaveWithShutdown(client: AgentClient): Promise<LeaveAnswer> {
+async function leaveWithShutdown(client: AgentClient): Promise<LeaveAnswer> {
 	const cancel = new AbortController();
 	const check = client.identity().catch((error: unknown) => {
 		if (isTimeout(error)) throw error;
 	});
+	await Promise.race([check, setTimeout(CHECK_LEAD_MS, undefined, { ref: false })]);
 	const left = client
 		.call<LeaveAnswer>('MeshLeave', undefined, { timeoutMs: SHUTDOWN_MS, signal: cancel.signal })
 		.catch((error: unknown) => {

@@ -79,6 +79,16 @@ it.each([
 	},
 );
 
+it('leave waits for a close that blocks for longer than the timeout of other commands', {
+	timeout: 60_000,
+}, async () => {
+	const close = '() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 6_000)';
+	const code = `await runService(await startAgent(), { drainMs: 0, close: ${close} });`;
+	const service = await start('blocking.mjs', IMPORTS + code);
+	await until('it is ready', async () => (await service.get('/readyz'))?.ok);
+	expect([await service.leave(), await service.process.closed]).toEqual([0, 0]);
+});
+
 it('keeps the process alive, and counts the lost lines, when the reader of its log has gone', {
 	timeout: 60_000,
 }, async () => {
