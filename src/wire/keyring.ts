@@ -1,8 +1,8 @@
 // The keys of a cluster, and the envelope that they encrypt (memberlist security.go, keyring.go).
 
 import { createHash, randomBytes } from 'node:crypto';
-import { inspect, types } from 'node:util';
-import { type OwnBytes, sameBytes, type WarningCode, WireError } from '../swim/index.ts';
+import { inspect } from 'node:util';
+import { isPlainPromise, type OwnBytes, sameBytes, type WarningCode, WireError } from '../swim/index.ts';
 import { GcmKey, NONCE_BYTES, TAG_BYTES } from './gcm.ts';
 
 const BLOCK_BYTES = 16;
@@ -200,7 +200,7 @@ export class Keyring {
 		const change = { type, id: keyId(key) };
 		if (this.#store) this.#stored = this.#store(this.keys, change);
 		const result: unknown = this.onChange?.(change);
-		if (!types.isPromise(result)) return;
+		if (!isPlainPromise(result)) return;
 		// An exception reaches the caller, but a rejection would end the process.
 		result.catch((error: unknown) => {
 			const code: WarningCode = 'MESH_LISTENER_FAILED';

@@ -123,17 +123,25 @@ describe.each(Object.entries(FAULTS))('the process survives a callback that %s',
 	);
 });
 
-it('a query builder that a delegate or the listener of a keyring returns is not run', () =>
+it.each([
+	['an object', {}],
+	['a subclass of Promise', class Query extends Promise<void> {}.resolve()],
+])('a query that a delegate or the listener of a keyring returns as %s is not run', (_, base) =>
 	runCluster({}, async (cluster) => {
 		const then = vi.fn();
-		const query = vi.fn(() => ({ then }));
+		let queries = 0;
+		const query = () => {
+			queries++;
+			return Object.assign(base, { then });
+		};
 		const mesh = await cluster.start({ name: 'a', keys: [new Uint8Array(16)], delegate: { attach: query } });
 		mesh.keyring!.onChange = query;
 		mesh.keyring!.add(new Uint8Array(32));
 		await mesh.leave();
-		expect(query).toHaveBeenCalledTimes(2);
+		expect(queries).toBe(2);
 		expect(then).not.toHaveBeenCalled();
-	}));
+	}),
+);
 
 function optionsOf(faulty: Faulty): MeshOptions {
 	const methods = (names: object) => Object.fromEntries(Object.keys(names).map((name) => [name, faulty(name)]));

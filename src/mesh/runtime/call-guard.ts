@@ -1,7 +1,7 @@
 // Turns the failures of an application's delegate or transport into warnings, because the protocol expects none.
 
-import { types } from 'node:util';
 import type { Transport } from '../../net/index.ts';
+import { isPlainPromise } from '../../swim/index.ts';
 import type { Scope } from './scope.ts';
 
 /** The shortest time between two warnings about one method, which can fail for every packet. */
@@ -21,8 +21,7 @@ export class CallGuard {
 	call<T>(method: string, run: () => T): T | undefined {
 		try {
 			const result = run();
-			// Not for any thenable, because a query builder runs its query at each `then`.
-			if (types.isPromise(result)) result.catch((error: unknown) => this.warn(method, error));
+			if (isPlainPromise(result)) result.catch((error: unknown) => this.warn(method, error));
 			return result;
 		} catch (error) {
 			this.warn(method, error);
