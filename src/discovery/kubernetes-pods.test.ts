@@ -22,6 +22,11 @@ describe('the address of a pod', () => {
 		expect(text(pod('a', 'FD00:0000::0012'))).toBe('[fd00::12]:7946');
 	});
 
+	it.each([null, { containers: null, initContainers: null }, { containers: [{ ports: null }] }])(
+		'has the default port if its spec is %j',
+		(spec) => expect(text(pod('a', '10.0.0.1', { spec: spec as never }))).toBe('10.0.0.1:7946'),
+	);
+
 	it('has the IP family of the node, if the pod has such an address', () => {
 		const dual = pod('a', 'fd00::1', {
 			status: { phase: 'Running', podIP: 'fd00::1', podIPs: [{ ip: 'fd00::1' }, { ip: '10.0.0.1' }] },
