@@ -13,8 +13,8 @@ export interface AgentOptions {
 	/** Receives the warnings of the node. Default: they are written to the log. */
 	readonly onWarning?: MeshOptions['onWarning'];
 	/**
-	 * `LONGBOW_*` variables that replace those of the process, name by name. `undefined` keeps the value of the process,
-	 * and `''` counts as not set. `process.env` is not changed.
+	 * `LONGBOW_*` variables that replace those of the process, under any of their names. `undefined` keeps the value of
+	 * the process, and `''` counts as not set. `process.env` is not changed.
 	 */
 	readonly env?: Readonly<Record<string, string | undefined>> | undefined;
 }
