@@ -116,8 +116,10 @@ class NodeReader {
 		if (parents.includes(node)) throw new Error(`${path.replace(/\[.*/, '')} contains itself`);
 		if (parents.length > DEPTH_MAX) throw new Error(TOO_DEEP);
 		const tag = node.tag && this.#source.document.directives?.tagString(node.tag);
-		if (tag && this.#source.unknownTags.has(tag))
-			this.#rejectIfRead(node, path, `the tag ${tag} is not supported; write the value itself, or put it in quotes`);
+		if (tag && this.#source.unknownTags.has(tag)) {
+			const shown = tag.replace(/[^!]+/, withoutSecrets);
+			this.#rejectIfRead(node, path, `the tag ${shown} is not supported; write the value itself, or put it in quotes`);
+		}
 		const text = isScalar(node) ? scalarText(node) : null;
 		this.#count(path.length + (text?.length ?? 0));
 		if (isSeq<Node>(node)) return node.items.map((item, i) => this.read(item, `${path}[${i}]`, [...parents, node]));
@@ -148,7 +150,8 @@ class NodeReader {
 		const own = new Map<string, Written>();
 		for (const pair of pairs.filter((each) => !isMerge(each))) {
 			const [name, value] = this.#entry(pair, path, parents);
-			if (own.has(name)) this.#rejectIfRead(pair.key, path, `${name} appears twice; combine the two entries`);
+			if (own.has(name))
+				this.#rejectIfRead(pair.key, path, `${withoutSecrets(name)} appears twice; combine the two entries`);
 			own.set(name, value);
 		}
 		return Object.fromEntries([...merges.reverse().flat(), ...own]);

@@ -84,7 +84,7 @@ async function fromKubeconfig(path: string | undefined): Promise<Credentials> {
 		if (path === undefined) config.loadFromDefault();
 		else config.loadFromFile(path);
 	} catch (error) {
-		throw loadError(error, path ?? (process.env.KUBECONFIG || '~/.kube/config'));
+		throw loadError(error, String(path ?? (process.env.KUBECONFIG || '~/.kube/config')));
 	}
 	const server = config.getCurrentCluster()?.server;
 	if (server === undefined || server === NOWHERE) throw new Error(NO_CLUSTER);

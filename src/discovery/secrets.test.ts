@@ -30,6 +30,8 @@ it.each([
 	['http://ops:a/b@c@host/mesh', 'http://***@host/mesh'],
 	['http://ops:12/ab@host/mesh', 'http://***@host/mesh'],
 	['http://host/?bypassToken=word&authorization=word', 'http://host/?bypassToken=***&authorization=***'],
+	['http://host/?bypass=word&sasSignature=word', 'http://host/?bypass=***&sasSignature=***'],
+	['http://host/?url=http://ops:word@db', 'http://***@db'],
 	['https://token@host', 'https://***@host'],
 	['ops:word@host:3000', 'ops:***@host:3000'],
 	['http://host/?full=1&api_key=word', 'http://host/?full=1&api_key=***'],

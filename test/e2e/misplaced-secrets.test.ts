@@ -105,6 +105,13 @@ describe.each(SECRETS)('%s is not repeated', (_, secret) => {
 	});
 });
 
+it.each([`!${KEY}`, `!!${KEY}`, `{${KEY}, ${KEY}}`])(
+	'a key that YAML reads as a tag or a name is not repeated: %#',
+	async (keys) => {
+		expect(await agentOutput({}, [file('mesh.yaml', `gossip:\n  keys: ${keys}`)])).not.toContain(MARK);
+	},
+);
+
 it.each(SETTINGS.filter(([, { kind }]) => kind.isPath))('a mistyped path in %s is shown', async (_, { env }) => {
 	const path = join(directory, 'missing/secrets/file');
 	const text = await agentOutput({ ...TLS, [env]: path });
@@ -143,6 +150,10 @@ describe('discovery explains a problem without the secret of a kubeconfig', () =
 	it('that is given in the place of its path', async () => {
 		expect(await problemOf(kubeconfig({ password: MARK }))).toContain('give its path');
 		expect(await problemOf(btoa(kubeconfig({ token: TOKEN })))).toContain('secret not shown');
+	});
+
+	it('that is given as a URL object', async () => {
+		expect(await problemOf(new URL('file:///kubeconfig') as never)).toContain('must be of type string');
 	});
 
 	it('whose server speaks plain HTTP', async () => {
