@@ -22,16 +22,19 @@ const PEERS: Record<string, readonly [first: Peers, others: Peers]> = {
 	addresses: [{ seeds: PRIVATE }, { seeds: PRIVATE }],
 	names: [{ seeds: ['early.internal'] }, { seeds: ['early.internal'] }],
 	'late names': [{ seeds: ['late.internal'] }, { seeds: ['late.internal'] }],
+};
+/** The first node has nothing that shows the network, so these need `allowCidrs`. */
+const ONE_SIDED: typeof PEERS = {
+	join: [{}, { join: ['10.77.0.1'] }],
 	'none on the first node': [{}, { seeds: ['10.77.0.1'] }],
 };
-const JOIN: readonly [Peers, Peers] = [{}, { join: ['10.77.0.1'] }];
-const ALLOWED = ['10.77.0.0/24'];
 const ROWS = [
-	...Object.entries(PEERS).flatMap(([title, peers]) => [
-		{ title, peers, allowCidrs: [] },
-		{ title: `${title}, with allowCidrs`, peers, allowCidrs: ALLOWED },
-	]),
-	{ title: 'join, with allowCidrs', peers: JOIN, allowCidrs: ALLOWED },
+	...Object.entries(PEERS).map(([title, peers]) => ({ title, peers, allowCidrs: [] })),
+	...Object.entries({ ...PEERS, ...ONE_SIDED }).map(([title, peers]) => ({
+		title: `${title}, with allowCidrs`,
+		peers,
+		allowCidrs: ['10.77.0.0/24'],
+	})),
 ];
 
 describeInNamespaces('a cluster on hosts with two networks', () => {

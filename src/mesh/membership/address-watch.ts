@@ -91,7 +91,7 @@ export class AddressWatch {
 
 	/**
 	 * The hosts whose routes decide. The address of a member that has not answered can be its wrong guess, so the peers
-	 * that the user has named decide until one answers. All members then count, because probing them can take long.
+	 * that the user has named can decide until one answers. All members then count, because probing them can take long.
 	 */
 	async #peersOf(node: MovingNode): Promise<readonly string[]> {
 		const others = remoteMembers(node, this.#routes);
@@ -108,11 +108,13 @@ export class AddressWatch {
 	}
 
 	/**
-	 * Whether named peers show the network of the cluster. They can be load balancers outside it, so they do not if the
-	 * default route leads to them, or if members that answered have led this node to another address.
+	 * Whether named peers show the network of the cluster. They must include this node, because others can be stale, or
+	 * a way in from a network that some members lack. They also do not count if the default route leads to them, or if
+	 * members that answered have led this node to another address.
 	 */
 	async #showNetwork(named: readonly string[], node: MovingNode): Promise<boolean> {
 		const host = await defaultAdvertiseHost(this.#binding.host, named, undefined, this.#routes);
+		if (host === undefined || !named.includes(host)) return false;
 		if (this.#wasAnswered && host !== node.address.host) return false;
 		return host !== (await defaultAdvertiseHost(this.#binding.host, [], undefined, this.#routes));
 	}

@@ -11,6 +11,7 @@ import type { Binding } from './binding.ts';
 
 const PUBLIC = '203.0.113.1';
 const PRIVATE = '10.0.1.1';
+const WITH_ITSELF = `${PRIVATE},10.0.1.2`;
 
 type Interfaces = Record<string, string[]>;
 
@@ -52,7 +53,7 @@ describe('a running node', () => {
 	beforeEach(() => void vi.useFakeTimers());
 	afterEach(() => void vi.useRealTimers());
 
-	function running(host: string, seed: string, interfaces: Interfaces = { eth0: [PUBLIC], eth1: [PRIVATE] }) {
+	function running(host: string, seeds: string, interfaces: Interfaces = { eth0: [PUBLIC], eth1: [PRIVATE] }) {
 		const warnings: string[] = [];
 		const scope = testScope({ routes: routesOf(interfaces), warn: (message) => warnings.push(message) });
 		scope.after = (ms, callback) => clearTimeout.bind(undefined, setTimeout(callback, ms));
@@ -62,7 +63,7 @@ describe('a running node', () => {
 		const members = [{ name: 'a', address }];
 		const moveTo = async (next: string) => void Object.assign(address, { host: next });
 		const watch = new AddressWatch(scope, { host: '::' } as Binding, []);
-		const discovery = [{ addresses: [{ host: seed }] }];
+		const discovery = [{ addresses: seeds.split(',').map((seed) => ({ host: seed })) }];
 		watch.begin({ name: 'a', address, members, discovery, on, moveTo } as unknown as MovingNode);
 		/** Replaces the other member, and resolves to the address that the node then advertises. */
 		const meet = async (peer: string, behaviour: 'answers' | 'silent'): Promise<string> => {
@@ -75,12 +76,16 @@ describe('a running node', () => {
 		return { meet, members, address, warnings };
 	}
 
-	it('prefers its seed to a member until that answers, however late', async () => {
-		const { meet, members, address } = running(PUBLIC, '10.0.1.2');
+	it('prefers seeds that include it to a member until that answers, however late', async () => {
+		const { meet, members, address } = running(PUBLIC, WITH_ITSELF);
 		expect(await meet('203.0.113.2', 'silent')).toBe(PRIVATE);
 		Object.assign(members[1]!, { seenAt: 2 });
 		await vi.advanceTimersByTimeAsync(2_000);
 		expect(address.host).toBe(PUBLIC);
+	});
+
+	it('prefers any member to seeds that do not include it', async () => {
+		expect(await running(PRIVATE, '10.0.1.2').meet('203.0.113.2', 'silent')).toBe(PUBLIC);
 	});
 
 	it('follows the majority of the members, although it has probed only one of them', async () => {
@@ -91,20 +96,26 @@ describe('a running node', () => {
 	});
 
 	it('keeps its address when a member that has answered is replaced by one with a wrong guess', async () => {
-		const { meet } = running(PRIVATE, '10.0.1.2');
+		const { meet } = running(PRIVATE, WITH_ITSELF);
 		await meet('10.0.1.2', 'answers');
 		expect(await meet('203.0.113.3', 'silent')).toBe(PRIVATE);
 	});
 
-	it('prefers any member to a load balancer behind the default route', async () => {
-		expect(await running(PUBLIC, '198.51.100.9').meet('10.0.1.2', 'silent')).toBe(PRIVATE);
-	});
+	it.each(['198.51.100.9', `${PUBLIC},203.0.113.2`])(
+		'prefers any member to %s behind the default route',
+		async (seeds) => {
+			expect(await running(PUBLIC, seeds).meet('10.0.1.2', 'silent')).toBe(PRIVATE);
+		},
+	);
 
-	it('does not return to the network of a load balancer when a member is replaced', async () => {
-		const { meet } = running(PRIVATE, '10.0.1.9');
-		await meet('203.0.113.2', 'answers');
-		expect(await meet('203.0.113.3', 'silent')).toBe(PUBLIC);
-	});
+	it.each(['10.0.1.9', WITH_ITSELF])(
+		'does not return to the network of %s when a member is replaced',
+		async (seeds) => {
+			const { meet } = running(PRIVATE, seeds);
+			await meet('203.0.113.2', 'answers');
+			expect(await meet('203.0.113.3', 'silent')).toBe(PUBLIC);
+		},
+	);
 
 	it.each(['10.0.1.', '172.31.0.', '192.168.0.', '100.127.0.', 'fd00::'])(
 		'warns when it loses the address %s1, and moves to a public one',
