@@ -32,6 +32,7 @@ it.each([
 	['http://host/?bypassToken=word&authorization=word', 'http://host/?bypassToken=***&authorization=***'],
 	['http://host/?bypass=word&sasSignature=word', 'http://host/?bypass=***&sasSignature=***'],
 	['http://host/?url=http://ops:word@db', 'http://***@db'],
+	['http://localhost/?target=postgres://ops:word@db', 'http://localhost/?target=***'],
 	['https://token@host', 'https://***@host'],
 	['ops:word@host:3000', 'ops:***@host:3000'],
 	['http://host/?full=1&api_key=word', 'http://host/?full=1&api_key=***'],

@@ -37,7 +37,9 @@ export function withoutSecrets(value: string): string {
 	if (MARKED.test(value) || value.split(/[\s,;"'[\]]+/).some(looksRandom)) return HIDDEN;
 	const url = HOST_FIRST.test(value) || SHORT_HOST_FIRST.test(value) ? value : value.replace(LOGIN, '$1***@');
 	return url.replace(PARAMETER, (whole, name: string, text: string) =>
-		SECRET_PARAMETER.test(name.replace(ORDINARY_WORD, '')) || looksRandom(text) ? `${name}***` : whole,
+		SECRET_PARAMETER.test(name.replace(ORDINARY_WORD, '')) || looksRandom(text) || LOGIN.test(text)
+			? `${name}***`
+			: whole,
 	);
 }
 
