@@ -5,6 +5,8 @@ import { staysFor } from '../interop/support/quiet.ts';
 import { Cluster, figure, fingerprintOf } from '../netns/support/cluster.ts';
 import { describeInNamespaces } from '../netns/support/describe.ts';
 
+const LOSS_MS = 120_000;
+
 describeInNamespaces('soak: sixteen agents in network namespaces', () => {
 	let cluster: Cluster;
 
@@ -14,10 +16,10 @@ describeInNamespaces('soak: sixteen agents in network namespaces', () => {
 	beforeEach(() => cluster.mend());
 	afterAll(() => cluster?.close());
 
-	it('20 % loss on every link for two minutes causes no death', async () => {
+	it('20 % loss on every link for two minutes causes no death', { timeout: 2 * LOSS_MS }, async () => {
 		const since = Date.now();
 		await cluster.switchboard.lose(20);
-		await staysFor(120_000, async () => expect(cluster.deathsSince(since)).toEqual([]));
+		await staysFor(LOSS_MS, async () => expect(cluster.deathsSince(since)).toEqual([]));
 		await cluster.switchboard.heal();
 		await cluster.isWhole(5_000);
 		await cluster.agree();
