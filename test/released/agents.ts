@@ -18,8 +18,18 @@ export interface MixedMesh {
 	end(): Promise<void>;
 }
 
-/** Resolves when the agents see each other and are ready. `keys` is the key file format: one key per line, or Serf's JSON array. */
-export async function startMixedMesh({ binary }: BuiltRelease, keys: 'lines' | 'serf' = 'lines'): Promise<MixedMesh> {
+interface MixedMeshOptions {
+	/** The format of the key file: one key per line, or Serf's JSON array. */
+	readonly keys?: 'lines' | 'serf';
+	/** Path of the Node.js that runs the released agent. Default: this one. */
+	readonly node?: string;
+}
+
+/** Resolves when the agents see each other and are ready. */
+export async function startMixedMesh(
+	{ binary }: BuiltRelease,
+	{ keys = 'lines', node = process.execPath }: MixedMeshOptions = {},
+): Promise<MixedMesh> {
 	const directory = await mkdtemp(join(tmpdir(), 'longbow-mixed-'));
 	const [keysFile, journal] = [join(directory, 'keys'), join(directory, 'released.lbj')];
 	await writeFile(keysFile, keys === 'serf' ? JSON.stringify(KEYS) : KEYS.join('\n'), { mode: 0o600 });
@@ -30,7 +40,7 @@ export async function startMixedMesh({ binary }: BuiltRelease, keys: 'lines' | '
 		await rm(directory, { recursive: true, force: true });
 	};
 	try {
-		const released = await startAgentProcess('released', { binary, env: { ...env, LONGBOW_JOURNAL: journal } });
+		const released = await startAgentProcess('released', { binary, node, env: { ...env, LONGBOW_JOURNAL: journal } });
 		agents.push(released);
 		const current = await startAgentProcess('current', { env, join: [released.gossip] });
 		agents.push(current);

@@ -65,5 +65,11 @@ export function hasDrain({ commit }: Release): boolean {
 	return RELEASES_WITH_DRAIN.some((release) => release.commit === commit);
 }
 
+/** On Node.js 24 and later, the agent of such a release exits before it has answered `leave`, even to its own CLI. */
+export function losesLeaveAnswer({ commit }: Release): boolean {
+	const affected = [RELEASE_0_1_0_B, RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0];
+	return affected.some((release) => release.commit === commit);
+}
+
 /** Oldest first. */
 export const RELEASES: readonly Release[] = [RELEASE_0_1_0_A, ...LATER_RELEASES];

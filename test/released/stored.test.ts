@@ -99,7 +99,7 @@ await describeStoredFiles((release) => {
 	});
 
 	it('reads a key file in Serf format, and replays an agent journal to the same member list', async () => {
-		const mesh = await startMixedMesh(release, 'serf');
+		const mesh = await startMixedMesh(release, { keys: 'serf' });
 		const journal = join(directory, 'node.lbj');
 		try {
 			await mesh.current.end('SIGTERM');

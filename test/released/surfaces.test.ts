@@ -1,12 +1,18 @@
 // The current agent keeps the HTTP routes, metrics, Flight actions, commands and flags of a release.
 
+import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { repository } from '../package/installed.ts';
 import type { AgentProcess } from '../support/agent-process.ts';
 import { cli } from '../support/cli.ts';
+import { hasPackages } from '../support/test-packages.ts';
 import { type MixedMesh, startMixedMesh } from './agents.ts';
 import { lostFields } from './lost-fields.ts';
 import { describeReleases } from './release-build.ts';
+import { losesLeaveAnswer } from './releases.ts';
+
+const NODE_22 = join(repository, 'test/tools/node_modules/node-22/bin/node');
 
 /** Query strings for the routes that take parameters. */
 const QUERIES: Readonly<Record<string, readonly string[]>> = {
@@ -82,14 +88,21 @@ await describeReleases((release) => {
 		}
 	});
 
-	// Last, because it ends both agents.
-	it('"leave" works from the current CLI to a released agent, and the reverse', async () => {
-		const leave = ({ status }: AgentProcess) => ['leave', '--yes', '--json', '--addr', status];
-		const first = await cli(leave(mesh.released));
-		const second = await cli(leave(mesh.current), { binary: release.binary });
-		expect([first.code, JSON.parse(first.out)]).toMatchObject([0, { of: 1 }]);
-		expect([second.code, second.err]).toEqual([0, '']);
-	});
+	it.runIf(!losesLeaveAnswer(release) || hasPackages(`"leave" with ${release.version}`, 'node-22'))(
+		'"leave" works from the current CLI to a released agent, and the reverse',
+		async () => {
+			const { released, current, end } = await startMixedMesh(
+				release,
+				losesLeaveAnswer(release) ? { node: NODE_22 } : {},
+			);
+			onTestFinished(end);
+			const leave = ({ status }: AgentProcess) => ['leave', '--yes', '--json', '--addr', status];
+			const first = await cli(leave(released));
+			const second = await cli(leave(current), { binary: release.binary });
+			expect([first.code, JSON.parse(first.out)]).toMatchObject([0, { of: 1 }]);
+			expect([second.code, second.err]).toEqual([0, '']);
+		},
+	);
 });
 
 interface Answer {
