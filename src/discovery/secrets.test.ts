@@ -22,6 +22,7 @@ it.each([
 	'http://app:3000/@acme/mesh',
 	'http://app:8080/health?user=probe@example.com',
 	'http://localhost/health?keyspace=orders&bypassCache=true&passing=1',
+	'http://localhost/probe?target=http%3A%2F%2Fapp.internal&load=90%',
 ])('shows %s', (value) => {
 	expect(withoutSecrets(value)).toBe(value);
 });
@@ -33,6 +34,10 @@ it.each([
 	['http://host/?bypass=word&sasSignature=word', 'http://host/?bypass=***&sasSignature=***'],
 	['http://host/?url=http://ops:word@db', 'http://***@db'],
 	['http://localhost/?target=postgres://ops:word@db', 'http://localhost/?target=***'],
+	['http://localhost/?target=postgres%3A%2F%2Fmonitoring%3Acorrecthorse%40db.internal', 'http://localhost/?target=***'],
+	['http://localhost/?target=postgres://db?password=word', 'http://localhost/?target=***'],
+	['http://localhost/?target=db%3Fpwd%3Dword&full=1', 'http://localhost/?target=***&full=1'],
+	['http://localhost/?target[]=ops:word@db&keys%5B%5D=word', 'http://localhost/?target[]=***&keys%5B%5D=***'],
 	['https://token@host', 'https://***@host'],
 	['ops:word@host:3000', 'ops:***@host:3000'],
 	['http://host/?full=1&api_key=word', 'http://host/?full=1&api_key=***'],

@@ -1,5 +1,7 @@
 // Recognizes secrets in the value of a setting, so that a message can show the value without them.
 
+import { unescape as percentDecode } from 'node:querystring';
+
 const HIDDEN = '(secret not shown)';
 
 /** A PEM block, or a JSON Web Token. */
@@ -22,7 +24,7 @@ const LOGIN = /^([^:]*:(?:\/\/|(?!\\))).*@/s;
 const HOST_FIRST = /^https?:\/\/(localhost|[\w-]+\.[\w.-]+|\[[\da-f:]+\])(:\d+)?\//i;
 /** A host without a domain looks like a user, so there the `@` must begin a segment of the path, or be in a query. */
 const SHORT_HOST_FIRST = /^https?:\/\/[\w-]+(:\d+)?(?=\/)[^@]*(\/|\?\w+=[^@:]*)@/i;
-const PARAMETER = /([?&][\w.-]+=)([^&]+)/g;
+const PARAMETER = /([?&][\w.%[\]-]+=)([^&]+)/g;
 const SECRET_PARAMETER = /auth|key|pass|pwd|secret|sig|token/i;
 /** Words that contain one of those by chance. */
 const ORDINARY_WORD = /\b(assign|author=|bypass(?!=)|design|keyspace|keyword|passing|passive|signal)/gi;
@@ -37,9 +39,7 @@ export function withoutSecrets(value: string): string {
 	if (MARKED.test(value) || value.split(/[\s,;"'[\]]+/).some(looksRandom)) return HIDDEN;
 	const url = HOST_FIRST.test(value) || SHORT_HOST_FIRST.test(value) ? value : value.replace(LOGIN, '$1***@');
 	return url.replace(PARAMETER, (whole, name: string, text: string) =>
-		SECRET_PARAMETER.test(name.replace(ORDINARY_WORD, '')) || looksRandom(text) || LOGIN.test(text)
-			? `${name}***`
-			: whole,
+		SECRET_PARAMETER.test(name.replace(ORDINARY_WORD, '')) || containsSecret(text) ? `${name}***` : whole,
 	);
 }
 
@@ -56,6 +56,13 @@ export function withoutSecretPath(text: string, path: string): string {
 	if (withoutSecrets(path) === path) return text;
 	const parts = path.match(PATH_PART) ?? [];
 	return [path, ...parts].reduce((shown, part) => shown.replaceAll(part, HIDDEN), text);
+}
+
+/** The value of a parameter can be another URL, such as the target of an exporter. */
+function containsSecret(parameterValue: string): boolean {
+	if (looksRandom(parameterValue) || LOGIN.test(parameterValue)) return true;
+	const decoded = percentDecode(parameterValue);
+	return withoutSecrets(decoded) !== decoded;
 }
 
 function looksRandom(word: string): boolean {
