@@ -127,7 +127,8 @@ await describeStoredFiles(({ binary, commit, directory: release }) => {
 				await serf.command('force-leave', 'released');
 				await short.command('leave');
 				await crashing.process.end();
-				await serf.willShow('serf-2', { status: 'left' });
+				// Gossip can miss a member, and without the intent, Serf shows a leave as a failure.
+				await serf.willShow('serf-2', { status: expect.stringMatching(/^(left|failed)$/) });
 				await serf.willShow('serf-3', { status: 'failed' });
 				await serf.command('force-leave', 'serf-3');
 				await serf.willShow('serf-3', { status: 'left' });
