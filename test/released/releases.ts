@@ -42,6 +42,9 @@ export const RELEASE_0_10_0: Release = { version: '0.10.0', commit: '33bb813a0bb
 /** The first that passes the waiting run of a removed schedule to another member. */
 const RELEASE_0_11_0: Release = { version: '0.11.0', commit: 'd5baf5759da52aefe6361808de990a08587ce913' };
 
+/** The first with `startAgent`. Its joins keep their pace when a seed answers late. */
+const RELEASE_0_12_0: Release = { version: '0.12.0', commit: 'c0ea5259aef0b6b6de2948883c6c1b03cd8feb44' };
+
 export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_6_0,
 	RELEASE_0_7_0,
@@ -49,6 +52,7 @@ export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_9_0,
 	RELEASE_0_10_0,
 	RELEASE_0_11_0,
+	RELEASE_0_12_0,
 ];
 
 export const RELEASES_WITH_DRAIN: readonly Release[] = [RELEASE_0_4_0, RELEASE_0_5_0, ...RELEASES_WITH_DETOURS];
