@@ -40,7 +40,7 @@ class Node {
 		this.discovery = discovery;
 		this.watch = new ReadinessWatch({
 			scope: testScope(),
-			joinProgress: () => ({ isPending: false, hasAgreedOverStream: false }),
+			joinProgress: () => ({ isPending: false, isSlow: false, hasAgreedOverStream: false }),
 			status: this.source,
 			discovery: () => this.discovery,
 			isResolving: () => false,
