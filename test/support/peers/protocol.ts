@@ -32,6 +32,23 @@ export interface Commands {
 	member: { request: { name: string; seeds: readonly string[] }; response: { address: string } };
 	/** Counts the single node's live members, including itself. */
 	members: { request: object; response: { count: number } };
+	/** Starts a node on port 7946 of each host, and does not wait for their joins. `nodes` is the final size. */
+	grow: {
+		request: { hosts: readonly string[]; seeds: readonly string[]; nodes: number; streams: boolean; periodMs: number };
+		response: object;
+	};
+	/** Counts the members of the nodes that `grow` has started. */
+	census: { request: object; response: Census };
+}
+
+export interface Census {
+	/** The number of alive and suspect members in each view. */
+	readonly sizes: readonly number[];
+	/** Failed probes. */
+	readonly suspicions: number;
+	/** Deaths, summed over the views, and how many of them were of seeds. */
+	readonly deaths: number;
+	readonly seedDeaths: number;
 }
 
 /** Options for memberlist nodes that join an existing cluster. */

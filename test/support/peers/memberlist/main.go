@@ -27,6 +27,7 @@ func main() {
 	flag.Parse()
 	nodes := newCluster(plan{})
 	var handler *handler
+	var growing growth
 	answers := json.NewEncoder(os.Stdout)
 	lines := bufio.NewScanner(os.Stdin)
 	lines.Buffer(nil, 1<<20)
@@ -64,6 +65,10 @@ func main() {
 			answer = nodes.tag()
 		case "return":
 			answer = nodes.comeBack()
+		case "grow":
+			growing.grow(asked.plan, asked.Seeds)
+		case "census":
+			answer = growing.census()
 		case "known":
 			handler = newHandler(asked.Known)
 		case "handle":
