@@ -1,0 +1,54 @@
+// Which peers the state machine reports as heard from. A node chooses its network by them.
+
+import { expect, it } from 'vitest';
+import { internalsOf, type Mesh } from '../../src/mesh/index.ts';
+import type { Memberlist } from '../../src/swim/index.ts';
+import { runCluster } from '../../src/testing/index.ts';
+
+/** No probe of such a node falls into a test. */
+const RARE_PROBES = { protocolPeriodMs: 60_000, suspicionTimeoutMs: 300_000 };
+const LINKS = [
+	['UDP', { tcp: false }],
+	['TCP', { loss: 1 }],
+] as const;
+
+function heardBy(mesh: Mesh): Set<string> {
+	const hosts = new Set<string>();
+	const machine = internalsOf(mesh).machine as Memberlist;
+	machine.onHeard = ({ host }) => void hosts.add(host);
+	return hosts;
+}
+
+it.each(LINKS)('a node hears from a seed that it joins over %s', (_, network) =>
+	runCluster({ network }, async (cluster) => {
+		const seed = await cluster.start({ name: 'a', ...RARE_PROBES });
+		const node = await cluster.start({ name: 'b', seeds: [], ...RARE_PROBES });
+		const heard = heardBy(node);
+		await node.join([seed.address.host]);
+		expect([...heard]).toEqual([seed.address.host]);
+	}),
+);
+
+it('a node has heard from its seed by the time that it lists it', () =>
+	runCluster({}, async (cluster) => {
+		const seed = await cluster.start({ name: 'a', ...RARE_PROBES });
+		const node = await cluster.start({ name: 'b', ...RARE_PROBES });
+		const heard = heardBy(node);
+		await cluster.until(() => node.members.length === 2);
+		expect([...heard]).toEqual([seed.address.host]);
+	}));
+
+it.each(LINKS)('a node hears from a member that answers its probe over %s, but not through a helper', (_, link) =>
+	runCluster({}, async (cluster) => {
+		const node = await cluster.start({ name: 'a' });
+		const reachable = await cluster.start({ name: 'b', ...RARE_PROBES });
+		await cluster.start({ name: 'c', ...RARE_PROBES });
+		await cluster.sleep(10_000);
+		cluster.link('a', 'b', link);
+		cluster.partition('a', 'c');
+		await cluster.sleep(100);
+		const heard = heardBy(node);
+		await cluster.sleep(1_000);
+		expect([...heard]).toEqual([reachable.address.host]);
+	}),
+);
