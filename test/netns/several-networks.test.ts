@@ -23,7 +23,7 @@ const PEERS: Record<string, readonly [first: Peers, others: Peers]> = {
 	names: [{ seeds: ['early.internal'] }, { seeds: ['early.internal'] }],
 	'late names': [{ seeds: ['late.internal'] }, { seeds: ['late.internal'] }],
 };
-/** The first node has nothing that shows the network, so these need `allowCidrs`. */
+/** The first node has nothing that shows the network, so these need `allowCidrs` if both networks work. */
 const ONE_SIDED: typeof PEERS = {
 	join: [{}, { join: ['10.77.0.1'] }],
 	'none on the first node': [{}, { seeds: ['10.77.0.1'] }],
