@@ -37,7 +37,13 @@ describe.runIf(kubeToolsPresent('the chart of an embedded service'))('with embed
 		await expect(render({ file, values: { healthCheck: { tcp: '3000' } } })).rejects.toThrow('mesh.setWeight(0)');
 	});
 
+	it('does not give the command of the service to the pod of `helm test`', async () => {
+		const values = { command: ['tini', '--'], args: ['node', 'other.mts'] };
+		expect(only(await render({ file, values }), 'Pod')).toEqual(only(await render({ file }), 'Pod'));
+	});
+
 	it('absent, as after an upgrade with --reuse-values, renders the defaults', async () => {
-		expect(await renderText({ values: { embedded: null } })).toBe(await renderText());
+		const values = { embedded: null, command: null, args: null, extraEnvFrom: null, volumeClaimTemplates: null };
+		expect(await renderText({ values })).toBe(await renderText());
 	});
 });

@@ -21,6 +21,20 @@ const GUIDE = readFileSync(new URL('../../deploy/helm/longbow/README.md', import
 const STEPS_TO_NULL = /```sh\n([^`]*keep-replicas[^`]*)```/.exec(GUIDE)![1]!;
 const MODES = ['--server-side=false', '--server-side=true'];
 const OVERRIDE = `--set-json 'extraEnv=[{"name":"LONGBOW_NODE_ID","value":"east-$(POD_NAME)"}]'`;
+const STATEFUL = {
+	embedded: true,
+	command: ['tini', '--'],
+	args: ['node', 'service.mts', '--name=$(POD_NAME)', '10', 'on'],
+	extraEnvFrom: [{ secretRef: { name: 'store' } }, { prefix: 'STORE_', configMapRef: { name: 'store' } }],
+	extraVolumeMounts: [{ name: 'data', mountPath: '/data' }],
+	volumeClaimTemplates: [
+		{
+			metadata: { name: 'data' },
+			spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+		},
+	],
+};
+const SET_STATEFUL = `--set-json '${JSON.stringify(STATEFUL)}'`;
 
 let network: Network;
 let server: KubeServer;
@@ -65,6 +79,19 @@ function testUpgrades(released: string): void {
 		expect((await server.get('statefulset/longbow')).spec.replicas).toBe(5);
 		await server.sh('kubectl scale statefulset longbow --replicas=10');
 		expect((await apply(CHART, mode, '--reuse-values')).replicas).toBe(10);
+	});
+
+	it.each(MODES)('%s installs and keeps the values of a stateful service', async (mode) => {
+		const { command, args, extraEnvFrom: envFrom, extraVolumeMounts: volumeMounts, volumeClaimTemplates } = STATEFUL;
+		const installed = await apply(CHART, mode, SET_STATEFUL);
+		expect(installed.template.spec.containers).toMatchObject([{ command, args, envFrom, volumeMounts }]);
+		expect(installed.volumeClaimTemplates).toMatchObject(volumeClaimTemplates);
+		expect(await apply(CHART, mode, '--reuse-values')).toEqual(installed);
+	});
+
+	it('cannot add a claim template', async () => {
+		await apply(CHART);
+		await expect(apply(CHART, SET_STATEFUL)).rejects.toThrow('updates to statefulset spec for fields other than');
 	});
 
 	it('keeps the names that a duplicate variable gives the members', async () => {
