@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
-import { CHART, only, render, renderText } from './support/helm.ts';
+import { CHART, type KubeObject, only, render, renderText } from './support/helm.ts';
 import { typeProblems } from './support/helm-types.ts';
 import { restrictedProblems } from './support/pod-security.ts';
 
@@ -45,5 +45,38 @@ describe.runIf(kubeToolsPresent('the chart of an embedded service'))('with embed
 	it('absent, as after an upgrade with --reuse-values, renders the defaults', async () => {
 		const values = { embedded: null, command: null, args: null, extraEnvFrom: null, volumeClaimTemplates: null };
 		expect(await renderText({ values })).toBe(await renderText());
+	});
+});
+
+describe.runIf(kubeToolsPresent('the policy of an embedded service'))('a restricted data port', () => {
+	const gateway = { podSelector: { matchLabels: { role: 'gateway' } } };
+	const members = { podSelector: { matchLabels: { 'app.kubernetes.io/name': 'longbow' } } };
+	const elsewhere = { ...members, namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'old' } } };
+	const network = { ipBlock: { cidr: '10.0.0.0/8' } };
+	const networkPolicy = { data: { from: [gateway] }, egress: { enabled: true } };
+	const hasDataPort = ({ ports }: KubeObject): boolean => ports.some(({ port }: KubeObject) => port === 8080);
+
+	it.each([
+		['is open between members', {}, [members, gateway], [members]],
+		[
+			'is open to the members in the namespace of the discovery',
+			{ gossip: { discovery: { namespace: 'old' } } },
+			[members, elsewhere, gateway],
+			[members, elsewhere],
+		],
+		[
+			'does not admit further gossip peers',
+			{ networkPolicy: { ...networkPolicy, gossip: { from: [network] } } },
+			[members, gateway],
+			[members, network],
+		],
+		['stays closed if it is disabled', { networkPolicy: { ...networkPolicy, data: { enabled: false } } }, [], []],
+		['admits only its clients without gossip', { gossip: { enabled: false } }, [gateway], []],
+		['admits only its clients without embedded', { embedded: false }, [gateway], []],
+	])('%s', async (_, overrides, sources, destinations) => {
+		const values = { ports: { data: 8080 }, networkPolicy, ...overrides };
+		const { ingress, egress } = only(await render({ file, values }), 'NetworkPolicy').spec;
+		expect(ingress.filter(hasDataPort).flatMap(({ from }: KubeObject) => from)).toEqual(sources);
+		expect(egress.filter(hasDataPort).flatMap(({ to }: KubeObject) => to)).toEqual(destinations);
 	});
 });

@@ -21,7 +21,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 {{- end -}}
 
-{{- /* Egress to peers, their status API (for `doctor`), DNS, the API server, and any extra rules. */ -}}
+{{- /* Egress to peers, their status API (for `doctor`) and embedded service, DNS, the API server, and any extra rules. */ -}}
 {{- define "longbow.egressRules" -}}
 {{- $egress := .root.Values.networkPolicy.egress -}}
 {{- with .root -}}
@@ -32,6 +32,10 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
     {{- include "longbow.gossipPolicyPorts" . | nindent 4 }}
     - protocol: TCP
       port: {{ .Values.ports.meta }}
+    {{- if and .Values.embedded .Values.networkPolicy.data.enabled }}
+    - protocol: TCP
+      port: {{ .Values.ports.data }}
+    {{- end }}
 {{- end }}
 - ports:
     {{- range $egress.dns.ports }}

@@ -6,10 +6,18 @@
 {{- $own := dict "podSelector" (dict "matchLabels" (include "longbow.meshLabels" . | fromYaml)) }}
 {{- $test := dict "podSelector" (dict "matchLabels" (include "longbow.testLabels" . | fromYaml)) }}
 {{- $others := $policy.gossip.from }}
+{{- $members := list $own }}
 {{- $elsewhere := include "longbow.peerNamespace" . }}
 {{- if ne $elsewhere .Release.Namespace }}
 {{- $namespace := dict "namespaceSelector" (dict "matchLabels" (dict "kubernetes.io/metadata.name" $elsewhere)) }}
-{{- $others = append $others (merge $namespace $own) }}
+{{- $ownElsewhere := merge $namespace $own }}
+{{- $others = append $others $ownElsewhere }}
+{{- $members = append $members $ownElsewhere }}
+{{- end }}
+{{- $alwaysAllowed := dict "meta" (list $own $test) }}
+{{- if and .Values.embedded $gossip.enabled }}
+{{- /* Members forward requests. Not gossip.from, which can be a whole network that only the keys keep out. */}}
+{{- $_ := set $alwaysAllowed "data" $members }}
 {{- end }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -53,7 +61,7 @@ spec:
           port: {{ get $.Values.ports $door }}
       {{- with $rule.from }}
       from:
-        {{- toYaml (ternary (concat (list $own $test) .) . (eq $door "meta")) | nindent 8 }}
+        {{- toYaml (concat (get $alwaysAllowed $door | default list) .) | nindent 8 }}
       {{- end }}
     {{- end }}
     {{- end }}
