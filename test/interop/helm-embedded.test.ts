@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
+import { read } from '../support/manual.ts';
 import { CHART, type KubeObject, only, render, renderText } from './support/helm.ts';
 import { typeProblems } from './support/helm-types.ts';
 import { restrictedProblems } from './support/pod-security.ts';
@@ -29,8 +30,14 @@ describe.runIf(kubeToolsPresent('the chart of an embedded service'))('with embed
 		[{}, 30],
 		[{ terminationGracePeriodSeconds: 120 }, 120],
 	])('and %o, a pod has %i s to stop', async (values, seconds) => {
-		const { spec } = only(await render({ file, values }), 'StatefulSet').spec.template;
+		const { spec } = only(await render({ values: { embedded: true, ...values } }), 'StatefulSet').spec.template;
 		expect(spec.terminationGracePeriodSeconds).toBe(seconds);
+	});
+
+	it('the example store has the grace period that its closeMs needs', async () => {
+		const closeSeconds = Number(/closeMs: (\d+)_000/.exec(read('examples/longbow-store.ts'))![1]);
+		const { spec } = only(await render({ file }), 'StatefulSet').spec.template;
+		expect(spec.terminationGracePeriodSeconds).toBe(30 + (closeSeconds - 3));
 	});
 
 	it('rejects a health check, with which no pod would start', async () => {
