@@ -1,6 +1,6 @@
 // A sharded store like Longbow: one process, configured by LONGBOW_*, whose ring manager is an EventDelegate.
 // It keeps one copy of each key, in memory. A graceful stop hands the keys over; a crash loses that member's keys.
-// While a key moves, a read can return its previous value.
+// While a key moves, a read can return its previous value. Further limits: docs/guide/sharded-store.md#limits
 //   npm run example -- longbow-store
 //   curl -X PUT -d hello localhost:3000/keys/greeting
 //   curl localhost:3000/keys/greeting
@@ -78,17 +78,34 @@ const server = createServer(async (request, response) => {
 const misplaced = (): Entry[] => [...entries.values()].filter(({ key }) => ownerOf(key) !== mesh.name);
 
 async function move(entry: Entry): Promise<void> {
-	await mesh.request(ownerOf(entry.key), 'put', entry);
+	await mesh.request(ownerOf(entry.key), 'put', entry, { timeoutMs: 15_000 }); // a batch can be slow
 	if (entries.get(entry.key) === entry) entries.delete(entry.key); // unless it was written again
+}
+
+/** Up to 100 entries or about 4 MB, because a node queues only 16 MiB for each member. */
+function takeBatch(waiting: Entry[]): Entry[] {
+	const batch: Entry[] = [];
+	let bytes = 0;
+	while (batch.length < 100 && bytes < 4_000_000) {
+		const entry = waiting.pop();
+		if (!entry) break;
+		batch.push(entry);
+		bytes += Buffer.byteLength(JSON.stringify(entry));
+	}
+	return batch;
 }
 
 async function moveKeys(): Promise<void> {
 	while (!isClosing || misplaced().length > 0) {
 		const waiting = misplaced();
-		try {
-			while (waiting.length > 0) await Promise.all(waiting.splice(0, 100).map(move));
-		} catch (error) {
-			console.warn(`a move will be retried: ${error}`);
+		while (waiting.length > 0) {
+			// With Promise.all, one failure would start the next round, which would repeat the moves in flight.
+			const results = await Promise.allSettled(takeBatch(waiting).map(move));
+			const failure = results.find((result) => result.status === 'rejected');
+			if (failure) {
+				console.warn(`a move will be retried: ${failure.reason}`);
+				break;
+			}
 		}
 		await setTimeout(200, undefined, { ref: false });
 	}
@@ -102,4 +119,7 @@ async function handOver(): Promise<void> {
 }
 
 await runService(mesh, { listen: () => server.listen(address), close: handOver, closeMs: 15_000 });
-if (entries.size > 0) console.error(`${entries.size} keys were not handed over`);
+if (entries.size > 0) {
+	console.error(`${entries.size} keys were not handed over`);
+	process.exitCode = 1;
+}

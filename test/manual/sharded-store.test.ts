@@ -45,6 +45,6 @@ it('keeps every acknowledged write when two processes stop together, and reports
 	expect(a.running.printed + b.running.printed).toBe('');
 
 	c.running.signal('SIGTERM');
-	expect(await c.running.closed).toBe(0);
+	expect(await c.running.closed).toBe(1);
 	expect(c.running.printed).toMatch(/^\d+ keys were not handed over\n$/);
 });
