@@ -43,7 +43,7 @@ export const RELEASE_0_10_0: Release = { version: '0.10.0', commit: '33bb813a0bb
 const RELEASE_0_11_0: Release = { version: '0.11.0', commit: 'd5baf5759da52aefe6361808de990a08587ce913' };
 
 /** The first with `startAgent`. Its joins keep their pace when a seed answers late. */
-const RELEASE_0_12_0: Release = { version: '0.12.0', commit: 'c0ea5259aef0b6b6de2948883c6c1b03cd8feb44' };
+export const RELEASE_0_12_0: Release = { version: '0.12.0', commit: 'c0ea5259aef0b6b6de2948883c6c1b03cd8feb44' };
 
 export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_6_0,
