@@ -40,6 +40,12 @@ describe.runIf(kubeToolsPresent('the chart of an embedded service'))('with embed
 		expect(spec.terminationGracePeriodSeconds).toBe(30 + (closeSeconds - 3));
 	});
 
+	it('the example store runs under the init process of its image', async () => {
+		const { spec } = only(await render({ file }), 'StatefulSet').spec.template;
+		expect(spec.containers[0].command).toBeUndefined();
+		expect(read('deploy/embedded/Dockerfile')).toContain('\nENTRYPOINT ["tini", "--"]\n');
+	});
+
 	it('rejects a health check, with which no pod would start', async () => {
 		await expect(render({ file, values: { healthCheck: { tcp: '3000' } } })).rejects.toThrow('mesh.setWeight(0)');
 	});

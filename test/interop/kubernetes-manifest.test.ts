@@ -47,7 +47,11 @@ describe('the manifest for a service that embeds the library', () => {
 	it('takes the key from the Secret that the page creates, and starts the file that the page names', () => {
 		const { name, key } = named(container.env, 'MESH_KEYS').valueFrom.secretKeyRef;
 		expect(PAGE).toContain(`kubectl create secret generic ${name} --from-file=${key}=mesh.key\n`);
-		expect(PAGE).toContain(`$(cat mesh.key) ${container.command.join(' ')}\n`);
+		expect(PAGE).toContain(`$(cat mesh.key) ${container.args.join(' ')}\n`);
+	});
+
+	it('keeps the init process of the image', () => {
+		expect(container.command).toBeUndefined();
 	});
 
 	it.each([

@@ -1,4 +1,4 @@
-// Builds the image from its Dockerfile without a registry, on a locally assembled base image.
+// Builds an image from its Dockerfile without a registry, on a locally assembled base image.
 
 import { execFile, spawnSync } from 'node:child_process';
 import {
@@ -23,7 +23,15 @@ const BUSYBOX = '/bin/busybox';
 const NODE = join(CONTEXT, 'test/tools/node_modules/node-26/bin/node');
 
 /** Programs and the Debian package of each. */
-const TOOLS = { buildah: 'buildah', umoci: 'umoci', runc: 'runc', dnsmasq: 'dnsmasq-base' };
+const TOOLS = { buildah: 'buildah', umoci: 'umoci', runc: 'runc', dnsmasq: 'dnsmasq-base', tini: 'tini' };
+/** The base has no package manager. This one knows only tini, and installs the file of the host's Debian package. */
+const APT_GET = `#!/bin/sh
+case "$*" in
+update) ;;
+'install -y --no-install-recommends tini') cp /var/cache/tini /usr/bin/tini ;;
+*) exit 100 ;;
+esac
+`;
 
 export interface Image {
 	/** Directory with the unpacked root file system. */
@@ -49,8 +57,13 @@ export function imageToolsPresent(): boolean {
 	return false;
 }
 
-/** Builds deploy/image/Dockerfile and unpacks it under `directory`. Aborting kills the running tool. */
-export async function buildImage(directory: string, signal: AbortSignal): Promise<Image> {
+/** Builds a Dockerfile of the repository and unpacks it under `directory`. Aborting kills the running tool. */
+export async function buildImage(
+	directory: string,
+	signal: AbortSignal,
+	dockerfile = 'deploy/image/Dockerfile',
+	context = CONTEXT,
+): Promise<Image> {
 	const path = (name: string): string => join(directory, name);
 	const buildah = (...args: readonly string[]): Promise<string> =>
 		program('buildah', ['--root', path('storage'), '--runroot', path('run'), ...args], signal);
@@ -61,7 +74,7 @@ export async function buildImage(directory: string, signal: AbortSignal): Promis
 	await build('--tag', BASE, '--file', path('Dockerfile.base'), directory);
 	// With npm's own cache, a build after `npm ci` needs no network.
 	const cache = `${npmSetting('cache')}:/npm-cache`;
-	await build('--volume', cache, '--tag', TAG, '--file', join(CONTEXT, 'deploy/image/Dockerfile'), CONTEXT);
+	await build('--volume', cache, '--tag', TAG, '--file', join(CONTEXT, dockerfile), context);
 	const { Docker } = JSON.parse(await buildah('inspect', '--type', 'image', TAG));
 	await buildah('push', '--quiet', '--disable-compression', TAG, `oci:${path('layout')}:test`);
 	await program('umoci', ['unpack', '--image', `${path('layout')}:test`, path('bundle')], signal);
@@ -69,7 +82,10 @@ export async function buildImage(directory: string, signal: AbortSignal): Promis
 		rootfs: path('bundle/rootfs'),
 		runtimeConfig: readFileSync(path('bundle/config.json'), 'utf8'),
 		config: Docker.config,
-		ownBytes: Number.parseInt(output('du', ['--summarize', '--bytes', path('bundle/rootfs/opt')]), 10),
+		ownBytes: Number.parseInt(
+			output('du', ['--summarize', '--bytes', path(`bundle/rootfs${Docker.config.WorkingDir}`)]),
+			10,
+		),
 	};
 }
 
@@ -107,6 +123,8 @@ function makeBase(directory: string): void {
 		mkdirSync(join(directory, dirname(library)), { recursive: true });
 		put(library);
 	}
+	put('/usr/bin/tini', 'var/cache/tini');
+	writeFileSync(join(directory, 'usr/bin/apt-get'), APT_GET, { mode: 0o755 });
 	put(BUSYBOX);
 	for (const applet of output(BUSYBOX, ['--list']).split('\n').filter(Boolean)) {
 		const path = join(directory, applet === 'env' ? 'usr/bin' : 'bin', applet);

@@ -52,7 +52,8 @@ export class Pod {
 	#output = '';
 	#code: number | null | undefined;
 
-	private constructor(options: PodOptions) {
+	/** Starts the container without waiting for it. */
+	constructor(options: PodOptions) {
 		const { name, host, directory } = options;
 		this.name = name;
 		this.host = host;
@@ -107,7 +108,7 @@ export class Pod {
 		return this.exited;
 	}
 
-	/** The agent's process ID on the host. */
+	/** The ID that the container's process 1 has on the host. */
 	async pid(): Promise<number> {
 		const { pid }: { pid: number } = JSON.parse(await run('runc', ['--root', this.#state, 'state', this.name]));
 		return pid;
