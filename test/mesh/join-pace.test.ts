@@ -81,7 +81,8 @@ it('join repeats lost requests within its time limit, although the peer has answ
 	run({ mtuBytes: 1_200 }, async (cluster) => {
 		const startNew = await runThree(cluster, { streams: false });
 		const mesh = await startNew({ seeds: [] });
-		await Promise.all([pause(cluster, 'n1', 600), mesh.join([ip(1)])]);
+		const joined = Promise.all([pause(cluster, 'n1', 600), mesh.join([ip(1)])]);
+		expect(await timeOf(cluster, joined)).toBeLessThan(2_000);
 		expect(mesh.members).toHaveLength(4);
 	}));
 
@@ -117,3 +118,23 @@ it.each([1_500, 2_500])('a node whose seed answers after %i ms waits for the mem
 		expect(mesh.members).toHaveLength(4);
 	}),
 );
+
+it('a ready node keeps probing while the follow-up of its join waits for a slow peer', () =>
+	run({ delayMs: 300 }, async (cluster) => {
+		const startNew = await runThree(cluster, { streams: false });
+		const mesh = await startNew({ seeds: [] });
+		await mesh.join([ip(1)]);
+		cluster.kill('n1');
+		const { probes } = mesh.status.counters;
+		await cluster.sleep(3_000);
+		expect(mesh.status.counters.probes).toBeGreaterThan(probes);
+	}));
+
+it('a new node does not wait for a follow-up with each of many distant seeds', () =>
+	run({ delayMs: 400 }, async (cluster) => {
+		const seeds = Array.from({ length: 11 }, (_, i) => ip(1 + i));
+		for (const host of seeds) await cluster.start({ name: host, ip: host, seeds, streams: false });
+		await cluster.sleep(20_000);
+		const mesh = await cluster.start({ name: 'new', ip: ip(12), seeds, streams: false });
+		expect(await timeOf(cluster, mesh.ready())).toBeLessThan(10_000);
+	}));
