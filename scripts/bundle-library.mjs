@@ -29,7 +29,7 @@ export function bundleLibrary(root) {
 			['swim', /src\/swim\//],
 			['ring', /src\/ring\//],
 			['status', /src\/status\//],
-			['node', /src\/(timers|wire|net|discovery|serf|journal)\//],
+			['node', /src\/(timers|redaction|wire|net|discovery|serf|journal)\//],
 			['mesh', /src\/mesh\//],
 		],
 	});

@@ -1,6 +1,6 @@
 // The CLI's client of an agent's status API: finds the address and turns failed calls into helpful errors.
 
-import { withoutSecrets } from '../../src/discovery/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import type { FlightError } from '../../src/serve/actions/index.ts';
 import type { ClientTls, FlightClient } from '../../src/serve/flight/index.ts';
 import type { MemberObject, RingObject, RingQuery } from '../../src/status/index.ts';

@@ -1,7 +1,7 @@
 // Parses the command line, runs the command, and shows help or suggestions for typos.
 
 import { CommanderError, Option, Command as Parser } from 'commander';
-import { withoutSecrets } from '../../src/discovery/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import { VERSION } from '../../src/serve/process/index.ts';
 import { oneOf, readValue } from '../config/index.ts';
 import { COMMON_OPTIONS, type Command, type CommandOption } from './command.ts';

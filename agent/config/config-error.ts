@@ -1,6 +1,6 @@
 // The error for an invalid configuration.
 
-import { withoutSecrets } from '../../src/discovery/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 
 const PROBLEMS_MAX = 50;
 

@@ -1,6 +1,6 @@
 // The options of the health check of the local service.
 
-import { withoutSecrets } from '../../src/discovery/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import { duration, hostPort, integer, type Kind } from './kinds.ts';
 import type { Options } from './option.ts';
 import type { OptionName } from './types.ts';

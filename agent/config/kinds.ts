@@ -1,7 +1,8 @@
 // The value types of options: how each is parsed, formatted and described.
 
-import { parsePeer, withoutSecrets } from '../../src/discovery/index.ts';
+import { parsePeer } from '../../src/discovery/index.ts';
 import { isSubnet } from '../../src/net/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import { plural } from '../../src/status/index.ts';
 import { Admission, ipBytes } from '../../src/swim/index.ts';
 import { formatDuration, parseDuration } from './duration.ts';

@@ -1,6 +1,6 @@
 // Handles shell syntax in values that no shell has processed: `~`, variables and comments.
 
-import { withoutSecrets } from '../../src/discovery/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import type { Given, Kind } from './kinds.ts';
 
 const PLACEHOLDER = /\$\{[^{}]{1,80}\}|\$\([^()]{1,80}\)|\$[A-Z_]\w{1,80}|\{\{[^{}]{1,80}\}\}|%[A-Z_]{3,80}%/;

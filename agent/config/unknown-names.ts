@@ -1,6 +1,6 @@
 // Explains unknown variables and unknown names in a file, with the spelling that was probably meant.
 
-import { withoutSecrets } from '../../src/discovery/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import { closestMatch } from '../../src/status/index.ts';
 import { optionOf } from './aliases.ts';
 import { abbreviated } from './config-error.ts';

@@ -15,7 +15,7 @@ import {
 	Scalar,
 	visit,
 } from 'yaml';
-import { withoutSecrets } from '../../src/discovery/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import { DEPTH_MAX, withoutJsonComments } from './json.ts';
 import { ENTRIES_MAX, TOO_MANY_ENTRIES } from './kinds.ts';
 import { unquoted, withoutTypographicQuotes } from './text-file.ts';

@@ -1,7 +1,8 @@
 // The validation that the start, a reload and `doctor --offline` share: reads all configured files and dry-runs the node.
 
-import { type Resolve, withoutSecrets } from '../../src/discovery/index.ts';
+import type { Resolve } from '../../src/discovery/index.ts';
 import { dryRun, MeshError, type MeshOptions } from '../../src/mesh/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
 import { type AgentConfig, ConfigError, type LoadedConfig, labelOf, type OptionName } from '../config/index.ts';
 import { type Credentials, readCredentials } from './credentials.ts';

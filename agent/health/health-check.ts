@@ -2,8 +2,8 @@
 
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { withoutSecrets } from '../../src/discovery/index.ts';
 import { MeshError } from '../../src/mesh/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import type { Addresses } from '../../src/serve/flight/index.ts';
 import { type AgentConfig, formatHostPort } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';

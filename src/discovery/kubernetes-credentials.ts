@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
-import { hideSecretPath } from './secrets.ts';
+import { hideSecretPath } from '../redaction/index.ts';
 
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 const NO_PORT = 'KUBERNETES_SERVICE_PORT is not set; set it to the port of the API server, usually 443';

@@ -1,8 +1,8 @@
 // Explains errors of the Kubernetes API to the operator, such as a missing Role or an invalid token.
 
 import type { IncomingMessage } from 'node:http';
+import { withoutSecrets } from '../redaction/index.ts';
 import type { DiscoveryHealth, DiscoveryProblem } from './discovery.ts';
-import { withoutSecrets } from './secrets.ts';
 
 /** The verbs that discovery needs in a Role. */
 export type Verb = 'list' | 'watch';

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { inspect } from 'node:util';
-import { withoutSecretPath, withoutSecrets } from '../discovery/index.ts';
+import { withoutSecretPath, withoutSecrets } from '../redaction/index.ts';
 import type { Instant, Output, WarningCode } from '../swim/index.ts';
 import { clearInterval, setInterval } from '../timers/index.ts';
 import { BackgroundFile } from './background-file.ts';

@@ -1,6 +1,6 @@
 // Decides whether a node may write its state file, and turns storage failures into warnings.
 
-import { withoutSecretPath } from '../../discovery/index.ts';
+import { withoutSecretPath } from '../../redaction/index.ts';
 import { errorText, MeshError, meshError } from '../api/errors.ts';
 import type { StateStorage } from '../runtime/runtime.ts';
 import type { Scope } from '../runtime/scope.ts';

@@ -1,0 +1,3 @@
+// redaction: removes keys, tokens and passwords from the values that messages show.
+
+export { hideSecretPath, withoutSecretPath, withoutSecrets } from './secrets.ts';
