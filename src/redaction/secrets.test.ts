@@ -57,3 +57,27 @@ it.each([
 ])('shows a part of the path %s only if that is no secret', (path, text, shown) => {
 	expect(withoutSecretPath(text, path)).toBe(shown);
 });
+
+it('shows a short list of URLs with queries, and only the start of a long one', () => {
+	const list = (length: number) => Array.from({ length }, (_, i) => `http://n${i}:8080/health?full=1`).join();
+	expect(withoutSecrets(list(8))).toBe(list(8));
+	expect(withoutSecrets(list(9))).toBe('http://n0:8080/health?full=***');
+	expect(withoutSecrets(list(10_000))).toBe('http://n0:8080/health?full=***');
+});
+
+it('hides deeply nested queries, whether or not they are percent-encoded', () => {
+	let encoded = '1';
+	for (let depth = 0; depth < 20; depth++) encoded = `?to=${encodeURIComponent(encoded)}`;
+	expect(withoutSecrets(`http://app/${encoded}`)).toBe('http://app/?to=***');
+	expect(withoutSecrets(`http://app/${'?to=1'.repeat(200_000)}`)).toBe('http://app/?to=***');
+});
+
+it('does not look for the parts of a path in its own placeholder', () => {
+	const path = `ops:word@host${'/secret/shown'.repeat(30)}`;
+	expect(withoutSecretPath(`mkdir '${path}'`, path)).toBe("mkdir '(secret not shown)'");
+});
+
+it('does not look for the parts of a secret that is too long for a path', () => {
+	const path = 'http://app/?key=word,'.repeat(1_000);
+	expect(withoutSecretPath(`mkdir '${path}'`, path)).toBe('the path (secret not shown) is too long');
+});

@@ -23,23 +23,32 @@ const LOGIN = /^([^:]*:(?:\/\/|(?!\\))).*@/s;
 /** In such a URL, an `@` belongs to the path or the query. */
 const HOST_FIRST = /^https?:\/\/(localhost|[\w-]+\.[\w.-]+|\[[\da-f:]+\])(:\d+)?\//i;
 /** A host without a domain looks like a user, so there the `@` must begin a segment of the path, or be in a query. */
-const SHORT_HOST_FIRST = /^https?:\/\/[\w-]+(:\d+)?(?=\/)[^@]*(\/|\?\w+=[^@:]*)@/i;
+const SHORT_HOST_FIRST = /^https?:\/\/[\w-]+(:\d+)?(?=\/)[^@]*(\/|\?\w+=[^@:?]*)@/i;
 const PARAMETER = /([?&][\w.%[\]-]+=)([^&]+)/g;
 const SECRET_PARAMETER = /auth|key|pass|pwd|secret|sig|token/i;
 /** Words that contain one of those by chance. */
 const ORDINARY_WORD = /\b(assign|author=|bypass(?!=)|design|keyspace|keyword|passing|passive|signal)/gi;
 /** Shorter parts reveal little, and also occur in ordinary words. */
 const PATH_PART = /[^\s/\\]{4,}/g;
+/** The limit of Linux. */
+const PATH_LENGTH_MAX = 4_096;
+/** A list of URLs reads as queries inside each other. Each level costs a pass over the text, so deeper ones are hidden. */
+const QUERY_DEPTH_MAX = 8;
 
 /**
  * The value as a message may show it. A key, a PEM block or a long random token hides all of it, and a URL loses its
  * credentials. Anything else, such as a mistyped path, is unchanged.
  */
 export function withoutSecrets(value: string): string {
+	return redact(value, 0);
+}
+
+/** `depth` is the number of queries that enclose the value. */
+function redact(value: string, depth: number): string {
 	if (MARKED.test(value) || value.split(/[\s,;"'[\]]+/).some(looksRandom)) return HIDDEN;
 	const url = HOST_FIRST.test(value) || SHORT_HOST_FIRST.test(value) ? value : value.replace(LOGIN, '$1***@');
 	return url.replace(PARAMETER, (whole, name: string, text: string) =>
-		SECRET_PARAMETER.test(name.replace(ORDINARY_WORD, '')) || containsSecret(text) ? `${name}***` : whole,
+		SECRET_PARAMETER.test(name.replace(ORDINARY_WORD, '')) || mayContainSecret(text, depth + 1) ? `${name}***` : whole,
 	);
 }
 
@@ -54,15 +63,18 @@ export function hideSecretPath(error: unknown): unknown {
 /** The text without `path`, if that is a secret. The file system can report it normalized, or only in part. */
 export function withoutSecretPath(text: string, path: string): string {
 	if (withoutSecrets(path) === path) return text;
-	const parts = path.match(PATH_PART) ?? [];
-	return [path, ...parts].reduce((shown, part) => shown.replaceAll(part, HIDDEN), text);
+	if (path.length > PATH_LENGTH_MAX) return `the path ${HIDDEN} is too long`;
+	// The placeholder is inserted last, because a part can also occur in it.
+	let shown: readonly string[] = text.split(path);
+	for (const part of path.match(PATH_PART) ?? []) shown = shown.flatMap((piece) => piece.split(part));
+	return shown.join(HIDDEN);
 }
 
 /** The value of a parameter can be another URL, such as the target of an exporter. */
-function containsSecret(parameterValue: string): boolean {
-	if (looksRandom(parameterValue) || LOGIN.test(parameterValue)) return true;
+function mayContainSecret(parameterValue: string, depth: number): boolean {
+	if (depth > QUERY_DEPTH_MAX || looksRandom(parameterValue) || LOGIN.test(parameterValue)) return true;
 	const decoded = percentDecode(parameterValue);
-	return withoutSecrets(decoded) !== decoded;
+	return redact(decoded, depth) !== decoded;
 }
 
 function looksRandom(word: string): boolean {
