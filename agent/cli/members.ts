@@ -94,7 +94,7 @@ function readQuery(invocation: Invocation): MembersQuery {
 	};
 }
 
-// A failed request counts as zero live members, because init containers wait for agents that have not started yet.
+// An absent agent is an error only after the deadline, because init containers wait for agents that have not started yet.
 async function expectAlive(client: AgentClient, expected: number, withinMs: number): Promise<AgentView> {
 	const end = performance.now() + withinMs;
 	for (;;) {
@@ -102,9 +102,11 @@ async function expectAlive(client: AgentClient, expected: number, withinMs: numb
 			if (error instanceof CliError && ABSENT.includes(error.code) && performance.now() < end) return undefined;
 			throw error;
 		});
-		const rows = view ? memberRows(view) : [];
-		if (view && rows.filter(({ state }) => state === 'alive').length >= expected) return view;
-		if (performance.now() >= end) throw tooFewMembers(expected, rows, withinMs, noPeersText(await ownInfo(client)));
+		if (view) {
+			const rows = memberRows(view);
+			if (rows.filter(({ state }) => state === 'alive').length >= expected) return view;
+			if (performance.now() >= end) throw tooFewMembers(expected, rows, withinMs, noPeersText(await ownInfo(client)));
+		}
 		await delay(Math.min(POLL_MS, Math.max(1, end - performance.now())));
 	}
 }

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { capturedStreams } from '../../test/support/captured-terminal.ts';
 import { freePort } from '../../test/support/ports.ts';
 import { COMMANDS } from './main.ts';
@@ -92,6 +92,18 @@ describe('exit codes and first lines of errors', () => {
 		expect(result.err).toContain(`error: no agent answers at ${addr}\n  The connection was refused.`);
 		expect([result.code, result.out]).toEqual([1, '']);
 	});
+
+	it.each([1, 2, 3, 4, 5, 6])(
+		'members --expect names the absent agent if its time ends at clock reading %i',
+		async (ms) => {
+			const addr = `127.0.0.1:${await freePort()}`;
+			let now = 0;
+			const clock = vi.spyOn(performance, 'now').mockImplementation(() => now++);
+			onTestFinished(() => clock.mockRestore());
+			const { err } = await run(`members --expect 1 --within ${ms}ms --addr ${addr}`);
+			expect(err).toContain(`error: no agent answers at ${addr}`);
+		},
+	);
 
 	it('detects an address that is another port of the agent', async () => {
 		const metrics = createServer((_, reply) => reply.end('not gRPC'));
