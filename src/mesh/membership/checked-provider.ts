@@ -35,7 +35,7 @@ export class CheckedProvider implements Discovery {
 		// A list counts as an answer only if the provider reports nothing itself. It may be a cached list, and a node that
 		// is ready too early runs all jobs a second time.
 		const isReporting = listed !== undefined || 'answeredAtMs' in given || Boolean(given.problem);
-		return {
+		const complete: DiscoveryHealth = {
 			...given,
 			provider: typeof given.provider === 'string' ? given.provider : this.name,
 			addresses: (listed ?? this.#yielded.addresses ?? []).flatMap((entry) => this.#addressOf(entry) ?? []),
@@ -43,6 +43,8 @@ export class CheckedProvider implements Discovery {
 			errors: Number(given.errors) || 0,
 			problem: given.problem ? problemOf(given.problem) : this.#yielded.problem,
 		};
+		// A caller can keep the provider's own object, and see its updates.
+		return isSameHealth(given, complete) ? given : complete;
 	}
 
 	async *watch(...args: Parameters<Discovery['watch']>): AsyncGenerator<readonly Address[], void, undefined> {
@@ -95,10 +97,23 @@ function healthOf(provider: Discovery): Partial<DiscoveryHealth> {
 	}
 }
 
+function isSameHealth(given: Partial<DiscoveryHealth>, complete: DiscoveryHealth): given is DiscoveryHealth {
+	const { addresses } = given;
+	return (
+		given.provider === complete.provider &&
+		given.errors === complete.errors &&
+		given.problem === complete.problem &&
+		Array.isArray(addresses) &&
+		addresses.length === complete.addresses.length &&
+		complete.addresses.every((address, i) => address === addresses[i])
+	);
+}
+
 /** Also takes an `Error` or a string. */
 function problemOf(problem: Partial<DiscoveryProblem>): DiscoveryProblem {
 	const { code = 'failed', text } = problem;
-	if (typeof text === 'string') return { ...problem, code, text };
+	if (typeof text === 'string')
+		return problem.code === code ? (problem as DiscoveryProblem) : { ...problem, code, text };
 	return { code, text: problem instanceof Error ? errorText(problem) : show(problem) };
 }
 
