@@ -1,7 +1,7 @@
 // The options of `startAgent`, and their precedence over the variables.
 
 import { afterEach, expect, it, vi } from 'vitest';
-import { checkAgentOptions, loadWithOptions } from './options.ts';
+import { checkAgentOptions, envWarnings, loadWithOptions } from './options.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -59,4 +59,34 @@ it('a variable in env replaces the other names of its setting', () => {
 	vi.stubEnv('GOSSIP_LABEL', 'chart');
 	const env = { GOSSIP_PORT: '7001', LONGBOW_LOG_FORMAT: 'text', LONGBOW_GOSSIP_LABEL: '' };
 	expect(loadWithOptions({ env }).config).toMatchObject({ log: 'text', gossip: { port: 7001, label: undefined } });
+});
+
+it.each([
+	['NODE_ID', '"NODE_ID" is ignored; did you mean LONGBOW_NODE_ID?'],
+	['keys', '"keys" is ignored; did you mean LONGBOW_GOSSIP_KEYS?'],
+	['gossip.port', '"gossip.port" is ignored; env takes only the variables of the agent'],
+	['LONGBOW_COLOUR', '"LONGBOW_COLOUR" is ignored; env takes only the variables of the agent'],
+	['q7Zk2Lw9Xc4Vb1Nm8Rt5Aa==', '"(secret not shown)" is ignored; env takes only the variables of the agent'],
+])('warns of %s in env without its value', (name, warning) => {
+	expect(envWarnings({ env: { [name]: 'value' } })).toEqual([`env: ${warning}`]);
+	expect(envWarnings({ env: { [name]: undefined } })).toEqual([]);
+});
+
+it('does not warn of a name in env that the process has too', () => {
+	vi.stubEnv('NODE_ID', 'pod');
+	expect(envWarnings({ env: { ...process.env, NODE_ID: 'other' } })).toEqual([]);
+});
+
+it.each(['LONGBOW_NODE_ID', 'LONGBOW_LOG_FORMAT', 'GOSSIP_PORT', 'POD_IP', 'NODE_IP', 'HOME', 'USERPROFILE'])(
+	'does not warn of %s in env, which the agent reads',
+	(name) => {
+		vi.stubEnv(name, undefined);
+		expect(envWarnings({ env: { [name]: 'value' } })).toEqual([]);
+	},
+);
+
+it('warns only once of a misspelled variable in env', () => {
+	const options = { env: { LONGBOW_GOSSIP_PROT: '7001' } };
+	const warnings = [...envWarnings(options), ...loadWithOptions(options).warnings];
+	expect(warnings.filter((line) => line.includes('LONGBOW_GOSSIP_PROT'))).toHaveLength(1);
 });

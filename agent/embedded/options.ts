@@ -2,8 +2,17 @@
 
 import { hostname } from 'node:os';
 import { type AgentOptions, checkOptions } from '../../src/mesh/index.ts';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import { quote, rejectUnknownOptions } from '../../src/swim/index.ts';
-import { ConfigError, type LoadedConfig, loadConfig, OPTION_NAMES, OPTIONS, otherVariables } from '../config/index.ts';
+import {
+	ConfigError,
+	type LoadedConfig,
+	loadConfig,
+	OPTION_NAMES,
+	OPTIONS,
+	otherVariables,
+	unknownVariables,
+} from '../config/index.ts';
 
 const NAMES: readonly string[] = ['events', 'tags', 'weight', 'onWarning', 'env'] satisfies (keyof AgentOptions)[];
 
@@ -19,6 +28,13 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
 	['protocolPeriodMs', 'protocolPeriod'],
 	['ackTimeoutMs', 'ackTimeout'],
 	['suspicionTimeoutMs', 'suspicionTimeout'],
+]);
+
+/** All variables that the configuration depends on. */
+const KNOWN_VARIABLES: ReadonlySet<string> = new Set([
+	...OPTION_NAMES.flatMap((name) => [OPTIONS[name].env, ...otherVariables(name), ...(OPTIONS[name].fallback ?? [])]),
+	'HOME',
+	'USERPROFILE',
 ]);
 
 /** @throws {TypeError | RangeError} with the option. Values of `env` are not shown, because they can be keys. */
@@ -68,6 +84,20 @@ function environmentWith(given: NonNullable<AgentOptions['env']>): NodeJS.Proces
 	}
 	for (const [name, value] of Object.entries(given)) if (value !== undefined) env[name] = String(value);
 	return env;
+}
+
+/** Warnings for the names in `env` without an effect. Those of the process are exempt, for `{ ...process.env }`. */
+export function envWarnings({ env = {} }: AgentOptions): readonly string[] {
+	const warnings: string[] = [];
+	for (const [name, value] of Object.entries(env)) {
+		if (value === undefined || KNOWN_VARIABLES.has(name) || Object.hasOwn(process.env, name)) continue;
+		const isReportedByConfig = unknownVariables({ [name]: String(value) }).length > 0;
+		if (isReportedByConfig) continue;
+		const variable = variableFor(name) ?? variableFor(`LONGBOW_${name.toUpperCase()}`);
+		const advice = variable ? `did you mean ${variable}?` : 'env takes only the variables of the agent';
+		warnings.push(`env: ${quote(withoutSecrets(name))} is ignored; ${advice}`);
+	}
+	return warnings;
 }
 
 /** @throws {ConfigError} with all invalid variables. */

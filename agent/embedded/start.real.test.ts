@@ -158,3 +158,8 @@ it.each([false, true])(
 		expect(log.filter(({ component }) => component === 'security')).toEqual([]);
 	},
 );
+
+it('logs a name in env that it ignores', async () => {
+	await start({ env: { keys: 'hunter2' } });
+	expect(log[0]).toMatchObject({ level: 'warn', reason: 'env: "keys" is ignored; did you mean LONGBOW_GOSSIP_KEYS?' });
+});

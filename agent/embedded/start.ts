@@ -12,7 +12,7 @@ import { type LaunchParts, launch } from '../daemon/launch.ts';
 import { atLeast, isJsonLog, jsonLog, type Log, textLog, warningRecord } from '../daemon/log.ts';
 import { validateAtStart } from '../daemon/validate.ts';
 import { ConsoleSink } from './console-sink.ts';
-import { checkAgentOptions, loadWithOptions } from './options.ts';
+import { checkAgentOptions, envWarnings, loadWithOptions } from './options.ts';
 import { logSlowStart, serviceReadiness } from './readiness.ts';
 import { Shutdown } from './shutdown.ts';
 
@@ -45,7 +45,8 @@ async function start(options: AgentOptions): Promise<Mesh> {
 	const sink = new ConsoleSink();
 	const output = outputTo(sink, loaded.config);
 	const { log } = output;
-	for (const reason of loaded.warnings) log.write({ level: 'warn', event: 'config', reason });
+	for (const reason of [...envWarnings(options), ...loaded.warnings])
+		log.write({ level: 'warn', event: 'config', reason });
 	const { config, credentials, node } = await validateAtStart(loaded, log);
 	const { events, onWarning = (warning) => log.write(warningRecord(warning)) } = options;
 	const shutdown = new Shutdown();
