@@ -10,7 +10,7 @@ import { cli } from '../support/cli.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
-import { describeStoredFiles } from './release-build.ts';
+import { describeReleases } from './release-build.ts';
 import { RELEASES_WITH_REGISTRIES } from './releases.ts';
 
 const OPTIONS = { suspicionTimeoutMs: 30_000, onWarning: () => undefined };
@@ -31,7 +31,7 @@ function lossyTransport(): Transport {
 	};
 }
 
-await describeStoredFiles(({ directory }) => {
+await describeReleases(({ directory }) => {
 	it('replays a journal that ends with a degraded member', async () => {
 		const journals = mkdtempSync(join(tmpdir(), 'longbow-released-journal-'));
 		onTestFinished(() => rmSync(journals, { recursive: true, force: true }));

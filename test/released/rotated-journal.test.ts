@@ -9,7 +9,7 @@ import { type CliOptions, cli } from '../support/cli.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
-import { describeStoredFiles } from './release-build.ts';
+import { describeReleases } from './release-build.ts';
 import { LATER_RELEASES, RELEASE_0_1_0_B } from './releases.ts';
 
 /** Records at least three files with the release. The member `crashing` fails after the first rotation. */
@@ -59,7 +59,7 @@ async function replay(file: string, options: CliOptions = {}) {
 	};
 }
 
-await describeStoredFiles(({ binary, commit, directory }) => {
+await describeReleases(({ binary, commit, directory }) => {
 	it('replays each file of a rotated journal as the release does', async () => {
 		const journals = mkdtempSync(join(tmpdir(), 'longbow-released-journal-'));
 		onTestFinished(() => rmSync(journals, { recursive: true, force: true }));

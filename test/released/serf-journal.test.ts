@@ -16,7 +16,7 @@ import { startAgentProcess } from '../support/agent-process.ts';
 import { cli } from '../support/cli.ts';
 import { member, query, state } from '../support/serf-rig.ts';
 import { importEntryPoint } from './entry-points.ts';
-import { describeStoredFiles } from './release-build.ts';
+import { describeReleases } from './release-build.ts';
 import { RELEASE_0_1_0_A } from './releases.ts';
 
 const NAMES = ['us', 'other', 'third', 'non-member'];
@@ -87,7 +87,7 @@ function answersOf(serf: Delegate, calls: readonly Call[]): readonly unknown[] {
 	return answers;
 }
 
-await describeStoredFiles(({ binary, commit, directory: release }) => {
+await describeReleases(({ binary, commit, directory: release }) => {
 	it.runIf(commit === RELEASE_0_1_0_A.commit)(
 		'createReplayDelegate behaves like the released Serf delegate for any input',
 		async () => {
