@@ -1,7 +1,7 @@
 // The certificates and the admin token of the status API, which an agent can read again while it runs.
 
 import type { ClientTls } from '../../src/serve/flight/index.ts';
-import { readToken } from '../cli/token.ts';
+import { readTokenFile } from '../cli/token.ts';
 import type { AgentConfig } from '../config/index.ts';
 import type { ServerTls } from '../flight/options.ts';
 import { credentialVariables, type Variables } from './client-variables.ts';
@@ -14,6 +14,8 @@ export interface Credentials {
 	readonly peers: ClientTls | undefined;
 	/** Allows callers on other hosts to make changes. */
 	readonly adminToken: string | undefined;
+	/** Why the token may differ from the intended one. */
+	readonly tokenWarning: string | undefined;
 	/** Lets CLI commands in event handlers use these credentials. */
 	readonly variables: Variables;
 }
@@ -24,7 +26,13 @@ export async function readCredentials(config: AgentConfig): Promise<Credentials>
 	// One file at a time, so that a lasting failure always gives the same error and is logged once.
 	const server = await serverTls(config);
 	const peers = await peerTls(config);
-	const adminToken =
-		adminTokenFile === undefined ? undefined : await readToken('LONGBOW_ADMIN_TOKEN_FILE', adminTokenFile);
-	return { server, peers, adminToken, variables: credentialVariables(config, server) };
+	const file =
+		adminTokenFile === undefined ? undefined : await readTokenFile('LONGBOW_ADMIN_TOKEN_FILE', adminTokenFile);
+	return {
+		server,
+		peers,
+		adminToken: file?.token,
+		tokenWarning: file?.warning,
+		variables: credentialVariables(config, server),
+	};
 }

@@ -185,7 +185,7 @@ export class Reload {
 		const hasOther = !isDeepStrictEqual([server, peers], [next.server, next.peers]);
 		const isSameKind = !server === !next.server && !server?.clientCa === !next.server?.clientCa;
 		if (hasOther) (isSameKind ? taken : restart).push('certificates');
-		this.#credentials = isSameKind ? next : { ...this.#credentials, adminToken: next.adminToken };
+		this.#credentials = isSameKind ? next : { ...before, adminToken: next.adminToken, tokenWarning: next.tokenWarning };
 		if (!isDeepStrictEqual(this.#credentials, before)) this.#parts.agent.renew(this.#credentials);
 	}
 

@@ -163,3 +163,16 @@ it('logs a name in env that it ignores', async () => {
 	await start({ env: { keys: 'hunter2' } });
 	expect(log[0]).toMatchObject({ level: 'warn', reason: 'env: "keys" is ignored; did you mean LONGBOW_GOSSIP_KEYS?' });
 });
+
+it('warns of joined lines in the token file at the start and after a change, without showing them', async () => {
+	const directory = mkdtempSync(join(tmpdir(), 'longbow-start-'));
+	onTestFinished(() => rmSync(directory, { recursive: true }));
+	const token = join(directory, 'token');
+	const warnings = () => log.filter(({ component }) => component === 'security').map(({ reason }) => reason);
+	writeFileSync(token, '# admin\nhunter2\n');
+	await start({ env: { LONGBOW_ADMIN_TOKEN_FILE: token } });
+	writeFileSync(token, '# admin\nhunter2\nhunter3\n');
+	await until('the change is reported', () => warnings().length > 1);
+	expect(warnings()).toEqual([expect.stringContaining('has 2 lines'), expect.stringContaining('has 3 lines')]);
+	expect(JSON.stringify(log)).not.toContain('hunter');
+});
