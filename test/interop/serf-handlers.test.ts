@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
+import { settingUp } from '../support/retry.ts';
 import { until } from '../support/until.ts';
 import { describeWith } from './support/programs.ts';
 import { SerfAgent } from './support/serf-agent.ts';
@@ -94,13 +95,15 @@ describeWith('serf', 'event handlers', () => {
 	it('receive byte-identical input from Serf and from our agent', { timeout: 120_000 }, async () => {
 		const serf = await scripts('serf');
 		const self = await SerfAgent.start({ name: 'self', tags: { role: 'lb' }, handlers: serf.handlers });
+		// No node of ours takes part yet. Serf drops a leave intent that a push/pull has overtaken.
+		const expected = await settingUp(live(serf.own, self.address));
 		const ours = await scripts('ours');
 		const agent = await startAgentProcess('self', {
 			env: { LONGBOW_GOSSIP_COMPAT: 'serf', LONGBOW_GOSSIP_TAGS: 'role=lb' },
 			args: ours.handlers.flatMap((handler) => ['--event-handler', handler]),
 		});
 		try {
-			const [expected, recorded] = await Promise.all([live(serf.own, self.address), live(ours.own, agent.gossip)]);
+			const recorded = await live(ours.own, agent.gossip);
 			expect(Object.keys(expected.files)).toHaveLength(7);
 			expect(recorded).toEqual(expected);
 			expect(agent.log.filter((line) => line.includes('"event":"handler"'))).toEqual([]);

@@ -132,6 +132,8 @@ await describeReleases(({ binary, commit, directory: release }) => {
 				await serf.willShow('serf-3', { status: 'failed' });
 				await serf.command('force-leave', 'serf-3');
 				await serf.willShow('serf-3', { status: 'left' });
+				// A join exchanges the full state, so the refutation of the forced leave does not depend on gossip.
+				await serf.command('join', released.gossip);
 				await serf.willShow('released', { status: 'alive' });
 				await released.end('SIGTERM');
 
