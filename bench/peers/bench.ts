@@ -63,7 +63,7 @@ export async function startIdle(
 	setup?: FailureSetup,
 ): Promise<void> {
 	for (const contender of contenders) {
-		const { ms, views } = await contender.ask('start', { nodes, gapMs: GAP_MS, streams, ...setup });
+		const { ms, views } = await contender.ask('start', { nodes, gapMs: GAP_MS, streams, rejoins: true, ...setup });
 		if (ms === null) logProgress(`${contender.name}: only ${views} of ${nodes} views are complete`);
 		await untilIdle(contender, nodes);
 	}

@@ -1,7 +1,9 @@
 // Plain memberlist nodes and ours in one mesh: each kind sees the other join, change, crash and leave.
 
 import { randomBytes } from 'node:crypto';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { Contender } from '../support/peers/contender.ts';
+import { buildMemberlist } from '../support/peers/memberlist.ts';
 import { agree, describeWithMemberlist, startMixed } from './support/memberlist.ts';
 
 /**
@@ -37,5 +39,13 @@ describeWithMemberlist('with memberlist peers', () => {
 		await agree({ memberlists, meshes: [first!, second!] });
 		for (const name of ['mesh-3', 'node-001']) expect(first!.member(name)).toMatchObject({ state: 'left' });
 		expect(await memberlists.ask('traffic', {})).toMatchObject({ suspicions: 0 });
+	});
+
+	it('the set-up of the benchmarks completes all views even without gossip', async () => {
+		const program = { ...buildMemberlist(), args: ['-gossip-interval', '0'] };
+		const cluster = new Contender({ name: 'memberlist', program });
+		onTestFinished(() => cluster[Symbol.asyncDispose]());
+		const plan = { nodes: 40, gapMs: 0, streams: true, periodMs: 3_600_000, rejoins: true };
+		expect(await cluster.ask('start', plan)).toMatchObject({ views: 40 });
 	});
 });

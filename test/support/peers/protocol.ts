@@ -1,9 +1,12 @@
 // The control protocol of all compared implementations: newline-delimited JSON on stdin and stdout.
 
 export interface Commands {
-	/** Starts the seed node, then joins the others to it, `gapMs` apart. */
+	/**
+	 * Starts the seed node, then joins the others to it, `gapMs` apart. With `rejoins`, a memberlist node with an
+	 * incomplete view joins again, here and in `return`, so their times are not comparable.
+	 */
 	start: {
-		request: { nodes: number; gapMs: number; streams: boolean } & Partial<Mixed & FailureSetup>;
+		request: { nodes: number; gapMs: number; streams: boolean; rejoins?: boolean } & Partial<Mixed & FailureSetup>;
 		response: Timing;
 	};
 	/** Returns `host:port` of the seed node. */

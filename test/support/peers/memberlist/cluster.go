@@ -35,6 +35,7 @@ type plan struct {
 	Nodes          int      `json:"nodes"`
 	GapMs          float64  `json:"gapMs"`
 	Streams        bool     `json:"streams"`
+	Rejoins        bool     `json:"rejoins"`
 	Seed           string   `json:"seed"`
 	PeriodMs       float64  `json:"periodMs"`
 	Hosts          []string `json:"hosts"`
@@ -127,6 +128,19 @@ func (c *cluster) start() took {
 	return c.untilComplete(began)
 }
 
+// rejoinIncomplete gives the seed's view to the nodes that gossip has missed.
+// Among 100 members, a node starts a push/pull only every 90 s.
+func (c *cluster) rejoinIncomplete(began time.Time) {
+	for c.watch.complete(len(c.nodes)) < len(c.nodes) && time.Since(began) < most {
+		time.Sleep(time.Second)
+		for _, n := range c.nodes[1:] {
+			if n.list.NumMembers() < len(c.nodes) {
+				n.join(c.seed().Address)
+			}
+		}
+	}
+}
+
 // startMember starts a single node, which joins the nodes of other processes.
 func (c *cluster) startMember(name string, seeds []string) {
 	n := &node{name: name, host: "127.0.0.1"}
@@ -162,6 +176,9 @@ func (n *node) join(seed string) {
 }
 
 func (c *cluster) untilComplete(began time.Time) took {
+	if c.Rejoins {
+		c.rejoinIncomplete(began)
+	}
 	for time.Since(began) < most {
 		if views := c.watch.complete(len(c.nodes)); views == len(c.nodes) {
 			ms := msSince(began)
