@@ -38,7 +38,10 @@ const MAY_GROW = /(Options|Delegate|Discovery|Transport|Command|NetworkInput|Eve
 const MAY_GAIN_MEMBERS = ['Mesh', 'Group', 'MeshListeners'];
 
 /** For the types with a parameter that has no default. */
-const TYPE_ARGUMENTS: Readonly<Record<string, string>> = { TypedMessage: '<{ id: number }>' };
+const TYPE_ARGUMENTS: Readonly<Record<string, string>> = {
+	ListExcerpt: '<{ id: number }>',
+	TypedMessage: '<{ id: number }>',
+};
 
 const HELPERS = [
 	'type Given<Made> = Made extends new (...given: infer Given) => unknown ? Given : never;',
