@@ -22,6 +22,7 @@ const GAP_MS = 120;
 const IDLE_PACKETS_PER_S = 11;
 const IDLE_WINDOW_S = 3;
 const IDLE_WINDOWS = 20;
+const START_ATTEMPTS = 3;
 const PERIOD_MS = 200;
 
 /** Measures the sides alternately, with a new process for each run. Returns one list of results per side. */
@@ -55,7 +56,7 @@ export async function withAll(
 	}
 }
 
-/** Starts a cluster in each contender and waits until they are idle. */
+/** Starts a cluster in each contender and waits until they are idle. @throws {Error} if one never is. */
 export async function startIdle(
 	contenders: readonly Contender[],
 	nodes: number,
@@ -63,21 +64,27 @@ export async function startIdle(
 	setup?: FailureSetup,
 ): Promise<void> {
 	for (const contender of contenders) {
-		const { ms, views } = await contender.ask('start', { nodes, gapMs: GAP_MS, streams, rejoins: true, ...setup });
-		if (ms === null) logProgress(`${contender.name}: only ${views} of ${nodes} views are complete`);
-		await untilIdle(contender, nodes);
+		for (let attempt = 1; ; attempt++) {
+			const { ms, views } = await contender.ask('start', { nodes, gapMs: GAP_MS, streams, rejoins: true, ...setup });
+			if (ms === null) logProgress(`${contender.name}: only ${views} of ${nodes} views are complete`);
+			if (await becomesIdle(contender, nodes)) break;
+			const problem = `${contender.name}: ${nodes} nodes do not become idle`;
+			if (attempt === START_ATTEMPTS) throw new Error(`${problem}; use a quiet machine or fewer --nodes`);
+			logProgress(`${problem}; starting them again`);
+			await contender.respawn();
+		}
 	}
 }
 
-/** @throws {Error} if the startup gossip does not end. An overloaded cluster can keep suspecting its members. */
-async function untilIdle(contender: Contender, nodes: number): Promise<void> {
+/** Whether the startup gossip ends. An overloaded cluster can keep suspecting its members. */
+async function becomesIdle(contender: Contender, nodes: number): Promise<boolean> {
 	for (let window = 0; window < IDLE_WINDOWS; window++) {
 		const before = await contender.ask('traffic', {});
 		await setTimeout(IDLE_WINDOW_S * 1_000);
 		const { packets } = await contender.ask('traffic', {});
-		if (packets - before.packets <= IDLE_PACKETS_PER_S * IDLE_WINDOW_S * nodes) return;
+		if (packets - before.packets <= IDLE_PACKETS_PER_S * IDLE_WINDOW_S * nodes) return true;
 	}
-	throw new Error(`${contender.name}: ${nodes} nodes do not become idle; use a quiet machine or fewer --nodes`);
+	return false;
 }
 
 /** Alternates between running contenders. For measurements that an idle contender does not disturb. Each round begins with a pause. */

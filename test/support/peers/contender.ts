@@ -47,6 +47,10 @@ export async function stop(child: ChildProcess): Promise<void> {
 	await once(child, 'exit');
 }
 
+function linesOf(child: ChildProcess): AsyncIterator<string> {
+	return createInterface({ input: child.stdout! })[Symbol.asyncIterator]();
+}
+
 /** One of the compared implementations. */
 export interface Side {
 	readonly name: string;
@@ -55,13 +59,22 @@ export interface Side {
 
 export class Contender implements AsyncDisposable {
 	readonly name: string;
-	readonly #child: ChildProcess;
-	readonly #lines: AsyncIterator<string>;
+	readonly #program: Program;
+	#child: ChildProcess;
+	#lines: AsyncIterator<string>;
 
 	constructor({ name, program }: Side) {
 		this.name = name;
+		this.#program = program;
 		this.#child = start(program);
-		this.#lines = createInterface({ input: this.#child.stdout! })[Symbol.asyncIterator]();
+		this.#lines = linesOf(this.#child);
+	}
+
+	/** Replaces the process with a new one, which has no nodes. */
+	async respawn(): Promise<void> {
+		await stop(this.#child);
+		this.#child = start(this.#program);
+		this.#lines = linesOf(this.#child);
 	}
 
 	/** Sends a command and returns the response. Calls must not overlap. @throws {Error} if the process has exited. */
