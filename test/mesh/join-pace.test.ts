@@ -138,3 +138,15 @@ it('a new node does not wait for a follow-up with each of many distant seeds', (
 		const mesh = await cluster.start({ name: 'new', ip: ip(12), seeds, streams: false });
 		expect(await timeOf(cluster, mesh.ready())).toBeLessThan(10_000);
 	}));
+
+it('a slow seed that lacks many members gets only the record of the new node', () =>
+	run({ delayMs: 300 }, async (cluster) => {
+		const start = (i: number, seeds: string[]) => cluster.start({ name: `n${i}`, ip: ip(i), seeds, streams: false });
+		for (let i = 1; i <= 20; i++) await start(i, [ip(1)]);
+		const seed = await start(21, []);
+		await cluster.sleep(20_000);
+		await start(22, [ip(1), ip(21)]);
+		cluster.link('n22', 'n21', { delayMs: 350 });
+		await cluster.until(() => seed.member('n22'));
+		expect(seed.members).toHaveLength(2);
+	}));
