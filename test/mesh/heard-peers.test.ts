@@ -29,6 +29,15 @@ it.each(LINKS)('a node hears from a seed that it joins over %s', (_, network) =>
 	}),
 );
 
+it('a seed hears from a node that joins it over TCP', () =>
+	runCluster({ network: { loss: 1 } }, async (cluster) => {
+		const seed = await cluster.start({ name: 'a', ...RARE_PROBES });
+		const heard = heardBy(seed);
+		const node = await cluster.start({ name: 'b', ...RARE_PROBES });
+		await cluster.until(() => seed.members.length === 2);
+		expect([...heard]).toEqual([node.address.host]);
+	}));
+
 it('a node has heard from its seed by the time that it lists it', () =>
 	runCluster({}, async (cluster) => {
 		const seed = await cluster.start({ name: 'a', ...RARE_PROBES });
