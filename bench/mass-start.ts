@@ -19,7 +19,7 @@ import { type StartPlan, startSimulated } from './support/simulated-start.ts';
 const MEMBERLIST: Readonly<Record<string, readonly string[]>> = {
 	lan: ['-lan-timeouts'],
 	same: [],
-	tuned: ['-lan-timeouts', '-push-pull-interval', '1s'],
+	tuned: ['-lan-timeouts', '-gossip-interval', '5s', '-push-pull-interval', '500ms'],
 };
 
 const { values, positionals } = parseArgs({

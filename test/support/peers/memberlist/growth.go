@@ -72,11 +72,12 @@ func (v *countedView) run(host string, asked plan) {
 	list, err := memberlist.Create(config)
 	check(err)
 	// A seed may not listen yet, and rejects some joins during a burst.
+	seeds := slices.DeleteFunc(slices.Clone(v.seeds), func(seed string) bool { return seed == host })
 	for {
-		if joined, _ := list.Join(v.seeds); joined == len(v.seeds) {
+		if _, err := list.Join(seeds); err == nil {
 			return
 		}
-		time.Sleep(inTime(asked.PeriodMs))
+		time.Sleep(time.Second)
 	}
 }
 
