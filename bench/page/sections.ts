@@ -36,8 +36,7 @@ function inUnit(unit: string, systems: readonly string[]): string[] {
 }
 
 const BROKERS = ['mesh', 'Redis', 'Redis tuned', 'NATS', 'NATS tuned'];
-/** Version 0.7.0, the last in which a new node does not search for an older member. */
-const OLD_RELEASE = 'cd152d61';
+const START_FAULTS = ['median view', 'false suspicions', 'false deaths', 'of seeds'];
 
 function simulated(line: string, seconds: number, more: Partial<Section>): Section {
 	return bench(line, seconds, { ...more, isSimulated: true });
@@ -58,19 +57,19 @@ export const SECTIONS: readonly Section[] = [
 	peers('loss', 80),
 	peers('join', 70),
 	peers('news', 160),
-	bench(`mass-start real --members 200,500,1000 --beside ${OLD_RELEASE}`, 850, {
+	bench('mass-start real --members 500 --runs 5 --limit 60 --memberlist lan,same,tuned', 600, {
+		smoke: '--members 10 --runs 1',
+		columns: ['system', 'TCP', 'runs', 'complete, s', 'slowest, s', ...START_FAULTS],
+	}),
+	bench('mass-start real --members 1000 --wave 50 --limit 300 --memberlist tuned', 600, {
+		name: 'mass-start-waves',
+		smoke: '--members 10 --wave 5',
+		columns: ['system', 'TCP', 'complete, s', ...START_FAULTS],
+	}),
+	bench('mass-start real --members 1000 --memberlist tuned', 400, {
+		name: 'mass-start-1000',
 		smoke: '--members 10',
-		columns: [
-			'nodes',
-			'TCP',
-			'version',
-			'complete, s',
-			'median view',
-			'largest view',
-			'false deaths',
-			'of seeds',
-			'busy cores',
-		],
+		columns: ['system', 'TCP', 'complete, s', ...START_FAULTS],
 	}),
 	bench('messages services --turns 7', 300, {
 		name: 'services',
@@ -137,7 +136,7 @@ export const SECTIONS: readonly Section[] = [
 	}),
 	simulated('sim-sizes', 150, { smoke: '--members 10 --seeds 1' }),
 	simulated('sim-gossip --rates 10,30,60,120', 30, { smoke: '--members 10 --seconds 1' }),
-	simulated(`mass-start simulated --beside ${OLD_RELEASE}`, 200, {
+	simulated('mass-start simulated', 100, {
 		name: 'mass-start-simulated',
 		smoke: '--members 10',
 	}),
