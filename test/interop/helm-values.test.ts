@@ -117,10 +117,10 @@ const REJECTED: readonly (readonly [path: string, value: unknown, says: string])
 	['podManagementPolicy', 'Serial', 'value must be one of'],
 	['image.digest', 'latest', 'does not match pattern'],
 	['networkPolicy.meta.from', [{ ipBlocks: {} }], "additional properties 'ipBlocks' not allowed"],
-	['readinessProbe.exec', {}, 'readinessProbe.exec cannot be set, because the chart probes /readyz'],
-	['readinessProbe.httpGet', { path: '/' }, 'Set only the timing: initialDelaySeconds, periodSeconds'],
-	['livenessProbe.tcpSocket', { port: 3000 }, 'livenessProbe.tcpSocket cannot be set'],
-	['startupProbe.grpc', { port: 3000 }, 'startupProbe.grpc cannot be set'],
+	['readinessProbe.exec', {}, "at '/readinessProbe': 'not' failed"],
+	['readinessProbe.httpGet', { path: '/' }, "must be one of 'initialDelaySeconds', 'periodSeconds'"],
+	['livenessProbe.tcpSocket', { port: 3000 }, "invalid propertyName 'tcpSocket'"],
+	['startupProbe.grpc', { port: 3000 }, "invalid propertyName 'grpc'"],
 ];
 
 function nested(path: string, value: unknown): object {

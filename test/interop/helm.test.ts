@@ -28,6 +28,10 @@ describe.runIf(present)('the chart', () => {
 		await Promise.all(files.map((file) => helm(['lint', '--strict', '--quiet', CHART, '--values', file])));
 	});
 
+	it('fails `helm lint` for a probe with a handler', async () => {
+		await expect(helm(['lint', CHART, '--set', 'readinessProbe.httpGet.path=/'])).rejects.toThrow('1 chart(s) failed');
+	});
+
 	it.each(SETS)('renders %s to match its golden file', async (set) => {
 		const { version } = parse(readFileSync(join(CHART, 'Chart.yaml'), 'utf8'));
 		const withoutVersion = (await renderText(release(set))).replaceAll(version, '<version>');
