@@ -9,6 +9,8 @@ async function drawDiagrams() {
 		fontFamily: 'system-ui, sans-serif',
 		sequence: { mirrorActors: false, width: 110, height: 40, actorMargin: 30, diagramMarginX: 10 },
 	});
+	// typedoc hides the page until its navigation is built, and Mermaid fails if it cannot measure its text.
+	window.app.showPage();
 	await mermaid.run();
 	// On a narrow screen, a diagram scrolls before its text becomes too small.
 	for (const svg of document.querySelectorAll('.mermaid > svg'))

@@ -8,7 +8,15 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { pagesOfManual } from '../../scripts/site/pages.mjs';
 import { repository } from '../package/installed.ts';
-import { axeViolations, DESKTOP, hasChromium, openBrowser, PHONE, visit } from '../support/dashboard/browser.ts';
+import {
+	axeViolations,
+	DESKTOP,
+	hasChromium,
+	openBrowser,
+	PHONE,
+	type Visit,
+	visit,
+} from '../support/dashboard/browser.ts';
 import { read } from '../support/manual.ts';
 import { PRINTED_LINKS } from '../support/printed-links.ts';
 import { Running } from '../support/running.ts';
@@ -59,19 +67,38 @@ describe.runIf(hasChromium)('in a browser', () => {
 	const diagramsOf = (path: string): number => read(path).match(/^```mermaid$/gm)?.length ?? 0;
 	const paths = pagesOfManual().map(({ path }) => path);
 
+	async function expectDiagrams({ page, problems, foreign }: Visit, path: string): Promise<void> {
+		const drawn = page.locator('.mermaid > svg[aria-roledescription]:not([aria-roledescription="error"])');
+		const outcome = async () => ({
+			diagrams: await drawn.count(),
+			// A page that is opened as a file may not load icons.svg, so typedoc provides its icons as a script too.
+			problems: [...problems, ...foreign].filter((problem) => !problem.includes('icons.svg')),
+		});
+		await expect.poll(outcome, { timeout: 60_000 }).toEqual({ diagrams: diagramsOf(path), problems: [] });
+	}
+
 	it.each([...paths.filter(diagramsOf), 'docs/guide/getting-started.md', 'docs/reference.md'])(
 		'%s draws its diagrams from local files, and fits a phone',
 		async (path) => {
-			const { page, context, problems, foreign } = await visit(browser, urlOf(path).href, { size: PHONE });
-			const drawn = page.locator('.mermaid > svg[aria-roledescription]:not([aria-roledescription="error"])');
-			await expect.poll(() => drawn.count(), { timeout: 60_000 }).toBe(diagramsOf(path));
-			expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(PHONE.width);
-			// A page that is opened as a file may not load icons.svg, so typedoc provides its icons as a script too.
-			expect([...problems, ...foreign].filter((problem) => !problem.includes('icons.svg'))).toEqual([]);
-			await context.close();
+			const visited = await visit(browser, urlOf(path).href, { size: PHONE });
+			await expectDiagrams(visited, path);
+			expect(await visited.page.evaluate('document.documentElement.scrollWidth')).toBe(PHONE.width);
+			await visited.context.close();
 		},
 		120_000,
 	);
+
+	it('draws a diagram if Mermaid loads while typedoc still hides the page', async () => {
+		// typedoc shows the page when it has built the navigation, or from a timer. This prevents both.
+		const first = `
+			Object.defineProperty(window, 'navigationData', { set() {} });
+			const startTimer = window.setTimeout;
+			window.setTimeout = (run, ...rest) => (String(run).includes('showPage') ? 0 : startTimer(run, ...rest));
+		`;
+		const visited = await visit(browser, urlOf('ARCHITECTURE.md').href, { first });
+		await expectDiagrams(visited, 'ARCHITECTURE.md');
+		await visited.context.close();
+	}, 120_000);
 
 	it.each([
 		['index.html', 'light', DESKTOP],
