@@ -77,10 +77,13 @@ describeWithSerfs('events', () => {
 	});
 
 	it('are replayed to a Serf agent that joins through our node with -replay', async () => {
-		const { serf, mesh } = await pair();
+		const { serf, mesh } = await pair({}, { subscriptions: ['deploy'] });
+		await mesh.ready();
 		await serf.command('event', 'deploy', 'v1');
 		await mesh.publish('deploy', 'v2');
-		await vi.waitFor(() => expect(serf.log).toContain('messageUserEventType: deploy'), { timeout: 20_000 });
+		// Our node can replay only what it has received, and its gossip must not take the place of the replay.
+		await vi.waitFor(async () => expect(await mesh.received()).toHaveLength(2), 20_000);
+		await vi.waitFor(async () => expect(await mesh.broadcasts()).toBe(0), 20_000);
 		const deploy = recorder('user:deploy');
 		const late = await SerfAgent.start({ name: 'serf-2', handlers: [deploy.handler] });
 		await late.command('join', '-replay', mesh.address);
