@@ -87,15 +87,7 @@ export class Circle {
 			owners: this.owners,
 		};
 		let to = 0;
-		for (const sector of this.sectors) {
-			const words = sector.settle();
-			for (let at = 0; at < words.length; at += STRIDE) {
-				if (words[at + 2] === 0) continue;
-				points.high[to] = words[at] as number;
-				points.low[to] = words[at + 1] as number;
-				points.slot[to++] = words[at + 2] as number;
-			}
-		}
+		for (const sector of this.sectors) to = copyPoints(sector.settle(), points, to);
 		return points;
 	}
 
@@ -186,6 +178,20 @@ export class Walk {
 			this.#at = 0;
 		}
 	}
+}
+
+/** Copies the points of a sector to an index, and returns the next index. */
+function copyPoints(words: Uint32Array, { high, low, slot, length }: Points, start: number): number {
+	let to = start;
+	for (let at = 0; at < words.length && to < length; at += STRIDE) {
+		const owner = words[at + 2] as number;
+		high[to] = words[at] as number;
+		low[to] = words[at + 1] as number;
+		slot[to] = owner;
+		// The next entry overwrites a gap. Gaps occur at random, so a branch would take most of the time.
+		to += (0 - owner) >>> 31;
+	}
+	return to;
 }
 
 function sectorOf(high: number): number {

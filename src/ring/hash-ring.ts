@@ -212,7 +212,8 @@ export class Ring implements HashRing {
 	#measureTakeovers(points: Points): readonly RingTakeover[] {
 		const bySlot = takeovers(points);
 		const byName = new Map(points.names.map((name, slot) => [name, bySlot[slot]]));
-		return this.shares().map(({ member }) => ({ member, ...(byName.get(member) ?? { heirs: 0, most: 0 }) }));
+		this.#shares ??= this.#measure(points);
+		return this.#shares.map(({ member }) => ({ member, ...(byName.get(member) ?? { heirs: 0, most: 0 }) }));
 	}
 
 	#measure(points: Points): readonly RingShare[] {

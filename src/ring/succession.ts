@@ -9,8 +9,10 @@ export interface Takeover {
 	readonly most: number;
 }
 
-/** The arcs of one member, and the slot to which each of them moves. */
+/** All arcs, grouped by the slot of their owner, and the slot to which each of them moves. */
 interface Arcs {
+	/** The arcs of a slot begin at its entry, and end before the next one. */
+	readonly starts: Uint32Array;
 	readonly heirs: Uint32Array;
 	readonly shares: Float64Array;
 }
@@ -21,19 +23,19 @@ export function takeovers(points: Points): Takeover[] {
 	// Indexed by heir, and reused for all members, because a `Map` for each would take most of the time.
 	const gains = new Float64Array(points.names.length);
 	const gainsFrom = new Int32Array(points.names.length).fill(-1);
-	return arcsBySlot(points).map(({ heirs, shares }, slot) => {
+	const { starts, heirs, shares } = arcsBySlot(points);
+	return points.names.map((_, slot) => {
+		const [start, end] = [starts[slot]!, starts[slot + 1]!];
 		let count = 0;
 		let most = 0;
-		for (let i = 0; i < heirs.length; i++) {
+		for (let i = start; i < end; i++) {
 			const heir = heirs[i]!;
-			if (gainsFrom[heir] !== slot) {
-				gainsFrom[heir] = slot;
-				gains[heir] = 0;
-				count++;
-			}
+			count += Number(gainsFrom[heir] !== slot);
+			gainsFrom[heir] = slot;
 			gains[heir]! += shares[i]!;
 			most = Math.max(most, gains[heir]!);
 		}
+		for (let i = start; i < end; i++) gains[heirs[i]!] = 0;
 		return { heirs: count, most };
 	});
 }
@@ -50,23 +52,21 @@ export function heirsOf(points: Points, slot: number): ReadonlyMap<number, numbe
 	return gains;
 }
 
-function arcsBySlot(points: Points): Arcs[] {
-	const arcs = Array.from(countBySlot(points), (count) => ({
-		heirs: new Uint32Array(count),
-		shares: new Float64Array(count),
-	}));
-	const filled = new Uint32Array(arcs.length);
+function arcsBySlot(points: Points): Arcs {
+	const starts = startsBySlot(points);
+	const next = starts.slice();
+	const heirs = new Uint32Array(points.length);
+	const shares = new Float64Array(points.length);
 	let owner = points.slot[points.length - 1]!;
 	let heir = firstOther(points, owner);
 	for (let at = points.length - 1; at >= 0; at--) {
 		if (points.slot[at] !== owner) heir = owner;
 		owner = points.slot[at]!;
-		const { heirs, shares } = arcs[owner]!;
-		const i = filled[owner]!++;
+		const i = next[owner]!++;
 		heirs[i] = heir;
 		shares[i] = arcBefore(points, at);
 	}
-	return arcs;
+	return { starts, heirs, shares };
 }
 
 /** The heir of the arcs that the slot has at the end of the circle. */
@@ -74,8 +74,9 @@ function firstOther(points: Points, slot: number): number {
 	return points.slot.find((other) => other !== slot)!;
 }
 
-function countBySlot({ slot, length, names }: Points): Uint32Array {
-	const counts = new Uint32Array(names.length);
-	for (let at = 0; at < length; at++) counts[slot[at]!]!++;
-	return counts;
+function startsBySlot({ slot, length, names }: Points): Uint32Array {
+	const starts = new Uint32Array(names.length + 1);
+	for (let at = 0; at < length; at++) starts[slot[at]! + 1]!++;
+	for (let i = 1; i < starts.length; i++) starts[i]! += starts[i - 1]!;
+	return starts;
 }

@@ -96,8 +96,9 @@ export function ringObject(source: StatusSource, { key, count = 1, member, tags 
 }
 
 function owners(ring: RingView): RingOwner[] {
-	const shares = ring.shares();
+	// In this order, one copy of the points serves both.
 	const takeovers = ring.takeovers();
+	const shares = ring.shares();
 	const total = shares.reduce((sum, { weight }) => sum + weight, 0);
 	return shares.map((row, at) => {
 		const { heirs = 0, most = 0 } = takeovers[at] ?? {};
