@@ -1,8 +1,8 @@
 // Registering and removing the metrics in a prom-client registry.
 
 import { Counter, type OpenMetricsContentType, Registry } from 'prom-client';
-import { expect, it } from 'vitest';
-import { testSource } from '../../../test/support/status-source.ts';
+import { expect, it, vi } from 'vitest';
+import { testMember, testSource } from '../../../test/support/status-source.ts';
 import { metricsText, registerMetrics } from '../../exports/metrics.ts';
 
 function testMesh() {
@@ -52,5 +52,41 @@ it('adds the suffix _total to counters only once in the OpenMetrics format', asy
 		const page = await registry.metrics();
 		expect(page).toContain('# TYPE gossip_probes counter\ngossip_probes_total 0\n');
 		expect(page).toContain('\ngossip_probe_rtt_seconds_bucket{le="+Inf"} 0\n');
+	}
+});
+
+const SCRAPERS: Record<string, (mesh: ReturnType<typeof testMesh>) => () => Promise<string>> = {
+	metricsText: (mesh) => async () => metricsText(mesh),
+	'prom-client'(mesh) {
+		const registry = new Registry();
+		registerMetrics(mesh, registry);
+		return () => registry.metrics();
+	},
+	OpenTelemetry(mesh) {
+		const addBatchObservableCallback = vi.fn();
+		registerMetrics(mesh, {
+			createObservableCounter: (name) => ({ name }),
+			createObservableGauge: (name) => ({ name }),
+			addBatchObservableCallback,
+			removeBatchObservableCallback: vi.fn(),
+		});
+		return async () => {
+			const observe = vi.fn();
+			addBatchObservableCallback.mock.lastCall![0]({ observe });
+			return observe.mock.calls.map(([{ name }, value]) => `${name} ${value}\n`).join('');
+		};
+	},
+};
+
+it.each(Object.entries(SCRAPERS))('%s lists the members once in each scrape', async (_, scraperOf) => {
+	const mesh = testMesh();
+	// The ring of the test source would list the members too.
+	const status = { ...mesh.status };
+	const scrape = scraperOf({ ...mesh, status });
+	const list = vi.spyOn(status, 'members', 'get');
+	for (const members of [[testMember('a')], [testMember('a'), testMember('b')]]) {
+		list.mockClear().mockReturnValue(members);
+		expect(await scrape()).toContain(`gossip_active_members ${members.length}\n`);
+		expect(list).toHaveBeenCalledTimes(1);
 	}
 });

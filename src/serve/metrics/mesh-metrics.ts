@@ -3,7 +3,7 @@
 import type { Mesh } from '../../mesh/index.ts';
 import { type LoopWatch, watchLoopDelay } from './loop-delay.ts';
 import type { Metric } from './metric.ts';
-import { createMetrics, type Metrics, type MetricsOptions, seriesOf } from './metrics.ts';
+import { createMetrics, forScrape, type Metrics, type MetricsOptions, seriesOf } from './metrics.ts';
 import { METRICS } from './table.ts';
 
 /** The part of a mesh that the metrics need. */
@@ -68,21 +68,30 @@ export function registerMetrics(mesh: Observable, target: Registry | Meter): () 
 type Observed = Metrics['observed'];
 
 function toRegistry(observed: Observed, registry: Registry): () => void {
-	for (const metric of METRICS) registry.registerMetric(registryMetric(metric, observed) as never);
+	let scrape: Observed | undefined;
+	// prom-client does not announce a scrape, but it calls all metrics before it awaits any.
+	function currentScrape(): Observed {
+		void Promise.resolve().then(() => {
+			scrape = undefined;
+		});
+		scrape ??= forScrape(observed);
+		return scrape;
+	}
+	for (const metric of METRICS) registry.registerMetric(registryMetric(metric, currentScrape) as never);
 	return () => {
 		for (const { name } of METRICS) registry.removeSingleMetric(name);
 	};
 }
 
 /** Adapts a metric to prom-client, whose own classes cannot be set to totals that are counted elsewhere. */
-function registryMetric(metric: Metric, observed: Observed) {
+function registryMetric(metric: Metric, currentScrape: () => Observed) {
 	const { name, help, type } = metric;
 	return {
 		name,
 		help,
 		type,
 		async get() {
-			const series = seriesOf(metric, observed);
+			const series = seriesOf(metric, currentScrape());
 			// In the OpenMetrics format the registry renames counters, and adds the suffix to each series itself.
 			const values = series.map(({ name: metricName, labels, value }) =>
 				metricName === name ? { labels, value } : { metricName, labels, value },
@@ -106,8 +115,9 @@ function toMeter(observed: Observed, meter: Meter): () => void {
 		return [{ metric, instrument }];
 	});
 	const read = (result: { observe(instrument: object, value: number, labels: object): void }): void => {
+		const scrape = forScrape(observed);
 		for (const { metric, instrument } of instruments)
-			for (const { labels, value } of metric.read(observed)) result.observe(instrument, value, labels);
+			for (const { labels, value } of metric.read(scrape)) result.observe(instrument, value, labels);
 	};
 	const observables = instruments.map(({ instrument }) => instrument);
 	meter.addBatchObservableCallback(read as never, observables as never);

@@ -25,6 +25,8 @@ export interface LoopDelay {
 /** The data sources of the metrics. */
 export interface Observed {
 	readonly status: StatusSource;
+	/** Use it instead of `status.members`, which copies every member each time. */
+	readonly members: StatusSource['members'];
 	readonly discovery: readonly DiscoveryHealth[];
 	/** Undefined if it is not measured. */
 	readonly loop: LoopDelay | undefined;

@@ -35,6 +35,9 @@ export function createMetrics(
 		status,
 		handlers,
 		checkFailure,
+		get members() {
+			return status.members;
+		},
 		get discovery() {
 			return discovery?.() ?? [];
 		},
@@ -48,9 +51,17 @@ export function createMetrics(
 	return {
 		contentType: 'text/plain; version=0.0.4; charset=utf-8',
 		observed,
-		page: () => `${METRICS.map((metric) => textOf(metric, observed)).join('\n\n')}\n`,
+		page() {
+			const scrape = forScrape(observed);
+			return `${METRICS.map((metric) => textOf(metric, scrape)).join('\n\n')}\n`;
+		},
 		close: ring.close,
 	};
+}
+
+/** The same sources, with one list of the members for all metrics. */
+export function forScrape(observed: Observed): Observed {
+	return Object.create(observed, { members: { value: observed.members } });
 }
 
 /** Counts changes by comparing the fingerprint after each event, because the ring keeps no history. */

@@ -35,7 +35,7 @@ export function meshSummary(source: StatusSource): MeshSummary {
 }
 
 /** Number of members by state. */
-export function countStates(source: StatusSource): Readonly<Record<MemberState, number>> {
+export function countStates(source: Pick<StatusSource, 'members'>): Readonly<Record<MemberState, number>> {
 	const counts: Record<MemberState, number> = { alive: 0, suspect: 0, dead: 0, left: 0 };
 	for (const member of source.members) counts[member.state]++;
 	return counts;
