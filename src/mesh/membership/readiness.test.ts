@@ -42,6 +42,7 @@ class Node {
 			scope: testScope(),
 			joinProgress: () => ({ isPending: false, isSlow: false, hasAgreedOverStream: false }),
 			status: this.source,
+			liveCount: () => this.source.ring.size,
 			discovery: () => this.discovery,
 			isResolving: () => false,
 			search: { hasUntried: false, isAmongNewMembers: false, isReceiving: false, awaitedPeers: [] },
@@ -305,6 +306,16 @@ describe('waiting for readiness', () => {
 		expect(await afterwards(two, node, 60_000)).toBe('waits');
 		node.meets(testMember('b'), testMember('c', { state: 'dead' }));
 		expect(await afterwards(two, node, 0)).toBe('ready');
+	});
+
+	it('does not list the members while it waits for more', async () => {
+		const node = new Node();
+		// The ring of the test source would list them too.
+		const { ring, members } = node.source;
+		vi.spyOn(node.source, 'ring', 'get').mockReturnValue(ring);
+		const list = vi.spyOn(node.source, 'members', 'get').mockReturnValue(members);
+		expect(await afterwards(node.watch.wait({ members: 2 }), node, 100)).toBe('waits');
+		expect(list).not.toHaveBeenCalled();
 	});
 
 	it('does not count members that are dead or have left', async () => {
