@@ -189,7 +189,7 @@ function copyPoints(words: Uint32Array, { high, low, slot, length }: Points, sta
 		low[to] = words[at + 1] as number;
 		slot[to] = owner;
 		// The next entry overwrites a gap. Gaps occur at random, so a branch would take most of the time.
-		to += (0 - owner) >>> 31;
+		to += Number(owner !== 0);
 	}
 	return to;
 }
