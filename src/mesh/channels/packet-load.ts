@@ -1,9 +1,6 @@
 // Notices when a busy process receives more packets than it can read (X37: links of a busy member).
 
-import type { ChannelPort, Instant } from '../../swim/index.ts';
-
-/** Half of the 32 packets that Node.js reads per turn. The other half is left for probes and gossip. */
-const PACKETS_PER_TURN = 16;
+import { type ChannelPort, FAN_IN_MAX, type Instant } from '../../swim/index.ts';
 
 export class PacketLoad {
 	#secondAt: Instant = 0;
@@ -13,6 +10,6 @@ export class PacketLoad {
 	add(now: Instant, process: Pick<ChannelPort, 'lateMs'>): boolean {
 		if (now - this.#secondAt >= 1_000) [this.#secondAt, this.#packets] = [now, 0];
 		this.#packets++;
-		return this.#packets > PACKETS_PER_TURN && (this.#packets * process.lateMs) / 1_000 > PACKETS_PER_TURN;
+		return this.#packets > FAN_IN_MAX && (this.#packets * process.lateMs) / 1_000 > FAN_IN_MAX;
 	}
 }
