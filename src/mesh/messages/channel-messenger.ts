@@ -23,8 +23,8 @@ import {
 	encodeReply,
 	REQUEST_ID_BYTES,
 } from './envelope.ts';
-import { LastReports, type LastReportsParts } from './last-reports.ts';
-import { LossReports } from './loss-reports.ts';
+import { LastReports } from './last-reports.ts';
+import { LossReports, type LossReportsParts } from './loss-reports.ts';
 import type { LossReason } from './losses.ts';
 import { sendWithHeaders } from './message-copies.ts';
 import type { Messenger, OneWayMessage, OutgoingRequest, Publication, Receipt, Reply } from './messenger.ts';
@@ -41,7 +41,7 @@ import { PendingRequests } from './pending-requests.ts';
 import { type Addressees, Receipts, type Send } from './receipts.ts';
 import type { Topics } from './topics.ts';
 
-export interface ChannelMessengerParts extends LastReportsParts {
+export interface ChannelMessengerParts extends LossReportsParts {
 	readonly topics: Topics;
 	readonly missed: MissedEvents;
 	readonly direct: DirectMessages;

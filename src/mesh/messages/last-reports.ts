@@ -16,16 +16,11 @@ const IN_FLIGHT_MS = 200;
 const REPORT_MS = 500;
 const CHECK_MS = 5;
 
-export interface LastReportsParts extends LossReportsParts {
-	/** Names of the other alive and suspect members. */
-	others(): ReadonlySet<string>;
-}
-
 export class LastReports {
-	readonly #parts: LastReportsParts;
+	readonly #parts: LossReportsParts;
 	readonly #reports: LossReports;
 
-	constructor(parts: LastReportsParts, reports: LossReports) {
+	constructor(parts: LossReportsParts, reports: LossReports) {
 		this.#parts = parts;
 		this.#reports = reports;
 	}
