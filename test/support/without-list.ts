@@ -97,7 +97,7 @@ export const PARTS: readonly Part[] = [
 		instead: 'an expired suspicion becomes a death without a last ping',
 		edits: [
 			{
-				find: 'if (this.#suspicions.size <= SUSPECTS_ASKED) remind(slot);',
+				find: 'if (isAsked) remind(slot);',
 				replace: '',
 			},
 		],

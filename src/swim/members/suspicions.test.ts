@@ -37,6 +37,34 @@ function runUntil({ context, view }: TestView, end: number): number[] {
 	return pings;
 }
 
+describe('the final pings', () => {
+	function finalPings(node: TestView, accusers: number[]): number[] {
+		for (const accuser of accusers) node.accuse('suspect', 1, accuser);
+		const pings = runUntil(node, 2 * MIN_MS);
+		expect(node.stateOf(1)).toBe('dead');
+		return pings;
+	}
+
+	it.each([
+		[16, [2, 3, 4]],
+		[200, [2, 3, 0]],
+	])('are on time among %i members with the accusers %j', (size, accusers) => {
+		expect(finalPings(new TestView(size), accusers)).toEqual([MIN_MS - 200, MIN_MS - 100]);
+	});
+
+	it('of another member of a large cluster come later, but still before the death', () => {
+		const [first, ...others] = finalPings(new TestView(200), [2, 3, 4]);
+		expect(first).toBeGreaterThan(MIN_MS - 200);
+		expect(others).toEqual([first! + 100]);
+	});
+
+	it('are on time among memberlist peers', () => {
+		const node = new TestView(200);
+		for (let member = 2; member < 200; member++) node.alive(member, 2, { meta: PEER_META });
+		expect(finalPings(node, [2, 3, 4])).toEqual([MIN_MS - 200, MIN_MS - 100]);
+	});
+});
+
 describe('refused connections', () => {
 	it.each([
 		['suspect', 'its watch is still open', Contact.listens],
