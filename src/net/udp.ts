@@ -12,6 +12,11 @@ import { unmapHost } from './interfaces.ts';
 /** Packets wait here while the event loop is busy; 2 MiB hold about 1,000 full packets with the kernel's overhead. */
 const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
 /**
+ * Linux keeps packets for a host that does not answer ARP here for 3 s. About 256 of them fill the default buffer, and
+ * then acks to healthy members wait too.
+ */
+const SEND_BUFFER_BYTES = 2 * 1024 * 1024;
+/**
  * Maximum number of packets that wait in this process because the kernel's buffer is full; further ones are dropped.
  */
 const SEND_QUEUE_PACKETS = 1_024;
@@ -71,6 +76,7 @@ export class UdpSocket {
 			throw error;
 		}
 		enlargeReceiveBuffer(socket, faults);
+		enlargeSendBuffer(socket);
 		return new UdpSocket(socket, faults, deliver);
 	}
 
@@ -124,6 +130,14 @@ function enlargeReceiveBuffer(socket: Socket, faults: Faults): void {
 	} catch {
 		// Other systems reject sizes above their maximum. The socket then keeps its default size.
 		countFault(faults, 'RECEIVE_BUFFER');
+	}
+}
+
+function enlargeSendBuffer(socket: Socket): void {
+	try {
+		if (socket.getSendBufferSize() < SEND_BUFFER_BYTES) socket.setSendBufferSize(SEND_BUFFER_BYTES);
+	} catch {
+		// Linux limits the size to `wmem_max`. Other systems reject it, and the socket keeps its default size.
 	}
 }
 
