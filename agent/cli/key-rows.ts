@@ -1,8 +1,9 @@
 // Table rows for `keys list`: on which members each key is installed, primary or missing.
 
 import type { KeysResult } from '../../src/serve/actions/index.ts';
+import { listText } from '../../src/status/index.ts';
 import { type Column, tableLines } from './table.ts';
-import { printable, type Terminal } from './terminal.ts';
+import { MAX_NAMES, printable, type Terminal } from './terminal.ts';
 
 export interface KeyRow {
 	/** The first four hex digits of its hash. */
@@ -57,7 +58,8 @@ export function keyLines(rows: readonly KeyRow[], of: number, terminal: Terminal
 	return tableLines(columns, rows, terminal);
 }
 
-/** Formats members with their notes: `longbow-09 (dead), longbow-17 (suspect)`. */
-export function holdersText(holders: readonly KeyHolder[]): string {
-	return holders.map(({ member, note }) => `${printable(member)}${note === '' ? '' : ` (${note})`}`).join(', ');
+/** Formats up to `max` members with their notes: `longbow-09 (dead), longbow-17 (suspect)`. */
+export function holdersText(holders: readonly KeyHolder[], max = MAX_NAMES): string {
+	const texts = holders.map(({ member, note }) => `${printable(member)}${note === '' ? '' : ` (${note})`}`);
+	return listText(texts, max);
 }

@@ -12,7 +12,7 @@ import { asked, DONE, holds, lookUp } from './key-answer.ts';
 import { Fleet, type Round } from './key-fleet.ts';
 import { holdersText, type KeyHolder, type KeyRow, keyLines, keyRows } from './key-rows.ts';
 import { notifiedText } from './notified.ts';
-import type { Terminal } from './terminal.ts';
+import { MAX_NAMES } from './terminal.ts';
 import { readToken } from './token.ts';
 
 /**
@@ -48,10 +48,10 @@ export async function everyMember(
 	}
 	const { key: id } = await lookUp(client, key ?? '');
 	if (op === 'use') {
-		refuseUse(await fleet.ask({ op: 'list' }), id);
+		refuseUse(await fleet.ask({ op: 'list' }), id, maxNames(invocation));
 		return send(id, { op, key: id }, new Map());
 	}
-	const { answers } = await refuseRemove(fleet, id, startedAt + waitMs, terminal);
+	const { answers } = await refuseRemove(fleet, id, startedAt + waitMs, invocation);
 	// Members without the key are done: the command may have been interrupted before.
 	const done = new Map([...answers].filter(([, answer]) => !holds(answer, id)));
 	if (done.size === answers.size && !invocation.json) {
@@ -76,10 +76,22 @@ function list(round: Round, self: string, { json, terminal }: Invocation): numbe
 		terminal.json({ schema: 1, self, members: holders.length, keys: rows, silent: round.silent });
 	} else {
 		for (const line of keyLines(rows, holders.length, terminal)) terminal.out(line);
-		for (const { member, reason } of round.silent)
-			terminal.note(`not asked: ${holdersText([{ member, note: reason }])}`);
+		for (const text of failureTexts(round)) terminal.note(`not asked: ${text}`);
 	}
 	return round.silent.length === 0 ? 0 : 1;
+}
+
+/** One text for each member that has failed; of many, the first ones and a count. */
+function failureTexts({ silent }: Round): string[] {
+	const texts = silent.map(({ member, reason }) => holdersText([{ member, note: reason }]));
+	if (texts.length <= MAX_NAMES) return texts;
+	const first = texts.slice(0, MAX_NAMES - 1);
+	return [...first, `${plural(texts.length - first.length, 'more member')}; --json lists all`];
+}
+
+/** In JSON, an error names all members. */
+function maxNames({ json }: Invocation): number {
+	return json ? Number.POSITIVE_INFINITY : MAX_NAMES;
 }
 
 /** All members that should have a key, with the reason why one may not. */
@@ -100,10 +112,10 @@ function rowOf(round: Round, id: string): KeyRow | undefined {
 }
 
 /** Members without the key could not decrypt what others encrypt with it. */
-function refuseUse(round: Round, id: string): void {
+function refuseUse(round: Round, id: string, max: number): void {
 	const lacking = rowOf(round, id)?.missing ?? liveHolders(round);
 	if (lacking.length === 0) return;
-	throw new CliError(`key ${id}… is missing on ${holdersText(lacking)}`, {
+	throw new CliError(`key ${id}… is missing on ${holdersText(lacking, max)}`, {
 		code: 'KEY_MISSING',
 		why: 'These members could not decrypt the packets of the others. Nothing was changed.',
 		hints: ['longbow-mesh keys install --key-file <path> --all', ...foreignHint(round, 'use')],
@@ -111,26 +123,26 @@ function refuseUse(round: Round, id: string): void {
 }
 
 /** After the removal, packets from members that still encrypt with the key could not be decrypted. */
-async function refuseRemove(fleet: Fleet, id: string, until: number, terminal: Terminal): Promise<Round> {
+async function refuseRemove(fleet: Fleet, id: string, until: number, invocation: Invocation): Promise<Round> {
+	const { terminal } = invocation;
+	const max = maxNames(invocation);
 	for (;;) {
 		const round = await fleet.ask({ op: 'list' });
 		const row = rowOf(round, id);
-		if (row !== undefined && row.primaryOn.length > 0) throw isPrimary(round, row);
+		if (row !== undefined && row.primaryOn.length > 0) throw isPrimary(round, row, max);
 		// An unreachable member may still use the key, and recent traffic proves that it is in use.
 		const idleMs = row?.heardMsAgo ?? Number.POSITIVE_INFINITY;
 		const { silent } = round;
 		if (silent.length === 0 && idleMs >= QUIET_MS) return round;
 		if (silent.length > 0) {
-			throw new CliError(
-				`key ${id}… may still be in use on ${holdersText(silent.map(({ member, reason }) => ({ member, note: reason })))}`,
-				{
-					code: 'KEY_UNSURE',
-					why: 'If they still encrypt with it, removing it would cut them off. Nothing was changed.',
-					hints: ['longbow-mesh keys list --all', ...foreignHint(round, 'remove')],
-				},
-			);
+			const unsure = silent.map(({ member, reason }) => ({ member, note: reason }));
+			throw new CliError(`key ${id}… may still be in use on ${holdersText(unsure, max)}`, {
+				code: 'KEY_UNSURE',
+				why: 'If they still encrypt with it, removing it would cut them off. Nothing was changed.',
+				hints: ['longbow-mesh keys list --all', ...foreignHint(round, 'remove')],
+			});
 		}
-		if (performance.now() + POLL_MS >= until) throw stillInUse(round, id, idleMs);
+		if (performance.now() + POLL_MS >= until) throw stillInUse(round, id, idleMs, max);
 		terminal.status(
 			`key ${id}… was last used ${durationText(idleMs)} ago; waiting until it is unused for ${durationText(QUIET_MS)}`,
 		);
@@ -138,12 +150,12 @@ async function refuseRemove(fleet: Fleet, id: string, until: number, terminal: T
 	}
 }
 
-function isPrimary(round: Round, row: KeyRow): CliError {
+function isPrimary(round: Round, row: KeyRow, max: number): CliError {
 	const others = keyRows(round.answers, []).filter(({ key }) => key !== row.key);
-	const count = row.primaryOn.length;
-	return new CliError(`key ${row.key}… is primary on ${plural(count, 'member')}`, {
+	const users = row.primaryOn.map((member) => ({ member, note: '' }));
+	return new CliError(`key ${row.key}… is primary on ${plural(users.length, 'member')}`, {
 		code: 'KEY_IN_USE',
-		why: `Removing it would cut off the members that encrypt with it: ${holdersText(row.primaryOn.map((member) => ({ member, note: '' })))}. Nothing was changed.`,
+		why: `Removing it would cut off the members that encrypt with it: ${holdersText(users, max)}. Nothing was changed.`,
 		hints: [
 			others[0] === undefined
 				? 'longbow-mesh keys install --key-file <path> --all'
@@ -152,13 +164,14 @@ function isPrimary(round: Round, row: KeyRow): CliError {
 	});
 }
 
-function stillInUse(round: Round, id: string, idleMs: number): CliError {
+function stillInUse(round: Round, id: string, idleMs: number, max: number): CliError {
 	const receivers = [...round.answers].filter(([, { keys }]) =>
 		keys.some(({ key, heardMsAgo }) => key === id && heardMsAgo !== null && heardMsAgo < QUIET_MS),
 	);
+	const holders = receivers.map(([member]) => ({ member, note: '' }));
 	return new CliError(`key ${id}… is still in use: last seen ${durationText(idleMs)} ago`, {
 		code: 'KEY_HEARD',
-		why: `Packets encrypted with it still reach ${holdersText(receivers.map(([member]) => ({ member, note: '' })))}. They come from a member that is not known here yet, or are replayed.`,
+		why: `Packets encrypted with it still reach ${holdersText(holders, max)}. They come from a member that is not known here yet, or are replayed.`,
 		hints: [
 			'longbow-mesh keys list --all',
 			`longbow-mesh keys remove ${id}        on each agent, if the sender may be cut off`,
@@ -188,7 +201,7 @@ function printResult(
 		return silent.length === 0 ? 0 : 1;
 	}
 	terminal.out(`${notifiedText({ told: answers.size, of, tookMs })}: key ${id}… ${DONE[op]}`);
-	for (const { member, reason } of silent) terminal.err(`not changed on ${holdersText([{ member, note: reason }])}`);
+	for (const text of failureTexts(round)) terminal.err(`not changed on ${text}`);
 	if (round.needsToken) for (const line of TOKEN_HINTS) terminal.err(line);
 	if (silent.length > 0) return 1;
 	if (terminal.isTTY) terminal.note(NEXT[op].replace('<id>', id));

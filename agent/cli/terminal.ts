@@ -253,3 +253,6 @@ export function jsonLine(document: unknown): string {
 function asciiJson(text: string): string {
 	return text.replace(/[\u007f-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
+
+/** A text that would name more members than this names the first ones, and counts the rest. */
+export const MAX_NAMES = 8;
