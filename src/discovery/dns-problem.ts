@@ -7,8 +7,16 @@ export function noRecord(): Error {
 	return Object.assign(new Error('the answer is empty'), { code: 'ENODATA' });
 }
 
+/** The resolver repeats a truncated answer's query over TCP, and reports a failure there like one over UDP. */
+const TCP_ADVICE = '; a long SRV answer also needs TCP port 53';
+
 /** `name` is the queried name; `ask` is a command with which the operator can repeat the query. */
-export function nameProblem(name: string, error: unknown, ask = `getent ahosts ${name}`): DiscoveryProblem {
+export function nameProblem(
+	name: string,
+	error: unknown,
+	ask = `getent ahosts ${name}`,
+	type: 'A' | 'SRV' = 'A',
+): DiscoveryProblem {
 	const code = errorCode(error);
 	switch (code) {
 		case 'ENOTFOUND':
@@ -22,11 +30,13 @@ export function nameProblem(name: string, error: unknown, ask = `getent ahosts $
 		case 'ENETUNREACH':
 		case 'EREFUSED':
 		case 'ESERVFAIL':
-		case 'ETIMEOUT':
+		case 'ETIMEOUT': {
+			const advice = type === 'SRV' && !isRejection(error) ? TCP_ADVICE : '';
 			return {
 				code: 'unreachable',
-				text: `no name server answered the query for ${name} (${code}); check with: ${ask}`,
+				text: `no name server answered the query for ${name} (${code})${advice}; check with: ${ask}`,
 			};
+		}
 		default:
 			return { code: 'failed', text: `${name} could not be resolved (${code ?? String(error)})` };
 	}
@@ -43,6 +53,12 @@ export function srvPeerProblem(name: string, error: unknown): DiscoveryProblem |
 	if (!isSrvName(name) || (code !== 'unresolved' && code !== 'no-record')) return undefined;
 	const verdict = `${name} is an SRV name, which only the discovery provider dns resolves`;
 	return { code, text: `${verdict}; pass it to the provider dns as its record instead` };
+}
+
+/** Whether a name server has answered with SERVFAIL or REFUSED. */
+export function isRejection(error: unknown): boolean {
+	const code = errorCode(error);
+	return code === 'ESERVFAIL' || code === 'EREFUSED';
 }
 
 export function errorCode(error: unknown): string | undefined {

@@ -321,3 +321,20 @@ describe('discovery by DNS', () => {
 		expect(create('mesh.test', ['[fd00::53]', '10.0.0.53', '10.0.0.53:5353'])).not.toThrow();
 	});
 });
+
+describe('the advice for a failed SRV query', () => {
+	async function advice(failure: 'truncated' | 'SERVFAIL'): Promise<string> {
+		server.broken.set('SRV', failure);
+		const discovery = discover(SERVICE);
+		reading(discovery);
+		return until('the query has failed', () => discovery.health.problem?.text);
+	}
+
+	it('names TCP port 53 if the answer is truncated and TCP is blocked', async () => {
+		expect(await advice('truncated')).toMatch(/^no name server answered .*TCP port 53.*; check with: dig /);
+	});
+
+	it('does not name it if the server reports a failure', async () => {
+		expect(await advice('SERVFAIL')).not.toContain('TCP');
+	});
+});

@@ -25,7 +25,8 @@ export interface NameServer {
 const TYPES: Readonly<Record<RecordType, number>> = { A: 1, AAAA: 28, SRV: 33 };
 const CLASS_INTERNET = 1;
 const RESPONSE = 0x8180;
-const FAILURES = { SERVFAIL: 2, REFUSED: 5 } as const;
+/** Bits of the header. After a truncated answer, the client tries TCP, on which this server does not listen. */
+const FAILURES = { SERVFAIL: 2, REFUSED: 5, truncated: 0x200 } as const;
 const NXDOMAIN = 3;
 const HEADER_BYTES = 12;
 /** A compression pointer to the name in the question section. */
