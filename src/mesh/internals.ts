@@ -1,5 +1,6 @@
 // What the library's other entry points use of a node beyond its public interface.
 
+import type { Transport } from '../net/index.ts';
 import type { NodeStatus } from '../status/index.ts';
 import type { Memberlist, MeshEvent } from '../swim/index.ts';
 import type { Mesh } from './api/mesh.ts';
@@ -16,6 +17,7 @@ import type { Scope } from './runtime/scope.ts';
 
 export interface NodeInternals {
 	readonly scope: Scope;
+	readonly transport: Pick<Transport, 'faults'>;
 	/** Not picked from `EventHub`, whose declarations need a newer TypeScript than users may have. */
 	readonly hub: { observe(observer: (event: MeshEvent) => void): void };
 	readonly messages: Pick<Messages, 'publish'>;

@@ -17,6 +17,7 @@ export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/kubernetes.md#autoscaling': /replicas: null/,
 	'docs/kubernetes.md#network-policy': /7946/,
 	'docs/kubernetes.md#several-releases': /release names must differ/,
+	'docs/large-clusters.md': /wmem_max/,
 	'docs/library.md#metrics-health-and-dashboard': /createHandler/,
 	'docs/longbow.md': /original/,
 	'docs/observability.md': /--addr/,
