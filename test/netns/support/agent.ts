@@ -47,6 +47,8 @@ export class Agent {
 	readonly steps: Step[] = [];
 	/** What it has logged about its discovery providers, oldest first. */
 	readonly discovery: string[] = [];
+	/** What it has logged about packets that it cannot send. */
+	readonly unsent: string[] = [];
 	readonly #process: Running;
 	readonly #view = new Map<string, string>();
 	#readyAt: number | undefined;
@@ -122,6 +124,7 @@ export class Agent {
 		if (line.event === 'ready') this.#readyAt = Date.parse(line.time);
 		const { member, from, to, reason = '' } = line;
 		if (line.event === 'discovery') this.discovery.push(reason);
+		if (line.event === 'unsent') this.unsent.push(reason);
 		if (line.event !== 'state' || member === undefined || from === undefined || to === undefined) return;
 		this.steps.push({ by: this.name, member, from, to, reason, at: Date.parse(line.time) });
 		if (to === 'none') this.#view.delete(member);
