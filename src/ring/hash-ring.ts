@@ -255,7 +255,8 @@ export class Ring implements HashRing {
 	}
 
 	#account(member: string, weight: number, sign: 1 | -1): void {
-		const name = utf8(member);
+		const length = asciiInto(nameScratch, member);
+		const name = length < 0 ? utf8(member) : nameScratch.subarray(0, length);
 		const bytes = new Uint8Array(name.length + 3);
 		bytes.set(name);
 		// A zero byte and two bytes of weight follow the name. The fixed length makes the encoding unambiguous.
@@ -303,6 +304,8 @@ function told(value: unknown): string {
 // Most keys are short ASCII texts. Writing them into a shared buffer avoids a call of the encoder and an allocation,
 // which would take more than half of the lookup time.
 const scratch = new Uint8Array(256);
+/** A buffer of its own, because a position must stay valid while a ring changes. */
+const nameScratch = new Uint8Array(256);
 
 /** In JavaScript, `remove(member)` with the object of an event would otherwise leave a dead member on the ring. */
 function nameOf(member: string | { readonly name: string }): string {

@@ -25,7 +25,8 @@ export class MemberDiff {
 		const { node } = message;
 		const slot = table.find(node);
 		if (this.#isSameMember(slot, message)) this.#common.add(slot);
-		else if (this.onlyTheirs.size < config.limits.members) this.onlyTheirs.add(xxHash32(node.view()));
+		else if (this.onlyTheirs.size < config.limits.members)
+			this.onlyTheirs.add(xxHash32(node.bytes, 0, node.start, node.end));
 	}
 
 	/** Called after the last page, with our live members in the buckets that differed. */
