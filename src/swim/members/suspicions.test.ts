@@ -58,6 +58,26 @@ describe('the final pings', () => {
 		expect(others).toEqual([first! + 100]);
 	});
 
+	it.each([
+		[2, false],
+		[0, true],
+	])('are %i in a roll call with many suspects, if the member is silent: %s', (count, isSilent) => {
+		const node = new TestView(200);
+		node.context.hasRollCall = true;
+		for (let member = 100; member < 200; member++) node.accuse('suspect', member, 2);
+		if (isSilent) node.view.markSilent(1, 0, MAX_MS);
+		expect(finalPings(node, [2, 3, 0])).toHaveLength(count);
+	});
+
+	it('get the refutation before a backlog of updates, also if it is an old one', () => {
+		const node = new TestView(200);
+		for (let member = 100; member < 200; member++) node.accuse('suspect', member, 2);
+		for (const accuser of [2, 3]) {
+			node.accuse('suspect', 0, accuser);
+			expect(node.gossip()[0]).toBe('alive n0 2 id 100');
+		}
+	});
+
 	it('are on time among memberlist peers', () => {
 		const node = new TestView(200);
 		for (let member = 2; member < 200; member++) node.alive(member, 2, { meta: PEER_META });

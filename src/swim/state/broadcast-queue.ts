@@ -81,6 +81,12 @@ class Tiers<Key> {
 		return [...(this.#tiers[0]?.keys() ?? [])];
 	}
 
+	/** Puts a message that has never been sent before all others. */
+	moveToFront(key: Key): void {
+		const broadcast = this.#tiers[0]?.get(key);
+		if (broadcast) this.#tiers[0] = new Map([[key, broadcast], ...this.#tiers[0]!]);
+	}
+
 	delete(key: Key): void {
 		const tier = this.#tierOf.get(key);
 		if (tier === undefined) return;
@@ -189,6 +195,11 @@ export class BroadcastQueue {
 	 */
 	leave(member: Slot, encoded: Uint8Array): void {
 		this.update(member, encoded, this.hasUpdate(member) ? ANNOUNCEMENT_MS : 0);
+	}
+
+	/** Makes the next packet carry the new update about a member. */
+	sendFirst(member: Slot): void {
+		this.#updateTiers.moveToFront(member);
 	}
 
 	/** Drops the queued update about a member. */
