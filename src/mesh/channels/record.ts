@@ -21,8 +21,6 @@ export interface Rules {
 	readonly delaysLeave: boolean | 'local';
 	/** Whether the recipient can keep it waiting. Others pass it, because subscribers and handlers may await them. */
 	readonly canWait: boolean;
-	/** Whether one event can make all members send it to one node. */
-	readonly fansIn?: boolean;
 }
 
 const { queueBytes, replyBytes } = CHANNEL_LIMITS;
@@ -37,10 +35,10 @@ const RULES: Readonly<Record<number, Rules>> = {
 	[Kind.job]: { ...INTERNAL, isControl: true },
 	[Kind.registry]: INTERNAL,
 	[Kind.dropped]: { ...INTERNAL, isControl: true },
-	[Kind.lost]: { ...INTERNAL, isControl: true, delaysLeave: true, fansIn: true },
+	[Kind.lost]: { ...INTERNAL, isControl: true, delaysLeave: true },
 	[Kind.unreported]: { ...INTERNAL, isControl: true },
-	[Kind.drainQuery]: { ...INTERNAL, isControl: true, fansIn: true },
-	[Kind.drainResponse]: { ...INTERNAL, isControl: true, fansIn: true },
+	[Kind.drainQuery]: { ...INTERNAL, isControl: true },
+	[Kind.drainResponse]: { ...INTERNAL, isControl: true },
 };
 
 /** The caller must write the whole body. */

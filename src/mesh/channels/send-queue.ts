@@ -89,13 +89,6 @@ export class SendQueue {
 		return this.#first.starts.at(0) ?? this.end;
 	}
 
-	/** Whether it has unread records, and all are of kinds that every member may be sending to this recipient. */
-	get fansIn(): boolean {
-		const { messages, length } = this.#unread;
-		for (let index = 0; index < length; index++) if (!rulesOf(messages.at(index)!.kind).fansIn) return false;
-		return length > 0;
-	}
-
 	get #first(): Entries {
 		return this.#undelivered.length > 0 ? this.#undelivered : this.#unread;
 	}

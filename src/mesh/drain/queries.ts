@@ -33,7 +33,7 @@ export class Queries {
 			this.#roundAt = now + Math.min(elapsedMs / 4, ROUND_MS_MAX);
 			this.#beginRound(pending());
 		}
-		this.#sendBatch(now);
+		this.#sendBatch(now, pending);
 	}
 
 	#beginRound(names: string[]): void {
@@ -45,12 +45,14 @@ export class Queries {
 		} else void this.#send(names);
 	}
 
-	#sendBatch(now: Instant): void {
+	#sendBatch(now: Instant, pending: () => string[]): void {
 		const turnMs = now - this.#batchAt;
 		if (turnMs < BATCH_MS) return;
 		this.#batchAt = now;
-		const unread = turnMs > LONG_TURN_MS ? this.#unacknowledged.size : 0;
-		for (const name of this.#round.splice(0, FAN_IN_MAX - unread)) {
+		if (this.#round.length === 0) return;
+		// A member that has become suspect need not confirm, and its query must not hold up the others.
+		const unread = turnMs > LONG_TURN_MS ? pending().filter((name) => this.#unacknowledged.has(name)).length : 0;
+		for (const name of this.#round.splice(0, Math.max(0, FAN_IN_MAX - unread))) {
 			this.#unacknowledged.add(name);
 			void this.#send([name]).then(() => this.#unacknowledged.delete(name));
 		}
