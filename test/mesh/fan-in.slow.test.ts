@@ -1,7 +1,7 @@
 // The members of a large cluster do not all answer or repeat to one node at once.
 
 import { describe, expect, it } from 'vitest';
-import { internalsOf, type Mesh } from '../../src/mesh/index.ts';
+import type { Mesh } from '../../src/mesh/index.ts';
 import { utf8 } from '../../src/swim/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
@@ -19,10 +19,10 @@ interface Setting {
 }
 
 /** Fails if a healthy member is declared dead, or a drain times out. */
-function inLargeCluster(test: (setting: Setting) => Promise<void>): Promise<void> {
+function inCluster(test: (setting: Setting) => Promise<void>, size = SIZE): Promise<void> {
 	return runCluster({ onWarning: ({ code }) => expect(code).not.toBe('MESH_DRAIN_TIMEOUT') }, async (given) => {
 		const cluster = given as SimCluster;
-		const deployment = new Deployment(cluster, { size: SIZE, streams: false, isBusy: false }, {});
+		const deployment = new Deployment(cluster, { size, streams: false, isBusy: false }, {});
 		await deployment.fill();
 		deployment.peakPackets = 0;
 		const others = deployment.names.filter((name) => name !== NAME);
@@ -41,7 +41,7 @@ async function durationOf(cluster: SimCluster, promise: Promise<unknown>): Promi
 
 describe('a drain', () => {
 	it.each([0, 2_000])('does not overrun a node that has been busy for %i ms', (busyMs) =>
-		inLargeCluster(async ({ deployment, cluster, node }) => {
+		inCluster(async ({ deployment, cluster, node }) => {
 			cluster.busy(NAME, { turnMs: 200 });
 			await cluster.sleep(busyMs);
 			expect(await durationOf(cluster, node.drain())).toBeLessThan(10_000);
@@ -51,7 +51,7 @@ describe('a drain', () => {
 	);
 
 	it('of a busy node waits for the answers to 16 queries', () =>
-		inLargeCluster(async ({ cluster, node, others }) => {
+		inCluster(async ({ cluster, node, others }) => {
 			cluster.busy(NAME, { turnMs: 100 });
 			cluster.link(others, NAME, { delayMs: 1_000, oneWay: true });
 			void node.drain();
@@ -59,30 +59,45 @@ describe('a drain', () => {
 			expect(others.filter((name) => channelTraffic(cluster.node(name)).packetsReceived > 0)).toHaveLength(16);
 		}));
 
+	it('of a busy node is not held up by lost hosts', () =>
+		inCluster(async ({ deployment, cluster, node, others }) => {
+			cluster.busy(NAME, { turnMs: 100 });
+			for (const name of others.slice(-40)) deployment.fail('vanish', name);
+			expect(await durationOf(cluster, node.drain())).toBeLessThan(4_000);
+		}));
+
+	it('among 16 members repeats its queries without waiting for answers', () =>
+		inCluster(async ({ cluster, node, others }) => {
+			cluster.link(NAME, others, { delayMs: 30 });
+			void node.drain();
+			await cluster.sleep(55);
+			expect(channelTraffic(node).packetsSent).toBe(3 * others.length);
+		}, 16));
+
 	it('of an idle, distant node takes a few round trips', () =>
-		inLargeCluster(async ({ cluster, node, others }) => {
+		inCluster(async ({ cluster, node, others }) => {
 			cluster.link(NAME, others, { delayMs: 100 });
 			await cluster.sleep(2_000);
 			expect(await durationOf(cluster, node.drain())).toBeLessThanOrEqual(1_400);
 		}));
 
 	it('asks no faster when it is called several times', () =>
-		inLargeCluster(async ({ cluster, node }) => {
+		inCluster(async ({ cluster, node }) => {
 			void Promise.all([node.drain(), node.drain(), node.drain()]);
 			await cluster.sleep(10);
 			expect(channelTraffic(node).packetsSent).toBeLessThanOrEqual(2 * 16);
 		}));
 
 	it('ends only when all members know the weight, despite packet loss and a cut path', () =>
-		inLargeCluster(async ({ cluster, node, others }) => {
+		inCluster(async ({ cluster, node, others }) => {
 			cluster.link(NAME, others, { loss: 0.05 });
 			cluster.link(NAME, others[0]!, { loss: 1 });
-			await node.drain();
+			expect(await durationOf(cluster, node.drain())).toBeLessThan(2_000);
 			expect(new Set(cluster.nodes.map(({ ring }) => ring.fingerprint)).size).toBe(1);
 		}));
 
 	it('of many nodes does not flood a member that pauses', () =>
-		inLargeCluster(async ({ cluster, node, others }) => {
+		inCluster(async ({ cluster, node, others }) => {
 			const draining = others.slice(-20);
 			cluster.pause(NAME);
 			for (const name of draining) void cluster.node(name).drain();
@@ -94,9 +109,39 @@ describe('a drain', () => {
 		}));
 });
 
+it('a message is retransmitted as soon as in a small cluster', () =>
+	inCluster(async ({ cluster, node, others }) => {
+		const heal = cluster.link(NAME, others[0]!, { loss: 1 });
+		void cluster.sleep(20).then(heal);
+		expect(await durationOf(cluster, node.send(others[0]!, 't', 'data'))).toBeLessThan(400);
+	}));
+
 describe('a member that returns from the dead', () => {
+	it('is not flooded with repeated reports if it pauses again', () =>
+		inCluster(async ({ deployment, cluster }) => {
+			deployment.isCutOff = (_, member) => member === NAME;
+			cluster.pause(NAME);
+			await cluster.sleep(8_000);
+			cluster.resume(NAME);
+			await cluster.sleep(100);
+			cluster.pause(NAME);
+			await cluster.sleep(3_000);
+			expect(deployment.peakPackets).toBeLessThan(2 * SIZE);
+		}));
+
+	it('gets the report of a member that leaves, although its first copy is lost', () =>
+		inCluster(async (setting) => {
+			const { deployment, cluster, others } = setting;
+			deployment.isCutOff = (_, member) => member === NAME;
+			const witness = cluster.node(others[0]!);
+			await dieAndReturnFor(setting, witness);
+			const heal = cluster.link(NAME, witness.name, { loss: 1 });
+			void cluster.sleep(50).then(heal);
+			expect(await durationOf(cluster, witness.leave())).toBeLessThan(400);
+		}));
+
 	it.each([false, true])('stays alive although it is busy, and emits missed; all have published: %s', (publishes) =>
-		inLargeCluster(async ({ deployment, cluster, node, others }) => {
+		inCluster(async ({ deployment, cluster, node, others }) => {
 			cluster.busy(NAME, { turnMs: 150 });
 			deployment.isCutOff = (_, member) => member === NAME;
 			cluster.pause(NAME);
@@ -117,7 +162,7 @@ describe('a member that returns from the dead', () => {
 	);
 
 	it.each(['stays', 'leaves'])('emits missed if only one member saw the death, and then %s', (ending) =>
-		inLargeCluster(async (setting) => {
+		inCluster(async (setting) => {
 			const { deployment, cluster, node, others } = setting;
 			deployment.isCutOff = (_, member) => member === NAME;
 			let missed = 0;
@@ -135,11 +180,11 @@ describe('a member that returns from the dead', () => {
 
 /** The gossip of the witness is lost until a tag change has revived the node in its view. */
 async function dieAndReturnFor({ cluster, node, others }: Setting, witness: Mesh): Promise<void> {
-	const { incarnation } = internalsOf(node).machine.self;
+	const { incarnation } = node.status.self;
 	const codec = createCodec({ packetBytes: 1_400 });
 	const packet = codec.packet();
 	packet.message(codec.dead(utf8(NAME), incarnation, utf8(others.at(-1)!)));
-	const transport = cluster.process(NAME).transportOn(9_000, { host: node.address.host, port: 9_000 });
+	const transport = cluster.process(NAME).transportOn(9_000, { host: node.address.host, port: 9_000, streams: false });
 	await transport.open(() => undefined);
 	const heal = cluster.partition(witness.name, [NAME, ...others], { oneWay: true });
 	transport.perform({ type: 'packet', to: witness.address, bytes: packet.finish({ crc: false }) });

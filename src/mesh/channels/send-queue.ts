@@ -93,6 +93,13 @@ export class SendQueue {
 		return this.#undelivered.length > 0 ? this.#undelivered : this.#unread;
 	}
 
+	/** Whether it has unread records, and all are of these kinds. */
+	hasOnly(kinds: readonly Kind[]): boolean {
+		const { messages, length } = this.#unread;
+		for (let index = 0; index < length; index++) if (!kinds.includes(messages.at(index)!.kind)) return false;
+		return length > 0;
+	}
+
 	/** Replies and other records have separate room, so that neither costs the other. */
 	accepts(kind: Kind): boolean {
 		return (kind === Kind.reply ? this.replyBytes : this.bytes - this.replyBytes) < rulesOf(kind).queueBytes;

@@ -1,6 +1,7 @@
 // A service of many whole simulated nodes, with the actions of its operator, and a record of what goes wrong.
 
 import { internalsOf, type Mesh, runService } from '../../../src/mesh/index.ts';
+import type { Memberlist } from '../../../src/swim/index.ts';
 import type { NodeOptions } from '../../../src/testing/index.ts';
 import type { SimCluster } from '../../../src/testing/sim-cluster.ts';
 
@@ -167,12 +168,12 @@ function hasNoSuspect(mesh: Mesh): boolean {
 }
 
 function hasNothingToGossip(mesh: Mesh): boolean {
-	return internalsOf(mesh).machine.sizes.updates === 0;
+	return mesh.status.sizes.updates === 0;
 }
 
 /** Returns a function that undoes this. */
 function gossipOnce(mesh: Mesh): () => void {
-	const { config } = internalsOf(mesh).machine;
+	const { config } = internalsOf(mesh).machine as Memberlist;
 	const { retransmitMult } = config;
 	Object.assign(config, { retransmitMult: 0 });
 	return () => Object.assign(config, { retransmitMult });

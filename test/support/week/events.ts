@@ -87,9 +87,9 @@ export const EVENTS: Readonly<Record<string, WeekEvent>> = {
 		options: { keys: [OLD_KEY] },
 		async act(deployment) {
 			const { cluster, names } = deployment;
-			await deployment.staggered(names, 1_000, async (name) => cluster.node(name).keyring.add(NEW_KEY));
-			await deployment.staggered(names, 1_000, async (name) => cluster.node(name).keyring.use(NEW_KEY));
-			await deployment.staggered(names, 1_000, async (name) => cluster.node(name).keyring.remove(OLD_KEY));
+			await deployment.staggered(names, 1_000, async (name) => cluster.node(name).keyring!.add(NEW_KEY));
+			await deployment.staggered(names, 1_000, async (name) => cluster.node(name).keyring!.use(NEW_KEY));
+			await deployment.staggered(names, 1_000, async (name) => cluster.node(name).keyring!.remove(OLD_KEY));
 		},
 	},
 };
