@@ -165,6 +165,8 @@ export class MissedEvents {
 	#wasStopped(event: MeshEvent): boolean {
 		const { scope, deadAfterMs } = this.#parts;
 		if (event.type === 'stall') return event.lateMs >= deadAfterMs;
+		// One step can add hundreds of members, and one reading of the clocks is enough for them.
+		if (event.type === 'state' && event.from === 'none' && event.at < this.#checkedAt) return false;
 		const { clock } = scope.runtime;
 		const [before, now] = [this.#checkedAt, clock.now()];
 		this.#checkedAt = now;
