@@ -2,6 +2,7 @@
 
 import { weightOf } from '../../ring/index.ts';
 import { type ChannelPort, FAN_IN_MAX, Kind } from '../../swim/index.ts';
+import type { Scope } from '../runtime/scope.ts';
 import type { SendQueue } from './send-queue.ts';
 
 /** With this factor, a record is still retransmitted twice before it expires. */
@@ -11,11 +12,32 @@ const FEW_DRAINS = 2;
 const DRAIN_KINDS: readonly Kind[] = [Kind.drainQuery, Kind.drainResponse];
 const SLOWED_KINDS: readonly Kind[] = [Kind.lost, ...DRAIN_KINDS];
 
-/** The factor by which the channel with this queue waits longer; 1 in a small cluster. */
-export function slowdownOf(queue: SendQueue, port: ChannelPort): number {
-	if (port.liveCount <= FAN_IN_MAX || !queue.hasOnly(SLOWED_KINDS)) return 1;
-	const bySize = Math.min(port.liveCount / FAN_IN_MAX, SLOWDOWN_MAX);
-	if (!queue.hasOnly(DRAIN_KINDS)) return bySize;
-	const draining = port.countLive((member) => weightOf(member) === 0);
-	return Math.min(bySize, Math.max(1, draining / FEW_DRAINS));
+export class Slowdown {
+	readonly #port: ChannelPort;
+	readonly #scope: Scope;
+	#draining = 0;
+	#countedAt: number | undefined;
+
+	constructor(port: ChannelPort, scope: Scope) {
+		this.#port = port;
+		this.#scope = scope;
+	}
+
+	/** The factor by which the channel with this queue waits longer; 1 in a small cluster. */
+	of(queue: SendQueue, tickAt: number): number {
+		const { liveCount } = this.#port;
+		if (liveCount <= FAN_IN_MAX || !queue.hasOnly(SLOWED_KINDS)) return 1;
+		// A node that leaves has little time for its last reports.
+		if (this.#scope.leaving.aborted) return 1;
+		const bySize = Math.min(liveCount / FAN_IN_MAX, SLOWDOWN_MAX);
+		if (!queue.hasOnly(DRAIN_KINDS)) return bySize;
+		return Math.min(bySize, Math.max(1, this.#countDraining(tickAt) / FEW_DRAINS));
+	}
+
+	/** Counts once per tick, because hundreds of channels can be waiting. */
+	#countDraining(tickAt: number): number {
+		if (tickAt !== this.#countedAt) this.#draining = this.#port.countLive((member) => weightOf(member) === 0);
+		this.#countedAt = tickAt;
+		return this.#draining;
+	}
 }
