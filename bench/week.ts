@@ -15,7 +15,7 @@ const LARGEST: Readonly<Record<string, number>> = {
 	'restart of all': 900,
 };
 /** These change at most one member, so they share a cluster. Forming it takes longer than they do. */
-const SMALL_EVENTS = ['rest', 'join', 'crash', 'lost host', 'graceful stop', 'long pause', 'restarted seed'];
+const SMALL_EVENTS = ['rest', 'join', 'long pause', 'restarted seed', 'graceful stop', 'crash', 'lost host'];
 
 interface Run {
 	readonly events: readonly string[];
@@ -51,7 +51,7 @@ async function main(): Promise<void> {
 	// A thousand whole nodes need more than the default heap.
 	process.execArgv.push('--max-old-space-size=10000', '--max-semi-space-size=64');
 	const report = new Report(
-		'Each cell has the time until all views and rings agree, and the most packets that arrive at one node in a second. One seed.',
+		'Each cell has the time until all views and rings agree, and the most packets that arrive at one node in a second. One run each.',
 		values.json,
 	);
 	const large = Object.keys(EVENTS).filter((event) => !SMALL_EVENTS.includes(event));

@@ -32,10 +32,7 @@ export const EVENTS: Readonly<Record<string, WeekEvent>> = {
 			cluster.pause(subject);
 			await cluster.sleep(10_000);
 		},
-		act(deployment) {
-			deployment.isCutOff = () => false;
-			deployment.cluster.resume(deployment.subject);
-		},
+		act: ({ cluster, subject }) => cluster.resume(subject),
 	},
 	'restarted seed': {
 		async prepare(deployment) {
@@ -124,14 +121,15 @@ export function runEvents(names: readonly string[], plan: Plan, seed = 1): Promi
 async function measure(deployment: Deployment, event: WeekEvent): Promise<Outcome> {
 	const { cluster, falselyDead } = deployment;
 	deployment.peakPackets = 0;
-	falselyDead.clear();
 	await event.prepare?.(deployment);
+	deployment.isCutOff = () => false;
 	const startedAt = cluster.now;
 	await event.act(deployment);
 	await deployment.settle();
 	const settleMs = cluster.now - startedAt;
-	deployment.isCutOff = () => false;
 	await cluster.sleep(AFTERMATH_MS);
 	await deployment.settle();
-	return { settleMs, peakPackets: deployment.peakPackets, falselyDead: [...falselyDead] };
+	const outcome = { settleMs, peakPackets: deployment.peakPackets, falselyDead: [...falselyDead] };
+	falselyDead.clear();
+	return outcome;
 }
