@@ -40,7 +40,7 @@ describe('keys', () => {
 	it('count the members on which they are missing, after a few names', () => {
 		const holders = Array.from({ length: 999 }, (_, i) => ({ member: name(100 + i), note: 'no answer' }));
 		const [, line] = keyLines(keyRows(example().answers, holders), 1_021, captured().terminal);
-		expect(line).toMatch(/longbow-106 \(no answer\) and 992 more$/);
+		expect(line).toMatch(/longbow-114 \(no answer\) and 984 more$/);
 	});
 
 	it('are sorted by primary count, then by installed count', () => {

@@ -33,22 +33,22 @@ const RUNS: [string, (invocation: Invocation) => Promise<number>][] = [
 	['event', (invocation) => event.run(invocation)],
 ];
 
-it.each(RUNS)('%s names 7 of 999 failing members, and all in JSON', async (_, command) => {
+it.each(RUNS)('%s names 15 of 999 failing members, and all in JSON', async (_, command) => {
 	const text = await output(999, command);
-	expect(text).toMatch(/m007[\s\S]*992 more/);
-	expect(text).not.toContain('m008');
+	expect(text).toMatch(/m015[\s\S]*984 more/);
+	expect(text).not.toContain('m016');
 	expect(await output(999, command, true)).toContain('"m999"');
 });
 
-it.each(RUNS)('%s names all of 8 failing members', async (_, command) => {
-	expect(await output(8, command)).toContain('m008');
+it.each(RUNS)('%s names all of 16 failing members', async (_, command) => {
+	expect(await output(16, command)).toContain('m016');
 });
 
 it.each(['use', 'remove'] as const)(
-	'keys %s --all names 7 of 999 members that prevent it, and all in JSON',
+	'keys %s --all names 15 of 999 members that prevent it, and all in JSON',
 	async (op) => {
 		const command = (invocation: Invocation) => everyMember(op, 'b7f0', 0, invocation);
-		await expect(output(999, command)).rejects.toThrow(/m007 \(no status address\) and 992 more$/);
+		await expect(output(999, command)).rejects.toThrow(/m015 \(no status address\) and 984 more$/);
 		await expect(output(999, command, true)).rejects.toThrow('m999');
 	},
 );

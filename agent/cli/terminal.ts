@@ -255,4 +255,4 @@ function asciiJson(text: string): string {
 }
 
 /** A text that would name more members than this names the first ones, and counts the rest. */
-export const MAX_NAMES = 8;
+export const MAX_NAMES = 16;
