@@ -26,10 +26,10 @@ const SCALE_UPS: readonly ScaleUp[] = [
 	{ size: 100, turnMs: 300, loss: 0.05 },
 	{ size: 100, turnMs: 300, hasDeadSeed: true },
 	{ size: 200, turnMs: 100, loss: 0.05 },
-	{ size: 200, turnMs: 100, streams: true, hasDeadSeed: true },
 	{ size: 400, turnMs: 100 },
 	{ size: 400, turnMs: 100, streams: true },
 	{ size: 400, turnMs: 100, hasDeadSeed: true },
+	{ size: 400, turnMs: 100, streams: true, hasDeadSeed: true },
 ];
 
 it.each(casesOfSuite(SCALE_UPS))('ten members with two busy seeds grow: %j', (plan) => {
