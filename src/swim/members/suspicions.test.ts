@@ -63,7 +63,7 @@ describe('the final pings', () => {
 		[0, true],
 	])('are %i in a roll call with many suspects, if the member is silent: %s', (count, isSilent) => {
 		const node = new TestView(200);
-		node.context.hasRollCall = true;
+		node.context.rollCallUntil = MAX_MS;
 		for (let member = 100; member < 200; member++) node.accuse('suspect', member, 2);
 		if (isSilent) node.view.markSilent(1, 0, MAX_MS);
 		expect(finalPings(node, [2, 3, 0])).toHaveLength(count);
