@@ -161,6 +161,27 @@ describe('a member that returns from the dead', () => {
 		}),
 	);
 
+	it.each([
+		['a pause', false],
+		['a pause', true],
+		['a crash', true],
+	])('emits missed only a few times after %s; all have published: %s', (cause, publishes) =>
+		inCluster(async ({ deployment, cluster, others }) => {
+			deployment.isCutOff = (_, member) => member === NAME;
+			if (cause === 'a pause') cluster.pause(NAME);
+			else cluster.kill(NAME);
+			await cluster.until(() => others.every((name) => cluster.node(name).member(NAME)?.state === 'dead'));
+			if (publishes) for (const name of others) void cluster.node(name).publish('t', 'lost', { to: [NAME] });
+			if (cause === 'a pause') cluster.resume(NAME);
+			else await cluster.restart(NAME);
+			let missed = 0;
+			cluster.node(NAME).on('missed', () => missed++);
+			await cluster.sleep(5_000);
+			expect(missed).toBeGreaterThan(0);
+			expect(missed).toBeLessThan(8);
+		}),
+	);
+
 	it.each(['stays', 'leaves'])('emits missed if only one member saw the death, and then %s', (ending) =>
 		inCluster(async (setting) => {
 			const { deployment, cluster, node, others } = setting;

@@ -253,12 +253,14 @@ export class ChannelMessenger implements Messenger, Sender {
 			return;
 		}
 		const { processId, count, topic, reason, isMixed, hasOtherSenders, requestIds } = report;
-		if (hasOtherSenders) this.#parts.missed.emit(undefined);
-		if (count > 0 && (processId === port.processId || processId === UNKNOWN_PROCESS)) {
+		const isForThisProcess = processId === port.processId || processId === UNKNOWN_PROCESS;
+		const isStaggered = hasOtherSenders || !isForThisProcess;
+		if (hasOtherSenders) this.#parts.missed.emit(undefined, undefined, isStaggered);
+		if (count > 0 && isForThisProcess) {
 			traffic.missed += count;
 			if (reason === 'queue-full') for (const { incoming } of this.#channels.peers.of(name)) incoming.endPatience();
-			this.#parts.losses.add({ direction: 'incoming', member: name, topic, reason, count, isMixed });
-		} else if (count > 0 || requestIds.length === 0) this.#parts.missed.emit(name);
+			this.#parts.losses.add({ direction: 'incoming', member: name, topic, reason, count, isMixed, isStaggered });
+		} else if (count > 0 || requestIds.length === 0) this.#parts.missed.emit(name, undefined, isStaggered);
 		for (const id of requestIds) this.#failRequest(name, id);
 	}
 

@@ -15,6 +15,8 @@ export interface Loss extends Omit<LastLoss, 'at' | 'reason'> {
 	readonly count?: number;
 	/** Whether `topic` is only that of the last message. */
 	readonly isMixed?: boolean;
+	/** Whether all members may be reporting such a loss, each after a delay. */
+	readonly isStaggered?: boolean;
 	readonly isReply?: boolean;
 	/** Replaces the usual text for the reason. */
 	readonly because?: string;
@@ -62,7 +64,7 @@ export class Losses {
 		this.last = { at, direction, member, topic, reason: reason === 'left' ? 'expired' : reason };
 		if (direction === 'incoming') {
 			this.missed += count;
-			this.#events.emit(member ?? undefined, loss.isMixed ? undefined : (topic ?? undefined));
+			this.#events.emit(member ?? undefined, loss.isMixed ? undefined : (topic ?? undefined), loss.isStaggered);
 		}
 		if (this.#mayWarn(`${direction} ${member} ${topic}`)) this.#scope.warn('MESH_MESSAGES_DROPPED', lossText(loss));
 		else this.#unwarned = { count: (this.#unwarned?.count ?? 0) + Math.max(count, 1), last: loss };

@@ -11,12 +11,12 @@ afterEach(() => {
 	vi.useRealTimers();
 });
 
-function observed() {
+function observed(size = 0) {
 	const events: unknown[] = [];
 	const missed = new MissedEvents({
 		scope: testScope(),
 		deadAfterMs: 5_000,
-		members: () => [],
+		members: () => new Array(size),
 		emit: (event) => events.push(event),
 	});
 	return { missed, events };
@@ -42,6 +42,36 @@ it.each([
 	for (const topic of topics) missed.emit('b', topic);
 	vi.runAllTimers();
 	expect(events).toStrictEqual([{ from: 'b', ...expected }]);
+});
+
+/** A staggered report arrives every 10 ms. */
+function reportFor(missed: MissedEvents, durationMs: number): void {
+	for (let ms = 0; ms < durationMs; ms += 10) {
+		missed.emit('b', undefined, true);
+		vi.advanceTimersByTime(10);
+	}
+}
+
+it.each([
+	[16, 99],
+	[1_000, 5],
+])('among %i members, emits %i events for staggered reports, the last one soon after them', (size, count) => {
+	const { missed, events } = observed(size);
+	reportFor(missed, 9_750);
+	expect(events).toHaveLength(count - 1);
+	vi.advanceTimersByTime(100);
+	expect(events).toHaveLength(count);
+});
+
+it('does not let another loss wait for staggered reports', () => {
+	const { missed, events } = observed(1_000);
+	reportFor(missed, 4_000);
+	events.length = 0;
+	missed.emit('c');
+	vi.advanceTimersByTime(1);
+	expect(events).toEqual([{ from: undefined }]);
+	vi.runAllTimers();
+	expect(events).toHaveLength(1);
 });
 
 it('counts the events of the 16 latest senders', () => {

@@ -2,12 +2,14 @@
 
 import type { MessagesStatus } from '../../status/index.ts';
 import type { Instant, Member, Memberlist } from '../../swim/index.ts';
-import { DEFAULTS, isLive, type MeshEvent, supports } from '../../swim/index.ts';
+import { DEFAULTS, isLive, type MeshEvent, spreadMs, supports } from '../../swim/index.ts';
 import type { MeshListeners } from '../api/mesh.ts';
 import type { Scope } from '../runtime/scope.ts';
 
 /** Minimum time between two events. */
 const MERGE_MS = 100;
+/** The next event for staggered reports waits this many times as long as they had been arriving at the last one. */
+const BACKOFF_FACTOR = 4;
 /** By then the members know that this node has refuted its death. */
 const REFUTED_MS = 2_000;
 /** The status lists the events of this many senders. */
@@ -35,6 +37,9 @@ export class MissedEvents {
 	/** This node at its start. */
 	#self: Member | undefined;
 	#due: { from: string | undefined; topic?: string } | undefined;
+	#timer: { readonly at: Instant; cancel(): void } | undefined;
+	/** The time in which staggered reports are expected. */
+	#spread = { start: Number.NEGATIVE_INFINITY, end: Number.NEGATIVE_INFINITY };
 	#emittedAt = Number.NEGATIVE_INFINITY;
 	#checkedAt: Instant;
 	/** The local health score, which is above 0 while the probes of this node fail. */
@@ -63,22 +68,36 @@ export class MissedEvents {
 	}
 
 	/** Pass `topic` only if every lost message is known to have that topic. */
-	emit(from: string | undefined, topic?: string): void {
-		if (this.#due) {
-			if (this.#due.from !== from) this.#due.from = undefined;
-			if (this.#due.topic !== topic) delete this.#due.topic;
-			return;
-		}
+	emit(from: string | undefined, topic?: string, isStaggered = false): void {
+		this.#due ??= topic === undefined ? { from } : { from, topic };
+		const due = this.#due;
+		if (due.from !== from) due.from = undefined;
+		if (due.topic !== topic) delete due.topic;
 		const { scope, emit } = this.#parts;
 		const { clock } = scope.runtime;
-		const due = topic === undefined ? { from } : { from, topic };
-		this.#due = due;
-		scope.after(Math.max(0, this.#emittedAt + MERGE_MS - clock.now()), () => {
+		const at = this.#emittedAt + (isStaggered ? this.#staggeredMergeMs() : MERGE_MS);
+		if (this.#timer && this.#timer.at <= at) return;
+		this.#timer?.cancel();
+		const cancel = scope.after(Math.max(0, at - clock.now()), () => {
 			this.#due = undefined;
+			this.#timer = undefined;
 			this.#emittedAt = clock.now();
 			this.#count(due.from ?? null);
 			emit(due);
 		});
+		this.#timer = { at, cancel };
+	}
+
+	/**
+	 * The reports of a large cluster to a member that has returned arrive over seconds. The later ones rarely concern a
+	 * loss after the last event, so the intervals grow until all should have arrived.
+	 */
+	#staggeredMergeMs(): number {
+		const { scope, members } = this.#parts;
+		const now = scope.runtime.clock.now();
+		if (now >= this.#spread.end) this.#spread = { start: now, end: now + spreadMs(members().length - 1) };
+		const { start, end } = this.#spread;
+		return Math.max(MERGE_MS, Math.min(BACKOFF_FACTOR * (this.#emittedAt - start), end - this.#emittedAt));
 	}
 
 	#count(from: string | null): void {
