@@ -46,3 +46,20 @@ it.each([
 		expect(mesh.discovery).toEqual([{ ...COMPLETE, ...corrected }]);
 	}),
 );
+
+const FAILING = { ...COMPLETE, problem: { code: 'unreachable', text: 'no answer' } };
+
+/** Moves a field to the prototype, where a class has its getters. */
+function inheriting(field: string, { [field]: value, ...own }: Record<string, unknown>): object {
+	return Object.assign(Object.create({ [field]: value }), own);
+}
+
+it.each([
+	...Object.keys(FAILING).map((field) => ({ field, health: inheriting(field, FAILING) })),
+	{ field: 'problem.text', health: { ...FAILING, problem: inheriting('text', FAILING.problem) } },
+])('a health that inherits $field keeps it in JSON', ({ health }) =>
+	runCluster({ seed: 1 }, async (cluster) => {
+		const mesh = await cluster.start({ name: 'a', discovery: [providerWith(health)] });
+		expect(JSON.parse(JSON.stringify(mesh.discovery))).toEqual([FAILING]);
+	}),
+);

@@ -97,12 +97,14 @@ function healthOf(provider: Discovery): Partial<DiscoveryHealth> {
 	}
 }
 
+/** The getters of a class do not count, because copies and JSON would lack them. */
 function isSameHealth(given: Partial<DiscoveryHealth>, complete: DiscoveryHealth): given is DiscoveryHealth {
-	const { addresses } = given;
+	const { provider, addresses, answeredAtMs, errors, problem } = { ...given };
 	return (
-		given.provider === complete.provider &&
-		given.errors === complete.errors &&
-		given.problem === complete.problem &&
+		provider === complete.provider &&
+		answeredAtMs === complete.answeredAtMs &&
+		errors === complete.errors &&
+		problem === complete.problem &&
 		Array.isArray(addresses) &&
 		addresses.length === complete.addresses.length &&
 		complete.addresses.every((address, i) => address === addresses[i])
@@ -112,9 +114,9 @@ function isSameHealth(given: Partial<DiscoveryHealth>, complete: DiscoveryHealth
 /** Also takes an `Error` or a string. */
 function problemOf(problem: Partial<DiscoveryProblem>): DiscoveryProblem {
 	const { code = 'failed', text } = problem;
-	if (typeof text === 'string')
-		return problem.code === code ? (problem as DiscoveryProblem) : { ...problem, code, text };
-	return { code, text: problem instanceof Error ? errorText(problem) : show(problem) };
+	if (typeof text !== 'string') return { code, text: problem instanceof Error ? errorText(problem) : show(problem) };
+	const own = { ...problem };
+	return own.code === code && own.text === text ? (problem as DiscoveryProblem) : { ...own, code, text };
 }
 
 function parsedAddress(text: string, defaultPort: number): Address | undefined {
