@@ -65,6 +65,10 @@ it('shows a short list of URLs with queries, and only the start of a long one', 
 	expect(withoutSecrets(list(10_000))).toBe('http://n0:8080/health?full=***');
 });
 
+it('hides all of a token that has a question mark and an at sign', () => {
+	expect(withoutSecrets('http://app:8080/health?token=ab?cd@ef')).toBe('http://app:8080/health?token=***');
+});
+
 it('hides deeply nested queries, whether or not they are percent-encoded', () => {
 	let encoded = '1';
 	for (let depth = 0; depth < 20; depth++) encoded = `?to=${encodeURIComponent(encoded)}`;

@@ -23,7 +23,7 @@ const LOGIN = /^([^:]*:(?:\/\/|(?!\\))).*@/s;
 /** In such a URL, an `@` belongs to the path or the query. */
 const HOST_FIRST = /^https?:\/\/(localhost|[\w-]+\.[\w.-]+|\[[\da-f:]+\])(:\d+)?\//i;
 /** A host without a domain looks like a user, so there the `@` must begin a segment of the path, or be in a query. */
-const SHORT_HOST_FIRST = /^https?:\/\/[\w-]+(:\d+)?(?=\/)[^@]*(\/|\?\w+=[^@:?]*)@/i;
+const SHORT_HOST_FIRST = /^https?:\/\/[\w-]+(:\d+)?(?=\/)[^@]*@(?<=(\/|\?\w+=[^@:]*)@)/i;
 const PARAMETER = /([?&][\w.%[\]-]+=)([^&]+)/g;
 const SECRET_PARAMETER = /auth|key|pass|pwd|secret|sig|token/i;
 /** Words that contain one of those by chance. */
