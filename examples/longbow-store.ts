@@ -98,14 +98,13 @@ function takeBatch(waiting: Entry[]): Entry[] {
 async function moveKeys(): Promise<void> {
 	while (!isClosing || misplaced().length > 0) {
 		const waiting = misplaced();
-		while (waiting.length > 0) {
+		let failures = 0; // a few rejected entries must not block the others
+		while (waiting.length > 0 && failures < 100) {
 			// With Promise.all, one failure would start the next round, which would repeat the moves in flight.
 			const results = await Promise.allSettled(takeBatch(waiting).map(move));
-			const failure = results.find((result) => result.status === 'rejected');
-			if (failure) {
-				console.warn(`a move will be retried: ${failure.reason}`);
-				break;
-			}
+			const failed = results.filter((result) => result.status === 'rejected');
+			if (failures === 0 && failed[0]) console.warn(`a move will be retried: ${failed[0].reason}`);
+			failures += failed.length;
 		}
 		await setTimeout(200, undefined, { ref: false });
 	}

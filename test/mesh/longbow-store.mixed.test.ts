@@ -72,6 +72,17 @@ describe('the example store at its stop', () => {
 			await Promise.all([expectHandOver(a, peers), cluster.sleep(3_000).then(() => withoutHandler.leave())]);
 		}));
 
+	slowIt('hands over the other keys when one member keeps rejecting more than a batch', () =>
+		withStores(['b'], async (cluster, a, peers) => {
+			await cluster.start({ name: 'c' });
+			await cluster.node('a').ready({ members: 3 });
+			fill(a, 12, 'x'.repeat(2e6));
+			cluster.link('a', 'c', { bytesPerSecond: 4e6 });
+			expect(await a.stop()).toBe(1);
+			expect(new Set([...a.entries.keys()].map(peers[0]!.ownerOf))).toEqual(new Set(['c']));
+		}),
+	);
+
 	it('sends the remaining keys elsewhere when the host of a new owner fails', () =>
 		withStores(['b', 'c'], async (cluster, a, peers) => {
 			fill(a, 1_000, 'x'.repeat(1_000));
