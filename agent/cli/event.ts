@@ -1,13 +1,13 @@
 // The `event` command: broadcasts a user event, or prints the events that members send.
 
 import type { HeardMessage, PublishAnswer } from '../../src/serve/actions/index.ts';
-import { listText, plural, shellWord } from '../../src/status/index.ts';
+import { plural, shellWord } from '../../src/status/index.ts';
 import { type AgentClient, agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError, usageError, warn } from './errors.ts';
 import { dataText } from './message-text.ts';
 import { interrupted } from './signals.ts';
-import { MAX_NAMES, printable } from './terminal.ts';
+import { printable } from './terminal.ts';
 
 export const event: Command = {
 	name: 'event',
@@ -48,8 +48,8 @@ async function publish(client: AgentClient, body: object): Promise<PublishAnswer
 function recipientLines({ received = [], unconfirmed = [] }: PublishAnswer): readonly string[] {
 	if (unconfirmed.length === 0) return [];
 	return [
-		`received by: ${listText(['this agent', ...received], MAX_NAMES)}`,
-		`not confirmed by: ${listText(unconfirmed, MAX_NAMES)}`,
+		`received by: ${['this agent', ...received].join(', ')}`,
+		`not confirmed by: ${unconfirmed.join(', ')}`,
 		'The event may still arrive there. Sending it again would run the handlers of the others twice.',
 	];
 }

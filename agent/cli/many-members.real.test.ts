@@ -30,7 +30,6 @@ async function output(count: number, command: (invocation: Invocation) => Promis
 const RUNS: [string, (invocation: Invocation) => Promise<number>][] = [
 	['keys list --all', (invocation) => everyMember('list', undefined, 0, invocation)],
 	['keys install --all', (invocation) => everyMember('install', 'key', 0, invocation)],
-	['event', (invocation) => event.run(invocation)],
 ];
 
 it.each(RUNS)('%s names 15 of 999 failing members, and all in JSON', async (_, command) => {
@@ -42,6 +41,11 @@ it.each(RUNS)('%s names 15 of 999 failing members, and all in JSON', async (_, c
 
 it.each(RUNS)('%s names all of 16 failing members', async (_, command) => {
 	expect(await output(16, command)).toContain('m016');
+});
+
+// To get the other names as JSON, a user would have to send the event again.
+it('event names all members', async () => {
+	expect(await output(999, (invocation) => event.run(invocation))).toMatch(/not confirmed by: m001.*m999/);
 });
 
 it.each(['use', 'remove'] as const)(
