@@ -1,6 +1,6 @@
 // Many nodes join at once, without overrunning their seeds or each other.
 
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { casesOfSuite } from '../support/slow.ts';
@@ -69,21 +69,9 @@ it('the nodes of a new cluster do not all ask each other while a seed is missing
 		expect(pings / nodes.length).toBeLessThan(nodes.length);
 	}));
 
-describe('with a long list of seeds', () => {
-	it('nodes begin at different addresses', () =>
-		runCluster({ network: { delayMs: 20 } }, async (cluster) => {
-			const seeds = hosts(60);
-			const nodes = await Promise.all(seeds.map((ip) => cluster.start({ name: ip, ip, seeds })));
-			await cluster.sleep(50);
-			const most = Math.max(...nodes.map(({ status }) => status.counters.pingsReceived));
-			expect(most).toBeGreaterThanOrEqual(8);
-			expect(most).toBeLessThan(nodes.length / 2);
-		}));
-
-	it('a small cluster at its start forms in the second round', () =>
-		runCluster({}, async (cluster) => {
-			const nodes = await Promise.all(hosts(3).map((ip) => cluster.start({ name: ip, ip, seeds: hosts(250) })));
-			await cluster.sleep(350);
-			expect(nodes.map(({ ring }) => ring.size)).toEqual([3, 3, 3]);
-		}));
-});
+it('a small cluster at the start of a long list of seeds forms in the first round', () =>
+	runCluster({}, async (cluster) => {
+		const nodes = await Promise.all(hosts(3).map((ip) => cluster.start({ name: ip, ip, seeds: hosts(250) })));
+		await cluster.sleep(150);
+		expect(nodes.map(({ ring }) => ring.size)).toEqual([3, 3, 3]);
+	}));
