@@ -38,6 +38,15 @@ it('a seed hears from a node that joins it over TCP', () =>
 		expect([...heard]).toEqual([node.address.host]);
 	}));
 
+it('a seed does not hear from the source of a join over TCP that no member advertises', () =>
+	runCluster({ network: { loss: 1 } }, async (cluster) => {
+		const seed = await cluster.start({ name: 'a', ...RARE_PROBES });
+		const heard = heardBy(seed);
+		await cluster.start({ name: 'b', ip: '10.0.0.2', advertise: '10.9.9.9', ...RARE_PROBES });
+		await cluster.until(() => seed.members.length === 2);
+		expect([...heard]).toEqual([]);
+	}));
+
 it('a node has heard from its seed by the time that it lists it', () =>
 	runCluster({}, async (cluster) => {
 		const seed = await cluster.start({ name: 'a', ...RARE_PROBES });
