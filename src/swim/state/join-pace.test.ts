@@ -38,8 +38,18 @@ it('a stall of the node makes no answer late', () => {
 	expect(pace.isSlow).toBe(false);
 });
 
+it.each([
+	[16, false],
+	[17, true],
+])('among %i members, a usual stall of the node makes an answer late: %s', (members, isLate) => {
+	const { context, pace, after } = newPace({ members });
+	after(500).noteStall(true);
+	pace.noteAnswer(SEED, context.now - 500);
+	expect(pace.isSlow).toBe(isLate);
+});
+
 it.each([700, 20_000])('one answer after %i ms counts for 6 s', (ms) => {
-	const { after, answerAfter } = newPace();
+	const { after, answerAfter } = newPace({ members: 30 });
 	answerAfter(ms);
 	expect([after(5_999).isSlow, after(1).isSlow]).toEqual([true, false]);
 });
@@ -70,7 +80,8 @@ it('only a prompt answer of the slow peer to a single packet ends the back-off e
 });
 
 it.each([
-	[3, 10],
+	[3, 5],
+	[16, 5],
 	[30, 30],
 	[100, 60],
 ])('with round trips of 1 s among %i members, a node backs off for %i s', (members, seconds) => {

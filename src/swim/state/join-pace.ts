@@ -1,6 +1,7 @@
 // Decides whether a joining node backs off, because its peers answer late (X31: busy joins).
 
 import { type Address, sameAddress } from '../address.ts';
+import { FAN_IN_MAX } from '../fan-in.ts';
 import type { Instant } from '../member.ts';
 import type { Context } from './context.ts';
 
@@ -11,7 +12,7 @@ const FIRST_INTERVAL_MS = 2_000;
 /** A late answer counts for this many intervals. A peer that sends nothing for longer may have ended. */
 const SLOW_INTERVALS = 3;
 /** Enough for the join of a small cluster, and its follow-up. */
-const SLOW_ROUND_TRIPS = 10;
+const SLOW_ROUND_TRIPS = 5;
 /** No peer can keep a node from starting for longer. */
 const SLOW_MAX_MS = 60_000;
 
@@ -55,14 +56,21 @@ export class JoinPace {
 		else if (isPrompt && this.#slowPeer && sameAddress(peer, this.#slowPeer)) this.#slowPeer = undefined;
 	}
 
-	/** Called after a stall of this process, during which answers have waited in its own socket. */
-	noteStall(): void {
-		this.#stalledAt = this.#context.now;
+	/**
+	 * Called after a stall of this process, during which answers have waited in its own socket. A process that stalls in
+	 * every turn would never see a late answer, so in a large cluster, whose seeds can be overrun, it ignores such stalls.
+	 */
+	noteStall(isUsual = false): void {
+		if (!isUsual || this.#isSmallCluster) this.#stalledAt = this.#context.now;
+	}
+
+	get #isSmallCluster(): boolean {
+		return this.#context.table.live <= FAN_IN_MAX;
 	}
 
 	/** Every answer of a distant peer is late, so the total time is limited too. A long member list needs more. */
 	get #limitMs(): number {
-		const roundTrips = Math.max(SLOW_ROUND_TRIPS, this.#context.table.live);
+		const roundTrips = this.#isSmallCluster ? SLOW_ROUND_TRIPS : this.#context.table.live;
 		return Math.min(roundTrips * this.#longestRoundTripMs, SLOW_MAX_MS);
 	}
 
