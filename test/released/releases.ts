@@ -45,6 +45,9 @@ const RELEASE_0_11_0: Release = { version: '0.11.0', commit: 'd5baf5759da52aefe6
 /** The first with `startAgent`. Its joins keep their pace when a seed answers late. */
 export const RELEASE_0_12_0: Release = { version: '0.12.0', commit: 'c0ea5259aef0b6b6de2948883c6c1b03cd8feb44' };
 
+/** The last that accepts a death from a state transfer without pinging the member. */
+const RELEASE_0_13_0: Release = { version: '0.13.0', commit: '111bd7e6dc85498aaf51b39a75b20d14bb056b8c' };
+
 export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_6_0,
 	RELEASE_0_7_0,
@@ -53,6 +56,7 @@ export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_10_0,
 	RELEASE_0_11_0,
 	RELEASE_0_12_0,
+	RELEASE_0_13_0,
 ];
 
 export const RELEASES_WITH_DRAIN: readonly Release[] = [RELEASE_0_4_0, RELEASE_0_5_0, ...RELEASES_WITH_DETOURS];
