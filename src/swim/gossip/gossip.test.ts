@@ -1,7 +1,8 @@
-// Tests when gossip goes to the successor in hash order.
+// Tests when gossip goes to the successor in hash order, and when an overload slows it down.
 import { expect, it } from 'vitest';
 import { TestView } from '../../../test/support/machine-context.ts';
 import { State } from '../member.ts';
+import { Timer } from '../state/timers.ts';
 import { Gossip } from './gossip.ts';
 
 const SIZE = 200;
@@ -38,4 +39,24 @@ it.each([1, SIZE - 2])('passes over %i suspects, also beyond the end of the orde
 it('chooses all targets at random if the updates exceed a packet', () => {
 	const { following, tick } = withUpdates(6);
 	expect(tick()).not.toContain(following[0]);
+});
+
+it.each([
+	['a late ack and a false suspicion', 200, {}],
+	['both, among 16 members', 25, { size: 16 }],
+	['both, while tags change', 25, { tagsChangedAt: 0 }],
+	['a false suspicion and an old late ack', 25, { lateAckAt: -5_000 }],
+	['a late ack and a suspicion that stands', 25, { isRefuted: false }],
+])('after %s, repeats a new update in %i ms', (_, intervalMs, changes) => {
+	const given = { size: 17, lateAckAt: -4_999, tagsChangedAt: -1_000, isRefuted: true, ...changes };
+	const view = new TestView(given.size);
+	const { context } = view;
+	context.lateAckAt = given.lateAckAt;
+	context.outbox.tagsChangedAt = given.tagsChangedAt;
+	view.accuse('suspect', 1, 2);
+	if (given.isRefuted) view.alive(1, 2);
+	const gossip = new Gossip(context);
+	gossip.tick();
+	gossip.schedule();
+	expect(context.timers.at(Timer.gossip)).toBe(intervalMs);
 });
