@@ -8,7 +8,8 @@ import { HostNetwork, hostAddress } from './host-network.ts';
 import { type Row, round, spread } from './report.ts';
 import type { StartPlan } from './simulated-start.ts';
 
-const PROCESSES = 2;
+/** The processes of all nodes other than seeds. A seed has its own, because they would block its event loop. */
+const SHARED_PROCESSES = 2;
 const POLL_MS = 250;
 /** Longer than the suspicion timeout, so that the last suspicions of a start can end in a death. */
 const SETTLE_MS = 6_000;
@@ -25,10 +26,15 @@ export async function startReal(plan: StartPlan, wave: number, { name, program }
 	const network = new HostNetwork();
 	const startedAt = performance.now();
 	const elapsedMs = (): number => performance.now() - startedAt;
-	const processes = Array.from({ length: PROCESSES }, () => new Contender({ name, program: network.inside(program) }));
+	const processes = Array.from(
+		{ length: plan.seeds + SHARED_PROCESSES },
+		() => new Contender({ name, program: network.inside(program) }),
+	);
 	const hosts = Array.from({ length: plan.members }, (_, i) => hostAddress(i));
 	const { streams, protocolPeriodMs: periodMs } = plan.options;
 	const settings = { nodes: plan.members, seeds: hosts.slice(0, plan.seeds), streams, periodMs };
+	const processOf = (host: string, i: number): number =>
+		settings.seeds.includes(host) ? settings.seeds.indexOf(host) : plan.seeds + (i % SHARED_PROCESSES);
 	const areViewsComplete = async (): Promise<boolean> => {
 		const { sizes } = await censusOf(processes);
 		return sizes.every((size) => size === sizes.length);
@@ -36,7 +42,7 @@ export async function startReal(plan: StartPlan, wave: number, { name, program }
 	let isComplete = true;
 	while (hosts.length > 0 && isComplete) {
 		const next = hosts.splice(0, wave);
-		const shareOf = (index: number): string[] => next.filter((_, i) => i % PROCESSES === index);
+		const shareOf = (index: number): string[] => next.filter((host, i) => processOf(host, i) === index);
 		await Promise.all(processes.map((each, index) => each.ask('grow', { ...settings, hosts: shareOf(index) })));
 		isComplete = await holdsWithin(areViewsComplete, plan.limitMs - elapsedMs(), POLL_MS);
 	}
