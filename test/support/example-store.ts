@@ -10,12 +10,18 @@ import { until } from './until.ts';
 export interface ExampleStore {
 	readonly running: Running;
 	readonly url: string;
+	/** The URL of its readiness probe. */
+	readonly readyz: string;
 	/** Its gossip address. */
 	readonly seed: string;
 }
 
 /** Runs the example of a built checkout with the library of that checkout, and resolves when it serves. */
 export async function startExampleStore(checkout: string, variables: NodeJS.ProcessEnv): Promise<ExampleStore> {
+	return untilServing(await spawnExampleStore(checkout, variables));
+}
+
+export async function spawnExampleStore(checkout: string, variables: NodeJS.ProcessEnv): Promise<ExampleStore> {
 	const { code } = transformSync(readFileSync(join(checkout, 'examples/longbow-store.ts'), 'utf8'), { loader: 'ts' });
 	const port = await freePorts(4);
 	const env = {
@@ -28,8 +34,13 @@ export async function startExampleStore(checkout: string, variables: NodeJS.Proc
 	};
 	const running = new Running(process.execPath, ['--input-type=module', '--eval', code], { env, cwd: checkout });
 	const url = `http://127.0.0.1:${port}`;
+	return { running, url, readyz: `http://127.0.0.1:${port + 3}/readyz`, seed: `127.0.0.1:${port + 1}` };
+}
+
+export async function untilServing(store: ExampleStore): Promise<ExampleStore> {
+	const { running, url } = store;
 	await until('the store serves', () => fetch(`${url}/ring`).catch(() => false), 60_000).catch((cause) => {
 		throw new Error(running.output, { cause });
 	});
-	return { running, url, seed: `127.0.0.1:${port + 1}` };
+	return store;
 }
