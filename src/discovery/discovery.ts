@@ -76,3 +76,17 @@ export const PRELOAD: unique symbol = Symbol('preload');
 export async function preload(provider: Discovery & { [PRELOAD]?(): Promise<unknown> }): Promise<void> {
 	await provider[PRELOAD]?.();
 }
+
+/**
+ * The key of an optional method for a provider whose list can be minutes old. It never rejects. A global symbol, because
+ * the provider may come from another copy of the library.
+ */
+export const RECHECK: unique symbol = Symbol.for('longbow-mesh.recheck');
+
+/** Updates `health` by resolving the names of these addresses again. */
+export async function recheck(
+	provider: Discovery & { [RECHECK]?(addresses: readonly Address[]): Promise<void> },
+	addresses: readonly Address[],
+): Promise<void> {
+	await provider[RECHECK]?.(addresses);
+}

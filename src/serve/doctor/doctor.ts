@@ -1,5 +1,6 @@
 // The doctor: runs checks on the node in its own process. It changes nothing.
 
+import { recheck } from '../../discovery/index.ts';
 import { type Mesh, MeshError } from '../../mesh/index.ts';
 import { encryptionOf, type SettingFormat } from '../../status/index.ts';
 import { ipBytes, isLive, type Member, quote } from '../../swim/index.ts';
@@ -13,7 +14,7 @@ import { measurePaths } from './paths.ts';
 import { Pinger } from './pinger.ts';
 import { checkReport, type DoctorReport, type DoctorRequest, doctorReport } from './report.ts';
 import { type DoctorSystem, REAL_SYSTEM } from './system.ts';
-import { chooseTargets, sample } from './targets.ts';
+import { addressesWithout, chooseTargets, sample } from './targets.ts';
 
 export interface DoctorParts {
 	readonly mesh: Pick<Mesh, 'address' | 'discovery' | 'keyring' | 'options' | 'status'>;
@@ -112,6 +113,7 @@ export class Doctor {
 			wallJumpMs: Date.now() - performance.timeOrigin - performance.now(),
 			pinger,
 			paths: once(async () => {
+				if (!peer) await this.#recheckDiscovery();
 				const targets = chooseTargets(source, mesh.discovery, peer, system.randomInt);
 				if (targets.length === 0) return [];
 				return measurePaths(await pinger(), targets, { waitMs: pingWaitMs(source), pingStream });
@@ -119,6 +121,13 @@ export class Doctor {
 			views: once(() => ask(peer ? [peer] : membersToQuery(source.members, source.self.name))),
 			ask,
 		};
+	}
+
+	/** After a rollout, discovery can still list the former addresses of members, whose silence says nothing. */
+	async #recheckDiscovery(): Promise<void> {
+		const { discovery, options, status } = this.#parts.mesh;
+		const unused = addressesWithout(status.members.filter(isLive), discovery);
+		await Promise.all((options.discovery ?? []).map((provider) => recheck(provider, unused)));
 	}
 
 	#openPinger(): Promise<Pinger> {

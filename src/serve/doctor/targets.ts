@@ -42,17 +42,19 @@ export function chooseTargets(
 	const dead = others
 		.filter(({ state, changedAt }) => state === 'dead' && source.now() - changedAt < DEAD_FOR_MS)
 		.toSorted((a, b) => b.changedAt - a.changedAt);
-	const known = new Set([source.self, ...live, ...dead].map(({ address }) => formatAddress(address)));
-	const addresses = discovery
-		.flatMap((provider) => provider.addresses)
-		.filter((address) => !known.has(formatAddress(address)));
 	return [
 		...[...suspects, ...cut, ...alive].slice(0, MEMBERS_MAX).map(ofMember),
 		...dead.slice(0, DEAD_MAX).map(ofMember),
-		...distinct(addresses)
+		...addressesWithout([source.self, ...live, ...dead], discovery)
 			.slice(0, ADDRESSES_MAX)
 			.map((address): Target => ({ kind: 'address', name: '', address })),
 	];
+}
+
+/** The discovered addresses that none of these members has. */
+export function addressesWithout(members: readonly Member[], discovery: readonly DiscoveryHealth[]): Address[] {
+	const known = new Set(members.map(({ address }) => formatAddress(address)));
+	return distinct(discovery.flatMap(({ addresses }) => addresses)).filter((each) => !known.has(formatAddress(each)));
 }
 
 /** Name and address, or only the address. */
