@@ -39,6 +39,11 @@ export function usageError(message: string, hint: string): CliError {
 	return new CliError(message, { code: 'USAGE', hints: [hint], exitCode: 2 });
 }
 
+/** Whether a retry can help: no answer, a timeout, or too many clients. */
+export function isTransient(error: unknown): boolean {
+	return error instanceof CliError && ['NO_AGENT', 'NO_NODE', 'TIMEOUT', 'RESOURCE_EXHAUSTED'].includes(error.code);
+}
+
 /** Prints the error to stderr and returns the exit code. Prints a stack trace only with LONGBOW_DEBUG. */
 export function reportError(
 	error: unknown,

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { AgentClient } from '../cli/client.ts';
-import { CliError } from '../cli/errors.ts';
+import { isTransient } from '../cli/errors.ts';
 
 export interface FeedHandlers<T> {
 	take(answer: T): void;
@@ -42,9 +42,4 @@ export async function feed<T>(
 		await delay(pauseMs, undefined, { signal: stop }).catch(() => undefined);
 		pauseMs = Math.min(pauseMs * 2, LAST_PAUSE_MS);
 	}
-}
-
-/** Whether a retry can help: no answer, a timeout, or too many viewers. */
-function isTransient(error: unknown): boolean {
-	return error instanceof CliError && ['NO_AGENT', 'NO_NODE', 'TIMEOUT', 'RESOURCE_EXHAUSTED'].includes(error.code);
 }

@@ -1,6 +1,8 @@
 // Every command against live agents: what it prints, on which stream, and its exit code.
 
 import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import type { MemberObject } from '../../src/status/index.ts';
@@ -68,6 +70,27 @@ describe('members', () => {
 		const { code, out, err } = await ask('members --expect 3 --within 300ms');
 		expect([code, out]).toEqual([1, '']);
 		expect(err).toBe('error: expected 3 live members, found 2 after 300ms\n  try: longbow-mesh members\n');
+	});
+
+	it.each([
+		['keeps waiting after a call has timed out', '30s', 0, '2 alive'],
+		['reports a timeout that ends after --within', '1ms', 1, 'did not answer within 1s'],
+	])('--expect %s', async (_, within, code, text) => {
+		// Forwards to the agent only after the client has given up a connection.
+		let isSilent = true;
+		const proxy = createServer((client) => {
+			if (isSilent)
+				client
+					.resume()
+					.on('error', () => undefined)
+					.on('close', () => (isSilent = false));
+			else pipeline(client, connect(Number(a.status.split(':')[1]), '127.0.0.1'), client, () => undefined);
+		});
+		onTestFinished(() => void proxy.close());
+		await once(proxy.listen(0, '127.0.0.1'), 'listening');
+		const addr = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+		const result = await ask(`members --expect 2 --within ${within} --timeout 1s --addr ${addr}`);
+		expect(result).toMatchObject({ code, err: expect.stringContaining(text) });
 	});
 
 	it('prints no escape codes to a pipe, and only ASCII with LANG=C or TERM=dumb', async () => {
