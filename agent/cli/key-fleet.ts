@@ -38,6 +38,7 @@ const RETRY_MS = 500;
 /** Errors that are worth a retry. */
 const TRANSIENT: readonly string[] = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED'];
 const NO_ADDRESS = 'no status address';
+export const NO_ANSWER = 'no answer';
 
 export class Fleet {
 	readonly #options: FleetOptions;
@@ -103,7 +104,7 @@ export class Fleet {
 		} catch (error) {
 			if (!(error instanceof FlightError)) throw error;
 			const passing = TRANSIENT.includes(error.code) && error.tls === undefined;
-			const reason = passing ? 'no answer' : error.message.replace(/^MESH_[A-Z_]+: /, '');
+			const reason = passing ? NO_ANSWER : error.message.replace(/^MESH_[A-Z_]+: /, '');
 			return { reason, passing, needsToken: error.code === 'PERMISSION_DENIED' };
 		}
 	}

@@ -125,22 +125,25 @@ describe('keys', () => {
 	it('--all lists members that did not respond or could be locked out', async () => {
 		const [old, next] = [await fresh(), await fresh()];
 		const [a, , c] = await mesh(old);
+		const hint = `allow TCP port ${c.status.split(':')[1]} from this host to the members: --all calls their status API`;
 		c.child.kill('SIGSTOP');
 		try {
 			const installed = await keysOf(a, 'install --all --wait 1s --timeout 1s', next);
 			expect(installed.code).toBe(1);
 			expect(installed.out).toMatch(/^notified 2 of 3 members in [\d.]+s: key [0-9a-f]{4}… installed\n$/);
-			expect(installed.err).toBe('not changed on c (no answer)\n');
+			expect(installed.err).toBe(`not changed on c (no answer)\n  try: ${hint}\n`);
 			const id = idIn(installed.out);
 			const used = await keysOf(a, `use ${id} --all --wait 0s --timeout 1s`);
 			expect([used.code, used.err.split('\n')[0]]).toEqual([1, `error: key ${id}… is missing on c (no answer)`]);
+			expect(used.err).toContain(hint);
 			const removed = await keysOf(a, `remove ${id} --all --wait 0s --timeout 1s --json`);
 			expect(removed.code).toBe(1);
 			expect(JSON.parse(removed.err).error).toMatchObject({
 				code: 'KEY_UNSURE',
 				message: `key ${id}… may still be in use on c (no answer)`,
+				hint: expect.stringContaining(hint),
 			});
-			expect((await keysOf(a, 'list --all --timeout 1s')).err).toBe('not asked: c (no answer)\n');
+			expect((await keysOf(a, 'list --all --timeout 1s')).err).toBe(`not asked: c (no answer)\n  try: ${hint}\n`);
 		} finally {
 			c.child.kill('SIGCONT');
 		}
