@@ -1,6 +1,6 @@
 // What `helm upgrade` does to a StatefulSet on a real API server, where rendering alone does not show it.
 
-import { readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { CHART, type KubeObject } from '../interop/support/helm.ts';
@@ -19,6 +19,7 @@ const present = hasTools(WHAT, 'kube-apiserver', 'etcd', 'openssl') && kubeTools
 
 const GUIDE = readFileSync(new URL('../../deploy/helm/longbow/README.md', import.meta.url), 'utf8');
 const STEPS_TO_NULL = /```sh\n([^`]*keep-replicas[^`]*)```/.exec(GUIDE)![1]!;
+const STATE_ON_CLAIM = /```yaml\n(volumeClaimTemplates[^`]*)```/.exec(GUIDE)![1]!;
 const MODES = ['--server-side=false', '--server-side=true'];
 const OVERRIDE = `--set-json 'extraEnv=[{"name":"LONGBOW_NODE_ID","value":"east-$(POD_NAME)"}]'`;
 const STATEFUL = {
@@ -92,6 +93,18 @@ function testUpgrades(released: string): void {
 	it('cannot add a claim template', async () => {
 		await apply(CHART);
 		await expect(apply(CHART, SET_STATEFUL)).rejects.toThrow('updates to statefulset spec for fields other than');
+	});
+
+	it("puts the state directory on the guide's claim template, and cannot enlarge that", async () => {
+		const applyWith = (size: string): Promise<KubeObject> => {
+			writeFileSync(join(server.directory, 'state.yaml'), STATE_ON_CLAIM.replace('1Gi', size));
+			return apply(CHART, '--values state.yaml');
+		};
+		const { template, volumeClaimTemplates } = await applyWith('1Gi');
+		const [{ env, volumeMounts }] = template.spec.containers;
+		expect(volumeMounts).toEqual([{ name: volumeClaimTemplates[0].metadata.name, mountPath: '/data' }]);
+		expect(env).toContainEqual({ name: 'LONGBOW_STATE_DIR', value: '/data/mesh' });
+		await expect(applyWith('2Gi')).rejects.toThrow('updates to statefulset spec for fields other than');
 	});
 
 	it('keeps the names that a duplicate variable gives the members', async () => {
