@@ -183,6 +183,12 @@ function lines(length: number, line: (i: number) => string): string {
 }
 
 describe('a generated file', () => {
+	it('can have 4 MiB, and not a byte more', async () => {
+		const text = 'gossip: { label: a }\n#'.padEnd(4 * 1024 * 1024, 'x');
+		expect((await read(text)).config.gossip.label).toBe('a');
+		expect(await errorOf(`${text}x`)).toContain('limit of 4 MiB');
+	});
+
 	slowIt(
 		'can list 25,000 peers',
 		async () => {

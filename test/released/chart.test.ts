@@ -1,6 +1,6 @@
 // Upgrades a released Helm chart to the current one, as `helm upgrade` does with and without `--reuse-values`.
 
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -39,6 +39,13 @@ function firstMember(all: readonly KubeObject[], address: string): object {
 	};
 }
 
+/** The paths of all values that a chart's schema names, including those without a default. */
+function valuesOf(chart: string): string[] {
+	const paths = ({ properties = {} }: KubeObject): string[] =>
+		Object.keys(properties).flatMap((name) => [name, ...paths(properties[name]).map((path) => `${name}.${path}`)]);
+	return paths(JSON.parse(readFileSync(join(chart, 'values.schema.json'), 'utf8')));
+}
+
 await describeStoredFiles(({ commit, directory }) => {
 	// The default tag is the chart's version, so it is pinned. Only the first release has a default repository.
 	const image = {
@@ -47,6 +54,11 @@ await describeStoredFiles(({ commit, directory }) => {
 	};
 
 	const installed = join(directory, 'deploy/helm/longbow');
+
+	it('the chart keeps every value', () => {
+		expect(valuesOf(installed)).toContain('gossip.discovery.provider');
+		expect(valuesOf(CHART)).toEqual(expect.arrayContaining(valuesOf(installed)));
+	});
 
 	describe.runIf(present)('helm upgrade with the new defaults', () => {
 		it.each([undefined, '0.0.0.0', '::'])('keeps names, keys and addresses with the bindAddr %s', async (bindAddr) => {

@@ -1,4 +1,4 @@
-// The current agent keeps the HTTP routes, metrics, Flight actions, commands and flags of a release.
+// The current agent keeps the HTTP routes, metrics, Flight actions, commands, flags and exit codes of a release.
 
 import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
@@ -75,6 +75,19 @@ await describeReleases((release) => {
 			expect(answer.code).toBe(promised.code);
 			expect(lostFields(promised.document, [answer.document])).toEqual([]);
 		}
+	});
+
+	it.each([
+		['members --expect 9 --within 1ms', 1],
+		['members --addr 127.0.0.1:1', 1],
+		['why nobody', 1],
+		['members --state sick', 2],
+		['agent --gossip-port http', 2],
+		['xyzzy', 2],
+	])('"%s" keeps its exit code %i', async (line, code) => {
+		const [args, env] = [line.split(' '), { LONGBOW_ADDR: mesh.current.status }];
+		const results = await Promise.all([cli(args, { env, binary: release.binary }), cli(args, { env })]);
+		expect(results).toMatchObject([{ code }, { code }]);
 	});
 
 	it('keeps every command and flag', async () => {

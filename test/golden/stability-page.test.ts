@@ -1,0 +1,16 @@
+// The oldest versions that docs/stability.md promises are those that the package declares and the tests use.
+
+import { expect, it } from 'vitest';
+import { read } from '../support/manual.ts';
+
+const page = read('docs/stability.md');
+
+it('the package accepts Node.js 20.19', () => {
+	expect(page).toContain('Node.js 20.19 or newer');
+	expect(JSON.parse(read('package.json')).engines.node).toBe('>=20.19');
+});
+
+it('the declarations are tested with TypeScript 5.4', () => {
+	expect(page).toContain('TypeScript 5.4 or newer');
+	expect(read('test/tools/package.json')).toContain('"typescript-5.4": "npm:typescript@5.4.');
+});
