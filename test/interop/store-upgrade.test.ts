@@ -1,17 +1,19 @@
-// The example store with the variables of deploy/embedded, in an upgrade to a wrong gossip key and its rollback.
+// The example store with the variables of deploy/embedded, in an upgrade to a wrong gossip key or discovery.
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { type ExampleStore, spawnExampleStore, untilServing } from '../support/example-store.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
+import { startNameServer } from '../support/name-server.ts';
 import { only, render } from './support/helm.ts';
 import { environmentOf } from './support/image-pod.ts';
 
+const present = kubeToolsPresent('the values of the example store');
 const [RIGHT, WRONG] = [Buffer.alloc(32, 1).toString('base64'), Buffer.alloc(32, 2).toString('base64')];
 const KEYS = Array.from({ length: 50 }, (_, i) => `key-${i}`);
 
-async function startPod(name: string, key: string, seed = ''): Promise<ExampleStore> {
+async function startPod(name: string, key: string, seed = '', variables = {}): Promise<ExampleStore> {
 	const objects = await render({ file: join(repository, 'deploy/embedded/values.yaml') });
 	const [container] = only(objects, 'StatefulSet').spec.template.spec.containers;
 	const store = await spawnExampleStore(repository, {
@@ -19,6 +21,7 @@ async function startPod(name: string, key: string, seed = ''): Promise<ExampleSt
 		LONGBOW_NODE_ID: name,
 		LONGBOW_GOSSIP_KEYS: key,
 		LONGBOW_GOSSIP_STATIC_PEERS: seed,
+		...variables,
 	});
 	onTestFinished(() => store.running.signal('SIGKILL'));
 	return store;
@@ -29,7 +32,7 @@ async function expectAllKeys({ url, readyz }: ExampleStore): Promise<void> {
 	for (const key of KEYS) expect(await (await fetch(`${url}/keys/${key}`)).text()).toBe(key);
 }
 
-it.runIf(kubeToolsPresent('the values of the example store'))(
+it.runIf(present)(
 	'a pod with a wrong key is not ready, so the rollout stops and no key is lost',
 	{ timeout: 120_000 },
 	async () => {
@@ -47,6 +50,26 @@ it.runIf(kubeToolsPresent('the values of the example store'))(
 
 		expect(await running.end('SIGTERM')).toBe(0);
 		await expectAllKeys(await untilServing(await startPod('longbow-1', RIGHT, first.seed)));
+	},
+);
+
+it.runIf(present)(
+	'a pod whose discovery finds nothing is not ready, even with a peer',
+	{ timeout: 120_000 },
+	async () => {
+		const dns = await startNameServer();
+		onTestFinished(() => dns.close());
+		const wrong = await startPod('longbow-1', RIGHT, '', {
+			LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns',
+			LONGBOW_GOSSIP_DNS_RECORD: 'wrong.mesh.test',
+			LONGBOW_GOSSIP_DNS_SERVERS: dns.address,
+		});
+		const old = await untilServing(await startPod('longbow-0', RIGHT, wrong.seed));
+		for (const key of KEYS) await fetch(`${old.url}/keys/${key}`, { method: 'PUT', body: key });
+		await wrong.running.until('it waits', () => wrong.running.output.includes('the server to listen'), 60_000);
+		expect((await fetch(wrong.readyz)).status).toBe(503);
+		expect(await wrong.running.end('SIGTERM')).toBe(0);
+		await expectAllKeys(old);
 	},
 );
 
