@@ -3,13 +3,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Mesh, startNode } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { releasedStartNode } from '../api/released-node.ts';
-import { at } from '../support/mesh.ts';
+import { QUIET, startBuilds } from './mixed-cluster.ts';
 import { describeReleases } from './release-build.ts';
 import { hasDrain, RELEASES_WITH_REGISTRIES } from './releases.ts';
 
-const QUIET = { onWarning: () => undefined };
 const OTHERS = ['b', 'c', 'd'];
 
 await describeReleases((release) => {
@@ -21,14 +19,9 @@ await describeReleases((release) => {
 	describe.each(['released', 'current'])('a %s reporter among members of the other build', (build) => {
 		/** Resolves to the reporter and one of the others. */
 		async function startMixed(cluster: TestCluster): Promise<[Mesh, Mesh]> {
-			const meshes: Mesh[] = [];
-			for (const name of ['reporter', ...OTHERS]) {
-				// The cluster starts only current nodes, so each is replaced in its process.
-				await (await cluster.start({ name, seeds: [] })).close();
-				const start = (name === 'reporter') === (build === 'released') ? released : startNode;
-				meshes.push(await start({ ...QUIET, name, seeds: meshes.map(at) }, (cluster as SimCluster).process(name)));
-			}
-			await cluster.until(() => meshes.every(({ members }) => members.length === meshes.length));
+			const meshes = await startBuilds(cluster, ['reporter', ...OTHERS], (name) =>
+				(name === 'reporter') === (build === 'released') ? released : startNode,
+			);
 			return [meshes[0]!, meshes[1]!];
 		}
 

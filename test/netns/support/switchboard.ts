@@ -56,6 +56,13 @@ export class Switchboard {
 		await this.cut(right, left, protocols);
 	}
 
+	/** Restores one path that `part` has blocked. */
+	async restore(a: Host, b: Host): Promise<void> {
+		const directions = [`"${a.port}" . "${b.port}"`, `"${b.port}" . "${a.port}"`];
+		const elements = directions.flatMap((direction) => BOTH.map((protocol) => `${direction} . ${protocol}`));
+		await this.#apply(`delete element bridge board cut { ${elements.join(', ')} }\n`);
+	}
+
 	/** Drops this percentage of packets on every link, in each direction. */
 	async lose(percent: number): Promise<void> {
 		const rule = `add rule bridge board loss numgen random mod 100 < ${percent} counter name dropped drop\n`;
