@@ -56,13 +56,13 @@ describe('a transferred death', () => {
 		expect(deathsIn(node).map(({ why }) => why)).toEqual([{ code: 'heard' }]);
 	});
 
-	it('is not accepted after a stall, in which the answer may have been missed', () => {
-		const { world, node, member, transfer } = settled(3);
+	it('needs another ping after a stall, in which the answer may have been missed', () => {
+		const { world, node, member, transfer, state } = settled(3);
 		world.kill(member);
 		transfer();
+		world.run(1.5 * PERIOD_MS);
 		world.stall(node, 1_000);
-		world.run(2_000);
-		expect(deathsIn(node)).toEqual([]);
+		expect(world.until(() => state() === 'dead', 2_000)).toBeCloseTo(1_000 + PERIOD_MS);
 	});
 
 	it.each([
