@@ -25,7 +25,7 @@ const isInZone = ({ index }: Pick<SimHost, 'index'>): boolean => index % 3 === 2
 
 export const FAULTS = {
 	latency(cluster: Cluster): void {
-		const end = cluster.network.impose({ applies: () => true, delayMs: 400 });
+		const end = cluster.network.impose({ applies: () => true, delayMs: 400, packetLoss: 0, streams: true });
 		cluster.run(FAULT_MS);
 		end();
 	},
