@@ -2,6 +2,7 @@
 // A search draws all of `FAULTS`, and says why if it leaves one out.
 
 import type { LinkOptions } from '../../src/testing/index.ts';
+import { link, stagger } from './uneven.ts';
 import { type Instance, type NodeWorld, SEED_NAMES } from './world.ts';
 
 /** `struck` holds the names that a fault is acting on. */
@@ -40,7 +41,7 @@ export const ENDS = {
 	async massCrash(world, target, struck) {
 		const others = namesOf(world.running).filter((name) => !struck.has(name) && world.chance(0.4));
 		for (const name of others) struck.add(name);
-		await Promise.all([target.name, ...others].map((name) => restart(world, name, () => world.cluster.kill(name))));
+		await stagger(world, [target.name, ...others], (name) => restart(world, name, () => world.cluster.kill(name)));
 		for (const name of others) struck.delete(name);
 	},
 } satisfies Faults;
@@ -148,9 +149,10 @@ async function linkFor(
 	to: readonly string[],
 	options: LinkOptions & { readonly oneWay?: boolean },
 ): Promise<void> {
-	const end = world.cluster.link(from, to, options);
-	await world.cluster.sleep(world.pick(durationsMs));
-	end();
+	const durationMs = world.pick(durationsMs);
+	const end = await link(world, from, to, options);
+	await world.cluster.sleep(durationMs);
+	await end();
 }
 
 function wait(world: NodeWorld): Promise<void> {

@@ -2,6 +2,7 @@
 
 import { perhapsBusy } from './busy.ts';
 import { FAULTS, type Faults } from './faults.ts';
+import { partition } from './uneven.ts';
 import { type Instance, type NodeWorld, SEED_NAMES } from './world.ts';
 
 /** Runs overlapping faults, perhaps on busy processes. */
@@ -51,9 +52,9 @@ async function crash({ cluster }: NodeWorld, { name }: Instance): Promise<void> 
 async function longPartition(world: NodeWorld): Promise<void> {
 	const { running, cluster } = world;
 	const others = running.map(({ name }) => name).filter((name) => !SEED_NAMES.includes(name));
-	const end = cluster.partition(SEED_NAMES, others);
+	const end = await partition(world, SEED_NAMES, others);
 	await cluster.sleep(90_000);
-	end();
+	await end();
 	// Nodes without extensions need several push/pull intervals.
 	if (world.shares.extensions < 1) return;
 	await world.eventually('partitions-heal', 15_000, () => {

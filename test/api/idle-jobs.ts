@@ -1,6 +1,7 @@
 // One long obstacle for a job of `own` or `schedule`: the job must run all the same, or be reported.
 
 import { addWorker } from './job-seed.ts';
+import { partition, stagger } from './uneven.ts';
 import type { Instance, NodeWorld } from './world.ts';
 
 const KEY = 'invoices';
@@ -19,11 +20,11 @@ interface Scene {
 }
 
 const OBSTACLES: Readonly<Record<string, (scene: Scene) => unknown>> = {
-	ownerReachesOne: ({ world, owner, others }) => world.cluster.partition(owner.name, others.slice(1)),
-	ownerIsNotHeard: ({ world, owner, others }) => world.cluster.partition(owner.name, others, { oneWay: true }),
+	ownerReachesOne: ({ world, owner, others }) => partition(world, [owner.name], others.slice(1)),
+	ownerIsNotHeard: ({ world, owner, others }) => partition(world, [owner.name], others, { oneWay: true }),
 	ownerPauses: ({ owner }) => owner.process.loop.pause(),
 	ownerLacksJob: ({ stop }) => stop(),
-	othersFail: ({ world, others }) => others.map((name) => world.cluster.vanish(name)),
+	othersFail: ({ world, others }) => stagger(world, others, (name) => world.cluster.vanish(name)),
 	allDrain: ({ world }) => Promise.all(world.running.map(({ mesh }) => mesh.setTags({ w: '0' }))),
 	async ownerKeepsCrashing({ world, owner }) {
 		for (const upMs = world.pick([700, 3_000]); ; await world.cluster.sleep(upMs))

@@ -3,6 +3,7 @@
 // `suspension` stops the monotonic clock.
 
 import { ENDS, type Faults, HOST_FAULTS, linkFault, NETWORK_FAULTS, namesOf, pauseFault, restart } from './faults.ts';
+import { partition, stagger } from './uneven.ts';
 import type { Instance, NodeWorld } from './world.ts';
 
 /** Around the lifetimes of a lease, of a vote and of a claim. */
@@ -45,7 +46,7 @@ export const QUORUM_FAULTS: Faults = {
 		const others = namesOf(world.running).filter((name) => !struck.has(name));
 		for (const name of others) struck.add(name);
 		const isolation = isolate(world, target);
-		for (const name of others) world.cluster.kill(name);
+		await stagger(world, others, (name) => world.cluster.kill(name));
 		for (const name of others) await world.cluster.restart(name);
 		for (const name of others) struck.delete(name);
 		await isolation;
@@ -56,15 +57,16 @@ export const QUORUM_FAULTS: Faults = {
 		const cutOff = world.pick(world.running.filter((each) => !struck.has(each.name)));
 		if (!cutOff) return;
 		const others = namesOf(world.running).filter((each) => each !== name && each !== cutOff.name);
-		const ends = [cluster.partition(cutOff.name, others)];
+		const cutOffMs = world.pick(ISOLATIONS_MS);
+		const ends = [await partition(world, [cutOff.name], others)];
 		const reunite = cluster.partition(cutOff.name, name);
-		await cluster.sleep(world.pick(ISOLATIONS_MS));
+		await cluster.sleep(cutOffMs);
 		cluster.kill(name);
 		reunite();
-		ends.push(cluster.partition(name, others));
+		ends.push(await partition(world, [name], others));
 		await cluster.restart(name);
 		await cluster.sleep(world.pick(ISOLATIONS_MS));
-		for (const end of ends) end();
+		await Promise.all(ends.map((end) => end()));
 	},
 	/** The target makes room for a second process with the name of another member. */
 	async nameConflict(world, target, struck) {
@@ -83,7 +85,8 @@ export const QUORUM_FAULTS: Faults = {
 
 export async function isolate(world: NodeWorld, { name }: Instance): Promise<void> {
 	const others = namesOf(world.running).filter((each) => each !== name);
-	const end = world.cluster.partition(name, others);
-	await world.cluster.sleep(world.pick(ISOLATIONS_MS));
-	end();
+	const durationMs = world.pick(ISOLATIONS_MS);
+	const end = await partition(world, [name], others);
+	await world.cluster.sleep(durationMs);
+	await end();
 }
