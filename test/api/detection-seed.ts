@@ -25,7 +25,7 @@ export async function runDetectionSeed(seed: number, onTrace?: (trace: readonly 
 	const isUniform = seed % 2 === 1;
 	const startReleased = isUniform ? undefined : await releasedStartNode(RELEASE_0_6_0);
 	await runWorld({ seed, needs: { needsChannels: true }, onTrace }, async (world) => {
-		const size = seed % LARGE_EVERY === LARGE_EVERY - 1 ? LARGE_SIZE : world.pick(SIZES);
+		const size = world.largeSize ?? (seed % LARGE_EVERY === LARGE_EVERY - 1 ? LARGE_SIZE : world.pick(SIZES));
 		const add = (): Promise<Instance> =>
 			world.add({ seeds: world.addresses.slice(-3), ...drawTiming(world, isUniform) });
 		for (let i = 0; i < size; i++) {

@@ -3,9 +3,15 @@
 export const RANGE_LENGTH = 100_000_000;
 /** Add this to a seed for faults that begin and end path by path, or host by host. */
 export const UNEVEN: number = RANGE_LENGTH;
+/** Add this to a seed for a cluster in which the rules for more than `FAN_IN_MAX` members apply. */
+export const LARGE: number = 2 * RANGE_LENGTH;
 /** The first seed of each range. */
-export const RANGES: readonly number[] = [0, UNEVEN];
+export const RANGES: readonly number[] = [0, UNEVEN, LARGE, LARGE + UNEVEN];
 
 export function isUneven(seed: number): boolean {
 	return Math.floor(seed / UNEVEN) % 2 === 1;
+}
+
+export function isLarge(seed: number): boolean {
+	return seed >= LARGE;
 }
