@@ -2,9 +2,9 @@
 
 export const RANGE_LENGTH = 100_000_000;
 /** Add this to a seed for faults that begin and end path by path, or host by host. */
-export const UNEVEN: number = RANGE_LENGTH;
+export const UNEVEN = 100_000_000;
 /** Add this to a seed for a cluster in which the rules for more than `FAN_IN_MAX` members apply. */
-export const LARGE: number = 2 * RANGE_LENGTH;
+export const LARGE = 200_000_000;
 /** The first seed of each range. */
 export const RANGES: readonly number[] = [0, UNEVEN, LARGE, LARGE + UNEVEN];
 
