@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type NameServer, startNameServer } from '../../test/support/name-server.ts';
 import { until } from '../../test/support/until.ts';
 import { formatAddress, seededRandom } from '../swim/index.ts';
-import { type Discovery, isResolving } from './discovery.ts';
+import { type Discovery, isResolving, recheck } from './discovery.ts';
 import { createDnsDiscovery } from './dns.ts';
 import { DnsQueries } from './dns-queries.ts';
 
@@ -337,4 +337,27 @@ describe('the advice for a failed SRV query', () => {
 	it('does not name it if the server reports a failure', async () => {
 		expect(await advice('SERVFAIL')).not.toContain('TCP');
 	});
+});
+
+it('a target whose recheck fails keeps its turn in the rounds of a member', async () => {
+	const targets = [1, 2, 3, 4].map((i) => ({ target: `pod-${i}.mesh.test`, host: `127.0.1.${i}`, port: 7946 }));
+	server.zone.set(
+		SERVICE,
+		targets.map(({ target, port }) => ({ type: 'SRV', target, port })),
+	);
+	for (const { target, host } of targets) server.zone.set(target, [{ type: 'A', address: host }]);
+	const resolved = () => server.questions.filter((each) => each.startsWith('A ')).map((each) => each.slice(2));
+	const provider = discover(SERVICE);
+	reading(provider, () => 2);
+	await until('all targets are resolved', () => provider.health.addresses.length === targets.length);
+	server.broken.set('SRV', 'SERVFAIL');
+	await until('the rounds fail', () => provider.health.problem);
+	const due = targets.filter(({ target }) => !resolved().slice(-2).includes(target));
+
+	server.broken.set('A', 'SERVFAIL');
+	await recheck(provider, due);
+	server.questions.length = 0;
+	server.broken.clear();
+	await until('a round succeeds', () => !provider.health.problem);
+	expect(resolved().slice(0, 2).sort()).toEqual(due.map(({ target }) => target));
 });
