@@ -76,15 +76,11 @@ describe('members', () => {
 		['keeps waiting after a call has timed out', '30s', 0, '2 alive'],
 		['reports a timeout that ends after --within', '1ms', 1, 'did not answer within 1s'],
 	])('--expect %s', async (_, within, code, text) => {
-		// Forwards to the agent only after the client has given up a connection.
-		let isSilent = true;
+		// Like a slow tunnel, it needs longer than the timeout to reach the agent, for every new connection.
 		const proxy = createServer((client) => {
-			if (isSilent)
-				client
-					.resume()
-					.on('error', () => undefined)
-					.on('close', () => (isSilent = false));
-			else pipeline(client, connect(Number(a.status.split(':')[1]), '127.0.0.1'), client, () => undefined);
+			const port = Number(a.status.split(':')[1]);
+			client.on('error', () => undefined);
+			setTimeout(() => pipeline(client, connect(port, '127.0.0.1'), client, () => undefined), 2_500);
 		});
 		onTestFinished(() => void proxy.close());
 		await once(proxy.listen(0, '127.0.0.1'), 'listening');
