@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { type ExampleStore, spawnExampleStore, untilServing } from '../support/example-store.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
-import { startNameServer } from '../support/name-server.ts';
+import { type NameServer, startNameServer } from '../support/name-server.ts';
 import { only, render } from './support/helm.ts';
 import { environmentOf } from './support/image-pod.ts';
 
@@ -26,6 +26,12 @@ async function startPod(name: string, key: string, seed = '', variables = {}): P
 	onTestFinished(() => store.running.signal('SIGKILL'));
 	return store;
 }
+
+const discoveryOf = (record: string, dns: NameServer) => ({
+	LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns',
+	LONGBOW_GOSSIP_DNS_RECORD: record,
+	LONGBOW_GOSSIP_DNS_SERVERS: dns.address,
+});
 
 async function expectAllKeys({ url, readyz }: ExampleStore): Promise<void> {
 	expect((await fetch(readyz)).status).toBe(200);
@@ -59,11 +65,7 @@ it.runIf(present)(
 	async () => {
 		const dns = await startNameServer();
 		onTestFinished(() => dns.close());
-		const wrong = await startPod('longbow-1', RIGHT, '', {
-			LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns',
-			LONGBOW_GOSSIP_DNS_RECORD: 'wrong.mesh.test',
-			LONGBOW_GOSSIP_DNS_SERVERS: dns.address,
-		});
+		const wrong = await startPod('longbow-1', RIGHT, '', discoveryOf('wrong.mesh.test', dns));
 		const old = await untilServing(await startPod('longbow-0', RIGHT, wrong.seed));
 		for (const key of KEYS) await fetch(`${old.url}/keys/${key}`, { method: 'PUT', body: key });
 		await wrong.running.until('it waits', () => wrong.running.output.includes('the server to listen'), 60_000);
@@ -72,6 +74,16 @@ it.runIf(present)(
 		await expectAllKeys(old);
 	},
 );
+
+it.runIf(present)('a pod with a peer serves while its name server fails', { timeout: 120_000 }, async () => {
+	const dns = await startNameServer();
+	onTestFinished(() => dns.close());
+	dns.broken.set('store.mesh.test', 'SERVFAIL');
+	const pod = await startPod('longbow-1', RIGHT, '', discoveryOf('store.mesh.test', dns));
+	const old = await untilServing(await startPod('longbow-0', RIGHT, pod.seed));
+	for (const key of KEYS) await fetch(`${old.url}/keys/${key}`, { method: 'PUT', body: key });
+	await expectAllKeys(await untilServing(pod));
+});
 
 it.each(['two', '0', '1.5'])('the store rejects MESH_MIN_MEMBERS=%s before it joins', async (value) => {
 	const { running } = await spawnExampleStore(repository, { MESH_MIN_MEMBERS: value });
