@@ -66,10 +66,10 @@ export const SECTIONS: readonly Section[] = [
 		smoke: '--members 10 --wave 5',
 		columns: ['system', 'TCP', 'complete, s', ...START_FAULTS],
 	}),
-	bench('mass-start real --members 1000 --memberlist tuned', 400, {
+	bench('mass-start real --members 1000 --runs 3 --memberlist tuned', 600, {
 		name: 'mass-start-1000',
-		smoke: '--members 10',
-		columns: ['system', 'TCP', 'complete, s', ...START_FAULTS],
+		smoke: '--members 10 --runs 1',
+		columns: ['system', 'TCP', 'runs', 'complete, s', 'slowest, s', ...START_FAULTS],
 	}),
 	bench('messages services --turns 7', 300, {
 		name: 'services',
