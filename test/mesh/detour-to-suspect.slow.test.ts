@@ -1,4 +1,4 @@
-// In a large cluster, the search for a detour finds a healthy member soon, and does not flood a suspect.
+// In a large cluster, the slow retransmissions to a suspect do not hold up the search for a detour.
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Detours } from '../../src/mesh/channels/detours.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
@@ -22,7 +22,7 @@ it('a member that has missed a roll call because of a cut path gets a detour as 
 		expect((await sender.request('n59', 'name', '', { timeoutMs: 700 })).text()).toBe('n59');
 	}));
 
-it('a suspect gets no search before its third timeout', () =>
+it('the search for a suspect begins after 1.5 s, before its third timeout', () =>
 	runCluster({ seed: 1, onWarning: () => undefined }, async (cluster) => {
 		const sender = await startAll(cluster);
 		cluster.pause('n59');
@@ -30,5 +30,5 @@ it('a suspect gets no search before its third timeout', () =>
 		const search = vi.spyOn(Detours.prototype, 'noteTimeout');
 		onTestFinished(() => search.mockRestore());
 		await expect(sender.request('n59', 'name', '', { timeoutMs: 1_600 })).rejects.toThrow('in time');
-		expect(search).not.toHaveBeenCalled();
+		expect(search.mock.calls).toEqual([['n59']]);
 	}));
