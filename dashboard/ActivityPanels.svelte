@@ -15,8 +15,8 @@ const series = $derived(seriesOf(dashboard.trail, from));
 </script>
 
 {#snippet chart(plot: Plot, text: (value: number) => string, areErrors: boolean)}
-	{const peak = $derived(peakOf(plot))}
-	{const top = $derived(niceAbove(peak))}
+	{@const peak = peakOf(plot)}
+	{@const top = niceAbove(peak)}
 	<p><span>{peak > 0 ? `peak ${text(peak)}` : 'none since this page opened'}</span>{peak > 0 ? text(top) : ''}</p>
 	<div class="plot">
 		<div><Trend {plot} {top} {areErrors} /></div>

@@ -34,7 +34,7 @@ $effect(() => {
 
 <svelte:window onkeydown={(event) => commands.press(event)} />
 
-<div class={['app', { stale: dashboard.stale, played: playback !== undefined }]}>
+<div class="app" class:stale={dashboard.stale} class:played={playback !== undefined}>
 	<Bar />
 	{#if playback}
 		<Transport {playback} />
@@ -61,7 +61,7 @@ $effect(() => {
 	{#if commands.helpOpen}
 		<Help {commands} />
 	{/if}
-	<p class={['note', { shown: commands.note !== '' }]} role="status">{commands.note}</p>
+	<p class="note" class:shown={commands.note !== ''} role="status">{commands.note}</p>
 </div>
 
 <style>

@@ -105,7 +105,7 @@ function onclick(event: MouseEvent): void {
 		bind:this={canvas}
 		role="img"
 		aria-label={text}
-		class={{ points: onpoint !== undefined }}
+		class:points={onpoint !== undefined}
 		{onclick}
 		{onpointermove}
 		{onpointerdown}

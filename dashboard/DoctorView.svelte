@@ -51,7 +51,7 @@ function run(): void {
 						<p class="muted">{words(check.why)}</p>
 					{/if}
 					{#each check.try as advice (advice)}
-						{const { before, command, after } = $derived(splitAdvice(advice))}
+						{@const { before, command, after } = splitAdvice(advice)}
 						{#if before}
 							<p class="advice">Try: {before}</p>
 						{/if}

@@ -23,7 +23,7 @@ const at = $derived(dashboard.times.milli(Date.parse(event.at)));
 
 <button
 	type="button"
-	class={{ selected: name !== '' && name === dashboard.selected }}
+	class:selected={name !== '' && name === dashboard.selected}
 	disabled={name === ''}
 	title={text}
 	onclick={() => dashboard.select(name)}

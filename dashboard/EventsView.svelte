@@ -63,7 +63,7 @@ $effect(() => {
 		>
 			<ol style:padding-top="{first * row}px" style:padding-bottom="{(listed.length - last) * row}px">
 				{#each listed.slice(first, last) as event, index (event.seq)}
-					<li class={{ linked: first + index === linked }}>
+					<li class:linked={first + index === linked}>
 						<EventRow {event} />
 						<button
 							type="button"

@@ -36,7 +36,7 @@ const up = $derived.by(() => {
 	{/if}
 	{#if tags !== ''}
 		<dt>Tags</dt>
-		<dd class={['tags', { wide: member.Status === 0 || tags.length > 20 }]}>{tags}</dd>
+		<dd class="tags" class:wide={member.Status === 0 || tags.length > 20}>{tags}</dd>
 	{/if}
 </dl>
 

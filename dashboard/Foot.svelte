@@ -30,7 +30,7 @@ const KEYS = [
 		<span>Seen from <b class="mono">{node.name}</b></span>
 		<span>{node.version} · memberlist protocol {node.protocol}</span>
 		<span class="wide">discovery {discovery}</span>
-		<span class={{ suspect: node.keys === 0 || node.clearText }}>
+		<span class:suspect={node.keys === 0 || node.clearText}>
 			{encryptionText(node).toLowerCase()}
 		</span>
 	{/if}

@@ -14,7 +14,9 @@ const news = $derived(dashboard.newEvents);
 
 <button
 	type="button"
-	class={['live', { paused: paused !== undefined, lost: dashboard.silence !== undefined }]}
+	class="live"
+	class:paused={paused !== undefined}
+	class:lost={dashboard.silence !== undefined}
 	aria-pressed={paused !== undefined}
 	title={paused === undefined ? 'Pause (Space)' : 'Resume (Space)'}
 	onclick={() => dashboard.togglePause()}

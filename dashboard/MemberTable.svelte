@@ -53,7 +53,7 @@ const last = $derived(Math.min(members.length, Math.ceil((scrolled + height) / R
 			{#each members.slice(first, last) as member, at (member.ID)}
 				<tr
 					aria-rowindex={first + at + 2}
-					class={{ selected: member.ID === dashboard.selected }}
+					class:selected={member.ID === dashboard.selected}
 					onclick={() => dashboard.select(member.ID)}
 				>
 					<th scope="row" class="mono">

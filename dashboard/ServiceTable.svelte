@@ -13,24 +13,24 @@ const columns = $derived(table.columns.map((column) => ({ name: column.replace('
 	<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 	<!-- biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, and must do so by keyboard -->
 	<div class="rows" role="group" aria-label={table.title} tabindex="0" hidden={table.rows.length === 0}>
-		<table class={{ wide: isWide }}>
+		<table class:wide={isWide}>
 			<thead>
 				<tr>
 					{#each columns as { name, figure } (name)}
-						<th scope="col" class={{ figure }}>{name}</th>
+						<th scope="col" class:figure>{name}</th>
 					{/each}
 				</tr>
 			</thead>
 			{#each table.rows as { mark, name, title, cells, note }, place (place)}
 				<tbody class="{mark}">
 					<tr>
-						<th scope="row" class={{ mono: !title }} title={name}>
+						<th scope="row" class:mono={!title} title={name}>
 							<div><Glyph state={mark} size={11} /><bdi>{title ?? name}</bdi></div>
 						</th>
 						{#each cells as cell, at (at)}
-							{const column = $derived(columns[at + 1])}
+							{@const column = columns[at + 1]}
 							{#if typeof cell === 'string'}
-								<td class={{ figure: column?.figure }} data-column={column?.name} title={cell}>{cell}</td>
+								<td class:figure={column?.figure} data-column={column?.name} title={cell}>{cell}</td>
 							{:else if 'marks' in cell}
 								<td data-column={column?.name}>
 									<span role="img" aria-label={cell.text} title={cell.text}>

@@ -13,11 +13,11 @@ const bar = ([at, value]: Point): string => `M${place([at, Math.max(value, top /
 
 <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
 	{#each plot.lines as points, at (at)}
-		{const line = $derived(points.map(place).join('L'))}
+		{@const line = points.map(place).join('L')}
 		<path class="area" d="M{xOf(points[0]![0])} 100L{line}V100z" />
 		<path d="M{line}" />
 	{/each}
-	<path class={['bars', { areErrors }]} d={plot.bars.map(bar).join('')} />
+	<path class="bars" class:areErrors d={plot.bars.map(bar).join('')} />
 </svg>
 
 <style>

@@ -26,11 +26,11 @@ const hidden = $derived(steps.length - shown.length);
 	{/if}
 	<ol>
 		{#each shown as step, number (number)}
-			{const at = $derived(step.mark === 'now' ? dashboard.now : step.at)}
+			{@const at = step.mark === 'now' ? dashboard.now : step.at}
 			<li data-mark={step.mark}>
 				<time class="mono" datetime={new Date(at).toISOString()}>{dashboard.times.milli(at)}</time>
 				<i aria-hidden="true"></i>
-				<p><span class={['title', { strong: step.strong }]}>{step.title}{step.text && ':'}</span> {step.text}</p>
+				<p><span class="title" class:strong={step.strong}>{step.title}{step.text && ':'}</span> {step.text}</p>
 			</li>
 		{/each}
 	</ol>
