@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { read } from '../support/manual.ts';
-import { CHART, type KubeObject, only, render, renderText } from './support/helm.ts';
+import { CHART, helm, type KubeObject, objectsOf, only, render, renderText } from './support/helm.ts';
 import { typeProblems } from './support/helm-types.ts';
 import { restrictedProblems } from './support/pod-security.ts';
 
@@ -44,6 +44,20 @@ describe.runIf(kubeToolsPresent('the chart of an embedded service'))('with embed
 		const { spec } = only(await render({ file }), 'StatefulSet').spec.template;
 		expect(spec.containers[0].command).toBeUndefined();
 		expect(read('deploy/embedded/Dockerfile')).toContain('\nENTRYPOINT ["tini", "--"]\n');
+	});
+
+	it('the example store keeps its minimum beside a variable that is added as docs/upgrading.md advises', async () => {
+		const extraEnv = [
+			{ name: 'MESH_MIN_MEMBERS', value: '2' },
+			{ name: 'REGION', value: 'east' },
+		];
+		const flags = ['--values', file, '--set', 'extraEnv[1].name=REGION,extraEnv[1].value=east'];
+		const fromFlags = objectsOf(await helm(['template', 'longbow', CHART, ...flags]));
+		const fromValues = await render({ file, values: { extraEnv } });
+		for (const objects of [fromFlags, fromValues])
+			expect(only(objects, 'StatefulSet').spec.template.spec.containers[0].env).toEqual(
+				expect.arrayContaining(extraEnv),
+			);
 	});
 
 	it('rejects a health check, with which no pod would start', async () => {
