@@ -1,4 +1,4 @@
-// In a large cluster, the slow retransmissions to a suspect do not hold up the search for a detour.
+// In a large cluster, a suspicion does not delay the search for a detour.
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Detours } from '../../src/mesh/channels/detours.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
@@ -22,13 +22,13 @@ it('a member that has missed a roll call because of a cut path gets a detour as 
 		expect((await sender.request('n59', 'name', '', { timeoutMs: 700 })).text()).toBe('n59');
 	}));
 
-it('the search for a suspect begins after 1.5 s, before its third timeout', () =>
+it('the search for a detour to a suspect begins as soon as any other', () =>
 	runCluster({ seed: 1, onWarning: () => undefined }, async (cluster) => {
 		const sender = await startAll(cluster);
 		cluster.pause('n59');
 		await cluster.sleep(1_500);
 		const search = vi.spyOn(Detours.prototype, 'noteTimeout');
 		onTestFinished(() => search.mockRestore());
-		await expect(sender.request('n59', 'name', '', { timeoutMs: 1_600 })).rejects.toThrow('in time');
+		await expect(sender.request('n59', 'name', '', { timeoutMs: 700 })).rejects.toThrow('in time');
 		expect(search.mock.calls).toEqual([['n59']]);
 	}));
