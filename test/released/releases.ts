@@ -48,6 +48,9 @@ export const RELEASE_0_12_0: Release = { version: '0.12.0', commit: 'c0ea5259aef
 /** The last that accepts a death from a state transfer without pinging the member. */
 const RELEASE_0_13_0: Release = { version: '0.13.0', commit: '111bd7e6dc85498aaf51b39a75b20d14bb056b8c' };
 
+/** The last in which a witness whose connection is accepted sends no nack while it waits for the ack. */
+const RELEASE_0_14_0: Release = { version: '0.14.0', commit: '6d395e17721ee5f16342757bfc39105b7b4ba22c' };
+
 export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_6_0,
 	RELEASE_0_7_0,
@@ -57,6 +60,7 @@ export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_11_0,
 	RELEASE_0_12_0,
 	RELEASE_0_13_0,
+	RELEASE_0_14_0,
 ];
 
 export const RELEASES_WITH_DRAIN: readonly Release[] = [RELEASE_0_4_0, RELEASE_0_5_0, ...RELEASES_WITH_DETOURS];
