@@ -28,16 +28,16 @@ export class HelperDials {
 	}
 
 	/**
-	 * Starts a TCP ping and calls `refused` on ECONNREFUSED. To prevent port scanning, the member must have responded to
+	 * Starts a TCP ping and calls `report` with its progress. To prevent port scanning, the member must have responded to
 	 * this node at its current address and incarnation. Returns undefined if no ping is sent.
 	 */
-	start(slot: Slot, refused: () => void): HelperDial | undefined {
+	start(slot: Slot, report: (result: PingResult) => void): HelperDial | undefined {
 		const { table, config } = this.#context;
 		const contact = table.contact[slot]!;
 		if (!config.extensions || (contact & HAS_ANSWERED) === 0 || this.#open.size >= MAX_DIALS) return undefined;
 		const onResult = (result: PingResult): void => {
 			dial.result = result === 'refused' && (contact & Contact.listens) !== 0 ? 'closed' : result;
-			if (result === 'refused') refused();
+			report(result);
 		};
 		const stream = this.#streams.ping(table.identity(slot), this.#context.nextSeqNo(), onResult);
 		if (stream === undefined) return undefined;
