@@ -47,7 +47,8 @@ export async function checkClock(context: DoctorContext): Promise<Finding> {
 		return warn(
 			`the wall clock jumped ${durationText(Math.abs(wallJumpMs))} ${way} since the agent started (VM suspended?)`,
 			{
-				why: 'Failure detection uses the monotonic clock and is not affected. Timestamps in logs are.',
+				why: 'Timeouts use the monotonic clock and are not affected, but timestamps and schedules follow the wall clock. Nodes also divide their probes by the wall clock as it was at their start, so a few failures can take longer to notice.',
+				try: ['if the clock was wrong when this node started, or the host has been suspended since, restart the node'],
 				data,
 			},
 		);
