@@ -2,10 +2,12 @@
 
 import { describe, expect, it } from 'vitest';
 import { loadConfig, OPTIONS } from '../../../../agent/config/index.ts';
+import { testMember, testSource } from '../../../../test/support/status-source.ts';
 import { asVariable } from '../../../status/index.ts';
 import type { MeshEvent } from '../../../swim/index.ts';
+import type { DoctorContext } from '../context.ts';
 import { type CheckReport, checkReport } from '../report.ts';
-import { countSuspicions, judgeTiming, type Timing } from './timing.ts';
+import { checkTiming, countSuspicions, judgeTiming, type Timing } from './timing.ts';
 
 const DEFAULTS = { ackTimeoutMs: 100, protocolPeriodMs: 200, suspicionTimeoutMs: 5_000 };
 
@@ -94,6 +96,13 @@ describe('the timing check', () => {
 		expect(found.try.join()).toContain('LONGBOW_GOSSIP_SUSPICION_TIMEOUT=10s');
 		expect(judge(timing(2, { suspicions: 2, refuted: 1 }), DEFAULTS).result).toBe('pass');
 	});
+});
+
+it('counts the refutations of this node, except those of its own outdated record', async () => {
+	const source = Object.assign(testSource([testMember('a'), testMember('b')]), { rttMs: () => 1 });
+	for (const by of ['a', 'b', '']) source.emit({ type: 'refuted', seq: 1, at: 99_000, by, incarnation: 2 });
+	const { data } = await checkTiming({ source, paths: async () => [] } as unknown as DoctorContext);
+	expect(data).toMatchObject({ suspicions: 2, refuted: 2 });
 });
 
 it('counts a refutation only together with its suspicion', () => {
