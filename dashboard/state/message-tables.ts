@@ -71,7 +71,7 @@ export function membersTable({ messages, missed }: LiveService, viewer: Viewer):
 	);
 	return {
 		title: 'Messages by member',
-		about: sizeText(messages, 'member'),
+		about: `${sizeText(messages, 'member')}; Lost: not acknowledged since the start, requests too`,
 		columns: ['Member', '#Out/s', '#In/s', '#Queued', '#Lost', '#Missed'],
 		rows: [
 			...messages.rows.map((traffic) => memberRow(traffic, eventsOf(traffic.member), viewer)),

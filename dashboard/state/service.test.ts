@@ -115,6 +115,11 @@ describe('messages by member', () => {
 		expect(rowsOf('Messages by member', idle, trail)?.[0]?.cells.slice(0, 2)).toEqual(['0.9', '0']);
 	});
 
+	it('say what the column Lost counts', () => {
+		const [table] = serviceTables({ messages: all(TRAFFIC) }, VIEWER).flat();
+		expect(table?.about).toBe('1 member; Lost: not acknowledged since the start, requests too');
+	});
+
 	it('set the size of a queue apart from its length', () => {
 		const messages = all({ ...TRAFFIC, queuedMessages: 1, queuedBytes: 140 });
 		expect(rowsOf('Messages by member', { messages })?.[0]?.cells[2]).toBe('1 (140 B)');

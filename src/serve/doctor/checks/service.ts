@@ -119,7 +119,11 @@ export function checkMessages({ source }: DoctorContext): Finding {
 	const { messages } = source;
 	if (!messages) return skip('no message was sent or received');
 	const queued = messages.members.reduce((sum, { queuedMessages }) => sum + queuedMessages, 0);
-	return pass(`none lost in 5m, ${countText(queued)} queued`, { queued });
+	// The dashboard's column Lost, which also counts requests that have timed out.
+	const lost = messages.members.reduce((sum, member) => sum + member.lost, 0);
+	const unacknowledged =
+		lost > 0 ? `; ${plural(lost, 'message or request', 'messages or requests')} not acknowledged since the start` : '';
+	return pass(`no one-way message or reply dropped in 5m, ${countText(queued)} queued${unacknowledged}`, { queued });
 }
 
 function failuresFirst(a: Finding, b: Finding): number {
