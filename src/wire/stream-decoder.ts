@@ -5,6 +5,7 @@ import { ByteSource, type Reading } from './byte-source.ts';
 import { unwrapCompressed } from './compression.ts';
 import { envelopeBytes, FRAME_HEADER_BYTES, openFrame } from './frame.ts';
 import { afterLabel, labelBytes } from './label.ts';
+import { rejectOtherProtocol } from './other-protocol.ts';
 import { type Retained, readBody } from './stream-messages.ts';
 import type { StreamOptions, StreamRole } from './stream-options.ts';
 
@@ -54,6 +55,7 @@ class LayeredDecoder implements StreamDecoder {
 	}
 
 	*#readStream(role: StreamRole): Reading<never> {
+		yield* rejectOtherProtocol(this.#source, role);
 		if (role === 'listener') yield* this.#readLabel();
 		for (;;) {
 			yield* this.#source.peek(1);

@@ -319,6 +319,18 @@ describe('why, with process faults', () => {
 		});
 	});
 
+	it('blames no key for an HTTP client on the host of a dead member', () => {
+		const rig = bench(5, { streams: true });
+		const from = { host: rig.hosts[4]!.address.host, port: 40_000 };
+		rig.world.kill(rig.hosts[4]!);
+		untilState(rig, 0, 4, 'dead');
+		const { likely } = rig.why(0, 4);
+		rig.world.input(rig.hosts[0]!, { type: 'accept', stream: 1_000_000, from });
+		rig.world.input(rig.hosts[0]!, { type: 'data', stream: 1_000_000, bytes: Buffer.from('GET / HTTP/1.1\r\n') });
+		expect(rig.hosts[0]!.machine.counters.rejected['unknown-type']).toBe(1);
+		expect(rig.why(0, 4).likely).toEqual(likely);
+	});
+
 	it('reports rejected packets after a restart with incompatible versions', () => {
 		const foreign = { streams: true, extensions: false };
 		const rig = bench(5, { streams: true }, (i) => (i === 4 ? foreign : {}));

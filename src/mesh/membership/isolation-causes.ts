@@ -3,7 +3,14 @@
 import { canOnlyList, type DiscoveryHealth, verdictAndStep } from '../../discovery/index.ts';
 import { canReach } from '../../net/index.ts';
 import type { Isolation } from '../../status/index.ts';
-import { type Address, Admission, formatAddress, type JoinAnswer, type MeshEvent } from '../../swim/index.ts';
+import {
+	type Address,
+	Admission,
+	formatAddress,
+	type JoinAnswer,
+	type MeshEvent,
+	otherProtocolSide,
+} from '../../swim/index.ts';
 import { DEFAULT_PORT } from '../arguments/options.ts';
 
 export type Cause = Omit<Isolation, 'since'>;
@@ -28,21 +35,28 @@ const REJECTIONS: readonly (readonly [reason: RegExp, cause: keyof typeof ADVICE
 	[/(protocol|delegate) version/, 'version', 'has no protocol version in common with this node'],
 ];
 
+const OTHER_PROTOCOL = 'answers with another protocol';
+
 /** A peer has responded, and shown that it cannot form a cluster with this node. */
 export function incompatiblePeer({ address, reason = '' }: JoinAnswer): Cause | undefined {
+	if (otherProtocolSide(reason) === 'server') {
+		const advice = `use the gossip port of the peer, which is ${DEFAULT_PORT} by default`;
+		return { cause: 'no-answer', problem: `${formatAddress(address)} ${OTHER_PROTOCOL}`, advice };
+	}
 	const [, cause, problem] = REJECTIONS.find(([pattern]) => pattern.test(reason)) ?? [];
 	return cause && causeOf(cause, `${formatAddress(address)} ${problem}`);
 }
 
-/** The errors of the decoder for the first bytes of another protocol, such as gRPC, HTTP or SSH. */
-const OTHER_PROTOCOL = /tcp: (tag \w+ is not .+|message type \d+ on a stream)$/;
+/** The errors of the decoder for the first bytes of a protocol that it does not recognise. */
+const UNKNOWN_PROTOCOL = /tcp: (tag \w+ is not .+|message type \d+ on a stream)$/;
 
-/** Says what such an error of the decoder means. */
+/** Says what the decoder's error for another protocol means. */
 export function explainedAnswer(answer: JoinAnswer): JoinAnswer {
-	if (!OTHER_PROTOCOL.test(answer.reason ?? '')) return answer;
+	const { reason = '' } = answer;
+	if (otherProtocolSide(reason) !== 'server' && !UNKNOWN_PROTOCOL.test(reason)) return answer;
 	return {
 		...answer,
-		reason: `this port answers with another protocol; the gossip port is ${DEFAULT_PORT} by default`,
+		reason: `this port ${OTHER_PROTOCOL}; the gossip port is ${DEFAULT_PORT} by default`,
 	};
 }
 

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { testMember, testSource } from '../../../test/support/status-source.ts';
+import { otherProtocolError } from '../../swim/index.ts';
 import { advertisedCause, type PathCause, pathCause } from './path-cause.ts';
 import type { Path } from './paths.ts';
 import type { StreamAnswer } from './stream-ping.ts';
@@ -31,6 +32,17 @@ it.each<[PathCause['code'], Path]>([
 it('identifies a node of the original Longbow by its rejected packets', () => {
 	const refused = [{ code: 'original-longbow', host: '10.0.0.2', count: 3, detail: '' }] as const;
 	expect(pathCause(silent('refused'), refused).why).toContain('a node of the original Longbow');
+});
+
+it('does not blame the keys of a silent member for an HTTP client on its host', () => {
+	const detail = otherProtocolError('client', 'HTTP').message;
+	const refused = [{ code: 'unknown-type', host: '10.0.0.2', count: 3, detail }] as const;
+	expect(pathCause(silent('unreachable'), refused).code).toBe('cut-off');
+});
+
+it('offers a wrong port for a peer that closes the connection, as a TLS server does', () => {
+	const { why, try: steps } = pathCause(silent('hung-up'));
+	expect([why, steps.at(-1)]).toEqual([expect.stringContaining('port may be wrong'), expect.stringContaining('gRPC')]);
 });
 
 it('blames the advertised address instead of keys if a member has that of this node, or a wrong one is reported', () => {

@@ -2,8 +2,8 @@
 
 import { canReach } from '../../net/index.ts';
 import type { Rejection, StatusSource } from '../../status/index.ts';
-import { formatAddress, sameAddress } from '../../swim/index.ts';
-import { MALFORMED } from './checks/label.ts';
+import { formatAddress, type RejectReason, rejectReason, sameAddress } from '../../swim/index.ts';
+import { MALFORMED, USE_THE_GOSSIP_PORT } from './checks/label.ts';
 import type { Text } from './finding.ts';
 import type { Path } from './paths.ts';
 
@@ -48,7 +48,7 @@ export function advertisedCause({ target }: Path, { self, unreachable }: StatusS
 
 /** A peer that cannot join tries again within this time. */
 const RETRY_MS = 120_000;
-const UNREADABLE = ['bad-label', 'cannot-decrypt', ...MALFORMED];
+const UNREADABLE: readonly RejectReason[] = ['bad-label', 'cannot-decrypt', ...MALFORMED];
 
 /** The rejected packets that can explain the silence of a target: its own, since its last change of state. */
 export function rejectionsFrom({ target }: Path, source: StatusSource): readonly Rejection[] {
@@ -75,7 +75,15 @@ export function pathCause(path: Path, refused: readonly Rejection[] = []): PathC
 			try: [`allow UDP port ${port} between the members (docs/kubernetes.md#network-policy)`],
 		};
 	}
-	if (tcp !== 'refused' && refused.some(({ code }) => UNREADABLE.includes(code))) {
+	const reasons = tcp === 'refused' ? [] : refused.map(rejectReason);
+	if (reasons.includes('other-server')) {
+		return {
+			code: 'not-ours',
+			why: 'Its port is not a gossip port: it answers with another protocol, such as HTTP or gRPC.',
+			try: [USE_THE_GOSSIP_PORT],
+		};
+	}
+	if (reasons.some((reason) => UNREADABLE.includes(reason))) {
 		return {
 			code: 'not-ours',
 			why: 'Its packets arrive, but this node rejects them, so it likely has another label or other keys: see the check label.',
@@ -119,7 +127,7 @@ function causeByTcp({ target, tcp }: Path): PathCause {
 		case 'hung-up':
 			return {
 				code: 'not-ours',
-				why: `The process on ${where} rejects this node: it has another label or other keys, or is a different program.`,
+				why: `The process on ${where} rejects this node: it has another label or other keys, or is a different program. The port may be wrong.`,
 				try: [
 					[
 						'compare ',
@@ -128,6 +136,7 @@ function causeByTcp({ target, tcp }: Path): PathCause {
 						{ setting: 'keys' },
 						' on both; run longbow-mesh doctor --only label on the other host to see what it rejects',
 					],
+					USE_THE_GOSSIP_PORT,
 				],
 			};
 		case 'unreachable':

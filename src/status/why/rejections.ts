@@ -1,6 +1,6 @@
 // Counts rejected packets of the last ten minutes by sender and reason.
 
-import type { Instant, MeshEvent, RejectCode } from '../../swim/index.ts';
+import { type Instant, type MeshEvent, type RejectCode, rejectReason } from '../../swim/index.ts';
 
 /** The packets rejected from one host with the same error code. */
 export interface Rejection {
@@ -13,9 +13,14 @@ export interface Rejection {
 	readonly detail: string;
 }
 
+/** The senders, each once: a host has one `Rejection` for each reason. */
+export function hostsOf(rejections: readonly Rejection[]): string[] {
+	return [...new Set(rejections.map(({ host }) => host))];
+}
+
 const MINUTE_MS = 60_000;
 const MINUTES = 10;
-/** Maximum number of (code, host) pairs; the least recently updated one is evicted. */
+/** Maximum number of (reason, host) pairs; the least recently updated one is evicted. */
 const MAX_ENTRIES = 256;
 const MAX_PORTS = 16;
 
@@ -51,7 +56,7 @@ export class Rejections implements RejectionsView {
 		if (event.type !== 'rejected') return;
 		const { code, detail, at } = event;
 		const host = event.from?.host ?? '';
-		const key = `${code} ${host}`;
+		const key = `${rejectReason(event)} ${host}`;
 		const entry = this.#entries.get(key) ?? {
 			code,
 			host,

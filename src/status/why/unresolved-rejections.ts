@@ -1,6 +1,6 @@
 // Selects the rejections that are still a problem.
 
-import type { Instant, Member, RejectCode } from '../../swim/index.ts';
+import { type Instant, type Member, type RejectCode, rejectReason } from '../../swim/index.ts';
 import type { StatusSource } from '../source.ts';
 import type { Rejection } from './rejections.ts';
 
@@ -17,10 +17,13 @@ export function unresolvedRejections(source: StatusSource): readonly Rejection[]
 		const { host } = member.address;
 		if (member.name !== source.config.name) joinedAt.set(host, Math.max(joinedAt.get(host) ?? 0, acceptedAt(member)));
 	}
-	return recent.filter(({ host, code }) => {
+	return recent.filter((rejection) => {
+		const { host, code } = rejection;
 		const since = joinedAt.get(host);
 		if (since === undefined || ALLOW_LISTS.includes(code)) return true;
-		return rejections.recent(source.now(), { host, since }).some((later) => later.code === code);
+		return rejections
+			.recent(source.now(), { host, since })
+			.some((later) => rejectReason(later) === rejectReason(rejection));
 	});
 }
 

@@ -1,11 +1,12 @@
-// Check `label`: packets rejected in the last ten minutes because of their label, key, version or sender.
+// Check `label`: packets rejected in the last ten minutes because of their label, key, version, protocol or sender.
 
-import { listText, plural, type Rejection, unresolvedRejections } from '../../../status/index.ts';
+import { hostsOf, listText, plural, type Rejection, unresolvedRejections } from '../../../status/index.ts';
+import { type RejectReason, rejectReason } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 
 /** Rejection codes for unparsable packets, which include encrypted packets if this node has no key. */
-export const MALFORMED: readonly string[] = [
+export const MALFORMED: readonly RejectReason[] = [
 	'bad-msgpack',
 	'bad-field',
 	'unknown-type',
@@ -13,6 +14,8 @@ export const MALFORMED: readonly string[] = [
 	'bad-crc',
 	'bad-compression',
 ];
+
+export const USE_THE_GOSSIP_PORT = 'give each seed its gossip port, and not its HTTP or gRPC port';
 
 export function checkLabel(context: DoctorContext): Finding {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
@@ -29,8 +32,8 @@ function checkRejections(context: DoctorContext): Finding {
 	const { source } = context;
 	const recent = source.evidence.rejections.recent(source.now());
 	const unresolved = unresolvedRejections(source);
-	for (const [codes, explain] of EXPLANATIONS) {
-		const found = unresolved.filter(({ code }) => codes.includes(code));
+	for (const [reasons, explain] of EXPLANATIONS) {
+		const found = unresolved.filter((rejection) => reasons.includes(rejectReason(rejection)));
 		if (found.length > 0) return { ...explain(found, context), data: { rejected: recent } };
 	}
 	const hasJoined = unresolved.length < recent.length;
@@ -42,13 +45,15 @@ function checkRejections(context: DoctorContext): Finding {
 type Explain = (rejections: readonly Rejection[], context: DoctorContext) => Finding;
 
 /** Most serious first; only the first match is reported. */
-const EXPLANATIONS: readonly (readonly [codes: readonly string[], explain: Explain])[] = [
+const EXPLANATIONS: readonly (readonly [reasons: readonly RejectReason[], explain: Explain])[] = [
 	[['bad-label'], otherLabel],
 	[['cannot-decrypt'], otherKey],
 	[['bad-version'], otherVersion],
 	[['original-longbow'], otherProgram],
 	[['address-not-allowed', 'name-not-allowed'], notAllowed],
 	[MALFORMED, malformed],
+	[['other-server'], otherServer],
+	[['other-client'], otherClient],
 ];
 
 function otherLabel(label: readonly Rejection[], context: DoctorContext): Finding {
@@ -115,17 +120,35 @@ function malformed(packets: readonly Rejection[], context: DoctorContext): Findi
 	const plain = context.keyring === undefined;
 	return warn(`${refused(packets, context)}: ${packets[0]?.detail}`, {
 		why: `${plain ? 'The sender encrypts its packets and this node has no key, or it' : 'The sender'} is not a member, or packets get damaged.`,
-		try: [`find out which program on ${listText(packets.map(({ host }) => host))} sends to the gossip port`],
+		try: [`find out which program on ${listText(hostsOf(packets))} sends to the gossip port`],
 	});
 }
 
+function otherServer(streams: readonly Rejection[], context: DoctorContext): Finding {
+	return warn(`${refused(streams, context, 'response')}: ${detailsOf(streams)}`, {
+		why: 'This node has connected to a port that is not a gossip port. Likely a seed has the wrong port.',
+		try: [USE_THE_GOSSIP_PORT],
+	});
+}
+
+function otherClient(streams: readonly Rejection[], context: DoctorContext): Finding {
+	return warn(`${refused(streams, context, 'connection')}: ${detailsOf(streams)}`, {
+		why: 'A program that is not a member connects to the gossip port, such as a metrics scraper or a health check.',
+		try: [`give the program on ${listText(hostsOf(streams))} the port that it needs, such as that of the metrics`],
+	});
+}
+
+function detailsOf(rejections: readonly Rejection[]): string {
+	return listText([...new Set(rejections.map(({ detail }) => detail))]);
+}
+
 /** `412 packets rejected from 10.42.9.7, longbow-03 (10.42.9.8)`; names a member if it is the only one at the address. */
-function refused(rejections: readonly Rejection[], { source }: DoctorContext): string {
+function refused(rejections: readonly Rejection[], { source }: DoctorContext, noun = 'packet'): string {
 	const count = rejections.reduce((sum, each) => sum + each.count, 0);
-	const names = rejections.map(({ host }) => {
+	const names = hostsOf(rejections).map((host) => {
 		const known = source.members.filter(({ address }) => address.host === host);
 		const [only] = known;
 		return only && known.length === 1 && only.name !== source.self.name ? `${only.name} (${host})` : host || 'a stream';
 	});
-	return `${plural(count, 'packet')} rejected from ${listText(names)}`;
+	return `${plural(count, noun)} rejected from ${listText(names)}`;
 }

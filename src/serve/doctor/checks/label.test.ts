@@ -1,0 +1,35 @@
+// The check `label` keeps streams of other protocols apart from wrong keys.
+
+import { expect, it } from 'vitest';
+import { type TestSource, testMember, testSource } from '../../../../test/support/status-source.ts';
+import { otherProtocolError, type RejectCode } from '../../../swim/index.ts';
+import type { DoctorContext } from '../context.ts';
+import type { Finding } from '../finding.ts';
+import { checkLabel } from './label.ts';
+
+const HOST = '10.0.0.9';
+const SCRAPE = otherProtocolError('client', 'HTTP').message;
+
+function reject(source: TestSource, at: number, code: RejectCode, detail: string): void {
+	source.emit({ type: 'rejected', seq: 1, at, code, detail, from: { host: HOST, port: 40_000 } });
+}
+
+const check = (source: TestSource): Finding => checkLabel({ source } as unknown as DoctorContext);
+
+it('reports unreadable packets of a host that also scrapes, and names that host once', () => {
+	const source = testSource();
+	reject(source, 80_000, 'unknown-type', 'message type 99');
+	reject(source, 80_000, 'truncated', 'too short');
+	reject(source, 95_000, 'unknown-type', SCRAPE);
+	expect(check(source)).toMatchObject({
+		text: `2 packets rejected from ${HOST}: message type 99`,
+		try: [`find out which program on ${HOST} sends to the gossip port`],
+	});
+});
+
+it('does not take a scrape for the return of a mismatch that a join has resolved', () => {
+	const source = testSource([testMember('a'), testMember('b', { address: { host: HOST, port: 7946 } })]);
+	reject(source, 80_000, 'unknown-type', 'message type 99');
+	reject(source, 95_000, 'unknown-type', SCRAPE);
+	expect(check(source)).toMatchObject({ result: 'warn', text: `1 connection rejected from b (${HOST}): ${SCRAPE}` });
+});
