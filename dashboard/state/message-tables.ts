@@ -71,7 +71,7 @@ export function membersTable({ messages, missed }: LiveService, viewer: Viewer):
 	);
 	return {
 		title: 'Messages by member',
-		about: `${sizeText(messages, 'member')}; Lost: not acknowledged since the start, requests too`,
+		about: sizeText(messages, 'member'),
 		columns: ['Member', '#Out/s', '#In/s', '#Queued', '#Lost', '#Missed'],
 		rows: [
 			...messages.rows.map((traffic) => memberRow(traffic, eventsOf(traffic.member), viewer)),
@@ -89,11 +89,17 @@ export function membersTable({ messages, missed }: LiveService, viewer: Viewer):
 
 type Events = LiveMissedMessages['events'][number];
 
+const WHAT_IS_LOST = 'Lost counts all messages since the start that it has not acknowledged, including requests.';
+
 function memberRow(traffic: LiveTraffic, events: Events | undefined, { trail, now }: Viewer): Row {
 	const { member, queuedMessages, queuedBytes, lost, missed } = traffic;
-	const note = events && now - events.at < RECENT_MS ? eventsText(events, now) : undefined;
+	const notes = [
+		...(events && now - events.at < RECENT_MS ? [eventsText(events, now)] : []),
+		...(lost > 0 ? [WHAT_IS_LOST] : []),
+	];
+	const note = notes.join(' ') || undefined;
 	return {
-		mark: lost + missed > 0 || note ? 'warning' : 'alive',
+		mark: missed > 0 || note ? 'warning' : 'alive',
 		name: member,
 		cells: [
 			figure(memberRate(trail, now, member, 'sentPerS')),

@@ -115,9 +115,12 @@ describe('messages by member', () => {
 		expect(rowsOf('Messages by member', idle, trail)?.[0]?.cells.slice(0, 2)).toEqual(['0.9', '0']);
 	});
 
-	it('say what the column Lost counts', () => {
-		const [table] = serviceTables({ messages: all(TRAFFIC) }, VIEWER).flat();
-		expect(table?.about).toBe('1 member; Lost: not acknowledged since the start, requests too');
+	it('say what the column Lost counts, below a member with losses', () => {
+		const messages = all(TRAFFIC, { ...TRAFFIC, member: 'c', lost: 1 });
+		expect(rowsOf('Messages by member', { messages })).toMatchObject([
+			{ mark: 'alive', note: undefined },
+			{ mark: 'warning', note: expect.stringMatching(/since the start .* not acknowledged, including requests/) },
+		]);
 	});
 
 	it('set the size of a queue apart from its length', () => {
