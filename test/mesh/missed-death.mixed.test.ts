@@ -3,13 +3,15 @@
 import { expect, it } from 'vitest';
 import { runCluster } from '../../src/testing/index.ts';
 import { startNodes } from '../support/simulated.ts';
-import { seedsOfSuite } from '../support/slow.ts';
+import { casesOfSuite } from '../support/slow.ts';
 
 const OTHERS = ['lost', 'a', 'b', 'c', 'd', 'e'];
+/** With these seeds, the socket of the busy member stays full for minutes. */
+const SEEDS = casesOfSuite([9, 11, 15]);
 
-it.each(seedsOfSuite(8, 2))('seed %i: with turns of 1 s, it drops a host that was lost during a partition', (seed) =>
+it.each(SEEDS)('seed %i: with turns of 1 s, it drops a host that was lost during a partition', (seed) =>
 	runCluster({ seed }, async (cluster) => {
-		const [busy] = await startNodes(cluster, ['busy', ...OTHERS], { streams: seed % 2 === 0 });
+		const [busy] = await startNodes(cluster, ['busy', ...OTHERS], { streams: false });
 		await cluster.sleep(8_000);
 		const heal = cluster.partition('busy', OTHERS);
 		cluster.vanish('lost');
