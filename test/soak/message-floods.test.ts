@@ -6,8 +6,8 @@ import { floodHungTopics, floodOneReceiver, floodPausedMember, floodSlowLink } f
 
 const ms = 60_000;
 const timeout = 5 * ms;
-/** About 65 MB a second in all. At four times that, 21 processes starve each other on two cores, and are suspected. */
-const many = { senders: 20, intervalMs: 1_000 };
+/** About 65 MB a second in all. With a process for each sender, they starve each other on two cores, and are suspected. */
+const many = { senders: 20, sendersPerProcess: 5, intervalMs: 1_000 };
 
 describe('soak: a minute of flooding', { timeout }, () => {
 	it('a paused member', () => floodPausedMember({ ms }));

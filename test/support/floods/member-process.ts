@@ -1,4 +1,4 @@
-// Runs member.mjs as a process with a heap of 256 MB, and calls its functions.
+// Runs member.mjs as a process with a heap of 256 MB, and calls the methods of its members.
 
 import { fileURLToPath } from 'node:url';
 import type { MeshOptions } from '../../../src/mesh/index.ts';
@@ -13,6 +13,8 @@ export interface MemberOptions extends MeshOptions {
 	readonly subscriberMs?: number;
 	/** The network namespace to run in. */
 	readonly namespace?: string;
+	/** Runs in the process of the member before it. */
+	readonly sharesProcess?: boolean;
 }
 
 export interface Report {
@@ -25,7 +27,7 @@ export interface Report {
 	/** Messages that were repeated, or arrived after a later one. */
 	readonly misordered: number;
 	readonly job: readonly ('started' | 'aborted')[];
-	/** The largest samples. */
+	/** The largest samples of its process. */
 	readonly heapBytes: number;
 	readonly rssBytes: number;
 }
@@ -36,7 +38,8 @@ export interface Flooded {
 }
 
 interface Calls {
-	address(): string;
+	/** Returns the address of the member. */
+	start(options: MemberOptions): string;
 	ready(members: number): void;
 	report(): Report;
 	ping(to: string): void;
@@ -47,26 +50,36 @@ interface Calls {
 	own(owner: string): void;
 }
 
+/** The resolvers of all calls, by the id of their message. */
+const resolvers: ((result: never) => void)[] = [];
+
+async function startProcess({ name, namespace }: MemberOptions): Promise<Running> {
+	const node = [process.execPath, '--max-old-space-size=256', PROGRAM];
+	const [command, ...args] = namespace ? ['ip', 'netns', 'exec', namespace, ...node] : node;
+	const running = runInTest(command!, args, { title: name, ipc: true });
+	running.child.on('message', ({ id, result }: { id: number; result: never }) => resolvers[id]!(result));
+	await running.until(`${name} starts`, () => running.stdout.includes('started'));
+	return running;
+}
+
 export class MemberProcess {
 	readonly name: string;
 	readonly process: Running;
-	readonly #calls = new Map<number, (result: never) => void>();
 
-	private constructor({ namespace, ...options }: MemberOptions) {
-		const node = [process.execPath, '--max-old-space-size=256', PROGRAM, JSON.stringify(options)];
-		const [command, ...args] = namespace ? ['ip', 'netns', 'exec', namespace, ...node] : node;
-		this.name = options.name;
-		this.process = runInTest(command!, args, { title: options.name, ipc: true });
-		this.process.child.on('message', ({ id, result }: { id: number; result: never }) => this.#calls.get(id)!(result));
+	private constructor(name: string, running: Running) {
+		this.name = name;
+		this.process = running;
 	}
 
 	/** Starts the members one after another, on loopback by default, and resolves when they know each other. */
 	static async startAll(all: readonly MemberOptions[]): Promise<MemberProcess[]> {
 		const members: MemberProcess[] = [];
-		for (const options of all) {
-			const seeds = members[0] ? [await members[0].call('address')] : [];
-			const member = new MemberProcess({ bindHost: '127.0.0.1', port: 0, seeds, ...options });
-			await member.process.until(`${member.name} starts`, () => member.process.stdout.includes('started'));
+		const addresses: string[] = [];
+		for (const each of all) {
+			const { namespace: _, sharesProcess, ...options } = each;
+			const member = new MemberProcess(each.name, sharesProcess ? members.at(-1)!.process : await startProcess(each));
+			const seeds = addresses.slice(0, 1);
+			addresses.push(await member.call('start', { bindHost: '127.0.0.1', port: 0, seeds, ...options }));
 			members.push(member);
 		}
 		await Promise.all(members.map((member) => member.call('ready', all.length)));
@@ -76,9 +89,8 @@ export class MemberProcess {
 	/** Rejects with the output of the process if it ends, as it does when a call fails or its heap is full. */
 	call<Name extends keyof Calls>(name: Name, ...[argument]: Parameters<Calls[Name]>): Promise<ReturnType<Calls[Name]>> {
 		return new Promise((resolve, reject) => {
-			const id = this.#calls.size;
-			this.#calls.set(id, resolve);
-			this.process.child.send({ id, name, argument }, () => undefined);
+			const id = resolvers.push(resolve) - 1;
+			this.process.child.send({ id, member: this.name, name, argument }, () => undefined);
 			void this.process.closed.then(() => reject(new Error(`ended during ${name}\n${this.process.output}`)));
 		});
 	}

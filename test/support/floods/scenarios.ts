@@ -34,12 +34,16 @@ export async function floodPausedMember({ ms, options }: Scenario): Promise<void
 
 /** With `subscriberMs` the receiver's queues fill; without it, its event loop is busy. */
 export async function floodOneReceiver(
-	scenario: Scenario & { senders: number; subscriberMs: number; intervalMs?: number },
+	scenario: Scenario & { senders: number; sendersPerProcess?: number; subscriberMs: number; intervalMs?: number },
 ): Promise<void> {
-	const { ms, options, subscriberMs, intervalMs = 250 } = scenario;
+	const { ms, options, subscriberMs, intervalMs = 250, sendersPerProcess = 1 } = scenario;
 	const members = await MemberProcess.startAll([
 		{ ...options, name: 'receiver', subscriberMs },
-		...Array.from({ length: scenario.senders }, (_, i) => ({ ...options, name: `sender-${i}` })),
+		...Array.from({ length: scenario.senders }, (_, i) => ({
+			...options,
+			name: `sender-${i}`,
+			sharesProcess: i % sendersPerProcess > 0,
+		})),
 	]);
 	const [receiver, ...senders] = members as [MemberProcess, ...MemberProcess[]];
 	const floods = await Promise.all(
