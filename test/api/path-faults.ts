@@ -7,6 +7,8 @@ import type { NodeWorld } from './world.ts';
 const CUT_MS = 7_000;
 /** Channels have gone back to the direct path by then. */
 const RETURN_MS = 2_500;
+/** `detour-loses-nothing` covers this many cut paths of a busy member. */
+const BUSY_CUTS_MAX = 10;
 
 export class PathFaults {
 	readonly #world: NodeWorld;
@@ -29,7 +31,7 @@ export class PathFaults {
 		}
 		return this.#underLoad(true, async () => {
 			await cluster.sleep(world.below(2_000));
-			const end = this.#cut();
+			const end = this.#cut(BUSY_CUTS_MAX);
 			const lasted = cluster.sleep(CUT_MS);
 			await Promise.all([lasted, whileCut(lasted)]);
 			end();
@@ -60,14 +62,19 @@ export class PathFaults {
 		return this.#isBusy ? whileBusy(this.#world, drawLoad(this.#world, hasShortTurns), run) : run();
 	}
 
-	/** Cuts one pair, one direction of a pair, or a member from all but two others. Returns a function that ends it. */
-	#cut(): () => void {
+	/**
+	 * Cuts one pair, one direction of a pair, or a member from all but two others; from at most `busyCutsMax` others if
+	 * that member is busy. Returns a function that ends it.
+	 */
+	#cut(busyCutsMax = Number.POSITIVE_INFINITY): () => void {
 		const world = this.#world;
 		const others = this.#names;
 		const draw = (): string => others.splice(world.below(others.length), 1)[0]!;
 		const [member, peer] = [draw(), draw()];
 		const shape = world.pick(others.length > 2 ? ['pair', 'one way', 'two others', 'two others'] : ['pair', 'one way']);
-		const peers = shape === 'two others' ? [peer, ...others.slice(2).map(draw)] : [peer];
+		const drawn = shape === 'two others' ? [peer, ...others.slice(2).map(draw)] : [peer];
+		const { isBusy } = world.cluster.process(member).loop;
+		const peers = isBusy ? drawn.slice(0, busyCutsMax) : drawn;
 		// If a prober and all its helpers see a reset, they cannot tell it from a crash.
 		const tcp = world.pick([false, false, 'refuse', peers.length < 3 ? 'reset' : 'refuse'] as const);
 		return world.cluster.link(member, peers, { loss: 1, tcp, oneWay: shape === 'one way' });
