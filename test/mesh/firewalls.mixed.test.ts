@@ -113,6 +113,30 @@ it.each([[['a']], [['a', 'b']]])('a paused member stays suspect if %j see a rese
 	}),
 );
 
+it.each([
+	[true, 20, []],
+	[true, 300, ['x']],
+	[false, 300, []],
+])(
+	'with deadOnRefusal: %s and turns of %i ms, a crash of the sidecar of x kills %j',
+	async (deadOnRefusal, turnMs, names) => {
+		const dead = new Set<string>();
+		for (const seed of SEEDS) {
+			await runCluster({ seed }, async (cluster) => {
+				for (const mesh of await startNodes(cluster, ALL, { deadOnRefusal }))
+					mesh.on('dead', ({ name }) => dead.add(name));
+				await cluster.sleep(2_000);
+				cluster.busy('x', { turnMs });
+				await cluster.sleep(3_000);
+				cluster.link('x', OTHERS, { tcp: 'reset' });
+				await cluster.sleep(2_000);
+				expect(cluster.node('a').member('x')?.state).not.toBe('dead');
+			});
+		}
+		expect([...dead]).toEqual(names);
+	},
+);
+
 /** Cuts the paths from a busy `x` to its peers with a reset. Returns the events of that type at the first peer. */
 async function resetPathsOfBusy(cluster: TestCluster, turnMs: number, peers: string[], type: 'suspect' | 'dead') {
 	await startNodes(cluster, ['a', 'b', 'c', 'x']);
