@@ -18,7 +18,10 @@ export interface MemberObject {
 	/** 0 alive, 1 suspect, 2 dead, 3 left. */
 	readonly Status: State;
 	readonly Incarnation: number;
-	/** Time of its last direct contact with this node, RFC 3339 in UTC; the current time for the node itself, `null` = never. */
+	/**
+	 * When it last answered a probe of this node: directly, over TCP or through a helper. RFC 3339 in UTC; the current time
+	 * for the node itself, `null` = never.
+	 */
 	readonly LastSeen: string | null;
 	/** Time at which it became suspect, RFC 3339 in UTC; `null` in any other state. */
 	readonly SuspectAt: string | null;
