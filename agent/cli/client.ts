@@ -25,7 +25,7 @@ export const DEFAULT_TIMEOUT_MS = 5_000;
 /** For a call that may take longer than the others. */
 interface CallLimits {
 	readonly timeoutMs: number;
-	readonly signal: AbortSignal;
+	readonly signal?: AbortSignal;
 }
 
 export interface AgentClient {
@@ -65,20 +65,20 @@ export async function agentClient(invocation: Invocation): Promise<AgentClient> 
 		client ??= new Client(addr, tls);
 		return client;
 	};
-	const explained = (error: unknown, action: string): unknown => {
+	const explained = (error: unknown, action: string, limitMs = timeoutMs): unknown => {
 		const problem = TOKEN_ERRORS.includes((error as FlightError).code) && tokenProblem(token);
 		if (problem) return new CliError(`the token ${problem}`, { code: 'DENIED', cause: error });
 		if (!isFlightError(error)) return error;
 		const { name } = invocation;
 		if (error.code === 'DEADLINE_EXCEEDED' && RUNS_HANDLERS.includes(action))
-			return unknownOutcome(error, addr, timeoutMs, name);
-		return (url && serviceFailure(error, addr, name)) ?? callFailure(error, addr, timeoutMs, name);
+			return unknownOutcome(error, addr, limitMs, name);
+		return (url && serviceFailure(error, addr, name)) ?? callFailure(error, addr, limitMs, name);
 	};
 	const call = async <T>(action: string, body?: object, limits?: CallLimits): Promise<T> => {
 		try {
 			return (await (await connected()).call(action, body, { ...options, ...limits })) as T;
 		} catch (error) {
-			throw explained(error, action);
+			throw explained(error, action, limits?.timeoutMs);
 		}
 	};
 	async function* follow<T>(action: string, body: object, signal: AbortSignal): AsyncGenerator<T> {

@@ -6,7 +6,7 @@ import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 
 /** The doctor takes up to 10 s. */
-const DOCTOR_TIMEOUT = '15s';
+const DOCTOR_TIMEOUT_MS = 15_000;
 const LONGEST_MS = 365 * 86_400_000;
 
 export const monitor: Command = {
@@ -35,9 +35,8 @@ export const monitor: Command = {
 			const { printEvents } = await import('../monitor/plain.ts');
 			return printEvents(invocation, client, since);
 		}
-		const doctorClient = await agentClient({ ...invocation, options: { timeout: DOCTOR_TIMEOUT, ...options } });
 		const { watchLive } = await import('../monitor/live.ts');
-		return watchLive(invocation, client, doctorClient);
+		return watchLive(invocation, client, options.timeout === undefined ? DOCTOR_TIMEOUT_MS : client.timeoutMs);
 	},
 };
 

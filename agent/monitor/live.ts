@@ -20,16 +20,16 @@ const FRAME_MS = 250;
 /** Interval while only the time changes. */
 const CLOCK_MS = 1_000;
 
-/** Runs until a key, Ctrl-C or SIGTERM stops it; resolves to the exit code. `doctorClient` has a longer timeout. */
+/** Runs until a key, Ctrl-C or SIGTERM stops it; resolves to the exit code. */
 export async function watchLive(
 	{ terminal, env }: Invocation,
 	client: AgentClient,
-	doctorClient: AgentClient,
+	doctorTimeoutMs: number,
 ): Promise<number> {
 	return interruptible(async (signal) => {
 		const stop = new AbortController();
 		signal.addEventListener('abort', () => stop.abort(), { once: true });
-		const view = new LiveMonitor(terminal, plainTerminal(terminal, env), { client, doctorClient, stop });
+		const view = new LiveMonitor(terminal, plainTerminal(terminal, env), { client, doctorTimeoutMs, stop });
 		try {
 			await feed<LiveDocument>(client, 'MeshLive', () => ({}), view, stop.signal);
 		} finally {
@@ -46,8 +46,9 @@ function plainTerminal({ utc, ascii }: Terminal, env: Invocation['env']): Termin
 }
 
 interface Dependencies {
+	/** All calls share the connection of the stream, because only a stream notices that its connection is dead. */
 	readonly client: AgentClient;
-	readonly doctorClient: AgentClient;
+	readonly doctorTimeoutMs: number;
 	readonly stop: AbortController;
 }
 
@@ -111,7 +112,8 @@ class LiveMonitor {
 				return;
 			case 'doctor':
 				void this.#answer('doctor', async () => {
-					const report = await this.#dependencies.doctorClient.call<DoctorReport>('MeshDoctor');
+					const { client, doctorTimeoutMs } = this.#dependencies;
+					const report = await client.call<DoctorReport>('MeshDoctor', undefined, { timeoutMs: doctorTimeoutMs });
 					return [...doctorLines(report, this.#plain), '', doctorSummary(report)];
 				});
 				return;

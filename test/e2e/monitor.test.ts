@@ -10,6 +10,7 @@ import { freePort } from '../support/ports.ts';
 import { runInTest } from '../support/run-in-test.ts';
 import { openScreen, type Screen, type ScreenOptions } from '../support/tmux.ts';
 import { hasTools } from '../support/tools.ts';
+import { openTunnel } from '../support/tunnel.ts';
 import { until } from '../support/until.ts';
 
 const closers: (() => Promise<void> | void)[] = [];
@@ -101,6 +102,24 @@ describe.runIf(hasTools('monitor in a terminal', 'tmux', 'bash'))('monitor on a 
 		await screen.shows(/ seen from node-a .*Live/);
 		await screen.type('q');
 		await expectRestored(screen, 0);
+	});
+
+	it('replaces a connection that has gone silent, also for the doctor', async () => {
+		const agent = await startAgent('node-a');
+		const tunnel = await openTunnel(agent.status);
+		closers.push(tunnel.close);
+		const screen = await openMonitor(tunnel.address, { rows: 60 });
+		const examine = async (): Promise<void> => {
+			await screen.shows(/ seen from node-a .*Live/);
+			await screen.type('d');
+			await screen.shows(/ clock /);
+			await screen.type('m');
+			await screen.shows(/^ > node-a/m);
+		};
+		await examine();
+		tunnel.silence();
+		await screen.shows(/^ No update from node-a for \d+s\./m);
+		await examine();
 	});
 
 	it('reports a suspended agent', async () => {

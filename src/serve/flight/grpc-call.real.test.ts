@@ -6,6 +6,7 @@ import { createServer as createHttp2Server, type ServerHttp2Session, type Server
 import { type AddressInfo, connect, createServer as createTcpServer, type Server } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { freePort } from '../../../test/support/ports.ts';
+import { openTunnel } from '../../../test/support/tunnel.ts';
 import { until } from '../../../test/support/until.ts';
 import { type GrpcCallOptions, GrpcConnection } from './grpc-call.ts';
 
@@ -295,5 +296,37 @@ describe('a connection', () => {
 		const again = await ask().catch(ask);
 		expect(again).toEqual(['yes']);
 		expect(sessions).toHaveLength(2);
+	});
+
+	/** A connection through a tunnel, to a server that sends one message on each stream and leaves it open. */
+	async function tunnelled() {
+		const server = await answering((stream) => {
+			stream.respond(HEAD);
+			stream.write(framed('first'));
+		});
+		const tunnel = await openTunnel(server);
+		const connection = new GrpcConnection(tunnel.address);
+		closers.push(tunnel.close, () => connection.close());
+		const call = (options: Partial<GrpcCallOptions>) =>
+			connection.call('/a.B/C', Buffer.from(''), { timeoutMs: 10_000, ...options });
+		return { tunnel, call };
+	}
+
+	it('is replaced after it has missed a ping', async () => {
+		const { tunnel, call } = await tunnelled();
+		const stream = call({ streaming: true, keepAliveMs: 40 });
+		await stream.next();
+		tunnel.silence();
+		await expect(stream.next()).rejects.toThrow('the server has not responded');
+		expect(String((await call({}).next()).value)).toBe('first');
+	});
+
+	it('is kept after a call has timed out', async () => {
+		const { tunnel, call } = await tunnelled();
+		for await (const _ of call({})) break;
+		const late = call({ timeoutMs: 50 });
+		await expect(late.next().then(() => late.next())).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
+		await call({}).next();
+		expect(tunnel.connections()).toBe(1);
 	});
 });
