@@ -71,7 +71,7 @@ describe('select', () => {
 
 describe('the table', () => {
 	const lines = (view: AgentView, query = QUERY): string[] =>
-		tableLines(columnsOf(query), select(view, query), captured({ env: { LANG: 'C.UTF-8' } }).terminal);
+		tableLines(columnsOf(view, query), select(view, query), captured({ env: { LANG: 'C.UTF-8' } }).terminal);
 
 	it('shows each state as a symbol and a word', () => {
 		expect(lines(VIEW)).toEqual([
@@ -143,7 +143,7 @@ describe('percent', () => {
 
 it('shows a degraded member in the state column', () => {
 	const view = { ...VIEW, members: [{ ...member('a', 0), Degraded: true } as const, member('b', 0)] };
-	const lines = tableLines(columnsOf(QUERY), select(view, QUERY), captured().terminal);
+	const lines = tableLines(columnsOf(view, QUERY), select(view, QUERY), captured().terminal);
 	expect(lines.map((line) => line.includes('alive, degraded'))).toEqual([false, true, false]);
 });
 
@@ -151,7 +151,7 @@ it('marks silent members in the state column and in JSON, and counts them in the
 	const silent = [member('a', 0), member('c', 1)].map((each) => ({ ...each, Silent: true }) as const);
 	const view = { ...VIEW, members: [...silent, member('b', 0)] };
 	const rows = select(view, QUERY);
-	const lines = tableLines(columnsOf(QUERY), rows, captured().terminal, { header: false });
+	const lines = tableLines(columnsOf(view, QUERY), rows, captured().terminal, { header: false });
 	expect(lines.map((line) => /\w+, silent/.exec(line)?.[0])).toEqual(['suspect, silent', 'alive, silent', undefined]);
 	expect(summary(view)).toMatch(/^3 members: 2 alive, 1 suspect; 2 are silent\. /);
 	expect(jsonDocument(view, rows)).toMatchObject({ members: [{ Silent: true }, { Silent: true }, { ID: 'b' }] });
@@ -163,5 +163,5 @@ it.each([
 	[null, 'alive, cut path, no detour '],
 ])('shows a cut path with the helper %j in the state column', (Helper, text) => {
 	const view = { ...VIEW, members: [{ ...member('a', 0), CutPath: { Helper } }] };
-	expect(tableLines(columnsOf(QUERY), select(view, QUERY), captured().terminal)[1]).toContain(text);
+	expect(tableLines(columnsOf(view, QUERY), select(view, QUERY), captured().terminal)[1]).toContain(text);
 });

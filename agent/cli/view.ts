@@ -2,6 +2,7 @@
 
 import { type MemberObject, type MemberView, plural, type ViewsObject } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
+import { timeOfAgent } from './agent-time.ts';
 import { agreementText } from './agreement.ts';
 import type { AgentClient } from './client.ts';
 import type { Invocation } from './command.ts';
@@ -71,13 +72,14 @@ export function select(view: View, query: ViewQuery): MemberRow[] {
 export function viewLines(view: View, query: ViewQuery, { terminal }: Invocation): string[] {
 	const rows = select(view, query);
 	if (query.output === 'name') return rows.map(({ member }) => printable(member.ID));
-	return tableLines(columnsOf(query), rows, terminal, {
+	return tableLines(columnsOf(view, query), rows, terminal, {
 		header: query.header,
 	});
 }
 
-export function columnsOf(query: ViewQuery): Column<MemberRow>[] {
-	return memberColumns(query.output === 'wide' ? 'wide' : 'usual', Date.now());
+export function columnsOf({ self, members }: View, query: ViewQuery): Column<MemberRow>[] {
+	const nowMs = timeOfAgent(members.find(({ ID }) => ID === self));
+	return memberColumns(query.output === 'wide' ? 'wide' : 'usual', nowMs);
 }
 
 /** `24 members: 22 alive, 1 suspect, 1 dead. Seen from longbow-07; 22 of 22 views agree.` */

@@ -55,7 +55,7 @@ function appender(query: ViewQuery, invocation: Invocation): (view: AgentView) =
 		if (json) for (const row of changed) terminal.json(jsonDocument(view, [row]));
 		else if (query.output === 'name') for (const { member } of changed) terminal.out(printable(member.ID));
 		else if (changed.length > 0) {
-			const columns = columnsOf(query);
+			const columns = columnsOf(view, query);
 			for (const line of tableLines(columns, changed, terminal, { header: query.header && first })) terminal.out(line);
 		}
 		first = false;

@@ -2,12 +2,16 @@
 
 import { rfc3339, shellWord, type WhyDocument } from '../../src/status/index.ts';
 import { duration } from '../config/index.ts';
-import { agentClient, flagValue } from './client.ts';
-import type { Command } from './command.ts';
+import { readAgentTime } from './agent-time.ts';
+import { type AgentClient, agentClient, flagValue } from './client.ts';
+import type { Command, Invocation } from './command.ts';
 import { CliError } from './errors.ts';
 import { missingMember } from './no-member.ts';
 import { pastTime } from './past-time.ts';
 import { newest, whyLines } from './why-lines.ts';
+
+/** No timestamp is later than this. */
+const END_OF_TIME_MS = Date.UTC(10_000, 0, 2);
 
 export const why: Command = {
 	name: 'why',
@@ -33,9 +37,9 @@ export const why: Command = {
 	async run(invocation) {
 		const { args, json, options, terminal } = invocation;
 		const name = args[0] ?? '';
-		const atMs = flagValue(invocation, 'at', pastTime(Date.now(), terminal.utc));
 		const sinceMs = flagValue(invocation, 'since', duration(1, 365 * 86_400_000));
 		const client = await agentClient(invocation);
+		const atMs = await askedTime(client, invocation);
 		const asked = { member: name, ...(atMs !== undefined && { at: rfc3339(atMs) }) };
 		const document = await client.call<WhyDocument>('MeshWhy', asked).catch(async (error: unknown) => {
 			if (!(error instanceof CliError)) throw error;
@@ -52,6 +56,15 @@ export const why: Command = {
 		return 0;
 	},
 };
+
+/** The time of `--at`, by the clock of the agent. */
+async function askedTime(client: AgentClient, invocation: Invocation): Promise<number | undefined> {
+	const parse = (nowMs: number): number | undefined =>
+		flagValue(invocation, 'at', pastTime(nowMs, invocation.terminal.utc));
+	// Text that is no time at all is a usage error, also if no agent answers.
+	if (parse(END_OF_TIME_MS) === undefined) return undefined;
+	return parse(await readAgentTime(client));
+}
 
 function notRecorded(name: string, text: string, cause: Error): CliError {
 	return new CliError(text, {

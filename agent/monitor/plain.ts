@@ -2,6 +2,7 @@
 
 import type { EventsObject } from '../../src/serve/actions/index.ts';
 import type { EventObject } from '../../src/status/index.ts';
+import { readAgentTime } from '../cli/agent-time.ts';
 import type { AgentClient } from '../cli/client.ts';
 import type { Invocation } from '../cli/command.ts';
 import { interruptible } from '../cli/signals.ts';
@@ -12,13 +13,14 @@ import { feed } from './feed.ts';
 export type Since = { readonly seq: number } | { readonly ms: number } | undefined;
 
 /** Runs until Ctrl-C or SIGTERM; resolves to the exit code. */
-export function printEvents({ terminal, json }: Invocation, client: AgentClient, since: Since): Promise<number> {
+export async function printEvents({ terminal, json }: Invocation, client: AgentClient, since: Since): Promise<number> {
+	const fromMs = since && 'ms' in since ? (await readAgentTime(client)) - since.ms : Number.POSITIVE_INFINITY;
 	let last: number | undefined = since && 'seq' in since ? since.seq : undefined;
 	let isLost = false;
 	const take = ({ self, events, last: newest, missed }: EventsObject): void => {
 		if (isLost) terminal.note(`${self} answers again.`);
 		isLost = false;
-		const wanted = last === undefined ? initialEvents(events, since) : events;
+		const wanted = last === undefined ? events.filter(({ at }) => Date.parse(at) >= fromMs) : events;
 		// A restarted agent numbers its events from the beginning, so all of them are new.
 		if (missed && last !== undefined)
 			terminal.note(`Some events are missing: ${self} keeps only the newest ones, or has restarted.`);
@@ -38,10 +40,4 @@ export function printEvents({ terminal, json }: Invocation, client: AgentClient,
 		await feed<EventsObject>(client, 'MeshEvents', () => ({ since: last ?? 0, follow: true }), { take, lost }, stop);
 		return 0;
 	});
-}
-
-function initialEvents(events: readonly EventObject[], since: Since): readonly EventObject[] {
-	if (since === undefined || !('ms' in since)) return [];
-	const from = Date.now() - since.ms;
-	return events.filter(({ at }) => Date.parse(at) >= from);
 }

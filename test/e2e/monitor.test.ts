@@ -181,8 +181,10 @@ async function childOf(screen: Screen): Promise<number> {
 }
 
 describe('monitor without a terminal', () => {
-	function watch(args: readonly string[], addr: string) {
-		const running = runInTest(process.execPath, [BINARY, 'monitor', ...args], { env: cliEnv({ LONGBOW_ADDR: addr }) });
+	function watch(args: readonly string[], addr: string, nodeFlags: readonly string[] = []) {
+		const running = runInTest(process.execPath, [...nodeFlags, BINARY, 'monitor', ...args], {
+			env: cliEnv({ LONGBOW_ADDR: addr }),
+		});
 		const lines: string[] = [];
 		running.onLine((line) => lines.push(line));
 		const sees = (pattern: RegExp): Promise<string> =>
@@ -198,6 +200,12 @@ describe('monitor without a terminal', () => {
 		await monitor.sees(/^\d\d:\d\d:\d\d\.\d{3} {2}◐ node-b {2}suspect {2}/);
 		expect(monitor.lines.join('\n')).not.toContain('\x1b');
 		expect(await monitor.end()).toBe(0);
+	});
+
+	it('measures --since by the clock of the agent', async () => {
+		const agent = await startAgent('node-a');
+		const anHourAhead = 'data:text/javascript,const now = Date.now; Date.now = () => now() + 3_600_000';
+		await watch(['--since', '10m'], agent.status, ['--import', anHourAhead]).sees(/node-a {2}alive/);
 	});
 
 	it('prints one JSON object per event, and resumes after a sequence number', async () => {

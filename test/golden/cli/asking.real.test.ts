@@ -1,7 +1,8 @@
 // Golden output of the commands that query an agent: on a terminal and piped, as text and as JSON.
 
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { FlightServer } from '../../../agent/flight/server.ts';
+import { freePort } from '../../support/ports.ts';
 import { NOW_MS, openMesh } from './asking-mesh.ts';
 import { expectGolden, run, shown } from './golden.ts';
 
@@ -159,6 +160,31 @@ it.each(Object.entries(LINES))('%s', async (command, lines) => {
 	const sessions: string[] = [];
 	for (const line of lines) sessions.push(await session(line));
 	await expectGolden(command, normalize(sessions.join('\n')));
+});
+
+it.each([
+	'members',
+	'members -o wide --state dead',
+	'members --tag role=store',
+	'info longbow-17',
+	'ring --diff',
+	'why longbow-17',
+	'why longbow-03 --at 8s',
+	'why longbow-03 --at 14:02:10',
+	'why longbow-03 --at 2026-11-22T14:02:10Z',
+	'why longbow-03 --at 2026-11-22T14:30:00Z',
+])('%s follows the clock of the agent, and not that of the caller', async (line) => {
+	onTestFinished(() => void vi.setSystemTime(NOW_MS));
+	const expected = await session(line);
+	for (const offsetMs of [-3_600_000, 3_600_000]) {
+		vi.setSystemTime(NOW_MS + offsetMs);
+		expect(await session(line)).toBe(expected);
+	}
+});
+
+it('why rejects an invalid time before it contacts the agent', async () => {
+	const env = { LONGBOW_ADDR: `127.0.0.1:${await freePort()}` };
+	expect(await run(['why', 'a', '--at', 'noon'], { isTTY: false, env })).toMatchObject({ code: 2 });
 });
 
 it.each(Object.entries(LINES))('%s is covered as text and JSON, on a terminal and piped', (_command, lines) => {

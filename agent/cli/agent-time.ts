@@ -1,0 +1,13 @@
+// The time by the clock of an agent, which can differ from the clock of the host that runs a command.
+
+import type { MemberObject } from '../../src/status/index.ts';
+import type { AgentClient } from './client.ts';
+
+/** Milliseconds since 1970. Agents of all releases report their current time as their own `LastSeen`. */
+export function timeOfAgent(self: MemberObject | undefined): number {
+	return self?.LastSeen ? Date.parse(self.LastSeen) : Date.now();
+}
+
+export async function readAgentTime(client: AgentClient): Promise<number> {
+	return timeOfAgent(await client.identity());
+}
