@@ -2,12 +2,20 @@
 
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import { warnOnAcceptErrors } from '../../src/net/index.ts';
 import { GrpcServer } from './grpc-server.ts';
 import type { FlightServerOptions, ServerTls } from './options.ts';
 
 const CLOSE_GRACE_MS = 1_000;
+const SOCKET_OPTIONS: ServerOpts = {
+	// No data may be consumed before gRPC takes over the socket.
+	pauseOnConnect: true,
+	// `MeshHear` writes nothing while its topic is quiet, so a client that has vanished would remain a viewer for ever.
+	// The kernel answers these probes for a client that is only suspended or blocked, which would miss a ping of HTTP/2.
+	keepAlive: true,
+	keepAliveInitialDelay: 15_000,
+};
 
 export interface FlightServer {
 	/** `host:port` with the actual port. */
@@ -76,8 +84,7 @@ async function listen(
 	let port = Number(digits);
 	let cause: unknown;
 	for (const each of found) {
-		// Connections start paused, so that no data is consumed before gRPC takes over the socket.
-		const server = createServer({ pauseOnConnect: true }, accept).listen(port, each.address);
+		const server = createServer(SOCKET_OPTIONS, accept).listen(port, each.address);
 		try {
 			await once(server, 'listening');
 			warnOnAcceptErrors(server, 'the status API');
