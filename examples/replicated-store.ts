@@ -21,15 +21,31 @@
 
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { createMesh, runService } from 'longbow-mesh';
 import { runCluster, type TestCluster } from 'longbow-mesh/testing';
 import { ReplicatedStore } from './services/store/requests.ts';
 
 const HAND_OVER_MS = 20_000;
+/** The limit of a message. */
+const MAX_BYTES = 8 * 1024 * 1024;
 
 const tagsOf = (name: string): Record<string, string> => ({ role: 'store', zone: name.replace(/-\d+$/, '') });
+
+/** Stops at the limit, because a process that runs out of memory loses its copies. */
+async function readValue(request: IncomingMessage): Promise<string> {
+	const problem = 'the value is larger than 8 MiB';
+	const { headers = {} } = request;
+	if (Number(headers['content-length']) > MAX_BYTES) throw new RangeError(problem);
+	let value = '';
+	let bytes = 0;
+	for await (const chunk of request.setEncoding('utf8').iterator({ destroyOnReturn: false })) {
+		bytes += Buffer.byteLength(chunk);
+		if (bytes > MAX_BYTES) throw new RangeError(problem);
+		value += chunk;
+	}
+	return value;
+}
 
 async function respond(store: ReplicatedStore, request: IncomingMessage): Promise<[status: number, body?: string]> {
 	const { method, url = '' } = request;
@@ -40,7 +56,7 @@ async function respond(store: ReplicatedStore, request: IncomingMessage): Promis
 	}
 	if (!url.startsWith('/keys/')) return [404, 'use /keys/<key>, /readyz or /shards'];
 	const key = url.slice('/keys/'.length);
-	if (method === 'PUT') return store.put(key, await text(request)).then(() => [200]);
+	if (method === 'PUT') return store.put(key, await readValue(request)).then(() => [200]);
 	if (method !== 'GET') return [405, 'use GET or PUT'];
 	const value = await store.get(key);
 	return value === undefined ? [404] : [200, value];
@@ -52,7 +68,10 @@ async function serve(name: string, seeds: string[]): Promise<void> {
 	const server = createServer((request, response) => {
 		respond(store, request).then(
 			([status, body]) => response.writeHead(status).end(body),
-			(error: Error) => response.writeHead(503).end(error.message),
+			(error: Error) => {
+				request.resume(); // discards the rest of a rejected value, so that its client can finish and read the status
+				response.writeHead(error instanceof RangeError ? 413 : 503).end(error.message);
+			},
 		);
 	});
 	server.once('listening', () => {

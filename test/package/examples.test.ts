@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { expectValueLimit } from '../support/oversized-values.ts';
 import { runInTest } from '../support/run-in-test.ts';
 import type { Running } from '../support/running.ts';
 import { runStoreHistory, type StoreCluster } from '../support/store-history.ts';
@@ -176,6 +177,14 @@ describe('http-service in separate processes', () => {
 		expect(await third.process.end('SIGTERM')).toBe(0);
 	}, 90_000);
 });
+
+it('replicated-store answers an oversized value with 413 before it has arrived', async () => {
+	const first = await start('replicated-store', 'a-1', []);
+	const second = await start('replicated-store', 'b-1', [first.gossip]);
+	const put = () => fetch(`${second.url}/keys/large`, { method: 'PUT', body: 'small' });
+	await until('the store accepts writes', async () => (await put()).ok, 60_000);
+	await expectValueLimit(`${second.url}/keys/large`, 300_000);
+}, 120_000);
 
 it('replicated-store in separate processes loses no acknowledged key', async () => {
 	const stores = new Map<string, Started>();
