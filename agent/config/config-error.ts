@@ -1,13 +1,15 @@
 // The error for an invalid configuration.
 
 import { withoutSecrets } from '../../src/redaction/index.ts';
+import { textEnd, textStart } from '../../src/swim/index.ts';
 
 const PROBLEMS_MAX = 50;
 
 /** Omits the middle of a long text, so that no message repeats a huge input. */
 export function abbreviated(text: string, lengthMax = 1_000): string {
 	if (text.length <= lengthMax) return text;
-	return `${text.slice(0, lengthMax / 2)}…(${text.length - lengthMax} more characters)…${text.slice(-lengthMax / 2)}`;
+	const [start, end] = [textStart(text, lengthMax / 2), textEnd(text, lengthMax / 2)];
+	return `${start}…(${text.length - start.length - end.length} more characters)…${end}`;
 }
 
 /** A value that the user gave, in quotes and without secrets. Messages show paths and invalid values through this. */

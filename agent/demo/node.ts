@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { callAction } from '../../src/serve/flight/index.ts';
 import type { MemberObject, RingObject } from '../../src/status/index.ts';
+import { textEnd } from '../../src/swim/index.ts';
 
 export interface NodePorts {
 	readonly gossip: number;
@@ -106,7 +107,7 @@ export class DemoNode {
 		this.#ending = false;
 		let stderr = '';
 		child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-			stderr = (stderr + text).slice(-KEPT_STDERR);
+			stderr = textEnd(stderr + text, KEPT_STDERR);
 		});
 		await new Promise<void>((resolve, reject) => {
 			child.once('error', reject);

@@ -7,6 +7,7 @@ import {
 	status,
 	type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
+import { textStart } from '../../src/swim/index.ts';
 
 interface Request {
 	readonly service: string;
@@ -35,7 +36,7 @@ export class HealthService {
 			Check: (call: ServerUnaryCall<Request, Response>, done: sendUnaryData<Response>): void => {
 				const { service } = call.request;
 				if (this.#services.has(service)) done(null, { status: 'SERVING' });
-				else done({ code: status.NOT_FOUND, details: `unknown service ${JSON.stringify(service.slice(0, 60))}` });
+				else done({ code: status.NOT_FOUND, details: `unknown service ${JSON.stringify(textStart(service, 60))}` });
 			},
 			List: (_call: ServerUnaryCall<object, ListResponse>, done: sendUnaryData<ListResponse>): void =>
 				done(null, { statuses: [...this.#services].map((key) => ({ key, value: { status: 'SERVING' } })) }),

@@ -3,6 +3,7 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
+import { textEnd } from '../../src/swim/index.ts';
 
 export type Outcome =
 	/** `output` is truncated to its last `OUTPUT_BYTES_MAX` bytes. */
@@ -82,7 +83,7 @@ function outputOf({ stdout }: Child): { readonly output: Buffer; readonly output
 
 function outputTail(output: Buffer): string {
 	const line = output.toString().trimEnd().split('\n').at(-1) ?? '';
-	return line === '' ? '' : `: ${line.slice(-LOGGED_OUTPUT_MAX)}`;
+	return line === '' ? '' : `: ${textEnd(line, LOGGED_OUTPUT_MAX)}`;
 }
 
 /** Kills the shell and all other processes of its group. */

@@ -70,11 +70,11 @@ export function wrapped(text: string, columns: number): string[] {
 	const lines: string[] = [];
 	let rest = shown;
 	while ([...rest].length > columns) {
-		const head = [...rest].slice(0, columns + 1).join('');
-		const gap = head.lastIndexOf(' ');
+		const characters = [...rest];
+		const gap = characters.lastIndexOf(' ', columns);
 		const at = Math.max(1, gap > indent.length ? gap : columns);
-		lines.push(rest.slice(0, at));
-		rest = indent + rest.slice(at).trimStart();
+		lines.push(characters.slice(0, at).join(''));
+		rest = indent + characters.slice(at).join('').trimStart();
 	}
 	return [...lines, rest];
 }

@@ -1,6 +1,7 @@
 // Validates the fields of a scenario file and collects all problems.
 
 import { closestMatch } from '../../src/status/index.ts';
+import { textStart } from '../../src/swim/index.ts';
 import { ConfigError } from '../config/index.ts';
 
 export interface Field {
@@ -57,7 +58,7 @@ export class Reader {
 	/** Records an invalid value at a path such as `history[3].at`. */
 	wrong(path: string, value: unknown, allowed: string): void {
 		const given = value === undefined ? 'is missing' : JSON.stringify(value);
-		const short = given.length > SHOWN_MAX ? `${given.slice(0, SHOWN_MAX)}…` : given;
+		const short = given.length > SHOWN_MAX ? `${textStart(given, SHOWN_MAX)}…` : given;
 		this.#report(`${path} ${short}: must be ${allowed}`);
 	}
 

@@ -19,8 +19,9 @@ export function commonPrefix(names: readonly string[]): string {
 /** Truncates the text from the left to fit the width, because member names usually differ at the end. */
 export function fitted(pen: Pen, text: string, width: number): string {
 	if (pen.measureText(text).width <= width) return text;
-	for (let from = 1; from < text.length; from++) {
-		const rest = `…${text.slice(from)}`;
+	const characters = [...text];
+	for (let from = 1; from < characters.length; from++) {
+		const rest = `…${characters.slice(from).join('')}`;
 		if (pen.measureText(rest).width <= width) return rest;
 	}
 	return '';

@@ -1,10 +1,10 @@
 // The label header `f4 | length | label`, which separates clusters that share a network (memberlist label.go).
 
-import { EMPTY, MessageType, utf8, utf8Text, WireError } from '../swim/index.ts';
+import { EMPTY, MessageType, textStart, utf8, utf8Text, WireError } from '../swim/index.ts';
 
 const MAX_LABEL_BYTES = 255;
 /** Part of an unexpected label that is shown in errors. */
-const SHOWN_LABEL_BYTES = 64;
+const SHOWN_LABEL_LENGTH = 64;
 
 /**
  * Encodes the configured label; none is the same as an empty one.
@@ -51,9 +51,10 @@ export function afterLabel(bytes: Uint8Array, start: number, end: number, expect
 }
 
 function otherLabel(label: Uint8Array): WireError {
-	const shown = utf8Text(label.subarray(0, SHOWN_LABEL_BYTES));
+	const text = utf8Text(label);
+	const shown = textStart(text, SHOWN_LABEL_LENGTH);
 	return new WireError(
 		'bad-label',
-		`the label is ${JSON.stringify(shown)}${label.length > SHOWN_LABEL_BYTES ? '…' : ''}`,
+		`the label is ${JSON.stringify(shown)}${text.length > SHOWN_LABEL_LENGTH ? '…' : ''}`,
 	);
 }

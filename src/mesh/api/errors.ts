@@ -1,7 +1,7 @@
 // Errors of a mesh that are caused by its environment and not by a bug.
 
 import { printable } from '../../status/index.ts';
-import { excerpt, formatAddress, type JoinAnswer, type MeshEvent } from '../../swim/index.ts';
+import { excerpt, formatAddress, type JoinAnswer, type MeshEvent, textStart } from '../../swim/index.ts';
 
 /** The codes of a {@link MeshError}. docs/errors.md gives the cause of each, the state afterwards, and what to do. */
 export type MeshErrorCode =
@@ -163,5 +163,5 @@ function messageOf(error: unknown): string {
 
 /** Makes a copy, because a slice would keep the whole text in memory. */
 function shorten(text: string, lengthMax: number): string {
-	return text.length > lengthMax ? `${Buffer.from(text.slice(0, lengthMax))}…` : text;
+	return text.length > lengthMax ? `${Buffer.from(textStart(text, lengthMax))}…` : text;
 }

@@ -1,7 +1,7 @@
 // The warnings about jobs: one for all jobs with the same problem, and safe to print whatever their keys are.
 
 import { type JobStatus, jobAdvice, listText, printable } from '../../status/index.ts';
-import type { Instant, WarningCode } from '../../swim/index.ts';
+import { type Instant, textStart, type WarningCode } from '../../swim/index.ts';
 import type { Scope } from '../runtime/scope.ts';
 import { ERROR_LENGTH_MAX, type Failure } from './notes.ts';
 
@@ -74,8 +74,7 @@ export function notRunning({ reason, detail }: Wait): Report {
 
 /** Describes a failure on this node, in the form in which it is sent to the other members. */
 export function failureOf({ scope, name }: { scope: Scope; name: string }, since: Instant, error: string): Failure {
-	// Half of a surrogate pair is not valid in UTF-8.
-	const start = error.slice(0, ERROR_LENGTH_MAX).replace(/[\ud800-\udbff]$/, '');
+	const start = textStart(error, ERROR_LENGTH_MAX);
 	return { since: Math.round(scope.runtime.clock.wallMs(since)), member: name, error: start };
 }
 
@@ -89,5 +88,5 @@ export function jobsText(jobs: readonly Labelled[]): string {
 
 /** Keys often come from users, and must not forge lines of a log or control a terminal. */
 export function keyText(key: string): string {
-	return printable(key.length > KEY_LENGTH_MAX ? `${key.slice(0, KEY_LENGTH_MAX)}…` : key);
+	return printable(key.length > KEY_LENGTH_MAX ? `${textStart(key, KEY_LENGTH_MAX)}…` : key);
 }

@@ -9,7 +9,7 @@
 //
 // The encoders return whole records. The decoders read a body from `at`, and return undefined for malformed ones.
 
-import { DEFAULTS, EMPTY, Kind, utf8, utf8Text } from '../../swim/index.ts';
+import { DEFAULTS, EMPTY, Kind, textStart, utf8, utf8Text } from '../../swim/index.ts';
 import { readUint32, writeUint32 } from '../../wire/index.ts';
 import { errorText, handlerFailedError, MeshError, meshError } from '../api/errors.ts';
 import { allocateRecord, RECORD_HEADER_BYTES } from '../channels/record.ts';
@@ -128,7 +128,7 @@ function statusOf({ code, handlerCode }: MeshError, withCode: boolean): number {
 }
 
 function errorBytes(error: MeshError, withCode: boolean): Uint8Array {
-	const message = errorText(error).slice(0, ERROR_LENGTH_MAX);
+	const message = textStart(errorText(error), ERROR_LENGTH_MAX);
 	return utf8(statusOf(error, withCode) === CODED_STATUS ? JSON.stringify([error.handlerCode, message]) : message);
 }
 

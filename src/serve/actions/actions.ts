@@ -12,6 +12,7 @@ import {
 	viewsObject,
 	type WhyDocument,
 } from '../../status/index.ts';
+import { textStart } from '../../swim/index.ts';
 import { doctorRequest, info, join, leave, liveAbout, ring, tag, why } from './answers.ts';
 import { type Body, flag, optionalNumber } from './body.ts';
 import type {
@@ -217,7 +218,7 @@ export function findAction(type: string): Action {
 	const action = ACTIONS.find((candidate) => candidate.type === type);
 	if (action) return action;
 	const known = ACTIONS.map((candidate) => candidate.type).join(', ');
-	throw new FlightError('INVALID_ARGUMENT', `unknown action ${JSON.stringify(type.slice(0, 60))}; known: ${known}`);
+	throw new FlightError('INVALID_ARGUMENT', `unknown action ${JSON.stringify(textStart(type, 60))}; known: ${known}`);
 }
 
 /** Runs an action and yields its answers. @throws {FlightError} or the error of the node's command. */

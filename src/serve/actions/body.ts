@@ -1,6 +1,7 @@
 // Parses the JSON body of an action and checks its keys and values.
 
 import { parseRfc3339 } from '../../status/index.ts';
+import { textStart } from '../../swim/index.ts';
 import { FlightError } from './error.ts';
 
 export type Body = Readonly<Record<string, unknown>>;
@@ -127,7 +128,7 @@ function describe(value: unknown): string {
 }
 
 function shorten(value: string): string {
-	return value.length > 60 ? `${value.slice(0, 60)}…` : value;
+	return value.length > 60 ? `${textStart(value, 60)}…` : value;
 }
 
 function invalid(message: string, cause?: unknown): FlightError {

@@ -10,6 +10,7 @@ import {
 	type StatusSource,
 	whyDocument,
 } from '../../status/index.ts';
+import { textStart } from '../../swim/index.ts';
 import { MAX_OWNERS, type NodeQueries, withLocalAdvice } from '../actions/index.ts';
 import { HttpActions } from './actions.ts';
 import { discoveryDocument, eventsDocument, healthDocument, identityDocument, membersDocument } from './api.ts';
@@ -167,7 +168,7 @@ function explanation(context: Context, views: HttpViews): Response {
 	if (name === '') return context.json({ error: 'member: required, for example ?member=longbow-2' }, 400);
 	const atMs = at === undefined ? undefined : parseRfc3339(at);
 	if (at !== undefined && atMs === undefined) {
-		const error = `at: ${JSON.stringify(at.slice(0, 40))} is not an RFC 3339 time such as 2026-11-22T14:02:32Z`;
+		const error = `at: ${JSON.stringify(textStart(at, 40))} is not an RFC 3339 time such as 2026-11-22T14:02:32Z`;
 		return context.json({ error }, 400);
 	}
 	try {
@@ -186,7 +187,7 @@ function wholeNumber(context: Context, name: string, fallback: number, max: numb
 	if (text === undefined) return fallback;
 	const value = Number(text);
 	if (/^\d+$/.test(text) && value <= max) return value;
-	return `${name}: ${JSON.stringify(text.slice(0, 40))} is not a whole number from 0 to ${max}`;
+	return `${name}: ${JSON.stringify(textStart(text, 40))} is not a whole number from 0 to ${max}`;
 }
 
 // The dashboard loads only resources of this service. No HSTS header, because it has no effect without TLS.

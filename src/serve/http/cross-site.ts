@@ -2,6 +2,7 @@
 
 import { hostname } from 'node:os';
 import type { Context } from 'hono';
+import { textStart } from '../../swim/index.ts';
 
 /** Not a CORS-safelisted header, so pages of other sites cannot send it. */
 export const PAGE_HEADER = 'X-Longbow-Mesh';
@@ -17,7 +18,7 @@ export function crossSiteProblem({ req }: Context): string | undefined {
 	if (site !== undefined) return 'cross-site requests are rejected; open this address directly';
 	const host = hostOf(req.header('Host') ?? new URL(req.url).host);
 	if (!isLocalName(host)) {
-		return `a page of another site could have sent this to ${JSON.stringify(host.slice(0, 60))}; use the IP address, HTTPS, or the header "Sec-Fetch-Site: none"`;
+		return `a page of another site could have sent this to ${JSON.stringify(textStart(host, 60))}; use the IP address, HTTPS, or the header "Sec-Fetch-Site: none"`;
 	}
 	const isBrowser = req.header('User-Agent')?.startsWith('Mozilla/') ?? false;
 	if (!isBrowser || req.header(PAGE_HEADER) !== undefined) return undefined;

@@ -1,6 +1,7 @@
 // GET /api/v1/route and /api/v1/replicas, and the group parameters that /api/v1/ring shares with them.
 
 import type { Context } from 'hono';
+import { textStart } from '../../swim/index.ts';
 import { FlightError, groupRequest, routes } from '../actions/index.ts';
 import { errorResponse } from './actions.ts';
 import type { HttpViews } from './views.ts';
@@ -63,7 +64,7 @@ function checkEncoding(search: string): void {
 }
 
 function quote(text: string): string {
-	return JSON.stringify(text.slice(0, 40));
+	return JSON.stringify(textStart(text, 40));
 }
 
 function invalid(message: string, options?: ErrorOptions): FlightError {
