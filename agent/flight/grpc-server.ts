@@ -16,6 +16,7 @@ import type { FlightServerOptions, ServerTls } from './options.ts';
 import { FLIGHT, HEALTH, reflectionProtocol } from './protocols.ts';
 import { reflectionService } from './reflection.ts';
 import { type LoadedFile, loadProtocol } from './services.ts';
+import { safeStatus } from './status.ts';
 
 // Requests are small; answers have about 300 bytes per member.
 export const SERVER_OPTIONS: ServerOptions = {
@@ -24,6 +25,7 @@ export const SERVER_OPTIONS: ServerOptions = {
 	'grpc.max_concurrent_streams': 100,
 	'grpc.max_connection_idle_ms': 300_000,
 	'grpc.enable_channelz': 0,
+	interceptors: [safeStatus],
 };
 
 /** Serves the connections that `createFlightServer` accepts. */
