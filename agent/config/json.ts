@@ -1,5 +1,7 @@
 // Parses JSON with comments and trailing commas.
 
+import { afterJsonToken, type JsonLimits, jsonSizeProblem } from '../../src/swim/index.ts';
+
 /** A pattern to remove wherever it occurs outside a string. `first` is the first character of every match. */
 interface Removable {
 	readonly first: string;
@@ -9,55 +11,15 @@ interface Removable {
 const COMMENT: Removable = { first: '/', pattern: /(?<![^\s,{}[\]"])(?:\/\/[^\n]*|\/\*[\s\S]*?(?:\*\/|$))/ };
 const LAST_COMMA: Removable = { first: ',', pattern: /,(?=\s*[}\]])/ };
 
-const [LINE_FEED, QUOTE, BACKSLASH] = [0x0a, 0x22, 0x5c];
-
-/** Nesting limit of JSON and YAML files. */
-export const DEPTH_MAX = 32;
-
-/** Above the largest valid scenarios. `JSON.parse` needs up to 30 times the size of its input, and cannot be stopped. */
-const VALUES_MAX = 10_000_000;
-const COLLECTIONS_MAX = 2_500_000;
-const NAMES_MAX = 100_000;
+/** Above the largest valid scenarios. */
+const LIMITS: JsonLimits = { values: 10_000_000, collections: 2_500_000, names: 100_000 };
 
 /** @throws {SyntaxError} */
 export function parseJson(text: string): unknown {
 	const json = without(LAST_COMMA, withoutJsonComments(text));
-	checkSize(json);
+	const problem = jsonSizeProblem(json, 'the file', LIMITS);
+	if (problem !== undefined) throw new SyntaxError(problem);
 	return JSON.parse(json);
-}
-
-function checkSize(json: string): void {
-	const names = new Set<string>();
-	let [depth, values, collections, stringStart] = [0, 0, 0, 0];
-	for (let at = 0; at < json.length; at = next(json, at)) {
-		const token = json[at];
-		if (token === '"') stringStart = at;
-		if (token === ',' && ++values > VALUES_MAX) throw tooMany(VALUES_MAX, 'values');
-		if (token === ':') {
-			if (names.add(json.slice(stringStart, at)).size > NAMES_MAX) throw tooMany(NAMES_MAX, 'different names');
-			stringStart = at;
-		}
-		if (token === ']' || token === '}') depth--;
-		if (token === '[' || token === '{') {
-			if (++collections > COLLECTIONS_MAX) throw tooMany(COLLECTIONS_MAX, 'lists and mappings');
-			if (++depth > DEPTH_MAX) throw new SyntaxError(`values are nested deeper than the limit of ${DEPTH_MAX} levels`);
-		}
-	}
-}
-
-/** The index after the character or whole string at `at`. A string without a closing quote ends with its line. */
-function next(text: string, at: number): number {
-	if (text.charCodeAt(at) !== QUOTE) return at + 1;
-	for (let end = at + 1; end < text.length; end++) {
-		const code = text.charCodeAt(end);
-		if (code === QUOTE || code === LINE_FEED) return end + 1;
-		if (code === BACKSLASH) end++;
-	}
-	return text.length;
-}
-
-function tooMany(limit: number, what: string): SyntaxError {
-	return new SyntaxError(`the file exceeds the limit of ${limit} ${what}`);
 }
 
 /** `undefined` if the text is anything else. The error is dropped because it quotes the input, which may be a key. */
@@ -80,7 +42,7 @@ function without({ first, pattern }: Removable, text: string): string {
 	if (!pattern.test(text)) return text;
 	const sticky = new RegExp(pattern, 'y');
 	let [result, end] = ['', 0];
-	for (let at = 0; at < text.length; at = Math.max(end, next(text, at))) {
+	for (let at = 0; at < text.length; at = Math.max(end, afterJsonToken(text, at))) {
 		if (text[at] !== first) continue;
 		sticky.lastIndex = at;
 		if (!sticky.test(text)) continue;

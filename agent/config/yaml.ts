@@ -16,7 +16,8 @@ import {
 	visit,
 } from 'yaml';
 import { withoutSecrets } from '../../src/redaction/index.ts';
-import { DEPTH_MAX, withoutJsonComments } from './json.ts';
+import { DEPTH_MAX, TOO_DEEP } from '../../src/swim/index.ts';
+import { withoutJsonComments } from './json.ts';
 import { ENTRIES_MAX, TOO_MANY_ENTRIES } from './kinds.ts';
 import { unquoted, withoutTypographicQuotes } from './text-file.ts';
 
@@ -37,7 +38,6 @@ const CHARACTERS_MAX = 16_777_216;
 /** The lexer produces eight tokens for each entry of an indented mapping. */
 const TOKENS_MAX = 8 * ENTRIES_MAX;
 const TOO_MANY = `the file exceeds the limit of ${VALUES_MAX} values or 16 MiB, counting each use of an alias`;
-const TOO_DEEP = `values are nested deeper than the limit of ${DEPTH_MAX} levels`;
 
 /**
  * Also parses JSON, with comments. Templates and custom tags are rejected only at the paths that `isRead` accepts,

@@ -11,7 +11,7 @@ export interface Line {
 
 const LINE_FEED = 0x0a;
 /** The longest line is a header, with about 300 bytes per member. */
-const LINE_BYTES_MAX = 67_108_864;
+export const LINE_BYTES_MAX = 67_108_864;
 
 /** Omits blank lines. */
 export function* linesOf(chunks: Iterable<Uint8Array>): Generator<Line> {

@@ -1,9 +1,9 @@
 // Reads a journal of format 3, line by line.
 
-import { DEFAULTS } from '../swim/index.ts';
+import { DEFAULTS, type JsonLimits, jsonSizeProblem } from '../swim/index.ts';
 import { FORMAT, type Header, type JournalRecord, startsLikeJournal } from './format.ts';
 import { JournalError } from './journal-error.ts';
-import { linesOf } from './lines.ts';
+import { LINE_BYTES_MAX, linesOf } from './lines.ts';
 import { invalidHeaderField, invalidRecordField, isObject, isUnknown } from './schema.ts';
 
 /** One pass through a journal. */
@@ -16,6 +16,9 @@ export interface JournalReader {
 }
 
 type Fields = Readonly<Record<string, unknown>>;
+
+/** Enough for the header of 200,000 members, which is about as long as a line can be. */
+const LINE_LIMITS: JsonLimits = { values: 6_000_000, collections: 1_000_000, names: 500_000 };
 
 /**
  * Reads chunks only as records are needed. The first chunk must contain the signature.
@@ -64,7 +67,10 @@ function headerOf(line: Fields): Header {
 /** An editor may have added a line feed to a truncated last record. */
 function* objectsOf(chunks: Iterable<Uint8Array>): Generator<readonly [fields: Fields, line: number]> {
 	const lines = linesOf(chunks);
-	for (const { number, text = '', isTerminated } of lines) {
+	for (const { number, text, isTerminated } of lines) {
+		if (text === undefined) throw damaged(number, `it is longer than the limit of ${LINE_BYTES_MAX / 2 ** 20} MiB`);
+		const problem = jsonSizeProblem(text, 'it', LINE_LIMITS);
+		if (problem !== undefined) throw damaged(number, problem);
 		const value = parsed(text);
 		if (isObject(value)) yield [value, number];
 		else if (isTerminated && !(text.startsWith('{') && !text.endsWith('}') && lines.next().done))

@@ -30,6 +30,15 @@ describe('parseBody', () => {
 		}
 	});
 
+	it('rejects a body that is nested too deeply, and names the limit', () => {
+		const nested = (depth: number): Uint8Array => bytes(`${'{"key":'.repeat(depth)}0${'}'.repeat(depth)}`);
+		expect(parseBody(nested(32), ['key'])).toHaveProperty('key');
+		const message = 'body: values are nested deeper than the limit of 32 levels';
+		expect(() => parseBody(nested(33), ['key'])).toThrow(
+			expect.objectContaining({ code: 'INVALID_ARGUMENT', message }),
+		);
+	});
+
 	it('rejects bytes that are not UTF-8', () => {
 		expect(() => parseBody(Uint8Array.of(0x7b, 0xff, 0x7d), [])).toThrow('body: not UTF-8');
 	});

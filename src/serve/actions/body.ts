@@ -1,14 +1,14 @@
 // Parses the JSON body of an action and checks its keys and values.
 
 import { parseRfc3339 } from '../../status/index.ts';
-import { textStart } from '../../swim/index.ts';
+import { jsonSizeProblem, textStart } from '../../swim/index.ts';
 import { FlightError } from './error.ts';
 
 export type Body = Readonly<Record<string, unknown>>;
 
 /**
  * An empty body is an empty object.
- * @throws {FlightError} `INVALID_ARGUMENT`: not UTF-8, not JSON, not an object, or a key that is not among `keys`.
+ * @throws {FlightError} `INVALID_ARGUMENT`: not UTF-8, nested too deeply, not JSON, not an object, or a key that is not among `keys`.
  */
 export function parseBody(bytes: Uint8Array, keys: readonly string[]): Body {
 	if (bytes.length === 0) return {};
@@ -115,6 +115,8 @@ function parseJson(bytes: Uint8Array): unknown {
 	} catch (cause) {
 		throw invalid('body: not UTF-8', cause);
 	}
+	const problem = jsonSizeProblem(decoded, 'it');
+	if (problem !== undefined) throw invalid(`body: ${problem}`);
 	try {
 		return JSON.parse(decoded);
 	} catch (cause) {
