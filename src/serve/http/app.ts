@@ -16,6 +16,7 @@ import { HttpActions } from './actions.ts';
 import { discoveryDocument, eventsDocument, healthDocument, identityDocument, membersDocument } from './api.ts';
 import { busy, oneAtATime, serveDoctor } from './doctor.ts';
 import { BuiltFiles } from './files.ts';
+import { failureOf } from './listener.ts';
 import { LiveHub, MAX_VIEWERS, STREAM_HEADERS } from './live.ts';
 import { routeFinder, suffixesOf } from './mounted.ts';
 import { PLAYBACK_PATH, servePlayback } from './playback.ts';
@@ -253,7 +254,10 @@ export function createApp(views: HttpViews, { mounted = false }: { readonly moun
 		const paths = ['/', ...ROUTES.map(({ path }) => path)];
 		return context.json({ error: `not found: ${context.req.path}`, paths }, 404);
 	});
-	app.onError((error, context) => context.json({ error: error.message }, 500));
+	app.onError((exception, context) => {
+		const { error, status } = failureOf(exception);
+		return context.json({ error }, status);
+	});
 	const close = (): void => {
 		parts.live.close();
 		parts.actions.close();

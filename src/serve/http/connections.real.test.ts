@@ -85,4 +85,10 @@ describe('an unusable request', () => {
 		const socket = await open((await serve()).address, 'GET /api/v1/route?key=a b HTTP/1.1\r\nHost: x\r\n\r\n');
 		expect(await text(socket)).toMatch(/^HTTP\/1.1 400 .*\{"error":"the request is not valid HTTP/s);
 	});
+
+	it.each(['a b', '1.2.3.4.5'])('with the invalid host %s gets status 400 and a reason', async (host) => {
+		const request = `GET /api/v1/route?key=a HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`;
+		const socket = await open((await serve()).address, request);
+		expect(await text(socket)).toMatch(/^HTTP\/1.1 400 .*\{"error":"the Host header and the path/s);
+	});
 });

@@ -1,7 +1,6 @@
 // The HTTP routes of an embedded node, for a server that the application already has.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { getRequestListener } from '@hono/node-server';
 import type { Mesh } from '../../mesh/index.ts';
 import { asOption } from '../../status/index.ts';
 import { nodeQueries } from '../doctor/index.ts';
@@ -9,6 +8,7 @@ import { metricsOf } from '../metrics/index.ts';
 import { DASHBOARD, processFacts } from '../process/index.ts';
 import { createApp } from './app.ts';
 import { endWithServer } from './host-server.ts';
+import { requestListener } from './listener.ts';
 import type { HttpViews } from './views.ts';
 
 /** A request listener for `node:http` and frameworks built on it, such as Express and Fastify. */
@@ -28,8 +28,7 @@ export function createHandler(mesh: Mesh): Handler {
 	// Hono's server for Node.js passes its response as `outgoing`.
 	const fetch: Handler['fetch'] = async (request, env) =>
 		endWithServer(await hono.fetch(request, env as object), (env as { outgoing?: ServerResponse })?.outgoing);
-	const listener = getRequestListener(fetch, { overrideGlobalObjects: false });
-	return Object.assign((...call: Parameters<Handler>) => void listener(...call), { fetch });
+	return Object.assign(requestListener(fetch), { fetch });
 }
 
 function viewsOf(mesh: Mesh): HttpViews {

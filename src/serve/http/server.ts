@@ -2,11 +2,11 @@
 
 import { createServer, type Server, type ServerOptions } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { getRequestListener } from '@hono/node-server';
 import { warnOnAcceptErrors } from '../../net/index.ts';
 import { formatAddress } from '../../swim/index.ts';
 import { createApp } from './app.ts';
 import { MAX_HEADER_BYTES, manageConnections } from './connections.ts';
+import { requestListener } from './listener.ts';
 import type { LiveWork } from './live.ts';
 import type { HttpViews } from './views.ts';
 
@@ -41,10 +41,9 @@ const CLOSE_GRACE_MS = 1_000;
 export async function createHttpServer(options: HttpServerOptions): Promise<HttpServer> {
 	const { host, port } = parseListenAddress(options.address);
 	const app = createApp(options);
-	const listener = getRequestListener(app.hono.fetch, { overrideGlobalObjects: false });
 	const server = createServer(SERVER_OPTIONS);
 	manageConnections(server);
-	server.on('request', (...call) => void listener(...call));
+	server.on('request', requestListener(app.hono.fetch));
 	await listen(server, host, port);
 	warnOnAcceptErrors(server, 'the HTTP server');
 	const bound = server.address() as AddressInfo;
