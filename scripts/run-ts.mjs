@@ -9,6 +9,7 @@ import { build } from 'esbuild';
 import { asksForHelp, helpOf } from './help.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const [directory, name, ...args] = process.argv.slice(2);
 
 const all = readdirSync(join(root, directory)).filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'));
@@ -33,6 +34,8 @@ async function compile(file) {
 		format: 'esm',
 		platform: 'node',
 		target: 'node20.19',
+		// The sources would look for package.json relative to the bundle.
+		define: { __LONGBOW_VERSION__: JSON.stringify(version) },
 		sourcemap: 'inline',
 		logLevel: 'warning',
 	});

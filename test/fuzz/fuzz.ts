@@ -1,14 +1,19 @@
 // `npm run fuzz -- --count N --seed S`: feeds mutated and random bytes to every decoder and to an encrypted cluster.
+// The target `requests` sends generated requests to every gRPC method, action and HTTP route, on loopback.
 
 import { parseArgs } from 'node:util';
 import { seededRandom } from '../../src/swim/index.ts';
 import { CORPUS } from './corpus.ts';
 import { fuzzedBytes } from './mutate.ts';
+import { checkEndpoint, ENDPOINTS } from './requests/property.ts';
+import { startServers } from './requests/servers.ts';
 import { SealedMesh } from './sealed-mesh.ts';
 import { TARGETS, type Target } from './targets.ts';
 
 const PROGRESS_MS = 2_000;
 const MIB = 2 ** 20;
+/** Requests for each endpoint in one round. */
+const ROUND_REQUESTS = 50;
 
 const { values } = parseArgs({
 	options: {
@@ -16,6 +21,8 @@ const { values } = parseArgs({
 		seed: { type: 'string', default: String(Date.now() % 2 ** 32) },
 		target: { type: 'string' },
 		hex: { type: 'string' },
+		/** For the target `requests`: begin new rounds for this long, whatever the count. */
+		minutes: { type: 'string' },
 	},
 });
 const count = Number(values.count);
@@ -103,21 +110,56 @@ function fuzzMesh(): boolean {
 	return true;
 }
 
+/** Returns true if each request got an answer. Each round has new servers and the next seed, and can be repeated alone. */
+async function fuzzRequests(): Promise<boolean> {
+	const began = performance.now();
+	let sent = 0;
+	const isDone = (): boolean =>
+		values.minutes === undefined ? sent >= count : performance.now() - began >= Number(values.minutes) * 60_000;
+	for (let round = seed; !isDone(); round++) {
+		if (!(await sendRound(round))) return false;
+		sent += ENDPOINTS.length * ROUND_REQUESTS;
+		process.stderr.write(`requests: ${sent}, ${rss()}\n`);
+	}
+	console.log(`requests: ${sent} to ${ENDPOINTS.length} endpoints, all answered, nothing thrown, ${rss()}`);
+	return true;
+}
+
+async function sendRound(roundSeed: number): Promise<boolean> {
+	const servers = await startServers();
+	try {
+		for (const endpoint of ENDPOINTS)
+			await checkEndpoint(endpoint, servers, { seed: roundSeed, numRuns: ROUND_REQUESTS });
+		return true;
+	} catch (error) {
+		console.error(`requests: ${String(error)}`);
+		console.error(`again: npm run fuzz -- --target requests --seed ${roundSeed} --count 1`);
+		return false;
+	} finally {
+		await servers.close();
+	}
+}
+
 async function again(target: Target, hex: string): Promise<boolean> {
 	const error = await failure(target, new Uint8Array(Buffer.from(hex, 'hex')), seed);
 	console.log(error?.stack ?? 'nothing thrown');
 	return error === undefined;
 }
 
-const wanted = TARGETS.filter(({ name }) => values.target === undefined || values.target === name);
-if (wanted.length === 0 && values.target !== 'mesh') {
-	console.error(
-		`error: no target ${values.target}\n  there is: ${[...TARGETS.map(({ name }) => name), 'mesh'].join(', ')}`,
-	);
+const names = [...TARGETS.map(({ name }) => name), 'mesh', 'requests'];
+if (values.target !== undefined && !names.includes(values.target)) {
+	console.error(`error: no target ${values.target}\n  there is: ${names.join(', ')}`);
 	process.exit(2);
 }
-console.log(`seed ${seed}, ${count} inputs a target`);
+if (values.minutes !== undefined && !(values.target === 'requests' && Number(values.minutes) > 0)) {
+	console.error(`error: --minutes ${values.minutes} needs --target requests, and a number above 0`);
+	process.exit(2);
+}
+const isWanted = (name: string): boolean => values.target === undefined || values.target === name;
+console.log(`seed ${seed}, ${values.minutes === undefined ? `${count} inputs a target` : `${values.minutes} minutes`}`);
 const results: boolean[] = [];
-for (const target of wanted) results.push(await (values.hex === undefined ? fuzz(target) : again(target, values.hex)));
-if (values.hex === undefined && (values.target === undefined || values.target === 'mesh')) results.push(fuzzMesh());
+for (const target of TARGETS.filter(({ name }) => isWanted(name)))
+	results.push(await (values.hex === undefined ? fuzz(target) : again(target, values.hex)));
+if (values.hex === undefined && isWanted('mesh')) results.push(fuzzMesh());
+if (values.hex === undefined && isWanted('requests')) results.push(await fuzzRequests());
 if (results.includes(false)) process.exitCode = 1;
