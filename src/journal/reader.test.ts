@@ -25,10 +25,9 @@ it.each([
 		'exceeds the limit of 500000 different names',
 		() => later(`{${Array.from({ length: 500_000 }, (_, i) => `"${i}":0`)}}`),
 	],
-])('rejects a line with the message "%s", also without a line feed', (problem, lineOf) => {
-	const line = lineOf();
+])('rejects a line with the message "%s"', (problem, lineOf) => {
 	const expected = { code: 'DAMAGED', message: expect.stringMatching(`at line 2: .*${problem}$`) };
-	for (const end of ['\n', '']) expect(() => recordsOf(line + end)).toThrow(expect.objectContaining(expected));
+	expect(() => recordsOf(`${lineOf()}\n`)).toThrow(expect.objectContaining(expected));
 });
 
 it('accepts 32 levels, and any number of brackets in a text', () => {

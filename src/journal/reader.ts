@@ -68,6 +68,8 @@ function headerOf(line: Fields): Header {
 function* objectsOf(chunks: Iterable<Uint8Array>): Generator<readonly [fields: Fields, line: number]> {
 	const lines = linesOf(chunks);
 	for (const { number, text, isTerminated } of lines) {
+		// A crash of the host can leave any number of zeros at the end of a file.
+		if (text === undefined && !isTerminated) return;
 		if (text === undefined) throw damaged(number, `it is longer than the limit of ${LINE_BYTES_MAX / 2 ** 20} MiB`);
 		const problem = jsonSizeProblem(text, 'it', LINE_LIMITS);
 		if (problem !== undefined) throw damaged(number, problem);
