@@ -5,15 +5,13 @@ import { parseArgs } from 'node:util';
 import { seededRandom } from '../../src/swim/index.ts';
 import { CORPUS } from './corpus.ts';
 import { fuzzedBytes } from './mutate.ts';
-import { checkEndpoint, ENDPOINTS } from './requests/property.ts';
+import { checkEndpoint, ENDPOINTS, ROUND_REQUESTS } from './requests/property.ts';
 import { startServers } from './requests/servers.ts';
 import { SealedMesh } from './sealed-mesh.ts';
 import { TARGETS, type Target } from './targets.ts';
 
 const PROGRESS_MS = 2_000;
 const MIB = 2 ** 20;
-/** Requests for each endpoint in one round. */
-const ROUND_REQUESTS = 50;
 
 const { values } = parseArgs({
 	options: {
@@ -128,8 +126,7 @@ async function fuzzRequests(): Promise<boolean> {
 async function sendRound(roundSeed: number): Promise<boolean> {
 	const servers = await startServers();
 	try {
-		for (const endpoint of ENDPOINTS)
-			await checkEndpoint(endpoint, servers, { seed: roundSeed, numRuns: ROUND_REQUESTS });
+		for (const endpoint of ENDPOINTS) await checkEndpoint(endpoint, servers, roundSeed);
 		return true;
 	} catch (error) {
 		console.error(`requests: ${String(error)}`);

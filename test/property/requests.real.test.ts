@@ -1,5 +1,6 @@
 // A short run of `npm run fuzz -- --target requests`: generated requests for every gRPC method, action and HTTP route.
 
+import fc from 'fast-check';
 import { afterAll, beforeAll, it } from 'vitest';
 import { checkEndpoint, ENDPOINTS } from '../fuzz/requests/property.ts';
 import { type Servers, startServers } from '../fuzz/requests/servers.ts';
@@ -13,5 +14,5 @@ afterAll(() => servers.close());
 
 it.each(ENDPOINTS.map((endpoint) => [endpoint.name, endpoint] as const))(
 	'attack: %s answers each generated request with a result or a clear error',
-	(_, endpoint) => checkEndpoint(endpoint, servers, { numRuns: 50 }),
+	(_, endpoint) => checkEndpoint(endpoint, servers, fc.readConfigureGlobal().seed!),
 );

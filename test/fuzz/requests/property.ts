@@ -9,16 +9,17 @@ import type { Servers } from './servers.ts';
 /** Far above the longest action, a join whose peers do not answer. */
 const ANSWER_MS = 60_000;
 
+/** Requests for each endpoint in one round. */
+export const ROUND_REQUESTS = 50;
+
 export const ENDPOINTS: readonly Endpoint[] = [...GRPC_ENDPOINTS, ...HTTP_ENDPOINTS];
 
 /** Rejects with the first call that fails. It is not shrunk, because the calls before it have changed the node. */
-export function checkEndpoint(
-	{ calls }: Endpoint,
-	{ ports }: Servers,
-	parameters: Pick<fc.Parameters, 'numRuns' | 'seed'>,
-): Promise<void> {
-	const property = fc.asyncProperty(calls, (call) => answered(call, ports));
-	return fc.assert(property, { ...parameters, endOnFailure: true, includeErrorInReport: true });
+export function checkEndpoint(endpoint: Endpoint, { ports }: Servers, roundSeed: number): Promise<void> {
+	const property = fc.asyncProperty(endpoint.calls, (call) => answered(call, ports));
+	// With one seed, all endpoints would get the same values and headers.
+	const seed = roundSeed * ENDPOINTS.length + ENDPOINTS.indexOf(endpoint);
+	return fc.assert(property, { seed, numRuns: ROUND_REQUESTS, endOnFailure: true, includeErrorInReport: true });
 }
 
 /** The servers run in this process, so an exception that would end an agent fails the call that has caused it. */

@@ -36,7 +36,7 @@ export const text: fc.Arbitrary<string> = fc.oneof(
 const quoted = text.map((each) => JSON.stringify(each));
 const scalar = fc.constantFrom('null', 'true', 'false', '0', '1', '3', '-0', '-1', '1.5', '1e999', '9007199254740993');
 const nested = fc
-	.tuple(fc.constantFrom(2, 31, 33, 2_000, 10_000), fc.boolean())
+	.tuple(fc.constantFrom(31, 33, 3_000, 10_000), fc.boolean())
 	.map(
 		([depth, isList]) => (isList ? '['.repeat(depth) : '{"":'.repeat(depth)) + 0 + (isList ? ']' : '}').repeat(depth),
 	);
@@ -47,7 +47,7 @@ const value = fc.oneof(
 	{ weight: 3, arbitrary: scalar },
 	{ weight: 2, arbitrary: fc.array(fc.oneof(quoted, quoted, scalar), { maxLength: 3 }).map((all) => `[${all}]`) },
 	{ weight: 2, arbitrary: objectOf(text, fc.oneof(quoted, quoted, scalar)) },
-	{ weight: 1, arbitrary: nested },
+	{ weight: 2, arbitrary: nested },
 );
 
 /** Mostly one of the `known` names. */
