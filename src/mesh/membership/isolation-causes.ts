@@ -35,16 +35,19 @@ const REJECTIONS: readonly (readonly [reason: RegExp, cause: keyof typeof ADVICE
 	[/(protocol|delegate) version/, 'version', 'has no protocol version in common with this node'],
 ];
 
-const OTHER_PROTOCOL = 'answers with another protocol';
-
 /** A peer has responded, and shown that it cannot form a cluster with this node. */
 export function incompatiblePeer({ address, reason = '' }: JoinAnswer): Cause | undefined {
-	if (otherProtocolSide(reason) === 'server') {
-		const advice = `use the gossip port of the peer, which is ${DEFAULT_PORT} by default`;
-		return { cause: 'no-answer', problem: `${formatAddress(address)} ${OTHER_PROTOCOL}`, advice };
-	}
 	const [, cause, problem] = REJECTIONS.find(([pattern]) => pattern.test(reason)) ?? [];
 	return cause && causeOf(cause, `${formatAddress(address)} ${problem}`);
+}
+
+const OTHER_PROTOCOL = 'answers with another protocol';
+
+/** A program that is not a node has responded. That says nothing about the peers at other addresses. */
+export function wrongPort({ address, reason = '' }: JoinAnswer): Cause | undefined {
+	if (otherProtocolSide(reason) !== 'server') return undefined;
+	const advice = `use the gossip port of the peer, which is ${DEFAULT_PORT} by default`;
+	return { cause: 'no-answer', problem: `${formatAddress(address)} ${OTHER_PROTOCOL}`, advice };
 }
 
 /** The errors of the decoder for the first bytes of a protocol that it does not recognise. */

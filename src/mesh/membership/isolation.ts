@@ -19,6 +19,7 @@ import {
 	incompatiblePeer,
 	rejectedPeer,
 	silentPeer,
+	wrongPort,
 } from './isolation-causes.ts';
 import type { Siblings } from './siblings.ts';
 
@@ -151,9 +152,11 @@ export class IsolationWatch {
 		const failed = [...answers.values()].filter(({ ok }) => !ok);
 		const incompatible = firstCause(failed, incompatiblePeer);
 		if (incompatible) return incompatible;
-		const isSilent = !this.#hasHadPeers && checks >= SILENT_CHECKS;
+		const hasOnlyWrongPorts = failed.length > 0 && failed.every(wrongPort);
+		const isSilent = !this.#hasHadPeers && (checks >= SILENT_CHECKS || hasOnlyWrongPorts);
 		const silence = isSilent
-			? (firstCause(failed, silentPeer) ??
+			? (firstCause(failed, wrongPort) ??
+				firstCause(failed, silentPeer) ??
 				firstCause(peers, (peer) => excludedPeer(peer, boundHost(), status.config.allowCidrs)) ??
 				firstCause(discovery(), failedDiscovery))
 			: undefined;
