@@ -79,12 +79,17 @@ describe('a transferred death', () => {
 
 describe('a node that postpones its timers, because its socket is never empty,', () => {
 	/** Gives the node a packet after each of the gaps, and no timeout. Returns what it sends meanwhile. */
-	function overload(world: MachineWorld, { machine }: Host, gapsMs: readonly number[]): string[] {
+	function overload(
+		world: MachineWorld,
+		{ machine }: Host,
+		gapsMs: readonly number[],
+		from = INJECTOR_ADDRESS,
+	): string[] {
 		const bytes = new Injector(world).packet((packet) => packet.nack(1));
 		let now = machine.deadline;
 		return gapsMs.flatMap((gapMs) => {
 			now += gapMs;
-			const outputs = machine.step(now, { type: 'packet', from: INJECTOR_ADDRESS, bytes });
+			const outputs = machine.step(now, { type: 'packet', from, bytes });
 			return outputs.flatMap((each) => (each.type === 'packet' ? messagesOf(each.bytes) : [])).map(({ type }) => type);
 		});
 	}
@@ -99,6 +104,13 @@ describe('a node that postpones its timers, because its socket is never empty,',
 		transfer();
 		expect(overload(world, node, steadily(ms)).filter((type) => type === 'ping')).toHaveLength(repeats);
 		expect(state()).toBe(expected);
+	});
+
+	it('waits for the ack of a member whose other packets arrive', () => {
+		const { world, node, member, transfer, state } = settled(3);
+		transfer();
+		overload(world, node, steadily(10_000), member.address);
+		expect(state()).toBe('alive');
 	});
 
 	it('needs another ping after a pause', () => {
