@@ -1,6 +1,5 @@
 // The arguments and results of the message methods, with and without a map of topics. Types only: nothing is checked at run time.
 
-import type { Group } from './group.ts';
 import type { Message, To } from './message.ts';
 
 /**
@@ -109,10 +108,6 @@ export type SendOptions = {
 	 * queued, and can still arrive. Default: no limit.
 	 */
 	readonly timeoutMs?: number | undefined;
-};
-export type PublishOptions = SendOptions & {
-	/** The members that get the message: one name, a list of members or names, or a group. Default: all. */
-	readonly to?: Iterable<To> | Group | undefined;
 };
 /**
  * The index or key that `map` and `forEach` pass in place of the options, as in

@@ -14,6 +14,7 @@ const OPTIONS = {
 	publish: ['to', 'timeoutMs'],
 	send: ['timeoutMs'],
 	request: ['timeoutMs', 'signal'],
+	requestByKey: ['timeoutMs', 'signal'],
 	query: ['timeoutMs', 'signal', 'to'],
 	subscribe: ['signal'],
 	handle: ['signal'],

@@ -26,6 +26,7 @@ import {
 import { LastReports } from './last-reports.ts';
 import { LossReports, type LossReportsParts } from './loss-reports.ts';
 import type { LossReason } from './losses.ts';
+import { memberFailure } from './member-failures.ts';
 import { sendWithHeaders } from './message-copies.ts';
 import type { Messenger, OneWayMessage, OutgoingRequest, Publication, Receipt, Reply } from './messenger.ts';
 import type { MissedEvents } from './missed-events.ts';
@@ -279,7 +280,7 @@ export class ChannelMessenger implements Messenger, Sender {
 	#failRequests(name: string, what: string, channel?: Channel): void {
 		for (const { request, channels } of this.#pending.all) {
 			const isAffected = request.waitsFor.has(name) && (channel === undefined || channels.includes(channel));
-			if (isAffected) request.onReply(name, noAnswer(`${name} ${what} before it replied`));
+			if (isAffected) request.onReply(name, memberFailure(name, what));
 		}
 	}
 }

@@ -1,7 +1,7 @@
 // A program with a map of topics. A comment `error:` has a part of the compiler's message for the next line.
 // biome-ignore-all lint/suspicious/noEmptyBlockStatements: functions without a result are a case
 
-import { createMesh, type Mesh, type Message, type TypedMessage } from 'longbow-mesh';
+import { createMesh, type Group, type Mesh, type Message, type TypedMessage } from 'longbow-mesh';
 import { createHandler } from 'longbow-mesh/http';
 import { metricsText, registerMetrics } from 'longbow-mesh/metrics';
 import { createAdapter } from 'longbow-mesh/socket.io';
@@ -127,6 +127,19 @@ mesh.handle('load', () => {});
 mesh.handle('flush', () => new Map());
 // error: Property 'json' does not exist
 (await mesh.request(name, 'page')).json();
+
+// Requests by key
+const stores = mesh.group({ role: 'store' });
+export const byKey = [await mesh.requestByKey(1, 'count', 'ada'), await stores.requestByKey(name, 'count', 'ada')];
+for (const reply of byKey) typeOf(reply.json()).is<Verdict>(true);
+await stores.requestByKey(name, 'page', undefined, { timeoutMs: 1 });
+export const untypedGroups: Group[] = [mesh, stores];
+export const typedGroup: Group<Topics> = untypedGroups[0]!;
+await mesh.publish('flush', undefined, { to: stores });
+// error: '"cuont"' is not assignable to parameter of type '
+await mesh.requestByKey(name, 'cuont', 'ada', { timeoutMs: 1 });
+// error: 'number' is not assignable to parameter of type 'string'
+await stores.requestByKey(name, 'count', 42);
 
 // Values that JSON changes
 type Tree = { at: Date; children: Tree[] };

@@ -1,12 +1,15 @@
 // Uses of the types without a map of topics. All of them compile with version 0.2.0.
 
-import { createMesh, type Mesh, type MeshOptions, type Message, type To } from 'longbow-mesh';
+import { createMesh, type Group, type Mesh, type MeshOptions, type Message, type To } from 'longbow-mesh';
 import { runCluster, type TestCluster } from 'longbow-mesh/testing';
 import { typeOf } from './type-of.ts';
 
 declare module 'longbow-mesh' {
 	interface Mesh {
 		region?: string;
+	}
+	interface Group {
+		label?: string;
 	}
 }
 
@@ -50,6 +53,13 @@ class Fake extends Rest implements Mesh {
 		return mesh.request(to, topic);
 	}
 }
+
+const group = mesh.group({ role: 'store' });
+typeOf(group).is<Group>(true);
+typeOf(group.label).is<string | undefined>(true);
+export const proxies: [Mesh, Group] = [new Proxy(mesh, {}), new Proxy(group, {})];
+export const regrouped: Mesh = { ...mesh, group: (tags) => ({ ...mesh.group(tags), owns: () => true }) };
+export const doubles: Pick<Group, 'route' | 'owns'>[] = [mesh, group, { route: () => [], owns: () => false }];
 
 export const wrapped: typeof createMesh = (options) => createMesh({ ...options, port: 0 });
 export const stubbed: typeof createMesh = async () => mesh;

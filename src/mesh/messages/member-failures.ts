@@ -1,0 +1,29 @@
+// The errors of a request that mean that its member is going or gone. Their codes alone can also mean an overload.
+
+import { MeshError, meshError } from '../api/errors.ts';
+
+/** A reply carries only a code and a text, and all releases send this text. Never change it. */
+const LEAVING_TEXT = 'the member is leaving';
+
+const failures = new WeakSet<MeshError>();
+
+/** The reply of a member that is leaving, and has not run its handler. */
+export function leavingError(): MeshError {
+	return meshError('MESH_BUSY', LEAVING_TEXT);
+}
+
+/** A handler cannot cause it, because its errors reach the caller with another code. */
+export function isLeavingError(error: unknown): boolean {
+	return error instanceof MeshError && error.code === 'MESH_BUSY' && error.message === LEAVING_TEXT;
+}
+
+/** `what` happened to the member while the request was in flight, such as `restarted`. */
+export function memberFailure(name: string, what: string): MeshError {
+	const error = meshError('MESH_NO_ANSWER', `${name} ${what} before it replied`);
+	failures.add(error);
+	return error;
+}
+
+export function isMemberFailure(error: MeshError): boolean {
+	return failures.has(error);
+}
