@@ -143,13 +143,17 @@ describe('a call', () => {
 			expect(order).toEqual([route[0], 'suspect', route[1]]);
 		}));
 
-	it('is one of 5,000 that survive a lost host without a warning', () =>
+	it('is one of 5,000 that survive a lost host without a warning, and are repeated over several turns', () =>
 		withOwners({ workMs: 1_000 }, async ({ cluster, caller, route, warnings }) => {
 			const options = { signal: new AbortController().signal };
 			const replies = Promise.all(Array.from({ length: 5_000 }, (_, i) => caller.requestByKey(i, 'get', i, options)));
 			await cluster.sleep(100);
+			const sentAt = new Map<number, number>();
+			onTrace('longbow-mesh:send', 'start', () => sentAt.set(cluster.now, (sentAt.get(cluster.now) ?? 0) + 1));
 			cluster.vanish(route[0]);
 			expect((await replies).filter((reply, i) => reply.json() !== i)).toEqual([]);
+			expect(Math.max(...sentAt.values())).toBe(250);
+			expect(Math.max(...sentAt.keys()) - Math.min(...sentAt.keys())).toBeLessThan(20);
 			expect([warnings, getEventListeners(options.signal, 'abort')]).toEqual([[], []]);
 		}));
 });

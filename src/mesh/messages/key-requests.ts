@@ -14,6 +14,8 @@ import { checkTopic, copyData, encodeData } from './message.ts';
 import { type FailRequest, limitsOf, type Messages } from './messages.ts';
 
 const ATTEMPTS_MAX = 8;
+/** Repeating thousands of requests in one turn of the event loop would delay the answers to probes. */
+const REPETITIONS_PER_TURN = 250;
 
 export interface KeyRequestsParts {
 	readonly scope: Scope;
@@ -31,16 +33,22 @@ interface Call {
 	readonly key: RingKey;
 	/** The members that have rejected it because they are leaving. They stay on the ring until they have left. */
 	readonly leaving: string[];
-	/** Ends the attempt in flight. */
-	fail?: FailRequest;
-	/** Whether the member has been suspect during that attempt. */
-	wasSuspect?: boolean;
+}
+
+interface Attempt {
+	readonly call: Call;
+	readonly to: string;
+	/** Whether the member has been suspect at any time of the attempt. */
+	wasSuspect: boolean;
+	/** Set together with the position in the list, once the attempt is watched. */
+	fail: FailRequest | undefined;
+	index: number;
 }
 
 export class KeyRequests {
 	readonly #parts: KeyRequestsParts;
-	/** The calls that have attempts left, by the member that they wait for. */
-	readonly #waiting = new Map<string, Set<Call>>();
+	/** The attempts in flight, except the last ones of their calls. Not a `Set`, for the reason that `Scope` gives. */
+	readonly #watched: Attempt[] = [];
 	#checkedRevision: number | undefined;
 
 	constructor(parts: KeyRequestsParts) {
@@ -63,11 +71,11 @@ export class KeyRequests {
 		let { timeoutMs, signal } = limitsOf(options);
 		const bytes = isUint8Array(data) ? copyData(data) : encodeData(data);
 		const deadline = scope.runtime.clock.now() + timeoutMs;
-		for (let attempt = 1; member !== undefined; attempt++) {
-			const { name } = member;
-			call.wasSuspect = member.state === 'suspect';
-			const isLast = attempt === ATTEMPTS_MAX;
-			const watch = isLast ? undefined : (fail: FailRequest): void => this.#watch(name, call, fail);
+		for (let count = 1; member !== undefined; count++) {
+			const { name, state } = member;
+			const attempt: Attempt = { call, to: name, wasSuspect: state === 'suspect', fail: undefined, index: 0 };
+			const isLast = count === ATTEMPTS_MAX;
+			const watch = isLast ? undefined : (fail: FailRequest): void => this.#watch(attempt, fail);
 			try {
 				return await messages.request(name, topic, bytes, { timeoutMs, signal }, watch);
 			} catch (error) {
@@ -75,12 +83,12 @@ export class KeyRequests {
 				signal?.throwIfAborted();
 				timeoutMs = deadline - scope.runtime.clock.now();
 				const isLeaving = isLeavingError(error);
-				if (isLast || timeoutMs < 1 || !(isLeaving || hasMemberFailed(call, error))) throw error;
+				if (isLast || timeoutMs < 1 || !(isLeaving || hasMemberFailed(attempt, error))) throw error;
 				if (isLeaving) call.leaving.push(name);
 				member = memberFor(call);
 				if (isLeaving && member !== undefined && call.leaving.includes(member.name)) throw error;
 			} finally {
-				this.#unwatch(name, call);
+				this.#unwatch(attempt);
 			}
 		}
 		if (scope.isClosed) throw stoppedError();
@@ -89,39 +97,51 @@ export class KeyRequests {
 
 	/** Called for each event after its step, when `route` shows all changes of that step. */
 	follow(event: MeshEvent): void {
-		const { member, membersRevision, restartEndsRequests } = this.#parts;
+		const { membersRevision, restartEndsRequests } = this.#parts;
 		if (event.type === 'restart' && !restartEndsRequests) {
 			const { name } = event.member;
-			for (const call of this.#waiting.get(name) ?? []) call.fail?.(memberFailure(name, 'restarted'));
+			for (const { to, fail } of this.#watched) if (to === name) fail?.(memberFailure(name, 'restarted'));
 		}
-		if (this.#waiting.size === 0 || this.#checkedRevision === membersRevision()) return;
+		if (this.#watched.length === 0 || this.#checkedRevision === membersRevision()) return;
 		this.#checkedRevision = membersRevision();
-		for (const [name, calls] of this.#waiting) {
-			const state = member(name)?.state ?? 'dead';
+		this.#endFailedAttempts();
+	}
+
+	#endFailedAttempts(): void {
+		const { scope, member } = this.#parts;
+		let ended = 0;
+		for (const name of new Set(this.#watched.map(({ to }) => to))) {
+			const state = member(name)?.state;
 			if (state === 'alive') continue;
 			const isSuspect = state === 'suspect';
 			const error = memberFailure(name, isSuspect ? 'became suspect' : 'died or left');
-			for (const call of calls) {
+			for (const attempt of this.#watched.filter(({ to }) => to === name)) {
+				attempt.wasSuspect ||= isSuspect;
 				// While all owners are suspect, no other one is more likely to reply, so the call keeps its attempts.
-				if (isSuspect && memberFor(call)?.state !== 'alive') call.wasSuspect = true;
-				else call.fail?.(error);
+				if (isSuspect && memberFor(attempt.call)?.state !== 'alive') continue;
+				attempt.fail?.(error);
+				if (++ended < REPETITIONS_PER_TURN) continue;
+				scope.after(1, () => this.#endFailedAttempts());
+				return;
 			}
 		}
 	}
 
-	#watch(name: string, call: Call, fail: FailRequest): void {
-		call.fail = fail;
-		this.#waiting.set(name, (this.#waiting.get(name) ?? new Set<Call>()).add(call));
+	#watch(attempt: Attempt, fail: FailRequest): void {
+		attempt.fail = fail;
+		attempt.index = this.#watched.push(attempt) - 1;
 	}
 
-	#unwatch(name: string, call: Call): void {
-		const calls = this.#waiting.get(name);
-		if (calls?.delete(call) && calls.size === 0) this.#waiting.delete(name);
+	#unwatch(attempt: Attempt): void {
+		if (attempt.fail === undefined) return;
+		const last = this.#watched.pop()!;
+		last.index = attempt.index;
+		if (last !== attempt) this.#watched[last.index] = last;
 	}
 }
 
 /** A member that was cut off for some seconds has dropped its reply, although it has refuted the suspicion since. */
-function hasMemberFailed({ wasSuspect }: Call, error: unknown): boolean {
+function hasMemberFailed({ wasSuspect }: Attempt, error: unknown): boolean {
 	return error instanceof MeshError && error.code === 'MESH_NO_ANSWER' && (wasSuspect || isMemberFailure(error));
 }
 
