@@ -34,6 +34,19 @@ it("a request returns the small or large response of the recipient's handler", a
 	await expect(a.request('n1', 'other')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
 });
 
+it('a request by key is answered by the successor of an owner that closes while its handler runs', async () => {
+	const meshes = await cluster(3);
+	const [caller] = meshes;
+	let key = 0;
+	while (caller.ring.owners(key, 2).join() !== 'n1,n2') key++;
+	const owner = meshes[1]!;
+	owner.handle('echo', () => owner.close().then(() => 'too late'));
+	for (const mesh of [caller, meshes[2]!]) mesh.handle('echo', ({ bytes }) => bytes);
+	const reply = await caller.requestByKey(key, 'echo', 'hello', { timeoutMs: 30_000 });
+	expect(reply.text()).toBe('hello');
+	expect(reply.from).not.toBe('n1');
+});
+
 it('a backlog for a subscriber that blocks is spread over the turns of the event loop, which answer the pings', async () => {
 	const [slow, sender] = (await cluster(4, { suspicionTimeoutMs: 30_000 })) as [Mesh, Mesh];
 	const cell = new Int32Array(new SharedArrayBuffer(4));
