@@ -3,6 +3,7 @@
 import { runBusySeed } from './busy-seed.ts';
 import { runDetectionSeed } from './detection-seed.ts';
 import { runDrainSeed } from './drain-seed.ts';
+import { runFailoverSeed } from './failover-seed.ts';
 import type { Kind } from './fixed-seeds.ts';
 import { runHeavySeed } from './heavy-seed.ts';
 import { runHostSeed } from './host-seed.ts';
@@ -25,6 +26,7 @@ export const SEARCHES: Record<Kind, typeof runSeed> = {
 	busy: runBusySeed,
 	detection: runDetectionSeed,
 	drain: runDrainSeed,
+	failover: runFailoverSeed,
 	'rate-limits': runRateLimitSeed,
 	heavy: runHeavySeed,
 	hosts: runHostSeed,
