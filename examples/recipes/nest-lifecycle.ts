@@ -65,7 +65,7 @@ class PricesController {
 
 	@Get(':id')
 	async price(@Param('id') id: string): Promise<unknown> {
-		return (await this.mesh.request(this.mesh.route(id)[0], 'price', id)).json();
+		return (await this.mesh.requestByKey(id, 'price', id)).json();
 	}
 }
 

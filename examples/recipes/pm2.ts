@@ -14,6 +14,7 @@ mesh.handle('visit', (message) => {
 	visits.set(message.text(), count);
 	return { count, by: mesh.name, members: mesh.members.length };
 });
+// Not `requestByKey`, which can run the handler twice, and so count a visit twice.
 const server = createServer(({ url = '/' }, response) =>
 	mesh.request(mesh.route(url)[0], 'visit', url).then(
 		(reply) => response.end(reply.bytes),

@@ -27,7 +27,7 @@ const server = createServer(async ({ url = '/' }, response) => {
 	if (url === '/healthz') return response.end();
 	if (url === '/readyz') return response.writeHead(mesh.readiness.ready ? 200 : 503).end();
 	try {
-		const reply = await mesh.request(mesh.route(url)[0], 'owner', url);
+		const reply = await mesh.requestByKey(url, 'owner', url);
 		return response.end(reply.bytes);
 	} catch (error) {
 		console.error(error);

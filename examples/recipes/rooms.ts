@@ -73,7 +73,7 @@ export function createRooms(mesh: Mesh, table: ReturnType<typeof createTable>, m
 	async function askOwner(call: Call, retries = 2): Promise<unknown> {
 		const sentAt = now();
 		try {
-			return (await mesh.request(mesh.route(call.id)[0], 'room', call, { timeoutMs: 2_000 })).json();
+			return (await mesh.requestByKey(call.id, 'room', call, { timeoutMs: 2_000 })).json();
 		} catch (error) {
 			// A handler that fails after a wait is overloaded, and a retry would add to its load.
 			const isOverloaded = (error as MeshError).code === 'MESH_HANDLER_FAILED' && now() - sentAt > MAX_WAIT_MS;

@@ -35,7 +35,7 @@ export function createCache(mesh: Mesh, table: Table, ttlMs = 60_000, maxKeys = 
 
 	return {
 		get: (key) =>
-			mesh.request(mesh.route(key)[0], 'cache.get', key).then(
+			mesh.requestByKey(key, 'cache.get', key).then(
 				(reply) => reply.text(),
 				() => table.get(key),
 			),

@@ -30,8 +30,7 @@ export class ShardedCache {
 
 	/** Requests the value from its owner. If that fails, loads it without caching. */
 	async get(key: string): Promise<string> {
-		const [owner] = this.#mesh.route(shardOf(key));
-		const reply = await this.#mesh.request(owner, 'cache.get', key).catch(() => undefined);
+		const reply = await this.#mesh.requestByKey(shardOf(key), 'cache.get', key).catch(() => undefined);
 		return reply?.text() ?? this.#load(key);
 	}
 

@@ -6,7 +6,7 @@ import { getMesh } from './mesh.ts';
 export async function respond({ url = '/' }: IncomingMessage, response: ServerResponse): Promise<void> {
 	try {
 		const mesh = await getMesh();
-		const reply = await mesh.request(mesh.route(url)[0], 'greet', url.slice(1));
+		const reply = await mesh.requestByKey(url, 'greet', url.slice(1));
 		response.end(reply.bytes);
 	} catch (error) {
 		response.writeHead(502).end(String(error));

@@ -4,6 +4,6 @@ import { getMesh } from '../../mesh.js';
 
 export async function GET() {
 	const mesh = await getMesh();
-	const reply = await mesh.request(mesh.route('world')[0], 'greet', 'world');
+	const reply = await mesh.requestByKey('world', 'greet', 'world');
 	return new Response(reply.text());
 }
