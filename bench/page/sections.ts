@@ -113,6 +113,7 @@ export const SECTIONS: readonly Section[] = [
 		hasBaseline: true,
 		columns: ['what', 'µs', 'compared with', 'ratio'],
 	}),
+	bench('failover cost', 60, { name: 'failover-cost', smoke: '--turns 1 --requests 100' }),
 	bench('store', 150, { smoke: '--keys 1000' }),
 	bench('counters joins --runs 1', 90, { name: 'counter-joins', smoke: '--keys 1000' }),
 	bench('counters flood', 150, { name: 'counter-flood', smoke: '--flood 1000' }),
@@ -126,6 +127,7 @@ export const SECTIONS: readonly Section[] = [
 	simulated('busy simulated', 45, { name: 'busy-simulated', smoke: '--members 4 --runs 1' }),
 	simulated('mass-loss sizes', 70, { name: 'mass-loss-sizes', smoke: '--smoke' }),
 	simulated('mass-loss minority', 30, { name: 'mass-loss-minority', smoke: '--smoke' }),
+	simulated('failover', 90, { smoke: '--seeds 1 --requests 60' }),
 	simulated('lifeguard', 40, {
 		args: ['lifeguard', '--variants', 'all on,plain', '--for', '32768'],
 		smoke: '--stalled 1 --for 128',
