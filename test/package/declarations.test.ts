@@ -31,7 +31,8 @@ export const start = () => createMesh<Topics>();
 export const publish = () => mesh.publish('echo', 'a');
 export const send = () => mesh.send('b', 'echo', 'a');
 export const request = () => [mesh.request('b', 'user', 1), mesh.request('b', 'echo', 'a')] as const;
-export const byKey = () => [mesh.requestByKey(1, 'user', 1), mesh.group({}).requestByKey, mesh.group({})] as const;
+export const byKey = () => [mesh.requestByKey(1, 'user', 1), mesh.group({})] as const;
+export const wrap = (untyped: Mesh) => ({ ...untyped.group({}), owns: () => true });
 export const query = () => [mesh.query('user', 1), mesh.query('echo', 'a')] as const;
 export const json = async () => (await mesh.request('b', 'user', 1)).json();`;
 
