@@ -13,7 +13,7 @@ testMutants({ file: 'failover-seed.ts', run: runFailoverSeed, seeds: 50, step: 2
 	[
 		'a suspicion repeats a request',
 		'key-request-is-answered',
-		1,
+		65,
 		["isSuspect && memberFor(attempt.call)?.state !== 'alive'", 'isSuspect'],
 	],
 	['a restart or death repeats a request', 'key-request-is-answered', 1, ['failures.add(error);', '']],

@@ -1,7 +1,8 @@
 // When `requestByKey` repeats a request, and when it does not.
 
 import { describe, expect, it } from 'vitest';
-import { MeshError } from '../../src/mesh/index.ts';
+import { internalsOf, MeshError } from '../../src/mesh/index.ts';
+import type { EventHub } from '../../src/mesh/membership/events.ts';
 import { errorOf, KEY, type KeyOwners, PATIENT, withOwners } from '../support/key-owners.ts';
 
 const MIB = 1_048_576;
@@ -206,7 +207,8 @@ describe('a request is not repeated', () => {
 	it('if its reply is dropped from a full queue', () => {
 		const page = new Uint8Array(8 * MIB);
 		return withOwners({ handler: (_, __, { sleep }) => sleep(100).then(() => page) }, async ({ caller, runs }) => {
-			const results = await Promise.allSettled(Array.from({ length: 10 }, () => caller.requestByKey(KEY, 'get')));
+			const call = () => caller.requestByKey(KEY, 'get').then(({ from }) => from);
+			const results = await Promise.allSettled(Array.from({ length: 10 }, call));
 			const reason = { code: 'MESH_NO_ANSWER', message: expect.stringContaining('dropped') };
 			expect([results.at(-1), runs.length]).toMatchObject([{ reason }, 10]);
 		});
@@ -225,6 +227,17 @@ describe('a request is not repeated', () => {
 			await Promise.all(route.map((name) => beginLeave(service, name)));
 			const error = await errorOf(caller.requestByKey(KEY, 'get'));
 			expect([error.code, error.member, attempts()]).toEqual(['MESH_BUSY', route[1], 2]);
+		}));
+
+	it('if the event of a restart comes after it has reached the new process', () =>
+		withOwners({}, async ({ cluster, caller, route, runs }) => {
+			const reply = caller.requestByKey(KEY, 'get');
+			await cluster.until(() => runs.length === 1);
+			const hub = internalsOf(caller).hub as EventHub;
+			hub.note({ type: 'restart', member: caller.member(route[0])!, at: cluster.now, seq: 0 });
+			hub.publish();
+			await reply;
+			expect(runs).toEqual([route[0]]);
 		}));
 
 	it('on an owner that has refuted its suspicion', () =>
