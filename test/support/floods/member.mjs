@@ -54,7 +54,8 @@ class Member {
 	}
 
 	/** Does not wait for receipts while it sends, so only the library limits its memory. */
-	async flood({ to, ms, intervalMs, phase = 0 }) {
+	async flood({ to, ms, intervalMs, phase = 0, delayMs = 0 }) {
+		await setTimeout(delayMs);
 		const result = { sent: 0, told: 0 };
 		let settled = 0;
 		const note = ({ told }) => {
