@@ -135,6 +135,8 @@ for (const reply of byKey) typeOf(reply.json()).is<Verdict>(true);
 await stores.requestByKey(name, 'page', undefined, { timeoutMs: 1 });
 export const untypedGroups: Group[] = [mesh, stores];
 export const typedGroup: Group<Topics> = untypedGroups[0]!;
+declare const cacheMesh: Mesh<CacheTopics>;
+new Map([['stores', stores]]).set('caches', cacheMesh.group({}));
 await mesh.publish('flush', undefined, { to: stores });
 // error: '"cuont"' is not assignable to parameter of type '
 await mesh.requestByKey(name, 'cuont', 'ada', { timeoutMs: 1 });
