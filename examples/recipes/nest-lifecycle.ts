@@ -65,6 +65,7 @@ class PricesController {
 
 	@Get(':id')
 	async price(@Param('id') id: string): Promise<unknown> {
+		// The handler can run on more than one member, so the request must be safe to repeat.
 		return (await this.mesh.requestByKey(id, 'price', id)).json();
 	}
 }

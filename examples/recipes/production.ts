@@ -27,6 +27,7 @@ const server = createServer(async ({ url = '/' }, response) => {
 	if (url === '/healthz') return response.end();
 	if (url === '/readyz') return response.writeHead(mesh.readiness.ready ? 200 : 503).end();
 	try {
+		// The handler can run on more than one member, so the request must be safe to repeat.
 		const reply = await mesh.requestByKey(url, 'owner', url);
 		return response.end(reply.bytes);
 	} catch (error) {
