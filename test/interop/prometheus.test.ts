@@ -100,9 +100,11 @@ describe.runIf(present)('a real Prometheus', () => {
 		const [victim, ...others] = agents.toReversed() as [AgentProcess, ...AgentProcess[]];
 		await victim.end('SIGKILL');
 		const change = (from: string, to: string): string =>
-			`sum by (instance) (gossip_member_state_changes_total{from="${from}",to="${to}"}) and on (instance) up == 1`;
-		await expect.poll(() => query(change('suspect', 'dead')), VERDICT).toEqual(each(positive, others));
-		await expect.poll(() => query(change('alive', 'suspect')), VERDICT).toEqual(each(positive, others));
+			`sum by (instance) (gossip_member_state_changes_total{from=~"${from}",to="${to}"}) and on (instance) up == 1`;
+		// The death can be the first update that reaches an agent, so only the agent that declares it must have a suspicion.
+		await expect.poll(() => query(change('alive|suspect', 'dead')), VERDICT).toEqual(each(positive, others));
+		const throughSuspicion = `(${change('alive', 'suspect')}) * (${change('suspect', 'dead')})`;
+		expect(Object.values(await query(throughSuspicion))).toContainEqual(positive);
 		await expect.poll(() => query('gossip_active_members and on (instance) up == 1'), VERDICT).toEqual(each(4, others));
 	});
 
