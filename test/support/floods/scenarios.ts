@@ -1,4 +1,4 @@
-// Floods among real processes. CI runs them briefly, and the soak for a minute with the default timeouts.
+// Floods among real processes. CI runs them briefly, and the soak for a minute.
 
 import { expect, onTestFinished } from 'vitest';
 import type { MeshOptions } from '../../../src/mesh/index.ts';
