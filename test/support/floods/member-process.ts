@@ -43,7 +43,7 @@ interface Calls {
 	ready(members: number): void;
 	report(): Report;
 	ping(to: string): void;
-	flood(flood: { to: string; ms: number; intervalMs: number; phase?: number; delayMs?: number }): Flooded;
+	flood(flood: { to: string; ms: number; intervalMs: number; phase?: number }): Flooded;
 	hang(topics: readonly string[]): void;
 	sendRows(rows: { to: string; topics: readonly string[]; ms: number }): Flooded;
 	stalledTopics(): string[];

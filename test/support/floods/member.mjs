@@ -54,8 +54,7 @@ class Member {
 	}
 
 	/** Does not wait for receipts while it sends, so only the library limits its memory. */
-	async flood({ to, ms, intervalMs, phase = 0, delayMs = 0 }) {
-		await setTimeout(delayMs);
+	async flood({ to, ms, intervalMs, phase = 0 }) {
 		const result = { sent: 0, told: 0 };
 		let settled = 0;
 		const note = ({ told }) => {

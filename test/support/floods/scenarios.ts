@@ -46,10 +46,8 @@ export async function floodOneReceiver(
 		})),
 	]);
 	const [receiver, ...senders] = members as [MemberProcess, ...MemberProcess[]];
-	// The senders of one process take turns, because their bursts together would block it for longer than a probe waits.
-	const delayOf = (i: number): number => ((i % sendersPerProcess) * intervalMs) / sendersPerProcess;
 	const floods = await Promise.all(
-		senders.map((sender, i) => sender.call('flood', { to: 'receiver', ms, intervalMs, phase: i, delayMs: delayOf(i) })),
+		senders.map((sender, phase) => sender.call('flood', { to: 'receiver', ms, intervalMs, phase })),
 	);
 	for (const [i, sender] of senders.entries()) {
 		expect(floods[i]!.told, `${sender.name} gets its turn`).toBeGreaterThan(0);
