@@ -3,6 +3,8 @@
 import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
 
+export { afterMicrotasks, INPUT_WAITS_FOR_MICROTASKS } from './microtasks.ts';
+
 // Not those of `globalThis`, which may be replaced before this import. Read once, because `node:test` replaces these too.
 export const setTimeout: typeof timers.setTimeout = timers.setTimeout;
 export const clearTimeout: typeof timers.clearTimeout = timers.clearTimeout;

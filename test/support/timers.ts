@@ -1,5 +1,7 @@
 // Replaces src/timers in tests (see vitest.config.ts), so that fake timers affect the library.
 
+export { afterMicrotasks, INPUT_WAITS_FOR_MICROTASKS } from '../../src/timers/microtasks.ts';
+
 type Timers = typeof import('../../src/timers/index.ts');
 
 export const setTimeout = ((...args: Parameters<typeof globalThis.setTimeout>) =>
