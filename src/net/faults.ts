@@ -12,7 +12,7 @@ export type FaultReason =
 	| 'RECEIVE_BUFFER'
 	/** A packet was dropped because too many are waiting to be sent. */
 	| 'SEND_QUEUE_FULL'
-	/** A packet was dropped because too many are waiting to be received (in-memory transport only). */
+	/** A packet was dropped because too many are waiting to be received. */
 	| 'RECEIVE_QUEUE_FULL'
 	/** The host of an address is not an IP literal. */
 	| 'NO_IP_LITERAL'

@@ -1,6 +1,7 @@
 // net: transports over UDP and TCP, and in memory for tests.
 export { warnOnAcceptErrors } from './accept-errors.ts';
 export type { FaultReason, Faults } from './faults.ts';
+export { PACKETS_PER_TURN } from './group-reader.ts';
 export {
 	cacheOnFailure,
 	canonicalHost,
@@ -19,3 +20,4 @@ export { createNodeTransport, type NodeTransportOptions } from './node-transport
 export { defaultAdvertiseHost, defaultBindHost, type HostRoutes, systemRoutes } from './routes.ts';
 export type { StreamOptions } from './streams.ts';
 export { type Transport, TransportError } from './transport.ts';
+export { GROUPS_PER_PROCESS, type OneSocketReason, UDP_SOCKETS_MAX } from './udp-group.ts';

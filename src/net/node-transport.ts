@@ -14,6 +14,7 @@ import { NoStreams, type StreamOptions, type Streams } from './streams.ts';
 import { TcpStreams } from './tcp.ts';
 import { type Transport, TransportError } from './transport.ts';
 import { UdpSocket } from './udp.ts';
+import { type OneSocketReason, UDP_SOCKETS_MAX } from './udp-group.ts';
 
 /** Address and options of a transport. */
 export interface NodeTransportOptions extends StreamOptions {
@@ -23,6 +24,8 @@ export interface NodeTransportOptions extends StreamOptions {
 	readonly port: number;
 	/** Whether to use TCP. Without it nothing listens on TCP, and every `open` fails with `STREAMS_OFF`. */
 	readonly streams: boolean;
+	/** The most UDP sockets to bind to the port, 1 to 16, like the option of `createMesh`. Default: 16. */
+	readonly udpSockets?: number | undefined;
 }
 
 /** With port 0 the system chooses a port that is free for UDP; the same number may be in use for TCP. */
@@ -32,27 +35,32 @@ const PORT_ATTEMPTS = 10;
  * Creates a transport over UDP and TCP. `faults` counts errors by the code of the operating system or of Node
  * (`EPERM`, `EMSGSIZE`, `ERR_SOCKET_BAD_PORT` …) and by our own {@link FaultReason}. While most packets are sent
  * successfully, only some send errors are counted.
- * @throws {TypeError} when `host` is not an IP literal. @throws {RangeError} when `port` is not in 0 to 65,535.
+ * @throws {TypeError} when `host` is not an IP literal. @throws {RangeError} when `port` is not in 0 to 65,535,
+ * or `udpSockets` is not in 1 to 16.
  */
 export function createNodeTransport(options: NodeTransportOptions): Transport {
-	const { host, port } = options;
+	const { host, port, udpSockets = UDP_SOCKETS_MAX } = options;
 	if (isIP(host) === 0) throw new TypeError(`host must be an IP literal, got ${quote(host)}`);
 	if (!Number.isInteger(port) || port < 0 || port > 65_535) {
 		throw new RangeError(`port must be an integer from 0 to 65535, got ${port}`);
 	}
-	return new NodeTransport(options);
+	if (!Number.isInteger(udpSockets) || udpSockets < 1 || udpSockets > UDP_SOCKETS_MAX) {
+		throw new RangeError(`udpSockets must be an integer from 1 to ${UDP_SOCKETS_MAX}, got ${udpSockets}`);
+	}
+	return new NodeTransport(options, udpSockets);
 }
 
 interface Sockets {
 	readonly udp: UdpSocket;
 	readonly streams: Streams;
-	/** A second socket, for IPv6 only. */
+	/** The same port, bound for IPv6 only. */
 	udp6?: UdpSocket;
 }
 
 class NodeTransport implements Transport {
 	readonly faults: Faults = {};
 	readonly #options: NodeTransportOptions;
+	readonly #udpSockets: number;
 	#opening: Promise<Sockets> | undefined;
 	/** Set from the end of `open` to the start of `close`. Nothing is delivered or performed at other times. */
 	#sockets: Sockets | undefined;
@@ -60,8 +68,9 @@ class NodeTransport implements Transport {
 	#closed: Promise<void> | undefined;
 	#deliver: (input: NetworkInput) => void = () => undefined;
 
-	constructor(options: NodeTransportOptions) {
+	constructor(options: NodeTransportOptions, udpSockets: number) {
 		this.#options = options;
+		this.#udpSockets = udpSockets;
 	}
 
 	async open(deliver: (input: NetworkInput) => void): Promise<Address> {
@@ -96,6 +105,18 @@ class NodeTransport implements Transport {
 		await this.#addingIPv6;
 	}
 
+	// These two are not methods, because an application may wrap the transport in a proxy that binds only the documented
+	// methods. A method would then be called on the proxy, which has no private fields.
+	readonly takeBacklog = (): boolean | undefined => {
+		const ipv4 = this.#sockets?.udp.takeBacklog();
+		if (!this.#sockets?.udp6) return ipv4;
+		const ipv6 = this.#sockets.udp6.takeBacklog();
+		return ipv4 === undefined || ipv6 === undefined ? undefined : ipv4 || ipv6;
+	};
+
+	readonly oneSocketReason = (): OneSocketReason | undefined =>
+		this.#sockets?.udp.oneSocketReason ?? this.#sockets?.udp6?.oneSocketReason;
+
 	retain(stream: StreamId): void {
 		this.#sockets?.streams.retain?.(stream);
 	}
@@ -114,7 +135,8 @@ class NodeTransport implements Transport {
 	}
 
 	async #bindIPv6(sockets: Sockets, port: number): Promise<void> {
-		const udp6 = await UdpSocket.bind('::', port, this.faults, this.#deliver, true);
+		const options = { sockets: this.#udpSockets, ipv6Only: true };
+		const udp6 = await UdpSocket.bind('::', port, this.faults, this.#deliver, options);
 		try {
 			await sockets.streams.addIPv6?.(port);
 		} catch (error) {
@@ -126,8 +148,9 @@ class NodeTransport implements Transport {
 
 	async #bind(deliver: (input: NetworkInput) => void): Promise<Sockets> {
 		const { host, port } = this.#options;
+		const options = { sockets: this.#udpSockets };
 		for (let attempt = 1; ; attempt++) {
-			const udp = await UdpSocket.bind(host, port, this.faults, deliver).catch((error: unknown) => {
+			const udp = await UdpSocket.bind(host, port, this.faults, deliver, options).catch((error: unknown) => {
 				throw bindError('UDP', { host, port }, error);
 			});
 			if (!this.#options.streams) return { udp, streams: new NoStreams(deliver) };

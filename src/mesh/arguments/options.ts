@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { inspect } from 'node:util';
 import { type Discovery, isHostName, parsePeer } from '../../discovery/index.ts';
-import { isSubnet } from '../../net/index.ts';
+import { isSubnet, UDP_SOCKETS_MAX } from '../../net/index.ts';
 import { MAX_WEIGHT } from '../../ring/index.ts';
 import { printable } from '../../status/index.ts';
 import {
@@ -43,6 +43,7 @@ const CHECKS: { readonly [K in OwnOption]: (value: NonNullable<MeshOptions[K]>, 
 	},
 	port: (value) => range('port', value, 65_535),
 	portCount: checkPortCount,
+	udpSockets: (value) => range('udpSockets', value, UDP_SOCKETS_MAX, 1),
 	advertise: (value) => {
 		if (typeof value === 'string' && isSubnet(value))
 			throw new RangeError(`advertise: ${show(value)} is not one address; ${NETWORK_ADVICE}`);

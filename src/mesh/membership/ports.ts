@@ -38,12 +38,12 @@ export async function bindPort(
 	runtime: Runtime,
 	deliver: Parameters<Transport['open']>[0],
 ): Promise<BoundTransport> {
-	const { seeds = [], advertise = [], port: first = DEFAULT_PORT, portCount = 1 } = options;
+	const { seeds = [], advertise = [], port: first = DEFAULT_PORT, portCount = 1, udpSockets } = options;
 	const last = first + portCount - 1;
 	const hostOf = (): string =>
 		options.bindHost ?? defaultBindHost(literalHosts(seeds.concat(advertise)), runtime.routes.interfaces());
 	for (let port = first; ; port++) {
-		const transport = options.transport ?? runtime.transport({ host: hostOf(), port, streams });
+		const transport = options.transport ?? runtime.transport({ host: hostOf(), port, streams, udpSockets });
 		try {
 			return { transport, bound: await transport.open(deliver) };
 		} catch (error) {

@@ -35,11 +35,12 @@ class Puppet implements Machine {
 	}
 }
 
-function drive(machine: Puppet, publish: (driver: Driver) => void = () => undefined) {
+function drive(machine: Puppet, publish: (driver: Driver) => void = () => undefined, receiver = {}) {
 	const said: string[] = [];
 	const driver: Driver = new Driver({
 		machine,
 		transport: { perform: (output) => said.push(output.type) },
+		receiver,
 		runtime: createSystemRuntime(),
 		note: (output) => said.push(output.type),
 		noteMessage: (output) => said.push(output.type),
@@ -202,6 +203,21 @@ describe('sockets are read before a timeout', () => {
 		const inputs = machine.inputs.slice(1).map((each) => each.split('@')[0]);
 		expect(inputs.indexOf('timeout')).toBe(67);
 		expect(inputs).toHaveLength(68);
+	});
+
+	it.each([
+		['stops reading after many packets if it has no backlog', [true, false], [100], 100],
+		['keeps reading after few packets while it has a backlog', [false, true, false, true, false, false], [1, 1, 1], 3],
+	])('with a group of sockets, %s', (_, backlogs, turns, before) => {
+		const machine = new Puppet();
+		machine.silence = true;
+		// The driver asks before and after each turn. Only the second answer is about that turn.
+		const { driver } = drive(machine, undefined, { takeBacklog: () => backlogs.shift() });
+		machine.deadline = start + 5;
+		driver.deliver(packet(0) as never);
+		vi.advanceTimersToNextTimer();
+		packetsPerTurn(driver, turns);
+		expect(machine.inputs.slice(1).findIndex((each) => each.startsWith('timeout'))).toBe(before);
 	});
 
 	it('does not wait for sockets if the timeout counts no missing ack', () => {

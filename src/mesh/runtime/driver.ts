@@ -1,7 +1,7 @@
 // Runs the protocol state machine: passes packets and timeouts to it, and performs its outputs in order.
 
 import type { FileJournal } from '../../journal/index.ts';
-import type { Transport } from '../../net/index.ts';
+import { PACKETS_PER_TURN, type Transport } from '../../net/index.ts';
 import type { Input, Instant, MessageCommand, MessageOutput, NetworkInput, Output } from '../../swim/index.ts';
 import { detached } from './async-context.ts';
 import type { Runtime, Timer } from './runtime.ts';
@@ -20,6 +20,8 @@ export interface DriverOptions {
 	readonly machine: Machine;
 	readonly journal?: FileJournal | undefined;
 	readonly transport: Pick<Transport, 'perform' | 'retain'>;
+	/** The transport that calls `deliver`. Unless it has a group of sockets, all inputs count as packets of one socket. */
+	readonly receiver?: Pick<Transport, 'takeBacklog'>;
 	readonly runtime: Runtime;
 	/** Called in order for each event and each settled command while a step is still running, so it must only record them. */
 	note(output: Extract<Output, { type: 'event' | 'settled' }>): void;
@@ -29,8 +31,6 @@ export interface DriverOptions {
 	publish(): void;
 }
 
-/** Number of packets that libuv reads from a socket before the event loop continues (uv__udp_recvmsg). */
-const PACKETS_PER_TURN = 32;
 /** Maximum number of read rounds before a timeout is processed, so that a flood of packets cannot stop the clock. */
 const DRAIN_TURNS = 64;
 
@@ -111,11 +111,14 @@ export class Driver {
 	// After a stall, acks wait in the sockets while their timeouts have expired. The acks
 	// are read first, otherwise the node would suspect members that have answered.
 	#drain(turn: number): void {
+		const { receiver, runtime } = this.#options;
 		const before = this.#delivered;
-		this.#cancelDrain = this.#options.runtime.afterIo(() => {
+		// Discards the counts of earlier turns.
+		receiver?.takeBacklog?.();
+		this.#cancelDrain = runtime.afterIo(() => {
 			this.#cancelDrain = undefined;
-			const full = this.#delivered - before >= PACKETS_PER_TURN;
-			if (full && turn < DRAIN_TURNS) this.#drain(turn + 1);
+			const hasBacklog = receiver?.takeBacklog?.() ?? this.#delivered - before >= PACKETS_PER_TURN;
+			if (hasBacklog && turn < DRAIN_TURNS) this.#drain(turn + 1);
 			else this.input({ type: 'timeout' });
 		});
 	}

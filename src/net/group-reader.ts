@@ -1,0 +1,86 @@
+// Passes on the packets of a group of sockets, and limits the time that they take in one turn of the event loop. Each
+// packet can call slow listeners. Without a limit, a long turn would collect more packets, and make the next one longer.
+
+import type { NetworkInput } from '../swim/index.ts';
+import { afterMicrotasks, monotonicMs, setImmediate } from '../timers/index.ts';
+import { countFault, type Faults } from './faults.ts';
+
+type Packet = Extract<NetworkInput, { type: 'packet' }>;
+
+/** Number of packets that libuv reads from a socket before the event loop continues (uv__udp_recvmsg). */
+export const PACKETS_PER_TURN = 32;
+/** A turn delivers as many packets as one socket would, however long they take, and further ones for this long. */
+const EXTRA_MS = 50;
+/** The packets that have to wait for a later turn get as much room as in one socket, and are counted as it does. */
+const WAITING_BYTES_MAX = 4 * 1024 * 1024;
+const PACKET_OVERHEAD_BYTES = 800;
+
+export class GroupReader {
+	readonly #deliver: (packet: Packet) => void;
+	readonly #faults: Faults;
+	/** For each socket, the number of packets that it has read since `takeBacklog`. */
+	readonly #read: number[];
+	readonly #waiting: Packet[] = [];
+	#waitingBytes = 0;
+	#delivered = 0;
+	#extraMs = 0;
+
+	constructor(sockets: number, faults: Faults, deliver: (packet: Packet) => void) {
+		this.#read = new Array(sockets).fill(0);
+		this.#faults = faults;
+		this.#deliver = deliver;
+	}
+
+	/** Delivers a packet that the socket with this index has read, now or in a later turn. */
+	add(socket: number, packet: Packet): void {
+		this.#read[socket]!++;
+		if (this.#waiting.length === 0 && this.#extraMs < EXTRA_MS) this.#pass(packet);
+		else if (this.#waitingBytes >= WAITING_BYTES_MAX) countFault(this.#faults, 'RECEIVE_QUEUE_FULL');
+		else this.#postpone(packet);
+	}
+
+	/** Whether packets are waiting here, or may be waiting in a socket, because it has read a full batch since the last call. */
+	takeBacklog(): boolean {
+		const hasFullBatch = this.#read.some((count) => count >= PACKETS_PER_TURN);
+		this.#read.fill(0);
+		return hasFullBatch || this.#waiting.length > 0;
+	}
+
+	#postpone(packet: Packet): void {
+		this.#waiting.push(packet);
+		this.#waitingBytes += sizeOf(packet);
+		// One immediate for each packet, so that code that awaits a reply continues before the next message is delivered.
+		setImmediate(this.#passOldest);
+	}
+
+	readonly #passOldest = (): void => {
+		if (this.#extraMs >= EXTRA_MS) {
+			setImmediate(this.#passOldest);
+			return;
+		}
+		const packet = this.#waiting.shift()!;
+		this.#waitingBytes -= sizeOf(packet);
+		this.#pass(packet);
+	};
+
+	#pass(packet: Packet): void {
+		this.#delivered++;
+		// Only a full batch ends the count, so that an idle node does not need an immediate for each packet.
+		if (this.#delivered === PACKETS_PER_TURN) setImmediate(this.#nextTurn);
+		if (this.#delivered > PACKETS_PER_TURN) {
+			const startedAt = monotonicMs();
+			// This includes what a listener does after an `await`, unless it waits for a timer or I/O.
+			afterMicrotasks(() => (this.#extraMs += monotonicMs() - startedAt));
+		}
+		this.#deliver(packet);
+	}
+
+	readonly #nextTurn = (): void => {
+		this.#delivered = 0;
+		this.#extraMs = 0;
+	};
+}
+
+function sizeOf({ bytes }: Packet): number {
+	return bytes.length + PACKET_OVERHEAD_BYTES;
+}
