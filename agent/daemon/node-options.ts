@@ -16,6 +16,7 @@ export async function nodeOptions(config: AgentConfig, keys: readonly Uint8Array
 		name: config.nodeId,
 		bindHost: gossip.bindAddr,
 		port: gossip.port,
+		udpSockets: gossip.udpSockets,
 		protocolPeriodMs: gossip.protocolPeriod,
 		ackTimeoutMs: gossip.ackTimeout,
 		suspicionTimeoutMs: gossip.suspicionTimeout,

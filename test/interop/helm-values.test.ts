@@ -84,6 +84,7 @@ const MAPPINGS: readonly (readonly [path: string, value: unknown, variable: stri
 const UNMAPPED = ['LONGBOW_NODE_ID'];
 const EXTRA = [
 	'LONGBOW_GOSSIP_KEYS',
+	'LONGBOW_GOSSIP_UDP_SOCKETS',
 	'LONGBOW_JOURNAL',
 	'LONGBOW_JOURNAL_BYTES',
 	// Their files are mounted through extraVolumes.
