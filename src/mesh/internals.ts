@@ -1,6 +1,6 @@
 // What the library's other entry points use of a node beyond its public interface.
 
-import type { Transport } from '../net/index.ts';
+import type { OneSocketReason, Transport } from '../net/index.ts';
 import type { NodeStatus } from '../status/index.ts';
 import type { Memberlist, MeshEvent } from '../swim/index.ts';
 import type { Mesh } from './api/mesh.ts';
@@ -17,7 +17,7 @@ import type { Scope } from './runtime/scope.ts';
 
 export interface NodeInternals {
 	readonly scope: Scope;
-	readonly transport: Pick<Transport, 'faults'>;
+	readonly transport: Pick<Transport, 'faults' | 'oneSocketReason'>;
 	/** Not picked from `EventHub`, whose declarations need a newer TypeScript than users may have. */
 	readonly hub: { observe(observer: (event: MeshEvent) => void): void };
 	readonly messages: Pick<Messages, 'publish'>;
@@ -61,6 +61,11 @@ export function checkMesh(caller: string, mesh: Mesh): void {
 /** The internals of a mesh that has passed {@link checkMesh}. All wrappers of a node return the same object. */
 export function internalsOf(mesh: Mesh): NodeInternals {
 	return (nodeOf(mesh) as Node).internals;
+}
+
+/** Why the node has only one UDP socket. Undefined if it has a group or another transport, or `mesh` is a stub. */
+export function oneSocketReasonOf(mesh: Pick<Mesh, 'status'>): OneSocketReason | undefined {
+	return nodeOf(mesh as Mesh)?.internals?.transport.oneSocketReason?.();
 }
 
 /** Whether `mesh` wraps a node. A wrapper may count or change calls, so the library should not bypass it. */

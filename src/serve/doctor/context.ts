@@ -1,6 +1,7 @@
 // The data that the checks use: known facts, and measurements that all checks share.
 
 import type { DiscoveryHealth } from '../../discovery/index.ts';
+import type { OneSocketReason } from '../../net/index.ts';
 import type { StatusSource } from '../../status/index.ts';
 import type { Member } from '../../swim/index.ts';
 import type { Keyring } from '../../wire/index.ts';
@@ -54,6 +55,8 @@ export interface DoctorContext extends Surroundings {
 	readonly peer: Member | undefined;
 	/** Milliseconds that the wall clock has jumped relative to the monotonic clock since the agent started. */
 	readonly wallJumpMs: number;
+	/** Why the node has only one UDP socket; undefined if it has several, or another transport. */
+	readonly oneSocketReason: OneSocketReason | undefined;
 	/** Delay of the event loop since the checks started. */
 	loopDelay(): LoopDelay;
 	throttling(): Promise<Throttling | undefined>;

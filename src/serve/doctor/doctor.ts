@@ -1,7 +1,7 @@
 // The doctor: runs checks on the node in its own process. It changes nothing.
 
 import { recheck } from '../../discovery/index.ts';
-import { type Mesh, MeshError } from '../../mesh/index.ts';
+import { type Mesh, MeshError, oneSocketReasonOf } from '../../mesh/index.ts';
 import { encryptionOf, type SettingFormat } from '../../status/index.ts';
 import { ipBytes, isLive, type Member, quote } from '../../swim/index.ts';
 import type { ClientTls } from '../flight/index.ts';
@@ -108,6 +108,7 @@ export class Doctor {
 			clearText: encryptionOf(mesh).clearText,
 			peer,
 			loopDelay,
+			oneSocketReason: oneSocketReasonOf(mesh),
 			throttling: system.readThrottling,
 			pause: (ms) => new Promise((resolve) => void system.after(ms, resolve)),
 			wallJumpMs: Date.now() - performance.timeOrigin - performance.now(),

@@ -4,6 +4,7 @@ import { durationText, plural, rfc3339 } from '../../../status/index.ts';
 import type { MeshEvent } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type Finding, pass, pastText, warn } from '../finding.ts';
+import { withSocketAdvice } from '../one-socket.ts';
 import type { Throttling } from '../throttling.ts';
 
 /** Minimum time to measure the event loop. */
@@ -33,14 +34,19 @@ export async function checkClock(context: DoctorContext): Promise<Finding> {
 		...(throttling && { throttling }),
 	};
 	const loop = `event loop p99 ${durationText(p99Ms)}`;
-	if (stalls.length > 0) return stalled(stalls, `${loop}${throttledText(throttling)}`, context, data);
+	const longTurns = (text: string, why: string): Finding =>
+		withSocketAdvice(warn(text, { why, try: [CPU], data }), context.oneSocketReason);
+	if (stalls.length > 0) {
+		const why = `During a stall, other members may suspect this node.${pastText(source.now() - stalls.at(-1)!.at)}`;
+		return longTurns(`${stallText(stalls, context)} (${loop}${throttledText(throttling)})`, why);
+	}
 	if (shareOf(throttling) > THROTTLED_SHARE) {
 		const why = 'The process has used up its CPU limit. Until the next scheduling period it cannot answer pings.';
-		return warn(`${loop}${throttledText(throttling)}`, { why, try: [CPU], data });
+		return longTurns(`${loop}${throttledText(throttling)}`, why);
 	}
 	if (p99Ms > Math.max(SLOW_LOOP_MS, source.config.ackTimeoutMs / 2)) {
 		const why = `A slow event loop delays acks, so other members need indirect probes after ackTimeout (${durationText(source.config.ackTimeoutMs)}).`;
-		return warn(`${loop}, no stalls`, { why, try: [CPU], data });
+		return longTurns(`${loop}, no stalls`, why);
 	}
 	if (Math.abs(wallJumpMs) > JUMP_MS) {
 		const way = wallJumpMs > 0 ? 'forward' : 'back';
@@ -58,21 +64,11 @@ export async function checkClock(context: DoctorContext): Promise<Finding> {
 
 const CPU = 'raise the CPU limit, or move synchronous work to a worker thread (docs/troubleshooting.md#stalls)';
 
-function stalled(
-	stalls: readonly Stall[],
-	rest: string,
-	{ source }: DoctorContext,
-	data: Readonly<Record<string, unknown>>,
-): Finding {
+function stallText(stalls: readonly Stall[], { source }: DoctorContext): string {
 	const worst = stalls.reduce((a, b) => (b.lateMs > a.lateMs ? b : a));
 	const at = rfc3339(source.wallMs(worst.at));
 	const times = stalls.length > 1 ? `; ${plural(stalls.length, 'stall')} in 10m` : '';
-	const past = pastText(source.now() - stalls.at(-1)!.at);
-	return warn(`this process stalled for ${durationText(worst.lateMs)} until ${at}${times} (${rest})`, {
-		why: `During a stall, other members may suspect this node.${past}`,
-		try: [CPU],
-		data,
-	});
+	return `this process stalled for ${durationText(worst.lateMs)} until ${at}${times}`;
 }
 
 function shareOf(throttling: Throttling | undefined): number {
