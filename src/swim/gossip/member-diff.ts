@@ -39,7 +39,8 @@ export class MemberDiff {
 	#isSameMember(slot: Slot, { addr, port, incarnation }: Alive): boolean {
 		const context = this.#context;
 		if (!context.table.isLive(slot)) return false;
-		// Any other record of this node is that of another process, or lacks a refutation.
+		// The peer's record with this node's name counts as this node only if its incarnation is between that of the start
+		// or last refutation, and the current one. Any other record is that of another process, or lacks a refutation.
 		const isOurs = incarnation >= context.baseIncarnation && incarnation <= context.incarnation;
 		if (slot === context.self && !isOurs) return false;
 		const identity = context.table.identity(slot);

@@ -6,8 +6,9 @@ import { BUCKETS, bucketOf, hasBucket, isEmptyBucket } from '../state/view-diges
 /** Maximum packets per response. Each is no longer than the request, which limits amplification attacks. */
 export const RESPONSE_PACKETS = 3;
 /**
- * Enough for a packet loss of 20 %. Limited, because a gap can also be real: a peer skips a record that fits no page,
- * and one before 0.10.0 marks the buckets of members that it is cut off from.
+ * How often a request is repeated if its response has a gap, which suggests a lost page. This is enough for a packet
+ * loss of 20 %. The number is limited because a gap can also be real: a peer skips a record that fits no page, and a
+ * peer before 0.10.0 marks the buckets of members that it is cut off from, but does not send their records.
  */
 const REPEATS_MAX = 6;
 
@@ -60,8 +61,8 @@ export class PageTracker {
 	}
 
 	/**
-	 * Adds a page with the name hashes of its records. Returns false for a page of an earlier request: counting those
-	 * would duplicate every further request.
+	 * Adds a page with the name hashes of its records. Returns false for a page of an earlier request. If a request was
+	 * repeated and both copies are answered, counting both responses would send every further request twice.
 	 */
 	add({ differs, end }: SyncPage, hashes: readonly number[]): boolean {
 		for (const hash of hashes) this.#seen[bucketOf(hash)] = 1;

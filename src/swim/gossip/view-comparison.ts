@@ -68,7 +68,8 @@ export class ViewComparison {
 		if (isEqual) {
 			this.#doubts.delete(view.name);
 			this.#agree(view);
-			// While tags change, the other members still need an exchange for their verdict.
+			// While tags change, an unequal digest gives no verdict, so the members that sent one still need an exchange. The
+			// equal digest of this member must not postpone it.
 			if (!this.#areTagsChanging) this.#differsSince = undefined;
 			return;
 		}
@@ -133,7 +134,9 @@ export class ViewComparison {
 	#judge(view: ReceivedView, { isComplete, onlyOurs, onlyTheirs }: MemberDiff): void {
 		const differences = new Set([...onlyOurs, ...onlyTheirs]);
 		const isLasting = this.#doubts.get(view.name)?.some((nameHash) => differences.has(nameHash));
-		// The exchange has sent the peer what it lacked, but agreement also says that the peer accepts this node.
+		// If the peer only lacked other members, the exchange has sent them, and the views count as equal. If it lacked
+		// this node, there is no verdict yet: agreement also says that the peer accepts this node, which it has yet to
+		// show.
 		const isUndecided = onlyTheirs.size > 0 || onlyOurs.has(this.#context.selfIdentity.nameHash);
 		if (differences.size === 0) this.#doubts.delete(view.name);
 		else this.#doubts.set(view.name, [...differences]);
@@ -143,7 +146,8 @@ export class ViewComparison {
 
 	#agree({ name, digest }: ReceivedView): void {
 		const { now, observer } = this.#context;
-		// Two nodes that lack the same members agree too, so that counts only once updates have stopped arriving.
+		// While a cluster forms, two nodes can have equal views because both lack the same members. So an equal view sets
+		// `agreed` only once updates have stopped arriving.
 		if (now - this.#stableSince >= this.#waitMs) this.agreed = true;
 		observer.onDigest?.(name, digest, true);
 	}

@@ -5,18 +5,24 @@ import type { Context } from '../state/context.ts';
 import type { Slot } from '../state/member-table.ts';
 import type { HeldStreams } from '../streams/held-streams.ts';
 
-/** A partition causes at most two such failures, one at each end. */
+/**
+ * The failed connections to each watched member from which TCP counts as blocked. A failure counts only if the member
+ * has answered a probe since the previous one, so a partition causes at most two: one as it begins, and one as it ends.
+ */
 const FAILURES = 5;
 
 /** The failed connections to a member since the last one that its host accepted. */
 interface Failures {
-	/** Counts only those before which the member has answered another probe. */
+	/** A failed connection counts only if the member has answered a probe since the previous counted failure. */
 	readonly count: number;
 	readonly lastAt: Instant;
 	readonly wasRefused: boolean;
 }
 
-/** A kernel also accepts connections for a busy or paused process, so those are no failures. */
+/**
+ * If a member is busy or paused, its kernel still accepts the connection, although the process does not answer. TCP
+ * works then, so an accepted connection never counts as a failure.
+ */
 export class BlockedTcp {
 	readonly #context: Context;
 	readonly #watchers: HeldStreams;
@@ -47,7 +53,8 @@ export class BlockedTcp {
 		if (this.#isReported || this.#failures.size === 0) return;
 		const { table, selfIdentity, observer } = this.#context;
 		for (const slot of this.#failures.keys()) if (!watched.includes(slot)) this.#failures.delete(slot);
-		// Connections within a host pass no firewall.
+		// A connection to a member on this host passes no firewall, and can work although TCP between hosts is blocked. So
+		// if any watched member is on another host, only those on other hosts are judged.
 		const remote = watched.filter((slot) => table.identity(slot).address.host !== selfIdentity.address.host);
 		const judged = remote.length > 0 ? remote : watched;
 		if (!this.#areBlocked(judged)) return;
@@ -58,7 +65,8 @@ export class BlockedTcp {
 	#areBlocked(slots: readonly Slot[]): boolean {
 		const failures = slots.map((slot) => this.#failures.get(slot));
 		if (!failures.every((each) => each !== undefined && each.count >= FAILURES)) return false;
-		// A single member may just have a closed port, unless connections are dropped in both directions.
+		// If only one member is judged, its port may just be closed. TCP then counts as blocked only if connections seem to
+		// be dropped in both directions: ours was not refused, and no other node holds a watch on this one.
 		return failures.length > 1 || (failures[0]?.wasRefused === false && this.#watchers.size === 0);
 	}
 }

@@ -10,13 +10,16 @@ import { supports } from '../versions.ts';
 import { PacketLoss } from './packet-loss.ts';
 import type { Probe } from './running-probe.ts';
 
-/** A node is degraded from this percentage of missed probes, plus this many times that of others. */
+/**
+ * A node is degraded if it misses at least `DEGRADED_PERCENT` of its probes, plus `TIMES_OTHERS` times the percentage
+ * that other members report. If they report 10 %, for example, the threshold is 45 %.
+ */
 const DEGRADED_PERCENT = 25;
 const TIMES_OTHERS = 2;
 const MARK_MS = 30_000;
 /** Marks are ignored while more than one in this many members have one: the rest could not take their load. */
 const MEMBERS_PER_MARK = 3;
-/** The marks in one report; it fits one with the longest name. */
+/** The bytes that the marks in one report may take. That is enough for one mark with the longest member name. */
 const MARKS_BYTES = 300;
 const MARK_HEAD_BYTES = 11;
 /** Room for the ping that follows a report, with the longest name. */

@@ -7,9 +7,15 @@ import type { Probe } from './running-probe.ts';
 
 /** Probes and replies count for this many periods. */
 const WINDOW_PERIODS = 50;
-/** A node that has received no ping for this many periods is cut off, which suspicions deal with. */
+/**
+ * If a node has received no ping for this many periods, it is cut off rather than losing some packets. Its missed
+ * probes then do not count as packet loss, because suspicions deal with that case.
+ */
 const SILENT_PERIODS = 5;
-/** After this many periods, loss on all links shows in the replies of others too. */
+/**
+ * If all links lose packets, no node should be marked as degraded. A node's own loss must therefore last for this many
+ * periods, by which time the replies of other members show their loss too.
+ */
 const LASTING_PERIODS = 20;
 const REPLIES_KEPT = 5;
 
@@ -51,7 +57,8 @@ export class PacketLoss {
 	missed({ slot, startedAt }: Probe): void {
 		const { now, config, awareness, table } = this.#context;
 		this.#notePings();
-		// A silent member stays alive, but says nothing about this node's link (X36: roll calls).
+		// A member that has not answered a roll call is still alive in the table, although its host has probably failed. A
+		// missed probe of it says nothing about this node's link (X36: roll calls).
 		if (table.isSilent(slot)) return;
 		if (now - this.#pingedAt > SILENT_PERIODS * config.protocolPeriodMs) return;
 		const tookMs = Math.min(now - startedAt, awareness.scale(config.protocolPeriodMs));
@@ -68,7 +75,8 @@ export class PacketLoss {
 		const byMember = new Map<Slot, number>();
 		for (const { slot, periods } of this.#misses)
 			if (table.isAlive(slot)) byMember.set(slot, (byMember.get(slot) ?? 0) + periods);
-		// One bad member says nothing about this node.
+		// If the misses come from one member, the fault is probably that member's, and not in this node's link. So the
+		// member with the most misses is left out.
 		const [, ...others] = [...byMember.values()].sort((a, b) => b - a);
 		const missed = others.reduce((sum, periods) => sum + periods, 0);
 		const peers = table.live - 1;

@@ -7,7 +7,10 @@ import { supports } from '../versions.ts';
 import { type Helper, newHelper, type Probe } from './running-probe.ts';
 import type { TcpReachability } from './tcp-reachability.ts';
 
-/** If half of the members have crashed, all of these are among them with a probability of 0.4 %. */
+/**
+ * The number of random members that `askMoreWitnesses` asks. If half of the members have crashed, the probability that
+ * all of those asked have crashed too is 0.4 %.
+ */
 const MORE_WITNESSES = 8;
 const EXPECTED_TO_LISTEN = Contact.listens | Contact.disconnected;
 

@@ -28,7 +28,10 @@ interface Relay {
  * After a refused TCP ping, wait two round trips for an in-flight ack, but at least this long (X18: refused streams).
  */
 const LAST_ACK_MS = 10;
-/** The turns that a busy helper waits for its TCP ping. A nack without the result would prevent the verdict. */
+/**
+ * If this helper is busy, it reads the result of its TCP ping late. A nack without that result would keep the requester
+ * from concluding that the member has crashed, so the nack waits for this many turns of the event loop.
+ */
 const DIAL_TURNS = 2;
 
 export class Relays {

@@ -54,8 +54,9 @@ export class TcpReachability {
 	}
 
 	/**
-	 * Replaces watched members that have crashed. After three at once, it returns those that took their place: the three
-	 * were all the watchers of the next one (X27: watches).
+	 * Replaces watched members that have crashed. If all three crash at once, they were all the watchers of the next
+	 * member in hash order, so no node would notice its crash soon. In that case, returns the newly watched members,
+	 * which the caller probes (X27: watches).
 	 */
 	takeOrphans(): readonly Slot[] {
 		if (!this.#watched.some(this.#hasCrashed)) return NONE;
