@@ -1,4 +1,4 @@
-// The limits of counters. SECURITY.md explains them.
+// The limits of counters. docs/limits.md explains them.
 
 export const COUNTER_LIMITS = {
 	nameBytes: 64,

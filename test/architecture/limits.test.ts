@@ -1,4 +1,4 @@
-// The table of limits in SECURITY.md is complete and matches the code.
+// The table of limits in docs/limits.md is complete and matches the code.
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
@@ -30,7 +30,7 @@ import { DEFAULTS } from '../../src/swim/index.ts';
 import { WIRE_LIMITS } from '../../src/wire/index.ts';
 import { LINK_FRAME_BYTES_MAX } from '../../src/wire/link-codec.ts';
 
-const page = readFileSync(new URL('../../SECURITY.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/limits.md', import.meta.url), 'utf8');
 
 /** Rows of the table: the constant's name, then its value. */
 const rows = new Map([...page.matchAll(/^\| `([\w.]+)` \| ([^|]+?) \|/gm)].map(([, name, value]) => [name!, value!]));
@@ -74,7 +74,7 @@ function prefixed(prefix: string, limits: object): Record<string, number> {
 	return Object.fromEntries(Object.entries(limits).map(([name, value]) => [`${prefix}.${name}`, value as number]));
 }
 
-describe('the limits in SECURITY.md', () => {
+describe('the limits in docs/limits.md', () => {
 	it.each(Object.entries(LIMITS))('%s is %i', (name, value) => {
 		expect(rows.get(name)).toBe(value?.toLocaleString('en-US'));
 	});

@@ -7,7 +7,7 @@ import type { Runtime } from '../runtime/runtime.ts';
 
 const MIB = 1_048_576;
 
-/** SECURITY.md lists these limits. */
+/** docs/limits.md lists these limits. */
 export const TOPIC_LIMITS = {
 	/** With this many unfinished calls, or this much data in them, a topic is full. */
 	subscriberCalls: 1_024,

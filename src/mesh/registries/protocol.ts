@@ -3,7 +3,7 @@
 import { Buffer } from 'node:buffer';
 import { utf8Text } from '../../swim/index.ts';
 
-/** SECURITY.md explains them. */
+/** docs/limits.md explains them. */
 export const REGISTRY_LIMITS = {
 	open: 1_024,
 	nameBytes: 128,
