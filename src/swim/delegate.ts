@@ -14,7 +14,8 @@ export interface DelegateHost {
 	member(name: string): Member | undefined;
 	/** The alive or suspect member with this address, or the other process that uses the name of this node. */
 	memberAt(address: Address): Member | undefined;
-	/** The other process that uses the name of this node; undefined when there is none (X6: name conflicts). */
+	// X6: name conflicts.
+	/** The other process that uses the name of this node; undefined when there is none. */
 	readonly nameHolder: Member | undefined;
 	/** Up to `count` random alive members, without this node and the one with the name `except`. */
 	others(count: number, except: string): readonly Member[];

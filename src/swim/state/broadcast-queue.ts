@@ -31,10 +31,8 @@ export function retransmitLimit(mult: number, liveMembers: number): number {
 	return mult * Math.ceil(Math.log10(liveMembers + 1));
 }
 
-/**
- * Estimated time until an update has reached all members: two gossip intervals per factor of ten in cluster size (X3:
- * state transfer).
- */
+// X3: state transfer.
+/** Estimated time until an update has reached all members: two gossip intervals per factor of ten in cluster size. */
 export function disseminationMs(config: Config, liveMembers: number): number {
 	return 2 * config.gossipIntervalMs * Math.ceil(Math.log10(liveMembers + 1));
 }

@@ -48,10 +48,8 @@ export interface Counters {
 	readonly probeAnswers: Record<ProbeAnswer, number>;
 	/** Round trips of direct acks: count per bucket of {@link RTT_BOUNDS_MS}, and their sum in milliseconds. */
 	readonly rtt: { readonly classes: Uint32Array; sumMs: number };
-	/**
-	 * Ages of beacons at their first arrival (X17: beacons): count per bucket of {@link PROPAGATION_BOUNDS_MS}, and their
-	 * sum.
-	 */
+	// X17: beacons.
+	/** Ages of beacons at their first arrival: count per bucket of {@link PROPAGATION_BOUNDS_MS}, and their sum. */
 	readonly propagation: { readonly classes: Uint32Array; sumMs: number };
 	readonly traffic: Readonly<Record<Traffic, TrafficCounters>>;
 	/** First transmissions of member updates; `updatesResent` counts retransmissions. */
@@ -68,7 +66,8 @@ export interface Counters {
 	/** TCP payload bytes, including label and encryption overhead. */
 	streamBytesSent: number;
 	streamBytesReceived: number;
-	/** Digests compared with ours (X2: view digest), and how many differed. */
+	// X2: view digest.
+	/** Digests compared with ours, and how many differed. */
 	digestsCompared: number;
 	digestMismatches: number;
 	syncsStarted: number;

@@ -46,7 +46,8 @@ export const GRPC_TAG = 'grpc';
 export const META_TAG = 'meta';
 /** The tag with a member's weight on the ring. */
 export const WEIGHT_TAG = 'w';
-/** Tags that this software sets itself (X14: tags in Meta); applications cannot set them. */
+// X14: tags in Meta.
+/** Tags that this software sets itself; applications cannot set them. */
 export const RESERVED_TAGS: readonly string[] = [EXTENSION_TAG, GRPC_TAG, META_TAG, WEIGHT_TAG];
 
 const POOL_SLOTS = 1 << 15;

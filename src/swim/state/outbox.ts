@@ -34,7 +34,8 @@ export class Outbox {
 	readonly queue: BroadcastQueue;
 	readonly beacon: Beacon;
 	readonly packetLimit: PacketLimit;
-	/** When the tags of a live member last changed, which sets the pace of gossip (X10: batching). */
+	// X10: batching.
+	/** When the tags of a live member last changed, which sets the pace of gossip. */
 	tagsChangedAt: Instant = Number.NEGATIVE_INFINITY;
 	readonly #context: OutboxContext;
 	#outputs: Output[] = NO_OUTPUTS;
@@ -98,10 +99,8 @@ export class Outbox {
 		this.send(to, packet.finish(NO_CRC), 'gossip');
 	}
 
-	/**
-	 * Piggybacks updates on the packet of a probe and sends it. `hasExtensions`: the receiver speaks our extensions (X1:
-	 * extension carrier).
-	 */
+	// X1: extension carrier.
+	/** Piggybacks updates on the packet of a probe and sends it. `hasExtensions`: the receiver speaks our extensions. */
 	sendWithUpdates(to: Address, packet: PacketWriter, hasExtensions = false): void {
 		this.piggyback(packet, hasExtensions);
 		this.send(to, packet.finish(NO_CRC), 'probe');
