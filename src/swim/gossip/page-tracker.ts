@@ -6,9 +6,9 @@ import { BUCKETS, bucketOf, hasBucket, isEmptyBucket } from '../state/view-diges
 /** Maximum packets per response. Each is no longer than the request, which limits amplification attacks. */
 export const RESPONSE_PACKETS = 3;
 /**
- * How often a request is repeated if its response has a gap, which suggests a lost page. This is enough for a packet
- * loss of 20 %. The number is limited because a gap can also be real: a peer skips a record that fits no page, and a
- * peer before 0.10.0 marks the buckets of members that it is cut off from, but does not send their records.
+ * A request is repeated up to this many times if its response has a gap, which suggests a lost page. This is enough for
+ * a packet loss of 20 %. The number is limited because a gap can also be real: a peer skips a record that fits no page,
+ * and a peer before 0.10.0 marks the buckets of members that it is cut off from, but does not send their records.
  */
 const REPEATS_MAX = 6;
 

@@ -6,7 +6,7 @@ import type { Slot } from '../state/member-table.ts';
 import type { HeldStreams } from '../streams/held-streams.ts';
 
 /**
- * The failed connections to each watched member from which TCP counts as blocked. A failure counts only if the member
+ * TCP counts as blocked after this many failed connections to each judged member. A failure counts only if the member
  * has answered a probe since the previous one, so a partition causes at most two: one as it begins, and one as it ends.
  */
 const FAILURES = 5;

@@ -57,8 +57,8 @@ export class PacketLoss {
 	missed({ slot, startedAt }: Probe): void {
 		const { now, config, awareness, table } = this.#context;
 		this.#notePings();
-		// A member that has not answered a roll call is still alive in the table, although its host has probably failed. A
-		// missed probe of it says nothing about this node's link (X36: roll calls).
+		// A member that has not answered a roll call can still be alive in the table, although its host has probably
+		// failed. A missed probe of it says nothing about this node's link (X36: roll calls).
 		if (table.isSilent(slot)) return;
 		if (now - this.#pingedAt > SILENT_PERIODS * config.protocolPeriodMs) return;
 		const tookMs = Math.min(now - startedAt, awareness.scale(config.protocolPeriodMs));

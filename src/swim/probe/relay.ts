@@ -30,7 +30,7 @@ interface Relay {
 const LAST_ACK_MS = 10;
 /**
  * If this helper is busy, it reads the result of its TCP ping late. A nack without that result would keep the requester
- * from concluding that the member has crashed, so the nack waits for this many turns of the event loop.
+ * from concluding that the member has crashed, so the nack waits for up to this many turns of the event loop.
  */
 const DIAL_TURNS = 2;
 
