@@ -10,7 +10,7 @@ type Addresses = Pick<DemoNode, 'ports' | 'metricsUrl' | 'dashboardUrl'>;
 
 const KEYS: readonly Row[] = [
 	['2', 'kill demo-2 (kill -9) and watch it become suspect, then dead; 2 again restarts it'],
-	['s', `freeze demo-2 for ${FREEZE_SECONDS}s: it becomes suspect, then refutes`],
+	['s', `freeze demo-2 for ${FREEZE_SECONDS}s: it becomes suspect, then alive again`],
 	['n', 'start one more agent'],
 	['g', 'let demo-2 leave gracefully'],
 ];

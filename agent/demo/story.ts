@@ -6,15 +6,36 @@ import { percent } from '../cli/member-rows.ts';
 import type { Terminal } from '../cli/terminal.ts';
 import type { LogLine } from './node.ts';
 
-/** `◐ demo-2   suspect  no ack in 100ms; …`; `undefined` for events that the demo does not show. */
+type Cause = readonly [step: string, reason: RegExp, text: string];
+
+/** Plain words for the reasons in the log, whose details `why` has. The first match counts; other reasons stay. */
+const CAUSES: readonly Cause[] = [
+	['suspect', /.*TCP refused.*/, 'its port refuses connections'],
+	['suspect', /^learned by gossip, suspected by (.+)/, 'it does not answer $1'],
+	['suspect', /.*/, 'it does not answer'],
+	['confirmed', /^by (.+); waits.*/, 'it does not answer $1 either'],
+	['dead', /.*refused TCP.*/, 'its process has ended'],
+	['dead', /^learned by gossip.*/, 'another member has declared it dead'],
+	['dead', /.*/, 'it did not answer in time'],
+	['alive', /^it (refuted|answered).*/, 'it answers again'],
+	['alive', /^learned by gossip.*/, 'it joined'],
+	['refuted', /.*/, 'it was suspected, and has announced that it is alive'],
+];
+
+/** `◐ demo-2   suspect    it does not answer`; `undefined` for events that the demo does not show. */
 export function eventText(line: LogLine, terminal: Terminal): string | undefined {
 	const { event, member = '', to, reason = '' } = line;
-	if (event === 'confirmed') return `${terminal.glyph('suspect')} ${member.padEnd(NAME_WIDTH)} confirmed  ${reason}`;
-	if (event === 'refuted') return `${terminal.glyph('alive')} ${member.padEnd(NAME_WIDTH)} refuted    ${reason}`;
-	const state = event === 'state' ? STATE_NAMES.find((name) => name === to) : undefined;
+	const name = member.padEnd(NAME_WIDTH);
+	if (event === 'confirmed') return `${terminal.glyph('suspect')} ${name} confirmed  ${plainCause(event, reason)}`;
+	if (event === 'refuted') return `${terminal.glyph('alive')} ${name} refuted    ${plainCause(event, reason)}`;
+	const state = event === 'state' ? STATE_NAMES.find((each) => each === to) : undefined;
 	if (!state) return undefined;
-	const hint = state === 'suspect' ? '; requests avoid it, but its jobs stay, because it may only be slow' : '';
-	return `${terminal.glyph(state)} ${member.padEnd(NAME_WIDTH)} ${terminal.word(state, 9)}  ${reason}${hint}`;
+	return `${terminal.glyph(state)} ${name} ${terminal.word(state, 9)}  ${plainCause(state, reason)}`;
+}
+
+function plainCause(step: string, reason: string): string {
+	const cause = CAUSES.find(([each, pattern]) => each === step && pattern.test(reason));
+	return cause ? reason.replace(cause[1], cause[2]) : reason;
 }
 
 const NAME_WIDTH = 8;

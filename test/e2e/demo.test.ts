@@ -89,7 +89,9 @@ describe('demo keys', () => {
 		try {
 			await printed(/All 3 see each other.*Ctrl-C/s);
 			play.press('2');
-			await printed(/killed demo-2.*\+\d\.\ds +◐ demo-2 +suspect +.*requests avoid it, but its jobs stay/s);
+			await printed(
+				/killed demo-2.*\+\d\.\ds +◐ demo-2 +suspect +(its port refuses connections|it does not answer( demo-1)?)\n/s,
+			);
 			await printed(/✕ demo-2 +dead.*% of keys move: demo-0 \+.*, demo-1 \+.*every key has an owner/s);
 			play.press('2');
 			await printed(/started demo-2.*● demo-2 +alive +it came back.*% of keys move: demo-2/s);
