@@ -76,7 +76,7 @@ export function memberColumns(layout: 'usual' | 'wide' | 'demo' | 'past', now: n
 		case 'wide':
 			return [name, STATE_COLUMN, address, rtt, seen, keys, incarnation, ...wideColumns(now), tags];
 		case 'demo':
-			return [name, STATE_COLUMN, address, incarnation, keys, tags];
+			return [name, STATE_COLUMN, address, keys, tags];
 		case 'past':
 			return [name, STATE_COLUMN, address, seen, keys, tags];
 	}

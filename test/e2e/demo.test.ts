@@ -32,7 +32,8 @@ describe('demo without a terminal', () => {
 		const demo = startDemo();
 		await demo.until('the agents meet', () => demo.stdout.includes('Ctrl-C stops everything.'));
 		expect(demo.stdout).toMatch(/All 3 see each other \(\d+\.\ds\)\. One ring, fingerprint [0-9a-f]{16}\./);
-		expect(demo.stdout).toMatch(/^ +demo-1 +● alive +127\.0\.0\.1:\d+ +\d+ +\d+\.\d+% +zone=b$/m);
+		expect(demo.stdout).toMatch(/^ +NAME +STATE +ADDRESS +KEYS +TAGS$/m);
+		expect(demo.stdout).toMatch(/^ +demo-1 +● alive +127\.0\.0\.1:\d+ +\d+\.\d+% +zone=b$/m);
 		expect(demo.stdout).toContain('npx longbow-mesh members');
 		expect(demo.stdout).toContain('"type":"MeshStatus"');
 		expect(demo.stdout).not.toContain('\x1b');
