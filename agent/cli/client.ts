@@ -3,7 +3,7 @@
 import { withoutSecrets } from '../../src/redaction/index.ts';
 import type { FlightError } from '../../src/serve/actions/index.ts';
 import type { ClientTls, FlightClient } from '../../src/serve/flight/index.ts';
-import type { MemberObject, RingObject, RingQuery } from '../../src/status/index.ts';
+import { type MemberObject, type RingObject, type RingQuery, shellWord } from '../../src/status/index.ts';
 import { duration, formatDuration, formatHostPort, hostPort, type Kind, readValue } from '../config/index.ts';
 import type { Invocation } from './command.ts';
 import { CliError } from './errors.ts';
@@ -111,7 +111,8 @@ function targetOf({ options, env }: Invocation): { readonly addr: string; readon
 	const [label, text] =
 		typeof options.addr === 'string' ? ['--addr', options.addr] : ['LONGBOW_ADDR', env.LONGBOW_ADDR];
 	if (!text) return { addr: localAddr(env) };
-	if (!/^https?:/i.test(text)) return { addr: formatHostPort(readValue(label, text, hostPort({ host: 'localhost' }))) };
+	const isMeantAsUrl = /^(https?:|[^/]+:\d+\/)/i.test(text);
+	if (!isMeantAsUrl) return { addr: formatHostPort(readValue(label, text, hostPort({ host: 'localhost' }))) };
 	const url = readValue(label, text, SERVICE_URL);
 	return { addr: SERVICE_URL.format(url), url };
 }
@@ -126,7 +127,7 @@ const SERVICE_URL: Kind<URL> = {
 	allowed: 'a URL, for example http://127.0.0.1:3000/mesh',
 	parse: (given) => {
 		const text = String(given);
-		return URL.canParse(text) ? { value: new URL(text) } : { allowed: SERVICE_URL.allowed };
+		return /^https?:/i.test(text) && URL.canParse(text) ? { value: new URL(text) } : { allowed: SERVICE_URL.allowed };
 	},
 	format: ({ origin, pathname }) => withoutSecrets(`${origin}${pathname.replace(/\/+$/, '')}`),
 };
@@ -235,7 +236,12 @@ function notStatusApi(error: FlightError, addr: string, command: string): CliErr
 		code: 'NO_AGENT',
 		cause: error,
 		why: `The server there gave an unexpected answer (${error.message}). The status API listens at LONGBOW_META_ADDR, by default on port 3001; port 7946 is gossip and 9090 is metrics.`,
-		hints: [`longbow-mesh ${command} --addr <host>:3001`],
+		hints: [
+			`longbow-mesh ${command} --addr <host>:3001`,
+			...(OVER_HTTP.includes(command)
+				? [`longbow-mesh ${command} --addr ${shellWord(`http://${addr}`)}        if that port serves the dashboard`]
+				: []),
+		],
 	});
 }
 

@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { createServer as createHttp2Server } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { capturedStreams } from '../../test/support/captured-terminal.ts';
@@ -110,6 +111,7 @@ describe('exit codes and first lines of errors', () => {
 		await once(metrics.listen(0, '127.0.0.1'), 'listening');
 		const addr = `127.0.0.1:${(metrics.address() as AddressInfo).port}`;
 		const { code, err } = await run(`members --addr ${addr}`);
+		const keys = await run(`keys list --addr ${addr}`);
 		metrics.close();
 		expect(code).toBe(1);
 		expect(err).toContain(
@@ -118,6 +120,24 @@ describe('exit codes and first lines of errors', () => {
 		expect(err).toContain(
 			'The status API listens at LONGBOW_META_ADDR, by default on port 3001; port 7946 is gossip and 9090 is metrics.',
 		);
+		expect(err).toContain(`longbow-mesh members --addr http://${addr}        if that port serves the dashboard`);
+		expect(keys.err).not.toContain('http://');
+	});
+
+	it('offers host:port for a URL whose server speaks only HTTP/2, as a status API does', async () => {
+		const status = createHttp2Server();
+		await once(status.listen(0, '127.0.0.1'), 'listening');
+		const addr = `127.0.0.1:${(status.address() as AddressInfo).port}`;
+		const { code, err } = await run(`members --addr http://${addr}`);
+		status.close();
+		expect(code).toBe(1);
+		expect(err).toContain(`try: longbow-mesh members --addr ${addr}        if it is the status API of an agent`);
+	});
+
+	it('asks for a URL if the address has a path but no scheme', async () => {
+		const { code, err } = await run('members --addr localhost:9090/mesh');
+		expect(code).toBe(2);
+		expect(err).toContain('must be a URL, for example http://127.0.0.1:3000/mesh');
 	});
 
 	it('an error with --json is one line of JSON on stderr', async () => {

@@ -14,7 +14,12 @@ export function serviceFailure(error: FlightError, addr: string, command: string
 		const why = message.includes('ECONNREFUSED')
 			? 'The connection was refused.'
 			: `The connection failed (${message}).`;
-		return new CliError(`no node answers at ${addr}`, { code: 'NO_NODE', cause: error, why, hints: [MOUNTED] });
+		// The HTTP parser rejects the HTTP/2 frames of a status API.
+		const asAgent = message.includes('HPE_')
+			? [`longbow-mesh ${command} --addr ${shellWord(new URL(addr).host)}        if it is the status API of an agent`]
+			: [];
+		const hints = [...asAgent, MOUNTED];
+		return new CliError(`no node answers at ${addr}`, { code: 'NO_NODE', cause: error, why, hints });
 	}
 	if (tls === 'server-has-no-tls') {
 		const hints = [`longbow-mesh ${command} --addr ${shellWord(addr.replace('https:', 'http:'))}`];
