@@ -67,6 +67,10 @@ describe('the commands', () => {
 		['ring --diff --json', /"differing":\[\]/],
 		['doctor --peer api-2 --only udp-out,config', /udp-out +1 of 1 answer/],
 		['doctor --only views', /views .*could not ask api-2 \(no status address; .* --addr http:/],
+		[
+			'doctor --only views',
+			/views +\d of \d views? agrees? by checksum, but the member lists were not compared in full;/,
+		],
 	])('%s succeeds', async (line, expected) => {
 		const { code, out, err } = await ask(line);
 		expect([out, err, code]).toEqual([expect.stringMatching(expected), expect.any(String), 0]);

@@ -180,7 +180,10 @@ describe('a status API with mutual TLS', () => {
 
 	it('allows requests between agents', async () => {
 		const views = async () => JSON.parse((await ask('doctor --only views --json', secured())).out).checks[0];
-		await until('a could ask b', async () => (await views()).text === '1 of 1 agree, one ring');
+		await until(
+			'a could ask b',
+			async () => (await views()).text === 'asked 1 other member: same view as this node, one ring',
+		);
 		expect((await ask('ring --diff -q', secured())).code).toBe(0);
 	});
 });

@@ -154,7 +154,7 @@ describeInNamespaces('the doctor on four hosts', () => {
 		await cluster.isWhole(60_000);
 		await until('all agree again', async () => {
 			const { text } = checkOf(await examine(a, '--only', 'views'), 'views');
-			return text === '3 of 3 agree, one ring';
+			return text === 'asked 3 other members: same view as this node, one ring';
 		});
 	});
 
