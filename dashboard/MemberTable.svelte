@@ -2,6 +2,7 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
 import type { LiveMember } from '../src/status/index.ts';
+import MoreColumns from './MoreColumns.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
 
 interface Props {
@@ -21,6 +22,8 @@ const { label, members, columns, head, row, empty = '' }: Props = $props();
 const ROW = 28;
 const OVERSCAN = 8;
 let height = $state.raw(0);
+let boxWidth = $state.raw(0);
+let tableWidth = $state.raw(0);
 let scrolled = $state.raw(0);
 const first = $derived(Math.max(0, Math.floor(scrolled / ROW) - OVERSCAN));
 const last = $derived(Math.min(members.length, Math.ceil((scrolled + height) / ROW) + OVERSCAN));
@@ -34,15 +37,17 @@ const last = $derived(Math.min(members.length, Math.ceil((scrolled + height) / R
 	{/if}
 {/snippet}
 
+<MoreColumns {tableWidth} {boxWidth} />
 <div
 	class="scroll"
+	bind:clientWidth={boxWidth}
 	bind:clientHeight={height}
 	onscroll={(event) => (scrolled = event.currentTarget.scrollTop)}
 	role="region"
 	aria-label={label}
 	tabindex="-1"
 >
-	<table aria-rowcount={members.length + 1}>
+	<table bind:offsetWidth={tableWidth} aria-rowcount={members.length + 1}>
 		<thead>
 			<tr>
 				{@render head()}

@@ -1,19 +1,24 @@
 <!-- One table of the Service view. -->
 <script lang="ts">
 import Glyph from './Glyph.svelte';
+import MoreColumns from './MoreColumns.svelte';
 import Panel from './Panel.svelte';
 import type { Table } from './state/service-table.ts';
 import Trend from './Trend.svelte';
 
 const { table, isWide }: { table: Table; isWide: boolean } = $props();
+let boxWidth = $state.raw(0);
+let tableWidth = $state.raw(0);
+const isEmpty = $derived(table.rows.length === 0);
 const columns = $derived(table.columns.map((column) => ({ name: column.replace('#', ''), figure: column[0] === '#' })));
 </script>
 
 <Panel area="" title={table.title} about={table.about}>
+	<MoreColumns {tableWidth} {boxWidth} />
 	<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 	<!-- biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, and must do so by keyboard -->
-	<div class="rows" role="group" aria-label={table.title} tabindex="0" hidden={table.rows.length === 0}>
-		<table class:wide={isWide}>
+	<div class="rows" role="group" aria-label={table.title} tabindex="0" bind:clientWidth={boxWidth} hidden={isEmpty}>
+		<table bind:offsetWidth={tableWidth} class:wide={isWide}>
 			<thead>
 				<tr>
 					{#each columns as { name, figure } (name)}

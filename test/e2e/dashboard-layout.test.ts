@@ -85,3 +85,22 @@ it.runIf(hasChromium)('shows all of a long cause in the headline, and of a long 
 		await served.close();
 	}
 });
+
+it.runIf(hasChromium)(
+	'says that a table scrolls sideways only while it does, and then has all of its text',
+	async () => {
+		const served = await serveMesh(simulateMesh(3, 'healthy'), false);
+		const { page, context } = await visit(browser, `${served.url}#/members`, { size: { ...PHONE, width: 375 } });
+		try {
+			const hint = page.getByText('Scroll sideways for more columns');
+			await hint.waitFor();
+			const tags = page.locator('td.rest').first();
+			expect(await tags.evaluate((cell) => cell.scrollWidth - cell.clientWidth)).toBe(0);
+			await page.setViewportSize(DESKTOP);
+			await hint.waitFor({ state: 'detached' });
+		} finally {
+			await context.close();
+			await served.close();
+		}
+	},
+);
