@@ -1,4 +1,4 @@
-<!-- A segmented control, such as State | RTT | Share. -->
+<!-- A segmented control, such as State | Round trip | Keys. -->
 <script lang="ts" generics="T extends string">
 interface Props {
 	readonly label: string;

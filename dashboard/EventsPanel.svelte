@@ -9,7 +9,7 @@ import { isVerdict, latestEvents } from './state/events.ts';
 import { later } from './state/later.svelte.ts';
 
 const OPTIONS = [
-	['verdicts', 'Verdicts'],
+	['verdicts', 'State changes'],
 	['all', 'All'],
 ] as const;
 let kind = $state.raw<'verdicts' | 'all'>('verdicts');
@@ -29,7 +29,9 @@ const about = $derived.by(() => {
 	const recent = snapshot?.changes.filter(([, at]) => at >= from && at <= to) ?? [];
 	const joins = recent.filter(([, , , before]) => before === 'none').length;
 	const verdicts = recent.length - joins;
-	const summary = [verdicts > 0 && plural(verdicts, 'verdict'), joins > 0 && plural(joins, 'join')].filter(Boolean);
+	const summary = [verdicts > 0 && plural(verdicts, 'state change'), joins > 0 && plural(joins, 'join')].filter(
+		Boolean,
+	);
 	return `${summary.join(', ') || 'nothing'} in ${dashboard.spanWords}, newest first`;
 });
 </script>

@@ -10,7 +10,7 @@ import { eventMatches, isVerdict } from './state/events.ts';
 
 const OPTIONS = [
 	['all', 'All'],
-	['verdicts', 'Verdicts'],
+	['verdicts', 'State changes'],
 	['member', 'Selected member'],
 ] as const;
 const OVERSCAN = 8;

@@ -24,11 +24,13 @@ const up = $derived.by(() => {
 	<dd class="mono">{member.Addr}</dd>
 	<dt>Zone</dt>
 	<dd>{member.zone ?? '–'}</dd>
-	<dt>Incarnation</dt>
+	<dt title="A counter that the member raises when it restarts, changes its tags or answers a suspicion">
+		Incarnation
+	</dt>
 	<dd class="mono">{member.Incarnation}</dd>
 	<dt>Up for</dt>
 	<dd>{up}</dd>
-	<dt>Flight</dt>
+	<dt>Status API</dt>
 	<dd class="mono">{member.MetaAddr === '' ? (member.own ? '–' : 'not supported') : member.MetaAddr}</dd>
 	{#if member.Status === 0}
 		<dt>Round trip</dt>

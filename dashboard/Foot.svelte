@@ -43,7 +43,7 @@ const KEYS = [
 				{meaning}</span
 			>
 		{/each}
-		<button type="button" onclick={() => (commands.helpOpen = true)}><kbd>?</kbd> keys</button>
+		<button type="button" onclick={() => (commands.helpOpen = true)}><kbd>?</kbd> shortcuts</button>
 	</span>
 </footer>
 

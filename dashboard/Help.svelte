@@ -11,7 +11,7 @@ $effect(() => dialog.showModal());
 </script>
 
 <dialog bind:this={dialog} aria-labelledby="help-title" onclose={() => (commands.helpOpen = false)}>
-	<h2 id="help-title">Keys</h2>
+	<h2 id="help-title">Keyboard shortcuts</h2>
 	<dl>
 		{#each KEY_HELP as [keys, meaning] (meaning)}
 			<dt>

@@ -4,6 +4,7 @@ import { checkFailureOf, checkFailureText, countText, percentText, plural } from
 import Panel from './Panel.svelte';
 import RingCircle from './RingCircle.svelte';
 import RingShares from './RingShares.svelte';
+import { FINGERPRINT } from './state/captions.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { later } from './state/later.svelte.ts';
 import { owns, RingModel } from './state/ring.svelte.ts';
@@ -16,9 +17,7 @@ const noWeight = $derived(failure ? `health check: ${checkFailureText(failure)}`
 const owners = $derived(snapshot?.members.filter(owns).length ?? 0);
 const measured = $derived(snapshot?.ring.measured ?? true);
 const takeover = $derived(model.takeover);
-// The number of points is unknown until the worker has computed the ring.
-const points = $derived(model.steps.points > 0 ? `, ${countText(model.steps.points)} points` : '');
-const about = $derived(owners === 0 ? '' : plural(owners, 'owner') + points);
+const about = $derived(owners === 0 ? '' : `${plural(owners, 'owner')}; a stripe is a range of keys`);
 </script>
 
 <Panel area="ring" title="Ring" {about}>
@@ -26,13 +25,13 @@ const about = $derived(owners === 0 ? '' : plural(owners, 'owner') + points);
 		<p class="muted">The ring has no owner: every known member is dead, left, or of weight 0.</p>
 	{:else}
 		<div class="upper">
-			<div class="circle"><RingCircle {snapshot} {model} /></div>
+			<div class="circle" title={FINGERPRINT}><RingCircle {snapshot} {model} /></div>
 			{#if member}
 				<dl>
 					<dt class="mono">{member.ID}</dt>
 					{#if member.share > 0}
 						<dd><b>{percentText(member.share)}</b></dd>
-						<dd class="small">{measured ? `${(member.share * owners).toFixed(2)}× fair share` : 'by its weight'}</dd>
+						<dd class="small">{measured ? `${(member.share * owners).toFixed(2)}× the average` : 'by its weight'}</dd>
 						{#if model.uncertainty}
 							<dt class="second">If it dies</dt>
 							<dd class="small">who takes over {model.uncertainty}</dd>

@@ -6,6 +6,7 @@ import { fingerprintText } from './draw/index.ts';
 import MemberTable from './MemberTable.svelte';
 import RingCircle from './RingCircle.svelte';
 import RingShares from './RingShares.svelte';
+import { DIGEST, FINGERPRINT } from './state/captions.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { original } from './state/names.ts';
 import { Resource } from './state/resource.svelte.ts';
@@ -18,6 +19,8 @@ const member = $derived(dashboard.selectedMember);
 const key = $derived(dashboard.route.key);
 const fingerprint = $derived(snapshot?.ring.fingerprint ?? '');
 const owners = $derived((snapshot?.members ?? []).filter(owns).toSorted((a, b) => b.share - a.share));
+// Each point ends one range. Their number is unknown until the worker has computed the ring.
+const ranges = $derived(model.steps.points > 0 ? `, ${plural(model.steps.points, 'range')} of keys` : '');
 const takeover = $derived(model.takeover);
 const takeoverTitle = $derived.by(() => {
 	if (member?.Status === State.dead) return `${member.ID} is dead`;
@@ -40,9 +43,16 @@ $effect(() => {
 	<section class="circle" aria-labelledby="ring-title">
 		<div class="head">
 			<h2 id="ring-title">Ring</h2>
-			<span class="muted">{plural(owners.length, 'owner')}, fingerprint {fingerprintText(fingerprint)}</span>
+			<span class="muted">{plural(owners.length, 'owner')}{ranges}</span>
 		</div>
 		<div class="picture"><RingCircle {snapshot} {model} /></div>
+		<p class="caption muted">
+			Each stripe is a range of keys, shaded by its owner.
+			{#if member && owns(member)}
+				The stripes with a tick belong to {member.ID}.
+			{/if}
+			{FINGERPRINT}
+		</p>
 		<div class="shares"><RingShares {snapshot} /></div>
 	</section>
 	<section class="ask" aria-labelledby="ask-title">
@@ -66,7 +76,7 @@ $effect(() => {
 				<li class="muted">
 					{lookup.error ??
 						(key === ''
-							? 'Shows the owner of a key and its successors.'
+							? 'Shows the owner of a key and the members that would take it over.'
 							: owners.length === 0
 								? 'The ring has no owner.'
 								: '')}
@@ -106,6 +116,7 @@ $effect(() => {
 				{/each}
 			</ul>
 		{/if}
+		<p class="caption muted">{DIGEST}</p>
 	</section>
 	<section class="list" aria-labelledby="shares-title">
 		<div class="head">
@@ -115,8 +126,8 @@ $effect(() => {
 		<MemberTable label="Table of shares" members={owners} columns={3}>
 			{#snippet head()}
 				<th scope="col">Owner</th>
-				<th scope="col" class="figure">Share</th>
-				<th scope="col" class="figure">Of fair</th>
+				<th scope="col" class="figure">Keys</th>
+				<th scope="col" class="figure">Compared to average</th>
 			{/snippet}
 			{#snippet row(owner)}
 				<td class="figure">{percentText(owner.share)}</td>
@@ -152,6 +163,10 @@ section {
 .shares {
 	height: 90px;
 	flex: none;
+}
+
+.caption {
+	overflow-wrap: anywhere;
 }
 
 .ask p {

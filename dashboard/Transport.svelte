@@ -41,7 +41,7 @@ function look(value: string): void {
 <section aria-label="Playback">
 	<b>{record?.title ?? 'Playback'}</b>
 	<button type="button" onclick={() => dashboard.togglePause()}>{playback.playing ? 'Pause' : 'Play'}</button>
-	<button type="button" onclick={() => dashboard.controlPlayback({ step: true })}>Next verdict</button>
+	<button type="button" onclick={() => dashboard.controlPlayback({ step: true })}>Next state change</button>
 	<select
 		aria-label="Speed"
 		value={playback.speed}

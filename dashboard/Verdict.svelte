@@ -27,7 +27,7 @@ $effect(() => {
 });
 </script>
 
-<section class="top" aria-label="Verdict">
+<section class="top" aria-label="Summary">
 	<div class="verdict">
 		<h1><Parts parts={verdict.line} /></h1>
 		<p>

@@ -115,7 +115,7 @@ function drawScale(pen: Pen, low: number, high: number, y: Scale, plot: Box, tok
 		const text = ms < 1 ? ms.toFixed(1) : countText(ms);
 		pen.fillText(Math.abs(ms - 1) < 0.01 ? '1 ms' : text, plot.x - 7, clamp(at, plot.y + 5, plot.y + plot.height - 4));
 	}
-	pen.fillText('none', plot.x - 7, 7);
+	pen.fillText('lost', plot.x - 7, 7);
 	pen.textAlign = 'left';
 	pen.textBaseline = 'alphabetic';
 }

@@ -78,6 +78,12 @@ function drawPath(pen: Pen, x1: number, y1: number, x2: number, y2: number, styl
 	pen.setLineDash([]);
 }
 
+const ANSWERS: Readonly<Record<ProbeHelper['answer'], string>> = {
+	ack: 'got an ack',
+	nack: 'got no ack',
+	silent: 'did not reply',
+};
+
 function drawHelper(
 	pen: Pen,
 	{ name, answer }: ProbeHelper,
@@ -94,10 +100,10 @@ function drawHelper(
 	pen.strokeRect(x + 0.5, top + 0.5, width - 1, BOX_HEIGHT - 1);
 	pen.textBaseline = 'middle';
 	pen.font = font(12, tokens.sans);
-	const room = width - 22 - pen.measureText(answer).width;
+	const room = width - 22 - pen.measureText(ANSWERS[answer]).width;
 	pen.textAlign = 'right';
 	pen.fillStyle = answer === 'ack' ? tokens.alive : tokens.ink2;
-	pen.fillText(answer, x + width - 8, y + 0.5);
+	pen.fillText(ANSWERS[answer], x + width - 8, y + 0.5);
 	pen.textAlign = 'left';
 	pen.fillStyle = tokens.ink;
 	pen.fillText(fitted(pen, name, room), x + 8, y + 0.5);
@@ -151,13 +157,13 @@ function drawEnds(
 	pen.textBaseline = 'alphabetic';
 }
 
-/** Text alternative: *This node pinged longbow-17: no ack in 100 ms. Helpers: nack from 03, 21 silent.* */
+/** Text alternative: *This node pinged longbow-17: no ack in 100 ms. Helpers: 03 got no ack, 21 did not reply.* */
 export function probePathsText({ from, target, direct, helpers }: ProbePaths): string {
 	const who = from.charAt(0).toUpperCase() + from.slice(1);
 	const said = (['ack', 'nack', 'silent'] as const).flatMap((answer) => {
 		const names = helpers.filter((helper) => helper.answer === answer).map(({ name }) => name);
 		if (names.length === 0) return [];
-		return [answer === 'silent' ? `${names.join(' and ')} silent` : `${answer} from ${names.join(' and ')}`];
+		return [`${names.join(' and ')} ${ANSWERS[answer]}`];
 	});
 	return `${who} pinged ${target}: ${direct}. ${said.length > 0 ? `Helpers: ${said.join(', ')}.` : 'No helper was asked.'}`;
 }

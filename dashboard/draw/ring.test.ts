@@ -82,7 +82,7 @@ describe('ring drawing', () => {
 		const summary = { owners: 23, fingerprint: 'c41f08d2aa550110', agreement: 'same on 22 of 22', selected: null };
 		expect(ringText(summary)).toBe('23 owners, fingerprint c41f·08d2, same on 22 of 22.');
 		expect(ringText({ ...summary, selected: { name: 'longbow-17', share: 1 / 23 } })).toContain(
-			'longbow-17 owns 4.35 %, 1.00× the fair share.',
+			'longbow-17 owns 4.35 %, 1.00× the average.',
 		);
 		expect(ringText({ ...summary, owners: 0 })).toBe('The ring has no owner.');
 		expect(takeoverText(21, 0.0049)).toBe('21 take over, largest gain +0.490 %');
@@ -118,7 +118,7 @@ describe('ring share chart', () => {
 	});
 
 	it('has a text alternative', () => {
-		expect(sharesText(shares(4))).toBe('Shares of 4 owners range from 1.00× to 1.09× of the fair one; m3 has 1.01×.');
+		expect(sharesText(shares(4))).toBe('Shares of 4 owners range from 1.00× to 1.09× the average; m3 has 1.01×.');
 		expect(sharesText({ ...shares(0) })).toBe('No member owns keys.');
 	});
 });

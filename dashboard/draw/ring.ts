@@ -182,8 +182,7 @@ export function ringText({ owners, fingerprint, agreement, selected }: RingSumma
 	const all = `${plural(owners, 'owner')}, fingerprint ${fingerprintText(fingerprint)}, ${agreement}.`;
 	if (!selected) return all;
 	const { name, share } = selected;
-	const owns =
-		share > 0 ? `owns ${percentText(share)}, ${(share * owners).toFixed(2)}× the fair share` : 'owns nothing';
+	const owns = share > 0 ? `owns ${percentText(share)}, ${(share * owners).toFixed(2)}× the average` : 'owns nothing';
 	return `${all} ${name} ${owns}.`;
 }
 

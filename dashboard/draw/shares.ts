@@ -62,7 +62,7 @@ function drawAxis(pen: Pen, reach: number, base: number, { width, height }: Size
 	pen.textAlign = 'right';
 	pen.fillText(`${(1 + reach).toFixed(2)}×`, width, height - 2);
 	pen.textAlign = 'center';
-	pen.fillText('share of keys, 1.00× is fair', width / 2, height - 2);
+	pen.fillText('share of keys, 1.00× is average', width / 2, height - 2);
 	pen.textAlign = 'left';
 }
 
@@ -127,12 +127,12 @@ function count(columns: Map<number, number>, column: number): number {
 	return members;
 }
 
-/** Text alternative: *Shares of 23 owners range from 0.88× to 1.12× of the fair one; longbow-17 has 1.00×.* */
+/** Text alternative: *Shares of 23 owners range from 0.88× to 1.12× the average; longbow-17 has 1.00×.* */
 export function sharesText({ shares, selected }: SharesData): string {
 	if (shares.length === 0) return 'No member owns keys.';
 	const ratios = shares.map(({ ratio }) => ratio);
 	const [low, high] = [Math.min(...ratios), Math.max(...ratios)];
 	const chosen = shares.find(({ name }) => name === selected);
 	const one = chosen ? `; ${chosen.name} has ${chosen.ratio.toFixed(2)}×` : '';
-	return `Shares of ${plural(shares.length, 'owner')} range from ${low.toFixed(2)}× to ${high.toFixed(2)}× of the fair one${one}.`;
+	return `Shares of ${plural(shares.length, 'owner')} range from ${low.toFixed(2)}× to ${high.toFixed(2)}× the average${one}.`;
 }

@@ -155,7 +155,7 @@ describe('RTT heat map', () => {
 		const heights = dotted.map(({ path }) => Number(path[0]?.[2]));
 		expect(heights).toHaveLength(2);
 		expect(heights[1]).toBeLessThan(heights[0] as number);
-		expect(texts()).toEqual(expect.arrayContaining(['none', '0.1', '1 ms', '10', '100', 'p50', 'p99', 'now']));
+		expect(texts()).toEqual(expect.arrayContaining(['lost', '0.1', '1 ms', '10', '100', 'p50', 'p99', 'now']));
 	});
 
 	it('keeps the p50 and p99 labels apart when the values are nearly equal', () => {
@@ -313,7 +313,7 @@ describe('failed probe diagram', () => {
 
 	it('has a text alternative', () => {
 		expect(probePathsText(paths)).toBe(
-			'This node pinged longbow-17: no ack in 100 ms. Helpers: ack from 11, nack from 03, 21 silent.',
+			'This node pinged longbow-17: no ack in 100 ms. Helpers: 11 got an ack, 03 got no ack, 21 did not reply.',
 		);
 		expect(probePathsText({ ...paths, helpers: [] })).toContain('No helper was asked.');
 	});

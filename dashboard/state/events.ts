@@ -4,7 +4,7 @@ import { type Clock, type EventObject, stateChangeText, type WallMs } from '../.
 import type { MemberState } from '../../src/swim/index.ts';
 import { pageText } from './words.ts';
 
-/** Whether the event is a member state change, as selected by the Verdicts filter. */
+/** Whether the event is a member state change, as selected by the filter "State changes". */
 export function isVerdict({ type }: EventObject): boolean {
 	return type === 'state';
 }

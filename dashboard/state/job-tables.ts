@@ -58,7 +58,7 @@ export function runsTable({ rows }: ListExcerpt<LiveJob>, viewer: Viewer): Table
 	return {
 		title: 'Latest runs',
 		about: latest.length === 0 ? 'no schedule has been due yet' : 'on any member, newest first',
-		columns: ['Schedule', 'Due', 'On', 'Outcome', '#Took'],
+		columns: ['Schedule', 'Due', 'Member', 'Outcome', '#Took'],
 		rows: latest.map(({ key, dueAt, runner, outcome, durationMs }) => ({
 			mark: MARKS[outcome],
 			name: key,

@@ -12,9 +12,9 @@ export function serviceTables(service: LiveService, viewer: Viewer): readonly [T
 	const wide = [jobs && jobsTable(jobs, viewer), topicsTable(service, viewer), membersTable(service, viewer)];
 	const narrow = [
 		jobs && runsTable(jobs, viewer),
-		counters && table('Counters', 'name', counters, ['Name', '#Keys', '#Checks', 'Holders'], counterRow),
+		counters && table('Counters', 'name', counters, ['Name', '#Keys', '#Checks', 'Counted on'], counterRow),
 		registries && registriesTable(registries),
-		groups && table('Groups', 'group', groups, ['Tags', '#Owners', 'Members'], groupRow),
+		groups && table('Groups', 'group', groups, ['Tags', '#Key owners', 'Members'], groupRow),
 	];
 	return [wide.filter((each) => each !== undefined), narrow.filter((each) => each !== undefined)];
 }
@@ -40,7 +40,7 @@ function registriesTable(all: ListExcerpt<RowOf<'registries'>>): Table | undefin
 	const rows = all.rows.filter(({ name }) => libraryTitle(name) === undefined);
 	const total = all.total - (all.rows.length - rows.length);
 	if (total === 0) return undefined;
-	return table('Registries', 'name', { rows, total }, ['Name', '#Entries', '#Own'], registryRow);
+	return table('Registries', 'name', { rows, total }, ['Name', '#Entries', '#From this node'], registryRow);
 }
 
 function registryRow({ name, entries, ownEntries, unsynced }: RowOf<'registries'>): Row {
@@ -88,7 +88,7 @@ export function serviceFigures(service: LiveService, { trail, now }: Viewer): Fi
 }
 
 function jobsFigure({ jobs }: LiveService): Figure {
-	const name = 'Jobs that work';
+	const name = 'Healthy jobs';
 	if (!jobs) return { name, value: '–', unit: '', more: 'none registered' };
 	const { total, down = 0 } = jobs;
 	return {

@@ -11,7 +11,7 @@ export const COLUMNS: readonly (readonly [column: Column, word: string, kind: ''
 	['address', 'Address', ''],
 	['zone', 'Zone', ''],
 	['rtt', 'Round trip', 'figure'],
-	['seen', 'Seen', 'figure'],
+	['seen', 'Last seen', 'figure'],
 	['share', 'Keys', 'figure'],
 	['tags', 'Tags', 'rest'],
 ];

@@ -101,7 +101,7 @@ describe.runIf(hasChromium)('the Service view', () => {
 			mesh.schedule(key, 1_000, () => Promise.reject(new Error('no database')), { signal: registration.signal });
 		await shows('.rows[aria-label="Latest runs"]').toMatch(/mail-\d+ \d\d:\d\d:\d\d b failed [\d.]+ m?s/);
 		await shows('tbody.failed').toMatch(/mail-\d+ down for .* no database/i);
-		await shows('.top dl').toContain('Jobs that work 2 of 3');
+		await shows('.top dl').toContain('Healthy jobs 2 of 3');
 		registration.abort();
 	});
 

@@ -79,8 +79,22 @@ afterAll(async () => {
 describe.runIf(hasChromium)('the page of an agent', () => {
 	it('shows that all members are alive, and the ring', async () => {
 		await says(/^All 3 members are alive\. Nothing has changed since/);
-		await shows('.ring', /3 owners, 3,072 points/);
+		await shows('.ring', /3 owners; a stripe is a range of keys/);
 		await shows('footer', /Seen from api-1.*not encrypted/s);
+	});
+
+	it('explains the stripes of the ring and both checksums', async () => {
+		await page.keyboard.type('gr');
+		await shows('.ringview', /3 owners, 3,072 ranges of keys/);
+		await shows('.circle .caption', /^Each stripe is a range of keys.* with a tick belong to api-1\./);
+		await shows(
+			'.caption',
+			/fingerprint is a checksum of the ring.*member list of one node\. The digest is its checksum/,
+		);
+		await shows('.ringview thead', /Owner\s+Keys\s+Compared to average/);
+		await page.keyboard.type('go');
+		await shows('.events', /State changes/);
+		expect(await page.textContent('body')).not.toMatch(/[Vv]erdict|fair share|Flight|RTT/);
 	});
 
 	it('shows a member suspect, dead, out of the ring, and back, without a reload', async () => {

@@ -159,7 +159,7 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 		await order(simulated.url, { seekMs: 9_000, seenFrom: 'n0' });
 		browser = await openBrowser();
 		({ page, problems } = await visit(browser, simulated.url));
-		await page.getByRole('button', { name: 'Next verdict' }).waitFor();
+		await page.getByRole('button', { name: 'Next state change' }).waitFor();
 	});
 
 	afterAll(async () => {
@@ -179,9 +179,9 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 	});
 
 	it('steps to the next state change and updates the headline', async () => {
-		await page.getByRole('button', { name: 'Next verdict' }).click();
+		await page.getByRole('button', { name: 'Next state change' }).click();
 		await shows('h1', /1 of 8 is suspect/);
-		await page.getByRole('button', { name: 'Next verdict' }).click();
+		await page.getByRole('button', { name: 'Next state change' }).click();
 		await shows('h1', /1 of 8 is dead/);
 	});
 

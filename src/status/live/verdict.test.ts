@@ -93,7 +93,7 @@ const TABLE: readonly (readonly [
 			{ views: { differing: [odd] } },
 		),
 		'4 suspect, 2 dead of 599. 5 of the 6 are in eu-1c.',
-		'Next verdict: longbow-900 in 3.1 s. One view differs from the rest: longbow-437.',
+		'Next to be declared dead: longbow-900 in 3.1 s. One view differs from the rest: longbow-437.',
 	],
 	[
 		'views-differ',

@@ -235,7 +235,7 @@ function nextVerdict({ members }: LiveSnapshot, { now }: VerdictContext): Part[]
 	if (first?.Status !== State.suspect) return [];
 	if (first.deadAt === null) return [member(first.ID), ' may still refute. '];
 	const left: Part = { text: leftText(first.deadAt - now), tone: 'strong' };
-	if (second?.Status === State.suspect) return ['Next verdict: ', member(first.ID), ' in ', left, '. '];
+	if (second?.Status === State.suspect) return ['Next to be declared dead: ', member(first.ID), ' in ', left, '. '];
 	return [member(first.ID), ' is declared dead in ', left, ' unless it refutes. '];
 }
 
