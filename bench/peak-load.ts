@@ -80,7 +80,7 @@ async function measureCell(cell: Cell): Promise<Row> {
 async function checkGroups(): Promise<void> {
 	const transport = createNodeTransport({ host: HOST, port: 0, streams: false });
 	await transport.open(() => undefined);
-	const hasGroup = transport.oneSocketReason?.() === undefined;
+	const hasGroup = transport.socketCount?.() === UDP_SOCKETS_MAX;
 	await transport.close();
 	if (!hasGroup) throw new Error(`Node.js ${process.version} on ${process.platform} cannot bind a group of sockets`);
 }

@@ -105,7 +105,7 @@ class NodeTransport implements Transport {
 		await this.#addingIPv6;
 	}
 
-	// These two are not methods, because an application may wrap the transport in a proxy that binds only the documented
+	// These three are not methods, because an application may wrap the transport in a proxy that binds only the documented
 	// methods. A method would then be called on the proxy, which has no private fields.
 	readonly takeBacklog = (): boolean | undefined => {
 		const ipv4 = this.#sockets?.udp.takeBacklog();
@@ -113,6 +113,8 @@ class NodeTransport implements Transport {
 		const ipv6 = this.#sockets.udp6.takeBacklog();
 		return ipv4 === undefined || ipv6 === undefined ? undefined : ipv4 || ipv6;
 	};
+
+	readonly socketCount = (): number | undefined => this.#sockets?.udp.socketCount;
 
 	readonly oneSocketReason = (): OneSocketReason | undefined =>
 		this.#sockets?.udp.oneSocketReason ?? this.#sockets?.udp6?.oneSocketReason;

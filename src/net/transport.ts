@@ -27,6 +27,8 @@ export interface Transport {
 	 * without a group.
 	 */
 	takeBacklog?(): boolean | undefined;
+	/** @internal The number of UDP sockets on the port. Undefined if it is not open. */
+	socketCount?(): number | undefined;
 	/** @internal Why the port has only one UDP socket. Undefined if it has a group, or is not open. */
 	oneSocketReason?(): OneSocketReason | undefined;
 	/**

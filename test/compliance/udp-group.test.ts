@@ -272,7 +272,7 @@ it('a node asks a transport for its backlog through a proxy that binds only the 
 	await mesh.ready({ members: 2 });
 	await peer.close();
 	await until('the peer is dead', () => mesh.members.length === 1);
-	expect(asked).toContain('takeBacklog');
+	expect([...asked]).toEqual(expect.arrayContaining(['takeBacklog', 'socketCount']));
 });
 
 it.each([

@@ -1,5 +1,6 @@
 // The channels of one priority that have records to deliver or data to send, and what one turn does for them.
 
+import { PACKETS_PER_TURN } from '../../net/index.ts';
 import { type Instant, Kind } from '../../swim/index.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Channel } from './channel.ts';
@@ -8,8 +9,6 @@ import { kindOf } from './record.ts';
 
 /** Half of the calls that make a topic full, so that a burst does not fill a topic before their promises can settle. */
 const MESSAGES_PER_TURN = 512;
-/** Each may respond with a packet, and libuv reads 32 per turn. */
-const CHANNELS_PER_TURN = 32;
 /** Asynchronous handlers start only as fast as their replies, judged by the last one, fill this much per turn. */
 const REPLY_BYTES_PER_TURN = 4_194_304;
 const HANDLERS_PER_TURN = { min: 4, max: 64 };
@@ -32,6 +31,8 @@ export interface LaneHost {
 	/** The channels whose records wait for subscribers. */
 	readonly blocked: Set<Channel>;
 	readonly isHurrying: boolean;
+	/** The number of UDP sockets from which the node reads. */
+	readonly socketCount: number;
 }
 
 /** Work that yields whenever the continuations of promises have to run first. */
@@ -78,12 +79,14 @@ export class Lane {
 
 	/** Sends the queued data of the channels. With `skipsPackets`, channels without a link are left for the next call. */
 	flush(until: Instant, skipsPackets: boolean): void {
+		// Each peer may respond with a packet, so a turn serves no more channels than the next one can read packets.
+		const limit = PACKETS_PER_TURN * this.#host.socketCount;
 		let count = 0;
 		for (const channel of this.#toFlush) {
 			if (skipsPackets && channel.links.length === 0 && !channel.isLocal) continue;
 			this.#toFlush.delete(channel);
 			this.#flush(channel);
-			if (++count === CHANNELS_PER_TURN || channel.flushedAt >= until) return;
+			if (++count === limit || channel.flushedAt >= until) return;
 		}
 	}
 
